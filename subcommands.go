@@ -31,7 +31,7 @@ func inspectData(_ context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	return salvage.Tell(report)
+	return salvage.WriteReport(report)
 }
 
 // salvageData rebuilds a new cluster's data directory from a surviving member's.
@@ -66,7 +66,7 @@ func salvageData(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	return salvage.Tell(report)
+	return salvage.WriteReport(report)
 }
 
 // install copies this binary, or another from the same image, to a path shared with another container.

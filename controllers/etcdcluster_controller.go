@@ -55,9 +55,9 @@ type EtcdClusterReconciler struct {
 	// Conflicts backs off the reconciles of a cluster whose status write keeps conflicting.
 	Conflicts workqueue.TypedRateLimiter[reconcile.Request]
 
-	written written
-	polls   polls
-	untold  untold
+	written    written
+	polls      polls
+	unreported unreported
 
 	protection protection
 }
@@ -129,7 +129,7 @@ func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	if err != nil && !apierrors.IsNotFound(err) {
 		return ctrl.Result{}, err
 	}
-	r.Metrics.told(req.NamespacedName, c.Now)
+	r.Metrics.markReported(req.NamespacedName, c.Now)
 	after := r.next(c, d, o)
 	if after > connectedTime {
 		r.Etcd.Retain(req.String(), nil)
@@ -250,6 +250,6 @@ func (r *EtcdClusterReconciler) forget(ctx context.Context, req ctrl.Request) er
 	r.Conflicts.Forget(req)
 	r.written.Forget(req.String())
 	r.polls.Forget(req.String())
-	r.untold.Forget(req.String())
+	r.unreported.Forget(req.String())
 	return r.Expect.Forget(ctx, req.NamespacedName)
 }

@@ -75,8 +75,8 @@ func (m *Metrics) meet(cluster client.ObjectKey, now time.Time) {
 // clusters is the number of clusters.
 func (m *Metrics) clusters() int { return m.reported.Count() }
 
-// told records that the status reflects the observation made at that time.
-func (m *Metrics) told(cluster client.ObjectKey, observed time.Time) {
+// markReported records that the status reflects the observation made at that time.
+func (m *Metrics) markReported(cluster client.ObjectKey, observed time.Time) {
 	m.reported.Keep(cluster.String(), observed)
 }
 

@@ -147,7 +147,7 @@ func TestMetrics_ObservedTimestamp(t *testing.T) {
 	if got := beat(); got != 1000 {
 		t.Errorf("a cluster that was never observed has the timestamp %v, want the time it was first seen", got)
 	}
-	m.told(demo, met.Add(time.Minute))
+	m.markReported(demo, met.Add(time.Minute))
 	if got := beat(); got != 1060 {
 		t.Errorf("the timestamp is %v, want 1060", got)
 	}
@@ -159,7 +159,7 @@ func TestMetrics_RemovedWithCluster(t *testing.T) {
 	m := NewMetrics(registry)
 	o.reconciler.Metrics = m
 	observed(m, statetest.Formed(3).TLS())
-	m.told(demo, time.Unix(1000, 0))
+	m.markReported(demo, time.Unix(1000, 0))
 	if all := gathered(t, registry, "quorate_"); len(all) < 30 {
 		t.Fatalf("a cluster has only the series %v", all)
 	}

@@ -17,18 +17,18 @@ import (
 // maxRecent is the number of entries in status.recent.
 const maxRecent = 20
 
-// untold buffers completed steps until the status is written anyway, so that status.recent causes no extra writes.
-type untold struct {
-	memory.PerCluster[untoldSteps]
+// unreported buffers completed steps until the status is written anyway, so that status.recent causes no extra writes.
+type unreported struct {
+	memory.PerCluster[unreportedSteps]
 }
 
-type untoldSteps struct {
+type unreportedSteps struct {
 	list []v1alpha1.Happening
 	// since is when the first of them was done.
 	since time.Time
 }
 
-func (u *untold) add(obj *v1alpha1.EtcdCluster, done []v1alpha1.Happening, now time.Time) {
+func (u *unreported) add(obj *v1alpha1.EtcdCluster, done []v1alpha1.Happening, now time.Time) {
 	if len(done) == 0 {
 		return
 	}

@@ -52,7 +52,7 @@ func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d 
 	r.linkManual(&obj.Status, report.Problems)
 	now := r.Observer.Now()
 	warnings := outsideChanges(c, d, o, now)
-	r.untold.add(obj, append(stepsDone(d, o, now), warnings...), now)
+	r.unreported.add(obj, append(stepsDone(d, o, now), warnings...), now)
 	if c.NamespaceDeleting {
 		return r.writeStatus(ctx, before, obj) // no event can be created any more
 	}
@@ -67,14 +67,15 @@ func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d 
 		log.FromContext(ctx).Info("Done", "step", s.String())
 		r.Events.Eventf(obj, nil, corev1.EventTypeNormal, reasonOf(s), actionOf(s), "%s", newsNote(s))
 	}
-	if o.done && len(o.problems) == 0 && now.Sub(r.untold.Of(client.ObjectKeyFromObject(obj).String()).since) < statusLag {
+	if o.done && len(o.problems) == 0 &&
+		now.Sub(r.unreported.Of(client.ObjectKeyFromObject(obj).String()).since) < statusLag {
 		return nil
 	}
 	if err := r.writeStatus(ctx, before, obj); err != nil {
 		return err
 	}
 	for _, cond := range obj.Status.Conditions {
-		r.tellTransition(ctx, obj, meta.FindStatusCondition(before.Conditions, cond.Type), cond)
+		r.reportTransition(ctx, obj, meta.FindStatusCondition(before.Conditions, cond.Type), cond)
 	}
 	return nil
 }
@@ -120,11 +121,11 @@ func (r *EtcdClusterReconciler) writeStatus(
 	}
 	key, now := client.ObjectKeyFromObject(obj).String(), r.Observer.Now()
 	past := remember(r.changes(before, obj.Status.Conditions, obj.Status.Waits, now), before.Recent)
-	obj.Status.Recent = remember(r.untold.Of(key).list, past)
+	obj.Status.Recent = remember(r.unreported.Of(key).list, past)
 	if err := r.Client.Status().Update(ctx, obj); err != nil {
 		return fmt.Errorf("write the status: %w", err)
 	}
-	r.untold.Forget(key)
+	r.unreported.Forget(key)
 	r.written.add(obj, r.Observer.Now())
 	return nil
 }
@@ -159,8 +160,8 @@ func reasonOf(s steps.Step) string {
 
 func newsNote(s steps.Step) string { return state.Truncate(s.String(), status.MaxNote) }
 
-// tellTransition emits an event if a condition changed in a way that deserves one.
-func (r *EtcdClusterReconciler) tellTransition(
+// reportTransition emits an event if a condition changed in a way that deserves one.
+func (r *EtcdClusterReconciler) reportTransition(
 	ctx context.Context, obj *v1alpha1.EtcdCluster, was *metav1.Condition, is metav1.Condition,
 ) {
 	kind := transition(was, is)

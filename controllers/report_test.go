@@ -29,7 +29,7 @@ func TestEvents_OfOneReconcileHaveDistinctKeys(t *testing.T) {
 		v1alpha1.ConditionAvailable: "False", v1alpha1.ConditionDegraded: "False", v1alpha1.ConditionActionRequired: "True",
 	} {
 		was := &metav1.Condition{Type: condition, Status: metav1.ConditionUnknown, Reason: v1alpha1.ReasonBootstrapping}
-		r.tellTransition(t.Context(), c.Object, was, metav1.Condition{
+		r.reportTransition(t.Context(), c.Object, was, metav1.Condition{
 			Type: condition, Status: is, Reason: v1alpha1.ReasonActionFailed,
 		})
 	}

@@ -27,7 +27,7 @@ func (r *EtcdClusterReconciler) leaveAlone(
 	ctx context.Context, req ctrl.Request, unreadable *unreadableError,
 ) (ctrl.Result, error) {
 	log.FromContext(ctx).Info("Skipping the cluster until its spec is corrected", "cause", unreadable.err.Error())
-	err := r.tellUnreadable(ctx, unreadable)
+	err := r.reportUnreadable(ctx, unreadable)
 	if apierrors.IsConflict(err) {
 		return ctrl.Result{RequeueAfter: r.Conflicts.When(req)}, nil
 	}
@@ -36,9 +36,9 @@ func (r *EtcdClusterReconciler) leaveAlone(
 	return ctrl.Result{}, err
 }
 
-// tellUnreadable writes the status if it changed. It uses the unstructured object, because a typed one cannot hold the
-// invalid spec.
-func (r *EtcdClusterReconciler) tellUnreadable(ctx context.Context, unreadable *unreadableError) error {
+// reportUnreadable writes the status if it changed. It uses the unstructured object, because a typed one cannot hold
+// the invalid spec.
+func (r *EtcdClusterReconciler) reportUnreadable(ctx context.Context, unreadable *unreadableError) error {
 	obj, err := withoutSpec(unreadable.stored)
 	if err != nil {
 		return err
@@ -66,7 +66,7 @@ func (r *EtcdClusterReconciler) tellUnreadable(ctx context.Context, unreadable *
 	if err := r.Client.Status().Update(ctx, stored); err != nil {
 		return fmt.Errorf("write the status: %w", err)
 	}
-	r.tellTransition(ctx, obj, was, is)
+	r.reportTransition(ctx, obj, was, is)
 	return nil
 }
 

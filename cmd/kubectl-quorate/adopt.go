@@ -54,9 +54,9 @@ type adopter struct {
 	*plugin
 	options adoptOptions
 	// cluster is the latest version that was read.
-	cluster *v1alpha1.EtcdCluster
-	old     oldCluster
-	told    progress
+	cluster  *v1alpha1.EtcdCluster
+	old      oldCluster
+	reporter progress
 	// takingOver is whether this run has seen the move under way. It then never starts another.
 	takingOver bool
 	// stopping is whether this run has begun to stop the source, and stopped whether it has finished.
@@ -84,7 +84,7 @@ func (p *plugin) adopt(ctx context.Context, o adoptOptions, name string) error {
 		return fmt.Errorf("EtcdCluster %s has no spec.adopt. To create one that has: kubectl quorate import "+
 			"STATEFULSET -n %s", name, c.Namespace)
 	}
-	a := &adopter{plugin: p, options: o, cluster: c, told: progress{out: p.err, seen: map[string]bool{}}}
+	a := &adopter{plugin: p, options: o, cluster: c, reporter: progress{out: p.err, seen: map[string]bool{}}}
 	if a.old, err = p.findOld(ctx, c, o.statefulSet); err != nil {
 		return err
 	}
@@ -187,7 +187,7 @@ func (a *adopter) advance(ctx context.Context) (bool, error) {
 	case stage == v1alpha1.TakeOverCanceling && !a.emptied():
 		a.takingOver = true
 		a.say("The move is being canceled. The operator lifts the fence once the source runs")
-		a.tellProgress()
+		a.printProgress()
 		a.retrying(ctx, a.undo(ctx))
 		return false, nil
 	case stage != "", a.takingOver && !consented(c) && t.FenceID == nil && c.Spec.Adopt != nil:
@@ -204,7 +204,7 @@ func (a *adopter) advance(ctx context.Context) (bool, error) {
 		if t.SourceID == "" && hasReason(c, v1alpha1.ReasonTrialCopy) {
 			a.say("Waiting for the trial copy, which only reads the source")
 		}
-		a.tellProgress()
+		a.printProgress()
 		err := a.blocked()
 		if err != nil && a.takingOver {
 			// Otherwise the source would be fenced once the problem is fixed, with no one there to stop it.
@@ -227,13 +227,13 @@ func mayStop(c *v1alpha1.EtcdCluster, now time.Time, margin time.Duration) bool 
 func (a *adopter) pause(ctx context.Context, t v1alpha1.TakeOverStatus) {
 	switch {
 	case a.stopped:
-		a.tellProgress()
+		a.printProgress()
 	case t.CopiedRevision == nil, t.Deadline == nil:
 		a.say("Fencing and copying the source")
-		a.tellProgress()
+		a.printProgress()
 	case !mayStop(a.cluster, a.source.Now(), a.old.margin()):
 		a.say("If the source still runs, leave it running: the move may be canceled before it could stop")
-		a.tellProgress()
+		a.printProgress()
 	case a.old.set == nil:
 		a.say(fmt.Sprintf("Copied up to revision %d. Stop the source now, before %s: %s", *t.CopiedRevision,
 			t.Deadline.In(time.Local).Format(time.TimeOnly), stopByHand(t)))
@@ -285,7 +285,7 @@ func (a *adopter) canceled(ctx context.Context) error {
 		a.say("The last move was canceled. Starting over with a new trial copy")
 		return a.setTakeOver(ctx, nil)
 	default:
-		a.tellProgress()
+		a.printProgress()
 		return a.blocked()
 	}
 }
@@ -308,7 +308,7 @@ func (a *adopter) finish(ctx context.Context) (bool, error) {
 	if err != nil {
 		return false, fmt.Errorf("%w\nThe data has moved, but clients may not reach it. To continue: %s", err, a.again())
 	}
-	a.tellPause()
+	a.printPause()
 	if meta.IsStatusConditionTrue(a.cluster.Status.Conditions, v1alpha1.ConditionReady) {
 		fmt.Fprint(a.err, a.farewell())
 		return true, nil
@@ -318,7 +318,7 @@ func (a *adopter) finish(ctx context.Context) (bool, error) {
 	} else {
 		a.say("The source has stopped. Starting the first member")
 	}
-	a.tellProgress()
+	a.printProgress()
 	return false, a.blocked()
 }
 

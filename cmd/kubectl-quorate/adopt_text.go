@@ -25,12 +25,12 @@ import (
 // say prints a progress message, once.
 func (a *adopter) say(message string) {
 	now := a.source.Now()
-	a.told.line(now, now, message)
+	a.reporter.line(now, now, message)
 }
 
 // sayAgain prints a progress message even if it was printed before.
 func (a *adopter) sayAgain(message string) {
-	delete(a.told.seen, message)
+	delete(a.reporter.seen, message)
 	a.say(message)
 }
 
@@ -45,8 +45,8 @@ func (a *adopter) retrying(ctx context.Context, err error) {
 // states that sound like problems, such as a Pod that is not running yet.
 const noteworthy = 8 * time.Second
 
-// tellProgress prints what the operator is waiting for, except for requests that this command fulfills.
-func (a *adopter) tellProgress() {
+// printProgress prints what the operator is waiting for, except for requests that this command fulfills.
+func (a *adopter) printProgress() {
 	seen := a.headline()
 	if seen.Message != a.reported {
 		a.reported, a.reportedSince = seen.Message, a.source.Now()
@@ -55,7 +55,7 @@ func (a *adopter) tellProgress() {
 	case a.source.Now().Sub(a.reportedSince) < noteworthy, seen.Message == "", slices.Contains([]string{
 		v1alpha1.ReasonTakeOverReady, v1alpha1.ReasonStopSource, v1alpha1.ReasonPlainTextOpen,
 	}, seen.Reason):
-	case seen.Act && seen.Advice != view.AsTold:
+	case seen.Act && seen.Advice != view.SeeMessage:
 		a.say(seen.Message + ". " + seen.Advice)
 	default:
 		first, _, _ := strings.Cut(seen.Message, ". ")
@@ -72,8 +72,8 @@ func (a *adopter) awaitOperator(c *v1alpha1.EtcdCluster) {
 	}
 }
 
-// tellPause says how long the pause was, once it is over.
-func (a *adopter) tellPause() {
+// printPause says how long the pause was, once it is over.
+func (a *adopter) printPause() {
 	available := meta.FindStatusCondition(a.cluster.Status.Conditions, v1alpha1.ConditionAvailable)
 	fenced := a.cluster.Status.TakeOver.FenceTime
 	if a.takingOver && fenced != nil && available != nil && available.Status == metav1.ConditionTrue {

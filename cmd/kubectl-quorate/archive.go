@@ -86,15 +86,15 @@ func (p *plugin) listArchive(ctx context.Context, o archiveOptions, name string)
 	if err != nil {
 		return err
 	}
-	told, err := p.askStore(ctx, a, o.image)
+	output, err := p.askStore(ctx, a, o.image)
 	var found contents.Archive
 	switch {
 	case err != nil:
 		return err
-	case json.Unmarshal([]byte(told), &found) != nil && o.output == "json":
+	case json.Unmarshal([]byte(output), &found) != nil && o.output == "json":
 		return errors.New("this operator version supports only text output: remove -o json")
 	case o.output == "json" || len(found.Histories) == 0:
-		fmt.Fprintln(p.out, strings.TrimSpace(told))
+		fmt.Fprintln(p.out, strings.TrimSpace(output))
 		return nil
 	}
 	fmt.Fprint(p.out, view.Contents(found, a.at.Folder, p.source.Now()))

@@ -20,21 +20,21 @@ const jsonFlag, unknownFlag = "-o=json", "flag provided but not defined: -o"
 // askStore lists the archive by running quorate-archive in the archiver Pod, or else in a temporary Pod.
 func (p *plugin) askStore(ctx context.Context, a wantedArchive, image string) (string, error) {
 	if pod := p.archiver(ctx, a.name); pod != nil {
-		told, err := p.askArchiver(ctx, pod, jsonFlag)
+		output, err := p.askArchiver(ctx, pod, jsonFlag)
 		var refused *refusedError
 		if errors.As(err, &refused) && strings.Contains(refused.text, unknownFlag) {
-			told, err = p.askArchiver(ctx, pod)
+			output, err = p.askArchiver(ctx, pod)
 		}
 		if err == nil || errors.As(err, &refused) || ctx.Err() != nil {
-			return told, err
+			return output, err
 		}
 		fmt.Fprintf(p.err, "Cannot query the archiver (%s). Using a temporary Pod instead.\n", gather.Why(err))
 	}
-	told, err := p.askInPod(ctx, a, image, jsonFlag)
+	output, err := p.askInPod(ctx, a, image, jsonFlag)
 	if refused := new(refusedError); errors.As(err, &refused) && strings.Contains(refused.text, unknownFlag) {
 		return p.askInPod(ctx, a, image)
 	}
-	return told, err
+	return output, err
 }
 
 // refusedError is an error printed by quorate-archive.

@@ -28,7 +28,7 @@ const lastWords = 15 * time.Second
 // askInPod runs quorate-archive in a temporary Pod and returns its output. It always deletes the Pod.
 func (p *plugin) askInPod(
 	ctx context.Context, a wantedArchive, image string, flags ...string,
-) (told string, err error) {
+) (output string, err error) {
 	pod, err := p.listPod(ctx, a, image, flags...)
 	if err != nil {
 		return "", err

@@ -14,7 +14,7 @@ import (
 // printRestoreCommand prints how to restore a choice: a command if the EtcdArchive exists, otherwise a manifest.
 func (p *plugin) printRestoreCommand(ctx context.Context, a wantedArchive, choice contents.Choice) error {
 	if a.name == "" {
-		return p.tellManifest(ctx, a, choice)
+		return p.printManifest(ctx, a, choice)
 	}
 	command := fmt.Sprintf("kubectl quorate restore %s -n %s --archive %s", p.freeName(ctx, a.cluster.Name), p.namespace,
 		a.name)
@@ -28,8 +28,8 @@ func (p *plugin) printRestoreCommand(ctx context.Context, a wantedArchive, choic
 	return nil
 }
 
-// tellManifest prints the user's EtcdCluster, in which only spec.restore is changed.
-func (p *plugin) tellManifest(ctx context.Context, a wantedArchive, choice contents.Choice) error {
+// printManifest prints the user's EtcdCluster, in which only spec.restore is changed.
+func (p *plugin) printManifest(ctx context.Context, a wantedArchive, choice contents.Choice) error {
 	c := a.cluster.DeepCopy()
 	var to v1alpha1.RestoreTarget
 	if choice.Lineage != "" {

@@ -36,15 +36,15 @@ func (p *plugin) backupInArchive(ctx context.Context, cluster, name, archive str
 	if err := p.source.Client.Create(ctx, backup); err != nil {
 		return fmt.Errorf("create EtcdBackup %s: %w", name, err)
 	}
-	told := ""
+	output := ""
 	for {
 		if err := p.source.Client.Get(ctx, p.key(name), backup); err != nil {
 			return fmt.Errorf("read EtcdBackup %s: %w", name, err)
 		}
 		ready := ptr.Deref(meta.FindStatusCondition(backup.Status.Conditions, v1alpha1.ConditionReady), metav1.Condition{})
-		if ready.Message != told {
+		if ready.Message != output {
 			fmt.Fprintln(p.err, view.Clean(ready.Message))
-			told = ready.Message
+			output = ready.Message
 		}
 		switch {
 		case ready.Status == metav1.ConditionTrue:

@@ -46,7 +46,7 @@ func ignoreEnd(err error) error {
 func (p *plugin) follow(
 	ctx context.Context, c *v1alpha1.EtcdCluster, since time.Time, done func(*v1alpha1.EtcdCluster) (string, bool),
 ) error {
-	told := progress{out: p.err, since: since.Truncate(time.Second), seen: map[string]bool{}}
+	reporter := progress{out: p.err, since: since.Truncate(time.Second), seen: map[string]bool{}}
 	scope := gather.Scope{Namespace: c.Namespace, Name: c.Name}
 	var called time.Time
 	for {
@@ -63,7 +63,7 @@ func (p *plugin) follow(
 		seen := view.Look(known).Clusters[0]
 		current := known.Clusters[0]
 		takenUp := ptr.Deref(current.Status.ObservedGeneration, -1) >= c.Generation
-		told.tell(seen, known.Time, takenUp)
+		reporter.report(seen, known.Time, takenUp)
 		if result, ok := done(&current); ok && takenUp {
 			fmt.Fprintf(p.err, "%s (%s)\n", result, view.Age(known.Time.Sub(since)))
 			return nil
@@ -87,7 +87,7 @@ func (p *plugin) follow(
 // stuck returns the manual action that blocks a change as an error.
 func stuck(c view.Cluster) error {
 	message := "manual action is required: " + sentence(c.Message)
-	if c.Advice != view.AsTold {
+	if c.Advice != view.SeeMessage {
 		message += "\n" + c.Advice
 	}
 	return errors.New(message)
@@ -100,7 +100,7 @@ type progress struct {
 	seen  map[string]bool
 }
 
-func (t *progress) tell(c view.Cluster, now time.Time, current bool) {
+func (t *progress) report(c view.Cluster, now time.Time, current bool) {
 	for i := len(c.Recent) - 1; i >= 0; i-- {
 		h := c.Recent[i]
 		// The event and the status report it with slightly different times.

@@ -12,15 +12,15 @@ func TestProgress_ReportsEachEventOnce(t *testing.T) {
 	var said strings.Builder
 	told := progress{out: &said, since: viewtest.Now, seen: map[string]bool{}}
 	c := view.Look(*viewtest.In("upgrading")).Clusters[0]
-	told.tell(c, viewtest.Now, false) // the status describes the previous spec
+	told.report(c, viewtest.Now, false) // the status describes the previous spec
 	if said.Len() > 0 {
 		t.Errorf("before the operator has seen the edit it says:\n%s", &said)
 	}
-	told.tell(c, viewtest.Now, true)
+	told.report(c, viewtest.Now, true)
 	c.Recent = []view.Happening{
 		{Time: viewtest.Now, Message: c.Message}, {Time: viewtest.Now.Add(-1), Message: "before the change"},
 	}
-	told.tell(c, viewtest.Now, true)
+	told.report(c, viewtest.Now, true)
 	if want := "03:01:12  " + c.Message + "\n"; said.String() != want {
 		t.Errorf("it says:\n%swant:\n%s", &said, want)
 	}

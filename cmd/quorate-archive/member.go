@@ -69,7 +69,7 @@ func restoreMember(ctx context.Context, args []string) error {
 		return err
 	}
 	report.State = found
-	return salvage.Tell(report)
+	return salvage.WriteReport(report)
 }
 
 // hasRoom reports whether a directory has room for the full copy and the new database at the same time. Neither is

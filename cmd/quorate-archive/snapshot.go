@@ -59,7 +59,7 @@ func snapshot(ctx context.Context, args []string) error {
 		return err
 	}
 	made.Rivalry = rivalry
-	return errors.Join(failed, salvage.Tell(made))
+	return errors.Join(failed, salvage.WriteReport(made))
 }
 
 func take(

@@ -165,7 +165,7 @@ func (r *Reconciler) ask(ctx context.Context, b *v1alpha1.EtcdBackup, job *batch
 	if refused := etcdarchive.RefusedPod(ctx, r.Client, job, pods.Items); refused != "" {
 		seen.waiting = refused
 	}
-	if seen.untold {
+	if seen.unreported {
 		return r.clear(ctx, b) // another Pod finds in the store what this one has made
 	}
 	return nil

@@ -29,7 +29,7 @@ type observation struct {
 	failed, waiting string
 	failedAt        time.Time
 	// gaveUp reports whether there will be no other attempt. untold reports whether the Job succeeded but its Pod is gone.
-	gaveUp, untold bool
+	gaveUp, unreported bool
 }
 
 // missing says what a copy needs but does not exist; empty if everything does.
@@ -72,7 +72,7 @@ func (o *observation) read(pods []corev1.Pod, job *batchv1.Job, now time.Time) {
 		})
 	}
 	o.gaveUp = o.made == nil && ended(batchv1.JobFailed)
-	o.untold = o.made == nil && ended(batchv1.JobComplete)
+	o.unreported = o.made == nil && ended(batchv1.JobComplete)
 }
 
 // status builds the user-visible status.

@@ -77,7 +77,7 @@ func newEtcdClient(t Target, credentials *tls.Config, connect connector) (*clien
 		DialOptions: append(options,
 			// A dialer of our own also keeps HTTPS_PROXY away from Pod addresses.
 			grpc.WithContextDialer(dialer.dial),
-			grpc.WithChainUnaryInterceptor(tellWhyNotConnected, failFast),
+			grpc.WithChainUnaryInterceptor(explainConnectionError, failFast),
 			grpc.WithConnectParams(grpc.ConnectParams{
 				Backoff:           backoff.Config{BaseDelay: backoffBase, Multiplier: 1.6, Jitter: 0.2, MaxDelay: backoffMax},
 				MinConnectTimeout: connectTimeout,
@@ -110,9 +110,9 @@ func (d *dialer) dial(ctx context.Context, address string) (net.Conn, error) {
 	return conn, err
 }
 
-// tellWhyNotConnected keeps the cause (connection refused, an untrusted certificate) of a call that timed out while
+// explainConnectionError keeps the cause (connection refused, an untrusted certificate) of a call that timed out while
 // waiting for a connection. clientv3 would reduce it to "context deadline exceeded".
-func tellWhyNotConnected(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn,
+func explainConnectionError(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn,
 	invoke grpc.UnaryInvoker, options ...grpc.CallOption,
 ) error {
 	// Only a call that was sent has a peer. The connection's state is no substitute: it can lag behind the first call.

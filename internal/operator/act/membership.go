@@ -47,7 +47,7 @@ func (e *Executor) membership(ctx context.Context, c *state.Cluster, step steps.
 		err = noExecutor(step)
 	}
 	if err != nil {
-		return e.tellRefusal(c, step, fmt.Errorf("%s: %w", step, err))
+		return e.reportRefusal(c, step, fmt.Errorf("%s: %w", step, err))
 	}
 	return nil
 }

@@ -17,9 +17,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// toldAfter is how long etcd must keep rejecting a change before that is reported. A few seconds are normal, until
-// members have been connected for 5 s or a learner is in sync.
-const toldAfter = 30 * time.Second
+// reportRefusalAfter is how long etcd must keep rejecting a change before that is reported. A few seconds are normal,
+// until members have been connected for 5 s or a learner is in sync.
+const reportRefusalAfter = 30 * time.Second
 
 // refusedChanges record which membership change etcd rejects, and when that began.
 type refusedChanges struct {
@@ -31,16 +31,16 @@ type refusedChange struct {
 	first, last time.Time
 }
 
-// lasts records a refusal, and reports whether the step has been refused for toldAfter. The count restarts after a
-// pause of that length.
+// lasts records a refusal, and reports whether the step has been refused for reportRefusalAfter. The count restarts
+// after a pause of that length.
 func (r *refusedChanges) lasts(cluster, step string, now time.Time) bool {
 	change := r.Of(cluster)
-	if change.step != step || now.Sub(change.last) >= toldAfter {
+	if change.step != step || now.Sub(change.last) >= reportRefusalAfter {
 		change = refusedChange{step: step, first: now}
 	}
 	change.last = now
 	r.Keep(cluster, change)
-	return now.Sub(change.first) >= toldAfter
+	return now.Sub(change.first) >= reportRefusalAfter
 }
 
 // refusedForNow reports whether etcd answered "later".
@@ -48,8 +48,8 @@ func refusedForNow(err error) bool {
 	return errors.Is(err, etcd.ErrLater) || errors.Is(err, etcd.ErrTooManyLearners)
 }
 
-// tellRefusal converts the error to one that shows in the status, if etcd has rejected the step for a long time.
-func (e *Executor) tellRefusal(c *state.Cluster, step steps.Step, err error) error {
+// reportRefusal converts the error to one that shows in the status, if etcd has rejected the step for a long time.
+func (e *Executor) reportRefusal(c *state.Cluster, step steps.Step, err error) error {
 	cluster := client.ObjectKeyFromObject(c.Object).String()
 	if !refusedForNow(err) || !e.refusedChanges.lasts(cluster, step.String(), c.Now) {
 		return err

@@ -60,8 +60,8 @@ func TestPromote_ReportsPersistentRefusal(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			err := promoteAt(t, row.seconds, row.forget)
 			var refused *RefusedError
-			if told := errors.As(err, &refused); told != row.told || told && refused.Problems[0].Text() != want {
-				t.Errorf("reported: %t (%v), want %t", told, err, row.told)
+			if reported := errors.As(err, &refused); reported != row.told || reported && refused.Problems[0].Text() != want {
+				t.Errorf("reported: %t (%v), want %t", reported, err, row.told)
 			}
 			if after, later := Later(err); !later || after != etcdRetry {
 				t.Errorf("retried after %s (%t), want %s", after, later, etcdRetry)

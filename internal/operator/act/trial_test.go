@@ -204,12 +204,12 @@ func TestDeletePod_DryRunsReplacement(t *testing.T) {
 				t.Errorf("%d dry runs, want 1", len(*tried))
 			}
 			var refused *RefusedError
-			switch told := errors.As(err, &refused); {
+			switch reported := errors.As(err, &refused); {
 			case tc.fails != "":
 				tc.fails.check(t, err)
-			case told != !tc.deleted || err != nil && !told:
+			case reported != !tc.deleted || err != nil && !reported:
 				t.Errorf("the step returned %v", err)
-			case told && refused.Problems[0].Reason != v1alpha1.ReasonInvalidSpec:
+			case reported && refused.Problems[0].Reason != v1alpha1.ReasonInvalidSpec:
 				t.Errorf("the reason is %s, want %s", refused.Problems[0].Reason, v1alpha1.ReasonInvalidSpec)
 			}
 			for _, part := range tc.says {

@@ -63,6 +63,6 @@ func reissue(c *state.Cluster, a state.Authority) string {
 
 // lostForGood reports whether there is no accepted certificate, and no way to get one back.
 func lostForGood(c *state.Cluster, name state.CertificateName, cert state.Certificate) bool {
-	told := cert.External != nil && cert.External.Problem != "" // what is wrong with its source
-	return !cert.Accepted() && !cert.Remembered && !c.CanIssue(name) && !told
+	reported := cert.External != nil && cert.External.Problem != "" // what is wrong with its source
+	return !cert.Accepted() && !cert.Remembered && !c.CanIssue(name) && !reported
 }

@@ -376,7 +376,7 @@ func TestCertificates_RefreshMembers(t *testing.T) {
 	bring := func(slot int) steps.Step {
 		return steps.RefreshCertificates{Member: memberAt(slot), PodUID: podUID(slot), Revision: fresh().Build().TLS.Revision()}
 	}
-	told := func(m *state.Member) { m.Pod.Certificates = fresh().Build().TLS.Revision() }
+	reported := func(m *state.Member) { m.Pod.Certificates = fresh().Build().TLS.Revision() }
 	const waiting = "CertificateRenewing: members are loading renewed certificates: "
 	scenarios{
 		"each Pod is refreshed, and each member is watched": {
@@ -384,7 +384,7 @@ func TestCertificates_RefreshMembers(t *testing.T) {
 			wake: time.Second,
 		},
 		"a Pod is refreshed once": {
-			cluster: fresh().Member(0, told).Member(1, told).Member(2, told), absent: []steps.Step{steps.RefreshCertificates{}},
+			cluster: fresh().Member(0, reported).Member(1, reported).Member(2, reported), absent: []steps.Step{steps.RefreshCertificates{}},
 			pending: []string{waiting + "demo-0, demo-1, demo-2"}, wake: time.Second,
 		},
 		"a member is watched until it serves the new certificates": {cluster: fresh().Serve(0, 1), ensures: []steps.Step{bring(2)},

@@ -12,9 +12,9 @@ func TestSpread_VotersShareNode(t *testing.T) {
 	crowded := func(spare string) *statetest.Builder {
 		return statetest.Formed(3).Member(1, onNode("node-0")).With(func(c *state.Cluster) { c.Spare = spare })
 	}
-	told := []string{"AsSpecified: demo-0 and demo-1 share node node-0, so its failure would break quorum. To move one, for example to node node-3, run kubectl -n default annotate --overwrite etcdclusters.quorate.dev demo quorate.dev/replace-member=" + metadata.FormatID(statetest.Formed(3).ID(1))}
+	reported := []string{"AsSpecified: demo-0 and demo-1 share node node-0, so its failure would break quorum. To move one, for example to node node-3, run kubectl -n default annotate --overwrite etcdclusters.quorate.dev demo quorate.dev/replace-member=" + metadata.FormatID(statetest.Formed(3).ID(1))}
 	scenarios{
-		"are reported, with how to relocate the one that does not lead": {cluster: crowded("node-3"), pending: told},
+		"are reported, with how to relocate the one that does not lead": {cluster: crowded("node-3"), pending: reported},
 		"are reported even if no other node is free": {
 			cluster: crowded(""), pending: []string{"AsSpecified: demo-0 and demo-1 share node node-0, so its failure would break quorum. Set spec.podTemplate.spec.topologySpreadConstraints, and move a member with kubectl quorate replace demo demo-1 -n default"},
 		},

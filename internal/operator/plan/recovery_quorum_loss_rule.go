@@ -31,7 +31,7 @@ func dataLostForGood(w *walk) {
 	}
 	switch {
 	case len(e.unknown) > 0:
-		w.tellDoubts(e.unknown)
+		w.reportDoubts(e.unknown)
 	case e.loss != nil && restorePending(c):
 		// Invariant: only one record at a time replaces a cluster.
 		w.report(reasons.Wait(v1alpha1.ReasonQuorumLost,
@@ -42,9 +42,9 @@ func dataLostForGood(w *walk) {
 	}
 }
 
-// tellDoubts says what must be known before a loss is proven: what an administrator can do about it, or else what is in
-// progress.
-func (w *walk) tellDoubts(doubts reasons.Problems) {
+// reportDoubts says what must be known before a loss is proven: what an administrator can do about it, or else what is
+// in progress.
+func (w *walk) reportDoubts(doubts reasons.Problems) {
 	asked := false
 	for _, d := range doubts {
 		if d.Action != "" {

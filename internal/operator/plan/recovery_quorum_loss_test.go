@@ -77,8 +77,8 @@ func TestQuorumLoss_NoFalsePositives(t *testing.T) {
 			if s := ensureLike(d, steps.InspectVolume{}); s != nil {
 				t.Errorf("a volume is read: %v", s)
 			}
-			if told := everythingTold(d); strings.Contains(told, "delete the Pod") {
-				t.Errorf("the advice is to delete data: %s", told)
+			if reported := everythingTold(d); strings.Contains(reported, "delete the Pod") {
+				t.Errorf("the advice is to delete data: %s", reported)
 			}
 		})
 	}
@@ -91,8 +91,8 @@ func TestQuorumLoss_LastEphemeralMember(t *testing.T) {
 		p.Ready, p.NotReadySince, p.RunningFor = false, statetest.Now.Add(-time.Hour), time.Hour
 		c.Latch.LogSince = "" // the latch was lost, and recreated from what was left
 	}).Build()
-	if told := everythingTold(plan.Next(c)); !strings.Contains(told, "etcdctl snapshot save") {
-		t.Errorf("there is no advice to save a snapshot: %s", told)
+	if reported := everythingTold(plan.Next(c)); !strings.Contains(reported, "etcdctl snapshot save") {
+		t.Errorf("there is no advice to save a snapshot: %s", reported)
 	}
 }
 

@@ -33,7 +33,7 @@ func TestDamagedData_CrashingMember(t *testing.T) {
 		})
 	}
 	waits := []string{starting}
-	told := append([]string{"MemberUnhealthy: demo-1 keeps crashing (last exit code 2). If kubectl -n default logs demo-1 --previous shows nothing that you can fix, replace it: kubectl -n default annotate --overwrite etcdclusters.quorate.dev demo quorate.dev/replace-member=" + metadata.FormatID(three().ID(1))}, waits...)
+	reported := append([]string{"MemberUnhealthy: demo-1 keeps crashing (last exit code 2). If kubectl -n default logs demo-1 --previous shows nothing that you can fix, replace it: kubectl -n default annotate --overwrite etcdclusters.quorate.dev demo quorate.dev/replace-member=" + metadata.FormatID(three().ID(1))}, waits...)
 	scenarios{
 		"is replaced in the end, and its volume is kept": {
 			cluster: crashed(crash).Budget(3),
@@ -56,10 +56,10 @@ func TestDamagedData_CrashingMember(t *testing.T) {
 			cluster: crashed("panic: write /var/lib/etcd/member/snap/db: no space left on device"),
 			blocked: append([]string{"VolumeFull: demo-1 stopped because its volume is full. Raise storage.size, or set storage.maxSize"}, waits...),
 		},
-		"is not replaced for a file permission error":  {cluster: crashed("open db: permission denied"), blocked: told},
-		"is not replaced for a certificate error":      {cluster: crashed("tls: failed to find any PEM data"), blocked: told},
-		"is not replaced for an unknown flag":          {cluster: crashed("flag provided but not defined: -x"), blocked: told},
-		"is not replaced for an unknown error message": {cluster: crashed("panic: unmarshal should never fail"), blocked: told},
+		"is not replaced for a file permission error":  {cluster: crashed("open db: permission denied"), blocked: reported},
+		"is not replaced for a certificate error":      {cluster: crashed("tls: failed to find any PEM data"), blocked: reported},
+		"is not replaced for an unknown flag":          {cluster: crashed("flag provided but not defined: -x"), blocked: reported},
+		"is not replaced for an unknown error message": {cluster: crashed("panic: unmarshal should never fail"), blocked: reported},
 		"an unknown error is reported only after a while": {
 			cluster: crashed("panic: what?", func(p *state.Pod) { p.NotReadySince = ago(time.Minute) }), blocked: waits,
 		},
@@ -68,17 +68,17 @@ func TestDamagedData_CrashingMember(t *testing.T) {
 			blocked: append([]string{"MemberUnhealthy: demo-1 | exit code 1 | docs/runbooks/alarm-corrupt.md#corrupt"}, waits...),
 		},
 		"is not replaced if the node lacks memory or threads": {
-			cluster: crashed("mmap allocate error: cannot allocate memory"), blocked: told,
+			cluster: crashed("mmap allocate error: cannot allocate memory"), blocked: reported,
 		},
 		"is not replaced if a predecessor still runs": {
-			cluster: crashed("failed to open WAL: fileutil: file already locked"), blocked: told,
+			cluster: crashed("failed to open WAL: fileutil: file already locked"), blocked: reported,
 		},
 		"is not replaced for a read-only file system": {
-			cluster: crashed("write wal: read-only file system"), blocked: told,
+			cluster: crashed("write wal: read-only file system"), blocked: reported,
 		},
-		"is not replaced without an error message": {cluster: crashed(""), blocked: told},
+		"is not replaced without an error message": {cluster: crashed(""), blocked: reported},
 		"is not replaced for a bbolt frame in a Go runtime crash, such as out of memory": {
-			cluster: crashed("go.etcd.io/bbolt.(*DB).freepages(0x1)\n\tbbolt/db.go:1299 +0x18b fp=0x144e sp=0x144d pc=0xa3"), blocked: told,
+			cluster: crashed("go.etcd.io/bbolt.(*DB).freepages(0x1)\n\tbbolt/db.go:1299 +0x18b fp=0x144e sp=0x144d pc=0xa3"), blocked: reported,
 		},
 		"is replaced on request whatever the error, and its volume is kept": {
 			cluster: crashed("panic: what?").Budget(3).With(annotated(v1alpha1.AnnotationReplaceMember, metadata.FormatID(three().ID(1)))),
@@ -159,21 +159,21 @@ func TestCorruptAlarm_NamedMember(t *testing.T) {
 	}
 	retire := steps.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true}
 	const why = "its data differs from the majority's"
-	const told = "Alarm: etcd reports CORRUPT: the data of demo-1 differs from the majority's. etcd rejects"
+	const reported = "Alarm: etcd reports CORRUPT: the data of demo-1 differs from the majority's. etcd rejects"
 	const stop = "Alarm: The hashes of "
 	without := func(b *statetest.Builder) *statetest.Builder {
 		return b.With(func(c *state.Cluster) { c.Members = append(c.Members[:1], c.Members[2:]...) }).Budget(2)
 	}
 	scenarios{
 		"it is recorded, with its volume as evidence": {
-			cluster: hashed(right, right).Budget(3), step: retire, blocked: []string{told, replaced("demo-1", why)},
+			cluster: hashed(right, right).Budget(3), step: retire, blocked: []string{reported, replaced("demo-1", why)},
 		},
 		"also when its removal was recorded before for another reason": {
-			cluster: hashed(right, right).Budget(3).Retire(1), step: retire, blocked: []string{told, replaced("demo-1", why)},
+			cluster: hashed(right, right).Budget(3).Retire(1), step: retire, blocked: []string{reported, replaced("demo-1", why)},
 		},
 		"it is removed": {
 			cluster: hashed(right, right).Budget(3).Retire(1).Member(1, func(m *state.Member) { m.Volume.Evidence = true }),
-			step:    gone(three(), 1, why), blocked: []string{told, replaced("demo-1", why)},
+			step:    gone(three(), 1, why), blocked: []string{reported, replaced("demo-1", why)},
 		},
 		"then the alarm is disarmed, so that etcd accepts writes": {
 			cluster: without(hashed(right, right)), step: steps.DisarmAlarm{Type: "CORRUPT", Member: three().ID(1)},
@@ -191,7 +191,7 @@ func TestCorruptAlarm_NamedMember(t *testing.T) {
 			cluster: hashed(right, right).Budget(3).With(func(c *state.Cluster) {
 				c.Etcd.Alarms = append([]state.Alarm{{Type: "NOSPACE", Member: "demo-2", ID: three().ID(2)}}, c.Etcd.Alarms...)
 			}),
-			step: retire, blocked: []string{told, "Alarm: demo-2 has reached its quota", replaced("demo-1", why)},
+			step: retire, blocked: []string{reported, "Alarm: demo-2 has reached its quota", replaced("demo-1", why)},
 		},
 		"nothing is done when the others do not agree": {
 			cluster: hashed(right, state.Hash{Value: 3, Revision: 9}), blocked: []string{stop + "1 of 3"},
@@ -206,7 +206,7 @@ func TestCorruptAlarm_NamedMember(t *testing.T) {
 		},
 		"remaining hashes are not waited for once enough agree": {
 			cluster: hashed(right, right).Budget(3).With(func(c *state.Cluster) { c.Etcd.Hashing = true }), step: retire,
-			blocked: []string{told, replaced("demo-1", why)},
+			blocked: []string{reported, replaced("demo-1", why)},
 		},
 		"nothing is done when they hash different revisions": {
 			cluster: hashed(right, state.Hash{Value: 1, Revision: 8}), blocked: []string{stop + "1 of 3"},
@@ -245,17 +245,17 @@ func TestCorruptAlarm_UnnamedMember(t *testing.T) {
 	}
 	three := func() *statetest.Builder { return hashed(right, wrong, right).Budget(3) }
 	const why = "its data differs from the majority's"
-	const told = "Alarm: etcd reports CORRUPT: the data of demo-1 differs from the majority's. etcd rejects"
+	const reported = "Alarm: etcd reports CORRUPT: the data of demo-1 differs from the majority's. etcd rejects"
 	const stop = "Alarm: The hashes of "
 	ended := steps.DisarmAlarm{Type: "CORRUPT"}
 	scenarios{
 		"it is recorded, with its volume as evidence": {
 			cluster: three(), step: steps.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true},
-			blocked: []string{told, replaced("demo-1", why)},
+			blocked: []string{reported, replaced("demo-1", why)},
 		},
 		"it is removed": {
 			cluster: three().Retire(1).Member(1, func(m *state.Member) { m.Volume.Evidence = true }),
-			step:    gone(three(), 1, why), blocked: []string{told, replaced("demo-1", why)},
+			step:    gone(three(), 1, why), blocked: []string{reported, replaced("demo-1", why)},
 		},
 		"then the alarm is disarmed, so that etcd accepts writes": {
 			cluster: three().With(func(c *state.Cluster) { c.Members = append(c.Members[:1], c.Members[2:]...) }).Budget(2),

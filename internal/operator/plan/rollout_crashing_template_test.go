@@ -90,8 +90,8 @@ func TestAdvice_NoReplacementDuringCorruptAlarm(t *testing.T) {
 		With(func(c *state.Cluster) {
 			c.Etcd.Alarms = []state.Alarm{{Type: "CORRUPT", ID: c.Members[1].ID, Member: "demo-1"}}
 		}).Build())
-	if told := everythingTold(d); strings.Contains(told, v1alpha1.AnnotationReplaceMember) {
-		t.Errorf("the advice is to replace a member: %s", told)
+	if reported := everythingTold(d); strings.Contains(reported, v1alpha1.AnnotationReplaceMember) {
+		t.Errorf("the advice is to replace a member: %s", reported)
 	}
 }
 

@@ -46,7 +46,7 @@ func resize(w *walk) {
 			wanting = append(wanting, m)
 		}
 	}
-	if w.tellFitsNoNode() {
+	if w.reportFitsNoNode() {
 		return
 	}
 	for _, m := range membersThat(c, isResized) {
@@ -89,8 +89,8 @@ func isResized(m state.Member) bool {
 // mayRunShort reports whether the member may run short of CPU or memory after its resize.
 func mayRunShort(m state.Member) bool { return isResized(m) && !m.Pod.Resize.Harmless }
 
-// tellFitsNoNode reports a member that can neither be resized nor recreated with the resources in the spec.
-func (w *walk) tellFitsNoNode() bool {
+// reportFitsNoNode reports a member that can neither be resized nor recreated with the resources in the spec.
+func (w *walk) reportFitsNoNode() bool {
 	for _, m := range w.c.Voters() {
 		if !fitsNoNode(w.c, m) {
 			continue

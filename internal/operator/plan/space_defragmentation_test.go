@@ -133,7 +133,7 @@ func TestDefragmentation_LeftoverFiles(t *testing.T) {
 		return steps.RecordCopies{Volume: volume(statetest.Formed(3), 1), Copies: state.Copies{Left: left}}
 	}
 	resting := func(m *state.Member) { m.Defragmentation = endedAgo(time.Minute, "") }
-	const told = "Defragmenting: up to 300Mi of the volume of demo-1 is used by files left over from a defragmentation"
+	const reported = "Defragmenting: up to 300Mi of the volume of demo-1 is used by files left over from a defragmentation"
 	scenarios{
 		"none if it finished in the same container": {
 			cluster: three("3.7.3", state.Copies{Begun: 300 * mib, Container: container}).Member(1, resting), ensures: []steps.Step{record(0)},
@@ -150,10 +150,10 @@ func TestDefragmentation_LeftoverFiles(t *testing.T) {
 		},
 		"a copy, when the container was another one": {
 			cluster: three("3.7.3", state.Copies{Left: 100 * mib, Begun: 200 * mib, Container: "former"}).Member(1, resting),
-			ensures: []steps.Step{record(300 * mib)}, pending: []string{told},
+			ensures: []steps.Step{record(300 * mib)}, pending: []string{reported},
 		},
 		"it is tried again while there is room": {
-			cluster: three("3.7.3", state.Copies{Left: 300 * mib}), step: defragment(statetest.Formed(3), 1), pending: []string{told},
+			cluster: three("3.7.3", state.Copies{Left: 300 * mib}), step: defragment(statetest.Formed(3), 1), pending: []string{reported},
 		},
 		"it is not retried if the database could no longer grow to its quota": {
 			cluster: three("3.7.3", state.Copies{Left: 3 << 30}),

@@ -42,8 +42,8 @@ func volumeGrowth(w *walk) {
 	} else {
 		w.recordSizeInSpec()
 	}
-	w.tellGrowth()
-	w.tellShrinking()
+	w.reportGrowth()
+	w.reportShrinking()
 }
 
 // automaticGrowth is the growth that is due. There is none while volumes are still being expanded. Growth that is
@@ -70,8 +70,8 @@ func (w *walk) automaticGrowth(size int64) growth {
 	return growth{}
 }
 
-// tellGrowth reports the expansions in progress, and what Kubernetes says about them.
-func (w *walk) tellGrowth() {
+// reportGrowth reports the expansions in progress, and what Kubernetes says about them.
+func (w *walk) reportGrowth() {
 	c := w.c
 	var waiting, failed, inUse []string
 	behind := false
@@ -96,7 +96,7 @@ func (w *walk) tellGrowth() {
 			failed = append(failed, one)
 		}
 	}
-	w.tellFailedGrowth(failed, inUse)
+	w.reportFailedGrowth(failed, inUse)
 	message := "Kubernetes is expanding volumes: " + abbreviate(waiting)
 	switch {
 	case len(waiting) == 0:
@@ -107,8 +107,8 @@ func (w *walk) tellGrowth() {
 	}
 }
 
-// tellFailedGrowth says what to do about volumes that the provider does not expand.
-func (w *walk) tellFailedGrowth(failed, inUse []string) {
+// reportFailedGrowth says what to do about volumes that the provider does not expand.
+func (w *walk) reportFailedGrowth(failed, inUse []string) {
 	if len(failed) > 0 {
 		field := "storage.size"
 		if maxSize(w.c) > 0 {
@@ -136,8 +136,8 @@ func (w *walk) recordSizeInSpec() {
 	}
 }
 
-// tellShrinking says why volumes stay larger than the spec asks for.
-func (w *walk) tellShrinking() {
+// reportShrinking says why volumes stay larger than the spec asks for.
+func (w *walk) reportShrinking() {
 	c := w.c
 	switch {
 	case growing(c) || maxSize(c) > 0:

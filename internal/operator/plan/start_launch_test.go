@@ -33,11 +33,11 @@ func TestRestarted_MatchesNextLaunch(t *testing.T) {
 			if !stops {
 				t.Fatalf("the step is %v, want a restart", plan.Next(c).Step)
 			}
-			told, restarts := plan.Restarted(c, step)
+			reported, restarts := plan.Restarted(c, step)
 			if !restarts {
 				t.Fatal("Restarted predicts no launch")
 			}
-			slot := told.Incarnation.Slot
+			slot := reported.Incarnation.Slot
 			after := cluster().NoPod(slot).Member(slot, func(m *state.Member) {
 				if step.Volume != "" {
 					m.Volume.Version = step.Version
@@ -47,7 +47,7 @@ func TestRestarted_MatchesNextLaunch(t *testing.T) {
 				after.Etcd.Serving, after.Etcd.Listed = false, false
 			}
 			d := plan.Next(after)
-			if diff := cmp.Diff(steps.Step(steps.StartMembers{Members: []steps.Launch{told}}), d.Step); diff != "" {
+			if diff := cmp.Diff(steps.Step(steps.StartMembers{Members: []steps.Launch{reported}}), d.Step); diff != "" {
 				t.Errorf("another launch is planned (-predicted +planned), blocked by %v:\n%s", d.Problems.Blockers(), diff)
 			}
 		})
@@ -72,8 +72,8 @@ func TestRestarted_NoLaunch(t *testing.T) {
 			if !deletes {
 				t.Fatalf("the step is %v, want the deletion of a Pod", plan.Next(c).Step)
 			}
-			if told, restarts := plan.Restarted(c, step); restarts {
-				t.Errorf("after %q, Restarted predicts the launch %+v", step, told)
+			if reported, restarts := plan.Restarted(c, step); restarts {
+				t.Errorf("after %q, Restarted predicts the launch %+v", step, reported)
 			}
 		})
 	}

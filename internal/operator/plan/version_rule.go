@@ -19,11 +19,11 @@ func versionEdit(w *walk) {
 		return
 	}
 	w.correctVersion()
-	w.tellCrashingVersion()
+	w.reportCrashingVersion()
 	if !c.Etcd.Listed {
 		return
 	}
-	w.tellOtherReleases()
+	w.reportOtherReleases()
 	for _, m := range c.Members {
 		if m.Pod == nil {
 			continue
@@ -36,9 +36,9 @@ func versionEdit(w *walk) {
 	}
 }
 
-// tellOtherReleases reports healthy members that run a different release than their image should contain. Something
+// reportOtherReleases reports healthy members that run a different release than their image should contain. Something
 // such as an admission webhook rewrites images, or an image is mislabeled.
-func (w *walk) tellOtherReleases() {
+func (w *walk) reportOtherReleases() {
 	var names []string
 	for _, m := range w.c.Members {
 		if m.Health == state.Healthy && state.Release(m.Probe.Version) != state.Release(m.Pod.Version) {
@@ -51,9 +51,9 @@ func (w *walk) tellOtherReleases() {
 	}
 }
 
-// tellCrashingVersion says how to fix a member that may be crashing because of its release, when the desired version is
-// a different minor version and cannot be applied: there is no quorum, or the member has not run with its own yet.
-func (w *walk) tellCrashingVersion() {
+// reportCrashingVersion says how to fix a member that may be crashing because of its release, when the desired version
+// is a different minor version and cannot be applied: there is no quorum, or the member has not run with its own yet.
+func (w *walk) reportCrashingVersion() {
 	wanted, until := w.c.Version(), "the cluster has quorum"
 	if w.c.Etcd.Listed {
 		until = "all members are serving"

@@ -369,15 +369,15 @@ func manual(s *v1alpha1.EtcdClusterSpec) {
 
 // Each attempt fails with another port, and at another time.
 func TestStatus_RepeatedFailureHasStableMessage(t *testing.T) {
-	told := func(port, at string) string {
+	reported := func(port, at string) string {
 		c := statetest.Formed(3).Build()
 		s := Of(c, plan.Next(c), reasons.Problems{reasons.Wait(v1alpha1.ReasonActionFailed, "remove "+
 			"member 1 at 192.0.2.2:2379: read tcp 192.0.2.1:"+port+"->192.0.2.2:2379: reset; x509: certificate has expired or is "+
 			"not yet valid: current time "+at+" is after 2026-11-21T12:00:00Z")}).Status
 		return meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionReady).Message
 	}
-	first := told("43210", "2026-11-21T12:00:01Z")
-	if again := told("43222", "2026-11-21T12:00:07Z"); first != again {
+	first := reported("43210", "2026-11-21T12:00:01Z")
+	if again := reported("43222", "2026-11-21T12:00:07Z"); first != again {
 		t.Errorf("the message changed from\n%s\nto\n%s", first, again)
 	}
 	if want := "at 192.0.2.2:2379: read tcp 192.0.2.1->192.0.2.2:2379: reset"; !strings.Contains(first, want) {

@@ -98,8 +98,8 @@ func (c clock) RoundTrip(req *http.Request) (*http.Response, error) {
 	if err != nil {
 		return resp, err //nolint:wrapcheck // as the transport gave it
 	}
-	if told, err := http.ParseTime(resp.Header.Get("Date")); err == nil {
-		offset := time.Until(told)
+	if serverTime, err := http.ParseTime(resp.Header.Get("Date")); err == nil {
+		offset := time.Until(serverTime)
 		if offset.Abs() < tolerated {
 			offset = 0
 		}

@@ -17,8 +17,8 @@ const (
 	notYet      = "no action is required yet"
 	// NothingUrgent is the advice next to a remark from the operator, which may recommend something.
 	NothingUrgent = "nothing urgent"
-	// AsTold is the advice to show when the message already contains the instructions.
-	AsTold = "follow the instructions in the message"
+	// SeeMessage is the advice to show when the message already contains the instructions.
+	SeeMessage = "follow the instructions in the message"
 	// fleeting is how long a problem is left out if it may clear by itself. Most changes cause some for a few seconds.
 	fleeting = 15 * time.Second
 )
@@ -32,14 +32,14 @@ func (c *Cluster) setHeadline(k Known, obj *v1alpha1.EtcdCluster) {
 	switch {
 	case !c.State.Serves():
 		since = available
-		c.tell(available)
+		c.setCause(available)
 		if explains(progressing, available) {
-			c.tell(progressing)
+			c.setCause(progressing)
 		}
 	case progressing.Reason != v1alpha1.ReasonAsSpecified || since.Status != metav1.ConditionTrue:
-		c.tell(progressing)
+		c.setCause(progressing)
 	case progressing.Message != since.Message:
-		c.tell(progressing)
+		c.setCause(progressing)
 		c.Advice = NothingUrgent
 	}
 	if !since.LastTransitionTime.IsZero() {
@@ -69,8 +69,8 @@ func (c *Cluster) forewarn(waits []v1alpha1.Wait, now time.Time) {
 	}
 }
 
-// tell copies the details of a condition.
-func (c *Cluster) tell(cond metav1.Condition) { c.Reason, c.Message = cond.Reason, cond.Message }
+// setCause copies the details of a condition.
+func (c *Cluster) setCause(cond metav1.Condition) { c.Reason, c.Message = cond.Reason, cond.Message }
 
 // explains reports whether the operator's current action or wait says more than that no client is served.
 func explains(progressing, available metav1.Condition) bool {
@@ -136,8 +136,8 @@ func (c *Cluster) callPerson(obj *v1alpha1.EtcdCluster, conditions map[string]me
 
 // callFor sets the message and advice from the most urgent wait, and lists the others.
 func (c *Cluster) callFor(waits []v1alpha1.Wait, action metav1.Condition) {
-	c.tell(action)
-	c.act(AsTold)
+	c.setCause(action)
+	c.act(SeeMessage)
 	if c.State == Working {
 		c.State = Waiting
 	}

@@ -22,11 +22,11 @@ type Quorum struct {
 // quorumOf returns the operator's counts or, if the operator is down, counts based on Pod readiness.
 func quorumOf(k Known, obj *v1alpha1.EtcdCluster, members []Member) Quorum {
 	var q Quorum
-	if told := obj.Status.Quorum; told != nil {
+	if reported := obj.Status.Quorum; reported != nil {
 		q = Quorum{
-			Voters: ptr.Deref(told.Voters, 0), Healthy: ptr.Deref(told.Healthy, 0),
-			Required: ptr.Deref(told.Required, 0), Tolerance: ptr.Deref(told.FailureTolerance, 0),
-			Majority: majorityPlace(told),
+			Voters: ptr.Deref(reported.Voters, 0), Healthy: ptr.Deref(reported.Healthy, 0),
+			Required: ptr.Deref(reported.Required, 0), Tolerance: ptr.Deref(reported.FailureTolerance, 0),
+			Majority: majorityPlace(reported),
 		}
 	}
 	if _, silent := silentSince(k, obj); !silent {

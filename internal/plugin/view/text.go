@@ -46,7 +46,7 @@ func (c Cluster) writeAnswer(b *strings.Builder, now time.Time, width int) {
 			call = "  ACT BEFORE " + Moment(*c.ActBefore, now) + ": "
 		}
 		fold(b, call, c.Message, now, width)
-		if c.Advice != AsTold {
+		if c.Advice != SeeMessage {
 			fold(b, strings.Repeat(" ", len(call)), strings.ToUpper(c.Advice[:1])+c.Advice[1:], now, width)
 		}
 		for _, also := range c.Also {

@@ -185,10 +185,12 @@ func (p Page) cause(message string) string {
 }
 
 // Advises reports whether there is advice beyond the message.
-func (p Page) Advises(c view.Cluster) bool { return c.Act && c.Advice != view.AsTold }
+func (p Page) Advises(c view.Cluster) bool { return c.Act && c.Advice != view.SeeMessage }
 
-// Told reports whether the headline already contains the whole message.
-func (p Page) Told(c view.Cluster) bool { return c.Act && p.cause(c.Message) == p.Plain(c.Message) }
+// InHeadline reports whether the headline already contains the whole message.
+func (p Page) InHeadline(c view.Cluster) bool {
+	return c.Act && p.cause(c.Message) == p.Plain(c.Message)
+}
 
 // capital begins a sentence. A name, such as demo-0 and etcd, stays as it is.
 func capital(text string) string {

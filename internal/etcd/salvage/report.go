@@ -11,8 +11,8 @@ import (
 // terminationLog is what the kubelet shows as the termination message of a container.
 const terminationLog = "/dev/termination-log"
 
-// Tell writes the report to the log and to the container's termination message, where the operator reads it.
-func Tell(report any) error {
+// WriteReport writes the report to the log and to the container's termination message, where the operator reads it.
+func WriteReport(report any) error {
 	content, err := json.Marshal(report)
 	if err != nil {
 		return fmt.Errorf("encode the report: %w", err)
