@@ -93,6 +93,6 @@ func (m *Metrics) leftAlone(cluster client.ObjectKey) {
 	all.set(clusterCondition, 1, v1alpha1.ConditionReady, "False")
 	all.set(clusterCondition, 1, v1alpha1.ConditionAvailable, "Unknown")
 	all.set(clusterBlocked, 1, v1alpha1.ReasonInvalidSpec)
-	all.set(clusterNeedsPerson, 1, v1alpha1.ReasonInvalidSpec)
+	all.set(clusterNeedsAction, 1, v1alpha1.ReasonInvalidSpec)
 	m.measured.Keep(cluster.String(), all)
 }

@@ -25,7 +25,7 @@ var (
 	clusterPaused      = clusterGauge("cluster_paused", "1 if spec.paused is set.")
 	clusterAsleep      = clusterGauge("cluster_hibernated", "1 if spec.hibernated is set and in effect.")
 	clusterBlocked     = clusterGauge("cluster_blocked", "1 for each reason that blocks the operator.", "reason")
-	clusterNeedsPerson = clusterGauge("cluster_needs_person",
+	clusterNeedsAction = clusterGauge("cluster_needs_person",
 		"1 for each blocking reason that requires action from an administrator.", "reason")
 	clusterCondition = clusterGauge("cluster_condition",
 		"1 for each status condition, labeled with its status: True, False or Unknown.", "condition", "status")
@@ -135,7 +135,7 @@ func (m measures) setBlocked(blockers reasons.Problems, waits []v1alpha1.Wait) {
 	for _, b := range blockers {
 		m.set(clusterBlocked, 1, b.Reason)
 		if reasons.Of(b.Reason).NeedsAction && b.In(waits) {
-			m.set(clusterNeedsPerson, 1, b.Reason)
+			m.set(clusterNeedsAction, 1, b.Reason)
 		}
 	}
 }

@@ -80,8 +80,8 @@ func (c *Cluster) DataDiffers() bool {
 	return slices.ContainsFunc(c.Etcd.Alarms, func(a Alarm) bool { return a.Means().DataDiffers })
 }
 
-// NobodyNamed reports whether a corruption alarm names no member. etcd 3.5 never names one
+// NoMemberNamed reports whether a corruption alarm names no member. etcd 3.5 never names one
 // (server/etcdserver/corrupt.go), and later versions name one only if a majority agrees.
-func (c *Cluster) NobodyNamed() bool {
+func (c *Cluster) NoMemberNamed() bool {
 	return slices.ContainsFunc(c.Etcd.Alarms, func(a Alarm) bool { return a.Means().DataDiffers && a.ID == 0 })
 }

@@ -132,7 +132,7 @@ func closeClientServices(ctx context.Context, w *writer) error {
 		if !w.keepsForClients(svc) {
 			continue
 		}
-		err := w.uncached().change(ctx, svc, svc.UID, func() { svc.Spec.Selector = metadata.NobodySelector(w.cluster.Name) })
+		err := w.uncached().change(ctx, svc, svc.UID, func() { svc.Spec.Selector = metadata.NoPodSelector(w.cluster.Name) })
 		if client.IgnoreNotFound(err) != nil {
 			return err
 		}

@@ -324,7 +324,7 @@ func TestSwitchCluster_ClosesServicesUntilFormed(t *testing.T) {
 		return names
 	}
 	e := w.operator
-	cached := closedInCache{e.Client, metadata.NobodySelector(cluster.Name)}
+	cached := closedInCache{e.Client, metadata.NoPodSelector(cluster.Name)}
 	err := switchCluster(t.Context(), &writer{Client: cached, live: e.Live, expect: e.Expect, cluster: c.Object}, c)
 	if err != nil {
 		t.Fatal(err)

@@ -23,7 +23,7 @@ func majorityReady(c *state.Cluster) bool {
 // corrupt reports whether the member is known to be corrupt: an alarm names it, or names no member while its hash
 // differs, and a majority of the voters without it has identical data.
 func corrupt(c *state.Cluster, m state.Member) bool {
-	return (c.CalledCorrupt(m.ID) || c.NobodyNamed() && c.HoldsOther(m)) && majorityAgrees(c)
+	return (c.CalledCorrupt(m.ID) || c.NoMemberNamed() && c.HoldsOther(m)) && majorityAgrees(c)
 }
 
 func majorityAgrees(c *state.Cluster) bool { return c.Agreeing() >= quorum.Majority(len(c.Voters())) }

@@ -45,7 +45,7 @@ func (c *Cluster) setHeadline(k Known, obj *v1alpha1.EtcdCluster) {
 	if !since.LastTransitionTime.IsZero() {
 		c.Since = ptr.To(since.LastTransitionTime.Time)
 	}
-	c.callPerson(obj, conditions)
+	c.setAction(obj, conditions)
 	if quiet, silent := silentSince(k, obj); silent {
 		c.unwatch(k, quiet)
 	}
@@ -118,8 +118,8 @@ func state(obj *v1alpha1.EtcdCluster, conditions map[string]metav1.Condition) St
 	}
 }
 
-// callPerson sets the required action from the ActionRequired condition.
-func (c *Cluster) callPerson(obj *v1alpha1.EtcdCluster, conditions map[string]metav1.Condition) {
+// setAction sets the required action from the ActionRequired condition.
+func (c *Cluster) setAction(obj *v1alpha1.EtcdCluster, conditions map[string]metav1.Condition) {
 	switch action := conditions[v1alpha1.ConditionActionRequired]; {
 	case ptr.Deref(obj.Status.ObservedGeneration, 0) < obj.Generation:
 		c.Advice = "wait for the operator to process the latest change"

@@ -136,8 +136,8 @@ func VoterSelector(cluster string) labels.Set {
 	return labels.Set{LabelCluster: cluster, ComponentLabel: ComponentMember, LabelRole: RoleVoter}
 }
 
-// NobodySelector selects no Pod. A Service without any selector would keep its last endpoints.
-func NobodySelector(cluster string) labels.Set {
+// NoPodSelector selects no Pod. A Service without any selector would keep its last endpoints.
+func NoPodSelector(cluster string) labels.Set {
 	return labels.Set{LabelCluster: cluster, ComponentLabel: ComponentClientService}
 }
 
