@@ -81,11 +81,11 @@ func (r *recorded) requireOnlyRecords() {
 			}
 		}
 	}
-	var claims corev1.PersistentVolumeClaimList
-	if err := r.api.List(r.t.Context(), &claims); err != nil {
+	var pvcs corev1.PersistentVolumeClaimList
+	if err := r.api.List(r.t.Context(), &pvcs); err != nil {
 		r.t.Fatal(err)
 	}
-	for _, now := range claims.Items {
+	for _, now := range pvcs.Items {
 		before := r.claims[now.Name].DeepCopy()
 		delete(before.Labels, metadata.InstanceLabel) // the PVC has no owner
 		member.RecordSizeInSpec(before, before.Spec.Resources.Requests.Storage().Value())

@@ -49,10 +49,10 @@ func TestBootstrap_WebhookTimeout(t *testing.T) {
 	obj.Namespace, obj.Name, obj.Spec.Replicas = "shop", "demo", new(int32(5))
 	o := newOperator(t, obj)
 	var ctx expiring
-	claims := 0
+	pvcs := 0
 	o.api.Before = func(ctx2 context.Context, _ client.WithWatch, verb string, obj client.Object) error {
 		if _, isClaim := obj.(*corev1.PersistentVolumeClaim); isClaim && verb == "create" {
-			if claims++; ctx.Err() == nil {
+			if pvcs++; ctx.Err() == nil {
 				close(ctx.over)
 			}
 			return apierrors.NewInternalError(errors.New(`failed calling webhook "policy": context deadline exceeded`))
@@ -72,7 +72,7 @@ func TestBootstrap_WebhookTimeout(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if claims == 0 {
+	if pvcs == 0 {
 		t.Fatal("no PVC creation was attempted")
 	}
 	var latch corev1.ConfigMap

@@ -52,13 +52,13 @@ func clustersOnNode(reader client.Reader) handler.MapFunc {
 				requests = append(requests, clusterOfLabel(ctx, &pods.Items[i])...)
 			}
 		}
-		var claims corev1.PersistentVolumeClaimList
-		if err := reader.List(ctx, &claims); err != nil {
+		var pvcs corev1.PersistentVolumeClaimList
+		if err := reader.List(ctx, &pvcs); err != nil {
 			return requests
 		}
-		for i := range claims.Items {
-			if claims.Items[i].Annotations[metadata.AnnotationNode] == node.GetName() {
-				requests = append(requests, clusterOfLabel(ctx, &claims.Items[i])...)
+		for i := range pvcs.Items {
+			if pvcs.Items[i].Annotations[metadata.AnnotationNode] == node.GetName() {
+				requests = append(requests, clusterOfLabel(ctx, &pvcs.Items[i])...)
 			}
 		}
 		return requests
@@ -85,12 +85,12 @@ func clusterOfDisk(reader client.Reader) handler.MapFunc {
 		if !ok || pv.Spec.ClaimRef == nil {
 			return nil
 		}
-		var claim corev1.PersistentVolumeClaim
+		var pvc corev1.PersistentVolumeClaim
 		key := client.ObjectKey{Namespace: pv.Spec.ClaimRef.Namespace, Name: pv.Spec.ClaimRef.Name}
-		if err := reader.Get(ctx, key, &claim); err != nil {
+		if err := reader.Get(ctx, key, &pvc); err != nil {
 			return nil // not our PVC: only ours are cached
 		}
-		return clusterOfLabel(ctx, &claim)
+		return clusterOfLabel(ctx, &pvc)
 	}
 }
 

@@ -26,12 +26,12 @@ func budgetChanged() predicate.Predicate {
 	})
 }
 
-// claimChanged filters out updates that change only whether a PVC is in use.
-func claimChanged() predicate.Predicate {
-	return changed(func(claim *corev1.PersistentVolumeClaim) any {
-		kept := *claim
+// pvcChanged filters out updates that change only whether a PVC is in use.
+func pvcChanged() predicate.Predicate {
+	return changed(func(pvc *corev1.PersistentVolumeClaim) any {
+		kept := *pvc
 		kept.ResourceVersion = ""
-		kept.Status.Conditions = slices.DeleteFunc(slices.Clone(claim.Status.Conditions),
+		kept.Status.Conditions = slices.DeleteFunc(slices.Clone(pvc.Status.Conditions),
 			func(c corev1.PersistentVolumeClaimCondition) bool {
 				return c.Type == corev1.PersistentVolumeClaimUnused
 			})

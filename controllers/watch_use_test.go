@@ -63,7 +63,7 @@ func TestPVCChanged_IgnoresUnusedCondition(t *testing.T) {
 			add(before, corev1.PersistentVolumeClaimResizing)
 			after := before.DeepCopy()
 			row.change(after)
-			if got := claimChanged().Update(event.UpdateEvent{ObjectOld: before, ObjectNew: after}); got != row.want {
+			if got := pvcChanged().Update(event.UpdateEvent{ObjectOld: before, ObjectNew: after}); got != row.want {
 				t.Errorf("triggers a reconcile: %t, want %t", got, row.want)
 			}
 		})

@@ -84,10 +84,10 @@ func (p *plugin) keepsData(ctx context.Context, pod *corev1.Pod, cluster string)
 		if volume.PersistentVolumeClaim == nil {
 			continue
 		}
-		var claim corev1.PersistentVolumeClaim
-		err := p.source.Client.Get(ctx, p.key(volume.PersistentVolumeClaim.ClaimName), &claim)
-		if apierrors.IsNotFound(err) || err == nil && (claim.DeletionTimestamp != nil ||
-			claim.Status.Phase == corev1.ClaimLost) {
+		var pvc corev1.PersistentVolumeClaim
+		err := p.source.Client.Get(ctx, p.key(volume.PersistentVolumeClaim.ClaimName), &pvc)
+		if apierrors.IsNotFound(err) || err == nil && (pvc.DeletionTimestamp != nil ||
+			pvc.Status.Phase == corev1.ClaimLost) {
 			return fmt.Errorf("the volume of %s is lost or is being deleted, so it could not start again. Nothing "+
 				"was changed. To replace it, run kubectl quorate replace %s %s", pod.Name, cluster, pod.Name)
 		}

@@ -24,13 +24,13 @@ import (
 )
 
 // memberPod is the Pod of demo-1 with its data on the PVC, or ephemeral storage if none is given.
-func memberPod(uid types.UID, claim string) *corev1.Pod {
+func memberPod(uid types.UID, pvc string) *corev1.Pod {
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
 		Namespace: "shop", Name: "demo-1", UID: uid, Labels: metadata.Selector("demo"),
 	}}
-	if claim != "" {
+	if pvc != "" {
 		pod.Spec.Volumes = []corev1.Volume{{Name: "data", VolumeSource: corev1.VolumeSource{
-			PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim},
+			PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: pvc},
 		}}}
 	}
 	pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}

@@ -116,10 +116,10 @@ func (p *plugin) readAround(ctx context.Context, s *importer.Source) {
 			s.SecretKeys[name] = slices.Sorted(maps.Keys(secret.Data))
 		}
 	}
-	var claims corev1.PersistentVolumeClaimList
+	var pvcs corev1.PersistentVolumeClaimList
 	var policies networkingv1.NetworkPolicyList
-	p.optional(p.source.Client.List(ctx, &claims, client.InNamespace(p.namespace)))
-	s.Claims = claims.Items
+	p.optional(p.source.Client.List(ctx, &pvcs, client.InNamespace(p.namespace)))
+	s.PVCs = pvcs.Items
 	for _, list := range []client.ObjectList{
 		&policies, &corev1.PodList{}, &policyv1.PodDisruptionBudgetList{}, &v1alpha1.EtcdClusterList{},
 	} {

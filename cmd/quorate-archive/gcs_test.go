@@ -24,7 +24,7 @@ func TestGCS_ReloadsKey(t *testing.T) {
 			t.Errorf("%s comes without a signed token", r.URL)
 			return
 		}
-		if claims, _ := base64.RawURLEncoding.DecodeString(parts[1]); !bytes.Contains(claims, []byte("renewed@test")) {
+		if pvcs, _ := base64.RawURLEncoding.DecodeString(parts[1]); !bytes.Contains(pvcs, []byte("renewed@test")) {
 			w.WriteHeader(http.StatusUnauthorized)
 			return
 		}

@@ -12,13 +12,13 @@ import (
 // What the API server of Kubernetes 1.37 answers.
 func TestOfError_CauseAndFix(t *testing.T) {
 	t.Parallel()
-	pods, claims := schema.GroupResource{Resource: "pods"}, schema.GroupResource{Resource: "persistentvolumeclaims"}
+	pods, pvcs := schema.GroupResource{Resource: "pods"}, schema.GroupResource{Resource: "persistentvolumeclaims"}
 	for name, test := range map[string]struct {
 		err  error
 		want string
 	}{
 		"a quota": {
-			err: apierrors.NewForbidden(claims, "demo-1", errors.New(
+			err: apierrors.NewForbidden(pvcs, "demo-1", errors.New(
 				"exceeded quota: team-a, requested: requests.storage=8Gi, used: requests.storage=16Gi, limited: "+
 					"requests.storage=20Gi")),
 			want: "ResourceQuota team-a is exceeded (limit: requests.storage=20Gi, used: requests.storage=16Gi, " +

@@ -29,8 +29,8 @@ func memberWorld(t *testing.T) *world {
 	c := kept.Cluster
 	latch := records.NewLatch(c, 1, "token-1", 3, statetest.Version)
 	latch.Launched = []uint64{records.LatchMembers(c, latch)[0].MemberID}
-	pod, claim := podOf(c, 0, kept.Trust().Name), member.Volume(c, records.LatchMembers(c, latch)[0])
-	return newWorld(t, kept).create(pod, claim, records.Latch(c, latch))
+	pod, pvc := podOf(c, 0, kept.Trust().Name), member.Volume(c, records.LatchMembers(c, latch)[0])
+	return newWorld(t, kept).create(pod, pvc, records.Latch(c, latch))
 }
 
 func (w *world) pod() *corev1.Pod {
@@ -44,12 +44,12 @@ func (w *world) pod() *corev1.Pod {
 
 func (w *world) recordedVersion(c *state.Cluster) string {
 	w.t.Helper()
-	var claim corev1.PersistentVolumeClaim
+	var pvc corev1.PersistentVolumeClaim
 	key := client.ObjectKey{Namespace: "shop", Name: c.Members[0].Volume.Name}
-	if err := w.api.Get(w.t.Context(), key, &claim); err != nil {
+	if err := w.api.Get(w.t.Context(), key, &pvc); err != nil {
 		w.t.Fatal(err)
 	}
-	return claim.Annotations[metadata.AnnotationVersion]
+	return pvc.Annotations[metadata.AnnotationVersion]
 }
 
 func (w *world) patch(c *state.Cluster, version string) error {

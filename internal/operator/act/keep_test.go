@@ -128,10 +128,10 @@ func TestApplyOwners_ClusterDeletedMeanwhile(t *testing.T) {
 			kept := managed(t)
 			kept.Cluster.Spec.Storage.ReclaimPolicy = ptr.To(v1alpha1.ReclaimDelete)
 			l := records.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version)
-			claim, latch := member.Volume(kept.Cluster, records.LatchMembers(kept.Cluster, l)[0]), records.Latch(kept.Cluster, l)
-			claim.OwnerReferences, latch.OwnerReferences = nil, nil
-			w := newWorld(t, kept).create(claim, latch)
-			w.operator.Client = asBefore{w.api, claim.DeepCopy(), latch.DeepCopy()}
+			pvc, latch := member.Volume(kept.Cluster, records.LatchMembers(kept.Cluster, l)[0]), records.Latch(kept.Cluster, l)
+			pvc.OwnerReferences, latch.OwnerReferences = nil, nil
+			w := newWorld(t, kept).create(pvc, latch)
+			w.operator.Client = asBefore{w.api, pvc.DeepCopy(), latch.DeepCopy()}
 			c := w.observe()
 			w.api.Before = func(ctx context.Context, behind client.WithWatch, _ string, _ client.Object) error {
 				switch write--; write {
@@ -143,7 +143,7 @@ func TestApplyOwners_ClusterDeletedMeanwhile(t *testing.T) {
 				return nil
 			}
 			observeAgain.check(t, w.do(c, steps.ApplyOwners{Owned: true}))
-			for _, o := range []client.Object{claim, latch} {
+			for _, o := range []client.Object{pvc, latch} {
 				if err := w.api.Get(t.Context(), client.ObjectKeyFromObject(o), o); err != nil {
 					t.Fatal(err)
 				}

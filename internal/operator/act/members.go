@@ -131,9 +131,9 @@ func startMember(ctx context.Context, w *writer, l steps.Launch) (created bool, 
 		if err := usable(ctx, w, l); err != nil {
 			return true, err
 		}
-		claim := &corev1.PersistentVolumeClaim{}
-		claim.Namespace, claim.Name = w.cluster.Namespace, l.Volume
-		err := w.change(ctx, claim, l.VolumeUID, func() { member.RecordVersion(claim, l.Incarnation.Version) })
+		pvc := &corev1.PersistentVolumeClaim{}
+		pvc.Namespace, pvc.Name = w.cluster.Namespace, l.Volume
+		err := w.change(ctx, pvc, l.VolumeUID, func() { member.RecordVersion(pvc, l.Incarnation.Version) })
 		if err != nil {
 			return true, err
 		}
@@ -158,11 +158,11 @@ func launchedPod(c *v1alpha1.EtcdCluster, l steps.Launch) *corev1.Pod {
 // the member.) The PVC must also belong to the cluster of the latch: after a recovery, members of the lost cluster must
 // not start alongside the new one, and their PVCs are retired only a moment later.
 func usable(ctx context.Context, w *writer, l steps.Launch) error {
-	claim, latch, err := claimAndLatch(ctx, w, l.Volume)
+	pvc, latch, err := pvcAndLatch(ctx, w, l.Volume)
 	if err != nil {
 		return err
 	}
-	v, err := member.ParseVolume(w.cluster.Name, claim)
+	v, err := member.ParseVolume(w.cluster.Name, pvc)
 	if err != nil {
 		return fmt.Errorf("read the annotations of the PVC: %w", err)
 	}
@@ -178,19 +178,19 @@ func usable(ctx context.Context, w *writer, l steps.Launch) error {
 	return nil
 }
 
-// claimAndLatch reads both live and at once: the end of a Pod has just made the API server busy.
-func claimAndLatch(ctx context.Context, w *writer, volume string) (*corev1.PersistentVolumeClaim, state.Latch, error) {
-	var claim corev1.PersistentVolumeClaim
+// pvcAndLatch reads both live and at once: the end of a Pod has just made the API server busy.
+func pvcAndLatch(ctx context.Context, w *writer, volume string) (*corev1.PersistentVolumeClaim, state.Latch, error) {
+	var pvc corev1.PersistentVolumeClaim
 	var cm corev1.ConfigMap
-	var claimErr, latchErr error
+	var pvcErr, latchErr error
 	var reads sync.WaitGroup
-	reads.Go(func() { claimErr = w.live.Get(ctx, clientKey(w.cluster.Namespace, volume), &claim) })
+	reads.Go(func() { pvcErr = w.live.Get(ctx, clientKey(w.cluster.Namespace, volume), &pvc) })
 	reads.Go(func() {
 		latchErr = w.live.Get(ctx, clientKey(w.cluster.Namespace, metadata.LatchName(w.cluster.Name)), &cm)
 	})
 	reads.Wait()
-	if claimErr != nil {
-		return nil, state.Latch{}, fmt.Errorf("read PVC %s: %w", volume, claimErr)
+	if pvcErr != nil {
+		return nil, state.Latch{}, fmt.Errorf("read PVC %s: %w", volume, pvcErr)
 	}
 	if latchErr != nil {
 		return nil, state.Latch{}, fmt.Errorf("read the latch ConfigMap: %w", latchErr)
@@ -199,7 +199,7 @@ func claimAndLatch(ctx context.Context, w *writer, volume string) (*corev1.Persi
 	if err != nil {
 		return nil, state.Latch{}, fmt.Errorf("parse the latch ConfigMap: %w", err)
 	}
-	return &claim, latch, nil
+	return &pvc, latch, nil
 }
 
 // ownedByOther turns AlreadyExists into ErrConflict when the object that exists is not the cluster's.
@@ -259,10 +259,10 @@ func deleteVolume(ctx context.Context, w *writer, c *state.Cluster, s steps.Dele
 	}
 	for _, v := range candidates {
 		if v.UID == s.UID {
-			claim := &corev1.PersistentVolumeClaim{}
-			claim.Namespace, claim.Name, claim.UID = c.Object.Namespace, v.Name, v.UID
-			claim.ResourceVersion = v.ResourceVersion
-			return w.remove(ctx, claim)
+			pvc := &corev1.PersistentVolumeClaim{}
+			pvc.Namespace, pvc.Name, pvc.UID = c.Object.Namespace, v.Name, v.UID
+			pvc.ResourceVersion = v.ResourceVersion
+			return w.remove(ctx, pvc)
 		}
 	}
 	return fmt.Errorf("PVC %s: %w", s.Name, errChanged)

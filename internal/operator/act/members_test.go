@@ -50,7 +50,7 @@ func TestStartMembers_PVCRejectedOrSlow(t *testing.T) {
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
 			w.api.Before = func(call context.Context, _ client.WithWatch, verb string, obj client.Object) error {
-				if _, claim := obj.(*corev1.PersistentVolumeClaim); !claim || !strings.HasPrefix(obj.GetName(), "demo-0") {
+				if _, pvc := obj.(*corev1.PersistentVolumeClaim); !pvc || !strings.HasPrefix(obj.GetName(), "demo-0") {
 					return call.Err()
 				}
 				if clock = clock.Add(tc.after); tc.over {
@@ -112,9 +112,9 @@ func TestStartMembers_ReportsUnlabeledPVC(t *testing.T) {
 	w := launchedWorld(t)
 	c := w.observe()
 	step := plan.Next(c).Step.(steps.StartMembers) //nolint:forcetypeassert // the test above requires it
-	claim := member.Volume(c.Object, step.Members[0].Incarnation)
-	claim.Labels = nil
-	w.create(claim)
+	pvc := member.Volume(c.Object, step.Members[0].Incarnation)
+	pvc.Labels = nil
+	w.create(pvc)
 	err := w.operator.Do(t.Context(), c, step)
 	want := "is missing the label quorate.dev/cluster=demo: restore it if the object belongs to this cluster, otherwise delete or rename it"
 	if !errors.Is(err, ErrConflict) || !strings.Contains(err.Error(), want) {

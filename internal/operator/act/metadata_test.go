@@ -16,8 +16,8 @@ import (
 func TestApplyMetadata_UpdatesSecretsLatchAndPVCs(t *testing.T) {
 	kept := managed(t)
 	latch := records.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version)
-	claim := member.Volume(kept.Cluster, records.LatchMembers(kept.Cluster, latch)[0])
-	w := newWorld(t, kept).create(records.Latch(kept.Cluster, latch), claim)
+	pvc := member.Volume(kept.Cluster, records.LatchMembers(kept.Cluster, latch)[0])
+	w := newWorld(t, kept).create(records.Latch(kept.Cluster, latch), pvc)
 	rests := func() {
 		t.Helper()
 		w.api.Writes = nil
@@ -33,7 +33,7 @@ func TestApplyMetadata_UpdatesSecretsLatchAndPVCs(t *testing.T) {
 		}
 		for _, write := range []string{
 			"update Secret demo-peer-ca", "update Secret demo-client-tls", "patch ConfigMap demo-latch",
-			"patch PersistentVolumeClaim " + claim.Name,
+			"patch PersistentVolumeClaim " + pvc.Name,
 		} {
 			if !slices.Contains(w.api.Writes, write) {
 				t.Errorf("%v: no %s among %v", labels, write, w.api.Writes)

@@ -87,8 +87,8 @@ func setOwners(ctx context.Context, w *writer, c *state.Cluster, owned bool) err
 		if err := allowed(); err != nil {
 			return err
 		}
-		errs = append(errs, changeVolume(ctx, w, v.Name, func(claim *corev1.PersistentVolumeClaim) {
-			metadata.SetDataOwner(claim, w.cluster, owned)
+		errs = append(errs, changeVolume(ctx, w, v.Name, func(pvc *corev1.PersistentVolumeClaim) {
+			metadata.SetDataOwner(pvc, w.cluster, owned)
 		}))
 	}
 	if c.Latch != nil {

@@ -71,7 +71,7 @@ func newLostWorld(t *testing.T, crash int) *lostWorld {
 		if w.writes++; w.writes == w.crash {
 			return errCrash
 		}
-		if _, claim := obj.(*corev1.PersistentVolumeClaim); claim && verb == "delete" {
+		if _, pvc := obj.(*corev1.PersistentVolumeClaim); pvc && verb == "delete" {
 			t.Errorf("PVC %s was deleted", obj.GetName())
 		}
 		return nil
@@ -186,14 +186,14 @@ func (w *lostWorld) recover() state.QuorumLoss {
 // former returns the volumes of the lost cluster that are not marked as retired.
 func (w *lostWorld) former() []string {
 	w.t.Helper()
-	var claim corev1.PersistentVolumeClaim
-	if err := w.api.Get(w.t.Context(), client.ObjectKeyFromObject(w.survivor), &claim); err != nil {
+	var pvc corev1.PersistentVolumeClaim
+	if err := w.api.Get(w.t.Context(), client.ObjectKeyFromObject(w.survivor), &pvc); err != nil {
 		w.t.Fatalf("the survivor's volume: %v", err)
 	}
-	if claim.Annotations[metadata.AnnotationRetired] == "true" {
+	if pvc.Annotations[metadata.AnnotationRetired] == "true" {
 		return nil
 	}
-	return []string{claim.Name}
+	return []string{pvc.Name}
 }
 
 func (w *lostWorld) agree(loss state.QuorumLoss) {

@@ -51,7 +51,7 @@ func TestMembership_OrderOfKubernetesWrites(t *testing.T) {
 	b := statetest.Formed(3)
 	remove := steps.RemoveMember{Name: "demo-2", ID: b.ID(2)}
 	promote := steps.Promote{Name: "demo-2", ID: b.ID(2), PodUID: "uid-demo-2"}
-	claim := b.Build().Members[2].Volume.Name
+	pvc := b.Build().Members[2].Volume.Name
 	refused := errors.New("unhealthy cluster")
 	for name, row := range map[string]struct {
 		step          steps.Step
@@ -60,10 +60,10 @@ func TestMembership_OrderOfKubernetesWrites(t *testing.T) {
 		before, inAll []string
 	}{
 		"a removed member's volume is retired, then its Pod deleted": {
-			step: remove, inAll: []string{"patch PersistentVolumeClaim " + claim, "delete Pod demo-2"},
+			step: remove, inAll: []string{"patch PersistentVolumeClaim " + pvc, "delete Pod demo-2"},
 		},
 		"a rebound volume is retired too": {
-			step: remove, rebound: true, inAll: []string{"patch PersistentVolumeClaim " + claim, "delete Pod demo-2"},
+			step: remove, rebound: true, inAll: []string{"patch PersistentVolumeClaim " + pvc, "delete Pod demo-2"},
 		},
 		"nothing is written if etcd refuses the removal": {step: remove, answer: refused},
 		"a learner's Pod is labeled as a voter before the promotion": {
@@ -103,10 +103,10 @@ func TestRemoveMember_RecordedBeforeConfirmation(t *testing.T) {
 	if err != nil || left != removal {
 		t.Errorf("the remaining step is %#v (%v), want %#v", left, err, removal)
 	}
-	var claim corev1.PersistentVolumeClaim
+	var pvc corev1.PersistentVolumeClaim
 	key := client.ObjectKey{Namespace: statetest.Namespace, Name: c.Members[2].Volume.Name}
-	if err := api.Get(t.Context(), key, &claim); err != nil || claim.Annotations[metadata.AnnotationRetiring] == "" {
-		t.Errorf("the PVC has the annotations %v (%v), want it marked as retiring", claim.Annotations, err)
+	if err := api.Get(t.Context(), key, &pvc); err != nil || pvc.Annotations[metadata.AnnotationRetiring] == "" {
+		t.Errorf("the PVC has the annotations %v (%v), want it marked as retiring", pvc.Annotations, err)
 	}
 }
 

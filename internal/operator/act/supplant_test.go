@@ -23,9 +23,9 @@ func TestSupplantCA_OnlyIfNoPodTrustsIt(t *testing.T) {
 	kept.Authorities[state.PeerSide] = a
 	latch := records.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version)
 	latch.Launched = []uint64{records.LatchMembers(kept.Cluster, latch)[0].MemberID}
-	claim := member.Volume(kept.Cluster, records.LatchMembers(kept.Cluster, latch)[0])
+	pvc := member.Volume(kept.Cluster, records.LatchMembers(kept.Cluster, latch)[0])
 	trusting := func(trust string) *world {
-		return newWorld(t, kept).create(podOf(kept.Cluster, 0, trust), claim.DeepCopy(), records.Latch(kept.Cluster, latch))
+		return newWorld(t, kept).create(podOf(kept.Cluster, 0, trust), pvc.DeepCopy(), records.Latch(kept.Cluster, latch))
 	}
 	outdated := trusting(former.Name).create(former)
 	seen := outdated.observe()

@@ -68,10 +68,10 @@ func editedWorld(t *testing.T) *world {
 	latch := records.NewLatch(c, 1, "token-1", 1, statetest.Version)
 	in := records.LatchMembers(c, latch)[0]
 	latch.Formed, latch.Launched = true, []uint64{in.MemberID}
-	claim, pod := member.Volume(c, in), member.Pod(c, in, state.Start{Voter: true})
-	claim.UID, claim.Spec.VolumeName, claim.Status.Phase = "uid-claim", "pv-0", corev1.ClaimBound
-	member.RecordStarted(claim, in.ClusterID)
-	member.RecordPlacement(claim, "pv-0", "node-0")
+	pvc, pod := member.Volume(c, in), member.Pod(c, in, state.Start{Voter: true})
+	pvc.UID, pvc.Spec.VolumeName, pvc.Status.Phase = "uid-claim", "pv-0", corev1.ClaimBound
+	member.RecordStarted(pvc, in.ClusterID)
+	member.RecordPlacement(pvc, "pv-0", "node-0")
 	member.Seal(pod, in, 0)
 	pod.UID, pod.Status = "uid-demo-0", corev1.PodStatus{
 		Phase: corev1.PodRunning, PodIP: "10.0.0.1",
@@ -81,7 +81,7 @@ func editedWorld(t *testing.T) *world {
 		}},
 	}
 	edit(c, corev1.TaintEffectNoSchedule)
-	w := &world{t: t, kept: kept, api: kubetest.New(t, c.DeepCopy(), claim, pod, records.Latch(c, latch),
+	w := &world{t: t, kept: kept, api: kubetest.New(t, c.DeepCopy(), pvc, pod, records.Latch(c, latch),
 		network.PeerService(c), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: c.Namespace}},
 		&corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: "pv-0"}})}
 	clock := func() time.Time { return now }

@@ -38,15 +38,15 @@ func (e *Executor) resizeVolumes(ctx context.Context, w *writer, c *state.Cluste
 	}
 	size := member.Bytes(w.cluster, s.Size)
 	var errs, refused []error
-	for _, claim := range s.Claims {
+	for _, target := range s.PVCs {
 		pvc := &corev1.PersistentVolumeClaim{}
-		pvc.Namespace, pvc.Name = w.cluster.Namespace, claim.Name
-		err := w.change(ctx, pvc, claim.UID, func() {
-			member.Grow(pvc, size, s.Full, lastExit(c, claim.Name, now))
+		pvc.Namespace, pvc.Name = w.cluster.Namespace, target.Name
+		err := w.change(ctx, pvc, target.UID, func() {
+			member.Grow(pvc, size, s.Full, lastExit(c, target.Name, now))
 			member.RecordSizeInSpec(pvc, s.SizeInSpec)
 		})
 		if apierrors.IsForbidden(err) || apierrors.IsInvalid(err) {
-			refused = append(refused, growthRefused(w.cluster, s, claim, err))
+			refused = append(refused, growthRefused(w.cluster, s, target, err))
 		} else {
 			errs = append(errs, err)
 		}
@@ -61,9 +61,9 @@ func (e *Executor) resizeVolumes(ctx context.Context, w *writer, c *state.Cluste
 
 // lastExit is when the container on the PVC's volume last exited, or now if that is later. Its kubelet's clock may be
 // ahead. If the container appeared to exit after the volume had grown, the volume would keep growing.
-func lastExit(c *state.Cluster, claim string, now time.Time) time.Time {
+func lastExit(c *state.Cluster, target string, now time.Time) time.Time {
 	for _, m := range c.Members {
-		if on := m.Volume != nil && m.Volume.Name == claim && m.Pod != nil; on && m.Pod.LastExit != nil &&
+		if on := m.Volume != nil && m.Volume.Name == target && m.Pod != nil; on && m.Pod.LastExit != nil &&
 			m.Pod.LastExit.At.After(now) {
 			return m.Pod.LastExit.At
 		}
@@ -72,8 +72,8 @@ func lastExit(c *state.Cluster, claim string, now time.Time) time.Time {
 }
 
 // growthRefused says what Kubernetes rejected, and what an administrator can do.
-func growthRefused(c *v1alpha1.EtcdCluster, s steps.ResizeVolumes, claim steps.Claim, cause error) error {
-	was, wanted := resource.NewQuantity(claim.Request, resource.BinarySI), resource.NewQuantity(s.Size, resource.BinarySI)
+func growthRefused(c *v1alpha1.EtcdCluster, s steps.ResizeVolumes, target steps.PVC, cause error) error {
+	was, wanted := resource.NewQuantity(target.Request, resource.BinarySI), resource.NewQuantity(s.Size, resource.BinarySI)
 	field := "storage.size"
 	if inSpec := member.StorageSize(c); c.Spec.Storage.MaxSize != nil && s.Size != inSpec.Value() {
 		field = "storage.maxSize" // the volumes grow by themselves
@@ -83,7 +83,7 @@ func growthRefused(c *v1alpha1.EtcdCluster, s steps.ResizeVolumes, claim steps.C
 	case strings.Contains(cause.Error(), "less than previous value"): // without RecoverVolumeExpansionFailure
 		advice = fmt.Sprintf("Kubernetes before 1.32 cannot cancel an expansion. Replace the members one at a time (%s), "+
 			"or set %s back to %s and add storage capacity", v1alpha1.AnnotationReplaceMember, field, was)
-	case s.Size < claim.Request:
+	case s.Size < target.Request:
 		advice = fmt.Sprintf("Set %s to %s", field, was)
 	case strings.Contains(cause.Error(), "exceeded quota"):
 		advice = fmt.Sprintf("Set %s back to %s, or raise the ResourceQuota", field, was)

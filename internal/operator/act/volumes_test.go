@@ -44,15 +44,15 @@ func (r *refusing) patch(
 
 func TestResizeVolumes_BacksOffAfterRefusal(t *testing.T) {
 	cluster := statetest.Formed(1).Volumes("8Gi").Build()
-	claim := member.Volume(cluster.Object, state.Incarnation{MemberID: cluster.Members[0].ID})
-	claim.UID = "uid"
+	pvc := member.Volume(cluster.Object, state.Incarnation{MemberID: cluster.Members[0].ID})
+	pvc.UID = "uid"
 	server, now := &refusing{refuse: true}, statetest.Now
-	c := fake.NewClientBuilder().WithObjects(claim).WithInterceptorFuncs(interceptor.Funcs{Patch: server.patch}).Build()
+	c := fake.NewClientBuilder().WithObjects(pvc).WithInterceptorFuncs(interceptor.Funcs{Patch: server.patch}).Build()
 	clock := func() time.Time { return now }
 	e := &Executor{Client: c, Live: c, Expect: NewExpectations(c, c, clock)}
 	grow := func(to int64) error {
 		return e.Do(t.Context(), cluster, steps.ResizeVolumes{
-			Size: to, Claims: []steps.Claim{{Name: claim.Name, UID: "uid", Request: 8 << 30}}, Full: true,
+			Size: to, PVCs: []steps.PVC{{Name: pvc.Name, UID: "uid", Request: 8 << 30}}, Full: true,
 		})
 	}
 	for range 3 {
@@ -76,7 +76,7 @@ func TestResizeVolumes_BacksOffAfterRefusal(t *testing.T) {
 		t.Errorf("after %s the size was not requested again: %v", refusedRetry, err)
 	}
 	got := &corev1.PersistentVolumeClaim{}
-	if err := c.Get(t.Context(), client.ObjectKeyFromObject(claim), got); err != nil {
+	if err := c.Get(t.Context(), client.ObjectKeyFromObject(pvc), got); err != nil {
 		t.Fatal(err)
 	}
 	if size := got.Spec.Resources.Requests[corev1.ResourceStorage]; size.Cmp(resource.MustParse("16Gi")) != 0 ||
@@ -105,7 +105,7 @@ func TestGrowthRefused_Advice(t *testing.T) {
 	} {
 		c := &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{Storage: v1alpha1.StorageSpec{MaxSize: tc.maxSize}}}
 		cause := &apierrors.StatusError{ErrStatus: metav1.Status{Code: http.StatusForbidden, Message: tc.cause}}
-		err := growthRefused(c, step, steps.Claim{Name: "data", Request: tc.request}, cause)
+		err := growthRefused(c, step, steps.PVC{Name: "data", Request: tc.request}, cause)
 		var refused *RefusedError
 		if !errors.As(err, &refused) || !strings.Contains(refused.Problems[0].Text(), tc.cause+". "+tc.want) &&
 			!strings.Contains(refused.Problems[0].Text(), tc.want) {
@@ -176,17 +176,17 @@ func TestResizeVolumes_KubeletClockAhead(t *testing.T) {
 	cluster := statetest.Formed(1).Volumes("8Gi").Crash(0).Build()
 	ahead := statetest.Now.Add(time.Hour) // by its kubelet's clock
 	cluster.Members[0].Pod.LastExit.At = ahead
-	claim := member.Volume(cluster.Object, state.Incarnation{MemberID: cluster.Members[0].ID})
-	c := fake.NewClientBuilder().WithObjects(claim).Build()
+	pvc := member.Volume(cluster.Object, state.Incarnation{MemberID: cluster.Members[0].ID})
+	c := fake.NewClientBuilder().WithObjects(pvc).Build()
 	e := &Executor{Client: c, Live: c, Expect: NewExpectations(c, c, func() time.Time { return statetest.Now })}
-	step := steps.ResizeVolumes{Size: 12 << 30, Claims: []steps.Claim{{Name: claim.Name}}, Full: true}
+	step := steps.ResizeVolumes{Size: 12 << 30, PVCs: []steps.PVC{{Name: pvc.Name}}, Full: true}
 	if err := e.Do(t.Context(), cluster, step); err != nil {
 		t.Fatal(err)
 	}
-	if err := c.Get(t.Context(), client.ObjectKeyFromObject(claim), claim); err != nil {
+	if err := c.Get(t.Context(), client.ObjectKeyFromObject(pvc), pvc); err != nil {
 		t.Fatal(err)
 	}
-	if got := claim.Annotations[metadata.AnnotationGrownFull]; got != ahead.Format(time.RFC3339) {
+	if got := pvc.Annotations[metadata.AnnotationGrownFull]; got != ahead.Format(time.RFC3339) {
 		t.Errorf("the growth is recorded at %s, want %s: the same crash would cause another expansion", got, ahead)
 	}
 }
@@ -196,17 +196,17 @@ func TestRecordCopy(t *testing.T) {
 	cluster := statetest.Formed(3).Volumes("8Gi").Database("3Gi", "1Gi", 1).Build()
 	m := &cluster.Members[1]
 	m.Volume.Copies, m.Pod.ContainerID = state.Copies{Left: 1, Begun: 2, Container: "former"}, "now"
-	claim := member.Volume(cluster.Object, state.Incarnation{Slot: 1, MemberID: m.ID})
+	pvc := member.Volume(cluster.Object, state.Incarnation{Slot: 1, MemberID: m.ID})
 	clock := func() time.Time { return statetest.Now }
 	for version, want := range map[string]string{"3.6.16": "", "3.7.3": "3 1073741824 now"} {
-		c := fake.NewClientBuilder().WithObjects(claim.DeepCopy()).Build()
+		c := fake.NewClientBuilder().WithObjects(pvc.DeepCopy()).Build()
 		m.Probe.Version = version
 		w := &writer{Client: c, live: c, expect: NewExpectations(c, c, clock), cluster: cluster.Object}
 		if err := recordCopy(t.Context(), w, m); err != nil {
 			t.Fatal(err)
 		}
 		got := &corev1.PersistentVolumeClaim{}
-		if err := c.Get(t.Context(), client.ObjectKeyFromObject(claim), got); err != nil {
+		if err := c.Get(t.Context(), client.ObjectKeyFromObject(pvc), got); err != nil {
 			t.Fatal(err)
 		}
 		if got.Annotations[metadata.AnnotationCopies] != want {
@@ -222,20 +222,20 @@ func TestDeleteVolume_RestoreVolumeOnlyBeforeSwitch(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			cluster := statetest.Formed(3).Restoring(&state.Restore{ID: "1"}).Salvaged().Build()
 			r := cluster.Recoveries[0]
-			claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{
+			pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{
 				Namespace: cluster.Object.Namespace, Name: r.Volume.Name, UID: r.Volume.UID,
 			}}
-			c := fake.NewClientBuilder().WithObjects(claim).Build()
-			if err := c.Get(t.Context(), client.ObjectKeyFromObject(claim), claim); err != nil {
+			c := fake.NewClientBuilder().WithObjects(pvc).Build()
+			if err := c.Get(t.Context(), client.ObjectKeyFromObject(pvc), pvc); err != nil {
 				t.Fatal(err)
 			}
-			r.Volume.ResourceVersion = claim.ResourceVersion
+			r.Volume.ResourceVersion = pvc.ResourceVersion
 			if switched {
 				cluster.Latch.Token = r.To
 			}
 			e := &Executor{Client: c, Live: c, Expect: NewExpectations(c, c, func() time.Time { return statetest.Now })}
-			err := e.execute(t.Context(), cluster, steps.DeleteVolume{Name: claim.Name, UID: claim.UID})
-			gone := apierrors.IsNotFound(c.Get(t.Context(), client.ObjectKeyFromObject(claim), claim))
+			err := e.execute(t.Context(), cluster, steps.DeleteVolume{Name: pvc.Name, UID: pvc.UID})
+			gone := apierrors.IsNotFound(c.Get(t.Context(), client.ObjectKeyFromObject(pvc), pvc))
 			if gone == switched || errors.Is(err, errChanged) != switched {
 				t.Errorf("the volume is gone: %t, with the error %v", gone, err)
 			}

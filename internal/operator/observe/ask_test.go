@@ -316,13 +316,13 @@ func TestObserve_SkipsRemovedTerminatingMember(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			in := records.LatchMembers(c, records.NewLatch(c, 1, "token-1", 1, statetest.Version))[0]
-			claim, pod := member.Volume(c, in), member.Pod(c, in, state.Start{
+			pvc, pod := member.Volume(c, in), member.Pod(c, in, state.Start{
 				InitialCluster: in.BootstrapList, Voter: true,
 			})
 			if tc.ephemeral {
 				member.RecordPodRetiring(pod, tc.retired)
 			} else if tc.retired {
-				member.RecordRetired(claim)
+				member.RecordRetired(pvc)
 			}
 			pod.UID, pod.Status.PodIP, pod.Finalizers = "uid", "192.0.2.1", []string{"test/kept"}
 			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
@@ -331,7 +331,7 @@ func TestObserve_SkipsRemovedTerminatingMember(t *testing.T) {
 			if tc.ending {
 				pod.DeletionTimestamp = &metav1.Time{Time: statetest.Now}
 			}
-			api, asked := kubetest.New(t, claim, pod), &noting{}
+			api, asked := kubetest.New(t, pvc, pod), &noting{}
 			o := tlsObserver(api)
 			o.Etcd, o.Operations = clientsByPod{"uid": asked}, &etcd.Operations{Now: time.Now, Go: func(func()) {}}
 			if _, err := o.Observe(t.Context(), api, c); err != nil {

@@ -21,11 +21,11 @@ type disks struct {
 }
 
 func (d disks) Get(_ context.Context, key client.ObjectKey, into client.Object, _ ...client.GetOption) error {
-	claim, found := d.boundTo[key.Name]
+	pvc, found := d.boundTo[key.Name]
 	if !found {
 		return apierrors.NewNotFound(schema.GroupResource{Resource: "persistentvolumes"}, key.Name)
 	}
-	pv := corev1.PersistentVolume{Spec: corev1.PersistentVolumeSpec{ClaimRef: &corev1.ObjectReference{UID: claim}}}
+	pv := corev1.PersistentVolume{Spec: corev1.PersistentVolumeSpec{ClaimRef: &corev1.ObjectReference{UID: pvc}}}
 	pv.DeepCopyInto(into.(*corev1.PersistentVolume)) //nolint:forcetypeassert // the test reads nothing else
 	return nil
 }

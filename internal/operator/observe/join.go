@@ -152,7 +152,7 @@ func ofLineage(c *state.Cluster, o objects) objects {
 		case state.Lineage(v.Token) == state.Lineage(c.Latch.Token):
 			own.volumes = append(own.volumes, v)
 		case !v.Retired:
-			foreign(c, "PersistentVolumeClaim", v.Name, errOtherClaim)
+			foreign(c, "PersistentVolumeClaim", v.Name, errOtherPVC)
 		}
 	}
 	for _, p := range o.pods {
@@ -167,7 +167,7 @@ func ofLineage(c *state.Cluster, o objects) objects {
 
 // Problems with objects that came from a restore or a copy.
 var (
-	errOtherClaim = errors.New("it holds data from another cluster with this name, such as a restored one, and " +
+	errOtherPVC = errors.New("it holds data from another cluster with this name, such as a restored one, and " +
 		"is left alone; remove its label " + metadata.LabelCluster + " to set the data aside")
 	errOtherPod = errors.New("it belongs to another cluster with this name and is left alone; if you still need its " +
 		"data, back it up before you delete the Pod")

@@ -173,12 +173,12 @@ func (o *Observer) read(ctx context.Context, reader client.Reader, c *state.Clus
 			takePod(c, &pods.Items[i], &found)
 		}
 	}
-	var claims corev1.PersistentVolumeClaimList
-	if err := reader.List(ctx, &claims, in...); err != nil {
+	var pvcs corev1.PersistentVolumeClaimList
+	if err := reader.List(ctx, &pvcs, in...); err != nil {
 		return found, fmt.Errorf("list the PVCs: %w", err)
 	}
-	for i := range claims.Items {
-		takeVolume(c, &claims.Items[i], &found)
+	for i := range pvcs.Items {
+		takeVolume(c, &pvcs.Items[i], &found)
 	}
 	if err := readLatch(ctx, reader, c); err != nil {
 		return found, err
@@ -214,13 +214,13 @@ func takePod(c *state.Cluster, pod *corev1.Pod, found *objects) {
 	}
 }
 
-func takeVolume(c *state.Cluster, claim *corev1.PersistentVolumeClaim, found *objects) {
-	v, err := member.ParseVolume(c.Object.Name, claim)
+func takeVolume(c *state.Cluster, pvc *corev1.PersistentVolumeClaim, found *objects) {
+	v, err := member.ParseVolume(c.Object.Name, pvc)
 	switch {
 	case err != nil:
-		foreign(c, "PersistentVolumeClaim", claim.Name, err)
+		foreign(c, "PersistentVolumeClaim", pvc.Name, err)
 	case v.Owner != "" && v.Owner != c.Object.UID:
-		foreign(c, "PersistentVolumeClaim", claim.Name, nil)
+		foreign(c, "PersistentVolumeClaim", pvc.Name, nil)
 	default:
 		found.volumes = append(found.volumes, v)
 	}
@@ -331,15 +331,15 @@ func (o *Observer) lookForUnlisted(ctx context.Context, c *state.Cluster) error 
 	if len(unknown) == 0 {
 		return nil
 	}
-	var claims corev1.PersistentVolumeClaimList
-	if err := o.Live.List(ctx, &claims, client.InNamespace(c.Object.Namespace)); err != nil {
+	var pvcs corev1.PersistentVolumeClaimList
+	if err := o.Live.List(ctx, &pvcs, client.InNamespace(c.Object.Namespace)); err != nil {
 		return fmt.Errorf("check for PVCs without the cluster's label: %w", err)
 	}
-	for i := range claims.Items {
-		claim := &claims.Items[i]
-		named := func(id uint64) bool { return metadata.IsVolumeOf(c.Object.Name, id, claim.Name) }
-		if slices.ContainsFunc(unknown, named) && claim.Labels[metadata.LabelCluster] != c.Object.Name {
-			foreign(c, "PersistentVolumeClaim", claim.Name, errLabelLost)
+	for i := range pvcs.Items {
+		pvc := &pvcs.Items[i]
+		named := func(id uint64) bool { return metadata.IsVolumeOf(c.Object.Name, id, pvc.Name) }
+		if slices.ContainsFunc(unknown, named) && pvc.Labels[metadata.LabelCluster] != c.Object.Name {
+			foreign(c, "PersistentVolumeClaim", pvc.Name, errLabelLost)
 		}
 	}
 	return nil

@@ -204,8 +204,8 @@ func saveThenDelete(c *state.Cluster, p state.Pod) string {
 	return sentence(saveIt) + ", then delete the Pod: any unsaved data will be lost"
 }
 
-// withoutClaims is the advice for when Pods or volumes exist, but neither the latch nor a usable PVC does.
-func withoutClaims(c *state.Cluster) string {
+// withoutPVCs is the advice for when Pods or volumes exist, but neither the latch nor a usable PVC does.
+func withoutPVCs(c *state.Cluster) string {
 	return fmt.Sprintf("If the PVCs lost the label %s=%s, restore it, or else %s, then delete and recreate the "+
 		"EtcdCluster", metadata.LabelCluster, c.Object.Name, saveIt)
 }

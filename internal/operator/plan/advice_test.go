@@ -85,7 +85,7 @@ func TestAdvice_RestartAllMembers(t *testing.T) {
 		return formed(3)().With(distrust).Member(1, change)
 	}
 	disk := func(d state.Disk) func(*state.Member) { return func(m *state.Member) { m.Volume.Disk = &d } }
-	claim := func(problem string) func(*state.Cluster) {
+	pvc := func(problem string) func(*state.Cluster) {
 		return func(c *state.Cluster) {
 			c.Leftovers.Foreign = []state.ForeignObject{{Kind: "PersistentVolumeClaim", Name: c.Members[1].Volume.Name, Problem: problem}}
 			c.Members[1].Volume = nil
@@ -116,7 +116,7 @@ func TestAdvice_RestartAllMembers(t *testing.T) {
 		"a node is out of service, so its Pods terminate": {
 			formed(3)().With(distrust).With(nodeOf(1, state.Node{OutOfService: true})), []string{restartAll}, nil,
 		},
-		"a PVC cannot be read": waits(formed(3)().With(distrust).With(claim("no version")), "an object that demo-1 needs"),
+		"a PVC cannot be read": waits(formed(3)().With(distrust).With(pvc("no version")), "an object that demo-1 needs"),
 		"a PVC is bound to another volume": waits(lost(func(m *state.Member) { m.Volume.PersistentVolume = "pv-x" }),
 			"the PVC demo-1-"),
 		"no node that the spec admits can have the volume": waits(

@@ -27,7 +27,7 @@ func bootstrap(w *walk) {
 		restoreLatch(w)
 	case c.Latch == nil && len(c.Leftovers.Pods)+len(unretired(c.Leftovers.Volumes)) > 0:
 		w.report(reasons.Wait(v1alpha1.ReasonResuming,
-			"the bootstrap ConfigMap is missing, and no member can start from what remains").Do(withoutClaims(c)).
+			"the bootstrap ConfigMap is missing, and no member can start from what remains").Do(withoutPVCs(c)).
 			Blocking(everything))
 	case c.Latch == nil && len(c.Object.Status.Endpoints) > 0:
 		// Invariant: an EtcdCluster that has ever served starts empty only if an administrator decides so. A recreated

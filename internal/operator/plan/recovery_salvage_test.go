@@ -31,7 +31,7 @@ func TestSalvage_VolumeSize(t *testing.T) {
 			cluster: fenced().Salvaged().Recovery(small),
 			ensures: []steps.Step{steps.ResizeVolumes{
 				Size: 40 * gib, SizeInSpec: 8 * gib, Why: "all volumes must have the same size",
-				Claims: []steps.Claim{{Name: r.Volume.Name, UID: r.Volume.UID, Request: 8 * gib}},
+				PVCs: []steps.PVC{{Name: r.Volume.Name, UID: r.Volume.UID, Request: 8 * gib}},
 			}},
 			blocked: []string{"Recovering: Pod p cannot salvage the data yet: there is no default StorageClass. If the spec"},
 		},

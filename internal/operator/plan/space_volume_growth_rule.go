@@ -34,10 +34,10 @@ func volumeGrowth(w *walk) {
 		// Kubernetes only changes the request of a bound PVC, and only lowers it while it stays above the capacity.
 		asks := v.Request < step.Size || v.Request > step.Size && v.Capacity < step.Size
 		if asks && v.Capacity > 0 {
-			step.Claims = append(step.Claims, steps.Claim{Name: v.Name, UID: v.UID, Request: v.Request})
+			step.PVCs = append(step.PVCs, steps.PVC{Name: v.Name, UID: v.UID, Request: v.Request})
 		}
 	}
-	if len(step.Claims) > 0 {
+	if len(step.PVCs) > 0 {
 		w.ensure(step)
 	} else {
 		w.recordSizeInSpec()

@@ -38,7 +38,7 @@ func resize(b *statetest.Builder, to int64, why string, slots ...int) steps.Step
 	}
 	for _, slot := range slots {
 		v := b.Build().Members[slot].Volume
-		s.Claims = append(s.Claims, steps.Claim{Name: v.Name, UID: v.UID, Request: v.Request})
+		s.PVCs = append(s.PVCs, steps.PVC{Name: v.Name, UID: v.UID, Request: v.Request})
 	}
 	return s
 }

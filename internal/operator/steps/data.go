@@ -16,7 +16,7 @@ type (
 		// Size in bytes, and what they record as state.Volume.SizeInSpec.
 		Size       int64
 		SizeInSpec int64
-		Claims     []Claim
+		PVCs       []PVC
 		// Full means that a member found its volume full.
 		Full bool
 		Why  string
@@ -50,8 +50,8 @@ type (
 	}
 )
 
-// Claim is a PVC to resize.
-type Claim struct {
+// PVC is a PVC to resize.
+type PVC struct {
 	Name string
 	UID  types.UID
 	// Request is its current request, in bytes.
@@ -60,7 +60,7 @@ type Claim struct {
 
 func (s ResizeVolumes) String() string {
 	var names []string
-	for _, c := range s.Claims {
+	for _, c := range s.PVCs {
 		names = append(names, c.Name)
 	}
 	return fmt.Sprintf("expand %s to %s: %s", strings.Join(names, ", "), state.FormatBytes(s.Size), s.Why)

@@ -44,7 +44,7 @@ func (s *Reader) Known(ctx context.Context, scope Scope) (view.Known, error) {
 	if r.known.Clusters, err = s.clusters(ctx, scope); err != nil {
 		return r.known, err
 	}
-	r.together(ctx, r.pods, r.claims, r.events, r.archives, r.users, r.operator)
+	r.together(ctx, r.pods, r.pvcs, r.events, r.archives, r.users, r.operator)
 	r.together(ctx, r.nodes, r.answers)
 	r.known.Time = s.Now()
 	return r.known, nil
@@ -129,10 +129,10 @@ func (r *reading) pods(ctx context.Context) {
 	r.known.Pods = list.Items
 }
 
-func (r *reading) claims(ctx context.Context) {
+func (r *reading) pvcs(ctx context.Context) {
 	var list corev1.PersistentVolumeClaimList
 	r.miss("PVCs", r.source.Client.List(ctx, &list, r.of()...))
-	r.known.Claims = list.Items
+	r.known.PVCs = list.Items
 }
 
 func (r *reading) events(ctx context.Context) {

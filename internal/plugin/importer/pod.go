@@ -22,7 +22,7 @@ func (t *translation) size() resource.Quantity {
 }
 
 func (t *translation) storage() {
-	template := t.claimTemplate()
+	template := t.pvcTemplate()
 	if template == nil {
 		t.skip("The data directory is not on a volume claim template. The new members get 8Gi volumes of the default " +
 			"StorageClass, unless you set storage.")
@@ -32,10 +32,10 @@ func (t *translation) storage() {
 		return
 	}
 	size := *template.Spec.Resources.Requests.Storage()
-	for _, claim := range t.Claims {
-		pod, ofTemplate := strings.CutPrefix(claim.Name, template.Name+"-")
+	for _, pvc := range t.PVCs {
+		pod, ofTemplate := strings.CutPrefix(pvc.Name, template.Name+"-")
 		// A template cannot be changed, so volumes are expanded without it.
-		if grown := claim.Spec.Resources.Requests.Storage(); ofTemplate &&
+		if grown := pvc.Spec.Resources.Requests.Storage(); ofTemplate &&
 			slices.Contains(podNames(t.StatefulSet), pod) && grown.Cmp(size) > 0 {
 			size = *grown
 		}

@@ -25,7 +25,7 @@ type Source struct {
 	StatefulSet *appsv1.StatefulSet
 	// Services, Claims and Policies are all those in the namespace.
 	Services []corev1.Service
-	Claims   []corev1.PersistentVolumeClaim
+	PVCs     []corev1.PersistentVolumeClaim
 	Policies []networkingv1.NetworkPolicy
 	// ConfigMaps has the data of those that References names, as far as they could be read.
 	ConfigMaps map[string]map[string]string
@@ -190,7 +190,7 @@ func (s Source) Refusal() error {
 // KeepsData reports whether the source's data outlives its Pods.
 func (s Source) KeepsData() bool {
 	name := s.dataVolume()
-	return s.claimTemplate() != nil || slices.ContainsFunc(s.StatefulSet.Spec.Template.Spec.Volumes,
+	return s.pvcTemplate() != nil || slices.ContainsFunc(s.StatefulSet.Spec.Template.Spec.Volumes,
 		func(v corev1.Volume) bool { return v.Name == name && v.EmptyDir == nil && v.Ephemeral == nil })
 }
 
@@ -206,7 +206,7 @@ func (s Source) dataVolume() string {
 	return ""
 }
 
-func (s Source) claimTemplate() *corev1.PersistentVolumeClaim {
+func (s Source) pvcTemplate() *corev1.PersistentVolumeClaim {
 	templates, name := s.StatefulSet.Spec.VolumeClaimTemplates, s.dataVolume()
 	if i := slices.IndexFunc(templates, func(t corev1.PersistentVolumeClaim) bool { return t.Name == name }); i >= 0 {
 		return &templates[i]

@@ -41,7 +41,7 @@ func sample(t *testing.T, name string) Source {
 		case *corev1.Service:
 			s.Services = append(s.Services, *o)
 		case *corev1.PersistentVolumeClaim:
-			s.Claims = append(s.Claims, *o)
+			s.PVCs = append(s.PVCs, *o)
 		case *networkingv1.NetworkPolicy:
 			s.Policies = append(s.Policies, *o)
 		case *corev1.ConfigMap:

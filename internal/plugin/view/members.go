@@ -111,7 +111,7 @@ func members(k Known, obj *v1alpha1.EtcdCluster) []Member {
 	for name, pod := range pods {
 		m := Member{Name: name, Role: RoleStarting}
 		m.judgeByPod(pod)
-		if pod.DeletionTimestamp != nil || leaves(k, obj, claimOf(pod), pod) {
+		if pod.DeletionTimestamp != nil || leaves(k, obj, pvcOf(pod), pod) {
 			m.Role, m.Message = RoleLeaving, ""
 		}
 		list = append(list, m.with(k, obj, pod))
@@ -128,19 +128,19 @@ func members(k Known, obj *v1alpha1.EtcdCluster) []Member {
 }
 
 // leaves reports whether the operator has recorded that the member is being removed.
-func leaves(k Known, obj *v1alpha1.EtcdCluster, claim string, pod *corev1.Pod) bool {
+func leaves(k Known, obj *v1alpha1.EtcdCluster, pvc string, pod *corev1.Pod) bool {
 	recorded := func(annotations map[string]string) bool {
 		return annotations[metadata.AnnotationRetiring] != "" || annotations[metadata.AnnotationRetired] != ""
 	}
 	if pod != nil && recorded(pod.Annotations) {
 		return true
 	}
-	return slices.ContainsFunc(k.Claims, func(c corev1.PersistentVolumeClaim) bool {
-		return claim != "" && c.Namespace == obj.Namespace && c.Name == claim && recorded(c.Annotations)
+	return slices.ContainsFunc(k.PVCs, func(c corev1.PersistentVolumeClaim) bool {
+		return pvc != "" && c.Namespace == obj.Namespace && c.Name == pvc && recorded(c.Annotations)
 	})
 }
 
-func claimOf(pod *corev1.Pod) string {
+func pvcOf(pod *corev1.Pod) string {
 	for _, v := range pod.Spec.Volumes {
 		if v.PersistentVolumeClaim != nil {
 			return v.PersistentVolumeClaim.ClaimName
@@ -224,9 +224,9 @@ func (m Member) with(k Known, obj *v1alpha1.EtcdCluster, pod *corev1.Pod) Member
 			m.Zone = cmp.Or(k.Nodes[i].Labels[corev1.LabelTopologyZone], m.Zone)
 		}
 	}
-	for _, claim := range k.Claims {
-		if size, known := claim.Status.Capacity[corev1.ResourceStorage]; known &&
-			claim.Namespace == obj.Namespace && claim.Name == m.Volume {
+	for _, pvc := range k.PVCs {
+		if size, known := pvc.Status.Capacity[corev1.ResourceStorage]; known &&
+			pvc.Namespace == obj.Namespace && pvc.Name == m.Volume {
 			m.VolumeBytes = ptr.To(size.Value())
 		}
 	}

@@ -23,7 +23,7 @@ type Known struct {
 	Users    []v1alpha1.EtcdUser
 	// Pods and Claims may include objects of other clusters, or of none.
 	Pods   []corev1.Pod
-	Claims []corev1.PersistentVolumeClaim
+	PVCs   []corev1.PersistentVolumeClaim
 	Nodes  []corev1.Node
 	Events []corev1.Event
 	// Answers are the members' own metrics.

@@ -71,7 +71,7 @@ func reachStore(labels map[string]string, pod *corev1.PodSpec, at v1alpha1.Archi
 		mount(secretVolume("store-ca", d.S3.CASecret.Name), storeCAPath, true)
 	}
 	if d.Volume != nil {
-		mount(claimVolume("store", d.Volume.ClaimName), storePath, false)
+		mount(pvcVolume("store", d.Volume.ClaimName), storePath, false)
 	}
 	if at.Encryption != nil {
 		mount(secretVolume("identity", at.Encryption.IdentitySecret.Name), identityPath, true)

@@ -54,7 +54,7 @@ func InspectionPod(c *state.Cluster, volume string, uid types.UID, node string) 
 	metadata.SetAnnotation(pod, annotationVolumeUID, string(uid))
 	// It only reads, so there is no need to wait for it to terminate if its node is down.
 	pod.Spec.TerminationGracePeriodSeconds = new(int64(0))
-	pod.Spec.Volumes = []corev1.Volume{claimVolume(sourceVolume, volume)}
+	pod.Spec.Volumes = []corev1.Volume{pvcVolume(sourceVolume, volume)}
 	pod.Spec.Containers = []corev1.Container{helper(c.Object, helperContainer, c.OperatorImage,
 		[]string{OperatorProgram, "inspect-data", "--data-dir=" + sourcePath + "/data"},
 		corev1.VolumeMount{Name: sourceVolume, MountPath: sourcePath, ReadOnly: true})}
@@ -105,8 +105,8 @@ func SalvagePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
 	pod := helperPod(observed, SalvageName(c.Name, r.ID()), metadata.ComponentSalvage, "")
 	program := toolsPath + OperatorProgram
 	pod.Spec.Volumes = []corev1.Volume{
-		claimVolume(sourceVolume, chosen.Volume),
-		claimVolume(member.DataVolume, metadata.VolumeName(c.Name, first.Slot, first.MemberID)),
+		pvcVolume(sourceVolume, chosen.Volume),
+		pvcVolume(member.DataVolume, metadata.VolumeName(c.Name, first.Slot, first.MemberID)),
 		{Name: toolsVolume, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}},
 		{Name: workVolume, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}},
 	}
@@ -310,8 +310,8 @@ func helperResources(c *v1alpha1.EtcdCluster) corev1.ResourceRequirements {
 	return r
 }
 
-func claimVolume(name, claim string) corev1.Volume {
+func pvcVolume(name, pvc string) corev1.Volume {
 	return corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{
-		PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim},
+		PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: pvc},
 	}}
 }

@@ -25,7 +25,7 @@ func restorePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
 	pod := helperPod(observed, SalvageName(c.Name, r.ID()), metadata.ComponentSalvage, "")
 	program := toolsPath + ArchiveProgram
 	pod.Spec.Volumes = []corev1.Volume{
-		claimVolume(member.DataVolume, metadata.VolumeName(c.Name, first.Slot, first.MemberID)),
+		pvcVolume(member.DataVolume, metadata.VolumeName(c.Name, first.Slot, first.MemberID)),
 		{Name: toolsVolume, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}},
 		{Name: workVolume, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}},
 	}

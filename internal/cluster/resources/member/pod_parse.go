@@ -27,7 +27,7 @@ func ParsePod(cluster string, pod *corev1.Pod) (state.Pod, error) {
 		Token:            r.Text(metadata.AnnotationToken),
 		Size:             int(r.Positive(metadata.AnnotationSize)),
 		MemberID:         r.ID(metadata.AnnotationMemberID),
-		Volume:           claimName(pod),
+		Volume:           pvcName(pod),
 		Sealed:           sealed(pod),
 		InitialCluster:   r.Text(metadata.AnnotationInitialCluster),
 		PeerURL:          r.Text(metadata.AnnotationPeerURL),
@@ -196,7 +196,7 @@ func MountedTrust(pod *corev1.Pod) string {
 	return ""
 }
 
-func claimName(pod *corev1.Pod) string {
+func pvcName(pod *corev1.Pod) string {
 	for _, v := range pod.Spec.Volumes {
 		if v.Name == DataVolume && v.PersistentVolumeClaim != nil {
 			return v.PersistentVolumeClaim.ClaimName

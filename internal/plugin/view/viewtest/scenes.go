@@ -197,7 +197,7 @@ var Scenes = map[string]Scene{
 		k.Pods[2].Status.Conditions[0].Status = "False"
 	}},
 	"never-looked-at": {State: view.Down, Act: true, Health: 2, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
-		k.Operator, k.Pods, k.Answers, k.Claims = &view.Operator{}, nil, nil, nil
+		k.Operator, k.Pods, k.Answers, k.PVCs = &view.Operator{}, nil, nil, nil
 		c.Status = v1alpha1.EtcdClusterStatus{ObservedGeneration: ptr.To[int64](-1)}
 		c.CreationTimestamp = metav1.NewTime(Now.Add(-10 * time.Minute))
 	}},
@@ -215,7 +215,7 @@ var Scenes = map[string]Scene{
 		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonBootstrapping, waiting)
 	}},
 	"few-rights": {State: view.Serving, Change: func(k *view.Known, _ *v1alpha1.EtcdCluster) {
-		k.Nodes, k.Claims, k.Answers, k.Operator = nil, nil, nil, nil
+		k.Nodes, k.PVCs, k.Answers, k.Operator = nil, nil, nil, nil
 		k.Unread = []view.Gap{
 			{What: "nodes", Why: "you may not list them"},
 			{What: "databases, raft, certificates", Why: "you may not forward ports to Pods (create pods/portforward)"},

@@ -32,7 +32,7 @@ func World() *view.Known {
 			Status:     corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: "True"}}},
 		})
 		k.Pods = append(k.Pods, pod(name, node))
-		k.Claims = append(k.Claims, corev1.PersistentVolumeClaim{
+		k.PVCs = append(k.PVCs, corev1.PersistentVolumeClaim{
 			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name + "-volume"},
 			Status: corev1.PersistentVolumeClaimStatus{Capacity: corev1.ResourceList{
 				corev1.ResourceStorage: resource.MustParse("8Gi"),
