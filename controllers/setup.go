@@ -101,7 +101,7 @@ func CacheOptions(namespaces []string) cache.Options {
 		&corev1.Pod{}: own, &corev1.PersistentVolumeClaim{}: own, &corev1.Service{}: own, &corev1.ConfigMap{}: own,
 		&corev1.Secret{}:                own,
 		&policyv1.PodDisruptionBudget{}: own, &networkingv1.NetworkPolicy{}: own, &corev1.Node{}: {Transform: stripNode},
-		&corev1.PersistentVolume{}: {Transform: stripDisk},
+		&corev1.PersistentVolume{}: {Transform: stripPV},
 		&appsv1.Deployment{}:       ofArchives, &batchv1.CronJob{}: ofArchives, &batchv1.Job{}: ofArchives,
 	}}
 	for _, ns := range namespaces {
@@ -198,8 +198,8 @@ func watchClusters(mgr ctrl.Manager, r *EtcdClusterReconciler, pool *etcd.Pool, 
 	if opts.Nodes {
 		b = b.Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(clustersOnNode(mgr.GetClient())),
 			builder.WithPredicates(nodeChanged()))
-		b = b.Watches(&corev1.PersistentVolume{}, handler.EnqueueRequestsFromMapFunc(clusterOfDisk(mgr.GetClient())),
-			builder.WithPredicates(diskChanged()))
+		b = b.Watches(&corev1.PersistentVolume{}, handler.EnqueueRequestsFromMapFunc(clusterOfPV(mgr.GetClient())),
+			builder.WithPredicates(pvChanged()))
 	}
 	if err := watchArchives(mgr, b).Complete(r); err != nil {
 		return fmt.Errorf("set up the EtcdCluster controller: %w", err)

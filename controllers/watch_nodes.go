@@ -24,8 +24,8 @@ func stripNode(obj any) (any, error) {
 	return observe.SlimNode(node), nil
 }
 
-// stripDisk drops the fields of a PersistentVolume that the observer does not read.
-func stripDisk(obj any) (any, error) {
+// stripPV drops the fields of a PersistentVolume that the observer does not read.
+func stripPV(obj any) (any, error) {
 	pv, ok := obj.(*corev1.PersistentVolume)
 	if !ok {
 		return obj, nil
@@ -78,8 +78,8 @@ func nodeChanged() predicate.Predicate {
 	}
 }
 
-// clusterOfDisk finds the cluster of the PVC that a PersistentVolume is bound to.
-func clusterOfDisk(reader client.Reader) handler.MapFunc {
+// clusterOfPV finds the cluster of the PVC that a PersistentVolume is bound to.
+func clusterOfPV(reader client.Reader) handler.MapFunc {
 	return func(ctx context.Context, obj client.Object) []reconcile.Request {
 		pv, ok := obj.(*corev1.PersistentVolume)
 		if !ok || pv.Spec.ClaimRef == nil {
@@ -94,8 +94,8 @@ func clusterOfDisk(reader client.Reader) handler.MapFunc {
 	}
 }
 
-// diskChanged passes only the update that starts the deletion of a PersistentVolume. PVC events cover the rest.
-func diskChanged() predicate.Predicate {
+// pvChanged passes only the update that starts the deletion of a PersistentVolume. PVC events cover the rest.
+func pvChanged() predicate.Predicate {
 	return predicate.Funcs{
 		CreateFunc: func(event.CreateEvent) bool { return false },
 		UpdateFunc: func(e event.UpdateEvent) bool {

@@ -307,10 +307,10 @@ type Volume struct {
 	Terminating bool
 	// Deleted is when its deletion was requested; zero unless it is Terminating.
 	Deleted time.Time
-	// DiskGone reports whether Kubernetes found the PVC's PersistentVolume missing, or bound to another PVC.
-	DiskGone bool
-	// Disk is its PersistentVolume; nil if it has none yet, or the operator has no permission to read it.
-	Disk *Disk
+	// PVGone reports whether Kubernetes found the PVC's PersistentVolume missing, or bound to another PVC.
+	PVGone bool
+	// PV is its PersistentVolume; nil if it has none yet, or the operator has no permission to read it.
+	PV *PV
 	// Evidence reports whether its data is corrupt or made etcd crash. Such a volume is kept after its member was removed.
 	Evidence bool
 	// StorageClass is the class that it was created with; empty if none was requested. ActualStorageClass is the class

@@ -50,11 +50,11 @@ func admitting(
 	var hosts []string
 	bound := m.Volume != nil && m.Volume.PersistentVolume != ""
 	if bound {
-		pv, err := boundDisk(ctx, reader, m.Volume)
+		pv, err := boundPV(ctx, reader, m.Volume)
 		if err != nil || pv == nil {
 			return nil, err
 		}
-		var disk state.Disk
+		var disk state.PV
 		if err := findHosts(pv, nodes, &disk); err != nil {
 			return nil, err
 		}

@@ -82,7 +82,7 @@ func whyCannotRestartAll(c *state.Cluster) string {
 			return "the PVC " + m.Volume.Name + " no longer belongs to " + m.Name
 		case cordoned(c, m) && !c.Attachable(m.Volume, m.Pod.Node):
 			return "node " + m.Pod.Node + " of " + m.Name + " is cordoned"
-		case m.Volume.Disk != nil && m.Volume.Disk.Excluded, fitsNoNode(c, m):
+		case m.Volume.PV != nil && m.Volume.PV.Excluded, fitsNoNode(c, m):
 			return m.Name + " would not start again: " + whyUnschedulable(c, m)
 		}
 	}
@@ -108,15 +108,15 @@ func startAdvice(c *state.Cluster, m state.Member) string {
 // cannot be replaced. As long as such a node exists it may come back, so no data counts as lost.
 func awaitedNode(c *state.Cluster, m state.Member) string {
 	if c.Etcd.Serving || m.Pod == nil || m.Pod.Node != "" || m.Volume == nil ||
-		m.Volume.Disk == nil || len(m.Volume.Disk.Hosts) == 0 {
+		m.Volume.PV == nil || len(m.Volume.PV.Hosts) == 0 {
 		return ""
 	}
-	for _, name := range m.Volume.Disk.Hosts {
+	for _, name := range m.Volume.PV.Hosts {
 		if !c.Nodes[name].OutOfService {
 			return ""
 		}
 	}
-	return "Its volume can be attached only to " + strings.Join(m.Volume.Disk.Hosts, " or ") +
+	return "Its volume can be attached only to " + strings.Join(m.Volume.PV.Hosts, " or ") +
 		" (out of service): bring the node back, or delete the Node object if it is permanently gone"
 }
 

@@ -84,7 +84,7 @@ func TestAdvice_RestartAllMembers(t *testing.T) {
 	lost := func(change func(*state.Member)) *statetest.Builder {
 		return formed(3)().With(distrust).Member(1, change)
 	}
-	disk := func(d state.Disk) func(*state.Member) { return func(m *state.Member) { m.Volume.Disk = &d } }
+	disk := func(d state.PV) func(*state.Member) { return func(m *state.Member) { m.Volume.PV = &d } }
 	pvc := func(problem string) func(*state.Cluster) {
 		return func(c *state.Cluster) {
 			c.Leftovers.Foreign = []state.ForeignObject{{Kind: "PersistentVolumeClaim", Name: c.Members[1].Volume.Name, Problem: problem}}
@@ -101,10 +101,10 @@ func TestAdvice_RestartAllMembers(t *testing.T) {
 		"all members can start again":         {formed(3)().With(distrust), []string{restartAll + " at once"}, nil},
 		"a PVC is being deleted":              inPods(lost(func(m *state.Member) { m.Volume.Terminating = true })),
 		"a PVC is gone":                       inPods(lost(func(m *state.Member) { m.Volume = nil })),
-		"a PersistentVolume is gone":          inPods(lost(disk(state.Disk{Gone: true}))),
-		"a PersistentVolume is lost":          inPods(lost(func(m *state.Member) { m.Volume.DiskGone = true })),
-		"a PersistentVolume is being deleted": inPods(lost(disk(state.Disk{Terminating: true}))),
-		"no node is left for a volume":        inPods(lost(disk(state.Disk{Searched: true}))),
+		"a PersistentVolume is gone":          inPods(lost(disk(state.PV{Gone: true}))),
+		"a PersistentVolume is lost":          inPods(lost(func(m *state.Member) { m.Volume.PVGone = true })),
+		"a PersistentVolume is being deleted": inPods(lost(disk(state.PV{Terminating: true}))),
+		"no node is left for a volume":        inPods(lost(disk(state.PV{Searched: true}))),
 		"the data is in the Pods":             inPods(statetest.Ephemeral(3).TLS().With(distrust)),
 		"a PVC is gone, and there is no member list": inPods(formed(3)().With(distrust).With(func(c *state.Cluster) {
 			p := *c.Members[1].Pod
@@ -120,7 +120,7 @@ func TestAdvice_RestartAllMembers(t *testing.T) {
 		"a PVC is bound to another volume": waits(lost(func(m *state.Member) { m.Volume.PersistentVolume = "pv-x" }),
 			"the PVC demo-1-"),
 		"no node that the spec admits can have the volume": waits(
-			lost(disk(state.Disk{Excluded: true, Hosts: []string{"node-1"}})),
+			lost(disk(state.PV{Excluded: true, Hosts: []string{"node-1"}})),
 			"demo-1 would not start again: its volume cannot be attached"),
 	}.run(t)
 }
@@ -314,5 +314,5 @@ func TestAdvice_NeverLosesData(t *testing.T) {
 func onlyInItsPod(m state.Member) bool {
 	v := m.Volume
 	return v == nil && m.Pod != nil ||
-		v != nil && (v.Terminating || v.DiskGone || v.Disk != nil && (v.Disk.Gone || v.Disk.Terminating))
+		v != nil && (v.Terminating || v.PVGone || v.PV != nil && (v.PV.Gone || v.PV.Terminating))
 }

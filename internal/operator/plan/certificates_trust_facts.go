@@ -82,7 +82,7 @@ func lockedOut(c *state.Cluster, m state.Member) bool {
 // would be deleted with its Pod. Only an administrator can decide whether it is needed.
 func lostByRestart(c *state.Cluster, m state.Member) bool {
 	v := m.Volume
-	return !c.Ephemeral() && lockedOut(c, m) && (v == nil || v.Vanishing() != "" || v.Disk.NoNode())
+	return !c.Ephemeral() && lockedOut(c, m) && (v == nil || v.Vanishing() != "" || v.PV.NoNode())
 }
 
 // expiredForGood reports whether the published certificate has expired, and is not renewed before its CA is rotated.

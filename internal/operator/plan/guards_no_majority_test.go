@@ -24,13 +24,13 @@ func TestQuorumLost(t *testing.T) {
 		},
 		"volumes that only an out-of-service node can attach are reported to the user": {
 			cluster: statetest.Formed(3).Crash(1, 2).Unlisted().Member(1, func(m *state.Member) {
-				m.Pod.Node, m.Volume.Disk = "", &state.Disk{Searched: true, Hosts: []string{"node-1"}}
+				m.Pod.Node, m.Volume.PV = "", &state.PV{Searched: true, Hosts: []string{"node-1"}}
 			}).With(func(c *state.Cluster) { c.Nodes["node-1"] = state.Node{OutOfService: true} }),
 			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: CrashLoopBackOff | node-1"},
 		},
 		"Pods that wait for volumes that are gone, after a restart of their nodes, are named": {
 			cluster: statetest.Formed(3).Crash(1, 2).Unlisted().Member(2, func(m *state.Member) {
-				m.Volume.DiskGone, m.Pod.Waiting = true, "ContainerCreating"
+				m.Volume.PVGone, m.Pod.Waiting = true, "ContainerCreating"
 			}), blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-2 | ContainerCreating | PersistentVolume"},
 		},
 		"all members are started again if no Pod is left": {

@@ -138,11 +138,11 @@ func TestHibernationWaits(t *testing.T) {
 			blocked: []string{"Hibernating: demo-1 cannot be stopped because its PVC demo-1-30f2dc217cfdb1fb is being"}, ensures: []steps.Step{budget(0)},
 		},
 		"for the user if a PersistentVolume is gone: only the Pod holds the data": {
-			cluster: formed().Member(1, func(m *state.Member) { m.Volume.Disk = &state.Disk{Gone: true} }),
+			cluster: formed().Member(1, func(m *state.Member) { m.Volume.PV = &state.PV{Gone: true} }),
 			blocked: []string{"Hibernating: demo-1 | PersistentVolume"}, ensures: []steps.Step{budget(2)},
 		},
 		"for the user if a PVC lost its PersistentVolume": {
-			cluster: formed().Member(1, func(m *state.Member) { m.Volume.DiskGone = true }),
+			cluster: formed().Member(1, func(m *state.Member) { m.Volume.PVGone = true }),
 			blocked: []string{"Hibernating: demo-1 | PersistentVolume"}, ensures: []steps.Step{budget(2)},
 		},
 		"for a spec that is refused": {
@@ -196,7 +196,7 @@ func TestHibernation_AsleepAndWaking(t *testing.T) {
 // nodeless leaves no node to which the members' volumes could be attached.
 func nodeless(b *statetest.Builder, slots ...int) *statetest.Builder {
 	for _, slot := range slots {
-		b.Member(slot, func(m *state.Member) { m.Volume.Disk = &state.Disk{Searched: true} })
+		b.Member(slot, func(m *state.Member) { m.Volume.PV = &state.PV{Searched: true} })
 	}
 	return b.With(func(c *state.Cluster) { c.Nodes = map[string]state.Node{} })
 }

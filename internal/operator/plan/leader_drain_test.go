@@ -98,7 +98,7 @@ func TestDrain_UnschedulableLearner(t *testing.T) {
 	learner := func() *statetest.Builder {
 		return statetest.Formed(3).Replicas(5).Learner(3).Launch(3).With(onNodes(4, 3)).Member(3, func(m *state.Member) {
 			m.Pod.Waiting, m.Volume.Node = "Unschedulable: 1 node(s) were unschedulable", "node-3"
-			m.Volume.Disk = &state.Disk{Searched: true, Hosts: []string{"node-3"}}
+			m.Volume.PV = &state.PV{Searched: true, Hosts: []string{"node-3"}}
 		})
 	}
 	waits := []string{"ScalingUp: learner demo-3"}
@@ -108,12 +108,12 @@ func TestDrain_UnschedulableLearner(t *testing.T) {
 			blocked: []string{"ScalingDown: learner demo-3 is being removed because its volume can be attached only to nodes that are currently unschedulable"},
 		},
 		"the spec admits none of the nodes to which it can be attached": {
-			cluster: learner().With(onNodes(4)).Member(3, func(m *state.Member) { m.Volume.Disk.Excluded = true }),
+			cluster: learner().With(onNodes(4)).Member(3, func(m *state.Member) { m.Volume.PV.Excluded = true }),
 			step:    retire(learner(), 3),
 			blocked: []string{"ScalingDown: demo-3 | spec.podTemplate | node-3"},
 		},
 		"not when it can be attached to another node": {
-			cluster: learner().Member(3, func(m *state.Member) { m.Volume.Disk.Hosts = []string{"node-0", "node-3"} }), blocked: waits,
+			cluster: learner().Member(3, func(m *state.Member) { m.Volume.PV.Hosts = []string{"node-0", "node-3"} }), blocked: waits,
 		},
 		"not when the node is open again": {cluster: learner().With(onNodes(4)), blocked: waits},
 		"not while it runs there": {
@@ -123,7 +123,7 @@ func TestDrain_UnschedulableLearner(t *testing.T) {
 			cluster: learner().Member(3, func(m *state.Member) { m.Volume.Node = "" }), blocked: waits,
 		},
 		"not where volumes may not be read": {
-			cluster: learner().Member(3, func(m *state.Member) { m.Volume.Disk = nil }), blocked: waits,
+			cluster: learner().Member(3, func(m *state.Member) { m.Volume.PV = nil }), blocked: waits,
 		},
 	}.run(t)
 }
@@ -148,7 +148,7 @@ func TestDrain_UnschedulableVoter(t *testing.T) {
 
 // attachable limits the member's volume to these nodes.
 func attachable(nodes ...string) func(*state.Member) {
-	return func(m *state.Member) { m.Volume.Disk = &state.Disk{Searched: true, Hosts: nodes} }
+	return func(m *state.Member) { m.Volume.PV = &state.PV{Searched: true, Hosts: nodes} }
 }
 
 // The PDB never lets evictions break the majority, and allows them again after the operator's own steps.

@@ -74,12 +74,12 @@ func ifOff(c *state.Cluster, node string) string {
 // learner has nothing that the voters lack, so another one is added where it can run.
 func strandedByCordon(c *state.Cluster, m state.Member) string {
 	v := m.Volume
-	if v == nil || v.Node == "" || m.Pod == nil || m.Pod.Node != "" || v.Disk == nil || !v.Disk.Searched ||
-		len(v.Disk.Hosts) == 0 {
+	if v == nil || v.Node == "" || m.Pod == nil || m.Pod.Node != "" || v.PV == nil || !v.PV.Searched ||
+		len(v.PV.Hosts) == 0 {
 		return ""
 	}
-	switch hosts := " (" + strings.Join(v.Disk.Hosts, ", ") + ")"; {
-	case v.Disk.Excluded:
+	switch hosts := " (" + strings.Join(v.PV.Hosts, ", ") + ")"; {
+	case v.PV.Excluded:
 		return "its volume can be attached only to nodes that spec.podTemplate does not allow" + hosts
 	case !c.Attachable(v, ""):
 		return "its volume can be attached only to nodes that are currently unschedulable" + hosts

@@ -293,7 +293,7 @@ func maybeLost(c *state.Cluster, m state.Member) bool {
 	_, asked := c.Object.Annotations[v1alpha1.AnnotationReplaceMember]
 	automatic := c.Object.Spec.Repair == nil || !m.Started || asked
 	dataGone := m.Wiped() || c.Ephemeral() && (m.Pod == nil || m.Pod.Finished) || !c.Ephemeral() && m.Volume == nil ||
-		m.Rebound() || m.Volume != nil && (m.Volume.Terminating || m.Volume.Disk != nil && (m.Volume.Disk.Gone || m.Volume.Disk.NoNode()))
+		m.Rebound() || m.Volume != nil && (m.Volume.Terminating || m.Volume.PV != nil && (m.Volume.PV.Gone || m.Volume.PV.NoNode()))
 	outOfReach := !node.Ready && !m.Probe.Answered && c.Now.Sub(node.NotReadySince) >= 5*time.Minute &&
 		(m.Peer == state.PeerInactive || node.OutOfService)
 	crashes := m.Pod != nil && !m.Pod.Running && m.Pod.Restarts >= 3 && m.Peer != state.PeerActive

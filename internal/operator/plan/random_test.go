@@ -184,9 +184,9 @@ func (d *dice) template(p *state.Pod) {
 func (d *dice) surroundings(m *state.Member) {
 	m.Peer = state.Peer(d.n(3))
 	if m.Volume != nil && d.one(4) {
-		m.Volume.Disk = &state.Disk{Gone: d.one(6), Terminating: d.one(6), Searched: d.one(2)}
+		m.Volume.PV = &state.PV{Gone: d.one(6), Terminating: d.one(6), Searched: d.one(2)}
 		if d.one(2) {
-			m.Volume.Disk.Hosts = []string{"node-0", "node-1"}
+			m.Volume.PV.Hosts = []string{"node-0", "node-1"}
 		}
 	}
 	if m.Pod != nil && d.one(4) {

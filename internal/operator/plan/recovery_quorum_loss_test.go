@@ -231,7 +231,7 @@ func TestQuorumLoss_VolumesWithoutNode(t *testing.T) {
 		for _, slot := range slots {
 			b.Member(slot, func(m *state.Member) {
 				m.Pod.Node, m.Pod.Created = "", statetest.Now.Add(-since)
-				m.Volume.Disk = &state.Disk{Searched: true}
+				m.Volume.PV = &state.PV{Searched: true}
 			})
 		}
 		return b
@@ -249,7 +249,7 @@ func TestQuorumLoss_VolumesWithoutNode(t *testing.T) {
 	recovering := func() *statetest.Builder { return waiting(time.Hour, 1, 2).Inspect(0, 4, 120).Recover(loss) }
 	scenarios{
 		"one that has a node again stops a recovery": {
-			cluster: recovering().Member(1, func(m *state.Member) { m.Volume.Disk.Hosts = []string{"node-9"} }),
+			cluster: recovering().Member(1, func(m *state.Member) { m.Volume.PV.Hosts = []string{"node-9"} }),
 			blocked: []string{"QuorumLost: the recovery has stopped without losing any data: a node is available again for the"},
 		},
 		"one that was deleted since does not": {
@@ -268,7 +268,7 @@ func TestQuorumLoss_Evidence(t *testing.T) {
 	gone := func() *statetest.Builder {
 		return statetest.Formed(3).NoPod(1, 2).Lose().Inspect(0, 4, 120).
 			Member(1, func(m *state.Member) { m.Volume.Terminating, m.Volume.Node = true, "node-1" }).
-			Member(2, func(m *state.Member) { m.Volume.DiskGone, m.Volume.Node = true, "node-2" })
+			Member(2, func(m *state.Member) { m.Volume.PVGone, m.Volume.Node = true, "node-2" })
 	}
 	tests := map[string]struct {
 		nodes  map[string]state.Node

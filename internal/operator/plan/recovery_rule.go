@@ -160,7 +160,7 @@ func whatReturned(c *state.Cluster, gone state.Missing) string {
 		return fmt.Sprintf("%s, which was missing, is responding", m.Name)
 	case m.Volume == nil || m.Volume.Vanishing() != "":
 		return ""
-	case gone.NoNode && !m.Volume.Disk.NoNode():
+	case gone.NoNode && !m.Volume.PV.NoNode():
 		return fmt.Sprintf("a node is available again for the PVC %s of %s, which was missing", m.Volume.Name, m.Name)
 	case gone.Volume == "":
 		return fmt.Sprintf("the PVC %s of %s, which was missing, is back", m.Volume.Name, m.Name)

@@ -77,7 +77,7 @@ func TestRecovery(t *testing.T) {
 			blocked: []string{"Recovering: the recovery is restarting because the new volume was deleted"},
 		},
 		"a new PVC that has lost its PersistentVolume is recreated": {
-			cluster: fenced().Salvaged().Recovery(func(r *state.Recovery) { r.Volume.DiskGone, r.Salvage = true, nil }),
+			cluster: fenced().Salvaged().Recovery(func(r *state.Recovery) { r.Volume.PVGone, r.Salvage = true, nil }),
 			step:    steps.DeleteVolume{Name: volume, UID: fenced().Salvaged().Build().Recoveries[0].Volume.UID},
 		},
 		"a new volume that is being deleted is recreated, although it holds the data": {
@@ -106,12 +106,12 @@ func TestRecovery_Stops(t *testing.T) {
 	back := statetest.Formed(3).NoPod(1).Lose(2)
 	unbound := func() *statetest.Builder {
 		return statetest.Formed(3).NoPod(1, 2).Lose().Inspect(0, 4, 120).
-			Member(1, func(m *state.Member) { m.Volume.DiskGone = true }).
-			Member(2, func(m *state.Member) { m.Volume.DiskGone = true })
+			Member(1, func(m *state.Member) { m.Volume.PVGone = true }).
+			Member(2, func(m *state.Member) { m.Volume.PVGone = true })
 	}
 	scenarios{
 		"when the PersistentVolume of a missing member is back": {
-			cluster: unbound().Recover(lossOf(t, unbound())).Member(1, func(m *state.Member) { m.Volume.DiskGone = false }),
+			cluster: unbound().Recover(lossOf(t, unbound())).Member(1, func(m *state.Member) { m.Volume.PVGone = false }),
 			blocked: []string{stopped + "the PVC " + back.Build().Members[1].Volume.Name},
 		},
 		"when the volume of a missing member is back": {

@@ -148,7 +148,7 @@ func TestCARotation_MembersThatRejectOthers(t *testing.T) {
 		"a member that can start again is restarted, not replaced": {
 			cluster: shut(formed(3)()).Unreachable(1).With(replacing(1)).
 				Member(1, func(m *state.Member) {
-					m.Volume.Disk = &state.Disk{Searched: true, Terminating: true, Hosts: []string{"node-1"}}
+					m.Volume.PV = &state.PV{Searched: true, Terminating: true, Hosts: []string{"node-1"}}
 				}),
 			step: freed(1), pending: locked, blocked: []string{"MovingMember: demo-1 is unreachable although its Pod is ready: context deadline exceeded. It will be",
 				"StartingMember: demo-1", first1},

@@ -209,9 +209,9 @@ func keptByPod(c *state.Cluster, m state.Member, l loss) loss {
 // still get one, but an autoscaler only adds a node for a pending Pod.
 func noNodeForVolume(c *state.Cluster, m state.Member) loss {
 	switch p := m.Pod; {
-	case m.Volume == nil || !m.Volume.Disk.NoNode():
+	case m.Volume == nil || !m.Volume.PV.NoNode():
 		return loss{}
-	case !m.Volume.Disk.Zonal:
+	case !m.Volume.PV.Zonal:
 		return loss{why: m.Volume.Endangered()}
 	case p == nil || p.Node != "":
 		return loss{} // a new Pod is created first, once the old one is deleted

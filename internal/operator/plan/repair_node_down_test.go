@@ -19,7 +19,7 @@ func TestNodeDown_Member(t *testing.T) {
 	}
 	peer := func(p state.Peer) func(*state.Member) { return func(m *state.Member) { m.Peer = p } }
 	const long = 5 * time.Minute
-	inZone := func(m *state.Member) { m.Volume.Disk = &state.Disk{Searched: true, Zonal: true} }
+	inZone := func(m *state.Member) { m.Volume.PV = &state.PV{Searched: true, Zonal: true} }
 	waiting := func(since time.Duration) *statetest.Builder {
 		return dead(three()).With(func(c *state.Cluster) { delete(c.Nodes, "node-1") }).Member(1, inZone).
 			Member(1, func(m *state.Member) { m.Pod.Node, m.Pod.Running, m.Pod.Created = "", false, ago(since) })

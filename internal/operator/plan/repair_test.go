@@ -46,7 +46,7 @@ const starting = "StartingMember: demo-1"
 // A member whose data is gone is replaced at once.
 func TestRepair_LostData(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3) }
-	disk := func(d state.Disk) func(*state.Member) { return func(m *state.Member) { m.Volume.Disk = &d } }
+	disk := func(d state.PV) func(*state.Member) { return func(m *state.Member) { m.Volume.PV = &d } }
 	deleting := func(m *state.Member) { m.Volume.Terminating = true }
 	notReady := func(d time.Duration) func(*state.Member) {
 		return func(m *state.Member) { m.Pod.NotReadySince = ago(d) }
@@ -62,12 +62,12 @@ func TestRepair_LostData(t *testing.T) {
 			blocked: []string{replaced("demo-0", volumeGone)},
 		},
 		"when its PersistentVolume is gone": {
-			cluster: three().NoPod(1).Retire(1).Member(1, disk(state.Disk{Gone: true})),
+			cluster: three().NoPod(1).Retire(1).Member(1, disk(state.PV{Gone: true})),
 			step:    gone(three(), 1, "the PersistentVolume of its PVC "+volume(three(), 1)+" no longer exists"),
 			blocked: []string{replaced("demo-1", "the PersistentVolume of its PVC")},
 		},
 		"when Kubernetes marks its PVC as lost": {
-			cluster: three().NoPod(1).Retire(1).Member(1, func(m *state.Member) { m.Volume.DiskGone = true }),
+			cluster: three().NoPod(1).Retire(1).Member(1, func(m *state.Member) { m.Volume.PVGone = true }),
 			step:    gone(three(), 1, "the PersistentVolume of its PVC "+volume(three(), 1)+" no longer exists"),
 			blocked: []string{replaced("demo-1", "the PersistentVolume of its PVC")},
 		},
@@ -77,7 +77,7 @@ func TestRepair_LostData(t *testing.T) {
 			blocked: []string{replaced("demo-1", "its PVC "+volume(three(), 1)+" is being deleted")},
 		},
 		"when no node exists to which its volume can be attached": {
-			cluster: three().NoPod(1).Retire(1).Member(1, disk(state.Disk{Searched: true})),
+			cluster: three().NoPod(1).Retire(1).Member(1, disk(state.PV{Searched: true})),
 			step:    gone(three(), 1, "there is no node where its PVC "+volume(three(), 1)+" can be attached"),
 			blocked: []string{replaced("demo-1", "there is no node where")},
 		},
@@ -132,7 +132,7 @@ func TestRepair_LostData(t *testing.T) {
 			cluster: three().Terminate(1).Member(1, deleting), blocked: []string{starting},
 		},
 		"a member whose PersistentVolume is being deleted is started again: the PVC keeps it": {
-			cluster: three().NoPod(1).Member(1, disk(state.Disk{Terminating: true})), step: start(resumed(3, 1)),
+			cluster: three().NoPod(1).Member(1, disk(state.PV{Terminating: true})), step: start(resumed(3, 1)),
 		},
 		"a pending Pod is not dead": {
 			cluster: three().Crash(1).Member(1, func(m *state.Member) {
@@ -164,8 +164,8 @@ func TestRepair_RelocatesBeforeVolumeIsLost(t *testing.T) {
 		return func(m *state.Member) { change(m.Volume) }
 	}
 	deleting := volumeWith(func(v *state.Volume) { v.Terminating = true })
-	disk := func(d state.Disk) func(*state.Member) {
-		return volumeWith(func(v *state.Volume) { v.Disk = &d })
+	disk := func(d state.PV) func(*state.Member) {
+		return volumeWith(func(v *state.Volume) { v.PV = &d })
 	}
 	moves := func(why string) []string {
 		return []string{"MovingMember: demo-1 will be replaced by a new member because " + why}
@@ -180,11 +180,11 @@ func TestRepair_RelocatesBeforeVolumeIsLost(t *testing.T) {
 			blocked: moves("its PVC was deleted"),
 		},
 		"when its PersistentVolume is being deleted": {
-			cluster: three().Member(1, disk(state.Disk{Terminating: true})), step: addLearner(3),
+			cluster: three().Member(1, disk(state.PV{Terminating: true})), step: addLearner(3),
 			blocked: moves("the PersistentVolume of " + its + " is being deleted"),
 		},
 		"when its node was deleted under it": {
-			cluster: three().Member(1, disk(state.Disk{Searched: true})), step: addLearner(3),
+			cluster: three().Member(1, disk(state.PV{Searched: true})), step: addLearner(3),
 			blocked: moves("there is no node where " + its + " can be attached"),
 		},
 		"the replacing learner is kept if the member becomes unhealthy meanwhile": {

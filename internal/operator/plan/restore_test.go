@@ -121,7 +121,7 @@ func TestRestore_NothingStopsBeforeDataIsReady(t *testing.T) {
 				With(func(c *state.Cluster) { c.Object.Spec.Restore = nil }),
 		},
 		"a PVC that has lost its PersistentVolume stops no member, and is replaced": {
-			cluster: begun().Salvaged().Recovery(func(r *state.Recovery) { r.Volume.DiskGone, r.Salvage = true, nil }),
+			cluster: begun().Salvaged().Recovery(func(r *state.Recovery) { r.Volume.PVGone, r.Salvage = true, nil }),
 			step:    steps.DeleteVolume{Name: volume, UID: begun().Salvaged().Build().Recoveries[0].Volume.UID},
 			absent:  []steps.Step{steps.DeletePod{}},
 		},

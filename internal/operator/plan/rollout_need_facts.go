@@ -261,7 +261,7 @@ func otherClass(c *state.Cluster, v *state.Volume) string {
 // strandedBySpec says that a Pod recreated from the current spec could not run where its volume is; empty if it could.
 // A node that merely stops matching the spec causes no move: running Pods stay, as they do for any workload.
 func strandedBySpec(c *state.Cluster, m state.Member) string {
-	if m.Volume == nil || m.Volume.Disk == nil || !m.Volume.Disk.Excluded || m.Pod == nil {
+	if m.Volume == nil || m.Volume.PV == nil || !m.Volume.PV.Excluded || m.Pod == nil {
 		return ""
 	}
 	version := c.Version() // also while it is not admitted, as when a member is added to move this one

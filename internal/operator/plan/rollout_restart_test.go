@@ -106,7 +106,7 @@ func TestRestart_OneAtATime(t *testing.T) {
 		},
 		"none whose node was deleted, even with manual repair": {
 			cluster: ready().Spec(manual).With(func(c *state.Cluster) { delete(c.Nodes, "node-2") }).
-				Member(2, func(m *state.Member) { m.Volume.Disk = &state.Disk{Searched: true} }), pending: pending,
+				Member(2, func(m *state.Member) { m.Volume.PV = &state.PV{Searched: true} }), pending: pending,
 			blocked: []string{"MemberLost: demo-2 will lose its data when its Pod stops: there is no node where",
 				waits("demo-2", "It would not start again: its node node-2 no longer exists"), all},
 		},

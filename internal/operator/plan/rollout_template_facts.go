@@ -145,7 +145,7 @@ func fitsNoNode(c *state.Cluster, m state.Member) bool {
 // whyUnschedulable says why no node would take another Pod of the member; empty when one would, as far as is known.
 func whyUnschedulable(c *state.Cluster, m state.Member) string {
 	switch node, known := c.Nodes[m.Pod.Node]; {
-	case m.Volume != nil && m.Volume.Disk != nil && m.Volume.Disk.Excluded:
+	case m.Volume != nil && m.Volume.PV != nil && m.Volume.PV.Excluded:
 		return "its volume cannot be attached to any node that spec.podTemplate allows"
 	case fitsNoNode(c, m):
 		return "no known node has the CPU and memory that the spec asks for"

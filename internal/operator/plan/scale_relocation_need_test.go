@@ -88,9 +88,9 @@ func TestRelocation_StorageClass(t *testing.T) {
 // A member is relocated if the spec allows no node that can attach its volume.
 func TestRelocation_NoAllowedNode(t *testing.T) {
 	apart := func(m *state.Member) {
-		m.Volume.Disk = &state.Disk{Searched: true, Hosts: []string{"node-1"}, Excluded: true}
+		m.Volume.PV = &state.PV{Searched: true, Hosts: []string{"node-1"}, Excluded: true}
 	}
-	near := func(m *state.Member) { m.Volume.Disk = &state.Disk{Searched: true, Hosts: []string{"node-1"}} }
+	near := func(m *state.Member) { m.Volume.PV = &state.PV{Searched: true, Hosts: []string{"node-1"}} }
 	upgraded := func() *statetest.Builder {
 		return statetest.Formed(3).RunVersion("3.5.35", 0, 1, 2).ClusterVersion("3.5").Spec(version("3.6.16")).
 			With(established("3.5.35")).Budget(3)

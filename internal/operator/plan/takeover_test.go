@@ -308,7 +308,7 @@ func TestTakeover_Cancel(t *testing.T) {
 			r.Volume.Terminating = true
 		}),
 		"with the copy was deleted": copied().silent().and(func(_ *state.Cluster, r *state.Recovery) {
-			r.Volume.DiskGone = true
+			r.Volume.PVGone = true
 		}),
 		"spec.access, spec.tls or spec.version has changed": copied().silent().and(func(_ *state.Cluster, r *state.Recovery) {
 			r.Volume.Authentication = "AllRights"

@@ -99,7 +99,7 @@ func ParseVolume(cluster string, pvc *corev1.PersistentVolumeClaim) (state.Volum
 		RecordedPersistentVolume: r.Values[metadata.AnnotationVolumeName],
 		Node:                     r.Values[metadata.AnnotationNode],
 		Terminating:              pvc.DeletionTimestamp != nil,
-		DiskGone:                 pvc.Status.Phase == corev1.ClaimLost,
+		PVGone:                   pvc.Status.Phase == corev1.ClaimLost,
 		Evidence:                 r.Flag(metadata.AnnotationEvidence),
 		StorageClass:             r.Values[metadata.AnnotationStorageClass],
 		ActualStorageClass:       ptr.Deref(pvc.Spec.StorageClassName, ""),

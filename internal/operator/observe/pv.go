@@ -14,11 +14,11 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// readDisks reads the PersistentVolumes of the members and of a recovery. It also finds the nodes to which a volume can
+// readPVs reads the PersistentVolumes of the members and of a recovery. It also finds the nodes to which a volume can
 // be attached, if its member is not healthy, its node is gone, or the spec limits the nodes.
-func (o *Observer) readDisks(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+func (o *Observer) readPVs(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	if r := c.Underway(); r != nil && r.Volume != nil && r.Volume.PersistentVolume != "" {
-		if _, err := o.readDisk(ctx, reader, r.Volume); err != nil {
+		if _, err := o.readPV(ctx, reader, r.Volume); err != nil {
 			return err
 		}
 	}
@@ -28,7 +28,7 @@ func (o *Observer) readDisks(ctx context.Context, reader client.Reader, c *state
 		if m.Volume == nil || m.Volume.PersistentVolume == "" {
 			continue
 		}
-		pv, err := o.readDisk(ctx, reader, m.Volume)
+		pv, err := o.readPV(ctx, reader, m.Volume)
 		if err != nil {
 			return err
 		}
@@ -40,11 +40,11 @@ func (o *Observer) readDisks(ctx context.Context, reader client.Reader, c *state
 				return err
 			}
 		}
-		if err := findHosts(pv, nodes, m.Volume.Disk); err != nil {
+		if err := findHosts(pv, nodes, m.Volume.PV); err != nil {
 			return fmt.Errorf("PersistentVolume %s of PVC %s: %w", pv.Name, m.Volume.Name, err)
 		}
-		m.Volume.Disk.Zonal = zonal(pv, m.Volume.Node)
-		m.Volume.Disk.Excluded = excluded(c.Object, nodes, m.Volume.Disk.Hosts)
+		m.Volume.PV.Zonal = zonal(pv, m.Volume.Node)
+		m.Volume.PV.Excluded = excluded(c.Object, nodes, m.Volume.PV.Hosts)
 	}
 	return nil
 }
@@ -57,24 +57,24 @@ func onMissingNode(c *state.Cluster, m *state.Member) bool {
 	return !exists
 }
 
-// readDisk reads a PersistentVolume; nil if it was deleted or replaced by another of the same name. One that appears to
+// readPV reads a PersistentVolume; nil if it was deleted or replaced by another of the same name. One that appears to
 // be missing is read again live, because the cache may show a bound PVC before it shows the PersistentVolume.
-func (o *Observer) readDisk(
+func (o *Observer) readPV(
 	ctx context.Context, reader client.Reader, v *state.Volume,
 ) (*corev1.PersistentVolume, error) {
-	pv, err := boundDisk(ctx, reader, v)
+	pv, err := boundPV(ctx, reader, v)
 	if err == nil && pv == nil {
-		pv, err = boundDisk(ctx, o.Live, v)
+		pv, err = boundPV(ctx, o.Live, v)
 	}
 	if err != nil {
 		return nil, err
 	}
-	v.Disk = &state.Disk{Gone: pv == nil, Terminating: pv != nil && pv.DeletionTimestamp != nil}
+	v.PV = &state.PV{Gone: pv == nil, Terminating: pv != nil && pv.DeletionTimestamp != nil}
 	return pv, nil
 }
 
-// boundDisk returns the PVC's PersistentVolume; nil if there is none.
-func boundDisk(ctx context.Context, reader client.Reader, v *state.Volume) (*corev1.PersistentVolume, error) {
+// boundPV returns the PVC's PersistentVolume; nil if there is none.
+func boundPV(ctx context.Context, reader client.Reader, v *state.Volume) (*corev1.PersistentVolume, error) {
 	var pv corev1.PersistentVolume
 	err := reader.Get(ctx, client.ObjectKey{Name: v.PersistentVolume}, &pv)
 	switch ref := pv.Spec.ClaimRef; {
@@ -138,7 +138,7 @@ func zonal(pv *corev1.PersistentVolume, node string) bool {
 }
 
 // findHosts finds the nodes that the volume's affinity admits, as the scheduler does.
-func findHosts(pv *corev1.PersistentVolume, nodes []corev1.Node, into *state.Disk) error {
+func findHosts(pv *corev1.PersistentVolume, nodes []corev1.Node, into *state.PV) error {
 	into.Searched = true
 	var selector *nodeaffinity.LazyErrorNodeSelector
 	if affinity := pv.Spec.NodeAffinity; affinity != nil && affinity.Required != nil {

@@ -48,11 +48,11 @@ func TestReadDisk_ConfirmsMissingPVLive(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			v := volume()
-			if _, err := (&Observer{Live: tc.live}).readDisk(t.Context(), tc.cached, v); err != nil {
+			if _, err := (&Observer{Live: tc.live}).readPV(t.Context(), tc.cached, v); err != nil {
 				t.Fatal(err)
 			}
-			if v.Disk == nil || v.Disk.Gone != tc.gone {
-				t.Errorf("got %+v, want gone to be %t", v.Disk, tc.gone)
+			if v.PV == nil || v.PV.Gone != tc.gone {
+				t.Errorf("got %+v, want gone to be %t", v.PV, tc.gone)
 			}
 		})
 	}

@@ -2,8 +2,8 @@ package state
 
 import "slices"
 
-// Disk is the PersistentVolume that a PVC is bound to.
-type Disk struct {
+// PV is the PersistentVolume that a PVC is bound to.
+type PV struct {
 	// Gone reports whether no PersistentVolume of this name exists.
 	Gone bool
 	// Terminating reports whether it is being deleted. It remains until the PVC is deleted.
@@ -22,14 +22,14 @@ type Disk struct {
 }
 
 // NoNode reports whether no node exists to which it can be attached.
-func (d *Disk) NoNode() bool { return d != nil && !d.Gone && d.Searched && len(d.Hosts) == 0 }
+func (d *PV) NoNode() bool { return d != nil && !d.Gone && d.Searched && len(d.Hosts) == 0 }
 
 // Vanishing says why no new Pod can use the volume; empty if one can. The volume disappears with its last Pod.
 func (v Volume) Vanishing() string {
 	switch {
 	case v.Terminating:
 		return "its PVC " + v.Name + " is being deleted"
-	case v.DiskGone || v.Disk != nil && v.Disk.Gone:
+	case v.PVGone || v.PV != nil && v.PV.Gone:
 		return "the PersistentVolume of its PVC " + v.Name + " no longer exists"
 	default:
 		return ""
@@ -42,9 +42,9 @@ func (v Volume) Endangered() string {
 	switch why := v.Vanishing(); {
 	case why != "":
 		return why
-	case v.Disk != nil && v.Disk.Terminating:
+	case v.PV != nil && v.PV.Terminating:
 		return "the PersistentVolume of its PVC " + v.Name + " is being deleted"
-	case v.Disk.NoNode():
+	case v.PV.NoNode():
 		return "there is no node where its PVC " + v.Name + " can be attached"
 	default:
 		return ""
@@ -53,7 +53,7 @@ func (v Volume) Endangered() string {
 
 // Attachable reports whether the volume can be attached to another node that is ready for new Pods.
 func (c *Cluster) Attachable(v *Volume, besides string) bool {
-	return v != nil && v.Disk != nil && slices.ContainsFunc(v.Disk.Hosts, func(name string) bool {
+	return v != nil && v.PV != nil && slices.ContainsFunc(v.PV.Hosts, func(name string) bool {
 		n, exists := c.Nodes[name]
 		return exists && name != besides && n.Ready && !n.Unschedulable && !n.OutOfService && !n.Repels
 	})

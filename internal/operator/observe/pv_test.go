@@ -64,27 +64,27 @@ func TestReadDisks(t *testing.T) {
 	tests := map[string]struct {
 		cluster *statetest.Builder
 		disk    *corev1.PersistentVolume // of demo-1
-		want    *state.Disk
+		want    *state.PV
 	}{
-		"nodes are not searched for a healthy member": {three(), disk(three(), 1, "a"), &state.Disk{}},
+		"nodes are not searched for a healthy member": {three(), disk(three(), 1, "a"), &state.PV{}},
 		"nodes are searched for a healthy member whose node is gone": {
 			three().With(func(c *state.Cluster) { delete(c.Nodes, "node-1") }), disk(three(), 1, "b"),
-			&state.Disk{Searched: true, Zonal: true, Hosts: []string{"node-2"}},
+			&state.PV{Searched: true, Zonal: true, Hosts: []string{"node-2"}},
 		},
 		"a zonal PV attaches to the nodes of its zone, ready or not": {
-			crashed(), disk(three(), 1, "a"), &state.Disk{Searched: true, Zonal: true, Hosts: []string{"node-0", "node-1"}},
+			crashed(), disk(three(), 1, "a"), &state.PV{Searched: true, Zonal: true, Hosts: []string{"node-0", "node-1"}},
 		},
 		"a PV without affinity attaches to any node": {
-			crashed(), disk(three(), 1, ""), &state.Disk{Searched: true, Zonal: true, Hosts: []string{"node-0", "node-1", "node-2"}},
+			crashed(), disk(three(), 1, ""), &state.PV{Searched: true, Zonal: true, Hosts: []string{"node-0", "node-1", "node-2"}},
 		},
-		"a PV in a zone without nodes attaches nowhere":       {crashed(), disk(three(), 1, "c"), &state.Disk{Searched: true, Zonal: true}},
-		"a local PV is not zonal":                             {crashed(), change(disk(three(), 1, "a"), local), &state.Disk{Searched: true}},
-		"a PV with a driver-specific node label is not zonal": {crashed(), disk(three(), 1, "node-1"), &state.Disk{Searched: true}},
-		"the PV is gone":                                      {crashed(), nil, &state.Disk{Gone: true}},
+		"a PV in a zone without nodes attaches nowhere":       {crashed(), disk(three(), 1, "c"), &state.PV{Searched: true, Zonal: true}},
+		"a local PV is not zonal":                             {crashed(), change(disk(three(), 1, "a"), local), &state.PV{Searched: true}},
+		"a PV with a driver-specific node label is not zonal": {crashed(), disk(three(), 1, "node-1"), &state.PV{Searched: true}},
+		"the PV is gone":                                      {crashed(), nil, &state.PV{Gone: true}},
 		"the PV is bound to another PVC": {
-			crashed(), change(disk(three(), 1, "a"), anothers), &state.Disk{Gone: true},
+			crashed(), change(disk(three(), 1, "a"), anothers), &state.PV{Gone: true},
 		},
-		"the PV is being deleted": {three(), change(disk(three(), 1, "a"), terminating), &state.Disk{Terminating: true}},
+		"the PV is being deleted": {three(), change(disk(three(), 1, "a"), terminating), &state.PV{Terminating: true}},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -94,13 +94,13 @@ func TestReadDisks(t *testing.T) {
 			}
 			c := test.cluster.Build()
 			api := kubetest.New(t, objects...)
-			if err := (&Observer{Live: api}).readDisks(t.Context(), api, c); err != nil {
+			if err := (&Observer{Live: api}).readPVs(t.Context(), api, c); err != nil {
 				t.Fatal(err)
 			}
-			if diff := cmp.Diff(test.want, c.Members[1].Volume.Disk); diff != "" {
+			if diff := cmp.Diff(test.want, c.Members[1].Volume.PV); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
 			}
-			for _, host := range c.Members[1].Volume.Disk.Hosts {
+			for _, host := range c.Members[1].Volume.PV.Hosts {
 				if _, known := c.Nodes[host]; !known {
 					t.Errorf("node %s was not observed, although the volume can attach to it", host)
 				}
@@ -115,7 +115,7 @@ func TestReadDisks_KeepsKnownNodes(t *testing.T) {
 	down := nodeIn("node-1", "a", corev1.ConditionFalse)
 	down.Status.Conditions[0].LastTransitionTime = metav1.NewTime(statetest.Now.Add(-12 * time.Hour))
 	c, api := b.Build(), kubetest.New(t, disk(b, 0, "a"), disk(b, 1, "a"), disk(b, 2, "a"), down)
-	if err := (&Observer{Live: api}).readDisks(t.Context(), api, c); err != nil {
+	if err := (&Observer{Live: api}).readPVs(t.Context(), api, c); err != nil {
 		t.Fatal(err)
 	}
 	if got := c.Nodes["node-1"].NotReadySince; !got.Equal(statetest.Now) {
@@ -127,7 +127,7 @@ func TestReadDisks_ErrorDoesNotMeanGone(t *testing.T) {
 	refused := errors.New("forbidden")
 	c := statetest.Formed(3).Build()
 	api := nodesUnreadable{err: refused}
-	if err := (&Observer{Live: api}).readDisks(t.Context(), api, c); !errors.Is(err, refused) {
+	if err := (&Observer{Live: api}).readPVs(t.Context(), api, c); !errors.Is(err, refused) {
 		t.Errorf("error %v, want %v", err, refused)
 	}
 }
