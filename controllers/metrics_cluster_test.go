@@ -30,7 +30,7 @@ func TestTheExpiryMetric(t *testing.T) {
 		{"at rest", statetest.Formed(3).TLS(), map[string]float64{
 			"peer": year, "server": year, "client": year, "operator": year, "peer-ca": decade, "client-ca": decade,
 		}},
-		{"after two were lost", statetest.Formed(3).TLS().LoseCertificates(state.ServerCertificate).LoseAuthority(state.PeerSide),
+		{"after two were lost", statetest.Formed(3).TLS().LoseCertificates(state.ServerCertificate).LoseCA(state.PeerSide),
 			map[string]float64{"peer": year, "client": year, "operator": year, "client-ca": decade}},
 		{"without TLS", statetest.Formed(3), map[string]float64{}},
 	} {

@@ -19,9 +19,9 @@ func outsideChanges(c *state.Cluster, d plan.Decision, o outcome, now time.Time)
 	var list []v1alpha1.Happening
 	for _, s := range o.news {
 		if s, is := s.(steps.SetAuthority); is &&
-			(s.Change == steps.RestoreAuthority || s.Change == steps.SupplantAuthority) {
+			(s.Change == steps.RestoreCA || s.Change == steps.SupplantCA) {
 			list = append(list, happening(now, v1alpha1.ReasonCertificateProblem, "Secret "+
-				certs.AuthorityName(c.Object.Name, s.Side)+" was deleted, damaged or overwritten. The operator is "+
+				certs.CAName(c.Object.Name, s.Side)+" was deleted, damaged or overwritten. The operator is "+
 				"recreating it, which may rotate the CA; find out what changed the Secret"))
 		}
 	}

@@ -132,7 +132,7 @@ func (o observation) grants(d decision) map[types.NamespacedName]Grant {
 			Taken: d.enabled && o.store.Foreign(wanted.Name), Kept: rights.Refuse(o.cluster, u) != nil,
 		}
 		if !wanted.All {
-			g.Signer = o.authority.Signer.ID
+			g.Signer = o.clientCA.Signer.ID
 		}
 		grants[client.ObjectKeyFromObject(u)] = g
 	}

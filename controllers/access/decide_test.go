@@ -106,8 +106,8 @@ func TestDecide_AuthenticationStaysOnWhileTenantCertificatesAreValid(t *testing.
 		{func() { // the Secret is lost
 			o.record.Managed, o.record.TenantCAs = false, nil
 		}, "caRotation"},
-		{func() { o.authority.Next = new(ca("second")) }, "until the rotation"},
-		{func() { o.authority.Signer, o.authority.Next = ca("second"), nil }, "until the rotation"},
+		{func() { o.clientCA.Next = new(ca("second")) }, "until the rotation"},
+		{func() { o.clientCA.Signer, o.clientCA.Next = ca("second"), nil }, "until the rotation"},
 		{func() { o.trusted, o.trustUnknown = []string{"second"}, true }, "until the rotation"},
 	} {
 		step.do()

@@ -35,7 +35,7 @@ type observation struct {
 
 	// The rest is only read for a cluster that is managed or has had users.
 
-	authority state.Authority
+	clientCA state.CAState
 	// trusted are the client CAs that the members' Pods trust. trustUnknown reports whether a Pod may trust others.
 	trusted      []string
 	trustUnknown bool
@@ -62,7 +62,7 @@ func (o observation) held() string {
 	case !metadata.ServesTLS(c) || slices.ContainsFunc(o.pods, func(p state.Pod) bool { return !p.HasCertificates() }):
 		// Invariant: authentication is not enabled while a member has no certificates. It would lock the operator out.
 		return "not all members use TLS yet"
-	case !o.authority.Recorded:
+	case !o.clientCA.Recorded:
 		return "the Secret of its client CA is missing or damaged"
 	default:
 		return ""
@@ -89,12 +89,12 @@ func (r *Reconciler) observe(ctx context.Context, reader client.Reader, key clie
 	if !o.managed() && (!signs(o.cluster) || o.secret == nil && len(o.users) == 0) {
 		return o, nil
 	}
-	ca, err := ClusterSecret(ctx, reader, o.cluster, certs.AuthorityName(key.Name, state.ClientSide))
+	ca, err := ClusterSecret(ctx, reader, o.cluster, certs.CAName(key.Name, state.ClientSide))
 	if err != nil {
 		return o, err
 	}
 	if ca != nil {
-		o.authority, _ = certs.ParseAuthority(ca) // the cluster's status says what is damaged
+		o.clientCA, _ = certs.ParseCA(ca) // the cluster's status says what is damaged
 	}
 	return o, o.readPods(ctx, reader)
 }

@@ -62,7 +62,7 @@ func (o observation) againstOff(users []rights.User, record jobs.RootUser) reaso
 			abbreviate(tenants)).Do("Delete them, or set spec.access.authentication: Enabled")
 	case !o.accepts(record.TenantCAs):
 		return reasons.Problem{}
-	case !overlap(record.TenantCAs, ptr.Deref(o.authority.Next, o.authority.Signer).Certificates):
+	case !overlap(record.TenantCAs, ptr.Deref(o.clientCA.Next, o.clientCA.Signer).Certificates):
 		return reasons.Wait(v1alpha1.ReasonAuthChanging, stays+" until the rotation of the client CA has finished")
 	}
 	do := "Rotate the CAs: set spec.tls.caRotation to a new value"
@@ -92,12 +92,12 @@ func (o observation) tenants(users []rights.User) []string {
 
 // signers are the client CAs that have signed certificates. The next CA of a rotation has not.
 func (o observation) signers() []string {
-	return slices.Concat(ptr.Deref(o.authority.Previous, state.CA{}).Certificates, o.authority.Signer.Certificates)
+	return slices.Concat(ptr.Deref(o.clientCA.Previous, state.CA{}).Certificates, o.clientCA.Signer.Certificates)
 }
 
 // accepts reports whether a member trusts one of the CAs, or would after a restart.
 func (o observation) accepts(cas []string) bool {
-	next := ptr.Deref(o.authority.Next, state.CA{}).Certificates
+	next := ptr.Deref(o.clientCA.Next, state.CA{}).Certificates
 	return overlap(cas, slices.Concat(o.signers(), next, o.trusted)) || len(cas) > 0 && o.trustUnknown
 }
 

@@ -33,14 +33,14 @@ func (o observation) tracked() jobs.RootUser {
 		}
 	}
 	for _, w := range o.record.Withdrawn {
-		if !full[w.Name] && (!o.authority.Recorded || o.accepts(w.CAs)) {
+		if !full[w.Name] && (!o.clientCA.Recorded || o.accepts(w.CAs)) {
 			record.Withdrawn = append(record.Withdrawn, w)
 		}
 	}
 	for _, name := range o.record.FullAccess {
 		switch {
 		case full[name]:
-		case o.authority.Recorded:
+		case o.clientCA.Recorded:
 			record.Withdrawn = append(record.Withdrawn, jobs.Withdrawal{Name: name, CAs: o.signers()})
 		default: // its CAs are unknown for now
 			record.FullAccess = append(record.FullAccess, name)

@@ -61,7 +61,7 @@ func TestDecide_RandomSchedules(t *testing.T) {
 
 // rotate takes the next step of a rotation of the client CA.
 func (o *observation) rotate() {
-	switch a := &o.authority; {
+	switch a := &o.clientCA; {
 	case a.Next != nil:
 		a.Previous, a.Signer, a.Next = new(a.Signer), *a.Next, nil
 	case a.Previous != nil:

@@ -92,7 +92,7 @@ func clusterOfUser(_ context.Context, obj client.Object) []reconcile.Request {
 func clusterOfSecret(_ context.Context, secret client.Object) []reconcile.Request {
 	name := secret.GetLabels()[metadata.LabelCluster]
 	switch secret.GetName() {
-	case certs.AuthorityName(name, state.ClientSide), jobs.RootUserName(name):
+	case certs.CAName(name, state.ClientSide), jobs.RootUserName(name):
 		return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: secret.GetNamespace(), Name: name}}}
 	default:
 		return nil

@@ -23,7 +23,7 @@ func world(users ...v1alpha1.EtcdUser) *observation {
 	}}
 	return &observation{
 		cluster: c, users: users, record: jobs.RootUser{Password: "secret", Seed: "seed"},
-		authority: state.Authority{Recorded: true, Signer: ca("first")}, trusted: []string{"first"},
+		clientCA: state.CAState{Recorded: true, Signer: ca("first")}, trusted: []string{"first"},
 		store: &rights.Store{Users: map[string][]string{}, Roles: map[string][]rights.Range{}},
 	}
 }

@@ -61,8 +61,8 @@ func (o observation) pair(u *v1alpha1.EtcdUser) (pair pki.Pair, problem *reasons
 	switch {
 	case !o.confirmed:
 		return pair, nil, errUnconfirmed
-	case len(o.authority.signer.Key) > 0:
-		pair, err = pki.Issue(o.authority.signer, want, o.now)
+	case len(o.clientCA.signer.Key) > 0:
+		pair, err = pki.Issue(o.clientCA.signer, want, o.now)
 		return pair, nil, err
 	case !certs.HasSource(o.cluster):
 		problem = new(noCertificate(fmt.Sprintf("the key of the client CA of EtcdCluster %s is lost",
@@ -85,18 +85,18 @@ func (o observation) pair(u *v1alpha1.EtcdUser) (pair pki.Pair, problem *reasons
 // hasCertificate reports whether the Secrets hold a certificate that needs no renewal.
 func (o observation) hasCertificate(u *v1alpha1.EtcdUser) bool {
 	want := request(u, o.cluster)
-	return o.authority != nil &&
+	return o.clientCA != nil &&
 		slices.ContainsFunc(o.present(), func(p pki.Pair) bool { return o.willDo(u, p, want) })
 }
 
 // accepted reports whether the members accept the certificate now.
 func (o observation) accepted(p pki.Pair) bool {
-	return o.authority.bundle.Verify(p.Cert, x509.ExtKeyUsageClientAuth, o.now) == nil
+	return o.clientCA.bundle.Verify(p.Cert, x509.ExtKeyUsageClientAuth, o.now) == nil
 }
 
 func (o observation) willDo(u *v1alpha1.EtcdUser, p pki.Pair, want pki.Request) bool {
 	c, err := pki.ParsePair(p)
-	if err != nil || o.authority.signedBy.IssuerOf(p.Cert) == nil {
+	if err != nil || o.clientCA.signedBy.IssuerOf(p.Cert) == nil {
 		return false
 	}
 	kind, err := pki.KeyKindOf(p)

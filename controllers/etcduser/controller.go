@@ -168,6 +168,6 @@ func (r *Reconciler) observe(ctx context.Context, u *v1alpha1.EtcdUser) (observa
 	seen.cluster = c
 	seen.grant, seen.held = r.Ledger.Grant(c, u)
 	var err error
-	seen.authority, err = r.authority(ctx, c)
+	seen.clientCA, err = r.clientCA(ctx, c)
 	return seen, err
 }

@@ -29,8 +29,8 @@ type observation struct {
 	now time.Time
 	// cluster is nil if it does not exist, or is being deleted.
 	cluster *v1alpha1.EtcdCluster
-	// authority is nil until the cluster has published its client CA.
-	authority *authority
+	// clientCA is nil until the cluster has published its client CA.
+	clientCA *clientCA
 	// wanted are the Secrets in the spec. secrets are those that belong to this EtcdUser, by name. They may be shared
 	// with the cache, so do not modify them.
 	wanted  []v1alpha1.UserSecret
@@ -105,8 +105,8 @@ func decide(u *v1alpha1.EtcdUser, seen observation) (decision, error) {
 	if problem != nil || seen.grant.Kept {
 		d.again = retry
 	}
-	d.certificate, d.issuer = certificate, seen.authority.id(pair)
-	values := seen.authority.values(pair, seen.cluster)
+	d.certificate, d.issuer = certificate, seen.clientCA.id(pair)
+	values := seen.clientCA.values(pair, seen.cluster)
 	values[v1alpha1.ValueUserName], values[v1alpha1.ValuePassword] = []byte(rights.Name(u)), []byte(seen.grant.Password)
 	d.changes, d.unwanted = seen.changes(u, values), seen.unwanted()
 	if len(d.changes)+len(d.unwanted) > 0 && !seen.confirmed {
@@ -136,7 +136,7 @@ func refused(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 		return refusal(*noCA(c)), true
 	case r != nil && (seen.grant == nil || !seen.grant.Kept || !rights.Effective(c, u).HasRights()):
 		return refusal(*r), true
-	case seen.authority != nil && seen.authority.shared:
+	case seen.clientCA != nil && seen.clientCA.shared:
 		return refusal(sharedCA(c)), true
 	case seen.grant != nil && seen.grant.Taken:
 		return refusal(reasons.Wait(v1alpha1.ReasonUserExists,
@@ -160,8 +160,8 @@ func waiting(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 		}
 	case seen.grant != nil:
 		// The cluster is about to publish its CA, or to record it as a CA of tenants.
-		return decision{}, seen.authority == nil ||
-			seen.grant.Signer != "" && seen.grant.Signer != seen.authority.signedBy.Hash()
+		return decision{}, seen.clientCA == nil ||
+			seen.grant.Signer != "" && seen.grant.Signer != seen.clientCA.signedBy.Hash()
 	case ptr.Deref(c.Spec.Hibernated, false):
 		d := given(u, c)
 		if d.ready.Status == metav1.ConditionTrue && !seen.hasCertificate(u) {

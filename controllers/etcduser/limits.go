@@ -34,7 +34,7 @@ func (o observation) inputs(u *v1alpha1.EtcdUser) string {
 	if c := o.cluster; c != nil {
 		text += fmt.Sprintln(c.UID, c.Generation, c.Annotations[v1alpha1.AnnotationRenewCertificates], c.Status.Endpoints)
 	}
-	if a := o.authority; a != nil {
+	if a := o.clientCA; a != nil {
 		text += fmt.Sprintln(a.bundle.Hash(), a.signedBy.Hash())
 	}
 	if o.grant != nil {

@@ -198,7 +198,7 @@ func TestRotation_WaitsForUserSecrets(t *testing.T) {
 		t.Error("a rotation would wait for a user that is up to date")
 	}
 	former, next := w.pair(), pkitest.CA(t, "next", w.now)
-	w.rotate(func(a *certs.Authority) { a.Next = next })
+	w.rotate(func(a *certs.StoredCA) { a.Next = next })
 	if holds() == load() {
 		t.Error("a rotation would not wait for the user")
 	}
@@ -206,7 +206,7 @@ func TestRotation_WaitsForUserSecrets(t *testing.T) {
 	if holds() != load() || string(w.pair().Cert) != string(former.Cert) {
 		t.Error("the user is behind, or got another certificate too early")
 	}
-	w.rotate(func(a *certs.Authority) {
+	w.rotate(func(a *certs.StoredCA) {
 		a.Previous = w.tls.Bundle(state.ClientSide)
 		a.Signer, a.Next = a.Next, pki.Pair{}
 		w.tls.CAs[state.ClientSide] = next
@@ -221,7 +221,7 @@ func TestRotation_WaitsForUserSecrets(t *testing.T) {
 	if err != nil || !strings.HasPrefix(first.Subject.CommonName, "next") {
 		t.Errorf("the first CA is %v (%v), want the one that signs", first.Subject, err)
 	}
-	w.rotate(func(a *certs.Authority) { a.Previous = pki.Bundle{} })
+	w.rotate(func(a *certs.StoredCA) { a.Previous = pki.Bundle{} })
 	w.reconcile()
 	w.opens()
 	if bundle, _ := pki.ParseBundle(w.secret("dns-etcd").Data["ca.crt"]); len(bundle.Certificates()) != 1 {
@@ -234,7 +234,7 @@ func TestCertificate_KeptWhileCAKeyIsLost(t *testing.T) {
 	t.Parallel()
 	w := served(t)
 	before := w.pair()
-	w.rotate(func(a *certs.Authority) { a.Signer.Key = nil })
+	w.rotate(func(a *certs.StoredCA) { a.Signer.Key = nil })
 	w.now = w.now.Add(300 * day)
 	w.expect("True AccessGiven: up to date")
 	if string(w.pair().Cert) != string(before.Cert) {

@@ -41,7 +41,7 @@ func SetupWithManager(mgr ctrl.Manager, r *Reconciler, cluster client.Object) er
 		WatchesRawSource(source.Kind(secrets.Cache, &corev1.Secret{}, owner)).
 		WatchesRawSource(source.Channel(r.woken, &handler.EnqueueRequestForObject{})).
 		Watches(cluster, handler.EnqueueRequestsFromMapFunc(r.usersOfCluster), builder.WithPredicates(matters())).
-		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(r.usersOfAuthority)).
+		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(r.usersOfCA)).
 		WithOptions(controller.Options{
 			MaxConcurrentReconciles: workers, ReconciliationTimeout: retry,
 			RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](soon, retry),
@@ -116,11 +116,11 @@ func (r *Reconciler) usersOfCluster(ctx context.Context, cluster client.Object) 
 	return requests
 }
 
-// usersOfAuthority finds whom a change of a cluster's client CA concerns.
-func (r *Reconciler) usersOfAuthority(ctx context.Context, secret client.Object) []reconcile.Request {
+// usersOfCA finds whom a change of a cluster's client CA concerns.
+func (r *Reconciler) usersOfCA(ctx context.Context, secret client.Object) []reconcile.Request {
 	name := secret.GetLabels()[metadata.LabelCluster]
 	switch secret.GetName() {
-	case certs.AuthorityName(name, state.ClientSide), certs.ClientSecretName(name):
+	case certs.CAName(name, state.ClientSide), certs.ClientSecretName(name):
 		cluster := &v1alpha1.EtcdCluster{}
 		cluster.Namespace, cluster.Name = secret.GetNamespace(), name
 		return r.usersOfCluster(ctx, cluster)

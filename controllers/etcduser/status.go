@@ -69,8 +69,8 @@ func (r *Reconciler) report(ctx context.Context, u *v1alpha1.EtcdUser, d decisio
 		s.Issuer = &v1alpha1.UserIssuer{ID: d.issuer, Since: new(metav1.NewTime(seen.now.Truncate(time.Second)))}
 	}
 	// A running application must not count as a new user because its status was lost, or one of its Secrets fails.
-	if s.Issuer == nil && seen.authority != nil && seen.hasCertificate(u) {
-		id := seen.authority.id(seen.present()[0])
+	if s.Issuer == nil && seen.clientCA != nil && seen.hasCertificate(u) {
+		id := seen.clientCA.id(seen.present()[0])
 		s.Issuer = &v1alpha1.UserIssuer{ID: id, Since: new(metav1.NewTime(seen.now.Truncate(time.Second)))}
 	}
 	if first := seen.firstToExpire(); first != nil && (d.certificate != nil || seen.confirmed) {
@@ -133,7 +133,7 @@ func (o observation) effective(u *v1alpha1.EtcdUser) (has rights.User, known boo
 // invalidate its copies, so without a Secret the status decides.
 func (o observation) canConnect(u *v1alpha1.EtcdUser) bool {
 	has := o.present()
-	if o.authority != nil && len(has) > 0 {
+	if o.clientCA != nil && len(has) > 0 {
 		return slices.ContainsFunc(has, o.accepted)
 	}
 	return u.Status.CertificateExpires != nil && o.now.Before(u.Status.CertificateExpires.Time)

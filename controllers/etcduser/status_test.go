@@ -43,7 +43,7 @@ func TestStatus_WithdrawnUser(t *testing.T) {
 	for name, end := range map[string]func(*world){
 		"it expires": func(w *world) { w.now = w.now.Add(366 * day) },
 		"the CA is rotated": func(w *world) {
-			w.rotate(func(a *certs.Authority) { a.Signer = pkitest.CA(t, "next", w.now) })
+			w.rotate(func(a *certs.StoredCA) { a.Signer = pkitest.CA(t, "next", w.now) })
 		},
 	} {
 		w := served(t)

@@ -169,7 +169,7 @@ func (w *world) put(obj client.Object) {
 }
 
 // rotate changes the client CA like a rotation step, and publishes it for the cluster's own clients.
-func (w *world) rotate(change func(*certs.Authority)) {
+func (w *world) rotate(change func(*certs.StoredCA)) {
 	w.t.Helper()
 	a := w.tls.Authorities[state.ClientSide]
 	change(&a)

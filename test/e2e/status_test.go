@@ -71,7 +71,7 @@ func TestStatus_LostClientCARequiresActionBeforeDeadline(t *testing.T) {
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()
 	old := c.credentials()
-	c.deleteSecret(certs.AuthorityName(c.key.Name, state.ClientSide))
+	c.deleteSecret(certs.CAName(c.key.Name, state.ClientSide))
 	if e := c.event(v1alpha1.ReasonCertificateProblem); e.Type != corev1.EventTypeWarning {
 		t.Errorf("the lost Secret causes a %s event: %s", e.Type, e.Note)
 	}

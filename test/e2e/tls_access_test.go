@@ -110,7 +110,7 @@ func (c *cluster) serverOnly(side state.Side) framework.Identity {
 
 func (c *cluster) issued(side state.Side, r pki.Request, at time.Time) framework.Identity {
 	c.t.Helper()
-	ca := c.secret(certs.AuthorityName(c.key.Name, side))
+	ca := c.secret(certs.CAName(c.key.Name, side))
 	pair, err := pki.Issue(pki.Pair{Cert: ca.Data[corev1.TLSCertKey], Key: ca.Data[corev1.TLSPrivateKeyKey]}, r, at)
 	c.must(err)
 	id, err := framework.IdentityOf(pair)

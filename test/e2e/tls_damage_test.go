@@ -60,7 +60,7 @@ func TestTLS_DeletedCASecretCausesRotation(t *testing.T) {
 	delete(old.cas, state.PeerSide) // it stays
 	l := c.load()
 
-	name := certs.AuthorityName("demo", state.ClientSide)
+	name := certs.CAName("demo", state.ClientSide)
 	uid := c.deleteSecret(name)
 	c.back(name, uid)
 	c.rotated(old)
@@ -107,7 +107,7 @@ func TestTLS_AllSecretsDeleted(t *testing.T) {
 // secretNames lists all Secrets of a cluster whose certificates the operator issues.
 func (c *cluster) secretNames() []string {
 	return append(c.certificateSecrets(),
-		certs.AuthorityName(c.key.Name, state.PeerSide), certs.AuthorityName(c.key.Name, state.ClientSide))
+		certs.CAName(c.key.Name, state.PeerSide), certs.CAName(c.key.Name, state.ClientSide))
 }
 
 // certificateSecrets are the Secrets with the certificates of members and clients.
@@ -186,7 +186,7 @@ func (c *cluster) trustComesBack() {
 // signs checks that the CA's Secret holds a key whose signatures members and clients accept.
 func (c *cluster) signs(side state.Side) {
 	c.t.Helper()
-	ca := c.secret(certs.AuthorityName(c.key.Name, side))
+	ca := c.secret(certs.CAName(c.key.Name, side))
 	certificate, err := pki.ParsePair(pki.Pair{Cert: ca.Data[corev1.TLSCertKey], Key: ca.Data[corev1.TLSPrivateKeyKey]})
 	if err != nil {
 		c.t.Errorf("Secret %s: %v", ca.Name, err)

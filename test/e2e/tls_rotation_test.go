@@ -66,7 +66,7 @@ func (c *cluster) credentials() credentials {
 // signingCA returns the fingerprint of the CA that signs for the side.
 func (c *cluster) signingCA(side state.Side) string {
 	c.t.Helper()
-	certificate, err := pki.ParseCertificate(c.secret(certs.AuthorityName(c.key.Name, side)).Data[corev1.TLSCertKey])
+	certificate, err := pki.ParseCertificate(c.secret(certs.CAName(c.key.Name, side)).Data[corev1.TLSCertKey])
 	c.must(err)
 	return pki.Fingerprint(certificate)
 }

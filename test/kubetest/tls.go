@@ -46,7 +46,7 @@ func Cluster(mode v1alpha1.TLSMode, change ...func(*v1alpha1.EtcdCluster)) *v1al
 type TLS struct {
 	Cluster *v1alpha1.EtcdCluster
 	// Authorities of the sides, without the keys that are not the operator's.
-	Authorities map[state.Side]certs.Authority
+	Authorities map[state.Side]certs.StoredCA
 	// Certificates that are published.
 	Certificates map[state.CertificateName]pki.Pair
 	// Sources from which they were taken, by the names of their Secrets; none in mode Managed.
@@ -62,7 +62,7 @@ type TLS struct {
 func NewTLS(t testing.TB, c *v1alpha1.EtcdCluster, now time.Time) *TLS {
 	t.Helper()
 	o := &TLS{
-		Cluster: c, Authorities: map[state.Side]certs.Authority{}, Sources: map[string]*corev1.Secret{},
+		Cluster: c, Authorities: map[state.Side]certs.StoredCA{}, Sources: map[string]*corev1.Secret{},
 		Certificates: map[state.CertificateName]pki.Pair{}, CAs: map[state.Side]pki.Pair{}, t: t, now: now,
 	}
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
@@ -71,7 +71,7 @@ func NewTLS(t testing.TB, c *v1alpha1.EtcdCluster, now time.Time) *TLS {
 		if certs.HasSource(c) {
 			ca.Key = nil
 		}
-		o.Authorities[side] = certs.Authority{Signer: ca, Since: now, Rotation: certs.CARotation(c)}
+		o.Authorities[side] = certs.StoredCA{Signer: ca, Since: now, Rotation: certs.CARotation(c)}
 	}
 	for _, name := range state.CertificateNames() {
 		o.Certificates[name] = o.Issue(name, now)
@@ -130,7 +130,7 @@ func (o *TLS) Trust() *corev1.ConfigMap {
 // Authority is the Secret of a side's authority.
 func (o *TLS) Authority(side state.Side) *corev1.Secret {
 	o.t.Helper()
-	s, err := certs.AuthoritySecret(o.Cluster, side, o.Authorities[side])
+	s, err := certs.CASecret(o.Cluster, side, o.Authorities[side])
 	if err != nil {
 		o.t.Fatalf("the Secret of the %s CA: %v", side, err)
 	}

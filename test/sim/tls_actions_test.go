@@ -46,7 +46,7 @@ func tlsActions(w *world) []action {
 		{"a CA Secret is lost or damaged", 3, withTLS | sameCertificates, func(r *draws) {
 			side := pick(r, "side", []state.Side{state.PeerSide, state.ClientSide})
 			if w.mayDamage("CA") {
-				w.damageSecret(certs.AuthorityName(clusterName, side), number(r, "damage", 0, 5))
+				w.damageSecret(certs.CAName(clusterName, side), number(r, "damage", 0, 5))
 			}
 		}},
 		{"a certificate is lost or damaged", 3, withTLS | sameCertificates, func(r *draws) {
@@ -207,11 +207,11 @@ func (w *world) moments() []time.Time {
 	}
 	last := time.Time{}
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
-		s, _ := get[*corev1.Secret](w.store, namespace, certs.AuthorityName(clusterName, side))
+		s, _ := get[*corev1.Secret](w.store, namespace, certs.CAName(clusterName, side))
 		if s == nil {
 			continue
 		}
-		if a, err := certs.ParseAuthority(s); err == nil {
+		if a, err := certs.ParseCA(s); err == nil {
 			list = append(list, a.Signer.RenewAt.Add(time.Second), a.Signer.NotAfter.Add(time.Second))
 			if last.IsZero() || a.Signer.NotAfter.Before(last) {
 				last = a.Signer.NotAfter

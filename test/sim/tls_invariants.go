@@ -69,11 +69,11 @@ func (w *world) noteExpiry(members []running) {
 // hurried reports whether an outage came so close to the client CA's expiry that its successor became due within the
 // grace period. Clients then get less time to load the new CA.
 func (w *world) hurried() bool {
-	s, exists := get[*corev1.Secret](w.store, namespace, certs.AuthorityName(clusterName, state.ClientSide))
+	s, exists := get[*corev1.Secret](w.store, namespace, certs.CAName(clusterName, state.ClientSide))
 	if !exists || len(w.outages) == 0 {
 		return false
 	}
-	a, err := certs.ParseAuthority(s)
+	a, err := certs.ParseCA(s)
 	return err == nil && w.outages[len(w.outages)-1].to.Add(certs.ClientGrace(w.cluster())).After(a.Signer.RenewAt)
 }
 
@@ -189,13 +189,13 @@ func (w *world) outdated(pod *corev1.Pod) bool {
 func (w *world) behind(p running) bool { return w.outdated(p.pod) }
 
 func (w *world) wantedTrust(c *v1alpha1.EtcdCluster) string {
-	peer, peerExists := get[*corev1.Secret](w.store, namespace, certs.AuthorityName(clusterName, state.PeerSide))
-	client, clientExists := get[*corev1.Secret](w.store, namespace, certs.AuthorityName(clusterName, state.ClientSide))
+	peer, peerExists := get[*corev1.Secret](w.store, namespace, certs.CAName(clusterName, state.PeerSide))
+	client, clientExists := get[*corev1.Secret](w.store, namespace, certs.CAName(clusterName, state.ClientSide))
 	if !peerExists || !clientExists {
 		return ""
 	}
-	peers, errPeers := certs.ParseAuthority(peer)
-	clients, errClients := certs.ParseAuthority(client)
+	peers, errPeers := certs.ParseCA(peer)
+	clients, errClients := certs.ParseCA(client)
 	if errPeers != nil || errClients != nil {
 		return ""
 	}
@@ -206,7 +206,7 @@ func (w *world) wantedTrust(c *v1alpha1.EtcdCluster) string {
 func (w *world) caVersions() [2]string {
 	var versions [2]string
 	for i, side := range []state.Side{state.PeerSide, state.ClientSide} {
-		if s, exists := get[*corev1.Secret](w.store, namespace, certs.AuthorityName(clusterName, side)); exists {
+		if s, exists := get[*corev1.Secret](w.store, namespace, certs.CAName(clusterName, side)); exists {
 			versions[i] = s.ResourceVersion
 		}
 	}
@@ -238,11 +238,11 @@ func (w *world) unsettled() string {
 }
 
 func (w *world) unsettledCA(c *v1alpha1.EtcdCluster, side state.Side) string {
-	s, exists := get[*corev1.Secret](w.store, namespace, certs.AuthorityName(clusterName, side))
+	s, exists := get[*corev1.Secret](w.store, namespace, certs.CAName(clusterName, side))
 	if !exists {
 		return "there is none"
 	}
-	a, err := certs.ParseAuthority(s)
+	a, err := certs.ParseCA(s)
 	switch {
 	case err != nil:
 		return err.Error()

@@ -15,9 +15,9 @@ func (w *world) noteLoss() {
 		return
 	}
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
-		s, exists := get[*corev1.Secret](w.store, namespace, certs.AuthorityName(clusterName, side))
+		s, exists := get[*corev1.Secret](w.store, namespace, certs.CAName(clusterName, side))
 		if exists {
-			if a, err := certs.ParseAuthority(s); err == nil {
+			if a, err := certs.ParseCA(s); err == nil {
 				w.user.lost = w.user.lost || w.user.loaded && a.Recovery != "" // created from scratch: it trusts the former CA
 				w.noteStandstill(side, s, a.Signer.Key)
 				w.noteSilence(side, a.Signer.Key)

@@ -34,7 +34,7 @@ func objectsOf(t *testing.T, c *v1alpha1.EtcdCluster) map[string]client.Object {
 	if err != nil {
 		t.Fatal(err)
 	}
-	authority, err := certs.AuthoritySecret(c, state.PeerSide, certs.Authority{Signer: ca})
+	authority, err := certs.CASecret(c, state.PeerSide, certs.StoredCA{Signer: ca})
 	if err != nil {
 		t.Fatal(err)
 	}

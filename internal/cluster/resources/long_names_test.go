@@ -82,7 +82,7 @@ func ofLongCluster(t *testing.T, c *state.Cluster) []client.Object {
 		jobs.SalvagePod(c, restored), jobs.InspectionPod(c, metadata.VolumeName(c.Object.Name, i.Slot, 1), "uid", ""),
 	}
 	for _, name := range []string{
-		certs.TrustNameOfHashes(c.Object.Name, "peer", "client", "name"), certs.AuthorityName(c.Object.Name, state.ClientSide),
+		certs.TrustNameOfHashes(c.Object.Name, "peer", "client", "name"), certs.CAName(c.Object.Name, state.ClientSide),
 		certs.CertificateSecretName(c.Object.Name, state.OperatorCertificate), certs.ClientSecretName(c.Object.Name),
 	} {
 		objects = append(objects, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}})

@@ -50,7 +50,7 @@ type TLS struct {
 	// Managed reports whether the operator is the CA. Otherwise the certificates come from a source.
 	Managed bool
 	// Peer and Client are the authorities of the two sides.
-	Peer, Client Authority
+	Peer, Client CAState
 	// Certificates that are published, one for each name.
 	Certificates map[CertificateName]Certificate
 	// AnyPeerName reports whether members must accept any common name of one another for now.
@@ -66,8 +66,8 @@ type TLS struct {
 	Damaged map[string]string
 }
 
-// Authority is what one side trusts and who signs for it, as its Secret records it.
-type Authority struct {
+// CAState is what one side trusts and who signs for it, as its Secret records it.
+type CAState struct {
 	// Exists reports whether the Secret exists, and Recorded whether it can be read as well.
 	Exists, Recorded bool
 	// Problem says what is wrong with a Secret that exists but cannot be read.
@@ -178,8 +178,8 @@ func (t Trust) Of(side Side) []string {
 	return t.Client
 }
 
-// Authority of the side.
-func (t *TLS) Authority(side Side) Authority {
+// CA of the side.
+func (t *TLS) CA(side Side) CAState {
 	if side == PeerSide {
 		return t.Peer
 	}
@@ -237,7 +237,7 @@ func (t *TLS) Remade(p Pod) bool { return t != nil && t.Trusts[p.Trust].Created.
 
 // CanIssue reports whether the certificate can be issued by the CA that currently signs.
 func (c *Cluster) CanIssue(name CertificateName) bool {
-	signer := c.TLS.Authority(name.Side()).Signer
+	signer := c.TLS.CA(name.Side()).Signer
 	if source := c.TLS.Certificates[name].External; source != nil {
 		return source.Problem == "" && source.CA.ID == signer.ID
 	}

@@ -131,7 +131,7 @@ func keepObjects(ctx context.Context, w *writer, c *state.Cluster, step steps.St
 	case steps.ApplyOwners:
 		return applyOwners(ctx, w, c, s)
 	case steps.SetAuthority:
-		return setAuthority(ctx, w, c, s)
+		return setCA(ctx, w, c, s)
 	case steps.PublishCertificate:
 		return publishCertificate(ctx, w, c, s)
 	case steps.PublishTrust:

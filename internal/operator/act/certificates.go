@@ -22,11 +22,11 @@ import (
 // publishCertificate writes the Secret of a certificate, with the CAs that its side trusts now. A renewal also brings a
 // new certificate, from the CA that signs now or from the source.
 func publishCertificate(ctx context.Context, w *writer, c *state.Cluster, s steps.PublishCertificate) error {
-	authority, bundle, err := readAuthority(ctx, w, s.Name.Side())
+	authority, bundle, err := readCA(ctx, w, s.Name.Side())
 	if err != nil {
 		return err
 	}
-	if bundle.Hash() != c.TLS.Authority(s.Name.Side()).Bundle {
+	if bundle.Hash() != c.TLS.CA(s.Name.Side()).Bundle {
 		return fmt.Errorf("the %s CA: %w", s.Name.Side(), errChanged)
 	}
 	seen, err := w.ownSecret(ctx, certs.CertificateSecretName(w.cluster.Name, s.Name))
@@ -67,15 +67,15 @@ func sameIssuer(bundle pki.Bundle, a, b pki.Pair) bool {
 	return first != nil && second != nil && first.Equal(second)
 }
 
-func readAuthority(ctx context.Context, w *writer, side state.Side) (certs.Authority, pki.Bundle, error) {
-	s, err := w.ownSecret(ctx, certs.AuthorityName(w.cluster.Name, side))
+func readCA(ctx context.Context, w *writer, side state.Side) (certs.StoredCA, pki.Bundle, error) {
+	s, err := w.ownSecret(ctx, certs.CAName(w.cluster.Name, side))
 	switch {
 	case err != nil:
-		return certs.Authority{}, pki.Bundle{}, err
+		return certs.StoredCA{}, pki.Bundle{}, err
 	case s == nil:
-		return certs.Authority{}, pki.Bundle{}, fmt.Errorf("the %s CA no longer exists: %w", side, errChanged)
+		return certs.StoredCA{}, pki.Bundle{}, fmt.Errorf("the %s CA no longer exists: %w", side, errChanged)
 	}
-	a, err := certs.ReadAuthority(s)
+	a, err := certs.ReadCA(s)
 	if err != nil {
 		return a, pki.Bundle{}, fmt.Errorf("the %s CA: %s: %w", side, err.Error(), errChanged)
 	}
@@ -85,7 +85,7 @@ func readAuthority(ctx context.Context, w *writer, side state.Side) (certs.Autho
 
 // renewed returns a new certificate. One from a source must be issued by the CA that all parties trust.
 func renewed(
-	ctx context.Context, w *writer, c *state.Cluster, name state.CertificateName, a certs.Authority,
+	ctx context.Context, w *writer, c *state.Cluster, name state.CertificateName, a certs.StoredCA,
 ) (pki.Pair, error) {
 	if c.TLS.Certificates[name].External == nil {
 		if last, known := w.observer.LastPublished(c, name); known && len(a.Signer.Key) == 0 {
@@ -101,7 +101,7 @@ func renewed(
 	if err != nil {
 		return pair, err
 	}
-	if bundle.Hash() != c.TLS.Authority(name.Side()).Signer.ID {
+	if bundle.Hash() != c.TLS.CA(name.Side()).Signer.ID {
 		return pair, fmt.Errorf("the source of the %s certificate: %w", name, errChanged)
 	}
 	return pair, nil
@@ -109,11 +109,11 @@ func renewed(
 
 // publishTrust creates the ConfigMap with what members trust. It is named for its content and never changes.
 func publishTrust(ctx context.Context, w *writer, c *state.Cluster, s steps.PublishTrust) error {
-	_, peer, err := readAuthority(ctx, w, state.PeerSide)
+	_, peer, err := readCA(ctx, w, state.PeerSide)
 	if err != nil {
 		return err
 	}
-	_, clients, err := readAuthority(ctx, w, state.ClientSide)
+	_, clients, err := readCA(ctx, w, state.ClientSide)
 	if err != nil {
 		return err
 	}

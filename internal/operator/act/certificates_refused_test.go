@@ -59,7 +59,7 @@ func TestPublishCertificate_Refused(t *testing.T) {
 			return w.api.Create(w.t.Context(), s)
 		}
 	}
-	authority := func(change func(*world, *certs.Authority)) func(*world) error {
+	authority := func(change func(*world, *certs.StoredCA)) func(*world) error {
 		return func(w *world) error {
 			a := w.kept.Authorities[state.ClientSide]
 			change(w, &a)
@@ -106,18 +106,18 @@ func TestPublishCertificate_Refused(t *testing.T) {
 			[]steps.PublishCertificate{renewal, republication}, observeAgain, "the client CA: key tls.crt: private key",
 		},
 		"a rotation began meanwhile": {
-			authority(func(w *world, a *certs.Authority) { a.Next = pkitest.CA(w.t, "next", now) }),
+			authority(func(w *world, a *certs.StoredCA) { a.Next = pkitest.CA(w.t, "next", now) }),
 			[]steps.PublishCertificate{renewal, republication}, observeAgain, "the client CA",
 		},
 		"the CA key was lost meanwhile, and the last certificate is not cached": {
-			authority(func(w *world, a *certs.Authority) {
+			authority(func(w *world, a *certs.StoredCA) {
 				a.Signer.Key = nil
 				w.operator.Observer.Forget("shop/demo")
 			}),
 			[]steps.PublishCertificate{renewal}, failed, "issue the server certificate: CA: private key",
 		},
 		"the CA has expired": {
-			authority(func(w *world, a *certs.Authority) {
+			authority(func(w *world, a *certs.StoredCA) {
 				expired, err := pki.NewCA("expired", now.Add(-2*time.Hour), time.Hour)
 				if err != nil {
 					w.t.Fatal(err)

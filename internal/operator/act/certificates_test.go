@@ -99,7 +99,7 @@ func TestPublishCertificate_UpdatesOnlyCABundle(t *testing.T) {
 func TestPublishCertificate_NewCASignsAfterSwitch(t *testing.T) {
 	kept := managed(t)
 	former, signer := kept.CAs[state.ClientSide], pkitest.CA(t, "new", now)
-	kept.Authorities[state.ClientSide] = certs.Authority{
+	kept.Authorities[state.ClientSide] = certs.StoredCA{
 		Signer: signer, Previous: pkitest.Bundle(t, former), Since: now,
 	}
 	w := newWorld(t, kept)
@@ -141,7 +141,7 @@ func TestPublishCertificate_PublishedSince(t *testing.T) {
 	}
 	next := pkitest.CA(t, "next", now)
 	for name, tc := range map[string]struct {
-		rotating func(signer pki.Pair) certs.Authority
+		rotating func(signer pki.Pair) certs.StoredCA
 		change   func(*corev1.Secret)
 		step     steps.PublishCertificate
 		want     time.Time
@@ -155,14 +155,14 @@ func TestPublishCertificate_PublishedSince(t *testing.T) {
 			change: func(s *corev1.Secret) { recorded(s); garbage("tls.key")(s) }, step: renewal, want: now,
 		},
 		"the next CA is added": {
-			rotating: func(signer pki.Pair) certs.Authority {
-				return certs.Authority{Signer: signer, Next: next, Since: now}
+			rotating: func(signer pki.Pair) certs.StoredCA {
+				return certs.StoredCA{Signer: signer, Next: next, Since: now}
 			},
 			change: recorded, step: republication, want: now,
 		},
 		"the next CA signs": {
-			rotating: func(signer pki.Pair) certs.Authority {
-				return certs.Authority{Signer: next, Previous: pkitest.Bundle(t, signer), Since: now}
+			rotating: func(signer pki.Pair) certs.StoredCA {
+				return certs.StoredCA{Signer: next, Previous: pkitest.Bundle(t, signer), Since: now}
 			},
 			change: func(s *corev1.Secret) {
 				recorded(s)
@@ -202,7 +202,7 @@ func TestPublishCertificate_RepublishesLastWithoutCAKey(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	kept.Authorities[state.ClientSide] = certs.Authority{
+	kept.Authorities[state.ClientSide] = certs.StoredCA{
 		Signer: pki.Pair{Cert: kept.CAs[state.ClientSide].Cert}, Next: pkitest.CA(t, "next", now), Since: now,
 	}
 	w.create(kept.Authority(state.ClientSide))
@@ -250,7 +250,7 @@ func TestExpectations_WaitForWrittenSecret(t *testing.T) {
 	e := w.operator
 	stale := kubetest.New(t) // the cache before the write
 	e.Expect = NewExpectations(stale, w.api, func() time.Time { return now })
-	if err := e.Do(t.Context(), w.observe(), change(state.PeerSide, steps.CreateAuthority)); err != nil {
+	if err := e.Do(t.Context(), w.observe(), change(state.PeerSide, steps.CreateCA)); err != nil {
 		t.Fatal(err)
 	}
 	unsettled, err := e.Expect.Unsettled(t.Context(), client.ObjectKeyFromObject(w.kept.Cluster))

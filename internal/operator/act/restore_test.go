@@ -20,7 +20,7 @@ import (
 func TestRestoreCA_FromTrustBundle(t *testing.T) {
 	old, next := pkitest.CA(t, "old", now.Add(-2*time.Hour)), pkitest.CA(t, "next", now)
 	for name, tc := range map[string]struct {
-		rotating func(*certs.Authority)
+		rotating func(*certs.StoredCA)
 		change   []func(client.Object) client.Object
 		noPods   bool
 		// signs is the signer of the published certificate; trusted is what the members trust.
@@ -38,13 +38,13 @@ func TestRestoreCA_FromTrustBundle(t *testing.T) {
 			trusted: func(s pki.Pair) []pki.Pair { return []pki.Pair{s} },
 		},
 		"while the next CA was being introduced": {
-			rotating: func(a *certs.Authority) { a.Next = next },
+			rotating: func(a *certs.StoredCA) { a.Next = next },
 			change:   []func(client.Object) client.Object{kubetest.Without(peerCA)},
 			signs:    func(s pki.Pair) pki.Pair { return s },
 			trusted:  func(s pki.Pair) []pki.Pair { return []pki.Pair{s, next} },
 		},
 		"while the previous CA was still trusted": {
-			rotating: func(a *certs.Authority) { a.Previous = pkitest.Bundle(t, old) },
+			rotating: func(a *certs.StoredCA) { a.Previous = pkitest.Bundle(t, old) },
 			change:   []func(client.Object) client.Object{kubetest.Without(peerCA)},
 			signs:    func(s pki.Pair) pki.Pair { return s },
 			trusted:  func(s pki.Pair) []pki.Pair { return []pki.Pair{s, old} },
@@ -67,7 +67,7 @@ func TestRestoreCA_FromTrustBundle(t *testing.T) {
 			trusted: func(s pki.Pair) []pki.Pair { return []pki.Pair{s} },
 		},
 		"the certificate is lost too": {
-			rotating: func(a *certs.Authority) { a.Previous = pkitest.Bundle(t, old) },
+			rotating: func(a *certs.StoredCA) { a.Previous = pkitest.Bundle(t, old) },
 			change:   []func(client.Object) client.Object{kubetest.Without(peerCA, "demo-peer-tls")},
 			signs:    func(pki.Pair) pki.Pair { return old },
 			trusted:  func(s pki.Pair) []pki.Pair { return []pki.Pair{s, old} },
@@ -85,7 +85,7 @@ func TestRestoreCA_FromTrustBundle(t *testing.T) {
 			if !tc.noPods {
 				w.create(podOf(kept.Cluster, 0, kept.Trust().Name))
 			}
-			if err := w.do(w.observe(), change(state.PeerSide, steps.RestoreAuthority)); err != nil {
+			if err := w.do(w.observe(), change(state.PeerSide, steps.RestoreCA)); err != nil {
 				t.Fatal(err)
 			}
 			a := w.authority(state.PeerSide)
@@ -104,9 +104,9 @@ func TestRestoreCA_FromTrustBundle(t *testing.T) {
 func TestRestoreCA_ExternalNeedsNoRotation(t *testing.T) {
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
 		kept := kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSSecrets), now)
-		w := newWorld(t, kept, kubetest.Without(certs.AuthorityName("demo", side))).
+		w := newWorld(t, kept, kubetest.Without(certs.CAName("demo", side))).
 			create(podOf(kept.Cluster, 0, kept.Trust().Name))
-		if err := w.do(w.observe(), change(side, steps.RestoreAuthority)); err != nil {
+		if err := w.do(w.observe(), change(side, steps.RestoreCA)); err != nil {
 			t.Fatal(err)
 		}
 		a := w.authority(side)
@@ -125,7 +125,7 @@ func TestRestoreCA_MergesTrustOfAllMembers(t *testing.T) {
 	second := kept.Trust()
 	w := newWorld(t, kept, kubetest.Without(peerCA)).
 		create(first, podOf(kept.Cluster, 0, first.Name), podOf(kept.Cluster, 1, second.Name), podOf(kept.Cluster, 2, "demo-trust-gone"))
-	if err := w.do(w.observe(), change(state.PeerSide, steps.RestoreAuthority)); err != nil {
+	if err := w.do(w.observe(), change(state.PeerSide, steps.RestoreCA)); err != nil {
 		t.Fatal(err)
 	}
 	restored := w.authority(state.PeerSide)
@@ -141,7 +141,7 @@ func TestRestoreCA_NothingLeft(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			w.t = t
-			w.unchanged(w.do(w.observe(), change(state.PeerSide, steps.RestoreAuthority)), observeAgain)
+			w.unchanged(w.do(w.observe(), change(state.PeerSide, steps.RestoreCA)), observeAgain)
 		})
 	}
 }

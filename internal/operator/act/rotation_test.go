@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-func trustedIn(t *testing.T, a certs.Authority) pki.Bundle {
+func trustedIn(t *testing.T, a certs.StoredCA) pki.Bundle {
 	t.Helper()
 	bundle, err := a.Bundle()
 	if err != nil {
@@ -47,7 +47,7 @@ func TestRotateCA_StepByStep(t *testing.T) {
 	}
 	requireBundle(t, "trusted after the beginning", trustedIn(t, begun), old, next)
 
-	if err := w.do(w.observe(), change(state.PeerSide, steps.SwitchAuthority)); err != nil {
+	if err := w.do(w.observe(), change(state.PeerSide, steps.SwitchCA)); err != nil {
 		t.Fatal(err)
 	}
 	switched := w.authority(state.PeerSide)
@@ -94,10 +94,10 @@ func TestRotateCA_TakesNewExternalCA(t *testing.T) {
 }
 
 func TestRotateCA_StaleStepChangesNothing(t *testing.T) {
-	list := []steps.AuthorityChange{steps.BeginRotation, steps.SwitchAuthority, steps.FinishRotation}
+	list := []steps.CAChange{steps.BeginRotation, steps.SwitchCA, steps.FinishRotation}
 	for name, tc := range map[string]struct {
 		since func(*world) error
-		steps []steps.AuthorityChange
+		steps []steps.CAChange
 	}{
 		"the Secret is gone": {func(w *world) error { return w.api.Delete(w.t.Context(), w.secret(peerCA)) }, list},
 		"the Secret was damaged": {func(w *world) error {
@@ -117,7 +117,7 @@ func TestRotateCA_StaleStepChangesNothing(t *testing.T) {
 			a.Signer, a.Next = a.Next, pki.Pair{}
 			w.kept.Authorities[state.PeerSide] = a
 			return w.api.Update(w.t.Context(), w.kept.Authority(state.PeerSide))
-		}, []steps.AuthorityChange{steps.SwitchAuthority}},
+		}, []steps.CAChange{steps.SwitchCA}},
 	} {
 		for _, step := range tc.steps {
 			t.Run(name+", "+string(step), func(t *testing.T) {
@@ -138,7 +138,7 @@ func TestRotateCA_StaleStepChangesNothing(t *testing.T) {
 }
 
 func TestRotateCA_ConcurrentChangeWins(t *testing.T) {
-	for _, step := range []steps.AuthorityChange{steps.BeginRotation, steps.SwitchAuthority, steps.FinishRotation} {
+	for _, step := range []steps.CAChange{steps.BeginRotation, steps.SwitchCA, steps.FinishRotation} {
 		kept := managed(t)
 		a := kept.Authorities[state.PeerSide]
 		a.Next, a.Previous = pkitest.CA(t, "next", now), pkitest.Bundle(t, pkitest.CA(t, "old", now))
@@ -164,7 +164,7 @@ func TestRotateCA_SwitchIsConfirmedLive(t *testing.T) {
 		"a member trusts only the old CA": {func(kept *kubetest.TLS) []client.Object {
 			old := managed(t)
 			old.CAs, old.Authorities[state.ClientSide] = kept.CAs, kept.Authorities[state.ClientSide]
-			old.Authorities[state.PeerSide] = certs.Authority{Signer: kept.CAs[state.PeerSide], Since: now}
+			old.Authorities[state.PeerSide] = certs.StoredCA{Signer: kept.CAs[state.PeerSide], Since: now}
 			return []client.Object{old.Trust(), podOf(kept.Cluster, 0, old.Trust().Name)}
 		}, true},
 		"what a member trusts is unknown": {func(kept *kubetest.TLS) []client.Object {
@@ -179,7 +179,7 @@ func TestRotateCA_SwitchIsConfirmedLive(t *testing.T) {
 			w := newWorld(t, kept)
 			c := w.observe()
 			step, ok := plan.Next(c).Step.(steps.SetAuthority)
-			if !ok || step.Change != steps.SwitchAuthority {
+			if !ok || step.Change != steps.SwitchCA {
 				t.Fatalf("the plan is %v, the test needs a switch", plan.Next(c).Step)
 			}
 			w.create(tc.live(kept)...)

@@ -30,7 +30,7 @@ func TestSupplantCA_OnlyIfNoPodTrustsIt(t *testing.T) {
 	outdated := trusting(former.Name).create(former)
 	seen := outdated.observe()
 	supplant := steps.SetAuthority{
-		Side: state.PeerSide, Change: steps.SupplantAuthority, Why: "no member trusts the recorded CA",
+		Side: state.PeerSide, Change: steps.SupplantCA, Why: "no member trusts the recorded CA",
 	}
 	if d := plan.Next(seen); !d.Proposes(supplant) {
 		t.Fatalf("the plan is %v, want %v", d.Ensures, supplant)

@@ -82,7 +82,7 @@ func (w *world) do(c *state.Cluster, step steps.Step) error {
 	e := w.operator
 	writer := &writer{Client: e.Client, live: e.Live, expect: e.Expect, observer: e.Observer, cluster: c.Object}
 	if s, ok := step.(steps.SetAuthority); ok {
-		return setAuthority(w.t.Context(), writer, c, s)
+		return setCA(w.t.Context(), writer, c, s)
 	}
 	return e.Do(w.t.Context(), c, step)
 }
@@ -96,9 +96,9 @@ func (w *world) secret(name string) *corev1.Secret {
 	return &s
 }
 
-func (w *world) authority(side state.Side) certs.Authority {
+func (w *world) authority(side state.Side) certs.StoredCA {
 	w.t.Helper()
-	a, err := certs.ReadAuthority(w.secret(certs.AuthorityName("demo", side)))
+	a, err := certs.ReadCA(w.secret(certs.CAName("demo", side)))
 	if err != nil {
 		w.t.Fatalf("the %s CA that was written: %v", side, err)
 	}

@@ -33,10 +33,10 @@ func (o *Observer) remember(c *state.Cluster, secrets secretsByName) {
 			continue
 		}
 		parsed, err := pki.ParsePair(last)
-		authority := secrets.own(c, certs.AuthorityName(c.Object.Name, name.Side()))
+		authority := secrets.own(c, certs.CAName(c.Object.Name, name.Side()))
 		issuer := certs.IssuerOfChain(authority, last.Cert)
 		cert.Remembered = err == nil && c.Now.Before(parsed.NotAfter) && issuer != "" &&
-			issuer == c.TLS.Authority(name.Side()).Signer.ID
+			issuer == c.TLS.CA(name.Side()).Signer.ID
 		c.TLS.Certificates[name] = cert
 	}
 }

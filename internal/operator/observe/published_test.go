@@ -21,7 +21,7 @@ import (
 func restored(t *testing.T, kept *kubetest.TLS) client.Object {
 	t.Helper()
 	after := kubetest.NewTLS(t, kept.Cluster, statetest.Now)
-	after.Authorities[state.PeerSide] = certs.Authority{
+	after.Authorities[state.PeerSide] = certs.StoredCA{
 		Signer: pki.Pair{Cert: kept.CAs[state.PeerSide].Cert}, Next: pkitest.CA(t, "next", statetest.Now), Since: statetest.Now,
 	}
 	return after.Authority(state.PeerSide)

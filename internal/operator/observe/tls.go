@@ -36,7 +36,7 @@ func (o *Observer) readTLS(ctx context.Context, reader client.Reader, c *state.C
 		Trusts:       map[string]state.Trust{},
 		Damaged:      map[string]string{},
 	}
-	t.Peer, t.Client = authority(c, secrets, state.PeerSide), authority(c, secrets, state.ClientSide)
+	t.Peer, t.Client = observeCA(c, secrets, state.PeerSide), observeCA(c, secrets, state.ClientSide)
 	if err := readTrusts(ctx, reader, c, t); err != nil {
 		return err
 	}
@@ -118,17 +118,17 @@ func loadBalancerAddresses(ctx context.Context, reader client.Reader, c *state.C
 	return certs.LoadBalancerAddresses(&svc), nil
 }
 
-func authority(c *state.Cluster, secrets secretsByName, side state.Side) state.Authority {
-	s := secrets[certs.AuthorityName(c.Object.Name, side)]
+func observeCA(c *state.Cluster, secrets secretsByName, side state.Side) state.CAState {
+	s := secrets[certs.CAName(c.Object.Name, side)]
 	if s == nil {
-		return state.Authority{}
+		return state.CAState{}
 	}
-	a, err := certs.ParseAuthority(s)
+	a, err := certs.ParseCA(s)
 	switch {
 	case unreliable(c, s) != "":
-		return state.Authority{Exists: true, Problem: unreliable(c, s)}
+		return state.CAState{Exists: true, Problem: unreliable(c, s)}
 	case err != nil:
-		return state.Authority{Exists: true, Problem: err.Error()}
+		return state.CAState{Exists: true, Problem: err.Error()}
 	}
 	return a
 }
@@ -203,7 +203,7 @@ func certificate(
 			out.Differs = "it is valid for longer than the configured lifetime"
 		}
 	}
-	out.Issuer = certs.IssuerID(secrets.own(c, certs.AuthorityName(c.Object.Name, name.Side())), s)
+	out.Issuer = certs.IssuerID(secrets.own(c, certs.CAName(c.Object.Name, name.Side())), s)
 	return out
 }
 

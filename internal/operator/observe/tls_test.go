@@ -35,7 +35,7 @@ func TestTLS_CompleteSet(t *testing.T) {
 				t.Errorf("the trust bundle is %q, among %v", got.Trust, got.Trusts)
 			}
 			for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
-				a := got.Authority(side)
+				a := got.CA(side)
 				if !a.Recorded || !a.Exists || a.Problem != "" || a.Signer.Key != managed || a.Bundle != kept.Bundle(side).Hash() {
 					t.Errorf("the %s CA is observed as %+v", side, a)
 				}
@@ -52,7 +52,7 @@ func TestTLS_CompleteSet(t *testing.T) {
 
 func requireComplete(t *testing.T, got *state.TLS, kept *kubetest.TLS, name state.CertificateName) {
 	t.Helper()
-	a, cert := got.Authority(name.Side()), pkitest.Certificate(t, kept.Certificates[name])
+	a, cert := got.CA(name.Side()), pkitest.Certificate(t, kept.Certificates[name])
 	want := state.Certificate{
 		Secret: "demo-" + string(name) + "-tls", Exists: true, Issuer: a.Signer.ID,
 		Fingerprint: pki.Fingerprint(cert), CommonName: cert.Subject.CommonName,
@@ -83,7 +83,7 @@ func TestTLS_CertificateExpiresWithItsChain(t *testing.T) {
 		leaf.Cert = slices.Concat(leaf.Cert, ca.Cert)
 		source := certs.SourceSecretName(kept.Cluster, state.PeerCertificate)
 		kept.Certificates[state.PeerCertificate], kept.Sources[source] = leaf, kept.Source(source, leaf, root)
-		kept.Authorities[state.PeerSide] = certs.Authority{Signer: pki.Pair{Cert: root.Cert}, Since: statetest.Now}
+		kept.Authorities[state.PeerSide] = certs.StoredCA{Signer: pki.Pair{Cert: root.Cert}, Since: statetest.Now}
 
 		got := observedTLS(t, kept.Cluster, kept.Objects()).Certificates[state.PeerCertificate]
 		end := statetest.Now.Add(90 * day)
@@ -136,7 +136,7 @@ func TestTLS_NewCluster(t *testing.T) {
 	if got.Usable() || got.Trust != "" || got.Revision() != "" || !got.Managed {
 		t.Errorf("TLS is observed as %+v", got)
 	}
-	if diff := cmp.Diff(state.Authority{}, got.Peer); diff != "" {
+	if diff := cmp.Diff(state.CAState{}, got.Peer); diff != "" {
 		t.Errorf("the peer CA:\n%s", diff)
 	}
 	for _, name := range state.CertificateNames() {

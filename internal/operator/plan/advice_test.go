@@ -75,7 +75,7 @@ func nodeOf(slot int, n state.Node) func(*state.Cluster) {
 func distrust(c *state.Cluster) {
 	cert := c.TLS.Certificates[state.PeerCertificate]
 	c.TLS.Certificates[state.PeerCertificate] = state.Certificate{Secret: cert.Secret, Wanted: cert.Wanted, External: cert.External}
-	c.TLS.Peer = state.Authority{}
+	c.TLS.Peer = state.CAState{}
 	clear(c.TLS.Trusts)
 }
 

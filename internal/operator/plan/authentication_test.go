@@ -45,21 +45,21 @@ func TestCARotation_WaitsForEtcdUsers(t *testing.T) {
 			cluster: introduced(client).Later(24 * time.Hour).With(users(state.User{
 				Name: "web/preview", Holds: current, Since: statetest.Now.Add(time.Hour), Created: statetest.Now.Add(time.Hour),
 			})),
-			step: set(client, steps.SwitchAuthority, everybody),
+			step: set(client, steps.SwitchCA, everybody),
 		},
 		"not until a future time that a user wrote into its status": {
 			cluster: introduced(client).Later(24 * time.Hour).With(users(written("web/dns", current, 1000*time.Hour))),
-			step:    set(client, steps.SwitchAuthority, everybody),
+			step:    set(client, steps.SwitchCA, everybody),
 		},
 		"not once the Secrets are updated": {
 			cluster: introduced(client).With(loaded(current)).With(users(written("web/dns", current, 0))),
-			step:    set(client, steps.SwitchAuthority, everybody),
+			step:    set(client, steps.SwitchCA, everybody),
 		},
 		"not so long that the CA expires for all others": {
-			cluster: introduced(client).With(users(behind)).Record(client, func(a *state.Authority) {
+			cluster: introduced(client).With(users(behind)).Record(client, func(a *state.CAState) {
 				a.Signer.RenewAt, a.Signer.NotAfter = statetest.Now.Add(-2*time.Hour), statetest.Now.Add(time.Hour)
 			}),
-			step: set(client, steps.SwitchAuthority, everybody),
+			step: set(client, steps.SwitchCA, everybody),
 		},
 	}.run(t)
 }

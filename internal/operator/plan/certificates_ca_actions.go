@@ -11,11 +11,11 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// authority creates the CA of a side, and rotates it in three phases, each of which waits for all members and clients:
+// rotateCA creates the CA of a side, and rotates it in three phases, each of which waits for all members and clients:
 // they also trust the new CA; the new CA signs; they stop trusting the old CA. Invariant: no party ever presents a
 // certificate from a CA that another does not trust.
-func (w *walk) authority(side state.Side) {
-	a := w.c.TLS.Authority(side)
+func (w *walk) rotateCA(side state.Side) {
+	a := w.c.TLS.CA(side)
 	why, urgent := rotationDue(w.c, side, a)
 	if name := disagreeing(w.c.TLS, side); name != "" {
 		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem,
@@ -38,8 +38,8 @@ func (w *walk) authority(side state.Side) {
 // establish creates the first CA. If Pods trust a CA whose Secret was lost, or certificates from it are published, it
 // is rebuilt from those without its key, and a rotation follows. A second, unrelated CA would cut the members off from
 // each other and from their clients.
-func (w *walk) establish(side state.Side, a state.Authority) {
-	t, name := w.c.TLS, certs.AuthorityName(w.c.Object.Name, side)
+func (w *walk) establish(side state.Side, a state.CAState) {
+	t, name := w.c.TLS, certs.CAName(w.c.Object.Name, side)
 	switch a.Problem {
 	case certs.BelongsToOther:
 		w.report(reasons.Wait(v1alpha1.ReasonOwnershipConflict, "Secret "+name+" "+a.Problem).Do("Delete or rename it").
@@ -53,10 +53,10 @@ func (w *walk) establish(side state.Side, a state.Authority) {
 		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem, problem))
 		return
 	}
-	why, change := "it does not exist yet", steps.RestoreAuthority
+	why, change := "it does not exist yet", steps.RestoreCA
 	switch {
 	case a.Recorded:
-		why, change = "no member trusts the recorded CA", steps.SupplantAuthority
+		why, change = "no member trusts the recorded CA", steps.SupplantCA
 		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem,
 			"no member trusts the CA in Secret "+name+", which was overwritten").
 			Then("The Secret is being rebuilt from the CAs that they trust").Blocking(membership | creation | revival))
@@ -83,7 +83,7 @@ func (w *walk) establish(side state.Side, a state.Authority) {
 	case trusting == 0 && len(unreadablePods(w.c)) > 0:
 		// They may trust one; the rule about ownership waits for them.
 	case trusting == 0:
-		w.ensure(steps.SetAuthority{Side: side, Change: steps.CreateAuthority, Why: why})
+		w.ensure(steps.SetAuthority{Side: side, Change: steps.CreateCA, Why: why})
 	default:
 		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem,
 			"Secret "+name+" and the ConfigMaps with the CAs that members trust are lost").
@@ -92,7 +92,7 @@ func (w *walk) establish(side state.Side, a state.Authority) {
 }
 
 // introduce waits until every process, and every client, trusts the next authority; then it signs.
-func (w *walk) introduce(side state.Side, a state.Authority) {
+func (w *walk) introduce(side state.Side, a state.CAState) {
 	if why := whyNextCannotSign(w.c, side, *a.Next); why != "" {
 		// Nothing is signed by the next one yet, so another may take its place.
 		w.ensure(steps.SetAuthority{Side: side, Change: steps.BeginRotation, Why: why})
@@ -109,14 +109,14 @@ func (w *walk) introduce(side state.Side, a state.Authority) {
 	case side == state.ClientSide && !w.clientsLoaded(a):
 		return
 	}
-	w.propose(authority, steps.SetAuthority{Side: side, Change: steps.SwitchAuthority, Why: why},
+	w.propose(caRotation, steps.SetAuthority{Side: side, Change: steps.SwitchCA, Why: why},
 		v1alpha1.ReasonRotatingCA,
 		why)
 }
 
 // dropPrevious stops trusting the old CA once no certificate from it is presented and the new CA is trusted everywhere.
 // The latter already holds unless the old CA expired first.
-func (w *walk) dropPrevious(side state.Side, a state.Authority) {
+func (w *walk) dropPrevious(side state.Side, a state.CAState) {
 	waiting := issuedByOthers(w.c, side, a)
 	for _, m := range w.c.Members {
 		if m.Pod != nil && !w.c.TLS.Served(m) {
@@ -136,7 +136,7 @@ func (w *walk) dropPrevious(side state.Side, a state.Authority) {
 		w.report(reasons.Note(v1alpha1.ReasonRotatingCA,
 			fmt.Sprintf("the %s CA is being rotated: members will restart once for both CAs", side)))
 	default:
-		w.propose(authority, steps.SetAuthority{Side: side, Change: steps.FinishRotation,
+		w.propose(caRotation, steps.SetAuthority{Side: side, Change: steps.FinishRotation,
 			Why: "the old CA is no longer in use"},
 			v1alpha1.ReasonRotatingCA, "the old CA is no longer in use")
 	}
@@ -147,7 +147,7 @@ const usersPoll = 5 * time.Second
 
 // clientsLoaded reports whether the clients have had time to reload the client Secret, or an administrator has
 // confirmed that they did. A program such as kube-apiserver reads its CA file only on startup.
-func (w *walk) clientsLoaded(a state.Authority) bool {
+func (w *walk) clientsLoaded(a state.CAState) bool {
 	c := w.c
 	cert := c.TLS.Certificates[state.ClientCertificate]
 	if lostForGood(w.c, state.ClientCertificate, cert) {

@@ -13,7 +13,7 @@ import (
 // restored. Certificates signed by it would disconnect the members.
 func unrelated(c *state.Cluster, side state.Side) bool {
 	t, known := c.TLS, false
-	a := t.Authority(side)
+	a := t.CA(side)
 	for _, p := range c.Pods() {
 		trust, found := t.Trusts[p.Trust]
 		if !found {
@@ -52,7 +52,7 @@ func distrusting(c *state.Cluster, side state.Side, ca state.CA) []string {
 }
 
 // issuedByOthers names the Secrets of the side's certificates that the current signer did not issue.
-func issuedByOthers(c *state.Cluster, side state.Side, a state.Authority) []string {
+func issuedByOthers(c *state.Cluster, side state.Side, a state.CAState) []string {
 	var names []string
 	for _, name := range state.CertificateNames() {
 		if cert := c.TLS.Certificates[name]; name.Side() == side && cert.Issuer != a.Signer.ID {
@@ -64,7 +64,7 @@ func issuedByOthers(c *state.Cluster, side state.Side, a state.Authority) []stri
 
 // rotationDue says why the CA must be replaced; empty if it need not be. urgent means that this cannot wait for the
 // previous rotation to finish.
-func rotationDue(c *state.Cluster, side state.Side, a state.Authority) (why string, urgent bool) {
+func rotationDue(c *state.Cluster, side state.Side, a state.CAState) (why string, urgent bool) {
 	if !c.TLS.Managed {
 		ca, problem := externalCA(c, side)
 		if problem == "" && ca.ID != a.Signer.ID {
@@ -102,7 +102,7 @@ func whyNextCannotSign(c *state.Cluster, side state.Side, next state.CA) string 
 // oldCAUnusable reports whether there is nothing to lose: certificates from the signer are no longer accepted, or the
 // cluster has no quorum and cannot regain it without a certificate that can no longer be issued. It is false while
 // members are serving over existing connections, which would be lost.
-func oldCAUnusable(c *state.Cluster, side state.Side, a state.Authority) bool {
+func oldCAUnusable(c *state.Cluster, side state.Side, a state.CAState) bool {
 	needed := []state.CertificateName{state.PeerCertificate}
 	if side == state.ClientSide {
 		needed = []state.CertificateName{state.ServerCertificate, state.OperatorCertificate}
@@ -133,13 +133,13 @@ func otherRotationPending(c *state.Cluster, side state.Side) bool {
 	if side == state.PeerSide {
 		other = state.ClientSide
 	}
-	a := c.TLS.Authority(other)
+	a := c.TLS.CA(other)
 	return a.Recorded && (a.Next != nil || other == state.ClientSide && a.Previous != nil && !clientsDone(c, a))
 }
 
 // clientsDone reports whether the Secrets of all EtcdUsers are written, and the clients' grace period is over or an
 // administrator has confirmed that they reloaded.
-func clientsDone(c *state.Cluster, a state.Authority) bool {
+func clientsDone(c *state.Cluster, a state.CAState) bool {
 	if expired(c, a.Signer) {
 		return true
 	}
@@ -155,7 +155,7 @@ func clientsLoad(c *state.Cluster) string {
 
 // usersBehind names the EtcdUsers whose Secrets do not match the client Secret. If something is about to expire, the
 // rotation continues without them, because all other clients would lose access too.
-func usersBehind(c *state.Cluster, a state.Authority) []string {
+func usersBehind(c *state.Cluster, a state.CAState) []string {
 	if end := clientsEnd(c, a); !end.IsZero() && !c.Now.Before(end) {
 		return nil
 	}
@@ -174,7 +174,7 @@ const publishing = 5 * time.Second
 // graceStart is when the last client got the Secret that it must reload, and the EtcdUser that delayed this by a
 // minute or more, if any. A user that was created later has nothing to reload. Times in the future are ignored, because
 // a tenant may be able to write its status.
-func graceStart(c *state.Cluster, a state.Authority) (since time.Time, last string) {
+func graceStart(c *state.Cluster, a state.CAState) (since time.Time, last string) {
 	published := a.Since
 	if at := c.TLS.Certificates[state.ClientCertificate].Since; at.After(published) {
 		published = at
@@ -192,7 +192,7 @@ func graceStart(c *state.Cluster, a state.Authority) (since time.Time, last stri
 }
 
 // clientsUntil is when the clients' grace period ends. It is cut short if something would expire first.
-func clientsUntil(c *state.Cluster, a state.Authority) time.Time {
+func clientsUntil(c *state.Cluster, a state.CAState) time.Time {
 	since, _ := graceStart(c, a)
 	until := since.Add(certs.ClientGrace(c.Object))
 	if end := clientsEnd(c, a); !end.IsZero() && end.Before(until) {
@@ -203,7 +203,7 @@ func clientsUntil(c *state.Cluster, a state.Authority) time.Time {
 
 // clientsEnd is the latest time to wait for clients, because the signer or a certificate that cannot be renewed is
 // about to expire; zero if nothing is.
-func clientsEnd(c *state.Cluster, a state.Authority) (end time.Time) {
+func clientsEnd(c *state.Cluster, a state.CAState) (end time.Time) {
 	sooner := func(at time.Time) {
 		if end.IsZero() || at.Before(end) {
 			end = at

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-func set(side state.Side, change steps.AuthorityChange, why string) steps.Step {
+func set(side state.Side, change steps.CAChange, why string) steps.Step {
 	return steps.SetAuthority{Side: side, Change: change, Why: why}
 }
 
@@ -24,13 +24,13 @@ var noChange = []steps.Step{steps.SetAuthority{}}
 func TestCA_Create(t *testing.T) {
 	bootstrap := func() *statetest.Builder { return statetest.Bootstrap(3).TLS() }
 	trusting := func() *statetest.Builder { return formed(3)() }
-	create := func(side state.Side, why string) steps.Step { return set(side, steps.CreateAuthority, why) }
-	restore := func(side state.Side, why string) steps.Step { return set(side, steps.RestoreAuthority, why) }
+	create := func(side state.Side, why string) steps.Step { return set(side, steps.CreateCA, why) }
+	restore := func(side state.Side, why string) steps.Step { return set(side, steps.RestoreCA, why) }
 	const none = "it does not exist yet"
 	const missing = "Bootstrapping: demo-0 cannot start: its certificates are not ready yet"
 	notYet := []string{missing, "Bootstrapping: demo-1", "Bootstrapping: demo-2", "Bootstrapping: the members are starting for the first time: demo-0"}
 	everything := func(b *statetest.Builder) *statetest.Builder {
-		return b.LoseAuthority(state.PeerSide).LoseCertificates(state.PeerCertificate)
+		return b.LoseCA(state.PeerSide).LoseCertificates(state.PeerCertificate)
 	}
 	unreadable := func(c *state.Cluster) {
 		c.Members[0].Pod, c.Members[1].Pod, c.Members[2].Pod = nil, nil, nil
@@ -43,39 +43,39 @@ func TestCA_Create(t *testing.T) {
 			absent:  []steps.Step{steps.PublishCertificate{}, steps.PublishTrust{}},
 		},
 		"no member starts before its certificates exist": {
-			cluster: bootstrap().LoseAuthority(statetest.Sides()...).LoseCertificates(state.CertificateNames()...).LoseTrusts(),
+			cluster: bootstrap().LoseCA(statetest.Sides()...).LoseCertificates(state.CertificateNames()...).LoseTrusts(),
 			ensures: []steps.Step{create(state.PeerSide, none), create(state.ClientSide, none)}, blocked: notYet,
 		},
 		"replaces a damaged CA that was never trusted": {
-			cluster: bootstrap().DamageAuthority(state.PeerSide, "key tls.crt is missing").LoseCertificates(state.PeerCertificate),
+			cluster: bootstrap().DamageCA(state.PeerSide, "key tls.crt is missing").LoseCertificates(state.PeerCertificate),
 			ensures: []steps.Step{create(state.PeerSide, "its Secret is damaged: key tls.crt is missing")}, blocked: notYet,
 		},
 		"restored from what Pods trust if its Secret is lost: a new CA would partition them": {
-			cluster: trusting().LoseAuthority(state.PeerSide), ensures: []steps.Step{restore(state.PeerSide, none)},
+			cluster: trusting().LoseCA(state.PeerSide), ensures: []steps.Step{restore(state.PeerSide, none)},
 			absent: []steps.Step{steps.PublishTrust{}, steps.PruneTrust{}},
 		},
 		"restored from the published bundle if no Pod is left": {
-			cluster: bootstrap().LoseAuthority(state.ClientSide), ensures: []steps.Step{restore(state.ClientSide, none)},
+			cluster: bootstrap().LoseCA(state.ClientSide), ensures: []steps.Step{restore(state.ClientSide, none)},
 			blocked: notYet,
 		},
 		"restored from what Pods trust if its Secret is damaged": {
-			cluster: trusting().DamageAuthority(state.ClientSide, "key tls.key: no PEM"),
+			cluster: trusting().DamageCA(state.ClientSide, "key tls.key: no PEM"),
 			ensures: []steps.Step{restore(state.ClientSide, "its Secret is damaged: key tls.key: no PEM")},
 		},
 		"replaced if it was overwritten with a CA that no Pod trusts": {
-			cluster: trusting().Record(state.PeerSide, func(a *state.Authority) { a.Signer = statetest.Fresh().CA("other") }),
-			ensures: []steps.Step{set(state.PeerSide, steps.SupplantAuthority, "no member trusts the recorded CA")},
+			cluster: trusting().Record(state.PeerSide, func(a *state.CAState) { a.Signer = statetest.Fresh().CA("other") }),
+			ensures: []steps.Step{set(state.PeerSide, steps.SupplantCA, "no member trusts the recorded CA")},
 			absent:  []steps.Step{steps.PublishTrust{}, steps.PruneTrust{}, steps.PublishCertificate{}},
 			blocked: []string{"CertificateProblem: no member trusts the CA in Secret demo-peer-ca, which was overwritten. The Secret",
 				"RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
 		},
 		"not while a Secret of that name has another owner": {
-			cluster: bootstrap().DamageAuthority(state.PeerSide, certs.BelongsToOther), absent: noChange,
+			cluster: bootstrap().DamageCA(state.PeerSide, certs.BelongsToOther), absent: noChange,
 			blocked: append([]string{"OwnershipConflict: demo-peer-ca"},
 				notYet...),
 		},
 		"not while its Secret is being deleted, which needs no user action": {
-			cluster: bootstrap().DamageAuthority(state.PeerSide, certs.BeingDeleted), absent: noChange,
+			cluster: bootstrap().DamageCA(state.PeerSide, certs.BeingDeleted), absent: noChange,
 			blocked: append([]string{"CertificateProblem: Secret demo-peer-ca is being deleted and will be recreated"},
 				notYet...),
 		},
@@ -92,11 +92,11 @@ func TestCA_Create(t *testing.T) {
 			blocked: []string{"OwnershipConflict: Pod demo-0 (no version)", "MemberUnhealthy: etcd is serving, but too few voters are healthy for a change: demo-0 has no Pod", "StartingMember: certificates are not"},
 		},
 		"from the source, once it can be used": {
-			cluster: bootstrap().From(v1alpha1.TLSSecrets).LoseAuthority(state.PeerSide).LoseCertificates(state.PeerCertificate),
+			cluster: bootstrap().From(v1alpha1.TLSSecrets).LoseCA(state.PeerSide).LoseCertificates(state.PeerCertificate),
 			ensures: []steps.Step{create(state.PeerSide, none)}, blocked: notYet,
 		},
 		"not from a source that cannot be used": {
-			cluster: bootstrap().From(v1alpha1.TLSSecrets).LoseAuthority(state.PeerSide).
+			cluster: bootstrap().From(v1alpha1.TLSSecrets).LoseCA(state.PeerSide).
 				ExternalProblem(state.PeerCertificate, "Secret my-peer does not exist"),
 			absent: noChange, blocked: append([]string{"CertificateProblem: Secret my-peer does not exist"}, notYet...),
 		},
@@ -115,7 +115,7 @@ func TestCARotation_Begin(t *testing.T) {
 		"the certificate source has a new CA"
 	const over = "two thirds of its lifetime have passed"
 	due := func(b *statetest.Builder) *statetest.Builder {
-		return b.Record(state.PeerSide, func(a *state.Authority) { a.Signer.RenewAt = statetest.Now })
+		return b.Record(state.PeerSide, func(a *state.CAState) { a.Signer.RenewAt = statetest.Now })
 	}
 	another := statetest.Fresh().CA("another")
 	sourced := func() *statetest.Builder { return formed(3)().From(v1alpha1.TLSSecrets) }
@@ -154,7 +154,7 @@ func TestCARotation_Begin(t *testing.T) {
 	}.run(t)
 }
 
-func honoured(a *state.Authority) { a.Rotation = "2026" }
+func honoured(a *state.CAState) { a.Rotation = "2026" }
 
 // introduced is a cluster in which all members trust the side's next CA, and the Secrets include it.
 func introduced(side state.Side) *statetest.Builder {
@@ -184,7 +184,7 @@ func grace(d time.Duration) func(*v1alpha1.TLSSpec) {
 func TestCARotation_Switch(t *testing.T) {
 	peer, client := state.PeerSide, state.ClientSide
 	take := func(side state.Side) steps.Step {
-		return set(side, steps.SwitchAuthority, "all members and clients trust the new CA")
+		return set(side, steps.SwitchCA, "all members and clients trust the new CA")
 	}
 	waits := func(side, who string) []string {
 		return []string{"RotatingCA: the " + side + " CA is being rotated: these Pods do not trust the new CA yet: " + who}
@@ -195,11 +195,11 @@ func TestCARotation_Switch(t *testing.T) {
 	before := func(slot int) func(*state.Member) {
 		return func(m *state.Member) { m.Slot, m.Pod.Trust = slot, formed(3)().Build().TLS.Trust }
 	}
-	signer := func(change func(*state.CA)) func(*state.Authority) {
-		return func(a *state.Authority) { change(&a.Signer) }
+	signer := func(change func(*state.CA)) func(*state.CAState) {
+		return func(a *state.CAState) { change(&a.Signer) }
 	}
-	next := func(change func(*state.CA)) func(*state.Authority) {
-		return func(a *state.Authority) { anew := *a.Next; change(&anew); a.Next = &anew }
+	next := func(change func(*state.CA)) func(*state.CAState) {
+		return func(a *state.CAState) { anew := *a.Next; change(&anew); a.Next = &anew }
 	}
 	expired := func(ca *state.CA) { ca.NotAfter = statetest.Now }
 	const restarting = "RotatingCA: demo-1 will be restarted because it must load the new CA bundle. This continues once Kubernetes has"
@@ -268,7 +268,7 @@ func TestCARotation_Switch(t *testing.T) {
 		},
 		"no wait if the old CA has expired": {
 			cluster: introduced(peer).Member(1, before(1)).Record(peer, signer(expired)),
-			step: set(peer, steps.SwitchAuthority,
+			step: set(peer, steps.SwitchCA,
 				"the old CA has expired, or its certificates are lost"),
 			blocked: []string{restarting, "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"},
 		},

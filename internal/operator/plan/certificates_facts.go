@@ -45,7 +45,7 @@ func disagreeing(t *state.TLS, side state.Side) string {
 
 // reissue says how to make cert-manager reissue the certificates that are still from the old CA. By itself it does so
 // only when they are due (cert-manager#2478).
-func reissue(c *state.Cluster, a state.Authority) string {
+func reissue(c *state.Cluster, a state.CAState) string {
 	if metadata.TLSMode(c.Object) != v1alpha1.TLSCertManager {
 		return ""
 	}

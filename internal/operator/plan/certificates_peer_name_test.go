@@ -102,7 +102,7 @@ func TestPeerName_Demanded(t *testing.T) {
 	unseen := func(m *state.Member) { m.Serves = state.Serves{} }
 	next := statetest.Fresh().CA("next")
 	rotating := func() *statetest.Builder {
-		return formed(3)().BeginRotation(state.PeerSide, next).SwitchAuthority(state.PeerSide).PublishTrust()
+		return formed(3)().BeginRotation(state.PeerSide, next).SwitchCA(state.PeerSide).PublishTrust()
 	}
 	for name, row := range map[string]struct {
 		cluster *statetest.Builder

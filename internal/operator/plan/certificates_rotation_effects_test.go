@@ -104,26 +104,26 @@ func (w *world) change(step steps.Step) {
 
 // setAuthority changes the record of a side's CA, unless it has changed since the observation.
 func (w *world) setAuthority(s steps.SetAuthority, seen *state.Cluster) {
-	if w.c.TLS.Authority(s.Side).Bundle != seen.TLS.Authority(s.Side).Bundle {
+	if w.c.TLS.CA(s.Side).Bundle != seen.TLS.CA(s.Side).Bundle {
 		return
 	}
-	anew := state.Authority{
+	anew := state.CAState{
 		Exists: true, Recorded: true, Signer: w.newCA(s.Side), Since: w.c.Now, Rotation: certs.CARotation(w.c.Object),
 	}
 	switch s.Change {
-	case steps.CreateAuthority:
-		w.Record(s.Side, func(a *state.Authority) { *a = anew })
-	case steps.RestoreAuthority, steps.SupplantAuthority:
+	case steps.CreateCA:
+		w.Record(s.Side, func(a *state.CAState) { *a = anew })
+	case steps.RestoreCA, steps.SupplantCA:
 		next := anew.Signer
 		anew.Signer, anew.Previous = w.trustedByPods(s.Side)
 		if anew.Next = &next; next.ID == anew.Signer.ID {
 			anew.Next = nil // the source still has the one that signed
 		}
-		w.Record(s.Side, func(a *state.Authority) { *a = anew })
+		w.Record(s.Side, func(a *state.CAState) { *a = anew })
 	case steps.BeginRotation:
 		w.BeginRotation(s.Side, w.newCA(s.Side))
-	case steps.SwitchAuthority:
-		w.SwitchAuthority(s.Side)
+	case steps.SwitchCA:
+		w.SwitchCA(s.Side)
 	case steps.FinishRotation:
 		w.FinishRotation(s.Side)
 	}
@@ -176,9 +176,9 @@ func (w *world) trustedByPods(side state.Side) (state.CA, *state.CA) {
 
 // publish is what the executor does: a certificate of the CA that signs now, if there is its key, or of the source.
 func (w *world) publish(s steps.PublishCertificate, seen *state.Cluster) {
-	a, cert := w.c.TLS.Authority(s.Name.Side()), w.c.TLS.Certificates[s.Name]
+	a, cert := w.c.TLS.CA(s.Name.Side()), w.c.TLS.Certificates[s.Name]
 	switch {
-	case a.Bundle != seen.TLS.Authority(s.Name.Side()).Bundle:
+	case a.Bundle != seen.TLS.CA(s.Name.Side()).Bundle:
 	case !s.Renew && cert.Exists:
 		w.Bundle(s.Name)
 	case !s.Renew:

@@ -93,8 +93,8 @@ func putBack(w *world) {
 	for _, side := range statetest.Sides() {
 		w.made++
 		other := w.CA("from a backup " + strings.Repeat("+", w.made))
-		w.Record(side, func(a *state.Authority) {
-			*a = state.Authority{Exists: true, Recorded: true, Signer: other, Since: w.c.Now, Rotation: a.Rotation}
+		w.Record(side, func(a *state.CAState) {
+			*a = state.CAState{Exists: true, Recorded: true, Signer: other, Since: w.c.Now, Rotation: a.Rotation}
 		})
 	}
 }

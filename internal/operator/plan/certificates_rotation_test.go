@@ -80,7 +80,7 @@ func loseKey(side state.Side) func(*world) { return func(w *world) { w.LoseKey(s
 
 func loseNextKey(w *world) {
 	for _, side := range statetest.Sides() {
-		w.Record(side, func(a *state.Authority) {
+		w.Record(side, func(a *state.CAState) {
 			if a.Next != nil {
 				next := *a.Next
 				next.Key, a.Next = false, &next
@@ -90,7 +90,7 @@ func loseNextKey(w *world) {
 }
 
 func loseAuthority(sides ...state.Side) func(*world) {
-	return func(w *world) { w.LoseAuthority(sides...) }
+	return func(w *world) { w.LoseCA(sides...) }
 }
 
 func loseCertificates(names ...state.CertificateName) func(*world) {
@@ -143,7 +143,7 @@ func TestCARotation_RepairsLostSecrets(t *testing.T) {
 		"the clients' Secret":       {cluster: formed(3), begin: loseAuthority(state.ClientSide), anew: clients},
 		"the Secrets of both sides": {cluster: formed(3), begin: loseAuthority(statetest.Sides()...)},
 		"all Secrets at once, which the operator remembers": {cluster: formed(3), begin: func(w *world) {
-			w.LoseAuthority(statetest.Sides()...).LoseCertificates(state.CertificateNames()...)
+			w.LoseCA(statetest.Sides()...).LoseCertificates(state.CertificateNames()...)
 		}},
 		"those of an ephemeral cluster":              {cluster: withoutVolumes(3), begin: loseAuthority(statetest.Sides()...)},
 		"the Secrets were overwritten from a backup": {cluster: formed(3), begin: putBack},
@@ -200,7 +200,7 @@ func TestCARotation_EndsOutage(t *testing.T) {
 	}
 	const years = 365 * 24 * time.Hour
 	all := state.CertificateNames()
-	everything := func(w *world) { w.LoseAuthority(statetest.Sides()...).LoseCertificates(all...) }
+	everything := func(w *world) { w.LoseCA(statetest.Sides()...).LoseCertificates(all...) }
 	journeys{
 		"all has expired and nothing runs any more":           {cluster: formed(3), begin: later(11*years, deletePods), outage: true},
 		"all has expired and no connection is left":           {cluster: formed(3), begin: later(11*years, glitch, restartOperator), outage: true},
@@ -235,7 +235,7 @@ func TestCARotation_EndsOutage(t *testing.T) {
 // renew makes the side's CA and certificates as good as new, as earlier rotations would have.
 func renew(side state.Side) func(*world) {
 	return func(w *world) {
-		w.Record(side, func(a *state.Authority) {
+		w.Record(side, func(a *state.CAState) {
 			a.Signer.NotAfter = w.c.Now.Add(certs.CALifetime(w.c.Object))
 			a.Signer.RenewAt = a.Signer.NotAfter
 		})

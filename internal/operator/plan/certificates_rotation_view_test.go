@@ -56,7 +56,7 @@ func (w *world) observe() *state.Cluster {
 func (w *world) recalls(name state.CertificateName) bool {
 	former, known := w.memory[name]
 	return known && w.c.TLS.Managed && w.c.Now.Before(former.NotAfter) &&
-		slices.Contains(w.c.TLS.Authority(name.Side()).Signer.Certificates, w.Issuer(former.Fingerprint))
+		slices.Contains(w.c.TLS.CA(name.Side()).Signer.Certificates, w.Issuer(former.Fingerprint))
 }
 
 // look fills in what the operator sees of a member's Pod and process.

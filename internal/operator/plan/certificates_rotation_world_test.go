@@ -88,7 +88,7 @@ func inhabit(b *statetest.Builder, seed int) *world {
 // remember notes what certificates and bundles there are.
 func (w *world) remember() {
 	for _, side := range statetest.Sides() {
-		a := w.c.TLS.Authority(side)
+		a := w.c.TLS.CA(side)
 		w.bundles[a.Bundle] = statetest.Trusted(a)
 		for _, ca := range []*state.CA{&a.Signer, a.Next} {
 			if ca != nil && len(ca.Certificates) == 1 {

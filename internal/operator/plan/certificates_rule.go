@@ -21,8 +21,8 @@ func certificates(w *walk) {
 	if metadata.TLSMode(w.c.Object) == v1alpha1.TLSCertManager {
 		w.ensure(steps.RequestCertificates{})
 	}
-	w.authority(state.PeerSide)
-	w.authority(state.ClientSide)
+	w.rotateCA(state.PeerSide)
+	w.rotateCA(state.ClientSide)
 	asked := w.renewalAsked()
 	for _, name := range state.CertificateNames() {
 		w.certificate(name, asked)
@@ -61,7 +61,7 @@ func (w *walk) renewalAsked() time.Time {
 // renewal, and publishes the CAs of its side with it.
 func (w *walk) certificate(name state.CertificateName, asked time.Time) {
 	t := w.c.TLS
-	cert, a := t.Certificates[name], t.Authority(name.Side())
+	cert, a := t.Certificates[name], t.CA(name.Side())
 	if !a.Recorded || unrelated(w.c, name.Side()) {
 		return
 	}
@@ -84,7 +84,7 @@ func (w *walk) certificate(name state.CertificateName, asked time.Time) {
 
 // outOfDate says why a certificate must be issued or copied again; empty if it need not or cannot be.
 func (w *walk) outOfDate(
-	name state.CertificateName, cert state.Certificate, a state.Authority, asked time.Time,
+	name state.CertificateName, cert state.Certificate, a state.CAState, asked time.Time,
 ) string {
 	if cert.External != nil {
 		return w.externalHasNew(name, cert, a)
@@ -119,7 +119,7 @@ func (w *walk) outOfDate(
 
 // externalHasNew says why a certificate should be copied from its source. One from a new CA must wait until that CA is
 // trusted everywhere, and the peer certificate until no member requires a different common name.
-func (w *walk) externalHasNew(name state.CertificateName, cert state.Certificate, a state.Authority) string {
+func (w *walk) externalHasNew(name state.CertificateName, cert state.Certificate, a state.CAState) string {
 	switch source := cert.External; {
 	case source.Problem != "":
 		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem, source.Problem).Then(w.untilThen(cert)))
@@ -147,7 +147,7 @@ func (w *walk) untilThen(cert state.Certificate) string {
 
 // remind reports a certificate that its source has not renewed, although five sixths of its lifetime, or that of a CA
 // in its chain, have passed.
-func (w *walk) remind(name state.CertificateName, cert state.Certificate, a state.Authority) {
+func (w *walk) remind(name state.CertificateName, cert state.Certificate, a state.CAState) {
 	renewAt, end := cert.RenewAt, cert.NotAfter
 	if due := nearEnd(renewAt, end); w.c.Now.Before(due) && nearEnd(a.Signer.RenewAt, a.Signer.NotAfter).Before(due) {
 		renewAt, end = a.Signer.RenewAt, a.Signer.NotAfter

@@ -57,7 +57,7 @@ func TestCertificate(t *testing.T) {
 			c.TLS.Certificates[name] = cert
 		}
 	}
-	expired := func(a *state.Authority) { a.Signer.NotAfter = statetest.Now }
+	expired := func(a *state.CAState) { a.Signer.NotAfter = statetest.Now }
 	lost := "CertificateProblem: the certificate in Secret demo-peer-tls cannot be reissued, and members need it to start. Restore the Secret, or"
 	scenarios{
 		"that is missing is issued": {
@@ -124,11 +124,11 @@ func TestCertificate(t *testing.T) {
 		},
 		"that cannot be reissued stays in use until the next CA signs": {
 			cluster: introduced(state.PeerSide).LoseKey(state.PeerSide).Differ(state.PeerCertificate, "lacks the DNS name x"),
-			step:    set(state.PeerSide, steps.SwitchAuthority, "all members and clients trust the new CA"),
+			step:    set(state.PeerSide, steps.SwitchCA, "all members and clients trust the new CA"),
 			absent:  []steps.Step{steps.PublishCertificate{}},
 		},
 		"is not issued by an expired CA": {
-			cluster: formed(3)().Differ(state.PeerCertificate, "lacks the DNS name x").Record(state.PeerSide, func(a *state.Authority) {
+			cluster: formed(3)().Differ(state.PeerCertificate, "lacks the DNS name x").Record(state.PeerSide, func(a *state.CAState) {
 				a.Signer.RenewAt = statetest.Now
 				expired(a)
 			}),
@@ -160,7 +160,7 @@ func TestCertificate(t *testing.T) {
 		"that is lost and cannot be reissued makes the next CA sign if there is no quorum": {
 			cluster: formed(3)().LoseKey(state.PeerSide).LoseCertificates(state.PeerCertificate).Unlisted().
 				BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust(),
-			step: set(state.PeerSide, steps.SwitchAuthority,
+			step: set(state.PeerSide, steps.SwitchCA,
 				"the old CA has expired, or its certificates are lost"),
 			blocked: []string{lost, "QuorumLost: the cluster has no quorum", "StartingMember: demo-0"},
 		},
@@ -178,7 +178,7 @@ func TestCertificate(t *testing.T) {
 		},
 		"from a foreign CA counts as lost: the next CA signs if there is no quorum": {
 			cluster: rotatingWithoutKey().With(foreign).Unlisted(),
-			step: set(state.PeerSide, steps.SwitchAuthority,
+			step: set(state.PeerSide, steps.SwitchCA,
 				"the old CA has expired, or its certificates are lost"),
 			blocked: []string{lost, "QuorumLost: the cluster has no quorum", "StartingMember: demo-0"},
 		},
@@ -217,7 +217,7 @@ func TestCertificate_External(t *testing.T) {
 	managed := func() *statetest.Builder { return formed(3)().From(v1alpha1.TLSCertManager) }
 	another := statetest.Fresh().CA("another")
 	renewed := func(b *statetest.Builder, name state.CertificateName) *statetest.Builder {
-		signer := b.Build().TLS.Authority(name.Side()).Signer
+		signer := b.Build().TLS.CA(name.Side()).Signer
 		return b.Renew(name, another).Renew(name, signer)
 	}
 	outdated := func(m *state.Member) { m.Pod.Trust = "demo-trust-former" }
@@ -272,7 +272,7 @@ func TestCertificate_External(t *testing.T) {
 			},
 		},
 		"is reported if its CA is near the end of its lifetime, even though it expires later": {
-			cluster: sourced().Record(state.PeerSide, func(a *state.Authority) {
+			cluster: sourced().Record(state.PeerSide, func(a *state.CAState) {
 				a.Signer.RenewAt, a.Signer.NotAfter = statetest.Now.Add(-1000*day), statetest.Now.Add(400*day)
 			}),
 			absent: noCertificates, pending: []string{
@@ -280,7 +280,7 @@ func TestCertificate_External(t *testing.T) {
 			},
 		},
 		"is not reported while its CA is still valid for long": {
-			cluster: sourced().Record(state.PeerSide, func(a *state.Authority) { a.Signer.RenewAt = statetest.Now }),
+			cluster: sourced().Record(state.PeerSide, func(a *state.CAState) { a.Signer.RenewAt = statetest.Now }),
 			absent:  noCertificates,
 		},
 		"that is unusable, while a CA in the current chain expires first": {

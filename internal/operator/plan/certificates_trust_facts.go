@@ -11,7 +11,7 @@ func trustsIssuer(t *state.TLS, p state.Pod, name state.CertificateName) bool {
 	if t == nil {
 		return true // plain text asks for nothing
 	}
-	a := t.Authority(name.Side())
+	a := t.CA(name.Side())
 	if !t.Knows(p) {
 		return true
 	}

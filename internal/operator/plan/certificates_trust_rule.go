@@ -19,7 +19,7 @@ func untrusting(w *walk) {
 		return
 	}
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
-		a := c.TLS.Authority(side)
+		a := c.TLS.CA(side)
 		if !a.Recorded || len(issuedByOthers(w.c, side, a)) > 0 {
 			continue
 		}

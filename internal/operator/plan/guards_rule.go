@@ -126,7 +126,7 @@ func tlsModeChanged(w *walk) {
 // operationInFlight leaves the cluster unchanged while a member is defragmented or the history is compacted. A member
 // may not respond for minutes, and is still needed. Members that are down are still restarted.
 func operationInFlight(w *walk) {
-	const nothing = membership | cleanup | authority
+	const nothing = membership | cleanup | caRotation
 	for _, m := range w.c.Members {
 		if m.Defragmentation.Running {
 			w.report(reasons.Wait(v1alpha1.ReasonDefragmenting, m.Name+" is being defragmented: other changes are on hold").
@@ -183,7 +183,7 @@ func authRequired(w *walk) {
 	}
 	w.report(reasons.Wait(v1alpha1.ReasonAuthRequired,
 		"etcd's authentication locks the operator out, so it cannot repair the cluster").Do(do).
-		Blocking(membership | cleanup | authority | leadership))
+		Blocking(membership | cleanup | caRotation | leadership))
 }
 
 // noMajority forbids every change of the membership while no majority is proven. Members that do not run are started

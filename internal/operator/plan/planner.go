@@ -21,14 +21,14 @@ const (
 	revival
 	// cleanup: delete what is no longer needed.
 	cleanup
-	// authority: continue the rotation of a CA.
-	authority
+	// caRotation: continue the rotation of a CA.
+	caRotation
 	// leadership: move the leader away from where it may be stopped.
 	leadership
 )
 
 // everything is the union of all classes.
-const everything = membership | creation | revival | cleanup | authority | leadership
+const everything = membership | creation | revival | cleanup | caRotation | leadership
 
 // walk is one pass over the rules.
 type walk struct {

@@ -30,9 +30,9 @@ var (
 	}
 	// changes of a CA; the last two are steps.
 	changes = []steps.Step{
-		steps.SetAuthority{Change: steps.CreateAuthority}, steps.SetAuthority{Change: steps.RestoreAuthority},
-		steps.SetAuthority{Change: steps.SupplantAuthority},
-		steps.SetAuthority{Change: steps.BeginRotation}, steps.SetAuthority{Change: steps.SwitchAuthority},
+		steps.SetAuthority{Change: steps.CreateCA}, steps.SetAuthority{Change: steps.RestoreCA},
+		steps.SetAuthority{Change: steps.SupplantCA},
+		steps.SetAuthority{Change: steps.BeginRotation}, steps.SetAuthority{Change: steps.SwitchCA},
 		steps.SetAuthority{Change: steps.FinishRotation},
 	}
 	// restarts of Pods that trust something else than what is wanted.
@@ -60,7 +60,7 @@ func certificateFaults(c *state.Cluster, d plan.Decision) []string {
 				list = append(list, "the ConfigMap is deleted that is wanted")
 			}
 		case steps.PublishCertificate:
-			a, cert := c.TLS.Authority(s.Name.Side()), c.TLS.Certificates[s.Name]
+			a, cert := c.TLS.CA(s.Name.Side()), c.TLS.Certificates[s.Name]
 			if !a.Recorded || s.Renew && cert.External == nil && !a.Signer.Key && !cert.Remembered {
 				list = append(list, "a certificate is published that no CA can sign")
 			}
@@ -81,7 +81,7 @@ func stranger(c *state.Cluster, side state.Side) bool {
 	for _, p := range c.Pods() {
 		if _, found := c.TLS.Trusts[p.Trust]; found {
 			known++
-			if c.TLS.PodTrusts(p, side, c.TLS.Authority(side).Signer) {
+			if c.TLS.PodTrusts(p, side, c.TLS.CA(side).Signer) {
 				trusting++
 			}
 		}
@@ -91,7 +91,7 @@ func stranger(c *state.Cluster, side state.Side) bool {
 
 func authorityFaults(c *state.Cluster, s steps.SetAuthority) []string {
 	var list []string
-	a := c.TLS.Authority(s.Side)
+	a := c.TLS.CA(s.Side)
 	fault := func(wrong bool, what string) {
 		if wrong {
 			list = append(list, string(s.Change)+" "+string(s.Side)+": "+what)
@@ -99,16 +99,16 @@ func authorityFaults(c *state.Cluster, s steps.SetAuthority) []string {
 	}
 	pods := c.Pods()
 	switch s.Change {
-	case steps.CreateAuthority:
+	case steps.CreateCA:
 		fault(slices.ContainsFunc(pods, func(p state.Pod) bool { return p.Trust != "" }), "while a Pod trusts another")
 		fault(a.Recorded, "although there is one")
-	case steps.RestoreAuthority:
+	case steps.RestoreCA:
 		fault(a.Recorded, "although there is one")
-	case steps.SupplantAuthority:
+	case steps.SupplantCA:
 		fault(!a.Recorded || !stranger(c, s.Side), "although members trust it")
 	case steps.BeginRotation:
 		fault(!a.Recorded, "without a CA")
-	case steps.SwitchAuthority:
+	case steps.SwitchCA:
 		fault(a.Next == nil, "to nothing")
 		if a.Next == nil || oldCAUnusable(c, s.Side) {
 			break
@@ -135,7 +135,7 @@ func authorityFaults(c *state.Cluster, s steps.SetAuthority) []string {
 
 // oldCAUnusable reports whether the signer's certificates have expired or are lost for good, so there is nothing to lose.
 func oldCAUnusable(c *state.Cluster, side state.Side) bool {
-	a := c.TLS.Authority(side)
+	a := c.TLS.CA(side)
 	if !c.Now.Before(a.Signer.NotAfter) {
 		return true
 	}
@@ -189,10 +189,10 @@ func ready(c *state.Cluster, m state.Member) bool {
 func cutOff(c *state.Cluster, p state.Pod) bool {
 	return slices.ContainsFunc(statetest.Sides(), func(side state.Side) bool {
 		for _, name := range state.CertificateNames() {
-			if name.Side() == side && c.TLS.Certificates[name].Issuer != c.TLS.Authority(side).Signer.ID {
+			if name.Side() == side && c.TLS.Certificates[name].Issuer != c.TLS.CA(side).Signer.ID {
 				return false
 			}
 		}
-		return !c.TLS.PodTrusts(p, side, c.TLS.Authority(side).Signer)
+		return !c.TLS.PodTrusts(p, side, c.TLS.CA(side).Signer)
 	})
 }

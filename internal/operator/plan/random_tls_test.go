@@ -42,7 +42,7 @@ func (d *dice) certificates(b *statetest.Builder) string {
 func (d *dice) rotation(b *statetest.Builder, side state.Side) string {
 	phase := d.n(8)
 	if phase == 7 {
-		b.BeginRotation(side, b.CA(string(side)+" 2")).SwitchAuthority(side).PublishTrust()
+		b.BeginRotation(side, b.CA(string(side)+" 2")).SwitchCA(side).PublishTrust()
 		for _, name := range state.CertificateNames() {
 			if name.Side() == side {
 				b.Issue(name)
@@ -67,7 +67,7 @@ func (d *dice) rotation(b *statetest.Builder, side state.Side) string {
 		d.load(b, phase == 3)
 	}
 	if phase > 3 {
-		b.SwitchAuthority(side)
+		b.SwitchCA(side)
 	}
 	for _, name := range state.CertificateNames() {
 		switch source := b.Build().TLS.Certificates[name].External; {
@@ -85,11 +85,11 @@ func (d *dice) rotation(b *statetest.Builder, side state.Side) string {
 		b.LoseKey(side)
 	}
 	if d.one(20) {
-		b.LoseAuthority(side)
+		b.LoseCA(side)
 	}
 	if d.one(30) {
 		other := b.CA("another cluster's")
-		b.Record(side, func(a *state.Authority) { a.Signer, a.Next, a.Previous = other, nil, nil })
+		b.Record(side, func(a *state.CAState) { a.Signer, a.Next, a.Previous = other, nil, nil })
 	}
 	return fmt.Sprintf("in phase %d", phase)
 }

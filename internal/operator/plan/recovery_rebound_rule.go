@@ -27,10 +27,10 @@ func reboundVolumes(w *walk) {
 		}
 	case agreedTo(c, uninspectedLoss(c)) && !restorePending(c):
 		w.report(reasons.Wait(v1alpha1.ReasonRecovering, "spec.recovery approves continuing from the newest log, so the "+
-			"members are being stopped to inspect their volumes").Blocking(membership | cleanup | authority | leadership))
+			"members are being stopped to inspect their volumes").Blocking(membership | cleanup | caRotation | leadership))
 		w.stopRebound()
 	default:
-		w.hold(membership | cleanup | authority | leadership) // once there is a plan, a later rule reports it
+		w.hold(membership | cleanup | caRotation | leadership) // once there is a plan, a later rule reports it
 		if examine(c).loss == nil {
 			w.report(reasons.Wait(v1alpha1.ReasonVolumeRebound, notice).
 				Do("Keep the PVCs, and once they have been inspected, review the plan: kubectl quorate recover " + c.Object.Name +

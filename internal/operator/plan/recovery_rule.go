@@ -70,7 +70,7 @@ func (w *walk) advance(r *state.Recovery) {
 	case w.confirmEvidence(r):
 	case r.Loss.Chosen != 0 && !salvaged(r):
 		w.salvage(r)
-	case w.replaceAuthorities(r):
+	case w.replaceCAs(r):
 	default:
 		// Invariant: no Pod of the lost cluster exists, and with data the new volume is recorded as started, so that its
 		// member can never start empty; the latch is changed at the version that was seen live.
@@ -214,16 +214,16 @@ func (w *walk) stopOldCluster(r *state.Recovery) bool {
 	return true
 }
 
-// replaceAuthorities creates new CAs, so that no member or client of the lost cluster has a valid certificate. It
+// replaceCAs creates new CAs, so that no member or client of the lost cluster has a valid certificate. It
 // reports whether there is still something to do.
-func (w *walk) replaceAuthorities(r *state.Recovery) bool {
+func (w *walk) replaceCAs(r *state.Recovery) bool {
 	t := w.c.TLS
 	if t == nil || !t.Managed || !r.Kind().Traits().ReplacesCAs {
 		return false
 	}
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
-		if a := t.Authority(side); a.Recorded && a.Recovery != r.ID() {
-			w.propose(creation, steps.SetAuthority{Side: side, Change: steps.ReplaceAuthority, Why: "the quorum was lost"},
+		if a := t.CA(side); a.Recorded && a.Recovery != r.ID() {
+			w.propose(creation, steps.SetAuthority{Side: side, Change: steps.ReplaceCA, Why: "the quorum was lost"},
 				v1alpha1.ReasonRecovering, "members and clients of the lost cluster must be locked out")
 			return true
 		}

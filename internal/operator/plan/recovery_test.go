@@ -210,9 +210,9 @@ func TestRecovery_ReplacesCAs(t *testing.T) {
 	fenced := func() *statetest.Builder {
 		return with().Recover(loss).Salvaged().NoPod(0).With(func(c *state.Cluster) { c.Inspections = nil })
 	}
-	made := func(a *state.Authority) { a.Recovery = loss.ID }
+	made := func(a *state.CAState) { a.Recovery = loss.ID }
 	replace := func(side state.Side) steps.Step {
-		return steps.SetAuthority{Side: side, Change: steps.ReplaceAuthority, Why: "the quorum was lost"}
+		return steps.SetAuthority{Side: side, Change: steps.ReplaceCA, Why: "the quorum was lost"}
 	}
 	scenarios{
 		"the peers' first":   {cluster: fenced(), step: replace(state.PeerSide)},

@@ -15,14 +15,14 @@ import (
 
 // outcast is a cluster whose published certificates are of a CA that no member trusts yet, because the former expired.
 func outcast(b *statetest.Builder) *statetest.Builder {
-	return b.BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).SwitchAuthority(state.PeerSide).
+	return b.BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).SwitchCA(state.PeerSide).
 		PublishTrust().Issue(state.PeerCertificate).Serve(0).
 		With(func(c *state.Cluster) { c.TLS.Peer.Previous.NotAfter = statetest.Now })
 }
 
 // shut is a cluster that no longer accepts the operator's certificate: the former client CA has expired.
 func shut(b *statetest.Builder) *statetest.Builder {
-	return b.BeginRotation(state.ClientSide, statetest.Fresh().CA("next")).SwitchAuthority(state.ClientSide).PublishTrust().
+	return b.BeginRotation(state.ClientSide, statetest.Fresh().CA("next")).SwitchCA(state.ClientSide).PublishTrust().
 		Issue(state.ServerCertificate, state.ClientCertificate, state.OperatorCertificate).Serve(0, 1, 2).Budget(3).
 		With(func(c *state.Cluster) { c.TLS.Client.Previous.NotAfter = statetest.Now })
 }

@@ -111,7 +111,7 @@ func TestRestart_OneAtATime(t *testing.T) {
 				waits("demo-2", "It would not start again: its node node-2 no longer exists"), all},
 		},
 		"none that the others would not accept": {
-			cluster: formed(3)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).SwitchAuthority(state.PeerSide).
+			cluster: formed(3)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).SwitchCA(state.PeerSide).
 				PublishTrust().Issue(state.PeerCertificate).Serve(0, 1, 2).Budget(3).
 				With(func(c *state.Cluster) { c.TLS.Peer.Previous.NotAfter = statetest.Now }),
 			pending: []string{"RotatingCA: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"},
@@ -151,7 +151,7 @@ func secureLearner(slot int) steps.Step {
 
 func TestRestart_MembersTrustNoPublishedCertificate(t *testing.T) {
 	stranded := func(voters int) *statetest.Builder {
-		return formed(voters)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).SwitchAuthority(state.PeerSide).
+		return formed(voters)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).SwitchCA(state.PeerSide).
 			PublishTrust().Issue(state.PeerCertificate).Serve(0)
 	}
 	cutOff := func(slot int) steps.Step {
@@ -161,7 +161,7 @@ func TestRestart_MembersTrustNoPublishedCertificate(t *testing.T) {
 	const lost, starting = "QuorumLost: the cluster has no quorum", "StartingMember: demo-0"
 	pending := []string{"RotatingCA: the peer CA is being rotated: these still have certificates from the old CA: demo-1, demo-2", "CertificateRenewing: demo-1, demo-2"}
 	client := func() *statetest.Builder {
-		return formed(3)().BeginRotation(state.ClientSide, statetest.Fresh().CA("next")).SwitchAuthority(state.ClientSide).
+		return formed(3)().BeginRotation(state.ClientSide, statetest.Fresh().CA("next")).SwitchCA(state.ClientSide).
 			PublishTrust().Issue(state.ServerCertificate, state.ClientCertificate, state.OperatorCertificate).Serve(0, 1, 2).
 			Load(2).Unreachable(0, 1)
 	}
@@ -191,7 +191,7 @@ func TestRestart_MembersTrustNoPublishedCertificate(t *testing.T) {
 			cluster: stranded(3).LoseTrusts().Unlisted(), blocked: []string{lost, starting}, pending: pending, wake: 1e9,
 		},
 		"not while older certificates that they accept are published": {
-			cluster: formed(3)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).SwitchAuthority(state.PeerSide).
+			cluster: formed(3)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).SwitchCA(state.PeerSide).
 				PublishTrust().Unlisted(),
 			blocked: []string{lost, starting}, pending: []string{"RotatingCA: demo-peer-tls"},
 		},
@@ -201,7 +201,7 @@ func TestRestart_MembersTrustNoPublishedCertificate(t *testing.T) {
 		},
 		"not ephemeral ones, whose data would be lost": {
 			cluster: statetest.Ephemeral(1).Replicas(1).TLS().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).
-				SwitchAuthority(state.PeerSide).PublishTrust().Issue(state.PeerCertificate).Serve(0).Unlisted(),
+				SwitchCA(state.PeerSide).PublishTrust().Issue(state.PeerCertificate).Serve(0).Unlisted(),
 			blocked: []string{lost, starting}, pending: []string{"RotatingCA: demo-0"},
 		},
 		"that only the operator cannot reach restart one at a time": {

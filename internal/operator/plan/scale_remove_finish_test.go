@@ -13,7 +13,7 @@ import (
 
 // switched is a cluster in which the side's next CA signs, and all members serve its certificates.
 func switched(side state.Side) *statetest.Builder {
-	b := introduced(side).SwitchAuthority(side)
+	b := introduced(side).SwitchCA(side)
 	for _, name := range state.CertificateNames() {
 		if name.Side() == side {
 			b.Issue(name)
@@ -36,10 +36,10 @@ func TestCARotation_Finish(t *testing.T) {
 	}
 	another := statetest.Fresh().CA("another")
 	mustLoad := []string{"RotatingCA: 2026-11-22T12:00:00Z"}
-	keyless := func(a *state.Authority) { a.Signer.Key = false }
+	keyless := func(a *state.CAState) { a.Signer.Key = false }
 	former := func(m *state.Member) { m.Serves.Peer = formed(3)().Build().Members[1].Serves.Peer }
-	signsFor := func(d time.Duration) func(*state.Authority) {
-		return func(a *state.Authority) {
+	signsFor := func(d time.Duration) func(*state.CAState) {
+		return func(a *state.CAState) {
 			a.Signer.RenewAt, a.Signer.NotAfter = statetest.Now.Add(d), statetest.Now.Add(2*d)
 		}
 	}
@@ -53,7 +53,7 @@ func TestCARotation_Finish(t *testing.T) {
 	}
 	together := []string{"RotatingCA: the peer CA is being rotated: members will restart once for both CAs"}
 	both := func(b *statetest.Builder) *statetest.Builder {
-		return b.BeginRotation(peer, b.CA("next of peers")).SwitchAuthority(peer).Issue(state.PeerCertificate).PublishTrust().
+		return b.BeginRotation(peer, b.CA("next of peers")).SwitchCA(peer).Issue(state.PeerCertificate).PublishTrust().
 			Load(0, 1, 2).Serve(0, 1, 2).With(func(c *state.Cluster) {
 			for name := range c.TLS.Trusts {
 				if name != c.TLS.Trust {
@@ -65,7 +65,7 @@ func TestCARotation_Finish(t *testing.T) {
 	scenarios{
 		"the peer CA does not wait for clients": {cluster: switched(peer), step: drop(peer)},
 		"not before certificates of the new one are published": {
-			cluster: introduced(peer).SwitchAuthority(peer), pending: []string{serves("peer", "Secret demo-peer-tls")},
+			cluster: introduced(peer).SwitchCA(peer), pending: []string{serves("peer", "Secret demo-peer-tls")},
 			ensures: []steps.Step{steps.PublishCertificate{
 				Name: state.PeerCertificate, Renew: true, Why: "it was issued by a different CA",
 			}},
@@ -116,22 +116,22 @@ func TestCARotation_Finish(t *testing.T) {
 		},
 		"another request waits until it is dropped": {
 			cluster: switched(peer).TLSSpec(func(s *v1alpha1.TLSSpec) { s.CARotation = new("again") }).
-				Record(client, func(a *state.Authority) { a.Rotation = "again" }),
+				Record(client, func(a *state.CAState) { a.Rotation = "again" }),
 			step: drop(peer), absent: noChange,
 		},
 		"a lost signing key starts another rotation at once": {
-			cluster: introduced(peer).SwitchAuthority(peer).Record(peer, keyless),
+			cluster: introduced(peer).SwitchCA(peer).Record(peer, keyless),
 			ensures: []steps.Step{set(peer, steps.BeginRotation, "its private key is missing")},
 			pending: []string{"RotatingCA: the peer CA is being rotated: its private key is missing"},
 			absent:  []steps.Step{steps.PublishCertificate{}},
 		},
 		"a new CA in the source starts another rotation at once": {
-			cluster: introduced(peer).SwitchAuthority(peer).From(v1alpha1.TLSSecrets).ExternalCA(peer, another),
+			cluster: introduced(peer).SwitchCA(peer).From(v1alpha1.TLSSecrets).ExternalCA(peer, another),
 			ensures: []steps.Step{set(peer, steps.BeginRotation, "the certificate source has a new CA")},
 			pending: []string{"RotatingCA: the peer CA is being rotated: the certificate source has a new CA"},
 		},
 		"an aging new CA starts another rotation at once": {
-			cluster: introduced(peer).SwitchAuthority(peer).Record(peer, signsFor(time.Hour)).Later(90 * time.Minute),
+			cluster: introduced(peer).SwitchCA(peer).Record(peer, signsFor(time.Hour)).Later(90 * time.Minute),
 			ensures: []steps.Step{set(peer, steps.BeginRotation, "two thirds of its lifetime have passed")},
 			pending: []string{"RotatingCA: the peer CA is being rotated: two thirds of its lifetime have passed"},
 		},

@@ -83,7 +83,7 @@ func Lifetimes(t *state.TLS) map[string]Lifetime {
 		}
 	}
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
-		if a := t.Authority(side); a.Recorded {
+		if a := t.CA(side); a.Recorded {
 			all[string(side)+"-ca"] = Lifetime{a.Signer.RenewAt, a.Signer.NotAfter}
 		}
 	}
@@ -139,7 +139,7 @@ func withRenewals(cond metav1.Condition, notes reasons.Problems) metav1.Conditio
 func inRotation(c *state.Cluster) state.Side {
 	outdated := func(p state.Pod) bool { return p.HasCertificates() && c.TLS.Outdated(p) }
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
-		a := c.TLS.Authority(side)
+		a := c.TLS.CA(side)
 		if a.Next != nil || a.Previous != nil || slices.ContainsFunc(c.Pods(), outdated) {
 			return side
 		}
@@ -156,7 +156,7 @@ func expiredCertificates(c *state.Cluster) []string {
 		}
 	}
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
-		if a := c.TLS.Authority(side); a.Recorded && !c.Now.Before(a.Signer.NotAfter) {
+		if a := c.TLS.CA(side); a.Recorded && !c.Now.Before(a.Signer.NotAfter) {
 			list = append(list, fmt.Sprintf("the %s CA (%s)", side, a.Signer.NotAfter.UTC().Format(time.RFC3339)))
 		}
 	}

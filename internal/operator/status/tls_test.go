@@ -23,7 +23,7 @@ func TestCertificatesValid(t *testing.T) {
 	const lifetime = 365 * 24 * time.Hour
 	shorter := func(b *statetest.Builder) *statetest.Builder {
 		return b.TLSSpec(func(s *v1alpha1.TLSSpec) { s.CALifetime = &metav1.Duration{Duration: time.Hour} }).
-			Record(state.PeerSide, func(a *state.Authority) { a.Signer = b.CA("peer 1") })
+			Record(state.PeerSide, func(a *state.CAState) { a.Signer = b.CA("peer 1") })
 	}
 	tests := map[string]struct {
 		cluster *statetest.Builder

@@ -77,11 +77,11 @@ func (MarkVoter) live() bool             { return false }
 type (
 	// RequestCertificates reconciles the cert-manager Certificates.
 	RequestCertificates struct{}
-	// SetAuthority changes the record of a side's certificate authorities. SwitchAuthority and FinishRotation are steps
-	// of their own; the other changes are ensures, of which only SupplantAuthority takes anything away.
+	// SetAuthority changes the record of a side's certificate authorities. SwitchCA and FinishRotation are steps
+	// of their own; the other changes are ensures, of which only SupplantCA takes anything away.
 	SetAuthority struct {
 		Side   state.Side
-		Change AuthorityChange
+		Change CAChange
 		Why    string
 	}
 	// PublishTrust creates the ConfigMap with the CA bundle that members should trust.
@@ -102,26 +102,26 @@ type (
 	}
 )
 
-// AuthorityChange is what is done to a side's certificate authorities.
-type AuthorityChange string
+// CAChange is what is done to a side's certificate authorities.
+type CAChange string
 
 const (
-	// CreateAuthority creates the first CA.
-	CreateAuthority AuthorityChange = "create"
-	// RestoreAuthority recreates a lost record from what the members trust, and adds a next CA to replace the lost key.
-	RestoreAuthority AuthorityChange = "restore"
-	// SupplantAuthority does the same for a record that is intact but that no member trusts.
-	SupplantAuthority AuthorityChange = "rebuild"
+	// CreateCA creates the first CA.
+	CreateCA CAChange = "create"
+	// RestoreCA recreates a lost record from what the members trust, and adds a next CA to replace the lost key.
+	RestoreCA CAChange = "restore"
+	// SupplantCA does the same for a record that is intact but that no member trusts.
+	SupplantCA CAChange = "rebuild"
 	// BeginRotation adds the next CA, which is trusted from then on.
-	BeginRotation AuthorityChange = "start rotating"
-	// SwitchAuthority makes the next CA the signer.
-	SwitchAuthority AuthorityChange = "switch"
+	BeginRotation CAChange = "start rotating"
+	// SwitchCA makes the next CA the signer.
+	SwitchCA CAChange = "switch"
 	// FinishRotation stops trusting the previous CA.
-	FinishRotation AuthorityChange = "finish rotating"
+	FinishRotation CAChange = "finish rotating"
 )
 
-// ReplaceAuthority creates a CA from scratch after a quorum loss. Nothing that trusted the old CA trusts the new one.
-const ReplaceAuthority AuthorityChange = "replace"
+// ReplaceCA creates a CA from scratch after a quorum loss. Nothing that trusted the old CA trusts the new one.
+const ReplaceCA CAChange = "replace"
 
 func (s RequestCertificates) String() string { return "reconcile the cert-manager Certificates" }
 func (s SetAuthority) String() string {
@@ -136,8 +136,8 @@ func (s RefreshCertificates) String() string { return "refresh the certificates 
 
 func (RequestCertificates) live() bool { return false }
 func (s SetAuthority) live() bool {
-	return s.Change == SwitchAuthority || s.Change == FinishRotation || s.Change == ReplaceAuthority ||
-		s.Change == SupplantAuthority
+	return s.Change == SwitchCA || s.Change == FinishRotation || s.Change == ReplaceCA ||
+		s.Change == SupplantCA
 }
 func (PublishTrust) live() bool        { return false }
 func (PruneTrust) live() bool          { return false }

@@ -191,7 +191,7 @@ func (t *translation) credentials(tls, mutual bool) {
 		keys["password"] = ref
 	}
 	if tls {
-		keys["ca.crt"] = t.authority()
+		keys["ca.crt"] = t.serverCA()
 	}
 	if mutual {
 		keys["tls.crt"], _ = t.file(t.config.text("cert-file"))
@@ -221,8 +221,8 @@ func (t *translation) credentials(tls, mutual bool) {
 	}
 }
 
-// authority returns the CA that most likely signed the server certificate.
-func (t *translation) authority() reference {
+// serverCA returns the CA that most likely signed the server certificate.
+func (t *translation) serverCA() reference {
 	if ref, found := t.file(t.config.text("trusted-ca-file")); found {
 		return ref
 	}

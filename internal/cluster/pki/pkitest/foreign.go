@@ -18,16 +18,16 @@ import (
 // Root is a third-party CA that can sign intermediate CAs, unlike the CAs that pki.NewCA creates.
 func Root(t testing.TB, name string, now time.Time, lifetime time.Duration) pki.Pair {
 	t.Helper()
-	return Sign(t, pki.Pair{}, authority(name, now, lifetime))
+	return Sign(t, pki.Pair{}, caTemplate(name, now, lifetime))
 }
 
 // Intermediate is a CA that the root has signed.
 func Intermediate(t testing.TB, root pki.Pair, name string, now time.Time, lifetime time.Duration) pki.Pair {
 	t.Helper()
-	return Sign(t, root, authority(name, now, lifetime))
+	return Sign(t, root, caTemplate(name, now, lifetime))
 }
 
-func authority(name string, now time.Time, lifetime time.Duration) *x509.Certificate {
+func caTemplate(name string, now time.Time, lifetime time.Duration) *x509.Certificate {
 	return &x509.Certificate{
 		Subject: pkix.Name{CommonName: name}, NotBefore: now, NotAfter: now.Add(lifetime),
 		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,

@@ -128,8 +128,8 @@ func PeerCommonName(c *v1alpha1.EtcdCluster) string {
 	return "etcd-peer-" + metadata.ShortHash(c.Namespace+"/"+c.Name)
 }
 
-// AuthorityName is the name of the Secret with the certificate authorities of a side.
-func AuthorityName(cluster string, side state.Side) string {
+// CAName is the name of the Secret with the certificate authorities of a side.
+func CAName(cluster string, side state.Side) string {
 	return cluster + "-" + string(side) + "-ca"
 }
 

@@ -236,8 +236,8 @@ func TestLoadBalancerAddresses(t *testing.T) {
 
 func TestNamesOfTLSObjects(t *testing.T) {
 	for _, tc := range []struct{ what, got, want string }{
-		{"peer CA", AuthorityName("demo", state.PeerSide), "demo-peer-ca"},
-		{"client CA", AuthorityName("demo", state.ClientSide), "demo-client-ca"},
+		{"peer CA", CAName("demo", state.PeerSide), "demo-peer-ca"},
+		{"client CA", CAName("demo", state.ClientSide), "demo-client-ca"},
 		{"peer certificate", CertificateSecretName("demo", state.PeerCertificate), "demo-peer-tls"},
 		{"server certificate", CertificateSecretName("demo", state.ServerCertificate), "demo-server-tls"},
 		{"client certificate", ClientSecretName("demo"), "demo-client-tls"},

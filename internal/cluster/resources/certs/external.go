@@ -79,7 +79,7 @@ func usages(want pki.Request) []x509.ExtKeyUsage {
 // keepsSecret reports whether the operator writes the Secret of this name.
 func keepsSecret(cluster, name string) bool {
 	for _, certificate := range state.CertificateNames() {
-		if name == CertificateSecretName(cluster, certificate) || name == AuthorityName(cluster, certificate.Side()) {
+		if name == CertificateSecretName(cluster, certificate) || name == CAName(cluster, certificate.Side()) {
 			return true
 		}
 	}

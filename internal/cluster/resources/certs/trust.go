@@ -69,7 +69,7 @@ func ParseTrust(cluster string, cm *corev1.ConfigMap) (state.Trust, error) {
 
 // WantedTrust returns the name of the trust bundle ConfigMap for the current peer and client CAs, or "" if one is
 // missing.
-func WantedTrust(c *v1alpha1.EtcdCluster, peer, client state.Authority, anyPeerName bool) string {
+func WantedTrust(c *v1alpha1.EtcdCluster, peer, client state.CAState, anyPeerName bool) string {
 	if !peer.Recorded || !client.Recorded {
 		return ""
 	}

@@ -124,8 +124,8 @@ func TestTrust_DependsOnDemandedCommonName(t *testing.T) {
 
 func TestWantedTrust(t *testing.T) {
 	peer, client := pkitest.CA(t, "peer", spectest.Now), pkitest.CA(t, "client", spectest.Now)
-	parsed := func(ca pki.Pair) state.Authority {
-		a, err := ParseAuthority(authoritySecret(t, Authority{Signer: ca, Since: spectest.Now}))
+	parsed := func(ca pki.Pair) state.CAState {
+		a, err := ParseCA(authoritySecret(t, StoredCA{Signer: ca, Since: spectest.Now}))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -138,7 +138,7 @@ func TestWantedTrust(t *testing.T) {
 			t.Errorf("members are to trust %q, want %q", got, want)
 		}
 	}
-	none := state.Authority{Exists: true}
+	none := state.CAState{Exists: true}
 	if got := WantedTrust(spectest.Cluster(), none, two, false) + WantedTrust(spectest.Cluster(), one, none, false); got != "" {
 		t.Errorf("with a CA missing members are to trust %q, want nothing", got)
 	}

@@ -46,7 +46,7 @@ const (
 	ComponentAliasService     = "alias-service"
 	ComponentMemberService    = "member-service"
 	ComponentDisruptionBudget = "disruption-budget"
-	ComponentAuthority        = "certificate-authority"
+	ComponentCA               = "certificate-authority"
 	ComponentCertificate      = "certificate"
 	ComponentTrust            = "trust"
 	ComponentNetworkPolicy    = "network-policy"

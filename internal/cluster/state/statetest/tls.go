@@ -61,8 +61,8 @@ func (b *Builder) askForTLS(spec v1alpha1.TLSSpec) {
 
 func (b *Builder) publishCertificates() {
 	for _, side := range Sides() {
-		b.Record(side, func(a *state.Authority) {
-			*a = state.Authority{Exists: true, Recorded: true, Signer: b.CA(string(side) + " 1"), Since: b.c.Now}
+		b.Record(side, func(a *state.CAState) {
+			*a = state.CAState{Exists: true, Recorded: true, Signer: b.CA(string(side) + " 1"), Since: b.c.Now}
 		})
 	}
 	b.Issue(state.CertificateNames()...).PublishTrust()
@@ -91,7 +91,7 @@ func CAs(certificates ...string) state.CA {
 
 // Record changes the record of a side's authority, and what is derived from it: the desired trust bundle, and which of
 // its CAs issued the published certificates.
-func (b *Builder) Record(side state.Side, change func(*state.Authority)) *Builder {
+func (b *Builder) Record(side state.Side, change func(*state.CAState)) *Builder {
 	t := b.c.TLS
 	a := &t.Peer
 	if side == state.ClientSide {
@@ -104,7 +104,7 @@ func (b *Builder) Record(side state.Side, change func(*state.Authority)) *Builde
 	}
 	b.want()
 	for name, cert := range t.Certificates {
-		cert.Issuer = issuer(t.Authority(name.Side()), b.issued[cert.Fingerprint])
+		cert.Issuer = issuer(t.CA(name.Side()), b.issued[cert.Fingerprint])
 		t.Certificates[name] = cert
 	}
 	return b
@@ -130,7 +130,7 @@ func (b *Builder) AnyPeerName(accepted bool) *Builder {
 }
 
 // Trusted returns the fingerprints of all CAs of a side that must be trusted.
-func Trusted(a state.Authority) []string {
+func Trusted(a state.CAState) []string {
 	list := slices.Clone(a.Signer.Certificates)
 	for _, ca := range []*state.CA{a.Next, a.Previous} {
 		if ca != nil {
@@ -143,14 +143,14 @@ func Trusted(a state.Authority) []string {
 
 // BeginRotation records the CA that will replace the signer.
 func (b *Builder) BeginRotation(side state.Side, next state.CA) *Builder {
-	return b.Record(side, func(a *state.Authority) {
+	return b.Record(side, func(a *state.CAState) {
 		a.Next, a.Since, a.Rotation = &next, b.c.Now, certs.CARotation(b.c.Object)
 	})
 }
 
-// SwitchAuthority lets the next CA sign.
-func (b *Builder) SwitchAuthority(side state.Side) *Builder {
-	return b.Record(side, func(a *state.Authority) {
+// SwitchCA lets the next CA sign.
+func (b *Builder) SwitchCA(side state.Side) *Builder {
+	return b.Record(side, func(a *state.CAState) {
 		former := a.Signer
 		former.Key = false
 		if a.Previous != nil {
@@ -162,7 +162,7 @@ func (b *Builder) SwitchAuthority(side state.Side) *Builder {
 
 // FinishRotation removes the previous CA from the trusted CAs.
 func (b *Builder) FinishRotation(side state.Side) *Builder {
-	return b.Record(side, func(a *state.Authority) { a.Previous, a.Since = nil, b.c.Now })
+	return b.Record(side, func(a *state.CAState) { a.Previous, a.Since = nil, b.c.Now })
 }
 
 // Issue publishes new certificates from the current signing CAs.
@@ -170,7 +170,7 @@ func (b *Builder) Issue(names ...state.CertificateName) *Builder {
 	for _, name := range names {
 		b.serial++
 		hash := fingerprint("certificate", string(name), strings.Repeat("+", b.serial))
-		b.put(name, hash, b.c.TLS.Certificates[name].Wanted.CommonName, b.c.TLS.Authority(name.Side()).Signer)
+		b.put(name, hash, b.c.TLS.Certificates[name].Wanted.CommonName, b.c.TLS.CA(name.Side()).Signer)
 	}
 	return b.Bundle(names...)
 }
@@ -179,7 +179,7 @@ func (b *Builder) Issue(names ...state.CertificateName) *Builder {
 func (b *Builder) Publish(name state.CertificateName, former state.Certificate) *Builder {
 	former.Since = b.c.Now
 	b.c.TLS.Certificates[name] = former
-	return b.Record(name.Side(), func(*state.Authority) {}).Bundle(name)
+	return b.Record(name.Side(), func(*state.CAState) {}).Bundle(name)
 }
 
 // put publishes a certificate of the CA, which may be one of a source.
@@ -194,7 +194,7 @@ func (b *Builder) put(name state.CertificateName, hash, commonName string, ca st
 	}
 	cert.Exists, cert.Remembered, cert.Problem, cert.Differs, cert.Fingerprint = true, false, "", "", hash
 	cert.CommonName = commonName
-	cert.Issuer = issuer(b.c.TLS.Authority(name.Side()), b.issued[hash])
+	cert.Issuer = issuer(b.c.TLS.CA(name.Side()), b.issued[hash])
 	cert.NotBefore, cert.NotAfter = b.c.Now, b.c.Now.Add(certs.CertificateLifetime(b.c.Object))
 	if cert.NotAfter.After(ca.NotAfter) && !ca.NotAfter.IsZero() {
 		cert.NotAfter = ca.NotAfter
@@ -209,7 +209,7 @@ func (b *Builder) put(name state.CertificateName, hash, commonName string, ca st
 // Bundle publishes the CAs of their side with the certificates.
 func (b *Builder) Bundle(names ...state.CertificateName) *Builder {
 	return b.certificates(names, func(name state.CertificateName, cert *state.Certificate) {
-		if bundle := b.c.TLS.Authority(name.Side()).Bundle; cert.Bundle != bundle {
+		if bundle := b.c.TLS.CA(name.Side()).Bundle; cert.Bundle != bundle {
 			cert.Bundle, cert.Since = bundle, b.c.Now
 		}
 	})
@@ -256,7 +256,7 @@ func (b *Builder) Issuer(certificate string) string { return b.issued[certificat
 func (b *Builder) CommonName(certificate string) string { return b.commonNames[certificate] }
 
 // issuer is the ID of the CA, or of those given together, among which the one with the fingerprint is.
-func issuer(a state.Authority, hash string) string {
+func issuer(a state.CAState, hash string) string {
 	for _, ca := range []*state.CA{&a.Signer, a.Next, a.Previous} {
 		if ca != nil && slices.Contains(ca.Certificates, hash) {
 			return ca.ID

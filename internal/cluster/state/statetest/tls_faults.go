@@ -25,20 +25,20 @@ func (b *Builder) TLSSpec(change func(*v1alpha1.TLSSpec)) *Builder {
 
 // LoseKey removes the private signing key of the side's authority.
 func (b *Builder) LoseKey(side state.Side) *Builder {
-	return b.Record(side, func(a *state.Authority) { a.Signer.Key = false })
+	return b.Record(side, func(a *state.CAState) { a.Signer.Key = false })
 }
 
-// LoseAuthority deletes the Secrets of the sides' authorities.
-func (b *Builder) LoseAuthority(sides ...state.Side) *Builder {
+// LoseCA deletes the Secrets of the sides' authorities.
+func (b *Builder) LoseCA(sides ...state.Side) *Builder {
 	for _, side := range sides {
-		b.Record(side, func(a *state.Authority) { *a = state.Authority{} })
+		b.Record(side, func(a *state.CAState) { *a = state.CAState{} })
 	}
 	return b
 }
 
-// DamageAuthority makes the Secret of a side's authority unreadable.
-func (b *Builder) DamageAuthority(side state.Side, problem string) *Builder {
-	return b.Record(side, func(a *state.Authority) { *a = state.Authority{Exists: true, Problem: problem} })
+// DamageCA makes the Secret of a side's authority unreadable.
+func (b *Builder) DamageCA(side state.Side, problem string) *Builder {
+	return b.Record(side, func(a *state.CAState) { *a = state.CAState{Exists: true, Problem: problem} })
 }
 
 // LoseCertificates deletes the Secrets of certificates.
@@ -118,7 +118,7 @@ func (b *Builder) TakeFrom(mode v1alpha1.TLSMode, others bool) *Builder {
 		cert.Wanted = certs.CertificateRequest(b.c.Object, name, nil, 0)
 		cert.External = &state.ExternalCertificate{
 			Secret: certs.SourceSecretName(b.c.Object, name), Fingerprint: cert.Fingerprint,
-			CommonName: cert.Wanted.CommonName, CA: b.c.TLS.Authority(name.Side()).Signer,
+			CommonName: cert.Wanted.CommonName, CA: b.c.TLS.CA(name.Side()).Signer,
 		}
 		if name == state.PeerCertificate && mode == v1alpha1.TLSSecrets {
 			cert.External.CommonName = theirName
@@ -129,10 +129,10 @@ func (b *Builder) TakeFrom(mode v1alpha1.TLSMode, others bool) *Builder {
 		}
 	})
 	for _, side := range Sides() {
-		if b.c.TLS.Authority(side).Recorded {
+		if b.c.TLS.CA(side).Recorded {
 			b.LoseKey(side)
 		}
-		b.ExternalCA(side, b.c.TLS.Authority(side).Signer)
+		b.ExternalCA(side, b.c.TLS.CA(side).Signer)
 	}
 	return b
 }

@@ -27,7 +27,7 @@ func unpublished() func(client.Object) client.Object {
 	return kubetest.Without("demo-peer-tls", "demo-server-tls", "demo-client-tls", "demo-operator-tls")
 }
 
-func change(side state.Side, what steps.AuthorityChange) steps.SetAuthority {
+func change(side state.Side, what steps.CAChange) steps.SetAuthority {
 	return steps.SetAuthority{Side: side, Change: what, Why: "the test wants it"}
 }
 
@@ -36,9 +36,9 @@ func TestCreateCA_Managed(t *testing.T) {
 		kept := kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSManaged, func(c *v1alpha1.EtcdCluster) {
 			c.Spec.TLS.CALifetime, c.Spec.TLS.CARotation = &metav1.Duration{Duration: time.Hour}, new("2026")
 		}), now)
-		name := certs.AuthorityName("demo", side)
+		name := certs.CAName("demo", side)
 		w := newWorld(t, kept, kubetest.Without(peerCA, "demo-client-ca"), unpublished())
-		if err := w.do(w.observe(), change(side, steps.CreateAuthority)); err != nil {
+		if err := w.do(w.observe(), change(side, steps.CreateCA)); err != nil {
 			t.Fatal(err)
 		}
 		requireWrites(t, w.api, "create Secret "+name)
@@ -61,8 +61,8 @@ func TestCreateCA_ExternalHasNoKey(t *testing.T) {
 	for _, mode := range []v1alpha1.TLSMode{v1alpha1.TLSCertManager, v1alpha1.TLSSecrets} {
 		for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
 			kept := kubetest.NewTLS(t, kubetest.Cluster(mode), now)
-			w := newWorld(t, kept, kubetest.Without(certs.AuthorityName("demo", side)), unpublished())
-			if err := w.do(w.observe(), change(side, steps.CreateAuthority)); err != nil {
+			w := newWorld(t, kept, kubetest.Without(certs.CAName("demo", side)), unpublished())
+			if err := w.do(w.observe(), change(side, steps.CreateCA)); err != nil {
 				t.Fatal(err)
 			}
 			a := w.authority(side)
@@ -73,7 +73,7 @@ func TestCreateCA_ExternalHasNoKey(t *testing.T) {
 	}
 	kept := kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSSecrets), now)
 	w := newWorld(t, kept, kubetest.Without(peerCA), kubetest.Changing("my-peer", garbage("ca.crt")), unpublished())
-	err := w.do(w.observe(), change(state.PeerSide, steps.CreateAuthority))
+	err := w.do(w.observe(), change(state.PeerSide, steps.CreateCA))
 	w.unchanged(err, failed)
 	if !strings.Contains(err.Error(), "Secret my-peer") || !strings.Contains(err.Error(), "ca.crt") {
 		t.Errorf("the error does not name Secret and key: %v", err)
@@ -94,7 +94,7 @@ func TestSetCA_KeepsExistingSecret(t *testing.T) {
 		"about to be deleted": {beingDeleted, waits},
 		"intact, created by another operator since the observation": {func(*corev1.Secret) {}, observeAgain},
 	} {
-		for _, what := range []steps.AuthorityChange{steps.CreateAuthority, steps.RestoreAuthority} {
+		for _, what := range []steps.CAChange{steps.CreateCA, steps.RestoreCA} {
 			t.Run(name+", "+string(what), func(t *testing.T) {
 				kept := managed(t)
 				empty := newWorld(t, kept, kubetest.Without(peerCA)).create(podOf(kept.Cluster, 0, kept.Trust().Name))
@@ -113,7 +113,7 @@ func TestSetCA_KeepsExistingSecret(t *testing.T) {
 func TestCreateCA_ReplacesDamagedCAWithoutMembers(t *testing.T) {
 	kept := managed(t)
 	w := newWorld(t, kept, kubetest.Changing(peerCA, garbage("tls.crt")), unpublished())
-	if err := w.do(w.observe(), change(state.PeerSide, steps.CreateAuthority)); err != nil {
+	if err := w.do(w.observe(), change(state.PeerSide, steps.CreateCA)); err != nil {
 		t.Fatal(err)
 	}
 	requireWrites(t, w.api, "update Secret "+peerCA)
@@ -126,14 +126,14 @@ func TestCreateCA_ReplacesDamagedCAWithoutMembers(t *testing.T) {
 func TestCreateCA_RefusedWhileCertificatesExist(t *testing.T) {
 	kept := managed(t)
 	w := newWorld(t, kept, kubetest.Without(peerCA))
-	w.unchanged(w.do(w.observe(), change(state.PeerSide, steps.CreateAuthority)), observeAgain)
-	w.unchanged(w.do(w.observe(), change(state.ClientSide, steps.CreateAuthority)), observeAgain)
+	w.unchanged(w.do(w.observe(), change(state.PeerSide, steps.CreateCA)), observeAgain)
+	w.unchanged(w.do(w.observe(), change(state.ClientSide, steps.CreateCA)), observeAgain)
 }
 
 // For example, a Secret of a deleted EtcdCluster of the same name that awaits garbage collection.
 func TestCreateCA_IgnoresForeignCertificate(t *testing.T) {
 	w := newWorld(t, managed(t), kubetest.Without(peerCA), kubetest.Changing("demo-peer-tls", somebodyElses))
-	if err := w.do(w.observe(), change(state.PeerSide, steps.CreateAuthority)); err != nil {
+	if err := w.do(w.observe(), change(state.PeerSide, steps.CreateCA)); err != nil {
 		t.Fatal(err)
 	}
 	requireWrites(t, w.api, "create Secret "+peerCA)
@@ -146,6 +146,6 @@ func TestCreateCA_RaceBetweenOperators(t *testing.T) {
 	w.meanwhile(func(ctx context.Context, behind client.WithWatch) error {
 		return behind.Create(ctx, kept.Authority(state.PeerSide))
 	})
-	w.unchanged(w.do(c, change(state.PeerSide, steps.CreateAuthority)), observeAgain)
+	w.unchanged(w.do(c, change(state.PeerSide, steps.CreateCA)), observeAgain)
 	requireBundle(t, "what is trusted", trustedIn(t, w.authority(state.PeerSide)), kept.CAs[state.PeerSide])
 }

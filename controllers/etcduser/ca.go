@@ -18,8 +18,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// authority is the client CA of a cluster.
-type authority struct {
+// clientCA is the client CA of a cluster.
+type clientCA struct {
 	// signer signs, unless its key is lost; signedBy has only its certificates.
 	signer   pki.Pair
 	signedBy pki.Bundle
@@ -29,14 +29,14 @@ type authority struct {
 	shared bool
 }
 
-// authority reads the client CA; nil until the cluster has published it. It follows what the cluster published for its
+// clientCA reads the client CA; nil until the cluster has published it. It follows what the cluster published for its
 // own clients, so that a CA that was substituted for the cluster's CA signs nothing.
-func (r *Reconciler) authority(ctx context.Context, c *v1alpha1.EtcdCluster) (*authority, error) {
-	recorded, err := access.ClusterSecret(ctx, r.Client, c, certs.AuthorityName(c.Name, state.ClientSide))
+func (r *Reconciler) clientCA(ctx context.Context, c *v1alpha1.EtcdCluster) (*clientCA, error) {
+	recorded, err := access.ClusterSecret(ctx, r.Client, c, certs.CAName(c.Name, state.ClientSide))
 	if err != nil || recorded == nil {
 		return nil, err
 	}
-	known, err := certs.ReadAuthority(recorded)
+	known, err := certs.ReadCA(recorded)
 	if err != nil {
 		return nil, nil //nolint:nilerr,nilnil // it is damaged, which the cluster's own status tells
 	}
@@ -58,7 +58,7 @@ func (r *Reconciler) authority(ctx context.Context, c *v1alpha1.EtcdCluster) (*a
 	if err != nil {
 		return nil, fmt.Errorf("read the client CA: %w", err)
 	}
-	a := &authority{signer: known.Signer, signedBy: signedBy, bundle: bundle}
+	a := &clientCA{signer: known.Signer, signedBy: signedBy, bundle: bundle}
 	if certs.HasSource(c) {
 		if published == nil {
 			return nil, nil //nolint:nilnil // the cluster publishes it next
@@ -70,9 +70,9 @@ func (r *Reconciler) authority(ctx context.Context, c *v1alpha1.EtcdCluster) (*a
 
 // sharesCA reports whether the CA of an issuer is known to serve others, too: it has CAs below it, or another cluster
 // of the namespace has the same one.
-func (r *Reconciler) sharesCA(ctx context.Context, c *v1alpha1.EtcdCluster, a *authority, chain []byte) (bool, error) {
+func (r *Reconciler) sharesCA(ctx context.Context, c *v1alpha1.EtcdCluster, a *clientCA, chain []byte) (bool, error) {
 	var list corev1.SecretList
-	authorities := client.MatchingLabels{metadata.ComponentLabel: metadata.ComponentAuthority}
+	authorities := client.MatchingLabels{metadata.ComponentLabel: metadata.ComponentCA}
 	if err := r.Client.List(ctx, &list, client.InNamespace(c.Namespace), authorities); err != nil {
 		return false, fmt.Errorf("list the CAs of the namespace: %w", err)
 	}
@@ -82,7 +82,7 @@ func (r *Reconciler) sharesCA(ctx context.Context, c *v1alpha1.EtcdCluster, a *a
 }
 
 // id names what the Secrets hold, as state.User has it.
-func (a *authority) id(p pki.Pair) string {
+func (a *clientCA) id(p pki.Pair) string {
 	issuer := ""
 	if a.signedBy.IssuerOf(p.Cert) != nil {
 		issuer = a.signedBy.Hash()
@@ -91,7 +91,7 @@ func (a *authority) id(p pki.Pair) string {
 }
 
 // values are the data that can be written to a Secret. They never include the CA's key.
-func (a *authority) values(p pki.Pair, c *v1alpha1.EtcdCluster) map[v1alpha1.UserValue][]byte {
+func (a *clientCA) values(p pki.Pair, c *v1alpha1.EtcdCluster) map[v1alpha1.UserValue][]byte {
 	// Programs such as Cluster API and Kamaji assume that the first CA is the signer.
 	trusted := a.signedBy.PEM()
 	for _, ca := range a.bundle.Certificates() {

@@ -38,8 +38,8 @@ const BelongsToOther = "belongs to something else"
 // BeingDeleted describes one of the cluster's own objects that is terminating and still has finalizers.
 const BeingDeleted = "is being deleted and will be recreated, but its finalizers block the deletion"
 
-// Authority is the content of a CA Secret. It holds private keys and is never part of an observation.
-type Authority struct {
+// StoredCA is the content of a CA Secret. It holds private keys and is never part of an observation.
+type StoredCA struct {
 	// Signer is the current CA, Next will replace it, and Previous is the one it replaced. A CA has no key here if the key
 	// is lost or held externally; Previous never has one.
 	Signer, Next pki.Pair
@@ -51,7 +51,7 @@ type Authority struct {
 }
 
 // Bundle returns all CAs that this side trusts.
-func (a Authority) Bundle() (pki.Bundle, error) {
+func (a StoredCA) Bundle() (pki.Bundle, error) {
 	all := a.Previous
 	for _, pem := range [][]byte{a.Signer.Cert, a.Next.Cert} {
 		if len(pem) == 0 {
@@ -66,13 +66,13 @@ func (a Authority) Bundle() (pki.Bundle, error) {
 	return all, nil
 }
 
-// AuthoritySecret returns the Secret for a CA.
-func AuthoritySecret(c *v1alpha1.EtcdCluster, side state.Side, a Authority) (*corev1.Secret, error) {
+// CASecret returns the Secret for a CA.
+func CASecret(c *v1alpha1.EtcdCluster, side state.Side, a StoredCA) (*corev1.Secret, error) {
 	bundle, err := a.Bundle()
 	if err != nil {
 		return nil, err
 	}
-	s := NewSecret(c, AuthorityName(c.Name, side), metadata.ComponentAuthority, corev1.SecretTypeOpaque)
+	s := NewSecret(c, CAName(c.Name, side), metadata.ComponentCA, corev1.SecretTypeOpaque)
 	metadata.SetAnnotation(s, AnnotationSince, a.Since.UTC().Format(time.RFC3339))
 	if a.Rotation != "" {
 		s.Annotations[annotationRotation] = a.Rotation
@@ -92,9 +92,9 @@ func AuthoritySecret(c *v1alpha1.EtcdCluster, side state.Side, a Authority) (*co
 	return s, nil
 }
 
-// ReadAuthority decodes a CA Secret. The error describes what is corrupt and never includes a key.
-func ReadAuthority(s *corev1.Secret) (Authority, error) {
-	a := Authority{
+// ReadCA decodes a CA Secret. The error describes what is corrupt and never includes a key.
+func ReadCA(s *corev1.Secret) (StoredCA, error) {
+	a := StoredCA{
 		Signer:   pki.Pair{Cert: s.Data[corev1.TLSCertKey], Key: s.Data[corev1.TLSPrivateKeyKey]},
 		Next:     pki.Pair{Cert: s.Data[keyNextCert], Key: s.Data[keyNextKey]},
 		Rotation: s.Annotations[annotationRotation],
@@ -135,7 +135,7 @@ func checkCA(p pki.Pair) error {
 	return err
 }
 
-func sameBundle(a Authority, pem []byte) error {
+func sameBundle(a StoredCA, pem []byte) error {
 	bundle, err := a.Bundle()
 	if err != nil {
 		return err
@@ -146,22 +146,22 @@ func sameBundle(a Authority, pem []byte) error {
 	return nil
 }
 
-// ParseAuthority describes a CA Secret without its keys.
-func ParseAuthority(s *corev1.Secret) (state.Authority, error) {
-	a, err := ReadAuthority(s)
+// ParseCA describes a CA Secret without its keys.
+func ParseCA(s *corev1.Secret) (state.CAState, error) {
+	a, err := ReadCA(s)
 	if err != nil {
-		return state.Authority{}, err
+		return state.CAState{}, err
 	}
-	out := state.Authority{Exists: true, Recorded: true, Since: a.Since, Rotation: a.Rotation, Recovery: a.Recovery}
+	out := state.CAState{Exists: true, Recorded: true, Since: a.Since, Rotation: a.Rotation, Recovery: a.Recovery}
 	signer, err := caState(a.Signer)
 	if err != nil {
-		return state.Authority{}, err
+		return state.CAState{}, err
 	}
 	out.Signer = signer
 	if len(a.Next.Cert) > 0 {
 		next, err := caState(a.Next)
 		if err != nil {
-			return state.Authority{}, err
+			return state.CAState{}, err
 		}
 		out.Next = &next
 	}
@@ -263,7 +263,7 @@ func IssuerOfChain(authority *corev1.Secret, chain []byte) string {
 	if authority == nil {
 		return ""
 	}
-	a, err := ReadAuthority(authority)
+	a, err := ReadCA(authority)
 	if err != nil {
 		return ""
 	}

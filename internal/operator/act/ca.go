@@ -19,28 +19,28 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// setAuthority changes the Secret with a side's certificate authorities, which it reads live. When two operators change
+// setCA changes the Secret with a side's certificate authorities, which it reads live. When two operators change
 // it, one wins and the other observes again.
-func setAuthority(ctx context.Context, w *writer, c *state.Cluster, s steps.SetAuthority) error {
-	name := certs.AuthorityName(w.cluster.Name, s.Side)
+func setCA(ctx context.Context, w *writer, c *state.Cluster, s steps.SetAuthority) error {
+	name := certs.CAName(w.cluster.Name, s.Side)
 	seen, err := w.ownSecret(ctx, name)
 	if err != nil {
 		return err
 	}
-	made := slices.Contains([]steps.AuthorityChange{steps.CreateAuthority, steps.RestoreAuthority, steps.SupplantAuthority,
-		steps.ReplaceAuthority}, s.Change)
-	if made && seen != nil && bundleOf(seen) != c.TLS.Authority(s.Side).Bundle {
+	made := slices.Contains([]steps.CAChange{steps.CreateCA, steps.RestoreCA, steps.SupplantCA,
+		steps.ReplaceCA}, s.Change)
+	if made && seen != nil && bundleOf(seen) != c.TLS.CA(s.Side).Bundle {
 		// Invariant: a readable CA is never replaced unseen. Another operator has made this one since the observation, and a
 		// second one would cut the members off from one another.
 		return fmt.Errorf("the %s CA already exists: %w", s.Side, errChanged)
 	}
-	var now certs.Authority
+	var now certs.StoredCA
 	switch s.Change {
-	case steps.CreateAuthority:
+	case steps.CreateCA:
 		now, err = created(ctx, w, c, s.Side)
-	case steps.ReplaceAuthority:
+	case steps.ReplaceCA:
 		now, err = replaced(ctx, w, c, s.Side)
-	case steps.RestoreAuthority, steps.SupplantAuthority:
+	case steps.RestoreCA, steps.SupplantCA:
 		now, err = restored(ctx, w, c, s.Side)
 	default:
 		now, err = rotated(ctx, w, c, s, seen)
@@ -49,7 +49,7 @@ func setAuthority(ctx context.Context, w *writer, c *state.Cluster, s steps.SetA
 		return err
 	}
 	now.Since = c.Now
-	desired, err := certs.AuthoritySecret(w.cluster, s.Side, now)
+	desired, err := certs.CASecret(w.cluster, s.Side, now)
 	if err != nil {
 		return fmt.Errorf("the %s CA: %w", s.Side, err)
 	}
@@ -58,7 +58,7 @@ func setAuthority(ctx context.Context, w *writer, c *state.Cluster, s steps.SetA
 
 // created is the first authority. Invariant: no certificate from another authority is published. Anything that relies
 // on such a certificate would be cut off.
-func created(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.Authority, error) {
+func created(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.StoredCA, error) {
 	for _, name := range state.CertificateNames() {
 		if name.Side() != side {
 			continue
@@ -68,30 +68,30 @@ func created(ctx context.Context, w *writer, c *state.Cluster, side state.Side) 
 		case published == nil && (err == nil || errors.Is(err, ErrConflict)):
 			continue // none, or not ours, which publishing the certificate reports
 		case err != nil:
-			return certs.Authority{}, err
+			return certs.StoredCA{}, err
 		}
 		if _, _, _, err := certs.CertificateIn(published); err == nil {
-			return certs.Authority{}, fmt.Errorf("the Secret %s already exists: %w", published.Name, errChanged)
+			return certs.StoredCA{}, fmt.Errorf("the Secret %s already exists: %w", published.Name, errChanged)
 		}
 	}
-	signer, err := newAuthority(ctx, w, c, side)
-	return certs.Authority{Signer: signer, Rotation: certs.CARotation(w.cluster)}, err
+	signer, err := generateCA(ctx, w, c, side)
+	return certs.StoredCA{Signer: signer, Rotation: certs.CARotation(w.cluster)}, err
 }
 
 // replaced returns an authority created from scratch. Invariant: a recovery is in progress, and its rule has verified
 // that no remaining Pod trusts the previous authority.
-func replaced(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.Authority, error) {
+func replaced(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.StoredCA, error) {
 	r := c.Underway()
 	if r == nil {
-		return certs.Authority{}, fmt.Errorf("no recovery is in progress: %w", errChanged)
+		return certs.StoredCA{}, fmt.Errorf("no recovery is in progress: %w", errChanged)
 	}
-	signer, err := newAuthority(ctx, w, c, side)
-	return certs.Authority{Signer: signer, Rotation: certs.CARotation(w.cluster), Recovery: r.ID()}, err
+	signer, err := generateCA(ctx, w, c, side)
+	return certs.StoredCA{Signer: signer, Rotation: certs.CARotation(w.cluster), Recovery: r.ID()}, err
 }
 
 // bundleOf is the hash of the CAs that the recorded authority trusts; empty when it cannot be read.
 func bundleOf(s *corev1.Secret) string {
-	a, err := certs.ParseAuthority(s)
+	a, err := certs.ParseCA(s)
 	if err != nil {
 		return ""
 	}
@@ -134,9 +134,9 @@ func (w *writer) putSecret(ctx context.Context, seen, desired *corev1.Secret) er
 	return w.update(ctx, desired)
 }
 
-// newAuthority is a new CA of the operator's own. In modes where the certificates come from elsewhere it is the CA of
+// generateCA is a new CA of the operator's own. In modes where the certificates come from elsewhere it is the CA of
 // that source, without a key.
-func newAuthority(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (pki.Pair, error) {
+func generateCA(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (pki.Pair, error) {
 	if c.TLS.Managed {
 		name := w.cluster.Name + " " + string(side)
 		ca, err := pki.NewCA(name, c.Now, certs.CALifetime(w.cluster))
@@ -169,23 +169,23 @@ func readExternalCertificate(ctx context.Context, w *writer, name state.Certific
 // rotated is the next step of a rotation, from the authority as it is recorded now.
 func rotated(
 	ctx context.Context, w *writer, c *state.Cluster, s steps.SetAuthority, seen *corev1.Secret,
-) (certs.Authority, error) {
+) (certs.StoredCA, error) {
 	if seen == nil {
-		return certs.Authority{}, fmt.Errorf("the %s CA no longer exists: %w", s.Side, errChanged)
+		return certs.StoredCA{}, fmt.Errorf("the %s CA no longer exists: %w", s.Side, errChanged)
 	}
-	now, err := certs.ReadAuthority(seen)
+	now, err := certs.ReadCA(seen)
 	if err != nil {
 		return now, fmt.Errorf("the %s CA: %s: %w", s.Side, err.Error(), errChanged)
 	}
-	if bundle, err := now.Bundle(); err != nil || bundle.Hash() != c.TLS.Authority(s.Side).Bundle {
+	if bundle, err := now.Bundle(); err != nil || bundle.Hash() != c.TLS.CA(s.Side).Bundle {
 		return now, fmt.Errorf("the %s CA: %w", s.Side, errChanged)
 	}
 	switch s.Change {
 	case steps.BeginRotation:
-		now.Next, err = newAuthority(ctx, w, c, s.Side)
+		now.Next, err = generateCA(ctx, w, c, s.Side)
 		now.Rotation = certs.CARotation(w.cluster)
 		return now, err
-	case steps.SwitchAuthority:
+	case steps.SwitchCA:
 		former, err := pki.ParseBundle(now.Signer.Cert)
 		if err != nil || len(now.Next.Cert) == 0 {
 			return now, fmt.Errorf("the %s CA: %w", s.Side, errors.Join(err, errChanged))
@@ -202,8 +202,8 @@ func rotated(
 
 // restored recreates the record of a lost authority from what the Pods trust and what is published. The previous CA
 // remains the signer, although its key is lost, and a new CA is next.
-func restored(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.Authority, error) {
-	var now certs.Authority
+func restored(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.StoredCA, error) {
+	var now certs.StoredCA
 	trusted, err := trustedNow(ctx, w, c, side)
 	if err != nil {
 		return now, err
@@ -232,7 +232,7 @@ func restored(ctx context.Context, w *writer, c *state.Cluster, side state.Side)
 	}
 	now.Signer.Cert = signer.PEM()
 	now.Rotation = certs.CARotation(w.cluster)
-	now.Next, err = newAuthority(ctx, w, c, side)
+	now.Next, err = generateCA(ctx, w, c, side)
 	if bytes.Equal(now.Next.Cert, now.Signer.Cert) {
 		now.Next = pki.Pair{} // the source still has the one that signed
 	}

@@ -22,29 +22,29 @@ import (
 func TestAuthorityRoundTrip(t *testing.T) {
 	old, signer, next := pkitest.CA(t, "old", spectest.Now.Add(-time.Hour)), pkitest.CA(t, "signer", spectest.Now), pkitest.CA(t, "next", spectest.Now)
 	for name, tc := range map[string]struct {
-		authority Authority
+		authority StoredCA
 		keys      []string
 	}{
-		"at rest":                             {Authority{Signer: signer}, []string{"ca.crt", "tls.crt", "tls.key"}},
-		"with the rotation that was honoured": {Authority{Signer: signer, Rotation: "x"}, []string{"ca.crt", "tls.crt", "tls.key"}},
+		"at rest":                             {StoredCA{Signer: signer}, []string{"ca.crt", "tls.crt", "tls.key"}},
+		"with the rotation that was honoured": {StoredCA{Signer: signer, Rotation: "x"}, []string{"ca.crt", "tls.crt", "tls.key"}},
 		"while the next one is introduced": {
-			Authority{Signer: signer, Next: next}, []string{"ca.crt", "next.crt", "next.key", "tls.crt", "tls.key"},
+			StoredCA{Signer: signer, Next: next}, []string{"ca.crt", "next.crt", "next.key", "tls.crt", "tls.key"},
 		},
 		"while the previous one is trusted": {
-			Authority{Signer: signer, Previous: pkitest.Bundle(t, old)}, []string{"ca.crt", "previous.crt", "tls.crt", "tls.key"},
+			StoredCA{Signer: signer, Previous: pkitest.Bundle(t, old)}, []string{"ca.crt", "previous.crt", "tls.crt", "tls.key"},
 		},
 		"with all three": {
-			Authority{Signer: signer, Next: next, Previous: pkitest.Bundle(t, old)},
+			StoredCA{Signer: signer, Next: next, Previous: pkitest.Bundle(t, old)},
 			[]string{"ca.crt", "next.crt", "next.key", "previous.crt", "tls.crt", "tls.key"},
 		},
 		"whose key is lost, with one that will take its place": {
-			Authority{Signer: certOnly(signer), Next: next}, []string{"ca.crt", "next.crt", "next.key", "tls.crt"},
+			StoredCA{Signer: certOnly(signer), Next: next}, []string{"ca.crt", "next.crt", "next.key", "tls.crt"},
 		},
 		"an external source with two CAs": {
-			Authority{Signer: certOnly(old, signer)}, []string{"ca.crt", "tls.crt"},
+			StoredCA{Signer: certOnly(old, signer)}, []string{"ca.crt", "tls.crt"},
 		},
 		"an external source that changes its CA": {
-			Authority{Signer: certOnly(signer), Next: certOnly(next)}, []string{"ca.crt", "next.crt", "tls.crt"},
+			StoredCA{Signer: certOnly(signer), Next: certOnly(next)}, []string{"ca.crt", "next.crt", "tls.crt"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -53,7 +53,7 @@ func TestAuthorityRoundTrip(t *testing.T) {
 			if diff := cmp.Diff(tc.keys, slices.Sorted(maps.Keys(s.Data))); diff != "" {
 				t.Errorf("keys of the Secret (-want +got):\n%s", diff)
 			}
-			got, err := ReadAuthority(s)
+			got, err := ReadCA(s)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -73,11 +73,11 @@ func sameBundles(a, b pki.Bundle) bool { return a.Hash() == b.Hash() }
 func samePair(a, b pki.Pair) bool { return bytes.Equal(a.Cert, b.Cert) && bytes.Equal(a.Key, b.Key) }
 
 func TestCASecret_Metadata(t *testing.T) {
-	s := authoritySecret(t, Authority{Signer: pkitest.CA(t, "signer", spectest.Now), Since: spectest.Now, Rotation: "2026"})
+	s := authoritySecret(t, StoredCA{Signer: pkitest.CA(t, "signer", spectest.Now), Since: spectest.Now, Rotation: "2026"})
 	if s.Name != "demo-peer-ca" || s.Namespace != "shop" || s.Type != corev1.SecretTypeOpaque {
 		t.Errorf("it is %s/%s of type %s", s.Namespace, s.Name, s.Type)
 	}
-	if s.Labels[metadata.LabelCluster] != "demo" || s.Labels[metadata.ComponentLabel] != metadata.ComponentAuthority {
+	if s.Labels[metadata.LabelCluster] != "demo" || s.Labels[metadata.ComponentLabel] != metadata.ComponentCA {
 		t.Errorf("it has the labels %v", s.Labels)
 	}
 	if owner := metav1.GetControllerOf(s); owner == nil || owner.UID != spectest.UID {
@@ -97,7 +97,7 @@ func TestParseAuthority_OmitsKeys(t *testing.T) {
 			NotBefore: cert.NotBefore, RenewAt: pki.RenewAt(cert), NotAfter: cert.NotAfter,
 		}
 	}
-	got, err := ParseAuthority(authoritySecret(t, Authority{
+	got, err := ParseCA(authoritySecret(t, StoredCA{
 		Signer: signer, Next: next, Previous: pkitest.Bundle(t, old), Since: spectest.Now, Rotation: "2026",
 	}))
 	if err != nil {
@@ -105,7 +105,7 @@ func TestParseAuthority_OmitsKeys(t *testing.T) {
 	}
 	wantNext, previous := described(next), described(old)
 	previous.Key = false
-	want := state.Authority{
+	want := state.CAState{
 		Exists: true, Recorded: true, Signer: described(signer), Next: &wantNext, Previous: &previous,
 		Bundle: pkitest.Bundle(t, old, signer, next).Hash(), Since: spectest.Now, Rotation: "2026",
 	}
@@ -113,7 +113,7 @@ func TestParseAuthority_OmitsKeys(t *testing.T) {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 
-	lost, err := ParseAuthority(authoritySecret(t, Authority{Signer: certOnly(signer), Since: spectest.Now}))
+	lost, err := ParseCA(authoritySecret(t, StoredCA{Signer: certOnly(signer), Since: spectest.Now}))
 	if err != nil || lost.Signer.Key || !lost.Recorded || lost.Next != nil || lost.Previous != nil {
 		t.Errorf("a CA without its key is parsed as %+v, %v", lost, err)
 	}
@@ -173,9 +173,9 @@ func TestParseAuthority_Damaged(t *testing.T) {
 		"the previous one is missing":      {unset("previous.crt"), "key ca.crt does not match"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := authoritySecret(t, Authority{Signer: signer, Next: next, Previous: pkitest.Bundle(t, old), Since: spectest.Now})
+			s := authoritySecret(t, StoredCA{Signer: signer, Next: next, Previous: pkitest.Bundle(t, old), Since: spectest.Now})
 			tc.damage(s)
-			a, err := ParseAuthority(s)
+			a, err := ParseCA(s)
 			if err == nil || !strings.Contains(err.Error(), tc.want) {
 				t.Fatalf("got error %v, want one with %q", err, tc.want)
 			}
@@ -183,13 +183,13 @@ func TestParseAuthority_Damaged(t *testing.T) {
 				t.Errorf("the message does not fit into a condition: %q", err)
 			}
 			expectNoKey(t, err.Error(), signer, next)
-			if diff := cmp.Diff(state.Authority{}, a); diff != "" {
+			if diff := cmp.Diff(state.CAState{}, a); diff != "" {
 				t.Errorf("something came with the error:\n%s", diff)
 			}
 			if id := IssuerID(s, &corev1.Secret{Data: map[string][]byte{"tls.crt": leaf.Cert}}); id != "" {
 				t.Errorf("a damaged CA is taken for the issuer %s", id)
 			}
-			if trust := WantedTrust(spectest.Cluster(), a, state.Authority{Recorded: true}, false); trust != "" {
+			if trust := WantedTrust(spectest.Cluster(), a, state.CAState{Recorded: true}, false); trust != "" {
 				t.Errorf("members are to trust %s, made from a damaged CA", trust)
 			}
 		})
@@ -198,11 +198,11 @@ func TestParseAuthority_Damaged(t *testing.T) {
 
 // A message that changes with each reconcile would keep rewriting the status.
 func TestReadAuthority_StableError(t *testing.T) {
-	s := authoritySecret(t, Authority{Signer: pkitest.CA(t, "signer", spectest.Now), Next: pkitest.CA(t, "next", spectest.Now), Since: spectest.Now})
+	s := authoritySecret(t, StoredCA{Signer: pkitest.CA(t, "signer", spectest.Now), Next: pkitest.CA(t, "next", spectest.Now), Since: spectest.Now})
 	s.Data["tls.crt"], s.Data["next.crt"] = []byte("garbage"), []byte("garbage")
-	_, first := ReadAuthority(s)
+	_, first := ReadCA(s)
 	for range 50 {
-		if _, err := ReadAuthority(s); err.Error() != first.Error() {
+		if _, err := ReadCA(s); err.Error() != first.Error() {
 			t.Fatalf("the error was %q, and then %q", first, err)
 		}
 	}
@@ -210,7 +210,7 @@ func TestReadAuthority_StableError(t *testing.T) {
 
 func TestIssuerID(t *testing.T) {
 	old, signer, next := pkitest.CA(t, "old", spectest.Now.Add(-time.Hour)), pkitest.CA(t, "signer", spectest.Now), pkitest.CA(t, "next", spectest.Now)
-	authority := authoritySecret(t, Authority{Signer: signer, Next: next, Previous: pkitest.Bundle(t, old), Since: spectest.Now})
+	authority := authoritySecret(t, StoredCA{Signer: signer, Next: next, Previous: pkitest.Bundle(t, old), Since: spectest.Now})
 	by := func(ca pki.Pair) *corev1.Secret {
 		return &corev1.Secret{Data: map[string][]byte{"tls.crt": pkitest.Leaf(t, ca, spectest.Now, "a.example").Cert}}
 	}
@@ -241,9 +241,9 @@ func certOnly(pairs ...pki.Pair) pki.Pair {
 }
 
 // authoritySecret is the Secret of the peer CA.
-func authoritySecret(t *testing.T, a Authority) *corev1.Secret {
+func authoritySecret(t *testing.T, a StoredCA) *corev1.Secret {
 	t.Helper()
-	s, err := AuthoritySecret(spectest.Cluster(), state.PeerSide, a)
+	s, err := CASecret(spectest.Cluster(), state.PeerSide, a)
 	if err != nil {
 		t.Fatalf("make the Secret: %v", err)
 	}
