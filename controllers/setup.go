@@ -188,7 +188,7 @@ func watchClusters(mgr ctrl.Manager, r *EtcdClusterReconciler, pool *etcd.Pool, 
 		}).
 		WatchesRawSource(source.Channel(changes.out, &handler.EnqueueRequestForObject{}))
 	b = b.Watches(&corev1.Pod{}, podEvents(), builder.WithPredicates(untilGone())).
-		Watches(&policyv1.PodDisruptionBudget{}, byLabel, builder.WithPredicates(budgetChanged())).
+		Watches(&policyv1.PodDisruptionBudget{}, byLabel, builder.WithPredicates(pdbChanged())).
 		Watches(&corev1.PersistentVolumeClaim{}, byLabel, builder.WithPredicates(pvcChanged()))
 	for _, obj := range []client.Object{
 		&corev1.Service{}, &corev1.ConfigMap{}, &corev1.Secret{}, &networkingv1.NetworkPolicy{},

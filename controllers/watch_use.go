@@ -17,12 +17,12 @@ import (
 // unused. Neither event tells the operator anything, and both can arrive before the Pod's deletion. A reconcile at that
 // moment would still find the Pod, which would delay its replacement by one observation.
 
-// budgetChanged filters out updates that change only the Pod counts of a PodDisruptionBudget.
-func budgetChanged() predicate.Predicate {
+// pdbChanged filters out updates that change only the Pod counts of a PodDisruptionBudget.
+func pdbChanged() predicate.Predicate {
 	return changed(func(b *policyv1.PodDisruptionBudget) any {
 		kept := *b
 		kept.ResourceVersion, kept.Status = "", policyv1.PodDisruptionBudgetStatus{}
-		return []any{kept, observe.BudgetObserved(b)}
+		return []any{kept, observe.PDBObserved(b)}
 	})
 }
 

@@ -33,7 +33,7 @@ func TestPDBChanged_IgnoresPodCounts(t *testing.T) {
 			}
 			after := before.DeepCopy()
 			row.change(after)
-			if got := budgetChanged().Update(event.UpdateEvent{ObjectOld: before, ObjectNew: after}); got != row.want {
+			if got := pdbChanged().Update(event.UpdateEvent{ObjectOld: before, ObjectNew: after}); got != row.want {
 				t.Errorf("triggers a reconcile: %t, want %t", got, row.want)
 			}
 		})

@@ -159,7 +159,7 @@ func TestObjects_ForeignOnesReportedNotOverwritten(t *testing.T) {
 		},
 		"a PDB with the cluster's name": func(ns string) client.Object {
 			return &policyv1.PodDisruptionBudget{
-				ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: metadata.DisruptionBudgetName("demo"), Labels: foreign},
+				ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: metadata.PDBName("demo"), Labels: foreign},
 				Spec:       policyv1.PodDisruptionBudgetSpec{MinAvailable: ptr.To(intstr.FromInt32(1))},
 			}
 		},

@@ -75,8 +75,8 @@ type Cluster struct {
 	TLS *TLS
 	// Authentication is the state of etcd's authentication and users.
 	Authentication Authentication
-	// Disruption is the PodDisruptionBudget; nil when there is none.
-	Disruption *DisruptionBudget
+	// PDB is the PodDisruptionBudget; nil when there is none.
+	PDB *PDB
 	// Progressed is when the cluster last reached a milestone, was Ready, or had a known cause that requires action.
 	Progressed time.Time
 	// Differences caches comparisons during one decision; nil outside of a decision.
@@ -190,8 +190,8 @@ type PeerService struct {
 	IPv6 bool
 }
 
-// DisruptionBudget is the PodDisruptionBudget as Kubernetes reports it.
-type DisruptionBudget struct {
+// PDB is the PodDisruptionBudget as Kubernetes reports it.
+type PDB struct {
 	// MinAvailable that its spec asks for.
 	MinAvailable int
 	// Observed reports whether the disruption controller has seen this spec and none of the evictions that it granted is

@@ -123,7 +123,7 @@ func keepObjects(ctx context.Context, w *writer, c *state.Cluster, step steps.St
 	case steps.ApplyServices:
 		return applyServices(ctx, w, s)
 	case steps.ApplyDisruptionBudget:
-		return applyDisruptionBudget(ctx, w, c, s)
+		return applyPDB(ctx, w, c, s)
 	case steps.ApplyNetworkPolicy:
 		return applyNetworkPolicy(ctx, w, s)
 	case steps.ApplyMetadata:

@@ -35,14 +35,14 @@ func (c withoutBudgets) Get(ctx context.Context, key client.ObjectKey, into clie
 
 func TestApplyPDB_NotLoweredWhileMissingFromCache(t *testing.T) {
 	w := memberWorld(t)
-	w.create(network.DisruptionBudget(w.kept.Cluster, 3))
+	w.create(network.PDB(w.kept.Cluster, 3))
 	w.operator.Client = withoutBudgets{w.api}
 	w.unchanged(w.do(w.observe(), steps.ApplyDisruptionBudget{MinAvailable: 2}), observeAgain)
 }
 
 func TestApplyPDB_RestoresLabel(t *testing.T) {
 	w := memberWorld(t)
-	budget := network.DisruptionBudget(w.kept.Cluster, 3)
+	budget := network.PDB(w.kept.Cluster, 3)
 	budget.Labels = nil
 	w.create(budget)
 	w.operator.Client = withoutBudgets{w.api}
@@ -69,7 +69,7 @@ func TestOwners_OrphansNotAdoptedByDeletedCluster(t *testing.T) {
 		}
 		return o
 	}
-	budget := network.DisruptionBudget(managed(t).Cluster, 3)
+	budget := network.PDB(managed(t).Cluster, 3)
 	budget.OwnerReferences = nil
 	for name, step := range map[string]steps.Step{
 		"a certificate": steps.PublishCertificate{Name: state.PeerCertificate, Renew: true},
@@ -171,9 +171,9 @@ func (c stale) Get(ctx context.Context, key client.ObjectKey, into client.Object
 
 func TestApplyPDB_StaleCacheDoesNotLowerIt(t *testing.T) {
 	w := memberWorld(t)
-	w.create(network.DisruptionBudget(w.kept.Cluster, 2))
+	w.create(network.PDB(w.kept.Cluster, 2))
 	var before policyv1.PodDisruptionBudget
-	key := client.ObjectKey{Namespace: "shop", Name: metadata.DisruptionBudgetName("demo")}
+	key := client.ObjectKey{Namespace: "shop", Name: metadata.PDBName("demo")}
 	if err := w.api.Get(t.Context(), key, &before); err != nil {
 		t.Fatal(err)
 	}

@@ -27,8 +27,8 @@ func (r *counting) Get(ctx context.Context, key client.ObjectKey, obj client.Obj
 
 func TestReadNamespace_OnlyWhenSomethingIsWrong(t *testing.T) {
 	served := func(c *state.Cluster) { c.PeerService = &state.PeerService{} }
-	complete := func() *statetest.Builder { return statetest.Formed(3).Budget(2).With(served) }
-	alone := func() *statetest.Builder { return statetest.Formed(1).Budget(1).With(served) }
+	complete := func() *statetest.Builder { return statetest.Formed(3).PDB(2).With(served) }
+	alone := func() *statetest.Builder { return statetest.Formed(1).PDB(1).With(served) }
 	leaving := func(m *state.Member) { m.Volume.Terminating = true }
 	for name, row := range map[string]struct {
 		cluster *statetest.Builder
@@ -43,7 +43,7 @@ func TestReadNamespace_OnlyWhenSomethingIsWrong(t *testing.T) {
 		"the only Pod is gone":     {alone().NoPod(0), true},
 		"a PVC is being deleted":   {complete().Member(0, leaving), true},
 		"the peer Service is gone": {complete().With(func(c *state.Cluster) { c.PeerService = nil }), true},
-		"the PDB is gone":          {complete().With(func(c *state.Cluster) { c.Disruption = nil }), true},
+		"the PDB is gone":          {complete().With(func(c *state.Cluster) { c.PDB = nil }), true},
 		"the latch is gone":        {complete().LatchLost(), true},
 		"a new cluster":            {statetest.Fresh(), true},
 	} {

@@ -195,7 +195,7 @@ func (o *Observer) read(ctx context.Context, reader client.Reader, c *state.Clus
 	// The cache lists in random order, the API server by name. Equal observations must give equal decisions.
 	slices.SortFunc(found.pods, func(a, b state.Pod) int { return cmp.Compare(a.Name, b.Name) })
 	slices.SortFunc(found.volumes, func(a, b state.Volume) int { return cmp.Compare(a.Name, b.Name) })
-	return found, readDisruptionBudget(ctx, reader, c)
+	return found, readPDB(ctx, reader, c)
 }
 
 func takePod(c *state.Cluster, pod *corev1.Pod, found *objects) {
@@ -269,9 +269,9 @@ func readPeerService(ctx context.Context, reader client.Reader, c *state.Cluster
 	return nil
 }
 
-func readDisruptionBudget(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+func readPDB(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	var pdb policyv1.PodDisruptionBudget
-	err := get(ctx, reader, c, metadata.DisruptionBudgetName(c.Object.Name), &pdb)
+	err := get(ctx, reader, c, metadata.PDBName(c.Object.Name), &pdb)
 	if apierrors.IsNotFound(err) {
 		return nil
 	}
@@ -281,17 +281,17 @@ func readDisruptionBudget(ctx context.Context, reader client.Reader, c *state.Cl
 	if pdb.Labels[metadata.LabelCluster] != c.Object.Name {
 		return nil // not ours; applying ours reports it
 	}
-	b := &state.DisruptionBudget{}
+	b := &state.PDB{}
 	if pdb.Spec.MinAvailable != nil {
 		b.MinAvailable = pdb.Spec.MinAvailable.IntValue()
 	}
-	b.Observed = BudgetObserved(&pdb)
-	c.Disruption = b
+	b.Observed = PDBObserved(&pdb)
+	c.PDB = b
 	return nil
 }
 
-// BudgetObserved reports whether the current PodDisruptionBudget is in effect and no Pod is being evicted.
-func BudgetObserved(pdb *policyv1.PodDisruptionBudget) bool {
+// PDBObserved reports whether the current PodDisruptionBudget is in effect and no Pod is being evicted.
+func PDBObserved(pdb *policyv1.PodDisruptionBudget) bool {
 	return pdb.Status.ObservedGeneration >= pdb.Generation && len(pdb.Status.DisruptedPods) == 0
 }
 

@@ -234,6 +234,6 @@ func (s *sourceReader) readConflicts(ctx context.Context) error {
 	}
 	check("Service", metadata.ClientServiceName(name), &corev1.Service{})
 	check("Service", metadata.PeerServiceName(name), &corev1.Service{})
-	check("PodDisruptionBudget", metadata.DisruptionBudgetName(name), &policyv1.PodDisruptionBudget{})
+	check("PodDisruptionBudget", metadata.PDBName(name), &policyv1.PodDisruptionBudget{})
 	return failed
 }

@@ -69,8 +69,8 @@ func (w *world) change(step steps.Step) {
 	case steps.MarkVoter:
 		w.withPod(s.PodUID, func(m *state.Member) { m.Pod.Voter = true })
 	case steps.ApplyDisruptionBudget:
-		if b := w.c.Disruption; b == nil || b.MinAvailable != s.MinAvailable {
-			w.c.Disruption = &state.DisruptionBudget{MinAvailable: s.MinAvailable}
+		if b := w.c.PDB; b == nil || b.MinAvailable != s.MinAvailable {
+			w.c.PDB = &state.PDB{MinAvailable: s.MinAvailable}
 		}
 	case steps.MoveLeader:
 		if w.leads(s.ToID) {
@@ -264,8 +264,8 @@ func (w *world) live() {
 		}
 	}
 	w.c.Leftovers.Pods = slices.DeleteFunc(w.c.Leftovers.Pods, func(p state.Pod) bool { return p.Terminating && w.one(2) })
-	if w.c.Disruption != nil && w.one(2) {
-		w.Budget(w.c.Disruption.MinAvailable)
+	if w.c.PDB != nil && w.one(2) {
+		w.PDB(w.c.PDB.MinAvailable)
 	}
 	w.settle()
 }

@@ -53,7 +53,7 @@ func TestQuorumLost(t *testing.T) {
 			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-"},
 		},
 		"nothing is removed while a list is there, but no linearizable read": {
-			cluster: statetest.Formed(3).Replicas(1).Budget(3).NotServing(),
+			cluster: statetest.Formed(3).Replicas(1).PDB(3).NotServing(),
 			blocked: []string{"QuorumLost: the cluster has no quorum", "ScalingDown: the spec asks for 1 voter, and etcd has 3. This is the next step"},
 		},
 		"a retired volume is not started, even without a quorum": {
@@ -119,7 +119,7 @@ func TestUnmanagedMembers(t *testing.T) {
 		},
 		"forbid a promotion": {
 			cluster: statetest.Formed(3).Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).
-				Member(3, func(m *state.Member) { m.Pod.Voter = true }).Budget(3).With(unmanaged),
+				Member(3, func(m *state.Member) { m.Pod.Voter = true }).PDB(3).With(unmanaged),
 			blocked: []string{report, "ScalingUp: learner demo-3"},
 		},
 		"let a missing Pod be created": {

@@ -54,7 +54,7 @@ func TestGuards_DeletingAndPaused(t *testing.T) {
 			cluster: statetest.Fresh().Spec(pausing), blocked: []string{still}, absent: everyEnsure,
 		},
 		"a paused scale-down does not continue": {
-			cluster: statetest.Formed(3).Replicas(1).Retire(2).Budget(3).Spec(pausing), blocked: []string{still},
+			cluster: statetest.Formed(3).Replicas(1).Retire(2).PDB(3).Spec(pausing), blocked: []string{still},
 			absent: everyEnsure,
 		},
 	}.run(t)
@@ -115,10 +115,10 @@ func TestInvalidSpec(t *testing.T) {
 			cluster: statetest.Formed(3).Crash(2).Spec(refusedFlag), blocked: []string{flag, "StartingMember: demo-2", left("demo-0, demo-1")},
 		},
 		"no running member is changed": {
-			cluster: statetest.Formed(3).Budget(3).Spec(refusedFlag), blocked: []string{flag, left("demo-0, demo-1, demo-2")},
+			cluster: statetest.Formed(3).PDB(3).Spec(refusedFlag), blocked: []string{flag, left("demo-0, demo-1, demo-2")},
 		},
 		"an invalid field that does not affect members blocks nothing": {
-			cluster: statetest.Formed(3).Budget(3).Spec(func(s *v1alpha1.EtcdClusterSpec) {
+			cluster: statetest.Formed(3).PDB(3).Spec(func(s *v1alpha1.EtcdClusterSpec) {
 				s.Maintenance = &v1alpha1.MaintenanceSpec{Window: &v1alpha1.MaintenanceWindow{Schedule: "61 3 * * *"}}
 				s.RestartedAt = ptr.To("now")
 			}),
@@ -182,13 +182,13 @@ func TestAlarms(t *testing.T) {
 			blocked: []string{unknown, "ScalingDown: the spec asks for 1 voter, and etcd has 3. This is the next step"},
 		},
 		"an unknown alarm stops a restart that the spec asks for": {
-			cluster: statetest.Formed(3).Budget(3).With(alarm("NEW")).Spec(func(s *v1alpha1.EtcdClusterSpec) {
+			cluster: statetest.Formed(3).PDB(3).With(alarm("NEW")).Spec(func(s *v1alpha1.EtcdClusterSpec) {
 				s.RestartedAt = ptr.To("now")
 			}),
 			blocked: []string{unknown, "RollingOut: "},
 		},
 		"an unknown alarm lets a lost member be replaced": {
-			cluster: statetest.Formed(3).Budget(3).Wipe(1).With(alarm("NEW")),
+			cluster: statetest.Formed(3).PDB(3).Wipe(1).With(alarm("NEW")),
 			step:    retire(statetest.Formed(3), 1), blocked: []string{unknown, "ReplacingMember: demo-1", "StartingMember: demo-1 refuses to start because its volume was wiped"},
 		},
 		"an unknown alarm lets a member be added in the place of a lost one": {

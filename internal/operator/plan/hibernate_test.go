@@ -83,7 +83,7 @@ func TestHibernationWaits(t *testing.T) {
 			blocked: []string{"Bootstrapping: the members are starting for the first time: demo-0 has no Pod (demo-1, demo-2 too)"},
 		},
 		"for a learner in sync, which is promoted": {
-			cluster: formed().Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).Budget(3).
+			cluster: formed().Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).PDB(3).
 				Member(3, func(m *state.Member) { m.Pod.Voter = true }),
 			step:    steps.Promote{Name: "demo-3", ID: statetest.Formed(3).Learner(3).ID(3), PodUID: podUID(3)},
 			blocked: []string{"Hibernating: demo-3", "ScalingUp: demo-3"},
@@ -100,7 +100,7 @@ func TestHibernationWaits(t *testing.T) {
 		},
 		"for a learner in sync beside a lost voter, which is promoted": {
 			cluster: formed().Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).NoPod(1).NoVolume(1).
-				Member(3, func(m *state.Member) { m.Pod.Voter = true }).Budget(3),
+				Member(3, func(m *state.Member) { m.Pod.Voter = true }).PDB(3),
 			step:    steps.Promote{Name: "demo-3", ID: statetest.Formed(3).Learner(3).ID(3), PodUID: podUID(3)},
 			blocked: []string{"Hibernating: demo-3", "ScalingUp: demo-3"},
 		},
@@ -180,7 +180,7 @@ func TestHibernation_AsleepAndWaking(t *testing.T) {
 		})
 	}
 	awake := asleep().Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = nil }).
-		With(func(c *state.Cluster) { c.Disruption = nil })
+		With(func(c *state.Cluster) { c.PDB = nil })
 	scenarios{
 		"on waking, all members start on their volumes at once, and none is removed": {
 			cluster: awake, step: start(resumed(3, 0), resumed(3, 1), resumed(3, 2)), ensures: []steps.Step{budget(2)},

@@ -31,7 +31,7 @@ func TestServices(t *testing.T) {
 			ensures: []steps.Step{steps.ApplyServices{Clients: true, Slots: []int{0, 1, 2}}},
 		},
 		"the member that is being removed keeps its own until etcd no longer lists it": {
-			cluster: statetest.Formed(3).Replicas(1).Retire(2).Budget(3).Leader(2), step: moveLeader(statetest.Formed(3), 2, 0),
+			cluster: statetest.Formed(3).Replicas(1).Retire(2).PDB(3).Leader(2), step: moveLeader(statetest.Formed(3), 2, 0),
 			ensures: []steps.Step{steps.ApplyServices{Clients: true, Slots: []int{0, 1, 2}, Prune: true}},
 		},
 		"none is taken away while etcd's list is not known": {

@@ -56,7 +56,7 @@ func TestDrain_TransfersLeadership(t *testing.T) {
 			cluster: five(), blocked: []string{waiting},
 		},
 		"not to a member that is about to restart, which would hand it back": {
-			cluster: outdated(formed(3)()).Load(0, 1).With(onNodes(3, 0, 1)).Budget(3), step: restarted(2),
+			cluster: outdated(formed(3)()).Load(0, 1).With(onNodes(3, 0, 1)).PDB(3), step: restarted(2),
 			blocked: []string{"RotatingCA: demo-2 will be restarted because it must load the new CA bundle"}, pending: []string{"RotatingCA: demo-2"},
 		},
 		"also while a learner joins": {
@@ -81,7 +81,7 @@ func TestDrain_TransfersLeadership(t *testing.T) {
 	}{
 		"a leader that is about to restart prefers a node that is not cordoned": {
 			outdated(formed(3)()).Load(0, 1).Leader(2).With(onNodes(3, 1)).Member(1, func(m *state.Member) { m.Probe.Applied++ }).
-				Budget(3), 0,
+				PDB(3), 0,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -183,14 +183,14 @@ func TestDrain_PDB(t *testing.T) {
 		"a removal that waits for another Pod to terminate is not announced": {statetest.Formed(5).Replicas(3).Terminate(1).Retire(4).
 			Member(4, func(m *state.Member) { m.Pod.Ready, m.Probe = false, state.Probe{} }), 3},
 		"a removal that quorum forbids is not announced":                {statetest.Formed(5).Replicas(3).Unreachable(1, 2, 3).Retire(4), 3},
-		"a restart is announced until the Pod has terminated":           {statetest.Formed(3).Terminate(1).Budget(3), 3},
-		"an eviction is not announced as a restart":                     {statetest.Formed(3).Terminate(1).Budget(2), 2},
-		"a Pod terminating on a NotReady node does not keep it raised":  {statetest.Formed(3).Terminate(1).Budget(3).With(func(c *state.Cluster) { c.Nodes["node-1"] = state.Node{} }), 2},
+		"a restart is announced until the Pod has terminated":           {statetest.Formed(3).Terminate(1).PDB(3), 3},
+		"an eviction is not announced as a restart":                     {statetest.Formed(3).Terminate(1).PDB(2), 2},
+		"a Pod terminating on a NotReady node does not keep it raised":  {statetest.Formed(3).Terminate(1).PDB(3).With(func(c *state.Cluster) { c.Nodes["node-1"] = state.Node{} }), 2},
 		"the next restart is announced while a member returns":          {returning(time.Second), 3},
 		"no restart is announced if the returning member stays unready": {returning(time.Minute), 2},
-		"after a restart it is lowered at once":                         {statetest.Formed(3).NoPod(1).Budget(3), 2},
+		"after a restart it is lowered at once":                         {statetest.Formed(3).NoPod(1).PDB(3), 2},
 		"a deleted PDB is recreated for all launched members while there is no member list": {
-			statetest.Ephemeral(5).NoPod(1, 2).Crash(3, 4).Unlisted().With(func(c *state.Cluster) { c.Disruption = nil }), 3},
+			statetest.Ephemeral(5).NoPod(1, 2).Crash(3, 4).Unlisted().With(func(c *state.Cluster) { c.PDB = nil }), 3},
 	}
 	for name, row := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -35,7 +35,7 @@ func linked(b *statetest.Builder, first, second report, age time.Duration) *stat
 }
 
 func TestLinks_LeaderWaitsForFollowers(t *testing.T) {
-	restart := func() *statetest.Builder { return statetest.Formed(3).Leader(0).Outdate(0).Budget(3) }
+	restart := func() *statetest.Builder { return statetest.Formed(3).Leader(0).Outdate(0).PDB(3) }
 	b := restart()
 	move := steps.MoveLeader{From: "demo-0", To: "demo-1", FromID: b.ID(0), ToID: b.ID(1)}
 	const rollout, young = "RollingOut: demo-0 will be restarted", 10 * time.Second

@@ -10,8 +10,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// budget keeps the PodDisruptionBudget at what the voters can spare, and above it around a change of our own.
-func (w *walk) budget() {
+// planPDB keeps the PodDisruptionBudget at what the voters can spare, and above it around a change of our own.
+func (w *walk) planPDB() {
 	c := w.c
 	if !c.Object.DeletionTimestamp.IsZero() || c.Latch == nil || w.forbidden == everything && w.ended {
 		return
@@ -25,7 +25,7 @@ func (w *walk) budget() {
 		w.ensure(steps.ApplyDisruptionBudget{})
 	case c.Etcd.Listed:
 		w.ensure(steps.ApplyDisruptionBudget{MinAvailable: w.minAvailable()})
-	case c.Disruption == nil && len(c.Members) > 0:
+	case c.PDB == nil && len(c.Members) > 0:
 		// The cluster is waking, or the budget was deleted. Until etcd lists the voters, every launched member may be one.
 		w.ensure(steps.ApplyDisruptionBudget{MinAvailable: protectedMajority(max(len(c.Voters()), len(c.Latch.Launched)))})
 	}
@@ -50,7 +50,7 @@ func (w *walk) minAvailable() int {
 	switch {
 	case leaving > 0:
 		return voters + leaving
-	case w.announce, voterPodEnding(w.c) && w.c.Disruption != nil && w.c.Disruption.MinAvailable == voters:
+	case w.announce, voterPodEnding(w.c) && w.c.PDB != nil && w.c.PDB.MinAvailable == voters:
 		return voters
 	case w.promoting:
 		return protectedMajority(voters + 1)
@@ -72,13 +72,13 @@ func protectedMajority(voters int) int {
 	return quorum.Majority(voters)
 }
 
-// budgeted reports whether the disruption controller has seen the budget with this minimum and that no eviction it
+// pdbProtects reports whether the disruption controller has seen the budget with this minimum and that no eviction it
 // granted is still pending.
-func budgeted(c *state.Cluster, minAvailable int) bool {
+func pdbProtects(c *state.Cluster, minAvailable int) bool {
 	if minAvailable == 0 {
 		return true
 	}
-	d := c.Disruption
+	d := c.PDB
 	return d != nil && d.Observed && d.MinAvailable == minAvailable
 }
 
@@ -110,13 +110,13 @@ func teachesLearner(c *state.Cluster) bool {
 	return l != nil && len(c.Voters()) == 1 && l.Pod != nil && l.Pod.Running && l.Pod.RunningFor < drainPatience
 }
 
-// budgetLead is how long the budget protects the majority of one voter more while a new learner starts, so that its
+// pdbLead is how long the budget protects the majority of one voter more while a new learner starts, so that its
 // promotion need not wait for the disruption controller. Most are in sync by then; no drain waits for the others.
-const budgetLead = 15 * time.Second
+const pdbLead = 15 * time.Second
 
 // justBegan reports whether the learner in the Pod recently started, and has not crashed.
 func justBegan(p *state.Pod) bool {
-	return p != nil && p.Running && p.LastExit == nil && p.Restarts <= 1 && p.RunningFor < budgetLead
+	return p != nil && p.Running && p.LastExit == nil && p.Restarts <= 1 && p.RunningFor < pdbLead
 }
 
 // Promotable reports whether the learner in the Pod is labeled as a voter and may become one at any moment, even

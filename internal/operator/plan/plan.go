@@ -127,7 +127,7 @@ func (w *walk) finish() {
 	}
 	w.joinBackground()
 	w.rule = "disruption budget"
-	w.budget()
+	w.planPDB()
 	// These two are not in the list, because they apply even when a rule ended the walk.
 	w.rule = "authentication"
 	authentication(w)

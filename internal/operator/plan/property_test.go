@@ -188,7 +188,7 @@ func announcedToAll(c *state.Cluster) bool {
 			all++
 		}
 	}
-	return c.Disruption != nil && c.Disruption.Observed && c.Disruption.MinAvailable == all
+	return c.PDB != nil && c.PDB.Observed && c.PDB.MinAvailable == all
 }
 
 func removalFaults(c *state.Cluster, m state.Member, record steps.Retire) []string {

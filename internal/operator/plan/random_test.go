@@ -108,9 +108,9 @@ func (d *dice) learner(b *statetest.Builder, size int) {
 		}
 	}
 	b.With(func(c *state.Cluster) {
-		c.Disruption = &state.DisruptionBudget{MinAvailable: size, Observed: !d.one(4)}
+		c.PDB = &state.PDB{MinAvailable: size, Observed: !d.one(4)}
 		if d.one(3) {
-			c.Disruption.MinAvailable = quorum.Majority(size + d.n(2))
+			c.PDB.MinAvailable = quorum.Majority(size + d.n(2))
 		}
 	})
 }

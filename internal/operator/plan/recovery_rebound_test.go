@@ -96,9 +96,9 @@ func TestRebound_MinorityIsReplaced(t *testing.T) {
 		removed bool
 	}{
 		"without its Pod":           {rebind(statetest.Formed(3), 1).NoPod(1), true},
-		"with its Pod":              {rebind(statetest.Formed(3), 1).Budget(3), true},
+		"with its Pod":              {rebind(statetest.Formed(3), 1).PDB(3), true},
 		"two of five":               {rebind(statetest.Formed(5), 1, 2).NoPod(1, 2), true},
-		"not while another is down": {rebind(statetest.Formed(3), 1).Crash(2).Budget(3), false},
+		"not while another is down": {rebind(statetest.Formed(3), 1).Crash(2).PDB(3), false},
 		"not with manual repair":    {rebind(statetest.Formed(3), 1).NoPod(1).Spec(repairedManually), false},
 	} {
 		c := row.cluster.Build()

@@ -23,7 +23,7 @@ func outcast(b *statetest.Builder) *statetest.Builder {
 // shut is a cluster that no longer accepts the operator's certificate: the former client CA has expired.
 func shut(b *statetest.Builder) *statetest.Builder {
 	return b.BeginRotation(state.ClientSide, statetest.Fresh().CA("next")).SwitchCA(state.ClientSide).PublishTrust().
-		Issue(state.ServerCertificate, state.ClientCertificate, state.OperatorCertificate).Serve(0, 1, 2).Budget(3).
+		Issue(state.ServerCertificate, state.ClientCertificate, state.OperatorCertificate).Serve(0, 1, 2).PDB(3).
 		With(func(c *state.Cluster) { c.TLS.Client.Previous.NotAfter = statetest.Now })
 }
 
@@ -39,7 +39,7 @@ func stale(b *statetest.Builder) *statetest.Builder {
 
 func TestCARotation_MembersThatRejectOthers(t *testing.T) {
 	three := func() *statetest.Builder { return outdated(formed(3)()) }
-	ready := func() *statetest.Builder { return three().Budget(3) }
+	ready := func() *statetest.Builder { return three().PDB(3) }
 	left := func(who string) string {
 		return "RotatingCA: " + oneByOne("will be restarted", toLoad, who)
 	}
@@ -61,7 +61,7 @@ func TestCARotation_MembersThatRejectOthers(t *testing.T) {
 		return steps.DeletePod{Name: memberAt(slot), UID: podUID(slot), Why: "it trusts none of the current certificates"}
 	}
 	relocating := func() *statetest.Builder {
-		return outdated(statetest.Formed(3).Learner(3).Launch(3).TLS()).Load(3).Budget(3).Unreachable(1).
+		return outdated(statetest.Formed(3).Learner(3).Launch(3).TLS()).Load(3).PDB(3).Unreachable(1).
 			Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = ptr.To("fast") }).
 			With(func(c *state.Cluster) {
 				for _, m := range c.Members {
@@ -86,7 +86,7 @@ func TestCARotation_MembersThatRejectOthers(t *testing.T) {
 			step: steps.MoveLeader{From: memberAt(0), To: memberAt(1), FromID: id(0), ToID: id(1)},
 		},
 		"a member that would reject the others restarts first": {
-			cluster: outcast(formed(3)()).Load(0, 2).Outdate(0, 2).Budget(3), step: restarted(1),
+			cluster: outcast(formed(3)()).Load(0, 2).Outdate(0, 2).PDB(3), step: restarted(1),
 			pending: []string{"RotatingCA: demo-1", "CertificateRenewing"}, blocked: []string{"RotatingCA: demo-1 will be restarted because it must load the new CA bundle"},
 		},
 		"a member to be relocated restarts first if it would reject its successor": {
@@ -97,11 +97,11 @@ func TestCARotation_MembersThatRejectOthers(t *testing.T) {
 			pending: []string{"RotatingCA: demo-0"},
 		},
 		"a member that cannot restart because its PVC is being deleted does not block its successor": {
-			cluster: outcast(formed(3)()).Load(0, 2).Budget(2).Member(1, deleting), step: secureLearner(3), pending: unserved,
+			cluster: outcast(formed(3)()).Load(0, 2).PDB(2).Member(1, deleting), step: secureLearner(3), pending: unserved,
 			blocked: []string{waits("demo-1", "It would not start again: its PVC"), left("demo-1")},
 		},
 		"a leader in that state transfers leadership first": {
-			cluster: outcast(formed(3)()).Load(1, 2).Budget(2).Member(0, deleting),
+			cluster: outcast(formed(3)()).Load(1, 2).PDB(2).Member(0, deleting),
 			pending: []string{"RotatingCA: demo-1, demo-2", "CertificateRenewing: demo-1, demo-2"},
 			step:    steps.MoveLeader{From: memberAt(0), To: memberAt(1), FromID: id(0), ToID: id(1)},
 			blocked: []string{waits("demo-0", "It would not start again: its PVC"), left("demo-0"),

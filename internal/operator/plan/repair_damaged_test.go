@@ -36,12 +36,12 @@ func TestDamagedData_CrashingMember(t *testing.T) {
 	reported := append([]string{"MemberUnhealthy: demo-1 keeps crashing (last exit code 2). If kubectl -n default logs demo-1 --previous shows nothing that you can fix, replace it: kubectl -n default annotate --overwrite etcdclusters.quorate.dev demo quorate.dev/replace-member=" + metadata.FormatID(three().ID(1))}, waits...)
 	scenarios{
 		"is replaced in the end, and its volume is kept": {
-			cluster: crashed(crash).Budget(3),
+			cluster: crashed(crash).PDB(3),
 			step:    steps.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true},
 			blocked: []string{replaced("demo-1", why), starting},
 		},
 		"is removed once that is recorded": {
-			cluster: crashed(crash).Budget(3).Retire(1).Member(1, func(m *state.Member) { m.Volume.Evidence = true }),
+			cluster: crashed(crash).PDB(3).Retire(1).Member(1, func(m *state.Member) { m.Volume.Evidence = true }),
 			step:    gone(three(), 1, why), blocked: []string{replaced("demo-1", why), starting},
 		},
 		"is given time": {
@@ -81,7 +81,7 @@ func TestDamagedData_CrashingMember(t *testing.T) {
 			cluster: crashed("go.etcd.io/bbolt.(*DB).freepages(0x1)\n\tbbolt/db.go:1299 +0x18b fp=0x144e sp=0x144d pc=0xa3"), blocked: reported,
 		},
 		"is replaced on request whatever the error, and its volume is kept": {
-			cluster: crashed("panic: what?").Budget(3).With(annotated(v1alpha1.AnnotationReplaceMember, metadata.FormatID(three().ID(1)))),
+			cluster: crashed("panic: what?").PDB(3).With(annotated(v1alpha1.AnnotationReplaceMember, metadata.FormatID(three().ID(1)))),
 			step:    steps.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true},
 			blocked: []string{replaced("demo-1", "its replacement was requested"), starting},
 		},
@@ -92,19 +92,19 @@ func TestDamagedData_CrashingMember(t *testing.T) {
 			cluster: crashed(crash).Outdate(0, 2), blocked: []string{starting, "RollingOut: demo-2 will be restarted because spec.restartedAt changed. demo-1 must be healthy and", "RollingOut: demo-2 will be restarted because spec.restartedAt changed; then demo-0"},
 		},
 		"is replaced while the others wait for it to load a new CA": {
-			cluster: othersBehind(crashed(crash).Budget(3).TLS()),
+			cluster: othersBehind(crashed(crash).PDB(3).TLS()),
 			step:    steps.Retire{Name: memberAt(1), Volume: volume(three().TLS(), 1), Evidence: true},
 			blocked: []string{replaced("demo-1", why), starting, "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0"},
 		},
 		"is replaced even if it never ran: no certificate causes a data error": {
-			cluster: othersBehind(crashed(crash).Budget(3).TLS()).With(func(c *state.Cluster) {
+			cluster: othersBehind(crashed(crash).PDB(3).TLS()).With(func(c *state.Cluster) {
 				c.Members[1].Volume.Started, c.Members[1].Pod.Sealed = false, false
 			}),
 			step:    steps.Retire{Name: memberAt(1), Volume: volume(three().TLS(), 1), Evidence: true},
 			blocked: []string{replaced("demo-1", why), starting, "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0"},
 		},
 		"is not replaced if it never ran and its peers may only be rejecting it": {
-			cluster: othersBehind(crashed("panic: what?").Budget(3).TLS()).With(func(c *state.Cluster) {
+			cluster: othersBehind(crashed("panic: what?").PDB(3).TLS()).With(func(c *state.Cluster) {
 				c.Members[1].Volume.Started, c.Members[1].Pod.Sealed = false, false
 			}),
 			blocked: []string{starting, reload + "demo-1 must be healthy", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0"},
@@ -136,7 +136,7 @@ func TestDamagedData_RecognizedMessages(t *testing.T) {
 			c := three.Crash(1).Member(1, func(m *state.Member) {
 				m.Pod.Restarts, m.Pod.NotReadySince = 3, ago(5*time.Minute)
 				m.Pod.LastExit = &state.Exit{Code: 2, Message: words}
-			}).Budget(3).Build()
+			}).PDB(3).Build()
 			if want := (steps.Retire{Name: memberAt(1), Volume: volume(three, 1), Evidence: true}); begun(plan.Next(c).Step) != want {
 				t.Errorf("the step is %v, want %v", plan.Next(c).Step, want)
 			}
@@ -162,17 +162,17 @@ func TestCorruptAlarm_NamedMember(t *testing.T) {
 	const reported = "Alarm: etcd reports CORRUPT: the data of demo-1 differs from the majority's. etcd rejects"
 	const stop = "Alarm: The hashes of "
 	without := func(b *statetest.Builder) *statetest.Builder {
-		return b.With(func(c *state.Cluster) { c.Members = append(c.Members[:1], c.Members[2:]...) }).Budget(2)
+		return b.With(func(c *state.Cluster) { c.Members = append(c.Members[:1], c.Members[2:]...) }).PDB(2)
 	}
 	scenarios{
 		"it is recorded, with its volume as evidence": {
-			cluster: hashed(right, right).Budget(3), step: retire, blocked: []string{reported, replaced("demo-1", why)},
+			cluster: hashed(right, right).PDB(3), step: retire, blocked: []string{reported, replaced("demo-1", why)},
 		},
 		"also when its removal was recorded before for another reason": {
-			cluster: hashed(right, right).Budget(3).Retire(1), step: retire, blocked: []string{reported, replaced("demo-1", why)},
+			cluster: hashed(right, right).PDB(3).Retire(1), step: retire, blocked: []string{reported, replaced("demo-1", why)},
 		},
 		"it is removed": {
-			cluster: hashed(right, right).Budget(3).Retire(1).Member(1, func(m *state.Member) { m.Volume.Evidence = true }),
+			cluster: hashed(right, right).PDB(3).Retire(1).Member(1, func(m *state.Member) { m.Volume.Evidence = true }),
 			step:    gone(three(), 1, why), blocked: []string{reported, replaced("demo-1", why)},
 		},
 		"then the alarm is disarmed, so that etcd accepts writes": {
@@ -188,7 +188,7 @@ func TestCorruptAlarm_NamedMember(t *testing.T) {
 			},
 		},
 		"also while the quota is reached: nothing can be compacted before": {
-			cluster: hashed(right, right).Budget(3).With(func(c *state.Cluster) {
+			cluster: hashed(right, right).PDB(3).With(func(c *state.Cluster) {
 				c.Etcd.Alarms = append([]state.Alarm{{Type: "NOSPACE", Member: "demo-2", ID: three().ID(2)}}, c.Etcd.Alarms...)
 			}),
 			step: retire, blocked: []string{reported, "Alarm: demo-2 has reached its quota", replaced("demo-1", why)},
@@ -205,7 +205,7 @@ func TestCorruptAlarm_NamedMember(t *testing.T) {
 			blocked: []string{"Alarm: etcd reports CORRUPT for demo-1 and is rejecting writes. The operator is comparing the members' data"},
 		},
 		"remaining hashes are not waited for once enough agree": {
-			cluster: hashed(right, right).Budget(3).With(func(c *state.Cluster) { c.Etcd.Hashing = true }), step: retire,
+			cluster: hashed(right, right).PDB(3).With(func(c *state.Cluster) { c.Etcd.Hashing = true }), step: retire,
 			blocked: []string{reported, replaced("demo-1", why)},
 		},
 		"nothing is done when they hash different revisions": {
@@ -243,7 +243,7 @@ func TestCorruptAlarm_UnnamedMember(t *testing.T) {
 		}
 		return b
 	}
-	three := func() *statetest.Builder { return hashed(right, wrong, right).Budget(3) }
+	three := func() *statetest.Builder { return hashed(right, wrong, right).PDB(3) }
 	const why = "its data differs from the majority's"
 	const reported = "Alarm: etcd reports CORRUPT: the data of demo-1 differs from the majority's. etcd rejects"
 	const stop = "Alarm: The hashes of "
@@ -258,7 +258,7 @@ func TestCorruptAlarm_UnnamedMember(t *testing.T) {
 			step:    gone(three(), 1, why), blocked: []string{reported, replaced("demo-1", why)},
 		},
 		"then the alarm is disarmed, so that etcd accepts writes": {
-			cluster: three().With(func(c *state.Cluster) { c.Members = append(c.Members[:1], c.Members[2:]...) }).Budget(2),
+			cluster: three().With(func(c *state.Cluster) { c.Members = append(c.Members[:1], c.Members[2:]...) }).PDB(2),
 			step:    ended, blocked: []string{"Alarm: etcd reports CORRUPT and is rejecting writes until the alarm is disarmed"},
 		},
 		"not before all have hashed their data": {

@@ -54,11 +54,11 @@ func TestLostEphemeralMember(t *testing.T) {
 			blocked: []string{"ReplacingMember: demo-1 is being replaced: its Pod was deleted"},
 		},
 		"then its slot is filled by a new member": {
-			cluster: three().With(func(c *state.Cluster) { c.Members = append(c.Members[:1], c.Members[2:]...) }).Budget(2),
+			cluster: three().With(func(c *state.Cluster) { c.Members = append(c.Members[:1], c.Members[2:]...) }).PDB(2),
 			step:    addLearner(1),
 		},
 		"with a terminated Pod is announced, recorded and removed": {
-			cluster: three().Finish(1).Retire(1).Budget(3), step: removed(ended), ensures: []steps.Step{budget(3)},
+			cluster: three().Finish(1).Retire(1).PDB(3), step: removed(ended), ensures: []steps.Step{budget(3)},
 			blocked: []string{"ReplacingMember: demo-1 is being replaced", "StartingMember: demo-1 is not running: Evicted"},
 		},
 		"with a terminated Pod keeps it until the removal, because it holds the record": {

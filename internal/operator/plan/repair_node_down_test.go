@@ -42,7 +42,7 @@ func TestNodeDown_Member(t *testing.T) {
 			blocked: []string{"MemberUnhealthy: it will be replaced after 2026-11-21T12:04:00Z", starting},
 		},
 		"is then replaced": {
-			cluster: dead(three()).With(node(since(long))).Budget(3).Retire(1), step: gone(three(), 1, stays),
+			cluster: dead(three()).With(node(since(long))).PDB(3).Retire(1), step: gone(three(), 1, stays),
 			blocked: []string{replaced("demo-1", stays), starting},
 		},
 		"is not replaced while the start of the outage is unknown": {
@@ -67,11 +67,11 @@ func TestNodeDown_Member(t *testing.T) {
 			blocked: []string{"StartingMember: demo-1 is not following the leader"},
 		},
 		"is replaced even if its Pod is stuck terminating": {
-			cluster: dead(three()).Terminate(1).With(node(since(long))).Budget(3).Retire(1), step: gone(three(), 1, stays),
+			cluster: dead(three()).Terminate(1).With(node(since(long))).PDB(3).Retire(1), step: gone(three(), 1, stays),
 			blocked: []string{replaced("demo-1", stays), "StartingMember: demo-1 is being removed on node node-1, which is not ready. If node node-1 is permanently down"},
 		},
 		"is replaced also when its Pod waits for that node": {
-			cluster: dead(three()).With(node(since(long))).Budget(3).Retire(1).
+			cluster: dead(three()).With(node(since(long))).PDB(3).Retire(1).
 				Member(1, func(m *state.Member) {
 					m.Pod.Node, m.Pod.Pinned, m.Pod.Running, m.Pod.Created = "", "node-1", false, ago(long)
 				}),
@@ -79,7 +79,7 @@ func TestNodeDown_Member(t *testing.T) {
 		},
 		"is replaced although another is being deleted on another such node": {
 			cluster: dead(statetest.Formed(5)).Replicas(5).Terminate(1, 2).With(node(since(long))).
-				With(func(c *state.Cluster) { c.Nodes["node-2"] = since(time.Minute) }).Budget(5).Retire(1),
+				With(func(c *state.Cluster) { c.Nodes["node-2"] = since(time.Minute) }).PDB(5).Retire(1),
 			step:    gone(statetest.Formed(5), 1, stays),
 			blocked: []string{replaced("demo-1", stays), "StartingMember: demo-1 is being removed on node node-1, which is not ready. If node node-1 is permanently down"},
 		},
@@ -100,12 +100,12 @@ func TestNodeDown_Member(t *testing.T) {
 			cluster: dead(three()).With(func(c *state.Cluster) { c.Nodes = nil }), blocked: []string{starting},
 		},
 		"with its data in its Pod is replaced too": {
-			cluster: dead(statetest.Ephemeral(3)).With(node(since(long))).Budget(3).Retire(1),
+			cluster: dead(statetest.Ephemeral(3)).With(node(since(long))).PDB(3).Retire(1),
 			step:    gone(three(), 1, "its data is on node node-1, which is not ready"),
 			blocked: []string{replaced("demo-1", "its data is on node node-1"), starting},
 		},
 		"is lost at once if the node with its volume was deleted, even if its Pod is still listed": {
-			cluster: dead(three()).With(func(c *state.Cluster) { delete(c.Nodes, "node-1") }).Member(1, attachable()).Budget(3).Retire(1),
+			cluster: dead(three()).With(func(c *state.Cluster) { delete(c.Nodes, "node-1") }).Member(1, attachable()).PDB(3).Retire(1),
 			step:    gone(three(), 1, "there is no node where its PVC "+volume(three(), 1)+" can be attached"),
 			blocked: []string{replaced("demo-1", "there is no node where"), starting},
 		},
@@ -124,7 +124,7 @@ func TestNodeDown_Member(t *testing.T) {
 			blocked: []string{"MemberUnhealthy: it will be replaced after 2026-11-21T12:04:00Z", starting},
 		},
 		"does not wait forever for a successor node": {
-			cluster: waiting(long).Budget(3).Retire(1), step: gone(three(), 1, "there is no node where its PVC "+volume(three(), 1)+" can be attached"),
+			cluster: waiting(long).PDB(3).Retire(1), step: gone(three(), 1, "there is no node where its PVC "+volume(three(), 1)+" can be attached"),
 			blocked: []string{replaced("demo-1", "there is no node where"), starting},
 		},
 		"a deleted node does not prove that the process has exited": {

@@ -28,11 +28,11 @@ func TestReplaceMember_Request(t *testing.T) {
 			blocked: []string{replaced("demo-1", "its PVC was deleted")},
 		},
 		"a member that is unready for a minute is replaced, whatever the reason": {
-			cluster: ask(down(three(), time.Minute).Budget(3).Retire(1), id), step: gone(three(), 1, why),
+			cluster: ask(down(three(), time.Minute).PDB(3).Retire(1), id), step: gone(three(), 1, why),
 			blocked: []string{replaced("demo-1", why), starting},
 		},
 		"a leader that outlived its Pod is replaced without a leadership transfer": {
-			cluster: ask(down(three().Leader(1), time.Minute).Budget(3).Retire(1), id), step: gone(three(), 1, why),
+			cluster: ask(down(three().Leader(1), time.Minute).PDB(3).Retire(1), id), step: gone(three(), 1, why),
 			blocked: []string{replaced("demo-1", why), starting},
 		},
 		"a member that may just be restarting is waited for": {
@@ -57,14 +57,14 @@ func TestReplaceMember_Request(t *testing.T) {
 			step:    gone(three(), 1, why), blocked: []string{replaced("demo-1", why)},
 		},
 		"a member that is already lost is replaced at once": {
-			cluster: ask(three().Wipe(1).Budget(3).Retire(1), id), step: gone(three(), 1, "its data was wiped and it refuses to start empty"),
+			cluster: ask(three().Wipe(1).PDB(3).Retire(1), id), step: gone(three(), 1, "its data was wiped and it refuses to start empty"),
 			blocked: []string{replaced("demo-1", "its data was wiped"), starting},
 		},
 		"a member that crashes on its data is replaced even during a retry, and its volume is kept": {
 			cluster: ask(down(three(), time.Minute).Member(1, func(m *state.Member) {
 				m.Pod.Restarts, m.Pod.Running = 3, true
 				m.Pod.LastExit = &state.Exit{Code: 2, Message: "panic: freepages: failed to get all reachable pages"}
-			}).Budget(3), id),
+			}).PDB(3), id),
 			step:    steps.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true},
 			blocked: []string{replaced("demo-1", why), starting},
 		},

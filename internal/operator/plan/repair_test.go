@@ -87,15 +87,15 @@ func TestRepair_LostData(t *testing.T) {
 				replaced("demo-1", wiped), starting},
 		},
 		"then recorded": {
-			cluster: three().Wipe(1).Budget(3), step: steps.Retire{Name: memberAt(1), Volume: volume(three(), 1)},
+			cluster: three().Wipe(1).PDB(3), step: steps.Retire{Name: memberAt(1), Volume: volume(three(), 1)},
 			blocked: []string{replaced("demo-1", wiped), starting},
 		},
 		"then removed": {
-			cluster: three().Wipe(1).Budget(3).Retire(1), step: gone(three(), 1, wiped),
+			cluster: three().Wipe(1).PDB(3).Retire(1), step: gone(three(), 1, wiped),
 			blocked: []string{replaced("demo-1", wiped), starting},
 		},
 		"when its memory was lost with its node's boot": {
-			cluster: statetest.Ephemeral(3).Wipe(1).Budget(3).Retire(1), step: gone(three(), 1, wiped),
+			cluster: statetest.Ephemeral(3).Wipe(1).PDB(3).Retire(1), step: gone(three(), 1, wiped),
 			blocked: []string{replaced("demo-1", wiped), starting},
 		},
 		"not while another member is down": {
@@ -124,7 +124,7 @@ func TestRepair_LostData(t *testing.T) {
 			blocked: []string{"MemberUnhealthy: demo-1 is down: its PVC demo-1-30f2dc217cfdb1fb is being deleted. Unless", starting},
 		},
 		"a member on a terminating PVC is replaced after the timeout": {
-			cluster: three().Crash(1).Member(1, deleting).Member(1, notReady(5*time.Minute)).Budget(3).Retire(1),
+			cluster: three().Crash(1).Member(1, deleting).Member(1, notReady(5*time.Minute)).PDB(3).Retire(1),
 			step:    gone(three(), 1, "its PVC "+volume(three(), 1)+" is being deleted"),
 			blocked: []string{replaced("demo-1", "its PVC "+volume(three(), 1)+" is being deleted"), starting},
 		},

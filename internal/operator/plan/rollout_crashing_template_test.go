@@ -59,10 +59,10 @@ func TestResize_OOMKilledEphemeralMember(t *testing.T) {
 
 func TestCrashingEphemeralMember_NeedsNewPod(t *testing.T) {
 	// The memory limit was taken away, and no Pod can lose one in place.
-	voter := statetest.Ephemeral(3).Budget(3).Template(memoryLimit("512Mi"), 0, 1, 2).Crash(2).Member(2, killed)
+	voter := statetest.Ephemeral(3).PDB(3).Template(memoryLimit("512Mi"), 0, 1, 2).Crash(2).Member(2, killed)
 	learner := statetest.Ephemeral(3).Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).
 		Template(memoryLimit("512Mi"), 0, 1, 2, 3).Crash(3).Member(3, killed)
-	refused := statetest.Ephemeral(3).Budget(3).Spec(memoryLimit("2Gi")).Template(memoryLimit("512Mi"), 2).Crash(2).
+	refused := statetest.Ephemeral(3).PDB(3).Spec(memoryLimit("2Gi")).Template(memoryLimit("512Mi"), 2).Crash(2).
 		Member(2, killed)
 	refused.Member(2, func(m *state.Member) {
 		m.Pod.Resize.Refused = member.TemplateHash(member.Applied(refused.Build().Object, statetest.Version))
@@ -86,7 +86,7 @@ func TestCrashingEphemeralMember_NeedsNewPod(t *testing.T) {
 }
 
 func TestAdvice_NoReplacementDuringCorruptAlarm(t *testing.T) {
-	d := plan.Next(statetest.Ephemeral(3).Budget(3).Template(memoryLimit("512Mi"), 0, 1, 2).Crash(2).Member(2, killed).
+	d := plan.Next(statetest.Ephemeral(3).PDB(3).Template(memoryLimit("512Mi"), 0, 1, 2).Crash(2).Member(2, killed).
 		With(func(c *state.Cluster) {
 			c.Etcd.Alarms = []state.Alarm{{Type: "CORRUPT", ID: c.Members[1].ID, Member: "demo-1"}}
 		}).Build())

@@ -20,7 +20,7 @@ func TestDigest_FollowsVersion(t *testing.T) {
 		}
 	}
 	to := func(v, d, clusterVersion string) *statetest.Builder {
-		return statetest.Formed(3).ClusterVersion(clusterVersion).Budget(3).Spec(pinned(v, d)).
+		return statetest.Formed(3).ClusterVersion(clusterVersion).PDB(3).Spec(pinned(v, d)).
 			Template(pinned(statetest.Version, "a"), 0, 1, 2)
 	}
 	step := func(b *statetest.Builder, v, d string) steps.Step {

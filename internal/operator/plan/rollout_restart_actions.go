@@ -45,7 +45,7 @@ func (w *walk) mayInterrupt(m state.Member, activity, why string) bool {
 		return false
 	}
 	w.announce = true
-	if voters := len(c.Voters()); voters > 1 && !budgeted(c, voters) {
+	if voters := len(c.Voters()); voters > 1 && !pdbProtects(c, voters) {
 		w.report(reasons.Wait(activity, m.Name+" will be restarted because "+why).
 			Then("This continues once " + announced(voters)).Blocking(membership))
 		return false
@@ -103,14 +103,14 @@ func (w *walk) mayStop(m state.Member, kind quorum.Kind, activity, why string) b
 // It raises the budget for the next stop, so that the disruption controller has seen it in time, and transfers
 // leadership. A member that takes longer may be evicted, so that it does not block a drain.
 func (w *walk) meanwhile(m state.Member, activity, fate string) {
-	c, left := w.c, budgetLead
+	c, left := w.c, pdbLead
 	for _, other := range c.Voters() {
 		switch {
 		case other.ID == m.ID:
 		case other.Health != state.Healthy:
 			return
 		case !other.Pod.Ready:
-			left = min(left, budgetLead-other.Pod.RunningFor)
+			left = min(left, pdbLead-other.Pod.RunningFor)
 		}
 	}
 	if left <= 0 {

@@ -26,7 +26,7 @@ func outdated(b *statetest.Builder) *statetest.Builder {
 
 func TestRestart_OneAtATime(t *testing.T) {
 	three := func() *statetest.Builder { return outdated(formed(3)()) }
-	ready := func() *statetest.Builder { return three().Budget(3) }
+	ready := func() *statetest.Builder { return three().PDB(3) }
 	left := func(who string) string {
 		return "RotatingCA: " + oneByOne("will be restarted", toLoad, who)
 	}
@@ -96,7 +96,7 @@ func TestRestart_OneAtATime(t *testing.T) {
 			blocked: []string{waits("demo-2", "It would not start again: its certificates are not ready yet"), all}, pending: pending,
 		},
 		"none whose PVC is being deleted: only its Pod keeps it": {
-			cluster: outdated(formed(5)()).Replicas(3).Budget(5).Member(4, func(m *state.Member) { m.Volume.Terminating = true }),
+			cluster: outdated(formed(5)()).Replicas(3).PDB(5).Member(4, func(m *state.Member) { m.Volume.Terminating = true }),
 			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2 and"}, step: retire(formed(5)(), 4),
 			blocked: []string{"MovingMember: demo-4 will be replaced by a new member because its PVC demo-4-"},
 		},
@@ -112,17 +112,17 @@ func TestRestart_OneAtATime(t *testing.T) {
 		},
 		"none that the others would not accept": {
 			cluster: formed(3)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).SwitchCA(state.PeerSide).
-				PublishTrust().Issue(state.PeerCertificate).Serve(0, 1, 2).Budget(3).
+				PublishTrust().Issue(state.PeerCertificate).Serve(0, 1, 2).PDB(3).
 				With(func(c *state.Cluster) { c.TLS.Peer.Previous.NotAfter = statetest.Now }),
 			pending: []string{"RotatingCA: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"},
 			blocked: []string{waits("demo-2", "demo-0 would not accept it"), all},
 		},
 		"of two members only after a third": {
-			cluster: outdated(statetest.Formed(2).Replicas(3).TLS()).Budget(2), step: secureLearner(2), pending: two,
+			cluster: outdated(statetest.Formed(2).Replicas(3).TLS()).PDB(2), step: secureLearner(2), pending: two,
 			blocked: []string{waits("demo-1", "A voter must be added first"), some},
 		},
 		"of two members neither if one is surplus, which is removed first": {
-			cluster: outdated(statetest.Formed(2).Replicas(1).TLS()).Budget(2), pending: two,
+			cluster: outdated(statetest.Formed(2).Replicas(1).TLS()).PDB(2), pending: two,
 			step:    retire(statetest.Formed(2).Replicas(1).TLS(), 1),
 			blocked: []string{some},
 		},
@@ -130,7 +130,7 @@ func TestRestart_OneAtATime(t *testing.T) {
 			cluster: outdated(formed(1)()), step: restarted(0), blocked: []string{left("demo-0")}, pending: one,
 		},
 		"a learner in flight comes first": {
-			cluster: outdated(statetest.Formed(3).Replicas(5).Learner(3).Launch(3).TLS()).Budget(3),
+			cluster: outdated(statetest.Formed(3).Replicas(5).Learner(3).Launch(3).TLS()).PDB(3),
 			step: steps.DeletePod{Name: memberAt(3), UID: podUID(3),
 				Why: "it must load the new CA bundle"},
 			blocked: []string{"ScalingUp: learner demo-3", all}, pending: []string{"RotatingCA: demo-3"},

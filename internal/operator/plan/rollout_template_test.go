@@ -63,42 +63,42 @@ func TestRollout_ImageInPlace(t *testing.T) {
 		"first the PDB is raised": {
 			cluster: to(), ensures: []steps.Step{budget(3)}, blocked: []string{"RollingOut: demo-2 will be restarted because " + why + ". This continues once Kubernetes has observed minAvailable 3", all[0]},
 		},
-		"then the highest slot is changed": {cluster: to().Budget(3), step: patched(to(), 2, "3.6.17"), blocked: all},
+		"then the highest slot is changed": {cluster: to().PDB(3), step: patched(to(), 2, "3.6.17"), blocked: all},
 		"also where members would start without comparing their data by now": {
-			cluster: to().Budget(3).Database("4Gi", "4Gi", 0, 1, 2), step: patched(to(), 2, "3.6.17"), blocked: all,
+			cluster: to().PDB(3).Database("4Gi", "4Gi", 0, 1, 2), step: patched(to(), 2, "3.6.17"), blocked: all,
 		},
 		"an old process that still answers is no proof, and the PDB stays raised": {
-			cluster: to().Budget(3).Member(2, patchedIn(sameContainer, "3.6.17")), ensures: []steps.Step{budget(3)},
+			cluster: to().PDB(3).Member(2, patchedIn(sameContainer, "3.6.17")), ensures: []steps.Step{budget(3)},
 			blocked: []string{"StartingMember: demo-2 is about to be restarted with etcd 3.6.17",
 				waits("demo-2 must be healthy and ready first"), left("demo-0, demo-1")},
 		},
 		"a new process that reports the old version is no proof": {
-			cluster: to().Budget(3).Member(2, patchedIn(another, "3.6.17")), ensures: []steps.Step{budget(2)},
+			cluster: to().PDB(3).Member(2, patchedIn(another, "3.6.17")), ensures: []steps.Step{budget(2)},
 			blocked: []string{"StartingMember: demo-2 | 3.6.16 | spec.version | 3.6.17",
 				waits("demo-2 must be healthy and ready first"), left("demo-0, demo-1")},
 		},
 		"a new process with the new version lets the rollout continue": {
-			cluster: to().Budget(3).RunVersion("3.6.17", 2).Member(2, patchedIn(another, "3.6.17")),
+			cluster: to().PDB(3).RunVersion("3.6.17", 2).Member(2, patchedIn(another, "3.6.17")),
 			step:    patched(to(), 1, "3.6.17"), blocked: []string{left("demo-0, demo-1")},
 		},
 		"the leader comes last, and transfers leadership first": {
-			cluster: to().Budget(3).RunVersion("3.6.17", 1, 2), blocked: []string{left("demo-0")},
+			cluster: to().PDB(3).RunVersion("3.6.17", 1, 2), blocked: []string{left("demo-0")},
 			step: steps.MoveLeader{From: "demo-0", To: "demo-1", FromID: to().ID(0), ToID: to().ID(1)},
 		},
 		"a bad image stops at the first member": {
-			cluster: to().Budget(3).Member(2, patchedIn(another, "3.6.17")).Crash(2), ensures: []steps.Step{budget(2)},
+			cluster: to().PDB(3).Member(2, patchedIn(another, "3.6.17")).Crash(2), ensures: []steps.Step{budget(2)},
 			blocked: []string{"StartingMember: demo-2 | CrashLoopBackOff", waits("demo-2 must be healthy and ready first"),
 				left("demo-0, demo-1")},
 		},
 		"an edit repairs a bad image at once": {
-			cluster: statetest.Formed(3).Budget(3).Member(2, patchedIn(another, "3.6.17")).Crash(2),
+			cluster: statetest.Formed(3).PDB(3).Member(2, patchedIn(another, "3.6.17")).Crash(2),
 			step: steps.DeletePod{
 				Name: "demo-2", UID: podUID(2), Why: "it is not running, and the spec has changed",
 			},
 			blocked: []string{"StartingMember: demo-2 | CrashLoopBackOff"},
 		},
 		"changed flags need a new Pod": {
-			cluster: to().Budget(3).Member(2, func(m *state.Member) { m.Pod.Args = m.Pod.Args[1:] }),
+			cluster: to().PDB(3).Member(2, func(m *state.Member) { m.Pod.Args = m.Pod.Args[1:] }),
 			step: steps.DeletePod{
 				Name: "demo-2", UID: podUID(2), Why: why, Volume: volume(to(), 2), Version: "3.6.17",
 			}, blocked: all,
@@ -108,7 +108,7 @@ func TestRollout_ImageInPlace(t *testing.T) {
 			blocked: []string{left("demo-0")},
 		},
 		"an ephemeral member is changed in place": {
-			cluster: statetest.Ephemeral(3).Budget(3).Spec(version("3.6.17")),
+			cluster: statetest.Ephemeral(3).PDB(3).Spec(version("3.6.17")),
 			step:    patched(statetest.Ephemeral(3), 2, "3.6.17"), blocked: all,
 		},
 		"an ephemeral member that does not run is repaired in place": {
@@ -139,21 +139,21 @@ func TestRollout_Template(t *testing.T) {
 	all := "RollingOut: " + oneByOne("will be restarted", why, "demo-0, demo-1, demo-2")
 	scenarios{
 		"the highest slot first": {
-			cluster: three().Budget(3), step: steps.DeletePod{Name: "demo-2", UID: podUID(2), Why: why}, blocked: []string{all},
+			cluster: three().PDB(3), step: steps.DeletePod{Name: "demo-2", UID: podUID(2), Why: why}, blocked: []string{all},
 		},
 		"scaling up first": {
 			cluster: three().Replicas(5), step: addLearner(3), blocked: []string{
 				"RollingOut: demo-2 will be restarted because " + why + ". A voter must be added first", all},
 		},
 		"a Pod with an unreadable record is replaced": {
-			cluster: statetest.Formed(3).Budget(3).Member(1, func(m *state.Member) { m.Pod.Applied = "damaged" }),
+			cluster: statetest.Formed(3).PDB(3).Member(1, func(m *state.Member) { m.Pod.Applied = "damaged" }),
 			step: steps.DeletePod{
 				Name: "demo-1", UID: podUID(1), Why: "the Pod's annotation quorate.dev/applied is unreadable",
 			},
 			blocked: []string{"RollingOut: demo-1 will be restarted because"},
 		},
 		"nothing while etcd raises an alarm": {
-			cluster: three().Budget(3).With(func(c *state.Cluster) {
+			cluster: three().PDB(3).With(func(c *state.Cluster) {
 				c.Etcd.Alarms = []state.Alarm{{Type: "NOSPACE", Member: "demo-0"}}
 			}), blocked: []string{"Alarm: demo-0 | etcd.autoCompaction", all},
 		},
@@ -230,28 +230,28 @@ func TestResize_InPlace(t *testing.T) {
 			cluster: three().Member(2, pending("Deferred: node is full", false)), step: resized(2), blocked: []string{waiting},
 		},
 		"what its node can never fit takes a new Pod, where another node has room for it": {
-			cluster: statetest.Formed(3).Budget(3).Member(2, infeasible(true)),
+			cluster: statetest.Formed(3).PDB(3).Member(2, infeasible(true)),
 			step:    steps.DeletePod{Name: "demo-2", UID: podUID(2), Why: again},
 			blocked: []string{"RollingOut: demo-2"},
 		},
 		"a size that fits no node disturbs no member, and is not tried on the others": {
-			cluster: statetest.Formed(3).Budget(3).Template(cpu("200m"), 0, 1).Member(2, infeasible(false)),
+			cluster: statetest.Formed(3).PDB(3).Template(cpu("200m"), 0, 1).Member(2, infeasible(false)),
 			ensures: []steps.Step{budget(2)}, blocked: []string{nowhere("Infeasible: too big")},
 		},
 		"the same if the API server refuses the size": {
-			cluster: three().Budget(3).Member(2, tooLarge(false)),
+			cluster: three().PDB(3).Member(2, tooLarge(false)),
 			ensures: []steps.Step{budget(2)}, blocked: []string{nowhere("refused")},
 		},
 		"a Pod is not recreated for a size that fits no node": {
-			cluster: statetest.Formed(3).Budget(3).Spec(guaranteed), ensures: []steps.Step{budget(2)},
+			cluster: statetest.Formed(3).PDB(3).Spec(guaranteed), ensures: []steps.Step{budget(2)},
 			blocked: []string{strings.Replace(nowhere("requires a new Pod"), "demo-2", "demo-0", 1)},
 		},
 		"a Pod is recreated for a new QoS class if a node has room": {
-			cluster: statetest.Formed(3).Budget(3).Spec(guaranteed).Member(2, roomy), blocked: []string{"Resizing: demo-0 | podTemplate.spec.resources.requests", "RollingOut: demo-2"},
+			cluster: statetest.Formed(3).PDB(3).Spec(guaranteed).Member(2, roomy), blocked: []string{"Resizing: demo-0 | podTemplate.spec.resources.requests", "RollingOut: demo-2"},
 			step: steps.DeletePod{Name: "demo-2", UID: podUID(2), Why: "spec.podTemplate.spec.resources changed"},
 		},
 		"a refused size takes a new Pod if another node has room": {
-			cluster: three().Budget(3).Member(2, tooLarge(true)), step: resized(1), blocked: []string{"RollingOut: demo-2"},
+			cluster: three().PDB(3).Member(2, tooLarge(true)), step: resized(1), blocked: []string{"RollingOut: demo-2"},
 		},
 		"an infeasible resize is resolved by asking for less": {
 			cluster: statetest.Formed(3).Template(cpu("200m"), 2).Member(2, infeasible(false)), step: resized(2),
@@ -260,12 +260,12 @@ func TestResize_InPlace(t *testing.T) {
 			cluster: statetest.Formed(3).Member(2, tooLarge(false)),
 		},
 		"a requested restart is done all the same": {
-			cluster: statetest.Formed(3).Budget(3).Outdate(2).Member(2, infeasible(false)),
+			cluster: statetest.Formed(3).PDB(3).Outdate(2).Member(2, infeasible(false)),
 			step:    steps.DeletePod{Name: "demo-2", UID: podUID(2), Why: "spec.restartedAt changed"},
 			blocked: []string{"RollingOut: demo-2"},
 		},
 		"a resize that Kubernetes refused takes a new Pod": {
-			cluster: statetest.Formed(3).Budget(3).Template(cpu("200m"), 2).Member(2, func(m *state.Member) {
+			cluster: statetest.Formed(3).PDB(3).Template(cpu("200m"), 2).Member(2, func(m *state.Member) {
 				m.Pod.Resize.Refused = hash
 			}),
 			step:    steps.DeletePod{Name: "demo-2", UID: podUID(2), Why: again},
@@ -276,7 +276,7 @@ func TestResize_InPlace(t *testing.T) {
 			step:    resized(2),
 		},
 		"a Pod that is recreated anyway is not resized": {
-			cluster: statetest.Formed(3).Budget(3).Outdate(2).Template(func(s *v1alpha1.EtcdClusterSpec) {
+			cluster: statetest.Formed(3).PDB(3).Outdate(2).Template(func(s *v1alpha1.EtcdClusterSpec) {
 				cpu("200m")(s)
 				s.RestartedAt = new("earlier")
 			}, 2), step: steps.DeletePod{Name: "demo-2", UID: podUID(2), Why: "spec.restartedAt changed"},

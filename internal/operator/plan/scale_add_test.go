@@ -21,7 +21,7 @@ func TestScaleUp(t *testing.T) {
 		"adds a learner for the lowest slot that is free": {cluster: up(3, 5), step: addLearner(3)},
 		"and a single member gets its second":             {cluster: up(1, 3), step: addLearner(1)},
 		"fills a gap": {
-			cluster: up(3, 3).With(func(c *state.Cluster) { c.Members = append(c.Members[:1], c.Members[2:]...) }).Budget(2),
+			cluster: up(3, 3).With(func(c *state.Cluster) { c.Members = append(c.Members[:1], c.Members[2:]...) }).PDB(2),
 			step:    addLearner(1),
 		},
 		"avoids a slot whose Pod is still terminating": {
@@ -111,12 +111,12 @@ func TestLearner(t *testing.T) {
 			blocked: []string{"ScalingUp: demo-3 | minAvailable 3", about},
 		},
 		"then the disruption controller must have seen the PDB": {
-			cluster: inSync().Budget(3).With(func(c *state.Cluster) { c.Disruption.Observed = false }),
+			cluster: inSync().PDB(3).With(func(c *state.Cluster) { c.PDB.Observed = false }),
 			ensures: []steps.Step{budget(3)},
 			blocked: []string{"ScalingUp: demo-3 | minAvailable 3", about},
 		},
 		"then it is promoted": {
-			cluster: inSync().Budget(3), step: promote, ensures: []steps.Step{budget(3)}, blocked: []string{about},
+			cluster: inSync().PDB(3), step: promote, ensures: []steps.Step{budget(3)}, blocked: []string{about},
 		},
 		"keeps the PDB raised if it is labeled and just stopped: a promotion may have been sent": {
 			cluster: labelled().Crash(3).Member(3, func(m *state.Member) { m.Pod.LastExit.At = statetest.Now.Add(-time.Second) }),
@@ -128,10 +128,10 @@ func TestLearner(t *testing.T) {
 			blocked: []string{"ScalingUp: demo-3 | CrashLoopBackOff"},
 		},
 		"is promoted before a voter is started, whose Pod may be refused for long": {
-			cluster: labelled().NoPod(1).Budget(3), step: promote, blocked: []string{about},
+			cluster: labelled().NoPod(1).PDB(3), step: promote, blocked: []string{about},
 		},
 		"is not promoted while that would leave no healthy majority": {
-			cluster: labelled().Budget(3).Crash(2, 1).NotServing(), ensures: []steps.Step{budget(3)},
+			cluster: labelled().PDB(3).Crash(2, 1).NotServing(), ensures: []steps.Step{budget(3)},
 			blocked: []string{"QuorumLost: the cluster has no quorum: demo-1", "ScalingUp: learner demo-3", "StartingMember: demo-1"},
 		},
 		"that is no longer wanted is retired": {
@@ -163,7 +163,7 @@ func TestLearner(t *testing.T) {
 			},
 		},
 		"is kept when it is wanted again": {
-			cluster: inSync().Retire(3).Budget(3), step: steps.Resume{Name: memberAt(3), Volume: volume(inSync(), 3)},
+			cluster: inSync().Retire(3).PDB(3), step: steps.Resume{Name: memberAt(3), Volume: volume(inSync(), 3)},
 			blocked: []string{about},
 		},
 		"that ran and lost its volume is removed, never started empty": {

@@ -101,7 +101,7 @@ func promote(w *walk, l state.Member) {
 		return
 	}
 	w.promoting = true
-	if !budgeted(c, protectedMajority(verdict.Voters)) {
+	if !pdbProtects(c, protectedMajority(verdict.Voters)) {
 		w.report(reasons.Wait(v1alpha1.ReasonScalingUp,
 			"learner "+l.Name+" will be promoted once "+announced(protectedMajority(verdict.Voters))).Blocking(membership))
 		return

@@ -36,7 +36,7 @@ func TestRelocation_StorageClass(t *testing.T) {
 	const why = `its PVC uses StorageClass "slow" and the spec asks for "fast"`
 	surge := func(m *state.Member) { m.Volume.Surge = true; of("fast", "fast")(m) }
 	four := func() *statetest.Builder {
-		b := statetest.Formed(4).Replicas(3).Spec(class("fast")).Budget(4).Member(3, surge)
+		b := statetest.Formed(4).Replicas(3).Spec(class("fast")).PDB(4).Member(3, surge)
 		for slot := range 3 {
 			b.Member(slot, of("slow", "slow"))
 		}
@@ -93,14 +93,14 @@ func TestRelocation_NoAllowedNode(t *testing.T) {
 	near := func(m *state.Member) { m.Volume.PV = &state.PV{Searched: true, Hosts: []string{"node-1"}} }
 	upgraded := func() *statetest.Builder {
 		return statetest.Formed(3).RunVersion("3.5.35", 0, 1, 2).ClusterVersion("3.5").Spec(version("3.6.16")).
-			With(established("3.5.35")).Budget(3)
+			With(established("3.5.35")).PDB(3)
 	}
 	downgraded := func() *statetest.Builder {
 		return statetest.Formed(3).RunVersion("3.6.16", 0, 1, 2).ClusterVersion("3.6").Spec(version("3.5.35")).
-			With(established("3.6.16")).With(told("", "3.6")).Budget(3)
+			With(established("3.6.16")).With(told("", "3.6")).PDB(3)
 	}
 	inPods := func() *statetest.Builder {
-		return statetest.Ephemeral(3).ClusterVersion("3.6").Spec(version("3.7.3")).Budget(3).
+		return statetest.Ephemeral(3).ClusterVersion("3.6").Spec(version("3.7.3")).PDB(3).
 			Member(2, func(m *state.Member) { m.Pod.Args = m.Pod.Args[1:] })
 	}
 	const because37 = "Upgrading: demo-2 will be replaced by a new member because etcd 3.7.3 replaces 3.6.16"
@@ -154,7 +154,7 @@ func TestRelocation_SingleMemberOnCordonedNode(t *testing.T) {
 		return statetest.Formed(1).Replicas(1).With(onNodes(2, cordoned...))
 	}
 	two := func(cordoned ...int) *statetest.Builder {
-		return statetest.Formed(2).Replicas(1).Budget(2).With(onNodes(2, cordoned...)).
+		return statetest.Formed(2).Replicas(1).PDB(2).With(onNodes(2, cordoned...)).
 			Member(1, func(m *state.Member) { m.Volume.Surge = true })
 	}
 	const why = "it is the only member, and its node node-0 is cordoned"
@@ -168,7 +168,7 @@ func TestRelocation_SingleMemberOnCordonedNode(t *testing.T) {
 		"then it leaves": {
 			cluster: two(0).Leader(1), step: retire(two(), 0), blocked: []string{movesBecause(why, "demo-0")},
 		},
-		"the new one leaves instead when the node is open again": {cluster: two().Budget(2), step: retire(two(), 1)},
+		"the new one leaves instead when the node is open again": {cluster: two().PDB(2), step: retire(two(), 1)},
 		"three members stay where they are: the PDB lets one at a time be drained": {
 			cluster: statetest.Formed(3).With(onNodes(3, 1)), ensures: []steps.Step{budget(2)},
 		},

@@ -16,7 +16,7 @@ func TestRelocation_SurgeSlot(t *testing.T) {
 	three := func() *statetest.Builder { return outdated(withoutVolumes(3)()) }
 	// four is the cluster when the member in the surge slot votes, having loaded what is trusted now.
 	four := func() *statetest.Builder {
-		return outdated(statetest.Ephemeral(4).Replicas(3).TLS()).Load(3).Member(3, surge).Budget(4)
+		return outdated(statetest.Ephemeral(4).Replicas(3).TLS()).Load(3).Member(3, surge).PDB(4)
 	}
 	without := func(b *statetest.Builder, slot int) *statetest.Builder {
 		return b.With(func(c *state.Cluster) { c.Members = append(c.Members[:slot:slot], c.Members[slot+1:]...) })
@@ -26,7 +26,7 @@ func TestRelocation_SurgeSlot(t *testing.T) {
 		return steps.RemoveMember{Name: memberAt(slot), ID: b.ID(slot), Why: why}
 	}
 	// settled is four when all have loaded what is trusted now.
-	settled := func() *statetest.Builder { return statetest.Ephemeral(4).Replicas(3).TLS().Member(3, surge).Budget(4) }
+	settled := func() *statetest.Builder { return statetest.Ephemeral(4).Replicas(3).TLS().Member(3, surge).PDB(4) }
 	moves := func(who string) string {
 		return "RotatingCA: " + oneByOne("will be replaced by a new member", toLoad, who)
 	}
@@ -71,7 +71,7 @@ func TestRelocation_SurgeSlot(t *testing.T) {
 				"RotatingCA: demo-2 will be replaced because " + toLoad + ". demo-1 must be healthy and ready first"},
 		},
 		"then its slot is filled for the next one": {
-			cluster: without(four(), 2).Budget(2), step: secureLearner(2), blocked: []string{moves("demo-0, demo-1") + ", demo-3"},
+			cluster: without(four(), 2).PDB(2), step: secureLearner(2), blocked: []string{moves("demo-0, demo-1") + ", demo-3"},
 			pending: trust("demo-0, demo-1"), ensures: []steps.Step{steps.ApplyServices{Clients: true, Slots: []int{0, 1, 3}}},
 		},
 		"the leader comes last, and transfers leadership to a member that stays": {
@@ -79,10 +79,10 @@ func TestRelocation_SurgeSlot(t *testing.T) {
 			step: steps.MoveLeader{From: memberAt(0), To: memberAt(1), FromID: leading(0), ToID: leading(1)},
 		},
 		"at last the member in the surge slot makes room for one in the slot that is left": {
-			cluster: without(settled(), 0).Leader(1).Budget(2), step: secureLearner(0), blocked: []string{"MovingMember: " + oneByOne("will be replaced by a new member", back, "demo-3")},
+			cluster: without(settled(), 0).Leader(1).PDB(2), step: secureLearner(0), blocked: []string{"MovingMember: " + oneByOne("will be replaced by a new member", back, "demo-3")},
 		},
 		"the learner in that slot is promoted": {
-			cluster: settled().Member(0, func(m *state.Member) { m.Learner = true }).Leader(1).Budget(2),
+			cluster: settled().Member(0, func(m *state.Member) { m.Learner = true }).Leader(1).PDB(2),
 			blocked: []string{"ScalingUp: demo-0 | minAvailable 3",
 				"ScalingUp: learner demo-0 is in sync and is being promoted", "MovingMember: " + oneByOne("will be replaced by a new member", back, "demo-3")},
 		},
@@ -90,14 +90,14 @@ func TestRelocation_SurgeSlot(t *testing.T) {
 			cluster: settled().Retire(3), step: removed(settled(), 3, "the spec asks for 3 voters, and etcd has 4"),
 		},
 		"the surge member stays if more members are wanted by then": {
-			cluster: without(settled(), 0).Leader(1).Replicas(5).Budget(2), step: secureLearner(0),
+			cluster: without(settled(), 0).Leader(1).Replicas(5).PDB(2), step: secureLearner(0),
 		},
 		"a single member is relocated as well": {
 			cluster: outdated(withoutVolumes(1)()), step: secureLearner(1), blocked: []string{moves("demo-0")},
 			pending: trust("demo-0"),
 		},
 		"an unreachable member is removed at once if all others are healthy": {
-			cluster: three().Unreachable(1).Budget(3), step: record(1), blocked: []string{"StartingMember: demo-1", next1},
+			cluster: three().Unreachable(1).PDB(3), step: record(1), blocked: []string{"StartingMember: demo-1", next1},
 			pending: trust("demo-0, demo-1, demo-2"),
 		},
 	}.run(t)
@@ -108,7 +108,7 @@ func TestRelocation_RecordsSurgeMember(t *testing.T) {
 	const back = " will be replaced by a new member because it was a temporary extra member"
 	// voters are those in the slots, of which so many are wanted.
 	voters := func(replicas int, slots ...int) *statetest.Builder {
-		return statetest.Formed(4).Replicas(replicas).Budget(len(slots)).With(func(c *state.Cluster) {
+		return statetest.Formed(4).Replicas(replicas).PDB(len(slots)).With(func(c *state.Cluster) {
 			c.Members = slices.DeleteFunc(c.Members, func(m state.Member) bool { return !slices.Contains(slots, m.Slot) })
 			c.Etcd.Leader = c.Members[0].ID
 			for i := range c.Members {

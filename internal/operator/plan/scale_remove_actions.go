@@ -38,7 +38,7 @@ func (w *walk) remove(m state.Member, activity, why string) {
 	}
 	w.announce = w.announce || !m.Learner && m.Pod != nil && w.forbidden&membership == 0
 	if w.announce {
-		if all := w.minAvailable(); !budgeted(c, all) {
+		if all := w.minAvailable(); !pdbProtects(c, all) {
 			w.report(reasons.Wait(activity, m.Name+" will be removed because "+why).
 				Then("This continues once " + announced(all)).
 				Blocking(membership))

@@ -31,7 +31,7 @@ const threeOfFive = "the spec asks for 3 voters, and etcd has 5"
 
 func TestRemove_WaitsIfItWouldStallWrites(t *testing.T) {
 	stuck := func(rest time.Duration) *statetest.Builder {
-		return statetest.Formed(5).Replicas(3).Budget(5).Crash(4).Retire(4).Member(4, func(m *state.Member) {
+		return statetest.Formed(5).Replicas(3).PDB(5).Crash(4).Retire(4).Member(4, func(m *state.Member) {
 			m.Peer, m.PeerStuck = state.PeerInactive, rest
 		})
 	}
@@ -47,7 +47,7 @@ func TestRemove_WaitsIfItWouldStallWrites(t *testing.T) {
 
 // A removal records itself, or is recorded separately while it waits.
 func TestRemove_Recording(t *testing.T) {
-	five := statetest.Formed(5).Replicas(3).Budget(5).Crash(4)
+	five := statetest.Formed(5).Replicas(3).PDB(5).Crash(4)
 	record := steps.Retire{Name: memberAt(4), Volume: volume(five, 4)}
 	removal := steps.RemoveMember{Name: memberAt(4), ID: five.ID(4), Why: threeOfFive, Record: record}
 	if got := plan.Next(five.Build()).Step; got != removal {
@@ -60,8 +60,8 @@ func TestRemove_Recording(t *testing.T) {
 }
 
 func TestScaleDown_ChoosesVoter(t *testing.T) {
-	five := func() *statetest.Builder { return statetest.Formed(5).Replicas(3).Budget(5) }
-	six := func() *statetest.Builder { return statetest.Formed(6).Replicas(3).Budget(6) }
+	five := func() *statetest.Builder { return statetest.Formed(5).Replicas(3).PDB(5) }
+	six := func() *statetest.Builder { return statetest.Formed(6).Replicas(3).PDB(6) }
 	rows := scenarios{
 		"the highest slot, when all are healthy": {cluster: five(), step: retire(five(), 4)},
 		"the unhealthy one first":                {cluster: five().Crash(1), step: retire(five(), 1)},
@@ -128,36 +128,36 @@ func TestScaleDown_Steps(t *testing.T) {
 			cluster: three(), ensures: []steps.Step{budget(3)}, blocked: []string{observed},
 		},
 		"it waits until the disruption controller has seen that": {
-			cluster: three().Budget(3).With(func(c *state.Cluster) { c.Disruption.Observed = false }),
+			cluster: three().PDB(3).With(func(c *state.Cluster) { c.PDB.Observed = false }),
 			ensures: []steps.Step{budget(3)}, blocked: []string{observed},
 		},
 		"it waits if the PDB was lowered by someone else": {
-			cluster: three().Budget(1), ensures: []steps.Step{budget(3)}, blocked: []string{observed},
+			cluster: three().PDB(1), ensures: []steps.Step{budget(3)}, blocked: []string{observed},
 		},
 		"it waits if there is no PDB yet": {
-			cluster: three().With(func(c *state.Cluster) { c.Disruption = nil }), blocked: []string{observed},
+			cluster: three().With(func(c *state.Cluster) { c.PDB = nil }), blocked: []string{observed},
 		},
 		"it waits while another voter's Pod is terminating": {
-			cluster: statetest.Formed(5).Replicas(3).Budget(5).Terminate(1).Retire(4).
+			cluster: statetest.Formed(5).Replicas(3).PDB(5).Terminate(1).Retire(4).
 				Member(4, func(m *state.Member) { m.Pod.Ready, m.Probe = false, state.Probe{} }),
 			ensures: []steps.Step{budget(5)},
 			blocked: []string{"StartingMember: demo-1 is stopping", "ScalingDown: demo-1"},
 		},
 		"then leadership is transferred": {
-			cluster: three().Budget(3).Leader(2), step: moveLeader(three(), 2, 0), ensures: []steps.Step{budget(3)},
+			cluster: three().PDB(3).Leader(2), step: moveLeader(three(), 2, 0), ensures: []steps.Step{budget(3)},
 		},
 		"leadership goes to the voter that has applied most": {
-			cluster: three().Budget(3).Leader(2).Member(1, func(m *state.Member) { m.Probe.Applied = 101 }),
+			cluster: three().PDB(3).Leader(2).Member(1, func(m *state.Member) { m.Probe.Applied = 101 }),
 			step:    moveLeader(three(), 2, 1),
 		},
 		"then the removal is recorded": {
-			cluster: three().Budget(3), step: retire(three(), 2), ensures: []steps.Step{budget(3)},
+			cluster: three().PDB(3), step: retire(three(), 2), ensures: []steps.Step{budget(3)},
 		},
 		"then the member is removed": {
-			cluster: three().Budget(3).Retire(2), step: remove(three(), 2, oneOfThree), ensures: []steps.Step{budget(3)},
+			cluster: three().PDB(3).Retire(2), step: remove(three(), 2, oneOfThree), ensures: []steps.Step{budget(3)},
 		},
 		"not while it leads again": {
-			cluster: three().Budget(3).Retire(2).Leader(2), step: moveLeader(three(), 2, 0),
+			cluster: three().PDB(3).Retire(2).Leader(2), step: moveLeader(three(), 2, 0),
 		},
 		"then its volume is retired, and the PDB stays raised": {
 			cluster: statetest.Formed(2).Replicas(1).Leftover(2, false), ensures: []steps.Step{budget(3)},
@@ -170,11 +170,11 @@ func TestScaleDown_Steps(t *testing.T) {
 			blocked: []string{"ScalingDown: demo-2 is being removed"},
 		},
 		"it waits for one that was just started, and would have to be removed first": {
-			cluster: arrives(three().Budget(3), 0, 20*time.Second), wake: 40 * time.Second,
+			cluster: arrives(three().PDB(3), 0, 20*time.Second), wake: 40 * time.Second,
 			blocked: []string{"StartingMember: demo-0 is not running yet", "ScalingDown: the spec asks for 1 voter, and etcd has 3. demo-0 is starting"},
 		},
 		"it waits until a voter that is needed for a majority has heard of the new leader": {
-			cluster: misled(three().Budget(3).Retire(2), 1).Leader(0).Member(1, func(m *state.Member) { m.Probe.Leader = 0 }),
+			cluster: misled(three().PDB(3).Retire(2), 1).Leader(0).Member(1, func(m *state.Member) { m.Probe.Leader = 0 }),
 			wake:    500 * time.Millisecond, blocked: []string{"StartingMember: demo-1 is not following", "ScalingDown: the spec asks for 1 voter, and etcd has 3. demo-1 is not following the leader yet"},
 		},
 		"while its Pod terminates, the next removal is announced with a PDB that counts both": {
@@ -182,11 +182,11 @@ func TestScaleDown_Steps(t *testing.T) {
 			blocked: []string{"ScalingDown: demo-2 is being removed", announced},
 		},
 		"the next removal begins once that PDB is observed": {
-			cluster: statetest.Formed(2).Replicas(1).Leftover(2, true).With(terminateLeftovers).Budget(3),
+			cluster: statetest.Formed(2).Replicas(1).Leftover(2, true).With(terminateLeftovers).PDB(3),
 			ensures: []steps.Step{budget(3)}, step: retire(statetest.Formed(2), 1), blocked: []string{"ScalingDown: demo-2 is being removed"},
 		},
 		"the next removal does not wait for the previous volume to be deleted": {
-			cluster: statetest.Formed(2).Replicas(1).LeftoverVolume(2, true).Budget(2), step: retire(statetest.Formed(2), 1),
+			cluster: statetest.Formed(2).Replicas(1).LeftoverVolume(2, true).PDB(2), step: retire(statetest.Formed(2), 1),
 			ensures: []steps.Step{budget(2)},
 		},
 		"finally one member is left without a PDB, and the volumes are deleted": {
@@ -203,14 +203,14 @@ func terminateLeftovers(c *state.Cluster) {
 }
 
 func TestRemove_RefusedOrWithdrawn(t *testing.T) {
-	five := func() *statetest.Builder { return statetest.Formed(5).Replicas(3).Budget(5) }
-	ephemeral := func() *statetest.Builder { return statetest.Ephemeral(5).Replicas(3).Budget(5) }
+	five := func() *statetest.Builder { return statetest.Formed(5).Replicas(3).PDB(5) }
+	ephemeral := func() *statetest.Builder { return statetest.Ephemeral(5).Replicas(3).PDB(5) }
 	resume := func(b *statetest.Builder, slot int) steps.Step {
 		return steps.Resume{Name: memberAt(slot), Volume: volume(b, slot)}
 	}
 	scenarios{
 		"a healthy voter is not removed when the others are no majority": {
-			cluster: statetest.Formed(2).Replicas(1).Budget(2).Member(0, func(m *state.Member) { m.Volume.Started = false }).
+			cluster: statetest.Formed(2).Replicas(1).PDB(2).Member(0, func(m *state.Member) { m.Volume.Started = false }).
 				Member(1, func(m *state.Member) { m.Volume.Started = false }).NotServing(),
 			blocked: []string{
 				"QuorumLost: the cluster has no quorum: demo-0 has just started (demo-1 too)", "StartingMember: demo-0 has just started (demo-1 too)",

@@ -53,12 +53,12 @@ func inMemory(s *v1alpha1.EtcdClusterSpec) {
 // A version edit reaches members on volumes by a new Pod, which brings the flags; a Pod that holds the data stays.
 func TestLog_BoundedByNextVersionEdit(t *testing.T) {
 	edit := func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To("3.6.17") }
-	onVolumes := statetest.Formed(3).Volumes("8Gi").Budget(3).FormerLog(0, 1, 2).Spec(edit)
+	onVolumes := statetest.Formed(3).Volumes("8Gi").PDB(3).FormerLog(0, 1, 2).Spec(edit)
 	restart, ok := plan.Next(onVolumes.Build()).Step.(steps.DeletePod)
 	if !ok || restart.Name != memberAt(2) {
 		t.Errorf("on volumes the step is %v, want that the Pod of demo-2 is created again", restart)
 	}
-	step := plan.Next(statetest.Ephemeral(3).Budget(3).FormerLog(0, 1, 2).Spec(edit).Build()).Step
+	step := plan.Next(statetest.Ephemeral(3).PDB(3).FormerLog(0, 1, 2).Spec(edit).Build()).Step
 	if _, patches := step.(steps.PatchPod); !patches {
 		t.Errorf("with ephemeral storage the step is %v, want that a Pod is patched", step)
 	}

@@ -44,7 +44,7 @@ func TestNoSpace_Repair(t *testing.T) {
 	disarm := steps.DisarmAlarm{Type: "NOSPACE", Member: three().ID(1)}
 	const accepts = "Alarm: demo-1 has reached its quota, so etcd is rejecting writes. "
 	larger := func(b *statetest.Builder) *statetest.Builder {
-		return b.Grown("16Gi", 0, 1, 2).Spec(sizeOf("16Gi")).Budget(3)
+		return b.Grown("16Gi", 0, 1, 2).Spec(sizeOf("16Gi")).PDB(3)
 	}
 	failing := func(b *statetest.Builder) *statetest.Builder {
 		return b.Spec(sizeOf("16Gi")).Request("16Gi", 0, 1, 2).Member(2, func(m *state.Member) { m.Volume.Growth.Failed = true })
@@ -73,7 +73,7 @@ func TestNoSpace_Repair(t *testing.T) {
 			},
 		},
 		"a new member takes the place of a lost one": {
-			cluster: larger(filled()).With(func(c *state.Cluster) { c.Members = c.Members[:2] }).Budget(2), step: addLearner(2),
+			cluster: larger(filled()).With(func(c *state.Cluster) { c.Members = c.Members[:2] }).PDB(2), step: addLearner(2),
 			blocked: []string{
 				"Alarm: 1 of 2", accepts, "VolumeGrowing: 1 of 2",
 				"VolumeGrowing: demo-1 will be restarted because its volume was expanded, which raises its quota; then demo-0",
@@ -81,7 +81,7 @@ func TestNoSpace_Repair(t *testing.T) {
 		},
 		"a learner is promoted once the others are below the quota": {
 			cluster: three().Database("1Gi", "1Gi", 0, 1, 2).Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).Volumes("8Gi").
-				Database("3276Mi", "1Gi", 3).Member(3, func(m *state.Member) { m.Pod.Voter = true }).Budget(3),
+				Database("3276Mi", "1Gi", 3).Member(3, func(m *state.Member) { m.Pod.Voter = true }).PDB(3),
 			step: steps.Promote{Name: memberAt(3), ID: statetest.Formed(3).Learner(3).ID(3), PodUID: podUID(3)},
 			blocked: []string{
 				accepts + "Learner demo-3 will be defragmented once it is promoted", "ScalingUp: learner demo-3 is in sync and is being promoted",
@@ -106,7 +106,7 @@ func TestNoSpace_Repair(t *testing.T) {
 			blocked: []string{accepts + "Members are being defragmented one at a time: demo-0"},
 		},
 		"also to one whose removal is no longer wanted, when there is no other": {
-			cluster: statetest.Formed(2).Replicas(3).Volumes("8Gi").Database("3276Mi", "1Gi", 0).NoSpace(0).Retire(1).Budget(2),
+			cluster: statetest.Formed(2).Replicas(3).Volumes("8Gi").Database("3276Mi", "1Gi", 0).NoSpace(0).Retire(1).PDB(2),
 			step:    transferLeadership(three(), 0, 1),
 			blocked: []string{
 				"Alarm: demo-0 has reached its quota, so etcd is rejecting writes. Members are being defragmented one at a",

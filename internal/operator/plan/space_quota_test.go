@@ -22,13 +22,13 @@ func quotaOf(size string) func(*v1alpha1.EtcdClusterSpec) {
 
 func TestQuota_Edit(t *testing.T) {
 	// The quota of 8Gi is 3276 MiB. demo-0 leads.
-	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi").Budget(3) }
+	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi").PDB(3) }
 	holds := func(quota, why string) string {
 		return "the new quota of " + quota + ", and with it the change to etcd, is on hold: " + why
 	}
 	left := "RollingOut: demo-2 will be restarted because spec.etcd changed; then demo-0, demo-1"
 	large := func() *statetest.Builder {
-		b := statetest.Formed(3).Spec(quotaOf("12Gi")).Volumes("20Gi").Budget(3).Database("10Gi", "9Gi", 0, 1, 2)
+		b := statetest.Formed(3).Spec(quotaOf("12Gi")).Volumes("20Gi").PDB(3).Database("10Gi", "9Gi", 0, 1, 2)
 		return b.Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Etcd = nil })
 	}
 	scenarios{
@@ -100,7 +100,7 @@ func TestQuota_Edit(t *testing.T) {
 
 // A restarted member must not get a quota that stops the writes of the whole cluster.
 func TestQuota_OnHoldForStartingMember(t *testing.T) {
-	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi").Budget(3) }
+	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi").PDB(3) }
 	for name, row := range map[string]struct {
 		cluster *statetest.Builder
 		want    int64
@@ -122,7 +122,7 @@ func TestQuota_OnHoldForStartingMember(t *testing.T) {
 }
 
 func TestQuota_AppliedAfterHold(t *testing.T) {
-	c := statetest.Formed(3).Spec(quotaOf("2Gi")).Volumes("8Gi").Budget(3).Member(1, func(m *state.Member) { m.Pod.Quota = 8 * gib })
+	c := statetest.Formed(3).Spec(quotaOf("2Gi")).Volumes("8Gi").PDB(3).Member(1, func(m *state.Member) { m.Pod.Quota = 8 * gib })
 	scenarios{"": {
 		cluster: c, step: steps.DeletePod{Name: memberAt(1), UID: podUID(1), Why: "it must load the quota from the spec"},
 		blocked: []string{"RollingOut: demo-1 will be restarted because it must load the quota from the spec"},

@@ -217,14 +217,14 @@ func TestVolumeGrowth_Reporting(t *testing.T) {
 			},
 		},
 		"Pods whose quota does not follow the volumes yet are restarted": {
-			cluster: three().Grown("16Gi", 0, 1, 2).Spec(sizeOf("16Gi")).Budget(3),
+			cluster: three().Grown("16Gi", 0, 1, 2).Spec(sizeOf("16Gi")).PDB(3),
 			step: steps.DeletePod{
 				Name: "demo-2", UID: podUID(2), Why: "its volume was expanded, which raises its quota",
 			},
 			blocked: []string{"VolumeGrowing: demo-2 will be restarted because its volume was expanded, which raises its quota; then"},
 		},
 		"not while a volume has yet to grow": {
-			cluster: three().Grown("16Gi", 0, 1).Request("16Gi", 2).Spec(sizeOf("16Gi")).Budget(3),
+			cluster: three().Grown("16Gi", 0, 1).Request("16Gi", 2).Spec(sizeOf("16Gi")).PDB(3),
 			blocked: []string{"VolumeGrowing: Kubernetes is expanding volumes:"},
 		},
 		"not for a larger quota of the same volumes, by another default rule": {

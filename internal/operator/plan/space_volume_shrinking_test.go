@@ -14,7 +14,7 @@ func TestVolumeShrinking_Relocation(t *testing.T) {
 	const why = "its volume is 8Gi and storage.size asks for 4Gi"
 	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi").Spec(sizeOf("4Gi")) }
 	four := func() *statetest.Builder {
-		b := statetest.Formed(4).Replicas(3).Volumes("8Gi").Spec(sizeOf("4Gi")).Grown("4Gi", 3).Budget(4)
+		b := statetest.Formed(4).Replicas(3).Volumes("8Gi").Spec(sizeOf("4Gi")).Grown("4Gi", 3).PDB(4)
 		return b.Member(3, func(m *state.Member) { m.Volume.Surge, m.Pod.Args = true, b.Args(3, m.ID, m.Pod.Version) })
 	}
 	before := resumed(3, 1)

@@ -17,13 +17,13 @@ func TestRestarted_MatchesNextLaunch(t *testing.T) {
 	version := func(s *v1alpha1.EtcdClusterSpec) { s.Version = new("3.6.17") }
 	otherFlags := func(m *state.Member) { m.Pod.Args = m.Pod.Args[1:] }
 	for name, cluster := range map[string]func() *statetest.Builder{
-		"another template": func() *statetest.Builder { return statetest.Formed(3).Outdate(0, 1, 2).Budget(3) },
+		"another template": func() *statetest.Builder { return statetest.Formed(3).Outdate(0, 1, 2).PDB(3) },
 		"another version with other flags": func() *statetest.Builder {
-			return statetest.Formed(3).Spec(version).Budget(3).Member(2, otherFlags)
+			return statetest.Formed(3).Spec(version).PDB(3).Member(2, otherFlags)
 		},
-		"another CA": func() *statetest.Builder { return outdated(formed(3)()).Budget(3) },
+		"another CA": func() *statetest.Builder { return outdated(formed(3)()).PDB(3) },
 		"a large database": func() *statetest.Builder {
-			return statetest.Formed(3).Outdate(0, 1, 2).Budget(3).Database("3Gi", "3Gi", 0, 1, 2)
+			return statetest.Formed(3).Outdate(0, 1, 2).PDB(3).Database("3Gi", "3Gi", 0, 1, 2)
 		},
 		"a single member": func() *statetest.Builder { return statetest.Formed(1).Replicas(1).Outdate(0) },
 	} {

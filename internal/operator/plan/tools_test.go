@@ -34,7 +34,7 @@ func (rows nextSteps) run(t *testing.T) {
 func TestRollout_FallsBackToNewPod(t *testing.T) {
 	const release = "3.6.99"
 	edited := func(b *statetest.Builder) *statetest.Builder {
-		return b.Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Version = new(release) }).Budget(3)
+		return b.Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Version = new(release) }).PDB(3)
 	}
 	refused := func(image string) func(*state.Member) { return func(m *state.Member) { m.Pod.ImageRefused = image } }
 	wanted := member.DefaultImageRepository + ":v" + release

@@ -27,7 +27,7 @@ func established(version string) func(*state.Cluster) {
 func TestDowngrade(t *testing.T) {
 	// at37 is a cluster that completed its upgrade and is wanted at 3.6 again.
 	at37 := func() *statetest.Builder {
-		return statetest.Formed(3).RunVersion("3.7.3", 0, 1, 2).Spec(version("3.6.16")).Budget(3).With(established("3.7.3")).
+		return statetest.Formed(3).RunVersion("3.7.3", 0, 1, 2).Spec(version("3.6.16")).PDB(3).With(established("3.7.3")).
 			ClusterVersion("3.7").With(told("", "3.7"))
 	}
 	enabled := func() *statetest.Builder { return at37().ClusterVersion("3.6").With(told("3.6", "3.6")) }
@@ -116,7 +116,7 @@ func with(l steps.Launch, v string) steps.Launch {
 func TestUpgradeTo37_SnapshotsLogsOf35(t *testing.T) {
 	// old is a cluster whose logs may hold what 3.5 wrote.
 	old := func() *statetest.Builder {
-		return statetest.Formed(3).ClusterVersion("3.6").Spec(version("3.7.3")).Budget(3).With(told("", "3.6")).
+		return statetest.Formed(3).ClusterVersion("3.6").Spec(version("3.7.3")).PDB(3).With(told("", "3.6")).
 			With(func(c *state.Cluster) { c.Latch.LogSince = "3.5" })
 	}
 	ids := func(slots ...int) []uint64 {

@@ -12,7 +12,7 @@ import (
 
 func TestUpgrade(t *testing.T) {
 	to := func() *statetest.Builder {
-		return statetest.Formed(3).ClusterVersion("3.6").Spec(version("3.7.3")).Budget(3)
+		return statetest.Formed(3).ClusterVersion("3.6").Spec(version("3.7.3")).PDB(3)
 	}
 	const refused = "VersionRefused: version 3.7.3 is refused: "
 	left := func(who string) string {
@@ -71,7 +71,7 @@ func TestUpgrade(t *testing.T) {
 			blocked: []string{"StartingMember: demo-2 | CrashLoopBackOff", "Upgrading: 3.7.3 | CrashLoopBackOff"},
 		},
 		"with other flags creates a new Pod, and records the version first": {
-			cluster: statetest.Formed(3).RunVersion("3.5.35", 0, 1, 2).ClusterVersion("3.5").Spec(version("3.6.16")).Budget(3),
+			cluster: statetest.Formed(3).RunVersion("3.5.35", 0, 1, 2).ClusterVersion("3.5").Spec(version("3.6.16")).PDB(3),
 			step: steps.DeletePod{
 				Name: "demo-2", UID: podUID(2), Why: "etcd 3.6.16 replaces 3.5.35", Volume: volume(to(), 2), Version: "3.6.16",
 			},
@@ -105,7 +105,7 @@ func TestUpgrade_StartsVersionRecordedOnVolume(t *testing.T) {
 func TestUpgrade_Revert(t *testing.T) {
 	// mixed is a cluster in the middle of an upgrade that is no longer wanted.
 	mixed := func() *statetest.Builder {
-		return statetest.Formed(3).ClusterVersion("3.6").RunVersion("3.7.3", 2).Spec(version("3.6.16")).Budget(3)
+		return statetest.Formed(3).ClusterVersion("3.6").RunVersion("3.7.3", 2).Spec(version("3.6.16")).PDB(3)
 	}
 	const why = "etcd 3.6.16 replaces 3.7.3"
 	remade := steps.DeletePod{
@@ -153,7 +153,7 @@ func TestUpgrade_RecordedWhenComplete(t *testing.T) {
 		return statetest.Formed(3).Spec(version("3.7.3")).RunVersion("3.7.3", 0, 1, 2)
 	}
 	at36 := func() *statetest.Builder {
-		return statetest.Formed(3).With(established("3.5.35")).With(told("", "3.6")).ClusterVersion("3.6").Budget(3)
+		return statetest.Formed(3).With(established("3.5.35")).With(told("", "3.6")).ClusterVersion("3.6").PDB(3)
 	}
 	recorded := steps.RecordVersion{Version: "3.7.3"}
 	scenarios{
@@ -164,7 +164,7 @@ func TestUpgrade_RecordedWhenComplete(t *testing.T) {
 			ensures: []steps.Step{steps.RecordVersion{Version: "3.6.17"}},
 		},
 		"not while a member lacks it": {
-			cluster: statetest.Formed(3).Spec(version("3.6.17")).RunVersion("3.6.17", 1, 2).Budget(3),
+			cluster: statetest.Formed(3).Spec(version("3.6.17")).RunVersion("3.6.17", 1, 2).PDB(3),
 			absent:  []steps.Step{recorded}, step: steps.MoveLeader{
 				From: "demo-0", To: "demo-1", FromID: all().ID(0), ToID: all().ID(1),
 			}, blocked: []string{"RollingOut: demo-0 | 3.6.17 | 3.6.16"},

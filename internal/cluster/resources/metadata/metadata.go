@@ -38,18 +38,18 @@ const (
 
 // Values of ComponentLabel.
 const (
-	ComponentMember           = "member"
-	ComponentVolume           = "volume"
-	ComponentLatch            = "latch"
-	ComponentPeerService      = "peer-service"
-	ComponentClientService    = "client-service"
-	ComponentAliasService     = "alias-service"
-	ComponentMemberService    = "member-service"
-	ComponentDisruptionBudget = "disruption-budget"
-	ComponentCA               = "certificate-authority"
-	ComponentCertificate      = "certificate"
-	ComponentTrust            = "trust"
-	ComponentNetworkPolicy    = "network-policy"
+	ComponentMember        = "member"
+	ComponentVolume        = "volume"
+	ComponentLatch         = "latch"
+	ComponentPeerService   = "peer-service"
+	ComponentClientService = "client-service"
+	ComponentAliasService  = "alias-service"
+	ComponentMemberService = "member-service"
+	ComponentPDB           = "disruption-budget"
+	ComponentCA            = "certificate-authority"
+	ComponentCertificate   = "certificate"
+	ComponentTrust         = "trust"
+	ComponentNetworkPolicy = "network-policy"
 	// ComponentInspection and ComponentSalvage mark Pods that read the members' volumes after a quorum loss, and
 	// ComponentRecovery marks the recovery ConfigMaps.
 	ComponentInspection = "inspection"

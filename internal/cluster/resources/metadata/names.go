@@ -76,8 +76,8 @@ func ClientServiceName(cluster string) string { return cluster + "-client" }
 // (k8s.io/endpointslice/util, ShouldSetHostname).
 func MemberServiceName(cluster string, slot int) string { return MemberName(cluster, slot) }
 
-// DisruptionBudgetName is the name of the PodDisruptionBudget.
-func DisruptionBudgetName(cluster string) string { return cluster }
+// PDBName is the name of the PodDisruptionBudget.
+func PDBName(cluster string) string { return cluster }
 
 // PeerHost is the DNS name by which peers reach a member. It omits the cluster domain, which the resolver's search path
 // adds, so the name is valid in every Kubernetes cluster.

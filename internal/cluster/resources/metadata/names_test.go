@@ -18,7 +18,7 @@ func TestNamesOfAMember(t *testing.T) {
 		{"peer Service", metadata.PeerServiceName("demo"), "demo-peers"},
 		{"client Service", metadata.ClientServiceName("demo"), "demo-client"},
 		{"member Service", metadata.MemberServiceName("demo", 2), "demo-2"},
-		{"disruption budget", metadata.DisruptionBudgetName("demo"), "demo"},
+		{"disruption budget", metadata.PDBName("demo"), "demo"},
 		{"peer host", metadata.PeerHost("shop", "demo", 0), "demo-0.demo-peers.shop.svc"},
 		{"peer URL", metadata.PeerURL(spectest.Cluster(), 0), "https://demo-0.demo-peers.shop.svc:2380"},
 		{"client URL", metadata.ClientURL(spectest.Cluster(), 0), "https://demo-0.shop.svc:2379"},

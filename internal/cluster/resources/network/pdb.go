@@ -9,16 +9,16 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
-// DisruptionBudget protects minAvailable voters from eviction. The number is an integer, because a percentage or
+// PDB protects minAvailable voters from eviction. The number is an integer, because a percentage or
 // maxUnavailable requires a scale subresource on the Pods' controller. IfHealthyBudget keeps an unhealthy voter in
 // place while the budget is not met: after a quorum loss, its disk may be the one that is needed.
-func DisruptionBudget(c *v1alpha1.EtcdCluster, minAvailable int) *policyv1.PodDisruptionBudget {
+func PDB(c *v1alpha1.EtcdCluster, minAvailable int) *policyv1.PodDisruptionBudget {
 	pdb := &policyv1.PodDisruptionBudget{
 		TypeMeta: metav1.TypeMeta{APIVersion: "policy/v1", Kind: "PodDisruptionBudget"},
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: c.Namespace,
-			Name:      metadata.DisruptionBudgetName(c.Name),
-			Labels:    metadata.ReplaceableLabels(c.Name, metadata.ComponentDisruptionBudget),
+			Name:      metadata.PDBName(c.Name),
+			Labels:    metadata.ReplaceableLabels(c.Name, metadata.ComponentPDB),
 		},
 		Spec: policyv1.PodDisruptionBudgetSpec{
 			MinAvailable:               new(intstr.FromInt32(int32(minAvailable))),

@@ -11,7 +11,7 @@ import (
 
 // A member that catches up is not ready. With AlwaysAllow a drain could take it although the majority needs it.
 func TestPDB_UnhealthyPodEvictionPolicy(t *testing.T) {
-	got := ptr.Deref(DisruptionBudget(spectest.Cluster(), 2).Spec.UnhealthyPodEvictionPolicy, "")
+	got := ptr.Deref(PDB(spectest.Cluster(), 2).Spec.UnhealthyPodEvictionPolicy, "")
 	if got != policyv1.IfHealthyBudget {
 		t.Errorf("the eviction policy for unhealthy Pods is %q, want %q", got, policyv1.IfHealthyBudget)
 	}

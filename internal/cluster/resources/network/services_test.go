@@ -26,7 +26,7 @@ func TestServiceObjects(t *testing.T) {
 		}
 	})))
 	spectest.Golden(t, "service-member", MemberService(spectest.Cluster(), 1))
-	spectest.Golden(t, "disruption-budget", DisruptionBudget(spectest.Cluster(), 2))
+	spectest.Golden(t, "disruption-budget", PDB(spectest.Cluster(), 2))
 }
 
 func TestSelectors(t *testing.T) {
@@ -42,7 +42,7 @@ func TestSelectors(t *testing.T) {
 		"voter of demo-1":   pod(prefixed, 1, true),
 		"learner of demo-1": pod(prefixed, 0, false),
 	}
-	pdb, err := metav1.LabelSelectorAsSelector(DisruptionBudget(c, 2).Spec.Selector)
+	pdb, err := metav1.LabelSelectorAsSelector(PDB(c, 2).Spec.Selector)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -82,7 +82,7 @@ func TestNames_UniqueAcrossClusters(t *testing.T) {
 			"Service " + metadata.PeerServiceName(name):                             "peers",
 			"Service " + metadata.ClientServiceName(name):                           "client",
 			"ConfigMap " + metadata.LatchName(name):                                 "latch",
-			"PodDisruptionBudget " + metadata.DisruptionBudgetName(name):            "budget",
+			"PodDisruptionBudget " + metadata.PDBName(name):                         "budget",
 			"Pod " + metadata.MemberName(name, 0):                                   "Pod 0",
 			"Pod " + metadata.MemberName(name, 1):                                   "Pod 1",
 			"Service " + metadata.MemberServiceName(name, 0):                        "Service 0",
@@ -101,7 +101,7 @@ func TestNames_UniqueAcrossClusters(t *testing.T) {
 
 func TestServicesAndPDB_AlwaysOwned(t *testing.T) {
 	c := spectest.Cluster(spectest.Reclaim(v1alpha1.ReclaimRetain))
-	for _, obj := range []metav1.Object{PeerService(c), ClientService(c), MemberService(c, 0), DisruptionBudget(c, 2)} {
+	for _, obj := range []metav1.Object{PeerService(c), ClientService(c), MemberService(c, 0), PDB(c, 2)} {
 		if owner := metav1.GetControllerOf(obj); owner == nil || owner.UID != spectest.UID {
 			t.Errorf("%s has the owners %v", obj.GetName(), obj.GetOwnerReferences())
 		}

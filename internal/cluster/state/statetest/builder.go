@@ -84,7 +84,7 @@ func Formed(voters int) *Builder {
 	}
 	b.c.Latch.Formed = true
 	if voters > 1 {
-		b.Budget(quorum.Majority(voters))
+		b.PDB(quorum.Majority(voters))
 	}
 	return b
 }
@@ -135,9 +135,9 @@ func (b *Builder) Replicas(n int) *Builder {
 	return b
 }
 
-// Budget is the PodDisruptionBudget as the disruption controller has observed it.
-func (b *Builder) Budget(minAvailable int) *Builder {
-	b.c.Disruption = &state.DisruptionBudget{MinAvailable: minAvailable, Observed: true}
+// PDB is the PodDisruptionBudget as the disruption controller has observed it.
+func (b *Builder) PDB(minAvailable int) *Builder {
+	b.c.PDB = &state.PDB{MinAvailable: minAvailable, Observed: true}
 	return b
 }
 

@@ -21,7 +21,7 @@ import (
 func (w *world) minAvailable() int {
 	w.t.Helper()
 	var budget policyv1.PodDisruptionBudget
-	key := client.ObjectKey{Namespace: "shop", Name: metadata.DisruptionBudgetName("demo")}
+	key := client.ObjectKey{Namespace: "shop", Name: metadata.PDBName("demo")}
 	if err := w.api.Get(w.t.Context(), key, &budget); err != nil {
 		w.t.Fatal(err)
 	}
@@ -47,7 +47,7 @@ func TestApplyPDB_CountsLivePods(t *testing.T) {
 			c, trust := w.kept.Cluster, w.kept.Trust().Name
 			w.create(podOf(c, 1, trust), podOf(c, 2, trust))
 			if tt.before > 0 {
-				w.create(network.DisruptionBudget(c, tt.before))
+				w.create(network.PDB(c, tt.before))
 			}
 			if err := w.do(w.observe(), steps.ApplyDisruptionBudget{MinAvailable: tt.planned}); err != nil {
 				t.Fatal(err)
@@ -77,7 +77,7 @@ func TestApplyPDB_LearnerDownDuringPromotion(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, managed(t))
-			w.create(network.DisruptionBudget(w.kept.Cluster, 3))
+			w.create(network.PDB(w.kept.Cluster, 3))
 			c := w.observe()
 			c.Etcd.Listed, c.Members = true, nil
 			latch := records.NewLatch(w.kept.Cluster, 1, "token-1", 5, statetest.Version)

@@ -18,19 +18,19 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// applyDisruptionBudget keeps the budget, or deletes it.
-func applyDisruptionBudget(
+// applyPDB keeps the budget, or deletes it.
+func applyPDB(
 	ctx context.Context, w *writer, c *state.Cluster, s steps.ApplyDisruptionBudget,
 ) error {
 	seen := &policyv1.PodDisruptionBudget{}
 	if s.MinAvailable == 0 {
-		return w.removeOwn(ctx, metadata.DisruptionBudgetName(w.cluster.Name), seen)
+		return w.removeOwn(ctx, metadata.PDBName(w.cluster.Name), seen)
 	}
 	minAvailable, err := w.minAvailable(ctx, c, s.MinAvailable)
 	if err != nil {
 		return err
 	}
-	d := network.DisruptionBudget(w.cluster, minAvailable)
+	d := network.PDB(w.cluster, minAvailable)
 	return w.apply(ctx, kept{
 		desired: d, seen: seen,
 		same: func() bool { return equality.Semantic.DeepEqual(d.Spec, seen.Spec) },
@@ -42,7 +42,7 @@ func applyDisruptionBudget(
 // read live: an eviction also counts the Pod of a removed voter, which a cache that is behind may not show.
 func (w *writer) minAvailable(ctx context.Context, c *state.Cluster, planned int) (int, error) {
 	var seen policyv1.PodDisruptionBudget
-	err := w.Get(ctx, clientKey(w.cluster.Namespace, metadata.DisruptionBudgetName(w.cluster.Name)), &seen)
+	err := w.Get(ctx, clientKey(w.cluster.Namespace, metadata.PDBName(w.cluster.Name)), &seen)
 	if client.IgnoreNotFound(err) != nil {
 		return 0, fmt.Errorf("read the PodDisruptionBudget: %w", err)
 	}
