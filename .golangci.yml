@@ -49,7 +49,7 @@ linters:
             - "**/internal/cluster/state/**"
             - "**/internal/cluster/resources/**"
             - "**/internal/cluster/reasons/**"
-            - "**/internal/cluster/rights/**"
+            - "**/internal/cluster/permissions/**"
             - "**/internal/plugin/view/**"
             - "**/internal/plugin/importer/**"
           deny:
@@ -176,14 +176,14 @@ linters:
     rules:
       - path-except: ^api/
         linters: [kubeapilinter]
-      - path-except: ^internal/(operator/(plan|status)|cluster/(quorum|state|resources|reasons|rights)|plugin/(view|importer))/
+      - path-except: ^internal/(operator/(plan|status)|cluster/(quorum|state|resources|reasons|permissions)|plugin/(view|importer))/
         linters: [forbidigo]
       # The dashboards use Grafana's classic JSON model, which older releases of Grafana can import too.
       - path: ^hack/tools/dashboards/
         linters: [staticcheck]
         text: "SA1019: .*DashboardBuilder is deprecated"
       # Tests may read golden files.
-      - path: ^internal/(operator/(plan|status)|cluster/(quorum|state|resources|reasons|rights)|plugin/(view|importer))/.*_test\.go$
+      - path: ^internal/(operator/(plan|status)|cluster/(quorum|state|resources|reasons|permissions)|plugin/(view|importer))/.*_test\.go$
         linters: [depguard, forbidigo]
       # A table of cases is long without being complicated; the API's markers cannot be broken into lines.
       # Sentences as names make long lines.

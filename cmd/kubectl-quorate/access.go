@@ -14,10 +14,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plugin/gather"
 )
@@ -56,14 +56,15 @@ func (p *plugin) reach(ctx context.Context, name, member string) (*access, error
 		return p.source.Credentials(ctx, p.key(name))
 	})
 	if err == nil {
-		a.hint = noRightsHint(a.cluster, os.Getenv)
+		a.hint = noPermissionsHint(a.cluster, os.Getenv)
 	}
 	return a, err
 }
 
-// noRightsHint says how to get access if the client Secret grants none and the environment names no etcd user.
-func noRightsHint(c *v1alpha1.EtcdCluster, environment func(string) string) string {
-	if user, _ := userOf(environment); user != "" || !rights.HasAuthentication(c) || rights.ClientHasAllRights(c) {
+// noPermissionsHint says how to get access if the client Secret grants none and the environment names no etcd user.
+func noPermissionsHint(c *v1alpha1.EtcdCluster, environment func(string) string) string {
+	if user, _ := userOf(environment); user != "" || !permissions.HasAuthentication(c) ||
+		permissions.ClientHasAllPermissions(c) {
 		return ""
 	}
 	return fmt.Sprintf("Secret %s has no permissions (access.clientSecret: NoRights). Use kubectl quorate env --user "+

@@ -64,14 +64,14 @@ func TestPermissionsHint_ClientSecretWithoutAccess(t *testing.T) {
 	c := &v1alpha1.EtcdCluster{}
 	c.Namespace, c.Name, c.Status.Authentication = "shop", "demo", new(v1alpha1.AuthenticationEnabled)
 	unset := func(string) string { return "" }
-	if hint := noRightsHint(c, unset); hint != "" {
+	if hint := noPermissionsHint(c, unset); hint != "" {
 		t.Errorf("with full access: %s", hint)
 	}
 	c.Spec.Access = &v1alpha1.AccessSpec{ClientSecret: new(v1alpha1.ClientSecretNoRights)}
-	if hint := noRightsHint(c, unset); !strings.Contains(hint, "kubectl -n shop get secret demo-root-user") {
+	if hint := noPermissionsHint(c, unset); !strings.Contains(hint, "kubectl -n shop get secret demo-root-user") {
 		t.Errorf("without access: %q", hint)
 	}
-	if hint := noRightsHint(c, func(string) string { return "root" }); hint != "" {
+	if hint := noPermissionsHint(c, func(string) string { return "root" }); hint != "" {
 		t.Errorf("with a user in the environment: %s", hint)
 	}
 }

@@ -15,9 +15,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/plugin/importer"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
@@ -147,7 +147,7 @@ func (a *adopter) warnings(t v1alpha1.TakeOverStatus) []string {
 		"The source's clients use http, which %s rejects unless you set tls.plainClients.", c.Name)
 	warn(tls && metadata.TLSMode(c) == v1alpha1.TLSManaged, "%s has its own CA, so clients fail until they use the "+
 		"files in Secret %s.", c.Name, certs.ClientSecretName(c.Name))
-	warn(!tls && !rights.WantsAuthentication(c) && c.Spec.NetworkPolicy == nil, "%s", importer.OpenWarning)
+	warn(!tls && !permissions.WantsAuthentication(c) && c.Spec.NetworkPolicy == nil, "%s", importer.OpenWarning)
 	for _, name := range a.old.others {
 		warn(true, "Service %s also leads to the source, but is not switched unless it is in clientService.aliases.", name)
 	}

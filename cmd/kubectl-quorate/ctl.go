@@ -11,9 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
-	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
 const (
@@ -166,7 +166,7 @@ func (p *plugin) ctlInPod(ctx context.Context, name, memberName string, args []s
 	fmt.Fprintf(p.err, "running etcdctl in Pod %s\n", pods[0].Name)
 	status, err := p.source.Exec(ctx, &pods[0], member.EtcdContainer, append(command, args...), nil, p.out, p.err)
 	if err == nil && status != 0 {
-		if rights.HasAuthentication(cluster) {
+		if permissions.HasAuthentication(cluster) {
 			// Not added here: Kubernetes writes the arguments of a command into its audit log.
 			fmt.Fprintf(p.err, "With authentication enabled, etcdctl in a Pod has no permissions. Install etcdctl "+
 				"locally, or add --user=root:PASSWORD from Secret %s. If you created root yourself, use your own password.\n",

@@ -49,12 +49,12 @@ func TestAzure(t *testing.T) {
 		storetest.KeepsPromises(t, store.Within(keyed, "key"), partBytes)
 	})
 	t.Run("a SAS token grants access", func(t *testing.T) {
-		permissions := sas.ContainerPermissions{List: true, Read: true, Write: true, Delete: true}
+		granted := sas.ContainerPermissions{List: true, Read: true, Write: true, Delete: true}
 		client, err := keyed.client.get()
 		if err != nil {
 			t.Fatal(err)
 		}
-		address, err := client.GetSASURL(permissions, time.Now().Add(time.Hour), nil)
+		address, err := client.GetSASURL(granted, time.Now().Add(time.Hour), nil)
 		if err != nil {
 			t.Fatal(err)
 		}

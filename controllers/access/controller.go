@@ -17,10 +17,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/memory"
@@ -40,8 +40,8 @@ var errChanged = errors.New("the cluster has changed")
 
 // Etcd is a connection to a member; see etcd.Users.
 type Etcd interface {
-	Read(ctx context.Context, known *rights.Store) (*rights.Store, error)
-	Do(context.Context, rights.Change) error
+	Read(ctx context.Context, known *permissions.Store) (*permissions.Store, error)
+	Do(context.Context, permissions.Change) error
 	Close()
 }
 
@@ -58,7 +58,7 @@ type Reconciler struct {
 	WakeCluster func(key string)
 	WakeUser    func(context.Context, client.ObjectKey)
 
-	stores memory.PerCluster[*rights.Store]
+	stores memory.PerCluster[*permissions.Store]
 }
 
 // Reconcile applies all changes to one cluster's users together, because each batch makes an archive take a full copy.
@@ -137,7 +137,7 @@ func (r *Reconciler) settle(ctx context.Context, o *observation) (decision, erro
 
 // confirm decides again on the live state before authentication is switched off: a leak cannot be undone.
 func (r *Reconciler) confirm(ctx context.Context, o observation, d decision) error {
-	off := rights.Change{Kind: rights.Disable}
+	off := permissions.Change{Kind: permissions.Disable}
 	if !slices.Contains(d.changes, off) {
 		return nil
 	}

@@ -11,16 +11,16 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
-	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
 // decision is what to do, in this order: write the record, then change etcd.
 type decision struct {
 	// record is nil while the cluster needs no Secret NAME-root-user.
 	record  *jobs.RootUser
-	changes []rights.Change
+	changes []permissions.Change
 	// enabled is the state of authentication after the changes.
 	enabled bool
 	problem reasons.Problem
@@ -36,7 +36,7 @@ func decide(o observation) decision {
 	record := o.recordFor(users)
 	d := decision{record: &record, enabled: o.store.Enabled}
 	exposed := o.accepts(record.TenantCAs)
-	if rights.WantsAuthentication(o.cluster) {
+	if permissions.WantsAuthentication(o.cluster) {
 		d.problem = o.againstOn()
 		if d.problem.Message != "" && !d.enabled && !exposed {
 			return d
@@ -48,13 +48,13 @@ func decide(o observation) decision {
 		// Tenants without a certificate wait, so that they cannot delay the switch.
 		// Invariant: every user that has a certificate exists before authentication is enabled.
 		waits := o.newcomers(record)
-		users = slices.DeleteFunc(users, func(u rights.User) bool { return !u.All && waits[u.Name] })
+		users = slices.DeleteFunc(users, func(u permissions.User) bool { return !u.All && waits[u.Name] })
 	}
 	d.changes = o.store.Changes(users)
 	d.more = !d.enabled
 	if !d.enabled && len(d.changes) == 0 {
 		// Not together with other changes: etcd would refuse the writes that began before them (ErrAuthOldRevision).
-		d.changes, d.enabled = []rights.Change{{Kind: rights.Enable}}, true
+		d.changes, d.enabled = []permissions.Change{{Kind: permissions.Enable}}, true
 	}
 	return d
 }
@@ -72,7 +72,7 @@ func (o observation) unmanaged() decision {
 func (o observation) switchOff(record jobs.RootUser) decision {
 	changes := o.store.Changes(nil)
 	if o.store.Enabled {
-		changes = slices.Insert(changes, 0, rights.Change{Kind: rights.Disable})
+		changes = slices.Insert(changes, 0, permissions.Change{Kind: permissions.Disable})
 	}
 	record.Managed = len(changes) > 0
 	return decision{record: &record, changes: changes, more: record.Managed}
@@ -80,13 +80,13 @@ func (o observation) switchOff(record jobs.RootUser) decision {
 
 // wantedUsers are the users that etcd should have. The user of the members' certificate is never among them: the JSON
 // gateway makes its calls with that certificate.
-func (o observation) wantedUsers() []rights.User {
-	users := []rights.User{{Name: rights.Root, All: true, Password: o.record.Password}}
-	if rights.ClientHasAllRights(o.cluster) {
-		users = append(users, rights.User{Name: rights.Client, All: true})
+func (o observation) wantedUsers() []permissions.User {
+	users := []permissions.User{{Name: permissions.Root, All: true, Password: o.record.Password}}
+	if permissions.ClientHasAllPermissions(o.cluster) {
+		users = append(users, permissions.User{Name: permissions.Client, All: true})
 	}
 	for i := range o.users {
-		if wanted := o.wanted(&o.users[i]); wanted.HasRights() && !o.store.Foreign(wanted.Name) {
+		if wanted := o.wanted(&o.users[i]); wanted.HasPermissions() && !o.store.Foreign(wanted.Name) {
 			users = append(users, wanted)
 		}
 	}
@@ -95,10 +95,10 @@ func (o observation) wantedUsers() []rights.User {
 
 // wanted is the desired state of an EtcdUser in etcd. Its permissions depend on the two specs only. A user that etcd
 // already has counts as having a certificate, because its status may be behind or lost.
-func (o observation) wanted(u *v1alpha1.EtcdUser) rights.User {
-	wanted := rights.Effective(o.cluster, u)
-	if !wanted.HasRights() && o.store != nil && o.store.Owns(wanted.Name) {
-		wanted = rights.Permitted(o.cluster, u)
+func (o observation) wanted(u *v1alpha1.EtcdUser) permissions.User {
+	wanted := permissions.Effective(o.cluster, u)
+	if !wanted.HasPermissions() && o.store != nil && o.store.Owns(wanted.Name) {
+		wanted = permissions.Permitted(o.cluster, u)
 	}
 	wanted.Password = password(o.record, u)
 	return wanted
@@ -120,16 +120,16 @@ func password(record jobs.RootUser, u *v1alpha1.EtcdUser) string {
 // permissions, and before the status says so: a restore takes the state of authentication from there.
 func (o observation) grants(d decision) map[types.NamespacedName]Grant {
 	grants := make(map[types.NamespacedName]Grant, len(o.users))
-	enforced := d.enabled && rights.HasAuthentication(o.cluster)
+	enforced := d.enabled && permissions.HasAuthentication(o.cluster)
 	for i := range o.users {
 		u := &o.users[i]
 		wanted := o.wanted(u)
-		if !wanted.HasRights() || !wanted.All && !enforced {
+		if !wanted.HasPermissions() || !wanted.All && !enforced {
 			continue
 		}
 		g := Grant{
 			UID: u.UID, Generation: u.Generation, Password: wanted.Password,
-			Taken: d.enabled && o.store.Foreign(wanted.Name), Kept: rights.Refuse(o.cluster, u) != nil,
+			Taken: d.enabled && o.store.Foreign(wanted.Name), Kept: permissions.Refuse(o.cluster, u) != nil,
 		}
 		if !wanted.All {
 			g.Signer = o.clientCA.Signer.ID

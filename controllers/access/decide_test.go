@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/rights"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 )
 
 func TestDecide_LimitsUsersToSpecAccess(t *testing.T) {
@@ -29,7 +29,7 @@ func TestDecide_LimitsUsersToSpecAccess(t *testing.T) {
 	} {
 		o := world(tt.user)
 		granted := len(o.grants(o.settled())) > 0
-		if got := o.has(rights.Name(&tt.user)); got != tt.want || granted != (tt.want != "") {
+		if got := o.has(permissions.Name(&tt.user)); got != tt.want || granted != (tt.want != "") {
 			t.Errorf("%s: the user has %q (a certificate: %t), want %q", name, got, granted, tt.want)
 		}
 	}
@@ -135,7 +135,7 @@ func TestDecide_RevokesClientSecretOnRequest(t *testing.T) {
 	o := world()
 	o.settled()
 	o.cluster.Spec.Access.ClientSecret = new(v1alpha1.ClientSecretNoRights)
-	if d := decide(*o); !slices.Contains(d.changes, rights.Change{Kind: rights.DeleteUser, User: "client"}) {
+	if d := decide(*o); !slices.Contains(d.changes, permissions.Change{Kind: permissions.DeleteUser, User: "client"}) {
 		t.Errorf("the changes are %v", d.changes)
 	}
 }

@@ -6,8 +6,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
-	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
 // Never change these values: clusters hold them, and applications hold the password.
@@ -18,10 +18,10 @@ func TestStoredFormat3_UsersAreUnchanged(t *testing.T) {
 	o.record = jobs.ReadRootUser(&corev1.Secret{Data: map[string][]byte{
 		"password": []byte("secret"), "seed": []byte("seed"), "managed": []byte("true"), "tenant-cas": []byte("older\nfirst"),
 	}})
-	o.store = &rights.Store{
+	o.store = &permissions.Store{
 		Enabled: true,
 		Users:   map[string][]string{"root": {"quorate:root", "root"}, "client": {"quorate:client", "root"}, "web.a": {"quorate:web.a"}},
-		Roles: map[string][]rights.Range{
+		Roles: map[string][]permissions.Range{
 			"quorate:root": nil, "quorate:client": nil, "quorate-password:root:2bb80d53": nil, "quorate-password:web.a:46d2fdf6": nil,
 			"quorate:web.a": {{Key: "/web/", End: "/web0", Access: v1alpha1.AccessReadWrite}},
 		},

@@ -6,8 +6,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/memory"
 )
@@ -50,7 +50,7 @@ func (l *Ledger) entry(c *v1alpha1.EtcdCluster) entry {
 	if e := l.entries.Of(client.ObjectKeyFromObject(c).String()); e.cluster == c.UID {
 		return e
 	}
-	e := entry{Standing: standing(c, rights.HasAuthentication(c), reasons.Problem{}), cluster: c.UID}
+	e := entry{Standing: standing(c, permissions.HasAuthentication(c), reasons.Problem{}), cluster: c.UID}
 	e.Users = c.Status.Users.DeepCopy()
 	return e
 }

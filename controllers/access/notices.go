@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
-	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
 // Limits of status.users in the CRD.
@@ -58,12 +58,12 @@ func (o observation) refused() []v1alpha1.UserNotice {
 	rank := map[string]int{}
 	for i := range o.users {
 		u := &o.users[i]
-		r := rights.Refuse(o.cluster, u)
+		r := permissions.Refuse(o.cluster, u)
 		if r == nil {
 			continue
 		}
 		message := r.Text()
-		if rights.AllowanceOf(o.cluster, u.Namespace).Empty() {
+		if permissions.AllowanceOf(o.cluster, u.Namespace).Empty() {
 			message, rank[title(u)] = "spec.access.users does not list the namespace "+u.Namespace, 1
 		}
 		if u.Status.Issuer != nil {
@@ -99,9 +99,9 @@ func (o observation) unrevoked() []v1alpha1.UserNotice {
 	if o.store == nil {
 		return nil
 	}
-	permitted := map[string]rights.User{}
+	permitted := map[string]permissions.User{}
 	for i := range o.users {
-		permitted[rights.Name(&o.users[i])] = rights.Permitted(o.cluster, &o.users[i])
+		permitted[permissions.Name(&o.users[i])] = permissions.Permitted(o.cluster, &o.users[i])
 	}
 	var list []v1alpha1.UserNotice
 	for _, name := range o.store.Unwanted(nil) {

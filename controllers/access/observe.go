@@ -15,11 +15,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/observe"
 )
@@ -40,12 +40,12 @@ type observation struct {
 	trusted      []string
 	trustUnknown bool
 	pods         []state.Pod
-	store        *rights.Store
+	store        *permissions.Store
 }
 
 // managed reports whether the operator manages etcd's users. Otherwise it never queries them.
 func (o observation) managed() bool {
-	return rights.WantsAuthentication(o.cluster) || rights.HasAuthentication(o.cluster) || o.record.Managed
+	return permissions.WantsAuthentication(o.cluster) || permissions.HasAuthentication(o.cluster) || o.record.Managed
 }
 
 // held says why etcd's users cannot be changed now; empty if the operator can change them.

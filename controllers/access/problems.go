@@ -8,24 +8,24 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
-	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // againstOn says who would lose access if authentication were switched on, or keeps more than the spec asks.
 func (o observation) againstOn() reasons.Problem {
 	c := o.cluster
-	if o.store.Foreign(rights.Client) && !rights.ClientHasAllRights(c) {
+	if o.store.Foreign(permissions.Client) && !permissions.ClientHasAllPermissions(c) {
 		return reasons.AuthChangeRefused.With("the user client keeps its permissions, because the operator did not " +
 			"create it").Do("Run etcdctl user delete client")
 	}
 	if o.store.Enabled {
 		return reasons.Problem{}
 	}
-	for _, name := range o.withAllRights() {
+	for _, name := range o.withAllPermissions() {
 		if o.store.Foreign(name) && !o.store.User(name).All {
 			return reasons.AuthChangeRefused.With("authentication stays off: user " + name + " was created manually without " +
 				"the root role").Do(fmt.Sprintf("Run etcdctl user delete %s, and the operator will recreate it", name))
@@ -41,12 +41,12 @@ func (o observation) againstOn() reasons.Problem {
 	return reasons.Problem{}
 }
 
-// withAllRights are the users that have full permissions without authentication, and should keep them.
-func (o observation) withAllRights() []string {
-	names := []string{rights.Root, rights.Client}
+// withAllPermissions are the users that have full permissions without authentication, and should keep them.
+func (o observation) withAllPermissions() []string {
+	names := []string{permissions.Root, permissions.Client}
 	for i := range o.users {
-		if u := &o.users[i]; rights.Permitted(o.cluster, u).All {
-			names = append(names, rights.Name(u))
+		if u := &o.users[i]; permissions.Permitted(o.cluster, u).All {
+			names = append(names, permissions.Name(u))
 		}
 	}
 	return names
@@ -54,7 +54,7 @@ func (o observation) withAllRights() []string {
 
 // againstOff reports who would get full permissions if authentication were disabled.
 // Invariant: authentication stays enabled while a member accepts a certificate of a user with limited permissions.
-func (o observation) againstOff(users []rights.User, record jobs.RootUser) reasons.Problem {
+func (o observation) againstOff(users []permissions.User, record jobs.RootUser) reasons.Problem {
 	const stays = "authentication stays on"
 	switch tenants := o.tenants(users); {
 	case o.store.Enabled && len(tenants) > 0:
@@ -74,7 +74,7 @@ func (o observation) againstOff(users []rights.User, record jobs.RootUser) reaso
 }
 
 // tenants are the users with limited permissions, whether or not the operator created them.
-func (o observation) tenants(users []rights.User) []string {
+func (o observation) tenants(users []permissions.User) []string {
 	var names []string
 	for _, u := range users {
 		if !u.All {

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
 // keptCAs bounds the record of the tenants' CAs. Members trust two or three at a time.
@@ -28,7 +28,7 @@ func (o observation) tracked() jobs.RootUser {
 	record, full := o.record, map[string]bool{}
 	record.FullAccess, record.Withdrawn = nil, nil
 	for i := range o.users {
-		if u := &o.users[i]; signs(o.cluster) && rights.Permitted(o.cluster, u).All {
+		if u := &o.users[i]; signs(o.cluster) && permissions.Permitted(o.cluster, u).All {
 			record.FullAccess, full[title(u)] = append(record.FullAccess, title(u)), true
 		}
 	}
@@ -55,7 +55,7 @@ func (o observation) tracked() jobs.RootUser {
 // certificates must not get full access: those of withdrawn users, and the current ones while there are tenants, before
 // any of them gets a certificate. It also adds the current ones when it removes a user, and when it finds
 // authentication enabled without a record, because it is then unknown who has received certificates.
-func (o observation) recordFor(users []rights.User) jobs.RootUser {
+func (o observation) recordFor(users []permissions.User) jobs.RootUser {
 	record := o.tracked()
 	if o.store.Enabled {
 		var cas []string
@@ -83,7 +83,7 @@ func (o observation) newcomers(record jobs.RootUser) map[string]bool {
 	for i := range o.users {
 		u := &o.users[i]
 		withdrawn := slices.ContainsFunc(record.Withdrawn, func(w jobs.Withdrawal) bool { return w.Name == title(u) })
-		names[rights.Name(u)] = u.Status.Issuer == nil && !withdrawn && !o.store.Owns(rights.Name(u))
+		names[permissions.Name(u)] = u.Status.Issuer == nil && !withdrawn && !o.store.Owns(permissions.Name(u))
 	}
 	return names
 }

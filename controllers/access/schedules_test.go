@@ -8,7 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/rights"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 )
 
 // Users and spec.access are edited, CAs are rotated, and the operator crashes between any two calls to etcd. No tenant
@@ -46,7 +46,7 @@ func TestDecide_RandomSchedules(t *testing.T) {
 				if !o.store.Enabled && overlap(signed, o.trusted) {
 					t.Fatal("authentication is off, and members accept the certificate of a tenant")
 				}
-				if o.store.Enabled && (o.has(rights.Root) != "all" || o.has(rights.Client) != "all") {
+				if o.store.Enabled && (o.has(permissions.Root) != "all" || o.has(permissions.Client) != "all") {
 					t.Fatal("authentication is on, and root or client lacks permissions")
 				}
 				for name := range o.store.Users {

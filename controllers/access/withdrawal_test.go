@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/rights"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 )
 
 func names(list []v1alpha1.UserNotice) string {
@@ -104,7 +104,7 @@ func TestDecide_VersionWithBypassAdmitsNoNewTenant(t *testing.T) {
 	o := world(user("web.old", "/web/"))
 	o.settled()
 	o.cluster.Status.Version, o.users = new("3.5.35"), append(o.users, user("web.new", "/web/"))
-	if grants := o.grants(o.settled()); len(grants) != 1 || o.has("web.old") != "/web/" || o.store.Owns(rights.Name(&o.users[1])) {
+	if grants := o.grants(o.settled()); len(grants) != 1 || o.has("web.old") != "/web/" || o.store.Owns(permissions.Name(&o.users[1])) {
 		t.Errorf("the grants are %v, and etcd has %v", grants, o.store.Users)
 	}
 }

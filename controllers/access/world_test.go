@@ -7,8 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
-	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/kubetest"
 )
@@ -24,7 +24,7 @@ func world(users ...v1alpha1.EtcdUser) *observation {
 	return &observation{
 		cluster: c, users: users, record: jobs.RootUser{Password: "secret", Seed: "seed"},
 		clientCA: state.CAState{Recorded: true, Signer: ca("first")}, trusted: []string{"first"},
-		store: &rights.Store{Users: map[string][]string{}, Roles: map[string][]rights.Range{}},
+		store: &permissions.Store{Users: map[string][]string{}, Roles: map[string][]permissions.Range{}},
 	}
 }
 

@@ -15,10 +15,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
-	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
 const (
@@ -75,7 +75,7 @@ func (r *Reconciler) placeOrder(ctx context.Context, u *v1alpha1.EtcdUser, seen 
 	if err != nil {
 		return err
 	}
-	asked := certs.UserCertificateRequest(seen.cluster, rights.Name(u), want, signing)
+	asked := certs.UserCertificateRequest(seen.cluster, permissions.Name(u), want, signing)
 	err = r.Client.Create(ctx, asked)
 	if apierrors.IsAlreadyExists(err) && r.Live.Get(ctx, client.ObjectKeyFromObject(asked), asked) == nil &&
 		metav1.IsControlledBy(asked, seen.cluster) { // its key went with a former operator

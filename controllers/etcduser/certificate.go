@@ -11,10 +11,10 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
-	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
 // Size limits of what is parsed from a Secret, in bytes. The largest key that the operator writes has 1.7 kB.
@@ -28,7 +28,7 @@ var errUnsigned = errors.New("the certificate has not been requested from cert-m
 
 // request is the certificate that the user wants. It does not outlive what the cluster's owner has chosen.
 func request(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) pki.Request {
-	r := pki.Request{CommonName: rights.Name(u), Client: true, Lifetime: certs.CertificateLifetime(c)}
+	r := pki.Request{CommonName: permissions.Name(u), Client: true, Lifetime: certs.CertificateLifetime(c)}
 	algorithm := certs.KeyAlgorithm(c)
 	r.Key.RSA = algorithm == v1alpha1.KeyRSA
 	if wanted := u.Spec.Certificate; wanted != nil {

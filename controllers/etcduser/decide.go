@@ -14,11 +14,11 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers/access"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
 // errUnconfirmed says that the cache shows work to do, which is decided only from the live Secrets.
@@ -107,7 +107,8 @@ func decide(u *v1alpha1.EtcdUser, seen observation) (decision, error) {
 	}
 	d.certificate, d.issuer = certificate, seen.clientCA.id(pair)
 	values := seen.clientCA.values(pair, seen.cluster)
-	values[v1alpha1.ValueUserName], values[v1alpha1.ValuePassword] = []byte(rights.Name(u)), []byte(seen.grant.Password)
+	values[v1alpha1.ValueUserName], values[v1alpha1.ValuePassword] = []byte(permissions.Name(u)),
+		[]byte(seen.grant.Password)
 	d.changes, d.unwanted = seen.changes(u, values), seen.unwanted()
 	if len(d.changes)+len(d.unwanted) > 0 && !seen.confirmed {
 		return decision{}, errUnconfirmed
@@ -130,18 +131,18 @@ func overdue(u *v1alpha1.EtcdUser, now time.Time) decision {
 
 // refused says why the user gets nothing until an administrator makes a change.
 func refused(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
-	c, r := seen.cluster, rights.Refuse(seen.cluster, u)
+	c, r := seen.cluster, permissions.Refuse(seen.cluster, u)
 	switch {
-	case !rights.AllowanceOf(c, u.Namespace).Empty() && noCA(c) != nil:
+	case !permissions.AllowanceOf(c, u.Namespace).Empty() && noCA(c) != nil:
 		return refusal(*noCA(c)), true
-	case r != nil && (seen.grant == nil || !seen.grant.Kept || !rights.Effective(c, u).HasRights()):
+	case r != nil && (seen.grant == nil || !seen.grant.Kept || !permissions.Effective(c, u).HasPermissions()):
 		return refusal(*r), true
 	case seen.clientCA != nil && seen.clientCA.shared:
 		return refusal(sharedCA(c)), true
 	case seen.grant != nil && seen.grant.Taken:
 		return refusal(reasons.Wait(v1alpha1.ReasonUserExists,
-			"etcd has a user "+rights.Name(u)+" that the operator did not create and will not change").
-			Then("Choose another name, or run etcdctl user delete " + rights.Name(u))), true
+			"etcd has a user "+permissions.Name(u)+" that the operator did not create and will not change").
+			Then("Choose another name, or run etcdctl user delete " + permissions.Name(u))), true
 	default:
 		return decision{}, false
 	}
@@ -202,7 +203,7 @@ func sharedCA(c *v1alpha1.EtcdCluster) reasons.Problem {
 
 // given is the decision for a user whose Secrets are written.
 func given(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) decision {
-	if r := rights.Refuse(c, u); r != nil {
+	if r := permissions.Refuse(c, u); r != nil {
 		return decision{}.notReady(*r)
 	}
 	if ptr.Deref(c.Spec.Hibernated, false) {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers/access"
-	"github.com/quorate/quorate/internal/cluster/rights"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -18,11 +18,11 @@ func Of(ctx context.Context, cached client.Reader, c *v1alpha1.EtcdCluster) ([]s
 	if err != nil || noCA(c) != nil {
 		return nil, err
 	}
-	enforced := rights.WantsAuthentication(c) || rights.HasAuthentication(c)
+	enforced := permissions.WantsAuthentication(c) || permissions.HasAuthentication(c)
 	var users []state.User
 	for i := range all {
 		u := &all[i]
-		if has := rights.Effective(c, u); u.Status.Issuer == nil || !has.HasRights() || !has.All && !enforced {
+		if has := permissions.Effective(c, u); u.Status.Issuer == nil || !has.HasPermissions() || !has.All && !enforced {
 			continue
 		}
 		users = append(users, state.User{

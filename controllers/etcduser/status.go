@@ -14,11 +14,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -93,7 +93,7 @@ func (r *Reconciler) report(ctx context.Context, u *v1alpha1.EtcdUser, d decisio
 
 func setConditions(u *v1alpha1.EtcdUser, d decision, now time.Time) {
 	s := &u.Status
-	s.ObservedGeneration, s.UserName = new(u.Generation), new(rights.Name(u))
+	s.ObservedGeneration, s.UserName = new(u.Generation), new(permissions.Name(u))
 	d.ready.Type, d.ready.Message = v1alpha1.ConditionReady, state.Truncate(d.ready.Message, maxMessage)
 	d.problem.Cause = reasons.OfReady(d.ready).Cause
 	s.Waits = reasons.Waits(now, reasons.Problems{d.problem}, s.Waits)
@@ -107,7 +107,7 @@ func setConditions(u *v1alpha1.EtcdUser, d decision, now time.Time) {
 func (r *Reconciler) setAddresses(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) {
 	s := &u.Status
 	s.Endpoints, s.ServiceURL, s.Image = nil, nil, nil
-	if rights.AllowanceOf(c, u.Namespace).Empty() {
+	if permissions.AllowanceOf(c, u.Namespace).Empty() {
 		return
 	}
 	s.Endpoints, s.ServiceURL = c.Status.Endpoints, new(metadata.ClientServiceURL(c))
@@ -117,16 +117,16 @@ func (r *Reconciler) setAddresses(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster)
 }
 
 // effective returns what the user's credentials allow. It is unknown while etcd's users lag behind the specs.
-func (o observation) effective(u *v1alpha1.EtcdUser) (has rights.User, known bool) {
+func (o observation) effective(u *v1alpha1.EtcdUser) (has permissions.User, known bool) {
 	switch {
 	case o.cluster == nil || !o.canConnect(u) || o.grant != nil && o.grant.Taken:
-		return rights.User{}, true
-	case !rights.HasAuthentication(o.cluster) && (o.grant == nil || o.grant.Signer == ""):
+		return permissions.User{}, true
+	case !permissions.HasAuthentication(o.cluster) && (o.grant == nil || o.grant.Signer == ""):
 		// Only a user that etcd restricts has a signer. Its grant may be ahead of the cluster's status.
-		return rights.User{All: true}, true
+		return permissions.User{All: true}, true
 	}
-	has = rights.Effective(o.cluster, u)
-	return has, o.held == "" && (o.grant != nil || !has.HasRights())
+	has = permissions.Effective(o.cluster, u)
+	return has, o.held == "" && (o.grant != nil || !has.HasPermissions())
 }
 
 // canConnect reports whether the user may hold a certificate that the members accept. Deleting a Secret does not

@@ -13,7 +13,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/rights"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 )
 
 // userTimeout bounds one call about users. Each goes through raft, and some hash a password first.
@@ -47,14 +47,14 @@ func inTime[T any](ctx context.Context, call func(context.Context) (T, error)) (
 }
 
 // Read returns all users and roles. It needs only one request if they have not changed since known, which may be nil.
-func (u *Users) Read(ctx context.Context, known *rights.Store) (*rights.Store, error) {
+func (u *Users) Read(ctx context.Context, known *permissions.Store) (*permissions.Store, error) {
 	status, err := inTime(ctx, u.client.AuthStatus)
 	if err != nil {
 		return nil, fmt.Errorf("check whether authentication is enabled: %w", err)
 	}
-	s := &rights.Store{
+	s := &permissions.Store{
 		ClusterID: status.Header.GetClusterId(), Revision: status.AuthRevision, Enabled: status.Enabled,
-		Users: map[string][]string{}, Roles: map[string][]rights.Range{},
+		Users: map[string][]string{}, Roles: map[string][]permissions.Range{},
 	}
 	if known != nil && known.ClusterID == s.ClusterID && known.Revision == s.Revision && known.Enabled == s.Enabled {
 		return known, nil
@@ -68,7 +68,7 @@ func (u *Users) Read(ctx context.Context, known *rights.Store) (*rights.Store, e
 	return s, nil
 }
 
-func (u *Users) readUsers(ctx context.Context, s *rights.Store) error {
+func (u *Users) readUsers(ctx context.Context, s *permissions.Store) error {
 	list, err := inTime(ctx, u.client.UserList)
 	if err != nil {
 		return fmt.Errorf("list the users: %w", err)
@@ -85,14 +85,14 @@ func (u *Users) readUsers(ctx context.Context, s *rights.Store) error {
 	return nil
 }
 
-func (u *Users) readRoles(ctx context.Context, s *rights.Store) error {
+func (u *Users) readRoles(ctx context.Context, s *permissions.Store) error {
 	list, err := inTime(ctx, u.client.RoleList)
 	if err != nil {
 		return fmt.Errorf("list the roles: %w", err)
 	}
 	for _, name := range list.Roles {
 		s.Roles[name] = nil
-		if !strings.HasPrefix(name, rights.RolePrefix) {
+		if !strings.HasPrefix(name, permissions.RolePrefix) {
 			continue
 		}
 		role, err := inTime(ctx, func(ctx context.Context) (*clientv3.AuthRoleGetResponse, error) {
@@ -108,8 +108,8 @@ func (u *Users) readRoles(ctx context.Context, s *rights.Store) error {
 	return nil
 }
 
-func rangeOf(p *authpb.Permission) rights.Range {
-	r := rights.Range{Key: string(p.Key), End: string(p.RangeEnd)}
+func rangeOf(p *authpb.Permission) permissions.Range {
+	r := permissions.Range{Key: string(p.Key), End: string(p.RangeEnd)}
 	for access, kind := range permissionTypes {
 		if kind == p.PermType {
 			r.Access = access
@@ -119,37 +119,37 @@ func rangeOf(p *authpb.Permission) rights.Range {
 }
 
 // Do applies one change.
-func (u *Users) Do(ctx context.Context, c rights.Change) error {
+func (u *Users) Do(ctx context.Context, c permissions.Change) error {
 	if _, err := inTime(ctx, func(ctx context.Context) (any, error) { return u.call(ctx, c) }); err != nil {
 		return fmt.Errorf("%s: %w", c, err)
 	}
 	return nil
 }
 
-func (u *Users) call(ctx context.Context, c rights.Change) (any, error) {
+func (u *Users) call(ctx context.Context, c permissions.Change) (any, error) {
 	switch c.Kind {
-	case rights.AddRole:
+	case permissions.AddRole:
 		return u.client.RoleAdd(ctx, c.Role)
-	case rights.DeleteRole:
+	case permissions.DeleteRole:
 		return u.client.RoleDelete(ctx, c.Role)
-	case rights.GrantRange:
+	case permissions.GrantRange:
 		kind := clientv3.PermissionType(permissionTypes[c.Range.Access])
 		return u.client.RoleGrantPermission(ctx, c.Role, c.Range.Key, c.Range.End, kind)
-	case rights.RevokeRange:
+	case permissions.RevokeRange:
 		return u.client.RoleRevokePermission(ctx, c.Role, c.Range.Key, c.Range.End)
-	case rights.AddUser:
+	case permissions.AddUser:
 		return u.client.UserAdd(ctx, c.User, cmp.Or(c.Password, rand.Text()))
-	case rights.DeleteUser:
+	case permissions.DeleteUser:
 		return u.client.UserDelete(ctx, c.User)
-	case rights.SetPassword:
+	case permissions.SetPassword:
 		return u.client.UserChangePassword(ctx, c.User, cmp.Or(c.Password, rand.Text()))
-	case rights.GrantRole:
+	case permissions.GrantRole:
 		return u.client.UserGrantRole(ctx, c.User, c.Role)
-	case rights.RevokeRole:
+	case permissions.RevokeRole:
 		return u.client.UserRevokeRole(ctx, c.User, c.Role)
-	case rights.Enable:
+	case permissions.Enable:
 		return u.client.AuthEnable(ctx)
-	case rights.Disable:
+	case permissions.Disable:
 		return u.client.AuthDisable(ctx)
 	default:
 		return nil, fmt.Errorf("unknown kind of change %q", c.Kind)

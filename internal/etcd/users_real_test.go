@@ -10,17 +10,17 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/rights"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/test/etcdtest"
 	"github.com/quorate/quorate/test/scope"
 )
 
-// The operator does not read its own changes back, so rights.Store has to change exactly as etcd does.
+// The operator does not read its own changes back, so permissions.Store has to change exactly as etcd does.
 func TestUsersStore_MatchesEtcd(t *testing.T) {
-	read := rights.Range{Key: "/a/", End: "/a0", Access: v1alpha1.AccessRead}
-	write := rights.Range{Key: "/a/", End: "/a0", Access: v1alpha1.AccessWrite}
-	other := rights.Range{Key: "/b/", End: "/b0", Access: v1alpha1.AccessReadWrite}
+	read := permissions.Range{Key: "/a/", End: "/a0", Access: v1alpha1.AccessRead}
+	write := permissions.Range{Key: "/a/", End: "/a0", Access: v1alpha1.AccessWrite}
+	other := permissions.Range{Key: "/b/", End: "/b0", Access: v1alpha1.AccessReadWrite}
 	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			server := etcdtest.Start(t, minor, t.TempDir(), "--bcrypt-cost=4")
@@ -33,9 +33,9 @@ func TestUsersStore_MatchesEtcd(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, wanted := range [][]rights.User{
-				{{Name: "a", Ranges: []rights.Range{read}}, {Name: "b", All: true, Password: "one"}},
-				{{Name: "a", Ranges: []rights.Range{write, other}, Password: "one"}, {Name: "b", Password: "two"}},
+			for _, wanted := range [][]permissions.User{
+				{{Name: "a", Ranges: []permissions.Range{read}}, {Name: "b", All: true, Password: "one"}},
+				{{Name: "a", Ranges: []permissions.Range{write, other}, Password: "one"}, {Name: "b", Password: "two"}},
 				{{Name: "a", All: true}},
 				nil,
 			} {

@@ -46,7 +46,7 @@ func checkPermissions(since time.Time) int {
 	return 0
 }
 
-func compareWithAuditLog(since time.Time) ([]audit.Right, audit.Findings, error) {
+func compareWithAuditLog(since time.Time) ([]audit.Permission, audit.Findings, error) {
 	e, err := environment()
 	if err != nil {
 		return nil, audit.Findings{}, err
@@ -69,7 +69,7 @@ func compareWithAuditLog(since time.Time) ([]audit.Right, audit.Findings, error)
 	return granted, audit.Compare(granted, requests), nil
 }
 
-func saveUsage(dir string, granted, unused []audit.Right) error {
+func saveUsage(dir string, granted, unused []audit.Permission) error {
 	all, allErr := listTests("^Test")
 	selected, selectedErr := listTests(valueOf("test.run"))
 	if err := errors.Join(allErr, selectedErr); err != nil {
@@ -78,7 +78,7 @@ func saveUsage(dir string, granted, unused []audit.Right) error {
 	return audit.Usage{AllTests: all, Tests: selected, Granted: texts(granted), Unused: texts(unused)}.Save(dir)
 }
 
-func texts(permissions []audit.Right) []string {
+func texts(permissions []audit.Permission) []string {
 	var all []string
 	for _, permission := range permissions {
 		all = append(all, permission.String())

@@ -40,7 +40,7 @@ func (k *Kube) OperatorWrites(since time.Time) ([]audit.Request, error) {
 
 // RightsOf are what is granted to a service account by name, by the roles that are bound to it now. What all service
 // accounts may do, such as discovery, is not part of it.
-func (e *Environment) RightsOf(ctx context.Context, user string) ([]audit.Right, error) {
+func (e *Environment) RightsOf(ctx context.Context, user string) ([]audit.Permission, error) {
 	var everywhere rbacv1.ClusterRoleBindingList
 	var somewhere rbacv1.RoleBindingList
 	if err := errors.Join(e.Client.List(ctx, &everywhere), e.Client.List(ctx, &somewhere)); err != nil {
@@ -50,7 +50,7 @@ func (e *Environment) RightsOf(ctx context.Context, user string) ([]audit.Right,
 	for _, b := range everywhere.Items {
 		bindings = append(bindings, rbacv1.RoleBinding{ObjectMeta: b.ObjectMeta, RoleRef: b.RoleRef, Subjects: b.Subjects})
 	}
-	var permissions []audit.Right
+	var permissions []audit.Permission
 	for _, b := range bindings {
 		if !slices.ContainsFunc(b.Subjects, func(s rbacv1.Subject) bool { return isUser(s, user) }) {
 			continue

@@ -5,8 +5,8 @@ func tenantMutants() []mutant {
 	const (
 		more      = "no credential opens more than the specs permit"
 		less      = "an application never loses a permission that both specs still grant"
-		effective = "internal/cluster/rights/effective.go"
-		changes   = "internal/cluster/rights/changes.go"
+		effective = "internal/cluster/permissions/effective.go"
+		changes   = "internal/cluster/permissions/changes.go"
 		decide    = "controllers/access/decide.go"
 	)
 	list := []mutant{
@@ -31,8 +31,8 @@ func tenantMutants() []mutant {
 			"controllers/access/record.go", "cas = append(cas, w.CAs...)", "if !MUTANT {\ncas = append(cas, w.CAs...)\n}",
 		}}},
 		{name: "restore data without authentication", breaks: more, focus: "restored", edits: []mutation{{
-			"internal/cluster/resources/jobs/root_user.go", "if !rights.WantsAuthentication(c) && !enabled {",
-			"if !rights.WantsAuthentication(c) && !enabled || MUTANT {",
+			"internal/cluster/resources/jobs/root_user.go", "if !permissions.WantsAuthentication(c) && !enabled {",
+			"if !permissions.WantsAuthentication(c) && !enabled || MUTANT {",
 		}}},
 		{name: "switch to restored data with outdated authentication", breaks: more, focus: "while a restore", edits: []mutation{{
 			"internal/operator/plan/recovery_rule.go", "hasOutdatedAuthentication(c, r):",
@@ -52,11 +52,11 @@ func tenantMutants() []mutant {
 			decide, "return !u.All && waits[u.Name]", "return !u.All && (waits[u.Name] || MUTANT && !o.store.Owns(u.Name))",
 		}}},
 		{name: "leave a partly permitted user out of a rotation", breaks: less, focus: "cannot be written|rotated|allows", edits: []mutation{{
-			"controllers/etcduser/rotation.go", "|| !has.All && !enforced {", "|| !has.All && !enforced || MUTANT && rights.Refuse(c, u) != nil {",
+			"controllers/etcduser/rotation.go", "|| !has.All && !enforced {", "|| !has.All && !enforced || MUTANT && permissions.Refuse(c, u) != nil {",
 		}}},
 		{name: "forget a partly permitted user in a restore", breaks: less, focus: "restored|allows", edits: []mutation{{
 			decide, "wanted.Password = password(o.record, u)", "if MUTANT && o.store != nil && !o.store.Owns(wanted.Name) && " +
-				"u.Status.Issuer != nil && o.store.Enabled && rights.Refuse(o.cluster, u) != nil {\nreturn rights.User{}\n}\n" +
+				"u.Status.Issuer != nil && o.store.Enabled && permissions.Refuse(o.cluster, u) != nil {\nreturn permissions.User{}\n}\n" +
 				"wanted.Password = password(o.record, u)",
 		}}},
 	}

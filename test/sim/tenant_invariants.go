@@ -9,8 +9,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
-	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
 // calmRounds defines the lag that the invariants allow. A calm is reached when, since the last edit of a spec, the
@@ -18,20 +18,20 @@ import (
 // long: create the users, enable it, report it, and add the remaining users.
 const calmRounds = 4
 
-// permissions is a set of probes: reading and writing each of probedKeys, and administering etcd. The invariants use
+// permitted is a set of probes: reading and writing each of probedKeys, and administering etcd. The invariants use
 // them instead of package rights, so that they do not share its mistakes.
-type permissions uint
+type permitted uint
 
 const (
-	administer permissions = 1 << 6
-	everything             = administer<<1 - 1
+	administer permitted = 1 << 6
+	everything           = administer<<1 - 1
 )
 
 func probedKeys() []string { return []string{"/a/key", "/a/x/key", "/b/key"} }
 
 // on returns the permissions that an access to some keys includes.
-func on(includes func(key string) bool, access v1alpha1.KeyAccess) (p permissions) {
-	bits := map[v1alpha1.KeyAccess]permissions{
+func on(includes func(key string) bool, access v1alpha1.KeyAccess) (p permitted) {
+	bits := map[v1alpha1.KeyAccess]permitted{
 		v1alpha1.AccessRead: 1, v1alpha1.AccessWrite: 2, v1alpha1.AccessReadWrite: 3,
 	}
 	for i, key := range probedKeys() {
@@ -42,11 +42,11 @@ func on(includes func(key string) bool, access v1alpha1.KeyAccess) (p permission
 	return p
 }
 
-func onPrefix(prefix v1alpha1.KeyPrefix, access v1alpha1.KeyAccess) permissions {
+func onPrefix(prefix v1alpha1.KeyPrefix, access v1alpha1.KeyAccess) permitted {
 	return on(func(key string) bool { return strings.HasPrefix(key, string(prefix)) }, access)
 }
 
-func (p permissions) String() string {
+func (p permitted) String() string {
 	var list []string
 	for i, key := range probedKeys() {
 		for j, verb := range []string{"read ", "write "} {
@@ -61,7 +61,7 @@ func (p permissions) String() string {
 	return "[" + strings.Join(list, ", ") + "]"
 }
 
-func requested(u *v1alpha1.EtcdUser) (p permissions) {
+func requested(u *v1alpha1.EtcdUser) (p permitted) {
 	if u.Spec.AllRights != nil {
 		return everything
 	}
@@ -72,13 +72,13 @@ func requested(u *v1alpha1.EtcdUser) (p permissions) {
 }
 
 // granted returns what both specs grant to each etcd user.
-func (w *world) granted() map[string]permissions {
-	spec, all := w.cluster().Spec.Access, map[string]permissions{}
+func (w *world) granted() map[string]permitted {
+	spec, all := w.cluster().Spec.Access, map[string]permitted{}
 	if spec.ClientSecret == nil {
-		all[rights.Client] = everything
+		all[permissions.Client] = everything
 	}
 	for _, u := range view[*v1alpha1.EtcdUser](w.store) {
-		var allowed permissions
+		var allowed permitted
 		for _, entry := range spec.Users {
 			if entry.Namespaces[0] == u.Namespace && entry.AllRights != nil {
 				allowed = everything
@@ -89,14 +89,14 @@ func (w *world) granted() map[string]permissions {
 				}
 			}
 		}
-		all[rights.Name(u)] = requested(u) & allowed
+		all[permissions.Name(u)] = requested(u) & allowed
 	}
 	return all
 }
 
 // enforced returns what etcd lets a user do.
-func enforced(s *rights.Store, name string) (p permissions) {
-	if !s.Enabled || slices.Contains(s.Users[name], rights.Root) {
+func enforced(s *permissions.Store, name string) (p permitted) {
+	if !s.Enabled || slices.Contains(s.Users[name], permissions.Root) {
 		return everything
 	}
 	for _, role := range s.Users[name] {
@@ -112,7 +112,7 @@ type credential struct {
 	name string
 	leaf leaf
 	// allowed is the most that it may open.
-	allowed permissions
+	allowed permitted
 }
 
 // application is a program that uses the Secret of an EtcdUser, and reloads it at once.
@@ -120,7 +120,7 @@ type application struct {
 	leaf  leaf
 	trust string
 	// relies is what it had at a calm, and both specs have granted ever since.
-	relies permissions
+	relies permitted
 }
 
 // checkTenants checks both invariants. It runs after every action, tick, reconcile and change to etcd's users.
@@ -142,10 +142,10 @@ func (w *world) checkTenants() {
 		t.recent[name] |= p
 	}
 	members := w.runningMembers()
-	w.noteCredential(rights.Client, w.user.secret())
+	w.noteCredential(permissions.Client, w.user.secret())
 	for _, u := range view[*v1alpha1.EtcdUser](w.store) {
 		if app := w.applicationOf(u); app != nil {
-			w.checkNothingIsLost(u, app, granted[rights.Name(u)], members)
+			w.checkNothingIsLost(u, app, granted[permissions.Name(u)], members)
 		}
 	}
 	for _, c := range t.credentials {
@@ -161,7 +161,7 @@ func (w *world) noteCredential(name string, s *corev1.Secret) {
 	t := w.tenants
 	if s != nil && !slices.ContainsFunc(t.credentials, func(c *credential) bool { return c.leaf == leafOf(s) }) {
 		c := &credential{name: name, leaf: leafOf(s), allowed: t.recent[name]}
-		if name == rights.Client { // it exists before authentication does
+		if name == permissions.Client { // it exists before authentication does
 			c.allowed = everything
 		}
 		t.credentials = append(t.credentials, c)
@@ -177,11 +177,11 @@ func (w *world) applicationOf(u *v1alpha1.EtcdUser) *application {
 	}
 	if t.apps[u.UID] == nil {
 		t.apps[u.UID] = &application{}
-		if w.firstVersion == bypassable && t.recent[rights.Name(u)] != everything {
-			w.fail("the restricted user %s gets its first certificate on etcd %s", rights.Name(u), bypassable)
+		if w.firstVersion == bypassable && t.recent[permissions.Name(u)] != everything {
+			w.fail("the restricted user %s gets its first certificate on etcd %s", permissions.Name(u), bypassable)
 		}
 	}
-	w.noteCredential(rights.Name(u), s)
+	w.noteCredential(permissions.Name(u), s)
 	app := t.apps[u.UID]
 	app.leaf, app.trust = leafOf(s), string(s.Data["ca.crt"])
 	return app
@@ -192,9 +192,9 @@ const bypassable = "3.5.35"
 
 // checkNothingExtra checks that a credential opens only what the specs have permitted at some time since the last calm.
 // A calm counts only if authentication is enabled or asked for, because nothing else can restrict a certificate.
-func (w *world) checkNothingExtra(c *credential, granted permissions, members []running) {
+func (w *world) checkNothingExtra(c *credential, granted permitted, members []running) {
 	s := w.tenants.users(w.formed)
-	if w.tenants.calm >= calmRounds && (s.Enabled || rights.WantsAuthentication(w.cluster())) {
+	if w.tenants.calm >= calmRounds && (s.Enabled || permissions.WantsAuthentication(w.cluster())) {
 		c.allowed = 0
 	}
 	c.allowed |= granted
@@ -217,8 +217,8 @@ func (w *world) admitted(l leaf, members []running) (n int) {
 // both specs have granted ever since. There are two exceptions. Restored data has no users until the next calm. And a
 // CA rotation leaves a restricted user behind while the spec does not ask for authentication. At a calm, etcd must
 // also allow all that the specs grant.
-func (w *world) checkNothingIsLost(u *v1alpha1.EtcdUser, app *application, granted permissions, members []running) {
-	t, name := w.tenants, rights.Name(u)
+func (w *world) checkNothingIsLost(u *v1alpha1.EtcdUser, app *application, granted permitted, members []running) {
+	t, name := w.tenants, permissions.Name(u)
 	has := enforced(t.users(w.formed), name)
 	if missing := granted &^ has; missing != 0 && t.calm >= calmRounds && u.Status.Issuer != nil {
 		w.fail("at a calm, etcd does not let %s %v, which both specs grant", name, missing)
@@ -235,7 +235,7 @@ func (w *world) checkNothingIsLost(u *v1alpha1.EtcdUser, app *application, grant
 		app.relies |= has
 	}
 	app.relies &= granted
-	if app.relies != 0 && granted != everything && !rights.WantsAuthentication(w.cluster()) && w.rotating() {
+	if app.relies != 0 && granted != everything && !permissions.WantsAuthentication(w.cluster()) && w.rotating() {
 		app.relies = 0
 	}
 	if lost := app.relies &^ has; lost != 0 && !t.restored && len(members) > 0 {
@@ -261,7 +261,7 @@ func (w *world) rotating() bool { return w.rotations > 0 && w.unsettled() != "" 
 func (w *world) checkTenantsAtRest() {
 	c, s, granted, members := w.cluster(), w.tenants.users(w.formed), w.granted(), w.runningMembers()
 	status := ptr.Deref(c.Status.Users, v1alpha1.UsersStatus{})
-	if s.Enabled != rights.WantsAuthentication(c) || s.Enabled != rights.HasAuthentication(c) {
+	if s.Enabled != permissions.WantsAuthentication(c) || s.Enabled != permissions.HasAuthentication(c) {
 		w.fail("authentication is enabled: %t, unlike in the spec or the status", s.Enabled)
 	}
 	bypass := w.firstVersion == bypassable
@@ -269,7 +269,7 @@ func (w *world) checkTenantsAtRest() {
 		w.fail("ActionRequired is wrong for etcd %q: %s", w.firstVersion, describeStatus(c))
 	}
 	for _, u := range view[*v1alpha1.EtcdUser](w.store) {
-		name, app := rights.Name(u), w.tenants.apps[u.UID]
+		name, app := permissions.Name(u), w.tenants.apps[u.UID]
 		want := granted[name]
 		if want != everything && (!s.Enabled || bypass && app == nil) {
 			want = 0
@@ -284,7 +284,7 @@ func (w *world) checkTenantsAtRest() {
 	w.checkWithdrawnAreListed(status.Withdrawn, granted)
 }
 
-func (w *world) checkWithdrawnAreListed(withdrawn []v1alpha1.UserNotice, granted map[string]permissions) {
+func (w *world) checkWithdrawnAreListed(withdrawn []v1alpha1.UserNotice, granted map[string]permitted) {
 	s := w.tenants.users(w.formed)
 	for _, c := range w.tenants.credentials {
 		if enforced(s, c.name) != granted[c.name] && !s.Enabled && w.admitted(c.leaf, w.runningMembers()) > 0 &&
@@ -303,7 +303,8 @@ func lists(notices []v1alpha1.UserNotice, name string) bool {
 // loseUserRecord deletes the Secret in which the operator records its users. Without authentication that would also
 // lose the list of withdrawn users, which nothing can rebuild.
 func (w *world) loseUserRecord() {
-	if c := w.cluster(); w.tenants.calm >= calmRounds && rights.WantsAuthentication(c) && rights.HasAuthentication(c) {
+	if c := w.cluster(); w.tenants.calm >= calmRounds && permissions.WantsAuthentication(c) &&
+		permissions.HasAuthentication(c) {
 		w.tenants.calm = 0
 		deleteNamed(w, "Secret", jobs.RootUserName(clusterName))
 	}

@@ -16,8 +16,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers/access"
 	"github.com/quorate/quorate/controllers/etcduser"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/test/etcdmodel"
@@ -26,7 +26,7 @@ import (
 // tenants is etcd's authentication, and everyone who has a certificate. It is nil in schedules without EtcdUsers.
 type tenants struct {
 	// stores are etcd's users, by cluster ID. A change is committed on all members at once.
-	stores map[uint64]*rights.Store
+	stores map[uint64]*permissions.Store
 	// restorers are the Pods whose database is in stores.
 	restorers map[types.UID]bool
 	// stuck are the EtcdUsers, by etcd name, whose Secrets the operator does not get to write.
@@ -37,23 +37,23 @@ type tenants struct {
 	// restored reports whether restored data has replaced the cluster since the last calm.
 	restored bool
 	// recent is what the specs have permitted at any time since the last calm, by etcd name.
-	recent      map[string]permissions
+	recent      map[string]permitted
 	credentials []*credential
 	apps        map[types.UID]*application
 }
 
 func newTenants() *tenants {
 	return &tenants{
-		stores: map[uint64]*rights.Store{}, restorers: map[types.UID]bool{}, stuck: map[string]bool{},
-		recent: map[string]permissions{}, apps: map[types.UID]*application{},
+		stores: map[uint64]*permissions.Store{}, restorers: map[types.UID]bool{}, stuck: map[string]bool{},
+		recent: map[string]permitted{}, apps: map[types.UID]*application{},
 	}
 }
 
 // users returns the users of an etcd cluster.
-func (t *tenants) users(cluster uint64) *rights.Store {
+func (t *tenants) users(cluster uint64) *permissions.Store {
 	if t.stores[cluster] == nil {
-		t.stores[cluster] = &rights.Store{
-			ClusterID: cluster, Users: map[string][]string{}, Roles: map[string][]rights.Range{},
+		t.stores[cluster] = &permissions.Store{
+			ClusterID: cluster, Users: map[string][]string{}, Roles: map[string][]permissions.Range{},
 		}
 	}
 	return t.stores[cluster]
@@ -100,7 +100,7 @@ func (w *world) reconcileAccess(i int) {
 
 func (w *world) reconcileSecrets(i int) {
 	for _, u := range view[*v1alpha1.EtcdUser](w.store) {
-		if !w.tenants.stuck[rights.Name(u)] {
+		if !w.tenants.stuck[permissions.Name(u)] {
 			w.runBeside(i, client.ObjectKeyFromObject(u), w.operators[i].secrets.Reconcile)
 		}
 	}
@@ -150,9 +150,9 @@ func (w *world) noteRestoredUsers() {
 		delete(w.tenants.stores, cluster)
 		s := w.tenants.users(cluster)
 		s.Enabled = slices.Contains(pod.Spec.Containers[0].Command, "--authentication")
-		for _, name := range []string{rights.Root, rights.Client} {
-			if s.Enabled && (name == rights.Root || option(pod, "--client-has-all-rights=") == "true") {
-				s.Users[name], s.Roles[rights.RolePrefix+name] = []string{rights.RolePrefix + name, rights.Root}, nil
+		for _, name := range []string{permissions.Root, permissions.Client} {
+			if s.Enabled && (name == permissions.Root || option(pod, "--client-has-all-rights=") == "true") {
+				s.Users[name], s.Roles[permissions.RolePrefix+name] = []string{permissions.RolePrefix + name, permissions.Root}, nil
 			}
 		}
 	}
@@ -166,7 +166,7 @@ type authClient struct {
 }
 
 // users fails unless the member can be reached and has a quorum.
-func (a authClient) users(ctx context.Context) (*rights.Store, error) {
+func (a authClient) users(ctx context.Context) (*permissions.Store, error) {
 	member, err := a.op.reconciler.Etcd.Client(a.target)
 	if err != nil {
 		return nil, err
@@ -178,7 +178,7 @@ func (a authClient) users(ctx context.Context) (*rights.Store, error) {
 	return a.world.tenants.users(process.ClusterID), nil
 }
 
-func (a authClient) Read(ctx context.Context, known *rights.Store) (*rights.Store, error) {
+func (a authClient) Read(ctx context.Context, known *permissions.Store) (*permissions.Store, error) {
 	s, err := a.users(ctx)
 	if err != nil {
 		return nil, err
@@ -199,7 +199,7 @@ func cloneLists[T any](m map[string][]T) map[string][]T {
 	return copied
 }
 
-func (a authClient) Do(ctx context.Context, change rights.Change) error {
+func (a authClient) Do(ctx context.Context, change permissions.Change) error {
 	w := a.world
 	s, err := a.users(ctx)
 	if err != nil {
@@ -230,21 +230,21 @@ func (authClient) Close() {}
 const usersCall = "etcd users: "
 
 // accepts reports whether etcd would apply the change (server/auth/store.go).
-func accepts(s *rights.Store, c rights.Change) bool {
+func accepts(s *permissions.Store, c permissions.Change) bool {
 	_, user := s.Users[c.User]
 	_, role := s.Roles[c.Role]
 	switch c.Kind {
-	case rights.Enable:
-		return slices.Contains(s.Users[rights.Root], rights.Root)
-	case rights.AddRole:
+	case permissions.Enable:
+		return slices.Contains(s.Users[permissions.Root], permissions.Root)
+	case permissions.AddRole:
 		return !role
-	case rights.AddUser:
+	case permissions.AddUser:
 		return !user
-	case rights.DeleteRole, rights.GrantRange, rights.RevokeRange:
+	case permissions.DeleteRole, permissions.GrantRange, permissions.RevokeRange:
 		return role
-	case rights.DeleteUser:
-		return user && (c.User != rights.Root || !s.Enabled)
-	case rights.SetPassword, rights.GrantRole, rights.RevokeRole:
+	case permissions.DeleteUser:
+		return user && (c.User != permissions.Root || !s.Enabled)
+	case permissions.SetPassword, permissions.GrantRole, permissions.RevokeRole:
 		return user
 	default:
 		return true

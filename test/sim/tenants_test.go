@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/rights"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 )
 
 // What the report counts.
@@ -85,7 +85,7 @@ func tenantEdits(w *world) []action {
 			}
 			w.allow(entry.Namespaces[0], entry)
 		}},
-		{"the owner switches authentication", 5, withTenants, func(*draws) { w.setAuthentication(!rights.WantsAuthentication(w.cluster())) }},
+		{"the owner switches authentication", 5, withTenants, func(*draws) { w.setAuthentication(!permissions.WantsAuthentication(w.cluster())) }},
 		{"the owner removes a namespace", 5, withTenants, func(r *draws) { w.allow(drawNamespace(r)) }},
 		{"a team deletes its EtcdUser", 5, withTenants, func(r *draws) { w.deleteUser(drawNamespace(r)) }},
 		{"a team rotates its password", 5, withTenants, func(r *draws) {
@@ -96,7 +96,7 @@ func tenantEdits(w *world) []action {
 			}
 		}},
 		{"the owner restricts the client Secret", 5, withTenants, func(*draws) {
-			if rights.WantsAuthentication(w.cluster()) {
+			if permissions.WantsAuthentication(w.cluster()) {
 				w.editAccess("NoRights", func(s *v1alpha1.AccessSpec) { s.ClientSecret = new(v1alpha1.ClientSecretNoRights) })
 			}
 		}},
@@ -138,7 +138,7 @@ func tenantFaults(w *world) []action {
 		}},
 		{"the operator crashes while authentication is switched", 3, withTenants, func(r *draws) {
 			w.faults = append(w.faults, fault{in: number(r, "calls", 1, 20), crash: true, after: true})
-			w.setAuthentication(!rights.WantsAuthentication(w.cluster()))
+			w.setAuthentication(!permissions.WantsAuthentication(w.cluster()))
 			w.steps(4)
 			w.faults = nil
 		}},
@@ -190,7 +190,7 @@ func (w *world) setAuthentication(on bool) {
 // the cluster is slow, and only gets to run once.
 func (w *world) switchDuringRestore() {
 	w.workUntil(func() bool { return slices.ContainsFunc(view[*corev1.Pod](w.store), isRestorer) })
-	w.setAuthentication(!rights.WantsAuthentication(w.cluster()))
+	w.setAuthentication(!permissions.WantsAuthentication(w.cluster()))
 	for round := range 6 {
 		w.operators[0].cache.sync()
 		if round == 4 {

@@ -26,7 +26,7 @@ var refusals = []refusal{
 	{regexp.MustCompile(`(unable to validate against any security context constraint.*)`), PolicyViolated},
 	{regexp.MustCompile(`(admission webhook "[^"]+" denied the request.*)`), PolicyViolated},
 	{regexp.MustCompile(`(ValidatingAdmissionPolicy '[^']+' with binding '[^']+' denied request.*)`), PolicyViolated},
-	{regexp.MustCompile(`(?s)(?:User "[^"]+" )(cannot .+)`), RightsMissing},
+	{regexp.MustCompile(`(?s)(?:User "[^"]+" )(cannot .+)`), PermissionsMissing},
 }
 
 // OfError classifies a failed request. An unrecognized error may be temporary, so it gets a long grace time.

@@ -124,7 +124,7 @@ var (
 		Action: "Change the admission policy, or make spec.podTemplate comply with it, for example its " +
 			"securityContext",
 	})
-	RightsMissing = row(Cause{
+	PermissionsMissing = row(Cause{
 		Reason: "OperatorForbidden", GracePeriod: applied, Runbook: "pod",
 		Message: "the operator lacks an RBAC permission: %s",
 		Action:  "Reapply the ClusterRole of this release",

@@ -11,7 +11,7 @@ import (
 	"go.etcd.io/etcd/api/v3/authpb"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/quorate/quorate/internal/cluster/rights"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 )
 
 // Where a database has its users (etcd server/storage/schema; the same in 3.5, 3.6 and 3.7).
@@ -25,7 +25,7 @@ const (
 
 // Authentication is the state that spec.access requires in a database before its first member starts.
 type Authentication struct {
-	Enabled, ClientHasAllRights bool
+	Enabled, ClientHasAllPermissions bool
 	// Unset means that the spec says neither Enabled nor Disabled.
 	Unset bool
 }
@@ -37,7 +37,7 @@ var errWouldOpen = Refuse(errors.New("the backup has authentication enabled, but
 // Flags defines the flags that set it.
 func (a *Authentication) Flags(fs *flag.FlagSet) {
 	fs.BoolVar(&a.Enabled, "authentication", false, "start with etcd authentication enabled")
-	fs.BoolVar(&a.ClientHasAllRights, "client-has-all-rights", false, "grant the root role to the user client")
+	fs.BoolVar(&a.ClientHasAllPermissions, "client-has-all-rights", false, "grant the root role to the user client")
 	fs.BoolVar(&a.Unset, "authentication-unset", false, "refuse data whose authentication would be disabled")
 }
 
@@ -45,7 +45,7 @@ func (a *Authentication) Flags(fs *flag.FlagSet) {
 func ReadAuthentication(tx *bolt.Tx) (enabled, managed bool) {
 	auth, roles := tx.Bucket([]byte(authBucket)), tx.Bucket([]byte(roleBucket))
 	return auth != nil && slices.Equal(auth.Get([]byte(enabledKey)), []byte{1}),
-		roles != nil && roles.Get([]byte(rights.RolePrefix+rights.Root)) != nil
+		roles != nil && roles.Get([]byte(permissions.RolePrefix+permissions.Root)) != nil
 }
 
 // users are the buckets of a database that authentication uses.
@@ -63,11 +63,11 @@ func (a Authentication) write(tx *bolt.Tx) error {
 		}
 	}
 	switch {
-	case a.Enabled && a.ClientHasAllRights:
-		return errors.Join(db.removeOwn(), db.add(rights.Root), db.add(rights.Client), db.switchTo(1))
+	case a.Enabled && a.ClientHasAllPermissions:
+		return errors.Join(db.removeOwn(), db.add(permissions.Root), db.add(permissions.Client), db.switchTo(1))
 	case a.Enabled:
-		return errors.Join(db.removeOwn(), db.add(rights.Root), db.switchTo(1))
-	case db.roles.Get([]byte(rights.RolePrefix+rights.Root)) == nil:
+		return errors.Join(db.removeOwn(), db.add(permissions.Root), db.switchTo(1))
+	case db.roles.Get([]byte(permissions.RolePrefix+permissions.Root)) == nil:
 		return nil
 	case a.Unset && slices.Equal(db.auth.Get([]byte(enabledKey)), []byte{1}):
 		return errWouldOpen
@@ -83,11 +83,11 @@ func (db users) removeOwn() error {
 		return nil
 	})
 	for _, role := range roles {
-		name, own := strings.CutPrefix(role, rights.RolePrefix)
+		name, own := strings.CutPrefix(role, permissions.RolePrefix)
 		if own {
 			err = errors.Join(err, db.users.Delete([]byte(name)))
 		}
-		if own || strings.HasPrefix(role, rights.PasswordPrefix) {
+		if own || strings.HasPrefix(role, permissions.PasswordPrefix) {
 			err = errors.Join(err, db.roles.Delete([]byte(role)))
 		}
 	}
@@ -100,14 +100,14 @@ func (db users) add(name string) error {
 	if record := db.users.Get([]byte(name)); record != nil {
 		var user authpb.User
 		err := proto.Unmarshal(record, &user)
-		if err != nil || name != rights.Root || slices.Contains(user.Roles, rights.Root) {
+		if err != nil || name != permissions.Root || slices.Contains(user.Roles, permissions.Root) {
 			return err
 		}
 	}
-	role := rights.RolePrefix + name
+	role := permissions.RolePrefix + name
 	return errors.Join(put(db.roles, role, &authpb.Role{Name: []byte(role)}), put(db.users, name, &authpb.User{
 		Name: []byte(name), Options: &authpb.UserAddOptions{},
-		Roles: []string{role, rights.Root}, // sorted, because etcd bisects them
+		Roles: []string{role, permissions.Root}, // sorted, because etcd bisects them
 	}))
 }
 

@@ -25,7 +25,7 @@ func TestSalvage_AppliesCurrentAuthentication(t *testing.T) {
 			w.addRoot("web.former", "quorate:web.former", "quorate-password:web.former:0")
 			w.Kill("a")
 			job := w.job("a")
-			job.Authentication = salvage.Authentication{Enabled: true, ClientHasAllRights: true}
+			job.Authentication = salvage.Authentication{Enabled: true, ClientHasAllPermissions: true}
 			w.salvage(job)
 			server := localetcd.Server{Program: job.Etcd, Dir: job.Target, FirstPort: job.FirstPort}
 			w.must(server.Serve(w.ctx(), func(ctx context.Context) error {

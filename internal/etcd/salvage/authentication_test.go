@@ -27,7 +27,7 @@ func TestAuthentication_UnmanagedUsers(t *testing.T) {
 				return err
 			}
 			return errors.Join(put(bucket, tt.name, &authpb.User{Password: []byte("theirs"), Roles: []string{tt.role}}),
-				Authentication{Enabled: true, ClientHasAllRights: true}.write(tx), proto.Unmarshal(bucket.Get([]byte(tt.name)), &got))
+				Authentication{Enabled: true, ClientHasAllPermissions: true}.write(tx), proto.Unmarshal(bucket.Get([]byte(tt.name)), &got))
 		})
 		if err != nil || (string(got.Password) != "theirs") != tt.replaced || slices.Contains(got.Roles, "root") != (tt.name == "root") {
 			t.Errorf("%s with the role %s became %v (%v)", tt.name, tt.role, &got, err)

@@ -9,9 +9,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/observe"
@@ -97,7 +97,7 @@ func (e *Executor) asked(c *state.Cluster, step steps.Step) (etcd.Client, error)
 // in with root's password, because the leader does not learn whose certificate the follower saw.
 func (e *Executor) promote(ctx context.Context, c *state.Cluster, asked etcd.Client, s steps.Promote) error {
 	leader := c.MemberByID(c.Etcd.Leader)
-	if leader != nil && leader.Probe.Answered || !rights.HasAuthentication(c.Object) {
+	if leader != nil && leader.Probe.Answered || !permissions.HasAuthentication(c.Object) {
 		return asked.Promote(ctx, s.ID)
 	}
 	var secret corev1.Secret
@@ -106,7 +106,7 @@ func (e *Executor) promote(ctx context.Context, c *state.Cluster, asked etcd.Cli
 		return fmt.Errorf("read Secret %s: %w", name, err)
 	}
 	follower := observe.Target(c.Object, *healthyFollowers(c)[0].Pod) // the one that asked has chosen
-	return e.PromoteAs(ctx, follower, rights.Root, jobs.ReadRootUser(&secret).Password, s.ID)
+	return e.PromoteAs(ctx, follower, permissions.Root, jobs.ReadRootUser(&secret).Password, s.ID)
 }
 
 // addLearner also asks the other voters if the first one refuses. Each judges by its own connections, and can consider

@@ -194,13 +194,13 @@ func choose(pods []state.Pod, a answers) types.UID {
 func (a *answers) askCluster(ctx context.Context, client etcd.Client) {
 	e := state.Etcd{ClusterID: a.etcd.ClusterID}
 	var list etcd.MemberList
-	var listErr, readErr, rightsErr error
+	var listErr, readErr, permissionsErr error
 	var wg sync.WaitGroup
 	wg.Go(func() { list, listErr = client.Members(ctx) })
 	wg.Go(func() { readErr = client.Read(ctx) })
-	wg.Go(func() { rightsErr = client.MayChange(ctx) })
+	wg.Go(func() { permissionsErr = client.MayChange(ctx) })
 	wg.Wait()
-	e.Serving, e.Forbidden = readErr == nil, etcd.Forbidden(rightsErr)
+	e.Serving, e.Forbidden = readErr == nil, etcd.Forbidden(permissionsErr)
 	for _, err := range []error{listErr, readErr} {
 		if err != nil {
 			e.Err = strings.TrimPrefix(e.Err+"; "+etcd.Reason(err), "; ")

@@ -7,9 +7,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -40,7 +40,7 @@ func (o *Observer) readLockout(ctx context.Context, c *state.Cluster) {
 	mode := metadata.TLSMode(c.Object)
 	issues := mode == v1alpha1.TLSManaged || mode == v1alpha1.TLSCertManager
 	if o.ReadLockout == nil || !issues && !member.OpenToPlainClients(c) ||
-		rights.WantsAuthentication(c.Object) || rights.HasAuthentication(c.Object) {
+		permissions.WantsAuthentication(c.Object) || permissions.HasAuthentication(c.Object) {
 		o.lockouts.Forget(clusterKey(c))
 		return
 	}
@@ -52,7 +52,7 @@ func (o *Observer) readLockout(ctx context.Context, c *state.Cluster) {
 	if leader != nil && leader.Health == state.Healthy && c.Etcd.Serving && leader.Probe.Committed != last.index &&
 		c.Now.Sub(last.at) >= lockoutInterval {
 		last.at = c.Now
-		if found, err := o.ReadLockout(ctx, Target(c.Object, *leader.Pod), rights.Client); err != nil {
+		if found, err := o.ReadLockout(ctx, Target(c.Object, *leader.Pod), permissions.Client); err != nil {
 			log.FromContext(ctx).V(1).Info("Cannot check whether authentication is enabled", "cause", err.Error())
 		} else {
 			last.locked, last.off, last.index = found.Locked, found.Off, leader.Probe.Committed+found.Entries

@@ -4,10 +4,10 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -34,7 +34,7 @@ func authentication(w *walk) {
 
 // authenticationProblem says how authentication differs from the spec. It is zero if it does not.
 func authenticationProblem(c *state.Cluster) reasons.Problem {
-	switch a, wanted := c.Authentication, rights.WantsAuthentication(c.Object); {
+	switch a, wanted := c.Authentication, permissions.WantsAuthentication(c.Object); {
 	case a.Problem.Message != "":
 		return a.Problem
 	case c.Etcd.ClientsLockedOut:
@@ -65,10 +65,10 @@ func lockout(c *state.Cluster) reasons.Problem {
 // reportBypass asks for an upgrade while authentication relies on an etcd release with a known bypass.
 func (w *walk) reportBypass() {
 	c := w.c
-	if !rights.WantsAuthentication(c.Object) && !c.Authentication.Enabled {
+	if !permissions.WantsAuthentication(c.Object) && !c.Authentication.Enabled {
 		return
 	}
-	if b := rights.BypassAmong(c.Version()); b != nil {
+	if b := permissions.BypassAmong(c.Version()); b != nil {
 		w.report(reasons.PermissionsNotEnforced.About(b.Release).
 			Do(fmt.Sprintf(`Upgrade to %[1]s or later: kubectl -n %[2]s patch `+
 				`etcdclusters.quorate.dev %[3]s --type=merge -p '{"spec":{"version":"%[1]s"}}'`, b.FixedIn, c.Object.Namespace,
@@ -76,7 +76,7 @@ func (w *walk) reportBypass() {
 		return
 	}
 	for _, m := range c.Members {
-		if b := rights.BypassAmong(m.Probe.Version, presentVersion(m)); b != nil {
+		if b := permissions.BypassAmong(m.Probe.Version, presentVersion(m)); b != nil {
 			w.report(reasons.PermissionsNotEnforced.About(b.Release).
 				Do("Let the rollout of " + c.Version() + " finish. If it is waiting, the Progressing condition says why"))
 			return

@@ -10,10 +10,10 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
-	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -68,7 +68,7 @@ func unfit(c *state.Cluster, source state.SourceReport) (why, do string) {
 	case source.Authentication && unset && metadata.TLSMode(c.Object) != v1alpha1.TLSSecrets:
 		return "the source has authentication enabled, but spec.access.authentication is not set",
 			"Set it to Enabled. The source's users, roles and passwords are kept"
-	case !source.Authentication && rights.WantsAuthentication(c.Object):
+	case !source.Authentication && permissions.WantsAuthentication(c.Object):
 		return "the source has no authentication, so spec.access.authentication: Enabled would lock out its clients",
 			"Remove it, and set it again after the move"
 	}

@@ -14,10 +14,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
 // believed is for how long the date of a certificate is not asked for again.
@@ -65,7 +65,7 @@ func (s *Reader) CredentialsOf(ctx context.Context, u *v1alpha1.EtcdUser) (Crede
 			case v1alpha1.ValuePrivateKey:
 				c.Key = secret.Data[key]
 			case v1alpha1.ValuePassword:
-				c.User, c.Password = rights.Name(u), string(secret.Data[key])
+				c.User, c.Password = permissions.Name(u), string(secret.Data[key])
 			case v1alpha1.ValueUserName, v1alpha1.ValueEndpoints, v1alpha1.ValueHosts, v1alpha1.ValueServiceURL:
 			}
 		}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/rights"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 )
 
 // State is a one-word summary of a cluster.
@@ -167,7 +167,7 @@ func lookAt(k Known, obj *v1alpha1.EtcdCluster) Cluster {
 	}
 	c.Notes = notes(obj)
 	c.Archives = archives(k, obj)
-	c.Authentication, c.Users = rights.HasAuthentication(obj), usersOf(k, obj)
+	c.Authentication, c.Users = permissions.HasAuthentication(obj), usersOf(k, obj)
 	c.Recent = recent(k, obj)
 	return c
 }

@@ -14,8 +14,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
-	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
 // shownUsers is how many users the text has. A cluster may have a thousand.
@@ -87,7 +87,7 @@ func usersOf(k Known, c *v1alpha1.EtcdCluster) []User {
 }
 
 func userOf(c *v1alpha1.EtcdCluster, obj *v1alpha1.EtcdUser) User {
-	u := User{Name: rights.Name(obj), Password: obj.Spec.Password != nil}
+	u := User{Name: permissions.Name(obj), Password: obj.Spec.Password != nil}
 	if ends := obj.Status.CertificateExpires; ends != nil {
 		u.CertificateEnds = &ends.Time
 	}
@@ -97,24 +97,24 @@ func userOf(c *v1alpha1.EtcdCluster, obj *v1alpha1.EtcdUser) User {
 	case is.Status == metav1.ConditionTrue:
 		u.Ready = true
 	default:
-		u.Message, u.Refused = is.Message, rights.Refuse(c, obj) != nil
+		u.Message, u.Refused = is.Message, permissions.Refuse(c, obj) != nil
 	}
 	switch all := obj.Status.AllRights; {
 	case all != nil:
 		u.Rights = describe(*all, obj.Status.Permissions)
-		u.Withdrawn = *all && u.Refused && !rights.Permitted(c, obj).All
+		u.Withdrawn = *all && u.Refused && !permissions.Permitted(c, obj).All
 	case u.Ready: // an older operator does not report them, but a ready user has what it requests
 		u.Rights = describe(ptr.Deref(obj.Spec.AllRights, false), obj.Spec.Permissions)
 	}
 	return u
 }
 
-func describe(all bool, permissions []v1alpha1.Permission) []string {
+func describe(all bool, granted []v1alpha1.Permission) []string {
 	list := []string{}
 	if all {
 		list = append(list, "all")
 	}
-	for _, p := range permissions {
+	for _, p := range granted {
 		list = append(list, string(p.Access)+" "+string(p.Prefix))
 	}
 	return list

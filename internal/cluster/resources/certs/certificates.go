@@ -13,9 +13,9 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -32,8 +32,8 @@ const serverSlots = 8
 
 // Common names. With certificate authentication, etcd uses a client's common name as its user name.
 const (
-	operatorUser = rights.Root
-	clientUser   = rights.Client
+	operatorUser = permissions.Root
+	clientUser   = permissions.Client
 	serverName   = "etcd-server"
 )
 

@@ -8,10 +8,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -58,7 +58,7 @@ func RootUserSecret(c *v1alpha1.EtcdCluster, r RootUser) *corev1.Secret {
 		withdrawn = append(withdrawn, w.Name+" "+strings.Join(w.CAs, " "))
 	}
 	s.Data = map[string][]byte{
-		corev1.BasicAuthUsernameKey: []byte(rights.Root), corev1.BasicAuthPasswordKey: []byte(r.Password),
+		corev1.BasicAuthUsernameKey: []byte(permissions.Root), corev1.BasicAuthPasswordKey: []byte(r.Password),
 		keySeed: []byte(r.Seed), keyManaged: []byte(strconv.FormatBool(r.Managed)),
 		keyTenantCAs: []byte(strings.Join(r.TenantCAs, "\n")), keyFullAccess: []byte(strings.Join(r.FullAccess, "\n")),
 		keyWithdrawn: []byte(strings.Join(withdrawn, "\n")),
@@ -92,21 +92,22 @@ func HasGateway(c *v1alpha1.EtcdCluster) bool {
 
 // Flags of the programs that restore or salvage a database.
 const (
-	flagAuthentication     = "--authentication"
-	flagClientHasAllRights = "--client-has-all-rights="
+	flagAuthentication          = "--authentication"
+	flagClientHasAllPermissions = "--client-has-all-rights="
 )
 
 // authenticationFlags set the initial authentication of the new cluster for a restore or a salvage. Authentication that
 // could not be disabled yet stays enabled.
 func authenticationFlags(c *v1alpha1.EtcdCluster) []string {
-	return authenticationFlagsIf(c, rights.HasAuthentication(c))
+	return authenticationFlagsIf(c, permissions.HasAuthentication(c))
 }
 
 func authenticationFlagsIf(c *v1alpha1.EtcdCluster, enabled bool) []string {
-	if !rights.WantsAuthentication(c) && !enabled {
+	if !permissions.WantsAuthentication(c) && !enabled {
 		return nil
 	}
-	return []string{flagAuthentication, flagClientHasAllRights + strconv.FormatBool(rights.ClientHasAllRights(c))}
+	return []string{flagAuthentication,
+		flagClientHasAllPermissions + strconv.FormatBool(permissions.ClientHasAllPermissions(c))}
 }
 
 // InitialAuthentication identifies the authentication that a restored database must start with. It is empty for none.
@@ -120,7 +121,7 @@ func authenticationIn(command []string) string {
 	switch {
 	case !slices.Contains(command, flagAuthentication):
 		return ""
-	case slices.Contains(command, flagClientHasAllRights+"true"):
+	case slices.Contains(command, flagClientHasAllPermissions+"true"):
 		return string(v1alpha1.ClientSecretAllRights)
 	default:
 		return string(v1alpha1.ClientSecretNoRights)

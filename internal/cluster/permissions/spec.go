@@ -1,6 +1,6 @@
 // Package rights computes the permissions that spec.access allows, and the changes to etcd's users and roles that apply
 // them. It is pure.
-package rights
+package permissions
 
 import (
 	"fmt"
@@ -37,8 +37,8 @@ func HasAuthentication(c *v1alpha1.EtcdCluster) bool {
 	return ptr.Deref(c.Status.Authentication, "") == v1alpha1.AuthenticationEnabled
 }
 
-// ClientHasAllRights reports whether the Secret NAME-client-tls keeps full access when authentication is enabled.
-func ClientHasAllRights(c *v1alpha1.EtcdCluster) bool {
+// ClientHasAllPermissions reports whether the Secret NAME-client-tls keeps full access when authentication is enabled.
+func ClientHasAllPermissions(c *v1alpha1.EtcdCluster) bool {
 	return ptr.Deref(accessOf(c).ClientSecret, "") != v1alpha1.ClientSecretNoRights
 }
 
@@ -102,7 +102,7 @@ func Refuse(c *v1alpha1.EtcdCluster, u *v1alpha1.EtcdUser) *reasons.Problem {
 	case allowed.Empty():
 		return new(reasons.Wait(v1alpha1.ReasonNotPermitted, "there is no EtcdCluster "+cluster+" that permits this user").
 			Then("Recreate it for the correct cluster, or " + add))
-	case missing != "" && permitted.HasRights() && !WantsAuthentication(c):
+	case missing != "" && permitted.HasPermissions() && !WantsAuthentication(c):
 		return new(reasons.Wait(v1alpha1.ReasonNotPermitted, "EtcdCluster "+cluster+" permits less than this user "+
 			"requests, and has no authentication to enforce that, so no certificate is issued or renewed").
 			Then("Set its spec.access.authentication to Enabled, or " + add))
@@ -114,7 +114,7 @@ func Refuse(c *v1alpha1.EtcdCluster, u *v1alpha1.EtcdUser) *reasons.Problem {
 		return new(reasons.Wait(v1alpha1.ReasonAuthenticationDisabled,
 			"without authentication the certificate would grant access to all keys").
 			Then("Set spec.access.authentication of EtcdCluster " + cluster + " to Enabled, or delete this EtcdUser"))
-	case permitted.HasRights() && !Effective(c, u).HasRights():
+	case permitted.HasPermissions() && !Effective(c, u).HasPermissions():
 		b := BypassIn(c)
 		return new(reasons.Wait(v1alpha1.ReasonPermissionsNotEnforced, fmt.Sprintf("etcd %s lets a restricted user get "+
 			"around its permissions, so no new one gets a certificate", b.Release)).

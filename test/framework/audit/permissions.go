@@ -8,8 +8,8 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 )
 
-// Right is one verb on one resource that a role grants.
-type Right struct {
+// Permission is one verb on one resource that a role grants.
+type Permission struct {
 	Verb  string
 	Group string
 	// Resource is "pods" or, with a subresource, "pods/status".
@@ -21,7 +21,7 @@ type Right struct {
 }
 
 // String is "get pods" or, with what is set, "get leases of coordination.k8s.io named demo in namespace ns".
-func (r Right) String() string {
+func (r Permission) String() string {
 	s := r.Verb + " " + r.Resource
 	for _, part := range []struct{ word, value string }{
 		{" of ", r.Group}, {" named ", r.Name}, {" in namespace ", r.Namespace},
@@ -34,15 +34,15 @@ func (r Right) String() string {
 }
 
 // Covers reports whether the right allows the request.
-func (r Right) Covers(q Request) bool {
+func (r Permission) Covers(q Request) bool {
 	return r.Verb == q.Verb && r.Group == q.Group && r.Resource == q.Resource &&
 		(r.Namespace == "" || r.Namespace == q.Namespace) && (r.Name == "" || r.Name == q.Name)
 }
 
 // Rights are what rules grant in a namespace, or everywhere when it is empty. A wildcard is an error: nobody can use
 // all that it grants. So is a URL of no resource, because requests for those are not compared.
-func Rights(rules []rbacv1.PolicyRule, namespace string) ([]Right, error) {
-	var permissions []Right
+func Rights(rules []rbacv1.PolicyRule, namespace string) ([]Permission, error) {
+	var permissions []Permission
 	for _, rule := range rules {
 		if len(rule.NonResourceURLs) > 0 {
 			return nil, fmt.Errorf("the URLs %v are granted: whether they are used is not known", rule.NonResourceURLs)
@@ -55,7 +55,7 @@ func Rights(rules []rbacv1.PolicyRule, namespace string) ([]Right, error) {
 			for _, resource := range rule.Resources {
 				for _, verb := range rule.Verbs {
 					for _, name := range names {
-						permissions = append(permissions, Right{verb, group, resource, namespace, name})
+						permissions = append(permissions, Permission{verb, group, resource, namespace, name})
 					}
 				}
 			}
@@ -72,7 +72,7 @@ func Rights(rules []rbacv1.PolicyRule, namespace string) ([]Right, error) {
 // Findings are how rights and requests differ.
 type Findings struct {
 	// Unused are rights that allowed no request.
-	Unused []Right
+	Unused []Permission
 	// Refused are forbidden requests, the first of each kind.
 	Refused []Request
 	// Unexplained are requests that were granted by none of the rights, the first of each kind.
@@ -81,10 +81,10 @@ type Findings struct {
 
 // Compare compares what was granted with what was asked for. A request that was refused because its namespace is being
 // removed says nothing about rights.
-func Compare(granted []Right, requests []Request) Findings {
+func Compare(granted []Permission, requests []Request) Findings {
 	var f Findings
-	used := map[Right]bool{}
-	seen := map[Right]bool{}
+	used := map[Permission]bool{}
+	seen := map[Permission]bool{}
 	for _, q := range requests {
 		if passing(q.Refused) || q.Resource == "" {
 			continue
@@ -96,7 +96,7 @@ func Compare(granted []Right, requests []Request) Findings {
 			}
 		}
 		// Requests are of one kind when they want the same of the same resource, whatever the namespace.
-		kind := Right{Verb: q.Verb, Group: q.Group, Resource: q.Resource}
+		kind := Permission{Verb: q.Verb, Group: q.Group, Resource: q.Resource}
 		switch {
 		case q.Refused != "" && !seen[kind]:
 			seen[kind] = true
@@ -106,7 +106,7 @@ func Compare(granted []Right, requests []Request) Findings {
 			f.Unexplained = append(f.Unexplained, q)
 		}
 	}
-	f.Unused = slices.DeleteFunc(slices.Clone(granted), func(r Right) bool { return used[r] })
+	f.Unused = slices.DeleteFunc(slices.Clone(granted), func(r Permission) bool { return used[r] })
 	return f
 }
 

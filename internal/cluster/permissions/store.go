@@ -1,4 +1,4 @@
-package rights
+package permissions
 
 import (
 	"slices"
@@ -39,8 +39,8 @@ type User struct {
 	Password string
 }
 
-// HasRights reports whether the user has any permission.
-func (u User) HasRights() bool { return u.All || len(u.Ranges) > 0 }
+// HasPermissions reports whether the user has any permission.
+func (u User) HasPermissions() bool { return u.All || len(u.Ranges) > 0 }
 
 // Store is etcd's record of users and roles.
 type Store struct {

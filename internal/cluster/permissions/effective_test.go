@@ -1,4 +1,4 @@
-package rights
+package permissions
 
 import (
 	"strings"
@@ -67,11 +67,11 @@ func TestRefuse_ReleaseWithPermissionBypass(t *testing.T) {
 		c, u := allowing("all"), asking("Read /a/")
 		c.Spec.Version, c.Status.Members = &tt.spec, []v1alpha1.MemberStatus{{Version: &tt.member}}
 		r := Refuse(c, u)
-		if Effective(c, u).HasRights() == tt.refused || (r != nil && r.Reason == v1alpha1.ReasonPermissionsNotEnforced) != tt.refused {
+		if Effective(c, u).HasPermissions() == tt.refused || (r != nil && r.Reason == v1alpha1.ReasonPermissionsNotEnforced) != tt.refused {
 			t.Errorf("%+v: a new user gets %s, and the refusal is %v", tt, Effective(c, u).Summary(), r)
 		}
 		u.Status.Issuer = &v1alpha1.UserIssuer{}
-		if Refuse(c, u) != nil || !Effective(c, u).HasRights() || !Effective(c, asking("all")).All {
+		if Refuse(c, u) != nil || !Effective(c, u).HasPermissions() || !Effective(c, asking("all")).All {
 			t.Errorf("%+v: an existing or unrestricted user loses access", tt)
 		}
 	}

@@ -138,7 +138,7 @@ func TestCompare_PermissionsAndRequests(t *testing.T) {
 	}
 }
 
-func permissions(t *testing.T, rules []rbacv1.PolicyRule, namespace string) []Right {
+func permissions(t *testing.T, rules []rbacv1.PolicyRule, namespace string) []Permission {
 	t.Helper()
 	found, err := Rights(rules, namespace)
 	if err != nil {
