@@ -13,7 +13,7 @@ import (
 
 // authentication keeps an otherwise idle cluster from being Ready until authentication matches the spec. It only
 // reports: package access changes etcd's users, and no step waits for that.
-func authentication(w *walk) {
+func authentication(w *planner) {
 	c := w.c
 	if failure := c.Authentication.Failure; failure != "" {
 		w.report(reasons.UsersNotWritten.With(failure))
@@ -63,7 +63,7 @@ func lockout(c *state.Cluster) reasons.Problem {
 }
 
 // reportBypass asks for an upgrade while authentication relies on an etcd release with a known bypass.
-func (w *walk) reportBypass() {
+func (w *planner) reportBypass() {
 	c := w.c
 	if !permissions.WantsAuthentication(c.Object) && !c.Authentication.Enabled {
 		return

@@ -20,7 +20,7 @@ import (
 
 // bootstrap brings a cluster to its first quorum, all members at once. The latch, created exclusively before the
 // first Pod, fixes size and identity; once it says formed, this rule never acts again.
-func bootstrap(w *walk) {
+func bootstrap(w *planner) {
 	c := w.c
 	switch {
 	case c.Latch == nil && len(c.Members) > 0:
@@ -47,7 +47,7 @@ func bootstrap(w *walk) {
 
 // restoreLatch recreates a lost latch from what the incarnations record, so that existing data is resumed and never
 // bootstrapped over. Any member that ran, or joined later, proves that the cluster had formed.
-func restoreLatch(w *walk) {
+func restoreLatch(w *planner) {
 	c := w.c
 	origins := map[origin]bool{}
 	// Etcd's cluster version was never raised above the lowest.
@@ -87,7 +87,7 @@ func latchOf(c *state.Cluster, o origin, version string) state.Latch {
 }
 
 // form starts the members of the latch and watches them become quorate.
-func form(w *walk) {
+func form(w *planner) {
 	c := w.c
 	w.recordBootstrapVersion()
 	clearEarlierGenerations(w)
@@ -188,7 +188,7 @@ func misplaced(c *state.Cluster, v *state.Volume) bool {
 
 // clearEarlierGenerations deletes what a failed bootstrap left. Invariant: an earlier generation exists only together
 // with the latch of a later one, which replaced it while no quorum had ever been seen.
-func clearEarlierGenerations(w *walk) {
+func clearEarlierGenerations(w *planner) {
 	for _, p := range w.c.Leftovers.Pods {
 		if p.Generation < w.c.Latch.Generation && !p.Terminating {
 			w.propose(creation, steps.DeletePod{Name: p.Name, UID: p.UID, Why: "it belongs to a failed bootstrap"},
@@ -203,7 +203,7 @@ func clearEarlierGenerations(w *walk) {
 	}
 }
 
-func waitForMembers(w *walk) {
+func waitForMembers(w *planner) {
 	var waiting []state.Member
 	for _, m := range w.c.Members {
 		if !m.Sealed() || m.Health == state.Unhealthy {
@@ -216,7 +216,7 @@ func waitForMembers(w *walk) {
 }
 
 // recordBootstrapVersion keeps the latch's record of it. Nothing is started before it says the minor.
-func (w *walk) recordBootstrapVersion() {
+func (w *planner) recordBootstrapVersion() {
 	switch v, recorded := bootstrapVersion(w.c), w.c.Latch.Version; {
 	case recorded == v:
 	case state.Minor(recorded) == state.Minor(v):
@@ -228,7 +228,7 @@ func (w *walk) recordBootstrapVersion() {
 }
 
 // reportDeferredVersion says why the desired version is not applied to the members yet.
-func (w *walk) reportDeferredVersion() {
+func (w *planner) reportDeferredVersion() {
 	wanted, has := w.c.Version(), bootstrapVersion(w.c)
 	if wanted == has || len(member.Validate(w.c.Object, wanted)) > 0 {
 		return // the same, or refused anyway

@@ -14,7 +14,7 @@ import (
 // rotateCA creates the CA of a side, and rotates it in three phases, each of which waits for all members and clients:
 // they also trust the new CA; the new CA signs; they stop trusting the old CA. Invariant: no party ever presents a
 // certificate from a CA that another does not trust.
-func (w *walk) rotateCA(side state.Side) {
+func (w *planner) rotateCA(side state.Side) {
 	a := w.c.TLS.CA(side)
 	why, urgent := rotationDue(w.c, side, a)
 	if name := disagreeing(w.c.TLS, side); name != "" {
@@ -38,7 +38,7 @@ func (w *walk) rotateCA(side state.Side) {
 // establish creates the first CA. If Pods trust a CA whose Secret was lost, or certificates from it are published, it
 // is rebuilt from those without its key, and a rotation follows. A second, unrelated CA would cut the members off from
 // each other and from their clients.
-func (w *walk) establish(side state.Side, a state.CAState) {
+func (w *planner) establish(side state.Side, a state.CAState) {
 	t, name := w.c.TLS, certs.CAName(w.c.Object.Name, side)
 	switch a.Problem {
 	case certs.BelongsToOther:
@@ -92,7 +92,7 @@ func (w *walk) establish(side state.Side, a state.CAState) {
 }
 
 // introduce waits until every process, and every client, trusts the next authority; then it signs.
-func (w *walk) introduce(side state.Side, a state.CAState) {
+func (w *planner) introduce(side state.Side, a state.CAState) {
 	if why := whyNextCannotSign(w.c, side, *a.Next); why != "" {
 		// Nothing is signed by the next one yet, so another may take its place.
 		w.ensure(steps.SetAuthority{Side: side, Change: steps.BeginRotation, Why: why})
@@ -116,7 +116,7 @@ func (w *walk) introduce(side state.Side, a state.CAState) {
 
 // dropPrevious stops trusting the old CA once no certificate from it is presented and the new CA is trusted everywhere.
 // The latter already holds unless the old CA expired first.
-func (w *walk) dropPrevious(side state.Side, a state.CAState) {
+func (w *planner) dropPrevious(side state.Side, a state.CAState) {
 	waiting := issuedByOthers(w.c, side, a)
 	for _, m := range w.c.Members {
 		if m.Pod != nil && !w.c.TLS.Served(m) {
@@ -147,7 +147,7 @@ const usersPoll = 5 * time.Second
 
 // clientsLoaded reports whether the clients have had time to reload the client Secret, or an administrator has
 // confirmed that they did. A program such as kube-apiserver reads its CA file only on startup.
-func (w *walk) clientsLoaded(a state.CAState) bool {
+func (w *planner) clientsLoaded(a state.CAState) bool {
 	c := w.c
 	cert := c.TLS.Certificates[state.ClientCertificate]
 	if lostForGood(w.c, state.ClientCertificate, cert) {

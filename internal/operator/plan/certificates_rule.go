@@ -14,7 +14,7 @@ import (
 )
 
 // certificates reconciles the CAs, the certificates that they sign, and the members' CA bundle.
-func certificates(w *walk) {
+func certificates(w *planner) {
 	if w.c.TLS == nil {
 		return
 	}
@@ -33,7 +33,7 @@ func certificates(w *walk) {
 
 // renewalAsked is the time in the renewal annotation: certificates issued before it are renewed. It is zero if no
 // renewal was requested, or it cannot be done now.
-func (w *walk) renewalAsked() time.Time {
+func (w *planner) renewalAsked() time.Time {
 	asked := w.c.Object.Annotations[v1alpha1.AnnotationRenewCertificates]
 	if asked == "" {
 		return time.Time{}
@@ -59,7 +59,7 @@ func (w *walk) renewalAsked() time.Time {
 
 // certificate issues a certificate that is missing, damaged, about to expire, outdated, or older than a requested
 // renewal, and publishes the CAs of its side with it.
-func (w *walk) certificate(name state.CertificateName, asked time.Time) {
+func (w *planner) certificate(name state.CertificateName, asked time.Time) {
 	t := w.c.TLS
 	cert, a := t.Certificates[name], t.CA(name.Side())
 	if !a.Recorded || unrelated(w.c, name.Side()) {
@@ -83,7 +83,7 @@ func (w *walk) certificate(name state.CertificateName, asked time.Time) {
 }
 
 // outOfDate says why a certificate must be issued or copied again; empty if it need not or cannot be.
-func (w *walk) outOfDate(
+func (w *planner) outOfDate(
 	name state.CertificateName, cert state.Certificate, a state.CAState, asked time.Time,
 ) string {
 	if cert.External != nil {
@@ -119,7 +119,7 @@ func (w *walk) outOfDate(
 
 // externalHasNew says why a certificate should be copied from its source. One from a new CA must wait until that CA is
 // trusted everywhere, and the peer certificate until no member requires a different common name.
-func (w *walk) externalHasNew(name state.CertificateName, cert state.Certificate, a state.CAState) string {
+func (w *planner) externalHasNew(name state.CertificateName, cert state.Certificate, a state.CAState) string {
 	switch source := cert.External; {
 	case source.Problem != "":
 		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem, source.Problem).Then(w.untilThen(cert)))
@@ -133,7 +133,7 @@ func (w *walk) externalHasNew(name state.CertificateName, cert state.Certificate
 	return ""
 }
 
-func (w *walk) untilThen(cert state.Certificate) string {
+func (w *planner) untilThen(cert state.Certificate) string {
 	end := cert.NotAfter.UTC().Format("2006-01-02 15:04")
 	switch {
 	case !cert.Exists:
@@ -147,7 +147,7 @@ func (w *walk) untilThen(cert state.Certificate) string {
 
 // remind reports a certificate that its source has not renewed, although five sixths of its lifetime, or that of a CA
 // in its chain, have passed.
-func (w *walk) remind(name state.CertificateName, cert state.Certificate, a state.CAState) {
+func (w *planner) remind(name state.CertificateName, cert state.Certificate, a state.CAState) {
 	renewAt, end := cert.RenewAt, cert.NotAfter
 	if due := nearEnd(renewAt, end); w.c.Now.Before(due) && nearEnd(a.Signer.RenewAt, a.Signer.NotAfter).Before(due) {
 		renewAt, end = a.Signer.RenewAt, a.Signer.NotAfter
@@ -175,7 +175,7 @@ func (w *walk) remind(name state.CertificateName, cert state.Certificate, a stat
 
 // trust publishes the members' CA bundle, and deletes bundles that no Pod mounts anymore. Invariant: a ConfigMap that a
 // Pod names stays, or the Pod could not restart.
-func (w *walk) trust() {
+func (w *planner) trust() {
 	t := w.c.TLS
 	if t.Trust == "" || unrelated(w.c, state.PeerSide) || unrelated(w.c, state.ClientSide) {
 		return
@@ -206,7 +206,7 @@ func (w *walk) trust() {
 const servedPoll = time.Second
 
 // refresh makes the kubelets deliver renewed certificates to their Pods immediately, and waits until they are served.
-func (w *walk) refresh() {
+func (w *planner) refresh() {
 	t := w.c.TLS
 	revision := t.Revision()
 	if revision == "" {

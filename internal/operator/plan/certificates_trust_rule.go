@@ -13,7 +13,7 @@ import (
 // and certificates were lost. Invariant: their data is on their volumes, they can restart, and either the cluster has
 // no quorum, so that stopping them costs nothing, or only the operator cannot reach them and all others are ready. The
 // operator may only seem locked out while renewed certificates are propagating, so it waits for that.
-func untrusting(w *walk) {
+func untrusting(w *planner) {
 	c := w.c
 	if c.TLS == nil || c.Ephemeral() || !c.TLS.Usable() {
 		return

@@ -13,7 +13,7 @@ import (
 const aliasPoll = 5 * time.Second
 
 // foreignAliases reports aliases that belong to someone else and lead elsewhere. It blocks nothing.
-func foreignAliases(w *walk) {
+func foreignAliases(w *planner) {
 	for _, a := range w.c.Aliases {
 		if a.Foreign {
 			w.wakeAfter(aliasPoll)
@@ -26,7 +26,7 @@ func foreignAliases(w *walk) {
 }
 
 // plainClients warns while clients need neither a certificate nor a password. It blocks nothing.
-func plainClients(w *walk) {
+func plainClients(w *planner) {
 	if !w.c.Etcd.AuthenticationOff || !member.OpenToPlainClients(w.c) {
 		return
 	}

@@ -14,7 +14,7 @@ import (
 
 // deadline is the rule behind all others: a cluster that is not as specified and has stopped making progress needs an
 // administrator, even when no known cause matches. It only reports. state.Cluster.Milestones defines progress.
-func deadline(w *walk) {
+func deadline(w *planner) {
 	c := w.c
 	what := w.unfinished()
 	if what == "" || c.Progressed.IsZero() {
@@ -31,7 +31,7 @@ func deadline(w *walk) {
 }
 
 // unfinished says what has not happened yet; empty when the cluster is as specified.
-func (w *walk) unfinished() string {
+func (w *planner) unfinished() string {
 	c, blockers := w.c, w.d.Problems.Blockers()
 	unhealthy := ""
 	if !c.Hibernated() && (!c.Etcd.Serving || !c.AllVotersHealthy()) {
@@ -52,7 +52,7 @@ func (w *walk) unfinished() string {
 }
 
 // due is when the lack of progress is reported. Once reported, only progress withdraws it.
-func (w *walk) due() time.Time {
+func (w *planner) due() time.Time {
 	c := w.c
 	stalled := func(wait v1alpha1.Wait) bool { return wait.Reason == reasons.NoProgress.Reason }
 	inGrace := func(wait v1alpha1.Wait) bool { return !ptr.Deref(wait.ActionRequired, false) }

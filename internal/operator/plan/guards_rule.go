@@ -18,7 +18,7 @@ import (
 
 // deleting leaves a cluster alone that is being deleted: owner references do the rest, with or without the operator. So
 // does the deletion of its namespace, in which nothing can be created anymore.
-func deleting(w *walk) {
+func deleting(w *planner) {
 	if w.c.NamespaceDeleting {
 		w.report(reasons.Wait(v1alpha1.ReasonDeleting, "the namespace is being deleted, along with the cluster and its data").
 			Blocking(everything))
@@ -35,7 +35,7 @@ func deleting(w *walk) {
 }
 
 // paused leaves a paused cluster alone.
-func paused(w *walk) {
+func paused(w *planner) {
 	if !ptr.Deref(w.c.Object.Spec.Paused, false) {
 		return
 	}
@@ -50,7 +50,7 @@ func paused(w *walk) {
 
 // strayVolumes keeps an ephemeral cluster away from the volumes of a predecessor of the same name: they were promised
 // to be kept, and an owner reference to this object would end that.
-func strayVolumes(w *walk) {
+func strayVolumes(w *planner) {
 	c := w.c
 	if !c.Ephemeral() {
 		return
@@ -68,7 +68,7 @@ func strayVolumes(w *walk) {
 
 // ownership waits for objects with the cluster's names that belong to something else, usually a predecessor that is
 // being garbage-collected. They are never used.
-func ownership(w *walk) {
+func ownership(w *planner) {
 	if len(w.c.Leftovers.Foreign) == 0 {
 		return
 	}
@@ -96,7 +96,7 @@ func ownership(w *walk) {
 
 // invalidSpec rejects what the schema cannot check. Running members keep running, and those that lose their Pods get
 // new ones. Nothing else is done to members while the error affects what they are created from.
-func invalidSpec(w *walk) {
+func invalidSpec(w *planner) {
 	faults, forbidden := member.Validate(w.c.Object, w.c.Version()), class(0)
 	if len(faults) > 0 {
 		forbidden = membership | creation
@@ -113,7 +113,7 @@ func invalidSpec(w *walk) {
 }
 
 // tlsModeChanged refuses to go back to plain text. The API server rejects that edit, but not a recreated EtcdCluster.
-func tlsModeChanged(w *walk) {
+func tlsModeChanged(w *planner) {
 	if metadata.SpeaksTLS(w.c.Object) || !usesTLS(w.c) {
 		return
 	}
@@ -125,7 +125,7 @@ func tlsModeChanged(w *walk) {
 
 // operationInFlight leaves the cluster unchanged while a member is defragmented or the history is compacted. A member
 // may not respond for minutes, and is still needed. Members that are down are still restarted.
-func operationInFlight(w *walk) {
+func operationInFlight(w *planner) {
 	const nothing = membership | cleanup | caRotation
 	for _, m := range w.c.Members {
 		if m.Defragmentation.Running {
@@ -141,7 +141,7 @@ func operationInFlight(w *walk) {
 
 // wrongClusterID stops everything if a member reports a different cluster ID: an address leads to the wrong place, or
 // the data was swapped.
-func wrongClusterID(w *walk) {
+func wrongClusterID(w *planner) {
 	if len(w.c.Etcd.WrongClusterID) == 0 || !w.c.Formed() {
 		return
 	}
@@ -153,7 +153,7 @@ func wrongClusterID(w *walk) {
 
 // unmanagedMember leaves the membership alone while it is being changed by hand. A member with an unknown peer URL may
 // be one of the cluster's own whose URL was changed. Nothing is removed or deleted until an administrator resolves it.
-func unmanagedMember(w *walk) {
+func unmanagedMember(w *planner) {
 	if len(w.c.Etcd.Unmanaged) == 0 {
 		return
 	}
@@ -169,7 +169,7 @@ func unmanagedMember(w *walk) {
 
 // authRequired reports that etcd's authentication was enabled without giving the operator access. The members serve,
 // and may even report their status, but the operator could not finish any change that it began.
-func authRequired(w *walk) {
+func authRequired(w *planner) {
 	refused := func(m state.Member) bool { return m.Probe.Forbidden }
 	if !w.c.Etcd.Forbidden && !slices.ContainsFunc(w.c.Members, refused) {
 		return
@@ -188,7 +188,7 @@ func authRequired(w *walk) {
 
 // noMajority forbids every change of the membership while no majority is proven. Members that do not run are started
 // again by a later rule: with a majority of the volumes, raft loses nothing.
-func noMajority(w *walk) {
+func noMajority(w *planner) {
 	if w.c.Etcd.Serving && w.c.Etcd.Listed && w.project(quorum.None, 0).Allowed {
 		return
 	}

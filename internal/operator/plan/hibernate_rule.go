@@ -14,7 +14,7 @@ import (
 // write. Quorum is given up on purpose, so there is no projection. Invariant: each stopped member has its data on its
 // own volume, which is kept, so that it can restart as the same member; no membership change is in flight. Nothing is
 // repaired during hibernation, because the rules for quorum loss, replacement and missing Pods come later.
-func hibernate(w *walk) {
+func hibernate(w *planner) {
 	c := w.c
 	switch {
 	case !c.Hibernated():
@@ -37,7 +37,7 @@ func hibernate(w *walk) {
 }
 
 // stopAll stops one member at a time, and waits for their Pods to terminate.
-func (w *walk) stopAll() {
+func (w *planner) stopAll() {
 	c := w.c
 	running, ending, hint := w.toStop()
 	if len(running) > 0 && (w.d.Step != nil || w.forbidden&creation != 0) {
@@ -62,7 +62,7 @@ func (w *walk) stopAll() {
 }
 
 // mustRun reports whether the member must not be stopped now, and says why.
-func (w *walk) mustRun(m state.Member) bool {
+func (w *planner) mustRun(m state.Member) bool {
 	p := stopProblem(w.c, m)
 	if p != nil {
 		w.report(*p)
@@ -72,7 +72,7 @@ func (w *walk) mustRun(m state.Member) bool {
 
 // toStop returns the running members, the names of the terminating Pods, and the advice for a node that is down. While
 // etcd's member list is unavailable, the Pods include those of members whose removal was recorded.
-func (w *walk) toStop() (running []state.Member, ending []string, hint string) {
+func (w *planner) toStop() (running []state.Member, ending []string, hint string) {
 	c := w.c
 	for _, m := range c.Members {
 		switch {
@@ -96,7 +96,7 @@ func (w *walk) toStop() (running []state.Member, ending []string, hint string) {
 
 // stopsBefore orders the members: the leader last or, once there is none anymore, the one that applied most; else from
 // the highest slot down.
-func (w *walk) stopsBefore(a, b state.Member) int {
+func (w *planner) stopsBefore(a, b state.Member) int {
 	if w.c.Etcd.Leader == 0 {
 		return cmp.Or(cmp.Compare(a.Probe.Applied, b.Probe.Applied), leaderLast(w.c, a, b))
 	}
@@ -138,7 +138,7 @@ func wakeAdvice(c *state.Cluster, m state.Member) string {
 }
 
 // asleep reports that all Pods have terminated, and what is deferred until the cluster wakes.
-func (w *walk) asleep() {
+func (w *planner) asleep() {
 	c := w.c
 	w.d.Asleep = "no Pods are running, and the volumes are kept. Remove spec.hibernated to wake the cluster"
 	if len(c.Voters()) != c.Replicas() {

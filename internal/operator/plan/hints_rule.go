@@ -14,7 +14,7 @@ import (
 // spread reports a node or zone that holds a majority of the voters. The user decides what to do: a move copies all
 // data, and only the scheduler knows where the new member would run. While the operator is busy, only status.quorum
 // shows it.
-func spread(w *walk) {
+func spread(w *planner) {
 	c := w.c
 	node, zone := c.Crowded(), c.CrowdedZone()
 	if node == "" && zone == "" || !w.idle() || !c.AllVotersHealthy() {
@@ -40,7 +40,7 @@ func spread(w *walk) {
 
 // PullSecrets warns if the operator's image probably cannot be pulled in the cluster's namespace. Without a backup, the
 // first Pod that needs it there is the one that inspects a volume after the quorum is lost.
-func pullSecrets(w *walk) {
+func pullSecrets(w *planner) {
 	c := w.c
 	image := c.Object.Spec.Image
 	if len(c.OperatorPullSecrets) == 0 || image != nil && len(image.PullSecrets) > 0 || !w.idle() {
@@ -53,7 +53,7 @@ func pullSecrets(w *walk) {
 
 // logRoom warns about write-ahead logs that can fill a member's storage. It blocks nothing, and stays silent while
 // there is something else to report.
-func logRoom(w *walk) {
+func logRoom(w *planner) {
 	c := w.c
 	if !w.idle() {
 		return

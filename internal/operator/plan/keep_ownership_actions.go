@@ -13,7 +13,7 @@ import (
 
 // tieData makes the EtcdCluster the owner of the volumes and the latch if reclaimPolicy is Delete. If they have no
 // owner, it keeps other tools from mistaking them for their own.
-func (w *walk) tieData() {
+func (w *planner) tieData() {
 	if differ := ownersDiffer(w.c); differ && owned(w.c) || !differ && prunable(w.c) {
 		w.ensure(steps.ApplyOwners{Owned: owned(w.c)})
 	}
@@ -21,7 +21,7 @@ func (w *walk) tieData() {
 
 // releaseData removes the owner reference from the volumes and the latch if reclaimPolicy is Retain. It is always
 // harmless and must not be skipped: until it is done, deleting the EtcdCluster deletes the data.
-func (w *walk) releaseData() {
+func (w *planner) releaseData() {
 	if owned(w.c) || !ownersDiffer(w.c) {
 		return
 	}

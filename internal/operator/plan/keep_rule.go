@@ -8,7 +8,7 @@ import (
 )
 
 // keep adds the ensures: Services, ownership, the records of placement, and the seals.
-func keep(w *walk) {
+func keep(w *planner) {
 	c := w.c
 	if c.Latch != nil || len(c.Members) == 0 {
 		w.ensure(steps.ApplyServices{Clients: c.Formed(), Slots: serviceSlots(c), Aliases: ownAliases(c),

@@ -19,7 +19,7 @@ func transfersLeadership(c *state.Cluster, m state.Member) bool {
 
 // transferLeadership moves the leadership, before the leader is stopped or removed, which would leave the others to
 // wait for an election.
-func (w *walk) transferLeadership(leader state.Member, activity, fate string) {
+func (w *planner) transferLeadership(leader state.Member, activity, fate string) {
 	c := w.c
 	candidates := slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
 		return m.ID == leader.ID || m.Health != state.Healthy

@@ -18,7 +18,7 @@ const linkPoll = 500 * time.Millisecond
 // the TTL of DNS both follow the leader, but cannot reach each other.
 //
 // Once DNS can no longer be the cause, only a link that both members report as down still blocks, and never a repair.
-func (w *walk) awaitLinks(without uint64, activity string) string {
+func (w *planner) awaitLinks(without uint64, activity string) string {
 	repair := activity == v1alpha1.ReasonReplacingMember || activity == v1alpha1.ReasonAlarm
 	for _, l := range followerLinks(w.c, without) {
 		switch {

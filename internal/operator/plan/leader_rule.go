@@ -15,7 +15,7 @@ import (
 // leaderOffCordonedNode transfers leadership away from a cordoned node before an eviction stops the leader, because an
 // orderly transfer needs no election timeout. If all nodes are cordoned, the leader stays. This runs alongside other
 // changes, and only picks a successor that needs no change, so leadership is not transferred back.
-func leaderOffCordonedNode(w *walk) {
+func leaderOffCordonedNode(w *planner) {
 	c := w.c
 	leader := c.MemberByID(c.Etcd.Leader)
 	if leader == nil || !c.Etcd.Listed || !c.Etcd.Serving || !cordoned(c, *leader) || !transfersLeadership(c, *leader) {
@@ -46,7 +46,7 @@ func mayLead(c *state.Cluster, m state.Member) bool {
 }
 
 // preferredLeader transfers leadership to the preferred member when there is nothing else to do.
-func preferredLeader(w *walk) {
+func preferredLeader(w *planner) {
 	c := w.c
 	name := c.Object.Annotations[v1alpha1.AnnotationPreferredLeader]
 	if name == "" || !c.Etcd.Listed || c.Etcd.Leader == 0 || c.LeaderName() == name {
@@ -82,7 +82,7 @@ func preferredLeader(w *walk) {
 }
 
 // linkedForNewLeader reports whether every follower could follow another one. If not, it says what is missing.
-func (w *walk) linkedForNewLeader() bool {
+func (w *planner) linkedForNewLeader() bool {
 	missing := w.awaitLinks(w.c.Etcd.Leader, v1alpha1.ReasonMovingLeader)
 	if missing != "" {
 		w.report(reasons.Note(v1alpha1.ReasonMovingLeader,

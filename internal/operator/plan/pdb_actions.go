@@ -11,7 +11,7 @@ import (
 )
 
 // planPDB keeps the PodDisruptionBudget at what the voters can spare, and above it around a change of our own.
-func (w *walk) planPDB() {
+func (w *planner) planPDB() {
 	c := w.c
 	if !c.Object.DeletionTimestamp.IsZero() || c.Latch == nil || w.forbidden == everything && w.ended {
 		return
@@ -34,7 +34,7 @@ func (w *walk) planPDB() {
 // minAvailable is the majority of the voters; of one more while a learner is about to be promoted; and all of them
 // while a voter is about to be removed or restarted, until its Pod, which the budget may still count, is gone. So it is
 // while an alarm says that the data of one differs.
-func (w *walk) minAvailable() int {
+func (w *planner) minAvailable() int {
 	voters := len(w.c.Voters())
 	for _, f := range w.c.Etcd.Unmanaged {
 		if !f.Learner {

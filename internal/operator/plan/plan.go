@@ -19,10 +19,10 @@ import (
 func Next(c *state.Cluster) Decision {
 	considered := *c
 	considered.Differences = map[state.Comparison]state.Difference{}
-	w := &walk{c: &considered}
+	w := &planner{c: &considered}
 	for _, r := range rules {
 		w.rule = r.name
-		r.look(w)
+		r.evaluate(w)
 		if w.ended {
 			break
 		}
@@ -105,8 +105,8 @@ var rules = []rule{
 
 // rule examines the cluster and adds to the decision.
 type rule struct {
-	name string
-	look func(*walk)
+	name     string
+	evaluate func(*planner)
 }
 
 // Rules are the names of all rules, in their order.
@@ -121,7 +121,7 @@ func Rules() []string {
 // finish adds what follows from all the rules together. The most important part is the disruption budget, which
 // protects more voters if a rule announced that a member is about to be stopped or promoted (walk.announce,
 // walk.promoting).
-func (w *walk) finish() {
+func (w *planner) finish() {
 	if w.rule != "recovery" { // it ends the walk for as long as a move may have a fence
 		w.reportUnattendedFence()
 	}

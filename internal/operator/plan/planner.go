@@ -30,8 +30,8 @@ const (
 // everything is the union of all classes.
 const everything = membership | creation | revival | cleanup | caRotation | leadership
 
-// walk is one pass over the rules.
-type walk struct {
+// planner is one pass over the rules.
+type planner struct {
 	c         *state.Cluster
 	d         Decision
 	rule      string // the rule being evaluated
@@ -54,53 +54,53 @@ type walk struct {
 }
 
 // propose sets the decision's step, unless an earlier rule has set one or has forbidden its class.
-func (w *walk) propose(c class, s steps.Step, activity, reason string) {
+func (w *planner) propose(c class, s steps.Step, activity, reason string) {
 	if w.d.Step != nil || w.forbidden&c != 0 {
 		return
 	}
 	w.d.Step, w.d.Activity, w.d.Reason, w.d.Rule = s, activity, reason, w.rule
-	w.spoke()
+	w.recordRule()
 }
 
 // report adds a problem to the decision, and forbids what it blocks to later rules.
-func (w *walk) report(p reasons.Problem) {
+func (w *planner) report(p reasons.Problem) {
 	w.d.Problems = append(w.d.Problems, p)
 	w.hold(p.Blocks)
 	if p.Kind != reasons.KindWarning {
-		w.spoke()
+		w.recordRule()
 	}
 }
 
 // hold forbids classes of steps to later rules. Call it only if another rule reports why.
-func (w *walk) hold(classes class) { w.forbidden |= classes }
+func (w *planner) hold(classes class) { w.forbidden |= classes }
 
 // waitsFor reports whether a blocker with this reason has been reported.
-func (w *walk) waitsFor(reason string) bool { return w.d.Problems.Blockers().Find(reason) != nil }
+func (w *planner) waitsFor(reason string) bool { return w.d.Problems.Blockers().Find(reason) != nil }
 
 // idle reports whether the rules so far have nothing to do and nothing to wait for.
-func (w *walk) idle() bool { return w.d.Step == nil && len(w.d.Problems.Blockers()) == 0 }
+func (w *planner) idle() bool { return w.d.Step == nil && len(w.d.Problems.Blockers()) == 0 }
 
-func (w *walk) ensure(s steps.Step) {
+func (w *planner) ensure(s steps.Step) {
 	w.d.Ensures = append(w.d.Ensures, s)
-	w.spoke()
+	w.recordRule()
 }
 
-// spoke records that the current rule contributed to the decision.
-func (w *walk) spoke() {
+// recordRule records that the current rule contributed to the decision.
+func (w *planner) recordRule() {
 	if n := len(w.d.Rules); n == 0 || w.d.Rules[n-1] != w.rule {
 		w.d.Rules = append(w.d.Rules, w.rule)
 	}
 }
 
 // wakeAfter requests another reconcile after d at the latest.
-func (w *walk) wakeAfter(d time.Duration) {
+func (w *planner) wakeAfter(d time.Duration) {
 	if w.d.Wake == 0 || d < w.d.Wake {
 		w.d.Wake = d
 	}
 }
 
 // waitUntil says that a rule will act by itself at that time. The lack of progress until then is no stall.
-func (w *walk) waitUntil(t time.Time) {
+func (w *planner) waitUntil(t time.Time) {
 	w.wakeAfter(t.Sub(w.c.Now))
 	if t.After(w.scheduled) {
 		w.scheduled = t
@@ -110,9 +110,9 @@ func (w *walk) waitUntil(t time.Time) {
 // learnerPoll is how often a learner is checked while it catches up. No event signals that it is in sync.
 const learnerPoll = 500 * time.Millisecond
 
-func (w *walk) end() { w.ended = true }
+func (w *planner) end() { w.ended = true }
 
 // project asks whether the change leaves a proven majority behind.
-func (w *walk) project(kind quorum.Kind, id uint64) quorum.Verdict {
+func (w *planner) project(kind quorum.Kind, id uint64) quorum.Verdict {
 	return quorum.Project(QuorumMembers(w.c), quorum.Change{Kind: kind, Member: id})
 }

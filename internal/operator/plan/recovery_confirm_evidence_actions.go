@@ -13,7 +13,7 @@ import (
 // been read long before the approval, and a quorum may have formed and failed since without being observed, so another
 // log may be the newest now. A single log has no competitor, and the salvage itself compares it with the evidence. It
 // reports whether there is still something to do.
-func (w *walk) confirmEvidence(r *state.Recovery) bool {
+func (w *planner) confirmEvidence(r *state.Recovery) bool {
 	c := w.c
 	if len(r.Loss.Survivors) < 2 || salvaged(r) || c.OperatorImage == "" {
 		return false

@@ -15,7 +15,7 @@ import (
 // dataLostForGood reports, with evidence, that a majority of the voters has permanently lost its data, and begins the
 // recovery once the user approves exactly that. Invariant: without an approval that names this evidence, nothing is
 // done except reading the remaining volumes; BeginRecovery is planned again on a live observation.
-func dataLostForGood(w *walk) {
+func dataLostForGood(w *planner) {
 	c := w.c
 	e := examine(c)
 	for _, s := range e.inspect {
@@ -44,7 +44,7 @@ func dataLostForGood(w *walk) {
 
 // reportDoubts says what must be known before a loss is proven: what an administrator can do about it, or else what is
 // in progress.
-func (w *walk) reportDoubts(doubts reasons.Problems) {
+func (w *planner) reportDoubts(doubts reasons.Problems) {
 	asked := false
 	for _, d := range doubts {
 		if d.Action != "" {
@@ -75,7 +75,7 @@ func QuorumLoss(c *state.Cluster) *state.QuorumLoss {
 }
 
 // consented begins the recovery if the user agrees to this loss, and says what is missing otherwise.
-func (w *walk) consented(loss state.QuorumLoss) {
+func (w *planner) consented(loss state.QuorumLoss) {
 	c, consent := w.c, w.c.Object.Spec.Recovery
 	say := func(message string) {
 		if loss.Rebound() {

@@ -9,7 +9,7 @@ import (
 
 // reboundVolumes reports voters on rebound volumes until another rule replaces them or shows the recovery plan. If a
 // tool restored their Pods too, it stops them after consent, so that their logs can be compared.
-func reboundVolumes(w *walk) {
+func reboundVolumes(w *planner) {
 	c := w.c
 	rebound := reboundVoters(c)
 	if len(rebound) == 0 {
@@ -41,7 +41,7 @@ func reboundVolumes(w *walk) {
 
 // stopRebound deletes the Pods on rebound volumes, which are never created again. Invariant: the user agreed to a
 // recovery from exactly these volumes, and every volume is kept.
-func (w *walk) stopRebound() {
+func (w *planner) stopRebound() {
 	const why = "spec.recovery approves it, and its volume is kept"
 	for _, m := range membersThat(w.c, state.Member.Rebound) {
 		if m.Pod != nil && !m.Pod.Terminating && !beingFilled(m) && m.Volume.Endangered() == "" && w.c.OperatorImage != "" {
@@ -52,7 +52,7 @@ func (w *walk) stopRebound() {
 
 // keptRebound names the rebound volumes of replaced members. The operator did not put the data there, so it never
 // deletes them.
-func keptRebound(w *walk) {
+func keptRebound(w *planner) {
 	var kept []string
 	for _, v := range w.c.Leftovers.Volumes {
 		if v.Rebound() && v.Retired && !v.Terminating {

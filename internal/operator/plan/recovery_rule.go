@@ -18,7 +18,7 @@ import (
 // new volume; the old CAs are replaced; the latch names the new cluster. A restore fetches its data first and keeps the
 // CAs. The old cluster's data does not change before the latch does, so deleting the record goes back to it.
 // A restore that takes over a running etcd has no old members of its own, and stops the source instead.
-func recovery(w *walk) {
+func recovery(w *planner) {
 	c := w.c
 	if c.Latch == nil {
 		w.latchLostInRecovery()
@@ -43,14 +43,14 @@ func recovery(w *walk) {
 		w.advanceTakeover(r)
 		w.end()
 	case r != nil:
-		w.replaceCluster(func(w *walk) { w.advance(r) })
+		w.replaceCluster(func(w *planner) { w.advance(r) })
 	default:
 		w.holdFirstMember(takeover)
 	}
 }
 
 // advance plans the next step of a recovery or restore, judging only by which objects exist.
-func (w *walk) advance(r *state.Recovery) {
+func (w *planner) advance(r *state.Recovery) {
 	c := w.c
 	if why := contradiction(c, r); why != "" {
 		w.report(reasons.Wait(v1alpha1.ReasonQuorumLost, "the recovery has stopped without losing any data: "+why).
@@ -95,7 +95,7 @@ func restoreEdited(c *state.Cluster, r *state.Recovery) bool {
 
 // endStrays deletes Pods that were started for the lost cluster after it was abandoned, because they occupy the new
 // cluster's Pod names. Invariant: the approval is recorded, and their data stays on the volumes.
-func (w *walk) endStrays(r *state.Recovery) {
+func (w *planner) endStrays(r *state.Recovery) {
 	for _, p := range r.Strays {
 		if !p.Terminating {
 			w.ensure(steps.DeleteHelper{Name: p.Name, UID: p.UID})
@@ -106,7 +106,7 @@ func (w *walk) endStrays(r *state.Recovery) {
 
 // latchLostInRecovery stops while nothing shows which of the two clusters is current, because a bootstrap could start
 // either one empty.
-func (w *walk) latchLostInRecovery() {
+func (w *planner) latchLostInRecovery() {
 	for _, r := range w.c.Recoveries {
 		if r.Finished {
 			continue
@@ -173,7 +173,7 @@ func whatReturned(c *state.Cluster, gone state.Missing) string {
 // that cannot terminate is force-deleted, but only if its node is deleted or out of service, or the user has confirmed
 // the member.
 // Invariant: an approval is recorded, and a Pod holds no data: every volume is kept.
-func (w *walk) stopOldCluster(r *state.Recovery) bool {
+func (w *planner) stopOldCluster(r *state.Recovery) bool {
 	c, words, hint := w.c, r.Words(), ""
 	var waiting []string
 	for _, p := range c.Pods() {
@@ -216,7 +216,7 @@ func (w *walk) stopOldCluster(r *state.Recovery) bool {
 
 // replaceCAs creates new CAs, so that no member or client of the lost cluster has a valid certificate. It
 // reports whether there is still something to do.
-func (w *walk) replaceCAs(r *state.Recovery) bool {
+func (w *planner) replaceCAs(r *state.Recovery) bool {
 	t := w.c.TLS
 	if t == nil || !t.Managed || !r.Kind().Traits().ReplacesCAs {
 		return false
@@ -239,7 +239,7 @@ func superseded(c *state.Cluster, r *state.Recovery) bool {
 
 // concludeRecovery cleans up after the switch. Old volumes can appear after it has finished. They count as volumes of a
 // superseded recovery until that has finished too.
-func (w *walk) concludeRecovery(r *state.Recovery) {
+func (w *planner) concludeRecovery(r *state.Recovery) {
 	var keep []string
 	for _, v := range r.Former {
 		keep = append(keep, v.Name)
@@ -272,7 +272,7 @@ func ofMember(c *state.Cluster, i state.Inspection) bool {
 }
 
 // awaitSaving stops a recovery that would delete the Pod of an ephemeral member: it starts an empty cluster.
-func (w *walk) awaitSaving(p state.Pod) {
+func (w *planner) awaitSaving(p state.Pod) {
 	if left := mayServeIn(w.c, p); left > 0 {
 		w.wakeAfter(left)
 		w.report(reasons.Wait(v1alpha1.ReasonQuorumLost, "Pod "+p.Name+" holds data and may still start").

@@ -14,7 +14,7 @@ import (
 )
 
 // salvage copies the chosen survivor's data to the new cluster's volume.
-func (w *walk) salvage(r *state.Recovery) {
+func (w *planner) salvage(r *state.Recovery) {
 	c := w.c
 	in := records.RecoveredMember(c.Object, *r)
 	volume, words := metadata.VolumeName(c.Object.Name, in.Slot, in.MemberID), r.Words()
@@ -57,7 +57,7 @@ func (w *walk) salvage(r *state.Recovery) {
 }
 
 // reportSalvage says why the Pod has not brought the data yet.
-func (w *walk) reportSalvage(r *state.Recovery) {
+func (w *planner) reportSalvage(r *state.Recovery) {
 	switch s := r.Salvage; {
 	case s.Failure != "" && r.Kind() == state.KindTakeover:
 		w.reportFailedCopy(r)
@@ -83,7 +83,7 @@ func filledWith(report *state.SalvageReport) string {
 }
 
 // reportRefusedRestore requires action at once. The refusal contains its own advice, so it is never shortened.
-func (w *walk) reportRefusedRestore(s *state.Salvage) {
+func (w *planner) reportRefusedRestore(s *state.Salvage) {
 	w.report(reasons.RestoreRefused.With("the restore was refused, and no data has been changed: " +
 		strings.TrimRight(s.Failure, ". ")).
 		Then("After a fix outside the spec, retry with kubectl -n " + w.c.Object.Namespace + " delete pod " + s.Pod).
@@ -92,7 +92,7 @@ func (w *walk) reportRefusedRestore(s *state.Salvage) {
 
 // reportFailedRestore reports the error of the last attempt in full. The kubelet retries, with a backoff of up to five
 // minutes.
-func (w *walk) reportFailedRestore(s *state.Salvage) {
+func (w *planner) reportFailedRestore(s *state.Salvage) {
 	p := reasons.RestoreFailed.With(s.Failure).
 		Do(fmt.Sprintf("%s. The restore is retried every few minutes; to retry at once, run kubectl -n %s delete pod %s",
 			reasons.RestoreFailed.Action, w.c.Object.Namespace, s.Pod))
@@ -100,7 +100,7 @@ func (w *walk) reportFailedRestore(s *state.Salvage) {
 }
 
 // reportFailedCopy reports why a running etcd could not be copied. A refusal contains its own advice.
-func (w *walk) reportFailedCopy(r *state.Recovery) {
+func (w *planner) reportFailedCopy(r *state.Recovery) {
 	s := r.Salvage
 	failure, retry := strings.TrimRight(s.Failure, ". "), "To retry at once, run "+repeatTrial(w.c, r)
 	switch {
@@ -119,7 +119,7 @@ func (w *walk) reportFailedCopy(r *state.Recovery) {
 }
 
 // awaitSalvage says what the salvage Pod is waiting for, and what an administrator can do.
-func (w *walk) awaitSalvage(r *state.Recovery) {
+func (w *planner) awaitSalvage(r *state.Recovery) {
 	words, waiting, do := r.Words(), r.Salvage.Waiting, w.c.GiveUp(r)
 	switch v := r.Volume; {
 	case v != nil && v.Problem() != nil && (waiting == "" || v.ClassMissing || v.ActualStorageClass == ""):
@@ -147,7 +147,7 @@ func failedSalvage(r *state.Recovery) string {
 }
 
 // salvageAgain deletes the salvage Pod, which can be restarted at any time.
-func (w *walk) salvageAgain(r *state.Recovery, why string) {
+func (w *planner) salvageAgain(r *state.Recovery, why string) {
 	if !r.Salvage.Terminating {
 		w.ensure(steps.DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
 	}
@@ -156,7 +156,7 @@ func (w *walk) salvageAgain(r *state.Recovery, why string) {
 
 // giveUpRestore rolls back a restore that the spec no longer asks for. Invariant: the latch still belongs to the old
 // cluster, and the volume was created for this restore, so it only holds a copy of the backup.
-func (w *walk) giveUpRestore(r *state.Recovery) {
+func (w *planner) giveUpRestore(r *state.Recovery) {
 	activity, why := r.Words().Activity, r.Words().Edited
 	if r.Salvage != nil && !r.Salvage.Terminating {
 		w.ensure(steps.DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})

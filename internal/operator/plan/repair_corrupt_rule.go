@@ -12,7 +12,7 @@ import (
 )
 
 // alarms blocks membership changes while etcd has an alarm other than a full quota.
-func alarms(w *walk) {
+func alarms(w *planner) {
 	for _, a := range w.c.Etcd.Alarms {
 		switch means := a.Means(); {
 		case means.Fence:
@@ -28,7 +28,7 @@ func alarms(w *walk) {
 
 // onWriteFence handles the alarm with which another cluster takes over this one. Members that are down are still
 // restarted.
-func (w *walk) onWriteFence(a state.Alarm) {
+func (w *planner) onWriteFence(a state.Alarm) {
 	w.report(reasons.Fenced.About(metadata.FormatID(a.ID)).Then("No data is corrupt").Do(reasons.Fenced.Action).
 		Blocking(membership | cleanup).Brief())
 }
@@ -36,7 +36,7 @@ func (w *walk) onWriteFence(a state.Alarm) {
 // unknownAlarm handles an alarm that is newer than this operator. It may concern the data of any member, so no volume
 // is deleted, and no member is removed, moved or restarted unless it is lost. Lost or missing members are still
 // replaced, because that destroys no data.
-func (w *walk) unknownAlarm(a state.Alarm) {
+func (w *planner) unknownAlarm(a state.Alarm) {
 	c, forbidden := w.c, membership|cleanup
 	if c.Learner() != nil || len(c.Voters()) < c.Replicas() ||
 		slices.ContainsFunc(c.Voters(), func(m state.Member) bool { return lost(c, m) != "" }) {
@@ -50,7 +50,7 @@ func (w *walk) unknownAlarm(a state.Alarm) {
 
 // corruption handles a corruption alarm, during which etcd rejects writes. Another rule replaces the member, and the
 // alarm is then disarmed. What a majority cannot settle is left to an administrator.
-func (w *walk) corruption(a state.Alarm) {
+func (w *planner) corruption(a state.Alarm) {
 	c := w.c
 	alarm := func(what string) reasons.Problem {
 		return reasons.Wait(v1alpha1.ReasonAlarm, "etcd reports "+a.Type+what).About(reasons.Corruption)
@@ -115,7 +115,7 @@ func corruptionAdvice(c *state.Cluster) string {
 }
 
 // keptEvidence reports volumes whose data is corrupt or made etcd crash. Only an administrator deletes them.
-func keptEvidence(w *walk) {
+func keptEvidence(w *planner) {
 	for _, v := range w.c.Leftovers.Volumes {
 		if v.Evidence && v.Retired {
 			w.report(reasons.Note(v1alpha1.ReasonAlarm,

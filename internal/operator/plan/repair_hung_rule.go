@@ -16,7 +16,7 @@ const hungTime = time.Minute
 // hungMembers restarts hung members whose Pods have no liveness probe, because an earlier release created them. It
 // needs no quorum. Invariant: the process has not even answered the check that works during a defragmentation and a
 // snapshot, and the leader does not hear it, so stopping it takes no vote away; its data outlives the Pod.
-func hungMembers(w *walk) {
+func hungMembers(w *planner) {
 	c := w.c
 	for _, m := range c.Members {
 		if !m.Process.Hung() || m.Pod.HasLivenessProbe || m.Health != state.Unhealthy {

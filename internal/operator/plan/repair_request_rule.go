@@ -11,7 +11,7 @@ import (
 )
 
 // unmetRequests reports replacement requests that cannot be carried out now.
-func unmetRequests(w *walk) {
+func unmetRequests(w *planner) {
 	c := w.c
 	asked := c.Object.Annotations[v1alpha1.AnnotationReplaceMember]
 	if asked == "" || !c.Etcd.Listed {

@@ -21,7 +21,7 @@ import (
 // replaceLost removes the lost voters, one at a time. Invariant: the projection shows a proven-healthy majority without
 // it (remove), the member is neither healthy nor unknown, and its data is deleted, inaccessible or corrupt. Manual
 // repair waits for a request, and a hibernated cluster waits until it wakes.
-func replaceLost(w *walk) {
+func replaceLost(w *planner) {
 	c := w.c
 	if c.Hibernated() || dependsOnRebound(c) {
 		return
@@ -70,7 +70,7 @@ func losses(c *state.Cluster) (waits, due []state.Member) {
 }
 
 // awaitLoss reports a member that may be lost, and how long the operator waits for it.
-func (w *walk) awaitLoss(m state.Member) {
+func (w *planner) awaitLoss(m state.Member) {
 	l := lossOf(w.c, m)
 	what, fate := m.Name+" is down: "+l.why, "it will be replaced"
 	if requested(w.c, m) {
@@ -92,7 +92,7 @@ func (w *walk) awaitLoss(m state.Member) {
 }
 
 // reportLost says how to request the replacement of a lost member.
-func (w *walk) reportLost(m state.Member, l loss) {
+func (w *planner) reportLost(m state.Member, l loss) {
 	p := reasons.Wait(reasonOf(m), m.Name+" is lost: "+l.why)
 	if m.Rebound() {
 		p = reasons.Wait(v1alpha1.ReasonVolumeRebound, reboundNotice([]string{m.Name}))
@@ -111,7 +111,7 @@ func reasonOf(m state.Member) string {
 }
 
 // reportEndangered reports healthy members whose replacement must be requested before their volumes are lost.
-func reportEndangered(w *walk) {
+func reportEndangered(w *planner) {
 	for _, m := range w.c.Voters() {
 		why := endangered(w.c, m)
 		if m.Listed && m.Health == state.Healthy && why != "" && !replaceable(w.c, m) {
@@ -122,7 +122,7 @@ func reportEndangered(w *walk) {
 }
 
 // reportCrashLoops reports members that keep crashing for a reason that only an administrator can judge.
-func reportCrashLoops(w *walk) {
+func reportCrashLoops(w *planner) {
 	for _, m := range w.c.Voters() {
 		// A full volume is reported elsewhere, with its own advice.
 		if stoppedByFullVolume(m) || !m.Listed || !crashLoop(w.c, m) || lossOf(w.c, m).why != "" ||

@@ -2,17 +2,17 @@ package plan
 
 // inBackground plans work that does not touch the members, such as downloading a backup. Whatever it forbids or waits
 // for does not affect the rules that follow, so it can never delay a repair.
-func (w *walk) inBackground(plan func(*walk)) {
-	side := &walk{c: w.c, rule: w.rule, forbidden: w.forbidden}
+func (w *planner) inBackground(plan func(*planner)) {
+	side := &planner{c: w.c, rule: w.rule, forbidden: w.forbidden}
 	plan(side)
 	w.background = append(w.background, side.d)
-	w.spoke()
+	w.recordRule()
 }
 
 // joinBackground adds the background work to the decision, after everything that concerns the running cluster. If the
 // decision already has a step, the background step becomes an ensure. So neither of them can starve the other when
 // Kubernetes keeps refusing it.
-func (w *walk) joinBackground() {
+func (w *planner) joinBackground() {
 	for _, b := range w.background {
 		w.d.Ensures = append(w.d.Ensures, b.Ensures...)
 		switch {
@@ -32,7 +32,7 @@ func (w *walk) joinBackground() {
 
 // replaceCluster plans a step of a restore or recovery. While a restore is pending, that happens in the background.
 // Otherwise no later rule acts.
-func (w *walk) replaceCluster(plan func(*walk)) {
+func (w *planner) replaceCluster(plan func(*planner)) {
 	if restorePending(w.c) {
 		w.inBackground(plan)
 		return

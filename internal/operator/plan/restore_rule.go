@@ -15,7 +15,7 @@ import (
 // Invariant: no member of the cluster was ever launched, or the spec names the cluster whose data is replaced.
 // Invariant: a new cluster with spec.restore never bootstraps. With ifEmpty: Start it gets its first member from a
 // restore too, whose Pod writes an empty database only after the storage has answered that it holds no backup.
-func restore(w *walk) {
+func restore(w *planner) {
 	c, want := w.c, w.c.Restore
 	if c.Latch == nil || !c.WantsRestore() || c.Underway() != nil {
 		return
@@ -40,7 +40,7 @@ func restore(w *walk) {
 		begun := *want
 		begun.ClusterID = c.Latch.ClusterID
 		begun.ID = records.RestoreID(begun)
-		w.replaceCluster(func(w *walk) {
+		w.replaceCluster(func(w *planner) {
 			w.propose(creation, steps.BeginRecovery{Restore: &begun, Size: 1, Version: c.Version()}, v1alpha1.ReasonRestoring,
 				state.KindRestore.Traits().Words.Asked)
 		})
@@ -48,7 +48,7 @@ func restore(w *walk) {
 }
 
 // awaitArchive keeps a new cluster from starting while the source of its restore is unknown.
-func (w *walk) awaitArchive() {
+func (w *planner) awaitArchive() {
 	cause := reasons.RestoreRefused
 	if w.c.Object.Spec.Restore.StartsIfEmpty() {
 		cause = reasons.ArchiveNotApplied
@@ -58,7 +58,7 @@ func (w *walk) awaitArchive() {
 
 // refuseStaleRestore stops a one-time restore that was left in the manifest from rolling back a later cluster.
 // Invariant: consent to replace one cluster is no consent to fill another with the same old data.
-func (w *walk) refuseStaleRestore() {
+func (w *planner) refuseStaleRestore() {
 	c := w.c
 	w.report(reasons.Wait(v1alpha1.ReasonRestoreRefused,
 		"no member starts: this cluster is new"+otherCluster(c)+", so the data could be outdated").

@@ -11,7 +11,7 @@ import (
 )
 
 // PodMetadata updates the labels and annotations of running Pods, which causes no disruption.
-func podMetadata(w *walk) {
+func podMetadata(w *planner) {
 	for _, m := range w.c.Members {
 		if m.Pod == nil || m.Pod.Terminating {
 			continue
@@ -24,7 +24,7 @@ func podMetadata(w *walk) {
 
 // outliving keeps the disruption budget raised while a container whose image was changed is still running. Its Pod is
 // about to be interrupted, and Kubernetes still counts it as available.
-func outliving(w *walk) {
+func outliving(w *planner) {
 	for _, m := range w.c.Voters() {
 		if m.Pod != nil && m.Outlived() && m.Pod.Ready {
 			w.announce = true
@@ -35,7 +35,7 @@ func outliving(w *walk) {
 // resize updates the CPU and memory of running Pods without a restart. It changes one at a time, and only while all
 // others are healthy, because a limit that is too low kills etcd. A member whose node has no room blocks no other,
 // because it may wait for days.
-func resize(w *walk) {
+func resize(w *planner) {
 	c := w.c
 	if !c.Etcd.Listed {
 		return
@@ -90,7 +90,7 @@ func isResized(m state.Member) bool {
 func mayRunShort(m state.Member) bool { return isResized(m) && !m.Pod.Resize.Harmless }
 
 // reportFitsNoNode reports a member that can neither be resized nor recreated with the resources in the spec.
-func (w *walk) reportFitsNoNode() bool {
+func (w *planner) reportFitsNoNode() bool {
 	for _, m := range w.c.Voters() {
 		if !fitsNoNode(w.c, m) {
 			continue

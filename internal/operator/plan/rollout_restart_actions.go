@@ -12,7 +12,7 @@ import (
 // restart stops a voter, which is then started again on its volume by another rule. Invariant: a proven-healthy
 // majority stays without it (of a single member nothing can); no other member is stopped or is about to be; the data is
 // on the volume; the others will accept it.
-func (w *walk) restart(m state.Member, activity, why string) {
+func (w *planner) restart(m state.Member, activity, why string) {
 	if !w.mayInterrupt(m, activity, why) {
 		return
 	}
@@ -25,7 +25,7 @@ func (w *walk) restart(m state.Member, activity, why string) {
 
 // patchPod changes the image of a running Pod, which restarts its container. Invariants: as for restart; the data stays
 // where it is, and its record names the version before it runs.
-func (w *walk) patchPod(m state.Member, activity, why string) {
+func (w *planner) patchPod(m state.Member, activity, why string) {
 	if !w.mayInterrupt(m, activity, why) {
 		return
 	}
@@ -35,7 +35,7 @@ func (w *walk) patchPod(m state.Member, activity, why string) {
 
 // mayInterrupt reports whether a voter may be stopped now to start again: it is permitted, announced to Kubernetes, and
 // the member does not lead. What is missing is proposed or waited for.
-func (w *walk) mayInterrupt(m state.Member, activity, why string) bool {
+func (w *planner) mayInterrupt(m state.Member, activity, why string) bool {
 	c := w.c
 	if !w.mayStop(m, quorum.Stop, activity, why) {
 		return false
@@ -63,7 +63,7 @@ var fates = map[quorum.Kind]string{quorum.Stop: "restarted", quorum.Remove: "rep
 // mayStop reports whether the operator may stop a member voluntarily: all others are healthy, ready and not about to
 // stop. A later rule may have to do what it waits for, such as adding or removing another member, so it forbids
 // nothing.
-func (w *walk) mayStop(m state.Member, kind quorum.Kind, activity, why string) bool {
+func (w *planner) mayStop(m state.Member, kind quorum.Kind, activity, why string) bool {
 	c := w.c
 	if m.Pod != nil && m.Pod.Terminating || w.forbidden&membership != 0 {
 		return false
@@ -102,7 +102,7 @@ func (w *walk) mayStop(m state.Member, kind quorum.Kind, activity, why string) b
 // meanwhile does what it can while the previously restarted member, which is serving again, becomes ready for clients.
 // It raises the budget for the next stop, so that the disruption controller has seen it in time, and transfers
 // leadership. A member that takes longer may be evicted, so that it does not block a drain.
-func (w *walk) meanwhile(m state.Member, activity, fate string) {
+func (w *planner) meanwhile(m state.Member, activity, fate string) {
 	c, left := w.c, pdbLead
 	for _, other := range c.Voters() {
 		switch {

@@ -12,7 +12,7 @@ import (
 
 // changeMembers changes one member at a time: unhealthy ones first, then the followers, then the leader, and finally
 // the one in the surge slot. Another rule removes surplus voters first.
-func changeMembers(w *walk) {
+func changeMembers(w *planner) {
 	c := w.c
 	if !c.Etcd.Listed {
 		return

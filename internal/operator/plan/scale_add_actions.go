@@ -12,7 +12,7 @@ import (
 
 // addLearner adds a member to the slot when all voters are healthy, and none is on its way. It becomes a voter once it
 // is in sync; see learnerInFlight.
-func (w *walk) addLearner(slot int, activity, want string) {
+func (w *planner) addLearner(slot int, activity, want string) {
 	c := w.c
 	if c.Learner() != nil {
 		return
@@ -45,7 +45,7 @@ func (w *walk) addLearner(slot int, activity, want string) {
 
 // awaitAcceptance reports that a voter would reject a new member, and transfers leadership away from one that cannot
 // restart before the addition.
-func (w *walk) awaitAcceptance(m state.Member, activity, want string) {
+func (w *planner) awaitAcceptance(m state.Member, activity, want string) {
 	c := w.c
 	if c.Ephemeral() {
 		w.report(reasons.Wait(activity, m.Name+" cannot accept a new member until it restarts, which would lose its data").

@@ -13,7 +13,7 @@ import (
 )
 
 // learnerInFlight carries a learner to its promotion, or removes it when it is no longer wanted.
-func learnerInFlight(w *walk) {
+func learnerInFlight(w *planner) {
 	c, blocked := w.c, w.forbidden&membership != 0
 	if c.Etcd.Listed && c.PeerService == nil { // a new member would not be found, nor are its flags known
 		w.report(reasons.Wait(v1alpha1.ReasonStartingMember, "the peer Service does not exist yet").Blocking(membership))
@@ -83,7 +83,7 @@ func starved(c *state.Cluster, l state.Member) bool {
 }
 
 // awaitLearner says what a new member is waiting for, and what an administrator can do about it.
-func (w *walk) awaitLearner(l state.Member) {
+func (w *planner) awaitLearner(l state.Member) {
 	what, do := "is in sync and is being promoted", ""
 	if l.Health != state.Healthy {
 		what, do = l.Reason, cmp.Or(eventsOf(w.c, l), formerVolumesAdvice(w.c, l))
@@ -92,7 +92,7 @@ func (w *walk) awaitLearner(l state.Member) {
 }
 
 // promote makes a learner in sync a voter, after the budget protects the larger majority.
-func promote(w *walk, l state.Member) {
+func promote(w *planner, l state.Member) {
 	c := w.c
 	verdict := w.project(quorum.Promote, l.ID)
 	if !verdict.Allowed {
@@ -111,7 +111,7 @@ func promote(w *walk, l state.Member) {
 }
 
 // learnerPod starts a learner that does not run, unless it is about to be removed.
-func learnerPod(w *walk) {
+func learnerPod(w *planner) {
 	c := w.c
 	l := c.Learner()
 	if l == nil || !c.Etcd.Listed || learnerUnwanted(c, *l) != "" {
@@ -132,7 +132,7 @@ func learnerPod(w *walk) {
 
 // updateMemberList gives a learner the current member list after someone else changed the membership. One that has
 // already crashed gets a new Pod, which does not have to wait for the kubelet's back-off.
-func (w *walk) updateMemberList(l state.Member) {
+func (w *planner) updateMemberList(l state.Member) {
 	const why = "the member list has changed"
 	var step steps.Step = steps.UpdateStart{Member: l.Name, PodUID: l.Pod.UID, Start: start(w.c, l)}
 	if p := l.Pod; l.Volume != nil && !p.Running && !p.Terminating && p.LastExit != nil && !l.Probe.Answered {

@@ -13,7 +13,7 @@ import (
 
 // remove performs every removal of a listed member, in separate steps: the projection allows it, the disruption budget
 // is raised, and leadership is transferred. Only then is the removal recorded and sent.
-func (w *walk) remove(m state.Member, activity, why string) {
+func (w *planner) remove(m state.Member, activity, why string) {
 	c := w.c
 	if verdict := w.project(quorum.Remove, m.ID); !verdict.Allowed {
 		w.report(reasons.Wait(activity, m.Name+" cannot be removed yet: "+verdict.Reason).
@@ -125,7 +125,7 @@ func terminating(c *state.Cluster, leaving state.Member) string {
 }
 
 // resumeUnwanted withdraws the record of removals that are no longer wanted.
-func (w *walk) resumeUnwanted(wanted uint64) {
+func (w *planner) resumeUnwanted(wanted uint64) {
 	for _, m := range w.c.Members {
 		if !m.Listed || !m.Retiring() || m.ID == wanted {
 			continue

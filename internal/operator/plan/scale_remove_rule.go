@@ -11,7 +11,7 @@ import (
 
 // finishRemoval completes a confirmed removal: it retires the volume, then deletes the Pod. Invariant: etcd's
 // linearizable list lacks the member, so raft never lets it vote again, whatever its Pod and volume still do.
-func finishRemoval(w *walk) {
+func finishRemoval(w *planner) {
 	c := w.c
 	if !c.Etcd.Listed {
 		return
@@ -46,7 +46,7 @@ func finishRemoval(w *walk) {
 // trimLaunched limits the record of launched members to those that etcd lists. Counting others could make an intact
 // majority seem lost. Invariant: the list was read after the record, a member is listed before it is recorded, and
 // nothing of a dropped member could be mistaken for a member's once the list is unavailable.
-func (w *walk) trimLaunched() {
+func (w *planner) trimLaunched() {
 	if !w.c.Formed() {
 		return
 	}
@@ -71,7 +71,7 @@ func removalProblem(c *state.Cluster, pod state.Pod) reasons.Problem {
 
 // cleanUp deletes retired volumes once the cluster is healthy without them. Invariant: the volume's record says
 // retired, which was written only after a linearizable list lacked its member.
-func cleanUp(w *walk) {
+func cleanUp(w *planner) {
 	c := w.c
 	if !c.Etcd.Listed || !c.AllVotersHealthy() || len(c.Voters()) != c.Replicas() {
 		return

@@ -13,7 +13,7 @@ import (
 
 // scaleUp adds members when more voters are wanted: one at a time, each as a learner first. The rules that start and
 // promote it stand before this one (scale_learner_rule.go).
-func scaleUp(w *walk) {
+func scaleUp(w *planner) {
 	c := w.c
 	if voters := len(c.Voters()); c.Etcd.Listed && voters < c.Replicas() {
 		w.addLearner(c.FreeSlot(), v1alpha1.ReasonScalingUp, otherSize(c))
@@ -22,7 +22,7 @@ func scaleUp(w *walk) {
 
 // addBeforeRelocation adds one voter more than wanted when one has to be moved; scaleDown removes the one that moves
 // then.
-func addBeforeRelocation(w *walk) {
+func addBeforeRelocation(w *planner) {
 	c := w.c
 	if !c.Etcd.Listed || len(c.Voters()) != c.Replicas() || w.d.Step != nil {
 		return
@@ -64,7 +64,7 @@ func slotInPlaceOf(c *state.Cluster, m state.Member) int {
 }
 
 // scaleDown removes excess voters, one at a time.
-func scaleDown(w *walk) {
+func scaleDown(w *planner) {
 	c := w.c
 	if !c.Etcd.Listed {
 		return
@@ -108,14 +108,14 @@ func followsOtherLeader(c *state.Cluster, m state.Member) bool {
 }
 
 // mayLinger reports whether the voter could be removed now, but that no more failures would be tolerated without it.
-func (w *walk) mayLinger(m state.Member) bool {
+func (w *planner) mayLinger(m state.Member) bool {
 	without := w.project(quorum.Remove, m.ID)
 	return without.Allowed && without.FailureTolerance() <= w.project(quorum.None, 0).FailureTolerance()
 }
 
 // removeRelocated removes the voter that is being moved, now that there is one more than desired. Invariant: all others
 // are proven healthy and ready, and none of them is leaving.
-func (w *walk) removeRelocated(m state.Member) {
+func (w *planner) removeRelocated(m state.Member) {
 	if n := needOf(w.c, m); w.mayStop(m, quorum.Remove, n.activity, n.why) {
 		w.remove(m, n.activity, n.why)
 	}

@@ -14,7 +14,7 @@ import (
 // checks, but it keeps voting and storing raft entries (server/storage/backend/backend.go, defrag, locks only the
 // backend). So the budget is not raised, but a leader, whose clients would all wait, transfers leadership first. Raft
 // blocks at a membership change until it is applied (server/etcdserver/raft.go), so operationInFlight allows none.
-func (w *walk) defragment(m state.Member, activity, why string) {
+func (w *planner) defragment(m state.Member, activity, why string) {
 	if w.c.Etcd.Leader == m.ID && len(w.c.Voters()) > 1 {
 		w.transferLeadership(m, activity, "defragmented")
 		return
@@ -23,7 +23,7 @@ func (w *walk) defragment(m state.Member, activity, why string) {
 }
 
 // lastLeader is the member to take next: the lowest slot, the leader last.
-func (w *walk) lastLeader(members []state.Member) state.Member {
+func (w *planner) lastLeader(members []state.Member) state.Member {
 	leads := func(m state.Member) int { return rank(m.ID == w.c.Etcd.Leader) }
 	return slices.MinFunc(members, func(a, b state.Member) int { return leads(a) - leads(b) })
 }

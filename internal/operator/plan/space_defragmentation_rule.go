@@ -24,7 +24,7 @@ const (
 
 // defragmentation reclaims unused space in the database files when all members are healthy and nothing else is pending.
 // It comes last because it is never urgent. Another rule handles a full quota.
-func defragmentation(w *walk) {
+func defragmentation(w *planner) {
 	w.copies()
 	c := w.c
 	o := ptr.Deref(c.Maintenance().Defragmentation, v1alpha1.Defragmentation{})
@@ -57,7 +57,7 @@ func defragmentation(w *walk) {
 }
 
 // copies updates the records of finished defragmentations, and reports those that were interrupted.
-func (w *walk) copies() {
+func (w *planner) copies() {
 	for _, m := range w.c.Members {
 		if m.Volume == nil || !m.Probe.Answered || m.Defragmentation.Running {
 			continue
@@ -76,7 +76,7 @@ func (w *walk) copies() {
 }
 
 // defragmentNext defragments one that did not fail just now.
-func (w *walk) defragmentNext(fragmented []state.Member) {
+func (w *planner) defragmentNext(fragmented []state.Member) {
 	var ready []state.Member
 	for _, m := range fragmented {
 		switch {
@@ -106,7 +106,7 @@ func (w *walk) defragmentNext(fragmented []state.Member) {
 }
 
 // atRest reports whether all members are healthy and ready, and that there is nothing to do or to wait for.
-func atRest(w *walk) bool {
+func atRest(w *planner) bool {
 	c := w.c
 	ready := !slices.ContainsFunc(c.Members, func(m state.Member) bool {
 		return m.Learner || m.Pod == nil || !m.Pod.Ready || m.Pod.Terminating

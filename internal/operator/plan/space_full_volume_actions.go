@@ -9,7 +9,7 @@ import (
 )
 
 // reportFullVolumes reports each member that a full volume has stopped. grow is the advice for larger volumes.
-func (w *walk) reportFullVolumes(grow string) {
+func (w *planner) reportFullVolumes(grow string) {
 	for _, m := range w.c.Members {
 		if !stoppedByFullVolume(m) {
 			continue

@@ -10,7 +10,7 @@ import (
 )
 
 // growingHistory warns that uncompacted history will fill the quota. It blocks nothing, so the cluster stays Ready.
-func growingHistory(w *walk) {
+func growingHistory(w *planner) {
 	c := w.c
 	halfFull := func(m state.Member) bool { return m.Uses(state.HistoryHintPercent) }
 	switch {

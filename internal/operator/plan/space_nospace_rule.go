@@ -15,7 +15,7 @@ import (
 // noSpace makes a cluster that has reached its quota accept writes again, as far as it is allowed to. Larger volumes
 // give a larger quota, unused space is reclaimed one member at a time, and history is compacted only if the spec allows
 // it. The alarm is disarmed once every member is well below its quota. Until then only lost members are removed.
-func noSpace(w *walk) {
+func noSpace(w *planner) {
 	var raised []state.Alarm
 	var names []string
 	for _, a := range w.c.Etcd.Alarms {
@@ -52,7 +52,7 @@ func replacing(c *state.Cluster) bool {
 }
 
 // makeSpace takes the next step that helps, and says what it is or what an administrator must do.
-func (w *walk) makeSpace(raised []state.Alarm) string {
+func (w *planner) makeSpace(raised []state.Alarm) string {
 	c := w.c
 	if w.forbidden&membership != 0 || !c.Etcd.Listed {
 		return "Another operation must finish first"
@@ -103,7 +103,7 @@ func beforeCompaction(c *state.Cluster, m state.Member) bool {
 
 // disarm proposes to disarm an alarm. Invariant: every reachable member is well below its quota, so that etcd does not
 // raise it again immediately; that is checked live.
-func (w *walk) disarm(raised []state.Alarm) {
+func (w *planner) disarm(raised []state.Alarm) {
 	for _, a := range raised {
 		if a.ID != 0 {
 			w.propose(membership, steps.DisarmAlarm{Type: a.Type, Member: a.ID}, v1alpha1.ReasonAlarm,
@@ -113,7 +113,7 @@ func (w *walk) disarm(raised []state.Alarm) {
 }
 
 // raiseQuota restarts a member whose quota is smaller than the spec and the volumes allow by now.
-func (w *walk) raiseQuota(small []state.Member) string {
+func (w *planner) raiseQuota(small []state.Member) string {
 	m := w.lastLeader(small)
 	w.restart(m, v1alpha1.ReasonAlarm, "it must load a larger quota")
 	return fmt.Sprintf("Members are restarting one at a time with a quota of %s: %s", state.FormatBytes(quotaToGive(w.c)),
@@ -121,7 +121,7 @@ func (w *walk) raiseQuota(small []state.Member) string {
 }
 
 // defragmentAbove reclaims unused space. The data itself fits in every member that is above its quota.
-func (w *walk) defragmentAbove(above []state.Member) string {
+func (w *planner) defragmentAbove(above []state.Member) string {
 	var rested []state.Member
 	for _, m := range above {
 		if m.Learner {
@@ -152,7 +152,7 @@ func (w *walk) defragmentAbove(above []state.Member) string {
 
 // compact drops history. Invariant: the spec permits it; only what was overwritten or deleted, and is older than the
 // revisions to keep, is lost. Whether that is still so is looked at live.
-func (w *walk) compact() string {
+func (w *planner) compact() string {
 	c := w.c
 	switch {
 	case !c.Etcd.History.Known:
@@ -173,7 +173,7 @@ func (w *walk) compact() string {
 }
 
 // advice is what an administrator can do when the operator is not allowed to act, or its actions do not help.
-func (w *walk) advice(above []state.Member) string {
+func (w *planner) advice(above []state.Member) string {
 	c := w.c
 	todo := []string{"delete data, compact and defragment"}
 	switch {

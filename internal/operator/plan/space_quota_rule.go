@@ -16,7 +16,7 @@ import (
 // quotaEdit holds back an edit of the quota that would have etcd refuse all writes, or fill a volume. The alarm NOSPACE
 // that one member raises is the whole cluster's (server/etcdserver/apply, "applierV3Capped"), so a quota below the
 // database of any member reaches none; see quotaToGive. What fits once the file is defragmented is defragmented first.
-func quotaEdit(w *walk) {
+func quotaEdit(w *planner) {
 	c := w.c
 	held := membersThat(c, func(m state.Member) bool { return quotaOnHold(c, m) })
 	if len(held) == 0 {
@@ -65,7 +65,7 @@ func editsOf(c *state.Cluster, held []state.Member) string {
 
 // defragmentForQuota defragments one member whose file is too large for the quota, and says what is pending. If the
 // spec forbids that, or it does not help, it is left to an administrator.
-func (w *walk) defragmentForQuota(above []state.Member) (what, next string) {
+func (w *planner) defragmentForQuota(above []state.Member) (what, next string) {
 	const by = "Defragment by hand (etcdctl defrag --cluster), or raise etcd.quotaBackendBytes"
 	c, names := w.c, namesOf(above)
 	o := ptr.Deref(c.Maintenance().Defragmentation, v1alpha1.Defragmentation{})

@@ -13,7 +13,7 @@ import (
 // volumeGrowth expands the volumes to the size in the spec and, with storage.maxSize, as far as needed. It runs
 // regardless of other waits, even for members that are down and without quorum, because a full volume may be the cause.
 // It never shrinks a volume: members are moved for that (space_volume_shrinking_facts.go).
-func volumeGrowth(w *walk) {
+func volumeGrowth(w *planner) {
 	c := w.c
 	if c.Ephemeral() {
 		return
@@ -48,7 +48,7 @@ func volumeGrowth(w *walk) {
 
 // automaticGrowth is the growth that is due. There is none while volumes are still being expanded. Growth that is
 // needed but not allowed is reported.
-func (w *walk) automaticGrowth(size int64) growth {
+func (w *planner) automaticGrowth(size int64) growth {
 	c := w.c
 	if growing(c) {
 		return growth{}
@@ -71,7 +71,7 @@ func (w *walk) automaticGrowth(size int64) growth {
 }
 
 // reportGrowth reports the expansions in progress, and what Kubernetes says about them.
-func (w *walk) reportGrowth() {
+func (w *planner) reportGrowth() {
 	c := w.c
 	var waiting, failed, inUse []string
 	behind := false
@@ -108,7 +108,7 @@ func (w *walk) reportGrowth() {
 }
 
 // reportFailedGrowth says what to do about volumes that the provider does not expand.
-func (w *walk) reportFailedGrowth(failed, inUse []string) {
+func (w *planner) reportFailedGrowth(failed, inUse []string) {
 	if len(failed) > 0 {
 		field := "storage.size"
 		if maxSize(w.c) > 0 {
@@ -128,7 +128,7 @@ func (w *walk) reportFailedGrowth(failed, inUse []string) {
 
 // recordSizeInSpec records a larger size in the spec also where the volumes have it already, and on volumes of a former
 // release.
-func (w *walk) recordSizeInSpec() {
+func (w *planner) recordSizeInSpec() {
 	for _, v := range livingVolumes(w.c) {
 		if v.SizeInSpec < specSize(w.c) {
 			w.ensure(steps.RecordSizeInSpec{Volume: v.Name, Size: specSize(w.c)})
@@ -137,7 +137,7 @@ func (w *walk) recordSizeInSpec() {
 }
 
 // reportShrinking says why volumes stay larger than the spec asks for.
-func (w *walk) reportShrinking() {
+func (w *planner) reportShrinking() {
 	c := w.c
 	switch {
 	case growing(c) || maxSize(c) > 0:

@@ -11,7 +11,7 @@ import (
 
 // tidyPod proposes to delete a member's Pod that is not running and never will as it is: its containers have
 // terminated, or it was created from an older template. It reports whether it did.
-func (w *walk) tidyPod(m state.Member, activity string) bool {
+func (w *planner) tidyPod(m state.Member, activity string) bool {
 	p := m.Pod
 	if p == nil || p.Terminating {
 		return false
@@ -67,7 +67,7 @@ func hopelessPod(c *state.Cluster, m state.Member) string {
 }
 
 // awaitAdmission reports the pause.
-func (w *walk) awaitAdmission(p state.Pod, activity string) {
+func (w *planner) awaitAdmission(p state.Pod, activity string) {
 	if rest := admissionRetryIn(w.c, p); rest > 0 {
 		why := state.Truncate(p.Waiting, maxHeard)
 		w.report(reasons.PodNotStarting.With(p.Node + " rejected it: " + why))
@@ -86,7 +86,7 @@ func mayHoldData(c *state.Cluster, m state.Member) bool {
 
 // patchStoppedPod gives the current image, CPU and memory to a Pod that is not running and holds its member's data. It
 // stops nothing.
-func (w *walk) patchStoppedPod(m state.Member, activity string) bool {
+func (w *planner) patchStoppedPod(m state.Member, activity string) bool {
 	c := w.c
 	if m.Pod.Running || m.Probe.Answered || m.Pod.Finished {
 		return false

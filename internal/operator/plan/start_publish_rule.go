@@ -27,7 +27,7 @@ const (
 //
 // Invariant: a learner has no vote and no clients, and its data outlives the container. Until the new container runs
 // and answers, it is not healthy (state.Member.Outlived), so its promotion needs the same proof as without a restart.
-func lostPublish(w *walk) {
+func lostPublish(w *planner) {
 	c := w.c
 	l := c.Learner()
 	if l == nil || !c.Etcd.Listed || l.Pod == nil || l.Pod.Voter ||

@@ -10,7 +10,7 @@ import (
 
 // missingPod starts members that have no Pod, on their volumes. It starts several at once, because they are already
 // down.
-func missingPod(w *walk) {
+func missingPod(w *planner) {
 	var launches []steps.Launch
 	var awaited []state.Member
 	for _, m := range w.c.Voters() {
@@ -51,7 +51,7 @@ const (
 )
 
 // stageOf returns the voter's stage, and what it is waiting for.
-func (w *walk) stageOf(m state.Member) (stage, string) {
+func (w *planner) stageOf(m state.Member) (stage, string) {
 	switch c, p := w.c, m.Pod; {
 	case p != nil && p.Terminating:
 		return waits, m.Reason + onNode(c, p.Node)
@@ -73,7 +73,7 @@ func (w *walk) stageOf(m state.Member) (stage, string) {
 }
 
 // await says what the members are waiting for, and what an administrator can do about it.
-func (w *walk) await(members []state.Member) {
+func (w *planner) await(members []state.Member) {
 	if len(members) == 0 {
 		return
 	}
@@ -97,13 +97,13 @@ func (w *walk) await(members []state.Member) {
 
 // removable reports whether a lost member is about to be removed, so that it need not be started. Any other is: its Pod
 // may wait for a node that is yet to come, which an autoscaler adds for a Pod that waits and for nothing else.
-func (w *walk) removable(m state.Member) bool {
+func (w *planner) removable(m state.Member) bool {
 	return w.c.Etcd.Listed && replaceable(w.c, m) && w.project(quorum.Remove, m.ID).Allowed
 }
 
 // dismisses reports whether scaling down is about to remove a voter that has no Pod. Creating its Pod may be rejected
 // for a long time, for example by a quota, and must not block the removal.
-func (w *walk) dismisses() bool {
+func (w *planner) dismisses() bool {
 	voters := w.c.Voters()
 	if !w.c.Etcd.Listed || len(voters) <= goal(w.c) || w.forbidden&membership != 0 {
 		return false
@@ -114,7 +114,7 @@ func (w *walk) dismisses() bool {
 
 // correctImage gives the desired image, such as one with the correct digest, to a sole voter that runs the wrong
 // release. Every other change waits for its health, which only this can restore.
-func (w *walk) correctImage(m state.Member, activity string) {
+func (w *planner) correctImage(m state.Member, activity string) {
 	c := w.c
 	if len(c.Voters()) > 1 || !m.Probe.Answered || m.Outlived() || m.Pod.Terminating ||
 		state.Release(m.Probe.Version) == state.Release(m.Pod.Version) {

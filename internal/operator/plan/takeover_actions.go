@@ -25,7 +25,7 @@ const (
 
 // advanceTakeover plans the next step of a move: trial copy, consent, fence and copy, and the switch once the source is
 // silent.
-func (w *walk) advanceTakeover(r *state.Recovery) {
+func (w *planner) advanceTakeover(r *state.Recovery) {
 	c, t := w.c, r.Takeover
 	if t.Trial == nil {
 		w.tryCopy(r)
@@ -48,7 +48,7 @@ func (w *walk) advanceTakeover(r *state.Recovery) {
 }
 
 // tryCopy makes the trial copy, which only reads the source, and then waits for the consent.
-func (w *walk) tryCopy(r *state.Recovery) {
+func (w *planner) tryCopy(r *state.Recovery) {
 	c, source, s := w.c, sourceOf(w.c), r.Salvage
 	switch {
 	case trialOutdated(c, r):
@@ -68,7 +68,7 @@ func (w *walk) tryCopy(r *state.Recovery) {
 }
 
 // awaitConsent begins the move once everything that can be checked without a fence is in order.
-func (w *walk) awaitConsent(r *state.Recovery, trial *state.Trial) {
+func (w *planner) awaitConsent(r *state.Recovery, trial *state.Trial) {
 	c, id := w.c, metadata.FormatID(trial.ClusterID)
 	if why, do := unfit(c, trial.SourceReport); why != "" {
 		w.refuse(reasons.TakeoverRefused, why, do+". After a fix at the source, run "+repeatTrial(c, r))
@@ -95,7 +95,7 @@ func (w *walk) awaitConsent(r *state.Recovery, trial *state.Trial) {
 }
 
 // askForConsent reports the trial copy, and what may go wrong in a pause of that length.
-func (w *walk) askForConsent(t *state.Trial) {
+func (w *planner) askForConsent(t *state.Trial) {
 	c, pause := w.c, ExpectedPause(t)
 	do := fmt.Sprintf("To move in, run %s. Or set spec.adopt.takeOver to %x, and stop the source when the status asks",
 		AdoptCommand(c), t.ClusterID)
@@ -111,12 +111,12 @@ func (w *walk) askForConsent(t *state.Trial) {
 }
 
 // refuse reports why the move cannot begin.
-func (w *walk) refuse(cause *reasons.Cause, why, do string) {
+func (w *planner) refuse(cause *reasons.Cause, why, do string) {
 	w.report(cause.With(cannotBegin + why).Do(do).Blocking(everything).Brief())
 }
 
 // copyBehindFence runs the Pod that fences and copies the source, and records what it has done.
-func (w *walk) copyBehindFence(r *state.Recovery) {
+func (w *planner) copyBehindFence(r *state.Recovery) {
 	c, s := w.c, r.Salvage
 	if a := sourceOf(c).Answer; r.Takeover.FencedAt.IsZero() && a != nil && a.Fenced {
 		w.ensure(steps.RecordFence{Record: r.Object, At: c.Now})
@@ -140,7 +140,7 @@ func (w *walk) copyBehindFence(r *state.Recovery) {
 }
 
 // awaitSilence reports whether a member of the source may still serve clients, and says what is being waited for.
-func (w *walk) awaitSilence(r *state.Recovery) bool {
+func (w *planner) awaitSilence(r *state.Recovery) bool {
 	c, source := w.c, sourceOf(w.c)
 	switch silent := source.SilentSince; {
 	case silent.IsZero():
@@ -163,14 +163,14 @@ func (w *walk) awaitSilence(r *state.Recovery) bool {
 }
 
 // awaitDrain waits for streams that a stopping source may still serve, and that this operator could not join.
-func (w *walk) awaitDrain() {
+func (w *planner) awaitDrain() {
 	w.report(reasons.Wait(v1alpha1.ReasonTakingOver,
 		fmt.Sprintf("the source refuses connections, but may serve open ones for up to %s", drainTime)).
 		Then("The operator has restarted, and cannot watch them end").Blocking(everything))
 }
 
 // askToStop asks the user to stop the source. Its message names no member, so it does not change while they stop.
-func (w *walk) askToStop(deadline time.Time, otherwise string) {
+func (w *planner) askToStop(deadline time.Time, otherwise string) {
 	p := reasons.StopSource.With("the source is copied, and clients cannot write until all of its members have stopped")
 	p.Deadline = deadline
 	w.report(p.Then(otherwise).
@@ -181,7 +181,7 @@ func (w *walk) askToStop(deadline time.Time, otherwise string) {
 
 // holdFirstMember keeps the first member from starting if the source has come back since the switch.
 // Invariant: no new member starts while an old one answers.
-func (w *walk) holdFirstMember(r *state.Recovery) {
+func (w *planner) holdFirstMember(r *state.Recovery) {
 	switch c := w.c; {
 	case !c.AwaitsFirstMember(r):
 		return
@@ -205,7 +205,7 @@ func (w *walk) holdFirstMember(r *state.Recovery) {
 
 // undoTakeover cleans up after a canceled move: the Pod and the fence, and the rest once the consent is gone. Until
 // then the record keeps the same consent from fencing the source again.
-func (w *walk) undoTakeover(r *state.Recovery) {
+func (w *planner) undoTakeover(r *state.Recovery) {
 	t, source := r.Takeover, sourceOf(w.c)
 	const activity, why = v1alpha1.ReasonTakingOver, "the move was canceled"
 	switch {
@@ -226,7 +226,7 @@ func (w *walk) undoTakeover(r *state.Recovery) {
 }
 
 // discardCopy deletes the volume and the record of a canceled move, once the user has removed the consent.
-func (w *walk) discardCopy(r *state.Recovery) {
+func (w *planner) discardCopy(r *state.Recovery) {
 	c, t, answer := w.c, r.Takeover, sourceOf(w.c).Answer
 	const activity, why = v1alpha1.ReasonTakingOver, "the move was canceled"
 	present := r.Volume != nil && !r.Volume.Terminating
@@ -250,7 +250,7 @@ func (w *walk) discardCopy(r *state.Recovery) {
 }
 
 // keepCopy leaves it to an administrator whether the source has lost data. Its fence may have been lifted by hand.
-func (w *walk) keepCopy(r *state.Recovery) {
+func (w *planner) keepCopy(r *state.Recovery) {
 	w.report(reasons.CopyKept.With("the move was canceled (" + r.Takeover.Canceled + ")").
 		Then("The source may have lost data, because it is down, has an older revision or had lost the fence, so PVC " +
 			r.Volume.Name + " is kept").
@@ -260,7 +260,7 @@ func (w *walk) keepCopy(r *state.Recovery) {
 }
 
 // reportUnattendedFence says that maxPause does not apply, because an earlier rule has ended the walk.
-func (w *walk) reportUnattendedFence() {
+func (w *planner) reportUnattendedFence() {
 	r, blockers := w.c.Takeover(), w.d.Problems.Blockers()
 	if r == nil || r.Takeover.Trial == nil || r.Takeover.Lifted || w.c.Formed() || len(blockers) == 0 {
 		return
@@ -271,7 +271,7 @@ func (w *walk) reportUnattendedFence() {
 }
 
 // stopCopy deletes the Pod of a canceled move.
-func (w *walk) stopCopy(s *state.Salvage) {
+func (w *planner) stopCopy(s *state.Salvage) {
 	if !s.Terminating {
 		w.ensure(steps.DeleteHelper{Name: s.Pod, UID: s.UID})
 	}

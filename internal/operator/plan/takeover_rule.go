@@ -11,7 +11,7 @@ import (
 
 // beginTakeover begins the move that spec.adopt asks for, once. The recovery rule carries it out.
 // Invariant: a new cluster with spec.adopt never bootstraps, and a cluster that may have data is never changed.
-func beginTakeover(w *walk) {
+func beginTakeover(w *planner) {
 	c := w.c
 	switch {
 	case c.Object.Spec.Adopt == nil || c.Latch == nil:
@@ -24,9 +24,9 @@ func beginTakeover(w *walk) {
 	case c.Takeover() == nil:
 		w.report(reasons.TakeoverRefused.With("spec.adopt is ignored, because this cluster already has data").
 			Do("Remove spec.adopt. To take over the source, create an EtcdCluster with another name"))
-		w.spoke()
+		w.recordRule()
 	case sourceOf(c).Returned:
 		w.report(reasons.SourceRunning.About(metadata.FormatID(c.Takeover().Takeover.Copy.ClusterID)))
-		w.spoke()
+		w.recordRule()
 	}
 }

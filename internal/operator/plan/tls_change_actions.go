@@ -10,7 +10,7 @@ import (
 // updatePeerURL changes a voter's peer URL to https, after which enablingTLSNeed restarts it. Invariant: the cluster
 // can do without the member, as for a restart; it is the only member that cannot be dialed; and there is no learner,
 // whose member list would become outdated.
-func (w *walk) updatePeerURL(m state.Member, activity, why string) {
+func (w *planner) updatePeerURL(m state.Member, activity, why string) {
 	if first := beforePeerURL(w.c, m); first != "" {
 		w.report(reasons.Wait(activity, m.Name+" will be restarted because "+why).Then("First, " + first))
 		return

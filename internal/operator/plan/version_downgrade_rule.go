@@ -16,7 +16,7 @@ import (
 
 // downgrade enables and cancels etcd's downgrade. Invariant: it is enabled only while every member is healthy and none
 // needs to be added, and is canceled before one is.
-func downgrade(w *walk) {
+func downgrade(w *planner) {
 	c := w.c
 	if !c.Formed() || !c.Etcd.Listed {
 		return
@@ -36,7 +36,7 @@ func downgrade(w *walk) {
 	}
 }
 
-func (w *walk) cancelDowngrade(why string) {
+func (w *planner) cancelDowngrade(why string) {
 	w.propose(membership, steps.CancelDowngrade{Target: w.c.DowngradeTarget()}, v1alpha1.ReasonDowngrading, why)
 	w.report(reasons.Wait(v1alpha1.ReasonDowngrading,
 		"etcd's downgrade to "+w.c.DowngradeTarget()+" is being canceled because "+why).Blocking(membership))
@@ -67,7 +67,7 @@ func joining(c *state.Cluster) string {
 
 // forceSnapshots makes all members save a snapshot before an upgrade that needs it. It reports whether that is in
 // progress.
-func (w *walk) forceSnapshots() bool {
+func (w *planner) forceSnapshots() bool {
 	c := w.c
 	name := oldLogs(c)
 	if name == "" {
@@ -93,7 +93,7 @@ func (w *walk) forceSnapshots() bool {
 
 // forgetSnapshots clears the record of saved snapshots if the spec asks for the minor version whose log entries later
 // ones cannot read.
-func (w *walk) forgetSnapshots() {
+func (w *planner) forgetSnapshots() {
 	if state.Older(w.c.Version(), forgotten) && logsSaved(w.c) {
 		w.ensure(steps.RecordSnapshots{})
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // versionEdit says why the wanted version does not reach the members, when its minor is another than theirs.
-func versionEdit(w *walk) {
+func versionEdit(w *planner) {
 	c := w.c
 	if w.settleVersion() && c.Object.Spec.Version == nil {
 		w.end() // the recorded version is now the desired one, so no member is reverted
@@ -38,7 +38,7 @@ func versionEdit(w *walk) {
 
 // reportOtherReleases reports healthy members that run a different release than their image should contain. Something
 // such as an admission webhook rewrites images, or an image is mislabeled.
-func (w *walk) reportOtherReleases() {
+func (w *planner) reportOtherReleases() {
 	var names []string
 	for _, m := range w.c.Members {
 		if m.Health == state.Healthy && state.Release(m.Probe.Version) != state.Release(m.Pod.Version) {
@@ -53,7 +53,7 @@ func (w *walk) reportOtherReleases() {
 
 // reportCrashingVersion says how to fix a member that may be crashing because of its release, when the desired version
 // is a different minor version and cannot be applied: there is no quorum, or the member has not run with its own yet.
-func (w *walk) reportCrashingVersion() {
+func (w *planner) reportCrashingVersion() {
 	wanted, until := w.c.Version(), "the cluster has quorum"
 	if w.c.Etcd.Listed {
 		until = "all members are serving"
@@ -74,7 +74,7 @@ func (w *walk) reportCrashingVersion() {
 // settleVersion records in the latch the version that the members have settled on. A cluster without spec.version keeps
 // that version, and no member is reverted past it. The spec may already ask for another. It reports whether there was
 // something to record.
-func (w *walk) settleVersion() bool {
+func (w *planner) settleVersion() bool {
 	c := w.c
 	if !c.Formed() || !c.Etcd.Listed || !c.AllVotersHealthy() || c.Learner() != nil {
 		return false
@@ -128,7 +128,7 @@ func tooOld(p state.Pod) bool {
 
 // correctVersion lets a member restart that was reverted too far, because an upgrade had completed unobserved. Its etcd
 // reports that itself.
-func (w *walk) correctVersion() {
+func (w *planner) correctVersion() {
 	wanted := w.c.Version()
 	for _, m := range w.c.Members {
 		p := m.Pod
