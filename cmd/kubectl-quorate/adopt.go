@@ -341,5 +341,5 @@ func (a *adopter) blocked() error {
 }
 
 func (a *adopter) headline() view.Cluster {
-	return view.Look(view.Known{Time: a.source.Now(), Clusters: []v1alpha1.EtcdCluster{*a.cluster}}).Clusters[0]
+	return view.Build(view.Known{Time: a.source.Now(), Clusters: []v1alpha1.EtcdCluster{*a.cluster}}).Clusters[0]
 }

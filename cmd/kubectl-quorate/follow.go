@@ -60,7 +60,7 @@ func (p *plugin) follow(
 		if err != nil {
 			return err
 		}
-		seen := view.Look(known).Clusters[0]
+		seen := view.Build(known).Clusters[0]
 		current := known.Clusters[0]
 		takenUp := ptr.Deref(current.Status.ObservedGeneration, -1) >= c.Generation
 		reporter.report(seen, known.Time, takenUp)

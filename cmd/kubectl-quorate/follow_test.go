@@ -11,7 +11,7 @@ import (
 func TestProgress_ReportsEachEventOnce(t *testing.T) {
 	var said strings.Builder
 	told := progress{out: &said, since: viewtest.Now, seen: map[string]bool{}}
-	c := view.Look(*viewtest.In("upgrading")).Clusters[0]
+	c := view.Build(*viewtest.In("upgrading")).Clusters[0]
 	told.report(c, viewtest.Now, false) // the status describes the previous spec
 	if said.Len() > 0 {
 		t.Errorf("before the operator has seen the edit it says:\n%s", &said)

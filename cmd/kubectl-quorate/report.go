@@ -51,7 +51,7 @@ func (p *plugin) report(ctx context.Context, name, to string) error {
 	if err != nil {
 		return err
 	}
-	seen := view.Look(known).Clusters[0]
+	seen := view.Build(known).Clusters[0]
 	b.add("status.txt", []byte(seen.Text(known.Time, 0)))
 	asJSON, err := json.MarshalIndent(seen, "", "  ")
 	b.addOr("status.json", asJSON, err)

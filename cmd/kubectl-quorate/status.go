@@ -61,7 +61,7 @@ func (p *plugin) status(ctx context.Context, o statusOptions, name string) error
 	}
 	screen := p.screen()
 	for {
-		overview, err := p.look(ctx, &scope)
+		overview, err := p.read(ctx, &scope)
 		if ctx.Err() != nil {
 			return nil // Ctrl-C is the normal way to stop --watch
 		}
@@ -85,8 +85,8 @@ func (p *plugin) status(ctx context.Context, o statusOptions, name string) error
 	}
 }
 
-// look makes the view. The only cluster of a namespace is shown as if it had been named.
-func (p *plugin) look(ctx context.Context, scope *gather.Scope) (view.Overview, error) {
+// read makes the view. The only cluster of a namespace is shown as if it had been named.
+func (p *plugin) read(ctx context.Context, scope *gather.Scope) (view.Overview, error) {
 	known, err := p.source.Known(ctx, *scope)
 	if err == nil && scope.Name == "" && scope.Namespace != "" && len(known.Clusters) == 1 {
 		scope.Name, scope.Members = known.Clusters[0].Name, true
@@ -95,7 +95,7 @@ func (p *plugin) look(ctx context.Context, scope *gather.Scope) (view.Overview, 
 	if err != nil {
 		return view.Overview{}, err
 	}
-	return view.Look(known), nil
+	return view.Build(known), nil
 }
 
 func healthStatus(o view.Overview) error {

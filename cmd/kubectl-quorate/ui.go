@@ -55,7 +55,7 @@ func (p *plugin) ui(ctx context.Context, o uiOptions) error {
 	if err != nil {
 		return fmt.Errorf("serve the page: %w", err)
 	}
-	s := &ui.Server{Look: p.lookForPage, Why: gather.Why, Context: p.contextName(), Every: refresh}
+	s := &ui.Server{Read: p.readPage, Why: gather.Why, Context: p.contextName(), Every: refresh}
 	server := &http.Server{
 		Handler: s.Handler(), ReadHeaderTimeout: 10 * time.Second,
 		BaseContext: func(net.Listener) context.Context { return ctx },
@@ -73,8 +73,8 @@ func (p *plugin) ui(ctx context.Context, o uiOptions) error {
 	return nil
 }
 
-// lookForPage reads one cluster, or all that the user may see.
-func (p *plugin) lookForPage(ctx context.Context, at uipage.Place) (view.Overview, error) {
+// readPage reads one cluster, or all that the user may see.
+func (p *plugin) readPage(ctx context.Context, at uipage.Place) (view.Overview, error) {
 	scope := gather.Scope{Namespace: at.Namespace, Name: at.Name, Members: at.Name != ""}
 	if at.Name == "" {
 		scope.Namespace = p.overrides.Context.Namespace
@@ -96,7 +96,7 @@ func (p *plugin) lookForPage(ctx context.Context, at uipage.Place) (view.Overvie
 	if err != nil {
 		return view.Overview{}, err
 	}
-	return view.Look(known), nil
+	return view.Build(known), nil
 }
 
 // contextName names the Kubernetes cluster that the page shows, because users often have several.

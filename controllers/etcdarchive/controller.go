@@ -258,7 +258,7 @@ func (r *Reconciler) ask(ctx context.Context, a *v1alpha1.EtcdArchive, seen *obs
 	}
 	for _, pod := range pods.Items {
 		if pod.Labels[metadata.ComponentLabel] == jobs.ComponentArchiveKeeper {
-			seen.rehearsed(pod)
+			seen.recordRestoreTest(pod)
 		}
 	}
 	for _, pod := range pods.Items {

@@ -15,7 +15,7 @@ import (
 // Metrics are the metrics of all archives. An archive's series are removed when it is deleted.
 type Metrics struct {
 	until, proven, gaps, stored *prometheus.GaugeVec
-	interval, rehearsal         *prometheus.GaugeVec
+	interval, restoreTest       *prometheus.GaugeVec
 	info, condition, newGaps    *prometheus.GaugeVec
 }
 
@@ -35,10 +35,10 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 		gaps: gauge("gaps", "Number of time ranges in the archive that cannot be restored."),
 		newGaps: gauge("new_gaps",
 			"Number of gaps that are still open or were found in the last 24 hours."),
-		stored:    gauge("stored_bytes", "Size of the archive's current history in the store, in bytes."),
-		interval:  gauge("interval_seconds", "Interval at which new writes are uploaded, in seconds."),
-		rehearsal: gauge("rehearsal_interval_seconds", "Interval between restore tests, in seconds."),
-		info:      gauge("info", "Always 1, with the name of the archived cluster as a label.", "cluster"),
+		stored:      gauge("stored_bytes", "Size of the archive's current history in the store, in bytes."),
+		interval:    gauge("interval_seconds", "Interval at which new writes are uploaded, in seconds."),
+		restoreTest: gauge("rehearsal_interval_seconds", "Interval between restore tests, in seconds."),
+		info:        gauge("info", "Always 1, with the name of the archived cluster as a label.", "cluster"),
 		condition: gauge("condition", "1 for each condition of the status, with its status: True, False or Unknown.",
 			"condition", "status"),
 	}
@@ -49,7 +49,7 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 func (m *Metrics) set(a *v1alpha1.EtcdArchive, r *archive.Report, snapshots time.Duration, now time.Time) {
 	ns, name := a.Namespace, a.Name
 	m.interval.WithLabelValues(ns, name).Set(cmp.Or(snapshots, jobs.ArchiveInterval(a)).Seconds())
-	m.rehearsal.WithLabelValues(ns, name).Set(cmp.Or(snapshots, jobs.RehearsalInterval(a)).Seconds())
+	m.restoreTest.WithLabelValues(ns, name).Set(cmp.Or(snapshots, jobs.RestoreTestInterval(a)).Seconds())
 	m.info.WithLabelValues(ns, name, a.Spec.ClusterName).Set(1)
 	for _, c := range a.Status.Conditions {
 		for _, status := range []string{"True", "False", "Unknown"} {
@@ -76,7 +76,7 @@ func (m *Metrics) set(a *v1alpha1.EtcdArchive, r *archive.Report, snapshots time
 
 func (m *Metrics) forget(archive types.NamespacedName) {
 	for _, g := range []*prometheus.GaugeVec{
-		m.until, m.proven, m.gaps, m.stored, m.interval, m.rehearsal, m.info, m.condition, m.newGaps,
+		m.until, m.proven, m.gaps, m.stored, m.interval, m.restoreTest, m.info, m.condition, m.newGaps,
 	} {
 		g.DeletePartialMatch(prometheus.Labels{"namespace": archive.Namespace, "name": archive.Name})
 	}

@@ -29,7 +29,7 @@ func (r *Reconciler) askOfRefusals(
 			return err
 		}
 	}
-	seen.unrehearsed, err = r.refusedJob(ctx, a, jobs.ComponentArchiveKeeper, pods)
+	seen.restoreTestProblem, err = r.refusedJob(ctx, a, jobs.ComponentArchiveKeeper, pods)
 	return err
 }
 

@@ -44,13 +44,13 @@ func TestRefusals_ReportWhyNoPodIsCreated(t *testing.T) {
 	refuses := apierrors.NewForbidden(schema.GroupResource{Resource: "pods"}, "demo-1", errors.New(quota))
 	refused := refuses.Error()
 	for name, row := range map[string]struct {
-		object               client.Object
-		pods                 []corev1.Pod
-		answer               error
-		waiting, unrehearsed string
+		object                      client.Object
+		pods                        []corev1.Pod
+		answer                      error
+		waiting, restoreTestProblem string
 	}{
 		"the archiver":                             {object: archiver, answer: refuses, waiting: refused},
-		"a restore test":                           {object: job(func(*batchv1.Job) {}), answer: refuses, unrehearsed: refused},
+		"a restore test":                           {object: job(func(*batchv1.Job) {}), answer: refuses, restoreTestProblem: refused},
 		"an archiver Pod that would be accepted":   {object: archiver},
 		"a Job Pod that would be accepted":         {object: job(func(*batchv1.Job) {})},
 		"the dry run fails with an internal error": {object: job(func(*batchv1.Job) {}), answer: apierrors.NewInternalError(errors.New("x"))},
@@ -72,9 +72,9 @@ func TestRefusals_ReportWhyNoPodIsCreated(t *testing.T) {
 			if err := r.askOfRefusals(t.Context(), a, row.pods, &seen); err != nil {
 				t.Fatal(err)
 			}
-			if seen.waiting != row.waiting || seen.unrehearsed != row.unrehearsed {
+			if seen.waiting != row.waiting || seen.restoreTestProblem != row.restoreTestProblem {
 				t.Errorf("the archiver waits for %q and the restore test for %q, want %q and %q",
-					seen.waiting, seen.unrehearsed, row.waiting, row.unrehearsed)
+					seen.waiting, seen.restoreTestProblem, row.waiting, row.restoreTestProblem)
 			}
 		})
 	}

@@ -32,8 +32,8 @@ type observation struct {
 	// failed is the error of the last restore test, if it failed after the last successful verification.
 	failed   string
 	failedAt time.Time
-	// unrehearsed is why Kubernetes creates no Pod for the next restore test; empty if nothing is wrong.
-	unrehearsed string
+	// restoreTestProblem is why Kubernetes creates no Pod for the next restore test; empty if nothing is wrong.
+	restoreTestProblem string
 	// kept is when the last restore test finished.
 	kept time.Time
 	// schedule is when snapshots are due; nil for a continuous archive. badSchedule is what is wrong with it.
@@ -45,8 +45,8 @@ type observation struct {
 	unkept string
 }
 
-// rehearsed records the outcome of a restore test Pod.
-func (o *observation) rehearsed(pod corev1.Pod) {
+// recordRestoreTest records the outcome of a restore test Pod.
+func (o *observation) recordRestoreTest(pod corev1.Pod) {
 	for _, s := range append(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses...) {
 		end := s.State.Terminated
 		if end == nil {
@@ -144,8 +144,8 @@ func (o observation) proven() metav1.Condition {
 		proof = o.report.Proof
 	}
 	next := ""
-	if o.unrehearsed != "" {
-		next = ". The next restore test cannot run, because Kubernetes rejects its Pod: " + o.unrehearsed
+	if o.restoreTestProblem != "" {
+		next = ". The next restore test cannot run, because Kubernetes rejects its Pod: " + o.restoreTestProblem
 	}
 	switch {
 	case o.failed != "" && (proof == nil || o.failedAt.After(proof.At)):

@@ -64,7 +64,7 @@ func TestStatusOfAnArchive(t *testing.T) {
 			observation{cluster: serving, report: proven(reported(0, ""))}, "True Archived", "True Rehearsed: revision 5 passed a restore test",
 		},
 		"the next restore test is rejected": {
-			observation{cluster: serving, report: proven(reported(0, "")), unrehearsed: "exceeded quota"},
+			observation{cluster: serving, report: proven(reported(0, "")), restoreTestProblem: "exceeded quota"},
 			"True Archived", "True Rehearsed: The next restore test cannot run, because Kubernetes rejects its Pod: exceeded quota",
 		},
 		"the last restore test failed": {
@@ -102,7 +102,7 @@ func TestRestoreTest_ReportsNewestFailure(t *testing.T) {
 	}
 	var o observation
 	for _, pod := range []corev1.Pod{ended(1, "newer", time.Hour), ended(1, "older", 2*time.Hour), ended(0, "", time.Minute)} {
-		o.rehearsed(pod)
+		o.recordRestoreTest(pod)
 	}
 	if o.failed != "newer" || !o.kept.Equal(now.Add(-time.Minute)) {
 		t.Errorf("the last failure is %q, and the last success at %s", o.failed, o.kept)

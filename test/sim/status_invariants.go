@@ -81,7 +81,7 @@ func (w *world) checkAdviceIsWhole(c *v1alpha1.EtcdCluster) {
 func (w *world) checkNoFalseCalm(c *v1alpha1.EtcdCluster) {
 	conditions := c.Status.Conditions
 	act := meta.IsStatusConditionTrue(conditions, v1alpha1.ConditionActionRequired)
-	shown := plugin.Look(plugin.Known{Time: w.now, Clusters: []v1alpha1.EtcdCluster{*c}}).Clusters[0]
+	shown := plugin.Build(plugin.Known{Time: w.now, Clusters: []v1alpha1.EtcdCluster{*c}}).Clusters[0]
 	if c.Status.TLS != nil && c.Status.TLS.ClientsMustLoad != nil && (!act || !slices.ContainsFunc(c.Status.Waits,
 		func(w v1alpha1.Wait) bool { return w.Deadline != nil && ptr.Deref(w.ActionRequired, false) })) {
 		w.fail("clients must reload the CA, but no action with a deadline is required:\n%s", describeStatus(c))

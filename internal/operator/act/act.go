@@ -80,7 +80,7 @@ func (e *Executor) execute(ctx context.Context, c *state.Cluster, step steps.Ste
 		if err := e.membership(ctx, c, step); err != nil {
 			return err
 		}
-		clearAway(ctx, w, c, s.ID)
+		deleteRemovedPod(ctx, w, c, s.ID)
 		return nil
 	case steps.AddLearner, steps.UpdatePeerURL, steps.MoveLeader, steps.EnableDowngrade, steps.CancelDowngrade:
 		return e.membership(ctx, c, step)

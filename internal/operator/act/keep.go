@@ -108,7 +108,7 @@ func keptService(d *corev1.Service) kept {
 			return equality.Semantic.DeepDerivative(d.Spec, seen.Spec) && len(d.Spec.Ports) == len(seen.Spec.Ports) &&
 				equality.Semantic.DeepEqual(d.Spec.Selector, seen.Spec.Selector)
 		},
-		mend: func() {
+		repair: func() {
 			nodePorts := map[string]int32{}
 			for _, p := range seen.Spec.Ports {
 				nodePorts[p.Name] = p.NodePort
@@ -138,8 +138,8 @@ func (w *writer) applyPolicy(ctx context.Context, d *networkingv1.NetworkPolicy)
 	seen := &networkingv1.NetworkPolicy{}
 	return w.apply(ctx, kept{
 		desired: d, seen: seen,
-		same: func() bool { return equality.Semantic.DeepEqual(d.Spec, seen.Spec) },
-		mend: func() { seen.Spec = *d.Spec.DeepCopy() },
+		same:   func() bool { return equality.Semantic.DeepEqual(d.Spec, seen.Spec) },
+		repair: func() { seen.Spec = *d.Spec.DeepCopy() },
 	})
 }
 

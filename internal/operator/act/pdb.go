@@ -33,8 +33,8 @@ func applyPDB(
 	d := network.PDB(w.cluster, minAvailable)
 	return w.apply(ctx, kept{
 		desired: d, seen: seen,
-		same: func() bool { return equality.Semantic.DeepEqual(d.Spec, seen.Spec) },
-		mend: func() { seen.Spec = *d.Spec.DeepCopy() },
+		same:   func() bool { return equality.Semantic.DeepEqual(d.Spec, seen.Spec) },
+		repair: func() { seen.Spec = *d.Spec.DeepCopy() },
 	})
 }
 

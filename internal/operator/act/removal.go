@@ -20,10 +20,10 @@ func (e *Executor) recordRemoval(ctx context.Context, c *state.Cluster, step ste
 	return s, err
 }
 
-// clearAway retires the volume of a member that was just removed, then deletes its Pod. Invariant: etcd has confirmed
-// the removal, so raft never lets it vote again. A failure is not the removal's: what is left here, the next decision
-// sees and does (finishRemoval).
-func clearAway(ctx context.Context, w *writer, c *state.Cluster, removed uint64) {
+// deleteRemovedPod retires the volume of a member that was just removed, then deletes its Pod. Invariant: etcd has
+// confirmed the removal, so raft never lets it vote again. A failure is not the removal's: what is left here, the next
+// decision sees and does (finishRemoval).
+func deleteRemovedPod(ctx context.Context, w *writer, c *state.Cluster, removed uint64) {
 	m := c.MemberByID(removed)
 	var err error
 	if m.Volume != nil {

@@ -107,8 +107,8 @@ type kept struct {
 	// seen is an empty object of the same kind, to read into.
 	seen client.Object
 	// same reports whether the spec of seen is as desired, apart from defaults; mend makes it so.
-	same func() bool
-	mend func()
+	same   func() bool
+	repair func()
 }
 
 // apply keeps an object in its desired state. If the desired state has changed, it uses server-side apply. If another
@@ -145,7 +145,7 @@ func (w *writer) apply(ctx context.Context, k kept) error {
 	case seen.GetDeletionTimestamp() != nil:
 		return awaitEnd(desired)
 	case seen.GetAnnotations()[metadata.AnnotationDesired] == hash:
-		return w.mend(ctx, k)
+		return w.repair(ctx, k)
 	}
 	// Another operator may have raised a budget that this one's cache does not show yet: that gives a conflict.
 	desired.SetResourceVersion(seen.GetResourceVersion())
@@ -158,14 +158,14 @@ func (w *writer) cached(o client.Object) bool {
 	return o.GetLabels()[metadata.LabelCluster] == w.cluster.Name && metav1.IsControlledBy(o, w.cluster)
 }
 
-// mend reverts external changes with a patch.
-func (w *writer) mend(ctx context.Context, k kept) error {
+// repair reverts external changes with a patch.
+func (w *writer) repair(ctx context.Context, k kept) error {
 	if k.same() && equality.Semantic.DeepDerivative(k.desired.GetLabels(), k.seen.GetLabels()) &&
 		equality.Semantic.DeepDerivative(k.desired.GetAnnotations(), k.seen.GetAnnotations()) {
 		return nil
 	}
 	return w.change(ctx, k.seen, k.seen.GetUID(), func() {
-		k.mend()
+		k.repair()
 		k.seen.SetLabels(merged(k.seen.GetLabels(), k.desired.GetLabels()))
 		k.seen.SetAnnotations(merged(k.seen.GetAnnotations(), k.desired.GetAnnotations()))
 	})

@@ -111,7 +111,7 @@ func (o *Observer) Observe(
 	join(c, objects, answers)
 	o.recallOperations(c)
 	o.readServed(ctx, c)
-	if err := errors.Join(o.lookForHidden(ctx, c), o.lookForUnlisted(ctx, c)); err != nil {
+	if err := errors.Join(o.findHidden(ctx, c), o.findUnlisted(ctx, c)); err != nil {
 		return nil, err
 	}
 	setTrust(c)
@@ -295,9 +295,9 @@ func PDBObserved(pdb *policyv1.PodDisruptionBudget) bool {
 	return pdb.Status.ObservedGeneration >= pdb.Generation && len(pdb.Status.DisruptedPods) == 0
 }
 
-// lookForHidden looks up seemingly missing objects by name. An object that lost the label used for listing is not lost
+// findHidden looks up seemingly missing objects by name. An object that lost the label used for listing is not lost
 // data.
-func (o *Observer) lookForHidden(ctx context.Context, c *state.Cluster) error {
+func (o *Observer) findHidden(ctx context.Context, c *state.Cluster) error {
 	for _, m := range c.Members {
 		if !m.Launched || c.Ephemeral() && m.Pod != nil || !c.Ephemeral() && m.Volume != nil {
 			continue
@@ -321,9 +321,9 @@ func (o *Observer) lookForHidden(ctx context.Context, c *state.Cluster) error {
 	return nil
 }
 
-// lookForUnlisted looks up the PVCs of members that only the latch records, while etcd's member list is unknown. A PVC
+// findUnlisted looks up the PVCs of members that only the latch records, while etcd's member list is unknown. A PVC
 // that lost its label is not found as a member's PVC, but it is not lost data either.
-func (o *Observer) lookForUnlisted(ctx context.Context, c *state.Cluster) error {
+func (o *Observer) findUnlisted(ctx context.Context, c *state.Cluster) error {
 	if c.Ephemeral() || !c.Formed() || c.Etcd.Listed {
 		return nil
 	}

@@ -20,8 +20,8 @@ import (
 
 // Server serves the dashboard. Set all fields before use.
 type Server struct {
-	// Look reads what a page shows.
-	Look func(context.Context, page.Place) (view.Overview, error)
+	// Read reads what a page shows.
+	Read func(context.Context, page.Place) (view.Overview, error)
 	// Why formats an error for the user.
 	Why func(error) string
 	// Context names the Kubernetes cluster, as in the kubeconfig.
@@ -108,9 +108,9 @@ func file(kind string, content []byte) http.HandlerFunc {
 	}
 }
 
-// look refreshes a page. If nothing can be read, the previous content stays, and the page says so.
-func (s *Server) look(ctx context.Context, was page.Page) page.Page {
-	overview, err := s.Look(ctx, was.Place)
+// read refreshes a page. If nothing can be read, the previous content stays, and the page says so.
+func (s *Server) read(ctx context.Context, was page.Page) page.Page {
+	overview, err := s.Read(ctx, was.Place)
 	switch {
 	case err == nil:
 		was.Overview, was.Problem = overview, ""
@@ -124,7 +124,7 @@ func (s *Server) look(ctx context.Context, was page.Page) page.Page {
 
 func (s *Server) document(w http.ResponseWriter, r *http.Request) {
 	place := page.Place{Namespace: r.PathValue("namespace"), Name: r.PathValue("name")}
-	html, err := s.look(r.Context(), page.Page{Place: place, Context: s.Context}).Document()
+	html, err := s.read(r.Context(), page.Page{Place: place, Context: s.Context}).Document()
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
@@ -139,7 +139,7 @@ func (s *Server) events(w http.ResponseWriter, r *http.Request) {
 	place := page.Place{Namespace: r.URL.Query().Get("namespace"), Name: r.URL.Query().Get("name")}
 	shown, last := page.Page{Place: place, Context: s.Context}, ""
 	for {
-		shown = s.look(r.Context(), shown)
+		shown = s.read(r.Context(), shown)
 		html, err := shown.Main()
 		if err != nil {
 			return // the browser asks again, and says that the page is not live

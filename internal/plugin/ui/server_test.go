@@ -23,12 +23,12 @@ func serve(t *testing.T, scene *atomic.Value) (*httptest.Server, string) {
 	t.Helper()
 	s := &ui.Server{
 		Every: 10 * time.Millisecond, Context: "test", Why: func(err error) string { return err.Error() },
-		Look: func(_ context.Context, _ page.Place) (view.Overview, error) {
+		Read: func(_ context.Context, _ page.Place) (view.Overview, error) {
 			name, _ := scene.Load().(string)
 			if name == "" {
 				return view.Overview{}, errors.New("the API server is away")
 			}
-			return view.Look(*viewtest.In(name)), nil
+			return view.Build(*viewtest.In(name)), nil
 		},
 	}
 	server := httptest.NewServer(s.Handler())

@@ -152,7 +152,7 @@ func (o Overview) Health() int {
 	return worst
 }
 
-func lookAt(k Known, obj *v1alpha1.EtcdCluster) Cluster {
+func viewOf(k Known, obj *v1alpha1.EtcdCluster) Cluster {
 	c := Cluster{Namespace: obj.Namespace, Name: obj.Name, Missing: k.Unread}
 	if v := obj.Status.Version; v != nil {
 		c.Version = *v

@@ -22,7 +22,7 @@ func TestTheReadmeShowsTheCurrentStatusOutput(t *testing.T) {
 	if !found {
 		t.Fatalf("README.md has no code block with %q", prompt)
 	}
-	output := view.Look(*viewtest.In("node-away")).Clusters[0].Text(viewtest.Now, 105)
+	output := view.Build(*viewtest.In("node-away")).Clusters[0].Text(viewtest.Now, 105)
 	if *update {
 		if err := os.WriteFile(path, []byte(before+prompt+output+fence+after), 0o600); err != nil {
 			t.Fatal(err)

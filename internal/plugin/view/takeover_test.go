@@ -24,7 +24,7 @@ func TestText_TakeoverProgress(t *testing.T) {
 		status.SourceID, status.SourceVersion, status.Size = "3f9a", new("3.5.9"), new(int64(5<<20))
 		k := viewtest.In("serving")
 		k.Clusters[0].Spec.Adopt, k.Clusters[0].Status.TakeOver = &v1alpha1.AdoptSpec{}, &status
-		text := view.Look(*k).Clusters[0].Text(viewtest.Now, 0)
+		text := view.Build(*k).Clusters[0].Text(viewtest.Now, 0)
 		if !strings.Contains(text, want) || !strings.Contains(text, "from cluster 3f9a (etcd 3.5.9; 5.0 MiB)") {
 			t.Errorf("want %q in:\n%s", want, text)
 		}
@@ -38,7 +38,7 @@ func TestText_PendingTakeoverIsNotAnOutage(t *testing.T) {
 	}
 	c.Status.Quorum = &v1alpha1.QuorumStatus{Voters: new(int32(3)), Required: new(int32(2))}
 	c.Status.Members = []v1alpha1.MemberStatus{{Name: "demo-0", Health: v1alpha1.HealthUnhealthy}}
-	text := view.Look(view.Known{Clusters: []v1alpha1.EtcdCluster{c}}).Clusters[0].Text(viewtest.Now, 0)
+	text := view.Build(view.Known{Clusters: []v1alpha1.EtcdCluster{c}}).Clusters[0].Text(viewtest.Now, 0)
 	if !strings.Contains(text, "MOVING") || strings.Contains(text, "cannot write") || strings.Contains(text, "Unhealthy") {
 		t.Errorf("during the trial, the source serves, but the status says:\n%s", text)
 	}

@@ -29,7 +29,7 @@ func TestUsers_ShowPermissionsAndProblemsFirst(t *testing.T) {
 	k.Users[0].Spec.ClusterName = "another"
 	k.Users[12].Status.Conditions[0] = metav1.Condition{Type: v1alpha1.ConditionReady, Message: "not permitted"}
 	k.Users[12].Status.AllRights, k.Users[12].Status.Permissions = new(false), k.Users[12].Spec.Permissions
-	text := strings.Join(strings.Fields(view.Look(*k).Clusters[0].Text(k.Time, 0)), " ")
+	text := strings.Join(strings.Fields(view.Build(*k).Clusters[0].Text(k.Time, 0)), " ")
 	for _, want := range []string{"PERMISSIONS web.u12 no no - Read /a/ web.u01 yes", "2 more with", "web.u12: refused: not permitted"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is missing in %s", want, text)
@@ -43,7 +43,7 @@ func TestUsers_WithdrawnUserShowsRemainingAccess(t *testing.T) {
 	c, u := &k.Clusters[0], &k.Users[1]
 	c.Spec.Access, c.Status.Authentication, c.Status.Users = &v1alpha1.AccessSpec{}, nil, nil
 	u.Status.AllRights, u.Status.Permissions = new(true), nil
-	first := view.Look(*k).Clusters[0].Users[0]
+	first := view.Build(*k).Clusters[0].Users[0]
 	if first.Name != "web.typo" || !first.Withdrawn || first.Permissions() != "all" {
 		t.Errorf("the first user is %+v, want the withdrawn one with full access", first)
 	}

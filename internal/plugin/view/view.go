@@ -74,11 +74,11 @@ type Overview struct {
 	Missing  []Gap     `json:"missing,omitempty"`
 }
 
-// Look builds the view of all clusters.
-func Look(k Known) Overview {
+// Build builds the view of all clusters.
+func Build(k Known) Overview {
 	o := Overview{Time: k.Time, Clusters: []Cluster{}, Missing: k.Unread}
 	for i := range k.Clusters {
-		o.Clusters = append(o.Clusters, lookAt(k, &k.Clusters[i]))
+		o.Clusters = append(o.Clusters, viewOf(k, &k.Clusters[i]))
 	}
 	slices.SortStableFunc(o.Clusters, func(a, b Cluster) int {
 		return cmp.Or(cmp.Compare(a.urgency(), b.urgency()), strings.Compare(a.Namespace, b.Namespace),

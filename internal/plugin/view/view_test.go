@@ -18,7 +18,7 @@ var update = flag.Bool("update", false, "rewrite the golden files instead of com
 func TestTextOfACluster(t *testing.T) {
 	for name, s := range viewtest.Scenes {
 		t.Run(name, func(t *testing.T) {
-			c := view.Look(*viewtest.In(name)).Clusters[0]
+			c := view.Build(*viewtest.In(name)).Clusters[0]
 			if c.State != s.State || c.Act != s.Act || c.Health() != s.Health {
 				t.Errorf("%s, act %v, health %d; want %s, %v, %d", c.State, c.Act, c.Health(), s.State, s.Act, s.Health)
 			}
@@ -38,7 +38,7 @@ func TestTextOfAllClusters(t *testing.T) {
 		all.Time, all.Operator = k.Time, k.Operator
 	}
 	all.Unread = []view.Gap{{What: "clusters in other namespaces", Why: "you may list them in namespace shop only"}}
-	o := view.Look(all)
+	o := view.Build(all)
 	if o.Health() != 2 {
 		t.Errorf("health %d, want that of the worst cluster", o.Health())
 	}

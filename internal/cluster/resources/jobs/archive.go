@@ -138,9 +138,9 @@ func leavingDeadNodes(user []corev1.Toleration) []corev1.Toleration {
 	return all
 }
 
-// rehearsalSchedule spreads the archives over the hours: minute and hour follow from the UID.
-func rehearsalSchedule(a *v1alpha1.EtcdArchive) string {
-	every := max(1, int(RehearsalInterval(a).Hours()))
+// restoreTestSchedule spreads the archives over the hours: minute and hour follow from the UID.
+func restoreTestSchedule(a *v1alpha1.EtcdArchive) string {
+	every := max(1, int(RestoreTestInterval(a).Hours()))
 	var sum int
 	for _, b := range []byte(a.UID) {
 		sum = (sum*31 + int(b)) % (60 * every)
@@ -148,8 +148,8 @@ func rehearsalSchedule(a *v1alpha1.EtcdArchive) string {
 	return fmt.Sprintf("%d %d-23/%d * * *", sum%60, sum/60, every)
 }
 
-// RehearsalInterval returns how often a restore test runs.
-func RehearsalInterval(a *v1alpha1.EtcdArchive) time.Duration {
+// RestoreTestInterval returns how often a restore test runs.
+func RestoreTestInterval(a *v1alpha1.EtcdArchive) time.Duration {
 	if r := a.Spec.Rehearsal; r != nil && r.Every != nil {
 		return r.Every.Duration
 	}

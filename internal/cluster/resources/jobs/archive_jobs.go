@@ -43,7 +43,7 @@ func ArchiveKeeper(observed *state.Cluster, a *v1alpha1.EtcdArchive, kept []stri
 	if kept != nil {
 		flags = append(flags, "--owner="+string(a.UID), "--kept="+strings.Join(kept, ","))
 	}
-	component, schedule, zone := ComponentArchiveKeeper, rehearsalSchedule(a), (*string)(nil)
+	component, schedule, zone := ComponentArchiveKeeper, restoreTestSchedule(a), (*string)(nil)
 	command := "keep"
 	if s := a.Spec.Snapshots; s != nil {
 		component, schedule, zone = ComponentArchiveSnapshot, s.Schedule, new(ptr.Deref(s.TimeZone, "UTC"))
@@ -66,7 +66,7 @@ func ArchiveKeeper(observed *state.Cluster, a *v1alpha1.EtcdArchive, kept []stri
 				},
 				Spec: batchv1.JobSpec{
 					BackoffLimit: new(int32(1)), ActiveDeadlineSeconds: new(int64(keeperTime.Seconds())),
-					Template: rehearsingPod(observed, a, component, command, flags...),
+					Template: restoreTestPod(observed, a, component, command, flags...),
 				},
 			},
 		},
@@ -93,7 +93,7 @@ func BackupJob(observed *state.Cluster, a *v1alpha1.EtcdArchive, b *v1alpha1.Etc
 	if a.Spec.Snapshots != nil {
 		flags = append(flags, "--schedule")
 	}
-	pod := rehearsingPod(observed, a, ComponentBackup, "snapshot", flags...)
+	pod := restoreTestPod(observed, a, ComponentBackup, "snapshot", flags...)
 	pod.Labels[LabelBackup] = string(b.UID)
 	job := &batchv1.Job{
 		ObjectMeta: archiveMetadata(a, BackupJobName(b.Name), ComponentBackup),
@@ -106,8 +106,8 @@ func BackupJob(observed *state.Cluster, a *v1alpha1.EtcdArchive, b *v1alpha1.Etc
 	return job
 }
 
-// rehearsingPod runs the archive's program in an image of etcd, so that it can start one on the data.
-func rehearsingPod(
+// restoreTestPod runs the archive's program in an image of etcd, so that it can start one on the data.
+func restoreTestPod(
 	observed *state.Cluster, a *v1alpha1.EtcdArchive, component, subcommand string, flags ...string,
 ) corev1.PodTemplateSpec {
 	c := observed.Object

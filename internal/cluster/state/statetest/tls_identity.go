@@ -15,11 +15,11 @@ func (b *Builder) secure() {
 	c := b.c
 	ids := map[uint64]uint64{}
 	if l := c.Latch; l != nil {
-		anew := records.NewLatch(c.Object, l.Generation, l.Token, l.Size, l.Version)
-		for slot, in := range records.LatchMembers(c.Object, anew) {
+		recreated := records.NewLatch(c.Object, l.Generation, l.Token, l.Size, l.Version)
+		for slot, in := range records.LatchMembers(c.Object, recreated) {
 			ids[state.BootstrapMemberID(PeerURL(slot), l.Token)] = in.MemberID
 		}
-		l.InitialCluster, l.ClusterID, c.Etcd.ClusterID = anew.InitialCluster, anew.ClusterID, anew.ClusterID
+		l.InitialCluster, l.ClusterID, c.Etcd.ClusterID = recreated.InitialCluster, recreated.ClusterID, recreated.ClusterID
 		for i, id := range l.Launched {
 			l.Launched[i] = renamed(ids, id)
 		}

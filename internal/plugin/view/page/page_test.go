@@ -21,7 +21,7 @@ func TestPageOfACluster(t *testing.T) {
 	for name := range viewtest.Scenes {
 		t.Run(name, func(t *testing.T) {
 			p := page.Page{
-				Place: page.Place{Namespace: "shop", Name: "demo"}, Context: "prod-eu", Overview: view.Look(*viewtest.In(name)),
+				Place: page.Place{Namespace: "shop", Name: "demo"}, Context: "prod-eu", Overview: view.Build(*viewtest.In(name)),
 			}
 			compare(t, name, p.Main)
 		})
@@ -31,7 +31,7 @@ func TestPageOfACluster(t *testing.T) {
 func TestPageOfAllClusters(t *testing.T) {
 	all := viewtest.Many(12, "serving", "quorum-lost", "hibernated", "node-away", "upgrading", "starting", "other-scripts")
 	all.Unread = []view.Gap{{What: "nodes", Why: "you may not list them"}}
-	p := page.Page{Context: "prod-eu", Overview: view.Look(*all)}
+	p := page.Page{Context: "prod-eu", Overview: view.Build(*all)}
 	compare(t, "all-clusters", p.Document)
 }
 
@@ -40,12 +40,12 @@ func TestPageNamesWhatCannotBeRead(t *testing.T) {
 		"nothing-read": {Problem: "dial tcp 192.0.2.1:6443: i/o timeout"},
 		"not-read-any-more": {
 			Place:    page.Place{Namespace: "shop", Name: "demo"},
-			Overview: view.Look(*viewtest.In("serving")), Problem: "the request timed out",
+			Overview: view.Build(*viewtest.In("serving")), Problem: "the request timed out",
 		},
 		"no-such-cluster": {
 			Place: page.Place{Namespace: "shop", Name: "demo"}, Overview: view.Overview{Time: viewtest.Now},
 		},
-		"no-cluster": {Overview: view.Look(view.Known{Time: viewtest.Now})},
+		"no-cluster": {Overview: view.Build(view.Known{Time: viewtest.Now})},
 	} {
 		t.Run(name, func(t *testing.T) { compare(t, name, p.Main) })
 	}
@@ -54,7 +54,7 @@ func TestPageNamesWhatCannotBeRead(t *testing.T) {
 func TestPage_EscapesUserText(t *testing.T) {
 	k := viewtest.In("serving")
 	k.Unread = []view.Gap{{What: "<img src=x onerror=alert(1)>", Why: "</main><script>alert(2)</script>"}}
-	html, err := page.Page{Overview: view.Look(*k), Context: `"><script>alert(3)</script>`}.Document()
+	html, err := page.Page{Overview: view.Build(*k), Context: `"><script>alert(3)</script>`}.Document()
 	if err != nil {
 		t.Fatal(err)
 	}
