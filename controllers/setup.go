@@ -211,7 +211,7 @@ func watchClusters(mgr ctrl.Manager, r *EtcdClusterReconciler, pool *etcd.Pool, 
 func setUpUsers(mgr ctrl.Manager, clusters *EtcdClusterReconciler, pool *etcd.Pool, opts Options) error {
 	cached, live, credentials := clusters.Client, clusters.Observer.Live, clusters.Observer.Credentials
 	ledger := &access.Ledger{}
-	clusters.Observer.Authentication = ledger.Standing
+	clusters.Observer.Authentication = ledger.Authentication
 	secrets := &etcduser.Reconciler{
 		Client: cached, Live: live, Ledger: ledger, Namespaces: opts.Namespaces, Now: time.Now,
 		ImageRepository: opts.ImageRepository, Metrics: etcduser.NewMetrics(metrics.Registry),

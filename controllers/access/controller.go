@@ -97,7 +97,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 			e.grants = o.renewals(d)
 		}
 	default:
-		e.Standing, e.grants, e.held = standing(o.cluster, d.enabled, d.problem), o.grants(d), ""
+		e.Authentication, e.grants, e.held = authentication(o.cluster, d.enabled, d.problem), o.grants(d), ""
 		if !d.enabled && d.problem.Message != "" {
 			e.held = "its status shows why authentication is not enabled yet"
 		}
@@ -188,7 +188,7 @@ func (r *Reconciler) report(ctx context.Context, o observation, e entry) {
 		e.Users = withWithdrawn(e.Users, before.Users)
 	}
 	r.Ledger.entries.Keep(key, e)
-	if !reflect.DeepEqual(e.Standing, before.Standing) {
+	if !reflect.DeepEqual(e.Authentication, before.Authentication) {
 		r.WakeCluster(key)
 	}
 	for i := range o.users {

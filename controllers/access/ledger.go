@@ -27,15 +27,9 @@ type Grant struct {
 	Signer string
 }
 
-// Obstacle is the released name for what keeps authentication from matching the spec.
-type Obstacle = reasons.Problem
-
-// Standing is the authentication state of a cluster.
-type Standing = state.Authentication
-
 // entry is the outcome of a cluster's last reconcile.
 type entry struct {
-	Standing
+	state.Authentication
 	cluster types.UID
 	grants  map[types.NamespacedName]Grant
 	// held is why users without a grant wait; empty when the next reconcile answers them.
@@ -50,21 +44,21 @@ func (l *Ledger) entry(c *v1alpha1.EtcdCluster) entry {
 	if e := l.entries.Of(client.ObjectKeyFromObject(c).String()); e.cluster == c.UID {
 		return e
 	}
-	e := entry{Standing: standing(c, permissions.HasAuthentication(c), reasons.Problem{}), cluster: c.UID}
+	e := entry{Authentication: authentication(c, permissions.HasAuthentication(c), reasons.Problem{}), cluster: c.UID}
 	e.Users = c.Status.Users.DeepCopy()
 	return e
 }
 
-func standing(c *v1alpha1.EtcdCluster, enabled bool, problem reasons.Problem) Standing {
-	s := Standing{Enabled: enabled, Problem: problem}
+func authentication(c *v1alpha1.EtcdCluster, enabled bool, problem reasons.Problem) state.Authentication {
+	s := state.Authentication{Enabled: enabled, Problem: problem}
 	if enabled {
 		s.ClusterID = ptr.Deref(c.Status.ClusterID, "")
 	}
 	return s
 }
 
-// Standing returns the cluster's authentication state. After the operator starts, it comes from the status.
-func (l *Ledger) Standing(c *v1alpha1.EtcdCluster) Standing { return l.entry(c).Standing }
+// Authentication returns the cluster's authentication state. After the operator starts, it comes from the status.
+func (l *Ledger) Authentication(c *v1alpha1.EtcdCluster) state.Authentication { return l.entry(c).Authentication }
 
 // Grant returns the grant for this generation of the user. If there is none, held says what the cluster is waiting for.
 func (l *Ledger) Grant(c *v1alpha1.EtcdCluster, u *v1alpha1.EtcdUser) (g *Grant, held string) {

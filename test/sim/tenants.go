@@ -71,7 +71,7 @@ func (w *world) addUserControllers(op *operator) {
 		WakeUser: func(context.Context, client.ObjectKey) {},
 		Dial:     func(t etcd.Target) (access.Etcd, error) { return authClient{w, op, t}, nil },
 	}
-	op.reconciler.Observer.Authentication = ledger.Standing
+	op.reconciler.Observer.Authentication = ledger.Authentication
 	op.reconciler.Observer.Users = func(ctx context.Context, obj *v1alpha1.EtcdCluster) ([]state.User, error) {
 		return etcduser.Of(ctx, c, obj)
 	}
