@@ -176,14 +176,14 @@ linters:
     rules:
       - path-except: ^api/
         linters: [kubeapilinter]
-      - path-except: ^internal/(operator/(plan|status)|cluster/(quorum|state|resources|reasons|permissions)|plugin/(view|importer))/
+      - path-except: ^internal/(operator/(plan|status|steps)|cluster/(quorum|state|resources|reasons|permissions)|plugin/(view|importer))/
         linters: [forbidigo]
       # The dashboards use Grafana's classic JSON model, which older releases of Grafana can import too.
       - path: ^hack/tools/dashboards/
         linters: [staticcheck]
         text: "SA1019: .*DashboardBuilder is deprecated"
       # Tests may read golden files.
-      - path: ^internal/(operator/(plan|status)|cluster/(quorum|state|resources|reasons|permissions)|plugin/(view|importer))/.*_test\.go$
+      - path: ^internal/(operator/(plan|status|steps)|cluster/(quorum|state|resources|reasons|permissions)|plugin/(view|importer))/.*_test\.go$
         linters: [depguard, forbidigo]
       # A table of cases is long without being complicated; the API's markers cannot be broken into lines.
       # Sentences as names make long lines.

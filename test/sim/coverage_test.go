@@ -100,7 +100,7 @@ func checkCoverage(t *testing.T, seen tally) {
 // stepTypes are the names of all types of steps, read from the plan's source so that none can be forgotten here.
 func stepTypes(t *testing.T) []string {
 	t.Helper()
-	files, err := filepath.Glob("../../internal/operator/plan/*.go")
+	files, err := filepath.Glob("../../internal/operator/steps/*.go")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -152,7 +152,7 @@ func mutants() []mutant {
 			edits: []mutation{
 				{"internal/operator/plan/scale_remove_actions.go", "\tw.propose(membership, steps.RemoveMember{Name: m.Name, ID: m.ID, Why: why, Record: record}, activity, why)",
 					`	if MUTANT && m.Volume != nil && !m.Volume.Terminating {
-		w.propose(membership, DeleteVolume{Name: m.Volume.Name, UID: m.Volume.UID}, activity, why)
+		w.propose(membership, steps.DeleteVolume{Name: m.Volume.Name, UID: m.Volume.UID}, activity, why)
 	}
 	w.propose(membership, steps.RemoveMember{Name: m.Name, ID: m.ID, Why: why, Record: record}, activity, why)`},
 				{"internal/operator/act/members.go", "	for _, v := range candidates {\n\t\tif v.UID == s.UID {",

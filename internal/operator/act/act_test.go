@@ -47,7 +47,7 @@ func everyStep() []steps.Step {
 // stepTypes are the names of all types in package plan that are steps: those with the method live.
 func stepTypes(t *testing.T) []string {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join("..", "plan", "*.go"))
+	files, err := filepath.Glob(filepath.Join("..", "steps", "*.go"))
 	if err != nil || len(files) == 0 {
 		t.Fatalf("package plan has the files %v (%v)", files, err)
 	}

@@ -10,16 +10,16 @@ import (
 	"testing"
 )
 
-// storeys are the layers of the package, from top to bottom, by file name prefix. A layer uses the layers below it. way_
-// and fact_ files also use their own layer, but without cycles. A rule never uses another rule's file.
-var storeys = []string{"plan", "rule_", "way_", "walk", "fact_", "decision", "step"}
+// layers are the file name suffixes of the package's layers, from top to bottom. A layer uses the layers below it.
+// Actions and facts also use their own layer, but without cycles. A rule never uses another rule's file.
+var layers = []string{"plan.go", "_rule.go", "_actions.go", "planner.go", "_facts.go", "decision.go"}
 
-// named are the receivers that have the same name everywhere: the walk, and the examination of a lost quorum.
+// named are the receivers that have the same name everywhere: the planner, and the examination of a lost quorum.
 var named = map[string]bool{"w": true, "e": true}
 
-func storeyOf(file string) int {
-	for i, prefix := range storeys {
-		if strings.HasPrefix(file, prefix) {
+func layerOf(file string) int {
+	for i, suffix := range layers {
+		if strings.HasSuffix(file, suffix) {
 			return i
 		}
 	}
@@ -64,18 +64,18 @@ func TestFileLayers(t *testing.T) {
 	trees, home := parsed(t)
 	used := map[string]map[string]string{} // using file -> declaring file -> name
 	for file, tree := range trees {
-		if storeyOf(file) < 0 {
-			t.Errorf("%s belongs to no layer: start its name with one of %s", file, strings.Join(storeys, ", "))
+		if layerOf(file) < 0 {
+			t.Errorf("%s belongs to no layer: end its name with one of %s", file, strings.Join(layers, ", "))
 		}
 		used[file] = map[string]string{}
 		uses := func(name string) {
-			at, from, to := home[name], storeyOf(file), storeyOf(home[name])
+			at, from, to := home[name], layerOf(file), layerOf(home[name])
 			if at == "" || at == file {
 				return
 			}
 			used[file][at] = name
-			if to < from || to == from && storeys[to] == "rule_" {
-				t.Errorf("%s uses %s of %s: move that to a way_ or fact_ file", file, name, at)
+			if to < from || to == from && layers[to] == "_rule.go" {
+				t.Errorf("%s uses %s of %s: move that to a file of actions or facts", file, name, at)
 			}
 		}
 		for _, name := range tree.Unresolved {

@@ -1,14 +1,15 @@
 // Package plan decides what to do next with a cluster. It is pure: ordered rules examine one observation
-// (state.Cluster) and produce a Decision. Its files form layers, and each layer uses only those below it:
+// (state.Cluster) and produce a Decision. Files are named after their feature, and end in their layer. Each layer uses
+// only those below it:
 //
-//	plan.go    the rules in their order, and the walk over them
-//	rule_*.go  the rules by theme; no other file names them
-//	way_*.go   procedures that several rules share: start, restart, remove a member
-//	walk.go    what rules and ways can say: do this step, report that problem
-//	fact_*.go  what is true of the cluster
-//	step*.go   what can be done, as plain data: to members (step.go), to data, and to supporting objects
+//	plan.go       the rules in their order
+//	*_rule.go     the rules; only plan.go names them
+//	*_actions.go  procedures that rules call: start, restart or remove a member
+//	planner.go    what rules and actions can do: propose a step, report a problem
+//	*_facts.go    what is true of the cluster
+//	decision.go   the result
 //
-// To add a rule, write a function that takes a *walk, insert it in rules, and describe it in a table test.
+// To add a rule, write a function that takes a *planner, insert it in rules, and describe it in a table test.
 package plan
 
 import (
