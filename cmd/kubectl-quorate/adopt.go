@@ -48,7 +48,7 @@ func adoptCommand(p *plugin) *cobra.Command {
 // it, and the local clock may be three seconds off.
 const stopMargin = 5 * time.Second
 
-// adopter follows one move. The EtcdCluster and the annotations on the source say how far it is, so the fields only
+// adopter follows one takeover. The EtcdCluster and the annotations on the source say how far it is, so the fields only
 // keep a run from repeating itself.
 type adopter struct {
 	*plugin
@@ -57,7 +57,7 @@ type adopter struct {
 	cluster  *v1alpha1.EtcdCluster
 	old      oldCluster
 	reporter progress
-	// takingOver is whether this run has seen the move under way. It then never starts another.
+	// takingOver is whether this run has seen the takeover under way. It then never starts another.
 	takingOver bool
 	// stopping is whether this run has begun to stop the source, and stopped whether it has finished.
 	stopping, stopped bool
@@ -164,7 +164,7 @@ func (p *plugin) wakeOnChange(ctx context.Context, key client.ObjectKey, changed
 	}
 }
 
-// stageOf returns the result of the move, which is empty until it has one.
+// stageOf returns the result of the takeover, which is empty until it has one.
 func stageOf(c *v1alpha1.EtcdCluster) v1alpha1.TakeOverResult {
 	return ptr.Deref(ptr.Deref(c.Status.TakeOver, v1alpha1.TakeOverStatus{}).Result, "")
 }
@@ -177,7 +177,7 @@ func hasReason(c *v1alpha1.EtcdCluster, reason string) bool {
 	return slices.ContainsFunc(c.Status.Conditions, func(cond metav1.Condition) bool { return cond.Reason == reason })
 }
 
-// advance does what the status asks for, and reports whether the move is complete.
+// advance does what the status asks for, and reports whether the takeover is complete.
 func (a *adopter) advance(ctx context.Context) (bool, error) {
 	c := a.cluster
 	t := ptr.Deref(c.Status.TakeOver, v1alpha1.TakeOverStatus{})
@@ -243,9 +243,9 @@ func (a *adopter) pause(ctx context.Context, t v1alpha1.TakeOverStatus) {
 	}
 }
 
-// consent asks the user, and starts the move.
+// consent asks the user, and starts the takeover.
 func (a *adopter) consent(ctx context.Context, t v1alpha1.TakeOverStatus) error {
-	// An earlier move may have been canceled while no one ran this command.
+	// An earlier takeover may have been canceled while no one ran this command.
 	if err := a.undo(ctx); err != nil {
 		return err
 	}
@@ -267,7 +267,7 @@ func (a *adopter) setTakeOver(ctx context.Context, id any) error {
 		change{cluster: a.cluster, spec: map[string]any{"adopt": map[string]any{"takeOver": id}}})
 }
 
-// canceled ends a run whose move was canceled. A run that finds a canceled move starts over.
+// canceled ends a run whose takeover was canceled. A run that finds a canceled takeover starts over.
 func (a *adopter) canceled(ctx context.Context) error {
 	if err := a.undo(ctx); err != nil {
 		return err
@@ -322,7 +322,7 @@ func (a *adopter) finish(ctx context.Context) (bool, error) {
 	return false, a.blocked()
 }
 
-// blocked returns the manual action that the move waits for, once it is clear that it does not pass.
+// blocked returns the manual action that the takeover waits for, once it is clear that it does not pass.
 func (a *adopter) blocked() error {
 	seen := a.headline()
 	switch {

@@ -20,7 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/importer"
 )
 
-// oldCluster is the source of a move, as far as it is in the new cluster's namespace.
+// oldCluster is the source of a takeover, as far as it is in the new cluster's namespace.
 type oldCluster struct {
 	// set is nil if the user has to stop the source.
 	set    *appsv1.StatefulSet
@@ -119,7 +119,7 @@ func (a *adopter) stoppable(ctx context.Context) error {
 		return err
 	}
 	a.old.set, a.old.source.StatefulSet = set, set
-	// Until the trial has found the members, no move can begin.
+	// Until the trial has found the members, no takeover can begin.
 	t, spec := a.cluster.Status.TakeOver, a.cluster.Spec.Adopt
 	if t != nil && spec != nil && !a.old.source.Runs(spec.Endpoints, t.Members) {
 		return fmt.Errorf("StatefulSet %s does not seem to run the source: spec.adopt.endpoints must lead to its etcd "+
@@ -128,7 +128,7 @@ func (a *adopter) stoppable(ctx context.Context) error {
 	return a.old.source.Refusal()
 }
 
-// check tries every change of the move as a dry run, so that neither RBAC nor admission stops it during the pause.
+// check tries every change of the takeover as a dry run, so that neither RBAC nor admission stops it during the pause.
 func (a *adopter) check(ctx context.Context) error {
 	if err := a.stoppable(ctx); err != nil {
 		return err

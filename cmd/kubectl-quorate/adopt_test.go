@@ -22,7 +22,7 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-// moveTest is a StatefulSet "old" with its Pod and Service, and the EtcdCluster that adopts it.
+// moveTest is a StatefulSet "old" with its Pod and Service, and the EtcdCluster that takes it over.
 type moveTest struct {
 	*testing.T
 	api *kubetest.API

@@ -41,7 +41,7 @@ func (a *adopter) retrying(ctx context.Context, err error) {
 	}
 }
 
-// noteworthy is how long the operator must report the same thing before it is printed. A move passes through many
+// noteworthy is how long the operator must report the same thing before it is printed. A takeover passes through many
 // states that sound like problems, such as a Pod that is not running yet.
 const noteworthy = 8 * time.Second
 
@@ -91,7 +91,7 @@ func (a *adopter) again() string {
 	return command
 }
 
-// fitsPause returns an error if the move would most likely be canceled.
+// fitsPause returns an error if the takeover would most likely be canceled.
 func fitsPause(c *v1alpha1.EtcdCluster, t v1alpha1.TakeOverStatus, margin time.Duration) error {
 	expected, most := ptr.Deref(t.ExpectedPause, metav1.Duration{}).Duration, importer.MaxPause(c.Spec.Adopt)
 	if expected < most && most > margin {
@@ -104,7 +104,7 @@ func fitsPause(c *v1alpha1.EtcdCluster, t v1alpha1.TakeOverStatus, margin time.D
 		"allow more: %s", view.Age(expected), view.Age(most), longer.command())
 }
 
-// summary describes the move that the user is about to approve.
+// summary describes the takeover that the user is about to approve.
 func (a *adopter) summary(t v1alpha1.TakeOverStatus) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "\nThe trial copy succeeded.\n  Source:    %s\n", view.Source(&t))
@@ -189,7 +189,7 @@ func managerOf(set *appsv1.StatefulSet) string {
 
 const helmRelease = "meta.helm.sh/release-name"
 
-// farewell says what is left to do after the move.
+// farewell says what is left to do after the takeover.
 func (a *adopter) farewell() string {
 	c, set := a.cluster, a.old.set
 	text := fmt.Sprintf("\n%s has taken over from cluster %s.\n", c.Name, c.Status.TakeOver.SourceID)
@@ -246,7 +246,7 @@ func scaleCommand(set *appsv1.StatefulSet, replicas int32) string {
 	return fmt.Sprintf("kubectl -n %s scale statefulset %s --replicas=%d", set.Namespace, set.Name, replicas)
 }
 
-// deleted is the error for an EtcdCluster that was deleted during the move.
+// deleted is the error for an EtcdCluster that was deleted during the takeover.
 func (a *adopter) deleted() error {
 	a.gone = true
 	message := fmt.Sprintf("EtcdCluster %s was deleted", a.cluster.Name)

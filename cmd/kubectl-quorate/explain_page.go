@@ -91,7 +91,7 @@ func (p manualPage) below(i int) string {
 	return text
 }
 
-// advice is a runbook's advice for the person on call. Details are under separate headings, which it links to.
+// advice is a runbook's advice for whoever is on call. Details are under separate headings, which it links to.
 func (p manualPage) advice() string {
 	text := ""
 	for _, part := range p.parts {

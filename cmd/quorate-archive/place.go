@@ -56,7 +56,7 @@ func (p *place) open() (store.Store, error) {
 	return encrypt(storage, p.identity)
 }
 
-// store holds a snapshot that another tool uploaded.
+// storage holds a snapshot that another tool uploaded.
 func (p *place) storage() (store.Store, error) {
 	whole, prefix, err := p.whole()
 	return files{whole, prefix}, err

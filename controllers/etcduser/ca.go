@@ -38,7 +38,7 @@ func (r *Reconciler) clientCA(ctx context.Context, c *v1alpha1.EtcdCluster) (*cl
 	}
 	known, err := certs.ReadCA(recorded)
 	if err != nil {
-		return nil, nil //nolint:nilerr,nilnil // it is damaged, which the cluster's own status tells
+		return nil, nil //nolint:nilerr,nilnil // it is damaged, which the cluster's own status reports
 	}
 	bundle, err := known.Bundle()
 	if err != nil {

@@ -53,7 +53,7 @@ func save(from io.ReadCloser, path string) error {
 
 // create creates a file with the same mode as etcd's files, so that no other user can read the keys.
 func create(path string) (*os.File, error) {
-	return os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600) //nolint:wrapcheck // it tells the path
+	return os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600) //nolint:wrapcheck // it names the path
 }
 
 // checkSum compares a snapshot with the sum at its end, and returns it as names have it.

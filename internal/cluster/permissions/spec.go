@@ -1,5 +1,5 @@
-// Package rights computes the permissions that spec.access allows, and the changes to etcd's users and roles that apply
-// them. It is pure.
+// Package permissions computes the permissions that spec.access allows, and the changes to etcd's users and roles that
+// apply them. It is pure.
 package permissions
 
 import (

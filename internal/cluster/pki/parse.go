@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// maxChain is how many certificates a leaf's chain may have. It bounds the work of finding the way to a CA.
+// maxChain is how many certificates a leaf's chain may have. It bounds the work of finding a path to a CA.
 const maxChain = 16
 
 // ParseCertificate returns the first certificate of a PEM chain. It fails if any block is not a certificate, or if the

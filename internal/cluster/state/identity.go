@@ -76,7 +76,8 @@ type Incarnation struct {
 	PeerURL       string
 	// Version of etcd to run.
 	Version string
-	// Surge reports whether the member is an extra voter that temporarily stands in for members that are being moved.
+	// Surge reports whether the member is an extra voter that temporarily stands in for members that are
+	// being relocated.
 	Surge bool
 	// VolumeSize is what the incarnation's PVC requests when it is created, and QuotaSize is the volume size from which
 	// its default database quota is derived. Both are in bytes; 0 means the size in the spec.

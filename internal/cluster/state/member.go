@@ -91,7 +91,7 @@ func (m Member) Retiring() bool {
 	return m.Pod != nil && m.Pod.Retiring
 }
 
-// Surge reports whether the member is an extra voter that temporarily stands in for members that are being moved.
+// Surge reports whether the member is an extra voter that temporarily stands in for members that are being relocated.
 func (m Member) Surge() bool {
 	if m.Volume != nil {
 		return m.Volume.Surge

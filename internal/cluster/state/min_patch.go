@@ -11,7 +11,8 @@ type MinPatches struct {
 	Permissions string
 }
 
-// MinPatchesOf returns the floors of a release's minor version. They are empty for an unknown minor version.
+// MinPatchesOf returns the minimum patch releases of a release's minor version. They are empty for an unknown
+// minor version.
 //
 // Before 3.5.33, 3.6.14 and 3.7.1, an open-ended watch reads beyond the permitted keys (GHSA-xg4h-6gfc-h4m8). Before
 // 3.5.36, an alarm turns off the checks of deletes and user changes, so a user who fills the database can become root
@@ -24,7 +25,7 @@ func MinPatchesOf(release string) MinPatches {
 	}[Minor(release)]
 }
 
-// Below reports whether a release is older than a floor. A suffix such as -rc.1 is ignored.
+// Below reports whether a release is older than a minimum patch release. A suffix such as -rc.1 is ignored.
 func Below(release, minPatch string) bool {
 	number, _, _ := strings.Cut(release, "-")
 	return Older(number, minPatch)

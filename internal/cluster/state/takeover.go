@@ -30,11 +30,11 @@ type Takeover struct {
 	Copy *SourceReport `json:"copy,omitempty"`
 	// LaterWrites reports whether the source was seen with writes after the switch, before the first member started.
 	LaterWrites bool `json:"laterWrites,omitempty"`
-	// Canceled says why the move was canceled, and Lifted whether the fence has been lifted since.
+	// Canceled says why the takeover was canceled, and Lifted whether the fence has been lifted since.
 	Canceled string `json:"canceled,omitempty"`
 	Lifted   bool   `json:"lifted,omitempty"`
-	// Intact reports whether the source still had the fence after the move was canceled, and so all data before it. Its
-	// ID proves nothing: a source that lost its volumes comes back empty with the same one.
+	// Intact reports whether the source still had the fence after the takeover was canceled, and so all data before it.
+	// Its ID proves nothing: a source that lost its volumes comes back empty with the same one.
 	Intact bool `json:"intact,omitempty"`
 }
 
@@ -71,7 +71,7 @@ type Source struct {
 
 // SourceAnswer is the state of a source.
 type SourceAnswer struct {
-	// Fenced reports whether it has the fence of this move. Alarms are its other alarms.
+	// Fenced reports whether it has the fence of this takeover. Alarms are its other alarms.
 	Fenced       bool
 	Alarms       []Alarm
 	Revision     int64
@@ -129,13 +129,14 @@ func (s *SourceReport) urls() []string {
 	return urls
 }
 
-// Canceled reports whether r is a move whose copy can never start, because the latch has left r.From without switching.
+// Canceled reports whether r is a takeover whose copy can never start, because the latch has left r.From
+// without switching.
 func (c *Cluster) Canceled(r *Recovery) bool {
 	return r.Kind() == KindTakeover && c.Latch != nil && r.From != c.Latch.Token &&
 		(Lineage(r.From) == Lineage(c.Latch.Token) || r.Takeover.Lifted)
 }
 
-// Takeover returns the record of the move that is canceled or under way, or that gave the cluster its data; nil if
+// Takeover returns the record of the takeover that is canceled or under way, or that gave the cluster its data; nil if
 // there is none. A record that a deleted predecessor left behind does not count for a new cluster.
 func (c *Cluster) Takeover() *Recovery {
 	if i := slices.IndexFunc(c.Recoveries, c.Canceled); i >= 0 {
@@ -166,7 +167,7 @@ func (c *Cluster) MaxPause() time.Duration {
 	return DefaultMaxPause
 }
 
-// PauseDeadline is when the move is canceled unless the source has stopped; zero before the fence.
+// PauseDeadline is when the takeover is canceled unless the source has stopped; zero before the fence.
 func (c *Cluster) PauseDeadline(r *Recovery) time.Time {
 	if r.Takeover.FencedAt.IsZero() {
 		return time.Time{}

@@ -47,9 +47,9 @@ func (n CertificateName) Side() Side {
 
 // TLS is what is known of the certificates of a cluster. It holds no private key.
 type TLS struct {
-	// Managed reports whether the operator is the CA. Otherwise the certificates come from a source.
+	// Managed reports whether the operator is the CA. Otherwise the certificates come from external Secrets.
 	Managed bool
-	// Peer and Client are the authorities of the two sides.
+	// Peer and Client are the CAs of the two sides.
 	Peer, Client CAState
 	// Certificates that are published, one for each name.
 	Certificates map[CertificateName]Certificate
@@ -119,7 +119,7 @@ type Certificate struct {
 	Problem string
 	// Fingerprint of the certificate, and its common name.
 	Fingerprint, CommonName string
-	// Issuer is the ID of the authority's CA that it chains to; empty if it chains to none of them.
+	// Issuer is the ID of the side's CA that it chains to; empty if it chains to none of them.
 	Issuer string
 	// NotBefore is when it becomes valid. NotAfter is the earliest expiry in its chain, including the intermediates and
 	// the CA. RenewAt is two thirds into the lifetime of the certificate that expires then.

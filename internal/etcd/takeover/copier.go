@@ -1,4 +1,4 @@
-// Package adopt copies a running etcd, the source, into the data directory of a new cluster. With consent it first
+// Package takeover copies a running etcd, the source, into the data directory of a new cluster. With consent it first
 // fences the source with an alarm that stops all writes of keys. It runs in the restore Pod, and never lifts the fence.
 package takeover
 

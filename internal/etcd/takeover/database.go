@@ -27,7 +27,7 @@ const encryptedPrefix = "k8s:enc:"
 
 // Self identifies the Pod that makes the copy.
 type Self struct {
-	// Pod is NAMESPACE/NAME. Another Kubernetes cluster has this name only while it attempts the same move.
+	// Pod is NAMESPACE/NAME. Another Kubernetes cluster has this name only while it attempts the same takeover.
 	Pod string
 	// Owner is the UID of the EtcdCluster, which the Pod's owner reference contains.
 	Owner string

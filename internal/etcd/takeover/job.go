@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
-// Job is a Move with a real source and a real volume.
+// Job is a Copier with a real source and a real volume.
 type Job struct {
 	// Copier lacks Fence and AuthenticationUnset, which follow from the restore. Its Room is the size of the volume.
 	Copier Copier
@@ -52,7 +52,7 @@ func (j Job) fill(ctx context.Context, source *member) (salvage.Data, error) {
 	if err := source.conn.MaySnapshot(ctx); err != nil {
 		return salvage.Data{}, err
 	}
-	// The operator could not tell when such a member stops, and would cancel the move after the pause.
+	// The operator could not tell when such a member stops, and would cancel the takeover after the pause.
 	for _, m := range members {
 		if m.URL == "" && j.Copier.Consent != 0 {
 			return salvage.Data{}, fmt.Errorf("member %s of the source does not respond at a URL of its own", m.Name)

@@ -32,7 +32,7 @@ type Executor struct {
 	Etcd etcd.Dialer
 	// PromoteAs promotes a learner as a user with a password; see etcd.Pool.PromoteAs.
 	PromoteAs func(ctx context.Context, t etcd.Target, user, password string, learner uint64) error
-	// Sources lifts the fence of a canceled move.
+	// Sources lifts the fence of a canceled takeover.
 	Sources etcd.Sources
 	// Observer makes the live observation before an irreversible step.
 	Observer *observe.Observer

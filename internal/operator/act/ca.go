@@ -19,7 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// setCA changes the Secret with a side's certificate authorities, which it reads live. When two operators change
+// setCA changes the Secret with a side's CAs, which it reads live. When two operators change
 // it, one wins and the other observes again.
 func setCA(ctx context.Context, w *writer, c *state.Cluster, s steps.SetAuthority) error {
 	name := certs.CAName(w.cluster.Name, s.Side)
@@ -56,7 +56,7 @@ func setCA(ctx context.Context, w *writer, c *state.Cluster, s steps.SetAuthorit
 	return w.putSecret(ctx, seen, desired)
 }
 
-// created is the first authority. Invariant: no certificate from another authority is published. Anything that relies
+// created is the first CA. Invariant: no certificate from another CA is published. Anything that relies
 // on such a certificate would be cut off.
 func created(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.StoredCA, error) {
 	for _, name := range state.CertificateNames() {
@@ -78,8 +78,8 @@ func created(ctx context.Context, w *writer, c *state.Cluster, side state.Side) 
 	return certs.StoredCA{Signer: signer, Rotation: certs.CARotation(w.cluster)}, err
 }
 
-// replaced returns an authority created from scratch. Invariant: a recovery is in progress, and its rule has verified
-// that no remaining Pod trusts the previous authority.
+// replaced returns an CA created from scratch. Invariant: a recovery is in progress, and its rule has verified
+// that no remaining Pod trusts the previous CA.
 func replaced(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.StoredCA, error) {
 	r := c.Underway()
 	if r == nil {
@@ -89,7 +89,7 @@ func replaced(ctx context.Context, w *writer, c *state.Cluster, side state.Side)
 	return certs.StoredCA{Signer: signer, Rotation: certs.CARotation(w.cluster), Recovery: r.ID()}, err
 }
 
-// bundleOf is the hash of the CAs that the recorded authority trusts; empty when it cannot be read.
+// bundleOf is the hash of the CAs that the record trusts; empty when it cannot be read.
 func bundleOf(s *corev1.Secret) string {
 	a, err := certs.ParseCA(s)
 	if err != nil {
@@ -135,7 +135,7 @@ func (w *writer) putSecret(ctx context.Context, seen, desired *corev1.Secret) er
 }
 
 // generateCA is a new CA of the operator's own. In modes where the certificates come from elsewhere it is the CA of
-// that source, without a key.
+// that external Secret, without a key.
 func generateCA(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (pki.Pair, error) {
 	if c.TLS.Managed {
 		name := w.cluster.Name + " " + string(side)
@@ -166,7 +166,7 @@ func readExternalCertificate(ctx context.Context, w *writer, name state.Certific
 	return pair, bundle, nil
 }
 
-// rotated is the next step of a rotation, from the authority as it is recorded now.
+// rotated is the next step of a rotation, from the CAs as they are recorded now.
 func rotated(
 	ctx context.Context, w *writer, c *state.Cluster, s steps.SetAuthority, seen *corev1.Secret,
 ) (certs.StoredCA, error) {
@@ -200,7 +200,7 @@ func rotated(
 	return now, nil
 }
 
-// restored recreates the record of a lost authority from what the Pods trust and what is published. The previous CA
+// restored recreates the record of a lost CA from what the Pods trust and what is published. The previous CA
 // remains the signer, although its key is lost, and a new CA is next.
 func restored(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.StoredCA, error) {
 	var now certs.StoredCA
@@ -234,7 +234,7 @@ func restored(ctx context.Context, w *writer, c *state.Cluster, side state.Side)
 	now.Rotation = certs.CARotation(w.cluster)
 	now.Next, err = generateCA(ctx, w, c, side)
 	if bytes.Equal(now.Next.Cert, now.Signer.Cert) {
-		now.Next = pki.Pair{} // the source still has the one that signed
+		now.Next = pki.Pair{} // the external Secret still has the one that signed
 	}
 	return now, err
 }

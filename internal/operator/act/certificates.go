@@ -20,7 +20,7 @@ import (
 )
 
 // publishCertificate writes the Secret of a certificate, with the CAs that its side trusts now. A renewal also brings a
-// new certificate, from the CA that signs now or from the source.
+// new certificate, from the CA that signs now or from the external Secret.
 func publishCertificate(ctx context.Context, w *writer, c *state.Cluster, s steps.PublishCertificate) error {
 	authority, bundle, err := readCA(ctx, w, s.Name.Side())
 	if err != nil {
@@ -83,7 +83,7 @@ func readCA(ctx context.Context, w *writer, side state.Side) (certs.StoredCA, pk
 	return a, bundle, err
 }
 
-// renewed returns a new certificate. One from a source must be issued by the CA that all parties trust.
+// renewed returns a new certificate. An external one must be issued by the CA that all parties trust.
 func renewed(
 	ctx context.Context, w *writer, c *state.Cluster, name state.CertificateName, a certs.StoredCA,
 ) (pki.Pair, error) {

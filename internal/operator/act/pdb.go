@@ -18,7 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// applyPDB keeps the budget, or deletes it.
+// applyPDB keeps the PDB, or deletes it.
 func applyPDB(
 	ctx context.Context, w *writer, c *state.Cluster, s steps.ApplyDisruptionBudget,
 ) error {
@@ -38,7 +38,7 @@ func applyPDB(
 	})
 }
 
-// minAvailable is what was planned. A budget that is created or lowered is at least a majority of the voters' Pods,
+// minAvailable is what was planned. A PDB that is created or lowered is at least a majority of the voters' Pods,
 // read live: an eviction also counts the Pod of a removed voter, which a cache that is behind may not show.
 func (w *writer) minAvailable(ctx context.Context, c *state.Cluster, planned int) (int, error) {
 	var seen policyv1.PodDisruptionBudget

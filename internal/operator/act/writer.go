@@ -147,7 +147,7 @@ func (w *writer) apply(ctx context.Context, k kept) error {
 	case seen.GetAnnotations()[metadata.AnnotationDesired] == hash:
 		return w.repair(ctx, k)
 	}
-	// Another operator may have raised a budget that this one's cache does not show yet: that gives a conflict.
+	// Another operator may have raised a PDB that this one's cache does not show yet: that gives a conflict.
 	desired.SetResourceVersion(seen.GetResourceVersion())
 	return w.applyNow(ctx, desired)
 }

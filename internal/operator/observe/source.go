@@ -87,7 +87,7 @@ func (o *Observer) forgetSource(cluster string) {
 	o.sources.Forget(cluster)
 }
 
-// readForNextStep adds what the next decision about the move depends on.
+// readForNextStep adds what the next decision about the takeover depends on.
 func (s *sourceReader) readForNextStep(ctx context.Context) error {
 	switch t, spec := s.r.Takeover, s.c.Object.Spec.Adopt; {
 	case s.c.Canceled(s.r):
@@ -134,7 +134,7 @@ func SourceAccess(
 	return a, "", nil
 }
 
-// readCredentials does not fail the observation, because a move must still be canceled on time.
+// readCredentials does not fail the observation, because a takeover must still be canceled on time.
 func (s *sourceReader) readCredentials(ctx context.Context) {
 	access, problem, err := SourceAccess(ctx, s.live, s.c, s.r)
 	if err != nil {

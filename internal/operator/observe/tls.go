@@ -167,7 +167,7 @@ func readTrusts(ctx context.Context, reader client.Reader, c *state.Cluster, t *
 	return nil
 }
 
-// certificate describes a published certificate, and its source.
+// certificate describes a published certificate, and its external Secret.
 func certificate(
 	c *state.Cluster, secrets secretsByName, name state.CertificateName, want pki.Request,
 ) state.Certificate {

@@ -91,7 +91,7 @@ func (w *planner) establish(side state.Side, a state.CAState) {
 	}
 }
 
-// introduce waits until every process, and every client, trusts the next authority; then it signs.
+// introduce waits until every process, and every client, trusts the next CA; then it signs.
 func (w *planner) introduce(side state.Side, a state.CAState) {
 	if why := whyNextCannotSign(w.c, side, *a.Next); why != "" {
 		// Nothing is signed by the next one yet, so another may take its place.
@@ -151,7 +151,7 @@ func (w *planner) clientsLoaded(a state.CAState) bool {
 	c := w.c
 	cert := c.TLS.Certificates[state.ClientCertificate]
 	if lostForGood(w.c, state.ClientCertificate, cert) {
-		return true // it comes with the next authority only
+		return true // it comes with the next CA only
 	}
 	if !cert.Exists || cert.Bundle != a.Bundle {
 		w.report(reasons.Note(v1alpha1.ReasonRotatingCA,

@@ -84,7 +84,7 @@ func rotationDue(c *state.Cluster, side state.Side, a state.CAState) (why string
 	}
 }
 
-// whyNextCannotSign says why the next authority cannot take the signer's place; empty when it can.
+// whyNextCannotSign says why the next CA cannot take the signer's place; empty when it can.
 func whyNextCannotSign(c *state.Cluster, side state.Side, next state.CA) string {
 	ca, problem := externalCA(c, side)
 	switch {

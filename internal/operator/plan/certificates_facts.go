@@ -10,8 +10,8 @@ import (
 
 // If the operator does not issue the certificates, they are copied from Secrets that cert-manager or the user owns.
 
-// externalCA is the CA that all sources of the side share. It returns a problem if a source is unusable or their CAs
-// differ.
+// externalCA is the CA that all external Secrets of the side share. It returns a problem if one is unusable or their
+// CAs differ.
 func externalCA(c *state.Cluster, side state.Side) (state.CA, string) {
 	var ca state.CA
 	for _, name := range state.CertificateNames() {
@@ -27,7 +27,7 @@ func externalCA(c *state.Cluster, side state.Side) (state.CA, string) {
 	return ca, ""
 }
 
-// disagreeing names a source of the side that comes from another authority than one before it.
+// disagreeing names an external certificate of the side that comes from another CA than one before it.
 func disagreeing(t *state.TLS, side state.Side) string {
 	first := ""
 	for _, name := range state.CertificateNames() {
@@ -63,6 +63,6 @@ func reissue(c *state.Cluster, a state.CAState) string {
 
 // lostForGood reports whether there is no accepted certificate, and no way to get one back.
 func lostForGood(c *state.Cluster, name state.CertificateName, cert state.Certificate) bool {
-	reported := cert.External != nil && cert.External.Problem != "" // what is wrong with its source
+	reported := cert.External != nil && cert.External.Problem != "" // what is wrong with its external Secret
 	return !cert.Accepted() && !cert.Remembered && !c.CanIssue(name) && !reported
 }

@@ -117,8 +117,8 @@ func (w *planner) outOfDate(
 	}
 }
 
-// externalHasNew says why a certificate should be copied from its source. One from a new CA must wait until that CA is
-// trusted everywhere, and the peer certificate until no member requires a different common name.
+// externalHasNew says why a certificate should be copied from its external Secret. One from a new CA must wait until
+// that CA is trusted everywhere, and the peer certificate until no member requires a different common name.
 func (w *planner) externalHasNew(name state.CertificateName, cert state.Certificate, a state.CAState) string {
 	switch source := cert.External; {
 	case source.Problem != "":
@@ -145,8 +145,8 @@ func (w *planner) untilThen(cert state.Certificate) string {
 	}
 }
 
-// remind reports a certificate that its source has not renewed, although five sixths of its lifetime, or that of a CA
-// in its chain, have passed.
+// remind reports an external certificate that has not been renewed, although five sixths of its lifetime, or that of a
+// CA in its chain, have passed.
 func (w *planner) remind(name state.CertificateName, cert state.Certificate, a state.CAState) {
 	renewAt, end := cert.RenewAt, cert.NotAfter
 	if due := nearEnd(renewAt, end); w.c.Now.Before(due) && nearEnd(a.Signer.RenewAt, a.Signer.NotAfter).Before(due) {

@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// spread reports a node or zone that holds a majority of the voters. The user decides what to do: a move copies all
-// data, and only the scheduler knows where the new member would run. While the operator is busy, only status.quorum
+// spread reports a node or zone that holds a majority of the voters. The user decides what to do: a relocation copies
+// all data, and only the scheduler knows where the new member would run. While the operator is busy, only status.quorum
 // shows it.
 func spread(w *planner) {
 	c := w.c
@@ -38,7 +38,7 @@ func spread(w *planner) {
 		" and ")+" share "+place+", so its failure would break quorum").Then(do))
 }
 
-// PullSecrets warns if the operator's image probably cannot be pulled in the cluster's namespace. Without a backup, the
+// pullSecrets warns if the operator's image probably cannot be pulled in the cluster's namespace. Without a backup, the
 // first Pod that needs it there is the one that inspects a volume after the quorum is lost.
 func pullSecrets(w *planner) {
 	c := w.c

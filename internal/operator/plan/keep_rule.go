@@ -42,7 +42,7 @@ func keep(w *planner) {
 	}
 }
 
-// noMemberRelocates reports whether no member is about to be replaced or moved: its Service, whose address clients
+// noMemberRelocates reports whether no member is about to be replaced or relocated: its Service, whose address clients
 // know, stays meanwhile.
 func noMemberRelocates(c *state.Cluster) bool {
 	relocating := slices.ContainsFunc(c.Members, func(m state.Member) bool { return inSurgeSlot(c, m) })

@@ -17,7 +17,7 @@ func transfersLeadership(c *state.Cluster, m state.Member) bool {
 	return c.Etcd.Leader == m.ID && len(c.Voters()) > 1 && reachable
 }
 
-// transferLeadership moves the leadership, before the leader is stopped or removed, which would leave the others to
+// transferLeadership picks another leader before this one is stopped or removed, which would leave the others to
 // wait for an election.
 func (w *planner) transferLeadership(leader state.Member, activity, fate string) {
 	c := w.c

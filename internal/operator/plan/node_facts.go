@@ -102,11 +102,11 @@ func admissionRetryIn(c *state.Cluster, p state.Pod) time.Duration {
 	return admissionPause - age
 }
 
-// firstNodeTime is how long the first member of a move insists on the node of the restore Pod.
+// firstNodeTime is how long the first member of a takeover insists on the node of the restore Pod.
 const firstNodeTime = 10 * time.Second
 
-// firstNode returns the node of the restore Pod for the first member of a move, because the image and the volume are
-// already there. It is empty for any other member, and if the member could not be scheduled there in time.
+// firstNode returns the node of the restore Pod for the first member of a takeover, because the image and the volume
+// are already there. It is empty for any other member, and if the member could not be scheduled there in time.
 func firstNode(c *state.Cluster, m state.Member) string {
 	r := c.Takeover()
 	if r == nil || !r.Switched(c.Latch) || r.Finished || m.Volume == nil || c.Now.Sub(c.Latch.Since) >= firstNodeTime ||

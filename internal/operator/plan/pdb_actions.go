@@ -26,13 +26,13 @@ func (w *planner) planPDB() {
 	case c.Etcd.Listed:
 		w.ensure(steps.ApplyDisruptionBudget{MinAvailable: w.minAvailable()})
 	case c.PDB == nil && len(c.Members) > 0:
-		// The cluster is waking, or the budget was deleted. Until etcd lists the voters, every launched member may be one.
+		// The cluster is waking, or the PDB was deleted. Until etcd lists the voters, every launched member may be one.
 		w.ensure(steps.ApplyDisruptionBudget{MinAvailable: protectedMajority(max(len(c.Voters()), len(c.Latch.Launched)))})
 	}
 }
 
 // minAvailable is the majority of the voters; of one more while a learner is about to be promoted; and all of them
-// while a voter is about to be removed or restarted, until its Pod, which the budget may still count, is gone. So it is
+// while a voter is about to be removed or restarted, until its Pod, which the PDB may still count, is gone. So it is
 // while an alarm says that the data of one differs.
 func (w *planner) minAvailable() int {
 	voters := len(w.c.Voters())
@@ -63,7 +63,7 @@ func (w *planner) minAvailable() int {
 	}
 }
 
-// protectedMajority is the majority that a budget protects; a single member gets no budget, which would block drains
+// protectedMajority is the majority that a PDB protects; a single member gets no PDB, which would block drains
 // forever.
 func protectedMajority(voters int) int {
 	if voters <= 1 {
@@ -72,7 +72,7 @@ func protectedMajority(voters int) int {
 	return quorum.Majority(voters)
 }
 
-// pdbProtects reports whether the disruption controller has seen the budget with this minimum and that no eviction it
+// pdbProtects reports whether the disruption controller has seen the PDB with this minimum and that no eviction it
 // granted is still pending.
 func pdbProtects(c *state.Cluster, minAvailable int) bool {
 	if minAvailable == 0 {
@@ -87,7 +87,7 @@ func announced(minAvailable int) string {
 	return fmt.Sprintf("Kubernetes has observed minAvailable %d in the PodDisruptionBudget", minAvailable)
 }
 
-// voterPodEnding reports whether a voter's Pod is terminating on a node with a working kubelet. The budget stays raised
+// voterPodEnding reports whether a voter's Pod is terminating on a node with a working kubelet. The PDB stays raised
 // until then. Lowering it immediately could allow an eviction before the disruption controller notices the missing Pod.
 func voterPodEnding(c *state.Cluster) bool {
 	return slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
@@ -103,14 +103,14 @@ func voterPodEnding(c *state.Cluster) bool {
 const drainPatience = 10 * time.Minute
 
 // teachesLearner reports whether a learner is getting its data from the only voter. A single member normally has no
-// budget, but an eviction would needlessly stop both. This is time-limited, so that a stuck learner does not block a
+// PDB, but an eviction would needlessly stop both. This is time-limited, so that a stuck learner does not block a
 // drain.
 func teachesLearner(c *state.Cluster) bool {
 	l := c.Learner()
 	return l != nil && len(c.Voters()) == 1 && l.Pod != nil && l.Pod.Running && l.Pod.RunningFor < drainPatience
 }
 
-// pdbLead is how long the budget protects the majority of one voter more while a new learner starts, so that its
+// pdbLead is how long the PDB protects the majority of one voter more while a new learner starts, so that its
 // promotion need not wait for the disruption controller. Most are in sync by then; no drain waits for the others.
 const pdbLead = 15 * time.Second
 

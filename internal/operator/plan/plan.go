@@ -33,9 +33,9 @@ func Next(c *state.Cluster) Decision {
 }
 
 // rules are evaluated in order, and the order is the policy. A rule that waits forbids classes of steps to later rules
-// but does not end the walk, so that a member that is down can always be restarted. Creating a Pod, which Kubernetes
-// may reject for a long time, comes after steps that need no admission, and a learner's Pod comes after the voters'
-// Pods.
+// but does not end the evaluation, so that a member that is down can always be restarted. Creating a Pod, which
+// Kubernetes may reject for a long time, comes after steps that need no admission, and a learner's Pod comes after the
+// voters' Pods.
 var rules = []rule{
 	// May this cluster be touched at all?
 	{"deleting", deleting},              // Kubernetes collects what it owns
@@ -87,7 +87,7 @@ var rules = []rule{
 	{"resize", resize},                         // CPU and memory, without a restart
 	{"change members", changeMembers},          // restarts, one at a time
 	{"scale up", scaleUp},                      // more voters first, so that a failure costs less
-	{"add before a move", addBeforeRelocation}, // a move never reduces redundancy
+	{"add before a move", addBeforeRelocation}, // a relocation never reduces redundancy
 	{"scale down", scaleDown},                  // last, because it takes redundancy away
 
 	// What can wait until all is well.
@@ -119,17 +119,17 @@ func Rules() []string {
 	return names
 }
 
-// finish adds what follows from all the rules together. The most important part is the disruption budget, which
-// protects more voters if a rule announced that a member is about to be stopped or promoted (walk.announce,
-// walk.promoting).
+// finish adds what follows from all the rules together. The most important part is the PDB, which
+// protects more voters if a rule announced that a member is about to be stopped or promoted (planner.announce,
+// planner.promoting).
 func (w *planner) finish() {
-	if w.rule != "recovery" { // it ends the walk for as long as a move may have a fence
+	if w.rule != "recovery" { // it ends the evaluation while a takeover may have a fence
 		w.reportUnattendedFence()
 	}
 	w.joinBackground()
 	w.rule = "disruption budget"
 	w.planPDB()
-	// These two are not in the list, because they apply even when a rule ended the walk.
+	// These two are not in the list, because they apply even when a rule ended the evaluation.
 	w.rule = "authentication"
 	authentication(w)
 	w.rule = "deadline"

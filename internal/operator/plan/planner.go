@@ -23,7 +23,7 @@ const (
 	cleanup
 	// caRotation: continue the rotation of a CA.
 	caRotation
-	// leadership: move the leader away from where it may be stopped.
+	// leadership: transfer leadership away from a member that may be stopped.
 	leadership
 )
 
@@ -42,7 +42,7 @@ type planner struct {
 	// background are the decisions of inBackground. finish adds them to d.
 	background []Decision
 
-	// The following fields are the rules' input to the disruption budget, which is computed after all rules and applied
+	// The following fields are the rules' input to the PDB, which is computed after all rules and applied
 	// before the step (pdb_actions.go, minAvailable).
 
 	// announce makes it protect all voters, because one is about to be stopped or removed.

@@ -34,7 +34,7 @@ func (w *planner) onWriteFence(a state.Alarm) {
 }
 
 // unknownAlarm handles an alarm that is newer than this operator. It may concern the data of any member, so no volume
-// is deleted, and no member is removed, moved or restarted unless it is lost. Lost or missing members are still
+// is deleted, and no member is removed, relocated or restarted unless it is lost. Lost or missing members are still
 // replaced, because that destroys no data.
 func (w *planner) unknownAlarm(a state.Alarm) {
 	c, forbidden := w.c, membership|cleanup

@@ -93,7 +93,7 @@ func crashing(c *state.Cluster, m state.Member) loss {
 }
 
 // requestPatience is how long a member whose replacement was requested may be unready before it counts as lost. It is
-// longer than a restart takes. A member that recovers is moved instead, which does not reduce redundancy.
+// longer than a restart takes. A member that recovers is relocated instead, which does not reduce redundancy.
 const requestPatience = time.Minute
 
 // onRequest is the loss of an unhealthy member whose replacement was requested. The request makes it certain.
@@ -191,7 +191,7 @@ func dataGone(c *state.Cluster, m state.Member) loss {
 }
 
 // keptByPod accounts for a scheduled Pod keeping its volume, whatever happened to the PVC (the finalizers
-// kubernetes.io/pvc-protection and pv-protection). The member may recover, and is then moved.
+// kubernetes.io/pvc-protection and pv-protection). The member may recover, and is then relocated.
 func keptByPod(c *state.Cluster, m state.Member, l loss) loss {
 	p := m.Pod
 	switch {

@@ -13,10 +13,10 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// A lost voter is replaced on a new volume in the same slot: it is removed, which fences it, and scale-up fills the
-// slot. Dead members are removed first, one at a time, before anything is added. etcd refuses to add a member while one
-// of three is down (server/etcdserver/server.go, mayAddMember), and each such removal takes the cluster further from
-// quorum loss.
+// A lost voter is replaced on a new volume in the same slot: it is removed, which shuts it out of raft, and scale-up
+// fills the slot. Dead members are removed first, one at a time, before anything is added. etcd refuses to add a member
+// while one of three is down (server/etcdserver/server.go, mayAddMember), and each such removal takes the cluster
+// further from quorum loss.
 
 // replaceLost removes the lost voters, one at a time. Invariant: the projection shows a proven-healthy majority without
 // it (remove), the member is neither healthy nor unknown, and its data is deleted, inaccessible or corrupt. Manual

@@ -47,7 +47,8 @@ func hasOutdatedAuthentication(c *state.Cluster, r *state.Recovery) bool {
 	return salvaged(r) && r.Volume.Authentication != jobs.InitialAuthentication(c)
 }
 
-// firstStartTime is how long the first member of a restore or move may take to start before the cluster counts as down.
+// firstStartTime is how long the first member of a restore or takeover may take to start before the cluster counts
+// as down.
 const firstStartTime = time.Minute
 
 // FirstStart describes a cluster whose latch has just switched to restored or copied data that is not served yet. The

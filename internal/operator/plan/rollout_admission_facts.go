@@ -17,8 +17,8 @@ func imageRefused(c *state.Cluster, m state.Member, version string) bool {
 	return m.Pod.ImageRefused == member.Image(c, version) && survivesNewPod(c, m, version)
 }
 
-// survivesNewPod reports whether the member can reach the version through a new Pod. An ephemeral member is moved for
-// that, and a new member always joins with the cluster's current minor version.
+// survivesNewPod reports whether the member can reach the version through a new Pod. An ephemeral member is relocated
+// for that, and a new member always joins with the cluster's current minor version.
 func survivesNewPod(c *state.Cluster, m state.Member, version string) bool {
 	return !c.Ephemeral() || state.Minor(version) == state.Minor(m.Pod.Version)
 }

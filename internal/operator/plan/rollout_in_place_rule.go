@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// PodMetadata updates the labels and annotations of running Pods, which causes no disruption.
+// podMetadata updates the labels and annotations of running Pods, which causes no disruption.
 func podMetadata(w *planner) {
 	for _, m := range w.c.Members {
 		if m.Pod == nil || m.Pod.Terminating {
@@ -22,7 +22,7 @@ func podMetadata(w *planner) {
 	}
 }
 
-// outliving keeps the disruption budget raised while a container whose image was changed is still running. Its Pod is
+// outliving keeps the PDB raised while a container whose image was changed is still running. Its Pod is
 // about to be interrupted, and Kubernetes still counts it as available.
 func outliving(w *planner) {
 	for _, m := range w.c.Voters() {

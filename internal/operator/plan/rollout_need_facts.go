@@ -44,7 +44,7 @@ var changeReasons = []func(*state.Cluster, state.Member) need{
 	repairNeed, trustNeed, templateNeed, quotaNeed, relocationNeed, shrinkNeed, surgeNeed, peerURLNeed,
 }
 
-// needOf is the most disruptive change that any source requires of the member. The first one wins a tie.
+// needOf is the most disruptive change that anything requires of the member. The first one wins a tie.
 func needOf(c *state.Cluster, m state.Member) need {
 	var most need
 	if m.Learner || !m.Listed {
@@ -59,7 +59,7 @@ func needOf(c *state.Cluster, m state.Member) need {
 }
 
 // nextNeed is the change that the member gets first. Making it reachable again comes first, because everything else
-// waits for its health. So does making it accept new members, which a move requires.
+// waits for its health. So does making it accept new members, which a relocation requires.
 func nextNeed(c *state.Cluster, m state.Member) need {
 	if n := trustNeed(c, m); n.how != untouched && (m.Health != state.Healthy || rejectsJoiners(c, m)) {
 		return keepingData(c, n)
@@ -67,7 +67,7 @@ func nextNeed(c *state.Cluster, m state.Member) need {
 	return needOf(c, m)
 }
 
-// keepingData moves an ephemeral member instead of recreating its Pod, which would lose its data.
+// keepingData relocates an ephemeral member instead of recreating its Pod, which would lose its data.
 func keepingData(c *state.Cluster, n need) need {
 	if n.how == recreated && c.Ephemeral() {
 		n.how = relocated
@@ -215,8 +215,8 @@ func quotaOnHold(c *state.Cluster, m state.Member) bool {
 	return quota != m.Quota() && (quotaAheadOfVolumes(c, quota) || quota < m.Quota() && len(crowding(c, quota)) > 0)
 }
 
-// repairNeed moves a healthy member whose volume is about to be lost, or whose replacement was requested. It is useful
-// as long as it runs, and its Pod keeps its data.
+// repairNeed relocates a healthy member whose volume is about to be lost, or whose replacement was requested. It is
+// useful as long as it runs, and its Pod keeps its data.
 func repairNeed(c *state.Cluster, m state.Member) need {
 	why := endangered(c, m)
 	switch {
@@ -230,7 +230,7 @@ func repairNeed(c *state.Cluster, m state.Member) need {
 	return need{how: relocated, activity: v1alpha1.ReasonMovingMember, why: why}
 }
 
-// relocationNeed moves a voter that cannot stay on its volume or node. It may be healthy, and is not stopped until
+// relocationNeed relocates a voter that cannot stay on its volume or node. It may be healthy, and is not stopped until
 // another member has replaced it.
 func relocationNeed(c *state.Cluster, m state.Member) need {
 	why := otherClass(c, m.Volume)
@@ -248,7 +248,7 @@ func relocationNeed(c *state.Cluster, m state.Member) need {
 
 // otherClass says that the volume has a different StorageClass than the spec; empty if it does not. A spec without a
 // class accepts any. Both the requested and the actual class count, so that an admission webhook that changes the class
-// does not cause endless moves.
+// does not cause endless relocations.
 func otherClass(c *state.Cluster, v *state.Volume) string {
 	wanted := ptr.Deref(c.Object.Spec.Storage.StorageClassName, "")
 	if v == nil || wanted == "" || v.StorageClass == wanted || v.ActualStorageClass == wanted {
@@ -259,12 +259,12 @@ func otherClass(c *state.Cluster, v *state.Volume) string {
 }
 
 // strandedBySpec says that a Pod recreated from the current spec could not run where its volume is; empty if it could.
-// A node that merely stops matching the spec causes no move: running Pods stay, as they do for any workload.
+// A node that merely stops matching the spec causes no relocation: running Pods stay, as they do for any workload.
 func strandedBySpec(c *state.Cluster, m state.Member) string {
 	if m.Volume == nil || m.Volume.PV == nil || !m.Volume.PV.Excluded || m.Pod == nil {
 		return ""
 	}
-	version := c.Version() // also while it is not admitted, as when a member is added to move this one
+	version := c.Version() // also while it is not admitted, as when a member is added to relocate this one
 	switch changed := member.Compare(m.Pod.Applied, desiredTemplate(c, m)).Recreate; {
 	case len(changed) == 0 && (!difference(c, m, version).Image || runsWith(c, m, version)):
 		return ""
@@ -274,8 +274,8 @@ func strandedBySpec(c *state.Cluster, m state.Member) string {
 	return "its volume cannot be attached to any node that spec.podTemplate allows"
 }
 
-// shrinkNeed moves voters to smaller volumes, because Kubernetes cannot shrink a volume. All members' data is known to
-// fit, with room to grow.
+// shrinkNeed relocates voters to smaller volumes, because Kubernetes cannot shrink a volume. All members' data is known
+// to fit, with room to grow.
 func shrinkNeed(c *state.Cluster, m state.Member) need {
 	if m.Volume == nil || !oversized(c, *m.Volume) || fit(c) != dataFits {
 		return need{}
@@ -292,7 +292,7 @@ func shrinkNeed(c *state.Cluster, m state.Member) need {
 	}
 }
 
-// surgeNeed moves the member in the surge slot back to a free slot.
+// surgeNeed relocates the member in the surge slot back to a free slot.
 func surgeNeed(c *state.Cluster, m state.Member) need {
 	l := c.Learner()
 	returning := l != nil && l.Slot < c.Replicas()

@@ -54,8 +54,8 @@ func outdated(c *state.Cluster, m state.Member) bool {
 }
 
 // behindOperator reports whether the member needs a different minor version that its Pod cannot get in place, because
-// an earlier operator release gave it different flags. An ephemeral member is moved first, whether or not the version
-// change is allowed right now, because none is during a move.
+// an earlier operator release gave it different flags. An ephemeral member is relocated first, whether or not the
+// version change is allowed right now, because none is during a relocation.
 func behindOperator(c *state.Cluster, m state.Member) bool {
 	return c.Ephemeral() && state.Minor(c.Version()) != state.Minor(m.Pod.Version) && sameFlags(c, m, c.Version()) &&
 		!runsWith(c, m, m.Pod.Version)

@@ -91,7 +91,7 @@ func (w *planner) awaitLearner(l state.Member) {
 	w.report(reasons.Wait(v1alpha1.ReasonScalingUp, "learner "+l.Name+" "+what).Do(do).Blocking(membership))
 }
 
-// promote makes a learner in sync a voter, after the budget protects the larger majority.
+// promote makes a learner in sync a voter, after the PDB protects the larger majority.
 func promote(w *planner, l state.Member) {
 	c := w.c
 	verdict := w.project(quorum.Promote, l.ID)

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// remove performs every removal of a listed member, in separate steps: the projection allows it, the disruption budget
+// remove performs every removal of a listed member, in separate steps: the projection allows it, the PDB
 // is raised, and leadership is transferred. Only then is the removal recorded and sent.
 func (w *planner) remove(m state.Member, activity, why string) {
 	c := w.c
@@ -89,8 +89,8 @@ func retirement(c *state.Cluster, m state.Member) steps.Retire {
 }
 
 // surgeRecord is the record that is made before a removal that leaves as many voters as wanted, one of them in a slot
-// beyond: it stands in for the one that is left, and is moved back. It may have been added for another reason, before
-// the wanted number was edited. Nil when there is nothing to record.
+// beyond: it stands in for the one that is left, and is relocated back. It may have been added for another reason,
+// before the wanted number was edited. Nil when there is nothing to record.
 func surgeRecord(c *state.Cluster, leaving state.Member) steps.Step {
 	voters := c.Voters()
 	if leaving.Learner || len(voters) != c.Replicas()+1 {
@@ -109,7 +109,7 @@ func surgeRecord(c *state.Cluster, leaving state.Member) steps.Step {
 	return nil
 }
 
-// terminating names another voter whose Pod is being deleted: an eviction that was granted before the budget
+// terminating names another voter whose Pod is being deleted: an eviction that was granted before the PDB
 // was raised. Not one on a node that is not ready: the end of its Pod may never be seen, and the projection counts it
 // as dead already.
 func terminating(c *state.Cluster, leaving state.Member) string {

@@ -28,7 +28,7 @@ func finishRemoval(w *planner) {
 			"etcd no longer lists the member")
 	}
 	for _, p := range c.Leftovers.Pods {
-		// The removal is the fence: raft ignores the member from now on, even on an unreachable node.
+		// The removal is enough: raft ignores the member from now on, even on an unreachable node.
 		n, exists := c.Nodes[p.Node]
 		force := exists && !n.Ready || p.Node != "" && nodeDeleted(c, p.Node) || unkillable(c, p)
 		if !p.Terminating || force && !p.Forced {

@@ -20,7 +20,7 @@ func scaleUp(w *planner) {
 	}
 }
 
-// addBeforeRelocation adds one voter more than wanted when one has to be moved; scaleDown removes the one that moves
+// addBeforeRelocation adds one voter more than wanted when one has to be relocated; scaleDown removes that one
 // then.
 func addBeforeRelocation(w *planner) {
 	c := w.c
@@ -43,7 +43,7 @@ func addBeforeRelocation(w *planner) {
 const podFollows = 10 * time.Second
 
 // podMayFollowIn is how much longer to wait for that. Without its Pod the member is replaced in its own slot, which
-// copies the data once; a move copies it twice. A large clock skew relative to Kubernetes causes no wait.
+// copies the data once; a relocation copies it twice. A large clock skew relative to Kubernetes causes no wait.
 func podMayFollowIn(c *state.Cluster, m state.Member) time.Duration {
 	if m.Volume == nil || !m.Volume.Terminating || len(c.Voters()) == 1 {
 		return 0
@@ -54,7 +54,7 @@ func podMayFollowIn(c *state.Cluster, m state.Member) time.Duration {
 	return 0
 }
 
-// slotInPlaceOf is the slot of the member that is added for the one that moves. One that moves out of the surge slot
+// slotInPlaceOf is the slot of the member that is added for a relocated one. One that leaves the surge slot
 // goes back to a slot that was left.
 func slotInPlaceOf(c *state.Cluster, m state.Member) int {
 	if slot, vacant := vacancy(c); vacant && inSurgeSlot(c, m) {
@@ -113,8 +113,8 @@ func (w *planner) mayLinger(m state.Member) bool {
 	return without.Allowed && without.FailureTolerance() <= w.project(quorum.None, 0).FailureTolerance()
 }
 
-// removeRelocated removes the voter that is being moved, now that there is one more than desired. Invariant: all others
-// are proven healthy and ready, and none of them is leaving.
+// removeRelocated removes the voter that is being relocated, now that there is one more than desired. Invariant: all
+// others are proven healthy and ready, and none of them is leaving.
 func (w *planner) removeRelocated(m state.Member) {
 	if n := needOf(w.c, m); w.mayStop(m, quorum.Remove, n.activity, n.why) {
 		w.remove(m, n.activity, n.why)

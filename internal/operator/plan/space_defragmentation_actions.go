@@ -12,7 +12,7 @@ import (
 
 // defragment makes a member rewrite its database. It answers nothing during that time, including reads and health
 // checks, but it keeps voting and storing raft entries (server/storage/backend/backend.go, defrag, locks only the
-// backend). So the budget is not raised, but a leader, whose clients would all wait, transfers leadership first. Raft
+// backend). So the PDB is not raised, but a leader, whose clients would all wait, transfers leadership first. Raft
 // blocks at a membership change until it is applied (server/etcdserver/raft.go), so operationInFlight allows none.
 func (w *planner) defragment(m state.Member, activity, why string) {
 	if w.c.Etcd.Leader == m.ID && len(w.c.Voters()) > 1 {

@@ -41,7 +41,7 @@ func livingVolumes(c *state.Cluster) []state.Volume {
 	})
 }
 
-// QuotaSize is the volume size in bytes that determines the default quota of all members: the actual size of the
+// quotaSize is the volume size in bytes that determines the default quota of all members: the actual size of the
 // smallest volume. A quota that runs ahead of an expansion would let the database fill the volume.
 func quotaSize(c *state.Cluster) int64 {
 	smallest := int64(0)

@@ -12,7 +12,7 @@ import (
 
 // volumeGrowth expands the volumes to the size in the spec and, with storage.maxSize, as far as needed. It runs
 // regardless of other waits, even for members that are down and without quorum, because a full volume may be the cause.
-// It never shrinks a volume: members are moved for that (space_volume_shrinking_facts.go).
+// It never shrinks a volume: members are relocated for that (space_volume_shrinking_facts.go).
 func volumeGrowth(w *planner) {
 	c := w.c
 	if c.Ephemeral() {

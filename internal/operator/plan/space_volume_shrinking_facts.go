@@ -6,10 +6,10 @@ import (
 )
 
 const (
-	// roomyPercent is the most of a smaller volume's limit that the database file may use for a move to begin. The
-	// database needs room to grow.
+	// roomyPercent is the most of a smaller volume's limit that the database file may use for a relocation to begin.
+	// The database needs room to grow.
 	roomyPercent = 50
-	// tightPercent is where the move is abandoned, and all volumes are expanded to the largest size again.
+	// tightPercent is where the relocation is abandoned, and all volumes are expanded to the largest size again.
 	tightPercent = 80
 )
 
@@ -24,7 +24,7 @@ const (
 
 // oversized reports whether the spec now asks for a smaller size than it once did for this volume. A volume that grew
 // because it had to, or that something else such as an admission webhook enlarged, is not oversized: its successor
-// would be as large, and be moved again. With automatic growth, storage.size is only the initial size.
+// would be as large, and be relocated again. With automatic growth, storage.size is only the initial size.
 func oversized(c *state.Cluster, v state.Volume) bool {
 	return !c.Ephemeral() && maxSize(c) == 0 && v.Usable() > specSize(c) && v.SizeInSpec > specSize(c)
 }
@@ -50,8 +50,8 @@ func shrinking(c *state.Cluster) bool {
 }
 
 // fit judges by the database files of the members that respond, because a new member gets a copy of the leader's file,
-// including free pages. Once a volume has the smaller size, the threshold is higher, so that members do not move back
-// and forth.
+// including free pages. Once a volume has the smaller size, the threshold is higher, so that members are not relocated
+// back and forth.
 func fit(c *state.Cluster) fitting {
 	percentage, verdict := int64(roomyPercent), dataUnknown
 	for _, v := range livingVolumes(c) {
@@ -72,8 +72,9 @@ func fit(c *state.Cluster) fitting {
 }
 
 // bytesToSmallerVolume is how many bytes the member's database needs on a smaller volume: its whole file, which a new
-// member gets a copy of. For a member that has already moved, only the data in use counts. A file written from the log
-// can be larger than the others and can be defragmented; counting it would move members back and forth forever.
+// member gets a copy of. For a member that has already been relocated, only the data in use counts. A file written
+// from the log can be larger than the others and can be defragmented; counting it would relocate members back and
+// forth forever.
 func bytesToSmallerVolume(c *state.Cluster, m state.Member) int64 {
 	if m.Volume != nil && !oversized(c, *m.Volume) {
 		return m.Probe.DBSizeInUse

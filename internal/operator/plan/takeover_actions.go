@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// sourcePoll is how often the source is asked during a move. No event signals the fence or a change of users.
+	// sourcePoll is how often the source is asked during a takeover. No event signals the fence or a change of users.
 	sourcePoll = time.Second
 	// drainTime is how long a stopping etcd may serve its open streams after it has begun to refuse connections: 7 s
 	// (etcd server/embed/etcd.go, Close), and a margin.
@@ -23,8 +23,8 @@ const (
 	unconditional class = 0
 )
 
-// advanceTakeover plans the next step of a move: trial copy, consent, fence and copy, and the switch once the source is
-// silent.
+// advanceTakeover plans the next step of a takeover: trial copy, consent, fence and copy, and the switch once the
+// source is silent.
 func (w *planner) advanceTakeover(r *state.Recovery) {
 	c, t := w.c, r.Takeover
 	if t.Trial == nil {
@@ -67,7 +67,7 @@ func (w *planner) tryCopy(r *state.Recovery) {
 	}
 }
 
-// awaitConsent begins the move once everything that can be checked without a fence is in order.
+// awaitConsent begins the takeover once everything that can be checked without a fence is in order.
 func (w *planner) awaitConsent(r *state.Recovery, trial *state.Trial) {
 	c, id := w.c, metadata.FormatID(trial.ClusterID)
 	if why, do := unfit(c, trial.SourceReport); why != "" {
@@ -110,7 +110,7 @@ func (w *planner) askForConsent(t *state.Trial) {
 		Then(fmt.Sprintf("The move will pause writes for about %s", pause)).Do(do).Blocking(everything).Brief())
 }
 
-// refuse reports why the move cannot begin.
+// refuse reports why the takeover cannot begin.
 func (w *planner) refuse(cause *reasons.Cause, why, do string) {
 	w.report(cause.With(cannotBegin + why).Do(do).Blocking(everything).Brief())
 }
@@ -203,7 +203,7 @@ func (w *planner) holdFirstMember(r *state.Recovery) {
 	w.end()
 }
 
-// undoTakeover cleans up after a canceled move: the Pod and the fence, and the rest once the consent is gone. Until
+// undoTakeover cleans up after a canceled takeover: the Pod and the fence, and the rest once the consent is gone. Until
 // then the record keeps the same consent from fencing the source again.
 func (w *planner) undoTakeover(r *state.Recovery) {
 	t, source := r.Takeover, sourceOf(w.c)
@@ -225,7 +225,7 @@ func (w *planner) undoTakeover(r *state.Recovery) {
 	}
 }
 
-// discardCopy deletes the volume and the record of a canceled move, once the user has removed the consent.
+// discardCopy deletes the volume and the record of a canceled takeover, once the user has removed the consent.
 func (w *planner) discardCopy(r *state.Recovery) {
 	c, t, answer := w.c, r.Takeover, sourceOf(w.c).Answer
 	const activity, why = v1alpha1.ReasonTakingOver, "the move was canceled"
@@ -259,7 +259,7 @@ func (w *planner) keepCopy(r *state.Recovery) {
 		Blocking(everything).Brief())
 }
 
-// reportUnattendedFence says that maxPause does not apply, because an earlier rule has ended the walk.
+// reportUnattendedFence says that maxPause does not apply, because an earlier rule has ended the evaluation.
 func (w *planner) reportUnattendedFence() {
 	r, blockers := w.c.Takeover(), w.d.Problems.Blockers()
 	if r == nil || r.Takeover.Trial == nil || r.Takeover.Lifted || w.c.Formed() || len(blockers) == 0 {
@@ -270,7 +270,7 @@ func (w *planner) reportUnattendedFence() {
 		Do("Resolve that. Or remove spec.adopt.takeOver, and then run etcdctl alarm disarm against the source"))
 }
 
-// stopCopy deletes the Pod of a canceled move.
+// stopCopy deletes the Pod of a canceled takeover.
 func (w *planner) stopCopy(s *state.Salvage) {
 	if !s.Terminating {
 		w.ensure(steps.DeleteHelper{Name: s.Pod, UID: s.UID})

@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// cannotBegin introduces the reason why a move is refused.
+// cannotBegin introduces the reason why a takeover is refused.
 const cannotBegin = "the source is unchanged, and the move cannot begin: "
 
 // sourceOf returns what is known about the source. Without an observation, nothing is proven and nothing is silent.
@@ -51,7 +51,7 @@ func trialOutdated(c *state.Cluster, r *state.Recovery) bool {
 }
 
 // unfit says why a source cannot become this cluster, and what to do. Both are empty if it can.
-// Invariant: a move neither opens a source that has authentication, nor locks out the clients of one that has none.
+// Invariant: a takeover neither opens a source that has authentication, nor locks out the clients of one that has none.
 func unfit(c *state.Cluster, source state.SourceReport) (why, do string) {
 	unset := c.Object.Spec.Access == nil || c.Object.Spec.Access.Authentication == nil
 	var hidden []string
@@ -75,7 +75,7 @@ func unfit(c *state.Cluster, source state.SourceReport) (why, do string) {
 	return "", ""
 }
 
-// notReadyToFence says what would make the move fail after the fence, although the trial copy succeeded.
+// notReadyToFence says what would make the takeover fail after the fence, although the trial copy succeeded.
 func notReadyToFence(c *state.Cluster, r *state.Recovery) (why, do string) {
 	source := sourceOf(c)
 	unreached := slices.DeleteFunc(r.SourceMembers(), func(url string) bool {
@@ -101,7 +101,7 @@ func repeatTrial(c *state.Cluster, r *state.Recovery) string {
 	return fmt.Sprintf("kubectl -n %s delete pod %s", c.Object.Namespace, jobs.SalvageName(c.Object.Name, r.ID()))
 }
 
-// AdoptCommand is the command that consents to a move and stops its source.
+// AdoptCommand is the command that consents to a takeover and stops its source.
 func AdoptCommand(c *state.Cluster) string {
 	return fmt.Sprintf("kubectl quorate adopt %s -n %s", c.Object.Name, c.Object.Namespace)
 }
@@ -112,17 +112,17 @@ func patchAdopt(c *state.Cluster, field, value string) string {
 		c.Object.Namespace, c.Object.Name, field, value)
 }
 
-// RetryCommand withdraws the consent of a canceled move, after which a new trial copy is made.
+// RetryCommand withdraws the consent of a canceled takeover, after which a new trial copy is made.
 func RetryCommand(c *state.Cluster) string { return patchAdopt(c, "takeOver", "null") }
 
-// switchTime is roughly what a move takes besides the copy: to stop the source, to start the first member, and for
+// switchTime is roughly what a takeover takes besides the copy: to stop the source, to start the first member, and for
 // clients to reconnect.
 const switchTime = 10 * time.Second
 
 // ExpectedPause estimates how long clients cannot write.
 func ExpectedPause(t *state.Trial) time.Duration { return (t.Took + switchTime).Round(time.Second) }
 
-// cancelReason says why a move that has the consent must not finish; empty if it may.
+// cancelReason says why a takeover that has the consent must not finish; empty if it may.
 func cancelReason(c *state.Cluster, r *state.Recovery) string {
 	switch t, s := r.Takeover, r.Salvage; {
 	case t.Canceled != "":
@@ -143,7 +143,7 @@ func cancelReason(c *state.Cluster, r *state.Recovery) string {
 	return ""
 }
 
-// specChanged reports whether the spec no longer fits the move.
+// specChanged reports whether the spec no longer fits the takeover.
 // Invariant: the copy starts with today's authentication.
 func specChanged(c *state.Cluster, r *state.Recovery) bool {
 	why, _ := unfit(c, r.Takeover.Trial.SourceReport)

@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// beginTakeover begins the move that spec.adopt asks for, once. The recovery rule carries it out.
+// beginTakeover begins the takeover that spec.adopt asks for, once. The recovery rule carries it out.
 // Invariant: a new cluster with spec.adopt never bootstraps, and a cluster that may have data is never changed.
 func beginTakeover(w *planner) {
 	c := w.c

@@ -15,7 +15,8 @@ import (
 // maxSourceMembers is the CRD's limit for status.takeOver.members.
 const maxSourceMembers = 16
 
-// takeoverStatus describes the move from its trial copy on, for as long as the spec names it or it needs cleaning up.
+// takeoverStatus describes the takeover from its trial copy on, for as long as the spec names it or it needs
+// cleaning up.
 func takeoverStatus(c *state.Cluster, problems reasons.Problems) *v1alpha1.TakeOverStatus {
 	r := c.Takeover()
 	if r == nil || r.Trial() == nil || c.Object.Spec.Adopt == nil && c.Formed() {
@@ -42,8 +43,8 @@ func takeoverStatus(c *state.Cluster, problems reasons.Problems) *v1alpha1.TakeO
 	return s
 }
 
-// showsCopy reports whether the status shows the final copy. Scripts stop the source when it does, so a canceled move
-// never does.
+// showsCopy reports whether the status shows the final copy. Scripts stop the source when it does, so a canceled
+// takeover never does.
 func showsCopy(c *state.Cluster, r *state.Recovery) bool {
 	return r != c.Underway() && !c.Canceled(r) || plan.AwaitsStop(c, r)
 }
@@ -63,7 +64,7 @@ func trialStatus(t *state.Trial) *v1alpha1.TakeOverStatus {
 	return s
 }
 
-// nextCommand is the command that the current advice names, if it is one that continues the move.
+// nextCommand is the command that the current advice names, if it is one that continues the takeover.
 func nextCommand(c *state.Cluster, problems reasons.Problems) string {
 	for _, p := range problems {
 		switch p.Cause {

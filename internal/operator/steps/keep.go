@@ -47,7 +47,7 @@ type (
 		PersistentVolume string
 		Node             string
 	}
-	// MarkVoter puts the voter label back on the Pod of a voter that lacks it, so that the budget counts it.
+	// MarkVoter puts the voter label back on the Pod of a voter that lacks it, so that the PDB counts it.
 	MarkVoter struct {
 		Member string
 		PodUID types.UID
@@ -77,7 +77,7 @@ func (MarkVoter) live() bool             { return false }
 type (
 	// RequestCertificates reconciles the cert-manager Certificates.
 	RequestCertificates struct{}
-	// SetAuthority changes the record of a side's certificate authorities. SwitchCA and FinishRotation are steps
+	// SetAuthority changes the record of a side's CAs. SwitchCA and FinishRotation are steps
 	// of their own; the other changes are ensures, of which only SupplantCA takes anything away.
 	SetAuthority struct {
 		Side   state.Side
@@ -102,7 +102,7 @@ type (
 	}
 )
 
-// CAChange is what is done to a side's certificate authorities.
+// CAChange is what is done to a side's CAs.
 type CAChange string
 
 const (

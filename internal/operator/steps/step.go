@@ -134,7 +134,7 @@ type (
 		Name    string
 		PeerURL string
 	}
-	// Promote makes a learner a voter. Its Pod gets the voter label first, so that the budget counts it.
+	// Promote makes a learner a voter. Its Pod gets the voter label first, so that the PDB counts it.
 	Promote struct {
 		Name   string
 		ID     uint64

@@ -28,7 +28,7 @@ type (
 	// CancelTakeOver advances the latch to its next generation, so that the copy can never start. SwitchCluster is a
 	// conditional write to the same object, so only one of the two can succeed.
 	CancelTakeOver struct{ Record, Why string }
-	// LiftFence lets the source of a canceled move accept writes again.
+	// LiftFence lets the source of a canceled takeover accept writes again.
 	LiftFence struct {
 		Record string
 		// Intact means that the source still has its data, as the fence proves. That is recorded first.

@@ -143,7 +143,7 @@ func served(ctx context.Context, address string, credentials Credentials) time.T
 }
 
 // accepted is until when a certificate is, that is shown with the intermediates above it: the first end of all on the
-// way to a CA that clients trust.
+// chain to a CA that clients trust.
 func accepted(shown []*x509.Certificate, trusted []byte) time.Time {
 	var chain []byte
 	for _, certificate := range shown {

@@ -166,7 +166,7 @@ func (t *translation) affinity(a *corev1.Affinity) *corev1.Affinity {
 	return a
 }
 
-// PodMetadata copies the labels and annotations that do not identify the source.
+// podMetadata copies the labels and annotations that do not identify the source.
 func (t *translation) podMetadata() *v1alpha1.PodMetadata {
 	from := t.StatefulSet.Spec.Template
 	m := v1alpha1.PodMetadata{Labels: maps.Clone(from.Labels), Annotations: maps.Clone(from.Annotations)}

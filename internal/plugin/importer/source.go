@@ -1,5 +1,5 @@
-// Package adoption understands an etcd that runs as a StatefulSet. It translates the StatefulSet into an EtcdCluster
-// that adopts it, and says how to stop it and redirect its Services. It is pure: objects in, objects and text out.
+// Package importer understands an etcd that runs as a StatefulSet. It translates the StatefulSet into an EtcdCluster
+// that takes it over, and says how to stop it and redirect its Services. It is pure: objects in, objects and text out.
 package importer
 
 import (
@@ -194,7 +194,7 @@ func (s Source) KeepsData() bool {
 		func(v corev1.Volume) bool { return v.Name == name && v.EmptyDir == nil && v.Ephemeral == nil })
 }
 
-// DataVolume returns the name of the volume that holds etcd's data directory, if any.
+// dataVolume returns the name of the volume that holds etcd's data directory, if any.
 func (s Source) dataVolume() string {
 	if dir := s.read().text("data-dir"); path.IsAbs(dir) {
 		mount, _ := mountOf(container(s.StatefulSet), dir)

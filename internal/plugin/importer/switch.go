@@ -16,12 +16,12 @@ import (
 )
 
 // AnnotationBeforeMove records what a StatefulSet or Service was before the plugin changed it. It is written together
-// with the change, so any later run can continue the move or undo it.
+// with the change, so any later run can continue the takeover or undo it.
 const AnnotationBeforeMove = "quorate.dev/before-move"
 
 // before is the value of AnnotationBeforeMove, as JSON.
 type before struct {
-	// Cluster is the name of the adopting EtcdCluster.
+	// Cluster is the name of the EtcdCluster that takes over.
 	Cluster  string            `json:"cluster"`
 	Replicas *int32            `json:"replicas,omitempty"`
 	Selector map[string]string `json:"selector,omitempty"`
@@ -46,7 +46,7 @@ func (b before) record(obj *metav1.ObjectMeta) {
 	metav1.SetMetaDataAnnotation(obj, AnnotationBeforeMove, string(text))
 }
 
-// ChangedFor reports whether the object was changed for a move into the cluster.
+// ChangedFor reports whether the object was changed for a takeover by the cluster.
 func ChangedFor(obj metav1.Object, cluster string) bool { return recorded(obj).Cluster == cluster }
 
 // Replicas returns how many members the source has, or had before it was stopped.

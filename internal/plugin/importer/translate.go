@@ -15,11 +15,11 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// Import is the EtcdCluster that adopts a source.
+// Import is the EtcdCluster that takes over a source.
 type Import struct {
 	// Manifest is YAML, with a comment for each setting that was not translated. It holds no credentials.
 	Manifest string
-	// Warnings are the comments that the user must read before the move.
+	// Warnings are the comments that the user must read before the takeover.
 	Warnings []string
 }
 
@@ -47,7 +47,7 @@ func (t *translation) comment(field, format string, args ...any) {
 	t.comments[field] = append(t.comments[field], fmt.Sprintf(format, args...))
 }
 
-// Translate returns the EtcdCluster that adopts the source, or why there is none. If name is empty, it chooses one.
+// Translate returns the EtcdCluster that takes over the source, or why there is none. If name is empty, it chooses one.
 func (s Source) Translate(name string) (Import, error) {
 	set := s.StatefulSet
 	if etcdSigns(container(set)) == 0 {
@@ -132,7 +132,7 @@ const newest = "3.7.4"
 
 var versionIn = regexp.MustCompile(`^v?(\d+\.\d+(\.\d+)?)`)
 
-// version keeps the source's minor version if it can, so that the move changes as little as possible.
+// version keeps the source's minor version if it can, so that the takeover changes as little as possible.
 func (t *translation) version() error {
 	image, _, _ := strings.Cut(container(t.StatefulSet).Image, "@")
 	_, tag, _ := strings.Cut(image[strings.LastIndex(image, "/")+1:], ":")

@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// Source describes the source of a move in a phrase.
+// Source describes the source of a takeover in a phrase.
 func Source(t *v1alpha1.TakeOverStatus) string {
 	facts := []string{"etcd " + ptr.Deref(t.SourceVersion, unknown)}
 	if t.Size != nil {
@@ -25,7 +25,7 @@ func Source(t *v1alpha1.TakeOverStatus) string {
 	return Clean(fmt.Sprintf("cluster %s (%s)", t.SourceID, strings.Join(facts, "; ")))
 }
 
-// takeoverNotes says how far the move of spec.adopt has come.
+// takeoverNotes says how far the takeover of spec.adopt has come.
 func takeoverNotes(obj *v1alpha1.EtcdCluster) []string {
 	t := obj.Status.TakeOver
 	if obj.Spec.Adopt == nil || t == nil {

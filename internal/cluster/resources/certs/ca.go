@@ -28,7 +28,7 @@ const (
 const (
 	AnnotationSince    = "quorate.dev/since"
 	annotationRotation = "quorate.dev/ca-rotation"
-	// annotationRecovery is the loss after which the authority was made from scratch.
+	// annotationRecovery is the loss after which the CA was made from scratch.
 	annotationRecovery = "quorate.dev/quorum-loss"
 )
 
@@ -253,7 +253,7 @@ func CertificateIn(s *corev1.Secret) (pki.Pair, *x509.Certificate, pki.Bundle, e
 	return p, cert, bundle, nil
 }
 
-// IssuerID is the ID of the authority's CA that signed the certificate in the Secret; empty when none did.
+// IssuerID is the ID of the side's CA that signed the certificate in the Secret; empty when none did.
 func IssuerID(authority, certificate *corev1.Secret) string {
 	return IssuerOfChain(authority, certificate.Data[corev1.TLSCertKey])
 }

@@ -18,7 +18,7 @@ import (
 // certManagerKind is the kind by which certificates are asked of cert-manager.
 var certManagerKind = schema.GroupVersionKind{Group: "cert-manager.io", Version: "v1", Kind: "Certificate"}
 
-// CertManagerCertificate returns a cert-manager Certificate. Its Secret is only a source: members and clients use the
+// CertManagerCertificate returns a cert-manager Certificate. Its Secret is only an input: members and clients use the
 // copies that the operator publishes once they all trust the issuer.
 func CertManagerCertificate(
 	c *v1alpha1.EtcdCluster, name state.CertificateName, want pki.Request,

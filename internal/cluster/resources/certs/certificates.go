@@ -27,7 +27,7 @@ const (
 )
 
 // serverSlots are the slots whose names every server certificate covers: seven members, and one more while a member is
-// being moved.
+// being relocated.
 const serverSlots = 8
 
 // Common names. With certificate authentication, etcd uses a client's common name as its user name.
@@ -42,7 +42,7 @@ func CertificateLifetime(c *v1alpha1.EtcdCluster) time.Duration {
 	return lifetime(metadata.TLSSpec(c).CertificateLifetime, defaultCertificateLifetime)
 }
 
-// CALifetime returns the lifetime of the certificate authorities.
+// CALifetime returns the lifetime of the CAs.
 func CALifetime(c *v1alpha1.EtcdCluster) time.Duration {
 	return lifetime(metadata.TLSSpec(c).CALifetime, defaultCALifetime)
 }
@@ -128,7 +128,7 @@ func PeerCommonName(c *v1alpha1.EtcdCluster) string {
 	return "etcd-peer-" + metadata.ShortHash(c.Namespace+"/"+c.Name)
 }
 
-// CAName is the name of the Secret with the certificate authorities of a side.
+// CAName is the name of the Secret with the CAs of a side.
 func CAName(cluster string, side state.Side) string {
 	return cluster + "-" + string(side) + "-ca"
 }

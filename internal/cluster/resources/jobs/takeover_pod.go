@@ -44,7 +44,7 @@ func sourceFlags(c *v1alpha1.EtcdCluster, r state.Recovery, pod string) []string
 
 // reachSource gives a restore Pod the source's credentials.
 func reachSource(pod *corev1.PodSpec, a *state.TakeoverOrigin) {
-	pod.TerminationGracePeriodSeconds = new(int64(1)) // the fence of a canceled move stays until the Pod is gone
+	pod.TerminationGracePeriodSeconds = new(int64(1)) // the fence of a canceled takeover stays until the Pod is gone
 	if a.ClientSecret == nil {
 		return
 	}

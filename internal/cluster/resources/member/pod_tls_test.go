@@ -154,7 +154,7 @@ func TestVolumesWithCertificates(t *testing.T) {
 		}}},
 		secret("peer-tls", "demo-peer-tls"), secret("server-tls", "demo-server-tls"),
 	}
-	// Modes with sources publish copies under the same names: the members know no sources.
+	// Modes with external Secrets publish copies under the same names: the members never see those Secrets.
 	for _, mode := range []v1alpha1.TLSMode{v1alpha1.TLSManaged, v1alpha1.TLSCertManager, v1alpha1.TLSSecrets} {
 		pod := tlsPod(spectest.Cluster(spectest.TLSMode(mode)), state.Start{Trust: spectest.Trust})
 		if diff := cmp.Diff(want, pod.Spec.Volumes[1:]); diff != "" {

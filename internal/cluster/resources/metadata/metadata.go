@@ -85,7 +85,7 @@ const (
 	AnnotationRetiring            = "quorate.dev/retiring"
 	// AnnotationUnused on a Pod means that etcd had never run on its volume when the Pod was created.
 	AnnotationUnused = "quorate.dev/unused"
-	// AnnotationSurge marks an extra member that was added to stand in for members that are being moved.
+	// AnnotationSurge marks an extra member that was added to stand in for members that are being relocated.
 	AnnotationSurge   = "quorate.dev/surge"
 	AnnotationRetired = "quorate.dev/retired"
 	// AnnotationEvidence marks a PVC whose data is corrupt or crashed etcd. The PVC is kept for investigation.

@@ -11,7 +11,7 @@ import (
 
 // PDB protects minAvailable voters from eviction. The number is an integer, because a percentage or
 // maxUnavailable requires a scale subresource on the Pods' controller. IfHealthyBudget keeps an unhealthy voter in
-// place while the budget is not met: after a quorum loss, its disk may be the one that is needed.
+// place while the PDB is not met: after a quorum loss, its volume may be the one that is needed.
 func PDB(c *v1alpha1.EtcdCluster, minAvailable int) *policyv1.PodDisruptionBudget {
 	pdb := &policyv1.PodDisruptionBudget{
 		TypeMeta: metav1.TypeMeta{APIVersion: "policy/v1", Kind: "PodDisruptionBudget"},

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// AnnotationTakeover on a recovery ConfigMap is the state.Takeover of a move, in JSON.
+// AnnotationTakeover on a recovery ConfigMap is the state.Takeover of a takeover, in JSON.
 const AnnotationTakeover = "quorate.dev/take-over"
 
 // FenceOf returns the ID of the alarm with which a restore Pod of the current spec fences its source.
@@ -31,7 +31,7 @@ func ParseTakeover(cm *corev1.ConfigMap) (t state.Takeover, err error) {
 	return t, nil
 }
 
-// RecordTakeover records the progress of a move on its recovery ConfigMap.
+// RecordTakeover records the progress of a takeover on its recovery ConfigMap.
 func RecordTakeover(cm *corev1.ConfigMap, t state.Takeover) {
 	encoded, err := json.Marshal(t)
 	if err != nil {

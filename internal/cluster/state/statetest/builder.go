@@ -71,7 +71,7 @@ func Bootstrap(size int) *Builder {
 	return b
 }
 
-// Formed returns a cluster in a steady state: all voters are healthy and sealed, demo-0 is the leader, and the budget
+// Formed returns a cluster in a steady state: all voters are healthy and sealed, demo-0 is the leader, and the PDB
 // is observed.
 func Formed(voters int) *Builder {
 	b := Bootstrap(voters)

@@ -71,7 +71,7 @@ func (b *Builder) publishCertificates() {
 // Sides are the peer side and the client side.
 func Sides() []state.Side { return []state.Side{state.PeerSide, state.ClientSide} }
 
-// CA returns a new authority whose key the operator holds. Equal names produce equal authorities.
+// CA returns a new CA whose key the operator holds. Equal names produce equal CAs.
 func (b *Builder) CA(name string) state.CA {
 	ca := CAs(fingerprint("CA", name))
 	ca.Key = true
@@ -89,7 +89,7 @@ func CAs(certificates ...string) state.CA {
 	return state.CA{ID: fingerprint("bundle", certificates...)[:16], Certificates: certificates}
 }
 
-// Record changes the record of a side's authority, and what is derived from it: the desired trust bundle, and which of
+// Record changes the record of a side's CA, and what is derived from it: the desired trust bundle, and which of
 // its CAs issued the published certificates.
 func (b *Builder) Record(side state.Side, change func(*state.CAState)) *Builder {
 	t := b.c.TLS
@@ -182,7 +182,7 @@ func (b *Builder) Publish(name state.CertificateName, former state.Certificate) 
 	return b.Record(name.Side(), func(*state.CAState) {}).Bundle(name)
 }
 
-// put publishes a certificate of the CA, which may be one of a source.
+// put publishes a certificate of the CA, which may be an external one.
 func (b *Builder) put(name state.CertificateName, hash, commonName string, ca state.CA) {
 	if b.issued == nil {
 		b.issued, b.commonNames = map[string]string{}, map[string]string{}

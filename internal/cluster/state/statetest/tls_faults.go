@@ -23,12 +23,12 @@ func (b *Builder) TLSSpec(change func(*v1alpha1.TLSSpec)) *Builder {
 	return b
 }
 
-// LoseKey removes the private signing key of the side's authority.
+// LoseKey removes the private signing key of the side's CA.
 func (b *Builder) LoseKey(side state.Side) *Builder {
 	return b.Record(side, func(a *state.CAState) { a.Signer.Key = false })
 }
 
-// LoseCA deletes the Secrets of the sides' authorities.
+// LoseCA deletes the Secrets of the sides' CAs.
 func (b *Builder) LoseCA(sides ...state.Side) *Builder {
 	for _, side := range sides {
 		b.Record(side, func(a *state.CAState) { *a = state.CAState{} })
@@ -36,7 +36,7 @@ func (b *Builder) LoseCA(sides ...state.Side) *Builder {
 	return b
 }
 
-// DamageCA makes the Secret of a side's authority unreadable.
+// DamageCA makes the Secret of a side's CA unreadable.
 func (b *Builder) DamageCA(side state.Side, problem string) *Builder {
 	return b.Record(side, func(a *state.CAState) { *a = state.CAState{Exists: true, Problem: problem} })
 }
@@ -66,7 +66,7 @@ func (b *Builder) LoseTrusts() *Builder {
 	return b
 }
 
-// From makes all certificates come from sources in this mode, as if they always had. The sources are Secrets with a
+// From makes all certificates come from external Secrets in this mode, as if they always had. Those are Secrets with a
 // certificate from the current signing CA.
 func (b *Builder) From(mode v1alpha1.TLSMode) *Builder {
 	former := b.c.TLS.Trust
@@ -100,8 +100,8 @@ func (b *Builder) From(mode v1alpha1.TLSMode) *Builder {
 // theirName is the common name of peers in certificates that are given in Secrets.
 const theirName = "etcd.example.com"
 
-// TakeFrom changes the mode. The sources hold either the published certificates or other ones from the current signing
-// CAs.
+// TakeFrom changes the mode. The external Secrets hold either the published certificates or other ones from the current
+// signing CAs.
 func (b *Builder) TakeFrom(mode v1alpha1.TLSMode, others bool) *Builder {
 	b.c.TLS.Managed = false
 	b.TLSSpec(func(s *v1alpha1.TLSSpec) {
@@ -137,7 +137,8 @@ func (b *Builder) TakeFrom(mode v1alpha1.TLSMode, others bool) *Builder {
 	return b
 }
 
-// ExternalCA makes the sources of a side provide the published certificates if this CA issued them, or else new ones.
+// ExternalCA makes the external Secrets of a side provide the published certificates if this CA issued them, or else
+// new ones.
 func (b *Builder) ExternalCA(side state.Side, ca state.CA) *Builder {
 	for _, name := range state.CertificateNames() {
 		if name.Side() == side {
@@ -147,7 +148,8 @@ func (b *Builder) ExternalCA(side state.Side, ca state.CA) *Builder {
 	return b
 }
 
-// Renew makes one source provide a certificate from the CA. It is a new one, unless that CA issued the current one.
+// Renew makes one external Secret provide a certificate from the CA. It is a new one, unless that CA issued the
+// current one.
 func (b *Builder) Renew(name state.CertificateName, ca state.CA) *Builder {
 	ca.Key = false
 	return b.certificates([]state.CertificateName{name}, func(name state.CertificateName, cert *state.Certificate) {
@@ -161,14 +163,14 @@ func (b *Builder) Renew(name state.CertificateName, ca state.CA) *Builder {
 	})
 }
 
-// Take publishes the certificate that its source provides.
+// Take publishes the certificate that its external Secret provides.
 func (b *Builder) Take(name state.CertificateName) *Builder {
 	source := b.c.TLS.Certificates[name].External
 	b.put(name, source.Fingerprint, source.CommonName, source.CA)
 	return b.Bundle(name)
 }
 
-// ExternalProblem makes a source unusable.
+// ExternalProblem makes an external Secret unusable.
 func (b *Builder) ExternalProblem(name state.CertificateName, problem string) *Builder {
 	return b.certificates([]state.CertificateName{name}, func(_ state.CertificateName, cert *state.Certificate) {
 		cert.External = &state.ExternalCertificate{Secret: cert.External.Secret, Problem: problem}
