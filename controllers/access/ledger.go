@@ -58,7 +58,9 @@ func authentication(c *v1alpha1.EtcdCluster, enabled bool, problem reasons.Probl
 }
 
 // Authentication returns the cluster's authentication state. After the operator starts, it comes from the status.
-func (l *Ledger) Authentication(c *v1alpha1.EtcdCluster) state.Authentication { return l.entry(c).Authentication }
+func (l *Ledger) Authentication(c *v1alpha1.EtcdCluster) state.Authentication {
+	return l.entry(c).Authentication
+}
 
 // Grant returns the grant for this generation of the user. If there is none, held says what the cluster is waiting for.
 func (l *Ledger) Grant(c *v1alpha1.EtcdCluster, u *v1alpha1.EtcdUser) (g *Grant, held string) {

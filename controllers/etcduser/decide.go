@@ -107,8 +107,8 @@ func decide(u *v1alpha1.EtcdUser, seen observation) (decision, error) {
 	}
 	d.certificate, d.issuer = certificate, seen.clientCA.id(pair)
 	values := seen.clientCA.values(pair, seen.cluster)
-	values[v1alpha1.ValueUserName], values[v1alpha1.ValuePassword] = []byte(permissions.Name(u)),
-		[]byte(seen.grant.Password)
+	values[v1alpha1.ValueUserName], values[v1alpha1.ValuePassword] =
+		[]byte(permissions.Name(u)), []byte(seen.grant.Password)
 	d.changes, d.unwanted = seen.changes(u, values), seen.unwanted()
 	if len(d.changes)+len(d.unwanted) > 0 && !seen.confirmed {
 		return decision{}, errUnconfirmed

@@ -100,7 +100,6 @@ func (b Bundle) Pool() *x509.CertPool {
 	return pool
 }
 
-
 var signatures = newMemo[bool]()
 
 func signed(ca, c *x509.Certificate) bool {

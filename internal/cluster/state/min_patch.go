@@ -11,8 +11,7 @@ type MinPatches struct {
 	Permissions string
 }
 
-// MinPatchesOf returns the minimum patch releases of a release's minor version. They are empty for an unknown
-// minor version.
+// MinPatchesOf returns the minimums for a release's minor version. They are empty for an unknown minor version.
 //
 // Before 3.5.33, 3.6.14 and 3.7.1, an open-ended watch reads beyond the permitted keys (GHSA-xg4h-6gfc-h4m8). Before
 // 3.5.36, an alarm turns off the checks of deletes and user changes, so a user who fills the database can become root

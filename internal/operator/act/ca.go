@@ -19,16 +19,16 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// setCA changes the Secret with a side's CAs, which it reads live. When two operators change
-// it, one wins and the other observes again.
+// setCA changes the Secret with a side's CAs, which it reads live. When two operators change it, one wins and the other
+// observes again.
 func setCA(ctx context.Context, w *writer, c *state.Cluster, s steps.SetAuthority) error {
 	name := certs.CAName(w.cluster.Name, s.Side)
 	seen, err := w.ownSecret(ctx, name)
 	if err != nil {
 		return err
 	}
-	made := slices.Contains([]steps.CAChange{steps.CreateCA, steps.RestoreCA, steps.SupplantCA,
-		steps.ReplaceCA}, s.Change)
+	made := slices.Contains(
+		[]steps.CAChange{steps.CreateCA, steps.RestoreCA, steps.SupplantCA, steps.ReplaceCA}, s.Change)
 	if made && seen != nil && bundleOf(seen) != c.TLS.CA(s.Side).Bundle {
 		// Invariant: a readable CA is never replaced unseen. Another operator has made this one since the observation, and a
 		// second one would cut the members off from one another.
@@ -56,8 +56,8 @@ func setCA(ctx context.Context, w *writer, c *state.Cluster, s steps.SetAuthorit
 	return w.putSecret(ctx, seen, desired)
 }
 
-// created is the first CA. Invariant: no certificate from another CA is published. Anything that relies
-// on such a certificate would be cut off.
+// created is the first CA. Invariant: no certificate from another CA is published. Anything that relies on such a
+// certificate would be cut off.
 func created(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.StoredCA, error) {
 	for _, name := range state.CertificateNames() {
 		if name.Side() != side {
@@ -78,8 +78,8 @@ func created(ctx context.Context, w *writer, c *state.Cluster, side state.Side) 
 	return certs.StoredCA{Signer: signer, Rotation: certs.CARotation(w.cluster)}, err
 }
 
-// replaced returns an CA created from scratch. Invariant: a recovery is in progress, and its rule has verified
-// that no remaining Pod trusts the previous CA.
+// replaced returns a CA created from scratch. Invariant: a recovery is in progress, and its rule has verified that no
+// remaining Pod trusts the previous CA.
 func replaced(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.StoredCA, error) {
 	r := c.Underway()
 	if r == nil {
@@ -200,8 +200,8 @@ func rotated(
 	return now, nil
 }
 
-// restored recreates the record of a lost CA from what the Pods trust and what is published. The previous CA
-// remains the signer, although its key is lost, and a new CA is next.
+// restored recreates the record of a lost CA from what the Pods trust and what is published. The previous CA remains
+// the signer, although its key is lost, and a new CA is next.
 func restored(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.StoredCA, error) {
 	var now certs.StoredCA
 	trusted, err := trustedNow(ctx, w, c, side)

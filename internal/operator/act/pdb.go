@@ -18,10 +18,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// applyPDB keeps the PDB, or deletes it.
-func applyPDB(
-	ctx context.Context, w *writer, c *state.Cluster, s steps.ApplyDisruptionBudget,
-) error {
+// applyPDB creates, updates or deletes the PDB.
+func applyPDB(ctx context.Context, w *writer, c *state.Cluster, s steps.ApplyDisruptionBudget) error {
 	seen := &policyv1.PodDisruptionBudget{}
 	if s.MinAvailable == 0 {
 		return w.removeOwn(ctx, metadata.PDBName(w.cluster.Name), seen)
@@ -38,8 +36,8 @@ func applyPDB(
 	})
 }
 
-// minAvailable is what was planned. A PDB that is created or lowered is at least a majority of the voters' Pods,
-// read live: an eviction also counts the Pod of a removed voter, which a cache that is behind may not show.
+// minAvailable is what was planned. A PDB that is created or lowered is at least a majority of the voters' Pods, read
+// live: an eviction also counts the Pod of a removed voter, which a cache that is behind may not show.
 func (w *writer) minAvailable(ctx context.Context, c *state.Cluster, planned int) (int, error) {
 	var seen policyv1.PodDisruptionBudget
 	err := w.Get(ctx, clientKey(w.cluster.Namespace, metadata.PDBName(w.cluster.Name)), &seen)

@@ -16,7 +16,7 @@ import (
 // liftTimeout bounds the call that lifts a fence.
 const liftTimeout = 10 * time.Second
 
-// takeover does the steps of a takeover. Only LiftFence changes the source.
+// takeover carries out steps of which only LiftFence changes the source.
 func (e *Executor) takeover(ctx context.Context, w *writer, c *state.Cluster, step steps.Step) error {
 	r := c.Takeover()
 	if r == nil {

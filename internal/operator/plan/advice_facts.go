@@ -95,8 +95,9 @@ func startAdvice(c *state.Cluster, m state.Member) string {
 	if m.Health == state.Healthy || m.Pod != nil && m.Pod.Terminating {
 		return ""
 	}
-	for _, advice := range []func(*state.Cluster, state.Member) string{unmountable, awaitedNode, eventsOf,
-		replacementAdvice} {
+	for _, advice := range []func(*state.Cluster, state.Member) string{
+		unmountable, awaitedNode, eventsOf, replacementAdvice,
+	} {
 		if do := advice(c, m); do != "" {
 			return do
 		}

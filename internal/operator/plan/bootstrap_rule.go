@@ -100,8 +100,8 @@ func form(w *planner) {
 		w.wakeAfter(bootstrapPause(c.Latch.Generation) - c.Now.Sub(c.Latch.Since))
 		return
 	} else if why != "" {
-		w.propose(creation, steps.RestartBootstrap{Generation: c.Latch.Generation + 1, Size: c.Replicas(),
-			Version: c.Version()},
+		w.propose(creation,
+			steps.RestartBootstrap{Generation: c.Latch.Generation + 1, Size: c.Replicas(), Version: c.Version()},
 			v1alpha1.ReasonBootstrapping, why+" before the cluster formed")
 		return
 	}

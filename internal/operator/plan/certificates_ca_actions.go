@@ -110,8 +110,7 @@ func (w *planner) introduce(side state.Side, a state.CAState) {
 		return
 	}
 	w.propose(caRotation, steps.SetAuthority{Side: side, Change: steps.SwitchCA, Why: why},
-		v1alpha1.ReasonRotatingCA,
-		why)
+		v1alpha1.ReasonRotatingCA, why)
 }
 
 // dropPrevious stops trusting the old CA once no certificate from it is presented and the new CA is trusted everywhere.

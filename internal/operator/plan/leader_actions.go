@@ -17,8 +17,8 @@ func transfersLeadership(c *state.Cluster, m state.Member) bool {
 	return c.Etcd.Leader == m.ID && len(c.Voters()) > 1 && reachable
 }
 
-// transferLeadership picks another leader before this one is stopped or removed, which would leave the others to
-// wait for an election.
+// transferLeadership picks another leader before this one is stopped or removed, which would leave the others to wait
+// for an election.
 func (w *planner) transferLeadership(leader state.Member, activity, fate string) {
 	c := w.c
 	candidates := slices.DeleteFunc(c.Voters(), func(m state.Member) bool {

@@ -63,8 +63,7 @@ func (w *planner) minAvailable() int {
 	}
 }
 
-// protectedMajority is the majority that a PDB protects; a single member gets no PDB, which would block drains
-// forever.
+// protectedMajority is the majority that a PDB protects; a single member gets no PDB, which would block drains forever.
 func protectedMajority(voters int) int {
 	if voters <= 1 {
 		return 0
@@ -110,8 +109,8 @@ func teachesLearner(c *state.Cluster) bool {
 	return l != nil && len(c.Voters()) == 1 && l.Pod != nil && l.Pod.Running && l.Pod.RunningFor < drainPatience
 }
 
-// pdbLead is how long the PDB protects the majority of one voter more while a new learner starts, so that its
-// promotion need not wait for the disruption controller. Most are in sync by then; no drain waits for the others.
+// pdbLead is how long the PDB protects the majority of one voter more while a new learner starts, so that its promotion
+// need not wait for the disruption controller. Most are in sync by then; no drain waits for the others.
 const pdbLead = 15 * time.Second
 
 // justBegan reports whether the learner in the Pod recently started, and has not crashed.

@@ -119,9 +119,8 @@ func Rules() []string {
 	return names
 }
 
-// finish adds what follows from all the rules together. The most important part is the PDB, which
-// protects more voters if a rule announced that a member is about to be stopped or promoted (planner.announce,
-// planner.promoting).
+// finish adds what follows from all the rules together. The most important part is the PDB, which protects more voters
+// if a rule announced that a member is about to be stopped or promoted (planner.announce, planner.promoting).
 func (w *planner) finish() {
 	if w.rule != "recovery" { // it ends the evaluation while a takeover may have a fence
 		w.reportUnattendedFence()

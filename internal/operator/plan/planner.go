@@ -42,8 +42,8 @@ type planner struct {
 	// background are the decisions of inBackground. finish adds them to d.
 	background []Decision
 
-	// The following fields are the rules' input to the PDB, which is computed after all rules and applied
-	// before the step (pdb_actions.go, minAvailable).
+	// The following fields are the rules' input to the PDB, which is computed after all rules and applied before the
+	// step (pdb_actions.go, minAvailable).
 
 	// announce makes it protect all voters, because one is about to be stopped or removed.
 	announce bool

@@ -26,8 +26,8 @@ func alarms(w *planner) {
 	}
 }
 
-// onWriteFence handles the alarm with which another cluster takes over this one. Members that are down are still
-// restarted.
+// onWriteFence handles the alarm with which another cluster takes over this one. Members that are down are
+// still restarted.
 func (w *planner) onWriteFence(a state.Alarm) {
 	w.report(reasons.Fenced.About(metadata.FormatID(a.ID)).Then("No data is corrupt").Do(reasons.Fenced.Action).
 		Blocking(membership | cleanup).Brief())

@@ -22,8 +22,8 @@ func podMetadata(w *planner) {
 	}
 }
 
-// outliving keeps the PDB raised while a container whose image was changed is still running. Its Pod is
-// about to be interrupted, and Kubernetes still counts it as available.
+// outliving keeps the PDB raised while a container whose image was changed is still running. Its Pod is about to be
+// interrupted, and Kubernetes still counts it as available.
 func outliving(w *planner) {
 	for _, m := range w.c.Voters() {
 		if m.Pod != nil && m.Outlived() && m.Pod.Ready {

@@ -100,8 +100,8 @@ func (w *planner) mayStop(m state.Member, kind quorum.Kind, activity, why string
 }
 
 // meanwhile does what it can while the previously restarted member, which is serving again, becomes ready for clients.
-// It raises the PDB for the next stop, so that the disruption controller has seen it in time, and transfers
-// leadership. A member that takes longer may be evicted, so that it does not block a drain.
+// It raises the PDB for the next stop, so that the disruption controller has seen it in time, and transfers leadership.
+// A member that takes longer may be evicted, so that it does not block a drain.
 func (w *planner) meanwhile(m state.Member, activity, fate string) {
 	c, left := w.c, pdbLead
 	for _, other := range c.Voters() {

@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// remove performs every removal of a listed member, in separate steps: the projection allows it, the PDB
-// is raised, and leadership is transferred. Only then is the removal recorded and sent.
+// remove performs every removal of a listed member, in separate steps: the projection allows it, the PDB is raised, and
+// leadership is transferred. Only then is the removal recorded and sent.
 func (w *planner) remove(m state.Member, activity, why string) {
 	c := w.c
 	if verdict := w.project(quorum.Remove, m.ID); !verdict.Allowed {
@@ -109,9 +109,9 @@ func surgeRecord(c *state.Cluster, leaving state.Member) steps.Step {
 	return nil
 }
 
-// terminating names another voter whose Pod is being deleted: an eviction that was granted before the PDB
-// was raised. Not one on a node that is not ready: the end of its Pod may never be seen, and the projection counts it
-// as dead already.
+// terminating names another voter whose Pod is being deleted: an eviction that was granted before the PDB was
+// raised. Not one on a node that is not ready: the end of its Pod may never be seen, and the projection counts it as
+// dead already.
 func terminating(c *state.Cluster, leaving state.Member) string {
 	for _, m := range c.Voters() {
 		if m.ID != leaving.ID && m.Pod != nil && m.Pod.Terminating {

@@ -20,8 +20,7 @@ func scaleUp(w *planner) {
 	}
 }
 
-// addBeforeRelocation adds one voter more than wanted when one has to be relocated; scaleDown removes that one
-// then.
+// addBeforeRelocation adds one voter more than wanted when one must be relocated, which scaleDown then removes.
 func addBeforeRelocation(w *planner) {
 	c := w.c
 	if !c.Etcd.Listed || len(c.Voters()) != c.Replicas() || w.d.Step != nil {
@@ -54,8 +53,8 @@ func podMayFollowIn(c *state.Cluster, m state.Member) time.Duration {
 	return 0
 }
 
-// slotInPlaceOf is the slot of the member that is added for a relocated one. One that leaves the surge slot
-// goes back to a slot that was left.
+// slotInPlaceOf is the slot of the member that is added for a relocated one. One that leaves the surge slot goes back
+// to a slot that was left.
 func slotInPlaceOf(c *state.Cluster, m state.Member) int {
 	if slot, vacant := vacancy(c); vacant && inSurgeSlot(c, m) {
 		return slot

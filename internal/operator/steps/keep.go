@@ -77,8 +77,8 @@ func (MarkVoter) live() bool             { return false }
 type (
 	// RequestCertificates reconciles the cert-manager Certificates.
 	RequestCertificates struct{}
-	// SetAuthority changes the record of a side's CAs. SwitchCA and FinishRotation are steps
-	// of their own; the other changes are ensures, of which only SupplantCA takes anything away.
+	// SetAuthority changes the record of a side's CAs. SwitchCA and FinishRotation are steps of their own; the other
+	// changes are ensures, of which only SupplantCA takes anything away.
 	SetAuthority struct {
 		Side   state.Side
 		Change CAChange
@@ -136,8 +136,7 @@ func (s RefreshCertificates) String() string { return "refresh the certificates 
 
 func (RequestCertificates) live() bool { return false }
 func (s SetAuthority) live() bool {
-	return s.Change == SwitchCA || s.Change == FinishRotation || s.Change == ReplaceCA ||
-		s.Change == SupplantCA
+	return s.Change == SwitchCA || s.Change == FinishRotation || s.Change == ReplaceCA || s.Change == SupplantCA
 }
 func (PublishTrust) live() bool        { return false }
 func (PruneTrust) live() bool          { return false }

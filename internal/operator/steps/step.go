@@ -1,6 +1,6 @@
 // Package steps lists what the operator can do, as plain data: to members (step.go), to data, and to supporting
-// objects. Package plan chooses steps, and package act carries them out. The names of the types are released as metric
-// labels.
+// objects. Package plan chooses steps, and package act carries them out. The names of the types are released as
+// metric labels.
 package steps
 
 import (

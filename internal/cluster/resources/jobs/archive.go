@@ -86,8 +86,8 @@ func Archiver(observed *state.Cluster, a *v1alpha1.EtcdArchive) *appsv1.Deployme
 	c := observed.Object
 	var metrics []string
 	for slot := range c.Status.Endpoints {
-		metrics = append(metrics, fmt.Sprintf("http://%s:%d/metrics", metadata.PeerHost(c.Namespace, c.Name, slot),
-			metadata.MetricsPort))
+		metrics = append(metrics, fmt.Sprintf("http://%s:%d/metrics",
+			metadata.PeerHost(c.Namespace, c.Name, slot), metadata.MetricsPort))
 	}
 	flags, volumes, mounts := reachMembers(c)
 	command := append([]string{ArchiveProgram, "run"}, archivePlace(a.Spec.Destination, a.Namespace+"/"+a.Name)...)

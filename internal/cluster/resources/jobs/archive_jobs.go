@@ -123,8 +123,8 @@ func restoreTestPod(
 		more, certificates, mounted := reachMembers(c)
 		command, volumes, mounts = append(command, more...), append(volumes, certificates...), append(mounts, mounted...)
 	}
-	pod := archivePod(observed, a, component, member.Image(observed, ptr.Deref(c.Status.Version, "")), command, volumes,
-		mounts)
+	pod := archivePod(observed, a, component, member.Image(observed, ptr.Deref(c.Status.Version, "")),
+		command, volumes, mounts)
 	install := helper(c, "install", observed.OperatorImage,
 		[]string{OperatorProgram, "install", program, ArchiveProgram}, tools)
 	install.Resources = pod.Spec.Containers[0].Resources

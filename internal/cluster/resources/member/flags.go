@@ -104,8 +104,8 @@ func identityFlags() []memberFlag {
 
 // peerListener follows the member's own peer URL, which is still http for a while after TLS was enabled.
 func (r rendering) peerListener() string {
-	return url(metadata.SchemeWith(metadata.SpeaksTLS(r.cluster) && !state.PlainURL(r.incarnation.PeerURL)), r.wildcard,
-		metadata.PeerPort)
+	return url(metadata.SchemeWith(metadata.SpeaksTLS(r.cluster) && !state.PlainURL(r.incarnation.PeerURL)),
+		r.wildcard, metadata.PeerPort)
 }
 
 // clientListeners has two URLs for plainClients. etcd serves both on one port, and tells them apart by the first bytes

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// AnnotationTakeover on a recovery ConfigMap is the state.Takeover of a takeover, in JSON.
+// AnnotationTakeover on a recovery ConfigMap is its state.Takeover, in JSON.
 const AnnotationTakeover = "quorate.dev/take-over"
 
 // FenceOf returns the ID of the alarm with which a restore Pod of the current spec fences its source.

@@ -89,8 +89,8 @@ func CAs(certificates ...string) state.CA {
 	return state.CA{ID: fingerprint("bundle", certificates...)[:16], Certificates: certificates}
 }
 
-// Record changes the record of a side's CA, and what is derived from it: the desired trust bundle, and which of
-// its CAs issued the published certificates.
+// Record changes the record of a side's CA, and what is derived from it: the desired trust bundle, and which of its CAs
+// issued the published certificates.
 func (b *Builder) Record(side state.Side, change func(*state.CAState)) *Builder {
 	t := b.c.TLS
 	a := &t.Peer
