@@ -23,7 +23,7 @@ import (
 // Source is a StatefulSet and the objects around it.
 type Source struct {
 	StatefulSet *appsv1.StatefulSet
-	// Services, Claims and Policies are all those in the namespace.
+	// Services, PVCs and Policies are all those in the namespace.
 	Services []corev1.Service
 	PVCs     []corev1.PersistentVolumeClaim
 	Policies []networkingv1.NetworkPolicy

@@ -21,7 +21,7 @@ type Known struct {
 	Clusters []v1alpha1.EtcdCluster
 	Archives []v1alpha1.EtcdArchive
 	Users    []v1alpha1.EtcdUser
-	// Pods and Claims may include objects of other clusters, or of none.
+	// Pods and PVCs may include objects of other clusters, or of none.
 	Pods   []corev1.Pod
 	PVCs   []corev1.PersistentVolumeClaim
 	Nodes  []corev1.Node
