@@ -71,7 +71,7 @@ func Issue(ca Pair, r Request, now time.Time) (Pair, error) {
 		return Pair{}, err
 	}
 	// The CA may be a user's, with constraints on names, usages or lengths of paths.
-	for _, usage := range r.usages() {
+	for _, usage := range r.Usages() {
 		if err := NewBundle(issuer).Verify(p.Cert, usage, now); err != nil {
 			return Pair{}, fmt.Errorf("the CA is not allowed to issue this certificate: %w", err)
 		}
@@ -127,7 +127,7 @@ func leaf(issuer *x509.Certificate, r Request, now time.Time) (*x509.Certificate
 		NotBefore:             from,
 		NotAfter:              to,
 		KeyUsage:              x509.KeyUsageDigitalSignature,
-		ExtKeyUsage:           r.usages(),
+		ExtKeyUsage:           r.Usages(),
 		BasicConstraintsValid: true,
 		DNSNames:              w.names,
 	}

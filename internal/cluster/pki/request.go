@@ -74,7 +74,7 @@ func (r Request) wanted() (identity, error) {
 		}
 		w.addresses = append(w.addresses, a.Unmap().String())
 	}
-	for _, u := range r.usages() {
+	for _, u := range r.Usages() {
 		w.usages = append(w.usages, usageName(u))
 	}
 	return w.sorted(), nil
@@ -107,7 +107,8 @@ func (i identity) sorted() identity {
 	return i
 }
 
-func (r Request) usages() []x509.ExtKeyUsage {
+// Usages returns the extended key usages that the request asks for.
+func (r Request) Usages() []x509.ExtKeyUsage {
 	var usages []x509.ExtKeyUsage
 	if r.Server {
 		usages = append(usages, x509.ExtKeyUsageServerAuth)

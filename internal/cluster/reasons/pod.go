@@ -15,7 +15,7 @@ const etcdContainer = "etcd"
 
 // OfPod returns what keeps a Pod from running, according to the Pod's status; nil if it shows no problem.
 func OfPod(pod *corev1.Pod) *Problem {
-	if pod.DeletionTimestamp != nil || podReady(pod) {
+	if pod.DeletionTimestamp != nil || PodReady(pod) {
 		return nil
 	}
 	for _, s := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
@@ -31,7 +31,8 @@ func OfPod(pod *corev1.Pod) *Problem {
 	return nil
 }
 
-func podReady(pod *corev1.Pod) bool {
+// PodReady reports whether the Pod's Ready condition is True.
+func PodReady(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
 	})

@@ -41,7 +41,7 @@ func (c *Cluster) AutoCompactionPending() bool {
 		return false
 	}
 	keepsMore := func(p *Pod) bool {
-		mode, retention := flagValue(p.Args, "auto-compaction-mode"), flagValue(p.Args, "auto-compaction-retention")
+		mode, retention := p.Flag("auto-compaction-mode"), p.Flag("auto-compaction-retention")
 		return retention == "" ||
 			strings.EqualFold(mode, string(wanted.Mode)) && retentionOf(wanted.Retention) < retentionOf(retention)
 	}
@@ -67,8 +67,9 @@ func retentionOf(retention string) int64 {
 	return n
 }
 
-func flagValue(args []string, name string) string {
-	for _, arg := range args {
+// Flag returns the value of one of etcd's flags; empty if the Pod does not set it.
+func (p Pod) Flag(name string) string {
+	for _, arg := range p.Args {
 		if value, found := strings.CutPrefix(arg, "--"+name+"="); found {
 			return value
 		}

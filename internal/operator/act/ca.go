@@ -129,8 +129,8 @@ func (w *writer) putSecret(ctx context.Context, seen, desired *corev1.Secret) er
 	}
 	metadata.Inherit(seen, w.cluster) // takes off what the spec no longer has
 	desired.UID, desired.ResourceVersion = seen.UID, seen.ResourceVersion
-	desired.Labels = merged(seen.Labels, desired.Labels)
-	desired.Annotations = merged(seen.Annotations, desired.Annotations)
+	desired.Labels = metadata.Merge(seen.Labels, desired.Labels)
+	desired.Annotations = metadata.Merge(seen.Annotations, desired.Annotations)
 	return w.update(ctx, desired)
 }
 

@@ -109,7 +109,7 @@ func changeRequest(ctx context.Context, w *writer, seen, desired *unstructured.U
 	seen.Object["spec"] = desired.Object["spec"]
 	seen.SetOwnerReferences(desired.GetOwnerReferences())
 	metadata.Inherit(seen, w.cluster)
-	seen.SetLabels(merged(seen.GetLabels(), desired.GetLabels()))
+	seen.SetLabels(metadata.Merge(seen.GetLabels(), desired.GetLabels()))
 	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
 	if err := w.Patch(ctx, seen, patch); err != nil {
 		return fmt.Errorf("change %s: %w", describe(desired), err)

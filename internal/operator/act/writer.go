@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
-	"maps"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -120,7 +119,8 @@ func (w *writer) apply(ctx context.Context, k kept) error {
 	if err != nil {
 		return err
 	}
-	desired.SetAnnotations(merged(desired.GetAnnotations(), map[string]string{metadata.AnnotationDesired: hash}))
+	desired.SetAnnotations(metadata.Merge(desired.GetAnnotations(),
+		map[string]string{metadata.AnnotationDesired: hash}))
 	key := client.ObjectKeyFromObject(desired)
 	err = w.Get(ctx, key, seen)
 	if apierrors.IsNotFound(err) {
@@ -166,8 +166,8 @@ func (w *writer) repair(ctx context.Context, k kept) error {
 	}
 	return w.change(ctx, k.seen, k.seen.GetUID(), func() {
 		k.repair()
-		k.seen.SetLabels(merged(k.seen.GetLabels(), k.desired.GetLabels()))
-		k.seen.SetAnnotations(merged(k.seen.GetAnnotations(), k.desired.GetAnnotations()))
+		k.seen.SetLabels(metadata.Merge(k.seen.GetLabels(), k.desired.GetLabels()))
+		k.seen.SetAnnotations(metadata.Merge(k.seen.GetAnnotations(), k.desired.GetAnnotations()))
 	})
 }
 
@@ -187,16 +187,6 @@ func (w *writer) applyNow(ctx context.Context, desired client.Object) error {
 	desired.SetResourceVersion(u.GetResourceVersion())
 	w.expect.Wrote(w.key(), desired)
 	return nil
-}
-
-// merged returns base overlaid with over, and modifies neither.
-func merged(base, over map[string]string) map[string]string {
-	out := maps.Clone(base)
-	if out == nil {
-		out = make(map[string]string, len(over))
-	}
-	maps.Copy(out, over)
-	return out
 }
 
 func hashOf(obj client.Object) (string, error) {

@@ -25,18 +25,6 @@ func cordoned(c *state.Cluster, m state.Member) bool {
 	return m.Pod != nil && c.Nodes[m.Pod.Node].Unschedulable
 }
 
-// nodeOf is the node of the member's process: of its Pod, or the one on which it ran last.
-func nodeOf(m state.Member) string {
-	switch {
-	case m.Pod != nil && m.Pod.Node != "":
-		return m.Pod.Node
-	case m.Volume != nil:
-		return m.Volume.Node
-	default:
-		return ""
-	}
-}
-
 // pin names the node that a new Pod must return to. The old Pod may still be running there if the node is not ready and
 // has no out-of-service taint.
 func pin(c *state.Cluster, m state.Member) string {

@@ -178,7 +178,7 @@ func missing(
 		entry := useless[id]
 		entry.MemberID, entry.Name = id, cmp.Or(names[id], metadata.FormatID(id))
 		if m := c.MemberByID(id); m != nil {
-			entry.Node = nodeOf(*m)
+			entry.Node = m.NodeName()
 			entry.Why = cmp.Or(entry.Why, goneForGood(c, *m))
 			entry.NoNode = noNodeForLong(c, *m) != ""
 			if m.Volume != nil && m.Volume.Vanishing() == "" {

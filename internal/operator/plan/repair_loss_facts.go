@@ -231,7 +231,7 @@ func awaitedSince(c *state.Cluster, m state.Member) time.Time {
 // unreachable is the loss of a member whose node is not ready and whose volume cannot be attached elsewhere: either no
 // other node can attach it, or no out-of-service taint confirms that the member has stopped.
 func unreachable(c *state.Cluster, m state.Member) loss {
-	name := nodeOf(m)
+	name := m.NodeName()
 	n, exists := c.Nodes[name]
 	if !exists || n.Ready || n.NotReadySince.IsZero() || m.Probe.Answered {
 		return loss{}

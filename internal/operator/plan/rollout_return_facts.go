@@ -14,7 +14,7 @@ const returnTime = 2 * time.Minute
 // or was stopped gracefully (as in a rollout or a drain) and is still within its time to restart. One that is ready but
 // does not respond is partitioned.
 func Returns(c *state.Cluster, d Decision, m state.Member) bool {
-	p, node := m.Pod, nodeOf(m)
+	p, node := m.Pod, m.NodeName()
 	n, known := c.Nodes[node]
 	switch {
 	case !m.Started && !m.RecordedStarted(), m.Defragmentation.Running:

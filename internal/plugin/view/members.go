@@ -12,6 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
@@ -192,18 +193,12 @@ func (m *Member) judgeByPod(pod *corev1.Pod) {
 	if pod == nil {
 		m.Message = "it has no Pod"
 	}
-	if pod != nil && podReady(pod) {
+	if pod != nil && reasons.PodReady(pod) {
 		m.Health, m.Message = v1alpha1.HealthHealthy, ""
 	}
 	if m.Role == RoleLeader {
 		m.Role = RoleVoter
 	}
-}
-
-func podReady(pod *corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-	})
 }
 
 // with adds the information from the Pod, the node, the volume and the member itself.

@@ -1,7 +1,6 @@
 package certs
 
 import (
-	"crypto/x509"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -56,24 +55,13 @@ func ParseSource(
 		out.Problem = "Secret " + name + ": key " + corev1.TLSCertKey + ": the certificate " + lacks
 		return out
 	}
-	for _, usage := range usages(want) {
+	for _, usage := range want.Usages() {
 		if err := bundle.Verify(pair.Cert, usage, now); err != nil {
 			out.Problem = "Secret " + name + ": key " + corev1.TLSCertKey + ": " + err.Error()
 			return out
 		}
 	}
 	return out
-}
-
-func usages(want pki.Request) []x509.ExtKeyUsage {
-	var list []x509.ExtKeyUsage
-	if want.Server {
-		list = append(list, x509.ExtKeyUsageServerAuth)
-	}
-	if want.Client {
-		list = append(list, x509.ExtKeyUsageClientAuth)
-	}
-	return list
 }
 
 // keepsSecret reports whether the operator writes the Secret of this name.

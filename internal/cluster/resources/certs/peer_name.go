@@ -2,7 +2,6 @@ package certs
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -27,14 +26,7 @@ func DemandedName(c *v1alpha1.EtcdCluster, anyPeerName bool) string {
 }
 
 // DemandedBy returns the common name that the Pod's etcd requires of its peers, or "" if it accepts any.
-func DemandedBy(p state.Pod) string {
-	for _, arg := range p.Args {
-		if name, found := strings.CutPrefix(arg, "--"+FlagPeerName+"="); found {
-			return name
-		}
-	}
-	return ""
-}
+func DemandedBy(p state.Pod) string { return p.Flag(FlagPeerName) }
 
 // AcceptsAnyPeerName reports whether members must not require the mode's common name yet, because a member may still
 // present a certificate with another name, as after mode Secrets. etcd checks the name on both ends of a connection

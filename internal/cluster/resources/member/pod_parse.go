@@ -49,7 +49,7 @@ func ParsePod(cluster string, pod *corev1.Pod) (state.Pod, error) {
 		GraceEnds:        ptr.Deref(pod.DeletionTimestamp, metav1.Time{}).Time,
 		Finalizers:       pod.Finalizers,
 		HasLivenessProbe: hasLivenessProbe(pod),
-		Ready:            ready(pod),
+		Ready:            reasons.PodReady(pod),
 		Beside:           beside(pod),
 		NotReadySince:    notReadySince(pod),
 		Pinned:           pinnedNode(pod),
@@ -165,15 +165,6 @@ func LastExit(status *corev1.ContainerStatus) *state.Exit {
 	return &state.Exit{
 		Code: int(t.ExitCode), Message: t.Message, At: t.FinishedAt.Time,
 	}
-}
-
-func ready(pod *corev1.Pod) bool {
-	for _, cond := range pod.Status.Conditions {
-		if cond.Type == corev1.PodReady {
-			return cond.Status == corev1.ConditionTrue
-		}
-	}
-	return false
 }
 
 // notReadySince is when the Pod ceased to be ready, or was first seen not to be; zero while it is ready.
