@@ -11,6 +11,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -113,7 +114,7 @@ func (p *plugin) runningVoters(ctx context.Context, c *v1alpha1.EtcdCluster, mem
 		return pod.Status.Phase != corev1.PodRunning || member != "" && pod.Name != member
 	})
 	slices.SortStableFunc(pods, func(a, b corev1.Pod) int {
-		if lead := ptrString(c.Status.Leader); a.Name != b.Name && (a.Name == lead || b.Name == lead) {
+		if lead := ptr.Deref(c.Status.Leader, ""); a.Name != b.Name && (a.Name == lead || b.Name == lead) {
 			return map[bool]int{true: 1, false: -1}[a.Name == lead]
 		}
 		return strings.Compare(a.Name, b.Name)
@@ -126,13 +127,6 @@ func (p *plugin) runningVoters(ctx context.Context, c *v1alpha1.EtcdCluster, mem
 		return nil, fmt.Errorf("no member of %s is running: run kubectl quorate status %s", c.Name, c.Name)
 	}
 	return pods, nil
-}
-
-func ptrString(s *string) string {
-	if s == nil {
-		return ""
-	}
-	return *s
 }
 
 // writeCertificate writes the TLS files to a directory that only the current user can read.

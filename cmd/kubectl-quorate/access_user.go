@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/util/rand"
 	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -63,7 +64,7 @@ func (p *plugin) reachAs(ctx context.Context, user string, o relayOptions) (*acc
 
 // relay connects through a new Pod, which closing the access deletes.
 func (p *plugin) relay(ctx context.Context, a *access, u *v1alpha1.EtcdUser, o relayOptions) error {
-	image := cmp.Or(o.image, ptrString(u.Status.Image))
+	image := cmp.Or(o.image, ptr.Deref(u.Status.Image, ""))
 	if len(u.Status.Endpoints) == 0 || image == "" {
 		return fmt.Errorf("the status of EtcdUser %[1]s has no endpoints or image yet: see kubectl -n %[2]s describe "+
 			"etcduser %[1]s", u.Name, u.Namespace)

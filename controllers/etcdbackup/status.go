@@ -1,6 +1,7 @@
 package etcdbackup
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -123,12 +124,5 @@ func (o observation) ready(b *v1alpha1.EtcdBackup) metav1.Condition {
 
 // cause is why all attempts have failed.
 func (o observation) cause() string {
-	switch {
-	case o.missing != "":
-		return o.missing
-	case o.failed != "":
-		return o.failed
-	default:
-		return "all attempts have failed, and their Pods were deleted"
-	}
+	return cmp.Or(o.missing, o.failed, "all attempts have failed, and their Pods were deleted")
 }

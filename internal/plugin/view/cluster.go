@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/permissions"
 )
@@ -154,9 +156,7 @@ func (o Overview) Health() int {
 
 func viewOf(k Known, obj *v1alpha1.EtcdCluster) Cluster {
 	c := Cluster{Namespace: obj.Namespace, Name: obj.Name, Missing: k.Unread}
-	if v := obj.Status.Version; v != nil {
-		c.Version = *v
-	}
+	c.Version = ptr.Deref(obj.Status.Version, "")
 	c.Members = members(k, obj)
 	c.Quorum = quorumOf(k, obj, c.Members)
 	c.setHeadline(k, obj)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -81,10 +82,7 @@ func KeepSizes(c *v1alpha1.EtcdCluster, desired string, p state.Pod, volumeSize 
 }
 
 func (s appliedSpec) options() v1alpha1.EtcdOptions {
-	if s.Etcd == nil {
-		return v1alpha1.EtcdOptions{}
-	}
-	return *s.Etcd
+	return ptr.Deref(s.Etcd, v1alpha1.EtcdOptions{})
 }
 
 // RecordedVolumeSize returns the volume size in bytes that a Pod was rendered from, or 0 if it is not recorded.

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -67,10 +69,7 @@ type rendering struct {
 }
 
 func (r rendering) etcd() v1alpha1.EtcdOptions {
-	if r.cluster.Spec.Etcd != nil {
-		return *r.cluster.Spec.Etcd
-	}
-	return v1alpha1.EtcdOptions{}
+	return ptr.Deref(r.cluster.Spec.Etcd, v1alpha1.EtcdOptions{})
 }
 
 // memberFlag is a line of the table; an empty value leaves the flag out.

@@ -192,8 +192,5 @@ func ParseID(s string) (uint64, error) {
 
 // TLSSpec returns spec.tls, or its zero value.
 func TLSSpec(c *v1alpha1.EtcdCluster) v1alpha1.TLSSpec {
-	if c.Spec.TLS == nil {
-		return v1alpha1.TLSSpec{}
-	}
-	return *c.Spec.TLS
+	return ptr.Deref(c.Spec.TLS, v1alpha1.TLSSpec{})
 }
