@@ -67,12 +67,9 @@ func (c *Cluster) stops(a Alarm, m Member) bool {
 
 // CalledCorrupt reports whether an alarm names the member as corrupt.
 func (c *Cluster) CalledCorrupt(id uint64) bool {
-	for _, a := range c.Etcd.Alarms {
-		if a.Means().DataDiffers && a.ID == id && id != 0 {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(c.Etcd.Alarms, func(a Alarm) bool {
+		return a.Means().DataDiffers && a.ID == id && id != 0
+	})
 }
 
 // DataDiffers reports whether an alarm says that some member's data differs from the others'.

@@ -2,6 +2,7 @@ package state
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -159,12 +160,9 @@ func (m *Member) Wiped() bool {
 	if m.Pod.Ready || m.Pod.Running && m.Pod.RunningFor > wipedExit || exits <= m.Pod.SealedAfter {
 		return false
 	}
-	for _, mark := range wipedMarks {
-		if strings.Contains(m.Pod.LastExit.Message, mark) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(wipedMarks, func(mark string) bool {
+		return strings.Contains(m.Pod.LastExit.Message, mark)
+	})
 }
 
 // serious drops the errors that do not stop a member from serving. Every member reports every raised alarm, whichever

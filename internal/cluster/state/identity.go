@@ -17,8 +17,7 @@ func BootstrapMemberID(peerURL, token string) uint64 {
 // BootstrapClusterID is the cluster ID that etcd derives from the members that bootstrap it
 // (etcd server/etcdserver/api/membership/cluster.go, genID).
 func BootstrapClusterID(memberIDs []uint64) uint64 {
-	sorted := slices.Clone(memberIDs)
-	slices.Sort(sorted)
+	sorted := slices.Sorted(slices.Values(memberIDs))
 	b := make([]byte, 0, 8*len(sorted))
 	for _, id := range sorted {
 		b = binary.BigEndian.AppendUint64(b, id)

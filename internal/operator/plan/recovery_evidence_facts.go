@@ -3,6 +3,7 @@ package plan
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -58,9 +59,7 @@ func (e *examination) judge(c *state.Cluster, left []state.Member, reports map[u
 			return
 		}
 		loss.Survivors = append(loss.Survivors, survivor(c, m, r))
-		for id, name := range r.Names {
-			names[id] = name
-		}
+		maps.Copy(names, r.Names)
 		if newer(r, newest) || loss.Chosen != 0 && !newer(newest, r) && votes(r) && !votes(newest) {
 			newest, voters, loss.Chosen = r, r.Voters, m.ID
 		}

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"slices"
 	"time"
 
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -50,13 +51,5 @@ func inGoodOrder(e state.Exit) bool {
 // starts reports whether the member gets its Pod now.
 func (d Decision) starts(m state.Member) bool {
 	s, is := d.Step.(steps.StartMembers)
-	if !is {
-		return false
-	}
-	for _, l := range s.Members {
-		if l.Incarnation.MemberID == m.ID {
-			return true
-		}
-	}
-	return false
+	return is && slices.ContainsFunc(s.Members, func(l steps.Launch) bool { return l.Incarnation.MemberID == m.ID })
 }

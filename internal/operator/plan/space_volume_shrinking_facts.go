@@ -1,6 +1,8 @@
 package plan
 
 import (
+	"slices"
+
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -41,12 +43,7 @@ func largestInSpec(c *state.Cluster) int64 {
 
 // shrinking reports whether volumes are larger than the spec asks for.
 func shrinking(c *state.Cluster) bool {
-	for _, v := range livingVolumes(c) {
-		if oversized(c, v) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(livingVolumes(c), func(v state.Volume) bool { return oversized(c, v) })
 }
 
 // fit judges by the database files of the members that respond, because a new member gets a copy of the leader's file,

@@ -1,6 +1,7 @@
 package certs
 
 import (
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -66,10 +67,7 @@ func ParseSource(
 
 // keepsSecret reports whether the operator writes the Secret of this name.
 func keepsSecret(cluster, name string) bool {
-	for _, certificate := range state.CertificateNames() {
-		if name == CertificateSecretName(cluster, certificate) || name == CAName(cluster, certificate.Side()) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(state.CertificateNames(), func(certificate state.CertificateName) bool {
+		return name == CertificateSecretName(cluster, certificate) || name == CAName(cluster, certificate.Side())
+	})
 }

@@ -224,12 +224,7 @@ func (p Page) Explains(c view.Cluster) bool {
 
 // Unread reports whether the named kind of data could not be read.
 func (p Page) Unread(what string) bool {
-	for _, gap := range p.Overview.Missing {
-		if strings.Contains(gap.What, what) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(p.Overview.Missing, func(gap view.Gap) bool { return strings.Contains(gap.What, what) })
 }
 
 // Away reports whether the member's node is known to be NotReady.
