@@ -130,8 +130,7 @@ func (p *plugin) run(ctx context.Context, a *access, command []string) error {
 	run.Stdin, run.Stdout, run.Stderr = p.in, p.out, p.err
 	run.Env = append(os.Environ(), a.variables()...)
 	err := run.Run()
-	var ended *exec.ExitError
-	if errors.As(err, &ended) {
+	if ended, is := errors.AsType[*exec.ExitError](err); is {
 		fmt.Fprint(p.err, a.hint)
 		return exit(max(1, ended.ExitCode()))
 	}

@@ -114,8 +114,7 @@ func (e encrypted) Open(ctx context.Context, name string) (io.ReadCloser, error)
 	if err == nil {
 		return d, nil
 	}
-	var other *age.NoIdentityMatchError
-	if errors.As(err, &other) {
+	if _, is := errors.AsType[*age.NoIdentityMatchError](err); is {
 		err = archive.Refuse(fmt.Errorf("%s was encrypted for a different identity: set encryption.identitySecret to the "+
 			"one that the archive was created with", name))
 	} else {

@@ -83,8 +83,8 @@ func applyEach(ctx context.Context, w *writer, desired []*corev1.Service) error 
 	var refused, waiting error
 	for _, d := range desired {
 		began := w.expect.now()
-		err, going := w.apply(ctx, keptService(d)), (*RefusedError)(nil)
-		if errors.As(err, &going) {
+		err := w.apply(ctx, keptService(d))
+		if _, going := errors.AsType[*RefusedError](err); going {
 			waiting = err
 			continue
 		}

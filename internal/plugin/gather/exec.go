@@ -41,8 +41,7 @@ func (s *Reader) Exec(
 		return 0, fmt.Errorf("reach Pod %s: %w", pod.Name, err)
 	}
 	err = executor.StreamWithContext(ctx, remotecommand.StreamOptions{Stdin: in, Stdout: out, Stderr: errOut})
-	var status exec.CodeExitError
-	if errors.As(err, &status) {
+	if status, is := errors.AsType[exec.CodeExitError](err); is {
 		return status.Code, nil
 	}
 	if err != nil {
