@@ -92,9 +92,9 @@ func (e *Executor) execute(ctx context.Context, c *state.Cluster, step steps.Ste
 		if err := recordCopy(ctx, w, c.MemberByID(s.ID)); err != nil {
 			return err
 		}
-		return e.maintain(ctx, c, step)
+		return e.defragment(ctx, c, s)
 	case steps.Compact:
-		return e.maintain(ctx, c, step)
+		return e.compact(ctx, c, s)
 	case steps.RequestCertificates:
 		return e.requestCertificates(ctx, w, c)
 	case steps.InspectVolume, steps.DeleteHelper, steps.BeginRecovery, steps.Salvage, steps.RecordSalvaged,

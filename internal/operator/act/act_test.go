@@ -113,7 +113,7 @@ func TestExecute_UnknownStepFails(t *testing.T) {
 	for where, err := range map[string]error{
 		"all": e.execute(ctx, c, step), "the latch": e.latch(ctx, w, c, step), "membership": e.membership(ctx, c, step),
 		"recovery": e.recovery(ctx, w, c, step), "changes of Pods": changeInPlace(ctx, w, c, step),
-		"maintenance": e.maintain(ctx, c, step), "records": record(ctx, w, step),
+		"records": record(ctx, w, step),
 	} {
 		if !errors.Is(err, errNoExecutor) {
 			t.Errorf("%s: error %v, want errNoExecutor", where, err)

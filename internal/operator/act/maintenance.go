@@ -13,25 +13,17 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// maintain defragments a member or compacts the history of all members. That takes minutes, so it runs in the
-// background, where it blocks no other cluster. Its completion wakes the reconciler.
-func (e *Executor) maintain(ctx context.Context, c *state.Cluster, step steps.Step) error {
-	switch s := step.(type) {
-	case steps.Defragment:
-		return e.defragment(ctx, c, s)
-	case steps.Compact:
-		asked, err := e.asked(c, s)
-		if err != nil {
-			return err
-		}
-		revision := c.Etcd.History.Revision - s.Keep
-		e.inBackground(ctx, c, observe.CompactionKey, step, func(ctx context.Context) error {
-			return asked.Compact(ctx, revision)
-		})
-		return nil
-	default:
-		return noExecutor(step)
+// compact compacts the history of all members.
+func (e *Executor) compact(ctx context.Context, c *state.Cluster, s steps.Compact) error {
+	asked, err := e.asked(c, s)
+	if err != nil {
+		return err
 	}
+	revision := c.Etcd.History.Revision - s.Keep
+	e.inBackground(ctx, c, observe.CompactionKey, s, func(ctx context.Context) error {
+		return asked.Compact(ctx, revision)
+	})
+	return nil
 }
 
 // recordCopy records the database copy that the member is about to create, in a location where nothing deletes it if
@@ -50,16 +42,17 @@ func (e *Executor) defragment(ctx context.Context, c *state.Cluster, s steps.Def
 	if m == nil || m.Pod == nil || m.Pod.UID != s.PodUID {
 		return fmt.Errorf("member %s: %w", s.Member, errChanged)
 	}
-	client, err := e.Etcd.Client(observe.Target(c.Object, *m.Pod))
+	client, err := e.connect(c, *m)
 	if err != nil {
-		return fmt.Errorf("connect to %s: %w", m.Name, err)
+		return err
 	}
 	size := m.Probe.DBSize
 	e.inBackground(ctx, c, string(s.PodUID), s, func(ctx context.Context) error { return client.Defragment(ctx, size) })
 	return nil
 }
 
-// inBackground starts a call unless it is already running, and logs its result.
+// inBackground starts a call unless it is already running, and logs its result. Such a call takes minutes, and in the
+// background it blocks no other cluster. Its completion wakes the reconciler.
 func (e *Executor) inBackground(
 	ctx context.Context, c *state.Cluster, key string, step steps.Step, call func(context.Context) error,
 ) {

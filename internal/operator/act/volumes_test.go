@@ -144,7 +144,7 @@ func TestDefragment_RunsInBackground(t *testing.T) {
 	e := &Executor{Etcd: dialer{member}, Operations: ops}
 	step := steps.Defragment{Member: m.Name, ID: m.ID, PodUID: m.Pod.UID}
 	for range 2 {
-		if err := e.maintain(t.Context(), cluster, step); err != nil {
+		if err := e.defragment(t.Context(), cluster, step); err != nil {
 			t.Fatal(err)
 		}
 	}
