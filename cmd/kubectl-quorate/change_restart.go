@@ -15,6 +15,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
@@ -146,13 +147,5 @@ func (p *plugin) runsAgain(ctx context.Context, c *v1alpha1.EtcdCluster, former 
 		return false
 	}
 	m, err := memberOf(c, former.Name)
-	if err != nil || m.Health != v1alpha1.HealthHealthy {
-		return false
-	}
-	for _, cond := range pod.Status.Conditions {
-		if cond.Type == corev1.PodReady {
-			return cond.Status == corev1.ConditionTrue
-		}
-	}
-	return false
+	return err == nil && m.Health == v1alpha1.HealthHealthy && reasons.PodReady(&pod)
 }

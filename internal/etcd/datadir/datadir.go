@@ -172,10 +172,5 @@ func (l *log) voters(names map[uint64]string) ([]uint64, error) {
 		case raftpb.ConfChangeUpdateNode:
 		}
 	}
-	var ids []uint64
-	for id := range votes {
-		ids = append(ids, id)
-	}
-	slices.Sort(ids)
-	return ids, nil
+	return slices.Sorted(maps.Keys(votes)), nil
 }
