@@ -277,3 +277,12 @@ func (c *Cluster) Hibernated() bool {
 // Formed reports whether a quorum was ever seen. From then on there may be acknowledged data, so nothing is
 // bootstrapped again.
 func (c *Cluster) Formed() bool { return c.Latch != nil && c.Latch.Formed }
+
+// Alias is a name in spec.clientService.aliases.
+type Alias struct {
+	Name string
+	// Foreign reports whether someone else has created a Service with this name. The operator never changes it.
+	Foreign bool
+	// Switch is the command that makes a foreign Service lead to the members; empty if it already does.
+	Switch string
+}

@@ -1,7 +1,10 @@
 package state
 
 import (
+	"fmt"
 	"regexp"
+
+	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/quorate/quorate/internal/cluster/reasons"
 )
@@ -16,3 +19,20 @@ func Lasting(message string) string { return passing.ReplaceAllString(message, "
 
 // Truncate shortens a text to limit bytes plus three dots. It cuts the middle, because errors put their cause last.
 func Truncate(text string, limit int) string { return reasons.Shorten(text, limit) }
+
+// Count formats a number with its noun, which must have a regular plural.
+func Count(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}
+
+// FormatBytes formats bytes for display, rounded down to whole MiB.
+func FormatBytes(bytes int64) string {
+	const mib = 1 << 20
+	if bytes > mib {
+		bytes = bytes / mib * mib
+	}
+	return resource.NewQuantity(bytes, resource.BinarySI).String()
+}

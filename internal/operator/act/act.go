@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/memory"
 	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -193,4 +194,15 @@ func (e *Executor) confirm(ctx context.Context, c *state.Cluster, step steps.Ste
 	default:
 		return nil, fmt.Errorf("%q is no longer the next step for the live state: %w", step, errChanged)
 	}
+}
+
+// Decide plans the next step. If that step depends on the connections between followers, it reads them and plans again.
+// Only a decision from here may be executed.
+func (e *Executor) Decide(ctx context.Context, c *state.Cluster) plan.Decision {
+	d := plan.Next(c)
+	if !d.NeedsLinks {
+		return d
+	}
+	e.Observer.AddLinks(ctx, c)
+	return plan.Next(c)
 }

@@ -30,6 +30,20 @@ func (s *Reader) Log(
 	return text, nil
 }
 
+// LogStream streams a container's log. With Follow, it stops when the container exits or the context is canceled.
+func (s *Reader) LogStream(ctx context.Context, pod *corev1.Pod, options *corev1.PodLogOptions) (io.ReadCloser, error) {
+	core, err := s.Core()
+	if err != nil {
+		return nil, err
+	}
+	stream, err := core.Get().Namespace(pod.Namespace).Resource("pods").Name(pod.Name).SubResource("log").
+		VersionedParams(options, scheme.ParameterCodec).Stream(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("read the log of %s in Pod %s: %w", options.Container, pod.Name, err)
+	}
+	return stream, nil
+}
+
 // RawMetrics returns a member's metrics in the Prometheus text format.
 func (s *Reader) RawMetrics(ctx context.Context, pod *corev1.Pod) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, answerTime)
