@@ -205,7 +205,7 @@ func TestTheStatusPageHasEveryReasonFromAToZ(t *testing.T) {
 func TestThePageOfAnnotationsHasAll(t *testing.T) {
 	t.Parallel()
 	want := append(constants(t, "api/v1alpha1/*.go", `Annotation\w+`),
-		constants(t, "internal/cluster/resources/*.go", `(?:[aA]nnotation|Label)\w+`)...)
+		constants(t, "internal/cluster/resources/*/*.go", `(?:[aA]nnotation|Label)\w+`)...)
 	want = append(want, constants(t, "internal/plugin/importer/*.go", `Annotation\w+`)...)
 	want = slices.DeleteFunc(want, func(name string) bool { return !strings.HasPrefix(name, "quorate.dev/") })
 	if diff := cmp.Diff(slices.Sorted(maps.Keys(set(want))), slices.Sorted(maps.Keys(set(rows(t, "reference/annotations.md"))))); diff != "" {
