@@ -116,7 +116,7 @@ func form(w *planner) {
 			w.tidyPod(m, v1alpha1.ReasonBootstrapping)
 		case c.SlotHeld(m.Slot):
 		case whyCannotStart(c, m) != "":
-			w.report(reasons.Wait(v1alpha1.ReasonBootstrapping, m.Name+" cannot start: "+whyCannotStart(c, m)))
+			w.report(reasons.Wait(v1alpha1.ReasonBootstrapping, m.Name+" cannot start: "+whyCannotStart(c, m)).Of(m.Name))
 		default:
 			launches = append(launches, launch(c, m))
 		}

@@ -154,7 +154,7 @@ func (w *planner) clientsLoaded(a state.CAState) bool {
 	}
 	if !cert.Exists || cert.Bundle != a.Bundle {
 		w.report(reasons.Note(v1alpha1.ReasonRotatingCA,
-			"the client CA is being rotated: Secret "+cert.Secret+" has not been updated yet"))
+			"the client CA is being rotated: Secret "+cert.Secret+" has not been updated yet").About(cert.Secret))
 		return false
 	}
 	if clientsDone(w.c, a) {
@@ -177,7 +177,7 @@ func (w *planner) clientsLoaded(a state.CAState) bool {
 	w.d.ClientsMustLoad, w.d.ClientsDeadline = load, until
 	w.wakeAfter(until.Sub(c.Now))
 	w.report(reasons.Note(v1alpha1.ReasonRotatingCA,
-		"the client CA is being rotated: clients must reload Secret "+cert.Secret).
+		"the client CA is being rotated: clients must reload Secret "+cert.Secret).About(cert.Secret).
 		Then(fmt.Sprintf("Restart those that read it once, such as kube-apiserver, then set the annotation %s=%s, or "+
 			"wait until %s%s", v1alpha1.AnnotationClientsLoaded, load, until.UTC().Format(time.RFC3339), delayed)))
 	return false

@@ -170,7 +170,7 @@ func (w *planner) remind(name state.CertificateName, cert state.Certificate, a s
 	}
 	w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
 		"the certificate in Secret "+cert.Secret+", or a CA in its chain, expires at "+end.UTC().Format(time.RFC3339)).
-		Then(advice))
+		About(cert.Secret).Then(advice))
 }
 
 // trust publishes the members' CA bundle, and deletes bundles that no Pod mounts anymore. Invariant: a ConfigMap that a

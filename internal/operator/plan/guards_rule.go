@@ -130,7 +130,7 @@ func operationInFlight(w *planner) {
 	for _, m := range w.c.Members {
 		if m.Defragmentation.Running {
 			w.report(reasons.Wait(v1alpha1.ReasonDefragmenting, m.Name+" is being defragmented: other changes are on hold").
-				Blocking(nothing))
+				Of(m.Name).Blocking(nothing))
 		}
 	}
 	if w.c.Etcd.Compaction.Running {

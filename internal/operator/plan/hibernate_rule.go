@@ -22,7 +22,7 @@ func hibernate(w *planner) {
 	case c.Etcd.Listed && c.Learner() != nil:
 		// The rule about learners promotes or removes it, and forbids all other changes meanwhile.
 		w.report(reasons.Wait(v1alpha1.ReasonHibernating,
-			"learner "+c.Learner().Name+" will be promoted or removed before the members stop"))
+			"learner "+c.Learner().Name+" will be promoted or removed before the members stop").Of(c.Learner().Name))
 		return
 	case c.Etcd.Listed && len(c.Leftovers.Pods) > 0:
 		// Its end is waited for by the rule about removals.

@@ -25,11 +25,12 @@ func (w *planner) transferLeadership(leader state.Member, activity, fate string)
 		return m.ID == leader.ID || m.Health != state.Healthy
 	})
 	if len(candidates) == 0 {
-		w.report(reasons.Wait(activity, leader.Name+" is the leader, and no other voter is healthy").Blocking(membership))
+		w.report(reasons.Wait(activity, leader.Name+" is the leader, and no other voter is healthy").
+			Of(leader.Name).Blocking(membership))
 		return
 	}
 	if missing := w.awaitLinks(leader.ID, activity); missing != "" {
-		w.report(reasons.Wait(activity, leader.Name+" must transfer leadership before it is "+fate).
+		w.report(reasons.Wait(activity, leader.Name+" must transfer leadership before it is "+fate).Of(leader.Name).
 			Then("First, " + missing).Blocking(membership))
 		return
 	}

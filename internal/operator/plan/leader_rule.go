@@ -71,7 +71,7 @@ func preferredLeader(w *planner) {
 	}
 	if to.Pod.Terminating || !to.Pod.Ready || to.Retiring() || nodeLeaving(c, to.Pod.Node) {
 		w.report(reasons.Note(v1alpha1.ReasonMovingLeader,
-			name+" cannot become the leader as requested, because it or its node is about to stop"))
+			name+" cannot become the leader as requested, because it or its node is about to stop").Of(name))
 		return
 	}
 	if !w.linkedForNewLeader() {
@@ -86,7 +86,7 @@ func (w *planner) linkedForNewLeader() bool {
 	missing := w.awaitLinks(w.c.Etcd.Leader, v1alpha1.ReasonMovingLeader)
 	if missing != "" {
 		w.report(reasons.Note(v1alpha1.ReasonMovingLeader,
-			"before leadership is transferred from "+w.c.LeaderName()+", "+missing))
+			"before leadership is transferred from "+w.c.LeaderName()+", "+missing).Of(w.c.LeaderName()))
 	}
 	return missing == ""
 }

@@ -100,7 +100,7 @@ func (w *planner) endStrays(r *state.Recovery) {
 		if !p.Terminating {
 			w.ensure(steps.DeleteHelper{Name: p.Name, UID: p.UID})
 		}
-		w.report(reasons.Wait(r.Words().Activity, "Pod "+p.Name+" of the old cluster is stopping"))
+		w.report(reasons.Wait(r.Words().Activity, "Pod "+p.Name+" of the old cluster is stopping").About(p.Name))
 	}
 }
 

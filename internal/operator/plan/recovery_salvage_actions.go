@@ -126,10 +126,12 @@ func (w *planner) awaitSalvage(r *state.Recovery) {
 		waiting = v.Problem().Message
 		do = "If the spec now names a different StorageClass, delete the PVC " + v.Name + ", which will be recreated"
 	case waiting == "":
-		w.report(reasons.Wait(words.Activity, "Pod "+r.Salvage.Pod+" is about to "+words.Fill).Blocking(everything))
+		w.report(reasons.Wait(words.Activity, "Pod "+r.Salvage.Pod+" is about to "+words.Fill).
+			About(r.Salvage.Pod).Blocking(everything))
 		return
 	case r.Kind() == state.KindTakeover && r.Salvage.Uncreated:
-		w.report(reasons.Wait(words.Activity, "Pod "+r.Salvage.Pod+" is about to "+words.Fill).Blocking(everything))
+		w.report(reasons.Wait(words.Activity, "Pod "+r.Salvage.Pod+" is about to "+words.Fill).
+			About(r.Salvage.Pod).Blocking(everything))
 		w.report(reasons.MemberNotStarting.With("Pod " + r.Salvage.Pod + " cannot " + words.Fill + " yet: " + waiting).Do(do))
 		return
 	case v != nil && strings.HasPrefix(waiting, "Unschedulable"):

@@ -29,14 +29,14 @@ func unmetRequests(w *planner) {
 			Then("That is expected after a replacement; otherwise set it to one of " + memberIDs(c)))
 	case lostByRestart(c, *m): // it is replaced once all others are healthy
 	case m.Health == state.Unknown:
-		w.report(reasons.Wait(v1alpha1.ReasonMovingMember, m.Name+" "+m.Reason).
+		w.report(reasons.Wait(v1alpha1.ReasonMovingMember, m.Name+" "+m.Reason).Of(m.Name).
 			Then("It will be replaced as requested once its health is known"))
 	case m.Health == state.Unhealthy && lossOf(c, *m).why == "" && loading(c, *m):
-		w.report(reasons.Wait(v1alpha1.ReasonMovingMember, m.Name+" is starting").
+		w.report(reasons.Wait(v1alpha1.ReasonMovingMember, m.Name+" is starting").Of(m.Name).
 			Then("It will be replaced as requested once it is healthy"))
 	case m.Health == state.Unhealthy && lossOf(c, *m).why == "":
 		// A running member that may be needed is not removed for a problem that may be temporary.
-		w.report(reasons.Wait(v1alpha1.ReasonMovingMember, m.Name+" "+m.Reason).
+		w.report(reasons.Wait(v1alpha1.ReasonMovingMember, m.Name+" "+m.Reason).Of(m.Name).
 			Then(fmt.Sprintf("It will be replaced as requested once it is healthy or has not been ready for %s",
 				requestPatience)))
 	}

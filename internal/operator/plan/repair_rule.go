@@ -42,10 +42,11 @@ func replaceLost(w *planner) {
 			w.reportLost(m, l)
 		case i > 0:
 			w.report(reasons.Wait(v1alpha1.ReasonReplacingMember, fmt.Sprintf("%s will be replaced after %s: %s", m.Name,
-				due[0].Name, l.why)).Blocking(membership))
+				due[0].Name, l.why)).Of(m.Name).Blocking(membership))
 		default:
 			w.remove(m, v1alpha1.ReasonReplacingMember, l.why)
-			w.report(reasons.Wait(v1alpha1.ReasonReplacingMember, m.Name+" is being replaced: "+l.why).Blocking(membership))
+			w.report(reasons.Wait(v1alpha1.ReasonReplacingMember, m.Name+" is being replaced: "+l.why).
+				Of(m.Name).Blocking(membership))
 		}
 	}
 }
@@ -87,7 +88,7 @@ func (w *planner) awaitLoss(m state.Member) {
 		w.report(p.Blocking())
 		return
 	}
-	w.report(reasons.Wait(v1alpha1.ReasonMemberUnhealthy, what).
+	w.report(reasons.Wait(v1alpha1.ReasonMemberUnhealthy, what).Of(m.Name).
 		Then("It is not being replaced because " + l.doubt(w.c, m)))
 }
 

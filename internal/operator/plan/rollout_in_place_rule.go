@@ -51,7 +51,7 @@ func resize(w *planner) {
 	}
 	for _, m := range membersThat(c, isResized) {
 		w.report(reasons.Wait(v1alpha1.ReasonResizing, "the node of "+m.Name+" has not resized its CPU and memory yet ("+
-			state.Truncate(m.Pod.Resize.Pending, maxHeard)+")"))
+			state.Truncate(m.Pod.Resize.Pending, maxHeard)+")").Of(m.Name))
 		if failure := m.Pod.Resize.Failure; failure != "" {
 			w.report(reasons.ResizeFailed.With(failure).Of(m.Name))
 		}
@@ -66,7 +66,7 @@ func resize(w *planner) {
 	for _, other := range c.Voters() {
 		if other.ID != m.ID && (other.Health != state.Healthy || !other.Pod.Ready) {
 			w.report(reasons.Wait(v1alpha1.ReasonResizing,
-				"CPU and memory of "+m.Name+" will be resized once "+other.Name+" is healthy and ready"))
+				"CPU and memory of "+m.Name+" will be resized once "+other.Name+" is healthy and ready").Of(m.Name))
 			return
 		}
 	}

@@ -41,12 +41,12 @@ func (w *planner) mayInterrupt(m state.Member, activity, why string) bool {
 		return false
 	}
 	if missing := w.awaitLinks(m.ID, activity); missing != "" {
-		w.report(reasons.Wait(activity, m.Name+" will be restarted because "+why).Then("First, " + missing))
+		w.report(reasons.Wait(activity, m.Name+" will be restarted because "+why).Of(m.Name).Then("First, " + missing))
 		return false
 	}
 	w.announce = true
 	if voters := len(c.Voters()); voters > 1 && !pdbProtects(c, voters) {
-		w.report(reasons.Wait(activity, m.Name+" will be restarted because "+why).
+		w.report(reasons.Wait(activity, m.Name+" will be restarted because "+why).Of(m.Name).
 			Then("This continues once " + announced(voters)).Blocking(membership))
 		return false
 	}
@@ -69,7 +69,8 @@ func (w *planner) mayStop(m state.Member, kind quorum.Kind, activity, why string
 		return false
 	}
 	wait := func(first string) bool {
-		w.report(reasons.Wait(activity, fmt.Sprintf("%s will be %s because %s", m.Name, fates[kind], why)).Then(first))
+		w.report(reasons.Wait(activity, fmt.Sprintf("%s will be %s because %s", m.Name, fates[kind], why)).
+			Of(m.Name).Then(first))
 		return false
 	}
 	if kind == quorum.Stop {

@@ -40,7 +40,7 @@ func changeMembers(w *planner) {
 	default:
 		w.resumeUnwanted(0) // no removal before there is one more
 	}
-	w.report(reasons.Wait(n.activity, changesLeft(c, m, changing)))
+	w.report(reasons.Wait(n.activity, changesLeft(c, m, changing)).Of(m.Name))
 }
 
 // changesLeft says what is done to the member and why, and which members follow.

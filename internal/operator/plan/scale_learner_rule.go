@@ -25,7 +25,7 @@ func learnerInFlight(w *planner) {
 	}
 	if why := learnerUnwanted(c, *l); why != "" {
 		w.remove(*l, v1alpha1.ReasonScalingDown, why)
-		w.report(reasons.Wait(v1alpha1.ReasonScalingDown, "learner "+l.Name+" is being removed because "+why).
+		w.report(reasons.Wait(v1alpha1.ReasonScalingDown, "learner "+l.Name+" is being removed because "+why).Of(l.Name).
 			Blocking(membership))
 		return
 	}
@@ -97,13 +97,14 @@ func promote(w *planner, l state.Member) {
 	verdict := w.project(quorum.Promote, l.ID)
 	if !verdict.Allowed {
 		w.report(reasons.Wait(v1alpha1.ReasonScalingUp, "learner "+l.Name+" cannot be promoted yet: "+verdict.Reason).
-			Blocking(membership))
+			Of(l.Name).Blocking(membership))
 		return
 	}
 	w.promoting = true
 	if !pdbProtects(c, protectedMajority(verdict.Voters)) {
 		w.report(reasons.Wait(v1alpha1.ReasonScalingUp,
-			"learner "+l.Name+" will be promoted once "+announced(protectedMajority(verdict.Voters))).Blocking(membership))
+			"learner "+l.Name+" will be promoted once "+announced(protectedMajority(verdict.Voters))).
+			Of(l.Name).Blocking(membership))
 		return
 	}
 	w.propose(membership, steps.Promote{Name: l.Name, ID: l.ID, PodUID: l.Pod.UID}, v1alpha1.ReasonScalingUp,
@@ -120,7 +121,7 @@ func learnerPod(w *planner) {
 	switch {
 	case l.Pod == nil && (c.SlotHeld(l.Slot) || whyCannotStart(c, *l) != ""):
 		w.report(reasons.Wait(v1alpha1.ReasonScalingUp, "learner "+l.Name+" cannot start: "+cmp.Or(whyCannotStart(c, *l),
-			"an old Pod with the same name still exists")).Blocking(membership))
+			"an old Pod with the same name still exists")).Of(l.Name).Blocking(membership))
 	case l.Pod == nil:
 		w.propose(creation, steps.StartMembers{Members: []steps.Launch{launch(c, *l)}}, v1alpha1.ReasonScalingUp,
 			"learner "+l.Name+" has no Pod")

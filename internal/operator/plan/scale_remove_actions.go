@@ -16,7 +16,7 @@ import (
 func (w *planner) remove(m state.Member, activity, why string) {
 	c := w.c
 	if verdict := w.project(quorum.Remove, m.ID); !verdict.Allowed {
-		w.report(reasons.Wait(activity, m.Name+" cannot be removed yet: "+verdict.Reason).
+		w.report(reasons.Wait(activity, m.Name+" cannot be removed yet: "+verdict.Reason).Of(m.Name).
 			Then("It must be removed because " + why).Blocking(membership))
 		return
 	}
@@ -26,12 +26,12 @@ func (w *planner) remove(m state.Member, activity, why string) {
 	}
 	if other := terminating(c, m); !m.Learner && m.Pod != nil && other != "" {
 		w.report(reasons.Wait(activity, fmt.Sprintf("%s will be removed once %s is running again, because %s", m.Name,
-			other, why)).Blocking(membership))
+			other, why)).Of(m.Name).Blocking(membership))
 		return
 	}
 	if !m.Learner && m.Health != state.Unhealthy {
 		if missing := w.awaitLinks(m.ID, activity); missing != "" {
-			w.report(reasons.Wait(activity, m.Name+" will be removed because "+why).Then("First, " + missing).
+			w.report(reasons.Wait(activity, m.Name+" will be removed because "+why).Of(m.Name).Then("First, " + missing).
 				Blocking(membership))
 			return
 		}
@@ -39,7 +39,7 @@ func (w *planner) remove(m state.Member, activity, why string) {
 	w.announce = w.announce || !m.Learner && m.Pod != nil && w.forbidden&membership == 0
 	if w.announce {
 		if all := w.minAvailable(); !pdbProtects(c, all) {
-			w.report(reasons.Wait(activity, m.Name+" will be removed because "+why).
+			w.report(reasons.Wait(activity, m.Name+" will be removed because "+why).Of(m.Name).
 				Then("This continues once " + announced(all)).
 				Blocking(membership))
 			return
@@ -59,7 +59,7 @@ func (w *planner) remove(m state.Member, activity, why string) {
 			w.propose(membership, record, activity, why)
 			return
 		}
-		w.report(reasons.Wait(activity, m.Name+" will be removed because "+why).
+		w.report(reasons.Wait(activity, m.Name+" will be removed because "+why).Of(m.Name).
 			Then(fmt.Sprintf("This continues once the leader's connection to it times out, in at most %s",
 				m.PeerStuck.Round(time.Second))).Blocking(membership))
 		return

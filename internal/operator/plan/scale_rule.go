@@ -30,7 +30,7 @@ func addBeforeRelocation(w *planner) {
 		m, n := relocating[0], needOf(c, relocating[0])
 		if left := podMayFollowIn(c, m); left > 0 {
 			w.wakeAfter(left)
-			w.report(reasons.Wait(n.activity, m.Name+" will be replaced in a few seconds because "+n.why))
+			w.report(reasons.Wait(n.activity, m.Name+" will be replaced in a few seconds because "+n.why).Of(m.Name))
 			return
 		}
 		w.addLearner(slotInPlaceOf(c, m), n.activity,

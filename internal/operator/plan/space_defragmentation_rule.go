@@ -70,7 +70,7 @@ func (w *planner) copies() {
 		if left := m.Copies().Left; left > 0 && !w.c.DataDiffers() {
 			w.report(reasons.Note(v1alpha1.ReasonDefragmenting,
 				"up to "+state.FormatBytes(left)+" of the volume of "+m.Name+" is used by files left over from a defragmentation").
-				Then("To move the member to a new volume, run " + askCommand(w.c, m)))
+				Of(m.Name).Then("To move the member to a new volume, run " + askCommand(w.c, m)))
 		}
 	}
 }
@@ -84,10 +84,10 @@ func (w *planner) defragmentNext(fragmented []state.Member) {
 			w.wakeAfter(operationRetry - w.c.Now.Sub(m.Defragmentation.Ended))
 			w.report(reasons.Note(v1alpha1.ReasonDefragmenting, fmt.Sprintf("the defragmentation of %s failed (%s) and will "+
 				"be retried at %s", m.Name, state.Truncate(m.Defragmentation.Err, maxHeard),
-				m.Defragmentation.Ended.Add(operationRetry).UTC().Format(time.RFC3339))))
+				m.Defragmentation.Ended.Add(operationRetry).UTC().Format(time.RFC3339))).Of(m.Name))
 		case room(m) < 0:
 			w.report(reasons.Note(v1alpha1.ReasonDefragmenting,
-				m.Name+" cannot be defragmented because its volume has no space for a copy of the data").
+				m.Name+" cannot be defragmented because its volume has no space for a copy of the data").Of(m.Name).
 				Then("To make room, " + largerVolumes(w.c)))
 		default:
 			ready = append(ready, m)
@@ -99,7 +99,7 @@ func (w *planner) defragmentNext(fragmented []state.Member) {
 	m := w.lastLeader(ready)
 	if staysWithLeader(w.c, m) {
 		w.report(reasons.Note(v1alpha1.ReasonDefragmenting,
-			m.Name+" is the leader and will be defragmented once another voter is on a node that is not cordoned"))
+			m.Name+" is the leader and will be defragmented once another voter is on a node that is not cordoned").Of(m.Name))
 		return
 	}
 	w.defragment(m, v1alpha1.ReasonDefragmenting, "much of its database file is unused")

@@ -12,7 +12,7 @@ import (
 // whose member list would become outdated.
 func (w *planner) updatePeerURL(m state.Member, activity, why string) {
 	if first := beforePeerURL(w.c, m); first != "" {
-		w.report(reasons.Wait(activity, m.Name+" will be restarted because "+why).Then("First, " + first))
+		w.report(reasons.Wait(activity, m.Name+" will be restarted because "+why).Of(m.Name).Then("First, " + first))
 		return
 	}
 	if w.mayInterrupt(m, activity, why) {
