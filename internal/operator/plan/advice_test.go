@@ -46,12 +46,14 @@ func (a advices) run(t *testing.T) {
 	for name, row := range a {
 		t.Run(name, func(t *testing.T) {
 			c := row.cluster.Build()
-			text := everythingTold(plan.Next(c))
+			d := plan.Next(c)
+			text, problems := everythingTold(d), d.Problems
 			for _, m := range c.Members {
-				if t := c.Problem(m); t != nil {
-					text += "\n" + t.Action
+				if p := c.Problem(m); p != nil {
+					text, problems = text+"\n"+p.Action, append(problems, *p)
 				}
 			}
+			checkWording(t, problems)
 			for _, words := range row.says {
 				if !strings.Contains(text, words) {
 					t.Errorf("the messages lack %q:\n%s", words, text)

@@ -1,6 +1,7 @@
 package plan_test
 
 import (
+	"fmt"
 	"os"
 	"runtime/debug"
 	"testing"
@@ -8,5 +9,12 @@ import (
 
 func TestMain(m *testing.M) {
 	debug.SetGCPercent(800) // the property tests allocate much and keep little, so the collector would run constantly
-	os.Exit(m.Run())
+	code := m.Run()
+	if *update && code == 0 { // a rule that fails its table must not change the golden files
+		if err := writeWordings(); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			code = 1
+		}
+	}
+	os.Exit(code)
 }

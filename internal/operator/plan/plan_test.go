@@ -10,7 +10,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -24,8 +23,7 @@ type scenario struct {
 	cluster *statetest.Builder
 	// step that is done now; nil when none may be.
 	step steps.Step
-	// blocked are the blockers in order, each as "Reason" or "Reason: part | part". The parts are what the message must
-	// contain, in order: names, figures, fields and commands. Use wording only if nothing else tells two apart.
+	// blocked are the blockers in order, each as an expectation, such as "StartingMember: demo-1 | CrashLoopBackOff".
 	blocked []string
 	// pending are the notes, in the same format.
 	pending []string
@@ -52,12 +50,13 @@ func (s scenarios) run(t *testing.T) {
 			if diff := cmp.Diff(row.step, begun(d.Step)); diff != "" {
 				t.Errorf("step (-want +got):\n%s", diff)
 			}
-			if why := blockedDiffer(row.blocked, d.Problems.Blockers()); why != "" {
+			if why := problemsDiffer(row.blocked, d.Problems.Blockers()); why != "" {
 				t.Errorf("blocked: %s\nwant %q\ngot  %q", why, row.blocked, heard(d.Problems.Blockers()))
 			}
-			if why := blockedDiffer(row.pending, d.Problems.Notes()); why != "" {
+			if why := problemsDiffer(row.pending, d.Problems.Notes()); why != "" {
 				t.Errorf("pending: %s\nwant %q\ngot  %q", why, row.pending, heard(d.Problems.Notes()))
 			}
+			checkWording(t, d.Problems)
 			if row.mustLoad != d.ClientsMustLoad {
 				t.Errorf("clients must load %q, want %q", d.ClientsMustLoad, row.mustLoad)
 			}
@@ -90,37 +89,6 @@ func begun(s steps.Step) steps.Step {
 		return r.Record
 	}
 	return s
-}
-
-func heard(things reasons.Problems) []string {
-	var list []string
-	for _, b := range things {
-		list = append(list, b.Reason+": "+b.Text())
-	}
-	return list
-}
-
-func blockedDiffer(want []string, got reasons.Problems) string {
-	if len(want) != len(got) {
-		return fmt.Sprintf("%d entries, want %d", len(got), len(want))
-	}
-	for i, w := range want {
-		reason, parts, _ := strings.Cut(w, ": ")
-		if got[i].Reason != reason || !containsInOrder(got[i].Text(), strings.Split(parts, " | ")) {
-			return fmt.Sprintf("entry %d differs", i+1)
-		}
-	}
-	return ""
-}
-
-func containsInOrder(text string, parts []string) bool {
-	for _, part := range parts {
-		var found bool
-		if _, text, found = strings.Cut(text, part); !found {
-			return false
-		}
-	}
-	return true
 }
 
 // ensureLike finds the decision's ensure of the same kind.

@@ -179,7 +179,7 @@ func TestEnableTLS_NoWayBack(t *testing.T) {
 	c := changing(statetest.Formed(3), plainText, plainText, withCertificates)
 	c.Object.Spec.TLS, c.TLS = &v1alpha1.TLSSpec{Mode: new(v1alpha1.TLSDisabled)}, nil
 	d := plan.Next(c)
-	if why := blockedDiffer([]string{"InvalidSpec: tls.mode"}, d.Problems.Blockers()); why != "" || d.Step != nil {
+	if why := problemsDiffer([]string{"InvalidSpec: tls.mode"}, d.Problems.Blockers()); why != "" || d.Step != nil {
 		t.Errorf("the step is %v, and %s", d.Step, why)
 	}
 }
