@@ -13,12 +13,16 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// Fragments of the advice that users get.
+// Advice that can lose data, and the warnings against that. The tests spell it out, so that no update of the golden files
+// can accept it in the wrong place.
 const (
-	restartAll  = "delete all member Pods"
-	save        = "etcdctl snapshot save"
-	podDeletion = "delete the Pod"
-	replace     = v1alpha1.AnnotationReplaceMember + "="
+	restartAll   = "delete all member Pods"
+	save         = "etcdctl snapshot save"
+	podDeletion  = "delete the Pod"
+	keepPods     = "do not delete the Pods first"
+	keepAll      = "do not delete anything"
+	raiseStorage = "raise storage"
+	replace      = v1alpha1.AnnotationReplaceMember + "="
 )
 
 // everythingTold joins all user-facing messages of a decision.
@@ -94,13 +98,13 @@ func TestAdvice_RestartAllMembers(t *testing.T) {
 		}
 	}
 	inPods := func(b *statetest.Builder) advice {
-		return advice{b, []string{save, "do not delete the Pods first"}, []string{restartAll}}
+		return advice{b, []string{save, keepPods}, []string{restartAll}}
 	}
-	waits := func(b *statetest.Builder, why string) advice {
-		return advice{b, []string{"wait until all members can restart together, which gives them a new CA: " + why}, []string{restartAll}}
+	waits := func(b *statetest.Builder, data ...string) advice {
+		return advice{b, data, []string{restartAll}}
 	}
 	advices{
-		"all members can start again":         {formed(3)().With(distrust), []string{restartAll + " at once"}, nil},
+		"all members can start again":         {formed(3)().With(distrust), []string{restartAll}, nil},
 		"a PVC is being deleted":              inPods(lost(func(m *state.Member) { m.Volume.Terminating = true })),
 		"a PVC is gone":                       inPods(lost(func(m *state.Member) { m.Volume = nil })),
 		"a PersistentVolume is gone":          inPods(lost(disk(state.PV{Gone: true}))),
@@ -112,18 +116,14 @@ func TestAdvice_RestartAllMembers(t *testing.T) {
 			p := *c.Members[1].Pod
 			c.Leftovers.Pods = append(c.Leftovers.Pods, p)
 		}).NoPod(1).NoVolume(1).Unlisted()),
-		"a node is not ready": waits(formed(3)().With(distrust).With(nodeOf(1, state.Node{})), "demo-1 runs on node node-1"),
-		"a node is cordoned": waits(formed(3)().With(distrust).With(nodeOf(1, state.Node{Ready: true, Unschedulable: true})),
-			"node node-1 of demo-1 is cordoned"),
+		"a node is not ready": waits(formed(3)().With(distrust).With(nodeOf(1, state.Node{})), "demo-1", "node-1"),
+		"a node is cordoned":  waits(formed(3)().With(distrust).With(nodeOf(1, state.Node{Ready: true, Unschedulable: true})), "demo-1", "node-1"),
 		"a node is out of service, so its Pods terminate": {
 			formed(3)().With(distrust).With(nodeOf(1, state.Node{OutOfService: true})), []string{restartAll}, nil,
 		},
-		"a PVC cannot be read": waits(formed(3)().With(distrust).With(pvc("no version")), "an object that demo-1 needs"),
-		"a PVC is bound to another volume": waits(lost(func(m *state.Member) { m.Volume.PersistentVolume = "pv-x" }),
-			"the PVC demo-1-"),
-		"no node that the spec admits can have the volume": waits(
-			lost(disk(state.PV{Excluded: true, Hosts: []string{"node-1"}})),
-			"demo-1 would not start again: its volume cannot be attached"),
+		"a PVC cannot be read":                             waits(formed(3)().With(distrust).With(pvc("no version")), "demo-1"),
+		"a PVC is bound to another volume":                 waits(lost(func(m *state.Member) { m.Volume.PersistentVolume = "pv-x" }), "demo-1-"),
+		"no node that the spec admits can have the volume": waits(lost(disk(state.PV{Excluded: true, Hosts: []string{"node-1"}})), "demo-1"),
 	}.run(t)
 }
 
@@ -131,35 +131,36 @@ func TestAdvice_LostRecords(t *testing.T) {
 	unreadable := func(c *state.Cluster) {
 		c.Leftovers.Foreign = []state.ForeignObject{{Kind: "ConfigMap", Name: "demo-latch", Problem: "size is missing; restore it"}}
 	}
+	const recreated = "it is recreated"
 	deletes := []string{"delete those", "delete the latch", "delete the volumes", "delete the PVC", "or delete"}
 	loss := lossOf(t, lostQuorum())
 	advices{
 		"an unreadable latch can be recreated from the volumes": {
 			statetest.Formed(3).LatchLost().With(unreadable),
-			[]string{"do not delete anything, because data could be lost", "only the ConfigMap demo-latch can be deleted: it is recreated from the metadata of demo-0-"},
+			[]string{keepAll, "demo-latch", recreated, "demo-0-"},
 			deletes,
 		},
 		"an unreadable latch without volumes must not be deleted": {
-			statetest.Fresh().With(unreadable), []string{"do not delete anything, because data could be lost"}, append([]string{"it is recreated"}, deletes...),
+			statetest.Fresh().With(unreadable), []string{keepAll}, append([]string{recreated}, deletes...),
 		},
 		"an unreadable latch must not be deleted during a recovery": {
-			lostQuorum().Recover(loss).LatchLost().With(unreadable), []string{"do not delete anything, because data could be lost"}, append([]string{"it is recreated"}, deletes...),
+			lostQuorum().Recover(loss).LatchLost().With(unreadable), []string{keepAll}, append([]string{recreated}, deletes...),
 		},
 		"PVCs may only have lost their label": {
 			statetest.Fresh().LeftoverPod(0),
-			[]string{"lost the label quorate.dev/cluster=demo, restore it", save, "then delete and recreate the EtcdCluster"}, deletes,
+			[]string{"quorate.dev/cluster=demo", save}, deletes,
 		},
 		"data of another bootstrap is set aside": {
 			statetest.Formed(3).LatchLost().Member(1, func(m *state.Member) { m.Volume.Token = "token-2" }),
-			[]string{"Restore the ConfigMap demo-latch", "remove the label quorate.dev/cluster from"}, deletes,
+			[]string{"demo-latch", "quorate.dev/cluster"}, deletes,
 		},
 		"the volumes of a cluster that is now ephemeral are kept": {
 			statetest.Formed(3).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.Ephemeral = &v1alpha1.EphemeralStorage{} }),
-			[]string{"Recreate it without storage.ephemeral", "which keeps their data"}, deletes,
+			[]string{"storage.ephemeral"}, deletes,
 		},
 		"a cluster is created again without TLS": {
 			formed(3)().Spec(func(s *v1alpha1.EtcdClusterSpec) { s.TLS.Mode = new(v1alpha1.TLSDisabled) }),
-			[]string{"Set another tls.mode", "tls.plainClients"}, deletes,
+			[]string{"tls.mode", "tls.plainClients"}, deletes,
 		},
 	}.run(t)
 }
@@ -183,18 +184,18 @@ func TestAdvice_EphemeralPods(t *testing.T) {
 	}
 	empty := lossOf(t, statetest.Ephemeral(3).Lose(0, 1, 2))
 	advices{
-		"a member that keeps crashing may recover":       {left(crashing(4 * time.Minute)), []string{"may start serving soon"}, []string{podDeletion}},
-		"a member has been crashing for too long":        {left(crashing(6 * time.Minute)), []string{save, "then " + podDeletion}, nil},
-		"a member that was just killed may recover":      {left(killed(2 * time.Second)), []string{"may start serving soon"}, []string{podDeletion}},
-		"a killed member that stays down is saved first": {left(killed(time.Minute)), []string{save, "then " + podDeletion}, nil},
+		"a member that keeps crashing may recover":       {left(crashing(4 * time.Minute)), nil, []string{podDeletion}},
+		"a member has been crashing for too long":        {left(crashing(6 * time.Minute)), []string{save, podDeletion}, nil},
+		"a member that was just killed may recover":      {left(killed(2 * time.Second)), nil, []string{podDeletion}},
+		"a killed member that stays down is saved first": {left(killed(time.Minute)), []string{save, podDeletion}, nil},
 		"a member on a NotReady node may return with the node": {
-			left(func(p *state.Pod) { p.Node = "node-0" }).With(nodeOf(0, state.Node{})), []string{"Wait until it is serving again on node node-0"},
+			left(func(p *state.Pod) { p.Node = "node-0" }).With(nodeOf(0, state.Node{})), []string{"node-0"},
 			[]string{podDeletion},
 		},
 		"an empty restart waits for a member that may recover": {
-			left(killed(2 * time.Second)).Recover(empty), []string{"may still start"}, []string{podDeletion},
+			left(killed(2 * time.Second)).Recover(empty), nil, []string{podDeletion},
 		},
-		"an empty restart waits until the data is saved": {left(killed(time.Minute)).Recover(empty), []string{save, "then " + podDeletion}, nil},
+		"an empty restart waits until the data is saved": {left(killed(time.Minute)).Recover(empty), []string{save, podDeletion}, nil},
 	}.run(t)
 }
 
@@ -207,39 +208,39 @@ func TestAdvice_Actionable(t *testing.T) {
 	differs := func(m *state.Member) { m.Pod.LastExit.Message = state.DiffersFromPeers }
 	advices{
 		"volumes that grew automatically need a size above their current one": {
-			full("12Gi").Spec(sizeOf("8Gi")), []string{"raise storage.size to more than 12Gi"}, nil,
+			full("12Gi").Spec(sizeOf("8Gi")), []string{raiseStorage, "storage.size", "12Gi"}, nil,
 		},
 		"no volume gives a quota above 8Gi": {
-			full("32Gi"), []string{"set etcd.quotaBackendBytes to more than 8Gi"}, []string{"raise storage"},
+			full("32Gi"), []string{"etcd.quotaBackendBytes", "8Gi"}, []string{raiseStorage},
 		},
 		"no advice to taint a node that is already tainted": {
-			statetest.Formed(3).Terminate(1).With(nodeOf(1, state.Node{OutOfService: true})), []string{"which is out of service"},
+			statetest.Formed(3).Terminate(1).With(nodeOf(1, state.Node{OutOfService: true})), nil,
 			[]string{"taint it"},
 		},
 		"manual repair of a hibernated cluster": {
 			statetest.Formed(3).Spec(hibernated).Spec(manual).Member(1, terminating),
-			[]string{"Remove spec.hibernated and, to replace the member, run ", replace}, []string{"until the member is replaced"},
+			[]string{"spec.hibernated", replace}, []string{"until the member is replaced"},
 		},
 		"with manual repair, a rebound volume is replaced by command": {
 			statetest.Formed(3).NoPod(1).Member(1, elsewhere).Spec(repairedManually),
-			[]string{"To replace it, run ", replace + metadata.FormatID(statetest.Formed(3).ID(1))}, nil,
+			[]string{replace + metadata.FormatID(statetest.Formed(3).ID(1))}, nil,
 		},
 		"no advice to replace an unhealthy single member": {
 			statetest.Formed(1).Replicas(1).NoPod(0).Member(0, elsewhere), nil, []string{replace},
 		},
 		"with a quorum, the member whose data differs can be deleted": {
-			statetest.Formed(3).Crash(1).Member(1, differs), []string{"delete the PVC and the Pod of the member whose data is wrong"}, nil,
+			statetest.Formed(3).Crash(1).Member(1, differs), []string{"delete the PVC"}, nil,
 		},
 		"without a quorum, differing data must not be deleted yet": {
 			statetest.Formed(3).Crash(1, 2).Member(1, differs).Unlisted(),
-			[]string{"before you delete anything: the member that runs may be the wrong one"},
+			[]string{"before you delete anything"},
 			[]string{"is replaced then"},
 		},
 		"during a CORRUPT alarm, lost members must be removed by hand": {
 			statetest.Formed(3).NoPod(2).NoVolume(2).With(func(c *state.Cluster) {
 				c.Etcd.Alarms = []state.Alarm{{Type: "CORRUPT", Member: "demo-1"}}
 			}),
-			[]string{"First remove the members whose data is lost (etcdctl member remove): demo-2"}, []string{replace},
+			[]string{"etcdctl member remove", "demo-2"}, []string{replace},
 		},
 		"corruption without a majority of hashes is resolved with etcdctl": {
 			statetest.Formed(3).With(func(c *state.Cluster) { c.Etcd.Alarms = []state.Alarm{{Type: "CORRUPT", Member: "demo-1"}} }),
@@ -272,7 +273,7 @@ func TestAdvice_VolumeNotMounted(t *testing.T) {
 		"with a quorum, there is no link to that runbook":             {long(), nil, []string{"#lost-local-disks"}},
 		"no link if the operator only lacks the member list":          {long().Unlisted(), nil, []string{"#lost-local-disks"}},
 		"a node that is down does not point to the events":            {long().With(nodeOf(1, state.Node{})), nil, []string{events}},
-		"a former member may hold the only disk of a node":            {joining(none), []string{former + " (the other members have all their data): demo-5-"}, nil},
+		"a former member may hold the only disk of a node":            {joining(none), []string{former, "demo-5-"}, nil},
 		"a former member's data is kept until all others are healthy": {joining(none).Crash(0), nil, []string{former}},
 		"a former member's data is kept during a CORRUPT alarm": {
 			joining(none).With(func(c *state.Cluster) { c.Etcd.Alarms = []state.Alarm{{Type: "CORRUPT"}} }), nil, []string{former},
@@ -303,7 +304,7 @@ func TestAdvice_NeverLosesData(t *testing.T) {
 		if strings.Contains(text, restartAll) && (c.Ephemeral() || slices.ContainsFunc(c.Members, onlyInItsPod)) {
 			t.Errorf("seed %d (%s): the advice deletes Pods that hold the only copy of data:\n%s", seed, story, text)
 		}
-		if c.Ephemeral() && strings.Contains(text, "raise storage") {
+		if c.Ephemeral() && strings.Contains(text, raiseStorage) {
 			t.Errorf("seed %d (%s): the advice is to raise storage, but there is no volume:\n%s", seed, story, text)
 		}
 	}

@@ -22,24 +22,23 @@ func TestCARotation_WaitsForEtcdUsers(t *testing.T) {
 	for i := range many {
 		many[i] = written("web/"+string(rune('a'+i)), "former", 0)
 	}
-	const waits = "RotatingCA: the client CA is being rotated: the Secrets of these EtcdUsers have not been updated yet: "
 	scenarios{
 		"even if the user confirms that clients have reloaded": {
 			cluster: introduced(client).With(loaded(current)).With(users(behind)), wake: 5 * time.Second,
-			pending: []string{waits + "web/dns"},
+			pending: []string{"RotatingCA: client | web/dns"},
 		},
 		"even if the clients' grace period is over": {
 			cluster: introduced(client).Later(24 * time.Hour).With(users(behind, written("web/b", current, 0))),
-			pending: []string{waits + "web/dns"},
+			pending: []string{"RotatingCA: client | web/dns"},
 		},
 		"a long list of users is abbreviated": {
 			cluster: introduced(client).With(users(many...)),
-			pending: []string{waits + "web/a, web/b, web/c and 4 more"},
+			pending: []string{"RotatingCA: client | web/a | web/b | web/c | 4"},
 		},
 		"the grace period counts from the last update": {
 			cluster: introduced(client).Later(24 * time.Hour).With(users(written("web/dns", current, time.Hour))),
 			wake:    time.Hour, mustLoad: current,
-			pending: []string{"RotatingCA: 2026-11-22T13:00:00Z | EtcdUser"},
+			pending: []string{"RotatingCA about demo-client-tls: 2026-11-22T13:00:00Z | EtcdUser"},
 		},
 		"not for a user that was created since": {
 			cluster: introduced(client).Later(24 * time.Hour).With(users(state.User{

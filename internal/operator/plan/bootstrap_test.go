@@ -26,7 +26,6 @@ func latchOf(b *statetest.Builder, size int, formed bool) steps.Step {
 
 func TestLatch(t *testing.T) {
 	version := func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To("3.5.35") }
-	const resumedHint = "Resuming: the bootstrap ConfigMap is missing"
 	scenarios{
 		"a new cluster gets its latch before anything else": {
 			cluster: statetest.Fresh(), step: steps.CreateLatch{Size: 3, Version: statetest.Version},
@@ -53,7 +52,7 @@ func TestLatch(t *testing.T) {
 		},
 		"a cluster that has served but left no trace requires user action": {
 			cluster: statetest.Fresh().With(func(c *state.Cluster) { c.Object.Status.Endpoints = []string{"https://demo-0:2379"} }),
-			blocked: []string{"Resuming: ConfigMap | demo-latch"},
+			blocked: []string{"Resuming with action: ConfigMap | demo-latch"},
 		},
 		"no Service is deleted while the latch is lost": {
 			cluster: statetest.Formed(3).LatchLost(), step: latchOf(statetest.Fresh(), 3, true),
@@ -61,77 +60,80 @@ func TestLatch(t *testing.T) {
 		},
 		"the operator does not choose between data of two bootstraps": {
 			cluster: statetest.Formed(3).LatchLost().Member(1, func(m *state.Member) { m.Volume.Token = "token-2" }),
-			blocked: []string{"WrongClusterID: demo-0-459d40b101f9d5c9, demo-2-33dd4db283440442 | demo-1-30f2dc217cfdb1fb | ConfigMap | demo-latch"},
+			blocked: []string{"WrongClusterID with action: demo-0-459d40b101f9d5c9, demo-2-33dd4db283440442 | demo-1-30f2dc217cfdb1fb | ConfigMap | demo-latch"},
 		},
 		"an unretired volume that fits no member is never bootstrapped over": {
-			cluster: statetest.Fresh().LeftoverVolume(0, false), blocked: []string{resumedHint},
+			cluster: statetest.Fresh().LeftoverVolume(0, false), blocked: []string{"Resuming with action: ConfigMap"},
 		},
 		"a Pod that runs without its PVC is never bootstrapped over": {
-			cluster: statetest.Fresh().LeftoverPod(0), blocked: []string{resumedHint},
+			cluster: statetest.Fresh().LeftoverPod(0), blocked: []string{"Resuming with action: ConfigMap"},
 		},
 	}.run(t)
 }
 
 func TestBootstrap(t *testing.T) {
-	const waiting = "Bootstrapping: the members are starting for the first time: "
 	started := func() *statetest.Builder { return statetest.Bootstrap(3).Launch(0, 1, 2) }
 	again3 := func(slot int) steps.Launch { return again(launchOf(3, slot)) }
 	scenarios{
 		"starts all members at once, each with the whole list": {
 			cluster: statetest.Bootstrap(3), step: start(launchOf(3, 0), launchOf(3, 1), launchOf(3, 2)),
-			blocked: []string{waiting + "demo-0 has no Pod (demo-1, demo-2 too)"},
+			blocked: []string{"Bootstrapping: demo-0 | demo-1, demo-2"},
 			ensures: []steps.Step{budget(2)},
 		},
 		"starts a single member, without a PDB": {
 			cluster: statetest.Bootstrap(1), step: start(launchOf(1, 0)), ensures: []steps.Step{budget(0)},
-			blocked: []string{"Bootstrapping: the members are starting for the first time: demo-0 has no Pod"},
+			blocked: []string{"Bootstrapping: demo-0"},
 		},
 		"keeps the size of the latch, whatever spec.replicas says by now": {
 			cluster: statetest.Bootstrap(3).Replicas(5), step: start(launchOf(3, 0), launchOf(3, 1), launchOf(3, 2)),
-			blocked: []string{waiting}, ensures: []steps.Step{budget(2)},
+			blocked: []string{"Bootstrapping"}, ensures: []steps.Step{budget(2)},
 		},
 		"waits for the Service that the members find one another by": {
 			cluster: statetest.Bootstrap(3).With(func(c *state.Cluster) { c.PeerService = nil }),
-			blocked: []string{"Bootstrapping: the peer Service does not exist yet"},
+			blocked: []string{"Bootstrapping"},
 			ensures: []steps.Step{steps.ApplyServices{}},
 		},
 		"listens on IPv6 where that is the Service's first family": {
 			cluster: started().NoPod(1).With(func(c *state.Cluster) { c.PeerService.IPv6 = true }),
-			step:    start(onIPv6(again3(1))), blocked: []string{waiting},
+			step:    start(onIPv6(again3(1))), blocked: []string{"Bootstrapping"},
 		},
 		"creates no client Services yet": {
-			cluster: started().Run(0, 1, 2).Serving(), ensures: []steps.Step{steps.ApplyServices{}}, blocked: []string{waiting},
+			cluster: started().Run(0, 1, 2).Serving(), ensures: []steps.Step{steps.ApplyServices{}},
+			blocked: []string{"Bootstrapping"},
 		},
 		"seals each member that is listed as started": {
-			cluster: started().Run(0, 1).Serving(), blocked: []string{waiting}, absent: []steps.Step{steps.FormLatch{}},
+			cluster: started().Run(0, 1).Serving(), blocked: []string{"Bootstrapping"}, absent: []steps.Step{steps.FormLatch{}},
 			ensures: []steps.Step{sealOf(started(), 3, 0), sealOf(started(), 3, 1)},
 		},
 		"does not seal a member that runs but is not listed as started": {
-			cluster: started().Run(0, 1, 2), blocked: []string{waiting}, absent: []steps.Step{steps.Seal{}, steps.FormLatch{}},
+			cluster: started().Run(0, 1, 2), blocked: []string{"Bootstrapping"},
+			absent: []steps.Step{steps.Seal{}, steps.FormLatch{}},
 		},
 		"is not formed by members that are not sealed": {
-			cluster: started().Run(0, 1, 2).Serving().Seal(0), blocked: []string{waiting}, absent: []steps.Step{steps.FormLatch{}},
+			cluster: started().Run(0, 1, 2).Serving().Seal(0), blocked: []string{"Bootstrapping"},
+			absent: []steps.Step{steps.FormLatch{}},
 		},
 		"is not formed by sealed members that do not serve": {
-			cluster: started().Run(0, 1, 2).Serving().Seal(0, 1, 2).NotServing(), blocked: []string{waiting},
+			cluster: started().Run(0, 1, 2).Serving().Seal(0, 1, 2).NotServing(), blocked: []string{"Bootstrapping"},
 			absent: []steps.Step{steps.FormLatch{}},
 		},
 		"is formed by a sealed majority that serves": {
 			cluster: started().Run(0, 1).Serving().Seal(0, 1), ensures: []steps.Step{steps.FormLatch{}},
-			blocked: []string{waiting + "demo-2"},
+			blocked: []string{"Bootstrapping: demo-2"},
 		},
 		"records the version when the spec changes it": {
 			cluster: started().Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To("3.6.14") }).Run(0, 1, 2),
-			ensures: []steps.Step{steps.RecordVersion{Version: "3.6.14"}}, blocked: []string{waiting},
+			ensures: []steps.Step{steps.RecordVersion{Version: "3.6.14"}}, blocked: []string{"Bootstrapping"},
 		},
 		"a member whose Pod is gone is started again with the list, because it never ran": {
-			cluster: started().NoPod(1), step: start(again3(1)), blocked: []string{waiting},
+			cluster: started().NoPod(1), step: start(again3(1)), blocked: []string{"Bootstrapping"},
 		},
 		"a member that ran is started again sealed": {
-			cluster: started().Run(0, 1, 2).Serving().Seal(1).NoPod(1), step: start(resumed(3, 1)), blocked: []string{waiting},
+			cluster: started().Run(0, 1, 2).Serving().Seal(1).NoPod(1), step: start(resumed(3, 1)),
+			blocked: []string{"Bootstrapping"},
 		},
 		"a Pod that cannot start is recreated from a newer spec": {
-			cluster: started().Crash(0, 1, 2).Outdate(0, 1, 2), blocked: []string{waiting}, step: steps.DeletePod{
+			cluster: started().Crash(0, 1, 2).Outdate(0, 1, 2), blocked: []string{"Bootstrapping"}, step: steps.DeletePod{
 				Name: "demo-0", UID: podUID(0), Why: "it is not running, and the spec has changed",
 			},
 		},
@@ -156,7 +158,6 @@ func waitsFor(class string) func(*state.Member) {
 }
 
 func TestFailedBootstrap(t *testing.T) {
-	const waiting = "Bootstrapping: the members are starting for the first time: "
 	restart := steps.RestartBootstrap{Generation: 2, Size: 3, Version: statetest.Version}
 	started := func() *statetest.Builder { return statetest.Bootstrap(3).Launch(0, 1, 2) }
 	next := func(b *statetest.Builder) *statetest.Builder {
@@ -165,11 +166,11 @@ func TestFailedBootstrap(t *testing.T) {
 	scenarios{
 		"continues with a majority if one volume is lost, and never starts that member empty": {
 			cluster: started().NoPod(1).NoVolume(1),
-			blocked: []string{"Bootstrapping: demo-1 cannot start: its data is lost", waiting},
+			blocked: []string{"Bootstrapping of demo-1", "Bootstrapping"},
 		},
 		"waits for a volume that is being deleted, and does not start on it": {
 			cluster: started().NoPod(1).Member(1, func(m *state.Member) { m.Volume.Terminating = true }),
-			blocked: []string{"Bootstrapping: demo-1 cannot start: its PVC demo-1-", waiting},
+			blocked: []string{"Bootstrapping of demo-1: demo-1-", "Bootstrapping"},
 		},
 		"starts again under a new identity when a majority of the volumes is lost": {
 			cluster: started().NoPod(0, 1).NoVolume(0, 1), step: restart,
@@ -185,16 +186,16 @@ func TestFailedBootstrap(t *testing.T) {
 		},
 		"continues with existing volumes of another class, whose members are relocated later": {
 			cluster: started().Spec(class("fast")).Member(0, relabelled("slow")).Member(1, waitsFor("slow")),
-			blocked: []string{waiting},
+			blocked: []string{"Bootstrapping"},
 		},
 		"keeps waiting for volumes of the class in the spec": {
 			cluster: started().Spec(class("fast")).Member(0, waitsFor("fast")).Member(1, waitsFor("fast")),
-			blocked: []string{waiting + "demo-0 is not running: no volume was provisioned for PVC demo-0-459d40b101f9d5c9"},
+			blocked: []string{"Bootstrapping: demo-0 | demo-0-459d40b101f9d5c9"},
 		},
 		"continues if a majority is left, and reports the problems of the others": {
 			cluster: started().Run(0, 1, 2).Serving().Seal(0, 1).NotServing().Wipe(1),
 			ensures: []steps.Step{sealOf(started(), 3, 2)},
-			blocked: []string{waiting + "demo-1 refuses to start because its volume was wiped; demo-2 has just started"},
+			blocked: []string{"Bootstrapping: demo-1 | demo-2"},
 		},
 		"starts again with the current spec.replicas": {
 			cluster: started().NoPod(0, 1).NoVolume(0, 1).Replicas(5), step: steps.RestartBootstrap{
@@ -210,7 +211,7 @@ func TestFailedBootstrap(t *testing.T) {
 			cluster: statetest.Bootstrap(3).MakeEphemeral().Launch(0, 1, 2).NoPod(1, 2), step: restart,
 		},
 		"an ephemeral member that was never launched is launched, though others run": {
-			cluster: statetest.Bootstrap(3).MakeEphemeral().Launch(0, 1).Run(0, 1), blocked: []string{waiting},
+			cluster: statetest.Bootstrap(3).MakeEphemeral().Launch(0, 1).Run(0, 1), blocked: []string{"Bootstrapping"},
 			step: start(ephemeral(launchOf(3, 2))),
 		},
 		"is not abandoned just as it forms": {
@@ -218,24 +219,24 @@ func TestFailedBootstrap(t *testing.T) {
 				Member(0, func(m *state.Member) { m.Volume.Terminating = true }).
 				NoPod(2).NoVolume(2),
 			ensures: []steps.Step{steps.FormLatch{}},
-			blocked: []string{"Bootstrapping: demo-2 cannot start: its data is lost", waiting},
+			blocked: []string{"Bootstrapping of demo-2", "Bootstrapping"},
 		},
 		"deletes the Pods of the generation that failed": {
 			cluster: next(statetest.Bootstrap(3).LeftoverPod(0)), step: steps.DeletePod{
 				Name: "demo-0", UID: "uid-former-demo-0", Why: "it belongs to a failed bootstrap",
 			},
-			blocked: []string{waiting},
+			blocked: []string{"Bootstrapping"},
 		},
 		"starts new members while the failed generation's Pod terminates": {
-			cluster: next(statetest.Bootstrap(3).Leftover(0, false)).With(terminateLeftovers), blocked: []string{waiting},
+			cluster: next(statetest.Bootstrap(3).Leftover(0, false)).With(terminateLeftovers), blocked: []string{"Bootstrapping"},
 			step: start(second(launchOf(3, 1)), second(launchOf(3, 2))),
 		},
 		"deletes the failed generation's volumes before new members start": {
-			cluster: next(statetest.Bootstrap(3).LeftoverVolume(0, false)), blocked: []string{waiting},
+			cluster: next(statetest.Bootstrap(3).LeftoverVolume(0, false)), blocked: []string{"Bootstrapping"},
 			step: steps.DeleteVolume{Name: "demo-0-00000000000000f0", UID: "uid-volume-f0"},
 		},
 		"deletes nothing of the present generation": {
-			cluster: started().Leftover(1, false), blocked: []string{waiting},
+			cluster: started().Leftover(1, false), blocked: []string{"Bootstrapping"},
 		},
 	}.run(t)
 }

@@ -27,8 +27,6 @@ func TestCA_Create(t *testing.T) {
 	create := func(side state.Side, why string) steps.Step { return set(side, steps.CreateCA, why) }
 	restore := func(side state.Side, why string) steps.Step { return set(side, steps.RestoreCA, why) }
 	const none = "it does not exist yet"
-	const missing = "Bootstrapping: demo-0 cannot start: its certificates are not ready yet"
-	notYet := []string{missing, "Bootstrapping: demo-1", "Bootstrapping: demo-2", "Bootstrapping: the members are starting for the first time: demo-0"}
 	everything := func(b *statetest.Builder) *statetest.Builder {
 		return b.LoseCA(state.PeerSide).LoseCertificates(state.PeerCertificate)
 	}
@@ -44,11 +42,17 @@ func TestCA_Create(t *testing.T) {
 		},
 		"no member starts before its certificates exist": {
 			cluster: bootstrap().LoseCA(statetest.Sides()...).LoseCertificates(state.CertificateNames()...).LoseTrusts(),
-			ensures: []steps.Step{create(state.PeerSide, none), create(state.ClientSide, none)}, blocked: notYet,
+			ensures: []steps.Step{create(state.PeerSide, none), create(state.ClientSide, none)}, blocked: []string{
+				"Bootstrapping of demo-0", "Bootstrapping of demo-1", "Bootstrapping of demo-2",
+				"Bootstrapping: demo-0",
+			},
 		},
 		"replaces a damaged CA that was never trusted": {
 			cluster: bootstrap().DamageCA(state.PeerSide, "key tls.crt is missing").LoseCertificates(state.PeerCertificate),
-			ensures: []steps.Step{create(state.PeerSide, "its Secret is damaged: key tls.crt is missing")}, blocked: notYet,
+			ensures: []steps.Step{create(state.PeerSide, "its Secret is damaged: key tls.crt is missing")}, blocked: []string{
+				"Bootstrapping of demo-0", "Bootstrapping of demo-1", "Bootstrapping of demo-2",
+				"Bootstrapping: demo-0",
+			},
 		},
 		"restored from what Pods trust if its Secret is lost: a new CA would partition them": {
 			cluster: trusting().LoseCA(state.PeerSide), ensures: []steps.Step{restore(state.PeerSide, none)},
@@ -56,7 +60,10 @@ func TestCA_Create(t *testing.T) {
 		},
 		"restored from the published bundle if no Pod is left": {
 			cluster: bootstrap().LoseCA(state.ClientSide), ensures: []steps.Step{restore(state.ClientSide, none)},
-			blocked: notYet,
+			blocked: []string{
+				"Bootstrapping of demo-0", "Bootstrapping of demo-1", "Bootstrapping of demo-2",
+				"Bootstrapping: demo-0",
+			},
 		},
 		"restored from what Pods trust if its Secret is damaged": {
 			cluster: trusting().DamageCA(state.ClientSide, "key tls.key: no PEM"),
@@ -66,39 +73,48 @@ func TestCA_Create(t *testing.T) {
 			cluster: trusting().Record(state.PeerSide, func(a *state.CAState) { a.Signer = statetest.Fresh().CA("other") }),
 			ensures: []steps.Step{set(state.PeerSide, steps.SupplantCA, "no member trusts the recorded CA")},
 			absent:  []steps.Step{steps.PublishTrust{}, steps.PruneTrust{}, steps.PublishCertificate{}},
-			blocked: []string{"CertificateProblem: no member trusts the CA in Secret demo-peer-ca, which was overwritten. The Secret",
-				"RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
+			blocked: []string{"CertificateProblem: demo-peer-ca", "RotatingCA of demo-2: demo-0, demo-1"},
 		},
 		"not while a Secret of that name has another owner": {
 			cluster: bootstrap().DamageCA(state.PeerSide, certs.BelongsToOther), absent: noChange,
-			blocked: append([]string{"OwnershipConflict: demo-peer-ca"},
-				notYet...),
+			blocked: []string{
+				"OwnershipConflict with action: demo-peer-ca", "Bootstrapping of demo-0", "Bootstrapping of demo-1",
+				"Bootstrapping of demo-2", "Bootstrapping: demo-0",
+			},
 		},
 		"not while its Secret is being deleted, which needs no user action": {
 			cluster: bootstrap().DamageCA(state.PeerSide, certs.BeingDeleted), absent: noChange,
-			blocked: append([]string{"CertificateProblem: Secret demo-peer-ca is being deleted and will be recreated"},
-				notYet...),
+			blocked: []string{
+				"CertificateProblem with action: demo-peer-ca", "Bootstrapping of demo-0", "Bootstrapping of demo-1",
+				"Bootstrapping of demo-2", "Bootstrapping: demo-0",
+			},
 		},
 		"not while running Pods trust a CA that is completely lost": {
 			cluster: everything(trusting()).LoseTrusts(), absent: noChange,
-			blocked: []string{"CertificateProblem: Secret demo-peer-ca and the ConfigMaps with the CAs that members trust are lost. Restore them, or delete all member Pods at once"},
+			blocked: []string{"CertificateProblem with action: demo-peer-ca"},
 		},
 		"not while ephemeral Pods, which must not be deleted, trust a lost CA": {
 			cluster: everything(statetest.Ephemeral(3).TLS()).LoseTrusts(), absent: noChange,
-			blocked: []string{"CertificateProblem: demo-peer-ca | ConfigMaps | etcdctl snapshot save"},
+			blocked: []string{"CertificateProblem with action: demo-peer-ca | ConfigMaps | etcdctl snapshot save"},
 		},
 		"not while a Pod cannot be read, which may trust one": {
 			cluster: everything(trusting()).With(unreadable), absent: noChange,
-			blocked: []string{"OwnershipConflict: Pod demo-0 (no version)", "MemberUnhealthy: etcd is serving, but too few voters are healthy for a change: demo-0 has no Pod", "StartingMember: certificates are not"},
+			blocked: []string{"OwnershipConflict with action: demo-0", "MemberUnhealthy: demo-0", "StartingMember"},
 		},
 		"from the source, once it can be used": {
 			cluster: bootstrap().From(v1alpha1.TLSSecrets).LoseCA(state.PeerSide).LoseCertificates(state.PeerCertificate),
-			ensures: []steps.Step{create(state.PeerSide, none)}, blocked: notYet,
+			ensures: []steps.Step{create(state.PeerSide, none)}, blocked: []string{
+				"Bootstrapping of demo-0", "Bootstrapping of demo-1", "Bootstrapping of demo-2",
+				"Bootstrapping: demo-0",
+			},
 		},
 		"not from a source that cannot be used": {
 			cluster: bootstrap().From(v1alpha1.TLSSecrets).LoseCA(state.PeerSide).
 				ExternalProblem(state.PeerCertificate, "Secret my-peer does not exist"),
-			absent: noChange, blocked: append([]string{"CertificateProblem: Secret my-peer does not exist"}, notYet...),
+			absent: noChange, blocked: []string{
+				"CertificateProblem with action: my-peer", "Bootstrapping of demo-0", "Bootstrapping of demo-1",
+				"Bootstrapping of demo-2", "Bootstrapping: demo-0",
+			},
 		},
 	}.run(t)
 }
@@ -106,9 +122,6 @@ func TestCA_Create(t *testing.T) {
 func TestCARotation_Begin(t *testing.T) {
 	begin := func(side state.Side, why string) []steps.Step {
 		return []steps.Step{set(side, steps.BeginRotation, why)}
-	}
-	rotated := func(side, why string) []string {
-		return []string{"RotatingCA: the " + side + " CA is being rotated: " + why}
 	}
 	wants := func(s *v1alpha1.TLSSpec) { s.CARotation = ptr.To("2026") }
 	const key, asked, source = "its private key is missing", "spec.tls.caRotation asks for it",
@@ -121,15 +134,16 @@ func TestCARotation_Begin(t *testing.T) {
 	sourced := func() *statetest.Builder { return formed(3)().From(v1alpha1.TLSSecrets) }
 	scenarios{
 		"when the private key is lost": {
-			cluster: formed(3)().LoseKey(state.ClientSide), ensures: begin(state.ClientSide, key), pending: rotated("client", key),
+			cluster: formed(3)().LoseKey(state.ClientSide), ensures: begin(state.ClientSide, key),
+			pending: []string{"RotatingCA: client"},
 		},
 		"when two thirds of its lifetime have passed": {
-			cluster: due(formed(3)()), ensures: begin(state.PeerSide, over), pending: rotated("peer", over),
+			cluster: due(formed(3)()), ensures: begin(state.PeerSide, over), pending: []string{"RotatingCA: peer"},
 		},
 		"of both sides when the spec asks for it": {
 			cluster: formed(3)().TLSSpec(wants),
 			ensures: append(begin(state.PeerSide, asked), begin(state.ClientSide, asked)...),
-			pending: append(rotated("peer", asked), rotated("client", asked)...),
+			pending: []string{"RotatingCA: peer | spec.tls.caRotation", "RotatingCA: client | spec.tls.caRotation"},
 		},
 		"not twice for the same request": {
 			cluster: formed(3)().TLSSpec(wants).Record(state.PeerSide, honoured).Record(state.ClientSide, honoured), absent: noChange,
@@ -137,11 +151,11 @@ func TestCARotation_Begin(t *testing.T) {
 		},
 		"when its source has a new CA": {
 			cluster: sourced().ExternalCA(state.PeerSide, another), ensures: begin(state.PeerSide, source),
-			pending: rotated("peer", source),
+			pending: []string{"RotatingCA: peer"},
 		},
 		"not while the sources disagree, which is reported": {
 			cluster: sourced().Renew(state.OperatorCertificate, another), absent: noChange,
-			blocked: []string{"CertificateProblem: my-client | ca.crt"},
+			blocked: []string{"CertificateProblem with action: my-client | ca.crt"},
 		},
 		"not while a source cannot be used": {
 			cluster: sourced().ExternalCA(state.PeerSide, another).
@@ -186,11 +200,8 @@ func TestCARotation_Switch(t *testing.T) {
 	take := func(side state.Side) steps.Step {
 		return set(side, steps.SwitchCA, "all members and clients trust the new CA")
 	}
-	waits := func(side, who string) []string {
-		return []string{"RotatingCA: the " + side + " CA is being rotated: these Pods do not trust the new CA yet: " + who}
-	}
 	mustLoad := func(until string) []string {
-		return []string{"RotatingCA: the client CA is being rotated: clients must reload Secret demo-client-tls. Restart those that read it once, such as kube-apiserver, then set the annotation quorate.dev/clients-loaded=" + load(introduced(client)) + ", or wait until " + until}
+		return []string{"RotatingCA about demo-client-tls: client | kube-apiserver | quorate.dev/clients-loaded=" + load(introduced(client)) + " | " + until}
 	}
 	before := func(slot int) func(*state.Member) {
 		return func(m *state.Member) { m.Slot, m.Pod.Trust = slot, formed(3)().Build().TLS.Trust }
@@ -202,26 +213,25 @@ func TestCARotation_Switch(t *testing.T) {
 		return func(a *state.CAState) { anew := *a.Next; change(&anew); a.Next = &anew }
 	}
 	expired := func(ca *state.CA) { ca.NotAfter = statetest.Now }
-	const restarting = "RotatingCA: demo-1 will be restarted because it must load the new CA bundle. This continues once Kubernetes has"
 	scenarios{
 		"the peer CA does not wait for clients": {cluster: introduced(peer), step: take(peer)},
 		"not while a Pod does not trust it": {
-			cluster: introduced(peer).Member(1, before(1)), blocked: []string{restarting, "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"},
-			pending: waits("peer", "demo-1"),
+			cluster: introduced(peer).Member(1, before(1)), blocked: []string{"RotatingCA of demo-1", "RotatingCA of demo-1"},
+			pending: []string{"RotatingCA: peer | demo-1"},
 		},
 		"not while a Pod's trust bundle is unknown": {
 			cluster: introduced(peer).Member(1, func(m *state.Member) { m.Pod.Trust = "demo-trust-lost" }),
-			blocked: []string{restarting, "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"}, pending: waits("peer", "demo-1"),
+			blocked: []string{"RotatingCA of demo-1", "RotatingCA of demo-1"}, pending: []string{"RotatingCA: peer | demo-1"},
 		},
 		"not while the Pod of a removed member does not trust it": {
 			cluster: introduced(peer).LeftoverPod(4).With(func(c *state.Cluster) {
 				c.Leftovers.Pods[0].Trust, c.Leftovers.Pods[0].Terminating = "demo-trust-lost", true
 			}),
-			blocked: []string{"ScalingDown: demo-4 is being removed"}, pending: waits("peer", "demo-4"),
+			blocked: []string{"ScalingDown about demo-4"}, pending: []string{"RotatingCA: peer | demo-4"},
 		},
 		"not while a Pod cannot be read": {
-			cluster: introduced(peer).NoPod(1).With(unreadablePod), pending: waits("peer", "demo-1"),
-			blocked: []string{"OwnershipConflict: Pod demo-1 (no version)", "StartingMember: demo-1"},
+			cluster: introduced(peer).NoPod(1).With(unreadablePod), pending: []string{"RotatingCA: peer | demo-1"},
+			blocked: []string{"OwnershipConflict with action: demo-1", "StartingMember: demo-1"},
 		},
 		"a member without a Pod gets one that trusts it": {cluster: introduced(peer).NoPod(1), step: take(peer)},
 		"clients have to load it as well": {
@@ -260,7 +270,7 @@ func TestCARotation_Switch(t *testing.T) {
 				cert.Bundle = "former"
 				c.TLS.Certificates[state.ClientCertificate] = cert
 			}),
-			pending: []string{"RotatingCA: the client CA is being rotated: Secret demo-client-tls has not been updated yet"},
+			pending: []string{"RotatingCA about demo-client-tls: client"},
 			ensures: []steps.Step{steps.PublishCertificate{Name: state.ClientCertificate, Why: "the CA bundle has changed"}},
 		},
 		"no wait for a client Secret that is lost and cannot be reissued yet": {
@@ -270,7 +280,7 @@ func TestCARotation_Switch(t *testing.T) {
 			cluster: introduced(peer).Member(1, before(1)).Record(peer, signer(expired)),
 			step: set(peer, steps.SwitchCA,
 				"the old CA has expired, or its certificates are lost"),
-			blocked: []string{restarting, "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"},
+			blocked: []string{"RotatingCA of demo-1", "RotatingCA of demo-1"},
 		},
 		"the next CA is replaced if its key is lost": {
 			cluster: introduced(peer).Record(peer, next(func(ca *state.CA) { ca.Key = false })),

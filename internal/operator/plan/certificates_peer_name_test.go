@@ -145,7 +145,6 @@ func TestPeerName_ExternalCertificate(t *testing.T) {
 		signer := b.Build().TLS.Peer.Signer
 		return b.Renew(state.PeerCertificate, b.CA("another")).Renew(state.PeerCertificate, signer)
 	}
-	blocked := []string{"RotatingCA: demo-1 | minAvailable 3", "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"}
 	taken := []steps.Step{publish(state.PeerCertificate, "its source my-peer has a new certificate")}
 	hidden := func(c *state.Cluster) {
 		c.Leftovers.Foreign = []state.ForeignObject{{Kind: "Pod", Name: "demo-7", Problem: "damaged"}}
@@ -160,14 +159,19 @@ func TestPeerName_ExternalCertificate(t *testing.T) {
 	scenarios{
 		"no member demands a name": {cluster: given(), ensures: taken},
 		"no member demands a name, although a restart is due for something else": {
-			cluster: given().Member(1, func(m *state.Member) { m.Pod.Trust = "demo-trust-former" }), ensures: taken, blocked: blocked,
+			cluster: given().Member(1, func(m *state.Member) { m.Pod.Trust = "demo-trust-former" }), ensures: taken,
+			blocked: []string{"RotatingCA of demo-1: minAvailable 3", "RotatingCA of demo-1"},
 		},
-		"one demands another": {cluster: given().Member(1, demanding), absent: taken, blocked: blocked},
+		"one demands another": {
+			cluster: given().Member(1, demanding), absent: taken,
+			blocked: []string{"RotatingCA of demo-1: minAvailable 3", "RotatingCA of demo-1"},
+		},
 		"one Pod cannot be read": {
-			cluster: given().With(named("another")).With(hidden), absent: taken, blocked: []string{"OwnershipConflict: demo-7"},
+			cluster: given().With(named("another")).With(hidden), absent: taken,
+			blocked: []string{"OwnershipConflict with action: demo-7"},
 		},
 		"one Pod cannot be read, but the name is unchanged": {
-			cluster: given().With(hidden), ensures: taken, blocked: []string{"OwnershipConflict: demo-7"},
+			cluster: given().With(hidden), ensures: taken, blocked: []string{"OwnershipConflict with action: demo-7"},
 		},
 	}.run(t)
 }

@@ -2,13 +2,14 @@ package plan_test
 
 import (
 	"fmt"
-	"strings"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
@@ -58,7 +59,6 @@ func TestCertificate(t *testing.T) {
 		}
 	}
 	expired := func(a *state.CAState) { a.Signer.NotAfter = statetest.Now }
-	lost := "CertificateProblem: the certificate in Secret demo-peer-tls cannot be reissued, and members need it to start. Restore the Secret, or"
 	scenarios{
 		"that is missing is issued": {
 			cluster: formed(3)().LoseCertificates(state.ServerCertificate),
@@ -107,11 +107,11 @@ func TestCertificate(t *testing.T) {
 		},
 		"is renewed at the requested time, and not before": {
 			cluster: formed(3)().With(askedAt(time.Hour)), absent: noCertificates, wake: time.Hour,
-			pending: []string{"AsSpecified: certificate renewal is scheduled for " + when(time.Hour)},
+			pending: []string{"AsSpecified: 2026-11-21T13:00:00Z"},
 		},
 		"is not renewed for an invalid timestamp": {
 			cluster: formed(3)().With(annotated(v1alpha1.AnnotationRenewCertificates, "now")), absent: noCertificates,
-			blocked: []string{`InvalidSpec: the annotation quorate.dev/renew-certificates is invalid: "now" is not a timestamp`},
+			blocked: []string{`InvalidSpec: quorate.dev/renew-certificates | "now"`},
 		},
 		"is checked again when its renewal is due": {
 			cluster: formed(3)().With(longer).Later(2*third - time.Minute), absent: noCertificates, wake: time.Minute,
@@ -119,8 +119,8 @@ func TestCertificate(t *testing.T) {
 		"is republished unchanged with the current CA bundle": {
 			cluster: formed(3)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")),
 			ensures: []steps.Step{steps.PublishCertificate{Name: state.PeerCertificate, Why: bundle}},
-			blocked: []string{"RotatingCA: demo-2 will be restarted because it must load the new CA bundle. It would not start again: its", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
-			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"},
+			blocked: []string{"RotatingCA of demo-2", "RotatingCA of demo-2: demo-0, demo-1"},
+			pending: []string{"RotatingCA: peer | demo-0, demo-1, demo-2"},
 		},
 		"that cannot be reissued stays in use until the next CA signs": {
 			cluster: introduced(state.PeerSide).LoseKey(state.PeerSide).Differ(state.PeerCertificate, "lacks the DNS name x"),
@@ -134,53 +134,61 @@ func TestCertificate(t *testing.T) {
 			}),
 			ensures: []steps.Step{set(state.PeerSide, steps.BeginRotation, "two thirds of its lifetime have passed")},
 			absent:  []steps.Step{steps.PublishCertificate{}},
-			pending: []string{"RotatingCA: the peer CA is being rotated: two thirds of its lifetime have passed"},
+			pending: []string{"RotatingCA: peer"},
 		},
 		"that cannot be reissued is republished from the operator's memory": {
 			cluster: formed(3)().LoseKey(state.PeerSide).LoseCertificates(state.PeerCertificate).
 				BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust().With(remembered),
 			ensures: []steps.Step{publish(state.PeerCertificate,
 				"it was lost along with the key of its CA")},
-			blocked: []string{"RotatingCA: demo-2 will be restarted because it must load the new CA bundle. It would not start again: its", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
-			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"},
+			blocked: []string{"RotatingCA of demo-2", "RotatingCA of demo-2: demo-0, demo-1"},
+			pending: []string{"RotatingCA: peer | demo-0, demo-1, demo-2"},
 		},
 		"that is lost and cannot be reissued is reported, and no running member is touched": {
 			cluster: formed(3)().LoseKey(state.PeerSide).LoseCertificates(state.PeerCertificate).
 				BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust(),
-			blocked: []string{lost, "RotatingCA: demo-2 will be restarted because it must load the new CA bundle. It would not start again: its", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
-			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"},
+			blocked: []string{
+				"CertificateProblem with action: demo-peer-tls", "RotatingCA of demo-2",
+				"RotatingCA of demo-2: demo-0, demo-1",
+			},
+			pending: []string{"RotatingCA: peer | demo-0, demo-1, demo-2"},
 		},
 		"that is lost and cannot be reissued: ephemeral Pods must not be deleted": {
 			cluster: statetest.Ephemeral(3).TLS().LoseKey(state.PeerSide).LoseCertificates(state.PeerCertificate).
 				BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust(),
-			blocked: []string{lost + " copy the data into a new cluster with etcdctl snapshot save", "RotatingCA: will be replaced by a new member",
-				"RotatingCA: demo-2 will be replaced by a new member because it must load the new CA bundle. The certificates"},
-			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"},
+			blocked: []string{
+				"CertificateProblem with action: demo-peer-tls | etcdctl snapshot save", "RotatingCA of demo-2",
+				"RotatingCA: demo-2",
+			},
+			pending: []string{"RotatingCA: peer | demo-0, demo-1, demo-2"},
 		},
 		"that is lost and cannot be reissued makes the next CA sign if there is no quorum": {
 			cluster: formed(3)().LoseKey(state.PeerSide).LoseCertificates(state.PeerCertificate).Unlisted().
 				BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust(),
 			step: set(state.PeerSide, steps.SwitchCA,
 				"the old CA has expired, or its certificates are lost"),
-			blocked: []string{lost, "QuorumLost: the cluster has no quorum", "StartingMember: demo-0"},
+			blocked: []string{"CertificateProblem with action: demo-peer-tls", "QuorumLost", "StartingMember: demo-0"},
 		},
 		"from a foreign CA counts as lost: the remembered one is republished": {
 			cluster: rotatingWithoutKey().With(foreign).With(remembered),
 			ensures: []steps.Step{publish(state.PeerCertificate,
 				"it was lost along with the key of its CA")},
-			blocked: []string{"RotatingCA: demo-2 will be restarted because it must load the new CA bundle. demo-0 would not accept it,", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
-			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"},
+			blocked: []string{"RotatingCA of demo-2: demo-0", "RotatingCA of demo-2: demo-0, demo-1"},
+			pending: []string{"RotatingCA: peer | demo-0, demo-1, demo-2"},
 		},
 		"from a foreign CA counts as lost: it is reported": {
 			cluster: rotatingWithoutKey().With(foreign),
-			blocked: []string{lost, "RotatingCA: demo-2 will be restarted because it must load the new CA bundle. demo-0 would not accept it,", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
-			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"},
+			blocked: []string{
+				"CertificateProblem with action: demo-peer-tls", "RotatingCA of demo-2: demo-0",
+				"RotatingCA of demo-2: demo-0, demo-1",
+			},
+			pending: []string{"RotatingCA: peer | demo-0, demo-1, demo-2"},
 		},
 		"from a foreign CA counts as lost: the next CA signs if there is no quorum": {
 			cluster: rotatingWithoutKey().With(foreign).Unlisted(),
 			step: set(state.PeerSide, steps.SwitchCA,
 				"the old CA has expired, or its certificates are lost"),
-			blocked: []string{lost, "QuorumLost: the cluster has no quorum", "StartingMember: demo-0"},
+			blocked: []string{"CertificateProblem with action: demo-peer-tls", "QuorumLost", "StartingMember: demo-0"},
 		},
 	}.run(t)
 }
@@ -221,7 +229,6 @@ func TestCertificate_External(t *testing.T) {
 		return b.Renew(name, another).Renew(name, signer)
 	}
 	outdated := func(m *state.Member) { m.Pod.Trust = "demo-trust-former" }
-	const restarting = "RotatingCA: demo-1 will be restarted because it must load the new CA bundle. This continues once Kubernetes has"
 	scenarios{
 		"is taken when it is new": {
 			cluster: renewed(sourced(), state.ServerCertificate),
@@ -239,16 +246,16 @@ func TestCertificate_External(t *testing.T) {
 		"from another CA is not taken before all members trust that CA": {
 			cluster: sourced().ExternalCA(state.PeerSide, another), absent: []steps.Step{steps.PublishCertificate{}},
 			ensures: []steps.Step{set(state.PeerSide, steps.BeginRotation, "the certificate source has a new CA")},
-			pending: []string{"RotatingCA: the peer CA is being rotated: the certificate source has a new CA"},
+			pending: []string{"RotatingCA: peer"},
 		},
 		"for peers is not taken while a member may still demand another common name": {
 			cluster: renewed(sourced(), state.PeerCertificate).Member(1, demanding), absent: []steps.Step{steps.PublishCertificate{}},
-			blocked: []string{restarting, "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"},
+			blocked: []string{"RotatingCA of demo-1", "RotatingCA of demo-1"},
 		},
 		"for clients does not wait for members to restart": {
 			cluster: renewed(sourced(), state.ServerCertificate).Member(1, outdated),
 			ensures: []steps.Step{publish(state.ServerCertificate, "its source my-server has a new certificate")},
-			blocked: []string{restarting, "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"},
+			blocked: []string{"RotatingCA of demo-1", "RotatingCA of demo-1"},
 		},
 		"that is unusable is reported, with the expiry of the one still in use": {
 			cluster: sourced().ExternalProblem(state.ServerCertificate, "Secret my-server: key tls.crt: has expired"),
@@ -257,27 +264,23 @@ func TestCertificate_External(t *testing.T) {
 		"that cannot be used when there is none yet": {
 			cluster: statetest.Bootstrap(1).Replicas(1).TLS().From(v1alpha1.TLSSecrets).LoseCertificates(state.PeerCertificate).
 				ExternalProblem(state.PeerCertificate, "Secret my-peer does not exist"),
-			blocked: []string{"CertificateProblem: Secret my-peer does not exist. No member can start without it",
-				"Bootstrapping: demo-0 cannot start: its certificates are not ready yet", "Bootstrapping: "},
+			blocked: []string{"CertificateProblem: my-peer", "Bootstrapping of demo-0", "Bootstrapping"},
 		},
 		"that is about to expire is reported": {
 			cluster: sourced().Later(350 * day), absent: noCertificates, pending: []string{
-				"AsSpecified: demo-peer-tls",
-				"AsSpecified: demo-server-tls", "AsSpecified: demo-client-tls", "AsSpecified: demo-operator-tls",
+				"AsSpecified about demo-peer-tls", "AsSpecified about demo-server-tls",
+				"AsSpecified about demo-client-tls", "AsSpecified about demo-operator-tls",
 			},
 		},
 		"is reported if a CA in its chain is about to expire": {
-			cluster: mortal(sourced()).Later(85 * day), absent: noCertificates, pending: []string{
-				"AsSpecified: demo-peer-tls | 2027-02-19T12:00:00Z",
-			},
+			cluster: mortal(sourced()).Later(85 * day), absent: noCertificates,
+			pending: []string{"AsSpecified about demo-peer-tls: 2027-02-19T12:00:00Z"},
 		},
 		"is reported if its CA is near the end of its lifetime, even though it expires later": {
 			cluster: sourced().Record(state.PeerSide, func(a *state.CAState) {
 				a.Signer.RenewAt, a.Signer.NotAfter = statetest.Now.Add(-1000*day), statetest.Now.Add(400*day)
 			}),
-			absent: noCertificates, pending: []string{
-				"AsSpecified: demo-peer-tls | 2027-12-26T12:00:00Z",
-			},
+			absent: noCertificates, pending: []string{"AsSpecified about demo-peer-tls: 2027-12-26T12:00:00Z"},
 		},
 		"is not reported while its CA is still valid for long": {
 			cluster: sourced().Record(state.PeerSide, func(a *state.CAState) { a.Signer.RenewAt = statetest.Now }),
@@ -285,16 +288,15 @@ func TestCertificate_External(t *testing.T) {
 		},
 		"that is unusable, while a CA in the current chain expires first": {
 			cluster: mortal(sourced()).ExternalProblem(state.PeerCertificate, "Secret my-peer: does not exist"),
-			blocked: []string{"CertificateProblem: Secret my-peer: does not exist. The previous certificate remains in use until 2027-02-19"},
+			blocked: []string{"CertificateProblem: my-peer | 2027-02-19"},
 		},
 		"that is unusable, after the one in use has expired": {
 			cluster: mortal(sourced()).Later(91*day).ExternalProblem(state.PeerCertificate, "Secret my-peer: does not exist"),
-			blocked: []string{"CertificateProblem: Secret my-peer: does not exist. The previous certificate expired at 2027-02-19"},
+			blocked: []string{"CertificateProblem: my-peer | 2027-02-19"},
 		},
 		"that cert-manager should have renewed is reported with where to look": {
-			cluster: mortal(managed()).Later(85 * day), pending: []string{
-				"AsSpecified: Secret demo-peer-tls, or a CA in its chain, expires at 2027-02-19T12:00:00Z. Check Certificate demo-peer, or the Certificate of its issuer's CA, to see why cert-manager is not renewing it",
-			},
+			cluster: mortal(managed()).Later(85 * day),
+			pending: []string{"AsSpecified about demo-peer-tls: 2027-02-19T12:00:00Z | demo-peer | cert-manager"},
 		},
 		"from cert-manager keeps the former CA until the user has it reissued": {
 			cluster: managed().Renew(state.ServerCertificate, another), absent: []steps.Step{steps.PublishCertificate{}},
@@ -336,21 +338,21 @@ func TestTrust(t *testing.T) {
 			cluster: formed(3)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust().
 				Bundle(state.CertificateNames()...),
 			absent: []steps.Step{steps.PruneTrust{}}, pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
-			blocked: []string{"RotatingCA: demo-2 | minAvailable 3", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
+			blocked: []string{"RotatingCA of demo-2: minAvailable 3", "RotatingCA of demo-2: demo-0, demo-1"},
 		},
 		"that the Pod of a removed member mounts is kept": {
 			cluster: stale().LeftoverPod(4).With(func(c *state.Cluster) {
 				c.Leftovers.Pods[0].Trust, c.Leftovers.Pods[0].Terminating = "demo-trust-a", true
 			}),
-			ensures: []steps.Step{steps.PruneTrust{Names: []string{"demo-trust-b"}}}, blocked: []string{"ScalingDown: demo-4"},
+			ensures: []steps.Step{steps.PruneTrust{Names: []string{"demo-trust-b"}}}, blocked: []string{"ScalingDown about demo-4"},
 		},
 		"is kept while a Pod cannot be read, which may mount it": {
 			cluster: stale().NoPod(1).With(unreadablePod), absent: []steps.Step{steps.PruneTrust{}},
-			blocked: []string{"OwnershipConflict: Pod demo-1", "StartingMember: demo-1"},
+			blocked: []string{"OwnershipConflict with action: demo-1", "StartingMember: demo-1"},
 		},
 		"that is wanted is kept also when no Pod mounts it yet": {
 			cluster: formed(3)().NoPod(0, 1, 2).Unlisted().With(func(c *state.Cluster) { delete(c.TLS.Trusts, "none") }),
-			absent:  []steps.Step{steps.PruneTrust{}}, blocked: []string{"QuorumLost: the cluster has no quorum"},
+			absent:  []steps.Step{steps.PruneTrust{}}, blocked: []string{"QuorumLost"},
 			step: start(secured(resumed(3, 0), formed(3)()), secured(resumed(3, 1), formed(3)()), secured(resumed(3, 2), formed(3)())),
 		},
 	}.run(t)
@@ -377,18 +379,18 @@ func TestCertificates_RefreshMembers(t *testing.T) {
 		return steps.RefreshCertificates{Member: memberAt(slot), PodUID: podUID(slot), Revision: fresh().Build().TLS.Revision()}
 	}
 	reported := func(m *state.Member) { m.Pod.Certificates = fresh().Build().TLS.Revision() }
-	const waiting = "CertificateRenewing: members are loading renewed certificates: "
 	scenarios{
 		"each Pod is refreshed, and each member is watched": {
-			cluster: fresh(), ensures: []steps.Step{bring(0), bring(1), bring(2)}, pending: []string{waiting + "demo-0, demo-1, demo-2"},
-			wake: time.Second,
+			cluster: fresh(), ensures: []steps.Step{bring(0), bring(1), bring(2)},
+			pending: []string{"CertificateRenewing: demo-0, demo-1, demo-2"},
+			wake:    time.Second,
 		},
 		"a Pod is refreshed once": {
 			cluster: fresh().Member(0, reported).Member(1, reported).Member(2, reported), absent: []steps.Step{steps.RefreshCertificates{}},
-			pending: []string{waiting + "demo-0, demo-1, demo-2"}, wake: time.Second,
+			pending: []string{"CertificateRenewing: demo-0, demo-1, demo-2"}, wake: time.Second,
 		},
 		"a member is watched until it serves the new certificates": {cluster: fresh().Serve(0, 1), ensures: []steps.Step{bring(2)},
-			pending: []string{waiting + "demo-2"}, wake: time.Second},
+			pending: []string{"CertificateRenewing: demo-2"}, wake: time.Second},
 		"a member that does not run is refreshed, but not watched": {
 			cluster: fresh().Serve(0, 2).Crash(1), ensures: []steps.Step{bring(1)}, blocked: []string{"StartingMember: demo-1"},
 		},
@@ -410,7 +412,11 @@ func TestCertificate_ExternalExpiryWake(t *testing.T) {
 	if len(before.Problems.Notes()) > 0 || before.Wake == 0 {
 		t.Fatalf("at first: pending %v, wakes after %s", before.Problems.Notes(), before.Wake)
 	}
-	if then := fmt.Sprint(plan.Next(sourced().Later(before.Wake).Build()).Problems.Notes()); !strings.Contains(then, "expires at") {
-		t.Errorf("after %s there is no warning: %s", before.Wake, then)
-	}
+	t.Run("then", func(t *testing.T) {
+		then := plan.Next(sourced().Later(before.Wake).Build()).Problems.Notes()
+		if !slices.ContainsFunc(then, func(p reasons.Problem) bool { return meets(p, "AsSpecified about demo-peer-tls") }) {
+			t.Errorf("after %s there is no warning: %q", before.Wake, heard(then))
+		}
+		checkWording(t, then)
+	})
 }

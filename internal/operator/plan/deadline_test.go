@@ -72,26 +72,31 @@ func TestNoProgress_RequiresAction(t *testing.T) {
 		"before the deadline": {silenced(statetest.Formed(3), alive(""), 1), 4 * time.Minute, "", ""},
 		"a silent member": {
 			silenced(statetest.Formed(3), alive(""), 1).Member(1, warned), 5 * time.Minute,
-			"(node node-1); last event: Unhealthy: Readiness probe failed", "replace-member=",
+			"node-1 | Unhealthy: Readiness probe failed", "replace-member=",
 		},
 		"the only member":           {silenced(statetest.Formed(1), alive(""), 0).NotServing(), time.Hour, "demo-0", "delete pod demo-0"},
 		"the only ephemeral member": {silenced(statetest.Ephemeral(1), alive(""), 0).NotServing(), time.Hour, "demo-0", "crictl stop abc"},
 		"a finalizer":               {statetest.Formed(3).Terminate(2).Member(2, held), time.Hour, "example.com/hold", "patch pod demo-2"},
 		"slow work":                 {defragmenting(), 14 * time.Minute, "", ""},
-		"slow work that never ends": {defragmenting(), 15 * time.Minute, "demo-1 is defragmenting", "A restart would repeat"},
-		"a step that never works":   {statetest.Formed(3).NoPod(1), time.Hour, "keeps trying to start", ""},
+		"slow work that never ends": {defragmenting(), 15 * time.Minute, "demo-1 | defragmenting", ""},
+		"a step that never works":   {statetest.Formed(3).NoPod(1), time.Hour, "slot 1", ""},
 	} {
-		c := row.cluster.Build()
-		c.Progressed = c.Now.Add(-row.idle)
-		var found reasons.Problem
-		for _, problem := range plan.Next(c).Problems.Warnings() {
-			if problem.Cause == reasons.NoProgress {
-				found = problem
+		t.Run(name, func(t *testing.T) {
+			c := row.cluster.Build()
+			c.Progressed = c.Now.Add(-row.idle)
+			problems := plan.Next(c).Problems.Warnings()
+			var found reasons.Problem
+			for _, problem := range problems {
+				if problem.Cause == reasons.NoProgress {
+					found = problem
+				}
 			}
-		}
-		if (found.Cause == nil) != (row.says == "") || !strings.Contains(found.Message, row.says) || !strings.Contains(found.Action, row.do) {
-			t.Errorf("%s: says %q and advises %q, want %q and %q", name, found.Message, found.Action, row.says, row.do)
-		}
+			if (found.Cause == nil) != (row.says == "") || !containsInOrder(found.Message, strings.Split(row.says, " | ")) ||
+				!strings.Contains(found.Action, row.do) {
+				t.Errorf("says %q and advises %q, want %q and %q", found.Message, found.Action, row.says, row.do)
+			}
+			checkWording(t, problems)
+		})
 	}
 }
 

@@ -1,7 +1,6 @@
 package plan_test
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -18,8 +17,7 @@ func TestEphemeralCluster_LeavesRetainedVolumesAlone(t *testing.T) {
 	if d.Step != nil || len(d.Ensures) > 0 {
 		t.Errorf("step %v and ensures %v, want nothing to be done", d.Step, d.Ensures)
 	}
-	if len(d.Problems.Blockers()) != 1 || d.Problems.Blockers()[0].Reason != v1alpha1.ReasonInvalidSpec ||
-		!strings.Contains(d.Problems.Blockers()[0].Text(), "PVCs from an earlier cluster with this name exist") {
+	if problemsDiffer([]string{"InvalidSpec with action: " + c.Members[0].Volume.Name + " | storage.ephemeral"}, d.Problems.Blockers()) != "" {
 		t.Errorf("blocked %v, want InvalidSpec that names the volumes", d.Problems.Blockers())
 	}
 }

@@ -49,7 +49,7 @@ func TestHibernation_StopsMembers(t *testing.T) {
 		},
 		"the last member waits until the others have terminated": {
 			cluster: stopped(formed(3), 2).Terminate(1).Unlisted(), ensures: []steps.Step{budget(0)},
-			blocked: []string{"Hibernating: the members are stopping: demo-1"},
+			blocked: []string{"Hibernating: demo-1"},
 		},
 		"the last member stops":      {cluster: stopped(formed(3), 1, 2), step: stop(0), ensures: []steps.Step{budget(0)}},
 		"a single member is stopped": {cluster: formed(1), step: stop(0)},
@@ -66,7 +66,7 @@ func TestHibernation_StopsMembers(t *testing.T) {
 		},
 		"a volume that expands only once it is mounted does not block it": {
 			cluster: stopped(formed(3), 0, 1, 2).Grown("8Gi", 0, 1, 2).Request("16Gi", 0, 1, 2).Spec(sizeOf("16Gi")),
-			pending: []string{"VolumeGrowing: Kubernetes is expanding volumes:"}, ensures: []steps.Step{budget(0)},
+			pending: []string{"VolumeGrowing"}, ensures: []steps.Step{budget(0)},
 		},
 		"a paused cluster is left alone": {
 			cluster: formed(3).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) }),
@@ -80,38 +80,38 @@ func TestHibernationWaits(t *testing.T) {
 	scenarios{
 		"for the end of the bootstrap": {
 			cluster: statetest.Bootstrap(3).Spec(hibernated), step: start(launchOf(3, 0), launchOf(3, 1), launchOf(3, 2)),
-			blocked: []string{"Bootstrapping: the members are starting for the first time: demo-0 has no Pod (demo-1, demo-2 too)"},
+			blocked: []string{"Bootstrapping: demo-0 | demo-1, demo-2"},
 		},
 		"for a learner in sync, which is promoted": {
 			cluster: formed().Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).PDB(3).
 				Member(3, func(m *state.Member) { m.Pod.Voter = true }),
 			step:    steps.Promote{Name: "demo-3", ID: statetest.Formed(3).Learner(3).ID(3), PodUID: podUID(3)},
-			blocked: []string{"Hibernating: demo-3", "ScalingUp: demo-3"},
+			blocked: []string{"Hibernating of demo-3", "ScalingUp: demo-3"},
 		},
 		"for a learner that is not in sync, which is removed": {
 			cluster: formed().Replicas(5).Learner(3).Launch(3),
 			step:    steps.Retire{Name: "demo-3", Volume: volume(statetest.Formed(3).Learner(3), 3)},
-			blocked: []string{"Hibernating: demo-3", "ScalingDown: demo-3 | spec.hibernated"},
+			blocked: []string{"Hibernating of demo-3", "ScalingDown of demo-3: spec.hibernated"},
 		},
 		"for a learner, and no voter that is lost is removed meanwhile": {
 			cluster: formed().Replicas(5).Learner(3).Launch(3).NoPod(1).NoVolume(1),
 			step:    steps.Retire{Name: "demo-3", Volume: volume(statetest.Formed(3).Learner(3), 3)},
-			blocked: []string{"Hibernating: demo-3", "ScalingDown: demo-3 | spec.hibernated"},
+			blocked: []string{"Hibernating of demo-3", "ScalingDown of demo-3: spec.hibernated"},
 		},
 		"for a learner in sync beside a lost voter, which is promoted": {
 			cluster: formed().Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).NoPod(1).NoVolume(1).
 				Member(3, func(m *state.Member) { m.Pod.Voter = true }).PDB(3),
 			step:    steps.Promote{Name: "demo-3", ID: statetest.Formed(3).Learner(3).ID(3), PodUID: podUID(3)},
-			blocked: []string{"Hibernating: demo-3", "ScalingUp: demo-3"},
+			blocked: []string{"Hibernating of demo-3", "ScalingUp: demo-3"},
 		},
 		"for a learner that does not run, and not until a voter is started, whose Pod may be refused for long": {
 			cluster: formed().Replicas(5).Learner(3).Launch(3).NoPod(1),
 			step:    steps.Retire{Name: "demo-3", Volume: volume(statetest.Formed(3).Learner(3), 3)},
-			blocked: []string{"Hibernating: demo-3", "ScalingDown: demo-3 | spec.hibernated"},
+			blocked: []string{"Hibernating of demo-3", "ScalingDown of demo-3: spec.hibernated"},
 		},
 		"for the Pod of a removed member": {
 			cluster: formed().Leftover(3, true).With(terminateLeftovers),
-			blocked: []string{"ScalingDown: demo-3 is being removed"}, ensures: []steps.Step{budget(4)},
+			blocked: []string{"ScalingDown about demo-3"}, ensures: []steps.Step{budget(4)},
 		},
 		"for a removal that was about to begin, which is withdrawn": {
 			cluster: formed().Replicas(1).Retire(2),
@@ -119,35 +119,35 @@ func TestHibernationWaits(t *testing.T) {
 		},
 		"for a member that has just started: it must never start empty": {
 			cluster: formed().Member(2, func(m *state.Member) { m.Volume.Started, m.Pod.Sealed = false, false }),
-			blocked: []string{"Hibernating: demo-2 cannot be stopped because it has just started"}, ensures: []steps.Step{budget(2)},
+			blocked: []string{"Hibernating: demo-2"}, ensures: []steps.Step{budget(2)},
 		},
 		"for the list, while only the operator cannot reach the members": {
 			cluster: formed().Unreachable(0, 1, 2).Unlisted(),
-			blocked: []string{"Hibernating: the members will stop once the operator can read etcd's member list (no voter answers)"}, absent: []steps.Step{budget(0)},
+			blocked: []string{"Hibernating: no voter answers"}, absent: []steps.Step{budget(0)},
 		},
 		"for the list, while those that are ready are a majority if one of the others is a learner": {
 			cluster: statetest.Formed(4).Spec(hibernated).NoPod(2, 3).Unreachable(0, 1).Unlisted(),
-			blocked: []string{"Hibernating: the members will stop once the operator can read etcd's member list (no voter answers)"}, absent: []steps.Step{budget(0)},
+			blocked: []string{"Hibernating: no voter answers"}, absent: []steps.Step{budget(0)},
 		},
 		"for the user if a PVC is being deleted: it would vanish with its Pod, so no member stops": {
 			cluster: formed().Member(1, func(m *state.Member) { m.Volume.Terminating = true }),
-			blocked: []string{"Hibernating: demo-1 cannot be stopped because its PVC demo-1-30f2dc217cfdb1fb is being"}, ensures: []steps.Step{budget(2)},
+			blocked: []string{"Hibernating with action: demo-1 | demo-1-30f2dc217cfdb1fb"}, ensures: []steps.Step{budget(2)},
 		},
 		"once the majority has stopped, only the member whose PVC is being deleted keeps running": {
 			cluster: stopped(formed(), 0, 2).Member(1, func(m *state.Member) { m.Volume.Terminating = true }),
-			blocked: []string{"Hibernating: demo-1 cannot be stopped because its PVC demo-1-30f2dc217cfdb1fb is being"}, ensures: []steps.Step{budget(0)},
+			blocked: []string{"Hibernating with action: demo-1 | demo-1-30f2dc217cfdb1fb"}, ensures: []steps.Step{budget(0)},
 		},
 		"for the user if a PersistentVolume is gone: only the Pod holds the data": {
 			cluster: formed().Member(1, func(m *state.Member) { m.Volume.PV = &state.PV{Gone: true} }),
-			blocked: []string{"Hibernating: demo-1 | PersistentVolume"}, ensures: []steps.Step{budget(2)},
+			blocked: []string{"Hibernating with action: demo-1 | PersistentVolume"}, ensures: []steps.Step{budget(2)},
 		},
 		"for the user if a PVC lost its PersistentVolume": {
 			cluster: formed().Member(1, func(m *state.Member) { m.Volume.PVGone = true }),
-			blocked: []string{"Hibernating: demo-1 | PersistentVolume"}, ensures: []steps.Step{budget(2)},
+			blocked: []string{"Hibernating with action: demo-1 | PersistentVolume"}, ensures: []steps.Step{budget(2)},
 		},
 		"for a spec that is refused": {
 			cluster: formed().Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To("3.4.1") }),
-			blocked: []string{"InvalidSpec: spec.version"}, ensures: []steps.Step{budget(2)},
+			blocked: []string{"InvalidSpec with action: spec.version"}, ensures: []steps.Step{budget(2)},
 		},
 	}.run(t)
 }
@@ -184,11 +184,11 @@ func TestHibernation_AsleepAndWaking(t *testing.T) {
 	scenarios{
 		"on waking, all members start on their volumes at once, and none is removed": {
 			cluster: awake, step: start(resumed(3, 0), resumed(3, 1), resumed(3, 2)), ensures: []steps.Step{budget(2)},
-			blocked: []string{"QuorumLost: the cluster has no quorum"},
+			blocked: []string{"QuorumLost"},
 		},
 		"on waking, members start even without nodes: pending Pods trigger an autoscaler": {
 			cluster: nodeless(statetest.Formed(3).NoPod(0, 1, 2).Unlisted(), 0, 1, 2),
-			step:    start(resumed(3, 0), resumed(3, 1), resumed(3, 2)), blocked: []string{"QuorumLost: the cluster has no quorum"},
+			step:    start(resumed(3, 0), resumed(3, 1), resumed(3, 2)), blocked: []string{"QuorumLost"},
 		},
 	}.run(t)
 }

@@ -12,11 +12,12 @@ func TestSpread_VotersShareNode(t *testing.T) {
 	crowded := func(spare string) *statetest.Builder {
 		return statetest.Formed(3).Member(1, onNode("node-0")).With(func(c *state.Cluster) { c.Spare = spare })
 	}
-	reported := []string{"AsSpecified: demo-0 and demo-1 share node node-0, so its failure would break quorum. To move one, for example to node node-3, run kubectl -n default annotate --overwrite etcdclusters.quorate.dev demo quorate.dev/replace-member=" + metadata.FormatID(statetest.Formed(3).ID(1))}
+	reported := []string{"AsSpecified: demo-0 | demo-1 | node-0 | node-3 | kubectl -n default annotate --overwrite etcdclusters.quorate.dev demo quorate.dev/replace-member=" + metadata.FormatID(statetest.Formed(3).ID(1))}
 	scenarios{
 		"are reported, with how to relocate the one that does not lead": {cluster: crowded("node-3"), pending: reported},
 		"are reported even if no other node is free": {
-			cluster: crowded(""), pending: []string{"AsSpecified: demo-0 and demo-1 share node node-0, so its failure would break quorum. Set spec.podTemplate.spec.topologySpreadConstraints, and move a member with kubectl quorate replace demo demo-1 -n default"},
+			cluster: crowded(""),
+			pending: []string{"AsSpecified: demo-0 | demo-1 | node-0 | spec.podTemplate.spec.topologySpreadConstraints | kubectl quorate replace demo | demo-1"},
 		},
 		"are not reported while a majority is elsewhere": {
 			cluster: statetest.Formed(5).Member(1, onNode("node-0")).With(func(c *state.Cluster) { c.Spare = "node-9" }),
@@ -38,7 +39,7 @@ func TestSpread_VotersShareZone(t *testing.T) {
 	}
 	scenarios{
 		"are reported if there are three zones": {
-			cluster: zoned(3, "a", "b", "b"), pending: []string{"AsSpecified: demo-1 and demo-2"},
+			cluster: zoned(3, "a", "b", "b"), pending: []string{"AsSpecified: demo-1 | demo-2"},
 		},
 		"cannot be helped with two zones": {cluster: zoned(2, "a", "b", "b")},
 		"one in each zone is fine":        {cluster: zoned(3, "a", "b", "c")},

@@ -16,10 +16,9 @@ func reclaim(p v1alpha1.ReclaimPolicy) func(*v1alpha1.EtcdClusterSpec) {
 }
 
 func TestServices(t *testing.T) {
-	const waiting = "Bootstrapping: the members are starting for the first time: demo-0"
 	scenarios{
 		"only the peer Service before the first quorum: an empty restart would lose client writes": {
-			cluster: statetest.Bootstrap(3).Launch(0, 1, 2).Run(0, 1, 2).Serving(), blocked: []string{waiting},
+			cluster: statetest.Bootstrap(3).Launch(0, 1, 2).Run(0, 1, 2).Serving(), blocked: []string{"Bootstrapping: demo-0"},
 			ensures: []steps.Step{steps.ApplyServices{}, steps.ApplyMetadata{}},
 		},
 		"then one for all and one for each voter": {
@@ -27,7 +26,7 @@ func TestServices(t *testing.T) {
 				Prune: true}},
 		},
 		"a learner gets none": {
-			cluster: statetest.Formed(3).Replicas(5).Learner(3).Launch(3), blocked: []string{"ScalingUp: learner demo-3"},
+			cluster: statetest.Formed(3).Replicas(5).Learner(3).Launch(3), blocked: []string{"ScalingUp: demo-3"},
 			ensures: []steps.Step{steps.ApplyServices{Clients: true, Slots: []int{0, 1, 2}}},
 		},
 		"the member that is being removed keeps its own until etcd no longer lists it": {
@@ -47,12 +46,12 @@ func TestOwners(t *testing.T) {
 		"the data has no owner with reclaimPolicy Retain": {
 			cluster: statetest.Formed(3).Member(1, func(m *state.Member) { m.Volume.Owner = statetest.UID }),
 			ensures: []steps.Step{steps.ApplyOwners{Owned: false}},
-			blocked: []string{v1alpha1.ReasonWaiting + ": reclaimPolicy Retain is not in effect yet"},
+			blocked: []string{"Waiting: reclaimPolicy | Retain"},
 		},
 		"the latch has no owner with Retain": {
 			cluster: statetest.Formed(3).With(func(c *state.Cluster) { c.Latch.Owner = statetest.UID }),
 			ensures: []steps.Step{steps.ApplyOwners{Owned: false}},
-			blocked: []string{v1alpha1.ReasonWaiting + ": reclaimPolicy Retain is not in effect yet"},
+			blocked: []string{"Waiting: reclaimPolicy | Retain"},
 		},
 		"retained volumes are protected from pruning by other tools": {
 			cluster: statetest.Formed(3).Member(1, func(m *state.Member) { m.Volume.Prunable = true }),
@@ -101,7 +100,7 @@ func TestPlacement(t *testing.T) {
 			cluster: statetest.Formed(3).Member(1, func(m *state.Member) {
 				m.Volume.PersistentVolume, m.Volume.Node = "pv-velero", ""
 			}).Spec(repairedManually),
-			blocked: []string{"VolumeRebound: demo-1", "StartingMember: demo-1"},
+			blocked: []string{"VolumeRebound about demo-1 with action", "StartingMember: demo-1"},
 			absent:  []steps.Step{steps.RecordPlacement{}},
 		},
 	}.run(t)
@@ -111,31 +110,29 @@ func TestSeal(t *testing.T) {
 	unsealed := func() *statetest.Builder {
 		return statetest.Formed(3).Member(1, func(m *state.Member) { m.Pod.Sealed, m.Volume.Started = false, false })
 	}
-	starting := func(why string) []string {
-		return []string{"StartingMember: demo-1 " + why}
-	}
 	scenarios{
 		"a member that is listed as started and answers is sealed": {
-			cluster: unsealed(), ensures: []steps.Step{sealOf(statetest.Formed(3), 3, 1)}, blocked: starting("has just started"),
+			cluster: unsealed(), ensures: []steps.Step{sealOf(statetest.Formed(3), 3, 1)},
+			blocked: []string{"StartingMember: demo-1"},
 		},
 		"and again when only its volume records it": {
 			cluster: statetest.Formed(3).Member(1, func(m *state.Member) { m.Pod.Sealed = false }),
-			ensures: []steps.Step{sealOf(statetest.Formed(3), 3, 1)}, blocked: starting("has just started"),
+			ensures: []steps.Step{sealOf(statetest.Formed(3), 3, 1)}, blocked: []string{"StartingMember: demo-1"},
 		},
 		"not before etcd lists its client URLs: a sealed member that never ran would never start": {
 			cluster: unsealed().Member(1, func(m *state.Member) { m.Started = false }), absent: []steps.Step{steps.Seal{}},
-			blocked: starting("has just started"),
+			blocked: []string{"StartingMember: demo-1"},
 		},
 		"not when it does not answer: what runs there is unknown": {
-			cluster: unsealed().Crash(1), absent: []steps.Step{steps.Seal{}}, blocked: starting("is not running"),
+			cluster: unsealed().Crash(1), absent: []steps.Step{steps.Seal{}}, blocked: []string{"StartingMember: demo-1"},
 		},
 		"not when it answers as another member": {
 			cluster: unsealed().Member(1, func(m *state.Member) { m.Probe.MemberID = 0xbad }), absent: []steps.Step{steps.Seal{}},
-			blocked: starting("reports a different member ID (bad)"),
+			blocked: []string{"StartingMember: demo-1 | bad"},
 		},
 		"not when its Pod is being deleted": {
 			cluster: unsealed().Terminate(1), absent: []steps.Step{steps.Seal{}},
-			blocked: []string{"StartingMember: demo-1 is stopping"},
+			blocked: []string{"StartingMember: demo-1"},
 		},
 	}.run(t)
 }
@@ -144,32 +141,30 @@ func TestVersionOfPods(t *testing.T) {
 	to := func(v string) func(*v1alpha1.EtcdClusterSpec) {
 		return func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To(v) }
 	}
-	const minor = "Upgrading: the upgrade to 3.7.3 is waiting: "
-	waits := func(version string) []string {
-		replaces := "etcd " + version + " replaces 3.6.16"
-		return []string{"RollingOut: demo-2 will be restarted because " + replaces + ". demo-1 must be healthy and ready first",
-			"RollingOut: " + oneByOne("will be restarted", replaces, "demo-0, demo-2")}
-	}
 	scenarios{
 		"a Pod that is created again gets another patch of its minor": {
 			cluster: statetest.Formed(3).NoPod(1).Spec(to("3.6.20")), step: start(with(resumed(3, 1), "3.6.20")),
-			blocked: waits("3.6.20"),
+			blocked: []string{
+				"RollingOut of demo-2: 3.6.20 | 3.6.16 | demo-1", "RollingOut of demo-2: 3.6.20 | 3.6.16 | demo-0",
+			},
 		},
 		"also a lower one": {
 			cluster: statetest.Formed(3).NoPod(1).Spec(to("3.6.14")), step: start(with(resumed(3, 1), "3.6.14")),
-			blocked: waits("3.6.14"),
+			blocked: []string{
+				"RollingOut of demo-2: 3.6.14 | 3.6.16 | demo-1", "RollingOut of demo-2: 3.6.14 | 3.6.16 | demo-0",
+			},
 		},
 		"but never another minor": {
 			cluster: statetest.Formed(3).NoPod(1).ClusterVersion("3.6").Spec(to("3.7.3")), step: start(resumed(3, 1)),
-			blocked: []string{minor + "demo-1 has no Pod"},
+			blocked: []string{"Upgrading: 3.7.3 | demo-1"},
 		},
 		"nor does a learner": {
 			cluster: statetest.Formed(3).Replicas(5).Learner(3).ClusterVersion("3.6").Spec(to("3.7.3")), step: start(joining(3, 3, 0, 1, 2, 3)),
-			blocked: []string{"ScalingUp: learner demo-3", "Upgrading: the upgrade to 3.7.3 is waiting: demo-3 must be promoted or removed first"},
+			blocked: []string{"ScalingUp: demo-3", "Upgrading: 3.7.3 | demo-3"},
 		},
 		"a crashed Pod is not recreated for another minor": {
 			cluster: statetest.Formed(3).Crash(1).ClusterVersion("3.6").Spec(to("3.7.3")),
-			blocked: []string{"StartingMember: demo-1", minor + "demo-1"},
+			blocked: []string{"StartingMember: demo-1", "Upgrading: 3.7.3 | demo-1"},
 		},
 		"a version that was chosen once is kept when the operator's default moves on": {
 			cluster: statetest.Formed(3).NoPod(1).With(func(c *state.Cluster) { c.DefaultVersion = "3.7.3" }),
@@ -178,7 +173,7 @@ func TestVersionOfPods(t *testing.T) {
 		"a joiner gets the lowest minor that a member runs": {
 			cluster: statetest.Formed(3).Replicas(5).Learner(3).ClusterVersion("3.6").Spec(to("3.7.3")).RunVersion("3.7.3", 0),
 			step:    start(joining(3, 3, 0, 1, 2, 3)),
-			blocked: []string{"ScalingUp: learner demo-3", "Upgrading: the upgrade to 3.7.3 is waiting: demo-3 must be promoted or removed first"},
+			blocked: []string{"ScalingUp: demo-3", "Upgrading: 3.7.3 | demo-3"},
 		},
 	}.run(t)
 }

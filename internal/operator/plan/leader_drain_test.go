@@ -32,7 +32,6 @@ func TestDrain_TransfersLeadership(t *testing.T) {
 			return b.Member(slot, func(m *state.Member) { m.Probe.Applied++ })
 		}
 	}
-	const waiting = "ScalingDown: demo-4 will be removed because the spec asks for 3 voters, and etcd has 5. This continues once"
 	five := func() *statetest.Builder {
 		return statetest.Formed(5).Replicas(3).With(onNodes(5, 0, 1, 2, 3)).Leader(0)
 	}
@@ -53,15 +52,15 @@ func TestDrain_TransfersLeadership(t *testing.T) {
 			blocked: []string{"StartingMember: demo-2 | ErrImagePull"},
 		},
 		"not to a member that is about to be removed, which would hand it back": {
-			cluster: five(), blocked: []string{waiting},
+			cluster: five(), blocked: []string{"ScalingDown of demo-4: 3 | 5"},
 		},
 		"not to a member that is about to restart, which would hand it back": {
 			cluster: outdated(formed(3)()).Load(0, 1).With(onNodes(3, 0, 1)).PDB(3), step: restarted(2),
-			blocked: []string{"RotatingCA: demo-2 will be restarted because it must load the new CA bundle"}, pending: []string{"RotatingCA: demo-2"},
+			blocked: []string{"RotatingCA of demo-2"}, pending: []string{"RotatingCA: demo-2"},
 		},
 		"also while a learner joins": {
 			cluster: three(0).Replicas(5).Learner(3).Launch(3), step: moveLeader(three(), 0, 1),
-			blocked: []string{"ScalingUp: learner demo-3"},
+			blocked: []string{"ScalingUp: demo-3"},
 		},
 		"also while a voter has no Pod, which may be refused for long": {
 			cluster: three(0).NoPod(1), step: moveLeader(three(), 0, 2),
@@ -69,10 +68,10 @@ func TestDrain_TransfersLeadership(t *testing.T) {
 		"not where nodes may not be read": {cluster: statetest.Formed(3).With(func(c *state.Cluster) { c.Nodes = nil })},
 		"not without a proven majority": {
 			cluster: three(0).Unreachable(1, 2).With(func(c *state.Cluster) { c.Etcd.Leader = 1 }),
-			blocked: []string{"MemberUnhealthy: too few", "StartingMember: demo-1"},
+			blocked: []string{"MemberUnhealthy", "StartingMember: demo-1"},
 		},
 		"not in a paused cluster": {
-			cluster: three(0).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) }), blocked: []string{"Paused: "},
+			cluster: three(0).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) }), blocked: []string{"Paused"},
 		},
 	}.run(t)
 	for name, row := range map[string]struct {
@@ -101,29 +100,29 @@ func TestDrain_UnschedulableLearner(t *testing.T) {
 			m.Volume.PV = &state.PV{Searched: true, Hosts: []string{"node-3"}}
 		})
 	}
-	waits := []string{"ScalingUp: learner demo-3"}
 	scenarios{
 		"its volume stays on the cordoned node": {
 			cluster: learner(), step: retire(learner(), 3),
-			blocked: []string{"ScalingDown: learner demo-3 is being removed because its volume can be attached only to nodes that are currently unschedulable"},
+			blocked: []string{"ScalingDown of demo-3"},
 		},
 		"the spec admits none of the nodes to which it can be attached": {
 			cluster: learner().With(onNodes(4)).Member(3, func(m *state.Member) { m.Volume.PV.Excluded = true }),
 			step:    retire(learner(), 3),
-			blocked: []string{"ScalingDown: demo-3 | spec.podTemplate | node-3"},
+			blocked: []string{"ScalingDown of demo-3: spec.podTemplate | node-3"},
 		},
 		"not when it can be attached to another node": {
-			cluster: learner().Member(3, func(m *state.Member) { m.Volume.PV.Hosts = []string{"node-0", "node-3"} }), blocked: waits,
+			cluster: learner().Member(3, func(m *state.Member) { m.Volume.PV.Hosts = []string{"node-0", "node-3"} }),
+			blocked: []string{"ScalingUp: demo-3"},
 		},
-		"not when the node is open again": {cluster: learner().With(onNodes(4)), blocked: waits},
+		"not when the node is open again": {cluster: learner().With(onNodes(4)), blocked: []string{"ScalingUp: demo-3"}},
 		"not while it runs there": {
-			cluster: learner().Member(3, func(m *state.Member) { m.Pod.Node = "node-3" }), blocked: waits,
+			cluster: learner().Member(3, func(m *state.Member) { m.Pod.Node = "node-3" }), blocked: []string{"ScalingUp: demo-3"},
 		},
 		"not when it never ran: the next one would fare no better": {
-			cluster: learner().Member(3, func(m *state.Member) { m.Volume.Node = "" }), blocked: waits,
+			cluster: learner().Member(3, func(m *state.Member) { m.Volume.Node = "" }), blocked: []string{"ScalingUp: demo-3"},
 		},
 		"not where volumes may not be read": {
-			cluster: learner().Member(3, func(m *state.Member) { m.Volume.PV = nil }), blocked: waits,
+			cluster: learner().Member(3, func(m *state.Member) { m.Volume.PV = nil }), blocked: []string{"ScalingUp: demo-3"},
 		},
 	}.run(t)
 }
@@ -135,13 +134,13 @@ func TestDrain_UnschedulableVoter(t *testing.T) {
 			m.Volume.Node, m.Probe, m.Peer = "node-1", state.Probe{}, state.PeerInactive
 		})
 	}
-	const waits = "StartingMember: demo-1 is not running: Unschedulable: 1 node(s) were unschedulable"
 	scenarios{
 		"is waited for, and can be replaced on request": {
-			cluster: evicted(), blocked: []string{waits + ". To replace it, run kubectl"},
+			cluster: evicted(), blocked: []string{"StartingMember: demo-1 | Unschedulable | 1"},
 		},
 		"is merely waited for when another node can take it": {
-			cluster: evicted().Member(1, attachable("node-1", "node-2")), blocked: []string{waits},
+			cluster: evicted().Member(1, attachable("node-1", "node-2")),
+			blocked: []string{"StartingMember: demo-1 | Unschedulable | 1 | unschedulable"},
 		},
 	}.run(t)
 }

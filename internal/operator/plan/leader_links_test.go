@@ -38,36 +38,36 @@ func TestLinks_LeaderWaitsForFollowers(t *testing.T) {
 	restart := func() *statetest.Builder { return statetest.Formed(3).Leader(0).Outdate(0).PDB(3) }
 	b := restart()
 	move := steps.MoveLeader{From: "demo-0", To: "demo-1", FromID: b.ID(0), ToID: b.ID(1)}
-	const rollout, young = "RollingOut: demo-0 will be restarted", 10 * time.Second
+	const young = 10 * time.Second
 	preferring := statetest.Formed(3).Leader(0).With(func(c *state.Cluster) {
 		c.Object.Annotations = map[string]string{v1alpha1.AnnotationPreferredLeader: "demo-1"}
 	})
 	scenarios{
 		"both still dial the former address": {
 			cluster: linked(restart(), disconnected, disconnected, young), wake: 500 * time.Millisecond,
-			blocked: []string{"RollingOut: demo-1 and demo-2 must connect to each other, which takes until DNS", rollout},
+			blocked: []string{"RollingOut of demo-0: demo-1 | demo-2", "RollingOut of demo-0"},
 		},
 		"one has reached the other": {
-			cluster: linked(restart(), disconnected, connected, young), step: move, blocked: []string{rollout},
+			cluster: linked(restart(), disconnected, connected, young), step: move, blocked: []string{"RollingOut of demo-0"},
 		},
 		"without metrics, DNS gets its time": {
 			cluster: linked(restart(), unreadable, unreadable, young),
-			blocked: []string{"RollingOut: their metrics cannot be read", rollout},
+			blocked: []string{"RollingOut of demo-0", "RollingOut of demo-0"},
 		},
 		"without metrics, the rollout continues after that": {
-			cluster: linked(restart(), unreadable, disconnected, time.Hour), step: move, blocked: []string{rollout},
+			cluster: linked(restart(), unreadable, disconnected, time.Hour), step: move, blocked: []string{"RollingOut of demo-0"},
 		},
 		"a link that stays down blocks the rollout": {
 			cluster: linked(restart(), disconnected, disconnected, time.Hour),
-			blocked: []string{"RollingOut: demo-1 and demo-2 must connect to each other", rollout},
+			blocked: []string{"RollingOut of demo-0: demo-1 | demo-2", "RollingOut of demo-0"},
 		},
 		"a preferred leader waits too": {
 			cluster: linked(preferring, disconnected, disconnected, young),
-			pending: []string{"MovingLeader: demo-1 and demo-2"},
+			pending: []string{"MovingLeader of demo-0: demo-1 | demo-2"},
 		},
 		"a scale-down waits too": {
 			cluster: linked(statetest.Formed(5).Leader(0).Replicas(3), disconnected, disconnected, young),
-			blocked: []string{"ScalingDown: demo-1 and demo-2"},
+			blocked: []string{"ScalingDown of demo-4: demo-1 | demo-2"},
 		},
 	}.run(t)
 }

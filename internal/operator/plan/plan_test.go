@@ -3,7 +3,6 @@ package plan_test
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -182,13 +181,3 @@ func TestNext_AtRest(t *testing.T) {
 }
 
 func diffOf(want, got steps.Step) string { return cmp.Diff(want, got) }
-
-// oneByOne is the message that lists what these members still have to undergo; the highest slot is next.
-func oneByOne(fate, why, who string) string {
-	left := strings.Split(who, ", ")
-	message := fmt.Sprintf("%s %s because %s", left[len(left)-1], fate, why)
-	if len(left) > 1 {
-		message += "; then " + strings.Join(left[:len(left)-1], ", ")
-	}
-	return message
-}

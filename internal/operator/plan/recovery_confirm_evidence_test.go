@@ -35,35 +35,34 @@ func TestRecovery_ConfirmsNewestLog(t *testing.T) {
 	}
 	old := lost().Build().Inspections
 	volume := begun().Salvaged().Build().Recoveries[0].Volume.Name
-	reading := "Recovering: these PVCs are being inspected again: "
 	scenarios{
 		"inspections made while etcd ran are discarded": {
 			cluster: begun().NoPod(0, 1),
 			ensures: []steps.Step{
 				steps.DeleteHelper{Name: old[0].Pod, UID: old[0].UID}, steps.DeleteHelper{Name: old[1].Pod, UID: old[1].UID},
 			},
-			absent: []steps.Step{steps.InspectVolume{}}, blocked: []string{"Recovering: the old cluster is stopping: demo-0-459d40b101f9d5c9-inspect,"},
+			absent: []steps.Step{steps.InspectVolume{}}, blocked: []string{"Recovering: demo-0-459d40b101f9d5c9-inspect"},
 		},
 		"volumes are inspected again once no Pod is left": {
 			cluster: begun().NoPod(0, 1).With(func(c *state.Cluster) { c.Inspections = nil }),
-			ensures: []steps.Step{again(0), again(1)}, blocked: []string{reading + old[0].Volume},
+			ensures: []steps.Step{again(0), again(1)}, blocked: []string{"Recovering: " + old[0].Volume},
 		},
 		"a pending inspection is waited for": {
 			cluster: confirmed(func(i *state.Inspection) { i.Report, i.At, i.Waiting = nil, time.Time{}, "unschedulable" }),
 			absent:  []steps.Step{steps.InspectVolume{}, steps.DeleteHelper{}},
-			blocked: []string{reading + old[1].Volume + " (unschedulable). To cancel the recovery, remove spec.recovery and delete the ConfigMap " + records.RecoveryName(statetest.Name, loss.ID)},
+			blocked: []string{"Recovering: " + old[1].Volume + " | unschedulable | spec.recovery | ConfigMap | " + records.RecoveryName(statetest.Name, loss.ID)},
 		},
 		"an evicted inspection is recreated": {
 			cluster: confirmed(func(i *state.Inspection) { i.Report, i.Finished = nil, true }),
-			ensures: []steps.Step{steps.DeleteHelper{Name: old[1].Pod, UID: old[1].UID}}, blocked: []string{reading},
+			ensures: []steps.Step{steps.DeleteHelper{Name: old[1].Pod, UID: old[1].UID}}, blocked: []string{"Recovering"},
 		},
 		"a log that has grown stops the recovery": {
 			cluster: confirmed(func(i *state.Inspection) { i.Report.LastTerm, i.Report.LastIndex = 5, 300 }),
-			blocked: []string{"QuorumLost: demo-1 | 300 | 110"},
+			blocked: []string{"QuorumLost with action: demo-1 | 300 | 110"},
 		},
 		"a log that is no longer readable stops the recovery": {
 			cluster: confirmed(func(i *state.Inspection) { i.Report = &state.DataReport{Problem: "crc mismatch"} }),
-			blocked: []string{"QuorumLost: the recovery has stopped without losing any data: the data of demo-1 can no longer be read"},
+			blocked: []string{"QuorumLost with action: demo-1"},
 		},
 		"unchanged logs let the salvage start": {
 			cluster: confirmed(func(*state.Inspection) {}), step: steps.Salvage{LossID: loss.ID, Volume: volume},
@@ -74,7 +73,7 @@ func TestRecovery_ConfirmsNewestLog(t *testing.T) {
 		"inspections that confirmed an earlier consent do not count: a member may have run since": {
 			cluster: confirmed(func(*state.Inspection) {}).Recovery(func(r *state.Recovery) { r.To = "other-3" }),
 			ensures: []steps.Step{steps.DeleteHelper{Name: old[0].Pod, UID: old[0].UID}},
-			blocked: []string{"Recovering: the old cluster is stopping: demo-0-459d40b101f9d5c9-inspect,"},
+			blocked: []string{"Recovering: demo-0-459d40b101f9d5c9-inspect"},
 		},
 	}.run(t)
 	pod := jobs.InspectionPod(lost().Build(), "demo-1-b", "u", "")

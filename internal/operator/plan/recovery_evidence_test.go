@@ -1,7 +1,6 @@
 package plan_test
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -52,11 +51,13 @@ func TestQuorumLoss_VotersComeFromLogs(t *testing.T) {
 
 func TestQuorumLoss_EphemeralVotersComeFromPods(t *testing.T) {
 	two := func() *statetest.Builder { return statetest.Ephemeral(3).Lose(1) }
-	const message = "QuorumLost: the data of demo-0 is in its Pod"
 	scenarios{
-		"two of three voters are left": {cluster: two(), blocked: []string{noQuorum, waiting0}},
+		"two of three voters are left": {cluster: two(), blocked: []string{"QuorumLost", "StartingMember: demo-0"}},
 		"one of two voters is left, and a learner": {
-			cluster: two().Member(2, func(m *state.Member) { m.Pod.Voter = false }), blocked: []string{message, strings.Replace(message, "demo-0", "demo-2", 1), noQuorum, waiting0},
+			cluster: two().Member(2, func(m *state.Member) { m.Pod.Voter = false }), blocked: []string{
+				"QuorumLost with action: demo-0", "QuorumLost with action: demo-2", "QuorumLost",
+				"StartingMember: demo-0",
+			},
 		},
 	}.run(t)
 }
@@ -98,10 +99,10 @@ func TestQuorumLoss_PodOutlivesPVC(t *testing.T) {
 			c.Leftovers.Pods = append(c.Leftovers.Pods, p)
 		})
 	}
-	const holds = "QuorumLost: only Pod demo-1 holds its data, because its PVC was deleted"
 	scenarios{
 		"the data is not lost while the Pod runs": {
-			cluster: b(func(*state.Pod) {}), blocked: []string{holds, noQuorum, "StartingMember: demo-0"},
+			cluster: b(func(*state.Pod) {}),
+			blocked: []string{"QuorumLost with action: demo-1", "QuorumLost", "StartingMember: demo-0"},
 		},
 	}.run(t)
 	for name, change := range map[string]func(*state.Pod){
@@ -153,7 +154,7 @@ func TestQuorumLoss_DamagedDataDoesNotCount(t *testing.T) {
 	scenarios{
 		"one that has crashed once may do better next time": {
 			cluster: statetest.Formed(3).Crash(0).Lose(1).Inspect(0, 4, 120).Inspect(2, 4, 110).Member(0, again),
-			blocked: []string{unproven + "demo-0 crashed on its data and is restarting", noQuorum, waiting0},
+			blocked: []string{"QuorumLost: demo-0", "QuorumLost", "StartingMember: demo-0"},
 		},
 	}.run(t)
 	ending := func(m *state.Member) { again(m); m.Pod.Terminating = true }

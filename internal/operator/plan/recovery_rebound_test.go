@@ -31,7 +31,7 @@ func restoredAndInspected() *statetest.Builder {
 }
 
 func TestRebound_NeitherHealthyNorLost(t *testing.T) {
-	const notice, command = "was restored to different PersistentVolumes", "kubectl quorate recover demo -n "
+	const command = "kubectl quorate recover demo -n "
 	wrong := []string{"is lost", "lost its data", replace, "delete"}
 	unbound := func(m *state.Member) { m.Volume.PersistentVolume = "" }
 	filling := func(m *state.Member) {
@@ -48,7 +48,7 @@ func TestRebound_NeitherHealthyNorLost(t *testing.T) {
 		"not bound yet":            statetest.Formed(1).NoPod(0).Lose().Member(0, unbound),
 		"still being filled":       rebind(statetest.Formed(1), 0).Member(0, filling).Lose(),
 	} {
-		advices{name: {b, []string{notice, command}, wrong}}.run(t)
+		advices{name: {b, []string{command}, wrong}}.run(t)
 		c := b.Build()
 		d := plan.Next(c)
 		if d.Step != nil || d.Problems.Blockers()[0].Reason != v1alpha1.ReasonVolumeRebound || c.AllVotersHealthy() {
@@ -106,12 +106,12 @@ func TestRebound_MinorityIsReplaced(t *testing.T) {
 		if s, removes := d.Step.(steps.RemoveMember); removes != row.removed || removes && s.Name != "demo-1" || plan.QuorumLoss(c) != nil {
 			t.Errorf("%s: step %v, loss %v; want demo-1 removed: %t, and no consent", name, d.Step, plan.QuorumLoss(c), row.removed)
 		}
-		advices{name: {row.cluster, []string{"was restored to"}, []string{"is lost"}}}.run(t)
+		advices{name: {row.cluster, []string{"demo-1"}, []string{"is lost"}}}.run(t)
 	}
 	scenarios{"its PVC is kept": {
 		cluster: statetest.Formed(3).LeftoverVolume(1, true).With(func(c *state.Cluster) {
 			c.Leftovers.Volumes[0].RecordedPersistentVolume, c.Leftovers.Volumes[0].PersistentVolume = "pv-1", "pv-copy"
 		}),
-		pending: []string{"AsSpecified: these restored PVCs are no longer used"},
+		pending: []string{"AsSpecified"},
 	}}.run(t)
 }

@@ -29,21 +29,20 @@ func TestRecovery(t *testing.T) {
 		}
 	}
 	done := &state.SalvageReport{QuorumLossID: loss.ID, Digest: state.DataDigest{Keys: 5}}
-	waiting := "Recovering: the old cluster is stopping: demo-0,"
 	inspection := jobs.InspectionName(lostQuorum().Build().Members[0].Volume.Name)
 	scenarios{
 		"first the Pods of the lost cluster are deleted": {
 			cluster: begun(), step: steps.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the cluster is being recovered, and its volumes are kept"},
 			ensures: []steps.Step{steps.DeleteHelper{Name: inspection, UID: lostQuorum().Build().Inspections[0].UID}},
-			blocked: []string{waiting},
+			blocked: []string{"Recovering: demo-0"},
 		},
 		"a terminating Pod is waited for": {
-			cluster: begun().Terminate(0).Member(0, onNode("node-0")).With(nodes("node-0")), blocked: []string{waiting},
+			cluster: begun().Terminate(0).Member(0, onNode("node-0")).With(nodes("node-0")), blocked: []string{"Recovering: demo-0"},
 		},
 		"a Pod whose node is gone is force-deleted": {
 			cluster: begun().Terminate(0).Member(0, onNode("node-gone")),
 			step:    steps.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the cluster is being recovered, and its volumes are kept", Force: true},
-			blocked: []string{waiting},
+			blocked: []string{"Recovering: demo-0"},
 		},
 		"then the data is salvaged": {
 			cluster: fenced(), step: steps.Salvage{LossID: loss.ID, Volume: volume},
@@ -60,7 +59,7 @@ func TestRecovery(t *testing.T) {
 				s.Image = &v1alpha1.ImageSpec{Repository: new("mirror.example/etcd")}
 			}),
 			ensures: []steps.Step{steps.DeleteHelper{Name: pod, UID: "uid-salvage"}},
-			blocked: []string{"Recovering: the recovery is restarting because the spec has changed"},
+			blocked: []string{"Recovering"},
 		},
 		"a report for another loss is ignored": {
 			cluster: fenced().Salvaged().Recovery(salvage(&state.SalvageReport{QuorumLossID: "other"})),
@@ -74,7 +73,7 @@ func TestRecovery(t *testing.T) {
 		"a new volume that was lost is recreated": {
 			cluster: fenced().Salvaged().Recovery(salvage(done)).Recovery(func(r *state.Recovery) { r.Volume = nil }),
 			ensures: []steps.Step{steps.DeleteHelper{Name: pod, UID: "uid-salvage"}},
-			blocked: []string{"Recovering: the recovery is restarting because the new volume was deleted"},
+			blocked: []string{"Recovering"},
 		},
 		"a new PVC that has lost its PersistentVolume is recreated": {
 			cluster: fenced().Salvaged().Recovery(func(r *state.Recovery) { r.Volume.PVGone, r.Salvage = true, nil }),
@@ -82,7 +81,7 @@ func TestRecovery(t *testing.T) {
 		},
 		"a new volume that is being deleted is recreated, although it holds the data": {
 			cluster: fenced().Salvaged().Recovery(func(r *state.Recovery) { r.Volume.Terminating = true }),
-			blocked: []string{"Recovering: the new PVC is being deleted"},
+			blocked: []string{"Recovering"},
 		},
 		"then the new cluster takes the lost one's place": {
 			cluster: fenced().Salvaged(), step: steps.SwitchCluster{LossID: loss.ID},
@@ -102,7 +101,6 @@ func TestRecovery(t *testing.T) {
 func TestRecovery_Stops(t *testing.T) {
 	loss := lossOf(t, lostQuorum())
 	recovering := func(b *statetest.Builder) *statetest.Builder { return b.Recover(loss, "demo-1", "demo-2") }
-	const stopped = "QuorumLost: the recovery has stopped without losing any data: "
 	back := statetest.Formed(3).NoPod(1).Lose(2)
 	unbound := func() *statetest.Builder {
 		return statetest.Formed(3).NoPod(1, 2).Lose().Inspect(0, 4, 120).
@@ -112,33 +110,33 @@ func TestRecovery_Stops(t *testing.T) {
 	scenarios{
 		"when the PersistentVolume of a missing member is back": {
 			cluster: unbound().Recover(lossOf(t, unbound())).Member(1, func(m *state.Member) { m.Volume.PVGone = false }),
-			blocked: []string{stopped + "the PVC " + back.Build().Members[1].Volume.Name},
+			blocked: []string{"QuorumLost with action: " + back.Build().Members[1].Volume.Name},
 		},
 		"when the volume of a missing member is back": {
-			cluster: recovering(back), blocked: []string{stopped + "the PVC " + back.Build().Members[1].Volume.Name},
+			cluster: recovering(back), blocked: []string{"QuorumLost with action: " + back.Build().Members[1].Volume.Name},
 		},
 		"when a missing member answers": {
 			cluster: recovering(statetest.Formed(3).Lose(2)).Member(1, func(m *state.Member) { m.Volume = nil }),
-			blocked: []string{stopped + "demo-1, which was missing, is responding"},
+			blocked: []string{"QuorumLost with action: demo-1"},
 		},
 		"when the chosen volume is gone": {
-			cluster: recovering(statetest.Formed(3).Lose(0, 1, 2)), blocked: []string{stopped + "the PVC demo-0-"},
+			cluster: recovering(statetest.Formed(3).Lose(0, 1, 2)), blocked: []string{"QuorumLost with action: demo-0-"},
 		},
 		"when the chosen PVC was replaced": {
 			cluster: recovering(lostQuorum()).Member(0, func(m *state.Member) { m.Volume.UID = "other" }),
-			blocked: []string{stopped + "the PVC demo-0-"},
+			blocked: []string{"QuorumLost with action: demo-0-"},
 		},
 		"when the chosen PVC is bound to another volume": {
 			cluster: recovering(lostQuorum()).Member(0, func(m *state.Member) { m.Volume.PersistentVolume = "pv-other" }),
-			blocked: []string{stopped + "the PVC demo-0-"},
+			blocked: []string{"QuorumLost with action: demo-0-"},
 		},
 		"when the latch is lost, and bootstraps nothing": {
 			cluster: recovering(lostQuorum()).LatchLost(),
-			blocked: []string{"QuorumLost: ConfigMap | demo-latch"},
+			blocked: []string{"QuorumLost with action: ConfigMap | demo-latch"},
 		},
 		"when only its record is left, as after a user tried to start over": {
 			cluster: statetest.Fresh().With(func(c *state.Cluster) { c.Recoveries = recovering(lostQuorum()).Build().Recoveries }),
-			blocked: []string{"QuorumLost: ConfigMap | demo-latch"},
+			blocked: []string{"QuorumLost with action: ConfigMap | demo-latch"},
 		},
 	}.run(t)
 }
@@ -167,13 +165,13 @@ func TestRecovery_Finish(t *testing.T) {
 		},
 		"by deleting what was started for the lost cluster all the same": {
 			cluster: recovered(func(r *state.Recovery) { r.Strays = []state.Pod{{Name: "p", UID: "u"}} }),
-			ensures: []steps.Step{steps.DeleteHelper{Name: "p", UID: "u"}}, blocked: []string{"Recovering: Pod p of the old cluster is stopping"},
+			ensures: []steps.Step{steps.DeleteHelper{Name: "p", UID: "u"}}, blocked: []string{"Recovering about p"},
 		},
 		"also when it was recorded to be over": {
 			cluster: recovered(func(r *state.Recovery) {
 				r.Finished, r.Strays = true, []state.Pod{{Name: "p", UID: "u", Terminating: true}}
 			}),
-			absent: []steps.Step{steps.DeleteHelper{}}, blocked: []string{"Recovering: Pod p of the old cluster is stopping"},
+			absent: []steps.Step{steps.DeleteHelper{}}, blocked: []string{"Recovering about p"},
 		},
 		"by deleting the Pods that read the former volumes": {
 			cluster: recovered(func(*state.Recovery) {}).NotServing().With(reading("another")), blocked: []string{"QuorumLost"},

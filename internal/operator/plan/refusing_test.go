@@ -40,20 +40,10 @@ func stale(b *statetest.Builder) *statetest.Builder {
 func TestCARotation_MembersThatRejectOthers(t *testing.T) {
 	three := func() *statetest.Builder { return outdated(formed(3)()) }
 	ready := func() *statetest.Builder { return three().PDB(3) }
-	left := func(who string) string {
-		return "RotatingCA: " + oneByOne("will be restarted", toLoad, who)
-	}
-	all := left("demo-0, demo-1, demo-2")
-	pending := []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"}
-	one := []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0"}
-	waits := func(slot, why string) string {
-		return "RotatingCA: " + slot + " will be restarted because " + toLoad + ". " + why
-	}
 	id := formed(3)().ID
 	node := func(name string, n state.Node) func(*state.Cluster) {
 		return func(c *state.Cluster) { c.Nodes[name] = n }
 	}
-	locked := []string{"RotatingCA: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"}
 	replacing := func(slot int) func(*state.Cluster) {
 		return annotated(v1alpha1.AnnotationReplaceMember, metadata.FormatID(id(slot)))
 	}
@@ -70,49 +60,53 @@ func TestCARotation_MembersThatRejectOthers(t *testing.T) {
 			})
 	}
 	unserved := []string{"RotatingCA: demo-1", "CertificateRenewing: demo-1"}
-	left0 := []string{"RotatingCA: these Pods do not trust the new CA yet: demo-0"}
 	deleting := func(m *state.Member) { m.Volume.Terminating = true }
 	scenarios{
 		"a leader that locks the operator out restarts without a leadership transfer": {
-			cluster: shut(formed(3)()).Unreachable(0), step: freed(0), blocked: []string{"StartingMember: demo-0", "RotatingCA: demo-0 will be restarted because " + toLoad + "; then demo-1, demo-2"}, pending: locked,
+			cluster: shut(formed(3)()).Unreachable(0), step: freed(0),
+			blocked: []string{"StartingMember: demo-0", "RotatingCA of demo-0: demo-1, demo-2"},
+			pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
 		},
 		"such a leader also restarts on a cordoned node": {
 			cluster: shut(formed(3)()).Unreachable(0).Load(1, 2).With(node("node-0", state.Node{Ready: true, Unschedulable: true})),
-			step:    freed(0), blocked: []string{"StartingMember: demo-0", left("demo-0")},
-			pending: []string{"RotatingCA: these Pods do not trust the new CA yet: demo-0"},
+			step:    freed(0), blocked: []string{"StartingMember: demo-0", "RotatingCA of demo-0"},
+			pending: []string{"RotatingCA: demo-0"},
 		},
 		"a leader that is unreachable for another reason transfers leadership": {
-			cluster: ready().Unreachable(0).Load(1, 2), blocked: []string{"StartingMember: demo-0", left("demo-0")}, pending: one,
-			step: steps.MoveLeader{From: memberAt(0), To: memberAt(1), FromID: id(0), ToID: id(1)},
+			cluster: ready().Unreachable(0).Load(1, 2), blocked: []string{"StartingMember: demo-0", "RotatingCA of demo-0"},
+			pending: []string{"RotatingCA: peer | demo-0"},
+			step:    steps.MoveLeader{From: memberAt(0), To: memberAt(1), FromID: id(0), ToID: id(1)},
 		},
 		"a member that would reject the others restarts first": {
 			cluster: outcast(formed(3)()).Load(0, 2).Outdate(0, 2).PDB(3), step: restarted(1),
-			pending: []string{"RotatingCA: demo-1", "CertificateRenewing"}, blocked: []string{"RotatingCA: demo-1 will be restarted because it must load the new CA bundle"},
+			pending: []string{"RotatingCA: demo-1", "CertificateRenewing"}, blocked: []string{"RotatingCA of demo-1"},
 		},
 		"a member to be relocated restarts first if it would reject its successor": {
 			cluster: outcast(formed(1)().Replicas(1)).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = ptr.To("fast") }).
 				Member(0, func(m *state.Member) { m.Volume.StorageClass = "slow" }),
 			step:    restarted(0),
-			blocked: []string{left("demo-0")},
+			blocked: []string{"RotatingCA of demo-0"},
 			pending: []string{"RotatingCA: demo-0"},
 		},
 		"a member that cannot restart because its PVC is being deleted does not block its successor": {
 			cluster: outcast(formed(3)()).Load(0, 2).PDB(2).Member(1, deleting), step: secureLearner(3), pending: unserved,
-			blocked: []string{waits("demo-1", "It would not start again: its PVC"), left("demo-1")},
+			blocked: []string{"RotatingCA of demo-1", "RotatingCA of demo-1"},
 		},
 		"a leader in that state transfers leadership first": {
 			cluster: outcast(formed(3)()).Load(1, 2).PDB(2).Member(0, deleting),
 			pending: []string{"RotatingCA: demo-1, demo-2", "CertificateRenewing: demo-1, demo-2"},
 			step:    steps.MoveLeader{From: memberAt(0), To: memberAt(1), FromID: id(0), ToID: id(1)},
-			blocked: []string{waits("demo-0", "It would not start again: its PVC"), left("demo-0"),
-				"MovingMember: demo-0 will be replaced by a new member because its PVC demo-0-dc38a921045e6d7a is"},
+			blocked: []string{
+				"RotatingCA of demo-0", "RotatingCA of demo-0", "MovingMember: demo-0 | demo-0-dc38a921045e6d7a",
+			},
 		},
 		"an unreachable member restarts even if it is to be relocated: it must be healthy for that": {
 			cluster: ready().Unreachable(1).Member(1, func(m *state.Member) { m.Volume.StorageClass = "slow" }).
 				Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = ptr.To("fast") }).
 				Member(0, func(m *state.Member) { m.Volume.StorageClass = "fast" }).
 				Member(2, func(m *state.Member) { m.Volume.StorageClass = "fast" }),
-			step: restarted(1), blocked: []string{"StartingMember: demo-1", first1}, pending: pending,
+			step: restarted(1), blocked: []string{"StartingMember: demo-1", "RotatingCA of demo-1: demo-0, demo-2"},
+			pending: []string{"RotatingCA: peer | demo-0, demo-1, demo-2"},
 		},
 		"a stopped Pod is recreated if its trust bundle was republished: it may have mounted another": {
 			cluster: formed(3)().Crash(1).With(func(c *state.Cluster) {
@@ -125,72 +119,73 @@ func TestCARotation_MembersThatRejectOthers(t *testing.T) {
 			blocked: []string{"StartingMember: demo-1"},
 		},
 		"a member that locks the operator out and whose PVC is being deleted waits for the user": {
-			cluster: shut(formed(3)()).Unreachable(1).Member(1, deleting), pending: locked, blocked: []string{
-				"StartingMember: demo-1", waits("demo-1", "It would not start again: its PVC "+volume(formed(3)(), 1)+
-					" is being deleted"), first1,
+			cluster: shut(formed(3)()).Unreachable(1).Member(1, deleting),
+			pending: []string{"RotatingCA: demo-0, demo-1, demo-2"}, blocked: []string{
+				"StartingMember: demo-1", "RotatingCA of demo-1: " + volume(formed(3)(), 1),
+				"RotatingCA of demo-1: demo-0, demo-2",
 			},
 		},
 		"such a member is replaced on request": {
 			cluster: shut(formed(3)()).Unreachable(1).Member(1, deleting).With(replacing(1)),
-			step:    retire(formed(3)(), 1), pending: locked, blocked: []string{"StartingMember: demo-1",
-				"RotatingCA: demo-1 will be replaced by a new member because " + toLoad + "; then demo-0, demo-2"},
+			step:    retire(formed(3)(), 1), pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
+			blocked: []string{"StartingMember: demo-1", "RotatingCA of demo-1: demo-0, demo-2"},
 		},
 		"such a leader is replaced on request, without a leadership transfer": {
 			cluster: shut(formed(3)()).Unreachable(0).Member(0, deleting).With(replacing(0)),
-			step:    retire(formed(3)(), 0), pending: locked, blocked: []string{"StartingMember: demo-0",
-				"RotatingCA: demo-0 will be replaced by a new member because " + toLoad + "; then demo-1, demo-2"},
+			step:    retire(formed(3)(), 0), pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
+			blocked: []string{"StartingMember: demo-0", "RotatingCA of demo-0: demo-1, demo-2"},
 		},
 		"such a member is not replaced while another is unhealthy": {
 			cluster: shut(formed(3)()).Unreachable(1).Member(1, deleting).Member(2, func(m *state.Member) { m.Pod.Ready = false }).
-				With(replacing(1)), pending: locked,
-			blocked: []string{"StartingMember: demo-1", "RotatingCA: demo-1 will be replaced because " + toLoad + ". demo-2 must be healthy and ready first", "RotatingCA: demo-1 will be replaced by a new member because it must load the new CA bundle; then demo-0,", "RotatingCA: demo-1 will be replaced by a new member because it must load the new CA bundle. A member will be added"},
+				With(replacing(1)), pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
+			blocked: []string{
+				"StartingMember: demo-1", "RotatingCA of demo-1: demo-2", "RotatingCA of demo-1: demo-0",
+				"RotatingCA: demo-1",
+			},
 		},
 		"a member that can start again is restarted, not replaced": {
 			cluster: shut(formed(3)()).Unreachable(1).With(replacing(1)).
 				Member(1, func(m *state.Member) {
 					m.Volume.PV = &state.PV{Searched: true, Terminating: true, Hosts: []string{"node-1"}}
 				}),
-			step: freed(1), pending: locked, blocked: []string{"MovingMember: demo-1 is unreachable although its Pod is ready: context deadline exceeded. It will be",
-				"StartingMember: demo-1", first1},
+			step: freed(1), pending: []string{"RotatingCA: demo-0, demo-1, demo-2"}, blocked: []string{
+				"MovingMember of demo-1: context deadline exceeded", "StartingMember: demo-1",
+				"RotatingCA of demo-1: demo-0, demo-2",
+			},
 		},
 		"a single member restarts before others join that it would not accept": {
-			cluster: outcast(formed(1)()).Replicas(3), step: restarted(0), blocked: []string{
-				left("demo-0"),
-				"ScalingUp: the spec asks for 3 voters, and etcd has 1. demo-0 cannot accept a new member until it",
-			}, pending: left0,
+			cluster: outcast(formed(1)()).Replicas(3), step: restarted(0),
+			blocked: []string{"RotatingCA of demo-0", "ScalingUp: 3 | 1 | demo-0"}, pending: []string{"RotatingCA: demo-0"},
 		},
 		"a joining learner is removed, to be added again later": {
 			cluster: outcast(formed(1)().Replicas(3).Learner(1).Launch(1)).Crash(1), pending: []string{"RotatingCA: demo-1"},
-			step: retire(formed(1)().Learner(1), 1), blocked: []string{
-				"ScalingDown: learner demo-1 is being removed because demo-0 must restart before it can accept the learner", left("demo-0")},
+			step: retire(formed(1)().Learner(1), 1), blocked: []string{"ScalingDown of demo-1: demo-0", "RotatingCA of demo-0"},
 		},
 		"a single member also restarts first if the certificate has expired and waits for the next CA": {
-			cluster: stale(outdated(formed(1)())).Replicas(3), step: restarted(0), blocked: []string{
-				left("demo-0"),
-				"ScalingUp: the spec asks for 3 voters, and etcd has 1. demo-0 cannot accept a new member until it",
-			}, pending: one,
+			cluster: stale(outdated(formed(1)())).Replicas(3), step: restarted(0),
+			blocked: []string{"RotatingCA of demo-0", "ScalingUp: 3 | 1 | demo-0"},
+			pending: []string{"RotatingCA: peer | demo-0"},
 		},
 		"of three members none restarts that the others would then reject": {
-			cluster: stale(ready()), pending: pending, blocked: []string{waits("demo-2", "demo-0 would not accept it"), all},
+			cluster: stale(ready()), pending: []string{"RotatingCA: peer | demo-0, demo-1, demo-2"},
+			blocked: []string{"RotatingCA of demo-2: demo-0", "RotatingCA of demo-2: demo-0, demo-1"},
 		},
 		"of two members a leader that would reject a third transfers leadership first": {
 			cluster: outcast(formed(2)()).Replicas(3).Load(1), pending: unserved,
-			step: steps.MoveLeader{From: memberAt(0), To: memberAt(1), FromID: id(0), ToID: id(1)},
-			blocked: []string{
-				waits("demo-0", "This must wait: only 1 of 2"), left("demo-0"),
-				"ScalingUp: the spec asks for 3 voters, and etcd has 2. demo-0 cannot accept a new member until it"},
+			step:    steps.MoveLeader{From: memberAt(0), To: memberAt(1), FromID: id(0), ToID: id(1)},
+			blocked: []string{"RotatingCA of demo-0: 1 of 2", "RotatingCA of demo-0", "ScalingUp: 3 | 2 | demo-0"},
 		},
 		"that member restarts after a third has joined": {
 			cluster: outcast(formed(2)()).Replicas(3).Load(1).Leader(1), pending: unserved, step: secureLearner(2),
-			blocked: []string{waits("demo-0", "This must wait: only 1 of 2"), left("demo-0")},
+			blocked: []string{"RotatingCA of demo-0: 1 of 2", "RotatingCA of demo-0"},
 		},
 		"a relocation's learner is kept if the member that it replaces is briefly unreachable": {
 			cluster: relocating(), pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
-			blocked: []string{"ScalingUp: learner demo-3", "StartingMember: demo-1", first1},
+			blocked: []string{"ScalingUp: demo-3", "StartingMember: demo-1", "RotatingCA of demo-1: demo-0, demo-2"},
 		},
 		"a single ephemeral member never restarts, which is reported": {
-			cluster: outcast(statetest.Ephemeral(1).TLS()).Replicas(3), pending: left0, blocked: []string{
-				"RotatingCA: will be replaced by a new member", "ScalingUp: demo-0 | etcdctl snapshot save"},
+			cluster: outcast(statetest.Ephemeral(1).TLS()).Replicas(3), pending: []string{"RotatingCA: demo-0"},
+			blocked: []string{"RotatingCA of demo-0", "ScalingUp with action: demo-0 | etcdctl snapshot save"},
 		},
 	}.run(t)
 }

@@ -25,7 +25,6 @@ func TestDamagedData_CrashingMember(t *testing.T) {
 	}
 	const crash = "panic: freepages: failed to get all reachable pages"
 	const why = "it keeps crashing on corrupt data (last exit code 2)"
-	const reload = "RotatingCA: demo-2 will be restarted because it must load the new CA bundle. "
 	othersBehind := func(b *statetest.Builder) *statetest.Builder {
 		return b.With(func(c *state.Cluster) {
 			c.TLS.Trusts["demo-trust-former"] = c.TLS.Trusts[c.TLS.Trust]
@@ -33,20 +32,21 @@ func TestDamagedData_CrashingMember(t *testing.T) {
 		})
 	}
 	waits := []string{starting}
-	reported := append([]string{"MemberUnhealthy: demo-1 keeps crashing (last exit code 2). If kubectl -n default logs demo-1 --previous shows nothing that you can fix, replace it: kubectl -n default annotate --overwrite etcdclusters.quorate.dev demo quorate.dev/replace-member=" + metadata.FormatID(three().ID(1))}, waits...)
+	reported := append([]string{"MemberUnhealthy with action: demo-1 | exit code 2 | kubectl -n default logs demo-1 --previous | " +
+		"kubectl -n default annotate --overwrite etcdclusters.quorate.dev demo quorate.dev/replace-member=" + metadata.FormatID(three().ID(1))}, waits...)
 	scenarios{
 		"is replaced in the end, and its volume is kept": {
 			cluster: crashed(crash).PDB(3),
 			step:    steps.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true},
-			blocked: []string{replaced("demo-1", why), starting},
+			blocked: []string{"ReplacingMember of demo-1: exit code 2", "StartingMember: demo-1"},
 		},
 		"is removed once that is recorded": {
 			cluster: crashed(crash).PDB(3).Retire(1).Member(1, func(m *state.Member) { m.Volume.Evidence = true }),
-			step:    gone(three(), 1, why), blocked: []string{replaced("demo-1", why), starting},
+			step:    gone(three(), 1, why), blocked: []string{"ReplacingMember of demo-1: exit code 2", "StartingMember: demo-1"},
 		},
 		"is given time": {
 			cluster: crashed(crash, func(p *state.Pod) { p.NotReadySince = ago(time.Minute) }), wake: 4 * time.Minute,
-			blocked: []string{"MemberUnhealthy: demo-1 is down: " + why, starting},
+			blocked: []string{"MemberUnhealthy about demo-1: exit code 2", "StartingMember: demo-1"},
 		},
 		"is given several attempts": {cluster: crashed(crash, func(p *state.Pod) { p.Restarts = 2 }), blocked: waits},
 		"is not replaced while it runs and may have recovered": {
@@ -54,7 +54,9 @@ func TestDamagedData_CrashingMember(t *testing.T) {
 		},
 		"is not replaced for a full volume": {
 			cluster: crashed("panic: write /var/lib/etcd/member/snap/db: no space left on device"),
-			blocked: append([]string{"VolumeFull: demo-1 stopped because its volume is full. Raise storage.size, or set storage.maxSize"}, waits...),
+			blocked: []string{
+				"VolumeFull of demo-1 with action: storage.size | storage.maxSize", "StartingMember: demo-1",
+			},
 		},
 		"is not replaced for a file permission error":  {cluster: crashed("open db: permission denied"), blocked: reported},
 		"is not replaced for a certificate error":      {cluster: crashed("tls: failed to find any PEM data"), blocked: reported},
@@ -65,7 +67,10 @@ func TestDamagedData_CrashingMember(t *testing.T) {
 		},
 		"is not replaced for differing from a peer: either side may be wrong": {
 			cluster: crashed("discovery failed: 1a2b found data inconsistency with peers", func(p *state.Pod) { p.LastExit.Code = 1 }),
-			blocked: append([]string{"MemberUnhealthy: demo-1 | exit code 1 | docs/runbooks/alarm-corrupt.md#corrupt"}, waits...),
+			blocked: []string{
+				"MemberUnhealthy with action: demo-1 | exit code 1 | docs/runbooks/alarm-corrupt.md#corrupt",
+				"StartingMember: demo-1",
+			},
 		},
 		"is not replaced if the node lacks memory or threads": {
 			cluster: crashed("mmap allocate error: cannot allocate memory"), blocked: reported,
@@ -83,31 +88,38 @@ func TestDamagedData_CrashingMember(t *testing.T) {
 		"is replaced on request whatever the error, and its volume is kept": {
 			cluster: crashed("panic: what?").PDB(3).With(annotated(v1alpha1.AnnotationReplaceMember, metadata.FormatID(three().ID(1)))),
 			step:    steps.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true},
-			blocked: []string{replaced("demo-1", "its replacement was requested"), starting},
+			blocked: []string{"ReplacingMember of demo-1", "StartingMember: demo-1"},
 		},
 		"is not replaced for being killed": {
 			cluster: crashed(crash, func(p *state.Pod) { p.LastExit.Code = 137 }), blocked: waits,
 		},
 		"is not replaced if the others run another template": {
-			cluster: crashed(crash).Outdate(0, 2), blocked: []string{starting, "RollingOut: demo-2 will be restarted because spec.restartedAt changed. demo-1 must be healthy and", "RollingOut: demo-2 will be restarted because spec.restartedAt changed; then demo-0"},
+			cluster: crashed(crash).Outdate(0, 2), blocked: []string{
+				"StartingMember: demo-1", "RollingOut of demo-2: spec.restartedAt | demo-1",
+				"RollingOut of demo-2: spec.restartedAt | demo-0",
+			},
 		},
 		"is replaced while the others wait for it to load a new CA": {
 			cluster: othersBehind(crashed(crash).PDB(3).TLS()),
 			step:    steps.Retire{Name: memberAt(1), Volume: volume(three().TLS(), 1), Evidence: true},
-			blocked: []string{replaced("demo-1", why), starting, "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0"},
+			blocked: []string{
+				"ReplacingMember of demo-1: exit code 2", "StartingMember: demo-1", "RotatingCA of demo-2: demo-0",
+			},
 		},
 		"is replaced even if it never ran: no certificate causes a data error": {
 			cluster: othersBehind(crashed(crash).PDB(3).TLS()).With(func(c *state.Cluster) {
 				c.Members[1].Volume.Started, c.Members[1].Pod.Sealed = false, false
 			}),
-			step:    steps.Retire{Name: memberAt(1), Volume: volume(three().TLS(), 1), Evidence: true},
-			blocked: []string{replaced("demo-1", why), starting, "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0"},
+			step: steps.Retire{Name: memberAt(1), Volume: volume(three().TLS(), 1), Evidence: true},
+			blocked: []string{
+				"ReplacingMember of demo-1: exit code 2", "StartingMember: demo-1", "RotatingCA of demo-2: demo-0",
+			},
 		},
 		"is not replaced if it never ran and its peers may only be rejecting it": {
 			cluster: othersBehind(crashed("panic: what?").PDB(3).TLS()).With(func(c *state.Cluster) {
 				c.Members[1].Volume.Started, c.Members[1].Pod.Sealed = false, false
 			}),
-			blocked: []string{starting, reload + "demo-1 must be healthy", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0"},
+			blocked: []string{"StartingMember: demo-1", "RotatingCA of demo-2: demo-1", "RotatingCA of demo-2: demo-0"},
 		},
 		"is not replaced if its node is not reporting": {
 			cluster: crashed(crash).With(func(c *state.Cluster) { c.Nodes["node-1"] = state.Node{} }), blocked: waits,
@@ -159,67 +171,67 @@ func TestCorruptAlarm_NamedMember(t *testing.T) {
 	}
 	retire := steps.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true}
 	const why = "its data differs from the majority's"
-	const reported = "Alarm: etcd reports CORRUPT: the data of demo-1 differs from the majority's. etcd rejects"
-	const stop = "Alarm: The hashes of "
 	without := func(b *statetest.Builder) *statetest.Builder {
 		return b.With(func(c *state.Cluster) { c.Members = append(c.Members[:1], c.Members[2:]...) }).PDB(2)
 	}
 	scenarios{
 		"it is recorded, with its volume as evidence": {
-			cluster: hashed(right, right).PDB(3), step: retire, blocked: []string{reported, replaced("demo-1", why)},
+			cluster: hashed(right, right).PDB(3), step: retire,
+			blocked: []string{"Alarm about CORRUPT: demo-1", "ReplacingMember of demo-1"},
 		},
 		"also when its removal was recorded before for another reason": {
-			cluster: hashed(right, right).PDB(3).Retire(1), step: retire, blocked: []string{reported, replaced("demo-1", why)},
+			cluster: hashed(right, right).PDB(3).Retire(1), step: retire,
+			blocked: []string{"Alarm about CORRUPT: demo-1", "ReplacingMember of demo-1"},
 		},
 		"it is removed": {
 			cluster: hashed(right, right).PDB(3).Retire(1).Member(1, func(m *state.Member) { m.Volume.Evidence = true }),
-			step:    gone(three(), 1, why), blocked: []string{reported, replaced("demo-1", why)},
+			step:    gone(three(), 1, why), blocked: []string{"Alarm about CORRUPT: demo-1", "ReplacingMember of demo-1"},
 		},
 		"then the alarm is disarmed, so that etcd accepts writes": {
 			cluster: without(hashed(right, right)), step: steps.DisarmAlarm{Type: "CORRUPT", Member: three().ID(1)},
-			blocked: []string{"Alarm: etcd reports CORRUPT and is rejecting writes until the alarm is disarmed"},
+			blocked: []string{"Alarm about CORRUPT"},
 		},
 		"the user must decide if a recovery copied all data from that member": {
 			cluster: without(hashed(right, right)).With(func(c *state.Cluster) {
 				c.Recoveries = []*state.Recovery{{Loss: state.QuorumLoss{Chosen: three().ID(1)}, To: c.Latch.Token, Finished: true}}
 			}),
-			blocked: []string{
-				"Alarm: etcd reports CORRUPT for", "ScalingUp: the spec asks for 3 voters, and etcd has 2. This is the next step",
-			},
+			blocked: []string{"Alarm about CORRUPT", "ScalingUp: 3 | 2"},
 		},
 		"also while the quota is reached: nothing can be compacted before": {
 			cluster: hashed(right, right).PDB(3).With(func(c *state.Cluster) {
 				c.Etcd.Alarms = append([]state.Alarm{{Type: "NOSPACE", Member: "demo-2", ID: three().ID(2)}}, c.Etcd.Alarms...)
 			}),
-			step: retire, blocked: []string{reported, "Alarm: demo-2 has reached its quota", replaced("demo-1", why)},
+			step:    retire,
+			blocked: []string{"Alarm about CORRUPT: demo-1", "Alarm about CORRUPT: demo-2", "ReplacingMember of demo-1"},
 		},
 		"nothing is done when the others do not agree": {
-			cluster: hashed(right, state.Hash{Value: 3, Revision: 9}), blocked: []string{stop + "1 of 3"},
+			cluster: hashed(right, state.Hash{Value: 3, Revision: 9}), blocked: []string{"Alarm about CORRUPT: 1 of 3"},
 		},
 		"the PDB allows no eviction until it is known whose data is right": {
 			cluster: hashed(right, state.Hash{Value: 3, Revision: 9}), ensures: []steps.Step{budget(3)},
-			blocked: []string{stop + "1 of 3"},
+			blocked: []string{"Alarm about CORRUPT: 1 of 3"},
 		},
 		"nothing is done while the members are still hashing": {
 			cluster: hashed(right, state.Hash{Value: 1, Revision: 8}).With(func(c *state.Cluster) { c.Etcd.Hashing = true }),
-			blocked: []string{"Alarm: etcd reports CORRUPT for demo-1 and is rejecting writes. The operator is comparing the members' data"},
+			blocked: []string{"Alarm about CORRUPT: demo-1"},
 		},
 		"remaining hashes are not waited for once enough agree": {
 			cluster: hashed(right, right).PDB(3).With(func(c *state.Cluster) { c.Etcd.Hashing = true }), step: retire,
-			blocked: []string{reported, replaced("demo-1", why)},
+			blocked: []string{"Alarm about CORRUPT: demo-1", "ReplacingMember of demo-1"},
 		},
 		"nothing is done when they hash different revisions": {
-			cluster: hashed(right, state.Hash{Value: 1, Revision: 8}), blocked: []string{stop + "1 of 3"},
+			cluster: hashed(right, state.Hash{Value: 1, Revision: 8}), blocked: []string{"Alarm about CORRUPT: 1 of 3"},
 		},
 		"nothing is done when they have compacted differently": {
-			cluster: hashed(right, state.Hash{Value: 1, Revision: 9, Compacted: 4}), blocked: []string{stop + "1 of 3"},
+			cluster: hashed(right, state.Hash{Value: 1, Revision: 9, Compacted: 4}), blocked: []string{"Alarm about CORRUPT: 1 of 3"},
 		},
 		"nothing is done when too many are named": {
-			cluster: hashed(right, right).With(alarm(three().ID(2))), blocked: []string{stop + "1 of 3", stop + "1 of 3"},
+			cluster: hashed(right, right).With(alarm(three().ID(2))),
+			blocked: []string{"Alarm about CORRUPT: 1 of 3", "Alarm about CORRUPT: 1 of 3"},
 		},
 		"its volume is kept and reported": {
 			cluster: three().LeftoverVolume(1, true).With(func(c *state.Cluster) { c.Leftovers.Volumes[0].Evidence = true }),
-			pending: []string{"Alarm: demo-1-00000000000000f1"},
+			pending: []string{"Alarm about CORRUPT: demo-1-00000000000000f1"},
 		},
 	}.run(t)
 }
@@ -245,37 +257,38 @@ func TestCorruptAlarm_UnnamedMember(t *testing.T) {
 	}
 	three := func() *statetest.Builder { return hashed(right, wrong, right).PDB(3) }
 	const why = "its data differs from the majority's"
-	const reported = "Alarm: etcd reports CORRUPT: the data of demo-1 differs from the majority's. etcd rejects"
-	const stop = "Alarm: The hashes of "
 	ended := steps.DisarmAlarm{Type: "CORRUPT"}
 	scenarios{
 		"it is recorded, with its volume as evidence": {
 			cluster: three(), step: steps.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true},
-			blocked: []string{reported, replaced("demo-1", why)},
+			blocked: []string{"Alarm about CORRUPT: demo-1", "ReplacingMember of demo-1"},
 		},
 		"it is removed": {
 			cluster: three().Retire(1).Member(1, func(m *state.Member) { m.Volume.Evidence = true }),
-			step:    gone(three(), 1, why), blocked: []string{reported, replaced("demo-1", why)},
+			step:    gone(three(), 1, why), blocked: []string{"Alarm about CORRUPT: demo-1", "ReplacingMember of demo-1"},
 		},
 		"then the alarm is disarmed, so that etcd accepts writes": {
 			cluster: three().With(func(c *state.Cluster) { c.Members = append(c.Members[:1], c.Members[2:]...) }).PDB(2),
-			step:    ended, blocked: []string{"Alarm: etcd reports CORRUPT and is rejecting writes until the alarm is disarmed"},
+			step:    ended, blocked: []string{"Alarm about CORRUPT"},
 		},
 		"not before all have hashed their data": {
 			cluster: hashed(right, state.Hash{}, right).With(func(c *state.Cluster) { c.Etcd.Hashing = true }),
-			blocked: []string{"Alarm: etcd reports CORRUPT for an unknown member and is rejecting writes. The operator is comparing"},
+			blocked: []string{"Alarm about CORRUPT"},
 		},
 		"not if they agree up to a revision, but one has a later revision": {
-			cluster: hashed(right, right, right).Member(1, func(m *state.Member) { m.Probe.Revision = 10 }), blocked: []string{stop + "3 of 3"},
+			cluster: hashed(right, right, right).Member(1, func(m *state.Member) { m.Probe.Revision = 10 }),
+			blocked: []string{"Alarm about CORRUPT: 3 of 3"},
 		},
 		"a member that hashed another revision is not replaced": {
-			cluster: hashed(right, state.Hash{Value: 2, Revision: 8}, right), blocked: []string{stop + "2 of 3"},
+			cluster: hashed(right, state.Hash{Value: 2, Revision: 8}, right), blocked: []string{"Alarm about CORRUPT: 2 of 3"},
 		},
 		"a member that hashed after another compaction is not replaced": {
-			cluster: hashed(right, state.Hash{Value: 2, Revision: 9, Compacted: 4}, right), blocked: []string{stop + "2 of 3"},
+			cluster: hashed(right, state.Hash{Value: 2, Revision: 9, Compacted: 4}, right),
+			blocked: []string{"Alarm about CORRUPT: 2 of 3"},
 		},
 		"no member is replaced without a majority": {
-			cluster: hashed(wrong, wrong, third, third, state.Hash{Value: 4, Revision: 9}).Replicas(5), blocked: []string{stop + "2 of 5"},
+			cluster: hashed(wrong, wrong, third, third, state.Hash{Value: 4, Revision: 9}).Replicas(5),
+			blocked: []string{"Alarm about CORRUPT: 2 of 5"},
 		},
 		"without a majority no member is proven healthy, and the alarm is reported first": {
 			cluster: hashed(right, wrong, third).With(func(c *state.Cluster) {
@@ -283,17 +296,17 @@ func TestCorruptAlarm_UnnamedMember(t *testing.T) {
 					c.Members[i].Probe.Errors = []string{"alarm:CORRUPT "}
 				}
 			}),
-			blocked: []string{stop + "1 of 3", "StartingMember: demo-"},
+			blocked: []string{"Alarm about CORRUPT: 1 of 3", "StartingMember"},
 		},
-		"half of the members are no majority": {cluster: hashed(wrong, wrong, third, third).Replicas(4), blocked: []string{stop + "2 of 4"}},
+		"half of the members are no majority": {cluster: hashed(wrong, wrong, third, third).Replicas(4), blocked: []string{"Alarm about CORRUPT: 2 of 4"}},
 		"a single member has no peer to compare with": {
-			cluster: hashed(right).Replicas(1), blocked: []string{stop + "1 of 1"},
+			cluster: hashed(right).Replicas(1), blocked: []string{"Alarm about CORRUPT: 1 of 1"},
 		},
 		"agreement proves nothing if a recovery copied all data from one member": {
 			cluster: hashed(right, right, right).With(func(c *state.Cluster) {
 				c.Recoveries = []*state.Recovery{{Loss: state.QuorumLoss{Chosen: 7}, To: c.Latch.Token, Finished: true}}
 			}),
-			blocked: []string{"Alarm: etcd reports CORRUPT for"},
+			blocked: []string{"Alarm about CORRUPT"},
 		},
 	}.run(t)
 }

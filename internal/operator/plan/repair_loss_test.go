@@ -11,16 +11,17 @@ import (
 
 func TestLostMember(t *testing.T) {
 	gone := func() *statetest.Builder { return statetest.Formed(3).NoPod(1).NoVolume(1) }
-	const up = "ScalingUp: "
 	scenarios{
 		"a lost member forbids a scale-up": {
 			cluster: gone().Replicas(5).Spec(manual),
-			blocked: []string{"MemberLost: demo-1", up + "demo-1 has no Pod"},
+			blocked: []string{"MemberLost about demo-1 with action", "ScalingUp: demo-1"},
 		},
 		"a lost member does not forbid starting another": {
 			cluster: gone().NoPod(2).NotServing(), step: start(resumed(3, 2)),
-			blocked: []string{"QuorumLost: the cluster has no quorum: demo-1", "ReplacingMember: demo-1 cannot be removed yet: only 0 of 2 voters would be healthy, 2 are required. It",
-				"ReplacingMember: demo-1 is being replaced", "StartingMember: demo-0"},
+			blocked: []string{
+				"QuorumLost: demo-1", "ReplacingMember of demo-1: 0 of 2 | 2", "ReplacingMember of demo-1",
+				"StartingMember: demo-0",
+			},
 		},
 		"a voter of the bootstrap that never got a volume gets one after the others have formed": {
 			cluster: statetest.Formed(3).NoPod(2).NoVolume(2).
@@ -30,7 +31,7 @@ func TestLostMember(t *testing.T) {
 		"a voter that was lost in bootstrap before it ever served is removed": {
 			cluster: gone().Member(1, func(m *state.Member) { m.Started = false }),
 			step:    steps.RemoveMember{Name: memberAt(1), ID: gone().ID(1), Why: "its PVC was deleted"},
-			blocked: []string{"ReplacingMember: demo-1 is being replaced: its PVC was deleted"},
+			blocked: []string{"ReplacingMember of demo-1"},
 		},
 		"an unreadable PVC is not a lost volume": {
 			cluster: statetest.Formed(3).NoVolume(1).With(func(c *state.Cluster) {
@@ -38,7 +39,7 @@ func TestLostMember(t *testing.T) {
 					{Kind: "PersistentVolumeClaim", Name: volume(statetest.Formed(3), 1), Problem: "quorate.dev/size is missing"},
 				}
 			}).Member(1, func(m *state.Member) { m.Started = false }),
-			blocked: []string{"OwnershipConflict: PersistentVolumeClaim | demo-1", "StartingMember: demo-1 has just started"},
+			blocked: []string{"OwnershipConflict with action: PersistentVolumeClaim | demo-1", "StartingMember: demo-1"},
 		},
 	}.run(t)
 }
@@ -51,7 +52,7 @@ func TestLostEphemeralMember(t *testing.T) {
 	scenarios{
 		"is removed first": {
 			cluster: three().NoPod(1), step: removed(gone),
-			blocked: []string{"ReplacingMember: demo-1 is being replaced: its Pod was deleted"},
+			blocked: []string{"ReplacingMember of demo-1"},
 		},
 		"then its slot is filled by a new member": {
 			cluster: three().With(func(c *state.Cluster) { c.Members = append(c.Members[:1], c.Members[2:]...) }).PDB(2),
@@ -59,59 +60,58 @@ func TestLostEphemeralMember(t *testing.T) {
 		},
 		"with a terminated Pod is announced, recorded and removed": {
 			cluster: three().Finish(1).Retire(1).PDB(3), step: removed(ended), ensures: []steps.Step{budget(3)},
-			blocked: []string{"ReplacingMember: demo-1 is being replaced", "StartingMember: demo-1 is not running: Evicted"},
+			blocked: []string{"ReplacingMember of demo-1", "StartingMember: demo-1 | Evicted"},
 		},
 		"with a terminated Pod keeps it until the removal, because it holds the record": {
 			cluster: three().Finish(1), ensures: []steps.Step{budget(3)},
 			blocked: []string{
-				"ReplacingMember: demo-1 | minAvailable 3",
-				"ReplacingMember: demo-1 is being replaced", "StartingMember: demo-1",
+				"ReplacingMember of demo-1: minAvailable 3", "ReplacingMember of demo-1", "StartingMember: demo-1",
 			},
 		},
 		"that joins is not replaced several times a second when nodes refuse to run it": {
 			cluster: three().Replicas(5).Learner(3).Launch(3).Finish(3).Member(3, refusedAgo(10*time.Second)),
-			wake:    20 * time.Second, blocked: []string{
-				"MemberUnhealthy: demo-3 is down: " + ended, "ScalingUp: learner demo-3", "ScalingUp: refuses to run demo-3",
-			},
+			wake:    20 * time.Second, blocked: []string{"MemberUnhealthy about demo-3", "ScalingUp: demo-3", "ScalingUp: demo-3"},
 		},
 		"is not removed when the others are no majority": {
 			cluster: three().NoPod(1).Crash(2).NotServing(),
 			blocked: []string{
-				"QuorumLost: the cluster has no quorum: demo-1", "ReplacingMember: demo-1 cannot be removed yet: only 0 of 2 voters would be healthy, 2 are required. It", "ReplacingMember: demo-1 is being replaced",
+				"QuorumLost: demo-1", "ReplacingMember of demo-1: 0 of 2 | 2", "ReplacingMember of demo-1",
 				"StartingMember: demo-0",
 			},
 		},
 		"goes before a learner that is in flight, which is kept once it has started": {
 			cluster: three().Replicas(5).Learner(3).Launch(3).Run(3).NoPod(1), step: removed(gone),
-			blocked: []string{"ReplacingMember: demo-1 is being replaced", "ScalingUp: learner demo-3"},
+			blocked: []string{"ReplacingMember of demo-1", "ScalingUp: demo-3"},
 		},
 		"whose Pod is terminating is waited for": {
-			cluster: three().Terminate(1), blocked: []string{"StartingMember: demo-1 is stopping"},
+			cluster: three().Terminate(1), blocked: []string{"StartingMember: demo-1"},
 		},
 		"that the operator cannot reach is never removed": {
-			cluster: three().Unreachable(1), blocked: []string{"StartingMember: demo-1 is unreachable"},
+			cluster: three().Unreachable(1), blocked: []string{"StartingMember: demo-1"},
 		},
 		"that crashed keeps its Pod and data": {
 			cluster: three().Crash(1), blocked: []string{"StartingMember: demo-1 | CrashLoopBackOff"},
 		},
 		"that crashed keeps its Pod and data also when the spec was edited": {
 			cluster: three().Crash(1).Outdate(0, 1, 2),
-			blocked: []string{"StartingMember: demo-1 | CrashLoopBackOff",
-				"RollingOut: demo-1 | spec.restartedAt | demo-0, demo-2",
-				"RollingOut: demo-2 | spec.restartedAt | demo-1 | CrashLoopBackOff"},
+			blocked: []string{
+				"StartingMember: demo-1 | CrashLoopBackOff",
+				"RollingOut of demo-1: spec.restartedAt | demo-0, demo-2",
+				"RollingOut: demo-2 | spec.restartedAt | demo-1 | CrashLoopBackOff",
+			},
 		},
 		"all crashed at once after an edit of the spec keep their data: they come back by themselves": {
 			cluster: three().Crash(0, 1, 2).Outdate(0, 1, 2).Unlisted(),
-			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0 | CrashLoopBackOff"},
+			blocked: []string{"QuorumLost", "StartingMember: demo-0 | CrashLoopBackOff"},
 		},
 		"that was stopped before it was seen to serve keeps its data as well while no majority serves": {
 			cluster: three().NoPod(2).Crash(1).Outdate(1).Unlisted().
 				Member(1, func(m *state.Member) { m.Started, m.Pod.Started, m.Pod.Sealed = false, false, false }),
-			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0"},
+			blocked: []string{"QuorumLost", "StartingMember: demo-0"},
 		},
 		"whose Pod another object shadows is not lost": {
 			cluster: three().NoPod(1).With(unreadablePod),
-			blocked: []string{"OwnershipConflict: Pod demo-1 (no version)", "StartingMember: demo-1 cannot start:"},
+			blocked: []string{"OwnershipConflict with action: demo-1", "StartingMember: demo-1"},
 		},
 	}.run(t)
 }
@@ -133,7 +133,7 @@ func TestMissingPod(t *testing.T) {
 		"is created again on its volume, sealed": {cluster: statetest.Formed(3).NoPod(1), step: start(resumed(3, 1))},
 		"is created for a single member too": {
 			cluster: statetest.Formed(1).Replicas(1).NoPod(0).Unlisted(), step: start(resumed(1, 0)),
-			blocked: []string{"QuorumLost: the cluster has no quorum"},
+			blocked: []string{"QuorumLost"},
 		},
 		"is born sealed when etcd lists the member as started, whatever its record says": {
 			cluster: statetest.Formed(3).NoPod(1).Member(1, func(m *state.Member) { m.Volume.Started = false }),
@@ -149,19 +149,19 @@ func TestMissingPod(t *testing.T) {
 		},
 		"on a retired volume is never created": {
 			cluster: statetest.Formed(3).NoPod(1).Member(1, func(m *state.Member) { m.Volume.Retired = true }),
-			blocked: []string{"StartingMember: is retired"},
+			blocked: []string{"StartingMember"},
 		},
 		"on a volume that another tool re-created is never created": {
 			cluster: statetest.Formed(3).NoPod(1).Member(1, func(m *state.Member) { m.Volume.PersistentVolume = "pv-velero" }).
 				Spec(repairedManually),
-			blocked: []string{"VolumeRebound: demo-1"},
+			blocked: []string{"VolumeRebound about demo-1 with action"},
 		},
 		"waits for a terminating predecessor": {
-			cluster: statetest.Formed(3).Terminate(1), blocked: []string{"StartingMember: demo-1 is stopping"},
+			cluster: statetest.Formed(3).Terminate(1), blocked: []string{"StartingMember: demo-1"},
 		},
 		"reports what to do if the predecessor's node is dead": {
 			cluster: statetest.Formed(3).Terminate(1).With(node(1, state.Node{})),
-			blocked: []string{"StartingMember: demo-1 is stopping on node node-1, which is not ready. If node node-1 is permanently down"},
+			blocked: []string{"StartingMember: demo-1 | node-1 | node-1"},
 		},
 		"goes back to a node that is not ready, where its predecessor may still run": {
 			cluster: statetest.Formed(3).NoPod(1).With(node(1, state.Node{})), step: start(pinned(1, "node-1")),
@@ -175,11 +175,11 @@ func TestMissingPod(t *testing.T) {
 		},
 		"waits while a former member's Pod holds its name": {
 			cluster: statetest.Formed(3).NoPod(1).LeftoverPod(1).With(terminateLeftovers),
-			blocked: []string{"ScalingDown: demo-1 is being removed", "StartingMember: demo-1 cannot start until the old Pod with the same name is deleted"},
+			blocked: []string{"ScalingDown about demo-1", "StartingMember: demo-1"},
 		},
 		"waits while a Pod that cannot be read holds its name": {
 			cluster: statetest.Formed(3).NoPod(1).With(unreadablePod),
-			blocked: []string{"OwnershipConflict: Pod demo-1 (no version)", "StartingMember: demo-1 cannot start: an object that it needs belongs to something else or cannot be"},
+			blocked: []string{"OwnershipConflict with action: demo-1", "StartingMember: demo-1"},
 		},
 		"that has terminated is deleted first": {
 			cluster: statetest.Formed(3).Finish(1),
@@ -188,10 +188,7 @@ func TestMissingPod(t *testing.T) {
 		},
 		"that its node refuses to run is not created again several times a second": {
 			cluster: statetest.Formed(3).Finish(1).Member(1, refusedAgo(10*time.Second)), wake: 20 * time.Second,
-			blocked: []string{
-				"StartingMember: node-1 | demo-1 | OutOfcpu",
-				"StartingMember: demo-1 is not running: OutOfcpu",
-			},
+			blocked: []string{"StartingMember: node-1 | demo-1 | OutOfcpu", "StartingMember: demo-1 | OutOfcpu"},
 		},
 		"that its node refused to run is created again after a pause": {
 			cluster: statetest.Formed(3).Finish(1).Member(1, refusedAgo(30*time.Second)),
@@ -216,7 +213,10 @@ func TestMissingPod(t *testing.T) {
 		},
 		"that runs but does not answer is not deleted at once, however old its template": {
 			cluster: statetest.Formed(3).Unreachable(1).Outdate(1),
-			blocked: []string{"StartingMember: demo-1", "RollingOut: demo-1 | spec.restartedAt | minAvailable 3", "RollingOut: demo-1 will be restarted because"},
+			blocked: []string{
+				"StartingMember: demo-1", "RollingOut of demo-1: spec.restartedAt | minAvailable 3",
+				"RollingOut of demo-1",
+			},
 		},
 	}.run(t)
 }

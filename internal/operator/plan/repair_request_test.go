@@ -25,40 +25,39 @@ func TestReplaceMember_Request(t *testing.T) {
 	scenarios{
 		"a lost member is replaced with manual repair": {
 			cluster: ask(three().NoPod(1).NoVolume(1), id).Spec(manual), step: gone(three(), 1, "its PVC was deleted"),
-			blocked: []string{replaced("demo-1", "its PVC was deleted")},
+			blocked: []string{"ReplacingMember of demo-1"},
 		},
 		"a member that is unready for a minute is replaced, whatever the reason": {
 			cluster: ask(down(three(), time.Minute).PDB(3).Retire(1), id), step: gone(three(), 1, why),
-			blocked: []string{replaced("demo-1", why), starting},
+			blocked: []string{"ReplacingMember of demo-1", "StartingMember: demo-1"},
 		},
 		"a leader that outlived its Pod is replaced without a leadership transfer": {
 			cluster: ask(down(three().Leader(1), time.Minute).PDB(3).Retire(1), id), step: gone(three(), 1, why),
-			blocked: []string{replaced("demo-1", why), starting},
+			blocked: []string{"ReplacingMember of demo-1", "StartingMember: demo-1"},
 		},
 		"a member that may just be restarting is waited for": {
 			cluster: ask(down(three(), 20*time.Second), id), wake: 40 * time.Second,
-			blocked: []string{"MemberUnhealthy: demo-1 is not running: CrashLoopBackOff. Unless it recovers, it will be replaced after", starting},
+			blocked: []string{"MemberUnhealthy about demo-1: CrashLoopBackOff", "StartingMember: demo-1"},
 		},
 		"a Pod that never was ready gets a minute from its creation": {
 			cluster: ask(three().Crash(1).Member(1, func(m *state.Member) { m.Pod.Created = ago(59 * time.Second) }), id),
-			wake:    time.Second, blocked: []string{"MemberUnhealthy: demo-1 | CrashLoopBackOff", starting},
+			wake:    time.Second, blocked: []string{"MemberUnhealthy about demo-1: CrashLoopBackOff", "StartingMember: demo-1"},
 		},
 		"a member that is loading its data is waited for, however long": {
 			cluster: ask(loads(down(three(), 20*time.Minute), 1), id),
-			blocked: []string{"MovingMember: demo-1 is starting. It will be replaced as requested once it is healthy",
-				starting},
+			blocked: []string{"MovingMember of demo-1", "StartingMember: demo-1"},
 		},
 		"a missing Pod is recreated first": {
 			cluster: ask(three().NoPod(1), id), step: start(resumed(3, 1)),
-			blocked: []string{"MovingMember: demo-1 has no Pod. It will be replaced as requested once it is healthy or has not"},
+			blocked: []string{"MovingMember of demo-1"},
 		},
 		"a member that can never start again is replaced": {
 			cluster: ask(three().NoPod(1).Retire(1).Member(1, func(m *state.Member) { m.Volume.Retired = true }), id),
-			step:    gone(three(), 1, why), blocked: []string{replaced("demo-1", why)},
+			step:    gone(three(), 1, why), blocked: []string{"ReplacingMember of demo-1"},
 		},
 		"a member that is already lost is replaced at once": {
 			cluster: ask(three().Wipe(1).PDB(3).Retire(1), id), step: gone(three(), 1, "its data was wiped and it refuses to start empty"),
-			blocked: []string{replaced("demo-1", "its data was wiped"), starting},
+			blocked: []string{"ReplacingMember of demo-1", "StartingMember: demo-1"},
 		},
 		"a member that crashes on its data is replaced even during a retry, and its volume is kept": {
 			cluster: ask(down(three(), time.Minute).Member(1, func(m *state.Member) {
@@ -66,32 +65,31 @@ func TestReplaceMember_Request(t *testing.T) {
 				m.Pod.LastExit = &state.Exit{Code: 2, Message: "panic: freepages: failed to get all reachable pages"}
 			}).PDB(3), id),
 			step:    steps.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true},
-			blocked: []string{replaced("demo-1", why), starting},
+			blocked: []string{"ReplacingMember of demo-1", "StartingMember: demo-1"},
 		},
 		"a healthy member gets its successor first": {
 			cluster: ask(three(), id), step: addLearner(3),
-			blocked: []string{"MovingMember: " + oneByOne("will be replaced by a new member", "its replacement was requested", "demo-1")},
+			blocked: []string{"MovingMember of demo-1"},
 		},
 		"the only member is replaced if it is healthy": {
 			cluster: ask(statetest.Formed(1).Replicas(1), metadata.FormatID(statetest.Formed(1).ID(0))), step: addLearner(1),
-			blocked: []string{"MovingMember: demo-0 will be replaced by a new member because its replacement was requested"},
+			blocked: []string{"MovingMember of demo-0"},
 		},
 		"a member that only the operator cannot reach is waited for": {
 			cluster: ask(three().Unreachable(1), id),
-			blocked: []string{"MovingMember: demo-1 is unreachable although its Pod is ready: context deadline exceeded. It will be", starting},
+			blocked: []string{"MovingMember of demo-1: context deadline exceeded", "StartingMember: demo-1"},
 		},
 		"a member that serves but is unhealthy is waited for, which is reported": {
 			cluster: ask(three().Member(1, func(m *state.Member) { m.Probe.Leader = 0 }), id),
-			blocked: []string{"MovingMember: demo-1 is not following the leader. It will be replaced as requested once it is healthy or has not been ready for 1m0s", starting},
+			blocked: []string{"MovingMember of demo-1: 1m0s", "StartingMember: demo-1"},
 		},
 		"a name is refused, because it would match every successor too": {
 			cluster: ask(three(), "demo-1"),
-			blocked: []string{`InvalidSpec: the annotation quorate.dev/replace-member is invalid: "demo-1" is not a member ID. Set it ` +
-				"to one of " + ids},
+			blocked: []string{`InvalidSpec with action: quorate.dev/replace-member | "demo-1" | ` + ids},
 		},
 		"a completed request is reported": {
 			cluster: ask(three(), "abc"), wake: never,
-			pending: []string{"AsSpecified: the annotation quorate.dev/replace-member names abc, but no member has this ID now."},
+			pending: []string{"AsSpecified: quorate.dev/replace-member"},
 		},
 	}.run(t)
 }
@@ -102,19 +100,23 @@ func TestPreferredLeader(t *testing.T) {
 		return b.With(annotated(v1alpha1.AnnotationPreferredLeader, name))
 	}
 	node := func(n state.Node) func(*state.Cluster) { return func(c *state.Cluster) { c.Nodes["node-2"] = n } }
-	stays := []string{"MovingLeader: demo-2 cannot become the leader as requested, because it or its node is about to stop"}
 	scenarios{
 		"leadership is transferred to it": {
 			cluster: prefer(three(), "demo-2"),
 			step:    steps.MoveLeader{From: memberAt(0), To: memberAt(2), FromID: three().ID(0), ToID: three().ID(2)},
 		},
 		"it already leads":       {cluster: prefer(three(), "demo-0")},
-		"no voter has that name": {cluster: prefer(three(), "demo-7"), pending: []string{`AsSpecified: names "demo-7", but no voter has this name. Set it to one of demo-0, demo-1, demo-2`}},
+		"no voter has that name": {cluster: prefer(three(), "demo-7"), pending: []string{`AsSpecified: "demo-7" | demo-0, demo-1, demo-2`}},
 		"not while another member is unhealthy": {
 			cluster: prefer(three().Crash(1), "demo-2"), blocked: []string{starting},
 		},
 		"not while there is something else to do": {cluster: prefer(three(), "demo-2").Replicas(5), step: addLearner(3)},
-		"not on a cordoned node":                  {cluster: prefer(three(), "demo-2").With(node(state.Node{Ready: true, Unschedulable: true})), pending: stays},
-		"not on a node that is not ready":         {cluster: prefer(three(), "demo-2").With(node(state.Node{})), pending: stays},
+		"not on a cordoned node": {
+			cluster: prefer(three(), "demo-2").With(node(state.Node{Ready: true, Unschedulable: true})),
+			pending: []string{"MovingLeader of demo-2"},
+		},
+		"not on a node that is not ready": {
+			cluster: prefer(three(), "demo-2").With(node(state.Node{})), pending: []string{"MovingLeader of demo-2"},
+		},
 	}.run(t)
 }

@@ -37,10 +37,6 @@ func gone(b *statetest.Builder, slot int, why string) steps.Step {
 	return steps.RemoveMember{Name: memberAt(slot), ID: b.ID(slot), Why: why}
 }
 
-func replaced(slot, why string) string {
-	return "ReplacingMember: " + slot + " is being replaced: " + why
-}
-
 const starting = "StartingMember: demo-1"
 
 // A member whose data is gone is replaced at once.
@@ -55,78 +51,83 @@ func TestRepair_LostData(t *testing.T) {
 	scenarios{
 		"when its PVC is gone": {
 			cluster: three().NoPod(1).NoVolume(1), step: gone(three(), 1, volumeGone),
-			blocked: []string{replaced("demo-1", volumeGone)},
+			blocked: []string{"ReplacingMember of demo-1"},
 		},
 		"also a leader that keeps running after its Pod was deleted and cannot transfer leadership": {
 			cluster: three().NoPod(0).NoVolume(0), step: gone(three(), 0, volumeGone),
-			blocked: []string{replaced("demo-0", volumeGone)},
+			blocked: []string{"ReplacingMember of demo-0"},
 		},
 		"when its PersistentVolume is gone": {
 			cluster: three().NoPod(1).Retire(1).Member(1, disk(state.PV{Gone: true})),
 			step:    gone(three(), 1, "the PersistentVolume of its PVC "+volume(three(), 1)+" no longer exists"),
-			blocked: []string{replaced("demo-1", "the PersistentVolume of its PVC")},
+			blocked: []string{"ReplacingMember of demo-1"},
 		},
 		"when Kubernetes marks its PVC as lost": {
 			cluster: three().NoPod(1).Retire(1).Member(1, func(m *state.Member) { m.Volume.PVGone = true }),
 			step:    gone(three(), 1, "the PersistentVolume of its PVC "+volume(three(), 1)+" no longer exists"),
-			blocked: []string{replaced("demo-1", "the PersistentVolume of its PVC")},
+			blocked: []string{"ReplacingMember of demo-1"},
 		},
 		"when its PVC is being deleted and no Pod keeps it": {
 			cluster: three().NoPod(1).Retire(1).Member(1, deleting),
 			step:    gone(three(), 1, "its PVC "+volume(three(), 1)+" is being deleted"),
-			blocked: []string{replaced("demo-1", "its PVC "+volume(three(), 1)+" is being deleted")},
+			blocked: []string{"ReplacingMember of demo-1: " + volume(three(), 1)},
 		},
 		"when no node exists to which its volume can be attached": {
 			cluster: three().NoPod(1).Retire(1).Member(1, disk(state.PV{Searched: true})),
 			step:    gone(three(), 1, "there is no node where its PVC "+volume(three(), 1)+" can be attached"),
-			blocked: []string{replaced("demo-1", "there is no node where")},
+			blocked: []string{"ReplacingMember of demo-1"},
 		},
 		"when its volume was wiped: announced first": {
 			cluster: three().Wipe(1), ensures: []steps.Step{budget(3)},
-			blocked: []string{"ReplacingMember: demo-1 | minAvailable 3",
-				replaced("demo-1", wiped), starting},
+			blocked: []string{
+				"ReplacingMember of demo-1: minAvailable 3", "ReplacingMember of demo-1", "StartingMember: demo-1",
+			},
 		},
 		"then recorded": {
 			cluster: three().Wipe(1).PDB(3), step: steps.Retire{Name: memberAt(1), Volume: volume(three(), 1)},
-			blocked: []string{replaced("demo-1", wiped), starting},
+			blocked: []string{"ReplacingMember of demo-1", "StartingMember: demo-1"},
 		},
 		"then removed": {
 			cluster: three().Wipe(1).PDB(3).Retire(1), step: gone(three(), 1, wiped),
-			blocked: []string{replaced("demo-1", wiped), starting},
+			blocked: []string{"ReplacingMember of demo-1", "StartingMember: demo-1"},
 		},
 		"when its memory was lost with its node's boot": {
 			cluster: statetest.Ephemeral(3).Wipe(1).PDB(3).Retire(1), step: gone(three(), 1, wiped),
-			blocked: []string{replaced("demo-1", wiped), starting},
+			blocked: []string{"ReplacingMember of demo-1", "StartingMember: demo-1"},
 		},
 		"not while another member is down": {
 			cluster: three().NoPod(1).NoVolume(1).Crash(2),
-			blocked: []string{"MemberUnhealthy: too few voters", "ReplacingMember: demo-1 cannot be removed yet: only 0 of 2 voters would be healthy, 2 are required. It",
-				replaced("demo-1", volumeGone), "StartingMember: demo-2"},
+			blocked: []string{
+				"MemberUnhealthy", "ReplacingMember of demo-1: 0 of 2 | 2", "ReplacingMember of demo-1",
+				"StartingMember: demo-2",
+			},
 		},
 		"and one after the other": {
 			cluster: statetest.Formed(5).Replicas(5).NoPod(1, 3).NoVolume(1, 3), step: gone(statetest.Formed(5), 1, volumeGone),
-			blocked: []string{replaced("demo-1", volumeGone), "ReplacingMember: demo-3 will be replaced after demo-1: its PVC was deleted"},
+			blocked: []string{"ReplacingMember of demo-1", "ReplacingMember of demo-3: demo-1"},
 		},
 		"the member whose removal has begun comes first": {
 			cluster: statetest.Formed(5).Replicas(5).NoPod(1, 3).NoVolume(1).Member(3, deleting).Retire(3),
 			step:    gone(statetest.Formed(5), 3, "its PVC "+volume(statetest.Formed(5), 3)+" is being deleted"),
-			blocked: []string{replaced("demo-3", ""), "ReplacingMember: demo-1 will be replaced after demo-3: its PVC was deleted"},
+			blocked: []string{"ReplacingMember of demo-3", "ReplacingMember of demo-1: demo-3"},
 		},
 		"but not a single member: there is nothing to repair it from": {
 			cluster: statetest.Formed(1).Replicas(1).Wipe(0).NotServing(),
-			blocked: []string{"QuorumLost: ", "VolumeWiped: demo-0 | etcdctl snapshot save", "StartingMember: demo-0"},
+			blocked: []string{
+				"QuorumLost", "VolumeWiped with action: demo-0 | etcdctl snapshot save", "StartingMember: demo-0",
+			},
 		},
 		"not a member that only the operator cannot reach": {
 			cluster: three().Unreachable(1).Member(1, deleting), blocked: []string{starting},
 		},
 		"a member that starts on a terminating PVC may still recover, because its Pod keeps the PVC": {
 			cluster: three().Crash(1).Member(1, deleting).Member(1, notReady(time.Minute)), wake: 4 * time.Minute,
-			blocked: []string{"MemberUnhealthy: demo-1 is down: its PVC demo-1-30f2dc217cfdb1fb is being deleted. Unless", starting},
+			blocked: []string{"MemberUnhealthy about demo-1: demo-1-30f2dc217cfdb1fb", "StartingMember: demo-1"},
 		},
 		"a member on a terminating PVC is replaced after the timeout": {
 			cluster: three().Crash(1).Member(1, deleting).Member(1, notReady(5*time.Minute)).PDB(3).Retire(1),
 			step:    gone(three(), 1, "its PVC "+volume(three(), 1)+" is being deleted"),
-			blocked: []string{replaced("demo-1", "its PVC "+volume(three(), 1)+" is being deleted"), starting},
+			blocked: []string{"ReplacingMember of demo-1: " + volume(three(), 1), "StartingMember: demo-1"},
 		},
 		"a terminating Pod that keeps the PVC is waited for": {
 			cluster: three().Terminate(1).Member(1, deleting), blocked: []string{starting},
@@ -139,7 +140,7 @@ func TestRepair_LostData(t *testing.T) {
 				m.Pod.Node, m.Pod.Waiting, m.Pod.Restarts, m.Pod.LastExit = "", "Unschedulable: 0/3 nodes", 0, nil
 				m.Pod.NotReadySince = ago(24 * time.Hour)
 			}),
-			blocked: []string{"StartingMember: demo-1 is not running: Unschedulable"},
+			blocked: []string{"StartingMember: demo-1 | Unschedulable"},
 		},
 		"a Pod that pulls its image is not dead": {
 			cluster: three().Crash(1).Member(1, func(m *state.Member) {
@@ -153,7 +154,7 @@ func TestRepair_LostData(t *testing.T) {
 				m.Pod.Running, m.Pod.RunningFor, m.Pod.Waiting, m.Pod.Restarts, m.Pod.LastExit = true, 24*time.Hour, "", 0, nil
 				m.Pod.NotReadySince = ago(24 * time.Hour)
 			}),
-			blocked: []string{"StartingMember: demo-1 is running but not responding"},
+			blocked: []string{"StartingMember: demo-1"},
 		},
 	}.run(t)
 }
@@ -167,38 +168,38 @@ func TestRepair_RelocatesBeforeVolumeIsLost(t *testing.T) {
 	disk := func(d state.PV) func(*state.Member) {
 		return volumeWith(func(v *state.Volume) { v.PV = &d })
 	}
-	moves := func(why string) []string {
-		return []string{"MovingMember: demo-1 will be replaced by a new member because " + why}
-	}
-	its := "its PVC " + volume(three(), 1)
 	scenarios{
 		"when its PVC is being deleted": {
-			cluster: three().Member(1, deleting), step: addLearner(3), blocked: moves(its + " is being deleted"),
+			cluster: three().Member(1, deleting), step: addLearner(3),
+			blocked: []string{"MovingMember of demo-1: " + volume(three(), 1)},
 		},
 		"when its PVC is gone already": {
 			cluster: three().NoVolume(1).Member(1, func(m *state.Member) { m.Pod.Started = true }), step: addLearner(3),
-			blocked: moves("its PVC was deleted"),
+			blocked: []string{"MovingMember of demo-1"},
 		},
 		"when its PersistentVolume is being deleted": {
 			cluster: three().Member(1, disk(state.PV{Terminating: true})), step: addLearner(3),
-			blocked: moves("the PersistentVolume of " + its + " is being deleted"),
+			blocked: []string{"MovingMember of demo-1: " + volume(three(), 1)},
 		},
 		"when its node was deleted under it": {
 			cluster: three().Member(1, disk(state.PV{Searched: true})), step: addLearner(3),
-			blocked: moves("there is no node where " + its + " can be attached"),
+			blocked: []string{"MovingMember of demo-1: " + volume(three(), 1)},
 		},
 		"the replacing learner is kept if the member becomes unhealthy meanwhile": {
 			cluster: three().Member(1, deleting).Learner(3).Launch(3).Crash(1).
 				Member(1, func(m *state.Member) { m.Pod.NotReadySince = ago(time.Minute) }), wake: 4 * time.Minute,
-			blocked: []string{"MemberUnhealthy: demo-1 is down: " + its + " is being deleted. Unless it recovers", "ScalingUp: demo-3", starting},
+			blocked: []string{
+				"MemberUnhealthy about demo-1: " + volume(three(), 1), "ScalingUp: demo-3",
+				"StartingMember: demo-1",
+			},
 		},
 		"one by one": {
 			cluster: three().Member(1, deleting).Member(2, deleting), step: addLearner(3),
-			blocked: []string{"MovingMember: "},
+			blocked: []string{"MovingMember of demo-2"},
 		},
 		"only on request if repair is Manual": {
 			cluster: three().Member(1, deleting).Spec(manual),
-			blocked: []string{"MemberLost: demo-1 will lose its data when its Pod stops: " + its + " is being deleted. To move it first, run kubectl -n default annotate"},
+			blocked: []string{"MemberLost with action: demo-1 | " + volume(three(), 1) + " | kubectl -n default annotate"},
 		},
 	}.run(t)
 }

@@ -52,7 +52,7 @@ func TestRestore_IfEmptyStart(t *testing.T) {
 			cluster: newRestoring().With(func(c *state.Cluster) { c.Object.Spec.Restore.IfEmpty = nil }), step: startOver,
 		},
 		"a one-time restore of an earlier cluster does not run again": {
-			cluster: asks(statetest.Bootstrap(3), new("1234")), blocked: []string{"RestoreRefused: 1234"},
+			cluster: asks(statetest.Bootstrap(3), new("1234")), blocked: []string{"RestoreRefused with action: 1234"},
 		},
 	}.run(t)
 }

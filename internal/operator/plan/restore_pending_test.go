@@ -81,17 +81,22 @@ func TestPendingRestore_ReportsFailure(t *testing.T) {
 }
 
 func TestPendingRestore_BlocksIrreversibleSteps(t *testing.T) {
-	failing := []string{"Restoring: " + storeDown}
 	version := func(v string) *statetest.Builder {
 		return statetest.Formed(3).With(func(c *state.Cluster) { c.Object.Spec.Version = &v })
 	}
 	loss := lossOf(t, lostQuorum())
 	scenarios{
-		"an upgrade":  {cluster: restoreFailing(version("3.7.4")), blocked: failing},
-		"a downgrade": {cluster: restoreFailing(version("3.5.35")), blocked: failing},
+		"an upgrade": {cluster: restoreFailing(version("3.7.4")), blocked: []string{"Restoring as RestoreFailed with action: shop/demo | 10.0.0.1 | 443"}},
+		"a downgrade": {
+			cluster: restoreFailing(version("3.5.35")),
+			blocked: []string{"Restoring as RestoreFailed with action: shop/demo | 10.0.0.1 | 443"},
+		},
 		"a recovery": {
 			cluster: restoreFailing(lostQuorum().Consent(loss.ID, "demo-1", "demo-2")),
-			blocked: []string{"QuorumLost: spec.restore", "QuorumLost: ", "StartingMember: ", failing[0]},
+			blocked: []string{
+				"QuorumLost: spec.restore", "QuorumLost", "StartingMember",
+				"Restoring as RestoreFailed with action: shop/demo | 10.0.0.1 | 443",
+			},
 		},
 	}.run(t)
 }

@@ -46,17 +46,17 @@ func TestRestore(t *testing.T) {
 		},
 		"no member of a new cluster starts empty": {cluster: fresh, step: begins(fresh), absent: []steps.Step{steps.StartMembers{}}},
 		"no member starts while the archive is unknown": {
-			cluster: unknown(statetest.Bootstrap(3)), blocked: []string{"RestoreRefused: no member can start: there is no such archive"},
+			cluster: unknown(statetest.Bootstrap(3)), blocked: []string{"RestoreRefused with action"},
 		},
 		"a cluster with data is not replaced without consent": {
-			cluster: asks(statetest.Formed(3), nil), blocked: []string{"RestoreRefused: set spec.restore.replaces to " + *id},
+			cluster: asks(statetest.Formed(3), nil), blocked: []string{"RestoreRefused with action: spec.restore.replaces | " + *id},
 		},
 		"consent for another cluster does not count": {
-			cluster: asks(statetest.Formed(3), new("1234")), blocked: []string{"RestoreRefused: because the cluster has data"},
+			cluster: asks(statetest.Formed(3), new("1234")), blocked: []string{"RestoreRefused with action"},
 		},
 		"a cluster whose members may have started needs consent": {
 			cluster: asks(statetest.Bootstrap(3).Launch(0, 1, 2), nil),
-			blocked: []string{"RestoreRefused: because the cluster has data", "Bootstrapping: the members are starting for the first time: demo-0"},
+			blocked: []string{"RestoreRefused with action", "Bootstrapping: demo-0"},
 		},
 		"with consent the cluster is replaced": {cluster: consented, step: begins(consented)},
 		"the same data is restored again with consent for the cluster that an earlier restore created": {
@@ -64,7 +64,7 @@ func TestRestore(t *testing.T) {
 		},
 		"a finished restore does not run again": {cluster: again(asks(statetest.Formed(3), id))},
 		"a serving cluster keeps running if the archive is unknown": {
-			cluster: unknown(statetest.Formed(3)), blocked: []string{"RestoreRefused: the restore cannot start: there is no such archive"},
+			cluster: unknown(statetest.Formed(3)), blocked: []string{"RestoreRefused with action"},
 		},
 	}.run(t)
 }

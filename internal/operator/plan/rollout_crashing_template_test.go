@@ -48,11 +48,11 @@ func TestResize_OOMKilledEphemeralMember(t *testing.T) {
 	}
 	scenarios{
 		"the only member is resized": {
-			cluster: enlarged(1), step: resized(enlarged(1)), blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0"},
+			cluster: enlarged(1), step: resized(enlarged(1)), blocked: []string{"QuorumLost", "StartingMember: demo-0"},
 		},
 		"a member is resized while no other serves": {
 			cluster: enlarged(3), step: resized(enlarged(3)),
-			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0"},
+			blocked: []string{"QuorumLost", "StartingMember: demo-0"},
 		},
 	}.run(t)
 }
@@ -70,17 +70,19 @@ func TestCrashingEphemeralMember_NeedsNewPod(t *testing.T) {
 	scenarios{
 		"a voter is replaced only on request, and the user is shown how": {
 			cluster: voter, blocked: []string{
-				"StartingMember: demo-2 | CrashLoopBackOff | kubectl -n default annotate", "RollingOut: demo-2 will be replaced by a new member because spec.podTemplate.spec.resources changed;",
-				"RollingOut: demo-2 | CrashLoopBackOff"},
+				"StartingMember: demo-2 | CrashLoopBackOff | kubectl -n default annotate",
+				"RollingOut of demo-2: spec.podTemplate.spec.resources", "RollingOut: demo-2 | CrashLoopBackOff",
+			},
 		},
 		"the same if Kubernetes refuses to give its Pod more memory": {
-			cluster: refused, blocked: []string{"StartingMember: demo-2 | CrashLoopBackOff | kubectl -n default annotate",
-				"Resizing: demo-1 | demo-2", "RollingOut: demo-2", "RollingOut: demo-2 | CrashLoopBackOff"},
+			cluster: refused, blocked: []string{
+				"StartingMember: demo-2 | CrashLoopBackOff | kubectl -n default annotate",
+				"Resizing of demo-1: demo-2", "RollingOut of demo-2", "RollingOut: demo-2 | CrashLoopBackOff",
+			},
 		},
 		"a learner, which has no vote yet, is replaced at once": {
-			cluster: learner, step: steps.Retire{Name: "demo-3", PodUID: podUID(3)}, blocked: []string{
-				"ScalingDown: learner demo-3 is being removed because it is not running, and the spec has changed",
-				"RollingOut: demo-2 will be replaced by a new member because spec.podTemplate.spec.resources changed;"},
+			cluster: learner, step: steps.Retire{Name: "demo-3", PodUID: podUID(3)},
+			blocked: []string{"ScalingDown of demo-3", "RollingOut of demo-2: spec.podTemplate.spec.resources"},
 		},
 	}.run(t)
 }

@@ -28,20 +28,22 @@ func TestDigest_FollowsVersion(t *testing.T) {
 		p.Image += "@" + digest(d)
 		return p
 	}
-	const waits, postponed = "Upgrading: for etcd to report its cluster version", "Upgrading: the upgrade to 3.7.3 is waiting: "
 	scenarios{
-		"an upgrade takes both":             {cluster: to("3.7.3", "b", "3.6"), step: step(to("3.7.3", "b", "3.6"), "3.7.3", "b"), blocked: []string{"Upgrading: "}},
-		"a waiting upgrade applies neither": {cluster: to("3.7.3", "b", ""), blocked: []string{waits}},
+		"an upgrade takes both": {
+			cluster: to("3.7.3", "b", "3.6"), step: step(to("3.7.3", "b", "3.6"), "3.7.3", "b"),
+			blocked: []string{"Upgrading of demo-2"},
+		},
+		"a waiting upgrade applies neither": {cluster: to("3.7.3", "b", ""), blocked: []string{"Upgrading"}},
 		"a postponed upgrade applies neither": {
 			cluster: to("3.7.3", "b", "3.6").With(func(c *state.Cluster) { c.Etcd.ListsDiffer = []string{"demo-1"} }),
-			blocked: []string{postponed + "the member list of demo-1 differs"},
+			blocked: []string{"Upgrading: 3.7.3 | demo-1"},
 		},
 		"a member that does not run gets neither while the upgrade is postponed": {
-			cluster: to("3.7.3", "b", "3.6").Crash(1), blocked: []string{"StartingMember: demo-1", postponed + "demo-1 is not running"},
+			cluster: to("3.7.3", "b", "3.6").Crash(1), blocked: []string{"StartingMember: demo-1", "Upgrading: 3.7.3 | demo-1"},
 		},
 		"another digest of the same version reaches all": {
 			cluster: to(statetest.Version, "b", "3.6"), step: step(to(statetest.Version, "b", "3.6"), statetest.Version, "b"),
-			blocked: []string{"RollingOut: demo-2 will be restarted because its image changed; then demo-0, demo-1"},
+			blocked: []string{"RollingOut of demo-2: demo-0, demo-1"},
 		},
 	}.run(t)
 	c := to("3.7.3", "b", "3.6").Build()

@@ -1,7 +1,6 @@
 package plan_test
 
 import (
-	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -53,42 +52,50 @@ func patchedIn(container, v string) func(*state.Member) {
 func TestRollout_ImageInPlace(t *testing.T) {
 	to := func() *statetest.Builder { return statetest.Formed(3).Spec(version("3.6.17")) }
 	const why = "etcd 3.6.17 replaces 3.6.16"
-	left := func(who string) string {
-		return "RollingOut: " + oneByOne("will be restarted", why, who)
-	}
-	waits := func(what string) string { return "RollingOut: demo-1 will be restarted because " + why + ". " + what }
-	all := []string{left("demo-0, demo-1, demo-2")}
 	sameContainer, another := "containerd://demo-2", "containerd://former"
 	scenarios{
 		"first the PDB is raised": {
-			cluster: to(), ensures: []steps.Step{budget(3)}, blocked: []string{"RollingOut: demo-2 will be restarted because " + why + ". This continues once Kubernetes has observed minAvailable 3", all[0]},
+			cluster: to(), ensures: []steps.Step{budget(3)}, blocked: []string{
+				"RollingOut of demo-2: 3.6.17 | 3.6.16 | minAvailable 3",
+				"RollingOut of demo-2: 3.6.17 | 3.6.16 | demo-0, demo-1",
+			},
 		},
-		"then the highest slot is changed": {cluster: to().PDB(3), step: patched(to(), 2, "3.6.17"), blocked: all},
+		"then the highest slot is changed": {
+			cluster: to().PDB(3), step: patched(to(), 2, "3.6.17"),
+			blocked: []string{"RollingOut of demo-2: 3.6.17 | 3.6.16 | demo-0, demo-1"},
+		},
 		"also where members would start without comparing their data by now": {
-			cluster: to().PDB(3).Database("4Gi", "4Gi", 0, 1, 2), step: patched(to(), 2, "3.6.17"), blocked: all,
+			cluster: to().PDB(3).Database("4Gi", "4Gi", 0, 1, 2), step: patched(to(), 2, "3.6.17"),
+			blocked: []string{"RollingOut of demo-2: 3.6.17 | 3.6.16 | demo-0, demo-1"},
 		},
 		"an old process that still answers is no proof, and the PDB stays raised": {
 			cluster: to().PDB(3).Member(2, patchedIn(sameContainer, "3.6.17")), ensures: []steps.Step{budget(3)},
-			blocked: []string{"StartingMember: demo-2 is about to be restarted with etcd 3.6.17",
-				waits("demo-2 must be healthy and ready first"), left("demo-0, demo-1")},
+			blocked: []string{
+				"StartingMember: demo-2 | 3.6.17", "RollingOut of demo-1: 3.6.17 | 3.6.16 | demo-2",
+				"RollingOut of demo-1: 3.6.17 | 3.6.16 | demo-0",
+			},
 		},
 		"a new process that reports the old version is no proof": {
 			cluster: to().PDB(3).Member(2, patchedIn(another, "3.6.17")), ensures: []steps.Step{budget(2)},
-			blocked: []string{"StartingMember: demo-2 | 3.6.16 | spec.version | 3.6.17",
-				waits("demo-2 must be healthy and ready first"), left("demo-0, demo-1")},
+			blocked: []string{
+				"StartingMember: demo-2 | 3.6.16 | spec.version | 3.6.17",
+				"RollingOut of demo-1: 3.6.17 | 3.6.16 | demo-2", "RollingOut of demo-1: 3.6.17 | 3.6.16 | demo-0",
+			},
 		},
 		"a new process with the new version lets the rollout continue": {
 			cluster: to().PDB(3).RunVersion("3.6.17", 2).Member(2, patchedIn(another, "3.6.17")),
-			step:    patched(to(), 1, "3.6.17"), blocked: []string{left("demo-0, demo-1")},
+			step:    patched(to(), 1, "3.6.17"), blocked: []string{"RollingOut of demo-1: 3.6.17 | 3.6.16 | demo-0"},
 		},
 		"the leader comes last, and transfers leadership first": {
-			cluster: to().PDB(3).RunVersion("3.6.17", 1, 2), blocked: []string{left("demo-0")},
+			cluster: to().PDB(3).RunVersion("3.6.17", 1, 2), blocked: []string{"RollingOut of demo-0: 3.6.17 | 3.6.16"},
 			step: steps.MoveLeader{From: "demo-0", To: "demo-1", FromID: to().ID(0), ToID: to().ID(1)},
 		},
 		"a bad image stops at the first member": {
 			cluster: to().PDB(3).Member(2, patchedIn(another, "3.6.17")).Crash(2), ensures: []steps.Step{budget(2)},
-			blocked: []string{"StartingMember: demo-2 | CrashLoopBackOff", waits("demo-2 must be healthy and ready first"),
-				left("demo-0, demo-1")},
+			blocked: []string{
+				"StartingMember: demo-2 | CrashLoopBackOff", "RollingOut of demo-1: 3.6.17 | 3.6.16 | demo-2",
+				"RollingOut of demo-1: 3.6.17 | 3.6.16 | demo-0",
+			},
 		},
 		"an edit repairs a bad image at once": {
 			cluster: statetest.Formed(3).PDB(3).Member(2, patchedIn(another, "3.6.17")).Crash(2),
@@ -101,34 +108,37 @@ func TestRollout_ImageInPlace(t *testing.T) {
 			cluster: to().PDB(3).Member(2, func(m *state.Member) { m.Pod.Args = m.Pod.Args[1:] }),
 			step: steps.DeletePod{
 				Name: "demo-2", UID: podUID(2), Why: why, Volume: volume(to(), 2), Version: "3.6.17",
-			}, blocked: all,
+			}, blocked: []string{"RollingOut of demo-2: 3.6.17 | 3.6.16 | demo-0, demo-1"},
 		},
 		"a single member is changed without a PDB": {
 			cluster: statetest.Formed(1).Spec(version("3.6.17")).Replicas(1), step: patched(statetest.Formed(1), 0, "3.6.17"),
-			blocked: []string{left("demo-0")},
+			blocked: []string{"RollingOut of demo-0: 3.6.17 | 3.6.16"},
 		},
 		"an ephemeral member is changed in place": {
 			cluster: statetest.Ephemeral(3).PDB(3).Spec(version("3.6.17")),
-			step:    patched(statetest.Ephemeral(3), 2, "3.6.17"), blocked: all,
+			step:    patched(statetest.Ephemeral(3), 2, "3.6.17"),
+			blocked: []string{"RollingOut of demo-2: 3.6.17 | 3.6.16 | demo-0, demo-1"},
 		},
 		"an ephemeral member that does not run is repaired in place": {
 			cluster: statetest.Ephemeral(3).Template(repository("wrong"), 2).Crash(2).With(func(c *state.Cluster) {
 				c.Object.Spec.Version = new("3.6.17")
 			}).Template(repository("right"), 0, 1),
 			step: patched(statetest.Ephemeral(3), 2, "3.6.17"),
-			blocked: []string{"StartingMember: demo-2 | CrashLoopBackOff",
-				"RollingOut: demo-1 will be restarted because " + why + ". demo-2 must be healthy", left("demo-0, demo-1")},
+			blocked: []string{
+				"StartingMember: demo-2 | CrashLoopBackOff", "RollingOut of demo-1: 3.6.17 | 3.6.16 | demo-2",
+				"RollingOut of demo-1: 3.6.17 | 3.6.16 | demo-0",
+			},
 		},
 		"an ephemeral member is repaired in place even if other edits need a relocation": {
 			cluster: statetest.Ephemeral(1).Replicas(1).Outdate(0).Template(repository("wrong"), 0).Crash(0).Unlisted().
 				Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Etcd = &v1alpha1.EtcdOptions{SnapshotCount: new(int64(5000))} }),
 			step:    patched(statetest.Ephemeral(1), 0, "3.6.16"),
-			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0 | CrashLoopBackOff"},
+			blocked: []string{"QuorumLost", "StartingMember: demo-0 | CrashLoopBackOff"},
 		},
 		"an ephemeral member is repaired in place without a quorum": {
 			cluster: statetest.Ephemeral(1).Replicas(1).Template(repository("wrong"), 0).Crash(0).Unlisted(),
 			step:    patched(statetest.Ephemeral(1), 0, "3.6.16"),
-			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0 | CrashLoopBackOff"},
+			blocked: []string{"QuorumLost", "StartingMember: demo-0 | CrashLoopBackOff"},
 		},
 	}.run(t)
 }
@@ -136,26 +146,29 @@ func TestRollout_ImageInPlace(t *testing.T) {
 func TestRollout_Template(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3).Outdate(0, 1, 2) }
 	const why = "spec.restartedAt changed"
-	all := "RollingOut: " + oneByOne("will be restarted", why, "demo-0, demo-1, demo-2")
 	scenarios{
 		"the highest slot first": {
-			cluster: three().PDB(3), step: steps.DeletePod{Name: "demo-2", UID: podUID(2), Why: why}, blocked: []string{all},
+			cluster: three().PDB(3), step: steps.DeletePod{Name: "demo-2", UID: podUID(2), Why: why},
+			blocked: []string{"RollingOut of demo-2: spec.restartedAt | demo-0, demo-1"},
 		},
 		"scaling up first": {
 			cluster: three().Replicas(5), step: addLearner(3), blocked: []string{
-				"RollingOut: demo-2 will be restarted because " + why + ". A voter must be added first", all},
+				"RollingOut of demo-2: spec.restartedAt", "RollingOut of demo-2: spec.restartedAt | demo-0, demo-1",
+			},
 		},
 		"a Pod with an unreadable record is replaced": {
 			cluster: statetest.Formed(3).PDB(3).Member(1, func(m *state.Member) { m.Pod.Applied = "damaged" }),
 			step: steps.DeletePod{
 				Name: "demo-1", UID: podUID(1), Why: "the Pod's annotation quorate.dev/applied is unreadable",
 			},
-			blocked: []string{"RollingOut: demo-1 will be restarted because"},
+			blocked: []string{"RollingOut of demo-1"},
 		},
 		"nothing while etcd raises an alarm": {
 			cluster: three().PDB(3).With(func(c *state.Cluster) {
 				c.Etcd.Alarms = []state.Alarm{{Type: "NOSPACE", Member: "demo-0"}}
-			}), blocked: []string{"Alarm: demo-0 | etcd.autoCompaction", all},
+			}), blocked: []string{
+				"Alarm: demo-0 | etcd.autoCompaction", "RollingOut of demo-2: spec.restartedAt | demo-0, demo-1",
+			},
 		},
 		"labels are changed at once, on all": {
 			cluster: statetest.Formed(3).Template(labelled, 0, 2), ensures: []steps.Step{
@@ -169,7 +182,7 @@ func TestRollout_Template(t *testing.T) {
 		},
 		"an ephemeral member is replaced, because its data would go with its Pod": {
 			cluster: statetest.Ephemeral(3).Outdate(2), step: addLearner(3),
-			blocked: []string{"RollingOut: " + oneByOne("will be replaced by a new member", why, "demo-2")},
+			blocked: []string{"RollingOut of demo-2: spec.restartedAt"},
 		},
 	}.run(t)
 }
@@ -187,7 +200,6 @@ func TestResize_InPlace(t *testing.T) {
 	pending := func(why string, infeasible bool) func(*state.Member) {
 		return func(m *state.Member) { m.Pod.Resize = state.Resize{Pending: why, Infeasible: infeasible} }
 	}
-	const waiting = "Resizing: the node of demo-2 has not resized its CPU and memory yet (Deferred: node is full)"
 	deferred := func(m *state.Member) { m.Pod.Resize = state.Resize{Pending: "Deferred: node is full", Harmless: true} }
 	infeasible := func(room bool) func(*state.Member) {
 		return func(m *state.Member) {
@@ -196,9 +208,6 @@ func TestResize_InPlace(t *testing.T) {
 	}
 	tooLarge := func(room bool) func(*state.Member) {
 		return func(m *state.Member) { m.Pod.Resize = state.Resize{Refused: hash, TooLarge: true, Room: room} }
-	}
-	nowhere := func(why string) string {
-		return "Resizing: demo-2 cannot be resized because no known node has the CPU and memory that the spec asks for (" + why + ")"
 	}
 	guaranteed := func(s *v1alpha1.EtcdClusterSpec) { // another QoS class
 		cpu("4")(s)
@@ -211,47 +220,51 @@ func TestResize_InPlace(t *testing.T) {
 		"the leader last":        {cluster: three().Leader(2), step: resized(1)},
 		"an unhealthy member first, if all others are healthy": {cluster: three().Member(0, func(m *state.Member) {
 			m.Probe.Leader = 0
-		}).Leader(1).Member(0, func(m *state.Member) { m.Probe.Leader = 0 }), step: resized(0), blocked: []string{
-			"StartingMember: demo-0 is not following the leader"}},
-		"not while another is unhealthy": {cluster: statetest.Formed(3).Template(cpu("200m"), 2).Crash(1), blocked: []string{
-			"StartingMember: demo-1", "Resizing: demo-2 | demo-1"}},
+		}).Leader(1).Member(0, func(m *state.Member) { m.Probe.Leader = 0 }), step: resized(0), blocked: []string{"StartingMember: demo-0"}},
+		"not while another is unhealthy": {
+			cluster: statetest.Formed(3).Template(cpu("200m"), 2).Crash(1),
+			blocked: []string{"StartingMember: demo-1", "Resizing of demo-2: demo-1"},
+		},
 		"not while another is being resized": {
 			cluster: statetest.Formed(3).Template(cpu("200m"), 0, 1).Member(2, pending("Deferred: node is full", false)),
-			blocked: []string{waiting},
+			blocked: []string{"Resizing of demo-2: Deferred"},
 		},
 		"a harmless resize that waits for room does not block the others": {
-			cluster: statetest.Formed(3).Template(cpu("200m"), 0, 1).Member(2, deferred), step: resized(1), blocked: []string{waiting},
+			cluster: statetest.Formed(3).Template(cpu("200m"), 0, 1).Member(2, deferred), step: resized(1),
+			blocked: []string{"Resizing of demo-2: Deferred"},
 		},
 		"another edit reaches all, whichever of them waits for room": {
 			cluster: three().Member(1, deferred).Member(2, deferred), step: resized(2),
-			blocked: []string{strings.Replace(waiting, "demo-2", "demo-1", 1), waiting},
+			blocked: []string{"Resizing of demo-1: Deferred", "Resizing of demo-2: Deferred"},
 		},
 		"a member that is being resized may get another size": {
-			cluster: three().Member(2, pending("Deferred: node is full", false)), step: resized(2), blocked: []string{waiting},
+			cluster: three().Member(2, pending("Deferred: node is full", false)), step: resized(2),
+			blocked: []string{"Resizing of demo-2: Deferred"},
 		},
 		"what its node can never fit takes a new Pod, where another node has room for it": {
 			cluster: statetest.Formed(3).PDB(3).Member(2, infeasible(true)),
 			step:    steps.DeletePod{Name: "demo-2", UID: podUID(2), Why: again},
-			blocked: []string{"RollingOut: demo-2"},
+			blocked: []string{"RollingOut of demo-2"},
 		},
 		"a size that fits no node disturbs no member, and is not tried on the others": {
 			cluster: statetest.Formed(3).PDB(3).Template(cpu("200m"), 0, 1).Member(2, infeasible(false)),
-			ensures: []steps.Step{budget(2)}, blocked: []string{nowhere("Infeasible: too big")},
+			ensures: []steps.Step{budget(2)}, blocked: []string{"Resizing: demo-2 | Infeasible"},
 		},
 		"the same if the API server refuses the size": {
 			cluster: three().PDB(3).Member(2, tooLarge(false)),
-			ensures: []steps.Step{budget(2)}, blocked: []string{nowhere("refused")},
+			ensures: []steps.Step{budget(2)}, blocked: []string{"Resizing: demo-2"},
 		},
 		"a Pod is not recreated for a size that fits no node": {
 			cluster: statetest.Formed(3).PDB(3).Spec(guaranteed), ensures: []steps.Step{budget(2)},
-			blocked: []string{strings.Replace(nowhere("requires a new Pod"), "demo-2", "demo-0", 1)},
+			blocked: []string{"Resizing: demo-0"},
 		},
 		"a Pod is recreated for a new QoS class if a node has room": {
-			cluster: statetest.Formed(3).PDB(3).Spec(guaranteed).Member(2, roomy), blocked: []string{"Resizing: demo-0 | podTemplate.spec.resources.requests", "RollingOut: demo-2"},
-			step: steps.DeletePod{Name: "demo-2", UID: podUID(2), Why: "spec.podTemplate.spec.resources changed"},
+			cluster: statetest.Formed(3).PDB(3).Spec(guaranteed).Member(2, roomy),
+			blocked: []string{"Resizing: demo-0 | podTemplate.spec.resources.requests", "RollingOut of demo-2"},
+			step:    steps.DeletePod{Name: "demo-2", UID: podUID(2), Why: "spec.podTemplate.spec.resources changed"},
 		},
 		"a refused size takes a new Pod if another node has room": {
-			cluster: three().PDB(3).Member(2, tooLarge(true)), step: resized(1), blocked: []string{"RollingOut: demo-2"},
+			cluster: three().PDB(3).Member(2, tooLarge(true)), step: resized(1), blocked: []string{"RollingOut of demo-2"},
 		},
 		"an infeasible resize is resolved by asking for less": {
 			cluster: statetest.Formed(3).Template(cpu("200m"), 2).Member(2, infeasible(false)), step: resized(2),
@@ -262,14 +275,14 @@ func TestResize_InPlace(t *testing.T) {
 		"a requested restart is done all the same": {
 			cluster: statetest.Formed(3).PDB(3).Outdate(2).Member(2, infeasible(false)),
 			step:    steps.DeletePod{Name: "demo-2", UID: podUID(2), Why: "spec.restartedAt changed"},
-			blocked: []string{"RollingOut: demo-2"},
+			blocked: []string{"RollingOut of demo-2"},
 		},
 		"a resize that Kubernetes refused takes a new Pod": {
 			cluster: statetest.Formed(3).PDB(3).Template(cpu("200m"), 2).Member(2, func(m *state.Member) {
 				m.Pod.Resize.Refused = hash
 			}),
 			step:    steps.DeletePod{Name: "demo-2", UID: podUID(2), Why: again},
-			blocked: []string{"RollingOut: demo-2"},
+			blocked: []string{"RollingOut of demo-2"},
 		},
 		"another size is tried in place again": {
 			cluster: statetest.Formed(3).Template(cpu("200m"), 2).Member(2, func(m *state.Member) { m.Pod.Resize.Refused = "other" }),
@@ -280,7 +293,7 @@ func TestResize_InPlace(t *testing.T) {
 				cpu("200m")(s)
 				s.RestartedAt = new("earlier")
 			}, 2), step: steps.DeletePod{Name: "demo-2", UID: podUID(2), Why: "spec.restartedAt changed"},
-			blocked: []string{"RollingOut: demo-2"},
+			blocked: []string{"RollingOut of demo-2"},
 		},
 	}.run(t)
 }

@@ -26,7 +26,7 @@ func TestScaleUp(t *testing.T) {
 		},
 		"avoids a slot whose Pod is still terminating": {
 			cluster: up(3, 5).LeftoverPod(3).With(terminateLeftovers),
-			blocked: []string{"ScalingDown: demo-3 is being removed", "ScalingUp: the spec asks for 5 voters, and etcd has 3. This is the next step"},
+			blocked: []string{"ScalingDown about demo-3", "ScalingUp: 5 | 3"},
 		},
 		"uses a slot whose retired volume still exists": {
 			cluster: up(3, 5).LeftoverVolume(3, true), step: addLearner(3),
@@ -36,20 +36,20 @@ func TestScaleUp(t *testing.T) {
 		},
 		"waits until all voters are healthy": {
 			cluster: up(3, 5).Crash(2),
-			blocked: []string{"StartingMember: demo-2", "ScalingUp: the spec asks for 5 voters, and etcd has 3. A member will be added once all voters are"},
+			blocked: []string{"StartingMember: demo-2", "ScalingUp: 5 | 3"},
 		},
 		"does not add on a guess about a member that it cannot reach": {
 			cluster: up(3, 5).Unreachable(2),
-			blocked: []string{"StartingMember: demo-2", "ScalingUp: demo-2 is unreachable although its Pod is ready"},
+			blocked: []string{"StartingMember: demo-2", "ScalingUp: demo-2"},
 		},
 		"waits until an unsealed voter is sealed": {
 			cluster: up(3, 5).Member(1, func(m *state.Member) { m.Volume.Started = false }),
-			blocked: []string{"StartingMember: demo-1", "ScalingUp: the spec asks for 5 voters, and etcd has 3. A member will be added once all voters are"},
+			blocked: []string{"StartingMember: demo-1", "ScalingUp: 5 | 3"},
 			ensures: []steps.Step{sealOf(statetest.Formed(3), 3, 1)},
 		},
 		"does not add a second learner": {
 			cluster: up(3, 7).Learner(3).Launch(3),
-			blocked: []string{"ScalingUp: learner demo-3 is not running: ContainerCreating"},
+			blocked: []string{"ScalingUp: demo-3 | ContainerCreating"},
 		},
 	}.run(t)
 }
@@ -66,57 +66,56 @@ func TestLearner(t *testing.T) {
 	inSync := func() *statetest.Builder { return learner().Launch(3).Run(3).Seal(3) }
 	labelled := func() *statetest.Builder { return inSync().Member(3, func(m *state.Member) { m.Pod.Voter = true }) }
 	promote := steps.Promote{Name: memberAt(3), ID: inSync().ID(3), PodUID: podUID(3)}
-	const about = "ScalingUp: learner demo-3 is in sync and is being promoted"
 	scenarios{
 		"is started with the list as it is now, itself included, on a volume of its own": {
 			cluster: learner(), step: start(joining(3, 3, 0, 1, 2, 3)),
-			blocked: []string{"ScalingUp: learner demo-3 has no Pod"},
+			blocked: []string{"ScalingUp: demo-3"},
 		},
 		"is started again on its volume, before it ever ran": {
 			cluster: learner().Launch(3).NoPod(3), step: start(again(joining(3, 3, 0, 1, 2, 3))),
-			blocked: []string{"ScalingUp: learner demo-3 has no Pod"},
+			blocked: []string{"ScalingUp: demo-3"},
 		},
 		"is born sealed once its record says that it ran": {
-			cluster: inSync().NoPod(3), step: start(sealedLearner()), blocked: []string{"ScalingUp: learner demo-3 has no Pod"},
+			cluster: inSync().NoPod(3), step: start(sealedLearner()), blocked: []string{"ScalingUp: demo-3"},
 		},
 		"is born sealed once etcd lists it as started, whatever the record says": {
 			cluster: learner().Launch(3).Run(3).NoPod(3), step: start(sealedLearner()),
-			blocked: []string{"ScalingUp: learner demo-3 has no Pod"},
+			blocked: []string{"ScalingUp: demo-3"},
 		},
 		"waits for a voter that has no Pod, since its own may be refused for long": {
 			cluster: learner().NoPod(1), step: start(resumed(3, 1)),
-			blocked: []string{"ScalingUp: learner demo-3 has no Pod"},
+			blocked: []string{"ScalingUp: demo-3"},
 		},
 		"gets a new list when the members have changed before it started": {
 			cluster: learner().Launch(3).Member(3, func(m *state.Member) { m.Pod.InitialCluster = statetest.List(0, 1, 3) }),
 			step: steps.UpdateStart{Member: memberAt(3), PodUID: podUID(3), Start: state.Start{
 				InitialCluster: statetest.List(0, 1, 2, 3), Existing: true,
 			}},
-			blocked: []string{"ScalingUp: learner demo-3"},
+			blocked: []string{"ScalingUp: demo-3"},
 		},
 		"keeps its old list once it has started": {
 			cluster: learner().Launch(3).Run(3).Member(3,
 				func(m *state.Member) { m.Pod.InitialCluster = statetest.List(0, 1, 3) }),
-			blocked: []string{"ScalingUp: learner demo-3 has just started"},
+			blocked: []string{"ScalingUp: demo-3"},
 			ensures: []steps.Step{sealLearner()},
 		},
 		"is not promoted before it has caught up": {
 			cluster: inSync().Member(0, func(m *state.Member) { m.Probe.Committed, m.Probe.Applied = 5000, 5000 }).
 				Member(1, func(m *state.Member) { m.Probe.Applied = 5000 }).
 				Member(2, func(m *state.Member) { m.Probe.Applied = 5000 }),
-			blocked: []string{"ScalingUp: learner demo-3 is lagging behind the other members"},
+			blocked: []string{"ScalingUp: demo-3"},
 		},
 		"in sync has the PDB raised": {
 			cluster: inSync(), ensures: []steps.Step{budget(3)},
-			blocked: []string{"ScalingUp: demo-3 | minAvailable 3", about},
+			blocked: []string{"ScalingUp of demo-3: minAvailable 3", "ScalingUp: demo-3"},
 		},
 		"then the disruption controller must have seen the PDB": {
 			cluster: inSync().PDB(3).With(func(c *state.Cluster) { c.PDB.Observed = false }),
 			ensures: []steps.Step{budget(3)},
-			blocked: []string{"ScalingUp: demo-3 | minAvailable 3", about},
+			blocked: []string{"ScalingUp of demo-3: minAvailable 3", "ScalingUp: demo-3"},
 		},
 		"then it is promoted": {
-			cluster: inSync().PDB(3), step: promote, ensures: []steps.Step{budget(3)}, blocked: []string{about},
+			cluster: inSync().PDB(3), step: promote, ensures: []steps.Step{budget(3)}, blocked: []string{"ScalingUp: demo-3"},
 		},
 		"keeps the PDB raised if it is labeled and just stopped: a promotion may have been sent": {
 			cluster: labelled().Crash(3).Member(3, func(m *state.Member) { m.Pod.LastExit.At = statetest.Now.Add(-time.Second) }),
@@ -128,62 +127,62 @@ func TestLearner(t *testing.T) {
 			blocked: []string{"ScalingUp: demo-3 | CrashLoopBackOff"},
 		},
 		"is promoted before a voter is started, whose Pod may be refused for long": {
-			cluster: labelled().NoPod(1).PDB(3), step: promote, blocked: []string{about},
+			cluster: labelled().NoPod(1).PDB(3), step: promote, blocked: []string{"ScalingUp: demo-3"},
 		},
 		"is not promoted while that would leave no healthy majority": {
 			cluster: labelled().PDB(3).Crash(2, 1).NotServing(), ensures: []steps.Step{budget(3)},
-			blocked: []string{"QuorumLost: the cluster has no quorum: demo-1", "ScalingUp: learner demo-3", "StartingMember: demo-1"},
+			blocked: []string{"QuorumLost: demo-1", "ScalingUp: demo-3", "StartingMember: demo-1"},
 		},
 		"that is no longer wanted is retired": {
 			cluster: inSync().Replicas(3), step: steps.Retire{Name: memberAt(3), Volume: volume(inSync(), 3)},
-			blocked: []string{"ScalingDown: learner demo-3 is being removed because etcd has 3 voters already"},
+			blocked: []string{"ScalingDown of demo-3: 3"},
 			ensures: []steps.Step{budget(2)},
 		},
 		"is retired before a voter is started, whose Pod may be refused for long": {
 			cluster: inSync().Replicas(3).NoPod(1), step: steps.Retire{Name: memberAt(3), Volume: volume(inSync(), 3)},
-			blocked: []string{"ScalingDown: learner demo-3 is being removed because etcd has 3 voters already"},
+			blocked: []string{"ScalingDown of demo-3: 3"},
 		},
 		"that is retired is removed": {
 			cluster: inSync().Replicas(3).Retire(3), step: steps.RemoveMember{
 				Name: memberAt(3), ID: promote.ID, Why: "etcd has 3 voters already",
 			},
-			blocked: []string{"ScalingDown: learner demo-3 is being removed"},
+			blocked: []string{"ScalingDown of demo-3"},
 		},
 		"that has neither Pod nor volume is removed at once": {
 			cluster: learner().Replicas(3), step: steps.RemoveMember{
 				Name: memberAt(3), ID: promote.ID, Why: "etcd has 3 voters already",
 			},
-			blocked: []string{"ScalingDown: learner demo-3 is being removed"},
+			blocked: []string{"ScalingDown of demo-3"},
 		},
 		"is not removed while no quorum is proven": {
 			cluster: inSync().Replicas(3).Retire(3).Crash(1, 2).NotServing(),
 			blocked: []string{
-				"QuorumLost: the cluster has no quorum: demo-1", "ScalingDown: demo-3 cannot be removed yet: only 0 of 3 voters would be healthy, 2 are required. It must",
-				"ScalingDown: learner demo-3 is being removed", "StartingMember: demo-1",
+				"QuorumLost: demo-1", "ScalingDown of demo-3: 0 of 3 | 2", "ScalingDown of demo-3",
+				"StartingMember: demo-1",
 			},
 		},
 		"is kept when it is wanted again": {
 			cluster: inSync().Retire(3).PDB(3), step: steps.Resume{Name: memberAt(3), Volume: volume(inSync(), 3)},
-			blocked: []string{about},
+			blocked: []string{"ScalingUp: demo-3"},
 		},
 		"that ran and lost its volume is removed, never started empty": {
 			cluster: inSync().NoPod(3).NoVolume(3),
 			step:    steps.RemoveMember{Name: memberAt(3), ID: promote.ID, Why: "its PVC was deleted"},
-			blocked: []string{"ScalingDown: learner demo-3 is being removed because its PVC was deleted"},
+			blocked: []string{"ScalingDown of demo-3"},
 		},
 		"that may have run and lost its volume is removed as well": {
 			cluster: learner().Launch(3).NoPod(3).NoVolume(3),
 			step:    steps.RemoveMember{Name: memberAt(3), ID: promote.ID, Why: "its PVC was deleted"},
-			blocked: []string{"ScalingDown: learner demo-3 is being removed because its PVC was deleted"},
+			blocked: []string{"ScalingDown of demo-3"},
 		},
 		"on a volume that another tool re-created is not started": {
 			cluster: inSync().NoPod(3).Member(3, func(m *state.Member) { m.Volume.PersistentVolume = "pv-velero" }),
 			step:    steps.Retire{Name: "demo-3", Volume: inSync().Build().Members[3].Volume.Name},
-			blocked: []string{"ScalingDown: learner demo-3 is being removed because its data was restored to a different PersistentVolume"},
+			blocked: []string{"ScalingDown of demo-3"},
 		},
 		"waits without hindering a missing voter's Pod": {
 			cluster: learner().Launch(3).NoPod(1), step: start(resumed(3, 1)),
-			blocked: []string{"ScalingUp: learner demo-3"},
+			blocked: []string{"ScalingUp: demo-3"},
 		},
 	}.run(t)
 }

@@ -21,10 +21,6 @@ func of(asked, actual string) func(*state.Member) {
 	return func(m *state.Member) { m.Volume.StorageClass, m.Volume.ActualStorageClass = asked, actual }
 }
 
-func movesBecause(why, who string) string {
-	return "MovingMember: " + oneByOne("will be replaced by a new member", why, who)
-}
-
 func TestRelocation_StorageClass(t *testing.T) {
 	slow := func(voters int) *statetest.Builder {
 		b := statetest.Formed(voters).Replicas(voters).Spec(class("fast"))
@@ -33,7 +29,6 @@ func TestRelocation_StorageClass(t *testing.T) {
 		}
 		return b
 	}
-	const why = `its PVC uses StorageClass "slow" and the spec asks for "fast"`
 	surge := func(m *state.Member) { m.Volume.Surge = true; of("fast", "fast")(m) }
 	four := func() *statetest.Builder {
 		b := statetest.Formed(4).Replicas(3).Spec(class("fast")).PDB(4).Member(3, surge)
@@ -44,34 +39,39 @@ func TestRelocation_StorageClass(t *testing.T) {
 	}
 	scenarios{
 		"one more is added first": {
-			cluster: slow(3), step: addLearner(3), blocked: []string{movesBecause(why, "demo-0, demo-1, demo-2")},
+			cluster: slow(3), step: addLearner(3),
+			blocked: []string{`MovingMember of demo-2: StorageClass | "slow" | "fast" | demo-0, demo-1`},
 		},
 		"a single member is relocated in the same way": {
-			cluster: slow(1), step: addLearner(1), blocked: []string{movesBecause(why, "demo-0")},
+			cluster: slow(1), step: addLearner(1), blocked: []string{`MovingMember of demo-0: StorageClass | "slow" | "fast"`},
 		},
 		"then the member with the highest slot leaves": {
-			cluster: four(), step: retire(four(), 2), blocked: []string{movesBecause(why, "demo-0, demo-1, demo-2")},
+			cluster: four(), step: retire(four(), 2),
+			blocked: []string{`MovingMember of demo-2: StorageClass | "slow" | "fast" | demo-0, demo-1`},
 		},
 		"a member that does not run is started first, and none leaves meanwhile": {
 			cluster: four().NoPod(2), step: start(resumed(4, 2)),
-			blocked: []string{"MovingMember: StorageClass"},
+			blocked: []string{"MovingMember of demo-2: StorageClass"},
 		},
 		"a member that does not run is started on its old volume, and none is removed": {
 			cluster: slow(3).NoPod(1), step: start(resumed(3, 1)),
-			blocked: []string{"MovingMember: StorageClass"},
+			blocked: []string{"MovingMember of demo-1: StorageClass"},
 		},
 		"a learner on a volume of another class than is wanted by now is removed": {
 			cluster: slow(3).Learner(3).Launch(3).Member(3, of("slow", "slow")), step: retire(slow(3).Learner(3), 3),
-			blocked: []string{"ScalingDown: learner demo-3 is being removed because " + why, "MovingMember: demo-2 | StorageClass | \"slow\""},
+			blocked: []string{
+				`ScalingDown of demo-3: StorageClass | "slow" | "fast"`,
+				`MovingMember of demo-2: StorageClass | "slow"`,
+			},
 		},
 		"a learner whose volume cannot be provisioned is waited for, and nothing is lost": {
 			cluster: slow(3).Learner(3).Launch(3).Member(3, of("fast", "fast")).Member(3, func(m *state.Member) {
 				m.Volume.PersistentVolume = ""
-			}), blocked: []string{"ScalingUp: demo-3 | demo-3-00000000000000a3", "MovingMember: "}, ensures: []steps.Step{budget(2)},
+			}), blocked: []string{"ScalingUp: demo-3 | demo-3-00000000000000a3", "MovingMember of demo-2"}, ensures: []steps.Step{budget(2)},
 		},
 		"the relocation ends when the class is edited back": {
 			cluster: slow(3).Spec(class("slow")).Learner(3).Launch(3).Member(3, of("fast", "fast")),
-			step:    retire(slow(3).Learner(3), 3), blocked: []string{"ScalingDown: learner demo-3 is being removed"},
+			step:    retire(slow(3).Learner(3), 3), blocked: []string{"ScalingDown of demo-3"},
 		},
 		"no relocation when the spec no longer names a class": {
 			cluster: slow(3).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = nil }),
@@ -103,48 +103,46 @@ func TestRelocation_NoAllowedNode(t *testing.T) {
 		return statetest.Ephemeral(3).ClusterVersion("3.6").Spec(version("3.7.3")).PDB(3).
 			Member(2, func(m *state.Member) { m.Pod.Args = m.Pod.Args[1:] })
 	}
-	const because37 = "Upgrading: demo-2 will be replaced by a new member because etcd 3.7.3 replaces 3.6.16"
-	const why = "its volume cannot be attached to any node that spec.podTemplate allows"
 	scenarios{
 		"after an edit of the template": {
 			cluster: statetest.Formed(3).Member(1, apart).Outdate(1), step: addLearner(3),
-			blocked: []string{movesBecause(why, "demo-1")},
+			blocked: []string{"MovingMember of demo-1: spec.podTemplate"},
 		},
 		"not if an allowed node can attach the volume": {
-			cluster: statetest.Formed(3).Member(1, near).Outdate(1), blocked: []string{
-				"RollingOut: demo-1 | spec.restartedAt | minAvailable 3", "RollingOut: demo-1 will be restarted because"},
+			cluster: statetest.Formed(3).Member(1, near).Outdate(1),
+			blocked: []string{"RollingOut of demo-1: spec.restartedAt | minAvailable 3", "RollingOut of demo-1"},
 		},
 		"not because a node's labels have changed": {cluster: statetest.Formed(3).Member(1, apart)},
 		"not if volumes have grown since, and the quota has not": {
 			cluster: statetest.Formed(3).Volumes("30Gi").Grown("40Gi", 0, 1, 2).Spec(sizeOf("40Gi")).Member(1, apart),
 		},
 		"before the minor changes, which takes a new Pod": {
-			cluster: upgraded().Member(2, apart), step: addLearner(3), blocked: []string{
-				movesBecause(why, "demo-2") + "; then demo-0, demo-1"},
+			cluster: upgraded().Member(2, apart), step: addLearner(3),
+			blocked: []string{"MovingMember of demo-2: spec.podTemplate | demo-0, demo-1"},
 		},
 		"the added member is kept, although the upgrade waits while it joins": {
-			cluster: upgraded().Member(2, apart).Learner(3).Launch(3), blocked: []string{
-				"ScalingUp: learner demo-3", "Upgrading: the upgrade to", movesBecause(why, "demo-2")},
+			cluster: upgraded().Member(2, apart).Learner(3).Launch(3),
+			blocked: []string{"ScalingUp: demo-3", "Upgrading", "MovingMember of demo-2: spec.podTemplate"},
 		},
 		"ephemeral members with the flags of a former operator are relocated too": {
-			cluster: inPods(), step: addLearner(3), blocked: []string{because37},
+			cluster: inPods(), step: addLearner(3), blocked: []string{"Upgrading of demo-2: 3.7.3 | 3.6.16"},
 		},
 		"not while it is unknown which flags they are to have": {
 			cluster: inPods().With(func(c *state.Cluster) { c.PeerService = nil }),
-			blocked: []string{"StartingMember: the peer Service does not exist yet", "Upgrading: demo-2 will be replaced by a new member because etcd 3.7.3 replaces 3.6.16; then demo-0,"},
+			blocked: []string{"StartingMember", "Upgrading of demo-2: 3.7.3 | 3.6.16 | demo-0"},
 		},
 		"not if a webhook adds the flags, as it would to each new Pod": {
 			cluster: inPods().Member(2, func(m *state.Member) {
 				m.Pod.Flags = member.FlagsHash(inPods().Args(2, m.ID, m.Pod.Version))
-			}), step: patched(inPods(), 2, "3.7.3"), blocked: []string{"Upgrading: demo-2 will be restarted because etcd 3.7.3 replaces 3.6.16; then demo-0, demo-1"},
+			}), step: patched(inPods(), 2, "3.7.3"), blocked: []string{"Upgrading of demo-2: 3.7.3 | 3.6.16 | demo-0, demo-1"},
 		},
 		"the member added for an ephemeral one is kept too": {
-			cluster: inPods().Learner(3).Launch(3), blocked: []string{
-				"ScalingUp: learner demo-3", "Upgrading: the upgrade to", because37},
+			cluster: inPods().Learner(3).Launch(3),
+			blocked: []string{"ScalingUp: demo-3", "Upgrading", "Upgrading of demo-2: 3.7.3 | 3.6.16"},
 		},
 		"before a downgrade is enabled, during which no member can be added": {
-			cluster: downgraded().Member(1, apart), step: addLearner(3), blocked: []string{
-				"Downgrading: the downgrade to 3.5.35 is waiting", movesBecause(why, "demo-1")},
+			cluster: downgraded().Member(1, apart), step: addLearner(3),
+			blocked: []string{"Downgrading: 3.5.35", "MovingMember of demo-1: spec.podTemplate"},
 		},
 	}.run(t)
 }
@@ -157,16 +155,17 @@ func TestRelocation_SingleMemberOnCordonedNode(t *testing.T) {
 		return statetest.Formed(2).Replicas(1).PDB(2).With(onNodes(2, cordoned...)).
 			Member(1, func(m *state.Member) { m.Volume.Surge = true })
 	}
-	const why = "it is the only member, and its node node-0 is cordoned"
 	scenarios{
 		"another one is added first": {
-			cluster: one(0), step: addLearner(1), blocked: []string{movesBecause(why, "demo-0")}, ensures: []steps.Step{budget(0)},
+			cluster: one(0), step: addLearner(1), blocked: []string{"MovingMember of demo-0: node-0"},
+			ensures: []steps.Step{budget(0)},
 		},
 		"the new one leads": {
-			cluster: two(0), step: moveLeader(two(), 0, 1), blocked: []string{movesBecause(why, "demo-0")}, ensures: []steps.Step{budget(2)},
+			cluster: two(0), step: moveLeader(two(), 0, 1), blocked: []string{"MovingMember of demo-0: node-0"},
+			ensures: []steps.Step{budget(2)},
 		},
 		"then it leaves": {
-			cluster: two(0).Leader(1), step: retire(two(), 0), blocked: []string{movesBecause(why, "demo-0")},
+			cluster: two(0).Leader(1), step: retire(two(), 0), blocked: []string{"MovingMember of demo-0: node-0"},
 		},
 		"the new one leaves instead when the node is open again": {cluster: two().PDB(2), step: retire(two(), 1)},
 		"three members stay where they are: the PDB lets one at a time be drained": {

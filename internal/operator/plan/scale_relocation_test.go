@@ -27,64 +27,61 @@ func TestRelocation_SurgeSlot(t *testing.T) {
 	}
 	// settled is four when all have loaded what is trusted now.
 	settled := func() *statetest.Builder { return statetest.Ephemeral(4).Replicas(3).TLS().Member(3, surge).PDB(4) }
-	moves := func(who string) string {
-		return "RotatingCA: " + oneByOne("will be replaced by a new member", toLoad, who)
-	}
-	next1 := "RotatingCA: demo-1 will be replaced by a new member because " + toLoad + "; then demo-0, demo-2"
-	const back = "it was a temporary extra member"
-	trust := func(who string) []string {
-		return []string{"RotatingCA: these Pods do not trust the new CA yet: " + who}
-	}
-	all, leading := moves("demo-0, demo-1, demo-2"), four().ID
+	leading := four().ID
 	scenarios{
 		"first one more is added, in the lowest free slot": {
-			cluster: three(), step: secureLearner(3), blocked: []string{all}, pending: trust("demo-0, demo-1, demo-2"),
+			cluster: three(), step: secureLearner(3), blocked: []string{"RotatingCA of demo-2: demo-0, demo-1"},
+			pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
 			ensures: []steps.Step{budget(2)},
 		},
 		"not while another member is unhealthy, and none is removed for that": {
-			cluster: three().Load(1).Crash(1), pending: trust("demo-0, demo-2"),
-			blocked: []string{"StartingMember: demo-1", moves("demo-0, demo-2"),
-				"RotatingCA: demo-2 will be replaced by a new member because " + toLoad + ". A member will be added once all voters are healthy: demo-1"},
+			cluster: three().Load(1).Crash(1), pending: []string{"RotatingCA: demo-0, demo-2"},
+			blocked: []string{"StartingMember: demo-1", "RotatingCA of demo-2: demo-0", "RotatingCA: demo-2 | demo-1"},
 		},
 		"a removal that was recorded too early is withdrawn": {
-			cluster: three().Retire(2), step: steps.Resume{Name: memberAt(2), PodUID: podUID(2)}, blocked: []string{all},
-			pending: trust("demo-0, demo-1, demo-2"),
+			cluster: three().Retire(2), step: steps.Resume{Name: memberAt(2), PodUID: podUID(2)},
+			blocked: []string{"RotatingCA of demo-2: demo-0, demo-1"},
+			pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
 		},
 		"the addition continues while the relocation is wanted": {
-			cluster: outdated(statetest.Ephemeral(3).Learner(3).TLS()), pending: trust("demo-0, demo-1, demo-2"),
+			cluster: outdated(statetest.Ephemeral(3).Learner(3).TLS()), pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
 			step:    start(surgeLaunch(3)),
-			blocked: []string{"ScalingUp: learner demo-3", all},
+			blocked: []string{"ScalingUp: demo-3", "RotatingCA of demo-2: demo-0, demo-1"},
 		},
 		"the learner is removed when the relocation is no longer wanted": {
 			cluster: statetest.Ephemeral(3).Learner(3).TLS(), step: removed(statetest.Ephemeral(3).Learner(3).TLS(), 3, "etcd has 3 voters already"),
-			blocked: []string{"ScalingDown: learner demo-3 is being removed"},
+			blocked: []string{"ScalingDown of demo-3"},
 		},
 		"then the removal of the member with the highest slot is recorded": {
-			cluster: four(), step: record(2), blocked: []string{all}, pending: trust("demo-0, demo-1, demo-2"),
+			cluster: four(), step: record(2), blocked: []string{"RotatingCA of demo-2: demo-0, demo-1"},
+			pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
 			ensures: []steps.Step{budget(4)},
 		},
 		"and it is removed": {
-			cluster: four().Retire(2), step: removed(four(), 2, toLoad), blocked: []string{all}, pending: trust("demo-0, demo-1, demo-2"),
+			cluster: four().Retire(2), step: removed(four(), 2, toLoad),
+			blocked: []string{"RotatingCA of demo-2: demo-0, demo-1"},
+			pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
 		},
 		"no removal while another member is unhealthy": {
-			cluster: four().Crash(1), pending: trust("demo-0, demo-1, demo-2"), blocked: []string{"StartingMember: demo-1", next1,
-				"RotatingCA: demo-2 will be replaced because " + toLoad + ". demo-1 must be healthy and ready first"},
+			cluster: four().Crash(1), pending: []string{"RotatingCA: demo-0, demo-1, demo-2"}, blocked: []string{
+				"StartingMember: demo-1", "RotatingCA of demo-1: demo-0, demo-2", "RotatingCA of demo-2: demo-1",
+			},
 		},
 		"then its slot is filled for the next one": {
-			cluster: without(four(), 2).PDB(2), step: secureLearner(2), blocked: []string{moves("demo-0, demo-1") + ", demo-3"},
-			pending: trust("demo-0, demo-1"), ensures: []steps.Step{steps.ApplyServices{Clients: true, Slots: []int{0, 1, 3}}},
+			cluster: without(four(), 2).PDB(2), step: secureLearner(2), blocked: []string{"RotatingCA of demo-1: demo-0, demo-3"},
+			pending: []string{"RotatingCA: demo-0, demo-1"},
+			ensures: []steps.Step{steps.ApplyServices{Clients: true, Slots: []int{0, 1, 3}}},
 		},
 		"the leader comes last, and transfers leadership to a member that stays": {
-			cluster: four().Load(1, 2).Leader(0), blocked: []string{moves("demo-0")}, pending: trust("demo-0"),
+			cluster: four().Load(1, 2).Leader(0), blocked: []string{"RotatingCA of demo-0"}, pending: []string{"RotatingCA: demo-0"},
 			step: steps.MoveLeader{From: memberAt(0), To: memberAt(1), FromID: leading(0), ToID: leading(1)},
 		},
 		"at last the member in the surge slot makes room for one in the slot that is left": {
-			cluster: without(settled(), 0).Leader(1).PDB(2), step: secureLearner(0), blocked: []string{"MovingMember: " + oneByOne("will be replaced by a new member", back, "demo-3")},
+			cluster: without(settled(), 0).Leader(1).PDB(2), step: secureLearner(0), blocked: []string{"MovingMember of demo-3"},
 		},
 		"the learner in that slot is promoted": {
 			cluster: settled().Member(0, func(m *state.Member) { m.Learner = true }).Leader(1).PDB(2),
-			blocked: []string{"ScalingUp: demo-0 | minAvailable 3",
-				"ScalingUp: learner demo-0 is in sync and is being promoted", "MovingMember: " + oneByOne("will be replaced by a new member", back, "demo-3")},
+			blocked: []string{"ScalingUp of demo-0: minAvailable 3", "ScalingUp: demo-0", "MovingMember of demo-3"},
 		},
 		"the surge member is removed": {
 			cluster: settled().Retire(3), step: removed(settled(), 3, "the spec asks for 3 voters, and etcd has 4"),
@@ -93,19 +90,19 @@ func TestRelocation_SurgeSlot(t *testing.T) {
 			cluster: without(settled(), 0).Leader(1).Replicas(5).PDB(2), step: secureLearner(0),
 		},
 		"a single member is relocated as well": {
-			cluster: outdated(withoutVolumes(1)()), step: secureLearner(1), blocked: []string{moves("demo-0")},
-			pending: trust("demo-0"),
+			cluster: outdated(withoutVolumes(1)()), step: secureLearner(1), blocked: []string{"RotatingCA of demo-0"},
+			pending: []string{"RotatingCA: demo-0"},
 		},
 		"an unreachable member is removed at once if all others are healthy": {
-			cluster: three().Unreachable(1).PDB(3), step: record(1), blocked: []string{"StartingMember: demo-1", next1},
-			pending: trust("demo-0, demo-1, demo-2"),
+			cluster: three().Unreachable(1).PDB(3), step: record(1),
+			blocked: []string{"StartingMember: demo-1", "RotatingCA of demo-1: demo-0, demo-2"},
+			pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
 		},
 	}.run(t)
 }
 
 // spec.replicas may have changed since the member in the surge slot was added, so nothing records why it was added.
 func TestRelocation_RecordsSurgeMember(t *testing.T) {
-	const back = " will be replaced by a new member because it was a temporary extra member"
 	// voters are those in the slots, of which so many are wanted.
 	voters := func(replicas int, slots ...int) *statetest.Builder {
 		return statetest.Formed(4).Replicas(replicas).PDB(len(slots)).With(func(c *state.Cluster) {
@@ -127,18 +124,22 @@ func TestRelocation_RecordsSurgeMember(t *testing.T) {
 	retire := func(slot int) steps.Step {
 		return steps.Retire{Name: memberAt(slot), Volume: volume(statetest.Formed(4), slot)}
 	}
-	const asked = "MovingMember: demo-2 will be replaced by a new member because its replacement was requested"
 	scenarios{
-		"before the member that it stands in for is removed": {cluster: relocating(), step: record(3), blocked: []string{asked}},
-		"then the removal continues":                         {cluster: relocating().Member(3, marked), step: retire(2), blocked: []string{asked}},
-		"a surge member is relocated back": {
-			cluster: voters(3, 0, 1, 3).Member(3, marked), step: addLearner(2), blocked: []string{"MovingMember: demo-3" + back},
+		"before the member that it stands in for is removed": {cluster: relocating(), step: record(3), blocked: []string{"MovingMember of demo-2"}},
+		"then the removal continues": {
+			cluster: relocating().Member(3, marked), step: retire(2), blocked: []string{"MovingMember of demo-2"},
 		},
-		"also before a scale-down leaves only that member":              {cluster: voters(1, 1, 2).Leader(1), step: record(1)},
-		"that scale-down removes the others, not the member that stays": {cluster: voters(1, 1, 2).Leader(1).Member(1, marked), step: retire(2), blocked: []string{"MovingMember: demo-1" + back}},
+		"a surge member is relocated back": {
+			cluster: voters(3, 0, 1, 3).Member(3, marked), step: addLearner(2), blocked: []string{"MovingMember of demo-3"},
+		},
+		"also before a scale-down leaves only that member": {cluster: voters(1, 1, 2).Leader(1), step: record(1)},
+		"that scale-down removes the others, not the member that stays": {
+			cluster: voters(1, 1, 2).Leader(1).Member(1, marked), step: retire(2),
+			blocked: []string{"MovingMember of demo-1"},
+		},
 		"after that scale-down the member is relocated back": {
 			cluster: voters(1, 1).Leader(1).Member(1, marked).With(func(c *state.Cluster) { c.MemberServices = []int{1, 2} }),
-			step:    addLearner(0), blocked: []string{"MovingMember: demo-1" + back},
+			step:    addLearner(0), blocked: []string{"MovingMember of demo-1"},
 		},
 		"not when what stays is in the wanted slots": {cluster: voters(3, 0, 1, 2, 3), step: retire(3)},
 		"not before the last removal":                {cluster: voters(1, 1, 2, 3).Leader(1), step: retire(3)},

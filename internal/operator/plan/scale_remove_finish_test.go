@@ -1,7 +1,6 @@
 package plan_test
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -28,14 +27,7 @@ func TestCARotation_Finish(t *testing.T) {
 	drop := func(side state.Side) steps.Step {
 		return set(side, steps.FinishRotation, "the old CA is no longer in use")
 	}
-	serves := func(side, who string) string {
-		return "RotatingCA: the " + side + " CA is being rotated: these still have certificates from the old CA: " + who
-	}
-	renewed := func(who string) string {
-		return "CertificateRenewing: members are loading renewed certificates: " + who
-	}
 	another := statetest.Fresh().CA("another")
-	mustLoad := []string{"RotatingCA: 2026-11-22T12:00:00Z"}
 	keyless := func(a *state.CAState) { a.Signer.Key = false }
 	former := func(m *state.Member) { m.Serves.Peer = formed(3)().Build().Members[1].Serves.Peer }
 	signsFor := func(d time.Duration) func(*state.CAState) {
@@ -43,7 +35,6 @@ func TestCARotation_Finish(t *testing.T) {
 			a.Signer.RenewAt, a.Signer.NotAfter = statetest.Now.Add(d), statetest.Now.Add(2*d)
 		}
 	}
-	const observed = "RotatingCA: demo-1 will be restarted because it must load the new CA bundle. This continues once Kubernetes has"
 	outdated := func(slot int) func(*state.Member) {
 		return func(m *state.Member) { m.Pod.Trust = formed(3)().Build().TLS.Trust }
 	}
@@ -51,7 +42,6 @@ func TestCARotation_Finish(t *testing.T) {
 		t := formed(3)().Build().TLS
 		return b.With(func(c *state.Cluster) { c.TLS.Trusts[t.Trust] = t.Trusts[t.Trust] })
 	}
-	together := []string{"RotatingCA: the peer CA is being rotated: members will restart once for both CAs"}
 	both := func(b *statetest.Builder) *statetest.Builder {
 		return b.BeginRotation(peer, b.CA("next of peers")).SwitchCA(peer).Issue(state.PeerCertificate).PublishTrust().
 			Load(0, 1, 2).Serve(0, 1, 2).With(func(c *state.Cluster) {
@@ -65,50 +55,52 @@ func TestCARotation_Finish(t *testing.T) {
 	scenarios{
 		"the peer CA does not wait for clients": {cluster: switched(peer), step: drop(peer)},
 		"not before certificates of the new one are published": {
-			cluster: introduced(peer).SwitchCA(peer), pending: []string{serves("peer", "Secret demo-peer-tls")},
+			cluster: introduced(peer).SwitchCA(peer), pending: []string{"RotatingCA: peer | demo-peer-tls"},
 			ensures: []steps.Step{steps.PublishCertificate{
 				Name: state.PeerCertificate, Renew: true, Why: "it was issued by a different CA",
 			}},
 		},
 		"not before a member is seen to serve it": {
 			cluster: switched(peer).Member(1, former), wake: time.Second,
-			pending: []string{serves("peer", "demo-1"), renewed("demo-1")},
+			pending: []string{"RotatingCA: peer | demo-1", "CertificateRenewing: demo-1"},
 		},
 		"not while a member that does not run may still show the former": {
-			cluster: switched(peer).Crash(1), pending: []string{serves("peer", "demo-1")},
+			cluster: switched(peer).Crash(1), pending: []string{"RotatingCA: peer | demo-1"},
 			blocked: []string{"StartingMember: demo-1"},
 		},
 		"a member without a Pod shows what is published when it starts": {cluster: switched(peer).NoPod(1), step: drop(peer)},
 		"not while a Pod cannot be read": {
 			cluster: switched(peer).NoPod(1).With(unreadablePod),
-			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-1"},
-			blocked: []string{"OwnershipConflict: Pod demo-1 (no version)", "StartingMember: demo-1"},
+			pending: []string{"RotatingCA: peer | demo-1"},
+			blocked: []string{"OwnershipConflict with action: demo-1", "StartingMember: demo-1"},
 		},
 		"not while a Pod trusts only the former one, which has expired": {
 			cluster: published(switched(peer)).Member(1, outdated(1)),
-			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-1"},
-			blocked: []string{observed, "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"},
+			pending: []string{"RotatingCA: peer | demo-1"},
+			blocked: []string{"RotatingCA of demo-1", "RotatingCA of demo-1"},
 		},
 		"clients have to load what their Secret holds by then": {
-			cluster: switched(client), pending: mustLoad, mustLoad: load(switched(client)), wake: 24 * time.Hour,
+			cluster: switched(client), pending: []string{"RotatingCA about demo-client-tls: 2026-11-22T12:00:00Z"},
+			mustLoad: load(switched(client)), wake: 24 * time.Hour,
 		},
 		"the user confirms that clients have loaded it": {cluster: switched(client).With(loaded(load(switched(client)))), step: drop(client)},
 		"a confirmation for the former Secret does not count": {
-			cluster: switched(client).With(loaded(load(introduced(client)))), pending: mustLoad, mustLoad: load(switched(client)),
+			cluster: switched(client).With(loaded(load(introduced(client)))),
+			pending: []string{"RotatingCA about demo-client-tls: 2026-11-22T12:00:00Z"}, mustLoad: load(switched(client)),
 			wake: 24 * time.Hour,
 		},
 		"the clients' grace period is over": {cluster: switched(client).Later(24 * time.Hour), step: drop(client)},
 		"clients get less time if the new CA is due for rotation sooner": {
 			cluster:  switched(client).Record(client, signsFor(time.Hour)),
-			pending:  []string{"RotatingCA: 2026-11-21T13:00:00Z"},
+			pending:  []string{"RotatingCA about demo-client-tls: 2026-11-21T13:00:00Z"},
 			mustLoad: load(switched(client)), wake: time.Hour,
 		},
 		"the peer CA waits for the client CA, so that members restart once for both": {
-			cluster: both(introduced(client)), pending: append(slices.Clone(together), "RotatingCA: or wait until 2026-11-22"),
+			cluster: both(introduced(client)), pending: []string{"RotatingCA: peer", "RotatingCA about demo-client-tls: 2026-11-22"},
 			mustLoad: load(introduced(client)),
 		},
 		"the peer CA also waits while clients reload their Secret": {
-			cluster: both(switched(client)), pending: append(slices.Clone(together), "RotatingCA: or wait until 2026-11-22"),
+			cluster: both(switched(client)), pending: []string{"RotatingCA: peer", "RotatingCA about demo-client-tls: 2026-11-22"},
 			mustLoad: load(switched(client)),
 		},
 		"the two CAs do not wait for each other in the end": {
@@ -122,18 +114,18 @@ func TestCARotation_Finish(t *testing.T) {
 		"a lost signing key starts another rotation at once": {
 			cluster: introduced(peer).SwitchCA(peer).Record(peer, keyless),
 			ensures: []steps.Step{set(peer, steps.BeginRotation, "its private key is missing")},
-			pending: []string{"RotatingCA: the peer CA is being rotated: its private key is missing"},
+			pending: []string{"RotatingCA: peer"},
 			absent:  []steps.Step{steps.PublishCertificate{}},
 		},
 		"a new CA in the source starts another rotation at once": {
 			cluster: introduced(peer).SwitchCA(peer).From(v1alpha1.TLSSecrets).ExternalCA(peer, another),
 			ensures: []steps.Step{set(peer, steps.BeginRotation, "the certificate source has a new CA")},
-			pending: []string{"RotatingCA: the peer CA is being rotated: the certificate source has a new CA"},
+			pending: []string{"RotatingCA: peer"},
 		},
 		"an aging new CA starts another rotation at once": {
 			cluster: introduced(peer).SwitchCA(peer).Record(peer, signsFor(time.Hour)).Later(90 * time.Minute),
 			ensures: []steps.Step{set(peer, steps.BeginRotation, "two thirds of its lifetime have passed")},
-			pending: []string{"RotatingCA: the peer CA is being rotated: two thirds of its lifetime have passed"},
+			pending: []string{"RotatingCA: peer"},
 		},
 	}.run(t)
 }

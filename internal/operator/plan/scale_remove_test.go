@@ -24,9 +24,6 @@ func moveLeader(b *statetest.Builder, from, to int) steps.Step {
 	return steps.MoveLeader{From: memberAt(from), To: memberAt(to), FromID: b.ID(from), ToID: b.ID(to)}
 }
 
-// announced is what the next removal from three members waits for, while the previous Pod terminates.
-const announced = "ScalingDown: demo-1 will be removed because the spec asks for 1 voter, and etcd has 2. This continues once"
-
 const threeOfFive = "the spec asks for 3 voters, and etcd has 5"
 
 func TestRemove_WaitsIfItWouldStallWrites(t *testing.T) {
@@ -37,7 +34,7 @@ func TestRemove_WaitsIfItWouldStallWrites(t *testing.T) {
 	}
 	scenarios{
 		"the leader holds the connection": {
-			cluster: stuck(20 * time.Second), blocked: []string{"StartingMember: demo-4", "ScalingDown: demo-4 will be removed because " + threeOfFive + ". This continues once the leader's connection to it times out, in at most 20s"},
+			cluster: stuck(20 * time.Second), blocked: []string{"StartingMember: demo-4", "ScalingDown of demo-4: 3 | 5 | 20s"},
 		},
 		"the leader has given it up": {
 			cluster: stuck(0), step: remove(stuck(0), 4, threeOfFive), blocked: []string{"StartingMember: demo-4"},
@@ -122,26 +119,25 @@ func arrives(b *statetest.Builder, slot int, ago time.Duration) *statetest.Build
 func TestScaleDown_Steps(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3).Replicas(1) }
 	const oneOfThree = "the spec asks for 1 voter, and etcd has 3"
-	const observed = "ScalingDown: demo-2 will be removed because the spec asks for 1 voter, and etcd has 3. This continues once"
 	scenarios{
 		"first it is announced: the PDB allows no eviction": {
-			cluster: three(), ensures: []steps.Step{budget(3)}, blocked: []string{observed},
+			cluster: three(), ensures: []steps.Step{budget(3)}, blocked: []string{"ScalingDown of demo-2: 1 | 3"},
 		},
 		"it waits until the disruption controller has seen that": {
 			cluster: three().PDB(3).With(func(c *state.Cluster) { c.PDB.Observed = false }),
-			ensures: []steps.Step{budget(3)}, blocked: []string{observed},
+			ensures: []steps.Step{budget(3)}, blocked: []string{"ScalingDown of demo-2: 1 | 3"},
 		},
 		"it waits if the PDB was lowered by someone else": {
-			cluster: three().PDB(1), ensures: []steps.Step{budget(3)}, blocked: []string{observed},
+			cluster: three().PDB(1), ensures: []steps.Step{budget(3)}, blocked: []string{"ScalingDown of demo-2: 1 | 3"},
 		},
 		"it waits if there is no PDB yet": {
-			cluster: three().With(func(c *state.Cluster) { c.PDB = nil }), blocked: []string{observed},
+			cluster: three().With(func(c *state.Cluster) { c.PDB = nil }), blocked: []string{"ScalingDown of demo-2: 1 | 3"},
 		},
 		"it waits while another voter's Pod is terminating": {
 			cluster: statetest.Formed(5).Replicas(3).PDB(5).Terminate(1).Retire(4).
 				Member(4, func(m *state.Member) { m.Pod.Ready, m.Probe = false, state.Probe{} }),
 			ensures: []steps.Step{budget(5)},
-			blocked: []string{"StartingMember: demo-1 is stopping", "ScalingDown: demo-1"},
+			blocked: []string{"StartingMember: demo-1", "ScalingDown of demo-4: demo-1"},
 		},
 		"then leadership is transferred": {
 			cluster: three().PDB(3).Leader(2), step: moveLeader(three(), 2, 0), ensures: []steps.Step{budget(3)},
@@ -162,28 +158,28 @@ func TestScaleDown_Steps(t *testing.T) {
 		"then its volume is retired, and the PDB stays raised": {
 			cluster: statetest.Formed(2).Replicas(1).Leftover(2, false), ensures: []steps.Step{budget(3)},
 			step:    steps.RecordRetired{Volumes: []string{"demo-2-00000000000000f2"}},
-			blocked: []string{"ScalingDown: demo-2 is being removed"},
+			blocked: []string{"ScalingDown about demo-2"},
 		},
 		"then its Pod is deleted": {
 			cluster: statetest.Formed(2).Replicas(1).Leftover(2, true), ensures: []steps.Step{budget(3)},
 			step:    steps.DeletePod{Name: "demo-2", UID: "uid-former-demo-2", Why: "etcd no longer lists its member"},
-			blocked: []string{"ScalingDown: demo-2 is being removed"},
+			blocked: []string{"ScalingDown about demo-2"},
 		},
 		"it waits for one that was just started, and would have to be removed first": {
 			cluster: arrives(three().PDB(3), 0, 20*time.Second), wake: 40 * time.Second,
-			blocked: []string{"StartingMember: demo-0 is not running yet", "ScalingDown: the spec asks for 1 voter, and etcd has 3. demo-0 is starting"},
+			blocked: []string{"StartingMember: demo-0", "ScalingDown: 1 | 3 | demo-0"},
 		},
 		"it waits until a voter that is needed for a majority has heard of the new leader": {
 			cluster: misled(three().PDB(3).Retire(2), 1).Leader(0).Member(1, func(m *state.Member) { m.Probe.Leader = 0 }),
-			wake:    500 * time.Millisecond, blocked: []string{"StartingMember: demo-1 is not following", "ScalingDown: the spec asks for 1 voter, and etcd has 3. demo-1 is not following the leader yet"},
+			wake:    500 * time.Millisecond, blocked: []string{"StartingMember: demo-1", "ScalingDown: 1 | 3 | demo-1"},
 		},
 		"while its Pod terminates, the next removal is announced with a PDB that counts both": {
 			cluster: statetest.Formed(2).Replicas(1).Leftover(2, true).With(terminateLeftovers), ensures: []steps.Step{budget(3)},
-			blocked: []string{"ScalingDown: demo-2 is being removed", announced},
+			blocked: []string{"ScalingDown about demo-2", "ScalingDown of demo-1: 1 | 2"},
 		},
 		"the next removal begins once that PDB is observed": {
 			cluster: statetest.Formed(2).Replicas(1).Leftover(2, true).With(terminateLeftovers).PDB(3),
-			ensures: []steps.Step{budget(3)}, step: retire(statetest.Formed(2), 1), blocked: []string{"ScalingDown: demo-2 is being removed"},
+			ensures: []steps.Step{budget(3)}, step: retire(statetest.Formed(2), 1), blocked: []string{"ScalingDown about demo-2"},
 		},
 		"the next removal does not wait for the previous volume to be deleted": {
 			cluster: statetest.Formed(2).Replicas(1).LeftoverVolume(2, true).PDB(2), step: retire(statetest.Formed(2), 1),
@@ -213,15 +209,14 @@ func TestRemove_RefusedOrWithdrawn(t *testing.T) {
 			cluster: statetest.Formed(2).Replicas(1).PDB(2).Member(0, func(m *state.Member) { m.Volume.Started = false }).
 				Member(1, func(m *state.Member) { m.Volume.Started = false }).NotServing(),
 			blocked: []string{
-				"QuorumLost: the cluster has no quorum: demo-0 has just started (demo-1 too)", "StartingMember: demo-0 has just started (demo-1 too)",
-				"ScalingDown: demo-1 cannot be removed yet: only 0 of 1 voters would be healthy, 1 are required. It must",
+				"QuorumLost: demo-0 | demo-1", "StartingMember: demo-0 | demo-1",
+				"ScalingDown of demo-1: 0 of 1 | 1",
 			},
 			ensures: []steps.Step{budget(2)},
 		},
 		"an unreachable majority allows no removal": {
 			cluster: five().Unreachable(1, 2, 3).Retire(4),
-			blocked: []string{"MemberUnhealthy: demo-1 is unreachable although its Pod is ready", "StartingMember: demo-1",
-				"ScalingDown: demo-4 cannot be removed yet: only 0 of 4 voters would be healthy, 3 are required. It must"},
+			blocked: []string{"MemberUnhealthy: demo-1", "StartingMember: demo-1", "ScalingDown of demo-4: 0 of 4 | 3"},
 		},
 		"a removal is withdrawn when replicas are edited back": {
 			cluster: five().Replicas(5).Retire(4), step: resume(five(), 4), ensures: []steps.Step{budget(3)},
@@ -244,12 +239,12 @@ func TestRemove_RefusedOrWithdrawn(t *testing.T) {
 		},
 		"a learner goes before a voter": {
 			cluster: five().Learner(5).Launch(5), step: steps.Retire{Name: memberAt(5), Volume: volume(five().Learner(5), 5)},
-			blocked: []string{"ScalingDown: learner demo-5 is being removed because etcd has 5 voters already"},
+			blocked: []string{"ScalingDown of demo-5: 5"},
 		},
 		"a voter whose volume is lost can be scaled away": {
 			cluster: five().NoPod(1).NoVolume(1),
 			step:    remove(five(), 1, "its PVC was deleted"),
-			blocked: []string{"ReplacingMember: demo-1 is being replaced: its PVC was deleted"},
+			blocked: []string{"ReplacingMember of demo-1"},
 		},
 		"a removed member's Pod on a dead node is deleted by force: raft ignores the member from now on": {
 			cluster: statetest.Formed(2).Replicas(1).Leftover(2, true).With(terminateLeftovers).With(func(c *state.Cluster) {
@@ -259,25 +254,20 @@ func TestRemove_RefusedOrWithdrawn(t *testing.T) {
 			step: steps.DeletePod{
 				Name: "demo-2", UID: "uid-former-demo-2", Why: "etcd no longer lists its member", Force: true,
 			},
-			ensures: []steps.Step{budget(3)}, blocked: []string{"ScalingDown: demo-2 is being removed", announced},
+			ensures: []steps.Step{budget(3)}, blocked: []string{"ScalingDown about demo-2", "ScalingDown of demo-1: 1 | 2"},
 		},
 		"a Pod stuck terminating on a ready node is left to the user": {
 			cluster: statetest.Formed(2).Replicas(1).Leftover(2, true).With(terminateLeftovers).With(func(c *state.Cluster) {
 				c.Leftovers.Pods[0].Node, c.Nodes["stuck"] = "stuck", state.Node{Ready: true}
 			}),
-			blocked: []string{
-				"ScalingDown: demo-2 is being removed",
-				announced,
-			},
+			blocked: []string{"ScalingDown about demo-2", "ScalingDown of demo-1: 1 | 2"},
 		},
 		"a Pod is force-deleted only once: a finalizer may keep it": {
 			cluster: statetest.Formed(2).Replicas(1).Leftover(2, true).With(terminateLeftovers).With(func(c *state.Cluster) {
 				c.Leftovers.Pods[0].Node, c.Leftovers.Pods[0].Forced = "dead", true
 				c.Nodes["dead"] = state.Node{}
 			}),
-			blocked: []string{
-				"ScalingDown: demo-2 is being removed, but finalizers block the deletion of its Pod. The controller that owns them", announced,
-			},
+			blocked: []string{"ScalingDown about demo-2", "ScalingDown of demo-1: 1 | 2"},
 		},
 	}.run(t)
 }
@@ -295,23 +285,23 @@ func TestRemove_TrimsLaunched(t *testing.T) {
 		},
 		"not while the list cannot be read": {
 			cluster: statetest.Formed(3).With(launched(0xf3)).Unlisted(), absent: forgotten,
-			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0"},
+			blocked: []string{"QuorumLost", "StartingMember: demo-0"},
 		},
 		"not one that etcd lists at another peer URL": {
 			cluster: statetest.Formed(3).With(func(c *state.Cluster) {
 				c.Etcd.Unmanaged = []state.UnmanagedMember{{ID: c.Members[2].ID, PeerURLs: []string{"http://10.0.0.9:2380"}}}
 				c.Members = c.Members[:2]
-			}), absent: forgotten, blocked: []string{"UnmanagedMember: 10.0.0.9", "ScalingUp: 3 voters"},
+			}), absent: forgotten, blocked: []string{"UnmanagedMember with action: 10.0.0.9", "ScalingUp: 3"},
 		},
 		"not while its volume is not retired: it would be taken for a member's once the list cannot be read": {
 			cluster: statetest.Formed(3).Leftover(3, false).With(launched(0xf3)), absent: forgotten,
 			step:    steps.RecordRetired{Volumes: []string{"demo-3-00000000000000f3"}},
-			blocked: []string{"ScalingDown: demo-3 is being removed"},
+			blocked: []string{"ScalingDown about demo-3"},
 		},
 		"not those that etcd lists, whatever became of their Pods and volumes": {
 			cluster: statetest.Formed(3).NoPod(1).NoVolume(1), absent: forgotten,
 			step:    gone(statetest.Formed(3), 1, "its PVC was deleted"),
-			blocked: []string{replaced("demo-1", "its PVC was deleted")},
+			blocked: []string{"ReplacingMember of demo-1"},
 		},
 	}.run(t)
 }
@@ -324,7 +314,7 @@ func TestCleanUp(t *testing.T) {
 		},
 		"not before the member that takes its place votes": {
 			cluster: statetest.Formed(2).Replicas(3).Learner(2).Launch(2).Run(2).LeftoverVolume(2, true),
-			blocked: []string{"ScalingUp: learner demo-2 has just started"},
+			blocked: []string{"ScalingUp: demo-2"},
 		},
 		"not while a voter is unhealthy": {
 			cluster: leftover().Crash(1), blocked: []string{"StartingMember: demo-1"},
@@ -333,7 +323,7 @@ func TestCleanUp(t *testing.T) {
 			cluster: leftover().Unreachable(1), blocked: []string{"StartingMember: demo-1"},
 		},
 		"not while its Pod is still there": {
-			cluster: leftover().LeftoverPod(3).With(terminateLeftovers), blocked: []string{"ScalingDown: demo-3 is being removed"},
+			cluster: leftover().LeftoverPod(3).With(terminateLeftovers), blocked: []string{"ScalingDown about demo-3"},
 		},
 		"not twice": {
 			cluster: leftover().With(func(c *state.Cluster) { c.Leftovers.Volumes[0].Terminating = true }),

@@ -45,7 +45,7 @@ func TestDefragmentation(t *testing.T) {
 		"leadership is transferred first": {cluster: fragmented(0), step: transferLeadership(three(), 0, 1)},
 		"leadership does not go to a cordoned node, from which it would come back": {
 			cluster: fragmented(0).With(onNodes(3, 1, 2)),
-			pending: []string{"Defragmenting: demo-0 is the leader and will be defragmented once another voter is on a node that is not cordoned"},
+			pending: []string{"Defragmenting of demo-0"},
 		},
 		"not when less than half is unused":          {cluster: three().Database("1Gi", "600Mi", 0, 1, 2)},
 		"not for less than 100 MiB":                  {cluster: three().Database("120Mi", "21Mi", 0, 1, 2)},
@@ -57,30 +57,24 @@ func TestDefragmentation(t *testing.T) {
 		"a failed defragmentation is retried sooner": {cluster: ended(10*time.Minute, "x"), step: defragment(three(), 1)},
 		"a failed defragmentation is not retried at once": {
 			cluster: ended(4*time.Minute, "no answer in time"), wake: 6 * time.Minute,
-			pending: []string{"Defragmenting: demo-1 | 2026-11-21T12:06:00Z"},
+			pending: []string{"Defragmenting of demo-1: 2026-11-21T12:06:00Z"},
 		},
 		"not into a volume without room for the copy": {
 			cluster: three().Volumes("1Gi").Database("700Mi", "300Mi", 1).MaxSize("1Gi"),
 			pending: []string{
-				"VolumeGrowing: the database leaves too little free space on its volume. Raise storage.maxSize (a quota above",
-				"Defragmenting: demo-1 | storage.size",
-				"AsSpecified: 1Gi",
+				"VolumeGrowing: storage.maxSize", "Defragmenting of demo-1: storage.size", "AsSpecified: 1Gi",
 			},
 		},
 		"nothing else changes while it runs, and the member is not blamed": {
 			cluster: three().Replicas(5).Member(1, func(m *state.Member) {
 				m.Defragmentation.Running, m.Probe, m.Pod.Ready = true, state.Probe{Err: "no answer in time"}, false
 			}),
-			blocked: []string{
-				"Defragmenting: demo-1 is being defragmented: other changes are on hold",
-				"StartingMember: demo-1 is being defragmented",
-				"ScalingUp: the spec asks for 5 voters, and etcd has 3. A member will be added once all voters are",
-			},
+			blocked: []string{"Defragmenting of demo-1", "StartingMember: demo-1", "ScalingUp: 5 | 3"},
 		},
 		"a member that does not run is started all the same": {
 			cluster: three().NoPod(2).Member(1, func(m *state.Member) { m.Defragmentation.Running = true }),
 			step:    start(resumed(3, 2)),
-			blocked: []string{"Defragmenting: demo-1 is being defragmented"},
+			blocked: []string{"Defragmenting of demo-1"},
 		},
 		"not while a member is unhealthy": {
 			cluster: fragmented(1).Crash(2), blocked: []string{"StartingMember: demo-2"},
@@ -115,7 +109,7 @@ func TestMaintenanceWindow_NeverOccurs(t *testing.T) {
 	scenarios{
 		"a day that no year has": {
 			cluster: statetest.Formed(3).Spec(never),
-			blocked: []string{`InvalidSpec: spec.maintenance.window is invalid: schedule "0 3 30 2 *": it never occurs`},
+			blocked: []string{`InvalidSpec with action: spec.maintenance.window | "0 3 30 2 *"`},
 		},
 	}.run(t)
 }
@@ -133,31 +127,31 @@ func TestDefragmentation_LeftoverFiles(t *testing.T) {
 		return steps.RecordCopies{Volume: volume(statetest.Formed(3), 1), Copies: state.Copies{Left: left}}
 	}
 	resting := func(m *state.Member) { m.Defragmentation = endedAgo(time.Minute, "") }
-	const reported = "Defragmenting: up to 300Mi of the volume of demo-1 is used by files left over from a defragmentation"
 	scenarios{
 		"none if it finished in the same container": {
 			cluster: three("3.7.3", state.Copies{Begun: 300 * mib, Container: container}).Member(1, resting), ensures: []steps.Step{record(0)},
 		},
 		"unknown while it is running": {
 			cluster: three("3.7.3", state.Copies{Begun: 300 * mib, Container: container}).Member(1, func(m *state.Member) { m.Defragmentation.Running = true }),
-			absent:  []steps.Step{steps.RecordCopies{}}, blocked: []string{"Defragmenting: demo-1 is being defragmented"},
+			absent:  []steps.Step{steps.RecordCopies{}}, blocked: []string{"Defragmenting of demo-1"},
 		},
 		"unknown if it failed, perhaps because the container just exited": {
 			cluster: three("3.7.3", state.Copies{Begun: 300 * mib, Container: container}).Member(1, func(m *state.Member) {
 				m.Defragmentation = endedAgo(time.Minute, "connection lost")
 			}),
-			absent: []steps.Step{steps.RecordCopies{}}, wake: 9 * time.Minute, pending: []string{"Defragmenting: the defragmentation of demo-1 failed"},
+			absent: []steps.Step{steps.RecordCopies{}}, wake: 9 * time.Minute, pending: []string{"Defragmenting of demo-1"},
 		},
 		"a copy, when the container was another one": {
 			cluster: three("3.7.3", state.Copies{Left: 100 * mib, Begun: 200 * mib, Container: "former"}).Member(1, resting),
-			ensures: []steps.Step{record(300 * mib)}, pending: []string{reported},
+			ensures: []steps.Step{record(300 * mib)}, pending: []string{"Defragmenting of demo-1: 300Mi"},
 		},
 		"it is tried again while there is room": {
-			cluster: three("3.7.3", state.Copies{Left: 300 * mib}), step: defragment(statetest.Formed(3), 1), pending: []string{reported},
+			cluster: three("3.7.3", state.Copies{Left: 300 * mib}), step: defragment(statetest.Formed(3), 1),
+			pending: []string{"Defragmenting of demo-1: 300Mi"},
 		},
 		"it is not retried if the database could no longer grow to its quota": {
 			cluster: three("3.7.3", state.Copies{Left: 3 << 30}),
-			pending: []string{"Defragmenting: 3Gi | demo-1", "Defragmenting: demo-1 | storage.size"},
+			pending: []string{"Defragmenting of demo-1: 3Gi", "Defragmenting of demo-1: storage.size"},
 		},
 		"none if etcd deletes them at startup": {
 			cluster: three("3.6.16", state.Copies{Left: 100 * mib, Begun: 200 * mib, Container: "former"}).Member(1, resting),

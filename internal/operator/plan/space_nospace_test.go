@@ -42,7 +42,6 @@ func TestNoSpace_Repair(t *testing.T) {
 	}
 	filled := func() *statetest.Builder { return three().Database("3276Mi", "3Gi", 1) }
 	disarm := steps.DisarmAlarm{Type: "NOSPACE", Member: three().ID(1)}
-	const accepts = "Alarm: demo-1 has reached its quota, so etcd is rejecting writes. "
 	larger := func(b *statetest.Builder) *statetest.Builder {
 		return b.Grown("16Gi", 0, 1, 2).Spec(sizeOf("16Gi")).PDB(3)
 	}
@@ -52,116 +51,108 @@ func TestNoSpace_Repair(t *testing.T) {
 	scenarios{
 		"unused space is given back, a follower first": {
 			cluster: three(), step: defragment(three(), 1),
-			blocked: []string{accepts + "Members are being defragmented one at a time: demo-0, demo-1, demo-2"},
+			blocked: []string{"Alarm: demo-1 | demo-0, demo-1, demo-2"},
 		},
 		"also while a volume expansion is failing and may never succeed": {
-			cluster: failing(three()), step: defragment(three(), 1), blocked: []string{"VolumeGrowthRefused: storage.size", "VolumeGrowing: demo-0-459d40b101f9d5c9 | 8Gi", accepts + "Members are being defragmented"},
+			cluster: failing(three()), step: defragment(three(), 1), blocked: []string{
+				"VolumeGrowthRefused with action: storage.size", "VolumeGrowing: demo-0-459d40b101f9d5c9 | 8Gi",
+				"Alarm: demo-1",
+			},
 		},
 		"a learner only once it votes, because etcd defragments no learner": {
 			cluster: three().Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).Volumes("8Gi").Database("3276Mi", "1Gi", 3),
 			step:    defragment(three(), 1),
 			blocked: []string{
-				accepts + "Members are being defragmented one at a time: demo-0, demo-1, demo-2",
-				"ScalingUp: demo-3 | minAvailable 3", "ScalingUp: learner demo-3 is in sync and is being promoted",
+				"Alarm: demo-1 | demo-0, demo-1, demo-2", "ScalingUp of demo-3: minAvailable 3", "ScalingUp: demo-3",
 			},
 		},
 		"a lost member is replaced when the rest waits for it": {
 			cluster: larger(filled()).NoPod(2).NoVolume(2),
 			step:    steps.RemoveMember{Name: memberAt(2), ID: three().ID(2), Why: "its PVC was deleted"},
 			blocked: []string{
-				"Alarm: demo-2 must be healthy and ready first", accepts, "ReplacingMember: demo-2", "VolumeGrowing: demo-1 will be restarted because its volume was expanded, which raises its quota; then demo-0",
+				"Alarm of demo-1: demo-2", "Alarm: demo-1", "ReplacingMember of demo-2",
+				"VolumeGrowing of demo-1: demo-0",
 			},
 		},
 		"a new member takes the place of a lost one": {
 			cluster: larger(filled()).With(func(c *state.Cluster) { c.Members = c.Members[:2] }).PDB(2), step: addLearner(2),
 			blocked: []string{
-				"Alarm: 1 of 2", accepts, "VolumeGrowing: 1 of 2",
-				"VolumeGrowing: demo-1 will be restarted because its volume was expanded, which raises its quota; then demo-0",
+				"Alarm of demo-1: 1 of 2", "Alarm: demo-1", "VolumeGrowing of demo-1: 1 of 2",
+				"VolumeGrowing of demo-1: demo-0",
 			},
 		},
 		"a learner is promoted once the others are below the quota": {
 			cluster: three().Database("1Gi", "1Gi", 0, 1, 2).Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).Volumes("8Gi").
 				Database("3276Mi", "1Gi", 3).Member(3, func(m *state.Member) { m.Pod.Voter = true }).PDB(3),
-			step: steps.Promote{Name: memberAt(3), ID: statetest.Formed(3).Learner(3).ID(3), PodUID: podUID(3)},
-			blocked: []string{
-				accepts + "Learner demo-3 will be defragmented once it is promoted", "ScalingUp: learner demo-3 is in sync and is being promoted",
-			},
+			step:    steps.Promote{Name: memberAt(3), ID: statetest.Formed(3).Learner(3).ID(3), PodUID: podUID(3)},
+			blocked: []string{"Alarm: demo-1 | demo-3", "ScalingUp: demo-3"},
 		},
 		"then the next member is defragmented": {
 			cluster: three().Database("1Gi", "1Gi", 1), step: defragment(three(), 2),
-			blocked: []string{accepts + "Members are being defragmented one at a time: demo-0, demo-2"},
+			blocked: []string{"Alarm: demo-1 | demo-0, demo-2"},
 		},
 		"nothing else happens during a defragmentation": {
 			cluster: three().Member(1, func(m *state.Member) {
 				m.Defragmentation.Running, m.Probe = true, state.Probe{Err: "no answer in time"}
 			}),
-			blocked: []string{
-				"Defragmenting: demo-1 is being defragmented: other changes are on hold",
-				accepts + "Another operation must finish first",
-				"StartingMember: demo-1 is being defragmented",
-			},
+			blocked: []string{"Defragmenting of demo-1", "Alarm: demo-1", "StartingMember: demo-1"},
 		},
 		"leadership is transferred first": {
 			cluster: three().Database("1Gi", "1Gi", 1, 2), step: transferLeadership(three(), 0, 1),
-			blocked: []string{accepts + "Members are being defragmented one at a time: demo-0"},
+			blocked: []string{"Alarm: demo-1 | demo-0"},
 		},
 		"also to one whose removal is no longer wanted, when there is no other": {
 			cluster: statetest.Formed(2).Replicas(3).Volumes("8Gi").Database("3276Mi", "1Gi", 0).NoSpace(0).Retire(1).PDB(2),
 			step:    transferLeadership(three(), 0, 1),
-			blocked: []string{
-				"Alarm: demo-0 has reached its quota, so etcd is rejecting writes. Members are being defragmented one at a",
-			},
+			blocked: []string{"Alarm: demo-0"},
 		},
 		"a single member is defragmented: it accepts no writes anyway": {
 			cluster: statetest.Formed(1).Replicas(1).Volumes("8Gi").Database("3276Mi", "1Gi", 0).NoSpace(0),
 			step:    defragment(statetest.Formed(1), 0),
-			blocked: []string{"Alarm: demo-0 has reached its quota, so etcd is rejecting writes. Members are being defragmented one at a"},
+			blocked: []string{"Alarm: demo-0"},
 		},
 		"not into a volume without room for the copy": {
 			cluster: three().Volumes("5Gi").Member(1, func(m *state.Member) { m.Pod.Quota = 4 * gib }).
 				Database("4Gi", "1Gi", 1).Database("1Gi", "1Gi", 0, 2),
-			blocked: []string{accepts + "demo-1 can be defragmented once its volume is larger: raise storage.size"},
+			blocked: []string{"Alarm: demo-1 | demo-1 | storage.size"},
 		},
 		"one that failed is tried again later": {
 			cluster: three().Database("1Gi", "1Gi", 0, 2).Member(1, func(m *state.Member) {
 				m.Defragmentation = endedAgo(time.Minute, "no answer in time")
 			}),
-			blocked: []string{accepts + "Delete data, or raise storage.size, or set storage.maxSize, because a defragmentation did not help (it failed: no answer in time)"},
+			blocked: []string{"Alarm: demo-1 | storage.size | storage.maxSize | no answer in time"},
 			wake:    10 * time.Minute,
 		},
 		"disarmed once all are below 80 %": {
 			cluster: three().Database("2600Mi", "1Gi", 0, 1, 2), step: disarm,
-			blocked: []string{accepts + "Space is available again"},
+			blocked: []string{"Alarm: demo-1"},
 		},
 		"not while one is above": {
-			cluster: three().Database("1Gi", "1Gi", 0, 1), step: defragment(three(), 2), blocked: []string{accepts},
+			cluster: three().Database("1Gi", "1Gi", 0, 1), step: defragment(three(), 2), blocked: []string{"Alarm: demo-1"},
 		},
 		"not while a member does not report its size": {
 			cluster: three().Database("1Gi", "1Gi", 0, 1).Unreachable(2),
-			blocked: []string{
-				accepts + "The operator continues once demo-2 responds",
-				"StartingMember: demo-2 is unreachable",
-			},
+			blocked: []string{"Alarm: demo-1 | demo-2", "StartingMember: demo-2"},
 		},
 		"one that is known not to run does not hold it up": {
 			cluster: three().Database("1Gi", "1Gi", 0, 1).NoPod(2), step: disarm,
-			blocked: []string{accepts},
+			blocked: []string{"Alarm: demo-1"},
 		},
 		"an alarm that could only be guessed is not disarmed": {
 			cluster: three().Database("1Gi", "1Gi", 0, 1, 2).With(func(c *state.Cluster) { c.Etcd.Alarms[0].ID = 0 }),
-			blocked: []string{accepts},
+			blocked: []string{"Alarm: demo-1"},
 		},
 		"live data that fills the quota requires user action": {
 			cluster: filled(),
-			blocked: []string{accepts + "Set etcd.autoCompaction, which drops old revisions, or delete data, compact and defragment, or set maintenance.compactOnNoSpace, or raise storage.size, or set storage.maxSize"},
+			blocked: []string{"Alarm: demo-1 | etcd.autoCompaction | maintenance.compactOnNoSpace | storage.size | storage.maxSize"},
 		},
 		"history is dropped when the spec permits it": {
 			cluster: filled().Spec(compactable).With(history(false)), step: steps.Compact{Keep: 500},
-			blocked: []string{accepts + "Its history is being compacted, keeping the latest 500 revisions"},
+			blocked: []string{"Alarm: demo-1 | 500"},
 		},
 		"not before the revision is known": {
 			cluster: filled().Spec(compactable),
-			blocked: []string{accepts + "Its history will be compacted once etcd reports its latest revision"},
+			blocked: []string{"Alarm: demo-1"},
 		},
 		"what it freed is not seen before a defragmentation": {
 			cluster: filled().Spec(compactable).With(history(true)).With(func(c *state.Cluster) {
@@ -169,10 +160,10 @@ func TestNoSpace_Repair(t *testing.T) {
 				c.Members[1].Defragmentation = endedAgo(2*time.Minute, "")
 			}),
 			step:    defragment(three(), 1),
-			blocked: []string{accepts + "Members are being defragmented one at a time: demo-0, demo-1, demo-2"},
+			blocked: []string{"Alarm: demo-1 | demo-0, demo-1, demo-2"},
 		},
 		"also if the operator has no record of the compaction": {
-			cluster: filled().Spec(compactable).With(history(true)), step: defragment(three(), 1), blocked: []string{accepts},
+			cluster: filled().Spec(compactable).With(history(true)), step: defragment(three(), 1), blocked: []string{"Alarm: demo-1"},
 		},
 		"history is compacted only once": {
 			cluster: filled().Spec(compactable).With(history(true)).With(func(c *state.Cluster) {
@@ -181,69 +172,60 @@ func TestNoSpace_Repair(t *testing.T) {
 					c.Members[i].Defragmentation = endedAgo(time.Minute, "")
 				}
 			}),
-			blocked: []string{accepts + "Delete data, compact and defragment, or lower maintenance.keepRevisions"},
+			blocked: []string{"Alarm: demo-1 | maintenance.keepRevisions"},
 		},
 		"no compaction right after one has failed": {
 			cluster: filled().Spec(compactable).With(history(false)).With(func(c *state.Cluster) {
 				c.Etcd.Compaction = endedAgo(time.Minute, "no answer in time")
 			}),
-			blocked: []string{accepts + "Its history was compacted (it failed: no answer in time)"},
+			blocked: []string{"Alarm: demo-1 | no answer in time"},
 		},
 		"no compaction if defragmentation is enough": {
-			cluster: three().Spec(compactable).With(history(false)), step: defragment(three(), 1), blocked: []string{accepts},
+			cluster: three().Spec(compactable).With(history(false)), step: defragment(three(), 1), blocked: []string{"Alarm: demo-1"},
 		},
 		"defragmentation does not wait for volumes that are being expanded": {
 			cluster: three().With(history(false)).MaxSize("64Gi").Request("12Gi", 0, 1, 2), step: defragment(three(), 1),
-			blocked: []string{accepts}, pending: []string{"VolumeGrowing: 8Gi | 12Gi"},
+			blocked: []string{"Alarm: demo-1"}, pending: []string{"VolumeGrowing: 8Gi | 12Gi"},
 		},
 		"defragmentation does not wait for a quota that needs volumes that are still growing": {
 			cluster: three().Spec(sizeOf("20Gi")).Spec(quotaOf("15Gi")).Request("20Gi", 0, 1, 2), step: defragment(three(), 1),
-			blocked: []string{"VolumeGrowing: demo-0-459d40b101f9d5c9 | 8Gi | 20Gi", accepts + "Members are being defragmented",
-				"VolumeGrowing: 15Gi"},
+			blocked: []string{
+				"VolumeGrowing: demo-0-459d40b101f9d5c9 | 8Gi | 20Gi", "Alarm: demo-1", "VolumeGrowing: 15Gi",
+			},
 		},
 		"a volume without space for it is expanded first": {
 			cluster: three().Database("7Gi", "1Gi", 1).Request("20Gi", 0, 1, 2).Spec(sizeOf("20Gi")),
-			blocked: []string{"VolumeGrowing: demo-0-459d40b101f9d5c9 | 8Gi | 20Gi",
-				accepts + "demo-1 will be defragmented once its volume is expanded"},
+			blocked: []string{"VolumeGrowing: demo-0-459d40b101f9d5c9 | 8Gi | 20Gi", "Alarm: demo-1 | demo-1"},
 		},
 		"no compaction if volumes may grow": {
 			cluster: filled().Spec(compactable).With(history(false)).MaxSize("64Gi").Request("12Gi", 0, 1, 2),
-			blocked: []string{accepts + "The quota will grow once the volumes are expanded"},
+			blocked: []string{"Alarm: demo-1"},
 			pending: []string{"VolumeGrowing: 8Gi | 12Gi"},
 		},
 		"a larger quota is loaded by restarts, a follower first": {
 			cluster: larger(filled()),
 			step:    steps.DeletePod{Name: "demo-1", UID: podUID(1), Why: "it must load a larger quota"},
-			blocked: []string{
-				accepts + "Members are restarting one at a time with a quota of 6553Mi: demo-0, demo-1, demo-2",
-				"VolumeGrowing: will be restarted because its volume was expanded",
-			},
+			blocked: []string{"Alarm: demo-1 | 6553Mi | demo-0, demo-1, demo-2", "VolumeGrowing of demo-2"},
 		},
 		"no restart while a voter is missing": {
 			cluster: larger(filled()).NoPod(2), step: start(uncompared(resumed(3, 2))),
-			blocked: []string{
-				"Alarm: demo-1 will be restarted because it must load a larger quota. demo-2 must be healthy and",
-				accepts, "VolumeGrowing: will be restarted because its volume was expanded",
-			},
+			blocked: []string{"Alarm of demo-1: demo-2", "Alarm: demo-1", "VolumeGrowing of demo-1"},
 		},
 		"restarts come before a scale-up, which the alarm blocks": {
 			cluster: larger(filled()).Replicas(5),
 			step:    steps.DeletePod{Name: "demo-1", UID: podUID(1), Why: "it must load a larger quota"},
-			blocked: []string{
-				accepts + "Members are restarting one at a time with a quota of 6553Mi: demo-0, demo-1, demo-2",
-				"VolumeGrowing: will be restarted because its volume was expanded",
-			},
+			blocked: []string{"Alarm: demo-1 | 6553Mi | demo-0, demo-1, demo-2", "VolumeGrowing of demo-2"},
 		},
 		"nothing while no majority is proven": {
 			cluster: three().NoPod(1, 2),
 			step:    start(resumed(3, 1), resumed(3, 2)),
-			blocked: []string{"MemberUnhealthy: too few voters", accepts + "Another operation must finish first", "StartingMember: demo-0"},
+			blocked: []string{"MemberUnhealthy", "Alarm: demo-1", "StartingMember: demo-0"},
 		},
 		"nothing while etcd reports corruption too": {
 			cluster: three().With(func(c *state.Cluster) {
 				c.Etcd.Alarms = append(c.Etcd.Alarms, state.Alarm{Type: "CORRUPT", Member: "demo-2"})
 			}),
-			blocked: []string{"Alarm: CORRUPT | demo-2", accepts + "Another operation must finish first"},
+			blocked: []string{"Alarm about CORRUPT: demo-2", "Alarm: demo-1"},
 		},
 	}.run(t)
 }

@@ -23,77 +23,75 @@ func quotaOf(size string) func(*v1alpha1.EtcdClusterSpec) {
 func TestQuota_Edit(t *testing.T) {
 	// The quota of 8Gi is 3276 MiB. demo-0 leads.
 	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi").PDB(3) }
-	holds := func(quota, why string) string {
-		return "the new quota of " + quota + ", and with it the change to etcd, is on hold: " + why
-	}
-	left := "RollingOut: demo-2 will be restarted because spec.etcd changed; then demo-0, demo-1"
 	large := func() *statetest.Builder {
 		b := statetest.Formed(3).Spec(quotaOf("12Gi")).Volumes("20Gi").PDB(3).Database("10Gi", "9Gi", 0, 1, 2)
 		return b.Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Etcd = nil })
 	}
 	scenarios{
 		"reaches the members": {
-			cluster: three().Database("1Gi", "1Gi", 0, 1, 2).Spec(quotaOf("2Gi")), blocked: []string{left},
-			step: steps.DeletePod{Name: memberAt(2), UID: podUID(2), Why: "spec.etcd changed"},
+			cluster: three().Database("1Gi", "1Gi", 0, 1, 2).Spec(quotaOf("2Gi")),
+			blocked: []string{"RollingOut of demo-2: spec.etcd | demo-0, demo-1"},
+			step:    steps.DeletePod{Name: memberAt(2), UID: podUID(2), Why: "spec.etcd changed"},
 		},
 		"reaches none when the data of one would fill it": {
-			cluster: three().Database("1Gi", "1Gi", 1).Spec(quotaOf("1Gi")), blocked: []string{
-				"InvalidSpec: " + holds("1Gi", "the data of demo-1 uses more than 80% of it. Delete data, compact and defragment, or raise etcd.quotaBackendBytes")},
+			cluster: three().Database("1Gi", "1Gi", 1).Spec(quotaOf("1Gi")),
+			blocked: []string{"InvalidSpec with action: 1Gi | demo-1 | 80% | etcd.quotaBackendBytes"},
 		},
 		"waits for files that fit it once they are defragmented": {
 			cluster: three().Database("1Gi", "700Mi", 0, 1).Spec(quotaOf("1Gi")), step: defragment(three(), 1),
-			blocked: []string{"RollingOut: " + holds("1Gi", "database files will be defragmented first: demo-0, demo-1")},
+			blocked: []string{"RollingOut: 1Gi | demo-0, demo-1"},
 		},
 		"defragmentation waits for the maintenance window": {
 			cluster: three().Database("1Gi", "700Mi", 0, 1).Spec(quotaOf("1Gi")).Spec(window("30 13 * * *")),
 			wake:    90 * time.Minute,
-			blocked: []string{"RollingOut: " + holds("1Gi", "the database file of demo-0, demo-1 will be defragmented when the maintenance window opens, at 2026-11-21T13:30:00Z")},
+			blocked: []string{"RollingOut: 1Gi | demo-0, demo-1 | 2026-11-21T13:30:00Z"},
 		},
 		"is on hold if defragmentation did not help": {
 			cluster: three().Database("1Gi", "700Mi", 1).Spec(quotaOf("1Gi")).Member(1, func(m *state.Member) {
 				m.Defragmentation = endedAgo(time.Minute, "no answer in time")
 			}),
-			blocked: []string{"RollingOut: " + holds("1Gi", "the database file of demo-1 is still too large (it failed: no answer in time)")},
+			blocked: []string{"RollingOut: 1Gi | demo-1 | no answer in time"},
 			wake:    9 * time.Minute,
 		},
 		"is on hold if a volume has no space to defragment": {
-			cluster: three().Database("6Gi", "2Gi", 1).Spec(quotaOf("3Gi")), blocked: []string{"RollingOut: " + holds("3Gi",
-				"demo-1 cannot be defragmented because its volume has no space for a copy")},
+			cluster: three().Database("6Gi", "2Gi", 1).Spec(quotaOf("3Gi")), blocked: []string{"RollingOut: 3Gi | demo-1"},
 		},
 		"is on hold if the spec disables defragmentation": {
 			cluster: three().Database("1Gi", "700Mi", 1).Spec(quotaOf("1Gi")).
 				Spec(defragmentations(v1alpha1.Defragmentation{Mode: ptr.To(v1alpha1.DefragmentationDisabled)})),
-			blocked: []string{"RollingOut: " + holds("1Gi", "the database file of demo-1 is too large, and maintenance.defragmentation")},
+			blocked: []string{"RollingOut: 1Gi | demo-1 | maintenance.defragmentation"},
 		},
 		"is on hold if the leader cannot transfer leadership to defragment": {
-			cluster: three().With(onNodes(3, 1, 2)).Database("1Gi", "700Mi", 0).Spec(quotaOf("1Gi")), blocked: []string{
-				"RollingOut: " + holds("1Gi", "demo-0 is the leader and will be defragmented once another voter is on a node that is not cordoned")},
+			cluster: three().With(onNodes(3, 1, 2)).Database("1Gi", "700Mi", 0).Spec(quotaOf("1Gi")),
+			blocked: []string{"RollingOut: 1Gi | demo-0"},
 		},
 		"waits for members that do not report their size": {
 			cluster: three().Database("1Gi", "700Mi", 2).Database("100Mi", "90Mi", 0, 1).Unreachable(2).Spec(quotaOf("500Mi")),
-			blocked: []string{"StartingMember: demo-2", "RollingOut: " + holds("500Mi",
-				"database files will be defragmented first, once all voters are healthy")},
+			blocked: []string{"StartingMember: demo-2", "RollingOut: 500Mi"},
 		},
 		"is on hold if an explicit quota that the data needs is removed": {
-			cluster: large(), blocked: []string{"InvalidSpec: " + holds("8Gi", "the data of demo-0, demo-1, demo-2 uses")},
+			cluster: large(), blocked: []string{"InvalidSpec with action: 8Gi | demo-0, demo-1, demo-2"},
 		},
 		"waits for volumes that are to hold it": {
-			cluster: three().Spec(sizeOf("20Gi")).Spec(quotaOf("15Gi")).Request("20Gi", 0, 1, 2), blocked: []string{
-				"VolumeGrowing: demo-0-459d40b101f9d5c9 | 8Gi", "VolumeGrowing: " + holds("15Gi", "the smallest volume has only 8Gi")},
+			cluster: three().Spec(sizeOf("20Gi")).Spec(quotaOf("15Gi")).Request("20Gi", 0, 1, 2),
+			blocked: []string{"VolumeGrowing: demo-0-459d40b101f9d5c9 | 8Gi", "VolumeGrowing: 15Gi | 8Gi"},
 		},
 		"may be raised while data fills the former one": {
-			cluster: three().Database("3Gi", "3Gi", 0, 1, 2).Spec(quotaOf("6Gi")), blocked: []string{left},
-			step: steps.DeletePod{Name: memberAt(2), UID: podUID(2), Why: "spec.etcd changed"},
+			cluster: three().Database("3Gi", "3Gi", 0, 1, 2).Spec(quotaOf("6Gi")),
+			blocked: []string{"RollingOut of demo-2: spec.etcd | demo-0, demo-1"},
+			step:    steps.DeletePod{Name: memberAt(2), UID: podUID(2), Why: "spec.etcd changed"},
 		},
 		"continues if a member with the new quota wrote a larger file from its log": {
 			cluster: three().Database("1Gi", "700Mi", 0).Spec(quotaOf("1Gi")).Member(0, func(m *state.Member) { m.Probe.Quota = gib }),
-			blocked: []string{left}, step: steps.DeletePod{Name: memberAt(2), UID: podUID(2), Why: "spec.etcd changed"},
+			blocked: []string{"RollingOut of demo-2: spec.etcd | demo-0, demo-1"},
+			step:    steps.DeletePod{Name: memberAt(2), UID: podUID(2), Why: "spec.etcd changed"},
 		},
 		"does not hold back what has nothing to do with it": {
 			cluster: three().Database("3Gi", "3Gi", 0, 1, 2).Spec(func(s *v1alpha1.EtcdClusterSpec) {
 				s.Etcd = &v1alpha1.EtcdOptions{SnapshotCount: new(int64(500))}
 			}),
-			step: steps.DeletePod{Name: memberAt(2), UID: podUID(2), Why: "spec.etcd changed"}, blocked: []string{left},
+			step:    steps.DeletePod{Name: memberAt(2), UID: podUID(2), Why: "spec.etcd changed"},
+			blocked: []string{"RollingOut of demo-2: spec.etcd | demo-0, demo-1"},
 		},
 	}.run(t)
 }
@@ -123,8 +121,8 @@ func TestQuota_OnHoldForStartingMember(t *testing.T) {
 
 func TestQuota_AppliedAfterHold(t *testing.T) {
 	c := statetest.Formed(3).Spec(quotaOf("2Gi")).Volumes("8Gi").PDB(3).Member(1, func(m *state.Member) { m.Pod.Quota = 8 * gib })
-	scenarios{"": {
+	scenarios{"the member restarts": {
 		cluster: c, step: steps.DeletePod{Name: memberAt(1), UID: podUID(1), Why: "it must load the quota from the spec"},
-		blocked: []string{"RollingOut: demo-1 will be restarted because it must load the quota from the spec"},
+		blocked: []string{"RollingOut of demo-1"},
 	}}.run(t)
 }

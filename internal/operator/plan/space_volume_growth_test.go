@@ -182,8 +182,7 @@ func TestVolumeGrowth_Reporting(t *testing.T) {
 				m.Volume.Growth.Failed, m.Volume.Growth.Waiting = true, "ControllerResizeError: no room"
 			}),
 			blocked: []string{
-				"VolumeGrowthRefused: demo-2-33dd4db283440442 | 8Gi | 16Gi",
-				"VolumeGrowing: 8Gi | 16Gi",
+				"VolumeGrowthRefused with action: demo-2-33dd4db283440442 | 8Gi | 16Gi", "VolumeGrowing: 8Gi | 16Gi",
 			},
 		},
 		"a provider that limits the rate of changes is waited for": {
@@ -194,16 +193,14 @@ func TestVolumeGrowth_Reporting(t *testing.T) {
 		},
 		"a provider that cannot expand volumes in use requires user action": {
 			cluster: inUse(three()),
-			blocked: []string{"VolumeGrowthRefused: spec.hibernated"},
+			blocked: []string{"VolumeGrowthRefused with action: spec.hibernated"},
 		},
 		"a member can still be replaced to get a larger volume": {
 			cluster: inUse(three()).With(func(c *state.Cluster) {
 				c.Object.Annotations = map[string]string{v1alpha1.AnnotationReplaceMember: metadata.FormatID(c.Members[1].ID)}
 			}),
-			step: steps.AddLearner{Slot: 3, Name: "demo-3", PeerURL: metadata.PeerURL(three().Build().Object, 3)},
-			blocked: []string{
-				"VolumeGrowthRefused: spec.hibernated", "MovingMember: its replacement was requested",
-			},
+			step:    steps.AddLearner{Slot: 3, Name: "demo-3", PeerURL: metadata.PeerURL(three().Build().Object, 3)},
+			blocked: []string{"VolumeGrowthRefused with action: spec.hibernated", "MovingMember of demo-1"},
 		},
 		"volumes that may not grow further": {
 			cluster: three().MaxSize("8Gi").Database("3Gi", "3Gi", 0),
@@ -211,21 +208,18 @@ func TestVolumeGrowth_Reporting(t *testing.T) {
 		},
 		"a full volume that is not allowed to grow": {
 			cluster: three().Crash(1).Member(1, func(m *state.Member) { m.Pod.LastExit.Message = "no space left on device" }),
-			blocked: []string{
-				"VolumeFull: demo-1 | 8Gi",
-				"StartingMember: demo-1 | CrashLoopBackOff",
-			},
+			blocked: []string{"VolumeFull of demo-1 with action: 8Gi", "StartingMember: demo-1 | CrashLoopBackOff"},
 		},
 		"Pods whose quota does not follow the volumes yet are restarted": {
 			cluster: three().Grown("16Gi", 0, 1, 2).Spec(sizeOf("16Gi")).PDB(3),
 			step: steps.DeletePod{
 				Name: "demo-2", UID: podUID(2), Why: "its volume was expanded, which raises its quota",
 			},
-			blocked: []string{"VolumeGrowing: demo-2 will be restarted because its volume was expanded, which raises its quota; then"},
+			blocked: []string{"VolumeGrowing of demo-2"},
 		},
 		"not while a volume has yet to grow": {
 			cluster: three().Grown("16Gi", 0, 1).Request("16Gi", 2).Spec(sizeOf("16Gi")).PDB(3),
-			blocked: []string{"VolumeGrowing: Kubernetes is expanding volumes:"},
+			blocked: []string{"VolumeGrowing"},
 		},
 		"not for a larger quota of the same volumes, by another default rule": {
 			cluster: three().Member(1, func(m *state.Member) { m.Pod.Quota = gib }),

@@ -11,7 +11,6 @@ import (
 
 // A volume of 4Gi gives a quota of 1.6Gi.
 func TestVolumeShrinking_Relocation(t *testing.T) {
-	const why = "its volume is 8Gi and storage.size asks for 4Gi"
 	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi").Spec(sizeOf("4Gi")) }
 	four := func() *statetest.Builder {
 		b := statetest.Formed(4).Replicas(3).Volumes("8Gi").Spec(sizeOf("4Gi")).Grown("4Gi", 3).PDB(4)
@@ -26,42 +25,43 @@ func TestVolumeShrinking_Relocation(t *testing.T) {
 			}
 		}
 	}
-	asIs := []string{"MovingMember: the volumes are 8Gi and storage.size asks for 4Gi. They will not shrink, because"}
 	stays := []string{"MovingMember: 819Mi"}
 	scenarios{
 		"one more is added first": {
-			cluster: three(), step: addLearner(3), blocked: []string{movesBecause(why, "demo-0, demo-1, demo-2")},
+			cluster: three(), step: addLearner(3),
+			blocked: []string{"MovingMember of demo-2: 8Gi | storage.size | 4Gi | demo-0, demo-1"},
 		},
 		"then the member with the highest slot leaves": {
-			cluster: four(), step: retire(four(), 2), blocked: []string{movesBecause(why, "demo-0, demo-1, demo-2")},
+			cluster: four(), step: retire(four(), 2),
+			blocked: []string{"MovingMember of demo-2: 8Gi | storage.size | 4Gi | demo-0, demo-1"},
 		},
 		"no relocation if the data would have no room to grow": {
 			cluster: three().Database("820Mi", "820Mi", 1), pending: stays,
 		},
 		"relocation continues while the data still fits": {
 			cluster: four().Database("820Mi", "820Mi", 1), step: retire(four(), 2),
-			blocked: []string{movesBecause(why, "demo-0, demo-1, demo-2")},
+			blocked: []string{"MovingMember of demo-2: 8Gi | storage.size | 4Gi | demo-0, demo-1"},
 		},
 		"relocation continues if a relocated member's file is large but holds little data": {
 			cluster: four().Database("1400Mi", "100Mi", 3), step: retire(four(), 2),
-			blocked: []string{movesBecause(why, "demo-0, demo-1, demo-2")},
+			blocked: []string{"MovingMember of demo-2: 8Gi | storage.size | 4Gi | demo-0, demo-1"},
 		},
 		"no relocation before every member has reported its database size": {
 			cluster: three().NoPod(1), step: start(before),
 		},
 		"no relocation from volumes that may grow automatically": {cluster: three().MaxSize("16Gi")},
 		"no endless relocation from volumes that grew automatically or that a webhook enlarged": {
-			cluster: three().With(recorded(4 * gib)), pending: asIs,
+			cluster: three().With(recorded(4 * gib)), pending: []string{"MovingMember: 8Gi | storage.size | 4Gi"},
 		},
 		"no relocation if a former operator did not record the size": {
-			cluster: three().With(recorded(0)), pending: asIs,
+			cluster: three().With(recorded(0)), pending: []string{"MovingMember: 8Gi | storage.size | 4Gi"},
 		},
 		"no relocation from a volume that merely turned out larger than its request": {
 			cluster: statetest.Formed(3).Volumes("4Gi").Member(0, func(m *state.Member) { m.Volume.Capacity = 10 * gib }),
 		},
 		"no relocation while the expansion that was lowered has not happened": {
 			cluster: statetest.Formed(3).Volumes("8Gi").Request("16Gi", 0, 1, 2).Spec(sizeOf("12Gi")),
-			blocked: []string{"VolumeGrowing: Kubernetes is expanding volumes:"},
+			blocked: []string{"VolumeGrowing"},
 		},
 	}.run(t)
 }

@@ -167,7 +167,7 @@ func TestTakeover_TrialCopy(t *testing.T) {
 		},
 		"a successful trial asks for consent": {
 			cluster: tried().Builder,
-			blocked: []string{"TakeOverReady: cluster abc succeeded (etcd 3.5.9, 1 member, 100Mi), and the source is unchanged"},
+			blocked: []string{"TakeOverReady with action: abc | 3.5.9 | 1 | 100Mi"},
 		},
 		"a larger volume needs another trial": {
 			cluster: tried().and(func(_ *state.Cluster, r *state.Recovery) { r.Volume.Request /= 2 }).Builder,
@@ -194,25 +194,24 @@ func TestTakeover_RefusalLeavesSourceAlone(t *testing.T) {
 		b.With(func(c *state.Cluster) { c.Latch.InitialCluster = b.List(0, 1, 2) })
 		return trying(b).consent(new("abc")).reports(report)
 	}
-	rows := scenarios{}
-	for want, m := range map[string]move{
-		"takeOver is abd, but the cluster at spec.adopt.endpoints has the ID abc": tried().consent(new("abd")),
-		"the password is wrong":                   ready().fails(true, "the password is wrong"),
-		"failed: no such host":                    ready().fails(false, "no such host"),
-		"already in use: Pod demo-0":              ready().source(func(s *state.Source) { s.Conflicts = []string{"Pod demo-0"} }),
-		"Secret old does not exist":               ready().source(func(s *state.Source) { s.Problem = "Secret old does not exist" }),
-		"has the alarm NOSPACE":                   ready().source(func(s *state.Source) { s.Answer.Alarms = []state.Alarm{{Type: "NOSPACE"}} }),
-		"could not lift a fence":                  ready().source(func(s *state.Source) { s.Answer, s.Err = nil, "timed out" }),
-		"cannot reach the source at " + oldMember: ready().source(func(s *state.Source) { s.Answering = []string{oldService} }),
-		"when they have stopped: old-0": ready().and(func(_ *state.Cluster, r *state.Recovery) {
-			r.Salvage.Report.Source.Members[0].URL = ""
-		}),
-		"spec.access.authentication is not set": secured(nil, true),
-		"would lock out its clients":            secured(new(v1alpha1.AuthenticationEnabled), false),
-	} {
-		rows[want] = scenario{cluster: m.Builder, blocked: []string{"TakeOverRefused: " + want}}
+	refused := func(m move, data string) scenario {
+		return scenario{cluster: m.Builder, blocked: []string{"TakeOverRefused: " + data}}
 	}
-	rows.run(t)
+	scenarios{
+		"the consent is for another cluster": refused(tried().consent(new("abd")), "takeOver | abd | spec.adopt.endpoints | abc"),
+		"the trial is refused":               refused(ready().fails(true, "the password is wrong"), "the password is wrong"),
+		"the trial fails":                    refused(ready().fails(false, "no such host"), "no such host"),
+		"a name is in use":                   refused(ready().source(func(s *state.Source) { s.Conflicts = []string{"Pod demo-0"} }), "Pod demo-0"),
+		"a Secret is missing":                refused(ready().source(func(s *state.Source) { s.Problem = "Secret old does not exist" }), "Secret old does not exist"),
+		"the source has an alarm":            refused(ready().source(func(s *state.Source) { s.Answer.Alarms = []state.Alarm{{Type: "NOSPACE"}} }), "NOSPACE"),
+		"the source does not answer":         refused(ready().source(func(s *state.Source) { s.Answer, s.Err = nil, "timed out" }), ""),
+		"a member does not answer":           refused(ready().source(func(s *state.Source) { s.Answering = []string{oldService} }), oldMember),
+		"a member has no URL": refused(ready().and(func(_ *state.Cluster, r *state.Recovery) {
+			r.Salvage.Report.Source.Members[0].URL = ""
+		}), "old-0"),
+		"only the source has authentication": refused(secured(nil, true), "spec.access.authentication"),
+		"only the spec has authentication":   refused(secured(new(v1alpha1.AuthenticationEnabled), false), ""),
+	}.run(t)
 }
 
 func TestTakeover_PodGetsOnlyRecordedConsent(t *testing.T) {
@@ -230,7 +229,7 @@ func TestTakeover_FenceCopySwitch(t *testing.T) {
 	scenarios{
 		"the trial is never taken for the data": {
 			cluster: consented().Builder, ensures: []steps.Step{steps.DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID}},
-			blocked: []string{"TakingOver: replaced by the final copy"},
+			blocked: []string{"TakingOver"},
 		},
 		"the pause begins when the fence is seen": {
 			cluster: fenced().and(func(_ *state.Cluster, r *state.Recovery) { r.Takeover.FencedAt = time.Time{} }).Builder,
@@ -245,19 +244,19 @@ func TestTakeover_FenceCopySwitch(t *testing.T) {
 			cluster: copied().and(func(_ *state.Cluster, r *state.Recovery) { r.Volume.Started = false }).Builder,
 			step:    steps.RecordSalvaged{Volume: r.Volume.Name, ClusterID: member.ClusterID, Node: "node-7"},
 		},
-		"nothing starts while the source answers": {cluster: copied().Builder, blocked: []string{"StopSource"}},
+		"nothing starts while the source answers": {cluster: copied().Builder, blocked: []string{"StopSource with action"}},
 		"nothing starts while the source's state is unknown": {
-			cluster: copied().With(func(c *state.Cluster) { c.Source = nil }), blocked: []string{"StopSource"},
+			cluster: copied().With(func(c *state.Cluster) { c.Source = nil }), blocked: []string{"StopSource with action"},
 		},
 		"the switch follows the end of the last watch":             {cluster: copied().silent().Builder, step: switchTo},
 		"the switch happens even if the deadline has passed since": {cluster: copied().silent().after(time.Hour).Builder, step: switchTo},
 		"a restarted operator lets open streams end": {
-			cluster: copied().unwitnessed().after(9 * time.Second).Builder, blocked: []string{"TakingOver: may serve open ones"},
+			cluster: copied().unwitnessed().after(9 * time.Second).Builder, blocked: []string{"TakingOver"},
 		},
 		"a restarted operator switches after that wait": {cluster: copied().unwitnessed().after(10 * time.Second).Builder, step: switchTo},
 		"no switch if the operator came back after the deadline": {
 			cluster: copied().after(time.Hour).unwitnessed().after(time.Minute).Builder,
-			blocked: []string{"TakeOverRefused: did not see it stop before the deadline"},
+			blocked: []string{"TakeOverRefused with action"},
 		},
 		"a longer maxPause allows that switch": {
 			cluster: copied().after(time.Hour).unwitnessed().after(time.Minute).Spec(func(s *v1alpha1.EtcdClusterSpec) {
@@ -268,15 +267,15 @@ func TestTakeover_FenceCopySwitch(t *testing.T) {
 		"writes that the source accepted later block the first member": {
 			cluster: switchedOver().source(func(s *state.Source) { s.Revision++ }).Builder,
 			ensures: []steps.Step{steps.RecordLaterWrites{Record: r.Object}},
-			blocked: []string{"TakeOverRefused: has accepted writes that the copy lacks"},
+			blocked: []string{"TakeOverRefused with action"},
 		},
 		"later writes still block after a restart of the operator": {
 			cluster: switchedOver().unwitnessed().and(func(_ *state.Cluster, r *state.Recovery) { r.Takeover.LaterWrites = true }).Builder,
-			blocked: []string{"TakeOverRefused: has accepted writes that the copy lacks"},
+			blocked: []string{"TakeOverRefused with action"},
 		},
 		"a source that is back blocks the first member": {
 			cluster: switchedOver().source(func(s *state.Source) { s.Answering = []string{oldMember} }).Builder,
-			blocked: []string{"StopSource: has come back"},
+			blocked: []string{"StopSource with action"},
 		},
 	}.run(t)
 }
@@ -333,7 +332,7 @@ func TestTakeover_UndoOrder(t *testing.T) {
 	discarded := func() move { return lifted().and(func(_ *state.Cluster, r *state.Recovery) { r.Volume = nil }) }
 	scenarios{
 		"the Pod is deleted first": {
-			cluster: canceled().running().Builder, blocked: []string{"TakingOver: the fence is lifted once Pod"},
+			cluster: canceled().running().Builder, blocked: []string{"TakingOver as SourceStillFenced with action"},
 			ensures: []steps.Step{steps.DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID}},
 		},
 		"then the fence is lifted": {cluster: canceled().Builder, step: steps.LiftFence{Record: r.Object, Intact: true}},
@@ -343,30 +342,30 @@ func TestTakeover_UndoOrder(t *testing.T) {
 		},
 		"the copy of such a source is kept, even without the consent": {
 			cluster: lifted().consent(nil).and(func(_ *state.Cluster, r *state.Recovery) { r.Takeover.Intact = false }).Builder,
-			blocked: []string{"TakeOverCanceled: PVC " + r.Volume.Name + " is kept"},
+			blocked: []string{"TakeOverCanceled with action: " + r.Volume.Name},
 		},
 		"the copy is kept while the source is down": {
 			cluster: canceled().source(func(s *state.Source) { s.Answer, s.Err = nil, "no route" }).Builder,
-			blocked: []string{"SourceStillFenced: cannot reach it: no route"},
+			blocked: []string{"SourceStillFenced with action: no route"},
 		},
 		"no empty cluster starts while the source is down": {
 			cluster: canceled().source(func(s *state.Source) { s.Answer = nil }).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Adopt = nil }),
-			blocked: []string{"SourceStillFenced"},
+			blocked: []string{"SourceStillFenced with action"},
 		},
 		"the copy outlasts a stop of the source that is still under way": {
-			cluster: lifted().Builder, blocked: []string{"TakeOverCanceled: accepts writes again"},
+			cluster: lifted().Builder, blocked: []string{"TakeOverCanceled with action"},
 		},
 		"the copy outlasts a source that is down": {
 			cluster: lifted().consent(nil).source(func(s *state.Source) { s.Answer = nil }).Builder,
-			blocked: []string{"TakeOverCanceled: is kept"},
+			blocked: []string{"TakeOverCanceled with action"},
 		},
 		"the copy outlasts a source that has come back empty": {
 			cluster: lifted().consent(nil).source(func(s *state.Source) { s.Answer.Revision = 1 }).Builder,
-			blocked: []string{"TakeOverCanceled: is kept"},
+			blocked: []string{"TakeOverCanceled with action"},
 		},
 		"the copy is deleted when the consent is removed": {cluster: lifted().consent(nil).Builder, step: steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}},
 		"the same consent does not fence again": {
-			cluster: discarded().Builder, blocked: []string{"TakeOverCanceled: accepts writes again: it took too long"},
+			cluster: discarded().Builder, blocked: []string{"TakeOverCanceled with action"},
 		},
 		"a fence that reappears is lifted again": {
 			cluster: discarded().source(func(s *state.Source) { s.Answer.Fenced = true }).Builder,
@@ -416,7 +415,7 @@ func TestTakeover_SourceKeepsItsFence(t *testing.T) {
 		t.Fatal("the alarm of a removed member is not disarmed, so this test proves nothing")
 	}
 	scenarios{
-		"although all members agree": {cluster: alarmed(state.FenceID(1)), blocked: []string{"Fenced"}},
+		"although all members agree": {cluster: alarmed(state.FenceID(1)), blocked: []string{"Fenced with action"}},
 	}.run(t)
 	sleeps := alarmed(state.FenceID(1)).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = new(true) })
 	if _, stops := plan.Next(sleeps.Build()).Step.(steps.DeletePod); !stops {

@@ -60,30 +60,30 @@ func TestEnableTLS_TwoRounds(t *testing.T) {
 		step, wait string
 	}{
 		"certificates come first": {
-			changing(three(), plainText, plainText, plainText), "delete Pod demo-2", "spec.tls.plainClients keeps both",
+			changing(three(), plainText, plainText, plainText), "delete Pod demo-2", "EnablingTLS of demo-2: spec.tls.plainClients",
 		},
 		"no URL changes while a member has no certificates": {
-			changing(three(), withCertificates, plainText, withCertificates), "delete Pod demo-1", "must load certificates",
+			changing(three(), withCertificates, plainText, withCertificates), "delete Pod demo-1", "EnablingTLS of demo-1",
 		},
 		"then a URL changes": {
 			changing(three(), withCertificates, withCertificates, withCertificates),
-			"change the peer URL of demo-2 to https", "is not encrypted yet; then demo-0, demo-1",
+			"change the peer URL of demo-2 to https", "EnablingTLS of demo-2: demo-0, demo-1",
 		},
 		"that member restarts before any other": {
-			changing(three(), withCertificates, urlRecorded, withCertificates), "delete Pod demo-1", "was changed to https",
+			changing(three(), withCertificates, urlRecorded, withCertificates), "delete Pod demo-1", "EnablingTLS of demo-1: https",
 		},
 		"the leader transfers leadership first": {
-			changing(three(), withCertificates, finished, finished), "transfer leadership from demo-0", "is not encrypted yet",
+			changing(three(), withCertificates, finished, finished), "transfer leadership from demo-0", "EnablingTLS of demo-0",
 		},
 		"no URL changes while a member is down": {
-			changing(three().Crash(1), withCertificates, withCertificates, withCertificates), "", "First, it must be healthy",
+			changing(three().Crash(1), withCertificates, withCertificates, withCertificates), "", "EnablingTLS of demo-1",
 		},
 		"the only member restarts before another is added": {
-			changing(statetest.Formed(1).Replicas(3), urlRecorded), "delete Pod demo-0", "was changed to https",
+			changing(statetest.Formed(1).Replicas(3), urlRecorded), "delete Pod demo-0", "EnablingTLS of demo-0: https",
 		},
 		"an ephemeral member is replaced": {
 			changing(statetest.Ephemeral(3), withCertificates, withCertificates, withCertificates),
-			"add demo-3 as a learner", "will be replaced by a new member because its peer traffic",
+			"add demo-3 as a learner", "EnablingTLS of demo-2",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -94,11 +94,10 @@ func TestEnableTLS_TwoRounds(t *testing.T) {
 			if !strings.HasPrefix(step, row.step) || row.step == "" && step != "" {
 				t.Errorf("the step is %q, want %q", step, row.step)
 			}
-			if !slices.ContainsFunc(d.Problems.Blockers(), func(b reasons.Problem) bool {
-				return b.Reason == v1alpha1.ReasonEnablingTLS && strings.Contains(b.Text(), row.wait)
-			}) {
-				t.Errorf("it waits for %q, want EnablingTLS with %q", heard(d.Problems.Blockers()), row.wait)
+			if !slices.ContainsFunc(d.Problems.Blockers(), func(b reasons.Problem) bool { return meets(b, row.wait) }) {
+				t.Errorf("it waits for %q, want %q", heard(d.Problems.Blockers()), row.wait)
 			}
+			checkWording(t, d.Problems)
 		})
 	}
 }
@@ -107,10 +106,11 @@ func TestEnableTLS_WaitsForLearner(t *testing.T) {
 	c := changing(statetest.Formed(4).Replicas(5), withCertificates, withCertificates, withCertificates, finished)
 	c.Members[3].Learner = true
 	d := plan.Next(c)
-	if _, updates := d.Step.(steps.UpdatePeerURL); updates || !strings.Contains(strings.Join(heard(d.Problems.Blockers()), " "),
-		"First, learner demo-3 must be promoted or removed") {
+	forLearner := func(p reasons.Problem) bool { return meets(p, "EnablingTLS: demo-3") }
+	if _, updates := d.Step.(steps.UpdatePeerURL); updates || !slices.ContainsFunc(d.Problems.Blockers(), forLearner) {
 		t.Errorf("the step is %v, and it waits for %q", d.Step, heard(d.Problems.Blockers()))
 	}
+	t.Run("wording", func(t *testing.T) { checkWording(t, d.Problems) })
 }
 
 // A new member uses https once all members can dial it.

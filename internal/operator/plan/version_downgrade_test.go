@@ -32,27 +32,24 @@ func TestDowngrade(t *testing.T) {
 	}
 	enabled := func() *statetest.Builder { return at37().ClusterVersion("3.6").With(told("3.6", "3.6")) }
 	enable, cancel := steps.EnableDowngrade{Target: "3.6"}, steps.CancelDowngrade{Target: "3.6"}
-	waits := func(what string) string { return "Downgrading: the downgrade to 3.6.16 is waiting " + what }
-	left := func(who string) string {
-		return "Downgrading: " + oneByOne("will be restarted", "etcd 3.6.16 replaces 3.7.3", who)
-	}
 	scenarios{
 		"is enabled first": {
-			cluster: at37(), step: enable, blocked: []string{waits("for etcd to lower its cluster version from 3.7")},
+			cluster: at37(), step: enable, blocked: []string{"Downgrading: 3.6.16 | 3.7"},
 		},
 		"waits for the cluster version": {
 			cluster: at37().With(told("3.6", "3.7")),
-			blocked: []string{waits("for etcd to lower its cluster version from 3.7")},
+			blocked: []string{"Downgrading: 3.6.16 | 3.7"},
 		},
 		"waits for every member's data": {
 			cluster: enabled().Member(1, func(m *state.Member) { m.Probe.StorageVersion = "3.7.0" }),
-			blocked: []string{waits("for the data of demo-1 to be converted")},
+			blocked: []string{"Downgrading: 3.6.16 | demo-1"},
 		},
 		"then changes one member after the other": {
-			cluster: enabled(), step: patched(at37(), 2, "3.6.16"), blocked: []string{left("demo-0, demo-1, demo-2")},
+			cluster: enabled(), step: patched(at37(), 2, "3.6.16"),
+			blocked: []string{"Downgrading of demo-2: 3.6.16 | 3.7.3 | demo-0, demo-1"},
 		},
 		"the leader last": {
-			cluster: enabled().RunVersion("3.6.16", 1, 2), blocked: []string{left("demo-0")},
+			cluster: enabled().RunVersion("3.6.16", 1, 2), blocked: []string{"Downgrading of demo-0: 3.6.16 | 3.7.3"},
 			step: steps.MoveLeader{From: "demo-0", To: "demo-1", FromID: at37().ID(0), ToID: at37().ID(1)},
 		},
 		"is over when all have it": {cluster: enabled().RunVersion("3.6.16", 0, 1, 2).With(established("3.6.16"))},
@@ -62,48 +59,48 @@ func TestDowngrade(t *testing.T) {
 		},
 		"nor to a release that is too old": {
 			cluster: at37().Spec(version("3.6.13")),
-			blocked: []string{"VersionRefused: version 3.6.13 is refused: downgrading to a release before 3.6.14 is not supported"},
+			blocked: []string{"VersionRefused about 3.6.13: 3.6.14"},
 		},
 		"is cancelled by an edit back": {
 			cluster: enabled().Spec(version("3.7.3")), step: cancel,
-			blocked: []string{"Downgrading: etcd's downgrade to 3.6 is being canceled because it is no longer requested"},
+			blocked: []string{"Downgrading: 3.6"},
 		},
 		"is cancelled before a member is added": {
-			cluster: enabled().Replicas(5), step: cancel, blocked: []string{
-				"Downgrading: etcd's downgrade to 3.6 is being canceled because 5 voters are needed, and etcd has 3",
-				left("demo-0, demo-1, demo-2")},
+			cluster: enabled().Replicas(5), step: cancel,
+			blocked: []string{"Downgrading: 3.6 | 5 | 3", "Downgrading of demo-2: 3.6.16 | 3.7.3 | demo-0, demo-1"},
 		},
 		"is canceled as long as a single member reports it": {
 			cluster: at37().Replicas(5).ClusterVersion("3.6").Member(2, func(m *state.Member) { m.Probe.DowngradeTarget = "3.6" }),
-			step:    cancel, blocked: []string{
-				"Downgrading: etcd's downgrade to 3.6 is being canceled because 5 voters are needed, and etcd has 3",
-				waits("for the data of demo-0, demo-1, demo-2 to be converted")},
+			step:    cancel, blocked: []string{"Downgrading: 3.6 | 5 | 3", "Downgrading: 3.6.16 | demo-0, demo-1, demo-2"},
 		},
 		"is not canceled again for a partitioned member, which would never learn of it": {
 			cluster: at37().Spec(version("3.7.3")).Member(2, func(m *state.Member) {
 				m.Probe.DowngradeTarget, m.Probe.Leader = "3.6", 0
-			}), blocked: []string{"StartingMember: demo-2 is not following the leader"},
+			}), blocked: []string{"StartingMember: demo-2"},
 		},
 		"is canceled for a member that follows the leader, even an unhealthy one": {
 			cluster: at37().Replicas(5).ClusterVersion("3.6").Member(2, func(m *state.Member) {
 				m.Probe.DowngradeTarget, m.Probe.Errors = "3.6", []string{"etcdserver: its data is corrupt"}
 			}), step: cancel, blocked: []string{
-				"Downgrading: etcd's downgrade to 3.6 is being canceled because 5 voters are needed, and etcd has 3",
-				"StartingMember: demo-2 reports etcdserver: its data is corrupt",
-				waits("for the data of demo-0, demo-1, demo-2 to be converted"), "ScalingUp: the spec asks for 5 voters, and etcd has 3. A member will be added once all voters are"},
+				"Downgrading: 3.6 | 5 | 3", "StartingMember: demo-2", "Downgrading: 3.6.16 | demo-0, demo-1, demo-2",
+				"ScalingUp: 5 | 3",
+			},
 		},
 		"is cancelled before a lost member is replaced": {
 			cluster: enabled().NoPod(2).NoVolume(2), step: cancel, blocked: []string{
-				"Downgrading: etcd's downgrade to 3.6 is being canceled because demo-2 is lost: its PVC was deleted",
-				"ReplacingMember: demo-2 is being replaced: its PVC was deleted", left("demo-0, demo-1")},
+				"Downgrading: 3.6 | demo-2", "ReplacingMember of demo-2",
+				"Downgrading of demo-1: 3.6.16 | 3.7.3 | demo-0",
+			},
 		},
 		"continues without being enabled once a member runs the older minor": {
 			cluster: at37().RunVersion("3.6.16", 2).ClusterVersion("3.6").With(told("", "3.6")),
-			step:    patched(at37(), 1, "3.6.16"), blocked: []string{left("demo-0, demo-1")},
+			step:    patched(at37(), 1, "3.6.16"), blocked: []string{"Downgrading of demo-1: 3.6.16 | 3.7.3 | demo-0"},
 		},
 		"restarts a member without a Pod with its previous version": {
 			cluster: enabled().NoPod(2), step: start(with(resumed(3, 2), "3.7.3")),
-			blocked: []string{"Downgrading: demo-1 will be restarted because etcd 3.6.16 replaces 3.7.3. demo-2 must be healthy and", left("demo-0, demo-1")},
+			blocked: []string{
+				"Downgrading of demo-1: 3.6.16 | 3.7.3 | demo-2", "Downgrading of demo-1: 3.6.16 | 3.7.3 | demo-0",
+			},
 		},
 	}.run(t)
 }
@@ -130,68 +127,64 @@ func TestUpgradeTo37_SnapshotsLogsOf35(t *testing.T) {
 		return func(c *state.Cluster) { c.Latch.Snapshots = ids(slots...) }
 	}
 	begun := func(c *state.Cluster) { c.Latch.Saving = true }
-	const saving = "Upgrading: the members are saving snapshots because etcd 3.7.3 cannot read what etcd 3.5 wrote to their"
-	const waits = "Upgrading: the upgrade to 3.7.3 is waiting for "
-	all := []string{"Upgrading: demo-2 will be restarted because etcd 3.7.3 replaces 3.6.16; then demo-0, demo-1"}
 	scenarios{
 		"a downgrade is enabled to force snapshots": {
-			cluster: old(), step: steps.EnableDowngrade{Target: "3.5", Save: true}, blocked: []string{waits + "demo-0 to save a snapshot"},
+			cluster: old(), step: steps.EnableDowngrade{Target: "3.5", Save: true}, blocked: []string{"Upgrading: 3.7.3 | demo-0"},
 		},
 		"also if the origin of the logs is unknown": {
 			cluster: old().With(func(c *state.Cluster) { c.Latch.LogSince = "" }), step: steps.EnableDowngrade{Target: "3.5", Save: true},
-			blocked: []string{waits + "demo-0 to save a snapshot"},
+			blocked: []string{"Upgrading: 3.7.3 | demo-0"},
 		},
 		"waits until all have converted their data": {
 			cluster: old().With(begun).With(told("3.5", "3.5")).Member(1, func(m *state.Member) { m.Probe.StorageVersion = "3.6.0" }),
-			blocked: []string{saving, waits + "etcd's downgrade to 3.5 to be canceled"}, absent: []steps.Step{steps.RecordSnapshots{}},
+			blocked: []string{"Upgrading: 3.7.3 | 3.5", "Upgrading: 3.7.3 | 3.5"}, absent: []steps.Step{steps.RecordSnapshots{}},
 		},
 		"the snapshots are recorded": {
 			cluster: old().ClusterVersion("3.5").With(begun).With(told("3.5", "3.5")),
 			ensures: []steps.Step{steps.RecordSnapshots{Members: ids(0, 1, 2)}},
-			blocked: []string{saving, waits + "etcd's downgrade to 3.5 to be canceled"},
+			blocked: []string{"Upgrading: 3.7.3 | 3.5", "Upgrading: 3.7.3 | 3.5"},
 		},
 		"a real downgrade to 3.5 does not count: members may have run it": {
 			cluster: old().ClusterVersion("3.5").With(told("3.5", "3.5")), absent: []steps.Step{steps.RecordSnapshots{}},
-			step: steps.CancelDowngrade{Target: "3.5"}, blocked: []string{
-				"Downgrading: etcd's downgrade to 3.5 is being canceled because it is no longer requested", waits + "etcd's downgrade to 3.5 to be canceled"},
+			step: steps.CancelDowngrade{Target: "3.5"}, blocked: []string{"Downgrading: 3.5", "Upgrading: 3.7.3 | 3.5"},
 		},
 		"the record is cleared before a member runs 3.5 after all": {
 			cluster: old().ClusterVersion("3.5").With(begun).With(told("3.5", "3.5")).Spec(version("3.5.35")),
 			ensures: []steps.Step{steps.RecordSnapshots{}},
-			blocked: []string{"Downgrading: the downgrade to 3.5.35 is waiting for the record of saved snapshots to be cleared"},
+			blocked: []string{"Downgrading: 3.5.35"},
 		},
 		"the record is cleared even if all had saved snapshots": {
 			cluster: old().ClusterVersion("3.5").With(saved(0, 1, 2)).With(told("3.5", "3.5")).Spec(version("3.5.35")),
 			ensures: []steps.Step{steps.RecordSnapshots{}},
-			blocked: []string{"Downgrading: the downgrade to 3.5.35 is waiting for the record of saved snapshots to be cleared"},
+			blocked: []string{"Downgrading: 3.5.35"},
 		},
 		"the downgrade is canceled once the snapshots are recorded": {
 			cluster: old().ClusterVersion("3.5").With(told("3.5", "3.5")).With(saved(0, 1, 2)),
-			step:    steps.CancelDowngrade{Target: "3.5"}, blocked: []string{
-				"Downgrading: etcd's downgrade to 3.5 is being canceled because it is no longer requested", waits + "etcd's downgrade to 3.5 to be canceled"},
+			step:    steps.CancelDowngrade{Target: "3.5"}, blocked: []string{"Downgrading: 3.5", "Upgrading: 3.7.3 | 3.5"},
 		},
 		"waits until the cluster version has risen again": {
 			cluster: old().ClusterVersion("3.5").With(saved(0, 1, 2)),
-			blocked: []string{waits + "etcd's cluster version 3.5 to catch up with its members"},
+			blocked: []string{"Upgrading: 3.7.3 | 3.5"},
 		},
 		"then the upgrade begins": {
-			cluster: old().With(saved(0, 1, 2)), step: patched(old(), 2, "3.7.3"), blocked: all,
+			cluster: old().With(saved(0, 1, 2)), step: patched(old(), 2, "3.7.3"),
+			blocked: []string{"Upgrading of demo-2: 3.7.3 | 3.6.16 | demo-0, demo-1"},
 		},
 		"a member that joined later needs one of its own": {
 			cluster: old().With(saved(0, 2)), step: steps.EnableDowngrade{Target: "3.5", Save: true},
-			blocked: []string{waits + "demo-1 to save a snapshot"},
+			blocked: []string{"Upgrading: 3.7.3 | demo-1"},
 		},
 		"upgraded members are reverted first if a later member needs a snapshot": {
-			cluster: old().RunVersion("3.7.3", 2).With(saved(0, 2)), step: patched(old(), 2, "3.6.16"), blocked: []string{
-				waits + "demo-1 to save a snapshot",
-				"Downgrading: demo-2 | 3.6.16 | 3.7.3"},
+			cluster: old().RunVersion("3.7.3", 2).With(saved(0, 2)), step: patched(old(), 2, "3.6.16"),
+			blocked: []string{"Upgrading: 3.7.3 | demo-1", "Downgrading of demo-2: 3.6.16 | 3.7.3"},
 		},
 		"nothing is reverted once all have saved snapshots": {
 			cluster: old().RunVersion("3.7.3", 2).With(saved(0, 1, 2)), step: patched(old(), 1, "3.7.3"),
-			blocked: []string{"Upgrading: demo-1 will be restarted because etcd 3.7.3 replaces 3.6.16; then demo-0"},
+			blocked: []string{"Upgrading of demo-1: 3.7.3 | 3.6.16 | demo-0"},
 		},
 		"a cluster that never ran 3.5 needs none": {
-			cluster: old().With(func(c *state.Cluster) { c.Latch.LogSince = "3.6" }), step: patched(old(), 2, "3.7.3"), blocked: all,
+			cluster: old().With(func(c *state.Cluster) { c.Latch.LogSince = "3.6" }), step: patched(old(), 2, "3.7.3"),
+			blocked: []string{"Upgrading of demo-2: 3.7.3 | 3.6.16 | demo-0, demo-1"},
 		},
 		"not while a member is unhealthy": {
 			cluster: old().Crash(1), blocked: []string{"StartingMember: demo-1",
