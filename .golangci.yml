@@ -185,6 +185,8 @@ linters:
       # Tests may read golden files.
       - path: ^internal/(operator/(plan|status|steps)|cluster/(quorum|state|resources|reasons|permissions)|plugin/(view|importer))/.*_test\.go$
         linters: [depguard, forbidigo]
+      - path: ^internal/cluster/resources/spectest/
+        linters: [depguard]
       # A table of cases is long without being complicated; the API's markers cannot be broken into lines.
       # Sentences as names make long lines.
       - path: _test\.go$

@@ -36,6 +36,8 @@ func newArtifact(config, file v1.Layer) (artifact, error) {
 }
 
 // MediaType is that of an image's manifest: every registry takes it.
+//
+//nolint:unparam // go-containerregistry's interface has the error
 func (a artifact) MediaType() (types.MediaType, error) { return a.manifest.MediaType, nil }
 
 // RawManifest is the same for the same file.

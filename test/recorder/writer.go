@@ -13,7 +13,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// Forever, as Options.RetryFor, retries a write until it is acknowledged.
+// Forever is the Options.RetryFor that retries a write until it is acknowledged.
 const Forever time.Duration = math.MaxInt64
 
 // Options configure a Writer. The zero value adds nothing to etcd's client: no timeout, no retries and no pacing.

@@ -39,7 +39,7 @@ func (w *world) look(_ context.Context, at page.Place) (view.Overview, error) {
 	if w.known == nil {
 		return view.Overview{}, errors.New("dial tcp 192.0.2.1:6443: connect: connection refused")
 	}
-	o := view.Look(*w.known)
+	o := view.Build(*w.known)
 	for _, c := range o.Clusters {
 		if at.Name == c.Name && at.Namespace == c.Namespace {
 			o.Clusters = []view.Cluster{c}
@@ -51,7 +51,7 @@ func (w *world) look(_ context.Context, at page.Place) (view.Overview, error) {
 // serve serves the page on loopback, and returns its address.
 func (w *world) serve() (address string, stop func()) {
 	s := &ui.Server{
-		Look: w.look, Why: func(err error) string { return err.Error() }, Context: "prod-eu", Every: 250 * time.Millisecond,
+		Read: w.look, Why: func(err error) string { return err.Error() }, Context: "prod-eu", Every: 250 * time.Millisecond,
 	}
 	server := httptest.NewServer(s.Handler())
 	return server.URL + s.Path(), func() {

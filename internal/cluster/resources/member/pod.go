@@ -20,7 +20,7 @@ const (
 	// its leadership (up to 7 s more): etcd server/embed/etcd.go, Close.
 	defaultGracePeriod int64 = 30
 
-	// By these annotations of a Pod autoscalers decide whether they may remove its node.
+	// AnnotationSafeToEvict says whether the Cluster Autoscaler may remove the Pod's node.
 	AnnotationSafeToEvict = "cluster-autoscaler.kubernetes.io/safe-to-evict"
 	// AnnotationDoNotDisrupt keeps Karpenter from removing the Pod's node.
 	AnnotationDoNotDisrupt = "karpenter.sh/do-not-disrupt"
