@@ -2,7 +2,7 @@
 // each means, how long it may clear by itself, what to do about it, and which runbook covers it. The operator, the
 // plugin and the manual's tests all read this one table.
 //
-// To add a reason, add one row to the table_*.go file of its topic. docs/develop/adding.md has the other steps.
+// To add a reason, add one row to the table_*.go file of its topic. The page "Adding a feature" has the other steps.
 package reasons
 
 import (
