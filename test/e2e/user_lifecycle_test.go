@@ -107,8 +107,8 @@ func (c *cluster) pluginWorks(release string) {
 	}
 	for want, command := range map[string][]string{
 		"Read /app/": {"status", "demo"},
-		"value":      {"env", "--user", "nameless", "--", "etcdctl", "--command-timeout=15s", "get", "/app/key"},
-		".nameless":  {"ctl", "demo", "--", "user", "list", "--command-timeout=15s"},
+		"value":      {"env", "--user", "nameless", "--", "etcdctl", "--dial-timeout=15s", "--command-timeout=15s", "get", "/app/key"},
+		".nameless":  {"ctl", "demo", "--", "user", "list", "--dial-timeout=15s", "--command-timeout=15s"},
 		"/writer":    {"top", "demo"},
 		"saved.db":   {"backup", "demo", "--to", filepath.Join(c.t.TempDir(), "saved.db")},
 	} {
