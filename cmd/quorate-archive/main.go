@@ -25,6 +25,7 @@ func commands() map[string]command {
 		"keep":           {"build and test the next full copy, and delete expired objects", keep},
 		"snapshot":       {"take one snapshot of a cluster and test it", snapshot},
 		"list":           {"list what can be restored", list},
+		"read":           {"stream keys or their changes to the kubectl plugin", read},
 		"restore-member": {"write the data directory of a new cluster's first member", restoreMember},
 		"restore":        {"write the state of a revision or time to a snapshot file", restore},
 	}
@@ -57,7 +58,7 @@ func do(ctx context.Context, args []string) error {
 		}
 	}
 	text := "usage: quorate-archive COMMAND --destination=... --folder=NAMESPACE/NAME"
-	for _, name := range []string{"run", "snapshot", "keep", "list", "restore", "restore-member"} {
+	for _, name := range []string{"run", "snapshot", "keep", "list", "read", "restore", "restore-member"} {
 		text += fmt.Sprintf("\n  %-15s %s", name, commands()[name].does)
 	}
 	return fmt.Errorf("%s", text)

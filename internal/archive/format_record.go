@@ -10,10 +10,12 @@ import (
 
 // Numbers of fields in etcd's messages (etcd api/mvccpb/kv.proto, server/lease/leasepb/lease.proto).
 const (
-	keyField      = 1
-	keyLeaseField = 6
-	leaseIDField  = 1
-	leaseTTLField = 2
+	keyField        = 1
+	keyVersionField = 4
+	keyValueField   = 5
+	keyLeaseField   = 6
+	leaseIDField    = 1
+	leaseTTLField   = 2
 )
 
 // NewEvent encodes a key as etcd's store does: fields in ascending order, and of a deletion the key alone.

@@ -100,6 +100,14 @@ func (f *folding) run(ctx context.Context, out string, fetch func(context.Contex
 
 // readAll reads the log while the full copy downloads, and then reads the copy.
 func (f *folding) readAll(ctx context.Context, fetch func(context.Context) error) error {
+	if err := whileFetching(ctx, fetch, f.chooseLog); err != nil {
+		return err
+	}
+	return f.choose(ctx)
+}
+
+// whileFetching runs a download and other work concurrently. If one fails, the other is stopped.
+func whileFetching(ctx context.Context, fetch, work func(context.Context) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	fetched := make(chan struct{})
@@ -109,14 +117,11 @@ func (f *folding) readAll(ctx context.Context, fetch func(context.Context) error
 			cancel(err)
 		}
 	}()
-	if err := f.chooseLog(ctx); err != nil {
+	if err := work(ctx); err != nil {
 		cancel(err)
 	}
 	<-fetched
-	if err := context.Cause(ctx); err != nil { // the first error: the other only reports being stopped
-		return err
-	}
-	return f.choose(ctx)
+	return context.Cause(ctx) // the first error: the other only reports being stopped
 }
 
 // loggedEvent is an event of the log, with its place.
@@ -128,14 +133,22 @@ type loggedEvent struct {
 
 // chooseLog takes the last record of each key that the log has, unless it was deleted.
 func (f *folding) chooseLog(ctx context.Context) error {
-	newestFirst := slices.Clone(f.path.Segments)
+	lease := func(id, seconds int64) { f.leases[id] = max(f.leases[id], seconds) }
+	return f.path.readBackward(ctx, f.storage, lease, f.takeLast)
+}
+
+// readBackward passes on the events of each segment, from the newest segment to the oldest.
+func (p Path) readBackward(
+	ctx context.Context, storage store.Store, lease func(id, seconds int64), each func([]loggedEvent) error,
+) error {
+	newestFirst := slices.Clone(p.Segments)
 	slices.Reverse(newestFirst)
-	early, stop := readAhead(ctx, f.storage, newestFirst)
+	early, stop := readAhead(ctx, storage, newestFirst)
 	defer stop()
-	for i, s := range slices.Backward(f.path.Segments) {
+	for i, s := range slices.Backward(p.Segments) {
 		var events []loggedEvent
-		v := Visitor{Lease: func(id, seconds int64) { f.leases[id] = max(f.leases[id], seconds) }}
-		v.Revision = f.within(i, func(r Revision) error {
+		v := Visitor{Lease: lease}
+		v.Revision = p.within(i, func(r Revision) error {
 			for n, e := range r.Events {
 				events = append(events, loggedEvent{Event: e, revision: r.Number, number: n})
 			}
@@ -148,7 +161,7 @@ func (f *folding) chooseLog(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if err := f.takeLast(events); err != nil {
+		if err := each(events); err != nil {
 			return err
 		}
 	}
@@ -202,13 +215,13 @@ func (f *folding) choose(context.Context) error {
 }
 
 // within passes on the revisions of a segment that no segment before it has, up to the one that is wanted.
-func (f *folding) within(i int, each func(Revision) error) func(Revision) error {
-	last := f.path.Full.Revision
+func (p Path) within(i int, each func(Revision) error) func(Revision) error {
+	last := p.Full.Revision
 	if i > 0 {
-		last = f.path.Segments[i-1].Last
+		last = p.Segments[i-1].Last
 	}
 	return func(r Revision) error {
-		if r.Number <= last || r.Number > f.path.Revision {
+		if r.Number <= last || r.Number > p.Revision {
 			return nil
 		}
 		return each(r)
@@ -287,7 +300,7 @@ func (f *folding) addRecords(bucket *bolt.Bucket) error {
 // hashLog hashes all records of the log, including superseded ones.
 func (f *folding) hashLog(ctx context.Context) error {
 	for i, s := range f.path.Segments {
-		err := ReadSegment(ctx, f.storage, s, Visitor{Revision: f.within(i, func(r Revision) error {
+		err := ReadSegment(ctx, f.storage, s, Visitor{Revision: f.path.within(i, func(r Revision) error {
 			for n, e := range r.Events {
 				f.hasher.add(recordKey(r.Number, n, e.Deleted), e.Record, f.chosen.next())
 			}

@@ -78,6 +78,10 @@ func Find(ctx context.Context, storage store.Store, t Target) (Point, error) {
 	if err != nil {
 		return Point{}, err
 	}
+	return findIn(ctx, all, t)
+}
+
+func findIn(ctx context.Context, all []history, t Target) (Point, error) {
 	h, err := choose(all, t)
 	if err == nil {
 		err = t.stale(h, all)
@@ -124,23 +128,31 @@ func BuildDatabase(ctx context.Context, storage store.Store, p Point, work, out 
 	return p.build(ctx, storage, work, out, datadir.NewSum)
 }
 
-// build tries another path if an object turns out to be damaged. Every path produces the same state.
 func (p Point) build(
 	ctx context.Context, storage store.Store, work, out string, sum func() *datadir.Sum,
-) (Folded, error) {
+) (folded Folded, err error) {
 	storage = store.Within(storage, p.Lineage.ID)
 	base := filepath.Join(work, "full.db")
 	defer func() { _ = os.Remove(base) }() // it only takes room
+	err = p.tryPaths(func(path Path) (err error) {
+		folded, err = rebuild(ctx, storage, path, base, out, sum())
+		return err
+	})
+	return folded, err
+}
+
+// tryPaths tries another path if an object turns out to be damaged. Every path produces the same state.
+func (p Point) tryPaths(try func(Path) error) error {
 	for {
-		folded, err := rebuild(ctx, storage, p.Path, base, out, sum())
+		err := try(p.Path)
 		var d *Damaged
 		if !errors.As(err, &d) {
-			return folded, err
+			return err
 		}
 		p.held = p.held.without(d.Object)
 		path, none := p.held.To(p.Path.Revision)
 		if none != nil {
-			return Folded{}, fmt.Errorf("%w. Cause: %w", none, d)
+			return fmt.Errorf("%w. Cause: %w", none, d)
 		}
 		p.Path = path
 	}

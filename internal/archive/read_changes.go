@@ -1,0 +1,98 @@
+package archive
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/internal/archive/query"
+)
+
+// log describes the log of a history, from the names of its objects.
+func (a answer) log() error {
+	h, err := a.selected()
+	if err != nil {
+		return err
+	}
+	others := slices.DeleteFunc(slices.Clone(a.all), func(other history) bool { return other.ID == h.ID })
+	return a.to.Send(query.Message{Log: &query.Log{
+		History: a.identify(h), Spans: h.Sound().logged(), From: h.writtenBefore(a.Time) + 1, Others: labels(others, a.all),
+	}})
+}
+
+// logged returns the revisions that are in a segment.
+func (c Catalogue) logged() []query.Span {
+	var spans []query.Span
+	for _, s := range c.Segments {
+		if n := len(spans) - 1; n >= 0 && s.First <= spans[n].Last+1 {
+			spans[n].Last = max(spans[n].Last, s.Last)
+		} else {
+			spans = append(spans, query.Span{First: s.First, Last: s.Last})
+		}
+	}
+	return spans
+}
+
+// writtenBefore returns the last revision that the names of objects show to be older than a time, or 0.
+func (c Catalogue) writtenBefore(t time.Time) (revision int64) {
+	for _, s := range c.Segments {
+		if s.Until.Before(t) {
+			revision = max(revision, s.Last)
+		}
+	}
+	for _, f := range c.Fulls {
+		if !f.Taken.IsZero() && f.Taken.Before(t) {
+			revision = max(revision, f.Revision)
+		}
+	}
+	return revision
+}
+
+// changes sends a summary of each revision that changed one of the keys.
+func (a answer) changes(ctx context.Context) error {
+	h, err := a.selected()
+	if err != nil {
+		return err
+	}
+	chain, last := h.Sound().after(a.Span.First - 1)
+	if last < a.Span.Last {
+		return Refuse(fmt.Errorf("revision %d is missing from the store", last+1))
+	}
+	path := Path{
+		Full: Full{Revision: a.Span.First - 1}, Revision: a.Span.Last,
+		Segments: slices.DeleteFunc(chain, func(s Segment) bool { return s.First > a.Span.Last }),
+	}
+	early, stop := readAhead(ctx, meter(h.storage, segmentBytes(path.Segments), a.to), path.Segments)
+	defer stop()
+	for i, s := range path.Segments {
+		var unsure []Stretch
+		content, err := early.next(ctx)
+		if err == nil {
+			err = visitSegment(content, s, Visitor{
+				Times:    func(stretches []Stretch) { unsure = stretches },
+				Revision: path.within(i, func(r Revision) error { return a.sendChange(r, unsure) }),
+			})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (a answer) sendChange(r Revision, unsure []Stretch) error {
+	change := query.Change{Revision: r.Number, Time: r.Time}
+	for _, e := range r.Events {
+		if key := keyOf(e.Record); a.Keys.Contains(key) {
+			value, _ := field(e.Record, keyValueField)
+			_, version := field(e.Record, keyVersionField)
+			change.Add(key, value, int64(version))
+		}
+	}
+	if change.Count() == 0 {
+		return nil
+	}
+	change.Late = slices.ContainsFunc(unsure, func(u Stretch) bool { return u.First <= r.Number && r.Number <= u.Last })
+	return a.to.Send(query.Message{Change: &change})
+}

@@ -1,0 +1,138 @@
+package archive
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	bolt "go.etcd.io/bbolt"
+
+	"github.com/quorate/quorate/internal/archive/query"
+	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/etcd/datadir"
+)
+
+// state sends the keys of a range as they were at a revision. It sends none before all objects have been verified.
+func (a answer) state(ctx context.Context, work string) error {
+	h, err := a.selected()
+	if err != nil {
+		return err
+	}
+	p, err := findIn(ctx, a.all, Target{Lineage: h.ID, Revision: a.Revision})
+	if err != nil {
+		return err
+	}
+	dir, err := os.MkdirTemp(work, "read-")
+	if err != nil {
+		return fmt.Errorf("create a working directory: %w", err)
+	}
+	defer func() { _ = os.RemoveAll(dir) }() // it only takes room
+	return p.tryPaths(func(path Path) error {
+		full, err := h.storage.List(ctx, path.Full.Name())
+		if err != nil {
+			return err
+		}
+		total := segmentBytes(path.Segments)
+		for _, object := range full {
+			total += object.Size
+		}
+		e := &excerpt{keys: a.Keys, path: path, seen: map[string]bool{}}
+		return e.read(ctx, meter(h.storage, total, a.to), dir, a.to)
+	})
+}
+
+// excerpt finds the last record of each key in a range. Like a restore, it reads from newest to oldest, but it builds
+// no database. Only the keys are in memory, as they are in etcd.
+type excerpt struct {
+	keys query.Range
+	path Path
+	seen map[string]bool
+	live []liveRecord
+	// spool has the live records of the log, and spooled is its size.
+	spool   *os.File
+	spooled int64
+}
+
+// liveRecord is a record in the mapped full copy or, if that is nil, in the spool.
+type liveRecord struct {
+	key            string
+	record         []byte
+	offset, length int64
+}
+
+func (e *excerpt) read(ctx context.Context, storage store.Store, dir string, to *query.Writer) (err error) {
+	if e.spool, err = create(filepath.Join(dir, "log")); err != nil {
+		return err
+	}
+	defer func() { _ = e.spool.Close() }() // it is deleted next
+	base := filepath.Join(dir, "full.db")
+	err = whileFetching(ctx,
+		func(ctx context.Context) error { return fetchFull(ctx, storage, e.path.Full, base, false) },
+		func(ctx context.Context) error { return e.path.readBackward(ctx, storage, nil, e.takeLog) })
+	if err != nil {
+		return err
+	}
+	return datadir.ViewAll(base, func(tx *bolt.Tx) error {
+		e.takeFull(tx.Bucket([]byte(keyBucket)).Cursor())
+		return e.send(ctx, to)
+	})
+}
+
+// isLive reports whether a record is the state of a key in the range, once it has seen all newer ones.
+func (e *excerpt) isLive(record []byte, deleted bool) (key string, live bool) {
+	b := keyOf(record)
+	if !e.keys.Contains(b) || e.seen[string(b)] {
+		return "", false
+	}
+	key = string(b)
+	e.seen[key] = true
+	return key, !deleted
+}
+
+func (e *excerpt) takeLog(events []loggedEvent) error {
+	var records []byte
+	for _, event := range slices.Backward(events) {
+		if key, live := e.isLive(event.Record, event.Deleted); live {
+			e.live = append(e.live, liveRecord{key: key, offset: e.spooled, length: int64(len(event.Record))})
+			e.spooled += int64(len(event.Record))
+			records = append(records, event.Record...)
+		}
+	}
+	_, err := e.spool.Write(records)
+	return err
+}
+
+func (e *excerpt) takeFull(cursor *bolt.Cursor) {
+	for id, record := cursor.Last(); id != nil; id, record = cursor.Prev() {
+		if datadir.RevisionOf(id) > e.path.Revision {
+			continue
+		}
+		if key, live := e.isLive(record, len(id) == tombstoneBytes); live {
+			e.live = append(e.live, liveRecord{key: key, record: record})
+		}
+	}
+}
+
+func (e *excerpt) send(ctx context.Context, to *query.Writer) error {
+	slices.SortFunc(e.live, func(a, b liveRecord) int { return strings.Compare(a.key, b.key) })
+	for _, r := range e.live {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		if r.record == nil {
+			r.record = make([]byte, r.length)
+			if _, err := e.spool.ReadAt(r.record, r.offset); err != nil {
+				return err
+			}
+		}
+		value, _ := field(r.record, keyValueField)
+		key := query.Key{Key: keyOf(r.record), Value: value, Lease: LeaseOf(r.record)}
+		if err := to.Send(query.Message{Key: &key}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
