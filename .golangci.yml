@@ -74,8 +74,17 @@ linters:
         # The plugin's libraries stay out of the operator.
         operator-is-no-command-line:
           list-mode: lax
-          files: ["**/*.go", "!**/cmd/kubectl-quorate/**", "!**/internal/plugin/gather/**", "!**/test/**", "!**/hack/**"]
+          files:
+            - "**/*.go"
+            - "!**/cmd/kubectl-quorate/**"
+            - "!**/internal/plugin/gather/**"
+            - "!**/internal/plugin/undo/**"
+            - "!**/test/**"
+            - "!**/hack/**"
           deny:
+            - {pkg: github.com/aymanbagabas/go-udiff, desc: "for the plugin only"}
+            - {pkg: github.com/schollz/progressbar, desc: "for the plugin only"}
+            - {pkg: github.com/quorate/quorate/internal/plugin/undo, desc: "for the plugin only: it writes keys"}
             - {pkg: github.com/spf13, desc: "the operator has few flags of its own: the flag package does"}
             - {pkg: golang.org/x/term, desc: "for the plugin only"}
             - {pkg: k8s.io/client-go/tools/portforward, desc: "for the plugin only: the operator reaches Pods directly"}

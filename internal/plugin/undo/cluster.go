@@ -1,0 +1,54 @@
+// Package undo shows the history of keys, and brings back an earlier state of them with ordinary writes. It reads from
+// etcd's own history and from the archive, and streams both, so its memory does not depend on the number of keys.
+// docs/develop/design/undo.md has the sequence and the invariants.
+package undo
+
+import (
+	"context"
+	"io"
+	"time"
+
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/internal/archive/query"
+)
+
+// MemoryLimit is a soft limit for debug.SetMemoryLimit. Without it, garbage can double what large responses take.
+const MemoryLimit = 112 << 20
+
+// Cluster is a running etcd, and its archive.
+type Cluster struct {
+	// Archive writes the archive's answer to a request. If it is nil, NoArchive says why.
+	Archive   func(ctx context.Context, q query.Request, out io.Writer) error
+	NoArchive string
+	// ArchiveLag is how long to wait for the archive to reach a recent time.
+	ArchiveLag time.Duration
+	// Progress is called during long work, by one goroutine at a time. The total is 0 if it is unknown.
+	Progress func(stage Stage, done, total int64)
+
+	// These are the protocol's clients, because etcd's own cannot limit the size of one response.
+	kv      pb.KVClient
+	leases  pb.LeaseClient
+	watches pb.WatchClient
+}
+
+// Stage is a kind of work that reports its progress.
+type Stage string
+
+// The stages. Reading counts bytes, waiting counts nothing, and the others count keys.
+const (
+	Waiting   Stage = "Waiting for the archive to reach that time"
+	Reading   Stage = "Reading the archive"
+	Comparing Stage = "Comparing keys"
+	Writing   Stage = "Writing keys"
+)
+
+// New returns a cluster without an archive.
+func New(client *clientv3.Client) *Cluster {
+	conn := client.ActiveConnection()
+	return &Cluster{
+		NoArchive: "the cluster has no EtcdArchive", Progress: func(Stage, int64, int64) {},
+		kv: pb.NewKVClient(conn), leases: pb.NewLeaseClient(conn), watches: pb.NewWatchClient(conn),
+	}
+}

@@ -1,0 +1,206 @@
+package undo
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"strings"
+	"time"
+
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/mvccpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/grpc"
+	"google.golang.org/protobuf/encoding/protowire"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/emptypb"
+
+	"github.com/quorate/quorate/internal/archive/query"
+)
+
+const (
+	// progressInterval is how often etcd is asked whether it has sent everything. It answers only once it has.
+	progressInterval = 100 * time.Millisecond
+	watchTimeout     = 5 * time.Minute
+	// eventsField is the number of WatchResponse.events (etcd api/etcdserverpb/rpc.proto).
+	eventsField = 11
+)
+
+// changesInEtcd streams the changes in a span of etcd's own history.
+//
+// A response has up to 1,000 revisions, so large values must come in fragments. But the time that etcd takes for a
+// fragment is quadratic in its events (v3rpc/watch.go, sendFragments), which is minutes for a mass deletion. So puts
+// and deletions have a watch each, which asks for fragments only after a response was too large.
+func (c *Cluster) changesInEtcd(ctx context.Context, keys query.Range, s query.Span) stream[query.Change] {
+	without := func(filter pb.WatchCreateRequest_FilterType) *cursor[query.Change] {
+		return open(func(each func(query.Change) error) error {
+			w := &watch{client: c.watches, keys: keys, rest: s, filter: filter, each: each}
+			err := w.run(ctx, false)
+			if isTooLarge(err) {
+				err = w.run(ctx, true)
+			}
+			if err != nil && !errors.Is(err, errDone) {
+				return fmt.Errorf("read the history of %s: %w", Quote(keys.Prefix), err)
+			}
+			return nil
+		})
+	}
+	return func(each func(query.Change) error) error {
+		deletions := without(pb.WatchCreateRequest_NOPUT)
+		defer deletions.stop()
+		puts := without(pb.WatchCreateRequest_NODELETE)
+		defer puts.stop()
+		byRevision := func(a, b *query.Change) int { return cmp.Compare(a.Revision, b.Revision) }
+		return join(deletions, puts, byRevision, func(deleted, put *query.Change) error {
+			if deleted != nil && put != nil {
+				deleted.Merge(*put)
+			}
+			return each(*cmp.Or(deleted, put))
+		})
+	}
+}
+
+// watch summarizes each revision while its events arrive.
+type watch struct {
+	client pb.WatchClient
+	keys   query.Range
+	filter pb.WatchCreateRequest_FilterType
+	each   func(query.Change) error
+	// rest has not been passed on yet, and current is the revision that is arriving.
+	rest    query.Span
+	current query.Change
+}
+
+// run returns errDone at the end of the span.
+func (w *watch) run(ctx context.Context, fragments bool) error {
+	ctx, cancel := context.WithCancelCause(clientv3.WithRequireLeader(ctx))
+	defer cancel(nil)
+	silence := time.AfterFunc(watchTimeout, func() { cancel(fmt.Errorf("etcd has not answered for %s", watchTimeout)) })
+	defer silence.Stop()
+	responses, err := w.create(ctx, fragments)
+	for err == nil {
+		// The response stays encoded, because millions of small events would take ten times the memory.
+		var encoded emptypb.Empty
+		silence.Reset(watchTimeout)
+		if err = responses.RecvMsg(&encoded); err == nil {
+			silence.Stop() // the output may go to a pager
+			err = w.take(encoded.ProtoReflect().GetUnknown())
+		}
+	}
+	return cmp.Or(context.Cause(ctx), rpctypes.Error(err))
+}
+
+// create starts the watch, and asks for its progress until the context is canceled.
+func (w *watch) create(ctx context.Context, fragments bool) (pb.Watch_WatchClient, error) {
+	limit := maxResponse
+	if fragments {
+		limit = math.MaxInt32 // they have the size of the largest request, which users may raise
+	}
+	responses, err := w.client.Watch(ctx, grpc.MaxCallRecvMsgSize(limit), grpc.WaitForReady(true))
+	if err != nil {
+		return nil, err
+	}
+	request := &pb.WatchCreateRequest{
+		StartRevision: w.rest.First, Fragment: fragments, Filters: []pb.WatchCreateRequest_FilterType{w.filter},
+	}
+	request.Key, request.RangeEnd = bounds(w.keys)
+	// If sending fails, receiving returns the cause.
+	_ = responses.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: request}})
+	created, err := responses.Recv()
+	if err != nil {
+		return nil, err
+	}
+	go func() {
+		progress := &pb.WatchRequest_ProgressRequest{ProgressRequest: &pb.WatchProgressRequest{}}
+		for sleep(ctx, progressInterval) == nil {
+			_ = responses.Send(&pb.WatchRequest{RequestUnion: progress}) // as above
+		}
+	}()
+	return responses, whyCanceled(created)
+}
+
+func whyCanceled(r *pb.WatchResponse) error {
+	switch {
+	case r.GetCompactRevision() != 0:
+		return fmt.Errorf("etcd has just compacted its history up to revision %d: run the command again",
+			r.GetCompactRevision())
+	case strings.Contains(r.GetCancelReason(), rpctypes.ErrPermissionDenied.Error()):
+		return rpctypes.ErrPermissionDenied
+	case r.GetCanceled():
+		return fmt.Errorf("etcd canceled the watch: %s", Escape([]byte(r.GetCancelReason())))
+	default:
+		return nil
+	}
+}
+
+// take handles an encoded response.
+func (w *watch) take(encoded []byte) error {
+	events := 0
+	r, err := decodeResponse(encoded, func(e *mvccpb.Event) error {
+		events++
+		return w.add(e.GetKv())
+	})
+	if err = cmp.Or(err, whyCanceled(r)); err != nil || r.GetFragment() {
+		return err
+	}
+	if err := w.flush(); err != nil {
+		return err
+	}
+	if w.rest.First > w.rest.Last || events == 0 && r.GetHeader().GetRevision() >= w.rest.Last {
+		return errDone
+	}
+	return nil
+}
+
+func (w *watch) add(kv *mvccpb.KeyValue) error {
+	if kv.GetModRevision() != w.current.Revision {
+		if err := w.flush(); err != nil {
+			return err
+		}
+	}
+	if kv.GetModRevision() > w.rest.Last {
+		return errDone
+	}
+	w.current.Revision = kv.GetModRevision()
+	w.current.Add(kv.GetKey(), kv.GetValue(), kv.GetVersion())
+	return nil
+}
+
+func (w *watch) flush() error {
+	change := w.current
+	if change.Revision == 0 {
+		return nil
+	}
+	w.current, w.rest.First = query.Change{}, change.Revision+1
+	return w.each(change)
+}
+
+// decodeResponse passes on the events of a response one at a time, and returns the response without them.
+func decodeResponse(encoded []byte, each func(*mvccpb.Event) error) (*pb.WatchResponse, error) {
+	var others []byte
+	for len(encoded) > 0 {
+		number, _, size := protowire.ConsumeField(encoded)
+		if size < 0 {
+			return nil, protowire.ParseError(size)
+		}
+		field := encoded[:size]
+		if encoded = encoded[size:]; number != eventsField {
+			others = append(others, field...)
+			continue
+		}
+		var one pb.WatchResponse
+		if err := proto.Unmarshal(field, &one); err != nil {
+			return nil, err
+		}
+		for _, e := range one.GetEvents() {
+			if err := each(e); err != nil {
+				return nil, err
+			}
+		}
+	}
+	r := &pb.WatchResponse{}
+	return r, proto.Unmarshal(others, r)
+}

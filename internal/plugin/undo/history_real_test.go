@@ -1,0 +1,73 @@
+//go:build integration
+
+package undo
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	clientv3 "go.etcd.io/etcd/client/v3"
+)
+
+func (w *world) history(prefix string, since Target) (entries []Entry) {
+	w.t.Helper()
+	h, err := w.History(w.t.Context(), under(prefix), since, time.Now())
+	w.must(err)
+	w.must(h.Read(w.t.Context(), func(e Entry) error {
+		entries = append(entries, e)
+		return nil
+	}))
+	return entries
+}
+
+// lines returns entries as the table shows them without times.
+func lines(entries []Entry) []string {
+	var out strings.Builder
+	table := &Table{Out: &out, History: &History{}, begun: true}
+	for _, e := range entries {
+		_ = table.Add(e) // a Builder returns no error
+	}
+	var all []string
+	for line := range strings.Lines(out.String()) {
+		all = append(all, strings.Join(strings.Fields(line), " "))
+	}
+	return all
+}
+
+func TestHistory_FromEtcd(t *testing.T) {
+	t.Parallel()
+	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+		t.Run(minor, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t, minor, "--max-txn-ops=3000")
+			w.put("/app/a", "1")
+			w.put("/other", "x")
+			w.put("/app/a", "2")
+			w.do(clientv3.OpPut("/app/b", ""), clientv3.OpDelete("/app/a"), clientv3.OpPut("/other", "y"))
+			w.fill("/app/n", 3000, 3000, "v")
+			w.deletePrefix("/app/")
+			w.put("/other", "z")
+			want := []string{
+				`2 created /app/a = "1"`,
+				`4 updated /app/a = "2"`,
+				`5 deleted 1 key, created 1 key: /app/a /app/b`,
+				`6 created 3000 keys: /app/n00000 /app/n00001 ...`,
+				`7 deleted 3001 keys: /app/b /app/n00000 ...`,
+			}
+			shows := func(prefix string, since int64, want []string) {
+				t.Helper()
+				if diff := cmp.Diff(want, lines(w.history(prefix, Target{Revision: since}))); diff != "" {
+					t.Errorf("%s since %d (-want +got):\n%s", prefix, since, diff)
+				}
+			}
+			shows("/app/", 0, want)
+			shows("/app/", 5, want[2:])
+			shows("/app/", 99, nil)
+			shows("/never/", 0, nil)
+			w.compact(5)
+			shows("/app/", 0, append([]string{"... the changes of revisions 2 to 5 are no longer available"}, want[3:]...))
+		})
+	}
+}

@@ -1,0 +1,121 @@
+package undo
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/internal/archive/query"
+)
+
+// Request describes an undo.
+type Request struct {
+	Keys query.Range
+	To   Target
+	// Into replaces the prefix of the keys that are written, unless it is nil.
+	Into []byte
+	// DeleteNew also deletes the keys that did not exist then.
+	DeleteNew bool
+	// UnchangedSince repeats the plan that was made at that revision, so that later writes are left alone. If it is 0,
+	// the plan is made at the current revision.
+	UnchangedSince int64
+	// ShowAll includes every key in the preview.
+	ShowAll bool
+}
+
+// Validate rejects a request that is wrong whatever the cluster holds.
+func (r Request) Validate() error {
+	written := r.Written()
+	switch {
+	case r.To.Revision < 0 || r.UnchangedSince < 0:
+		return errors.New("a revision cannot be negative")
+	case (r.To.Revision == 0) == r.To.Time.IsZero():
+		return errors.New("specify either --time or --revision. kubectl quorate history shows both")
+	case r.Keys.Exact && (len(r.Keys.Prefix) == 0 || len(written.Prefix) == 0):
+		return errors.New("--exact needs a key, and a key cannot be empty")
+	case r.Into != nil && (len(r.Into) == 0 || r.Keys.Contains(r.Into) || written.Contains(r.Keys.Prefix)):
+		return fmt.Errorf("--into %s overlaps %s, so the copy could overwrite the original: choose a separate prefix",
+			Quote(r.Into), Quote(r.Keys.Prefix))
+	default:
+		return nil
+	}
+}
+
+// Written returns the keys that the undo may change.
+func (r Request) Written() query.Range {
+	if r.Into == nil {
+		return r.Keys
+	}
+	return query.Range{Prefix: r.Into, Exact: r.Keys.Exact}
+}
+
+// renamed gives the keys of the past the names under which they are written.
+// Invariant: nothing outside the prefix is written, whatever the archive sends.
+func (r Request) renamed(past stream[query.Key]) stream[query.Key] {
+	return func(each func(query.Key) error) error {
+		var previous []byte
+		return past(func(k query.Key) error {
+			if !r.Keys.Contains(k.Key) || bytes.Compare(previous, k.Key) >= 0 {
+				return fmt.Errorf("the key %s is outside the prefix or out of order", Quote(k.Key))
+			}
+			if previous = k.Key; r.Into != nil {
+				k.Key = slices.Concat(r.Into, k.Key[len(r.Keys.Prefix):])
+			}
+			return each(k)
+		})
+	}
+}
+
+// Action is what an undo does with a key.
+type Action int
+
+// The actions. Only the first three write.
+const (
+	Create Action = iota
+	Update
+	Delete
+	// Unchanged is for a key that has the old value and lease.
+	Unchanged
+	// KeepNew is for a key that did not exist then.
+	KeepNew
+	// SkipExpired is for a key whose lease is gone. Without a lease, a lock or a registration would stay forever.
+	SkipExpired
+	actions
+)
+
+// step is the plan for one key.
+type step struct {
+	Action     Action
+	Key, Value []byte
+	Lease      int64
+	// Guard is the key's mod_revision in the preview. That of a key that does not exist is 0.
+	Guard int64
+	// Shown steps are in the preview. Only they have the value and the lease that they replace.
+	Shown    bool
+	Old      []byte
+	OldLease int64
+}
+
+// decide compares the past and the present of a key. One of them is nil if the key does not exist then.
+func (r Request) decide(past, present *query.Key) step {
+	s := step{Action: Create}
+	if present != nil {
+		s = step{Action: Update, Key: present.Key, Guard: present.ModRevision, Old: present.Value, OldLease: present.Lease}
+	}
+	if past == nil {
+		if s.Action = KeepNew; r.DeleteNew {
+			s.Action = Delete
+		}
+		return s
+	}
+	// A copy gets no lease. etcd would refuse the lease to its owner, unless the owner may write the copy too
+	// (etcdserver/apply/auth.go, checkLeasePuts).
+	if s.Key, s.Value = past.Key, past.Value; r.Into == nil {
+		s.Lease = past.Lease
+	}
+	if present != nil && s.Lease == present.Lease && bytes.Equal(s.Value, present.Value) {
+		s.Action = Unchanged
+	}
+	return s
+}
