@@ -32,6 +32,8 @@ const (
 // access holds the port forwards and credentials with which local programs connect to a cluster.
 type access struct {
 	cluster *v1alpha1.EtcdCluster
+	// user is the EtcdUser whose credentials are used, if any.
+	user    *v1alpha1.EtcdUser
 	members []reached
 	// dir has the files of the certificate; empty without TLS.
 	dir         string

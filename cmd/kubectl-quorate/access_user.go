@@ -47,6 +47,9 @@ func (p *plugin) reachAs(ctx context.Context, user string, o relayOptions) (*acc
 	credentials, err := p.source.CredentialsOf(ctx, u)
 	if o.image == "" && len(o.labels) == 0 {
 		a, err := p.open(ctx, certs.ClusterOfUser(u), "", func() (gather.Credentials, error) { return credentials, err })
+		if err == nil {
+			a.user = u
+		}
 		if !gather.Forbidden(err) {
 			return a, err
 		}
@@ -54,7 +57,7 @@ func (p *plugin) reachAs(ctx context.Context, user string, o relayOptions) (*acc
 	if err != nil {
 		return nil, err
 	}
-	a := &access{credentials: credentials}
+	a := &access{credentials: credentials, user: u}
 	if err := p.relay(ctx, a, u, o); err != nil {
 		a.close()
 		return nil, err
@@ -100,8 +103,17 @@ func (p *plugin) relay(ctx context.Context, a *access, u *v1alpha1.EtcdUser, o r
 	return a.writeCertificate()
 }
 
-// awaitRunning waits for the relay to start, and reports delays.
+// awaitRunning waits for the relay to start.
 func (p *plugin) awaitRunning(ctx context.Context, pod *corev1.Pod) error {
+	if err := p.awaitStart(ctx, pod); err != nil || pod.Status.Phase == corev1.PodRunning {
+		return err
+	}
+	return fmt.Errorf("the Pod %s has failed: %s. To use another etcd image, set --image", pod.Name,
+		cmp.Or(pod.Status.Message, "etcd gateway exited"))
+}
+
+// awaitStart waits until a Pod is no longer pending, and reports delays.
+func (p *plugin) awaitStart(ctx context.Context, pod *corev1.Pod) error {
 	said := ""
 	err := wait.PollUntilContextCancel(ctx, step, true, func(ctx context.Context) (bool, error) {
 		if err := p.source.Client.Get(ctx, client.ObjectKeyFromObject(pod), pod); err != nil {
@@ -113,13 +125,8 @@ func (p *plugin) awaitRunning(ctx context.Context, pod *corev1.Pod) error {
 		}
 		return pod.Status.Phase != corev1.PodPending, nil
 	})
-	switch {
-	case err != nil:
+	if err != nil {
 		return fmt.Errorf("wait for Pod %s: %w", pod.Name, err)
-	case pod.Status.Phase != corev1.PodRunning:
-		return fmt.Errorf("the Pod %s has failed: %s. To use another etcd image, set --image", pod.Name,
-			cmp.Or(pod.Status.Message, "etcd gateway exited"))
-	default:
-		return nil
 	}
+	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -79,15 +80,26 @@ func (p *plugin) askArchiver(ctx context.Context, pod *corev1.Pod, flags ...stri
 
 // listLike builds a list command with the same storage flags as the Pod's archiver.
 func listLike(pod *corev1.Pod, flags ...string) []string {
-	command := []string{jobs.ArchiveProgram, "list"}
-	for _, container := range pod.Spec.Containers {
-		for _, argument := range container.Command {
-			for _, flag := range []string{"--destination=", "--folder=", "--identity="} {
-				if container.Name == jobs.ArchiveContainer && strings.HasPrefix(argument, flag) {
-					command = append(command, argument)
-				}
-			}
+	return slices.Concat([]string{jobs.ArchiveProgram, "list"}, flagsOf(pod, "destination", "folder", "identity"), flags)
+}
+
+// flagsOf returns the named flags with which an archive's Pod was started.
+func flagsOf(pod *corev1.Pod, names ...string) []string {
+	var flags []string
+	for _, argument := range archiveContainer(pod).Command {
+		if slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(argument, "--"+name+"=") }) {
+			flags = append(flags, argument)
 		}
 	}
-	return append(command, flags...)
+	return flags
+}
+
+// archiveContainer returns the container of quorate-archive, as opposed to injected ones.
+func archiveContainer(pod *corev1.Pod) corev1.Container {
+	for _, container := range pod.Spec.Containers {
+		if container.Name == jobs.ArchiveContainer {
+			return container
+		}
+	}
+	return corev1.Container{}
 }

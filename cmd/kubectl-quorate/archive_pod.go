@@ -66,15 +66,23 @@ func (p *plugin) listPod(ctx context.Context, a wantedArchive, image string, fla
 	if err != nil {
 		return nil, err
 	}
+	observed, err := p.podSettings(ctx, a.cluster, image)
+	if err != nil {
+		return nil, err
+	}
+	return jobs.ArchiveList(observed, "quorate-archive-list-"+rand.String(5), at, flags...), nil
+}
+
+// podSettings returns what a temporary Pod is built from. The image defaults to the operator's.
+func (p *plugin) podSettings(ctx context.Context, c *v1alpha1.EtcdCluster, image string) (_ *state.Cluster, err error) {
 	if image == "" {
 		if image, err = p.operatorImage(ctx); err != nil {
 			return nil, err
 		}
 	}
-	c := a.cluster.DeepCopy()
+	c = c.DeepCopy()
 	c.Namespace = p.namespace
-	observed := &state.Cluster{Object: c, OperatorImage: image, PlatformIDs: p.platformChoosesIDs(ctx)}
-	return jobs.ArchiveList(observed, "quorate-archive-list-"+rand.String(5), at, flags...), nil
+	return &state.Cluster{Object: c, OperatorImage: image, PlatformIDs: p.platformChoosesIDs(ctx)}, nil
 }
 
 func (p *plugin) deletePod(ctx context.Context, pod *corev1.Pod) error {

@@ -81,6 +81,9 @@ func (p *plugin) backup(ctx context.Context, name, member, to string) error {
 func (a *access) client() (*clientv3.Client, error) {
 	config := clientv3.Config{DialTimeout: 10 * time.Second, Logger: zap.NewNop()}
 	config.Username, config.Password = userOf(os.Getenv)
+	if a.user != nil {
+		config.Username, config.Password = a.credentials.User, a.credentials.Password
+	}
 	for _, m := range a.members {
 		config.Endpoints = append(config.Endpoints, m.address)
 	}

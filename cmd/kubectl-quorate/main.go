@@ -78,8 +78,8 @@ func root(s streams) *cobra.Command {
 		Use:   "kubectl-quorate",
 		Short: "Inspect and manage etcd clusters",
 		Long: "Inspect and manage the etcd clusters that Quorate runs.\n\n" +
-			"Changes go through the operator or its PodDisruptionBudget, so they get the same safety checks as\n" +
-			"any other. Each prints the equivalent kubectl command.",
+			"Changes to a cluster go through the operator or its PodDisruptionBudget, so they get the same safety\n" +
+			"checks as any other. Each prints the equivalent kubectl command.",
 		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl quorate"},
 		Version:       versionOf(),
 		SilenceErrors: true, SilenceUsage: true,
@@ -92,7 +92,7 @@ func root(s streams) *cobra.Command {
 		statusCommand, uiCommand, ctlCommand, envCommand, moveLeaderCommand, replaceCommand, restartCommand, pauseCommand,
 		resumeCommand, hibernateCommand, wakeCommand, recoverCommand, backupCommand, reportCommand,
 		explainCommand, restoreCommand, checkCommand, topCommand, archiveCommand, logsCommand, versionCommand,
-		certificatesCommand, importCommand, adoptCommand,
+		certificatesCommand, importCommand, adoptCommand, historyCommand, undoCommand,
 	} {
 		cmd.AddCommand(command(p))
 	}

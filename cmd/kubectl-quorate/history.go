@@ -1,0 +1,94 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/quorate/quorate/internal/plugin/undo"
+)
+
+type historyOptions struct {
+	keyOptions
+	since, output string
+}
+
+func historyCommand(p *plugin) *cobra.Command {
+	var o historyOptions
+	cmd := &cobra.Command{
+		Use:   "history CLUSTER PREFIX",
+		Short: "Show when a key or a prefix changed",
+		Long: "Show the changes of all keys that begin with PREFIX, oldest first, one line for each revision. etcd\n" +
+			"records no times: they come from the cluster's EtcdArchive, as do changes that etcd has compacted.\n" +
+			"Without --since, it covers the last 15,000 revisions, and with an archive at least 24 hours.",
+		Example: "  kubectl quorate history demo /config/ --since 2h\n" +
+			"  kubectl quorate history demo /config/port --exact -o json\n" +
+			"  kubectl quorate history --user dns /skydns/",
+		ValidArgsFunction: p.completeClusters,
+		RunE:              func(cmd *cobra.Command, _ []string) error { return p.history(cmd.Context(), o) },
+	}
+	o.addFlags(cmd)
+	cmd.Flags().StringVar(&o.since, "since", "", `revision or time to begin at, such as 4711, 2h or "2026-01-31 12:00"`)
+	cmd.Flags().StringVarP(&o.output, "output", "o", "text", "output format: text, or json with one object a line")
+	return cmd
+}
+
+// start returns where the history begins.
+func (o historyOptions) start(now time.Time) (t undo.Target, err error) {
+	t.Lineage = o.lineage
+	if revision, notNumber := strconv.ParseUint(o.since, 10, 63); notNumber == nil {
+		t.Revision = max(1, int64(revision))
+	} else if o.since != "" {
+		t.Time, err = undo.ParseTime(o.since, now)
+	}
+	return t, err
+}
+
+func (p *plugin) history(ctx context.Context, o historyOptions) error {
+	if o.output != "text" && o.output != "json" {
+		return fmt.Errorf("unknown output format %s: choose text or json", o.output)
+	}
+	return p.withKeys(ctx, o.keyOptions, func(s *keySession) error {
+		since, err := o.start(p.source.Now())
+		if err != nil {
+			return fmt.Errorf("--since: %w", err)
+		}
+		h, err := s.History(ctx, o.keys, since, p.source.Now())
+		if err != nil {
+			return err
+		}
+		table := &undo.Table{Out: p.out, History: h, Now: p.source.Now()}
+		add, notes := table.Add, table.Notes
+		if o.output == "json" {
+			add, notes = func(e undo.Entry) error { return e.PrintJSON(p.out) }, h.Notes
+		}
+		err = h.Read(ctx, func(e undo.Entry) error {
+			s.progress.clear()
+			return add(e)
+		})
+		if s.progress.clear(); err != nil {
+			return err
+		}
+		for _, note := range notes() {
+			fmt.Fprintln(p.err, note)
+		}
+		p.suggestUndo(o.keyOptions, table)
+		return nil
+	})
+}
+
+func (p *plugin) suggestUndo(o keyOptions, table *undo.Table) {
+	suspect, what := table.Suspect, "the last change"
+	if suspect.Revision == 0 {
+		return
+	}
+	if suspect.Deleted > 0 {
+		what = "the largest deletion"
+	}
+	flags := stateFlags(undo.State{Revision: suspect.Revision - 1, Lineage: o.lineage})
+	fmt.Fprintf(p.err, "To go back to just before %s, revision %d:\n  %s\n", what, suspect.Revision,
+		p.undoLine(o, o.keys, flags...))
+}
