@@ -9,7 +9,7 @@ bench: kube-up deploy ## Compare the operator with a StatefulSet; ARGS=-enforce 
 	$(call benchmark,bench) $(ARGS)
 
 .PHONY: bench-archive
-bench-archive: kube-build $(S3_SERVER) ## Measure the cost of continuous backup, how much it can lose and how long a restore takes
+bench-archive: kube-build $(S3_SERVER) ## Measure the cost of continuous backup, how much it can lose and how long a restore or an undo takes
 	go build -o bin/quorate-archive ./cmd/quorate-archive
 	$(call benchmark,bench/archive) -archive bin/quorate-archive -s3 $(S3_SERVER) \
 		-etcd "$$(ls -d $(QUORATE_CACHE)/etcd-v3.6.* | tail -1)" $(ARGS)

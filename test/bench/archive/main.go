@@ -1,10 +1,11 @@
 // Command archive measures the overhead of continuous backup, how much data is lost if the whole cluster is destroyed,
-// how long a restore takes compared with etcd's own, and how backups affect clients after a restore. Both sides run in
-// turn on this machine, with real binaries.
+// how long a restore takes compared with etcd's own, how backups affect clients after a restore, and the time and
+// memory of an undo. Both sides run in turn on this machine, with real binaries.
 //
 //	make bench-archive
 //	make bench-archive ARGS="-only restore -data 2Gi -changes 0"
 //	make bench-archive ARGS="-only restored -data 2Gi"
+//	make bench-archive ARGS="-only undo,undo-read,undo-memory"
 //
 // Nothing else should run on the machine at the same time.
 package main
@@ -13,6 +14,8 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"log"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -32,7 +35,10 @@ type part struct {
 type line struct{ what, figure, beside string }
 
 func parts() []part {
-	return []part{{"loss", loss}, {"load", load}, {"size", size}, {"restore", restore}, {"restored", restored}}
+	return []part{
+		{"loss", loss}, {"load", load}, {"size", size}, {"restore", restore}, {"restored", restored},
+		{"undo", undoKeys}, {"undo-read", undoRead}, {"undo-memory", undoMemory},
+	}
 }
 
 // bench is how to measure.
@@ -44,9 +50,16 @@ type bench struct {
 	data     int64
 	changes  int
 	rate     int
+	keys     int
 }
 
-func main() { gate.Main("bench-archive", run) }
+func main() {
+	if !slices.Equal(os.Args[1:], []string{pluginArgument}) {
+		gate.Main("bench-archive", run)
+	} else if err := actAsPlugin(context.Background()); err != nil {
+		log.Fatal(err)
+	}
+}
 
 func run(ctx context.Context, g *gate.Gate, args []string) error {
 	var names []string
@@ -60,10 +73,11 @@ func run(ctx context.Context, g *gate.Gate, args []string) error {
 	fs.StringVar(&b.programs.s3, "s3", "", "program of the S3 server")
 	fs.StringVar(&b.programs.archive, "archive", "", "program of the archive")
 	fs.DurationVar(&b.interval, "interval", 10*time.Second, "how often the archive stores")
-	fs.IntVar(&b.rounds, "rounds", 3, "how often loss, load and restore are measured")
+	fs.IntVar(&b.rounds, "rounds", 3, "how often loss, load, restore, undo and undo-read are measured")
 	data := fs.String("data", "1Gi", "size of the database that is restored")
 	fs.IntVar(&b.changes, "changes", 1_000_000, "revisions in the log that is restored")
 	fs.IntVar(&b.rate, "rate", 3000, "how many of them are written a second at most")
+	fs.IntVar(&b.keys, "keys", 100_000, "keys that an undo brings back")
 	if err := g.Parse(fs, args); err != nil {
 		return err
 	}
