@@ -29,7 +29,7 @@ func (d *demo) steps() []step {
 		{"Scale to five members.", d.scale},
 		{"Destroy the leader's volume. Quorate replaces the member.", d.destroyVolume},
 		{"Turn on continuous backup, and then delete keys by mistake.", d.deleteKeys},
-		{"Restore the second before into another cluster, and copy the keys back.", d.restoreKeys},
+		{"Find the mistake, and undo it.", d.undoDeletion},
 		{"Check the cluster.", d.status},
 		{"Stop the client, and read every acknowledged write back from every member.", d.count},
 	}

@@ -31,16 +31,16 @@ func (d *demo) put(ctx context.Context, keys map[string]string) error {
 	if err != nil {
 		return err
 	}
-	return d.request(ctx, cluster, leader.Name, func(ctx context.Context, etcd *clientv3.Client) error {
+	return d.request(ctx, leader.Name, func(ctx context.Context, etcd *clientv3.Client) error {
 		_, err := etcd.Txn(ctx).Then(puts...).Commit()
 		return err
 	})
 }
 
 // read returns the keys under a prefix. The member answers from its own data, once it has caught up with the leader.
-func (d *demo) read(ctx context.Context, cluster, member, prefix string) (map[string]string, error) {
+func (d *demo) read(ctx context.Context, member, prefix string) (map[string]string, error) {
 	found := map[string]string{}
-	err := d.request(ctx, cluster, member, func(ctx context.Context, etcd *clientv3.Client) error {
+	err := d.request(ctx, member, func(ctx context.Context, etcd *clientv3.Client) error {
 		response, err := etcd.Get(ctx, prefix, clientv3.WithPrefix())
 		if err != nil {
 			return err
@@ -55,9 +55,7 @@ func (d *demo) read(ctx context.Context, cluster, member, prefix string) (map[st
 
 // request retries a request to one member. Each attempt connects again, because a port forward does not survive a
 // refused connection.
-func (d *demo) request(
-	ctx context.Context, cluster, member string, do func(context.Context, *clientv3.Client) error,
-) error {
+func (d *demo) request(ctx context.Context, member string, do func(context.Context, *clientv3.Client) error) error {
 	return d.eventually(ctx, func(ctx context.Context) string {
 		if missing := d.memberReady(ctx, member); missing != "" {
 			return missing
@@ -90,7 +88,7 @@ func (d *demo) count(ctx context.Context) error {
 	}
 	var held []map[string]string
 	for _, member := range list.Members {
-		keys, err := d.read(ctx, cluster, member.Name, "/")
+		keys, err := d.read(ctx, member.Name, "/")
 		if err != nil {
 			return err
 		}

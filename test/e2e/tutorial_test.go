@@ -31,11 +31,12 @@ func TestTutorial_RestoresTheDeletedValue(t *testing.T) {
 		setup.Text = `kubectl() { command kubectl "$@"; }`
 	}
 
-	if output := w.paste(setup, steps); !strings.HasSuffix(output, "\n3.50\n") {
-		t.Errorf("the last command does not print the restored value 3.50:\n%s", output)
+	output := w.paste(setup, steps)
+	if strings.Count(output, "\n3.50\n") != 2 || !strings.HasSuffix(output, "\n3.50\n") {
+		t.Errorf("the restore and the undo do not both end with the value 3.50:\n%s", output)
 	}
-	if left := w.kubectl("exec", "shop-0", "--", "etcdctl", "get", "--prefix", "/prices/"); left != "" {
-		t.Errorf("the original cluster has the deleted keys: %s", left)
+	if !strings.Contains(output, "deleted /prices/tea") || !strings.Contains(output, "create /prices/tea") {
+		t.Errorf("the original cluster did not lack the key until the undo:\n%s", output)
 	}
 
 	w.paste(setup, cleanup)

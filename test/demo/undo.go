@@ -14,15 +14,10 @@ import (
 
 	"github.com/quorate/quorate/internal/archive/contents"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
-	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
-const (
-	// archive is the name in backup.yaml.
-	archive = "demo"
-	// restored is a second cluster. Rolling back the first one would discard what the client wrote since the deletion.
-	restored = "before"
-)
+// archive is the name in backup.yaml.
+const archive = "demo"
 
 func (d *demo) deleteKeys(ctx context.Context) error {
 	if _, err := d.command(ctx, "apply", "-f", "test/demo/backup.yaml"); err != nil {
@@ -53,27 +48,36 @@ func (d *demo) deleteKeys(ctx context.Context) error {
 	return nil
 }
 
-func (d *demo) restoreKeys(ctx context.Context) error {
+func (d *demo) undoDeletion(ctx context.Context) error {
 	start := time.Now()
-	if err := d.eventually(ctx, d.restorable(func() time.Time { return d.beforeDeletion })); err != nil {
+	// History has the time of the deletion once that is archived.
+	if err := d.eventually(ctx, d.archivedDeletion); err != nil {
 		return err
 	}
-	_, err := d.command(ctx, "quorate", "restore", restored, "--archive", archive,
-		"--time", d.beforeDeletion.Format(time.RFC3339), "--no-wait")
+	out, err := d.command(ctx, "quorate", "history", cluster, settingsPrefix)
 	if err != nil {
 		return err
 	}
-	found, err := d.read(ctx, restored, metadata.MemberName(restored, 0), settingsPrefix)
+	d.show(out)
+	out, err = d.command(ctx, "quorate", "undo", cluster, settingsPrefix, "--time", d.beforeDeletion.Format(time.RFC3339),
+		"--yes")
 	if err != nil {
 		return err
 	}
-	d.event(start, "the cluster %q serves the old data, with %d keys under %s", restored, len(found), settingsPrefix)
-	if err := d.put(ctx, found); err != nil {
-		return err
+	d.show(out)
+	d.event(start, "the keys are back, and the client kept writing")
+	return nil
+}
+
+func (d *demo) archivedDeletion(ctx context.Context) string {
+	out, err := d.kubectl(ctx, "quorate", "history", cluster, settingsPrefix, "--output=json")
+	if err != nil {
+		return err.Error()
 	}
-	d.event(start, "the demo has copied them into %q, which kept serving", cluster)
-	_, err = d.command(ctx, "delete", "etcdclusters.quorate.dev", restored, "--wait=false")
-	return err
+	if !strings.Contains(out, `"time"`) {
+		return "the archive does not have the deletion"
+	}
+	return ""
 }
 
 // clock returns the time in Kubernetes, rounded down by up to a second. Backups are stamped there, and the clock of a
