@@ -1,6 +1,5 @@
 // Package undo shows the history of keys, and brings back an earlier state of them with ordinary writes. It reads from
 // etcd's own history and from the archive, and streams both, so its memory does not depend on the number of keys.
-// docs/develop/design/undo.md has the sequence and the invariants.
 package undo
 
 import (
