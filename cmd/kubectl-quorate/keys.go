@@ -4,10 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
+	"os/signal"
 	"runtime/debug"
 	"slices"
 	"strings"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -21,6 +24,7 @@ type keyOptions struct {
 	cluster, user, archive, lineage string
 	keys                            query.Range
 	relay                           relayOptions
+	noArchive                       bool
 }
 
 func (o *keyOptions) addFlags(cmd *cobra.Command) {
@@ -28,11 +32,13 @@ func (o *keyOptions) addFlags(cmd *cobra.Command) {
 	flags.BoolVar(&o.keys.Exact, "exact", false, "select only this key, instead of all keys that begin with it")
 	flags.StringVar(&o.user, "user", "", "act as this EtcdUser, without the archive; CLUSTER is then optional")
 	flags.StringVar(&o.archive, "archive", "", "EtcdArchive to read, if the cluster has several")
+	flags.BoolVar(&o.noArchive, "no-archive", false, "use only etcd's own history, as when the backup storage is down")
 	flags.StringVar(&o.lineage, "lineage", "", "history of the archive to read, if not the cluster's own")
 	flags.StringVar(&o.relay.image, "image", "", "image of a temporary Pod: etcd's with --user, otherwise the operator's")
 	flags.StringToStringVar(&o.relay.labels, "pod-labels", nil,
 		"with --user, connect through a Pod with these labels, for a NetworkPolicy to match")
 	cmd.MarkFlagsMutuallyExclusive("user", "archive")
+	cmd.MarkFlagsMutuallyExclusive("no-archive", "archive")
 	cmd.MarkFlagsMutuallyExclusive("user", "lineage")
 	cmd.Args = o.takeArguments
 }
@@ -60,6 +66,7 @@ type keySession struct {
 // withKeys connects, runs a command, and deletes all temporary Pods.
 func (p *plugin) withKeys(ctx context.Context, o keyOptions, run func(*keySession) error) error {
 	debug.SetMemoryLimit(min(debug.SetMemoryLimit(-1), undo.MemoryLimit))
+	signal.Ignore(syscall.SIGPIPE) // after "| head", the process must live to clean up
 	a, err := p.reachKeys(ctx, o)
 	if err != nil {
 		return err
@@ -108,6 +115,8 @@ func (s *keySession) explain(ctx context.Context, err error) error {
 	switch user := s.access.user; {
 	case err != nil && ctx.Err() != nil:
 		return errors.New("interrupted")
+	case errors.Is(err, syscall.EPIPE) && errors.As(err, new(*fs.PathError)):
+		return exit(failed) // no one reads the output any more
 	case user != nil && etcd.Forbidden(err):
 		var granted []string
 		for _, permission := range user.Status.Permissions {

@@ -37,6 +37,10 @@ func (p *plugin) attachArchive(ctx context.Context, s *keySession, o keyOptions)
 			"cluster can"
 		return nil
 	}
+	if o.noArchive {
+		s.NoArchive = "--no-archive is set"
+		return nil
+	}
 	var list v1alpha1.EtcdArchiveList
 	err := p.source.Client.List(ctx, &list, client.InNamespace(p.namespace))
 	if err != nil {
