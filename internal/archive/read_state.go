@@ -64,6 +64,9 @@ type liveRecord struct {
 }
 
 func (e *excerpt) read(ctx context.Context, storage store.Store, dir string, to *query.Writer) (err error) {
+	if err := e.path.checkNotCompacted(); err != nil {
+		return err
+	}
 	if e.spool, err = create(filepath.Join(dir, "log")); err != nil {
 		return err
 	}

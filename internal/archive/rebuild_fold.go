@@ -67,9 +67,8 @@ func rebuild(ctx context.Context, storage store.Store, path Path, base, out stri
 }
 
 func (f *folding) run(ctx context.Context, out string, fetch func(context.Context) error) (Folded, error) {
-	if f.path.Revision < f.path.Full.Compacted {
-		return Folded{}, fmt.Errorf("the copy of revision %d has no state before revision %d", f.path.Full.Revision,
-			f.path.Full.Compacted)
+	if err := f.path.checkNotCompacted(); err != nil {
+		return Folded{}, err
 	}
 	f.chosen, f.leases = newSelection(), map[int64]int64{}
 	var err error

@@ -165,3 +165,11 @@ func (c Catalogue) timeOf(revision int64) time.Time {
 	}
 	return time.Time{}
 }
+
+// checkNotCompacted fails if the full copy was compacted beyond the revision, so that keys would be missing.
+func (p Path) checkNotCompacted() error {
+	if p.Revision < p.Full.Compacted {
+		return fmt.Errorf("the copy of revision %d has no state before revision %d", p.Full.Revision, p.Full.Compacted)
+	}
+	return nil
+}
