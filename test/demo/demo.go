@@ -42,9 +42,7 @@ type demo struct {
 	beforeDeletion time.Time
 }
 
-func key(name string) types.NamespacedName {
-	return types.NamespacedName{Namespace: namespace, Name: name}
-}
+var clusterKey = types.NamespacedName{Namespace: namespace, Name: cluster}
 
 func run(ctx context.Context, skipSetup bool) error {
 	patience, err := scaled(3*time.Minute, os.Getenv(scaleVariable))
@@ -61,7 +59,7 @@ func run(ctx context.Context, skipSetup bool) error {
 	}
 	defer func() { _ = log.Close() }()
 	d := &demo{screen: &screen{out: os.Stdout}, env: env, log: log, patience: patience}
-	d.members = env.Members(key(cluster))
+	d.members = env.Members(clusterKey)
 	defer d.members.Close()
 	if err = d.within(ctx, d.prepare); err == nil {
 		err = d.play(ctx)

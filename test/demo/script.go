@@ -90,7 +90,7 @@ func (d *demo) destroyVolume(ctx context.Context) error {
 }
 
 func (d *demo) leader(ctx context.Context) (leader v1alpha1.MemberStatus, err error) {
-	_, err = d.env.AwaitCluster(ctx, key(cluster), func(c *v1alpha1.EtcdCluster) string {
+	_, err = d.env.AwaitCluster(ctx, clusterKey, func(c *v1alpha1.EtcdCluster) string {
 		for _, leader = range c.Status.Members {
 			if leader.Name == ptr.Deref(c.Status.Leader, "") && leader.ID != nil && leader.Volume != nil {
 				return ""

@@ -122,7 +122,7 @@ func (d *demo) follow(ctx context.Context, check func(*v1alpha1.EtcdCluster) str
 	start := time.Now()
 	return d.eventually(ctx, func(ctx context.Context) string {
 		c := &v1alpha1.EtcdCluster{}
-		if err := d.env.Client.Get(ctx, key(cluster), c); err != nil {
+		if err := d.env.Client.Get(ctx, clusterKey, c); err != nil {
 			return err.Error()
 		}
 		if line := summary(c.Status); line != d.shown {

@@ -62,7 +62,7 @@ func (d *demo) request(ctx context.Context, member string, do func(context.Conte
 		}
 		ctx, cancel := context.WithTimeout(ctx, d.patience/20)
 		defer cancel()
-		members := d.env.Members(key(cluster))
+		members := d.env.Members(clusterKey)
 		defer members.Close()
 		etcd, err := members.Client(ctx, member)
 		if err == nil {

@@ -45,9 +45,10 @@ func indented(value []byte) []byte {
 	}
 	depth := 0
 	for _, b := range value {
-		if b == '[' || b == '{' {
+		switch b {
+		case '[', '{':
 			depth++
-		} else if b == ']' || b == '}' {
+		case ']', '}':
 			depth = max(0, depth-1)
 		}
 		if depth > maxIndentedDepth {

@@ -50,8 +50,9 @@ func (c *Cluster) resolve(ctx context.Context, keys query.Range, t Target) (Stat
 	case has || err != nil:
 		return State{Revision: t.Revision}, err
 	}
-	state, cause := State{}, errors.New(c.NoArchive)
+	cause := errors.New(c.NoArchive)
 	if c.Archive != nil {
+		var state State
 		if state, cause = c.resolveInArchive(ctx, keys, t, now.GetClusterId()); cause == nil {
 			return state, nil
 		}
