@@ -1,0 +1,4 @@
+package advice
+
+// unfollowed has the actions that no test follows, each as a pattern like that of Follows, with the reason.
+var unfollowed = map[string]string{}
