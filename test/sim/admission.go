@@ -48,6 +48,9 @@ func (w *world) refusePods(how, member string) {
 
 // admit is what admission does with a Pod that is about to be created, also in a dry run.
 func (w *world) admit(obj client.Object) error {
+	if err := meets(w.obstacles.admission, obj); err != nil {
+		return err
+	}
 	pod, isPod := obj.(*corev1.Pod)
 	if !isPod {
 		return nil

@@ -51,7 +51,9 @@ func (k *kube) tick() {
 		k.finishPVC(pvc)
 	}
 	for _, pvc := range all[*corev1.PersistentVolumeClaim](k.world.store) {
-		k.expand(pvc)
+		if !meets(k.world.obstacles.resizer, pvc) {
+			k.expand(pvc)
+		}
 	}
 	for _, pv := range all[*corev1.PersistentVolume](k.world.store) {
 		k.finishVolume(pv)
@@ -62,7 +64,7 @@ func (k *kube) tick() {
 			k.schedule(pod)
 			continue
 		}
-		if k.runs(pod.Spec.NodeName) {
+		if k.runs(pod.Spec.NodeName) && !k.cannotCreate(pod) {
 			k.runPod(pod)
 		}
 	}

@@ -139,6 +139,9 @@ func (k *kube) start(pod *corev1.Pod, c *container) {
 		return
 	}
 	c.ran = c.image
+	if k.exitsAtOnce(pod, c) {
+		return
+	}
 	if crashes(c.image) {
 		c.end(k.world.now, 2, "panic: runtime error: invalid memory address or nil pointer dereference")
 		return

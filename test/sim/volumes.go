@@ -119,6 +119,10 @@ func (k *kube) schedule(pod *corev1.Pod) {
 		k.world.store.drop(refOf(pod))
 		return
 	}
+	if why := meets(k.world.obstacles.scheduler, pod); why != "" {
+		k.unschedulable(pod, why)
+		return
+	}
 	name := pvcOf(pod)
 	pvc, exists := get[*corev1.PersistentVolumeClaim](k.world.store, pod.Namespace, name)
 	if name != "" && (!exists || pvc.DeletionTimestamp != nil) {

@@ -63,6 +63,7 @@ type world struct {
 	takeover   *takeoverModel
 	tenants    *tenants
 	admission  admission
+	obstacles  obstacles
 	dns        dns
 	// outages are the periods in which no operator ran, with what must be repaired after them.
 	outages []outage

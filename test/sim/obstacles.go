@@ -1,0 +1,65 @@
+package sim
+
+import (
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// obstacles are properties of a platform that only an administrator can change. No schedule has them: the tests that
+// follow the status's advice set them. Each function may be nil, and returns a zero value where it does not apply.
+type obstacles struct {
+	// admission rejects or changes an object that the operator creates.
+	admission func(client.Object) error
+	// scheduler returns why no node takes the Pod.
+	scheduler func(*corev1.Pod) string
+	// runtime returns why the Pod's container cannot be created.
+	runtime func(*corev1.Pod) *corev1.ContainerStateWaiting
+	// process returns how etcd exits right after its start.
+	process func(*corev1.Pod) *corev1.ContainerStateTerminated
+	// resizer reports whether the PVC is left as it is instead of being expanded.
+	resizer func(*corev1.PersistentVolumeClaim) bool
+}
+
+// meets applies an obstacle, if there is one.
+func meets[Object, Result any](obstacle func(Object) Result, obj Object) (result Result) {
+	if obstacle != nil {
+		result = obstacle(obj)
+	}
+	return result
+}
+
+// cannotCreate reports whether the runtime cannot create the Pod's container, and shows that in the Pod's status.
+func (k *kube) cannotCreate(pod *corev1.Pod) bool {
+	waiting := meets(k.world.obstacles.runtime, pod)
+	c, statuses := k.containers[pod.UID], pod.Status.ContainerStatuses
+	if waiting == nil || pod.DeletionTimestamp != nil || c != nil && c.started {
+		if isHelper(pod) && !isCopier(pod) && len(statuses) > 0 && statuses[0].State.Waiting != nil {
+			pod.Status.ContainerStatuses = nil // it starts now
+		}
+		return false
+	}
+	before, spec := pod.Status.DeepCopy(), pod.Spec.Containers[0]
+	pod.Status.Phase, pod.Status.ObservedGeneration = corev1.PodPending, pod.Generation
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
+		Name: spec.Name, Image: spec.Image, State: corev1.ContainerState{Waiting: waiting},
+	}}
+	if pod.Status.StartTime == nil {
+		pod.Status.StartTime = new(metav1.NewTime(k.world.now))
+	}
+	setReady(pod, corev1.ConditionFalse, k.world.now)
+	if !equal(*before, pod.Status) {
+		k.world.store.put(pod)
+	}
+	return true
+}
+
+// exitsAtOnce reports whether etcd exits right after its start, and records how.
+func (k *kube) exitsAtOnce(pod *corev1.Pod, c *container) bool {
+	exit := meets(k.world.obstacles.process, pod)
+	if exit != nil {
+		c.end(k.world.now, int(exit.ExitCode), exit.Message)
+		c.last.Reason = exit.Reason
+	}
+	return exit != nil
+}
