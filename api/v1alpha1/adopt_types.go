@@ -36,9 +36,7 @@ type AdoptSpec struct {
 	// maxPause is how long the source may reject writes. If it has not been copied and stopped by then, the move is
 	// canceled, and the source accepts writes again. Defaults to 90s. You can increase it during a move.
 	// +optional
-	// +kubebuilder:validation:MaxLength=24
-	// +kubebuilder:validation:Type=string
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,4}h)?([0-9]{1,5}m)?([0-9]{1,6}s)?$') && self != '' && duration(self) >= duration('5s')",message="maxPause must be a duration of at least 5s, such as 90s or 5m"
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('5s')",message="maxPause must be a duration of at least 5s, such as 90s or 5m"
 	MaxPause *metav1.Duration `json:"maxPause,omitempty"`
 }
 

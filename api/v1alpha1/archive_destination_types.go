@@ -27,6 +27,7 @@ type S3Destination struct {
 	// +required
 	// +kubebuilder:validation:MinLength=3
 	// +kubebuilder:validation:MaxLength=63
+	// +kubebuilder:validation:XValidation:rule="!self.contains('/') && !self.contains(' ')",message="bucket must be only the name, not a URL or path: for s3://backups/etcd, set bucket: backups and prefix: etcd"
 	Bucket string `json:"bucket,omitempty"`
 
 	// prefix is the path within the bucket. Leading and trailing slashes are ignored.
@@ -61,6 +62,7 @@ type GCSDestination struct {
 	// +required
 	// +kubebuilder:validation:MinLength=3
 	// +kubebuilder:validation:MaxLength=222
+	// +kubebuilder:validation:XValidation:rule="!self.contains('/') && !self.contains(' ')",message="bucket must be only the name, not a URL or path: for gs://backups/etcd, set bucket: backups and prefix: etcd"
 	Bucket string `json:"bucket,omitempty"`
 
 	// prefix is the path within the bucket. Leading and trailing slashes are ignored.
@@ -93,6 +95,7 @@ type AzureDestination struct {
 	// +required
 	// +kubebuilder:validation:MinLength=3
 	// +kubebuilder:validation:MaxLength=63
+	// +kubebuilder:validation:XValidation:rule="!self.contains('/') && !self.contains(' ')",message="container must be only the name, not a URL or path: for backups/etcd, set container: backups and prefix: etcd"
 	Container string `json:"container,omitempty"`
 
 	// prefix is the path within the container. Leading and trailing slashes are ignored.

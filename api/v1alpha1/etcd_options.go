@@ -7,12 +7,12 @@ import (
 
 // EtcdOptions configures the etcd servers. The options apply to every member.
 //
-// +kubebuilder:validation:XValidation:rule="!((has(self.electionTimeout) ? self.electionTimeout : '1s') + ' ' + (has(self.heartbeatInterval) ? self.heartbeatInterval : '100ms')).matches('^([0-9.]+(ms|s|m))+ ([0-9.]+(ms|s|m))+$') || (has(self.electionTimeout) ? duration(self.electionTimeout) : duration('1s')).getMilliseconds() >= 5 * (has(self.heartbeatInterval) ? duration(self.heartbeatInterval) : duration('100ms')).getMilliseconds()",message="electionTimeout (1s when not set) must be at least 5 times heartbeatInterval (100ms when not set): etcd refuses to start otherwise"
+// +kubebuilder:validation:XValidation:rule="(has(self.electionTimeout) ? duration(self.electionTimeout) : duration('1s')).getMilliseconds() >= 5 * (has(self.heartbeatInterval) ? duration(self.heartbeatInterval) : duration('100ms')).getMilliseconds()",message="electionTimeout (1s when not set) must be at least 5 times heartbeatInterval (100ms when not set): etcd refuses to start otherwise"
 type EtcdOptions struct {
 	// quotaBackendBytes is the database size at which etcd raises the NOSPACE alarm and rejects writes, for example
 	// "2Gi". Defaults to 40% of the volume, up to 8Gi.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule="isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('16Mi')) >= 0",message="quotaBackendBytes must be a quantity of at least 16Mi, such as 2Gi"
+	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity('16Mi')) >= 0",message="quotaBackendBytes must be a quantity of at least 16Mi, such as 2Gi"
 	QuotaBackendBytes *resource.Quantity `json:"quotaBackendBytes,omitempty"`
 
 	// autoCompaction discards old revisions periodically. It is off by default, and without compaction the database
@@ -63,22 +63,23 @@ const (
 
 // AutoCompaction configures automatic compaction of old revisions.
 //
-// +kubebuilder:validation:XValidation:rule="self.mode == 'Periodic' ? self.retention.matches('^([0-9]+(h|m|s))+$') : self.retention.matches('^[1-9][0-9]*$')",fieldPath=".retention",message="retention must be a duration such as 10h when mode is Periodic, and a number of revisions such as 10000 when mode is Revision"
+// +kubebuilder:validation:XValidation:rule="self.mode == 'Periodic' ? self.retention.matches('^([0-9]{1,5}d)?([0-9]+(h|m|s))*$') && self.retention.matches('[1-9]') : self.retention.matches('^[1-9][0-9]*$')",fieldPath=".retention",message="retention must be a duration above 0 such as 10h (units: d for days, h, m, s) when mode is Periodic, and a number of revisions such as 10000 when mode is Revision"
 type AutoCompaction struct {
 	// mode selects whether history is retained by age (Periodic) or by number of revisions (Revision).
 	// +required
 	Mode AutoCompactionMode `json:"mode,omitempty"`
 
-	// retention is how much history to keep: a duration ("10h") for Periodic, a count ("10000") for Revision.
+	// retention is how much history to keep: a duration ("10h", "7d") for Periodic, a count ("10000") for Revision.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=32
+	// +kubebuilder:example="10000"
 	Retention string `json:"retention,omitempty"`
 }
 
 // ExtraArg is an etcd flag. Values are validated too, because one that etcd cannot parse would crash every member.
 //
-// +kubebuilder:validation:XValidation:rule="!(self.name in ['backend-batch-interval', 'compaction-sleep-interval', 'grpc-keepalive-interval', 'grpc-keepalive-min-time', 'grpc-keepalive-timeout', 'warning-apply-duration', 'warning-unary-request-duration', 'watch-progress-notify-interval']) || self.value.matches('^([0-9]+([.][0-9]+)?(ms|s|m|h))+$')",fieldPath=".value",message="this flag takes a duration such as 100ms or 10s"
+// +kubebuilder:validation:XValidation:rule="!(self.name in ['backend-batch-interval', 'compaction-sleep-interval', 'grpc-keepalive-interval', 'grpc-keepalive-min-time', 'grpc-keepalive-timeout', 'warning-apply-duration', 'warning-unary-request-duration', 'watch-progress-notify-interval']) || self.value.matches('^([0-9]+([.][0-9]+)?(ms|s|m|h))+$')",fieldPath=".value",message="this flag takes a duration such as 100ms or 10s (units: h, m, s, ms)"
 // +kubebuilder:validation:XValidation:rule="!(self.name in ['auth-token-ttl', 'backend-batch-limit', 'bcrypt-cost', 'compaction-batch-limit', 'max-concurrent-streams', 'max-request-bytes', 'max-snapshots', 'max-txn-ops', 'max-wals']) || self.value.matches('^(0|[1-9][0-9]{0,8})$')",fieldPath=".value",message="this flag takes a whole number of at most 9 digits"
 // +kubebuilder:validation:XValidation:rule="self.name != 'log-level' || self.value in ['debug', 'info', 'warn', 'error', 'panic', 'fatal']",fieldPath=".value",message="log-level must be debug, info, warn, error, panic or fatal"
 // +kubebuilder:validation:XValidation:rule="self.name != 'metrics' || self.value in ['basic', 'extensive']",fieldPath=".value",message="metrics must be basic or extensive"
@@ -96,5 +97,6 @@ type ExtraArg struct {
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=128
+	// +kubebuilder:example="1024"
 	Value string `json:"value,omitempty"`
 }

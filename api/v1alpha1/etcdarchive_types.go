@@ -88,7 +88,7 @@ type EtcdArchiveSpec struct {
 	// RPO). Each upload is one storage request. Defaults to 10s. Ignored if snapshots is set.
 	// +optional
 	// +default="10s"
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9.]+(h|m|s|ms|us|ns))+$') && duration(self) >= duration('1s') && duration(self) <= duration('10m')",message="interval must be a duration between 1s and 10m, such as 10s"
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('1s') && duration(self) <= duration('10m')",message="interval must be a duration between 1s and 10m, such as 10s"
 	Interval *metav1.Duration `json:"interval,omitempty"`
 
 	// snapshots stores full snapshots on a schedule instead of every revision. You can then restore only those
@@ -136,7 +136,7 @@ type ArchiveRetention struct {
 	// that replaces it has passed a restore test.
 	// +optional
 	// +default="720h"
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9.]+(h|m|s|ms|us|ns))+$') && duration(self) >= duration('1h')",message="window must be a duration of 1h or more, such as 720h for 30 days: there is no unit for days"
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('1h')",message="window must be a duration of 1h or more, such as 30d"
 	Window *metav1.Duration `json:"window,omitempty"`
 }
 
@@ -146,7 +146,7 @@ type ArchiveRehearsal struct {
 	// new full backup from the previous one and the log, starts etcd on it and compares the data.
 	// +optional
 	// +default="24h"
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9.]+(h|m|s|ms|us|ns))+$') && duration(self) in [duration('1h'), duration('2h'), duration('3h'), duration('4h'), duration('6h'), duration('8h'), duration('12h'), duration('24h')]",message="every must be 1h, 2h, 3h, 4h, 6h, 8h, 12h or 24h"
+	// +kubebuilder:validation:XValidation:rule="duration(self) in [duration('1h'), duration('2h'), duration('3h'), duration('4h'), duration('6h'), duration('8h'), duration('12h'), duration('24h')]",message="every must be 1h, 2h, 3h, 4h, 6h, 8h, 12h or 24h"
 	Every *metav1.Duration `json:"every,omitempty"`
 }
 

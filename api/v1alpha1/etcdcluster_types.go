@@ -35,9 +35,10 @@ type EtcdCluster struct {
 	// +optional
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// spec is the desired state of the cluster. An empty spec creates three members with TLS and persistent volumes.
-	// +required
-	Spec EtcdClusterSpec `json:"spec,omitzero"` //nolint:kubeapilinter // required although no field of it is
+	// spec is the desired state of the cluster. By default it has three members with TLS and persistent volumes.
+	// +optional
+	// +default={"storage":{}}
+	Spec EtcdClusterSpec `json:"spec,omitzero"` //nolint:kubeapilinter // a value, as in every Kubernetes kind
 
 	// status is the most recently observed state of the cluster.
 	// +optional
@@ -65,7 +66,8 @@ type EtcdClusterList struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.restore) || !has(self.storage.ephemeral)",fieldPath=".restore",message="a cluster with ephemeral storage cannot be restored: use persistent volumes"
 // +kubebuilder:validation:XValidation:rule="!has(self.adopt) || !has(self.storage.ephemeral)",fieldPath=".adopt",message="a cluster with ephemeral storage cannot take over another one: use persistent volumes"
 // +kubebuilder:validation:XValidation:rule="!has(self.adopt) || !has(self.restore)",fieldPath=".adopt",message="adopt and restore both provide the cluster's data, so set only one of them: once the move has finished, remove adopt"
-// +kubebuilder:validation:XValidation:rule="!has(self.access) || !has(self.access.authentication) || self.access.authentication != 'Enabled' || !has(self.tls) || !has(self.tls.mode) || self.tls.mode == 'Managed' || (self.tls.mode == 'CertManager' && !(has(self.tls.certManager) && has(self.tls.certManager.clientIssuer.kind) && self.tls.certManager.clientIssuer.kind.endsWith('ClusterIssuer')))",fieldPath=".access.authentication",message="authentication needs a CA that serves this cluster alone, because anyone who can get a certificate from it can become root: use tls.mode Managed, or CertManager with a dedicated Issuer"
+// +kubebuilder:validation:XValidation:rule="!has(self.access) || !has(self.access.authentication) || self.access.authentication != 'Enabled' || !has(self.tls) || !has(self.tls.mode) || self.tls.mode in ['Managed', 'Disabled'] || (self.tls.mode == 'CertManager' && !(has(self.tls.certManager) && has(self.tls.certManager.clientIssuer.kind) && self.tls.certManager.clientIssuer.kind.endsWith('ClusterIssuer')))",fieldPath=".access.authentication",message="authentication needs a CA that serves this cluster alone, because anyone who can get a certificate from it can become root: use tls.mode Managed, or CertManager with a dedicated Issuer"
+// +kubebuilder:validation:XValidation:rule="!has(self.access) || !has(self.access.authentication) || self.access.authentication != 'Enabled' || !has(self.tls) || !has(self.tls.mode) || self.tls.mode != 'Disabled'",fieldPath=".access.authentication",message="authentication needs TLS, because the operator and clients are identified by their certificates: change tls.mode from Disabled to Managed"
 type EtcdClusterSpec struct {
 	// replicas is the number of voting members: 1, 3, 5 or 7. Defaults to 3. A new cluster bootstraps at this size;
 	// scaling adds or removes one member at a time. To stop all members, set hibernated.
@@ -83,6 +85,7 @@ type EtcdClusterSpec struct {
 	// +kubebuilder:validation:MaxLength=64
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[0-9]+[.][0-9]+[.][0-9]+$')",message="version must be a full etcd release number without a leading 'v', in the form MAJOR.MINOR.PATCH"
 	// +kubebuilder:validation:XValidation:rule="!self.matches('^[0-9]+[.][0-9]+[.][0-9]+$') || self.matches('^3[.](5[.](3[2-9]|[4-9][0-9]|[1-9][0-9][0-9])|6[.](1[4-9]|[2-9][0-9]|[1-9][0-9][0-9])|7[.]([2-9]|[1-9][0-9]|[1-9][0-9][0-9]))$')",message="version must be 3.5.32 or later, 3.6.14 or later, or 3.7.2 or later: older patch releases lose learner promotions or reject repairs, and minor versions other than 3.5, 3.6 and 3.7 are not supported"
+	// +kubebuilder:example="MAJOR.MINOR.PATCH"
 	Version *string `json:"version,omitempty"`
 
 	// image configures the etcd container image.
@@ -232,7 +235,7 @@ type StorageSpec struct {
 	// Decreasing it cancels a pending expansion and, unless maxSize is set, moves members to smaller volumes one at a
 	// time if the data fits. If you expand one member's PVC, the operator expands the others to match.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule="isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('100Mi')) >= 0",message="storage.size must be a quantity of at least 100Mi, such as 8Gi: etcd preallocates 64 MiB write-ahead log files"
+	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity('100Mi')) >= 0",message="storage.size must be a quantity of at least 100Mi, such as 8Gi: etcd preallocates 64 MiB write-ahead log files"
 	Size *resource.Quantity `json:"size,omitempty"`
 
 	// maxSize enables automatic volume expansion up to this size, in steps of 50% and at least 1Gi. Volumes grow when
@@ -240,7 +243,7 @@ type StorageSpec struct {
 	// volume (earlier below 2Gi, to leave room for the WAL), or when a member crashes on a full volume. If unset,
 	// volumes stay at storage.size or at the size to which you expanded one of them.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule="isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('100Mi')) >= 0",message="storage.maxSize must be a quantity of at least 100Mi, such as 64Gi"
+	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity('100Mi')) >= 0",message="storage.maxSize must be a quantity of at least 100Mi, such as 64Gi"
 	MaxSize *resource.Quantity `json:"maxSize,omitempty"`
 
 	// storageClassName is the StorageClass of the volumes. If unset, a default StorageClass must exist.
@@ -283,6 +286,6 @@ type EphemeralStorage struct {
 	// limit, and the member is lost with its data. With medium Memory, keep it below the Pod's memory limit to avoid
 	// OOM kills.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule="isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('100Mi')) >= 0",message="sizeLimit must be a quantity of at least 100Mi, such as 1Gi: etcd preallocates 64 MiB write-ahead log files"
+	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity('100Mi')) >= 0",message="sizeLimit must be a quantity of at least 100Mi, such as 1Gi: etcd preallocates 64 MiB write-ahead log files"
 	SizeLimit *resource.Quantity `json:"sizeLimit,omitempty"`
 }

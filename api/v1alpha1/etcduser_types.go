@@ -137,6 +137,7 @@ type UserPassword struct {
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=64
+	// +kubebuilder:example="2026-01-31"
 	Rotation *string `json:"rotation,omitempty"`
 }
 
@@ -169,7 +170,7 @@ type UserCertificate struct {
 	// see status.certificateRenewal. If the application does not reload certificates, choose a lifetime longer than its
 	// process runs.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,7}s)?$') && self != '' && duration(self) >= duration('10m') && duration(self) <= duration('876000h')",message="lifetime must be a duration such as 720h or 1h30m, from 10m to 876000h"
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('10m') && duration(self) <= duration('876000h')",message="lifetime must be a duration such as 720h or 1h30m, from 10m to 876000h"
 	Lifetime *metav1.Duration `json:"lifetime,omitempty"`
 
 	// algorithm is the private key algorithm. Defaults to the EtcdCluster's tls.certManager.algorithm, or to ECDSA.
@@ -181,8 +182,8 @@ type UserCertificate struct {
 	// +optional
 	Encoding *KeyEncoding `json:"encoding,omitempty"`
 
-	// withCommonName puts the user name in the certificate's common name. Defaults to true. With authentication
-	// enabled, JSON gateway clients need false and a password.
+	// withCommonName puts the user name in the certificate's common name. Defaults to true. etcd's gRPC proxy
+	// needs false and a password, and so do JSON gateway clients if authentication is enabled.
 	// +optional
 	WithCommonName *bool `json:"withCommonName,omitempty"`
 }

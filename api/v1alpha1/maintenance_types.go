@@ -47,7 +47,7 @@ type MaintenanceWindow struct {
 
 	// duration is the length of the window, from 1m to 168h. A running defragmentation may finish after it closes.
 	// +required
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+(h|m|s))+$') && duration(self) >= duration('1m') && duration(self) <= duration('168h')",message="duration must be between 1m and 168h, such as 2h"
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('1m') && duration(self) <= duration('168h')",message="duration must be between 1m and 168h, such as 2h"
 	Duration *metav1.Duration `json:"duration,omitempty"`
 }
 
@@ -79,7 +79,7 @@ type Defragmentation struct {
 
 	// minUnused is the least unused space for which a member is defragmented. Defaults to 100Mi.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule="isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity('0'))",message="minUnused must be a quantity above 0, such as 100Mi"
+	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity('1')) >= 0",message="minUnused must be a quantity above 0, such as 100Mi: m means a thousandth of a byte"
 	MinUnused *resource.Quantity `json:"minUnused,omitempty"`
 
 	// singleMember allows defragmenting a single-member cluster, which is unavailable meanwhile. Defaults to false.

@@ -95,6 +95,10 @@ type PodSpec struct {
 // ClientServiceSpec describes the Service NAME-client.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.loadBalancerClass) || (has(self.type) && self.type == 'LoadBalancer')",fieldPath=".loadBalancerClass",message="loadBalancerClass is only for a Service of type LoadBalancer: set type to LoadBalancer or remove loadBalancerClass"
+// +kubebuilder:validation:XValidation:rule="!has(self.loadBalancerSourceRanges) || (has(self.type) && self.type == 'LoadBalancer')",fieldPath=".loadBalancerSourceRanges",message="loadBalancerSourceRanges is only for a Service of type LoadBalancer: set type to LoadBalancer or remove loadBalancerSourceRanges"
+// +kubebuilder:validation:XValidation:rule="!has(self.nodePort) || (has(self.type) && self.type != 'ClusterIP')",fieldPath=".nodePort",message="nodePort is only for a Service of type NodePort or LoadBalancer: set type to one of them or remove nodePort"
+// +kubebuilder:validation:XValidation:rule="!has(self.externalTrafficPolicy) || (has(self.type) && self.type != 'ClusterIP')",fieldPath=".externalTrafficPolicy",message="externalTrafficPolicy is only for a Service of type NodePort or LoadBalancer: set type to one of them or remove externalTrafficPolicy"
+// +kubebuilder:validation:XValidation:rule="!has(self.ipFamilies) || size(self.ipFamilies) < 2 || (has(self.ipFamilyPolicy) && self.ipFamilyPolicy != 'SingleStack')",fieldPath=".ipFamilies",message="two ipFamilies need a dual-stack Service: set ipFamilyPolicy to PreferDualStack or RequireDualStack"
 type ClientServiceSpec struct {
 	// type is the Service type. Defaults to ClusterIP.
 	// +optional
@@ -118,6 +122,43 @@ type ClientServiceSpec struct {
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	LoadBalancerClass *string `json:"loadBalancerClass,omitempty"`
+
+	// loadBalancerSourceRanges lists the CIDRs, such as 192.0.2.0/24, that may connect through the load balancer. It
+	// requires type LoadBalancer. By default everyone may.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=128
+	// +kubebuilder:validation:items:MaxLength=64
+	// +kubebuilder:validation:XValidation:rule="self.all(s, isCIDR(s))",message="loadBalancerSourceRanges must be CIDRs such as 192.0.2.0/24, or 192.0.2.10/32 for one address"
+	LoadBalancerSourceRanges []string `json:"loadBalancerSourceRanges,omitempty"`
+
+	// nodePort is the port on every node, usually from 30000 to 32767. It requires type NodePort or LoadBalancer. By
+	// default Kubernetes picks one, and picks another if the cluster is recreated.
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=65535
+	NodePort *int32 `json:"nodePort,omitempty"`
+
+	// externalTrafficPolicy selects whether connections from outside are forwarded between nodes (Cluster, the default).
+	// With Local, members see the client's address, and only nodes that run a member accept connections. It requires type
+	// NodePort or LoadBalancer.
+	// +optional
+	// +kubebuilder:validation:Enum=Cluster;Local
+	ExternalTrafficPolicy *corev1.ServiceExternalTrafficPolicy `json:"externalTrafficPolicy,omitempty"`
+
+	// ipFamilyPolicy selects whether the Service has an address of one IP family or of both. Defaults to SingleStack.
+	// +optional
+	// +kubebuilder:validation:Enum=SingleStack;PreferDualStack;RequireDualStack
+	IPFamilyPolicy *corev1.IPFamilyPolicy `json:"ipFamilyPolicy,omitempty"`
+
+	// ipFamilies lists the IP families of the Service, IPv4 or IPv6, the primary one first. Kubernetes cannot change the
+	// primary family of a Service: after you change it, delete the Service, and the operator recreates it.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=2
+	// +kubebuilder:validation:items:Enum=IPv4;IPv6
+	// +kubebuilder:validation:XValidation:rule="size(self) < 2 || self[0] != self[1]",message="ipFamilies must be [IPv4], [IPv6], [IPv4, IPv6] or [IPv6, IPv4]"
+	IPFamilies []corev1.IPFamily `json:"ipFamilies,omitempty"`
 
 	// aliases are additional Service names for the cluster in its namespace, such as the name that clients used for a
 	// previous etcd. They are added to the server certificates. The operator creates a ClusterIP Service for each name

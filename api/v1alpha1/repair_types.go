@@ -26,7 +26,7 @@ type RepairSpec struct {
 	// after is how long a member's node can be NotReady, or the member can crash on its own data, before it is
 	// considered lost. Defaults to 5m. A member whose volume was deleted or wiped is lost immediately.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,7}s)?$') && self != '' && duration(self) >= duration('0s')",message="after must be a duration such as 5m, 1h30m or 0s"
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('0s')",message="after must be a duration such as 5m, 1h30m or 0s"
 	After *metav1.Duration `json:"after,omitempty"`
 }
 

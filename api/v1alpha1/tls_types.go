@@ -36,7 +36,7 @@ const (
 // +kubebuilder:validation:XValidation:rule="has(self.certManager) == (has(self.mode) && self.mode == 'CertManager')",message="certManager must be set if and only if mode is CertManager: set the mode, or remove certManager"
 // +kubebuilder:validation:XValidation:rule="has(self.secrets) == (has(self.mode) && self.mode == 'Secrets')",message="secrets must be set if and only if mode is Secrets: set the mode, or remove secrets"
 // +kubebuilder:validation:XValidation:rule="!has(self.mode) || self.mode != 'Disabled' || (!has(self.extraSANs) && !has(self.caLifetime) && !has(self.certificateLifetime) && !has(self.clientGrace) && !has(self.caRotation) && !has(self.minVersion) && !has(self.cipherSuites))",message="mode Disabled uses no certificates: remove the other fields of tls"
-// +kubebuilder:validation:XValidation:rule="!has(self.mode) || self.mode != 'CertManager' || !has(self.certificateLifetime) || !self.certificateLifetime.matches('^([0-9]+(ms|[hms]))+$') || duration(self.certificateLifetime) >= duration('1h')",fieldPath=".certificateLifetime",message="certificateLifetime must be at least 1h in mode CertManager: cert-manager rejects shorter lifetimes"
+// +kubebuilder:validation:XValidation:rule="!has(self.mode) || self.mode != 'CertManager' || !has(self.certificateLifetime) || duration(self.certificateLifetime) >= duration('1h')",fieldPath=".certificateLifetime",message="certificateLifetime must be at least 1h in mode CertManager: cert-manager rejects shorter lifetimes"
 // +kubebuilder:validation:XValidation:rule="!has(self.cipherSuites) || !has(self.minVersion) || self.minVersion != 'TLS1.3'",fieldPath=".cipherSuites",message="cipherSuites applies only to TLS 1.2, and etcd does not start with both settings: remove cipherSuites, or set minVersion to TLS1.2"
 // +kubebuilder:validation:XValidation:rule="!has(self.cipherSuites) || has(self.secrets) || (has(self.certManager) && has(self.certManager.algorithm) && self.certManager.algorithm == 'RSA') || 'TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256' in self.cipherSuites",fieldPath=".cipherSuites",message="add TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256 to cipherSuites: HTTP/2 requires it, because the members' certificates have ECDSA keys"
 // +kubebuilder:validation:XValidation:rule="!has(self.cipherSuites) || !(has(self.certManager) && has(self.certManager.algorithm) && self.certManager.algorithm == 'RSA') || 'TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256' in self.cipherSuites",fieldPath=".cipherSuites",message="add TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 to cipherSuites: HTTP/2 requires it, because certManager.algorithm is RSA"
@@ -84,13 +84,13 @@ type TLSSpec struct {
 	// year). They are renewed without a restart after about two thirds of it, or earlier if it is only a few hours.
 	// Ignored in mode Secrets.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,7}s)?$') && self != '' && duration(self) >= duration('2m') && duration(self) <= duration('876000h')",message="certificateLifetime must be a duration such as 8760h or 1h30m, from 2m to 876000h: Kubernetes can take 2m to deliver a renewed certificate to the members"
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('2m') && duration(self) <= duration('876000h')",message="certificateLifetime must be a duration such as 8760h or 1h30m, from 2m to 876000h: Kubernetes can take 2m to deliver a renewed certificate to the members"
 	CertificateLifetime *metav1.Duration `json:"certificateLifetime,omitempty"`
 
 	// caLifetime is the lifetime of the CAs in mode Managed, from 5m to 876000h. Defaults to 87600h (ten years). They
 	// are rotated after two thirds of it, as described for caRotation.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,7}s)?$') && self != '' && duration(self) >= duration('5m') && duration(self) <= duration('876000h')",message="caLifetime must be a duration such as 87600h or 1h30m, from 5m to 876000h"
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('5m') && duration(self) <= duration('876000h')",message="caLifetime must be a duration such as 87600h or 1h30m, from 5m to 876000h"
 	CALifetime *metav1.Duration `json:"caLifetime,omitempty"`
 
 	// caRotation rotates both CAs in mode Managed whenever its value changes. Use a date, for example. Members and
@@ -98,13 +98,14 @@ type TLSSpec struct {
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=63
+	// +kubebuilder:example="2026-01-31"
 	CARotation *string `json:"caRotation,omitempty"`
 
 	// clientGrace is how long a CA rotation waits for clients to reload the client Secret. A rotation waits twice.
 	// Defaults to 24h. To skip a wait, set the annotation quorate.dev/clients-loaded on the EtcdCluster to the value of
 	// status.tls.clientsMustLoad.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,7}s)?$') && self != '' && duration(self) >= duration('0s')",message="clientGrace must be a duration such as 24h, 1h30m or 0s"
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('0s')",message="clientGrace must be a duration such as 24h, 1h30m or 0s"
 	ClientGrace *metav1.Duration `json:"clientGrace,omitempty"`
 
 	// certManager references the issuers for mode CertManager. Give each cluster its own issuers with self-signed CAs.

@@ -10,6 +10,7 @@ import (
 
 // Helm charts render unset values as "" or []. The CRDs accept them (hack/crds), and decoding a spec drops them, so the
 // code that reads a spec has only nil to check for. Booleans are kept, because false is not always the default.
+// Decoding also turns the days of a duration into hours.
 // The methods belong to the kinds, because a type that embeds a spec would inherit them and lose its other fields.
 
 // UnmarshalJSON decodes the object. Fields of the spec that are "" or [] are left unset.
@@ -44,26 +45,26 @@ type specDecoder struct{ spec any } //nolint:kubeapilinter // not part of the AP
 func (d *specDecoder) UnmarshalJSON(data []byte) error { return decodeSpec(data, d.spec) }
 
 func decodeSpec(data []byte, spec any) error {
-	if bytes.Contains(data, []byte(`""`)) || bytes.Contains(data, []byte(`[]`)) {
+	if bytes.Contains(data, []byte(`""`)) || bytes.Contains(data, []byte(`[]`)) || quotedDays.Match(data) {
 		var content any
 		decoder := json.NewDecoder(bytes.NewReader(data))
 		decoder.UseNumber()
 		err := decoder.Decode(&content)
 		if err == nil {
-			dropEmpty(content, reflect.TypeOf(spec))
+			normalize(content, reflect.TypeOf(spec))
 			data, err = json.Marshal(content)
 		}
 		if err != nil {
-			return fmt.Errorf("drop the empty fields of the spec: %w", err)
+			return fmt.Errorf("normalize the spec: %w", err)
 		}
 	}
 	return json.Unmarshal(data, spec) //nolint:wrapcheck // it names the field
 }
 
-// dropEmpty removes the empty fields from the JSON content of a value of type t. It skips maps and Kubernetes types,
-// where an empty value can have a meaning, as in a node selector. It also skips destinations: they have always accepted
-// "", and the ID of a restore is a hash that includes those fields.
-func dropEmpty(content any, t reflect.Type) {
+// normalize removes the empty fields from the JSON content of a value of type t, and turns days into hours. It skips
+// maps and Kubernetes types, where an empty value can have a meaning, as in a node selector. It also skips
+// destinations: they have always accepted "", and the ID of a restore is a hash that includes those fields.
+func normalize(content any, t reflect.Type) {
 	for t.Kind() == reflect.Pointer || t.Kind() == reflect.Slice {
 		t = t.Elem()
 	}
@@ -74,7 +75,7 @@ func dropEmpty(content any, t reflect.Type) {
 	switch content := content.(type) {
 	case []any:
 		for _, item := range content {
-			dropEmpty(item, t)
+			normalize(item, t)
 		}
 	case map[string]any:
 		for field := range t.Fields() {
@@ -82,7 +83,10 @@ func dropEmpty(content any, t reflect.Type) {
 			if list, is := content[name].([]any); is && len(list) == 0 || content[name] == "" {
 				delete(content, name)
 			}
-			dropEmpty(content[name], field.Type)
+			if text, is := content[name].(string); is && isDuration(t, field) {
+				content[name] = daysAsHours(text)
+			}
+			normalize(content[name], field.Type)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 // Command crds rewrites the CRDs that controller-gen has just generated, so that every optional field of a spec accepts
 // "" or [] and treats it as not set. Helm charts render unset values that way. api/v1alpha1/unset.go does the same for
-// the programs that read a spec. It also limits every int32 of a spec to the range of that type.
+// the programs that read a spec. It also limits every int32 of a spec to the range of that type, and gives all durations
+// and all quantities the same syntax.
 package main
 
 import (
@@ -16,6 +17,9 @@ import (
 
 // schema is an OpenAPI schema, or another part of a CRD.
 type schema map[string]any
+
+// validations is the key of a schema's CEL rules.
+const validations = "x-kubernetes-validations"
 
 // presence matches a CEL test for a field, with the path from self or oldSelf.
 var presence = regexp.MustCompile(`has\(((?:self|oldSelf)((?:\.\w+)+))\)`)
@@ -40,6 +44,7 @@ func rewrite(file string) error {
 	}
 	for _, version := range crd.child("spec").children("versions") {
 		spec := version.child("schema").child("openAPIV3Schema").field("spec")
+		addForms(spec)
 		allowEmpty(spec)
 		boundIntegers(spec)
 	}
@@ -54,7 +59,7 @@ func rewrite(file string) error {
 
 // allowEmpty relaxes all optional fields below s, and makes the rules that test for them ignore empty values.
 func allowEmpty(s schema) {
-	for _, validation := range s.children("x-kubernetes-validations") {
+	for _, validation := range s.children(validations) {
 		validation["rule"] = presence.ReplaceAllStringFunc(fmt.Sprint(validation["rule"]), s.hasValue)
 	}
 	for name := range s.child("properties") {
@@ -116,7 +121,7 @@ func (s schema) relax() {
 	if pattern, is := s["pattern"].(string); is {
 		s["pattern"] = "^$|" + pattern
 	}
-	for _, validation := range s.children("x-kubernetes-validations") {
+	for _, validation := range s.children(validations) {
 		rule := fmt.Sprint(validation["rule"])
 		if !strings.HasPrefix(rule, "self == '' ||") && !strings.Contains(rule, "oldSelf") {
 			validation["rule"] = "self == '' || (" + rule + ")"

@@ -27,7 +27,9 @@ const (
 		"An optional field that is `\"\"`, `[]` or `false` counts as not set, except where `true` is the default.\n" +
 		"`{}` is a value: it turns on `password`, `networkPolicy` and `storage.ephemeral`. A key with nothing after\n" +
 		"the colon is `null`, which Kubernetes drops.\n" +
-		"[JSON schemas](../operate/gitops.md#validate-manifests) catch that mistake.\n"
+		"[JSON schemas](../operate/gitops.md#validate-manifests) catch that mistake.\n\n" +
+		"A duration has the units `d` (24 hours), `h`, `m`, `s` and `ms`, as in `90s`, `1.5h` or `1d12h`. A quantity is\n" +
+		"written as in a Pod: `8Gi`, `2G`, or `500m` for half a CPU. In a schedule, both 0 and 7 are Sunday.\n"
 )
 
 // foreign lists the fields with Kubernetes types, which the Kubernetes documentation covers.

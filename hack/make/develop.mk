@@ -14,9 +14,6 @@ generate: addresses $(CONTROLLER_GEN) ## Generate deepcopy functions, CRDs, appl
 	rm -rf api/v1alpha1/applyconfiguration
 	$(CONTROLLER_GEN) object paths=./api/...
 	$(CONTROLLER_GEN) crd paths=./api/... output:crd:dir=config/crd/bases
-	@# The generator's pattern admits exponents of quantities that Go does not, such as 1e0.5.
-	sed -i.generated 's/(\[eE\](\\+|-)?((\[0-9\]+(\\\.\[0-9\]\*)?)|(\\\.\[0-9\]+)))/([eE](\\+|-)?[0-9]{1,2})/' config/crd/bases/*.yaml
-	rm config/crd/bases/*.generated
 	go run ./hack/crds config/crd/bases/*.yaml
 	$(CONTROLLER_GEN) applyconfiguration paths=./api/...
 	$(CONTROLLER_GEN) rbac:roleName=quorate-manager paths=./controllers/... output:rbac:dir=config/rbac

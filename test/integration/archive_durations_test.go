@@ -17,9 +17,9 @@ func TestEtcdArchive_Durations(t *testing.T) {
 		{interval, "10s", ""}, {interval, "1m30s", ""}, {interval, "1500ms", ""},
 		{interval, "10", "must be a duration between 1s and 10m, such as 10s"}, {interval, "11m", "between 1s and 10m"},
 		{window, "720h", ""}, {window, "720h0m0s", ""},
-		{window, "30d", "such as 720h for 30 days"}, {window, "59m", "1h or more"},
+		{window, "30d", ""}, {window, "4w", "such as 30d"}, {window, "59m", "1h or more"},
 		{every, "24h", ""}, {every, "24h0m0s", ""},
-		{every, "1d", "every must be 1h, 2h, 3h, 4h, 6h, 8h, 12h or 24h"}, {every, "5h", "every must be 1h, 2h"},
+		{every, "1d", ""}, {every, "2d", "every must be 1h, 2h, 3h, 4h, 6h, 8h, 12h or 24h"}, {every, "5h", "every must be 1h, 2h"},
 	} {
 		field := fmt.Sprintf(c.field, c.value)
 		archive := etcdCluster(t, namespace, fmt.Sprintf("archive-%d", i),

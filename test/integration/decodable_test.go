@@ -28,7 +28,8 @@ func oddNumbers() []any {
 
 // oddTexts are values that Go may fail to decode as a duration or a time.
 func oddTexts() []any {
-	return []any{"1h", "", "one", "99999999999999999999h", "9999999h", "2026-01-01t00:00:00z", int64(1)}
+	return []any{"1h", "", "one", "99999999999999999999h", "9999999h", "1d", "0d5m", "1d1d", "1.5d", "99999d1999999h", "1999999h1999999h", ".h",
+		"2026-01-01t00:00:00z", int64(1)}
 }
 
 // The operator cannot manage an EtcdCluster that it cannot decode, and one such EtcdArchive or EtcdBackup would hide
@@ -107,6 +108,8 @@ func decodes(object *unstructured.Unstructured, into client.Object) error {
 type specField struct {
 	path   []string
 	number bool
+	// form is "duration" or "quantity" for such fields.
+	form string
 	// with returns a spec with this value and the fields that its parents require.
 	with func(value any) map[string]any
 }
@@ -153,7 +156,13 @@ func fieldsOf(path []string, schema map[string]any, put func(any) map[string]any
 		return list
 	}
 	number := schema["type"] == "integer" || schema["x-kubernetes-int-or-string"] == true
-	return []specField{{path: path, number: number, with: put}}
+	field := specField{path: path, number: number, with: put}
+	if schema["x-kubernetes-int-or-string"] == true {
+		field.form = "quantity"
+	} else if strings.Contains(fmt.Sprint(schema["x-kubernetes-validations"]), "duration(") {
+		field.form = "duration"
+	}
+	return []specField{field}
 }
 
 // example returns the smallest value that a schema accepts.

@@ -7,7 +7,7 @@ func refusedRepairs() []specCase {
 	cases := []specCase{
 		{"an unknown mode of repair", `{repair: {mode: Never}}`, "Unsupported value"},
 	}
-	for _, value := range []string{"-1s", "5", "1d", "1.5h", "500ms", "1m1h", "9999999h"} {
+	for _, value := range []string{"-1s", "5", "1w", "9999999h"} {
 		cases = append(cases, specCase{
 			fmt.Sprintf("repair after %q", value), fmt.Sprintf(`{repair: {after: %q}}`, value), wantAfter,
 		})

@@ -97,8 +97,7 @@ func refusedTLS() []specCase {
 		"caLifetime":          {wantCA, []string{"4m59s", "2m", "0s", "876001h", "999999999h"}},
 		"clientGrace":         {wantGrace, []string{"999999999h"}},
 	} {
-		for _, value := range append(c.values, "-1h", "365d", "1y", "8760", "h", "1h-30m", "1 h", "30m1h", "1h1h",
-			"1.5h", "500ms", "99999999999999999999h") {
+		for _, value := range append(c.values, "-1h", "1y", "8760", "h", "1h-30m", "1 h", "99999999999999999999h") {
 			cases = append(cases, specCase{
 				fmt.Sprintf("%s %q", field, value), fmt.Sprintf(`{tls: {%s: %q}}`, field, value), c.wanted,
 			})

@@ -32,6 +32,8 @@ const (
 	// it.
 	generatedQuantity = `([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+)))`
 	ownQuantity       = `([eE](\+|-)?[0-9]{1,2})`
+	// isQuantity is the rule that checks the same, and isAnything stands in for it.
+	isQuantity, isAnything = `isQuantity(string(self))`, `(type(self) != bool)`
 )
 
 // An earlier release accepted specs that Go cannot decode. Such a cluster must not block the others.
@@ -73,7 +75,11 @@ func admitOddQuantities(t *testing.T) (refuse func()) {
 	t.Helper()
 	probe := etcdCluster(t, newNamespace(t), "odd", oddSpec)
 	replacePattern(t.Context(), t, ownQuantity, generatedQuantity)
-	restore := sync.OnceFunc(func() { replacePattern(context.Background(), t, generatedQuantity, ownQuantity) })
+	replacePattern(t.Context(), t, isQuantity, isAnything)
+	restore := sync.OnceFunc(func() {
+		replacePattern(context.Background(), t, isAnything, isQuantity)
+		replacePattern(context.Background(), t, generatedQuantity, ownQuantity)
+	})
 	t.Cleanup(restore)
 	eventually(t, "the CRD admits odd quantities", func(ctx context.Context) bool {
 		return server.Client.Create(ctx, probe.DeepCopy(), client.DryRunAll) == nil

@@ -38,7 +38,7 @@ func TestEtcdUsers(t *testing.T) {
 		"a type for service accounts":       {"dns", secret(`name: a, type: kubernetes.io/service-account-token`), "Unsupported value"},
 		"a TLS Secret without a key":        {"dns", secret(`name: a, type: kubernetes.io/tls, data: {tls.crt: CA}`), "needs the keys"},
 		"a key that Secrets do not have":    {"dns", secret(`name: a, data: {"a b": CA}`), "Secret keys must have"},
-		"a lifetime that is no duration": {"dns", `{clusterName: demo, allRights: true, certificate: {lifetime: 90d}}`,
+		"a lifetime that is no duration": {"dns", `{clusterName: demo, allRights: true, certificate: {lifetime: 1y}}`,
 			"lifetime must be a duration"},
 	} {
 		object := etcdCluster(t, namespace, tt.name, tt.spec)
@@ -69,7 +69,7 @@ func TestAuthentication_NeedsDedicatedCA(t *testing.T) {
 	const alone = "a CA that serves this cluster alone"
 	for _, tt := range []struct{ tls, want string }{
 		{`{}`, ""},
-		{`{mode: Disabled}`, alone},
+		{`{mode: Disabled}`, "authentication needs TLS"},
 		{`{mode: Secrets, secrets: {peer: a, server: b, client: c}}`, alone},
 		{`{mode: CertManager, certManager: {peerIssuer: {name: a}, clientIssuer: {name: b}}}`, ""},
 		{`{mode: CertManager, certManager: {peerIssuer: {name: a}, clientIssuer: {name: b, kind: ClusterIssuer}}}`, alone},

@@ -109,6 +109,11 @@ spec:
                         maxLength: 63
                         minLength: 3
                         type: string
+                        x-kubernetes-validations:
+                        - message: 'container must be only the name, not a URL or
+                            path: for backups/etcd, set container: backups and prefix:
+                            etcd'
+                          rule: '!self.contains(''/'') && !self.contains('' '')'
                       credentialsSecret:
                         description: |-
                           credentialsSecret references a Secret with AZURE_STORAGE_KEY (an account key) or AZURE_STORAGE_SAS_TOKEN (a
@@ -152,6 +157,11 @@ spec:
                         maxLength: 222
                         minLength: 3
                         type: string
+                        x-kubernetes-validations:
+                        - message: 'bucket must be only the name, not a URL or path:
+                            for gs://backups/etcd, set bucket: backups and prefix:
+                            etcd'
+                          rule: '!self.contains(''/'') && !self.contains('' '')'
                       credentialsSecret:
                         description: |-
                           credentialsSecret references a Secret with a JSON service account key under GOOGLE_APPLICATION_CREDENTIALS. If
@@ -195,6 +205,11 @@ spec:
                         maxLength: 63
                         minLength: 3
                         type: string
+                        x-kubernetes-validations:
+                        - message: 'bucket must be only the name, not a URL or path:
+                            for s3://backups/etcd, set bucket: backups and prefix:
+                            etcd'
+                          rule: '!self.contains(''/'') && !self.contains('' '')'
                       caSecret:
                         description: caSecret references a Secret whose ca.crt is
                           used to verify the endpoint's certificate.
@@ -310,12 +325,25 @@ spec:
                 description: |-
                   interval is the time between uploads, and so the most data you can lose if the whole cluster is destroyed (the
                   RPO). Each upload is one storage request. Defaults to 10s. Ignored if snapshots is set.
+                maxLength: 64
+                oneOf:
+                - enum:
+                  - a duration with a unit, such as 500ms, 90s, 12h or 30d
+                - maximum: 0
+                  minimum: 1
+                  not:
+                    enum:
+                    - true
+                    - false
                 type: string
                 x-kubernetes-validations:
-                - message: interval must be a duration between 1s and 10m, such as
-                    10s
-                  rule: self == '' || (self.matches('^([0-9.]+(h|m|s|ms|us|ns))+$')
-                    && duration(self) >= duration('1s') && duration(self) <= duration('10m'))
+                - message: 'interval must be a duration between 1s and 10m, such as
+                    10s (units: d for days, h, m, s, ms)'
+                  rule: 'self == '''' || (self != '''' && self.matches(''^([0-9]{1,5}d)?(([01]?[0-9]{1,6}([.][0-9]*)?|[.][0-9]+)(h|m|s|ms|us|ns)|[0-9]{7,9}(m|s|ms|us|ns))*$'')
+                    && ((duration(self.replace(''d'', ''h'')) + (timestamp(self.contains(''d'')
+                    ? int(self.split(''d'')[0]) * 82800 : 0) - timestamp(0))) >= duration(''1s'')
+                    && (duration(self.replace(''d'', ''h'')) + (timestamp(self.contains(''d'')
+                    ? int(self.split(''d'')[0]) * 82800 : 0) - timestamp(0))) <= duration(''10m'')))'
               rehearsal:
                 description: rehearsal configures the periodic restore test. Ignored
                   if snapshots is set, because every snapshot is tested.
@@ -325,13 +353,26 @@ spec:
                     description: |-
                       every is the time between restore tests: 1h, 2h, 3h, 4h, 6h, 8h, 12h or 24h. Defaults to 24h. Each test builds a
                       new full backup from the previous one and the log, starts etcd on it and compares the data.
+                    maxLength: 64
+                    oneOf:
+                    - enum:
+                      - a duration with a unit, such as 500ms, 90s, 12h or 30d
+                    - maximum: 0
+                      minimum: 1
+                      not:
+                        enum:
+                        - true
+                        - false
                     type: string
                     x-kubernetes-validations:
-                    - message: every must be 1h, 2h, 3h, 4h, 6h, 8h, 12h or 24h
-                      rule: self == '' || (self.matches('^([0-9.]+(h|m|s|ms|us|ns))+$')
-                        && duration(self) in [duration('1h'), duration('2h'), duration('3h'),
-                        duration('4h'), duration('6h'), duration('8h'), duration('12h'),
-                        duration('24h')])
+                    - message: 'every must be 1h, 2h, 3h, 4h, 6h, 8h, 12h or 24h (units:
+                        d for days, h, m, s, ms)'
+                      rule: 'self == '''' || (self != '''' && self.matches(''^([0-9]{1,5}d)?(([01]?[0-9]{1,6}([.][0-9]*)?|[.][0-9]+)(h|m|s|ms|us|ns)|[0-9]{7,9}(m|s|ms|us|ns))*$'')
+                        && ((duration(self.replace(''d'', ''h'')) + (timestamp(self.contains(''d'')
+                        ? int(self.split(''d'')[0]) * 82800 : 0) - timestamp(0)))
+                        in [duration(''1h''), duration(''2h''), duration(''3h''),
+                        duration(''4h''), duration(''6h''), duration(''8h''), duration(''12h''),
+                        duration(''24h'')]))'
                 type: object
               retention:
                 description: retention configures how long backups are kept.
@@ -341,12 +382,24 @@ spec:
                     description: |-
                       window is how far back you can restore. Defaults to 720h (30 days). Older data is deleted only after the backup
                       that replaces it has passed a restore test.
+                    maxLength: 64
+                    oneOf:
+                    - enum:
+                      - a duration with a unit, such as 500ms, 90s, 12h or 30d
+                    - maximum: 0
+                      minimum: 1
+                      not:
+                        enum:
+                        - true
+                        - false
                     type: string
                     x-kubernetes-validations:
-                    - message: 'window must be a duration of 1h or more, such as 720h
-                        for 30 days: there is no unit for days'
-                      rule: self == '' || (self.matches('^([0-9.]+(h|m|s|ms|us|ns))+$')
-                        && duration(self) >= duration('1h'))
+                    - message: 'window must be a duration of 1h or more, such as 30d
+                        (units: d for days, h, m, s, ms)'
+                      rule: 'self == '''' || (self != '''' && self.matches(''^([0-9]{1,5}d)?(([01]?[0-9]{1,6}([.][0-9]*)?|[.][0-9]+)(h|m|s|ms|us|ns)|[0-9]{7,9}(m|s|ms|us|ns))*$'')
+                        && ((duration(self.replace(''d'', ''h'')) + (timestamp(self.contains(''d'')
+                        ? int(self.split(''d'')[0]) * 82800 : 0) - timestamp(0)))
+                        >= duration(''1h'')))'
                 type: object
               serviceAccountName:
                 description: |-

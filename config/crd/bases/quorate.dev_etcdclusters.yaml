@@ -71,7 +71,9 @@ spec:
           metadata:
             type: object
           spec:
-            description: spec is the desired state of the cluster. An empty spec creates
+            default:
+              storage: {}
+            description: spec is the desired state of the cluster. By default it has
               three members with TLS and persistent volumes.
             properties:
               access:
@@ -213,13 +215,24 @@ spec:
                     description: |-
                       maxPause is how long the source may reject writes. If it has not been copied and stopped by then, the move is
                       canceled, and the source accepts writes again. Defaults to 90s. You can increase it during a move.
-                    maxLength: 24
+                    maxLength: 64
+                    oneOf:
+                    - enum:
+                      - a duration with a unit, such as 500ms, 90s, 12h or 30d
+                    - maximum: 0
+                      minimum: 1
+                      not:
+                        enum:
+                        - true
+                        - false
                     type: string
                     x-kubernetes-validations:
-                    - message: maxPause must be a duration of at least 5s, such as
-                        90s or 5m
-                      rule: self == '' || (self.matches('^([0-9]{1,4}h)?([0-9]{1,5}m)?([0-9]{1,6}s)?$')
-                        && self != '' && duration(self) >= duration('5s'))
+                    - message: 'maxPause must be a duration of at least 5s, such as
+                        90s or 5m (units: d for days, h, m, s, ms)'
+                      rule: 'self == '''' || (self != '''' && self.matches(''^([0-9]{1,5}d)?(([01]?[0-9]{1,6}([.][0-9]*)?|[.][0-9]+)(h|m|s|ms|us|ns)|[0-9]{7,9}(m|s|ms|us|ns))*$'')
+                        && ((duration(self.replace(''d'', ''h'')) + (timestamp(self.contains(''d'')
+                        ? int(self.split(''d'')[0]) * 82800 : 0) - timestamp(0)))
+                        >= duration(''5s'')))'
                   takeOver:
                     description: |-
                       takeOver is your consent to stop all writes to the source and move its data. Set it to status.takeOver.sourceID.
@@ -273,6 +286,44 @@ spec:
                     - message: 'annotations of quorate.dev are reserved for the operator:
                         remove them'
                       rule: self.all(k, !k.startsWith('quorate.dev/') && !k.contains('.quorate.dev/'))
+                  externalTrafficPolicy:
+                    description: |-
+                      externalTrafficPolicy selects whether connections from outside are forwarded between nodes (Cluster, the default).
+                      With Local, members see the client's address, and only nodes that run a member accept connections. It requires type
+                      NodePort or LoadBalancer.
+                    enum:
+                    - Cluster
+                    - Local
+                    - ""
+                    type: string
+                  ipFamilies:
+                    description: |-
+                      ipFamilies lists the IP families of the Service, IPv4 or IPv6, the primary one first. Kubernetes cannot change the
+                      primary family of a Service: after you change it, delete the Service, and the operator recreates it.
+                    items:
+                      description: |-
+                        IPFamily represents the IP Family (IPv4 or IPv6). This type is used
+                        to express the family of an IP expressed by a type (e.g. service.spec.ipFamilies).
+                      enum:
+                      - IPv4
+                      - IPv6
+                      type: string
+                    maxItems: 2
+                    type: array
+                    x-kubernetes-list-type: atomic
+                    x-kubernetes-validations:
+                    - message: ipFamilies must be [IPv4], [IPv6], [IPv4, IPv6] or
+                        [IPv6, IPv4]
+                      rule: size(self) < 2 || self[0] != self[1]
+                  ipFamilyPolicy:
+                    description: ipFamilyPolicy selects whether the Service has an
+                      address of one IP family or of both. Defaults to SingleStack.
+                    enum:
+                    - SingleStack
+                    - PreferDualStack
+                    - RequireDualStack
+                    - ""
+                    type: string
                   labels:
                     additionalProperties:
                       type: string
@@ -289,6 +340,28 @@ spec:
                       It requires type LoadBalancer.
                     maxLength: 253
                     type: string
+                  loadBalancerSourceRanges:
+                    description: |-
+                      loadBalancerSourceRanges lists the CIDRs, such as 192.0.2.0/24, that may connect through the load balancer. It
+                      requires type LoadBalancer. By default everyone may.
+                    items:
+                      maxLength: 64
+                      type: string
+                    maxItems: 128
+                    type: array
+                    x-kubernetes-list-type: atomic
+                    x-kubernetes-validations:
+                    - message: loadBalancerSourceRanges must be CIDRs such as 192.0.2.0/24,
+                        or 192.0.2.10/32 for one address
+                      rule: self.all(s, isCIDR(s))
+                  nodePort:
+                    description: |-
+                      nodePort is the port on every node, usually from 30000 to 32767. It requires type NodePort or LoadBalancer. By
+                      default Kubernetes picks one, and picks another if the cluster is recreated.
+                    format: int32
+                    maximum: 65535
+                    minimum: 1
+                    type: integer
                   type:
                     description: type is the Service type. Defaults to ClusterIP.
                     enum:
@@ -305,6 +378,29 @@ spec:
                   rule: '!(has(self.loadBalancerClass) && self.loadBalancerClass !=
                     '''') || ((has(self.type) && self.type != '''') && self.type ==
                     ''LoadBalancer'')'
+                - fieldPath: .loadBalancerSourceRanges
+                  message: 'loadBalancerSourceRanges is only for a Service of type
+                    LoadBalancer: set type to LoadBalancer or remove loadBalancerSourceRanges'
+                  rule: '!(has(self.loadBalancerSourceRanges) && size(self.loadBalancerSourceRanges)
+                    > 0) || ((has(self.type) && self.type != '''') && self.type ==
+                    ''LoadBalancer'')'
+                - fieldPath: .nodePort
+                  message: 'nodePort is only for a Service of type NodePort or LoadBalancer:
+                    set type to one of them or remove nodePort'
+                  rule: '!has(self.nodePort) || ((has(self.type) && self.type != '''')
+                    && self.type != ''ClusterIP'')'
+                - fieldPath: .externalTrafficPolicy
+                  message: 'externalTrafficPolicy is only for a Service of type NodePort
+                    or LoadBalancer: set type to one of them or remove externalTrafficPolicy'
+                  rule: '!(has(self.externalTrafficPolicy) && self.externalTrafficPolicy
+                    != '''') || ((has(self.type) && self.type != '''') && self.type
+                    != ''ClusterIP'')'
+                - fieldPath: .ipFamilies
+                  message: 'two ipFamilies need a dual-stack Service: set ipFamilyPolicy
+                    to PreferDualStack or RequireDualStack'
+                  rule: '!(has(self.ipFamilies) && size(self.ipFamilies) > 0) || size(self.ipFamilies)
+                    < 2 || ((has(self.ipFamilyPolicy) && self.ipFamilyPolicy != '''')
+                    && self.ipFamilyPolicy != ''SingleStack'')'
               deletionProtection:
                 description: |-
                   deletionProtection makes Kubernetes reject the deletion of this EtcdCluster, for example when a GitOps tool prunes
@@ -328,9 +424,19 @@ spec:
                         type: string
                       retention:
                         description: 'retention is how much history to keep: a duration
-                          ("10h") for Periodic, a count ("10000") for Revision.'
+                          ("10h", "7d") for Periodic, a count ("10000") for Revision.'
+                        example: "10000"
                         maxLength: 32
                         minLength: 1
+                        oneOf:
+                        - enum:
+                          - a string in quotes, such as '10000'
+                        - maximum: 0
+                          minimum: 1
+                          not:
+                            enum:
+                            - true
+                            - false
                         type: string
                     required:
                     - mode
@@ -338,21 +444,35 @@ spec:
                     type: object
                     x-kubernetes-validations:
                     - fieldPath: .retention
-                      message: retention must be a duration such as 10h when mode
-                        is Periodic, and a number of revisions such as 10000 when
-                        mode is Revision
-                      rule: 'self.mode == ''Periodic'' ? self.retention.matches(''^([0-9]+(h|m|s))+$'')
-                        : self.retention.matches(''^[1-9][0-9]*$'')'
+                      message: 'retention must be a duration above 0 such as 10h (units:
+                        d for days, h, m, s) when mode is Periodic, and a number of
+                        revisions such as 10000 when mode is Revision'
+                      rule: 'self.mode == ''Periodic'' ? self.retention.matches(''^([0-9]{1,5}d)?([0-9]+(h|m|s))*$'')
+                        && self.retention.matches(''[1-9]'') : self.retention.matches(''^[1-9][0-9]*$'')'
                   electionTimeout:
                     description: |-
                       electionTimeout is the Raft election timeout in whole milliseconds: at least 5 times heartbeatInterval and at
                       most 50s. Defaults to 1s.
+                    maxLength: 64
+                    oneOf:
+                    - enum:
+                      - a duration with a unit, such as 500ms, 90s, 12h or 30d
+                    - maximum: 0
+                      minimum: 1
+                      not:
+                        enum:
+                        - true
+                        - false
                     type: string
                     x-kubernetes-validations:
                     - message: 'electionTimeout must be a duration in whole milliseconds
-                        of at most 50s, such as 1s: etcd refuses to start otherwise'
-                      rule: self == '' || (self.matches('^([0-9]+ms|[0-9]+([.][0-9]{1,3})?[sm])+$')
-                        && duration(self) <= duration('50s'))
+                        of at most 50s, such as 1s (units: d for days, h, m, s, ms):
+                        etcd refuses to start otherwise'
+                      rule: 'self == '''' || (self != '''' && self.matches(''^([0-9]{1,5}d)?(([01]?[0-9]{1,6}([.][0-9]*)?|[.][0-9]+)(h|m|s|ms|us|ns)|[0-9]{7,9}(m|s|ms|us|ns))*$'')
+                        && (self.matches(''^([0-9]+ms|[0-9]+([.][0-9]{1,3})?[sm])+$'')
+                        && (duration(self.replace(''d'', ''h'')) + (timestamp(self.contains(''d'')
+                        ? int(self.split(''d'')[0]) * 82800 : 0) - timestamp(0)))
+                        <= duration(''50s'')))'
                   extraArgs:
                     description: |-
                       extraArgs sets additional etcd flags from an allow-list. Use the etcd 3.7 names; the operator translates them for
@@ -393,8 +513,18 @@ spec:
                               'watch-progress-notify-interval']
                         value:
                           description: value is the value of the flag.
+                          example: "1024"
                           maxLength: 128
                           minLength: 1
+                          oneOf:
+                          - enum:
+                            - a string in quotes, such as '1024'
+                          - maximum: 0
+                            minimum: 1
+                            not:
+                              enum:
+                              - true
+                              - false
                           type: string
                       required:
                       - name
@@ -402,7 +532,8 @@ spec:
                       type: object
                       x-kubernetes-validations:
                       - fieldPath: .value
-                        message: this flag takes a duration such as 100ms or 10s
+                        message: 'this flag takes a duration such as 100ms or 10s
+                          (units: h, m, s, ms)'
                         rule: '!(self.name in [''backend-batch-interval'', ''compaction-sleep-interval'',
                           ''grpc-keepalive-interval'', ''grpc-keepalive-min-time'',
                           ''grpc-keepalive-timeout'', ''warning-apply-duration'',
@@ -438,13 +569,28 @@ spec:
                   heartbeatInterval:
                     description: heartbeatInterval is the Raft heartbeat interval
                       in whole milliseconds, from 10ms to 10s. Defaults to 100ms.
+                    maxLength: 64
+                    oneOf:
+                    - enum:
+                      - a duration with a unit, such as 500ms, 90s, 12h or 30d
+                    - maximum: 0
+                      minimum: 1
+                      not:
+                        enum:
+                        - true
+                        - false
                     type: string
                     x-kubernetes-validations:
-                    - message: heartbeatInterval must be a duration in whole milliseconds
-                        between 10ms and 10s, such as 100ms
-                      rule: self == '' || (self.matches('^([0-9]+ms|[0-9]+([.][0-9]{1,3})?[sm])+$')
-                        && duration(self) >= duration('10ms') && duration(self) <=
-                        duration('10s'))
+                    - message: 'heartbeatInterval must be a duration in whole milliseconds
+                        between 10ms and 10s, such as 100ms (units: d for days, h,
+                        m, s, ms)'
+                      rule: 'self == '''' || (self != '''' && self.matches(''^([0-9]{1,5}d)?(([01]?[0-9]{1,6}([.][0-9]*)?|[.][0-9]+)(h|m|s|ms|us|ns)|[0-9]{7,9}(m|s|ms|us|ns))*$'')
+                        && (self.matches(''^([0-9]+ms|[0-9]+([.][0-9]{1,3})?[sm])+$'')
+                        && (duration(self.replace(''d'', ''h'')) + (timestamp(self.contains(''d'')
+                        ? int(self.split(''d'')[0]) * 82800 : 0) - timestamp(0)))
+                        >= duration(''10ms'') && (duration(self.replace(''d'', ''h''))
+                        + (timestamp(self.contains(''d'') ? int(self.split(''d'')[0])
+                        * 82800 : 0) - timestamp(0))) <= duration(''10s'')))'
                   quotaBackendBytes:
                     anyOf:
                     - type: integer
@@ -452,13 +598,17 @@ spec:
                     description: |-
                       quotaBackendBytes is the database size at which etcd raises the NOSPACE alarm and rejects writes, for example
                       "2Gi". Defaults to 40% of the volume, up to 8Gi.
+                    oneOf:
+                    - enum:
+                      - a quantity such as 500m (for 0.5 CPUs) or 1.5Gi
+                    - multipleOf: 1
                     pattern: ^$|^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
-                    - message: quotaBackendBytes must be a quantity of at least 16Mi,
-                        such as 2Gi
-                      rule: self == '' || (isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('16Mi'))
-                        >= 0)
+                    - message: 'quotaBackendBytes must be a quantity of at least 16Mi,
+                        such as 2Gi (units: Ki, Mi, Gi, Ti, or k, M, G, T)'
+                      rule: self == '' || (isQuantity(string(self)) && (quantity(string(self)).compareTo(quantity('16Mi'))
+                        >= 0))
                   snapshotCount:
                     description: |-
                       snapshotCount is the number of write-ahead log (WAL) entries after which etcd takes a Raft snapshot and can
@@ -473,14 +623,18 @@ spec:
                 - message: 'electionTimeout (1s when not set) must be at least 5 times
                     heartbeatInterval (100ms when not set): etcd refuses to start
                     otherwise'
-                  rule: '!(((has(self.electionTimeout) && self.electionTimeout !=
-                    '''') ? self.electionTimeout : ''1s'') + '' '' + ((has(self.heartbeatInterval)
-                    && self.heartbeatInterval != '''') ? self.heartbeatInterval :
-                    ''100ms'')).matches(''^([0-9.]+(ms|s|m))+ ([0-9.]+(ms|s|m))+$'')
+                  rule: '((has(self.electionTimeout) && self.electionTimeout != '''')
+                    && !self.electionTimeout.matches(''^([0-9]{1,5}d)?(([01]?[0-9]{1,6}([.][0-9]*)?|[.][0-9]+)(h|m|s|ms|us|ns)|[0-9]{7,9}(m|s|ms|us|ns))*$''))
+                    || ((has(self.heartbeatInterval) && self.heartbeatInterval !=
+                    '''') && !self.heartbeatInterval.matches(''^([0-9]{1,5}d)?(([01]?[0-9]{1,6}([.][0-9]*)?|[.][0-9]+)(h|m|s|ms|us|ns)|[0-9]{7,9}(m|s|ms|us|ns))*$''))
                     || ((has(self.electionTimeout) && self.electionTimeout != '''')
-                    ? duration(self.electionTimeout) : duration(''1s'')).getMilliseconds()
-                    >= 5 * ((has(self.heartbeatInterval) && self.heartbeatInterval
-                    != '''') ? duration(self.heartbeatInterval) : duration(''100ms'')).getMilliseconds()'
+                    ? (duration(self.electionTimeout.replace(''d'', ''h'')) + (timestamp(self.electionTimeout.contains(''d'')
+                    ? int(self.electionTimeout.split(''d'')[0]) * 82800 : 0) - timestamp(0)))
+                    : duration(''1s'')).getMilliseconds() >= 5 * ((has(self.heartbeatInterval)
+                    && self.heartbeatInterval != '''') ? (duration(self.heartbeatInterval.replace(''d'',
+                    ''h'')) + (timestamp(self.heartbeatInterval.contains(''d'') ?
+                    int(self.heartbeatInterval.split(''d'')[0]) * 82800 : 0) - timestamp(0)))
+                    : duration(''100ms'')).getMilliseconds()'
               hibernated:
                 description: |-
                   hibernated stops all member Pods and keeps the volumes, Services and certificates. A membership change in
@@ -594,11 +748,18 @@ spec:
                         - type: string
                         description: minUnused is the least unused space for which
                           a member is defragmented. Defaults to 100Mi.
+                        oneOf:
+                        - enum:
+                          - a quantity such as 500m (for 0.5 CPUs) or 1.5Gi
+                        - multipleOf: 1
                         pattern: ^$|^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                         x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
-                        - message: minUnused must be a quantity above 0, such as 100Mi
-                          rule: self == '' || (isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity('0')))
+                        - message: 'minUnused must be a quantity above 0, such as
+                            100Mi (units: Ki, Mi, Gi, Ti, or k, M, G, T): m means
+                            a thousandth of a byte'
+                          rule: self == '' || (isQuantity(string(self)) && (quantity(string(self)).compareTo(quantity('1'))
+                            >= 0))
                       mode:
                         description: mode turns routine defragmentation on or off.
                           Defaults to Automatic.
@@ -634,11 +795,26 @@ spec:
                       duration:
                         description: duration is the length of the window, from 1m
                           to 168h. A running defragmentation may finish after it closes.
+                        maxLength: 64
+                        oneOf:
+                        - enum:
+                          - a duration with a unit, such as 500ms, 90s, 12h or 30d
+                        - maximum: 0
+                          minimum: 1
+                          not:
+                            enum:
+                            - true
+                            - false
                         type: string
                         x-kubernetes-validations:
-                        - message: duration must be between 1m and 168h, such as 2h
-                          rule: self.matches('^([0-9]+(h|m|s))+$') && duration(self)
-                            >= duration('1m') && duration(self) <= duration('168h')
+                        - message: 'duration must be between 1m and 168h, such as
+                            2h (units: d for days, h, m, s, ms)'
+                          rule: 'self != '''' && self.matches(''^([0-9]{1,5}d)?(([01]?[0-9]{1,6}([.][0-9]*)?|[.][0-9]+)(h|m|s|ms|us|ns)|[0-9]{7,9}(m|s|ms|us|ns))*$'')
+                            && ((duration(self.replace(''d'', ''h'')) + (timestamp(self.contains(''d'')
+                            ? int(self.split(''d'')[0]) * 82800 : 0) - timestamp(0)))
+                            >= duration(''1m'') && (duration(self.replace(''d'', ''h''))
+                            + (timestamp(self.contains(''d'') ? int(self.split(''d'')[0])
+                            * 82800 : 0) - timestamp(0))) <= duration(''168h''))'
                       schedule:
                         description: schedule is a five-field cron expression for
                           the start of the window, such as "0 3 * * 6" for Saturdays
@@ -1971,24 +2147,44 @@ spec:
                               anyOf:
                               - type: integer
                               - type: string
+                              oneOf:
+                              - enum:
+                                - a quantity such as 500m (for 0.5 CPUs) or 1.5Gi
+                              - multipleOf: 1
                               pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity such as 2Gi of memory
+                                  or 500m of CPU (units: Ki, Mi, Gi, Ti, or k, M,
+                                  G, T)'
+                                rule: isQuantity(string(self))
                             description: |-
                               Limits describes the maximum amount of compute resources allowed.
                               More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                            maxProperties: 12
                             type: object
                           requests:
                             additionalProperties:
                               anyOf:
                               - type: integer
                               - type: string
+                              oneOf:
+                              - enum:
+                                - a quantity such as 500m (for 0.5 CPUs) or 1.5Gi
+                              - multipleOf: 1
                               pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                               x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: 'must be a quantity such as 2Gi of memory
+                                  or 500m of CPU (units: Ki, Mi, Gi, Ti, or k, M,
+                                  G, T)'
+                                rule: isQuantity(string(self))
                             description: |-
                               Requests describes the minimum amount of compute resources required.
                               If Requests is omitted for a container, it defaults to Limits if that is explicitly specified,
                               otherwise to an implementation-defined value. Requests cannot exceed Limits.
                               More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                            maxProperties: 12
                             type: object
                         type: object
                       runtimeClassName:
@@ -2506,11 +2702,24 @@ spec:
                     description: |-
                       after is how long a member's node can be NotReady, or the member can crash on its own data, before it is
                       considered lost. Defaults to 5m. A member whose volume was deleted or wiped is lost immediately.
+                    maxLength: 64
+                    oneOf:
+                    - enum:
+                      - a duration with a unit, such as 500ms, 90s, 12h or 30d
+                    - maximum: 0
+                      minimum: 1
+                      not:
+                        enum:
+                        - true
+                        - false
                     type: string
                     x-kubernetes-validations:
-                    - message: after must be a duration such as 5m, 1h30m or 0s
-                      rule: self == '' || (self.matches('^([0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,7}s)?$')
-                        && self != '' && duration(self) >= duration('0s'))
+                    - message: 'after must be a duration such as 5m, 1h30m or 0s (units:
+                        d for days, h, m, s, ms)'
+                      rule: 'self == '''' || (self != '''' && self.matches(''^([0-9]{1,5}d)?(([01]?[0-9]{1,6}([.][0-9]*)?|[.][0-9]+)(h|m|s|ms|us|ns)|[0-9]{7,9}(m|s|ms|us|ns))*$'')
+                        && ((duration(self.replace(''d'', ''h'')) + (timestamp(self.contains(''d'')
+                        ? int(self.split(''d'')[0]) * 82800 : 0) - timestamp(0)))
+                        >= duration(''0s'')))'
                   mode:
                     description: |-
                       mode selects whether lost members are replaced automatically. Defaults to Automatic. With Manual, the status
@@ -2581,6 +2790,12 @@ spec:
                                     maxLength: 63
                                     minLength: 3
                                     type: string
+                                    x-kubernetes-validations:
+                                    - message: 'container must be only the name, not
+                                        a URL or path: for backups/etcd, set container:
+                                        backups and prefix: etcd'
+                                      rule: '!self.contains(''/'') && !self.contains(''
+                                        '')'
                                   credentialsSecret:
                                     description: |-
                                       credentialsSecret references a Secret with AZURE_STORAGE_KEY (an account key) or AZURE_STORAGE_SAS_TOKEN (a
@@ -2626,6 +2841,12 @@ spec:
                                     maxLength: 222
                                     minLength: 3
                                     type: string
+                                    x-kubernetes-validations:
+                                    - message: 'bucket must be only the name, not
+                                        a URL or path: for gs://backups/etcd, set
+                                        bucket: backups and prefix: etcd'
+                                      rule: '!self.contains(''/'') && !self.contains(''
+                                        '')'
                                   credentialsSecret:
                                     description: |-
                                       credentialsSecret references a Secret with a JSON service account key under GOOGLE_APPLICATION_CREDENTIALS. If
@@ -2672,6 +2893,12 @@ spec:
                                     maxLength: 63
                                     minLength: 3
                                     type: string
+                                    x-kubernetes-validations:
+                                    - message: 'bucket must be only the name, not
+                                        a URL or path: for s3://backups/etcd, set
+                                        bucket: backups and prefix: etcd'
+                                      rule: '!self.contains(''/'') && !self.contains(''
+                                        '')'
                                   caSecret:
                                     description: caSecret references a Secret whose
                                       ca.crt is used to verify the endpoint's certificate.
@@ -2837,6 +3064,12 @@ spec:
                                     maxLength: 63
                                     minLength: 3
                                     type: string
+                                    x-kubernetes-validations:
+                                    - message: 'container must be only the name, not
+                                        a URL or path: for backups/etcd, set container:
+                                        backups and prefix: etcd'
+                                      rule: '!self.contains(''/'') && !self.contains(''
+                                        '')'
                                   credentialsSecret:
                                     description: |-
                                       credentialsSecret references a Secret with AZURE_STORAGE_KEY (an account key) or AZURE_STORAGE_SAS_TOKEN (a
@@ -2882,6 +3115,12 @@ spec:
                                     maxLength: 222
                                     minLength: 3
                                     type: string
+                                    x-kubernetes-validations:
+                                    - message: 'bucket must be only the name, not
+                                        a URL or path: for gs://backups/etcd, set
+                                        bucket: backups and prefix: etcd'
+                                      rule: '!self.contains(''/'') && !self.contains(''
+                                        '')'
                                   credentialsSecret:
                                     description: |-
                                       credentialsSecret references a Secret with a JSON service account key under GOOGLE_APPLICATION_CREDENTIALS. If
@@ -2928,6 +3167,12 @@ spec:
                                     maxLength: 63
                                     minLength: 3
                                     type: string
+                                    x-kubernetes-validations:
+                                    - message: 'bucket must be only the name, not
+                                        a URL or path: for s3://backups/etcd, set
+                                        bucket: backups and prefix: etcd'
+                                      rule: '!self.contains(''/'') && !self.contains(''
+                                        '')'
                                   caSecret:
                                     description: caSecret references a Secret whose
                                       ca.crt is used to verify the endpoint's certificate.
@@ -3141,14 +3386,18 @@ spec:
                           sizeLimit limits the size of the data. If unset, the node's limit applies. Below 2Gi, heavy writes can reach the
                           limit, and the member is lost with its data. With medium Memory, keep it below the Pod's memory limit to avoid
                           OOM kills.
+                        oneOf:
+                        - enum:
+                          - a quantity such as 500m (for 0.5 CPUs) or 1.5Gi
+                        - multipleOf: 1
                         pattern: ^$|^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                         x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
                         - message: 'sizeLimit must be a quantity of at least 100Mi,
-                            such as 1Gi: etcd preallocates 64 MiB write-ahead log
-                            files'
-                          rule: self == '' || (isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('100Mi'))
-                            >= 0)
+                            such as 1Gi (units: Ki, Mi, Gi, Ti, or k, M, G, T): etcd
+                            preallocates 64 MiB write-ahead log files'
+                          rule: self == '' || (isQuantity(string(self)) && (quantity(string(self)).compareTo(quantity('100Mi'))
+                            >= 0))
                     type: object
                     x-kubernetes-validations:
                     - fieldPath: .medium
@@ -3166,13 +3415,17 @@ spec:
                       the data reaches 80% of the quota (unless etcd.quotaBackendBytes is set), when the database takes 60% of the
                       volume (earlier below 2Gi, to leave room for the WAL), or when a member crashes on a full volume. If unset,
                       volumes stay at storage.size or at the size to which you expanded one of them.
+                    oneOf:
+                    - enum:
+                      - a quantity such as 500m (for 0.5 CPUs) or 1.5Gi
+                    - multipleOf: 1
                     pattern: ^$|^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
-                    - message: storage.maxSize must be a quantity of at least 100Mi,
-                        such as 64Gi
-                      rule: self == '' || (isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('100Mi'))
-                        >= 0)
+                    - message: 'storage.maxSize must be a quantity of at least 100Mi,
+                        such as 64Gi (units: Ki, Mi, Gi, Ti, or k, M, G, T)'
+                      rule: self == '' || (isQuantity(string(self)) && (quantity(string(self)).compareTo(quantity('100Mi'))
+                        >= 0))
                   reclaimPolicy:
                     description: reclaimPolicy determines whether the PVCs are kept
                       when the EtcdCluster is deleted. Defaults to Retain.
@@ -3190,13 +3443,18 @@ spec:
                       the volume and stop the cluster. Increasing it expands all volumes online if the StorageClass allows that.
                       Decreasing it cancels a pending expansion and, unless maxSize is set, moves members to smaller volumes one at a
                       time if the data fits. If you expand one member's PVC, the operator expands the others to match.
+                    oneOf:
+                    - enum:
+                      - a quantity such as 500m (for 0.5 CPUs) or 1.5Gi
+                    - multipleOf: 1
                     pattern: ^$|^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
                     - message: 'storage.size must be a quantity of at least 100Mi,
-                        such as 8Gi: etcd preallocates 64 MiB write-ahead log files'
-                      rule: self == '' || (isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('100Mi'))
-                        >= 0)
+                        such as 8Gi (units: Ki, Mi, Gi, Ti, or k, M, G, T): etcd preallocates
+                        64 MiB write-ahead log files'
+                      rule: self == '' || (isQuantity(string(self)) && (quantity(string(self)).compareTo(quantity('100Mi'))
+                        >= 0))
                   storageClassName:
                     description: storageClassName is the StorageClass of the volumes.
                       If unset, a default StorageClass must exist.
@@ -3230,18 +3488,41 @@ spec:
                     description: |-
                       caLifetime is the lifetime of the CAs in mode Managed, from 5m to 876000h. Defaults to 87600h (ten years). They
                       are rotated after two thirds of it, as described for caRotation.
+                    maxLength: 64
+                    oneOf:
+                    - enum:
+                      - a duration with a unit, such as 500ms, 90s, 12h or 30d
+                    - maximum: 0
+                      minimum: 1
+                      not:
+                        enum:
+                        - true
+                        - false
                     type: string
                     x-kubernetes-validations:
-                    - message: caLifetime must be a duration such as 87600h or 1h30m,
-                        from 5m to 876000h
-                      rule: self == '' || (self.matches('^([0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,7}s)?$')
-                        && self != '' && duration(self) >= duration('5m') && duration(self)
-                        <= duration('876000h'))
+                    - message: 'caLifetime must be a duration such as 87600h or 1h30m,
+                        from 5m to 876000h (units: d for days, h, m, s, ms)'
+                      rule: 'self == '''' || (self != '''' && self.matches(''^([0-9]{1,5}d)?(([01]?[0-9]{1,6}([.][0-9]*)?|[.][0-9]+)(h|m|s|ms|us|ns)|[0-9]{7,9}(m|s|ms|us|ns))*$'')
+                        && ((duration(self.replace(''d'', ''h'')) + (timestamp(self.contains(''d'')
+                        ? int(self.split(''d'')[0]) * 82800 : 0) - timestamp(0)))
+                        >= duration(''5m'') && (duration(self.replace(''d'', ''h''))
+                        + (timestamp(self.contains(''d'') ? int(self.split(''d'')[0])
+                        * 82800 : 0) - timestamp(0))) <= duration(''876000h'')))'
                   caRotation:
                     description: |-
                       caRotation rotates both CAs in mode Managed whenever its value changes. Use a date, for example. Members and
                       clients first trust both the old and new CAs, then get new certificates, and finally stop trusting the old CAs.
+                    example: "2026-01-31"
                     maxLength: 63
+                    oneOf:
+                    - enum:
+                      - a string in quotes, such as '2026-01-31'
+                    - maximum: 0
+                      minimum: 1
+                      not:
+                        enum:
+                        - true
+                        - false
                     type: string
                   certManager:
                     description: |-
@@ -3324,14 +3605,28 @@ spec:
                       certificateLifetime is the lifetime of member and client certificates, from 2m to 876000h. Defaults to 8760h (one
                       year). They are renewed without a restart after about two thirds of it, or earlier if it is only a few hours.
                       Ignored in mode Secrets.
+                    maxLength: 64
+                    oneOf:
+                    - enum:
+                      - a duration with a unit, such as 500ms, 90s, 12h or 30d
+                    - maximum: 0
+                      minimum: 1
+                      not:
+                        enum:
+                        - true
+                        - false
                     type: string
                     x-kubernetes-validations:
                     - message: 'certificateLifetime must be a duration such as 8760h
-                        or 1h30m, from 2m to 876000h: Kubernetes can take 2m to deliver
-                        a renewed certificate to the members'
-                      rule: self == '' || (self.matches('^([0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,7}s)?$')
-                        && self != '' && duration(self) >= duration('2m') && duration(self)
-                        <= duration('876000h'))
+                        or 1h30m, from 2m to 876000h (units: d for days, h, m, s,
+                        ms): Kubernetes can take 2m to deliver a renewed certificate
+                        to the members'
+                      rule: 'self == '''' || (self != '''' && self.matches(''^([0-9]{1,5}d)?(([01]?[0-9]{1,6}([.][0-9]*)?|[.][0-9]+)(h|m|s|ms|us|ns)|[0-9]{7,9}(m|s|ms|us|ns))*$'')
+                        && ((duration(self.replace(''d'', ''h'')) + (timestamp(self.contains(''d'')
+                        ? int(self.split(''d'')[0]) * 82800 : 0) - timestamp(0)))
+                        >= duration(''2m'') && (duration(self.replace(''d'', ''h''))
+                        + (timestamp(self.contains(''d'') ? int(self.split(''d'')[0])
+                        * 82800 : 0) - timestamp(0))) <= duration(''876000h'')))'
                   cipherSuites:
                     description: |-
                       cipherSuites restricts the TLS 1.2 cipher suites on the client and peer ports. Defaults to those of etcd's Go
@@ -3358,12 +3653,24 @@ spec:
                       clientGrace is how long a CA rotation waits for clients to reload the client Secret. A rotation waits twice.
                       Defaults to 24h. To skip a wait, set the annotation quorate.dev/clients-loaded on the EtcdCluster to the value of
                       status.tls.clientsMustLoad.
+                    maxLength: 64
+                    oneOf:
+                    - enum:
+                      - a duration with a unit, such as 500ms, 90s, 12h or 30d
+                    - maximum: 0
+                      minimum: 1
+                      not:
+                        enum:
+                        - true
+                        - false
                     type: string
                     x-kubernetes-validations:
-                    - message: clientGrace must be a duration such as 24h, 1h30m or
-                        0s
-                      rule: self == '' || (self.matches('^([0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,7}s)?$')
-                        && self != '' && duration(self) >= duration('0s'))
+                    - message: 'clientGrace must be a duration such as 24h, 1h30m
+                        or 0s (units: d for days, h, m, s, ms)'
+                      rule: 'self == '''' || (self != '''' && self.matches(''^([0-9]{1,5}d)?(([01]?[0-9]{1,6}([.][0-9]*)?|[.][0-9]+)(h|m|s|ms|us|ns)|[0-9]{7,9}(m|s|ms|us|ns))*$'')
+                        && ((duration(self.replace(''d'', ''h'')) + (timestamp(self.contains(''d'')
+                        ? int(self.split(''d'')[0]) * 82800 : 0) - timestamp(0)))
+                        >= duration(''0s'')))'
                   extraSANs:
                     description: extraSANs adds DNS names and IP addresses to the
                       server certificates, for example the address of a proxy.
@@ -3471,10 +3778,14 @@ spec:
                 - fieldPath: .certificateLifetime
                   message: 'certificateLifetime must be at least 1h in mode CertManager:
                     cert-manager rejects shorter lifetimes'
-                  rule: '!(has(self.mode) && self.mode != '''') || self.mode != ''CertManager''
+                  rule: '((has(self.certificateLifetime) && self.certificateLifetime
+                    != '''') && !self.certificateLifetime.matches(''^([0-9]{1,5}d)?(([01]?[0-9]{1,6}([.][0-9]*)?|[.][0-9]+)(h|m|s|ms|us|ns)|[0-9]{7,9}(m|s|ms|us|ns))*$''))
+                    || !(has(self.mode) && self.mode != '''') || self.mode != ''CertManager''
                     || !(has(self.certificateLifetime) && self.certificateLifetime
-                    != '''') || !self.certificateLifetime.matches(''^([0-9]+(ms|[hms]))+$'')
-                    || duration(self.certificateLifetime) >= duration(''1h'')'
+                    != '''') || (duration(self.certificateLifetime.replace(''d'',
+                    ''h'')) + (timestamp(self.certificateLifetime.contains(''d'')
+                    ? int(self.certificateLifetime.split(''d'')[0]) * 82800 : 0) -
+                    timestamp(0))) >= duration(''1h'')'
                 - fieldPath: .cipherSuites
                   message: 'cipherSuites applies only to TLS 1.2, and etcd does not
                     start with both settings: remove cipherSuites, or set minVersion
@@ -3511,7 +3822,17 @@ spec:
                 description: |-
                   version is the etcd version, as MAJOR.MINOR.PATCH without a leading "v". If unset, the cluster stays on the
                   version that was the operator's default when the cluster was created.
+                example: MAJOR.MINOR.PATCH
                 maxLength: 64
+                oneOf:
+                - enum:
+                  - a string in quotes, such as 'MAJOR.MINOR.PATCH'
+                - maximum: 0
+                  minimum: 1
+                  not:
+                    enum:
+                    - true
+                    - false
                 type: string
                 x-kubernetes-validations:
                 - message: version must be a full etcd release number without a leading
@@ -3584,9 +3905,17 @@ spec:
               rule: '!has(self.access) || !(has(self.access.authentication) && self.access.authentication
                 != '''') || self.access.authentication != ''Enabled'' || !has(self.tls)
                 || !(has(self.tls.mode) && self.tls.mode != '''') || self.tls.mode
-                == ''Managed'' || (self.tls.mode == ''CertManager'' && !(has(self.tls.certManager)
-                && (has(self.tls.certManager.clientIssuer.kind) && self.tls.certManager.clientIssuer.kind
-                != '''') && self.tls.certManager.clientIssuer.kind.endsWith(''ClusterIssuer'')))'
+                in [''Managed'', ''Disabled''] || (self.tls.mode == ''CertManager''
+                && !(has(self.tls.certManager) && (has(self.tls.certManager.clientIssuer.kind)
+                && self.tls.certManager.clientIssuer.kind != '''') && self.tls.certManager.clientIssuer.kind.endsWith(''ClusterIssuer'')))'
+            - fieldPath: .access.authentication
+              message: 'authentication needs TLS, because the operator and clients
+                are identified by their certificates: change tls.mode from Disabled
+                to Managed'
+              rule: '!has(self.access) || !(has(self.access.authentication) && self.access.authentication
+                != '''') || self.access.authentication != ''Enabled'' || !has(self.tls)
+                || !(has(self.tls.mode) && self.tls.mode != '''') || self.tls.mode
+                != ''Disabled'''
           status:
             default:
               observedGeneration: -1
@@ -4201,8 +4530,6 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
             type: object
-        required:
-        - spec
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must be a DNS-1035 label (lower-case letters, digits

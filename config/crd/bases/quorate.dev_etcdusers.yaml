@@ -101,17 +101,30 @@ spec:
                       tls.certificateLifetime. It is renewed after about two thirds of that time, or earlier if it is only a few hours:
                       see status.certificateRenewal. If the application does not reload certificates, choose a lifetime longer than its
                       process runs.
+                    maxLength: 64
+                    oneOf:
+                    - enum:
+                      - a duration with a unit, such as 500ms, 90s, 12h or 30d
+                    - maximum: 0
+                      minimum: 1
+                      not:
+                        enum:
+                        - true
+                        - false
                     type: string
                     x-kubernetes-validations:
-                    - message: lifetime must be a duration such as 720h or 1h30m,
-                        from 10m to 876000h
-                      rule: self == '' || (self.matches('^([0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,7}s)?$')
-                        && self != '' && duration(self) >= duration('10m') && duration(self)
-                        <= duration('876000h'))
+                    - message: 'lifetime must be a duration such as 720h or 1h30m,
+                        from 10m to 876000h (units: d for days, h, m, s, ms)'
+                      rule: 'self == '''' || (self != '''' && self.matches(''^([0-9]{1,5}d)?(([01]?[0-9]{1,6}([.][0-9]*)?|[.][0-9]+)(h|m|s|ms|us|ns)|[0-9]{7,9}(m|s|ms|us|ns))*$'')
+                        && ((duration(self.replace(''d'', ''h'')) + (timestamp(self.contains(''d'')
+                        ? int(self.split(''d'')[0]) * 82800 : 0) - timestamp(0)))
+                        >= duration(''10m'') && (duration(self.replace(''d'', ''h''))
+                        + (timestamp(self.contains(''d'') ? int(self.split(''d'')[0])
+                        * 82800 : 0) - timestamp(0))) <= duration(''876000h'')))'
                   withCommonName:
                     description: |-
-                      withCommonName puts the user name in the certificate's common name. Defaults to true. With authentication
-                      enabled, JSON gateway clients need false and a password.
+                      withCommonName puts the user name in the certificate's common name. Defaults to true. etcd's gRPC proxy
+                      needs false and a password, and so do JSON gateway clients if authentication is enabled.
                     type: boolean
                 type: object
               clusterName:
@@ -140,7 +153,17 @@ spec:
                   rotation:
                     description: rotation rotates the password whenever its value
                       changes. The old password stops working immediately.
+                    example: "2026-01-31"
                     maxLength: 64
+                    oneOf:
+                    - enum:
+                      - a string in quotes, such as '2026-01-31'
+                    - maximum: 0
+                      minimum: 1
+                      not:
+                        enum:
+                        - true
+                        - false
                     type: string
                 type: object
               permissions:

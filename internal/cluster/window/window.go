@@ -3,8 +3,12 @@
 package window
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
 	"time"
 	_ "time/tzdata" // the operator's image has no time zone database
 
@@ -45,7 +49,7 @@ func Schedule(text string, timeZone *string, now time.Time) (cron.Schedule, erro
 	if _, err := time.LoadLocation(zone); err != nil {
 		return nil, fmt.Errorf("timeZone %q is not in the IANA time zone database: use a name such as Europe/Berlin", zone)
 	}
-	schedule, err := cron.ParseStandard("CRON_TZ=" + zone + " " + text)
+	schedule, err := cron.ParseStandard("CRON_TZ=" + zone + " " + sundayAsZero(text))
 	if err == nil && schedule.Next(now).IsZero() {
 		err = errNever
 	}
@@ -53,6 +57,30 @@ func Schedule(text string, timeZone *string, now time.Time) (cron.Schedule, erro
 		return nil, fmt.Errorf("schedule %q: %w", text, err)
 	}
 	return schedule, nil
+}
+
+// untilSeven matches a day of the week that is 7, or a range up to 7 with an optional step.
+var untilSeven = regexp.MustCompile(`^(?:([0-7])-)?7(?:/([1-7]))?$`)
+
+// sundayAsZero rewrites the day of the week 7, which crontab accepts for Sunday and the parser does not.
+func sundayAsZero(schedule string) string {
+	fields := strings.Fields(schedule)
+	if len(fields) != 5 {
+		return schedule
+	}
+	var days []string
+	for item := range strings.SplitSeq(fields[4], ",") {
+		match := untilSeven.FindStringSubmatch(item)
+		if match == nil {
+			days = append(days, item)
+			continue
+		}
+		first, step := cmp.Or(match[1], "7")[0]-'0', cmp.Or(match[2], "1")[0]-'0'
+		for day := first; day <= 7; day += step {
+			days = append(days, strconv.Itoa(int(day%7)))
+		}
+	}
+	return strings.Join(fields[:4], " ") + " " + strings.Join(days, ",")
 }
 
 // Opens returns when the window opens. If it is open, the result is now or earlier.

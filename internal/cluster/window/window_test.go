@@ -32,6 +32,9 @@ func TestOpens(t *testing.T) {
 		"it has been open for an hour":               {window("0 11 * * *", "", 2*time.Hour), saturday.Add(-time.Hour)},
 		"it has just closed, and opens a week later": {window("0 11 * * 6", "", time.Hour), saturday.Add(7*24*time.Hour - time.Hour)},
 		"it opens at night":                          {window("30 2 * * *", "", time.Hour), saturday.Add(14*time.Hour + 30*time.Minute)},
+		"7 is Sunday":                                {window("0 12 * * 7", "", time.Hour), saturday.Add(24 * time.Hour)},
+		"a range up to 7 includes Saturday":          {window("0 12 * * 5-7", "", time.Hour), saturday},
+		"a range up to 7 keeps its step":             {window("0 12 * * 2,1-7/2", "", time.Hour), saturday.Add(24 * time.Hour)},
 		"the time zone counts":                       {window("0 13 * * *", berlin, time.Hour), saturday},
 		"daylight saving time counts": {
 			window("0 3 1 7 *", berlin, time.Hour), time.Date(2027, 7, 1, 1, 0, 0, 0, time.UTC),

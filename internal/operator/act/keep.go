@@ -1,6 +1,7 @@
 package act
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -99,28 +100,40 @@ func applyEach(ctx context.Context, w *writer, desired []*corev1.Service) error 
 	return refused
 }
 
-// keptService compares what the operator sets, and all ports. Allocated node ports stay.
+// keptService compares what the operator sets, and all ports. Whatever it leaves unset stays, such as an allocated node
+// port, or source ranges that were set by hand.
 func keptService(d *corev1.Service) kept {
 	seen := &corev1.Service{}
 	return kept{
 		desired: d, seen: seen,
 		same: func() bool {
+			ranges := d.Spec.LoadBalancerSourceRanges
 			return equality.Semantic.DeepDerivative(d.Spec, seen.Spec) && len(d.Spec.Ports) == len(seen.Spec.Ports) &&
-				equality.Semantic.DeepEqual(d.Spec.Selector, seen.Spec.Selector)
+				equality.Semantic.DeepEqual(d.Spec.Selector, seen.Spec.Selector) &&
+				(len(ranges) == 0 || slices.Equal(ranges, seen.Spec.LoadBalancerSourceRanges))
 		},
-		repair: func() {
-			nodePorts := map[string]int32{}
-			for _, p := range seen.Spec.Ports {
-				nodePorts[p.Name] = p.NodePort
-			}
-			seen.Spec.Ports = slices.Clone(d.Spec.Ports)
-			for i := range seen.Spec.Ports {
-				seen.Spec.Ports[i].NodePort = nodePorts[seen.Spec.Ports[i].Name]
-			}
-			seen.Spec.Selector, seen.Spec.Type = d.Spec.Selector, d.Spec.Type
-			seen.Spec.PublishNotReadyAddresses = d.Spec.PublishNotReadyAddresses
-		},
+		repair: func() { seen.Spec = repairedService(d.Spec, seen.Spec) },
 	}
+}
+
+// repairedService returns the spec that was seen, with everything that the desired one sets.
+func repairedService(desired, seen corev1.ServiceSpec) corev1.ServiceSpec {
+	nodePorts := map[string]int32{}
+	for _, p := range seen.Ports {
+		nodePorts[p.Name] = p.NodePort
+	}
+	seen.Ports = slices.Clone(desired.Ports)
+	for i, p := range seen.Ports {
+		seen.Ports[i].NodePort = cmp.Or(p.NodePort, nodePorts[p.Name])
+	}
+	seen.Selector, seen.Type = desired.Selector, desired.Type
+	seen.PublishNotReadyAddresses = desired.PublishNotReadyAddresses
+	seen.ExternalTrafficPolicy = cmp.Or(desired.ExternalTrafficPolicy, seen.ExternalTrafficPolicy)
+	seen.IPFamilyPolicy = cmp.Or(desired.IPFamilyPolicy, seen.IPFamilyPolicy)
+	if len(desired.LoadBalancerSourceRanges) > 0 {
+		seen.LoadBalancerSourceRanges = desired.LoadBalancerSourceRanges
+	}
+	return seen
 }
 
 func applyNetworkPolicy(ctx context.Context, w *writer, s steps.ApplyNetworkPolicy) error {

@@ -219,6 +219,18 @@ var schemaYAML = typed.YAMLObject(`types:
         map:
           elementType:
             scalar: string
+    - name: externalTrafficPolicy
+      type:
+        namedType: io.k8s.api.core.v1.ServiceExternalTrafficPolicy
+    - name: ipFamilies
+      type:
+        list:
+          elementType:
+            namedType: io.k8s.api.core.v1.IPFamily
+          elementRelationship: atomic
+    - name: ipFamilyPolicy
+      type:
+        namedType: io.k8s.api.core.v1.IPFamilyPolicy
     - name: labels
       type:
         map:
@@ -227,6 +239,15 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: loadBalancerClass
       type:
         scalar: string
+    - name: loadBalancerSourceRanges
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: nodePort
+      type:
+        scalar: numeric
     - name: type
       type:
         namedType: io.k8s.api.core.v1.ServiceType
@@ -414,6 +435,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: spec
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.EtcdClusterSpec
+      default:
+        storage: {}
     - name: status
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.EtcdClusterStatus
@@ -1450,6 +1473,10 @@ var schemaYAML = typed.YAMLObject(`types:
         namedType: io.k8s.api.core.v1.AppArmorProfileType
 - name: io.k8s.api.core.v1.AppArmorProfileType
   scalar: string
+- name: io.k8s.api.core.v1.IPFamily
+  scalar: string
+- name: io.k8s.api.core.v1.IPFamilyPolicy
+  scalar: string
 - name: io.k8s.api.core.v1.NodeAffinity
   map:
     fields:
@@ -1685,6 +1712,8 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: io.k8s.api.core.v1.SeccompProfileType
 - name: io.k8s.api.core.v1.SeccompProfileType
+  scalar: string
+- name: io.k8s.api.core.v1.ServiceExternalTrafficPolicy
   scalar: string
 - name: io.k8s.api.core.v1.ServiceType
   scalar: string

@@ -11,9 +11,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
-// None of the Services sets ipFamilyPolicy: Kubernetes then gives each the cluster's first IP family, and the members
-// listen on that family's wildcard. PreferDualStack would publish addresses of a second family at which an IPv4
-// listener does not answer.
+// Only the client Service can have a second IP family. Kubernetes gives the others the cluster's first one, and the
+// members listen on that family's wildcard, at which Go accepts connections of both families.
 
 // PeerService returns the headless Service of all members. It publishes unready addresses, because members must find
 // each other to become ready. It also exposes the metrics port, so that Prometheus finds unhealthy members, but not the
@@ -51,7 +50,14 @@ func ClientService(c *v1alpha1.EtcdCluster) *corev1.Service {
 		LoadBalancerClass: spec.LoadBalancerClass,
 		Selector:          metadata.VoterSelector(c.Name),
 		Ports:             []corev1.ServicePort{servicePort(metadata.ClientPortName, metadata.ClientPort)},
+
+		// The operator does not own these while they are unset, so values that were set on the Service by hand stay.
+		LoadBalancerSourceRanges: spec.LoadBalancerSourceRanges,
+		ExternalTrafficPolicy:    ptr.Deref(spec.ExternalTrafficPolicy, ""),
+		IPFamilyPolicy:           spec.IPFamilyPolicy,
+		IPFamilies:               spec.IPFamilies,
 	}
+	svc.Spec.Ports[0].NodePort = ptr.Deref(spec.NodePort, 0)
 	return svc
 }
 

@@ -13,7 +13,7 @@ import (
 type AutoCompactionApplyConfiguration struct {
 	// mode selects whether history is retained by age (Periodic) or by number of revisions (Revision).
 	Mode *apiv1alpha1.AutoCompactionMode `json:"mode,omitempty"`
-	// retention is how much history to keep: a duration ("10h") for Periodic, a count ("10000") for Revision.
+	// retention is how much history to keep: a duration ("10h", "7d") for Periodic, a count ("10000") for Revision.
 	Retention *string `json:"retention,omitempty"`
 }
 

@@ -19,6 +19,21 @@ type ClientServiceSpecApplyConfiguration struct {
 	Annotations map[string]string `json:"annotations,omitempty"`
 	// loadBalancerClass selects the load balancer implementation. It requires type LoadBalancer.
 	LoadBalancerClass *string `json:"loadBalancerClass,omitempty"`
+	// loadBalancerSourceRanges lists the CIDRs, such as 192.0.2.0/24, that may connect through the load balancer. It
+	// requires type LoadBalancer. By default everyone may.
+	LoadBalancerSourceRanges []string `json:"loadBalancerSourceRanges,omitempty"`
+	// nodePort is the port on every node, usually from 30000 to 32767. It requires type NodePort or LoadBalancer. By
+	// default Kubernetes picks one, and picks another if the cluster is recreated.
+	NodePort *int32 `json:"nodePort,omitempty"`
+	// externalTrafficPolicy selects whether connections from outside are forwarded between nodes (Cluster, the default).
+	// With Local, members see the client's address, and only nodes that run a member accept connections. It requires type
+	// NodePort or LoadBalancer.
+	ExternalTrafficPolicy *v1.ServiceExternalTrafficPolicy `json:"externalTrafficPolicy,omitempty"`
+	// ipFamilyPolicy selects whether the Service has an address of one IP family or of both. Defaults to SingleStack.
+	IPFamilyPolicy *v1.IPFamilyPolicy `json:"ipFamilyPolicy,omitempty"`
+	// ipFamilies lists the IP families of the Service, IPv4 or IPv6, the primary one first. Kubernetes cannot change the
+	// primary family of a Service: after you change it, delete the Service, and the operator recreates it.
+	IPFamilies []v1.IPFamily `json:"ipFamilies,omitempty"`
 	// aliases are additional Service names for the cluster in its namespace, such as the name that clients used for a
 	// previous etcd. They are added to the server certificates. The operator creates a ClusterIP Service for each name
 	// that is free, and never changes a Service that it did not create.
@@ -72,6 +87,50 @@ func (b *ClientServiceSpecApplyConfiguration) WithAnnotations(entries map[string
 // If called multiple times, the LoadBalancerClass field is set to the value of the last call.
 func (b *ClientServiceSpecApplyConfiguration) WithLoadBalancerClass(value string) *ClientServiceSpecApplyConfiguration {
 	b.LoadBalancerClass = &value
+	return b
+}
+
+// WithLoadBalancerSourceRanges adds the given value to the LoadBalancerSourceRanges field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the LoadBalancerSourceRanges field.
+func (b *ClientServiceSpecApplyConfiguration) WithLoadBalancerSourceRanges(values ...string) *ClientServiceSpecApplyConfiguration {
+	for i := range values {
+		b.LoadBalancerSourceRanges = append(b.LoadBalancerSourceRanges, values[i])
+	}
+	return b
+}
+
+// WithNodePort sets the NodePort field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the NodePort field is set to the value of the last call.
+func (b *ClientServiceSpecApplyConfiguration) WithNodePort(value int32) *ClientServiceSpecApplyConfiguration {
+	b.NodePort = &value
+	return b
+}
+
+// WithExternalTrafficPolicy sets the ExternalTrafficPolicy field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ExternalTrafficPolicy field is set to the value of the last call.
+func (b *ClientServiceSpecApplyConfiguration) WithExternalTrafficPolicy(value v1.ServiceExternalTrafficPolicy) *ClientServiceSpecApplyConfiguration {
+	b.ExternalTrafficPolicy = &value
+	return b
+}
+
+// WithIPFamilyPolicy sets the IPFamilyPolicy field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the IPFamilyPolicy field is set to the value of the last call.
+func (b *ClientServiceSpecApplyConfiguration) WithIPFamilyPolicy(value v1.IPFamilyPolicy) *ClientServiceSpecApplyConfiguration {
+	b.IPFamilyPolicy = &value
+	return b
+}
+
+// WithIPFamilies adds the given value to the IPFamilies field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the IPFamilies field.
+func (b *ClientServiceSpecApplyConfiguration) WithIPFamilies(values ...v1.IPFamily) *ClientServiceSpecApplyConfiguration {
+	for i := range values {
+		b.IPFamilies = append(b.IPFamilies, values[i])
+	}
 	return b
 }
 

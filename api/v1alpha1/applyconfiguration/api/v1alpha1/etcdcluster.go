@@ -21,7 +21,7 @@ type EtcdClusterApplyConfiguration struct {
 	v1.TypeMetaApplyConfiguration `json:""`
 	// metadata is the standard object metadata.
 	*v1.ObjectMetaApplyConfiguration `json:"metadata,omitempty"`
-	// spec is the desired state of the cluster. An empty spec creates three members with TLS and persistent volumes.
+	// spec is the desired state of the cluster. By default it has three members with TLS and persistent volumes.
 	Spec *EtcdClusterSpecApplyConfiguration `json:"spec,omitempty"`
 	// status is the most recently observed state of the cluster.
 	Status *EtcdClusterStatusApplyConfiguration `json:"status,omitempty"`

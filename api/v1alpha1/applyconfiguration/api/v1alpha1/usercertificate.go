@@ -22,8 +22,8 @@ type UserCertificateApplyConfiguration struct {
 	// encoding is the private key encoding. Defaults to PKCS8. Use Traditional for programs that read only RSA PRIVATE
 	// KEY or EC PRIVATE KEY blocks.
 	Encoding *apiv1alpha1.KeyEncoding `json:"encoding,omitempty"`
-	// withCommonName puts the user name in the certificate's common name. Defaults to true. With authentication
-	// enabled, JSON gateway clients need false and a password.
+	// withCommonName puts the user name in the certificate's common name. Defaults to true. etcd's gRPC proxy
+	// needs false and a password, and so do JSON gateway clients if authentication is enabled.
 	WithCommonName *bool `json:"withCommonName,omitempty"`
 }
 
