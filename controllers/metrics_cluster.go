@@ -138,6 +138,11 @@ func (m measures) setBlocked(blockers reasons.Problems, waits []v1alpha1.Wait) {
 			m.set(clusterNeedsAction, 1, b.Reason)
 		}
 	}
+	for _, w := range waits {
+		if w.Reason == reasons.ArchiveMissing.Reason && reasons.Due(w) { // the archive's own series are gone
+			m.set(clusterNeedsAction, 1, w.Reason)
+		}
+	}
 }
 
 func (m measures) setMember(member state.Member, leader string) {

@@ -150,6 +150,10 @@ type ArchiveRehearsal struct {
 	Every *metav1.Duration `json:"every,omitempty"`
 }
 
+// AnnotationRetiredArchive on an EtcdCluster names an EtcdArchive that was deleted on purpose, so that the cluster does
+// not report it as missing.
+const AnnotationRetiredArchive = "quorate.dev/retired-archive"
+
 // Conditions of an EtcdArchive, in addition to Ready.
 const (
 	// ConditionArchiving reports whether new writes are being backed up.
@@ -210,19 +214,43 @@ type EtcdArchiveStatus struct {
 	// +optional
 	Lineage *string `json:"lineage,omitempty"`
 
-	// recoverableFrom is the earliest point in time in this lineage that can be restored.
+	// recoverableFrom is the earliest point in time that can be restored, from this lineage or one of otherLineages.
 	// +optional
 	RecoverableFrom *metav1.Time `json:"recoverableFrom,omitempty"`
+
+	// otherLineages lists the other revision histories that can be restored, such as the one before a rollback, oldest
+	// first. If there are more than six, it has the three oldest and the three newest.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=6
+	OtherLineages []ArchivedLineage `json:"otherLineages,omitempty"`
 
 	// newestSnapshot is the latest snapshot that can be restored. It is set only with spec.snapshots.
 	// +optional
 	NewestSnapshot *ArchivedState `json:"newestSnapshot,omitempty"`
 
-	// gaps lists the periods after recoverableFrom that cannot be restored, oldest first.
+	// gaps lists the periods in the current lineage that cannot be restored, oldest first.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=20
 	Gaps []ArchiveGap `json:"gaps,omitempty"`
+}
+
+// ArchivedLineage is a revision history that can be restored.
+type ArchivedLineage struct {
+	// lineage identifies the history, as in spec.restore.to.lineage of an EtcdCluster.
+	// +required
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=1024
+	Lineage string `json:"lineage,omitempty"`
+
+	// from is its earliest restorable time.
+	// +required
+	From *metav1.Time `json:"from,omitempty"`
+
+	// to is its latest restorable time. It is unset while another archiver is writing to the history.
+	// +optional
+	To *metav1.Time `json:"to,omitempty"`
 }
 
 // ArchivedState is a snapshot that can be restored.

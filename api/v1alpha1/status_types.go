@@ -73,6 +73,12 @@ type EtcdClusterStatus struct {
 	// +optional
 	Users *UsersStatus `json:"users,omitempty"`
 
+	// archive is the name of an EtcdArchive that backs up this cluster. It stays after the last one is deleted, and the
+	// cluster then reports ArchiveMissing.
+	// +optional
+	// +kubebuilder:validation:MaxLength=253
+	Archive *string `json:"archive,omitempty"`
+
 	// members lists etcd's members, including those that are still starting.
 	// +optional
 	// +listType=map

@@ -236,7 +236,7 @@ func (a *adopter) pause(ctx context.Context, t v1alpha1.TakeOverStatus) {
 		a.printProgress()
 	case a.old.set == nil:
 		a.say(fmt.Sprintf("Copied up to revision %d. Stop the source now, before %s: %s", *t.CopiedRevision,
-			t.Deadline.In(time.Local).Format(time.TimeOnly), stopByHand(t)))
+			view.Clock(t.Deadline.Local()), stopByHand(t)))
 	default:
 		a.say(fmt.Sprintf("Copied up to revision %d. Stopping the source", *t.CopiedRevision))
 		a.retrying(ctx, a.stop(ctx))

@@ -29,7 +29,7 @@ func backupCommand(p *plugin) *cobra.Command {
 				return p.backupInArchive(cmd.Context(), args[0], name, archive)
 			}
 			if to == "" {
-				to = fmt.Sprintf("%s-%s.db", args[0], time.Now().Format("20060102-150405"))
+				to = fmt.Sprintf("%s-%s.db", args[0], time.Now().UTC().Format("20060102-150405Z"))
 			}
 			return p.backup(cmd.Context(), args[0], member, to)
 		},

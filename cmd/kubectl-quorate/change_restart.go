@@ -121,7 +121,7 @@ func (p *plugin) evict(ctx context.Context, o changeOptions, pod *corev1.Pod, cl
 		if why := p.workOn(ctx, cluster); why != said {
 			now := p.source.Now()
 			fmt.Fprintf(p.err, "%s  %s cannot be evicted safely now: "+
-				"%s\n", now.Format(time.TimeOnly), pod.Name, view.Local(why, now))
+				"%s\n", view.Clock(now), pod.Name, view.Local(why, now))
 			said = why
 		}
 		select {

@@ -68,9 +68,9 @@ func (p *plugin) follow(
 			fmt.Fprintf(p.err, "%s (%s)\n", result, view.Age(known.Time.Sub(since)))
 			return nil
 		}
-		aboutBackups := len(current.Status.Waits) > 0 && reasons.OfHistories(current.Status.Waits[0])
+		aboutBackups := len(current.Status.Waits) > 0 && reasons.OfBackups(current.Status.Waits[0])
 		switch {
-		case !seen.Act, seen.ActBefore != nil, aboutBackups: // neither a deadline nor another history blocks the change
+		case !seen.Act, seen.ActBefore != nil, aboutBackups: // neither a deadline nor a backup blocks the change
 			called = time.Time{}
 		case called.IsZero():
 			called = known.Time
@@ -119,7 +119,7 @@ func (t *progress) line(at, now time.Time, message string) {
 	message = sentence(view.Local(message, now))
 	if !t.seen[message] {
 		t.seen[message] = true
-		fmt.Fprintf(t.out, "%s  %s\n", at.In(now.Location()).Format(time.TimeOnly), message)
+		fmt.Fprintf(t.out, "%s  %s\n", view.Clock(at.In(now.Location())), message)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/quorate/quorate/internal/plugin/times"
 	"github.com/quorate/quorate/internal/plugin/undo"
 )
 
@@ -42,7 +43,7 @@ func (o historyOptions) start(now time.Time) (t undo.Target, err error) {
 	if revision, notNumber := strconv.ParseUint(o.since, 10, 63); notNumber == nil {
 		t.Revision = max(1, int64(revision))
 	} else if o.since != "" {
-		t.Time, err = undo.ParseTime(o.since, now)
+		t.Time, err = times.Parse(o.since, now)
 	}
 	return t, err
 }

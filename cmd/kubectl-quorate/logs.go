@@ -21,6 +21,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/plugin/gather"
+	"github.com/quorate/quorate/internal/plugin/times"
 )
 
 // lastLines is how much of each member's log is shown by default.
@@ -61,10 +62,22 @@ func logsCommand(p *plugin) *cobra.Command {
 	}
 	cmd.Flags().BoolVarP(&o.follow, "follow", "f", false, "stream the logs until you press Ctrl-C")
 	cmd.Flags().BoolVarP(&o.previous, "previous", "p", false, "show the previous container's logs, as after a crash")
-	cmd.Flags().DurationVar(&o.since, "since", 0, "show only logs newer than this, such as 10m or 2h")
+	cmd.Flags().Func("since", `show only logs after this time, such as 10m, 2d or "12:00"`, func(text string) (err error) {
+		o.since, err = ageOf(text, time.Now())
+		return err
+	})
 	cmd.Flags().Int64Var(&o.tail, "tail", lastLines, "lines to show per member; -1 or --since shows all")
 	cmd.Flags().StringVarP(&o.output, "output", "o", "text", "output format: text or json")
 	return cmd
+}
+
+// ageOf returns how long ago a time was. As in kubectl, a duration of zero means no limit.
+func ageOf(text string, now time.Time) (time.Duration, error) {
+	if age, err := time.ParseDuration(text); err == nil {
+		return age, nil
+	}
+	at, err := times.Parse(text, now)
+	return now.Sub(at), err
 }
 
 func (o logsOptions) check() error {

@@ -15,7 +15,7 @@ import (
 
 const (
 	// logTime is short, but still works across midnight.
-	logTime = "01-02 15:04:05.000"
+	logTime = "01-02 15:04:05.000 MST"
 	// longestValue and mostDetails bound what a line shows of etcd's fields, in characters: some hold a whole request.
 	longestValue = 100
 	mostDetails  = 200

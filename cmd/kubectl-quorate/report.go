@@ -28,7 +28,7 @@ func reportCommand(p *plugin) *cobra.Command {
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: p.completeClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if to == "" {
-				to = fmt.Sprintf("%s-report-%s.tar.gz", args[0], time.Now().Format("20060102-150405"))
+				to = fmt.Sprintf("%s-report-%s.tar.gz", args[0], time.Now().UTC().Format("20060102-150405Z"))
 			}
 			return p.report(cmd.Context(), args[0], to)
 		},

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/quorate/quorate/internal/plugin/times"
 	"github.com/quorate/quorate/internal/plugin/undo"
 )
 
@@ -62,7 +63,7 @@ func (o undoOptions) requestAt(now time.Time) (r undo.Request, err error) {
 		return r, errors.New("the empty prefix selects every key of the cluster. If you mean that, add --all-keys")
 	}
 	if o.time != "" {
-		if r.To.Time, err = undo.ParseTime(o.time, now); err != nil {
+		if r.To.Time, err = times.Parse(o.time, now); err != nil {
 			return r, fmt.Errorf("--time: %w", err)
 		}
 	}

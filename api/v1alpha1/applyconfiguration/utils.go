@@ -24,6 +24,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.AdoptSpecApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ArchiveDestination"):
 		return &apiv1alpha1.ArchiveDestinationApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("ArchivedLineage"):
+		return &apiv1alpha1.ArchivedLineageApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ArchivedState"):
 		return &apiv1alpha1.ArchivedStateApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ArchiveEncryption"):

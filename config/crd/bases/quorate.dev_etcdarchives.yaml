@@ -511,7 +511,7 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               gaps:
-                description: gaps lists the periods after recoverableFrom that cannot
+                description: gaps lists the periods in the current lineage that cannot
                   be restored, oldest first.
                 items:
                   description: |-
@@ -581,9 +581,38 @@ spec:
                   status reflects.
                 format: int64
                 type: integer
+              otherLineages:
+                description: |-
+                  otherLineages lists the other revision histories that can be restored, such as the one before a rollback, oldest
+                  first. If there are more than six, it has the three oldest and the three newest.
+                items:
+                  description: ArchivedLineage is a revision history that can be restored.
+                  properties:
+                    from:
+                      description: from is its earliest restorable time.
+                      format: date-time
+                      type: string
+                    lineage:
+                      description: lineage identifies the history, as in spec.restore.to.lineage
+                        of an EtcdCluster.
+                      maxLength: 1024
+                      minLength: 1
+                      type: string
+                    to:
+                      description: to is its latest restorable time. It is unset while
+                        another archiver is writing to the history.
+                      format: date-time
+                      type: string
+                  required:
+                  - from
+                  - lineage
+                  type: object
+                maxItems: 6
+                type: array
+                x-kubernetes-list-type: atomic
               recoverableFrom:
-                description: recoverableFrom is the earliest point in time in this
-                  lineage that can be restored.
+                description: recoverableFrom is the earliest point in time that can
+                  be restored, from this lineage or one of otherLineages.
                 format: date-time
                 type: string
               waits:

@@ -3921,6 +3921,12 @@ spec:
               observedGeneration: -1
             description: status is the most recently observed state of the cluster.
             properties:
+              archive:
+                description: |-
+                  archive is the name of an EtcdArchive that backs up this cluster. It stays after the last one is deleted, and the
+                  cluster then reports ArchiveMissing.
+                maxLength: 253
+                type: string
               authentication:
                 description: authentication is Enabled while the operator manages
                   etcd authentication, and unset otherwise.

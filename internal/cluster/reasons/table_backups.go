@@ -63,7 +63,16 @@ var (
 	})
 )
 
-// OfHistories reports whether a wait has one of those reasons.
+// ArchiveMissing is a warning of an EtcdCluster whose EtcdArchive was deleted.
+var ArchiveMissing = row(Cause{
+	Reason: "ArchiveMissing", Advisory: true, GracePeriod: applied, Runbook: "archive-late",
+	Action: "Create the EtcdArchive again, or confirm that you deleted it on purpose",
+})
+
+// OfBackups reports whether a cluster's wait is about its backups, and so blocks no change.
+func OfBackups(w v1alpha1.Wait) bool { return OfHistories(w) || w.Reason == ArchiveMissing.Reason }
+
+// OfHistories reports whether a wait is about other histories in the backup folder.
 func OfHistories(w v1alpha1.Wait) bool {
 	return w.Reason == StartedEmpty.Reason || w.Reason == SeveralHistories.Reason
 }

@@ -63,6 +63,8 @@ type Cluster struct {
 	Source *Source
 	// OtherHistories are the waits of the cluster's EtcdArchives about other histories in their folders.
 	OtherHistories []v1alpha1.Wait
+	// Archives maps each EtcdArchive in the namespace to the name of its cluster. It is nil if they are unknown.
+	Archives map[string]string
 	// ImageRepository is the default repository of the etcd image; empty means the official one.
 	ImageRepository string
 	// OperatorImage is the image of this operator, which inspections run; empty when it is not known.

@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// readArchives reads what the cluster's EtcdArchives report about other histories in their folders.
+// readArchives reads which EtcdArchives exist, and what those of the cluster report about other histories.
 func (o *Observer) readArchives(ctx context.Context, c *state.Cluster) error {
 	if o.Archives == nil {
 		return nil
@@ -23,7 +23,9 @@ func (o *Observer) readArchives(ctx context.Context, c *state.Cluster) error {
 		return fmt.Errorf("list the EtcdArchives: %w", err)
 	}
 	slices.SortFunc(list.Items, func(a, b v1alpha1.EtcdArchive) int { return strings.Compare(a.Name, b.Name) })
+	c.Archives = make(map[string]string, len(list.Items))
 	for _, a := range list.Items {
+		c.Archives[a.Name] = a.Spec.ClusterName
 		for _, w := range a.Status.Waits {
 			if a.Spec.ClusterName == c.Object.Name && reasons.OfHistories(w) {
 				c.OtherHistories = append(c.OtherHistories, w)

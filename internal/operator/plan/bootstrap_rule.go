@@ -34,6 +34,9 @@ func bootstrap(w *planner) {
 		// EtcdCluster has no status.
 		w.report(reasons.Wait(v1alpha1.ReasonResuming, "this cluster has run before, but neither its PVCs nor ConfigMap "+
 			metadata.LatchName(c.Object.Name)+" can be found").Do(withoutAnything(c)).Blocking(everything))
+	case c.Latch == nil && c.Object.Spec.Restore != nil:
+		w.propose(creation, steps.CreateLatch{Size: c.Replicas(), Version: c.Version()}, v1alpha1.ReasonBootstrapping,
+			"the data of spec.restore needs a cluster to be restored into")
 	case c.Latch == nil:
 		w.propose(creation, steps.CreateLatch{Size: c.Replicas(), Version: c.Version()}, v1alpha1.ReasonBootstrapping,
 			"this cluster is new")

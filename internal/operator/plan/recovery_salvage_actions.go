@@ -3,6 +3,7 @@ package plan
 import (
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -65,9 +66,24 @@ func (w *planner) reportSalvage(r *state.Recovery) {
 		w.reportRefusedRestore(s)
 	case s.Failure != "" && r.Kind() == state.KindRestore:
 		w.reportFailedRestore(s)
+	case r.Kind() == state.KindRestore && startsNormally(w.c, r):
+		w.wakeAfter(s.Created.Add(usualStart).Sub(w.c.Now))
+		w.report(reasons.Wait(r.Words().Activity, "Pod "+s.Pod+" is about to "+r.Words().Fill).About(s.Pod).
+			Blocking(everything))
 	default:
 		w.awaitSalvage(r)
 	}
+}
+
+// usualStart is how long a restore Pod may wait for its volume, node and image before the status mentions that.
+const usualStart = 2 * time.Minute
+
+// startsNormally reports whether the Pod is new, and neither it nor its PVC shows a problem.
+func startsNormally(c *state.Cluster, r *state.Recovery) bool {
+	if v := r.Volume; v != nil && v.Problem() != nil && v.Problem().Cause != reasons.VolumeNotProvisioned {
+		return false
+	}
+	return r.Salvage.Problem == nil && c.Now.Before(r.Salvage.Created.Add(usualStart))
 }
 
 // filledWith says what is on the new volume.

@@ -75,7 +75,7 @@ func waits(c *state.Cluster, d plan.Decision, problems reasons.Problems) reasons
 			all = append(all, *p)
 		}
 	}
-	return slices.Concat(all, awaited, otherHistories(c))
+	return slices.Concat(all, awaited, otherHistories(c), missingArchive(c))
 }
 
 // memberProblems lists what keeps the members' Pods from running, in addition to the known problems.

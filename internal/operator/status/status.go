@@ -70,7 +70,7 @@ func setCluster(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
 	if c.Latch == nil && len(c.Members) == 0 && !served || c.Latch != nil && (c.Etcd.Listed || !c.Formed()) {
 		setMembership(s, c)
 	}
-	s.Leader = nilWhenEmpty(c.LeaderName())
+	s.Leader, s.Archive = nilWhenEmpty(c.LeaderName()), lastArchive(c)
 	s.Members = members(c)
 	quorumStatus(s, c)
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive/query"
+	"github.com/quorate/quorate/internal/plugin/times"
 )
 
 // namedKeys is how many keys the line of a revision names.
@@ -44,9 +45,9 @@ func (t *Table) Add(e Entry) error {
 	case c.Time.IsZero():
 		t.untimed = true
 	case c.Late:
-		t.late, at = true, "<"+FormatTime(c.Time.In(t.Now.Location()))
+		t.late, at = true, "<"+times.Format(c.Time.In(t.Now.Location()))
 	default:
-		at = FormatTime(c.Time.In(t.Now.Location()))
+		at = times.Format(c.Time.In(t.Now.Location()))
 	}
 	return t.row(fmt.Sprint(c.Revision), at, changeText(c))
 }
@@ -56,7 +57,7 @@ func (t *Table) row(revision, at, change string) error {
 		_, err := fmt.Fprintf(t.Out, "%-10s  %s\n", revision, change)
 		return err
 	}
-	_, err := fmt.Fprintf(t.Out, "%-10s  %-*s  %s\n", revision, len(FormatTime(t.Now))+1, at, change)
+	_, err := fmt.Fprintf(t.Out, "%-10s  %-*s  %s\n", revision, len(times.Format(t.Now))+1, at, change)
 	return err
 }
 

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"github.com/quorate/quorate/internal/plugin/times"
 )
 
 // Print writes the preview: the keys with their differences, the totals, and warnings.
@@ -43,7 +45,7 @@ func (p *Plan) Print(ctx context.Context, out io.Writer) error {
 func (p *Plan) title() string {
 	when := fmt.Sprintf("revision %d", p.Past.Revision)
 	if !p.To.Time.IsZero() {
-		when = fmt.Sprintf("%s (%s)", FormatTime(p.To.Time), when)
+		when = fmt.Sprintf("%s (%s)", times.Format(p.To.Time), when)
 	}
 	from := "etcd's history"
 	if p.Past.Lineage != "" {

@@ -9,6 +9,7 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 
 	"github.com/quorate/quorate/internal/archive/query"
+	"github.com/quorate/quorate/internal/plugin/times"
 )
 
 // archivePoll is how often the archive is asked whether it has reached a time.
@@ -108,7 +109,7 @@ func (c *Cluster) find(ctx context.Context, keys query.Range, q query.Request) (
 		}
 		if time.Now().After(end) {
 			return found, fmt.Errorf("the archive does not reach %s: history %s. Use --revision %d, or a later revision "+
-				"from kubectl quorate history", FormatTime(q.Time), Escape([]byte(found.Label)), found.Revision)
+				"from kubectl quorate history", times.Format(q.Time), Escape([]byte(found.Label)), found.Revision)
 		}
 		c.Progress(Waiting, 0, 0)
 		if err := sleep(ctx, archivePoll); err != nil {

@@ -139,7 +139,7 @@ func (c Cluster) writePast(b *strings.Builder, now time.Time, width int) {
 	for _, a := range c.Archives {
 		text := a.Name + ": " + a.Message
 		if a.From != nil {
-			text = fmt.Sprintf("%s: restorable since %s; %s", a.Name, Moment(*a.From, now), a.Message)
+			text = fmt.Sprintf("%s: restorable since %s; %s", a.Name, Second(*a.From, now), a.Message)
 		}
 		if a.Gaps > 0 {
 			text += fmt.Sprintf("; %d gaps", a.Gaps)

@@ -23,13 +23,23 @@ func Clean(text string) string {
 	}, text)
 }
 
-// Moment formats a time, omitting the date if it is today.
-func Moment(at, now time.Time) string {
+// Moment formats a time in the reader's zone, omitting the date if it is today.
+func Moment(at, now time.Time) string { return inZone(at, now, "15:04 MST") }
+
+// Second is Moment with seconds, for a time that the reader may pass to a command.
+func Second(at, now time.Time) string { return inZone(at, now, clock) }
+
+// Clock formats a time of day with its zone.
+func Clock(at time.Time) string { return at.Format(clock) }
+
+const clock = "15:04:05 MST"
+
+func inZone(at, now time.Time, layout string) string {
 	at = at.In(now.Location())
-	if at.Format(time.DateOnly) == now.Format(time.DateOnly) {
-		return at.Format("15:04")
+	if at.Format(time.DateOnly) != now.Format(time.DateOnly) {
+		layout = time.DateOnly + " " + layout
 	}
-	return at.Format("2006-01-02 15:04")
+	return at.Format(layout)
 }
 
 // Age formats a duration in its largest unit.

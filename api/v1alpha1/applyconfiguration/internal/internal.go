@@ -148,6 +148,18 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: timeZone
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.ArchivedLineage
+  map:
+    fields:
+    - name: from
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: lineage
+      type:
+        scalar: string
+    - name: to
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: com.github.quorate.quorate.api.v1alpha1.ArchivedState
   map:
     fields:
@@ -353,6 +365,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: observedGeneration
       type:
         scalar: numeric
+    - name: otherLineages
+      type:
+        list:
+          elementType:
+            namedType: com.github.quorate.quorate.api.v1alpha1.ArchivedLineage
+          elementRelationship: atomic
     - name: recoverableFrom
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
@@ -510,6 +528,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.EtcdClusterStatus
   map:
     fields:
+    - name: archive
+      type:
+        scalar: string
     - name: authentication
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.Authentication

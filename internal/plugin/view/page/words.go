@@ -205,6 +205,9 @@ func capital(text string) string {
 // Moment formats a time in the reader's time zone.
 func (p Page) Moment(at time.Time) string { return view.Moment(at, p.Overview.Time) }
 
+// Second is Moment with seconds.
+func (p Page) Second(at time.Time) string { return view.Second(at, p.Overview.Time) }
+
 // Left formats the time remaining.
 func (p Page) Left(until time.Time) string { return view.Age(until.Sub(p.Overview.Time)) }
 
@@ -212,7 +215,7 @@ func (p Page) Left(until time.Time) string { return view.Age(until.Sub(p.Overvie
 func (p Page) Ago(since time.Time) string { return view.Age(p.Overview.Time.Sub(since)) }
 
 // Clock is the time of the last refresh.
-func (p Page) Clock() string { return p.Overview.Time.Format(time.TimeOnly) }
+func (p Page) Clock() string { return view.Clock(p.Overview.Time) }
 
 // State formats a state in sentence case.
 func (p Page) State(s view.State) string { return capital(strings.ToLower(string(s))) }

@@ -20,11 +20,14 @@ type EtcdArchiveStatusApplyConfiguration struct {
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
 	// lineage identifies the current revision history. Each lineage has its own folder in storage.
 	Lineage *string `json:"lineage,omitempty"`
-	// recoverableFrom is the earliest point in time in this lineage that can be restored.
+	// recoverableFrom is the earliest point in time that can be restored, from this lineage or one of otherLineages.
 	RecoverableFrom *metav1.Time `json:"recoverableFrom,omitempty"`
+	// otherLineages lists the other revision histories that can be restored, such as the one before a rollback, oldest
+	// first. If there are more than six, it has the three oldest and the three newest.
+	OtherLineages []ArchivedLineageApplyConfiguration `json:"otherLineages,omitempty"`
 	// newestSnapshot is the latest snapshot that can be restored. It is set only with spec.snapshots.
 	NewestSnapshot *ArchivedStateApplyConfiguration `json:"newestSnapshot,omitempty"`
-	// gaps lists the periods after recoverableFrom that cannot be restored, oldest first.
+	// gaps lists the periods in the current lineage that cannot be restored, oldest first.
 	Gaps []ArchiveGapApplyConfiguration `json:"gaps,omitempty"`
 }
 
@@ -81,6 +84,19 @@ func (b *EtcdArchiveStatusApplyConfiguration) WithLineage(value string) *EtcdArc
 // If called multiple times, the RecoverableFrom field is set to the value of the last call.
 func (b *EtcdArchiveStatusApplyConfiguration) WithRecoverableFrom(value metav1.Time) *EtcdArchiveStatusApplyConfiguration {
 	b.RecoverableFrom = &value
+	return b
+}
+
+// WithOtherLineages adds the given value to the OtherLineages field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the OtherLineages field.
+func (b *EtcdArchiveStatusApplyConfiguration) WithOtherLineages(values ...*ArchivedLineageApplyConfiguration) *EtcdArchiveStatusApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithOtherLineages")
+		}
+		b.OtherLineages = append(b.OtherLineages, *values[i])
+	}
 	return b
 }
 

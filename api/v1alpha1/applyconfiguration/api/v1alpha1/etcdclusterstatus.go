@@ -42,6 +42,9 @@ type EtcdClusterStatusApplyConfiguration struct {
 	Authentication *apiv1alpha1.Authentication `json:"authentication,omitempty"`
 	// users lists the EtcdUsers whose access differs from what they request or are permitted. Unset if there are none.
 	Users *UsersStatusApplyConfiguration `json:"users,omitempty"`
+	// archive is the name of an EtcdArchive that backs up this cluster. It stays after the last one is deleted, and the
+	// cluster then reports ArchiveMissing.
+	Archive *string `json:"archive,omitempty"`
 	// members lists etcd's members, including those that are still starting.
 	Members []MemberStatusApplyConfiguration `json:"members,omitempty"`
 	// waits lists current problems, starting with those that need manual action. ActionRequired summarizes them.
@@ -181,6 +184,14 @@ func (b *EtcdClusterStatusApplyConfiguration) WithAuthentication(value apiv1alph
 // If called multiple times, the Users field is set to the value of the last call.
 func (b *EtcdClusterStatusApplyConfiguration) WithUsers(value *UsersStatusApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
 	b.Users = value
+	return b
+}
+
+// WithArchive sets the Archive field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Archive field is set to the value of the last call.
+func (b *EtcdClusterStatusApplyConfiguration) WithArchive(value string) *EtcdClusterStatusApplyConfiguration {
+	b.Archive = &value
 	return b
 }
 

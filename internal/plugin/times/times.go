@@ -1,4 +1,5 @@
-package undo
+// Package times reads times as people type them. Every command of the plugin uses it, and accepts what any prints.
+package times
 
 import (
 	"fmt"
@@ -11,11 +12,11 @@ import (
 
 const day = 24 * time.Hour
 
-// FormatTime shows a time with its zone, as one word that ParseTime accepts.
-func FormatTime(t time.Time) string { return t.Format(time.RFC3339) }
+// Format shows a time with its zone, as one word that Parse accepts.
+func Format(t time.Time) string { return t.Format(time.RFC3339) }
 
-// ParseTime reads a time in the past as people type it. Without a zone, it is in the zone of now.
-func ParseTime(text string, now time.Time) (time.Time, error) {
+// Parse reads a time in the past as people type it. Without a zone, it is in the zone of now.
+func Parse(text string, now time.Time) (time.Time, error) {
 	text = strings.Join(strings.Fields(text), " ")
 	if age, is := parseAge(strings.TrimSuffix(strings.ToLower(text), " ago")); is {
 		return now.Add(-age), nil
@@ -24,12 +25,12 @@ func ParseTime(text string, now time.Time) (time.Time, error) {
 	switch {
 	case len(readings) == 0:
 		return time.Time{}, fmt.Errorf("%q is not a time in your zone. Examples: %s, %q, %s, \"5m ago\"", text,
-			FormatTime(now), now.Format("2006-01-02 15:04"), now.Format("15:04"))
+			Format(now), now.Format("2006-01-02 15:04"), now.Format("15:04"))
 	case len(readings) > 1:
 		return time.Time{}, fmt.Errorf("%q occurred twice, because the clocks were set back: use %s or %s", text,
-			FormatTime(readings[0]), FormatTime(readings[1]))
+			Format(readings[0]), Format(readings[1]))
 	case readings[0].After(now):
-		return time.Time{}, fmt.Errorf("%s is in the future: it is %s now", FormatTime(readings[0]), FormatTime(now))
+		return time.Time{}, fmt.Errorf("%s is in the future: it is %s now", Format(readings[0]), Format(now))
 	default:
 		return readings[0], nil
 	}
@@ -37,7 +38,7 @@ func ParseTime(text string, now time.Time) (time.Time, error) {
 
 var (
 	ageInWords = regexp.MustCompile(`^(\d{1,5}) ?(s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?)$`)
-	clockOnly  = regexp.MustCompile(`^\d\d?:\d\d(:\d\d)?$`)
+	zoneName   = regexp.MustCompile(`^(.*\d) ([A-Z]{3,5})$`)
 )
 
 func parseAge(text string) (time.Duration, bool) {
@@ -53,26 +54,47 @@ func parseAge(text string) (time.Duration, bool) {
 	return time.Duration(n) * unit, err == nil
 }
 
-// parseDate returns the times that a text can mean.
+// parseDate returns the times that a text can mean. Zone abbreviations are ambiguous, so it knows only UTC and the
+// reader's own.
 func parseDate(text string, now time.Time) []time.Time {
-	if rest, isUTC := strings.CutSuffix(text, " UTC"); isUTC {
-		text, now = rest, now.UTC()
+	named := zoneName.FindStringSubmatch(text)
+	switch {
+	case named == nil:
+		return parseNumbers(text, now)
+	case named[2] == "UTC":
+		return parseNumbers(named[1], now.UTC())
+	default:
+		return slices.DeleteFunc(parseNumbers(named[1], now), func(t time.Time) bool {
+			return !strings.EqualFold(t.Format("MST"), named[2])
+		})
 	}
-	if clockOnly.MatchString(text) {
-		text = now.Format(time.DateOnly) + " " + text
-	}
+}
+
+// parseNumbers is parseDate for a text whose zone is an offset or absent.
+func parseNumbers(text string, now time.Time) []time.Time {
+	const clockAlone = "15:04"
 	text = strings.Replace(text, "T", " ", 1)
-	for _, layout := range []string{time.DateTime, "2006-01-02 15:04", time.DateOnly} {
+	for _, layout := range []string{time.DateTime, "2006-01-02 15:04", time.DateOnly, time.TimeOnly, clockAlone} {
 		if wall, err := time.Parse(layout, text); err == nil {
-			return inZone(wall, now.Location())
+			return inZone(dated(wall, now), now.Location())
 		}
-		for _, zone := range []string{"Z07:00", " Z07:00", "Z0700", " Z0700"} {
+		for _, zone := range []string{"Z07:00", " Z07:00", "Z0700", " Z0700", "Z07", " Z07"} {
 			if t, err := time.Parse(layout+zone, text); err == nil {
-				return []time.Time{t}
+				_, offset := t.Zone()
+				return []time.Time{dated(t, now.In(time.FixedZone("", offset)))}
 			}
 		}
 	}
 	return nil
+}
+
+// dated gives a time of day the date of today.
+func dated(t, today time.Time) time.Time {
+	if t.Year() != 0 {
+		return t
+	}
+	return time.Date(today.Year(), today.Month(), today.Day(), t.Hour(), t.Minute(), t.Second(), t.Nanosecond(),
+		t.Location())
 }
 
 // inZone returns the times at which a zone's clocks showed a reading. Daylight saving time skips some, and repeats

@@ -1,0 +1,55 @@
+package status
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// lastArchive is an EtcdArchive of the cluster, or else the last one that it had, unless that was deleted on purpose.
+func lastArchive(c *state.Cluster) *string {
+	for _, name := range slices.Sorted(maps.Keys(c.Archives)) {
+		if c.Archives[name] == c.Object.Name {
+			return &name
+		}
+	}
+	if last := c.Object.Status.Archive; last != nil && !retired(c, *last) {
+		return last
+	}
+	return nil
+}
+
+func retired(c *state.Cluster, archive string) bool {
+	return c.Object.Annotations[v1alpha1.AnnotationRetiredArchive] == archive
+}
+
+// missingArchive reports that the cluster has lost its last EtcdArchive, or the one that would restore it after a
+// disaster. Every other sign of failing backups disappears together with the EtcdArchive.
+func missingArchive(c *state.Cluster) reasons.Problems {
+	if c.Archives == nil || !c.Formed() || !c.Object.DeletionTimestamp.IsZero() {
+		return nil
+	}
+	name, effect := ptr.Deref(lastArchive(c), ""), "nothing is being backed up"
+	if name == "" || c.Archives[name] == c.Object.Name {
+		restore := c.Object.Spec.Restore
+		if !restore.StartsIfEmpty() {
+			return nil
+		}
+		name, effect = ptr.Deref(restore.From.ArchiveName, ""), "spec.restore cannot bring the data back after a disaster"
+		if name == "" || c.Archives[name] != "" || retired(c, name) {
+			return nil
+		}
+	}
+	return reasons.Problems{
+		reasons.ArchiveMissing.With(fmt.Sprintf("EtcdArchive %s no longer exists, so %s", name, effect)).About(name).
+			Do(fmt.Sprintf("Create the EtcdArchive and its Secrets again, and it continues its backups. If you deleted it on "+
+				"purpose, run kubectl -n %s annotate --overwrite etcdclusters.quorate.dev %s %s=%s",
+				c.Object.Namespace, c.Object.Name, v1alpha1.AnnotationRetiredArchive, name)),
+	}
+}
