@@ -1,13 +1,9 @@
 package access
 
 import (
-	"crypto/hmac"
-	"crypto/sha256"
-	"encoding/hex"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -100,19 +96,8 @@ func (o observation) wanted(u *v1alpha1.EtcdUser) permissions.User {
 	if !wanted.HasPermissions() && o.store != nil && o.store.Owns(wanted.Name) {
 		wanted = permissions.Permitted(o.cluster, u)
 	}
-	wanted.Password = password(o.record, u)
+	wanted.Password = o.password(u)
 	return wanted
-}
-
-// password is derived, so a user's deleted Secret is recreated with the same password. A recreated EtcdUser gets a new
-// password.
-func password(record jobs.RootUser, u *v1alpha1.EtcdUser) string {
-	if u.Spec.Password == nil {
-		return ""
-	}
-	mac := hmac.New(sha256.New, []byte(record.Seed))
-	mac.Write([]byte(string(u.UID) + "/" + ptr.Deref(u.Spec.Password.Rotation, "")))
-	return hex.EncodeToString(mac.Sum(nil)[:16])
 }
 
 // grants are the results for the EtcdUsers once the decision is applied.
@@ -140,10 +125,10 @@ func (o observation) grants(d decision) map[types.NamespacedName]Grant {
 }
 
 // renewals are the grants of a cluster without authentication whose record cannot be written: running applications
-// keep getting certificates. A password needs the stored seed.
+// keep getting certificates. A password needs the stored seed, and a new password must be recorded first.
 func (o observation) renewals(d decision) map[types.NamespacedName]Grant {
 	o.users = slices.DeleteFunc(slices.Clone(o.users), func(u v1alpha1.EtcdUser) bool {
-		return u.Status.Issuer == nil || u.Spec.Password != nil && o.secret == nil
+		return u.Status.Issuer == nil || u.Spec.Password != nil && (o.secret == nil || !o.passwordRecorded(&u))
 	})
 	return o.grants(d)
 }

@@ -26,7 +26,7 @@ func signs(c *v1alpha1.EtcdCluster) bool {
 // authentication is off or the operator is down. The newest withdrawals are kept: their CAs are trusted longest.
 func (o observation) tracked() jobs.RootUser {
 	record, full := o.record, map[string]bool{}
-	record.FullAccess, record.Withdrawn = nil, nil
+	record.FullAccess, record.Withdrawn, record.Passwords = nil, nil, o.passwordVersions()
 	for i := range o.users {
 		if u := &o.users[i]; signs(o.cluster) && permissions.Permitted(o.cluster, u).All {
 			record.FullAccess, full[title(u)] = append(record.FullAccess, title(u)), true

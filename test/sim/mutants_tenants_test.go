@@ -55,9 +55,9 @@ func tenantMutants() []mutant {
 			"controllers/etcduser/rotation.go", "|| !has.All && !enforced {", "|| !has.All && !enforced || MUTANT && permissions.Refuse(c, u) != nil {",
 		}}},
 		{name: "forget a partly permitted user in a restore", breaks: less, focus: "restored|allows", edits: []mutation{{
-			decide, "wanted.Password = password(o.record, u)", "if MUTANT && o.store != nil && !o.store.Owns(wanted.Name) && " +
+			decide, "wanted.Password = o.password(u)", "if MUTANT && o.store != nil && !o.store.Owns(wanted.Name) && " +
 				"u.Status.Issuer != nil && o.store.Enabled && permissions.Refuse(o.cluster, u) != nil {\nreturn permissions.User{}\n}\n" +
-				"wanted.Password = password(o.record, u)",
+				"wanted.Password = o.password(u)",
 		}}},
 	}
 	for i := range list {

@@ -116,7 +116,7 @@ func (s *Store) narrowedRanges(u User) []Change {
 func (s *Store) userChanges(u User, recorded []string) []Change {
 	var wanted []string
 	if u.Password != "" {
-		wanted = []string{fmt.Sprintf("%s%s:%.4x", PasswordPrefix, u.Name, sha256.Sum256([]byte(u.Password)))}
+		wanted = []string{passwordRole(u.Name, u.Password)}
 	}
 	kind := AddUser
 	if _, exists := s.Users[u.Name]; exists {
@@ -133,6 +133,16 @@ func (s *Store) userChanges(u User, recorded []string) []Change {
 		list = append(list, Change{Kind: DeleteRole, Role: role})
 	}
 	return list
+}
+
+// HasPassword reports whether etcd records this password for the user.
+func (s *Store) HasPassword(user, password string) bool {
+	_, recorded := s.Roles[passwordRole(user, password)]
+	return recorded
+}
+
+func passwordRole(user, password string) string {
+	return fmt.Sprintf("%s%s:%.4x", PasswordPrefix, user, sha256.Sum256([]byte(password)))
 }
 
 // roleChanges give the user its roles, and take all others.

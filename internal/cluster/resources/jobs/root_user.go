@@ -1,11 +1,14 @@
 package jobs
 
 import (
+	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/permissions"
@@ -22,6 +25,7 @@ const (
 	keyTenantCAs  = "tenant-cas"
 	keyFullAccess = "full-access"
 	keyWithdrawn  = "withdrawn"
+	keyPasswords  = "passwords"
 )
 
 // RootUser is the content of the Secret NAME-root-user: the root password and the operator's persistent authentication
@@ -38,6 +42,17 @@ type RootUser struct {
 	FullAccess []string
 	// Withdrawn are the EtcdUsers that have left that list while members still trust their CAs, oldest first.
 	Withdrawn []Withdrawal
+	// Passwords identifies the current password of each EtcdUser that has had one, by its UID. It is nil if an earlier
+	// release wrote the Secret.
+	Passwords map[types.UID]PasswordVersion
+}
+
+// PasswordVersion identifies one password of an EtcdUser. It does not reveal the password.
+type PasswordVersion struct {
+	// Generation is the generation of the EtcdUser that asked for this password.
+	Generation int64
+	// Rotation is a hash of its spec.password.
+	Rotation string
 }
 
 // Withdrawal is an EtcdUser that has lost full access, with the fingerprints of the CAs that may have signed for it.
@@ -63,7 +78,30 @@ func RootUserSecret(c *v1alpha1.EtcdCluster, r RootUser) *corev1.Secret {
 		keyTenantCAs: []byte(strings.Join(r.TenantCAs, "\n")), keyFullAccess: []byte(strings.Join(r.FullAccess, "\n")),
 		keyWithdrawn: []byte(strings.Join(withdrawn, "\n")),
 	}
+	if r.Passwords != nil {
+		s.Data[keyPasswords] = encodePasswords(r.Passwords)
+	}
 	return s
+}
+
+func encodePasswords(passwords map[types.UID]PasswordVersion) []byte {
+	lines := []byte{}
+	for _, uid := range slices.Sorted(maps.Keys(passwords)) {
+		lines = fmt.Appendln(lines, uid, passwords[uid].Generation, passwords[uid].Rotation)
+	}
+	return lines
+}
+
+func decodePasswords(lines []byte) map[types.UID]PasswordVersion {
+	passwords := map[types.UID]PasswordVersion{}
+	for line := range strings.Lines(string(lines)) {
+		var uid types.UID
+		var v PasswordVersion
+		if _, err := fmt.Sscan(line, &uid, &v.Generation, &v.Rotation); err == nil {
+			passwords[uid] = v
+		}
+	}
+	return passwords
 }
 
 // ReadRootUser decodes the Secret with the root password. Missing values are empty.
@@ -78,6 +116,9 @@ func ReadRootUser(s *corev1.Secret) RootUser {
 		if fields := strings.Fields(line); len(fields) > 1 {
 			r.Withdrawn = append(r.Withdrawn, Withdrawal{Name: fields[0], CAs: fields[1:]})
 		}
+	}
+	if lines, recorded := s.Data[keyPasswords]; recorded {
+		r.Passwords = decodePasswords(lines)
 	}
 	return r
 }
