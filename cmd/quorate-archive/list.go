@@ -22,8 +22,14 @@ func list(ctx context.Context, args []string) error {
 	fs := flag.NewFlagSet("quorate-archive list", flag.ContinueOnError)
 	at.flags(fs)
 	format := fs.String("o", "text", "output format: text or json")
+	var target archive.Target
+	target.Flags(fs)
+	checks := fs.Bool("check", false, "only print, as JSON, whether the state that the other flags select can be restored")
 	if err := fs.Parse(args); err != nil {
 		return fmt.Errorf("flags: %w", err)
+	}
+	if *checks {
+		return at.check(ctx, target)
 	}
 	if *format != "text" && *format != "json" {
 		return fmt.Errorf("-o %s is not supported: use text or json", *format)

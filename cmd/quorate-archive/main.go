@@ -3,10 +3,12 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
 	"os/signal"
+	"slices"
 	"syscall"
 
 	"github.com/quorate/quorate/internal/archive"
@@ -40,9 +42,12 @@ func main() {
 	}
 }
 
-// exitCode tells the operator whether a restore was refused. Other commands use their termination message for results.
+// exitCode tells the operator whether a restore was refused, or what caused a backup Pod to fail.
 func exitCode(args []string, err error) int {
-	if len(args) == 0 || args[0] != "restore-member" {
+	switch {
+	case len(args) > 0 && slices.Contains([]string{"run", "keep", "snapshot"}, args[0]):
+		return cmp.Or(int(archive.FaultOf(err)), 1)
+	case len(args) == 0 || args[0] != "restore-member":
 		return 1
 	}
 	if archive.Refused(err) {

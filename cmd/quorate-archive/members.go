@@ -13,7 +13,13 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/backoff"
 )
+
+// maxRedial is the longest time between attempts to connect. gRPC's two minutes would leave the first writes after an
+// outage or a restore without times.
+const maxRedial = 2 * time.Second
 
 // members are the members of the archived cluster, and how to reach them.
 type members struct{ endpoints, certificates string }
@@ -27,6 +33,11 @@ func (m *members) connect() (*clientv3.Client, error) {
 	config := clientv3.Config{
 		Endpoints: strings.Split(m.endpoints, ","), DialTimeout: 5 * time.Second, Logger: zap.NewNop(),
 		DialKeepAliveTime: 10 * time.Second, DialKeepAliveTimeout: 10 * time.Second,
+	}
+	retry := backoff.DefaultConfig
+	retry.MaxDelay = maxRedial
+	config.DialOptions = []grpc.DialOption{
+		grpc.WithConnectParams(grpc.ConnectParams{Backoff: retry, MinConnectTimeout: config.DialTimeout}),
 	}
 	if m.certificates != "" {
 		var err error

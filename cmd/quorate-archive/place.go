@@ -47,7 +47,7 @@ func (p *place) open() (store.Store, error) {
 	}
 	var places []store.Store
 	for _, name := range spellings(prefix, p.folder) {
-		places = append(places, store.Within(whole, name))
+		places = append(places, store.Within(store.Destination(whole), name))
 	}
 	storage := store.Places(places[0], places[1:]...)
 	if p.identity == "" {

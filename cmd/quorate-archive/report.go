@@ -61,7 +61,7 @@ func (r *reporter) report(ctx context.Context, after time.Time) archive.Report {
 		report = r.found
 	}
 	if state.Problem == "" && r.failed != nil && !errors.Is(r.failed, fs.ErrNotExist) {
-		state.Problem = r.failed.Error()
+		state.Problem, state.Fault = r.failed.Error(), archive.FaultOf(r.failed)
 	}
 	report.State = state
 	return report

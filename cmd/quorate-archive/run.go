@@ -15,6 +15,7 @@ import (
 
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/archiver"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 const (
@@ -32,6 +33,8 @@ func run(ctx context.Context, args []string) error {
 	var to members
 	to.flags(fs)
 	metrics := fs.String("metrics", "", "URLs of the members' metrics, comma-separated")
+	member := fs.String("member-endpoint", "", "client URL of any member, with "+metadata.AnyMember+" for its name. The "+
+		"archiver then follows the member list, and --metrics has the same form")
 	listen := fs.String("listen", ":8080", "listen address for /report")
 	fs.StringVar(&o.Work, "work", os.TempDir(), "directory for data that is not uploaded yet")
 	fs.Int64Var(&o.Buffer, "buffer", 1<<30, "maximum bytes to buffer while the store is unreachable")
@@ -55,6 +58,9 @@ func run(ctx context.Context, args []string) error {
 	}
 	defer func() { _ = o.Client.Close() }() // the process is exiting
 	o.Metrics = strings.Split(*metrics, ",")
+	if *member != "" {
+		o.Metrics, o.Members = nil, &archiver.Members{Seeds: o.Client.Endpoints(), Endpoint: *member, Metrics: *metrics}
+	}
 	a, err := archiver.New(o)
 	if err != nil {
 		return err

@@ -17,8 +17,17 @@ type State struct {
 	Revision int64     `json:"revision,omitempty"`
 	// Gaps is the number of gaps that began while this archiver was running.
 	Gaps int `json:"gaps,omitempty"`
-	// Problem is the error that currently blocks the archiver, or "".
+	// Problem is the archiver's current error, or "". Fault is its cause.
 	Problem string `json:"problem,omitempty"`
+	Fault   Fault  `json:"fault,omitempty"`
+	// Blocked reports whether that error keeps new writes from being stored.
+	Blocked bool `json:"blocked,omitempty"`
+}
+
+// IsHead reports whether an object only records that nothing was written. Its name begins with the lineage.
+func IsHead(name string) bool {
+	_, name, _ = strings.Cut(name, "/")
+	return strings.HasPrefix(name, headDir)
 }
 
 // NoteStored advances the state when an object has been uploaded. Its name begins with the lineage.
@@ -33,7 +42,6 @@ func (s *State) NoteStored(name string) {
 	if revision, at, ok := parseMark(headDir, name); ok && at.After(s.Until) {
 		s.Revision, s.Until = revision, at
 	}
-	s.Problem = ""
 }
 
 // Report is what an archiver reports to the operator.
@@ -85,7 +93,7 @@ type Made struct {
 }
 
 // maxProblem leaves room for the rest in the termination message of a container.
-const maxProblem = 2000
+const maxProblem = 1200
 
 // Report builds the report for the copy. The argument failed is an error that occurred after the copy was stored.
 func (t Taken) Report(ctx context.Context, storage store.Store, failed error) (Made, error) {

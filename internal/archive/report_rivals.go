@@ -17,6 +17,15 @@ type Rivalry struct {
 	Rivals []Rival `json:"rivals,omitempty"`
 	// StartedEmpty reports whether the archived cluster started without the data that the folder already had.
 	StartedEmpty bool `json:"startedEmpty,omitempty"`
+	// Others are all other histories that can be restored, superseded or not, by their earliest time.
+	Others []Other `json:"others,omitempty"`
+}
+
+// Other is the time range of another history in the same folder. Until is zero while it is being written.
+type Other struct {
+	Lineage string    `json:"lineage"`
+	From    time.Time `json:"from"`
+	Until   time.Time `json:"until,omitzero"`
 }
 
 // Rival is a history in the same folder that is not superseded.
@@ -63,8 +72,31 @@ func Rivals(
 			r.Rivals = append(r.Rivals, rival)
 		}
 	}
-	if more := len(r.Rivals) - maxListed; more > 0 { // the report has to fit in a termination message
-		r.Rivals = slices.Delete(r.Rivals, maxListed/2, maxListed/2+more)
-	}
+	r.Rivals, r.Others = oldestAndNewest(r.Rivals), oldestAndNewest(others(all, lineage, now))
 	return r, nil
+}
+
+func others(all []history, lineage string, now time.Time) []Other {
+	var list []Other
+	for _, h := range all {
+		spans := spared(h.Sound().Spans(), h.Points)
+		if h.ID == lineage || len(spans) == 0 {
+			continue
+		}
+		other := Other{Lineage: h.ID, From: firstSecond(spans[0].From)}
+		if !now.Before(h.activeUntil()) {
+			other.Until = lastSecond(spans[len(spans)-1])
+		}
+		list = append(list, other)
+	}
+	slices.SortStableFunc(list, func(a, b Other) int { return a.From.Compare(b.From) })
+	return list
+}
+
+// oldestAndNewest drops the middle of a long list, because a report has to fit in a termination message.
+func oldestAndNewest[T any](list []T) []T {
+	if more := len(list) - maxListed; more > 0 {
+		return slices.Delete(list, maxListed/2, maxListed/2+more)
+	}
+	return list
 }

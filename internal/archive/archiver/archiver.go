@@ -38,6 +38,8 @@ type Options struct {
 	Client *clientv3.Client
 	// Metrics are the URLs of the members' metrics endpoints.
 	Metrics []string
+	// Members, if set, replaces Metrics and the client's endpoints as members come and go.
+	Members *Members
 	Store   store.Store
 	// Work is a directory for data that is not uploaded yet, and for a full copy while it is being taken.
 	Work string
@@ -82,6 +84,7 @@ type Archiver struct {
 
 	mu    sync.Mutex
 	state archive.State
+	problems [tasks]problem
 }
 
 // New returns an Archiver that is ready to run.
@@ -96,24 +99,8 @@ func New(o Options) (*Archiver, error) {
 		repairs: newRepairs(),
 	}
 	a.outbox = &outbox{local: local, storage: o.Store, added: make(chan struct{}, 1), stored: a.stored}
-	a.outbox.failed = func(err error) { a.report(func(s *archive.State) { s.Problem = err.Error() }) }
+	a.outbox.tried = func(err error) { a.note(uploading, err) }
 	return a, nil
-}
-
-// State returns the current progress. It is safe for concurrent use.
-func (a *Archiver) State() archive.State {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return a.state
-}
-
-func (a *Archiver) report(change func(*archive.State)) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	before := a.state.Problem
-	if change(&a.state); a.state.Problem != before && a.state.Problem != "" {
-		a.Log.Warn("waiting", "for", a.state.Problem)
-	}
 }
 
 // Run archives until the context is canceled, and then uploads what is left.
@@ -148,7 +135,7 @@ func (a *Archiver) judge(err error) {
 	case errors.Is(err, errGap):
 		a.gap = err.Error()
 	}
-	a.report(func(s *archive.State) { s.Problem = err.Error() })
+	a.note(watching, err)
 }
 
 // follow archives until it is interrupted. It resumes at the end of the archive, or starts with a full copy.

@@ -51,6 +51,7 @@ func (a *Archiver) beginWithCopy(ctx context.Context, revision int64) error {
 	a.last.Time = f.Taken
 	a.witness.Skip(f.Revision)
 	a.full, a.gap, a.due = f, "", ""
+	a.note(copying, nil)
 	return nil
 }
 
@@ -100,7 +101,7 @@ func (a *Archiver) copyBeside(ctx context.Context, w *watched) {
 	w.group.Go(func() {
 		f, err := a.copyWhile(ctx, last, avoided, lineage)
 		if err != nil && !errors.Is(err, errOther) {
-			a.report(func(s *archive.State) { s.Problem = err.Error() })
+			a.note(copying, err)
 			sleep(ctx, retryCopy)
 		}
 		w.copied <- copied{f, err}
@@ -133,6 +134,7 @@ func (a *Archiver) adopt(c copied) error {
 	}
 	if c.err == nil {
 		a.full, a.due = c.full, ""
+		a.note(copying, nil)
 		a.outbox.wake()
 	}
 	return nil

@@ -71,7 +71,7 @@ func (h *hashes) poll(
 	}
 	group.Wait()
 	for hash, votes := range h.votes {
-		if votes >= quorum.Majority(len(client.Endpoints())) {
+		if votes >= quorum.Majority(len(metrics)) {
 			clear(h.votes)
 			return seen, &hash
 		}

@@ -2,6 +2,7 @@ package archiver
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -60,8 +61,11 @@ func (a *Archiver) ask(ctx context.Context) (writetime.Reading, error) {
 	defer cancel()
 	began := time.Now()
 	r, err := a.Client.Get(ctx, "\x00", clientv3.WithCountOnly())
+	if errors.Is(err, context.DeadlineExceeded) {
+		err = archive.ErrNoEtcd
+	}
 	if err != nil {
-		return writetime.Reading{}, fmt.Errorf("ask etcd for its Revision: %w", err)
+		return writetime.Reading{}, fmt.Errorf("ask etcd for its revision: %w", err)
 	}
 	return writetime.Reading{
 		Cluster: r.Header.ClusterId, Revision: r.Header.Revision, Began: began, Ended: time.Now(),

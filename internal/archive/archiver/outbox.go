@@ -4,8 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strconv"
+	"strings"
 	"time"
 
+	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
@@ -21,22 +25,21 @@ type outbox struct {
 	storage store.Store
 	// added is signaled when there is something to upload.
 	added chan struct{}
-	// stored is called with the name of each uploaded object, and failed with each error from the store.
+	// stored is called with the name of each uploaded object, and tried with the result of each attempt to upload all.
 	stored func(name string)
-	failed func(error)
+	tried  func(error)
 }
 
-// run uploads pending files in name order until the context is canceled. Within a lineage, a full copy comes before its
-// description, and both come before the log.
+// run uploads pending files until the context is canceled.
 func (o *outbox) run(ctx context.Context) {
 	wait := retryStore
 	for ctx.Err() == nil {
 		left, err := o.empty(ctx)
-		switch {
-		case ctx.Err() != nil:
+		if ctx.Err() != nil {
 			return
+		}
+		switch o.tried(err); {
 		case err != nil:
-			o.failed(err)
 			sleep(ctx, wait)
 			wait = min(2*wait, retryStoreMax)
 		case !left:
@@ -55,6 +58,7 @@ func (o *outbox) empty(ctx context.Context) (bool, error) {
 	if err != nil {
 		return false, err
 	}
+	slices.SortStableFunc(objects, uploadOrder)
 	for _, object := range objects {
 		content, err := o.local.Open(ctx, object.Name)
 		if err != nil {
@@ -70,6 +74,17 @@ func (o *outbox) empty(ctx context.Context) (bool, error) {
 		o.stored(object.Name)
 	}
 	return len(objects) > 0, nil
+}
+
+// uploadOrder keeps the order of the names, by which a lineage's full copies come before their descriptions and the
+// log, but puts its heads last.
+// Invariant: a head is stored only after the revisions that it vouches for. A full volume still has room for a head.
+func uploadOrder(a, b store.Object) int {
+	key := func(o store.Object) string {
+		lineage, _, _ := strings.Cut(o.Name, "/")
+		return lineage + "/" + strconv.FormatBool(archive.IsHead(o.Name))
+	}
+	return strings.Compare(key(a), key(b))
 }
 
 func (o *outbox) size(ctx context.Context) int64 {

@@ -118,6 +118,9 @@ func receive(
 // take records the revisions in a response. It periodically records in the store that nothing has changed since.
 func (a *Archiver) take(ctx context.Context, f *follower, r *etcdserverpb.WatchResponse, reported *time.Time) error {
 	revisions, err := f.take(r)
+	if err == nil && !r.Created { // etcd refuses a compacted revision only after it has created the watch
+		a.note(watching, nil)
+	}
 	for _, revision := range revisions {
 		*reported = time.Now()
 		if err := a.write(ctx, a.dated(revision)); err != nil {

@@ -74,6 +74,14 @@ type Backup struct {
 	Gone bool `json:"gone,omitempty"`
 }
 
+// Check is what a restore would find. Exactly one field is set.
+type Check struct {
+	// State describes the state that would be restored.
+	State string `json:"state,omitempty"`
+	// Refusal says why the restore would be refused, and names the nearest states.
+	Refusal string `json:"refusal,omitempty"`
+}
+
 // Candidates returns the histories that "the newest" can refer to, including any that cannot be read.
 func (a Archive) Candidates() []History {
 	var could []History

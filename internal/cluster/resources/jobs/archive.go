@@ -84,15 +84,10 @@ func archiveMetadata(a *v1alpha1.EtcdArchive, name, component string) metav1.Obj
 // Archiver returns the Deployment that continuously backs up a cluster. It never runs more than one Pod at a time.
 func Archiver(observed *state.Cluster, a *v1alpha1.EtcdArchive) *appsv1.Deployment {
 	c := observed.Object
-	var metrics []string
-	for slot := range c.Status.Endpoints {
-		metrics = append(metrics, fmt.Sprintf("http://%s:%d/metrics",
-			metadata.PeerHost(c.Namespace, c.Name, slot), metadata.MetricsPort))
-	}
-	flags, volumes, mounts := reachMembers(c)
+	flags, volumes, mounts := reachMembers(c, followMembers(c)...)
 	command := append([]string{ArchiveProgram, "run"}, archivePlace(a.Spec.Destination, a.Namespace+"/"+a.Name)...)
 	command = append(command, "--work="+workPath, "--interval="+ArchiveInterval(a).String(),
-		"--metrics="+strings.Join(metrics, ","), fmt.Sprintf("--listen=:%d", ArchiverPort))
+		fmt.Sprintf("--listen=:%d", ArchiverPort))
 	command = slices.Concat(command, flags, supersedesFlags(a))
 	pod := archivePod(observed, a, ComponentArchiver, observed.OperatorImage, command, volumes, mounts)
 	placeArchiver(&pod.Spec, c, a)
@@ -171,10 +166,22 @@ func archiveWindow(a *v1alpha1.EtcdArchive) time.Duration {
 	return a.Spec.Retention.Window.Duration
 }
 
-// reachMembers is what a program needs to be a client of the cluster. The certificate is the operator's: when etcd's
-// authentication is on, only the role root may have a snapshot (etcd server/etcdserver/api/v3rpc/maintenance.go).
-func reachMembers(c *v1alpha1.EtcdCluster) (flags []string, volumes []corev1.Volume, mounts []corev1.VolumeMount) {
-	flags = []string{"--endpoints=" + strings.Join(c.Status.Endpoints, ",")}
+// followMembers are the flags with which an archiver finds the members by itself. They name none, because a change of
+// its Pod template restarts it, and what is written meanwhile cannot be restored by time.
+func followMembers(c *v1alpha1.EtcdCluster) []string {
+	const slot = 0
+	of := func(name, url string) string { return strings.Replace(url, metadata.MemberName(c.Name, slot), name, 1) }
+	endpoint := metadata.ClientURLWith(c, slot, metadata.ServesTLS(c))
+	metrics := fmt.Sprintf("http://%s:%d/metrics", metadata.PeerHost(c.Namespace, c.Name, slot), metadata.MetricsPort)
+	return []string{
+		"--endpoints=" + of(metadata.ClientServiceName(c.Name), endpoint),
+		"--member-endpoint=" + of(metadata.AnyMember, endpoint), "--metrics=" + of(metadata.AnyMember, metrics),
+	}
+}
+
+// reachMembers adds what else a program needs to be a client of the cluster. The certificate is the operator's: with
+// authentication, only the role root may take a snapshot (etcd server/etcdserver/api/v3rpc/maintenance.go).
+func reachMembers(c *v1alpha1.EtcdCluster, flags ...string) ([]string, []corev1.Volume, []corev1.VolumeMount) {
 	if !metadata.ServesTLS(c) {
 		return flags, nil, nil
 	}

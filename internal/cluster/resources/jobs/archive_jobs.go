@@ -120,7 +120,7 @@ func restoreTestPod(
 	}}}
 	mounts := []corev1.VolumeMount{tools}
 	if component != ComponentArchiveKeeper {
-		more, certificates, mounted := reachMembers(c)
+		more, certificates, mounted := reachMembers(c, "--endpoints="+strings.Join(c.Status.Endpoints, ","))
 		command, volumes, mounts = append(command, more...), append(volumes, certificates...), append(mounts, mounted...)
 	}
 	pod := archivePod(observed, a, component, member.Image(observed, ptr.Deref(c.Status.Version, "")),

@@ -141,6 +141,9 @@ func ClientServiceURL(c *v1alpha1.EtcdCluster) string {
 	return fmt.Sprintf("%s%s.%s.svc:%d", Scheme(c), ClientServiceName(c.Name), c.Namespace, ClientPort)
 }
 
+// AnyMember stands for a member's name in a URL.
+const AnyMember = "{member}"
+
 // Schemes of URLs.
 const (
 	PlainScheme = "http://"

@@ -1,0 +1,46 @@
+package store
+
+import (
+	"context"
+	"io"
+)
+
+// Failure is an error of the destination, as opposed to one of etcd or of the local disk.
+type Failure struct{ Err error }
+
+func (f *Failure) Error() string { return f.Err.Error() }
+func (f *Failure) Unwrap() error { return f.Err }
+
+// Destination returns the store with each of its errors wrapped in a Failure.
+func Destination(s Store) Store { return destination{s} }
+
+type destination struct{ store Store }
+
+func failure(err error) error {
+	if err == nil {
+		return nil
+	}
+	return &Failure{err}
+}
+
+// Create implements Store.
+func (d destination) Create(ctx context.Context, name string, content io.Reader) error {
+	return failure(d.store.Create(ctx, name, content))
+}
+
+// Open implements Store.
+func (d destination) Open(ctx context.Context, name string) (io.ReadCloser, error) {
+	content, err := d.store.Open(ctx, name)
+	return content, failure(err)
+}
+
+// List implements Store.
+func (d destination) List(ctx context.Context, prefix string) ([]Object, error) {
+	objects, err := d.store.List(ctx, prefix)
+	return objects, failure(err)
+}
+
+// Delete implements Store.
+func (d destination) Delete(ctx context.Context, name string) error {
+	return failure(d.store.Delete(ctx, name))
+}
