@@ -38,6 +38,12 @@ type AdoptSpec struct {
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('5s')",message="maxPause must be a duration of at least 5s, such as 90s or 5m"
 	MaxPause *metav1.Duration `json:"maxPause,omitempty"`
+
+	// rollBack returns to the source after the switch, without the writes that this cluster has accepted since. The
+	// operator stops all members, waits for you to start the source, and lifts its fence. Removing it before the source
+	// responds starts the members again. After that, they never start again.
+	// +optional
+	RollBack *bool `json:"rollBack,omitempty"`
 }
 
 // AdoptSecret references a Secret with credentials for the source. All of its keys are optional: password, username
@@ -92,6 +98,17 @@ type TakeOverStatus struct {
 	// +optional
 	ExpectedPause *metav1.Duration `json:"expectedPause,omitempty"`
 
+	// copyTime estimates the time from the fence until the source can be stopped. It must fit into spec.adopt.maxPause.
+	// +optional
+	CopyTime *metav1.Duration `json:"copyTime,omitempty"`
+
+	// warnings say what may fail for clients during or after the move. They do not block it, so read them before you
+	// consent. They are removed once the move has a result.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=16
+	Warnings []TakeOverWarning `json:"warnings,omitempty"`
+
 	// shortestLease is the shortest TTL among the source's leases. A client gives up its lease if it reaches no member
 	// for that long. Unset if there are no leases.
 	// +optional
@@ -124,8 +141,23 @@ type TakeOverStatus struct {
 	NextCommand *string `json:"nextCommand,omitempty"`
 }
 
+// TakeOverWarning is a difference between the source and this cluster that clients may notice.
+type TakeOverWarning struct {
+	// reason identifies the check, such as ShortLease.
+	// +required
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=64
+	Reason string `json:"reason,omitempty"`
+
+	// message has the figures, and says what you can do.
+	// +required
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=2048
+	Message string `json:"message,omitempty"`
+}
+
 // TakeOverResult is how a move ended.
-// +kubebuilder:validation:Enum=Switched;Canceling;Canceled
+// +kubebuilder:validation:Enum=Switched;Canceling;Canceled;RollingBack;RolledBack
 type TakeOverResult string
 
 const (
@@ -135,6 +167,10 @@ const (
 	TakeOverCanceling TakeOverResult = "Canceling"
 	// TakeOverCanceled means that the source accepts writes again.
 	TakeOverCanceled TakeOverResult = "Canceled"
+	// TakeOverRollingBack means that this cluster is stopping or stopped, and that the source may still be fenced.
+	TakeOverRollingBack TakeOverResult = "RollingBack"
+	// TakeOverRolledBack means that the source accepts writes again, and that this cluster never starts again.
+	TakeOverRolledBack TakeOverResult = "RolledBack"
 )
 
 // Reasons of the conditions while a cluster takes over a source.
@@ -155,6 +191,12 @@ const (
 	ReasonSourceStillFenced = "SourceStillFenced"
 	// ReasonSourceRunning means that the source responds again after the move, with outdated data.
 	ReasonSourceRunning = "SourceRunning"
+	// ReasonRollingBack means that the members are stopping, or the fence is being lifted, for spec.adopt.rollBack.
+	ReasonRollingBack = "RollingBack"
+	// ReasonStartSource means that all members have stopped for spec.adopt.rollBack, and the source must be started.
+	ReasonStartSource = "StartSource"
+	// ReasonRolledBack means that the source accepts writes again, and this cluster is only left to be deleted.
+	ReasonRolledBack = "RolledBack"
 	// ReasonFenced means that this cluster is the source of another cluster's move, and rejects writes.
 	ReasonFenced = "Fenced"
 )

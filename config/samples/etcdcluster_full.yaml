@@ -106,6 +106,7 @@ spec:
   #   clientSecret: {name: etcd, passwordKey: etcd-root-password}
   #   takeOver: 3f9a2c71d5e80b46
   #   maxPause: 90s
+  #   rollBack: false
   # With an EtcdArchive of this name, start empty on the first day and restore the latest backup after a disaster:
   # restore:
   #   from:

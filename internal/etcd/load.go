@@ -74,7 +74,9 @@ func ReadLoad(ctx context.Context, address string, member uint64) (Load, error) 
 	if s.By(serverIDMetric, "server_id")[strconv.FormatUint(member, 16)] == 0 {
 		return Load{}, fmt.Errorf("metrics at %s: %w", address, errNotTheMember)
 	}
-	timings := func(name string) Timings { return Timings{Count: s.Sum(name + "_count"), Seconds: s.Sum(name + "_sum")} }
+	timings := func(name string) Timings {
+		return Timings{Count: s.Sum(name + "_count"), Seconds: s.Sum(name + "_sum")}
+	}
 	l := Load{
 		Process: s.Sum(processMetric), CPU: seconds(s.Sum(cpuMetric)), RoundTrips: map[uint64]Timings{},
 		Fsyncs: timings(fsyncMetric), Commits: timings(commitMetric),

@@ -159,6 +159,24 @@ func (c *SourceConn) authRevision(ctx context.Context) (uint64, error) {
 		return r.GetAuthRevision(), err
 	}
 	// etcd 3.4 has it only as a metric.
+	revision, err := c.gauge(ctx, "etcd_debugging_auth_revision")
+	if errors.Is(err, errNoMetric) {
+		err = errors.New("it does not report the revision of its users: upgrade it to the latest 3.4 release")
+	}
+	return uint64(revision), err
+}
+
+// Quota returns the member's database quota in bytes. Before etcd 3.6, only a metric has it.
+func (c *SourceConn) Quota(ctx context.Context) (int64, error) {
+	ctx, cancel := context.WithTimeout(ctx, membershipTimeout)
+	defer cancel()
+	quota, err := c.gauge(ctx, "etcd_server_quota_backend_bytes")
+	return int64(quota), err
+}
+
+var errNoMetric = errors.New("etcd has no such metric")
+
+func (c *SourceConn) gauge(ctx context.Context, name string) (float64, error) {
 	client := &http.Client{Transport: &http.Transport{
 		DialContext: c.access.dial, TLSClientConfig: c.tls, DisableKeepAlives: true,
 	}}
@@ -168,10 +186,10 @@ func (c *SourceConn) authRevision(ctx context.Context) (uint64, error) {
 	}
 	defer func() { _ = body.Close() }() // it was only read
 	families, err := metrics.Parse(body)
-	if found := families["etcd_debugging_auth_revision"].GetMetric(); len(found) > 0 {
-		return uint64(found[0].GetGauge().GetValue()), nil
+	if found := families[name].GetMetric(); len(found) > 0 {
+		return found[0].GetGauge().GetValue(), nil
 	}
-	return 0, cmp.Or(err, errors.New("it does not report the revision of its users: upgrade it to the latest 3.4 release"))
+	return 0, cmp.Or(err, errNoMetric)
 }
 
 // MaySnapshot checks the permission to take a snapshot, in the same way as Client.MayChange. Older releases let any

@@ -17,6 +17,7 @@ import (
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
+	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 )
 
@@ -170,6 +171,16 @@ func (c *SourceConn) requestHeader() {
 
 // URL returns the URL that was dialed.
 func (c *SourceConn) URL() string { return c.url.String() }
+
+// Chains returns the member's verified certificate chains, each beginning with its own certificate; nil over http.
+func (c *SourceConn) Chains() [][]*x509.Certificate {
+	if p, found := peer.FromContext(c.stream.Context()); found {
+		if info, secure := p.AuthInfo.(credentials.TLSInfo); secure {
+			return info.State.VerifiedChains
+		}
+	}
+	return nil
+}
 
 // Close closes the connection.
 func (c *SourceConn) Close() {

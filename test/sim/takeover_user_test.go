@@ -64,7 +64,7 @@ func (w *world) asked() string {
 func (w *world) followStatus() {
 	s, status := w.takeover.current(), describeStatus(w.cluster())
 	switch reason := w.asked(); {
-	case reason == v1alpha1.ReasonTakeOverReady && says(status, "Increase spec.adopt.maxPause"):
+	case reason == v1alpha1.ReasonTakeOverRefused && says(status, "Increase spec.adopt.maxPause"):
 		w.setMaxPause(10 * time.Minute)
 	case reason == v1alpha1.ReasonTakeOverReady:
 		w.consent()

@@ -138,6 +138,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.SurvivorStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("TakeOverStatus"):
 		return &apiv1alpha1.TakeOverStatusApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("TakeOverWarning"):
+		return &apiv1alpha1.TakeOverWarningApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("TLSSpec"):
 		return &apiv1alpha1.TLSSpecApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("TLSStatus"):

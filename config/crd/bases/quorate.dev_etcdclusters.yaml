@@ -233,6 +233,12 @@ spec:
                         && ((duration(self.replace(''d'', ''h'')) + (timestamp(self.contains(''d'')
                         ? int(self.split(''d'')[0]) * 82800 : 0) - timestamp(0)))
                         >= duration(''5s'')))'
+                  rollBack:
+                    description: |-
+                      rollBack returns to the source after the switch, without the writes that this cluster has accepted since. The
+                      operator stops all members, waits for you to start the source, and lifts its fence. Removing it before the source
+                      responds starts the members again. After that, they never start again.
+                    type: boolean
                   takeOver:
                     description: |-
                       takeOver is your consent to stop all writes to the source and move its data. Set it to status.takeOver.sourceID.
@@ -4306,6 +4312,10 @@ spec:
                       stop the source now.
                     format: int64
                     type: integer
+                  copyTime:
+                    description: copyTime estimates the time from the fence until
+                      the source can be stopped. It must fit into spec.adopt.maxPause.
+                    type: string
                   deadline:
                     description: deadline is when the move is canceled unless the
                       source has stopped. It is only set during the pause.
@@ -4346,6 +4356,8 @@ spec:
                     - Switched
                     - Canceling
                     - Canceled
+                    - RollingBack
+                    - RolledBack
                     type: string
                   shortestLease:
                     description: |-
@@ -4369,6 +4381,32 @@ spec:
                     description: trialTime is when the trial copy finished.
                     format: date-time
                     type: string
+                  warnings:
+                    description: |-
+                      warnings say what may fail for clients during or after the move. They do not block it, so read them before you
+                      consent. They are removed once the move has a result.
+                    items:
+                      description: TakeOverWarning is a difference between the source
+                        and this cluster that clients may notice.
+                      properties:
+                        message:
+                          description: message has the figures, and says what you
+                            can do.
+                          maxLength: 2048
+                          minLength: 1
+                          type: string
+                        reason:
+                          description: reason identifies the check, such as ShortLease.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                      required:
+                      - message
+                      - reason
+                      type: object
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
                 required:
                 - sourceID
                 type: object

@@ -44,6 +44,18 @@ var (
 		Action: "Stop it, remove it from Helm or Git, and check that its Service selects this cluster. Do not disarm its " +
 			"alarm: writes to it would be lost",
 	})
+	_           = row(Cause{Reason: v1alpha1.ReasonRollingBack, Requested: true, InProgress: true})
+	StartSource = row(Cause{
+		Reason: v1alpha1.ReasonStartSource, NeedsAction: true, Runbook: "take-over",
+		Message: "clients cannot write: the members have stopped for the rollback, and the source does not respond: %s",
+		Action:  "Restore the source's Services and start it, which kubectl quorate adopt --rollback does",
+	})
+	RolledBack = row(Cause{
+		Reason: v1alpha1.ReasonRolledBack, NeedsAction: true, Runbook: "take-over",
+		Message: "the source accepts writes again, from revision %s. This cluster never starts again, and only its " +
+			"volumes and backups have the writes that it accepted",
+		Action: "Restart the source's clients, and delete this EtcdCluster once you no longer need those writes",
+	})
 	Fenced = row(Cause{
 		Reason: v1alpha1.ReasonFenced, NeedsAction: true, Degrades: true, Runbook: "take-over",
 		Message: "another cluster is taking over this cluster's data or has done so, and has stopped all writes with the " +

@@ -273,7 +273,7 @@ func (c *Cluster) Version() string {
 // Hibernated reports whether the members should be stopped, with their data kept. A bootstrap finishes first. Ephemeral
 // clusters are never stopped, because their data would be deleted with the Pods.
 func (c *Cluster) Hibernated() bool {
-	return ptr.Deref(c.Object.Spec.Hibernated, false) && c.Formed() && !c.Ephemeral()
+	return ptr.Deref(c.Object.Spec.Hibernated, false) && c.Formed() && !c.Ephemeral() || c.RollingBack()
 }
 
 // Formed reports whether a quorum was ever seen. From then on there may be acknowledged data, so nothing is

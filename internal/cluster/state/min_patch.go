@@ -24,6 +24,11 @@ func MinPatchesOf(release string) MinPatches {
 	}[Minor(release)]
 }
 
+// AlarmSkipsPermissions reports whether any alarm turns off the release's checks of user and role changes.
+func AlarmSkipsPermissions(release string) bool {
+	return release != "" && Below(release, MinPatchesOf("3.5").Permissions)
+}
+
 // Below reports whether a release is older than a minimum patch release. A suffix such as -rc.1 is ignored.
 func Below(release, minPatch string) bool {
 	number, _, _ := strings.Cut(release, "-")

@@ -22,6 +22,24 @@ type SourceReport struct {
 	Fenced bool `json:"fenced,omitempty"`
 	// FencedAt is when the attempt that made the copy set the fence. An earlier attempt may have set it before.
 	FencedAt time.Time `json:"fencedAt,omitzero"`
+	// ClientView is only filled in by a trial.
+	ClientView
+}
+
+// ClientView is what the source's clients may rely on. Zero values are unknown, as in the records of older releases.
+type ClientView struct {
+	// LargestValue is the size in bytes of the largest value with its key, in any revision that the source has kept.
+	LargestValue int64 `json:"largestValue,omitempty"`
+	// Quota is the source's database quota in bytes.
+	Quota int64 `json:"quota,omitempty"`
+	// Hosts are the DNS names and IP addresses in its server certificate, and Issuers the fingerprints of the CAs that
+	// the certificate was verified with.
+	Hosts   []string `json:"hosts,omitempty"`
+	Issuers []string `json:"issuers,omitempty"`
+	// Advertised are the client URLs in its member list.
+	Advertised []string `json:"advertised,omitempty"`
+	// Omitted counts the hosts and URLs that did not fit into the report.
+	Omitted int `json:"omitted,omitempty"`
 }
 
 // SourceMember is a member of the etcd that spec.adopt names.

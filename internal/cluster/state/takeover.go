@@ -36,6 +36,10 @@ type Takeover struct {
 	// Intact reports whether the source still had the fence after the takeover was canceled, and so all data before it.
 	// Its ID proves nothing: a source that lost its volumes comes back empty with the same one.
 	Intact bool `json:"intact,omitempty"`
+	// RolledBack reports whether the cluster was given up for the source after the switch. Invariant: it is recorded
+	// before the fence is lifted, and no member starts once it is. Resumed reports whether the fence has been lifted.
+	RolledBack bool `json:"rolledBack,omitempty"`
+	Resumed    bool `json:"resumed,omitempty"`
 }
 
 // Trial is the result of a trial copy.
@@ -52,6 +56,9 @@ type Source struct {
 	// Conflicts are objects of others, such as the source's, with names that the cluster needs. They are only looked up
 	// before the consent.
 	Conflicts []string
+	// Services are the aliases that a tool manages, and Needs the objects in the spec that one of those tools manages
+	// too. They are only looked up before the consent.
+	Services, Needs []ManagedObject
 	// Answering are the URLs at which the source may still serve clients.
 	Answering []string
 	// Unproven are the members' URLs at which the source has not identified itself since this operator started. The
@@ -68,6 +75,9 @@ type Source struct {
 	// Returned reports whether the source responds again after the switch.
 	Returned bool
 }
+
+// ManagedObject is an object, such as "Service etcd", and the tool that manages it, such as "Helm release shop".
+type ManagedObject struct{ Object, By string }
 
 // SourceAnswer is the state of a source.
 type SourceAnswer struct {
@@ -157,6 +167,18 @@ func (c *Cluster) Takeover() *Recovery {
 // AwaitsFirstMember reports whether the latch has switched to the copy of r, but no Pod has been created for it yet.
 func (c *Cluster) AwaitsFirstMember(r *Recovery) bool {
 	return r.Kind() == KindTakeover && r.Takeover.Copy != nil && r.Switched(c.Latch) && !r.Finished && len(c.Pods()) == 0
+}
+
+// AsksRollBack reports whether spec.adopt.rollBack is set.
+func (c *Cluster) AsksRollBack() bool {
+	a := c.Object.Spec.Adopt
+	return a != nil && a.RollBack != nil && *a.RollBack
+}
+
+// RollingBack reports whether the cluster returns, or has returned, to the source that it had replaced.
+func (c *Cluster) RollingBack() bool {
+	r := c.Takeover()
+	return r != nil && r != c.Underway() && !c.Canceled(r) && (r.Takeover.RolledBack || c.AsksRollBack())
 }
 
 // MaxPause is how long the source may stay fenced.

@@ -119,6 +119,8 @@ type Certificate struct {
 	Problem string
 	// Fingerprint of the certificate, and its common name.
 	Fingerprint, CommonName string
+	// Hosts are its DNS names and IP addresses.
+	Hosts []string
 	// Issuer is the ID of the side's CA that it chains to; empty if it chains to none of them.
 	Issuer string
 	// NotBefore is when it becomes valid. NotAfter is the earliest expiry in its chain, including the intermediates and

@@ -32,6 +32,8 @@ type Copy struct {
 	Authentication, Managed bool
 	// ShortestLease is the shortest TTL in seconds, or 0.
 	ShortestLease int64
+	// LargestValue is the size of the largest value with its key.
+	LargestValue int64
 	// OwnKubernetes reports whether the database stores the Pod that copies it.
 	OwnKubernetes bool
 }

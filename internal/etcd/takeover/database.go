@@ -33,8 +33,8 @@ type Self struct {
 	Owner string
 }
 
-// inspect describes a database. Searching for the Pod reads all of its keys, so it is skipped for the zero Self.
-func inspect(path string, self Self) (Copy, error) {
+// inspect describes a database. Reading all of its keys is optional, because it must not prolong the pause.
+func inspect(path string, self Self, withKeys bool) (Copy, error) {
 	var c Copy
 	err := datadir.View(path, func(tx *bolt.Tx) error {
 		revisions, err := datadir.ReadRevisions(tx)
@@ -46,21 +46,38 @@ func inspect(path string, self Self) (Copy, error) {
 		if err := each(tx, alarmBucket, c.addAlarm); err != nil {
 			return err
 		}
-		if err := each(tx, leaseBucket, c.addLease); err != nil || self.Pod == "" {
+		if err := each(tx, leaseBucket, c.addLease); err != nil || !withKeys {
 			return err
 		}
-		suffix := []byte("/pods/" + self.Pod)
-		return each(tx, keyBucket, func(_, record []byte) error {
-			if value, found := valueOf(record, suffix); found { // the last record decides, and a deletion has no value
-				c.OwnKubernetes = bytes.HasPrefix(value, []byte(encryptedPrefix)) || bytes.Contains(value, []byte(self.Owner))
-			}
-			return nil
-		})
+		return c.readKeys(tx, self)
 	})
 	if err != nil {
 		return c, fmt.Errorf("read the copy: %w", err)
 	}
 	return c, nil
+}
+
+// readKeys finds the largest value, and the Pod itself.
+func (c *Copy) readKeys(tx *bolt.Tx, self Self) error {
+	var largest []byte
+	suffix := []byte("/pods/" + self.Pod)
+	err := each(tx, keyBucket, func(_, record []byte) error {
+		if len(record) > len(largest) {
+			largest = record
+		}
+		// The last record decides, and a deletion has no value.
+		if value, found := valueOf(record, suffix); found && self.Pod != "" {
+			c.OwnKubernetes = bytes.HasPrefix(value, []byte(encryptedPrefix)) || bytes.Contains(value, []byte(self.Owner))
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	var kv mvccpb.KeyValue
+	err = proto.Unmarshal(largest, &kv)
+	c.LargestValue = int64(len(kv.Key) + len(kv.Value))
+	return err
 }
 
 func each(tx *bolt.Tx, name string, visit func(key, value []byte) error) error {

@@ -75,6 +75,7 @@ func (j Job) fill(ctx context.Context, source *member) (salvage.Data, error) {
 	}
 	if !data.Source.Fenced {
 		data.Bump = salvage.RevisionBump
+		describeForClients(ctx, data.Source, source.conn, c, answer)
 	}
 	data.Digest, err = datadir.Digest(source.path)
 	return data, err
@@ -98,7 +99,7 @@ type member struct {
 	conn *etcd.SourceConn
 	path string
 	self Self
-	// tried reports whether a copy was searched for the Pod already. The search must not prolong the pause.
+	// tried reports whether the keys of a copy were read already.
 	tried bool
 	// fenced is when the fence was first set, and began when the last download began.
 	fenced, began time.Time
@@ -144,10 +145,7 @@ func (m *member) Copy(ctx context.Context) (Copy, error) {
 	if err := datadir.SaveDatabase(m.path, func(to io.Writer) error { return m.conn.Snapshot(ctx, to) }); err != nil {
 		return Copy{}, fmt.Errorf("copy the source: %w", err)
 	}
-	self := m.self
-	if m.tried {
-		self = Self{}
-	}
+	withKeys := !m.tried
 	m.tried = true
-	return inspect(m.path, self)
+	return inspect(m.path, m.self, withKeys)
 }

@@ -102,7 +102,7 @@ func (e *Executor) execute(ctx context.Context, c *state.Cluster, step steps.Ste
 		steps.SwitchCluster, steps.KeepFormerVolumes, steps.GiveUpRestore, steps.FinishRecovery:
 		return e.recovery(ctx, w, c, step)
 	case steps.BeginTakeOver, steps.RecordFence, steps.RecordFinalCopy, steps.RecordLaterWrites,
-		steps.CancelTakeOver, steps.LiftFence:
+		steps.CancelTakeOver, steps.LiftFence, steps.RecordRollBack, steps.ResumeSource:
 		return e.takeover(ctx, w, c, step)
 	case steps.StartMembers:
 		return startMembers(ctx, w, c, s)

@@ -16,7 +16,7 @@ import (
 // liftTimeout bounds the call that lifts a fence.
 const liftTimeout = 10 * time.Second
 
-// takeover carries out steps of which only LiftFence changes the source.
+// takeover carries out steps of which only LiftFence and ResumeSource change the source.
 func (e *Executor) takeover(ctx context.Context, w *writer, c *state.Cluster, step steps.Step) error {
 	r := c.Takeover()
 	if r == nil {
@@ -49,6 +49,13 @@ func (e *Executor) takeover(ctx context.Context, w *writer, c *state.Cluster, st
 			return err
 		}
 		t.Lifted = true
+	case steps.RecordRollBack:
+		t.RolledBack = true
+	case steps.ResumeSource:
+		if err := e.lift(ctx, c, r); err != nil {
+			return err
+		}
+		t.Resumed = true
 	default:
 		return noExecutor(step)
 	}

@@ -61,7 +61,7 @@ func (o *Observer) readSource(ctx context.Context, c *state.Cluster) error {
 		o.forgetSource(key)
 		return nil
 	}
-	watches := r.Trial() != nil && (r == c.Underway() || c.AwaitsFirstMember(r))
+	watches := r.Trial() != nil && (r == c.Underway() || c.AwaitsFirstMember(r)) && !c.RollingBack()
 	if known := o.sources.Of(key); known.record != r.UID || known.watching && !watches {
 		o.forgetSource(key)
 	}
@@ -69,6 +69,10 @@ func (o *Observer) readSource(ctx context.Context, c *state.Cluster) error {
 	known.record, known.watching = r.UID, watches
 	defer func() { o.sources.Keep(key, known) }()
 	s := sourceReader{sources: o.Sources, live: o.Live, c: c, r: r, known: &known}
+	if c.RollingBack() {
+		s.awaitReturn(ctx)
+		return nil
+	}
 	if r != c.Underway() && !c.Canceled(r) && !watches {
 		s.checkReturn(ctx)
 		return nil
@@ -98,6 +102,7 @@ func (s *sourceReader) readForNextStep(ctx context.Context) error {
 		if s.r.Trial() != nil && spec != nil && spec.TakeOver != nil {
 			s.ask(ctx, askTimeout)
 		}
+		s.readManagers(ctx)
 		return s.readConflicts(ctx)
 	case t.Copy != nil && s.r.Volume != nil && s.r.Volume.Started:
 		s.askBehindFence(ctx)
@@ -212,6 +217,15 @@ func (s *sourceReader) checkReturn(ctx context.Context) {
 		s.known.returned = slices.ContainsFunc(presences, func(p etcd.Presence) bool { return p.Answers && p.Proven })
 	}
 	s.c.Source = &state.Source{Returned: s.known.returned}
+}
+
+// awaitReturn asks the source during a rollback, from when the members have stopped until its fence is lifted.
+func (s *sourceReader) awaitReturn(ctx context.Context) {
+	s.known.returned = false
+	if !s.r.Takeover.Resumed && len(s.c.Pods()) == 0 {
+		s.readCredentials(ctx)
+		s.ask(ctx, askTimeout)
+	}
 }
 
 // readConflicts looks for objects of others with the names of the cluster's Pods, Services and PodDisruptionBudget. The

@@ -190,7 +190,7 @@ func certificate(
 		return out
 	}
 	out.Exists, out.Fingerprint, out.Bundle = true, pki.Fingerprint(cert), bundle.Hash()
-	out.CommonName = cert.Subject.CommonName
+	out.CommonName, out.Hosts = cert.Subject.CommonName, pki.Hosts(cert)
 	first := cert
 	if verified := bundle.Chain(pair.Cert); len(verified) > 0 {
 		first = pki.FirstToEnd(verified)

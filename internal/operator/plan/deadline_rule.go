@@ -38,7 +38,7 @@ func (w *planner) unfinished() string {
 		unhealthy = cmp.Or(c.UnhealthyVoters(), "etcd is not responding")
 	}
 	switch {
-	case w.waitsFor(v1alpha1.ReasonDeleting):
+	case w.waitsFor(v1alpha1.ReasonDeleting), w.waitsFor(v1alpha1.ReasonRolledBack):
 		return ""
 	case w.waitsFor(v1alpha1.ReasonPaused):
 		return unhealthy // a pause may last for as long as it harms nothing

@@ -45,6 +45,7 @@ var rules = []rule{
 	{"invalid spec", invalidSpec},       // no member is created from it
 	{"change of TLS", tlsModeChanged},   // there is no way back to plain text
 	{"keep services and records", keep}, // harmless, and the seals must never wait
+	{"roll back", rollBack},             // no member runs while the source takes over again
 	{"volume growth", volumeGrowth},     // a full volume may be what everything else waits for
 
 	// Is something under way that must not be disturbed, or has the cluster yet to begin?

@@ -74,6 +74,10 @@ func (w *planner) awaitConsent(r *state.Recovery, trial *state.Trial) {
 		w.refuse(reasons.TakeoverRefused, why, do+". After a fix at the source, run "+repeatTrial(c, r))
 		return
 	}
+	if why, do := specAgainstTrial(c, trial); why != "" {
+		w.refuse(reasons.TakeoverRefused, why, do)
+		return
+	}
 	why, do := notReadyToFence(c, r)
 	switch consent := c.Object.Spec.Adopt.TakeOver; {
 	// Invariant: nothing is fenced unless the cluster that answered has the ID of the consent.
@@ -94,20 +98,15 @@ func (w *planner) awaitConsent(r *state.Recovery, trial *state.Trial) {
 	}
 }
 
-// askForConsent reports the trial copy, and what may go wrong in a pause of that length.
+// askForConsent reports the trial copy, and names its warnings.
 func (w *planner) askForConsent(t *state.Trial) {
 	c, pause := w.c, ExpectedPause(t)
 	do := fmt.Sprintf("To move in, run %s. Or set spec.adopt.takeOver to %x, and stop the source when the status asks",
 		AdoptCommand(c), t.ClusterID)
-	if lease := time.Duration(t.ShortestLease) * time.Second; lease > 0 && lease <= pause {
-		do = fmt.Sprintf("The shortest lease lasts only %s, so its holder may give it up. %s", lease, do)
-	}
-	if pause >= c.MaxPause() {
-		do = fmt.Sprintf("Increase spec.adopt.maxPause (%s) first. %s", c.MaxPause(), do)
-	}
 	w.report(reasons.TakeOverReady.With(fmt.Sprintf("the trial copy of cluster %x succeeded (etcd %s, %s, %s), and "+
 		"the source is unchanged", t.ClusterID, t.Version, state.Count(len(t.Members), "member"), state.FormatBytes(t.Size))).
-		Then(fmt.Sprintf("The move will pause writes for about %s", pause)).Do(do).Blocking(everything).Brief())
+		Then(fmt.Sprintf("The move will pause writes for about %s%s", pause, warningsInBrief(c, t))).Do(do).
+		Blocking(everything).Brief())
 }
 
 // refuse reports why the takeover cannot begin.
@@ -237,6 +236,7 @@ func (w *planner) discardCopy(r *state.Recovery) {
 	// Invariant: and only once the user has reacted, because a stop of the source may still be under way.
 	case consentsTo(c, t.Trial):
 		w.report(reasons.TakeOverCanceled.With(why + ", and the source accepts writes again: " + t.Canceled).
+			Then(reviewAdvice(t.Trial)).
 			Do("If you changed its Service, change it back. To try again, run " + RetryCommand(c) + ", and consent again").
 			Blocking(everything).Brief())
 	case present:

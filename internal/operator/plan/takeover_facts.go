@@ -106,6 +106,9 @@ func AdoptCommand(c *state.Cluster) string {
 	return fmt.Sprintf("kubectl quorate adopt %s -n %s", c.Object.Name, c.Object.Namespace)
 }
 
+// RollBackCommand is the command that returns to the source.
+func RollBackCommand(c *state.Cluster) string { return AdoptCommand(c) + " --rollback" }
+
 // patchAdopt is the command that sets a field of spec.adopt to a JSON value.
 func patchAdopt(c *state.Cluster, field, value string) string {
 	return fmt.Sprintf(`kubectl -n %s patch etcdclusters.quorate.dev %s --type=merge -p '{"spec":{"adopt":{"%s":%s}}}'`,
@@ -129,8 +132,10 @@ func cancelReason(c *state.Cluster, r *state.Recovery) string {
 		return t.Canceled
 	case !consentsTo(c, t.Trial):
 		return "spec.adopt.takeOver was removed or changed"
+	case c.AsksRollBack():
+		return "spec.adopt.rollBack was set"
 	case specChanged(c, r):
-		return "spec.adopt, spec.access, spec.tls or spec.version has changed"
+		return "spec.adopt, spec.etcd, spec.access, spec.tls or spec.version has changed"
 	case t.Copy != nil:
 		return copyOutdated(c, r)
 	case s != nil && s.Refused && s.Report == nil:
@@ -147,7 +152,9 @@ func cancelReason(c *state.Cluster, r *state.Recovery) string {
 // Invariant: the copy starts with today's authentication.
 func specChanged(c *state.Cluster, r *state.Recovery) bool {
 	why, _ := unfit(c, r.Takeover.Trial.SourceReport)
-	return why != "" || !equality.Semantic.DeepEqual(originOfSpec(c.Object.Spec.Adopt), r.Restore.Adopt) ||
+	unusable, _ := unusableForClients(c, r.Takeover.Trial)
+	return why != "" || unusable != "" ||
+		!equality.Semantic.DeepEqual(originOfSpec(c.Object.Spec.Adopt), r.Restore.Adopt) ||
 		r.Takeover.Fence != records.FenceOf(c.Object, *r) || !salvaged(r) && r.Version != c.Version() ||
 		hasOutdatedAuthentication(c, r)
 }

@@ -68,6 +68,9 @@ func available(c *state.Cluster) metav1.Condition {
 			"missing or cannot be read, so the operator cannot tell whether the cluster has quorum"
 	case !c.Formed():
 		cond.Reason, cond.Message = beforeQuorum(c)
+	case c.RollingBack() && Hibernates(c):
+		cond.Reason = v1alpha1.ReasonHibernated
+		cond.Message = "the members are stopped for the rollback to the source, and their data is kept"
 	case starting != "":
 		cond.Reason, cond.Message = starting, first
 	case Hibernates(c):

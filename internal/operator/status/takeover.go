@@ -19,7 +19,7 @@ const maxSourceMembers = 16
 // cleaning up.
 func takeoverStatus(c *state.Cluster, problems reasons.Problems) *v1alpha1.TakeOverStatus {
 	r := c.Takeover()
-	if r == nil || r.Trial() == nil || c.Object.Spec.Adopt == nil && c.Formed() {
+	if r == nil || r.Trial() == nil || c.Object.Spec.Adopt == nil && c.Formed() && !c.RollingBack() {
 		return nil
 	}
 	s, t := trialStatus(r.Trial()), r.Takeover
@@ -35,7 +35,11 @@ func takeoverStatus(c *state.Cluster, problems reasons.Problems) *v1alpha1.TakeO
 	case c.Canceled(r):
 		s.Result = new(v1alpha1.TakeOverCanceling)
 	case r == c.Underway():
-		s.Deadline = inSeconds(c.PauseDeadline(r))
+		s.Deadline, s.Warnings = inSeconds(c.PauseDeadline(r)), plan.TrialWarnings(c, r.Trial())
+	case t.Resumed:
+		s.Result = new(v1alpha1.TakeOverRolledBack)
+	case c.RollingBack():
+		s.Result = new(v1alpha1.TakeOverRollingBack)
 	default:
 		s.Result = new(v1alpha1.TakeOverSwitched)
 	}
@@ -54,6 +58,7 @@ func trialStatus(t *state.Trial) *v1alpha1.TakeOverStatus {
 		SourceID: metadata.FormatID(t.ClusterID), SourceVersion: nilWhenEmpty(t.Version), Size: new(t.Size),
 		Keys: new(int64(t.Keys)), TrialTime: inSeconds(t.At),
 		ExpectedPause: &metav1.Duration{Duration: plan.ExpectedPause(t)},
+		CopyTime:      &metav1.Duration{Duration: t.CopyTime()},
 	}
 	for _, m := range t.Members[:min(len(t.Members), maxSourceMembers)] {
 		s.Members = append(s.Members, m.Name)
@@ -72,6 +77,8 @@ func nextCommand(c *state.Cluster, problems reasons.Problems) string {
 			return plan.AdoptCommand(c)
 		case reasons.TakeOverCanceled:
 			return plan.RetryCommand(c)
+		case reasons.StartSource:
+			return plan.RollBackCommand(c)
 		}
 	}
 	return ""

@@ -34,6 +34,10 @@ type (
 		// Intact means that the source still has its data, as the fence proves. That is recorded first.
 		Intact bool
 	}
+	// RecordRollBack gives the cluster up for its source: no member starts after it.
+	RecordRollBack struct{ Record string }
+	// ResumeSource lifts the fence of the source that the cluster was given up for.
+	ResumeSource struct{ Record string }
 )
 
 func (BeginTakeOver) String() string   { return "stop all writes to the source and copy it" }
@@ -44,6 +48,8 @@ func (RecordLaterWrites) String() string {
 }
 func (CancelTakeOver) String() string { return "cancel the move" }
 func (LiftFence) String() string      { return "lift the fence of the source" }
+func (RecordRollBack) String() string { return "record that this cluster never starts again" }
+func (ResumeSource) String() string   { return "lift the fence, so that the source accepts writes again" }
 
 func (BeginTakeOver) live() bool     { return true }
 func (RecordFence) live() bool       { return false }
@@ -51,3 +57,5 @@ func (RecordFinalCopy) live() bool   { return true }
 func (RecordLaterWrites) live() bool { return false }
 func (CancelTakeOver) live() bool    { return true }
 func (LiftFence) live() bool         { return true }
+func (RecordRollBack) live() bool    { return true }
+func (ResumeSource) live() bool      { return true }

@@ -65,6 +65,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: maxPause
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+    - name: rollBack
+      type:
+        scalar: boolean
     - name: takeOver
       type:
         scalar: string
@@ -1287,6 +1290,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: copiedRevision
       type:
         scalar: numeric
+    - name: copyTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
     - name: deadline
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
@@ -1329,6 +1335,21 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: trialTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: warnings
+      type:
+        list:
+          elementType:
+            namedType: com.github.quorate.quorate.api.v1alpha1.TakeOverWarning
+          elementRelationship: atomic
+- name: com.github.quorate.quorate.api.v1alpha1.TakeOverWarning
+  map:
+    fields:
+    - name: message
+      type:
+        scalar: string
+    - name: reason
+      type:
+        scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.UserAccess
   map:
     fields:

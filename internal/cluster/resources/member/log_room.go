@@ -85,6 +85,17 @@ func (r rendering) logBounds() logBounds {
 	return b
 }
 
+// MaxRequestBytes is the size of the largest request that the members accept.
+func MaxRequestBytes(c *v1alpha1.EtcdCluster) int64 {
+	b := etcdLogBounds
+	if c.Spec.Etcd != nil {
+		for _, arg := range c.Spec.Etcd.ExtraArgs {
+			b.read(arg.Name, arg.Value)
+		}
+	}
+	return b.request
+}
+
 func (b *logBounds) read(flag, value string) {
 	n, err := strconv.ParseInt(value, 10, 64)
 	if err != nil || n < 1 {

@@ -133,7 +133,7 @@ var everySpecField = []specEdits{
 	}},
 	{elsewhere: "the takeover", from: "adopt: {endpoints: ['http://a:2379'], clientSecret: {name: a}}", to: map[string]string{
 		"adopt.endpoints": "['http://b:2379']", "adopt.clientSecret.name": "b", "adopt.clientSecret.passwordKey": "b",
-		"adopt.takeOver": "abc", "adopt.maxPause": "5m",
+		"adopt.takeOver": "abc", "adopt.maxPause": "5m", "adopt.rollBack": "true",
 	}},
 }
 

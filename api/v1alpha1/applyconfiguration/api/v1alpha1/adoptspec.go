@@ -23,6 +23,10 @@ type AdoptSpecApplyConfiguration struct {
 	// maxPause is how long the source may reject writes. If it has not been copied and stopped by then, the move is
 	// canceled, and the source accepts writes again. Defaults to 90s. You can increase it during a move.
 	MaxPause *v1.Duration `json:"maxPause,omitempty"`
+	// rollBack returns to the source after the switch, without the writes that this cluster has accepted since. The
+	// operator stops all members, waits for you to start the source, and lifts its fence. Removing it before the source
+	// responds starts the members again. After that, they never start again.
+	RollBack *bool `json:"rollBack,omitempty"`
 }
 
 // AdoptSpecApplyConfiguration constructs a declarative configuration of the AdoptSpec type for use with
@@ -62,5 +66,13 @@ func (b *AdoptSpecApplyConfiguration) WithTakeOver(value string) *AdoptSpecApply
 // If called multiple times, the MaxPause field is set to the value of the last call.
 func (b *AdoptSpecApplyConfiguration) WithMaxPause(value v1.Duration) *AdoptSpecApplyConfiguration {
 	b.MaxPause = &value
+	return b
+}
+
+// WithRollBack sets the RollBack field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the RollBack field is set to the value of the last call.
+func (b *AdoptSpecApplyConfiguration) WithRollBack(value bool) *AdoptSpecApplyConfiguration {
+	b.RollBack = &value
 	return b
 }

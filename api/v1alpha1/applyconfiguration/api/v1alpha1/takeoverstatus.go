@@ -26,6 +26,11 @@ type TakeOverStatusApplyConfiguration struct {
 	TrialTime *v1.Time `json:"trialTime,omitempty"`
 	// expectedPause estimates how long clients cannot write, if the source is stopped as soon as the status asks.
 	ExpectedPause *v1.Duration `json:"expectedPause,omitempty"`
+	// copyTime estimates the time from the fence until the source can be stopped. It must fit into spec.adopt.maxPause.
+	CopyTime *v1.Duration `json:"copyTime,omitempty"`
+	// warnings say what may fail for clients during or after the move. They do not block it, so read them before you
+	// consent. They are removed once the move has a result.
+	Warnings []TakeOverWarningApplyConfiguration `json:"warnings,omitempty"`
 	// shortestLease is the shortest TTL among the source's leases. A client gives up its lease if it reaches no member
 	// for that long. Unset if there are no leases.
 	ShortestLease *v1.Duration `json:"shortestLease,omitempty"`
@@ -106,6 +111,27 @@ func (b *TakeOverStatusApplyConfiguration) WithTrialTime(value v1.Time) *TakeOve
 // If called multiple times, the ExpectedPause field is set to the value of the last call.
 func (b *TakeOverStatusApplyConfiguration) WithExpectedPause(value v1.Duration) *TakeOverStatusApplyConfiguration {
 	b.ExpectedPause = &value
+	return b
+}
+
+// WithCopyTime sets the CopyTime field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the CopyTime field is set to the value of the last call.
+func (b *TakeOverStatusApplyConfiguration) WithCopyTime(value v1.Duration) *TakeOverStatusApplyConfiguration {
+	b.CopyTime = &value
+	return b
+}
+
+// WithWarnings adds the given value to the Warnings field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Warnings field.
+func (b *TakeOverStatusApplyConfiguration) WithWarnings(values ...*TakeOverWarningApplyConfiguration) *TakeOverStatusApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithWarnings")
+		}
+		b.Warnings = append(b.Warnings, *values[i])
+	}
 	return b
 }
 

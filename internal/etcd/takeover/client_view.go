@@ -1,0 +1,55 @@
+package takeover
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+
+	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd"
+)
+
+// maxReport is the most that the source may take of a report. The kubelet keeps 4096 bytes of a termination message.
+const maxReport = 3500
+
+// describeForClients adds what the operator compares with the new cluster before the fence.
+func describeForClients(
+	ctx context.Context, r *state.SourceReport, conn *etcd.SourceConn, c Copy, answer etcd.SourceAnswer,
+) {
+	r.LargestValue = c.LargestValue
+	r.Quota, _ = conn.Quota(ctx) // a proxy may hide the metrics; the status then says that the quota is unknown
+	for _, chain := range conn.Chains() {
+		r.Hosts = pki.Hosts(chain[0])
+		for _, ca := range chain[1:] {
+			r.Issuers = appendNew(r.Issuers, pki.Fingerprint(ca))
+		}
+	}
+	for _, m := range answer.Members {
+		for _, url := range m.ClientURLs {
+			r.Advertised = appendNew(r.Advertised, url)
+		}
+	}
+	abridge(r)
+}
+
+func appendNew(list []string, s string) []string {
+	if slices.Contains(list, s) {
+		return list
+	}
+	return append(list, s)
+}
+
+// abridge shortens the longer of the two lists until the report fits.
+func abridge(r *state.SourceReport) {
+	for len(r.Hosts)+len(r.Advertised) > 0 {
+		if encoded, err := json.Marshal(r); err != nil || len(encoded) <= maxReport {
+			return
+		}
+		if r.Omitted++; len(r.Hosts) > len(r.Advertised) {
+			r.Hosts = r.Hosts[:len(r.Hosts)-1]
+		} else {
+			r.Advertised = r.Advertised[:len(r.Advertised)-1]
+		}
+	}
+}

@@ -1,0 +1,134 @@
+package plan
+
+import (
+	"fmt"
+	"math/bits"
+	"net"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// specAgainstTrial says why the takeover must not begin with this spec, and what to do. Both are empty if it may.
+func specAgainstTrial(c *state.Cluster, t *state.Trial) (why, do string) {
+	switch copying := t.CopyTime(); {
+	case c.AsksRollBack():
+		return "spec.adopt.rollBack is set, but there is no move to roll back", "Remove spec.adopt.rollBack"
+	case !state.MayStop(c.MaxPause()-copying, state.StopMargin):
+		ample := fmt.Sprintf(`"%.0fs"`, state.AmplePause(copying, state.StopMargin).Seconds())
+		return fmt.Sprintf("the copy takes about %s and stopping the source %s, but spec.adopt.maxPause is %s", copying,
+			state.StopMargin, c.MaxPause()), "Increase spec.adopt.maxPause with " + patchAdopt(c, "maxPause", ample)
+	}
+	return unusableForClients(c, t)
+}
+
+// unusableForClients says what is certain to fail for the source's clients after the move, and what to do. It refuses
+// the takeover before the fence, and cancels it behind the fence.
+func unusableForClients(c *state.Cluster, t *state.Trial) (why, do string) {
+	if limit := member.MaxRequestBytes(c.Object); t.LargestValue >= limit {
+		enough := int64(1) << bits.Len64(uint64(t.LargestValue+requestOverhead)) //nolint:gosec // a size
+		return fmt.Sprintf("the source has a value of %d bytes, which clients could not write again, because this "+
+				"cluster accepts requests of up to %d bytes", t.LargestValue, limit),
+			fmt.Sprintf("Set max-request-bytes in spec.etcd.extraArgs to the source's value, or to %d", enough)
+	}
+	// With another CA, clients have to change anyway, and get a warning.
+	if lost, _ := uncoveredHosts(c, t); len(lost) > 0 && metadata.TLSMode(c.Object) != v1alpha1.TLSManaged {
+		return "clients would reject this cluster's server certificate, which lacks names that the source's has: " +
+				listed(lost),
+			"Issue the server certificate with these names. For cert-manager, add them to spec.tls.extraSANs"
+	}
+	return "", ""
+}
+
+// requestOverhead is more than a request adds to its key and value.
+const requestOverhead = 1024
+
+// listed names enough items for someone to act on the list, within the limits of a message.
+func listed(items []string) string {
+	const most = 12
+	if len(items) > most {
+		return fmt.Sprintf("%s and %d more", strings.Join(items[:most], ", "), len(items)-most)
+	}
+	return strings.Join(items, ", ")
+}
+
+// uncoveredHosts returns the hosts that the source's certificate is valid for, and the new one is not: those that lead
+// to this cluster through an alias, and all others. Both are empty while one of the certificates is unknown.
+func uncoveredHosts(c *state.Cluster, t *state.Trial) (carried, others []string) {
+	if c.TLS == nil || !c.TLS.Certificates[state.ServerCertificate].Exists {
+		return nil, nil
+	}
+	have, reachable := c.TLS.Certificates[state.ServerCertificate].Hosts, aliasHosts(c, t)
+	for _, host := range reachable {
+		if pki.Covers(t.Hosts, host) && !pki.Covers(have, host) {
+			carried = append(carried, host)
+		}
+	}
+	for _, host := range t.Hosts {
+		counted := slices.ContainsFunc(reachable, func(h string) bool { return pki.Covers([]string{host}, h) })
+		if !counted && !pki.Covers(have, host) && host != "localhost" && !net.ParseIP(host).IsLoopback() {
+			others = append(others, host)
+		}
+	}
+	return carried, others
+}
+
+// aliasHosts returns the ways to spell each alias, and each name of a member below it that the source is known by.
+func aliasHosts(c *state.Cluster, t *state.Trial) []string {
+	known := slices.Clone(t.Hosts)
+	for _, address := range t.Advertised {
+		known = append(known, hostOf(address))
+	}
+	for _, alias := range certs.Aliases(c.Object) {
+		for _, suffix := range []string{"", ".%s", ".%s.svc", ".%s.svc.cluster.local"} {
+			domain := alias + strings.Replace(suffix, "%s", c.Object.Namespace, 1)
+			known = append(known, domain)
+			for _, m := range t.Members {
+				known = append(known, m.Name+"."+domain)
+			}
+		}
+	}
+	slices.Sort(known)
+	return slices.DeleteFunc(slices.Compact(known), func(host string) bool { return !leadsToAlias(c, t, host) })
+}
+
+// leadsToAlias reports whether the host is an alias, or the name of one of the source's Pods below an alias.
+func leadsToAlias(c *state.Cluster, t *state.Trial, host string) bool {
+	isAlias := func(host string) bool {
+		name, domain, _ := strings.Cut(host, ".")
+		return slices.Contains(certs.Aliases(c.Object), name) &&
+			(domain == "" || domain == c.Object.Namespace || strings.HasPrefix(domain+".", c.Object.Namespace+".svc."))
+	}
+	pod, service, _ := strings.Cut(host, ".")
+	name, _, _ := strings.Cut(service, ".")
+	return isAlias(host) || isAlias(service) && slices.ContainsFunc(t.Members, func(m state.SourceMember) bool {
+		return strings.HasPrefix(hostOf(m.URL)+".", pod+"."+name+".")
+	})
+}
+
+func hostOf(address string) string {
+	u, err := url.Parse(address)
+	if err != nil {
+		return ""
+	}
+	return strings.ToLower(strings.TrimSuffix(u.Hostname(), "."))
+}
+
+// reviewAdvice is the advice after a canceled takeover whose fence let any user change users and roles.
+func reviewAdvice(t *state.Trial) string {
+	if t == nil || !skipsPermissions(t) {
+		return ""
+	}
+	return "Review the source's users and roles before you try again, because any user could change them behind the fence"
+}
+
+func skipsPermissions(t *state.Trial) bool {
+	return t.Authentication && state.AlarmSkipsPermissions(t.Version)
+}
