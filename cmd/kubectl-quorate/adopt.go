@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,12 +16,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
 type adoptOptions struct {
 	changeOptions
 	statefulSet string
+	rollBack    bool
 }
 
 func adoptCommand(p *plugin) *cobra.Command {
@@ -32,21 +33,23 @@ func adoptCommand(p *plugin) *cobra.Command {
 		Short: "Move a running etcd into a cluster that has spec.adopt",
 		Long: "Wait for the trial copy, show the expected pause, and ask for your consent. Once the data is copied,\n" +
 			"stop the source's StatefulSet and point its Services at the new cluster, with your own permissions.\n" +
-			"If the move is canceled, undo both. You can interrupt this command and run it again at any time.",
-		Example:           "  kubectl quorate adopt etcd-quorate -n shop",
+			"If the move is canceled, undo both. You can interrupt this command and run it again at any time.\n\n" +
+			"With --rollback, return to the source. After the switch, that stops the new cluster for good, and the\n" +
+			"source does not get the writes since the move.",
+		Example: "  kubectl quorate adopt etcd-quorate -n shop --dry-run\n" +
+			"  kubectl quorate adopt etcd-quorate -n shop\n" +
+			"  kubectl quorate adopt etcd-quorate -n shop --rollback",
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: p.completeClusters,
 		RunE:              func(cmd *cobra.Command, args []string) error { return p.adopt(cmd.Context(), o, args[0]) },
 	}
 	o.addConfirmation(cmd)
+	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "only run the checks, and print the plan and its warnings")
+	cmd.Flags().BoolVar(&o.rollBack, "rollback", false, "cancel the move, or return to the source after it")
 	cmd.Flags().StringVar(&o.statefulSet, "statefulset", "",
 		"StatefulSet to stop; defaults to the one that spec.adopt.endpoints lead to")
 	return cmd
 }
-
-// stopMargin is how long before the deadline the source must be told to stop. The kubelet takes two seconds to kill
-// it, and the local clock may be three seconds off.
-const stopMargin = 5 * time.Second
 
 // adopter follows one takeover. The EtcdCluster and the annotations on the source say how far it is, so the fields only
 // keep a run from repeating itself.
@@ -71,14 +74,18 @@ type adopter struct {
 	// reported is the operator's message, since reportedSince.
 	reported      string
 	reportedSince time.Time
-	// gone is whether the EtcdCluster was deleted.
-	gone bool
+	// rollingBack is whether this run has seen or begun the rollback. It then never begins another.
+	rollingBack bool
 }
 
 func (p *plugin) adopt(ctx context.Context, o adoptOptions, name string) error {
 	c, err := p.cluster(ctx, name)
 	if err != nil {
 		return err
+	}
+	if c.Spec.Adopt == nil && o.rollBack {
+		return fmt.Errorf("EtcdCluster %s has no spec.adopt. If it was moved in, and the source still exists, put "+
+			"spec.adopt back as it was, and run this command again", name)
 	}
 	if c.Spec.Adopt == nil {
 		return fmt.Errorf("EtcdCluster %s has no spec.adopt. To create one that has: kubectl quorate import "+
@@ -88,12 +95,12 @@ func (p *plugin) adopt(ctx context.Context, o adoptOptions, name string) error {
 	if a.old, err = p.findOld(ctx, c, o.statefulSet); err != nil {
 		return err
 	}
-	if stageOf(c) == "" {
+	if stageOf(c) == "" && !o.rollBack {
 		if err := a.check(ctx); err != nil {
 			return err
 		}
 	}
-	if stageOf(c) == "" && consented(c) { // no summary follows
+	if stageOf(c) == "" && consented(c) && !o.rollBack { // no summary follows
 		for _, warning := range a.warnings(ptr.Deref(c.Status.TakeOver, v1alpha1.TakeOverStatus{})) {
 			fmt.Fprintln(p.err, "warning: "+warning)
 		}
@@ -182,6 +189,24 @@ func (a *adopter) advance(ctx context.Context) (bool, error) {
 	c := a.cluster
 	t := ptr.Deref(c.Status.TakeOver, v1alpha1.TakeOverStatus{})
 	switch stage := stageOf(c); {
+	case a.options.rollBack:
+		return a.rollBack(ctx)
+	case a.options.dryRun:
+		return a.preview(ctx)
+	case stage == v1alpha1.TakeOverRollingBack:
+		return false, fmt.Errorf("the move is being rolled back. To finish that: %s --rollback", a.command())
+	case stage == v1alpha1.TakeOverRolledBack:
+		return false, fmt.Errorf("the move was rolled back, and %s never starts again. To move again, create an "+
+			"EtcdCluster with another name", c.Name)
+	default:
+		return a.moveIn(ctx, t)
+	}
+}
+
+// moveIn is advance for a takeover that is not rolled back.
+func (a *adopter) moveIn(ctx context.Context, t v1alpha1.TakeOverStatus) (bool, error) {
+	c := a.cluster
+	switch stage := stageOf(c); {
 	case stage == v1alpha1.TakeOverSwitched:
 		return a.finish(ctx)
 	case stage == v1alpha1.TakeOverCanceling && !a.emptied():
@@ -197,15 +222,11 @@ func (a *adopter) advance(ctx context.Context) (bool, error) {
 		a.pause(ctx, t)
 		return false, nil
 	case c.Spec.Adopt == nil:
-		return false, errors.New("spec.adopt was removed, so there is no move to follow. " + a.rollbackCommands())
+		return false, errors.New("spec.adopt was removed, so there is no move to follow. " + byHand)
 	case !consented(c) && t.SourceID != "" && hasReason(c, v1alpha1.ReasonTakeOverReady):
 		return false, a.consent(ctx, t)
 	default:
-		if t.SourceID == "" && hasReason(c, v1alpha1.ReasonTrialCopy) {
-			a.say("Waiting for the trial copy, which only reads the source")
-		}
-		a.printProgress()
-		err := a.blocked()
+		err := a.awaitTrial(t)
 		if err != nil && a.takingOver {
 			// Otherwise the source would be fenced once the problem is fixed, with no one there to stop it.
 			err = errors.Join(err, a.setTakeOver(ctx, nil))
@@ -220,7 +241,7 @@ func (a *adopter) advance(ctx context.Context) (bool, error) {
 func mayStop(c *v1alpha1.EtcdCluster, now time.Time, margin time.Duration) bool {
 	t := c.Status.TakeOver
 	return t != nil && t.Result == nil && t.CopiedRevision != nil && t.Deadline != nil &&
-		t.Deadline.Sub(now) > margin && consented(c) && !ptr.Deref(c.Spec.Paused, false)
+		state.MayStop(t.Deadline.Sub(now), margin) && consented(c) && !ptr.Deref(c.Spec.Paused, false)
 }
 
 // pause acts while the source is fenced. It never ends the command, which may yet have to undo its changes.
@@ -231,12 +252,12 @@ func (a *adopter) pause(ctx context.Context, t v1alpha1.TakeOverStatus) {
 	case t.CopiedRevision == nil, t.Deadline == nil:
 		a.say("Fencing and copying the source")
 		a.printProgress()
-	case !mayStop(a.cluster, a.source.Now(), a.old.margin()):
+	case !mayStop(a.cluster, a.source.Now(), a.old.source.StopMargin()):
 		a.say("If the source still runs, leave it running: the move may be canceled before it could stop")
 		a.printProgress()
 	case a.old.set == nil:
 		a.say(fmt.Sprintf("Copied up to revision %d. Stop the source now, before %s: %s", *t.CopiedRevision,
-			view.Clock(t.Deadline.Local()), stopByHand(t)))
+			view.Clock(t.Deadline.Local()), a.stopByHand(t)))
 	default:
 		a.say(fmt.Sprintf("Copied up to revision %d. Stopping the source", *t.CopiedRevision))
 		a.retrying(ctx, a.stop(ctx))
@@ -249,10 +270,9 @@ func (a *adopter) consent(ctx context.Context, t v1alpha1.TakeOverStatus) error 
 	if err := a.undo(ctx); err != nil {
 		return err
 	}
-	if err := cmp.Or(a.check(ctx), fitsPause(a.cluster, t, a.old.margin())); err != nil {
+	if err := a.showPlan(ctx, t); err != nil {
 		return err
 	}
-	fmt.Fprint(a.err, a.summary(t))
 	if !a.options.yes {
 		if err := a.confirm("Clients cannot write during the pause.", a.cluster.Name); err != nil {
 			return err
@@ -282,6 +302,9 @@ func (a *adopter) canceled(ctx context.Context) error {
 		return fmt.Errorf("%s\nThis command has undone any changes that it made. To try again: %s", sentence(why),
 			a.again())
 	case !a.takingOver && consented(a.cluster):
+		if explained {
+			a.say(a.headline().Message) // it may ask for a review of the source's users
+		}
 		a.say("The last move was canceled. Starting over with a new trial copy")
 		return a.setTakeOver(ctx, nil)
 	default:
@@ -295,7 +318,7 @@ func (a *adopter) finish(ctx context.Context) (bool, error) {
 	var err error
 	switch {
 	case ptr.Deref(a.cluster.Spec.Hibernated, false):
-		return false, fmt.Errorf("%s is hibernated, so nothing was changed. %s", a.cluster.Name, a.rollbackCommands())
+		return false, fmt.Errorf("%s is hibernated, so nothing was changed. %s", a.cluster.Name, a.wayBack())
 	case a.stopping && !a.stopped:
 		err = a.stop(ctx)
 	case !a.redirected:

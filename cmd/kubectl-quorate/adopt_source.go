@@ -25,6 +25,8 @@ type oldCluster struct {
 	// set is nil if the user has to stop the source.
 	set    *appsv1.StatefulSet
 	source importer.Source
+	// pods run the source if no StatefulSet does.
+	pods []corev1.Pod
 	// services are those to switch, each with the source's client port.
 	services []oldService
 	// others lead to the source too, but are not aliases of the new cluster.
@@ -33,14 +35,6 @@ type oldCluster struct {
 
 // ephemeral reports whether stopping the source deletes its data.
 func (o oldCluster) ephemeral() bool { return o.set != nil && !o.source.KeepsData() }
-
-// margin is how long before the deadline the source must be told to stop.
-func (o oldCluster) margin() time.Duration {
-	if o.ephemeral() {
-		return 3 * stopMargin // it gets its full grace period, and cannot come back
-	}
-	return stopMargin
-}
 
 type oldService struct {
 	*corev1.Service
@@ -74,6 +68,9 @@ func (p *plugin) findOld(ctx context.Context, c *v1alpha1.EtcdCluster, named str
 		}
 		return old, nil
 	}
+	var pods corev1.PodList
+	p.optional(p.source.Client.List(ctx, &pods, client.InNamespace(p.namespace)))
+	old.pods = importer.PodsBehind(c.Spec.Adopt.Endpoints, services, pods.Items)
 	for _, svc := range services {
 		// Without a selector, its endpoints are someone else's to change. With our label, it is the operator's.
 		if slices.Contains(aliases, svc.Name) && len(svc.Spec.Selector) > 0 && svc.Labels[metadata.LabelCluster] == "" {

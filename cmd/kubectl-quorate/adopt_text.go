@@ -12,11 +12,9 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/permissions"
-	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/plugin/importer"
 	"github.com/quorate/quorate/internal/plugin/view"
@@ -55,7 +53,7 @@ func (a *adopter) printProgress() {
 	case a.source.Now().Sub(a.reportedSince) < noteworthy, seen.Message == "", slices.Contains([]string{
 		v1alpha1.ReasonTakeOverReady, v1alpha1.ReasonStopSource, v1alpha1.ReasonPlainTextOpen,
 	}, seen.Reason):
-	case seen.Act && seen.Advice != view.SeeMessage:
+	case seen.Act && seen.Advice != view.SeeMessage && seen.Reason != v1alpha1.ReasonStartSource:
 		a.say(seen.Message + ". " + seen.Advice)
 	default:
 		first, _, _ := strings.Cut(seen.Message, ". ")
@@ -83,25 +81,20 @@ func (a *adopter) printPause() {
 	}
 }
 
+// again is the command that continues this run.
 func (a *adopter) again() string {
+	if a.options.rollBack {
+		return a.command() + " --rollback"
+	}
+	return a.command()
+}
+
+func (a *adopter) command() string {
 	command := fmt.Sprintf("kubectl quorate adopt %s -n %s", a.cluster.Name, a.cluster.Namespace)
 	if a.options.statefulSet != "" {
 		command += " --statefulset " + a.old.set.Name
 	}
 	return command
-}
-
-// fitsPause returns an error if the takeover would most likely be canceled.
-func fitsPause(c *v1alpha1.EtcdCluster, t v1alpha1.TakeOverStatus, margin time.Duration) error {
-	expected, most := ptr.Deref(t.ExpectedPause, metav1.Duration{}).Duration, importer.MaxPause(c.Spec.Adopt)
-	if expected < most && most > margin {
-		return nil
-	}
-	longer := change{cluster: c, spec: map[string]any{
-		"adopt": map[string]any{"maxPause": (2*expected + 2*margin).Round(time.Second).String()},
-	}}
-	return fmt.Errorf("nothing was changed, because the pause would take about %s, and spec.adopt.maxPause is %s. To "+
-		"allow more: %s", view.Age(expected), view.Age(most), longer.command())
 }
 
 // summary describes the takeover that the user is about to approve.
@@ -111,13 +104,13 @@ func (a *adopter) summary(t v1alpha1.TakeOverStatus) string {
 	fmt.Fprintf(&b, "  Pause:     about %s. The move is canceled if the source still runs after %s\n",
 		view.Age(ptr.Deref(t.ExpectedPause, metav1.Duration{}).Duration), view.Age(importer.MaxPause(a.cluster.Spec.Adopt)))
 	if set := a.old.set; set != nil {
-		fmt.Fprintf(&b, "  Stops:     StatefulSet %s, by deleting its Pods and scaling it from %d to 0\n", set.Name,
-			importer.Replicas(set))
+		fmt.Fprintf(&b, "  Stops:     StatefulSet %s, by deleting its Pods and scaling it from %d to 0\n",
+			set.Name+managedBy(set), importer.Replicas(set))
 	} else {
-		fmt.Fprintf(&b, "  Stops:     nothing. When this command tells you to, stop %s\n", stopByHand(t))
+		fmt.Fprintf(&b, "  Stops:     nothing. When this command tells you to, stop %s\n", a.stopByHand(t))
 	}
 	for _, svc := range a.old.services {
-		fmt.Fprintf(&b, "  Switches:  Service %s\n", svc.Name)
+		fmt.Fprintf(&b, "  Switches:  Service %s%s\n", svc.Name, managedBy(svc))
 	}
 	for _, warning := range a.warnings(t) {
 		fmt.Fprintf(&b, "  ! %s\n", warning)
@@ -125,11 +118,28 @@ func (a *adopter) summary(t v1alpha1.TakeOverStatus) string {
 	return b.String() + "\n"
 }
 
-func stopByHand(t v1alpha1.TakeOverStatus) string {
-	return fmt.Sprintf("every member (%s). On a kubeadm host, move etcd.yaml out of /etc/kubernetes/manifests",
-		view.Clean(strings.Join(t.Members, ", ")))
+// managedBy follows the name of an object with the tool that manages it, if any.
+func managedBy(obj metav1.Object) string {
+	if tool := metadata.ManagerOf(obj).Name; tool != "" {
+		return " (managed by " + view.Clean(tool) + ")"
+	}
+	return ""
 }
 
+// stopByHand says what the user must stop, and how.
+func (a *adopter) stopByHand(t v1alpha1.TakeOverStatus) string {
+	members := fmt.Sprintf("every member (%s)", view.Clean(strings.Join(t.Members, ", ")))
+	if len(a.old.pods) == 0 {
+		return members + ". On a kubeadm host, move etcd.yaml out of /etc/kubernetes/manifests"
+	}
+	command := fmt.Sprintf("kubectl -n %s delete pod --grace-period=1", a.cluster.Namespace)
+	for _, pod := range a.old.pods {
+		command += " " + pod.Name
+	}
+	return members + ": " + command
+}
+
+// warnings are those of the status, and those about the source's workload, which the operator cannot read.
 func (a *adopter) warnings(t v1alpha1.TakeOverStatus) []string {
 	c, set := a.cluster, a.old.set
 	var list []string
@@ -138,56 +148,31 @@ func (a *adopter) warnings(t v1alpha1.TakeOverStatus) []string {
 			list = append(list, fmt.Sprintf(format, args...))
 		}
 	}
-	if lease, pause := t.ShortestLease, t.ExpectedPause; lease != nil && pause != nil {
-		warn(lease.Duration < 2*pause.Duration, "The shortest lease has a TTL of %s. Its holder may give it up during "+
-			"the pause.", view.Age(lease.Duration))
+	for _, warning := range t.Warnings {
+		warn(true, "%s", view.Clean(warning.Message))
 	}
 	tls := strings.HasPrefix(c.Spec.Adopt.Endpoints[0], "https:")
-	warn(!tls && metadata.SpeaksTLS(c) && !ptr.Deref(ptr.Deref(c.Spec.TLS, v1alpha1.TLSSpec{}).PlainClients, false),
-		"The source's clients use http, which %s rejects unless you set tls.plainClients.", c.Name)
-	warn(tls && metadata.TLSMode(c) == v1alpha1.TLSManaged, "%s has its own CA, so clients fail until they use the "+
-		"files in Secret %s.", c.Name, certs.ClientSecretName(c.Name))
 	warn(!tls && !permissions.WantsAuthentication(c) && c.Spec.NetworkPolicy == nil, "%s", importer.OpenWarning)
 	for _, name := range a.old.others {
 		warn(true, "Service %s also leads to the source, but is not switched unless it is in clientService.aliases.", name)
 	}
 	warn(len(a.old.services) == 0, "No Service is switched, so you must point the clients at %s yourself.", c.Name)
 	if set == nil {
-		return list
+		return append(list, importer.PodWarnings(a.old.pods)...)
 	}
 	warn(!a.old.source.KeepsData(), "%s", importer.NoRollback)
-	most, limited := a.old.source.SafePause()
-	warn(limited && most < importer.MaxPause(c.Spec.Adopt), "After %s of pause, the source's liveness probe may "+
-		"restart its members, which the operator would take for the stop. Relax the probe, or lower maxPause.",
-		view.Age(max(most, 0)))
+	probe := a.old.source.ProbeWarning(importer.MaxPause(c.Spec.Adopt))
+	warn(probe != "", "%s", probe)
 	warn(a.old.source.PodNamesWarning() != "", "%s", a.old.source.PodNamesWarning())
 	warn(len(t.Members) > int(importer.Replicas(set)), "The source has %d members, and the StatefulSet only %d Pods. "+
 		"You must stop the others.", len(t.Members), importer.Replicas(set))
-	tool := managerOf(set)
-	warn(tool != "" && tool != helm, "%s manages the StatefulSet, and would start it again. Suspend that first.", tool)
+	tool := metadata.ManagerOf(set)
+	warn(tool.Reconciles, "The StatefulSet is managed by %s, which would start it again. Suspend that first.",
+		view.Clean(tool.Name))
 	return list
 }
 
-const helm = "Helm"
-
-// managerOf returns the tool that would revert changes to the StatefulSet, if any.
-func managerOf(set *appsv1.StatefulSet) string {
-	has := func(key string) bool { return set.Labels[key] != "" || set.Annotations[key] != "" }
-	switch owner := metav1.GetControllerOf(set); {
-	case owner != nil:
-		return "The operator of " + owner.Kind + " " + owner.Name
-	case has("argocd.argoproj.io/tracking-id"), has("argocd.argoproj.io/instance"):
-		return "Argo CD"
-	case has("kustomize.toolkit.fluxcd.io/name"), has("helm.toolkit.fluxcd.io/name"):
-		return "Flux"
-	case has(helmRelease):
-		return helm
-	default:
-		return ""
-	}
-}
-
-const helmRelease = "meta.helm.sh/release-name"
+const helmRelease = metadata.HelmRelease
 
 // farewell says what is left to do after the takeover.
 func (a *adopter) farewell() string {
@@ -196,12 +181,12 @@ func (a *adopter) farewell() string {
 	if seen := a.headline(); seen.Act && seen.Reason != v1alpha1.ReasonSourceRunning { // it is stopped by now
 		text += "  ! " + sentence(seen.Message) + "\n"
 	}
-	text += "\n" + a.rollbackCommands() + "\n\n"
+	text += "\n" + a.wayBack() + "\n\n"
 	switch {
 	case set == nil:
 		text += fmt.Sprintf("Keep the old members stopped, and point all clients at the new cluster:\n  kubectl -n %s "+
 			"get etcdclusters.quorate.dev %s -o jsonpath='{.status.endpoints}'\n", c.Namespace, c.Name)
-	case managerOf(set) == helm:
+	case set.Annotations[helmRelease] != "" && !metadata.ManagerOf(set).Reconciles:
 		text += fmt.Sprintf("Do not upgrade or roll back Helm release %s: that starts the source again, and takes its "+
 			"Services back.\nOnce you no longer need the way back, uninstall the release, or disable etcd in it if it "+
 			"holds more.\n", view.Clean(set.Annotations[helmRelease]))
@@ -216,42 +201,15 @@ func (a *adopter) farewell() string {
 		"kubectl quorate explain backup\n"
 }
 
-// rollbackCommands lists the commands that return clients to the source.
-func (a *adopter) rollbackCommands() string {
-	c, set := a.cluster, a.old.set
-	if a.old.ephemeral() {
-		return "There is no way back, because the source kept its data in its Pods."
-	}
-	lines := []string{"The way back, which loses any writes that the new cluster has accepted:"}
-	if stageOf(c) == v1alpha1.TakeOverSwitched && !a.gone {
-		lines = append(lines, fmt.Sprintf("kubectl quorate hibernate %s -n %s", c.Name, c.Namespace))
-	}
-	for _, svc := range a.old.services {
-		patch, err := client.MergeFrom(svc.Service).Data(importer.Original(svc.Service))
-		if err == nil && importer.ChangedFor(svc, c.Name) {
-			lines = append(lines, fmt.Sprintf("kubectl -n %s patch service %s --type=merge -p '%s'", c.Namespace, svc.Name,
-				patch))
-		}
-	}
-	if set != nil && importer.Replicas(set) > 0 {
-		lines = append(lines, scaleCommand(set, importer.Replicas(set)))
-	} else {
-		lines = append(lines, "# start the old members")
-	}
-	lines = append(lines, "etcdctl alarm disarm   # at the source, as root; then restart the clients")
-	return strings.Join(lines, "\n  ")
-}
-
 func scaleCommand(set *appsv1.StatefulSet, replicas int32) string {
 	return fmt.Sprintf("kubectl -n %s scale statefulset %s --replicas=%d", set.Namespace, set.Name, replicas)
 }
 
 // deleted is the error for an EtcdCluster that was deleted during the takeover.
 func (a *adopter) deleted() error {
-	a.gone = true
 	message := fmt.Sprintf("EtcdCluster %s was deleted", a.cluster.Name)
-	if consented(a.cluster) || a.takingOver {
-		message += ", so no one lifts the fence, and the source may reject writes. " + a.rollbackCommands()
+	if stageOf(a.cluster) != v1alpha1.TakeOverRolledBack && (consented(a.cluster) || a.takingOver) {
+		message += ", so no one lifts the fence, and the source may reject writes. " + byHand
 	}
 	return errors.New(message)
 }
@@ -260,6 +218,10 @@ func (a *adopter) deleted() error {
 func (a *adopter) interrupted() string {
 	state := "The source has not been changed."
 	switch stage := stageOf(a.cluster); {
+	case a.options.dryRun:
+		state = "Nothing was changed."
+	case a.rollingBack:
+		state = "Clients may be unable to write until the source runs, and the operator has lifted its fence."
 	case stage == v1alpha1.TakeOverCanceling:
 		state = "The operator lifts the fence as soon as the source runs."
 	case stage == v1alpha1.TakeOverSwitched, a.stopped:

@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/plugin/importer"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
@@ -25,16 +26,18 @@ import (
 func importCommand(p *plugin) *cobra.Command {
 	var name string
 	cmd := &cobra.Command{
-		Use:   "import STATEFULSET",
-		Short: "Print the EtcdCluster that adopts an etcd StatefulSet",
+		Use:   "import (STATEFULSET | service/NAME | pod/NAME)",
+		Short: "Print the EtcdCluster that adopts a running etcd",
 		Long: "Read a StatefulSet that runs etcd, and print an EtcdCluster that can take over its data. Comments\n" +
 			"list the settings that were not translated. This command changes nothing and prints no credentials.\n" +
-			"Apply the manifest, and then run kubectl quorate adopt.",
-		Example: "  kubectl quorate import etcd -n shop > etcd.yaml",
-		Args:    cobra.ExactArgs(1),
-		RunE:    func(cmd *cobra.Command, args []string) error { return p.importSet(cmd.Context(), args[0], name) },
+			"Apply the manifest, and then run kubectl quorate adopt.\n\n" +
+			"If the members are Pods without a StatefulSet, as with some operators, name their Service or one of them.",
+		Example: "  kubectl quorate import etcd -n shop > etcd.yaml\n" +
+			"  kubectl quorate import service/etcd-client -n shop > etcd.yaml",
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error { return p.importSet(cmd.Context(), args[0], name) },
 	}
-	cmd.Flags().StringVar(&name, "name", "", "name of the EtcdCluster; defaults to STATEFULSET-quorate")
+	cmd.Flags().StringVar(&name, "name", "", "name of the EtcdCluster; defaults to the source's, with -quorate")
 	return cmd
 }
 
@@ -42,15 +45,11 @@ func (p *plugin) importSet(ctx context.Context, setName, name string) error {
 	if err := p.connect(); err != nil {
 		return err
 	}
-	set, err := p.statefulSet(ctx, setName)
+	source, err := p.findSource(ctx, setName)
 	if err != nil {
 		return err
 	}
-	services, err := p.services(ctx)
-	if err != nil {
-		return err
-	}
-	source := p.withConfigMaps(ctx, importer.Source{StatefulSet: set, Services: services})
+	source = p.withConfigMaps(ctx, source)
 	p.readAround(ctx, &source)
 	result, err := source.Translate(name)
 	if err != nil {
@@ -106,16 +105,26 @@ func (p *plugin) withConfigMaps(ctx context.Context, s importer.Source) importer
 	return s
 }
 
+// readManagers adds the tools that manage what the new cluster would share with the source.
+func (p *plugin) readManagers(ctx context.Context, s *importer.Source) {
+	for object, into := range s.Shared() {
+		if p.optional(p.source.Client.Get(ctx, client.ObjectKeyFromObject(into), into)) {
+			s.Managers[object] = metadata.ManagerOf(into).Name
+		}
+	}
+}
+
 // readAround adds the other objects that a translation takes into account.
 func (p *plugin) readAround(ctx context.Context, s *importer.Source) {
-	s.SecretKeys = map[string][]string{}
+	s.SecretKeys, s.Managers = map[string][]string{}, map[string]string{}
 	_, names := importer.References(s.StatefulSet)
-	for _, name := range names {
+	for _, name := range append(names, s.RootClientSecret()) {
 		var secret corev1.Secret
 		if p.optional(p.source.Client.Get(ctx, p.key(name), &secret)) {
 			s.SecretKeys[name] = slices.Sorted(maps.Keys(secret.Data))
 		}
 	}
+	p.readManagers(ctx, s)
 	var pvcs corev1.PersistentVolumeClaimList
 	var policies networkingv1.NetworkPolicyList
 	p.optional(p.source.Client.List(ctx, &pvcs, client.InNamespace(p.namespace)))

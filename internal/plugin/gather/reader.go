@@ -62,7 +62,7 @@ func mapper(scheme *runtime.Scheme) meta.RESTMapper {
 	for kind := range scheme.AllKnownTypes() {
 		scope := meta.RESTScopeNamespace
 		switch kind.Kind {
-		case "Node", "Namespace", "StorageClass", "PersistentVolume":
+		case "Node", "Namespace", "StorageClass", "PersistentVolume", "PriorityClass", "RuntimeClass":
 			scope = meta.RESTScopeRoot
 		}
 		m.Add(kind, scope)

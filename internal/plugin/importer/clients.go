@@ -15,6 +15,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // governing returns the headless Service that gives the Pods their DNS names, if it exists.
@@ -93,7 +94,44 @@ func (t *translation) probes() {
 		t.cluster.Spec.Adopt.MaxPause = &metav1.Duration{Duration: max(most, leastMaxPause)}
 		t.comment("spec.adopt.maxPause", "The source's liveness probe fails during the pause, and the move must end "+
 			"before it restarts the members. If you need more time, relax the probe first.")
+		if needed := state.AmplePause(quickestCopy, t.StopMargin()); most < needed {
+			t.warn("maxPause leaves too little time to copy and stop the source. Increase it to at least %s. %s", needed,
+				t.ProbeWarning(needed))
+		}
 	}
+}
+
+// quickestCopy is the copy time of a small database.
+const quickestCopy = 3 * time.Second
+
+// StopMargin is how long before the deadline the source must be told to stop.
+func (s Source) StopMargin() time.Duration {
+	if s.StatefulSet != nil && !s.KeepsData() {
+		return 3 * state.StopMargin // it gets its full grace period, and cannot come back
+	}
+	return state.StopMargin
+}
+
+// ProbeWarning says how to keep the liveness probe from restarting the members in a pause of that length. It is empty
+// if the probe allows the pause.
+func (s Source) ProbeWarning(pause time.Duration) string {
+	most, limited := s.SafePause()
+	if !limited || most >= pause {
+		return ""
+	}
+	set, etcd := s.StatefulSet, container(s.StatefulSet)
+	warning := fmt.Sprintf("After %s of pause, the source's liveness probe may restart its members, which the operator "+
+		"would take for the stop. They stay fenced, so no write is lost.", max(most, 0))
+	switch {
+	case !s.KeepsData():
+		return warning + " Do not change the probe: that recreates the Pods, which deletes their data."
+	case len(s.Pods) > 0:
+		return warning + " If their operator allows it, relax the probe first."
+	}
+	failures := int(pause.Seconds())/int(cmp.Or(etcd.LivenessProbe.PeriodSeconds, 10)) + 3
+	return fmt.Sprintf(`%s To relax the probe, which restarts the members one at a time: kubectl -n %s patch statefulset `+
+		`%s -p '{"spec":{"template":{"spec":{"containers":[{"name":%q,"livenessProbe":{"failureThreshold":%d}}]}}}}'`,
+		warning, set.Namespace, set.Name, etcd.Name, failures)
 }
 
 // leastMaxPause is the least that the API takes.
@@ -166,12 +204,29 @@ func (t *translation) mutualTLS(l listener) {
 	if l.plain {
 		t.cluster.Spec.TLS.PlainClients = new(true)
 	}
+	used := "the names that clients use"
+	if hosts := t.clientHosts(); len(hosts) > 0 {
+		used += " (the trial checks " + strings.Join(hosts, ", ") + ")"
+	}
 	t.warn("Clients keep their certificates only if the new members use the same CA. Create the three Secrets in "+
 		"tls.secrets, each with ca.crt, tls.crt and tls.key. Issue the server and client certificates from the "+
-		"source's client CA, the client's with the common name root. The server's must cover the names that clients "+
-		"use, %[1]s.%[2]s.svc, %[3]s-N.%[2]s.svc for each member, *.%[4]s.%[2]s.svc, localhost and 127.0.0.1. If "+
-		"cert-manager has that CA, use tls.mode CertManager instead.",
-		metadata.ClientServiceName(name), namespace, name, metadata.PeerServiceName(name))
+		"source's client CA, the client's with the common name root. The server's needs server and client usage, and "+
+		"must cover %[5]s, %[1]s.%[2]s.svc, %[3]s-N.%[2]s.svc for each member, *.%[4]s.%[2]s.svc, localhost and "+
+		"127.0.0.1. The peer's comes from another CA, needs both usages too, and must cover *.%[4]s.%[2]s.svc. If "+
+		"cert-manager has the source's CA, use tls.mode CertManager instead.",
+		metadata.ClientServiceName(name), namespace, name, metadata.PeerServiceName(name), used)
+}
+
+// clientHosts are the names of the source's Services, and of the Pods below the headless one.
+func (t *translation) clientHosts() []string {
+	var hosts []string
+	for _, svc := range t.ClientServices() {
+		hosts = append(hosts, svc.Name+"."+svc.Namespace+".svc")
+	}
+	if svc := t.governing(); svc != nil {
+		hosts = append(hosts, "*."+svc.Name+"."+svc.Namespace+".svc")
+	}
+	return hosts
 }
 
 // password returns where Bitnami's scripts get the root password. The reference is empty if that is not a key.
@@ -194,10 +249,7 @@ func (t *translation) credentials(tls, mutual bool) {
 		keys["ca.crt"] = t.serverCA()
 	}
 	if mutual {
-		keys["tls.crt"], _ = t.file(t.config.text("cert-file"))
-		keys["tls.key"], _ = t.file(t.config.text("key-file"))
-		t.comment("spec.adopt.clientSecret", "This is the source's server certificate. If it is not valid for client "+
-			"authentication, or its common name is not a user with the root role, use a client's instead.")
+		keys["tls.crt"], keys["tls.key"] = t.clientCertificate()
 	}
 	if len(keys) == 0 {
 		return
@@ -219,6 +271,35 @@ func (t *translation) credentials(tls, mutual bool) {
 			t.warn("The source's %s is not in a Secret. Add it to Secret %s under that key.", key, secret.Name)
 		}
 	}
+}
+
+// clientCertificate returns the certificate and key with which the trial signs in: those of a client if the Pods or the
+// namespace have any, and otherwise the server's.
+func (t *translation) clientCertificate() (certificate, key reference) {
+	const field = "spec.adopt.clientSecret"
+	file := t.variable("ETCDCTL_CERT")
+	if certificate, found := t.file(file); found && file != t.config.text("cert-file") {
+		key, _ = t.file(t.variable("ETCDCTL_KEY"))
+		t.comment(field, "This is the certificate of etcdctl in the source's Pods. Its common name needs the root role.")
+		return certificate, key
+	}
+	if name := t.RootClientSecret(); slices.Contains(t.SecretKeys[name], corev1.TLSCertKey) {
+		t.comment(field, "This is the certificate in Secret %s. Its common name needs the root role.", name)
+		return reference{true, name, corev1.TLSCertKey}, reference{true, name, corev1.TLSPrivateKeyKey}
+	}
+	certificate, _ = t.file(t.config.text("cert-file"))
+	key, _ = t.file(t.config.text("key-file"))
+	t.comment(field, "This is the source's server certificate. If it is not valid for client authentication, or its "+
+		"common name is not a user with the root role, use a client's instead.")
+	return certificate, key
+}
+
+// RootClientSecret is the name under which kamaji-etcd's chart stores root's certificate. No Pod of it mounts that.
+func (s Source) RootClientSecret() string { return s.StatefulSet.Name + "-root-client-certs" }
+
+// variable returns an environment variable of etcd's container.
+func (t *translation) variable(name string) string {
+	return t.readEnvironment(&settings{flags: map[string]setting{}})[name]
 }
 
 // serverCA returns the CA that most likely signed the server certificate.
@@ -258,8 +339,8 @@ func (t *translation) reading(key string, ref reference) string {
 	case key == "password" && slices.ContainsFunc(container(t.StatefulSet).Env, func(e corev1.EnvVar) bool {
 		return e.Name == "ETCD_ROOT_PASSWORD" && e.Value != "" && !kubernetesVariable.MatchString(e.Value)
 	}):
-		return fmt.Sprintf(`statefulset %s -o jsonpath='{.spec.template.spec.containers[?(@.name=="%s")]`+
-			`.env[?(@.name=="ETCD_ROOT_PASSWORD")].value}'`, t.StatefulSet.Name, container(t.StatefulSet).Name)
+		return fmt.Sprintf(`%s.containers[?(@.name=="%s")].env[?(@.name=="ETCD_ROOT_PASSWORD")].value}'`,
+			t.podSpecQuery(), container(t.StatefulSet).Name)
 	default:
 		return ""
 	}

@@ -43,8 +43,8 @@ func (t *translation) manifest() (string, error) {
 }
 
 func (t *translation) writeHeader(b *strings.Builder) {
-	wrap(b, "# ", "# ", fmt.Sprintf("Imported from StatefulSet %s. Applying this only makes a trial copy. To move, run:",
-		t.StatefulSet.Name))
+	wrap(b, "# ", "# ", fmt.Sprintf("Imported from %s. Applying this only makes a trial copy. To move, run:",
+		t.title()))
 	fmt.Fprintf(b, "#   kubectl quorate adopt %s -n %s\n", t.cluster.Name, t.cluster.Namespace)
 	if t.command != "" {
 		b.WriteString("#\n# Before you apply it, copy the source's credentials into a Secret with the expected keys:\n")

@@ -13,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // ofScripts are variables that configure Bitnami's scripts, not etcd.
@@ -69,6 +70,7 @@ func (t *translation) options() {
 			}
 		}
 	}
+	t.compareLimits()
 	for _, name := range t.config.variables {
 		if strings.HasPrefix(name, "GO") || strings.HasSuffix(strings.ToUpper(name), "_PROXY") {
 			t.skip("%s: members take no environment variables.", name)
@@ -80,6 +82,27 @@ func (t *translation) options() {
 	if t.cluster.Spec.Etcd.AutoCompaction == nil {
 		t.comment("spec.etcd", "No automatic compaction was found. Unless a client such as kube-apiserver compacts, "+
 			"add autoCompaction: {mode: Periodic, retention: 1h}.")
+	}
+}
+
+// etcdQuota is etcd's default quota.
+const etcdQuota = 2 << 30
+
+// compareLimits reports a quota that shrinks, and leaves out a snapshot count whose log would not fit the volume.
+func (t *translation) compareLimits() {
+	size, e := t.size(), t.cluster.Spec.Etcd
+	before, err := strconv.ParseInt(t.config.text("quota-backend-bytes"), 10, 64)
+	if err != nil || before <= 0 {
+		before = etcdQuota
+	}
+	if after := member.QuotaBackendBytes(t.cluster, size.Value()); after < before {
+		t.warn("The quota shrinks from %s to %s. To keep it, set storage.size to %s and etcd.quotaBackendBytes to %[1]s.",
+			state.FormatBytes(before), state.FormatBytes(after), state.FormatBytes(before*5/2))
+	}
+	if e.SnapshotCount != nil && member.LogLimit(t.cluster, size.Value()) > member.LogRoom(size.Value()) {
+		t.skip("%s: with %d, the log could fill the volume, so the operator chooses a count that fits.",
+			t.config.flags["snapshot-count"].spelled, *e.SnapshotCount)
+		e.SnapshotCount = nil
 	}
 }
 
@@ -114,8 +137,9 @@ func (t *translation) option(flag, value string) (problem string) {
 		if within(0, 0) {
 			return ""
 		}
-		if size := t.size(); !within(16<<20, size.Value()) {
-			return "it must be between 16Mi and the size of the volume, " + size.String()
+		if size := t.size(); !within(16<<20, size.Value()/2) {
+			return "it must be at least 16Mi, and the volume of " + size.String() + " needs room for the log and for " +
+				"a defragmentation"
 		}
 		e.QuotaBackendBytes = resource.NewQuantity(n, resource.BinarySI)
 	default:

@@ -46,9 +46,6 @@ func (t *translation) storage() {
 	t.cluster.Spec.Storage = v1alpha1.StorageSpec{
 		Size: &size, StorageClassName: unlessEmpty(ptr.Deref(template.Spec.StorageClassName, "")),
 	}
-	if t.config.text("quota-backend-bytes") == "" && size.Value() < 5<<30 {
-		t.comment("spec.storage.size", "The quota will be 40%% of this size, which is less than etcd's default of 2Gi.")
-	}
 	if template.Spec.Selector != nil || ptr.Equal(template.Spec.StorageClassName, new("")) {
 		t.skip("The volume claim template selects existing PersistentVolumes. The new members need their own.")
 	}
@@ -77,6 +74,10 @@ func (t *translation) pod() {
 			// Without a selector, a constraint selects the cluster's members.
 			spec.TopologySpreadConstraints[i].LabelSelector, spec.TopologySpreadConstraints[i].MatchLabelKeys = nil, nil
 		}
+	}
+	if slices.ContainsFunc(spec.Tolerations, func(t corev1.Toleration) bool { return t.Key == "" && t.Effect == "" }) {
+		t.comment("spec.podTemplate.spec.tolerations", "A toleration without a key matches every taint, so members can "+
+			"be scheduled on cordoned nodes, and come straight back to a node that is being drained. Name the taints instead.")
 	}
 	if from.SchedulerName != corev1.DefaultSchedulerName {
 		spec.SchedulerName = unlessEmpty(from.SchedulerName)
@@ -168,6 +169,9 @@ func (t *translation) affinity(a *corev1.Affinity) *corev1.Affinity {
 
 // podMetadata copies the labels and annotations that do not identify the source.
 func (t *translation) podMetadata() *v1alpha1.PodMetadata {
+	if len(t.Pods) > 0 {
+		return nil // with their labels, their operator could take the new members for its own
+	}
 	from := t.StatefulSet.Spec.Template
 	m := v1alpha1.PodMetadata{Labels: maps.Clone(from.Labels), Annotations: maps.Clone(from.Annotations)}
 	// With these labels, the old Services would send clients to both clusters.

@@ -1,4 +1,4 @@
-// Package importer understands an etcd that runs as a StatefulSet. It translates the StatefulSet into an EtcdCluster
+// Package importer understands an etcd that runs as a StatefulSet or as bare Pods. It translates it into an EtcdCluster
 // that takes it over, and says how to stop it and redirect its Services. It is pure: objects in, objects and text out.
 package importer
 
@@ -22,7 +22,12 @@ import (
 
 // Source is a StatefulSet and the objects around it.
 type Source struct {
+	// StatefulSet is the source's own, or the one that FromPods makes up.
 	StatefulSet *appsv1.StatefulSet
+	// Pods are the members of a source that has no StatefulSet of its own.
+	Pods []corev1.Pod
+	// Managers has the tool that manages each of the objects that Shared names, as far as they could be read.
+	Managers map[string]string
 	// Services, PVCs and Policies are all those in the namespace.
 	Services []corev1.Service
 	PVCs     []corev1.PersistentVolumeClaim
@@ -96,6 +101,9 @@ func etcdSigns(c corev1.Container) int {
 
 // podNames returns the names of the Pods that the StatefulSet has, or had before it was stopped.
 func podNames(s *appsv1.StatefulSet) []string {
+	if s.Kind == barePods {
+		return strings.Fields(s.Annotations[barePods])
+	}
 	first := 0
 	if s.Spec.Ordinals != nil {
 		first = int(s.Spec.Ordinals.Start)
@@ -111,7 +119,7 @@ func podNames(s *appsv1.StatefulSet) []string {
 func Selects(svc *corev1.Service, s *appsv1.StatefulSet) bool {
 	selector := Original(svc).Spec.Selector
 	return len(selector) > 0 && slices.ContainsFunc(podNames(s), func(pod string) bool {
-		own := labels.Set{appsv1.StatefulSetPodNameLabel: pod, appsv1.PodIndexLabel: pod[len(s.Name)+1:]}
+		own := labels.Set{appsv1.StatefulSetPodNameLabel: pod, appsv1.PodIndexLabel: strings.TrimPrefix(pod, s.Name+"-")}
 		return labels.SelectorFromSet(selector).Matches(labels.Merge(s.Spec.Template.Labels, own))
 	})
 }
@@ -163,9 +171,9 @@ var removesMember = regexp.MustCompile(`member\s+remove|\brm\s+-\w*r`)
 func (s Source) Refusal() error {
 	set, config := s.StatefulSet, s.read()
 	if config.enabled("disaster-recovery") {
-		return fmt.Errorf("StatefulSet %s has Bitnami's disasterRecovery enabled. A member that restarts during the "+
+		return fmt.Errorf("%s has Bitnami's disasterRecovery enabled. A member that restarts during the "+
 			"move would replace its data with an old snapshot, and accept writes again. Set "+
-			"disasterRecovery.enabled=false in the Helm release first", set.Name)
+			"disasterRecovery.enabled=false in the Helm release first", s.title())
 	}
 	if p := set.Spec.PersistentVolumeClaimRetentionPolicy; p != nil &&
 		p.WhenScaled == appsv1.DeletePersistentVolumeClaimRetentionPolicyType {
@@ -180,9 +188,9 @@ func (s Source) Refusal() error {
 	hook := strings.Join(s.withScripts(hooks.PreStop.Exec.Command), " ")
 	bitnami := strings.Contains(hook, "/bitnami/scripts/etcd/prestop.sh") && !config.enabled("disable-prestop")
 	if bitnami || removesMember.MatchString(hook) {
-		return fmt.Errorf("the preStop hook of StatefulSet %s removes the member or its data, so the old cluster "+
+		return fmt.Errorf("the preStop hook of %s removes the member or its data, so the old cluster "+
 			"could not resume if the move is given up. Remove the hook first (in Bitnami's chart, set "+
-			"removeMemberOnContainerTermination=false)", set.Name)
+			"removeMemberOnContainerTermination=false)", s.title())
 	}
 	return nil
 }
@@ -204,6 +212,17 @@ func (s Source) dataVolume() string {
 		return templates[0].Name
 	}
 	return ""
+}
+
+// PVCNames returns the PVCs that the StatefulSet has created for etcd's data.
+func (s Source) PVCNames() []string {
+	var names []string
+	if template := s.pvcTemplate(); template != nil {
+		for _, pod := range podNames(s.StatefulSet) {
+			names = append(names, template.Name+"-"+pod)
+		}
+	}
+	return names
 }
 
 func (s Source) pvcTemplate() *corev1.PersistentVolumeClaim {

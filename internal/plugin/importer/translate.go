@@ -66,7 +66,7 @@ func (s Source) Translate(name string) (Import, error) {
 			return Import{}, err
 		}
 	}
-	for _, part := range []func(){t.replicas, t.aliases, t.probes, t.storage, t.options, t.pod} {
+	for _, part := range []func(){t.replicas, t.aliases, t.probes, t.storage, t.options, t.pod, t.owners} {
 		part()
 	}
 	manifest, err := t.manifest()

@@ -42,7 +42,7 @@ func notes(obj *v1alpha1.EtcdCluster) []string {
 		list = append(list, fmt.Sprintf("CA rotation in progress: all clients must reload Secret %s",
 			ptr.Deref(tls.ClientSecret, "")))
 	}
-	return append(list, takeoverNotes(obj)...)
+	return append(list, TakeoverNotes(obj)...)
 }
 
 // archives returns the cluster's archives, failing ones first.

@@ -25,8 +25,8 @@ func Source(t *v1alpha1.TakeOverStatus) string {
 	return Clean(fmt.Sprintf("cluster %s (%s)", t.SourceID, strings.Join(facts, "; ")))
 }
 
-// takeoverNotes says how far the takeover of spec.adopt has come.
-func takeoverNotes(obj *v1alpha1.EtcdCluster) []string {
+// TakeoverNotes says how far the takeover of spec.adopt has come, and lists the warnings of its trial.
+func TakeoverNotes(obj *v1alpha1.EtcdCluster) []string {
 	t := obj.Status.TakeOver
 	if obj.Spec.Adopt == nil || t == nil {
 		return nil
@@ -36,6 +36,10 @@ func takeoverNotes(obj *v1alpha1.EtcdCluster) []string {
 	switch result := ptr.Deref(t.Result, ""); {
 	case result == v1alpha1.TakeOverSwitched:
 		return []string{"moved in from " + Source(t) + ": remove spec.adopt once the source is deleted"}
+	case result == v1alpha1.TakeOverRollingBack:
+		stage = "being rolled back, and WRITES ARE PAUSED. To finish: " + resume + " --rollback"
+	case result == v1alpha1.TakeOverRolledBack:
+		stage = "rolled back. The source accepts writes, and this cluster never starts again"
 	case result == v1alpha1.TakeOverCanceled:
 		stage = "canceled, and the source accepts writes. To try again: " + resume
 	case result == v1alpha1.TakeOverCanceling:
@@ -50,5 +54,9 @@ func takeoverNotes(obj *v1alpha1.EtcdCluster) []string {
 	default:
 		stage = "not started"
 	}
-	return []string{"move from " + Source(t) + ": " + stage}
+	notes := []string{"move from " + Source(t) + ": " + stage}
+	for _, warning := range t.Warnings {
+		notes = append(notes, "warning about the move: "+Clean(warning.Message))
+	}
+	return notes
 }

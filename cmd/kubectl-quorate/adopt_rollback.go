@@ -1,0 +1,211 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/plugin/importer"
+)
+
+// rollBack does what the status asks for on the way back, and reports whether the source has taken over again.
+//
+// Invariant: this command never lifts the fence, so no interruption leaves two clusters that accept writes. The
+// operator lifts it, once the members have stopped for good.
+func (a *adopter) rollBack(ctx context.Context) (bool, error) {
+	c := a.cluster
+	switch stage := stageOf(c); {
+	case a.options.dryRun && stage != v1alpha1.TakeOverSwitched:
+		return a.previewStage()
+	case stage == v1alpha1.TakeOverRolledBack:
+		if err := a.undo(ctx); err != nil {
+			return false, err
+		}
+		fmt.Fprint(a.err, a.rolledBack())
+		return true, nil
+	case ptr.Deref(c.Spec.Paused, false):
+		return false, fmt.Errorf("%s is paused, so the operator would do nothing: kubectl quorate resume %[1]s -n %s",
+			c.Name, c.Namespace)
+	case stage == v1alpha1.TakeOverRollingBack:
+		a.rollingBack = true
+		return false, a.awaitRollBack(ctx)
+	case stage == v1alpha1.TakeOverSwitched:
+		return a.options.dryRun, a.beginRollBack(ctx)
+	default:
+		return a.cancel(ctx)
+	}
+}
+
+// cancel goes back before the switch, which loses nothing.
+func (a *adopter) cancel(ctx context.Context) (bool, error) {
+	c := a.cluster
+	switch stage := stageOf(c); {
+	case c.Spec.Adopt == nil && stage == "":
+		return false, errors.New("spec.adopt was removed, so there is no move to roll back")
+	case consented(c) && stage == "" && a.emptied():
+		return false, fmt.Errorf("%s To finish the move instead: %s", a.wayBack(), a.command())
+	case consented(c):
+		return false, a.setTakeOver(ctx, nil)
+	case stage == "" && ptr.Deref(c.Status.TakeOver, v1alpha1.TakeOverStatus{}).FenceID != nil:
+		a.say("Waiting for the operator to cancel the move")
+		return false, nil
+	}
+	if err := a.undo(ctx); err != nil {
+		return false, err
+	}
+	if stageOf(c) == v1alpha1.TakeOverCanceling {
+		a.say("The move is being canceled. The operator lifts the fence once the source runs")
+		a.printProgress()
+		return false, nil
+	}
+	fmt.Fprintf(a.err, "%s has not replaced the source, which is not fenced. No write was lost.\n", c.Name)
+	return true, nil
+}
+
+// beginRollBack says what is lost, asks the user, and sets spec.adopt.rollBack.
+func (a *adopter) beginRollBack(ctx context.Context) error {
+	if a.rollingBack {
+		return errors.New("spec.adopt.rollBack was removed, so the rollback has ended, and the members start again. If " +
+			"you did not remove it, set it in Git, and check that the operator and its CRDs are up to date")
+	}
+	if err := errors.Join(a.sourceCanReturn(ctx), a.check(ctx)); err != nil {
+		return err
+	}
+	fmt.Fprint(a.err, a.rollBackSummary(a.revision(ctx)))
+	if !a.options.yes && !a.options.dryRun {
+		if err := a.confirm("The source will not have the writes since the move.", a.cluster.Name); err != nil {
+			return err
+		}
+	}
+	a.rollingBack = true
+	return a.carryOut(ctx, changeOptions{noWait: true, dryRun: a.options.dryRun},
+		change{cluster: a.cluster, spec: map[string]any{"adopt": map[string]any{"rollBack": true}}})
+}
+
+// sourceCanReturn returns why the source cannot resume, so that the members are not stopped for nothing.
+func (a *adopter) sourceCanReturn(ctx context.Context) error {
+	c := a.cluster
+	if a.old.ephemeral() {
+		return errors.New("there is no way back, because the source kept its data in its Pods")
+	}
+	services, err := a.services(ctx)
+	if err != nil {
+		return err
+	}
+	for _, svc := range services {
+		if svc.Labels[metadata.LabelCluster] == c.Name && slices.ContainsFunc(c.Spec.Adopt.Endpoints, func(e string) bool {
+			_, is := importer.Addresses(e, &svc)
+			return is
+		}) {
+			return fmt.Errorf("the source's Service %s was deleted, and now belongs to %s. Remove it from "+
+				"clientService.aliases, and install the source again on its old volumes first", svc.Name, c.Name)
+		}
+	}
+	if a.old.set == nil {
+		return nil
+	}
+	for _, name := range a.old.source.PVCNames() {
+		err := a.source.Client.Get(ctx, a.key(name), &corev1.PersistentVolumeClaim{})
+		if apierrors.IsNotFound(err) {
+			return fmt.Errorf("there is no way back, because the source's PVC %s was deleted", name)
+		}
+		a.optional(err)
+	}
+	return nil
+}
+
+// revisionTime bounds the reading of a cluster that may be the reason for the rollback.
+const revisionTime = 10 * time.Second
+
+// revision returns the cluster's current revision, or 0 if it cannot be read.
+func (a *adopter) revision(ctx context.Context) int64 {
+	ctx, cancel := context.WithTimeout(ctx, revisionTime)
+	defer cancel()
+	reached, err := a.reach(ctx, a.cluster.Name, "")
+	if err != nil {
+		return 0
+	}
+	defer reached.close()
+	etcd, err := reached.client()
+	if err != nil {
+		return 0
+	}
+	defer func() { _ = etcd.Close() }() // it has only read
+	answer, err := etcd.Get(ctx, "\x00", clientv3.WithCountOnly())
+	if err != nil {
+		return 0
+	}
+	return answer.Header.Revision
+}
+
+// rollBackSummary describes the rollback that the user is about to approve.
+func (a *adopter) rollBackSummary(revision int64) string {
+	c := a.cluster
+	copied := ptr.Deref(c.Status.TakeOver.CopiedRevision, 0)
+	lost := fmt.Sprintf("every write since the move, which is everything after revision %d", copied)
+	switch {
+	case revision == copied:
+		lost += " (no key has changed so far)"
+	case revision > copied:
+		lost += fmt.Sprintf(" (so far, revisions %d to %d)", copied+1, revision)
+	}
+	var b strings.Builder
+	fmt.Fprintf(&b, "\nThe way back to cluster %s:\n", c.Status.TakeOver.SourceID)
+	fmt.Fprintf(&b, "  Stops:     %s, for good. Its volumes are kept\n", c.Name)
+	if set := a.old.set; set != nil {
+		fmt.Fprintf(&b, "  Starts:    StatefulSet %s, with its Services\n", set.Name)
+	} else {
+		fmt.Fprintf(&b, "  Starts:    nothing. When this command tells you to, start the old members\n")
+	}
+	fmt.Fprintf(&b, "  Loses:     %s\n", lost)
+	fmt.Fprintf(&b, "  To keep a copy of those writes, first run: kubectl quorate backup %s -n %s\n\n", c.Name, c.Namespace)
+	return b.String()
+}
+
+// awaitRollBack starts the source once the members have stopped.
+func (a *adopter) awaitRollBack(ctx context.Context) error {
+	switch {
+	case hasReason(a.cluster, v1alpha1.ReasonTakeOverRefused):
+		return stuck(a.headline())
+	case !hasReason(a.cluster, v1alpha1.ReasonStartSource):
+		a.say("Stopping the members of " + a.cluster.Name)
+	case a.old.set == nil:
+		a.retrying(ctx, a.undo(ctx))
+		a.say("The members have stopped. Start the old members now, and lead the clients back to them")
+	default:
+		a.say("The members have stopped. The operator lifts the fence once the source responds")
+		a.retrying(ctx, a.undo(ctx))
+	}
+	a.printProgress()
+	return nil
+}
+
+// rolledBack says what is left to do after the rollback.
+func (a *adopter) rolledBack() string {
+	c := a.cluster
+	return fmt.Sprintf("\nThe source accepts writes again, from revision %d. Restart its clients, because they have seen "+
+		"later revisions.\n%s never starts again. The writes that it accepted are only on its volumes and in its backups. "+
+		"Once you no longer need them:\n  kubectl -n %s delete etcdclusters.quorate.dev %[2]s\n",
+		ptr.Deref(c.Status.TakeOver.CopiedRevision, 0), c.Name, c.Namespace)
+}
+
+// wayBack says how to return to the source.
+func (a *adopter) wayBack() string {
+	if a.old.ephemeral() {
+		return "There is no way back, because the source kept its data in its Pods."
+	}
+	return "The way back, which loses any writes that the new cluster has accepted:\n  " + a.command() + " --rollback"
+}
+
+// byHand is the advice for a move that the operator no longer knows of.
+const byHand = "To return to the source by hand: kubectl quorate explain take-over/lift-the-fence-yourself"

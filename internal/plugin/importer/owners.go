@@ -1,0 +1,82 @@
+package importer
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	nodev1 "k8s.io/api/node/v1"
+	schedulingv1 "k8s.io/api/scheduling/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+)
+
+// Object is a Kubernetes object.
+type Object interface {
+	metav1.Object
+	runtime.Object
+}
+
+// Shared returns the classes that the new cluster would use like the source, as empty objects with their names. The keys
+// are phrases such as "StorageClass fast".
+func (s Source) Shared() map[string]Object {
+	shared := map[string]Object{}
+	add := func(kind, name string, obj Object) {
+		if obj.SetName(name); name != "" {
+			shared[kind+" "+name] = obj
+		}
+	}
+	if template := s.pvcTemplate(); template != nil {
+		add("StorageClass", ptr.Deref(template.Spec.StorageClassName, ""), &storagev1.StorageClass{})
+	}
+	pod := s.StatefulSet.Spec.Template.Spec
+	add("PriorityClass", pod.PriorityClassName, &schedulingv1.PriorityClass{})
+	add("RuntimeClass", ptr.Deref(pod.RuntimeClassName, ""), &nodev1.RuntimeClass{})
+	return shared
+}
+
+// owners warns of the tools that manage the source, and of what they delete together with it.
+func (t *translation) owners() {
+	tools := []string{metadata.ManagerOf(t.StatefulSet).Name}
+	if len(t.Pods) > 0 {
+		t.warnings = append(t.warnings, controllerWarnings(t.Pods)...)
+		t.skip("The Pods' labels and annotations: with them, the source's operator could take the new members for its own.")
+	}
+	for _, svc := range t.ClientServices() {
+		tool := metadata.ManagerOf(&svc)
+		if tools = append(tools, tool.Name); tool.Name != "" {
+			t.comment("spec.clientService.aliases", "Service %s is managed by %s.", svc.Name, tool.Name)
+		}
+	}
+	for _, object := range slices.Sorted(maps.Keys(t.Managers)) {
+		if tool := t.Managers[object]; tool != "" && slices.Contains(tools, tool) {
+			t.warn("The new members need %s, which belongs to %s and may be deleted together with the source. Create a "+
+				"copy under another name, and use that here.", object, tool)
+		}
+	}
+	if secrets := t.credentialSecrets(); len(secrets) > 0 {
+		t.warn("Removing the source may delete the Secrets with its CA, certificates or root password: %s. First copy "+
+			"those that clients or the new cluster need.", strings.Join(secrets, ", "))
+	}
+}
+
+// credentialSecrets are the source's Secrets that clients may read too.
+func (t *translation) credentialSecrets() []string {
+	password, _ := t.password()
+	ca, _ := t.file(t.config.text("trusted-ca-file"))
+	var names []string
+	for _, ref := range []reference{password, ca} {
+		if ref.secret {
+			names = append(names, ref.name)
+		}
+	}
+	if _, exists := t.SecretKeys[t.RootClientSecret()]; exists {
+		names = append(names, t.RootClientSecret())
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
