@@ -42,7 +42,7 @@ func TestEnv_ClusterOrUserArguments(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{
 		"env demo -- bash": "", "env --user dns -- bash": "", "env --user dns": "",
-		"env":                           "requires at least 1 arg",
+		"env":                           "",
 		"env demo --user dns -- bash":   "omit CLUSTER",
 		"env --user dns etcdctl get /a": "put -- before the command",
 	} {

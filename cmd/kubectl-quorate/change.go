@@ -52,7 +52,9 @@ func (p *plugin) carryOut(ctx context.Context, o changeOptions, ch change) error
 	if o.dryRun {
 		return nil
 	}
-	p.warnOfGit(ch)
+	if warning := gitWarning(ch); warning != "" {
+		fmt.Fprintln(p.err, warning)
+	}
 	since := p.source.Now()
 	patched := ch.cluster.DeepCopy()
 	if err := p.source.Client.Patch(ctx, patched, client.RawPatch(types.MergePatchType, ch.patch())); err != nil {
@@ -94,23 +96,6 @@ func (ch change) command() string {
 		}
 	}
 	return fmt.Sprintf("kubectl annotate --overwrite %s %s", where, strings.Join(list, " "))
-}
-
-// warnOfGit warns if a GitOps tool or Helm will revert an edit of the spec.
-func (p *plugin) warnOfGit(ch change) {
-	if ch.spec == nil {
-		return
-	}
-	for mark, tool := range map[string]string{
-		"argocd.argoproj.io/tracking-id": "Argo CD", "kustomize.toolkit.fluxcd.io/name": "Flux",
-		"helm.toolkit.fluxcd.io/name": "Flux", "meta.helm.sh/release-name": "Helm",
-	} {
-		if ch.cluster.Annotations[mark] != "" || ch.cluster.Labels[mark] != "" {
-			fmt.Fprintf(p.err, "This EtcdCluster is managed by %s: make the change there too, or it will be "+
-				"reverted.\n", tool)
-			return
-		}
-	}
 }
 
 var errNotConfirmed = errors.New("not confirmed, nothing was changed")

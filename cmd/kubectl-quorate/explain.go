@@ -27,14 +27,15 @@ var (
 
 func explainCommand(p *plugin) *cobra.Command {
 	return &cobra.Command{
-		Use:   "explain [REASON | ALERT | WORD | PAGE]",
+		Use:   "explain [REASON | ALERT | WORD | FIELD | PAGE]",
 		Short: "Show the runbook for a reason, alert or error, offline",
 		Long: "Explain a condition reason or an alert and how to fix it, or show a page of the documentation.\n" +
-			"Common Kubernetes and etcd terms work too, such as OOMKilled, Pending and quota.\n\n" +
+			"Common Kubernetes and etcd terms work too, such as OOMKilled, Pending and quota. So do spec\n" +
+			"fields and ordinary words, such as nodePort, backups and log level.\n\n" +
 			"This command works offline. Without an argument, it lists all topics.",
 		Example: "  kubectl quorate explain MemberLost\n  kubectl quorate explain OOMKilled\n" +
 			"  kubectl quorate explain upgrade",
-		Args: cobra.MaximumNArgs(1),
+		Args: cobra.ArbitraryArgs,
 		ValidArgsFunction: func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 			if len(args) > 0 {
 				return nil, cobra.ShellCompDirectiveNoFileComp
@@ -47,7 +48,7 @@ func explainCommand(p *plugin) *cobra.Command {
 					strings.Join(reasonsInManual(), " "), strings.Join(pageNames(), " "))
 				return nil
 			}
-			text, err := explain(args[0], p.width())
+			text, err := explain(strings.Join(args, " "), p.width())
 			fmt.Fprint(p.out, text)
 			return err
 		},
@@ -71,6 +72,9 @@ func explain(word string, width int) (string, error) {
 			text.WriteString("\n")
 		}
 		text.WriteString(passage)
+	}
+	if text.Len() == 0 {
+		text.WriteString(search(word, width))
 	}
 	if text.Len() == 0 {
 		return "", fmt.Errorf("no documentation for %q: run kubectl quorate explain to list the topics", word)

@@ -37,7 +37,7 @@ func TestExplain_EveryReason(t *testing.T) {
 func TestExplain_ActionRequiredHasCommand(t *testing.T) {
 	for _, word := range reasons.Words() {
 		text, err := explain(word, 80)
-		if err != nil || !strings.Contains(text, "kubectl ") {
+		if err != nil || !strings.Contains(text, "kubectl ") || text == search(word, 80) {
 			t.Errorf("%s: there is no command to paste (%v):\n%s", word, err, text)
 		}
 		if lines := strings.Count(text, "\n"); lines > 50 {
@@ -63,6 +63,25 @@ func TestExplain_CommonSymptoms(t *testing.T) {
 	}
 }
 
+func TestExplain_OrdinaryWords(t *testing.T) {
+	for word, want := range map[string]string{
+		"backups": "Back up a cluster", "scale": "replicas", "scaling": "replicas", "password": "rotation",
+		"lineage": "Several histories", "rehearsal": "restore test", "EtcdArchive": "Continuous backup",
+		"log level": "log-level", "availability zone": "topology", "LoadBalancer": "clientService", "Argo CD": "argocd-cm",
+		"nodePort": "30000 to 32767", "spec.storage.size": "Defaults to 8Gi", "sidecar": "explain network/service-meshes",
+	} {
+		text, err := explain(word, 80)
+		if err != nil || !strings.Contains(strings.ToLower(strings.Join(strings.Fields(text), " ")), strings.ToLower(want)) {
+			t.Errorf("%s: %q is missing (%v):\n%s", word, want, err, text)
+		}
+	}
+	for word, topic := range synonyms {
+		if passageOf(topic, 80) == "" {
+			t.Errorf("%s leads to %s, which the manual does not have", word, topic)
+		}
+	}
+}
+
 func TestExplain_ReferencesResolve(t *testing.T) {
 	reference := regexp.MustCompile(`\(explain ([^)]+)\)`)
 	seen := map[string]bool{}
@@ -73,8 +92,8 @@ func TestExplain_ReferencesResolve(t *testing.T) {
 				continue
 			}
 			seen[found[1]] = true
-			if _, err := explain(found[1], 0); err != nil {
-				t.Errorf("%s refers to it: %v", name, err)
+			if passageOf(strings.ToLower(found[1]), 0) == "" && !slices.Contains(reasonsInManual(), found[1]) {
+				t.Errorf("%s refers to %s, which the manual does not have", name, found[1])
 			}
 		}
 	}

@@ -37,11 +37,10 @@ type logsOptions struct {
 func logsCommand(p *plugin) *cobra.Command {
 	o := logsOptions{}
 	cmd := &cobra.Command{
-		Use:   "logs [CLUSTER [MEMBER]]",
+		Use:   "logs CLUSTER [MEMBER]",
 		Short: "Show the merged logs of a cluster's members",
 		Long: "Show the etcd logs of all members, or of one, in time order, with member IDs replaced by names.\n" +
-			"With --follow, keep streaming across member restarts and additions. CLUSTER is optional if the\n" +
-			"namespace has only one.\n\n" +
+			"With --follow, keep streaming across member restarts and additions.\n\n" +
 			"With --output json, print etcd's original lines with the member's name added in the field pod.",
 		Example: "  kubectl quorate logs demo --follow\n  kubectl quorate logs demo --since 1h\n" +
 			"  kubectl quorate logs demo demo-1 --previous",
@@ -49,13 +48,6 @@ func logsCommand(p *plugin) *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if o.since > 0 && !cmd.Flags().Changed("tail") {
 				o.tail = -1
-			}
-			if len(args) == 0 {
-				name, err := p.onlyCluster(cmd.Context())
-				if err != nil {
-					return err
-				}
-				args = []string{name}
 			}
 			return p.logs(cmd.Context(), o, args[0], strings.Join(args[1:], ""))
 		},

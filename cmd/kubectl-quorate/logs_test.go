@@ -187,18 +187,3 @@ func TestLogs_InvalidOptions(t *testing.T) {
 		t.Errorf("a member that does not exist: %v", err)
 	}
 }
-
-func TestOnlyCluster_NeedsNoName(t *testing.T) {
-	p, _ := at(t, demo(), "")
-	if name, err := p.onlyCluster(t.Context()); err != nil || name != "demo" {
-		t.Errorf("%q, %v; want demo", name, err)
-	}
-	second := demo()
-	second.Name = "second"
-	if err := p.source.Client.Create(t.Context(), second); err != nil {
-		t.Fatal(err)
-	}
-	if name, err := p.onlyCluster(t.Context()); err == nil {
-		t.Errorf("%q was chosen, although there are two clusters", name)
-	}
-}

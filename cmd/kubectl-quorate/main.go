@@ -79,7 +79,9 @@ func root(s streams) *cobra.Command {
 		Short: "Inspect and manage etcd clusters",
 		Long: "Inspect and manage the etcd clusters that Quorate runs.\n\n" +
 			"Changes to a cluster go through the operator or its PodDisruptionBudget, so they get the same safety\n" +
-			"checks as any other. Each prints the equivalent kubectl command.",
+			"checks as any other. Each prints the equivalent kubectl command.\n\n" +
+			"CLUSTER is a name or etcdcluster/NAME, and is optional if the namespace has only one. MEMBER is\n" +
+			"demo-1, pod/demo-1 or 1, and needs no CLUSTER before it.",
 		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl quorate"},
 		Version:       versionOf(),
 		SilenceErrors: true, SilenceUsage: true,
@@ -88,13 +90,38 @@ func root(s streams) *cobra.Command {
 	cmd.SetOut(s.out)
 	cmd.SetErr(s.err)
 	p.addFlags(cmd.PersistentFlags())
-	for _, command := range []func(*plugin) *cobra.Command{
-		statusCommand, uiCommand, ctlCommand, envCommand, moveLeaderCommand, replaceCommand, restartCommand, pauseCommand,
-		resumeCommand, hibernateCommand, wakeCommand, recoverCommand, backupCommand, reportCommand,
-		explainCommand, restoreCommand, checkCommand, topCommand, archiveCommand, logsCommand, versionCommand,
-		certificatesCommand, importCommand, adoptCommand, historyCommand, undoCommand,
-	} {
-		cmd.AddCommand(command(p))
+	for _, group := range commandGroups() {
+		cmd.AddGroup(&cobra.Group{ID: group.title, Title: group.title + ":"})
+		for _, command := range group.commands {
+			sub := command(p)
+			sub.GroupID = group.title
+			p.resolveNames(sub)
+			cmd.AddCommand(sub)
+		}
 	}
 	return cmd
+}
+
+// The help lists the commands of a group in the order below.
+func init() { cobra.EnableCommandSorting = false }
+
+// commandGroup is a task in the help, and its commands.
+type commandGroup struct {
+	title    string
+	commands []func(*plugin) *cobra.Command
+}
+
+func commandGroups() []commandGroup {
+	type list = []func(*plugin) *cobra.Command
+	return []commandGroup{
+		{"Inspect and troubleshoot", list{statusCommand, uiCommand, topCommand, logsCommand, explainCommand, reportCommand}},
+		{"Read and write keys", list{ctlCommand, envCommand, historyCommand, undoCommand}},
+		{"Maintain a cluster", list{
+			restartCommand, moveLeaderCommand, replaceCommand, certificatesCommand,
+			pauseCommand, resumeCommand, hibernateCommand, wakeCommand,
+		}},
+		{"Back up and restore", list{backupCommand, archiveCommand, restoreCommand, recoverCommand}},
+		{"Move in from another etcd", list{importCommand, adoptCommand}},
+		{"Check the installation", list{checkCommand, versionCommand}},
+	}
 }

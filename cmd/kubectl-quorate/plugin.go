@@ -9,9 +9,7 @@ import (
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/clientcmd"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plugin/gather"
 )
 
@@ -57,38 +55,16 @@ func (p *plugin) key(name string) types.NamespacedName {
 	return types.NamespacedName{Namespace: p.namespace, Name: name}
 }
 
-// onlyCluster is the name of the only one in the namespace.
-func (p *plugin) onlyCluster(ctx context.Context) (string, error) {
-	if err := p.connect(); err != nil {
-		return "", err
-	}
-	var list v1alpha1.EtcdClusterList
-	if err := p.source.Client.List(ctx, &list, client.InNamespace(p.namespace)); err != nil {
-		return "", fmt.Errorf("list EtcdClusters: %w", err)
-	}
-	if len(list.Items) != 1 {
-		return "", fmt.Errorf("there are %d clusters in namespace %s: specify one", len(list.Items), p.namespace)
-	}
-	return list.Items[0].Name, nil
-}
-
 // completionTime is how long a shell waits for names.
 const completionTime = 3 * time.Second
 
 // completeClusters proposes the names of clusters for the first argument.
 func (p *plugin) completeClusters(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
-	if len(args) > 0 || p.connect() != nil {
+	if len(args) > 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
 	ctx, cancel := context.WithTimeout(cmd.Context(), completionTime)
 	defer cancel()
-	var list v1alpha1.EtcdClusterList
-	if err := p.source.Client.List(ctx, &list, client.InNamespace(p.namespace)); err != nil {
-		return nil, cobra.ShellCompDirectiveNoFileComp
-	}
-	var names []string
-	for _, c := range list.Items {
-		names = append(names, c.Name)
-	}
+	names, _ := p.clusterNames(ctx) // a shell cannot show an error
 	return names, cobra.ShellCompDirectiveNoFileComp
 }

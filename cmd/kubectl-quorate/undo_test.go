@@ -16,7 +16,7 @@ import (
 func TestUndo_RefusesBeforeItConnects(t *testing.T) {
 	t.Parallel()
 	for want, args := range map[string][]string{
-		"specify a cluster":           {"/app/", "--revision=5"},
+		"specify a cluster":           {"--user=dns", "--revision=5"},
 		"either --time or --revision": {"demo", "/app/"},
 		"--all-keys":                  {"demo", "", "--revision=5"},
 		"overlaps /app":               {"demo", "/app", "--revision=5", "--into=/app-old"},
