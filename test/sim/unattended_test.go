@@ -16,7 +16,7 @@ import (
 func unhealedActions(w *world) []action {
 	return []action{{"no one heals the faults", 5, always, func(*draws) {
 		w.faults = nil
-		w.leaveAlone(30 * time.Minute)
+		w.leaveAlone(45 * time.Minute) // a cordoned node gets 30
 	}}}
 }
 

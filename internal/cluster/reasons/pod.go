@@ -139,6 +139,14 @@ func ofScheduling(pod *corev1.Pod, cond corev1.PodCondition) *Problem {
 	return since(began, cause.With(oneLine(about)))
 }
 
+// LacksVolume reports whether the scheduler's message says that there is no volume for the Pod's PVC (kube-scheduler
+// plugins/volumebinding).
+func LacksVolume(message string) bool {
+	return strings.Contains(message, "didn't find available persistent volumes to bind") ||
+		strings.Contains(message, "did not have enough free storage") ||
+		strings.Contains(message, "unbound immediate PersistentVolumeClaims")
+}
+
 func since(began time.Time, p Problem) *Problem {
 	p.Since = began
 	return &p

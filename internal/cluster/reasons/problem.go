@@ -135,6 +135,14 @@ func (p Problem) Within(limit time.Duration) Problem {
 	return p
 }
 
+// NotBefore extends the grace period of a problem that Kubernetes may still resolve. Any other is left as it is.
+func (p Problem) NotBefore(grace time.Duration) Problem {
+	if p.Cause != nil && p.Cause.GracePeriod == cloud {
+		p.Cause = p.Cause.after(max(cloud, grace))
+	}
+	return p
+}
+
 // Sentences are what a condition says about the problem.
 func (p Problem) Sentences() []string {
 	if p.Summary != nil {

@@ -43,8 +43,9 @@ type Cause struct {
 const (
 	// applied allows for GitOps tools, which apply objects in any order.
 	applied = 2 * time.Minute
-	// scaled allows an autoscaler to add a node.
-	scaled = 5 * time.Minute
+	// cloud allows Kubernetes to add a node, to provision, detach and attach a disk, or to retry a resize. The Cluster
+	// Autoscaler waits as long for a node (--max-node-provision-time).
+	cloud = 15 * time.Minute
 	// unknown is for problems that are often temporary, and whose cause the operator cannot determine.
 	unknown = 10 * time.Minute
 	// never is for waits that the operator resolves itself.

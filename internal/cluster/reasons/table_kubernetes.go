@@ -61,7 +61,7 @@ var (
 		Message: "the node cannot start the Pod: %s",
 		Action:  "Check the events of the Pod with kubectl describe pod",
 	})
-	MemberNotStarting = PodNotStarting.after(scaled).variant(
+	MemberNotStarting = PodNotStarting.after(cloud).variant(
 		"%s",
 		"Check the events of the Pod with kubectl describe pod")
 )
@@ -77,7 +77,7 @@ var (
 		"there is no default StorageClass",
 		"Set spec.storage.storageClassName")
 	VolumeNotProvisioned = row(Cause{
-		Reason: "VolumeNotProvisioned", GracePeriod: unknown, Runbook: "pod",
+		Reason: "VolumeNotProvisioned", GracePeriod: cloud, Runbook: "pod",
 		Message: "no volume was provisioned for PVC %s",
 		Action:  "Check the events of the PVC with kubectl describe pvc",
 	})
@@ -87,19 +87,22 @@ var (
 		Message: "Kubernetes refuses to change volumes from %s",
 		Action:  "Use a StorageClass that allows volume expansion, or revert the change to spec.storage",
 	})
+	// GrowthRetried is GrowthRefused for an error that the resizer keeps retrying.
+	GrowthRetried = GrowthRefused.after(cloud).variant(
+		"the storage provider failed to expand %s", GrowthRefused.Action)
 )
 
 // Scheduling.
 var (
 	Unschedulable = row(Cause{
-		Reason: "Unschedulable", GracePeriod: unknown, Runbook: "pod",
+		Reason: "Unschedulable", GracePeriod: cloud, Runbook: "pod",
 		Message: "the Pod cannot be scheduled: %s",
 		Action:  "Add a node that meets the Pod's requirements, or relax them in spec.podTemplate.spec",
 	})
-	NoRoom = Unschedulable.after(scaled).variant(
+	NoRoom = Unschedulable.variant(
 		"no node has enough free resources: %s",
 		"Add a node, or lower spec.podTemplate.spec.resources.requests")
-	NoNodeAdmits = Unschedulable.after(scaled).variant(
+	NoNodeAdmits = Unschedulable.variant(
 		"no node matches the Pod: %s",
 		"Add a matching node, or change the affinity, nodeSelector or tolerations in spec.podTemplate.spec")
 )

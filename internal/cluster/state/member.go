@@ -302,8 +302,9 @@ type Volume struct {
 	// PersistentVolume that it is bound to, and the one that it recorded; they differ when a backup tool re-created it.
 	PersistentVolume         string
 	RecordedPersistentVolume string
-	// Node on which its last Pod ran.
+	// Node on which its last Pod ran, and what was known about that node when it was last ready.
 	Node        string
+	Drain       Drain
 	Terminating bool
 	// Deleted is when its deletion was requested; zero unless it is Terminating.
 	Deleted time.Time
@@ -332,6 +333,14 @@ type Volume struct {
 	Growth Growth
 	// Copies records the temporary files of defragmentations; see Member.Copies.
 	Copies Copies
+}
+
+// Drain is what a PVC records about its member's node, because a node that is down or deleted no longer shows it.
+type Drain struct {
+	// Cordoned reports whether the node was cordoned, or an autoscaler was about to remove it.
+	Cordoned bool
+	// Stopped reports whether its kubelet had stopped the member, which has had no node since.
+	Stopped bool
 }
 
 // Rebound reports whether the PVC is no longer bound to the PersistentVolume that it recorded, so its data may be an

@@ -35,6 +35,8 @@ type Growth struct {
 	Waiting string
 	// Failed reports whether Waiting is a failure that Kubernetes retries and that the user should know about.
 	Failed bool
+	// Infeasible reports whether the resizer has given up, because the provider can never meet the request.
+	Infeasible bool
 	// InUse reports whether it failed because a Pod uses the volume and the provider only supports offline expansion.
 	InUse bool
 	// TooSoon reports whether it failed because the provider requires a delay between two changes to a volume.

@@ -20,6 +20,8 @@ func record(ctx context.Context, w *writer, step steps.Step) error {
 		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
 			member.RecordPlacement(v, s.PersistentVolume, s.Node)
 		})
+	case steps.RecordDrain:
+		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordDrain(v, s.Drain) })
 	case steps.RecordVolumeVersion:
 		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordVersion(v, s.Version) })
 	case steps.RecordPeerURL:

@@ -162,3 +162,15 @@ func returnProblem(c *state.Cluster, m state.Member) string {
 	}
 	return whyUnschedulable(c, m)
 }
+
+// MajorityDown reports whether so many voters are down for a known cause that neither an election nor a restart can
+// restore the quorum. Lost data is not such a cause: it leads to a recovery plan.
+func MajorityDown(c *state.Cluster) bool {
+	voters := c.Voters()
+	mayServe := membersThat(c, func(m state.Member) bool {
+		n, known := c.Nodes[m.NodeName()]
+		down := c.Problem(m) != nil || known && !n.Ready && m.Pod != nil && m.Pod.Node != ""
+		return !m.Learner && (!down || m.Health != state.Unhealthy || m.Probe.Answered || goneForGood(c, m) != "")
+	})
+	return len(voters) > 0 && len(mayServe) < quorum.Majority(len(voters))
+}

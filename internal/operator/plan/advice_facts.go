@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -169,7 +170,7 @@ func eventsOf(c *state.Cluster, m state.Member) string {
 // data, unless an alarm leaves it unclear whose data is correct.
 func formerVolumesAdvice(c *state.Cluster, m state.Member) string {
 	if m.Volume == nil || m.Volume.PersistentVolume != "" || !waitsLong(c, m.Pod) || !c.AllVotersHealthy() ||
-		len(c.Etcd.Alarms) > 0 {
+		len(c.Etcd.Alarms) > 0 || !reasons.LacksVolume(m.Pod.Waiting) {
 		return ""
 	}
 	var names []string

@@ -261,6 +261,7 @@ func TestAdvice_VolumeNotMounted(t *testing.T) {
 	joining := func(change func(former *state.Volume)) *statetest.Builder {
 		return statetest.Formed(3).Replicas(4).Learner(3).Launch(3).LeftoverVolume(5, true).Member(3, func(m *state.Member) {
 			m.Volume.PersistentVolume, m.Pod.Created = "", ago(3*time.Minute)
+			m.Pod.Waiting = "Unschedulable: 3 node(s) didn't find available persistent volumes to bind"
 		}).With(func(c *state.Cluster) { change(&c.Leftovers.Volumes[0]) })
 	}
 	none := func(*state.Volume) {}
@@ -275,6 +276,9 @@ func TestAdvice_VolumeNotMounted(t *testing.T) {
 		"a node that is down does not point to the events":            {long().With(nodeOf(1, state.Node{})), nil, []string{events}},
 		"a former member may hold the only disk of a node":            {joining(none), []string{former, "demo-5-"}, nil},
 		"a former member's data is kept until all others are healthy": {joining(none).Crash(0), nil, []string{former}},
+		"a former member's PVC does not help a Pod that waits for a node": {
+			joining(none).Member(3, func(m *state.Member) { m.Pod.Waiting = "Unschedulable: 3 Insufficient cpu" }), nil, []string{former},
+		},
 		"a former member's data is kept during a CORRUPT alarm": {
 			joining(none).With(func(c *state.Cluster) { c.Etcd.Alarms = []state.Alarm{{Type: "CORRUPT"}} }), nil, []string{former},
 		},

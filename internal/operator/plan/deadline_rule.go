@@ -62,7 +62,9 @@ func (w *planner) due() time.Time {
 		return c.Progressed.Add(patience)
 	case copying(c):
 		patience = reasons.NoProgressAfterCopy
-	case slices.ContainsFunc(waits, inGrace), slowWork(c):
+	case slices.ContainsFunc(waits, inGrace):
+		patience = reasons.NoProgressAfterGrace
+	case slowWork(c):
 		patience = reasons.NoProgressAfterSlowWork
 	}
 	// A repair that is scheduled gets a minute to show its effect.

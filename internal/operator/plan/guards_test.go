@@ -21,6 +21,7 @@ func pausing(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) }
 // everyEnsure has the kinds of ensures that a cluster which is left alone must not get.
 var everyEnsure = []steps.Step{
 	steps.ApplyServices{}, steps.ApplyDisruptionBudget{}, steps.ApplyOwners{}, steps.Seal{}, steps.RecordPlacement{},
+	steps.RecordDrain{},
 	steps.MarkVoter{}, steps.ApplyMetadata{},
 }
 

@@ -24,6 +24,9 @@ func keep(w *planner) {
 				Volume: m.Volume.Name, PersistentVolume: m.Volume.PersistentVolume, Node: m.Pod.Node,
 			})
 		}
+		if record, differs := drainRecord(c, m); differs {
+			w.ensure(record)
+		}
 		if peerURLUnrecorded(m) {
 			w.ensure(steps.RecordPeerURL{Volume: m.Volume.Name, PeerURL: m.PeerURL})
 		}

@@ -26,12 +26,12 @@ func cordoned(c *state.Cluster, m state.Member) bool {
 }
 
 // pin names the node that a new Pod must return to. The old Pod may still be running there if the node is not ready and
-// has no out-of-service taint.
+// has no out-of-service taint, unless its stop was confirmed before.
 func pin(c *state.Cluster, m state.Member) string {
 	if m.Volume == nil || m.Volume.Node == "" {
 		return ""
 	}
-	if n, known := c.Nodes[m.Volume.Node]; known && !n.Ready && !n.OutOfService {
+	if n, known := c.Nodes[m.Volume.Node]; known && !n.Ready && !n.OutOfService && !stopConfirmed(m) {
 		return m.Volume.Node
 	}
 	return firstNode(c, m)

@@ -168,7 +168,8 @@ func TestNext_AtRest(t *testing.T) {
 			cluster: statetest.Formed(voters).Replicas(voters),
 			ensures: []steps.Step{budget(spared)},
 			absent: []steps.Step{
-				steps.Seal{}, steps.RecordPlacement{}, steps.ApplyOwners{}, steps.FormLatch{}, steps.RecordVersion{}, steps.MarkVoter{},
+				steps.Seal{}, steps.RecordPlacement{},
+				steps.RecordDrain{}, steps.ApplyOwners{}, steps.FormLatch{}, steps.RecordVersion{}, steps.MarkVoter{},
 			},
 		}
 		rows[fmt.Sprintf("a healthy ephemeral cluster of %d", voters)] = scenario{

@@ -65,6 +65,7 @@ var (
 	moves   = []steps.Step{steps.RecordSurge{}, steps.Retire{}}
 	ensures = []steps.Step{
 		steps.ApplyServices{}, steps.ApplyDisruptionBudget{}, steps.ApplyOwners{}, steps.Seal{}, steps.RecordPlacement{},
+		steps.RecordDrain{},
 		steps.FormLatch{}, steps.RecordVersion{}, steps.TrimLaunched{}, steps.RecordSizeInSpec{}, steps.MarkVoter{}, steps.ApplyNetworkPolicy{},
 		steps.ApplyMetadata{},
 		steps.ApplyPodMetadata{}, steps.RecordVolumeVersion{}, steps.RecordSnapshots{},

@@ -216,7 +216,7 @@ func noNodeForVolume(c *state.Cluster, m state.Member) loss {
 	case p == nil || p.Node != "":
 		return loss{} // a new Pod is created first, once the old one is deleted
 	default:
-		return loss{why: m.Volume.Endangered(), at: awaitedSince(c, m).Add(member.RepairAfter(c.Object))}
+		return loss{why: m.Volume.Endangered(), at: awaitedSince(c, m).Add(nodePatience(c, m))}
 	}
 }
 
@@ -229,7 +229,7 @@ func awaitedSince(c *state.Cluster, m state.Member) time.Time {
 }
 
 // unreachable is the loss of a member whose node is not ready and whose volume cannot be attached elsewhere: either no
-// other node can attach it, or no out-of-service taint confirms that the member has stopped.
+// other node can attach it, or nothing confirms that the member has stopped.
 func unreachable(c *state.Cluster, m state.Member) loss {
 	name := m.NodeName()
 	n, exists := c.Nodes[name]
@@ -240,18 +240,33 @@ func unreachable(c *state.Cluster, m state.Member) loss {
 	if m.Pod != nil && m.Pod.Node == "" && !n.OutOfService && m.Pod.AwaitedSince().After(since) {
 		since = m.Pod.AwaitedSince() // time spent hibernated does not count
 	}
-	l := loss{at: since.Add(member.RepairAfter(c.Object)), unseen: !n.OutOfService}
+	l := loss{at: since.Add(nodePatience(c, m)), unseen: !n.OutOfService}
 	switch {
 	case c.Ephemeral():
 		l.why = "its data is on node " + name + ", which is not ready"
-	case !n.OutOfService:
+	case !n.OutOfService && !stopConfirmed(m):
 		l.why = "its node " + name + " is not ready and still holds its volume"
 	case c.Attachable(m.Volume, name):
 		return loss{}
+	case !n.OutOfService:
+		l.why = "its node " + name + " is not ready, and no other node can attach its volume"
 	default:
 		l.why = "its node " + name + " is out of service, and no other node can attach its volume"
 	}
 	return l
+}
+
+// MaintenanceGrace is how long a voter that maintenance has left without a node needs no administrator. It is 0 for
+// any other member.
+func MaintenanceGrace(c *state.Cluster, m state.Member) time.Duration {
+	if m.Learner || m.Pod == nil || m.Pod.Node != "" || !inMaintenance(c, m) {
+		return 0
+	}
+	grace := nodePatience(c, m)
+	if l := lossOf(c, m); l.pending(c) { // the operator acts by itself then, and a minute lets that show
+		grace = max(grace, l.at.Sub(m.Pod.Created)+time.Minute)
+	}
+	return grace
 }
 
 // goneForGood says why the member's data cannot come back by itself. A PVC that is being deleted keeps its data while a
@@ -277,7 +292,10 @@ func noNodeForLong(c *state.Cluster, m state.Member) string {
 	if p == nil || p.Node != "" || c.Now.Sub(p.Created) < member.RepairAfter(c.Object) {
 		return ""
 	}
-	return noNodeForVolume(c, m).why
+	if l := noNodeForVolume(c, m); !l.pending(c) || !inMaintenance(c, m) {
+		return l.why
+	}
+	return ""
 }
 
 // reboundVoters are the voters on rebound volumes that may hold data.

@@ -88,7 +88,10 @@ func (w *planner) awaitLearner(l state.Member) {
 	if l.Health != state.Healthy {
 		what, do = l.Reason, cmp.Or(eventsOf(w.c, l), formerVolumesAdvice(w.c, l))
 	}
-	w.report(reasons.Wait(v1alpha1.ReasonScalingUp, "learner "+l.Name+" "+what).Do(do).Blocking(membership))
+	if do != "" {
+		w.report(reasons.MemberNotStarting.With("learner " + l.Name + " " + what).Of(l.Name).Do(do))
+	}
+	w.report(reasons.Wait(v1alpha1.ReasonScalingUp, "learner "+l.Name+" "+what).Then(do).Blocking(membership))
 }
 
 // promote makes a learner in sync a voter, after the PDB protects the larger majority.

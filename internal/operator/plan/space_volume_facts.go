@@ -8,6 +8,8 @@ import (
 
 	"k8s.io/utils/ptr"
 
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -165,6 +167,14 @@ func growing(c *state.Cluster) bool {
 func expanding(c *state.Cluster) bool {
 	fails := func(v state.Volume) bool { return v.Growing() && v.Growth.Failed }
 	return growing(c) && !slices.ContainsFunc(livingVolumes(c), fails)
+}
+
+// growthOverdue reports whether the status has listed a failing expansion for its whole grace period.
+func growthOverdue(c *state.Cluster) bool {
+	return slices.ContainsFunc(c.Object.Status.Waits, func(w v1alpha1.Wait) bool {
+		return w.Reason == reasons.GrowthRetried.Reason && w.Since != nil &&
+			c.Now.Sub(w.Since.Time) >= reasons.GrowthRetried.GracePeriod
+	})
 }
 
 // roomBesideLog is what a database file may take of a volume, in bytes: the rest is for the write-ahead log, and as

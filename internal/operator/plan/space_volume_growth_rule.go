@@ -73,7 +73,7 @@ func (w *planner) automaticGrowth(size int64) growth {
 // reportGrowth reports the expansions in progress, and what Kubernetes says about them.
 func (w *planner) reportGrowth() {
 	c := w.c
-	var waiting, failed, inUse []string
+	var waiting, retried, failed, inUse []string
 	behind := false
 	for _, v := range livingVolumes(c) {
 		if !v.Growing() {
@@ -92,11 +92,13 @@ func (w *planner) reportGrowth() {
 			waiting = append(waiting, one)
 		case g.InUse:
 			inUse = append(inUse, v.Name)
-		default:
+		case g.Infeasible, growthOverdue(c), quotaReached(c): // no grace while etcd rejects writes
 			failed = append(failed, one)
+		default:
+			waiting, retried = append(waiting, one), append(retried, one)
 		}
 	}
-	w.reportFailedGrowth(failed, inUse)
+	w.reportFailedGrowth(retried, failed, inUse)
 	message := "Kubernetes is expanding volumes: " + abbreviate(waiting)
 	switch {
 	case len(waiting) == 0:
@@ -108,15 +110,17 @@ func (w *planner) reportGrowth() {
 }
 
 // reportFailedGrowth says what to do about volumes that the provider does not expand.
-func (w *planner) reportFailedGrowth(failed, inUse []string) {
-	if len(failed) > 0 {
-		field := "storage.size"
-		if maxSize(w.c) > 0 {
-			field = "storage.maxSize" // up to which the PVCs keep their requests
-		}
-		w.report(reasons.Wait(v1alpha1.ReasonVolumeGrowthRefused,
-			"the storage provider failed to expand "+abbreviate(failed)).
-			Do("Add storage capacity, or set " + field + " to a smaller value that is still above the current volume size"))
+func (w *planner) reportFailedGrowth(retried, failed, inUse []string) {
+	field := "storage.size"
+	if maxSize(w.c) > 0 {
+		field = "storage.maxSize" // up to which the PVCs keep their requests
+	}
+	do := "Add storage capacity, or set " + field + " to a smaller value that is still above the current volume size"
+	switch {
+	case len(failed) > 0:
+		w.report(reasons.GrowthRetried.With(abbreviate(failed)).Within(0).Do(do).Blocking())
+	case len(retried) > 0:
+		w.report(reasons.GrowthRetried.With(abbreviate(retried)).Do(do))
 	}
 	if len(inUse) > 0 {
 		w.report(reasons.Wait(v1alpha1.ReasonVolumeGrowthRefused,

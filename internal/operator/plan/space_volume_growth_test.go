@@ -177,9 +177,15 @@ func TestVolumeGrowth_Reporting(t *testing.T) {
 			cluster: waits(three().Request("16Gi", 0, 1, 2).MaxSize("16Gi")),
 			pending: []string{"VolumeGrowing: 8Gi | 16Gi"},
 		},
-		"a failing provider is reported": {
+		"an error that is retried is waited for": {
 			cluster: waits(three().Request("16Gi", 0, 1, 2).Spec(sizeOf("16Gi"))).Member(2, func(m *state.Member) {
 				m.Volume.Growth.Failed, m.Volume.Growth.Waiting = true, "ControllerResizeError: no room"
+			}),
+			blocked: []string{"VolumeGrowing: 8Gi | 16Gi"},
+		},
+		"a provider that has given up is reported": {
+			cluster: waits(three().Request("16Gi", 0, 1, 2).Spec(sizeOf("16Gi"))).Member(2, func(m *state.Member) {
+				m.Volume.Growth = state.Growth{Failed: true, Infeasible: true, Waiting: "ControllerResizeError: no room"}
 			}),
 			blocked: []string{
 				"VolumeGrowthRefused with action: demo-2-33dd4db283440442 | 8Gi | 16Gi", "VolumeGrowing: 8Gi | 16Gi",

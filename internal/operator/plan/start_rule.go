@@ -82,6 +82,9 @@ func (w *planner) await(members []state.Member) {
 		if isolated(w.c, m) {
 			w.report(isolation(w.c, m))
 		}
+		if grace := MaintenanceGrace(w.c, m); grace > 0 && w.c.Now.Before(m.Pod.Created.Add(grace)) {
+			w.waitUntil(m.Pod.Created.Add(grace))
+		}
 		do := startAdvice(w.c, m)
 		if do != "" {
 			w.report(reasons.MemberNotStarting.With(m.Name + " " + m.Reason).Of(m.Name).Do(do))

@@ -51,12 +51,17 @@ func waits(c *state.Cluster, d plan.Decision, problems reasons.Problems) reasons
 	outage := outageProblem(c)
 	// A possible cause is reported no later than the outage, whose own advice is only general.
 	inTime := func(p reasons.Problem) reasons.Problem {
-		if outage == nil || outage.Cause.GracePeriod == 0 {
-			return p
+		if outage == nil {
+			return duringMaintenance(c, p)
 		}
 		return p.Within(outage.Cause.GracePeriod)
 	}
 	all, awaited := problems.Warnings(), reasons.Problems{}
+	for i, p := range all {
+		if p.Cause == reasons.MemberNotStarting {
+			all[i] = inTime(p)
+		}
+	}
 	for _, p := range problems.Blockers() {
 		switch {
 		case p.Cause == reasons.AwaitedMember:
@@ -76,6 +81,17 @@ func waits(c *state.Cluster, d plan.Decision, problems reasons.Problems) reasons
 		}
 	}
 	return slices.Concat(all, awaited, otherHistories(c), missingArchive(c))
+}
+
+// duringMaintenance gives the problem of a member whose node is in maintenance as much time as the member has.
+// Invariant: ordinary maintenance asks for no action.
+func duringMaintenance(c *state.Cluster, p reasons.Problem) reasons.Problem {
+	for _, m := range c.Members {
+		if m.Name == p.Member {
+			return p.NotBefore(plan.MaintenanceGrace(c, m))
+		}
+	}
+	return p
 }
 
 // memberProblems lists what keeps the members' Pods from running, in addition to the known problems.
@@ -140,6 +156,9 @@ func outageProblem(c *state.Cluster) *reasons.Problem {
 		withPods := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return m.Pod == nil })
 		if ptr.Deref(c.Object.Spec.Paused, false) && len(withPods) < quorum.Majority(len(c.Voters())) {
 			return new(p.Within(0)) // nothing recreates the Pods, so the outage cannot end by itself
+		}
+		if plan.MajorityDown(c) {
+			return new(p.Within(0)) // clients are known to fail, and the grace period is only for elections and restarts
 		}
 		return &p
 	case v1alpha1.ReasonObservationFailed:

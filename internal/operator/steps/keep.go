@@ -41,6 +41,11 @@ type (
 		// Restarts of the container so far.
 		Restarts int
 	}
+	// RecordDrain records on a volume whether its node is cordoned, and whether its member has stopped there.
+	RecordDrain struct {
+		Volume string
+		Drain  state.Drain
+	}
 	// RecordPlacement writes the volume's PersistentVolume and the node of its Pod into its record.
 	RecordPlacement struct {
 		Volume           string
@@ -62,6 +67,7 @@ func (s ApplyOwners) String() string           { return "reconcile the owner ref
 func (s Adopt) String() string                 { return "adopt Pod " + s.Member }
 func (s Seal) String() string                  { return "seal " + s.Member }
 func (s RecordPlacement) String() string       { return "record the placement of " + s.Volume }
+func (s RecordDrain) String() string           { return "record the state of the node of " + s.Volume }
 func (s MarkVoter) String() string             { return "label " + s.Member + " as a voter" }
 
 func (ApplyServices) live() bool         { return false }
@@ -72,6 +78,7 @@ func (ApplyOwners) live() bool           { return false }
 func (Adopt) live() bool                 { return false }
 func (Seal) live() bool                  { return false }
 func (RecordPlacement) live() bool       { return false }
+func (RecordDrain) live() bool           { return false }
 func (MarkVoter) live() bool             { return false }
 
 type (

@@ -12,6 +12,8 @@ import (
 
 const (
 	defaultRepairAfter = 5 * time.Minute
+	// maintenanceTime allows a node to be drained, reimaged or replaced, and to boot.
+	maintenanceTime = 30 * time.Minute
 	// defaultHeartbeat is etcd's own (server/embed/config.go, DefaultConfig.TickMs).
 	defaultHeartbeat = 100 * time.Millisecond
 )
@@ -22,6 +24,14 @@ func RepairAfter(c *v1alpha1.EtcdCluster) time.Duration {
 		return r.After.Duration
 	}
 	return defaultRepairAfter
+}
+
+// RepairAfterMaintenance is RepairAfter for a member whose node was cordoned. Only the default differs.
+func RepairAfterMaintenance(c *v1alpha1.EtcdCluster) time.Duration {
+	if r := c.Spec.Repair; r != nil && r.After != nil {
+		return r.After.Duration
+	}
+	return maintenanceTime
 }
 
 // RepairsAutomatically reports whether the operator replaces lost members without being asked.

@@ -110,6 +110,7 @@ func ParseVolume(cluster string, pvc *corev1.PersistentVolumeClaim) (state.Volum
 	if v.Terminating {
 		v.Deleted = pvc.DeletionTimestamp.Time
 	}
+	v.Drain = state.Drain{Cordoned: r.Flag(metadata.AnnotationCordoned), Stopped: r.Flag(metadata.AnnotationStopped)}
 	readSize(pvc, &v)
 	v.Growth.At, v.Copies = r.Time(metadata.AnnotationGrownFull), copies(pvc)
 	if r.Values[metadata.AnnotationClusterID] != "" {
@@ -156,6 +157,12 @@ func RecordPlacement(pvc *corev1.PersistentVolumeClaim, pvName, node string) {
 	if node != "" {
 		metadata.SetAnnotation(pvc, metadata.AnnotationNode, node)
 	}
+}
+
+// RecordDrain records what was known about the member's node while that was ready.
+func RecordDrain(pvc *corev1.PersistentVolumeClaim, d state.Drain) {
+	metadata.SetFlag(pvc, metadata.AnnotationCordoned, d.Cordoned)
+	metadata.SetFlag(pvc, metadata.AnnotationStopped, d.Stopped)
 }
 
 // RecordVersion records the etcd version that is about to run on the volume.

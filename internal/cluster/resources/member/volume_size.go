@@ -69,7 +69,7 @@ func readSize(pvc *corev1.PersistentVolumeClaim, v *state.Volume) {
 	}
 	switch {
 	case strings.HasSuffix(status, "Infeasible"):
-		v.Growth.Failed = true
+		v.Growth.Failed, v.Growth.Infeasible = true, true
 		v.Growth.Waiting = strings.TrimPrefix(v.Growth.Waiting+", "+status, ", ")
 	case v.Growth.Waiting == "":
 		v.Growth.Waiting = status
@@ -78,13 +78,15 @@ func readSize(pvc *corev1.PersistentVolumeClaim, v *state.Volume) {
 
 // readGrowth reads the state of the expansion from a PVC condition. Provider errors can be distinguished only by their
 // text and codes: FailedPrecondition means that the volume is in use (CSI specification, ControllerExpandVolume), and
-// the other error means that Amazon requires hours between two changes of a volume. Its message is different each time.
+// the other two errors mean that Amazon requires hours between two changes of a volume (aws-ebs-csi-driver,
+// pkg/cloud/cloud.go). Their messages are different each time.
 func readGrowth(cond corev1.PersistentVolumeClaimCondition, g *state.Growth) {
 	g.Waiting = ReasonAndMessage(string(cond.Type), cond.Message)
 	atProvider := cond.Type == corev1.PersistentVolumeClaimControllerResizeError
 	g.Failed = atProvider || cond.Type == corev1.PersistentVolumeClaimNodeResizeError
 	g.InUse = atProvider && strings.Contains(cond.Message, "code = FailedPrecondition")
-	g.TooSoon = atProvider && strings.Contains(cond.Message, "VolumeModificationRateExceeded")
+	g.TooSoon = atProvider && (strings.Contains(cond.Message, "VolumeModificationRateExceeded") ||
+		strings.Contains(cond.Message, "in OPTIMIZING state"))
 	if g.TooSoon {
 		g.Waiting = "the storage provider requires several hours between modifications of a volume"
 	}

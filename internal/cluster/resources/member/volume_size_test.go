@@ -111,6 +111,17 @@ func TestExpansionOfAVolume(t *testing.T) {
 				Waiting: "the storage provider requires several hours between modifications of a volume", Failed: true, TooSoon: true,
 			}, 8 << 30,
 		},
+		"comes while Amazon still optimizes the volume": {
+			func(p *corev1.PersistentVolumeClaim) {
+				p.Status.Conditions = []corev1.PersistentVolumeClaimCondition{condition(
+					corev1.PersistentVolumeClaimControllerResizeError,
+					`rpc error: code = Internal desc = volume "vol-1" in OPTIMIZING state, cannot currently modify`,
+				)}
+			},
+			state.Growth{
+				Waiting: "the storage provider requires several hours between modifications of a volume", Failed: true, TooSoon: true,
+			}, 8 << 30,
+		},
 		"has failed at the provider before it succeeded there": {
 			func(p *corev1.PersistentVolumeClaim) {
 				p.Status.Conditions = []corev1.PersistentVolumeClaimCondition{
@@ -129,7 +140,7 @@ func TestExpansionOfAVolume(t *testing.T) {
 					corev1.ResourceStorage: corev1.PersistentVolumeClaimControllerResizeInfeasible,
 				}
 			},
-			state.Growth{Waiting: "ControllerResizeInfeasible", Failed: true}, 8 << 30,
+			state.Growth{Waiting: "ControllerResizeInfeasible", Failed: true, Infeasible: true}, 8 << 30,
 		},
 		"is in progress": {
 			func(p *corev1.PersistentVolumeClaim) {

@@ -199,3 +199,21 @@ func TestSetOwnerLeavesOtherOwnersAlone(t *testing.T) {
 		t.Errorf("owners differ (-want +got):\n%s", diff)
 	}
 }
+
+func TestRecordDrain_RoundTrip(t *testing.T) {
+	c := &v1alpha1.EtcdCluster{}
+	c.Namespace, c.Name = "ns", "demo"
+	pvc := Volume(c, state.Incarnation{
+		MemberID: 1, Generation: 1, Token: "token", Size: 1, Version: "3.6.17", PeerURL: metadata.PeerURL(c, 0),
+	})
+	for _, want := range []state.Drain{{Cordoned: true}, {Stopped: true}, {}} {
+		RecordDrain(pvc, want)
+		if v, err := ParseVolume(c.Name, pvc); err != nil || v.Drain != want {
+			t.Errorf("read %+v (%v), want %+v", v.Drain, err, want)
+		}
+		_, cordoned := pvc.Annotations["quorate.dev/cordoned"]
+		if _, stopped := pvc.Annotations["quorate.dev/stopped"]; cordoned != want.Cordoned || stopped != want.Stopped {
+			t.Errorf("%+v is stored as %v", want, pvc.Annotations)
+		}
+	}
+}

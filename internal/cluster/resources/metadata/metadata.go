@@ -83,6 +83,9 @@ const (
 	AnnotationAuthentication      = "quorate.dev/authentication"
 	AnnotationSealedAfter         = "quorate.dev/sealed-after"
 	AnnotationRetiring            = "quorate.dev/retiring"
+	// AnnotationCordoned and AnnotationStopped on a PVC describe the node in AnnotationNode; see state.Drain.
+	AnnotationCordoned = "quorate.dev/cordoned"
+	AnnotationStopped  = "quorate.dev/stopped"
 	// AnnotationUnused on a Pod means that etcd had never run on its volume when the Pod was created.
 	AnnotationUnused = "quorate.dev/unused"
 	// AnnotationSurge marks an extra member that was added to stand in for members that are being relocated.
