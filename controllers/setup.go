@@ -11,6 +11,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -36,6 +37,7 @@ import (
 	"github.com/quorate/quorate/controllers/etcduser"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/act"
@@ -96,13 +98,17 @@ func CacheOptions(namespaces []string) cache.Options {
 		Transform: cache.TransformStripManagedFields(),
 	}
 	ofArchives := cache.ByObject{Label: having(jobs.LabelArchive), Transform: cache.TransformStripManagedFields()}
+	// Kubernetes copies the cluster's label to the slices of all its Services, so that would select thousands.
+	ownSlices := cache.ByObject{
+		Label: labels.Set{discoveryv1.LabelManagedBy: network.SliceManager}.AsSelector(), Transform: own.Transform,
+	}
 	all := cache.TransformStripManagedFields()
 	opts := cache.Options{DefaultTransform: all, ByObject: map[client.Object]cache.ByObject{
 		&corev1.Pod{}: own, &corev1.PersistentVolumeClaim{}: own, &corev1.Service{}: own, &corev1.ConfigMap{}: own,
 		&corev1.Secret{}:                own,
 		&policyv1.PodDisruptionBudget{}: own, &networkingv1.NetworkPolicy{}: own, &corev1.Node{}: {Transform: stripNode},
-		&corev1.PersistentVolume{}: {Transform: stripPV},
-		&appsv1.Deployment{}:       ofArchives, &batchv1.CronJob{}: ofArchives, &batchv1.Job{}: ofArchives,
+		&corev1.PersistentVolume{}: {Transform: stripPV}, &discoveryv1.EndpointSlice{}: ownSlices,
+		&appsv1.Deployment{}: ofArchives, &batchv1.CronJob{}: ofArchives, &batchv1.Job{}: ofArchives,
 	}}
 	for _, ns := range namespaces {
 		if opts.DefaultNamespaces == nil {
@@ -192,6 +198,7 @@ func watchClusters(mgr ctrl.Manager, r *EtcdClusterReconciler, pool *etcd.Pool, 
 		Watches(&corev1.PersistentVolumeClaim{}, byLabel, builder.WithPredicates(pvcChanged()))
 	for _, obj := range []client.Object{
 		&corev1.Service{}, &corev1.ConfigMap{}, &corev1.Secret{}, &networkingv1.NetworkPolicy{},
+		&discoveryv1.EndpointSlice{},
 	} {
 		b = b.Watches(obj, byLabel)
 	}

@@ -173,6 +173,13 @@ const (
 	TakeOverRolledBack TakeOverResult = "RolledBack"
 )
 
+// AnnotationPodNames on a Service of the source, with the value PodNamesAllowed, confirms that nothing removes etcd
+// members through the Pod names below it. See spec.clientService.podNames.
+const (
+	AnnotationPodNames = "quorate.dev/pod-names"
+	PodNamesAllowed    = "allowed"
+)
+
 // Reasons of the conditions while a cluster takes over a source.
 const (
 	// ReasonTrialCopy means that the source is being read to find out whether the move can work.

@@ -99,6 +99,7 @@ type PodSpec struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.nodePort) || (has(self.type) && self.type != 'ClusterIP')",fieldPath=".nodePort",message="nodePort is only for a Service of type NodePort or LoadBalancer: set type to one of them or remove nodePort"
 // +kubebuilder:validation:XValidation:rule="!has(self.externalTrafficPolicy) || (has(self.type) && self.type != 'ClusterIP')",fieldPath=".externalTrafficPolicy",message="externalTrafficPolicy is only for a Service of type NodePort or LoadBalancer: set type to one of them or remove externalTrafficPolicy"
 // +kubebuilder:validation:XValidation:rule="!has(self.ipFamilies) || size(self.ipFamilies) < 2 || (has(self.ipFamilyPolicy) && self.ipFamilyPolicy != 'SingleStack')",fieldPath=".ipFamilies",message="two ipFamilies need a dual-stack Service: set ipFamilyPolicy to PreferDualStack or RequireDualStack"
+// +kubebuilder:validation:XValidation:rule="!has(self.podNames) || (has(self.aliases) && self.podNames.all(p, self.aliases.exists(a, p.endsWith('.' + a))))",fieldPath=".podNames",message="the Service of each name in podNames must be listed in aliases"
 type ClientServiceSpec struct {
 	// type is the Service type. Defaults to ClusterIP.
 	// +optional
@@ -161,8 +162,9 @@ type ClientServiceSpec struct {
 	IPFamilies []corev1.IPFamily `json:"ipFamilies,omitempty"`
 
 	// aliases are additional Service names for the cluster in its namespace, such as the name that clients used for a
-	// previous etcd. They are added to the server certificates. The operator creates a ClusterIP Service for each name
-	// that is free, and never changes a Service that it did not create.
+	// previous etcd. They are added to the server certificates. The operator creates a Service for each name that is
+	// free, and never changes a Service that it did not create. After a move with spec.adopt, it leads such a Service to
+	// the members with an EndpointSlice.
 	// +optional
 	// +listType=set
 	// +kubebuilder:validation:MaxItems=8
@@ -170,4 +172,15 @@ type ClientServiceSpec struct {
 	// +kubebuilder:validation:items:MaxLength=63
 	// +kubebuilder:validation:XValidation:rule="self.all(s, s.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$'))",message="aliases must be Service names without a namespace: lower-case letters, digits and '-', starting with a letter"
 	Aliases []string `json:"aliases,omitempty"`
+
+	// podNames are the DNS names of the source's Pods, such as etcd-0.etcd-headless, which lead to the members after a
+	// move with spec.adopt. Their Service must be in aliases, and stays headless. They are added to the server
+	// certificates.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=16
+	// +kubebuilder:validation:items:MinLength=3
+	// +kubebuilder:validation:items:MaxLength=127
+	// +kubebuilder:validation:XValidation:rule="self.all(s, s.matches('^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?[.][a-z][-a-z0-9]*$'))",message="podNames must be a Pod's and a Service's name without a namespace, such as etcd-0.etcd-headless"
+	PodNames []string `json:"podNames,omitempty"`
 }

@@ -32,8 +32,8 @@ func adoptCommand(p *plugin) *cobra.Command {
 		Use:   "adopt CLUSTER",
 		Short: "Move a running etcd into a cluster that has spec.adopt",
 		Long: "Wait for the trial copy, show the expected pause, and ask for your consent. Once the data is copied,\n" +
-			"stop the source's StatefulSet and point its Services at the new cluster, with your own permissions.\n" +
-			"If the move is canceled, undo both. You can interrupt this command and run it again at any time.\n\n" +
+			"stop the source's StatefulSet, with your own permissions. The operator leads its Services to the new cluster.\n" +
+			"If the move is canceled, start the source again. You can interrupt this command and rerun it at any time.\n\n" +
 			"With --rollback, return to the source. After the switch, that stops the new cluster for good, and the\n" +
 			"source does not get the writes since the move.",
 		Example: "  kubectl quorate adopt etcd-quorate -n shop --dry-run\n" +
@@ -64,8 +64,8 @@ type adopter struct {
 	takingOver bool
 	// stopping is whether this run has begun to stop the source, and stopped whether it has finished.
 	stopping, stopped bool
-	// redirected and undone are whether the Services were switched, and whether all changes were undone.
-	redirected, undone bool
+	// secured and undone are whether the source is kept from starting again, and whether all changes were undone.
+	secured, undone bool
 	// blockedSince is when ActionRequired turned True.
 	blockedSince time.Time
 	// unobserved is the last generation that the status did not describe, since unobservedSince.
@@ -321,12 +321,11 @@ func (a *adopter) finish(ctx context.Context) (bool, error) {
 		return false, fmt.Errorf("%s is hibernated, so nothing was changed. %s", a.cluster.Name, a.wayBack())
 	case a.stopping && !a.stopped:
 		err = a.stop(ctx)
-	case !a.redirected:
-		// Someone may have returned to the source and lifted the fence, so it is not stopped again.
-		if err := a.stillStopped(ctx); err != nil {
+	case !a.stopped && !a.secured:
+		if err := a.keepStopped(ctx); err != nil {
 			return false, err
 		}
-		err = a.redirect(ctx, true)
+		a.secured = true
 	}
 	if err != nil {
 		return false, fmt.Errorf("%w\nThe data has moved, but clients may not reach it. To continue: %s", err, a.again())
@@ -334,7 +333,7 @@ func (a *adopter) finish(ctx context.Context) (bool, error) {
 	a.printPause()
 	if meta.IsStatusConditionTrue(a.cluster.Status.Conditions, v1alpha1.ConditionReady) {
 		fmt.Fprint(a.err, a.farewell())
-		return true, nil
+		return true, a.unswitched()
 	}
 	if serving := a.headline().Quorum.Healthy; serving > 0 {
 		a.say(fmt.Sprintf("Members serving: %d of %d", serving, ptr.Deref(a.cluster.Spec.Replicas, serving)))

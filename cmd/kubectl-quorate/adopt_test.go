@@ -167,7 +167,7 @@ func restless(ctx context.Context, _ client.WithWatch, _ client.ObjectList, _ ..
 }
 
 // expect checks the source's objects.
-func (m moveTest) expect(when string, replicas int32, redirected bool) {
+func (m moveTest) expect(when string, replicas int32) {
 	m.Helper()
 	var set appsv1.StatefulSet
 	var svc corev1.Service
@@ -175,10 +175,9 @@ func (m moveTest) expect(when string, replicas int32, redirected bool) {
 	if err := errors.Join(m.api.Get(m.Context(), key, &set), m.api.Get(m.Context(), key, &svc)); err != nil {
 		m.Fatal(err)
 	}
-	target := map[bool]string{true: "client", false: "grpc"}[redirected]
-	if *set.Spec.Replicas != replicas || importer.LeadsTo(&svc, "demo") != redirected ||
-		(svc.Spec.Selector["app"] == "") != redirected || svc.Spec.Ports[0].TargetPort.StrVal != target {
-		m.Errorf("%s: %d replicas and the Service %+v", when, *set.Spec.Replicas, svc.Spec)
+	if *set.Spec.Replicas != replicas || importer.IsGated(&set.Spec.Template.Spec) != (replicas == 0) ||
+		len(svc.Spec.Selector) != 1 || svc.Spec.Selector["app"] != "old" {
+		m.Errorf("%s: the StatefulSet %+v and the Service %+v", when, set.Spec, svc.Spec)
 	}
 }
 
@@ -193,20 +192,20 @@ func (m moveTest) expectText(text string, wants ...string) {
 
 const oldEndpoint = "http://old.shop.svc:2379"
 
-func TestAdopt_StopsSourceAndSwitchesService(t *testing.T) {
+func TestAdopt_StopsSourceAndLeavesServiceAlone(t *testing.T) {
 	t.Parallel()
 	m := newMove(t, oldEndpoint)
 	said, err := m.run("demo\n", tried, fenced, copied, copied, switched)
 	if err != nil {
 		t.Fatalf("%v; said:\n%s", err, said)
 	}
-	want := []string{"patch EtcdCluster demo", "patch Service old", "delete Pod old-0", "patch StatefulSet old"}
+	want := []string{"patch EtcdCluster demo", "delete Pod old-0", "patch StatefulSet old"}
 	if !slices.Equal(m.api.Writes, want) {
 		t.Errorf("wrote %q, want %q", m.api.Writes, want)
 	}
-	m.expect("after the takeover", 0, true)
+	m.expect("after the takeover", 0)
 	m.expectText(said.String(), oldID, "about 6 s", "TTL of 5 s", `"takeOver":"`+oldID, "Helm release legacy",
-		"scale statefulset old --replicas=1", `"app":"old"`, `"targetPort":"grpc"`, "etcdctl alarm disarm")
+		"scale statefulset old --replicas=1", importer.Gate, "etcdctl alarm disarm")
 }
 
 func TestAdopt_NeedsConsentAndPermissions(t *testing.T) {
@@ -223,12 +222,12 @@ func TestAdopt_NeedsConsentAndPermissions(t *testing.T) {
 		t.Errorf("with a pause that is too long: %v", err)
 	}
 	m.api.Before = func(_ context.Context, _ client.WithWatch, _ string, obj client.Object) error {
-		if _, is := obj.(*corev1.Service); is {
-			return errors.New("services is forbidden")
+		if _, is := obj.(*appsv1.StatefulSet); is {
+			return errors.New("statefulsets is forbidden")
 		}
 		return nil
 	}
-	if _, err := m.run("demo\n", tried); err == nil || !strings.Contains(err.Error(), "services is forbidden") {
+	if _, err := m.run("demo\n", tried); err == nil || !strings.Contains(err.Error(), "statefulsets is forbidden") {
 		t.Errorf("without permissions: %v", err)
 	}
 	if len(m.api.Writes) > 0 {
@@ -264,15 +263,15 @@ func TestAdopt_RerunContinuesOrUndoes(t *testing.T) {
 			t.Fatalf("interrupted: %v", err)
 		}
 		m.expectText(said.String(), "To continue: kubectl quorate adopt demo -n shop")
-		m.expect("interrupted", 0, true)
+		m.expect("interrupted", 0)
 		if _, err = m.run("", rest...); (err == nil) != (name == "continues") {
 			t.Fatalf("%s: %v", name, err)
 		}
 		if err == nil {
-			m.expect(name, 0, true)
+			m.expect(name, 0)
 			continue
 		}
-		m.expect(name, 1, false)
+		m.expect(name, 1)
 		m.expectText(err.Error(), v1alpha1.ReasonTakeOverCanceled, "To try again")
 	}
 }
@@ -291,7 +290,7 @@ func TestAdopt_RetriesPartialStop(t *testing.T) {
 	if said, err := m.run("", copied, switched); err != nil || failures > 0 {
 		t.Errorf("%v; said:\n%s", err, said)
 	}
-	m.expect("after the takeover", 0, true)
+	m.expect("after the takeover", 0)
 }
 
 func TestAdopt_OnlyNewRunRestartsCanceledTakeover(t *testing.T) {
@@ -301,7 +300,7 @@ func TestAdopt_OnlyNewRunRestartsCanceledTakeover(t *testing.T) {
 	if _, err := m.run("demo\n", copied, tried); err == nil || !strings.Contains(err.Error(), "canceled") {
 		t.Errorf("the consent was withdrawn: %v", err)
 	}
-	m.expect("canceled", 1, false)
+	m.expect("canceled", 1)
 	said, err := m.run("demo\n", gaveUp, tried, copied, switched)
 	if err != nil {
 		t.Errorf("a new run: %v", err)
@@ -314,11 +313,11 @@ func TestAdopt_ExternalSourceIsStoppedByUser(t *testing.T) {
 	m := newMove(t, "http://192.0.2.10:2379")
 	said, _ := m.run("demo\n", tried, copied)
 	m.expectText(said.String(), "Stop the source now", "every member (old-0)", "/etc/kubernetes/manifests")
-	m.expect("while the source runs", 1, false)
+	m.expect("while the source runs", 1)
 	if said, err := m.run("", switched); err != nil {
 		t.Errorf("%v; said:\n%s", err, said)
 	}
-	m.expect("after the takeover", 1, true)
+	m.expect("after the takeover", 1)
 }
 
 func TestAdopt_FailsOnRefusedTrial(t *testing.T) {
@@ -364,7 +363,7 @@ func TestAdopt_SourceWithoutVolumesIsNeverRestarted(t *testing.T) {
 		t.Errorf("canceled: %v", err)
 	}
 	m.expectText(said.String(), "no way back")
-	if want := []string{"patch Service old", "patch StatefulSet old", "delete Pod old-0"}; !slices.Equal(m.api.Writes, want) {
+	if want := []string{"patch StatefulSet old", "delete Pod old-0"}; !slices.Equal(m.api.Writes, want) {
 		t.Errorf("wrote %q, want %q", m.api.Writes, want)
 	}
 }
@@ -394,10 +393,10 @@ func TestAdopt_StatefulSetFlag(t *testing.T) {
 		t.Errorf("another etcd: %v, and wrote %q", err, m.api.Writes)
 	}
 	_, _ = m.run("", copied)
-	m.expect("stopped", 0, true)
+	m.expect("stopped", 0)
 	m.named = ""
 	_, _ = m.run("", canceling)
-	m.expect("canceled", 1, false)
+	m.expect("canceled", 1)
 }
 
 func TestAdopt_SwitchesOnlyAliasesOfServingCluster(t *testing.T) {
@@ -405,9 +404,9 @@ func TestAdopt_SwitchesOnlyAliasesOfServingCluster(t *testing.T) {
 	m := newMove(t, oldEndpoint)
 	said, _ := m.run("", func(c *v1alpha1.EtcdCluster) { copied(c); c.Spec.ClientService = nil })
 	m.expectText(said.String(), "Service old also leads to the source")
-	m.expect("without aliases", 0, false)
+	m.expect("without aliases", 0)
 	_, _ = m.run("", func(c *v1alpha1.EtcdCluster) { switched(c); c.Spec.Hibernated = new(true) })
-	m.expect("during a rollback", 0, false)
+	m.expect("during a rollback", 0)
 }
 
 func TestImport_PrintsManifestAndChangesNothing(t *testing.T) {

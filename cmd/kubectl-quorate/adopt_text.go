@@ -8,13 +8,13 @@ import (
 	"strings"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/permissions"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/plugin/importer"
 	"github.com/quorate/quorate/internal/plugin/view"
@@ -163,7 +163,9 @@ func (a *adopter) warnings(t v1alpha1.TakeOverStatus) []string {
 	warn(!a.old.source.KeepsData(), "%s", importer.NoRollback)
 	probe := a.old.source.ProbeWarning(importer.MaxPause(c.Spec.Adopt))
 	warn(probe != "", "%s", probe)
-	warn(a.old.source.PodNamesWarning() != "", "%s", a.old.source.PodNamesWarning())
+	lost := slices.DeleteFunc(a.old.source.PodNames(), func(name string) bool { return certs.Carries(c, name) })
+	warn(len(lost) > 0, "These names stop resolving unless they are in clientService.podNames: %s.",
+		strings.Join(lost, ", "))
 	warn(len(t.Members) > int(importer.Replicas(set)), "The source has %d members, and the StatefulSet only %d Pods. "+
 		"You must stop the others.", len(t.Members), importer.Replicas(set))
 	tool := metadata.ManagerOf(set)
@@ -187,22 +189,18 @@ func (a *adopter) farewell() string {
 		text += fmt.Sprintf("Keep the old members stopped, and point all clients at the new cluster:\n  kubectl -n %s "+
 			"get etcdclusters.quorate.dev %s -o jsonpath='{.status.endpoints}'\n", c.Namespace, c.Name)
 	case set.Annotations[helmRelease] != "" && !metadata.ManagerOf(set).Reconciles:
-		text += fmt.Sprintf("Do not upgrade or roll back Helm release %s: that starts the source again, and takes its "+
-			"Services back.\nOnce you no longer need the way back, uninstall the release, or disable etcd in it if it "+
+		text += fmt.Sprintf("An upgrade of Helm release %s leaves the source's Pods Pending, so do not use --wait."+
+			"\nOnce you no longer need the way back, uninstall the release, or disable etcd in it if it "+
 			"holds more.\n", view.Clean(set.Annotations[helmRelease]))
 	default:
-		text += fmt.Sprintf("Remove StatefulSet %s and its Services from Git, Helm or Argo CD: applying them again "+
-			"starts the source, and takes\nits Services back. Delete them once you no longer need the way back.\n", set.Name)
+		text += fmt.Sprintf("Applying StatefulSet %s again leaves its Pods Pending. Once you no longer need the way "+
+			"back, remove it and\nits Services from Git, Helm or Argo CD.\n", set.Name)
 	}
 	if len(a.old.services) > 0 {
 		text += "The operator recreates the Services in clientService.aliases when they are deleted, with new addresses.\n"
 	}
 	return text + "Finally, remove spec.adopt, delete the old volumes, and set up backups: " +
 		"kubectl quorate explain backup\n"
-}
-
-func scaleCommand(set *appsv1.StatefulSet, replicas int32) string {
-	return fmt.Sprintf("kubectl -n %s scale statefulset %s --replicas=%d", set.Namespace, set.Name, replicas)
 }
 
 // deleted is the error for an EtcdCluster that was deleted during the takeover.

@@ -97,7 +97,7 @@ func (p *plugin) restored(ctx context.Context, o restoreOptions, name, archived 
 		c.Spec.DeletionProtection = nil // the copy is often a drill
 		c.Spec.Adopt = nil
 		if c.Spec.ClientService != nil {
-			c.Spec.ClientService.Aliases = nil // they are the original's names
+			c.Spec.ClientService.Aliases, c.Spec.ClientService.PodNames = nil, nil // they are the original's names
 		}
 	}
 	c.Spec.Restore = &v1alpha1.RestoreSpec{From: v1alpha1.RestoreSource{ArchiveName: &o.archive}}

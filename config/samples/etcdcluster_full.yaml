@@ -116,6 +116,7 @@ spec:
     type: ClusterIP
     aliases: # more Service names, such as the name of a previous etcd
       - old-etcd
+    # podNames: [old-etcd-0.old-etcd] # the names of its Pods, after a move with spec.adopt
     annotations:
       example.com/purpose: application-state
   repair:

@@ -20,7 +20,6 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/framework/source"
 )
@@ -38,7 +37,9 @@ func TestAdopt_SourceStaysFencedAfterRestart(t *testing.T) {
 	old.takenOverBy(c)
 	kept, copied := c.fill(), *c.get().Status.TakeOver.CopiedRevision
 
-	// This is what `helm upgrade` or Argo CD does to a release that was not uninstalled.
+	// Replacing the StatefulSet, as `helm upgrade --force` does, removes its scheduling gate. The old members get their
+	// names back first, so that the test can ask each of them.
+	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.ClientService.PodNames = nil })
 	w.must(old.source.ApplyAgain(w.ctx))
 	c.asksFor(v1alpha1.ReasonSourceRunning)
 	for member := range 3 {
@@ -184,8 +185,6 @@ func TestAdopt_OperatorKilledAtEachStep(t *testing.T) {
 	killWhen("the source is fenced and copied", func(obj *v1alpha1.EtcdCluster) bool { return obj.Status.TakeOver.CopiedRevision != nil })
 
 	// The source stops while no operator is watching it.
-	selector, _ := network.AliasTarget(c.key.Name)
-	old.leadServiceTo(selector)
 	w.kubectl("scale", "statefulset", source.Name, "--replicas=0")
 	killWhen("the cluster is switched", func(obj *v1alpha1.EtcdCluster) bool { return takeOverResult(obj, v1alpha1.TakeOverSwitched) == "" })
 	killWhen("the second member joins", func(*v1alpha1.EtcdCluster) bool {

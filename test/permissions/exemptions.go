@@ -23,7 +23,7 @@ func exemptions() map[string]string {
 	}
 	for _, applied := range []string{
 		"services", "networkpolicies of networking.k8s.io", "poddisruptionbudgets of policy", "deployments of apps",
-		"cronjobs of batch",
+		"cronjobs of batch", "endpointslices of discovery.k8s.io",
 	} {
 		exempt["create "+applied] = "a server-side apply of a missing object is also authorized as a create"
 	}

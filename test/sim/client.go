@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -168,6 +169,8 @@ func (c operatorClient) Apply(_ context.Context, config runtime.ApplyConfigurati
 	switch typed.Kind {
 	case "PodDisruptionBudget":
 		obj = &policyv1.PodDisruptionBudget{}
+	case "EndpointSlice":
+		obj = &discoveryv1.EndpointSlice{}
 	case "NetworkPolicy":
 		obj = &networkingv1.NetworkPolicy{}
 	}

@@ -268,8 +268,9 @@ spec:
                   aliases:
                     description: |-
                       aliases are additional Service names for the cluster in its namespace, such as the name that clients used for a
-                      previous etcd. They are added to the server certificates. The operator creates a ClusterIP Service for each name
-                      that is free, and never changes a Service that it did not create.
+                      previous etcd. They are added to the server certificates. The operator creates a Service for each name that is
+                      free, and never changes a Service that it did not create. After a move with spec.adopt, it leads such a Service to
+                      the members with an EndpointSlice.
                     items:
                       maxLength: 63
                       minLength: 1
@@ -368,6 +369,22 @@ spec:
                     maximum: 65535
                     minimum: 1
                     type: integer
+                  podNames:
+                    description: |-
+                      podNames are the DNS names of the source's Pods, such as etcd-0.etcd-headless, which lead to the members after a
+                      move with spec.adopt. Their Service must be in aliases, and stays headless. They are added to the server
+                      certificates.
+                    items:
+                      maxLength: 127
+                      minLength: 3
+                      type: string
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
+                    x-kubernetes-validations:
+                    - message: podNames must be a Pod's and a Service's name without
+                        a namespace, such as etcd-0.etcd-headless
+                      rule: self.all(s, s.matches('^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?[.][a-z][-a-z0-9]*$'))
                   type:
                     description: type is the Service type. Defaults to ClusterIP.
                     enum:
@@ -407,6 +424,12 @@ spec:
                   rule: '!(has(self.ipFamilies) && size(self.ipFamilies) > 0) || size(self.ipFamilies)
                     < 2 || ((has(self.ipFamilyPolicy) && self.ipFamilyPolicy != '''')
                     && self.ipFamilyPolicy != ''SingleStack'')'
+                - fieldPath: .podNames
+                  message: the Service of each name in podNames must be listed in
+                    aliases
+                  rule: '!(has(self.podNames) && size(self.podNames) > 0) || ((has(self.aliases)
+                    && size(self.aliases) > 0) && self.podNames.all(p, self.aliases.exists(a,
+                    p.endsWith(''.'' + a))))'
               deletionProtection:
                 description: |-
                   deletionProtection makes Kubernetes reject the deletion of this EtcdCluster, for example when a GitOps tool prunes

@@ -16,7 +16,7 @@ var (
 	})
 	StopSource = row(Cause{
 		Reason: v1alpha1.ReasonStopSource, NeedsAction: true, Runbook: "take-over",
-		Action: "Stop all members of the source, and point its Service at this cluster",
+		Action: "Stop all members of the source",
 	})
 	TakeoverRefused = row(Cause{
 		Reason: v1alpha1.ReasonTakeOverRefused, NeedsAction: true, Runbook: "take-over",
@@ -41,9 +41,11 @@ var (
 		Reason: v1alpha1.ReasonSourceRunning, Runbook: "take-over",
 		Message: "the source (cluster %s) responds again, although this cluster has replaced it, so its clients read " +
 			"outdated data",
-		Action: "Stop it, remove it from Helm or Git, and check that its Service selects this cluster. Do not disarm its " +
-			"alarm: writes to it would be lost",
+		Action: "Stop it, and remove it from Helm or Git. Do not disarm its alarm: writes to it would be lost",
 	})
+	// SourceReachable is SourceRunning while an alias leads to the source, or to anything else but the members.
+	SourceReachable = SourceRunning.variant("%s, outside this cluster, so some clients read outdated data or fail",
+		SourceRunning.Action)
 	_           = row(Cause{Reason: v1alpha1.ReasonRollingBack, Requested: true, InProgress: true})
 	StartSource = row(Cause{
 		Reason: v1alpha1.ReasonStartSource, NeedsAction: true, Runbook: "take-over",

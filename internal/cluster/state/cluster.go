@@ -44,8 +44,12 @@ type Cluster struct {
 	Zones int
 	// MemberServices are the slots that have a member Service, so clients may know their names.
 	MemberServices []int
-	// Aliases are the names in spec.clientService.aliases. They are only read once the cluster has formed.
+	// Aliases are the names in spec.clientService.aliases. They are only read once the cluster has formed, and before the
+	// consent to a takeover.
 	Aliases []Alias
+	// AliasSlices are the Services for which the cluster has an EndpointSlice, and Routes is where those can lead.
+	AliasSlices []string
+	Routes      Routes
 	// PeerService is the headless peer Service; nil until it exists.
 	PeerService *PeerService
 	// Inspections are the Pods that read what remains on the members' volumes after a quorum loss.
@@ -279,12 +283,3 @@ func (c *Cluster) Hibernated() bool {
 // Formed reports whether a quorum was ever seen. From then on there may be acknowledged data, so nothing is
 // bootstrapped again.
 func (c *Cluster) Formed() bool { return c.Latch != nil && c.Latch.Formed }
-
-// Alias is a name in spec.clientService.aliases.
-type Alias struct {
-	Name string
-	// Foreign reports whether someone else has created a Service with this name. The operator never changes it.
-	Foreign bool
-	// Switch is the command that makes a foreign Service lead to the members; empty if it already does.
-	Switch string
-}

@@ -122,6 +122,8 @@ func keepObjects(ctx context.Context, w *writer, c *state.Cluster, step steps.St
 	switch s := step.(type) {
 	case steps.ApplyServices:
 		return applyServices(ctx, w, s)
+	case steps.ApplyEndpointSlices:
+		return applyEndpointSlices(ctx, w, c, s)
 	case steps.ApplyDisruptionBudget:
 		return applyPDB(ctx, w, c, s)
 	case steps.ApplyNetworkPolicy:

@@ -25,7 +25,7 @@ import (
 func everyStep() []steps.Step {
 	return []steps.Step{
 		steps.AddLearner{}, steps.Adopt{}, steps.ApplyDisruptionBudget{}, steps.ApplyMetadata{}, steps.ApplyNetworkPolicy{},
-		steps.ApplyOwners{},
+		steps.ApplyEndpointSlices{}, steps.ApplyOwners{},
 		steps.ApplyPodMetadata{}, steps.ApplyServices{}, steps.BeginRecovery{}, steps.BeginTakeOver{},
 		steps.CancelDowngrade{}, steps.CancelTakeOver{}, steps.Compact{},
 		steps.CreateLatch{}, steps.Defragment{}, steps.DeleteHelper{}, steps.DeletePod{}, steps.DeleteVolume{},

@@ -29,8 +29,8 @@ func applyServices(ctx context.Context, w *writer, s steps.ApplyServices) error 
 		desired = append(desired, network.MemberService(w.cluster, slot))
 	}
 	err := applyEach(ctx, w, desired)
-	for _, name := range s.Aliases {
-		alias := network.AliasService(w.cluster, name)
+	for _, a := range s.Aliases {
+		alias := network.AliasService(w.cluster, a.Name, a.Headless)
 		desired, err = append(desired, alias), errors.Join(err, applyAlias(ctx, w, alias))
 	}
 	if err != nil || !s.Prune {
@@ -50,6 +50,8 @@ func applyAlias(ctx context.Context, w *writer, alias *corev1.Service) error {
 		return fmt.Errorf("read %s: %w", describe(alias), err)
 	case !network.IsAliasOf(w.cluster, &seen):
 		return nil
+	case alias.Spec.ClusterIP == corev1.ClusterIPNone && seen.Spec.ClusterIP != corev1.ClusterIPNone:
+		return w.remove(ctx, &seen) // it has gained Pod names, and its address is immutable
 	default:
 		return w.apply(ctx, keptService(alias))
 	}

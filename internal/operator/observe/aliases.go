@@ -3,35 +3,124 @@ package observe
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// readAliases finds out who owns the Services in spec.clientService.aliases. They matter only once clients may connect.
+// readAliases finds out who owns the Services in spec.clientService.aliases, and where they lead. They matter once
+// clients may connect, and before the consent to a takeover. They are not read during its pause, which that would
+// prolong.
 func (o *Observer) readAliases(ctx context.Context, reader client.Reader, c *state.Cluster) error {
-	if !c.Formed() {
+	names, r := certs.Aliases(c.Object), c.Takeover()
+	if !c.Formed() && (r == nil || r.Takeover.Trial != nil) || len(names) == 0 && !c.MovedIn() {
 		return nil
 	}
-	for _, name := range certs.Aliases(c.Object) {
-		var svc corev1.Service
-		err := get(ctx, reader, c, name, &svc)
-		if apierrors.IsNotFound(err) {
-			err = get(ctx, o.Live, c, name, &svc) // the cache holds only Services with the operator's label
+	headless, err := readOwnSlices(ctx, reader, c)
+	if err != nil {
+		return err
+	}
+	for _, name := range names {
+		a, err := o.readAlias(ctx, reader, c, name, slices.Contains(headless, name))
+		if err != nil {
+			return err
 		}
-		switch {
-		case apierrors.IsNotFound(err):
-			c.Aliases = append(c.Aliases, state.Alias{Name: name})
-		case err != nil:
-			return fmt.Errorf("read the Service %s: %w", name, err)
-		default:
-			c.Aliases = append(c.Aliases, network.ParseAlias(c.Object, &svc))
+		c.Aliases = append(c.Aliases, a)
+	}
+	return readRoutes(ctx, reader, c)
+}
+
+// readOwnSlices fills in c.AliasSlices, and returns the headless ones. A slice outlasts its Service.
+func readOwnSlices(ctx context.Context, reader client.Reader, c *state.Cluster) (headless []string, err error) {
+	var list discoveryv1.EndpointSliceList
+	if err := reader.List(ctx, &list, client.InNamespace(c.Object.Namespace),
+		client.MatchingLabels(network.AliasSliceLabels(c.Object.Name))); err != nil {
+		return nil, fmt.Errorf("list the EndpointSlices: %w", err)
+	}
+	for i := range list.Items {
+		slice := &list.Items[i]
+		if !metav1.IsControlledBy(slice, c.Object) {
+			continue
+		}
+		name := slice.Labels[discoveryv1.LabelServiceName]
+		c.AliasSlices = append(c.AliasSlices, name)
+		if _, is := slice.Labels[corev1.IsHeadlessService]; is {
+			headless = append(headless, name)
 		}
 	}
+	slices.Sort(c.AliasSlices)
+	return headless, nil
+}
+
+func (o *Observer) readAlias(
+	ctx context.Context, reader client.Reader, c *state.Cluster, name string, wasHeadless bool,
+) (state.Alias, error) {
+	var svc corev1.Service
+	err := get(ctx, reader, c, name, &svc)
+	if apierrors.IsNotFound(err) {
+		err = get(ctx, o.Live, c, name, &svc) // the cache holds only Services with the operator's label
+	}
+	if apierrors.IsNotFound(err) {
+		return network.ParseAlias(c, network.AliasService(c.Object, name, wasHeadless)), nil
+	}
+	if err != nil {
+		return state.Alias{}, fmt.Errorf("read the Service %s: %w", name, err)
+	}
+	a := network.ParseAlias(c, &svc)
+	if len(a.PodNames) > 0 {
+		release, err := o.readRelease(ctx, c, svc.Annotations[network.AnnotationHelmRelease])
+		if err != nil {
+			return a, err
+		}
+		a.Manager = network.ManagerOf(c.Object, &svc, release)
+	}
+	if a.Foreign && (c.MovedIn() || slices.Contains(c.AliasSlices, name)) {
+		err = o.readOthers(ctx, c, &a)
+	}
+	return a, err
+}
+
+// readOthers asks the API server, because a cache of foreign EndpointSlices would hold those of every Service.
+func (o *Observer) readOthers(ctx context.Context, c *state.Cluster, a *state.Alias) error {
+	var list discoveryv1.EndpointSliceList
+	if err := o.Live.List(ctx, &list, client.InNamespace(c.Object.Namespace),
+		client.MatchingLabels{discoveryv1.LabelServiceName: a.Name}); err != nil {
+		return fmt.Errorf("list the EndpointSlices of Service %s: %w", a.Name, err)
+	}
+	if a.Others = network.OtherEndpoints(c.Object.Name, list.Items); len(a.Others) == 0 {
+		return nil
+	}
+	var pod corev1.Pod
+	if err := get(ctx, o.Live, c, a.Others[0], &pod); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("read Pod %s: %w", a.Others[0], err)
+	}
+	if owner := metav1.GetControllerOf(&pod); owner != nil && owner.Kind == "StatefulSet" {
+		a.StopOthers = fmt.Sprintf("kubectl -n %s scale statefulset %s --replicas=0", pod.Namespace, owner.Name)
+	}
+	return nil
+}
+
+func readRoutes(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+	if !c.MovedIn() && len(c.AliasSlices) == 0 {
+		return nil
+	}
+	var services corev1.ServiceList
+	var pods corev1.PodList
+	for _, list := range []client.ObjectList{&services, &pods} {
+		if err := reader.List(ctx, list, client.InNamespace(c.Object.Namespace),
+			client.MatchingLabels{metadata.LabelCluster: c.Object.Name}); err != nil {
+			return fmt.Errorf("list the Services and Pods: %w", err)
+		}
+	}
+	c.Routes = network.ParseRoutes(c, services.Items, pods.Items)
 	return nil
 }

@@ -81,6 +81,7 @@ type Observer struct {
 	lockouts  memory.PerCluster[lockout]
 	marks     memory.PerCluster[revisionMark]
 	sources   memory.PerCluster[sourceMemory]
+	releases  memory.PerCluster[releases]
 	zones     zoneCount
 }
 
@@ -104,14 +105,11 @@ func (o *Observer) Observe(
 	if err := errors.Join(o.readRestore(ctx, c), o.readArchives(ctx, c)); err != nil {
 		return nil, err
 	}
-	if err := o.readAliases(ctx, reader, c); err != nil {
-		return nil, err
-	}
 	answers := o.ask(ctx, c, slices.DeleteFunc(slices.Clone(objects.pods), objects.removed))
 	join(c, objects, answers)
 	o.recallOperations(c)
 	o.readServed(ctx, c)
-	if err := errors.Join(o.findHidden(ctx, c), o.findUnlisted(ctx, c)); err != nil {
+	if err := errors.Join(o.findHidden(ctx, c), o.findUnlisted(ctx, c), o.readAliases(ctx, reader, c)); err != nil {
 		return nil, err
 	}
 	setTrust(c)

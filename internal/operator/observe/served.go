@@ -88,6 +88,7 @@ func (o *Observer) Forget(cluster string) {
 	o.progress.Forget(cluster)
 	o.lockouts.Forget(cluster)
 	o.marks.Forget(cluster)
+	o.releases.Forget(cluster)
 	o.forgetSource(cluster)
 	o.Credentials.Forget(cluster)
 }

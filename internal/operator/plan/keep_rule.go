@@ -65,15 +65,15 @@ func serviceSlots(c *state.Cluster) []int {
 	return slots
 }
 
-// ownAliases are the aliases for which no one else has created a Service.
-func ownAliases(c *state.Cluster) []string {
-	var names []string
+// ownAliases are the aliases for which no one else has created a Service, once clients may connect.
+func ownAliases(c *state.Cluster) []state.Alias {
+	var own []state.Alias
 	for _, a := range c.Aliases {
-		if !a.Foreign {
-			names = append(names, a.Name)
+		if !a.Foreign && c.Formed() {
+			own = append(own, a)
 		}
 	}
-	return names
+	return own
 }
 
 // mayBeSealed reports whether the member is proven to run with its data: etcd lists its client URLs and it answers as

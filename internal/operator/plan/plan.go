@@ -129,7 +129,9 @@ func (w *planner) finish() {
 	w.joinBackground()
 	w.rule = "disruption budget"
 	w.planPDB()
-	// These two are not in the list, because they apply even when a rule ended the evaluation.
+	// These are not in the list, because they apply even when a rule ended the evaluation.
+	w.rule = "alias endpoints"
+	aliasEndpoints(w)
 	w.rule = "authentication"
 	authentication(w)
 	w.rule = "deadline"

@@ -78,6 +78,10 @@ func (w *planner) awaitConsent(r *state.Recovery, trial *state.Trial) {
 		w.refuse(reasons.TakeoverRefused, why, do)
 		return
 	}
+	if why, do := podNamesRefusal(c); why != "" {
+		w.refuse(reasons.TakeoverRefused, why, do)
+		return
+	}
 	why, do := notReadyToFence(c, r)
 	switch consent := c.Object.Spec.Adopt.TakeOver; {
 	// Invariant: nothing is fenced unless the cluster that answered has the ID of the consent.
@@ -174,8 +178,7 @@ func (w *planner) askToStop(deadline time.Time, otherwise string) {
 	p.Deadline = deadline
 	w.report(p.Then(otherwise).
 		Do(fmt.Sprintf("Run %s. Or stop the source yourself (delete its Pods with --grace-period=1 just before you scale "+
-			"it to 0, which saves 7 s), and set the selector of its Service to %s", AdoptCommand(w.c),
-			metadata.VoterSelector(w.c.Object.Name))).Blocking(everything).Brief())
+			"it to 0, which saves 7 s)", AdoptCommand(w.c))).Blocking(everything).Brief())
 }
 
 // holdFirstMember keeps the first member from starting if the source has come back since the switch.

@@ -200,8 +200,8 @@ func TestPlainClients_AliasesBlockNothing(t *testing.T) {
 	if d.Step != nil || len(d.Problems.Blockers()) > 0 || !slices.Equal(problems, []string{"AliasNotSwitched helm", "PlainTextOpen "}) {
 		t.Errorf("the step is %v, it waits for %q, and reports %q", d.Step, heard(d.Problems.Blockers()), problems)
 	}
-	if s, _ := ensureLike(d, steps.ApplyServices{}).(steps.ApplyServices); !slices.Equal(s.Aliases, []string{"free"}) {
-		t.Errorf("it keeps Services for %q, want only the name that is free", s.Aliases)
+	if s, _ := ensureLike(d, steps.ApplyServices{}).(steps.ApplyServices); len(s.Aliases) != 1 || s.Aliases[0].Name != "free" {
+		t.Errorf("it keeps Services for %+v, want only the name that is free", s.Aliases)
 	}
 }
 

@@ -14,7 +14,12 @@ type (
 	ApplyServices struct {
 		Clients bool
 		Slots   []int
-		Aliases []string
+		Aliases []state.Alias
+		Prune   bool
+	}
+	// ApplyEndpointSlices reconciles the EndpointSlices of these aliases. With Prune, the others are deleted.
+	ApplyEndpointSlices struct {
+		Aliases []state.Alias
 		Prune   bool
 	}
 	// ApplyDisruptionBudget reconciles the PodDisruptionBudget. MinAvailable 0 removes it.
@@ -60,6 +65,7 @@ type (
 )
 
 func (s ApplyServices) String() string         { return "reconcile the Services" }
+func (s ApplyEndpointSlices) String() string   { return "reconcile the EndpointSlices of the aliases" }
 func (s ApplyDisruptionBudget) String() string { return "reconcile the PodDisruptionBudget" }
 func (s ApplyNetworkPolicy) String() string    { return "reconcile the NetworkPolicy" }
 func (s ApplyMetadata) String() string         { return "reconcile the inherited labels and annotations" }
@@ -71,6 +77,7 @@ func (s RecordDrain) String() string           { return "record the state of the
 func (s MarkVoter) String() string             { return "label " + s.Member + " as a voter" }
 
 func (ApplyServices) live() bool         { return false }
+func (ApplyEndpointSlices) live() bool   { return false }
 func (ApplyDisruptionBudget) live() bool { return false }
 func (ApplyNetworkPolicy) live() bool    { return false }
 func (ApplyMetadata) live() bool         { return false }

@@ -36,18 +36,19 @@ func (s Source) exposed(svc *corev1.Service) int32 {
 	return 0
 }
 
-// PodNamesWarning says which of the source's names stop working. It is empty if the Pods have no DNS names.
-func (s Source) PodNamesWarning() string {
-	svc := s.governing()
-	if svc == nil {
-		return ""
+// PodNames returns the DNS names of the source's Pods, such as etcd-0.etcd-headless.
+func (s Source) PodNames() []string {
+	var names []string
+	if svc := s.governing(); svc != nil {
+		for _, pod := range podNames(s.StatefulSet) {
+			names = append(names, pod+"."+svc.Name)
+		}
 	}
-	return fmt.Sprintf("Names of single Pods, such as %s.%s, stop resolving with the move. Change clients that use "+
-		"them to the name of a Service first.", podNames(s.StatefulSet)[0], svc.Name)
+	return names
 }
 
-// maxAliases is the most that the API takes.
-const maxAliases = 8
+// The most that the API takes.
+const maxAliases, maxPodNames = 8, 16
 
 func (t *translation) aliases() {
 	var names []string
@@ -69,8 +70,8 @@ func (t *translation) aliases() {
 	if len(names) > 0 {
 		t.cluster.Spec.ClientService = &v1alpha1.ClientServiceSpec{Aliases: names}
 	}
-	if warning := t.PodNamesWarning(); warning != "" {
-		t.warn("%s", warning)
+	if pods := t.PodNames(); len(pods) > 0 && slices.Contains(names, t.governing().Name) {
+		t.cluster.Spec.ClientService.PodNames = pods[:min(len(pods), maxPodNames)]
 	}
 }
 

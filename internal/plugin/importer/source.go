@@ -1,5 +1,5 @@
 // Package importer understands an etcd that runs as a StatefulSet or as bare Pods. It translates it into an EtcdCluster
-// that takes it over, and says how to stop it and redirect its Services. It is pure: objects in, objects and text out.
+// that takes it over, and says how to stop it. It is pure: objects in, objects and text out.
 package importer
 
 import (

@@ -2,7 +2,6 @@ package importer
 
 import (
 	"encoding/json"
-	"maps"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -57,12 +56,27 @@ func Replicas(s *appsv1.StatefulSet) int32 {
 	return ptr.Deref(recorded(s).Replicas, 0)
 }
 
-// Stopped returns the StatefulSet scaled to zero. One that is already there stays as it is.
+// Gate is the scheduling gate that keeps a stopped source from starting. Helm, kubectl apply and Argo CD all reset
+// the replicas, but leave a list entry alone that they did not add.
+const Gate = "quorate.dev/moved"
+
+func isGate(g corev1.PodSchedulingGate) bool { return g.Name == Gate }
+
+// IsGated reports whether the Pod cannot start because of a takeover.
+func IsGated(pod *corev1.PodSpec) bool { return slices.ContainsFunc(pod.SchedulingGates, isGate) }
+
+// IsStopped reports whether the StatefulSet starts no member.
+func IsStopped(s *appsv1.StatefulSet) bool {
+	return ptr.Deref(s.Spec.Replicas, 1) == 0 || IsGated(&s.Spec.Template.Spec)
+}
+
+// Stopped returns the StatefulSet scaled to zero, and with the Gate.
 func Stopped(s *appsv1.StatefulSet, cluster string) *appsv1.StatefulSet {
 	out := s.DeepCopy()
-	if n := ptr.Deref(s.Spec.Replicas, 1); n > 0 {
-		before{Cluster: cluster, Replicas: &n}.record(&out.ObjectMeta)
-		out.Spec.Replicas = new(int32(0))
+	before{Cluster: cluster, Replicas: new(Replicas(s))}.record(&out.ObjectMeta)
+	out.Spec.Replicas = new(int32(0))
+	if pod := &out.Spec.Template.Spec; !IsGated(pod) {
+		pod.SchedulingGates = append(pod.SchedulingGates, corev1.PodSchedulingGate{Name: Gate})
 	}
 	return out
 }
@@ -71,28 +85,16 @@ func Stopped(s *appsv1.StatefulSet, cluster string) *appsv1.StatefulSet {
 func Restarted(s *appsv1.StatefulSet) *appsv1.StatefulSet {
 	out := s.DeepCopy()
 	out.Spec.Replicas = new(Replicas(s))
+	pod := &out.Spec.Template.Spec
+	if pod.SchedulingGates = slices.DeleteFunc(pod.SchedulingGates, isGate); len(pod.SchedulingGates) == 0 {
+		pod.SchedulingGates = nil
+	}
 	delete(out.Annotations, AnnotationBeforeMove)
 	return out
 }
 
-// Switched returns the Service leading to the cluster's members. Its address, type and port numbers stay.
-func Switched(svc *corev1.Service, port Port, cluster string) *corev1.Service {
-	out := Original(svc)
-	was := before{Cluster: cluster, Selector: out.Spec.Selector, TargetPorts: map[int32]intstr.IntOrString{}}
-	selector, target := network.AliasTarget(cluster)
-	out.Spec.Selector = selector
-	for i, p := range out.Spec.Ports {
-		if port.targetOf(p) && p.TargetPort != target {
-			was.TargetPorts[p.Port] = p.TargetPort
-			out.Spec.Ports[i].TargetPort = target
-		}
-	}
-	was.NotReady, out.Spec.PublishNotReadyAddresses = out.Spec.PublishNotReadyAddresses, false
-	was.record(&out.ObjectMeta)
-	return out
-}
-
-// Original undoes Switched. What another tool has changed since then stays.
+// Original returns the Service as it was before an earlier release of the plugin changed its selector. What another
+// tool has changed since then stays.
 func Original(svc *corev1.Service) *corev1.Service {
 	out, was := svc.DeepCopy(), recorded(svc)
 	delete(out.Annotations, AnnotationBeforeMove)
@@ -110,27 +112,4 @@ func Original(svc *corev1.Service) *corev1.Service {
 		}
 	}
 	return out
-}
-
-// LeadsTo reports whether the Service selects the cluster's members.
-func LeadsTo(svc *corev1.Service, cluster string) bool {
-	selector, _ := network.AliasTarget(cluster)
-	return maps.Equal(svc.Spec.Selector, selector)
-}
-
-// GuessPort returns the client port behind a Service whose Pods are not known: the target of its only port, or of the
-// port with etcd's usual number or name.
-func GuessPort(svc *corev1.Service) Port {
-	ports := Original(svc).Spec.Ports
-	i := slices.IndexFunc(ports, func(p corev1.ServicePort) bool {
-		return len(ports) == 1 || p.Port == metadata.ClientPort || p.Name == metadata.ClientPortName
-	})
-	switch {
-	case i < 0:
-		return Port{Number: metadata.ClientPort}
-	case ports[i].TargetPort == intstr.IntOrString{}:
-		return Port{Number: ports[i].Port}
-	default:
-		return Port{Name: ports[i].TargetPort.StrVal, Number: ports[i].TargetPort.IntVal}
-	}
 }

@@ -8,31 +8,21 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 )
 
-func TestSwitched_SelectsMembersAndIsReversible(t *testing.T) {
+// The first release of the plugin changed the Services, and Helm may have merged its selector into them since.
+func TestOriginal_UndoesSwitchOfEarlierRelease(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"bitnami", "script", "server-tls"} {
-		s := sample(t, name)
-		for _, svc := range s.ClientServices() {
-			switched := Switched(&svc, s.ClientPort(), "new")
-			if !LeadsTo(switched, "new") || switched.Spec.PublishNotReadyAddresses || !Selects(switched, s.StatefulSet) {
-				t.Errorf("%s: %+v", svc.Name, switched)
-			}
-			if got := switched.Spec.Ports[0]; !headless(&svc) &&
-				(got.TargetPort != intstr.FromString("client") || got.Port != svc.Spec.Ports[0].Port) {
-				t.Errorf("%s has the port %+v", svc.Name, got)
-			}
-			// Helm merges its selector into the live one, which then selects nothing.
-			merged := switched.DeepCopy()
-			for key, value := range svc.Spec.Selector {
-				merged.Spec.Selector[key] = value
-			}
-			if diff := cmp.Diff(switched, Switched(merged, s.ClientPort(), "new")); diff != "" || LeadsTo(merged, "new") {
-				t.Errorf("%s, switched again:\n%s", svc.Name, diff)
-			}
-			if back := Original(switched); !cmp.Equal(svc.Spec, back.Spec) || len(back.Annotations) > 0 {
-				t.Errorf("%s, put back: %+v", svc.Name, back)
-			}
-		}
+	svc := &corev1.Service{Spec: corev1.ServiceSpec{
+		Selector: map[string]string{"quorate.dev/cluster": "new", "quorate.dev/role": "voter", "app": "old"},
+		Ports:    []corev1.ServicePort{{Port: 2379, TargetPort: intstr.FromString("client")}},
+	}}
+	svc.Annotations = map[string]string{AnnotationBeforeMove: `{"cluster":"new","selector":{"app":"old"},` +
+		`"targetPorts":{"2379":"grpc"},"publishNotReadyAddresses":true}`}
+	want := corev1.ServiceSpec{
+		Selector: map[string]string{"app": "old"}, PublishNotReadyAddresses: true,
+		Ports: []corev1.ServicePort{{Port: 2379, TargetPort: intstr.FromString("grpc")}},
+	}
+	if back := Original(svc); !cmp.Equal(want, back.Spec) || len(back.Annotations) > 0 {
+		t.Errorf("put back: %+v", back)
 	}
 }
 
@@ -41,6 +31,11 @@ func TestStopped_RemembersReplicas(t *testing.T) {
 	stopped := Stopped(Stopped(sample(t, "bitnami").StatefulSet, "new"), "new")
 	if *stopped.Spec.Replicas != 0 || !ChangedFor(stopped, "new") || ChangedFor(stopped, "other") {
 		t.Errorf("stopped: %+v", stopped)
+	}
+	upgraded := stopped.DeepCopy()
+	upgraded.Spec.Replicas = new(int32(3))
+	if !IsStopped(upgraded) || len(upgraded.Spec.Template.Spec.SchedulingGates) != 1 {
+		t.Errorf("after an upgrade: %+v", upgraded)
 	}
 	if diff := cmp.Diff(sample(t, "bitnami").StatefulSet, Restarted(stopped)); diff != "" {
 		t.Error(diff)
@@ -60,16 +55,5 @@ func TestBehind_MatchesEndpointsToStatefulSet(t *testing.T) {
 		if got := Behind([]string{"http://" + host + ":2379"}, s.Services, s.StatefulSet); got != want {
 			t.Errorf("%s: %t, want %t", host, got, want)
 		}
-	}
-}
-
-func TestGuessPort(t *testing.T) {
-	t.Parallel()
-	svc := &corev1.Service{Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{
-		{Port: 2380, TargetPort: intstr.FromInt32(2380)}, {Port: 2379, TargetPort: intstr.FromString("grpc")},
-	}}}
-	ports := Switched(svc, GuessPort(svc), "new").Spec.Ports
-	if ports[0].TargetPort.IntVal != 2380 || ports[1].TargetPort.StrVal != "client" {
-		t.Errorf("ports: %+v", ports)
 	}
 }

@@ -263,6 +263,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: nodePort
       type:
         scalar: numeric
+    - name: podNames
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
     - name: type
       type:
         namedType: io.k8s.api.core.v1.ServiceType

@@ -101,7 +101,7 @@ func CertificateRequest(
 // uses the domain cluster.local; extraSANs cover the others.
 func serverHosts(c *v1alpha1.EtcdCluster, highestSlot int) []string {
 	hosts := []string{"localhost", "*." + metadata.PeerServiceName(c.Name) + "." + c.Namespace + ".svc"}
-	services := append(Aliases(c), metadata.ClientServiceName(c.Name))
+	services := slices.Concat(Aliases(c), PodNames(c), []string{metadata.ClientServiceName(c.Name)})
 	for slot := range max(serverSlots, highestSlot+1) {
 		services = append(services, metadata.MemberServiceName(c.Name, slot))
 	}

@@ -40,6 +40,7 @@ func TestAlias_OwnServiceNamesRefused(t *testing.T) {
 // A foreign alias must select the members and their client port.
 func TestParseAlias_ForeignService(t *testing.T) {
 	c := withAliases("old")
+	observed := spectest.Observed(c)
 	ports := func(target intstr.IntOrString) []corev1.ServicePort {
 		return []corev1.ServicePort{{Port: metadata.PeerPort}, {Port: metadata.ClientPort, TargetPort: target}}
 	}
@@ -58,20 +59,25 @@ func TestParseAlias_ForeignService(t *testing.T) {
 			corev1.ServiceSpec{Selector: selector, Ports: ports(intstr.FromString("etcd"))},
 			`"path":"/spec/ports/1/targetPort","value":"client"`,
 		},
-		"no selector":   {corev1.ServiceSpec{Ports: ports(client)}, "patch service old"},
-		"our DNS name":  {corev1.ServiceSpec{Type: "ExternalName", ExternalName: "demo-client.shop.svc.cluster.local"}, ""},
-		"external name": {corev1.ServiceSpec{Type: "ExternalName", ExternalName: "etcd.example.com"}, "delete service old"},
+		"headless without ports": {corev1.ServiceSpec{ClusterIP: "None", Selector: selector}, ""},
+		"headless with the peer port": {
+			corev1.ServiceSpec{ClusterIP: "None", Selector: selector, Ports: ports(client)[:1]}, "",
+		},
+		"headless, not switched": {corev1.ServiceSpec{ClusterIP: "None"}, "patch service old"},
+		"no selector":            {corev1.ServiceSpec{Ports: ports(client)}, "patch service old"},
+		"our DNS name":           {corev1.ServiceSpec{Type: "ExternalName", ExternalName: "demo-client.shop.svc.cluster.local"}, ""},
+		"external name":          {corev1.ServiceSpec{Type: "ExternalName", ExternalName: "etcd.example.com"}, "delete service old"},
 	} {
 		// The cluster's label alone does not make it the operator's.
 		meta := metav1.ObjectMeta{Namespace: "shop", Name: "old", Labels: map[string]string{metadata.LabelCluster: "demo"}}
-		a := ParseAlias(c, &corev1.Service{ObjectMeta: meta, Spec: row.spec})
+		a := ParseAlias(observed, &corev1.Service{ObjectMeta: meta, Spec: row.spec})
 		if !a.Foreign || !strings.Contains(a.Switch, row.want) || row.want == "" && a.Switch != "" {
 			t.Errorf("%s: got %+v, want a foreign alias with the command %q", name, a, row.want)
 		}
 	}
-	orphan := AliasService(c, "old")
+	orphan := AliasService(c, "old", false)
 	orphan.OwnerReferences = nil
-	if ParseAlias(c, AliasService(c, "old")).Foreign || ParseAlias(c, orphan).Foreign {
+	if ParseAlias(observed, AliasService(c, "old", false)).Foreign || ParseAlias(observed, orphan).Foreign {
 		t.Error("the operator's own Service counts as foreign")
 	}
 }

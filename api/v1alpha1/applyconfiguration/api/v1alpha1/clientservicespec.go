@@ -35,9 +35,14 @@ type ClientServiceSpecApplyConfiguration struct {
 	// primary family of a Service: after you change it, delete the Service, and the operator recreates it.
 	IPFamilies []v1.IPFamily `json:"ipFamilies,omitempty"`
 	// aliases are additional Service names for the cluster in its namespace, such as the name that clients used for a
-	// previous etcd. They are added to the server certificates. The operator creates a ClusterIP Service for each name
-	// that is free, and never changes a Service that it did not create.
+	// previous etcd. They are added to the server certificates. The operator creates a Service for each name that is
+	// free, and never changes a Service that it did not create. After a move with spec.adopt, it leads such a Service to
+	// the members with an EndpointSlice.
 	Aliases []string `json:"aliases,omitempty"`
+	// podNames are the DNS names of the source's Pods, such as etcd-0.etcd-headless, which lead to the members after a
+	// move with spec.adopt. Their Service must be in aliases, and stays headless. They are added to the server
+	// certificates.
+	PodNames []string `json:"podNames,omitempty"`
 }
 
 // ClientServiceSpecApplyConfiguration constructs a declarative configuration of the ClientServiceSpec type for use with
@@ -140,6 +145,16 @@ func (b *ClientServiceSpecApplyConfiguration) WithIPFamilies(values ...v1.IPFami
 func (b *ClientServiceSpecApplyConfiguration) WithAliases(values ...string) *ClientServiceSpecApplyConfiguration {
 	for i := range values {
 		b.Aliases = append(b.Aliases, values[i])
+	}
+	return b
+}
+
+// WithPodNames adds the given value to the PodNames field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the PodNames field.
+func (b *ClientServiceSpecApplyConfiguration) WithPodNames(values ...string) *ClientServiceSpecApplyConfiguration {
+	for i := range values {
+		b.PodNames = append(b.PodNames, values[i])
 	}
 	return b
 }

@@ -1,0 +1,55 @@
+package act
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	discoveryv1 "k8s.io/api/discovery/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/cluster/resources/network"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// applyEndpointSlices keeps the slices of the step's aliases. A failure does not block the others.
+func applyEndpointSlices(ctx context.Context, w *writer, c *state.Cluster, s steps.ApplyEndpointSlices) error {
+	var names []string
+	var failed error
+	for _, a := range s.Aliases {
+		d, seen := network.AliasSlice(c, a), &discoveryv1.EndpointSlice{}
+		names = append(names, d.Name)
+		failed = errors.Join(failed, w.apply(ctx, kept{
+			desired: d, seen: seen,
+			same: func() bool {
+				return equality.Semantic.DeepEqual(d.Endpoints, seen.Endpoints) &&
+					equality.Semantic.DeepEqual(d.Ports, seen.Ports)
+			},
+			repair: func() { seen.Endpoints, seen.Ports = d.Endpoints, d.Ports },
+		}))
+	}
+	if !s.Prune {
+		return failed
+	}
+	return errors.Join(failed, pruneEndpointSlices(ctx, w, names))
+}
+
+func pruneEndpointSlices(ctx context.Context, w *writer, keep []string) error {
+	var list discoveryv1.EndpointSliceList
+	if err := w.List(ctx, &list, client.InNamespace(w.cluster.Namespace),
+		client.MatchingLabels(network.AliasSliceLabels(w.cluster.Name))); err != nil {
+		return fmt.Errorf("list the EndpointSlices: %w", err)
+	}
+	var failed error
+	for i := range list.Items {
+		slice := &list.Items[i]
+		if !slices.Contains(keep, slice.Name) && metav1.IsControlledBy(slice, w.cluster) && slice.DeletionTimestamp == nil {
+			failed = errors.Join(failed, w.remove(ctx, slice))
+		}
+	}
+	return failed
+}

@@ -1,0 +1,77 @@
+package observe
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/quorate/quorate/internal/cluster/resources/network"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// releases are the Helm releases of a cluster's aliases, by name. Their Secrets are large, so each is read once.
+type releases map[string]knownRelease
+
+type knownRelease struct {
+	network.HelmRelease
+	secret types.UID
+}
+
+// readRelease returns the latest revision of a Helm release. Helm stores a revision before it runs its hooks.
+func (o *Observer) readRelease(ctx context.Context, c *state.Cluster, name string) (network.HelmRelease, error) {
+	latest, err := o.latestRevision(ctx, c, name)
+	if latest == nil {
+		return network.HelmRelease{}, err
+	}
+	known := o.releases.Of(clusterKey(c))
+	if known[name].secret == latest.UID {
+		return known[name].HelmRelease, nil
+	}
+	var secret corev1.Secret
+	if err := get(ctx, o.Live, c, latest.Name, &secret); err != nil {
+		return network.HelmRelease{}, fmt.Errorf("read Helm release %s: %w", name, err)
+	}
+	release, err := network.ParseRelease(&secret)
+	if err != nil {
+		log.FromContext(ctx).Error(err, "Judging the Service by its labels instead")
+	}
+	updated := releases{}
+	maps.Copy(updated, known)
+	updated[name] = knownRelease{release, latest.UID}
+	o.releases.Keep(clusterKey(c), updated)
+	return release, nil
+}
+
+// latestRevision returns the metadata of the release's newest Secret, or nil if it has none.
+func (o *Observer) latestRevision(
+	ctx context.Context, c *state.Cluster, name string,
+) (*metav1.PartialObjectMetadata, error) {
+	if name == "" {
+		return nil, nil
+	}
+	var list metav1.PartialObjectMetadataList
+	list.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("SecretList"))
+	if err := o.Live.List(ctx, &list, client.InNamespace(c.Object.Namespace),
+		client.MatchingLabels{"owner": "helm", "name": name}); err != nil {
+		return nil, fmt.Errorf("list the revisions of Helm release %s: %w", name, err)
+	}
+	if len(list.Items) == 0 {
+		return nil, nil
+	}
+	revision := func(secret metav1.PartialObjectMetadata) int {
+		n, _ := strconv.Atoi(secret.Labels["version"]) // without a number, it is the oldest
+		return n
+	}
+	return new(slices.MaxFunc(list.Items, func(a, b metav1.PartialObjectMetadata) int {
+		return cmp.Compare(revision(a), revision(b))
+	})), nil
+}

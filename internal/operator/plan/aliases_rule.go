@@ -1,0 +1,72 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+const (
+	// aliasPoll is how often an alias that belongs to someone else is checked. No event reports its deletion or its other
+	// endpoints, and clients cannot resolve the name of a deleted one until the operator has created its own Service.
+	aliasPoll = 5 * time.Second
+	// switchPoll applies instead while a takeover's clients wait for the source's endpoints to disappear.
+	switchPoll = 250 * time.Millisecond
+)
+
+// aliasEndpoints keeps the EndpointSlices that lead aliases to the members. Like the endpoints of any Service, they
+// follow the members whatever else the cluster waits for. A paused cluster neither gains nor loses one.
+func aliasEndpoints(w *planner) {
+	c := w.c
+	if c.NamespaceDeleting || !c.Object.DeletionTimestamp.IsZero() {
+		return
+	}
+	paused := ptr.Deref(c.Object.Spec.Paused, false)
+	var wanted []state.Alias
+	for _, a := range c.Aliases {
+		if paused && hasSlice(c, a) || !paused && needsSlice(c, a) {
+			wanted = append(wanted, carried(a))
+		}
+		if a.Foreign {
+			w.wakeAfter(aliasPoll)
+		}
+		if len(a.Others) > 0 && !hasSlice(c, a) && c.Now.Sub(c.Latch.Since) < time.Minute {
+			w.wakeAfter(switchPoll)
+		}
+	}
+	if len(wanted)+len(c.AliasSlices) > 0 {
+		w.ensure(steps.ApplyEndpointSlices{Aliases: wanted, Prune: !paused})
+	}
+}
+
+// foreignAliases reports the names that do not lead to the members, or not only to them. It blocks nothing.
+func foreignAliases(w *planner) {
+	c := w.c
+	if !c.Formed() || c.Hibernated() {
+		return
+	}
+	for _, a := range c.Aliases {
+		switch {
+		case len(a.Others) > 0 && c.Etcd.Serving: // until then, the source's endpoints may still be disappearing
+			w.report(reasons.SourceReachable.With(fmt.Sprintf("Service %s leads to %s", a.Name, abbreviate(a.Others))).
+				Do("If that is the source, stop it, keep it stopped and do not disarm its alarm: " +
+					cmp.Or(a.StopOthers, "delete its Pods or endpoints") + ". Otherwise remove the alias"))
+		case a.Switch != "" && !mayCarry(c, a):
+			w.report(reasons.AliasNotSwitched.About(a.Name).
+				Do("Remove the alias or, if its clients should use this cluster, run " + a.Switch))
+		}
+		switch {
+		case len(a.PodNames) == 0:
+		case !c.MovedIn() && !hasSlice(c, a):
+			w.report(reasons.PodNamesWithoutMove.About(a.Name))
+		case a.Manager.Kind != "":
+			w.report(reasons.PodNamesWithheld.With(managerDanger(a)).Do(managerAdvice(c, a)))
+		}
+	}
+}
