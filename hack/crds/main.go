@@ -1,7 +1,7 @@
 // Command crds rewrites the CRDs that controller-gen has just generated, so that every optional field of a spec accepts
 // "" or [] and treats it as not set. Helm charts render unset values that way. api/v1alpha1/unset.go does the same for
 // the programs that read a spec. It also limits every int32 of a spec to the range of that type, and gives all durations
-// and all quantities the same syntax.
+// and all quantities the same syntax. From the result it writes the values schema of charts/etcd-cluster.
 package main
 
 import (
@@ -25,15 +25,24 @@ const validations = "x-kubernetes-validations"
 var presence = regexp.MustCompile(`has\(((?:self|oldSelf)((?:\.\w+)+))\)`)
 
 func main() {
-	for _, file := range os.Args[1:] {
-		if err := rewrite(file); err != nil {
-			fmt.Fprintln(os.Stderr, "crds:", err)
-			os.Exit(1)
-		}
+	if err := run(os.Args[1:]); err != nil {
+		fmt.Fprintln(os.Stderr, "crds:", err)
+		os.Exit(1)
 	}
 }
 
-func rewrite(file string) error {
+func run(files []string) error {
+	specs := map[string]schema{}
+	for _, file := range files {
+		if err := rewrite(file, specs); err != nil {
+			return err
+		}
+	}
+	return writeValuesSchema(specs)
+}
+
+// rewrite changes a CRD in place, and adds the schema of its spec to specs.
+func rewrite(file string, specs map[string]schema) error {
 	content, err := os.ReadFile(file) //nolint:gosec // the Makefile names the files
 	if err != nil {
 		return fmt.Errorf("read a CRD: %w", err)
@@ -47,6 +56,7 @@ func rewrite(file string) error {
 		addForms(spec)
 		allowEmpty(spec)
 		boundIntegers(spec)
+		specs[fmt.Sprint(crd.child("spec").child("names")["kind"])] = spec
 	}
 	if content, err = yaml.Marshal(crd); err != nil {
 		return fmt.Errorf("encode %s: %w", file, err)

@@ -13,6 +13,6 @@ addresses:
 		-e 's#https://[a-z0-9.-]+/[A-Za-z0-9_./-]*quorate/(blob|releases|security)#$(SOURCE)/\1#g' \
 		-e 's#^git clone https://[^ ]+#git clone $(SOURCE).git#' \
 		-e 's#^(home: |sources: \[)https://[A-Za-z0-9_./-]+#\1$(SOURCE)#' \
-		-e 's#oci://[a-z0-9.-]+[^ $$"`]*/charts/quorate#oci://$(PUBLISHED)/charts/quorate#g' \
+		-e 's#oci://[a-z0-9.-]+[^ $$"`]*/charts#oci://$(PUBLISHED)/charts#g' \
 		-e 's#REGISTRY=[a-z0-9.-]+\.[a-z0-9./-]+#REGISTRY=$(PUBLISHED)#g'
 	@find . -name '*.addressed' -delete

@@ -12,7 +12,7 @@ WORK := bin/dist
 CHART_VERSION = $(patsubst v%,%,$(VERSION))
 ## REGISTRY: Where publish pushes the release
 REGISTRY ?=
-## CHARTS: Where publish pushes the chart, as CHARTS/quorate (default: REGISTRY/charts, or REGISTRY on Docker Hub)
+## CHARTS: Where publish pushes the charts quorate and etcd-cluster (default: REGISTRY/charts, or REGISTRY on Docker Hub)
 # Docker Hub has no nested repositories, so the chart shares the image's. Their tags differ: 0.2.0 and v0.2.0.
 CHARTS ?= $(REGISTRY)$(if $(filter docker.io/% index.docker.io/% registry-1.docker.io/%,$(REGISTRY)),,/charts)
 ## SIGN: The cosign key that publish signs with, or "keyless" to sign as the logged-in identity
@@ -54,7 +54,7 @@ dist: release-version bin/kube bin/release $(KUSTOMIZE) $(HELM) ## Write the rel
 	$(call manifest,default,quorate.yaml,all that is needed to run it.,\
 		'Install or upgrade: kubectl apply --server-side --force-conflicts -f quorate.yaml' \
 		'Never delete what is in this file: with the CRDs go all clusters. quorate-operator.yaml is for that.')
-	$(call manifest,crd,quorate-crds.yaml,the CRDs and the admission policy for deletionProtection.,'Never delete them: with them go all clusters.')
+	$(call manifest,crd,quorate-crds.yaml,the CRDs and their admission policies.,'Never delete them: with them go all clusters.')
 	$(call manifest,operator,quorate-operator.yaml,the operator without CRDs and namespace.,\
 		'All clusters serve on when it is deleted.')
 	$(call manifest,prometheus,quorate-monitoring.yaml,monitors and alerts for the Prometheus operator.)
@@ -64,9 +64,10 @@ dist: release-version bin/kube bin/release $(KUSTOMIZE) $(HELM) ## Write the rel
 		$(WORK)/chart/Chart.yaml
 	sed -i.checkout 's|repository: quorate.dev/quorate$$|repository: $(IMG)|' $(WORK)/chart/values.yaml
 	rm $(WORK)/chart/*.checkout
+	cp -R charts/etcd-cluster $(WORK)/cluster-chart
 	@# Helm packs the times of the files: without them the same chart gives the same bytes.
-	TZ=UTC0 find $(WORK)/chart -exec touch -t 197001010000 {} +
-	$(HELM) package $(WORK)/chart --version $(CHART_VERSION) --app-version $(VERSION) --destination $(DIST_DIR)
+	TZ=UTC0 find $(WORK)/chart $(WORK)/cluster-chart -exec touch -t 197001010000 {} +
+	$(HELM) package $(WORK)/chart $(WORK)/cluster-chart --version $(CHART_VERSION) --app-version $(VERSION) --destination $(DIST_DIR)
 	if [ -d cmd/kubectl-quorate ]; then for platform in $(PLATFORMS); do \
 		GOOS=$${platform%-*} GOARCH=$${platform#*-} $(GO_BUILD) -o $(WORK)/plugins/$$platform/ ./cmd/kubectl-quorate; done; fi
 	go -C hack/tools/sbom run . -version $(VERSION) -time "$$(git log -1 --format=%cI 2>/dev/null)" \
@@ -79,10 +80,11 @@ dist: release-version bin/kube bin/release $(KUSTOMIZE) $(HELM) ## Write the rel
 publish: release-version bin/release $(if $(SIGN),$(COSIGN)) ## Build a release and push it to a registry (VERSION=v0.2.0 REGISTRY=registry.example/team SIGN=cosign.key)
 	@[[ '$(REGISTRY)' =~ ^[^/@]*[.:][^/@]*(/[^:@]*[^:@/])?$$ ]] || { \
 		echo "REGISTRY is '$(REGISTRY)': give the host and perhaps a path, as in REGISTRY=registry.example/team" >&2; exit 1; }
-	bin/release check $(REGISTRY)/quorate $(CHARTS)/quorate
+	bin/release check $(REGISTRY)/quorate $(CHARTS)/quorate $(CHARTS)/etcd-cluster
 	$(MAKE) --no-print-directory dist IMG=$(REGISTRY)/quorate
 	bin/release publish --image $(DIST_DIR)/quorate-image.tar --sbom $(DIST_DIR)/quorate.cdx.json \
-		--chart $(DIST_DIR)/quorate-$(CHART_VERSION).tgz --charts $(CHARTS) --out $(WORK)/published
+		--chart $(DIST_DIR)/quorate-$(CHART_VERSION).tgz --chart $(DIST_DIR)/etcd-cluster-$(CHART_VERSION).tgz \
+		--charts $(CHARTS) --out $(WORK)/published
 	$(if $(SIGN),xargs $(COSIGN) sign --yes $(signer) < $(WORK)/published)
 	@printf '%s\n' 'Install it with Helm, or with $(DIST_DIR)/quorate.yaml:' \
 		'  helm upgrade --install quorate oci://$(CHARTS)/quorate --version $(CHART_VERSION) --namespace quorate-system --create-namespace'

@@ -28,7 +28,7 @@ func TestMakePublish_ChartRepository(t *testing.T) {
 			t.Fatalf("%s: %v\n%s", variables, err, output)
 		}
 		beforeBuild, _, _ := strings.Cut(output, "GOOS=linux")
-		if !strings.Contains(beforeBuild, "/quorate "+charts+"/quorate\n") {
+		if !strings.Contains(beforeBuild, "/quorate "+charts+"/quorate "+charts+"/etcd-cluster\n") {
 			t.Errorf("%s: %s is not checked before the build:\n%s", variables, charts, output)
 		}
 		if !strings.Contains(output, "--charts "+charts+" ") || !strings.Contains(output, "oci://"+charts+"/quorate ") {

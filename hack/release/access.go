@@ -15,9 +15,9 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote/transport"
 )
 
-// Check verifies that the image and the chart can be pushed to these repositories, before anything is compiled.
-func Check(ctx context.Context, image, chart string) error {
-	repositories, err := parseRepositories(image, chart)
+// Check verifies that the image and the charts can be pushed to these repositories, before anything is compiled.
+func Check(ctx context.Context, addresses ...string) error {
+	repositories, err := parseRepositories(addresses...)
 	if err != nil {
 		return err
 	}
@@ -25,9 +25,9 @@ func Check(ctx context.Context, image, chart string) error {
 }
 
 // parseRepositories rejects what no registry needs to be asked about. It returns each repository once.
-func parseRepositories(image, chart string) ([]name.Repository, error) {
+func parseRepositories(addresses ...string) ([]name.Repository, error) {
 	var repositories []name.Repository
-	for _, address := range []string{image, chart} {
+	for _, address := range addresses {
 		if err := requireHost(address); err != nil {
 			return nil, err
 		}
@@ -41,9 +41,9 @@ func parseRepositories(image, chart string) ([]name.Repository, error) {
 				"REGISTRY=docker.io/NAMESPACE, and leave CHARTS unset or set it to another namespace", address)
 		}
 		repositories = append(repositories, repository)
-	}
-	if err := sameRegistry(repositories[0].Registry, repositories[1].Registry); err != nil {
-		return nil, err
+		if err := sameRegistry(repositories[0].Registry, repository.Registry); err != nil {
+			return nil, err
+		}
 	}
 	return slices.Compact(repositories), nil
 }

@@ -12,13 +12,13 @@ import (
 )
 
 // packChart packs a chart with a dependency, which has a Chart.yaml of its own.
-func packChart(t *testing.T, dir, about string) string {
+func packChart(t *testing.T, dir, name, about string) string {
 	t.Helper()
 	var packed bytes.Buffer
 	compressed := gzip.NewWriter(&packed)
 	archive := tar.NewWriter(compressed)
 	for _, file := range [][2]string{
-		{"quorate/charts/other/Chart.yaml", "name: other\nversion: 9.9.9"}, {"quorate/Chart.yaml", "name: quorate\n" + about},
+		{"quorate/charts/other/Chart.yaml", "name: other\nversion: 9.9.9"}, {"quorate/Chart.yaml", "name: " + name + "\n" + about},
 	} {
 		err := archive.WriteHeader(&tar.Header{Name: file[0], Size: int64(len(file[1])), Mode: 0o644})
 		if _, writeErr := archive.Write([]byte(file[1])); errors.Join(err, writeErr) != nil {
@@ -33,7 +33,7 @@ func packChart(t *testing.T, dir, about string) string {
 }
 
 func TestReadChart_TagAndMediaTypes(t *testing.T) {
-	tag, made, err := readChart(packChart(t, t.TempDir(), "version: 0.2.0+build.7"), "registry.example/charts")
+	tag, made, err := readChart(packChart(t, t.TempDir(), "quorate", "version: 0.2.0+build.7"), "registry.example/charts")
 	if err != nil {
 		t.Fatal(err)
 	}

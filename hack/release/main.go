@@ -1,5 +1,5 @@
 // Command release joins the images of a release into one multi-arch archive, and pushes it to a registry with its SBOM
-// and the Helm chart. A published version is never overwritten. The targets in hack/dist/dist.mk run it.
+// and the Helm charts. A published version is never overwritten. The targets in hack/dist/dist.mk run it.
 package main
 
 import (
@@ -56,10 +56,10 @@ func joinCommand() *cobra.Command {
 
 func checkCommand() *cobra.Command {
 	return &cobra.Command{
-		Use:   "check IMAGE_REPOSITORY CHART_REPOSITORY",
+		Use:   "check IMAGE_REPOSITORY CHART_REPOSITORY...",
 		Short: "Check that a release can be pushed to these repositories",
-		Args:  cobra.ExactArgs(2),
-		RunE:  func(cmd *cobra.Command, args []string) error { return Check(cmd.Context(), args[0], args[1]) },
+		Args:  cobra.MinimumNArgs(2),
+		RunE:  func(cmd *cobra.Command, args []string) error { return Check(cmd.Context(), args...) },
 	}
 }
 
@@ -83,10 +83,10 @@ func publishCommand() *cobra.Command {
 	}
 	flags := command.Flags()
 	flags.StringVar(&release.Image, "image", "", "archive of \"release join\"")
-	flags.StringVar(&release.Chart, "chart", "", "packaged Helm chart")
-	flags.StringVar(&release.Charts, "charts", "", "where the chart goes, such as registry.example/charts")
+	flags.StringArrayVar(&release.Packaged, "chart", nil, "packaged Helm chart; can be repeated")
+	flags.StringVar(&release.Charts, "charts", "", "where the charts go, such as registry.example/charts")
 	flags.StringVar(&release.Materials, "sbom", "", "bill of materials of the image")
-	flags.StringVar(&out, "out", "", "file to write, with image and chart by tag and digest, one a line")
+	flags.StringVar(&out, "out", "", "file to write, with image and charts by tag and digest, one a line")
 	for _, required := range []string{"image", "chart", "charts", "sbom", "out"} {
 		_ = command.MarkFlagRequired(required)
 	}

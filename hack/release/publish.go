@@ -22,8 +22,9 @@ type Release struct {
 	Image string
 	// Materials is a bill of materials in CycloneDX's format.
 	Materials string
-	// Chart is a packaged chart, and Charts the address below which it goes.
-	Chart, Charts string
+	// Packaged are the files of the charts, and Charts is the address below which they go.
+	Packaged []string
+	Charts   string
 }
 
 // piece is what a registry keeps under one tag.
@@ -37,7 +38,7 @@ type piece struct {
 
 func (p piece) reference() string { return p.tag.Name() + "@" + p.digest.String() }
 
-// Publish pushes what the registry lacks, and returns image and chart by tag and digest. It changes nothing if one of
+// Publish pushes what the registry lacks, and returns image and charts by tag and digest. It changes nothing if one of
 // the tags has other content. The login is that of Docker, Podman or skopeo.
 func (r Release) Publish(ctx context.Context, say func(format string, args ...any)) ([]string, error) {
 	dir, err := os.MkdirTemp("", "quorate-publish-")
@@ -61,12 +62,20 @@ func (r Release) Publish(ctx context.Context, say func(format string, args ...an
 		return nil, err
 	}
 	warnIfPrivate(ctx, pieces, say)
-	return []string{pieces[0].reference(), pieces[1].reference()}, nil
+	var references []string
+	for _, p := range pieces {
+		references = append(references, p.reference())
+	}
+	return references, nil
 }
 
 // push uploads the missing pieces, once it is clear that none will be rejected.
 func push(ctx context.Context, pieces []piece, options []remote.Option, say func(format string, args ...any)) error {
-	repositories, err := parseRepositories(pieces[0].tag.Context().Name(), pieces[1].tag.Context().Name())
+	var addresses []string
+	for _, p := range pieces {
+		addresses = append(addresses, p.tag.Context().Name())
+	}
+	repositories, err := parseRepositories(addresses...)
 	if err != nil {
 		return err
 	}
@@ -90,7 +99,7 @@ func push(ctx context.Context, pieces []piece, options []remote.Option, say func
 	return nil
 }
 
-// pieces are the image and the chart, in this order: whoever finds the chart finds the image.
+// pieces are the image and the charts, in this order: whoever finds a chart finds the image.
 func (r Release) pieces(tag name.Tag, index v1.ImageIndex) ([]piece, error) {
 	image, err := index.Digest()
 	if err != nil {
@@ -99,21 +108,21 @@ func (r Release) pieces(tag name.Tag, index v1.ImageIndex) ([]piece, error) {
 	pushIndex := func(to name.Reference, options ...remote.Option) error {
 		return remote.WriteIndex(to, index, options...)
 	}
-	chartTag, chart, err := readChart(r.Chart, r.Charts)
-	if err != nil {
-		return nil, err
-	}
-	packaged, err := chart.Digest()
-	if err != nil {
-		return nil, err
-	}
-	if err := sameRegistry(tag.Registry, chartTag.Registry); err != nil {
-		return nil, err
-	}
-	return []piece{
+	pieces := []piece{
 		{tag, image, pushIndex, "set imagePullSecrets in the chart and spec.image.pullSecrets in each EtcdCluster"},
-		{chartTag, packaged, chart.push, "run \"helm registry login\" before you install it"},
-	}, nil
+	}
+	for _, file := range r.Packaged {
+		chartTag, chart, err := readChart(file, r.Charts)
+		if err != nil {
+			return nil, err
+		}
+		digest, err := chart.Digest()
+		if err != nil {
+			return nil, err
+		}
+		pieces = append(pieces, piece{chartTag, digest, chart.push, "run \"helm registry login\" before you install it"})
+	}
+	return pieces, nil
 }
 
 // lacking says which pieces the registry does not have, and refuses those whose tag has other content.

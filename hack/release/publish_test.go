@@ -53,7 +53,7 @@ func made(t *testing.T, host, program, chart string) Release {
 	}
 	return Release{
 		Image: archive, Materials: write("quorate.cdx.json", `{"bomFormat": "CycloneDX"}`),
-		Chart: packChart(t, dir, chart), Charts: host + "/team/charts",
+		Packaged: []string{packChart(t, dir, "quorate", chart)}, Charts: host + "/team/charts",
 	}
 }
 
@@ -70,12 +70,13 @@ func TestPublish_Idempotent(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			host := serve(t, handler)
 			r := made(t, host, "program", "version: 0.2.0")
+			r.Packaged = append(r.Packaged, packChart(t, t.TempDir(), "etcd-cluster", "version: 0.2.0"))
 			var first, second messages
 			published, err := r.Publish(t.Context(), first.say)
 			if err != nil {
 				t.Fatal(err)
 			}
-			for i, tag := range []string{"/team/quorate:v0.2.0", "/team/charts/quorate:0.2.0"} {
+			for i, tag := range []string{"/team/quorate:v0.2.0", "/team/charts/quorate:0.2.0", "/team/charts/etcd-cluster:0.2.0"} {
 				wanted, digest, _ := strings.Cut(published[i], "@")
 				if wanted != host+tag || digestOf(t, wanted) != digest {
 					t.Errorf("published %s, want %s with the digest that the registry has", published[i], tag)

@@ -91,7 +91,7 @@ func TestInstall_PublishedReleaseFromRegistry(t *testing.T) {
 	w.registry()
 	w.publish()
 	dir, said := w.publish()
-	if strings.Contains(said, "pushed") || strings.Count(said, "is there already") != 2 {
+	if strings.Contains(said, "pushed") || strings.Count(said, "is there already") != 3 {
 		t.Errorf("the same release was published again:\n%s", said)
 	}
 	r := w.outside(dir)

@@ -1,0 +1,20 @@
+{{- $cluster := include "etcd-cluster.fullname" . }}
+{{- include "etcd-cluster.object" (dict "root" . "kind" "EtcdCluster" "name" $cluster "values" .Values.cluster "spec" dict) }}
+
+{{- range $key, $values := .Values.archives }}
+{{- if dig "enabled" true $values }}
+{{- include "etcd-cluster.object" (dict "root" $ "kind" "EtcdArchive" "name" (printf "%s-%s" $cluster $key)
+  "values" $values "spec" (dict "clusterName" $cluster)) }}
+{{- end }}
+{{- end }}
+
+{{- range $key, $values := .Values.users }}
+{{- if dig "enabled" true $values }}
+{{- $spec := dict "clusterName" $cluster }}
+{{- if $values.namespace }}
+{{- $_ := set $spec "clusterNamespace" $.Release.Namespace }}
+{{- end }}
+{{- include "etcd-cluster.object" (dict "root" $ "kind" "EtcdUser" "name" (printf "%s-%s" $cluster $key)
+  "values" $values "spec" $spec) }}
+{{- end }}
+{{- end }}

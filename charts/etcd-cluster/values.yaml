@@ -1,0 +1,31 @@
+# Each spec is passed to Kubernetes as it is, after Helm has rendered the templates in it. For its fields, see
+# https://github.com/quorate/quorate/blob/main/docs/reference/spec.md
+
+# The cluster is named RELEASE-etcd-cluster, or RELEASE-ALIAS as a dependency with an alias. A renamed cluster is a new,
+# empty one, so choose the name first. It can have 45 characters.
+nameOverride: ""
+fullnameOverride: ""
+
+# Labels and annotations for the EtcdCluster, EtcdArchives and EtcdUsers. For Pods, use cluster.spec.inheritedMetadata.
+commonLabels: {}
+commonAnnotations: {}
+
+cluster:
+  labels: {}
+  annotations: {}
+  # The spec of the EtcdCluster. By default it has three members with TLS and 8Gi volumes, and no compaction.
+  spec: {}
+  #  version: 3.6.17
+  #  etcd: {autoCompaction: {mode: Periodic, retention: 1h}}
+  #  restore: {from: {archiveName: '{{ include "etcd-cluster.fullname" . }}-s3'}, ifEmpty: Start}
+  #  access: {users: [{namespaces: ["{{ .Release.Namespace }}"], allRights: true}]}
+
+# EtcdArchives, named CLUSTER-KEY. Each takes spec, name, labels, annotations and enabled. The chart sets clusterName.
+archives: {}
+#  s3:
+#    spec: {destination: {s3: {bucket: backups, credentialsSecret: {name: s3}}}}
+
+# EtcdUsers, like archives. Each also takes a namespace, which cluster.spec.access must allow, even the release's own.
+users: {}
+#  app:
+#    spec: {allRights: true}

@@ -1,0 +1,120 @@
+package integration
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
+
+	"github.com/quorate/quorate/test/manual"
+)
+
+const clusterChart = "charts/etcd-cluster"
+
+func writeFile(t *testing.T, file, content string) string {
+	t.Helper()
+	if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return file
+}
+
+// parentChart is an application's chart with the dependency and the values that the manual shows.
+func parentChart(t *testing.T) string {
+	t.Helper()
+	blocks, err := manual.Blocks("yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir, files := t.TempDir(), map[string]string{}
+	for _, block := range blocks {
+		if title, _, _ := strings.Cut(block.Text, "\n"); strings.HasSuffix(block.Page, "cluster-chart.md") {
+			files[strings.TrimPrefix(title, "# ")] = block.Text
+		}
+	}
+	writeFile(t, filepath.Join(dir, "Chart.yaml"), "apiVersion: v2\nname: shop\nversion: 1.0.0\n"+files["Chart.yaml"])
+	writeFile(t, filepath.Join(dir, "values.yaml"), files["values.yaml"])
+	writeFile(t, filepath.Join(dir, "templates", "app.yaml"), `{{ if .Values.etcd.enabled }}
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: app, namespace: {{ .Release.Namespace }}}
+data: {url: {{ include "etcd-cluster.url" .Subcharts.etcd | quote }}}
+{{ end }}`)
+	if _, err := helm(t, "package", clusterChart, "--version=0.1.0", "--destination="+filepath.Join(dir, "charts")); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+func TestClusterChart_AsDependency(t *testing.T) {
+	parent, namespace, other := parentChart(t), newNamespace(t), newNamespace(t)
+	text := render(t, parent, namespace, "--include-crds", "--set=global.team=a,etcd.archives.off.enabled=false",
+		`--set-json=etcd.users.dns={"name": "dns", "namespace": "`+other+`", "spec": {"allRights": true, "password": {}}}`)
+	got := map[string]any{}
+	for _, object := range objectsIn(t, parent, text) {
+		got[object.GetKind()+" "+object.GetName()] = object.DeepCopy().Object
+		if err := client.WithFieldValidation(server.Client, "Strict").Create(t.Context(), object, client.DryRunAll); err != nil {
+			t.Errorf("%s %s is refused: %v", object.GetKind(), object.GetName(), err)
+		}
+	}
+	for path, want := range map[string]any{
+		"EtcdCluster quorate-etcd.spec.restore.from.archiveName": "quorate-etcd-s3",
+		"EtcdArchive quorate-etcd-s3.spec.clusterName":           "quorate-etcd",
+		"EtcdUser quorate-etcd-app.spec.clusterName":             "quorate-etcd",
+		"EtcdUser dns.metadata.namespace":                        other,
+		"EtcdUser dns.spec.clusterNamespace":                     namespace,
+		"EtcdUser dns.spec.password":                             map[string]any{},
+		"ConfigMap app.data.url":                                 "https://quorate-etcd-client." + namespace + ".svc:2379",
+	} {
+		if diff := cmp.Diff(want, at(got, path)); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", path, diff)
+		}
+	}
+	if len(got) != 5 {
+		t.Errorf("the chart has %d objects, want 5:\n%s", len(got), text)
+	}
+	if text := render(t, parent, namespace, "--set=etcd.enabled=false"); strings.Contains(text, "kind:") {
+		t.Errorf("the condition is off, but the chart has:\n%s", text)
+	}
+}
+
+func TestClusterChart_PassesSpecsThrough(t *testing.T) {
+	full, _, _ := unstructured.NestedMap(tree(t, "config/samples/etcdcluster_full.yaml"), "spec")
+	for name, spec := range map[string]map[string]any{"the defaults": {}, "the full sample": full} {
+		values, err := yaml.Marshal(map[string]any{"cluster": map[string]any{"spec": spec}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		text := render(t, clusterChart, "shop", "--values="+writeFile(t, filepath.Join(t.TempDir(), "values.yaml"), string(values)))
+		var got map[string]any
+		if err := yaml.Unmarshal([]byte(text), &got); err != nil {
+			t.Fatal(err)
+		}
+		if diff := cmp.Diff(spec, got["spec"]); diff != "" {
+			t.Errorf("%s (-values +rendered):\n%s", name, diff)
+		}
+	}
+}
+
+func TestClusterChart_InvalidValues(t *testing.T) {
+	for value, mistake := range map[string]string{
+		"replicaCount=3":                              "a value of Bitnami's chart",
+		"cluster.spec.storage.sise=2Gi":               "a misspelled field",
+		"cluster.spec.storage.size=2GB":               "no quantity",
+		"cluster.spec.tls.mode=off":                   "a mode that does not exist",
+		"archives.s3.spec.interval=10s":               "an archive without a destination",
+		"fullnameOverride=" + strings.Repeat("a", 46): "a name that is too long",
+	} {
+		if _, err := helm(t, "template", "demo", clusterChart, "--set="+value); err == nil {
+			t.Errorf("%s is accepted: %s", mistake, value)
+		}
+	}
+}
