@@ -28,10 +28,10 @@ namespaces: []
 replicas: 1
 
 crds:
-  # Install and upgrade the CRDs, and the admission policy for spec.deletionProtection, with this release. If false, you
-  # must manage them separately.
+  # Install and upgrade the CRDs, and the admission policies against deletions and CRD rollbacks, with this release.
+  # If false, you must manage them separately. Set it to false to go back to an older chart.
   enabled: true
-  # Keep the CRDs and the policy, and therefore all clusters, when the release is uninstalled.
+  # Keep the CRDs and the policies, and therefore all clusters, when the release is uninstalled.
   keep: true
 
 serviceAccount:

@@ -1,4 +1,4 @@
-# The CRDs and the admission policy for spec.deletionProtection: kubectl apply --server-side -k config/crd
+# The CRDs and the admission policies that protect clusters and their fields: kubectl apply --server-side -k config/crd
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
@@ -8,3 +8,5 @@ resources:
   - bases/quorate.dev_etcdusers.yaml
   - policy/policy.yaml
   - policy/binding.yaml
+  - policy/rollback_policy.yaml
+  - policy/rollback_binding.yaml

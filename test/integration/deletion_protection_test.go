@@ -14,12 +14,18 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-func TestDeletionProtection(t *testing.T) {
+func installPolicies(t *testing.T) {
+	t.Helper()
 	for _, object := range manifests(t, "crd/policy") {
-		if err := client.WithFieldValidation(server.Client, "Strict").Create(t.Context(), object); err != nil {
+		err := client.WithFieldValidation(server.Client, "Strict").Create(t.Context(), object)
+		if client.IgnoreAlreadyExists(err) != nil {
 			t.Fatal(err)
 		}
 	}
+}
+
+func TestDeletionProtection(t *testing.T) {
+	installPolicies(t)
 	namespace := newNamespace(t)
 	protected := createCluster(t, namespace, "demo", `{deletionProtection: true}`)
 	var err error

@@ -1,5 +1,5 @@
 {{- /* These are templates because Helm never upgrades crds/. Their resource-policy annotation keeps them on uninstall. */ -}}
-{{- /* The admission policy for spec.deletionProtection serves all releases, like the CRDs. */ -}}
+{{- /* The admission policies serve all releases, like the CRDs. */ -}}
 {{- if .Values.crds.enabled }}
 {{- range $path, $_ := .Files.Glob "files/{crds,policy}/*.yaml" }}
 {{- $crd := $.Files.Get $path | fromYaml }}
