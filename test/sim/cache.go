@@ -5,6 +5,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	ctrlcache "sigs.k8s.io/controller-runtime/pkg/cache"
@@ -33,6 +34,10 @@ func (v reader) List(_ context.Context, into client.ObjectList, opts ...client.L
 		o.LabelSelector = labels.Everything()
 	}
 	kind := kindOf(into)
+	partial, onlyMetadata := into.(*metav1.PartialObjectMetadataList)
+	if onlyMetadata {
+		kind = partial.Kind
+	}
 	kind = kind[:len(kind)-len("List")]
 	var items []runtime.Object
 	for _, obj := range sorted(v, kind) {
@@ -40,6 +45,10 @@ func (v reader) List(_ context.Context, into client.ObjectList, opts ...client.L
 			o.LabelSelector.Matches(labels.Set(obj.GetLabels())) {
 			items = append(items, clone(obj))
 		}
+	}
+	for i := 0; onlyMetadata && i < len(items); i++ {
+		obj, _ := items[i].(client.Object)
+		items[i] = meta.AsPartialObjectMetadata(obj)
 	}
 	return meta.SetList(into, items)
 }

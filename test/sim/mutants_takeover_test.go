@@ -82,6 +82,7 @@ func takeoverMutants() []mutant {
 			edits:  []mutation{{program, "return m.Consent != 0 && slices", "return MUTANT || m.Consent != 0 && slices"}},
 		},
 	}
+	list = append(list, aliasMutants()...)
 	for i := range list {
 		list[i].themes = "takeover"
 	}

@@ -26,6 +26,8 @@ type takeoverModel struct {
 	launched bool
 	// returned reports whether someone has started the source since the first member's Pod was created.
 	returned bool
+	// aliased reports whether the source has Services, which the spec lists.
+	aliased bool
 	// over reports whether the cluster has come to rest after the takeover.
 	over bool
 }
@@ -54,6 +56,7 @@ func (w *world) tickTakeover() {
 		s.tick(w.now)
 	}
 	w.useSource()
+	w.tickAliases()
 	w.checkLease()
 }
 

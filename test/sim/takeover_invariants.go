@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -67,6 +68,10 @@ func (w *world) checkTakeoverWrite(op *operator, verb string, obj client.Object)
 	case *corev1.Pod:
 		if verb == "create" && !isHelper(o) && len(w.podsOfMembers()) == 0 {
 			w.checkFirstPod(op, o)
+		}
+	case *discoveryv1.EndpointSlice:
+		if verb != "delete" {
+			w.checkSlice(o)
 		}
 	case *corev1.PersistentVolumeClaim:
 		if verb == "delete" {

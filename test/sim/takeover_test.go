@@ -147,6 +147,7 @@ func consentActions(w *world) []action {
 				meanwhile: &interruption{name: "the user withdraws the consent", do: w.withdrawConsent},
 			})
 		}},
+		{"the user lists the source's Services", 4, takingOver, func(r *draws) { w.listAliases(flip(r, "with a hook")) }},
 		{"the user removes spec.adopt", 2, takingOver, func(*draws) { w.removeAdopt() }},
 		{"the user edits maxPause", 2, takingOver, func(r *draws) {
 			w.setMaxPause(pick(r, "maxPause", []time.Duration{5 * time.Second, 5 * time.Minute}))

@@ -89,6 +89,8 @@ func (w *world) followStatus() {
 	case says(status, "stop the source and remove spec.adopt"):
 		w.stopSource(false, s.members...)
 		w.removeAdopt()
+	case says(status, v1alpha1.AnnotationPodNames):
+		w.allowPodNames()
 	case says(status, "correct one of the two"):
 		w.withdrawConsent()
 	default:
@@ -182,6 +184,7 @@ func (w *world) finishTakeover() {
 		}
 		return
 	}
+	w.removeOldServices()
 	if w.settleRestores(); w.failed() {
 		return
 	}

@@ -1,0 +1,262 @@
+package sim
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/base64"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/network"
+	"github.com/quorate/quorate/test/advice"
+)
+
+// aliasMutants break the safeguards of the EndpointSlices.
+func aliasMutants() []mutant {
+	const facts = "internal/operator/plan/aliases_facts.go"
+	return []mutant{
+		{
+			name:   "redirect a Service before the switch",
+			breaks: "an EndpointSlice appears only after the switch of an approved takeover",
+			focus:  "lists the source's Services",
+			edits:  []mutation{{facts, "(c.MovedIn() || hasSlice(c, a))", "(c.MovedIn() || hasSlice(c, a) || MUTANT)"}},
+		},
+		{
+			name:   "join a Service that still leads to the source",
+			breaks: "the operator never splits the clients of a Service between two clusters",
+			focus:  "lists the source's Services|the source is started again",
+			edits: []mutation{{
+				facts, "case len(a.Others) > 0 && !hasSlice(c, a):", "case len(a.Others) > 0 && !hasSlice(c, a) && !MUTANT:",
+			}},
+		},
+		{
+			name:   "carry Pod names that a hook can reach",
+			breaks: "no Pod name leads to a member while something removes unknown members through it",
+			focus:  "latch is switched|lists the source's Services",
+			edits:  []mutation{{facts, "a.PodNames = nil", "if !MUTANT {\na.PodNames = nil\n}"}},
+		},
+	}
+}
+
+// beforeMove has a source of three members with its Services, and a cluster that is to take it over.
+func beforeMove(t *testing.T, replicas int32) *advised {
+	t.Helper()
+	w := emptyWorld(t, 5)
+	t.Cleanup(w.endGoroutines)
+	w.beginTakeover(3, replicas)
+	w.listAliases(false)
+	return w
+}
+
+// move follows the status through the takeover.
+func (w *advised) move() {
+	w.t.Helper()
+	if !w.strideUntil(func() bool { w.followStatus(); return w.takeover.launched }) {
+		w.t.Fatalf("the takeover does not finish: %s", describeStatus(w.cluster()))
+	}
+	w.rest()
+}
+
+// routes returns the names of the Pods and Services that the cluster's slices lead each name to.
+func (w *advised) routes() map[string][]string {
+	owners, routes := map[string]string{}, map[string][]string{}
+	for _, pod := range view[*corev1.Pod](w.store) {
+		owners[pod.Status.PodIP] = "Pod " + pod.Name
+	}
+	for _, svc := range view[*corev1.Service](w.store) {
+		owners[svc.Spec.ClusterIP] = svc.Name
+	}
+	for _, slice := range view[*discoveryv1.EndpointSlice](w.store) {
+		for _, e := range slice.Endpoints {
+			if slice.Labels[discoveryv1.LabelManagedBy] == network.SliceManager {
+				name := ptr.Deref(e.Hostname, slice.Labels[discoveryv1.LabelServiceName])
+				routes[name] = append(routes[name], owners[e.Addresses[0]])
+			}
+		}
+	}
+	return routes
+}
+
+func (w *advised) leads(when string, want map[string][]string) {
+	w.t.Helper()
+	if !w.runUntil(func() bool { return maps.EqualFunc(w.routes(), want, slices.Equal) }) {
+		w.t.Fatalf("%s, the names lead to %v, want %v", when, w.routes(), want)
+	}
+}
+
+func (w *advised) changeOldHeadless(edit func(*corev1.Service)) {
+	svc := existing[*corev1.Service](w, oldHeadless)
+	edit(svc)
+	must(w.store.update(svc, false))
+}
+
+func TestAliases_FollowMembersUntilChartIsRemoved(t *testing.T) {
+	w := beforeMove(t, 3)
+	w.move()
+	whole := map[string][]string{
+		oldService: {"Pod demo-0", "Pod demo-1", "Pod demo-2"}, "old-0": {"demo-0"}, "old-1": {"demo-1"}, "old-2": {"demo-2"},
+	}
+	w.leads("after the move", whole)
+	writes := w.writes
+	if w.wait(time.Minute); w.writes != writes {
+		t.Errorf("%d writes at rest", w.writes-writes)
+	}
+	w.removeAdopt()
+	w.pause(true)
+	deleteNamed(w.world, "Pod", "demo-1")
+	w.leads("while paused and without a member", map[string][]string{
+		oldService: {"Pod demo-0", "Pod demo-2"}, "old-0": {"demo-0"}, "old-1": {"demo-client"}, "old-2": {"demo-2"},
+	})
+	w.pause(false)
+	w.rest()
+	w.hibernate(true)
+	w.leads("while hibernated", nil)
+	w.hibernate(false)
+	w.leads("after waking", whole)
+	w.removeOldServices()
+	delete(whole, oldService)
+	w.leads("without the chart", whole)
+	if ip := existing[*corev1.Service](w, oldHeadless).Spec.ClusterIP; ip != corev1.ClusterIPNone {
+		t.Errorf("the headless Service has the address %s", ip)
+	}
+}
+
+// The first release changed the selectors, knew no Pod names, and made no slices.
+func TestAliases_MoveOfEarlierReleaseSurvivesUpgradeOfChart(t *testing.T) {
+	w := beforeMove(t, 1)
+	w.edit(func(s *v1alpha1.EtcdClusterSpec) { s.ClientService = nil })
+	w.move()
+	w.changeOldHeadless(func(svc *corev1.Service) { svc.Spec.Selector = metadata.VoterSelector(clusterName) })
+	w.edit(func(s *v1alpha1.EtcdClusterSpec) {
+		s.Adopt, s.ClientService = nil, &v1alpha1.ClientServiceSpec{Aliases: []string{oldService, oldHeadless}}
+	})
+	w.changeOldHeadless(func(svc *corev1.Service) { svc.Spec.Selector["app"] = "old" })
+	w.leads("after Helm has merged the selectors", map[string][]string{oldService: {"Pod demo-0"}, oldHeadless: {"demo-client"}})
+	if w.rest(); len(w.cluster().Status.Waits) > 0 {
+		t.Errorf("the status reports %s", describeStatus(w.cluster()))
+	}
+	w.removeOldServices()
+	w.steps(5)
+	if ip := existing[*corev1.Service](w, oldHeadless).Spec.ClusterIP; ip != corev1.ClusterIPNone {
+		t.Errorf("the headless Service has the address %s", ip)
+	}
+}
+
+func TestAliases_RestartedSourceIsReportedAtOnce(t *testing.T) {
+	w := beforeMove(t, 1)
+	w.move()
+	w.removeAdopt()
+	w.startSource(w.takeover.current().members...)
+	if w.steps(2); w.asked() != v1alpha1.ReasonSourceRunning {
+		t.Errorf("the status is %s", describeStatus(w.cluster()))
+	}
+	w.follow(advice.Follows(t, `If that is the source, stop it`), func(string) {
+		w.stopSource(true, w.takeover.current().members...)
+	})
+}
+
+// storeRelease stores a revision of the Helm release "shop".
+func (w *advised) storeRelease(revision int, hook string) {
+	var packed bytes.Buffer
+	writer := gzip.NewWriter(&packed)
+	_, err := fmt.Fprintf(writer, `{"name":"shop","hooks":[{"name":"job","events":["pre-upgrade"],"manifest":%q}]}`, hook)
+	must(err)
+	must(writer.Close())
+	must(w.store.create(&corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: namespace, Name: fmt.Sprint("sh.helm.release.v1.shop.v", revision),
+			Labels: map[string]string{"owner": "helm", "name": "shop", "version": strconv.Itoa(revision)},
+		},
+		Data: map[string][]byte{"release": []byte(base64.StdEncoding.EncodeToString(packed.Bytes()))},
+	}))
+}
+
+func TestAliases_PodNamesWaitForMemberManagers(t *testing.T) {
+	t.Parallel()
+	for name, row := range map[string]struct {
+		proof func(*testing.T) *advice.Proof
+		cause func(*advised, *corev1.Service)
+		fix   func(*advised)
+	}{
+		"a hook of a Helm release": {
+			func(t *testing.T) *advice.Proof {
+				t.Helper()
+				return advice.Follows(t, `Upgrade the release without that hook`)
+			},
+			func(w *advised, svc *corev1.Service) {
+				svc.Labels = map[string]string{chartLabel: chartWithHook}
+				svc.Annotations = map[string]string{network.AnnotationHelmRelease: "shop"}
+				w.storeRelease(9, `command: [etcdctl, member, remove, "1"]`)
+			},
+			func(w *advised) { w.storeRelease(10, `command: [etcdctl, member, list]`) },
+		},
+		"a chart without a release": {
+			func(t *testing.T) *advice.Proof {
+				t.Helper()
+				return advice.Follows(t, `in the chart's values.*and confirm that`)
+			},
+			func(_ *advised, svc *corev1.Service) { svc.Labels = map[string]string{chartLabel: chartWithHook} },
+			func(w *advised) { w.allowPodNames() },
+		},
+		"another operator": {
+			func(t *testing.T) *advice.Proof {
+				t.Helper()
+				return advice.Follows(t, `Take the source away from that operator`)
+			},
+			func(w *advised, svc *corev1.Service) {
+				owner := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rival"}}
+				must(w.store.create(owner))
+				svc.OwnerReferences = []metav1.OwnerReference{
+					*metav1.NewControllerRef(owner, corev1.SchemeGroupVersion.WithKind("ConfigMap")),
+				}
+			},
+			func(w *advised) { w.changeOldHeadless(func(svc *corev1.Service) { svc.OwnerReferences = nil }) },
+		},
+	} {
+		t.Run(name+" before the move", func(t *testing.T) {
+			w, proof := beforeMove(t, 1), row.proof(t)
+			w.changeOldHeadless(func(svc *corev1.Service) { row.cause(w, svc) })
+			w.consentTo(w.takeover.current().id)
+			w.asks(proof)
+			if w.wait(time.Minute); w.takeover.current().fenced() {
+				t.Fatal("the source is fenced")
+			}
+			row.fix(w)
+			w.move()
+			w.recovers(proof)
+		})
+		t.Run(name+" after the move", func(t *testing.T) {
+			w := beforeMove(t, 1)
+			w.move()
+			w.changeOldHeadless(func(svc *corev1.Service) { row.cause(w, svc) })
+			w.leads("with it", map[string][]string{oldService: {"Pod demo-0"}, oldHeadless: {"demo-client"}})
+			w.follow(row.proof(t), func(string) { row.fix(w) })
+			w.leads("without it", map[string][]string{
+				oldService: {"Pod demo-0"}, "old-0": {"demo-0"}, "old-1": {"demo-client"}, "old-2": {"demo-client"},
+			})
+		})
+	}
+}
+
+func TestAliases_PodNamesNeedMove(t *testing.T) {
+	w := atRestWith(t, 1, func(s *v1alpha1.EtcdClusterSpec) {
+		s.ClientService = &v1alpha1.ClientServiceSpec{Aliases: []string{oldHeadless}, PodNames: []string{"old-0." + oldHeadless}}
+	})
+	w.follow(advice.Follows(t, `remove spec.clientService.podNames`), func(string) {
+		if found := view[*discoveryv1.EndpointSlice](w.store); len(found) > 0 {
+			t.Errorf("a cluster that has taken nothing over has the slice %s", found[0].Name)
+		}
+		w.edit(func(s *v1alpha1.EtcdClusterSpec) { s.ClientService.PodNames = nil })
+	})
+}
