@@ -115,6 +115,11 @@ e2e-kubeadm: $(KUBEADM) kube-up deploy ## Take over kubeadm's etcd under a runni
 	QUORATE_KUBEADM=$(KUBEADM) $(TESTCOUNT) -v -out bin/counts/e2e-kubeadm.json -- \
 		-tags=e2e,kubeadm -count=1 -timeout 20m -run=^TestAdoptKubeadm $(ARGS) ./test/e2e
 
+.PHONY: e2e-sources
+e2e-sources: $(HELM) $(HELM3) kube-up deploy ## Run the manual's recipes for taking over charts and operators (installs Helm 3 with micromamba)
+	QUORATE_HELM=$(HELM) QUORATE_HELM3=$(HELM3) $(TESTCOUNT) -v -out bin/counts/e2e-sources.json -- \
+		-tags=e2e,sources -count=1 -timeout 40m -parallel 1 -run=^TestSources $(ARGS) ./test/e2e
+
 .PHONY: browser
 browser: ## Test `kubectl quorate ui` in Chromium (installed if it is missing); screenshots go to bin/pictures
 	command -v chromium >/dev/null || { apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install --yes -qq \

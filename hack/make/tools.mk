@@ -21,6 +21,8 @@ PROMTOOL := $(dir $(PROMETHEUS))promtool
 ETCD_34 := $(QUORATE_CACHE)/tools/etcd-3.4-debian/usr/bin/etcd
 TRAEFIK_VERSION := 3.7.1
 TRAEFIK := $(QUORATE_CACHE)/tools/traefik-$(TRAEFIK_VERSION)/bin/traefik
+HELM3_VERSION := 3.19.0
+HELM3 := $(QUORATE_CACHE)/tools/helm-$(HELM3_VERSION)/bin/helm
 KUBEADM_VERSION := 1.34.3
 KUBEADM := $(QUORATE_CACHE)/tools/kubeadm-$(KUBEADM_VERSION)/bin/kubeadm
 ACTIONLINT := $(call tool,actionlint-$(call pinned,actionlint,github.com/rhysd/actionlint),actionlint)
@@ -72,6 +74,11 @@ $(AZURE_SERVER):
 $(TRAEFIK):
 	@command -v micromamba >/dev/null || { echo "install micromamba first: Traefik comes from conda-forge" >&2; exit 1; }
 	micromamba create --yes --quiet --prefix $(QUORATE_CACHE)/tools/traefik-$(TRAEFIK_VERSION) --channel conda-forge traefik=$(TRAEFIK_VERSION)
+
+$(HELM3):
+	@command -v micromamba >/dev/null || { echo "install micromamba first: Helm 3 comes from conda-forge" >&2; exit 1; }
+	micromamba create --yes --quiet --prefix $(QUORATE_CACHE)/tools/helm-$(HELM3_VERSION) --channel conda-forge \
+		kubernetes-helm=$(HELM3_VERSION)
 
 $(KUBEADM):
 	@command -v micromamba >/dev/null || { echo "install micromamba first: kubeadm comes from conda-forge" >&2; exit 1; }

@@ -110,7 +110,8 @@ func (w *world) removeOldServices() {
 func (w *world) checkSlice(slice *discoveryv1.EndpointSlice) {
 	name := slice.Labels[discoveryv1.LabelServiceName]
 	svc, exists := get[*corev1.Service](w.store, namespace, name)
-	hooked := exists && svc.Labels[chartLabel] == chartWithHook && svc.Annotations[v1alpha1.AnnotationPodNames] == ""
+	// An annotation either says that the hook is off, or names a Helm release, whose hooks the tests check themselves.
+	hooked := exists && svc.Labels[chartLabel] == chartWithHook && len(svc.Annotations) == 0
 	sources, foreign := get[*discoveryv1.EndpointSlice](w.store, namespace, name)
 	switch {
 	case w.takeover.taken == nil && w.copyOf(w.latch().Token) == nil:

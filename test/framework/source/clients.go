@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"time"
 
@@ -19,12 +20,8 @@ const (
 	appUser     = "app"
 	appPassword = "the application's password"
 	appPrefix   = "/app/"
-	lockKey     = appPrefix + "lock"
 	historyKey  = appPrefix + "history"
 )
-
-// writeInterval is the time between the end of one put and the next.
-const writeInterval = 20 * time.Millisecond
 
 // Clients are a writer, a watcher and a lease holder. Each has its own connection to the source's Service, and none is
 // reconfigured or restarted. The watch and the lease are opened once and never again.
@@ -32,6 +29,7 @@ type Clients struct {
 	source  *Source
 	stop    context.CancelFunc
 	writer  *recorder.Writer
+	writing *clientv3.Client
 	running sync.WaitGroup
 	lease   clientv3.LeaseID
 	// prefix is unique, so that clients do not count the writes of earlier ones.
@@ -89,6 +87,12 @@ func (s *Source) asApplication(ctx context.Context) (*clientv3.Client, error) {
 	return s.Connect(ctx, s.Endpoint, appUser, appPassword)
 }
 
+// lockKey is the key of the lease. It is not below the prefix, where all keys are the writer's.
+func (c *Clients) lockKey() string { return strings.TrimSuffix(c.prefix, "/") + "-lock" }
+
+// Endpoints returns the URLs that the writer uses now.
+func (c *Clients) Endpoints() []string { return c.writing.Endpoints() }
+
 // Close stops the clients.
 func (c *Clients) Close() {
 	c.stop()
@@ -133,7 +137,7 @@ func (c *Clients) startHolder(ctx context.Context, etcd *clientv3.Client, ttl ti
 		return err
 	}
 	c.lease = lease.ID
-	if _, err := etcd.Put(ctx, lockKey, "held", clientv3.WithLease(lease.ID)); err != nil {
+	if _, err := etcd.Put(ctx, c.lockKey(), "held", clientv3.WithLease(lease.ID)); err != nil {
 		return err
 	}
 	renewals, err := etcd.KeepAlive(ctx, lease.ID)
@@ -157,8 +161,9 @@ func (c *Clients) startWriter(ctx context.Context, etcd *clientv3.Client) error 
 		}
 		c.history = append(c.history, put.Header.Revision)
 	}
+	c.writing = etcd
 	c.writer = recorder.Start(ctx, recorder.Through(etcd), recorder.Options{
-		Prefix: c.prefix, Delay: writeInterval, Timeout: callTimeout,
+		Prefix: c.prefix, Delay: c.source.writeDelay, Timeout: callTimeout,
 	})
 	return nil
 }

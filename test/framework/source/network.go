@@ -43,11 +43,14 @@ func nodeNetwork(ctx context.Context, env *framework.Environment) (*network, err
 	}, nil
 }
 
-// dial resolves a fully qualified name with the cluster's DNS, and connects to it.
+// dial resolves a name with the cluster's DNS, and connects to it.
 func (n *network) dial(ctx context.Context, address string) (net.Conn, error) {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
 		return nil, err
+	}
+	if strings.HasSuffix(host, ".svc") { // as a Pod's search path does
+		host += ".cluster.local"
 	}
 	resolver := net.Resolver{PreferGo: true, Dial: func(ctx context.Context, protocol, _ string) (net.Conn, error) {
 		return dialIn(ctx, n.namespace, protocol, n.nameserver)

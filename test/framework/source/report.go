@@ -116,7 +116,7 @@ func (o *observations) compare(written recorder.Record, stored map[string]int64)
 }
 
 func (c *Clients) checkLock(ctx context.Context, etcd *clientv3.Client) error {
-	lock, err := etcd.Get(ctx, lockKey)
+	lock, err := etcd.Get(ctx, c.lockKey())
 	if err != nil {
 		return fmt.Errorf("read the key of the lease: %w", err)
 	}
@@ -155,7 +155,7 @@ func (s *Source) checkUsers(ctx context.Context, app *clientv3.Client) error {
 		return err
 	}
 	defer func() { _ = anonymous.Close() }()
-	if _, err := anonymous.Get(ctx, lockKey); !errors.Is(err, rpctypes.ErrUserEmpty) {
+	if _, err := anonymous.Get(ctx, historyKey); !errors.Is(err, rpctypes.ErrUserEmpty) {
 		return errors.Join(errors.New("a client without a password was not rejected"), err)
 	}
 	return s.AsRoot(ctx, s.Endpoint, func(ctx context.Context, root *clientv3.Client) error {

@@ -8,6 +8,7 @@ import (
 	"crypto/tls"
 	"fmt"
 	"net"
+	"strings"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -27,7 +28,7 @@ const callTimeout = 10 * time.Second
 // Source is an etcd behind the Service Name. After a move, the same Service leads to the new cluster.
 type Source struct {
 	Namespace string
-	// Endpoint is the URL of the Service.
+	// Endpoint is the URL of the Service, or several URLs separated by commas.
 	Endpoint string
 	// RootPassword is empty if authentication is disabled.
 	RootPassword string
@@ -37,6 +38,10 @@ type Source struct {
 	env     *framework.Environment
 	tls     *tls.Config
 	network *network
+	// autoSync is how often its applications replace their endpoints with the members' URLs; 0 means never.
+	autoSync time.Duration
+	// writeDelay is the time between the end of one put and the next.
+	writeDelay time.Duration
 	// manifest is empty if the caller runs the source.
 	manifest string
 }
@@ -53,15 +58,23 @@ func At(ctx context.Context, env *framework.Environment, namespace string, confi
 	}
 	return &Source{
 		Namespace: namespace, Endpoint: fmt.Sprintf("%s://%s.%s.svc.cluster.local:2379", scheme, Name, namespace),
-		env: env, tls: config, network: network,
+		env: env, tls: config, network: network, writeDelay: 20 * time.Millisecond,
 	}, nil
+}
+
+// Through returns the same etcd for applications that have other endpoints, and may discover its members. They write
+// less often, because several run at once.
+func (s *Source) Through(autoSync time.Duration, endpoints ...string) *Source {
+	other := *s
+	other.Endpoint, other.autoSync, other.writeDelay = strings.Join(endpoints, ","), autoSync, 100*time.Millisecond
+	return &other
 }
 
 // Connect returns etcd's Go client with its default settings, including its delays between connection attempts.
 func (s *Source) Connect(ctx context.Context, endpoint, user, password string) (*clientv3.Client, error) {
 	c, err := clientv3.New(clientv3.Config{
-		Context: ctx, Endpoints: []string{endpoint}, TLS: s.tls, Username: user, Password: password,
-		DialTimeout: callTimeout, Logger: zap.NewNop(),
+		Context: ctx, Endpoints: strings.Split(endpoint, ","), TLS: s.tls, Username: user, Password: password,
+		AutoSyncInterval: s.autoSync, DialTimeout: callTimeout, Logger: zap.NewNop(),
 		DialOptions: []grpc.DialOption{grpc.WithContextDialer(func(ctx context.Context, to string) (net.Conn, error) {
 			return s.network.dial(ctx, to)
 		})},

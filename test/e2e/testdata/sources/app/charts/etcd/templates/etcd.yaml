@@ -1,0 +1,83 @@
+{{- $name := printf "%s-etcd" .Release.Name }}
+{{- $domain := printf "%s.svc.cluster.local" .Release.Namespace }}
+{{- $selector := dict "app.kubernetes.io/name" "etcd" "app.kubernetes.io/instance" .Release.Name }}
+{{- $labels := merge (dict "helm.sh/chart" (print "etcd-" .Values.version)) $selector }}
+{{- $peers := list }}
+{{- range until (int .Values.replicaCount) }}
+{{-   $peers = append $peers (printf "%s-%d=http://%s-%d.%s-headless.%s:2380" $name . $name . $name $domain) }}
+{{- end }}
+{{- range list $name (print $name "-headless") }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ . }}
+  labels: {{ toJson $labels }}
+spec:
+  {{- if ne . $name }}
+  clusterIP: None
+  publishNotReadyAddresses: true
+  {{- end }}
+  selector: {{ toJson $selector }}
+  ports:
+    - {name: client, port: 2379, targetPort: client}
+    - {name: peer, port: 2380, targetPort: peer}
+{{- end }}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}
+  labels: {{ toJson $labels }}
+spec:
+  replicas: {{ .Values.replicaCount }}
+  serviceName: {{ $name }}-headless
+  podManagementPolicy: Parallel
+  updateStrategy: {type: RollingUpdate}
+  selector:
+    matchLabels: {{ toJson $selector }}
+  template:
+    metadata:
+      labels: {{ toJson $labels }}
+    spec:
+      containers:
+        - name: etcd
+          image: {{ .Values.image }}
+          env:
+            - {name: MY_POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: ETCD_NAME, value: $(MY_POD_NAME)}
+            - {name: ETCD_DATA_DIR, value: /bitnami/etcd/data}
+            - {name: ETCD_LISTEN_CLIENT_URLS, value: "http://0.0.0.0:2379"}
+            - {name: ETCD_LISTEN_PEER_URLS, value: "http://0.0.0.0:2380"}
+            - name: ETCD_ADVERTISE_CLIENT_URLS
+              value: http://$(MY_POD_NAME).{{ $name }}-headless.{{ $domain }}:2379,http://{{ $name }}.{{ $domain }}:2379
+            - name: ETCD_INITIAL_ADVERTISE_PEER_URLS
+              value: http://$(MY_POD_NAME).{{ $name }}-headless.{{ $domain }}:2380
+            - {name: ETCD_INITIAL_CLUSTER, value: {{ join "," $peers | quote }}}
+          ports:
+            - {name: client, containerPort: 2379}
+            - {name: peer, containerPort: 2380}
+          resources: {requests: {cpu: 100m}}
+          readinessProbe: {httpGet: {path: /health, port: client}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 25}
+          {{- if .Values.removeMemberOnContainerTermination }}
+          lifecycle: {preStop: {exec: {command: [/opt/bitnami/scripts/etcd/prestop.sh]}}}
+          {{- end }}
+          volumeMounts: [{name: data, mountPath: /bitnami/etcd}]
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 2Gi}}}
+{{- if .Values.preUpgradeJob.enabled }}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ $name }}-pre-upgrade
+  annotations: {helm.sh/hook: pre-upgrade}
+spec:
+  backoffLimit: 0
+  template:
+    spec:
+      restartPolicy: Never
+      containers:
+        - {name: hook, image: {{ .Values.image | quote }}, command: [/opt/bitnami/scripts/etcd/preupgrade.sh]}
+{{- end }}

@@ -1,0 +1,71 @@
+{{- $selector := toJson (dict "app.kubernetes.io/name" "kamaji-etcd" "app.kubernetes.io/instance" .Release.Name) }}
+{{- $host := printf "kamaji-etcd-0.kamaji-etcd.%s.svc.cluster.local" .Release.Namespace }}
+# It stands in for the DataStore.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: client-settings
+  annotations: {{ toJson (merge (dict "note" .Values.note) .Values.datastore.annotations) }}
+data: {endpoints: "{{ $host }}:2379"}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: kamaji-etcd-client}
+spec:
+  selector: {{ $selector }}
+  ports: [{name: client, port: 2379}, {name: metrics, port: 2381}]
+---
+apiVersion: v1
+kind: Service
+metadata: {name: kamaji-etcd}
+spec:
+  clusterIP: None
+  selector: {{ $selector }}
+  ports: [{name: client, port: 2379}, {name: peer, port: 2380}]
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: kamaji-etcd}
+spec:
+  replicas: 1
+  serviceName: kamaji-etcd
+  selector:
+    matchLabels: {{ $selector }}
+  template:
+    metadata:
+      labels: {{ $selector }}
+    spec:
+      volumes: [{name: certs, secret: {secretName: kamaji-etcd-certs}}]
+      # There is no readiness probe, so a fenced member that starts again would get clients at once.
+      containers:
+        - name: etcd
+          image: {{ .Values.image }}
+          command:
+            - etcd
+            - --name=kamaji-etcd-0
+            - --data-dir=/var/run/etcd
+            - --listen-client-urls=https://0.0.0.0:2379
+            - --advertise-client-urls=https://{{ $host }}:2379
+            - --client-cert-auth=true
+            - --trusted-ca-file=/etc/etcd/pki/ca.crt
+            - --cert-file=/etc/etcd/pki/server.pem
+            - --key-file=/etc/etcd/pki/server-key.pem
+          ports: [{name: client, containerPort: 2379}]
+          resources: {requests: {cpu: 100m}}
+          volumeMounts: [{name: data, mountPath: /var/run/etcd}, {name: certs, mountPath: /etc/etcd/pki}]
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 2Gi}}}
+---
+# The real hook deletes the Secrets with the CA and root's certificate. This one fails the uninstallation instead.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: kamaji-etcd-etcd-teardown
+  annotations: {helm.sh/hook: pre-delete}
+spec:
+  backoffLimit: 0
+  template:
+    spec:
+      restartPolicy: Never
+      containers: [{name: hook, image: {{ .Values.image | quote }}, command: [kubectl]}]
