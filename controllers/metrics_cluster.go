@@ -48,7 +48,10 @@ var (
 		"Bytes of the member's database file that hold data.", "member")
 	memberQuota = clusterGauge("member_db_quota_bytes",
 		"Database size at which the member stops accepting writes.", "member")
-	memberVolume  = clusterGauge("member_volume_size_bytes", "Size of the member's volume.", "member")
+	memberVolume = clusterGauge("member_volume_size_bytes", "Size of the member's volume.", "member")
+	memberSlow   = clusterGauge("member_slow", "1 while the member is slow. The cause is Disk, Network or CPU.",
+		"member", "cause")
+	memberAvoided = clusterGauge("member_avoided", "1 while a slow member is out of the Services.", "member")
 	memberApplied = clusterGauge("member_applied_index", "Raft index that the member has applied.", "member")
 
 	certificateExpiry = clusterGauge("certificate_expiry_timestamp_seconds",
@@ -148,6 +151,12 @@ func (m measures) setBlocked(blockers reasons.Problems, waits []v1alpha1.Wait) {
 func (m measures) setMember(member state.Member, leader string) {
 	m.set(memberHealthy, number(member.Health == state.Healthy), member.Name)
 	m.set(memberLeader, number(member.Name == leader), member.Name)
+	if member.Slow() {
+		m.set(memberSlow, 1, member.Name, string(member.Slowness.Cause))
+	}
+	if member.Avoided {
+		m.set(memberAvoided, 1, member.Name)
+	}
 	if quota := member.Quota(); quota > 0 {
 		m.set(memberQuota, float64(quota), member.Name)
 	}

@@ -46,6 +46,7 @@ const (
 	ReasonMovingMember        = "MovingMember"
 	ReasonVolumeRebound       = "VolumeRebound"
 	ReasonMemberLost          = "MemberLost"
+	ReasonMemberSlow          = "MemberSlow"
 	ReasonMovingLeader        = "MovingLeader"
 	ReasonWaiting             = "Waiting"
 	ReasonInvalidSpec         = "InvalidSpec"

@@ -15,7 +15,7 @@ const (
 	RepairManual RepairMode = "Manual"
 )
 
-// RepairSpec configures the replacement of lost members.
+// RepairSpec configures the response to lost and slow members.
 type RepairSpec struct {
 	// mode selects whether lost members are replaced automatically. Defaults to Automatic. With Manual, the status
 	// reports the member and shows the command to replace it, which sets the annotation quorate.dev/replace-member to
@@ -29,6 +29,12 @@ type RepairSpec struct {
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('0s')",message="after must be a duration such as 5m, 1h30m or 0s"
 	After *metav1.Duration `json:"after,omitempty"`
+
+	// slowMembers selects the response to a member that is far slower than the others. Defaults to Avoid, which
+	// transfers leadership, takes the member out of the Services, and restarts it once to close its client connections.
+	// Report only names it in the status, as does mode Manual.
+	// +optional
+	SlowMembers *SlowMemberPolicy `json:"slowMembers,omitempty"`
 }
 
 // Annotations on an EtcdCluster that request a one-time action.

@@ -270,4 +270,8 @@ type MemberStatus struct {
 	// +optional
 	// +kubebuilder:validation:MaxLength=1024
 	Message *string `json:"message,omitempty"`
+
+	// slow is set while the member is slow. A slow member can be healthy, and still counts for the quorum.
+	// +optional
+	Slow *SlowStatus `json:"slow,omitempty"`
 }

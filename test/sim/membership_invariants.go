@@ -44,6 +44,7 @@ func (w *world) checkMembership(call etcdmodel.Call) {
 		w.checkNotRestarting(call.ID)
 	case call.Method == etcdmodel.MethodMoveLeader:
 		w.checkTransfereeLinked(call.ID, t.members)
+		w.checkNoFlapping(call.Target.PodUID, call.ID)
 	case call.Method == etcdmodel.MethodRemove:
 		after = t.without(call.ID)
 		w.checkCorrectData(call.ID)

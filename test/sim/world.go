@@ -65,6 +65,7 @@ type world struct {
 	admission  admission
 	obstacles  obstacles
 	dns        dns
+	slow       *slowness // nil while the members' metrics are not modeled
 	// outages are the periods in which no operator ran, with what must be repaired after them.
 	outages []outage
 	// interrupted is set if something expired in an outage, and a certificate has been rejected ever since.
@@ -175,9 +176,10 @@ func (w *world) restart(i int) {
 	live := liveReader{w.store, op}
 	dialer := &exclusive{dialer: w.etcd.Dialer(), world: w, op: op}
 	observer := &observe.Observer{
-		Etcd: dialer, Now: clock, DefaultVersion: defaultVersion, Nodes: true, Live: live,
+		Etcd: dialer, Now: w.observerNow, DefaultVersion: defaultVersion, Nodes: true, Live: live,
 		OperatorImage: operatorImage, Credentials: op.credentials, Handshake: w.served, ReadPeers: w.readPeers,
 		Liveness:   w.readLiveness,
+		ReadLoad:   w.readLoad,
 		ReadLinks:  w.readLinks,
 		Sources:    op.sources,
 		Operations: &etcd.Operations{Now: clock, Go: w.background(op), Ended: func(string) {}},
@@ -270,6 +272,7 @@ func (w *world) tick() {
 	w.link()
 	w.etcd.Tick()
 	w.advanceOperations()
+	w.tickSlowness()
 	w.check()
 }
 

@@ -130,6 +130,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.SecretNameApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("SecretsTLS"):
 		return &apiv1alpha1.SecretsTLSApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("SlowStatus"):
+		return &apiv1alpha1.SlowStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("SnapshotLocation"):
 		return &apiv1alpha1.SnapshotLocationApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("StorageSpec"):

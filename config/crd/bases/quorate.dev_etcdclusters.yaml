@@ -2760,6 +2760,16 @@ spec:
                     - Manual
                     - ""
                     type: string
+                  slowMembers:
+                    description: |-
+                      slowMembers selects the response to a member that is far slower than the others. Defaults to Avoid, which
+                      transfers leadership, takes the member out of the Services, and restarts it once to close its client connections.
+                      Report only names it in the status, as does mode Manual.
+                    enum:
+                    - Avoid
+                    - Report
+                    - ""
+                    type: string
                 type: object
               replicas:
                 default: 3
@@ -4077,6 +4087,27 @@ spec:
                       - Learner
                       - Starting
                       type: string
+                    slow:
+                      description: slow is set while the member is slow. A slow member
+                        can be healthy, and still counts for the quorum.
+                      properties:
+                        avoided:
+                          description: avoided is true while the member is out of
+                            the client Service and its own Service.
+                          type: boolean
+                        cause:
+                          description: cause is Disk, Network or CPU.
+                          enum:
+                          - Disk
+                          - Network
+                          - CPU
+                          type: string
+                        message:
+                          description: message has the measurements that showed the
+                            member to be slow. They are not kept up to date.
+                          maxLength: 1024
+                          type: string
+                      type: object
                     version:
                       description: version is the etcd version that the member is
                         running or starting with.

@@ -44,6 +44,10 @@ type Cluster struct {
 	Zones int
 	// MemberServices are the slots that have a member Service, so clients may know their names.
 	MemberServices []int
+	// Steered reports whether any Service selects Pods by their label for clients, and AvoidedSlots are the slots whose
+	// member Services do.
+	Steered      bool
+	AvoidedSlots []int
 	// Aliases are the names in spec.clientService.aliases. They are only read once the cluster has formed, and before the
 	// consent to a takeover.
 	Aliases []Alias
@@ -135,6 +139,8 @@ type Etcd struct {
 	// ListenAgain is how long until another reading of the leader's metrics can prove that a peer is silent. The peer
 	// counts as active until then. It is zero if another reading would prove nothing new.
 	ListenAgain time.Duration
+	// MeasureAgain is how long until the members' speed should be read again; zero if there is no reason to.
+	MeasureAgain time.Duration
 	// Nudged reports whether an entry was added to the raft log for a member that may be waiting for one.
 	Nudged bool
 }

@@ -49,6 +49,9 @@ type Member struct {
 	Hash *Hash
 	// Defragmentation is what the operator remembers of the last defragmentation of the process in Pod.
 	Defragmentation Operation
+	// Slowness is what its metrics have shown, and Avoided reports whether its Service leaves it out.
+	Slowness Slowness
+	Avoided  bool
 	// Health is derived from Probe and Pod.
 	Health Health
 	// Reason says why the member is not healthy. It follows the member's name in a sentence.
@@ -124,6 +127,8 @@ type Probe struct {
 	DowngradeTarget string
 	// Stalled reports whether a linearizable read through this voter failed while the cluster served.
 	Stalled bool
+	// ReadTime is how long that read took; zero if none was made.
+	ReadTime time.Duration
 	// Err says why it did not answer.
 	Err string
 	// Late reports whether it is connected but did not respond in time. No event signals when it responds again.
@@ -160,6 +165,10 @@ type Pod struct {
 	InitialCluster string
 	// Voter reports whether it carries the voter label, which the PodDisruptionBudget counts.
 	Voter bool
+	// Clients is its label for the Services; empty if it has none.
+	Clients Clients
+	// CPULimit is the limit of etcd in millicores; 0 if it has none.
+	CPULimit int64
 	// Started, Retiring and Surge are the records of an ephemeral incarnation; see Volume.
 	Started  bool
 	Retiring bool

@@ -58,10 +58,15 @@ func (c *Cluster) Milestones() []string {
 	return list
 }
 
+// longestLag is the number of bits in a lag that no member survives: the leader sends a snapshot long before.
+const longestLag = 32
+
 func (m Member) milestones(committed uint64) []string {
 	var list []string
 	reached := func(what ...any) { list = append(list, fmt.Sprintln(m.Name, what)) }
-	reached("health", m.Learner, m.Health, m.Process.Busy)
+	for worse := range m.Health + 1 { // getting worse is no progress
+		reached("health", m.Learner, worse, m.Process.Busy)
+	}
 	if p := m.Pod; p != nil {
 		reached("pod", p.Applied, p.Trust, p.PeerURL, p.Quota, p.Node != "", p.Running, p.Loading, p.Terminating)
 	}
@@ -73,7 +78,9 @@ func (m Member) milestones(committed uint64) []string {
 		reached("voter", m.ID, m.Pod.Applied, m.Pod.Trust, m.Pod.PeerURL, m.Pod.Quota)
 		reached("defragmented", m.Defragmentation.Err == "" && !m.Defragmentation.Ended.IsZero())
 	case m.Probe.Answered && m.Probe.Applied < committed:
-		reached("lag", bits.Len64(committed-m.Probe.Applied)) // each halving is a milestone
+		for worse := bits.Len64(committed - m.Probe.Applied); worse <= longestLag; worse++ {
+			reached("lag", worse) // each halving is a milestone, and no doubling
+		}
 	}
 	return list
 }

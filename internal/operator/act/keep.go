@@ -23,14 +23,14 @@ import (
 func applyServices(ctx context.Context, w *writer, s steps.ApplyServices) error {
 	desired := []*corev1.Service{network.PeerService(w.cluster)}
 	if s.Clients {
-		desired = append(desired, network.ClientService(w.cluster))
+		desired = append(desired, network.Steer(network.ClientService(w.cluster), len(s.Avoid) > 0))
 	}
 	for _, slot := range s.Slots {
-		desired = append(desired, network.MemberService(w.cluster, slot))
+		desired = append(desired, network.Steer(network.MemberService(w.cluster, slot), slices.Contains(s.Avoid, slot)))
 	}
 	err := applyEach(ctx, w, desired)
 	for _, a := range s.Aliases {
-		alias := network.AliasService(w.cluster, a.Name, a.Headless)
+		alias := network.Steer(network.AliasService(w.cluster, a.Name, a.Headless), len(s.Avoid) > 0)
 		desired, err = append(desired, alias), errors.Join(err, applyAlias(ctx, w, alias))
 	}
 	if err != nil || !s.Prune {

@@ -34,6 +34,10 @@ func record(ctx context.Context, w *writer, step steps.Step) error {
 		return adopt(ctx, w, s)
 	case steps.MarkVoter:
 		return changePod(ctx, w, s.Member, s.PodUID, member.SetVoter)
+	case steps.LabelForClients:
+		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) {
+			p.Labels = metadata.Merge(p.Labels, map[string]string{metadata.LabelClients: string(s.Clients)})
+		})
 	case steps.RefreshCertificates:
 		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.SetCertificates(p, s.Revision) })
 	case steps.UpdateStart:

@@ -48,6 +48,7 @@ func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) 
 	}
 	ctx = etcd.FailFast(ctx) // waiting for a member that has just exited would delay the reconcile that recreates its Pod
 	clients := o.clients(c, pods)
+	defer o.timeReads(clients).addTo(a.probes)
 	probing, stop := context.WithCancel(ctx)
 	probes := probeAll(probing, clients)
 	// No request continues in the background. The next observation asks again.

@@ -58,6 +58,8 @@ type Observer struct {
 	LastWarning func(ctx context.Context, namespace string, object types.UID) string
 	// ReadLinks reads which peers a member is connected to; see etcd.ReadLinks. If it is nil, links are not checked.
 	ReadLinks func(ctx context.Context, address string, member uint64) (map[uint64]bool, error)
+	// ReadLoad reads a member's counters; see etcd.ReadLoad. If it is nil, no member is ever found to be slow.
+	ReadLoad func(ctx context.Context, address string, member uint64) (etcd.Load, error)
 	// ReadLockout checks whether authentication locks a user out; see etcd.Pool.ReadLockout. It may be nil.
 	ReadLockout func(ctx context.Context, t etcd.Target, user string) (etcd.Lockout, error)
 	// Users reads the EtcdUsers that a client CA rotation must wait for. It is nil if that CRD is not installed.
@@ -78,6 +80,7 @@ type Observer struct {
 	sightings memory.PerCluster[sightings]
 	hangs     memory.PerCluster[hangs]
 	progress  memory.PerCluster[progress]
+	paces     memory.PerCluster[pace]
 	lockouts  memory.PerCluster[lockout]
 	marks     memory.PerCluster[revisionMark]
 	sources   memory.PerCluster[sourceMemory]
@@ -127,6 +130,7 @@ func (o *Observer) Observe(
 	o.readLiveness(ctx, c)
 	c.Assess()
 	o.readPeers(ctx, c)
+	o.readSlowness(ctx, c)
 	o.readProgress(ctx, c)
 	o.readAuthentication(ctx, c)
 	o.readIssuance(ctx, c)

@@ -1,7 +1,9 @@
 package observe
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -22,6 +24,25 @@ type progress struct {
 	reached map[string]bool
 	// background are the reasons that status.waits listed while it was Ready. They do not explain why it no longer is.
 	background []string
+	// processes are those that ran when a voter stopped being healthy, and calm is since when the cluster is Ready again.
+	processes string
+	calm      time.Time
+}
+
+// steadyCalm is how long a cluster must be Ready before a relapse counts as a new problem.
+const steadyCalm = time.Minute
+
+// wobbles reports whether the cluster has only just become Ready, without any change that would explain it.
+func (p progress) wobbles(c *state.Cluster) bool {
+	return p.processes == processesOf(c) && (p.calm.IsZero() || c.Now.Sub(p.calm) < steadyCalm)
+}
+
+func processesOf(c *state.Cluster) string {
+	text := fmt.Sprint(c.Object.Generation)
+	for _, p := range c.Pods() {
+		text += " " + p.ContainerID
+	}
+	return text
 }
 
 // after adds an observation. The clock stands still while the status names a known cause and asks for action, so that
@@ -30,6 +51,10 @@ func (p progress) after(c *state.Cluster) progress {
 	status := c.Object.Status
 	resting := ptr.Deref(c.Object.Spec.Paused, false) && c.Etcd.Serving && c.AllVotersHealthy() // maybe not Ready
 	if resting || meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionReady) {
+		if !resting && p.processes != "" && p.wobbles(c) {
+			p.calm = cmp.Or(p.calm, c.Now)
+			return p
+		}
 		ready := progress{at: c.Now}
 		for _, w := range status.Waits {
 			ready.background = append(ready.background, w.Reason)
@@ -40,7 +65,11 @@ func (p progress) after(c *state.Cluster) progress {
 	p.reached = maps.Clone(p.reached)
 	if p.reached == nil {
 		p.reached = map[string]bool{}
+		if !c.AllVotersHealthy() {
+			p.processes = processesOf(c)
+		}
 	}
+	p.calm = time.Time{}
 	for _, milestone := range c.Milestones() {
 		if !p.reached[milestone] {
 			p.reached[milestone], p.at = true, c.Now
@@ -63,7 +92,9 @@ func (p progress) after(c *state.Cluster) progress {
 func (o *Observer) readProgress(ctx context.Context, c *state.Cluster) {
 	p := o.progress.Of(clusterKey(c)).after(c)
 	o.progress.Keep(clusterKey(c), p)
-	c.Progressed = p.at
+	if c.Progressed = p.at; !p.calm.IsZero() && c.AllVotersHealthy() {
+		c.Progressed = c.Now
+	}
 	if o.LastWarning == nil || c.Now.Sub(p.at) < reasons.NoProgressAfter {
 		return
 	}

@@ -37,13 +37,24 @@ func TestProgress_NeedsNewState(t *testing.T) {
 			}}
 		})
 	}
+	stalled := func() *statetest.Builder {
+		return statetest.Formed(3).Member(1, func(m *state.Member) { m.Probe.Stalled = true })
+	}
+	ready := func(b *statetest.Builder) *statetest.Builder { return reported(b, "Warning", "True") }
 	for name, row := range map[string]struct {
 		history []*statetest.Builder
 		minute  int
 	}{
-		"nothing changes":        {[]*statetest.Builder{crashed(), crashed(), crashed()}, 0},
-		"a loop is not progress": {[]*statetest.Builder{statetest.Formed(3).NoPod(1), crashed(), statetest.Formed(3).NoPod(1), crashed()}, 1},
-		"a member catches up":    {[]*statetest.Builder{behind(80000), behind(30000), behind(9000), behind(9001)}, 2},
+		"nothing changes":                {[]*statetest.Builder{crashed(), crashed(), crashed()}, 0},
+		"a loop is not progress":         {[]*statetest.Builder{statetest.Formed(3).NoPod(1), crashed(), statetest.Formed(3).NoPod(1), crashed()}, 1},
+		"a member catches up":            {[]*statetest.Builder{behind(80000), behind(30000), behind(9000), behind(9001)}, 2},
+		"falling behind is not progress": {[]*statetest.Builder{behind(9000), behind(30000), behind(80000), behind(30000)}, 0},
+		"a short calm is not progress": {[]*statetest.Builder{
+			stalled(), statetest.Formed(3), ready(statetest.Formed(3)), stalled(), statetest.Formed(3), stalled(),
+		}, 1},
+		"a lasting calm is": {[]*statetest.Builder{
+			stalled(), statetest.Formed(3), ready(statetest.Formed(3)), ready(statetest.Formed(3)), stalled(),
+		}, 4},
 		"a known cause stops the clock": {
 			[]*statetest.Builder{crashed(), reported(crashed(), "ImageNotFound", "False"), crashed()}, 1,
 		},

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -160,21 +161,27 @@ func findHosts(pv *corev1.PersistentVolume, nodes []corev1.Node, into *state.PV)
 	return nil
 }
 
-// readMemberServices finds the slots that have a member Service.
+// readMemberServices finds the slots that have a member Service, and the Services that leave slow members out.
 func readMemberServices(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	var services corev1.ServiceList
 	err := reader.List(ctx, &services, client.InNamespace(c.Object.Namespace), client.MatchingLabels{
-		metadata.LabelCluster: c.Object.Name, metadata.ComponentLabel: metadata.ComponentMemberService,
-	})
+		metadata.LabelCluster: c.Object.Name,
+	}, client.UnsafeDisableDeepCopy)
 	if err != nil {
 		return fmt.Errorf("list the Services: %w", err)
 	}
 	for i := range services.Items {
-		slot, ok := metadata.ParseSlot(c.Object.Name, services.Items[i].Name)
-		if ok && services.Items[i].DeletionTimestamp == nil {
-			c.MemberServices = append(c.MemberServices, slot)
+		svc := &services.Items[i]
+		c.Steered = c.Steered || network.Steered(svc)
+		slot, ok := metadata.ParseSlot(c.Object.Name, svc.Name)
+		if !ok || svc.Labels[metadata.ComponentLabel] != metadata.ComponentMemberService || svc.DeletionTimestamp != nil {
+			continue
+		}
+		if c.MemberServices = append(c.MemberServices, slot); network.Steered(svc) {
+			c.AvoidedSlots = append(c.AvoidedSlots, slot)
 		}
 	}
+	slices.Sort(c.AvoidedSlots)
 	slices.Sort(c.MemberServices)
 	return nil
 }

@@ -80,6 +80,8 @@ func memberAdvice(c *state.Cluster, m state.Member) string {
 		return reasons.Join("Bring node "+p.Node+" back", ifOff(c, p.Node))
 	case !p.Running && !p.Terminating, m.Health == state.Healthy:
 		return "Check the Pod's events: " + kubectl + " describe pod " + m.Name
+	case m.TooSlow():
+		return slowAdvice(c, m)
 	case busy(c, m):
 		return "A restart would repeat its work from the beginning. Check the disk of node " + p.Node + ", and " + logs
 	case mayReplace(c, m), neverJoined(c, m):

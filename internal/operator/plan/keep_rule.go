@@ -12,7 +12,7 @@ func keep(w *planner) {
 	c := w.c
 	if c.Latch != nil || len(c.Members) == 0 {
 		w.ensure(steps.ApplyServices{Clients: c.Formed(), Slots: serviceSlots(c), Aliases: ownAliases(c),
-			Prune: noMemberRelocates(c)})
+			Prune: noMemberRelocates(c), Avoid: w.steerClients()})
 	}
 	w.ensure(steps.ApplyNetworkPolicy{Wanted: c.Object.Spec.NetworkPolicy != nil})
 	w.ensure(steps.ApplyMetadata{})

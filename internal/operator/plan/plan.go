@@ -70,14 +70,14 @@ var rules = []rule{
 	{"untrusting members", untrusting},        // they accept no connections until they restart
 
 	// What endangers data or writes, before what is merely wanted.
-	{"alarms", alarms},                                   // some data is corrupt: no member is removed on a guess
-	{"no space", noSpace},                                // etcd accepts no writes
-	{"downgrade", downgrade},                             // it blocks new members, so it is canceled first
-	{"replace lost member", replaceLost},                 // one more failure could cost the majority
-	{"requests that cannot be met", unmetRequests},       // the user is waiting for an answer
-	{"leader on a cordoned node", leaderOffCordonedNode}, // an eviction is near, and would cost an election
-	{"learner in flight", learnerInFlight},               // one change of the membership at a time
-	{"missing Pod", missingPod},                          // a voter that is down is restarted
+	{"alarms", alarms},                             // some data is corrupt: no member is removed on a guess
+	{"no space", noSpace},                          // etcd accepts no writes
+	{"downgrade", downgrade},                       // it blocks new members, so it is canceled first
+	{"replace lost member", replaceLost},           // one more failure could cost the majority
+	{"requests that cannot be met", unmetRequests}, // the user is waiting for an answer
+	{"cordoned or slow leader", unfitLeader},       // an eviction would cost an election, and clients wait
+	{"learner in flight", learnerInFlight},         // one change of the membership at a time
+	{"missing Pod", missingPod},                    // a voter that is down is restarted
 	{"Pod of a learner", learnerPod},
 	{"lost publish", lostPublish}, // only saves time
 	{"hung members", hungMembers}, // needs no quorum
@@ -92,6 +92,7 @@ var rules = []rule{
 	{"scale down", scaleDown},                  // last, because it takes redundancy away
 
 	// What can wait until all is well.
+	{"slow member", closeConnections},     // its clients move to the other members
 	{"clean up", cleanUp},                 // volumes of removed members, once they cannot be needed
 	{"defragmentation", defragmentation},  // never urgent
 	{"kept evidence", keptEvidence},       // an administrator may want to examine it
@@ -134,6 +135,8 @@ func (w *planner) finish() {
 	aliasEndpoints(w)
 	w.rule = "authentication"
 	authentication(w)
+	w.rule = "slow member"
+	slowMembers(w)
 	w.rule = "deadline"
 	deadline(w)
 	if again := w.c.Etcd.ListenAgain; again > 0 {

@@ -97,7 +97,7 @@ func (w *planner) defragmentNext(fragmented []state.Member) {
 		return
 	}
 	m := w.lastLeader(ready)
-	if staysWithLeader(w.c, m) {
+	if regainsLeadership(w.c, m) {
 		w.report(reasons.Note(v1alpha1.ReasonDefragmenting,
 			m.Name+" is the leader and will be defragmented once another voter is on a node that is not cordoned").Of(m.Name))
 		return

@@ -93,7 +93,7 @@ func (w *planner) defragmentForQuota(above []state.Member) (what, next string) {
 		}
 	}
 	m := w.lastLeader(above)
-	if staysWithLeader(c, m) {
+	if regainsLeadership(c, m) {
 		return m.Name + " is the leader and will be defragmented once another voter is on a node that is not cordoned", ""
 	}
 	w.defragment(m, v1alpha1.ReasonRollingOut, "its file is too large for the new quota")

@@ -1,6 +1,8 @@
 package plan
 
 import (
+	"slices"
+
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -78,6 +80,9 @@ func (w *planner) await(members []state.Member) {
 		return
 	}
 	p := reasons.Wait(v1alpha1.ReasonStartingMember, state.Summarize(members))
+	if !slices.ContainsFunc(members, func(m state.Member) bool { return !m.TooSlow() }) {
+		p.Reason = v1alpha1.ReasonMemberSlow
+	}
 	for _, m := range members {
 		if isolated(w.c, m) {
 			w.report(isolation(w.c, m))

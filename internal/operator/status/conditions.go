@@ -176,6 +176,10 @@ func degraded(c *state.Cluster, d plan.Decision, blockers reasons.Problems, wait
 		cond.Reason, cond.Message = v1alpha1.ReasonMemberUnhealthy, unhealthy(c)
 		return cond
 	}
+	if i := slices.IndexFunc(c.Members, func(m state.Member) bool { return m.Slowness.Outlier }); i >= 0 {
+		cond.Reason, cond.Message = v1alpha1.ReasonMemberSlow, c.Members[i].Name+" "+c.Members[i].Slowness.Detail
+		return cond
+	}
 	cond.Status, cond.Reason = metav1.ConditionFalse, v1alpha1.ReasonAllMembersHealthy
 	cond.Message = "all voting members are healthy"
 	switch {

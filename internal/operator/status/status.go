@@ -159,6 +159,9 @@ func members(c *state.Cluster) []v1alpha1.MemberStatus {
 		if m.Probe.Answered {
 			st.Version = &m.Probe.Version
 		}
+		if m.Slow() {
+			st.Slow = &v1alpha1.SlowStatus{Cause: &m.Slowness.Cause, Message: &m.Slowness.Detail, Avoided: &m.Avoided}
+		}
 		list = append(list, st)
 	}
 	return list

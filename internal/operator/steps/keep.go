@@ -21,6 +21,8 @@ type (
 	ApplyEndpointSlices struct {
 		Aliases []state.Alias
 		Prune   bool
+		// Avoid are the slots of slow members that no Service for clients leads to.
+		Avoid []int
 	}
 	// ApplyDisruptionBudget reconciles the PodDisruptionBudget. MinAvailable 0 removes it.
 	ApplyDisruptionBudget struct{ MinAvailable int }

@@ -27,7 +27,7 @@ const (
 	TakingOver State = "MOVING"
 	// Starting means that the cluster has not had quorum since it was created or woken.
 	Starting State = "STARTING"
-	// Degraded means that the cluster is available, but a member is unhealthy or an alarm is raised.
+	// Degraded means that the cluster is available, but a member is unhealthy or slow, or an alarm is raised.
 	Degraded State = "DEGRADED"
 	// Waiting means that the cluster is available and the operator is waiting for something.
 	Waiting State = "WAITING"

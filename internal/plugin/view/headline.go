@@ -107,7 +107,8 @@ func state(obj *v1alpha1.EtcdCluster, conditions map[string]metav1.Condition) St
 		return Down
 	case progressing.Reason == v1alpha1.ReasonPaused:
 		return Paused
-	case conditions[v1alpha1.ConditionReady].Status == metav1.ConditionTrue:
+	case conditions[v1alpha1.ConditionReady].Status == metav1.ConditionTrue &&
+		conditions[v1alpha1.ConditionDegraded].Reason != v1alpha1.ReasonMemberSlow:
 		return Serving
 	case conditions[v1alpha1.ConditionDegraded].Status == metav1.ConditionTrue:
 		return Degraded

@@ -96,6 +96,9 @@ func members(k Known, obj *v1alpha1.EtcdCluster) []Member {
 			Message: ptr.Deref(st.Message, ""), Version: ptr.Deref(st.Version, ""), Node: ptr.Deref(st.Node, ""),
 			Volume: ptr.Deref(st.Volume, ""),
 		}
+		if st.Slow != nil && m.Message == "" {
+			m.Message = ptr.Deref(st.Slow.Message, "")
+		}
 		if st.Name == ptr.Deref(obj.Status.Leader, "") {
 			m.Role = RoleLeader
 		}

@@ -889,6 +889,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: role
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.MemberRole
+    - name: slow
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.SlowStatus
     - name: version
       type:
         scalar: string
@@ -1095,6 +1098,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: mode
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.RepairMode
+    - name: slowMembers
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.SlowMemberPolicy
 - name: com.github.quorate.quorate.api.v1alpha1.RestoreSource
   map:
     fields:
@@ -1174,6 +1180,22 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: string
     - name: server
+      type:
+        scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.SlowCause
+  scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.SlowMemberPolicy
+  scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.SlowStatus
+  map:
+    fields:
+    - name: avoided
+      type:
+        scalar: boolean
+    - name: cause
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.SlowCause
+    - name: message
       type:
         scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.SnapshotLocation

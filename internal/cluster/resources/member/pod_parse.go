@@ -32,6 +32,7 @@ func ParsePod(cluster string, pod *corev1.Pod) (state.Pod, error) {
 		InitialCluster:   r.Text(metadata.AnnotationInitialCluster),
 		PeerURL:          r.Text(metadata.AnnotationPeerURL),
 		Voter:            pod.Labels[metadata.LabelRole] == metadata.RoleVoter,
+		Clients:          state.Clients(pod.Labels[metadata.LabelClients]),
 		Started:          r.Flag(metadata.AnnotationStarted),
 		Retiring:         r.Flag(metadata.AnnotationRetiring),
 		Surge:            r.Flag(metadata.AnnotationSurge),

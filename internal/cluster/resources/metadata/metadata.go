@@ -24,6 +24,8 @@ const (
 	LabelRole   = "quorate.dev/role"
 	RoleVoter   = "voter"
 	RoleLearner = "learner"
+	// LabelClients holds a state.Clients, on the Pods that existed while a slow member was avoided.
+	LabelClients = "quorate.dev/clients"
 
 	NameLabel = "app.kubernetes.io/name"
 	// InstanceLabel is never set on objects that hold data or keys. When Argo CD tracks by this label, it treats an

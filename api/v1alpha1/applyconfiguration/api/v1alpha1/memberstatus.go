@@ -27,6 +27,8 @@ type MemberStatusApplyConfiguration struct {
 	Volume *string `json:"volume,omitempty"`
 	// message explains why the member is not healthy.
 	Message *string `json:"message,omitempty"`
+	// slow is set while the member is slow. A slow member can be healthy, and still counts for the quorum.
+	Slow *SlowStatusApplyConfiguration `json:"slow,omitempty"`
 }
 
 // MemberStatusApplyConfiguration constructs a declarative configuration of the MemberStatus type for use with
@@ -96,5 +98,13 @@ func (b *MemberStatusApplyConfiguration) WithVolume(value string) *MemberStatusA
 // If called multiple times, the Message field is set to the value of the last call.
 func (b *MemberStatusApplyConfiguration) WithMessage(value string) *MemberStatusApplyConfiguration {
 	b.Message = &value
+	return b
+}
+
+// WithSlow sets the Slow field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Slow field is set to the value of the last call.
+func (b *MemberStatusApplyConfiguration) WithSlow(value *SlowStatusApplyConfiguration) *MemberStatusApplyConfiguration {
+	b.Slow = value
 	return b
 }

@@ -10,7 +10,7 @@ import (
 // RepairSpecApplyConfiguration represents a declarative configuration of the RepairSpec type for use
 // with apply.
 //
-// RepairSpec configures the replacement of lost members.
+// RepairSpec configures the response to lost and slow members.
 type RepairSpecApplyConfiguration struct {
 	// mode selects whether lost members are replaced automatically. Defaults to Automatic. With Manual, the status
 	// reports the member and shows the command to replace it, which sets the annotation quorate.dev/replace-member to
@@ -20,6 +20,10 @@ type RepairSpecApplyConfiguration struct {
 	// considered lost. Defaults to 5m, or to 30m for a node that was cordoned, as in a node upgrade. A member whose
 	// volume was deleted or wiped is lost immediately.
 	After *v1.Duration `json:"after,omitempty"`
+	// slowMembers selects the response to a member that is far slower than the others. Defaults to Avoid, which
+	// transfers leadership, takes the member out of the Services, and restarts it once to close its client connections.
+	// Report only names it in the status, as does mode Manual.
+	SlowMembers *apiv1alpha1.SlowMemberPolicy `json:"slowMembers,omitempty"`
 }
 
 // RepairSpecApplyConfiguration constructs a declarative configuration of the RepairSpec type for use with
@@ -41,5 +45,13 @@ func (b *RepairSpecApplyConfiguration) WithMode(value apiv1alpha1.RepairMode) *R
 // If called multiple times, the After field is set to the value of the last call.
 func (b *RepairSpecApplyConfiguration) WithAfter(value v1.Duration) *RepairSpecApplyConfiguration {
 	b.After = &value
+	return b
+}
+
+// WithSlowMembers sets the SlowMembers field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the SlowMembers field is set to the value of the last call.
+func (b *RepairSpecApplyConfiguration) WithSlowMembers(value apiv1alpha1.SlowMemberPolicy) *RepairSpecApplyConfiguration {
+	b.SlowMembers = &value
 	return b
 }

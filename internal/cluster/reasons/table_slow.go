@@ -1,0 +1,13 @@
+package reasons
+
+import (
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// MemberSlow has a long grace period, because clients are served, and cloud disks often recover within minutes.
+var MemberSlow = row(Cause{
+	Reason: v1alpha1.ReasonMemberSlow, Degrades: true, Advisory: true, GracePeriod: 15 * time.Minute, Runbook: "slow",
+	Action: "Keep other workloads off the disks, or set spec.storage.storageClassName to a faster class",
+})

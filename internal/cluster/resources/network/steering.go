@@ -1,0 +1,21 @@
+package network
+
+import (
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// Steer makes the Service, if it has a selector, leave out the Pods that are not labeled for clients. Selectors have
+// that label only while a member is avoided, so that no client depends on it otherwise.
+func Steer(svc *corev1.Service, on bool) *corev1.Service {
+	if on && len(svc.Spec.Selector) > 0 {
+		svc.Spec.Selector = metadata.Merge(svc.Spec.Selector,
+			map[string]string{metadata.LabelClients: string(state.ClientsAllowed)})
+	}
+	return svc
+}
+
+// Steered reports whether Steer has changed the Service.
+func Steered(svc *corev1.Service) bool { return svc.Spec.Selector[metadata.LabelClients] != "" }

@@ -1,0 +1,40 @@
+package etcd
+
+import (
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"reflect"
+	"testing"
+	"time"
+)
+
+func TestReadLoad(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = io.WriteString(w, `# TYPE etcd_disk_wal_fsync_duration_seconds histogram
+etcd_disk_wal_fsync_duration_seconds_bucket{le="0.001"} 1
+etcd_disk_wal_fsync_duration_seconds_sum 1.5
+etcd_disk_wal_fsync_duration_seconds_count 3
+etcd_disk_backend_defrag_duration_seconds_count 2
+etcd_network_peer_round_trip_time_seconds_sum{To="b2"} 0.25
+etcd_network_peer_round_trip_time_seconds_count{To="b2"} 4
+etcd_network_snapshot_send_inflights_total{To="b2"} 1
+etcd_server_id{server_id="a1"} 1
+process_cpu_seconds_total 2.5
+process_start_time_seconds 1.7e+09
+`)
+	}))
+	defer server.Close()
+	address := server.Listener.Addr().String()
+	want := Load{
+		Process: 1.7e9, Fsyncs: Timings{3, 1.5}, RoundTrips: map[uint64]Timings{0xb2: {4, 0.25}},
+		CPU: 2500 * time.Millisecond, Busy: true, Finished: 2,
+	}
+	if got, err := ReadLoad(t.Context(), address, 0xa1); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v (%v), want %+v", got, err, want)
+	}
+	if _, err := ReadLoad(t.Context(), address, 0xb2); !errors.Is(err, errNotTheMember) {
+		t.Errorf("another member's metrics gave %v", err)
+	}
+}

@@ -1,0 +1,77 @@
+package plan
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// merit says how well a voter suits as the leader. Each bit outweighs all lower ones.
+type merit int
+
+const (
+	isPreferred merit = 1 << iota
+	isNotSlow
+	isNotCordoned
+)
+
+func meritOf(c *state.Cluster, m state.Member) merit {
+	preferred := m.Name == c.Object.Annotations[v1alpha1.AnnotationPreferredLeader]
+	return merit(rank(!cordoned(c, m)))*isNotCordoned | merit(rank(!straggles(c, m)))*isNotSlow |
+		merit(rank(preferred))*isPreferred
+}
+
+// farAbove reports whether the merit is higher for more than a preference, so that a transfer should not wait.
+func (m merit) farAbove(other merit) bool { return m&^isPreferred > other&^isPreferred }
+
+// nextLeader decides who should lead instead of the leader; nil if no one should. If the leader is leaving, any healthy
+// voter is better than an election.
+//
+// Invariant: a leader that is not leaving only gives way to a voter with more merit that is there to stay. So leadership
+// never moves back and forth.
+func nextLeader(c *state.Cluster, leader state.Member, leaving bool) *state.Member {
+	candidates := slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
+		if m.ID == leader.ID || m.Health != state.Healthy {
+			return true
+		}
+		better := meritOf(c, m) > meritOf(c, leader) && !straggles(c, m)
+		return !leaving && (!better || !staysInPlace(c, m))
+	})
+	if len(candidates) == 0 {
+		return nil
+	}
+	return new(slices.MaxFunc(candidates, func(a, b state.Member) int {
+		return cmp.Or(
+			cmp.Compare(rank(b.Retiring()), rank(a.Retiring())),
+			cmp.Compare(rank(straggles(c, b)), rank(straggles(c, a))),
+			cmp.Compare(needOf(c, b).how, needOf(c, a).how),
+			cmp.Compare(meritOf(c, a), meritOf(c, b)),
+			cmp.Compare(rank(a.Pod.Ready), rank(b.Pod.Ready)),
+			cmp.Compare(a.Probe.Applied, b.Probe.Applied),
+			cmp.Compare(b.Slot, a.Slot),
+		)
+	}))
+}
+
+// staysInPlace reports whether a healthy voter is ready, is not about to be changed or removed, and has a working node.
+func staysInPlace(c *state.Cluster, m state.Member) bool {
+	if !m.Pod.Ready || m.Retiring() || needOf(c, m).how != untouched {
+		return false
+	}
+	if voters := c.Voters(); len(voters) > c.Replicas() && surplus(c, voters).ID == m.ID {
+		return false
+	}
+	n := c.Nodes[m.Pod.Node]
+	return c.Nodes == nil || n.Ready && !n.OutOfService
+}
+
+// regainsLeadership reports whether the member leads, and would get the leadership back at once if it gave it up.
+func regainsLeadership(c *state.Cluster, m state.Member) bool {
+	if c.Etcd.Leader != m.ID || straggles(c, m) {
+		return false
+	}
+	next := nextLeader(c, m, true)
+	return next != nil && meritOf(c, m).farAbove(meritOf(c, *next))
+}

@@ -1,0 +1,59 @@
+package plan
+
+import (
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// labelPoll is how soon Pod labels that could not be set are tried again.
+const labelPoll = time.Second
+
+// steerClients labels the Pods, and returns the slots that the Services can now leave out. A selector cannot exclude a
+// Pod, so it is the other Pods that get the label. The next Pod of an avoided member is then left out from its start.
+//
+// Invariant: no Service selects by the label before a majority of the voters is seen to have it.
+func (w *planner) steerClients() []int {
+	c, avoid := w.c, toAvoid(w.c)
+	for _, m := range c.Members {
+		if m.Pod == nil || m.Pod.Terminating {
+			continue
+		}
+		if label := clientsLabel(c, m, avoid); label != m.Pod.Clients {
+			w.ensure(steps.LabelForClients{Member: m.Name, PodUID: m.Pod.UID, Clients: label})
+			w.wakeAfter(labelPoll)
+		}
+	}
+	labeled := slices.DeleteFunc(leftForClients(c.Voters(), avoid), func(m state.Member) bool {
+		return m.Pod.Clients != state.ClientsAllowed
+	})
+	if len(labeled) < quorum.Majority(len(c.Voters())) {
+		return nil
+	}
+	var slots []int
+	for _, m := range avoid {
+		if m.Avoided || m.Pod == nil || m.Pod.Clients == state.ClientsClosing {
+			slots = append(slots, m.Slot)
+		}
+	}
+	slices.Sort(slots)
+	return slots
+}
+
+// clientsLabel is the label that the member's Pod should have. It is never removed, because a Service may still select
+// by it.
+func clientsLabel(c *state.Cluster, m state.Member, avoid []state.Member) state.Clients {
+	switch avoided := includes(avoid, m); {
+	case avoided && m.Avoided && m.Pod.Clients == "":
+		return "" // no Service has ever selected this Pod
+	case avoided:
+		return state.ClientsClosing
+	case len(avoid) > 0, c.Steered, m.Pod.Clients != "":
+		return state.ClientsAllowed
+	default:
+		return ""
+	}
+}

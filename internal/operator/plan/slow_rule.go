@@ -1,0 +1,65 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// closeConnections restarts an avoided member once. Clients keep their connections for days, and etcd has no other way
+// to close them. It waits for a rollout, during which the member is needed again and again.
+func closeConnections(w *planner) {
+	c := w.c
+	changes := func(m state.Member) bool { return needOf(c, m).how != untouched }
+	for _, m := range toAvoid(c) {
+		connected := m.Avoided && m.Pod != nil && m.Pod.Running && m.Pod.Clients == state.ClientsClosing
+		if connected && c.Etcd.Listed && m.ID != c.Etcd.Leader && survivesPodDeletion(c, m) &&
+			!slices.ContainsFunc(c.Voters(), changes) {
+			w.restart(m, v1alpha1.ReasonMemberSlow, "it is slow, and its clients must reconnect to other members")
+			return
+		}
+	}
+}
+
+// slowMembers reports the slow members. Those that share a cause are reported together, with the figures of the first.
+func slowMembers(w *planner) {
+	c := w.c
+	if again := c.Etcd.MeasureAgain; again > 0 {
+		w.wakeAfter(again)
+	}
+	for _, m := range membersThat(c, state.Member.Slow) {
+		first := m
+		if !m.Slowness.Outlier {
+			first = membersThat(c, func(other state.Member) bool {
+				return other.Slowness.Cause == m.Slowness.Cause && !other.Slowness.Outlier
+			})[0]
+		}
+		w.report(reasons.MemberSlow.With(first.Name + " " + first.Slowness.Detail).About(first.Name).Of(m.Name).
+			Then(slowResponse(c, first)).Do(slowAdvice(c, first)))
+	}
+}
+
+// slowResponse says what the operator does about a slow member.
+func slowResponse(c *state.Cluster, m state.Member) string {
+	avoids := fmt.Sprintf("The operator keeps clients away from it until it has been normal for %.0f minutes",
+		state.SlowRecovery.Minutes())
+	switch off := slownessOnlyReported(c); {
+	case !m.Slowness.Outlier:
+		return "No other member would serve its clients much better"
+	case m.Avoided && ptr.Deref(c.Object.Spec.Paused, false):
+		return "It stays out of the Services while spec.paused is set"
+	case off != "":
+		return "The operator only reports this, because " + off
+	case !includes(toAvoid(c), m):
+		return "It still serves clients, because the other members that do are no majority"
+	case c.Ephemeral():
+		return avoids + ". Open connections stay, because a restart would lose its data"
+	default:
+		return avoids
+	}
+}

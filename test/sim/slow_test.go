@@ -1,0 +1,240 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/advice"
+)
+
+func slowActions(w *world) []action {
+	return []action{{"members become slow in a cluster at rest", 1, always, atRest(w, slowDown)}}
+}
+
+// slowDown plays a few changes of speed, mixed with what else decides who leads and who is needed. Once all members are
+// fast again, none may stay avoided.
+func slowDown(r *draws, w *world) {
+	w.slow = newSlowness()
+	defer func() { w.slow = nil }()
+	for range number(r, "changes", 1, 6) {
+		if pods := w.voterPods(); len(pods) > 0 && !w.failed() {
+			w.slow.transfers = nil
+			changeSpeed(r, w, pickPod(r, pods))
+			w.clientsWrite(time.Duration(pick(r, "seconds", []int{15, 60, 60, 120})) * time.Second)
+		}
+	}
+	clear(w.slow.disks)
+	clear(w.slow.links)
+	w.slow.transfers = nil
+	if w.clientsWrite(7 * time.Minute); len(w.avoided()) > 0 {
+		w.fail("%v are still avoided, although all members are fast", w.avoided())
+	}
+}
+
+func changeSpeed(r *draws, w *world, pod *corev1.Pod) {
+	const disk, onlyDisk, link, preferred, cordoned, cut, restart = "slow disk", "the only slow disk", "slow link",
+		"preferred", "cordoned", "cut off", "the operator restarts"
+	switch node := pod.Spec.NodeName; pick(r, "what", []string{disk, onlyDisk, link, preferred, cordoned, cut, restart}) {
+	case onlyDisk:
+		clear(w.slow.disks)
+		fallthrough
+	case disk:
+		w.slow.disks[w.idIn(pod)] = true
+	case link:
+		w.slow.links[node] = true
+	case preferred:
+		w.annotate(v1alpha1.AnnotationPreferredLeader, pod.Name)
+	case cordoned:
+		if len(w.voterPods()) > 1 && node != "" { // the only member would be relocated
+			w.kube.cordon(node, true)
+			w.clientsWrite(30 * time.Second)
+			w.kube.uncordon(node)
+		}
+	case cut:
+		w.partition(node, true)
+		w.clientsWrite(time.Minute)
+		w.partition(node, false)
+	case restart:
+		w.restart(0)
+	}
+	w.slow.transfers = nil
+}
+
+// clientsWrite lets time pass while clients write.
+func (w *world) clientsWrite(d time.Duration) {
+	w.pace = 5 * time.Second
+	defer func() { w.pace = tickLength }()
+	for end := w.now.Add(d); w.now.Before(end) && !w.failed(); {
+		put(w)
+		w.step(0)
+	}
+}
+
+func slowMutants() []mutant {
+	const plan = "internal/operator/plan/"
+	return []mutant{
+		{
+			name: "avoid every slow member", breaks: "at most a minority is avoided", themes: "slow",
+			edits: []mutation{
+				{plan + "slow_facts.go", "for len(slow) > 0 &&", "for len(slow) > 0 && !MUTANT &&"},
+				{plan + "slow_actions.go", "if len(labeled) <", "if !MUTANT && len(labeled) <"},
+			},
+		},
+		{
+			name: "prefer a slow leader", breaks: "the leadership does not flap", themes: "slow",
+			edits: []mutation{{
+				plan + "leader_facts.go", "&& !straggles(c, m)\n", "&& !straggles(c, m) || MUTANT && meritOf(c, m)&isPreferred != 0\n",
+			}},
+		},
+	}
+}
+
+// measured is a cluster at rest whose metrics are modeled, and whose clients write.
+func measured(t *testing.T, replicas int32, edits ...specEdit) *advised {
+	t.Helper()
+	w := atRestWith(t, replicas, edits...)
+	w.slow, w.platform = newSlowness(), func() { put(w.world) }
+	w.clientsWrite(30 * time.Second)
+	return w
+}
+
+func (w *advised) leader() string { return ptr.Deref(w.cluster().Status.Leader, "") }
+
+func (w *advised) slowDisk(name string) { w.slow.disks[w.idIn(w.pod(name))] = true }
+
+// placement is what a response to a slow member would change.
+func (w *advised) placement() string {
+	text := fmt.Sprint(w.leader(), w.avoided())
+	for _, pod := range w.voterPods() {
+		text += " " + string(pod.UID)
+	}
+	return text
+}
+
+func (w *advised) reportsSlow() bool {
+	return slices.ContainsFunc(w.cluster().Status.Waits, func(wait v1alpha1.Wait) bool {
+		return wait.Reason == v1alpha1.ReasonMemberSlow
+	})
+}
+
+func TestSlowDisk_AvoidedUntilItRecovers(t *testing.T) {
+	w := measured(t, 3)
+	slow := w.leader()
+	before := w.pod(slow).UID
+	w.slowDisk(slow)
+	w.clientsWrite(2 * time.Minute)
+	if w.leader() == slow || !slices.Equal(w.avoided(), []string{slow}) || w.routes("demo-client", w.pod(slow)) ||
+		w.pod(slow).UID == before {
+		t.Fatalf("%s is not avoided and restarted: %s\n%s", slow, w.placement(), describeStatus(w.cluster()))
+	}
+	if d := meta.FindStatusCondition(w.cluster().Status.Conditions, v1alpha1.ConditionDegraded); d.Reason != v1alpha1.ReasonMemberSlow {
+		t.Errorf("Degraded is %+v", d)
+	}
+
+	placement, writes := w.placement(), w.writes
+	w.restart(0)
+	w.platform = func() {}
+	if w.wait(10 * time.Minute); w.placement() != placement || w.writes != writes {
+		t.Fatalf("a new operator and idle clients caused %d writes, and changed %s to %s", w.writes-writes, placement, w.placement())
+	}
+
+	clear(w.slow.disks)
+	if w.wait(4 * time.Minute); len(w.avoided()) == 0 {
+		t.Fatal("it returned after less than five minutes")
+	}
+	if w.wait(2 * time.Minute); len(w.avoided()) > 0 || w.reportsSlow() || !w.routes("demo-client", w.pod(slow)) {
+		t.Fatalf("it did not return: %s\n%s", w.placement(), describeStatus(w.cluster()))
+	}
+}
+
+func TestSlowDisk_OnlyReported(t *testing.T) {
+	report := func(s *v1alpha1.EtcdClusterSpec) {
+		s.Repair = &v1alpha1.RepairSpec{SlowMembers: new(v1alpha1.SlowMembersReport)}
+	}
+	for name, row := range map[string]struct {
+		replicas int32
+		edit     specEdit
+		slow     int
+	}{
+		"all disks are slow":     {3, func(*v1alpha1.EtcdClusterSpec) {}, 3},
+		"a majority is slow":     {3, func(*v1alpha1.EtcdClusterSpec) {}, 2},
+		"there is one member":    {1, func(*v1alpha1.EtcdClusterSpec) {}, 1},
+		"slowMembers is Report":  {3, report, 1},
+		"the repairs are manual": {3, manualRepair, 1},
+		"the cluster is paused":  {3, func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) }, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := measured(t, row.replicas)
+			w.edit(row.edit)
+			placement := w.placement()
+			w.slowDisk(w.leader())
+			for _, pod := range w.voterPods() {
+				if len(w.slow.disks) < row.slow {
+					w.slowDisk(pod.Name)
+				}
+			}
+			if w.clientsWrite(3 * time.Minute); w.placement() != placement || !w.reportsSlow() {
+				t.Errorf("%s became %s\n%s", placement, w.placement(), describeStatus(w.cluster()))
+			}
+		})
+	}
+}
+
+func TestAdvice_OneSlowDisk(t *testing.T) {
+	w := measured(t, 3)
+	w.slowDisk("demo-1")
+	w.follow(advice.Follows(t, "replace the member with one on a new volume"), w.replaceAs)
+}
+
+func TestAdvice_AllDisksSlow(t *testing.T) {
+	w := measured(t, 3)
+	w.slow.class = defaultClass
+	w.addClass("fast")
+	w.follow(advice.Follows(t, "storageClassName to a faster class"), w.editing(inClass("fast")))
+}
+
+func TestAdvice_OneSlowLink(t *testing.T) {
+	w := measured(t, 3)
+	w.slow.links[w.pod("demo-1").Spec.NodeName] = true
+	w.follow(advice.Follows(t, "To move the member, cordon that node"), func(text string) {
+		w.kube.cordon(w.named(text, "CPU load of node "), true)
+		w.replaceAs(text)
+	})
+}
+
+func TestAdvice_AllLinksSlow(t *testing.T) {
+	w := measured(t, 3)
+	for _, node := range w.kube.nodes {
+		w.slow.links[node] = true
+	}
+	w.follow(advice.Follows(t, "far apart on purpose"), w.editing(inEtcd(func(e *v1alpha1.EtcdOptions) {
+		e.HeartbeatInterval, e.ElectionTimeout = &metav1.Duration{Duration: 250 * time.Millisecond},
+			&metav1.Duration{Duration: 2500 * time.Millisecond}
+	})))
+}
+
+func TestAdvice_Throttled(t *testing.T) {
+	limit := func(cpu string) specEdit {
+		return inPod(func(p *v1alpha1.PodSpec) {
+			p.Resources = &corev1.ResourceRequirements{Limits: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse(cpu)}}
+		})
+	}
+	w := measured(t, 3, limit("100m"))
+	w.slow.millicores = 200
+	placement := w.placement()
+	w.follow(advice.Follows(t, "limits.cpu, or remove that limit"), func(string) {
+		if w.placement() != placement {
+			t.Errorf("equal limits changed %s to %s", placement, w.placement())
+		}
+		w.edit(limit("500m"))
+	})
+}
