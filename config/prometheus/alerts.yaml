@@ -234,6 +234,14 @@ spec:
             runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/user-secrets.md#quorateusercertificateexpires
     - name: quorate-members
       rules:
+        - alert: QuorateMemberSlow
+          expr: max by (namespace, name, member, cause) (quorate_member_slow) == 1
+          for: 10m
+          labels: {severity: warning}
+          annotations:
+            summary: 'etcd member {{ $labels.namespace }}/{{ $labels.member }} is slow (cause: {{ $labels.cause }})'
+            description: 'The status has the figures, and says whether clients are kept away from it.'
+            runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/slow.md#quoratememberslow
         - alert: QuorateSlowDisk
           expr: |-
             histogram_quantile(0.99, sum by (namespace, name, member, le) (

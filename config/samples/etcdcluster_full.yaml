@@ -122,6 +122,7 @@ spec:
   repair:
     mode: Automatic # Manual reports lost members only
     after: 5m # how long to wait for a NotReady node
+    slowMembers: Avoid # Report leaves leadership and clients with a slow member
   hibernated: false # true stops the Pods and keeps the volumes
   deletionProtection: false # true makes Kubernetes reject the deletion of this object
   paused: false # true stops all changes; the status is still reported

@@ -226,7 +226,7 @@ func (p prometheus) lacks(ctx context.Context, expr string) string {
 }
 
 // ofTheMachine are alerts caused by the load of other tests on this machine, not by the clusters.
-var ofTheMachine = []string{"QuorateSlowDisk", "QuorateSlowNetwork", "QuorateLeaderUnstable"}
+var ofTheMachine = []string{"QuorateMemberSlow", "QuorateSlowDisk", "QuorateSlowNetwork", "QuorateLeaderUnstable"}
 
 // alerts returns the alerts in one of the states that concern the test's namespace or no namespace.
 func (p prometheus) alerts(ctx context.Context, states ...string) []string {

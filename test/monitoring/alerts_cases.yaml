@@ -347,6 +347,18 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, name: demo, member: demo-0, To: 1a}
             exp_annotations: {summary: 'Slow network on shop/demo-0: p99 peer round-trip time is 793ms'}
+  - name: one member stays slow, and one recovers
+    interval: 1m
+    input_series:
+      - {series: 'quorate_member_slow{namespace="shop",name="demo",member="demo-0",cause="Disk"}', values: '1x30'}
+      - {series: 'quorate_member_slow{namespace="shop",name="one",member="one-0",cause="CPU"}', values: '1x6 stale'}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: QuorateMemberSlow, exp_alerts: []}
+      - eval_time: 11m
+        alertname: QuorateMemberSlow
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, name: demo, member: demo-0, cause: Disk}
+            exp_annotations: {summary: 'etcd member shop/demo-0 is slow (cause: Disk)'}
   - name: one cluster changes its leader every two minutes, and one did once
     interval: 1m
     input_series:

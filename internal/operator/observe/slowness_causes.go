@@ -141,7 +141,7 @@ func (v comparison) compare(
 	found := finding{state.Slowness{Cause: cause, Detail: what + " takes " + milliseconds(own)}, sharedPatience}
 	if len(others) > 0 {
 		median := slices.Sorted(slices.Values(others))[len(others)/2]
-		found.Detail += ", and " + milliseconds(median) + " for the other members"
+		found.Detail += ", compared with " + milliseconds(median) + " for the other members"
 		found.Outlier = v.isMajority(len(others)) && own >= outlierFactor*median
 	}
 	switch {

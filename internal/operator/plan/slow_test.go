@@ -14,7 +14,7 @@ import (
 func slowDisk(m *state.Member) {
 	m.Slowness = state.Slowness{
 		Cause: v1alpha1.SlowDisk, Outlier: true,
-		Detail: "has a slow disk: an fsync takes 200 ms, and 2 ms for the other members",
+		Detail: "has a slow disk: an fsync takes 200 ms, compared with 2 ms for the other members",
 	}
 }
 
@@ -81,20 +81,24 @@ func TestSlow_Restart(t *testing.T) {
 }
 
 func TestSlow_Services(t *testing.T) {
+	twoOfFive := func() *statetest.Builder { return avoiding(avoiding(statetest.Formed(5), 1), 2) }
 	for name, row := range map[string]struct {
 		cluster *statetest.Builder
 		avoid   []int
 		labels  int
 	}{
-		"no Pod is labeled while none is slow": {statetest.Formed(3), nil, 0},
-		"the labels come first":                {statetest.Formed(3).Member(1, slowDisk), nil, 3},
-		"then the Services":                    {statetest.Formed(3).Member(1, slowDisk).With(labeledAround), []int{1}, 0},
-		"it stays out without a Pod":           {avoiding(statetest.Formed(3), 1).NoPod(1), []int{1}, 0},
-		"it returns when it is needed":         {avoiding(statetest.Formed(3), 1).Crash(2), nil, 1},
-		"one of three at most":                 {avoiding(statetest.Formed(3), 2).Member(1, slowDisk), []int{2}, 0},
-		"two of five":                          {avoiding(avoiding(statetest.Formed(5), 1), 2), []int{1, 2}, 0},
-		"one of five while another is down":    {avoiding(avoiding(statetest.Formed(5), 1), 2).Crash(3), []int{1}, 1},
-		"it returns with manual repairs":       {avoiding(statetest.Formed(3), 1).Spec(manual), nil, 1},
+		"no Pod is labeled while none is slow":                   {statetest.Formed(3), nil, 0},
+		"the labels come first":                                  {statetest.Formed(3).Member(1, slowDisk), nil, 3},
+		"then the Services":                                      {statetest.Formed(3).Member(1, slowDisk).With(labeledAround), []int{1}, 0},
+		"it stays out without a Pod":                             {avoiding(statetest.Formed(3), 1).NoPod(1), []int{1}, 0},
+		"it returns when it is needed":                           {avoiding(statetest.Formed(3), 1).Crash(2), nil, 1},
+		"one of three at most":                                   {avoiding(statetest.Formed(3), 2).Member(1, slowDisk), []int{2}, 0},
+		"two of five":                                            {twoOfFive(), []int{1, 2}, 0},
+		"both return until the one that is needed has its label": {twoOfFive().Crash(3), nil, 1},
+		"then one of five stays out": {
+			twoOfFive().Crash(3).Member(2, func(m *state.Member) { m.Pod.Clients = state.ClientsAllowed }), []int{1}, 0,
+		},
+		"it returns with manual repairs": {avoiding(statetest.Formed(3), 1).Spec(manual), nil, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := plan.Next(row.cluster.Build())

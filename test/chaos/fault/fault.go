@@ -69,7 +69,11 @@ func (f Fault) Run(ctx context.Context, c *cluster.Cluster) (history.Fault, erro
 	case missed != nil:
 		s.record.Missed, s.record.Members = missed.Error(), nil
 	case f.Kind.Is(Permanent):
-		s.attend(ctx)
+		if s.record.Slow != "" {
+			s.awaitAvoidance(ctx)
+		} else {
+			s.attend(ctx)
+		}
 		s.record.To = c.Now() // what follows is cleanup, and must not count as a recovery
 		return s.record, errors.Join(unhealed, s.heal(ctx))
 	default:

@@ -95,6 +95,10 @@ type Fault struct {
 	Deadline time.Duration
 	// Remedy is what the administrator was asked to do about such a fault, if anything.
 	Remedy *Remedy
+	// Slow is the cause, if such a fault only slows its member. Avoided is when the operator had named that cause and
+	// routed around the member; zero if it did not by the deadline.
+	Slow    string
+	Avoided time.Duration
 	// Status is the cluster's status at the end of such a fault.
 	Status string
 }

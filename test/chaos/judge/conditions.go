@@ -22,7 +22,10 @@ var (
 	majorityServes = fact{"a majority served", func(l history.Look) bool { return len(l.Serving()) > len(l.Voters())/2 }}
 	someServe      = fact{"a member served", func(l history.Look) bool { return len(l.Serving()) > 0 }}
 	whole          = fact{"all members served", history.Look.Whole}
-	notWhole       = fact{"a member was missing or did not serve", func(l history.Look) bool { return !l.Whole() }}
+	notWhole       = fact{"a member was missing or did not serve", func(l history.Look) bool {
+		// The operator waits longer for an answer than a look does.
+		return !l.Whole() && l.Conditions[v1alpha1.ConditionDegraded].Reason != v1alpha1.ReasonMemberSlow
+	}}
 	// A member that restarts as planned is no trouble for two minutes. Progressing then names the plan.
 	unplannedFailure = fact{"a voter did not serve, and nothing was planned", func(l history.Look) bool {
 		reason := l.Conditions[v1alpha1.ConditionProgressing].Reason

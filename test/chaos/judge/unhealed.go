@@ -16,6 +16,9 @@ type Outcome struct {
 }
 
 func (o Outcome) String() string {
+	if o.Slow != "" {
+		return fmt.Sprintf("%s: avoided after %.0f s (deadline %.0f s).", o.Kind, o.Whole.Seconds(), o.Deadline.Seconds())
+	}
 	if !acted(o.Fault) {
 		return fmt.Sprintf("%s: repaired after %.0f s (deadline %.0f s).", o.Kind, o.Whole.Seconds(), o.Deadline.Seconds())
 	}
@@ -35,7 +38,9 @@ func (v *Verdict) checkUnhealed(h *history.History) {
 		}
 		looks := slices.DeleteFunc(slices.Clone(h.Looks), func(l history.Look) bool { return l.At < f.From || l.At > f.To })
 		whole, harmed := recovery(looks)
-		if !harmed {
+		if f.Slow != "" {
+			v.checkAvoided(f, looks)
+		} else if !harmed {
 			v.find(Unfinished, f.From, "%q had no effect, so nothing is proven", f.Kind)
 		} else if why := whyStuck(f, looks, whole); why != "" {
 			v.find(Stuck, f.To, "%s: %s. Last status: %s", f.Kind, why, f.Status)
@@ -43,6 +48,21 @@ func (v *Verdict) checkUnhealed(h *history.History) {
 			v.Outcomes = append(v.Outcomes, Outcome{f, whole - f.From})
 		}
 	}
+}
+
+// checkAvoided judges a fault that only slows a member: by the deadline, a majority must serve without it as the leader.
+func (v *Verdict) checkAvoided(f history.Fault, looks []history.Look) {
+	bypassed := func(l history.Look) bool {
+		others := slices.DeleteFunc(l.Serving(), func(m history.Member) bool { return slices.Contains(f.Members, m.Name) })
+		return l.At >= f.Avoided && len(others) > len(l.Voters())/2 &&
+			slices.ContainsFunc(others, func(m history.Member) bool { return m.Leads })
+	}
+	if f.Avoided == 0 || !slices.ContainsFunc(looks, bypassed) {
+		v.find(Stuck, f.To, "%s: the member was not avoided for the cause %s within %s. Last status: %s", f.Kind, f.Slow,
+			f.Deadline, f.Status)
+		return
+	}
+	v.Outcomes = append(v.Outcomes, Outcome{f, f.Avoided - f.From})
 }
 
 // recovery returns since when the cluster has stayed recovered, or zero, and whether it was ever anything else.

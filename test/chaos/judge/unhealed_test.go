@@ -59,3 +59,29 @@ func TestCheckUnhealed_RepairedOrReportedByDeadline(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckUnhealed_SlowMemberAvoided(t *testing.T) {
+	for name, c := range map[string]struct {
+		avoided time.Duration
+		leader  int
+		stuck   bool
+	}{
+		"avoided":        {40 * time.Second, 1, false},
+		"not avoided":    {0, 1, true},
+		"it still leads": {40 * time.Second, 0, true},
+	} {
+		h := looks(60, 3, func(_ int, l *history.Look) {
+			for i := range l.Members {
+				l.Members[i].Leads = i == c.leader
+			}
+		})
+		h.Faults = []history.Fault{{
+			Span: history.Span{From: 10 * time.Second, To: 50 * time.Second}, Deadline: time.Minute,
+			Members: []string{h.Looks[0].Members[0].Name}, Slow: "Disk", Avoided: c.avoided,
+		}}
+		v := &Verdict{}
+		if v.checkUnhealed(h); len(v.Findings)+len(v.Outcomes) != 1 || c.stuck != (len(v.Findings) == 1) {
+			t.Errorf("%s: findings %v, outcomes %v", name, v.Findings, v.Outcomes)
+		}
+	}
+}

@@ -20,6 +20,10 @@ func unhealedFaults() []fault.Fault {
 		// The operator asks for help after five minutes without progress.
 		{Kind: fault.PodStuck, Target: fault.Follower, Length: 6 * time.Minute},
 		{Kind: fault.DiskStuck, Target: fault.Follower, Length: 7 * time.Minute},
+		// A slow member is avoided after 20 s, or after two minutes if only its round trips show it.
+		{Kind: fault.DiskSlow, Target: fault.Leader, Length: 2 * time.Minute},
+		{Kind: fault.CPUThrottled, Target: fault.Leader, Length: 3 * time.Minute},
+		{Kind: fault.LinkLossy, Target: fault.Follower, Length: 5 * time.Minute},
 		// A restore may fail for two minutes, counted from the end of its first attempt.
 		{Kind: fault.BucketDown, Length: 7 * time.Minute},
 		// A registry gets ten minutes to come back.
