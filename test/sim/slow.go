@@ -43,6 +43,8 @@ type counters struct {
 	etcd.Load
 
 	applied uint64
+	// routed reports whether clients could connect to the Pod at some time.
+	routed bool
 }
 
 func newSlowness() *slowness {
@@ -94,6 +96,7 @@ func (w *world) tickSlowness() {
 			w.slow.transfers = nil
 		}
 		c := w.slow.counters[uid]
+		c.routed = c.routed || w.routes(p.pod.Name, p.pod)
 		w.countFsyncs(p.pod, c)
 		used := w.slow.millicores
 		if limit := p.pod.Spec.Containers[0].Resources.Limits.Cpu(); !limit.IsZero() {
@@ -163,6 +166,14 @@ func (w *world) avoided() []string {
 		}
 	}
 	return names
+}
+
+// hasStrandedClients reports whether the Pod is avoided, and may have clients from before that.
+func (w *world) hasStrandedClients(pod *corev1.Pod) bool {
+	if w.slow == nil || w.slow.counters[string(pod.UID)] == nil {
+		return false
+	}
+	return w.slow.counters[string(pod.UID)].routed && !w.routes(pod.Name, pod)
 }
 
 func (w *world) voterPods() []*corev1.Pod {

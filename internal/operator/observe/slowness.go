@@ -41,7 +41,7 @@ type pace struct {
 }
 
 // readSlowness finds out which members are slow. It reads their metrics only if clients have written since the last
-// reading, one of the operator's own requests was slow, or a member is already suspected. So idle clusters cost nothing.
+// reading, one of the operator's own requests was slow, or a member is suspected. So idle clusters cost nothing.
 func (o *Observer) readSlowness(ctx context.Context, c *state.Cluster) {
 	if o.ReadLoad == nil || !c.Formed() || c.Hibernated() {
 		o.paces.Forget(clusterKey(c))

@@ -106,7 +106,7 @@ func (v comparison) disk(what string, fresh bool, limit time.Duration, of func(s
 }
 
 // network compares how long the others wait for the member with how long they wait for each other. It needs no metrics
-// of the member itself, which a bad link may not deliver. Members that are far apart on purpose have a longer heartbeat.
+// of the member itself, which a bad link may not deliver. Members that are far apart have a longer heartbeat.
 func (v comparison) network() finding {
 	var to, among []time.Duration
 	for _, from := range v.others() {

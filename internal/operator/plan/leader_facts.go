@@ -29,8 +29,8 @@ func (m merit) farAbove(other merit) bool { return m&^isPreferred > other&^isPre
 // nextLeader decides who should lead instead of the leader; nil if no one should. If the leader is leaving, any healthy
 // voter is better than an election.
 //
-// Invariant: a leader that is not leaving only gives way to a voter with more merit that is there to stay. So leadership
-// never moves back and forth.
+// Invariant: a leader that is not leaving only gives way to a voter with more merit that is there to stay. So
+// leadership never moves back and forth.
 func nextLeader(c *state.Cluster, leader state.Member, leaving bool) *state.Member {
 	candidates := slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
 		if m.ID == leader.ID || m.Health != state.Healthy {

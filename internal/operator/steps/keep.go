@@ -16,13 +16,13 @@ type (
 		Slots   []int
 		Aliases []state.Alias
 		Prune   bool
+		// Avoid are the slots of slow members that no Service for clients leads to.
+		Avoid []int
 	}
 	// ApplyEndpointSlices reconciles the EndpointSlices of these aliases. With Prune, the others are deleted.
 	ApplyEndpointSlices struct {
 		Aliases []state.Alias
 		Prune   bool
-		// Avoid are the slots of slow members that no Service for clients leads to.
-		Avoid []int
 	}
 	// ApplyDisruptionBudget reconciles the PodDisruptionBudget. MinAvailable 0 removes it.
 	ApplyDisruptionBudget struct{ MinAvailable int }
