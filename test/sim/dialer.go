@@ -104,6 +104,7 @@ func (c exclusiveClient) MayChange(ctx context.Context) error {
 }
 
 func (c exclusiveClient) Alarms(ctx context.Context) ([]etcd.Alarm, error) {
+	c.e.world.slow.addEntry()
 	return read(c, func() ([]etcd.Alarm, error) { return c.client.Alarms(ctx) })
 }
 

@@ -30,6 +30,8 @@ type slowness struct {
 
 	// counters are by Pod UID.
 	counters map[string]*counters
+	// entries counts the lists of alarms, which are entries in the log of etcd, but not of its model.
+	entries uint64
 	// waited is how long operators have waited for reads since the last tick.
 	waited atomic.Int64
 
@@ -63,6 +65,12 @@ func (w *world) observerNow() time.Time {
 func (s *slowness) delayRead() {
 	if s != nil && (len(s.links) > 0 || s.millicores > 0) {
 		s.waited.Add(int64(slowTime / 2))
+	}
+}
+
+func (s *slowness) addEntry() {
+	if s != nil {
+		s.entries++
 	}
 }
 
@@ -120,14 +128,14 @@ func (w *world) countFsyncs(pod *corev1.Pod, c *counters) {
 		return
 	}
 	status, err := client.Status(context.Background())
-	if err != nil || status.Applied == c.applied {
+	if err != nil || status.Applied+w.slow.entries == c.applied {
 		return
 	}
 	slow := w.slow.disks[status.MemberID]
 	if pvc, exists := get[*corev1.PersistentVolumeClaim](w.store, namespace, pvcOf(pod)); exists && w.slow.class != "" {
 		slow = slow || *pvc.Spec.StorageClassName == w.slow.class
 	}
-	c.applied, c.Fsyncs = status.Applied, oneMore(c.Fsyncs, slow)
+	c.applied, c.Fsyncs = status.Applied+w.slow.entries, oneMore(c.Fsyncs, slow)
 }
 
 func oneMore(t etcd.Timings, slow bool) etcd.Timings {
