@@ -104,7 +104,7 @@ func (w *world) tickSlowness() {
 			w.slow.transfers = nil
 		}
 		c := w.slow.counters[uid]
-		c.routed = c.routed || w.routes(p.pod.Name, p.pod)
+		c.routed = c.routed || w.selects(p.pod.Name, p.pod)
 		w.countFsyncs(p.pod, c)
 		used := w.slow.millicores
 		if limit := p.pod.Spec.Containers[0].Resources.Limits.Cpu(); !limit.IsZero() {
@@ -151,8 +151,8 @@ func (w *world) idIn(pod *corev1.Pod) uint64 {
 	return state.MemberID
 }
 
-// routes reports whether the Service selects the Pod.
-func (w *world) routes(service string, pod *corev1.Pod) bool {
+// selects reports whether the Service selects the Pod.
+func (w *world) selects(service string, pod *corev1.Pod) bool {
 	svc, exists := get[*corev1.Service](w.store, namespace, service)
 	if !exists {
 		return false
@@ -169,7 +169,7 @@ func (w *world) routes(service string, pod *corev1.Pod) bool {
 func (w *world) avoided() []string {
 	var names []string
 	for _, pod := range w.voterPods() {
-		if _, exists := get[*corev1.Service](w.store, namespace, pod.Name); exists && !w.routes(pod.Name, pod) {
+		if _, exists := get[*corev1.Service](w.store, namespace, pod.Name); exists && !w.selects(pod.Name, pod) {
 			names = append(names, pod.Name)
 		}
 	}
@@ -181,7 +181,7 @@ func (w *world) hasStrandedClients(pod *corev1.Pod) bool {
 	if w.slow == nil || w.slow.counters[string(pod.UID)] == nil {
 		return false
 	}
-	return w.slow.counters[string(pod.UID)].routed && !w.routes(pod.Name, pod)
+	return w.slow.counters[string(pod.UID)].routed && !w.selects(pod.Name, pod)
 }
 
 func (w *world) voterPods() []*corev1.Pod {
@@ -202,7 +202,7 @@ func (w *world) checkAvoided() {
 		isReady := func(c corev1.PodCondition) bool { return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue }
 		if slices.ContainsFunc(pod.Status.Conditions, isReady) && pod.DeletionTimestamp == nil {
 			ready++
-			if w.routes(metadata.ClientServiceName(clusterName), pod) {
+			if w.selects(metadata.ClientServiceName(clusterName), pod) {
 				serving++
 			}
 		}

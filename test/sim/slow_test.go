@@ -132,7 +132,7 @@ func TestSlowDisk_AvoidedUntilItRecovers(t *testing.T) {
 	before := w.pod(slow).UID
 	w.slowDisk(slow)
 	w.clientsWrite(2 * time.Minute)
-	if w.leader() == slow || !slices.Equal(w.avoided(), []string{slow}) || w.routes("demo-client", w.pod(slow)) ||
+	if w.leader() == slow || !slices.Equal(w.avoided(), []string{slow}) || w.selects("demo-client", w.pod(slow)) ||
 		w.pod(slow).UID == before {
 		t.Fatalf("%s is not avoided and restarted: %s\n%s", slow, w.placement(), describeStatus(w.cluster()))
 	}
@@ -151,7 +151,7 @@ func TestSlowDisk_AvoidedUntilItRecovers(t *testing.T) {
 	if w.wait(4 * time.Minute); len(w.avoided()) == 0 {
 		t.Fatal("it returned after less than five minutes")
 	}
-	if w.wait(2 * time.Minute); len(w.avoided()) > 0 || w.reportsSlow() || !w.routes("demo-client", w.pod(slow)) {
+	if w.wait(2 * time.Minute); len(w.avoided()) > 0 || w.reportsSlow() || !w.selects("demo-client", w.pod(slow)) {
 		t.Fatalf("it did not return: %s\n%s", w.placement(), describeStatus(w.cluster()))
 	}
 }
