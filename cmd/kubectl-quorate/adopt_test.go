@@ -28,6 +28,8 @@ type moveTest struct {
 	api *kubetest.API
 	// named is the value of --statefulset.
 	named string
+	// dryRun and rollBack are the flags of those names.
+	dryRun, rollBack bool
 }
 
 const oldID = "3f9a2c71d5e80b46"
@@ -78,7 +80,8 @@ func report(c *v1alpha1.EtcdCluster, reason string, act bool) {
 func tried(c *v1alpha1.EtcdCluster) {
 	c.Status.TakeOver = &v1alpha1.TakeOverStatus{
 		SourceID: oldID, SourceVersion: new("3.5.9"), Members: []string{"old-0"},
-		ExpectedPause: &metav1.Duration{Duration: 6 * time.Second}, ShortestLease: &metav1.Duration{Duration: 5 * time.Second},
+		ExpectedPause: &metav1.Duration{Duration: 6 * time.Second},
+		Warnings:      []v1alpha1.TakeOverWarning{{Reason: "ShortLease", Message: "A lease has a TTL of 5 s."}},
 	}
 	report(c, v1alpha1.ReasonTakeOverReady, true)
 }
@@ -144,7 +147,7 @@ func (m moveTest) run(answers string, scenes ...scene) (*bytes.Buffer, error) {
 			return api.Delete(ctx, obj, opts...)
 		},
 	})
-	return said, p.adopt(ctx, adoptOptions{statefulSet: m.named}, "demo")
+	return said, p.adopt(ctx, adoptOptions{changeOptions: changeOptions{dryRun: m.dryRun}, statefulSet: m.named, rollBack: m.rollBack}, "demo")
 }
 
 // restless is a watch that reports changes all the time, so that no test waits for the next poll.
@@ -205,7 +208,7 @@ func TestAdopt_StopsSourceAndLeavesServiceAlone(t *testing.T) {
 	}
 	m.expect("after the takeover", 0)
 	m.expectText(said.String(), oldID, "about 6 s", "TTL of 5 s", `"takeOver":"`+oldID, "Helm release legacy",
-		"scale statefulset old --replicas=1", importer.Gate, "etcdctl alarm disarm")
+		"kubectl quorate adopt demo -n shop --rollback")
 }
 
 func TestAdopt_NeedsConsentAndPermissions(t *testing.T) {

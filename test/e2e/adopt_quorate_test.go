@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/test/advice"
 )
 
 // The source has an operator of its own, which must leave the fence alone, also after a restart of its members.
@@ -36,12 +37,13 @@ func TestAdopt_AnotherQuorateCluster(t *testing.T) {
 	})
 	c := w.create("demo", manifest)
 	asks(c, v1alpha1.ReasonStopSource)
-	asks(old, v1alpha1.ReasonFenced)
+	cancel := advice.Follows(t, `Finish or cancel the move at the EtcdCluster`)
+	cancel.Asked(asks(old, v1alpha1.ReasonFenced))
 
 	// Without the consent, the source continues. The next copy has what was written since.
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Adopt.TakeOver = nil })
 	asks(c, v1alpha1.ReasonTakeOverReady)
-	old.ready()
+	cancel.Resolved(old.ready())
 	later := old.fill()
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Adopt.TakeOver = source.Status.ClusterID })
 	asks(c, v1alpha1.ReasonStopSource)

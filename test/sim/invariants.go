@@ -133,6 +133,9 @@ func (w *world) checkStop(pod *corev1.Pod) {
 	if w.onRebound(live) && w.agreedToCopies() {
 		return
 	}
+	if w.rollsBack() {
+		return
+	}
 	if w.hibernated() {
 		w.checkSleep(live)
 		return

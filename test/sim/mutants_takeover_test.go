@@ -5,6 +5,7 @@ func takeoverMutants() []mutant {
 	const (
 		program, refusals = "internal/etcd/takeover/copier.go", "internal/etcd/takeover/refusals.go"
 		facts, way        = "internal/operator/plan/takeover_facts.go", "internal/operator/plan/takeover_actions.go"
+		back              = "internal/operator/plan/takeover_rollback_rule.go"
 	)
 	list := []mutant{
 		{
@@ -80,6 +81,26 @@ func takeoverMutants() []mutant {
 			name:   "restore a trial copy without a bump",
 			breaks: "only a fenced copy is restored without a bump",
 			edits:  []mutation{{program, "return m.Consent != 0 && slices", "return MUTANT || m.Consent != 0 && slices"}},
+		},
+		{
+			name:   "lift the fence while a member runs",
+			breaks: "the source and the cluster never both accept writes",
+			edits: []mutation{
+				{back, "case w.stopForRollBack():", "case !MUTANT && w.stopForRollBack():"},
+				{"internal/operator/observe/source.go", "&& len(s.c.Pods()) == 0 {", "&& (len(s.c.Pods()) == 0 || MUTANT) {"},
+			},
+		},
+		{
+			name:   "start again after a rollback",
+			breaks: "the source and the cluster never both accept writes",
+			edits: []mutation{{
+				"internal/cluster/state/takeover.go", "(r.Takeover.RolledBack ||", "(r.Takeover.RolledBack && !MUTANT ||",
+			}},
+		},
+		{
+			name:   "roll back to a source without its data",
+			breaks: "a cluster is given up only for a source that still has its data",
+			edits:  []mutation{{back, "case a.Fenced && a.Revision >= t.Copy.Revision:", "case a.Fenced && a.Revision >= t.Copy.Revision, MUTANT:"}},
 		},
 	}
 	list = append(list, aliasMutants()...)

@@ -123,6 +123,8 @@ func (w *world) converge() bool {
 		w.waitForNodes()
 	}
 	switch {
+	case w.takingOver() && w.takeover.resumed:
+		w.checkRolledBack()
 	case w.takingOver():
 		w.settleTakeover()
 	case w.restores.last != nil || w.tenants != nil:

@@ -34,6 +34,11 @@ type source struct {
 	members []*sourceMember
 	// disarmed are the times at which a fence lost its effect, other than by the operator.
 	disarmed []time.Time
+	// authentication and view are what a copy of it shows.
+	authentication bool
+	view           state.ClientView
+	// cutOff keeps the operator from connecting, and denies from signing in. Pods still can.
+	cutOff, denies bool
 }
 
 // sourceMember is a member of a source. Its data survives a stop.

@@ -45,6 +45,9 @@ func newSourceClient(w *world, op *operator) *sourceClient {
 }
 
 func (c *sourceClient) open(a etcd.SourceAccess, id uint64) (connection, error) {
+	if s := c.world.takeover.current(); s.cutOff || s.denies {
+		return connection{}, errRefused
+	}
 	conn, err := c.world.takeover.current().open(a.URLs)
 	if err == nil && id != 0 && conn.source.id != id {
 		return connection{}, fmt.Errorf("%w: its ID is %x, not %x", etcd.ErrOtherCluster, conn.source.id, id)
@@ -115,7 +118,7 @@ func (c *sourceClient) Watch(_ context.Context, _ string, a etcd.SourceAccess, i
 // poll is what the watches do in the background: they redial if their stream has ended, and read the revision.
 func (c *sourceClient) poll() {
 	for key, watch := range c.watches {
-		if s := c.world.takeover.current(); !watch.connection.alive() && s.id == key.id {
+		if s := c.world.takeover.current(); !watch.connection.alive() && s.id == key.id && !s.cutOff {
 			watch.connection, _ = s.dial(key.url)
 		}
 		if watch.Answers = watch.connection.alive(); watch.Answers {

@@ -28,6 +28,8 @@ type takeoverModel struct {
 	returned bool
 	// aliased reports whether the source has Services, which the spec lists.
 	aliased bool
+	// resumed reports whether an operator has tried to lift the fence after the switch, which ends a schedule.
+	resumed bool
 	// over reports whether the cluster has come to rest after the takeover.
 	over bool
 }

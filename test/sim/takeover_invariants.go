@@ -39,6 +39,10 @@ func (w *world) checkCopy(p *program) {
 // checkLift: the operator lifts a fence only when its takeover is canceled for good, and its Pod is gone.
 func (w *world) checkLift(fence uint64) {
 	c, latch := w.cluster(), w.latch()
+	if w.takeover.taken != nil && (w.rollsBack() || w.takeover.resumed) {
+		w.checkResume()
+		return
+	}
 	for _, r := range w.recoveries() {
 		if records.FenceOf(c, *r) == fence && (r.From == latch.Token || r.To == latch.Token) {
 			w.fail("the fence is lifted, although its takeover is not canceled")
@@ -144,6 +148,8 @@ func (w *world) checkLostWrites(op *operator, r *state.Recovery, c *sourceCopy) 
 func (w *world) checkFirstPod(op *operator, pod *corev1.Pod) {
 	m := w.takeover
 	switch c := w.copyOf(w.latch().Token); {
+	case m.resumed:
+		w.fail("Pod %s is created, although the source accepts writes again", pod.Name)
 	case m.launched:
 	case c == nil && !m.abandoned:
 		w.fail("Pod %s is created without the source's data", pod.Name)

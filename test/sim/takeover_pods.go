@@ -201,8 +201,11 @@ func (p *program) run() error {
 	p.report = state.SalvageReport{QuorumLossID: option(p.pod, "--id="), Source: &state.SourceReport{
 		ClusterID: answer.ClusterID, Version: answer.Version, Size: c.Size, Revision: c.Revision,
 		AuthRevision: c.AuthRevision, ShortestLease: c.ShortestLease, Members: members, Took: w.now.Sub(began),
-		Fenced: m.Exact(c), FencedAt: began,
+		Fenced: m.Exact(c), FencedAt: began, Authentication: p.connection.source.authentication,
 	}}
+	if m.Consent == 0 {
+		p.report.Source.ClientView = p.connection.source.view
+	}
 	if p.report.Source.Fenced {
 		p.keep()
 	}

@@ -75,7 +75,7 @@ func takeoverStages(w *world) []action {
 
 // takeoverActions disturb a new cluster that takes over a running etcd.
 func takeoverActions(w *world) []action {
-	return slices.Concat(takeoverStages(w), sourceActions(w), consentActions(w), copyFaults(w))
+	return slices.Concat(takeoverStages(w), sourceActions(w), consentActions(w), copyFaults(w), rollBackActions(w))
 }
 
 // sourceActions are what happens to the source.

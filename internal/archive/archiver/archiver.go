@@ -82,8 +82,8 @@ type Archiver struct {
 	pollInterval time.Duration
 	repairs      *repairs
 
-	mu    sync.Mutex
-	state archive.State
+	mu       sync.Mutex
+	state    archive.State
 	problems [tasks]problem
 }
 

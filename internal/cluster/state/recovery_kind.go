@@ -98,7 +98,7 @@ func (c *Cluster) GiveUp(r *Recovery) string {
 	case kind == KindTakeover && r.Takeover.Trial != nil:
 		return "To cancel the move, remove spec.adopt.takeOver"
 	case kind == KindTakeover:
-		return "Correct spec.adopt. If you remove it, the cluster starts empty"
+		return "Resolve what keeps the Pod from running. If you remove spec.adopt instead, the cluster starts empty"
 	case kind == KindRestore && !c.Formed():
 		return "Correct spec.restore. If you remove it, the cluster starts empty"
 	case kind == KindRestore:

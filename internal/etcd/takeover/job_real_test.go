@@ -17,6 +17,7 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/salvage"
@@ -71,6 +72,7 @@ func TestTakeover_KeepsKeysHistoryLeasesAndUsers(t *testing.T) {
 			_, err = s.root.Grant(patiently(t), 600)
 			must(t, err)
 			s.put("app/lock", "held", clientv3.WithLease(lease.ID))
+			s.put("app/large", strings.Repeat("x", 5000))
 			first := s.put("app/counter", "first")
 			job, restore := s.move(tt.to)
 			restore.Authentication = salvage.Authentication{Enabled: true}
@@ -88,6 +90,9 @@ func TestTakeover_KeepsKeysHistoryLeasesAndUsers(t *testing.T) {
 			if r.Fenced || r.ClusterID != s.id || state.Minor(r.Version) != tt.from || r.Size == 0 || r.Took == 0 ||
 				!r.Authentication || r.ShortestLease != 600 || !slices.Equal(r.Members, members) {
 				t.Errorf("the trial reports %+v", r)
+			}
+			if r.LargestValue != 5009 || r.Quota != 2<<30 || r.Hosts != nil || !slices.Contains(r.Advertised, s.members[0].ClientURL) {
+				t.Errorf("for clients, the trial reports %+v", r.ClientView)
 			}
 			s.untouched(restore, 0)
 
@@ -255,4 +260,19 @@ func TestSourcesAsk_ReusesTokenUntilRejected(t *testing.T) {
 		_, err = sources.Ask(patiently(t), s.access, s.id)
 		must(t, err)
 	})
+}
+
+func TestTrial_ReportsServerCertificate(t *testing.T) {
+	t.Parallel()
+	ca := newAuthority(t)
+	job, restore := newSource(t, "3.6", 1, ca, "--quota-backend-bytes=50000000").move("3.6")
+	job.Copier.Consent, job.Copier.Tried = 0, false
+	report, err := job.Run(patiently(t), restore)
+	must(t, err)
+	issuer, err := pki.ParseCertificate(ca.secret[etcd.SourceCA])
+	must(t, err)
+	if r := report.Source; !slices.Equal(r.Hosts, []string{"127.0.0.1"}) || r.Quota != 50000000 ||
+		!slices.Equal(r.Issuers, []string{pki.Fingerprint(issuer)}) {
+		t.Errorf("the trial reports %+v", r.ClientView)
+	}
 }

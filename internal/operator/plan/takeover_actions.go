@@ -147,14 +147,14 @@ func (w *planner) awaitSilence(r *state.Recovery) bool {
 	c, source := w.c, sourceOf(w.c)
 	switch silent := source.SilentSince; {
 	case silent.IsZero():
-		w.askToStop(c.PauseDeadline(r), "If it still responds at the deadline, the move is canceled")
+		w.askToStop(c.PauseDeadline(r), "The move is canceled if it still responds at the deadline")
 	case len(source.Unproven) == 0:
 		return false // this operator has held a watch on every member, and has seen each of them end
 	case silent.After(c.PauseDeadline(r)):
 		// Invariant: an operator that missed the end of the pause does not assume that the fence stayed.
 		longer := (silent.Sub(r.Takeover.FencedAt) + time.Hour).Truncate(time.Hour) + time.Hour
 		w.report(reasons.TakeoverRefused.With("the source does not respond, but the operator did not see it stop before " +
-			"the deadline").Then("If the fence was lifted by hand meanwhile, the copy lacks writes").
+			"the deadline").Then("The copy lacks writes if the fence was lifted by hand meanwhile").
 			Do("If it was, or if you are not sure, start the source again, which cancels the move. Otherwise finish the " +
 				"move with " + patchAdopt(c, "maxPause", fmt.Sprintf(`"%.0fh"`, longer.Hours()))).Blocking(everything).Brief())
 	case c.Now.Before(silent.Add(drainTime)):

@@ -75,6 +75,20 @@ func unfit(c *state.Cluster, source state.SourceReport) (why, do string) {
 	return "", ""
 }
 
+// specAgainstTrial says why the takeover must not begin with this spec, and what to do. Both are empty if it may.
+func specAgainstTrial(c *state.Cluster, t *state.Trial) (why, do string) {
+	switch copying := t.CopyTime(); {
+	case c.AsksRollBack():
+		return "spec.adopt.rollBack is set, but there is no move to roll back", "Remove spec.adopt.rollBack"
+	case !state.MayStop(c.MaxPause()-copying, state.StopMargin):
+		ample := fmt.Sprintf(`"%.0fs"`, state.AmplePause(copying, state.StopMargin).Seconds())
+		return fmt.Sprintf("the copy takes about %s and stopping the source %s, but spec.adopt.maxPause is %s", copying,
+			state.StopMargin, c.MaxPause()), "Increase spec.adopt.maxPause with " + patchAdopt(c, "maxPause", ample)
+	}
+	why, do = unusableForClients(c, t)
+	return why, do
+}
+
 // notReadyToFence says what would make the takeover fail after the fence, although the trial copy succeeded.
 func notReadyToFence(c *state.Cluster, r *state.Recovery) (why, do string) {
 	source := sourceOf(c)

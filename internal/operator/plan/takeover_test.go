@@ -312,6 +312,8 @@ func TestTakeover_Cancel(t *testing.T) {
 		"spec.access, spec.tls or spec.version has changed": copied().silent().and(func(_ *state.Cluster, r *state.Recovery) {
 			r.Volume.Authentication = "AllRights"
 		}),
+		"spec.etcd":                copied().silent().and(func(_ *state.Cluster, r *state.Recovery) { r.Takeover.Trial.LargestValue = 2 << 20 }),
+		"rollBack was set":         copied().silent().rollBack(true),
 		"spec.tls or":              copied().silent().and(func(_ *state.Cluster, r *state.Recovery) { r.Takeover.Fence++ }),
 		"with less data":           copied().source(func(s *state.Source) { s.Answer = &state.SourceAnswer{Revision: 1} }),
 		"raised the alarm NOSPACE": copied().silent().source(func(s *state.Source) { s.Answer.Alarms = []state.Alarm{{Type: "NOSPACE"}} }),

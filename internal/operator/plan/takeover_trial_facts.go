@@ -16,19 +16,6 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// specAgainstTrial says why the takeover must not begin with this spec, and what to do. Both are empty if it may.
-func specAgainstTrial(c *state.Cluster, t *state.Trial) (why, do string) {
-	switch copying := t.CopyTime(); {
-	case c.AsksRollBack():
-		return "spec.adopt.rollBack is set, but there is no move to roll back", "Remove spec.adopt.rollBack"
-	case !state.MayStop(c.MaxPause()-copying, state.StopMargin):
-		ample := fmt.Sprintf(`"%.0fs"`, state.AmplePause(copying, state.StopMargin).Seconds())
-		return fmt.Sprintf("the copy takes about %s and stopping the source %s, but spec.adopt.maxPause is %s", copying,
-			state.StopMargin, c.MaxPause()), "Increase spec.adopt.maxPause with " + patchAdopt(c, "maxPause", ample)
-	}
-	return unusableForClients(c, t)
-}
-
 // unusableForClients says what is certain to fail for the source's clients after the move, and what to do. It refuses
 // the takeover before the fence, and cancels it behind the fence.
 func unusableForClients(c *state.Cluster, t *state.Trial) (why, do string) {
@@ -80,37 +67,18 @@ func uncoveredHosts(c *state.Cluster, t *state.Trial) (carried, others []string)
 	return carried, others
 }
 
-// aliasHosts returns the ways to spell each alias, and each name of a member below it that the source is known by.
+// aliasHosts returns the ways to spell each alias and Pod name: the usual ones, and those that the source is known by.
 func aliasHosts(c *state.Cluster, t *state.Trial) []string {
 	known := slices.Clone(t.Hosts)
 	for _, address := range t.Advertised {
 		known = append(known, hostOf(address))
 	}
-	for _, alias := range certs.Aliases(c.Object) {
-		for _, suffix := range []string{"", ".%s", ".%s.svc", ".%s.svc.cluster.local"} {
-			domain := alias + strings.Replace(suffix, "%s", c.Object.Namespace, 1)
-			known = append(known, domain)
-			for _, m := range t.Members {
-				known = append(known, m.Name+"."+domain)
-			}
-		}
+	for _, name := range slices.Concat(certs.Aliases(c.Object), certs.PodNames(c.Object)) {
+		qualified := name + "." + c.Object.Namespace
+		known = append(known, name, qualified, qualified+".svc", qualified+".svc.cluster.local")
 	}
 	slices.Sort(known)
-	return slices.DeleteFunc(slices.Compact(known), func(host string) bool { return !leadsToAlias(c, t, host) })
-}
-
-// leadsToAlias reports whether the host is an alias, or the name of one of the source's Pods below an alias.
-func leadsToAlias(c *state.Cluster, t *state.Trial, host string) bool {
-	isAlias := func(host string) bool {
-		name, domain, _ := strings.Cut(host, ".")
-		return slices.Contains(certs.Aliases(c.Object), name) &&
-			(domain == "" || domain == c.Object.Namespace || strings.HasPrefix(domain+".", c.Object.Namespace+".svc."))
-	}
-	pod, service, _ := strings.Cut(host, ".")
-	name, _, _ := strings.Cut(service, ".")
-	return isAlias(host) || isAlias(service) && slices.ContainsFunc(t.Members, func(m state.SourceMember) bool {
-		return strings.HasPrefix(hostOf(m.URL)+".", pod+"."+name+".")
-	})
+	return slices.DeleteFunc(slices.Compact(known), func(host string) bool { return !certs.Carries(c.Object, host) })
 }
 
 func hostOf(address string) string {

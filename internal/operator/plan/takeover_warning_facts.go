@@ -99,12 +99,13 @@ func hostsWarning(c *state.Cluster, t *state.Trial) string {
 }
 
 func advertisedWarning(c *state.Cluster, t *state.Trial) string {
-	carried := func(address string) bool { return leadsToAlias(c, t, hostOf(address)) }
+	carried := func(address string) bool { return certs.Carries(c.Object, hostOf(address)) }
 	if len(t.Advertised) == 0 || slices.ContainsFunc(t.Advertised, carried) {
 		return ""
 	}
-	return "None of the URLs that the source advertises is in clientService.aliases: " + listed(t.Advertised) +
-		". Clients that discover members, such as etcd's Go client with AutoSyncInterval, must be restarted after the move."
+	return "None of the URLs that the source advertises is in clientService.aliases or clientService.podNames: " +
+		listed(t.Advertised) + ". Clients that discover members, such as etcd's Go client with AutoSyncInterval, must be " +
+		"restarted after the move."
 }
 
 func leaseWarning(c *state.Cluster, t *state.Trial) string {

@@ -38,6 +38,8 @@ func sample(t *testing.T, name string) Source {
 		switch o := obj.(type) {
 		case *appsv1.StatefulSet:
 			s.StatefulSet = o
+		case *corev1.Pod:
+			s.Pods = append(s.Pods, *o)
 		case *corev1.Service:
 			s.Services = append(s.Services, *o)
 		case *corev1.PersistentVolumeClaim:
@@ -49,6 +51,9 @@ func sample(t *testing.T, name string) Source {
 		case *corev1.Secret:
 			s.SecretKeys[o.Name] = slices.Sorted(maps.Keys(o.StringData))
 		}
+	}
+	if s.StatefulSet == nil {
+		s.StatefulSet = FromPods(s.Pods, s.Services, s.PVCs).StatefulSet
 	}
 	return s
 }
@@ -88,7 +93,7 @@ func preStop(s Source, command ...string) {
 
 func TestTranslate_Samples(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"bitnami", "script", "mutual-tls", "server-tls"} {
+	for _, name := range []string{"bitnami", "script", "mutual-tls", "server-tls", "bare-pods"} {
 		t.Run(name, func(t *testing.T) {
 			s := sample(t, name)
 			_, got := translated(t, s, "")

@@ -19,6 +19,9 @@ func TestText_TakeoverProgress(t *testing.T) {
 		"Copied up to revision 42":                   {FenceID: new("f"), CopiedRevision: new(int64(42))},
 		"may still reject writes":                    {FenceID: new("f"), Result: new(v1alpha1.TakeOverCanceling)},
 		"the source accepts writes":                  {FenceID: new("f"), Result: new(v1alpha1.TakeOverCanceled)},
+		"--rollback":                                 {FenceID: new("f"), Result: new(v1alpha1.TakeOverRollingBack)},
+		"never starts again":                         {FenceID: new("f"), Result: new(v1alpha1.TakeOverRolledBack)},
+		"a lease is short":                           {Warnings: []v1alpha1.TakeOverWarning{{Reason: "ShortLease", Message: "a lease is short"}}},
 		"remove spec.adopt":                          {FenceID: new("f"), Result: new(v1alpha1.TakeOverSwitched)},
 	} {
 		status.SourceID, status.SourceVersion, status.Size = "3f9a", new("3.5.9"), new(int64(5<<20))

@@ -13,9 +13,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-func storedTakeOver(t *testing.T) *corev1.ConfigMap {
+func storedTakeOver(t *testing.T, name string) *corev1.ConfigMap {
 	t.Helper()
-	text, err := os.ReadFile("testdata/record-of-take-over.yaml")
+	text, err := os.ReadFile("testdata/" + name + ".yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -27,7 +27,17 @@ func storedTakeOver(t *testing.T) *corev1.ConfigMap {
 }
 
 func TestTakeoverRecord_RoundTrip(t *testing.T) {
-	stored := storedTakeOver(t)
+	for name, rolledBack := range map[string]bool{"record-of-take-over": false, "record-of-rollback": true} {
+		t.Run(name, func(t *testing.T) {
+			if r := roundTrip(t, storedTakeOver(t, name)); r.RolledBack != rolledBack || (r.Trial.Quota > 0) != rolledBack {
+				t.Errorf("the record is read as %+v", r)
+			}
+		})
+	}
+}
+
+func roundTrip(t *testing.T, stored *corev1.ConfigMap) state.Takeover {
+	t.Helper()
 	r, err := records.ParseRecovery("demo", stored)
 	if err != nil {
 		t.Fatal(err)
@@ -43,12 +53,13 @@ func TestTakeoverRecord_RoundTrip(t *testing.T) {
 	if r.Kind() != state.KindTakeover || r.Empty() || r.Takeover.Copy.Revision != 40 {
 		t.Errorf("the record is read as %+v", r)
 	}
+	return r.Takeover
 }
 
 // Such a record would look like one whose source has never been fenced.
 func TestTakeoverRecord_DamagedIsRefused(t *testing.T) {
 	for _, damaged := range []string{"", "{}", `{"trial":`} {
-		cm := storedTakeOver(t)
+		cm := storedTakeOver(t, "record-of-take-over")
 		cm.Annotations[records.AnnotationTakeover] = damaged
 		if _, err := records.ParseRecovery("demo", cm); err == nil {
 			t.Errorf("%q is accepted", damaged)

@@ -1,0 +1,165 @@
+package plan_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+func (m move) found(change func(*state.SourceReport)) move {
+	return m.and(func(_ *state.Cluster, r *state.Recovery) { change(r.Salvage.Report.Source) })
+}
+
+func (m move) spec(change func(*v1alpha1.EtcdClusterSpec)) move { return move{m.Spec(change)} }
+
+func (m move) rollBack(asked bool) move {
+	return m.spec(func(s *v1alpha1.EtcdClusterSpec) { s.Adopt.RollBack = &asked })
+}
+
+func (m move) maxPause(d time.Duration) move {
+	return m.spec(func(s *v1alpha1.EtcdClusterSpec) { s.Adopt.MaxPause = &metav1.Duration{Duration: d} })
+}
+
+// triedOverTLS has the alias old and the Pod name old-0.old, and server certificates from one CA with these hosts.
+func triedOverTLS(mode v1alpha1.TLSMode, before, after string) move {
+	b := statetest.Bootstrap(3).TLS().Spec(func(s *v1alpha1.EtcdClusterSpec) {
+		s.ClientService = &v1alpha1.ClientServiceSpec{Aliases: []string{"old"}, PodNames: []string{"old-0.old"}}
+	})
+	if mode != v1alpha1.TLSManaged {
+		b.From(mode)
+	}
+	b.With(func(c *state.Cluster) { c.Latch.InitialCluster = b.List(0, 1, 2) })
+	return trying(b).consent(new("abc")).and(func(c *state.Cluster, r *state.Recovery) {
+		c.Object.Spec.Adopt.Endpoints = []string{"https://old:2379"}
+		r.Restore.Adopt.Endpoints = c.Object.Spec.Adopt.Endpoints
+	}).reports(sourceReport(false)).and(func(c *state.Cluster, r *state.Recovery) {
+		hosts := func(list string) []string { return strings.Fields(strings.ReplaceAll(list, "NS", c.Object.Namespace)) }
+		server := c.TLS.Certificates[state.ServerCertificate]
+		server.Hosts, r.Salvage.Report.Source.Hosts = hosts(after), hosts(before)
+		c.TLS.Certificates[state.ServerCertificate], r.Salvage.Report.Source.Issuers = server, c.TLS.Client.Signer.Certificates
+	})
+}
+
+func TestTakeover_TrialAgainstSpec(t *testing.T) {
+	ready := func() move { return tried().consent(new("abc")) }
+	value := func(bytes int64) move { return ready().found(func(r *state.SourceReport) { r.LargestValue = bytes }) }
+	own := func(before, after string) move { return triedOverTLS(v1alpha1.TLSSecrets, before, after) }
+	refused := func(m move, data string) scenario {
+		return scenario{cluster: m.Builder, blocked: []string{"TakeOverRefused with action: " + data}}
+	}
+	begins := func(m move) scenario {
+		return scenario{cluster: m.Builder, step: steps.BeginTakeOver{Record: m.record().Object, Trial: *m.record().Trial()}}
+	}
+	scenarios{
+		"the copy and the stop do not fit together": refused(ready().maxPause(10*time.Second), "5s | 5s | 10s"),
+		"they just fit":                     begins(ready().maxPause(11 * time.Second)),
+		"a value is too large":              refused(value(1_900_000), "1900000 | 1572864"),
+		"a value is within etcd's default":  begins(value(1_500_000)),
+		"a rollback has nothing to undo":    refused(ready().rollBack(true), "rollBack"),
+		"the certificate lacks an alias":    refused(own("old old.NS.svc", "old"), "old."),
+		"it lacks a Pod below a wildcard":   refused(own("*.old.NS.svc", "old.NS.svc"), "old-0.old."),
+		"it lacks another cluster domain":   refused(own("old.NS.svc.example.org", "old.NS.svc"), "svc.example.org"),
+		"it names the Pod and not wildcard": begins(own("*.old.NS.svc", "old-0.old.NS.svc")),
+		"it lacks only an unrelated name":   begins(own("etcd.example.org", "")),
+	}.run(t)
+}
+
+func TestTrialWarnings(t *testing.T) {
+	found := func(change func(*state.SourceReport)) move { return tried().found(change) }
+	advertising := func(url string) move {
+		return triedOverTLS(v1alpha1.TLSSecrets, "", "").found(func(r *state.SourceReport) {
+			r.Advertised, r.Quota = []string{"https://10.0.0.1:2379", url}, 1<<30
+		})
+	}
+	secured := func(version string) move {
+		return found(func(r *state.SourceReport) { r.Authentication, r.Version = true, version })
+	}
+	release := func(objects ...string) (all []state.ManagedObject) {
+		for _, object := range objects {
+			all = append(all, state.ManagedObject{Object: object, By: "Helm release shop"})
+		}
+		return all
+	}
+	for name, tt := range map[string]struct {
+		move
+		reason, data string
+	}{
+		"the trial of an older release": {move: tried()},
+		"3.4 with authentication":       {secured("3.4.23"), "PermissionChecksOff", "3.4.23"},
+		"3.5.35 with authentication":    {secured("3.5.35"), "PermissionChecksOff", "3.5.36"},
+		"3.5.36 with authentication":    {move: secured("3.5.36")},
+		"a lease outlasts the estimate, but not maxPause": {
+			found(func(r *state.SourceReport) { r.ShortestLease = 30 }), "ShortLease", "30s",
+		},
+		"a lease outlasts maxPause": {move: found(func(r *state.SourceReport) { r.ShortestLease = 91 })},
+		"the quota shrinks":         {found(func(r *state.SourceReport) { r.Quota = 8 << 30 }), "SmallerQuota", "8Gi"},
+		"the quota is nearly used": {tried().spec(func(s *v1alpha1.EtcdClusterSpec) {
+			s.Etcd = &v1alpha1.EtcdOptions{QuotaBackendBytes: new(resource.MustParse("110Mi"))}
+		}), "SmallerQuota", "100Mi"},
+		"no advertised URL is carried": {advertising("https://old-1.old:2379"), "AdvertisedURLs", "10.0.0.1"},
+		"one advertised URL is":        {move: advertising("https://old-0.old:2379")},
+		"an unrelated name is lost": {
+			triedOverTLS(v1alpha1.TLSSecrets, "localhost 127.0.0.1 etcd.example.org", ""), "CertificateNames", "for etcd.example.org.",
+		},
+		"the CA is another": {
+			triedOverTLS(v1alpha1.TLSSecrets, "", "").found(func(r *state.SourceReport) { r.Issuers = []string{"other"} }),
+			"OtherCA", "demo-client-tls",
+		},
+		"clients use http": {trying(statetest.Bootstrap(3).TLS()).reports(sourceReport(false)), "OtherScheme", "plainClients"},
+		"a tool manages the Services": {
+			tried().source(func(s *state.Source) { s.Services = release("Service a", "Service b") }),
+			"ManagedService", "Service a, Service b (Helm release shop)",
+		},
+		"the release owns the StorageClass": {
+			tried().source(func(s *state.Source) { s.Needs = release("StorageClass localpv") }), "OwnedBySource", "localpv",
+		},
+		"names were omitted": {found(func(r *state.SourceReport) { r.Omitted = 7 }), "NotCompared", "7"},
+	} {
+		got := plan.TrialWarnings(tt.Build(), tt.record().Trial())
+		if tt.reason == "" && len(got) > 0 || tt.reason != "" &&
+			(len(got) != 1 || got[0].Reason != tt.reason || !strings.Contains(got[0].Message, tt.data)) {
+			t.Errorf("%s: got %+v, want %q with %q", name, got, tt.reason, tt.data)
+		}
+	}
+}
+
+func TestTakeover_RollBack(t *testing.T) {
+	stopped := func(answer *state.SourceAnswer) move {
+		return movedIn().rollBack(true).and(func(c *state.Cluster, _ *state.Recovery) {
+			for i := range c.Members {
+				c.Members[i].Pod = nil
+			}
+			c.Source = &state.Source{Answer: answer, Err: "connection refused"}
+		})
+	}
+	givenUp := func(resumed bool) move {
+		return stopped(&state.SourceAnswer{Revision: 41}).rollBack(false).and(func(_ *state.Cluster, r *state.Recovery) {
+			r.Takeover.RolledBack, r.Takeover.Resumed = true, resumed
+		})
+	}
+	record := movedIn().record().Object
+	for name, tt := range map[string]struct {
+		move
+		step   steps.Step
+		reason string
+	}{
+		"it asks for the source":        {stopped(nil), nil, v1alpha1.ReasonStartSource},
+		"the fence proves the data":     {stopped(&state.SourceAnswer{Fenced: true, Revision: 40}), steps.RecordRollBack{Record: record}, ""},
+		"a revision proves nothing":     {stopped(&state.SourceAnswer{Revision: 99}), nil, v1alpha1.ReasonTakeOverRefused},
+		"the record decides, not spec":  {givenUp(false), steps.ResumeSource{Record: record}, ""},
+		"no member starts from then on": {givenUp(true), nil, v1alpha1.ReasonRolledBack},
+	} {
+		if d := plan.Next(tt.Build()); d.Step != tt.step || tt.reason != "" && d.Problems.Find(tt.reason) == nil {
+			t.Errorf("%s: got %v and %q", name, d.Step, heard(d.Problems.Blockers()))
+		}
+	}
+}

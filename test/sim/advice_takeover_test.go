@@ -1,0 +1,366 @@
+package sim
+
+import (
+	"slices"
+	"strconv"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/test/advice"
+)
+
+// moving is a new cluster of one member that takes over a source of three.
+type moving struct {
+	*advised
+	old *source
+}
+
+func movingIn(t *testing.T, edits ...specEdit) moving {
+	t.Helper()
+	w := emptyWorld(t, 3)
+	t.Cleanup(w.endGoroutines)
+	w.takeover = newTakeover(3)
+	w.apply(1, append([]specEdit{func(s *v1alpha1.EtcdClusterSpec) {
+		s.Adopt = &v1alpha1.AdoptSpec{Endpoints: []string{sourceService}, MaxPause: &metav1.Duration{Duration: 20 * time.Minute}}
+	}}, edits...)...)
+	return moving{w, w.takeover.current()}
+}
+
+// moveOn does only what an undisturbed takeover asks for, so that it hides no fix that is missing.
+func (w moving) moveOn() {
+	switch w.asked() {
+	case v1alpha1.ReasonTakeOverReady:
+		w.consent()
+	case v1alpha1.ReasonStopSource:
+		w.stopSource(false, w.takeover.current().members...)
+	}
+}
+
+// until moves on until the status asks for the reason.
+func (w moving) until(reason string) {
+	w.t.Helper()
+	w.await(reason, func() bool {
+		if w.asked() == reason {
+			return true
+		}
+		w.moveOn()
+		return false
+	})
+}
+
+// fixes follows the action, and then finishes the takeover.
+func (w moving) fixes(proof *advice.Proof, fix func(text string), parts ...*advice.Proof) {
+	w.t.Helper()
+	w.follow(proof, func(text string) {
+		fix(text)
+		w.platform = w.moveOn
+	}, parts...)
+	if !w.takeover.abandoned {
+		w.checkTakenOver()
+	}
+}
+
+func (w moving) movedIn() {
+	w.t.Helper()
+	w.platform = w.moveOn
+	w.rest()
+	w.platform = func() {}
+}
+
+func (w moving) repeatTrial(text string) { deleteNamed(w.world, "Pod", w.named(text, "delete pod ")) }
+
+func (w moving) setMaxPauseAs(text string) {
+	d, err := time.ParseDuration(w.named(text, `"maxPause":"`))
+	must(err)
+	w.setMaxPause(d)
+}
+
+func authenticating(s *v1alpha1.EtcdClusterSpec) {
+	s.Access = &v1alpha1.AccessSpec{Authentication: new(v1alpha1.AuthenticationEnabled)}
+}
+
+func TestTakeoverAdvice_Trial(t *testing.T) {
+	t.Parallel()
+	t.Run("the source is down", func(t *testing.T) {
+		w := movingIn(t)
+		w.stopSource(true, w.old.members...)
+		w.fixes(advice.Follows(t, `Check spec.adopt, and that NetworkPolicies`), func(text string) {
+			w.startSource(w.old.members...)
+			w.repeatTrial(text)
+		})
+	})
+	t.Run("the Pod has no node", func(t *testing.T) {
+		w := movingIn(t)
+		for _, node := range view[*corev1.Node](w.store) {
+			w.kube.powerOff(node.Name)
+		}
+		w.fixes(advice.Follows(t, `Resolve what keeps the Pod from running`), func(string) { w.reviveNodes() })
+	})
+	t.Run("the copy is refused", func(t *testing.T) {
+		w := movingIn(t)
+		w.old.raise(etcd.Alarm{MemberID: 1, Type: etcd.AlarmNoSpace})
+		w.fixes(advice.Follows(t, `(^|\. )To retry at once, run (…|kubectl -n \S+ delete pod \S+)$`), func(text string) {
+			w.disarmByHand()
+			w.repeatTrial(text)
+		})
+	})
+	t.Run("the Secret is missing", func(t *testing.T) {
+		w := movingIn(t, func(s *v1alpha1.EtcdClusterSpec) { s.Adopt.ClientSecret = &v1alpha1.AdoptSecret{Name: "old"} })
+		w.fixes(advice.Follows(t, `Correct that, or spec.adopt.clientSecret`), func(string) {
+			must(w.store.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "old"}}))
+		})
+	})
+	t.Run("a member was down in the trial", func(t *testing.T) {
+		w := movingIn(t)
+		w.stopSource(true, w.old.members[2])
+		w.fixes(advice.Follows(t, `Start or remove them, or add their URLs`), func(text string) {
+			w.startSource(w.old.members...)
+			w.repeatTrial(text)
+		}, advice.Follows(t, `After a fix at the source, run`))
+	})
+	t.Run("only the source has authentication", func(t *testing.T) {
+		w := movingIn(t, managedTLS)
+		w.old.authentication = true
+		w.admitTenants() // their controllers manage authentication
+		w.fixes(advice.Follows(t, `Set it to Enabled. The source's users`), w.editing(authenticating))
+	})
+	t.Run("only the spec has authentication", func(t *testing.T) {
+		w := movingIn(t, managedTLS, authenticating)
+		w.fixes(advice.Follows(t, `Remove it, and set it again after the move`),
+			w.editing(func(s *v1alpha1.EtcdClusterSpec) { s.Access = nil }))
+	})
+	t.Run("the cluster already has data", func(t *testing.T) {
+		w := atRestWith(t, 1)
+		w.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Adopt = &v1alpha1.AdoptSpec{Endpoints: []string{sourceService}} })
+		w.follow(advice.Follows(t, `Remove spec.adopt. To take over the source`),
+			w.editing(func(s *v1alpha1.EtcdClusterSpec) { s.Adopt = nil }))
+	})
+}
+
+func TestTakeoverAdvice_SpecAgainstTrial(t *testing.T) {
+	t.Parallel()
+	t.Run("the copy does not fit into maxPause", func(t *testing.T) {
+		w := movingIn(t)
+		w.setMaxPause(5 * time.Second)
+		proof := advice.Follows(t, `Increase spec.adopt.maxPause with`)
+		w.setMaxPauseAs(w.asks(proof))
+		w.movedIn() // at once, because time passes faster the longer a test waits
+		w.recovers(proof)
+	})
+	t.Run("a value is too large", func(t *testing.T) {
+		w := movingIn(t)
+		w.old.view.LargestValue = 1_900_000
+		w.fixes(advice.Follows(t, `Set max-request-bytes in spec.etcd.extraArgs`), func(text string) {
+			w.edit(inEtcd(func(e *v1alpha1.EtcdOptions) {
+				e.ExtraArgs = []v1alpha1.ExtraArg{{Name: "max-request-bytes", Value: w.named(text, "or to ")}}
+			}))
+		})
+	})
+	t.Run("the server certificate lacks a name", func(t *testing.T) {
+		w := movingIn(t, func(s *v1alpha1.EtcdClusterSpec) {
+			s.ClientService = &v1alpha1.ClientServiceSpec{Aliases: []string{"old"}}
+			s.TLS = &v1alpha1.TLSSpec{
+				Mode: new(v1alpha1.TLSSecrets), Secrets: &v1alpha1.SecretsTLS{Peer: "peer", Server: "server", Client: "client"},
+			}
+		})
+		name := "old." + namespace + ".svc"
+		w.old.view.Hosts = []string{name}
+		issue := w.ownCAs()
+		issue(state.PeerCertificate)
+		issue(state.ClientCertificate)
+		issue(state.ServerCertificate)
+		w.fixes(advice.Follows(t, `Issue the server certificate with these names`), func(string) {
+			issue(state.ServerCertificate, name)
+		})
+	})
+	t.Run("a rollback is requested too early", func(t *testing.T) {
+		w := movingIn(t)
+		w.askRollBack(true)
+		w.fixes(advice.Follows(t, `^Remove spec.adopt.rollBack$`), func(string) { w.askRollBack(false) })
+	})
+}
+
+// ownCAs returns a function that issues a certificate with more names into the Secret that is named after it.
+func (w moving) ownCAs() func(state.CertificateName, ...string) {
+	cas := map[state.Side]pki.Pair{}
+	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
+		ca, err := pki.NewCA("own "+string(side), w.now, 10*365*24*time.Hour)
+		must(err)
+		cas[side] = ca
+	}
+	return func(name state.CertificateName, more ...string) {
+		request := certs.CertificateRequest(w.cluster(), name, nil, 0)
+		request.DNSNames = slices.Concat(request.DNSNames, more)
+		if request.CommonName == "" {
+			request.CommonName = string(name)
+		}
+		pair, err := pki.Issue(cas[name.Side()], request, w.now)
+		must(err)
+		deleteNamed(w.world, "Secret", string(name))
+		must(w.store.create(&corev1.Secret{
+			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: string(name)},
+			Data:       map[string][]byte{"ca.crt": cas[name.Side()].Cert, "tls.crt": pair.Cert, "tls.key": pair.Key},
+		}))
+	}
+}
+
+func TestTakeoverAdvice_Consent(t *testing.T) {
+	t.Parallel()
+	t.Run("nothing is wrong", func(t *testing.T) {
+		w := movingIn(t)
+		consent, stop := advice.Follows(t, `To move in, run`), advice.Follows(t, `Or stop the source yourself`)
+		id, err := strconv.ParseUint(w.named(w.asks(consent), "takeOver to "), 16, 64)
+		must(err)
+		w.consentTo(id)
+		w.follow(stop, func(string) { w.stopSource(false, w.old.members...) })
+		w.recovers(consent)
+	})
+	t.Run("it names another cluster", func(t *testing.T) {
+		w := movingIn(t)
+		w.consentTo(0x123)
+		w.fixes(advice.Follows(t, `Check that the endpoints lead to the right cluster`), func(string) { w.consent() })
+	})
+	t.Run("the operator cannot reach the source", func(t *testing.T) {
+		w := movingIn(t)
+		w.old.cutOff = true
+		w.fixes(advice.Follows(t, `Check that these members run`), func(string) { w.old.cutOff = false })
+	})
+	t.Run("the operator cannot sign in", func(t *testing.T) {
+		w := movingIn(t)
+		w.old.denies = true
+		w.consentTo(w.old.id)
+		w.fixes(advice.Follows(t, `Check the source's quorum`), func(string) { w.old.denies = false })
+	})
+	t.Run("the source raises an alarm after the trial", func(t *testing.T) {
+		w := movingIn(t)
+		w.until(v1alpha1.ReasonTakeOverReady)
+		w.old.raise(etcd.Alarm{MemberID: 1, Type: etcd.AlarmNoSpace})
+		w.consent()
+		w.fixes(advice.Follows(t, `Resolve it at the source first`), func(string) { w.disarmByHand() })
+	})
+}
+
+func TestTakeoverAdvice_Pause(t *testing.T) {
+	t.Parallel()
+	t.Run("the final copy fails", func(t *testing.T) {
+		w := movingIn(t)
+		w.until(v1alpha1.ReasonTakeOverReady)
+		w.consent()
+		w.await("the consent is recorded", func() bool { return w.takeoverStatus().FenceID != nil })
+		w.stopSource(true, w.old.members[2])
+		w.fixes(advice.Follows(t, `To cancel the move, remove spec.adopt.takeOver`), func(string) {
+			w.withdrawConsent()
+			w.startSource(w.old.members...)
+		})
+	})
+	t.Run("the source is not stopped in time", func(t *testing.T) {
+		w := movingIn(t)
+		w.until(v1alpha1.ReasonStopSource)
+		w.fixes(advice.Follows(t, `If you changed its Service, change it back|To try again, run .*, and consent again`),
+			func(string) { w.withdrawConsent() })
+	})
+	t.Run("a user changes roles behind the fence", func(t *testing.T) {
+		w := movingIn(t, managedTLS, authenticating)
+		w.old.authentication = true
+		w.admitTenants() // their controllers manage authentication
+		w.until(v1alpha1.ReasonStopSource)
+		w.old.users++
+		w.fixes(advice.Follows(t, `Review the source's users and roles`), func(string) {
+			w.old.users++ // the change is reverted
+			w.withdrawConsent()
+		})
+	})
+	t.Run("the fence is lifted by hand", func(t *testing.T) {
+		w := movingIn(t)
+		w.until(v1alpha1.ReasonStopSource)
+		w.disarmByHand()
+		w.fixes(advice.Follows(t, `If it is incomplete, rescue the copy`), func(text string) {
+			deleteNamed(w.world, "PersistentVolumeClaim", w.named(text, "delete pvc "))
+			w.until(v1alpha1.ReasonTakeOverCanceled)
+			w.withdrawConsent()
+		})
+	})
+	t.Run("the source is stopped when the move is canceled", func(t *testing.T) {
+		w := movingIn(t)
+		w.until(v1alpha1.ReasonStopSource)
+		w.withdrawConsent()
+		w.stopSource(true, w.old.members...)
+		w.fixes(advice.Follows(t, `Start the source again, so that the operator`), func(string) { w.bringSourceBack() })
+	})
+	t.Run("the cluster is paused behind the fence", func(t *testing.T) {
+		w := movingIn(t)
+		w.until(v1alpha1.ReasonStopSource)
+		w.pause(true)
+		w.fixes(advice.Follows(t, `Resolve that. Or remove spec.adopt.takeOver`), func(string) { w.pause(false) })
+	})
+	t.Run("the node of the copy fails", func(t *testing.T) {
+		w := movingIn(t)
+		w.until(v1alpha1.ReasonTakeOverReady)
+		w.consent()
+		w.await("the fence", w.old.fenced)
+		pod := w.takeover.programs[0].pod
+		w.kube.powerOff(pod.Spec.NodeName)
+		w.withdrawConsent()
+		w.fixes(advice.Follows(t, `If its node is down, run kubectl -n .* delete pod .* --force`), func(text string) {
+			must(w.store.remove(ref{"Pod", namespace, w.named(text, "delete pod ")}, nil, true))
+		})
+	})
+	t.Run("the operator is down past the deadline", func(t *testing.T) {
+		w := movingIn(t)
+		w.until(v1alpha1.ReasonStopSource)
+		w.now = w.now.Add(time.Hour)
+		w.stopSource(true, w.old.members...)
+		w.restart(0)
+		w.fixes(advice.Follows(t, `if you are not sure, start the source again`), w.setMaxPauseAs)
+	})
+}
+
+func TestTakeoverAdvice_AfterSwitch(t *testing.T) {
+	t.Parallel()
+	t.Run("the source accepts writes before the first member starts", func(t *testing.T) {
+		w := movingIn(t)
+		w.until(v1alpha1.ReasonStopSource)
+		w.stopSource(true, w.old.members...)
+		for n := 0; w.copyOf(w.latch().Token) == nil; n++ {
+			if w.operators[0].cache.sync(); n == 20 {
+				t.Fatal("the latch is not switched")
+			}
+			w.useSource()
+			w.reconcile(0)
+		}
+		w.tick()
+		w.bringSourceBack()
+		w.disarmByHand()
+		w.fixes(advice.Follows(t, `Keep using the source, and move it into`), func(string) {
+			w.stopSource(true, w.old.members...)
+			w.removeAdopt()
+		})
+	})
+	t.Run("the source runs again", func(t *testing.T) {
+		w := movingIn(t)
+		w.movedIn()
+		w.bringSourceBack()
+		w.follow(advice.Follows(t, `Stop it, and remove it from Helm or Git`), func(string) {
+			w.stopSource(true, w.old.members...)
+		})
+	})
+	t.Run("the source of a rollback has lost its data", func(t *testing.T) {
+		w := movingIn(t)
+		w.movedIn()
+		w.askRollBack(true)
+		w.until(v1alpha1.ReasonStartSource)
+		w.wipeSource()
+		w.follow(advice.Follows(t, `If it is incomplete, stop the source, and then remove`), func(string) {
+			w.stopSource(true, w.takeover.current().members...)
+			w.askRollBack(false)
+		})
+	})
+}

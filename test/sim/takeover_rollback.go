@@ -1,0 +1,43 @@
+package sim
+
+import (
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// rollsBack reports whether the user wants to return to the source, or the operator has recorded that.
+func (w *world) rollsBack() bool {
+	for _, r := range w.recoveries() {
+		if r.Takeover.RolledBack {
+			return true
+		}
+	}
+	c := w.cluster()
+	return c != nil && c.Spec.Adopt != nil && ptr.Deref(c.Spec.Adopt.RollBack, false)
+}
+
+// checkResume: after the switch, the fence is lifted only at the source that has the data, and when no member has a
+// Pod. checkFirstPod makes sure that none gets one later, so the two clusters never both accept writes.
+func (w *world) checkResume() {
+	m := w.takeover
+	if m.resumed = true; m.current() != m.taken.source {
+		w.fail("the cluster is given up for a source that has lost its data")
+	}
+	for _, pod := range w.podsOfMembers() {
+		w.fail("the fence is lifted, although member %s may accept writes", pod.Name)
+	}
+}
+
+// checkRolledBack: the source has all writes up to the fence and accepts more, and the cluster keeps its volumes.
+func (w *world) checkRolledBack() {
+	c := w.takeover.taken
+	switch result := w.cluster().Status.TakeOver; {
+	case len(c.source.values) <= len(c.values):
+		w.fail("the source accepts no writes after the rollback")
+	case len(w.pvcsWith(w.latch().Token)) < int(*w.cluster().Spec.Replicas):
+		w.fail("the rollback has deleted a volume")
+	case result == nil || ptr.Deref(result.Result, "") != v1alpha1.TakeOverRolledBack:
+		w.fail("the status does not show the rollback: %s", describeStatus(w.cluster()))
+	}
+}

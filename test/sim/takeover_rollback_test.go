@@ -1,0 +1,119 @@
+package sim
+
+import (
+	"strings"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/etcdmodel"
+)
+
+// What can disturb a rollback, at one of the operator's calls or after one of its reconciles.
+const (
+	undisturbed    = "nothing"
+	crashesBefore  = "the operator crashes before a call"
+	crashesAfter   = "the operator crashes after a call"
+	replyIsLost    = "a reply is lost"
+	requestRemoved = "the request is removed during a call"
+	sourceIsEarly  = "the source starts early"
+	sourceIsEmpty  = "the source comes back empty"
+)
+
+func rollBackDisturbances() []string {
+	return []string{undisturbed, crashesBefore, crashesAfter, replyIsLost, requestRemoved, sourceIsEarly, sourceIsEmpty}
+}
+
+// rollBackActions are only for stored schedules, because nothing can follow a rollback.
+func rollBackActions(w *world) []action {
+	return []action{{"the user finishes the takeover, and rolls it back", 0, takingOver, func(r *draws) {
+		w.rollBack(pick(r, "disturbance", rollBackDisturbances()), number(r, "at", 1, 30))
+	}}}
+}
+
+func (w *world) askRollBack(asked bool) {
+	w.editAdopt("rollBack", func(a *v1alpha1.AdoptSpec) { a.RollBack = &asked })
+}
+
+// rollBack follows the status until the rollback has ended either way. It reports whether the disturbance came in time.
+func (w *world) rollBack(disturbance string, at int) bool {
+	if w.finishTakeover(); w.failed() {
+		return false
+	}
+	w.askRollBack(true)
+	if f, is := map[string]fault{
+		crashesBefore: {crash: true}, crashesAfter: {crash: true, after: true}, replyIsLost: {what: etcdmodel.LoseReply},
+		requestRemoved: {meanwhile: &interruption{name: requestRemoved, do: func() { w.askRollBack(false) }}},
+	}[disturbance]; is {
+		f.in = at
+		w.faults = append(w.faults, f)
+	}
+	for round := 1; !w.rollBackEnded() && !w.failed(); round++ {
+		if round == at && disturbance == sourceIsEarly {
+			w.bringSourceBack()
+			at = 0
+		}
+		w.followRollBack(disturbance == sourceIsEmpty)
+		if w.steps(1); round == 200 {
+			w.fail("following the status does not end the rollback: %s", describeStatus(w.cluster()))
+		}
+	}
+	disturbed := len(w.faults) == 0 && (disturbance != sourceIsEarly || at == 0)
+	if w.faults = nil; w.takeover.resumed {
+		w.log("Git takes the request back")
+		w.askRollBack(false)
+		w.steps(8)
+	}
+	return disturbed
+}
+
+func (w *world) followRollBack(sourceLostData bool) {
+	switch reason := w.asked(); {
+	case reason == v1alpha1.ReasonStartSource && sourceLostData:
+		w.wipeSource()
+	case reason == v1alpha1.ReasonStartSource:
+		w.bringSourceBack()
+	case reason == v1alpha1.ReasonTakeOverRefused:
+		w.stopSource(true, w.takeover.current().members...)
+		w.askRollBack(false)
+	}
+}
+
+func (w *world) rollBackEnded() bool {
+	c := w.cluster()
+	return ptr.Deref(w.takeoverStatus().Result, "") == v1alpha1.TakeOverRolledBack || !w.rollsBack() &&
+		ptr.Deref(c.Status.ObservedGeneration, 0) == c.Generation &&
+		meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionReady)
+}
+
+func TestRollBack_DisturbedAtEveryStep(t *testing.T) {
+	t.Parallel()
+	members := 1
+	if *gateFlag {
+		members = 3
+	}
+	for _, disturbance := range []string{crashesBefore, crashesAfter, replyIsLost, requestRemoved, sourceIsEarly} {
+		t.Run(disturbance, func(t *testing.T) {
+			t.Parallel()
+			steps, resumed := 0, 0
+			for disturbed := true; disturbed; steps++ {
+				w := newWorld(3)
+				w.tls = plainText()
+				w.beginTakeover(members, int32(members))
+				if disturbed = w.rollBack(disturbance, steps+1); w.takeover.resumed {
+					w.checkRolledBack()
+					resumed++
+				}
+				if w.endGoroutines(); w.failed() {
+					t.Fatalf("at step %d: %s\n%s", steps+1, w.failures[0], strings.Join(w.trace[max(0, len(w.trace)-30):], "\n"))
+				}
+			}
+			t.Logf("%d steps, of which %d ended with the source", steps, resumed)
+			if steps < 4 || resumed == 0 || (resumed < steps) != (disturbance == requestRemoved) {
+				t.Error("only a request that is removed in time may end with the new cluster")
+			}
+		})
+	}
+}
