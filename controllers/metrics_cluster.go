@@ -41,8 +41,10 @@ var (
 	memberInfo = clusterGauge("member_info",
 		"Always 1. The labels are the member's node, etcd version and PVC.",
 		"member", "node", "version", "persistentvolumeclaim")
-	memberHealthy = clusterGauge("member_healthy", "1 if the member is healthy.", "member")
-	memberLeader  = clusterGauge("member_leader", "1 if the member is the leader.", "member")
+	memberHealthy   = clusterGauge("member_healthy", "1 if the member is healthy.", "member")
+	memberLeader    = clusterGauge("member_leader", "1 if the member is the leader.", "member")
+	memberOOMKilled = clusterGauge("member_oom_killed",
+		"1 if the member was OOM-killed within the last hour, and its memory has not been changed since.", "member")
 	memberDBSize  = clusterGauge("member_db_size_bytes", "Size of the member's database file.", "member")
 	memberDBInUse = clusterGauge("member_db_size_in_use_bytes",
 		"Bytes of the member's database file that hold data.", "member")
@@ -157,6 +159,7 @@ func (m measures) setMember(member state.Member, leader string) {
 	if member.Avoided {
 		m.set(memberAvoided, 1, member.Name)
 	}
+	m.set(memberOOMKilled, number(member.OOMKill != nil), member.Name)
 	if quota := member.Quota(); quota > 0 {
 		m.set(memberQuota, float64(quota), member.Name)
 	}

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
@@ -56,4 +58,10 @@ func removedByOthers(c *state.Cluster, step steps.Step) []string {
 		}
 	}
 	return names
+}
+
+// reportReverted emits an event for a change to a supporting object that was reverted, so that a conflict with another
+// tool can be seen.
+func (r *EtcdClusterReconciler) reportReverted(obj *v1alpha1.EtcdCluster, message string) {
+	r.Events.Eventf(obj, nil, corev1.EventTypeWarning, "ChangeReverted", "Revert", "%s", message)
 }

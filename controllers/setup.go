@@ -168,6 +168,7 @@ func SetupWithManager(mgr ctrl.Manager, pool *etcd.Pool, credentials *etcd.Crede
 		Conflicts: NewConflicts(),
 		Manual:    opts.Manual,
 	}
+	r.Executor.Reverted = r.reportReverted
 	registerBuild(metrics.Registry, opts.Version)
 	if err := watchClusters(mgr, r, pool, opts); err != nil {
 		return err

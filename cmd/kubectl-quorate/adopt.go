@@ -348,9 +348,7 @@ func (a *adopter) finish(ctx context.Context) (bool, error) {
 func (a *adopter) blocked() error {
 	seen := a.headline()
 	switch {
-	case !seen.Act, seen.ActBefore != nil, slices.Contains([]string{
-		v1alpha1.ReasonTakeOverReady, v1alpha1.ReasonPlainTextOpen, v1alpha1.ReasonAliasNotSwitched,
-	}, seen.Reason):
+	case !heldUp(seen, a.cluster), seen.Reason == v1alpha1.ReasonTakeOverReady:
 		a.blockedSince = time.Time{}
 	case seen.Reason == v1alpha1.ReasonTakeOverRefused:
 		return stuck(seen)

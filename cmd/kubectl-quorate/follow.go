@@ -68,9 +68,8 @@ func (p *plugin) follow(
 			fmt.Fprintf(p.err, "%s (%s)\n", result, view.Age(known.Time.Sub(since)))
 			return nil
 		}
-		aboutBackups := len(current.Status.Waits) > 0 && reasons.OfBackups(current.Status.Waits[0])
 		switch {
-		case !seen.Act, seen.ActBefore != nil, aboutBackups: // neither a deadline nor a backup blocks the change
+		case !heldUp(seen, &current):
 			called = time.Time{}
 		case called.IsZero():
 			called = known.Time
@@ -82,6 +81,12 @@ func (p *plugin) follow(
 		case <-time.After(step):
 		}
 	}
+}
+
+// heldUp reports whether the action that the view shows keeps the operator from finishing a change.
+func heldUp(seen view.Cluster, c *v1alpha1.EtcdCluster) bool {
+	w := c.Status.Waits
+	return seen.Act && (len(w) == 0 || w[0].Reason != seen.Reason || reasons.HoldsUp(w[0]))
 }
 
 // stuck returns the manual action that blocks a change as an error.

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -10,6 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
@@ -35,6 +37,12 @@ func (p *plugin) recover(ctx context.Context, o changeOptions, name string) erro
 		return err
 	}
 	loss := c.Status.QuorumLoss
+	if loss == nil && slices.ContainsFunc(c.Status.Waits, func(w v1alpha1.Wait) bool {
+		return w.Reason == v1alpha1.ReasonUnmanagedMember && w.Subject != nil
+	}) {
+		return fmt.Errorf("there is no plan to approve yet, because the operator reads the members' volumes first. Try "+
+			"again in a minute, or see kubectl quorate status %s", name)
+	}
 	if loss == nil {
 		return fmt.Errorf("the operator has not detected that %s lost a majority of its data, so there is nothing to "+
 			"approve: kubectl quorate status %s", name, name)
@@ -107,6 +115,10 @@ func recovered(c *v1alpha1.EtcdCluster) (string, bool) {
 func lossText(loss v1alpha1.QuorumLossStatus) string {
 	var b strings.Builder
 	what, none := "A majority of the members have lost their data", "none"
+	own := func(m v1alpha1.MissingStatus) bool { return m.Reason != reasons.AddedByHand }
+	if len(loss.Missing) > 0 && !slices.ContainsFunc(loss.Missing, own) {
+		what = "The members are not a majority, because voters were added by hand"
+	}
 	if ptr.Deref(loss.Rebound, false) {
 		what, none = "The data came back on other PersistentVolumes", "the members still run, so their logs are read later"
 	}

@@ -98,6 +98,13 @@ spec:
             summary: 'The {{ $labels.certificate }} certificate of etcd {{ $labels.namespace }}/{{ $labels.name }} expires in {{ $value | humanizeDuration }}'
             description: 'Renewal is long overdue. New connections fail once the certificate expires.'
             runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/certificates.md#quoratecertificateexpires
+        - alert: QuorateMemberOOMKilled
+          expr: quorate_member_oom_killed == 1
+          labels: {severity: warning}
+          annotations:
+            summary: 'etcd member {{ $labels.namespace }}/{{ $labels.member }} was OOM-killed'
+            description: 'All members hold the same data and log, so the others may be next. For the fix, run: kubectl -n {{ $labels.namespace }} describe etcdclusters.quorate.dev {{ $labels.name }}'
+            runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/pod.md#quoratememberoomkilled
     - name: quorate-space
       rules:
         - alert: QuorateDatabaseAlmostFull

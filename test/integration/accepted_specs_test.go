@@ -75,7 +75,7 @@ func acceptedSpecs() []specCase {
 		"max-request-bytes": "1572864", "max-snapshots": "5", "max-txn-ops": "128", "max-wals": "5",
 		"metrics":                "extensive",
 		"warning-apply-duration": "100ms", "warning-unary-request-duration": "300ms",
-		"watch-progress-notify-interval": "10m",
+		"watch-progress-notify-interval": "10m", "snapshot-catchup-entries": "100",
 	} {
 		cases = append(cases, specCase{name: "the flag " + name, spec: extraArg(name, value)})
 	}

@@ -14,6 +14,18 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, namespace: shop, name: demo}
             exp_annotations: {summary: 'etcd shop/demo has lost quorum'}
+  - name: a member is OOM-killed, and gets more memory
+    interval: 1m
+    input_series:
+      - {series: 'quorate_member_oom_killed{namespace="shop",name="demo",member="demo-1"}', values: '0x4 1x9 0x10'}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: QuorateMemberOOMKilled, exp_alerts: []}
+      - eval_time: 6m
+        alertname: QuorateMemberOOMKilled
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, name: demo, member: demo-1}
+            exp_annotations: {summary: 'etcd member shop/demo-1 was OOM-killed'}
+      - {eval_time: 20m, alertname: QuorateMemberOOMKilled, exp_alerts: []}
   - name: a hibernated cluster is silent
     interval: 1m
     input_series:

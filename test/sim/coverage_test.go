@@ -49,6 +49,7 @@ func (t tally) String() string {
 // unreached are rules and steps that no schedule reaches, each with the reason.
 var unreached = map[string]string{
 	"rule foreign aliases": "it only reports; internal/operator/plan has tables",
+	"rule memory room":     "it only reports; internal/operator/plan has tables",
 	"rule pull secrets":    "it only reports; internal/operator/plan has tables",
 	"rule plain clients":   "it only reports; internal/operator/plan has tables",
 

@@ -99,21 +99,11 @@ func ofMemory(pod *corev1.Pod, s corev1.ContainerStatus) *Problem {
 	if ended == nil {
 		ended = s.LastTerminationState.Terminated
 	}
-	if ended == nil || ended.Reason != "OOMKilled" {
+	if ended == nil || ended.Reason != OOMKilled {
 		return nil
 	}
-	for _, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
-		if limit, limited := c.Resources.Limits[corev1.ResourceMemory]; c.Name == s.Name && limited {
-			double := limit.DeepCopy()
-			double.Add(limit)
-			return since(ended.FinishedAt.Time,
-				OutOfMemory.With(limit.String()).Do("Set "+memoryLimit+" to "+double.String()+" or more"))
-		}
-	}
-	return since(ended.FinishedAt.Time, NodeOutOfMemory.Problem())
+	return since(ended.FinishedAt.Time, OOMKill(MemoryOf(pod, s.Name).Limit))
 }
-
-const memoryLimit = "spec.podTemplate.spec.resources.limits.memory"
 
 // ofScheduling reads the scheduler's message (kube-scheduler framework/types.go, FitError, and the plugins).
 func ofScheduling(pod *corev1.Pod, cond corev1.PodCondition) *Problem {

@@ -100,6 +100,9 @@ func Words() []string {
 // Corruption is the subject of the problems that an alarm about corrupt data causes.
 const Corruption = "CORRUPT"
 
+// AddedByHand is why a voter is missing from a recovery, if the operator did not add it.
+const AddedByHand = "it was added by hand"
+
 // Page returns the runbook for a condition, such as docs/runbooks/member-lost.md#memberlost, or "" if it has none.
 // The subject of its problem, which may be empty, tells etcd's alarms apart.
 func Page(reason, subject string) string {

@@ -128,10 +128,15 @@ var (
 
 // Certificates and authentication.
 var (
-	_ = row(Cause{
+	certificateProblem = row(Cause{
 		Reason: v1alpha1.ReasonCertificateProblem, NeedsAction: true, GracePeriod: applied,
 		Runbook: "certificates",
 		Action:  "Check the Secrets and their issuer with kubectl quorate status",
+	})
+	CertificateExpired = row(Cause{
+		Reason: v1alpha1.ReasonCertificateExpired, Runbook: "certificates",
+		Message: "the certificate in Secret %s, or a CA in its chain, has expired, so new connections fail",
+		Action:  certificateProblem.Action,
 	})
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonAuthRequired, NeedsAction: true, Runbook: "stuck-change",

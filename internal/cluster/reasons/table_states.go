@@ -44,6 +44,5 @@ var (
 // Symptoms. ActionRequired reports their cause under another reason.
 var (
 	_ = row(Cause{Reason: v1alpha1.ReasonObservationFailed, Runbook: "blind"})
-	_ = row(Cause{Reason: v1alpha1.ReasonCertificateExpired, Runbook: "certificates"})
 	_ = row(Cause{Reason: v1alpha1.ReasonRevisionsMissing, Runbook: "archive-late"})
 )

@@ -64,6 +64,12 @@ func same(a, b v1alpha1.Wait) bool {
 // Due reports whether the wait requires action now.
 func Due(w v1alpha1.Wait) bool { return ptr.Deref(w.ActionRequired, false) }
 
+// HoldsUp reports whether the wait keeps the operator from finishing a change. A warning about the future does not, nor
+// does one about backups.
+func HoldsUp(w v1alpha1.Wait) bool {
+	return Due(w) && w.Deadline == nil && !Of(w.Reason).Advisory && !OfBackups(w) && w.Reason != HistoryGrowing.Reason
+}
+
 // In reports whether the status lists the problem as one that requires action.
 func (p Problem) In(waits []v1alpha1.Wait) bool {
 	return p.Cause != nil &&

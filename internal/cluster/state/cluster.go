@@ -4,6 +4,9 @@
 package state
 
 import (
+	"fmt"
+	"strconv"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -117,9 +120,12 @@ type Etcd struct {
 	Hashing bool
 	// History is only queried while the quota is reached and the spec allows a compaction.
 	History History
+	// FullAt is when the data will reach the quota if it keeps growing; zero if it does not grow, or is far from that.
+	FullAt time.Time
 	// Compaction is what the operator remembers of the last compaction that it started.
 	Compaction Operation
 	// Unmanaged are listed members whose peer URL matches none of the cluster's slots: they were added or changed by hand.
+	// While the list is unknown, they are the voters that were added by hand, according to the members' own lists.
 	Unmanaged []UnmanagedMember
 	// WrongClusterID names members that answered with another cluster's ID.
 	WrongClusterID []string
@@ -150,6 +156,23 @@ type UnmanagedMember struct {
 	ID       uint64
 	PeerURLs []string
 	Learner  bool
+}
+
+// String is the member's ID and peer URLs, in the form that ParseUnmanaged reads.
+func (m UnmanagedMember) String() string {
+	return fmt.Sprintf("%x at %s", m.ID, strings.Join(m.PeerURLs, ","))
+}
+
+// ParseUnmanaged reads a list of voters that are separated by "; ". It skips what it cannot read.
+func ParseUnmanaged(list string) []UnmanagedMember {
+	var members []UnmanagedMember
+	for text := range strings.SplitSeq(list, "; ") {
+		hex, urls, _ := strings.Cut(text, " at ")
+		if id, err := strconv.ParseUint(hex, 16, 64); err == nil {
+			members = append(members, UnmanagedMember{ID: id, PeerURLs: strings.Split(urls, ",")})
+		}
+	}
+	return members
 }
 
 // Leftovers are objects that belong to no member.

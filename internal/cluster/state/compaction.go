@@ -9,6 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
 // How much of its quota a database without etcd.autoCompaction may use before the status mentions it, and before that
@@ -17,6 +18,28 @@ const (
 	HistoryHintPercent  = 50
 	HistoryAlertPercent = 70
 )
+
+// AlmostFullPercent is how much of its quota any database may use before that requires action. The warning stays until
+// the use is below roomAgainPercent, so that it does not come and go.
+const (
+	AlmostFullPercent = 80
+	roomAgainPercent  = 75
+)
+
+// AlmostFull reports whether the member's data is near its quota.
+func (c *Cluster) AlmostFull(m Member) bool {
+	return m.Uses(AlmostFullPercent) || m.Uses(roomAgainPercent) && c.Reported(reasons.DatabaseAlmostFull.Reason) != nil
+}
+
+// Reported returns the first entry of status.waits with this reason; nil if there is none.
+func (c *Cluster) Reported(reason string) *v1alpha1.Wait {
+	for i, w := range c.Object.Status.Waits {
+		if w.Reason == reason {
+			return &c.Object.Status.Waits[i]
+		}
+	}
+	return nil
+}
 
 // Uses reports whether the member's data, including its history, takes at least this percentage of its quota.
 func (m Member) Uses(percent int64) bool {

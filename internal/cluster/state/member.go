@@ -52,6 +52,8 @@ type Member struct {
 	// Slowness is what its metrics have shown, and Avoided reports whether its Service leaves it out.
 	Slowness Slowness
 	Avoided  bool
+	// OOMKill is when etcd was last OOM-killed with the memory that it has now; nil if that was over an hour ago.
+	OOMKill *OOMKill
 	// Health is derived from Probe and Pod.
 	Health Health
 	// Reason says why the member is not healthy. It follows the member's name in a sentence.
@@ -197,6 +199,8 @@ type Pod struct {
 	PatchedContainer string
 	// ImageRefused is an image that only a new Pod can get, because admission treats updates differently.
 	ImageRefused string
+	// Memory is what its etcd requests and may use.
+	Memory reasons.Memory
 	// Resize is the status of an in-place change of CPU or memory.
 	Resize Resize
 	IP     string
@@ -275,6 +279,14 @@ type Exit struct {
 	// Message is the end of its log.
 	Message string
 	At      time.Time
+	// OOMKilled reports whether it ran out of memory.
+	OOMKilled bool
+}
+
+// OOMKill is a time at which etcd ran out of memory, and the memory that it had.
+type OOMKill struct {
+	At     time.Time
+	Memory reasons.Memory
 }
 
 // Volume is a PersistentVolumeClaim and what it records about the incarnation whose data it holds.

@@ -244,3 +244,10 @@ func (c *Cluster) Underway() *Recovery {
 	}
 	return nil
 }
+
+// OnlyAddedByHand reports whether all missing voters were added by hand, so that the cluster's own members have their
+// data.
+func (l QuorumLoss) OnlyAddedByHand() bool {
+	own := func(m Missing) bool { return m.Why != reasons.AddedByHand }
+	return len(l.Missing) > 0 && !slices.ContainsFunc(l.Missing, own)
+}

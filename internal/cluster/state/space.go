@@ -29,6 +29,10 @@ func (c *Cluster) KeepRevisions() int64 {
 	return ptr.Deref(c.Maintenance().KeepRevisions, defaultKeepRevisions)
 }
 
+// CompactionRevision is where a compaction must end so that this many revisions stay readable. With one, that is the
+// latest revision, which also frees the values that it deleted. During a NOSPACE alarm no write follows a deletion.
+func CompactionRevision(latest, keep int64) int64 { return latest - keep + 1 }
+
 // Growth is the status of a volume expansion.
 type Growth struct {
 	// Waiting is what the expansion is waiting for, as Kubernetes reports it; empty if it reports nothing.

@@ -43,6 +43,8 @@ type Executor struct {
 	Operations *etcd.Operations
 	// NewToken generates a lineage for the tokens of a new cluster. It must never return the same value twice.
 	NewToken func() string
+	// Reverted is called when a change that someone else made to a supporting object was reverted. It may be nil.
+	Reverted func(cluster *v1alpha1.EtcdCluster, message string)
 
 	refusals       memory.PerCluster[refusal]
 	requests       memory.PerCluster[certificateRequests]

@@ -83,9 +83,9 @@ func (w *world) keepCertificates() *state.Cluster {
 			}
 		}
 	}
-	for _, said := range slices.Concat(d.Problems.Blockers(), d.Problems.Notes()) {
+	for _, said := range d.Problems {
 		if certificates := said.Reason == v1alpha1.ReasonCertificateProblem; c.TLS.Usable() && certificates ||
-			strings.Contains(said.Text(), "expires at") {
+			strings.Contains(said.Text(), "a CA in its chain") {
 			w.t.Fatalf("%s: reported to the user: %s", c.Now, said.Text())
 		}
 	}

@@ -19,7 +19,7 @@ func (e *Executor) compact(ctx context.Context, c *state.Cluster, s steps.Compac
 	if err != nil {
 		return err
 	}
-	revision := c.Etcd.History.Revision - s.Keep
+	revision := state.CompactionRevision(c.Etcd.History.Revision, s.Keep)
 	e.inBackground(ctx, c, observe.CompactionKey, s, func(ctx context.Context) error {
 		return asked.Compact(ctx, revision)
 	})

@@ -6,9 +6,11 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -31,10 +33,13 @@ type writer struct {
 	expect   *Expectations
 	observer *observe.Observer
 	cluster  *v1alpha1.EtcdCluster
+	reverted func(cluster *v1alpha1.EtcdCluster, message string)
 }
 
 func (e *Executor) writer(c *state.Cluster) *writer {
-	return &writer{Client: e.Client, live: e.Live, expect: e.Expect, observer: e.Observer, cluster: c.Object}
+	return &writer{
+		Client: e.Client, live: e.Live, expect: e.Expect, observer: e.Observer, cluster: c.Object, reverted: e.Reverted,
+	}
 }
 
 func (w *writer) key() client.ObjectKey { return client.ObjectKeyFromObject(w.cluster) }
@@ -132,7 +137,7 @@ func (w *writer) apply(ctx context.Context, k kept) error {
 	}
 	switch {
 	case apierrors.IsNotFound(err):
-		return w.applyNow(ctx, desired)
+		return w.recreate(ctx, desired)
 	case err != nil:
 		return fmt.Errorf("read %s: %w", describe(desired), err)
 	case metav1.GetControllerOf(seen) == nil && seen.GetLabels()[metadata.LabelCluster] == w.cluster.Name:
@@ -164,11 +169,32 @@ func (w *writer) repair(ctx context.Context, k kept) error {
 		equality.Semantic.DeepDerivative(k.desired.GetAnnotations(), k.seen.GetAnnotations()) {
 		return nil
 	}
-	return w.change(ctx, k.seen, k.seen.GetUID(), func() {
+	version := k.seen.GetResourceVersion()
+	err := w.change(ctx, k.seen, k.seen.GetUID(), func() {
 		k.repair()
 		k.seen.SetLabels(metadata.Merge(k.seen.GetLabels(), k.desired.GetLabels()))
 		k.seen.SetAnnotations(metadata.Merge(k.seen.GetAnnotations(), k.desired.GetAnnotations()))
 	})
+	if err == nil && w.reverted != nil && k.seen.GetResourceVersion() != version {
+		w.reverted(w.cluster, describe(k.desired)+" was changed by someone else, and the operator has reverted that")
+	}
+	return err
+}
+
+// recreate creates a missing object. A cluster that serves as specified had its client Service, peer Service and
+// PodDisruptionBudget before, so someone has deleted it.
+func (w *writer) recreate(ctx context.Context, desired client.Object) error {
+	c := w.cluster
+	ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady)
+	existed := ready != nil && ready.Reason == v1alpha1.ReasonAsSpecified && ready.ObservedGeneration == c.Generation &&
+		slices.Contains([]string{
+			metadata.ClientServiceName(c.Name), metadata.PeerServiceName(c.Name), metadata.PDBName(c.Name),
+		}, desired.GetName())
+	err := w.applyNow(ctx, desired)
+	if err == nil && existed && w.reverted != nil {
+		w.reverted(c, describe(desired)+" was deleted by someone else, and the operator has recreated it")
+	}
+	return err
 }
 
 func (w *writer) applyNow(ctx context.Context, desired client.Object) error {

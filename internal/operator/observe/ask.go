@@ -23,6 +23,8 @@ type answers struct {
 	probes map[types.UID]state.Probe
 	list   []etcd.Member
 	etcd   state.Etcd
+	// ownLists are the entries of the members' own lists. They are only requested while list is unknown.
+	ownLists []etcd.Member
 	// hashes of the members' data. They are known only while an alarm says that some data is corrupt.
 	hashes map[types.UID]state.Hash
 }
@@ -63,6 +65,9 @@ func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) 
 	if better := choose(pods, a); !a.etcd.Listed && better != speaker {
 		speaker = better
 		a.askCluster(ctx, clients[speaker])
+	}
+	if !a.etcd.Listed && c.Formed() {
+		a.askOwnLists(ctx, pods, clients)
 	}
 	if a.etcd.Serving {
 		a.askVoters(ctx, pods, clients, speaker)

@@ -2,10 +2,8 @@ package observe
 
 import (
 	"context"
-	"slices"
 	"time"
 
-	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
@@ -59,10 +57,9 @@ func (o *Observer) historyGrows(ctx context.Context, c *state.Cluster, client et
 // no client could compact. Restarting the operator withdraws no warning.
 func (r revisionMark) current(c *state.Cluster, p state.Probe) revisionMark {
 	if r.cluster != p.ClusterID || c.Now.Sub(r.checked) > compactionLag {
-		reported := func(w v1alpha1.Wait) bool { return w.Reason == reasons.HistoryGrowing.Reason }
 		r = revisionMark{
 			cluster: p.ClusterID, revision: p.Revision, set: c.Now, lag: compactionLag,
-			missed: slices.ContainsFunc(c.Object.Status.Waits, reported),
+			missed: c.Reported(reasons.HistoryGrowing.Reason) != nil,
 		}
 	}
 	r.checked = c.Now

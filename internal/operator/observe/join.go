@@ -29,6 +29,7 @@ func join(c *state.Cluster, o objects, a answers) {
 		membersOfList(c, a.list)
 	default:
 		membersOfData(c, o, generations{state.Lineage(c.Latch.Token): c.Latch.Generation})
+		c.Etcd.Unmanaged = addedByHand(c, a.ownLists)
 	}
 	attach(c, o)
 	for i := range c.Members {

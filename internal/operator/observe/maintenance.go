@@ -31,7 +31,7 @@ func (a *answers) askHistory(ctx context.Context, c *state.Cluster, client etcd.
 		return
 	}
 	// After an error the next observation asks again.
-	compacted, err := client.Compacted(ctx, revision-c.KeepRevisions())
+	compacted, err := client.Compacted(ctx, state.CompactionRevision(revision, c.KeepRevisions()))
 	if err == nil {
 		a.etcd.History = state.History{Known: true, Revision: revision, Compacted: compacted}
 	}

@@ -22,7 +22,7 @@ type compactable struct {
 }
 
 func (c compactable) Compacted(_ context.Context, revision int64) (bool, error) {
-	return revision <= c.compacted, c.err
+	return revision <= max(1, c.compacted), c.err
 }
 
 func TestAskHistory_OnlyForCompaction(t *testing.T) {
@@ -34,8 +34,8 @@ func TestAskHistory_OnlyForCompaction(t *testing.T) {
 		client compactable
 		want   state.History
 	}{
-		"older history is there":    {permitted, full, compactable{compacted: 899}, state.History{Known: true, Revision: 1000}},
-		"nothing older is there":    {permitted, full, compactable{compacted: 900}, state.History{Known: true, Revision: 1000, Compacted: true}},
+		"older history is there":    {permitted, full, compactable{compacted: 900}, state.History{Known: true, Revision: 1000}},
+		"nothing older is there":    {permitted, full, compactable{compacted: 901}, state.History{Known: true, Revision: 1000, Compacted: true}},
 		"the request fails":         {permitted, full, compactable{err: errors.New("lost")}, state.History{}},
 		"the quota is not reached":  {permitted, nil, compactable{}, state.History{}},
 		"the spec does not permit":  {nil, full, compactable{}, state.History{}},

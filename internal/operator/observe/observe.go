@@ -83,6 +83,8 @@ type Observer struct {
 	paces     memory.PerCluster[pace]
 	lockouts  memory.PerCluster[lockout]
 	marks     memory.PerCluster[revisionMark]
+	fills     memory.PerCluster[fill]
+	oomKills  memory.PerCluster[oomKills]
 	sources   memory.PerCluster[sourceMemory]
 	releases  memory.PerCluster[releases]
 	zones     zoneCount
@@ -127,6 +129,8 @@ func (o *Observer) Observe(
 		o.readClasses(ctx, c)
 	}
 	o.sightings.Keep(clusterKey(c), o.sightings.Of(clusterKey(c)).apply(c))
+	o.oomKills.Keep(clusterKey(c), o.oomKills.Of(clusterKey(c)).apply(c))
+	o.readFill(c)
 	o.readLiveness(ctx, c)
 	c.Assess()
 	o.readPeers(ctx, c)

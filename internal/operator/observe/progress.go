@@ -80,7 +80,7 @@ func (p progress) after(c *state.Cluster) progress {
 		case stall && first && w.Since != nil:
 			p.at = w.Since.Time // restarting the operator is no progress
 			return p
-		case !stall && ptr.Deref(w.ActionRequired, false) && !slices.Contains(p.background, w.Reason):
+		case !stall && reasons.Due(w) && !reasons.Of(w.Reason).Advisory && !slices.Contains(p.background, w.Reason):
 			p.at = c.Now
 		}
 	}

@@ -90,6 +90,8 @@ func (o *Observer) Forget(cluster string) {
 	o.lockouts.Forget(cluster)
 	o.marks.Forget(cluster)
 	o.releases.Forget(cluster)
+	o.fills.Forget(cluster)
+	o.oomKills.Forget(cluster)
 	o.forgetSource(cluster)
 	o.Credentials.Forget(cluster)
 }

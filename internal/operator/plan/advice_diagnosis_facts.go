@@ -27,6 +27,9 @@ func diagnose(c *state.Cluster) (shown, do string) {
 	if ptr.Deref(c.Object.Spec.Paused, false) {
 		return "", "The operator repairs nothing while the cluster is paused. Resume it: kubectl quorate resume " + name
 	}
+	if outvoted(c, c.Members) {
+		return "", outvotedAdvice(c)
+	}
 	for _, p := range c.Pods() {
 		if p.Forced && len(p.Finalizers) > 0 {
 			return fmt.Sprintf("Pod %s has stopped, but is held by the finalizer %s", p.Name, strings.Join(p.Finalizers, ", ")),

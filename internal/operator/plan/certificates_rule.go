@@ -123,9 +123,7 @@ func (w *planner) externalHasNew(name state.CertificateName, cert state.Certific
 	switch source := cert.External; {
 	case source.Problem != "":
 		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem, source.Problem).Then(w.untilThen(cert)))
-	case source.Fingerprint == cert.Fingerprint:
-		w.remind(name, cert, a)
-	case source.CA.ID != a.Signer.ID:
+	case source.Fingerprint == cert.Fingerprint, source.CA.ID != a.Signer.ID:
 	case name == state.PeerCertificate && cutsOff(w.c, cert, source.CommonName):
 	default:
 		return "its source " + source.Secret + " has a new certificate"
@@ -143,34 +141,6 @@ func (w *planner) untilThen(cert state.Certificate) string {
 	default:
 		return "The previous certificate remains in use until " + end
 	}
-}
-
-// remind reports an external certificate that has not been renewed, although five sixths of its lifetime, or that of a
-// CA in its chain, have passed.
-func (w *planner) remind(name state.CertificateName, cert state.Certificate, a state.CAState) {
-	renewAt, end := cert.RenewAt, cert.NotAfter
-	if due := nearEnd(renewAt, end); w.c.Now.Before(due) && nearEnd(a.Signer.RenewAt, a.Signer.NotAfter).Before(due) {
-		renewAt, end = a.Signer.RenewAt, a.Signer.NotAfter
-	}
-	if !cert.Exists {
-		return
-	}
-	if due := nearEnd(renewAt, end); w.c.Now.Before(due) {
-		w.wakeAfter(due.Sub(w.c.Now))
-		return
-	}
-	advice := "Put a new certificate in its source, Secret " + cert.External.Secret
-	if metadata.TLSMode(w.c.Object) == v1alpha1.TLSCertManager {
-		advice = fmt.Sprintf("Check Certificate %s-%s, or the Certificate of its issuer's CA, to see why cert-manager is "+
-			"not renewing it",
-			w.c.Object.Name, name)
-	}
-	if why := cert.External.NotIssued; why != "" {
-		advice = "Fix its renewal: " + why
-	}
-	w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
-		"the certificate in Secret "+cert.Secret+", or a CA in its chain, expires at "+end.UTC().Format(time.RFC3339)).
-		About(cert.Secret).Then(advice))
 }
 
 // trust publishes the members' CA bundle, and deletes bundles that no Pod mounts anymore. Invariant: a ConfigMap that a

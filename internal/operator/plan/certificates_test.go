@@ -266,16 +266,6 @@ func TestCertificate_External(t *testing.T) {
 				ExternalProblem(state.PeerCertificate, "Secret my-peer does not exist"),
 			blocked: []string{"CertificateProblem: my-peer", "Bootstrapping of demo-0", "Bootstrapping"},
 		},
-		"that is about to expire is reported": {
-			cluster: sourced().Later(350 * day), absent: noCertificates, pending: []string{
-				"AsSpecified about demo-peer-tls", "AsSpecified about demo-server-tls",
-				"AsSpecified about demo-client-tls", "AsSpecified about demo-operator-tls",
-			},
-		},
-		"is reported if a CA in its chain is about to expire": {
-			cluster: mortal(sourced()).Later(85 * day), absent: noCertificates,
-			pending: []string{"AsSpecified about demo-peer-tls: 2027-02-19T12:00:00Z"},
-		},
 		"is reported if its CA is near the end of its lifetime, even though it expires later": {
 			cluster: sourced().Record(state.PeerSide, func(a *state.CAState) {
 				a.Signer.RenewAt, a.Signer.NotAfter = statetest.Now.Add(-1000*day), statetest.Now.Add(400*day)
@@ -293,10 +283,6 @@ func TestCertificate_External(t *testing.T) {
 		"that is unusable, after the one in use has expired": {
 			cluster: mortal(sourced()).Later(91*day).ExternalProblem(state.PeerCertificate, "Secret my-peer: does not exist"),
 			blocked: []string{"CertificateProblem: my-peer | 2027-02-19"},
-		},
-		"that cert-manager should have renewed is reported with where to look": {
-			cluster: mortal(managed()).Later(85 * day),
-			pending: []string{"AsSpecified about demo-peer-tls: 2027-02-19T12:00:00Z | demo-peer | cert-manager"},
 		},
 		"from cert-manager keeps the former CA until the user has it reissued": {
 			cluster: managed().Renew(state.ServerCertificate, another), absent: []steps.Step{steps.PublishCertificate{}},
@@ -409,8 +395,8 @@ func TestCertificates_RefreshMembers(t *testing.T) {
 func TestCertificate_ExternalExpiryWake(t *testing.T) {
 	sourced := func() *statetest.Builder { return statetest.Formed(3).TLS().From(v1alpha1.TLSSecrets) }
 	before := plan.Next(sourced().Build())
-	if len(before.Problems.Notes()) > 0 || before.Wake == 0 {
-		t.Fatalf("at first: pending %v, wakes after %s", before.Problems.Notes(), before.Wake)
+	if len(before.Problems) > 0 || before.Wake == 0 {
+		t.Fatalf("at first: %v, wakes after %s", before.Problems, before.Wake)
 	}
 	t.Run("then", func(t *testing.T) {
 		then := plan.Next(sourced().Later(before.Wake).Build()).Problems.Notes()

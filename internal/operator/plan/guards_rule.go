@@ -159,7 +159,14 @@ func unmanagedMember(w *planner) {
 	}
 	var list []string
 	for _, f := range w.c.Etcd.Unmanaged {
-		list = append(list, fmt.Sprintf("%x at %s", f.ID, strings.Join(f.PeerURLs, ",")))
+		list = append(list, f.String())
+	}
+	if !w.c.Etcd.Listed && !w.c.Etcd.Serving {
+		// The subject lets a later observation know them, when no member answers any more.
+		w.report(reasons.Wait(v1alpha1.ReasonUnmanagedMember, "voters that were added by hand count toward the quorum, "+
+			"which etcd has lost: "+abbreviate(list)).About(strings.Join(list, "; ")).Do(outvotedAdvice(w.c)).Brief().
+			Blocking(membership | cleanup))
+		return
 	}
 	w.report(reasons.Wait(v1alpha1.ReasonUnmanagedMember,
 		"etcd lists members whose peer URLs do not belong to this cluster: "+abbreviate(list)).

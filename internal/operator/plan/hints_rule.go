@@ -51,6 +51,17 @@ func pullSecrets(w *planner) {
 		Then("Copy it to namespace " + c.Object.Namespace + " and add it to spec.image.pullSecrets"))
 }
 
+// memoryRoom warns about a memory limit that leaves the database too little room. etcd maps the whole file.
+func memoryRoom(w *planner) {
+	tight := func(m state.Member) bool {
+		return m.Probe.Answered && m.Pod.Memory.Limit > 0 && m.Probe.DBSizeInUse > m.Pod.Memory.Limit/2
+	}
+	if w.idle() && slices.ContainsFunc(w.c.Members, tight) {
+		w.report(reasons.Note(v1alpha1.ReasonAsSpecified, "the database takes more than half of the members' memory limit, "+
+			"which invites OOM kills").Then("Raise podTemplate.spec.resources.limits.memory to twice the database size"))
+	}
+}
+
 // logRoom warns about write-ahead logs that can fill a member's storage. It blocks nothing, and stays silent while
 // there is something else to report.
 func logRoom(w *planner) {

@@ -102,6 +102,7 @@ var rules = []rule{
 	{"growing history", growingHistory},   // a warning long before writes stop
 	{"pull secrets", pullSecrets},         // a warning for the day of a recovery
 	{"log room", logRoom},                 // a warning that blocks nothing
+	{"memory room", memoryRoom},           // a hint
 	{"foreign aliases", foreignAliases},   // only their owner changes them
 	{"plain clients", plainClients},       // a warning that the keys are open
 }
@@ -133,6 +134,8 @@ func (w *planner) finish() {
 	// These are not in the list, because they apply even when a rule ended the evaluation.
 	w.rule = "alias endpoints"
 	aliasEndpoints(w)
+	w.rule = "certificate expiry"
+	certificateExpiry(w)
 	w.rule = "authentication"
 	authentication(w)
 	w.rule = "slow member"

@@ -184,6 +184,9 @@ func missing(
 				entry.Volume = m.Volume.Name
 			}
 		}
+		if addedByHand(c, id) {
+			entry.Name, entry.Why = metadata.FormatID(id), reasons.AddedByHand
+		}
 		entry.Why = cmp.Or(entry.Why, withoutTrace(c))
 		entry.Fenced = nodeFenced(c, entry.Node)
 		// The user confirms members by name, so a name must not also refer to another member, least of all a survivor.

@@ -93,7 +93,7 @@ func remains(c *state.Cluster) (left []state.Member, suspected bool) {
 	if slices.ContainsFunc(usable, func(m state.Member) bool { return m.Pod != nil && m.Pod.Ready }) {
 		usable = left // those that were ready a moment ago merely elect a leader
 	}
-	return left, mayBeTooFew(c, usable)
+	return left, mayBeTooFew(c, usable) || outvoted(c, usable)
 }
 
 // leaderless reports whether all remaining members are running but have had no leader for a long time. There may be
@@ -105,13 +105,20 @@ func (e *examination) leaderless(c *state.Cluster, left []state.Member) bool {
 	}
 	wait := time.Duration(0)
 	for _, m := range left {
-		if m.Pod == nil || m.Pod.NotReadySince.IsZero() || !c.Answers(m) || m.Probe.Leader != 0 {
+		if m.Pod == nil || m.Pod.NotReadySince.IsZero() || (!c.Answers(m) || m.Probe.Leader != 0) && !waitsAlone(c, m) {
 			return false
 		}
 		wait = max(wait, member.RepairAfter(c.Object)-c.Now.Sub(m.Pod.NotReadySince))
 	}
 	e.wake = max(wait, e.wake)
 	return wait <= 0
+}
+
+// waitsAlone reports whether the only member runs, and is silent for no known reason. That is how etcd waits for a
+// quorum after a restart, so its log may name a voter that was added by hand.
+func waitsAlone(c *state.Cluster, m state.Member) bool {
+	return len(c.Members) == 1 && m.Pod.Running && !m.Pod.Terminating && !m.Probe.Answered && !m.Process.Hung() &&
+		!busy(c, m) && onNode(c, m.Pod.Node) == ""
 }
 
 // knownVoters is how many voters the latch knows. A recreated latch knows only those that remained, although there may

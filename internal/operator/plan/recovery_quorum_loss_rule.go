@@ -82,6 +82,11 @@ func (w *planner) consented(loss state.QuorumLoss) {
 			w.report(reasons.Wait(v1alpha1.ReasonVolumeRebound, reboundNotice(reboundNames(loss))).Do(message))
 			return
 		}
+		if loss.OnlyAddedByHand() { // the rule about unmanaged members has the action
+			w.report(reasons.Wait(v1alpha1.ReasonQuorumLost, "the members are not a majority without "+missingNames(loss)).
+				Then(message))
+			return
+		}
 		w.report(reasons.Wait(v1alpha1.ReasonQuorumLost, "a majority has permanently lost its data: "+missingNames(loss)).
 			Then(message))
 		w.report(reasons.DataLost.With(missingNames(loss)).

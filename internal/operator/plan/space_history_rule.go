@@ -9,14 +9,26 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// growingHistory warns that uncompacted history will fill the quota. It blocks nothing, so the cluster stays Ready.
+// growingHistory warns that the data or its history will fill the quota, and when. It blocks nothing, so the cluster
+// stays Ready.
 func growingHistory(w *planner) {
 	c := w.c
 	halfFull := func(m state.Member) bool { return m.Uses(state.HistoryHintPercent) }
+	warn := func(p reasons.Problem) {
+		p.Deadline = c.Etcd.FullAt
+		w.report(p)
+	}
 	switch {
-	case c.AutoCompaction() != nil || quotaReached(c):
-	case c.Etcd.History.Growing:
-		w.report(reasons.HistoryGrowing.With(fmt.Sprintf("%d%%", state.HistoryAlertPercent)))
+	case quotaReached(c):
+	case c.AutoCompaction() == nil && c.Etcd.History.Growing:
+		warn(reasons.HistoryGrowing.With(fmt.Sprintf("%d%%", state.HistoryAlertPercent)))
+	case almostFull(c):
+		todo := []string{"delete data and compact"}
+		if c.AutoCompaction() != nil {
+			todo = append(todo, "shorten etcd.autoCompaction.retention")
+		}
+		warn(reasons.DatabaseAlmostFull.With(fmt.Sprintf("%d%%", state.AlmostFullPercent)).Do(spaceAction(c, todo)))
+	case c.AutoCompaction() != nil:
 	case w.idle() && len(w.d.Problems.Notes()) == 0 && slices.ContainsFunc(c.Members, halfFull):
 		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
 			"the database uses more than half of its quota, and etcd keeps every old revision until it is compacted").

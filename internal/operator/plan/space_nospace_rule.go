@@ -3,11 +3,10 @@ package plan
 import (
 	"fmt"
 	"slices"
-	"strings"
+	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
@@ -65,7 +64,7 @@ func (w *planner) makeSpace(raised []state.Alarm) string {
 		w.disarm(raised)
 		return "Space is available again, and the alarm is being disarmed"
 	}
-	full := membersThat(c, dataFillsQuota)
+	full := membersThat(c, func(m state.Member) bool { return dataFillsQuota(c, m) })
 	if len(full) > 0 && expanding(c) {
 		return "The quota will grow once the volumes are expanded"
 	}
@@ -74,26 +73,30 @@ func (w *planner) makeSpace(raised []state.Alarm) string {
 	if small := belowWantedQuota(c); len(small) > 0 && !expanding(c) && !c.Ephemeral() {
 		return w.raiseQuota(small)
 	}
+	unseen := membersThat(c, func(m state.Member) bool { return freedUnseen(c, m) })
 	switch {
 	case len(full) == 0:
 		return w.defragmentAbove(above)
 	case !c.MayCompact():
-		return w.advice(full)
+		return w.askForSpace(full, "")
 	case !c.Etcd.History.Compacted:
-		return w.compact()
-	case slices.ContainsFunc(above, func(m state.Member) bool { return freedUnseen(c, m) }):
-		return w.defragmentAbove(membersThat(c, func(m state.Member) bool { return freedUnseen(c, m) }))
+		return w.compact(full)
+	case len(unseen) > 0:
+		return w.defragmentAbove(unseen)
 	default:
-		return w.advice(full)
+		return w.askForSpace(full, "")
 	}
 }
 
 // freedUnseen reports whether a compaction may have freed more space than the member reports. Pages count as used until
 // later writes, and there are none now (bbolt, Stats.FreePageN, excludes pending pages). One defragmentation after the
-// compaction reveals it.
+// compaction reveals it. Expiring leases cause one compaction after another, so the member gets time to serve reads.
 func freedUnseen(c *state.Cluster, m state.Member) bool {
+	const bytesPerSecond = 16 << 20 // a third of the rate of a slow defragmentation
+	rest := time.Duration(m.Probe.DBSize/bytesPerSecond) * time.Second
 	return m.Probe.Answered && percent(m.Probe.DBSize, m.Quota()) >= highPercent &&
-		(m.Defragmentation.Ended.IsZero() || m.Defragmentation.Err != "" || beforeCompaction(c, m))
+		(m.Defragmentation.Ended.IsZero() || m.Defragmentation.Err != "" ||
+			beforeCompaction(c, m) && !recently(c, m.Defragmentation, rest))
 }
 
 // beforeCompaction reports whether the member's last defragmentation ended before the last compaction.
@@ -135,32 +138,41 @@ func (w *planner) defragmentAbove(above []state.Member) string {
 				Do("It can be defragmented once its volume is larger: " + largerVolumes(w.c)))
 			return m.Name + " can be defragmented once its volume is larger: " + largerVolumes(w.c)
 		}
-		if !recently(w.c, m.Defragmentation, operationRetry) || beforeCompaction(w.c, m) {
+		freed := m.Defragmentation.Err == "" && percent(m.Probe.DBSize-dataSize(w.c, m), m.Quota()) > 0
+		if freed || !recently(w.c, m.Defragmentation, operationRetry) || beforeCompaction(w.c, m) {
 			rested = append(rested, m)
 		}
 	}
 	if len(rested) == 0 {
 		w.wakeAfter(operationRetry)
-		do := either(append([]string{"delete data"}, largerQuota(w.c)...))
-		w.report(reasons.DatabaseFull.About(above[0].Name).Do(do))
-		return do + ", because a defragmentation did not help" + because(above[0].Defragmentation)
+		return w.askForSpace(above, ", because a defragmentation did not help"+because(above[0].Defragmentation))
 	}
 	m := w.lastLeader(rested)
 	w.defragment(m, v1alpha1.ReasonAlarm, "its database file has reached the quota, and much of it is unused")
 	return "Members are being defragmented one at a time: " + namesOf(rested)
 }
 
+// compactionRest is the shortest time between two compactions, and compactionRetry the time after one that failed.
+const (
+	compactionRest  = 10 * time.Second
+	compactionRetry = time.Minute
+)
+
 // compact drops history. Invariant: the spec permits it; only what was overwritten or deleted, and is older than the
 // revisions to keep, is lost. Whether that is still so is looked at live.
-func (w *planner) compact() string {
+func (w *planner) compact(full []state.Member) string {
 	c := w.c
+	last, rest := c.Etcd.Compaction, compactionRest
+	if last.Err != "" {
+		rest = compactionRetry
+	}
 	switch {
 	case !c.Etcd.History.Known:
 		return "Its history will be compacted once etcd reports its latest revision"
-	case recently(c, c.Etcd.Compaction, operationRetry):
-		w.wakeAfter(operationRetry)
-		return "Its history was compacted" + because(c.Etcd.Compaction) + ", and the compaction will be retried if it " +
-			"frees no space"
+	case recently(c, last, rest):
+		w.wakeAfter(last.Ended.Add(rest).Sub(c.Now))
+		w.askForSpace(full, "")
+		return "Its history was compacted" + because(last) + ", and will be compacted again shortly"
 	}
 	consent := "maintenance.compactOnNoSpace"
 	if c.AutoCompactionPending() {
@@ -172,10 +184,11 @@ func (w *planner) compact() string {
 		state.Count(int(c.KeepRevisions()), "revision"))
 }
 
-// advice is what an administrator can do when the operator is not allowed to act, or its actions do not help.
-func (w *planner) advice(above []state.Member) string {
+// askForSpace reports what an administrator can do when the operator is not allowed to act, or its actions do not help.
+// It returns a short form.
+func (w *planner) askForSpace(full []state.Member, why string) string {
 	c := w.c
-	todo := []string{"delete data, compact and defragment"}
+	todo := []string{"delete data and compact"}
 	switch {
 	case !c.MayCompact() && c.AutoCompaction() == nil:
 		todo = []string{"set etcd.autoCompaction, which drops old revisions", todo[0], "set maintenance.compactOnNoSpace"}
@@ -184,32 +197,11 @@ func (w *planner) advice(above []state.Member) string {
 	case c.KeepRevisions() > 1:
 		todo = append(todo, "lower maintenance.keepRevisions")
 	}
-	do := either(append(todo, largerQuota(c)...))
-	w.report(reasons.DatabaseFull.About(namesOf(above)).Do(do))
-	return do
-}
-
-// either joins alternatives into a sentence.
-func either(todo []string) string {
-	return sentence(strings.Join(todo, ", or "))
-}
-
-// largerQuota is the advice for getting a larger quota; nil if that would lose the members' data.
-func largerQuota(c *state.Cluster) []string {
-	const anySize = 1 << 60
-	switch {
-	case c.Ephemeral():
-		return nil
-	case !member.DerivesQuota(c.Object):
-		return []string{"raise etcd.quotaBackendBytes, within storage.size"}
-	case member.QuotaBackendBytes(c.Object, anySize) <= wantedQuota(c): // more does not follow from any volume
-		return []string{"set etcd.quotaBackendBytes to more than " + state.FormatBytes(wantedQuota(c)) +
-			", within storage.size"}
-	case maxSize(c) > 0:
-		return []string{"raise storage.maxSize"}
-	default:
-		return []string{largerVolumes(c), "set storage.maxSize"}
+	w.report(reasons.DatabaseFull.About(namesOf(full)).Do(spaceAction(c, todo)))
+	if why != "" {
+		todo = []string{"delete data"}
 	}
+	return either(append(todo, largerQuota(c)...)) + why
 }
 
 // aboveQuota are the members whose database file takes too much of their quota for the alarm to be disarmed.
@@ -219,8 +211,23 @@ func aboveQuota(c *state.Cluster) []state.Member {
 	})
 }
 
-func dataFillsQuota(m state.Member) bool {
-	return m.Probe.Answered && (m.Quota() == 0 || percent(m.Probe.DBSizeInUse, m.Quota()) >= highPercent)
+func dataFillsQuota(c *state.Cluster, m state.Member) bool {
+	return m.Probe.Answered && (m.Quota() == 0 || percent(dataSize(c, m), m.Quota()) >= highPercent)
+}
+
+// dataSize is how many bytes the member's data takes. Until the next write, only the member that was asked to compact
+// reports what that has freed (server/etcdserver/v3_server.go, Compact). All members hold the same data at one
+// revision, so a much smaller size counts for all.
+func dataSize(c *state.Cluster, m state.Member) int64 {
+	const much = 10 // percent of the quota
+	size := m.Probe.DBSizeInUse
+	for _, other := range c.Voters() {
+		if p := other.Probe; p.Answered && p.Revision == m.Probe.Revision && p.DBSizeInUse > 0 &&
+			percent(m.Probe.DBSizeInUse-p.DBSizeInUse, m.Quota()) >= much {
+			size = min(size, p.DBSizeInUse)
+		}
+	}
+	return size
 }
 
 // silentMembers names the members that may be running but do not report their size. One that is known to be down does

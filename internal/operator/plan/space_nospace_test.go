@@ -40,13 +40,23 @@ func TestNoSpace_Repair(t *testing.T) {
 	three := func() *statetest.Builder {
 		return statetest.Formed(3).Volumes("8Gi").Database("3276Mi", "1Gi", 0, 1, 2).NoSpace(1)
 	}
-	filled := func() *statetest.Builder { return three().Database("3276Mi", "3Gi", 1) }
+	filled := func() *statetest.Builder { return three().Database("3276Mi", "3Gi", 0, 1, 2) }
 	disarm := steps.DisarmAlarm{Type: "NOSPACE", Member: three().ID(1)}
 	larger := func(b *statetest.Builder) *statetest.Builder {
 		return b.Grown("16Gi", 0, 1, 2).Spec(sizeOf("16Gi")).PDB(3)
 	}
 	failing := func(b *statetest.Builder) *statetest.Builder {
 		return b.Spec(sizeOf("16Gi")).Request("16Gi", 0, 1, 2).Member(2, func(m *state.Member) { m.Volume.Growth.Failed = true })
+	}
+	tried := func(b *statetest.Builder, since time.Duration) *statetest.Builder {
+		return b.With(func(c *state.Cluster) {
+			for i := range c.Members {
+				c.Members[i].Defragmentation = endedAgo(since, "")
+			}
+		})
+	}
+	compacted := func(since time.Duration) func(*state.Cluster) {
+		return func(c *state.Cluster) { c.Etcd.Compaction = endedAgo(since, "") }
 	}
 	scenarios{
 		"unused space is given back, a follower first": {
@@ -157,10 +167,37 @@ func TestNoSpace_Repair(t *testing.T) {
 		"what it freed is not seen before a defragmentation": {
 			cluster: filled().Spec(compactable).With(history(true)).With(func(c *state.Cluster) {
 				c.Etcd.Compaction = endedAgo(time.Minute, "")
-				c.Members[1].Defragmentation = endedAgo(2*time.Minute, "")
+				c.Members[1].Defragmentation = endedAgo(4*time.Minute, "")
 			}),
 			step:    defragment(three(), 1),
 			blocked: []string{"Alarm: demo-1 | demo-0, demo-1, demo-2"},
+		},
+		"but a large member gets time to serve reads between two of those": {
+			cluster: tried(filled(), time.Minute).Spec(compactable).With(history(true)).With(compacted(time.Second)),
+			blocked: []string{"Alarm: demo-1 | maintenance.keepRevisions"},
+		},
+		"a deletion after the last compaction is compacted without a backoff": {
+			cluster: tried(filled(), time.Minute).Spec(compactable).With(history(false)).With(compacted(time.Minute)),
+			step:    steps.Compact{Keep: 500}, blocked: []string{"Alarm: demo-1 | 500"},
+		},
+		"but not in a tight loop while leases expire": {
+			cluster: filled().Spec(compactable).With(history(false)).With(compacted(time.Second)),
+			blocked: []string{"Alarm: demo-1"}, wake: 9 * time.Second,
+		},
+		"space that was freed since the last defragmentation is reclaimed without a backoff": {
+			cluster: tried(three(), time.Second), step: defragment(three(), 1), blocked: []string{"Alarm: demo-1"},
+		},
+		"also if only the member that was asked to compact reports it": {
+			cluster: tried(filled(), time.Second).Database("3276Mi", "1Gi", 0), step: defragment(three(), 1),
+			blocked: []string{"Alarm: demo-1"},
+		},
+		"a member with less data at another revision proves nothing": {
+			cluster: filled().Database("3276Mi", "1Gi", 0).Member(0, func(m *state.Member) { m.Probe.Revision-- }),
+			blocked: []string{"Alarm: demo-1 | etcd.autoCompaction"},
+		},
+		"a defragmentation that can free nothing is not repeated": {
+			cluster: tried(three().Database("2630Mi", "2610Mi", 0, 1, 2), time.Second),
+			blocked: []string{"Alarm: demo-1 | storage.size"},
 		},
 		"also if the operator has no record of the compaction": {
 			cluster: filled().Spec(compactable).With(history(true)), step: defragment(three(), 1), blocked: []string{"Alarm: demo-1"},
@@ -176,7 +213,7 @@ func TestNoSpace_Repair(t *testing.T) {
 		},
 		"no compaction right after one has failed": {
 			cluster: filled().Spec(compactable).With(history(false)).With(func(c *state.Cluster) {
-				c.Etcd.Compaction = endedAgo(time.Minute, "no answer in time")
+				c.Etcd.Compaction = endedAgo(30*time.Second, "no answer in time")
 			}),
 			blocked: []string{"Alarm: demo-1 | no answer in time"},
 		},

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -50,5 +51,44 @@ func crowding(c *state.Cluster, quota int64) []state.Member {
 		}
 		silent := m.Pod != nil && m.Pod.Running && !m.Probe.Answered
 		return silent || m.Probe.Answered && percent(m.Probe.DBSize, quota) >= highPercent
+	})
+}
+
+// spaceAction lists these ways to make room and those to a larger quota, with the commands that they need.
+func spaceAction(c *state.Cluster, todo []string) string {
+	name := c.Object.Name + " -n " + c.Object.Namespace
+	return either(append(todo, largerQuota(c)...)) + ". To see what fills the database: kubectl quorate top " + name +
+		". To free deleted data and old revisions: kubectl quorate compact " + name
+}
+
+// either joins alternatives into a sentence.
+func either(todo []string) string {
+	return sentence(strings.Join(todo, ", or "))
+}
+
+// largerQuota is the advice for getting a larger quota; nil if that would lose the members' data.
+func largerQuota(c *state.Cluster) []string {
+	const anySize = 1 << 60
+	switch {
+	case c.Ephemeral():
+		return nil
+	case !member.DerivesQuota(c.Object):
+		return []string{"raise etcd.quotaBackendBytes, within storage.size"}
+	case member.QuotaBackendBytes(c.Object, anySize) <= wantedQuota(c): // more does not follow from any volume
+		return []string{"set etcd.quotaBackendBytes to more than " + state.FormatBytes(wantedQuota(c)) +
+			", within storage.size"}
+	case maxSize(c) > 0:
+		return []string{"raise storage.maxSize"}
+	default:
+		return []string{largerVolumes(c), "set storage.maxSize"}
+	}
+}
+
+// almostFull reports whether the data is near the quota, and no quota with enough room is on its way.
+func almostFull(c *state.Cluster) bool {
+	size := presentSize(c)
+	coming := member.QuotaBackendBytes(c.Object, max(size, dueGrowth(c, size).to))
+	return slices.ContainsFunc(c.Members, func(m state.Member) bool {
+		return c.AlmostFull(m) && (coming <= m.Quota() || percent(m.Probe.DBSizeInUse, coming) >= state.AlmostFullPercent)
 	})
 }

@@ -81,12 +81,18 @@ func available(c *state.Cluster) metav1.Condition {
 	case plan.RestoreStopsMembers(c):
 		cond.Reason = v1alpha1.ReasonRestoring
 		cond.Message = "the members are stopped so that the restored data can replace theirs, as spec.restore asks"
+	case defragmentsAlone(c):
+		cond.Reason = v1alpha1.ReasonDefragmenting
+		cond.Message = "the only member is being defragmented, and serves no clients until that has finished"
 	case unreachable(c):
 		cond.Status, cond.Reason = metav1.ConditionUnknown, v1alpha1.ReasonObservationFailed
 		cond.Message = "the Pods are ready and may be serving clients, but the operator cannot reach them: " + unhealthy(c)
 	case plan.QuorumLoss(c) != nil && plan.QuorumLoss(c).Rebound():
 		cond.Reason, cond.Message = v1alpha1.ReasonQuorumLost, "the data came back on other PersistentVolumes, and the "+
 			"cluster needs a recovery to use it: status.quorumLoss shows the plan"
+	case plan.QuorumLoss(c) != nil && plan.QuorumLoss(c).OnlyAddedByHand():
+		cond.Reason, cond.Message = v1alpha1.ReasonQuorumLost, "voters that were added by hand keep the members from "+
+			"being a majority: status.quorumLoss shows how to recover with their data"
 	case plan.QuorumLoss(c) != nil:
 		cond.Reason, cond.Message = v1alpha1.ReasonQuorumLost, "a majority of the members has permanently lost its "+
 			"data: status.quorumLoss shows what is left and how to recover"
@@ -94,6 +100,12 @@ func available(c *state.Cluster) metav1.Condition {
 		cond.Reason, cond.Message = v1alpha1.ReasonQuorumLost, "quorum is lost, so clients cannot write: "+unhealthy(c)
 	}
 	return cond
+}
+
+// defragmentsAlone reports whether the only voter is being defragmented.
+func defragmentsAlone(c *state.Cluster) bool {
+	voters := c.Voters()
+	return len(voters) == 1 && voters[0].Defragmentation.Running
 }
 
 // withoutClients warns about a NetworkPolicy without clients, which may be a mistake: charts render networkPolicy: {}

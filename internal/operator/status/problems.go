@@ -29,8 +29,8 @@ func lingeringBlockers(c *state.Cluster, known reasons.Problems) reasons.Problem
 	return all
 }
 
-// explainMissingQuorum replaces QuorumLost where it would mislead: while the members of a hibernated cluster start, and
-// while the operator cannot reach them. No other reason is ever replaced.
+// explainMissingQuorum replaces QuorumLost where it would mislead: while the members of a hibernated cluster start,
+// while the only member is defragmented, and while the operator cannot reach them. No other reason is ever replaced.
 func explainMissingQuorum(c *state.Cluster, reported reasons.Problems) reasons.Problems {
 	all := slices.Clone(reported)
 	for i, p := range all {
@@ -38,6 +38,8 @@ func explainMissingQuorum(c *state.Cluster, reported reasons.Problems) reasons.P
 		case p.Kind != reasons.KindBlocker || p.Reason != v1alpha1.ReasonQuorumLost:
 		case waking(c):
 			all[i].Reason = v1alpha1.ReasonWaking
+		case p.Cause == nil && defragmentsAlone(c):
+			all[i] = p.ShownAs(v1alpha1.ReasonDefragmenting, available(c).Message)
 		case p.Cause == nil && quorumUnknown(c):
 			all[i] = p.ShownAs(v1alpha1.ReasonObservationFailed, available(c).Message)
 		}
@@ -80,7 +82,20 @@ func waits(c *state.Cluster, d plan.Decision, problems reasons.Problems) reasons
 			all = append(all, *p)
 		}
 	}
-	return slices.Concat(all, awaited, otherHistories(c), missingArchive(c))
+	return slices.Concat(all, pastOOMKills(c, all), awaited, otherHistories(c), missingArchive(c))
+}
+
+// pastOOMKills lists the members that were OOM-killed recently, unless that is still reported as their current problem.
+func pastOOMKills(c *state.Cluster, known reasons.Problems) reasons.Problems {
+	var all reasons.Problems
+	for _, m := range c.Members {
+		if m.OOMKill != nil && !c.Hibernated() && !listed(known, reasons.OutOfMemory.Problem().Of(m.Name)) {
+			p := reasons.PastOOMKill(m.OOMKill.Memory.Limit).Of(m.Name)
+			p.Since = m.OOMKill.At
+			all = append(all, p)
+		}
+	}
+	return all
 }
 
 // duringMaintenance gives the problem of a member whose node is in maintenance as much time as the member has.

@@ -92,13 +92,13 @@ func Lifetimes(t *state.TLS) map[string]Lifetime {
 
 func certificatesValid(c *state.Cluster, problems reasons.Problems) metav1.Condition {
 	cond := metav1.Condition{Type: v1alpha1.ConditionCertificatesValid, Status: metav1.ConditionFalse}
-	if p := problems.Blockers().Find(v1alpha1.ReasonCertificateProblem); p != nil {
-		cond.Reason, cond.Message = p.Reason, p.Text()
-		return cond
-	}
 	if expired := expiredCertificates(c); len(expired) > 0 {
 		cond.Reason = v1alpha1.ReasonCertificateExpired
 		cond.Message = "expired, so new connections fail until they are replaced: " + strings.Join(expired, ", ")
+		return cond
+	}
+	if p := problems.Blockers().Find(v1alpha1.ReasonCertificateProblem); p != nil {
+		cond.Reason, cond.Message = p.Reason, p.Text()
 		return cond
 	}
 	if early := notValidYet(c); len(early) > 0 {

@@ -160,7 +160,7 @@ func viewOf(k Known, obj *v1alpha1.EtcdCluster) Cluster {
 	c.Members = members(k, obj)
 	c.Quorum = quorumOf(k, obj, c.Members)
 	c.setHeadline(k, obj)
-	c.Summary = c.whoServes()
+	c.Summary = c.whoServes(obj)
 	if c.State == TakingOver {
 		// Members that are not meant to run yet are not unhealthy.
 		c.Members = slices.DeleteFunc(c.Members, func(m Member) bool { return m.Node == "" })

@@ -2,11 +2,13 @@ package view
 
 import (
 	"fmt"
+	"slices"
 
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
 // Quorum counts the voters: total, healthy, needed for quorum, and how many more can fail.
@@ -55,7 +57,7 @@ func majorityPlace(q *v1alpha1.QuorumStatus) string {
 }
 
 // whoServes describes quorum health in a short phrase.
-func (c *Cluster) whoServes() string {
+func (c *Cluster) whoServes(obj *v1alpha1.EtcdCluster) string {
 	q := c.Quorum
 	switch {
 	case c.State == Hibernated:
@@ -68,6 +70,8 @@ func (c *Cluster) whoServes() string {
 		return fmt.Sprintf("the operator can reach %d of %d members", q.Healthy, q.Voters)
 	case q.Healthy < q.Required:
 		return fmt.Sprintf("%d of %d healthy, quorum needs %d: clients cannot write", q.Healthy, q.Voters, q.Required)
+	case rejectsWrites(obj):
+		return fmt.Sprintf("%d of %d healthy, but etcd rejects all writes", q.Healthy, q.Voters)
 	case q.Voters == 1:
 		return "1 of 1 healthy, cannot tolerate a failure"
 	case q.Tolerance == 0:
@@ -79,4 +83,14 @@ func (c *Cluster) whoServes() string {
 	default:
 		return fmt.Sprintf("%d of %d healthy, can tolerate %d more down", q.Healthy, q.Voters, q.Tolerance)
 	}
+}
+
+// rejectsWrites reports whether one of the alarms that stop all writes is raised. Only an unknown alarm is a wait with
+// the reason Alarm and its name as the subject.
+func rejectsWrites(obj *v1alpha1.EtcdCluster) bool {
+	unknown := func(w v1alpha1.Wait) bool {
+		return w.Reason == v1alpha1.ReasonAlarm && ptr.Deref(w.Subject, reasons.Corruption) != reasons.Corruption
+	}
+	return conditionsOf(obj)[v1alpha1.ConditionDegraded].Reason == v1alpha1.ReasonAlarm &&
+		!slices.ContainsFunc(obj.Status.Waits, unknown)
 }

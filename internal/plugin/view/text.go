@@ -208,24 +208,25 @@ func fold(b *strings.Builder, lead, text string, now time.Time, width int) {
 	text, _, _ = strings.Cut(text, "; see http")
 	b.WriteString(lead)
 	indent := utf8.RuneCountInString(lead)
-	column := indent
+	column, inCommand, afterCommand := indent, false, false
 	for i, word := range strings.Fields(Clean(Local(text, now))) {
 		size := utf8.RuneCountInString(word)
-		command := width > 0 && word == "kubectl"
+		begins := width > 0 && word == "kubectl" && !inCommand
 		switch {
 		case i == 0:
-		case command || width > 0 && column+1+size > width:
+		case begins || afterCommand || width > 0 && !inCommand && column+1+size > width:
 			b.WriteString("\n" + strings.Repeat(" ", indent))
 			column = indent
 		default:
 			b.WriteString(" ")
 			column++
 		}
+		if afterCommand = inCommand && strings.HasSuffix(word, "."); afterCommand {
+			word = strings.TrimSuffix(word, ".")
+		}
+		inCommand = begins || inCommand && !afterCommand
 		b.WriteString(word)
 		column += size
-		if command {
-			width = 0
-		}
 	}
 	b.WriteString("\n")
 }

@@ -43,6 +43,8 @@ func extraFlags() []extraFlag {
 		{always("max-txn-ops"), number(1, math.MaxInt32)},
 		{always(flagMaxWALs), number(1, math.MaxInt32)},
 		{always("metrics"), oneOf("basic", "extensive")},
+		// etcd takes 0 for its default of 5000. A follower that is further behind needs a copy of the whole database.
+		{graduated("snapshot-catchup-entries"), number(1, math.MaxInt32)},
 		{graduated("warning-apply-duration"), duration(time.Nanosecond)},
 		{since36("warning-unary-request-duration"), duration(time.Nanosecond)},
 		// etcd server/etcdserver/api/v3rpc/watch.go, minWatchProgressInterval.

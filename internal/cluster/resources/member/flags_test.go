@@ -86,6 +86,7 @@ func TestEtcdOptionsBecomeFlags(t *testing.T) {
 			{Name: "warning-apply-duration", Value: "1s"},
 			{Name: "warning-unary-request-duration", Value: "2s"},
 			{Name: "max-txn-ops", Value: "512"},
+			{Name: "snapshot-catchup-entries", Value: "100"},
 		},
 	}))
 	for version, want := range map[string][]string{
@@ -95,13 +96,14 @@ func TestEtcdOptionsBecomeFlags(t *testing.T) {
 			"--auto-compaction-mode=periodic", "--auto-compaction-retention=10h",
 			"--experimental-initial-corrupt-check=true", "--experimental-compact-hash-check-enabled=true",
 			"--experimental-warning-apply-duration=1s", "--experimental-watch-progress-notify-interval=1m",
-			"--max-txn-ops=512",
+			"--max-txn-ops=512", "--experimental-snapshot-catchup-entries=100",
 		},
 		"3.7.3": {
 			"--quota-backend-bytes=1073741824", "--snapshot-count=5000", "--max-wals=1",
 			"--heartbeat-interval=200", "--election-timeout=2000",
 			"--auto-compaction-mode=periodic", "--auto-compaction-retention=10h", "--max-learners=1",
 			"--feature-gates=InitialCorruptCheck=true,CompactHashCheck=true", "--max-txn-ops=512",
+			"--snapshot-catchup-entries=100",
 			"--warning-apply-duration=1s", "--warning-unary-request-duration=2s", "--watch-progress-notify-interval=1m",
 		},
 	} {

@@ -56,6 +56,7 @@ func ParsePod(cluster string, pod *corev1.Pod) (state.Pod, error) {
 		Pinned:           pinnedNode(pod),
 		Tolerations:      pod.Spec.Tolerations,
 		Quota:            renderedQuota(pod),
+		Memory:           reasons.MemoryOf(pod, EtcdContainer),
 		Problem:          reasons.OfPod(pod),
 	}
 	if r.Values[metadata.AnnotationSealedAfter] != "" {
@@ -164,7 +165,7 @@ func LastExit(status *corev1.ContainerStatus) *state.Exit {
 		return nil
 	}
 	return &state.Exit{
-		Code: int(t.ExitCode), Message: t.Message, At: t.FinishedAt.Time,
+		Code: int(t.ExitCode), Message: t.Message, At: t.FinishedAt.Time, OOMKilled: t.Reason == reasons.OOMKilled,
 	}
 }
 

@@ -28,7 +28,7 @@ func TestValidateAcceptsGoodSpecs(t *testing.T) {
 			{Name: "max-request-bytes", Value: "1572864"}, {Name: "max-snapshots", Value: "5"},
 			{Name: "max-txn-ops", Value: "128"}, {Name: "max-wals", Value: "5"}, {Name: "metrics", Value: "extensive"},
 			{Name: "warning-apply-duration", Value: "100ms"}, {Name: "warning-unary-request-duration", Value: "300ms"},
-			{Name: "watch-progress-notify-interval", Value: "100ms"},
+			{Name: "watch-progress-notify-interval", Value: "100ms"}, {Name: "snapshot-catchup-entries", Value: "100"},
 		}})),
 		"revisions are counted": spectest.Cluster(compaction(v1alpha1.AutoCompactionRevision, "10000")),
 		"a tmpfs below the memory limit": spectest.Cluster(

@@ -1,0 +1,90 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// revisionTime bounds the read of the latest revision.
+const revisionTime = 15 * time.Second
+
+type compactOptions struct {
+	changeOptions
+
+	keep int64
+}
+
+func compactCommand(p *plugin) *cobra.Command {
+	var o compactOptions
+	cmd := &cobra.Command{
+		Use:   "compact CLUSTER",
+		Short: "Drop old revisions, which frees the space of deleted and overwritten values",
+		Long: "Drop old revisions permanently. Current values stay, but watches and reads at older revisions fail.\n" +
+			"Deleted and overwritten values count toward the quota until they are compacted. During a NOSPACE\n" +
+			"alarm, the operator then defragments the members and disarms the alarm.",
+		Example: "  kubectl quorate compact demo\n  kubectl quorate compact demo --keep 1000",
+		Args:    cobra.ExactArgs(1), ValidArgsFunction: p.completeClusters,
+		RunE: func(cmd *cobra.Command, args []string) error { return p.compact(cmd.Context(), o, args[0]) },
+	}
+	cmd.Flags().Int64Var(&o.keep, "keep", 1, "number of latest revisions to keep")
+	o.addConfirmation(cmd)
+	return cmd
+}
+
+func (p *plugin) compact(ctx context.Context, o compactOptions, name string) error {
+	if o.keep < 1 {
+		return errors.New("--keep must be at least 1, because the latest revision holds the current values")
+	}
+	a, err := p.reach(ctx, name, "")
+	if err != nil {
+		return err
+	}
+	defer a.close()
+	etcd, err := a.client()
+	if err != nil {
+		return err
+	}
+	defer func() { _ = etcd.Close() }() // the compaction has been answered
+	revision, err := compactionRevision(ctx, etcd, o.keep)
+	if err != nil {
+		return err
+	}
+	if !o.yes {
+		question := fmt.Sprintf("This permanently drops all revisions of %s before %d. Current values stay. Watchers "+
+			"that are further behind must start again,\nand only a backup can undo earlier changes.", name, revision)
+		if err := p.confirm(question, name); err != nil {
+			return err
+		}
+	}
+	// Even if the revision is compacted already, a physical compaction makes the member report the space that is free.
+	if _, err := etcd.Compact(ctx, revision, clientv3.WithCompactPhysical()); err != nil &&
+		!errors.Is(err, rpctypes.ErrCompacted) {
+		return fmt.Errorf("compact to revision %d: %w", revision, explained(err))
+	}
+	fmt.Fprintf(p.out, "%s is compacted to revision %d. To see what the operator does next: kubectl quorate status %s "+
+		"-n %s\n", name, revision, name, a.cluster.Namespace)
+	return nil
+}
+
+// compactionRevision returns the revision up to which a compaction keeps that many.
+func compactionRevision(ctx context.Context, etcd clientv3.KV, keep int64) (int64, error) {
+	ctx, cancel := context.WithTimeout(ctx, revisionTime)
+	defer cancel()
+	latest, err := etcd.Get(ctx, "health", clientv3.WithCountOnly())
+	if err != nil {
+		return 0, fmt.Errorf("read the latest revision: %w", explained(err))
+	}
+	revision := state.CompactionRevision(latest.Header.Revision, keep)
+	if revision < 1 {
+		return 0, fmt.Errorf("the latest revision is %d, so --keep %d leaves nothing to drop", latest.Header.Revision, keep)
+	}
+	return revision, nil
+}

@@ -1,0 +1,89 @@
+package observe
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+const (
+	// fillPause is the shortest time without growth after which a database no longer counts as growing.
+	fillPause = 2 * time.Minute
+	// fillHorizon is the furthest that a forecast goes.
+	fillHorizon = 365 * 24 * time.Hour
+)
+
+// level is how much of its quota the data used at some time, from 0 to 1.
+type level struct {
+	at    time.Time
+	share float64
+}
+
+// fill measures the growth of a database between its last two record levels. A database that shrinks and grows with
+// each compaction sets no new records, so it gets no forecast.
+type fill struct{ from, to, seen level }
+
+// after adds a reading.
+func (f fill) after(now level) fill {
+	const step, low = 0.01, state.HistoryAlertPercent / 100.0
+	switch {
+	case f.to.at.IsZero(), now.share < f.to.share && now.share < low:
+		f = fill{to: now}
+	case now.share < f.to.share+step:
+	case now.share >= f.seen.share+step && f.seen.share >= f.to.share: // the calm before a burst does not count
+		f.from, f.to = f.seen, now
+	default:
+		f.from, f.to = f.to, now
+	}
+	f.seen = now
+	return f
+}
+
+// fullAt returns when the quota will be reached; zero if the growth has stopped. The reported time stays as long as it
+// is about right, or nothing better is known, so that a forecast causes few status writes.
+func (f fill) fullAt(now, reported time.Time) time.Time {
+	if !reported.After(now) {
+		reported = time.Time{}
+	}
+	if f.from.at.IsZero() {
+		return reported
+	}
+	took := f.to.at.Sub(f.from.at)
+	needs := float64(took) * (1 - f.to.share) / (f.to.share - f.from.share)
+	if now.Sub(f.to.at) > max(4*took, fillPause) || needs > float64(fillHorizon) {
+		return time.Time{}
+	}
+	left := f.to.at.Add(time.Duration(needs)).Sub(now)
+	switch {
+	case !reported.IsZero() && (reported.Sub(now)-left).Abs() <= max(left/2, time.Minute):
+		return reported
+	case left <= 0:
+		return time.Time{}
+	default:
+		return now.Add(left).Truncate(time.Second)
+	}
+}
+
+// readFill forecasts when the fullest member reaches its quota.
+func (o *Observer) readFill(c *state.Cluster) {
+	sized := slices.DeleteFunc(slices.Clone(c.Members), func(m state.Member) bool { return !m.Uses(0) })
+	if len(sized) == 0 {
+		return
+	}
+	share := func(m state.Member) float64 { return float64(m.Probe.DBSizeInUse) / float64(m.Quota()) }
+	fullest := slices.MaxFunc(sized, func(a, b state.Member) int { return cmp.Compare(share(a), share(b)) })
+	f := o.fills.Of(clusterKey(c)).after(level{c.Now, share(fullest)})
+	o.fills.Keep(clusterKey(c), f)
+	if !c.AlmostFull(fullest) {
+		return
+	}
+	var reported time.Time
+	w := cmp.Or(c.Reported(reasons.DatabaseAlmostFull.Reason), c.Reported(reasons.HistoryGrowing.Reason))
+	if w != nil && w.Deadline != nil {
+		reported = w.Deadline.Time
+	}
+	c.Etcd.FullAt = f.fullAt(c.Now, reported)
+}

@@ -1,0 +1,75 @@
+package plan
+
+import (
+	"fmt"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// expiryNotice is the longest time before an expiry at which it requires action.
+const expiryNotice = 30 * 24 * time.Hour
+
+// certificateExpiry reports certificates that the operator cannot renew: their source has no newer one, or the cluster
+// is paused.
+func certificateExpiry(w *planner) {
+	c := w.c
+	if c.TLS == nil || w.waitsFor(v1alpha1.ReasonDeleting) {
+		return
+	}
+	for _, name := range state.CertificateNames() {
+		cert := c.TLS.Certificates[name]
+		source := cert.External
+		stale := source != nil && (source.Problem != "" || source.Fingerprint == cert.Fingerprint)
+		if cert.Exists && (stale || ptr.Deref(c.Object.Spec.Paused, false)) {
+			w.reportExpiry(cert, c.TLS.CA(name.Side()).Signer, renewalAdvice(c, name, cert))
+		}
+	}
+}
+
+// reportExpiry reminds of a certificate once five sixths of its lifetime, or that of a CA in its chain, have passed. In
+// the last 30 days that requires action.
+func (w *planner) reportExpiry(cert state.Certificate, signer state.CA, do string) {
+	now, remindAt, end := w.c.Now, nearEnd(cert.RenewAt, cert.NotAfter), cert.NotAfter
+	if due := nearEnd(signer.RenewAt, signer.NotAfter); signer.ID != "" && now.Before(remindAt) && due.Before(remindAt) {
+		remindAt, end = due, signer.NotAfter
+	}
+	switch actAt := end.Add(-expiryNotice); {
+	case now.Before(remindAt):
+		w.wakeAfter(remindAt.Sub(now))
+	case now.Before(actAt):
+		w.wakeAfter(actAt.Sub(now))
+		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
+			"the certificate in Secret "+cert.Secret+", or a CA in its chain, expires at "+end.UTC().Format(time.RFC3339)).
+			About(cert.Secret).Then(do))
+	case now.Before(end):
+		w.wakeAfter(end.Sub(now))
+		p := reasons.CertificateExpiring.About(cert.Secret).Do(do)
+		p.Deadline = end
+		w.report(p)
+	default:
+		p := reasons.CertificateExpired.About(cert.Secret).Do(do)
+		p.Since = end
+		w.report(p)
+	}
+}
+
+// renewalAdvice says how to get a certificate renewed.
+func renewalAdvice(c *state.Cluster, name state.CertificateName, cert state.Certificate) string {
+	switch {
+	case ptr.Deref(c.Object.Spec.Paused, false):
+		return Remedy(c)
+	case cert.External.NotIssued != "":
+		return "Fix its renewal: " + cert.External.NotIssued
+	case metadata.TLSMode(c.Object) == v1alpha1.TLSCertManager:
+		return fmt.Sprintf("Check Certificate %s-%s, or the Certificate of its issuer's CA, to see why cert-manager is "+
+			"not renewing it", c.Object.Name, name)
+	default:
+		return "Put a new certificate in its source, Secret " + cert.External.Secret
+	}
+}
