@@ -1,96 +1,147 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"math"
-	"text/tabwriter"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
 	"time"
 
-	dto "github.com/prometheus/client_model/go"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	clientv3 "go.etcd.io/etcd/client/v3"
 
-	"github.com/quorate/quorate/internal/plugin/gather"
+	"github.com/quorate/quorate/internal/plugin/view"
 )
 
-// load is how busy a member is.
-type load struct {
-	member string
-	// requests a second, and the time within which 99 of 100 writes reached the disk; not a number without any.
-	requests, sync float64
-}
+// readTime bounds a single request to a member, with the connection that it needs.
+const readTime = 8 * time.Second
 
-// loads reads the members' metrics twice.
-func (p *plugin) loads(ctx context.Context, a *access) ([]load, error) {
-	before, began, err := p.readings(ctx, a)
-	if err != nil {
-		return nil, err
+// measure adds the members' load during the interval to what is known. It returns how long a linearizable read took
+// through each member that served one.
+func (p *plugin) measure(ctx context.Context, k *view.Known, interval time.Duration) (map[string]time.Duration, error) {
+	first, _ := p.source.Ask(ctx, k.Pods) // the second call reports what fails
+	var mu sync.Mutex
+	var wg sync.WaitGroup
+	reads := map[string]time.Duration{}
+	for _, answer := range first {
+		wg.Go(func() {
+			took := p.timeRead(ctx, k.Clusters[0].Name, answer.Member)
+			mu.Lock()
+			defer mu.Unlock()
+			reads[answer.Member] = took
+		})
 	}
 	select {
 	case <-ctx.Done():
-		return nil, errors.New("interrupted")
 	case <-time.After(interval):
 	}
-	after, ended, err := p.readings(ctx, a)
-	if err != nil {
-		return nil, err
-	}
-	var list []load
-	for i, m := range a.members {
-		const handled, synced = "grpc_server_handled_total", "etcd_disk_wal_fsync_duration_seconds"
-		requests := gather.Sum(after[i][handled]) - gather.Sum(before[i][handled])
-		list = append(list, load{
-			member: m.pod.Name, requests: requests / ended.Sub(began).Seconds(),
-			sync: percentile(before[i][synced], after[i][synced]),
+	var err error
+	k.Answers, err = p.source.Ask(ctx, k.Pods)
+	wg.Wait()
+	return reads, err
+}
+
+// timeRead returns how long a linearizable read through the member takes; 0 if it fails.
+func (p *plugin) timeRead(ctx context.Context, cluster, member string) time.Duration {
+	ctx, cancel := context.WithTimeout(ctx, readTime)
+	defer cancel()
+	var took time.Duration
+	_ = p.withMember(ctx, cluster, member, func(etcd *clientv3.Client) error { // the table shows that it failed
+		if _, err := etcd.MemberList(ctx, clientv3.WithSerializable()); err != nil { // so that connecting does not count
+			return err
+		}
+		began := time.Now()
+		_, err := etcd.Get(ctx, "health", clientv3.WithCountOnly())
+		if err == nil || errors.Is(err, rpctypes.ErrPermissionDenied) { // permissions are checked after the read
+			took = time.Since(began)
+		}
+		return err
+	})
+	return took
+}
+
+// writeLoads shows the members: first how they are doing, then what clients ask of them.
+func writeLoads(out io.Writer, c view.Cluster, reads map[string]time.Duration) {
+	writeMembers(out, c, "REQUESTS/S\tFSYNC P99\tCOMMIT P99\tREAD\tCPU\tMEMORY\tELECTIONS\tPEER ROUND TRIPS",
+		func(m view.Member, l view.Load) []any {
+			return []any{
+				fmt.Sprintf("%.1f", l.Requests), latency(l.Fsync, "no writes"), latency(l.Commit, "no writes"),
+				latency(reads[m.Name].Seconds(), "failed"), l.CPUText(), l.MemoryText(), l.Elections, roundTrips(c, l),
+			}
 		})
-	}
-	return list, nil
-}
-
-func (p *plugin) readings(ctx context.Context, a *access) ([]map[string]*dto.MetricFamily, time.Time, error) {
-	var list []map[string]*dto.MetricFamily
-	now := time.Now()
-	for _, m := range a.members {
-		families, err := p.source.Metrics(ctx, m.pod)
-		if err != nil {
-			return nil, now, err
-		}
-		list = append(list, families)
-	}
-	return list, now, nil
-}
-
-// percentile is the 99th of what a histogram has counted between two readings: the upper bound of its bucket.
-func percentile(before, after *dto.MetricFamily) float64 {
-	if len(after.GetMetric()) == 0 || len(before.GetMetric()) == 0 {
-		return math.NaN()
-	}
-	then, now := before.GetMetric()[0].GetHistogram(), after.GetMetric()[0].GetHistogram()
-	all := now.GetSampleCount() - then.GetSampleCount()
-	if all == 0 || len(then.GetBucket()) != len(now.GetBucket()) {
-		return math.NaN()
-	}
-	for i, bucket := range now.GetBucket() {
-		if float64(bucket.GetCumulativeCount()-then.GetBucket()[i].GetCumulativeCount()) >= 0.99*float64(all) {
-			return bucket.GetUpperBound()
+	for _, m := range c.Members {
+		if m.Load == nil || m.Message != "" {
+			fmt.Fprintf(out, "  %s: %s\n", m.Name, view.Clean(cmp.Or(m.Message, "does not answer")))
 		}
 	}
-	return math.Inf(1)
+	averaged := func(m view.Member) bool { return strings.Contains(roundTrips(c, *m.Load), "*") }
+	if slices.ContainsFunc(c.Measured(), averaged) {
+		fmt.Fprintln(out, "  * the mean since the member started. For the current time, pass --interval 35s")
+	}
+	fmt.Fprintln(out)
+	writeMembers(out, c, "RECEIVED\tSENT\tWRITES/S\tSLOW/S\tWATCHERS\tBEHIND\tEVENTS/S\tNEW LEASES/S\tCALLS/S",
+		func(_ view.Member, l view.Load) []any {
+			return []any{
+				view.Throughput(l.Received), view.Throughput(l.Sent), view.Rate(l.Writes), view.Rate(l.SlowRequests),
+				l.Watchers, l.SlowWatchers, view.Rate(l.Events), view.Rate(l.Grants), mostCalls(l),
+			}
+		})
+	for _, busy := range c.Busy {
+		fmt.Fprintln(out, "  BUSY: "+busy)
+	}
 }
 
-func writeLoads(out io.Writer, loads []load) {
-	if len(loads) == 0 {
-		return
-	}
-	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "MEMBER\tREQUESTS/S\tFSYNC P99")
-	for _, l := range loads {
-		sync := "no writes"
-		if !math.IsNaN(l.sync) {
-			sync = fmt.Sprintf("%.0f ms", 1000*l.sync)
+func writeMembers(out io.Writer, c view.Cluster, header string, cells func(view.Member, view.Load) []any) {
+	table := newTable(out)
+	fmt.Fprintln(table, "MEMBER\t"+header+"\tROLE")
+	for _, m := range c.Members {
+		row := slices.Repeat([]any{"-"}, strings.Count(header, "\t")+1)
+		if m.Load != nil {
+			row = cells(m, *m.Load)
 		}
-		fmt.Fprintf(table, "%s\t%.1f\t%s\n", l.member, l.requests, sync)
+		fmt.Fprint(table, m.Name)
+		for _, cell := range append(row, m.Role) {
+			fmt.Fprint(table, "\t", cell)
+		}
+		fmt.Fprintln(table)
 	}
 	_ = table.Flush() // the terminal is gone
+}
+
+func latency(seconds float64, without string) string {
+	if seconds == 0 {
+		return without
+	}
+	return view.Latency(seconds)
+}
+
+// roundTrips names the time to each peer. etcd also keeps the times of removed members, which are left out.
+func roundTrips(c view.Cluster, l view.Load) string {
+	var list []string
+	for _, peer := range c.Members {
+		switch trip, known := l.RoundTrips[strings.TrimLeft(peer.ID, "0")]; {
+		case trip.Current:
+			list = append(list, peer.Name+" "+view.Latency(trip.Seconds))
+		case known:
+			list = append(list, peer.Name+" "+view.Latency(trip.Seconds)+"*")
+		}
+	}
+	return cmp.Or(strings.Join(list, ", "), "-")
+}
+
+// mostCalls names the two most frequent methods.
+func mostCalls(l view.Load) string {
+	methods := slices.SortedFunc(maps.Keys(l.Calls), func(a, b string) int {
+		return cmp.Or(cmp.Compare(l.Calls[b], l.Calls[a]), cmp.Compare(a, b))
+	})
+	var list []string
+	for _, method := range methods[:min(2, len(methods))] {
+		list = append(list, view.Clean(method)+" "+view.Rate(l.Calls[method]))
+	}
+	return cmp.Or(strings.Join(list, ", "), "-")
 }

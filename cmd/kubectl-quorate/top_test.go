@@ -1,11 +1,13 @@
 package main
 
 import (
-	"math"
+	"slices"
+	"strings"
 	"testing"
+	"time"
 
-	dto "github.com/prometheus/client_model/go"
-	"k8s.io/utils/ptr"
+	"github.com/quorate/quorate/internal/plugin/view"
+	"github.com/quorate/quorate/internal/plugin/view/viewtest"
 )
 
 func TestPrefixOf(t *testing.T) {
@@ -28,24 +30,45 @@ func TestPrefixOf(t *testing.T) {
 	}
 }
 
-func TestPercentile_BetweenTwoReadings(t *testing.T) {
-	reading := func(fast, slow uint64) *dto.MetricFamily {
-		return &dto.MetricFamily{Metric: []*dto.Metric{{Histogram: &dto.Histogram{
-			SampleCount: ptr.To(fast + slow),
-			Bucket: []*dto.Bucket{
-				{UpperBound: ptr.To(0.001), CumulativeCount: ptr.To(fast)},
-				{UpperBound: ptr.To(0.1), CumulativeCount: ptr.To(fast + slow)},
-			},
-		}}}}
+func TestSlowRequests_AreGroupedByCaller(t *testing.T) {
+	stats := func(remote, took, key string) string {
+		return `{"level":"warn","msg":"request stats","time spent":"` + took + `","remote":"` + remote + `","response type":` +
+			`"/etcdserverpb.KV/Range","request size":10,"response size":990,"request content":"key:\"` + key + `\" "}`
 	}
-	// Slow requests before the first reading do not count.
-	if got := percentile(reading(0, 1000), reading(500, 1000)); got != 0.001 {
-		t.Errorf("%v s, want 0.001", got)
+	apply := func(took string) string {
+		return `{"msg":"apply request took too long","took":"` + took + `","prefix":"read-only range ",` +
+			`"request":"key:\"/big/\" range_end:\"/big0\" ","response":"range_response_count:3 size:500"}`
 	}
-	if got := percentile(reading(0, 0), reading(90, 10)); got != 0.1 {
-		t.Errorf("%v s, want 0.1", got)
+	groups := map[slowKind]slowGroup{}
+	err := countSlowRequests(strings.NewReader(strings.Join([]string{
+		stats("10.0.0.7:4000", "1s", "/big/1"), apply("900ms"), stats("10.0.0.7:4001", "2s", "/big/2"), "panic: not JSON",
+		stats("[fd00::1]:4000", "400ms", "health"), apply("150ms"), `{"msg":"other"}`,
+	}, "\n")), groups)
+	want := []slowGroup{
+		{slowKind{"10.0.0.7", "Range", "/big/"}, 2, 2000, 3 * time.Second, 2 * time.Second},
+		{slowKind{"fd00::1", "Range", "health"}, 1, 1000, 400 * time.Millisecond, 400 * time.Millisecond},
+		{slowKind{noCaller, "Range", "/big/"}, 1, 500, 150 * time.Millisecond, 150 * time.Millisecond},
 	}
-	if got := percentile(reading(7, 7), reading(7, 7)); !math.IsNaN(got) {
-		t.Errorf("%v s without any write, want NaN", got)
+	if got := slowest(groups); err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %+v (%v), want %+v", got, err, want)
+	}
+}
+
+func TestTop_MemberIsDown(t *testing.T) {
+	k := viewtest.Loaded(viewtest.World(), 0)
+	k.Answers = k.Answers[1:]
+	c, reads := view.Build(*k).Clusters[0], map[string]time.Duration{"demo-1": time.Second, "demo-2": time.Millisecond}
+	var out strings.Builder
+	writeLoads(&out, c, reads)
+	for _, want := range []string{"demo-0: does not answer", "REQUESTS/S", "FSYNC P99", "1000 ms", "BUSY: demo-1 sends"} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("the output lacks %q:\n%s", want, &out)
+		}
+	}
+	if from := quickest(c, reads).Name; from != "demo-2" {
+		t.Errorf("the keys are read from %q, want demo-2", from)
+	}
+	if from := quickest(c, nil).Name; from != "demo-1" {
+		t.Errorf("without a quorum the keys are read from %q, want demo-1", from)
 	}
 }

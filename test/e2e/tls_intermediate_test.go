@@ -11,11 +11,13 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/test/advice"
 	"github.com/quorate/quorate/test/framework"
 )
 
@@ -67,21 +69,17 @@ func TestIntermediateCA_ExpiryReportedInAdvance(t *testing.T) {
 	series := fmt.Sprintf("quorate_certificate_expiry_timestamp_seconds{certificate=\"peer\",name=\"demo\",namespace=%q} %s\n",
 		obj.Namespace, strconv.FormatFloat(float64(end.Unix()), 'g', -1, 64))
 	w.eventually("waiting for the metric", settle, func(context.Context) string { return w.lacksSeries(url, token, series) })
-	const reported = "or a CA in its chain, expires at "
-	c.await("waiting until the status warns of it", func(obj *v1alpha1.EtcdCluster) string {
-		return framework.Mentions(obj, v1alpha1.ConditionProgressing, reported+end.UTC().Format(time.RFC3339))
-	})
-	if left := time.Until(end); left <= 0 {
-		t.Errorf("the status warned %s after the expiry", -left)
+	renew := advice.Follows(t, `Put a new certificate in its source`)
+	obj = c.condition(v1alpha1.ConditionActionRequired, metav1.ConditionTrue, "CertificateExpiring")
+	renew.Asked(obj)
+	if deadline := obj.Status.Waits[0].Deadline; deadline == nil || !deadline.Time.Equal(end) {
+		t.Errorf("the deadline is %v, want the expiry at %s", deadline, end)
 	}
+	c.condition(v1alpha1.ConditionActionRequired, metav1.ConditionTrue, v1alpha1.ReasonCertificateExpired)
+	c.condition(v1alpha1.ConditionCertificatesValid, metav1.ConditionFalse, v1alpha1.ReasonCertificateExpired)
 
 	c.bringFrom(intermediate(2*time.Hour), root.Cert)
-	c.await("waiting until the warning is gone", func(obj *v1alpha1.EtcdCluster) string {
-		if framework.Mentions(obj, v1alpha1.ConditionProgressing, reported) == "" {
-			return "the status still warns: " + framework.ShortStatus(obj)
-		}
-		return ""
-	})
+	c.resolves(renew)
 	c.certificatesValid()
 	c.sameProcesses(processes)
 }

@@ -530,16 +530,17 @@ spec:
                               compaction-batch-limit, compaction-sleep-interval, enable-grpc-gateway,
                               grpc-keepalive-interval, grpc-keepalive-min-time, grpc-keepalive-timeout,
                               log-level, max-concurrent-streams, max-request-bytes,
-                              max-snapshots, max-txn-ops, max-wals, metrics, warning-apply-duration,
-                              warning-unary-request-duration, watch-progress-notify-interval'
+                              max-snapshots, max-txn-ops, max-wals, metrics, snapshot-catchup-entries,
+                              warning-apply-duration, warning-unary-request-duration,
+                              watch-progress-notify-interval'
                             rule: self in ['auth-token-ttl', 'backend-batch-interval',
                               'backend-batch-limit', 'backend-bbolt-freelist-type',
                               'bcrypt-cost', 'compaction-batch-limit', 'compaction-sleep-interval',
                               'enable-grpc-gateway', 'grpc-keepalive-interval', 'grpc-keepalive-min-time',
                               'grpc-keepalive-timeout', 'log-level', 'max-concurrent-streams',
                               'max-request-bytes', 'max-snapshots', 'max-txn-ops',
-                              'max-wals', 'metrics', 'warning-apply-duration', 'warning-unary-request-duration',
-                              'watch-progress-notify-interval']
+                              'max-wals', 'metrics', 'snapshot-catchup-entries', 'warning-apply-duration',
+                              'warning-unary-request-duration', 'watch-progress-notify-interval']
                         value:
                           description: value is the value of the flag.
                           example: "1024"
@@ -573,7 +574,7 @@ spec:
                         rule: '!(self.name in [''auth-token-ttl'', ''backend-batch-limit'',
                           ''bcrypt-cost'', ''compaction-batch-limit'', ''max-concurrent-streams'',
                           ''max-request-bytes'', ''max-snapshots'', ''max-txn-ops'',
-                          ''max-wals'']) || self.value.matches(''^(0|[1-9][0-9]{0,8})$'')'
+                          ''max-wals'', ''snapshot-catchup-entries'']) || self.value.matches(''^(0|[1-9][0-9]{0,8})$'')'
                       - fieldPath: .value
                         message: log-level must be debug, info, warn, error, panic
                           or fatal

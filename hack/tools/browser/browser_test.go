@@ -41,6 +41,7 @@ var scenes = []struct {
 	{"scaling-down", "shop/demo", viewtest.In("scaling-down")},
 	{"other-scripts", "shop/demo", viewtest.In("other-scripts")},
 	{"few-rights", "shop/demo", viewtest.In("few-rights")},
+	{"busy", "shop/demo", viewtest.In("busy")},
 	{"archived", "shop/demo", viewtest.In("archived")},
 }
 
@@ -153,6 +154,26 @@ func TestPage_LiveUpdates(t *testing.T) {
 	}
 	w.set(nil)
 	run(ctx, t, says("Not updated since"), says("demo-0"))
+}
+
+func TestPage_PlotsLoadWhileOpen(t *testing.T) {
+	w, ctx, address := browse(t, viewtest.Loaded(viewtest.World(), 0))
+	run(ctx, t, look(1280, "light"), chromedp.Navigate(address+"shop/demo"), says("Latency and load"))
+	const points = `document.querySelector(".plot path").getAttribute("d").split("L").length - 1`
+	for n := 1; n <= 25; n++ {
+		w.set(viewtest.Loaded(viewtest.World(), n))
+		run(ctx, t, until(fmt.Sprintf("%s === %d", points, n+1)))
+	}
+	if width := ask(ctx, t, chromedp.Evaluate[float64](`document.querySelector(".plot path").getBBox().width`)); width < 200 {
+		t.Errorf("the line of 50 s is %v of 300 units wide", width)
+	}
+	for _, width := range []int64{360, 1280} {
+		run(ctx, t, look(width, "light"))
+		keep(ctx, t, fmt.Sprint("live-plots-", width))
+		if complaints := ask(ctx, t, chromedp.Evaluate[[]string](check)); len(complaints) > 0 {
+			t.Errorf("at %d pixels:\n  %s", width, strings.Join(complaints, "\n  "))
+		}
+	}
 }
 
 func TestPage_ReportsLostConnection(t *testing.T) {

@@ -61,7 +61,7 @@ func TestOfPod_CauseAndFix(t *testing.T) {
 		"a limit that is too low": {
 			pod: killedPod("512Mi"),
 			want: "etcd was OOM-killed at its memory limit of 512Mi. Set spec.podTemplate.spec.resources.limits.memory to 1Gi or " +
-				"more",
+				"more. If clients write large values, also lower snapshot-catchup-entries in spec.etcd.extraArgs, for example to 100",
 		},
 		"a node without memory": {
 			pod: killedPod(""),

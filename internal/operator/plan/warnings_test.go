@@ -120,11 +120,13 @@ func TestUnmanagedMembers_WithoutQuorum(t *testing.T) {
 		t.Error("a volume is inspected, although the cluster's own members are a majority")
 	}
 	advices{
-		"the member is named, with the way out": {
-			inspected(), []string{"beef", "10.0.0.9", "quorate backup demo", "quorate recover demo"},
-			[]string{"delete pod", "lost its data"},
-		},
+		"the member is named": {inspected(), []string{"beef", "10.0.0.9"}, []string{"delete pod", "lost its data"}},
 	}.run(t)
+	wayOut := []string{"quorate backup demo", "quorate recover demo"}
+	p := plan.Next(inspected().Build()).Problems.Find(v1alpha1.ReasonUnmanagedMember)
+	if p == nil || !containsInOrder(p.Action, wayOut) || !containsInOrder(plan.Remedy(outvoted().Build()), wayOut) {
+		t.Errorf("the advice is not to save a snapshot and recover: %+v", p)
+	}
 	loss := lossOf(t, inspected())
 	if !loss.OnlyAddedByHand() || loss.Missing[0].Name != "beef" || loss.Missing[0].Fenced || loss.ChosenSurvivor() == nil {
 		t.Errorf("the loss is %+v, want demo-0 chosen, and only beef missing and not fenced", loss)

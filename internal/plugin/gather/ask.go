@@ -3,19 +3,16 @@ package gather
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"slices"
 	"sync"
 	"time"
 
-	dto "github.com/prometheus/client_model/go"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/etcd/metrics"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
@@ -30,7 +27,7 @@ const (
 var direct = &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 
 // Ask scrapes every member's metrics, which requires no certificate. Members that do not respond are omitted, and the
-// first error is returned.
+// first error is returned. The load is measured since the previous call, or else for a second.
 func (s *Reader) Ask(ctx context.Context, pods []corev1.Pod) ([]view.Answer, error) {
 	var (
 		mu      sync.Mutex
@@ -77,23 +74,18 @@ func running(pod *corev1.Pod) bool {
 
 func (s *Reader) ask(ctx context.Context, pod *corev1.Pod) (view.Answer, error) {
 	a := view.Answer{Namespace: pod.Namespace, Member: pod.Name}
-	ctx, cancel := context.WithTimeout(ctx, answerTime)
-	defer cancel()
-	families, err := s.Metrics(ctx, pod)
+	before, now, err := s.scrapeTwice(ctx, pod)
 	if err != nil {
 		return a, err
 	}
-	a.Leader = value(families, "etcd_server_is_leader") == 1
-	a.Size = int64(value(families, "etcd_mvcc_db_total_size_in_bytes"))
-	a.InUse = int64(value(families, "etcd_mvcc_db_total_size_in_use_in_bytes"))
-	a.Quota = int64(value(families, "etcd_server_quota_backend_bytes"))
-	a.Committed = int64(value(families, "etcd_server_proposals_committed_total"))
-	a.Applied = int64(value(families, "etcd_server_proposals_applied_total"))
-	for _, m := range families["etcd_server_version"].GetMetric() {
-		for _, label := range m.GetLabel() {
-			a.Version = label.GetValue()
-		}
+	a.Leader, a.Load = now.Sum(leaderMetric) == 1, loadBetween(before, now)
+	a.Size, a.InUse, a.Quota = int64(now.Sum(sizeMetric)), int64(now.Sum(inUseMetric)), int64(now.Sum(quotaMetric))
+	a.Committed, a.Applied = int64(now.Sum(committedMetric)), int64(now.Sum(appliedMetric))
+	for version := range now.By(versionMetric, "server_version") {
+		a.Version = version
 	}
+	ctx, cancel := context.WithTimeout(ctx, answerTime)
+	defer cancel()
 	a.CertificateEnds = s.certificateEnds(ctx, pod)
 	return a, nil
 }
@@ -131,33 +123,4 @@ func (s *Reader) forget(uid types.UID) {
 		forward.Close()
 		delete(s.open, uid)
 	}
-}
-
-// Metrics reads a member's metrics.
-func (s *Reader) Metrics(ctx context.Context, pod *corev1.Pod) (map[string]*dto.MetricFamily, error) {
-	ctx, cancel := context.WithTimeout(ctx, answerTime)
-	defer cancel()
-	forward, err := s.member(ctx, pod)
-	if err != nil {
-		return nil, err
-	}
-	body, err := openMetrics(ctx, forward)
-	if err != nil {
-		s.forget(pod.UID)
-		return nil, fmt.Errorf("ask %s: %w", pod.Name, err)
-	}
-	defer func() { _ = body.Close() }() // it was only read
-	return metrics.Parse(body)
-}
-
-// value returns the value of a metric without labels, or 0 if there is none.
-func value(families map[string]*dto.MetricFamily, name string) float64 { return Sum(families[name]) }
-
-// Sum adds up a metric's values across all labels.
-func Sum(family *dto.MetricFamily) float64 {
-	sum := 0.0
-	for _, m := range family.GetMetric() {
-		sum += m.GetGauge().GetValue() + m.GetCounter().GetValue() + m.GetUntyped().GetValue()
-	}
-	return sum
 }

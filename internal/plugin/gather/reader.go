@@ -28,6 +28,8 @@ type Reader struct {
 	offset atomic.Int64 // of the clock of Kubernetes, in nanoseconds
 	mu     sync.Mutex
 	open   map[types.UID]*Forward
+	// scrapes are the last metrics of each member.
+	scrapes map[types.UID]scrape
 	// certificates are those that members were seen to serve.
 	certificates map[types.UID]endOfCertificate
 }
@@ -36,7 +38,7 @@ type Reader struct {
 func NewReader(config *rest.Config) (*Reader, error) {
 	s := &Reader{
 		Config: rest.CopyConfig(config), open: map[types.UID]*Forward{},
-		certificates: map[types.UID]endOfCertificate{},
+		certificates: map[types.UID]endOfCertificate{}, scrapes: map[types.UID]scrape{},
 	}
 	// A view sends ten requests at once.
 	s.Config.QPS, s.Config.Burst = 50, 100

@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -31,6 +32,9 @@ type Server struct {
 
 	token string
 	once  atomic.Pointer[string]
+	// history outlasts a page's connection, which a hidden tab closes.
+	mu      sync.Mutex
+	history map[page.Place][]page.Sample
 }
 
 // Path is the dashboard's unguessable path. It keeps out other local users and programs, which can reach the port.
@@ -114,12 +118,24 @@ func (s *Server) read(ctx context.Context, was page.Page) page.Page {
 	switch {
 	case err == nil:
 		was.Overview, was.Problem = overview, ""
+		was.History = s.record(was)
 	case apierrors.IsNotFound(err) && was.Name != "":
 		was.Overview, was.Problem = view.Overview{Time: time.Now()}, ""
 	default:
 		was.Problem = s.Why(err)
 	}
 	return was
+}
+
+// record adds the page's load to the history of its cluster, and returns that.
+func (s *Server) record(p page.Page) []page.Sample {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.history == nil {
+		s.history = map[page.Place][]page.Sample{}
+	}
+	s.history[p.Place] = p.Recorded(s.history[p.Place])
+	return s.history[p.Place]
 }
 
 func (s *Server) document(w http.ResponseWriter, r *http.Request) {

@@ -69,6 +69,8 @@ type Cluster struct {
 	Also []string `json:"also,omitempty"`
 	// IfItLasts is a problem that may still clear by itself, and what to do if it does not.
 	IfItLasts string `json:"ifItLasts,omitempty"`
+	// Busy is what stands out in the members' load right now.
+	Busy []string `json:"busy,omitempty"`
 	// Summary describes quorum health in a short phrase.
 	Summary string `json:"summary"`
 	// Message is the operator's description of the current step or problem, if any.
@@ -160,6 +162,7 @@ func viewOf(k Known, obj *v1alpha1.EtcdCluster) Cluster {
 	c.Members = members(k, obj)
 	c.Quorum = quorumOf(k, obj, c.Members)
 	c.setHeadline(k, obj)
+	c.setBusy()
 	c.Summary = c.whoServes(obj)
 	if c.State == TakingOver {
 		// Members that are not meant to run yet are not unhealthy.

@@ -48,6 +48,7 @@ type Member struct {
 	// VolumeBytes is the capacity of the volume.
 	VolumeBytes *int64    `json:"volumeBytes,omitempty"`
 	Database    *Database `json:"database,omitempty"`
+	Load        *Load     `json:"load,omitempty"`
 	// Behind is the number of committed Raft entries that the member has not applied yet.
 	Behind *int64 `json:"behind,omitempty"`
 	// CertificateEnds is when the member's server certificate expires.
@@ -251,7 +252,7 @@ func answerOf(k Known, obj *v1alpha1.EtcdCluster, member string) *Answer {
 
 // listen copies what the member reported about itself.
 func (m *Member) listen(a *Answer, pod *corev1.Pod) {
-	m.Version = cmp.Or(a.Version, m.Version)
+	m.Version, m.Load = cmp.Or(a.Version, m.Version), a.Load.limitedBy(pod)
 	if a.Size > 0 {
 		m.Database = &Database{Size: a.Size, InUse: a.InUse, Quota: cmp.Or(a.Quota, quotaOf(pod))}
 	}

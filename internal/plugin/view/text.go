@@ -31,6 +31,9 @@ func (c Cluster) Text(now time.Time, width int) string {
 		b.WriteString("\n")
 		c.writeMembers(&b, now, width)
 	}
+	if load := c.loadSummary(); load != "" {
+		fold(&b, "load      ", load, now, width)
+	}
 	c.writeUsers(&b, now, width)
 	c.writePast(&b, now, width)
 	writeMissing(&b, c.Missing, now, width)
@@ -58,6 +61,9 @@ func (c Cluster) writeAnswer(b *strings.Builder, now time.Time, width int) {
 		fold(b, lead, c.Message, now, width)
 	} else if c.Since != nil {
 		b.WriteString(strings.TrimRight(lead, " ") + "\n")
+	}
+	for _, busy := range c.Busy {
+		fold(b, "  BUSY: ", busy, now, width)
 	}
 	if !c.Act {
 		fold(b, "  ", c.todo(), now, width)

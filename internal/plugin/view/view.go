@@ -43,6 +43,8 @@ type Answer struct {
 	Size, InUse, Quota int64
 	// Committed and Applied are Raft log indexes.
 	Committed, Applied int64
+	// Load is nil if it could not be measured.
+	Load *Load
 	// CertificateEnds is when the member's server certificate expires.
 	CertificateEnds time.Time
 }
@@ -132,7 +134,7 @@ func summary(clusters []Cluster) string {
 		}
 	}
 	text := strings.Join(parts, ", ") + "."
-	warns := func(c Cluster) bool { return c.IfItLasts != "" }
+	warns := func(c Cluster) bool { return c.IfItLasts != "" || len(c.Busy) > 0 }
 	if act+archives+down+degraded == 0 && !slices.ContainsFunc(clusters, warns) {
 		return "Nothing to do: " + text
 	}

@@ -25,6 +25,7 @@ func TestPodRoundTrip(t *testing.T) {
 		Token: spectest.Token, Size: 3, PeerURL: i.PeerURL,
 		Volume: metadata.VolumeName("demo", 1, i.MemberID), InitialCluster: i.BootstrapList, Voter: true,
 		Applied: AppliedOn(c, "3.6.16", 8<<30), Version: "3.6.16", Quota: 3435973836, Created: at.Time,
+		Memory: reasons.Memory{Request: 100 << 20},
 	}
 	etcdContainer := func(s corev1.ContainerStatus) []corev1.ContainerStatus {
 		s.Name = EtcdContainer
@@ -98,7 +99,7 @@ func TestPodRoundTrip(t *testing.T) {
 			},
 			func(p *state.Pod) {
 				p.Finished, p.Waiting = true, "Evicted: low on disk"
-				p.LastExit = &state.Exit{Code: 137, At: at.Time}
+				p.LastExit = &state.Exit{Code: 137, At: at.Time, OOMKilled: true}
 			},
 		},
 		"was killed for its memory": {

@@ -35,6 +35,8 @@ type Page struct {
 	Context string
 	// Overview is what was read last. It is empty when nothing could ever be read.
 	Overview view.Overview
+	// History is the load of the cluster while the page has been open, the latest last.
+	History []Sample
 	// Problem is the error from the last refresh, if it failed.
 	Problem string
 }

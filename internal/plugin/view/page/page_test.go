@@ -103,3 +103,25 @@ func TestSay_SeparatesLinksAndCommands(t *testing.T) {
 		}
 	}
 }
+
+func TestPlots_FollowTheHistory(t *testing.T) {
+	p := page.Page{Place: page.Place{Namespace: "shop", Name: "demo"}}
+	for reading := range 200 {
+		k := viewtest.Loaded(viewtest.World(), reading)
+		if reading == 190 || reading == 199 {
+			k.Answers = k.Answers[:2]
+		}
+		p.Overview = view.Build(*k)
+		p.History = p.Recorded(p.History)
+	}
+	if len(p.History) != 151 || p.Span() != "5 min" {
+		t.Errorf("%d samples over %s, want those of the last five minutes", len(p.History), p.Span())
+	}
+	lines := p.Plots()[0].Lines
+	if whole := lines[0].Path; !strings.HasPrefix(whole, "M0.0 ") || !strings.Contains(whole, "L300.0 ") {
+		t.Errorf("demo-0 is not drawn from edge to edge: %s", whole)
+	}
+	if silent := lines[2]; strings.Count(silent.Path, "M") != 2 || silent.Now != "unknown" {
+		t.Errorf("demo-2 has no gap, or a current value, although it did not answer: %+v", silent)
+	}
+}

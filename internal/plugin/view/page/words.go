@@ -46,6 +46,8 @@ func (p Page) clusterAnswer() string {
 		return "Backups need attention"
 	case c.State == view.Paused:
 		return "Paused: nothing is repaired"
+	case len(c.Busy) > 0:
+		return "Serving, but busy"
 	case c.IfItLasts != "":
 		return "No action is required yet"
 	case c.Advice == view.NothingUrgent:

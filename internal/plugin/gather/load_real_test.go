@@ -1,0 +1,28 @@
+//go:build integration
+
+package gather
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/internal/etcd/metrics"
+	"github.com/quorate/quorate/test/etcdtest"
+)
+
+func TestMetrics_ExistInEveryMinorVersion(t *testing.T) {
+	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+		t.Run(minor, func(t *testing.T) {
+			t.Parallel()
+			server := etcdtest.Start(t, minor, t.TempDir()+"/data")
+			samples, err := metrics.ReadSamples(t.Context(), server.URL()+"/metrics", wantedMetrics...)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, name := range wantedMetrics {
+				if needsPeers := name == tripsMetric || name == tripTimeMetric; samples[name] == nil && !needsPeers {
+					t.Errorf("%s is missing", name)
+				}
+			}
+		})
+	}
+}

@@ -1,0 +1,61 @@
+package gather
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/quorate/quorate/internal/etcd/metrics"
+	"github.com/quorate/quorate/internal/plugin/view"
+)
+
+func scraped(t *testing.T, second int64, lines ...string) scrape {
+	t.Helper()
+	samples, err := metrics.ParseSamples(strings.NewReader(strings.Join(lines, "\n")), wantedMetrics...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return scrape{Samples: samples, at: time.Unix(second, 0)}
+}
+
+func TestPercentile_BetweenTwoScrapes(t *testing.T) {
+	fsyncs := func(fast, slow, beyond int) scrape {
+		bucket := func(bound string, n int) string { return fmt.Sprintf("%s{le=%q} %d", fsyncMetric, bound, n) }
+		return scraped(t, 0, bucket("0.001", fast), bucket("0.1", fast+slow), bucket("+Inf", fast+slow+beyond))
+	}
+	for name, row := range map[string]struct {
+		before, after scrape
+		want          float64
+	}{
+		"earlier slow writes do not count": {fsyncs(0, 1000, 0), fsyncs(500, 1000, 0), 0.001},
+		"a tenth is slow":                  {fsyncs(0, 0, 0), fsyncs(90, 10, 0), 0.1},
+		"beyond the last bucket":           {fsyncs(0, 0, 0), fsyncs(0, 0, 1), 0.2},
+		"no writes":                        {fsyncs(7, 7, 0), fsyncs(7, 7, 0), 0},
+	} {
+		if got := percentile(row.before, row.after, fsyncMetric); got != row.want {
+			t.Errorf("%s: %v s, want %v", name, got, row.want)
+		}
+	}
+}
+
+func TestLoad_BetweenTwoScrapes(t *testing.T) {
+	before := scraped(t, 0, startMetric+" 1", cpuMetric+" 10", callsMetric+`{grpc_method="Range"} 100`,
+		callsMetric+`{grpc_method="Put"} 5`, tripsMetric+`{To="a"} 2`, tripTimeMetric+`{To="a"} 1`,
+		tripsMetric+`{To="b"} 2`, tripTimeMetric+`{To="b"} 1`)
+	after := scraped(t, 2, startMetric+" 1", cpuMetric+" 11", callsMetric+`{grpc_method="Range"} 300`,
+		callsMetric+`{grpc_method="Put"} 5`, tripsMetric+`{To="a"} 2`, tripTimeMetric+`{To="a"} 1`,
+		tripsMetric+`{To="b"} 3`, tripTimeMetric+`{To="b"} 3`, watchersMetric+" 12")
+	want := &view.Load{
+		Requests: 100, Calls: map[string]float64{"Range": 100}, CPU: 0.5, Watchers: 12,
+		RoundTrips: map[string]view.RoundTrip{"a": {Seconds: 0.5}, "b": {Seconds: 2, Current: true}},
+	}
+	if diff := cmp.Diff(want, loadBetween(before, after)); diff != "" {
+		t.Errorf("load (-want +got):\n%s", diff)
+	}
+	if got := loadBetween(before, scraped(t, 2, startMetric+" 2")); got != nil {
+		t.Errorf("the load across a restart is %+v, want none", got)
+	}
+}
