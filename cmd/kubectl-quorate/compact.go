@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/spf13/cobra"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
@@ -12,9 +11,6 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/state"
 )
-
-// revisionTime bounds the read of the latest revision.
-const revisionTime = 15 * time.Second
 
 type compactOptions struct {
 	changeOptions
@@ -76,7 +72,7 @@ func (p *plugin) compact(ctx context.Context, o compactOptions, name string) err
 
 // compactionRevision returns the revision up to which a compaction keeps that many.
 func compactionRevision(ctx context.Context, etcd clientv3.KV, keep int64) (int64, error) {
-	ctx, cancel := context.WithTimeout(ctx, revisionTime)
+	ctx, cancel := context.WithTimeout(ctx, readTime)
 	defer cancel()
 	latest, err := etcd.Get(ctx, "health", clientv3.WithCountOnly())
 	if err != nil {

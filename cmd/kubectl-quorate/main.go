@@ -117,7 +117,7 @@ func commandGroups() []commandGroup {
 		{"Inspect and troubleshoot", list{statusCommand, uiCommand, topCommand, logsCommand, explainCommand, reportCommand}},
 		{"Read and write keys", list{ctlCommand, envCommand, historyCommand, undoCommand}},
 		{"Maintain a cluster", list{
-			restartCommand, moveLeaderCommand, replaceCommand, certificatesCommand,
+			restartCommand, moveLeaderCommand, replaceCommand, certificatesCommand, compactCommand,
 			pauseCommand, resumeCommand, hibernateCommand, wakeCommand,
 		}},
 		{"Back up and restore", list{backupCommand, archiveCommand, restoreCommand, recoverCommand}},
