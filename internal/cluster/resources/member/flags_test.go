@@ -95,8 +95,9 @@ func TestEtcdOptionsBecomeFlags(t *testing.T) {
 			"--heartbeat-interval=200", "--election-timeout=2000",
 			"--auto-compaction-mode=periodic", "--auto-compaction-retention=10h",
 			"--experimental-initial-corrupt-check=true", "--experimental-compact-hash-check-enabled=true",
+			"--experimental-snapshot-catchup-entries=100",
 			"--experimental-warning-apply-duration=1s", "--experimental-watch-progress-notify-interval=1m",
-			"--max-txn-ops=512", "--experimental-snapshot-catchup-entries=100",
+			"--max-txn-ops=512",
 		},
 		"3.7.3": {
 			"--quota-backend-bytes=1073741824", "--snapshot-count=5000", "--max-wals=1",

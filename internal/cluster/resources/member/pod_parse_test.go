@@ -100,7 +100,7 @@ func TestPodRoundTrip(t *testing.T) {
 			},
 			func(p *state.Pod) {
 				p.Finished, p.Waiting = true, "Evicted: low on disk"
-				p.LastExit = &state.Exit{Code: 137, At: at.Time, OOMKilled: true}
+				p.LastExit = &state.Exit{Code: 137, At: at.Time}
 			},
 		},
 		"was killed for its memory": {
@@ -109,7 +109,7 @@ func TestPodRoundTrip(t *testing.T) {
 					Terminated: &corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled", FinishedAt: at},
 				}})
 			},
-			func(p *state.Pod) { p.LastExit = &state.Exit{Code: 137, At: at.Time} },
+			func(p *state.Pod) { p.LastExit = &state.Exit{Code: 137, At: at.Time, OOMKilled: true} },
 		},
 		"is called failed while its container may still run": {
 			func(p *corev1.Pod) {
