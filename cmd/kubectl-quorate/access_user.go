@@ -119,11 +119,7 @@ func (p *plugin) awaitStart(ctx context.Context, pod *corev1.Pod) error {
 		if err := p.source.Client.Get(ctx, client.ObjectKeyFromObject(pod), pod); err != nil {
 			return false, err //nolint:wrapcheck // it is wrapped below
 		}
-		if why := jobs.PodWaiting(pod, p.source.Now()); why != "" && why != said {
-			fmt.Fprintf(p.err, "Waiting for the Pod: %s\n", why)
-			said = why
-		}
-		return pod.Status.Phase != corev1.PodPending, nil
+		return pod.Status.Phase != corev1.PodPending, p.reportDelay(ctx, pod, &said)
 	})
 	if err != nil {
 		return fmt.Errorf("wait for Pod %s: %w", pod.Name, err)

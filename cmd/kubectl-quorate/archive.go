@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -28,6 +29,7 @@ func archiveCommand(p *plugin) *cobra.Command {
 type archiveOptions struct {
 	file, destination, folder, serviceAccount, identity string
 	image, output                                       string
+	timeout                                             time.Duration
 }
 
 func archiveListCommand(p *plugin) *cobra.Command {
@@ -60,6 +62,7 @@ func archiveListCommand(p *plugin) *cobra.Command {
 		"encrypted archive")
 	flags.StringVar(&o.image, "image", "", "operator image; defaults to the image of its Deployment")
 	flags.StringVarP(&o.output, "output", "o", "text", "output format: text or json")
+	flags.DurationVar(&o.timeout, "timeout", archiveTimeout, "maximum time to wait for the storage; 0 means no limit")
 	cmd.MarkFlagsMutuallyExclusive("filename", "destination")
 	return cmd
 }
@@ -86,7 +89,9 @@ func (p *plugin) listArchive(ctx context.Context, o archiveOptions, name string)
 	if err != nil {
 		return err
 	}
-	output, err := p.askStore(ctx, a, o.image)
+	limited, cancel := withTimeout(ctx, o.timeout)
+	defer cancel()
+	output, err := p.askStore(limited, a, o.image)
 	var found contents.Archive
 	switch {
 	case err != nil:

@@ -7,35 +7,66 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/plugin/gather"
 )
 
 // jsonFlag requests JSON from quorate-archive. Older versions reject it and print only text.
-const jsonFlag, unknownFlag = "-o=json", "flag provided but not defined: -o"
+const jsonFlag, unknownFlag = "-o=json", "flag provided but not defined"
 
-// askStore lists the archive by running quorate-archive in the archiver Pod, or else in a temporary Pod.
+// archiveTimeout is the default for how long reading an archive may take.
+const archiveTimeout = 5 * time.Minute
+
+// askStore lists the archive.
 func (p *plugin) askStore(ctx context.Context, a wantedArchive, image string) (string, error) {
+	output, err := p.runList(ctx, a, image, jsonFlag)
+	if unknownTo(err) {
+		return p.runList(ctx, a, image)
+	}
+	return output, err
+}
+
+// unknownTo reports whether quorate-archive is too old for a flag.
+func unknownTo(err error) bool {
+	refused, is := errors.AsType[*refusedError](err)
+	return is && strings.Contains(refused.text, unknownFlag)
+}
+
+// runList runs quorate-archive list in the archiver Pod, or else in a temporary Pod.
+func (p *plugin) runList(ctx context.Context, a wantedArchive, image string, flags ...string) (string, error) {
 	if pod := p.archiver(ctx, a.name); pod != nil {
-		output, err := p.askArchiver(ctx, pod, jsonFlag)
-		var refused *refusedError
-		if errors.As(err, &refused) && strings.Contains(refused.text, unknownFlag) {
-			output, err = p.askArchiver(ctx, pod)
-		}
-		if err == nil || errors.As(err, &refused) || ctx.Err() != nil {
+		output, err := p.askArchiver(ctx, pod, flags...)
+		if err == nil || errors.As(err, new(*refusedError)) {
 			return output, err
+		}
+		if ctx.Err() != nil {
+			return "", cutShort(ctx, "")
 		}
 		fmt.Fprintf(p.err, "Cannot query the archiver (%s). Using a temporary Pod instead.\n", gather.Why(err))
 	}
-	output, err := p.askInPod(ctx, a, image, jsonFlag)
-	if refused := new(refusedError); errors.As(err, &refused) && strings.Contains(refused.text, unknownFlag) {
-		return p.askInPod(ctx, a, image)
+	return p.askInPod(ctx, a, image, flags...)
+}
+
+// withTimeout is context.WithTimeout, with 0 for none.
+func withTimeout(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
+	if timeout <= 0 {
+		return context.WithCancel(ctx)
 	}
-	return output, err
+	return context.WithTimeout(ctx, timeout)
+}
+
+// cutShort is the error for a context that has ended. The last known obstacle may be empty.
+func cutShort(ctx context.Context, obstacle string) error {
+	if !errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return errors.New("interrupted")
+	}
+	return errors.New(reasons.Join("the archive was not read in time", obstacle, "To wait longer, set --timeout"))
 }
 
 // refusedError is an error printed by quorate-archive.
@@ -80,7 +111,8 @@ func (p *plugin) askArchiver(ctx context.Context, pod *corev1.Pod, flags ...stri
 
 // listLike builds a list command with the same storage flags as the Pod's archiver.
 func listLike(pod *corev1.Pod, flags ...string) []string {
-	return slices.Concat([]string{jobs.ArchiveProgram, "list"}, flagsOf(pod, "destination", "folder", "identity"), flags)
+	return slices.Concat([]string{jobs.ArchiveProgram, "list"},
+		flagsOf(pod, "destination", "folder", "identity", "credentials"), flags)
 }
 
 // flagsOf returns the named flags with which an archive's Pod was started.

@@ -17,9 +17,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/diagnosis"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/plugin/gather"
+	"github.com/quorate/quorate/internal/plugin/view"
 )
 
 // lastWords is the timeout for API calls that must finish even after an interrupt.
@@ -70,7 +73,11 @@ func (p *plugin) listPod(ctx context.Context, a wantedArchive, image string, fla
 	if err != nil {
 		return nil, err
 	}
-	return jobs.ArchiveList(observed, "quorate-archive-list-"+rand.String(5), at, flags...), nil
+	pod := jobs.ArchiveList(observed, "quorate-archive-list-"+rand.String(5), at, flags...)
+	if deadline, has := ctx.Deadline(); has {
+		*pod.Spec.ActiveDeadlineSeconds = max(*pod.Spec.ActiveDeadlineSeconds, int64(time.Until(deadline).Seconds()))
+	}
+	return pod, nil
 }
 
 // podSettings returns what a temporary Pod is built from. The image defaults to the operator's.
@@ -110,16 +117,36 @@ func (p *plugin) awaitEnd(ctx context.Context, pod *corev1.Pod) (worked bool, er
 		if pod.Status.Phase == corev1.PodFailed {
 			return false, nil
 		}
-		if why := jobs.PodWaiting(pod, p.source.Now()); why != "" && why != said {
-			fmt.Fprintf(p.err, "Waiting for the Pod: %s\n", why)
-			said = why
+		if err := p.reportDelay(ctx, pod, &said); err != nil {
+			return false, err
 		}
 		select {
 		case <-ctx.Done():
-			return false, errors.New("interrupted")
+			return false, cutShort(ctx, said)
 		case <-time.After(step):
 		}
 	}
+}
+
+// mayClear is the shortest grace period of a cause that Kubernetes may resolve by itself, such as by adding a node.
+const mayClear = 5 * time.Minute
+
+// reportDelay prints why a temporary Pod has not started, unless that was said last. It returns an error if the Pod
+// will not start without a fix.
+func (p *plugin) reportDelay(ctx context.Context, pod *corev1.Pod, said *string) error {
+	problem := diagnosis.Reader{Live: p.source.Client}.Pending(ctx, pod, p.source.Now())
+	if problem == nil {
+		return nil
+	}
+	why := view.Clean(reasons.Join(problem.Message, problem.Advice()))
+	if problem.Cause.GracePeriod < mayClear {
+		return fmt.Errorf("the Pod %s cannot start: %s", pod.Name, why)
+	}
+	if why != *said {
+		fmt.Fprintf(p.err, "Waiting for the Pod: %s\n", view.Clean(problem.Message))
+		*said = why
+	}
+	return nil
 }
 
 // output returns everything that the Pod has printed.
@@ -188,11 +215,13 @@ func credentialsOf(d v1alpha1.ArchiveDestination) []credentials {
 	}
 }
 
+var errNoImage = errors.New("cannot determine the operator's image")
+
 // operatorImage returns the image of the operator's Deployment.
 func (p *plugin) operatorImage(ctx context.Context) (string, error) {
 	image, err := p.deployedImage(ctx)
 	if err != nil {
-		return "", fmt.Errorf("cannot determine the operator's image (%w): set --image", err)
+		return "", fmt.Errorf("%w (%w): set --image", errNoImage, err)
 	}
 	return image, nil
 }

@@ -32,6 +32,8 @@ type node struct {
 	client.WithWatch
 	// ends is the exit code; if nil, the Pod keeps running.
 	ends *int32
+	// pending keeps the Pod from starting.
+	pending bool
 	// ran are the Pods that were created.
 	ran []*corev1.Pod
 	// then is called after each; it may be nil.
@@ -45,6 +47,9 @@ func (n *node) Create(ctx context.Context, obj client.Object, opts ...client.Cre
 	if pod, is := obj.(*corev1.Pod); is {
 		n.ran = append(n.ran, pod.DeepCopy())
 		pod.Status.Phase = corev1.PodRunning // injected sidecars keep running
+		if n.pending {
+			pod.Status.Phase = corev1.PodPending
+		}
 		if n.ends != nil {
 			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "mesh"}, {Name: "quorate", State: corev1.ContainerState{
 				Terminated: &corev1.ContainerStateTerminated{ExitCode: *n.ends},

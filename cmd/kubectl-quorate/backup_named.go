@@ -53,6 +53,9 @@ func (p *plugin) backupInArchive(ctx context.Context, cluster, name, archive str
 			return nil
 		case ready.Reason == v1alpha1.ReasonNothingStored:
 			return errors.New("the backup failed")
+		case meta.IsStatusConditionTrue(backup.Status.Conditions, v1alpha1.ConditionActionRequired):
+			action := meta.FindStatusCondition(backup.Status.Conditions, v1alpha1.ConditionActionRequired)
+			return fmt.Errorf("the backup continues after manual action: %s", sentence(action.Message))
 		}
 		select {
 		case <-ctx.Done():

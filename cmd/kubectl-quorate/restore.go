@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -20,6 +19,10 @@ type restoreOptions struct {
 	changeOptions
 	archive, time, backup, lineage string
 	revision                       int64
+	// noCheck, image and timeout are for the check that precedes the restore.
+	noCheck bool
+	image   string
+	timeout time.Duration
 }
 
 func restoreCommand(p *plugin) *cobra.Command {
@@ -29,18 +32,29 @@ func restoreCommand(p *plugin) *cobra.Command {
 		Short: "Restore a backup into a new cluster",
 		Long: "Create a new cluster from an EtcdArchive, at the latest state or an earlier point in time. It\n" +
 			"copies the spec of the original cluster if that still exists. This command never modifies an\n" +
-			"existing cluster; to restore in place, see kubectl quorate explain restore.",
-		Example: "  kubectl quorate restore demo2 --archive demo --time 2026-01-31T12:00:00Z",
-		Args:    cobra.ExactArgs(1),
-		RunE:    func(cmd *cobra.Command, args []string) error { return p.restore(cmd.Context(), o, args[0]) },
+			"existing cluster; to restore in place, see kubectl quorate explain restore.\n\n" +
+			"It first checks that the archive has the state, and creates no cluster if not. A time without a zone\n" +
+			"is in your local zone.",
+		Example: `  kubectl quorate restore demo2 --archive demo --time "5m ago"` + "\n" +
+			`  kubectl quorate restore demo2 --archive demo --time "2026-01-31 12:00 UTC"`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := o.checkGiven(cmd.Flags().Changed); err != nil {
+				return err
+			}
+			return p.restore(cmd.Context(), o, args[0])
+		},
 	}
 	o.addFlags(cmd)
 	cmd.Flags().StringVar(&o.archive, "archive", "", "EtcdArchive to restore from")
-	cmd.Flags().StringVar(&o.time, "time", "", "point in time, such as 2026-01-31T12:00:00Z; defaults to the latest")
+	cmd.Flags().StringVar(&o.time, "time", "", `point in time, such as "5m ago" or 12:00; defaults to the latest`)
 	cmd.Flags().Int64Var(&o.revision, "revision", 0, "etcd revision to restore")
 	cmd.Flags().StringVar(&o.backup, "backup", "", "EtcdBackup to restore")
 	cmd.MarkFlagsMutuallyExclusive("time", "revision", "backup")
 	cmd.Flags().StringVar(&o.lineage, "lineage", "", "revision history to use if the target matches several")
+	cmd.Flags().BoolVar(&o.noCheck, "no-check", false, "create the cluster without checking the archive first")
+	cmd.Flags().DurationVar(&o.timeout, "timeout", archiveTimeout, "maximum time for that check; 0 means no limit")
+	cmd.Flags().StringVar(&o.image, "image", "", "operator image for that check; defaults to the image of its Deployment")
 	if err := cmd.MarkFlagRequired("archive"); err != nil {
 		panic(err) // there is no such flag
 	}
@@ -64,6 +78,14 @@ func (p *plugin) restore(ctx context.Context, o restoreOptions, name string) err
 	if err != nil {
 		return err
 	}
+	if err := p.checkRestore(ctx, o, &archive, c); err != nil {
+		return err
+	}
+	return p.createRestored(ctx, o, c)
+}
+
+// createRestored prints the cluster, creates it, and follows the restore.
+func (p *plugin) createRestored(ctx context.Context, o restoreOptions, c *v1alpha1.EtcdCluster) error {
 	manifest, err := manifestOf(c)
 	if err != nil {
 		return err
@@ -74,13 +96,13 @@ func (p *plugin) restore(ctx context.Context, o restoreOptions, name string) err
 	}
 	since := p.source.Now()
 	if err := p.source.Client.Create(ctx, c); err != nil {
-		return fmt.Errorf("create EtcdCluster %s: %w", name, err)
+		return fmt.Errorf("create EtcdCluster %s: %w", c.Name, err)
 	}
 	if o.noWait {
 		return nil
 	}
 	return p.follow(ctx, c, since, func(c *v1alpha1.EtcdCluster) (string, bool) {
-		return name + " is serving the restored data", asSpecified(c)
+		return c.Name + " is serving the restored data", asSpecified(c)
 	})
 }
 
@@ -101,26 +123,8 @@ func (p *plugin) restored(ctx context.Context, o restoreOptions, name, archived 
 		}
 	}
 	c.Spec.Restore = &v1alpha1.RestoreSpec{From: v1alpha1.RestoreSource{ArchiveName: &o.archive}}
-	var to v1alpha1.RestoreTarget
-	if o.time != "" {
-		if _, err := time.Parse(time.RFC3339, o.time); err != nil {
-			return nil, errors.New("--time must be an RFC 3339 timestamp such as 2026-01-31T12:00:00Z")
-		}
-		to.Time = &o.time
-	}
-	if o.revision > 0 {
-		to.Revision = &o.revision
-	}
-	if o.backup != "" {
-		to.BackupName = &o.backup
-	}
-	if o.lineage != "" {
-		to.Lineage = &o.lineage
-	}
-	if to != (v1alpha1.RestoreTarget{}) {
-		c.Spec.Restore.To = &to
-	}
-	return c, nil
+	c.Spec.Restore.To, err = o.target(p.source.Now())
+	return c, err
 }
 
 // manifestOf returns the manifest as a user would apply it.

@@ -3,15 +3,19 @@ package etcdarchive
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 
+	appsv1 "k8s.io/api/apps/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/operator/backups"
 )
 
 // apply writes an object if it differs from what was applied last. It takes over an object that a former EtcdArchive
@@ -31,6 +35,9 @@ func (r *Reconciler) apply(ctx context.Context, a *v1alpha1.EtcdArchive, desired
 		if jobs.SameDesired(present, desired) {
 			return nil
 		}
+		if err := r.try(ctx, desired); err != nil {
+			return err
+		}
 	case !Left(present, a.Name):
 		return &foreignError{object: desired, owner: metav1.GetControllerOf(present)}
 	default:
@@ -43,6 +50,37 @@ func (r *Reconciler) apply(ctx context.Context, a *v1alpha1.EtcdArchive, desired
 		return fmt.Errorf("apply %s: %w", desired.GetName(), err)
 	}
 	return nil
+}
+
+// try returns an error if the object is an archiver whose new Pod the API server would reject.
+// Invariant: a running archiver is not stopped for such a Pod. An exceeded quota still counts the running one.
+func (r *Reconciler) try(ctx context.Context, desired client.Object) error {
+	archiver, is := desired.(*appsv1.Deployment)
+	if !is {
+		return nil
+	}
+	err := backups.Refusal(ctx, r.Client, archiver, archiver.Spec.Template)
+	if err == nil || reasons.OfError(err).Cause == reasons.QuotaExceeded {
+		return nil
+	}
+	return &rejectedError{err}
+}
+
+// rejectedError is the answer to the dry run of a Pod. Admission chooses its code.
+type rejectedError struct{ error }
+
+func (e *rejectedError) Unwrap() error { return e.error }
+
+// notApplied explains an error of apply that retrying does not fix; nil for any other.
+func notApplied(err error, a *v1alpha1.EtcdArchive) *reasons.Problem {
+	switch foreign, is := errors.AsType[*foreignError](err); {
+	case is:
+		return new(foreign.problem())
+	case errors.As(err, new(*rejectedError)), apierrors.IsForbidden(err), apierrors.IsInvalid(err):
+		return backups.OfRefusal(err, a.Spec.ClusterName)
+	default:
+		return nil
+	}
 }
 
 // present is the existing object with the name of the desired one; nil if there is no such object. The cache only has
@@ -97,11 +135,13 @@ type foreignError struct {
 	owner  *metav1.OwnerReference
 }
 
-func (e *foreignError) Error() string {
+func (e *foreignError) Error() string { return e.problem().Text() }
+
+func (e *foreignError) problem() reasons.Problem {
 	kind, name := e.object.GetObjectKind().GroupVersionKind().Kind, e.object.GetName()
+	why := "does not belong to this EtcdArchive, so the operator leaves it unchanged"
 	if e.owner != nil && e.owner.Kind == "EtcdArchive" {
-		return fmt.Sprintf("the %s %s belongs to a previous EtcdArchive, and Kubernetes is about to delete it", kind, name)
+		why = "belongs to a previous EtcdArchive, and Kubernetes is about to delete it"
 	}
-	return fmt.Sprintf("the %s %s does not belong to this EtcdArchive, so the operator leaves it unchanged: delete it, "+
-		"or give the EtcdArchive another name", kind, name)
+	return reasons.NameTaken.With(fmt.Sprintf("the %s %s %s", kind, name, why)).About(name)
 }

@@ -4,20 +4,17 @@ package etcdarchive
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
-	"net/http"
 	"slices"
-	"strconv"
+	"strings"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -27,17 +24,17 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
-	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/crd"
 	"github.com/quorate/quorate/internal/operator/pages"
 )
 
 const (
 	// poll is how often the operator queries an archiver's progress.
-	poll       = 15 * time.Second
-	askTimeout = 5 * time.Second
+	poll = 15 * time.Second
 	// maxMessage bounds the messages of conditions, in bytes. Kubernetes takes 32768.
 	maxMessage = 2400
 	fieldOwner = client.FieldOwner("quorate")
@@ -57,6 +54,8 @@ type Reconciler struct {
 	Now            func() time.Time
 	// Manual is the base URL of the documentation that messages link to.
 	Manual pages.URL
+	// Query returns the report of the archiver at an address. It is for tests, and nil means a request over HTTP.
+	Query func(ctx context.Context, address string, after time.Time) (archive.Report, error)
 
 	// backups reports whether the EtcdBackup CRD is installed.
 	backups bool
@@ -150,32 +149,30 @@ func (r *Reconciler) observe(ctx context.Context, a *v1alpha1.EtcdArchive, seen 
 	// If the cluster was deleted, or has not started yet, the archiver stays as it is and waits.
 	if err == nil && len(c.Status.Endpoints) > 0 && r.Image != "" {
 		seen.cluster = c
-		cluster := &state.Cluster{
-			Object: c, OperatorImage: r.Image, ImageRepository: r.EtcdRepository, PlatformIDs: r.PlatformIDs,
-		}
-		switch err := r.run(ctx, a, cluster, seen); {
-		case err == nil:
-		case errors.As(err, new(*foreignError)), apierrors.IsForbidden(err), apierrors.IsInvalid(err):
-			seen.waiting, seen.refused = err.Error(), err.Error()
-		default:
-			return err
+		if err := r.run(ctx, a, seen); err != nil {
+			if seen.refused = notApplied(err, a); seen.refused == nil {
+				return err
+			}
 		}
 	}
 	return r.ask(ctx, a, seen)
 }
 
 // run creates the archive's Pods: an archiver and its keeper, or only the keeper, which then takes snapshots.
-func (r *Reconciler) run(
-	ctx context.Context, a *v1alpha1.EtcdArchive, cluster *state.Cluster, seen *observation,
-) error {
+func (r *Reconciler) run(ctx context.Context, a *v1alpha1.EtcdArchive, seen *observation) error {
 	if seen.badSchedule != "" {
 		return nil // what already exists keeps running
+	}
+	cluster, err := r.template(ctx, a, seen)
+	if cluster == nil {
+		return err
 	}
 	kept, err := r.kept(ctx, a)
 	if err != nil {
 		return err
 	}
 	keeper := jobs.ArchiveKeeper(cluster, a, kept)
+	backups.SettingsOf(cluster.Object).Record(keeper)
 	err = r.apply(ctx, a, keeper)
 	if a.Spec.Snapshots == nil { // a problem with one of them does not block the other
 		return errors.Join(r.apply(ctx, a, jobs.Archiver(cluster, a)), err)
@@ -190,6 +187,32 @@ func (r *Reconciler) run(
 		return nil
 	}
 	return r.snapshotNow(ctx, jobs.FirstSnapshot(a, keeper))
+}
+
+// template returns the cluster with the settings that the archive's Pods should have; nil if there are no valid ones.
+func (r *Reconciler) template(ctx context.Context, a *v1alpha1.EtcdArchive, seen *observation) (*state.Cluster, error) {
+	recorded, err := backups.ReadSettings(ctx, r.Client, a)
+	if err != nil {
+		return nil, err
+	}
+	c := seen.cluster
+	settings, faults := backups.Choose(c, recorded, podsBroken(a))
+	if len(faults) > 0 {
+		seen.refused = new(reasons.NotApplied.With(strings.Join(faults, "; ")).
+			Do("Correct that field of EtcdCluster " + c.Name + ", whose settings backup Pods use"))
+		return nil, nil //nolint:nilnil // the observation says why
+	}
+	seen.held = !settings.Equal(backups.SettingsOf(c))
+	return &state.Cluster{
+		Object: settings.In(c), OperatorImage: r.Image, ImageRepository: r.EtcdRepository, PlatformIDs: r.PlatformIDs,
+	}, nil
+}
+
+// podsBroken reports whether a change of the archive's Pods would interrupt nothing.
+func podsBroken(a *v1alpha1.EtcdArchive) bool {
+	is := meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionArchiving)
+	return is != nil && is.Status == metav1.ConditionFalse &&
+		(is.Reason == v1alpha1.ReasonArchiverNotRunning || a.Spec.Snapshots != nil)
 }
 
 // kept are the UIDs of the archive's EtcdBackups, whose copies retention must not delete; nil if they cannot be known.
@@ -237,63 +260,4 @@ func (r *Reconciler) snapshotNow(ctx context.Context, job *batchv1.Job) error {
 		return fmt.Errorf("start the first snapshot: %w", err)
 	}
 	return nil
-}
-
-// ask finds the archiver's Pod, and reads its report.
-func (r *Reconciler) ask(ctx context.Context, a *v1alpha1.EtcdArchive, seen *observation) error {
-	var pods corev1.PodList
-	if err := r.Live.List(ctx, &pods, client.InNamespace(a.Namespace), client.MatchingLabels{
-		jobs.LabelArchive: a.Name,
-	}); err != nil {
-		return fmt.Errorf("list the archive's Pods: %w", err)
-	}
-	if a.Spec.Snapshots != nil {
-		seen.snapshots(a, pods.Items)
-		if seen.waiting != "" {
-			return nil
-		}
-		var err error
-		seen.waiting, err = r.refusedJob(ctx, a, jobs.ComponentArchiveSnapshot, pods.Items)
-		return err
-	}
-	for _, pod := range pods.Items {
-		if pod.Labels[metadata.ComponentLabel] == jobs.ComponentArchiveKeeper {
-			seen.recordRestoreTest(pod)
-		}
-	}
-	for _, pod := range pods.Items {
-		switch {
-		case pod.Labels[metadata.ComponentLabel] != jobs.ComponentArchiver || pod.DeletionTimestamp != nil:
-		case pod.Status.PodIP == "":
-			seen.waiting = jobs.PodWaiting(&pod, seen.now)
-		default:
-			report, err := report(ctx, net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(jobs.ArchiverPort)), seen.kept)
-			if err == nil {
-				seen.report = &report
-			} else if seen.waiting = jobs.PodWaiting(&pod, seen.now); seen.waiting == "" {
-				seen.waiting = err.Error()
-			}
-		}
-	}
-	return r.askOfRefusals(ctx, a, pods.Items, seen)
-}
-
-// direct connects to a Pod directly, ignoring any proxy in the environment.
-var direct = &http.Client{Transport: &http.Transport{}, Timeout: askTimeout}
-
-// report asks an archiver. After is when the store last changed, as far as that is known.
-func report(ctx context.Context, address string, after time.Time) (r archive.Report, err error) {
-	url := "http://" + address + "/report?after=" + after.UTC().Format(time.RFC3339)
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, http.NoBody)
-	if err != nil {
-		return r, fmt.Errorf("query the archiver: %w", err)
-	}
-	response, err := direct.Do(request)
-	if err != nil {
-		return r, fmt.Errorf("query the archiver: %w", err)
-	}
-	if err := errors.Join(json.NewDecoder(response.Body).Decode(&r), response.Body.Close()); err != nil {
-		return r, fmt.Errorf("query the archiver: %w", err)
-	}
-	return r, nil
 }

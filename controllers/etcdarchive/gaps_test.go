@@ -92,11 +92,11 @@ func TestStatus_KeepsGapsUntilStorageIsListed(t *testing.T) {
 	was := v1alpha1.EtcdArchiveStatus{
 		Lineage: new("l"), RecoverableFrom: new(metav1.NewTime(now)), Gaps: []v1alpha1.ArchiveGap{{From: new(metav1.NewTime(now)), To: new(metav1.NewTime(now))}},
 	}
-	for lineage, want := range map[string]int{"l": 1, "another": 0} {
+	for _, lineage := range []string{"l", "another"} {
 		report := &archive.Report{State: archive.State{Lineage: lineage, Until: now}}
 		s := status(&v1alpha1.EtcdArchive{Status: was}, observation{now: now, cluster: &v1alpha1.EtcdCluster{}, report: report})
-		if len(s.Gaps) != want || (s.RecoverableFrom != nil) != (want == 1) {
-			t.Errorf("lineage %s: the status has %d gaps, and recoverableFrom %v", lineage, len(s.Gaps), s.RecoverableFrom)
+		if len(s.Gaps) != 1 || s.RecoverableFrom == nil || *s.Lineage != "l" {
+			t.Errorf("lineage %s: the status has %d gaps of %s, and recoverableFrom %v", lineage, len(s.Gaps), *s.Lineage, s.RecoverableFrom)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package etcdarchive
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"time"
@@ -11,9 +12,10 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
-	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/window"
+	"github.com/quorate/quorate/internal/operator/backups"
 )
 
 // patience is how long a due snapshot may take, including its restore test, before it counts as missing.
@@ -56,23 +58,17 @@ func (o *observation) snapshots(a *v1alpha1.EtcdArchive, pods []corev1.Pod) {
 		o.note(archive.Made{
 			Lineage: ptr.Deref(a.Status.Lineage, ""), Time: s.Time.Time, Revision: ptr.Deref(s.Revision, 0),
 			Etcd: ptr.Deref(s.Version, ""), From: ptr.Deref(a.Status.RecoverableFrom, metav1.Time{}).Time,
-		})
+		}, nil)
 	}
-	for _, pod := range pods {
-		if pod.Labels[metadata.ComponentLabel] != jobs.ComponentArchiveSnapshot {
-			continue
-		}
-		switch made, failed, at := Outcome(&pod); {
-		case made != nil:
-			o.note(*made)
-		case failed != "" && at.After(o.failedAt):
-			o.failed, o.failedAt = failed, at
-		}
-		if pod.Status.Phase == corev1.PodPending {
-			o.waiting = jobs.PodWaiting(&pod, o.now)
+	for _, pod := range ofComponent(pods, jobs.ComponentArchiveSnapshot) {
+		failure := backups.LastFailure(pod)
+		if made, _, _ := Outcome(pod); made != nil {
+			o.note(*made, failure)
+		} else {
+			o.failed = backups.Later(o.failed, failure)
 		}
 	}
-	if o.report != nil && o.schedule != nil && !ptr.Deref(o.clusterSpec().Hibernated, false) {
+	if o.report != nil && o.schedule != nil && !o.hibernated() {
 		o.due = o.schedule.Next(o.report.Until)
 	}
 }
@@ -90,23 +86,19 @@ func (o *observation) every() time.Duration {
 	}
 }
 
-// note remembers a snapshot if it is the newest.
-func (o *observation) note(m archive.Made) {
+// note remembers a snapshot if it is the newest. Its Pod may have failed after storing it.
+func (o *observation) note(m archive.Made, failure *backups.Failure) {
 	if o.report != nil && !m.Time.After(o.report.Until) {
 		return
 	}
-	o.unkept = m.Problem
+	if o.unkept = nil; m.Problem != "" {
+		o.unkept = cmp.Or(failure, &backups.Failure{})
+		o.unkept.Message = m.Problem
+	}
 	o.report = &archive.Report{
 		State: archive.State{Lineage: m.Lineage, Until: m.Time, Revision: m.Revision}, From: m.From, Bytes: m.Bytes,
 		Proof: &archive.Proof{Revision: m.Revision, Etcd: m.Etcd, At: m.Time}, Rivalry: m.Rivalry,
 	}
-}
-
-func (o *observation) clusterSpec() v1alpha1.EtcdClusterSpec {
-	if o.cluster == nil {
-		return v1alpha1.EtcdClusterSpec{}
-	}
-	return o.cluster.Spec
 }
 
 func (o *observation) newest() *v1alpha1.ArchivedState {
@@ -120,51 +112,76 @@ func (o *observation) newest() *v1alpha1.ArchivedState {
 }
 
 // snapshotting says whether the due snapshots were taken.
-func (o *observation) snapshotting(a *v1alpha1.EtcdArchive) metav1.Condition {
-	no := func(reason, message string) metav1.Condition {
-		return condition(v1alpha1.ConditionArchiving, metav1.ConditionFalse, reason, message)
-	}
-	text := func(t time.Time) string { return t.UTC().Format(time.RFC3339) }
-	why := ""
-	if o.waiting != "" {
-		why = ". Its Pod is pending: " + o.waiting
-	}
-	if o.failed != "" && (o.report == nil || o.failedAt.After(o.report.Until)) {
-		why = ". The last attempt failed: " + o.failed
-	}
+func (o *observation) snapshotting(a *v1alpha1.EtcdArchive) verdict {
 	switch r := o.report; {
 	case o.badSchedule != "":
-		return no(v1alpha1.ReasonBadSchedule, "spec.snapshots is invalid, so the previous settings stay in effect: "+
-			o.badSchedule)
+		return no(reasons.Of(v1alpha1.ReasonBadSchedule).With("spec.snapshots is invalid, so the previous settings stay " +
+			"in effect: " + o.badSchedule))
 	case o.cluster == nil:
-		return no(v1alpha1.ReasonNoCluster, fmt.Sprintf("no snapshots are taken, because EtcdCluster %s does not exist "+
-			"or has not started. Existing snapshots stay in the store", a.Spec.ClusterName))
-	case ptr.Deref(o.cluster.Spec.Hibernated, false) && r == nil:
-		return no(v1alpha1.ReasonStarting, "there is no snapshot, and the cluster is hibernated: the first one is taken "+
-			"when it wakes up")
-	case ptr.Deref(o.cluster.Spec.Hibernated, false):
-		return condition(v1alpha1.ConditionArchiving, metav1.ConditionTrue, v1alpha1.ReasonArchived,
-			"the cluster is hibernated, and nothing is written to it")
-	case r == nil && why == "":
-		return no(v1alpha1.ReasonStarting, "the first snapshot is being taken")
-	case r == nil:
-		return no(v1alpha1.ReasonNotStored, "the first snapshot is being taken"+why)
-	case o.now.After(o.due.Add(patience)):
-		return no(v1alpha1.ReasonSnapshotMissing, fmt.Sprintf("the snapshot that was due at %s is missing, and the "+
-			"newest one is from %s%s", text(o.due), text(r.Until), why))
+		return noCluster(a)
+	case o.hibernated() && r == nil:
+		return no(reasons.Note(v1alpha1.ReasonStarting, "there is no snapshot, and the cluster is hibernated: the first "+
+			"one is taken when it wakes up"))
+	case o.hibernated():
+		return yes(v1alpha1.ReasonArchived, "the cluster is hibernated, and nothing is written to it")
+	case r != nil && o.now.After(o.due.Add(patience)):
+		return o.overdue(a)
 	default:
-		return condition(v1alpha1.ConditionArchiving, metav1.ConditionTrue, v1alpha1.ReasonArchived, fmt.Sprintf(
-			"the newest snapshot is from %s, and the next one is due at %s. Only snapshots can be restored, not the times "+
-				"between them%s", text(r.Until), text(o.due), why))
+		return o.onTime(a)
+	}
+}
+
+// lastAttempt is the failure of a snapshot that is newer than the newest stored one; nil if there is none.
+func (o *observation) lastAttempt() *backups.Failure {
+	if o.failed != nil && (o.report == nil || o.failed.At.After(o.report.Until)) {
+		return o.failed
+	}
+	return nil
+}
+
+func timeText(t time.Time) string { return t.UTC().Format(time.RFC3339) }
+
+// onTime judges an archive whose snapshot is not overdue yet. It does not wait for that if an attempt has failed.
+func (o *observation) onTime(a *v1alpha1.EtcdArchive) verdict {
+	switch r, waiting := o.report, cmp.Or(o.waiting, o.refused); {
+	case o.lastAttempt() != nil:
+		v := o.notStoring(a, *o.failed, "the last snapshot failed: ")
+		return no(again(a, v.Problem))
+	case r == nil && waiting != nil:
+		return no(backups.Leading(v1alpha1.ReasonNotStored, "the first snapshot cannot be taken: ", *waiting))
+	case r == nil:
+		return starting("the first snapshot is being taken")
+	default:
+		v := yes(v1alpha1.ReasonArchived, fmt.Sprintf("the newest snapshot is from %s, and the next one is due at %s. Only "+
+			"snapshots can be restored, not the times between them", timeText(r.Until), timeText(o.due)))
+		if o.waiting != nil {
+			v.Problem = backups.Leading(v.Reason, v.Message+". Its Pod is pending: ", *o.waiting)
+		}
+		return v
+	}
+}
+
+// overdue explains a missing snapshot.
+func (o *observation) overdue(a *v1alpha1.EtcdArchive) verdict {
+	const reason = v1alpha1.ReasonSnapshotMissing
+	missing := fmt.Sprintf("the snapshot that was due at %s is missing, and the newest one is from %s", timeText(o.due),
+		timeText(o.report.Until))
+	switch {
+	case o.waiting != nil:
+		return no(backups.Leading(reason, missing+". Its Pod is pending: ", *o.waiting))
+	case o.lastAttempt() != nil:
+		return no(again(a, o.explain(a, reason, missing+". The last attempt failed: ", *o.failed).Within(0)))
+	default:
+		return no(again(a, reasons.Of(reason).With(missing).
+			Do("Check that the archive's CronJob is not suspended, and that its last Job has finished")))
 	}
 }
 
 // provenSnapshot says whether the newest snapshot was tried. A snapshot that was not tried is not reported.
-func (o *observation) provenSnapshot() metav1.Condition {
-	if o.unkept == "" {
-		return observation{report: o.report}.proven()
+func (o *observation) provenSnapshot(a *v1alpha1.EtcdArchive) verdict {
+	if o.unkept == nil {
+		return observation{report: o.report}.proven(a)
 	}
-	return condition(v1alpha1.ConditionProven, metav1.ConditionFalse, v1alpha1.ReasonRehearsalFailed,
-		"the newest snapshot passed its restore test, but maintenance of the archive failed: "+o.unkept+". No backups "+
-			"expire until it succeeds")
+	return no(again(a, o.explain(a, v1alpha1.ReasonRehearsalFailed, "the newest snapshot passed its restore test, but no "+
+		"backups expire, because maintenance of the archive failed: ", *o.unkept)))
 }

@@ -1,22 +1,27 @@
 package etcdarchive
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/robfig/cron/v3"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/backups"
 )
 
-// late is how long nothing may reach the store before the archive counts as late. It allows for brief outages.
+// late is how long after its interval an archiver may have stored nothing. It stores at least a head every minute.
 const late = 2 * time.Minute
 
 // observation is what is known of an archive.
@@ -24,16 +29,21 @@ type observation struct {
 	now time.Time
 	// cluster is nil if it does not exist, or has no members yet.
 	cluster *v1alpha1.EtcdCluster
-	// report is what the archiver reports, and waiting is why it does not.
+	// report is what the archiver reports. waiting is why its Pod, or that of a snapshot, does not run or respond.
 	report  *archive.Report
-	waiting string
+	waiting *reasons.Problem
+	// stopped is the archiver's current error or, without a report, why it keeps crashing.
+	stopped *backups.Failure
 	// refused is why the current spec is not applied.
-	refused string
-	// failed is the error of the last restore test, if it failed after the last successful verification.
-	failed   string
-	failedAt time.Time
-	// restoreTestProblem is why Kubernetes creates no Pod for the next restore test; empty if nothing is wrong.
-	restoreTestProblem string
+	refused *reasons.Problem
+	// held reports whether the Pods keep earlier settings of the cluster.
+	held bool
+	// failed is the last failure of a restore test or a snapshot.
+	failed *backups.Failure
+	// size is the size of a full destination volume.
+	size resource.Quantity
+	// restoreTestProblem is why the Pod of the next restore test is not created or does not start.
+	restoreTestProblem *reasons.Problem
 	// kept is when the last restore test finished.
 	kept time.Time
 	// schedule is when snapshots are due; nil for a continuous archive. badSchedule is what is wrong with it.
@@ -42,22 +52,44 @@ type observation struct {
 	// due is when the next snapshot is due; zero if that is not known.
 	due time.Time
 	// unkept is what went wrong after the newest snapshot was stored.
-	unkept string
+	unkept *backups.Failure
 }
 
 // recordRestoreTest records the outcome of a restore test Pod.
 func (o *observation) recordRestoreTest(pod corev1.Pod) {
-	for _, s := range append(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses...) {
-		end := s.State.Terminated
-		if end == nil {
-			continue
-		}
-		if end.FinishedAt.After(o.kept) {
+	for _, s := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+		if end := s.State.Terminated; end != nil && end.FinishedAt.After(o.kept) {
 			o.kept = end.FinishedAt.Time
+			if end.ExitCode == 0 && s.Name == jobs.ArchiveContainer {
+				o.failed = nil // with nothing new to test, it stores no proof
+			}
 		}
-		if end.ExitCode != 0 && end.FinishedAt.After(o.failedAt) {
-			o.failed, o.failedAt = end.Message, end.FinishedAt.Time
-		}
+	}
+	if f := backups.LastFailure(&pod); f != nil && !f.At.Before(o.kept) {
+		o.failed = f
+	}
+}
+
+// verdict is the status of a condition, with its reason and message. Its problem has a cause if it may require action.
+type verdict struct {
+	status metav1.ConditionStatus
+	reasons.Problem
+}
+
+func yes(reason, message string) verdict {
+	return verdict{metav1.ConditionTrue, reasons.Note(reason, message)}
+}
+
+func no(p reasons.Problem) verdict { return verdict{metav1.ConditionFalse, p} }
+
+// starting is a normal wait, which requires action only if it does not end.
+func starting(message string) verdict {
+	return no(backups.Leading(v1alpha1.ReasonStarting, "", reasons.BackupSlow.With(message)))
+}
+
+func (v verdict) condition(kind string, generation int64) metav1.Condition {
+	return metav1.Condition{
+		Type: kind, Status: v.status, Reason: v.Reason, Message: state.Lasting(v.Message), ObservedGeneration: generation,
 	}
 }
 
@@ -65,97 +97,176 @@ func (o *observation) recordRestoreTest(pod corev1.Pod) {
 func status(a *v1alpha1.EtcdArchive, o observation) v1alpha1.EtcdArchiveStatus {
 	s := *a.Status.DeepCopy()
 	s.ObservedGeneration = &a.Generation
-	if r := o.report; r != nil && r.Lineage != "" {
-		if ptr.Deref(s.Lineage, "") != r.Lineage {
-			s.Lineage, s.Gaps, s.RecoverableFrom = &r.Lineage, nil, nil
-		}
-		if !r.From.IsZero() { // without it the store was not listed yet
-			s.Gaps = o.gaps(a)
-			s.RecoverableFrom, s.NewestSnapshot = new(metav1.NewTime(r.From.Truncate(time.Second))), nil
-		}
-	}
-	archiving, proven := o.archiving(a, s.Gaps), o.proven()
-	if a.Spec.Snapshots != nil {
-		archiving, proven, s.NewestSnapshot = o.snapshotting(a), o.provenSnapshot(), o.newest()
+	o.setContents(&s, a)
+	var archiving, proven verdict
+	if a.Spec.Snapshots == nil {
+		archiving, proven = o.archiving(a, s.Gaps), o.proven(a)
+	} else {
+		archiving, proven, s.NewestSnapshot = o.snapshotting(a), o.provenSnapshot(a), o.newest()
 	}
 	ready := o.ready(archiving, proven, s.Gaps)
-	s.Waits = reasons.Waits(o.now, append(reasons.Problems{reasons.OfReady(ready)}, o.rivalry(a)...), s.Waits)
-	for _, c := range []metav1.Condition{reasons.ActionRequired(s.Waits), ready, archiving, proven} {
-		c.ObservedGeneration = a.Generation
+	problems := reasons.Problems{ready.Problem, proven.Problem}
+	if p := o.restoreTestProblem; p != nil {
+		problems = append(problems, backups.Leading(p.Reason, cannotTest, *p))
+	}
+	for i := range problems {
+		problems[i].Message = state.Lasting(problems[i].Message)
+	}
+	s.Waits = reasons.Waits(o.now, append(problems, o.rivalry(a)...), s.Waits)
+	action := reasons.ActionRequired(s.Waits)
+	action.ObservedGeneration = a.Generation
+	for _, c := range []metav1.Condition{
+		action, ready.condition(v1alpha1.ConditionReady, a.Generation),
+		archiving.condition(v1alpha1.ConditionArchiving, a.Generation),
+		proven.condition(v1alpha1.ConditionProven, a.Generation),
+	} {
 		meta.SetStatusCondition(&s.Conditions, c)
 	}
 	return s
 }
 
+// setContents sets what can be restored. The previous values stay until the archiver has listed the store.
+func (o observation) setContents(s *v1alpha1.EtcdArchiveStatus, a *v1alpha1.EtcdArchive) {
+	r := o.report
+	if r == nil || r.Lineage == "" {
+		return
+	}
+	if r.From.IsZero() {
+		s.Lineage = cmp.Or(s.Lineage, &r.Lineage)
+		return
+	}
+	s.Lineage, s.Gaps, s.NewestSnapshot = &r.Lineage, o.gaps(a), nil
+	if r.Rivalry != nil {
+		s.OtherLineages = otherLineages(r.Rivalry.Others)
+	}
+	// Rounded up, so that a restore accepts it.
+	s.RecoverableFrom = new(metav1.NewTime(r.From.Add(time.Second - 1).Truncate(time.Second)))
+	if len(s.OtherLineages) > 0 && s.OtherLineages[0].From.Before(s.RecoverableFrom) {
+		s.RecoverableFrom = s.OtherLineages[0].From
+	}
+}
+
+func otherLineages(others []archive.Other) []v1alpha1.ArchivedLineage {
+	var list []v1alpha1.ArchivedLineage
+	for _, other := range others {
+		l := v1alpha1.ArchivedLineage{Lineage: other.Lineage, From: new(metav1.NewTime(other.From))}
+		if !other.Until.IsZero() {
+			l.To = new(metav1.NewTime(other.Until))
+		}
+		list = append(list, l)
+	}
+	return list
+}
+
 // ready summarizes the other conditions, and adds anything else that the user must know.
-func (o observation) ready(archiving, proven metav1.Condition, gaps []v1alpha1.ArchiveGap) metav1.Condition {
-	ready := archiving
+func (o observation) ready(archiving, proven verdict, gaps []v1alpha1.ArchiveGap) verdict {
 	switch {
-	case archiving.Status != metav1.ConditionTrue:
-	case o.refused != "":
-		ready = condition("", metav1.ConditionFalse, v1alpha1.ReasonNotApplied, "archiving continues with the previous "+
-			"settings, because the new spec cannot be applied: "+o.refused)
-	case proven.Status == metav1.ConditionFalse:
-		ready = proven
+	case archiving.status != metav1.ConditionTrue:
+	case o.refused != nil:
+		return no(backups.Leading(v1alpha1.ReasonNotApplied,
+			"archiving continues with the previous settings, because the new ones cannot be applied: ", *o.refused))
+	case proven.status == metav1.ConditionFalse:
+		return proven
 	case len(gaps) > 0 && open(gaps[len(gaps)-1]):
-		ready = condition("", metav1.ConditionFalse, v1alpha1.ReasonRevisionsMissing, describeMissing(gaps))
+		return no(reasons.Note(v1alpha1.ReasonRevisionsMissing, describeMissing(gaps)))
+	case o.held:
+		archiving.Message += ". Backup Pods keep their previous settings until the EtcdCluster is Ready with its new spec"
 	}
-	ready.Type = v1alpha1.ConditionReady
-	return ready
+	return archiving
 }
 
-func condition(kind string, status metav1.ConditionStatus, reason, message string) metav1.Condition {
-	return metav1.Condition{Type: kind, Status: status, Reason: reason, Message: state.Lasting(message)}
+func (o observation) explain(a *v1alpha1.EtcdArchive, reason, clause string, f backups.Failure) reasons.Problem {
+	return backups.Leading(reason, clause, backups.Destination{Archive: a, Size: o.size}.Problem(reason, f))
 }
 
-func (o observation) archiving(a *v1alpha1.EtcdArchive, gaps []v1alpha1.ArchiveGap) metav1.Condition {
-	no := func(reason, message string) metav1.Condition {
-		return condition(v1alpha1.ConditionArchiving, metav1.ConditionFalse, reason, message)
-	}
-	switch r := o.report; {
-	case o.cluster != nil && ptr.Deref(o.cluster.Spec.Hibernated, false):
-		return condition(v1alpha1.ConditionArchiving, metav1.ConditionTrue, v1alpha1.ReasonArchived,
-			"the cluster is hibernated, and nothing is written to it")
-	case r == nil && o.cluster == nil:
-		return no(v1alpha1.ReasonNoCluster, fmt.Sprintf("EtcdCluster %s does not exist or has not started. Existing "+
-			"backups stay in the store", a.Spec.ClusterName))
-	case r == nil && o.waiting == "":
-		return no(v1alpha1.ReasonStarting, "the archiver Pod is starting")
+func (o observation) hibernated() bool {
+	return o.cluster != nil && ptr.Deref(o.cluster.Spec.Hibernated, false)
+}
+
+func noCluster(a *v1alpha1.EtcdArchive) verdict {
+	return no(reasons.Of(v1alpha1.ReasonNoCluster).With(fmt.Sprintf(
+		"EtcdCluster %s does not exist or has not started. Existing backups stay in the store", a.Spec.ClusterName)))
+}
+
+// archiving says whether new writes reach the store.
+// Invariant: it is not true while an upload fails, nor when nothing has arrived for longer than the archiver may take.
+func (o observation) archiving(a *v1alpha1.EtcdArchive, gaps []v1alpha1.ArchiveGap) verdict {
+	r := o.report
+	switch {
+	case o.hibernated():
+		return yes(v1alpha1.ReasonArchived, "the cluster is hibernated, and nothing is written to it")
 	case r == nil:
-		return no(v1alpha1.ReasonArchiverNotRunning, "nothing is being backed up, because the archiver Pod does not "+
-			"respond: "+o.waiting)
-	case r.Until.IsZero() && r.Problem == "":
-		return no(v1alpha1.ReasonStarting, "the first full copy is being stored")
-	case r.Problem != "" && o.now.Sub(r.Until) > late && o.cluster != nil &&
-		meta.IsStatusConditionFalse(o.cluster.Status.Conditions, v1alpha1.ConditionAvailable):
-		return no(reasons.ClusterUnavailable.Reason, fmt.Sprintf("nothing is backed up, because EtcdCluster %s is not "+
-			"available: %s", a.Spec.ClusterName, r.Problem))
-	case r.Until.IsZero() || o.now.Sub(r.Until) > late && r.Problem != "":
-		return no(v1alpha1.ReasonNotStored, "new writes are not being backed up: "+r.Problem)
+		return o.notRunning(a)
+	case !r.Blocked && o.now.Sub(r.Until) <= late+jobs.ArchiveInterval(a):
+		return yes(v1alpha1.ReasonArchived, describeGaps(gaps))
+	case o.stopped != nil:
+		return o.notStoring(a, *o.stopped, "new writes are not being backed up: ")
+	case r.Until.IsZero():
+		return starting("the first full copy is being stored")
 	default:
-		return condition(v1alpha1.ConditionArchiving, metav1.ConditionTrue, v1alpha1.ReasonArchived,
-			describeGaps(gaps))
+		return no(backups.Leading(v1alpha1.ReasonNotStored, "", reasons.BackupSlow.With(
+			"new writes are not being backed up: an upload or a full copy is slow, and the archiver reports no error").
+			Within(stalled)))
 	}
 }
 
-func (o observation) proven() metav1.Condition {
+// stalled is how long an archiver that has worked before may store nothing without requiring action.
+const stalled = 10 * time.Minute
+
+// notRunning explains why there is no report.
+func (o observation) notRunning(a *v1alpha1.EtcdArchive) verdict {
+	const reason, clause = v1alpha1.ReasonArchiverNotRunning, "nothing is being backed up, because the archiver "
+	switch p := cmp.Or(o.refused, o.waiting); {
+	case o.cluster == nil:
+		return noCluster(a)
+	case o.stopped != nil:
+		return no(o.explain(a, reason, clause+"keeps crashing: ", *o.stopped))
+	case p != nil:
+		return no(backups.Leading(reason, clause+"does not run or respond: ", *p))
+	default:
+		return starting("the archiver Pod is starting")
+	}
+}
+
+// notStoring explains a failure to store, which may follow from the state of the cluster.
+func (o observation) notStoring(a *v1alpha1.EtcdArchive, f backups.Failure, clause string) verdict {
+	ofCluster := !f.Fault.Known() || f.Fault == archive.FaultNoEtcd
+	switch {
+	case ofCluster && o.cluster == nil:
+		return noCluster(a)
+	case ofCluster && meta.IsStatusConditionFalse(o.cluster.Status.Conditions, v1alpha1.ConditionAvailable):
+		return no(reasons.ClusterUnavailable.With(fmt.Sprintf("nothing is backed up, because EtcdCluster %s is not "+
+			"available: %s", a.Spec.ClusterName, f.Message)))
+	default:
+		return no(o.explain(a, v1alpha1.ReasonNotStored, clause, f))
+	}
+}
+
+const cannotTest = "the next restore test cannot run: "
+
+func (o observation) proven(a *v1alpha1.EtcdArchive) verdict {
 	var proof *archive.Proof
 	if o.report != nil {
 		proof = o.report.Proof
 	}
 	next := ""
-	if o.restoreTestProblem != "" {
-		next = ". The next restore test cannot run, because Kubernetes rejects its Pod: " + o.restoreTestProblem
+	if o.restoreTestProblem != nil {
+		next = "; " + cannotTest + o.restoreTestProblem.Message
 	}
 	switch {
-	case o.failed != "" && (proof == nil || o.failedAt.After(proof.At)):
-		return condition(v1alpha1.ConditionProven, metav1.ConditionFalse, v1alpha1.ReasonRehearsalFailed,
-			"the last restore test failed: "+o.failed+". No backups expire until one succeeds")
+	case o.failed != nil && (proof == nil || o.failed.At.After(proof.At)):
+		return no(again(a, o.explain(a, v1alpha1.ReasonRehearsalFailed,
+			"no backups expire, because the last restore test failed: ", *o.failed)))
 	case proof == nil:
-		return condition(v1alpha1.ConditionProven, metav1.ConditionUnknown, v1alpha1.ReasonNotRehearsed,
-			"no restore test has run yet"+next)
+		return verdict{metav1.ConditionUnknown, reasons.Note(v1alpha1.ReasonNotRehearsed, "no restore test has run yet"+next)}
 	default:
-		return condition(v1alpha1.ConditionProven, metav1.ConditionTrue, v1alpha1.ReasonRehearsed,
+		return yes(v1alpha1.ReasonRehearsed,
 			fmt.Sprintf("revision %d passed a restore test with etcd %s%s", proof.Revision, proof.Etcd, next))
 	}
+}
+
+// again adds to the action how to run the archive's CronJob, whose next run may be a day away.
+func again(a *v1alpha1.EtcdArchive, p reasons.Problem) reasons.Problem {
+	return p.Do(fmt.Sprintf("%s. To try again now: kubectl -n %s create job %s-$RANDOM --from=cronjob/%s", p.Advice(),
+		a.Namespace, a.Name, jobs.ArchiveKeeperName(a.Name)))
 }

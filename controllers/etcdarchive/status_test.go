@@ -14,8 +14,10 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/operator/backups"
 )
 
 var now = time.Date(2026, 1, 31, 12, 0, 0, 0, time.UTC)
@@ -25,6 +27,13 @@ func reported(ago time.Duration, problem string) *archive.Report {
 	return &archive.Report{
 		State: archive.State{Lineage: "l", Until: now.Add(-ago), Revision: 7, Problem: problem}, From: now.Add(-time.Hour),
 	}
+}
+
+// failing is the observation of an archiver that reports an error.
+func failing(c *v1alpha1.EtcdCluster, ago time.Duration, problem string, blocked bool) observation {
+	o := observation{cluster: c, report: reported(ago, problem), stopped: &backups.Failure{Message: problem}}
+	o.report.Blocked = blocked
+	return o
 }
 
 func TestStatusOfAnArchive(t *testing.T) {
@@ -44,17 +53,25 @@ func TestStatusOfAnArchive(t *testing.T) {
 			observation{cluster: serving}, "False Starting: is starting", "Unknown NotRehearsed",
 		},
 		"its Pod cannot start": {
-			observation{cluster: serving, waiting: "ErrImagePull"}, "False ArchiverNotRunning: ErrImagePull", "Unknown NotRehearsed",
+			observation{cluster: serving, waiting: new(reasons.ImageNotFound.About("x"))},
+			"False ArchiverNotRunning: image x does not exist", "Unknown NotRehearsed",
 		},
 		"all is stored": {observation{cluster: serving, report: reported(time.Second, "")}, "True Archived", "Unknown NotRehearsed"},
-		"object storage is briefly unreachable": {
-			observation{cluster: serving, report: reported(time.Minute, "no route")}, "True Archived", "Unknown NotRehearsed",
+		"the watch was interrupted briefly": {
+			failing(serving, time.Minute, "no leader", false), "True Archived", "Unknown NotRehearsed",
 		},
-		"object storage is unreachable": {
-			observation{cluster: serving, report: reported(time.Hour, "no route")}, "False NotStored: no route", "Unknown NotRehearsed",
+		"an upload has just failed": {
+			failing(serving, time.Second, "no route", true), "False NotStored: no route", "Unknown NotRehearsed",
 		},
+		"an earlier release has stored nothing for an hour": {
+			failing(serving, time.Hour, "no route", false), "False NotStored: no route", "Unknown NotRehearsed",
+		},
+		"an upload hangs without an error": {
+			observation{cluster: serving, report: reported(3*time.Minute, "")}, "False NotStored: is slow", "Unknown NotRehearsed",
+		},
+		"the cluster was deleted": {failing(nil, time.Minute, "no answer", true), "False NoCluster", "Unknown NotRehearsed"},
 		"the current time is dropped from a certificate expiry error": {
-			observation{cluster: serving, report: reported(time.Hour, "current time 2026-01-31T12:00:00Z is after 2026-01-30")},
+			failing(serving, time.Hour, "current time 2026-01-31T12:00:00Z is after 2026-01-30", true),
 			"False NotStored: current time is after 2026-01-30", "Unknown NotRehearsed",
 		},
 		"the cluster sleeps": {
@@ -64,19 +81,19 @@ func TestStatusOfAnArchive(t *testing.T) {
 			observation{cluster: serving, report: proven(reported(0, ""))}, "True Archived", "True Rehearsed: revision 5 passed a restore test",
 		},
 		"the next restore test is rejected": {
-			observation{cluster: serving, report: proven(reported(0, "")), restoreTestProblem: "exceeded quota"},
-			"True Archived", "True Rehearsed: The next restore test cannot run, because Kubernetes rejects its Pod: exceeded quota",
+			observation{cluster: serving, report: proven(reported(0, "")), restoreTestProblem: new(reasons.QuotaExceeded.With("is exceeded"))},
+			"True Archived", "True Rehearsed: the next restore test cannot run: ResourceQuota is exceeded",
 		},
 		"the last restore test failed": {
-			observation{cluster: serving, report: proven(reported(0, "")), failed: "damaged", failedAt: now.Add(-time.Minute)},
-			"False RehearsalFailed: damaged", "False RehearsalFailed: No backups expire",
+			observation{cluster: serving, report: proven(reported(0, "")), failed: &backups.Failure{Message: "damaged", At: now.Add(-time.Minute)}},
+			"False RehearsalFailed: damaged", "False RehearsalFailed: no backups expire",
 		},
 		"an edit cannot be applied": {
-			observation{cluster: serving, report: proven(reported(0, "")), refused: "exceeded quota"},
+			observation{cluster: serving, report: proven(reported(0, "")), refused: new(reasons.NotApplied.With("exceeded quota"))},
 			"False NotApplied: exceeded quota", "True Rehearsed",
 		},
 		"a later restore test passed": {
-			observation{cluster: serving, report: proven(reported(0, "")), failed: "damaged", failedAt: now.Add(-2 * time.Hour)},
+			observation{cluster: serving, report: proven(reported(0, "")), failed: &backups.Failure{Message: "damaged", At: now.Add(-2 * time.Hour)}},
 			"True Archived", "True Rehearsed",
 		},
 	} {
@@ -95,17 +112,41 @@ func TestRestoreTest_ReportsNewestFailure(t *testing.T) {
 	t.Parallel()
 	ended := func(code int32, message string, ago time.Duration) corev1.Pod {
 		return corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{
-			State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{
+			Name: jobs.ArchiveContainer, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{
 				ExitCode: code, Message: message, FinishedAt: metav1.NewTime(now.Add(-ago)),
 			}},
 		}}}}
 	}
 	var o observation
-	for _, pod := range []corev1.Pod{ended(1, "newer", time.Hour), ended(1, "older", 2*time.Hour), ended(0, "", time.Minute)} {
+	for _, pod := range []corev1.Pod{ended(1, "newer", time.Hour), ended(1, "older", 2*time.Hour), ended(0, "", 3*time.Hour)} {
 		o.recordRestoreTest(pod)
 	}
-	if o.failed != "newer" || !o.kept.Equal(now.Add(-time.Minute)) {
-		t.Errorf("the last failure is %q, and the last success at %s", o.failed, o.kept)
+	if o.failed.Message != "newer" || !o.kept.Equal(now.Add(-time.Hour)) {
+		t.Errorf("the last failure is %q, and the last test finished at %s", o.failed.Message, o.kept)
+	}
+	if o.recordRestoreTest(ended(0, "", time.Minute)); o.failed != nil {
+		t.Errorf("after a success, the last failure is %q", o.failed.Message)
+	}
+}
+
+func TestStatus_CoversOlderLineagesAfterARollback(t *testing.T) {
+	t.Parallel()
+	first, r := now.Add(-24*time.Hour), reported(0, "")
+	a, seen := &v1alpha1.EtcdArchive{}, observation{now: now, cluster: &v1alpha1.EtcdCluster{}, report: r}
+	for _, step := range []func(){
+		func() { r.Lineage, r.From = "old", first.Add(-time.Millisecond) },
+		func() { r.Lineage, r.From = "new", time.Time{} }, // not listed yet
+		func() {
+			r.From, r.Rivalry = now, &archive.Rivalry{Others: []archive.Other{{Lineage: "old", From: first, Until: now}}}
+		},
+	} {
+		step()
+		if a.Status = *new(status(a, seen)).DeepCopy(); !a.Status.RecoverableFrom.Time.Equal(first) {
+			t.Errorf("with lineage %s, recoverableFrom is %s, want %s", r.Lineage, a.Status.RecoverableFrom, first)
+		}
+	}
+	if s := a.Status; *s.Lineage != "new" || len(s.OtherLineages) != 1 || s.OtherLineages[0].Lineage != "old" {
+		t.Errorf("the lineage is %s, and the others are %+v", *s.Lineage, s.OtherLineages)
 	}
 }
 
@@ -150,7 +191,7 @@ func TestStatusOfAnArchiveOfSnapshots(t *testing.T) {
 		"no snapshot before hibernation":    {cluster: asleep, ready: "False Starting: when it wakes up", proven: "Unknown NotRehearsed"},
 		"the first snapshot failed": {
 			cluster: serving, pods: []corev1.Pod{tookSnapshot(1, "no route", time.Minute)},
-			ready: "False NotStored: The last attempt failed: no route", proven: "Unknown NotRehearsed",
+			ready: "False NotStored: the last snapshot failed: no route", proven: "Unknown NotRehearsed",
 		},
 		"a snapshot was taken": {
 			cluster: serving, pods: []corev1.Pod{tookSnapshot(0, made(time.Hour, ""), time.Hour)}, newest: 7,
@@ -167,6 +208,10 @@ func TestStatusOfAnArchiveOfSnapshots(t *testing.T) {
 			cluster: serving, newest: 7,
 			pods:  []corev1.Pod{tookSnapshot(0, made(7*time.Hour, ""), 7*time.Hour), tookSnapshot(1, "no route", time.Hour)},
 			ready: "False SnapshotMissing: due at 2026-01-31T06:00:00Z is missing", proven: "True Rehearsed",
+		},
+		"the next one has failed": {
+			cluster: serving, known: known, pods: []corev1.Pod{tookSnapshot(1, "no route", 0)}, newest: 6,
+			ready: "False NotStored: no route", proven: "True Rehearsed",
 		},
 		"the cluster sleeps": {cluster: asleep, known: known, newest: 6, ready: "True Archived: is hibernated", proven: "True Rehearsed"},
 		"a former lineage is damaged": {

@@ -2,6 +2,7 @@
 package etcdbackup
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -18,8 +19,10 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers/etcdarchive"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/crd"
 	"github.com/quorate/quorate/internal/operator/pages"
 )
@@ -44,6 +47,15 @@ type Reconciler struct {
 	// Manual is the base URL of the documentation that messages link to.
 	Manual  pages.URL
 	Metrics *Metrics
+	// Now may be nil.
+	Now func() time.Time
+}
+
+func (r *Reconciler) now() time.Time {
+	if r.Now == nil {
+		return time.Now()
+	}
+	return r.Now()
 }
 
 // SetupWithManager registers the reconciler with the manager.
@@ -85,7 +97,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{}, err
 	}
 	before := b.Status.DeepCopy()
-	b.Status = status(b, seen, time.Now())
+	b.Status = status(b, seen, r.now())
 	for i := range b.Status.Conditions {
 		cond := &b.Status.Conditions[i]
 		cond.Message = r.Manual.Explain(cond.Reason, "", cond.Message, maxMessage)
@@ -107,27 +119,43 @@ func (r *Reconciler) observe(ctx context.Context, b *v1alpha1.EtcdBackup) (seen 
 	}
 	begun := err == nil
 	if begun && !metav1.IsControlledBy(job, b) {
-		seen.waiting = "the Job of a previous EtcdBackup with this name is being deleted"
+		seen.waiting = new(reasons.BackupSlow.With("the Job of a previous EtcdBackup with this name is being deleted"))
 		return seen, r.end(ctx, job, etcdarchive.Left(job, b.Spec.ArchiveName)) // what it copies is an older state
 	}
 	a, c, err := r.source(ctx, b, &seen)
 	if err != nil {
 		return seen, err
 	}
-	if !begun {
-		if seen.reason != "" {
-			return seen, nil
-		}
-		cluster := &state.Cluster{
-			Object: c, OperatorImage: r.Image, ImageRepository: r.EtcdRepository, PlatformIDs: r.PlatformIDs,
-		}
-		err := r.Client.Create(ctx, jobs.BackupJob(cluster, a, b))
-		if err != nil && !apierrors.IsAlreadyExists(err) {
-			return seen, fmt.Errorf("start the Job: %w", err)
-		}
-		return seen, nil
+	switch {
+	case begun:
+		err = r.ask(ctx, b, a, job, &seen)
+	case seen.reason == "":
+		err = r.start(ctx, b, a, c, &seen)
 	}
-	return seen, r.ask(ctx, b, job, &seen)
+	return seen, err
+}
+
+// start creates the Job, with the settings that the archive's own Pods have.
+func (r *Reconciler) start(
+	ctx context.Context, b *v1alpha1.EtcdBackup, a *v1alpha1.EtcdArchive, c *v1alpha1.EtcdCluster, seen *observation,
+) error {
+	settings, err := backups.ReadSettings(ctx, r.Client, a)
+	if err != nil {
+		return err
+	}
+	if settings != nil {
+		c = settings.In(c)
+	}
+	cluster := &state.Cluster{
+		Object: c, OperatorImage: r.Image, ImageRepository: r.EtcdRepository, PlatformIDs: r.PlatformIDs,
+	}
+	switch err := r.Client.Create(ctx, jobs.BackupJob(cluster, a, b)); {
+	case apierrors.IsForbidden(err), apierrors.IsInvalid(err):
+		seen.waiting = backups.OfRefusal(err, c.Name)
+	case client.IgnoreAlreadyExists(err) != nil:
+		return fmt.Errorf("start the Job: %w", err)
+	}
+	return nil
 }
 
 // source is the archive with its cluster, or says what is missing.
@@ -153,17 +181,23 @@ func (r *Reconciler) source(
 	return a, c, nil
 }
 
-// ask reads what the Pods of the Job say.
-func (r *Reconciler) ask(ctx context.Context, b *v1alpha1.EtcdBackup, job *batchv1.Job, seen *observation) error {
+// ask reads what the Pods of the Job say. The archive may be nil.
+func (r *Reconciler) ask(
+	ctx context.Context, b *v1alpha1.EtcdBackup, a *v1alpha1.EtcdArchive, job *batchv1.Job, seen *observation,
+) error {
 	var pods corev1.PodList
 	if err := r.Live.List(ctx, &pods, client.InNamespace(b.Namespace), client.MatchingLabels{
 		jobs.LabelBackup: string(b.UID),
 	}); err != nil {
 		return fmt.Errorf("list the Pods of the Job: %w", err)
 	}
-	seen.read(pods.Items, job, time.Now())
-	if refused := etcdarchive.RefusedPod(ctx, r.Client, job, pods.Items); refused != "" {
-		seen.waiting = refused
+	seen.read(pods.Items, job)
+	seen.waiting = backups.OfRefusal(backups.RefusedPod(ctx, r.Client, job, pods.Items), job.Labels[jobs.LabelArchived])
+	for i := range pods.Items {
+		seen.waiting = cmp.Or(seen.waiting, backups.Diagnosis(r.Live).Pending(ctx, &pods.Items[i], r.now()))
+	}
+	if a != nil {
+		seen.destination = backups.ReadDestination(ctx, r.Live, a, seen.failed)
 	}
 	if seen.unreported {
 		return r.clear(ctx, b) // another Pod finds in the store what this one has made

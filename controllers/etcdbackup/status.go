@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/controllers/etcdarchive"
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/operator/backups"
 )
 
 // observation is what is known of a copy.
@@ -27,9 +27,11 @@ type observation struct {
 	// made is the Job's result; nil until it is done.
 	made *archive.Made
 	// failed is the error of its last attempt, and waiting is why its Pod is not running.
-	failed, waiting string
-	failedAt        time.Time
-	// gaveUp reports whether there will be no other attempt. untold reports whether the Job succeeded but its Pod is gone.
+	failed  *backups.Failure
+	waiting *reasons.Problem
+	// destination is set if an attempt was made, and the archive exists.
+	destination backups.Destination
+	// gaveUp reports whether there will be no other attempt, and unreported whether the Job succeeded but its Pod is gone.
 	gaveUp, unreported bool
 }
 
@@ -55,17 +57,10 @@ func missing(
 }
 
 // read records the results of a Job's Pods, and the outcome of the Job.
-func (o *observation) read(pods []corev1.Pod, job *batchv1.Job, now time.Time) {
-	for _, pod := range pods {
-		made, failed, at := etcdarchive.Outcome(&pod)
-		switch {
-		case made != nil:
-			o.made = made
-		case failed != "" && at.After(o.failedAt):
-			o.failed, o.failedAt = failed, at
-		case pod.Status.Phase == corev1.PodPending:
-			o.waiting = jobs.PodWaiting(&pod, now)
-		}
+func (o *observation) read(pods []corev1.Pod, job *batchv1.Job) {
+	for i := range pods {
+		made, _, _ := etcdarchive.Outcome(&pods[i])
+		o.made, o.failed = cmp.Or(made, o.made), backups.Later(o.failed, backups.LastFailure(&pods[i]))
 	}
 	ended := func(kind batchv1.JobConditionType) bool {
 		return slices.ContainsFunc(job.Status.Conditions, func(c batchv1.JobCondition) bool {
@@ -80,11 +75,13 @@ func (o *observation) read(pods []corev1.Pod, job *batchv1.Job, now time.Time) {
 func status(b *v1alpha1.EtcdBackup, o observation, now time.Time) v1alpha1.EtcdBackupStatus {
 	s := *b.Status.DeepCopy()
 	s.ObservedGeneration = new(b.Generation)
-	ready := o.ready(b)
-	ready.Type = v1alpha1.ConditionReady
-	problem := reasons.OfReady(ready)
-	if ready.Reason == v1alpha1.ReasonNothingStored {
-		problem = problem.Then(reasons.NothingStored.Action)
+	problem := o.problem(b)
+	ready := metav1.Condition{
+		Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: problem.Reason, Message: problem.Message,
+	}
+	if o.made != nil {
+		ready.Status = metav1.ConditionTrue
+	} else if o.gaveUp {
 		ready.Message = problem.Text()
 	}
 	s.Waits = reasons.Waits(now, reasons.Problems{problem}, s.Waits)
@@ -99,30 +96,35 @@ func status(b *v1alpha1.EtcdBackup, o observation, now time.Time) v1alpha1.EtcdB
 	return s
 }
 
-func (o observation) ready(b *v1alpha1.EtcdBackup) metav1.Condition {
-	no := func(reason, message string) metav1.Condition {
-		return metav1.Condition{Status: metav1.ConditionFalse, Reason: reason, Message: message}
-	}
+// problem is the reason and message of Ready. It has a cause unless the copy is stored.
+func (o observation) problem(b *v1alpha1.EtcdBackup) reasons.Problem {
 	switch {
 	case o.made != nil:
-		return metav1.Condition{Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonStored, Message: fmt.Sprintf(
-			"revision %d is stored, and passed a restore test with etcd %s. To restore it, set spec.restore.to.backupName: "+
-				"%s in an EtcdCluster",
-			o.made.Revision, o.made.Etcd, b.Name)}
+		return reasons.Note(v1alpha1.ReasonStored, fmt.Sprintf("revision %d is stored, and passed a restore test with "+
+			"etcd %s. To restore it, set spec.restore.to.backupName: %s in an EtcdCluster", o.made.Revision, o.made.Etcd,
+			b.Name))
 	case o.gaveUp:
-		return no(v1alpha1.ReasonNothingStored, "the backup failed and will not be retried: "+o.cause())
+		return o.finalFailure()
 	case o.reason != "":
-		return no(o.reason, "nothing is stored yet: "+o.missing)
-	case o.failed != "":
-		return no(v1alpha1.ReasonRetrying, "the backup failed and is being retried: "+o.failed)
-	case o.waiting != "":
-		return no(v1alpha1.ReasonStoring, "the backup is running: "+o.waiting)
+		return reasons.Of(o.reason).With("nothing is stored yet: " + o.missing)
+	case o.failed != nil:
+		return backups.Leading(v1alpha1.ReasonRetrying, "the backup failed and is being retried: ",
+			o.destination.Problem(v1alpha1.ReasonRetrying, *o.failed))
+	case o.waiting != nil:
+		return backups.Leading(v1alpha1.ReasonStoring, "the backup has not started: ", *o.waiting)
 	default:
-		return no(v1alpha1.ReasonStoring, "the backup is running")
+		return backups.Leading(v1alpha1.ReasonStoring, "", reasons.BackupSlow.With("the backup is running"))
 	}
 }
 
-// cause is why all attempts have failed.
-func (o observation) cause() string {
-	return cmp.Or(o.missing, o.failed, "all attempts have failed, and their Pods were deleted")
+// finalFailure says why all attempts have failed.
+func (o observation) finalFailure() reasons.Problem {
+	const clause = "the backup failed and will not be retried: "
+	p := reasons.NothingStored.With(cmp.Or(o.missing, "all attempts have failed, and their Pods were deleted"))
+	if o.missing == "" && o.failed != nil {
+		last := o.destination.Problem(v1alpha1.ReasonNothingStored, *o.failed)
+		p.Message = last.Text() // with the action for its cause, if that is known
+	}
+	p.Message, p.Action = clause+p.Message, reasons.NothingStored.Action
+	return p
 }

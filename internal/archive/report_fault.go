@@ -31,6 +31,9 @@ const (
 	FaultNodeFull Fault = 25
 )
 
+// Known reports whether the value is one of the faults.
+func (f Fault) Known() bool { return f >= FaultVolumeFull && f <= FaultNodeFull }
+
 // ErrNoEtcd is the error for FaultNoEtcd.
 var ErrNoEtcd = errors.New("etcd does not respond")
 

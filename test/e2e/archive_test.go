@@ -72,8 +72,13 @@ func (w *world) secret(name string, data map[string]string) {
 // archiveVolume is a volume for an archive.
 func (w *world) archiveVolume() v1alpha1.ArchiveDestination {
 	w.t.Helper()
+	return w.namedVolume("archive")
+}
+
+func (w *world) namedVolume(name string) v1alpha1.ArchiveDestination {
+	w.t.Helper()
 	w.must(w.Client.Create(w.ctx, &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "archive"},
+		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: name},
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 			Resources: corev1.VolumeResourceRequirements{
@@ -81,7 +86,7 @@ func (w *world) archiveVolume() v1alpha1.ArchiveDestination {
 			},
 		},
 	}))
-	return v1alpha1.ArchiveDestination{Volume: &v1alpha1.VolumeDestination{ClaimName: "archive"}}
+	return v1alpha1.ArchiveDestination{Volume: &v1alpha1.VolumeDestination{ClaimName: name}}
 }
 
 // archive creates an EtcdArchive, and waits until it archives.

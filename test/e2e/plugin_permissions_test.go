@@ -37,7 +37,7 @@ var pluginCommands = map[string][]string{
 	"top":     {"top", "demo"},
 	"restart": {"restart", "demo", "demo-1"},
 	changing:  {"restart", "demo"},
-	"restore": {"restore", "demo2", "--archive", "demo", "--no-wait"},
+	"restore": {"restore", "demo2", "--archive", "demo", "--no-wait", "--no-check"},
 	"check":   {"check"},
 }
 

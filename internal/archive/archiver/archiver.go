@@ -220,6 +220,7 @@ func (a *Archiver) resumeFrom(ctx context.Context, storage store.Store) error {
 
 // stored notes what can be restored by now.
 func (a *Archiver) stored(name string) {
+	a.note(uploading, nil) // whatever failed before is retried first
 	a.report(func(s *archive.State) { s.NoteStored(name) })
 }
 

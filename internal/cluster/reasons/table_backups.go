@@ -1,6 +1,17 @@
 package reasons
 
-import "github.com/quorate/quorate/api/v1alpha1"
+import (
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+const (
+	// fixQuoted is the action for an error of the backup program whose cause is unknown.
+	fixQuoted = "Fix the error that the message quotes; the Pod's log has the details"
+	// firstCopy is how long a backup Pod may take to start and to store a full copy.
+	firstCopy = 30 * time.Minute
+)
 
 // Reasons why an EtcdArchive or EtcdBackup is not Ready.
 var (
@@ -14,7 +25,7 @@ var (
 	})
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonArchiverNotRunning, GracePeriod: applied, Runbook: "archive-late",
-		Action: "Check the archiver Pod with kubectl describe pod, and that NetworkPolicies let the operator reach it",
+		Action: fixQuoted,
 	})
 	ClusterUnavailable = row(Cause{
 		Reason: "ClusterUnavailable", GracePeriod: applied, Runbook: "archive-late",
@@ -22,27 +33,33 @@ var (
 	})
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonNotStored, GracePeriod: applied, Runbook: "archive-late",
-		Action: "Correct spec.destination or its Secret, or make the object storage reachable",
+		Action: fixQuoted,
 	})
-	_ = row(Cause{
+	NotApplied = row(Cause{
 		Reason: v1alpha1.ReasonNotApplied, Runbook: "archive-late",
 		Action: "Correct the spec, or revert your last change to it",
 	})
-	_ = row(Cause{
+	NameTaken = NotApplied.after(applied).variant("", "Delete that object, or give the EtcdArchive another name")
+	_         = row(Cause{
 		Reason: v1alpha1.ReasonBadSchedule, Runbook: "archive-late",
 		Action: "Correct spec.snapshots.schedule",
 	})
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonSnapshotMissing, GracePeriod: unknown, Runbook: "archive-late",
-		Action: "Check the logs of the snapshot Pods, and that the cluster and the object storage are available",
+		Action: fixQuoted,
 	})
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonRehearsalFailed, Runbook: "archive-late",
-		Action: "Run a restore by hand to find the cause: docs/operate/restore.md",
+		Action: fixQuoted,
 	})
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonRetrying, GracePeriod: unknown, Runbook: "archive-late",
-		Action: "Check the log of the backup Pod, and that the cluster and the object storage are available",
+		Action: fixQuoted,
+	})
+	// BackupSlow is the deadline of a backup Pod that shows no problem, but stores nothing either.
+	BackupSlow = row(Cause{
+		Reason: "BackupSlow", GracePeriod: firstCopy, Runbook: "archive-late",
+		Action: "Check the backup Pod's events and log, and that the destination responds",
 	})
 	NothingStored = row(Cause{
 		Reason: v1alpha1.ReasonNothingStored, Runbook: "archive-late",

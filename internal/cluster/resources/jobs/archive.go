@@ -264,27 +264,3 @@ func SetDesired(obj metav1.Object, content string) {
 func SameDesired(a, b metav1.Object) bool {
 	return a.GetAnnotations()[metadata.AnnotationDesired] == b.GetAnnotations()[metadata.AnnotationDesired]
 }
-
-// slowStart is how long a node may take to provide a Pod's volumes and images before the status says what to check.
-const slowStart = time.Minute
-
-// PodWaiting returns why an archive's Pod is not running, or "" if no reason is known.
-func PodWaiting(pod *corev1.Pod, now time.Time) string {
-	for _, s := range append(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses...) {
-		if w := s.State.Waiting; w != nil &&
-			!slices.Contains([]string{"", member.ReasonPodInitializing, member.ReasonContainerCreating}, w.Reason) {
-			if exit := member.LastExit(&s); exit != nil && exit.Message != "" {
-				return exit.Message
-			}
-			return member.ReasonAndMessage(w.Reason, w.Message)
-		}
-	}
-	for _, c := range pod.Status.Conditions {
-		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionTrue && pod.Status.Phase == corev1.PodPending &&
-			now.Sub(c.LastTransitionTime.Time) > slowStart {
-			return fmt.Sprintf("its containers are not created yet. The Pod's events show the reason, such as a missing "+
-				"Secret: kubectl -n %s describe pod %s", pod.Namespace, pod.Name)
-		}
-	}
-	return member.PodWaiting(pod)
-}

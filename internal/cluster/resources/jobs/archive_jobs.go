@@ -26,6 +26,8 @@ const (
 
 	// LabelBackup holds the EtcdBackup's UID on its Pods.
 	LabelBackup = "quorate.dev/backup"
+	// AnnotationSettings on an archive's CronJob holds, as JSON, what the archive's Pods copy from the cluster's spec.
+	AnnotationSettings = "quorate.dev/cluster-settings"
 )
 
 // FirstSnapshotName is the name of the Job that does not wait for the schedule.

@@ -2,18 +2,15 @@ package jobs
 
 import (
 	"slices"
-	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
-	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/spectest"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -91,24 +88,20 @@ func TestArchivePods_ReadAsRoot(t *testing.T) {
 	}
 }
 
-// If a Pod mounts a Secret that does not exist, only events report it.
-func TestPodWaiting_PointsToEvents(t *testing.T) {
-	now := time.Now()
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo-archiver-1"}, Status: corev1.PodStatus{
-		Phase: corev1.PodPending, ContainerStatuses: []corev1.ContainerStatus{{State: spectest.WaitingFor(member.ReasonContainerCreating, "")}},
-		Conditions: []corev1.PodCondition{{
-			Type: corev1.PodScheduled, Status: corev1.ConditionTrue, LastTransitionTime: metav1.NewTime(now.Add(-slowStart)),
-		}},
-	}}
-	if why := PodWaiting(pod, now); why != "" {
-		t.Errorf("at first it says %q", why)
+// A change of the Pod template restarts the archiver.
+func TestArchiver_SameForAnyMembers(t *testing.T) {
+	with := func(slots ...int) corev1.PodTemplateSpec {
+		c := spectest.Observed(spectest.Cluster())
+		c.Object.Spec.Replicas, c.Object.Status.Endpoints = new(int32(len(slots))), nil
+		for _, slot := range slots {
+			c.Object.Status.Endpoints = append(c.Object.Status.Endpoints, metadata.ClientURL(c.Object, slot))
+		}
+		return Archiver(c, spectest.Archive()).Spec.Template
 	}
-	if why := PodWaiting(pod, now.Add(time.Second)); !strings.Contains(why, "kubectl -n shop describe pod demo-archiver-1") {
-		t.Errorf("later it says %q", why)
-	}
-	pod.Status.ContainerStatuses[0].State = spectest.WaitingFor("ErrImagePull", "no route")
-	if why := PodWaiting(pod, now.Add(time.Hour)); why != "ErrImagePull: no route" {
-		t.Errorf("a known cause is reported as %q", why)
+	for _, slots := range [][]int{{0, 1, 2}, {1, 2, 3}, {0, 1, 2, 3, 4}} {
+		if diff := cmp.Diff(with(0), with(slots...)); diff != "" {
+			t.Errorf("with the members %v (-one +these):\n%s", slots, diff)
+		}
 	}
 }
 

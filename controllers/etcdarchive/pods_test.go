@@ -3,6 +3,7 @@ package etcdarchive
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -16,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
@@ -69,12 +71,13 @@ func TestRefusals_ReportWhyNoPodIsCreated(t *testing.T) {
 				},
 			}).Build()}
 			var seen observation
-			if err := r.askOfRefusals(t.Context(), a, row.pods, &seen); err != nil {
+			if err := r.askContinuous(t.Context(), a, row.pods, &seen); err != nil {
 				t.Fatal(err)
 			}
-			if seen.waiting != row.waiting || seen.restoreTestProblem != row.restoreTestProblem {
-				t.Errorf("the archiver waits for %q and the restore test for %q, want %q and %q",
-					seen.waiting, seen.restoreTestProblem, row.waiting, row.restoreTestProblem)
+			for want, got := range map[*string]*reasons.Problem{&row.waiting: seen.waiting, &row.restoreTestProblem: seen.restoreTestProblem} {
+				if (got != nil) != (*want != "") || got != nil && !strings.Contains(got.Message, *want) {
+					t.Errorf("the problem is %+v, want %q", got, *want)
+				}
 			}
 		})
 	}

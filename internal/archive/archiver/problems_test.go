@@ -1,0 +1,73 @@
+package archiver
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"log/slog"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/store"
+)
+
+// nearlyFull is a volume with room for marks, but not for segments.
+type nearlyFull struct {
+	store.Store
+	expanded bool
+}
+
+func (n *nearlyFull) Create(ctx context.Context, name string, content io.Reader) error {
+	if strings.Contains(name, "/log/") && !n.expanded {
+		return syscall.ENOSPC
+	}
+	return n.Store.Create(ctx, name, content)
+}
+
+// Once clients stop writing, the archiver records every minute that nothing has changed.
+func TestOutbox_HeadWaitsForTheLog(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	directory, err := store.NewDirectory(t.TempDir())
+	must(err)
+	volume := &nearlyFull{Store: directory}
+	a, err := New(Options{Store: store.Destination(volume), Work: t.TempDir(), Log: slog.New(slog.DiscardHandler)})
+	must(err)
+	a.lineage.ID = "l"
+	must(a.pending().Create(ctx, "log/segment", bytes.NewReader(nil)))
+	must(archive.MarkComplete(ctx, a.pending(), 7, time.Now()))
+	upload := func() archive.State {
+		_, err := a.outbox.empty(ctx)
+		a.outbox.tried(err)
+		a.note(watching, nil)
+		return a.State()
+	}
+	if s := upload(); s.Revision != 0 || !s.Blocked || s.Fault != archive.FaultVolumeFull {
+		t.Errorf("on a full volume, the state is %+v", s)
+	}
+	volume.expanded = true
+	if s := upload(); s.Revision != 7 || s.Blocked || s.Problem != "" {
+		t.Errorf("after the expansion, the state is %+v", s)
+	}
+}
+
+func TestState_BlockedOnceTheWatchStaysDown(t *testing.T) {
+	t.Parallel()
+	a := &Archiver{Options: Options{Log: slog.New(slog.DiscardHandler)}}
+	if a.note(watching, archive.ErrNoEtcd); a.State().Blocked {
+		t.Error("a brief interruption blocks the archiver")
+	}
+	a.problems[watching].since = time.Now().Add(-2 * interruption)
+	if a.note(watching, archive.ErrNoEtcd); !a.State().Blocked || a.State().Fault != archive.FaultNoEtcd {
+		t.Errorf("after a minute, the state is %+v", a.State())
+	}
+}

@@ -1,0 +1,10 @@
+package reasons
+
+// OfUncreated reports a Pod that has a node but no containers. Only its last warning event, which may be empty, shows
+// why, for example that it mounts a Secret that does not exist.
+func OfUncreated(warning string) Problem {
+	if missing := missingObject.FindStringSubmatch(warning); missing != nil {
+		return *objectNotFound(missing)
+	}
+	return PodNotStarting.With(Join("its containers are not created yet", oneLine(warning)))
+}

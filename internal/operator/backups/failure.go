@@ -1,0 +1,155 @@
+// Package backups has what the controllers of EtcdArchives and EtcdBackups share: the settings of their Pods, and the
+// causes for which those are rejected or fail.
+package backups
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/cluster/diagnosis"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+)
+
+// Failure is an error of the backup program.
+type Failure struct {
+	Message string
+	Fault   archive.Fault
+	// At is when the program exited; zero if it still runs.
+	At time.Time
+	// Pod is where it ran. It may be nil.
+	Pod *corev1.Pod
+}
+
+// LastFailure returns the Pod's latest failed exit; nil if there is none.
+func LastFailure(pod *corev1.Pod) *Failure {
+	for _, s := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+		end := cmp.Or(s.State.Terminated, s.LastTerminationState.Terminated)
+		if end == nil || end.ExitCode == 0 || pod.DeletionTimestamp != nil {
+			continue
+		}
+		lines := strings.TrimSpace(cmp.Or(pod.Status.Message, end.Message)) // the first explains an eviction
+		if i := strings.LastIndex(lines, errorPrefix); i >= 0 {
+			lines = lines[i+len(errorPrefix):]
+		}
+		return &Failure{
+			Message: cmp.Or(lines, fmt.Sprint("it exited with code ", end.ExitCode)),
+			Fault:   archive.Fault(end.ExitCode), At: end.FinishedAt.Time, Pod: pod,
+		}
+	}
+	return nil
+}
+
+// errorPrefix separates the program's error from the log lines before it.
+const errorPrefix = "quorate-archive: "
+
+// Later returns the later of two failures, either of which may be nil.
+func Later(a, b *Failure) *Failure {
+	if a == nil || b != nil && b.At.After(a.At) {
+		return b
+	}
+	return a
+}
+
+// Destination is what the advice needs to know about an archive.
+type Destination struct {
+	Archive *v1alpha1.EtcdArchive
+	// Size is the size of its PVC; zero if that is unknown.
+	Size resource.Quantity
+}
+
+// ReadDestination reads the size of the archive's PVC if the failure needs it. The failure may be nil.
+func ReadDestination(ctx context.Context, live client.Reader, a *v1alpha1.EtcdArchive, f *Failure) Destination {
+	d, pvc := Destination{Archive: a}, &corev1.PersistentVolumeClaim{}
+	if f != nil && f.Fault == archive.FaultVolumeFull && d.claim() != "" &&
+		live.Get(ctx, client.ObjectKey{Namespace: a.Namespace, Name: d.claim()}, pvc) == nil {
+		d.Size = cmp.Or(pvc.Status.Capacity[corev1.ResourceStorage], pvc.Spec.Resources.Requests[corev1.ResourceStorage])
+	}
+	return d
+}
+
+func (d Destination) claim() string {
+	if v := d.Archive.Spec.Destination.Volume; v != nil {
+		return v.ClaimName
+	}
+	return ""
+}
+
+// Problem explains a failure under a condition's reason. The action depends on the cause. If that is unknown, the
+// message quotes the error, and the reason's general action applies.
+func (d Destination) Problem(reason string, f Failure) reasons.Problem {
+	cause, quote := reasons.Of(reason), f.Message
+	if p := outOfMemory(f.Pod); p != nil {
+		p.Reason, p.Message = reason, "the Pod was OOM-killed"
+		return diagnosis.WithOrigin(*p, d.Archive.Spec.ClusterName)
+	}
+	switch f.Fault {
+	case archive.FaultVolumeFull: // the error has the random name of a temporary file
+		return cause.With("PVC " + d.claim() + " is full").About(d.claim()).Do(d.expansion()).Within(0)
+	case archive.FaultNotWritable:
+		return cause.With(fmt.Sprintf("PVC %s is not writable for %s", d.claim(), userOf(f.Pod))).About(d.claim()).
+			Do(fmt.Sprintf("Make that user the owner of the volume's root directory, or set runAsUser in "+
+				"spec.podTemplate.spec.securityContext of EtcdCluster %s to its owner", d.Archive.Spec.ClusterName)).Within(0)
+	case archive.FaultRefused:
+		return cause.With(quote).Do("Correct the credentials in the destination's Secret, or grant them that access")
+	case archive.FaultUnreachable:
+		return cause.With(quote).Do("Make the object storage reachable from the Pod, or correct the endpoint or caSecret " +
+			"in spec.destination")
+	case archive.FaultNoEtcd:
+		return cause.With(quote).Do(fmt.Sprintf("Allow the Pod to reach DNS and port 2379 of EtcdCluster %s, for example "+
+			"in NetworkPolicies", d.Archive.Spec.ClusterName))
+	case archive.FaultNodeFull:
+		return cause.With("the disk of the Pod's node is full").
+			Do("Free up space on that node: a backup Pod needs up to three times the size of the database")
+	default:
+		return cause.With(quote)
+	}
+}
+
+// expansion asks for twice the size. A shorter retention does not help at once, because backups expire only after a
+// restore test has stored a new copy.
+func (d Destination) expansion() string {
+	size := "SIZE"
+	if double := d.Size.DeepCopy(); !double.IsZero() {
+		double.Add(d.Size)
+		size = double.String()
+	}
+	return fmt.Sprintf(`Expand it: kubectl -n %s patch pvc %s -p '{"spec":{"resources":{"requests":{"storage":%q}}}}'. `+
+		"To need less space afterward, shorten spec.retention.window", d.Archive.Namespace, d.claim(), size)
+}
+
+// outOfMemory is the members' diagnosis of an OOM kill; nil if there was none.
+func outOfMemory(pod *corev1.Pod) *reasons.Problem {
+	if pod == nil {
+		return nil
+	}
+	pod = pod.DeepCopy()
+	pod.Status.Conditions = nil // without a probe, it is ready whenever it runs
+	if p := reasons.OfPod(pod); p != nil && p.Reason == reasons.OutOfMemory.Reason {
+		return p
+	}
+	return nil
+}
+
+func userOf(pod *corev1.Pod) string {
+	if pod == nil || pod.Spec.SecurityContext == nil || pod.Spec.SecurityContext.RunAsUser == nil {
+		return "the Pod's user"
+	}
+	return fmt.Sprint("user ", *pod.Spec.SecurityContext.RunAsUser)
+}
+
+// Leading puts a clause before the problem's message, and reports it under a condition's reason. Its cause and action
+// stay the same.
+func Leading(reason, clause string, p reasons.Problem) reasons.Problem {
+	p.Reason, p.Message = reason, clause+p.Message
+	return p
+}
