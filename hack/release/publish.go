@@ -120,6 +120,9 @@ func (r Release) pieces(tag name.Tag, index v1.ImageIndex) ([]piece, error) {
 		if err != nil {
 			return nil, err
 		}
+		if err := sameRegistry(tag.Registry, chartTag.Registry); err != nil {
+			return nil, err
+		}
 		pieces = append(pieces, piece{chartTag, digest, chart.push, "run \"helm registry login\" before you install it"})
 	}
 	return pieces, nil

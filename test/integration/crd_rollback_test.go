@@ -83,6 +83,9 @@ func olderChart(t *testing.T, fields ...string) string {
 
 // It has an API server of its own, because it replaces the CRDs.
 func TestCRDRollback_HelmKeepsEveryField(t *testing.T) {
+	if scope.Choose(true, false) {
+		t.Skip("make test-full runs it")
+	}
 	own, err := StartAPIServer()
 	if err != nil {
 		t.Fatal(err)
@@ -108,10 +111,8 @@ func TestCRDRollback_HelmKeepsEveryField(t *testing.T) {
 	const refusal = "would delete deletionProtection, from every EtcdCluster"
 	release(refusal, "rollback", "quorate", "1")
 	release("", "upgrade", "quorate", older, "--reuse-values", "--set=crds.enabled=false") // as the refusal says
-	for range scope.Choose(0, 1) {                                                         // the policy has outlived its release, and an upgrade takes it back
-		release(refusal, "rollback", "quorate", "1")
-		release("", "upgrade", "quorate", packaged(t), "--set=crds.enabled=true")
-	}
+	release(refusal, "rollback", "quorate", "1")                                           // the policy has outlived its release
+	release("", "upgrade", "quorate", packaged(t), "--set=crds.enabled=true")
 	now := cluster.DeepCopy()
 	if err := own.Client.Get(t.Context(), client.ObjectKeyFromObject(cluster), now); err != nil {
 		t.Fatal(err)
