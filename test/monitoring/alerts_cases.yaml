@@ -343,6 +343,9 @@ tests:
       - {series: 'etcd_network_peer_round_trip_time_seconds_bucket{namespace="shop",name="demo",member="demo-0",To="1a",job="quorate-members",le="0.1"}', values: '0+0x40'}
       - {series: 'etcd_network_peer_round_trip_time_seconds_bucket{namespace="shop",name="demo",member="demo-0",To="1a",job="quorate-members",le="0.8"}', values: '0+10x40'}
       - {series: 'etcd_network_peer_round_trip_time_seconds_bucket{namespace="shop",name="demo",member="demo-0",To="1a",job="quorate-members",le="+Inf"}', values: '0+10x40'}
+      - {series: 'etcd_network_peer_round_trip_time_seconds_bucket{namespace="shop",name="demo",member="demo-2",To="1a",job="quorate-members",le="0.1"}', values: '0+0x40'}
+      - {series: 'etcd_network_peer_round_trip_time_seconds_bucket{namespace="shop",name="demo",member="demo-2",To="1a",job="quorate-members",le="0.8"}', values: '0+10x40'}
+      - {series: 'etcd_network_peer_round_trip_time_seconds_bucket{namespace="shop",name="demo",member="demo-2",To="1a",job="quorate-members",le="+Inf"}', values: '0+10x40'}
       - {series: 'etcd_network_peer_round_trip_time_seconds_bucket{namespace="shop",name="demo",member="demo-0",To="2b",job="quorate-members",le="0.1"}', values: '0+10x40'}
       - {series: 'etcd_network_peer_round_trip_time_seconds_bucket{namespace="shop",name="demo",member="demo-0",To="2b",job="quorate-members",le="0.8"}', values: '0+10x40'}
       - {series: 'etcd_network_peer_round_trip_time_seconds_bucket{namespace="shop",name="demo",member="demo-0",To="2b",job="quorate-members",le="+Inf"}', values: '0+10x40'}
@@ -357,8 +360,8 @@ tests:
       - eval_time: 30m
         alertname: QuorateSlowNetwork
         exp_alerts:
-          - exp_labels: {severity: warning, namespace: shop, name: demo, member: demo-0, To: 1a}
-            exp_annotations: {summary: 'Slow network on shop/demo-0: p99 peer round-trip time is 793ms'}
+          - exp_labels: {severity: warning, namespace: shop, name: demo}
+            exp_annotations: {summary: 'Slow network in shop/demo: p99 peer round-trip time is 793ms'}
   - name: one member stays slow, and one recovers
     interval: 1m
     input_series:

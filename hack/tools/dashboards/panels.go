@@ -124,7 +124,9 @@ func rows(title, description string, columns ...column) *table.PanelBuilder {
 			queries++
 		}
 		names[field], order[field] = c.title, i
-		panel.OverrideByName(c.title, properties(c))
+		if all := properties(c); len(all) > 0 { // Grafana throws on an override whose properties are null
+			panel.OverrideByName(c.title, all)
+		}
 	}
 	return panel.WithTransformation(dashboard.DataTransformerConfig{Id: "merge", Options: map[string]any{}}).
 		WithTransformation(dashboard.DataTransformerConfig{Id: "organize", Options: map[string]any{
