@@ -27,6 +27,7 @@ jobs:
           - make e2e KUBERNETES=1.31
           - make --keep-going e2e-kubeadm e2e-traefik
           - make e2e-sources
+          - make --keep-going test-grafana test-argocd e2e-argocd
           - make chaos FOR=4h
           - make chaos-unhealed
           - make chaos-compare

@@ -1,4 +1,4 @@
-# A cluster, its continuous backup and a user. Apply them in any order: the cluster starts empty on the first day, and
+# A cluster, its continuous backup and a user. Apply them together: the cluster starts empty on the first day, and
 # restores the latest backup after its namespace or Kubernetes cluster is lost.
 # See docs/operate/restore.md#restore-automatically-from-git.
 # The Secret s3 has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and must come from outside the cluster too.

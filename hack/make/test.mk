@@ -53,6 +53,15 @@ test-azure: $(AZURE_SERVER) ## Test backups to Azure Blob Storage against Azurit
 	QUORATE_AZURE_SERVER=$(AZURE_SERVER) $(TESTCOUNT) -out bin/counts/azure.json -- \
 		-tags=integration,azure -count=1 -run '^TestAzure$$' ./cmd/quorate-archive
 
+.PHONY: test-grafana
+test-grafana: $(GRAFANA_LIBRARY) ## Load the dashboards with Grafana's own library (installs Node.js if it is missing)
+	NODE_PATH=$(GRAFANA_LIBRARY) node --test hack/tools/grafana/dashboards.test.js
+
+.PHONY: test-argocd
+test-argocd: $(ARGOCD) $(ARGOCD_2) ## Run the health checks and actions with Argo CD's CLI (installs it with micromamba)
+	QUORATE_ARGOCD=$(ARGOCD) QUORATE_ARGOCD_2=$(ARGOCD_2) $(TESTCOUNT) -out bin/counts/argocd.json -- \
+		-tags=argocd -count=1 -run=^TestCLI $(ARGS) ./test/argocd
+
 .PHONY: conformance
 conformance: kube-build ## Compare the etcd model with real servers on random sequences of requests (SEQUENCES)
 	QUORATE_TEST_FULL=yes QUORATE_CONFORMANCE=$(or $(SEQUENCES),20) $(TESTCOUNT) -v -- -tags=integration -count=1 -timeout 60m \
@@ -109,6 +118,11 @@ e2e-permissions: ## Check that the operator used all its permissions in the part
 e2e-traefik: $(TRAEFIK) kube-up deploy ## Run Traefik with read access to one prefix (installs it with micromamba)
 	QUORATE_TRAEFIK=$(TRAEFIK) $(TESTCOUNT) -v -out bin/counts/e2e-traefik.json -- \
 		-tags=e2e,traefik -count=1 -run=^TestTraefik $(ARGS) ./test/e2e
+
+.PHONY: e2e-argocd
+e2e-argocd: $(ARGOCD) $(ARGOCD_CRDS) $(S3_SERVER) kube-up deploy ## Recover a deleted namespace under the real Argo CD (installs it with micromamba)
+	QUORATE_ARGOCD=$(ARGOCD) QUORATE_ARGOCD_CRDS=$(ARGOCD_CRDS) QUORATE_S3_SERVER=$(S3_SERVER) $(TESTCOUNT) -v \
+		-out bin/counts/e2e-argocd.json -- -tags=e2e,argocd -count=1 -timeout 20m -run=^TestArgoCD $(ARGS) ./test/e2e
 
 .PHONY: e2e-kubeadm
 e2e-kubeadm: $(KUBEADM) kube-up deploy ## Take over kubeadm's etcd under a running kube-apiserver (installs kubeadm with micromamba)

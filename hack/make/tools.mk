@@ -23,6 +23,13 @@ TRAEFIK_VERSION := 3.7.1
 TRAEFIK := $(QUORATE_CACHE)/tools/traefik-$(TRAEFIK_VERSION)/bin/traefik
 HELM3_VERSION := 3.19.0
 HELM3 := $(QUORATE_CACHE)/tools/helm-$(HELM3_VERSION)/bin/helm
+# The same directory has Redis, which Argo CD needs. Argo CD 2 stands for the versions whose actions have no parameters.
+ARGOCD_VERSION := 3.4.3
+ARGOCD := $(QUORATE_CACHE)/tools/argocd-$(ARGOCD_VERSION)/bin/argocd
+ARGOCD_2 := $(QUORATE_CACHE)/tools/argocd-2.12.3/bin/argocd
+ARGOCD_CRDS := $(QUORATE_CACHE)/tools/argocd-crds-$(ARGOCD_VERSION).yaml
+GRAFANA_VERSION := $(shell sed -n 's|.*"@grafana/data": "\(.*\)".*|\1|p' hack/tools/grafana/package.json)
+GRAFANA_LIBRARY := $(QUORATE_CACHE)/tools/grafana-$(GRAFANA_VERSION)/node_modules
 KUBEADM_VERSION := 1.34.3
 KUBEADM := $(QUORATE_CACHE)/tools/kubeadm-$(KUBEADM_VERSION)/bin/kubeadm
 ACTIONLINT := $(call tool,actionlint-$(call pinned,actionlint,github.com/rhysd/actionlint),actionlint)
@@ -65,11 +72,30 @@ $(ETCD_34):
 $(GCS_SERVER):
 	@$(call build_tool,fake-gcs-server) -tags=disable_grpc_modules github.com/fsouza/fake-gcs-server
 
-$(AZURE_SERVER):
+# Installs the npm packages that hack/tools/$(1) pins, for version $(2).
+define npm_tool
 	command -v npm >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends nodejs npm
-	mkdir -p $(QUORATE_CACHE)/tools/azurite-$(AZURE_VERSION)
-	cp hack/tools/azurite/*.json $(QUORATE_CACHE)/tools/azurite-$(AZURE_VERSION)
-	npm ci --prefix $(QUORATE_CACHE)/tools/azurite-$(AZURE_VERSION) --omit=dev --ignore-scripts --no-audit --no-fund
+	mkdir -p $(QUORATE_CACHE)/tools/$(1)-$(2)
+	cp hack/tools/$(1)/*.json $(QUORATE_CACHE)/tools/$(1)-$(2)
+	npm ci --prefix $(QUORATE_CACHE)/tools/$(1)-$(2) --omit=dev --ignore-scripts --no-audit --no-fund
+endef
+
+$(AZURE_SERVER):
+	$(call npm_tool,azurite,$(AZURE_VERSION))
+
+$(GRAFANA_LIBRARY):
+	$(call npm_tool,grafana,$(GRAFANA_VERSION))
+
+$(QUORATE_CACHE)/tools/argocd-%/bin/argocd:
+	@command -v micromamba >/dev/null || { echo "install micromamba first: Argo CD comes from conda-forge" >&2; exit 1; }
+	micromamba create --yes --quiet --prefix $(QUORATE_CACHE)/tools/argocd-$* --channel conda-forge argocd-cli=$* redis-server
+
+# conda-forge's package has no CRDs, but the Go module does.
+$(ARGOCD_CRDS):
+	mkdir -p $(@D)
+	go -C $(@D) mod download github.com/argoproj/argo-cd/v3@v$(ARGOCD_VERSION)
+	for kind in application appproject; do echo ---; \
+		cat "$$(go env GOMODCACHE)/github.com/argoproj/argo-cd/v3@v$(ARGOCD_VERSION)/manifests/crds/$$kind-crd.yaml"; done > $@
 
 $(TRAEFIK):
 	@command -v micromamba >/dev/null || { echo "install micromamba first: Traefik comes from conda-forge" >&2; exit 1; }

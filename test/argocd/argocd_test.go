@@ -2,6 +2,7 @@ package argocd
 
 import (
 	"flag"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -44,6 +45,14 @@ type health struct {
 	Message string `json:"message"`
 }
 
+// healthCases is a file health_test.yaml.
+type healthCases struct {
+	Tests []struct {
+		InputPath    string `json:"inputPath"`
+		HealthStatus health `json:"healthStatus"`
+	} `json:"tests"`
+}
+
 func healthOf(t *testing.T, kind string, object map[string]any) health {
 	t.Helper()
 	result, err := run(text(t, kind, "health.lua"), object, nil)
@@ -60,12 +69,7 @@ func healthOf(t *testing.T, kind string, object map[string]any) health {
 func TestHealth(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"EtcdCluster", "EtcdArchive", "EtcdBackup", "EtcdUser"} {
-		cases := parse[struct {
-			Tests []struct {
-				InputPath    string `json:"inputPath"`
-				HealthStatus health `json:"healthStatus"`
-			} `json:"tests"`
-		}](t, kind, "health_test.yaml")
+		cases := parse[healthCases](t, kind, "health_test.yaml")
 		for _, c := range cases.Tests {
 			t.Run(kind+"/"+c.InputPath, func(t *testing.T) {
 				t.Parallel()
@@ -122,6 +126,17 @@ func TestActions(t *testing.T) {
 			if diff := cmp.Diff(expected(t, kind, c.ExpectedOutputPath), lasting(got)); diff != "" {
 				t.Errorf("%s of %s: %s", c.Action, c.InputPath, diff)
 			}
+		}
+	}
+}
+
+func TestBackupAction_NamedAfterTheTimeByDefault(t *testing.T) {
+	t.Parallel()
+	script := text(t, "EtcdArchive/actions/backup/action.lua")
+	for _, parameters := range []map[string]any{nil, {}, {"name": ""}} {
+		got, err := run(script, parse[map[string]any](t, "EtcdArchive/actions/testdata/archive.yaml"), parameters)
+		if err != nil || !strings.Contains(fmt.Sprint(got), "name:argocd-20") {
+			t.Errorf("with the parameters %v: got %v (%v)", parameters, got, err)
 		}
 	}
 }

@@ -25,19 +25,22 @@ func run(script string, object map[string]any, parameters map[string]any) (any, 
 		return 1
 	})
 	l.SetGlobal("obj", toLua(l, object))
-	l.SetGlobal("actionParams", toLua(l, parameters))
+	if parameters != nil {
+		l.SetGlobal("actionParams", toLua(l, parameters))
+	}
 	if err := l.DoString(script); err != nil {
 		return nil, fmt.Errorf("run the script: %w", err)
 	}
 	return fromLua(l.Get(-1)), nil
 }
 
-// date knows the one format that the scripts use.
+// date knows the formats that the scripts use. cli_test.go runs them with Argo CD's own.
 func date(l *lua.LState) int {
-	if format := l.CheckString(1); format != "!%Y-%m-%dT%XZ" {
-		l.RaiseError("the test does not know the format %s", format)
+	layout := map[string]string{"!%Y-%m-%dT%XZ": time.RFC3339, "!argocd-%Y%m%d-%H%M%S": "argocd-20060102-150405"}[l.CheckString(1)]
+	if layout == "" {
+		l.RaiseError("the test does not know the format %s", l.CheckString(1))
 	}
-	l.Push(lua.LString(time.Now().UTC().Format(time.RFC3339)))
+	l.Push(lua.LString(time.Now().UTC().Format(layout)))
 	return 1
 }
 

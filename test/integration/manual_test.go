@@ -23,7 +23,7 @@ import (
 )
 
 // ofOthers are third-party kinds, and kinds that are not API objects.
-var ofOthers = []string{"Certificate", "Issuer", "Kustomization", "ClusterConfiguration"}
+var ofOthers = []string{"Certificate", "Issuer", "Kustomization", "ClusterConfiguration", "Application", "AppProject"}
 
 func TestDocs_ManifestsAreAccepted(t *testing.T) {
 	t.Parallel()

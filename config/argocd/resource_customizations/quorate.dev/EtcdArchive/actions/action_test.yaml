@@ -6,7 +6,6 @@ discoveryTests:
     iconClass: fa fa-fw fa-bookmark
     params:
     - name: name
-      default: before-change
 actionTests:
 - action: backup
   inputPath: testdata/archive.yaml
