@@ -22,7 +22,15 @@ type catalog struct {
 }
 
 // statement matches what Then says about the operator or the cluster. Any other text in Then counts as an action.
-var statement = regexp.MustCompile(`^(The|It|This|That|They|First,|Until|Unless|No|A|etcd|Learner|Members|…) `)
+var statement = regexp.MustCompile(
+	`^(The|It|Its|This|That|They|First,|Until|Unless|No|A|Another|Space|etcd|Learner|Members|Do not|…,?) `)
+
+// instruction matches a statement that ends in something to do.
+var instruction = regexp.MustCompile(`[:;] (otherwise )?(set|delete|run|remove|raise) |must remove`)
+
+// halves are the functions whose results continue another action with a different fix. So do all functions whose names
+// end in Advice.
+var halves = []string{"withoutTrust", "orRestore", "anotherLatch"}
 
 // actionsIn finds every text that can become the action of a problem.
 func actionsIn(s *source) *catalog {
@@ -40,14 +48,10 @@ func actionsIn(s *source) *catalog {
 			}
 		case *ast.AssignStmt:
 			for i, target := range n.Lhs {
-				if nameOf(target) == "Action" && p.function.Name.Name != "wait" && p.function.Name.Name != "Do" &&
-					p.pkg != "controllers" {
-					c.add(p.at(assigned(n, i)), false)
-				}
+				c.addAssignment(p.at(assigned(n, i)), target)
 			}
 		case *ast.FuncDecl:
-			// Its results may be the second half of another action.
-			if strings.HasSuffix(n.Name.Name, "Advice") && n.Name.Name != "Advice" {
+			if name := n.Name.Name; strings.HasSuffix(name, "Advice") && name != "Advice" || slices.Contains(halves, name) {
 				for _, value := range returned(p, 0) {
 					c.add(value, false)
 				}
@@ -55,6 +59,17 @@ func actionsIn(s *source) *catalog {
 		}
 	})
 	return c
+}
+
+func (c *catalog) addAssignment(value place, target ast.Expr) {
+	// These only copy an action that is recorded elsewhere.
+	copies := value.pkg == "controllers" || slices.Contains([]string{"Do", "wait"}, value.function.Name.Name)
+	switch field := nameOf(target); {
+	case field == "Action" && !copies:
+		c.add(value, false)
+	case field == "Next" && value.pkg == "plan":
+		c.add(value, true)
+	}
 }
 
 func (c *catalog) addCall(p place, call *ast.CallExpr) {
@@ -77,7 +92,7 @@ func (c *catalog) add(p place, mayBeStatement bool) {
 		switch {
 		case text == computed && !mayBeStatement:
 			c.opaque = append(c.opaque, where)
-		case strings.Trim(text, computed+" .,;:") == "", mayBeStatement && statement.MatchString(text):
+		case strings.Trim(text, computed+" .,;:") == "", mayBeStatement && statement.MatchString(text) && !instruction.MatchString(text):
 		case c.actions[text] == "" || where < c.actions[text]:
 			c.actions[text] = where
 		}
@@ -93,6 +108,9 @@ func (c *catalog) branches(p place, seen map[ast.Node]bool) []place {
 	var next []place
 	switch n := p.node.(type) {
 	case *ast.Ident:
+		if n.Name == "nil" {
+			return nil
+		}
 		next = c.values(p, n.Name)
 	case *ast.SelectorExpr:
 		if n.Sel.Name == "Action" || n.Sel.Name == "Advice" {
@@ -103,6 +121,12 @@ func (c *catalog) branches(p place, seen map[ast.Node]bool) []place {
 		next = c.results(p, result{n, 0})
 	case result:
 		next = c.results(p, n)
+	case *ast.CompositeLit: // a list of alternatives
+		for _, element := range n.Elts {
+			next = append(next, p.at(element))
+		}
+	case *ast.IndexExpr:
+		next = []place{p.at(n.X)}
 	}
 	if next == nil {
 		return []place{p}
@@ -119,7 +143,7 @@ func (c *catalog) results(p place, call result) []place {
 	var all []place
 	switch name := nameOf(call.Fun); name {
 	case "Join", "Sprintf":
-	case "Or", "Deref", "sentence":
+	case "Or", "Deref", "sentence", "either", "append":
 		for _, arg := range call.Args {
 			all = append(all, p.at(arg))
 		}
@@ -158,10 +182,10 @@ func (c *catalog) text(p place) string {
 		for _, arg := range n.Args {
 			args = append(args, c.text(p.at(arg)))
 		}
-		switch nameOf(n.Fun) {
-		case "Sprintf":
+		switch fun, _ := n.Fun.(*ast.SelectorExpr); {
+		case nameOf(n.Fun) == "Sprintf":
 			return verb.ReplaceAllString(args[0], computed)
-		case "Join":
+		case nameOf(n.Fun) == "Join" && (fun == nil || nameOf(fun.X) == "reasons"):
 			return strings.Join(args, ". ")
 		}
 	}

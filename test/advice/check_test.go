@@ -10,7 +10,10 @@ import (
 	"testing"
 )
 
-const root = "../.."
+const (
+	root       = "../.."
+	neverShown = "no status shows it"
+)
 
 // levels are the kinds of tests, the most realistic first.
 var levels = []string{"end-to-end", "integration", "simulation", "controller"}
@@ -32,6 +35,12 @@ func TestActions_AllFollowed(t *testing.T) {
 	for pattern, why := range unfollowed {
 		excused[c.match(t, pattern, "unfollowed_test.go")] = why
 	}
+	for _, pattern := range overridden {
+		text := c.match(t, pattern, "unfollowed_test.go")
+		if excused[text] = neverShown; text != "" && !strings.Contains(c.actions[text], "/reasons/table_") {
+			t.Errorf("%s is not in the table of reasons, so it is not overridden", c.actions[text])
+		}
+	}
 	counts := map[string]int{}
 	for _, text := range c.sorted() {
 		switch by, why := followed[text], excused[text]; {
@@ -41,17 +50,19 @@ func TestActions_AllFollowed(t *testing.T) {
 			counts[by[0].level]++
 			t.Logf("followed (%s, %s): %s: %s", by[0].level, by[0].where, c.actions[text], text)
 		case why != "":
-			counts[""]++
+			counts[why]++
 			t.Logf("not followed (%s): %s: %s", why, c.actions[text], text)
 		default:
 			t.Errorf("%s: no test follows this action; write one with advice.Follows: %s", c.actions[text], text)
 		}
 	}
-	summary := fmt.Sprintf("%d actions, %d followed:", len(c.actions), len(followed))
+	shown := len(c.actions) - counts[neverShown]
+	summary := fmt.Sprintf("%d actions can be shown, %d are followed:", shown, len(followed))
 	for _, level := range levels {
 		summary += fmt.Sprintf(" %d %s,", counts[level], level)
 	}
-	t.Logf("%s and %d listed as not followed", summary, counts[""])
+	t.Logf("%s and %d are not. The table of reasons has %d more that no status shows", summary, shown-len(followed),
+		counts[neverShown])
 }
 
 func isProduct(path string) bool {
@@ -64,11 +75,14 @@ func (c *catalog) sorted() []string {
 	})
 }
 
-// match returns the one action that the pattern matches.
+// match returns the one action that the pattern matches or, if it matches several, the one that it matches in full.
 func (c *catalog) match(t *testing.T, pattern, where string) string {
 	t.Helper()
 	words := compile(pattern)
 	found := slices.DeleteFunc(slices.Collect(maps.Keys(c.actions)), func(s string) bool { return !words.MatchString(s) })
+	if i := slices.IndexFunc(found, func(s string) bool { return words.FindString(s) == s }); i >= 0 {
+		return found[i]
+	}
 	if len(found) != 1 {
 		t.Errorf("%s: %q must match one action, but matches %d: %q", where, pattern, len(found), found)
 		return ""

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -142,6 +143,36 @@ func (w *advised) recovers(proofs ...*advice.Proof) {
 	for _, proof := range proofs {
 		w.runUntil(func() bool { return proof.IsResolved(w.subject()) })
 		proof.Resolved(w.subject())
+	}
+}
+
+// tolerate drops the failures of an invariant that the test itself breaks.
+func (w *advised) tolerate(words string) {
+	w.always(func() {
+		w.failures = slices.DeleteFunc(w.failures, func(failure string) bool { return strings.Contains(failure, words) })
+	})
+}
+
+// always adds to what happens after every tick.
+func (w *advised) always(do func()) {
+	before := w.platform
+	w.platform = func() { before(); do() }
+}
+
+// modify edits an object as a user would.
+func modify[T client.Object](w *advised, name string, edit func(T)) {
+	w.t.Helper()
+	obj := existing[T](w, name)
+	edit(obj)
+	w.store.put(obj)
+}
+
+// putBack recreates an object that was deleted or changed.
+func (w *advised) putBack(obj client.Object) { w.store.put(clone(obj)) }
+
+func (w *advised) deletePods(names ...string) {
+	for _, name := range names {
+		deleteNamed(w.world, "Pod", name)
 	}
 }
 

@@ -172,7 +172,7 @@ func (k *kube) process(pod *corev1.Pod, c *container) etcdmodel.ProcessConfig {
 		ClientURL:      argument(pod, "--advertise-client-urls="),
 		InitialCluster: a[metadata.AnnotationInitialCluster],
 		Existing:       a[metadata.AnnotationInitialClusterState] == "existing",
-		Token:          argument(pod, "--initial-cluster-token="), Version: versionOf(c.image), DataDir: c.dir,
+		Token:          argument(pod, "--initial-cluster-token="), Version: releaseIn(c.image), DataDir: c.dir,
 		Quota: quotaOf(pod), NoCertificates: c.paths.peerCert == "",
 	}
 }

@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"strings"
+
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -62,4 +64,15 @@ func (k *kube) exitsAtOnce(pod *corev1.Pod, c *container) bool {
 		c.last.Reason = exit.Reason
 	}
 	return exit != nil
+}
+
+// mislabeledRepository holds images that all contain one release, whatever their tags say.
+const mislabeledRepository = "registry.example/mislabeled"
+
+// releaseIn is the etcd release that the image contains.
+func releaseIn(image string) string {
+	if strings.HasPrefix(image, mislabeledRepository) {
+		return "3.6.14"
+	}
+	return versionOf(image)
 }

@@ -120,7 +120,7 @@ func (w *world) freeSpace() {
 	}
 }
 
-// defragment has the user run etcdctl defrag --cluster.
+// defragment has the user run etcdctl defrag on every member.
 func (w *world) defragment() {
 	for _, pod := range w.servingPods() {
 		if c, err := w.clientOf(pod); err == nil {

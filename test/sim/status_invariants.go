@@ -40,7 +40,7 @@ func (w *world) checkImageIsNamed(pod *corev1.Pod, c *v1alpha1.EtcdCluster) {
 	image := pod.Spec.Containers[0].Image
 	for _, wait := range waitsOf(c, pod.Name) {
 		if wait.Reason == "CrashLoopBackOff" ||
-			strings.HasPrefix(wait.Reason, "Image") && !strings.Contains(wait.Message, image+" ") {
+			strings.HasPrefix(wait.Reason, "Image") && !strings.Contains(wait.Message+" ", image+" ") {
 			w.fail("%s cannot pull %s, but the status says %s: %s", pod.Name, image, wait.Reason, wait.Message)
 		}
 	}

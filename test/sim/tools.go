@@ -2,6 +2,7 @@ package sim
 
 import (
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -29,10 +30,15 @@ func (w *world) agreedToCopies() bool {
 	return id == c.Status.QuorumLoss.ID && !w.losses.recovered[id]
 }
 
-// awaitsAutoCompaction reports whether the spec sets etcd.autoCompaction and a member still runs without it.
+// awaitsAutoCompaction reports whether the spec sets etcd.autoCompaction and a member still runs without it, or with a
+// longer retention.
 func (w *world) awaitsAutoCompaction() bool {
 	o := w.cluster().Spec.Etcd
-	lacks := func(p *corev1.Pod) bool { return !isHelper(p) && argument(p, "--auto-compaction-retention=") == "" }
+	lacks := func(p *corev1.Pod) bool {
+		has, err := time.ParseDuration(argument(p, "--auto-compaction-retention="))
+		wanted, _ := time.ParseDuration(o.AutoCompaction.Retention)
+		return !isHelper(p) && (err != nil || has > wanted)
+	}
 	return o != nil && o.AutoCompaction != nil && slices.ContainsFunc(view[*corev1.Pod](w.store), lacks)
 }
 

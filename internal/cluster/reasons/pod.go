@@ -46,9 +46,12 @@ func ofContainer(pod *corev1.Pod, s corev1.ContainerStatus) *Problem {
 	if p := ofMemory(pod, s); p != nil {
 		return p
 	}
+	if p := ofUnwritable(pod, s); p != nil {
+		return p
+	}
 	w := s.State.Waiting
 	if w == nil {
-		return nil
+		return ofExit(pod, s)
 	}
 	switch w.Reason {
 	case "CreateContainerConfigError", "CreateContainerError", "RunContainerError":
@@ -57,19 +60,27 @@ func ofContainer(pod *corev1.Pod, s corev1.ContainerStatus) *Problem {
 		}
 		return since(pod.CreationTimestamp.Time, PodNotStarting.With(oneLine(w.Message)))
 	case "CrashLoopBackOff":
-		return ofCrash(pod, s)
+		return ofCrash(pod, s.Name, s.LastTerminationState.Terminated)
 	default:
 		return nil
 	}
 }
 
-// ofCrash reports a container that keeps crashing. Our own programs leave a one-sentence termination message, which is
-// worth quoting. etcd's is JSON, which is not.
-func ofCrash(pod *corev1.Pod, s corev1.ContainerStatus) *Problem {
-	detail := s.Name + " keeps crashing"
-	if ended := s.LastTerminationState.Terminated; ended != nil && ended.Message != "" &&
-		!strings.Contains(ended.Message, "{") {
-		detail += ": " + oneLine(ended.Message)
+// ofExit reports an etcd that has failed again. Recent kubelets show it as terminated during most of the back-off.
+func ofExit(pod *corev1.Pod, s corev1.ContainerStatus) *Problem {
+	exit, before := s.State.Terminated, s.LastTerminationState.Terminated
+	if s.Name != etcdContainer || exit == nil || before == nil || exit.ExitCode == 0 ||
+		exit.ExitCode != before.ExitCode || lastError(exit.Message) == "" {
+		return nil
+	}
+	return ofCrash(pod, s.Name, exit)
+}
+
+// ofCrash reports a container that keeps crashing, and quotes its last error.
+func ofCrash(pod *corev1.Pod, container string, exit *corev1.ContainerStateTerminated) *Problem {
+	detail := container + " keeps crashing"
+	if exit != nil && lastError(exit.Message) != "" {
+		detail += ": " + lastError(exit.Message)
 	}
 	return since(notReadySince(pod), CrashLoop.With(detail))
 }

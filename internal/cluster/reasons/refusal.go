@@ -16,6 +16,8 @@ type refusal struct {
 // refusals are tried in order. The capture groups become the detail of the message.
 var refusals = []refusal{
 	// apiserver pkg/admission/plugin/resourcequota/controller.go
+	{regexp.MustCompile(`exceeded quota: ([^,]+), requested: (\S*(?:persistentvolumeclaims|requests\.storage)=.+), ` +
+		`used: (.+), limited: (.+)`), VolumeQuotaExceeded},
 	{regexp.MustCompile(`exceeded quota: ([^,]+), requested: (.+), used: (.+), limited: (.+)`), QuotaExceeded},
 	{regexp.MustCompile(`failed quota: ([^:]+): must specify (.+)`), QuotaNeedsResources},
 	{regexp.MustCompile(`failed quota: (.+)`), QuotaExceeded},
@@ -47,7 +49,7 @@ func detail(cause *Cause, found []string) string {
 	switch {
 	case cause == QuotaNeedsResources:
 		return found[0] + " requires Pods to set " + strings.Join(resourceName.FindAllString(found[1], -1), " and ")
-	case cause != QuotaExceeded:
+	case cause.Reason != QuotaExceeded.Reason:
 		return oneLine(strings.Join(found, " "))
 	case len(found) == 1:
 		return "rejects the request: " + found[0]

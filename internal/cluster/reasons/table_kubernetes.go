@@ -81,6 +81,17 @@ var (
 		Message: "no volume was provisioned for PVC %s",
 		Action:  "Check the events of the PVC with kubectl describe pvc",
 	})
+	VolumeNotWritable = row(Cause{
+		Reason: "VolumeNotWritable", Runbook: "pod",
+		Message: "the volume is not writable for %s",
+		Action: "Make that user the owner of the volume's root directory, or set spec.podTemplate.spec.securityContext " +
+			"to a user that can write there, such as {runAsUser: 0, runAsNonRoot: false}",
+	})
+	VolumeNotExpanded = row(Cause{
+		Reason: "VolumeNotExpanded", GracePeriod: 5 * time.Minute, Runbook: "alarm-nospace",
+		Message: "no resizer has begun to expand the volume of %s",
+		Action:  "If the storage driver cannot expand volumes, give each member a new volume by replacing it",
+	})
 	GrowthRefused = row(Cause{
 		Reason: v1alpha1.ReasonVolumeGrowthRefused, NeedsAction: true, Degrades: true,
 		Runbook: "stuck-change",
@@ -114,6 +125,8 @@ var (
 		Message: "ResourceQuota %s",
 		Action:  "Raise the quota, or request less in the spec",
 	})
+	// VolumeQuotaExceeded is QuotaExceeded for a PVC.
+	VolumeQuotaExceeded = QuotaExceeded.after(QuotaExceeded.GracePeriod)
 	QuotaNeedsResources = QuotaExceeded.variant(
 		"ResourceQuota %s",
 		"Add the missing values to spec.podTemplate.spec.resources, or create a LimitRange with defaults")

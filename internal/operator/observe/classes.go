@@ -14,10 +14,8 @@ import (
 // an operator that cannot read them, such as one with the permissions of an earlier release, continues without them.
 func (o *Observer) readClasses(ctx context.Context, c *state.Cluster) {
 	missing := map[string]bool{}
-	for _, m := range c.Members {
-		v := m.Volume
-		if v == nil || v.PersistentVolume != "" || v.ActualStorageClass == "" || m.Pod == nil || m.Pod.Waiting == "" ||
-			m.Pod.Node != "" {
+	for _, v := range awaitedVolumes(c) {
+		if v == nil || v.PersistentVolume != "" || v.ActualStorageClass == "" {
 			continue
 		}
 		if _, known := missing[v.ActualStorageClass]; !known {
@@ -26,4 +24,18 @@ func (o *Observer) readClasses(ctx context.Context, c *state.Cluster) {
 		}
 		v.ClassMissing = missing[v.ActualStorageClass]
 	}
+}
+
+// awaitedVolumes are the volumes of the Pods that wait for a node: those of members, and that of a restore or recovery.
+func awaitedVolumes(c *state.Cluster) []*state.Volume {
+	var volumes []*state.Volume
+	for _, m := range c.Members {
+		if m.Pod != nil && m.Pod.Waiting != "" && m.Pod.Node == "" {
+			volumes = append(volumes, m.Volume)
+		}
+	}
+	if r := c.Underway(); r != nil && r.Salvage != nil && r.Salvage.Waiting != "" && r.Salvage.Node == "" {
+		volumes = append(volumes, r.Volume)
+	}
+	return volumes
 }

@@ -21,7 +21,9 @@ func spread(w *planner) {
 		return
 	}
 	place, shares := "node "+node, func(m state.Member) bool { return m.NodeName() == node }
+	apart := "on three nodes"
 	if node == "" {
+		apart = "in three zones"
 		place, shares = "zone "+zone, func(m state.Member) bool { return c.Nodes[m.NodeName()].Zone == zone }
 	}
 	together := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return !shares(m) })
@@ -29,8 +31,9 @@ func spread(w *planner) {
 	if follower.ID == c.Etcd.Leader {
 		follower = together[0]
 	}
-	do := fmt.Sprintf("Set spec.podTemplate.spec.topologySpreadConstraints, and move a member with kubectl quorate "+
-		"replace %s %s -n %s", c.Object.Name, follower.Name, c.Object.Namespace)
+	// Not a spread constraint: it would restart members whose volumes tie them to nodes that it no longer allows.
+	do := fmt.Sprintf("Add nodes until members can run %s, and then move one with kubectl quorate replace %s %s -n %s",
+		apart, c.Object.Name, follower.Name, c.Object.Namespace)
 	if c.Spare != "" {
 		do = fmt.Sprintf("To move one, for example to node %s, run %s", c.Spare, askCommand(c, follower))
 	}

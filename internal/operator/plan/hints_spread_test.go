@@ -17,7 +17,7 @@ func TestSpread_VotersShareNode(t *testing.T) {
 		"are reported, with how to relocate the one that does not lead": {cluster: crowded("node-3"), pending: reported},
 		"are reported even if no other node is free": {
 			cluster: crowded(""),
-			pending: []string{"AsSpecified: demo-0 | demo-1 | node-0 | spec.podTemplate.spec.topologySpreadConstraints | kubectl quorate replace demo | demo-1"},
+			pending: []string{"AsSpecified: demo-0 | demo-1 | node-0 | Add nodes | kubectl quorate replace demo | demo-1"},
 		},
 		"are not reported while a majority is elsewhere": {
 			cluster: statetest.Formed(5).Member(1, onNode("node-0")).With(func(c *state.Cluster) { c.Spare = "node-9" }),

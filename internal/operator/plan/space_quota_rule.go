@@ -66,8 +66,9 @@ func editsOf(c *state.Cluster, held []state.Member) string {
 // defragmentForQuota defragments one member whose file is too large for the quota, and says what is pending. If the
 // spec forbids that, or it does not help, it is left to an administrator.
 func (w *planner) defragmentForQuota(above []state.Member) (what, next string) {
-	const by = "Defragment by hand (etcdctl defrag --cluster), or raise etcd.quotaBackendBytes"
 	c, names := w.c, namesOf(above)
+	by := fmt.Sprintf("Defragment by hand (kubectl quorate ctl %s -n %s -- defrag), or raise etcd.quotaBackendBytes",
+		c.Object.Name, c.Object.Namespace)
 	o := ptr.Deref(c.Maintenance().Defragmentation, v1alpha1.Defragmentation{})
 	if ptr.Deref(o.Mode, v1alpha1.DefragmentationAutomatic) == v1alpha1.DefragmentationDisabled ||
 		len(c.Voters()) == 1 && !ptr.Deref(o.SingleMember, false) {

@@ -43,6 +43,7 @@ func volumeGrowth(w *planner) {
 		w.recordSizeInSpec()
 	}
 	w.reportGrowth()
+	w.reportMissingResizer()
 	w.reportShrinking()
 }
 
@@ -99,7 +100,7 @@ func (w *planner) reportGrowth() {
 		}
 	}
 	w.reportFailedGrowth(retried, failed, inUse)
-	message := "Kubernetes is expanding volumes: " + abbreviate(waiting)
+	message := "these volumes are waiting for Kubernetes to expand them: " + abbreviate(waiting)
 	switch {
 	case len(waiting) == 0:
 	case behind && !c.Hibernated(): // a file system grows when a Pod mounts it

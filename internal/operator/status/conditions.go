@@ -188,6 +188,12 @@ func degraded(c *state.Cluster, d plan.Decision, blockers reasons.Problems, wait
 		cond.Reason, cond.Message = v1alpha1.ReasonMemberUnhealthy, unhealthy(c)
 		return cond
 	}
+	if voterMissing(c) {
+		cond.Reason = v1alpha1.ReasonReplacingMember
+		cond.Message = fmt.Sprintf("a member has not been replaced yet: etcd has %d of %d voters", len(c.Voters()),
+			c.Replicas())
+		return cond
+	}
 	if i := slices.IndexFunc(c.Members, func(m state.Member) bool { return m.Slowness.Outlier }); i >= 0 {
 		cond.Reason, cond.Message = v1alpha1.ReasonMemberSlow, c.Members[i].Name+" "+c.Members[i].Slowness.Detail
 		return cond

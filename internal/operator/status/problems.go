@@ -68,6 +68,8 @@ func waits(c *state.Cluster, d plan.Decision, problems reasons.Problems) reasons
 		switch {
 		case p.Cause == reasons.AwaitedMember:
 			awaited = append(awaited, p)
+		case p.Cause == reasons.VolumeQuotaExceeded:
+			all = append(all, inTime(p.Do(plan.FreeQuotaAdvice(c))))
 		case p.Reason == v1alpha1.ReasonActionFailed:
 			all = append(all, inTime(p))
 		default:
@@ -177,6 +179,9 @@ func outageProblem(c *state.Cluster) *reasons.Problem {
 		}
 		return &p
 	case v1alpha1.ReasonObservationFailed:
+		if c.Latch == nil {
+			return nil // the network is not the cause, and the plan says what to do about the latch
+		}
 		return new(reasons.Unreachable.With(unhealthy(c)))
 	default:
 		return nil

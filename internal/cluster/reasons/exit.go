@@ -1,0 +1,79 @@
+package reasons
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+// maxQuote limits the length of a program's last error, in bytes.
+const maxQuote = 400
+
+var (
+	// fatalLine matches the line with which etcd gives up: that of its logger, of the Go runtime, or of package flag.
+	fatalLine = regexp.MustCompile(`"level":"(fatal|panic)"|\t(?i:fatal|panic)\t|^panic: |^fatal error: |` +
+		`^flag provided but not defined|^invalid (boolean )?value .* for (flag )?-`)
+	// logField matches the message and the error of a line in either of etcd's log formats.
+	logField = regexp.MustCompile(`"(?:msg|error)": ?("(?:[^"\\]|\\.)*")`)
+)
+
+// lastError returns the error that a container exited with; empty if its termination message has none. Our own programs
+// leave one sentence there. For etcd it is the end of the log, cut at any byte, so its lines may not be valid JSON.
+func lastError(message string) string {
+	lines := strings.Split(strings.TrimSpace(message), "\n")
+	last := lines[len(lines)-1]
+	switch i := slices.IndexFunc(lines, fatalLine.MatchString); {
+	case i >= 0:
+		return quote(cmp.Or(fieldsOf(lines[i]), lines[i]))
+	case strings.Contains(last, `"error":`): // invalid flags, for example, are logged as a warning
+		return quote(fieldsOf(last))
+	case strings.Contains(message, "{"):
+		return ""
+	default:
+		return oneLine(message)
+	}
+}
+
+func quote(text string) string { return Shorten(oneLine(text), maxQuote) }
+
+// fieldsOf joins the message and the error of a log line.
+func fieldsOf(line string) string {
+	var texts []string
+	for _, found := range logField.FindAllStringSubmatch(line, -1) {
+		if text, err := strconv.Unquote(found[1]); err == nil {
+			texts = append(texts, text)
+		}
+	}
+	return strings.Join(texts, ": ")
+}
+
+// ofUnwritable reports a container that exited because it may not write to its PVC, which no restart changes. hostPath
+// and NFS volumes ignore fsGroup.
+func ofUnwritable(pod *corev1.Pod, s corev1.ContainerStatus) *Problem {
+	exit := cmp.Or(s.State.Terminated, s.LastTerminationState.Terminated)
+	i := slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == s.Name })
+	if exit == nil || s.State.Running != nil || i < 0 {
+		return nil
+	}
+	for _, mount := range pod.Spec.Containers[i].VolumeMounts {
+		isPVC := func(v corev1.Volume) bool { return v.Name == mount.Name && v.PersistentVolumeClaim != nil }
+		denial := regexp.MustCompile(`\w+ ` + regexp.QuoteMeta(mount.MountPath) + `(/\S*)?: permission denied`)
+		if denied := denial.FindString(lastError(exit.Message)); denied != "" && !mount.ReadOnly &&
+			slices.ContainsFunc(pod.Spec.Volumes, isPVC) {
+			return new(VolumeNotWritable.With(userOf(pod) + " (" + denied + ")"))
+		}
+	}
+	return nil
+}
+
+func userOf(pod *corev1.Pod) string {
+	if c := pod.Spec.SecurityContext; c != nil && c.RunAsUser != nil {
+		return fmt.Sprint("user ", *c.RunAsUser)
+	}
+	return "the Pod's user"
+}

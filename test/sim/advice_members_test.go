@@ -1,0 +1,399 @@
+package sim
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/test/advice"
+)
+
+// etcdctl runs a call against the first member that accepts it.
+func (w *advised) etcdctl(call func(context.Context, etcd.Client) error) {
+	w.t.Helper()
+	err := errors.New("no member serves")
+	for _, pod := range w.servingPods() {
+		c, dialErr := w.etcd.Dialer().Client(etcd.Target{Cluster: manualCaller, PodUID: string(pod.UID), Address: w.kube.address(pod)})
+		must(dialErr)
+		if err = call(w.t.Context(), c); err == nil {
+			return
+		}
+	}
+	w.t.Fatalf("etcdctl: %v", err)
+}
+
+func (w *advised) removeByHand(name string) {
+	w.t.Helper()
+	id, err := metadata.ParseID(w.memberID(name))
+	must(err)
+	w.wait(15 * time.Second) // etcd refuses until the members have been connected for a while
+	w.etcdctl(func(ctx context.Context, c etcd.Client) error { return c.Remove(ctx, id) })
+}
+
+// firewall blocks or allows the traffic between one member and the others that are named.
+func (w *advised) firewall(blocks bool, name string, others ...string) {
+	for _, other := range others {
+		w.etcd.Separate(string(w.pod(name).UID), string(w.pod(other).UID), blocks)
+	}
+}
+
+// roles returns the leader and the followers.
+func (w *advised) roles() (leader string, followers []string) {
+	status := w.cluster().Status
+	for _, m := range status.Members {
+		if m.Name != *status.Leader {
+			followers = append(followers, m.Name)
+		}
+	}
+	return *status.Leader, followers
+}
+
+func TestAdvice_OperatorCannotReachMembers(t *testing.T) {
+	w := atRestWith(t, 1)
+	w.hide(w.pod("demo-0"), true)
+	w.follow(advice.Follows(t, `the network between the namespaces`), func(string) { w.hide(w.pod("demo-0"), false) })
+}
+
+func TestAdvice_OperatorCannotReachOneMember(t *testing.T) {
+	w := atRestWith(t, 3)
+	_, followers := w.roles()
+	w.hide(w.pod(followers[0]), true)
+	w.follow(advice.Follows(t, `the network between the operator and the Pod`), func(string) { w.hide(w.pod(followers[0]), false) })
+}
+
+func TestAdvice_FollowersDisconnected(t *testing.T) {
+	w := atRestWith(t, 3)
+	_, followers := w.roles()
+	w.firewall(true, followers[0], followers[1])
+	w.wait(2 * time.Minute) // until their connections have timed out
+	w.annotate(v1alpha1.AnnotationPreferredLeader, followers[0])
+	w.follow(advice.Follows(t, `2380 between their Pods and nodes`), func(string) { w.firewall(false, followers[0], followers[1]) })
+}
+
+func TestAdvice_MemberIsolated(t *testing.T) {
+	isolated := func(t *testing.T) (*advised, func(bool)) {
+		w := atRestWith(t, 3)
+		leader, followers := w.roles()
+		block := func(on bool) { w.firewall(on, followers[0], leader, followers[1]) }
+		block(true)
+		return w, block
+	}
+	t.Run("the firewall is opened", func(t *testing.T) {
+		w, block := isolated(t)
+		w.follow(advice.Follows(t, `2380 to and from its Pod`), func(string) { block(false) })
+	})
+	t.Run("the member is replaced", func(t *testing.T) {
+		w, _ := isolated(t)
+		w.tolerate("is removed, although it serves") // the invariant does not know the firewall
+		w.follow(advice.Follows(t, `If you cannot fix that, replace the member`), w.replaceAs)
+	})
+}
+
+func TestAdvice_AllMembersIsolated(t *testing.T) {
+	w := atRestWith(t, 3)
+	block := func(on bool) {
+		w.firewall(on, "demo-0", "demo-1", "demo-2")
+		w.firewall(on, "demo-1", "demo-2")
+	}
+	block(true)
+	w.follow(advice.Follows(t, `Check the members' disks, and the network and DNS`), func(string) { block(false) })
+}
+
+func TestAdvice_PausedWithoutQuorum(t *testing.T) {
+	w := atRestWith(t, 3)
+	w.pause(true)
+	w.deletePods("demo-0", "demo-1")
+	w.follow(advice.Follows(t, `Resume it: kubectl quorate resume`), func(string) { w.pause(false) })
+}
+
+func TestAdvice_FinalizerHoldsPod(t *testing.T) {
+	w := atRestWith(t, 3)
+	modify(w, "demo-1", func(p *corev1.Pod) { p.Finalizers = []string{"example.com/hold"} })
+	w.deletePods("demo-1")
+	w.follow(advice.Follows(t, `Fix the controller that owns the finalizer`), func(string) { w.obey() })
+}
+
+func TestAdvice_FinalizerHoldsRemovedMember(t *testing.T) {
+	w := atRestWith(t, 3)
+	modify(w, "demo-2", func(p *corev1.Pod) { p.Finalizers = []string{"example.com/hold"} })
+	scale(w.world, 1)
+	w.follow(advice.Follows(t, `The controller that owns them must remove them`), func(string) { w.run("patch pod", "demo-2") })
+}
+
+func TestAdvice_RemovedMemberOnDeadNodeWithoutNodePermission(t *testing.T) {
+	w := atRestWith(t, 3)
+	w.operators[0].reconciler.Observer.Nodes = false
+	w.kube.powerOff(w.pod("demo-2").Spec.NodeName)
+	scale(w.world, 1)
+	w.follow(advice.Follows(t, `If its node is permanently down, delete its Pod with --force`), func(string) {
+		must(w.store.remove(ref{"Pod", namespace, "demo-2"}, nil, true))
+	})
+}
+
+func TestAdvice_NodeOfOnlyMemberDown(t *testing.T) {
+	w := atRestWith(t, 1)
+	node := w.pod("demo-0").Spec.NodeName
+	w.kube.powerOff(node)
+	w.follow(advice.Follows(t, `Bring node .* back`), func(text string) { w.kube.powerOn(w.named(text, "Bring node ")) })
+}
+
+func TestAdvice_DeadNodeHoldsUpHibernation(t *testing.T) {
+	w := atRestWith(t, 3)
+	w.kube.powerOff(w.pod("demo-2").Spec.NodeName)
+	w.hibernate(true)
+	w.follow(advice.Follows(t, `is permanently down, taint it with`), func(text string) {
+		w.kube.taintOutOfService(w.named(text, "If node "), true)
+	})
+}
+
+func TestAdvice_VolumeOnNodeOutOfService(t *testing.T) {
+	w := atRestWith(t, 1)
+	node := w.pod("demo-0").Spec.NodeName
+	w.fenceNode(node, false)
+	w.follow(advice.Follows(t, `bring the node back, or delete the Node object`), func(string) { w.rejoin(node) })
+}
+
+func TestAdvice_DefragmentationOnSlowDisk(t *testing.T) {
+	w := atRestWith(t, 3)
+	_, followers := w.roles()
+	w.stick(w.pod(followers[0]), defragmenting)
+	w.follow(advice.Follows(t, `A restart would repeat its work`), func(string) { w.stick(w.pod(followers[0]), "") })
+}
+
+func TestAdvice_DiskHangs(t *testing.T) {
+	w := atRestWith(t, 3)
+	w.stick(w.pod("demo-1"), diskHangs)
+	w.follow(advice.Follows(t, `Check the disk and the network of node`), w.replaceAs)
+}
+
+func TestAdvice_OnlyMemberStuck(t *testing.T) {
+	t.Run("it can be killed", func(t *testing.T) {
+		w := atRestWith(t, 1)
+		w.stick(w.pod("demo-0"), diskHangs)
+		w.follow(advice.Follows(t, `Restart it, which keeps its data`), func(text string) {
+			w.stick(w.pod("demo-0"), frozen)
+			w.deletePods(w.named(text, "delete pod "))
+		})
+	})
+	t.Run("it cannot be killed", func(t *testing.T) {
+		w := atRestWith(t, 1)
+		pod := w.pod("demo-0")
+		w.stick(pod, diskHangs)
+		w.deletePods(pod.Name)
+		w.follow(advice.Follows(t, `restart the node if the disk hangs`), func(string) {
+			w.kube.powerOff(pod.Spec.NodeName)
+			w.stick(pod, "")
+			w.kube.powerOn(pod.Spec.NodeName)
+		})
+	})
+}
+
+func TestAdvice_EphemeralMemberHung(t *testing.T) {
+	hung := func(t *testing.T, replicas int32) *advised {
+		w := atRestWith(t, replicas, inMemory)
+		modify(w, "demo-0", func(p *corev1.Pod) { p.Spec.Containers[0].LivenessProbe = nil }) // as in an earlier release
+		w.stick(w.pod("demo-0"), frozen)
+		return w
+	}
+	t.Run("among others", func(t *testing.T) {
+		w := hung(t, 3)
+		w.follow(advice.Follows(t, `The other members have all of its data`), w.replaceAs)
+	})
+	t.Run("alone", func(t *testing.T) {
+		w := hung(t, 1)
+		w.follow(advice.Follows(t, `Restart only its container`), func(string) { w.obey() })
+	})
+}
+
+func TestAdvice_NoProgressWithoutSuspect(t *testing.T) {
+	w := atRestWith(t, 3)
+	down := true
+	w.always(func() { // the disruption controller
+		for _, pdb := range all[*policyv1.PodDisruptionBudget](w.store) {
+			if down {
+				pdb.Status.ObservedGeneration = 0
+				w.store.put(pdb)
+			}
+		}
+	})
+	w.restartAll()
+	w.follow(advice.Follows(t, `Check the events of the cluster and the operator's log`), func(string) {
+		w.shows("PodDisruptionBudget")
+		down = false
+	})
+}
+
+func TestAdvice_ManualRepair(t *testing.T) {
+	t.Run("of a lost member", func(t *testing.T) {
+		w := atRestWith(t, 3, manualRepair)
+		w.suffer(w.pod("demo-1"), volumeWiped)
+		w.follow(advice.Follows(t, `^To replace it, run`), w.replaceAs)
+	})
+	t.Run("of a member whose PVC is being deleted", func(t *testing.T) {
+		w := atRestWith(t, 3, manualRepair)
+		w.suffer(w.pod("demo-1"), pvcDeleted)
+		w.follow(advice.Follows(t, `To move it first, run`), w.replaceAs)
+	})
+}
+
+func TestAdvice_PersistentVolumeMissing(t *testing.T) {
+	w := atRestWith(t, 1)
+	pod := w.pod("demo-0")
+	pvc := existing[*corev1.PersistentVolumeClaim](w, pvcOf(pod))
+	pv, _ := get[*corev1.PersistentVolume](w.store, "", pvc.Spec.VolumeName)
+	w.store.drop(refOf(pv))
+	w.etcd.Stop(string(pod.UID))
+	delete(w.kube.containers, pod.UID) // the node reboots, and cannot mount it again
+	w.follow(advice.Follows(t, `Its PersistentVolume is missing: restore it`), func(text string) {
+		w.putBack(pv)
+		w.putBack(pvc)
+		w.deletePods(w.named(text, "delete Pod "))
+	})
+}
+
+func TestAdvice_HibernationWouldLoseData(t *testing.T) {
+	t.Run("with automatic repair", func(t *testing.T) {
+		w := atRestWith(t, 3)
+		w.suffer(w.pod("demo-1"), pvcDeleted)
+		w.hibernate(true)
+		w.follow(advice.Follows(t, `Remove spec.hibernated until the member is replaced`), func(string) { w.hibernate(false) })
+	})
+	t.Run("with manual repair", func(t *testing.T) {
+		w := atRestWith(t, 3, manualRepair)
+		w.suffer(w.pod("demo-1"), pvcDeleted)
+		w.hibernate(true)
+		w.follow(advice.Follows(t, `Remove spec.hibernated and, to replace the member`), func(text string) {
+			w.hibernate(false)
+			w.replaceAs(text)
+		})
+	})
+	t.Run("with a PVC that cannot be read", func(t *testing.T) {
+		w := atRestWith(t, 3)
+		pvc := existing[*corev1.PersistentVolumeClaim](w, pvcOf(w.pod("demo-1")))
+		modify(w, pvc.Name, func(c *corev1.PersistentVolumeClaim) { c.Annotations[metadata.AnnotationMemberID] = "?" })
+		w.hibernate(true)
+		w.follow(advice.Follows(t, `Remove spec.hibernated until it can be read`), func(string) {
+			w.hibernate(false)
+			w.putBack(pvc)
+		}, advice.Follows(t, `Correct that, but do not delete anything`))
+	})
+}
+
+func TestAdvice_InvalidAnnotations(t *testing.T) {
+	t.Run("no member ID", func(t *testing.T) {
+		w := atRestWith(t, 3)
+		w.annotate(v1alpha1.AnnotationReplaceMember, "demo-1")
+		w.follow(advice.Follows(t, `^Set it to one of .*, or remove it`), func(text string) {
+			w.annotate(v1alpha1.AnnotationReplaceMember, w.named(text, "one of "))
+		})
+	})
+	t.Run("an unknown member ID", func(t *testing.T) {
+		w := atRestWith(t, 1)
+		w.annotate(v1alpha1.AnnotationReplaceMember, "abc")
+		proof, id := advice.Follows(t, `otherwise set it to one of`), w.memberID("demo-0")
+		w.annotate(v1alpha1.AnnotationReplaceMember, w.named(w.asks(proof), "one of "))
+		w.await("the replacement", func() bool { return w.memberID("demo-0") != id })
+		w.annotate(v1alpha1.AnnotationReplaceMember, "") // the note is expected after a replacement
+		w.recovers(proof)
+	})
+	t.Run("an unknown leader", func(t *testing.T) {
+		w := atRestWith(t, 3)
+		w.annotate(v1alpha1.AnnotationPreferredLeader, "demo-7")
+		w.follow(advice.Follows(t, `Set it to one of (…|demo-0.*), or remove it`), func(string) {
+			w.annotate(v1alpha1.AnnotationPreferredLeader, "demo-2")
+		})
+	})
+}
+
+func TestAdvice_MemberAddedByHand(t *testing.T) {
+	w := atRestWith(t, 3)
+	w.wait(15 * time.Second)
+	var id uint64
+	w.etcdctl(func(ctx context.Context, c etcd.Client) (err error) {
+		id, err = c.AddLearner(ctx, "http://elsewhere:2380")
+		return err
+	})
+	w.follow(advice.Follows(t, `Revert a changed peer URL`), func(string) {
+		w.etcdctl(func(ctx context.Context, c etcd.Client) error { return c.Remove(ctx, id) })
+	})
+}
+
+func TestAdvice_DataOfAnotherCluster(t *testing.T) {
+	w := atRestWith(t, 3)
+	w.dataLost = true // the invariants do not know the other cluster
+	disk := w.kube.diskOf(w.pod("demo-1"))
+	own := disk.dir
+	disk.dir = w.dataWith([]string{"foreign"}, defaultVersion).Clone()
+	w.deletePods("demo-1")
+	w.follow(advice.Follows(t, `Restore its original data`), func(string) {
+		disk.dir = own
+		w.deletePods("demo-1")
+	})
+}
+
+func TestAdvice_UnknownAlarm(t *testing.T) {
+	w := atRestWith(t, 1)
+	w.etcd.SetAlarms(w.formed, etcd.Alarm{Type: "NEW"})
+	w.follow(advice.Follows(t, `Look it up in the documentation of your etcd version`), func(string) { w.disarm() })
+}
+
+func (w *advised) raiseCorrupt() { w.etcd.SetAlarms(w.formed, etcd.Alarm{Type: etcd.AlarmCorrupt}) }
+
+func TestAdvice_CorruptAlarmWithEqualHashes(t *testing.T) {
+	w := atRestWith(t, 1)
+	w.raiseCorrupt()
+	w.follow(advice.Follows(t, `All hashes match, so run etcdctl alarm disarm`), func(string) { w.disarm() })
+}
+
+func TestAdvice_CorruptAlarmWithoutMajority(t *testing.T) {
+	w := atRestWith(t, 3)
+	w.suffer(w.pod("demo-2"), volumeWiped)
+	w.etcd.Corrupt(string(w.pod("demo-1").UID))
+	w.raiseCorrupt()
+	first := advice.Follows(t, `First remove the members whose data is lost`)
+	w.removeByHand(w.named(w.asks(first), `member remove\): `))
+	w.follow(advice.Follows(t, `Compare their data`), func(string) {
+		w.removeByHand("demo-1")
+		w.disarm()
+	})
+	w.recovers(first)
+}
+
+func TestAdvice_CorruptVolumeKept(t *testing.T) {
+	w := atRestWith(t, 3)
+	w.corrupt(w.pod("demo-1"), namedByRelease)
+	w.follow(advice.Follows(t, `Delete the PVC when you no longer need it`), func(text string) {
+		deleteNamed(w.world, "PersistentVolumeClaim", w.named(text, "the PVC "))
+	})
+}
+
+func TestAdvice_DataDiffersFromPeers(t *testing.T) {
+	deleteData := func(w *advised, name string) func(string) {
+		return func(string) {
+			deleteNamed(w.world, "PersistentVolumeClaim", pvcOf(w.pod(name)))
+			w.deletePods(name)
+		}
+	}
+	t.Run("the wrong member refuses to start", func(t *testing.T) {
+		w := atRestWith(t, 3)
+		w.exits(fatal(state.DiffersFromPeers), w.withPVCOf("demo-1"))
+		w.deletePods("demo-1")
+		w.follow(advice.Follows(t, `delete the PVC and the Pod of the member whose data is wrong`), deleteData(w, "demo-1"))
+	})
+	t.Run("the wrong member runs", func(t *testing.T) {
+		w := atRestWith(t, 3)
+		wrong := w.withPVCOf("demo-0")
+		w.exits(fatal(state.DiffersFromPeers), func(*corev1.Pod) bool { return slices.ContainsFunc(view[*corev1.Pod](w.store), wrong) })
+		w.deletePods("demo-1", "demo-2")
+		w.follow(advice.Follows(t, `the member that runs may be the wrong one`), deleteData(w, "demo-0"))
+	})
+}

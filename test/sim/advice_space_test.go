@@ -1,0 +1,426 @@
+package sim
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/test/etcdmodel"
+)
+
+const mib = 1 << 20
+
+func withQuota(size string) specEdit {
+	return inEtcd(func(o *v1alpha1.EtcdOptions) { o.QuotaBackendBytes = new(resource.MustParse(size)) })
+}
+
+func growingTo(size string) specEdit {
+	return func(s *v1alpha1.EtcdClusterSpec) { s.Storage.MaxSize = new(resource.MustParse(size)) }
+}
+
+func compacting(retention string) specEdit {
+	return inEtcd(func(o *v1alpha1.EtcdOptions) {
+		o.AutoCompaction = &v1alpha1.AutoCompaction{Mode: v1alpha1.AutoCompactionPeriodic, Retention: retention}
+	})
+}
+
+func defragmentingOnlyMember(s *v1alpha1.EtcdClusterSpec) {
+	s.Maintenance = &v1alpha1.MaintenanceSpec{Defragmentation: &v1alpha1.Defragmentation{SingleMember: new(true)}}
+}
+
+// overwrite has a client overwrite one value of that size several times.
+func (w *advised) overwrite(times int, bytes int64) {
+	for range times {
+		w.fill(bytes)
+		w.step(0)
+	}
+}
+
+// fillQuota overwrites a value until etcd raises NOSPACE.
+func (w *advised) fillQuota(bytes int64) {
+	w.t.Helper()
+	w.await("NOSPACE", func() bool {
+		w.fill(bytes)
+		return len(w.etcd.Alarms(w.formed)) > 0
+	})
+}
+
+// compactByHand drops all history.
+func (w *advised) compactByHand() {
+	w.t.Helper()
+	_, _, revision, _ := w.etcd.Space(string(w.pod("demo-0").UID))
+	w.etcdctl(func(ctx context.Context, c etcd.Client) error { return c.Compact(ctx, revision) })
+}
+
+func (w *advised) deleteData(string) {
+	w.freeSpace()
+	w.defragment()
+}
+
+func TestAdvice_DatabaseFull(t *testing.T) {
+	full := func(t *testing.T, edits ...specEdit) *advised {
+		w := atRestWith(t, 1, edits...)
+		w.space.quotaEdited = true
+		w.fillQuota(256 * mib)
+		return w
+	}
+	t.Run("auto-compaction is enabled", func(t *testing.T) {
+		w := full(t)
+		w.follow(advice.Follows(t, `set etcd.autoCompaction, which drops old revisions`), w.editing(compacting("1h")))
+	})
+	t.Run("its retention is shortened", func(t *testing.T) {
+		w := full(t, compacting("100h"))
+		w.follow(advice.Follows(t, `shorten etcd.autoCompaction.retention`), w.editing(compacting("1h")))
+	})
+	t.Run("data is deleted", func(t *testing.T) {
+		w := full(t)
+		w.follow(advice.Follows(t, `delete data, compact and defragment`), w.deleteData)
+	})
+	t.Run("compaction is allowed, and then keeps fewer revisions", func(t *testing.T) {
+		w := full(t)
+		first := advice.Follows(t, `set maintenance.compactOnNoSpace`)
+		w.asks(first)
+		w.editMaintenance(true, 1000)
+		w.follow(advice.Follows(t, `lower maintenance.keepRevisions`), func(string) { w.editMaintenance(true, 1) })
+		w.recovers(first)
+	})
+	t.Run("the volumes are expanded", func(t *testing.T) {
+		w := full(t)
+		w.follow(advice.Follows(t, `raise storage.size`), w.editing(sized("16Gi")))
+	})
+	t.Run("volumes that were expanded by hand are expanded further", func(t *testing.T) {
+		w := atRestWith(t, 1)
+		modify(w, pvcOf(w.pod("demo-0")), func(c *corev1.PersistentVolumeClaim) {
+			c.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("10Gi")}
+		})
+		w.wait(3 * time.Minute)
+		w.fillQuota(256 * mib)
+		w.follow(advice.Follows(t, `(^|storage.size) to more than (…|10Gi)`), w.editing(sized("16Gi")))
+	})
+	t.Run("data is deleted because the disk has no room to defragment it", func(t *testing.T) {
+		w := full(t)
+		tooLarge := true
+		w.etcd.Fault = func(call etcdmodel.Call) etcdmodel.Outcome {
+			if call.Method == etcdmodel.MethodDefragment && tooLarge {
+				return etcdmodel.DropRequest
+			}
+			return w.etcdFault(call)
+		}
+		w.compactByHand()
+		w.follow(advice.Follows(t, `^delete data(, or raise|$)`), func(string) {
+			w.freeSpace()
+			tooLarge = false
+		})
+	})
+	t.Run("the volumes may grow", func(t *testing.T) {
+		w := full(t)
+		w.follow(advice.Follows(t, `set storage.maxSize`), w.editing(growingTo("16Gi")))
+	})
+	t.Run("the volumes may grow further", func(t *testing.T) {
+		w := full(t, growingTo("8Gi"))
+		w.follow(advice.Follows(t, `raise storage.maxSize`), w.editing(growingTo("16Gi")))
+	})
+	t.Run("a fixed quota is raised", func(t *testing.T) {
+		w := full(t, withQuota("2Gi"))
+		w.follow(advice.Follows(t, `raise etcd.quotaBackendBytes, within storage.size`), w.editing(withQuota("3Gi")))
+	})
+	t.Run("the largest default quota is exceeded", func(t *testing.T) {
+		w := full(t, sized("40Gi"))
+		w.follow(advice.Follows(t, `set etcd.quotaBackendBytes to more than`), w.editing(withQuota("12Gi")))
+	})
+}
+
+func TestAdvice_NoRoomToDefragment(t *testing.T) {
+	tight := func(t *testing.T, edits ...specEdit) *advised {
+		w := newCluster(t, append(edits, withQuota("7Gi"))...)
+		w.space.quotaEdited = true
+		w.rest()
+		return w
+	}
+	t.Run("during NOSPACE", func(t *testing.T) {
+		w := tight(t)
+		w.fillQuota(1600 * mib)
+		w.compactByHand()
+		w.follow(advice.Follows(t, `^It can be defragmented once its volume is larger`), w.editing(sized("16Gi")))
+	})
+	t.Run("at maxSize", func(t *testing.T) {
+		w := tight(t, growingTo("8Gi"))
+		w.fillQuota(1600 * mib)
+		w.compactByHand()
+		w.follow(advice.Follows(t, `raise storage.maxSize and `), w.editing(growingTo("16Gi"), sized("16Gi")))
+	})
+	t.Run("at rest", func(t *testing.T) {
+		w := tight(t, compacting("1h"), defragmentingOnlyMember)
+		w.overwrite(4, 1600*mib)
+		w.compactByHand()
+		w.follow(advice.Follows(t, `To make room, `), w.editing(sized("16Gi")))
+	})
+}
+
+func TestAdvice_HistoryGrows(t *testing.T) {
+	t.Run("to half of the quota", func(t *testing.T) {
+		w := atRestWith(t, 1)
+		w.overwrite(7, 256*mib)
+		w.follow(advice.Follows(t, `Set etcd.autoCompaction, unless a client`), w.editing(compacting("1h")))
+	})
+	t.Run("to most of the quota", func(t *testing.T) {
+		w := atRestWith(t, 1)
+		w.overwrite(10, 256*mib)
+		w.follow(advice.Follows(t, `Set spec.etcd.autoCompaction, for example`), w.editing(compacting("1h")))
+	})
+}
+
+func TestAdvice_SingleMemberFragmented(t *testing.T) {
+	w := atRestWith(t, 1)
+	w.overwrite(4, 256*mib)
+	w.compactByHand()
+	w.follow(advice.Follows(t, `Set maintenance.defragmentation.singleMember`), w.editing(defragmentingOnlyMember))
+}
+
+func TestAdvice_FilesLeftByDefragmentation(t *testing.T) {
+	w := atRestWith(t, 3, release("3.7.3"))
+	modify(w, pvcOf(w.pod("demo-1")), func(c *corev1.PersistentVolumeClaim) { member.RecordCopies(c, state.Copies{Left: gib}) })
+	w.follow(advice.Follows(t, `To move the member to a new volume`), w.replaceAs)
+}
+
+func TestAdvice_QuotaLoweredTooFar(t *testing.T) {
+	lowered := func(t *testing.T, compact bool) *advised {
+		w := atRestWith(t, 1)
+		if w.overwrite(4, 256*mib); compact {
+			w.compactByHand()
+		}
+		w.editQuota(gib)
+		return w
+	}
+	t.Run("for the data", func(t *testing.T) {
+		w := lowered(t, false)
+		w.follow(advice.Follows(t, `^Delete data, compact and defragment, or raise`), w.deleteData)
+	})
+	t.Run("for the file", func(t *testing.T) {
+		w := lowered(t, true)
+		w.follow(advice.Follows(t, `Defragment by hand`), func(string) { w.defragment() })
+	})
+}
+
+func TestAdvice_VolumesReachedMaxSize(t *testing.T) {
+	w := atRestWith(t, 1, growingTo("8Gi"), compacting("1h"))
+	w.overwrite(1, 2800*mib)
+	w.follow(advice.Follows(t, `Raise storage.maxSize \(a quota above`), w.editing(growingTo("16Gi")))
+}
+
+func TestAdvice_DataTooLargeToShrink(t *testing.T) {
+	w := atRestWith(t, 1)
+	w.overwrite(1, gib)
+	w.edit(sized("2Gi"))
+	w.follow(advice.Follows(t, `Members will move to smaller volumes once`), w.deleteData)
+}
+
+func TestAdvice_VolumeFull(t *testing.T) {
+	full := func(t *testing.T, replicas int32, edits ...specEdit) *advised {
+		w := atRestWith(t, replicas, edits...)
+		w.overwrite(1, mib)
+		affected := w.withPVCOf("demo-0")
+		w.exits(fatal("write /var/lib/etcd/data/member/wal/0.tmp: no space left on device"), func(p *corev1.Pod) bool {
+			return affected(p) && existing[*corev1.PersistentVolumeClaim](w, pvcOf(p)).Status.Capacity.Storage().Value() <= 8*gib
+		})
+		w.etcd.Stop(string(w.pod("demo-0").UID))
+		return w
+	}
+	t.Run("of other files", func(t *testing.T) {
+		w := full(t, 3)
+		w.follow(advice.Follows(t, `Look for files on PVC`), w.clearObstacles)
+	})
+	t.Run("without maxSize", func(t *testing.T) {
+		w := full(t, 1)
+		w.follow(advice.Follows(t, `, or set storage.maxSize to let volumes grow`), w.editing(growingTo("16Gi")))
+	})
+	t.Run("at maxSize", func(t *testing.T) {
+		w := full(t, 1, growingTo("8Gi"))
+		w.follow(advice.Follows(t, `raise storage.maxSize, which the volumes have reached`), w.editing(growingTo("16Gi")))
+	})
+}
+
+func TestAdvice_LogCanFillStorage(t *testing.T) {
+	t.Run("in memory", func(t *testing.T) {
+		medium := func(s *v1alpha1.EtcdClusterSpec) { s.Storage.Ephemeral.Medium = new(v1alpha1.EphemeralMedium("Memory")) }
+		w := atRestWith(t, 1, inMemory, medium, withResources(nil, memory("512Mi")))
+		w.follow(advice.Follows(t, `Set storage.ephemeral.sizeLimit to`), func(text string) {
+			w.edit(withResources(nil, memory("4Gi")), func(s *v1alpha1.EtcdClusterSpec) {
+				s.Storage.Ephemeral.SizeLimit = new(resource.MustParse(w.named(text, "sizeLimit to ")))
+			})
+		})
+	})
+	t.Run("on a small volume", func(t *testing.T) {
+		w := atRestWith(t, 1, sized("512Mi"))
+		w.follow(advice.Follows(t, `Raise \S+ to \S+ or more`), func(text string) { w.edit(sized(w.named(text, "storage.size to "))) })
+	})
+	t.Run("with rare snapshots", func(t *testing.T) {
+		w := atRestWith(t, 1, inEtcd(func(o *v1alpha1.EtcdOptions) { o.SnapshotCount = new(int64(1_000_000)) }))
+		w.follow(advice.Follows(t, `Lower or remove etcd.snapshotCount`), w.editing(func(s *v1alpha1.EtcdClusterSpec) { s.Etcd = nil }))
+	})
+	t.Run("in a Pod of an earlier release", func(t *testing.T) {
+		w := atRestWith(t, 1, sized("2Gi"))
+		modify(w, "demo-0", func(p *corev1.Pod) {
+			c := &p.Spec.Containers[0]
+			c.Args = slices.DeleteFunc(c.Args, func(arg string) bool {
+				return strings.HasPrefix(arg, "--snapshot-count") || strings.HasPrefix(arg, "--max-wals")
+			})
+			c.Args = append(c.Args, "--snapshot-count=10000")
+		})
+		w.follow(advice.Follows(t, `To restart them one at a time, change spec.restartedAt`), func(string) { w.restartAll() })
+	})
+}
+
+// refuseSizes makes the API server reject a change of a PVC's size for which the function returns a reason.
+func (w *advised) refuseSizes(refuse func(from, to int64) string) {
+	w.store.refuseSize = func(old, now *corev1.PersistentVolumeClaim) (string, bool) {
+		from, to := old.Spec.Resources.Requests.Storage().Value(), now.Spec.Resources.Requests.Storage().Value()
+		if why := refuse(from, to); why != "" && from != to {
+			return why, true
+		}
+		return w.refuseSize(old, now)
+	}
+}
+
+// hasVolumes fails the test unless all volumes have that capacity, and ask for no more.
+func (w *advised) hasVolumes(bytes int64) {
+	w.t.Helper()
+	for _, pod := range w.podsWithoutHelpers() {
+		pvc := existing[*corev1.PersistentVolumeClaim](w, pvcOf(pod))
+		if has, asks := pvc.Status.Capacity.Storage(), pvc.Spec.Resources.Requests.Storage(); has.Value() != bytes || asks.Value() != bytes {
+			w.t.Errorf("PVC %s has %s and requests %s, want %d bytes", pvc.Name, has, asks, bytes)
+		}
+	}
+}
+
+func TestAdvice_ClassForbidsExpansion(t *testing.T) {
+	for name, test := range map[string]struct {
+		fix  func(*advised)
+		size int64
+	}{
+		"the size is set back":    {func(w *advised) { w.edit(sized("8Gi")) }, 8 * gib},
+		"the member is replaced":  {func(w *advised) { w.replace("demo-0") }, 16 * gib},
+		"the class allows it now": {func(w *advised) { w.space.expandable = true }, 16 * gib},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := atRestWith(t, 1)
+			w.space.expandable = false
+			w.edit(sized("16Gi"))
+			w.follow(advice.Follows(t, `Only if the storage driver can expand volumes`), func(string) { test.fix(w) })
+			w.hasVolumes(test.size)
+		})
+	}
+}
+
+func TestAdvice_NoResizer(t *testing.T) {
+	for size, bytes := range map[string]int64{"8Gi": 8 * gib, "16Gi": 16 * gib} {
+		t.Run("the spec ends up at "+size, func(t *testing.T) {
+			w := atRestWith(t, 3)
+			w.obstacles.resizer = func(*corev1.PersistentVolumeClaim) bool { return true }
+			w.edit(sized("16Gi"))
+			w.steps(3)
+			w.edit(sized(size))
+			proof := advice.Follows(t, `give each member a new volume by replacing it`)
+			for range 3 {
+				w.replaceAs(w.asks(proof))
+				w.wait(5 * time.Minute)
+			}
+			w.recovers(proof)
+			w.hasVolumes(bytes)
+			w.shows("Progressing=False")
+		})
+	}
+}
+
+func TestAdvice_ExpansionRejected(t *testing.T) {
+	rejected := func(t *testing.T, why string) *advised {
+		w := atRestWith(t, 1)
+		w.refuseSizes(func(_, _ int64) string { return why })
+		w.edit(sized("16Gi"))
+		return w
+	}
+	t.Run("by a ResourceQuota", func(t *testing.T) {
+		w := rejected(t, "exceeded quota: team, requested: requests.storage=8Gi, used: requests.storage=8Gi, limited: requests.storage=10Gi")
+		w.follow(advice.Follows(t, `or raise the ResourceQuota`), func(text string) { w.edit(sized(w.named(text, "back to "))) })
+	})
+	t.Run("by a LimitRange", func(t *testing.T) {
+		w := rejected(t, "maximum storage usage per PersistentVolumeClaim is 10Gi, but request is 16Gi")
+		w.follow(advice.Follows(t, `back to .*, or change the LimitRange`), func(string) { w.store.refuseSize = w.refuseSize })
+	})
+}
+
+// failsToExpand models a provider that fails an expansion with the error that the function returns.
+func (w *advised) failsToExpand(fails func(*corev1.PersistentVolumeClaim) string) {
+	w.obstacles.resizer = func(pvc *corev1.PersistentVolumeClaim) bool {
+		why := fails(pvc)
+		if why == "" || pvc.Spec.VolumeName == "" || pvc.Spec.Resources.Requests.Storage().Cmp(*pvc.Status.Capacity.Storage()) <= 0 {
+			return false
+		}
+		if len(pvc.Status.Conditions) == 0 {
+			pvc.Status.Conditions = []corev1.PersistentVolumeClaimCondition{{
+				Type: corev1.PersistentVolumeClaimControllerResizeError, Status: corev1.ConditionTrue, Message: why,
+				LastTransitionTime: metav1.NewTime(w.now),
+			}}
+			w.store.put(pvc)
+		}
+		return true
+	}
+}
+
+func TestAdvice_ProviderFailsToExpand(t *testing.T) {
+	tooLarge := func(t *testing.T) *advised {
+		w := atRestWith(t, 1)
+		w.failsToExpand(func(pvc *corev1.PersistentVolumeClaim) string {
+			return map[bool]string{true: "no room"}[pvc.Spec.Resources.Requests.Storage().Value() > 12*gib]
+		})
+		w.edit(sized("16Gi"))
+		return w
+	}
+	lowered := func(t *testing.T, refusal string) *advised {
+		w := tooLarge(t)
+		w.steps(3)
+		w.refuseSizes(func(from, to int64) string { return map[bool]string{true: refusal}[to < from] })
+		w.edit(sized("12Gi"))
+		return w
+	}
+	t.Run("that far", func(t *testing.T) {
+		w := tooLarge(t)
+		w.follow(advice.Follows(t, `Add storage capacity, or set`), w.editing(sized("12Gi")))
+	})
+	t.Run("and Kubernetes 1.31 cannot lower the request", func(t *testing.T) {
+		w := lowered(t, "field can not be less than previous value")
+		w.follow(advice.Follows(t, `Kubernetes before 1.32 cannot cancel`), func(string) { w.replace("demo-0") })
+		w.hasVolumes(12 * gib)
+	})
+	t.Run("and a policy forbids lowering the request", func(t *testing.T) {
+		w := lowered(t, "volumes must not shrink")
+		w.follow(advice.Follows(t, `^Set (…|storage.size) to \S+$`), func(text string) {
+			w.edit(sized(w.named(text, "size to ")))
+			w.obstacles.resizer = nil
+		})
+	})
+	t.Run("while the volume is in use", func(t *testing.T) {
+		w := atRestWith(t, 1)
+		w.failsToExpand(func(pvc *corev1.PersistentVolumeClaim) string {
+			return map[bool]string{true: "rpc error: code = FailedPrecondition desc = in use"}[w.kube.podUsing(pvc) != nil]
+		})
+		w.edit(sized("16Gi"))
+		w.follow(advice.Follows(t, `Stop the cluster with spec.hibernated until`), func(string) {
+			w.hibernate(true)
+			w.wait(2 * time.Minute)
+			w.hibernate(false)
+		})
+		w.hasVolumes(16 * gib)
+	})
+}
