@@ -98,7 +98,11 @@ func (c *Cluster) Exec(name string, argv []string) error {
 	if err != nil {
 		return fmt.Errorf("find the command: %w", err)
 	}
+	if err := c.Cgroups.Create(c.Layout.CommandsCgroup()); err != nil {
+		return err
+	}
 	return process.Become(path, argv, process.Placement{
+		Cgroup: c.Layout.CommandsCgroup(),
 		NetNS:  c.Layout.NetNS(name),
 		Mounts: &process.Mounts{Binds: []process.Bind{{From: c.resolvConf(), To: "/etc/resolv.conf"}}},
 	}, os.Environ())

@@ -109,6 +109,10 @@ func (l Layout) CgroupRoot() string { return "/" + filepath.Base(l.Dir) }
 // ControlPlaneCgroup holds etcd, the apiserver and the other processes that run in the host's network.
 func (l Layout) ControlPlaneCgroup() string { return l.CgroupRoot() + "/control-plane" }
 
+// CommandsCgroup holds the commands that "kube exec" runs, such as a test's own kube-apiserver. Outside the cluster's
+// cgroup, they would get too little CPU time next to it.
+func (l Layout) CommandsCgroup() string { return l.CgroupRoot() + "/commands" }
+
 // BuildCgroup holds the containerd that unpacks images into the cache.
 func (l Layout) BuildCgroup() string { return l.CgroupRoot() + "/build" }
 
