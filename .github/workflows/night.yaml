@@ -25,7 +25,7 @@ jobs:
           - make kube-build KUBERNETES=1.34 BINARIES=source
           - make e2e KUBERNETES=1.34
           - make e2e KUBERNETES=1.31
-          - make --keep-going e2e-kubeadm e2e-traefik
+          - make --keep-going e2e-kubeadm e2e-traefik e2e-vault
           - make e2e-sources
           - make --keep-going test-grafana test-argocd e2e-argocd
           - make chaos FOR=4h

@@ -55,6 +55,9 @@ type EtcdClusterList struct {
 	Items           []EtcdCluster `json:"items"`
 }
 
+// DefaultMinReadySeconds applies if spec.minReadySeconds is unset.
+const DefaultMinReadySeconds = 10
+
 // EtcdClusterSpec is the desired state of a cluster.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.storage.ephemeral) == has(oldSelf.storage.ephemeral)",fieldPath=".storage",message="a cluster cannot be moved between a volume and ephemeral storage: create a new cluster and copy the data: https://github.com/quorate/quorate/blob/main/docs/operate/copy-data.md"
@@ -130,6 +133,13 @@ type EtcdClusterSpec struct {
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=64
 	RestartedAt *string `json:"restartedAt,omitempty"`
+
+	// minReadySeconds is how long a restarted member must have been ready before a rollout stops the next one. It gives
+	// Services time to route to the member again, and clients time to reconnect. Defaults to 10. Repairs do not wait.
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=3600
+	MinReadySeconds *int32 `json:"minReadySeconds,omitempty"`
 
 	// clientService configures the Service NAME-client, which clients connect to.
 	// +optional

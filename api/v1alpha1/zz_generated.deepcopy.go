@@ -947,6 +947,11 @@ func (in *EtcdClusterSpec) DeepCopyInto(out *EtcdClusterSpec) {
 		*out = new(string)
 		**out = **in
 	}
+	if in.MinReadySeconds != nil {
+		in, out := &in.MinReadySeconds, &out.MinReadySeconds
+		*out = new(int32)
+		**out = **in
+	}
 	if in.ClientService != nil {
 		in, out := &in.ClientService, &out.ClientService
 		*out = new(ClientServiceSpec)

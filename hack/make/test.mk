@@ -124,6 +124,11 @@ e2e-argocd: $(ARGOCD) $(ARGOCD_CRDS) $(S3_SERVER) kube-up deploy ## Recover a de
 	QUORATE_ARGOCD=$(ARGOCD) QUORATE_ARGOCD_CRDS=$(ARGOCD_CRDS) QUORATE_S3_SERVER=$(S3_SERVER) $(TESTCOUNT) -v \
 		-out bin/counts/e2e-argocd.json -- -tags=e2e,argocd -count=1 -timeout 20m -run=^TestArgoCD $(ARGS) ./test/e2e
 
+.PHONY: e2e-vault
+e2e-vault: $(VAULT) kube-up deploy ## Check that Vault keeps its lock in rollouts while Services lag (installs it with micromamba)
+	QUORATE_VAULT=$(VAULT) $(TESTCOUNT) -v -out bin/counts/e2e-vault.json -- \
+		-tags=e2e,vault -count=1 -run=^TestVault $(ARGS) ./test/e2e
+
 .PHONY: e2e-kubeadm
 e2e-kubeadm: $(KUBEADM) kube-up deploy ## Take over kubeadm's etcd under a running kube-apiserver (installs kubeadm with micromamba)
 	QUORATE_KUBEADM=$(KUBEADM) $(TESTCOUNT) -v -out bin/counts/e2e-kubeadm.json -- \

@@ -30,6 +30,8 @@ ARGOCD_2 := $(QUORATE_CACHE)/tools/argocd-2.12.3/bin/argocd
 ARGOCD_CRDS := $(QUORATE_CACHE)/tools/argocd-crds-$(ARGOCD_VERSION).yaml
 GRAFANA_VERSION := $(shell sed -n 's|.*"@grafana/data": "\(.*\)".*|\1|p' hack/tools/grafana/package.json)
 GRAFANA_LIBRARY := $(QUORATE_CACHE)/tools/grafana-$(GRAFANA_VERSION)/node_modules
+VAULT_VERSION := 2.0.1
+VAULT := $(QUORATE_CACHE)/tools/vault-$(VAULT_VERSION)/bin/vault
 KUBEADM_VERSION := 1.34.3
 KUBEADM := $(QUORATE_CACHE)/tools/kubeadm-$(KUBEADM_VERSION)/bin/kubeadm
 ACTIONLINT := $(call tool,actionlint-$(call pinned,actionlint,github.com/rhysd/actionlint),actionlint)
@@ -105,6 +107,10 @@ $(HELM3):
 	@command -v micromamba >/dev/null || { echo "install micromamba first: Helm 3 comes from conda-forge" >&2; exit 1; }
 	micromamba create --yes --quiet --prefix $(QUORATE_CACHE)/tools/helm-$(HELM3_VERSION) --channel conda-forge \
 		kubernetes-helm=$(HELM3_VERSION)
+
+$(VAULT):
+	@command -v micromamba >/dev/null || { echo "install micromamba first: Vault comes from conda-forge" >&2; exit 1; }
+	micromamba create --yes --quiet --prefix $(QUORATE_CACHE)/tools/vault-$(VAULT_VERSION) --channel conda-forge vault=$(VAULT_VERSION)
 
 $(KUBEADM):
 	@command -v micromamba >/dev/null || { echo "install micromamba first: kubeadm comes from conda-forge" >&2; exit 1; }

@@ -8,6 +8,19 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
+// RaiseCorrupt implements Client.
+func (c *memberClient) RaiseCorrupt(ctx context.Context, id uint64) error {
+	ctx, cancel := c.begin(ctx, membershipTimeout)
+	defer cancel()
+	_, err := c.status.Alarm(ctx, &etcdserverpb.AlarmRequest{
+		Action: etcdserverpb.AlarmRequest_ACTIVATE, MemberID: id, Alarm: etcdserverpb.AlarmType_CORRUPT,
+	})
+	if err != nil {
+		return c.failed(fmt.Sprintf("raise CORRUPT for member %x", id), classify(err))
+	}
+	return nil
+}
+
 // Disarm implements Client.
 func (c *memberClient) Disarm(ctx context.Context, a Alarm) error {
 	ctx, cancel := c.begin(ctx, membershipTimeout)

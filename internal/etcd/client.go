@@ -122,6 +122,8 @@ type Client interface {
 	// HashKV hashes the member's own data up to a revision that it has (Status.Revision is its latest). It costs a full
 	// read of the database.
 	HashKV(ctx context.Context, revision int64) (Hash, error)
+	// RaiseCorrupt raises the CORRUPT alarm for a member, or for none with the ID 0. It requires a quorum.
+	RaiseCorrupt(ctx context.Context, id uint64) error
 	// Disarm clears an alarm. It requires a quorum. Clearing an alarm that is not raised is not an error.
 	Disarm(ctx context.Context, a Alarm) error
 	// AddLearner adds a learner with this peer URL and returns its ID. ErrExists, ErrTooManyLearners, ErrLater.

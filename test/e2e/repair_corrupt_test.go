@@ -64,6 +64,27 @@ func TestRepair_CorruptAlarmNamesNoMember(t *testing.T) {
 	c.holds(kept)
 }
 
+// Members that start together skip etcd's own check, so only the operator can notice this.
+func TestRepair_CorruptMemberCaughtAfterFullStop(t *testing.T) {
+	t.Parallel()
+	world := newWorld(t)
+	world.localOnly()
+	c := world.create("demo", spec(3))
+	c.ready()
+	kept := c.fill()
+	ids := c.ids()
+	victim := c.pod(c.follower())
+	volume := c.volumeOf(victim)
+	c.falsify(victim, kept)
+	c.hibernate(true)
+	c.asleep()
+	c.hibernate(false)
+	c.onlyReplaced(ids, victim.Name)
+	c.keptAsEvidence(volume)
+	c.write().continues() // no write is accepted while the alarm is raised
+	c.holds(kept)
+}
+
 func TestRepair_ReadsContinueWhileCorruptMemberIsUnknown(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(1))

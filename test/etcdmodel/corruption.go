@@ -35,9 +35,26 @@ func (m *Model) FindCorrupt(podUID string) {
 	if leader.minor == 5 {
 		alarm.MemberID = 0
 	}
-	if raised := m.alarms[p.disk.cluster]; !slices.Contains(raised, alarm) {
-		m.alarms[p.disk.cluster] = append(slices.Clone(raised), alarm)
+	m.raise(p.disk.cluster, alarm)
+}
+
+func (m *Model) raise(clusterID uint64, alarm etcd.Alarm) {
+	if raised := m.alarms[clusterID]; !slices.Contains(raised, alarm) {
+		m.alarms[clusterID] = append(slices.Clone(raised), alarm)
 	}
+}
+
+// MethodRaiseCorrupt is the method of Client that raises the corruption alarm.
+const MethodRaiseCorrupt Method = "RaiseCorrupt"
+
+func (c modelClient) RaiseCorrupt(ctx context.Context, id uint64) error {
+	return c.call(ctx, Call{Method: MethodRaiseCorrupt, ID: id}, func(p *process) error {
+		if err := c.model.linearizable(p); err != nil {
+			return err
+		}
+		c.model.raise(p.disk.cluster, etcd.Alarm{MemberID: id, Type: etcd.AlarmCorrupt})
+		return nil
+	})
 }
 
 // differs reports whether a responding peer has different data than a member that is about to start. The member then

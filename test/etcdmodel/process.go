@@ -24,6 +24,8 @@ type ProcessConfig struct {
 	Token          string
 	Version        string // of the binary: 3.6.16
 	DataDir        *DataDir
+	// NoInitialCheck turns off the feature gate InitialCorruptCheck.
+	NoInitialCheck bool
 	MaxLearners    int   // --max-learners, the default 1 if 0
 	Quota          int64 // --quota-backend-bytes, the default 2 GiB if 0
 }
@@ -205,7 +207,7 @@ func (m *Model) boot(p *process) (code int, message string) {
 		if dir.disk.unreadable(minor, 0, dir.disk.commit) {
 			return 2, cannotRead
 		}
-		if code, message := p.tooNew(); message != "" || !m.differs(p) {
+		if code, message := p.tooNew(); message != "" || p.cfg.NoInitialCheck || !m.differs(p) {
 			return code, message
 		}
 		return 1, "found data inconsistency with peers"

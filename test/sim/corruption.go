@@ -22,16 +22,11 @@ const (
 
 // corrupt corrupts the data of the member in the Pod, if the cluster can afford it, and has etcd raise its alarm.
 func (w *world) corrupt(pod *corev1.Pod, named string) {
-	state, _ := w.etcd.State(string(pod.UID))
-	t := w.truth()
-	if m, listed := t.find(state.MemberID); w.formed == 0 || !listed || !m.Voter || !w.affordable(pod) {
+	if !w.mayCorrupt(pod) {
 		return
 	}
-	for _, other := range view[*corev1.Pod](w.store) {
-		if pvcOf(other) == "" && !w.affordable(pod, other) {
-			return // an eviction before the alarm is seen would destroy too much ephemeral data
-		}
-	}
+	state, _ := w.etcd.State(string(pod.UID))
+	t := w.truth()
 	w.etcd.Corrupt(string(pod.UID))
 	id := uint64(0)
 	switch named {
@@ -48,6 +43,40 @@ func (w *world) corrupt(pod *corev1.Pod, named string) {
 	w.seen.faults["CORRUPT names "+named]++
 	alarms := slices.Clone(w.etcd.Alarms(w.formed))
 	w.etcd.SetAlarms(w.formed, append(alarms, etcd.Alarm{MemberID: id, Type: etcd.AlarmCorrupt})...)
+}
+
+func (w *world) mayCorrupt(pod *corev1.Pod) bool {
+	state, _ := w.etcd.State(string(pod.UID))
+	if m, listed := w.truth().find(state.MemberID); w.formed == 0 || !listed || !m.Voter || !w.affordable(pod) {
+		return false
+	}
+	// An eviction before the alarm is seen must not destroy too much ephemeral data.
+	return !slices.ContainsFunc(view[*corev1.Pod](w.store), func(other *corev1.Pod) bool {
+		return pvcOf(other) == "" && !w.affordable(pod, other)
+	})
+}
+
+// corruptInOutage deletes all Pods, and corrupts the data of one without an alarm.
+func (w *world) corruptInOutage(pod *corev1.Pod) {
+	if !w.mayCorrupt(pod) || pvcOf(pod) == "" {
+		return
+	}
+	w.log("all Pods are deleted, and the data of %s is corrupt", pod.Name)
+	w.etcd.Corrupt(string(pod.UID))
+	for _, p := range all[*corev1.Pod](w.store) {
+		if !isHelper(p) {
+			must(w.store.remove(refOf(p), nil, false))
+		}
+	}
+}
+
+// checkRaised: the operator raises the corruption alarm only if data is corrupt, and names only a corrupt member.
+func (w *world) checkRaised(named uint64) {
+	if !slices.ContainsFunc(w.truth().members, func(m voter) bool {
+		return w.etcd.Corrupted(w.formed, m.ID) && (named == 0 || named == m.ID)
+	}) {
+		w.fail("the operator raises CORRUPT for member %x, whose data is correct", named)
+	}
 }
 
 // corruptAlarms returns the active CORRUPT alarms.

@@ -112,6 +112,10 @@ func (c exclusiveClient) HashKV(ctx context.Context, revision int64) (etcd.Hash,
 	return read(c, func() (etcd.Hash, error) { return c.client.HashKV(ctx, revision) })
 }
 
+func (c exclusiveClient) RaiseCorrupt(ctx context.Context, id uint64) error {
+	return c.change(func() error { return c.client.RaiseCorrupt(ctx, id) })
+}
+
 func (c exclusiveClient) Disarm(ctx context.Context, a etcd.Alarm) error {
 	return c.change(func() error { return c.client.Disarm(ctx, a) })
 }

@@ -117,7 +117,7 @@ func (w *world) etcdFault(call etcdmodel.Call) etcdmodel.Outcome {
 	}
 	switch call.Method {
 	case etcdmodel.MethodAddLearner, etcdmodel.MethodPromote, etcdmodel.MethodRemove, etcdmodel.MethodMoveLeader,
-		etcdmodel.MethodDisarm, etcdmodel.MethodUpdatePeerURL:
+		etcdmodel.MethodDisarm, etcdmodel.MethodUpdatePeerURL, etcdmodel.MethodRaiseCorrupt:
 	default:
 		return etcdmodel.OK
 	}

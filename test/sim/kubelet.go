@@ -174,6 +174,8 @@ func (k *kube) process(pod *corev1.Pod, c *container) etcdmodel.ProcessConfig {
 		Existing:       a[metadata.AnnotationInitialClusterState] == "existing",
 		Token:          argument(pod, "--initial-cluster-token="), Version: releaseIn(c.image), DataDir: c.dir,
 		Quota: quotaOf(pod), NoCertificates: c.paths.peerCert == "",
+		NoInitialCheck: argument(pod, "--experimental-initial-corrupt-check=") == "" &&
+			!strings.Contains(argument(pod, "--feature-gates="), "InitialCorruptCheck=true"),
 	}
 }
 

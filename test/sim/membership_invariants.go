@@ -66,6 +66,8 @@ func (w *world) checkIntent(call etcdmodel.Call) {
 		w.checkWanted(call)
 	case etcdmodel.MethodUpdatePeerURL:
 		w.checkPeerURLUpdate(call)
+	case etcdmodel.MethodRaiseCorrupt:
+		w.checkRaised(call.ID)
 	case etcdmodel.MethodDisarm:
 		w.checkDisarm(call.ID)
 	default:

@@ -13,6 +13,16 @@ func requestMutants() []mutant {
 			}},
 		},
 		{
+			name:   "blame the first member for a difference",
+			breaks: "the operator calls only a member corrupt whose data differs from a majority's",
+			themes: "requests",
+			focus:  "is corrupt|reconciles several",
+			edits: []mutation{{
+				"internal/operator/plan/start_compare_rule.go", "\treturn dissenters[0].ID\n",
+				"\tif MUTANT {\n\t\treturn hashed[0].ID\n\t}\n\treturn dissenters[0].ID\n",
+			}},
+		},
+		{
 			name:   "believe an alarm about corrupt data",
 			breaks: "the voters whose data is right stay a majority, whomever an alarm names",
 			themes: "requests",

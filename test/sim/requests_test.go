@@ -14,6 +14,10 @@ import (
 func requestActions(w *world) []action {
 	return []action{
 		{"the user asks for a restart", 3, always, func(*draws) { w.restartAll() }},
+		{"the user gives clients time in rollouts", 2, always, func(r *draws) {
+			seconds := pick(r, "seconds", []int32{v1alpha1.DefaultMinReadySeconds, 60})
+			w.editSpec("minReadySeconds", func(s *v1alpha1.EtcdClusterSpec) { s.MinReadySeconds = &seconds })
+		}},
 		{"the user edits the repair", 3, always, func(r *draws) {
 			w.editRepair(&v1alpha1.RepairSpec{
 				Mode:  ptr.To(pick(r, "mode", []v1alpha1.RepairMode{v1alpha1.RepairAutomatic, v1alpha1.RepairManual})),
@@ -45,6 +49,11 @@ func requestActions(w *world) []action {
 			named := pick(r, "named", []string{namedByRelease, namedByRelease, another, noMember})
 			if pod := anyPod(r, w); pod != nil {
 				w.corrupt(pod, named)
+			}
+		}},
+		{"all Pods are deleted, and the data of one is corrupt", 2, durable, func(r *draws) {
+			if pod := anyPod(r, w); pod != nil {
+				w.corruptInOutage(pod)
 			}
 		}},
 	}

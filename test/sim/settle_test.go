@@ -17,6 +17,7 @@ import (
 func create(w *world, replicas int32, ephemeral bool, more ...func(*v1alpha1.EtcdClusterSpec)) {
 	obj := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: clusterName}}
 	obj.Spec.Replicas = ptr.To(replicas)
+	obj.Spec.MinReadySeconds = new(int32(0)) // an action edits it
 	obj.Spec.TLS = w.tls.DeepCopy()
 	if w.firstVersion != "" {
 		obj.Spec.Version = ptr.To(w.firstVersion)

@@ -868,6 +868,14 @@ spec:
                     - schedule
                     type: object
                 type: object
+              minReadySeconds:
+                description: |-
+                  minReadySeconds is how long a restarted member must have been ready before a rollout stops the next one. It gives
+                  Services time to route to the member again, and clients time to reconnect. Defaults to 10. Repairs do not wait.
+                format: int32
+                maximum: 3600
+                minimum: 0
+                type: integer
               networkPolicy:
                 description: |-
                   networkPolicy restricts who can connect to the members. If unset, no NetworkPolicy is created. An empty value

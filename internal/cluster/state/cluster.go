@@ -291,6 +291,11 @@ func (c *Cluster) Replicas() int {
 	return int(ptr.Deref(c.Object.Spec.Replicas, 3))
 }
 
+// MinReady is how long the other voters must have been ready before a rollout stops one.
+func (c *Cluster) MinReady() time.Duration {
+	return time.Duration(ptr.Deref(c.Object.Spec.MinReadySeconds, v1alpha1.DefaultMinReadySeconds)) * time.Second
+}
+
 // Version is the etcd version that the cluster should run: the one in the spec, or else the one chosen at its creation.
 func (c *Cluster) Version() string {
 	switch {

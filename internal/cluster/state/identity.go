@@ -107,8 +107,10 @@ type Start struct {
 	Certificates string
 	// AnyPeerName accepts any common name in peer certificates; see TLS.AnyPeerName.
 	AnyPeerName bool
-	// Uncompared skips the initial corruption check, for which the peers would hash their whole databases.
-	Uncompared bool
+	// Uncompared skips etcd's initial corruption check. With ComparedLater, the operator compares the data instead, after
+	// each start of the container.
+	Uncompared    bool
+	ComparedLater bool
 	// Node pins the Pod to a node; empty leaves it to the scheduler.
 	Node string
 	// ImageRepository is the operator's own; see Cluster.ImageRepository.

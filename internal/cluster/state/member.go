@@ -45,7 +45,7 @@ type Member struct {
 	PeerStuck time.Duration
 	// Links are the peers that it reports as connected; nil if its metrics were not read. See Etcd.LinksRead.
 	Links map[uint64]bool
-	// Hash is the hash of its data. It is only requested during a corruption alarm, and is nil otherwise.
+	// Hash is the hash of its data. It is nil except during a corruption alarm and for Cluster.ToCompare.
 	Hash *Hash
 	// Defragmentation is what the operator remembers of the last defragmentation of the process in Pod.
 	Defragmentation Operation
@@ -240,6 +240,11 @@ type Pod struct {
 	// NotReadySince is when the Pod stopped being ready, or when this operator first saw that, whichever is later. It is
 	// zero if the Pod is ready or the time is unknown.
 	NotReadySince time.Time
+	// ReadySince is when this operator first saw the running container ready. It is zero if the Pod is not ready.
+	ReadySince time.Time
+	// AwaitsComparison reports whether its etcd started without the initial corruption check, and the operator has not
+	// compared its data with the other members' since.
+	AwaitsComparison bool
 	// ContainerID of the running container.
 	ContainerID string
 	Restarts    int

@@ -87,6 +87,8 @@ func (e *Executor) execute(ctx context.Context, c *state.Cluster, step steps.Ste
 		return nil
 	case steps.AddLearner, steps.UpdatePeerURL, steps.MoveLeader, steps.EnableDowngrade, steps.CancelDowngrade:
 		return e.membership(ctx, c, step)
+	case steps.RaiseCorrupt:
+		return e.raiseCorrupt(ctx, c, s)
 	case steps.DisarmAlarm:
 		return e.disarm(ctx, c, s)
 	case steps.ResizeVolumes:

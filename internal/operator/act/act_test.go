@@ -31,7 +31,7 @@ func everyStep() []steps.Step {
 		steps.CreateLatch{}, steps.Defragment{}, steps.DeleteHelper{}, steps.DeletePod{}, steps.DeleteVolume{},
 		steps.DisarmAlarm{}, steps.EnableDowngrade{}, steps.FinishRecovery{}, steps.FormLatch{}, steps.GiveUpRestore{},
 		steps.InspectVolume{},
-		steps.KeepFormerVolumes{}, steps.LabelForClients{}, steps.LiftFence{}, steps.RecordRollBack{}, steps.ResumeSource{},
+		steps.KeepFormerVolumes{}, steps.LabelForClients{}, steps.LiftFence{}, steps.RaiseCorrupt{}, steps.RecordCompared{}, steps.RecordRollBack{}, steps.ResumeSource{},
 		steps.MarkVoter{}, steps.MoveLeader{}, steps.PatchPod{}, steps.Promote{}, steps.PruneTrust{},
 		steps.PublishCertificate{}, steps.PublishTrust{}, steps.RecordCopies{}, steps.RecordFence{}, steps.RecordFinalCopy{}, steps.RecordLaterWrites{},
 		steps.RecordPeerURL{},
@@ -100,7 +100,7 @@ func TestEveryStepHasAnExecutor(t *testing.T) {
 			t.Errorf("%T: %v", step, err)
 		}
 	}
-	if diff := cmp.Diff(stepTypes(t), names); diff != "" {
+	if diff := cmp.Diff(stepTypes(t), slices.Sorted(slices.Values(names))); diff != "" {
 		t.Errorf("everyStep lacks (-) steps of package plan:\n%s", diff)
 	}
 }

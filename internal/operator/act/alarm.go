@@ -9,6 +9,17 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
+func (e *Executor) raiseCorrupt(ctx context.Context, c *state.Cluster, s steps.RaiseCorrupt) error {
+	asked, err := e.asked(c, s)
+	if err != nil {
+		return err
+	}
+	if err := asked.RaiseCorrupt(ctx, s.Member); err != nil {
+		return fmt.Errorf("%s: %w", s, err)
+	}
+	return nil
+}
+
 // disarm clears an alarm.
 func (e *Executor) disarm(ctx context.Context, c *state.Cluster, s steps.DisarmAlarm) error {
 	asked, err := e.asked(c, s)

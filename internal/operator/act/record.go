@@ -40,6 +40,8 @@ func record(ctx context.Context, w *writer, step steps.Step) error {
 		})
 	case steps.RefreshCertificates:
 		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.SetCertificates(p, s.Revision) })
+	case steps.RecordCompared:
+		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.RecordCompared(p, s.Container) })
 	case steps.UpdateStart:
 		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.SetStart(p, s.Start) })
 	case steps.Retire:

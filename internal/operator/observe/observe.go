@@ -77,6 +77,7 @@ type Observer struct {
 	published memory.PerCluster[published]
 	heard     memory.PerCluster[heard]
 	hashes    memory.PerCluster[hashes]
+	compared  memory.PerCluster[comparison]
 	sightings memory.PerCluster[sightings]
 	hangs     memory.PerCluster[hangs]
 	progress  memory.PerCluster[progress]
@@ -133,6 +134,7 @@ func (o *Observer) Observe(
 	o.readFill(c)
 	o.readLiveness(ctx, c)
 	c.Assess()
+	o.readComparison(c)
 	o.readPeers(ctx, c)
 	o.readSlowness(ctx, c)
 	o.readProgress(ctx, c)

@@ -83,6 +83,7 @@ func (o *Observer) Forget(cluster string) {
 	o.published.Forget(cluster)
 	o.heard.Forget(cluster)
 	o.hashes.Forget(cluster)
+	o.compared.Forget(cluster)
 	o.sightings.Forget(cluster)
 	o.hangs.Forget(cluster)
 	o.progress.Forget(cluster)

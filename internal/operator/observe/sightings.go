@@ -14,6 +14,8 @@ type sight struct {
 	pod   types.UID
 	node  string
 	since int64
+	// ready makes it a ready Pod whose container started at that time.
+	ready bool
 }
 
 // sightings are when this operator first saw each sight. How long something has not been ready must not depend on
@@ -23,8 +25,8 @@ type sight struct {
 type sightings map[sight]time.Time
 
 // apply replaces the Kubernetes timestamps at which Pods and nodes became unready with the times at which the operator
-// first saw that. It also fills in when Pods were first seen and when nodes disappeared. It returns the sightings that
-// still matter.
+// first saw that. It also fills in when Pods were first seen and became ready, and when nodes disappeared. It returns
+// the sightings that still matter.
 func (s sightings) apply(c *state.Cluster) sightings {
 	kept := sightings{}
 	seen := func(u sight) time.Time {
@@ -45,6 +47,9 @@ func (s sightings) apply(c *state.Cluster) sightings {
 	for i := range c.Members {
 		if p := c.Members[i].Pod; p != nil {
 			p.NotReadySince, p.Seen = notReady(sight{pod: p.UID}, p.NotReadySince), seen(sight{pod: p.UID})
+			if p.Ready {
+				p.ReadySince = seen(sight{pod: p.UID, since: p.RunningSince.Unix(), ready: true})
+			}
 		}
 	}
 	for name, n := range c.Nodes {

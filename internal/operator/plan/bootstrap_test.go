@@ -129,7 +129,7 @@ func TestBootstrap(t *testing.T) {
 			cluster: started().NoPod(1), step: start(again3(1)), blocked: []string{"Bootstrapping"},
 		},
 		"a member that ran is started again sealed": {
-			cluster: started().Run(0, 1, 2).Serving().Seal(1).NoPod(1), step: start(resumed(3, 1)),
+			cluster: started().Run(0, 1, 2).Serving().Seal(1).NoPod(1), step: startTogether(resumed(3, 1)),
 			blocked: []string{"Bootstrapping"},
 		},
 		"a Pod that cannot start is recreated from a newer spec": {

@@ -339,7 +339,7 @@ func TestTrust(t *testing.T) {
 		"that is wanted is kept also when no Pod mounts it yet": {
 			cluster: formed(3)().NoPod(0, 1, 2).Unlisted().With(func(c *state.Cluster) { delete(c.TLS.Trusts, "none") }),
 			absent:  []steps.Step{steps.PruneTrust{}}, blocked: []string{"QuorumLost"},
-			step: start(secured(resumed(3, 0), formed(3)()), secured(resumed(3, 1), formed(3)()), secured(resumed(3, 2), formed(3)())),
+			step: startTogether(secured(resumed(3, 0), formed(3)()), secured(resumed(3, 1), formed(3)()), secured(resumed(3, 2), formed(3)())),
 		},
 	}.run(t)
 	if former == name(introduced(state.PeerSide)) {

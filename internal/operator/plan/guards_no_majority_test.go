@@ -16,7 +16,7 @@ func TestQuorumLost(t *testing.T) {
 	scenarios{
 		"members that do not run are started again on their volumes, all at once": {
 			cluster: statetest.Formed(3).NoPod(1, 2).Unlisted(),
-			step:    start(resumed(3, 1), resumed(3, 2)),
+			step:    startTogether(resumed(3, 1), resumed(3, 2)),
 			blocked: []string{"QuorumLost: demo-1 | demo-2 | demo-0", "StartingMember: demo-0"},
 		},
 		"volumes that only an out-of-service node can attach are reported to the user": {
@@ -32,7 +32,7 @@ func TestQuorumLost(t *testing.T) {
 		},
 		"all members are started again if no Pod is left": {
 			cluster: statetest.Formed(3).NoPod(0, 1, 2).Unlisted(),
-			step:    start(resumed(3, 0), resumed(3, 1), resumed(3, 2)),
+			step:    startTogether(resumed(3, 0), resumed(3, 1), resumed(3, 2)),
 			blocked: []string{"QuorumLost"},
 		},
 		"a crashed member gets the newest template": {

@@ -183,12 +183,12 @@ func TestHibernation_AsleepAndWaking(t *testing.T) {
 		With(func(c *state.Cluster) { c.PDB = nil })
 	scenarios{
 		"on waking, all members start on their volumes at once, and none is removed": {
-			cluster: awake, step: start(resumed(3, 0), resumed(3, 1), resumed(3, 2)), ensures: []steps.Step{budget(2)},
+			cluster: awake, step: startTogether(resumed(3, 0), resumed(3, 1), resumed(3, 2)), ensures: []steps.Step{budget(2)},
 			blocked: []string{"QuorumLost"},
 		},
 		"on waking, members start even without nodes: pending Pods trigger an autoscaler": {
 			cluster: nodeless(statetest.Formed(3).NoPod(0, 1, 2).Unlisted(), 0, 1, 2),
-			step:    start(resumed(3, 0), resumed(3, 1), resumed(3, 2)), blocked: []string{"QuorumLost"},
+			step:    startTogether(resumed(3, 0), resumed(3, 1), resumed(3, 2)), blocked: []string{"QuorumLost"},
 		},
 	}.run(t)
 }

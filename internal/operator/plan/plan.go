@@ -70,6 +70,7 @@ var rules = []rule{
 	{"untrusting members", untrusting},        // they accept no connections until they restart
 
 	// What endangers data or writes, before what is merely wanted.
+	{"compare data", compareData},                  // etcd's own check was skipped, to start sooner
 	{"alarms", alarms},                             // some data is corrupt: no member is removed on a guess
 	{"no space", noSpace},                          // etcd accepts no writes
 	{"downgrade", downgrade},                       // it blocks new members, so it is canceled first

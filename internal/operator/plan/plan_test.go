@@ -125,6 +125,14 @@ func uncompared(l steps.Launch) steps.Launch {
 	return l
 }
 
+// startTogether starts members while another voter is down.
+func startTogether(launches ...steps.Launch) steps.Step {
+	for i := range launches {
+		launches[i].Start.Uncompared, launches[i].Start.ComparedLater = true, true
+	}
+	return start(launches...)
+}
+
 // again is a launch of an incarnation that was launched before, on the volume that it has.
 func again(l steps.Launch) steps.Launch {
 	l.First = false

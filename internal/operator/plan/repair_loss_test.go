@@ -17,7 +17,7 @@ func TestLostMember(t *testing.T) {
 			blocked: []string{"MemberLost about demo-1 with action", "ScalingUp: demo-1"},
 		},
 		"a lost member does not forbid starting another": {
-			cluster: gone().NoPod(2).NotServing(), step: start(resumed(3, 2)),
+			cluster: gone().NoPod(2).NotServing(), step: startTogether(resumed(3, 2)),
 			blocked: []string{
 				"QuorumLost: demo-1", "ReplacingMember of demo-1: 0 of 2 | 2", "ReplacingMember of demo-1",
 				"StartingMember: demo-0",

@@ -147,7 +147,7 @@ func TestNodeDown_Member(t *testing.T) {
 			blocked: []string{"MemberLost about demo-1 with action"},
 		},
 		"gets a pending Pod if its node was deleted and another member is down": {
-			cluster: nodeless(three().NoPod(1), 1).Crash(2).Serving(), step: start(resumed(3, 1)),
+			cluster: nodeless(three().NoPod(1), 1).Crash(2).Serving(), step: startTogether(resumed(3, 1)),
 			blocked: []string{
 				"MemberUnhealthy", "ReplacingMember of demo-1: 0 of 2 | 2", "ReplacingMember of demo-1",
 				"StartingMember: demo-2",

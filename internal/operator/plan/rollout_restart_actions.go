@@ -100,6 +100,34 @@ func (w *planner) mayStop(m state.Member, kind quorum.Kind, activity, why string
 	return true
 }
 
+// awaitsClients reports whether a rollout must wait before it stops the member, because another one has not been ready
+// for spec.minReadySeconds. Services and clients learn late that a member is back, so a faster rollout can cut a client
+// off from all members although etcd keeps its quorum. Stopping a member that serves no clients never waits for this.
+func (w *planner) awaitsClients(m state.Member, kind quorum.Kind, n need) bool {
+	c := w.c
+	var newest *state.Pod
+	for _, voter := range c.Voters() {
+		if voter.Health != state.Healthy || !voter.Pod.Ready {
+			return false // mayStop decides
+		}
+		if voter.ID != m.ID && (newest == nil || voter.Pod.ReadySince.After(newest.ReadySince)) {
+			newest = voter.Pod
+		}
+	}
+	if newest == nil || w.forbidden&membership != 0 {
+		return false
+	}
+	until := newest.ReadySince.Add(c.MinReady())
+	if !until.After(c.Now) {
+		return false
+	}
+	w.waitUntil(until)
+	w.announce = w.announce || c.MinReady() <= pdbLead // a longer wait must not block drains
+	w.report(reasons.Wait(n.activity, fmt.Sprintf("%s will be %s because %s", m.Name, fates[kind], n.why)).Of(m.Name).
+		Then(fmt.Sprintf("First, clients get %s to reconnect to %s (spec.minReadySeconds)", c.MinReady(), newest.Name)))
+	return true
+}
+
 // meanwhile does what it can while the previously restarted member, which is serving again, becomes ready for clients.
 // It raises the PDB for the next stop, so that the disruption controller has seen it in time, and transfers leadership.
 // A member that takes longer may be evicted, so that it does not block a drain.

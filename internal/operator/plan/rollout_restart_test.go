@@ -190,7 +190,7 @@ func TestRestart_MembersTrustNoPublishedCertificate(t *testing.T) {
 			pending: []string{"RotatingCA: peer | demo-1, demo-2", "CertificateRenewing: demo-2"},
 		},
 		"they start again once all have terminated": {
-			cluster: stranded(3).NoPod(0).Load(1, 2).Unlisted(), step: start(secured(resumed(3, 0), stranded(3))),
+			cluster: stranded(3).NoPod(0).Load(1, 2).Unlisted(), step: startTogether(secured(resumed(3, 0), stranded(3))),
 			blocked: []string{"QuorumLost", "StartingMember: demo-1"},
 			pending: []string{"RotatingCA: peer | demo-1, demo-2", "CertificateRenewing: demo-1, demo-2"}, wake: 1e9,
 		},

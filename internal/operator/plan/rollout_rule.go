@@ -27,6 +27,7 @@ func changeMembers(w *planner) {
 	n, servesUntilRestart := nextNeed(c, m), m.Outlived() && m.Probe.Answered
 	switch {
 	case len(c.Voters()) > c.Replicas():
+	case n.how != relocated && w.awaitsClients(m, quorum.Stop, n):
 	case n.how == patched:
 		w.patchPod(m, n.activity, n.why)
 	case n.how == recreated && n.peerURL:

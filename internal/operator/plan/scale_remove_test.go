@@ -86,7 +86,7 @@ func TestScaleDown_ChoosesVoter(t *testing.T) {
 		"one that was created an hour ahead of the clock": {cluster: arrives(five(), 1, -time.Hour), step: retire(five(), 1)},
 		"of two without a Pod the highest slot":           {cluster: five().NoPod(1, 2), step: retire(five(), 2)},
 		"none while too few others are healthy: it is started": {
-			cluster: five().NoPod(1, 2).Crash(3).NotServing(), step: start(resumed(5, 1), resumed(5, 2)),
+			cluster: five().NoPod(1, 2).Crash(3).NotServing(), step: startTogether(resumed(5, 1), resumed(5, 2)),
 		},
 	}
 	for name, row := range rows {

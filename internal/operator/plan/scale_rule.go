@@ -115,7 +115,7 @@ func (w *planner) mayLinger(m state.Member) bool {
 // removeRelocated removes the voter that is being relocated, now that there is one more than desired. Invariant: all
 // others are proven healthy and ready, and none of them is leaving.
 func (w *planner) removeRelocated(m state.Member) {
-	if n := needOf(w.c, m); w.mayStop(m, quorum.Remove, n.activity, n.why) {
+	if n := needOf(w.c, m); w.mayStop(m, quorum.Remove, n.activity, n.why) && !w.awaitsClients(m, quorum.Remove, n) {
 		w.remove(m, n.activity, n.why)
 	}
 }

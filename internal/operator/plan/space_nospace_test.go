@@ -255,7 +255,7 @@ func TestNoSpace_Repair(t *testing.T) {
 		},
 		"nothing while no majority is proven": {
 			cluster: three().NoPod(1, 2),
-			step:    start(resumed(3, 1), resumed(3, 2)),
+			step:    startTogether(resumed(3, 1), resumed(3, 2)),
 			blocked: []string{"MemberUnhealthy", "Alarm: demo-1", "StartingMember: demo-0"},
 		},
 		"nothing while etcd reports corruption too": {

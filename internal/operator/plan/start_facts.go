@@ -68,16 +68,33 @@ func bootstrapped(c *state.Cluster, m state.Member) bool {
 // times out after 7 s.
 const comparedSize = 2 << 30
 
+// skipsInitialCheck reports whether the member starts without etcd's initial corruption check, and whether the operator
+// compares its data afterward instead. The check waits 7 s for each peer that listens but is itself still in that check
+// (etcd server/embed/etcd.go, StartEtcd), so it suits only a member that starts alone.
+func skipsInitialCheck(c *state.Cluster, m state.Member) (skips, comparedLater bool) {
+	peers := slices.DeleteFunc(c.Voters(), func(peer state.Member) bool { return peer.ID == m.ID })
+	large := func(peer state.Member) bool {
+		return peer.Health == state.Healthy && peer.Probe.DBSizeInUse > comparedSize
+	}
+	down := func(peer state.Member) bool { return peer.Health != state.Healthy }
+	switch {
+	case c.Ephemeral(): // it would be replaced if its flags changed
+		return false, false
+	case slices.ContainsFunc(peers, large):
+		return true, false
+	default:
+		together := (m.Started || m.RecordedStarted()) && slices.ContainsFunc(peers, down)
+		return together, together
+	}
+}
+
 // start says how the member's etcd starts: sealed once it ran; else as a member of the bootstrap, whose list never
 // changes; else as a joiner, with the list as it is now.
 func start(c *state.Cluster, m state.Member) state.Start {
 	s := state.Start{Voter: !m.Learner || m.Pod != nil && m.Pod.Voter, Node: pin(c, m)}
 	s.IPv6, s.PlatformIDs = c.PeerService != nil && c.PeerService.IPv6, c.PlatformIDs
 	s.ImageRepository = c.ImageRepository
-	// An ephemeral member is replaced if its flags change, so it always gets the same ones.
-	s.Uncompared = !c.Ephemeral() && slices.ContainsFunc(c.Voters(), func(peer state.Member) bool {
-		return peer.ID != m.ID && peer.Probe.DBSizeInUse > comparedSize
-	})
+	s.Uncompared, s.ComparedLater = skipsInitialCheck(c, m)
 	if c.TLS != nil {
 		s.Trust, s.Certificates, s.AnyPeerName = c.TLS.Trust, c.TLS.Revision(), c.TLS.AnyPeerName
 	}

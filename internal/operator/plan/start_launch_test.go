@@ -81,21 +81,26 @@ func TestRestarted_NoLaunch(t *testing.T) {
 
 func laterGeneration(c *state.Cluster) { c.Latch.Generation++ }
 
-// A starting member compares its data with its peers', unless that would block their writes for long.
+// A member that starts alone compares its data with its peers', unless that would block their writes for long.
 func TestLaunch_InitialDataComparison(t *testing.T) {
 	for name, row := range map[string]struct {
 		cluster    *statetest.Builder
 		uncompared bool
+		later      bool
 	}{
-		"up to 2 GiB of data": {cluster: statetest.Formed(3).Database("8Gi", "2Gi", 0, 1, 2).NoPod(1)},
-		"not above":           {cluster: statetest.Formed(3).Database("8Gi", "2049Mi", 0, 1, 2).NoPod(1), uncompared: true},
+		"after a full stop":                       {cluster: statetest.Formed(3).NoPod(0, 1, 2).Unlisted(), uncompared: true, later: true},
+		"next to a peer that is down":             {cluster: statetest.Formed(5).NoPod(1).Crash(2), uncompared: true, later: true},
+		"a single member has no peer":             {cluster: statetest.Formed(1).NoPod(0).Unlisted()},
+		"up to 2 GiB of data":                     {cluster: statetest.Formed(3).Database("8Gi", "2Gi", 0, 1, 2).NoPod(1)},
+		"not above":                               {cluster: statetest.Formed(3).Database("8Gi", "2049Mi", 0, 1, 2).NoPod(1), uncompared: true},
 		"only the size of the peers' data counts": {cluster: statetest.Formed(3).Database("8Gi", "4Gi", 1).NoPod(1)},
 		"a new one has no data":                   {cluster: statetest.Ephemeral(3).Replicas(5).Database("8Gi", "4Gi", 0, 1, 2).Learner(3)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			step, starts := plan.Next(row.cluster.Build()).Step.(steps.StartMembers)
-			if !starts || step.Members[0].Start.Uncompared != row.uncompared {
-				t.Errorf("it starts as %+v, want uncompared %t", step, row.uncompared)
+			if !starts || step.Members[0].Start.Uncompared != row.uncompared ||
+				step.Members[0].Start.ComparedLater != row.later {
+				t.Errorf("it starts as %+v, want uncompared %t, compared later %t", step, row.uncompared, row.later)
 			}
 		})
 	}

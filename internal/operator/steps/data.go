@@ -43,6 +43,14 @@ type (
 		// Keep is the number of revisions to keep.
 		Keep int64
 	}
+	// RecordCompared records that the data of a member's running container has been compared with the other members'.
+	RecordCompared struct {
+		Member    string
+		PodUID    types.UID
+		Container string
+	}
+	// RaiseCorrupt raises etcd's CORRUPT alarm. Member is 0 if no majority shows whose data is wrong.
+	RaiseCorrupt struct{ Member uint64 }
 	// DisarmAlarm clears an alarm.
 	DisarmAlarm struct {
 		Type   string
@@ -71,6 +79,10 @@ func (s Defragment) String() string       { return "defragment " + s.Member }
 func (s Compact) String() string {
 	return "compact etcd's history, keeping the latest " + state.Count(int(s.Keep), "revision")
 }
+func (s RecordCompared) String() string {
+	return "record that the data of " + s.Member + " was compared"
+}
+func (RaiseCorrupt) String() string { return "raise the alarm CORRUPT" }
 func (s DisarmAlarm) String() string {
 	return fmt.Sprintf("disarm the alarm %s of member %x", s.Type, s.Member)
 }
@@ -80,6 +92,8 @@ func (RecordSizeInSpec) live() bool { return false }
 func (RecordCopies) live() bool     { return false }
 func (Defragment) live() bool       { return true }
 func (Compact) live() bool          { return true }
+func (RecordCompared) live() bool   { return false }
+func (RaiseCorrupt) live() bool     { return true }
 func (DisarmAlarm) live() bool      { return true }
 
 // Ensures and steps of the recovery from a lost quorum.

@@ -499,6 +499,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: maintenance
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.MaintenanceSpec
+    - name: minReadySeconds
+      type:
+        scalar: numeric
     - name: networkPolicy
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.NetworkPolicySpec

@@ -62,6 +62,9 @@ func Pod(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) *corev
 	if start.Voter {
 		SetVoter(pod)
 	}
+	if start.ComparedLater {
+		RecordCompared(pod, "none")
+	}
 	if c.Spec.Storage.Ephemeral != nil && i.ClusterID != 0 {
 		metadata.SetAnnotation(pod, metadata.AnnotationClusterID, metadata.FormatID(i.ClusterID))
 	}

@@ -113,7 +113,7 @@ var everySpecField = []specEdits{
 	}},
 	{elsewhere: "the planner's decisions", from: "{maintenance: {window: {schedule: '0 2 * * *'}}, recovery: {quorumLossID: 0123456789abcdef}}", to: map[string]string{
 		"paused": "true", "hibernated": "true", "repair.mode": "Manual", "repair.after": "1h",
-		"repair.slowMembers":          "Report",
+		"repair.slowMembers": "Report", "minReadySeconds": "30",
 		"maintenance.window.schedule": "'0 3 * * *'", "maintenance.window.timeZone": "Europe/Berlin", "maintenance.window.duration": "3h",
 		"maintenance.defragmentation.mode": "Disabled", "maintenance.defragmentation.unusedPercent": "70",
 		"maintenance.defragmentation.minUnused": "1Gi", "maintenance.defragmentation.singleMember": "true",

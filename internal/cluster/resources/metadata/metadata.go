@@ -101,6 +101,9 @@ const (
 	AnnotationCopies = "quorate.dev/defragmentation-copies"
 	// AnnotationCertificates on a Pod is the certificate revision that its kubelet was prompted to sync.
 	AnnotationCertificates = "quorate.dev/certificates"
+	// AnnotationCompared on a Pod that skips etcd's initial corruption check is the last container whose data the operator
+	// compared with the other members' instead.
+	AnnotationCompared = "quorate.dev/compared"
 	// AnnotationApplied is the part of the spec that a Pod was last rendered from; see Applied.
 	AnnotationApplied = "quorate.dev/applied"
 	// AnnotationFlags is a hash of the flags that etcd was given when its Pod was rendered: a webhook may have added some.

@@ -35,6 +35,9 @@ type EtcdClusterSpecApplyConfiguration struct {
 	// restartedAt triggers a rolling restart whenever it is set to a new value. Use the current time, for example.
 	// Removing it restarts nothing.
 	RestartedAt *string `json:"restartedAt,omitempty"`
+	// minReadySeconds is how long a restarted member must have been ready before a rollout stops the next one. It gives
+	// Services time to route to the member again, and clients time to reconnect. Defaults to 10. Repairs do not wait.
+	MinReadySeconds *int32 `json:"minReadySeconds,omitempty"`
 	// clientService configures the Service NAME-client, which clients connect to.
 	ClientService *ClientServiceSpecApplyConfiguration `json:"clientService,omitempty"`
 	// repair configures the replacement of lost members. By default they are replaced after 5 minutes.
@@ -152,6 +155,14 @@ func (b *EtcdClusterSpecApplyConfiguration) WithPodTemplate(value *PodTemplateAp
 // If called multiple times, the RestartedAt field is set to the value of the last call.
 func (b *EtcdClusterSpecApplyConfiguration) WithRestartedAt(value string) *EtcdClusterSpecApplyConfiguration {
 	b.RestartedAt = &value
+	return b
+}
+
+// WithMinReadySeconds sets the MinReadySeconds field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the MinReadySeconds field is set to the value of the last call.
+func (b *EtcdClusterSpecApplyConfiguration) WithMinReadySeconds(value int32) *EtcdClusterSpecApplyConfiguration {
+	b.MinReadySeconds = &value
 	return b
 }
 
