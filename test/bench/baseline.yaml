@@ -48,6 +48,7 @@ spec:
   replicas: {{.Replicas}}
   serviceName: {{.Cluster}}-peers
   podManagementPolicy: Parallel
+  minReadySeconds: 10 # with OnDelete, the script waits for it
   updateStrategy: {type: OnDelete}
   persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}
   selector: {matchLabels: {app: {{.Cluster}}}}

@@ -70,6 +70,9 @@ func (r *results) measureParts(ctx context.Context, e *framework.Environment, o 
 			return err
 		}
 	}
+	if err := slowTurns(ctx, e, o, r); err != nil {
+		return err
+	}
 	if o.wants(partRest) {
 		say("%d clusters of one member and %d of three are created, and watched at rest for %s", o.single, o.triple, o.rest)
 		atRest, err := measureRest(ctx, e, o)
@@ -107,7 +110,7 @@ func takeTurns(ctx context.Context, e *framework.Environment, o options, r *resu
 			handFirst := (turn+i)%2 == 1
 			for _, hand := range []bool{handFirst, !handFirst} {
 				say("%s %s  cluster %d of %d", side(hand), size, turn, o.repeats)
-				taken, err := live(ctx, e, o, size, hand)
+				taken, err := live(ctx, e, o, size, hand, o.plan(size))
 				samples = append(samples, taken...)
 				if err := errors.Join(err, ctx.Err()); err != nil {
 					return fmt.Errorf("%s, %s, %d of %d: %w", side(hand), size, turn, o.repeats, err)

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // measurement is one figure on both sides. A side is nil where it does not exist.
@@ -44,20 +45,14 @@ func (r *results) compare(samples []sample) {
 }
 
 func (r *results) compareOperation(g group, name string) {
-	m := g.measurement(func(l sample) map[string]float64 { return l.times }, name)
-	m.Target = ratioTarget(name, g.size)
-	for _, l := range g.samples {
-		if l.operation == name && l.failure != nil {
-			m.Failures = append(m.Failures, fmt.Sprintf("%s: %v", side(l.hand), l.failure))
-		}
-	}
-	if m.Baseline == nil && m.Operator == nil && len(m.Failures) == 0 {
+	m, ran := g.operation(name)
+	if !ran {
 		return
 	}
+	m.Target = ratioTarget(name, g.size)
 	r.Measurements = append(r.Measurements, m)
-	writing := func(l sample) map[string]float64 { return l.writing }
-	for _, w := range g.gather(writing, name+writesDone, name+writesRepeated, name+writesFailed, name+longestGap) {
-		if w.Name == name+writesFailed {
+	for _, w := range g.written(name, clientFigures()) {
+		if strings.HasSuffix(w.Name, writesFailed) {
 			w.Limit = new(0.0)
 		}
 		if limit := pauseLimit(name); w.Name == name+longestGap && limit > 0 {
@@ -65,6 +60,28 @@ func (r *results) compareOperation(g group, name string) {
 		}
 		r.Writing = append(r.Writing, w)
 	}
+}
+
+// operation returns the time and the failures of an operation, and whether it has either.
+func (g group) operation(name string) (measurement, bool) {
+	m := g.measurement(func(l sample) map[string]float64 { return l.times }, name)
+	for _, l := range g.samples {
+		if l.operation == name && l.failure != nil {
+			m.Failures = append(m.Failures, fmt.Sprintf("%s: %v", side(l.hand), l.failure))
+		}
+	}
+	return m, m.Baseline != nil || m.Operator != nil || len(m.Failures) > 0
+}
+
+// written returns these figures of an operation's clients, for each route.
+func (g group) written(operation string, figures []string) []measurement {
+	var names []string
+	for _, r := range routes() {
+		for _, figure := range figures {
+			names = append(names, operation+string(r)+figure)
+		}
+	}
+	return g.gather(func(l sample) map[string]float64 { return l.writing }, names...)
 }
 
 // group is the samples of one size.

@@ -21,7 +21,7 @@ const (
 // deletionFigures are the names in the timelines of deleted Pods, in the order in which they are printed.
 func deletionFigures() []string {
 	var names []string
-	for _, name := range []string{killRevived, leaderDeleted, allDeleted} {
+	for _, name := range []string{killRevived, leaderDeleted, allDeleted, allDeleted + ofFive} {
 		for _, moment := range []string{
 			momentDeleted, momentGone, momentCreated, momentScheduled, momentRunning, momentServing,
 		} {
@@ -56,7 +56,7 @@ func (s *stage) deleteAll(ctx context.Context, l *sample) error {
 	if err != nil {
 		return err
 	}
-	return s.deletePods(ctx, l, allDeleted, append(followers, leader))
+	return s.deletePods(ctx, l, l.operation, append(followers, leader))
 }
 
 // deletePods measures how long the StatefulSet or the operator takes to bring the members back.
@@ -73,7 +73,8 @@ func (s *stage) deletePods(
 		return !old || p.DeletionTimestamp != nil
 	})
 	chains := named(name+": ", [][]moment{append([]moment{deleted}, s.podMoments(former)...), serving})
-	t, err := s.timeInUse(ctx, l, name, whole{voters: 3, deleted: victims}, chains, func(ctx context.Context) error {
+	w := whole{voters: max(3, len(victims)), deleted: victims}
+	t, err := s.timeInUse(ctx, l, name, w, chains, func(ctx context.Context) error {
 		for _, m := range victims {
 			if err := deletePod(ctx, s.env.Client, &m.pod, how...); err != nil {
 				return err

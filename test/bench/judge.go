@@ -13,8 +13,8 @@ const (
 	kubeletNoise = 2
 	// joinNoise is etcd's timeout, which a new member avoids only by chance unless the operator restarts it.
 	joinNoise = 7
-	// outageNoise is the time for which the corruption checks of members that start together may wait for each other.
-	outageNoise = 15
+	// outageNoise is the time for which a stopping leader may try to hand over to a member that stops too.
+	outageNoise = 7
 )
 
 // noise is how many seconds chance alone can add to an operation on the operator's side.
@@ -24,8 +24,10 @@ func noise(operation, size string) float64 {
 		join = joinNoise
 	}
 	switch operation {
-	case allDeleted:
-		return outageNoise
+	case allDeleted, allDeleted + ofFive:
+		return kubeletNoise + outageNoise
+	case woken, woken + ofFive:
+		return 2 * kubeletNoise // the last of several members, and an election
 	case scaleUp:
 		return kubeletNoise + 2*join
 	case volumeLost, repairDone:
@@ -39,7 +41,7 @@ func noise(operation, size string) float64 {
 
 // judge gives the results to the gate. It returns the operations that failed, lost a write or cannot be compared.
 func (r *results) judge(g *gate.Gate) error {
-	var errs []error
+	errs := r.judgeSlow(g)
 	for _, m := range r.Measurements {
 		name := r.title(m)
 		for _, failure := range m.Failures {

@@ -36,8 +36,8 @@ func TestJudge_Times(t *testing.T) {
 		"a missed goal":                         {scaleDown, sizeSmall, []float64{1.8}, []float64{2.4}, true},
 		"the kubelet is late":                   {scaleDown, sizeSmall, []float64{1.2}, []float64{4.4}, true},
 		"a removal waits 5 s":                   {scaleDown, sizeSmall, []float64{1.8}, []float64{7.4}, false},
-		"the corruption checks wait":            {allDeleted, sizeSmall, []float64{3}, []float64{18}, true},
-		"a start after an outage takes 30 s":    {allDeleted, sizeSmall, []float64{10}, []float64{30}, false},
+		"the corruption checks wait":            {allDeleted, sizeSmall, []float64{3}, []float64{18}, false},
+		"the leader stops slowly":               {allDeleted, sizeSmall, []float64{10}, []float64{12}, true},
 		"the baseline avoids etcd's timeout":    {volumeLost, sizeSmall, []float64{3.3}, []float64{5.8}, true},
 		"the operator no longer avoids it":      {volumeLost, sizeSmall, []float64{10.3}, []float64{11.8}, false},
 		"a large database waits once more":      {volumeLost, sizeLarge, []float64{4.2}, []float64{18.7}, true},
@@ -57,6 +57,9 @@ func TestJudge_Goals(t *testing.T) {
 		for size, goal := range map[string]float64{sizeSmall: 0.6, sizeLarge: 1} {
 			if name != scaleUp && name != volumeLost {
 				goal = 1.1
+			}
+			if fullStop(name) {
+				goal = 0.5
 			}
 			for took, want := range map[float64]string{goal: "1 of 1 goals met", goal + 0.01: "0 of 1 goals met"} {
 				r, _ := compared(t, runs(true, name, size, 1), runs(false, name, size, took))

@@ -9,7 +9,6 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 
-	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
 )
 
@@ -39,8 +38,8 @@ type stage struct {
 	journal  *journal
 	// hand tells that a person runs the cluster.
 	hand bool
-	// service waits to read through the client Service; nil for a subject that makes none.
-	service *serviceWatch
+	// network is where clients connect from: the operator's node, which no operation loses.
+	network *framework.NodeNetwork
 	// size of the database.
 	size string
 	// connected is the last time at which a member may have connected to the others.
@@ -50,7 +49,9 @@ type stage struct {
 
 // live measures a cluster from its creation to its deletion, by hand or by the operator. A failed operation is reported
 // in its sample. An error means that the namespace could not be set up or removed.
-func live(ctx context.Context, e *framework.Environment, o options, size string, hand bool) (_ []sample, err error) {
+func live(
+	ctx context.Context, e *framework.Environment, o options, size string, hand bool, plan []operation,
+) (_ []sample, err error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	defer func() { err = errors.Join(err, removeNamespaces(ctx, e)) }()
@@ -64,7 +65,7 @@ func live(ctx context.Context, e *framework.Environment, o options, size string,
 	}
 	defer s.observer.close()
 	s.size = size
-	s.play(ctx)
+	s.play(ctx, plan)
 	return s.samples, nil
 }
 
@@ -85,6 +86,13 @@ func prepare(
 		return nil, fmt.Errorf("watch namespace %s: %w", namespace, err)
 	}
 	s := &stage{env: e, options: o, hand: hand}
+	operator, err := e.OperatorPod(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if s.network, err = e.NodeNetwork(ctx, operator.Spec.NodeName); err != nil {
+		return nil, err
+	}
 	if s.journal, err = watchMilestones(ctx, objects, 3); err != nil {
 		return nil, err
 	}
@@ -99,17 +107,11 @@ func prepare(
 	}
 	s.observer = newObserver(objects, namespace, o.credentials(objects, namespace))
 	s.subject = operated{client: e.Client, options: o, namespace: namespace, journal: s.journal}
-	address := fmt.Sprintf("%s.%s.svc:%d", metadata.ClientServiceName(clusterName), namespace, metadata.ClientPort)
-	nodes, err := nodeNames(ctx, e)
-	if err == nil {
-		s.service, err = watchService(ctx, e.Kube, nodes[0], address)
-	}
-	return s, err
+	return s, nil
 }
 
 // play runs the plan. After a failed operation it continues if the cluster recovers.
-func (s *stage) play(ctx context.Context) {
-	plan := s.options.plan(s.size)
+func (s *stage) play(ctx context.Context, plan []operation) {
 	broken := s.take(ctx, operation{name: createVoters, run: (*stage).create}, sizeEmpty)
 	if broken == nil && len(plan) > 0 {
 		broken = s.load(ctx)
@@ -157,7 +159,7 @@ func (s *stage) say(format string, args ...any) {
 // create measures the way to a whole cluster, and what becomes usable after that.
 func (s *stage) create(ctx context.Context, l *sample) error {
 	usable := make(chan serviceAnswer, 1)
-	if s.service != nil {
+	if !s.hand {
 		go func() { usable <- s.awaitService(ctx) }()
 	}
 	t, err := s.clock(ctx, whole{voters: 3}, nil, s.subject.create)
@@ -171,7 +173,7 @@ func (s *stage) create(ctx context.Context, l *sample) error {
 		return err
 	}
 	l.times[createPods] = at.Sub(start).Seconds()
-	if s.service != nil {
+	if !s.hand {
 		answer := <-usable
 		if answer.err != nil {
 			return answer.err
@@ -198,12 +200,22 @@ func (s *stage) awaitService(ctx context.Context) serviceAnswer {
 	if _, err := s.journal.await(ctx, milestoneClients); err != nil {
 		return serviceAnswer{err: err}
 	}
-	show, err := s.observer.credentials(ctx)
-	if err != nil {
-		return serviceAnswer{err: err}
-	}
-	at, err := s.service.usable(show)
-	return serviceAnswer{at: at, err: err}
+	err := repeat(ctx, "read through the client Service", func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeout(ctx, callTimeout)
+		defer cancel()
+		conn, err := s.network.Dial(ctx, s.serviceAddress())
+		if err != nil {
+			return err // a client would back off from here on
+		}
+		_ = conn.Close()
+		c, err := s.connect(ctx, byService, 0)
+		if err != nil {
+			return err
+		}
+		defer func() { _ = c.Close() }()
+		return serves(ctx, connection{Client: c})
+	})
+	return serviceAnswer{at: time.Now(), err: err}
 }
 
 // connectedFor is for how long etcd wants all members connected before it changes the membership (5 s: etcd
@@ -239,6 +251,9 @@ func (s *stage) settle(ctx context.Context, next operation) error {
 	}
 	if err != nil {
 		return fmt.Errorf("before %s: %w", next.name, err)
+	}
+	if next.name == restartDone || next.name == upgradeDone {
+		pause(ctx, minReady) // or the operator would wait for it before the first member
 	}
 	if next.reconfigures {
 		pause(ctx, time.Until(s.connected.Add(connectedFor)))

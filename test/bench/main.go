@@ -1,6 +1,6 @@
 // Command bench measures the operator on a real Kubernetes cluster against a baseline: the same Pods,
 // volumes and certificates in a StatefulSet that is operated by hand. The two alternate in one run, have the same data
-// and the same writing client, and are observed by the same code, through etcd.
+// and the same writing clients, and are observed by the same code, through etcd.
 //
 //	make bench                                        all of it, with Kubernetes and operator brought up before
 //	go run ./test/bench -repeats 2 -only create       on a Kubernetes with the operator that is up
@@ -35,24 +35,28 @@ import (
 
 // What can be measured.
 const (
-	partIssue   = "issue"
-	partCreate  = "create"
-	partKill    = "kill"
-	partScale   = "scale"
-	partLeader  = "leader"
-	partVolume  = "volume"
-	partAllPods = "all-pods"
-	partRestart = "restart"
-	partUpgrade = "upgrade"
-	partRepair  = "repair"
-	partRest    = "rest"
+	partIssue     = "issue"
+	partCreate    = "create"
+	partKill      = "kill"
+	partScale     = "scale"
+	partLeader    = "leader"
+	partVolume    = "volume"
+	partAllPods   = "all-pods"
+	partWake      = "wake"
+	partSlowDisk  = "slow-disk"
+	partLossyLink = "lossy-link"
+	partThrottled = "throttled-cpu"
+	partRestart   = "restart"
+	partUpgrade   = "upgrade"
+	partRepair    = "repair"
+	partRest      = "rest"
 )
 
 // parts are all of them.
 func parts() []string {
 	return []string{
-		partIssue, partCreate, partScale, partVolume, partKill, partLeader, partAllPods, partRestart, partUpgrade,
-		partRepair, partRest,
+		partIssue, partCreate, partScale, partVolume, partKill, partLeader, partAllPods, partWake, partRestart,
+		partUpgrade, partRepair, partSlowDisk, partLossyLink, partThrottled, partRest,
 	}
 }
 
@@ -77,9 +81,6 @@ type options struct {
 }
 
 func main() {
-	if len(os.Args) == 3 && os.Args[1] == serviceProbeCommand {
-		os.Exit(serviceProbe(os.Args[2]))
-	}
 	gate.Main("bench", run)
 }
 
@@ -102,7 +103,7 @@ func parse(g *gate.Gate, args []string) (options, error) {
 	chosen := fs.String("sizes", strings.Join(sizes(), ","), "comma-separated database sizes; large is 500 MB")
 	fs.IntVar(&o.rounds, "rounds", 0,
 		"how often each operation except create, upgrade and repair runs on one cluster (default 1 to 3, by its length)")
-	fs.DurationVar(&o.timeout, "timeout", 2*time.Minute, "how long one operation may take before it fails")
+	fs.DurationVar(&o.timeout, "timeout", 3*time.Minute, "how long one operation may take before it fails")
 	only := fs.String("only", strings.Join(parts(), ","), "comma-separated parts to measure")
 	fs.BoolVar(&o.tls, "tls", true, "run the clusters with TLS; false runs the baseline and the operator in plain text")
 	fs.StringVar(&o.version, "version", "3.6.17", "etcd version, of 3.6 or 3.7")

@@ -1,6 +1,9 @@
 package main
 
-import "context"
+import (
+	"context"
+	"slices"
+)
 
 // The operations, each timed until the cluster is whole.
 const (
@@ -11,10 +14,14 @@ const (
 	killRevived   = "follower killed"
 	leaderDeleted = "leader deleted"
 	allDeleted    = "all Pods deleted"
+	woken         = "waking"
 	restartDone   = "rolling restart"
 	upgradeDone   = "upgrade in place"
 	repairDone    = "node lost, from removal"
 )
+
+// ofFive follows the name of an operation that also runs with five members.
+const ofFive = ", 5 members"
 
 // Details of operations, which have no target.
 const (
@@ -39,6 +46,8 @@ func details() []string {
 // ratioTarget is how many times the baseline's median an operation may take.
 func ratioTarget(name, size string) float64 {
 	switch {
+	case fullStop(name):
+		return 0.5
 	case name != scaleUp && name != volumeLost:
 		return 1.1
 	case size == sizeLarge:
@@ -67,19 +76,32 @@ func (o options) plan(size string) []operation {
 		short, outages = 2, 1
 	}
 	var plan []operation
-	add := func(part string, rounds int, operations ...operation) {
+	times := func(part string, rounds int, operations ...operation) []operation {
 		if o.rounds > 0 && part != partUpgrade && part != partRepair {
 			rounds = o.rounds
 		}
-		for ; rounds > 0 && o.wants(part); rounds-- {
-			plan = append(plan, operations...)
+		if !o.wants(part) {
+			rounds = 0
 		}
+		return slices.Repeat(operations, rounds)
 	}
-	add(partScale, 1, operation{scaleUp, 3, true, (*stage).grow}, operation{scaleDown, 5, true, (*stage).shrink})
+	add := func(part string, rounds int, operations ...operation) {
+		plan = append(plan, times(part, rounds, operations...)...)
+	}
+	up, down := operation{scaleUp, 3, true, (*stage).grow}, operation{scaleDown, 5, true, (*stage).shrink}
+	add(partScale, 1, up, down)
+	// Outages of five members use the first scale-up, or need their own.
+	five := slices.Concat(times(partAllPods, outages, operation{allDeleted + ofFive, 5, false, (*stage).deleteAll}),
+		times(partWake, outages, operation{woken + ofFive, 5, false, (*stage).wake}))
+	if len(five) > 0 && len(plan) == 0 {
+		plan = []operation{up, down}
+	}
+	plan = slices.Insert(plan, min(1, len(plan)), five...)
 	add(partVolume, 1, operation{volumeLost, 3, true, (*stage).loseVolume})
 	add(partKill, short, operation{killRevived, 3, false, (*stage).kill})
 	add(partLeader, 3, operation{leaderDeleted, 3, false, (*stage).deleteLeader})
 	add(partAllPods, outages, operation{allDeleted, 3, false, (*stage).deleteAll})
+	add(partWake, outages, operation{woken, 3, false, (*stage).wake})
 	add(partRestart, 1, operation{restartDone, 3, false, (*stage).restart})
 	add(partUpgrade, 1, operation{upgradeDone, 3, false, (*stage).upgrade})
 	add(partRepair, 1, operation{repairDone, 3, false, (*stage).repair})

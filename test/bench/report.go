@@ -29,8 +29,11 @@ type results struct {
 	Details      []measurement `json:"details,omitempty"`
 	// Milestones of creation, since the apply.
 	Milestones []measurement `json:"milestones,omitempty"`
-	// Writing are figures of a client that wrote while members were changed.
+	// Writing are figures of the clients that wrote during an operation or a fault.
 	Writing []measurement `json:"writing,omitempty"`
+	// Slow is the time until clients recover from a slow member, and Recovery has their throughput and latency.
+	Slow     []measurement `json:"slow,omitempty"`
+	Recovery []measurement `json:"recovery,omitempty"`
 	// Joining are moments on the way of members that join.
 	Joining []measurement `json:"joining,omitempty"`
 	// Deleting are moments between the deletion of Pods and their successors.
@@ -61,7 +64,9 @@ func (r *results) print(out io.Writer) error {
 	if r.Rest != nil {
 		r.Rest.print(line, r.transport())
 	}
+	printFigures(line, "one slow member", r.Recovery)
 	r.printOperations(line)
+	r.printClients(line)
 	return t.Flush()
 }
 
@@ -78,11 +83,27 @@ func (r *results) printOperations(line func(string, ...any)) {
 	if len(r.Measurements) == 0 {
 		return
 	}
-	line("\nSeconds until the cluster is whole: median (min..max). Writes: the worst run, baseline / operator.")
-	line("operation\tsize\tbaseline\toperator\tratio\tfailed writes\tlongest pause")
+	line("\nSeconds until the cluster is whole: median (min..max).")
+	line("operation\tsize\tbaseline\toperator\tratio")
 	for _, m := range r.Measurements {
-		line("%s\t%s\t%s\t%s\t%s\t%s\t%s", m.Name, m.Size, spread(m.Baseline), spread(m.Operator), ratio(m.Ratio),
-			worst("%.0f", r.written(m, writesFailed)), worst("%.2f", r.written(m, longestGap)))
+		line("%s\t%s\t%s\t%s\t%s", m.Name, m.Size, spread(m.Baseline), spread(m.Operator), ratio(m.Ratio))
+	}
+}
+
+func (r *results) printClients(line func(string, ...any)) {
+	if len(r.Writing) == 0 {
+		return
+	}
+	line("\nWhat clients lost: the worst run, baseline / operator. A write fails when all its requests have.")
+	line("operation or fault\tsize\tclient\tfailed requests\tfailed writes\tlongest pause, s\tdegraded, s")
+	for _, m := range slices.Concat(r.Measurements, r.Slow) {
+		for _, route := range routes() {
+			of := func(figure string) measurement { return r.written(m, string(route)+figure) }
+			if of(longestGap).Name != "" {
+				line("%s\t%s\t%s\t%s\t%s\t%s\t%s", m.Name, m.Size, route, worst("%.0f", of(writesRepeated)),
+					worst("%.0f", of(writesFailed)), worst("%.2f", of(longestGap)), worst("%.0f", of(degradedFor)))
+			}
+		}
 	}
 }
 

@@ -3,8 +3,11 @@ package main
 import (
 	"context"
 	"fmt"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
 )
 
 // containerID of etcd: another one is another process, whatever became of the Pod. Empty before there is one.
@@ -65,8 +68,11 @@ func (s *stage) roll(ctx context.Context, l *sample, name, version string, chang
 	})
 }
 
-// roll changes all members, each when the one before it is back. The leader is the last one, and has handed over
-// before.
+// minReady is the operator's default, and the baseline's minReadySeconds.
+const minReady = v1alpha1.DefaultMinReadySeconds * time.Second
+
+// roll changes all members, each when the one before it has been back for minReady. The leader is the last one, and has
+// handed over before.
 func (s *byHand) roll(ctx context.Context, version string, change func(context.Context, memberState) error) error {
 	done := map[uint64]bool{}
 	for {
@@ -75,10 +81,13 @@ func (s *byHand) roll(ctx context.Context, version string, change func(context.C
 			return err
 		}
 		next, transferee := nextToChange(members, done)
-		switch {
-		case next.status == nil:
+		if next.status == nil {
 			return nil
-		case next.leads():
+		}
+		if len(done) > 0 {
+			pause(ctx, minReady)
+		}
+		if next.leads() {
 			if err := transferLeadership(ctx, next, transferee); err != nil {
 				return err
 			}

@@ -105,16 +105,15 @@ func TestRecord_LongestGap(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			// The warm-up's long pause and its failed attempt do not count.
 			requests := []recorder.Request{{End: at(-5000), Err: errNotYet}, {Key: "warm-up", End: start}}
-			warmUp := recorder.NewRecord(at(-9000), requests)
 			for i := range 5 {
-				requests = append(requests, recorder.Request{End: at(i), Err: errNotYet, GivenUp: i < 2})
+				requests = append(requests, recorder.Request{End: at(i + 1), Err: errNotYet, GivenUp: i < 2})
 			}
 			for i, ms := range tc.acknowledged {
 				requests = append(requests, recorder.Request{Key: strings.Repeat("k", i+1), End: at(ms)})
 			}
-			figures := afterWarmUp(warmUp, recorder.NewRecord(at(-9000), requests), at(tc.ended)).measured(upgradeDone)
+			figures := newService(requests, start, at(tc.ended)).measured(upgradeDone, 0)
 			for figure, want := range map[string]float64{
-				longestGap: tc.want.Seconds(), writesDone: float64(len(tc.acknowledged) + 1), writesFailed: 2, writesRepeated: 5,
+				longestGap: tc.want.Seconds(), writesDone: float64(len(tc.acknowledged)), writesFailed: 2, writesRepeated: 5,
 			} {
 				if got := figures[upgradeDone+figure]; got != want {
 					t.Errorf("%s is %g, want %g", figure, got, want)

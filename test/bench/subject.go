@@ -26,6 +26,11 @@ type subject interface {
 	restart(ctx context.Context) error
 	// upgrade brings all members to another version, one after the other.
 	upgrade(ctx context.Context, version string) error
+	// hibernate stops all members and keeps their data, and wake starts them again.
+	hibernate(ctx context.Context) error
+	wake(ctx context.Context, members int) error
+	// endpoints returns the URLs of the first members, as clients are told them.
+	endpoints(ctx context.Context, members int) ([]string, error)
 	// refill replaces a follower whose PVC and Pod were just deleted.
 	refill(ctx context.Context, leader, lost memberState) error
 	// replace replaces a follower whose node is gone for good. It returns when that was decided.

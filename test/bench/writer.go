@@ -3,143 +3,93 @@ package main
 import (
 	"context"
 	"fmt"
-	"net"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/google/uuid"
 	clientv3 "go.etcd.io/etcd/client/v3"
-	"go.uber.org/zap"
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/backoff"
 
-	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/recorder"
 )
 
 const (
-	// pace is the time between two writes.
-	pace = 20 * time.Millisecond
+	// pace is the time between two writes of one client.
+	pace = 40 * time.Millisecond
 	// attemptTimeout is when the client tries a write again that was not answered.
 	attemptTimeout = 500 * time.Millisecond
 	// giveUpAfter is when a write counts as failed.
 	giveUpAfter = 15 * time.Second
-	// giveUpInOutage replaces giveUpAfter when all Pods are deleted, where no member can answer for a while.
+	// giveUpInOutage replaces giveUpAfter when all members stop, and none can answer for a while.
 	giveUpInOutage = time.Minute
-	// reconnectEvery replaces gRPC's growing backoff, with which a pause would measure the client and not the cluster.
-	reconnectEvery = 250 * time.Millisecond
+	// servedShare is the share of its healthy throughput below which a client's service counts as degraded.
+	servedShare = 0.8
 )
 
-// writer writes through one client that knows all members by name, as an application would.
+// writer writes through one client, as an application would.
 type writer struct {
 	*recorder.Writer
+	route  route
 	client *clientv3.Client
-	// warmUp is the record after the first writes, whose pauses and retries come from connecting and do not count.
-	warmUp recorder.Record
 }
 
-// record is what a writer has done.
-type record struct {
-	recorder.Record
-	// repeated counts the failed attempts since the warm-up, and longest is the longest pause since then.
-	repeated int
-	longest  time.Duration
-}
+// writers write at the same time.
+type writers []*writer
 
-// afterWarmUp returns the record of a writer that stops now. The time since the last acknowledgment counts as a pause.
-func afterWarmUp(warmUp, r recorder.Record, now time.Time) record {
-	longest := r.LongestPause(warmUp.LastAcknowledged, now).Duration()
-	return record{Record: r, repeated: r.Failed - warmUp.Failed, longest: longest}
-}
-
-// write starts a writer that retries a write for giveUp, and returns when its first writes are acknowledged.
-func (o *observer) write(ctx context.Context, members int, giveUp time.Duration) (*writer, error) {
-	c, err := o.clientOfAll(ctx, members)
+// write starts count writers on each route, and returns when the first writes of each are acknowledged.
+func (s *stage) write(ctx context.Context, count, members int, o recorder.Options) (all writers, err error) {
+	for _, r := range routes() {
+		for range count {
+			c, err := s.connect(ctx, r, members)
+			if err != nil {
+				all.stop()
+				return nil, err
+			}
+			o.Prefix, o.ValueSuffix = "/bench/"+uuid.NewString()+"/", "="
+			all = append(all, &writer{recorder.Start(ctx, recorder.Through(c), o), r, c})
+		}
+	}
+	const first = 10
+	err = all.await(ctx, "begin to write", func(r recorder.Record) bool { return len(r.Acknowledged) >= first })
 	if err != nil {
+		all.stop()
 		return nil, err
 	}
-	w := &writer{client: c, Writer: recorder.Start(ctx, recorder.Through(c), recorder.Options{
-		Prefix: "/bench/" + uuid.NewString() + "/", ValueSuffix: "=",
-		Interval: pace, Timeout: attemptTimeout, RetryFor: giveUp, RetryDelay: tick,
-	})}
-	const first = 20
-	err = repeat(ctx, "begin to write", func(context.Context) error {
-		w.warmUp = w.Record()
-		if n := len(w.warmUp.Acknowledged); n < first {
-			return fmt.Errorf("%d writes of %d are acknowledged, the last failure is: %w", n, first, w.warmUp.LastFailure)
+	return all, nil
+}
+
+func (all writers) await(ctx context.Context, what string, done func(recorder.Record) bool) error {
+	return repeat(ctx, what, func(context.Context) error {
+		for _, w := range all {
+			if r := w.Record(); !done(r) {
+				return fmt.Errorf("the client of the %s is not served, its last failure is: %w", w.route, r.LastFailure)
+			}
 		}
 		return nil
 	})
-	if err != nil {
-		w.end()
-		return nil, err
-	}
-	return w, nil
 }
 
-// clientOfAll finds the members by their names, as the cluster's DNS would tell them to a Pod.
-func (o *observer) clientOfAll(ctx context.Context, members int) (*clientv3.Client, error) {
-	show, err := o.credentials(ctx)
-	if err != nil {
-		return nil, err
-	}
-	scheme, config := "https://", clientv3.Config{
-		Logger: zap.NewNop(), DialOptions: []grpc.DialOption{
-			grpc.WithContextDialer(o.dialByName),
-			grpc.WithConnectParams(grpc.ConnectParams{
-				Backoff:           backoff.Config{BaseDelay: reconnectEvery, Multiplier: 1, MaxDelay: reconnectEvery},
-				MinConnectTimeout: callTimeout,
-			}),
-		},
-	}
-	if show.plain() {
-		scheme = "http://"
-	} else if config.TLS, err = show.config(); err != nil {
-		return nil, err
-	}
-	for slot := range members {
-		host := metadata.PeerHost(o.namespace, clusterName, slot)
-		config.Endpoints = append(config.Endpoints, scheme+net.JoinHostPort(host, strconv.Itoa(metadata.ClientPort)))
-	}
-	return clientv3.New(config)
-}
-
-func (o *observer) dialByName(ctx context.Context, address string) (net.Conn, error) {
-	host, port, err := net.SplitHostPort(address)
-	if err != nil {
-		return nil, err
-	}
-	pods, err := o.list(ctx)
-	if err != nil {
-		return nil, err
-	}
-	name, _, _ := strings.Cut(host, ".")
-	for _, p := range pods {
-		if p.Name == name && p.Status.PodIP != "" && p.DeletionTimestamp == nil {
-			var dialer net.Dialer
-			return dialer.DialContext(ctx, "tcp", net.JoinHostPort(p.Status.PodIP, port))
-		}
-	}
-	return nil, fmt.Errorf("no Pod %s has an address", name)
-}
-
-// resumed returns after the next acknowledgement, so that a write in progress is counted and its pause is complete.
-func (w *writer) resumed(ctx context.Context) error {
+// resumed returns after each writer's next acknowledgment, so that a write in progress is counted and its pause is
+// complete.
+func (all writers) resumed(ctx context.Context) error {
 	since := time.Now()
-	return repeat(ctx, "write after the operation", func(context.Context) error {
-		if r := w.Record(); r.LastAcknowledged.Before(since) {
-			return fmt.Errorf("no write is acknowledged, the last failure is: %w", r.LastFailure)
-		}
-		return nil
+	return all.await(ctx, "write after the operation", func(r recorder.Record) bool {
+		return r.LastAcknowledged.After(since)
 	})
 }
 
-// end stops the writer and returns what it has done.
-func (w *writer) end() record {
-	now := time.Now()
-	r := afterWarmUp(w.warmUp, w.Record(), now)
-	w.Stop()
-	_ = w.client.Close() // always reports that its own context has ended
-	return r
+func (all writers) stop() {
+	for _, w := range all {
+		w.Stop()
+		_ = w.client.Close() // always reports that its own context has ended
+	}
+}
+
+// service returns the requests on a route that ended within a period.
+func (all writers) service(r route, from, to time.Time) service {
+	var requests []recorder.Request
+	for _, w := range all {
+		if w.route == r {
+			requests = append(requests, w.Record().Requests...)
+		}
+	}
+	return newService(requests, from, to)
 }

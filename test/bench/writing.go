@@ -2,37 +2,24 @@ package main
 
 import (
 	"context"
+	"maps"
+	"strings"
+	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/test/framework"
+	"github.com/quorate/quorate/test/recorder"
 )
 
-// The figures reported for a writer. Each name follows the name of the operation in which it ran.
-const (
-	writesDone     = ": writes acknowledged"
-	writesRepeated = ": attempts repeated"
-	writesFailed   = ": writes failed"
-	longestGap     = ": longest gap, seconds"
-)
-
-// pauseLimit is the longest pause of writes that the operator may cause, in seconds; zero if it is only reported.
+// pauseLimit is the longest pause that the operator may cause for a client that knows all endpoints, in seconds; zero
+// if it is only reported.
 func pauseLimit(operation string) float64 {
 	switch operation {
 	case restartDone, upgradeDone, repairDone:
 		return 1
 	default:
 		return 0
-	}
-}
-
-// measured are the figures of a record by name.
-func (r record) measured(name string) map[string]float64 {
-	return map[string]float64{
-		name + writesDone:     float64(len(r.Acknowledged)),
-		name + writesRepeated: float64(r.repeated),
-		name + writesFailed:   float64(r.GivenUp),
-		name + longestGap:     r.longest.Seconds(),
 	}
 }
 
@@ -49,27 +36,41 @@ func (s *stage) timeInUse(
 	return t, err
 }
 
-// whileWriting does something while a client writes, and reads back what was acknowledged from all members.
+// whileWriting does something while a client on each route writes, and reads back what was acknowledged.
 func (s *stage) whileWriting(ctx context.Context, l *sample, name string, do func(context.Context) error) error {
-	giveUp := giveUpAfter
-	if name == allDeleted {
-		giveUp = giveUpInOutage
+	o := recorder.Options{Interval: pace, Timeout: attemptTimeout, RetryFor: giveUpAfter, RetryDelay: tick}
+	members := 3
+	if fullStop(name) {
+		o.RetryFor = giveUpInOutage
 	}
-	w, err := s.observer.write(ctx, 3, giveUp)
+	if strings.HasSuffix(name, ofFive) {
+		members = 5
+	}
+	all, err := s.write(ctx, 1, members, o)
 	if err != nil {
 		return err
 	}
+	start := time.Now()
 	if err = do(ctx); err == nil {
-		err = w.resumed(ctx)
+		err = all.resumed(ctx)
 	}
-	r := w.end()
-	l.writing = r.measured(name)
+	end := time.Now()
+	all.stop()
+	l.writing = map[string]float64{}
+	for _, w := range all {
+		maps.Copy(l.writing, all.service(w.route, start, end).measured(name+string(w.route), float64(time.Second/pace)))
+		if r := w.Record(); r.GivenUp > 0 {
+			s.say("%s%s: %d writes failed, the last attempt with: %v", name, string(w.route), r.GivenUp, r.LastFailure)
+		}
+	}
 	if err != nil {
 		return err
 	}
-	if r.GivenUp > 0 {
-		s.say("%s: %d writes failed, the last attempt with: %v", name, r.GivenUp, r.LastFailure)
-	}
+	return s.checkWrites(ctx, all)
+}
+
+// checkWrites reads what was acknowledged from all members.
+func (s *stage) checkWrites(ctx context.Context, all writers) error {
 	members, err := s.observer.members(ctx)
 	if err != nil {
 		return err
@@ -78,7 +79,12 @@ func (s *stage) whileWriting(ctx context.Context, l *sample, name string, do fun
 	for _, m := range members {
 		readers = append(readers, keyReader{m})
 	}
-	return framework.CheckWrites(ctx, readers, w.Prefix(), r.Acknowledged)
+	for _, w := range all {
+		if err := framework.CheckWrites(ctx, readers, w.Prefix(), w.Record().Acknowledged); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // keyReader reads from one member.

@@ -37,7 +37,7 @@ type Source struct {
 
 	env     *framework.Environment
 	tls     *tls.Config
-	network *network
+	network *framework.NodeNetwork
 	// autoSync is how often its applications replace their endpoints with the members' URLs; 0 means never.
 	autoSync time.Duration
 	// writeDelay is the time between the end of one put and the next.
@@ -48,7 +48,7 @@ type Source struct {
 
 // At describes an etcd that the caller runs behind the Service Name. A nil config means plain text.
 func At(ctx context.Context, env *framework.Environment, namespace string, config *tls.Config) (*Source, error) {
-	network, err := nodeNetwork(ctx, env)
+	network, err := env.NodeNetwork(ctx, "")
 	if err != nil {
 		return nil, err
 	}
@@ -76,7 +76,7 @@ func (s *Source) Connect(ctx context.Context, endpoint, user, password string) (
 		Context: ctx, Endpoints: strings.Split(endpoint, ","), TLS: s.tls, Username: user, Password: password,
 		AutoSyncInterval: s.autoSync, DialTimeout: callTimeout, Logger: zap.NewNop(),
 		DialOptions: []grpc.DialOption{grpc.WithContextDialer(func(ctx context.Context, to string) (net.Conn, error) {
-			return s.network.dial(ctx, to)
+			return s.network.Dial(ctx, to)
 		})},
 	})
 	if err != nil {

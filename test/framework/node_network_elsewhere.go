@@ -1,14 +1,12 @@
 //go:build !linux
 
-package source
+package framework
 
 import (
 	"context"
 	"net"
-
-	"github.com/quorate/quorate/test/framework"
 )
 
 func dialIn(context.Context, string, string, string) (net.Conn, error) {
-	return nil, framework.ErrLocalOnly
+	return nil, ErrLocalOnly
 }

@@ -1,0 +1,53 @@
+package main
+
+import (
+	"maps"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/test/recorder"
+)
+
+// served returns a client's service whose requests take as long as latency says for the second in which they start.
+func served(seconds int, latency func(second int) time.Duration) service {
+	var requests []recorder.Request
+	from := time.Unix(0, 0)
+	to := from.Add(time.Duration(seconds) * time.Second)
+	for at := from; at.Before(to); {
+		end := at.Add(latency(int(at.Unix())))
+		requests = append(requests, recorder.Request{Key: strconv.Itoa(len(requests)), Start: at, End: end})
+		at = end
+	}
+	return newService(requests, from, to)
+}
+
+func TestService_SlowMember(t *testing.T) {
+	slowUntil := func(end int) func(int) time.Duration {
+		return func(second int) time.Duration {
+			if second < end {
+				return 500 * time.Millisecond
+			}
+			return 10 * time.Millisecond
+		}
+	}
+	healthy := served(10, slowUntil(0))
+	for name, tc := range map[string]struct {
+		until int
+		want  map[string]float64
+	}{
+		"unharmed": {0, map[string]float64{recoveredAfter: 0, lateRate: 1, lateLatency: 1, degradedFor: 0}},
+		// Up to 1% of a window's requests may still be slow.
+		"cured after 30 s": {30, map[string]float64{recoveredAfter: 28, lateRate: 1, degradedFor: 30, longestGap: 0.5}},
+		"never cured":      {70, map[string]float64{recoveredAfter: 70, lateRate: 0.02, lateLatency: 50, degradedFor: 70}},
+	} {
+		after := served(70, slowUntil(tc.until))
+		got := after.compared("", healthy)
+		maps.Copy(got, after.measured("", healthy.throughput()))
+		for figure, want := range tc.want {
+			if got[figure] != want {
+				t.Errorf("%s%s is %g, want %g", name, figure, got[figure], want)
+			}
+		}
+	}
+}

@@ -1,0 +1,186 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/test/bench/gate"
+	"github.com/quorate/quorate/test/framework"
+	"github.com/quorate/quorate/test/recorder"
+)
+
+const (
+	// window is the period over which throughput and latency are taken, and recoveryGoal when they should be back.
+	window       = 10 * time.Second
+	recoveryGoal = time.Minute
+	// latencyGoal is how many times its healthy value the p99 latency may be.
+	latencyGoal = 2
+	// slowWriters is the number of clients on each route. Each has one connection to the Service, so with fewer, often
+	// none would reach the slow member. Each waits for slowDelay between its writes.
+	slowWriters = 6
+	slowDelay   = 50 * time.Millisecond
+	// slowTimeout is the timeout of their requests, as in etcdctl. They retry nothing.
+	slowTimeout = 5 * time.Second
+)
+
+// The figures of a slow member. Each name follows the name of the fault and the route.
+const (
+	healthyRate    = ": healthy writes a second"
+	healthyLatency = ": healthy p99, ms"
+	lateRate       = ": share of the healthy throughput after 60 s"
+	lateLatency    = ": times the healthy p99 after 60 s"
+	recoveredAfter = ": recovered after, seconds"
+)
+
+func slowFigures() []string {
+	return []string{healthyRate, healthyLatency, lateRate, lateLatency, recoveredAfter}
+}
+
+// slowFault makes one member slow for good, without stopping it.
+type slowFault struct {
+	part, name string
+	follower   bool
+}
+
+func slowFaults() []slowFault {
+	return []slowFault{
+		{partSlowDisk, "slow disk, leader", false},
+		{partSlowDisk, "slow disk, follower", true},
+		{partLossyLink, "lossy link, leader", false},
+		{partThrottled, "throttled CPU, leader", false},
+	}
+}
+
+func (f slowFault) cause(ctx context.Context, e *framework.Environment, pod *corev1.Pod) (framework.Undo, error) {
+	const iops, lostPercent, millicores = 8, 20, 20
+	switch f.part {
+	case partSlowDisk:
+		return e.SlowDisk(ctx, pod.Namespace, pod.Name, iops)
+	case partLossyLink:
+		return e.LossyLink(ctx, pod.Namespace, pod.Name, lostPercent)
+	default:
+		return e.ThrottleCPU(ctx, pod.Namespace, pod.Name, millicores)
+	}
+}
+
+func (f slowFault) operation() operation {
+	return operation{name: f.name, from: 3, run: func(s *stage, ctx context.Context, l *sample) error {
+		return s.slowDown(ctx, l, f)
+	}}
+}
+
+// slowDown compares what clients get after the fault with what they got before it.
+func (s *stage) slowDown(ctx context.Context, l *sample, f slowFault) error {
+	victim, followers, err := s.observer.leader(ctx)
+	if err != nil {
+		return err
+	}
+	if f.follower {
+		victim = followers[0]
+	}
+	all, err := s.write(ctx, slowWriters, 3, recorder.Options{Delay: slowDelay, Timeout: slowTimeout})
+	if err != nil {
+		return err
+	}
+	defer all.stop()
+	pause(ctx, window)
+	start := time.Now()
+	undo, err := f.cause(ctx, s.env, &victim.pod)
+	if err != nil {
+		return err
+	}
+	pause(ctx, recoveryGoal+window)
+	end := time.Now()
+	all.stop()
+	l.writing = map[string]float64{}
+	for _, r := range routes() {
+		healthy, after := all.service(r, start.Add(-window), start), all.service(r, start, end)
+		maps.Copy(l.writing, after.measured(f.name+string(r), healthy.throughput()))
+		maps.Copy(l.writing, after.compared(f.name+string(r), healthy))
+		l.times[f.name] = max(l.times[f.name], l.writing[f.name+string(r)+recoveredAfter])
+	}
+	if err := errors.Join(undo(), ctx.Err()); err != nil {
+		return err
+	}
+	if _, err := s.observer.awaitWhole(ctx, whole{voters: 3}); err != nil {
+		return err
+	}
+	return s.checkWrites(ctx, all)
+}
+
+// compared returns the figures of a slow member by name.
+func (s service) compared(name string, healthy service) map[string]float64 {
+	late := s.within(s.to.Add(-window), s.to)
+	return map[string]float64{
+		name + healthyRate:    healthy.throughput(),
+		name + healthyLatency: 1000 * healthy.p99(),
+		name + lateRate:       late.throughput() / healthy.throughput(),
+		name + lateLatency:    late.p99() / healthy.p99(),
+		name + recoveredAfter: s.recovered(healthy).Seconds(),
+	}
+}
+
+// recovered returns the start of the first window with enough throughput and a low enough latency, or else the whole
+// period.
+func (s service) recovered(healthy service) time.Duration {
+	for from := s.from; !from.Add(window).After(s.to); from = from.Add(time.Second) {
+		w := s.within(from, from.Add(window))
+		if w.throughput() >= servedShare*healthy.throughput() && w.p99() <= latencyGoal*healthy.p99() {
+			return from.Sub(s.from)
+		}
+	}
+	return s.to.Sub(s.from)
+}
+
+// slowTurns gives each fault its own cluster, because the operator avoids a slow member for minutes afterward.
+func slowTurns(ctx context.Context, e *framework.Environment, o options, r *results) error {
+	var samples []sample
+	defer func() { r.compareSlow(samples) }()
+	for turn := 1; turn <= min(o.repeats, 3); turn++ {
+		for _, f := range slowFaults() {
+			if !o.wants(f.part) {
+				continue
+			}
+			for _, hand := range []bool{turn%2 == 1, turn%2 == 0} {
+				taken, err := live(ctx, e, o, sizeSmall, hand, []operation{f.operation()})
+				samples = append(samples, taken...)
+				if err := errors.Join(err, ctx.Err()); err != nil {
+					return fmt.Errorf("%s, %s: %w", side(hand), f.name, err)
+				}
+			}
+		}
+	}
+	return nil
+}
+
+func (r *results) compareSlow(samples []sample) {
+	g := group{sizeSmall, samples}
+	for _, f := range slowFaults() {
+		if m, ran := g.operation(f.name); ran {
+			r.Slow = append(r.Slow, m)
+			r.Writing = append(r.Writing, g.written(f.name, clientFigures())...)
+			r.Recovery = append(r.Recovery, g.written(f.name, slowFigures())...)
+		}
+	}
+}
+
+// judgeSlow gives the gate the time until clients on both routes have recovered.
+func (r *results) judgeSlow(g *gate.Gate) (errs []error) {
+	for _, m := range r.Slow {
+		for _, failure := range m.Failures {
+			errs = append(errs, fmt.Errorf("%s: %s", m.Name, failure))
+		}
+		if m.Operator != nil {
+			g.Compare(gate.Figure{
+				Name: r.title(m) + " until clients recover, s", Value: m.Operator.Median, Goal: recoveryGoal.Seconds(),
+				Noise: window.Seconds(),
+			})
+		}
+	}
+	return errs
+}
