@@ -14,8 +14,8 @@ import (
 // comparisonKey names the background operation, of which a cluster has one at a time.
 const comparisonKey = "compare data"
 
-// comparison has the hashes of these containers at one revision, in the same order.
-type comparison struct {
+// dataHashes has the hashes of these containers at one revision, in the same order.
+type dataHashes struct {
 	containers []string
 	hashes     []state.Hash
 }
@@ -59,11 +59,11 @@ func (o *Observer) beginComparison(c *state.Cluster, members []state.Member, con
 		}
 		clients, revision = append(clients, client), min(revision, m.Probe.Revision)
 	}
-	o.compared.Keep(cluster, comparison{})
+	o.compared.Keep(cluster, dataHashes{})
 	o.Operations.Start(cluster, comparisonKey, func(ctx context.Context) error {
 		hashes, err := hashInTurn(ctx, clients, revision)
 		if err == nil {
-			o.compared.Change(cluster, func(comparison) comparison { return comparison{containers, hashes} })
+			o.compared.Change(cluster, func(dataHashes) dataHashes { return dataHashes{containers, hashes} })
 		}
 		return err
 	})

@@ -77,7 +77,7 @@ type Observer struct {
 	published memory.PerCluster[published]
 	heard     memory.PerCluster[heard]
 	hashes    memory.PerCluster[hashes]
-	compared  memory.PerCluster[comparison]
+	compared  memory.PerCluster[dataHashes]
 	sightings memory.PerCluster[sightings]
 	hangs     memory.PerCluster[hangs]
 	progress  memory.PerCluster[progress]
