@@ -8,49 +8,99 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
-	"k8s.io/utils/ptr"
-
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/test/manual"
 )
 
-// elsewhere matches commands that need more than a plain cluster and kubectl.
-var elsewhere = regexp.MustCompile(`etcdarchive|tenant|(?m:^etcd(ctl|utl)? )|> */`)
+var (
+	// elsewhere matches commands that need more than a plain cluster and kubectl.
+	elsewhere = regexp.MustCompile(`etcdarchive|tenant|(?m:^etcd(ctl|utl)? )|> */`)
+	// mayLogIn matches the commands that can reach etcd, and so depend on its authentication.
+	mayLogIn = regexp.MustCompile(`^kubectl (exec|quorate) .*(demo|--user)`)
+	// editsKubernetes matches the plugin's commands that never log in to the cluster's etcd.
+	editsKubernetes = regexp.MustCompile(`^kubectl quorate (adopt|archive|recover|replace|restore|resume) `)
+)
 
-func TestManual_ReadOnlyCommandsWork(t *testing.T) {
+// The cluster has authentication, like the production sample.
+func TestManual_CommandsWork(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.create("demo", v1alpha1.EtcdClusterSpec{Replicas: ptr.To[int32](3)}).ready()
+	c := w.create("demo", spec(3, func(s *v1alpha1.EtcdClusterSpec) {
+		s.Access = &v1alpha1.AccessSpec{
+			Authentication: new(v1alpha1.AuthenticationEnabled),
+			Users:          []v1alpha1.UserAccess{{Namespaces: []string{w.namespace}, AllRights: new(true)}},
+		}
+	}))
+	w.createUser("dns", c)
+	c.ready()
+	w.userIs("dns", "True", v1alpha1.ReasonAccessGiven)
+	w.runReadOnlyBlocks()
+	c.runRunbookCommands()
+}
+
+func (w *world) runReadOnlyBlocks() {
 	blocks, err := manual.Blocks("sh")
 	w.must(err)
-	argv, tried := w.Kubectl("-n", w.namespace), 0
+	tried := 0
+	for _, block := range blocks {
+		calls, err := block.Kubectl(w.ctx)
+		w.must(err)
+		if manual.OnlyReads(calls) && !elsewhere.MatchString(block.Text) {
+			tried++
+			w.runBlock(block)
+		}
+	}
+	if tried < 10 {
+		w.t.Errorf("only %d blocks of commands were found", tried)
+	}
+}
+
+// runRunbookCommands runs each command in the runbooks' text that logs in to etcd, including those that change it.
+func (c *cluster) runRunbookCommands() {
+	commands, err := manual.RunbookCommands()
+	c.must(err)
+	values := strings.NewReplacer(
+		"PASSWORD", jobs.ReadRootUser(c.secret(jobs.RootUserName(c.key.Name))).Password, "-n web ", "",
+		"user add client", "user add by-hand", "NAMESPACE.NAME", "by-hand", "compact demo", "compact demo --yes",
+		"remove ID", "remove "+*c.get().Status.Members[2].ID,
+	)
+	removes := func(b manual.Block) int { return strings.Count(b.Text, "member remove") }
+	slices.SortStableFunc(commands, func(a, b manual.Block) int { return removes(a) - removes(b) })
+	c.runBlock(manual.Block{Page: "the test", Text: "kubectl quorate ctl demo -- put KEY 1; kubectl quorate ctl demo -- put KEY 2"})
+	tried := map[string]bool{}
+	for _, command := range commands {
+		if mayLogIn.MatchString(command.Text) && !editsKubernetes.MatchString(command.Text) && !tried[command.Text] {
+			tried[command.Text] = true
+			c.runBlock(manual.Block{Page: command.Page, Text: values.Replace(command.Text)})
+		}
+	}
+	if c.t.Logf("ran %d commands of the runbooks", len(tried)); len(tried) < 10 {
+		c.t.Errorf("only %d commands were found", len(tried))
+	}
+}
+
+// runBlock runs commands of the manual in the test's namespace, with the plugin and a local etcdctl.
+func (w *world) runBlock(block manual.Block) {
+	w.t.Helper()
+	argv := w.Kubectl("-n", w.namespace)
 	if strings.Contains(argv[0], "/") {
 		argv[0] = filepath.Join(w.Root, argv[0])
 	}
 	kubectl := fmt.Sprintf(`kubectl() { if [ "$1" = quorate ]; then shift; %s -n %s "$@"; else command %s "$@"; fi; }`+"\n",
 		w.plugin(), w.namespace, strings.Join(argv, " "))
-	for _, block := range blocks {
-		calls, err := block.Kubectl(w.ctx)
-		w.must(err)
-		if !manual.OnlyReads(calls) || elsewhere.MatchString(block.Text) {
-			continue
-		}
-		tried++
-		//nolint:gosec // the commands are those of our own pages
-		bash := exec.CommandContext(w.ctx, "bash", "-euo", "pipefail", "-c", kubectl+block.Text)
-		bash.Dir = t.TempDir()
-		w.locally("finding etcdctl for the plugin", func() {
-			bash.Env = append(os.Environ(), "KUBECONFIG="+w.Kubeconfig(),
-				"PATH="+w.programs().Etcd["3.6.17"]+":"+os.Getenv("PATH"))
-		})
-		if output, err := bash.CombinedOutput(); err != nil {
-			t.Errorf("%s: %v: %s\n%s", block.Page, err, block.Text, output)
-		}
-	}
-	if tried < 10 {
-		t.Errorf("only %d blocks of commands were found", tried)
+	//nolint:gosec // the commands are those of our own pages
+	bash := exec.CommandContext(w.ctx, "bash", "-euo", "pipefail", "-c", kubectl+block.Text)
+	bash.Dir = w.t.TempDir()
+	w.locally("finding etcdctl for the plugin", func() {
+		bash.Env = append(os.Environ(), "KUBECONFIG="+w.Kubeconfig(),
+			"PATH="+w.programs().Etcd["3.6.17"]+":"+os.Getenv("PATH"))
+	})
+	if output, err := bash.CombinedOutput(); err != nil {
+		w.t.Errorf("%s: %v: %s\n%s", block.Page, err, block.Text, output)
 	}
 }
