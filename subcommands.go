@@ -15,6 +15,7 @@ import (
 
 // subcommands run in helper Pods during disaster recovery.
 var subcommands = map[string]func(context.Context, []string) error{ //nolint:gochecknoglobals // a table, never changed
+	"hold-volume":  holdVolume,
 	"inspect-data": inspectData,
 	"install":      install,
 	"salvage-data": salvageData,

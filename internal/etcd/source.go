@@ -57,6 +57,9 @@ type Presence struct {
 	// Answers reports whether the source may still serve clients there: a watch is open, or a server accepts
 	// connections but cannot be identified.
 	Answers bool
+	// Unidentified reports the second case. Stopping reports whether the watch is open, but the server has closed its
+	// listener, as etcd does on SIGTERM.
+	Unidentified, Stopping bool
 	// Proven reports whether the source has ever identified itself there.
 	Proven bool
 	// Revision is the highest revision that the source has shown there.

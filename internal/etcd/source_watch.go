@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
+	"google.golang.org/grpc/connectivity"
 )
 
 const (
@@ -135,8 +136,29 @@ func (s *sources) follow(ctx context.Context, key sourceKey, w *sourceWatch) {
 		}
 		s.record(key, w, true, c.first)
 		tried()
-		c.hold(ctx, func(header *etcdserverpb.ResponseHeader) { s.record(key, w, true, header) })
+		s.followStream(ctx, key, w, c)
 		delay, patience = confirmDelay, confirmTimeout
+	}
+}
+
+// followStream records what the member shows until its stream ends.
+func (s *sources) followStream(ctx context.Context, key sourceKey, w *sourceWatch, c *SourceConn) {
+	streaming, ended := context.WithCancel(ctx)
+	stopping := make(chan bool, 1)
+	go func() {
+		refuses := c.awaitRefusal(streaming)
+		if refuses {
+			s.mu.Lock()
+			w.presence.Stopping = true
+			s.mu.Unlock()
+			s.wake(key.cluster)
+		}
+		stopping <- refuses
+	}()
+	c.hold(ctx, func(header *etcdserverpb.ResponseHeader) { s.record(key, w, true, header) })
+	ended()
+	if <-stopping { // another attempt to connect would prove nothing
+		s.record(key, w, false, nil)
 	}
 }
 
@@ -146,11 +168,12 @@ func (s *sources) record(key sourceKey, w *sourceWatch, answers bool, header *et
 	old := w.presence
 	now := Presence{
 		URL: key.url, Answers: answers, Proven: old.Proven || header != nil,
+		Unidentified: answers && header == nil, Stopping: old.Stopping && header != nil,
 		Revision: max(old.Revision, header.GetRevision()),
 	}
 	w.presence = now
 	s.mu.Unlock()
-	if now.Answers != old.Answers || now.Proven != old.Proven {
+	if old.Revision = now.Revision; now != old {
 		s.wake(key.cluster)
 	}
 }
@@ -172,4 +195,20 @@ func (c *SourceConn) hold(ctx context.Context, seen func(*etcdserverpb.ResponseH
 		}
 		seen(response.Header)
 	}
+}
+
+// awaitRefusal reports whether the server has begun to stop before ctx was canceled. A stopping etcd sends GOAWAY. A
+// proxy may do that at any time, so a new connection must fail too.
+func (c *SourceConn) awaitRefusal(ctx context.Context) bool {
+	c.conn.WaitForStateChange(ctx, connectivity.Ready)
+	for delay := time.Duration(0); wait(ctx, delay); delay = revisionPoll {
+		dialing, cancel := context.WithTimeout(ctx, confirmTimeout)
+		conn, err := c.access.dial(dialing, "tcp", c.url.Host)
+		cancel()
+		if err != nil {
+			return ctx.Err() == nil
+		}
+		_ = conn.Close() // nothing was written
+	}
+	return false
 }

@@ -26,6 +26,7 @@ type kube struct {
 	patchLag int
 	// unpullable are the versions whose images cannot be pulled.
 	unpullable map[string]bool
+	cloud      *cloud
 }
 
 // defaultPatchLag is longer than an operator needs to reconcile again.
@@ -59,6 +60,7 @@ func (k *kube) tick() {
 		k.finishVolume(pv)
 	}
 	k.continueDrains()
+	k.attachDisks()
 	for _, pod := range all[*corev1.Pod](k.world.store) {
 		if pod.Spec.NodeName == "" {
 			k.schedule(pod)

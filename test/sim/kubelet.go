@@ -43,6 +43,8 @@ type container struct {
 	// starting is set when etcd is about to start. peerTrust and clientTrust are the CAs that it read then.
 	starting               bool
 	peerTrust, clientTrust string
+	// locked is set while its etcd waits for the lock on its database.
+	locked bool
 	// stuck is how its process has stopped answering, if it has.
 	stuck      stuck
 	stuckSince time.Time
@@ -98,7 +100,12 @@ func (k *kube) runPod(pod *corev1.Pod) {
 	k.change(pod, c)
 	k.probeLiveness(pod, c)
 	state, _ := k.world.etcd.State(string(pod.UID))
+	waited := c.locked
+	c.locked = !c.started && k.lockedOut(pod)
 	switch {
+	case c.locked && !waited:
+		c.since = k.world.now
+	case c.locked:
 	case c.started && !state.Running:
 		k.world.checkExit(pod, state)
 		c.end(k.world.now, state.ExitCode, state.Message)
@@ -218,7 +225,7 @@ func (k *kube) report(pod *corev1.Pod, c *container) {
 	}
 	isReady := corev1.ConditionFalse
 	switch {
-	case c.started && state.Running:
+	case c.started && state.Running, c.locked:
 		cs.State.Running = &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(c.since)}
 		cs.ContainerID, cs.ImageID = c.id(pod), imageID(c.image)
 		cs.Resources = c.resources.DeepCopy()

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -33,7 +34,7 @@ func meets[Object, Result any](obstacle func(Object) Result, obj Object) (result
 
 // cannotCreate reports whether the runtime cannot create the Pod's container, and shows that in the Pod's status.
 func (k *kube) cannotCreate(pod *corev1.Pod) bool {
-	waiting := meets(k.world.obstacles.runtime, pod)
+	waiting := cmp.Or(meets(k.world.obstacles.runtime, pod), k.awaitsDisk(pod))
 	c, statuses := k.containers[pod.UID], pod.Status.ContainerStatuses
 	if waiting == nil || pod.DeletionTimestamp != nil || c != nil && c.started {
 		if isHelper(pod) && !isCopier(pod) && len(statuses) > 0 && statuses[0].State.Waiting != nil {

@@ -191,7 +191,7 @@ func (w *world) checkRestoresAtRest() {
 		}
 	}
 	for _, pod := range view[*corev1.Pod](w.store) {
-		if isRestorer(pod) {
+		if isRestorer(pod) || isHolder(pod) {
 			w.fail("the cluster is at rest, but Pod %s is left", pod.Name)
 		}
 	}

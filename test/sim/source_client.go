@@ -121,6 +121,7 @@ func (c *sourceClient) poll() {
 		if s := c.world.takeover.current(); !watch.connection.alive() && s.id == key.id && !s.cutOff {
 			watch.connection, _ = s.dial(key.url)
 		}
+		watch.Stopping = watch.connection.alive() && !watch.connection.member.runs
 		if watch.Answers = watch.connection.alive(); watch.Answers {
 			revision := watch.connection.member.revision
 			watch.Proven, watch.Revision, watch.shown[watch.connection.source] = true, max(watch.Revision, revision), revision

@@ -26,6 +26,8 @@ type takeoverModel struct {
 	launched bool
 	// returned reports whether someone has started the source since the first member's Pod was created.
 	returned bool
+	// relyOnLock reports whether that Pod was created while the source served, and no operator has released the lock.
+	relyOnLock bool
 	// aliased reports whether the source has Services, which the spec lists.
 	aliased bool
 	// resumed reports whether an operator has tried to lift the fence after the switch, which ends a schedule.

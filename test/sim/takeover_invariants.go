@@ -73,6 +73,9 @@ func (w *world) checkTakeoverWrite(op *operator, verb string, obj client.Object)
 		if verb == "create" && !isHelper(o) && len(w.podsOfMembers()) == 0 {
 			w.checkFirstPod(op, o)
 		}
+		if verb == "delete" && o.Name == clusterName+"-"+metadata.ComponentHolder {
+			w.checkRelease(op)
+		}
 	case *discoveryv1.EndpointSlice:
 		if verb != "delete" {
 			w.checkSlice(o)
@@ -106,7 +109,7 @@ func (w *world) copyOn(pvc *corev1.PersistentVolumeClaim) *sourceCopy {
 }
 
 // checkTakeOver: the latch switches only with consent, to a copy whose fence the operator has not lifted, when the
-// source is silent, and when its last answer showed the fence and the copy's revisions.
+// source is silent or stopping, and when its last answer showed the fence and the copy's revisions.
 func (w *world) checkTakeOver(op *operator, r *state.Recovery) {
 	c, spec := w.copyOf(r.To), w.cluster().Spec.Adopt
 	if c == nil {
@@ -119,7 +122,7 @@ func (w *world) checkTakeOver(op *operator, r *state.Recovery) {
 		w.fail("the latch is switched without consent to take over cluster %x", s.id)
 	case c.lifted:
 		w.fail("the latch is switched to a copy whose fence the operator has lifted")
-	case s.serving() != nil:
+	case s.serving() != nil && !w.behindLock(op, s):
 		w.fail("the latch is switched while %s still serves", s.serving().name)
 	case op.sources.highest[s] > c.Revision:
 		w.fail("the latch is switched to revision %d, although the source has shown %d", c.Revision, op.sources.highest[s])
@@ -153,12 +156,12 @@ func (w *world) checkFirstPod(op *operator, pod *corev1.Pod) {
 	case m.launched:
 	case c == nil && !m.abandoned:
 		w.fail("Pod %s is created without the source's data", pod.Name)
-	case c != nil && c.source.serving() != nil:
+	case c != nil && c.source.serving() != nil && !w.behindLock(op, c.source):
 		w.fail("Pod %s is created while %s still serves", pod.Name, c.source.serving().name)
 	case c != nil && !m.abandoned && op.sources.highest[c.source] > c.Revision:
 		w.fail("Pod %s is created, although the source has shown writes that the copy lacks", pod.Name)
 	default:
-		m.returned = false
+		m.returned, m.relyOnLock = false, c != nil && c.source.serving() != nil
 	}
 }
 
@@ -174,7 +177,8 @@ func (w *world) checkCopyDeletion(name string) {
 }
 
 // checkLease: the client renews its lease at any old member that serves it, so the lease must not be running out in the
-// new cluster meanwhile. No operator can keep someone from starting the source again later.
+// new cluster meanwhile. No operator can keep someone from starting the source again later, or from deleting the holder
+// while the source is stopping.
 func (w *world) checkLease() {
 	m := w.takeover
 	if m.taken == nil {
@@ -187,7 +191,7 @@ func (w *world) checkLease() {
 		s, _ := w.etcd.State(string(uid))
 		m.launched = m.launched || s.Running
 	}
-	if old := m.taken.source.serving(); m.launched && !m.returned && old != nil {
+	if old := m.taken.source.serving(); m.launched && !m.returned && !m.relyOnLock && old != nil {
 		w.fail("the client renews its lease at %s, while the lease expires in the new cluster", old.name)
 	}
 }

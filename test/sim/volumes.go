@@ -50,10 +50,12 @@ func (k *kube) provision(pvc *corev1.PersistentVolumeClaim, node string) {
 	k.world.store.put(pvc)
 }
 
-func onHost(node string) *corev1.NodeSelector {
+func onHost(node string) *corev1.NodeSelector { return onLabel(corev1.LabelHostname, node) }
+
+func onLabel(key, value string) *corev1.NodeSelector {
 	return &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{
 		MatchExpressions: []corev1.NodeSelectorRequirement{{
-			Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpIn, Values: []string{node},
+			Key: key, Operator: corev1.NodeSelectorOpIn, Values: []string{value},
 		}},
 	}}}
 }
@@ -129,11 +131,15 @@ func (k *kube) schedule(pod *corev1.Pod) {
 		k.unschedulable(pod, "its claim cannot be used")
 		return
 	}
+	if k.awaitsAutoscaler(pod) {
+		k.unschedulable(pod, "0/4 nodes are available: 4 Insufficient cpu.")
+		return
+	}
 	node := k.pick(pod)
 	if name != "" && pvc.Spec.VolumeName != "" {
 		node = ""
-		if d := k.disks[pvc.Spec.VolumeName]; k.usable(pvc.Spec.VolumeName) && pinnedTo(pod, d.node) {
-			node = d.node
+		if d := k.disks[pvc.Spec.VolumeName]; k.usable(pvc.Spec.VolumeName) {
+			node = k.hostFor(pod, d)
 		}
 	}
 	if node == "" || !k.schedulable(node) || !feasible(node, pod.Spec.Containers[0].Resources) {

@@ -63,6 +63,8 @@ type Cluster struct {
 	Inspections []Inspection
 	// Recoveries are the records of approved recoveries and restores.
 	Recoveries []*Recovery
+	// Holder keeps the new volume of one of them attached; nil if there is none.
+	Holder *Holder
 	// GivenUp are salvage Pods of a recovery whose record was deleted.
 	GivenUp []Salvage
 	// Restore is what spec.restore selects; nil if it is not set. RestoreProblem is why it could not be resolved.

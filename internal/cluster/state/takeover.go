@@ -61,6 +61,8 @@ type Source struct {
 	Services, Needs []ManagedObject
 	// Answering are the URLs at which the source may still serve clients.
 	Answering []string
+	// Stopping are those among them at which it accepts no more connections, and only serves open streams.
+	Stopping []string
 	// Unproven are the members' URLs at which the source has not identified itself since this operator started. The
 	// operator has not seen their streams end, and does not know their last answers.
 	Unproven []string
@@ -164,9 +166,11 @@ func (c *Cluster) Takeover() *Recovery {
 	return last
 }
 
-// AwaitsFirstMember reports whether the latch has switched to the copy of r, but no Pod has been created for it yet.
+// AwaitsFirstMember reports whether the latch has switched to the copy of r, but its first member has no Pod yet, or
+// waits for the holder's lock.
 func (c *Cluster) AwaitsFirstMember(r *Recovery) bool {
-	return r.Kind() == KindTakeover && r.Takeover.Copy != nil && r.Switched(c.Latch) && !r.Finished && len(c.Pods()) == 0
+	waits := len(c.Pods()) == 0 || c.Holder != nil && c.Holder.Locks && !c.Etcd.Serving
+	return r.Kind() == KindTakeover && r.Takeover.Copy != nil && r.Switched(c.Latch) && !r.Finished && waits
 }
 
 // AsksRollBack reports whether spec.adopt.rollBack is set.

@@ -103,7 +103,7 @@ func (e *Executor) execute(ctx context.Context, c *state.Cluster, step steps.Ste
 	case steps.RequestCertificates:
 		return e.requestCertificates(ctx, w, c)
 	case steps.InspectVolume, steps.DeleteHelper, steps.BeginRecovery, steps.Salvage, steps.RecordSalvaged,
-		steps.SwitchCluster, steps.KeepFormerVolumes, steps.GiveUpRestore, steps.FinishRecovery:
+		steps.SwitchCluster, steps.KeepFormerVolumes, steps.GiveUpRestore, steps.FinishRecovery, steps.HoldVolume:
 		return e.recovery(ctx, w, c, step)
 	case steps.BeginTakeOver, steps.RecordFence, steps.RecordFinalCopy, steps.RecordLaterWrites,
 		steps.CancelTakeOver, steps.LiftFence, steps.RecordRollBack, steps.ResumeSource:

@@ -35,7 +35,7 @@ func everyStep() []steps.Step {
 		steps.MarkVoter{}, steps.MoveLeader{}, steps.PatchPod{}, steps.Promote{}, steps.PruneTrust{},
 		steps.PublishCertificate{}, steps.PublishTrust{}, steps.RecordCopies{}, steps.RecordFence{}, steps.RecordFinalCopy{}, steps.RecordLaterWrites{},
 		steps.RecordPeerURL{},
-		steps.RecordDrain{}, steps.RecordPlacement{}, steps.RecordRetired{}, steps.RecordSalvaged{},
+		steps.HoldVolume{}, steps.RecordDrain{}, steps.RecordPlacement{}, steps.RecordRetired{}, steps.RecordSalvaged{},
 		steps.RecordSizeInSpec{}, steps.RecordSnapshots{}, steps.RecordSurge{}, steps.RecordVersion{}, steps.RecordVolumeVersion{},
 		steps.RefreshCertificates{}, steps.RemoveMember{}, steps.RequestCertificates{}, steps.ResizePod{}, steps.ResizeVolumes{},
 		steps.RestartBootstrap{}, steps.RestartLearner{}, steps.RestoreLatch{}, steps.Resume{}, steps.Retire{}, steps.Salvage{}, steps.Seal{},

@@ -8,6 +8,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
@@ -31,6 +32,8 @@ func (e *Executor) recovery(ctx context.Context, w *writer, c *state.Cluster, st
 			err = w.create(ctx, pod)
 		}
 		return err
+	case steps.HoldVolume:
+		return holdVolume(ctx, w, c, s)
 	case steps.DeleteHelper:
 		pod := &corev1.Pod{}
 		pod.Namespace, pod.Name, pod.UID = w.cluster.Namespace, s.Name, s.UID
@@ -97,6 +100,16 @@ func salvage(ctx context.Context, w *writer, c *state.Cluster, s steps.Salvage) 
 		}
 	}
 	return w.create(ctx, jobs.SalvagePod(c, *r))
+}
+
+// holdVolume creates the holder, unless a quota or a policy refuses it. That only costs time, so it is no failure.
+func holdVolume(ctx context.Context, w *writer, c *state.Cluster, s steps.HoldVolume) error {
+	err := w.create(ctx, jobs.HolderPod(c, s.Volume, s.Node, s.Lock))
+	if rejected(err) {
+		log.FromContext(ctx).Info("The new volume may be detached before its member starts", "cause", err.Error())
+		return nil
+	}
+	return err
 }
 
 // switchCluster replaces the lost cluster's latch with the new cluster's, at the resource version that was observed

@@ -111,7 +111,10 @@ func (o *Observer) Observe(
 	if err := errors.Join(o.readRestore(ctx, c), o.readArchives(ctx, c)); err != nil {
 		return nil, err
 	}
-	answers := o.ask(ctx, c, slices.DeleteFunc(slices.Clone(objects.pods), objects.removed))
+	// An etcd that waits for the holder's lock accepts connections, and would keep the observation waiting too.
+	answers := o.ask(ctx, c, slices.DeleteFunc(slices.Clone(objects.pods), func(p state.Pod) bool {
+		return objects.removed(p) || c.Holder.Blocks(p)
+	}))
 	join(c, objects, answers)
 	o.recallOperations(c)
 	o.readServed(ctx, c)

@@ -25,12 +25,15 @@ func takeHelper(c *state.Cluster, pod *corev1.Pod, found *objects) bool {
 	if component == jobs.ComponentArchiveKeeper {
 		return true // a restore test has the labels of a restore, but belongs to its EtcdArchive
 	}
-	if component != metadata.ComponentInspection && component != metadata.ComponentSalvage {
+	helpers := []string{metadata.ComponentInspection, metadata.ComponentSalvage, metadata.ComponentHolder}
+	if !slices.Contains(helpers, component) {
 		return false
 	}
 	switch owner := controllerOf(pod); {
 	case owner != "" && owner != c.Object.UID: // an orphan was left by a predecessor, as the volumes were
 		foreign(c, "Pod", pod.Name, nil)
+	case component == metadata.ComponentHolder:
+		c.Holder = new(jobs.ParseHolder(pod))
 	case component == metadata.ComponentInspection:
 		i := jobs.ParseInspection(pod)
 		i.Orphaned = owner == ""

@@ -152,8 +152,12 @@ func (s *sourceReader) readCredentials(ctx context.Context) {
 func (s *sourceReader) watch(ctx context.Context) {
 	found, members := s.c.Source, s.r.SourceMembers()
 	for _, p := range s.sources.Watch(ctx, clusterKey(s.c), s.access, s.r.Trial().ClusterID) {
-		if p.Answers {
+		// The old names may lead to the first member by now, which does not identify itself while it waits for the lock.
+		if p.Answers && (!p.Unidentified || len(s.c.Pods()) == 0) {
 			found.Answering = append(found.Answering, p.URL)
+		}
+		if p.Stopping {
+			found.Stopping = append(found.Stopping, p.URL)
 		}
 		if !p.Proven && slices.Contains(members, p.URL) {
 			found.Unproven = append(found.Unproven, p.URL)
@@ -193,7 +197,7 @@ func (s *sourceReader) ask(ctx context.Context, timeout time.Duration) {
 func (s *sourceReader) askBehindFence(ctx context.Context) {
 	found, members := s.c.Source, s.r.SourceMembers()
 	running := slices.DeleteFunc(slices.Clone(members), func(url string) bool {
-		return !slices.Contains(found.Answering, url)
+		return !slices.Contains(found.Answering, url) || slices.Contains(found.Stopping, url)
 	})
 	if len(running) >= quorum.Majority(len(members)) {
 		s.ask(ctx, askInPause)

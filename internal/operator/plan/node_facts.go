@@ -28,7 +28,7 @@ func cordoned(c *state.Cluster, m state.Member) bool {
 // pin names the node that a new Pod must return to. The old Pod may still be running there if the node is not ready and
 // has no out-of-service taint, unless its stop was confirmed before.
 func pin(c *state.Cluster, m state.Member) string {
-	if m.Volume == nil || m.Volume.Node == "" {
+	if m.Volume == nil {
 		return ""
 	}
 	if n, known := c.Nodes[m.Volume.Node]; known && !n.Ready && !n.OutOfService && !stopConfirmed(m) {
@@ -90,19 +90,28 @@ func admissionRetryIn(c *state.Cluster, p state.Pod) time.Duration {
 	return admissionPause - age
 }
 
-// firstNodeTime is how long the first member of a takeover insists on the node of the restore Pod.
+// takesPods reports whether the node is ready and not cordoned, as far as the operator may know.
+func takesPods(c *state.Cluster, node string) bool {
+	n := c.Nodes[node]
+	return c.Nodes == nil || n.Ready && !n.Unschedulable
+}
+
+// firstNodeTime is how long the first member of a new cluster insists on the node on which its volume was filled.
 const firstNodeTime = 10 * time.Second
 
-// firstNode returns the node of the restore Pod for the first member of a takeover, because the image and the volume
-// are already there. It is empty for any other member, and if the member could not be scheduled there in time.
+// firstNode returns that node while the holder keeps the volume attached there. Without a holder, a takeover still
+// prefers it for the image. It is empty for any other member.
 func firstNode(c *state.Cluster, m state.Member) string {
-	r := c.Takeover()
-	if r == nil || !r.Switched(c.Latch) || r.Finished || m.Volume == nil || c.Now.Sub(c.Latch.Since) >= firstNodeTime ||
-		m.ID != records.RecoveredMember(c.Object, *r).MemberID {
+	node := ""
+	switch r := c.Takeover(); {
+	case c.Holder.Holds(m.Volume):
+		node = c.Holder.Node
+	case r != nil && r.Switched(c.Latch) && !r.Finished && c.Now.Sub(c.Latch.Since) < firstNodeTime &&
+		m.ID == records.RecoveredMember(c.Object, *r).MemberID:
+		node = m.Volume.Node
+	}
+	if !takesPods(c, node) {
 		return ""
 	}
-	if n, known := c.Nodes[m.Volume.Node]; c.Nodes != nil && (!known || !n.Ready || n.Unschedulable) {
-		return ""
-	}
-	return m.Volume.Node
+	return node
 }

@@ -37,15 +37,18 @@ func recovery(w *planner) {
 	}
 	switch r, takeover := c.Underway(), c.Takeover(); {
 	case c.Canceled(takeover):
+		w.deleteHolder()
 		w.undoTakeover(takeover)
 		w.end()
 	case r.Kind() == state.KindTakeover:
+		w.holdVolume(r)
 		w.advanceTakeover(r)
 		w.end()
 	case r != nil:
+		w.holdVolume(r)
 		w.replaceCluster(func(w *planner) { w.advance(r) })
-	default:
-		w.holdFirstMember(takeover)
+	case !w.holdFirstMember(takeover):
+		w.handOverVolume()
 	}
 }
 

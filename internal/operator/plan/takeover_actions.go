@@ -40,11 +40,14 @@ func (w *planner) advanceTakeover(r *state.Recovery) {
 		w.copyBehindFence(r)
 		return
 	}
-	// Invariant: no new member starts while an old one answers.
-	if w.awaitSilence(r) {
+	why := r.Words().Filled
+	// Invariant: no new member serves while an old one answers.
+	if startsBehindLock(c) {
+		why = "the source is copied, and all of its members are stopping"
+	} else if w.awaitSilence(r) {
 		return
 	}
-	w.propose(creation, steps.SwitchCluster{LossID: r.ID()}, v1alpha1.ReasonTakingOver, r.Words().Filled)
+	w.propose(creation, steps.SwitchCluster{LossID: r.ID()}, v1alpha1.ReasonTakingOver, why)
 }
 
 // tryCopy makes the trial copy, which only reads the source, and then waits for the consent.
@@ -181,12 +184,13 @@ func (w *planner) askToStop(deadline time.Time, otherwise string) {
 			"it to 0, which saves 7 s)", AdoptCommand(w.c))).Blocking(everything).Brief())
 }
 
-// holdFirstMember keeps the first member from starting if the source has come back since the switch.
-// Invariant: no new member starts while an old one answers.
-func (w *planner) holdFirstMember(r *state.Recovery) {
+// holdFirstMember reports whether the first member must not serve, because the source is still stopping or has come
+// back since the switch. The member then gets no Pod, or its etcd waits for the holder's lock.
+// Invariant: no new member serves while an old one answers.
+func (w *planner) holdFirstMember(r *state.Recovery) bool {
 	switch c := w.c; {
 	case !c.AwaitsFirstMember(r):
-		return
+		return false
 	case (r.Takeover.LaterWrites || sourceOf(c).Revision > r.Takeover.Copy.Revision) && c.Object.Spec.Adopt != nil:
 		if !r.Takeover.LaterWrites {
 			w.ensure(steps.RecordLaterWrites{Record: r.Object})
@@ -195,14 +199,17 @@ func (w *planner) holdFirstMember(r *state.Recovery) {
 			"accepted writes that the copy lacks").
 			Do("Keep using the source, and move it into an EtcdCluster with another name. To discard those writes instead, " +
 				"stop the source and remove spec.adopt").Blocking(everything).Brief())
+	case startsBehindLock(c):
+		return true
 	case len(sourceOf(c).Answering) > 0:
 		w.askToStop(time.Time{}, "It has come back after the switch: do not disarm its alarm, or writes will be lost")
 	case len(sourceOf(c).Unproven) > 0 && c.Now.Sub(sourceOf(c).SilentSince) < drainTime:
 		w.awaitDrain() // it may have come back and been stopped again
 	default:
-		return
+		return false
 	}
 	w.end()
+	return true
 }
 
 // undoTakeover cleans up after a canceled takeover: the Pod and the fence, and the rest once the consent is gone. Until

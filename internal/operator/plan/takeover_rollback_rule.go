@@ -25,6 +25,7 @@ func rollBack(w *planner) {
 	switch t := r.Takeover; {
 	case w.stopForRollBack():
 	case t.Resumed:
+		w.deleteHolder()
 		w.report(reasons.RolledBack.With(fmt.Sprint(t.Copy.Revision)).Blocking(everything))
 	default:
 		w.resumeSource(r)

@@ -107,6 +107,12 @@ type (
 		// Confirms is the token of the new cluster if no Pod of the lost cluster remains; empty otherwise.
 		Confirms string
 	}
+	// HoldVolume starts a Pod that keeps a new volume attached to the node; an ensure. With Lock, the Pod also keeps etcd
+	// from opening the database.
+	HoldVolume struct {
+		Volume, Node string
+		Lock         bool
+	}
 	// DeleteHelper deletes a Pod that belongs to no member: it inspected or salvaged data, or belongs to an abandoned
 	// cluster and has its data on a volume.
 	DeleteHelper struct {
@@ -186,3 +192,6 @@ func (SwitchCluster) live() bool     { return true }
 func (KeepFormerVolumes) live() bool { return false }
 func (GiveUpRestore) live() bool     { return true }
 func (FinishRecovery) live() bool    { return false }
+
+func (s HoldVolume) String() string { return "keep " + s.Volume + " attached to node " + s.Node }
+func (HoldVolume) live() bool       { return false }

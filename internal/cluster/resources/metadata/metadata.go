@@ -57,6 +57,8 @@ const (
 	ComponentInspection = "inspection"
 	ComponentSalvage    = "salvage"
 	ComponentRecovery   = "recovery"
+	// ComponentHolder marks the Pod that keeps a new volume attached until its member runs.
+	ComponentHolder = "volume-holder"
 	// ComponentSource marks Secrets that provide certificates.
 	ComponentSource = "certificate-source"
 	// ComponentRootUser marks the Secret with the root password.

@@ -1,0 +1,145 @@
+package sim
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+)
+
+// zoneLabel ties a cloud disk to the nodes that can attach it.
+const zoneLabel = "topology.example.com/zone"
+
+// cloud is a platform on which nodes and disks take minutes. Outside of one, kube.cloud is nil.
+type cloud struct {
+	// arrival is how long the autoscaler takes to make room for a new member, and attach and detach what a disk takes.
+	arrival, attach, detach time.Duration
+	// zones are the nodes' zones. They are empty if disks are local.
+	zones map[string]string
+	// attachments and detaches, which counts those that have begun, are by the name of the PersistentVolume.
+	attachments map[string]*attachment
+	detaches    map[string]int
+}
+
+// attachment is a disk on a node. Once a detach has begun, it runs to its end.
+type attachment struct {
+	node             string
+	usable, detached time.Time
+}
+
+// enterCloud makes nodes and disks slow. With zonal disks, every node is alone in its zone.
+func (k *kube) enterCloud(c cloud, zonal bool) {
+	k.world.log("nodes take %s to arrive, and disks %s to attach and %s to detach", c.arrival, c.attach, c.detach)
+	c.zones, c.attachments, c.detaches = map[string]string{}, map[string]*attachment{}, map[string]int{}
+	k.cloud = &c
+	for volume, node := range k.wantedDisks() {
+		c.attachments[volume] = &attachment{node: node}
+	}
+	if !zonal {
+		return
+	}
+	for _, node := range k.nodes {
+		k.putInZone(node, "zone-of-"+node)
+	}
+	k.setAffinities(func(d *disk) *corev1.NodeSelector { return onLabel(zoneLabel, "zone-of-"+d.node) })
+}
+
+// leaveCloud leaves each disk on its last node, because the other themes know only local disks.
+func (k *kube) leaveCloud() {
+	k.cloud = nil
+	k.setAffinities(func(d *disk) *corev1.NodeSelector { return onHost(d.node) })
+}
+
+func (k *kube) setAffinities(of func(*disk) *corev1.NodeSelector) {
+	for _, pv := range all[*corev1.PersistentVolume](k.world.store) {
+		if d := k.disks[pv.Name]; d != nil {
+			pv.Spec.NodeAffinity = &corev1.VolumeNodeAffinity{Required: of(d)}
+			k.world.store.put(pv)
+		}
+	}
+}
+
+func (k *kube) putInZone(name, zone string) {
+	node := k.node(name)
+	node.Labels[zoneLabel], k.cloud.zones[name] = zone, zone
+	k.world.store.put(node)
+}
+
+// hostFor returns the node on which the Pod can use the disk, or "". A zonal disk follows its Pod.
+func (k *kube) hostFor(pod *corev1.Pod, d *disk) string {
+	if k.cloud != nil && k.cloud.zones[d.node] != "" {
+		for _, node := range k.nodes {
+			if k.cloud.zones[node] == k.cloud.zones[d.node] && k.schedulable(node) && pinnedTo(pod, node) {
+				d.node = node
+				break
+			}
+		}
+	}
+	if !pinnedTo(pod, d.node) {
+		return ""
+	}
+	return d.node
+}
+
+// awaitsAutoscaler reports whether the Pod of a new member still lacks a node.
+func (k *kube) awaitsAutoscaler(pod *corev1.Pod) bool {
+	return k.cloud != nil && k.diskOf(pod) == nil && k.world.now.Sub(pod.CreationTimestamp.Time) < k.cloud.arrival
+}
+
+// wantedDisks returns the node to which each PersistentVolume must be attached: that of a Pod that has not finished
+// (pkg/controller/volume/attachdetach/util/util.go, DetermineVolumeAction).
+func (k *kube) wantedDisks() map[string]string {
+	wanted := map[string]string{}
+	for _, pod := range view[*corev1.Pod](k.world.store) {
+		if volume := k.volumeOf(pod); volume != "" && pod.Spec.NodeName != "" && !member.IsFinished(pod) {
+			wanted[volume] = pod.Spec.NodeName
+		}
+	}
+	return wanted
+}
+
+func (k *kube) volumeOf(pod *corev1.Pod) string {
+	if pvc, exists := get[*corev1.PersistentVolumeClaim](k.world.store, pod.Namespace, pvcOf(pod)); exists {
+		return pvc.Spec.VolumeName
+	}
+	return ""
+}
+
+// attachDisks is the attach/detach controller.
+func (k *kube) attachDisks() {
+	c, now := k.cloud, k.world.now
+	if c == nil {
+		return
+	}
+	wanted := k.wantedDisks()
+	for _, volume := range slices.Sorted(maps.Keys(c.attachments)) {
+		switch a := c.attachments[volume]; {
+		case a.detached.IsZero() && wanted[volume] != a.node:
+			k.world.log("%s is being detached from %s", volume, a.node)
+			a.detached = now.Add(c.detach)
+			c.detaches[volume]++
+		case !a.detached.IsZero() && !now.Before(a.detached):
+			delete(c.attachments, volume)
+		}
+	}
+	for volume, node := range wanted {
+		if c.attachments[volume] == nil {
+			c.attachments[volume] = &attachment{node: node, usable: now.Add(c.attach)}
+		}
+	}
+}
+
+// awaitsDisk returns the state of a container whose disk is not attached yet, or nil.
+func (k *kube) awaitsDisk(pod *corev1.Pod) *corev1.ContainerStateWaiting {
+	if k.cloud == nil || k.volumeOf(pod) == "" || member.IsFinished(pod) {
+		return nil
+	}
+	a := k.cloud.attachments[k.volumeOf(pod)]
+	if a != nil && a.node == pod.Spec.NodeName && a.detached.IsZero() && !k.world.now.Before(a.usable) {
+		return nil
+	}
+	return &corev1.ContainerStateWaiting{Reason: member.ReasonContainerCreating}
+}
