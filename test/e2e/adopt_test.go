@@ -33,7 +33,9 @@ func TestAdopt_SourceStaysFencedAfterRestart(t *testing.T) {
 	c := old.imported(plugin)
 	old.tried(c)
 	old.source.Kubeconfig = w.userWithPermissionsOf("adopt")
+	stayedAttached := w.watchHandover()
 	old.adopt(plugin, c)
+	stayedAttached()
 	old.takenOverBy(c)
 	kept, copied := c.fill(), *c.get().Status.TakeOver.CopiedRevision
 

@@ -33,6 +33,8 @@ func TestJourney_RestoreInPlaceToPointInTime(t *testing.T) {
 	c.await("waiting until the restore is refused for lack of consent", func(obj *v1alpha1.EtcdCluster) string {
 		return framework.HasCondition(obj, v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonRestoreRefused)
 	})
+	stayedAttached := w.watchHandover()
 	c.replaceBy(restore)
+	stayedAttached()
 	c.holds(kept)
 }

@@ -6,6 +6,9 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 )
@@ -114,6 +117,7 @@ func (k *kube) attachDisks() {
 	if c == nil {
 		return
 	}
+	k.assignClasses()
 	wanted := k.wantedDisks()
 	for _, volume := range slices.Sorted(maps.Keys(c.attachments)) {
 		switch a := c.attachments[volume]; {
@@ -128,6 +132,22 @@ func (k *kube) attachDisks() {
 	for volume, node := range wanted {
 		if c.attachments[volume] == nil {
 			c.attachments[volume] = &attachment{node: node, usable: now.Add(c.attach)}
+		}
+	}
+}
+
+// assignClasses gives each new PVC a StorageClass that exists. That matters only while its Pod waits for a node.
+func (k *kube) assignClasses() {
+	for _, pvc := range all[*corev1.PersistentVolumeClaim](k.world.store) {
+		if pvc.Spec.VolumeName != "" {
+			continue
+		}
+		if ptr.Deref(pvc.Spec.StorageClassName, "") == "" {
+			pvc.Spec.StorageClassName = new("default")
+			k.world.store.put(pvc)
+		}
+		if _, exists := get[*storagev1.StorageClass](k.world.store, "", *pvc.Spec.StorageClassName); !exists {
+			must(k.world.store.create(&storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: *pvc.Spec.StorageClassName}}))
 		}
 	}
 }

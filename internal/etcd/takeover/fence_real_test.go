@@ -148,16 +148,19 @@ func TestSourcesWatch_AnswersUntilProcessExits(t *testing.T) {
 		if cluster := <-woken; cluster != "shop/demo" {
 			t.Errorf("%s was woken", cluster)
 		}
+		if got := sources.Watch(ctx, "shop/demo", withoutPassword, s.id); !got[0].Stopping || !got[0].Answers || !served() {
+			t.Errorf("right after SIGTERM the presence is %+v, want a member that is stopping and still serves", got)
+		}
+		becomes("shop/demo", s.id, etcd.Presence{Proven: true, Revision: revision})
 		if served() {
 			t.Error("the member counts as silent, but still serves a client")
 		}
-		becomes("shop/demo", s.id, etcd.Presence{Proven: true, Revision: revision})
 		<-member.Done()
 		must(t, member.Start())
 		becomes("shop/demo", s.id, etcd.Presence{Answers: true, Proven: true, Revision: revision})
 
 		must(t, member.Signal(syscall.SIGSTOP))
 		time.Sleep(time.Second) // signals are asynchronous
-		becomes("shop/other", s.id, etcd.Presence{Answers: true})
+		becomes("shop/other", s.id, etcd.Presence{Answers: true, Unidentified: true})
 	})
 }

@@ -1,4 +1,5 @@
-// Command adopt measures how long writes pause while Quorate takes over a running etcd, and where the time goes.
+// Command adopt measures a takeover: how long after the fence the first member is ready, and how long the writes of a Go
+// client with default settings pause.
 //
 //	make bench-adopt
 //	make bench-adopt ARGS="-megabytes 1000 -members 1 -repeats 1"
@@ -22,11 +23,14 @@ import (
 )
 
 const (
-	// goalSeconds is the longest wanted pause with goalMegabytes of data.
-	goalSeconds, goalMegabytes = 10, 100
-	// noiseSeconds is the time between gRPC's attempts to reconnect, at 9.3 and 15.8 s. A client that just misses one
+	// With goalMegabytes of data, the first member should be ready readyGoal seconds after the fence, and no move should
+	// pause a default client for longer than pauseGoal.
+	goalMegabytes, readyGoal, pauseGoal = 100, 5, 10
+	// readyNoise allows for the kubelet's polls and etcd's election, each of which takes up to a second.
+	readyNoise = 2
+	// pauseNoise is the time between gRPC's attempts to reconnect, at 9.3 and 15.8 s. A client that just misses one
 	// waits for the next.
-	noiseSeconds = 6.5
+	pauseNoise = 6.5
 )
 
 type options struct {
@@ -80,40 +84,51 @@ func run(ctx context.Context, g *gate.Gate, args []string) error {
 			i+1, r.size/1e6, average, r.expected, r.report)
 		moves = append(moves, r)
 	}
-	pause, err := printTable(moves)
-	g.Compare(o.figure(pause))
+	ready, pause, err := printTable(moves)
+	g.Compare(o.readyFigure(ready))
+	g.Compare(o.pauseFigure(pause))
 	return err
 }
 
-func (o options) figure(pause time.Duration) gate.Figure {
+func (o options) readyFigure(median time.Duration) gate.Figure {
+	return o.figure("first member ready", median, readyGoal, readyNoise)
+}
+
+func (o options) pauseFigure(longest time.Duration) gate.Figure {
+	return o.figure("pause", longest, pauseGoal, pauseNoise)
+}
+
+func (o options) figure(name string, value time.Duration, goal, noise float64) gate.Figure {
 	f := gate.Figure{
-		Name:  fmt.Sprintf("pause with %d MB and %d members, s", o.megabytes, o.members),
-		Value: pause.Seconds(), Noise: noiseSeconds,
+		Name:  fmt.Sprintf("%s with %d MB and %d members, s", name, o.megabytes, o.members),
+		Value: value.Seconds(), Noise: noise,
 	}
 	if o.megabytes <= goalMegabytes {
-		f.Goal = goalSeconds
+		f.Goal = goal
 	}
 	return f
 }
 
-// printTable prints each part of the pause, and returns the median of the whole.
-func printTable(moves []result) (time.Duration, error) {
+// printTable prints each milestone. It returns the median time until the first member is ready, and the longest pause.
+func printTable(moves []result) (ready, pause time.Duration, err error) {
 	table := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "\nSeconds\tMedian\tEach move")
-	row := func(name string, of func(result) time.Duration) time.Duration {
+	fmt.Fprintln(table, "\nSeconds after the fence\tMedian\tEach move")
+	row := func(name string, of func(result) time.Duration) (median, longest time.Duration) {
 		var times []time.Duration
 		each := ""
 		for _, m := range moves {
 			times, each = append(times, of(m)), each+fmt.Sprintf("%.2f  ", of(m).Seconds())
 		}
 		slices.Sort(times)
-		median := (times[(len(times)-1)/2] + times[len(times)/2]) / 2
+		median = (times[(len(times)-1)/2] + times[len(times)/2]) / 2
 		fmt.Fprintf(table, "%s\t%.2f\t%s\n", name, median.Seconds(), each)
-		return median
+		return median, times[len(times)-1]
 	}
-	for i, name := range partNames() {
-		row(name, func(r result) time.Duration { return r.parts[i] })
+	for _, m := range milestones() {
+		if median, _ := row(m.name, func(r result) time.Duration { return r.sinceFence[m.name] }); m.name == memberReady {
+			ready = median
+		}
 	}
-	pause := row("Pause", func(r result) time.Duration { return r.report.Pause() })
-	return pause, table.Flush()
+	_, pause = row("The client writes again (the pause)", func(r result) time.Duration { return r.report.Pause() })
+	return ready, pause, table.Flush()
 }

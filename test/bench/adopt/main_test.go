@@ -15,7 +15,7 @@ func TestFigure_Enforced(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		g.Compare(o.figure(pause))
+		g.Compare(o.pauseFigure(pause))
 		var out strings.Builder
 		if passed := g.Finish(&out, nil); passed != want {
 			t.Errorf("with a pause of %s, passed is %t:\n%s", pause, passed, out.String())

@@ -28,8 +28,8 @@ type result struct {
 	// size and expected are what the trial copy reported.
 	size     int64
 	expected time.Duration
-	// parts add up to the pause, in the order of partNames.
-	parts []time.Duration
+	// sinceFence has the time of each milestone.
+	sinceFence map[string]time.Duration
 }
 
 // measure starts a source in a new namespace and moves it with the plugin. Anything that the clients lose is an error.
@@ -60,7 +60,7 @@ func measure(ctx context.Context, env *framework.Environment, o options) (r resu
 	if r.report, err = clients.Finish(ctx); err != nil {
 		return r, err
 	}
-	r.parts, err = seen.split(r.report.PausedAt, r.report.ResumedAt)
+	r.sinceFence, err = seen.sinceFence()
 	return r, errors.Join(r.report.Err(), err)
 }
 

@@ -8,54 +8,70 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/framework/source"
 )
 
-// part is a part of the pause. It ends when a watch on the Kubernetes API first shows an object in a certain state.
-type part struct {
-	name string
-	ends func(runtime.Object) bool
+// The milestones that the figures need, or that no watch event marks.
+const (
+	copyWritten = "The copy is on the volume"
+	memberReady = "The first member is ready"
+)
+
+// milestone is reached when a watch on the Kubernetes API first shows an object in a certain state.
+type milestone struct {
+	name    string
+	reached func(watch.Event) bool
 }
 
-func parts() []part {
-	first := metadata.MemberName(clusterName, 0)
-	pod := func(is func(*corev1.Pod) bool) func(runtime.Object) bool {
-		return func(obj runtime.Object) bool { p, ok := obj.(*corev1.Pod); return ok && is(p) }
+func milestones() []milestone {
+	pod := func(prefix string, is func(*corev1.Pod) bool) func(watch.Event) bool {
+		return func(e watch.Event) bool {
+			p, ok := e.Object.(*corev1.Pod)
+			return ok && strings.HasPrefix(p.Name, prefix) && is(p)
+		}
 	}
-	return []part{
-		{"Copy and restore, until the status asks to stop the source", func(obj runtime.Object) bool {
-			c, ok := obj.(*v1alpha1.EtcdCluster)
+	first, holder := metadata.MemberName(clusterName, 0), clusterName+"-"+metadata.ComponentHolder
+	deleted := func(p *corev1.Pod) bool { return p.DeletionTimestamp != nil }
+	return []milestone{
+		{copyWritten, func(watch.Event) bool { return false }},
+		{"The kubelet reports the copy", func(e watch.Event) bool { return finalCopy(e) != nil }},
+		{"The status asks to stop the source", func(e watch.Event) bool {
+			c, ok := e.Object.(*v1alpha1.EtcdCluster)
 			return ok && c.Status.TakeOver != nil && c.Status.TakeOver.CopiedRevision != nil
 		}},
-		{"The plugin reacts, until an old Pod is being deleted", pod(func(p *corev1.Pod) bool {
-			return strings.HasPrefix(p.Name, source.Name) && p.DeletionTimestamp != nil
-		})},
-		{"The source stops, until the first member has a Pod", pod(func(p *corev1.Pod) bool { return p.Name == first })},
-		{"The member starts, until its Pod is ready", pod(func(p *corev1.Pod) bool {
-			return p.Name == first && framework.PodReady(p)
-		})},
+		{"An old Pod is being deleted", pod(source.Name, deleted)},
+		{"The first member has a Pod", pod(first, func(*corev1.Pod) bool { return true })},
+		{"Its container runs", pod(first, func(p *corev1.Pod) bool { return p.Status.Phase == corev1.PodRunning })},
+		{"The source is silent, and the lock is released", pod(holder, deleted)},
+		{memberReady, pod(first, framework.PodReady)},
 	}
 }
 
-func partNames() []string {
-	var names []string
-	for _, p := range parts() {
-		names = append(names, p.name)
+// finalCopy returns the report of the copy behind the fence, if the event shows it.
+func finalCopy(e watch.Event) *state.SourceReport {
+	p, ok := e.Object.(*corev1.Pod)
+	if !ok || p.Labels[metadata.ComponentLabel] != metadata.ComponentSalvage {
+		return nil
 	}
-	return append(names, "The Service and the client follow, until the first write")
+	if r := jobs.ParseSalvage(p).Report; r != nil && r.Source != nil && r.Source.Fenced {
+		return r.Source
+	}
+	return nil
 }
 
-// timeline has the time at which each part ended.
+// timeline has the time of the fence, by the clock of the Pod that set it, and of each milestone after it.
 type timeline struct {
-	mu    sync.Mutex
-	ended map[string]time.Time
+	mu      sync.Mutex
+	fenced  time.Time
+	reached map[string]time.Time
 }
 
 // observe watches the namespace until the context ends.
@@ -64,40 +80,48 @@ func observe(ctx context.Context, env *framework.Environment, namespace string) 
 	if err != nil {
 		return nil, fmt.Errorf("watch the move: %w", err)
 	}
-	t := &timeline{ended: map[string]time.Time{}}
+	t := &timeline{reached: map[string]time.Time{}}
 	for _, list := range []client.ObjectList{&corev1.PodList{}, &v1alpha1.EtcdClusterList{}} {
 		w, err := c.Watch(ctx, list, client.InNamespace(namespace))
 		if err != nil {
 			return nil, fmt.Errorf("watch the move: %w", err)
 		}
-		go t.record(w)
+		go func() {
+			for event := range w.ResultChan() {
+				t.record(event, time.Now())
+			}
+		}()
 	}
 	return t, nil
 }
 
-func (t *timeline) record(w watch.Interface) {
-	for event := range w.ResultChan() {
-		t.mu.Lock()
-		for _, p := range parts() {
-			if t.ended[p.name].IsZero() && p.ends(event.Object) {
-				t.ended[p.name] = time.Now()
-			}
+func (t *timeline) record(event watch.Event, now time.Time) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if c := finalCopy(event); c != nil {
+		t.fenced, t.reached[copyWritten] = c.FencedAt, c.FencedAt.Add(c.Took)
+	}
+	if _, isPod := event.Object.(*corev1.Pod); isPod && t.fenced.IsZero() {
+		return // a holder may be replaced before the fence
+	}
+	for _, m := range milestones() {
+		if t.reached[m.name].IsZero() && m.reached(event) {
+			t.reached[m.name] = now
 		}
-		t.mu.Unlock()
 	}
 }
 
-// split divides the pause into its parts.
-func (t *timeline) split(from, to time.Time) ([]time.Duration, error) {
+// sinceFence returns how long after the fence each milestone was reached.
+func (t *timeline) sinceFence() (map[string]time.Duration, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	var lengths []time.Duration
-	for _, p := range parts() {
-		end, seen := t.ended[p.name]
+	times := map[string]time.Duration{}
+	for _, m := range milestones() {
+		at, seen := t.reached[m.name]
 		if !seen {
-			return nil, fmt.Errorf("the watch did not show the end of this part: %s", p.name)
+			return nil, fmt.Errorf("the watch did not show this milestone: %s", m.name)
 		}
-		lengths, from = append(lengths, end.Sub(from)), end
+		times[m.name] = at.Sub(t.fenced)
 	}
-	return append(lengths, to.Sub(from)), nil
+	return times, nil
 }
