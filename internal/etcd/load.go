@@ -37,6 +37,8 @@ var (
 
 // Load is one reading of a member's counters. Only the difference between two readings of one process means anything.
 type Load struct {
+	// At is when the reading began.
+	At time.Time
 	// Process is the start time of the process.
 	Process float64
 	// Fsyncs of the write-ahead log, and Commits of the database.
@@ -65,8 +67,9 @@ func seconds(s float64) time.Duration { return time.Duration(s * float64(time.Se
 
 // ReadLoad reads the metrics at the address, which must belong to the member.
 func ReadLoad(ctx context.Context, address string, member uint64) (Load, error) {
-	ctx, cancel := context.WithTimeout(ctx, peersTimeout)
+	ctx, cancel := context.WithTimeout(ctx, loadTimeout)
 	defer cancel()
+	began := time.Now()
 	s, err := metrics.ReadSamples(ctx, "http://"+address+"/metrics", loadMetrics...)
 	if err != nil {
 		return Load{}, err
@@ -78,7 +81,7 @@ func ReadLoad(ctx context.Context, address string, member uint64) (Load, error) 
 		return Timings{Count: s.Sum(name + "_count"), Seconds: s.Sum(name + "_sum")}
 	}
 	l := Load{
-		Process: s.Sum(processMetric), CPU: seconds(s.Sum(cpuMetric)), RoundTrips: map[uint64]Timings{},
+		At: began, Process: s.Sum(processMetric), CPU: seconds(s.Sum(cpuMetric)), RoundTrips: map[uint64]Timings{},
 		Fsyncs: timings(fsyncMetric), Commits: timings(commitMetric),
 		Busy: slices.ContainsFunc(busyMetrics, func(name string) bool { return s.Sum(name) > 0 }),
 	}

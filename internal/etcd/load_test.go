@@ -31,10 +31,35 @@ process_start_time_seconds 1.7e+09
 		Process: 1.7e9, Fsyncs: Timings{3, 1.5}, RoundTrips: map[uint64]Timings{0xb2: {4, 0.25}},
 		CPU: 2500 * time.Millisecond, Busy: true, Finished: 2,
 	}
-	if got, err := ReadLoad(t.Context(), address, 0xa1); err != nil || !reflect.DeepEqual(got, want) {
+	got, err := ReadLoad(t.Context(), address, 0xa1)
+	if want.At = got.At; err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v (%v), want %+v", got, err, want)
 	}
 	if _, err := ReadLoad(t.Context(), address, 0xb2); !errors.Is(err, errNotTheMember) {
 		t.Errorf("another member's metrics gave %v", err)
+	}
+}
+
+func TestLoadReader_CollectsLateAnswer(t *testing.T) {
+	answers := make(chan struct{})
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		<-answers
+		_, _ = io.WriteString(w, "etcd_server_id{server_id=\"1\"} 1\nprocess_start_time_seconds 7\n")
+	}))
+	defer server.Close()
+	defer close(answers)
+	var reader LoadReader
+	read := func() (Load, error) { return reader.Read(t.Context(), server.Listener.Addr().String(), 1) }
+	load, err := read()
+	if !errors.Is(err, errLoadPending) {
+		t.Fatalf("before the answer: %v", err)
+	}
+	answers <- struct{}{}
+	for errors.Is(err, errLoadPending) {
+		time.Sleep(time.Millisecond)
+		load, err = read()
+	}
+	if err != nil || load.Process != 7 {
+		t.Errorf("after the answer: %+v (%v)", load, err)
 	}
 }

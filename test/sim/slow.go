@@ -84,7 +84,7 @@ func (w *world) readLoad(_ context.Context, address string, member uint64) (etcd
 		return etcd.Load{}, err
 	}
 	load := w.slow.counters[uid].Load
-	load.RoundTrips = maps.Clone(load.RoundTrips)
+	load.At, load.RoundTrips = w.now, maps.Clone(load.RoundTrips)
 	return load, nil
 }
 

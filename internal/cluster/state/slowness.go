@@ -17,6 +17,8 @@ type Slowness struct {
 	Detail string
 	// Outlier means that a majority of the voters is far better off, so that clients gain by avoiding this member.
 	Outlier bool
+	// Recovering means that an outlier's latest readings were normal.
+	Recovering bool
 }
 
 // Slow reports whether the member is known to be slow.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -22,7 +23,7 @@ func (a *answers) askVoters(
 		said := a.probes[p.UID]
 		listed := slices.ContainsFunc(a.list, func(m etcd.Member) bool { return m.ID == said.MemberID })
 		if listed && !said.Learner && said.Leader == a.probes[speaker].Leader && !p.Terminating && p.UID != speaker {
-			wg.Go(func() { failures[i] = clients[p.UID].Read(ctx) })
+			wg.Go(func() { failures[i] = readThrough(ctx, clients[p.UID], p) })
 		}
 	}
 	wg.Wait()
@@ -33,4 +34,17 @@ func (a *answers) askVoters(
 			a.probes[p.UID] = said
 		}
 	}
+}
+
+// closingPatience bounds a read through a slow member that is about to be restarted. Its clients are waiting for that
+// restart, which takes several observations and does not depend on its health.
+const closingPatience = 500 * time.Millisecond
+
+func readThrough(ctx context.Context, client etcd.Client, p state.Pod) error {
+	if p.Clients != state.ClientsClosing || p.Volume == "" {
+		return client.Read(ctx)
+	}
+	ctx, cancel := context.WithTimeout(ctx, closingPatience)
+	defer cancel()
+	return client.Read(ctx)
 }

@@ -58,7 +58,7 @@ type Observer struct {
 	LastWarning func(ctx context.Context, namespace string, object types.UID) string
 	// ReadLinks reads which peers a member is connected to; see etcd.ReadLinks. If it is nil, links are not checked.
 	ReadLinks func(ctx context.Context, address string, member uint64) (map[uint64]bool, error)
-	// ReadLoad reads a member's counters; see etcd.ReadLoad. If it is nil, no member is ever found to be slow.
+	// ReadLoad reads a member's counters; see etcd.LoadReader. If it is nil, no member is ever found to be slow.
 	ReadLoad func(ctx context.Context, address string, member uint64) (etcd.Load, error)
 	// ReadLockout checks whether authentication locks a user out; see etcd.Pool.ReadLockout. It may be nil.
 	ReadLockout func(ctx context.Context, t etcd.Target, user string) (etcd.Lockout, error)

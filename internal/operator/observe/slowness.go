@@ -25,8 +25,6 @@ const (
 	watchInterval = 15 * time.Second
 	// shortestWindow keeps a burst of reconciles from reading the metrics each time.
 	shortestWindow = 4 * time.Second
-	// unreadablePause is how long a member is skipped after two readings failed, each of which may delay a reconcile.
-	unreadablePause = 30 * time.Second
 )
 
 // pace is what the operator remembers of the speed of a cluster. For an idle cluster that is only the revision.
@@ -63,7 +61,7 @@ func (o *Observer) readSlowness(ctx context.Context, c *state.Cluster) {
 		p.members = nil
 	}
 	o.paces.Keep(clusterKey(c), p)
-	p.describe(c)
+	p.describe(c, o.Now())
 }
 
 // carriedOver returns a copy for the current voters. After a restart of the operator, the status says who was slow.
@@ -74,7 +72,7 @@ func (p pace) carriedOver(c *state.Cluster) pace {
 		if !p.known {
 			s = reportedSpeed(c, m)
 		}
-		if s.slowness() != (state.Slowness{}) && p.next.IsZero() {
+		if s.slowness(c.Now).Cause != "" && p.next.IsZero() {
 			p.next = c.Now
 		}
 		members[m.ID] = s.seen(c.Now, m)
@@ -154,8 +152,8 @@ func (o *Observer) causeFsync(ctx context.Context, c *state.Cluster) {
 	}
 }
 
-// readLoads adds a reading to each member's speed. A silent member is only asked while the others serve, so that its
-// timeout delays no urgent repair.
+// readLoads adds a reading to each member's speed. A silent member is only asked while the others serve, so that
+// it delays no urgent repair.
 func (o *Observer) readLoads(ctx context.Context, c *state.Cluster, members map[uint64]speed) {
 	voters := c.Voters()
 	speeds := make([]speed, len(voters))
@@ -165,17 +163,16 @@ func (o *Observer) readLoads(ctx context.Context, c *state.Cluster, members map[
 		*s = members[m.ID]
 		s.fresh = freshness{}
 		reachable := m.Probe.Answered || m.Probe.Late && c.Etcd.Serving && m.Pod.RunningFor >= warmUp
-		if !reachable || m.Pod.Terminating || s.failures >= 2 && c.Now.Sub(s.failed) < unreadablePause {
+		if !reachable || m.Pod.Terminating {
 			continue
 		}
 		wg.Go(func() {
 			load, err := o.ReadLoad(ctx, net.JoinHostPort(m.Pod.IP, strconv.Itoa(metadata.MetricsPort)), m.ID)
 			if err != nil {
 				log.FromContext(ctx).V(1).Info("Cannot read the metrics", "member", m.Name, "cause", err.Error())
-				s.failures, s.failed = s.failures+1, c.Now
 				return
 			}
-			s.measure(c.Now, m, load)
+			s.measure(m, load)
 		})
 	}
 	wg.Wait()
@@ -185,15 +182,15 @@ func (o *Observer) readLoads(ctx context.Context, c *state.Cluster, members map[
 }
 
 // describe adds the verdicts to the observation.
-func (p pace) describe(c *state.Cluster) {
+func (p pace) describe(c *state.Cluster, now time.Time) {
 	for i := range c.Members {
 		m := &c.Members[i]
-		if m.Slowness = p.members[m.ID].slowness(); m.TooSlow() {
+		if m.Slowness = p.members[m.ID].slowness(c.Now); m.TooSlow() {
 			m.Reason = "does not answer in time, and " + m.Slowness.Detail
 		}
 	}
 	if !p.next.IsZero() {
-		c.Etcd.MeasureAgain = max(p.next.Sub(c.Now), time.Second)
+		c.Etcd.MeasureAgain = max(p.next.Sub(now), time.Second) // slow answers have used up some of the time
 	}
 }
 

@@ -13,9 +13,10 @@ import (
 
 const (
 	// slowTime is where an fsync, a round trip or a read begins to be slow. A commit writes many pages, and gets
-	// slowCommit. A member that is no outlier must take twice as long to be reported.
-	slowTime   = 50 * time.Millisecond
-	slowCommit = 250 * time.Millisecond
+	// slowCommit. A member that is no outlier must take sharedFactor times as long to be reported.
+	slowTime     = 50 * time.Millisecond
+	slowCommit   = 250 * time.Millisecond
+	sharedFactor = 3
 	// outlierFactor is how many times slower than the others an outlier is.
 	outlierFactor = 5
 	// throttledPercent of its CPU limit, on average, means that a member often reaches the limit.
@@ -102,7 +103,7 @@ func (v comparison) disk(what string, fresh bool, limit time.Duration, of func(s
 			others = append(others, took)
 		}
 	}
-	return v.compare(v1alpha1.SlowDisk, "has a slow disk: "+what, of(v.own()), others, limit)
+	return v.compare(v1alpha1.SlowDisk, "has a slow disk: "+what, of(v.own()), others, limit, sharedFactor*limit)
 }
 
 // network compares how long the others wait for the member with how long they wait for each other. It needs no metrics
@@ -127,8 +128,14 @@ func (v comparison) network() finding {
 	if !v.isMajority(len(to)) || !v.affectsRequests() {
 		return finding{}
 	}
+	limit := max(slowTime, member.HeartbeatInterval(v.c.Object)/2)
+	least, suspicion := limit, v.own().outlier
+	// Losses make the averages swing widely. One peer that reaches the limit starts a suspicion, which half of it keeps.
+	if slices.Max(to) >= limit || suspicion.readings > 0 && suspicion.verdict.Cause == "" {
+		least /= 2
+	}
 	found := v.compare(v1alpha1.SlowNetwork, "has a slow or lossy network link: a round trip to it", slices.Min(to), among,
-		max(slowTime, member.HeartbeatInterval(v.c.Object)/2))
+		least, sharedFactor*limit)
 	found.patience = networkPatience
 	return found
 }
@@ -136,7 +143,7 @@ func (v comparison) network() finding {
 // compare judges the member's time against the median of the others. Of two middle values it takes the worse one, so at
 // most a minority can be outliers, and a machine that slows most members produces none.
 func (v comparison) compare(
-	cause v1alpha1.SlowCause, what string, own time.Duration, others []time.Duration, limit time.Duration,
+	cause v1alpha1.SlowCause, what string, own time.Duration, others []time.Duration, limit, shared time.Duration,
 ) finding {
 	found := finding{state.Slowness{Cause: cause, Detail: what + " takes " + milliseconds(own)}, sharedPatience}
 	if len(others) > 0 {
@@ -147,7 +154,7 @@ func (v comparison) compare(
 	switch {
 	case found.Outlier && own >= limit:
 		found.patience = patience
-	case own < 2*limit:
+	case own < shared:
 		return finding{}
 	}
 	return found

@@ -61,6 +61,7 @@ func (s *speedTest) advance(c *state.Cluster, members [3]figures) {
 			m.Probe.Revision += int64(s.seconds)
 		}
 		l := s.loads[m.ID]
+		l.At = c.Now
 		l.Fsyncs, l.Commits, l.Busy = add(l.Fsyncs, f.fsync), add(l.Commits, f.commit), f.busy
 		l.CPU += time.Duration(5*f.millicores) * time.Millisecond
 		trips := map[uint64]etcd.Timings{}
@@ -73,7 +74,7 @@ func (s *speedTest) advance(c *state.Cluster, members [3]figures) {
 		l.RoundTrips = trips
 		next[m.ID], unreadable[m.ID] = l, f.unreadable
 	}
-	s.loads = next
+	s.loads, s.observer.Now = next, func() time.Time { return c.Now }
 	s.observer.ReadLoad = func(_ context.Context, _ string, id uint64) (etcd.Load, error) {
 		if s.readings.Add(1); unreadable[id] {
 			return etcd.Load{}, errors.New("timeout")
@@ -83,7 +84,7 @@ func (s *speedTest) advance(c *state.Cluster, members [3]figures) {
 }
 
 func TestReadSlowness_Verdicts(t *testing.T) {
-	throttled := figures{millicores: 29, limit: 30, read: 300, fsync: 90}
+	throttled := figures{millicores: 60, limit: 60, read: 300, fsync: 90}
 	for name, row := range map[string]struct {
 		members [3]figures
 		seconds int
@@ -95,12 +96,13 @@ func TestReadSlowness_Verdicts(t *testing.T) {
 		"far worse, but fast enough":      {[3]figures{1: {fsync: 40}}, 300, ""},
 		"slow, but not far worse":         {[3]figures{{fsync: 5}, {fsync: 90}, {fsync: 30}}, 300, ""},
 		"two slow disks are no outliers":  {[3]figures{{fsync: 200}, {fsync: 300}, {}}, 60, "0 Disk false, 1 Disk false"},
-		"a busy moment is not reported":   {[3]figures{{fsync: 200}, {fsync: 300}, {fsync: 150}}, 50, ""},
+		"a busy moment is not reported":   {[3]figures{{fsync: 200}, {fsync: 300}, {fsync: 160}}, 50, ""},
 		"a defragmentation":               {[3]figures{1: {fsync: 200, busy: true}}, 300, ""},
 		"a lossy link hides its metrics":  {[3]figures{2: {link: 150, read: 400, unreadable: true}}, 125, "2 Network true"},
+		"a distant member":                {[3]figures{2: {link: 40, read: 80}}, 300, ""},
 		"a link that delays no request":   {[3]figures{2: {link: 150}}, 300, ""},
 		"throttled alone":                 {[3]figures{0: throttled}, 20, "0 CPU true"},
-		"throttled like any leader would": {[3]figures{throttled, {limit: 30}, {limit: 30}}, 20, "0 CPU false"},
+		"throttled like any leader would": {[3]figures{throttled, {limit: 60}, {limit: 60}}, 20, "0 CPU false"},
 		"near the limit, and fast":        {[3]figures{0: {millicores: 29, limit: 30}}, 300, ""},
 	} {
 		t.Run(name, func(t *testing.T) {

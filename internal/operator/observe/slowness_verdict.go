@@ -25,12 +25,8 @@ const (
 
 // speed is what the operator remembers of one member.
 type speed struct {
-	// load is the last reading, which was taken at read.
+	// load is the last reading.
 	load etcd.Load
-	read time.Time
-	// failures counts the readings that have failed since, and failed is the time of the last one.
-	failures int
-	failed   time.Time
 	// lagged is when it last answered the operator slowly.
 	lagged time.Time
 
@@ -53,7 +49,11 @@ type freshness struct {
 }
 
 // slowness is the verdict on the member.
-func (s speed) slowness() state.Slowness { return cmp.Or(s.outlier.verdict, s.shared.verdict) }
+func (s speed) slowness(now time.Time) state.Slowness {
+	verdict := cmp.Or(s.outlier.verdict, s.shared.verdict)
+	verdict.Recovering = verdict.Outlier && now.Sub(s.outlier.last) > longestSilence
+	return verdict
+}
 
 // seen adds what an observation shows without the member's metrics.
 func (s speed) seen(now time.Time, m state.Member) speed {
@@ -75,19 +75,19 @@ func (s speed) seen(now time.Time, m state.Member) speed {
 }
 
 // measure compares a reading with the previous one. A start, a defragmentation or a snapshot is not slowness.
-func (s *speed) measure(now time.Time, m state.Member, load etcd.Load) {
-	before, window := s.load, now.Sub(s.read)
-	continues := !s.read.IsZero() && before.Process == load.Process
-	s.load, s.read, s.failures = load, now, 0
-	if !continues {
-		s.fsync, s.commit, s.roundTrips = 0, 0, nil
+func (s *speed) measure(m state.Member, load etcd.Load) {
+	before, window := s.load, load.At.Sub(s.load.At)
+	if s.load = load; before.At.IsZero() || before.Process != load.Process || window <= 0 {
+		s.fsync, s.commit, s.roundTrips, s.millicores = 0, 0, nil, 0
 		return
 	}
 	if before.Busy || load.Busy || before.Finished != load.Finished || m.Defragmentation.Running ||
 		m.Pod.RunningFor < warmUp {
 		return
 	}
-	s.fresh.window, s.millicores = window, int64(1000*(load.CPU-before.CPU)/window)
+	// A throttled member takes seconds to answer, so the length of one window is not exact.
+	used := int64(1000 * (load.CPU - before.CPU) / window)
+	s.fresh.window, s.millicores = window, (used+cmp.Or(s.millicores, used))/2
 	if mean, measured := load.Fsyncs.MeanSince(before.Fsyncs); measured {
 		s.fsync, s.fresh.fsync = mean, true
 	}

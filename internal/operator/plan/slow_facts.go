@@ -36,7 +36,9 @@ func straggles(c *state.Cluster, m state.Member) bool {
 // member returns at once when it is needed.
 func toAvoid(c *state.Cluster) []state.Member {
 	voters := c.Voters()
-	slow := slices.DeleteFunc(slices.Clone(voters), func(m state.Member) bool { return !straggles(c, m) })
+	slow := slices.DeleteFunc(slices.Clone(voters), func(m state.Member) bool {
+		return !straggles(c, m) || m.Slowness.Recovering && !m.Avoided
+	})
 	slices.SortStableFunc(slow, func(a, b state.Member) int { return rank(b.Avoided) - rank(a.Avoided) })
 	for len(slow) > 0 && len(leftForClients(voters, slow)) < quorum.Majority(len(voters)) {
 		slow = slow[:len(slow)-1]

@@ -17,12 +17,19 @@ func closeConnections(w *planner) {
 	c := w.c
 	changes := func(m state.Member) bool { return needOf(c, m).how != untouched }
 	for _, m := range toAvoid(c) {
-		connected := m.Avoided && m.Pod != nil && m.Pod.Running && m.Pod.Clients == state.ClientsClosing
-		if connected && c.Etcd.Listed && m.ID != c.Etcd.Leader && survivesPodDeletion(c, m) &&
-			!slices.ContainsFunc(c.Voters(), changes) {
-			w.restart(m, v1alpha1.ReasonMemberSlow, "it is slow, and its clients must reconnect to other members")
+		if m.Pod == nil || !m.Pod.Running || m.Avoided && m.Pod.Clients != state.ClientsClosing || m.Slowness.Recovering ||
+			!c.Etcd.Listed || m.ID == c.Etcd.Leader || !survivesPodDeletion(c, m) ||
+			slices.ContainsFunc(c.Voters(), changes) {
+			continue
+		}
+		const why = "it is slow, and its clients must reconnect to other members"
+		if m.Avoided {
+			w.restart(m, v1alpha1.ReasonMemberSlow, why)
 			return
 		}
+		w.announce = true // the disruption controller can work while the Services change
+		w.report(reasons.Wait(v1alpha1.ReasonMemberSlow, m.Name+" will be restarted because "+why).Of(m.Name).
+			Then("First, the Services must leave it out"))
 	}
 }
 
@@ -55,6 +62,8 @@ func slowResponse(c *state.Cluster, m state.Member) string {
 		return "It stays out of the Services while spec.paused is set"
 	case off != "":
 		return "The operator only reports this, because " + off
+	case m.Slowness.Recovering && !m.Avoided:
+		return "It seems to have recovered"
 	case !includes(toAvoid(c), m):
 		return "It still serves clients, because the other members that do are no majority"
 	case c.Ephemeral():

@@ -18,6 +18,11 @@ func slowDisk(m *state.Member) {
 	}
 }
 
+func restartedSlow(m *state.Member) {
+	slowDisk(m)
+	m.Avoided = true
+}
+
 // labeledAround labels the Pods as the operator does before it avoids the slow members.
 func labeledAround(c *state.Cluster) {
 	for _, m := range c.Members {
@@ -45,11 +50,11 @@ func TestSlow_Leadership(t *testing.T) {
 		"not to a cordoned node":               {cluster: three(1, 2).Member(0, slowDisk)},
 		"unless its own node is cordoned, too": {cluster: three(0, 1, 2).Member(0, slowDisk), step: moveLeader(three(), 0, 1)},
 		"a cordoned leader skips a slow member": {
-			cluster: three(0).Member(1, slowDisk), step: moveLeader(three(), 0, 2),
+			cluster: three(0).Member(1, restartedSlow), step: moveLeader(three(), 0, 2),
 		},
-		"a slow member is not chosen even if only it is on an open node": {cluster: three(0, 2).Member(1, slowDisk)},
+		"a slow member is not chosen even if only it is on an open node": {cluster: three(0, 2).Member(1, restartedSlow)},
 		"a slow member is not preferred": {
-			cluster: three().Member(1, slowDisk).With(prefer("demo-1")), pending: []string{"MovingLeader of demo-1: slow"},
+			cluster: three().Member(1, restartedSlow).With(prefer("demo-1")), pending: []string{"MovingLeader of demo-1: slow"},
 		},
 		"a leader that is no slower than the others stays": {
 			cluster: three().Member(0, slowDisk).Member(0, func(m *state.Member) { m.Slowness.Outlier = false }),
@@ -69,10 +74,14 @@ func TestSlow_Restart(t *testing.T) {
 				Why: "it is slow, and its clients must reconnect to other members",
 			},
 		},
-		"only once":                         {cluster: three().Member(1, func(m *state.Member) { m.Pod.Clients = "" })},
-		"not while its Service leads to it": {cluster: three().Member(1, func(m *state.Member) { m.Avoided = false })},
-		"not with its data in the Pod":      {cluster: avoiding(statetest.Ephemeral(3), 1)},
-		"not while it is needed":            {cluster: three().Crash(2), blocked: []string{"StartingMember: demo-2"}},
+		"only once": {cluster: three().Member(1, func(m *state.Member) { m.Pod.Clients = "" })},
+		"not while its Service leads to it": {
+			cluster: three().PDB(3).Member(1, func(m *state.Member) { m.Avoided = false }),
+			blocked: []string{"MemberSlow of demo-1"},
+		},
+		"not once its readings are normal": {cluster: three().Member(1, func(m *state.Member) { m.Slowness.Recovering = true })},
+		"not with its data in the Pod":     {cluster: avoiding(statetest.Ephemeral(3), 1)},
+		"not while it is needed":           {cluster: three().Crash(2), blocked: []string{"StartingMember: demo-2"}},
 		"one that does not answer is not called a starting member": {
 			cluster: three().Unreachable(1).Member(1, func(m *state.Member) { m.Pod.Clients, m.Probe.Late = "", true }),
 			blocked: []string{"MemberSlow: demo-1"},
