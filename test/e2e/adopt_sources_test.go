@@ -37,9 +37,9 @@ type recipe struct {
 	section string
 	// helm names the variable with Helm's path, chart a folder of testdata/sources, and values a file in it.
 	helm, chart, values, release string
-	// name is that of the StatefulSet, service and headless are its Services, and pods its members.
-	name, service, headless string
-	pods                    []string
+	// name is that of the StatefulSet, front and headless are its Services, and pods its members.
+	name, front, headless string
+	pods                  []string
 	// install starts the source, and upgrade is what its owner does next after the takeover. Both are shell commands.
 	install, upgrade string
 	// hook reports whether the takeover must be refused before the recipe's first block.
@@ -56,42 +56,48 @@ kubectl -n "$ns" patch service etcd -p '{"metadata":{"ownerReferences":[{"apiVer
   "name":"etcd","uid":"'"$uid"'","controller":true}]}}'`
 )
 
-func TestSources_RecipesKeepEveryAddress(t *testing.T) {
-	t.Parallel()
-	for name, r := range map[string]recipe{
+func recipes() map[string]recipe {
+	return map[string]recipe{
 		"Milvus": {
 			section: "Milvus", helm: "QUORATE_HELM3", chart: "app", values: "milvus.yaml", release: "milvus", name: "milvus-etcd",
-			service: "milvus-etcd", headless: "milvus-etcd-headless", install: helmInstall, upgrade: helmUpgrade,
+			front: "milvus-etcd", headless: "milvus-etcd-headless", install: helmInstall, upgrade: helmUpgrade,
 			pods: []string{"milvus-etcd-0", "milvus-etcd-1", "milvus-etcd-2"},
 		},
 		"APISIX": {
 			section: "APISIX", helm: "QUORATE_HELM", chart: "app", values: "apisix.yaml", release: "apisix", name: "apisix-etcd",
-			service: "apisix-etcd", headless: "apisix-etcd-headless", install: helmInstall, upgrade: helmUpgrade,
+			front: "apisix-etcd", headless: "apisix-etcd-headless", install: helmInstall, upgrade: helmUpgrade,
 			pods: []string{"apisix-etcd-0"}, hook: true,
 		},
 		"Kamaji": {
 			section: "kamaji-etcd", helm: "QUORATE_HELM", chart: "kamaji-etcd", values: "values.yaml", release: "kamaji-etcd",
-			name: "kamaji-etcd", service: "kamaji-etcd-client", headless: "kamaji-etcd", install: helmInstall, upgrade: helmUpgrade,
+			name: "kamaji-etcd", front: "kamaji-etcd-client", headless: "kamaji-etcd", install: helmInstall, upgrade: helmUpgrade,
 			pods: []string{"kamaji-etcd-0"}, tls: true,
 		},
 		"EtcdIO": {
-			section: "etcd-io's operator", chart: "etcd-io.yaml", name: "etcd", service: "etcd", headless: "etcd",
+			section: "etcd-io's operator", chart: "etcd-io.yaml", name: "etcd", front: "etcd", headless: "etcd",
 			pods: []string{"etcd-0"}, install: rival, upgrade: `kubectl -n "$ns" apply -f "$chart"`,
 		},
 		"Cozystack": {
-			section: "Cozystack's operator", chart: "cozystack.yaml", name: "etcd", service: "etcd-client", headless: "etcd",
+			section: "Cozystack's operator", chart: "cozystack.yaml", name: "etcd", front: "etcd-client", headless: "etcd",
 			pods: []string{"etcd-x7k2p"}, install: rival,
 		},
-	} {
+	}
+}
+
+func TestSources_RecipesKeepEveryAddress(t *testing.T) {
+	t.Parallel()
+	for name, r := range recipes() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := newWorld(t).followRecipe(r)
 			m.run(r.install)
 			m.serve()
 			if r.hook {
-				m.isRefused()
+				m.isRefused(r.name+"-pre-upgrade", "preUpgradeJob.enabled=false")
 			}
-			m.run(m.block(r.section, "Prepare"))
+			if m.run(m.block(r.section, "Prepare")); r.hook {
+				m.asksFor(v1alpha1.ReasonTakeOverReady)
+			}
 			m.takeOver()
 			m.upgradeBy(func() { m.run(r.upgrade) })
 			m.removeBy(func() { m.run(m.block(r.section, "Remove the source")) })
@@ -132,7 +138,7 @@ func (w *world) followRecipe(r recipe) *moving {
 	for _, pod := range r.pods {
 		pods = append(pods, scheme+m.host(pod+"."+r.headless)+":2379")
 	}
-	service := scheme + m.host(r.service) + ":2379"
+	service := scheme + m.host(r.front) + ":2379"
 	m.ways = map[string]*source.Source{
 		byService: s.Through(0, service), byPodNames: s.Through(0, pods...), byDiscovery: s.Through(2*time.Second, service),
 	}
@@ -145,7 +151,7 @@ func (m *moving) host(name string) string { return name + "." + m.namespace + ".
 func (m *moving) certificates() *tls.Config {
 	m.t.Helper()
 	ca := pkitest.CA(m.t, "source", time.Now())
-	server := pkitest.Leaf(m.t, ca, time.Now(), m.host(m.service), m.host(m.pods[0]+"."+m.headless))
+	server := pkitest.Leaf(m.t, ca, time.Now(), m.host(m.front), m.host(m.pods[0]+"."+m.headless))
 	root := pkitest.Issue(m.t, ca, pki.Request{CommonName: "root", Client: true, Lifetime: time.Hour}, time.Now())
 	m.must(m.Client.Create(m.ctx, &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: m.namespace, Name: "kamaji-etcd-certs"},
@@ -217,12 +223,12 @@ func (m *moving) run(commands string) {
 	}
 }
 
-// isRefused checks that the Pod names are not carried while the release has its hook.
-func (m *moving) isRefused() {
+// isRefused checks that the takeover is refused with these words.
+func (m *moving) isRefused(words ...string) {
 	m.t.Helper()
 	m.run(`kubectl quorate import "$source" -n "$ns" | kubectl apply -f -`)
 	c := m.condition(v1alpha1.ConditionActionRequired, metav1.ConditionTrue, v1alpha1.ReasonTakeOverRefused)
-	if why := lacking(asJSON(c.Status), []string{m.name + "-pre-upgrade", "preUpgradeJob.enabled=false"}); why != "" {
+	if why := lacking(asJSON(c.Status), words); why != "" {
 		m.t.Fatal(why)
 	}
 }
@@ -232,18 +238,18 @@ func (m *moving) takeOver() {
 	m.t.Helper()
 	for way, s := range m.ways {
 		m.must(s.Serves(m.ctx))
-		clients, err := s.StartClients(m.ctx, 5*time.Minute)
+		clients, err := s.StartClients(m.ctx, sessionTTL)
 		m.must(err)
 		m.t.Cleanup(clients.Close)
 		m.clients[way] = clients
 	}
 	m.discovers(m.pods[0] + "." + m.headless)
 	commands := m.block("Recipes for charts and operators", "Take over")
+	if m.hook { // isRefused has created the cluster
+		_, commands, _ = strings.Cut(commands, "apply -f etcd.yaml\n")
+	}
 	if stop := m.block(m.section, "Stop the source"); stop != "" {
 		commands = strings.Replace(commands, "kubectl quorate adopt", "{\n"+stop+"} &\nkubectl quorate adopt", 1) + "wait $!"
-	}
-	if m.hook { // the status must have caught up, or the command would repeat the refusal
-		m.asksFor(v1alpha1.ReasonTakeOverReady)
 	}
 	m.run(commands)
 	m.ready()
@@ -269,7 +275,7 @@ func (m *moving) leadsToMembers() {
 			m.broken("%s leads to cluster %s, want %s", endpoint, got, want)
 		}
 	}
-	for _, service := range []string{m.service, m.headless} {
+	for _, service := range []string{m.front, m.headless} {
 		var list discoveryv1.EndpointSliceList
 		m.must(m.Client.List(m.ctx, &list, client.InNamespace(m.namespace),
 			client.MatchingLabels{discoveryv1.LabelServiceName: service}))
@@ -307,7 +313,7 @@ func (m *moving) removeBy(remove func()) {
 	}
 	before := settings()
 	remove()
-	for _, name := range []string{m.service, m.headless} {
+	for _, name := range []string{m.front, m.headless} {
 		var svc corev1.Service
 		m.eventually("waiting for the operator's Service "+name, settle, func(ctx context.Context) string {
 			if err := m.Client.Get(ctx, client.ObjectKey{Namespace: m.namespace, Name: name}, &svc); err != nil {
@@ -331,7 +337,7 @@ func (m *moving) report() {
 	table := "| Source | Address | Writes | Lost | Events missed | Longest pause | Next upgrade |\n"
 	for _, way := range slices.Sorted(maps.Keys(m.clients)) {
 		r := (&oldEtcd{world: m.world, clients: m.clients[way]}).clientsLostNothing()
-		table += fmt.Sprintf("| %s | %s | %d | %d | %d | %.1f s | %s |\n", m.t.Name()[strings.Index(m.t.Name(), "/")+1:],
+		table += fmt.Sprintf("| %s | %s | %d | %d | %d | %.1f s | %s |\n", filepath.Base(m.t.Name()),
 			way, r.Acknowledged, r.Lost, r.Missed, r.Pause().Seconds(), m.upgraded)
 	}
 	m.t.Log("\n" + table)

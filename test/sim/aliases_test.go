@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"compress/gzip"
 	"encoding/base64"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -247,6 +249,22 @@ func TestAliases_PodNamesWaitForMemberManagers(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestAliases_WithoutMoveServiceIsSwitchedByUser(t *testing.T) {
+	w := atRestWith(t, 1, func(s *v1alpha1.EtcdClusterSpec) {
+		s.ClientService = &v1alpha1.ClientServiceSpec{Aliases: []string{oldHeadless}}
+	})
+	deleteNamed(w.world, "Service", oldHeadless)
+	must(w.store.create(&corev1.Service{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: oldHeadless},
+		Spec:       corev1.ServiceSpec{ClusterIP: corev1.ClusterIPNone, Selector: map[string]string{"app": "old"}},
+	}))
+	w.follow(advice.Follows(t, `if its clients should use this cluster, run`), func(text string) {
+		var patch []struct{ Value map[string]string }
+		must(json.Unmarshal([]byte(strings.Split(text, "'")[1]), &patch))
+		w.changeOldHeadless(func(svc *corev1.Service) { svc.Spec.Selector = patch[0].Value })
+	})
 }
 
 func TestAliases_PodNamesNeedMove(t *testing.T) {

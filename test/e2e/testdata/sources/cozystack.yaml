@@ -37,6 +37,7 @@ spec:
   subdomain: etcd
   enableServiceLinks: false
   volumes: [{name: data, persistentVolumeClaim: {claimName: data-etcd-x7k2p}}]
+  securityContext: {runAsNonRoot: true, runAsUser: 1001, fsGroup: 1001, seccompProfile: {type: RuntimeDefault}}
   containers:
     - name: etcd
       image: gcr.io/etcd-development/etcd:v3.6.17
@@ -50,5 +51,6 @@ spec:
       env: [{name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}]
       ports: [{name: client, containerPort: 2379}, {name: peer, containerPort: 2380}]
       resources: {requests: {cpu: 100m}}
+      securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
       readinessProbe: {httpGet: {path: /health, port: 2381}, periodSeconds: 5, timeoutSeconds: 5}
       volumeMounts: [{name: data, mountPath: /var/lib/etcd}]

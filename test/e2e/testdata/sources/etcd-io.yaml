@@ -23,6 +23,7 @@ spec:
     metadata:
       labels: {app: etcd, controller: etcd}
     spec:
+      securityContext: {runAsNonRoot: true, runAsUser: 1001, fsGroup: 1001, seccompProfile: {type: RuntimeDefault}}
       containers:
         - name: etcd
           image: gcr.io/etcd-development/etcd:v3.6.17
@@ -37,6 +38,7 @@ spec:
           envFrom: [{configMapRef: {name: etcd-state}}]
           ports: [{name: client, containerPort: 2379}, {name: peer, containerPort: 2380}]
           resources: {requests: {cpu: 100m}}
+          securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           volumeMounts: [{name: etcd-data, mountPath: /var/lib/etcd}]
       enableServiceLinks: false
   volumeClaimTemplates:

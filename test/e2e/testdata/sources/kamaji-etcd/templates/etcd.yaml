@@ -36,6 +36,7 @@ spec:
       labels: {{ $selector }}
     spec:
       volumes: [{name: certs, secret: {secretName: kamaji-etcd-certs}}]
+      securityContext: {runAsNonRoot: true, runAsUser: 1001, fsGroup: 1001, seccompProfile: {type: RuntimeDefault}}
       # There is no readiness probe, so a fenced member that starts again would get clients at once.
       containers:
         - name: etcd
@@ -52,6 +53,7 @@ spec:
             - --key-file=/etc/etcd/pki/server-key.pem
           ports: [{name: client, containerPort: 2379}]
           resources: {requests: {cpu: 100m}}
+          securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           volumeMounts: [{name: data, mountPath: /var/run/etcd}, {name: certs, mountPath: /etc/etcd/pki}]
   volumeClaimTemplates:
     - metadata: {name: data}

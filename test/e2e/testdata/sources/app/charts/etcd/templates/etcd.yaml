@@ -40,6 +40,7 @@ spec:
     metadata:
       labels: {{ toJson $labels }}
     spec:
+      securityContext: {runAsNonRoot: true, runAsUser: 1001, fsGroup: 1001, seccompProfile: {type: RuntimeDefault}}
       containers:
         - name: etcd
           image: {{ .Values.image }}
@@ -58,6 +59,7 @@ spec:
             - {name: client, containerPort: 2379}
             - {name: peer, containerPort: 2380}
           resources: {requests: {cpu: 100m}}
+          securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           readinessProbe: {httpGet: {path: /health, port: client}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 25}
           {{- if .Values.removeMemberOnContainerTermination }}
           lifecycle: {preStop: {exec: {command: [/opt/bitnami/scripts/etcd/prestop.sh]}}}
