@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -41,9 +42,27 @@ func (a *adopter) stop(ctx context.Context) error {
 	if err := first(); err != nil {
 		return err
 	}
-	err := second()
-	a.stopped = err == nil
-	return err
+	if err := second(); err != nil {
+		return err
+	}
+	a.stopped = true
+	if err := a.eachPod(ctx, a.source.Client, func(pod *corev1.Pod) error { return a.deselect(ctx, pod) }); err != nil {
+		a.say("Clients may take longer to reconnect: " + err.Error())
+	}
+	return nil
+}
+
+// deselect takes a terminating Pod out of the source's Services. Otherwise DNS and kube-proxy lead to it until after
+// its address is gone, and a Go client that connects then waits for 20 s (gRPC's minConnectTimeout).
+func (a *adopter) deselect(ctx context.Context, pod *corev1.Pod) error {
+	edited := pod.DeepCopy()
+	for _, svc := range a.old.services {
+		maps.DeleteFunc(edited.Labels, func(key, value string) bool { return svc.Spec.Selector[key] == value })
+	}
+	if pod.DeletionTimestamp == nil || maps.Equal(pod.Labels, edited.Labels) {
+		return nil
+	}
+	return client.IgnoreNotFound(patchTo(ctx, a.source.Client, pod, edited))
 }
 
 func (a *adopter) stoppedSet(s *appsv1.StatefulSet) *appsv1.StatefulSet {
@@ -55,6 +74,19 @@ func anyPod(*corev1.Pod) bool { return true }
 // deletePods gives the source's Pods a second to stop. That is safe behind the fence, and only their end makes clients
 // reconnect: etcd would keep their streams open for seven more seconds.
 func (a *adopter) deletePods(ctx context.Context, c client.Client, which func(*corev1.Pod) bool) error {
+	return a.eachPod(ctx, c, func(pod *corev1.Pod) error {
+		if !which(pod) {
+			return nil
+		}
+		if err := c.Delete(ctx, pod, client.GracePeriodSeconds(1)); client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("delete Pod %s: %w", pod.Name, err)
+		}
+		return nil
+	})
+}
+
+// eachPod calls do for each Pod of the StatefulSet, until it fails.
+func (a *adopter) eachPod(ctx context.Context, c client.Client, do func(*corev1.Pod) error) error {
 	selector, err := metav1.LabelSelectorAsSelector(a.old.set.Spec.Selector)
 	if err != nil {
 		return fmt.Errorf("read the selector of StatefulSet %s: %w", a.old.set.Name, err)
@@ -65,9 +97,9 @@ func (a *adopter) deletePods(ctx context.Context, c client.Client, which func(*c
 		return fmt.Errorf("list the Pods of StatefulSet %s: %w", a.old.set.Name, err)
 	}
 	for i := range pods.Items {
-		if pod := &pods.Items[i]; metav1.IsControlledBy(pod, a.old.set) && which(pod) {
-			if err := c.Delete(ctx, pod, client.GracePeriodSeconds(1)); client.IgnoreNotFound(err) != nil {
-				return fmt.Errorf("delete Pod %s: %w", pod.Name, err)
+		if pod := &pods.Items[i]; metav1.IsControlledBy(pod, a.old.set) {
+			if err := do(pod); err != nil {
+				return err
 			}
 		}
 	}

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"errors"
+	"maps"
 	"strings"
 	"testing"
 
@@ -32,6 +34,22 @@ func TestAdopt_GatesSourceThatWasStoppedByHand(t *testing.T) {
 		t.Errorf("%v; said:\n%s", err, said)
 	}
 	m.expect("after the takeover", 0)
+}
+
+func TestAdopt_TerminatingPodLeavesServices(t *testing.T) {
+	t.Parallel()
+	m, key := newMove(t, oldEndpoint), client.ObjectKey{Namespace: "shop", Name: "old-0"}
+	var pod corev1.Pod
+	err := m.api.Get(t.Context(), key, &pod)
+	pod.Finalizers, pod.Labels["team"] = []string{"example.com/terminating"}, "a"
+	if err := errors.Join(err, m.api.Update(t.Context(), &pod)); err != nil {
+		t.Fatal(err)
+	}
+	_, _ = m.run("", copied)
+	var now corev1.Pod
+	if err := m.api.Get(t.Context(), key, &now); err != nil || !maps.Equal(now.Labels, map[string]string{"team": "a"}) {
+		t.Errorf("the Pod has the labels %v: %v", now.Labels, err)
+	}
 }
 
 // A sync during the pause scales the StatefulSet up again, which would never replace its gated Pod.

@@ -169,8 +169,8 @@ func (a *adopter) warnings(t v1alpha1.TakeOverStatus) []string {
 	warn(len(t.Members) > int(importer.Replicas(set)), "The source has %d members, and the StatefulSet only %d Pods. "+
 		"You must stop the others.", len(t.Members), importer.Replicas(set))
 	tool := metadata.ManagerOf(set)
-	warn(tool.Reconciles, "The StatefulSet is managed by %s, which would start it again. Suspend that first.",
-		view.Clean(tool.Name))
+	warn(tool.Reconciles, "The StatefulSet is managed by %s. Suspend that first, unless it leaves scheduling gates "+
+		"alone, as Argo CD does.", view.Clean(tool.Name))
 	return list
 }
 

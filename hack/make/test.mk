@@ -135,9 +135,10 @@ e2e-kubeadm: $(KUBEADM) kube-up deploy ## Take over kubeadm's etcd under a runni
 		-tags=e2e,kubeadm -count=1 -timeout 20m -run=^TestAdoptKubeadm $(ARGS) ./test/e2e
 
 .PHONY: e2e-sources
-e2e-sources: $(HELM) $(HELM3) kube-up deploy ## Run the manual's recipes for taking over charts and operators (installs Helm 3 with micromamba)
-	QUORATE_HELM=$(HELM) QUORATE_HELM3=$(HELM3) $(TESTCOUNT) -v -out bin/counts/e2e-sources.json -- \
-		-tags=e2e,sources -count=1 -timeout 40m -parallel 1 -run=^TestSources $(ARGS) ./test/e2e
+e2e-sources: $(HELM) $(HELM3) $(ARGOCD) $(ARGOCD_CRDS) kube-up deploy ## Run the manual's recipes for taking over charts and operators (installs Helm 3 and Argo CD with micromamba)
+	PATH="$(dir $(HELM3)):$$PATH" QUORATE_ARGOCD=$(ARGOCD) QUORATE_ARGOCD_CRDS=$(ARGOCD_CRDS) \
+		QUORATE_HELM=$(HELM) QUORATE_HELM3=$(HELM3) $(TESTCOUNT) -v -out bin/counts/e2e-sources.json -- \
+		-tags=e2e,sources,argocd -count=1 -timeout 40m -parallel 1 -run=^TestSources $(ARGS) ./test/e2e
 
 .PHONY: browser
 browser: ## Test `kubectl quorate ui` in Chromium (installed if it is missing); screenshots go to bin/pictures

@@ -153,7 +153,8 @@ func servicesWarning(c *state.Cluster, _ *state.Trial) string {
 		return ""
 	}
 	return "Another tool manages " + byManager(services) + ". It may start the source again, and lead clients back " +
-		"to it. Keep it from reconciling the source until you have removed the source from it."
+		"to it, unless kubectl quorate adopt stops a StatefulSet of Helm or Argo CD. Otherwise, keep it from " +
+		"reconciling the source until you have removed the source from it."
 }
 
 func needsWarning(c *state.Cluster, _ *state.Trial) string {
