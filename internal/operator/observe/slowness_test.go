@@ -128,8 +128,10 @@ func TestReadSlowness_RelapseDelaysRecovery(t *testing.T) {
 	s, slow := &speedTest{}, [3]figures{1: {fsync: 200}}
 	s.run(60, slow)
 	s.run(240, [3]figures{})
-	s.run(5, slow)
-	if got := s.run(290, [3]figures{}); got == "" {
+	s.run(10, slow)
+	s.run(100, [3]figures{})
+	s.run(5, slow) // a single reading is no relapse
+	if got := s.run(185, [3]figures{}); got == "" {
 		t.Error("it recovered less than five minutes after its relapse")
 	}
 	if got := s.run(15, [3]figures{}); got != "" {

@@ -122,13 +122,15 @@ func judgeSpeeds(c *state.Cluster, members map[uint64]speed) {
 	}
 }
 
-// streak turns slow readings into a verdict, which then lasts until there has been none for state.SlowRecovery.
+// streak turns slow readings into a verdict, which then lasts until they have been normal for state.SlowRecovery.
 type streak struct {
 	// readings counts the slow readings in a row. They began at since, and the latest had this cause.
 	readings int
 	since    time.Time
 	cause    v1alpha1.SlowCause
-	// last is the time of the latest slow reading.
+	// latest is the time of the latest slow reading.
+	latest time.Time
+	// last is when two in a row were last slow. A single one may be a single fsync, and does not delay a recovery.
 	last    time.Time
 	verdict state.Slowness
 }
@@ -138,7 +140,9 @@ func (s *streak) add(now time.Time, window time.Duration, found finding) {
 		s.readings, s.since = 0, now.Add(-min(window, firstWindow))
 	}
 	changed := s.cause != found.Cause
-	s.readings, s.cause, s.last = s.readings+1, found.Cause, now
+	if s.readings, s.cause, s.latest = s.readings+1, found.Cause, now; s.readings > 1 {
+		s.last = now
+	}
 	proven := s.readings >= leastReadings && now.Sub(s.since) >= found.patience
 	// The figures of a verdict are not renewed, or every reading would rewrite the status.
 	if proven && (s.verdict.Cause == "" || s.verdict.Cause != found.Cause && !changed) {
@@ -154,10 +158,10 @@ func (s *streak) interrupt(fresh freshness) {
 }
 
 func (s *streak) expire(now time.Time) {
-	switch calm := now.Sub(s.last); {
-	case calm >= state.SlowRecovery:
-		*s = streak{}
-	case calm > longestSilence:
+	if now.Sub(s.last) >= state.SlowRecovery {
+		s.verdict = state.Slowness{}
+	}
+	if now.Sub(s.latest) > longestSilence {
 		s.readings = 0
 	}
 }
