@@ -122,9 +122,6 @@ func (w *world) runArgoCD() {
 		w.t.Fatal("QUORATE_ARGOCD and QUORATE_ARGOCD_CRDS are not set: run make e2e-argocd")
 	}
 	w.kubectl("apply", "--server-side", "--filename="+crds)
-	w.t.Cleanup(func() {
-		_, _ = w.Run(context.Background(), w.Kubectl("delete", "--wait=false", "--filename="+crds)...)
-	})
 	w.kubectl("wait", "--for=condition=Established", "--timeout=2m", "--filename="+crds)
 	own := metav1.ObjectMeta{Namespace: w.namespace, Name: "argocd-cm", Labels: map[string]string{"app.kubernetes.io/part-of": "argocd"}}
 	w.must(w.Client.Create(w.ctx, &corev1.ConfigMap{ObjectMeta: own}))

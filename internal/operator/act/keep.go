@@ -115,6 +115,10 @@ func keptService(d *corev1.Service) kept {
 				(len(ranges) == 0 || slices.Equal(ranges, seen.Spec.LoadBalancerSourceRanges))
 		},
 		repair: func() { seen.Spec = repairedService(d.Spec, seen.Spec) },
+		// When the type changes, Kubernetes drops the other fields of a load balancer, but not this one.
+		blocksApply: func() bool {
+			return d.Spec.Type != corev1.ServiceTypeLoadBalancer && len(seen.Spec.LoadBalancerSourceRanges) > 0
+		},
 	}
 }
 
@@ -132,7 +136,7 @@ func repairedService(desired, seen corev1.ServiceSpec) corev1.ServiceSpec {
 	seen.PublishNotReadyAddresses = desired.PublishNotReadyAddresses
 	seen.ExternalTrafficPolicy = cmp.Or(desired.ExternalTrafficPolicy, seen.ExternalTrafficPolicy)
 	seen.IPFamilyPolicy = cmp.Or(desired.IPFamilyPolicy, seen.IPFamilyPolicy)
-	if len(desired.LoadBalancerSourceRanges) > 0 {
+	if len(desired.LoadBalancerSourceRanges) > 0 || desired.Type != corev1.ServiceTypeLoadBalancer {
 		seen.LoadBalancerSourceRanges = desired.LoadBalancerSourceRanges
 	}
 	return seen

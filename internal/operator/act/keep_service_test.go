@@ -45,3 +45,16 @@ func TestKeptService_RevertsOnlyWhatTheSpecSets(t *testing.T) {
 		})
 	}
 }
+
+func TestKeptService_SourceRangesGoWithTheLoadBalancer(t *testing.T) {
+	k := keptService(network.ClientService(&v1alpha1.EtcdCluster{}))
+	seen, _ := k.seen.(*corev1.Service)
+	seen.Spec = corev1.ServiceSpec{Type: corev1.ServiceTypeLoadBalancer, LoadBalancerSourceRanges: []string{"192.0.2.0/24"}}
+	if !k.blocksApply() {
+		t.Fatal("the Service would be applied with source ranges, which Kubernetes refuses for its new type")
+	}
+	// Both must change at once, or the load balancer would be open to everyone in between.
+	if k.repair(); k.blocksApply() || seen.Spec.Type != corev1.ServiceTypeClusterIP {
+		t.Errorf("the repair leaves %+v", seen.Spec)
+	}
+}

@@ -113,6 +113,9 @@ type kept struct {
 	// same reports whether the spec of seen is as desired, apart from defaults; mend makes it so.
 	same   func() bool
 	repair func()
+	// blocksApply, if set, reports whether seen has fields of other owners that are invalid with the desired ones, so
+	// that repair must remove them first.
+	blocksApply func() bool
 }
 
 // apply keeps an object in its desired state. If the desired state has changed, it uses server-side apply. If another
@@ -151,6 +154,10 @@ func (w *writer) apply(ctx context.Context, k kept) error {
 		return awaitEnd(desired)
 	case seen.GetAnnotations()[metadata.AnnotationDesired] == hash:
 		return w.repair(ctx, k)
+	case k.blocksApply != nil && k.blocksApply():
+		if err := w.change(ctx, seen, seen.GetUID(), k.repair); err != nil {
+			return err
+		}
 	}
 	// Another operator may have raised a PDB that this one's cache does not show yet: that gives a conflict.
 	desired.SetResourceVersion(seen.GetResourceVersion())
