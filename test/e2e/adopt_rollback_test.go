@@ -20,7 +20,7 @@ func TestAdopt_RollbackAndSecondMove(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	plugin := w.plugin()
-	old := w.bitnami(sourceImage, 1, sessionTTL)
+	old := w.bitnami(sourceImage, 3, sessionTTL) // they need their Pod names back to find each other
 	asks := func(c *cluster, reason string, proof *advice.Proof) *advice.Proof {
 		t.Helper()
 		c.asksFor(reason)
