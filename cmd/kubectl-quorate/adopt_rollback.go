@@ -193,9 +193,9 @@ func (a *adopter) awaitRollBack(ctx context.Context) error {
 // rolledBack says what is left to do after the rollback.
 func (a *adopter) rolledBack() string {
 	c := a.cluster
-	return fmt.Sprintf("\nThe source accepts writes again, from revision %d. Restart its clients, because they have seen "+
-		"later revisions.\n%s never starts again. The writes that it accepted are only on its volumes and in its backups. "+
-		"Once you no longer need them:\n  kubectl -n %s delete etcdclusters.quorate.dev %[2]s\n",
+	return fmt.Sprintf("\nThe source accepts writes again, from revision %d. Restart its clients, because they have "+
+		"seen later revisions.\n%s never starts again. The writes that it accepted are only on its volumes and in its "+
+		"backups. Once you no longer need them:\n  kubectl -n %s delete etcdclusters.quorate.dev %[2]s\n",
 		ptr.Deref(c.Status.TakeOver.CopiedRevision, 0), c.Name, c.Namespace)
 }
 

@@ -21,8 +21,8 @@ type Object interface {
 	runtime.Object
 }
 
-// Shared returns the classes that the new cluster would use like the source, as empty objects with their names. The keys
-// are phrases such as "StorageClass fast".
+// Shared returns the classes that the new cluster would use like the source, as empty objects with their names. The
+// keys are phrases such as "StorageClass fast".
 func (s Source) Shared() map[string]Object {
 	shared := map[string]Object{}
 	add := func(kind, name string, obj Object) {
