@@ -21,7 +21,7 @@ func TestProgress_ReportsEachEventOnce(t *testing.T) {
 		{Time: viewtest.Now, Message: c.Message}, {Time: viewtest.Now.Add(-1), Message: "before the change"},
 	}
 	told.report(c, viewtest.Now, true)
-	if want := "03:01:12 UTC  " + c.Message + "\n"; said.String() != want {
+	if want := "03:01:12 CET  " + c.Message + "\n"; said.String() != want {
 		t.Errorf("it says:\n%swant:\n%s", &said, want)
 	}
 }

@@ -44,8 +44,8 @@ type observation struct {
 	size resource.Quantity
 	// restoreTestProblem is why the Pod of the next restore test is not created or does not start.
 	restoreTestProblem *reasons.Problem
-	// kept is when the last restore test finished.
-	kept time.Time
+	// kept is when the last restore test finished, and passed when the last one succeeded.
+	kept, passed time.Time
 	// schedule is when snapshots are due; nil for a continuous archive. badSchedule is what is wrong with it.
 	badSchedule string
 	schedule    cron.Schedule
@@ -58,15 +58,17 @@ type observation struct {
 // recordRestoreTest records the outcome of a restore test Pod.
 func (o *observation) recordRestoreTest(pod corev1.Pod) {
 	for _, s := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
-		if end := s.State.Terminated; end != nil && end.FinishedAt.After(o.kept) {
+		end := s.State.Terminated
+		if end != nil && end.FinishedAt.After(o.kept) {
 			o.kept = end.FinishedAt.Time
-			if end.ExitCode == 0 && s.Name == jobs.ArchiveContainer {
-				o.failed = nil // with nothing new to test, it stores no proof
-			}
+		}
+		if end != nil && end.ExitCode == 0 && s.Name == jobs.ArchiveContainer && end.FinishedAt.After(o.passed) {
+			o.passed = end.FinishedAt.Time
 		}
 	}
-	if f := backups.LastFailure(&pod); f != nil && !f.At.Before(o.kept) {
-		o.failed = f
+	// With nothing new to test, a success stores no proof.
+	if o.failed = backups.Later(o.failed, backups.LastFailure(&pod)); o.failed != nil && o.passed.After(o.failed.At) {
+		o.failed = nil
 	}
 }
 

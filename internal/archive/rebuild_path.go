@@ -80,13 +80,17 @@ type Unavailable struct {
 
 func (u *Unavailable) Error() string {
 	text := fmt.Sprintf("%s cannot be restored: %s", u.What, u.Why)
+	var after Moment
+	if u.After != nil { // rounded up, so that its time can be pasted
+		after = Moment{Revision: u.After.Revision, Time: firstSecond(u.After.Time)}
+	}
 	switch {
 	case u.Before != nil && u.After != nil:
-		return fmt.Sprintf("%s. The nearest restorable states are %s before it and %s after it", text, u.Before, u.After)
+		return fmt.Sprintf("%s. The nearest restorable states are %s before it and %s after it", text, u.Before, after)
 	case u.Before != nil:
 		return fmt.Sprintf("%s. The last restorable state is %s", text, u.Before)
 	case u.After != nil:
-		return fmt.Sprintf("%s. The first restorable state is %s", text, u.After)
+		return fmt.Sprintf("%s. The first restorable state is %s", text, after)
 	default:
 		return text + ". No other state can be restored either"
 	}

@@ -83,7 +83,7 @@ func TestArchiver_VolumeNotWritable(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)
 			w.owner = 1000
-			follow(w, advice.Follows(t, `Make that user the owner of the volume's root directory`), etcdArchive, func(string) {
+			follow(w, advice.Follows(t, `Make that user the owner .* of EtcdCluster .* to its owner`), etcdArchive, func(string) {
 				w.between(`(PVC store is not writable for user 65532)`, w.condition(v1alpha1.ConditionActionRequired).Message)
 				fix(w)
 			})

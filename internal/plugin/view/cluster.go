@@ -135,10 +135,10 @@ func (c Cluster) urgency() int {
 }
 
 // Health is the exit code for scripts: 0 if the cluster matches its spec, 1 if it is available but changing or waiting,
-// and 2 if it is unavailable.
+// or its backups need action, and 2 if it is unavailable.
 func (c Cluster) Health() int {
 	switch {
-	case c.State == Hibernated, c.State == Deleting, c.State == Serving && !c.Act:
+	case c.State == Hibernated, c.State == Deleting, c.State == Serving && !c.Act && !c.ArchiveWaits():
 		return 0
 	case c.State.Serves():
 		return 1

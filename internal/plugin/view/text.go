@@ -3,6 +3,7 @@ package view
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -92,6 +93,8 @@ func (c Cluster) todo() string {
 		return notYet
 	case c.ArchiveWaits():
 		return "backups need attention"
+	case c.Advice == nothingToDo && slices.ContainsFunc(c.Archives, func(a Archive) bool { return !a.OK }):
+		return "backups are not up to date, but " + notYet
 	default:
 		return c.Advice
 	}

@@ -222,7 +222,7 @@ var Scenes = map[string]Scene{
 			{What: "databases, raft, certificates", Why: "you may not forward ports to Pods (create pods/portforward)"},
 		}
 	}},
-	"archived": {State: view.Serving, Change: func(k *view.Known, _ *v1alpha1.EtcdCluster) {
+	"archived": {State: view.Serving, Health: 1, Change: func(k *view.Known, _ *v1alpha1.EtcdCluster) {
 		good, bad := archive("demo"), archive("offsite")
 		const problem = "new writes are not being backed up: the bucket backups does not exist"
 		condition(&bad, v1alpha1.ConditionArchiving, "False", problem)
