@@ -75,9 +75,9 @@ func TestRepair_CorruptMemberCaughtAfterFullStop(t *testing.T) {
 	ids := c.ids()
 	victim := c.pod(c.follower())
 	volume := c.volumeOf(victim)
-	c.falsify(victim, kept)
 	c.hibernate(true)
 	c.asleep()
+	c.falsify(victim, kept)
 	c.hibernate(false)
 	c.onlyReplaced(ids, victim.Name)
 	c.keptAsEvidence(volume)
@@ -100,7 +100,7 @@ func TestRepair_ReadsContinueWhileCorruptMemberIsUnknown(t *testing.T) {
 	c.holds(kept)
 }
 
-// falsify changes one letter of each value in the member's database file, while etcd runs and reads from it.
+// falsify changes one letter of each value in the member's database file, whether or not etcd runs.
 func (c *cluster) falsify(pod *corev1.Pod, d data) {
 	c.t.Helper()
 	path := filepath.Join(c.pathOf(pod), "data", "member", "snap", "db")
