@@ -23,7 +23,7 @@ type catalog struct {
 
 // statement matches what Then says about the operator or the cluster. Any other text in Then counts as an action.
 var statement = regexp.MustCompile(
-	`^(The|It|Its|This|That|They|First,|Until|Unless|No|A|Another|Space|etcd|Learner|Members|Do not|…,?) `)
+	`^(The|It|Its|This|That|They|First,|Until|Unless|No|A|Another|Space|etcd|Learner|Members|Do not|…,?|…\. Open connections) `)
 
 // instruction matches a statement that ends in something to do.
 var instruction = regexp.MustCompile(`[:;] (otherwise )?(set|delete|run|remove|raise) |must remove`)
@@ -79,6 +79,8 @@ func (c *catalog) addCall(p place, call *ast.CallExpr) {
 	_, closure := call.Args[0].(*ast.FuncLit)
 	switch name := nameOf(call.Fun); {
 	case name == "Do" && !closure && !strings.HasPrefix(nameOf(call.Args[0]), "req"): // not sync.Once or http.Client
+		c.add(p.at(call.Args[0]), false)
+	case name == "either": // each alternative is an action, wherever the sentence ends up
 		c.add(p.at(call.Args[0]), false)
 	case name == "Then":
 		c.add(p.at(call.Args[0]), true)

@@ -196,7 +196,7 @@ func (w *advised) oomKills() {
 func TestAdvice_MemoryLimitTooLow(t *testing.T) {
 	w := newCluster(t, withResources(nil, memory("256Mi")))
 	w.oomKills()
-	w.follow(advice.Follows(t, `limits.memory to .* or more$`), func(text string) {
+	w.follow(advice.Follows(t, `limits.memory to .* or more`), func(text string) {
 		w.edit(withResources(nil, memory(w.named(text, "limits.memory to "))))
 	})
 }
@@ -276,7 +276,7 @@ func TestAdvice_VolumeNotWritable(t *testing.T) {
 			w := newCluster(t)
 			w.exits(fatal("cannot access data directory: mkdir /var/lib/etcd/data: permission denied"),
 				func(p *corev1.Pod) bool { return *p.Spec.SecurityContext.RunAsUser != 0 })
-			proof, began := advice.Follows(t, `Make that user the owner of the volume's root`), w.now
+			proof, began := advice.Follows(t, `to a user that can write there`), w.now
 			if w.asks(proof); w.now.Sub(began) > 15*time.Second {
 				t.Errorf("it took %s to name the volume", w.now.Sub(began))
 			}

@@ -85,7 +85,7 @@ func TestAdvice_DatabaseFull(t *testing.T) {
 	})
 	t.Run("data is deleted", func(t *testing.T) {
 		w := full(t)
-		w.follow(advice.Follows(t, `delete data, compact and defragment`), w.deleteData)
+		w.follow(advice.Follows(t, `delete data and compact`), func(string) { w.freeSpace() })
 	})
 	t.Run("compaction is allowed, and then keeps fewer revisions", func(t *testing.T) {
 		w := full(t)
@@ -118,7 +118,7 @@ func TestAdvice_DatabaseFull(t *testing.T) {
 			return w.etcdFault(call)
 		}
 		w.compactByHand()
-		w.follow(advice.Follows(t, `^delete data(, or raise|$)`), func(string) {
+		w.follow(advice.Follows(t, `(^|writes\. )delete data(, or raise|$)`), func(string) {
 			w.freeSpace()
 			tooLarge = false
 		})
@@ -334,7 +334,10 @@ func TestAdvice_NoResizer(t *testing.T) {
 			proof := advice.Follows(t, `give each member a new volume by replacing it`)
 			for range 3 {
 				w.replaceAs(w.asks(proof))
-				w.wait(5 * time.Minute)
+				asked := w.cluster().Annotations[v1alpha1.AnnotationReplaceMember]
+				w.await("the replacement", func() bool {
+					return len(view[*corev1.Pod](w.store)) == 3 && !strings.Contains(describeStatus(w.cluster()), "replace-member="+asked)
+				})
 			}
 			w.recovers(proof)
 			w.hasVolumes(bytes)

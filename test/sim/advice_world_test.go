@@ -84,12 +84,18 @@ func (w *advised) rest() {
 	w.steps(2)
 }
 
-// runUntil lets the operator work until done is true, or for two hours. Time passes the faster the longer it takes.
+// runUntil lets the operator work until done is true, or for two hours. Time passes faster while the operator is idle,
+// and the longer it takes.
 func (w *advised) runUntil(done func() bool) bool {
 	defer func() { w.pace = tickLength }()
 	for n, end := 0, w.now.Add(2*time.Hour); w.now.Before(end) && !w.failed(); n++ {
-		w.pace = min(max(tickLength, time.Duration(n-20)*time.Second/2), 30*time.Second)
-		w.step(0)
+		writes := w.writes
+		if w.step(0); w.writes != writes {
+			w.pace = max(tickLength, time.Duration(n-20)*time.Second/2)
+		} else {
+			w.pace *= 2
+		}
+		w.pace = min(w.pace, time.Minute)
 		if w.platform(); done() {
 			return true
 		}
@@ -107,7 +113,7 @@ func (w *advised) await(what string, done func() bool) {
 // wait lets the operator work for that long.
 func (w *advised) wait(d time.Duration) {
 	defer func() { w.pace = tickLength }()
-	w.pace = 15 * time.Second
+	w.pace = min(d, 20*time.Second)
 	for range d / w.pace {
 		w.step(0)
 		w.platform()
