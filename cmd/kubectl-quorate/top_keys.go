@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 
@@ -94,6 +95,33 @@ func prefixOf(key, prefix string, depth int) string {
 		end += part + 1
 	}
 	return key[:end]
+}
+
+// withSiblings joins keys that are groups of their own and have the same parent, if there are many. Otherwise a leak
+// would fill the table with rows that each look small.
+func withSiblings(groups []group) []group {
+	const many = 10
+	var joined []group
+	siblings := map[string][]group{}
+	for _, g := range groups {
+		if end := strings.LastIndex(g.prefix, "/") + 1; end < len(g.prefix) {
+			siblings[g.prefix[:end]] = append(siblings[g.prefix[:end]], g)
+		} else {
+			joined = append(joined, g)
+		}
+	}
+	for _, parent := range slices.Sorted(maps.Keys(siblings)) {
+		if len(siblings[parent]) < many {
+			joined = append(joined, siblings[parent]...)
+			continue
+		}
+		all := group{prefix: parent + "*"}
+		for _, g := range siblings[parent] {
+			all.keys, all.bytes, all.leased = all.keys+g.keys, all.bytes+g.bytes, all.leased+g.leased
+		}
+		joined = append(joined, all)
+	}
+	return joined
 }
 
 func writeGroups(out io.Writer, groups []group, rows int) {
