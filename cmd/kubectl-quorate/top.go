@@ -87,9 +87,6 @@ func (p *plugin) topData(ctx context.Context, c view.Cluster, o topOptions, from
 		writes, err := recentWrites(ctx, etcd, o)
 		writeWrites(p.out, writes, o.rows)
 		p.notShown("recent writes", err)
-		if !o.depthChosen {
-			groups = withSiblings(groups)
-		}
 		fmt.Fprintln(p.out)
 		writeGroups(p.out, groups, o.rows)
 		if !whole {

@@ -40,7 +40,7 @@ type slowGroup struct {
 	total, longest time.Duration
 }
 
-// slowRequests reads the slow requests in the members' logs, those that took most time first.
+// slowRequests reads the slow requests in the members' logs, the heaviest first.
 func (p *plugin) slowRequests(
 	ctx context.Context, c view.Cluster, pods []corev1.Pod, since time.Duration,
 ) ([]slowGroup, error) {
@@ -132,9 +132,14 @@ func slowRequestIn(f map[string]string) (kind slowKind, took time.Duration, byte
 	return kind, took, bytes
 }
 
-// slowest are the groups that took most time.
+// slowest are the groups with the largest share of the time or of the bytes. The victims of a flood take time, too.
 func slowest(groups map[slowKind]slowGroup) []slowGroup {
-	list := slices.SortedFunc(maps.Values(groups), func(a, b slowGroup) int { return cmp.Compare(b.total, a.total) })
+	total, bytes := 1.0, 1.0
+	for _, g := range groups {
+		total, bytes = total+float64(g.total), bytes+float64(g.bytes)
+	}
+	share := func(g slowGroup) float64 { return max(float64(g.total)/total, float64(g.bytes)/bytes) }
+	list := slices.SortedFunc(maps.Values(groups), func(a, b slowGroup) int { return cmp.Compare(share(b), share(a)) })
 	return list[:min(len(list), mostCallers)]
 }
 

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"maps"
 	"slices"
 	"strings"
 
@@ -54,31 +53,54 @@ func groupsOf(ctx context.Context, etcd clientv3.KV, o topOptions) (groups []gro
 		if len(first.Kvs) == 0 {
 			return groups, true, nil
 		}
-		g, next := group{prefix: prefixOf(string(first.Kvs[0].Key), o.prefix, o.depth)}, ""
-		next = clientv3.GetPrefixRangeEnd(g.prefix)
-		if !strings.HasSuffix(g.prefix, "/") {
-			next = g.prefix + "\x00" // a key alone
+		prefix := prefixOf(string(first.Kvs[0].Key), o.prefix, o.depth)
+		if parent := parentOf(prefix, o); !o.depthChosen && crowded(groups, parent, o) {
+			groups = slices.DeleteFunc(groups, func(g group) bool { return strings.HasPrefix(g.prefix, parent) })
+			prefix = parent
 		}
-		some, err := etcd.Get(ctx, g.prefix, clientv3.WithRange(next), clientv3.WithLimit(sampled),
-			clientv3.WithSerializable())
+		g, next, err := sampleGroup(ctx, etcd, prefix)
 		if err != nil {
-			return groups, false, fmt.Errorf("sample the keys of %s: %w", g.prefix, err)
+			return groups, false, err
 		}
-		g.keys = some.Count
-		for _, kv := range some.Kvs {
-			g.bytes += int64(len(kv.Key) + len(kv.Value))
-			if kv.Lease != 0 {
-				g.leased++
-			}
-		}
-		seen := int64(max(1, len(some.Kvs)))
-		g.bytes, g.leased = g.bytes*g.keys/seen, g.leased*g.keys/seen
 		groups, from = append(groups, g), next
 		if next == end {
 			return groups, true, nil
 		}
 	}
 	return groups, false, nil
+}
+
+// crowded reports whether many keys directly below the parent are groups of their own. The parent then becomes one
+// group, or a leak would cost a request for each key, and fill the table with rows that each look small.
+func crowded(groups []group, parent string, o topOptions) bool {
+	const many = 10
+	alone := 0
+	for _, g := range groups {
+		if g.prefix != parent && parentOf(g.prefix, o) == parent {
+			alone++
+		}
+	}
+	return alone >= many && len(parent) > len(o.prefix)+1
+}
+
+// sampleGroup measures a group, and returns the first key after it.
+func sampleGroup(ctx context.Context, etcd clientv3.KV, prefix string) (g group, next string, err error) {
+	if next = clientv3.GetPrefixRangeEnd(prefix); !strings.HasSuffix(prefix, "/") {
+		next = prefix + "\x00" // a key alone
+	}
+	some, err := etcd.Get(ctx, prefix, clientv3.WithRange(next), clientv3.WithLimit(sampled), clientv3.WithSerializable())
+	if err != nil {
+		return g, next, fmt.Errorf("sample the keys of %s: %w", prefix, err)
+	}
+	g = group{prefix: prefix, keys: some.Count}
+	for _, kv := range some.Kvs {
+		if g.bytes += int64(len(kv.Key) + len(kv.Value)); kv.Lease != 0 {
+			g.leased++
+		}
+	}
+	seen := int64(max(1, len(some.Kvs)))
+	g.bytes, g.leased = g.bytes*g.keys/seen, g.leased*g.keys/seen
+	return g, next, nil
 }
 
 // prefixOf is the beginning of a key with so many parts after the prefix; all of a key that has no more.
@@ -95,33 +117,6 @@ func prefixOf(key, prefix string, depth int) string {
 		end += part + 1
 	}
 	return key[:end]
-}
-
-// withSiblings joins keys that are groups of their own and have the same parent, if there are many. Otherwise a leak
-// would fill the table with rows that each look small.
-func withSiblings(groups []group) []group {
-	const many = 10
-	var joined []group
-	siblings := map[string][]group{}
-	for _, g := range groups {
-		if end := strings.LastIndex(g.prefix, "/") + 1; end < len(g.prefix) {
-			siblings[g.prefix[:end]] = append(siblings[g.prefix[:end]], g)
-		} else {
-			joined = append(joined, g)
-		}
-	}
-	for _, parent := range slices.Sorted(maps.Keys(siblings)) {
-		if len(siblings[parent]) < many {
-			joined = append(joined, siblings[parent]...)
-			continue
-		}
-		all := group{prefix: parent + "*"}
-		for _, g := range siblings[parent] {
-			all.keys, all.bytes, all.leased = all.keys+g.keys, all.bytes+g.bytes, all.leased+g.leased
-		}
-		joined = append(joined, all)
-	}
-	return joined
 }
 
 func writeGroups(out io.Writer, groups []group, rows int) {

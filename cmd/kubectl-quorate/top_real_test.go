@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/test/etcdtest"
 )
 
-func TestRecentWrites_RealEtcd(t *testing.T) {
+func TestTopData_RealEtcd(t *testing.T) {
 	for _, minor := range []string{"3.5", "3.6", "3.7"} {
 		t.Run(minor, func(t *testing.T) {
 			t.Parallel()
@@ -41,6 +41,10 @@ func TestRecentWrites_RealEtcd(t *testing.T) {
 			}
 			if w := read(""); w.keys["/app/hot"].writes != 30 || w.prefixes["/quiet/"].writes != 30 {
 				t.Errorf("got %+v, want 30 writes each of /app/hot and under /quiet/", w)
+			}
+			groups, _, whole, err := fewGroupsOf(t.Context(), etcd, topOptions{depth: 2})
+			if err != nil || !whole || len(groups) != 2 || groups[0].prefix != "/app/hot" || groups[1].keys != 30 {
+				t.Errorf("the groups are %v (%v), want /app/hot, and the 30 keys under /quiet/ as one", groups, err)
 			}
 			if _, err := etcd.Compact(t.Context(), last-19, clientv3.WithCompactPhysical()); err != nil {
 				t.Fatal(err)

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -71,16 +70,5 @@ func TestTop_MemberIsDown(t *testing.T) {
 	}
 	if from := quickest(c, nil).Name; from != "demo-1" {
 		t.Errorf("without a quorum the keys are read from %q, want demo-1", from)
-	}
-}
-
-func TestWithSiblings_JoinsManyKeys(t *testing.T) {
-	groups := []group{{"/app/a/", 5, 50, 0}, {"/few/1", 1, 7, 0}}
-	want := append(slices.Clone(groups), group{"/leak/*", 12, 120, 12})
-	for i := range 12 {
-		groups = append(groups, group{fmt.Sprint("/leak/", i), 1, 10, 1})
-	}
-	if got := withSiblings(groups); !slices.Equal(got, want) {
-		t.Errorf("got %v, want %v", got, want)
 	}
 }
