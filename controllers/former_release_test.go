@@ -106,7 +106,8 @@ type recorded struct {
 	claims     map[string]*corev1.PersistentVolumeClaim
 	served     map[string]string // fingerprints of the certificates that are served, by port
 	leader     uint64
-	connected  bool // whether connections to members were kept
+	elapsed    time.Duration // how far a test has moved the clock
+	connected  bool          // whether connections to members were kept
 }
 
 func newRecorded(t *testing.T, dir string) *recorded {
@@ -147,7 +148,7 @@ func newRecorded(t *testing.T, dir string) *recorded {
 	r.leader = idOf(r.pods[0])
 	objects = append(objects, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: r.key.Namespace}})
 	r.api = kubetest.New(t, objects...)
-	clock := func() time.Time { return latest.Add(time.Minute) }
+	clock := func() time.Time { return latest.Add(time.Minute + r.elapsed) }
 	expect := act.NewExpectations(r.api, r.api, clock)
 	observer := &observe.Observer{
 		Etcd: r, Now: clock, DefaultVersion: "3.7.3", Live: r.api, Nodes: true, Credentials: &etcd.Credentials{},

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
@@ -32,6 +33,7 @@ func TestFormerRelease_RollingRestartContinues(t *testing.T) {
 		_, writes := r.reconcile(1)
 		deleted = append(deleted, slices.DeleteFunc(writes, func(w string) bool { return !strings.HasPrefix(w, "delete ") })...)
 		r.startPods()
+		r.elapsed += 5 * time.Second // for minReadySeconds
 	}
 	if diff := cmp.Diff([]string{"delete Pod demo-1", "delete Pod demo-0"}, deleted); diff != "" {
 		t.Errorf("each member that is left is restarted once, the leader last (-want +got):\n%s", diff)

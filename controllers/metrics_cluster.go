@@ -26,7 +26,7 @@ var (
 	clusterAsleep      = clusterGauge("cluster_hibernated", "1 if spec.hibernated is set and in effect.")
 	clusterBlocked     = clusterGauge("cluster_blocked", "1 for each reason that blocks the operator.", "reason")
 	clusterNeedsAction = clusterGauge("cluster_needs_person",
-		"1 for each blocking reason that requires action from an administrator.", "reason")
+		"1 for each blocking reason that requires action from an administrator, and for `ArchiveMissing`.", "reason")
 	clusterCondition = clusterGauge("cluster_condition",
 		"1 for each status condition, labeled with its status: True, False or Unknown.", "condition", "status")
 	clusterInfo = clusterGauge("cluster_info",

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
@@ -67,6 +68,7 @@ func (r *recorded) reconcile(times int) (last ctrl.Result, writes []string) {
 func TestReconcile_InvalidPodTemplateStopsNoMember(t *testing.T) {
 	r := newRecorded(t, filepath.Join("testdata", "release-2026-11"))
 	r.reconcile(3)
+	r.elapsed = v1alpha1.DefaultMinReadySeconds * time.Second
 	r.api.Before = validatingTolerations
 	r.tolerate("NoExec")
 	_, writes := r.reconcile(10)

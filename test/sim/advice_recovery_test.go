@@ -323,7 +323,9 @@ func TestAdvice_RestoreFails(t *testing.T) {
 		latch := existing[*corev1.ConfigMap](w, "demo-latch")
 		w.deleteRestoredCopy()
 		deleteNamed(w.world, "ConfigMap", latch.Name)
-		w.deletePods(all[*corev1.Pod](w.store)[0].Name)
+		for _, pod := range all[*corev1.Pod](w.store) { // the restore Pod and the holder both keep the PVC
+			w.deletePods(pod.Name)
+		}
 		w.restores.storeAway = false
 		w.follow(advice.Follows(t, `Recreate it as it was, or, to start an empty cluster`), func(string) { w.putBack(latch) })
 	})

@@ -148,8 +148,10 @@ func TestSourcesWatch_AnswersUntilProcessExits(t *testing.T) {
 		if cluster := <-woken; cluster != "shop/demo" {
 			t.Errorf("%s was woken", cluster)
 		}
-		if got := sources.Watch(ctx, "shop/demo", withoutPassword, s.id); !got[0].Stopping || !got[0].Answers || !served() {
-			t.Errorf("right after SIGTERM the presence is %+v, want a member that is stopping and still serves", got)
+		// etcd 3.4 is never seen stopping, so its first change is the silence.
+		got, stopping := sources.Watch(ctx, "shop/demo", withoutPassword, s.id), minor != "3.4"
+		if got[0].Stopping != stopping || got[0].Answers != stopping || served() != stopping {
+			t.Errorf("after SIGTERM the presence is %+v, want stopping and still serving to be %t", got, stopping)
 		}
 		becomes("shop/demo", s.id, etcd.Presence{Proven: true, Revision: revision})
 		if served() {

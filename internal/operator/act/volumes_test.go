@@ -60,7 +60,7 @@ func TestResizeVolumes_BacksOffAfterRefusal(t *testing.T) {
 		if err := grow(16 << 30); !errors.As(err, &refused) || len(refused.Problems) != 1 ||
 			refused.Problems[0].Reason != v1alpha1.ReasonVolumeGrowthRefused ||
 			!strings.Contains(refused.Problems[0].Text(), "from 8Gi to 16Gi") ||
-			!strings.Contains(refused.Problems[0].Text(), "set storage.size back to 8Gi") {
+			!strings.Contains(refused.Problems[0].Text(), "Set storage.size back to 8Gi") {
 			t.Fatalf("got %v, want a refusal with advice", err)
 		}
 	}

@@ -55,7 +55,7 @@ func requireComplete(t *testing.T, got *state.TLS, kept *kubetest.TLS, name stat
 	a, cert := got.CA(name.Side()), pkitest.Certificate(t, kept.Certificates[name])
 	want := state.Certificate{
 		Secret: "demo-" + string(name) + "-tls", Exists: true, Issuer: a.Signer.ID,
-		Fingerprint: pki.Fingerprint(cert), CommonName: cert.Subject.CommonName,
+		Fingerprint: pki.Fingerprint(cert), CommonName: cert.Subject.CommonName, Hosts: pki.Hosts(cert),
 		NotBefore: cert.NotBefore, RenewAt: pki.RenewAt(cert), NotAfter: cert.NotAfter, Bundle: a.Bundle, Since: statetest.Now,
 		Wanted: certs.CertificateRequest(kept.Cluster, name, nil, 0),
 	}
