@@ -48,7 +48,7 @@ func (r *Reconciler) ask(ctx context.Context, a *v1alpha1.EtcdArchive, seen *obs
 	return err
 }
 
-// withFullVolume is the archiver's failure if a full volume has caused it, and else that of the last Job.
+// withFullVolume is the archiver's failure if a full volume has caused it, and otherwise the last Job's failure.
 func (o observation) withFullVolume() *backups.Failure {
 	if o.stopped != nil && o.stopped.Fault == archive.FaultVolumeFull {
 		return o.stopped

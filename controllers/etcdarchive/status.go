@@ -29,7 +29,7 @@ type observation struct {
 	now time.Time
 	// cluster is nil if it does not exist, or has no members yet.
 	cluster *v1alpha1.EtcdCluster
-	// report is what the archiver reports. waiting is why its Pod, or that of a snapshot, does not run or respond.
+	// report is what the archiver reports. waiting is why its Pod, or a snapshot Pod, does not run or respond.
 	report  *archive.Report
 	waiting *reasons.Problem
 	// stopped is the archiver's current error or, without a report, why it keeps crashing.

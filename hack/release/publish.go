@@ -99,7 +99,7 @@ func push(ctx context.Context, pieces []piece, options []remote.Option, say func
 	return nil
 }
 
-// pieces are the image and the charts, in this order: whoever finds a chart finds the image.
+// pieces are the image and the charts, in this order, so that no chart is published before its image.
 func (r Release) pieces(tag name.Tag, index v1.ImageIndex) ([]piece, error) {
 	image, err := index.Digest()
 	if err != nil {

@@ -29,7 +29,7 @@ type subject interface {
 	// hibernate stops all members and keeps their data, and wake starts them again.
 	hibernate(ctx context.Context) error
 	wake(ctx context.Context, members int) error
-	// endpoints returns the URLs of the first members, as clients are told them.
+	// endpoints returns the URLs of the first members, as clients configure them.
 	endpoints(ctx context.Context, members int) ([]string, error)
 	// refill replaces a follower whose PVC and Pod were just deleted.
 	refill(ctx context.Context, leader, lost memberState) error

@@ -37,7 +37,7 @@ type recipe struct {
 	section string
 	// helm names the variable with Helm's path, chart a folder of testdata/sources, and values a file in it.
 	helm, chart, values, release string
-	// name is that of the StatefulSet, front and headless are its Services, and pods its members.
+	// name is the StatefulSet's name, front and headless are its Services, and pods its members.
 	name, front, headless string
 	pods                  []string
 	// install starts the source, and upgrade is what its owner does next after the takeover. Both are shell commands.

@@ -94,7 +94,7 @@ func TestAdvice_CertificateLostWithKeyOfCA(t *testing.T) {
 	w.follow(advice.Follows(t, `^Restore the Secret, or`), func(string) { w.putBack(peer) })
 }
 
-// issuer stands for cert-manager, or for whoever fills the Secrets of tls.mode Secrets.
+// issuer stands for cert-manager, or for the tool that fills the Secrets of tls.mode Secrets.
 type issuer struct {
 	*kubetest.TLS
 

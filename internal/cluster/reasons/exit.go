@@ -15,7 +15,7 @@ import (
 const maxQuote = 400
 
 var (
-	// fatalLine matches the line with which etcd gives up: that of its logger, of the Go runtime, or of package flag.
+	// fatalLine matches etcd's fatal error, from its logger, the Go runtime or package flag.
 	fatalLine = regexp.MustCompile(`"level":"(fatal|panic)"|\t(?i:fatal|panic)\t|^panic: |^fatal error: |` +
 		`^flag provided but not defined|^invalid (boolean )?value .* for (flag )?-`)
 	// logField matches the message and the error of a line in either of etcd's log formats.

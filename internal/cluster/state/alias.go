@@ -61,7 +61,7 @@ type Route struct {
 	Slot      int
 	Pod, Node string
 	PodUID    types.UID
-	// PodIP is the address of the Pod, and ServiceIP that of the member's Service, if it exists.
+	// PodIP is the Pod's address, and ServiceIP is the address of the member's Service, if it exists.
 	PodIP, ServiceIP string
 }
 

@@ -26,7 +26,7 @@ func (o *Observer) readClasses(ctx context.Context, c *state.Cluster) {
 	}
 }
 
-// awaitedVolumes are the volumes of the Pods that wait for a node: those of members, and that of a restore or recovery.
+// awaitedVolumes are the volumes of member, restore and recovery Pods that wait for a node.
 func awaitedVolumes(c *state.Cluster) []*state.Volume {
 	var volumes []*state.Volume
 	for _, m := range c.Members {

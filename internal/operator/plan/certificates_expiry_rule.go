@@ -32,7 +32,7 @@ func certificateExpiry(w *planner) {
 	}
 }
 
-// reportExpiry reminds of a certificate once five sixths of its lifetime, or that of a CA in its chain, have passed. In
+// reportExpiry warns once a certificate, or a CA in its chain, has used five sixths of its lifetime. In
 // the last 30 days that requires action.
 func (w *planner) reportExpiry(cert state.Certificate, signer state.CA, do string) {
 	now, remindAt, end := w.c.Now, nearEnd(cert.RenewAt, cert.NotAfter), cert.NotAfter

@@ -12,7 +12,7 @@ import (
 )
 
 // closeConnections restarts an avoided member once. Clients keep their connections for days, and etcd has no other way
-// to close them. It waits for a rollout, during which the member is needed again and again.
+// to close them. It waits for a rollout, during which the member is needed repeatedly.
 func closeConnections(w *planner) {
 	c := w.c
 	changes := func(m state.Member) bool { return needOf(c, m).how != untouched }
