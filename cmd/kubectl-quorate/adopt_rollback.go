@@ -168,7 +168,8 @@ func (a *adopter) rollBackSummary(revision int64) string {
 		fmt.Fprintf(&b, "  Starts:    nothing. When this command tells you to, start the old members\n")
 	}
 	fmt.Fprintf(&b, "  Loses:     %s\n", lost)
-	fmt.Fprintf(&b, "  To keep a copy of those writes, first run: kubectl quorate backup %s -n %s\n\n", c.Name, c.Namespace)
+	fmt.Fprintf(&b, "  To keep a copy of those writes, first run: kubectl quorate backup %s -n %s\n\n",
+		c.Name, c.Namespace)
 	return b.String()
 }
 

@@ -1,7 +1,7 @@
 // Command crds rewrites the CRDs that controller-gen has just generated, so that every optional field of a spec accepts
 // "" or [] and treats it as not set. Helm charts render unset values that way. api/v1alpha1/unset.go does the same for
-// the programs that read a spec. It also limits every int32 of a spec to the range of that type, and gives all durations
-// and all quantities the same syntax. From the result it writes the values schema of charts/etcd-cluster.
+// the programs that read a spec. It also limits every int32 of a spec to the range of that type, and gives all
+// durations and all quantities the same syntax. From the result it writes the values schema of charts/etcd-cluster.
 package main
 
 import (

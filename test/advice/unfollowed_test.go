@@ -6,10 +6,10 @@ var unfollowed = map[string]string{
 	`Delete the ConfigMap only if it belongs`:     "only a race shows it, and the next reconcile reports an unreadable latch",
 	`This approval has already been used`:         "it only explains; a loss with the ID of a recovered one cannot be caused",
 
-	`because they hold the data$`:       copied,
-	`because they hold the data of`:     copied,
-	`If it still responds, copy the`:    copied,
-	`^copy the data .* save \([^:]*\)$`: copied,
+	`because they hold the data$`:          copied,
+	`because they hold the data of`:        copied,
+	`If it still responds, copy the`:       copied,
+	`^copy the data .* save \([^:]*\)$`:    copied,
 	`^Copy the data into a new cluster \(`: copied,
 }
 

@@ -133,10 +133,12 @@ func (w *world) runJob(job *batchv1.Job) {
 	}
 	if pod != nil {
 		w.runPod(pod)
-		if pod.Status.Phase == corev1.PodSucceeded {
+		switch pod.Status.Phase {
+		case corev1.PodSucceeded:
 			job.Status.Conditions = []batchv1.JobCondition{{Type: batchv1.JobComplete, Status: corev1.ConditionTrue}}
-		} else if pod.Status.Phase == corev1.PodFailed {
+		case corev1.PodFailed:
 			job.Status.Failed++
+		default:
 		}
 	}
 	if job.Status.Failed > *job.Spec.BackoffLimit {

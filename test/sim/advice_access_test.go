@@ -338,7 +338,9 @@ func TestAdvice_AuthenticationNotEnabled(t *testing.T) {
 		w.follow(advice.Follows(t, `Run etcdctl user delete client$`), w.deleteUserByHand)
 	})
 	t.Run("because of the JSON gateway", func(t *testing.T) {
-		w := withUsers(t, false, inEtcd(func(o *v1alpha1.EtcdOptions) { o.ExtraArgs = []v1alpha1.ExtraArg{{Name: member.FlagGateway, Value: "true"}} }))
+		w := withUsers(t, false, inEtcd(func(o *v1alpha1.EtcdOptions) {
+			o.ExtraArgs = []v1alpha1.ExtraArg{{Name: member.FlagGateway, Value: "true"}}
+		}))
 		w.setAuthentication(true)
 		w.follow(advice.Follows(t, `Give its clients an EtcdUser with a password`), func(string) {
 			w.editAccess("passwords", func(s *v1alpha1.AccessSpec) { s.GatewayClientsHavePasswords = new(true) })

@@ -79,7 +79,9 @@ func (w *advised) withPVCOf(name string) func(*corev1.Pod) bool {
 func (w *advised) clearObstacles(string) { w.obstacles = obstacles{} }
 
 func withResources(requests, limits corev1.ResourceList) specEdit {
-	return inPod(func(p *v1alpha1.PodSpec) { p.Resources = &corev1.ResourceRequirements{Requests: requests, Limits: limits} })
+	return inPod(func(p *v1alpha1.PodSpec) {
+		p.Resources = &corev1.ResourceRequirements{Requests: requests, Limits: limits}
+	})
 }
 
 func memory(size string) corev1.ResourceList {
@@ -90,7 +92,9 @@ func cpu(cores string) corev1.ResourceList {
 	return corev1.ResourceList{corev1.ResourceCPU: resource.MustParse(cores)}
 }
 
-func resourcesOf(pod *corev1.Pod) *corev1.ResourceRequirements { return &pod.Spec.Containers[0].Resources }
+func resourcesOf(pod *corev1.Pod) *corev1.ResourceRequirements {
+	return &pod.Spec.Containers[0].Resources
+}
 
 // newCluster has a single member that is yet to start, so that a test can put an obstacle in its way.
 func newCluster(t *testing.T, edits ...specEdit) *advised {
@@ -156,7 +160,9 @@ func TestAdvice_RegistryUnreachable(t *testing.T) {
 
 func TestAdvice_WrongImage(t *testing.T) {
 	w := atRestWith(t, 3)
-	w.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Image = &v1alpha1.ImageSpec{Repository: new(mislabeledRepository)} })
+	w.edit(func(s *v1alpha1.EtcdClusterSpec) {
+		s.Image = &v1alpha1.ImageSpec{Repository: new(mislabeledRepository)}
+	})
 	w.follow(advice.Follows(t, `Correct spec.image or spec.version`), w.editing(func(s *v1alpha1.EtcdClusterSpec) { s.Image = nil }))
 }
 
@@ -354,7 +360,9 @@ func TestAdvice_QuotaNeedsLimits(t *testing.T) {
 func TestAdvice_LimitRangeExceeded(t *testing.T) {
 	w := newCluster(t)
 	forbid(w, "maximum storage usage per PersistentVolumeClaim is 4Gi, but request is 8Gi",
-		func(pvc *corev1.PersistentVolumeClaim) bool { return pvc.Spec.Resources.Requests.Storage().Value() > 4*gib })
+		func(pvc *corev1.PersistentVolumeClaim) bool {
+			return pvc.Spec.Resources.Requests.Storage().Value() > 4*gib
+		})
 	w.follow(advice.Follows(t, `Change the LimitRange, or change the resources`), w.editing(sized("4Gi")))
 }
 
@@ -398,7 +406,9 @@ func TestAdvice_QuotaBlocksReplacement(t *testing.T) {
 			w := atRestWith(t, 3)
 			old := pvcOf(w.pod("demo-1"))
 			forbid(w, "exceeded quota: team, requested: persistentvolumeclaims=1, used: persistentvolumeclaims=3, limited: persistentvolumeclaims=3",
-				func(*corev1.PersistentVolumeClaim) bool { return len(view[*corev1.PersistentVolumeClaim](w.store)) >= 3 })
+				func(*corev1.PersistentVolumeClaim) bool {
+					return len(view[*corev1.PersistentVolumeClaim](w.store)) >= 3
+				})
 			w.staysDegraded()
 			lose(w)
 			w.follow(advice.Follows(t, `free it by deleting the PVCs of removed members`), func(text string) {

@@ -32,7 +32,9 @@ func (w *advised) approve(string) {
 	w.agree(completely)
 }
 
-func isSalvage(pod *corev1.Pod) bool { return pod.Labels[metadata.ComponentLabel] == metadata.ComponentSalvage }
+func isSalvage(pod *corev1.Pod) bool {
+	return pod.Labels[metadata.ComponentLabel] == metadata.ComponentSalvage
+}
 
 // stalledRecovery is a recovery whose Pod does not start.
 func stalledRecovery(t *testing.T) *advised {

@@ -253,7 +253,9 @@ func TestAdvice_VolumeFull(t *testing.T) {
 
 func TestAdvice_LogCanFillStorage(t *testing.T) {
 	t.Run("in memory", func(t *testing.T) {
-		medium := func(s *v1alpha1.EtcdClusterSpec) { s.Storage.Ephemeral.Medium = new(v1alpha1.EphemeralMedium("Memory")) }
+		medium := func(s *v1alpha1.EtcdClusterSpec) {
+			s.Storage.Ephemeral.Medium = new(v1alpha1.EphemeralMedium("Memory"))
+		}
 		w := atRestWith(t, 1, inMemory, medium, withResources(nil, memory("512Mi")))
 		w.follow(advice.Follows(t, `Set storage.ephemeral.sizeLimit to`), func(text string) {
 			w.edit(withResources(nil, memory("4Gi")), func(s *v1alpha1.EtcdClusterSpec) {

@@ -79,9 +79,9 @@ func growthRefused(c *v1alpha1.EtcdCluster, s steps.ResizeVolumes, target steps.
 		field = "storage.maxSize" // the volumes grow by themselves
 	}
 	// Without a resizer, an allowed expansion neither happens nor can be taken back.
-	advice := fmt.Sprintf("Set %s back to %s, or replace the members one at a time to get larger volumes (kubectl quorate "+
-		"replace). Only if the storage driver can expand volumes, set allowVolumeExpansion: true in the StorageClass",
-		field, was)
+	advice := fmt.Sprintf("Set %s back to %s, or replace the members one at a time to get larger volumes "+
+		"(kubectl quorate replace). Only if the storage driver can expand volumes, set allowVolumeExpansion: true in "+
+		"the StorageClass", field, was)
 	switch {
 	case strings.Contains(cause.Error(), "less than previous value"): // without RecoverVolumeExpansionFailure
 		advice = fmt.Sprintf("Kubernetes before 1.32 cannot cancel an expansion. Replace the members one at a time (%s), "+

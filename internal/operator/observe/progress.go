@@ -45,21 +45,26 @@ func processesOf(c *state.Cluster) string {
 	return text
 }
 
+// whileReady starts over, unless the cluster may relapse.
+func (p progress) whileReady(c *state.Cluster, resting bool) progress {
+	if !resting && p.processes != "" && p.wobbles(c) {
+		p.calm = cmp.Or(p.calm, c.Now)
+		return p
+	}
+	ready := progress{at: c.Now}
+	for _, w := range c.Object.Status.Waits {
+		ready.background = append(ready.background, w.Reason)
+	}
+	return ready
+}
+
 // after adds an observation. The clock stands still while the status names a known cause and asks for action, so that
 // the fix has the full time to take effect.
 func (p progress) after(c *state.Cluster) progress {
 	status := c.Object.Status
 	resting := ptr.Deref(c.Object.Spec.Paused, false) && c.Etcd.Serving && c.AllVotersHealthy() // maybe not Ready
 	if resting || meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionReady) {
-		if !resting && p.processes != "" && p.wobbles(c) {
-			p.calm = cmp.Or(p.calm, c.Now)
-			return p
-		}
-		ready := progress{at: c.Now}
-		for _, w := range status.Waits {
-			ready.background = append(ready.background, w.Reason)
-		}
-		return ready
+		return p.whileReady(c, resting)
 	}
 	first := p.at.IsZero()
 	p.reached = maps.Clone(p.reached)

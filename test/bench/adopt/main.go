@@ -1,5 +1,5 @@
-// Command adopt measures a takeover: how long after the fence the first member is ready, and how long the writes of a Go
-// client with default settings pause.
+// Command adopt measures a takeover: how long after the fence the first member is ready, and how long the writes of a
+// Go client with default settings pause.
 //
 //	make bench-adopt
 //	make bench-adopt ARGS="-megabytes 1000 -members 1 -repeats 1"

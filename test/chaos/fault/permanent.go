@@ -28,7 +28,9 @@ var (
 
 // PermanentKinds are all faults that no one heals.
 func PermanentKinds() []Kind {
-	return []Kind{ProcessFrozen, DiskStuck, NodeGone, PodStuck, RegistryDown, BucketDown, DiskSlow, LinkLossy, CPUThrottled}
+	return []Kind{
+		ProcessFrozen, DiskStuck, NodeGone, PodStuck, RegistryDown, BucketDown, DiskSlow, LinkLossy, CPUThrottled,
+	}
 }
 
 // killNode spares the operator's node. Kubernetes takes five minutes to move the operator, which would be all that the

@@ -50,7 +50,7 @@ func (v *Verdict) checkUnhealed(h *history.History) {
 	}
 }
 
-// checkAvoided judges a fault that only slows a member: by the deadline, a majority must serve without it as the leader.
+// checkAvoided judges a fault that only slows a member: by the deadline, a majority must serve without it as leader.
 func (v *Verdict) checkAvoided(f history.Fault, looks []history.Look) {
 	bypassed := func(l history.Look) bool {
 		others := slices.DeleteFunc(l.Serving(), func(m history.Member) bool { return slices.Contains(f.Members, m.Name) })

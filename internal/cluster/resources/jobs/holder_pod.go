@@ -21,8 +21,8 @@ const (
 )
 
 // HolderPod keeps a new volume attached to a node from the copy to the first member. Kubernetes detaches the volumes of
-// a Pod that has finished, and a cloud takes minutes for that and the next attach. It is not a container of the Pod that
-// copies, whose requests are as large as a member's and would count until it ends.
+// a Pod that has finished, and a cloud takes minutes for that and the next attach. It is not a container of the Pod
+// that copies, whose requests are as large as a member's and would count until it ends.
 //
 // With lock, it also keeps etcd from opening the database, and is ready once it does.
 func HolderPod(c *state.Cluster, volume, node string, lock bool) *corev1.Pod {
