@@ -1,7 +1,9 @@
 package main
 
 import (
+	"context"
 	"maps"
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -49,5 +51,16 @@ func TestService_SlowMember(t *testing.T) {
 				t.Errorf("%s%s is %g, want %g", name, figure, got[figure], want)
 			}
 		}
+	}
+}
+
+func TestService_OneStuckClientIsNoRecovery(t *testing.T) {
+	healthy := served(70, func(int) time.Duration { return 10 * time.Millisecond })
+	requests := slices.Clone(healthy.requests)
+	for at := healthy.from; at.Before(healthy.to); at = at.Add(slowTimeout) {
+		requests = append(requests, recorder.Request{Start: at, End: at.Add(slowTimeout), Err: context.DeadlineExceeded})
+	}
+	if got := newService(requests, healthy.from, healthy.to).recovered(healthy); got != 70*time.Second {
+		t.Errorf("recovered after %s, although one client's requests time out until the end", got)
 	}
 }

@@ -125,12 +125,13 @@ func (s service) compared(name string, healthy service) map[string]float64 {
 	}
 }
 
-// recovered returns the start of the first window with enough throughput and a low enough latency, or else the whole
-// period.
+// recovered returns the start of the first window with enough throughput, a low enough latency and no failed request,
+// or else the whole period. A client that is stuck on the slow member sends too few requests to show in the p99.
 func (s service) recovered(healthy service) time.Duration {
 	for from := s.from; !from.Add(window).After(s.to); from = from.Add(time.Second) {
 		w := s.within(from, from.Add(window))
-		if w.throughput() >= servedShare*healthy.throughput() && w.p99() <= latencyGoal*healthy.p99() {
+		fast := w.throughput() >= servedShare*healthy.throughput() && w.p99() <= latencyGoal*healthy.p99()
+		if fast && recorder.NewRecord(from, w.requests).Failed == 0 {
 			return from.Sub(s.from)
 		}
 	}
