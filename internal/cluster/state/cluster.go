@@ -120,6 +120,8 @@ type Etcd struct {
 	Alarms []Alarm
 	// Hashing reports whether the members' data is being hashed because of a corruption alarm; see Member.Hash.
 	Hashing bool
+	// ComparisonErr is why the last attempt to hash the members of Cluster.ToCompare failed; empty if it did not.
+	ComparisonErr string
 	// History is only queried while the quota is reached and the spec allows a compaction.
 	History History
 	// FullAt is when the data will reach the quota if it keeps growing; zero if it does not grow, or is far from that.

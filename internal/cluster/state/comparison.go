@@ -8,6 +8,17 @@ import (
 // stragglerTime is how long a comparison waits for voters that are still starting, so that one round covers them all.
 const stragglerTime = 10 * time.Second
 
+// comparedSize is the database size, in bytes, up to which a starting member's data is compared with its peers'. It is
+// etcd's default quota. The members hash their whole databases for this, and block writes while they do (etcd
+// server/storage/mvcc/kvstore.go, hashByRev): about a second per GiB in memory, and far longer from disk. etcd's own
+// check times out after 7 s.
+const comparedSize = 2 << 30
+
+// TooLargeToCompare reports whether hashing the member's data would pause its writes for too long.
+func (m Member) TooLargeToCompare() bool {
+	return m.Health == Healthy && m.Probe.DBSizeInUse > comparedSize
+}
+
 // Uncompared returns the healthy voters whose data has yet to be compared with the other members'.
 func (c *Cluster) Uncompared() []Member {
 	if len(c.Voters()) < 2 {
@@ -24,7 +35,7 @@ func (c *Cluster) ToCompare() []Member {
 		return nil
 	}
 	healthy := slices.DeleteFunc(c.Voters(), func(m Member) bool { return m.Health != Healthy })
-	if len(healthy) < 2 {
+	if len(healthy) < 2 || slices.ContainsFunc(healthy, Member.TooLargeToCompare) {
 		return nil
 	}
 	return healthy

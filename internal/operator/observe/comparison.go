@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
@@ -47,7 +48,10 @@ func (o *Observer) readComparison(c *state.Cluster) {
 func (o *Observer) beginComparison(c *state.Cluster, members []state.Member, containers []string) {
 	cluster := clusterKey(c)
 	last := o.Operations.Of(cluster, comparisonKey)
-	if last.Running || last.Err != nil && o.Now().Sub(last.Ended) < hashRetry {
+	if last.Err != nil {
+		c.Etcd.ComparisonErr = last.Err.Error()
+	}
+	if last.Running || last.Err != nil && o.Now().Sub(last.Ended) < comparisonRetry(c) {
 		return
 	}
 	revision := int64(math.MaxInt64)
@@ -69,13 +73,22 @@ func (o *Observer) beginComparison(c *state.Cluster, members []state.Member, con
 	})
 }
 
+// comparisonRetry grows with the time since the latest start, because each attempt pauses writes.
+func comparisonRetry(c *state.Cluster) time.Duration {
+	retry := time.Hour
+	for _, m := range c.Uncompared() {
+		retry = min(retry, m.Pod.RunningFor/2)
+	}
+	return max(retry, hashRetry)
+}
+
 // hashInTurn hashes one member at a time, because a member applies no writes while it hashes.
 func hashInTurn(ctx context.Context, clients []etcd.Client, revision int64) ([]state.Hash, error) {
 	var hashes []state.Hash
 	for _, client := range clients {
 		h, err := client.HashKV(ctx, revision)
 		if err != nil {
-			return nil, fmt.Errorf("compare the members' data: %w", err)
+			return nil, fmt.Errorf("hash the data: %w", err)
 		}
 		if len(hashes) > 0 && h.Compacted != hashes[0].Compacted {
 			return nil, errCompactedMeanwhile

@@ -5,11 +5,12 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// comparisonPoll is how often a comparison is checked on that waits for other voters, or has failed.
+// comparisonPoll is how often a comparison is checked on that waits for other voters.
 const comparisonPoll = 5 * time.Second
 
 // compareData takes the place of etcd's initial corruption check for members that started without it. Like etcd's check
@@ -22,12 +23,17 @@ func compareData(w *planner) {
 		// The comparison is not repeated after an alarm, which an administrator may disarm to accept the data.
 		w.recordCompared(c.Voters())
 	case len(c.Uncompared()) == 0:
+	case slices.ContainsFunc(c.Voters(), state.Member.TooLargeToCompare):
+		w.recordCompared(c.Uncompared())
 	case len(hashed) > 1 && c.Agreeing() == len(hashed):
 		w.recordCompared(hashed)
 	case len(hashed) > 1:
 		w.propose(cleanup, steps.RaiseCorrupt{Member: soleDissenter(c, hashed)}, v1alpha1.ReasonAlarm,
 			"the members have different data at the same revision")
 		w.hold(membership | cleanup)
+	case c.Etcd.ComparisonErr != "":
+		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
+			"the members' data has not been compared since their start: "+c.Etcd.ComparisonErr).Then("This will be retried"))
 	default:
 		w.wakeAfter(comparisonPoll)
 	}

@@ -38,6 +38,9 @@ func TestCompareData_AfterAStartWithoutTheCheck(t *testing.T) {
 		"without a majority no one is named": {cluster: woken(1, 2, 0).Crash(2), step: steps.RaiseCorrupt{}},
 		"nor if several differ":              {cluster: woken(1, 1, 1, 2, 3), step: steps.RaiseCorrupt{}},
 		"a single member has no peer":        {cluster: woken(0)},
+		"large data is not hashed": {recorded: 3, cluster: woken(0, 0, 0).Member(1, func(m *state.Member) {
+			m.Probe.DBSizeInUse, m.Probe.DBSize = 2100<<20, 2100<<20
+		})},
 		"an alarm ends the comparison": {recorded: 3, cluster: woken(0, 0, 0).With(func(c *state.Cluster) {
 			c.Etcd.Alarms = []state.Alarm{{Type: "CORRUPT"}}
 		})},
@@ -50,4 +53,11 @@ func TestCompareData_AfterAStartWithoutTheCheck(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestCompareData_FailureIsReported(t *testing.T) {
+	scenarios{"a member cannot hash its data": {
+		cluster: woken(0, 0, 0).With(func(c *state.Cluster) { c.Etcd.ComparisonErr = "input/output error" }),
+		pending: []string{"AsSpecified: input/output error"},
+	}}.run(t)
 }

@@ -62,25 +62,16 @@ func bootstrapped(c *state.Cluster, m state.Member) bool {
 		state.BootstrapMemberID(records.BootstrapPeerURL(c.Object, c.Latch, m.Slot), c.Latch.Token) == m.ID
 }
 
-// comparedSize is the database size, in bytes, up to which a member compares its data with its peers' on startup. It is
-// etcd's default quota. The peers hash their whole databases for this, and block writes while they do (etcd
-// server/storage/mvcc/kvstore.go, hashByRev): about a second per GiB in memory, and far longer from disk. The check
-// times out after 7 s.
-const comparedSize = 2 << 30
-
 // skipsInitialCheck reports whether the member starts without etcd's initial corruption check, and whether the operator
 // compares its data afterward instead. The check waits 7 s for each peer that listens but is itself still in that check
 // (etcd server/embed/etcd.go, StartEtcd), so it suits only a member that starts alone.
 func skipsInitialCheck(c *state.Cluster, m state.Member) (skips, comparedLater bool) {
 	peers := slices.DeleteFunc(c.Voters(), func(peer state.Member) bool { return peer.ID == m.ID })
-	large := func(peer state.Member) bool {
-		return peer.Health == state.Healthy && peer.Probe.DBSizeInUse > comparedSize
-	}
 	down := func(peer state.Member) bool { return peer.Health != state.Healthy }
 	switch {
 	case c.Ephemeral(): // it would be replaced if its flags changed
 		return false, false
-	case slices.ContainsFunc(peers, large):
+	case slices.ContainsFunc(peers, state.Member.TooLargeToCompare):
 		return true, false
 	default:
 		together := (m.Started || m.RecordedStarted()) && slices.ContainsFunc(peers, down)
