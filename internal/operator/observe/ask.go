@@ -70,7 +70,8 @@ func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) 
 		a.askOwnLists(ctx, pods, clients)
 	}
 	if a.etcd.Serving {
-		a.askVoters(ctx, pods, clients, speaker)
+		speeds := o.paces.Of(clusterKey(c))
+		a.askVoters(ctx, pods, clients, speaker, func(p state.Pod) bool { return speeds.restartIsNear(c.Now, p) })
 		a.nudge(ctx, pods, clients, speaker)
 	}
 	switch {

@@ -152,3 +152,27 @@ func TestReadSlowness_IdleClusterIsNotRead(t *testing.T) {
 		t.Errorf("one slow request caused %d readings, want two of each member", s.readings.Load())
 	}
 }
+
+// A rollout or a new member waits for the slow member to be healthy, and its restart waits for them.
+func TestReadSlowness_PostponedRestartGetsFullReads(t *testing.T) {
+	c := statetest.Formed(3).Build()
+	began, slow := c.Now, c.Members[1]
+	slow.Pod.MemberID = slow.ID
+	var p pace
+	for _, step := range []struct {
+		after   time.Duration
+		clients state.Clients
+		hurried bool
+	}{
+		{0, state.ClientsAllowed, false}, {time.Minute, state.ClientsClosing, true},
+		{time.Minute + closingTime/2, state.ClientsClosing, true}, {time.Minute + closingTime, state.ClientsClosing, false},
+		{time.Hour, state.ClientsClosing, false},
+		{2 * time.Hour, state.ClientsAllowed, false}, {3 * time.Hour, state.ClientsClosing, true},
+	} {
+		c.Now, slow.Pod.Clients = began.Add(step.after), step.clients
+		if got := p.restartIsNear(c.Now, *slow.Pod); got != step.hurried {
+			t.Errorf("after %s with the label %s: hurried is %t", step.after, step.clients, got)
+		}
+		p = p.carriedOver(c)
+	}
+}

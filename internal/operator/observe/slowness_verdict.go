@@ -29,6 +29,8 @@ type speed struct {
 	load etcd.Load
 	// lagged is when it last answered the operator slowly.
 	lagged time.Time
+	// closing is since when its Pod has been marked for the restart that closes its connections.
+	closing time.Time
 
 	// The latest figures, which are zero until they are known. Not every reading renews all of them.
 	fsync, commit time.Duration
@@ -59,6 +61,9 @@ func (s speed) slowness(now time.Time) state.Slowness {
 func (s speed) seen(now time.Time, m state.Member) speed {
 	if lagging(m) {
 		s.lagged = now
+	}
+	if s.closing = cmp.Or(s.closing, now); m.Pod == nil || m.Pod.Clients != state.ClientsClosing {
+		s.closing = time.Time{}
 	}
 	if s.outlier.verdict.Cause != "" && m.Health != state.Healthy {
 		s.outlier.last = now // a member that is down has not recovered

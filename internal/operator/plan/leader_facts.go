@@ -37,7 +37,9 @@ func nextLeader(c *state.Cluster, leader state.Member, leaving bool) *state.Memb
 			return true
 		}
 		better := meritOf(c, m) > meritOf(c, leader) && !straggles(c, m)
-		return !leaving && (!better || !staysInPlace(c, m))
+		// A rollout may be stuck, so a slow leader does not wait for one.
+		restarts := needOf(c, m).how != untouched && !straggles(c, leader)
+		return !leaving && (!better || restarts || !staysInPlace(c, m))
 	})
 	if len(candidates) == 0 {
 		return nil
@@ -55,9 +57,9 @@ func nextLeader(c *state.Cluster, leader state.Member, leaving bool) *state.Memb
 	}))
 }
 
-// staysInPlace reports whether a healthy voter is ready, is not about to be changed or removed, and has a working node.
+// staysInPlace reports whether a healthy voter is ready, is not about to be removed, and has a working node.
 func staysInPlace(c *state.Cluster, m state.Member) bool {
-	if !m.Pod.Ready || m.Retiring() || needOf(c, m).how != untouched {
+	if !m.Pod.Ready || m.Retiring() {
 		return false
 	}
 	if voters := c.Voters(); len(voters) > c.Replicas() && surplus(c, voters).ID == m.ID {

@@ -27,7 +27,8 @@ func closeConnections(w *planner) {
 			w.restart(m, v1alpha1.ReasonMemberSlow, why)
 			return
 		}
-		w.announce = true // the disruption controller can work while the Services change
+		// The disruption controller can work while the Services change. If one of them never does, drains must continue.
+		w.announce = w.announce || !c.Steered
 		w.report(reasons.Wait(v1alpha1.ReasonMemberSlow, m.Name+" will be restarted because "+why).Of(m.Name).
 			Then("First, the Services must leave it out"))
 	}

@@ -63,6 +63,14 @@ func TestSlow_Leadership(t *testing.T) {
 	}.run(t)
 }
 
+func TestSlow_LeaderDoesNotWaitForRollout(t *testing.T) {
+	b := statetest.Formed(3).With(onNodes(3)).Member(0, slowDisk).
+		Spec(func(s *v1alpha1.EtcdClusterSpec) { s.RestartedAt = new("now") })
+	if step, moves := plan.Next(b.Build()).Step.(steps.MoveLeader); !moves || step.From != "demo-0" {
+		t.Errorf("got the step %v, want a transfer of the leadership", plan.Next(b.Build()).Step)
+	}
+}
+
 func TestSlow_Restart(t *testing.T) {
 	three := func() *statetest.Builder { return avoiding(statetest.Formed(3), 1) }
 	scenarios{
