@@ -24,12 +24,14 @@ etcdImage:
 # restricted operator cannot read nodes, so it cannot detect node failures.
 namespaces: []
 
-# One replica is enough, because etcd keeps running without the operator. Extra replicas are standbys.
+# One replica is enough, because etcd keeps running without the operator. Extra replicas are standbys. Run two if
+# clients use a Service of a source that was taken over, because the operator maintains its endpoints.
 replicas: 1
 
 crds:
   # Install and upgrade the CRDs, and the admission policies against deletions and CRD rollbacks, with this release.
   # If false, you must manage them separately. Set it to false to go back to an older chart.
+  # Change it only after an upgrade with keep: true, or Helm deletes the CRDs and all clusters.
   enabled: true
   # Keep the CRDs and the policies, and therefore all clusters, when the release is uninstalled.
   keep: true

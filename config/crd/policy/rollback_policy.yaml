@@ -55,5 +55,6 @@ spec:
       messageExpression: >-
         'this CRD is older than the installed one. It would delete ' + variables.dropped + 'from every ' +
         object.spec.names.kind + ', so it was not changed. Go back with only the operator: run helm upgrade to the ' +
-        'older chart with --set crds.enabled=false, or apply the older quorate-operator.yaml. See ' +
+        'older chart with --set crds.enabled=false (only while crds.keep is true, or Helm deletes the CRDs), or apply ' +
+        'the older quorate-operator.yaml. See ' +
         'https://github.com/quorate/quorate/blob/main/docs/operate/upgrade.md#go-back'
