@@ -79,7 +79,7 @@ type Defragmentation struct {
 
 	// minUnused is the least unused space for which a member is defragmented. Defaults to 100Mi.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity('1')) >= 0",message="minUnused must be a quantity above 0, such as 100Mi: m means a thousandth of a byte"
+	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).isGreaterThan(quantity('0'))",message="minUnused must be a quantity above 0, such as 100Mi"
 	MinUnused *resource.Quantity `json:"minUnused,omitempty"`
 
 	// singleMember allows defragmenting a single-member cluster, which is unavailable meanwhile. Defaults to false.

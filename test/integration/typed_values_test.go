@@ -24,7 +24,7 @@ func TestTypedValues_WorkOrShowTheRightForm(t *testing.T) {
 		`{tls: {mode: CertManager, certificateLifetime: 0d30m, certManager: {peerIssuer: {name: a}, clientIssuer: {name: b}}}}`: "at least 1h",
 		`{maintenance: {window: {schedule: "0 3 * * 7", duration: 7d}}}`:                                                        "",
 		`{maintenance: {window: {schedule: "0 3 * * 7", duration: 7d1s}}}`:                                                      "between 1m and 168h",
-		`{maintenance: {defragmentation: {minUnused: 100m}}}`:                                                                   "m means a thousandth",
+		`{maintenance: {defragmentation: {minUnused: 100m}}}`:                                                                   "", // the released API accepts it
 		`{clientService: {nodePort: 32379}}`:                                                                                    "type NodePort or LoadBalancer",
 		`{clientService: {externalTrafficPolicy: Local}}`:                                                                       "type NodePort or LoadBalancer",
 		`{clientService: {type: NodePort, loadBalancerSourceRanges: [192.0.2.0/24]}}`:                                           "set type to LoadBalancer",

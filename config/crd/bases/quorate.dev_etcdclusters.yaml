@@ -786,10 +786,8 @@ spec:
                         x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
                         - message: 'minUnused must be a quantity above 0, such as
-                            100Mi (units: Ki, Mi, Gi, Ti, or k, M, G, T): m means
-                            a thousandth of a byte'
-                          rule: self == '' || (isQuantity(string(self)) && (quantity(string(self)).compareTo(quantity('1'))
-                            >= 0))
+                            100Mi (units: Ki, Mi, Gi, Ti, or k, M, G, T)'
+                          rule: self == '' || (isQuantity(string(self)) && (quantity(string(self)).isGreaterThan(quantity('0'))))
                       mode:
                         description: mode turns routine defragmentation on or off.
                           Defaults to Automatic.
