@@ -100,6 +100,11 @@ func (w *world) removeNode(name string) {
 		return
 	}
 	w.seen.faults["a node is gone for good"]++
+	for _, d := range w.kube.disks {
+		if id := d.dir.ClusterID(); d.node == name && id != w.formed && w.restores.replaced[d.dir.MemberID()] {
+			w.discarded[id] = true // the fault, not the operator, destroys the data that a restore has kept
+		}
+	}
 	w.kube.removeNode(name)
 	w.joinNode()
 }

@@ -55,7 +55,7 @@ func (w *world) giveUp(status string) bool {
 			w.rejoin(w.losses.nodes[gone])
 		}
 		return gone >= 0
-	case asked("spec.recovery") && w.cluster().Status.QuorumLoss != nil:
+	case (asked("spec.recovery") || asked("accept the plan in status.quorumLoss")) && w.cluster().Status.QuorumLoss != nil:
 		before := w.store.version
 		w.agree(completely)
 		return w.store.version != before

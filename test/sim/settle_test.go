@@ -135,6 +135,9 @@ func (w *world) converge() bool {
 		settle(w)
 	}
 	if w.tenants != nil && !w.failed() {
+		if w.asked() == "CrashLoopBackOff" {
+			minutesPass(w, 1) // a crash is reported until the container has run for a while
+		}
 		w.checkTenantsAtRest()
 	}
 	return !w.failed()
