@@ -72,3 +72,13 @@ func TestTop_MemberIsDown(t *testing.T) {
 		t.Errorf("without a quorum the keys are read from %q, want demo-1", from)
 	}
 }
+
+func TestTop_MemberAcceptsNoConnection(t *testing.T) {
+	k := viewtest.Loaded(viewtest.World(), 0)
+	k.Answers[2].HandshakeLate = true
+	var out strings.Builder
+	writeLoads(&out, view.Build(*k).Clusters[0], nil)
+	if want := "BUSY: demo-2 did not accept a new connection"; !strings.Contains(out.String(), want) {
+		t.Errorf("the output lacks %q:\n%s", want, &out)
+	}
+}

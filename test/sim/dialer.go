@@ -93,6 +93,9 @@ func (c exclusiveClient) Members(ctx context.Context) (etcd.MemberList, error) {
 }
 
 func (c exclusiveClient) Read(ctx context.Context) error {
+	if slow := c.e.world.slow; slow != nil && slow.overloaded {
+		return context.DeadlineExceeded
+	}
 	c.e.world.slow.delayRead()
 	_, err := read(c, func() (struct{}, error) { return struct{}{}, c.client.Read(ctx) })
 	return err

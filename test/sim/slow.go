@@ -27,6 +27,8 @@ type slowness struct {
 	links map[string]bool
 	// millicores is how much CPU each member would use.
 	millicores int64
+	// overloaded members report their status, but finish no read in time.
+	overloaded bool
 
 	// counters are by Pod UID.
 	counters map[string]*counters

@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -200,6 +201,17 @@ func TestAdvice_AllDisksSlow(t *testing.T) {
 	w.slow.class = defaultClass
 	w.addClass("fast")
 	w.follow(advice.Follows(t, "storageClassName to a faster class"), w.editing(inClass("fast")))
+}
+
+func TestAdvice_ReadsTimeOut(t *testing.T) {
+	w := measured(t, 3)
+	w.slow.overloaded = true
+	w.follow(advice.Follows(t, "Find the slow disks or the load"), func(string) {
+		if status := describeStatus(w.cluster()); strings.Contains(status, "cannot reach") {
+			t.Errorf("the status blames the network: %s", status)
+		}
+		w.slow.overloaded = false
+	})
 }
 
 func TestAdvice_OneSlowLink(t *testing.T) {

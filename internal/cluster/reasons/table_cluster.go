@@ -23,6 +23,9 @@ var (
 		Message: "the operator cannot reach the members: %s",
 		Action:  "Check the NetworkPolicies and the network between the namespaces, and do not delete anything",
 	})
+	ReadsTimeOut = Unreachable.variant(
+		"the members respond, but too slowly to finish a read, so the requests of clients probably time out too",
+		"Find the slow disks or the load with kubectl quorate top, and relieve the members")
 	PeersDisconnected = row(Cause{
 		Reason: "PeersDisconnected", GracePeriod: time.Minute, Runbook: "stuck-change",
 		Message: "%s reach the leader but not each other, so stopping or moving the leader could cost the quorum",
@@ -79,7 +82,8 @@ var (
 	HistoryGrowing = row(Cause{
 		Reason: "HistoryGrowing", Runbook: "alarm-nospace",
 		Message: "the database uses more than %s of its quota and its history is not being compacted, so writes will stop",
-		Action:  "Set spec.etcd.autoCompaction, for example to {mode: Periodic, retention: 1h}",
+		Action: "Set spec.etcd.autoCompaction, for example to {mode: Periodic, retention: 1h}, which restarts the members. " +
+			"If writes would stop before that has an effect, first run kubectl quorate compact",
 	})
 	VolumeFull = row(Cause{
 		Reason: v1alpha1.ReasonVolumeFull, NeedsAction: true, Degrades: true,

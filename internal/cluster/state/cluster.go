@@ -106,6 +106,8 @@ type Etcd struct {
 	ClusterID uint64
 	// Serving reports whether a linearizable read succeeded, which proves that the cluster has quorum.
 	Serving bool
+	// ReadLate reports whether that read timed out.
+	ReadLate bool
 	// Forbidden reports whether etcd's authentication keeps the operator from changing the membership, even if it can
 	// still list the members.
 	Forbidden bool

@@ -208,6 +208,7 @@ func (a *answers) askCluster(ctx context.Context, client etcd.Client) {
 	wg.Go(func() { permissionsErr = client.MayChange(ctx) })
 	wg.Wait()
 	e.Serving, e.Forbidden = readErr == nil, etcd.Forbidden(permissionsErr)
+	e.ReadLate = errors.Is(readErr, context.DeadlineExceeded)
 	for _, err := range []error{listErr, readErr} {
 		if err != nil {
 			e.Err = strings.TrimPrefix(e.Err+"; "+etcd.Reason(err), "; ")

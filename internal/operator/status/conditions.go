@@ -84,6 +84,9 @@ func available(c *state.Cluster) metav1.Condition {
 	case defragmentsAlone(c):
 		cond.Reason = v1alpha1.ReasonDefragmenting
 		cond.Message = "the only member is being defragmented, and serves no clients until that has finished"
+	case readsTimeOut(c):
+		cond.Status, cond.Reason = metav1.ConditionUnknown, v1alpha1.ReasonObservationFailed
+		cond.Message = reasons.ReadsTimeOut.Message
 	case unreachable(c):
 		cond.Status, cond.Reason = metav1.ConditionUnknown, v1alpha1.ReasonObservationFailed
 		cond.Message = "the Pods are ready and may be serving clients, but the operator cannot reach them: " + unhealthy(c)
@@ -128,6 +131,12 @@ func unreachable(c *state.Cluster) bool {
 		}
 	}
 	return maybe >= quorum.Majority(max(knownVoters(c), len(c.Voters())))
+}
+
+// readsTimeOut reports whether a majority answers the operator and follows a leader, although no read has succeeded.
+func readsTimeOut(c *state.Cluster) bool {
+	responding := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return m.Health != state.Healthy })
+	return c.Etcd.ReadLate && len(responding) >= quorum.Majority(max(knownVoters(c), len(c.Voters())))
 }
 
 // quorumUnknown reports whether the members may be serving clients, although the operator cannot reach them.

@@ -182,6 +182,9 @@ func outageProblem(c *state.Cluster) *reasons.Problem {
 		if c.Latch == nil {
 			return nil // the network is not the cause, and the plan says what to do about the latch
 		}
+		if readsTimeOut(c) {
+			return new(reasons.ReadsTimeOut.Problem())
+		}
 		return new(reasons.Unreachable.With(unhealthy(c)))
 	default:
 		return nil

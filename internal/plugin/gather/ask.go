@@ -86,7 +86,8 @@ func (s *Reader) ask(ctx context.Context, pod *corev1.Pod) (view.Answer, error) 
 	}
 	ctx, cancel := context.WithTimeout(ctx, answerTime)
 	defer cancel()
-	a.CertificateEnds = s.certificateEnds(ctx, pod)
+	certificate := s.certificateEnds(ctx, pod)
+	a.CertificateEnds, a.HandshakeLate = certificate.ends, certificate.late
 	return a, nil
 }
 

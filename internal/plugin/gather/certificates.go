@@ -27,6 +27,8 @@ const believed = 10 * time.Minute
 type endOfCertificate struct {
 	ends, seen time.Time
 	err        error
+	// late means that the member did not accept the connection in time.
+	late bool
 }
 
 // Credentials are a client's TLS files, as in the Secret NAME-client-tls.
@@ -91,23 +93,24 @@ func (c Credentials) TLS() (*tls.Config, error) {
 
 // certificateEnds is until when clients accept the certificate that the member shows; zero when that is not known.
 // Without a client's certificate it is not asked: the member would log a complaint each time.
-func (s *Reader) certificateEnds(ctx context.Context, pod *corev1.Pod) time.Time {
+func (s *Reader) certificateEnds(ctx context.Context, pod *corev1.Pod) endOfCertificate {
 	s.mu.Lock()
 	known, forward := s.certificates[pod.UID], s.open[pod.UID]
 	s.mu.Unlock()
-	if forward == nil || time.Since(known.seen) < believed {
-		return known.ends
+	if forward == nil || time.Since(known.seen) < believed && !known.late {
+		return known
 	}
 	cluster := types.NamespacedName{Namespace: pod.Namespace, Name: pod.Labels[metadata.LabelCluster]}
 	known = endOfCertificate{seen: time.Now()}
 	credentials, err := s.Credentials(ctx, cluster)
 	if known.err = client.IgnoreNotFound(err); err == nil { // without TLS there is none
 		known.ends = served(ctx, forward.Address(metadata.ClientPort), credentials)
+		known.late = errors.Is(ctx.Err(), context.DeadlineExceeded)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.certificates[pod.UID] = known
-	return known.ends
+	return known
 }
 
 // certificateError is why the certificates of members could not be looked at, if they could not.

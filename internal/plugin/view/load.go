@@ -162,7 +162,8 @@ func (c *Cluster) setBusy() {
 		if i == 0 {
 			c.Busy = m.sharedStrain()
 		}
-		if own := m.Load.strain(); len(own) > 0 {
+		refuses := applying(finding{m.HandshakeLate, "did not accept a new connection in time, so new clients may fail"})
+		if own := append(refuses, m.Load.strain()...); len(own) > 0 {
 			c.Busy = append(c.Busy, m.Name+" "+strings.Join(own, ", and "))
 		}
 	}

@@ -53,6 +53,8 @@ type Member struct {
 	Behind *int64 `json:"behind,omitempty"`
 	// CertificateEnds is when the member's server certificate expires.
 	CertificateEnds *time.Time `json:"certificateEnds,omitempty"`
+	// HandshakeLate reports whether a new connection to its client port timed out.
+	HandshakeLate bool `json:"handshakeLate,omitempty"`
 	// Started is when etcd last started.
 	Started  *time.Time `json:"started,omitempty"`
 	Restarts int32      `json:"restarts,omitempty"`
@@ -256,7 +258,7 @@ func (m *Member) listen(a *Answer, pod *corev1.Pod) {
 	if a.Size > 0 {
 		m.Database = &Database{Size: a.Size, InUse: a.InUse, Quota: cmp.Or(a.Quota, quotaOf(pod))}
 	}
-	if !a.CertificateEnds.IsZero() {
+	if m.HandshakeLate = a.HandshakeLate; !a.CertificateEnds.IsZero() {
 		m.CertificateEnds = &a.CertificateEnds
 	}
 }

@@ -68,6 +68,8 @@ func (c *Cluster) whoServes(obj *v1alpha1.EtcdCluster) string {
 		return "no member has started yet"
 	case c.State == Unknown:
 		return fmt.Sprintf("the operator can reach %d of %d members", q.Healthy, q.Voters)
+	case q.Healthy < q.Required && c.State == Degraded: // etcd has just answered a read
+		return fmt.Sprintf("%d of %d healthy, quorum needs %d: clients' requests may fail", q.Healthy, q.Voters, q.Required)
 	case q.Healthy < q.Required:
 		return fmt.Sprintf("%d of %d healthy, quorum needs %d: clients cannot write", q.Healthy, q.Voters, q.Required)
 	case rejectsWrites(obj):

@@ -47,6 +47,8 @@ type Answer struct {
 	Load *Load
 	// CertificateEnds is when the member's server certificate expires.
 	CertificateEnds time.Time
+	// HandshakeLate reports whether a new connection to its client port timed out.
+	HandshakeLate bool
 }
 
 // Operator is the operator's liveness, as shown by its leader election Lease.
