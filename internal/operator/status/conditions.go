@@ -84,12 +84,8 @@ func available(c *state.Cluster) metav1.Condition {
 	case defragmentsAlone(c):
 		cond.Reason = v1alpha1.ReasonDefragmenting
 		cond.Message = "the only member is being defragmented, and serves no clients until that has finished"
-	case readsTimeOut(c):
-		cond.Status, cond.Reason = metav1.ConditionUnknown, v1alpha1.ReasonObservationFailed
-		cond.Message = reasons.ReadsTimeOut.Message
 	case unreachable(c):
-		cond.Status, cond.Reason = metav1.ConditionUnknown, v1alpha1.ReasonObservationFailed
-		cond.Message = "the Pods are ready and may be serving clients, but the operator cannot reach them: " + unhealthy(c)
+		cond.Status, cond.Reason, cond.Message = metav1.ConditionUnknown, v1alpha1.ReasonObservationFailed, whyUnknown(c)
 	case plan.QuorumLoss(c) != nil && plan.QuorumLoss(c).Rebound():
 		cond.Reason, cond.Message = v1alpha1.ReasonQuorumLost, "the data came back on other PersistentVolumes, and the "+
 			"cluster needs a recovery to use it: status.quorumLoss shows the plan"
@@ -131,6 +127,14 @@ func unreachable(c *state.Cluster) bool {
 		}
 	}
 	return maybe >= quorum.Majority(max(knownVoters(c), len(c.Voters())))
+}
+
+// whyUnknown says why the operator cannot tell whether the members serve.
+func whyUnknown(c *state.Cluster) string {
+	if readsTimeOut(c) {
+		return reasons.ReadsTimeOut.Message
+	}
+	return "the Pods are ready and may be serving clients, but the operator cannot reach them: " + unhealthy(c)
 }
 
 // readsTimeOut reports whether a majority answers the operator and follows a leader, although no read has succeeded.
