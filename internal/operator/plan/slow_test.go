@@ -97,6 +97,18 @@ func TestSlow_Restart(t *testing.T) {
 	}.run(t)
 }
 
+// A quota may refuse the member's own Service, and then the member never counts as avoided.
+func TestSlow_PostponedRestartBlocksNoDrain(t *testing.T) {
+	for steered, want := range map[bool]int{false: 3, true: 2} {
+		c := statetest.Formed(3).Member(1, slowDisk).With(labeledAround).Build()
+		c.Steered = steered
+		pdb := ensureLike(plan.Next(c), steps.ApplyDisruptionBudget{})
+		if pdb != (steps.ApplyDisruptionBudget{MinAvailable: want}) {
+			t.Errorf("with the Services changed (%t): got %#v, want minAvailable %d", steered, pdb, want)
+		}
+	}
+}
+
 func TestSlow_Services(t *testing.T) {
 	twoOfFive := func() *statetest.Builder { return avoiding(avoiding(statetest.Formed(5), 1), 2) }
 	for name, row := range map[string]struct {
