@@ -258,7 +258,8 @@ func (m *Member) listen(a *Answer, pod *corev1.Pod) {
 	if a.Size > 0 {
 		m.Database = &Database{Size: a.Size, InUse: a.InUse, Quota: cmp.Or(a.Quota, quotaOf(pod))}
 	}
-	if m.HandshakeLate = a.HandshakeLate; !a.CertificateEnds.IsZero() {
+	m.HandshakeLate = a.HandshakeLate
+	if !a.CertificateEnds.IsZero() {
 		m.CertificateEnds = &a.CertificateEnds
 	}
 }
