@@ -100,13 +100,30 @@ func (w *world) removeNode(name string) {
 		return
 	}
 	w.seen.faults["a node is gone for good"]++
-	for _, d := range w.kube.disks {
-		if id := d.dir.ClusterID(); d.node == name && id != w.formed && w.restores.replaced[d.dir.MemberID()] {
-			w.discarded[id] = true // the fault, not the operator, destroys the data that a restore has kept
-		}
-	}
+	w.discardKeptOn(name)
 	w.kube.removeNode(name)
 	w.joinNode()
+}
+
+// discardKeptOn gives up a cluster that a restore has replaced, if no majority of its volumes survives the node. Then
+// the fault loses its writes, not the operator.
+func (w *world) discardKeptOn(node string) {
+	hit, margin := map[uint64]bool{}, map[uint64]int{}
+	for _, d := range w.kube.disks {
+		switch id := d.dir.ClusterID(); {
+		case id == w.formed || !w.restores.replaced[d.dir.MemberID()]:
+		case d.node == node:
+			hit[id] = true
+			margin[id]--
+		default:
+			margin[id]++
+		}
+	}
+	for id := range hit {
+		if margin[id] <= 0 {
+			w.discarded[id] = true
+		}
+	}
 }
 
 // joinNode adds a new node.
