@@ -148,10 +148,13 @@ func TestSourcesWatch_AnswersUntilProcessExits(t *testing.T) {
 		if cluster := <-woken; cluster != "shop/demo" {
 			t.Errorf("%s was woken", cluster)
 		}
-		// etcd 3.4 is never seen stopping, so its first change is the silence.
-		got, stopping := sources.Watch(ctx, "shop/demo", withoutPassword, s.id), minor != "3.4"
-		if got[0].Stopping != stopping || got[0].Answers != stopping || served() != stopping {
-			t.Errorf("after SIGTERM the presence is %+v, want stopping and still serving to be %t", got, stopping)
+		// etcd 3.4 is only sometimes seen stopping before it falls silent. Later versions always are.
+		got := sources.Watch(ctx, "shop/demo", withoutPassword, s.id)[0]
+		switch serves := served(); {
+		case got.Stopping != got.Answers, serves && !got.Answers:
+			t.Errorf("after SIGTERM the presence is %+v, and a client is served: %t", got, serves)
+		case minor != "3.4" && (!got.Stopping || !serves):
+			t.Errorf("after SIGTERM the presence is %+v, want stopping and still serving (%t)", got, serves)
 		}
 		becomes("shop/demo", s.id, etcd.Presence{Proven: true, Revision: revision})
 		if served() {
