@@ -21,7 +21,6 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/docs"
 	"github.com/quorate/quorate/test/framework"
 )
@@ -52,12 +51,7 @@ func TestPlugin_NeedsDocumentedPermissions(t *testing.T) {
 	binary := w.plugin()
 	c := w.create("demo", spec(3))
 	c.ready()
-	w.must(w.Client.Create(w.ctx, &v1alpha1.EtcdArchive{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "demo"},
-		Spec: v1alpha1.EtcdArchiveSpec{ClusterName: "demo", Destination: v1alpha1.ArchiveDestination{
-			Volume: &v1alpha1.VolumeDestination{ClaimName: "none"},
-		}},
-	}))
+	w.archive("demo", w.archiveVolume(), nil) // it must work, because status exits with 1 once backups need action
 	rows := permissionsInManual(t)
 	// These need a running source, so TestAdopt_SourceStaysFencedAfterRestart covers them.
 	delete(rows, "import")
