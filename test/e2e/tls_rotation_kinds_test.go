@@ -85,9 +85,10 @@ func TestCARotation_SingleMember(t *testing.T) {
 func TestCARotation_EphemeralMembersReplaced(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("cache", v1alpha1.EtcdClusterSpec{
-		Replicas: ptr.To[int32](3),
-		Storage:  v1alpha1.StorageSpec{Ephemeral: &v1alpha1.EphemeralStorage{}},
-		TLS:      &v1alpha1.TLSSpec{ClientGrace: &metav1.Duration{}},
+		Replicas:        ptr.To[int32](3),
+		MinReadySeconds: new(int32(0)),
+		Storage:         v1alpha1.StorageSpec{Ephemeral: &v1alpha1.EphemeralStorage{}},
+		TLS:             &v1alpha1.TLSSpec{ClientGrace: &metav1.Duration{}},
 	})
 	c.ready()
 	ids := c.ids()
