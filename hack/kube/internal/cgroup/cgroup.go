@@ -132,8 +132,9 @@ const single = 100
 // RaisePriority gives the processes in a cgroup as much CPU time as ten others while the CPUs are busy.
 func (c Cgroups) RaisePriority(path string) { c.weigh(path, 10*single) }
 
-// LowerPriority gives the processes in a cgroup little CPU time while the CPUs are busy.
-func (c Cgroups) LowerPriority(path string) { c.weigh(path, single/50) }
+// LowerPriority gives the processes in a cgroup a fifth of the usual CPU time while the CPUs are busy. With much less,
+// the kube-proxies starve during the end-to-end tests, and Services lag.
+func (c Cgroups) LowerPriority(path string) { c.weigh(path, single/5) }
 
 // weigh sets the weight of a cgroup among its neighbours. Version 1 has 1024 where version 2 has 100.
 func (c Cgroups) weigh(path string, weight int) {

@@ -113,7 +113,7 @@ func TestWeights_CgroupV1AndV2(t *testing.T) {
 		set            func(Cgroups, string)
 		shares, weight string
 	}{
-		"low priority":  {Cgroups.LowerPriority, "20", "2"},
+		"low priority":  {Cgroups.LowerPriority, "204", "20"},
 		"high priority": {Cgroups.RaisePriority, "10240", "1000"},
 	} {
 		t.Run(name, func(t *testing.T) {
