@@ -77,7 +77,7 @@ func TestVolumeGrowth_RefusedByStorageClassAndReverted(t *testing.T) {
 			obj, v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonVolumeGrowthRefused); why != "" {
 			return why
 		}
-		return framework.Mentions(obj, v1alpha1.ConditionReady, "set storage.size back to 1Gi")
+		return framework.Mentions(obj, v1alpha1.ConditionReady, "Set storage.size back to 1Gi")
 	})
 	c.edit(volumeSize("1Gi"))
 	c.ready()
@@ -92,7 +92,10 @@ func TestVolumeGrowth_FailedAtProviderAndReverted(t *testing.T) {
 	c.ready()
 	writer := c.write()
 	c.edit(volumeSize("2Ti"))
-	c.condition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonVolumeGrowthRefused)
+	// The resizer retries, so the fix is only listed at first, and ActionRequired follows after 15 minutes.
+	if failure := c.waitSays("the storage provider failed to expand"); !strings.Contains(failure.advice, "smaller value") {
+		t.Errorf("the advice is %q, want a smaller size", failure.advice)
+	}
 	c.edit(volumeSize("1100Mi"))
 	c.volumesHave("1100Mi")
 	c.ready()
