@@ -91,6 +91,7 @@ func logRoom(w *planner) {
 			Then("To restart them one at a time, change spec.restartedAt"))
 	}
 	switch limit := member.LogLimit(c.Object, quotaSize(c)); {
+	case !c.Ephemeral() && specSize(c) > storageBytes(c): // the spec already asks for more room
 	case storageBytes(c) < member.SmallestVolume:
 		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
 			"heavy writes can fill "+place+" with the write-ahead log, which crashes members").

@@ -1,6 +1,7 @@
 package plan_test
 
 import (
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -40,6 +41,16 @@ func TestLog_CanFillVolume(t *testing.T) {
 			pending: []string{"AsSpecified: 8Gi | etcd.snapshotCount"},
 		},
 	}.run(t)
+}
+
+// If Kubernetes then refuses the expansion, the advice to raise the size would contradict the advice to set it back.
+func TestLog_NoAdviceOnceLargerVolumesAreRequested(t *testing.T) {
+	d := plan.Next(statetest.Formed(3).Volumes("1Gi").Spec(sizeOf("2Gi")).Build())
+	for _, problem := range d.Problems {
+		if strings.Contains(problem.Text(), "write-ahead log") {
+			t.Errorf("the status says: %s", problem.Text())
+		}
+	}
 }
 
 // inMemory is a change that was always accepted.
