@@ -55,7 +55,9 @@ func (w *planner) unfinished() string {
 func (w *planner) due() time.Time {
 	c := w.c
 	stalled := func(wait v1alpha1.Wait) bool { return wait.Reason == reasons.NoProgress.Reason }
-	inGrace := func(wait v1alpha1.Wait) bool { return !ptr.Deref(wait.ActionRequired, false) }
+	inGrace := func(wait v1alpha1.Wait) bool {
+		return !ptr.Deref(wait.ActionRequired, false) && !reasons.Of(wait.Reason).Advisory // a warning explains no stall
+	}
 	patience := reasons.NoProgressAfter
 	switch waits := c.Object.Status.Waits; {
 	case slices.ContainsFunc(waits, stalled):

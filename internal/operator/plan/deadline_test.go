@@ -1,6 +1,7 @@
 package plan_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -97,6 +98,20 @@ func TestNoProgress_RequiresAction(t *testing.T) {
 			}
 			checkWording(t, problems)
 		})
+	}
+}
+
+func TestNoProgress_PostponedByCauseInGracePeriod(t *testing.T) {
+	for cause, postpones := range map[*reasons.Cause]bool{reasons.Unschedulable: true, reasons.MemberSlow: false} {
+		c := silenced(statetest.Formed(3), alive(""), 1).Build()
+		c.Progressed = c.Now.Add(-reasons.NoProgressAfter)
+		c.Object.Status.Waits = []v1alpha1.Wait{{Reason: cause.Reason}}
+		reported := slices.ContainsFunc(plan.Next(c).Problems.Warnings(), func(p reasons.Problem) bool {
+			return p.Cause == reasons.NoProgress
+		})
+		if reported == postpones {
+			t.Errorf("next to %s, NoProgress is reported: %t", cause.Reason, reported)
+		}
 	}
 }
 
