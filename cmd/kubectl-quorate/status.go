@@ -29,8 +29,8 @@ func statusCommand(p *plugin) *cobra.Command {
 		Use:   "status [CLUSTER]",
 		Short: "Show cluster health and any required action",
 		Long: "Show the status of one cluster, or of all clusters in the namespace, least healthy first.\n\n" +
-			"The exit code is 0 if all are ready, 1 if one is available but changing or waiting, 2 if one is\n" +
-			"unavailable, and 3 if the status could not be determined.",
+			"The exit code is 0 if all are ready, 1 if one is available but changing, waiting or degraded, or its\n" +
+			"backups need action, 2 if one is unavailable, and 3 if the status could not be determined.",
 		Example: "  kubectl quorate status demo\n  kubectl quorate status -A --watch",
 		Args:    cobra.MaximumNArgs(1), ValidArgsFunction: p.completeClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
