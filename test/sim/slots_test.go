@@ -16,13 +16,17 @@ import (
 // A member is relocated through one extra slot. Whatever is edited at any moment of that, the cluster ends up with the
 // same slots, because clients know their names.
 func TestRelocation_KeepsSlotsDespiteEdits(t *testing.T) {
+	moments := []int{2, 9}
+	if *gateFlag {
+		moments = []int{1, 2, 4, 6, 9, 13}
+	}
 	for name, edits := range map[string][]int32{
 		"more members, and back":   {5, 3},
 		"fewer members":            {1},
 		"fewer members, and back":  {1, 3},
 		"more members, then fewer": {5, 1},
 	} {
-		for _, after := range []int{1, 2, 4, 6, 9, 13} {
+		for _, after := range moments {
 			t.Run(fmt.Sprintf("%s, after %d steps", name, after), func(t *testing.T) {
 				t.Parallel()
 				w := newWorld(6)

@@ -18,9 +18,13 @@ func stored(t *testing.T, directory string) []string {
 	return files
 }
 
-// TestRegressions replays the schedules that once failed, or the file that -sim.replay names.
+// TestRegressions replays the schedules that once failed, or the file that -sim.replay names. Only the gate replays the
+// long ones.
 func TestRegressions(t *testing.T) {
 	files := stored(t, "regressions")
+	if *gateFlag {
+		files = append(files, stored(t, "long-regressions")...)
+	}
 	if *replayFlag != "" {
 		files = []string{*replayFlag}
 	}

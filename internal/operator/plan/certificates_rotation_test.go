@@ -29,7 +29,7 @@ type journey struct {
 }
 
 // histories is how many random orders of events are tried for each journey.
-var histories = scope.Choose(3, 12)
+var histories = scope.Choose(1, 12)
 
 type journeys map[string]journey
 

@@ -15,12 +15,14 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/steps"
+	"github.com/quorate/quorate/test/scope"
 )
 
 // This plans for random clusters and checks what must hold for each decision, whatever led to it.
 func TestNext_RandomClustersAreSafe(t *testing.T) {
 	t.Parallel()
-	const clusters = 20000
+	const all = 20000
+	clusters := scope.Choose(all/4, all)
 	kinds := map[string]int{}
 	for seed := range clusters {
 		c, story := randomCluster(seed)
@@ -44,6 +46,9 @@ func TestNext_RandomClustersAreSafe(t *testing.T) {
 		if t.Failed() && seed > clusters/10 {
 			return
 		}
+	}
+	if clusters < all {
+		return // the rarest steps occur only among all of them
 	}
 	for _, s := range slices.Concat(allSteps, ensures[:3], certificateEnsures, changes, restarts) {
 		if kinds[kindOf(s)] == 0 {
