@@ -86,22 +86,33 @@ func newWorld(t *testing.T) *world {
 	t.Cleanup(cancel)
 	w := &world{Environment: e, t: t, ctx: ctx, namespace: "e2e-" + strings.ToLower(uuid.NewString()[:8])}
 	w.must(e.CreateNamespace(ctx, w.namespace))
-	t.Cleanup(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
-		defer cancel()
-		if t.Failed() {
-			verdict.Diagnose(t, "%s", e.Diagnose(ctx, w.namespace))
-		}
-		if os.Getenv("QUORATE_E2E_KEEP") != "" {
-			verdict.Diagnose(t, "namespace %s is kept", w.namespace)
-			return
-		}
-		ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: w.namespace}}
-		if err := client.IgnoreNotFound(e.Client.Delete(ctx, ns)); err != nil {
-			t.Errorf("remove namespace %s: %v", w.namespace, err)
-		}
-	})
+	t.Cleanup(w.deleteNamespace)
+	t.Cleanup(w.diagnose)
 	return w
+}
+
+// diagnose has its own deadline. On a busy machine it can use all of it, and a namespace that then stayed would slow
+// down the other tests.
+func (w *world) diagnose() {
+	if !w.t.Failed() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+	defer cancel()
+	verdict.Diagnose(w.t, "%s", w.Diagnose(ctx, w.namespace))
+}
+
+func (w *world) deleteNamespace() {
+	if os.Getenv("QUORATE_E2E_KEEP") != "" {
+		verdict.Diagnose(w.t, "namespace %s is kept", w.namespace)
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+	defer cancel()
+	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: w.namespace}}
+	if err := client.IgnoreNotFound(w.Client.Delete(ctx, ns)); err != nil {
+		w.t.Errorf("delete namespace %s: %v", w.namespace, err)
+	}
 }
 
 // localOnly skips a test whose faults can only be injected into the local Kubernetes.
