@@ -23,9 +23,7 @@ import (
 )
 
 // settle is how long a cluster may take to match its spec. A CA rotation takes over a minute on two idle cores, and
-// several tests run at a time.
-// A CA rotation, with its six restarts, needs most of it on a busy machine. It stays below the default of repair.after,
-// so that a repair cannot satisfy a wait by accident.
+// several tests run at a time. It stays below the default of repair.after, so that no repair satisfies a wait by accident.
 const settle = 270 * time.Second
 
 // cluster is one EtcdCluster of a test.

@@ -50,7 +50,9 @@ func newKustomization(t *testing.T) *kustomization {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 		defer cancel()
 		if t.Failed() {
-			verdict.Diagnose(t, "%s", k.Diagnose(ctx, k.namespace))
+			diagnosing, stop := context.WithTimeout(ctx, 30*time.Second) // leaves time for the deletion
+			defer stop()
+			verdict.Diagnose(t, "%s", k.Diagnose(diagnosing, k.namespace))
 		}
 		k.must(client.IgnoreNotFound(k.Client.Delete(ctx, k.namespaceObject())))
 	})
