@@ -24,6 +24,9 @@ const (
 	sourceImage = member.DefaultImageRepository + ":v3.6.17"
 	// sessionTTL is the default of etcd's sessions, which locks and elections use.
 	sessionTTL = time.Minute
+	// safeTTL is above the default maxPause, so it gets no ShortLease warning. Next to other tests, taking over three
+	// members can take a minute, and a holder that reaches no member for its TTL gives up the lease.
+	safeTTL = 2 * time.Minute
 )
 
 // oldEtcd is an etcd that Quorate does not manage, with a writer, a watcher and a lease holder.

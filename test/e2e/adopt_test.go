@@ -28,7 +28,7 @@ func TestAdopt_SourceStaysFencedAfterRestart(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	plugin := w.plugin()
-	old := w.bitnami(sourceImage, 3, sessionTTL)
+	old := w.bitnami(sourceImage, 3, safeTTL)
 	old.source.Kubeconfig = w.userWithPermissionsOf("import")
 	c := old.imported(plugin)
 	old.tried(c)
@@ -161,7 +161,7 @@ func (c *cluster) leftRunning(before *corev1.Pod) {
 func TestAdopt_OperatorKilledAtEachStep(t *testing.T) {
 	w := newWorld(t)
 	// Each new operator may have to wait for the leader election, and the lease must outlast that.
-	old := w.bitnami(sourceImage, 3, 2*sessionTTL)
+	old := w.bitnami(sourceImage, 3, safeTTL)
 	c := w.create("demo", spec(3, old.adopting, maxPause(5*time.Minute)))
 	start := time.Now()
 	killWhen := func(step string, reached func(*v1alpha1.EtcdCluster) bool) {
