@@ -20,7 +20,7 @@ func TestAdopt_RollbackAndSecondMove(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	plugin := w.plugin()
-	old := w.bitnami(sourceImage, 3, safeTTL) // they need their Pod names back to find each other
+	old := w.bitnami(sourceImage, 3, sessionTTL) // they need their Pod names back to find each other
 	asks := func(c *cluster, reason string, proof *advice.Proof) *advice.Proof {
 		t.Helper()
 		c.asksFor(reason)
@@ -62,7 +62,7 @@ func TestAdopt_RollbackAndSecondMove(t *testing.T) {
 	c.leftRunning(c.pod(source.Name + "-0"))
 	c.delete()
 
-	old = w.inUse(old.source, safeTTL)
+	old = w.inUse(old.source, sessionTTL)
 	again := w.create("again", spec(1, old.adopting))
 	old.adopt(plugin, again)
 	old.takenOverBy(again)
