@@ -144,11 +144,21 @@ func (c *memberClient) Status(ctx context.Context) (Status, error) {
 	}, nil
 }
 
+// retryAfterElection repeats a linearizable read once if the leader changed meanwhile. A healthy member fails all its
+// pending reads then, and expects clients to retry (etcd server/etcdserver/read/read.go, requestCurrentIndex).
+func retryAfterElection[T any](read func() (T, error)) (T, error) {
+	response, err := read()
+	if errors.Is(err, rpctypes.ErrLeaderChanged) {
+		return read()
+	}
+	return response, err
+}
+
 // Members implements Client.
 func (c *memberClient) Members(ctx context.Context) (MemberList, error) {
 	ctx, cancel := c.begin(ctx, readTimeout)
 	defer cancel()
-	r, err := c.etcd.MemberList(ctx)
+	r, err := retryAfterElection(func() (*clientv3.MemberListResponse, error) { return c.etcd.MemberList(ctx) })
 	if err != nil {
 		return MemberList{}, c.failed("member list", classify(err))
 	}
@@ -159,7 +169,7 @@ func (c *memberClient) Members(ctx context.Context) (MemberList, error) {
 func (c *memberClient) Read(ctx context.Context) error {
 	ctx, cancel := c.begin(ctx, readTimeout)
 	defer cancel()
-	_, err := c.etcd.Get(ctx, "health")
+	_, err := retryAfterElection(func() (*clientv3.GetResponse, error) { return c.etcd.Get(ctx, "health") })
 	// The permission is checked after the linearizable read has been confirmed.
 	if err != nil && !errors.Is(err, rpctypes.ErrPermissionDenied) {
 		return c.failed("linearizable read", classify(err))

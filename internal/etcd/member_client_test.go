@@ -141,7 +141,7 @@ func TestClient_ServerDeadlineExceeded(t *testing.T) {
 	}
 }
 
-func TestClient_NeverRetries(t *testing.T) {
+func TestClient_RetriesOnlyReadsAfterElection(t *testing.T) {
 	for _, answer := range []error{
 		rpctypes.ErrGRPCCanceled, // clientv3 retries any call after these two
 		rpctypes.ErrGRPCDeadlineExceeded,
@@ -156,8 +156,12 @@ func TestClient_NeverRetries(t *testing.T) {
 				if err := call.do(context.Background(), clientOf(t, s)); err == nil {
 					t.Error("got no error")
 				}
+				want := []string{call.request}
+				if errors.Is(answer, rpctypes.ErrGRPCLeaderChanged) && strings.HasPrefix(call.request, "linearizable") {
+					want = append(want, call.request)
+				}
 				got, _, _ := s.seen()
-				if diff := cmp.Diff([]string{call.request}, got); diff != "" {
+				if diff := cmp.Diff(want, got); diff != "" {
 					t.Errorf("requests that the server saw (-want +got):\n%s", diff)
 				}
 			})
