@@ -118,6 +118,8 @@ serializeImagePulls: false
 runtimeRequestTimeout: %ds
 # This is also the timeout of each heartbeat.
 nodeStatusUpdateFrequency: %ds
+# The default. Without it, an unchanged status would be written at the frequency above.
+nodeStatusReportFrequency: 5m
 # The heartbeat is renewed every quarter of this; the controller manager allows three quarters without one.
 nodeLeaseDurationSeconds: %d
 # A changed Secret reaches running Pods within seconds rather than a minute.
@@ -154,6 +156,7 @@ func (n Nodes) kubeletArgv(number int) []string {
 		"--node-ip=" + n.Network.Ranges.Node(number).String(),
 		"--root-dir=" + n.kubeletDir(name),
 		"--cert-dir=" + filepath.Join(n.kubeletDir(name), "pki"),
+		"--housekeeping-interval=1m", // of cAdvisor, whose container statistics no test reads
 		"--node-labels=topology.kubernetes.io/zone=zone-" + strconv.Itoa(number) +
 			",topology.kubernetes.io/region=local",
 	}

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -138,6 +139,11 @@ func (m Mounts) create() error {
 	return nil
 }
 
+// timerSlack is how late the kernel may fire the timers of a program and its children, which include all containers.
+// Every active Go process has a monitor thread that sleeps for 20 µs at a time (runtime/proc.go, sysmon). With a hundred
+// of them on two CPUs, the default of 50 µs spends an eighth of the CPU time on those threads alone.
+const timerSlack = 2 * time.Millisecond
+
 // Become replaces the calling process with a program at a placement. It returns only on errors.
 func Become(path string, argv []string, place Placement, environment []string) error {
 	// Namespaces belong to a thread; the thread that calls exec gives its own to the new program.
@@ -148,6 +154,9 @@ func Become(path string, argv []string, place Placement, environment []string) e
 	}
 	if err := place.enter(); err != nil {
 		return err
+	}
+	if err := unix.Prctl(unix.PR_SET_TIMERSLACK, uintptr(timerSlack), 0, 0, 0); err != nil {
+		return fmt.Errorf("set the timer slack: %w", err)
 	}
 	// A new mount namespace leaves the directory in the old one.
 	if err := unix.Chdir(directory); err != nil {

@@ -60,7 +60,8 @@ func (t Table) Start(spec Spec) (*Handle, error) {
 	cmd := exec.Command(argv[0], argv[1:]...)
 	cmd.Stdout, cmd.Stderr = out, out
 	cmd.Dir = "/"
-	cmd.Env = append([]string{"PATH=" + SearchPath, "HOME=/root"}, spec.Env...)
+	// The components have small heaps, and compete with the tests for CPU time.
+	cmd.Env = append([]string{"PATH=" + SearchPath, "HOME=/root", "GOGC=300"}, spec.Env...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := cmd.Start(); err != nil {
 		return nil, fmt.Errorf("start %s: %w", spec.Name, err)
