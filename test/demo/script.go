@@ -61,7 +61,7 @@ func (d *demo) create(ctx context.Context) error {
 	if err := d.follow(ctx, framework.Ready); err != nil {
 		return err
 	}
-	d.writer = d.members.Write(context.WithoutCancel(ctx))
+	d.writer = d.members.Write(context.WithoutCancel(ctx), 50*time.Millisecond)
 	return d.put(ctx, settings())
 }
 

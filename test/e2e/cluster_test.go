@@ -281,6 +281,6 @@ func (c *cluster) replaced(old *corev1.Pod) *corev1.Pod {
 func (c *cluster) etcdctl(member string, args ...string) string {
 	c.t.Helper()
 	return c.kubectl(append([]string{
-		"exec", member, "--", "etcdctl", "--dial-timeout=15s", "--dial-timeout=15s", "--command-timeout=15s",
+		"exec", member, "--", "etcdctl", "--dial-timeout=15s", "--command-timeout=15s",
 	}, args...)...)
 }

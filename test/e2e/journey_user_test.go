@@ -25,7 +25,7 @@ func TestJourney_UserInOtherNamespaceSurvivesCARotation(t *testing.T) {
 	c.edit(permits(web.namespace))
 	web.userIs("dns", metav1.ConditionTrue, v1alpha1.ReasonAccessGiven)
 	t.Logf("the Secret is usable %s after the cluster permits it", time.Since(start).Round(time.Millisecond))
-	writing, old := c.write(), c.credentials()
+	writing, old := c.writeEvery(50*time.Millisecond), c.credentials()
 	c.edit(authentication(v1alpha1.AuthenticationEnabled))
 	c.ready()
 	writing.continues()

@@ -166,7 +166,7 @@ func (c *cluster) membership() func() membership {
 			}
 			select {
 			case <-ctx.Done():
-			case <-time.After(50 * time.Millisecond):
+			case <-time.After(250 * time.Millisecond): // a new member takes seconds to start
 			}
 		}
 		result <- seen

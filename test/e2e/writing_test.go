@@ -16,6 +16,10 @@ import (
 	"github.com/quorate/quorate/test/verdict"
 )
 
+// writePace is the time between two writes in the background. Each one costs CPU time on every member, and so slows down
+// all tests. The chaos tests write far more.
+const writePace = 200 * time.Millisecond
+
 // writing is a writer that runs throughout a test.
 type writing struct {
 	*cluster
@@ -25,7 +29,13 @@ type writing struct {
 // write starts a writer and waits until its first writes are acknowledged.
 func (c *cluster) write() *writing {
 	c.t.Helper()
-	w := &writing{cluster: c, writer: c.members.Write(c.ctx)}
+	return c.writeEvery(writePace)
+}
+
+// writeEvery is write with another pace, for a test that must notice a brief failure.
+func (c *cluster) writeEvery(pace time.Duration) *writing {
+	c.t.Helper()
+	w := &writing{cluster: c, writer: c.members.Write(c.ctx, pace)}
 	c.t.Cleanup(func() { w.writer.Stop() })
 	w.continues()
 	return w
@@ -36,7 +46,7 @@ func (w *writing) continues() {
 	w.t.Helper()
 	ctx, cancel := w.within(settle)
 	defer cancel()
-	w.must(w.writer.MoreAcknowledged(ctx, 10))
+	w.must(w.writer.MoreAcknowledged(ctx, 5))
 }
 
 // nothingLost stops the writer and reads every acknowledged write back from every member.
@@ -68,7 +78,7 @@ func (c *cluster) fill() data {
 	c.t.Helper()
 	ctx, cancel := c.within(settle)
 	defer cancel()
-	writer := c.members.Write(ctx)
+	writer := c.members.Write(ctx, 10*time.Millisecond)
 	c.must(writer.MoreAcknowledged(ctx, 50))
 	return data{writer.Prefix(), maps.Clone(writer.Stop().Acknowledged)}
 }

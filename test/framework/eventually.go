@@ -14,9 +14,9 @@ import (
 
 const (
 	// interval is the time between two checks of Eventually.
-	interval = 150 * time.Millisecond
+	interval = 250 * time.Millisecond
 	// slowInterval is for checks that a watch triggers anyway, or that run throughout a test.
-	slowInterval = 500 * time.Millisecond
+	slowInterval = time.Second
 )
 
 // Eventually looks until check returns an empty string; anything else says what is still missing. When the context

@@ -13,12 +13,10 @@ import (
 )
 
 const (
-	// pace is the time between two writes. Writes are the largest use of CPU in the end-to-end tests.
-	pace = 50 * time.Millisecond
 	// putTimeout is when a member that does not answer is given up for another one.
 	putTimeout = 1500 * time.Millisecond
 	// turns is how many writes go through one member before the next one gets its turn.
-	turns = 10
+	turns = 5
 )
 
 // Writer writes through one member after the other. It retries a failed write through another member until it is
@@ -28,8 +26,8 @@ type Writer struct{ *recorder.Writer }
 // Record is what a Writer has done.
 type Record = recorder.Record
 
-// Write starts a Writer below a prefix of its own.
-func (m *Members) Write(ctx context.Context) *Writer {
+// Write starts a Writer below a prefix of its own. pace is the time between two writes.
+func (m *Members) Write(ctx context.Context, pace time.Duration) *Writer {
 	prefix := "/writer/" + uuid.NewString() + "/"
 	return &Writer{recorder.Start(ctx, (&rotation{members: m}).route, recorder.Options{
 		Prefix: prefix, ValueSuffix: "=" + prefix, Interval: pace, Timeout: putTimeout, RetryFor: recorder.Forever,
