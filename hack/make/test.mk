@@ -89,9 +89,16 @@ E2E_COUNTS = bin/counts/e2e-full$(subst /,-of-,$(addprefix -,$(PART)))
 E2E_USAGE := bin/e2e-rights
 E2E_IS_WHOLE = $(if $(PART)$(filter all,$(E2E_GROUPS)),,yes)
 
+# Compiles what tests would otherwise compile while their deadlines run, with the little CPU time that the clusters leave.
+.PHONY: e2e-programs
+e2e-programs: bin/kube bin/release $(KUSTOMIZE) $(S3_SERVER) $(GCS_SERVER) $(HELM) $(PROMETHEUS) $(REGISTRY_SERVER) $(ETCD_34)
+	$(if $(filter current,$(PROVIDER)),,bin/kube build --addons --etcd=$(ETCD) --kubernetes=$(KUBERNETES))
+	@$(COMPILE) "the kubectl plugin" -o bin/e2e-plugin/ ./cmd/kubectl-quorate
+	@for tool in cluster-api sbom; do $(COMPILE) $$tool -C hack/tools/$$tool -o /dev/null .; done
+
 # The first part also runs the Azure and Flux tests.
 .PHONY: e2e-full
-e2e-full: $(if $(filter-out 1/%,$(PART)),,test-azure e2e-flux) gateway-clients kube-up deploy $(S3_SERVER) $(GCS_SERVER) $(HELM) $(PROMETHEUS) $(REGISTRY_SERVER) $(ETCD_34) ## Run all end-to-end tests, or one PART, and compare the operator's permissions with those it used
+e2e-full: $(if $(filter-out 1/%,$(PART)),,test-azure e2e-flux) gateway-clients e2e-programs kube-up deploy ## Run all end-to-end tests, or one PART, and compare the operator's permissions with those it used
 	rm -rf $(E2E_COUNTS)-{all,serial,parallel}.json $(if $(E2E_IS_WHOLE),$(E2E_USAGE))
 	$(if $(filter serial,$(E2E_GROUPS)),$(MAKE) --no-print-directory kube-up deploy QUORATE_KUBE_DIR=$(SERIAL_KUBE_DIR))
 	@failed=0; \
