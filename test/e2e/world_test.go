@@ -28,8 +28,8 @@ import (
 const (
 	// parallel is how many tests run at a time. They mostly wait, so it exceeds the number of cores.
 	parallel = 4
-	// limit is the timeout of one test.
-	limit = 15 * time.Minute
+	// limit is the timeout of one test. The slowest take 13 minutes on two busy cores.
+	limit = 20 * time.Minute
 )
 
 func TestMain(m *testing.M) {
