@@ -140,8 +140,8 @@ func (m Mounts) create() error {
 }
 
 // timerSlack is how late the kernel may fire the timers of a program and its children, which include all containers.
-// Every active Go process has a monitor thread that sleeps for 20 µs at a time (runtime/proc.go, sysmon). With a hundred
-// of them on two CPUs, the default of 50 µs spends an eighth of the CPU time on those threads alone.
+// Every active Go process has a monitor thread that sleeps for 20 µs at a time (runtime/proc.go, sysmon). With dozens
+// of them on two CPUs, the default of 50 µs spends about a tenth of the CPU time on those threads alone.
 const timerSlack = 2 * time.Millisecond
 
 // Become replaces the calling process with a program at a placement. It returns only on errors.
