@@ -156,7 +156,6 @@ func (n Nodes) kubeletArgv(number int) []string {
 		"--node-ip=" + n.Network.Ranges.Node(number).String(),
 		"--root-dir=" + n.kubeletDir(name),
 		"--cert-dir=" + filepath.Join(n.kubeletDir(name), "pki"),
-		"--housekeeping-interval=1m", // of cAdvisor, whose container statistics no test reads
 		"--node-labels=topology.kubernetes.io/zone=zone-" + strconv.Itoa(number) +
 			",topology.kubernetes.io/region=local",
 	}
