@@ -87,14 +87,17 @@ e2e-flux: kube-up deploy ## Test waiting, pruning and deletion protection with F
 E2E_GROUPS = $(if $(filter current,$(PROVIDER))$(findstring -run,$(ARGS)),all,serial parallel)
 E2E_COUNTS = bin/counts/e2e-full$(subst /,-of-,$(addprefix -,$(PART)))
 E2E_USAGE := bin/e2e-rights
+E2E_RELEASE := bin/e2e-dist
 E2E_IS_WHOLE = $(if $(PART)$(filter all,$(E2E_GROUPS)),,yes)
 
 # Compiles what tests would otherwise compile while their deadlines run, with the little CPU time that the clusters leave.
 .PHONY: e2e-programs
-e2e-programs: bin/kube bin/release $(KUSTOMIZE) $(S3_SERVER) $(GCS_SERVER) $(HELM) $(PROMETHEUS) $(REGISTRY_SERVER) $(ETCD_34)
+e2e-programs: bin/kube $(KUSTOMIZE) $(S3_SERVER) $(GCS_SERVER) $(HELM) $(PROMETHEUS) $(REGISTRY_SERVER) $(ETCD_34)
 	$(if $(filter current,$(PROVIDER)),,bin/kube build --addons --etcd=$(ETCD) --kubernetes=$(KUBERNETES))
 	@$(COMPILE) "the kubectl plugin" -o bin/e2e-plugin/ ./cmd/kubectl-quorate
-	@for tool in cluster-api sbom; do $(COMPILE) $$tool -C hack/tools/$$tool -o /dev/null .; done
+	@$(COMPILE) cluster-api -C hack/tools/cluster-api -o /dev/null .
+	$(MAKE) --silent dist DIST_DIR=$(E2E_RELEASE) VERSION=v0.0.1 IMG=registry.example/quorate \
+		ARCHITECTURES=$(ARCH) PLATFORMS=linux-$(ARCH)
 
 # The first part also runs the Azure and Flux tests.
 .PHONY: e2e-full
@@ -112,8 +115,8 @@ e2e-group-%:
 	$(on_group_kube) QUORATE_E2E_PART=$(PART) QUORATE_E2E_GROUP=$(filter-out all,$*) \
 		QUORATE_E2E_USAGE=$(if $(filter current,$(PROVIDER)),,$(CURDIR)/$(E2E_USAGE)) \
 		QUORATE_S3_SERVER=$(S3_SERVER) QUORATE_GCS_SERVER=$(GCS_SERVER) QUORATE_HELM=$(HELM) QUORATE_PROMETHEUS=$(PROMETHEUS) \
-		QUORATE_REGISTRY=$(REGISTRY_SERVER) QUORATE_ETCD_34=$(ETCD_34) $(TESTCOUNT) -v -out $(E2E_COUNTS)-$*.json -- \
-		-tags=e2e -count=1 -timeout 150m $(ARGS) ./test/e2e/...
+		QUORATE_REGISTRY=$(REGISTRY_SERVER) QUORATE_ETCD_34=$(ETCD_34) QUORATE_RELEASE=$(CURDIR)/$(E2E_RELEASE) \
+		$(TESTCOUNT) -v -out $(E2E_COUNTS)-$*.json -- -tags=e2e -count=1 -timeout 150m $(ARGS) ./test/e2e/...
 	$(if $(filter serial,$*),$(on_group_kube) bin/kube down)
 
 .PHONY: e2e-permissions

@@ -6,9 +6,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -20,6 +18,7 @@ import (
 
 // These tests install a release in place of the operator that all tests share, so they do not run in parallel.
 
+// These must match e2e-programs in hack/make/test.mk.
 const releaseVersion, releaseImage = "v0.0.1", "registry.example/quorate"
 
 // absence is a period in which the operator was uninstalled. It loses its permissions before its process exits.
@@ -41,30 +40,16 @@ type install struct {
 	dir string
 }
 
-// releaseDir returns the directory of this checkout's release, which is built once for all tests.
-var releaseDir = sync.OnceValues(func() (string, error) {
-	const made = "bin/e2e-dist"
-	e, err := environment()
-	if err != nil {
-		return "", err
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), limit)
-	defer cancel()
-	_, err = e.Run(ctx, "make", "--no-print-directory", "dist", "DIST_DIR="+made, "VERSION="+releaseVersion,
-		"IMG="+releaseImage, "ARCHITECTURES="+runtime.GOARCH, "PLATFORMS="+runtime.GOOS+"-"+runtime.GOARCH)
-	if err != nil {
-		return "", err
-	}
-	_, err = e.Run(ctx, e.Tool("load", made+"/quorate-image.tar")...)
-	return filepath.Join(e.Root, made), err
-})
-
-// release returns a release whose image is already on the nodes.
+// release returns the release that make e2e-programs built, after loading its image into the nodes.
 func (w *world) release() *install {
 	w.t.Helper()
-	made, err := releaseDir()
+	dir := os.Getenv("QUORATE_RELEASE")
+	if dir == "" {
+		w.t.Fatal("QUORATE_RELEASE is not set: run make e2e-full")
+	}
+	_, err := w.Run(w.ctx, w.Tool("load", filepath.Join(dir, "quorate-image.tar"))...)
 	w.must(err)
-	return w.outside(made)
+	return w.outside(dir)
 }
 
 // outside copies a release out of the checkout. The shared operator is reinstalled after the test.
