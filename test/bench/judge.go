@@ -15,6 +15,9 @@ const (
 	joinNoise = 7
 	// outageNoise is the time for which a stopping leader may try to hand over to a member that stops too.
 	outageNoise = 7
+	// recoveryNoise is the timeout of a request that still reached the slow member. Much more would let a run pass in
+	// which clients never recover.
+	recoveryNoise = 5
 )
 
 // noise is how many seconds chance alone can add to an operation on the operator's side.

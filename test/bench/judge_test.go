@@ -3,9 +3,11 @@ package main
 import (
 	"os"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/quorate/quorate/test/bench/gate"
 	"github.com/quorate/quorate/test/framework"
@@ -130,19 +132,42 @@ func TestJudge_WritesAtRest(t *testing.T) {
 	}
 }
 
-// An operation that is renamed would lose its record, and could no longer regress.
-func TestJudge_UsesEveryRecord(t *testing.T) {
+// An operation without a record, such as a new or renamed one, could never regress.
+func TestJudge_RecordsMatchOperations(t *testing.T) {
 	content, err := os.ReadFile("recorded.csv")
 	if err != nil {
 		t.Fatal(err)
 	}
-	records := regexp.MustCompile(`(?m)^bench,"(.+) \(`).FindAllStringSubmatch(string(content), -1)
-	if len(records) == 0 {
-		t.Error("no operation is recorded")
+	recorded, measured := sets.New[string](), sets.New(operationNames()...)
+	for _, record := range regexp.MustCompile(`(?m)^bench,"(.+) \(`).FindAllStringSubmatch(string(content), -1) {
+		recorded.Insert(record[1])
 	}
-	for _, record := range records {
-		if !slices.Contains(operationNames(), record[1]) {
-			t.Errorf("%q is recorded, but is no operation", record[1])
+	for _, f := range slowFaults() {
+		measured.Insert(f.name)
+	}
+	if !recorded.Equal(measured) {
+		t.Errorf("not recorded: %q; not measured: %q",
+			sets.List(measured.Difference(recorded)), sets.List(recorded.Difference(measured)))
+	}
+}
+
+// The benchmark stops waiting for clients to recover, so a record that is too high would accept every result.
+func TestJudge_FailsIfClientsNeverRecover(t *testing.T) {
+	for _, f := range slowFaults() {
+		if f.part == partLossyLink {
+			continue // the operator needs longer to detect it than the benchmark waits
+		}
+		for took, want := range map[time.Duration]bool{window: true, recoveryGoal + window: false} {
+			g := gate.New("bench")
+			if _, err := parse(g, []string{"-enforce", "-records", "recorded.csv"}); err != nil {
+				t.Fatal(err)
+			}
+			r := &results{TLS: true}
+			r.compareSlow(runs(false, f.name, sizeSmall, took.Seconds()))
+			var out strings.Builder
+			if passed := g.Finish(&out, r.judge(g)); passed != want {
+				t.Errorf("%s, recovered after %s: passed is %t:\n%s", f.name, took, passed, out.String())
+			}
 		}
 	}
 }
