@@ -37,7 +37,7 @@ type cluster struct {
 func spec(replicas int32, changes ...func(*v1alpha1.EtcdClusterSpec)) v1alpha1.EtcdClusterSpec {
 	s := v1alpha1.EtcdClusterSpec{
 		Replicas: &replicas,
-		// These tests reach members by their Pod addresses. The test with Vault has the default.
+		// Most tests reach members by their Pod addresses, so rollouts need not wait for Services.
 		MinReadySeconds: new(int32(0)),
 		Storage:         v1alpha1.StorageSpec{Size: ptr.To(resource.MustParse("1Gi"))},
 	}

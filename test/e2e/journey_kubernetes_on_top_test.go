@@ -16,7 +16,7 @@ func TestJourney_KubernetesOnTopSurvivesRestarts(t *testing.T) {
 	k.keysAreInEveryMember()
 	k.observe()
 	k.fault("certificates are renewed", k.certificatesRenewed)
-	k.fault("all members are restarted", func() { k.edit(restartedAt("now")); k.ready() }, ending, noLeader)
+	k.fault("all members are restarted", func() { k.edit(restartedAt("now")); k.ready() })
 	k.finish()
 	k.keysAreInEveryMember()
 }

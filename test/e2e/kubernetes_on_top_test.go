@@ -19,6 +19,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/utils/ptr"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/framework/tenant"
 	"github.com/quorate/quorate/test/verdict"
@@ -32,7 +33,8 @@ func TestKubernetesOnTop_MissesNothingUnderFaults(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)
 	defer cancel()
 	w.ctx = ctx
-	c := w.create("demo", spec(3))
+	// kube-apiserver connects through Services, so rollouts must wait for it, as they do by default.
+	c := w.create("demo", spec(3, func(s *v1alpha1.EtcdClusterSpec) { s.MinReadySeconds = nil }))
 	c.ready()
 	k := c.kubernetesOnTop()
 	k.mustSpeakTLS()
@@ -44,15 +46,15 @@ func TestKubernetesOnTop_MissesNothingUnderFaults(t *testing.T) {
 	k.fault("scaled from 3 to 5", func() { k.scale(5); k.ready() })
 	k.fault("scaled from 5 to 3", func() { k.scale(3); k.ready() })
 	k.fault("etcd of the leader is killed", k.leaderKilled)
-	k.fault("a Pod is deleted", k.podDeleted, ending)
-	k.fault("a member is removed by hand and replaced", k.memberReplaced, ending)
+	k.fault("a Pod is deleted", k.podDeleted)
+	k.fault("a member is removed by hand and replaced", k.memberReplaced)
 	k.fault("certificates are renewed", k.certificatesRenewed)
 	k.restart("kube-apiserver is restarted, nothing else")
 	k.rotateCA()
 	leader := k.leader()
 	follows, leads := func(name string) bool { return name != leader }, func(name string) bool { return name == leader }
-	k.fault("the followers' Pods are deleted in turn after the rotation", func() { k.podsDeleted(follows) }, ending)
-	k.fault("the leader's Pod is deleted", func() { k.podsDeleted(leads) }, ending, noLeader)
+	k.fault("the followers' Pods are deleted in turn after the rotation", func() { k.podsDeleted(follows) })
+	k.fault("the leader's Pod is deleted", func() { k.podsDeleted(leads) })
 
 	k.finish()
 	k.keysAreInEveryMember()
@@ -137,11 +139,27 @@ const noLeader = "etcdserver: no leader"
 // server then lists again, too.
 const ending = "malformed header: missing HTTP content-type"
 
+// expectedWatchErrors returns the errors that the members which have stopped since before can explain.
+func (k *onTop) expectedWatchErrors(before incarnations, leader string) (expected []string) {
+	k.t.Helper()
+	now := k.incarnations()
+	for name := range before {
+		if now[name] != before[name] {
+			expected = append(expected, ending)
+		}
+	}
+	if now[leader] != before[leader] {
+		expected = append(expected, noLeader)
+	}
+	return expected
+}
+
 // fault disturbs the datastore. Afterwards the API server must be ready and accept writes, and its own watches on etcd
-// may only have been closed for an expected reason.
-func (k *onTop) fault(name string, act func(), expected ...string) {
+// may only have been closed because a member stopped.
+func (k *onTop) fault(name string, act func()) {
 	k.t.Helper()
 	caches, cuts := k.watchCacheStarts(), k.cutWatches()
+	before, leader := k.incarnations(), k.leader()
 	r := k.measure(name, act)
 	if max(r.unready, r.unwritten) > tolerable {
 		k.t.Errorf("%s: the API server was not ready for %s and wrote nothing for %s, want at most %s",
@@ -152,6 +170,7 @@ func (k *onTop) fault(name string, act func(), expected ...string) {
 			k.t.Errorf("%s: the watch cache %s was filled %d times, before %d", name, cache, starts, caches[cache])
 		}
 	}
+	expected := k.expectedWatchErrors(before, leader)
 	cut := slices.DeleteFunc(k.cutWatches()[len(cuts):], func(line string) bool {
 		return slices.ContainsFunc(expected, func(why string) bool { return strings.Contains(line, why) })
 	})

@@ -46,7 +46,7 @@ func TestUser_SecretsWorkWithClusterAPI(t *testing.T) {
 		"--etcd-compaction-interval=0")
 	k.observe()
 	k.fault("authentication is switched on", func() { k.edit(authentication(v1alpha1.AuthenticationEnabled)); k.ready() })
-	k.fault("etcd is upgraded from 3.5 to 3.6", func() { k.edit(version("3.6.17")); k.ready() }, ending, noLeader)
+	k.fault("etcd is upgraded from 3.5 to 3.6", func() { k.edit(version("3.6.17")); k.ready() })
 	k.finish()
 
 	w.editUser("prod", may(v1alpha1.AccessReadWrite, "/registry/"))
