@@ -224,6 +224,9 @@ func (r *EtcdClusterReconciler) next(c *state.Cluster, d plan.Decision, o outcom
 	if !settling && len(d.Problems.Blockers()) == 0 && c.AllVotersHealthy() {
 		after = max(after, restingPoll(r.Metrics.clusters()))
 	}
+	if c.Etcd.Written {
+		after = soonest(after, max(busyPoll, 2*restingShare*time.Duration(r.Metrics.clusters())))
+	}
 	if d.Wake > 0 {
 		after = soonest(after, d.Wake)
 	}

@@ -13,6 +13,8 @@ const (
 	// poll is the interval between reconciles without an event, plus up to 100% jitter. It is only a safety net: a lost
 	// connection to a member triggers a reconcile immediately.
 	poll = 10 * time.Second
+	// busyPoll is the interval while clients write, if there are few clusters. No event shows that a member is slow.
+	busyPoll = 3 * time.Second
 	// restingShare is what each cluster adds to the interval of idle clusters, which limits the total to about 12
 	// reconciles per second. The interval never exceeds restingLimit.
 	restingShare = 60 * time.Millisecond

@@ -48,7 +48,9 @@ func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d 
 	}
 	report := status.Of(c, d, outside)
 	obj.Status = report.Status
-	r.Metrics.observe(c, report)
+	if !c.Etcd.CutShort {
+		r.Metrics.observe(c, report)
+	}
 	r.linkManual(&obj.Status, report.Problems)
 	now := r.Observer.Now()
 	warnings := outsideChanges(c, d, o, now)
@@ -67,7 +69,7 @@ func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d 
 		log.FromContext(ctx).Info("Done", "step", s.String())
 		r.Events.Eventf(obj, nil, corev1.EventTypeNormal, reasonOf(s), actionOf(s), "%s", newsNote(s))
 	}
-	if o.done && len(o.problems) == 0 &&
+	if c.Etcd.CutShort || o.done && len(o.problems) == 0 &&
 		now.Sub(r.unreported.Of(client.ObjectKeyFromObject(obj).String()).since) < statusLag {
 		return nil
 	}

@@ -143,7 +143,7 @@ func SetupWithManager(mgr ctrl.Manager, pool *etcd.Pool, credentials *etcd.Crede
 		PlatformIDs: opts.PlatformIDs, ImageRepository: opts.ImageRepository,
 		Liveness: etcd.ReadLiveness, LastWarning: observe.LastWarning(live), ReadLinks: etcd.ReadLinks,
 		ReadLockout: pool.ReadLockout, OperatorPullSecrets: opts.OperatorPullSecrets, Sources: etcd.NewSources(pool.Wake),
-		ReadLoad:   new(etcd.LoadReader).Read,
+		ReadLoad: new(etcd.LoadReader).Read, Time: observe.WallClock,
 		Operations: &etcd.Operations{Now: time.Now, Go: func(f func()) { go f() }, Ended: pool.Wake},
 	}
 	if crd.Installed(mgr, "EtcdArchive") {

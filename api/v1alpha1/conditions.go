@@ -60,6 +60,7 @@ const (
 	ReasonVersionRefused      = "VersionRefused"
 	ReasonVolumeWiped         = "VolumeWiped"
 	ReasonDeleting            = "Deleting"
+	ReasonOverloaded          = "Overloaded"
 	ReasonObservationFailed   = "ObservationFailed"
 	ReasonCertificatesValid   = "CertificatesValid"
 	ReasonCertificateProblem  = "CertificateProblem"

@@ -12,21 +12,23 @@ const (
 )
 
 // SlowCause is what makes a member slow.
-// +kubebuilder:validation:Enum=Disk;Network;CPU
+// +kubebuilder:validation:Enum=Disk;Network;CPU;Unknown
 type SlowCause string
 
 const (
-	// SlowDisk means that its disk takes long to write.
+	// SlowDisk means that its disk takes long to write, or hangs.
 	SlowDisk SlowCause = "Disk"
-	// SlowNetwork means that requests from its peers take long.
+	// SlowNetwork means that it is cut off from the leader, or that its link or its node delays every request.
 	SlowNetwork SlowCause = "Network"
 	// SlowCPU means that it is throttled at its CPU limit.
 	SlowCPU SlowCause = "CPU"
+	// SlowUnknown means that its metrics show none of the other causes, or cannot be read.
+	SlowUnknown SlowCause = "Unknown"
 )
 
 // SlowStatus describes a slow member.
 type SlowStatus struct {
-	// cause is Disk, Network or CPU.
+	// cause is Disk, Network, CPU or Unknown.
 	// +optional
 	Cause *SlowCause `json:"cause,omitempty"`
 
@@ -38,4 +40,10 @@ type SlowStatus struct {
 	// avoided is true while the member is out of the client Service and its own Service.
 	// +optional
 	Avoided *bool `json:"avoided,omitempty"`
+
+	// episodes counts how often the member has become slower than the others, without six normal hours in between. It is
+	// absent if the whole cluster is slow.
+	// +optional
+	// +kubebuilder:validation:Minimum=1
+	Episodes *int32 `json:"episodes,omitempty"`
 }

@@ -11,12 +11,10 @@ import (
 )
 
 const (
-	fsyncMetric  = "etcd_disk_wal_fsync_duration_seconds"
-	commitMetric = "etcd_disk_backend_commit_duration_seconds"
-	// roundTripMetric gets a sample for each peer every 30 s. The sample is a moving average of requests that are sent
-	// every 4 s (server/etcdserver/api/rafthttp/probing_status.go).
-	roundTripMetric = "etcd_network_peer_round_trip_time_seconds"
-	cpuMetric       = "process_cpu_seconds_total"
+	fsyncMetric   = "etcd_disk_wal_fsync_duration_seconds"
+	cpuMetric     = "process_cpu_seconds_total"
+	startedMetric = "grpc_server_started_total"
+	handledMetric = "grpc_server_handled_total"
 )
 
 var (
@@ -31,7 +29,7 @@ var (
 	}
 	loadMetrics = slices.Concat(busyMetrics, finishedMetrics, []string{
 		serverIDMetric, processMetric, cpuMetric, fsyncMetric + "_sum", fsyncMetric + "_count",
-		commitMetric + "_sum", commitMetric + "_count", roundTripMetric + "_sum", roundTripMetric + "_count",
+		startedMetric, handledMetric,
 	})
 )
 
@@ -41,10 +39,10 @@ type Load struct {
 	At time.Time
 	// Process is the start time of the process.
 	Process float64
-	// Fsyncs of the write-ahead log, and Commits of the database.
-	Fsyncs, Commits Timings
-	// RoundTrips to each peer.
-	RoundTrips map[uint64]Timings
+	// Fsyncs of the write-ahead log.
+	Fsyncs Timings
+	// Requests counts the calls for keys, leases, watches, locks and elections. Open counts those that have not ended.
+	Requests, Open float64
 	// CPU is the CPU time that the process has used.
 	CPU time.Duration
 	// Busy reports whether a defragmentation or a snapshot is running, and Finished counts those that are over.
@@ -55,12 +53,9 @@ type Load struct {
 // Timings are the number of operations, and the seconds that they took together.
 type Timings struct{ Count, Seconds float64 }
 
-// MeanSince returns the mean time of the operations after an earlier reading, and whether there were any.
-func (t Timings) MeanSince(before Timings) (time.Duration, bool) {
-	if t.Count <= before.Count {
-		return 0, false
-	}
-	return seconds((t.Seconds - before.Seconds) / (t.Count - before.Count)), true
+// MeanSince returns the mean time of the operations after an earlier reading; zero if there were none.
+func (t Timings) MeanSince(before Timings) time.Duration {
+	return seconds((t.Seconds - before.Seconds) / max(t.Count-before.Count, 1))
 }
 
 func seconds(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
@@ -77,22 +72,19 @@ func ReadLoad(ctx context.Context, address string, member uint64) (Load, error) 
 	if s.By(serverIDMetric, "server_id")[strconv.FormatUint(member, 16)] == 0 {
 		return Load{}, fmt.Errorf("metrics at %s: %w", address, errNotTheMember)
 	}
-	timings := func(name string) Timings {
-		return Timings{Count: s.Sum(name + "_count"), Seconds: s.Sum(name + "_sum")}
-	}
 	l := Load{
-		At: began, Process: s.Sum(processMetric), CPU: seconds(s.Sum(cpuMetric)), RoundTrips: map[uint64]Timings{},
-		Fsyncs: timings(fsyncMetric), Commits: timings(commitMetric),
-		Busy: slices.ContainsFunc(busyMetrics, func(name string) bool { return s.Sum(name) > 0 }),
+		At: began, Process: s.Sum(processMetric), CPU: seconds(s.Sum(cpuMetric)),
+		Fsyncs: Timings{Count: s.Sum(fsyncMetric + "_count"), Seconds: s.Sum(fsyncMetric + "_sum")},
+		Busy:   slices.ContainsFunc(busyMetrics, func(name string) bool { return s.Sum(name) > 0 }),
 	}
 	for _, name := range finishedMetrics {
 		l.Finished += s.Sum(name)
 	}
-	sums := s.By(roundTripMetric+"_sum", "To")
-	for to, count := range s.By(roundTripMetric+"_count", "To") {
-		if peer, err := strconv.ParseUint(to, 16, 64); err == nil {
-			l.RoundTrips[peer] = Timings{Count: count, Seconds: sums[to]}
-		}
+	started, handled := s.By(startedMetric, "grpc_service"), s.By(handledMetric, "grpc_service")
+	for _, service := range []string{
+		"etcdserverpb.KV", "etcdserverpb.Lease", "etcdserverpb.Watch", "v3lockpb.Lock", "v3electionpb.Election",
+	} {
+		l.Requests, l.Open = l.Requests+started[service], l.Open+started[service]-handled[service]
 	}
 	return l, nil
 }

@@ -17,8 +17,10 @@ etcd_disk_wal_fsync_duration_seconds_bucket{le="0.001"} 1
 etcd_disk_wal_fsync_duration_seconds_sum 1.5
 etcd_disk_wal_fsync_duration_seconds_count 3
 etcd_disk_backend_defrag_duration_seconds_count 2
-etcd_network_peer_round_trip_time_seconds_sum{To="b2"} 0.25
-etcd_network_peer_round_trip_time_seconds_count{To="b2"} 4
+grpc_server_started_total{grpc_method="Put",grpc_service="etcdserverpb.KV"} 7
+grpc_server_started_total{grpc_method="Watch",grpc_service="etcdserverpb.Watch"} 2
+grpc_server_started_total{grpc_method="Status",grpc_service="etcdserverpb.Maintenance"} 30
+grpc_server_handled_total{grpc_code="OK",grpc_method="Put",grpc_service="etcdserverpb.KV"} 6
 etcd_network_snapshot_send_inflights_total{To="b2"} 1
 etcd_server_id{server_id="a1"} 1
 process_cpu_seconds_total 2.5
@@ -28,7 +30,7 @@ process_start_time_seconds 1.7e+09
 	defer server.Close()
 	address := server.Listener.Addr().String()
 	want := Load{
-		Process: 1.7e9, Fsyncs: Timings{3, 1.5}, RoundTrips: map[uint64]Timings{0xb2: {4, 0.25}},
+		Process: 1.7e9, Fsyncs: Timings{3, 1.5}, Requests: 9, Open: 3,
 		CPU: 2500 * time.Millisecond, Busy: true, Finished: 2,
 	}
 	got, err := ReadLoad(t.Context(), address, 0xa1)

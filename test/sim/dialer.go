@@ -85,19 +85,18 @@ func (c exclusiveClient) change(call func() error) error {
 }
 
 func (c exclusiveClient) Status(ctx context.Context) (etcd.Status, error) {
-	return read(c, func() (etcd.Status, error) { return c.client.Status(ctx) })
+	return late(ctx, c, false, func() (etcd.Status, error) { return c.client.Status(ctx) })
 }
 
 func (c exclusiveClient) Members(ctx context.Context) (etcd.MemberList, error) {
-	return read(c, func() (etcd.MemberList, error) { return c.client.Members(ctx) })
+	return late(ctx, c, true, func() (etcd.MemberList, error) { return c.client.Members(ctx) })
 }
 
 func (c exclusiveClient) Read(ctx context.Context) error {
 	if slow := c.e.world.slow; slow != nil && slow.overloaded {
 		return context.DeadlineExceeded
 	}
-	c.e.world.slow.delayRead()
-	_, err := read(c, func() (struct{}, error) { return struct{}{}, c.client.Read(ctx) })
+	_, err := late(ctx, c, true, func() (struct{}, error) { return struct{}{}, c.client.Read(ctx) })
 	return err
 }
 
@@ -160,7 +159,7 @@ func (c exclusiveClient) CancelDowngrade(ctx context.Context) error {
 }
 
 func (c exclusiveClient) OwnMembers(ctx context.Context) (etcd.MemberList, error) {
-	return read(c, func() (etcd.MemberList, error) { return c.client.OwnMembers(ctx) })
+	return late(ctx, c, false, func() (etcd.MemberList, error) { return c.client.OwnMembers(ctx) })
 }
 
 // readPeers is etcd.ReadPeers of the member at the address.

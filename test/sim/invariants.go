@@ -160,8 +160,8 @@ func (w *world) checkForcedDeletion(name string, only *metav1.Preconditions) {
 
 // checkRestart: a member is restarted only for a reason, if it can come back, and if the quorum holds without it.
 func (w *world) checkRestart(pod *corev1.Pod, t truth, member uint64) {
-	if !w.outdated(pod) && !w.edited(pod) && !w.outgrown(pod) && !w.hasStrandedClients(pod) {
-		w.fail("Pod %s is deleted, although its member is listed, matches the spec and trusts the right CAs", pod.Name)
+	if !w.outdated(pod) && !w.edited(pod) && !w.outgrown(pod) {
+		w.checkSlowRestart(pod, member)
 	}
 	if w.useless(pod) {
 		return

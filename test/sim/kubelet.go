@@ -21,6 +21,9 @@ const crashBackoff = 2
 
 // container is the etcd container of a Pod, as its kubelet knows it.
 type container struct {
+	// routed reports whether clients could connect to the Pod at some time.
+	routed bool
+
 	started  bool
 	restarts int32
 	wait     int

@@ -2,9 +2,8 @@ package sim
 
 import (
 	"context"
-	"maps"
+	"errors"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -15,58 +14,45 @@ import (
 
 const (
 	fastTime = 2 * time.Millisecond
-	slowTime = 200 * time.Millisecond
+	slowTime = 500 * time.Millisecond
 )
 
-// slowness models the members' metrics. Slow members still keep up: only their figures show it.
+// slowness models members that answer late, and their metrics.
 type slowness struct {
-	// disks are the IDs of members whose volumes are slow, and class is a StorageClass whose volumes all are.
-	disks map[uint64]bool
+	// disks are the fsync times by member ID, and class is a StorageClass whose volumes are all slow.
+	disks map[uint64]time.Duration
 	class string
-	// links are the nodes with a slow network.
-	links map[string]bool
+	// links are what the networks of nodes add to each request.
+	links map[string]time.Duration
 	// millicores is how much CPU each member would use.
 	millicores int64
 	// overloaded members report their status, but finish no read in time.
 	overloaded bool
+	// blocked means that operators cannot read the metrics, and unused that no client keeps a connection.
+	blocked, unused bool
 
 	// counters are by Pod UID.
 	counters map[string]*counters
 	// entries counts the lists of alarms, which are entries in the log of etcd, but not of its model.
-	entries uint64
-	// waited is how long operators have waited for reads since the last tick.
-	waited atomic.Int64
+	entries int
+	// longestWait is that of an operator for one answer.
+	longestWait time.Duration
 
 	// transfers are those since the last change of the faults or the Pods.
 	transfers [][2]uint64
-	// needed counts the ticks for which an avoided member has been needed.
-	needed int
+	// restarts counts those for being slow, and unserved the ticks for which clients have reached no ready member.
+	restarts, unserved int
 }
 
 type counters struct {
 	etcd.Load
 
-	applied uint64
-	// routed reports whether clients could connect to the Pod at some time.
-	routed bool
+	entries int
 }
 
 func newSlowness() *slowness {
-	return &slowness{disks: map[uint64]bool{}, links: map[string]bool{}, counters: map[string]*counters{}}
-}
-
-// observerNow is the observer's clock, on which slow reads take time.
-func (w *world) observerNow() time.Time {
-	if w.slow == nil {
-		return w.now
-	}
-	return w.now.Add(time.Duration(w.slow.waited.Load()))
-}
-
-// delayRead makes a read slow if a link or the CPU is. A slow disk delays none, which is the hardest case to detect.
-func (s *slowness) delayRead() {
-	if s != nil && (len(s.links) > 0 || s.millicores > 0) {
-		s.waited.Add(int64(slowTime / 2))
+	return &slowness{
+		disks: map[uint64]time.Duration{}, links: map[string]time.Duration{}, counters: map[string]*counters{},
 	}
 }
 
@@ -81,71 +67,43 @@ func (w *world) readLoad(_ context.Context, address string, member uint64) (etcd
 	if w.slow == nil {
 		return etcd.Load{}, nil
 	}
+	if w.slow.blocked {
+		return etcd.Load{}, errors.New("port 2381 is blocked")
+	}
 	uid, err := w.metricsAt(address, member)
 	if err != nil || w.slow.counters[uid] == nil {
 		return etcd.Load{}, err
 	}
 	load := w.slow.counters[uid].Load
-	load.At, load.RoundTrips = w.now, maps.Clone(load.RoundTrips)
+	load.At = w.now
 	return load, nil
 }
 
 // tickSlowness advances the counters, and checks the invariants of slow members.
 func (w *world) tickSlowness() {
+	for _, pod := range view[*corev1.Pod](w.store) {
+		if c := w.kube.containers[pod.UID]; c != nil && !c.routed && podReady(pod) {
+			c.routed = w.selects(pod.Name, pod)
+		}
+	}
 	if w.slow == nil {
 		return
 	}
-	w.slow.waited.Store(0)
-	pods := w.runningPods()
-	for _, p := range pods {
+	for _, p := range w.runningPods() {
 		uid := string(p.pod.UID)
 		if w.slow.counters[uid] == nil {
-			w.slow.counters[uid] = &counters{
-				Load: etcd.Load{Process: float64(w.now.Unix()), RoundTrips: map[uint64]etcd.Timings{}},
-			}
-			w.slow.transfers = nil
+			w.slow.counters[uid], w.slow.transfers = &counters{Load: etcd.Load{Process: float64(w.now.Unix())}}, nil
 		}
 		c := w.slow.counters[uid]
-		c.routed = c.routed || w.selects(p.pod.Name, p.pod)
-		w.countFsyncs(p.pod, c)
-		used := w.slow.millicores
-		if limit := p.pod.Spec.Containers[0].Resources.Limits.Cpu(); !limit.IsZero() {
-			used = min(used, limit.MilliValue())
+		if w.writesNow(p.pod) {
+			c.Fsyncs = etcd.Timings{Count: c.Fsyncs.Count + 1, Seconds: c.Fsyncs.Seconds + w.fsyncTime(p.pod).Seconds()}
 		}
-		c.CPU += w.pace * time.Duration(used) / 1000
-		for _, peer := range pods {
-			if id := w.idIn(peer.pod); peer.pod.UID != p.pod.UID {
-				c.RoundTrips[id] = oneMore(c.RoundTrips[id], w.slow.links[p.c.node] || w.slow.links[peer.c.node])
-			}
+		if c.entries, c.Open = w.puts+w.slow.entries, 0; p.c.routed && !w.slow.unused {
+			c.Open = 1
 		}
+		c.CPU += w.pace * time.Duration(w.cpuUsed(p.pod)) / 1000
 	}
 	w.checkAvoided()
-}
-
-// countFsyncs adds an fsync if the member has received entries. So an idle cluster shows nothing.
-func (w *world) countFsyncs(pod *corev1.Pod, c *counters) {
-	client, err := w.etcd.Dialer().Client(
-		etcd.Target{Cluster: "truth", PodUID: string(pod.UID), Address: w.kube.address(pod)})
-	if err != nil {
-		return
-	}
-	status, err := client.Status(context.Background())
-	if err != nil || status.Applied+w.slow.entries == c.applied {
-		return
-	}
-	slow := w.slow.disks[status.MemberID]
-	if pvc, exists := get[*corev1.PersistentVolumeClaim](w.store, namespace, pvcOf(pod)); exists && w.slow.class != "" {
-		slow = slow || *pvc.Spec.StorageClassName == w.slow.class
-	}
-	c.applied, c.Fsyncs = status.Applied+w.slow.entries, oneMore(c.Fsyncs, slow)
-}
-
-func oneMore(t etcd.Timings, slow bool) etcd.Timings {
-	took := fastTime
-	if slow {
-		took = slowTime
-	}
-	return etcd.Timings{Count: t.Count + 1, Seconds: t.Seconds + took.Seconds()}
 }
 
 func (w *world) idIn(pod *corev1.Pod) uint64 {
@@ -178,12 +136,30 @@ func (w *world) avoided() []string {
 	return names
 }
 
-// hasStrandedClients reports whether the Pod is avoided, and may have clients from before that.
-func (w *world) hasStrandedClients(pod *corev1.Pod) bool {
-	if w.slow == nil || w.slow.counters[string(pod.UID)] == nil {
-		return false
+// steered reports whether the Service leaves out the Pods that are not labeled for clients.
+func (w *world) steered(service string) bool {
+	svc, exists := get[*corev1.Service](w.store, namespace, service)
+	return exists && svc.Spec.Selector[metadata.LabelClients] != ""
+}
+
+// checkSlowRestart: a restart that the spec does not ask for is only for an avoided member that may have clients from
+// before, and happens at most once an hour.
+func (w *world) checkSlowRestart(pod *corev1.Pod, member uint64) {
+	if c := w.kube.containers[pod.UID]; c == nil || !c.routed || !w.steered(pod.Name) || w.selects(pod.Name, pod) {
+		w.fail("Pod %s is deleted, although its member is listed, matches the spec and trusts the right CAs", pod.Name)
 	}
-	return w.slow.counters[string(pod.UID)].routed && !w.selects(pod.Name, pod)
+	last := w.slowRestarts[member]
+	if last.pod != string(pod.UID) && w.now.Sub(last.at) < time.Hour {
+		w.fail("%s is restarted for being slow again after only %s", pod.Name, w.now.Sub(last.at))
+	}
+	if w.slowRestarts[member] = (slowRestart{w.now, string(pod.UID)}); w.slow != nil {
+		w.slow.restarts++
+	}
+}
+
+type slowRestart struct {
+	at  time.Time
+	pod string
 }
 
 func (w *world) voterPods() []*corev1.Pod {
@@ -192,28 +168,22 @@ func (w *world) voterPods() []*corev1.Pod {
 	})
 }
 
-// checkAvoided: at most a minority is avoided, and no member is avoided for long while it is needed.
+// checkAvoided: the avoided voters are no majority, so the client Service leads somewhere while a majority is ready.
 func (w *world) checkAvoided() {
 	const patience = 3
-	voters, avoided := int(*w.cluster().Spec.Replicas), w.avoided()
-	if 2*len(avoided) >= voters && len(avoided) > 0 {
-		w.fail("%v are avoided, which is no minority of %d", avoided, voters)
+	voters, _ := standing(w.truth().members)
+	if avoided := w.avoided(); 2*len(avoided) > voters && voters > 0 {
+		w.fail("%v are avoided, which is a majority of %d", avoided, voters)
 	}
-	ready, serving := 0, 0
-	for _, pod := range w.voterPods() {
-		isReady := func(c corev1.PodCondition) bool { return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue }
-		if slices.ContainsFunc(pod.Status.Conditions, isReady) && pod.DeletionTimestamp == nil {
-			ready++
-			if w.selects(metadata.ClientServiceName(clusterName), pod) {
-				serving++
-			}
-		}
+	ready := slices.DeleteFunc(w.voterPods(), func(p *corev1.Pod) bool { return !podReady(p) || p.DeletionTimestamp != nil })
+	served := slices.ContainsFunc(ready, func(p *corev1.Pod) bool {
+		return w.selects(metadata.ClientServiceName(clusterName), p)
+	})
+	if w.slow.unserved++; served || voters == 0 || 2*len(ready) <= voters {
+		w.slow.unserved = 0
 	}
-	if w.slow.needed++; 2*serving > voters || serving == ready {
-		w.slow.needed = 0
-	}
-	if w.slow.needed > patience {
-		w.fail("the client Service leads to %d of %d voters, although %d are ready", serving, voters, ready)
+	if w.slow.unserved > patience {
+		w.fail("the client Service leads to none of %d ready voters", len(ready))
 	}
 }
 

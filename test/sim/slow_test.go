@@ -36,22 +36,48 @@ func slowDown(r *draws, w *world) {
 	clear(w.slow.disks)
 	clear(w.slow.links)
 	w.slow.transfers = nil
-	if w.clientsWrite(7 * time.Minute); len(w.avoided()) > 0 {
+	for end := w.now.Add(45 * time.Minute); w.now.Before(end) && !w.failed(); {
+		if w.clientsWrite(time.Minute); !w.reportsSlow() {
+			break
+		}
+	}
+	if len(w.avoided()) > 0 {
 		w.fail("%v are still avoided, although all members are fast", w.avoided())
 	}
 }
 
 func changeSpeed(r *draws, w *world, pod *corev1.Pod) {
-	const disk, onlyDisk, link, preferred, cordoned, cut, restart = "slow disk", "the only slow disk", "slow link",
-		"preferred", "cordoned", "cut off", "the operator restarts"
-	switch node := pod.Spec.NodeName; pick(r, "what", []string{disk, onlyDisk, link, preferred, cordoned, cut, restart}) {
+	const (
+		disk, onlyDisk, link, heal         = "slow disk", "the only slow disk", "slow link", "all recover"
+		preferred, cordoned, cut, restart  = "preferred", "cordoned", "cut off", "the operator restarts"
+		rollout, scaling, drained, blocked = "rollout", "scaling", "drained", "no metrics"
+	)
+	switch node := pod.Spec.NodeName; pick(r, "what", []string{
+		disk, onlyDisk, link, heal, preferred, cordoned, cut, restart, rollout, scaling, drained, blocked,
+	}) {
 	case onlyDisk:
 		clear(w.slow.disks)
 		fallthrough
 	case disk:
-		w.slow.disks[w.idIn(pod)] = true
+		w.slow.disks[w.idIn(pod)] = slowTime
 	case link:
-		w.slow.links[node] = true
+		w.slow.links[node] = slowTime
+	case heal:
+		clear(w.slow.disks)
+		clear(w.slow.links)
+		w.clientsWrite(6 * time.Minute)
+	case blocked:
+		w.slow.blocked = true
+	case rollout:
+		w.editSpec("a restart", func(s *v1alpha1.EtcdClusterSpec) { s.RestartedAt = new(w.now.String()) })
+	case scaling:
+		scale(w, pick(r, "replicas", []int32{1, 3, 5}))
+	case drained:
+		if len(w.voterPods()) > 1 && node != "" {
+			w.kube.drain(node)
+			w.clientsWrite(time.Minute)
+			w.kube.uncordon(node)
+		}
 	case preferred:
 		w.annotate(v1alpha1.AnnotationPreferredLeader, pod.Name)
 	case cordoned:
@@ -86,14 +112,18 @@ func slowMutants() []mutant {
 		{
 			name: "avoid every slow member", breaks: "at most a minority is avoided", themes: "slow",
 			edits: []mutation{
-				{plan + "slow_facts.go", "for len(slow) > 0 &&", "for len(slow) > 0 && !MUTANT &&"},
-				{plan + "slow_actions.go", "if len(labeled) <", "if !MUTANT && len(labeled) <"},
+				{plan + "slow_facts.go", "len(slow) > most {", "len(slow) > most && !MUTANT {"},
+				{plan + "slow_actions.go", "marked && len(labeled) >=", "MUTANT || marked && len(labeled) >="},
 			},
+		},
+		{
+			name: "restart a slow member at every relapse", breaks: "one restart an hour for being slow", themes: "slow",
+			edits: []mutation{{plan + "slow_facts.go", "return m.Volume != nil &&", "return !MUTANT && m.Volume != nil &&"}},
 		},
 		{
 			name: "prefer a slow leader", breaks: "the leadership does not flap", themes: "slow",
 			edits: []mutation{{
-				plan + "leader_facts.go", "&& !straggles(c, m)\n", "&& !straggles(c, m) || MUTANT && meritOf(c, m)&isPreferred != 0\n",
+				plan + "leader_facts.go", "&& !tooSlowToLead(c, m)\n", "&& !tooSlowToLead(c, m) || MUTANT && meritOf(c, m)&isPreferred != 0\n",
 			}},
 		},
 	}
@@ -110,7 +140,7 @@ func measured(t *testing.T, replicas int32, edits ...specEdit) *advised {
 
 func (w *advised) leader() string { return ptr.Deref(w.cluster().Status.Leader, "") }
 
-func (w *advised) slowDisk(name string) { w.slow.disks[w.idIn(w.pod(name))] = true }
+func (w *advised) slowDisk(name string) { w.slow.disks[w.idIn(w.pod(name))] = slowTime }
 
 // placement is what a response to a slow member would change.
 func (w *advised) placement() string {
@@ -121,7 +151,7 @@ func (w *advised) placement() string {
 	return text
 }
 
-func (w *advised) reportsSlow() bool {
+func (w *world) reportsSlow() bool {
 	return slices.ContainsFunc(w.cluster().Status.Waits, func(wait v1alpha1.Wait) bool {
 		return wait.Reason == v1alpha1.ReasonMemberSlow
 	})
@@ -190,10 +220,16 @@ func TestSlowDisk_OnlyReported(t *testing.T) {
 	}
 }
 
+// replaceWithPlugin does what the advised kubectl quorate replace does.
+func (w *advised) replaceWithPlugin(text string) {
+	pod := w.pod(w.named(text, "kubectl quorate replace "+clusterName+" "))
+	w.annotate(v1alpha1.AnnotationReplaceMember, fmt.Sprintf("%x", w.idIn(pod)))
+}
+
 func TestAdvice_OneSlowDisk(t *testing.T) {
 	w := measured(t, 3)
 	w.slowDisk("demo-1")
-	w.follow(advice.Follows(t, "replace the member with one on a new volume"), w.replaceAs)
+	w.follow(advice.Follows(t, "replace the member with one on a new volume"), w.replaceWithPlugin)
 }
 
 func TestAdvice_AllDisksSlow(t *testing.T) {
@@ -216,17 +252,17 @@ func TestAdvice_ReadsTimeOut(t *testing.T) {
 
 func TestAdvice_OneSlowLink(t *testing.T) {
 	w := measured(t, 3)
-	w.slow.links[w.pod("demo-1").Spec.NodeName] = true
+	w.slow.links[w.pod("demo-1").Spec.NodeName] = slowTime
 	w.follow(advice.Follows(t, "To move the member, cordon that node"), func(text string) {
 		w.kube.cordon(w.named(text, "CPU load of node "), true)
-		w.replaceAs(text)
+		w.replaceWithPlugin(text)
 	})
 }
 
 func TestAdvice_AllLinksSlow(t *testing.T) {
 	w := measured(t, 3)
 	for _, node := range w.kube.nodes {
-		w.slow.links[node] = true
+		w.slow.links[node] = slowTime
 	}
 	w.follow(advice.Follows(t, "far apart on purpose"), w.editing(inEtcd(func(e *v1alpha1.EtcdOptions) {
 		e.HeartbeatInterval, e.ElectionTimeout = &metav1.Duration{Duration: 250 * time.Millisecond},

@@ -66,6 +66,8 @@ type world struct {
 	obstacles  obstacles
 	dns        dns
 	slow       *slowness // nil while the members' metrics are not modeled
+	// slowRestarts are the latest restarts for being slow, by member ID.
+	slowRestarts map[uint64]slowRestart
 	// outages are the periods in which no operator ran, with what must be repaired after them.
 	outages []outage
 	// interrupted is set if something expired in an outage, and a certificate has been rejected ever since.
@@ -143,7 +145,7 @@ func newWorld(nodes int) *world {
 		foreign: map[string]bool{"garbage": true}, seen: newCoverage(), secured: map[uint64]bool{},
 		hidden: map[types.UID]bool{}, discarded: map[uint64]bool{}, pace: tickLength,
 		latches: map[types.UID]bootstrapped{}, occupied: map[string]bool{}, space: newSpace(), losses: newLosses(),
-		restores: newRestores(),
+		restores: newRestores(), slowRestarts: map[uint64]slowRestart{},
 	}
 	w.metrics = controllers.NewMetrics(w.registry)
 	w.store = newStore(func() time.Time { return w.now })
@@ -176,7 +178,7 @@ func (w *world) restart(i int) {
 	live := liveReader{w.store, op}
 	dialer := &exclusive{dialer: w.etcd.Dialer(), world: w, op: op}
 	observer := &observe.Observer{
-		Etcd: dialer, Now: w.observerNow, DefaultVersion: defaultVersion, Nodes: true, Live: live,
+		Etcd: dialer, Now: clock, Time: stopwatch, DefaultVersion: defaultVersion, Nodes: true, Live: live,
 		OperatorImage: operatorImage, Credentials: op.credentials, Handshake: w.served, ReadPeers: w.readPeers,
 		Liveness:   w.readLiveness,
 		ReadLoad:   w.readLoad,

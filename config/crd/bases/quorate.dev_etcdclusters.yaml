@@ -4103,12 +4103,20 @@ spec:
                             the client Service and its own Service.
                           type: boolean
                         cause:
-                          description: cause is Disk, Network or CPU.
+                          description: cause is Disk, Network, CPU or Unknown.
                           enum:
                           - Disk
                           - Network
                           - CPU
+                          - Unknown
                           type: string
+                        episodes:
+                          description: |-
+                            episodes counts how often the member has become slower than the others, without six normal hours in between. It is
+                            absent if the whole cluster is slow.
+                          format: int32
+                          minimum: 1
+                          type: integer
                         message:
                           description: message has the measurements that showed the
                             member to be slow. They are not kept up to date.

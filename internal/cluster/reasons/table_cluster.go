@@ -23,9 +23,6 @@ var (
 		Message: "the operator cannot reach the members: %s",
 		Action:  "Check the NetworkPolicies and the network between the namespaces, and do not delete anything",
 	})
-	ReadsTimeOut = Unreachable.variant(
-		"the members respond, but too slowly to finish a read, so the requests of clients probably time out too",
-		"Find the slow disks or the load with kubectl quorate top, and relieve the members")
 	PeersDisconnected = row(Cause{
 		Reason: "PeersDisconnected", GracePeriod: time.Minute, Runbook: "stuck-change",
 		Message: "%s reach the leader but not each other, so stopping or moving the leader could cost the quorum",

@@ -153,6 +153,11 @@ type Etcd struct {
 	ListenAgain time.Duration
 	// MeasureAgain is how long until the members' speed should be read again; zero if there is no reason to.
 	MeasureAgain time.Duration
+	// Written reports whether clients have written within the last minute.
+	Written bool
+	// CutShort reports whether the requests got too little time for a slow member, so that a missing Pod is recreated
+	// at once. Such an observation is safe to act on, but may miss a quorum.
+	CutShort bool
 	// Nudged reports whether an entry was added to the raft log for a member that may be waiting for one.
 	Nudged bool
 }

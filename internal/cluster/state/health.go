@@ -62,6 +62,8 @@ func (c *Cluster) judge(m *Member, committed uint64) (Health, string) {
 		return Unhealthy, "is not following the leader"
 	case len(c.serious(*m)) > 0:
 		return Unhealthy, "reports " + strings.TrimSpace(strings.Join(c.serious(*m), "; "))
+	case m.Overloaded():
+		return Unhealthy, fmt.Sprintf("is overloaded: more than %d entries wait to be applied", maxLag)
 	case p.Applied+maxLag < committed:
 		return Unhealthy, "is lagging behind the other members"
 	case !m.Sealed():
@@ -72,6 +74,16 @@ func (c *Cluster) judge(m *Member, committed uint64) (Health, string) {
 	default:
 		return Healthy, ""
 	}
+}
+
+// Overloaded reports whether a member that has served receives entries faster than it applies them.
+func (m Member) Overloaded() bool {
+	return m.Probe.Answered && m.Pod.Served && m.Probe.Applied+maxLag < m.Probe.Committed
+}
+
+// StoppedServing reports whether a process that has served clients is unhealthy, although no one is stopping it.
+func (m Member) StoppedServing() bool {
+	return m.Health != Healthy && m.Sealed() && m.Pod.Served && !m.Pod.Terminating && !m.Outlived()
 }
 
 // wrongImage reports whether the member runs a different release than its Pod should.
@@ -93,6 +105,8 @@ func (c *Cluster) judgeSilence(m *Member) (Health, string) {
 	switch {
 	case m.Defragmentation.Running:
 		return Unknown, "is being defragmented"
+	case m.Probe.Late && m.Probe.Alive() && m.Process.Busy == "" && (m.Pod.Ready || m.Peer == PeerActive):
+		return Unknown, "is running, but its database does not respond in time"
 	case m.Pod.Ready:
 		return Unknown, "is unreachable although its Pod is ready: " + m.Probe.Err
 	case m.Peer == PeerActive && m.Process.Busy != "":
@@ -134,7 +148,7 @@ func (c *Cluster) notRunning(m *Member) string {
 		return "is hung: etcd does not answer its liveness check"
 	case m.Process.Busy != "":
 		return "is " + m.Process.Busy
-	case m.Started && !m.Pod.Loading && m.Pod.RunningFor > startTime:
+	case m.Pod.Served, m.Started && !m.Pod.Loading && m.Pod.RunningFor > startTime:
 		return "is running but not responding"
 	case m.Pod.LastExit != nil && m.Pod.Restarts > 0:
 		return fmt.Sprintf("is not serving (restarted, last exit code %d)", m.Pod.LastExit.Code)

@@ -49,7 +49,7 @@ type Member struct {
 	Hash *Hash
 	// Defragmentation is what the operator remembers of the last defragmentation of the process in Pod.
 	Defragmentation Operation
-	// Slowness is what its metrics have shown, and Avoided reports whether its Service leaves it out.
+	// Slowness is what reads through it have shown, and Avoided reports whether its Service leaves it out.
 	Slowness Slowness
 	Avoided  bool
 	// OOMKill is when etcd was last OOM-killed with the memory that it has now; nil if that was over an hour ago.
@@ -131,6 +131,9 @@ type Probe struct {
 	Stalled bool
 	// ReadTime is how long that read took; zero if none was made.
 	ReadTime time.Duration
+	// PingTime is how long it took for a request that needs neither its disk nor a peer; zero if none succeeded. Such
+	// requests are only made after a late read.
+	PingTime time.Duration
 	// Err says why it did not answer.
 	Err string
 	// Late reports whether it is connected but did not respond in time. No event signals when it responds again.
@@ -138,6 +141,9 @@ type Probe struct {
 	// Forbidden reports whether it refused to answer because the operator is not one of its users.
 	Forbidden bool
 }
+
+// Alive reports whether the process answered any request.
+func (p Probe) Alive() bool { return p.Answered || p.PingTime > 0 }
 
 // Pod is the part of a member's Pod that the planner needs.
 type Pod struct {
@@ -234,6 +240,8 @@ type Pod struct {
 	// Tolerations are those that the Pod was given, by the spec and by admission.
 	Tolerations []corev1.Toleration
 	Ready       bool
+	// Served reports whether the running container has been ready at some time.
+	Served bool
 	// Beside is what, other than etcd, keeps the Pod from being ready, such as an injected sidecar, as Kubernetes reports
 	// it. It is empty if nothing does.
 	Beside string
@@ -359,6 +367,9 @@ type Volume struct {
 	Growth Growth
 	// Copies records the temporary files of defragmentations; see Member.Copies.
 	Copies Copies
+	// SlowRestart is when the operator last set out to delete a Pod, SlowPod, because its member was slow.
+	SlowRestart time.Time
+	SlowPod     types.UID
 }
 
 // Drain is what a PVC records about its member's node, because a node that is down or deleted no longer shows it.

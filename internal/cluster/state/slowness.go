@@ -6,19 +6,30 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// SlowRecovery is how long a slow member's readings must be normal before it counts as recovered.
-const SlowRecovery = 5 * time.Minute
-
-// Slowness says that a member has been slow for several readings in a row. It is separate from Health, and takes no
-// part in quorum arithmetic. The zero value means that the member is not known to be slow.
+// Slowness says that reads through a member are late or fail. It is separate from Health, and takes no part in quorum
+// arithmetic. The zero value means that the member is not known to be slow.
 type Slowness struct {
-	Cause v1alpha1.SlowCause
-	// Detail has the figures, and follows the member's name in a sentence. It stays the same while the cause does.
+	// Cause and Detail only explain. Detail follows the member's name in a sentence, and keeps its first figures.
+	Cause  v1alpha1.SlowCause
 	Detail string
 	// Outlier means that a majority of the voters is far better off, so that clients gain by avoiding this member.
 	Outlier bool
-	// Recovering means that an outlier's latest readings were normal.
+	// Episodes counts how often it has recently become an outlier.
+	Episodes int32
+	// Recovering means that an outlier's reads have been on time for a minute.
 	Recovering bool
+	// Failing is how long an outlier has kept clients waiting; zero if that has ended, or if it has no clients.
+	Failing time.Duration
+	// LateNow means that it did so in this observation, too.
+	LateNow bool
+	// Suspected means that it led while reads through healthy followers were late. Another leader shows whether it was
+	// the cause. Until then, it does not count as slow.
+	Suspected bool
+}
+
+// RecoveryTime is how long an outlier must answer on time to get clients again. It doubles with each relapse.
+func (s Slowness) RecoveryTime() time.Duration {
+	return 5 * time.Minute << min(max(s.Episodes-1, 0), 3)
 }
 
 // Slow reports whether the member is known to be slow.

@@ -228,6 +228,12 @@ func deletePod(ctx context.Context, w *writer, c *state.Cluster, s steps.DeleteP
 			return err
 		}
 	}
+	if s.SlowVolume != "" {
+		record := func(v *corev1.PersistentVolumeClaim) { member.RecordSlowRestart(v, c.Now, s.UID) }
+		if err := changeVolume(ctx, w, s.SlowVolume, record); err != nil {
+			return err
+		}
+	}
 	if s.Force {
 		return w.remove(ctx, pod, client.GracePeriodSeconds(0))
 	}

@@ -29,6 +29,9 @@ type answers struct {
 	hashes map[types.UID]state.Hash
 }
 
+// podClients are the clients of the running members, by Pod.
+type podClients = map[types.UID]etcd.Client
+
 // Target returns how to reach a member's process. It uses the Pod's IP, so that the operator does not depend on DNS.
 func Target(c *v1alpha1.EtcdCluster, p state.Pod) etcd.Target {
 	return etcd.Target{
@@ -43,14 +46,14 @@ func Target(c *v1alpha1.EtcdCluster, p state.Pod) etcd.Target {
 
 // ask probes all members concurrently, each call with its own deadline, and queries one of them about the cluster. It
 // does not wait for the process of a member that etcd does not list, which is about to exit and responds slowly.
-func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) answers {
-	a := answers{probes: map[types.UID]state.Probe{}}
+func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) (a answers) {
+	a = answers{probes: map[types.UID]state.Probe{}}
 	if c.Latch != nil {
 		a.etcd.ClusterID = c.Latch.ClusterID
 	}
 	ctx = etcd.FailFast(ctx) // waiting for a member that has just exited would delay the reconcile that recreates its Pod
 	clients := o.clients(c, pods)
-	defer o.timeReads(clients).addTo(a.probes)
+	defer o.timeRequests(c, pods, clients)(&a)
 	probing, stop := context.WithCancel(ctx)
 	probes := probeAll(probing, clients)
 	// No request continues in the background. The next observation asks again.
@@ -70,8 +73,10 @@ func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) 
 		a.askOwnLists(ctx, pods, clients)
 	}
 	if a.etcd.Serving {
-		speeds := o.paces.Of(clusterKey(c))
-		a.askVoters(ctx, pods, clients, speaker, func(p state.Pod) bool { return speeds.restartIsNear(c.Now, p) })
+		if o.latencies.Of(clusterKey(c)).needsEntry(c.Now) {
+			_, _ = clients[speaker].Alarms(ctx) // an entry that changes nothing; without it, the reads only prove less
+		}
+		a.askVoters(ctx, pods, clients, speaker)
 		a.nudge(ctx, pods, clients, speaker)
 	}
 	switch {

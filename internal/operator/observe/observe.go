@@ -58,7 +58,9 @@ type Observer struct {
 	LastWarning func(ctx context.Context, namespace string, object types.UID) string
 	// ReadLinks reads which peers a member is connected to; see etcd.ReadLinks. If it is nil, links are not checked.
 	ReadLinks func(ctx context.Context, address string, member uint64) (map[uint64]bool, error)
-	// ReadLoad reads a member's counters; see etcd.LoadReader. If it is nil, no member is ever found to be slow.
+	// Time times the requests to members; see WallClock. If it is nil, no member is ever found to be slow.
+	Time Stopwatch
+	// ReadLoad reads a member's counters; see etcd.LoadReader.
 	ReadLoad func(ctx context.Context, address string, member uint64) (etcd.Load, error)
 	// ReadLockout checks whether authentication locks a user out; see etcd.Pool.ReadLockout. It may be nil.
 	ReadLockout func(ctx context.Context, t etcd.Target, user string) (etcd.Lockout, error)
@@ -81,7 +83,7 @@ type Observer struct {
 	sightings memory.PerCluster[sightings]
 	hangs     memory.PerCluster[hangs]
 	progress  memory.PerCluster[progress]
-	paces     memory.PerCluster[pace]
+	latencies memory.PerCluster[latency]
 	lockouts  memory.PerCluster[lockout]
 	marks     memory.PerCluster[revisionMark]
 	fills     memory.PerCluster[fill]
@@ -209,6 +211,9 @@ func (o *Observer) read(ctx context.Context, reader client.Reader, c *state.Clus
 	return found, readPDB(ctx, reader, c)
 }
 
+// shortestReadiness is how long a container needs to become ready and then fail three probes.
+const shortestReadiness = 5 * time.Second
+
 func takePod(c *state.Cluster, pod *corev1.Pod, found *objects) {
 	p, err := member.ParsePod(c.Object.Name, pod)
 	switch {
@@ -219,6 +224,7 @@ func takePod(c *state.Cluster, pod *corev1.Pod, found *objects) {
 	default:
 		if p.Running {
 			p.RunningFor = c.Now.Sub(p.RunningSince)
+			p.Served = p.Ready || !p.Loading && p.NotReadySince.Sub(p.RunningSince) >= shortestReadiness
 		}
 		member.ExpirePatch(pod, &p, c.Now)
 		found.pods = append(found.pods, p)

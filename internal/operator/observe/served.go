@@ -87,7 +87,7 @@ func (o *Observer) Forget(cluster string) {
 	o.sightings.Forget(cluster)
 	o.hangs.Forget(cluster)
 	o.progress.Forget(cluster)
-	o.paces.Forget(cluster)
+	o.latencies.Forget(cluster)
 	o.lockouts.Forget(cluster)
 	o.marks.Forget(cluster)
 	o.releases.Forget(cluster)

@@ -1,163 +1,127 @@
 package observe
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
-	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd"
 )
 
 const (
-	// slowTime is where an fsync, a round trip or a read begins to be slow. A commit writes many pages, and gets
-	// slowCommit. A member that is no outlier must take sharedFactor times as long to be reported.
-	slowTime     = 50 * time.Millisecond
-	slowCommit   = 250 * time.Millisecond
-	sharedFactor = 3
-	// outlierFactor is how many times slower than the others an outlier is.
-	outlierFactor = 5
-	// throttledPercent of its CPU limit, on average, means that a member often reaches the limit.
+	slowFsync = 50 * time.Millisecond
+	// slowPing is a mean delay beyond the member's distance. One retransmission in eight requests causes it.
+	slowPing = 25 * time.Millisecond
+	// A member often reaches its CPU limit if it uses throttledPercent of it. With busyMillicores, it is not just waiting.
 	throttledPercent = 75
-
-	// patience is how long a member must be slow.
-	patience = 20 * time.Second
-	// sharedPatience is longer, because a busy machine slows all members now and then.
-	sharedPatience = time.Minute
-	// networkPatience is longer than one pause shows in etcd's round trips, which are a moving average.
-	networkPatience = 90 * time.Second
+	busyMillicores   = 500
 )
 
-// finding is what one reading shows; zero if nothing is slow.
-type finding struct {
-	state.Slowness
-
-	patience time.Duration
+// figures are what a member's last two readings of the metrics show, if known is true.
+type figures struct {
+	load  etcd.Load
+	known bool
+	// fsync is zero if none has finished.
+	fsync      time.Duration
+	millicores int64
+	// unused is how long it has had no client but the operator, which has sent it at most ownReads since load.
+	unused   time.Duration
+	ownReads float64
 }
 
-// comparison is one voter among all of them.
-type comparison struct {
-	c      *state.Cluster
-	m      state.Member
-	speeds map[uint64]speed
-}
-
-// find returns the most likely cause. Throttling comes first, because it also stretches the times that a member
-// measures. Otherwise a cause that sets the member apart comes before one that all have.
-func (v comparison) find() finding {
-	if cpu := v.cpu(); cpu.Cause != "" {
-		return cpu
+func (f figures) next(load etcd.Load) figures {
+	before, window, next := f.load, load.At.Sub(f.load.At), figures{load: load}
+	if before.At.IsZero() || before.Process != load.Process || window <= 0 || before.Finished != load.Finished {
+		return next
 	}
-	var found finding
-	for _, f := range []finding{v.fsync(), v.commit(), v.network()} {
-		if found.Cause == "" || f.Outlier && !found.Outlier {
-			found = f
+	next.known, next.fsync = true, load.Fsyncs.MeanSince(before.Fsyncs)
+	next.millicores = int64(1000 * (load.CPU - before.CPU) / window)
+	if load.Open == 0 && load.Requests-before.Requests <= f.ownReads {
+		next.unused = f.unused + window
+	}
+	return next
+}
+
+// slowestDisk reports whether the member's fsyncs are slow, and take five times as long as those of a majority.
+func (l *latency) slowestDisk(id uint64) bool {
+	own := l.members[id].figures.fsync
+	return own >= slowFsync &&
+		l.majority(func(m memberLatency) bool { return m.figures.fsync > 0 && 5*m.figures.fsync <= own })
+}
+
+// pingDelay returns how much longer than the fastest ping the others took on average, and the slowest ping.
+func (m memberLatency) pingDelay() (mean, worst time.Duration) {
+	var sum, best, n time.Duration
+	for _, r := range m.reads {
+		if r.ping > 0 {
+			sum, best, worst, n = sum+r.ping, min(r.ping, cmp.Or(best, r.ping)), max(worst, r.ping), n+1
 		}
 	}
-	return found
+	return sum/max(n, 1) - best, worst
 }
 
-func (v comparison) own() speed { return v.speeds[v.m.ID] }
-
-func (v comparison) others() []state.Member {
-	return slices.DeleteFunc(v.c.Voters(), func(m state.Member) bool { return m.ID == v.m.ID })
-}
-
-// affectsRequests reports whether the operator has recently had to wait for the member.
-func (v comparison) affectsRequests() bool { return v.c.Now.Sub(v.own().lagged) <= lagMemory }
-
-// isMajority reports whether that many of the other voters could serve without the member.
-func (v comparison) isMajority(others int) bool { return others >= quorum.Majority(len(v.c.Voters())) }
-
-// cpu finds throttling. The load that throttles a member would throttle any other with a similar limit, so it is only
-// an outlier if the others have far higher limits.
-func (v comparison) cpu() finding {
-	s := v.own()
-	if s.fresh.window == 0 || s.cpuLimit == 0 || 100*s.millicores < throttledPercent*s.cpuLimit || !v.affectsRequests() {
-		return finding{}
-	}
-	roomy := slices.DeleteFunc(v.others(), func(m state.Member) bool {
-		return m.Pod == nil || m.Pod.CPULimit != 0 && m.Pod.CPULimit < outlierFactor*s.cpuLimit
-	})
-	detail := fmt.Sprintf("is throttled: it uses %dm of CPU, and its limit is %dm", s.millicores, s.cpuLimit)
-	return finding{state.Slowness{Cause: v1alpha1.SlowCPU, Detail: detail, Outlier: v.isMajority(len(roomy))}, patience}
-}
-
-func (v comparison) fsync() finding {
-	return v.disk("an fsync", v.own().fresh.fsync, slowTime, func(s speed) time.Duration { return s.fsync })
-}
-
-func (v comparison) commit() finding {
-	return v.disk("a commit", v.own().fresh.commit, slowCommit, func(s speed) time.Duration { return s.commit })
-}
-
-func (v comparison) disk(what string, fresh bool, limit time.Duration, of func(speed) time.Duration) finding {
-	if !fresh {
-		return finding{}
-	}
-	var others []time.Duration
-	for _, m := range v.others() {
-		if took := of(v.speeds[m.ID]); took > 0 {
-			others = append(others, took)
-		}
-	}
-	return v.compare(v1alpha1.SlowDisk, "has a slow disk: "+what, of(v.own()), others, limit, sharedFactor*limit)
-}
-
-// network compares how long the others wait for the member with how long they wait for each other. It needs no metrics
-// of the member itself, which a bad link may not deliver. Members that are far apart have a longer heartbeat.
-func (v comparison) network() finding {
-	var to, among []time.Duration
-	for _, from := range v.others() {
-		trips := v.speeds[from.ID].roundTrips
-		if trips[v.m.ID] > 0 {
-			to = append(to, trips[v.m.ID])
-		}
-		var rest []time.Duration
-		for _, other := range v.others() {
-			if trips[other.ID] > 0 {
-				rest = append(rest, trips[other.ID])
-			}
-		}
-		if len(rest) > 0 {
-			among = append(among, slices.Min(rest))
-		}
-	}
-	if !v.isMajority(len(to)) || !v.affectsRequests() {
-		return finding{}
-	}
-	limit := max(slowTime, member.HeartbeatInterval(v.c.Object)/2)
-	least, suspicion := limit, v.own().outlier
-	// Losses make the averages swing widely. One peer that reaches the limit starts a suspicion, which half of it keeps.
-	if slices.Max(to) >= limit || suspicion.readings > 0 && suspicion.verdict.Cause == "" {
-		least /= 2
-	}
-	found := v.compare(v1alpha1.SlowNetwork, "has a slow or lossy network link: a round trip to it", slices.Min(to), among,
-		least, sharedFactor*limit)
-	found.patience = networkPatience
-	return found
-}
-
-// compare judges the member's time against the median of the others. Of two middle values it takes the worse one, so at
-// most a minority can be outliers, and a machine that slows most members produces none.
-func (v comparison) compare(
-	cause v1alpha1.SlowCause, what string, own time.Duration, others []time.Duration, limit, shared time.Duration,
-) finding {
-	found := finding{state.Slowness{Cause: cause, Detail: what + " takes " + milliseconds(own)}, sharedPatience}
-	if len(others) > 0 {
-		median := slices.Sorted(slices.Values(others))[len(others)/2]
-		found.Detail += ", compared with " + milliseconds(median) + " for the other members"
-		found.Outlier = v.isMajority(len(others)) && own >= outlierFactor*median
-	}
+// cause returns the most likely reason why the member is slow, and the evidence. A lack of CPU comes before the disk,
+// because it also stretches the times that etcd measures.
+func (l *latency) cause(m state.Member) (v1alpha1.SlowCause, string) {
+	f := l.members[m.ID].figures
+	delay, worst := l.members[m.ID].pingDelay()
+	stuck := f.known && f.fsync == 0 && l.majority(func(m memberLatency) bool { return m.figures.fsync > 0 })
 	switch {
-	case found.Outlier && own >= limit:
-		found.patience = patience
-	case own < shared:
-		return finding{}
+	case m.Pod != nil && m.Pod.CPULimit > 0 && 100*f.millicores >= throttledPercent*m.Pod.CPULimit:
+		return v1alpha1.SlowCPU, fmt.Sprintf("is throttled: it used %dm of CPU, and its limit is %dm", f.millicores,
+			m.Pod.CPULimit)
+	case f.fsync >= max(slowFsync, 2*delay):
+		return v1alpha1.SlowDisk, fmt.Sprintf("has a slow disk: an fsync took %d ms on average", f.fsync.Milliseconds())
+	case m.Probe.Answered && m.Probe.Leader == 0:
+		return v1alpha1.SlowNetwork, "cannot reach the leader"
+	case f.millicores >= busyMillicores:
+		return v1alpha1.SlowUnknown, fmt.Sprintf("is busy: it used %dm of CPU", f.millicores)
+	case delay >= slowPing:
+		return v1alpha1.SlowNetwork, fmt.Sprintf("has a lossy link or a node that is short of CPU: a request that needs "+
+			"no disk took up to %d ms", worst.Milliseconds())
+	case stuck && m.Probe.Late:
+		return v1alpha1.SlowDisk, "has a hung disk: it finished no fsync while the other members did"
+	case stuck:
+		return v1alpha1.SlowUnknown, "stores no writes: large packets do not reach it (MTU), or its disk hangs"
+	case f.load.At.IsZero():
+		return v1alpha1.SlowUnknown, "shows no cause, because the operator cannot read its metrics on port 2381"
+	default:
+		return v1alpha1.SlowUnknown, "shows no cause in its metrics"
 	}
-	return found
 }
 
-func milliseconds(d time.Duration) string { return fmt.Sprintf("%d ms", max(1, d.Milliseconds())) }
+// followersAreFine reports whether a majority would probably be fast under another leader.
+func (l *latency) followersAreFine(c *state.Cluster) bool {
+	fine := slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
+		cause, _ := l.cause(m)
+		return m.ID == l.leader || !m.Probe.Answered || cause != v1alpha1.SlowUnknown ||
+			l.members[m.ID].figures.millicores >= busyMillicores
+	})
+	return len(fine) >= quorum.Majority(len(l.members))
+}
+
+func (l *latency) explainOutlier(m state.Member) (v1alpha1.SlowCause, string) {
+	cause, evidence := l.cause(m)
+	return cause, l.members[m.ID].symptom() + ". It " + evidence
+}
+
+// explainShared gives the evidence of one member as an example.
+func (l *latency) explainShared(c *state.Cluster) state.Slowness {
+	var s state.Slowness
+	for _, m := range c.Voters() {
+		cause, evidence := l.cause(m)
+		if known := l.members[m.ID]; known.lateTime() >= sharedShare && (s.Cause == "" || s.Cause == v1alpha1.SlowUnknown) {
+			s = state.Slowness{Cause: cause, Detail: known.symptom() + ". For example, " + m.Name + " " + evidence}
+		}
+	}
+	return s
+}
+
+func (m memberLatency) symptom() string {
+	return fmt.Sprintf("kept clients waiting: requests were late or failed for %.0f of %.0f seconds",
+		m.lateTime().Seconds(), lateWindow.Seconds())
+}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -15,99 +14,112 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// figures are how one member behaves between two reconciles. Times are in milliseconds.
-type figures struct {
-	fsync, commit, link, read int
-	millicores, limit         int64
-	busy, unreadable          bool
+// behavior is how one member behaves for a second. Times are in milliseconds.
+type behavior struct {
+	// jitter is added to every other ping.
+	read, fsync, jitter int
+	millicores, limit   int64
+	// A hung member answers only pings, and a dead one nothing. One without a leader or without entries fails reads.
+	hung, dead, noLeader, noEntries bool
+	busy, unreadable, starting      bool
 }
 
-// speedTest is a cluster of three that is reconciled every five seconds.
-type speedTest struct {
+// behaviors are those of three members, of which the first one leads.
+type behaviors [3]behavior
+
+// latencyTest is a cluster that is observed every second.
+type latencyTest struct {
 	observer Observer
-	loads    map[uint64]etcd.Load
+	last     *state.Cluster
+	loads    [3]etcd.Load
 	seconds  int
 	idle     bool
-	readings atomic.Int32
+	scrapes  atomic.Int32
 }
 
-// run reconciles for that long, and describes the slow members.
-func (s *speedTest) run(seconds int, members [3]figures) string {
-	var verdicts []string
-	for end := s.seconds + seconds; s.seconds < end; s.seconds += 5 {
-		c := statetest.Formed(3).Build()
-		c.Now, c.Etcd.Serving = c.Now.Add(time.Duration(s.seconds)*time.Second), false // there is no etcd to write to
-		s.advance(c, members)
+// run observes for that long, and describes the verdicts.
+func (s *latencyTest) run(seconds int, members behaviors) string {
+	c := statetest.Formed(3).Build()
+	began := c.Now
+	s.last, s.observer.Time, s.observer.Now = c, WallClock, func() time.Time { return c.Now }
+	s.observer.ReadLoad = func(_ context.Context, _ string, id uint64) (etcd.Load, error) {
+		if s.scrapes.Add(1); members[c.MemberByID(id).Slot].unreadable {
+			return etcd.Load{}, errors.New("timeout")
+		}
+		return s.loads[c.MemberByID(id).Slot], nil
+	}
+	for end := s.seconds + seconds; s.seconds < end; s.seconds++ {
+		c.Now, c.Etcd.MeasureAgain = began.Add(time.Duration(s.seconds)*time.Second), 0
+		for i, b := range members {
+			s.advance(c, &c.Members[i], b)
+		}
 		s.observer.readSlowness(context.Background(), c)
-		verdicts = nil
-		for _, m := range c.Members {
-			if m.Slow() {
-				verdicts = append(verdicts, fmt.Sprint(m.Slot, " ", m.Slowness.Cause, " ", m.Slowness.Outlier))
-			}
+	}
+	var verdicts []string
+	for _, m := range c.Members {
+		switch v := m.Slowness; {
+		case v.Outlier:
+			verdicts = append(verdicts, fmt.Sprint(m.Slot, " ", v.Cause))
+		case v.Suspected:
+			verdicts = append(verdicts, fmt.Sprint(m.Slot, " suspected"))
+		case m.Slow() && m.Slot == 0:
+			verdicts = append(verdicts, fmt.Sprint("all ", v.Cause))
 		}
 	}
 	return strings.Join(verdicts, ", ")
 }
 
-func (s *speedTest) advance(c *state.Cluster, members [3]figures) {
-	add := func(t etcd.Timings, ms int) etcd.Timings {
-		return etcd.Timings{Count: t.Count + 1, Seconds: t.Seconds + float64(max(ms, 1))/1000}
+func (s *latencyTest) advance(c *state.Cluster, m *state.Member, b behavior) {
+	ms := func(n int) time.Duration { return time.Duration(max(n, 1)) * time.Millisecond }
+	m.Pod.Served, m.Pod.CPULimit = !b.starting, b.limit
+	m.Probe.ReadTime, m.Probe.PingTime, m.Probe.Stalled = ms(b.read), ms(b.jitter*(s.seconds%2)), b.noEntries
+	if !s.idle {
+		m.Probe.Revision = int64(s.seconds)
 	}
-	next, unreadable := map[uint64]etcd.Load{}, map[uint64]bool{}
-	for i, f := range members {
-		m := &c.Members[i]
-		m.Pod.RunningFor, m.Pod.CPULimit, m.Probe.ReadTime = time.Hour, f.limit, time.Duration(f.read)*time.Millisecond
-		if !s.idle {
-			m.Probe.Revision += int64(s.seconds)
-		}
-		l := s.loads[m.ID]
-		l.At = c.Now
-		l.Fsyncs, l.Commits, l.Busy = add(l.Fsyncs, f.fsync), add(l.Commits, f.commit), f.busy
-		l.CPU += time.Duration(5*f.millicores) * time.Millisecond
-		trips := map[uint64]etcd.Timings{}
-		maps.Copy(trips, l.RoundTrips)
-		for j, peer := range c.Members {
-			if j != i && s.seconds%30 == 0 {
-				trips[peer.ID] = add(trips[peer.ID], f.link+members[j].link)
-			}
-		}
-		l.RoundTrips = trips
-		next[m.ID], unreadable[m.ID] = l, f.unreadable
-	}
-	s.loads, s.observer.Now = next, func() time.Time { return c.Now }
-	s.observer.ReadLoad = func(_ context.Context, _ string, id uint64) (etcd.Load, error) {
-		if s.readings.Add(1); unreadable[id] {
-			return etcd.Load{}, errors.New("timeout")
-		}
-		return next[id], nil
+	l := &s.loads[m.Slot]
+	l.At, l.Busy, l.Open, l.CPU = c.Now, b.busy, 1, l.CPU+ms(int(b.millicores))
+	switch {
+	case b.dead:
+		m.Probe = state.Probe{Late: true}
+	case b.hung:
+		m.Probe = state.Probe{Late: true, PingTime: ms(1)}
+	case b.noLeader:
+		m.Probe.Leader, m.Probe.ReadTime = 0, 0
+	case !b.noEntries:
+		l.Fsyncs = etcd.Timings{Count: l.Fsyncs.Count + 1, Seconds: l.Fsyncs.Seconds + ms(b.fsync).Seconds()}
 	}
 }
 
 func TestReadSlowness_Verdicts(t *testing.T) {
-	throttled := figures{millicores: 60, limit: 60, read: 300, fsync: 90}
+	disk, lossy, waits := behavior{read: 900, fsync: 400}, behavior{read: 500, jitter: 200}, behavior{read: 900}
+	loaded := behavior{read: 900, millicores: 900}
 	for name, row := range map[string]struct {
-		members [3]figures
+		members behaviors
 		seconds int
 		want    string
 	}{
-		"one slow disk":                   {[3]figures{1: {fsync: 200}}, 20, "1 Disk true"},
-		"not before 20 s":                 {[3]figures{1: {fsync: 200}}, 15, ""},
-		"slow commits":                    {[3]figures{1: {commit: 400}}, 20, "1 Disk true"},
-		"far worse, but fast enough":      {[3]figures{1: {fsync: 40}}, 300, ""},
-		"slow, but not far worse":         {[3]figures{{fsync: 5}, {fsync: 90}, {fsync: 30}}, 300, ""},
-		"two slow disks are no outliers":  {[3]figures{{fsync: 200}, {fsync: 300}, {}}, 60, "0 Disk false, 1 Disk false"},
-		"a busy moment is not reported":   {[3]figures{{fsync: 200}, {fsync: 300}, {fsync: 160}}, 50, ""},
-		"a defragmentation":               {[3]figures{1: {fsync: 200, busy: true}}, 300, ""},
-		"a lossy link hides its metrics":  {[3]figures{2: {link: 150, read: 400, unreadable: true}}, 125, "2 Network true"},
-		"a distant member":                {[3]figures{2: {link: 40, read: 80}}, 300, ""},
-		"a link that delays no request":   {[3]figures{2: {link: 150}}, 300, ""},
-		"throttled alone":                 {[3]figures{0: throttled}, 20, "0 CPU true"},
-		"throttled like any leader would": {[3]figures{throttled, {limit: 60}, {limit: 60}}, 20, "0 CPU false"},
-		"near the limit, and fast":        {[3]figures{0: {millicores: 29, limit: 30}}, 300, ""},
+		"a slow disk":                        {behaviors{1: disk}, 15, "1 Disk"},
+		"not for a few seconds":              {behaviors{1: disk}, 7, ""},
+		"a hung disk":                        {behaviors{1: {hung: true}}, 15, "1 Disk"},
+		"an isolated member":                 {behaviors{1: {noLeader: true}}, 15, "1 Network"},
+		"a wrong MTU":                        {behaviors{1: {noEntries: true}}, 15, "1 Unknown"},
+		"a lossy link":                       {behaviors{2: lossy}, 30, "2 Network"},
+		"a throttled member":                 {behaviors{2: {read: 500, millicores: 60, limit: 60}}, 15, "2 CPU"},
+		"without metrics":                    {behaviors{2: {read: 900, unreadable: true}}, 15, "2 Unknown"},
+		"the leader's fsync counts":          {behaviors{0: {fsync: 80}}, 45, "0 Disk"},
+		"a follower's fsync alone does not":  {behaviors{1: {fsync: 80, read: 100}}, 300, ""},
+		"a member that is down is not slow":  {behaviors{1: {dead: true}}, 300, ""},
+		"nor is one that starts":             {behaviors{1: {hung: true, starting: true}}, 300, ""},
+		"nor one that defragments":           {behaviors{1: {hung: true, busy: true}}, 300, ""},
+		"healthy followers wait for someone": {behaviors{lossy, waits, waits}, 10, "0 suspected"},
+		"two slow disks are no outliers":     {behaviors{waits, disk, disk}, 60, "all Disk"},
+		"all nodes are short of CPU":         {behaviors{lossy, lossy, lossy}, 60, "all Network"},
+		"all members are overloaded":         {behaviors{loaded, loaded, loaded}, 60, "all Unknown"},
+		"a busy moment is not reported":      {behaviors{disk, disk, disk}, 15, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := &speedTest{}
-			s.run(15, [3]figures{})
+			s := &latencyTest{}
+			s.run(10, behaviors{})
 			if got := s.run(row.seconds, row.members); got != row.want {
 				t.Errorf("got %q, want %q", got, row.want)
 			}
@@ -115,64 +127,48 @@ func TestReadSlowness_Verdicts(t *testing.T) {
 	}
 }
 
-func TestReadSlowness_NeedsReadingsInARow(t *testing.T) {
-	s := &speedTest{}
-	for range 20 {
-		if got := s.run(5, [3]figures{}) + s.run(15, [3]figures{1: {fsync: 900}}); got != "" {
-			t.Fatalf("after %d s: %s", s.seconds, got)
+// A read takes two round trips, and a third if it waits for a write.
+func TestReadSlowness_DistantMemberIsNoOutlier(t *testing.T) {
+	for _, roundTrip := range []int{30, 70, 110} {
+		s := &latencyTest{}
+		for range 20 {
+			if got := s.run(2, behaviors{2: {read: 2 * roundTrip}}) + s.run(8, behaviors{2: {read: 3 * roundTrip}}); got != "" {
+				t.Fatalf("%d ms away, after %d s: %s", roundTrip, s.seconds, got)
+			}
 		}
 	}
 }
 
-func TestReadSlowness_RelapseDelaysRecovery(t *testing.T) {
-	s, slow := &speedTest{}, [3]figures{1: {fsync: 200}}
-	s.run(60, slow)
-	s.run(240, [3]figures{})
-	s.run(10, slow)
-	s.run(100, [3]figures{})
-	s.run(5, slow) // a single reading is no relapse
-	if got := s.run(185, [3]figures{}); got == "" {
-		t.Error("it recovered less than five minutes after its relapse")
-	}
-	if got := s.run(15, [3]figures{}); got != "" {
-		t.Errorf("after five minutes: %s", got)
+func TestReadSlowness_JudgesTheShare(t *testing.T) {
+	for late, want := range map[int]string{1: "", 3: "1 Unknown"} {
+		s, got := &latencyTest{}, ""
+		for range 10 {
+			s.run(late, behaviors{1: {read: 900}})
+			got = s.run(10-late, behaviors{})
+		}
+		if got != want {
+			t.Errorf("late for %d s of every 10: got %q, want %q", late, got, want)
+		}
 	}
 }
 
-func TestReadSlowness_IdleClusterIsNotRead(t *testing.T) {
-	s := &speedTest{idle: true}
-	s.run(600, [3]figures{})
-	for _, p := range s.observer.paces.All() {
-		if n := s.readings.Load(); n != 0 || p.members != nil {
-			t.Errorf("it took %d readings, and remembers %v", n, p.members)
+func TestReadSlowness_RelapseIsAvoidedForLonger(t *testing.T) {
+	s := &latencyTest{}
+	for _, minutes := range []int{5, 10, 20, 40, 40} {
+		s.run(30, behaviors{1: {read: 900}})
+		if s.run(60*minutes-5, behaviors{}) == "" || s.run(10, behaviors{}) != "" {
+			t.Fatalf("it did not return after %d minutes", minutes)
 		}
 	}
-	s.run(5, [3]figures{1: {read: 80}})
-	if s.run(600, [3]figures{}); s.readings.Load() != 6 {
-		t.Errorf("one slow request caused %d readings, want two of each member", s.readings.Load())
+	s.run(int(relapseTime.Seconds()), behaviors{})
+	if s.run(30, behaviors{1: {read: 900}}); s.last.Members[1].Slowness.Episodes != 1 {
+		t.Errorf("after a long calm: %+v", s.last.Members[1].Slowness)
 	}
 }
 
-// A rollout or a new member waits for the slow member to be healthy, and its restart waits for them.
-func TestReadSlowness_PostponedRestartGetsFullReads(t *testing.T) {
-	c := statetest.Formed(3).Build()
-	began, slow := c.Now, c.Members[1]
-	slow.Pod.MemberID = slow.ID
-	var p pace
-	for _, step := range []struct {
-		after   time.Duration
-		clients state.Clients
-		hurried bool
-	}{
-		{0, state.ClientsAllowed, false}, {time.Minute, state.ClientsClosing, true},
-		{time.Minute + closingTime/2, state.ClientsClosing, true}, {time.Minute + closingTime, state.ClientsClosing, false},
-		{time.Hour, state.ClientsClosing, false},
-		{2 * time.Hour, state.ClientsAllowed, false}, {3 * time.Hour, state.ClientsClosing, true},
-	} {
-		c.Now, slow.Pod.Clients = began.Add(step.after), step.clients
-		if got := p.restartIsNear(c.Now, *slow.Pod); got != step.hurried {
-			t.Errorf("after %s with the label %s: hurried is %t", step.after, step.clients, got)
-		}
-		p = p.carriedOver(c)
+func TestReadSlowness_IdleClusterCostsNothing(t *testing.T) {
+	s := &latencyTest{idle: true}
+	if s.run(600, behaviors{}); s.scrapes.Load() != 0 || s.last.Etcd.MeasureAgain != 0 || s.last.Etcd.Written {
+		t.Errorf("it read the metrics %d times, and observed %+v", s.scrapes.Load(), s.last.Etcd)
 	}
 }

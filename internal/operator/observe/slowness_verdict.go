@@ -2,178 +2,187 @@ package observe
 
 import (
 	"cmp"
-	"maps"
+	"slices"
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/etcd"
 )
 
 const (
-	// leastReadings is how many readings in a row must agree, however long they took.
-	leastReadings = 3
-	// firstWindow is the most that the first slow reading counts for, because slowness may have begun late in it.
-	firstWindow = 10 * time.Second
-	// longestSilence is how long a suspicion lasts while readings prove nothing.
-	longestSilence = time.Minute
-	// warmUp is how long after its start a member loads its database and catches up.
-	warmUp = 15 * time.Second
-	// lagMemory is how long a slow answer to the operator counts as a sign that clients are affected.
-	lagMemory = time.Minute
+	// A member is slow if its reads were late for slowShare of the last lateWindow. It is an outlier if a majority's
+	// were late for less than a third as long. A leader is suspected a little sooner, because that costs less.
+	lateWindow   = 40 * time.Second
+	slowShare    = 8 * time.Second
+	suspectShare = 6 * time.Second
+	sharedShare  = 20 * time.Second
+	// Late reads are unrelated if quietGap lies between them, or calmGap for an outlier.
+	quietGap = 15 * time.Second
+	calmGap  = time.Minute
+	// relapseTime is how long episodes are remembered.
+	relapseTime = 6 * time.Hour
 )
 
-// speed is what the operator remembers of one member.
-type speed struct {
-	// load is the last reading.
-	load etcd.Load
-	// lagged is when it last answered the operator slowly.
-	lagged time.Time
-	// closing is since when its Pod has been marked for the restart that closes its connections.
-	closing time.Time
-
-	// The latest figures, which are zero until they are known. Not every reading renews all of them.
-	fsync, commit time.Duration
-	roundTrips    map[uint64]time.Duration
-	millicores    int64
-	fresh         freshness
-
-	// outlier is about being far slower than the others, and shared about being slow without that.
-	outlier, shared streak
-	cpuLimit        int64
+// readResult is what a client of a member would have got at the time of one observation.
+type readResult struct {
+	at          time.Time
+	took, ping  time.Duration
+	late, alive bool
 }
 
-// freshness says what the current reading has measured.
-type freshness struct {
-	// window is the time since the previous reading; zero if the two cannot be compared.
-	window        time.Duration
-	fsync, commit bool
+// memberLatency is what the operator remembers of one member.
+type memberLatency struct {
+	// reads are those within lateWindow.
+	reads   []readResult
+	figures figures
+	// firstLate and lastLate enclose the latest related late reads.
+	firstLate, lastLate time.Time
+	// verdict keeps its Episodes when it ends. lastSlow is when the member last deserved it.
+	verdict  state.Slowness
+	lastSlow time.Time
 }
 
-// slowness is the verdict on the member.
-func (s speed) slowness(now time.Time) state.Slowness {
-	verdict := cmp.Or(s.outlier.verdict, s.shared.verdict)
-	verdict.Recovering = verdict.Outlier && now.Sub(s.outlier.last) > longestSilence
-	return verdict
+func heartbeat(c *state.Cluster) time.Duration {
+	return max(member.HeartbeatInterval(c.Object), 100*time.Millisecond)
 }
 
-// seen adds what an observation shows without the member's metrics.
-func (s speed) seen(now time.Time, m state.Member) speed {
-	if lagging(m) {
-		s.lagged = now
+// readOf judges the read through a member. It is late if it takes one and a half heartbeats longer than the member's
+// fastest, of which two heartbeats count as distance. A member that starts, stops, defragments or installs a snapshot is
+// not judged, nor is one that waits for an election.
+func (l *latency) readOf(c *state.Cluster, m state.Member) readResult {
+	p, known := m.Probe, l.members[m.ID]
+	r := readResult{at: c.Now, took: p.ReadTime, ping: p.PingTime, alive: p.Alive()}
+	if m.Pod == nil || !m.Pod.Served || m.Pod.Terminating || m.Defragmentation.Running || m.Process.Busy != "" ||
+		known.figures.load.Busy || !c.Etcd.Serving && c.Etcd.Leader == 0 && !p.Late {
+		return r
 	}
-	if s.closing = cmp.Or(s.closing, now); m.Pod == nil || m.Pod.Clients != state.ClientsClosing {
-		s.closing = time.Time{}
+	distance := 2 * heartbeat(c)
+	for _, before := range known.reads {
+		distance = min(distance, cmp.Or(before.took, distance))
 	}
-	if s.outlier.verdict.Cause != "" && m.Health != state.Healthy {
-		s.outlier.last = now // a member that is down has not recovered
+	failed := p.Late || p.Stalled || p.Answered && (c.Etcd.ReadLate || p.Leader == 0)
+	if r.late = failed || r.took >= distance+3*heartbeat(c)/2; l.slowestDisk(c.Etcd.Leader) {
+		r.late = m.ID == c.Etcd.Leader // all members wait for the leader's disk
 	}
-	if m.Pod != nil && m.Pod.CPULimit != s.cpuLimit {
-		if s.cpuLimit != 0 && s.shared.concerns(v1alpha1.SlowCPU) {
-			s.shared = streak{}
+	return r
+}
+
+func (m *memberLatency) add(r readResult) {
+	m.reads = append(slices.DeleteFunc(slices.Clone(m.reads), func(old readResult) bool {
+		return r.at.Sub(old.at) > lateWindow
+	}), r)
+	if m.figures.ownReads++; r.at.Sub(m.figures.load.At) > 2*metricsInterval && !m.figures.load.Busy {
+		m.figures = figures{}
+	}
+	if r.late {
+		if gap := r.at.Sub(m.lastLate); gap > calmGap || gap > quietGap && !m.verdict.Outlier {
+			m.firstLate = r.at
 		}
-		s.cpuLimit = m.Pod.CPULimit
+		m.lastLate = r.at
 	}
-	s.outlier.expire(now)
-	s.shared.expire(now)
-	return s
 }
 
-// measure compares a reading with the previous one. A start, a defragmentation or a snapshot is not slowness.
-func (s *speed) measure(m state.Member, load etcd.Load) {
-	before, window := s.load, load.At.Sub(s.load.At)
-	if s.load = load; before.At.IsZero() || before.Process != load.Process || window <= 0 {
-		s.fsync, s.commit, s.roundTrips, s.millicores = 0, 0, nil, 0
-		return
-	}
-	if before.Busy || load.Busy || before.Finished != load.Finished || m.Defragmentation.Running ||
-		m.Pod.RunningFor < warmUp {
-		return
-	}
-	// A throttled member takes seconds to answer, so the length of one window is not exact.
-	used := int64(1000 * (load.CPU - before.CPU) / window)
-	s.fresh.window, s.millicores = window, (used+cmp.Or(s.millicores, used))/2
-	if mean, measured := load.Fsyncs.MeanSince(before.Fsyncs); measured {
-		s.fsync, s.fresh.fsync = mean, true
-	}
-	if mean, measured := load.Commits.MeanSince(before.Commits); measured {
-		s.commit, s.fresh.commit = mean, true
-	}
-	roundTrips := map[uint64]time.Duration{}
-	maps.Copy(roundTrips, s.roundTrips)
-	for peer, timings := range load.RoundTrips {
-		if mean, measured := timings.MeanSince(before.RoundTrips[peer]); measured {
-			roundTrips[peer] = mean
+// lateTime adds up the time from each late read to the next read. It is zero unless the member showed signs of life
+// meanwhile: one that is down, or that only the operator cannot reach, is not slow.
+func (m memberLatency) lateTime() time.Duration {
+	total, signs := time.Duration(0), 0
+	for i, r := range m.reads {
+		if r.late {
+			total += m.reads[min(i+1, len(m.reads)-1)].at.Sub(r.at)
+		}
+		if r.late && r.alive {
+			signs++
 		}
 	}
-	s.roundTrips = roundTrips
+	if signs < 2 {
+		return 0
+	}
+	return total
 }
 
-// judgeSpeeds adds the current reading to each member's streaks.
-func judgeSpeeds(c *state.Cluster, members map[uint64]speed) {
+func (l *latency) majority(holds func(memberLatency) bool) bool {
+	return l.count(holds) >= quorum.Majority(len(l.members))
+}
+
+// judge adds the observation, and renews the verdicts.
+func (l *latency) judge(c *state.Cluster) {
+	leader := cmp.Or(c.Etcd.Leader, l.leader)
+	replaced := leader != l.leader && (l.leader == l.suspect || l.members[l.leader].verdict.Outlier)
+	l.leader = leader
 	for _, m := range c.Voters() {
-		s := members[m.ID]
-		switch found := (comparison{c, m, members}).find(); {
-		case found.Outlier:
-			s.outlier.add(c.Now, s.fresh.window, found)
-		case found.Cause != "":
-			s.shared.add(c.Now, s.fresh.window, found)
-			s.outlier.interrupt(s.fresh)
-		default:
-			s.outlier.interrupt(s.fresh)
-			s.shared.interrupt(s.fresh)
+		known, r := l.members[m.ID], l.readOf(c, m)
+		if replaced { // every read waited for the former leader
+			known.reads = slices.DeleteFunc(slices.Clone(known.reads), func(r readResult) bool { return r.late })
 		}
-		members[m.ID] = s
+		known.add(r)
+		l.members[m.ID] = known
+	}
+	for _, m := range c.Voters() {
+		l.members[m.ID] = l.judgeMember(c, m)
+	}
+	l.judgeMajority(c)
+}
+
+func (l *latency) judgeMember(c *state.Cluster, m state.Member) memberLatency {
+	known := l.members[m.ID]
+	v, late, calm := &known.verdict, known.lateTime(), c.Now.Sub(known.lastSlow)
+	v.LateNow = known.reads[len(known.reads)-1].late && l.majority(func(other memberLatency) bool {
+		return 3*other.lateTime() < late && other.reads[len(other.reads)-1].alive
+	})
+	switch {
+	case v.LateNow && late >= slowShare:
+		cause, detail := l.explainOutlier(m)
+		if !v.Outlier || v.Recovering {
+			v.Cause, v.Detail, v.Outlier, v.Episodes = cause, detail, true, v.Episodes+1
+		} else if v.Cause == v1alpha1.SlowUnknown && cause != v.Cause {
+			v.Cause, v.Detail = cause, detail
+		}
+		if known.lastSlow = c.Now; l.suspect == m.ID {
+			l.suspect, l.suspected = 0, time.Time{}
+		}
+	case v.Outlier && !v.Recovering && (m.Health != state.Healthy || late >= slowShare && c.Now.Equal(known.lastLate)):
+		known.lastSlow = c.Now // it is down, or the others wait for it
+	case calm >= relapseTime:
+		*v = state.Slowness{}
+	case calm >= v.RecoveryTime():
+		*v = state.Slowness{Episodes: v.Episodes}
+	}
+	v.Recovering = v.Outlier && c.Now.Sub(known.lastSlow) > calmGap
+	return known
+}
+
+// judgeMajority handles late reads through most members. If the followers have no problem of their own, the leader may
+// be the cause. A suspicion that is not confirmed is not repeated during the same slowdown, nor within an hour.
+func (l *latency) judgeMajority(c *state.Cluster) {
+	lateFor := func(share time.Duration) bool {
+		return l.majority(func(m memberLatency) bool { return m.lateTime() >= share && !m.verdict.Outlier })
+	}
+	if c.Now.Sub(l.suspected) >= time.Hour {
+		l.suspect = 0
+	}
+	switch {
+	case !lateFor(suspectShare):
+		l.shared = state.Slowness{}
+	case l.shared.Cause != "":
+	case l.suspect == 0 && l.followersAreFine(c):
+		l.suspect, l.suspected = l.leader, c.Now
+	case lateFor(sharedShare):
+		l.shared = l.explainShared(c)
 	}
 }
 
-// streak turns slow readings into a verdict, which then lasts until they have been normal for state.SlowRecovery.
-type streak struct {
-	// readings counts the slow readings in a row. They began at since, and the latest had this cause.
-	readings int
-	since    time.Time
-	cause    v1alpha1.SlowCause
-	// latest is the time of the latest slow reading.
-	latest time.Time
-	// last is when two in a row were last slow. A single one may be a single fsync, and does not delay a recovery.
-	last    time.Time
-	verdict state.Slowness
-}
-
-func (s *streak) add(now time.Time, window time.Duration, found finding) {
-	if s.readings == 0 || s.cause != found.Cause && found.Cause == v1alpha1.SlowNetwork {
-		s.readings, s.since = 0, now.Add(-min(window, firstWindow))
+// slowness is the verdict on a member.
+func (l *latency) slowness(now time.Time, id uint64) state.Slowness {
+	m, isVoter := l.members[id]
+	v := m.verdict
+	switch {
+	case !v.Outlier && isVoter:
+		v = l.shared
+		v.Suspected = id == l.suspect
+	case now.Sub(m.lastLate) < quietGap && !v.Recovering && m.figures.unused < quietGap:
+		v.Failing = m.lastLate.Sub(m.firstLate)
 	}
-	changed := s.cause != found.Cause
-	if s.readings, s.cause, s.latest = s.readings+1, found.Cause, now; s.readings > 1 {
-		s.last = now
-	}
-	proven := s.readings >= leastReadings && now.Sub(s.since) >= found.patience
-	// The figures of a verdict are not renewed, or every reading would rewrite the status.
-	if proven && (s.verdict.Cause == "" || s.verdict.Cause != found.Cause && !changed) {
-		s.verdict = found.Slowness
-	}
-}
-
-// interrupt ends the run of slow readings, unless this reading has not measured their cause.
-func (s *streak) interrupt(fresh freshness) {
-	if fresh.fsync || fresh.window > 0 && s.cause != v1alpha1.SlowDisk {
-		s.readings = 0
-	}
-}
-
-func (s *streak) expire(now time.Time) {
-	if now.Sub(s.last) >= state.SlowRecovery {
-		s.verdict = state.Slowness{}
-	}
-	if now.Sub(s.latest) > longestSilence {
-		s.readings = 0
-	}
-}
-
-// open reports whether there is a suspicion or a verdict.
-func (s *streak) open() bool { return s.readings > 0 || s.verdict.Cause != "" }
-
-func (s *streak) concerns(cause v1alpha1.SlowCause) bool {
-	return s.readings > 0 && s.cause == cause || s.verdict.Cause == cause
+	return v
 }

@@ -108,8 +108,8 @@ func isolated(c *state.Cluster, m state.Member) bool {
 
 // isolation reports an isolated member. A replacement helps only if it gets another network, so it comes last.
 func isolation(c *state.Cluster, m state.Member) reasons.Problem {
-	do := fmt.Sprintf("Check DNS, and allow TCP port 2380 to and from its Pod on node %s; kubectl -n %s logs %s shows "+
-		"the errors", m.Pod.Node, c.Object.Namespace, m.Name)
+	do := fmt.Sprintf("Check DNS and the MTU, and allow TCP port 2380 to and from its Pod on node %s; kubectl -n %s "+
+		"logs %s shows the errors", m.Pod.Node, c.Object.Namespace, m.Name)
 	if mayReplace(c, m) {
 		do += ". If you cannot fix that, replace the member: " + askCommand(c, m)
 	}

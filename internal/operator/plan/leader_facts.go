@@ -19,7 +19,7 @@ const (
 
 func meritOf(c *state.Cluster, m state.Member) merit {
 	preferred := m.Name == c.Object.Annotations[v1alpha1.AnnotationPreferredLeader]
-	return merit(rank(!cordoned(c, m)))*isNotCordoned | merit(rank(!straggles(c, m)))*isNotSlow |
+	return merit(rank(!cordoned(c, m)))*isNotCordoned | merit(rank(!tooSlowToLead(c, m)))*isNotSlow |
 		merit(rank(preferred))*isPreferred
 }
 
@@ -36,9 +36,9 @@ func nextLeader(c *state.Cluster, leader state.Member, leaving bool) *state.Memb
 		if m.ID == leader.ID || m.Health != state.Healthy {
 			return true
 		}
-		better := meritOf(c, m) > meritOf(c, leader) && !straggles(c, m)
+		better := meritOf(c, m) > meritOf(c, leader) && !tooSlowToLead(c, m)
 		// A rollout may be stuck, so a slow leader does not wait for one.
-		restarts := needOf(c, m).how != untouched && !straggles(c, leader)
+		restarts := needOf(c, m).how != untouched && !tooSlowToLead(c, leader)
 		return !leaving && (!better || restarts || !staysInPlace(c, m))
 	})
 	if len(candidates) == 0 {
@@ -47,7 +47,7 @@ func nextLeader(c *state.Cluster, leader state.Member, leaving bool) *state.Memb
 	return new(slices.MaxFunc(candidates, func(a, b state.Member) int {
 		return cmp.Or(
 			cmp.Compare(rank(b.Retiring()), rank(a.Retiring())),
-			cmp.Compare(rank(straggles(c, b)), rank(straggles(c, a))),
+			cmp.Compare(rank(tooSlowToLead(c, b)), rank(tooSlowToLead(c, a))),
 			cmp.Compare(needOf(c, b).how, needOf(c, a).how),
 			cmp.Compare(meritOf(c, a), meritOf(c, b)),
 			cmp.Compare(rank(a.Pod.Ready), rank(b.Pod.Ready)),
@@ -71,7 +71,7 @@ func staysInPlace(c *state.Cluster, m state.Member) bool {
 
 // regainsLeadership reports whether the member leads, and would get the leadership back at once if it gave it up.
 func regainsLeadership(c *state.Cluster, m state.Member) bool {
-	if c.Etcd.Leader != m.ID || straggles(c, m) {
+	if c.Etcd.Leader != m.ID || tooSlowToLead(c, m) {
 		return false
 	}
 	next := nextLeader(c, m, true)

@@ -17,7 +17,7 @@ func unfitLeader(w *planner) {
 	c := w.c
 	leader := c.MemberByID(c.Etcd.Leader)
 	if leader == nil || !c.Etcd.Listed || !c.Etcd.Serving || !transfersLeadership(c, *leader) ||
-		!cordoned(c, *leader) && !straggles(c, *leader) || !w.project(quorum.None, 0).Allowed {
+		!cordoned(c, *leader) && !tooSlowToLead(c, *leader) || !w.project(quorum.None, 0).Allowed {
 		return
 	}
 	to := nextLeader(c, *leader, false)
@@ -25,6 +25,9 @@ func unfitLeader(w *planner) {
 		return
 	}
 	why := leader.Name + " is slow"
+	if !leader.Slowness.Outlier {
+		why = "requests are late, and the followers show no problem of their own"
+	}
 	if cordoned(c, *leader) && !cordoned(c, *to) {
 		why = "node " + leader.Pod.Node + " is cordoned"
 	}
@@ -53,8 +56,8 @@ func preferredLeader(w *planner) {
 	switch to := nextLeader(c, *leader, false); {
 	case to == nil || to.Name != name:
 		why := "it or its node is about to stop"
-		if straggles(c, c.Voters()[slices.Index(voters, name)]) {
-			why = "it is slow"
+		if tooSlowToLead(c, c.Voters()[slices.Index(voters, name)]) {
+			why = "it is slow, or requests were while it led"
 		}
 		w.report(reasons.Note(v1alpha1.ReasonMovingLeader, name+" cannot become the leader as requested, because "+why).
 			Of(name))

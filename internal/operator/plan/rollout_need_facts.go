@@ -82,6 +82,7 @@ func turn(c *state.Cluster, a, b state.Member) int {
 		cmp.Compare(rank(a.Health == state.Healthy), rank(b.Health == state.Healthy)),
 		cmp.Compare(rank(!rejectsJoiners(c, a)), rank(!rejectsJoiners(c, b))),
 		cmp.Compare(rank(!undialable(a)), rank(!undialable(b))),
+		cmp.Compare(rank(!strandsClients(a)), rank(!strandsClients(b))),
 		leaderLast(c, a, b),
 	)
 }

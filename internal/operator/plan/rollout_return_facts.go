@@ -28,7 +28,7 @@ func Returns(c *state.Cluster, d Decision, m state.Member) bool {
 		return p.NotReadySince.IsZero() || c.Now.Sub(p.NotReadySince) < returnTime
 	case p.Ready && m.Outlived():
 		return true // its kubelet has not yet acted on the new image
-	case p.Ready, p.Finished, p.LastExit != nil && !inGoodOrder(*p.LastExit):
+	case p.Ready, m.StoppedServing(), p.Finished, p.LastExit != nil && !inGoodOrder(*p.LastExit):
 		return false
 	case loading(c, m):
 		return true

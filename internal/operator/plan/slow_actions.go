@@ -15,7 +15,8 @@ const labelPoll = time.Second
 // steerClients labels the Pods, and returns the slots that the Services can now leave out. A selector cannot exclude a
 // Pod, so it is the other Pods that get the label. The next Pod of an avoided member is then left out from its start.
 //
-// Invariant: no Service selects by the label before a majority of the voters is seen to have it.
+// Invariant: no Service selects by the label before a majority of the voters is seen to have it, nor while it would
+// leave out all the others that are ready.
 func (w *planner) steerClients() []int {
 	c, avoid := w.c, toAvoid(w.c)
 	for _, m := range c.Members {
@@ -27,15 +28,17 @@ func (w *planner) steerClients() []int {
 			w.wakeAfter(labelPoll)
 		}
 	}
-	labeled := slices.DeleteFunc(leftForClients(c.Voters(), avoid), func(m state.Member) bool {
+	others := leftForClients(c.Voters(), avoid)
+	labeled := slices.DeleteFunc(slices.Clone(others), func(m state.Member) bool {
 		return m.Pod.Clients != state.ClientsAllowed
 	})
-	if len(labeled) < quorum.Majority(len(c.Voters())) {
+	if len(labeled) == 0 && len(others) > 0 {
 		return nil
 	}
 	var slots []int
 	for _, m := range avoid {
-		if m.Avoided || m.Pod == nil || m.Pod.Clients == state.ClientsClosing {
+		marked := m.Pod == nil || m.Pod.Clients == state.ClientsClosing
+		if m.Avoided || marked && len(labeled) >= quorum.Majority(len(c.Voters())) {
 			slots = append(slots, m.Slot)
 		}
 	}

@@ -1,6 +1,8 @@
 package plan
 
 import (
+	"fmt"
+
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -8,19 +10,22 @@ import (
 
 // slowAdvice is what to do about a slow member.
 func slowAdvice(c *state.Cluster, m state.Member) string {
+	replace := fmt.Sprintf("kubectl quorate replace %s %s -n %s", c.Object.Name, m.Name, c.Object.Namespace)
 	switch s := m.Slowness; {
 	case s.Cause == v1alpha1.SlowCPU:
 		return "Raise spec.podTemplate.spec.resources.limits.cpu, or remove that limit"
-	case s.Cause == v1alpha1.SlowNetwork && s.Outlier:
-		return "Check the network and the CPU load of node " + m.NodeName() + ". To move the member, cordon that node " +
-			"and run " + askCommand(c, m)
-	case s.Cause == v1alpha1.SlowNetwork:
-		return "Check the network between the nodes. If they are far apart on purpose, raise spec.etcd.heartbeatInterval " +
-			"above the round trip, and electionTimeout to ten times that"
-	case s.Outlier:
+	case !s.Outlier && s.Cause == v1alpha1.SlowDisk:
+		return reasons.MemberSlow.Action + ". Nodes that are short of CPU, or a slow network to the disks, look the same"
+	case !s.Outlier:
+		return "Check the nodes' CPU, disks and network. If they are far apart on purpose, raise " +
+			"spec.etcd.heartbeatInterval to the round trip, and electionTimeout to ten times that. To see the clients' " +
+			"load, run kubectl quorate top " + c.Object.Name + " -n " + c.Object.Namespace
+	case s.Cause == v1alpha1.SlowDisk:
 		return "Check its volume and the disk of node " + m.NodeName() + ". To replace the member with one on a new " +
-			"volume, run " + askCommand(c, m)
+			"volume, run " + replace
 	default:
-		return reasons.MemberSlow.Action
+		return "Check the network (port 2380, DNS, MTU, packet loss), the disk and the CPU load of node " + m.NodeName() +
+			". If it is far away on purpose, raise spec.etcd.heartbeatInterval, or set spec.repair.slowMembers to Report. " +
+			"To move the member, cordon that node and run " + replace
 	}
 }

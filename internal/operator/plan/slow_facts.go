@@ -1,7 +1,9 @@
 package plan
 
 import (
+	"cmp"
 	"slices"
+	"time"
 
 	"k8s.io/utils/ptr"
 
@@ -25,25 +27,42 @@ func slownessOnlyReported(c *state.Cluster) string {
 	}
 }
 
-// straggles reports whether the member is far slower than the others, and the operator may respond to that.
-func straggles(c *state.Cluster, m state.Member) bool {
-	return m.Slowness.Outlier && slownessOnlyReported(c) == ""
+// tooSlowToLead reports whether the member is, or may be, far slower than the others, and the operator may respond.
+func tooSlowToLead(c *state.Cluster, m state.Member) bool {
+	return (m.Slowness.Outlier || m.Slowness.Suspected) && slownessOnlyReported(c) == ""
 }
 
-// toAvoid returns the slow voters that clients should not use. Those that are already avoided come first.
+// toAvoid returns the slow voters that clients should not use. One that is slow now takes the place of one that is
+// recovering. No more are avoided while too few others take clients, but none returns for that.
 //
-// Invariant: the voters that clients can still use are a majority. So at most a minority is avoided, and an avoided
-// member returns at once when it is needed.
+// Invariant: the avoided voters are no majority, also after a scale-down. So every quorum includes a member that clients
+// can reach.
 func toAvoid(c *state.Cluster) []state.Member {
 	voters := c.Voters()
 	slow := slices.DeleteFunc(slices.Clone(voters), func(m state.Member) bool {
-		return !straggles(c, m) || m.Slowness.Recovering && !m.Avoided
+		return !m.Slowness.Outlier || slownessOnlyReported(c) != "" || !m.Avoided &&
+			(m.Slowness.Recovering || len(leftForClients(voters, []state.Member{m})) < quorum.Majority(len(voters)))
 	})
-	slices.SortStableFunc(slow, func(a, b state.Member) int { return rank(b.Avoided) - rank(a.Avoided) })
-	for len(slow) > 0 && len(leftForClients(voters, slow)) < quorum.Majority(len(voters)) {
-		slow = slow[:len(slow)-1]
+	slices.SortStableFunc(slow, func(a, b state.Member) int {
+		return cmp.Or(rank(a.Slowness.Recovering)-rank(b.Slowness.Recovering), rank(b.Avoided)-rank(a.Avoided))
+	})
+	if most := quorum.Majority(min(len(voters), c.Replicas())) - 1; len(slow) > most {
+		return slow[:most]
 	}
 	return slow
+}
+
+// strandsClients reports whether an avoided member keeps failing the clients that connected before.
+func strandsClients(m state.Member) bool {
+	return m.Avoided && m.Slowness.Failing > 0 && m.Pod != nil && m.Pod.Running && !m.Pod.Terminating &&
+		m.Pod.Clients == state.ClientsClosing
+}
+
+// restartedRecently reports whether the member has used up its budget. A deletion that failed does not count.
+//
+// Invariant: a member is restarted for being slow at most once an hour, also across restarts of the operator.
+func restartedRecently(c *state.Cluster, m state.Member) bool {
+	return m.Volume != nil && m.Volume.SlowPod != m.Pod.UID && c.Now.Sub(m.Volume.SlowRestart) < time.Hour
 }
 
 // leftForClients returns the voters that take clients, other than the avoided ones.

@@ -2,73 +2,87 @@ package plan
 
 import (
 	"fmt"
-	"slices"
+	"time"
 
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// closeConnections restarts an avoided member once. Clients keep their connections for days, and etcd has no other way
-// to close them. It waits for a rollout, during which the member is needed repeatedly.
+const (
+	// blipTime is the longest fault that is not worth a restart.
+	blipTime = 30 * time.Second
+	// lastEpisode is the one that asks for action at once.
+	lastEpisode = 3
+)
+
+// closeConnections restarts an avoided member whose clients still suffer. Clients keep their connections for days, and
+// etcd has no other way to close them. A member that a rollout restarts anyway is left to that.
 func closeConnections(w *planner) {
 	c := w.c
-	changes := func(m state.Member) bool { return needOf(c, m).how != untouched }
+	n := need{activity: v1alpha1.ReasonMemberSlow, why: "it is slow, and its clients must reconnect to other members"}
 	for _, m := range toAvoid(c) {
-		if m.Pod == nil || !m.Pod.Running || m.Avoided && m.Pod.Clients != state.ClientsClosing || m.Slowness.Recovering ||
-			!c.Etcd.Listed || m.ID == c.Etcd.Leader || !survivesPodDeletion(c, m) ||
-			slices.ContainsFunc(c.Voters(), changes) {
+		if !strandsClients(m) || !c.Etcd.Listed || m.ID == c.Etcd.Leader || !survivesPodDeletion(c, m) ||
+			restartedRecently(c, m) || needOf(c, m).how != untouched {
 			continue
 		}
-		const why = "it is slow, and its clients must reconnect to other members"
-		if m.Avoided {
-			w.restart(m, v1alpha1.ReasonMemberSlow, why)
-			return
+		w.announce = w.announce || m.Slowness.Failing < 2*blipTime // so that the disruption controller is done in time
+		if m.Slowness.Failing >= blipTime && !w.awaitsClients(m, quorum.Stop, n) &&
+			w.mayInterrupt(m, n.activity, n.why) && m.Slowness.LateNow {
+			w.propose(membership, steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: n.why, SlowVolume: m.Volume.Name},
+				n.activity, n.why)
 		}
-		// The disruption controller can work while the Services change. If one of them never does, drains must continue.
-		w.announce = w.announce || !c.Steered
-		w.report(reasons.Wait(v1alpha1.ReasonMemberSlow, m.Name+" will be restarted because "+why).Of(m.Name).
-			Then("First, the Services must leave it out"))
 	}
 }
 
-// slowMembers reports the slow members. Those that share a cause are reported together, with the figures of the first.
+// slowMembers reports each outlier, and a shared slowdown once.
 func slowMembers(w *planner) {
 	c := w.c
 	if again := c.Etcd.MeasureAgain; again > 0 {
 		w.wakeAfter(again)
 	}
 	for _, m := range membersThat(c, state.Member.Slow) {
-		first := m
-		if !m.Slowness.Outlier {
-			first = membersThat(c, func(other state.Member) bool {
-				return other.Slowness.Cause == m.Slowness.Cause && !other.Slowness.Outlier
-			})[0]
+		s := m.Slowness
+		p := reasons.MemberSlow.With(m.Name + " " + s.Detail).About(m.Name).Then(slowResponse(c, m))
+		switch {
+		case !s.Outlier:
+			p = reasons.MemberSlow.With("the whole cluster " + s.Detail).About(c.Object.Name)
+		case s.Episodes >= lastEpisode:
+			p = p.Then(fmt.Sprintf("This has happened %d times. %s", s.Episodes, p.Next)).Within(0)
+		case s.Recovering:
+			p.Cause = reasons.MemberRecovering
+		case strandsClients(m) && (s.Failing >= 2*blipTime || s.Failing >= blipTime && restartedRecently(c, m)):
+			p = p.Within(0) // clients are known to fail
+		case m.Pod != nil && !m.Pod.NotReadySince.IsZero() && c.Now.Sub(m.Pod.NotReadySince) >= time.Minute:
+			p = p.Within(0) // the cluster lacks a voter
 		}
-		w.report(reasons.MemberSlow.With(first.Name + " " + first.Slowness.Detail).About(first.Name).Of(m.Name).
-			Then(slowResponse(c, first)).Do(slowAdvice(c, first)))
+		w.report(p.Of(m.Name).Do(slowAdvice(c, m)))
 	}
 }
 
-// slowResponse says what the operator does about a slow member.
+// slowResponse says what the operator does about an outlier.
 func slowResponse(c *state.Cluster, m state.Member) string {
 	avoids := fmt.Sprintf("The operator keeps clients away from it until it has been normal for %.0f minutes",
-		state.SlowRecovery.Minutes())
+		m.Slowness.RecoveryTime().Minutes())
 	switch off := slownessOnlyReported(c); {
-	case !m.Slowness.Outlier:
-		return "No other member would serve its clients much better"
 	case m.Avoided && ptr.Deref(c.Object.Spec.Paused, false):
 		return "It stays out of the Services while spec.paused is set"
 	case off != "":
 		return "The operator only reports this, because " + off
 	case m.Slowness.Recovering && !m.Avoided:
-		return "It seems to have recovered"
+		return "It answers on time again"
+	case m.Slowness.Recovering:
+		return "It answers on time again. " + avoids
 	case !includes(toAvoid(c), m):
 		return "It still serves clients, because the other members that do are no majority"
-	case c.Ephemeral():
-		return avoids + ". Open connections stay, because a restart would lose its data"
+	case strandsClients(m) && !survivesPodDeletion(c, m):
+		return avoids + ". Open connections stay, because it would not survive a restart"
+	case strandsClients(m) && restartedRecently(c, m):
+		return avoids + ". Open connections stay, because it was already restarted within the last hour"
 	default:
 		return avoids
 	}

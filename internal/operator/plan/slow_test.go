@@ -3,6 +3,9 @@ package plan_test
 import (
 	"slices"
 	"testing"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -13,7 +16,7 @@ import (
 
 func slowDisk(m *state.Member) {
 	m.Slowness = state.Slowness{
-		Cause: v1alpha1.SlowDisk, Outlier: true,
+		Cause: v1alpha1.SlowDisk, Outlier: true, Episodes: 1, Failing: 35 * time.Second, LateNow: true,
 		Detail: "has a slow disk: an fsync takes 200 ms, compared with 2 ms for the other members",
 	}
 }
@@ -59,6 +62,9 @@ func TestSlow_Leadership(t *testing.T) {
 		"a leader that is no slower than the others stays": {
 			cluster: three().Member(0, slowDisk).Member(0, func(m *state.Member) { m.Slowness.Outlier = false }),
 		},
+		"a suspected leader gives way": {
+			cluster: three().Member(0, func(m *state.Member) { m.Slowness.Suspected = true }), step: moveLeader(three(), 0, 1),
+		},
 		"with manual repairs it stays": {cluster: three().Member(0, slowDisk).Spec(manual)},
 	}.run(t)
 }
@@ -73,23 +79,30 @@ func TestSlow_LeaderDoesNotWaitForRollout(t *testing.T) {
 
 func TestSlow_Restart(t *testing.T) {
 	three := func() *statetest.Builder { return avoiding(statetest.Formed(3), 1) }
+	slow := three().Build().Members[1]
+	restart := steps.DeletePod{
+		Name: "demo-1", UID: slow.Pod.UID, SlowVolume: slow.Volume.Name,
+		Why: "it is slow, and its clients must reconnect to other members",
+	}
+	restarted := func(ago time.Duration, pod types.UID) *statetest.Builder {
+		return three().PDB(3).With(func(c *state.Cluster) {
+			c.Members[1].Volume.SlowRestart, c.Members[1].Volume.SlowPod = c.Now.Add(-ago), pod
+		})
+	}
 	scenarios{
-		"the PDB is raised first": {cluster: three(), blocked: []string{"MemberSlow of demo-1 blocking membership"}},
-		"an avoided member is restarted": {
-			cluster: three().PDB(3),
-			step: steps.DeletePod{
-				Name: "demo-1", UID: three().Build().Members[1].Pod.UID,
-				Why: "it is slow, and its clients must reconnect to other members",
-			},
-		},
-		"only once": {cluster: three().Member(1, func(m *state.Member) { m.Pod.Clients = "" })},
+		"the PDB is raised first":            {cluster: three(), blocked: []string{"MemberSlow of demo-1 blocking membership"}},
+		"an avoided member is restarted":     {cluster: three().PDB(3), step: restart},
+		"not twice in an hour":               {cluster: restarted(59*time.Minute, "former")},
+		"but after that":                     {cluster: restarted(time.Hour, "former"), step: restart},
+		"a deletion that failed is repeated": {cluster: restarted(time.Second, slow.Pod.UID), step: restart},
+		"not for a blip":                     {cluster: three().PDB(3).Member(1, func(m *state.Member) { m.Slowness.Failing = 29 * time.Second })},
+		"only once":                          {cluster: three().Member(1, func(m *state.Member) { m.Pod.Clients = "" })},
 		"not while its Service leads to it": {
 			cluster: three().PDB(3).Member(1, func(m *state.Member) { m.Avoided = false }),
-			blocked: []string{"MemberSlow of demo-1"},
 		},
-		"not once its readings are normal": {cluster: three().Member(1, func(m *state.Member) { m.Slowness.Recovering = true })},
+		"not once its readings are normal": {cluster: three().PDB(3).Member(1, func(m *state.Member) { m.Slowness.LateNow = false })},
 		"not with its data in the Pod":     {cluster: avoiding(statetest.Ephemeral(3), 1)},
-		"not while it is needed":           {cluster: three().Crash(2), blocked: []string{"StartingMember: demo-2"}},
+		"not while it is needed":           {cluster: three().Crash(2), blocked: []string{"StartingMember: demo-2", "MemberSlow of demo-1: demo-2"}},
 		"one that does not answer is not called a starting member": {
 			cluster: three().Unreachable(1).Member(1, func(m *state.Member) { m.Pod.Clients, m.Probe.Late = "", true }),
 			blocked: []string{"MemberSlow: demo-1"},
@@ -97,14 +110,12 @@ func TestSlow_Restart(t *testing.T) {
 	}.run(t)
 }
 
-// A quota may refuse the member's own Service, and then the member never counts as avoided.
 func TestSlow_PostponedRestartBlocksNoDrain(t *testing.T) {
-	for steered, want := range map[bool]int{false: 3, true: 2} {
-		c := statetest.Formed(3).Member(1, slowDisk).With(labeledAround).Build()
-		c.Steered = steered
+	for failing, want := range map[time.Duration]int{10 * time.Second: 3, 2 * time.Minute: 2} {
+		c := avoiding(statetest.Formed(3), 1).Crash(2).Member(1, func(m *state.Member) { m.Slowness.Failing = failing }).Build()
 		pdb := ensureLike(plan.Next(c), steps.ApplyDisruptionBudget{})
 		if pdb != (steps.ApplyDisruptionBudget{MinAvailable: want}) {
-			t.Errorf("with the Services changed (%t): got %#v, want minAvailable %d", steered, pdb, want)
+			t.Errorf("after %s: got %#v, want minAvailable %d", failing, pdb, want)
 		}
 	}
 }
@@ -116,16 +127,18 @@ func TestSlow_Services(t *testing.T) {
 		avoid   []int
 		labels  int
 	}{
-		"no Pod is labeled while none is slow":                   {statetest.Formed(3), nil, 0},
-		"the labels come first":                                  {statetest.Formed(3).Member(1, slowDisk), nil, 3},
-		"then the Services":                                      {statetest.Formed(3).Member(1, slowDisk).With(labeledAround), []int{1}, 0},
-		"it stays out without a Pod":                             {avoiding(statetest.Formed(3), 1).NoPod(1), []int{1}, 0},
-		"it returns when it is needed":                           {avoiding(statetest.Formed(3), 1).Crash(2), nil, 1},
-		"one of three at most":                                   {avoiding(statetest.Formed(3), 2).Member(1, slowDisk), []int{2}, 0},
-		"two of five":                                            {twoOfFive(), []int{1, 2}, 0},
-		"both return until the one that is needed has its label": {twoOfFive().Crash(3), nil, 1},
-		"then one of five stays out": {
-			twoOfFive().Crash(3).Member(2, func(m *state.Member) { m.Pod.Clients = state.ClientsAllowed }), []int{1}, 0,
+		"no Pod is labeled while none is slow":      {statetest.Formed(3), nil, 0},
+		"the labels come first":                     {statetest.Formed(3).Member(1, slowDisk), nil, 3},
+		"then the Services":                         {statetest.Formed(3).Member(1, slowDisk).With(labeledAround), []int{1}, 0},
+		"it stays out without a Pod":                {avoiding(statetest.Formed(3), 1).NoPod(1), []int{1}, 0},
+		"it stays out while another member is down": {avoiding(statetest.Formed(3), 1).Crash(2), []int{1}, 0},
+		"it returns before a scale-down to one":     {avoiding(statetest.Formed(3), 1).Replicas(1), nil, 1},
+		"one of three at most":                      {avoiding(statetest.Formed(3), 2).Member(1, slowDisk), []int{2}, 0},
+		"two of five":                               {twoOfFive(), []int{1, 2}, 0},
+		"both stay out while a third is down":       {twoOfFive().Crash(3), []int{1, 2}, 0},
+		"one that has recovered makes room": {
+			avoiding(statetest.Formed(3), 2).Member(1, slowDisk).Member(2, func(m *state.Member) { m.Slowness.Recovering = true }),
+			nil, 2,
 		},
 		"it returns with manual repairs": {avoiding(statetest.Formed(3), 1).Spec(manual), nil, 1},
 	} {

@@ -80,8 +80,11 @@ func (w *planner) await(members []state.Member) {
 		return
 	}
 	p := reasons.Wait(v1alpha1.ReasonStartingMember, state.Summarize(members))
-	if !slices.ContainsFunc(members, func(m state.Member) bool { return !m.TooSlow() }) {
+	switch {
+	case !slices.ContainsFunc(members, func(m state.Member) bool { return !m.TooSlow() && !m.Avoided }):
 		p.Reason = v1alpha1.ReasonMemberSlow
+	case !slices.ContainsFunc(members, func(m state.Member) bool { return !m.StoppedServing() }):
+		p.Reason = v1alpha1.ReasonMemberUnhealthy
 	}
 	for _, m := range members {
 		if isolated(w.c, m) {

@@ -84,8 +84,11 @@ func available(c *state.Cluster) metav1.Condition {
 	case defragmentsAlone(c):
 		cond.Reason = v1alpha1.ReasonDefragmenting
 		cond.Message = "the only member is being defragmented, and serves no clients until that has finished"
+	case readsTimeOut(c):
+		cond.Status, cond.Reason, cond.Message = metav1.ConditionUnknown, v1alpha1.ReasonOverloaded, overload(c).Message
 	case unreachable(c):
-		cond.Status, cond.Reason, cond.Message = metav1.ConditionUnknown, v1alpha1.ReasonObservationFailed, whyUnknown(c)
+		cond.Status, cond.Reason = metav1.ConditionUnknown, v1alpha1.ReasonObservationFailed
+		cond.Message = "the Pods are ready and may be serving clients, but the operator cannot reach them: " + unhealthy(c)
 	case plan.QuorumLoss(c) != nil && plan.QuorumLoss(c).Rebound():
 		cond.Reason, cond.Message = v1alpha1.ReasonQuorumLost, "the data came back on other PersistentVolumes, and the "+
 			"cluster needs a recovery to use it: status.quorumLoss shows the plan"
@@ -129,23 +132,26 @@ func unreachable(c *state.Cluster) bool {
 	return maybe >= quorum.Majority(max(knownVoters(c), len(c.Voters())))
 }
 
-// whyUnknown says why the operator cannot tell whether the members serve.
-func whyUnknown(c *state.Cluster) string {
-	if readsTimeOut(c) {
-		return reasons.ReadsTimeOut.Message
-	}
-	return "the Pods are ready and may be serving clients, but the operator cannot reach them: " + unhealthy(c)
+// overload reports that reads time out, and what the members show.
+func overload(c *state.Cluster) reasons.Problem {
+	return reasons.ReadsTimeOut.With(cmp.Or(c.UnhealthyVoters(), "the members respond, but too slowly"))
 }
 
 // readsTimeOut reports whether a majority answers the operator and follows a leader, although no read has succeeded.
+// The only member is always a quorum while it runs.
 func readsTimeOut(c *state.Cluster) bool {
-	responding := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return m.Health != state.Healthy })
-	return c.Etcd.ReadLate && len(responding) >= quorum.Majority(max(knownVoters(c), len(c.Voters())))
+	voters := max(knownVoters(c), len(c.Voters()))
+	responding := slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
+		follows := m.Health == state.Healthy || m.Overloaded() && c.Etcd.Leader != 0
+		blocked := voters == 1 && m.Probe.Late && m.Probe.Alive() && m.Process.Busy == ""
+		return (!follows || !c.Etcd.ReadLate) && !blocked
+	})
+	return len(responding) >= quorum.Majority(voters)
 }
 
-// quorumUnknown reports whether the members may be serving clients, although the operator cannot reach them.
+// quorumUnknown reports whether the members may be serving clients, although no read of the operator has succeeded.
 func quorumUnknown(c *state.Cluster) bool {
-	return c.Latch != nil && available(c).Reason == v1alpha1.ReasonObservationFailed
+	return c.Latch != nil && available(c).Status == metav1.ConditionUnknown
 }
 
 // progressing reports the step or the blockers, and then the notes. A mere recommendation does not make it True.
@@ -197,7 +203,11 @@ func degraded(c *state.Cluster, d plan.Decision, blockers reasons.Problems, wait
 	}
 	// A member that failed soon after its start looks like one that is still restarting.
 	already := meta.IsStatusConditionTrue(c.Object.Status.Conditions, v1alpha1.ConditionDegraded)
-	if c.Formed() && !c.AllVotersHealthy() && (!planned || already) {
+	unexplained := func(m state.Member) bool {
+		return m.Health != state.Healthy && (!m.Slowness.Outlier || m.Slowness.Recovering)
+	}
+	onlySlow := len(c.Voters()) > 0 && !slices.ContainsFunc(c.Voters(), unexplained)
+	if c.Formed() && !c.AllVotersHealthy() && (!planned || already) && !onlySlow {
 		cond.Reason, cond.Message = v1alpha1.ReasonMemberUnhealthy, unhealthy(c)
 		return cond
 	}

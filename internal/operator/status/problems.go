@@ -41,7 +41,7 @@ func explainMissingQuorum(c *state.Cluster, reported reasons.Problems) reasons.P
 		case p.Cause == nil && defragmentsAlone(c):
 			all[i] = p.ShownAs(v1alpha1.ReasonDefragmenting, available(c).Message)
 		case p.Cause == nil && quorumUnknown(c):
-			all[i] = p.ShownAs(v1alpha1.ReasonObservationFailed, available(c).Message)
+			all[i] = p.ShownAs(available(c).Reason, available(c).Message)
 		}
 	}
 	return all
@@ -178,12 +178,11 @@ func outageProblem(c *state.Cluster) *reasons.Problem {
 			return new(p.Within(0)) // clients are known to fail, and the grace period is only for elections and restarts
 		}
 		return &p
+	case v1alpha1.ReasonOverloaded:
+		return new(overload(c))
 	case v1alpha1.ReasonObservationFailed:
 		if c.Latch == nil {
 			return nil // the network is not the cause, and the plan says what to do about the latch
-		}
-		if readsTimeOut(c) {
-			return new(reasons.ReadsTimeOut.Problem())
 		}
 		return new(reasons.Unreachable.With(unhealthy(c)))
 	default:

@@ -161,6 +161,9 @@ func members(c *state.Cluster) []v1alpha1.MemberStatus {
 		}
 		if m.Slow() {
 			st.Slow = &v1alpha1.SlowStatus{Cause: &m.Slowness.Cause, Message: &m.Slowness.Detail, Avoided: &m.Avoided}
+			if m.Slowness.Episodes > 0 {
+				st.Slow.Episodes = &m.Slowness.Episodes
+			}
 		}
 		list = append(list, st)
 	}

@@ -1198,6 +1198,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: cause
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.SlowCause
+    - name: episodes
+      type:
+        scalar: numeric
     - name: message
       type:
         scalar: string

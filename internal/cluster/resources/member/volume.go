@@ -112,6 +112,7 @@ func ParseVolume(cluster string, pvc *corev1.PersistentVolumeClaim) (state.Volum
 	}
 	v.Drain = state.Drain{Cordoned: r.Flag(metadata.AnnotationCordoned), Stopped: r.Flag(metadata.AnnotationStopped)}
 	readSize(pvc, &v)
+	v.SlowRestart, v.SlowPod = slowRestart(pvc)
 	v.Growth.At, v.Copies = r.Time(metadata.AnnotationGrownFull), copies(pvc)
 	if r.Values[metadata.AnnotationClusterID] != "" {
 		v.ClusterID = r.ID(metadata.AnnotationClusterID)

@@ -99,6 +99,8 @@ const (
 	AnnotationEvidence = "quorate.dev/evidence"
 	// AnnotationGrownFull is when the operator last expanded the PVC because it was full.
 	AnnotationGrownFull = "quorate.dev/grown-full"
+	// AnnotationSlowRestart on a PVC records when its member was last restarted for being slow, and that Pod's UID.
+	AnnotationSlowRestart = "quorate.dev/slow-restart"
 	// AnnotationCopies on a PVC records what defragmentations may have left on the volume; see state.Copies.
 	AnnotationCopies = "quorate.dev/defragmentation-copies"
 	// AnnotationCertificates on a Pod is the certificate revision that its kubelet was prompted to sync.

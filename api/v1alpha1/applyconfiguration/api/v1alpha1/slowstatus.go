@@ -11,12 +11,15 @@ import (
 //
 // SlowStatus describes a slow member.
 type SlowStatusApplyConfiguration struct {
-	// cause is Disk, Network or CPU.
+	// cause is Disk, Network, CPU or Unknown.
 	Cause *apiv1alpha1.SlowCause `json:"cause,omitempty"`
 	// message has the measurements that showed the member to be slow. They are not kept up to date.
 	Message *string `json:"message,omitempty"`
 	// avoided is true while the member is out of the client Service and its own Service.
 	Avoided *bool `json:"avoided,omitempty"`
+	// episodes counts how often the member has become slower than the others, without six normal hours in between. It is
+	// absent if the whole cluster is slow.
+	Episodes *int32 `json:"episodes,omitempty"`
 }
 
 // SlowStatusApplyConfiguration constructs a declarative configuration of the SlowStatus type for use with
@@ -46,5 +49,13 @@ func (b *SlowStatusApplyConfiguration) WithMessage(value string) *SlowStatusAppl
 // If called multiple times, the Avoided field is set to the value of the last call.
 func (b *SlowStatusApplyConfiguration) WithAvoided(value bool) *SlowStatusApplyConfiguration {
 	b.Avoided = &value
+	return b
+}
+
+// WithEpisodes sets the Episodes field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Episodes field is set to the value of the last call.
+func (b *SlowStatusApplyConfiguration) WithEpisodes(value int32) *SlowStatusApplyConfiguration {
+	b.Episodes = &value
 	return b
 }

@@ -1,0 +1,114 @@
+package observe
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd"
+)
+
+// Stopwatch makes a call, ends it after the limit unless that is zero, and returns how long it took.
+type Stopwatch func(ctx context.Context, limit time.Duration, call func(context.Context) error) (time.Duration, error)
+
+// WallClock is the Stopwatch outside of tests.
+func WallClock(ctx context.Context, limit time.Duration, call func(context.Context) error) (time.Duration, error) {
+	if limit > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, limit)
+		defer cancel()
+	}
+	began := time.Now()
+	err := call(ctx)
+	return time.Since(began), err
+}
+
+// timeRequests makes the clients time their requests, and returns a function that adds the times to the answers. Two
+// steps are urgent, and must not wait for a slow member: moving its clients, and recreating another member's Pod.
+func (o *Observer) timeRequests(c *state.Cluster, pods []state.Pod, clients podClients) func(*answers) {
+	known := o.latencies.Of(clusterKey(c))
+	cutShort := known.lacksPod(pods) && c.Now.Sub(known.whole) < 2*quietGap
+	for _, p := range pods {
+		if clients[p.UID] == nil || o.Time == nil {
+			continue
+		}
+		timed := &timedClient{Client: clients[p.UID], time: o.Time, pings: known.lateWithin(c.Now, lateWindow)}
+		m := known.members[p.MemberID]
+		blamed := m.verdict.Outlier || known.suspect == p.MemberID
+		if cutShort || blamed && known.leader != p.MemberID && c.Now.Sub(m.firstLate) < urgentTime {
+			timed.limit = 4 * heartbeat(c)
+		}
+		clients[p.UID] = timed
+	}
+	return func(a *answers) {
+		a.etcd.CutShort = cutShort
+		for uid, p := range a.probes {
+			if timed, is := clients[uid].(*timedClient); is {
+				p.ReadTime, p.PingTime = timed.read, timed.ping
+				a.probes[uid] = p
+			}
+		}
+	}
+}
+
+// lacksPod reports whether a voter has lost its Pod while another one is slow, so that a quorum may include that one.
+func (l latency) lacksPod(pods []state.Pod) bool {
+	slow, lacks := false, false
+	for id, m := range l.members {
+		slow = slow || m.verdict.Outlier
+		lacks = lacks || !m.verdict.Outlier &&
+			!slices.ContainsFunc(pods, func(p state.Pod) bool { return p.MemberID == id && !p.Terminating })
+	}
+	return slow && lacks
+}
+
+type timedClient struct {
+	etcd.Client
+
+	time              Stopwatch
+	pings             bool
+	limit, read, ping time.Duration
+}
+
+// Status implements etcd.Client. A status waits for the database's lock, which a hung disk holds. The member's own list
+// does not, so it shows whether the process runs, and how fast its network and CPU are.
+func (c *timedClient) Status(ctx context.Context) (s etcd.Status, err error) {
+	pinging, cancel := context.WithCancel(ctx)
+	defer cancel()
+	pinged := make(chan struct{})
+	go func() {
+		defer close(pinged)
+		if !c.pings {
+			return
+		}
+		took, err := c.time(pinging, c.limit, func(ctx context.Context) error { _, err := c.OwnMembers(ctx); return err })
+		if err == nil {
+			c.ping = took
+		}
+	}()
+	_, err = c.time(ctx, c.limit, func(ctx context.Context) (err error) { s, err = c.Client.Status(ctx); return err })
+	if err != nil {
+		cancel()
+	}
+	<-pinged
+	return s, err
+}
+
+// Members implements etcd.Client.
+func (c *timedClient) Members(ctx context.Context) (l etcd.MemberList, err error) {
+	_, err = c.time(ctx, c.limit, func(ctx context.Context) (err error) { l, err = c.Client.Members(ctx); return err })
+	return l, err
+}
+
+// MayChange implements etcd.Client.
+func (c *timedClient) MayChange(ctx context.Context) error {
+	_, err := c.time(ctx, c.limit, c.Client.MayChange)
+	return err
+}
+
+// Read implements etcd.Client.
+func (c *timedClient) Read(ctx context.Context) (err error) {
+	c.read, err = c.time(ctx, c.limit, c.Client.Read)
+	return err
+}
