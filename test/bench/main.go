@@ -44,6 +44,11 @@ const (
 	partAllPods   = "all-pods"
 	partWake      = "wake"
 	partSlowDisk  = "slow-disk"
+	partHungDisk  = "hung-disk"
+	partOnOffDisk = "on-off-disk"
+	partWrongMTU  = "wrong-mtu"
+	partIsolated  = "isolated"
+	partStarved   = "starved-node"
 	partLossyLink = "lossy-link"
 	partThrottled = "throttled-cpu"
 	partRestart   = "restart"
@@ -56,7 +61,8 @@ const (
 func parts() []string {
 	return []string{
 		partIssue, partCreate, partScale, partVolume, partKill, partLeader, partAllPods, partWake, partRestart,
-		partUpgrade, partRepair, partSlowDisk, partLossyLink, partThrottled, partRest,
+		partUpgrade, partRepair, partSlowDisk, partHungDisk, partOnOffDisk, partWrongMTU, partIsolated, partLossyLink,
+		partStarved, partThrottled, partRest,
 	}
 }
 
@@ -78,6 +84,8 @@ type options struct {
 	single    int
 	triple    int
 	json      string
+	// slowBaseline and blockMetrics apply to the slow members.
+	slowBaseline, blockMetrics bool
 }
 
 func main() {
@@ -112,6 +120,8 @@ func parse(g *gate.Gate, args []string) (options, error) {
 	fs.DurationVar(&o.rest, "rest", 5*time.Minute, "how long clusters at rest are watched")
 	fs.IntVar(&o.single, "single", 17, "clusters of one member at rest")
 	fs.IntVar(&o.triple, "triple", 3, "clusters of three members at rest")
+	fs.BoolVar(&o.slowBaseline, "slow-baseline", false, "also measure slow members in the baseline, which does not respond")
+	fs.BoolVar(&o.blockMetrics, "block-metrics", false, "keep the operator from port 2381 while a member is slow")
 	fs.StringVar(&o.json, "json", "bin/bench.json", "file for the results, below the checkout's top directory")
 	if err := g.Parse(fs, args); err != nil {
 		return o, err

@@ -7,7 +7,8 @@ import (
 	"maps"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/test/bench/gate"
 	"github.com/quorate/quorate/test/framework"
@@ -17,7 +18,8 @@ import (
 const (
 	// window is the period over which throughput and latency are taken, and recoveryGoal when they should be back.
 	window       = 10 * time.Second
-	recoveryGoal = time.Minute
+	recoveryGoal = 45 * time.Second
+	faultTime    = time.Minute + window
 	// latencyGoal is how many times its healthy value the p99 latency may be.
 	latencyGoal = 2
 	// slowWriters is the number of clients on each route. Each has one connection to the Service, so with fewer, often
@@ -35,37 +37,12 @@ const (
 	lateRate       = ": share of the healthy throughput after 60 s"
 	lateLatency    = ": times the healthy p99 after 60 s"
 	recoveredAfter = ": recovered after, seconds"
+	servedAfter    = ": throughput back after, seconds"
+	podsRestarted  = ": Pods restarted"
 )
 
 func slowFigures() []string {
-	return []string{healthyRate, healthyLatency, lateRate, lateLatency, recoveredAfter}
-}
-
-// slowFault makes one member slow for good, without stopping it.
-type slowFault struct {
-	part, name string
-	follower   bool
-}
-
-func slowFaults() []slowFault {
-	return []slowFault{
-		{partSlowDisk, "slow disk, leader", false},
-		{partSlowDisk, "slow disk, follower", true},
-		{partLossyLink, "lossy link, leader", false},
-		{partThrottled, "throttled CPU, leader", false},
-	}
-}
-
-func (f slowFault) cause(ctx context.Context, e *framework.Environment, pod *corev1.Pod) (framework.Undo, error) {
-	const iops, lostPercent, millicores = 8, 20, 20
-	switch f.part {
-	case partSlowDisk:
-		return e.SlowDisk(ctx, pod.Namespace, pod.Name, iops)
-	case partLossyLink:
-		return e.LossyLink(ctx, pod.Namespace, pod.Name, lostPercent)
-	default:
-		return e.ThrottleCPU(ctx, pod.Namespace, pod.Name, millicores)
-	}
+	return []string{healthyRate, healthyLatency, lateRate, lateLatency, recoveredAfter, servedAfter, podsRestarted}
 }
 
 func (f slowFault) operation() operation {
@@ -76,25 +53,22 @@ func (f slowFault) operation() operation {
 
 // slowDown compares what clients get after the fault with what they got before it.
 func (s *stage) slowDown(ctx context.Context, l *sample, f slowFault) error {
-	victim, followers, err := s.observer.leader(ctx)
+	victim, err := s.victim(ctx, f)
 	if err != nil {
 		return err
-	}
-	if f.follower {
-		victim = followers[0]
 	}
 	all, err := s.write(ctx, slowWriters, 3, recorder.Options{Delay: slowDelay, Timeout: slowTimeout})
 	if err != nil {
 		return err
 	}
 	defer all.stop()
-	pause(ctx, window)
+	pause(ctx, 2*window) // the operator learns within that time that clients write
 	start := time.Now()
-	undo, err := f.cause(ctx, s.env, &victim.pod)
+	undo, err := f.cause(ctx, s, victim)
 	if err != nil {
 		return err
 	}
-	pause(ctx, recoveryGoal+window)
+	restarts := s.followFault(ctx)
 	end := time.Now()
 	all.stop()
 	l.writing = map[string]float64{}
@@ -103,14 +77,63 @@ func (s *stage) slowDown(ctx context.Context, l *sample, f slowFault) error {
 		maps.Copy(l.writing, after.measured(f.name+string(r), healthy.throughput()))
 		maps.Copy(l.writing, after.compared(f.name+string(r), healthy))
 		l.times[f.name] = max(l.times[f.name], l.writing[f.name+string(r)+recoveredAfter])
+		l.writing[f.name+string(r)+podsRestarted] = float64(restarts)
+		s.say("%s, %s: share of the healthy throughput every %s: %.2f", f.name, r, window/2, after.shares(healthy))
 	}
-	if err := errors.Join(undo(), ctx.Err()); err != nil {
+	if restarts > 1 {
+		err = fmt.Errorf("%d Pods were restarted, but one is enough", restarts)
+	}
+	if err := errors.Join(err, undo(), ctx.Err()); err != nil {
 		return err
 	}
 	if _, err := s.observer.awaitWhole(ctx, whole{voters: 3}); err != nil {
 		return err
 	}
 	return s.checkWrites(ctx, all)
+}
+
+// followFault prints what the status says for faultTime, and returns how many Pods were deleted meanwhile.
+func (s *stage) followFault(ctx context.Context) int {
+	deleted, said := map[types.UID]bool{}, ""
+	for start := time.Now(); time.Since(start) < faultTime && ctx.Err() == nil; pause(ctx, slowDelay) {
+		pods, _ := s.observer.list(ctx) // from the cache
+		for i := range pods {
+			if pods[i].DeletionTimestamp != nil {
+				deleted[pods[i].UID] = true
+			}
+		}
+		if p, err := s.journal.picture(ctx); err == nil && p.cluster != nil {
+			status := fmt.Sprintf("leader %q, %d restarted", ptr.Deref(p.cluster.Status.Leader, ""), len(deleted))
+			if len(p.cluster.Status.Waits) > 0 {
+				status += ": " + p.cluster.Status.Waits[0].Message
+			}
+			if status != said {
+				s.say("after %.0f s: %s", time.Since(start).Seconds(), status)
+			}
+			said = status
+		}
+	}
+	return len(deleted)
+}
+
+// shares returns the throughput in each half window, as a share of the healthy one.
+func (s service) shares(healthy service) (all []float64) {
+	for from := s.from; !from.Add(window / 2).After(s.to); from = from.Add(window / 2) {
+		all = append(all, s.within(from, from.Add(window/2)).throughput()/healthy.throughput())
+	}
+	return all
+}
+
+// served returns the time from which every half window has enough throughput, so a pause in the fault is no recovery.
+func (s service) served(healthy service) time.Duration {
+	since := s.to
+	for from := s.to.Add(-window / 2); !from.Before(s.from); from = from.Add(-time.Second) {
+		if s.within(from, from.Add(window/2)).throughput() < servedShare*healthy.throughput() {
+			break
+		}
+		since = from
+	}
+	return since.Sub(s.from)
 }
 
 // compared returns the figures of a slow member by name.
@@ -121,7 +144,8 @@ func (s service) compared(name string, healthy service) map[string]float64 {
 		name + healthyLatency: 1000 * healthy.p99(),
 		name + lateRate:       late.throughput() / healthy.throughput(),
 		name + lateLatency:    late.p99() / healthy.p99(),
-		name + recoveredAfter: s.recovered(healthy).Seconds(),
+		name + recoveredAfter: max(s.recovered(healthy), s.served(healthy)).Seconds(),
+		name + servedAfter:    s.served(healthy).Seconds(),
 	}
 }
 
@@ -148,6 +172,9 @@ func slowTurns(ctx context.Context, e *framework.Environment, o options, r *resu
 				continue
 			}
 			for _, hand := range []bool{turn%2 == 1, turn%2 == 0} {
+				if hand && !o.slowBaseline {
+					continue
+				}
 				taken, err := live(ctx, e, o, sizeSmall, hand, []operation{f.operation()})
 				samples = append(samples, taken...)
 				if err := errors.Join(err, ctx.Err()); err != nil {

@@ -85,10 +85,33 @@ func limitWrites(groups []string, device string, iops int) error {
 // LossyLink drops a percentage of the packets that the Pod receives, also after a restart. It leaves sent packets
 // alone, because TCP notices a drop in its own network namespace and sends again at once.
 func (e *Environment) LossyLink(ctx context.Context, namespace, name string, percent int) (Undo, error) {
-	const empty = "add table ip lossy; delete table ip lossy"
-	rules := fmt.Sprintf("%s; add table ip lossy; add chain ip lossy received { type filter hook input priority 0; }; "+
-		"add rule ip lossy received iifname eth0 numgen random mod 100 < %d drop", empty, percent)
-	return e.inNetwork(ctx, namespace, name, []string{"nft", rules}, []string{"nft", empty})
+	return e.drop(ctx, namespace, name, "lossy", fmt.Sprintf("input iifname eth0 numgen random mod 100 < %d", percent))
+}
+
+// WrongMTU silently drops the Pod's packets above 1400 bytes, also after a restart.
+func (e *Environment) WrongMTU(ctx context.Context, namespace, name string) (Undo, error) {
+	return e.drop(ctx, namespace, name, "mtu", "input iifname eth0 meta length > 1400",
+		"output oifname eth0 meta length > 1400")
+}
+
+// BlockPort drops what the Pod receives from an address or a CIDR on connections to that port, in both directions and
+// also after a restart.
+func (e *Environment) BlockPort(ctx context.Context, namespace, name string, port int, from string) (Undo, error) {
+	return e.drop(ctx, namespace, name, fmt.Sprint("port", port), fmt.Sprintf("input ip saddr %s tcp dport %d", from, port),
+		fmt.Sprintf("input ip saddr %s tcp sport %d", from, port))
+}
+
+// drop drops the packets that match, in an nftables table of its own. A match begins with "input" or "output".
+func (e *Environment) drop(ctx context.Context, namespace, name, table string, matches ...string) (Undo, error) {
+	empty := fmt.Sprintf("add table ip %[1]s; delete table ip %[1]s", table)
+	rules := []string{empty, "add table ip " + table}
+	for _, hook := range []string{"input", "output"} {
+		rules = append(rules, fmt.Sprintf("add chain ip %s %s { type filter hook %[2]s priority 0; }", table, hook))
+	}
+	for _, match := range matches {
+		rules = append(rules, fmt.Sprintf("add rule ip %s %s drop", table, match))
+	}
+	return e.inNetwork(ctx, namespace, name, []string{"nft", strings.Join(rules, "; ")}, []string{"nft", empty})
 }
 
 // SlowLink limits what the Pod sends, also after a restart, so that its packets queue for up to a second. A plain delay
