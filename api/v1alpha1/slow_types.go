@@ -20,7 +20,7 @@ const (
 	SlowDisk SlowCause = "Disk"
 	// SlowNetwork means that it is cut off from the leader, or that its link or its node delays every request.
 	SlowNetwork SlowCause = "Network"
-	// SlowCPU means that it is throttled at its CPU limit.
+	// SlowCPU means that it is throttled at its CPU limit, or busy with requests.
 	SlowCPU SlowCause = "CPU"
 	// SlowUnknown means that its metrics show none of the other causes, or cannot be read.
 	SlowUnknown SlowCause = "Unknown"

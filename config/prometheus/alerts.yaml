@@ -260,14 +260,15 @@ spec:
             description: 'A slow disk delays writes and causes leader elections.'
             runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/slow.md#quorateslowdisk
         - alert: QuorateSlowNetwork
-          # One cause slows several links, so a cluster has one alert, for its worst link.
+          # One cause slows several links, so a cluster has one alert, for its worst link. Half of etcd's probes open
+          # a new TLS connection, which takes three round trips or more.
           expr: |-
             max by (namespace, name) (histogram_quantile(0.99, sum by (namespace, name, member, To, le) (
-              rate(etcd_network_peer_round_trip_time_seconds_bucket{job="quorate-members"}[5m]))) > 0.15)
+              rate(etcd_network_peer_round_trip_time_seconds_bucket{job="quorate-members"}[5m]))) > 0.41)
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary: 'Slow network in {{ $labels.namespace }}/{{ $labels.name }}: p99 peer round-trip time is {{ $value | humanizeDuration }}'
+            summary: 'Slow network in {{ $labels.namespace }}/{{ $labels.name }}: p99 peer probe time is {{ $value | humanizeDuration }}'
             description: 'Members are responding slowly to each other. Every write waits for a majority of members.'
             runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/slow.md#quorateslownetwork
         - alert: QuorateLeaderUnstable

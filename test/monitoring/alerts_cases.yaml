@@ -361,7 +361,7 @@ tests:
         alertname: QuorateSlowNetwork
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, name: demo}
-            exp_annotations: {summary: 'Slow network in shop/demo: p99 peer round-trip time is 793ms'}
+            exp_annotations: {summary: 'Slow network in shop/demo: p99 peer probe time is 793ms'}
   - name: one member stays slow, and one recovers
     interval: 1m
     input_series:

@@ -83,7 +83,15 @@ func TestAdvice_MemberIsolated(t *testing.T) {
 	isolated := func(t *testing.T) (*advised, func(bool)) {
 		w := atRestWith(t, 3)
 		leader, followers := w.roles()
-		block := func(on bool) { w.firewall(on, followers[0], leader, followers[1]) }
+		volume := pvcOf(w.pod(followers[0]))
+		block := func(on bool) {
+			w.platform = func() { // the rule outlasts the restart that moves the member's clients
+				if pod, exists := get[*corev1.Pod](w.store, namespace, followers[0]); exists && pvcOf(pod) == volume {
+					w.firewall(on, followers[0], leader, followers[1])
+				}
+			}
+			w.platform()
+		}
 		block(true)
 		return w, block
 	}

@@ -95,7 +95,9 @@ func (w *advised) runUntil(done func() bool) bool {
 		} else {
 			w.pace *= 2
 		}
-		w.pace = min(w.pace, time.Minute)
+		if w.pace = min(w.pace, time.Minute); w.slow != nil {
+			w.pace = min(w.pace, 15*time.Second) // the operator would ask for a reconcile even sooner
+		}
 		if w.platform(); done() {
 			return true
 		}

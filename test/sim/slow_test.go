@@ -175,7 +175,8 @@ func TestSlowDisk_AvoidedUntilItRecovers(t *testing.T) {
 	w.restart(0)
 	w.platform = func() {}
 	if w.wait(10 * time.Minute); w.placement() != placement || w.writes != writes {
-		t.Fatalf("a new operator and idle clients caused %d writes, and changed %s to %s", w.writes-writes, placement, w.placement())
+		t.Fatalf("a new operator and idle clients caused %d writes, and changed %s to %s\n%s", w.writes-writes, placement,
+			w.placement(), describeStatus(w.cluster()))
 	}
 
 	clear(w.slow.disks)

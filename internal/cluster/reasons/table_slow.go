@@ -16,7 +16,7 @@ var (
 	MemberRecovering = MemberSlow.after(never)
 	// ReadsTimeOut is an outage although a majority follows a leader.
 	ReadsTimeOut = row(Cause{
-		Reason: v1alpha1.ReasonOverloaded, Degrades: true, GracePeriod: applied, Runbook: "slow",
+		Reason: v1alpha1.ReasonOverloaded, GracePeriod: applied, Runbook: "slow",
 		Message: "reads time out, so the requests of clients probably do too: %s",
 		Action:  "Find the slow disks or the load with kubectl quorate top, and check the nodes' CPU and network",
 	})

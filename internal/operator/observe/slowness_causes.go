@@ -79,7 +79,7 @@ func (l *latency) cause(m state.Member) (v1alpha1.SlowCause, string) {
 	case m.Probe.Answered && m.Probe.Leader == 0:
 		return v1alpha1.SlowNetwork, "cannot reach the leader"
 	case f.millicores >= busyMillicores:
-		return v1alpha1.SlowUnknown, fmt.Sprintf("is busy: it used %dm of CPU", f.millicores)
+		return v1alpha1.SlowCPU, fmt.Sprintf("is busy: it used %dm of CPU", f.millicores)
 	case delay >= slowPing:
 		return v1alpha1.SlowNetwork, fmt.Sprintf("has a lossy link or a node that is short of CPU: a request that needs "+
 			"no disk took up to %d ms", worst.Milliseconds())
@@ -98,8 +98,7 @@ func (l *latency) cause(m state.Member) (v1alpha1.SlowCause, string) {
 func (l *latency) followersAreFine(c *state.Cluster) bool {
 	fine := slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
 		cause, _ := l.cause(m)
-		return m.ID == l.leader || !m.Probe.Answered || cause != v1alpha1.SlowUnknown ||
-			l.members[m.ID].figures.millicores >= busyMillicores
+		return m.ID == l.leader || !m.Probe.Answered || cause != v1alpha1.SlowUnknown
 	})
 	return len(fine) >= quorum.Majority(len(l.members))
 }

@@ -114,7 +114,7 @@ func TestReadSlowness_Verdicts(t *testing.T) {
 		"healthy followers wait for someone": {behaviors{lossy, waits, waits}, 10, "0 suspected"},
 		"two slow disks are no outliers":     {behaviors{waits, disk, disk}, 60, "all Disk"},
 		"all nodes are short of CPU":         {behaviors{lossy, lossy, lossy}, 60, "all Network"},
-		"all members are overloaded":         {behaviors{loaded, loaded, loaded}, 60, "all Unknown"},
+		"all members are overloaded":         {behaviors{loaded, loaded, loaded}, 60, "all CPU"},
 		"a busy moment is not reported":      {behaviors{disk, disk, disk}, 15, ""},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -35,7 +35,7 @@ func (o *Observer) timeRequests(c *state.Cluster, pods []state.Pod, clients podC
 		}
 		timed := &timedClient{Client: clients[p.UID], time: o.Time, pings: known.lateWithin(c.Now, lateWindow)}
 		m := known.members[p.MemberID]
-		blamed := m.verdict.Outlier || known.suspect == p.MemberID
+		blamed := p.Clients == state.ClientsClosing || known.suspect == p.MemberID
 		if cutShort || blamed && known.leader != p.MemberID && c.Now.Sub(m.firstLate) < urgentTime {
 			timed.limit = 4 * heartbeat(c)
 		}

@@ -109,11 +109,11 @@ func (l *latency) majority(holds func(memberLatency) bool) bool {
 // judge adds the observation, and renews the verdicts.
 func (l *latency) judge(c *state.Cluster) {
 	leader := cmp.Or(c.Etcd.Leader, l.leader)
-	replaced := leader != l.leader && (l.leader == l.suspect || l.members[l.leader].verdict.Outlier)
+	replaced := leader != l.leader
 	l.leader = leader
 	for _, m := range c.Voters() {
 		known, r := l.members[m.ID], l.readOf(c, m)
-		if replaced { // every read waited for the former leader
+		if replaced { // any read may have waited for the former leader
 			known.reads = slices.DeleteFunc(slices.Clone(known.reads), func(r readResult) bool { return r.late })
 		}
 		known.add(r)

@@ -9,6 +9,7 @@ import (
 
 	"k8s.io/utils/ptr"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -83,7 +84,7 @@ func memberAdvice(c *state.Cluster, m state.Member) string {
 		return reasons.Join("Bring node "+p.Node+" back", ifOff(c, p.Node))
 	case !p.Running && !p.Terminating, m.Health == state.Healthy:
 		return "Check the Pod's events: " + kubectl + " describe pod " + m.Name
-	case m.TooSlow():
+	case m.TooSlow(), m.Avoided && m.Slow() && !m.Slowness.Recovering && !requested(c, m):
 		return slowAdvice(c, m)
 	case busy(c, m):
 		return "A restart would repeat its work from the beginning. Check the disk of node " + p.Node + ", and " + logs
@@ -101,9 +102,13 @@ func memberAdvice(c *state.Cluster, m state.Member) string {
 }
 
 // isolated reports whether the member's raft is running and knows no leader, while the others serve. A member with a
-// hung disk still names its last leader.
+// hung disk still names its last leader. Once it has been restarted for that, it does not answer until it finds one.
 func isolated(c *state.Cluster, m state.Member) bool {
-	return c.Etcd.Serving && c.Etcd.Leader != 0 && c.Answers(m) && m.Probe.Leader == 0 && !m.Pod.Terminating
+	if !c.Etcd.Serving || c.Etcd.Leader == 0 || m.Pod == nil || m.Pod.Terminating {
+		return false
+	}
+	still := m.Slowness.Cause == v1alpha1.SlowNetwork && !m.Pod.Served && m.Pod.Running && m.Peer == state.PeerInactive
+	return c.Answers(m) && m.Probe.Leader == 0 || still
 }
 
 // isolation reports an isolated member. A replacement helps only if it gets another network, so it comes last.
