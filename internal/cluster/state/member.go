@@ -129,7 +129,8 @@ type Probe struct {
 	DowngradeTarget string
 	// Stalled reports whether a linearizable read through this voter failed while the cluster served.
 	Stalled bool
-	// ReadTime is how long that read took; zero if none was made.
+	// Reads counts such reads, and ReadTime is how long the slowest took.
+	Reads    int
 	ReadTime time.Duration
 	// PingTime is how long it took for a request that needs neither its disk nor a peer; zero if none succeeded. Such
 	// requests are only made after a late read.

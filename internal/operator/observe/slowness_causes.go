@@ -28,7 +28,7 @@ type figures struct {
 	// fsync is zero if none has finished.
 	fsync      time.Duration
 	millicores int64
-	// unused is how long it has had no client but the operator, which has sent it at most ownReads since load.
+	// unused is how long it has had no client but the operator, which has sent it ownReads since load.
 	unused   time.Duration
 	ownReads float64
 }
@@ -40,7 +40,7 @@ func (f figures) next(load etcd.Load) figures {
 	}
 	next.known, next.fsync = true, load.Fsyncs.MeanSince(before.Fsyncs)
 	next.millicores = int64(1000 * (load.CPU - before.CPU) / window)
-	if load.Open == 0 && load.Requests-before.Requests <= f.ownReads {
+	if load.Open == 0 && load.Requests-before.Requests <= f.ownReads+3 { // and those of the current observation
 		next.unused = f.unused + window
 	}
 	return next

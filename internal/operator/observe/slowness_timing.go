@@ -34,6 +34,9 @@ func (o *Observer) timeRequests(c *state.Cluster, pods []state.Pod, clients podC
 			continue
 		}
 		timed := &timedClient{Client: clients[p.UID], time: o.Time, pings: known.lateWithin(c.Now, lateWindow)}
+		if timed.pings || c.Now.Sub(known.written) < watchInterval {
+			timed.repeatBelow = heartbeat(c) / 2
+		}
 		m := known.members[p.MemberID]
 		blamed := p.Clients == state.ClientsClosing || known.suspect == p.MemberID
 		if cutShort || blamed && known.leader != p.MemberID && c.Now.Sub(m.firstLate) < urgentTime {
@@ -45,7 +48,7 @@ func (o *Observer) timeRequests(c *state.Cluster, pods []state.Pod, clients podC
 		a.etcd.CutShort = cutShort
 		for uid, p := range a.probes {
 			if timed, is := clients[uid].(*timedClient); is {
-				p.ReadTime, p.PingTime = timed.read, timed.ping
+				p.Reads, p.ReadTime, p.PingTime = timed.reads, timed.read, timed.ping
 				a.probes[uid] = p
 			}
 		}
@@ -66,9 +69,12 @@ func (l latency) lacksPod(pods []state.Pod) bool {
 type timedClient struct {
 	etcd.Client
 
-	time              Stopwatch
-	pings             bool
-	limit, read, ping time.Duration
+	time               Stopwatch
+	pings              bool
+	limit, repeatBelow time.Duration
+
+	reads      int
+	read, ping time.Duration
 }
 
 // Status implements etcd.Client. A status waits for the database's lock, which a hung disk holds. The member's own list
@@ -107,8 +113,12 @@ func (c *timedClient) MayChange(ctx context.Context) error {
 	return err
 }
 
-// Read implements etcd.Client.
-func (c *timedClient) Read(ctx context.Context) (err error) {
-	c.read, err = c.time(ctx, c.limit, c.Client.Read)
-	return err
+// Read implements etcd.Client. A lossy link delays only some requests, so it keeps the slowest of up to three.
+func (c *timedClient) Read(ctx context.Context) error {
+	for {
+		took, err := c.time(ctx, c.limit, c.Client.Read)
+		if c.read, c.reads = max(c.read, took), c.reads+1; err != nil || c.reads >= 3 || took >= c.repeatBelow {
+			return err
+		}
+	}
 }

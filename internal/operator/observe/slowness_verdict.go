@@ -63,7 +63,7 @@ func (l *latency) readOf(c *state.Cluster, m state.Member) readResult {
 		distance = min(distance, cmp.Or(before.took, distance))
 	}
 	failed := p.Late || p.Stalled || p.Answered && (c.Etcd.ReadLate || p.Leader == 0)
-	if r.late = failed || r.took >= distance+3*heartbeat(c)/2; l.slowestDisk(c.Etcd.Leader) {
+	if r.late = failed || max(r.took, r.ping) >= distance+3*heartbeat(c)/2; l.slowestDisk(c.Etcd.Leader) {
 		r.late = m.ID == c.Etcd.Leader // all members wait for the leader's disk
 	}
 	return r
@@ -73,7 +73,7 @@ func (m *memberLatency) add(r readResult) {
 	m.reads = append(slices.DeleteFunc(slices.Clone(m.reads), func(old readResult) bool {
 		return r.at.Sub(old.at) > lateWindow
 	}), r)
-	if m.figures.ownReads++; r.at.Sub(m.figures.load.At) > 2*metricsInterval && !m.figures.load.Busy {
+	if r.at.Sub(m.figures.load.At) > 2*metricsInterval && !m.figures.load.Busy {
 		m.figures = figures{}
 	}
 	if r.late {
@@ -113,10 +113,12 @@ func (l *latency) judge(c *state.Cluster) {
 	l.leader = leader
 	for _, m := range c.Voters() {
 		known, r := l.members[m.ID], l.readOf(c, m)
-		if replaced { // any read may have waited for the former leader
-			known.reads = slices.DeleteFunc(slices.Clone(known.reads), func(r readResult) bool { return r.late })
+		known.figures.ownReads += float64(m.Probe.Reads)
+		if known.add(r); replaced { // any read may have waited for the former leader
+			for i := range known.reads {
+				known.reads[i].late = false
+			}
 		}
-		known.add(r)
 		l.members[m.ID] = known
 	}
 	for _, m := range c.Voters() {

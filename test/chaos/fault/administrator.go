@@ -78,13 +78,22 @@ func (s *scene) understand(advice string) *manualAction {
 	if i := slices.IndexFunc(s.manual, func(a manualAction) bool { return a.words.MatchString(described) }); i >= 0 {
 		return &s.manual[i]
 	}
-	if args := firstChange(advice); args != nil {
+	if args := firstChange(s.withoutPlugin(advice)); args != nil {
 		return &manualAction{name: "kubectl " + framework.CommandLine(args), do: func(ctx context.Context) error {
 			_, err := s.Run(ctx, s.Kubectl(append(args, "--request-timeout=30s")...)...)
 			return err
 		}}
 	}
 	return nil
+}
+
+// withoutPlugin replaces kubectl quorate replace by the annotation that it sets.
+func (s *scene) withoutPlugin(advice string) string {
+	for _, m := range s.Objects().Cluster.Status.Members {
+		advice = strings.ReplaceAll(advice, "quorate replace "+cluster.Name+" "+m.Name, "annotate --overwrite "+
+			"etcdclusters.quorate.dev "+cluster.Name+" "+v1alpha1.AnnotationReplaceMember+"="+ptr.Deref(m.ID, ""))
+	}
+	return advice
 }
 
 var (
