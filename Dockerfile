@@ -8,7 +8,7 @@ ARG VERSION=dev
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN --mount=type=cache,target=/go/pkg/mod go mod download
-COPY *.go ./
+COPY main.go ./
 COPY api/ api/
 COPY cmd/ cmd/
 COPY controllers/ controllers/

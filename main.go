@@ -35,6 +35,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/pages"
 	"github.com/quorate/quorate/internal/operator/serving"
+	"github.com/quorate/quorate/internal/operator/subcommands"
 )
 
 // defaultEtcdVersion is what a new cluster without spec.version gets. It is chosen once for each cluster.
@@ -53,8 +54,8 @@ var version = "devel"
 
 func main() {
 	do, args := run, os.Args[1:]
-	if len(args) > 0 && subcommands[args[0]] != nil {
-		do, args = subcommands[args[0]], args[1:]
+	if len(args) > 0 && subcommands.Named(args[0]) != nil {
+		do, args = subcommands.Named(args[0]), args[1:]
 	}
 	if err := do(ctrl.SetupSignalHandler(), args); err != nil {
 		fmt.Fprintln(os.Stderr, "quorate:", err)

@@ -108,7 +108,7 @@ func TestLinksLeadSomewhere(t *testing.T) {
 func TestThePageThatAMessageNamesExists(t *testing.T) {
 	t.Parallel()
 	for _, dir := range []string{
-		"api", "charts", "cmd", "config", "controllers", "hack/make", "hack/tools", "internal", "main.go", "subcommands.go", "Makefile",
+		"api", "charts", "cmd", "config", "controllers", "hack/make", "hack/tools", "internal", "main.go", "Makefile",
 		"test",
 	} {
 		err := filepath.WalkDir(filepath.Join(top, dir), func(file string, entry fs.DirEntry, err error) error {

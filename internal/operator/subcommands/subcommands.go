@@ -1,4 +1,5 @@
-package main
+// Package subcommands has what the operator's binary runs in the helper Pods of a recovery, a restore or a takeover.
+package subcommands
 
 import (
 	"context"
@@ -13,12 +14,14 @@ import (
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
-// subcommands run in helper Pods during disaster recovery.
-var subcommands = map[string]func(context.Context, []string) error{ //nolint:gochecknoglobals // a table, never changed
-	"hold-volume":  holdVolume,
-	"inspect-data": inspectData,
-	"install":      install,
-	"salvage-data": salvageData,
+// Named returns the subcommand with this name, or nil.
+func Named(name string) func(ctx context.Context, args []string) error {
+	return map[string]func(context.Context, []string) error{
+		"hold-volume":  holdVolume,
+		"inspect-data": inspectData,
+		"install":      install,
+		"salvage-data": salvageData,
+	}[name]
 }
 
 // inspectData reports the contents of a data directory in its termination message.
