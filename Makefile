@@ -6,6 +6,9 @@ SHELL := /bin/bash -euo pipefail
 .DEFAULT_GOAL := help
 
 # `make help` prints the comment after "##" on a target's line, and the "## NAME: text" line above a variable.
+# With "#-" instead, only `make help WHAT=all` lists the target.
+## WHAT: A variant of test, e2e, chaos or bench. make e2e WHAT=vault is the same as make e2e-vault
+WHAT :=
 ## IMG: The operator's image (default quorate.dev/quorate:dev)
 IMG ?= quorate.dev/quorate:dev
 ## PROVIDER: "current" uses the cluster of your kubeconfig (kind, cloud) instead of the local Kubernetes
@@ -52,10 +55,14 @@ endif
 ##@ General
 
 .PHONY: help
-help: ## Show this help
-	@awk 'BEGIN {FS = ":.*## "; printf "Usage: make TARGET [VARIABLE=VALUE]\n"} \
+help: ## Show this help; WHAT=all also describes the variants and the rarely used targets
+	@awk -v all=$(filter all,$(WHAT)) 'BEGIN {FS = ":.*#[#-] "; printf "Usage: make TARGET [VARIABLE=VALUE]\n"} \
+		!listing && /^(test|e2e|chaos|bench)-[a-z]+:.*#- / {split($$1, name, "-"); variants[name[1]] = variants[name[1]] "|" name[2]} \
+		!listing {next} \
 		/^##@/ {printf "\n%s\n", substr($$0, 5)} \
-		/^[a-z0-9-]+:.*## / {printf "  %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+		/^[a-z0-9-]+:.*## / || all && /^[a-z0-9-]+:.*#- / {printf "  %-18s %s\n", $$1, $$2; \
+			if ($$1 in variants) printf "  %-18s WHAT=%s\n", "", substr(variants[$$1], 2)}' \
+		$(MAKEFILE_LIST) listing=1 $(MAKEFILE_LIST)
 	@awk 'BEGIN {printf "\nVariables\n"} \
 		/^## [A-Z_]+: / {printf "  %-18s %s\n", substr($$2, 1, length($$2) - 1), substr($$0, length($$2) + 5)}' $(MAKEFILE_LIST)
 

@@ -33,7 +33,7 @@ jobs:
           - make chaos-compare
           - make bench ARGS=-enforce
           - make bench-archive ARGS=-enforce
-          - make bench-adopt ARGS=-enforce
+          - make bench-takeover ARGS=-enforce
           - make --keep-going bench-scale bench-users ARGS=-enforce
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1

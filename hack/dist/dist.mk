@@ -93,5 +93,5 @@ publish: release-version bin/release $(if $(SIGN),$(COSIGN)) ## Build a release 
 SINCE ?= $(shell git describe --tags --abbrev=0 --match 'v*' HEAD^ 2>/dev/null)
 
 .PHONY: notes
-notes: ## Print release notes, such as new fields and changed defaults (VERSION=v0.2.0 SINCE=v0.1.0; use make -s)
+notes: #- Print release notes, such as new fields and changed defaults (VERSION=v0.2.0 SINCE=v0.1.0; use make -s)
 	@go run ./hack/notes -source $(SOURCE) -version $(VERSION) -since '$(SINCE)'

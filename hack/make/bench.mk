@@ -4,25 +4,27 @@
 # They are not started with go run, which would print a line after the verdict.
 benchmark = go build -o bin/benchmarks/ ./test/$(1) && bin/benchmarks/$(notdir $(1))
 
-.PHONY: bench
-bench: kube-up deploy ## Compare the operator with a StatefulSet; ARGS=-enforce fails on failed writes and clear regressions
+.PHONY: bench bench-default
+bench: bench-$(or $(WHAT),default) ## Compare the operator with a StatefulSet; ARGS=-enforce fails on failed writes and clear regressions
+bench-default: kube-up deploy
 	$(call benchmark,bench) $(ARGS)
 
 .PHONY: bench-archive
-bench-archive: kube-build $(S3_SERVER) ## Measure the cost of continuous backup, how much it can lose and how long a restore or an undo takes
+bench-archive: kube-build $(S3_SERVER) #- Measure the cost of continuous backup, how much it can lose and how long a restore or an undo takes
 	go build -o bin/quorate-archive ./cmd/quorate-archive
 	$(call benchmark,bench/archive) -archive bin/quorate-archive -s3 $(S3_SERVER) \
 		-etcd "$$(ls -d $(QUORATE_CACHE)/etcd-v3.6.* | tail -1)" $(ARGS)
 
-.PHONY: bench-adopt
-bench-adopt: kube-up deploy ## Measure how long writes pause while a running etcd with 100 MB is taken over
+.PHONY: bench-takeover bench-adopt
+bench-adopt: bench-takeover
+bench-takeover: kube-up deploy #- Measure how long writes pause while a running etcd with 100 MB is taken over
 	go build -o bin/kubectl-quorate ./cmd/kubectl-quorate
 	$(call benchmark,bench/adopt) -plugin $(CURDIR)/bin/kubectl-quorate $(ARGS)
 
 .PHONY: bench-scale
-bench-scale: kube-build build ## Measure one operator with 10, 100 and 1000 clusters, on simulated nodes
+bench-scale: kube-build build #- Measure one operator with 10, 100 and 1000 clusters, on simulated nodes
 	$(call benchmark,bench/scale) $(ARGS)
 
 .PHONY: bench-users
-bench-users: kube-build build ## Measure how much one broken tenant delays 1000 other EtcdUsers
+bench-users: kube-build build #- Measure how much one broken tenant delays 1000 other EtcdUsers
 	$(call benchmark,bench/scale) -users 1000 $(ARGS)

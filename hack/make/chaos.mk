@@ -8,29 +8,31 @@ SEED ?=
 MUTANTS ?= $(LIES)
 ## LIES: An alias of MUTANTS
 LIES ?=
-## FAULTS: The faults that chaos-unhealed injects, such as "process-frozen node-gone" (default: all)
+## FAULTS: The faults that chaos WHAT=unhealed injects, such as "process-frozen node-gone" (default: all)
 FAULTS ?=
 
-.PHONY: chaos
-chaos: kube-up deploy bin/quorate-chaos ## Check that no acknowledged write is lost while clusters run under random faults (FOR, SEED, MUTANTS)
+.PHONY: chaos chaos-default
+chaos: chaos-$(or $(WHAT),default) ## Check that no acknowledged write is lost while clusters run under random faults (FOR, SEED, MUTANTS)
+chaos-default: kube-up deploy bin/quorate-chaos
 	bin/quorate-chaos -for $(FOR) $(if $(SEED),-seed $(SEED)) run
 	bin/quorate-chaos $(if $(SEED),-seed $(SEED)) move
 	$(if $(filter no,$(MUTANTS)),,bin/quorate-chaos mutants)
 
 .PHONY: chaos-short
-chaos-short: kube-up deploy ## Run a short chaos test with a fixed plan, as CI does
+chaos-short: kube-up deploy #- Run a short chaos test with a fixed plan, as CI does
 	$(TESTCOUNT) -v -out bin/counts/chaos-short.json -module test/chaos -- -tags=e2e -count=1 -timeout 20m -run=^TestShortScenario .
 
-.PHONY: chaos-move
-chaos-move: kube-up deploy bin/quorate-chaos ## Check that no acknowledged write is lost while a running etcd is taken over under faults (SEED)
+.PHONY: chaos-takeover chaos-move
+chaos-move: chaos-takeover
+chaos-takeover: kube-up deploy bin/quorate-chaos #- Check that no acknowledged write is lost while a running etcd is taken over under faults (SEED)
 	bin/quorate-chaos $(if $(SEED),-seed $(SEED)) move
 
 .PHONY: chaos-unhealed
-chaos-unhealed: kube-up deploy bin/quorate-chaos ## Check that faults that no one heals are repaired or reported in time (FAULTS)
+chaos-unhealed: kube-up deploy bin/quorate-chaos #- Check that faults that no one heals are repaired or reported in time (FAULTS)
 	bin/quorate-chaos unhealed $(FAULTS)
 
 .PHONY: chaos-compare
-chaos-compare: kube-up deploy bin/quorate-chaos ## Measure how long each fault blocks writes, with and without the operator
+chaos-compare: kube-up deploy bin/quorate-chaos #- Measure how long each fault blocks writes, with and without the operator
 	bin/quorate-chaos compare
 
 .PHONY: bin/quorate-chaos

@@ -46,7 +46,7 @@ install: bin/kube $(KUSTOMIZE) ## Install the CRDs
 RENDER =
 
 .PHONY: manifests
-manifests: $(if $(RENDER),,$(KUSTOMIZE)) ## Print the manifests that deploy applies (use make -s)
+manifests: $(if $(RENDER),,$(KUSTOMIZE)) #- Print the manifests that deploy applies (use make -s)
 	@mkdir -p $(DEPLOY_DIR)
 	@digest=$(if $(wildcard bin/quorate.tar),$$(git hash-object bin/quorate.tar | cut -c1-16),none); \
 	printf '%s\n' \
@@ -102,7 +102,7 @@ undeploy: bin/kube $(KUSTOMIZE) ## Remove the operator; the CRDs and clusters ar
 		"To delete them too: make uninstall-crds CONFIRM=yes"
 
 .PHONY: uninstall-crds
-uninstall-crds: bin/kube $(KUSTOMIZE) ## Delete the CRDs, which deletes ALL CLUSTERS (needs CONFIRM=yes)
+uninstall-crds: bin/kube $(KUSTOMIZE) #- Delete the CRDs, which deletes ALL CLUSTERS (needs CONFIRM=yes)
 	@if [ "$(CONFIRM)" != yes ]; then \
 		echo "This deletes every EtcdCluster of the Kubernetes cluster, and the data of those with reclaimPolicy Delete" \
 			"or ephemeral storage. If you mean it: make uninstall-crds CONFIRM=yes" >&2; exit 1; fi

@@ -44,7 +44,7 @@ lint: $(GOLANGCI_LINT) $(ACTIONLINT) ## Check the workflows, run golangci-lint o
 	go run ./hack/lint $(GOLANGCI_LINT)
 
 .PHONY: govulncheck
-govulncheck: $(GOVULNCHECK) ## Check the released programs for known vulnerabilities (downloads Go's vulnerability database)
+govulncheck: $(GOVULNCHECK) #- Check the released programs for known vulnerabilities (downloads Go's vulnerability database)
 	$(GOVULNCHECK) $(ARGS) . ./cmd/...
 
 .PHONY: run

@@ -34,7 +34,7 @@ demo-programs:
 	@$(COMPILE) "the kubectl plugin and the demo" $(LINK_FLAGS) -o bin/ ./cmd/kubectl-quorate ./test/demo
 
 .PHONY: kube-build
-kube-build: bin/kube ## Compile Kubernetes, etcd and CoreDNS into the cache (takes minutes, once)
+kube-build: bin/kube #- Compile Kubernetes, etcd and CoreDNS into the cache (takes minutes, once)
 	bin/kube build --etcd=$(ETCD) --kubernetes=$(KUBERNETES)
 
 .PHONY: kube-up

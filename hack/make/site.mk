@@ -18,7 +18,7 @@ site-serve: $(SITE_PYTHON) $(MERMAID) ## Serve the website on localhost, and reb
 	@$(site_python) -m mkdocs serve --no-strict --config-file hack/site/mkdocs.yaml $(ARGS)
 
 .PHONY: site-test
-site-test: $(SITE_PYTHON) $(MERMAID) ## Test that building the website fails on broken links and unlisted pages
+site-test: $(SITE_PYTHON) $(MERMAID) #- Test that building the website fails on broken links and unlisted pages
 	@$(site_python) -m unittest discover --start-directory hack/site $(ARGS)
 
 $(SITE_PYTHON):

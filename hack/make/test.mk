@@ -25,8 +25,9 @@ test-programs:
 	for tool in $(HELM) $(KUSTOMIZE) $(S3_SERVER) $(GCS_SERVER); do $(MAKE) --silent $$tool; done; \
 	wait $$packages
 
-.PHONY: test
-test: test-programs ## Run the unit and integration tests of all modules, against a real kube-apiserver
+.PHONY: test test-default
+test: test-$(or $(WHAT),default) ## Run the unit and integration tests of all modules, against a real kube-apiserver
+test-default: test-programs
 	@# Many of these tests wait for servers, so run more at once than there are CPUs. The simulation uses the idle time.
 	QUORATE_S3_SERVER=$(S3_SERVER) QUORATE_GCS_SERVER=$(GCS_SERVER) QUORATE_HELM=$(HELM) QUORATE_PROMTOOL=$(PROMTOOL) \
 		QUORATE_KUBERNETES=$$(readlink bin/kubernetes) $(TESTCOUNT) -out bin/counts/test.json -first ./test/sim \
@@ -34,8 +35,8 @@ test: test-programs ## Run the unit and integration tests of all modules, agains
 		-tags=integration -p $$(($$(nproc) + 2)) -parallel 4 -timeout 45m $(ARGS) ./...
 
 .PHONY: test-full
-test-full: ## Run make test with every supported etcd version and more random cases, as the nightly CI does
-	QUORATE_TEST_FULL=yes $(MAKE) --no-print-directory test
+test-full: #- Run make test with every supported etcd version and more random cases, as the nightly CI does
+	QUORATE_TEST_FULL=yes $(MAKE) --no-print-directory test-default
 
 # The race detector slows tests down several times, so CI runs it on the packages whose goroutines share memory.
 RACE_PACKAGES := ./controllers/... ./internal/operator/act ./internal/operator/memory ./internal/operator/observe \
@@ -49,16 +50,16 @@ race: ## Run the unit tests of the concurrent packages with the race detector (n
 
 # Not part of test: Node and Azurite take 250 MB.
 .PHONY: test-azure
-test-azure: $(AZURE_SERVER) ## Test backups to Azure Blob Storage against Azurite (installs Node.js if it is missing)
+test-azure: $(AZURE_SERVER) #- Test backups to Azure Blob Storage against Azurite (installs Node.js if it is missing)
 	QUORATE_AZURE_SERVER=$(AZURE_SERVER) $(TESTCOUNT) -out bin/counts/azure.json -- \
 		-tags=integration,azure -count=1 -run '^TestAzure$$' ./cmd/quorate-archive
 
 .PHONY: test-grafana
-test-grafana: $(GRAFANA_LIBRARY) ## Load the dashboards with Grafana's own library (installs Node.js if it is missing)
+test-grafana: $(GRAFANA_LIBRARY) #- Load the dashboards with Grafana's own library (installs Node.js if it is missing)
 	NODE_PATH=$(GRAFANA_LIBRARY) node --test hack/tools/grafana/dashboards.test.js
 
 .PHONY: test-argocd
-test-argocd: $(ARGOCD) $(ARGOCD_2) ## Run the health checks and actions with Argo CD's CLI (installs it with micromamba)
+test-argocd: $(ARGOCD) $(ARGOCD_2) #- Run the health checks and actions with Argo CD's CLI (installs it with micromamba)
 	QUORATE_ARGOCD=$(ARGOCD) QUORATE_ARGOCD_2=$(ARGOCD_2) $(TESTCOUNT) -out bin/counts/argocd.json -- \
 		-tags=argocd -count=1 -run=^TestCLI $(ARGS) ./test/argocd
 
@@ -68,8 +69,9 @@ conformance: kube-build ## Compare the etcd model with real servers on random se
 		-run TestTheModelAnswersLikeEtcd -parallel 6 ./test/etcdmodel $(ARGS)
 
 # The last -run wins, so one in ARGS can select any end-to-end test.
-.PHONY: e2e
-e2e: kube-up deploy ## Run the journeys, the end-to-end tests of what users rely on most, as CI does
+.PHONY: e2e e2e-default
+e2e: e2e-$(or $(WHAT),default) ## Run the journeys, the end-to-end tests of what users rely on most, as CI does
+e2e-default: kube-up deploy
 	$(TESTCOUNT) -v -out bin/counts/e2e.json -- -tags=e2e -count=1 -timeout 30m -run=^TestJourney $(ARGS) ./test/e2e/...
 
 # Clients of etcd's JSON gateway, from Debian.
@@ -79,7 +81,7 @@ gateway-clients:
 		DEBIAN_FRONTEND=noninteractive apt-get install --yes -qq --no-install-recommends patroni postgresql python3-etcd3gw; }
 
 .PHONY: e2e-flux
-e2e-flux: kube-up deploy ## Test waiting, pruning and deletion protection with Flux's own libraries
+e2e-flux: kube-up deploy #- Test waiting, pruning and deletion protection with Flux's own libraries
 	$(TESTCOUNT) -v -out bin/counts/e2e-flux.json -module test/flux -- -tags=e2e -count=1 -parallel 5 -timeout 20m .
 
 # Serial tests stop nodes or the operator, and mostly wait. They run on a second local Kubernetes, at the same time as
@@ -120,32 +122,32 @@ e2e-group-%:
 	$(if $(filter serial,$*),$(on_group_kube) bin/kube down)
 
 .PHONY: e2e-permissions
-e2e-permissions: ## Check that the operator used all its permissions in the parts of e2e-full that have run
+e2e-permissions: #- Check that the operator used all its permissions in the parts of e2e-full that have run
 	go run ./test/permissions $(E2E_USAGE)
 
 # Not part of e2e-full: Debian has no Traefik, and not every machine has micromamba.
 .PHONY: e2e-traefik
-e2e-traefik: $(TRAEFIK) kube-up deploy ## Run Traefik with read access to one prefix (installs it with micromamba)
+e2e-traefik: $(TRAEFIK) kube-up deploy #- Run Traefik with read access to one prefix (installs it with micromamba)
 	QUORATE_TRAEFIK=$(TRAEFIK) $(TESTCOUNT) -v -out bin/counts/e2e-traefik.json -- \
 		-tags=e2e,traefik -count=1 -run=^TestTraefik $(ARGS) ./test/e2e
 
 .PHONY: e2e-argocd
-e2e-argocd: $(ARGOCD) $(ARGOCD_CRDS) $(S3_SERVER) kube-up deploy ## Recover a deleted namespace under the real Argo CD (installs it with micromamba)
+e2e-argocd: $(ARGOCD) $(ARGOCD_CRDS) $(S3_SERVER) kube-up deploy #- Recover a deleted namespace under the real Argo CD (installs it with micromamba)
 	QUORATE_ARGOCD=$(ARGOCD) QUORATE_ARGOCD_CRDS=$(ARGOCD_CRDS) QUORATE_S3_SERVER=$(S3_SERVER) $(TESTCOUNT) -v \
 		-out bin/counts/e2e-argocd.json -- -tags=e2e,argocd -count=1 -timeout 20m -run=^TestArgoCD $(ARGS) ./test/e2e
 
 .PHONY: e2e-vault
-e2e-vault: $(VAULT) kube-up deploy ## Check that Vault keeps its lock in rollouts while Services lag (installs it with micromamba)
+e2e-vault: $(VAULT) kube-up deploy #- Check that Vault keeps its lock in rollouts while Services lag (installs it with micromamba)
 	QUORATE_VAULT=$(VAULT) $(TESTCOUNT) -v -out bin/counts/e2e-vault.json -- \
 		-tags=e2e,vault -count=1 -run=^TestVault $(ARGS) ./test/e2e
 
 .PHONY: e2e-kubeadm
-e2e-kubeadm: $(KUBEADM) kube-up deploy ## Take over kubeadm's etcd under a running kube-apiserver (installs kubeadm with micromamba)
+e2e-kubeadm: $(KUBEADM) kube-up deploy #- Take over kubeadm's etcd under a running kube-apiserver (installs kubeadm with micromamba)
 	QUORATE_KUBEADM=$(KUBEADM) $(TESTCOUNT) -v -out bin/counts/e2e-kubeadm.json -- \
 		-tags=e2e,kubeadm -count=1 -timeout 20m -run=^TestAdoptKubeadm $(ARGS) ./test/e2e
 
 .PHONY: e2e-sources
-e2e-sources: $(HELM) $(HELM3) $(ARGOCD) $(ARGOCD_CRDS) kube-up deploy ## Run the manual's recipes for taking over charts and operators (installs Helm 3 and Argo CD with micromamba)
+e2e-sources: $(HELM) $(HELM3) $(ARGOCD) $(ARGOCD_CRDS) kube-up deploy #- Run the manual's recipes for taking over charts and operators (installs Helm 3 and Argo CD with micromamba)
 	PATH="$(dir $(HELM3)):$$PATH" QUORATE_ARGOCD=$(ARGOCD) QUORATE_ARGOCD_CRDS=$(ARGOCD_CRDS) \
 		QUORATE_HELM=$(HELM) QUORATE_HELM3=$(HELM3) $(TESTCOUNT) -v -out bin/counts/e2e-sources.json -- \
 		-tags=e2e,sources,argocd -count=1 -timeout 40m -parallel 1 -run=^TestSources $(ARGS) ./test/e2e
@@ -157,7 +159,7 @@ browser: ## Test `kubectl quorate ui` in Chromium (installed if it is missing); 
 	go -C hack/tools/browser test -mod=mod -count=1 -v $(ARGS) .
 
 .PHONY: readme
-readme: ## Regenerate the README's status sample and screenshot
+readme: #- Regenerate the README's status sample and screenshot
 	go test ./internal/plugin/view -count=1 -run Readme -update
 	$(MAKE) --no-print-directory browser ARGS=-run=Readme
 	cp bin/pictures/readme.png docs/images/ui.png

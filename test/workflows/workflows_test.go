@@ -33,17 +33,23 @@ func read(t *testing.T, file string) string {
 	return string(content)
 }
 
-// targets are those that make help lists.
-func targets(t *testing.T) []string {
+func runMake(t *testing.T, args ...string) string {
 	t.Helper()
-	command := exec.CommandContext(t.Context(), "make", "help")
+	command := exec.CommandContext(t.Context(), "make", args...)
 	command.Dir, command.Env = top, append(os.Environ(), "MAKEFLAGS=")
 	output, err := command.CombinedOutput()
 	if err != nil {
-		t.Fatalf("make help: %v\n%s", err, output)
+		t.Fatalf("make %s: %v\n%s", args, err, output)
 	}
+	return string(output)
+}
+
+// targets are those that make help lists.
+func targets(t *testing.T, variables ...string) []string {
+	t.Helper()
+	output := runMake(t, append(variables, "help")...)
 	var names []string
-	for _, line := range helpLine.FindAllStringSubmatch(string(output), -1) {
+	for _, line := range helpLine.FindAllStringSubmatch(output, -1) {
 		names = append(names, line[1])
 	}
 	return names
@@ -70,19 +76,19 @@ func called(t *testing.T) map[string]string {
 }
 
 func TestWorkflows_TargetsExist(t *testing.T) {
-	existing := targets(t)
+	existing := targets(t, "WHAT=all")
 	for target, file := range called(t) {
 		if !slices.Contains(existing, target) {
-			t.Errorf("%s runs make %s, which make help does not list", file, target)
+			t.Errorf("%s runs make %s, which make help WHAT=all does not list", file, target)
 		}
 	}
 }
 
 func TestWorkflows_RunEveryCheck(t *testing.T) {
 	check := regexp.MustCompile(`^(bench|browser|chaos|conformance|e2e|govulncheck|lint|race|sim|test|unit|verify)(-|$)`)
-	partOf := map[string]string{"chaos-move": "chaos", "e2e-flux": "e2e-full", "test-azure": "e2e-full"}
+	partOf := map[string]string{"chaos-takeover": "chaos", "e2e-flux": "e2e-full", "test-azure": "e2e-full"}
 	run := called(t)
-	for _, target := range targets(t) {
+	for _, target := range targets(t, "WHAT=all") {
 		if check.MatchString(target) && run[target] == "" && run[partOf[target]] == "" {
 			t.Errorf("no workflow runs make %s: add it to .github/workflows/night.yaml", target)
 		}
