@@ -40,3 +40,19 @@ func (c *Cluster) ToCompare() []Member {
 	}
 	return healthy
 }
+
+// RevisionsConflict reports whether two members have applied the same raft entries, with none pending, but report
+// different revisions. That is no proof of different data: etcd reads the revision before the indexes, without a lock
+// (server/etcdserver/api/v3rpc/maintenance.go, Status).
+func RevisionsConflict(members []Member) bool {
+	revisions := map[uint64]int64{}
+	for _, m := range members {
+		if p := m.Probe; p.Applied == p.Committed {
+			if other, found := revisions[p.Applied]; found && other != p.Revision {
+				return true
+			}
+			revisions[p.Applied] = p.Revision
+		}
+	}
+	return false
+}

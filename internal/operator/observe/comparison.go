@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"time"
 
@@ -15,10 +14,20 @@ import (
 // comparisonKey names the background operation, of which a cluster has one at a time.
 const comparisonKey = "compare data"
 
-// dataHashes has the hashes of these containers at one revision, in the same order.
+// dataHashes has the hashes of these containers, in the same order.
 type dataHashes struct {
 	containers []string
 	hashes     []state.Hash
+}
+
+func (d dataHashes) agree() bool {
+	return !slices.ContainsFunc(d.hashes, func(h state.Hash) bool { return h != d.hashes[0] })
+}
+
+// comparedMember is a member to hash, with the revision that it last reported.
+type comparedMember struct {
+	client   etcd.Client
+	revision int64
 }
 
 var errCompactedMeanwhile = errors.New("the history was compacted during the comparison")
@@ -35,7 +44,8 @@ func (o *Observer) readComparison(c *state.Cluster) {
 	for _, m := range members {
 		containers = append(containers, m.Pod.ContainerID)
 	}
-	if !slices.Equal(o.compared.Of(cluster).containers, containers) {
+	last := o.compared.Of(cluster)
+	if !slices.Equal(last.containers, containers) || last.agree() && state.RevisionsConflict(members) {
 		o.beginComparison(c, members, containers)
 	}
 	if known := o.compared.Of(cluster); slices.Equal(known.containers, containers) {
@@ -54,18 +64,17 @@ func (o *Observer) beginComparison(c *state.Cluster, members []state.Member, con
 	if last.Running || last.Err != nil && o.Now().Sub(last.Ended) < comparisonRetry(c) {
 		return
 	}
-	revision := int64(math.MaxInt64)
-	var clients []etcd.Client
+	var compared []comparedMember
 	for _, m := range members {
 		client, err := o.Etcd.Client(Target(c.Object, *m.Pod))
 		if err != nil {
 			return // the planner asks for another reconcile
 		}
-		clients, revision = append(clients, client), min(revision, m.Probe.Revision)
+		compared = append(compared, comparedMember{client, m.Probe.Revision})
 	}
 	o.compared.Keep(cluster, dataHashes{})
 	o.Operations.Start(cluster, comparisonKey, func(ctx context.Context) error {
-		hashes, err := hashInTurn(ctx, clients, revision)
+		hashes, err := hashInTurn(ctx, compared)
 		if err == nil {
 			o.compared.Change(cluster, func(dataHashes) dataHashes { return dataHashes{containers, hashes} })
 		}
@@ -82,11 +91,16 @@ func comparisonRetry(c *state.Cluster) time.Duration {
 	return max(retry, hashRetry)
 }
 
-// hashInTurn hashes one member at a time, because a member applies no writes while it hashes.
-func hashInTurn(ctx context.Context, clients []etcd.Client, revision int64) ([]state.Hash, error) {
+// hashInTurn hashes one member at a time, because a member applies no writes while it hashes. It hashes up to the
+// highest revision, because a member that has lost its last writes agrees with the others at the lowest.
+func hashInTurn(ctx context.Context, members []comparedMember) ([]state.Hash, error) {
+	var highest int64
+	for _, m := range members {
+		highest = max(highest, m.revision)
+	}
 	var hashes []state.Hash
-	for _, client := range clients {
-		h, err := client.HashKV(ctx, revision)
+	for _, m := range members {
+		h, err := m.hashUpTo(ctx, highest)
 		if err != nil {
 			return nil, fmt.Errorf("hash the data: %w", err)
 		}
@@ -96,4 +110,21 @@ func hashInTurn(ctx context.Context, clients []etcd.Client, revision int64) ([]s
 		hashes = append(hashes, state.Hash{Value: h.Value, Revision: h.Revision, Compacted: h.Compacted})
 	}
 	return hashes, nil
+}
+
+// hashUpTo hashes the data up to a revision that some member has reported, or all of it if this member lacks that one.
+// Invariant: a member that only lags is never taken for one that has lost writes. After a linearizable read, it has
+// applied every entry that any member had applied before.
+func (m comparedMember) hashUpTo(ctx context.Context, revision int64) (etcd.Hash, error) {
+	if m.revision < revision {
+		if err := m.client.Read(ctx); err != nil {
+			return etcd.Hash{}, err
+		}
+		status, err := m.client.Status(ctx)
+		if err != nil {
+			return etcd.Hash{}, err
+		}
+		revision = min(revision, status.Revision)
+	}
+	return m.client.HashKV(ctx, revision)
 }

@@ -25,9 +25,9 @@ func compareData(w *planner) {
 	case len(c.Uncompared()) == 0:
 	case slices.ContainsFunc(c.Voters(), state.Member.TooLargeToCompare):
 		w.recordCompared(c.Uncompared())
-	case len(hashed) > 1 && c.Agreeing() == len(hashed):
+	case len(hashed) > 1 && c.Agreeing() == len(hashed) && !state.RevisionsConflict(hashed):
 		w.recordCompared(hashed)
-	case len(hashed) > 1:
+	case len(hashed) > 1 && c.Agreeing() < len(hashed):
 		w.propose(cleanup, steps.RaiseCorrupt{Member: soleDissenter(c, hashed)}, v1alpha1.ReasonAlarm,
 			"the members have different data at the same revision")
 		w.hold(membership | cleanup)
@@ -48,10 +48,14 @@ func (w *planner) recordCompared(members []state.Member) {
 }
 
 // soleDissenter returns the ID of the only member whose data differs from a majority's, or 0. Invariant: the operator
-// calls a member corrupt only if a majority of the voters agree on other data.
+// calls a member corrupt only if a majority of the voters agree on other data, and it has no revision that they lack:
+// it may hold the only copy of acknowledged writes.
 func soleDissenter(c *state.Cluster, hashed []state.Member) uint64 {
 	dissenters := slices.DeleteFunc(slices.Clone(hashed), c.HoldsSame)
 	if len(dissenters) != 1 {
+		return 0
+	}
+	if slices.ContainsFunc(hashed, func(m state.Member) bool { return m.Hash.Revision < dissenters[0].Hash.Revision }) {
 		return 0
 	}
 	return dissenters[0].ID

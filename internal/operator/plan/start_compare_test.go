@@ -55,6 +55,31 @@ func TestCompareData_AfterAStartWithoutTheCheck(t *testing.T) {
 	}
 }
 
+func TestCompareData_RevisionsDifferAtTheSameIndex(t *testing.T) {
+	for name, row := range map[string]struct {
+		revisions, hashedAt [3]int64
+		step                steps.Step
+	}{
+		"equal hashes of older data prove nothing": {[3]int64{9, 7, 9}, [3]int64{7, 7, 7}, nil},
+		"a member that lacks writes is named":      {[3]int64{9, 7, 9}, [3]int64{9, 7, 9}, steps.RaiseCorrupt{Member: woken(1, 1, 1).ID(1)}},
+		"the only one that has them is not":        {[3]int64{7, 9, 7}, [3]int64{7, 9, 7}, steps.RaiseCorrupt{}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b := woken(1, 1, 1)
+			for slot, revision := range row.revisions {
+				b.Member(slot, func(m *state.Member) {
+					m.Probe.Revision, m.Probe.Applied, m.Probe.Committed, m.Hash.Revision = revision, 100, 100, row.hashedAt[slot]
+				})
+			}
+			d := plan.Next(b.Build())
+			recorded := slices.ContainsFunc(d.Ensures, func(s steps.Step) bool { _, is := s.(steps.RecordCompared); return is })
+			if !reflect.DeepEqual(d.Step, row.step) || recorded {
+				t.Errorf("got the step %#v and %v, want %#v and no record", d.Step, d.Ensures, row.step)
+			}
+		})
+	}
+}
+
 func TestCompareData_FailureIsReported(t *testing.T) {
 	scenarios{"a member cannot hash its data": {
 		cluster: woken(0, 0, 0).With(func(c *state.Cluster) { c.Etcd.ComparisonErr = "input/output error" }),
