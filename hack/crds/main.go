@@ -1,7 +1,8 @@
 // Command crds rewrites the CRDs that controller-gen has just generated, so that every optional field of a spec accepts
 // "" or [] and treats it as not set. Helm charts render unset values that way. api/v1alpha1/unset.go does the same for
 // the programs that read a spec. It also limits every int32 of a spec to the range of that type, and gives all
-// durations and all quantities the same syntax. From the result it writes the values schema of charts/etcd-cluster.
+// durations and all quantities the same syntax. From the result it writes the values schema of charts/etcd-cluster,
+// and raises the revision of each schema that has changed.
 package main
 
 import (
@@ -32,17 +33,24 @@ func main() {
 }
 
 func run(files []string) error {
-	specs := map[string]schema{}
+	recorded, err := os.ReadFile(historyFile)
+	if err != nil {
+		return fmt.Errorf("read the schema revisions: %w", err)
+	}
+	specs, history := map[string]schema{}, string(recorded)
 	for _, file := range files {
-		if err := rewrite(file, specs); err != nil {
+		if err := rewrite(file, specs, &history); err != nil {
 			return err
 		}
+	}
+	if err := os.WriteFile(historyFile, []byte(history), 0o644); err != nil { //nolint:gosec // public
+		return fmt.Errorf("write the schema revisions: %w", err)
 	}
 	return writeValuesSchema(specs)
 }
 
-// rewrite changes a CRD in place, and adds the schema of its spec to specs.
-func rewrite(file string, specs map[string]schema) error {
+// rewrite changes a CRD in place. It adds the schema of its spec to specs, and a new revision to history.
+func rewrite(file string, specs map[string]schema, history *string) error {
 	content, err := os.ReadFile(file) //nolint:gosec // the Makefile names the files
 	if err != nil {
 		return fmt.Errorf("read a CRD: %w", err)
@@ -58,6 +66,7 @@ func rewrite(file string, specs map[string]schema) error {
 		boundIntegers(spec)
 		specs[fmt.Sprint(crd.child("spec").child("names")["kind"])] = spec
 	}
+	*history = stampRevision(crd, *history)
 	if content, err = yaml.Marshal(crd); err != nil {
 		return fmt.Errorf("encode %s: %w", file, err)
 	}

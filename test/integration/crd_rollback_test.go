@@ -2,9 +2,11 @@ package integration
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -17,46 +19,89 @@ import (
 	"github.com/quorate/quorate/test/scope"
 )
 
-// installedCRD returns a CRD without some fields of its spec. A path names the items of a list as [].
-func (s *APIServer) installedCRD(t *testing.T, plural string, without ...string) *unstructured.Unstructured {
-	t.Helper()
-	crd := &unstructured.Unstructured{}
-	crd.SetAPIVersion("apiextensions.k8s.io/v1")
-	crd.SetKind("CustomResourceDefinition")
-	if err := s.Client.Get(t.Context(), client.ObjectKey{Name: plural + ".quorate.dev"}, crd); err != nil {
-		t.Fatal(err)
-	}
-	dropFields(crd.Object, without...)
-	return crd
-}
+// Revisions below and above all that are shipped.
+const olderRevision, newerRevision = 0, 100000
 
-func dropFields(crd map[string]any, paths ...string) {
+// revisedCRD returns a shipped CRD with another schema revision, and without some fields of its spec.
+func revisedCRD(t *testing.T, plural string, revision int, without ...string) *unstructured.Unstructured {
+	t.Helper()
+	crd := tree(t, "config/crd/bases/quorate.dev_"+plural+".yaml")
 	versions, _ := at(crd, "spec.versions").([]any)
 	version, _ := versions[0].(map[string]any)
-	for _, path := range paths {
-		path = strings.NewReplacer("[]", ".items", ".", ".properties.").Replace("schema_openAPIV3Schema.spec." + path)
-		unstructured.RemoveNestedField(version, strings.Split(strings.Replace(path, "_", ".", 1), ".")...)
+	schema, _ := at(version, "schema.openAPIV3Schema").(map[string]any)
+	schema["title"] = fmt.Sprint("schema revision ", revision)
+	for _, field := range without {
+		unstructured.RemoveNestedField(schema, "properties", "spec", "properties", field)
 	}
+	return &unstructured.Unstructured{Object: crd}
 }
 
-func (s *APIServer) awaitRollbackPolicy(t *testing.T) {
+// applyAs does what kubectl apply --server-side --force-conflicts does.
+func (s *APIServer) applyAs(ctx context.Context, manager string, object *unstructured.Unstructured, options ...client.ApplyOption) error {
+	return s.Client.Apply(ctx, client.ApplyConfigurationFromUnstructured(object.DeepCopy()),
+		append(options, client.FieldOwner(manager), client.ForceOwnership)...)
+}
+
+func (s *APIServer) awaitRefusal(t *testing.T, crd *unstructured.Unstructured, want string) {
 	t.Helper()
-	eventually(t, "the policy is in effect", func(ctx context.Context) bool {
-		return apierrors.IsForbidden(s.Client.Update(ctx, s.installedCRD(t, "etcdarchives", "interval"), client.DryRunAll))
+	eventually(t, "the policy refuses a CRD with: "+want, func(ctx context.Context) bool {
+		err := s.applyAs(ctx, "installer", crd, client.DryRunAll)
+		return apierrors.IsForbidden(err) && strings.Contains(err.Error(), want)
 	})
 }
 
-func TestCRDRollback_RefusedOnlyIfFieldsAreLost(t *testing.T) {
-	installPolicies(t)
-	server.awaitRollbackPolicy(t)
-	lost := []string{"deletionProtection", "image.pullPolicy", "restore.from.archive.destination.s3.caSecret"}
-	err := server.Client.Update(t.Context(), server.installedCRD(t, "etcdclusters", lost...), client.DryRunAll)
-	for _, want := range append(lost, "from every EtcdCluster", "crds.enabled=false") {
-		refusedWith(t, "an older CRD", err, want)
+// ownServer starts an API server for a test that replaces the CRDs.
+func ownServer(t *testing.T) *APIServer {
+	t.Helper()
+	own, err := StartAPIServer()
+	if err != nil {
+		t.Fatal(err)
 	}
-	err = server.Client.Update(t.Context(), server.installedCRD(t, "etcdusers", "secrets[].labels"), client.DryRunAll)
-	refusedWith(t, "a CRD without a field in a list", err, "would delete secrets.labels, from every EtcdUser")
-	refusedWith(t, "the same fields", server.Client.Update(t.Context(), server.installedCRD(t, "etcdclusters"), client.DryRunAll), "")
+	t.Cleanup(func() { _ = own.Stop() })
+	return own
+}
+
+// releasedCRDs returns the four CRDs of commit da876629, and its rollback policy with the binding.
+func releasedCRDs(t *testing.T) (crds, policy []*unstructured.Unstructured) {
+	t.Helper()
+	const file = "test/integration/testdata/crds-da876629.yaml.gz"
+	text, err := run(t, "gzip", "-dc", file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	objects := objectsIn(t, file, text)
+	return objects[:4], objects[4:]
+}
+
+func TestCRDRollback_UpgradeFromReleasedPolicy(t *testing.T) {
+	own := ownServer(t)
+	apply := func(what, manager, refusal string, objects ...*unstructured.Unstructured) {
+		t.Helper()
+		for _, object := range objects {
+			refusedWith(t, what+": "+object.GetName(), own.applyAs(t.Context(), manager, object), refusal)
+		}
+	}
+	released, releasedPolicy := releasedCRDs(t)
+	future := revisedCRD(t, "etcdclusters", newerRevision, "deletionProtection")
+	apply("the release", "installer", "", slices.Concat(released, releasedPolicy)...)
+	own.awaitRefusal(t, future, "would delete deletionProtection")
+
+	apply("the upgrade", "installer", "", slices.Concat(manifests(t, "crd/bases"), manifests(t, "crd/policy"))...)
+	own.awaitRefusal(t, released[0], "its schema revision is 0, not ")
+	apply("the same revision", "installer", "", manifests(t, "crd/bases")...)
+	apply("a rollback", "installer", "crds.enabled=false", released...)
+	apply("a rollback with another tool", "other", "crds.enabled=false", released...)
+
+	apply("an upgrade that removes a field", "installer", "", future)
+	apply("a lower revision that sorts higher as text", "installer",
+		"its schema revision is 99, not 100000. It could delete fields from every EtcdCluster", revisedCRD(t, "etcdclusters", 99))
+
+	if err := own.Client.Delete(t.Context(), releasedPolicy[1]); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "a rollback is accepted without the binding", func(ctx context.Context) bool {
+		return own.applyAs(ctx, "installer", released[0]) == nil
+	})
 }
 
 // olderChart is the operator's chart as it was before some fields and the rollback policy existed.
@@ -71,9 +116,7 @@ func olderChart(t *testing.T, fields ...string) string {
 			t.Fatal(err)
 		}
 	}
-	crd := tree(t, "config/crd/bases/quorate.dev_etcdclusters.yaml")
-	dropFields(crd, fields...)
-	content, err := yaml.Marshal(crd)
+	content, err := yaml.Marshal(revisedCRD(t, "etcdclusters", olderRevision, fields...).Object)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -81,16 +124,11 @@ func olderChart(t *testing.T, fields ...string) string {
 	return dir
 }
 
-// It has an API server of its own, because it replaces the CRDs.
 func TestCRDRollback_HelmKeepsEveryField(t *testing.T) {
 	if scope.Choose(true, false) {
 		t.Skip("make test-full runs it")
 	}
-	own, err := StartAPIServer()
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = own.Stop() })
+	own := ownServer(t)
 	kubeconfig := writeFile(t, filepath.Join(t.TempDir(), "kubeconfig"), string(own.environment.KubeConfig))
 	release := func(want string, args ...string) {
 		t.Helper()
@@ -107,8 +145,8 @@ func TestCRDRollback_HelmKeepsEveryField(t *testing.T) {
 	eventually(t, "the new field is known", func(ctx context.Context) bool {
 		return client.WithFieldValidation(own.Client, "Strict").Create(ctx, cluster) == nil
 	})
-	own.awaitRollbackPolicy(t)
-	const refusal = "would delete deletionProtection, from every EtcdCluster"
+	const refusal = "could delete fields from every EtcdCluster"
+	own.awaitRefusal(t, revisedCRD(t, "etcdclusters", olderRevision), refusal)
 	release(refusal, "rollback", "quorate", "1")
 	release("", "upgrade", "quorate", older, "--reuse-values", "--set=crds.enabled=false") // as the refusal says
 	release(refusal, "rollback", "quorate", "1")                                           // the policy has outlived its release

@@ -680,6 +680,7 @@ spec:
             type: object
         required:
         - spec
+        title: EtcdArchive, schema revision 1
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must be a DNS-1035 label (lower-case letters, digits

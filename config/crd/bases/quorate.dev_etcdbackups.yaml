@@ -244,6 +244,7 @@ spec:
             type: object
         required:
         - spec
+        title: EtcdBackup, schema revision 1
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must have lower-case letters, digits and ''-'' only,

@@ -546,6 +546,7 @@ spec:
             type: object
         required:
         - spec
+        title: EtcdUser, schema revision 1
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must have lower-case letters, digits and ''-'' only,
