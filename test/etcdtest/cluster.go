@@ -10,6 +10,7 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
+	"google.golang.org/grpc/connectivity"
 
 	"github.com/quorate/quorate/test/verdict"
 )
@@ -111,6 +112,16 @@ func (c *Cluster) AwaitServing(name string) {
 		defer cancel()
 		_, err := client.Get(ctx, "x")
 		return err == nil
+	})
+}
+
+// AwaitDisconnect waits until a client has noticed that its only server was killed. Call it before the restart, if the
+// client is used afterward: a write that is sent on the old connection fails, and etcd's client does not retry it.
+// It sends no request, so the client keeps its token.
+func AwaitDisconnect(t *testing.T, client *clientv3.Client) {
+	t.Helper()
+	Until(t, "the client has lost its connection", func() bool {
+		return client.ActiveConnection().GetState() != connectivity.Ready
 	})
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd/salvage"
+	"github.com/quorate/quorate/test/etcdtest"
 	"github.com/quorate/quorate/test/scope"
 )
 
@@ -35,6 +36,7 @@ func TestSalvage_PasswordClientReauthenticates(t *testing.T) {
 			job := w.job("a")
 			w.salvage(job)
 			for _, when := range []string{"the restore", "a restart"} {
+				etcdtest.AwaitDisconnect(t, c)
 				w.run("a", job.Target) // at the same address
 				ctx, cancel := context.WithTimeout(t.Context(), 40*time.Second)
 				if _, err := c.Put(ctx, "after", when); err != nil {

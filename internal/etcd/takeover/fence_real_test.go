@@ -66,9 +66,7 @@ func TestFence_BlocksWritesUntilLifted(t *testing.T) {
 		}
 		time.Sleep(7 * time.Second)
 		fenced("after the lease's TTL")
-		s.members[0].Kill()
-		must(t, s.members[0].Start())
-		s.ask()
+		s.crashAndRestart()
 		fenced("after a crash")
 
 		sources := etcd.NewSources(nil)

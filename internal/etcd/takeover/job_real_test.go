@@ -250,9 +250,7 @@ func TestSourcesAsk_ReusesTokenUntilRejected(t *testing.T) {
 		if first, second := entries(), entries(); second >= first && minor != "3.4" { // 3.4 answers anyone
 			t.Errorf("the first request added %d entries, and the second %d", first, second)
 		}
-		s.members[0].Kill()
-		must(t, s.members[0].Start())
-		s.ask()
+		s.crashAndRestart()
 		_, err := sources.Ask(patiently(t), s.access, s.id)
 		must(t, err)
 		_, err = s.root.AuthDisable(patiently(t))

@@ -146,6 +146,15 @@ func (s *source) ask() (answer etcd.SourceAnswer) {
 	return answer
 }
 
+// crashAndRestart kills the only member, and waits until it answers again.
+func (s *source) crashAndRestart() {
+	s.t.Helper()
+	s.members[0].Kill()
+	etcdtest.AwaitDisconnect(s.t, s.root)
+	must(s.t, s.members[0].Start())
+	s.ask()
+}
+
 func (s *source) fence(id uint64) {
 	s.t.Helper()
 	c, _, err := etcd.OpenSource(patiently(s.t), s.access, s.id)
