@@ -45,7 +45,7 @@ func TestKubernetesOnTop_MissesNothingUnderFaults(t *testing.T) {
 	k.fault("nothing", func() { k.must(k.writer.Timeline.MoreAfter(k.ctx, time.Now(), 200)) })
 	k.fault("scaled from 3 to 5", func() { k.scale(5); k.ready() })
 	k.fault("scaled from 5 to 3", func() { k.scale(3); k.ready() })
-	k.fault("etcd of the leader is killed", k.leaderKilled)
+	k.fault("etcd of the leader is killed", k.leaderKilled, noLeader)
 	k.fault("a Pod is deleted", k.podDeleted)
 	k.fault("a member is removed by hand and replaced", k.memberReplaced)
 	k.fault("certificates are renewed", k.certificatesRenewed)
@@ -54,7 +54,7 @@ func TestKubernetesOnTop_MissesNothingUnderFaults(t *testing.T) {
 	leader := k.leader()
 	follows, leads := func(name string) bool { return name != leader }, func(name string) bool { return name == leader }
 	k.fault("the followers' Pods are deleted in turn after the rotation", func() { k.podsDeleted(follows) })
-	k.fault("the leader's Pod is deleted", func() { k.podsDeleted(leads) })
+	k.fault("the leader's Pod is deleted", func() { k.podsDeleted(leads) }, noLeader)
 
 	k.finish()
 	k.keysAreInEveryMember()
@@ -132,6 +132,7 @@ func (k *onTop) observe() {
 // noLeader is the error for a watch that is opened on a member without a leader. A client that loses its connection to
 // the leader's Pod may reconnect to a member during the election (server/etcdserver/api/v3rpc/interceptor.go,
 // newStreamInterceptor). The API server then lists again, and the writer's watches show that nothing was missed.
+// It is accepted only where the test kills or deletes the leader: a planned operation transfers leadership first.
 const noLeader = "etcdserver: no leader"
 
 // ending is the error for a watch that is opened just as a member stops. Over TLS, etcd serves gRPC through an HTTP
@@ -140,7 +141,7 @@ const noLeader = "etcdserver: no leader"
 const ending = "malformed header: missing HTTP content-type"
 
 // expectedWatchErrors returns the errors that the members which have stopped since before can explain.
-func (k *onTop) expectedWatchErrors(before incarnations, leader string) (expected []string) {
+func (k *onTop) expectedWatchErrors(before incarnations) (expected []string) {
 	k.t.Helper()
 	now := k.incarnations()
 	for name := range before {
@@ -148,18 +149,15 @@ func (k *onTop) expectedWatchErrors(before incarnations, leader string) (expecte
 			expected = append(expected, ending)
 		}
 	}
-	if now[leader] != before[leader] {
-		expected = append(expected, noLeader)
-	}
 	return expected
 }
 
 // fault disturbs the datastore. Afterwards the API server must be ready and accept writes, and its own watches on etcd
-// may only have been closed because a member stopped.
-func (k *onTop) fault(name string, act func()) {
+// may only have been closed because a member stopped, or with one of the accepted errors.
+func (k *onTop) fault(name string, act func(), accepted ...string) {
 	k.t.Helper()
 	caches, cuts := k.watchCacheStarts(), k.cutWatches()
-	before, leader := k.incarnations(), k.leader()
+	before := k.incarnations()
 	r := k.measure(name, act)
 	if max(r.unready, r.unwritten) > tolerable {
 		k.t.Errorf("%s: the API server was not ready for %s and wrote nothing for %s, want at most %s",
@@ -170,7 +168,7 @@ func (k *onTop) fault(name string, act func()) {
 			k.t.Errorf("%s: the watch cache %s was filled %d times, before %d", name, cache, starts, caches[cache])
 		}
 	}
-	expected := k.expectedWatchErrors(before, leader)
+	expected := append(k.expectedWatchErrors(before), accepted...)
 	cut := slices.DeleteFunc(k.cutWatches()[len(cuts):], func(line string) bool {
 		return slices.ContainsFunc(expected, func(why string) bool { return strings.Contains(line, why) })
 	})
