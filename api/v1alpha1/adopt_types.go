@@ -25,16 +25,16 @@ type AdoptSpec struct {
 	// +optional
 	ClientSecret *AdoptSecret `json:"clientSecret,omitempty"`
 
-	// takeOver is your consent to stop all writes to the source and move its data. Set it to status.takeOver.sourceID.
-	// While it is unset, the source is only read, for a trial copy. Removing it before the switch cancels the move.
+	// takeOver is your consent to stop all writes to the source and copy its data. Set it to status.takeOver.sourceID.
+	// While it is unset, the source is only read, for a trial copy. Removing it before the switch cancels the takeover.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=16
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[0-9a-f]+$')",message="takeOver must be copied from status.takeOver.sourceID: lower-case hexadecimal digits"
 	TakeOver *string `json:"takeOver,omitempty"`
 
-	// maxPause is how long the source may reject writes. If it has not been copied and stopped by then, the move is
-	// canceled, and the source accepts writes again. Defaults to 90s. You can increase it during a move.
+	// maxPause is how long the source may reject writes. If it has not been copied and stopped by then, the takeover is
+	// canceled, and the source accepts writes again. Defaults to 90s. You can increase it during a takeover.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('5s')",message="maxPause must be a duration of at least 5s, such as 90s or 5m"
 	MaxPause *metav1.Duration `json:"maxPause,omitempty"`
@@ -64,9 +64,9 @@ type AdoptSecret struct {
 	PasswordKey *string `json:"passwordKey,omitempty"`
 }
 
-// TakeOverStatus describes the source of spec.adopt and how far the move has come.
+// TakeOverStatus describes the source of spec.adopt and how far the takeover has come.
 type TakeOverStatus struct {
-	// sourceID is the source's cluster ID in hexadecimal. Copy it to spec.adopt.takeOver to start the move.
+	// sourceID is the source's cluster ID in hexadecimal. Copy it to spec.adopt.takeOver to start the takeover.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=16
@@ -102,8 +102,8 @@ type TakeOverStatus struct {
 	// +optional
 	CopyTime *metav1.Duration `json:"copyTime,omitempty"`
 
-	// warnings say what may fail for clients during or after the move. They do not block it, so read them before you
-	// consent. They are removed once the move has a result.
+	// warnings say what may fail for clients during or after the takeover. They do not block it, so read them before you
+	// consent. They are removed once the takeover has a result.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16
@@ -114,7 +114,7 @@ type TakeOverStatus struct {
 	// +optional
 	ShortestLease *metav1.Duration `json:"shortestLease,omitempty"`
 
-	// fenceID is the member ID that the fence, a CORRUPT alarm, names, in hexadecimal. It is set once the move has
+	// fenceID is the member ID that the fence, a CORRUPT alarm, names, in hexadecimal. It is set once the takeover has
 	// your consent.
 	// +optional
 	FenceID *string `json:"fenceID,omitempty"`
@@ -123,7 +123,7 @@ type TakeOverStatus struct {
 	// +optional
 	FenceTime *metav1.Time `json:"fenceTime,omitempty"`
 
-	// deadline is when the move is canceled unless the source has stopped. It is only set during the pause.
+	// deadline is when the takeover is canceled unless the source has stopped. It is only set during the pause.
 	// +optional
 	Deadline *metav1.Time `json:"deadline,omitempty"`
 
@@ -132,11 +132,11 @@ type TakeOverStatus struct {
 	// +optional
 	CopiedRevision *int64 `json:"copiedRevision,omitempty"`
 
-	// result is how the move ended. Unset until then.
+	// result is how the takeover ended. Unset until then.
 	// +optional
 	Result *TakeOverResult `json:"result,omitempty"`
 
-	// nextCommand is the command that continues the move. Unset while you have nothing to do.
+	// nextCommand is the command that continues the takeover. Unset while you have nothing to do.
 	// +optional
 	NextCommand *string `json:"nextCommand,omitempty"`
 }
@@ -156,7 +156,7 @@ type TakeOverWarning struct {
 	Message string `json:"message,omitempty"`
 }
 
-// TakeOverResult is how a move ended.
+// TakeOverResult is how a takeover ended.
 // +kubebuilder:validation:Enum=Switched;Canceling;Canceled;RollingBack;RolledBack
 type TakeOverResult string
 
@@ -182,21 +182,21 @@ const (
 
 // Reasons of the conditions while a cluster takes over a source.
 const (
-	// ReasonTrialCopy means that the source is being read to find out whether the move can work.
+	// ReasonTrialCopy means that the source is being read to find out whether the takeover can work.
 	ReasonTrialCopy = "TrialCopy"
-	// ReasonTakeOverReady means that the trial copy succeeded, and the move waits for spec.adopt.takeOver.
+	// ReasonTakeOverReady means that the trial copy succeeded, and the takeover waits for spec.adopt.takeOver.
 	ReasonTakeOverReady = "TakeOverReady"
-	// ReasonTakingOver means that the source is being fenced and copied, or that the move is being canceled.
+	// ReasonTakingOver means that the source is being fenced and copied, or that the takeover is being canceled.
 	ReasonTakingOver = "TakingOver"
 	// ReasonStopSource means that the copy is complete, and the source must be stopped before the deadline.
 	ReasonStopSource = "StopSource"
-	// ReasonTakeOverRefused means that the move cannot continue until an administrator acts.
+	// ReasonTakeOverRefused means that the takeover cannot continue until an administrator acts.
 	ReasonTakeOverRefused = "TakeOverRefused"
-	// ReasonTakeOverCanceled means that the move was canceled, and the source accepts writes again.
+	// ReasonTakeOverCanceled means that the takeover was canceled, and the source accepts writes again.
 	ReasonTakeOverCanceled = "TakeOverCanceled"
-	// ReasonSourceStillFenced means that the move was canceled, but the operator cannot lift the fence.
+	// ReasonSourceStillFenced means that the takeover was canceled, but the operator cannot lift the fence.
 	ReasonSourceStillFenced = "SourceStillFenced"
-	// ReasonSourceRunning means that the source responds again after the move, with outdated data.
+	// ReasonSourceRunning means that the source responds again after the takeover, with outdated data.
 	ReasonSourceRunning = "SourceRunning"
 	// ReasonRollingBack means that the members are stopping, or the fence is being lifted, for spec.adopt.rollBack.
 	ReasonRollingBack = "RollingBack"
@@ -204,6 +204,6 @@ const (
 	ReasonStartSource = "StartSource"
 	// ReasonRolledBack means that the source accepts writes again, and this cluster is only left to be deleted.
 	ReasonRolledBack = "RolledBack"
-	// ReasonFenced means that this cluster is the source of another cluster's move, and rejects writes.
+	// ReasonFenced means that this cluster is the source of another cluster's takeover, and rejects writes.
 	ReasonFenced = "Fenced"
 )

@@ -163,8 +163,8 @@ type ClientServiceSpec struct {
 
 	// aliases are additional Service names for the cluster in its namespace, such as the name that clients used for a
 	// previous etcd. They are added to the server certificates. The operator creates a Service for each name that is
-	// free, and never changes a Service that it did not create. After a move with spec.adopt, it leads such a Service to
-	// the members with an EndpointSlice.
+	// free, and never changes a Service that it did not create. After a takeover with spec.adopt, it leads such a Service
+	// to the members with an EndpointSlice.
 	// +optional
 	// +listType=set
 	// +kubebuilder:validation:MaxItems=8
@@ -174,7 +174,7 @@ type ClientServiceSpec struct {
 	Aliases []string `json:"aliases,omitempty"`
 
 	// podNames are the DNS names of the source's Pods, such as etcd-0.etcd-headless, which lead to the members after a
-	// move with spec.adopt. Their Service must be in aliases, and stays headless. They are added to the server
+	// takeover with spec.adopt. Their Service must be in aliases, and stays headless. They are added to the server
 	// certificates.
 	// +optional
 	// +listType=atomic

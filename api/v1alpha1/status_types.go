@@ -57,7 +57,7 @@ type EtcdClusterStatus struct {
 	// +optional
 	QuorumLoss *QuorumLossStatus `json:"quorumLoss,omitempty"`
 
-	// takeOver describes the source of spec.adopt and the progress of the move. It is set after the trial copy.
+	// takeOver describes the source of spec.adopt and the progress of the takeover. It is set after the trial copy.
 	// +optional
 	TakeOver *TakeOverStatus `json:"takeOver,omitempty"`
 

@@ -30,12 +30,12 @@ func adoptCommand(p *plugin) *cobra.Command {
 	var o adoptOptions
 	cmd := &cobra.Command{
 		Use:   "adopt CLUSTER",
-		Short: "Move a running etcd into a cluster that has spec.adopt",
+		Short: "Take over a running etcd with a cluster that has spec.adopt",
 		Long: "Wait for the trial copy, show the expected pause, and ask for your consent. Once the data is copied,\n" +
 			"stop the source's StatefulSet, with your own permissions. The operator leads its Services to the new cluster.\n" +
-			"If the move is canceled, start the source again. You can interrupt this command and rerun it at any time.\n\n" +
+			"If the takeover is canceled, start the source again. You can interrupt this command and rerun it at any time.\n\n" +
 			"With --rollback, return to the source. After the switch, that stops the new cluster for good, and the\n" +
-			"source does not get the writes since the move.",
+			"source does not get the writes since the takeover.",
 		Example: "  kubectl quorate adopt etcd-quorate -n shop --dry-run\n" +
 			"  kubectl quorate adopt etcd-quorate -n shop\n" +
 			"  kubectl quorate adopt etcd-quorate -n shop --rollback",
@@ -45,7 +45,7 @@ func adoptCommand(p *plugin) *cobra.Command {
 	}
 	o.addConfirmation(cmd)
 	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "only run the checks, and print the plan and its warnings")
-	cmd.Flags().BoolVar(&o.rollBack, "rollback", false, "cancel the move, or return to the source after it")
+	cmd.Flags().BoolVar(&o.rollBack, "rollback", false, "cancel the takeover, or return to the source after it")
 	cmd.Flags().StringVar(&o.statefulSet, "statefulset", "",
 		"StatefulSet to stop; defaults to the one that spec.adopt.endpoints lead to")
 	return cmd
@@ -84,7 +84,7 @@ func (p *plugin) adopt(ctx context.Context, o adoptOptions, name string) error {
 		return err
 	}
 	if c.Spec.Adopt == nil && o.rollBack {
-		return fmt.Errorf("EtcdCluster %s has no spec.adopt. If it was moved in, and the source still exists, put "+
+		return fmt.Errorf("EtcdCluster %s has no spec.adopt. If it took over an etcd, and the source still exists, put "+
 			"spec.adopt back as it was, and run this command again", name)
 	}
 	if c.Spec.Adopt == nil {
@@ -194,24 +194,24 @@ func (a *adopter) advance(ctx context.Context) (bool, error) {
 	case a.options.dryRun:
 		return a.preview(ctx)
 	case stage == v1alpha1.TakeOverRollingBack:
-		return false, fmt.Errorf("the move is being rolled back. To finish that: %s --rollback", a.command())
+		return false, fmt.Errorf("the takeover is being rolled back. To finish that: %s --rollback", a.command())
 	case stage == v1alpha1.TakeOverRolledBack:
-		return false, fmt.Errorf("the move was rolled back, and %s never starts again. To move again, create an "+
+		return false, fmt.Errorf("the takeover was rolled back, and %s never starts again. To try again, create an "+
 			"EtcdCluster with another name", c.Name)
 	default:
-		return a.moveIn(ctx, t)
+		return a.advanceTakeover(ctx, t)
 	}
 }
 
-// moveIn is advance for a takeover that is not rolled back.
-func (a *adopter) moveIn(ctx context.Context, t v1alpha1.TakeOverStatus) (bool, error) {
+// advanceTakeover is advance for a takeover that is not rolled back.
+func (a *adopter) advanceTakeover(ctx context.Context, t v1alpha1.TakeOverStatus) (bool, error) {
 	c := a.cluster
 	switch stage := stageOf(c); {
 	case stage == v1alpha1.TakeOverSwitched:
 		return a.finish(ctx)
 	case stage == v1alpha1.TakeOverCanceling && !a.emptied():
 		a.takingOver = true
-		a.say("The move is being canceled. The operator lifts the fence once the source runs")
+		a.say("The takeover is being canceled. The operator lifts the fence once the source runs")
 		a.printProgress()
 		a.retrying(ctx, a.undo(ctx))
 		return false, nil
@@ -222,7 +222,7 @@ func (a *adopter) moveIn(ctx context.Context, t v1alpha1.TakeOverStatus) (bool, 
 		a.pause(ctx, t)
 		return false, nil
 	case c.Spec.Adopt == nil:
-		return false, errors.New("spec.adopt was removed, so there is no move to follow. " + byHand)
+		return false, errors.New("spec.adopt was removed, so there is no takeover to follow. " + byHand)
 	case !consented(c) && t.SourceID != "" && hasReason(c, v1alpha1.ReasonTakeOverReady):
 		return false, a.consent(ctx, t)
 	default:
@@ -253,7 +253,7 @@ func (a *adopter) pause(ctx context.Context, t v1alpha1.TakeOverStatus) {
 		a.say("Fencing and copying the source")
 		a.printProgress()
 	case !mayStop(a.cluster, a.source.Now(), a.old.source.StopMargin()):
-		a.say("If the source still runs, leave it running: the move may be canceled before it could stop")
+		a.say("If the source still runs, leave it running: the takeover may be canceled before it could stop")
 		a.printProgress()
 	case a.old.set == nil:
 		a.say(fmt.Sprintf("Copied up to revision %d. Stop the source now, before %s: %s", *t.CopiedRevision,
@@ -295,7 +295,7 @@ func (a *adopter) canceled(ctx context.Context) error {
 	// The operator reports why only after it has cleaned up.
 	switch explained := hasReason(a.cluster, v1alpha1.ReasonTakeOverCanceled); {
 	case a.takingOver && (explained || !consented(a.cluster)):
-		why := "the move was canceled, because spec.adopt.takeOver was removed"
+		why := "the takeover was canceled, because spec.adopt.takeOver was removed"
 		if explained {
 			why = a.headline().Message
 		}
@@ -305,7 +305,7 @@ func (a *adopter) canceled(ctx context.Context) error {
 		if explained {
 			a.say(a.headline().Message) // it may ask for a review of the source's users
 		}
-		a.say("The last move was canceled. Starting over with a new trial copy")
+		a.say("The last takeover was canceled. Starting over with a new trial copy")
 		return a.setTakeOver(ctx, nil)
 	default:
 		a.printProgress()
@@ -318,7 +318,7 @@ func (a *adopter) finish(ctx context.Context) (bool, error) {
 	var err error
 	switch {
 	case ptr.Deref(a.cluster.Spec.Hibernated, false):
-		return false, fmt.Errorf("%s is hibernated, so nothing was changed. %s", a.cluster.Name, a.wayBack())
+		return false, fmt.Errorf("%s is hibernated, so nothing was changed. %s", a.cluster.Name, a.rollbackHint())
 	case a.stopping && !a.stopped:
 		err = a.stop(ctx)
 	case !a.stopped && !a.secured:
@@ -328,7 +328,7 @@ func (a *adopter) finish(ctx context.Context) (bool, error) {
 		a.secured = true
 	}
 	if err != nil {
-		return false, fmt.Errorf("%w\nThe data has moved, but clients may not reach it. To continue: %s", err, a.again())
+		return false, fmt.Errorf("%w\nThe data was taken over, but clients may not reach it. To continue: %s", err, a.again())
 	}
 	a.printPause()
 	if meta.IsStatusConditionTrue(a.cluster.Status.Conditions, v1alpha1.ConditionReady) {

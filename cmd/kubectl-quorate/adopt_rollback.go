@@ -18,7 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/importer"
 )
 
-// rollBack does what the status asks for on the way back, and reports whether the source has taken over again.
+// rollBack does what the status asks for in a rollback, and reports whether the source has taken over again.
 //
 // Invariant: this command never lifts the fence, so no interruption leaves two clusters that accept writes. The
 // operator lifts it, once the members have stopped for good.
@@ -51,20 +51,20 @@ func (a *adopter) cancel(ctx context.Context) (bool, error) {
 	c := a.cluster
 	switch stage := stageOf(c); {
 	case c.Spec.Adopt == nil && stage == "":
-		return false, errors.New("spec.adopt was removed, so there is no move to roll back")
+		return false, errors.New("spec.adopt was removed, so there is no takeover to roll back")
 	case consented(c) && stage == "" && a.emptied():
-		return false, fmt.Errorf("%s To finish the move instead: %s", a.wayBack(), a.command())
+		return false, fmt.Errorf("%s To finish the takeover instead: %s", a.rollbackHint(), a.command())
 	case consented(c):
 		return false, a.setTakeOver(ctx, nil)
 	case stage == "" && ptr.Deref(c.Status.TakeOver, v1alpha1.TakeOverStatus{}).FenceID != nil:
-		a.say("Waiting for the operator to cancel the move")
+		a.say("Waiting for the operator to cancel the takeover")
 		return false, nil
 	}
 	if err := a.undo(ctx); err != nil {
 		return false, err
 	}
 	if stageOf(c) == v1alpha1.TakeOverCanceling {
-		a.say("The move is being canceled. The operator lifts the fence once the source runs")
+		a.say("The takeover is being canceled. The operator lifts the fence once the source runs")
 		a.printProgress()
 		return false, nil
 	}
@@ -83,7 +83,7 @@ func (a *adopter) beginRollBack(ctx context.Context) error {
 	}
 	fmt.Fprint(a.err, a.rollBackSummary(a.revision(ctx)))
 	if !a.options.yes && !a.options.dryRun {
-		if err := a.confirm("The source will not have the writes since the move.", a.cluster.Name); err != nil {
+		if err := a.confirm("The source will not have the writes since the takeover.", a.cluster.Name); err != nil {
 			return err
 		}
 	}
@@ -96,7 +96,7 @@ func (a *adopter) beginRollBack(ctx context.Context) error {
 func (a *adopter) sourceCanReturn(ctx context.Context) error {
 	c := a.cluster
 	if a.old.ephemeral() {
-		return errors.New("there is no way back, because the source kept its data in its Pods")
+		return errors.New("there can be no rollback, because the source kept its data in its Pods")
 	}
 	services, err := a.services(ctx)
 	if err != nil {
@@ -117,7 +117,7 @@ func (a *adopter) sourceCanReturn(ctx context.Context) error {
 	for _, name := range a.old.source.PVCNames() {
 		err := a.source.Client.Get(ctx, a.key(name), &corev1.PersistentVolumeClaim{})
 		if apierrors.IsNotFound(err) {
-			return fmt.Errorf("there is no way back, because the source's PVC %s was deleted", name)
+			return fmt.Errorf("there can be no rollback, because the source's PVC %s was deleted", name)
 		}
 		a.optional(err)
 	}
@@ -152,7 +152,7 @@ func (a *adopter) revision(ctx context.Context) int64 {
 func (a *adopter) rollBackSummary(revision int64) string {
 	c := a.cluster
 	copied := ptr.Deref(c.Status.TakeOver.CopiedRevision, 0)
-	lost := fmt.Sprintf("every write since the move, which is everything after revision %d", copied)
+	lost := fmt.Sprintf("every write since the takeover, which is everything after revision %d", copied)
 	switch {
 	case revision == copied:
 		lost += " (no key has changed so far)"
@@ -160,7 +160,7 @@ func (a *adopter) rollBackSummary(revision int64) string {
 		lost += fmt.Sprintf(" (so far, revisions %d to %d)", copied+1, revision)
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "\nThe way back to cluster %s:\n", c.Status.TakeOver.SourceID)
+	fmt.Fprintf(&b, "\nThe rollback to cluster %s:\n", c.Status.TakeOver.SourceID)
 	fmt.Fprintf(&b, "  Stops:     %s, for good. Its volumes are kept\n", c.Name)
 	if set := a.old.set; set != nil {
 		fmt.Fprintf(&b, "  Starts:    StatefulSet %s, with its Services\n", set.Name)
@@ -200,13 +200,13 @@ func (a *adopter) rolledBack() string {
 		ptr.Deref(c.Status.TakeOver.CopiedRevision, 0), c.Name, c.Namespace)
 }
 
-// wayBack says how to return to the source.
-func (a *adopter) wayBack() string {
+// rollbackHint says how to return to the source.
+func (a *adopter) rollbackHint() string {
 	if a.old.ephemeral() {
-		return "There is no way back, because the source kept its data in its Pods."
+		return "There can be no rollback, because the source kept its data in its Pods."
 	}
-	return "The way back, which loses any writes that the new cluster has accepted:\n  " + a.command() + " --rollback"
+	return "To roll back, which loses any writes that the new cluster has accepted:\n  " + a.command() + " --rollback"
 }
 
-// byHand is the advice for a move that the operator no longer knows of.
+// byHand is the advice for a takeover that the operator no longer knows of.
 const byHand = "To return to the source by hand: kubectl quorate explain take-over/lift-the-fence-yourself"

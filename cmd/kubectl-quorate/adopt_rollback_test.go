@@ -22,10 +22,10 @@ var (
 	returned        = ended(v1alpha1.TakeOverRolledBack, v1alpha1.ReasonRolledBack)
 )
 
-// afterMove is a finished takeover, for the command with --rollback. Reading the revision uses up one scene.
-func afterMove(t *testing.T) moveTest {
+// afterTakeover is a finished takeover, for the command with --rollback. Reading the revision uses up one scene.
+func afterTakeover(t *testing.T) takeoverTest {
 	t.Helper()
-	m, pvc := newMove(t, oldEndpoint), &corev1.PersistentVolumeClaim{}
+	m, pvc := newTakeoverTest(t, oldEndpoint), &corev1.PersistentVolumeClaim{}
 	pvc.Namespace, pvc.Name = "shop", "data-old-0"
 	said, err := m.run("", copied, switched)
 	if err := errors.Join(err, m.api.Create(t.Context(), pvc)); err != nil {
@@ -39,7 +39,7 @@ func TestAdoptRollback_InterruptedAtEveryStep(t *testing.T) {
 	t.Parallel()
 	scenes := []scene{switched, stoppingMembers, awaitingSource, stoppingMembers, returned}
 	for n := 1; n < len(scenes); n++ {
-		m := afterMove(t)
+		m := afterTakeover(t)
 		said, err := m.run("demo\n", append([]scene{switched}, scenes[:n]...)...)
 		if !errors.Is(err, exit(1)) {
 			t.Fatalf("interrupted after step %d: %v", n, err)
@@ -56,7 +56,7 @@ func TestAdoptRollback_InterruptedAtEveryStep(t *testing.T) {
 
 func TestAdoptRollback_RetriesFailedStart(t *testing.T) {
 	t.Parallel()
-	m, failures := afterMove(t), 1
+	m, failures := afterTakeover(t), 1
 	m.api.Before = func(context.Context, client.WithWatch, string, client.Object) error {
 		if failures--; failures >= 0 {
 			return errors.New("the API server is busy")
@@ -71,21 +71,21 @@ func TestAdoptRollback_RetriesFailedStart(t *testing.T) {
 
 func TestAdoptRollback_RefusalChangesNothing(t *testing.T) {
 	t.Parallel()
-	for want, prepare := range map[string]func(moveTest) scene{
-		"not confirmed": func(moveTest) scene { return switched },
-		"is paused": func(moveTest) scene {
+	for want, prepare := range map[string]func(takeoverTest) scene{
+		"not confirmed": func(takeoverTest) scene { return switched },
+		"is paused": func(takeoverTest) scene {
 			return func(c *v1alpha1.EtcdCluster) { switched(c); c.Spec.Paused = new(true) }
 		},
-		"kept its data in its Pods": func(m moveTest) scene {
+		"kept its data in its Pods": func(m takeoverTest) scene {
 			m.editSet(func(s *appsv1.StatefulSet) { s.Spec.VolumeClaimTemplates = nil })
 			return switched
 		},
-		"PVC gone-old-0 was deleted": func(m moveTest) scene {
+		"PVC gone-old-0 was deleted": func(m takeoverTest) scene {
 			m.editSet(func(s *appsv1.StatefulSet) { s.Spec.VolumeClaimTemplates[0].Name = "gone" })
 			return switched
 		},
 	} {
-		m := afterMove(t)
+		m := afterTakeover(t)
 		if _, err := m.run("no\n", prepare(m), switched); err == nil || !strings.Contains(err.Error(), want) || len(m.api.Writes) > 0 {
 			t.Errorf("want %q, got %v, and wrote %q", want, err, m.api.Writes)
 		}
@@ -94,7 +94,7 @@ func TestAdoptRollback_RefusalChangesNothing(t *testing.T) {
 
 func TestAdoptRollback_NeverAsksTwice(t *testing.T) {
 	t.Parallel()
-	m := afterMove(t)
+	m := afterTakeover(t)
 	if _, err := m.run("demo\ndemo\n", switched, switched, stoppingMembers, switched); err == nil || !strings.Contains(err.Error(), "was removed") {
 		t.Errorf("Git has reverted the request: %v", err)
 	}
@@ -103,7 +103,7 @@ func TestAdoptRollback_NeverAsksTwice(t *testing.T) {
 
 func TestAdoptRollback_CancelsBeforeSwitch(t *testing.T) {
 	t.Parallel()
-	m := newMove(t, oldEndpoint)
+	m := newTakeoverTest(t, oldEndpoint)
 	_, _ = m.run("", copied)
 	m.rollBack = true
 	said, err := m.run("", copied, func(c *v1alpha1.EtcdCluster) { canceling(c); c.Spec.Adopt.TakeOver = nil }, tried)
@@ -116,7 +116,7 @@ func TestAdoptRollback_CancelsBeforeSwitch(t *testing.T) {
 
 func TestAdopt_DoesNotContinueRollback(t *testing.T) {
 	t.Parallel()
-	m := afterMove(t)
+	m := afterTakeover(t)
 	m.rollBack = false
 	for _, s := range []scene{awaitingSource, returned} {
 		if _, err := m.run("", s); err == nil || !strings.Contains(err.Error(), "rolled back") || len(m.api.Writes) > 0 {
@@ -128,7 +128,7 @@ func TestAdopt_DoesNotContinueRollback(t *testing.T) {
 func TestAdopt_DryRunChangesNothing(t *testing.T) {
 	t.Parallel()
 	for i, s := range []scene{tried, fenced, copied, canceling, gaveUp, switched, awaitingSource, returned} {
-		for _, m := range []moveTest{newMove(t, oldEndpoint), afterMove(t)} {
+		for _, m := range []takeoverTest{newTakeoverTest(t, oldEndpoint), afterTakeover(t)} {
 			m.dryRun = true
 			said, err := m.run("", s, s)
 			if err != nil || len(m.api.Writes) > 0 {
@@ -144,7 +144,7 @@ func TestAdopt_DryRunChangesNothing(t *testing.T) {
 // The copy and the margin each fit into maxPause, but not together.
 func TestAdopt_RefusesPauseInWhichItWouldNotStop(t *testing.T) {
 	t.Parallel()
-	m := newMove(t, oldEndpoint)
+	m := newTakeoverTest(t, oldEndpoint)
 	m.editSet(func(s *appsv1.StatefulSet) {
 		s.Spec.VolumeClaimTemplates = nil
 		s.Spec.Template.Spec.Containers[0].LivenessProbe = &corev1.Probe{ProbeHandler: corev1.ProbeHandler{Exec: &corev1.ExecAction{}}}
@@ -162,7 +162,7 @@ func TestAdopt_RefusesPauseInWhichItWouldNotStop(t *testing.T) {
 
 func TestBarePods_ImportAndPlanNameController(t *testing.T) {
 	t.Parallel()
-	m := newMove(t, "http://topo.shop.svc:2379")
+	m := newTakeoverTest(t, "http://topo.shop.svc:2379")
 	object := metav1.ObjectMeta{
 		Namespace: "shop", Name: "topo", Labels: map[string]string{"app": "topo"},
 		OwnerReferences: []metav1.OwnerReference{{Kind: "Lockserver", Name: "global", Controller: new(true)}},

@@ -131,7 +131,7 @@ func (a *adopter) check(ctx context.Context) error {
 		problems = append(problems, a.deletePods(ctx, dry, anyPod), patchTo(ctx, dry, set, a.stoppedSet(set)))
 	}
 	if err := errors.Join(problems...); err != nil {
-		return fmt.Errorf("nothing was changed, because you could not complete the move:\n%w", err)
+		return fmt.Errorf("nothing was changed, because you could not complete the takeover:\n%w", err)
 	}
 	return nil
 }

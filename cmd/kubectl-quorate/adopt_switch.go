@@ -145,7 +145,7 @@ func (a *adopter) undo(ctx context.Context) error {
 		return nil
 	}
 	if a.emptied() {
-		return fmt.Errorf("the move was canceled after StatefulSet %s was stopped, which deleted its data. It is not "+
+		return fmt.Errorf("the takeover was canceled after StatefulSet %s was stopped, which deleted its data. It is not "+
 			"started again, because clients would write to an empty etcd. The PVC of %s has the only copy, so delete "+
 			"nothing, and see: kubectl quorate explain take-over/the-source-lost-its-data", a.old.set.Name, a.cluster.Name)
 	}
@@ -208,7 +208,7 @@ func (a *adopter) keepStopped(ctx context.Context) error {
 		return err
 	}
 	if !importer.IsStopped(set) {
-		return fmt.Errorf("the data has moved to %s, but StatefulSet %s is running, so its clients may read outdated "+
+		return fmt.Errorf("the data was taken over by %s, but StatefulSet %s is running, so its clients may read outdated "+
 			"data. Unless you have returned to it on purpose, stop it again:\n  kubectl -n %s scale statefulset %[2]s "+
 			"--replicas=0\n  %[4]s", a.cluster.Name, set.Name, set.Namespace, a.again())
 	}
@@ -220,7 +220,7 @@ func (a *adopter) unswitched() error {
 	var problems []error
 	for _, wait := range a.cluster.Status.Waits {
 		if wait.Reason == v1alpha1.ReasonAliasNotSwitched {
-			problems = append(problems, fmt.Errorf("the data has moved, but %s. %s", view.Clean(wait.Message),
+			problems = append(problems, fmt.Errorf("the data was taken over, but %s. %s", view.Clean(wait.Message),
 				view.Clean(ptr.Deref(wait.Action, ""))))
 		}
 	}

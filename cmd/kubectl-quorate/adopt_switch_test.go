@@ -17,7 +17,7 @@ import (
 
 func TestAdopt_FailsWhileOperatorReportsUnswitchedAlias(t *testing.T) {
 	t.Parallel()
-	_, err := newMove(t, oldEndpoint).run("", copied, func(c *v1alpha1.EtcdCluster) {
+	_, err := newTakeoverTest(t, oldEndpoint).run("", copied, func(c *v1alpha1.EtcdCluster) {
 		switched(c)
 		c.Status.Waits = []v1alpha1.Wait{{Reason: v1alpha1.ReasonAliasNotSwitched, Message: "it does not", Action: new("Patch it")}}
 	})
@@ -28,7 +28,7 @@ func TestAdopt_FailsWhileOperatorReportsUnswitchedAlias(t *testing.T) {
 
 func TestAdopt_GatesSourceThatWasStoppedByHand(t *testing.T) {
 	t.Parallel()
-	m := newMove(t, oldEndpoint)
+	m := newTakeoverTest(t, oldEndpoint)
 	m.editSet(func(s *appsv1.StatefulSet) { s.Spec.Replicas = new(int32(0)) })
 	if said, err := m.run("", switched); err != nil {
 		t.Errorf("%v; said:\n%s", err, said)
@@ -38,7 +38,7 @@ func TestAdopt_GatesSourceThatWasStoppedByHand(t *testing.T) {
 
 func TestAdopt_TerminatingPodLeavesServices(t *testing.T) {
 	t.Parallel()
-	m, key := newMove(t, oldEndpoint), client.ObjectKey{Namespace: "shop", Name: "old-0"}
+	m, key := newTakeoverTest(t, oldEndpoint), client.ObjectKey{Namespace: "shop", Name: "old-0"}
 	var pod corev1.Pod
 	err := m.api.Get(t.Context(), key, &pod)
 	pod.Finalizers, pod.Labels["team"] = []string{"example.com/terminating"}, "a"
@@ -55,7 +55,7 @@ func TestAdopt_TerminatingPodLeavesServices(t *testing.T) {
 // A sync during the pause scales the StatefulSet up again, which would never replace its gated Pod.
 func TestAdopt_CancelDeletesGatedPods(t *testing.T) {
 	t.Parallel()
-	m, key := newMove(t, oldEndpoint), client.ObjectKey{Namespace: "shop", Name: "old-0"}
+	m, key := newTakeoverTest(t, oldEndpoint), client.ObjectKey{Namespace: "shop", Name: "old-0"}
 	var pod corev1.Pod
 	if err := m.api.Get(t.Context(), key, &pod); err != nil {
 		t.Fatal(err)

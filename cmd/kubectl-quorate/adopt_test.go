@@ -22,8 +22,8 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-// moveTest is a StatefulSet "old" with its Pod and Service, and the EtcdCluster that takes it over.
-type moveTest struct {
+// takeoverTest is a StatefulSet "old" with its Pod and Service, and the EtcdCluster that takes it over.
+type takeoverTest struct {
 	*testing.T
 	api *kubetest.API
 	// named is the value of --statefulset.
@@ -34,7 +34,7 @@ type moveTest struct {
 
 const oldID = "3f9a2c71d5e80b46"
 
-func newMove(t *testing.T, endpoint string) moveTest {
+func newTakeoverTest(t *testing.T, endpoint string) takeoverTest {
 	t.Helper()
 	app := map[string]string{"app": "old"}
 	set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{
@@ -57,7 +57,7 @@ func newMove(t *testing.T, endpoint string) moveTest {
 	c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo"}}
 	c.Spec.Adopt = &v1alpha1.AdoptSpec{Endpoints: []string{endpoint}}
 	c.Spec.ClientService = &v1alpha1.ClientServiceSpec{Aliases: []string{"old"}}
-	return moveTest{T: t, api: kubetest.New(t, c, set, pod, bystander, svc)}
+	return takeoverTest{T: t, api: kubetest.New(t, c, set, pod, bystander, svc)}
 }
 
 // scene is a state of the EtcdCluster, as the operator reports it.
@@ -115,7 +115,7 @@ var (
 )
 
 // run runs the command, which sees each scene once and is interrupted after the last.
-func (m moveTest) run(answers string, scenes ...scene) (*bytes.Buffer, error) {
+func (m takeoverTest) run(answers string, scenes ...scene) (*bytes.Buffer, error) {
 	m.Helper()
 	p, said := at(m.T, demo(), answers)
 	ctx, interrupt := context.WithCancel(m.Context())
@@ -170,7 +170,7 @@ func restless(ctx context.Context, _ client.WithWatch, _ client.ObjectList, _ ..
 }
 
 // expect checks the source's objects.
-func (m moveTest) expect(when string, replicas int32) {
+func (m takeoverTest) expect(when string, replicas int32) {
 	m.Helper()
 	var set appsv1.StatefulSet
 	var svc corev1.Service
@@ -184,7 +184,7 @@ func (m moveTest) expect(when string, replicas int32) {
 	}
 }
 
-func (m moveTest) expectText(text string, wants ...string) {
+func (m takeoverTest) expectText(text string, wants ...string) {
 	m.Helper()
 	for _, want := range wants {
 		if !strings.Contains(text, want) {
@@ -197,7 +197,7 @@ const oldEndpoint = "http://old.shop.svc:2379"
 
 func TestAdopt_StopsSourceAndLeavesServiceAlone(t *testing.T) {
 	t.Parallel()
-	m := newMove(t, oldEndpoint)
+	m := newTakeoverTest(t, oldEndpoint)
 	said, err := m.run("demo\n", tried, fenced, copied, copied, switched)
 	if err != nil {
 		t.Fatalf("%v; said:\n%s", err, said)
@@ -213,7 +213,7 @@ func TestAdopt_StopsSourceAndLeavesServiceAlone(t *testing.T) {
 
 func TestAdopt_NeedsConsentAndPermissions(t *testing.T) {
 	t.Parallel()
-	m := newMove(t, oldEndpoint)
+	m := newTakeoverTest(t, oldEndpoint)
 	if _, err := m.run("no\n", tried); !errors.Is(err, errNotConfirmed) {
 		t.Errorf("without consent: %v", err)
 	}
@@ -250,7 +250,7 @@ func TestAdopt_SourceNotStoppedWhileFenceMayLift(t *testing.T) {
 		"the takeover is canceled": canceling,
 		"the user has rolled back": switched,
 	} {
-		m := newMove(t, oldEndpoint)
+		m := newTakeoverTest(t, oldEndpoint)
 		if _, err := m.run("", func(c *v1alpha1.EtcdCluster) { copied(c); edit(c) }); err == nil || len(m.api.Writes) > 0 {
 			t.Errorf("%s: %v, and wrote %q", name, err, m.api.Writes)
 		}
@@ -260,7 +260,7 @@ func TestAdopt_SourceNotStoppedWhileFenceMayLift(t *testing.T) {
 func TestAdopt_RerunContinuesOrUndoes(t *testing.T) {
 	t.Parallel()
 	for name, rest := range map[string][]scene{"continues": {copied, switched}, "undoes": {canceling, cleaningUp, gaveUp}} {
-		m := newMove(t, oldEndpoint)
+		m := newTakeoverTest(t, oldEndpoint)
 		said, err := m.run("", copied)
 		if !errors.Is(err, exit(1)) {
 			t.Fatalf("interrupted: %v", err)
@@ -281,7 +281,7 @@ func TestAdopt_RerunContinuesOrUndoes(t *testing.T) {
 
 func TestAdopt_RetriesPartialStop(t *testing.T) {
 	t.Parallel()
-	m := newMove(t, oldEndpoint)
+	m := newTakeoverTest(t, oldEndpoint)
 	failures := 1
 	m.api.Before = func(_ context.Context, _ client.WithWatch, verb string, obj client.Object) error {
 		if _, is := obj.(*appsv1.StatefulSet); is && verb == "patch" && failures > 0 {
@@ -298,7 +298,7 @@ func TestAdopt_RetriesPartialStop(t *testing.T) {
 
 func TestAdopt_OnlyNewRunRestartsCanceledTakeover(t *testing.T) {
 	t.Parallel()
-	m := newMove(t, oldEndpoint)
+	m := newTakeoverTest(t, oldEndpoint)
 	// Someone else removes the consent, and the operator has made a new trial copy by the next read.
 	if _, err := m.run("demo\n", copied, tried); err == nil || !strings.Contains(err.Error(), "canceled") {
 		t.Errorf("the consent was withdrawn: %v", err)
@@ -313,7 +313,7 @@ func TestAdopt_OnlyNewRunRestartsCanceledTakeover(t *testing.T) {
 
 func TestAdopt_ExternalSourceIsStoppedByUser(t *testing.T) {
 	t.Parallel()
-	m := newMove(t, "http://192.0.2.10:2379")
+	m := newTakeoverTest(t, "http://192.0.2.10:2379")
 	said, _ := m.run("demo\n", tried, copied)
 	m.expectText(said.String(), "Stop the source now", "every member (old-0)", "/etc/kubernetes/manifests")
 	m.expect("while the source runs", 1)
@@ -325,7 +325,7 @@ func TestAdopt_ExternalSourceIsStoppedByUser(t *testing.T) {
 
 func TestAdopt_FailsOnRefusedTrial(t *testing.T) {
 	t.Parallel()
-	m := newMove(t, oldEndpoint)
+	m := newTakeoverTest(t, oldEndpoint)
 	_, err := m.run("", func(c *v1alpha1.EtcdCluster) { report(c, v1alpha1.ReasonTakeOverRefused, true) })
 	if err == nil || !strings.Contains(err.Error(), "the operator reports TakeOverRefused") {
 		t.Errorf("refused: %v", err)
@@ -334,7 +334,7 @@ func TestAdopt_FailsOnRefusedTrial(t *testing.T) {
 
 func TestAdopt_WithdrawsConsentIfTakeoverCannotStart(t *testing.T) {
 	t.Parallel()
-	m := newMove(t, oldEndpoint)
+	m := newTakeoverTest(t, oldEndpoint)
 	said, err := m.run("demo\n", tried, func(c *v1alpha1.EtcdCluster) { report(c, v1alpha1.ReasonTakeOverRefused, true) })
 	var c v1alpha1.EtcdCluster
 	if getErr := m.api.Get(t.Context(), client.ObjectKey{Namespace: "shop", Name: "demo"}, &c); getErr != nil {
@@ -346,7 +346,7 @@ func TestAdopt_WithdrawsConsentIfTakeoverCannotStart(t *testing.T) {
 }
 
 // editSet changes the StatefulSet behind the command's back.
-func (m moveTest) editSet(edit func(*appsv1.StatefulSet)) {
+func (m takeoverTest) editSet(edit func(*appsv1.StatefulSet)) {
 	m.Helper()
 	var set appsv1.StatefulSet
 	err := m.api.Get(m.Context(), client.ObjectKey{Namespace: "shop", Name: "old"}, &set)
@@ -359,13 +359,13 @@ func (m moveTest) editSet(edit func(*appsv1.StatefulSet)) {
 
 func TestAdopt_SourceWithoutVolumesIsNeverRestarted(t *testing.T) {
 	t.Parallel()
-	m := newMove(t, oldEndpoint)
+	m := newTakeoverTest(t, oldEndpoint)
 	m.editSet(func(s *appsv1.StatefulSet) { s.Spec.VolumeClaimTemplates = nil })
 	said, err := m.run("", copied, canceling)
 	if err == nil || !strings.Contains(err.Error(), "has the only copy") {
 		t.Errorf("canceled: %v", err)
 	}
-	m.expectText(said.String(), "no way back")
+	m.expectText(said.String(), "no rollback")
 	if want := []string{"patch StatefulSet old", "delete Pod old-0"}; !slices.Equal(m.api.Writes, want) {
 		t.Errorf("wrote %q, want %q", m.api.Writes, want)
 	}
@@ -373,7 +373,7 @@ func TestAdopt_SourceWithoutVolumesIsNeverRestarted(t *testing.T) {
 
 func TestAdopt_UnsafeStatefulSetIsNotStopped(t *testing.T) {
 	t.Parallel()
-	m := newMove(t, oldEndpoint)
+	m := newTakeoverTest(t, oldEndpoint)
 	said, _ := m.run("", fenced, func(c *v1alpha1.EtcdCluster) {
 		copied(c)
 		m.editSet(func(s *appsv1.StatefulSet) {
@@ -389,7 +389,7 @@ func TestAdopt_UnsafeStatefulSetIsNotStopped(t *testing.T) {
 // The named StatefulSet must run the source, and later runs remember it.
 func TestAdopt_StatefulSetFlag(t *testing.T) {
 	t.Parallel()
-	m := newMove(t, "http://192.0.2.10:2379")
+	m := newTakeoverTest(t, "http://192.0.2.10:2379")
 	m.named = "old"
 	_, err := m.run("", func(c *v1alpha1.EtcdCluster) { copied(c); c.Status.TakeOver.Members = []string{"other-0"} })
 	if err == nil || !strings.Contains(err.Error(), "does not seem to run the source") || len(m.api.Writes) > 0 {
@@ -404,7 +404,7 @@ func TestAdopt_StatefulSetFlag(t *testing.T) {
 
 func TestAdopt_SwitchesOnlyAliasesOfServingCluster(t *testing.T) {
 	t.Parallel()
-	m := newMove(t, oldEndpoint)
+	m := newTakeoverTest(t, oldEndpoint)
 	said, _ := m.run("", func(c *v1alpha1.EtcdCluster) { copied(c); c.Spec.ClientService = nil })
 	m.expectText(said.String(), "Service old also leads to the source")
 	m.expect("without aliases", 0)
@@ -414,7 +414,7 @@ func TestAdopt_SwitchesOnlyAliasesOfServingCluster(t *testing.T) {
 
 func TestImport_PrintsManifestAndChangesNothing(t *testing.T) {
 	t.Parallel()
-	m := newMove(t, oldEndpoint)
+	m := newTakeoverTest(t, oldEndpoint)
 	p, said := at(t, demo(), "")
 	p.source.Client = m.api
 	if err := p.importSet(t.Context(), "sts/old", ""); err != nil || len(m.api.Writes) > 0 {

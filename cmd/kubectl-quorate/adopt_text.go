@@ -101,7 +101,7 @@ func (a *adopter) command() string {
 func (a *adopter) summary(t v1alpha1.TakeOverStatus) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "\nThe trial copy succeeded.\n  Source:    %s\n", view.Source(&t))
-	fmt.Fprintf(&b, "  Pause:     about %s. The move is canceled if the source still runs after %s\n",
+	fmt.Fprintf(&b, "  Pause:     about %s. The takeover is canceled if the source still runs after %s\n",
 		view.Age(ptr.Deref(t.ExpectedPause, metav1.Duration{}).Duration), view.Age(importer.MaxPause(a.cluster.Spec.Adopt)))
 	if set := a.old.set; set != nil {
 		fmt.Fprintf(&b, "  Stops:     StatefulSet %s, by deleting its Pods and scaling it from %d to 0\n",
@@ -183,18 +183,18 @@ func (a *adopter) farewell() string {
 	if seen := a.headline(); seen.Act && seen.Reason != v1alpha1.ReasonSourceRunning { // it is stopped by now
 		text += "  ! " + sentence(seen.Message) + "\n"
 	}
-	text += "\n" + a.wayBack() + "\n\n"
+	text += "\n" + a.rollbackHint() + "\n\n"
 	switch {
 	case set == nil:
 		text += fmt.Sprintf("Keep the old members stopped, and point all clients at the new cluster:\n  kubectl -n %s "+
 			"get etcdclusters.quorate.dev %s -o jsonpath='{.status.endpoints}'\n", c.Namespace, c.Name)
 	case set.Annotations[helmRelease] != "" && !metadata.ManagerOf(set).Reconciles:
 		text += fmt.Sprintf("An upgrade of Helm release %s leaves the source's Pods Pending, so do not use --wait."+
-			"\nOnce you no longer need the way back, uninstall the release, or disable etcd in it if it "+
+			"\nOnce you no longer need a rollback, uninstall the release, or disable etcd in it if it "+
 			"holds more.\n", view.Clean(set.Annotations[helmRelease]))
 	default:
-		text += fmt.Sprintf("Applying StatefulSet %s again leaves its Pods Pending. Once you no longer need the way "+
-			"back, remove it and\nits Services from Git, Helm or Argo CD.\n", set.Name)
+		text += fmt.Sprintf("Applying StatefulSet %s again leaves its Pods Pending. Once you no longer need a "+
+			"rollback, remove it and\nits Services from Git, Helm or Argo CD.\n", set.Name)
 	}
 	if len(a.old.services) > 0 {
 		text += "The operator recreates the Services in clientService.aliases when they are deleted, with new addresses.\n"
@@ -225,7 +225,7 @@ func (a *adopter) interrupted() string {
 	case stage == v1alpha1.TakeOverSwitched, a.stopped:
 		state = "The operator continues in the background."
 	case a.takingOver, stage == "" && consented(a.cluster):
-		state = "The source rejects writes until the move continues, or is canceled after spec.adopt.maxPause."
+		state = "The source rejects writes until the takeover continues, or is canceled after spec.adopt.maxPause."
 	}
 	return fmt.Sprintf("\n%s To continue: %s\n", state, a.again())
 }

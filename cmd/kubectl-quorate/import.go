@@ -27,7 +27,7 @@ func importCommand(p *plugin) *cobra.Command {
 	var name string
 	cmd := &cobra.Command{
 		Use:   "import (STATEFULSET | service/NAME | pod/NAME)",
-		Short: "Print the EtcdCluster that adopts a running etcd",
+		Short: "Print the EtcdCluster that takes over a running etcd",
 		Long: "Read a StatefulSet that runs etcd, and print an EtcdCluster that can take over its data. Comments\n" +
 			"list the settings that were not translated. This command changes nothing and prints no credentials.\n" +
 			"Apply the manifest, and then run kubectl quorate adopt.\n\n" +

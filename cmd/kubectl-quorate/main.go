@@ -121,7 +121,7 @@ func commandGroups() []commandGroup {
 			pauseCommand, resumeCommand, hibernateCommand, wakeCommand,
 		}},
 		{"Back up and restore", list{backupCommand, archiveCommand, restoreCommand, recoverCommand}},
-		{"Move in from another etcd", list{importCommand, adoptCommand}},
+		{"Take over another etcd", list{importCommand, adoptCommand}},
 		{"Check the installation", list{checkCommand, versionCommand}},
 	}
 }

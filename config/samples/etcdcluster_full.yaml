@@ -116,7 +116,7 @@ spec:
     type: ClusterIP
     aliases: # more Service names, such as the name of a previous etcd
       - old-etcd
-    # podNames: [old-etcd-0.old-etcd] # the names of its Pods, after a move with spec.adopt
+    # podNames: [old-etcd-0.old-etcd] # the names of its Pods, after a takeover with spec.adopt
     annotations:
       example.com/purpose: application-state
   repair:

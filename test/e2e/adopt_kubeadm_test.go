@@ -54,7 +54,7 @@ func TestAdoptKubeadm_APIServerKeepsRunning(t *testing.T) {
 	k.observe()
 	old.tried(c)
 	caches, cuts := k.watchCacheStarts(), len(k.cutWatches())
-	k.measure("the move", func() {
+	k.measure("the takeover", func() {
 		c.edit(takeOver(old.before.ID()))
 		c.asksFor(v1alpha1.ReasonStopSource)
 		selector, _ := network.AliasTarget(c.key.Name)

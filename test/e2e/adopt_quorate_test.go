@@ -37,7 +37,7 @@ func TestAdopt_AnotherQuorateCluster(t *testing.T) {
 	})
 	c := w.create("demo", manifest)
 	asks(c, v1alpha1.ReasonStopSource)
-	cancel := advice.Follows(t, `Finish or cancel the move at the EtcdCluster`)
+	cancel := advice.Follows(t, `Finish or cancel the takeover at the EtcdCluster`)
 	cancel.Asked(asks(old, v1alpha1.ReasonFenced))
 
 	// Without the consent, the source continues. The next copy has what was written since.

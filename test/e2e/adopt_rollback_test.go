@@ -15,8 +15,8 @@ import (
 	"github.com/quorate/quorate/test/framework/source"
 )
 
-// The rollback is requested in the spec, as with GitOps, and the plugin finishes it. The source is then moved again.
-func TestAdopt_RollbackAndSecondMove(t *testing.T) {
+// The rollback is requested in the spec, as with GitOps, and the plugin finishes it. The source is then taken over again.
+func TestAdopt_RollbackAndSecondTakeover(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	plugin := w.plugin()

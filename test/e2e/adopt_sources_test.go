@@ -106,8 +106,8 @@ func TestSources_RecipesKeepEveryAddress(t *testing.T) {
 	}
 }
 
-// moving is a recipe that is being followed.
-type moving struct {
+// recipeRun is a recipe that is being followed.
+type recipeRun struct {
 	*cluster
 	recipe
 	dir string
@@ -121,13 +121,13 @@ type moving struct {
 const byService, byPodNames, byDiscovery = "Service", "Pod names", "discovered URLs"
 
 // followRecipe prepares the recipe. Its source does not run yet.
-func (w *world) followRecipe(r recipe) *moving {
+func (w *world) followRecipe(r recipe) *recipeRun {
 	w.t.Helper()
 	w.localOnly()
 	c := &cluster{world: w, key: types.NamespacedName{Namespace: w.namespace, Name: r.name + "-quorate"}}
 	c.members = w.Members(c.key)
 	w.t.Cleanup(c.members.Close)
-	m := &moving{cluster: c, recipe: r, dir: w.t.TempDir(), clients: map[string]*source.Clients{}, upgraded: "none"}
+	m := &recipeRun{cluster: c, recipe: r, dir: w.t.TempDir(), clients: map[string]*source.Clients{}, upgraded: "none"}
 	scheme, config := "http://", (*tls.Config)(nil)
 	if r.tls {
 		scheme, config = "https://", m.certificates()
@@ -145,10 +145,10 @@ func (w *world) followRecipe(r recipe) *moving {
 	return m
 }
 
-func (m *moving) host(name string) string { return name + "." + m.namespace + ".svc.cluster.local" }
+func (m *recipeRun) host(name string) string { return name + "." + m.namespace + ".svc.cluster.local" }
 
 // certificates creates the Secret of kamaji-etcd's installation hook, and returns the settings of root's client.
-func (m *moving) certificates() *tls.Config {
+func (m *recipeRun) certificates() *tls.Config {
 	m.t.Helper()
 	ca := pkitest.CA(m.t, "source", time.Now())
 	server := pkitest.Leaf(m.t, ca, time.Now(), m.host(m.front), m.host(m.pods[0]+"."+m.headless))
@@ -165,7 +165,7 @@ func (m *moving) certificates() *tls.Config {
 }
 
 // serve waits for the source. One with TLS gets authentication by certificates, as from kamaji-etcd's hook.
-func (m *moving) serve() {
+func (m *recipeRun) serve() {
 	m.t.Helper()
 	ctx, cancel := m.within(settle)
 	defer cancel()
@@ -184,7 +184,7 @@ func (m *moving) serve() {
 }
 
 // block returns the commands below a heading of the page that begin with this comment, or "" if there are none.
-func (m *moving) block(section, comment string) string {
+func (m *recipeRun) block(section, comment string) string {
 	m.t.Helper()
 	page, err := docs.Pages.ReadFile("operate/move-in-recipes.md")
 	m.must(err)
@@ -200,7 +200,7 @@ func (m *moving) block(section, comment string) string {
 }
 
 // run runs commands in bash, with the variables that the recipe's first block sets.
-func (m *moving) run(commands string) {
+func (m *recipeRun) run(commands string) {
 	m.t.Helper()
 	if commands == "" {
 		m.t.Fatal("the page lacks a block of the recipe")
@@ -224,7 +224,7 @@ func (m *moving) run(commands string) {
 }
 
 // isRefused checks that the takeover is refused with these words.
-func (m *moving) isRefused(words ...string) {
+func (m *recipeRun) isRefused(words ...string) {
 	m.t.Helper()
 	m.run(`kubectl quorate import "$source" -n "$ns" | kubectl apply -f -`)
 	c := m.condition(v1alpha1.ConditionActionRequired, metav1.ConditionTrue, v1alpha1.ReasonTakeOverRefused)
@@ -234,7 +234,7 @@ func (m *moving) isRefused(words ...string) {
 }
 
 // takeOver starts the clients, and runs the takeover under them.
-func (m *moving) takeOver() {
+func (m *recipeRun) takeOver() {
 	m.t.Helper()
 	for way, s := range m.ways {
 		m.must(s.Serves(m.ctx))
@@ -258,7 +258,7 @@ func (m *moving) takeOver() {
 }
 
 // discovers waits until the client that syncs its endpoints has this host among them.
-func (m *moving) discovers(host string) {
+func (m *recipeRun) discovers(host string) {
 	m.t.Helper()
 	m.eventually("waiting until the client has discovered "+host, settle, func(context.Context) string {
 		return lacking(strings.Join(m.clients[byDiscovery].Endpoints(), " "), []string{"//" + host + "."})
@@ -267,7 +267,7 @@ func (m *moving) discovers(host string) {
 
 // leadsToMembers checks with new connections that each old name leads to the new cluster, and to nothing else. The
 // URLs that the source advertised are among these names.
-func (m *moving) leadsToMembers() {
+func (m *recipeRun) leadsToMembers() {
 	m.t.Helper()
 	s, want := m.ways[byService], strings.TrimLeft(*m.get().Status.ClusterID, "0")
 	for _, endpoint := range append(strings.Split(m.ways[byPodNames].Endpoint, ","), s.Endpoint) {
@@ -289,7 +289,7 @@ func (m *moving) leadsToMembers() {
 }
 
 // upgradeBy checks that deploying the source again, which resets its replicas, starts no member of it.
-func (m *moving) upgradeBy(upgrade func()) {
+func (m *recipeRun) upgradeBy(upgrade func()) {
 	m.t.Helper()
 	if m.upgrade == "" {
 		return
@@ -306,7 +306,7 @@ func (m *moving) upgradeBy(upgrade func()) {
 }
 
 // removeBy checks that the operator replaces the source's Services, and that the clients' settings stay the same.
-func (m *moving) removeBy(remove func()) {
+func (m *recipeRun) removeBy(remove func()) {
 	m.t.Helper()
 	settings := func() string {
 		return m.kubectl("get", "configmap", "client-settings", "--ignore-not-found", "-o", "jsonpath={.data}")
@@ -332,7 +332,7 @@ func (m *moving) removeBy(remove func()) {
 }
 
 // report logs one row for each way to address etcd. The pause is the longest from before the takeover until now.
-func (m *moving) report() {
+func (m *recipeRun) report() {
 	m.t.Helper()
 	table := "| Source | Address | Writes | Lost | Events missed | Longest pause | Next upgrade |\n"
 	for _, way := range slices.Sorted(maps.Keys(m.clients)) {

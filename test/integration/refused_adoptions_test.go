@@ -1,6 +1,6 @@
 package integration
 
-func refusedAdoptions() []specCase {
+func refusedTakeovers() []specCase {
 	const source = `endpoints: ["http://etcd:2379"]`
 	return []specCase{
 		{"an endpoint without a scheme", `{adopt: {endpoints: ["etcd:2379"]}}`, "an endpoint must be a URL with a port"},

@@ -17,13 +17,13 @@ import (
 	"github.com/quorate/quorate/test/advice"
 )
 
-// moving is a new cluster of one member that takes over a source of three.
-type moving struct {
+// takeoverWorld is a new cluster of one member that takes over a source of three.
+type takeoverWorld struct {
 	*advised
 	old *source
 }
 
-func movingIn(t *testing.T, edits ...specEdit) moving {
+func beginTakeover(t *testing.T, edits ...specEdit) takeoverWorld {
 	t.Helper()
 	w := emptyWorld(t, 3)
 	t.Cleanup(w.endGoroutines)
@@ -31,11 +31,11 @@ func movingIn(t *testing.T, edits ...specEdit) moving {
 	w.apply(1, append([]specEdit{func(s *v1alpha1.EtcdClusterSpec) {
 		s.Adopt = &v1alpha1.AdoptSpec{Endpoints: []string{sourceService}, MaxPause: &metav1.Duration{Duration: 20 * time.Minute}}
 	}}, edits...)...)
-	return moving{w, w.takeover.current()}
+	return takeoverWorld{w, w.takeover.current()}
 }
 
-// moveOn does only what an undisturbed takeover asks for, so that it hides no fix that is missing.
-func (w moving) moveOn() {
+// continueTakeover does only what an undisturbed takeover asks for, so that it hides no fix that is missing.
+func (w takeoverWorld) continueTakeover() {
 	switch w.asked() {
 	case v1alpha1.ReasonTakeOverReady:
 		w.consent()
@@ -45,39 +45,41 @@ func (w moving) moveOn() {
 }
 
 // until moves on until the status asks for the reason.
-func (w moving) until(reason string) {
+func (w takeoverWorld) until(reason string) {
 	w.t.Helper()
 	w.await(reason, func() bool {
 		if w.asked() == reason {
 			return true
 		}
-		w.moveOn()
+		w.continueTakeover()
 		return false
 	})
 }
 
 // fixes follows the action, and then finishes the takeover.
-func (w moving) fixes(proof *advice.Proof, fix func(text string), parts ...*advice.Proof) {
+func (w takeoverWorld) fixes(proof *advice.Proof, fix func(text string), parts ...*advice.Proof) {
 	w.t.Helper()
 	w.follow(proof, func(text string) {
 		fix(text)
-		w.platform = w.moveOn
+		w.platform = w.continueTakeover
 	}, parts...)
 	if !w.takeover.abandoned {
 		w.checkTakenOver()
 	}
 }
 
-func (w moving) movedIn() {
+func (w takeoverWorld) tookOver() {
 	w.t.Helper()
-	w.platform = w.moveOn
+	w.platform = w.continueTakeover
 	w.rest()
 	w.platform = func() {}
 }
 
-func (w moving) repeatTrial(text string) { deleteNamed(w.world, "Pod", w.named(text, "delete pod ")) }
+func (w takeoverWorld) repeatTrial(text string) {
+	deleteNamed(w.world, "Pod", w.named(text, "delete pod "))
+}
 
-func (w moving) setMaxPauseAs(text string) {
+func (w takeoverWorld) setMaxPauseAs(text string) {
 	d, err := time.ParseDuration(w.named(text, `"maxPause":"`))
 	must(err)
 	w.setMaxPause(d)
@@ -90,7 +92,7 @@ func authenticating(s *v1alpha1.EtcdClusterSpec) {
 func TestTakeoverAdvice_Trial(t *testing.T) {
 	t.Parallel()
 	t.Run("the source is down", func(t *testing.T) {
-		w := movingIn(t)
+		w := beginTakeover(t)
 		w.stopSource(true, w.old.members...)
 		w.fixes(advice.Follows(t, `Check spec.adopt, and that NetworkPolicies`), func(text string) {
 			w.startSource(w.old.members...)
@@ -98,14 +100,14 @@ func TestTakeoverAdvice_Trial(t *testing.T) {
 		})
 	})
 	t.Run("the Pod has no node", func(t *testing.T) {
-		w := movingIn(t)
+		w := beginTakeover(t)
 		for _, node := range view[*corev1.Node](w.store) {
 			w.kube.powerOff(node.Name)
 		}
 		w.fixes(advice.Follows(t, `Resolve what keeps the Pod from running`), func(string) { w.reviveNodes() })
 	})
 	t.Run("the copy is refused", func(t *testing.T) {
-		w := movingIn(t)
+		w := beginTakeover(t)
 		w.old.raise(etcd.Alarm{MemberID: 1, Type: etcd.AlarmNoSpace})
 		w.fixes(advice.Follows(t, `(^|\. )To retry at once, run (…|kubectl -n \S+ delete pod \S+)$`), func(text string) {
 			w.disarmByHand()
@@ -113,13 +115,13 @@ func TestTakeoverAdvice_Trial(t *testing.T) {
 		})
 	})
 	t.Run("the Secret is missing", func(t *testing.T) {
-		w := movingIn(t, func(s *v1alpha1.EtcdClusterSpec) { s.Adopt.ClientSecret = &v1alpha1.AdoptSecret{Name: "old"} })
+		w := beginTakeover(t, func(s *v1alpha1.EtcdClusterSpec) { s.Adopt.ClientSecret = &v1alpha1.AdoptSecret{Name: "old"} })
 		w.fixes(advice.Follows(t, `Correct that, or spec.adopt.clientSecret`), func(string) {
 			must(w.store.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "old"}}))
 		})
 	})
 	t.Run("a member was down in the trial", func(t *testing.T) {
-		w := movingIn(t)
+		w := beginTakeover(t)
 		w.stopSource(true, w.old.members[2])
 		w.fixes(advice.Follows(t, `Start or remove them, or add their URLs`), func(text string) {
 			w.startSource(w.old.members...)
@@ -127,14 +129,14 @@ func TestTakeoverAdvice_Trial(t *testing.T) {
 		}, advice.Follows(t, `After a fix at the source, run`))
 	})
 	t.Run("only the source has authentication", func(t *testing.T) {
-		w := movingIn(t, managedTLS)
+		w := beginTakeover(t, managedTLS)
 		w.old.authentication = true
 		w.admitTenants() // their controllers manage authentication
 		w.fixes(advice.Follows(t, `Set it to Enabled. The source's users`), w.editing(authenticating))
 	})
 	t.Run("only the spec has authentication", func(t *testing.T) {
-		w := movingIn(t, managedTLS, authenticating)
-		w.fixes(advice.Follows(t, `Remove it, and set it again after the move`),
+		w := beginTakeover(t, managedTLS, authenticating)
+		w.fixes(advice.Follows(t, `Remove it, and set it again after the takeover`),
 			w.editing(func(s *v1alpha1.EtcdClusterSpec) { s.Access = nil }))
 	})
 	t.Run("the cluster already has data", func(t *testing.T) {
@@ -148,15 +150,15 @@ func TestTakeoverAdvice_Trial(t *testing.T) {
 func TestTakeoverAdvice_SpecAgainstTrial(t *testing.T) {
 	t.Parallel()
 	t.Run("the copy does not fit into maxPause", func(t *testing.T) {
-		w := movingIn(t)
+		w := beginTakeover(t)
 		w.setMaxPause(5 * time.Second)
 		proof := advice.Follows(t, `Increase spec.adopt.maxPause with`)
 		w.setMaxPauseAs(w.asks(proof))
-		w.movedIn() // at once, because time passes faster the longer a test waits
+		w.tookOver() // at once, because time passes faster the longer a test waits
 		w.recovers(proof)
 	})
 	t.Run("a value is too large", func(t *testing.T) {
-		w := movingIn(t)
+		w := beginTakeover(t)
 		w.old.view.LargestValue = 1_900_000
 		w.fixes(advice.Follows(t, `Set max-request-bytes in spec.etcd.extraArgs`), func(text string) {
 			w.edit(inEtcd(func(e *v1alpha1.EtcdOptions) {
@@ -165,7 +167,7 @@ func TestTakeoverAdvice_SpecAgainstTrial(t *testing.T) {
 		})
 	})
 	t.Run("the server certificate lacks a name", func(t *testing.T) {
-		w := movingIn(t, func(s *v1alpha1.EtcdClusterSpec) {
+		w := beginTakeover(t, func(s *v1alpha1.EtcdClusterSpec) {
 			s.ClientService = &v1alpha1.ClientServiceSpec{Aliases: []string{"old"}}
 			s.TLS = &v1alpha1.TLSSpec{
 				Mode: new(v1alpha1.TLSSecrets), Secrets: &v1alpha1.SecretsTLS{Peer: "peer", Server: "server", Client: "client"},
@@ -182,14 +184,14 @@ func TestTakeoverAdvice_SpecAgainstTrial(t *testing.T) {
 		})
 	})
 	t.Run("a rollback is requested too early", func(t *testing.T) {
-		w := movingIn(t)
+		w := beginTakeover(t)
 		w.askRollBack(true)
 		w.fixes(advice.Follows(t, `^Remove spec.adopt.rollBack$`), func(string) { w.askRollBack(false) })
 	})
 }
 
 // ownCAs returns a function that issues a certificate with more names into the Secret that is named after it.
-func (w moving) ownCAs() func(state.CertificateName, ...string) {
+func (w takeoverWorld) ownCAs() func(state.CertificateName, ...string) {
 	cas := map[state.Side]pki.Pair{}
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
 		ca, err := pki.NewCA("own "+string(side), w.now, 10*365*24*time.Hour)
@@ -215,8 +217,8 @@ func (w moving) ownCAs() func(state.CertificateName, ...string) {
 func TestTakeoverAdvice_Consent(t *testing.T) {
 	t.Parallel()
 	t.Run("nothing is wrong", func(t *testing.T) {
-		w := movingIn(t)
-		consent, stop := advice.Follows(t, `To move in, run`), advice.Follows(t, `Or stop the source yourself`)
+		w := beginTakeover(t)
+		consent, stop := advice.Follows(t, `To take over, run`), advice.Follows(t, `Or stop the source yourself`)
 		id, err := strconv.ParseUint(w.named(w.asks(consent), "takeOver to "), 16, 64)
 		must(err)
 		w.consentTo(id)
@@ -224,23 +226,23 @@ func TestTakeoverAdvice_Consent(t *testing.T) {
 		w.recovers(consent)
 	})
 	t.Run("it names another cluster", func(t *testing.T) {
-		w := movingIn(t)
+		w := beginTakeover(t)
 		w.consentTo(0x123)
 		w.fixes(advice.Follows(t, `Check that the endpoints lead to the right cluster`), func(string) { w.consent() })
 	})
 	t.Run("the operator cannot reach the source", func(t *testing.T) {
-		w := movingIn(t)
+		w := beginTakeover(t)
 		w.old.cutOff = true
 		w.fixes(advice.Follows(t, `Check that these members run`), func(string) { w.old.cutOff = false })
 	})
 	t.Run("the operator cannot sign in", func(t *testing.T) {
-		w := movingIn(t)
+		w := beginTakeover(t)
 		w.old.denies = true
 		w.consentTo(w.old.id)
 		w.fixes(advice.Follows(t, `Check the source's quorum`), func(string) { w.old.denies = false })
 	})
 	t.Run("the source raises an alarm after the trial", func(t *testing.T) {
-		w := movingIn(t)
+		w := beginTakeover(t)
 		w.until(v1alpha1.ReasonTakeOverReady)
 		w.old.raise(etcd.Alarm{MemberID: 1, Type: etcd.AlarmNoSpace})
 		w.consent()
@@ -251,24 +253,24 @@ func TestTakeoverAdvice_Consent(t *testing.T) {
 func TestTakeoverAdvice_Pause(t *testing.T) {
 	t.Parallel()
 	t.Run("the final copy fails", func(t *testing.T) {
-		w := movingIn(t)
+		w := beginTakeover(t)
 		w.until(v1alpha1.ReasonTakeOverReady)
 		w.consent()
 		w.await("the consent is recorded", func() bool { return w.takeoverStatus().FenceID != nil })
 		w.stopSource(true, w.old.members[2])
-		w.fixes(advice.Follows(t, `To cancel the move, remove spec.adopt.takeOver`), func(string) {
+		w.fixes(advice.Follows(t, `To cancel the takeover, remove spec.adopt.takeOver`), func(string) {
 			w.withdrawConsent()
 			w.startSource(w.old.members...)
 		})
 	})
 	t.Run("the source is not stopped in time", func(t *testing.T) {
-		w := movingIn(t)
+		w := beginTakeover(t)
 		w.until(v1alpha1.ReasonStopSource)
 		w.fixes(advice.Follows(t, `If you changed its Service, change it back|To try again, run .*, and consent again`),
 			func(string) { w.withdrawConsent() })
 	})
 	t.Run("a user changes roles behind the fence", func(t *testing.T) {
-		w := movingIn(t, managedTLS, authenticating)
+		w := beginTakeover(t, managedTLS, authenticating)
 		w.old.authentication = true
 		w.admitTenants() // their controllers manage authentication
 		w.until(v1alpha1.ReasonStopSource)
@@ -279,7 +281,7 @@ func TestTakeoverAdvice_Pause(t *testing.T) {
 		})
 	})
 	t.Run("the fence is lifted by hand", func(t *testing.T) {
-		w := movingIn(t)
+		w := beginTakeover(t)
 		w.until(v1alpha1.ReasonStopSource)
 		w.disarmByHand()
 		w.fixes(advice.Follows(t, `If it is incomplete, rescue the copy`), func(text string) {
@@ -288,21 +290,21 @@ func TestTakeoverAdvice_Pause(t *testing.T) {
 			w.withdrawConsent()
 		})
 	})
-	t.Run("the source is stopped when the move is canceled", func(t *testing.T) {
-		w := movingIn(t)
+	t.Run("the source is stopped when the takeover is canceled", func(t *testing.T) {
+		w := beginTakeover(t)
 		w.until(v1alpha1.ReasonStopSource)
 		w.withdrawConsent()
 		w.stopSource(true, w.old.members...)
 		w.fixes(advice.Follows(t, `Start the source again, so that the operator`), func(string) { w.bringSourceBack() })
 	})
 	t.Run("the cluster is paused behind the fence", func(t *testing.T) {
-		w := movingIn(t)
+		w := beginTakeover(t)
 		w.until(v1alpha1.ReasonStopSource)
 		w.pause(true)
 		w.fixes(advice.Follows(t, `Resolve that. Or remove spec.adopt.takeOver`), func(string) { w.pause(false) })
 	})
 	t.Run("the node of the copy fails", func(t *testing.T) {
-		w := movingIn(t)
+		w := beginTakeover(t)
 		w.until(v1alpha1.ReasonTakeOverReady)
 		w.consent()
 		w.await("the fence", w.old.fenced)
@@ -314,7 +316,7 @@ func TestTakeoverAdvice_Pause(t *testing.T) {
 		})
 	})
 	t.Run("the operator is down past the deadline", func(t *testing.T) {
-		w := movingIn(t)
+		w := beginTakeover(t)
 		w.until(v1alpha1.ReasonStopSource)
 		w.now = w.now.Add(time.Hour)
 		w.stopSource(true, w.old.members...)
@@ -326,7 +328,7 @@ func TestTakeoverAdvice_Pause(t *testing.T) {
 func TestTakeoverAdvice_AfterSwitch(t *testing.T) {
 	t.Parallel()
 	t.Run("the source accepts writes before the first member starts", func(t *testing.T) {
-		w := movingIn(t)
+		w := beginTakeover(t)
 		w.until(v1alpha1.ReasonStopSource)
 		w.stopSource(true, w.old.members...)
 		for n := 0; w.copyOf(w.latch().Token) == nil; n++ {
@@ -339,22 +341,22 @@ func TestTakeoverAdvice_AfterSwitch(t *testing.T) {
 		w.tick()
 		w.bringSourceBack()
 		w.disarmByHand()
-		w.fixes(advice.Follows(t, `Keep using the source, and move it into`), func(string) {
+		w.fixes(advice.Follows(t, `Keep using the source, and take it over`), func(string) {
 			w.stopSource(true, w.old.members...)
 			w.removeAdopt()
 		})
 	})
 	t.Run("the source runs again", func(t *testing.T) {
-		w := movingIn(t)
-		w.movedIn()
+		w := beginTakeover(t)
+		w.tookOver()
 		w.bringSourceBack()
 		w.follow(advice.Follows(t, `Stop it, and remove it from Helm or Git`), func(string) {
 			w.stopSource(true, w.old.members...)
 		})
 	})
 	t.Run("the source of a rollback has lost its data", func(t *testing.T) {
-		w := movingIn(t)
-		w.movedIn()
+		w := beginTakeover(t)
+		w.tookOver()
 		w.askRollBack(true)
 		w.until(v1alpha1.ReasonStartSource)
 		w.wipeSource()

@@ -32,7 +32,7 @@ func aliasMutants() []mutant {
 			name:   "redirect a Service before the switch",
 			breaks: "an EndpointSlice appears only after the switch of an approved takeover",
 			focus:  "lists the source's Services",
-			edits:  []mutation{{facts, "(c.MovedIn() || hasSlice(c, a))", "(c.MovedIn() || hasSlice(c, a) || MUTANT)"}},
+			edits:  []mutation{{facts, "(c.TookOver() || hasSlice(c, a))", "(c.TookOver() || hasSlice(c, a) || MUTANT)"}},
 		},
 		{
 			name:   "join a Service that still leads to the source",
@@ -51,8 +51,8 @@ func aliasMutants() []mutant {
 	}
 }
 
-// beforeMove has a source of three members with its Services, and a cluster that is to take it over.
-func beforeMove(t *testing.T, replicas int32) *advised {
+// beforeTakeover has a source of three members with its Services, and a cluster that is to take it over.
+func beforeTakeover(t *testing.T, replicas int32) *advised {
 	t.Helper()
 	w := emptyWorld(t, 5)
 	t.Cleanup(w.endGoroutines)
@@ -61,8 +61,8 @@ func beforeMove(t *testing.T, replicas int32) *advised {
 	return w
 }
 
-// move follows the status through the takeover.
-func (w *advised) move() {
+// followTakeover follows the status through the takeover.
+func (w *advised) followTakeover() {
 	w.t.Helper()
 	if !w.strideUntil(func() bool { w.followStatus(); return w.takeover.launched }) {
 		w.t.Fatalf("the takeover does not finish: %s", describeStatus(w.cluster()))
@@ -104,12 +104,12 @@ func (w *advised) changeOldHeadless(edit func(*corev1.Service)) {
 }
 
 func TestAliases_FollowMembersUntilChartIsRemoved(t *testing.T) {
-	w := beforeMove(t, 3)
-	w.move()
+	w := beforeTakeover(t, 3)
+	w.followTakeover()
 	whole := map[string][]string{
 		oldService: {"Pod demo-0", "Pod demo-1", "Pod demo-2"}, "old-0": {"demo-0"}, "old-1": {"demo-1"}, "old-2": {"demo-2"},
 	}
-	w.leads("after the move", whole)
+	w.leads("after the takeover", whole)
 	writes := w.writes
 	if w.wait(time.Minute); w.writes != writes {
 		t.Errorf("%d writes at rest", w.writes-writes)
@@ -135,10 +135,10 @@ func TestAliases_FollowMembersUntilChartIsRemoved(t *testing.T) {
 }
 
 // The first release changed the selectors, knew no Pod names, and made no slices.
-func TestAliases_MoveOfEarlierReleaseSurvivesUpgradeOfChart(t *testing.T) {
-	w := beforeMove(t, 1)
+func TestAliases_TakeoverOfEarlierReleaseSurvivesUpgradeOfChart(t *testing.T) {
+	w := beforeTakeover(t, 1)
 	w.edit(func(s *v1alpha1.EtcdClusterSpec) { s.ClientService = nil })
-	w.move()
+	w.followTakeover()
 	w.changeOldHeadless(func(svc *corev1.Service) { svc.Spec.Selector = metadata.VoterSelector(clusterName) })
 	w.edit(func(s *v1alpha1.EtcdClusterSpec) {
 		s.Adopt, s.ClientService = nil, &v1alpha1.ClientServiceSpec{Aliases: []string{oldService, oldHeadless}}
@@ -156,8 +156,8 @@ func TestAliases_MoveOfEarlierReleaseSurvivesUpgradeOfChart(t *testing.T) {
 }
 
 func TestAliases_RestartedSourceIsReportedAtOnce(t *testing.T) {
-	w := beforeMove(t, 1)
-	w.move()
+	w := beforeTakeover(t, 1)
+	w.followTakeover()
 	w.removeAdopt()
 	w.startSource(w.takeover.current().members...)
 	if w.steps(2); w.asked() != v1alpha1.ReasonSourceRunning {
@@ -226,8 +226,8 @@ func TestAliases_PodNamesWaitForMemberManagers(t *testing.T) {
 			func(w *advised) { w.changeOldHeadless(func(svc *corev1.Service) { svc.OwnerReferences = nil }) },
 		},
 	} {
-		t.Run(name+" before the move", func(t *testing.T) {
-			w, proof := beforeMove(t, 1), row.proof(t)
+		t.Run(name+" before the takeover", func(t *testing.T) {
+			w, proof := beforeTakeover(t, 1), row.proof(t)
 			w.changeOldHeadless(func(svc *corev1.Service) { row.cause(w, svc) })
 			w.consentTo(w.takeover.current().id)
 			w.asks(proof)
@@ -235,12 +235,12 @@ func TestAliases_PodNamesWaitForMemberManagers(t *testing.T) {
 				t.Fatal("the source is fenced")
 			}
 			row.fix(w)
-			w.move()
+			w.followTakeover()
 			w.recovers(proof)
 		})
-		t.Run(name+" after the move", func(t *testing.T) {
-			w := beforeMove(t, 1)
-			w.move()
+		t.Run(name+" after the takeover", func(t *testing.T) {
+			w := beforeTakeover(t, 1)
+			w.followTakeover()
 			w.changeOldHeadless(func(svc *corev1.Service) { row.cause(w, svc) })
 			w.leads("with it", map[string][]string{oldService: {"Pod demo-0"}, oldHeadless: {"demo-client"}})
 			w.follow(row.proof(t), func(string) { row.fix(w) })
@@ -251,7 +251,7 @@ func TestAliases_PodNamesWaitForMemberManagers(t *testing.T) {
 	}
 }
 
-func TestAliases_WithoutMoveServiceIsSwitchedByUser(t *testing.T) {
+func TestAliases_WithoutTakeoverServiceIsSwitchedByUser(t *testing.T) {
 	w := atRestWith(t, 1, func(s *v1alpha1.EtcdClusterSpec) {
 		s.ClientService = &v1alpha1.ClientServiceSpec{Aliases: []string{oldHeadless}}
 	})
@@ -267,7 +267,7 @@ func TestAliases_WithoutMoveServiceIsSwitchedByUser(t *testing.T) {
 	})
 }
 
-func TestAliases_PodNamesNeedMove(t *testing.T) {
+func TestAliases_PodNamesNeedTakeover(t *testing.T) {
 	w := atRestWith(t, 1, func(s *v1alpha1.EtcdClusterSpec) {
 		s.ClientService = &v1alpha1.ClientServiceSpec{Aliases: []string{oldHeadless}, PodNames: []string{"old-0." + oldHeadless}}
 	})

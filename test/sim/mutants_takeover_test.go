@@ -15,7 +15,7 @@ func takeoverMutants() []mutant {
 			edits:  []mutation{{refusals, "a.ClusterID != m.Consent:", "a.ClusterID != m.Consent && !MUTANT:"}},
 		},
 		{
-			name:   "take any consent to a move",
+			name:   "take any consent to a takeover",
 			breaks: "nothing is fenced unless the answering cluster has the ID of the consent",
 			focus:  "asks for consent|consents to another",
 			edits:  []mutation{{facts, "&& id == trial.ClusterID", "&& (id == trial.ClusterID || MUTANT)"}},

@@ -213,8 +213,8 @@ spec:
                     x-kubernetes-list-type: atomic
                   maxPause:
                     description: |-
-                      maxPause is how long the source may reject writes. If it has not been copied and stopped by then, the move is
-                      canceled, and the source accepts writes again. Defaults to 90s. You can increase it during a move.
+                      maxPause is how long the source may reject writes. If it has not been copied and stopped by then, the takeover is
+                      canceled, and the source accepts writes again. Defaults to 90s. You can increase it during a takeover.
                     maxLength: 64
                     oneOf:
                     - enum:
@@ -241,8 +241,8 @@ spec:
                     type: boolean
                   takeOver:
                     description: |-
-                      takeOver is your consent to stop all writes to the source and move its data. Set it to status.takeOver.sourceID.
-                      While it is unset, the source is only read, for a trial copy. Removing it before the switch cancels the move.
+                      takeOver is your consent to stop all writes to the source and copy its data. Set it to status.takeOver.sourceID.
+                      While it is unset, the source is only read, for a trial copy. Removing it before the switch cancels the takeover.
                     maxLength: 16
                     type: string
                     x-kubernetes-validations:
@@ -269,8 +269,8 @@ spec:
                     description: |-
                       aliases are additional Service names for the cluster in its namespace, such as the name that clients used for a
                       previous etcd. They are added to the server certificates. The operator creates a Service for each name that is
-                      free, and never changes a Service that it did not create. After a move with spec.adopt, it leads such a Service to
-                      the members with an EndpointSlice.
+                      free, and never changes a Service that it did not create. After a takeover with spec.adopt, it leads such a Service
+                      to the members with an EndpointSlice.
                     items:
                       maxLength: 63
                       minLength: 1
@@ -372,7 +372,7 @@ spec:
                   podNames:
                     description: |-
                       podNames are the DNS names of the source's Pods, such as etcd-0.etcd-headless, which lead to the members after a
-                      move with spec.adopt. Their Service must be in aliases, and stays headless. They are added to the server
+                      takeover with spec.adopt. Their Service must be in aliases, and stays headless. They are added to the server
                       certificates.
                     items:
                       maxLength: 127
@@ -3943,7 +3943,7 @@ spec:
               rule: '!has(self.adopt) || !has(self.storage.ephemeral)'
             - fieldPath: .adopt
               message: 'adopt and restore both provide the cluster''s data, so set
-                only one of them: once the move has finished, remove adopt'
+                only one of them: once the takeover has finished, remove adopt'
               rule: '!has(self.adopt) || !has(self.restore)'
             - fieldPath: .access.authentication
               message: 'authentication needs a CA that serves this cluster alone,
@@ -4366,7 +4366,7 @@ spec:
                 type: string
               takeOver:
                 description: takeOver describes the source of spec.adopt and the progress
-                  of the move. It is set after the trial copy.
+                  of the takeover. It is set after the trial copy.
                 properties:
                   copiedRevision:
                     description: |-
@@ -4379,8 +4379,8 @@ spec:
                       the source can be stopped. It must fit into spec.adopt.maxPause.
                     type: string
                   deadline:
-                    description: deadline is when the move is canceled unless the
-                      source has stopped. It is only set during the pause.
+                    description: deadline is when the takeover is canceled unless
+                      the source has stopped. It is only set during the pause.
                     format: date-time
                     type: string
                   expectedPause:
@@ -4389,7 +4389,7 @@ spec:
                     type: string
                   fenceID:
                     description: |-
-                      fenceID is the member ID that the fence, a CORRUPT alarm, names, in hexadecimal. It is set once the move has
+                      fenceID is the member ID that the fence, a CORRUPT alarm, names, in hexadecimal. It is set once the takeover has
                       your consent.
                     type: string
                   fenceTime:
@@ -4409,11 +4409,11 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   nextCommand:
-                    description: nextCommand is the command that continues the move.
+                    description: nextCommand is the command that continues the takeover.
                       Unset while you have nothing to do.
                     type: string
                   result:
-                    description: result is how the move ended. Unset until then.
+                    description: result is how the takeover ended. Unset until then.
                     enum:
                     - Switched
                     - Canceling
@@ -4432,7 +4432,7 @@ spec:
                     type: integer
                   sourceID:
                     description: sourceID is the source's cluster ID in hexadecimal.
-                      Copy it to spec.adopt.takeOver to start the move.
+                      Copy it to spec.adopt.takeOver to start the takeover.
                     maxLength: 16
                     minLength: 1
                     type: string
@@ -4445,8 +4445,8 @@ spec:
                     type: string
                   warnings:
                     description: |-
-                      warnings say what may fail for clients during or after the move. They do not block it, so read them before you
-                      consent. They are removed once the move has a result.
+                      warnings say what may fail for clients during or after the takeover. They do not block it, so read them before you
+                      consent. They are removed once the takeover has a result.
                     items:
                       description: TakeOverWarning is a difference between the source
                         and this cluster that clients may notice.

@@ -19,9 +19,9 @@ var (
 			"lead to this cluster, so its clients do not see this cluster's data",
 		Action: "Point the Service at the members, delete it so that the operator recreates it, or remove the alias",
 	})
-	// PodNamesWithoutMove is AliasNotSwitched for Pod names that only a takeover can carry.
-	PodNamesWithoutMove = AliasNotSwitched.variant("the Pod names below Service %s do not lead to this cluster, because "+
-		"it has not taken over an etcd with spec.adopt",
+	// PodNamesWithoutTakeover is AliasNotSwitched for Pod names that only a takeover can carry.
+	PodNamesWithoutTakeover = AliasNotSwitched.variant("the Pod names below Service %s do not lead to this cluster, "+
+		"because it has not taken over an etcd with spec.adopt",
 		"Point their clients at status.endpoints, and remove spec.clientService.podNames")
 	// PodNamesWithheld is AliasNotSwitched for Pod names that would endanger the members. Their clients fail meanwhile.
 	PodNamesWithheld = AliasNotSwitched.after(0).variant("the old Pod names do not resolve, because %s",

@@ -36,7 +36,7 @@ var (
 	})
 	// CopyStillRunning is SourceStillFenced while the Pod that could set the fence again is terminating.
 	CopyStillRunning = SourceStillFenced.after(30*time.Second).variant(
-		"the move was canceled, and the fence is lifted once Pod %s has terminated", "Check the Pod's node")
+		"the takeover was canceled, and the fence is lifted once Pod %s has terminated", "Check the Pod's node")
 	SourceRunning = row(Cause{
 		Reason: v1alpha1.ReasonSourceRunning, Runbook: "take-over",
 		Message: "the source (cluster %s) responds again, although this cluster has replaced it, so its clients read " +
@@ -62,7 +62,7 @@ var (
 		Reason: v1alpha1.ReasonFenced, NeedsAction: true, Degrades: true, Runbook: "take-over",
 		Message: "another cluster is taking over this cluster's data or has done so, and has stopped all writes with the " +
 			"alarm CORRUPT for the ID %s",
-		Action: "Finish or cancel the move at the EtcdCluster that has this ID in status.takeOver.fenceID. Run etcdctl " +
+		Action: "Finish or cancel the takeover at the EtcdCluster that has this ID in status.takeOver.fenceID. Run etcdctl " +
 			"alarm disarm only if that cluster never started and no longer exists",
 	})
 )

@@ -66,7 +66,7 @@ var traits = map[RecoveryKind]Traits{
 		Edited: "spec.restore, its EtcdArchive, spec.access or spec.version has changed",
 	}},
 	KindTakeover: {FetchesData: true, Words: Words{
-		Activity: v1alpha1.ReasonTakingOver, Name: "move", Fill: "fence and copy the source",
+		Activity: v1alpha1.ReasonTakingOver, Name: "takeover", Fill: "fence and copy the source",
 		Asked: "spec.adopt.takeOver approves it", Filled: "the source is copied, and none of its members responds",
 	}},
 }
@@ -96,7 +96,7 @@ func (r *Recovery) Words() Words {
 func (c *Cluster) GiveUp(r *Recovery) string {
 	switch kind := r.Kind(); {
 	case kind == KindTakeover && r.Takeover.Trial != nil:
-		return "To cancel the move, remove spec.adopt.takeOver"
+		return "To cancel the takeover, remove spec.adopt.takeOver"
 	case kind == KindTakeover:
 		return "Resolve what keeps the Pod from running. If you remove spec.adopt instead, the cluster starts empty"
 	case kind == KindRestore && !c.Formed():

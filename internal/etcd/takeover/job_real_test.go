@@ -74,7 +74,7 @@ func TestTakeover_KeepsKeysHistoryLeasesAndUsers(t *testing.T) {
 			s.put("app/lock", "held", clientv3.WithLease(lease.ID))
 			s.put("app/large", strings.Repeat("x", 5000))
 			first := s.put("app/counter", "first")
-			job, restore := s.move(tt.to)
+			job, restore := s.jobs(tt.to)
 			restore.Authentication = salvage.Authentication{Enabled: true}
 
 			trial := job
@@ -165,7 +165,7 @@ func TestTakeover_RetryWithMutualTLS(t *testing.T) {
 			s := newSource(t, minor, 1, newAuthority(t))
 			s.put("/registry/pods/shop/demo-1a2b-salvage", "k8s:enc:aescbc:v1:key: an earlier attempt")
 			revision := s.put("/registry/pods/shop/demo-1a2b-salvage", "the Pod of another Kubernetes cluster")
-			job, restore := s.move("3.6")
+			job, restore := s.jobs("3.6")
 			job.Copier.Tried = false
 			interrupted := restore
 			interrupted.Etcdutl = "false"
@@ -186,7 +186,7 @@ func TestTakeover_RefusalLeavesSourceUntouched(t *testing.T) {
 		s.protect()
 		refuses := func(want string, alarms int, change func(*takeover.Job)) {
 			t.Helper()
-			job, restore := s.move("3.7")
+			job, restore := s.jobs("3.7")
 			change(&job)
 			if _, err := job.Run(patiently(t), restore); !salvage.Refused(err) || !strings.Contains(err.Error(), want) {
 				t.Errorf("the error is %v, want a refusal with %q", err, want)
@@ -226,7 +226,7 @@ func TestTakeover_NoFenceWhileMemberUnreachable(t *testing.T) {
 	s := newSource(t, "3.6", 3, nil)
 	s.members[1].Kill()
 	s.ask()
-	job, restore := s.move("3.6")
+	job, restore := s.jobs("3.6")
 	if _, err := job.Run(patiently(t), restore); err == nil || !strings.Contains(err.Error(), "member old-1") {
 		t.Errorf("the error is %v", err)
 	}
@@ -263,7 +263,7 @@ func TestSourcesAsk_ReusesTokenUntilRejected(t *testing.T) {
 func TestTrial_ReportsServerCertificate(t *testing.T) {
 	t.Parallel()
 	ca := newAuthority(t)
-	job, restore := newSource(t, "3.6", 1, ca, "--quota-backend-bytes=50000000").move("3.6")
+	job, restore := newSource(t, "3.6", 1, ca, "--quota-backend-bytes=50000000").jobs("3.6")
 	job.Copier.Consent, job.Copier.Tried = 0, false
 	report, err := job.Run(patiently(t), restore)
 	must(t, err)

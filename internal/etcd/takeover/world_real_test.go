@@ -163,8 +163,8 @@ func (s *source) fence(id uint64) {
 	must(s.t, c.Fence(patiently(s.t), id))
 }
 
-// move returns the jobs that take over the source through its first member's URL.
-func (s *source) move(minor string) (takeover.Job, salvage.Job) {
+// jobs returns the jobs that take over the source through its first member's URL.
+func (s *source) jobs(minor string) (takeover.Job, salvage.Job) {
 	peer, access := freeURL(s.t, "http"), s.access
 	access.URLs = access.URLs[:1]
 	job := takeover.Job{

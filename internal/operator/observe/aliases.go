@@ -22,7 +22,7 @@ import (
 // prolong.
 func (o *Observer) readAliases(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	names, r := certs.Aliases(c.Object), c.Takeover()
-	if !c.Formed() && (r == nil || r.Takeover.Trial != nil) || len(names) == 0 && !c.MovedIn() {
+	if !c.Formed() && (r == nil || r.Takeover.Trial != nil) || len(names) == 0 && !c.TookOver() {
 		return nil
 	}
 	headless, err := readOwnSlices(ctx, reader, c)
@@ -83,7 +83,7 @@ func (o *Observer) readAlias(
 		}
 		a.Manager = network.ManagerOf(c.Object, &svc, release)
 	}
-	if a.Foreign && (c.MovedIn() || slices.Contains(c.AliasSlices, name)) {
+	if a.Foreign && (c.TookOver() || slices.Contains(c.AliasSlices, name)) {
 		err = o.readOthers(ctx, c, &a)
 	}
 	return a, err
@@ -110,7 +110,7 @@ func (o *Observer) readOthers(ctx context.Context, c *state.Cluster, a *state.Al
 }
 
 func readRoutes(ctx context.Context, reader client.Reader, c *state.Cluster) error {
-	if !c.MovedIn() && len(c.AliasSlices) == 0 {
+	if !c.TookOver() && len(c.AliasSlices) == 0 {
 		return nil
 	}
 	var services corev1.ServiceList

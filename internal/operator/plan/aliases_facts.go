@@ -14,7 +14,7 @@ func hasSlice(c *state.Cluster, a state.Alias) bool { return slices.Contains(c.A
 // mayCarry reports whether an EndpointSlice may lead the alias to the members.
 // Invariant: a slice can redirect anyone's traffic, so it appears only after the switch of an approved takeover.
 func mayCarry(c *state.Cluster, a state.Alias) bool {
-	return len(a.Ports) > 0 && (c.MovedIn() || hasSlice(c, a))
+	return len(a.Ports) > 0 && (c.TookOver() || hasSlice(c, a))
 }
 
 // needsSlice reports whether the alias should have an EndpointSlice now.
@@ -24,7 +24,7 @@ func needsSlice(c *state.Cluster, a state.Alias) bool {
 		return false
 	case !a.Foreign:
 		return a.Headless
-	case c.Hibernated(): // on the way back, the source's members need their names again
+	case c.Hibernated(): // in a rollback, the source's members need their names again
 		return false
 	// Invariant: the operator never splits the clients of a Service that leads elsewhere between two clusters.
 	case len(a.Others) > 0 && !hasSlice(c, a):

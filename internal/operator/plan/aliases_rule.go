@@ -63,8 +63,8 @@ func foreignAliases(w *planner) {
 		}
 		switch {
 		case len(a.PodNames) == 0:
-		case !c.MovedIn() && !hasSlice(c, a):
-			w.report(reasons.PodNamesWithoutMove.About(a.Name))
+		case !c.TookOver() && !hasSlice(c, a):
+			w.report(reasons.PodNamesWithoutTakeover.About(a.Name))
 		case a.Manager.Kind != "":
 			w.report(reasons.PodNamesWithheld.With(managerDanger(a)).Do(managerAdvice(c, a)))
 		}

@@ -29,10 +29,10 @@ func holderChange(d plan.Decision) string {
 }
 
 func TestHolder_FollowsTheCopy(t *testing.T) {
-	on := func(m move, n state.Node) move {
+	on := func(m takeoverCase, n state.Node) takeoverCase {
 		return m.and(func(c *state.Cluster, _ *state.Recovery) { c.Nodes = map[string]state.Node{"node-7": n} })
 	}
-	heldOn := func(m move, node string) move {
+	heldOn := func(m takeoverCase, node string) takeoverCase {
 		return m.and(func(c *state.Cluster, r *state.Recovery) {
 			c.Holder = &state.Holder{Pod: holderPod, Volume: r.Volume.Name, Node: node}
 		})
@@ -43,16 +43,16 @@ func TestHolder_FollowsTheCopy(t *testing.T) {
 		s.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{RuntimeClassName: new("gvisor")}}
 	})
 	for name, row := range map[string]struct {
-		cluster move
+		cluster takeoverCase
 		want    string
 	}{
-		"a trial needs none":           {on(tried(), ready), ""},
-		"the final copy gets one":      {on(fenced(), ready), "locks on node-7"},
-		"a sandbox shares no locks":    {sandboxed, "holds on node-7"},
-		"a drain is not obstructed":    {on(fenced(), state.Node{Ready: true, Unschedulable: true}), ""},
-		"it stays after the copy":      {heldOn(copied(), "node-7"), ""},
-		"it makes way for another Pod": {heldOn(fenced(), "node-6"), "deleted"},
-		"it ends with a canceled move": {heldOn(canceled(), "node-7"), "deleted"},
+		"a trial needs none":               {on(tried(), ready), ""},
+		"the final copy gets one":          {on(fenced(), ready), "locks on node-7"},
+		"a sandbox shares no locks":        {sandboxed, "holds on node-7"},
+		"a drain is not obstructed":        {on(fenced(), state.Node{Ready: true, Unschedulable: true}), ""},
+		"it stays after the copy":          {heldOn(copied(), "node-7"), ""},
+		"it makes way for another Pod":     {heldOn(fenced(), "node-6"), "deleted"},
+		"it ends with a canceled takeover": {heldOn(canceled(), "node-7"), "deleted"},
 		"it does not keep a deleted PVC": {
 			heldOn(fenced(), "node-7").and(func(_ *state.Cluster, r *state.Recovery) { r.Volume.Terminating = true }), "deleted",
 		},

@@ -96,8 +96,8 @@ func (w *planner) awaitConsent(r *state.Recovery, trial *state.Trial) {
 	case consent == nil:
 		w.askForConsent(trial)
 	case c.PeerService == nil || c.TLS != nil && !c.TLS.Usable():
-		w.report(reasons.Wait(v1alpha1.ReasonTakingOver, "the move begins once the certificates and the peer Service exist").
-			Blocking(everything))
+		w.report(reasons.Wait(v1alpha1.ReasonTakingOver,
+			"the takeover begins once the certificates and the peer Service exist").Blocking(everything))
 	default:
 		w.propose(creation, steps.BeginTakeOver{Record: r.Object, Trial: *trial}, v1alpha1.ReasonTakingOver,
 			"spec.adopt.takeOver approves it. If this EtcdCluster is deleted before the switch, the source stays fenced "+
@@ -108,11 +108,11 @@ func (w *planner) awaitConsent(r *state.Recovery, trial *state.Trial) {
 // askForConsent reports the trial copy, and names its warnings.
 func (w *planner) askForConsent(t *state.Trial) {
 	c, pause := w.c, ExpectedPause(t)
-	do := fmt.Sprintf("To move in, run %s. Or set spec.adopt.takeOver to %x, and stop the source when the status asks",
+	do := fmt.Sprintf("To take over, run %s. Or set spec.adopt.takeOver to %x, and stop the source when the status asks",
 		AdoptCommand(c), t.ClusterID)
 	w.report(reasons.TakeOverReady.With(fmt.Sprintf("the trial copy of cluster %x succeeded (etcd %s, %s, %s), and "+
 		"the source is unchanged", t.ClusterID, t.Version, state.Count(len(t.Members), "member"), state.FormatBytes(t.Size))).
-		Then(fmt.Sprintf("The move will pause writes for about %s%s", pause, warningsInBrief(c, t))).Do(do).
+		Then(fmt.Sprintf("The takeover will pause writes for about %s%s", pause, warningsInBrief(c, t))).Do(do).
 		Blocking(everything).Brief())
 }
 
@@ -150,7 +150,7 @@ func (w *planner) awaitSilence(r *state.Recovery) bool {
 	c, source := w.c, sourceOf(w.c)
 	switch silent := source.SilentSince; {
 	case silent.IsZero():
-		w.askToStop(c.PauseDeadline(r), "The move is canceled if it still responds at the deadline")
+		w.askToStop(c.PauseDeadline(r), "The takeover is canceled if it still responds at the deadline")
 	case len(source.Unproven) == 0:
 		return false // this operator has held a watch on every member, and has seen each of them end
 	case silent.After(c.PauseDeadline(r)):
@@ -158,8 +158,8 @@ func (w *planner) awaitSilence(r *state.Recovery) bool {
 		longer := (silent.Sub(r.Takeover.FencedAt) + time.Hour).Truncate(time.Hour) + time.Hour
 		w.report(reasons.TakeoverRefused.With("the source does not respond, but the operator did not see it stop before " +
 			"the deadline").Then("The copy lacks writes if the fence was lifted by hand meanwhile").
-			Do("If it was, or if you are not sure, start the source again, which cancels the move. Otherwise finish the " +
-				"move with " + patchAdopt(c, "maxPause", fmt.Sprintf(`"%.0fh"`, longer.Hours()))).Blocking(everything).Brief())
+			Do("If it was, or if you are not sure, start the source again, which cancels the takeover. Otherwise finish the " +
+				"takeover with " + patchAdopt(c, "maxPause", fmt.Sprintf(`"%.0fh"`, longer.Hours()))).Blocking(everything).Brief())
 	case c.Now.Before(silent.Add(drainTime)):
 		w.awaitDrain()
 	default:
@@ -197,8 +197,8 @@ func (w *planner) holdFirstMember(r *state.Recovery) bool {
 		}
 		w.report(reasons.TakeoverRefused.With("no member starts: the source has come back after the switch, and has " +
 			"accepted writes that the copy lacks").
-			Do("Keep using the source, and move it into an EtcdCluster with another name. To discard those writes instead, " +
-				"stop the source and remove spec.adopt").Blocking(everything).Brief())
+			Do("Keep using the source, and take it over with an EtcdCluster of another name. To discard those writes " +
+				"instead, stop the source and remove spec.adopt").Blocking(everything).Brief())
 	case startsBehindLock(c):
 		return true
 	case len(sourceOf(c).Answering) > 0:
@@ -216,7 +216,7 @@ func (w *planner) holdFirstMember(r *state.Recovery) bool {
 // then the record keeps the same consent from fencing the source again.
 func (w *planner) undoTakeover(r *state.Recovery) {
 	t, source := r.Takeover, sourceOf(w.c)
-	const activity, why = v1alpha1.ReasonTakingOver, "the move was canceled"
+	const activity, why = v1alpha1.ReasonTakingOver, "the takeover was canceled"
 	switch {
 	// Invariant: the fence is lifted only when the copy can never start, and no Pod can set it again.
 	case r.Salvage != nil:
@@ -237,7 +237,7 @@ func (w *planner) undoTakeover(r *state.Recovery) {
 // discardCopy deletes the volume and the record of a canceled takeover, once the user has removed the consent.
 func (w *planner) discardCopy(r *state.Recovery) {
 	c, t, answer := w.c, r.Takeover, sourceOf(w.c).Answer
-	const activity, why = v1alpha1.ReasonTakingOver, "the move was canceled"
+	const activity, why = v1alpha1.ReasonTakingOver, "the takeover was canceled"
 	present := r.Volume != nil && !r.Volume.Terminating
 	switch final := r.HasVolume() && t.Copy != nil; {
 	// Invariant: the final copy is deleted only if the source has proven that it still has the same data.
@@ -261,7 +261,7 @@ func (w *planner) discardCopy(r *state.Recovery) {
 
 // keepCopy leaves it to an administrator whether the source has lost data. Its fence may have been lifted by hand.
 func (w *planner) keepCopy(r *state.Recovery) {
-	w.report(reasons.CopyKept.With("the move was canceled (" + r.Takeover.Canceled + ")").
+	w.report(reasons.CopyKept.With("the takeover was canceled (" + r.Takeover.Canceled + ")").
 		Then("The source may have lost data, because it is down, has an older revision or had lost the fence, so PVC " +
 			r.Volume.Name + " is kept").
 		Do(fmt.Sprintf("Check the source's data. If it is incomplete, rescue the copy, which has revision %d. Only if it "+
@@ -276,7 +276,7 @@ func (w *planner) reportUnattendedFence() {
 		return
 	}
 	w.report(reasons.SourceStillFenced.With("the source may be rejecting writes, and the operator can neither finish " +
-		"nor cancel the move: " + blockers[0].Text()).
+		"nor cancel the takeover: " + blockers[0].Text()).
 		Do("Resolve that. Or remove spec.adopt.takeOver, and then run etcdctl alarm disarm against the source"))
 }
 

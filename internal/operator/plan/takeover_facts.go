@@ -18,7 +18,7 @@ import (
 )
 
 // cannotBegin introduces the reason why a takeover is refused.
-const cannotBegin = "the source is unchanged, and the move cannot begin: "
+const cannotBegin = "the source is unchanged, and the takeover cannot begin: "
 
 // sourceOf returns what is known about the source. Without an observation, nothing is proven and nothing is silent.
 func sourceOf(c *state.Cluster) state.Source { return ptr.Deref(c.Source, state.Source{}) }
@@ -70,7 +70,7 @@ func unfit(c *state.Cluster, source state.SourceReport) (why, do string) {
 			"Set it to Enabled. The source's users, roles and passwords are kept"
 	case !source.Authentication && permissions.WantsAuthentication(c.Object):
 		return "the source has no authentication, so spec.access.authentication: Enabled would lock out its clients",
-			"Remove it, and set it again after the move"
+			"Remove it, and set it again after the takeover"
 	}
 	return "", ""
 }
@@ -79,7 +79,7 @@ func unfit(c *state.Cluster, source state.SourceReport) (why, do string) {
 func specAgainstTrial(c *state.Cluster, t *state.Trial) (why, do string) {
 	switch copying := t.CopyTime(); {
 	case c.AsksRollBack():
-		return "spec.adopt.rollBack is set, but there is no move to roll back", "Remove spec.adopt.rollBack"
+		return "spec.adopt.rollBack is set, but there is no takeover to roll back", "Remove spec.adopt.rollBack"
 	case !state.MayStop(c.MaxPause()-copying, state.StopMargin):
 		ample := fmt.Sprintf(`"%.0fs"`, state.AmplePause(copying, state.StopMargin).Seconds())
 		return fmt.Sprintf("the copy takes about %s and stopping the source %s, but spec.adopt.maxPause is %s", copying,

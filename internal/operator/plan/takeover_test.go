@@ -24,17 +24,17 @@ const (
 	oldMember  = "http://old-0.old:2379"
 )
 
-// move is a new cluster at some stage of taking over a source.
-type move struct{ *statetest.Builder }
+// takeoverCase is a new cluster at some stage of taking over a source.
+type takeoverCase struct{ *statetest.Builder }
 
-func (m move) and(change func(*state.Cluster, *state.Recovery)) move {
+func (m takeoverCase) and(change func(*state.Cluster, *state.Recovery)) takeoverCase {
 	m.With(func(c *state.Cluster) { change(c, c.Recoveries[0]) })
 	return m
 }
 
-func (m move) record() *state.Recovery { return m.Build().Recoveries[0] }
+func (m takeoverCase) record() *state.Recovery { return m.Build().Recoveries[0] }
 
-func (m move) after(d time.Duration) move {
+func (m takeoverCase) after(d time.Duration) takeoverCase {
 	return m.and(func(c *state.Cluster, _ *state.Recovery) { c.Now = c.Now.Add(d) })
 }
 
@@ -44,7 +44,7 @@ func adopting(b *statetest.Builder) *statetest.Builder {
 	})
 }
 
-func adoption() *state.Restore {
+func takeoverRequest() *state.Restore {
 	r := &state.Restore{
 		ClusterID: statetest.Bootstrap(3).Build().Latch.ClusterID, Adopt: &state.TakeoverOrigin{Endpoints: []string{oldService}},
 	}
@@ -60,82 +60,82 @@ func sourceReport(fenced bool) *state.SourceReport {
 }
 
 // running has a restore Pod that was created from the current spec.
-func (m move) running() move {
+func (m takeoverCase) running() takeoverCase {
 	return m.and(func(c *state.Cluster, r *state.Recovery) {
 		pod := jobs.SalvagePod(c, *r)
 		r.Salvage = &state.Salvage{Pod: pod.Name, UID: "uid-pod", Spec: jobs.HelperSpec(pod), Created: c.Now, Node: "node-7"}
 	})
 }
 
-func (m move) reports(source *state.SourceReport) move {
+func (m takeoverCase) reports(source *state.SourceReport) takeoverCase {
 	return m.running().and(func(_ *state.Cluster, r *state.Recovery) {
 		r.Salvage.Finished, r.Salvage.Report = true, &state.SalvageReport{QuorumLossID: r.ID(), Source: source}
 	})
 }
 
-func (m move) fails(refused bool, message string) move {
+func (m takeoverCase) fails(refused bool, message string) takeoverCase {
 	return m.running().and(func(_ *state.Cluster, r *state.Recovery) { r.Salvage.Refused, r.Salvage.Failure = refused, message })
 }
 
-func (m move) consent(id *string) move {
+func (m takeoverCase) consent(id *string) takeoverCase {
 	return m.and(func(c *state.Cluster, _ *state.Recovery) { c.Object.Spec.Adopt.TakeOver = id })
 }
 
-func (m move) source(change func(*state.Source)) move {
+func (m takeoverCase) source(change func(*state.Source)) takeoverCase {
 	return m.and(func(c *state.Cluster, _ *state.Recovery) { change(c.Source) })
 }
 
 // silent means that the operator has just seen the last watch end.
-func (m move) silent() move {
+func (m takeoverCase) silent() takeoverCase {
 	return m.and(func(c *state.Cluster, _ *state.Recovery) { c.Source.Answering, c.Source.SilentSince = nil, c.Now })
 }
 
-func (m move) unwitnessed() move {
+func (m takeoverCase) unwitnessed() takeoverCase {
 	return m.silent().source(func(s *state.Source) { s.Unproven, s.Answer, s.Revision = []string{oldMember}, nil, 0 })
 }
 
-func trying(b *statetest.Builder) move {
-	return move{adopting(b).Restoring(adoption()).Salvaged()}.and(func(c *state.Cluster, r *state.Recovery) {
+func trying(b *statetest.Builder) takeoverCase {
+	return takeoverCase{adopting(b).Restoring(takeoverRequest()).Salvaged()}.and(func(c *state.Cluster, r *state.Recovery) {
 		r.Volume.Started, r.Volume.Request = false, new(member.StorageSize(c.Object)).Value()
 		c.Source = &state.Source{Answering: []string{oldService, oldMember}, Answer: &state.SourceAnswer{}}
 	})
 }
 
-func tried() move { return trying(statetest.Bootstrap(3)).reports(sourceReport(false)) }
+func tried() takeoverCase { return trying(statetest.Bootstrap(3)).reports(sourceReport(false)) }
 
-func consented() move {
+func consented() takeoverCase {
 	return tried().consent(new("abc")).and(func(c *state.Cluster, r *state.Recovery) {
 		r.Takeover.Trial, r.Takeover.Fence = r.Trial(), records.FenceOf(c.Object, *r)
 	})
 }
 
-func fenced() move {
+func fenced() takeoverCase {
 	return consented().running().and(func(c *state.Cluster, r *state.Recovery) {
 		r.Takeover.FencedAt = c.Now
 		c.Source.Revision, c.Source.Answer = 40, &state.SourceAnswer{Fenced: true, Revision: 40, AuthRevision: 7}
 	})
 }
 
-func copied() move {
+func copied() takeoverCase {
 	return fenced().reports(sourceReport(true)).and(func(_ *state.Cluster, r *state.Recovery) {
 		r.Takeover.Copy, r.Volume.Started = sourceReport(true), true
 	})
 }
 
-func canceled() move {
+func canceled() takeoverCase {
 	return copied().and(func(c *state.Cluster, r *state.Recovery) {
 		r.Takeover.Canceled, r.Salvage = "it took too long", nil
 		c.Latch.Token = state.Token(state.Lineage(c.Latch.Token), 2)
 	})
 }
 
-func lifted() move {
+func lifted() takeoverCase {
 	return canceled().and(func(c *state.Cluster, r *state.Recovery) {
 		r.Takeover.Lifted, r.Takeover.Intact, c.Source.Answer.Fenced = true, true, false
 	})
 }
 
-func switchedOver() move {
+func switchedOver() takeoverCase {
 	return copied().silent().and(func(c *state.Cluster, r *state.Recovery) {
 		latch, member := records.RecoveredLatch(c.Object, *r), records.RecoveredMember(c.Object, *r)
 		latch.Since, r.Volume.Node, r.Volume.Version = c.Now, "node-7", statetest.Version
@@ -145,10 +145,10 @@ func switchedOver() move {
 	})
 }
 
-// movedIn is a cluster that serves the data of its source.
-func movedIn() move {
+// tookOver is a cluster that serves the data of its source.
+func tookOver() takeoverCase {
 	done := copied().record()
-	return move{adopting(statetest.Formed(3)).Restoring(adoption())}.consent(new("abc")).
+	return takeoverCase{adopting(statetest.Formed(3)).Restoring(takeoverRequest())}.consent(new("abc")).
 		and(func(c *state.Cluster, r *state.Recovery) {
 			r.From, r.To, r.Finished, r.Takeover = "former-1", c.Latch.Token, true, done.Takeover
 		})
@@ -159,7 +159,7 @@ func TestTakeover_TrialCopy(t *testing.T) {
 	scenarios{
 		"a new cluster does not bootstrap": {
 			cluster: adopting(statetest.Bootstrap(3)),
-			step:    steps.BeginRecovery{Restore: adoption(), Size: 1, Version: statetest.Version},
+			step:    steps.BeginRecovery{Restore: takeoverRequest(), Size: 1, Version: statetest.Version},
 		},
 		"the trial also runs with consent from the start": {
 			cluster: trying(statetest.Bootstrap(3)).consent(new("abc")).Builder,
@@ -184,8 +184,8 @@ func TestTakeover_TrialCopy(t *testing.T) {
 }
 
 func TestTakeover_RefusalLeavesSourceAlone(t *testing.T) {
-	ready := func() move { return tried().consent(new("abc")) }
-	secured := func(authentication *v1alpha1.Authentication, source bool) move {
+	ready := func() takeoverCase { return tried().consent(new("abc")) }
+	secured := func(authentication *v1alpha1.Authentication, source bool) takeoverCase {
 		report := sourceReport(false)
 		report.Authentication = source
 		b := statetest.Bootstrap(3).TLS().Spec(func(s *v1alpha1.EtcdClusterSpec) {
@@ -194,7 +194,7 @@ func TestTakeover_RefusalLeavesSourceAlone(t *testing.T) {
 		b.With(func(c *state.Cluster) { c.Latch.InitialCluster = b.List(0, 1, 2) })
 		return trying(b).consent(new("abc")).reports(report)
 	}
-	refused := func(m move, data string) scenario {
+	refused := func(m takeoverCase, data string) scenario {
 		return scenario{cluster: m.Builder, blocked: []string{"TakeOverRefused: " + data}}
 	}
 	scenarios{
@@ -215,7 +215,7 @@ func TestTakeover_RefusalLeavesSourceAlone(t *testing.T) {
 }
 
 func TestTakeover_PodGetsOnlyRecordedConsent(t *testing.T) {
-	fences := func(m move) bool {
+	fences := func(m takeoverCase) bool {
 		return slices.Contains(jobs.SalvagePod(m.Build(), *m.record()).Spec.Containers[0].Command, "--take-over=abc")
 	}
 	if fences(tried().consent(new("abc"))) || !fences(consented()) {
@@ -281,7 +281,7 @@ func TestTakeover_FenceCopySwitch(t *testing.T) {
 }
 
 func TestTakeover_FirstMemberPrefersNodeOfCopy(t *testing.T) {
-	for want, m := range map[string]move{"node-7": switchedOver(), "": switchedOver().after(time.Minute)} {
+	for want, m := range map[string]takeoverCase{"node-7": switchedOver(), "": switchedOver().after(time.Minute)} {
 		d := plan.Next(m.Build())
 		if relocating := d.Problems.Blockers()[0].Reason == v1alpha1.ReasonTakingOver; relocating != (want != "") {
 			t.Errorf("only the first minute counts as part of the takeover, got %q", heard(d.Problems.Blockers()))
@@ -294,7 +294,7 @@ func TestTakeover_FirstMemberPrefersNodeOfCopy(t *testing.T) {
 }
 
 func TestTakeover_Cancel(t *testing.T) {
-	for want, m := range map[string]move{
+	for want, m := range map[string]takeoverCase{
 		"the copy did not finish within spec.adopt.maxPause (1m30s)": fenced().after(90 * time.Second),
 		"(1m30s): no such host":               consented().fails(false, "no such host").after(90 * time.Second),
 		"the source was not stopped within":   copied().after(90 * time.Second),
@@ -331,7 +331,7 @@ func TestTakeover_Cancel(t *testing.T) {
 
 func TestTakeover_UndoOrder(t *testing.T) {
 	r := copied().record()
-	discarded := func() move { return lifted().and(func(_ *state.Cluster, r *state.Recovery) { r.Volume = nil }) }
+	discarded := func() takeoverCase { return lifted().and(func(_ *state.Cluster, r *state.Recovery) { r.Volume = nil }) }
 	scenarios{
 		"the Pod is deleted first": {
 			cluster: canceled().running().Builder, blocked: []string{"TakingOver as SourceStillFenced with action"},
@@ -380,7 +380,7 @@ func TestTakeover_UndoOrder(t *testing.T) {
 }
 
 func TestTakeover_PausedReportsFence(t *testing.T) {
-	for want, m := range map[int]move{0: tried(), 1: fenced()} {
+	for want, m := range map[int]takeoverCase{0: tried(), 1: fenced()} {
 		d := plan.Next(m.Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) }).Build())
 		if len(d.Problems.Warnings()) != want || want > 0 && d.Problems.Warnings()[0].Cause.Reason != v1alpha1.ReasonSourceStillFenced {
 			t.Errorf("want %d reports of the fence, got %+v", want, d.Problems.Warnings())
@@ -390,8 +390,8 @@ func TestTakeover_PausedReportsFence(t *testing.T) {
 
 func TestTakeover_NeverChangesClusterWithData(t *testing.T) {
 	for want, b := range map[string]*statetest.Builder{
-		"":                movedIn().Builder,
-		"SourceRunning":   movedIn().With(func(c *state.Cluster) { c.Source = &state.Source{Returned: true} }),
+		"":                tookOver().Builder,
+		"SourceRunning":   tookOver().With(func(c *state.Cluster) { c.Source = &state.Source{Returned: true} }),
 		"TakeOverRefused": adopting(statetest.Formed(3)),
 	} {
 		d, got := plan.Next(b.Build()), ""

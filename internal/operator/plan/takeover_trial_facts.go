@@ -16,8 +16,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// unusableForClients says what is certain to fail for the source's clients after the move, and what to do. It refuses
-// the takeover before the fence, and cancels it behind the fence.
+// unusableForClients says what is certain to fail for the source's clients after the takeover, and what to do. It
+// refuses the takeover before the fence, and cancels it behind the fence.
 func unusableForClients(c *state.Cluster, t *state.Trial) (why, do string) {
 	if limit := member.MaxRequestBytes(c.Object); t.LargestValue >= limit {
 		enough := int64(1) << bits.Len64(uint64(t.LargestValue+requestOverhead)) //nolint:gosec // a size

@@ -15,22 +15,24 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-func (m move) found(change func(*state.SourceReport)) move {
+func (m takeoverCase) found(change func(*state.SourceReport)) takeoverCase {
 	return m.and(func(_ *state.Cluster, r *state.Recovery) { change(r.Salvage.Report.Source) })
 }
 
-func (m move) spec(change func(*v1alpha1.EtcdClusterSpec)) move { return move{m.Spec(change)} }
+func (m takeoverCase) spec(change func(*v1alpha1.EtcdClusterSpec)) takeoverCase {
+	return takeoverCase{m.Spec(change)}
+}
 
-func (m move) rollBack(asked bool) move {
+func (m takeoverCase) rollBack(asked bool) takeoverCase {
 	return m.spec(func(s *v1alpha1.EtcdClusterSpec) { s.Adopt.RollBack = &asked })
 }
 
-func (m move) maxPause(d time.Duration) move {
+func (m takeoverCase) maxPause(d time.Duration) takeoverCase {
 	return m.spec(func(s *v1alpha1.EtcdClusterSpec) { s.Adopt.MaxPause = &metav1.Duration{Duration: d} })
 }
 
 // triedOverTLS has the alias old and the Pod name old-0.old, and server certificates from one CA with these hosts.
-func triedOverTLS(mode v1alpha1.TLSMode, before, after string) move {
+func triedOverTLS(mode v1alpha1.TLSMode, before, after string) takeoverCase {
 	b := statetest.Bootstrap(3).TLS().Spec(func(s *v1alpha1.EtcdClusterSpec) {
 		s.ClientService = &v1alpha1.ClientServiceSpec{Aliases: []string{"old"}, PodNames: []string{"old-0.old"}}
 	})
@@ -50,13 +52,15 @@ func triedOverTLS(mode v1alpha1.TLSMode, before, after string) move {
 }
 
 func TestTakeover_TrialAgainstSpec(t *testing.T) {
-	ready := func() move { return tried().consent(new("abc")) }
-	value := func(bytes int64) move { return ready().found(func(r *state.SourceReport) { r.LargestValue = bytes }) }
-	own := func(before, after string) move { return triedOverTLS(v1alpha1.TLSSecrets, before, after) }
-	refused := func(m move, data string) scenario {
+	ready := func() takeoverCase { return tried().consent(new("abc")) }
+	value := func(bytes int64) takeoverCase {
+		return ready().found(func(r *state.SourceReport) { r.LargestValue = bytes })
+	}
+	own := func(before, after string) takeoverCase { return triedOverTLS(v1alpha1.TLSSecrets, before, after) }
+	refused := func(m takeoverCase, data string) scenario {
 		return scenario{cluster: m.Builder, blocked: []string{"TakeOverRefused with action: " + data}}
 	}
-	begins := func(m move) scenario {
+	begins := func(m takeoverCase) scenario {
 		return scenario{cluster: m.Builder, step: steps.BeginTakeOver{Record: m.record().Object, Trial: *m.record().Trial()}}
 	}
 	scenarios{
@@ -74,13 +78,13 @@ func TestTakeover_TrialAgainstSpec(t *testing.T) {
 }
 
 func TestTrialWarnings(t *testing.T) {
-	found := func(change func(*state.SourceReport)) move { return tried().found(change) }
-	advertising := func(url string) move {
+	found := func(change func(*state.SourceReport)) takeoverCase { return tried().found(change) }
+	advertising := func(url string) takeoverCase {
 		return triedOverTLS(v1alpha1.TLSSecrets, "", "").found(func(r *state.SourceReport) {
 			r.Advertised, r.Quota = []string{"https://10.0.0.1:2379", url}, 1<<30
 		})
 	}
-	secured := func(version string) move {
+	secured := func(version string) takeoverCase {
 		return found(func(r *state.SourceReport) { r.Authentication, r.Version = true, version })
 	}
 	release := func(objects ...string) (all []state.ManagedObject) {
@@ -90,23 +94,23 @@ func TestTrialWarnings(t *testing.T) {
 		return all
 	}
 	for name, tt := range map[string]struct {
-		move
+		takeoverCase
 		reason, data string
 	}{
-		"the trial of an older release": {move: tried()},
+		"the trial of an older release": {takeoverCase: tried()},
 		"3.4 with authentication":       {secured("3.4.23"), "PermissionChecksOff", "3.4.23"},
 		"3.5.35 with authentication":    {secured("3.5.35"), "PermissionChecksOff", "3.5.36"},
-		"3.5.36 with authentication":    {move: secured("3.5.36")},
+		"3.5.36 with authentication":    {takeoverCase: secured("3.5.36")},
 		"a lease outlasts the estimate, but not maxPause": {
 			found(func(r *state.SourceReport) { r.ShortestLease = 30 }), "ShortLease", "30s",
 		},
-		"a lease outlasts maxPause": {move: found(func(r *state.SourceReport) { r.ShortestLease = 91 })},
+		"a lease outlasts maxPause": {takeoverCase: found(func(r *state.SourceReport) { r.ShortestLease = 91 })},
 		"the quota shrinks":         {found(func(r *state.SourceReport) { r.Quota = 8 << 30 }), "SmallerQuota", "8Gi"},
 		"the quota is nearly used": {tried().spec(func(s *v1alpha1.EtcdClusterSpec) {
 			s.Etcd = &v1alpha1.EtcdOptions{QuotaBackendBytes: new(resource.MustParse("110Mi"))}
 		}), "SmallerQuota", "100Mi"},
 		"no advertised URL is carried": {advertising("https://old-1.old:2379"), "AdvertisedURLs", "10.0.0.1"},
-		"one advertised URL is":        {move: advertising("https://old-0.old:2379")},
+		"one advertised URL is":        {takeoverCase: advertising("https://old-0.old:2379")},
 		"an unrelated name is lost": {
 			triedOverTLS(v1alpha1.TLSSecrets, "localhost 127.0.0.1 etcd.example.org", ""), "CertificateNames", "for etcd.example.org.",
 		},
@@ -133,22 +137,22 @@ func TestTrialWarnings(t *testing.T) {
 }
 
 func TestTakeover_RollBack(t *testing.T) {
-	stopped := func(answer *state.SourceAnswer) move {
-		return movedIn().rollBack(true).and(func(c *state.Cluster, _ *state.Recovery) {
+	stopped := func(answer *state.SourceAnswer) takeoverCase {
+		return tookOver().rollBack(true).and(func(c *state.Cluster, _ *state.Recovery) {
 			for i := range c.Members {
 				c.Members[i].Pod = nil
 			}
 			c.Source = &state.Source{Answer: answer, Err: "connection refused"}
 		})
 	}
-	givenUp := func(resumed bool) move {
+	givenUp := func(resumed bool) takeoverCase {
 		return stopped(&state.SourceAnswer{Revision: 41}).rollBack(false).and(func(_ *state.Cluster, r *state.Recovery) {
 			r.Takeover.RolledBack, r.Takeover.Resumed = true, resumed
 		})
 	}
-	record := movedIn().record().Object
+	record := tookOver().record().Object
 	for name, tt := range map[string]struct {
-		move
+		takeoverCase
 		step   steps.Step
 		reason string
 	}{

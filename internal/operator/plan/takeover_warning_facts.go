@@ -105,7 +105,7 @@ func advertisedWarning(c *state.Cluster, t *state.Trial) string {
 	}
 	return "None of the URLs that the source advertises is in clientService.aliases or clientService.podNames: " +
 		listed(t.Advertised) + ". Clients that discover members, such as etcd's Go client with AutoSyncInterval, must be " +
-		"restarted after the move."
+		"restarted after the takeover."
 }
 
 func leaseWarning(c *state.Cluster, t *state.Trial) string {

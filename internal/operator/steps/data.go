@@ -179,7 +179,7 @@ func (s KeepFormerVolumes) String() string {
 	return "keep " + strings.Join(s.Volumes, ", ") + " of the old cluster"
 }
 func (s GiveUpRestore) String() string {
-	return "cancel the restore or move that " + s.Record + " records"
+	return "cancel the restore or takeover that " + s.Record + " records"
 }
 func (s FinishRecovery) String() string { return "record that the recovery is finished" }
 

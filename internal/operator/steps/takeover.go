@@ -46,7 +46,7 @@ func (RecordFinalCopy) String() string { return "record that the source is copie
 func (RecordLaterWrites) String() string {
 	return "record that the source has writes that the copy lacks"
 }
-func (CancelTakeOver) String() string { return "cancel the move" }
+func (CancelTakeOver) String() string { return "cancel the takeover" }
 func (LiftFence) String() string      { return "lift the fence of the source" }
 func (RecordRollBack) String() string { return "record that this cluster never starts again" }
 func (ResumeSource) String() string   { return "lift the fence, so that the source accepts writes again" }

@@ -134,9 +134,9 @@ func controllerWarnings(pods []corev1.Pod) []string {
 	if !tool.Reconciles {
 		return nil
 	}
-	return []string{fmt.Sprintf("Pod %s is managed by %s, which would recreate it. Stop that before the move, and remove "+
-		"the source from it before you start it again. Do not scale an operator's resource to 0, or delete it without "+
-		"--cascade=orphan: that can remove members and delete their volumes.", pods[0].Name, tool.Name)}
+	return []string{fmt.Sprintf("Pod %s is managed by %s, which would recreate it. Stop that before the takeover, and "+
+		"remove the source from it before you start it again. Do not scale an operator's resource to 0, or delete it "+
+		"without --cascade=orphan: that can remove members and delete their volumes.", pods[0].Name, tool.Name)}
 }
 
 // title names the source in a message.

@@ -63,7 +63,7 @@ func (t *translation) aliases() {
 			t.warn("Clients of the headless Service %s must change to port %d.", svc.Name, metadata.ClientPort)
 		case port != 0 && port != metadata.ClientPort, svc.Spec.Type == corev1.ServiceTypeLoadBalancer,
 			svc.Spec.Type == corev1.ServiceTypeNodePort:
-			t.skip("The type and port of Service %s: it keeps them in the move, but if you delete it, the operator "+
+			t.skip("The type and port of Service %s: it keeps them in the takeover, but if you delete it, the operator "+
 				"replaces it with a ClusterIP Service on port %d.", svc.Name, metadata.ClientPort)
 		}
 	}
@@ -87,13 +87,13 @@ func MaxPause(a *v1alpha1.AdoptSpec) time.Duration {
 func (t *translation) probes() {
 	etcd := container(t.StatefulSet)
 	if svc := t.governing(); svc != nil && !svc.Spec.PublishNotReadyAddresses && failsWhenFenced(etcd.ReadinessProbe) {
-		t.warn("The Pods become unready during the move, and then lose their DNS names, which the operator needs to "+
+		t.warn("The Pods become unready during the takeover, and then lose their DNS names, which the operator needs to "+
 			"cancel it. Keep them: kubectl -n %s patch service %s -p '{\"spec\":{\"publishNotReadyAddresses\":true}}'",
 			svc.Namespace, svc.Name)
 	}
 	if most, limited := t.SafePause(); limited && most < defaultMaxPause {
 		t.cluster.Spec.Adopt.MaxPause = &metav1.Duration{Duration: max(most, leastMaxPause)}
-		t.comment("spec.adopt.maxPause", "The source's liveness probe fails during the pause, and the move must end "+
+		t.comment("spec.adopt.maxPause", "The source's liveness probe fails during the pause, and the takeover must end "+
 			"before it restarts the members. If you need more time, relax the probe first.")
 		if needed := state.AmplePause(quickestCopy, t.StopMargin()); most < needed {
 			t.warn("maxPause leaves too little time to copy and stop the source. Increase it to at least %s. %s", needed,
@@ -177,7 +177,7 @@ func (t *translation) security() error {
 			spec.TLS = &v1alpha1.TLSSpec{PlainClients: new(true)}
 		}
 		t.warn("The source uses TLS without client certificates, which has no counterpart: over https, Quorate always "+
-			"requires one. After the move, these clients fail until they use the files in Secret %s, or http with "+
+			"requires one. After the takeover, these clients fail until they use the files in Secret %s, or http with "+
 			"tls.plainClients.", certs.ClientSecretName(t.cluster.Name))
 	}
 	t.credentials(l.tls, mutual)

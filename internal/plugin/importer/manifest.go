@@ -43,7 +43,7 @@ func (t *translation) manifest() (string, error) {
 }
 
 func (t *translation) writeHeader(b *strings.Builder) {
-	wrap(b, "# ", "# ", fmt.Sprintf("Imported from %s. Applying this only makes a trial copy. To move, run:",
+	wrap(b, "# ", "# ", fmt.Sprintf("Imported from %s. Applying this only makes a trial copy. To take over, run:",
 		t.title()))
 	fmt.Fprintf(b, "#   kubectl quorate adopt %s -n %s\n", t.cluster.Name, t.cluster.Namespace)
 	if t.command != "" {
@@ -53,7 +53,7 @@ func (t *translation) writeHeader(b *strings.Builder) {
 	for _, list := range []struct {
 		title string
 		items []string
-	}{{"Check before you move", t.warnings}, {"Not translated", t.skipped}} {
+	}{{"Check before the takeover", t.warnings}, {"Not translated", t.skipped}} {
 		if len(list.items) > 0 {
 			b.WriteString("#\n# " + list.title + ":\n")
 		}

@@ -52,8 +52,8 @@ func (t *translation) storage() {
 }
 
 // NoRollback is the warning about a source whose data is deleted with its Pods.
-const NoRollback = "The source keeps its data in its Pods, so stopping it deletes its data and there is no way back. " +
-	"Save a snapshot first: etcdctl snapshot save."
+const NoRollback = "The source keeps its data in its Pods, so stopping it deletes its data and there can be no " +
+	"rollback. Save a snapshot first: etcdctl snapshot save."
 
 func unlessEmpty(s string) *string {
 	if s == "" {
@@ -125,7 +125,7 @@ func (t *translation) restOfPod(from *corev1.PodSpec, etcd corev1.Container) {
 	}
 	for _, policy := range t.Policies {
 		if t.selectsSource(&policy.Spec.PodSelector) {
-			t.skip("NetworkPolicy %s: it must admit the new cluster's Pods and the operator during the move. To "+
+			t.skip("NetworkPolicy %s: it must admit the new cluster's Pods and the operator during the takeover. To "+
 				"restrict access to the new members, set networkPolicy.", policy.Name)
 		}
 	}

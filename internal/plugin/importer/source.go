@@ -172,7 +172,7 @@ func (s Source) Refusal() error {
 	set, config := s.StatefulSet, s.read()
 	if config.enabled("disaster-recovery") {
 		return fmt.Errorf("%s has Bitnami's disasterRecovery enabled. A member that restarts during the "+
-			"move would replace its data with an old snapshot, and accept writes again. Set "+
+			"takeover would replace its data with an old snapshot, and accept writes again. Set "+
 			"disasterRecovery.enabled=false in the Helm release first", s.title())
 	}
 	if p := set.Spec.PersistentVolumeClaimRetentionPolicy; p != nil &&
@@ -189,7 +189,7 @@ func (s Source) Refusal() error {
 	bitnami := strings.Contains(hook, "/bitnami/scripts/etcd/prestop.sh") && !config.enabled("disable-prestop")
 	if bitnami || removesMember.MatchString(hook) {
 		return fmt.Errorf("the preStop hook of %s removes the member or its data, so the old cluster "+
-			"could not resume if the move is given up. Remove the hook first (in Bitnami's chart, set "+
+			"could not resume if the takeover is given up. Remove the hook first (in Bitnami's chart, set "+
 			"removeMemberOnContainerTermination=false)", s.title())
 	}
 	return nil

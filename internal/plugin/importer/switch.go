@@ -14,11 +14,11 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/network"
 )
 
-// AnnotationBeforeMove records what a StatefulSet or Service was before the plugin changed it. It is written together
-// with the change, so any later run can continue the takeover or undo it.
-const AnnotationBeforeMove = "quorate.dev/before-move"
+// AnnotationBeforeTakeover records what a StatefulSet or Service was before the plugin changed it. It is written
+// together with the change, so any later run can continue the takeover or undo it.
+const AnnotationBeforeTakeover = "quorate.dev/before-move"
 
-// before is the value of AnnotationBeforeMove, as JSON.
+// before is the value of AnnotationBeforeTakeover, as JSON.
 type before struct {
 	// Cluster is the name of the EtcdCluster that takes over.
 	Cluster  string            `json:"cluster"`
@@ -31,7 +31,7 @@ type before struct {
 
 func recorded(obj metav1.Object) before {
 	var b before
-	if json.Unmarshal([]byte(obj.GetAnnotations()[AnnotationBeforeMove]), &b) != nil {
+	if json.Unmarshal([]byte(obj.GetAnnotations()[AnnotationBeforeTakeover]), &b) != nil {
 		return before{}
 	}
 	return b
@@ -42,7 +42,7 @@ func (b before) record(obj *metav1.ObjectMeta) {
 	if err != nil {
 		panic(err) // it holds strings and numbers
 	}
-	metav1.SetMetaDataAnnotation(obj, AnnotationBeforeMove, string(text))
+	metav1.SetMetaDataAnnotation(obj, AnnotationBeforeTakeover, string(text))
 }
 
 // ChangedFor reports whether the object was changed for a takeover by the cluster.
@@ -89,7 +89,7 @@ func Restarted(s *appsv1.StatefulSet) *appsv1.StatefulSet {
 	if pod.SchedulingGates = slices.DeleteFunc(pod.SchedulingGates, isGate); len(pod.SchedulingGates) == 0 {
 		pod.SchedulingGates = nil
 	}
-	delete(out.Annotations, AnnotationBeforeMove)
+	delete(out.Annotations, AnnotationBeforeTakeover)
 	return out
 }
 
@@ -97,7 +97,7 @@ func Restarted(s *appsv1.StatefulSet) *appsv1.StatefulSet {
 // tool has changed since then stays.
 func Original(svc *corev1.Service) *corev1.Service {
 	out, was := svc.DeepCopy(), recorded(svc)
-	delete(out.Annotations, AnnotationBeforeMove)
+	delete(out.Annotations, AnnotationBeforeTakeover)
 	if was.Cluster == "" {
 		return out
 	}

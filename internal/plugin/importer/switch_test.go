@@ -15,7 +15,7 @@ func TestOriginal_UndoesSwitchOfEarlierRelease(t *testing.T) {
 		Selector: map[string]string{"quorate.dev/cluster": "new", "quorate.dev/role": "voter", "app": "old"},
 		Ports:    []corev1.ServicePort{{Port: 2379, TargetPort: intstr.FromString("client")}},
 	}}
-	svc.Annotations = map[string]string{AnnotationBeforeMove: `{"cluster":"new","selector":{"app":"old"},` +
+	svc.Annotations = map[string]string{AnnotationBeforeTakeover: `{"cluster":"new","selector":{"app":"old"},` +
 		`"targetPorts":{"2379":"grpc"},"publishNotReadyAddresses":true}`}
 	want := corev1.ServiceSpec{
 		Selector: map[string]string{"app": "old"}, PublishNotReadyAddresses: true,

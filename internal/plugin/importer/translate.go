@@ -54,7 +54,7 @@ func (s Source) Translate(name string) (Import, error) {
 		return Import{}, fmt.Errorf("no container of StatefulSet %s seems to run etcd", set.Name)
 	}
 	if set.Spec.Replicas != nil && *set.Spec.Replicas == 0 {
-		return Import{}, fmt.Errorf("StatefulSet %s is scaled to 0, and only a running etcd can be adopted", set.Name)
+		return Import{}, fmt.Errorf("StatefulSet %s is scaled to 0, and only a running etcd can be taken over", set.Name)
 	}
 	if err := s.Refusal(); err != nil {
 		return Import{}, err
@@ -149,7 +149,7 @@ func (t *translation) version() error {
 	source := found[1]
 	release, supported := releases[state.Minor(source)]
 	if !supported {
-		return fmt.Errorf("the source runs etcd %s, but only 3.4 to %s can be adopted", source, state.Minor(newest))
+		return fmt.Errorf("the source runs etcd %s, but only 3.4 to %s can be taken over", source, state.Minor(newest))
 	}
 	if state.Older(release, source) {
 		release = source

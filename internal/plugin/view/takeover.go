@@ -35,7 +35,7 @@ func TakeoverNotes(obj *v1alpha1.EtcdCluster) []string {
 	var stage string
 	switch result := ptr.Deref(t.Result, ""); {
 	case result == v1alpha1.TakeOverSwitched:
-		return []string{"moved in from " + Source(t) + ": remove spec.adopt once the source is deleted"}
+		return []string{"took over " + Source(t) + ": remove spec.adopt once the source is deleted"}
 	case result == v1alpha1.TakeOverRollingBack:
 		stage = "being rolled back, and WRITES ARE PAUSED. To finish: " + resume + " --rollback"
 	case result == v1alpha1.TakeOverRolledBack:
@@ -48,15 +48,15 @@ func TakeoverNotes(obj *v1alpha1.EtcdCluster) []string {
 		stage = fmt.Sprintf("WRITES ARE PAUSED. Copied up to revision %d, and waiting for the source to stop: %s",
 			*t.CopiedRevision, resume)
 	case t.FenceID != nil:
-		stage = "WRITES ARE PAUSED, or about to be, for the final copy. To finish the move: " + resume
+		stage = "WRITES ARE PAUSED, or about to be, for the final copy. To finish the takeover: " + resume
 	case t.ExpectedPause != nil:
 		stage = fmt.Sprintf("not started. Writes will pause for about %s: %s", Age(t.ExpectedPause.Duration), resume)
 	default:
 		stage = "not started"
 	}
-	notes := []string{"move from " + Source(t) + ": " + stage}
+	notes := []string{"takeover of " + Source(t) + ": " + stage}
 	for _, warning := range t.Warnings {
-		notes = append(notes, "warning about the move: "+Clean(warning.Message))
+		notes = append(notes, "warning about the takeover: "+Clean(warning.Message))
 	}
 	return notes
 }

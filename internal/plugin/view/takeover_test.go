@@ -28,7 +28,7 @@ func TestText_TakeoverProgress(t *testing.T) {
 		k := viewtest.In("serving")
 		k.Clusters[0].Spec.Adopt, k.Clusters[0].Status.TakeOver = &v1alpha1.AdoptSpec{}, &status
 		text := view.Build(*k).Clusters[0].Text(viewtest.Now, 0)
-		if !strings.Contains(text, want) || !strings.Contains(text, "from cluster 3f9a (etcd 3.5.9; 5.0 MiB)") {
+		if !strings.Contains(text, want) || !strings.Contains(text, "cluster 3f9a (etcd 3.5.9; 5.0 MiB)") {
 			t.Errorf("want %q in:\n%s", want, text)
 		}
 	}

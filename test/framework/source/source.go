@@ -25,7 +25,7 @@ const Name = "old-etcd"
 // callTimeout is generous, because a call may include checking a password on a busy machine.
 const callTimeout = 10 * time.Second
 
-// Source is an etcd behind the Service Name. After a move, the same Service leads to the new cluster.
+// Source is an etcd behind the Service Name. After a takeover, the same Service leads to the new cluster.
 type Source struct {
 	Namespace string
 	// Endpoint is the URL of the Service, or several URLs separated by commas.
@@ -101,7 +101,7 @@ func (s *Source) AsRoot(ctx context.Context, endpoint string, do func(context.Co
 	return do(ctx, c)
 }
 
-// State is what a move may change in a source.
+// State is what a takeover may change in a source.
 type State struct {
 	ClusterID uint64
 	Revision  int64

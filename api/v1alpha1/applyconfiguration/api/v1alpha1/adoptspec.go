@@ -17,11 +17,11 @@ type AdoptSpecApplyConfiguration struct {
 	// clientSecret holds the credentials for the source. If the source has authentication enabled, they must belong to
 	// a user with the root role.
 	ClientSecret *AdoptSecretApplyConfiguration `json:"clientSecret,omitempty"`
-	// takeOver is your consent to stop all writes to the source and move its data. Set it to status.takeOver.sourceID.
-	// While it is unset, the source is only read, for a trial copy. Removing it before the switch cancels the move.
+	// takeOver is your consent to stop all writes to the source and copy its data. Set it to status.takeOver.sourceID.
+	// While it is unset, the source is only read, for a trial copy. Removing it before the switch cancels the takeover.
 	TakeOver *string `json:"takeOver,omitempty"`
-	// maxPause is how long the source may reject writes. If it has not been copied and stopped by then, the move is
-	// canceled, and the source accepts writes again. Defaults to 90s. You can increase it during a move.
+	// maxPause is how long the source may reject writes. If it has not been copied and stopped by then, the takeover is
+	// canceled, and the source accepts writes again. Defaults to 90s. You can increase it during a takeover.
 	MaxPause *v1.Duration `json:"maxPause,omitempty"`
 	// rollBack returns to the source after the switch, without the writes that this cluster has accepted since. The
 	// operator stops all members, waits for you to start the source, and lifts its fence. Removing it before the source

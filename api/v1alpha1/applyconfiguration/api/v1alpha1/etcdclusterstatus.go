@@ -34,7 +34,7 @@ type EtcdClusterStatusApplyConfiguration struct {
 	Quorum *QuorumStatusApplyConfiguration `json:"quorum,omitempty"`
 	// quorumLoss is set when a majority of voters have permanently lost their data. It shows the recovery plan.
 	QuorumLoss *QuorumLossStatusApplyConfiguration `json:"quorumLoss,omitempty"`
-	// takeOver describes the source of spec.adopt and the progress of the move. It is set after the trial copy.
+	// takeOver describes the source of spec.adopt and the progress of the takeover. It is set after the trial copy.
 	TakeOver *TakeOverStatusApplyConfiguration `json:"takeOver,omitempty"`
 	// tls reports the client Secret and certificate expiry. Unset when TLS is disabled.
 	TLS *TLSStatusApplyConfiguration `json:"tls,omitempty"`

@@ -10,9 +10,9 @@ import (
 // TakeOverStatusApplyConfiguration represents a declarative configuration of the TakeOverStatus type for use
 // with apply.
 //
-// TakeOverStatus describes the source of spec.adopt and how far the move has come.
+// TakeOverStatus describes the source of spec.adopt and how far the takeover has come.
 type TakeOverStatusApplyConfiguration struct {
-	// sourceID is the source's cluster ID in hexadecimal. Copy it to spec.adopt.takeOver to start the move.
+	// sourceID is the source's cluster ID in hexadecimal. Copy it to spec.adopt.takeOver to start the takeover.
 	SourceID *string `json:"sourceID,omitempty"`
 	// sourceVersion is the source's etcd version.
 	SourceVersion *string `json:"sourceVersion,omitempty"`
@@ -28,25 +28,25 @@ type TakeOverStatusApplyConfiguration struct {
 	ExpectedPause *v1.Duration `json:"expectedPause,omitempty"`
 	// copyTime estimates the time from the fence until the source can be stopped. It must fit into spec.adopt.maxPause.
 	CopyTime *v1.Duration `json:"copyTime,omitempty"`
-	// warnings say what may fail for clients during or after the move. They do not block it, so read them before you
-	// consent. They are removed once the move has a result.
+	// warnings say what may fail for clients during or after the takeover. They do not block it, so read them before you
+	// consent. They are removed once the takeover has a result.
 	Warnings []TakeOverWarningApplyConfiguration `json:"warnings,omitempty"`
 	// shortestLease is the shortest TTL among the source's leases. A client gives up its lease if it reaches no member
 	// for that long. Unset if there are no leases.
 	ShortestLease *v1.Duration `json:"shortestLease,omitempty"`
-	// fenceID is the member ID that the fence, a CORRUPT alarm, names, in hexadecimal. It is set once the move has
+	// fenceID is the member ID that the fence, a CORRUPT alarm, names, in hexadecimal. It is set once the takeover has
 	// your consent.
 	FenceID *string `json:"fenceID,omitempty"`
 	// fenceTime is when the source stopped accepting writes.
 	FenceTime *v1.Time `json:"fenceTime,omitempty"`
-	// deadline is when the move is canceled unless the source has stopped. It is only set during the pause.
+	// deadline is when the takeover is canceled unless the source has stopped. It is only set during the pause.
 	Deadline *v1.Time `json:"deadline,omitempty"`
 	// copiedRevision is the source's last revision. It is set once the final copy is complete. If deadline is set too,
 	// stop the source now.
 	CopiedRevision *int64 `json:"copiedRevision,omitempty"`
-	// result is how the move ended. Unset until then.
+	// result is how the takeover ended. Unset until then.
 	Result *apiv1alpha1.TakeOverResult `json:"result,omitempty"`
-	// nextCommand is the command that continues the move. Unset while you have nothing to do.
+	// nextCommand is the command that continues the takeover. Unset while you have nothing to do.
 	NextCommand *string `json:"nextCommand,omitempty"`
 }
 
