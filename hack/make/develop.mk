@@ -4,7 +4,7 @@
 GENERATED := api/v1alpha1/zz_generated.deepcopy.go api/v1alpha1/applyconfiguration config/crd/bases config/rbac/role.yaml \
 	docs/reference/spec.md config/grafana README.md SECURITY.md docs/operate/install.md docs/develop/release.md \
 	charts/quorate/README.md charts/quorate/Chart.yaml config/prometheus/alerts.yaml internal/operator/pages/pages.go \
-	charts/etcd-cluster/README.md charts/etcd-cluster/Chart.yaml charts/etcd-cluster/values.schema.json
+	charts/etcd-cluster/README.md charts/etcd-cluster/Chart.yaml charts/etcd-cluster/values.schema.json hack/crds/revisions.txt
 
 .PHONY: build
 build: ## Compile the operator to bin/quorate
@@ -44,7 +44,7 @@ lint: $(GOLANGCI_LINT) $(ACTIONLINT) ## Check the workflows, run golangci-lint o
 	go run ./hack/lint $(GOLANGCI_LINT)
 
 .PHONY: govulncheck
-govulncheck: $(GOVULNCHECK) ## Check the released programs for known vulnerabilities (downloads Go's vulnerability database)
+govulncheck: $(GOVULNCHECK) #- Check the released programs for known vulnerabilities (downloads Go's vulnerability database)
 	$(GOVULNCHECK) $(ARGS) . ./cmd/...
 
 .PHONY: run
