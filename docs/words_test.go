@@ -110,10 +110,6 @@ func TestTakeoverSynonyms_FoundInStringsAndNames(t *testing.T) {
 
 func TestTakeoverSynonyms_NotInTheCode(t *testing.T) {
 	t.Parallel()
-	remaining := map[string][]string{
-		"internal/operator/plan/plan.go":                     {"a move"},
-		"internal/operator/plan/recovery_salvage_actions.go": {"the move"},
-	}
 	checkout := os.DirFS(top)
 	for _, dir := range []string{"api", "cmd", "controllers", "internal"} {
 		err := fs.WalkDir(checkout, dir, func(file string, _ fs.DirEntry, err error) error {
@@ -121,7 +117,7 @@ func TestTakeoverSynonyms_NotInTheCode(t *testing.T) {
 				return err
 			}
 			source, err := fs.ReadFile(checkout, file)
-			if found := takeoverSynonyms(source); len(found) > 0 && !slices.Equal(found, remaining[file]) {
+			if found := takeoverSynonyms(source); len(found) > 0 {
 				t.Errorf(`%s has %q: write "takeover", "take over" or "rollback"`, file, found)
 			}
 			return err

@@ -89,7 +89,7 @@ var rules = []rule{
 	{"resize", resize},                         // CPU and memory, without a restart
 	{"change members", changeMembers},          // restarts, one at a time
 	{"scale up", scaleUp},                      // more voters first, so that a failure costs less
-	{"add before a move", addBeforeRelocation}, // a relocation never reduces redundancy
+	{"add before a relocation", addBeforeRelocation}, // a relocation never reduces redundancy
 	{"scale down", scaleDown},                  // last, because it takes redundancy away
 
 	// What can wait until all is well.

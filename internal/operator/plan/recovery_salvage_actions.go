@@ -129,7 +129,7 @@ func (w *planner) reportFailedCopy(r *state.Recovery) {
 	default:
 		w.report(reasons.SourceUnreachable.With("the source is unchanged, and the trial copy failed: " + failure).
 			Do("Check spec.adopt, and that NetworkPolicies let Pod " + s.Pod + " reach the source. " + retry +
-				". If the move finished long ago and this cluster was recreated, replace spec.adopt with spec.restore").
+				". If the takeover finished long ago and this cluster was recreated, replace spec.adopt with spec.restore").
 			Blocking(everything).Brief())
 	}
 }
