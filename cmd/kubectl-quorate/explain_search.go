@@ -17,6 +17,8 @@ var synonyms = map[string]string{
 	"resize": "space/expand-volumes", "defrag": "space/defragmentation", "auth": "users",
 	"loadbalancer": "connect/connect-from-outside-kubernetes", "argocd": "gitops/argo-cd", "migrate": "move-in",
 	"migration": "move-in", "grafana": "monitoring", "prometheus": "monitoring", "ssl": "tls", "quorum": "concepts",
+	"bad certificate": "clients/rejected-connections", "unknown authority": "clients/rejected-connections",
+	"too many open files": "clients/too-many-open-connections",
 }
 
 const (
@@ -63,7 +65,7 @@ func search(query string, width int) string {
 // topicOf returns the synonym or page with these stems.
 func topicOf(wanted []string) string {
 	for word, topic := range synonyms {
-		if stem(word) == strings.Join(wanted, "") {
+		if strings.Join(stems(word), "") == strings.Join(wanted, "") {
 			return topic
 		}
 	}

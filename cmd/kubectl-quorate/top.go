@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/internal/plugin/gather"
 	"github.com/quorate/quorate/internal/plugin/view"
@@ -31,8 +32,9 @@ func topCommand(p *plugin) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "top CLUSTER",
 		Short: "Show what slows a cluster down or fills it, and which clients and keys cause that",
-		Long: "Show each member's latency, resources and load, the Pods that sent slow requests, the keys that are\n" +
-			"written most, and the size of each key prefix and of the history. Members that are down are skipped.\n\n" +
+		Long: "Show each member's latency, resources and load, the Pods that were rejected or sent slow requests,\n" +
+			"the keys that are written most, and the size of each key prefix and of the history. Members that are\n" +
+			"down are skipped.\n\n" +
 			"Key counts are exact; sizes are estimated from a sample of values. READ is one linearizable read, and\n" +
 			"includes the way from your machine. etcd logs the caller of a request only if it took over 300 ms.",
 		Example: "  kubectl quorate top demo\n  kubectl quorate top demo --prefix /registry/ --depth 2",
@@ -46,7 +48,7 @@ func topCommand(p *plugin) *cobra.Command {
 	cmd.Flags().IntVar(&o.depth, "depth", 2, "number of /-separated key segments to group by")
 	cmd.Flags().IntVar(&o.rows, "rows", 20, "number of groups to show, largest first")
 	cmd.Flags().DurationVar(&o.interval, "interval", 2*time.Second, "how long to measure the load, up to 4m")
-	cmd.Flags().DurationVar(&o.since, "since", 5*time.Minute, "how far back to look for slow requests")
+	cmd.Flags().DurationVar(&o.since, "since", 5*time.Minute, "how far back to look for rejected clients and slow requests")
 	return cmd
 }
 
@@ -68,9 +70,17 @@ func (p *plugin) top(ctx context.Context, o topOptions, name string) error {
 	}
 	c := view.Build(known).Clusters[0]
 	writeLoads(p.out, c, reads)
+	for _, fix := range c.Fixes {
+		fmt.Fprint(p.out, view.Fold("  FIX:  ", fix, known.Time, p.width()))
+	}
 	p.notShown("the load of a member", err)
-	slow, err := p.slowRequests(ctx, c, known.Pods, o.since)
-	writeSlowRequests(p.out, slow, o, err == nil)
+	// The log of a member that did not answer would cost another timeout if its node is down.
+	pods := slices.DeleteFunc(known.Pods, func(pod corev1.Pod) bool {
+		return !slices.ContainsFunc(c.Measured(), func(m view.Member) bool { return m.Name == pod.Name })
+	})
+	p.topRejections(ctx, pods, o)
+	slow, err := p.slowRequests(ctx, pods, o.since)
+	writeSlowRequests(p.out, slow, o, err == nil && len(pods) > 0)
 	p.notShown("slow requests", err)
 	return p.topData(ctx, c, o, quickest(c, reads))
 }
@@ -105,7 +115,8 @@ func (p *plugin) topData(ctx context.Context, c view.Cluster, o topOptions, from
 func quickest(c view.Cluster, reads map[string]time.Duration) view.Member {
 	var best view.Member
 	for _, m := range slices.DeleteFunc(c.Measured(), func(m view.Member) bool { return m.Role == view.RoleLearner }) {
-		if took := reads[m.Name]; best.Name == "" || took > 0 && (reads[best.Name] == 0 || took < reads[best.Name]) {
+		took := reads[m.Name]
+		if best.Name == "" || best.DiskStalled || took > 0 && (reads[best.Name] == 0 || took < reads[best.Name]) {
 			best = m
 		}
 	}

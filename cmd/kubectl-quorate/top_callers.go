@@ -41,15 +41,11 @@ type slowGroup struct {
 }
 
 // slowRequests reads the slow requests in the members' logs, the heaviest first.
-func (p *plugin) slowRequests(
-	ctx context.Context, c view.Cluster, pods []corev1.Pod, since time.Duration,
-) ([]slowGroup, error) {
+func (p *plugin) slowRequests(ctx context.Context, pods []corev1.Pod, since time.Duration) ([]slowGroup, error) {
 	groups := map[slowKind]slowGroup{}
 	var failed error
 	for i := range pods {
-		if slices.ContainsFunc(c.Measured(), func(m view.Member) bool { return m.Name == pods[i].Name }) {
-			failed = cmp.Or(failed, p.readSlowRequests(ctx, &pods[i], since, groups))
-		}
+		failed = cmp.Or(failed, p.readSlowRequests(ctx, &pods[i], since, groups))
 	}
 	list := slowest(groups)
 	names := map[string]string{noCaller: noCaller}

@@ -14,41 +14,43 @@ import (
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	corev1 "k8s.io/api/core/v1"
 
+	"github.com/quorate/quorate/internal/plugin/gather"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
-// readTime bounds a single request to a member, with the connection that it needs.
-const readTime = 8 * time.Second
+const (
+	// readTime bounds a single request to a member, with the connection that it needs.
+	readTime = 8 * time.Second
+	// probeTime bounds the read that is timed. By then, most clients have given up.
+	probeTime = 5 * time.Second
+)
 
 // measure adds the members' load during the interval to what is known. It returns how long a linearizable read took
 // through each member that served one.
 func (p *plugin) measure(ctx context.Context, k *view.Known, interval time.Duration) (map[string]time.Duration, error) {
-	first, _ := p.source.Ask(ctx, k.Pods) // the second call reports what fails
-	var mu sync.Mutex
 	var wg sync.WaitGroup
-	reads := map[string]time.Duration{}
-	for _, answer := range first {
-		wg.Go(func() {
-			took := p.timeRead(ctx, k.Clusters[0].Name, answer.Member)
-			mu.Lock()
-			defer mu.Unlock()
-			reads[answer.Member] = took
-		})
-	}
-	select {
-	case <-ctx.Done():
-	case <-time.After(interval):
-	}
 	var err error
-	k.Answers, err = p.source.Ask(ctx, k.Pods)
+	wg.Go(func() { k.Answers, err = p.source.Ask(ctx, k.Pods, interval) })
+	type read struct {
+		member string
+		took   time.Duration
+	}
+	timed, _ := gather.FromMembers(k.Pods, func(pod *corev1.Pod) (read, error) {
+		return read{pod.Name, p.timeRead(ctx, k.Clusters[0].Name, pod.Name)}, nil
+	})
 	wg.Wait()
+	reads := map[string]time.Duration{}
+	for _, r := range timed {
+		reads[r.member] = r.took
+	}
 	return reads, err
 }
 
 // timeRead returns how long a linearizable read through the member takes; 0 if it fails.
 func (p *plugin) timeRead(ctx context.Context, cluster, member string) time.Duration {
-	ctx, cancel := context.WithTimeout(ctx, readTime)
+	ctx, cancel := context.WithTimeout(ctx, probeTime)
 	defer cancel()
 	var took time.Duration
 	_ = p.withMember(ctx, cluster, member, func(etcd *clientv3.Client) error { // the table shows that it failed
@@ -67,11 +69,16 @@ func (p *plugin) timeRead(ctx context.Context, cluster, member string) time.Dura
 
 // writeLoads shows the members: first how they are doing, then what clients ask of them.
 func writeLoads(out io.Writer, c view.Cluster, reads map[string]time.Duration) {
-	writeMembers(out, c, "REQUESTS/S\tFSYNC P99\tCOMMIT P99\tREAD\tCPU\tMEMORY\tELECTIONS\tPEER ROUND TRIPS",
+	writeMembers(out, c, "REQUESTS/S\tFSYNC P99\tCOMMIT P99\tREAD\tCPU\tMEMORY\tCONNS+FILES\tELECTIONS\tPEER PROBES",
 		func(m view.Member, l view.Load) []any {
+			idle := "no writes"
+			if m.DiskStalled {
+				idle = "STALLED"
+			}
 			return []any{
-				fmt.Sprintf("%.1f", l.Requests), latency(l.Fsync, "no writes"), latency(l.Commit, "no writes"),
-				latency(reads[m.Name].Seconds(), "failed"), l.CPUText(), l.MemoryText(), l.Elections, roundTrips(c, l),
+				fmt.Sprintf("%.1f", l.Requests), latency(l.Fsync, idle), latency(l.Commit, idle),
+				latency(reads[m.Name].Seconds(), "failed"), l.CPUText(), l.MemoryText(), l.FilesText(), l.Elections,
+				roundTrips(c, l),
 			}
 		})
 	for _, m := range c.Members {
@@ -83,12 +90,19 @@ func writeLoads(out io.Writer, c view.Cluster, reads map[string]time.Duration) {
 	if slices.ContainsFunc(c.Measured(), averaged) {
 		fmt.Fprintln(out, "  * the mean since the member started. For the current time, pass --interval 35s")
 	}
+	if len(c.Members) > 1 {
+		fmt.Fprintln(out, "  A peer probe includes connecting, so it takes at least twice the network's round trip.")
+	}
+	writeClientLoads(out, c)
+}
+
+func writeClientLoads(out io.Writer, c view.Cluster) {
 	fmt.Fprintln(out)
-	writeMembers(out, c, "RECEIVED\tSENT\tWRITES/S\tSLOW/S\tWATCHERS\tBEHIND\tEVENTS/S\tNEW LEASES/S\tCALLS/S",
+	writeMembers(out, c, "RECEIVED\tSENT\tWRITES/S\tSLOW/S\tWATCHERS\tBEHIND\tEVENTS/S\tNEW LEASES/S\tEXPIRED/S\tCALLS/S",
 		func(_ view.Member, l view.Load) []any {
 			return []any{
 				view.Throughput(l.Received), view.Throughput(l.Sent), view.Rate(l.Writes), view.Rate(l.SlowRequests),
-				l.Watchers, l.SlowWatchers, view.Rate(l.Events), view.Rate(l.Grants), mostCalls(l),
+				l.Watchers, l.SlowWatchers, view.Rate(l.Events), view.Rate(l.Grants), view.Rate(l.Expiries), mostCalls(l),
 			}
 		})
 	for _, busy := range c.Busy {
@@ -104,8 +118,12 @@ func writeMembers(out io.Writer, c view.Cluster, header string, cells func(view.
 		if m.Load != nil {
 			row = cells(m, *m.Load)
 		}
+		role := string(m.Role)
+		if m.Avoided {
+			role += ", avoided"
+		}
 		fmt.Fprint(table, m.Name)
-		for _, cell := range append(row, m.Role) {
+		for _, cell := range append(row, role) {
 			fmt.Fprint(table, "\t", cell)
 		}
 		fmt.Fprintln(table)
@@ -120,7 +138,7 @@ func latency(seconds float64, without string) string {
 	return view.Latency(seconds)
 }
 
-// roundTrips names the time to each peer. etcd also keeps the times of removed members, which are left out.
+// roundTrips names the probe time of each peer. etcd also keeps the times of removed members, which are left out.
 func roundTrips(c view.Cluster, l view.Load) string {
 	var list []string
 	for _, peer := range c.Members {

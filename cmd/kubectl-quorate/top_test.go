@@ -82,3 +82,28 @@ func TestTop_MemberAcceptsNoConnection(t *testing.T) {
 		t.Errorf("the output lacks %q:\n%s", want, &out)
 	}
 }
+
+func TestTop_RejectedClients(t *testing.T) {
+	var out strings.Builder
+	podAt := func(ip string) string { return "shop/at-" + ip }
+	writeRejections(&out, viewtest.In("rejected-client").Rejections, viewtest.Now, podAt)
+	for _, want := range []string{"shop/at-10.0.0.7 12 3 s ago x509", "user shop.cart 1", "another CA", "[2] The user"} {
+		if strings.Count(strings.Join(strings.Fields(out.String()), " "), want) != 1 {
+			t.Errorf("the output does not have %q once:\n%s", want, &out)
+		}
+	}
+}
+
+func TestTop_FixesNameTopicsOfTheManual(t *testing.T) {
+	k := viewtest.World()
+	k.Answers[0].Load = &view.Load{Expiries: 500, OpenFiles: 5000, Calls: map[string]float64{"Authenticate": 20}}
+	fixes := view.Build(*k).Clusters[0].Fixes
+	if len(fixes) != 3 {
+		t.Fatalf("the fixes are %q, want three", fixes)
+	}
+	for _, fix := range fixes {
+		if _, topic, _ := strings.Cut(fix, "explain "); passageOf(topic, 80) == "" {
+			t.Errorf("the manual has no topic %q", topic)
+		}
+	}
+}

@@ -71,7 +71,7 @@ func TestWarnings_DeletingAndCompactingEndsNoSpace(t *testing.T) {
 	t.Log(c.runsPlugin("status demo", "DatabaseAlmostFull", "kubectl quorate top demo"))
 
 	proof.Asked(c.leak(100, 100, "DatabaseFull"))
-	t.Log(c.runsPlugin("top demo", "WRITTEN PREFIX", "/filler/", "is history", "PEER ROUND TRIPS", "quorate-system/"))
+	t.Log(c.runsPlugin("top demo", "WRITTEN PREFIX", "/filler/", "is history", "PEER PROBES", "quorate-system/"))
 	c.etcdctl("demo-1", "del", "/filler/", "--prefix")
 	c.runsPlugin("compact demo --yes", "is compacted")
 	c.resolves(proof)

@@ -42,6 +42,8 @@ var scenes = []struct {
 	{"other-scripts", "shop/demo", viewtest.In("other-scripts")},
 	{"few-rights", "shop/demo", viewtest.In("few-rights")},
 	{"busy", "shop/demo", viewtest.In("busy")},
+	{"slow-member", "shop/demo", viewtest.In("slow-member")},
+	{"rejected-client", "shop/demo", viewtest.In("rejected-client")},
 	{"archived", "shop/demo", viewtest.In("archived")},
 }
 
@@ -174,6 +176,25 @@ func TestPage_PlotsLoadWhileOpen(t *testing.T) {
 			t.Errorf("at %d pixels:\n  %s", width, strings.Join(complaints, "\n  "))
 		}
 	}
+}
+
+func TestPage_PlotsShowValuesOnHover(t *testing.T) {
+	w, ctx, address := browse(t, viewtest.Loaded(viewtest.World(), 0))
+	run(ctx, t, look(1280, "light"), chromedp.EmulateViewport(1280, 1400), chromedp.Navigate(address+"shop/demo"),
+		says("Latency and load"))
+	shows := func(at, value string) chromedp.Action[chromedp.Void] {
+		return until(fmt.Sprintf(`document.querySelector(".plot .at").innerText === %q &&
+			document.querySelector(".plot li .number").innerText === %q`, at, value))
+	}
+	w.set(viewtest.Loaded(viewtest.World(), 6))
+	run(ctx, t, shows("now", "5.0 ms"))
+	corner := ask(ctx, t, chromedp.Evaluate[[]float64](
+		`(({x, y}) => [x, y])(document.querySelector(".plot svg").getBoundingClientRect())`))
+	run(ctx, t, chromedp.MouseEvent("mouseMoved", corner[0]+20, corner[1]+20), shows("03:01:12 CET", "4.0 ms"))
+	w.set(viewtest.Loaded(viewtest.World(), 19))
+	run(ctx, t, says("03:01:50"), shows("03:01:12 CET", "4.0 ms")) // the axis moves, and the values stay
+	keep(ctx, t, "hover")
+	run(ctx, t, chromedp.MouseEvent("mouseMoved", 5, 5), shows("now", "3.0 ms"))
 }
 
 func TestPage_ReportsLostConnection(t *testing.T) {

@@ -3,6 +3,7 @@ package gather
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"sync"
@@ -16,46 +17,46 @@ import (
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
-const (
-	// answerTime bounds what a healthy member answers from memory, over a slow line.
-	answerTime = 5 * time.Second
-	// atOnce is how many members are asked at the same time.
-	atOnce = 8
-)
+// answerTime bounds what a healthy member answers from memory, over a slow line.
+const answerTime = 5 * time.Second
 
 // direct never goes through a proxy: members are reached on loopback.
 var direct = &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 
 // Ask scrapes every member's metrics, which requires no certificate. Members that do not respond are omitted, and the
-// first error is returned. The load is measured since the previous call, or else for a second.
-func (s *Reader) Ask(ctx context.Context, pods []corev1.Pod) ([]view.Answer, error) {
+// first error is returned. The load is measured since the previous call, and at least for the span.
+func (s *Reader) Ask(ctx context.Context, pods []corev1.Pod, span time.Duration) ([]view.Answer, error) {
+	return FromMembers(pods, func(pod *corev1.Pod) (view.Answer, error) { return s.ask(ctx, pod, span) })
+}
+
+// FromMembers reads from all running members at once, so that one that hangs does not delay the others. It returns the
+// results of those that succeed, and the first error.
+func FromMembers[T any](pods []corev1.Pod, read func(*corev1.Pod) (T, error)) ([]T, error) {
 	var (
 		mu      sync.Mutex
 		all     sync.WaitGroup
-		answers []view.Answer
+		results []T
 		failed  error
 	)
-	places := make(chan struct{}, atOnce)
 	for i := range pods {
 		pod := &pods[i]
 		if pod.Labels[metadata.ComponentLabel] != metadata.ComponentMember || !running(pod) {
 			continue
 		}
 		all.Go(func() {
-			places <- struct{}{}
-			defer func() { <-places }()
-			answer, err := s.ask(ctx, pod)
+			result, err := read(pod)
 			mu.Lock()
 			defer mu.Unlock()
-			if err != nil {
-				failed = errors.Join(failed, err)
-				return
+			if errors.Is(err, context.DeadlineExceeded) {
+				err = fmt.Errorf("%s did not answer in time", pod.Name)
 			}
-			answers = append(answers, answer)
+			if failed = errors.Join(failed, err); err == nil {
+				results = append(results, result)
+			}
 		})
 	}
 	all.Wait()
-	return answers, first(failed)
+	return results, first(failed)
 }
 
 // first keeps one of many errors: they mostly say the same.
@@ -72,13 +73,14 @@ func running(pod *corev1.Pod) bool {
 	})
 }
 
-func (s *Reader) ask(ctx context.Context, pod *corev1.Pod) (view.Answer, error) {
+func (s *Reader) ask(ctx context.Context, pod *corev1.Pod, span time.Duration) (view.Answer, error) {
 	a := view.Answer{Namespace: pod.Namespace, Member: pod.Name}
-	before, now, err := s.scrapeTwice(ctx, pod)
+	before, now, err := s.scrapeTwice(ctx, pod, span)
 	if err != nil {
 		return a, err
 	}
 	a.Leader, a.Load = now.Sum(leaderMetric) == 1, loadBetween(before, now)
+	a.Progress = progressBetween(before, now)
 	a.Size, a.InUse, a.Quota = int64(now.Sum(sizeMetric)), int64(now.Sum(inUseMetric)), int64(now.Sum(quotaMetric))
 	a.Committed, a.Applied = int64(now.Sum(committedMetric)), int64(now.Sum(appliedMetric))
 	for version := range now.By(versionMetric, "server_version") {

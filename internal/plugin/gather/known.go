@@ -33,7 +33,7 @@ type Scope struct {
 	Namespace string
 	// Name of one cluster; empty for all in the namespace.
 	Name string
-	// Members also queries the members for their database sizes, Raft progress and certificates.
+	// Members also queries the members for their database sizes, Raft progress, certificates and rejected clients.
 	Members bool
 }
 
@@ -45,7 +45,7 @@ func (s *Reader) Known(ctx context.Context, scope Scope) (view.Known, error) {
 		return r.known, err
 	}
 	r.together(ctx, r.pods, r.pvcs, r.events, r.archives, r.users, r.operator)
-	r.together(ctx, r.nodes, r.answers)
+	r.together(ctx, r.nodes, r.answers, r.rejections)
 	r.known.Time = s.Now()
 	return r.known, nil
 }
@@ -212,8 +212,17 @@ func (r *reading) answers(ctx context.Context) {
 	if !r.scope.Members {
 		return
 	}
-	answers, err := r.source.Ask(ctx, r.known.Pods)
+	answers, err := r.source.Ask(ctx, r.known.Pods, shortestSpan)
 	r.known.Answers = answers
 	r.miss("database sizes and Raft lag", err)
 	r.miss("member certificates", r.source.certificateError(r.known.Pods))
+}
+
+func (r *reading) rejections(ctx context.Context) {
+	if !r.scope.Members {
+		return
+	}
+	var err error
+	r.known.Rejections, err = r.source.Rejections(ctx, r.known.Pods, view.RejectionWindow, glanceLines)
+	r.miss("rejected clients", err)
 }

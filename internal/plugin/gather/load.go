@@ -45,18 +45,28 @@ const (
 	eventsMetric    = "etcd_debugging_mvcc_events_total"
 	grantedMetric   = "etcd_debugging_lease_granted_total"
 	revokedMetric   = "etcd_debugging_lease_revoked_total"
+	expiredMetric   = "etcd_debugging_server_lease_expired_total"
+	filesMetric     = "process_open_fds"
+	fileLimitMetric = "process_max_fds"
+	hasLeaderMetric = "etcd_server_has_leader"
+	messagesMetric  = "grpc_server_msg_received_total"
+	fromPeersMetric = "etcd_network_peer_received_bytes_total"
+	snapshotsMetric = "etcd_network_snapshot_receive_inflights_total"
 	fsyncMetric     = "etcd_disk_wal_fsync_duration_seconds_bucket"
 	commitMetric    = "etcd_disk_backend_commit_duration_seconds_bucket"
 	tripTimeMetric  = "etcd_network_peer_round_trip_time_seconds_sum"
 	tripsMetric     = "etcd_network_peer_round_trip_time_seconds_count"
 )
 
-var wantedMetrics = []string{
+// peerMetrics appear only once a member has exchanged data with another.
+var peerMetrics = []string{tripTimeMetric, tripsMetric, fromPeersMetric, snapshotsMetric}
+
+var wantedMetrics = append([]string{
 	versionMetric, leaderMetric, sizeMetric, inUseMetric, quotaMetric, committedMetric, appliedMetric, pendingMetric,
 	electionsMetric, slowMetric, startMetric, cpuMetric, memoryMetric, callsMetric, putsMetric, deletesMetric,
 	writtenMetric, sentMetric, receivedMetric, watchersMetric, laggingMetric, eventsMetric, grantedMetric, revokedMetric,
-	fsyncMetric, commitMetric, tripTimeMetric, tripsMetric,
-}
+	fsyncMetric, commitMetric, expiredMetric, filesMetric, fileLimitMetric, hasLeaderMetric, messagesMetric,
+}, peerMetrics...)
 
 // scrape is a member's metrics at one time.
 type scrape struct {
@@ -65,8 +75,8 @@ type scrape struct {
 	at time.Time
 }
 
-// scrapeTwice returns a new scrape, and the one before it. If there is no recent one, it scrapes twice.
-func (s *Reader) scrapeTwice(ctx context.Context, pod *corev1.Pod) (before, after scrape, err error) {
+// scrapeTwice returns a new scrape, and one that is at least span older. If there is no recent one, it scrapes twice.
+func (s *Reader) scrapeTwice(ctx context.Context, pod *corev1.Pod, span time.Duration) (before, after scrape, err error) {
 	s.mu.Lock()
 	before = s.scrapes[pod.UID]
 	s.mu.Unlock()
@@ -77,7 +87,7 @@ func (s *Reader) scrapeTwice(ctx context.Context, pod *corev1.Pod) (before, afte
 	}
 	select {
 	case <-ctx.Done():
-	case <-time.After(time.Until(before.at.Add(shortestSpan))):
+	case <-time.After(time.Until(before.at.Add(max(span, shortestSpan)))):
 	}
 	after, err = s.scrape(ctx, pod)
 	return before, after, err
@@ -121,7 +131,9 @@ func loadBetween(before, after scrape) *view.Load {
 		Watchers: now(watchersMetric), SlowWatchers: now(laggingMetric), Events: rate(eventsMetric),
 		Grants: rate(grantedMetric), Leases: max(0, now(grantedMetric)-now(revokedMetric)), Elections: now(electionsMetric),
 		Fsync: percentile(before, after, fsyncMetric), Commit: percentile(before, after, commitMetric),
-		RoundTrips: roundTrips(before, after),
+		RoundTrips: roundTrips(before, after), Deletes: rate(deletesMetric), Expiries: rate(expiredMetric),
+		OpenFiles: now(filesMetric), FileLimit: now(fileLimitMetric),
+		WatchRequests: increase(before, after, messagesMetric, "grpc_method")["Watch"] / span,
 	}
 	for method, calls := range increase(before, after, callsMetric, "grpc_method") {
 		if calls > 0 {
@@ -129,6 +141,17 @@ func loadBetween(before, after scrape) *view.Load {
 		}
 	}
 	return l
+}
+
+// progressBetween is how a member took part in Raft between two scrapes.
+func progressBetween(before, after scrape) view.Progress {
+	return view.Progress{
+		Span:      after.at.Sub(before.at),
+		Committed: int64(before.Sum(committedMetric)), Applied: int64(before.Sum(appliedMetric)),
+		Pending: int64(min(before.Sum(pendingMetric), after.Sum(pendingMetric))),
+		Following: before.Sum(hasLeaderMetric)+after.Sum(hasLeaderMetric) == 2 && after.Sum(snapshotsMetric) == 0 &&
+			after.Sum(fromPeersMetric) > before.Sum(fromPeersMetric),
+	}
 }
 
 // increase is how much a counter has grown, for each value of the label.
@@ -161,7 +184,7 @@ func percentile(before, after scrape, buckets string) float64 {
 	return min(lowest, 2*last)
 }
 
-// roundTrips are the mean times to each peer. etcd takes a sample only every 30 s, so there may be no new one.
+// roundTrips are the mean times of the probes of each peer. etcd probes only every 30 s, so there may be no new one.
 func roundTrips(before, after scrape) map[string]view.RoundTrip {
 	trips := map[string]view.RoundTrip{}
 	sums, newSums := after.By(tripTimeMetric, "To"), increase(before, after, tripTimeMetric, "To")

@@ -3,6 +3,7 @@
 package gather
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/quorate/quorate/internal/etcd/metrics"
@@ -19,7 +20,7 @@ func TestMetrics_ExistInEveryMinorVersion(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, name := range wantedMetrics {
-				if needsPeers := name == tripsMetric || name == tripTimeMetric; samples[name] == nil && !needsPeers {
+				if samples[name] == nil && !slices.Contains(peerMetrics, name) {
 					t.Errorf("%s is missing", name)
 				}
 			}

@@ -30,6 +30,8 @@ type Reader struct {
 	open   map[types.UID]*Forward
 	// scrapes are the last metrics of each member.
 	scrapes map[types.UID]scrape
+	// rejections are what was last found in the log of each member.
+	rejections map[types.UID]loggedRejections
 	// certificates are those that members were seen to serve.
 	certificates map[types.UID]endOfCertificate
 }
@@ -37,7 +39,7 @@ type Reader struct {
 // NewReader connects to the Kubernetes cluster of the configuration.
 func NewReader(config *rest.Config) (*Reader, error) {
 	s := &Reader{
-		Config: rest.CopyConfig(config), open: map[types.UID]*Forward{},
+		Config: rest.CopyConfig(config), open: map[types.UID]*Forward{}, rejections: map[types.UID]loggedRejections{},
 		certificates: map[types.UID]endOfCertificate{}, scrapes: map[types.UID]scrape{},
 	}
 	// A view sends ten requests at once.

@@ -71,6 +71,10 @@ type Cluster struct {
 	IfItLasts string `json:"ifItLasts,omitempty"`
 	// Busy is what stands out in the members' load right now.
 	Busy []string `json:"busy,omitempty"`
+	// Fixes say what to do about those parts of Busy that have a usual cause.
+	Fixes []string `json:"fixes,omitempty"`
+	// Rejected are the clients that keep failing to connect or to log in.
+	Rejected []Rejection `json:"rejected,omitempty"`
 	// Summary describes quorum health in a short phrase.
 	Summary string `json:"summary"`
 	// Message is the operator's description of the current step or problem, if any.
@@ -162,6 +166,8 @@ func viewOf(k Known, obj *v1alpha1.EtcdCluster) Cluster {
 	c.Members = members(k, obj)
 	c.Quorum = quorumOf(k, obj, c.Members)
 	c.setHeadline(k, obj)
+	c.Rejected = ongoing(k.Rejections, k.Time)
+	c.discountArchivers(k)
 	c.setBusy()
 	c.Summary = c.whoServes(obj)
 	if c.State == TakingOver {

@@ -61,7 +61,10 @@ func (c *Cluster) forewarn(waits []v1alpha1.Wait, now time.Time) {
 		if reasons.Due(w) || w.Action == nil || w.Since == nil || now.Sub(w.Since.Time) < fleeting {
 			continue
 		}
-		c.IfItLasts = w.Message + ". " + *w.Action
+		c.IfItLasts = waitText(w) + ". " + *w.Action
+		if strings.Contains(c.Message, w.Message) { // say each only once
+			c.Message, c.IfItLasts = strings.Replace(c.Message, ". "+*w.Action, "", 1), *w.Action
+		}
 		if c.Advice == nothingToDo || c.Advice == NothingUrgent {
 			c.Advice = notYet
 		}
@@ -152,18 +155,23 @@ func (c *Cluster) callFor(waits []v1alpha1.Wait, action metav1.Condition) {
 	if first.Deadline != nil {
 		c.ActBefore = &first.Deadline.Time
 	}
-	c.Message = first.Message
-	if len(first.Members) > 0 {
-		c.Message += " (" + strings.Join(first.Members, ", ") + ")"
-	}
+	c.Message = waitText(first)
 	if first.Action != nil {
 		c.act(*first.Action)
 	}
 	for _, w := range waits[1:] {
 		if ptr.Deref(w.ActionRequired, false) {
-			c.Also = append(c.Also, strings.TrimSpace(w.Message+". "+ptr.Deref(w.Action, "")))
+			c.Also = append(c.Also, strings.TrimSpace(waitText(w)+". "+ptr.Deref(w.Action, "")))
 		}
 	}
+}
+
+// waitText is a wait's message, with the members that it is about.
+func waitText(w v1alpha1.Wait) string {
+	if len(w.Members) == 0 {
+		return w.Message
+	}
+	return w.Message + " (affects " + strings.Join(w.Members, ", ") + ")"
 }
 
 func (c *Cluster) act(advice string) { c.Act, c.Advice = true, advice }

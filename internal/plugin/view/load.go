@@ -1,10 +1,9 @@
 package view
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
-	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -22,6 +21,8 @@ type Load struct {
 	// Writes and the bytes Written are the whole cluster's, because every member applies all of them.
 	Writes  float64 `json:"writes"`
 	Written float64 `json:"writtenBytes"`
+	// Deletes are the part of Writes that removed a key.
+	Deletes float64 `json:"deletes"`
 	// Sent and Received are the bytes to and from clients.
 	Sent     float64 `json:"sentBytes"`
 	Received float64 `json:"receivedBytes"`
@@ -41,23 +42,35 @@ type Load struct {
 	Watchers     int64   `json:"watchers"`
 	SlowWatchers int64   `json:"slowWatchers"`
 	Events       float64 `json:"events"`
+	// WatchRequests create or cancel a watch, or ask for its progress.
+	WatchRequests float64 `json:"watchRequests"`
 	// Grants are new leases. Leases is how many more were granted than revoked since the member started.
 	Grants float64 `json:"leaseGrants"`
 	Leases int64   `json:"leases"`
+	// Expiries are leases that ran out. Only the leader counts them.
+	Expiries float64 `json:"leaseExpiries"`
+	// OpenFiles are file descriptors: one for each connection, and a few dozen of etcd's own.
+	OpenFiles int64 `json:"openFiles"`
+	FileLimit int64 `json:"fileLimit,omitempty"`
 }
 
-// RoundTrip is the time to a peer and back. Unless it is Current, it is the mean since the member started.
+// RoundTrip is how long etcd's probe of a peer takes. Every other probe opens a new connection, so that is at least
+// twice the network's round trip (rafthttp/transport.go).
+// Unless it is Current, it is the mean since the member started.
 type RoundTrip struct {
 	Seconds float64 `json:"seconds"`
 	Current bool    `json:"current,omitempty"`
 }
 
-// limitedBy returns the load with the limits of the member's Pod.
+// limitedBy returns a copy of the load with the limits of the member's Pod.
 func (l *Load) limitedBy(pod *corev1.Pod) *Load {
-	if l == nil || pod == nil {
-		return l
+	if l == nil {
+		return nil
 	}
 	limited := *l
+	if pod == nil {
+		return &limited
+	}
 	for _, c := range pod.Spec.Containers {
 		if limits := c.Resources.Limits; c.Name == member.EtcdContainer {
 			limited.CPULimit, limited.MemoryLimit = limits.Cpu().AsApproximateFloat64(), limits.Memory().Value()
@@ -82,6 +95,9 @@ func (l Load) MemoryText() string {
 	return Bytes(l.Memory) + " of " + Bytes(l.MemoryLimit)
 }
 
+// FilesText is the number of open connections and files, with the limit.
+func (l Load) FilesText() string { return fmt.Sprintf("%d of %d", l.OpenFiles, l.FileLimit) }
+
 // Cores formats CPU as Kubernetes does.
 func Cores(cores float64) string { return fmt.Sprintf("%.0fm", 1000*cores) }
 
@@ -99,92 +115,45 @@ func Throughput(bytes float64) string { return Bytes(int64(bytes)) + "/s" }
 // Latency formats seconds as milliseconds.
 func Latency(seconds float64) string { return Rate(1000*seconds) + " ms" }
 
-// finding is a sentence that applies if a figure stands out.
-type finding struct {
-	applies bool
-	text    string
-}
-
-func applying(findings ...finding) []string {
-	var list []string
-	for _, f := range findings {
-		if f.applies {
-			list = append(list, f.text)
-		}
-	}
-	return list
-}
-
-// strain says what stands out in a member's own load. The thresholds only decide what is worth a look.
-func (l Load) strain() []string {
-	const nearLimit = 0.8
-	return applying(
-		finding{l.Fsync > 0.2, "needs up to " + Latency(l.Fsync) + " per disk write"},
-		finding{l.CPULimit > 0 && l.CPU >= nearLimit*l.CPULimit, "is near its CPU limit (" + l.CPUText() + ")"},
-		finding{l.CPULimit == 0 && l.CPU >= 1, "uses " + Cores(l.CPU) + " of CPU"},
-		finding{
-			l.MemoryLimit > 0 && float64(l.Memory) >= nearLimit*float64(l.MemoryLimit),
-			"is near its memory limit (" + l.MemoryText() + ")",
-		},
-		finding{l.SlowRequests > 1, "has " + Rate(l.SlowRequests) + " slow requests/s"},
-		finding{l.Pending >= 50, fmt.Sprintf("has %d writes waiting", l.Pending)},
-		finding{l.Requests >= 500, "serves " + Rate(l.Requests) + " requests/s"},
-		finding{l.Sent >= 5<<20, "sends " + Throughput(l.Sent) + " to clients"},
-		finding{l.Watchers >= 1000 || l.SlowWatchers >= 10, fmt.Sprintf("has %d watchers, %d of them behind", l.Watchers,
-			l.SlowWatchers)},
-		finding{l.Events >= 1000, "sends " + Rate(l.Events) + " watch events/s"},
-	)
-}
-
-// sharedStrain says what stands out in the writes and leases, which are the same on all members.
-func (m Member) sharedStrain() []string {
-	l, fills := m.Load, time.Duration(0)
-	if d := m.Database; d != nil && d.Quota > d.InUse && l.Written > float64(d.Quota-d.InUse)/time.Hour.Seconds() {
-		fills = time.Duration(float64(d.Quota-d.InUse) / l.Written * float64(time.Second))
-	}
-	return applying(
-		finding{fills > 0, "clients write " + Throughput(l.Written) + ", which fills the quota in " + Age(fills) +
-			" unless it is compacted"},
-		finding{fills == 0 && l.Writes >= 200, "clients make " + Rate(l.Writes) + " writes/s"},
-		finding{l.Grants >= 20, "clients create " + Rate(l.Grants) + " leases/s"},
-		finding{l.Leases >= 5000, fmt.Sprintf("clients hold at least %d leases", l.Leases)},
-	)
-}
-
 // Measured returns the members whose load is known.
 func (c Cluster) Measured() []Member {
 	return slices.DeleteFunc(slices.Clone(c.Members), func(m Member) bool { return m.Load == nil })
 }
 
-// setBusy lists what stands out in the load. A busy cluster is not one with nothing to do.
-func (c *Cluster) setBusy() {
-	for i, m := range c.Measured() {
-		if i == 0 {
-			c.Busy = m.sharedStrain()
-		}
-		refuses := applying(finding{m.HandshakeLate, "did not accept a new connection in time, so new clients may fail"})
-		if own := append(refuses, m.Load.strain()...); len(own) > 0 {
-			c.Busy = append(c.Busy, m.Name+" "+strings.Join(own, ", and "))
-		}
-	}
-	if len(c.Busy) > 0 && (c.Advice == nothingToDo || c.Advice == NothingUrgent) {
-		c.Advice = "if that is not expected, find the cause: " + c.TopCommand()
-	}
-}
-
 // TopCommand shows the details of the cluster's load.
 func (c Cluster) TopCommand() string { return "kubectl quorate top " + c.Name + " -n " + c.Namespace }
 
-// loadSummary is the load of all members in one line; empty if it is unknown.
-func (c Cluster) loadSummary() string {
-	var all Load
+// mostCurrent is the measured member that had the least to catch up on, so that what it applied was new.
+func (c Cluster) mostCurrent() Member {
+	return slices.MaxFunc(c.Measured(), func(a, b Member) int {
+		return cmp.Or(cmp.Compare(a.progress.Applied, b.progress.Applied), cmp.Compare(a.Load.Writes, b.Load.Writes))
+	})
+}
+
+// total is the load that clients put on the whole cluster. At least one member must be measured.
+func (c Cluster) total() Load {
+	l := c.mostCurrent().Load
+	all := Load{Writes: l.Writes, Written: l.Written, Grants: l.Grants, Calls: map[string]float64{}}
 	for _, m := range c.Measured() {
 		all.Requests, all.Sent = all.Requests+m.Load.Requests, all.Sent+m.Load.Sent
-		all.Writes, all.Watchers = max(all.Writes, m.Load.Writes), all.Watchers+m.Load.Watchers
+		all.Expiries, all.Watchers = all.Expiries+m.Load.Expiries, all.Watchers+m.Load.Watchers
+		for method, calls := range m.Load.Calls {
+			all.Calls[method] += calls
+		}
 	}
+	if all.Expiries > 0 { // etcd counts the keys of an expired lease as deletes
+		all.Writes -= max(0, l.Deletes-all.Calls["DeleteRange"])
+	}
+	all.Leases = l.Leases
+	return all
+}
+
+// loadSummary is the load of all members in one line; empty if it is unknown.
+func (c Cluster) loadSummary() string {
 	if len(c.Measured()) == 0 {
 		return ""
 	}
+	all := c.total()
 	return fmt.Sprintf("%s requests/s, %s writes/s, %s sent, %d watchers. If clients are slow: %s", Rate(all.Requests),
 		Rate(all.Writes), Throughput(all.Sent), all.Watchers, c.TopCommand())
 }

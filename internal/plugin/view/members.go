@@ -58,6 +58,38 @@ type Member struct {
 	// Started is when etcd last started.
 	Started  *time.Time `json:"started,omitempty"`
 	Restarts int32      `json:"restarts,omitempty"`
+	// Slow is the operator's verdict. An Avoided member is out of the Services.
+	Slow    bool `json:"slow,omitempty"`
+	Avoided bool `json:"avoided,omitempty"`
+	// DiskStalled reports whether it had entries to write while it was measured, and finished none.
+	DiskStalled bool `json:"diskStalled,omitempty"`
+
+	progress Progress
+}
+
+// Standing is the member's health as displayed. A slow member counts for the quorum, but is not called healthy.
+func (m Member) Standing() string {
+	text := string(m.Health)
+	if m.onlySlow() {
+		text = "Slow"
+	}
+	if m.Avoided {
+		text += ", avoided"
+	}
+	return text
+}
+
+func (m Member) onlySlow() bool { return m.Slow && m.Health == v1alpha1.HealthHealthy }
+
+// setSlow adds the operator's verdict, which may explain why the member is unhealthy.
+func (m *Member) setSlow(slow *v1alpha1.SlowStatus) {
+	if slow == nil {
+		return
+	}
+	m.Slow, m.Avoided = true, ptr.Deref(slow.Avoided, false)
+	if cause := ptr.Deref(slow.Message, ""); !strings.Contains(m.Message, cause) {
+		m.Message = strings.TrimPrefix(m.Message+"; "+cause, "; ")
+	}
 }
 
 // Database is the size of a member's database, in bytes.
@@ -99,9 +131,7 @@ func members(k Known, obj *v1alpha1.EtcdCluster) []Member {
 			Message: ptr.Deref(st.Message, ""), Version: ptr.Deref(st.Version, ""), Node: ptr.Deref(st.Node, ""),
 			Volume: ptr.Deref(st.Volume, ""),
 		}
-		if st.Slow != nil && m.Message == "" {
-			m.Message = ptr.Deref(st.Slow.Message, "")
-		}
+		m.setSlow(st.Slow)
 		if st.Name == ptr.Deref(obj.Status.Leader, "") {
 			m.Role = RoleLeader
 		}
@@ -131,6 +161,7 @@ func members(k Known, obj *v1alpha1.EtcdCluster) []Member {
 	})
 	setLeader(k, obj, list)
 	setLag(k, obj, list)
+	setStalls(k, obj, list)
 	return list
 }
 
@@ -258,7 +289,7 @@ func (m *Member) listen(a *Answer, pod *corev1.Pod) {
 	if a.Size > 0 {
 		m.Database = &Database{Size: a.Size, InUse: a.InUse, Quota: cmp.Or(a.Quota, quotaOf(pod))}
 	}
-	m.HandshakeLate = a.HandshakeLate
+	m.HandshakeLate, m.progress = a.HandshakeLate, a.Progress
 	if !a.CertificateEnds.IsZero() {
 		m.CertificateEnds = &a.CertificateEnds
 	}

@@ -58,7 +58,7 @@ func majorityPlace(q *v1alpha1.QuorumStatus) string {
 
 // whoServes describes quorum health in a short phrase.
 func (c *Cluster) whoServes(obj *v1alpha1.EtcdCluster) string {
-	q := c.Quorum
+	q, count := c.Quorum, c.headcount()
 	switch {
 	case c.State == Hibernated:
 		return "members stopped, data kept"
@@ -69,22 +69,44 @@ func (c *Cluster) whoServes(obj *v1alpha1.EtcdCluster) string {
 	case c.State == Unknown:
 		return fmt.Sprintf("the operator can reach %d of %d members", q.Healthy, q.Voters)
 	case q.Healthy < q.Required && c.State == Degraded: // etcd has just answered a read
-		return fmt.Sprintf("%d of %d healthy, quorum needs %d: clients' requests may fail", q.Healthy, q.Voters, q.Required)
+		return fmt.Sprintf("%s, quorum needs %d: clients' requests may fail", count, q.Required)
 	case q.Healthy < q.Required:
-		return fmt.Sprintf("%d of %d healthy, quorum needs %d: clients cannot write", q.Healthy, q.Voters, q.Required)
+		return fmt.Sprintf("%s, quorum needs %d: clients cannot write", count, q.Required)
 	case rejectsWrites(obj):
-		return fmt.Sprintf("%d of %d healthy, but etcd rejects all writes", q.Healthy, q.Voters)
+		return count + ", but etcd rejects all writes"
 	case q.Voters == 1:
-		return "1 of 1 healthy, cannot tolerate a failure"
+		return count + ", cannot tolerate a failure"
 	case q.Tolerance == 0:
-		return fmt.Sprintf("%d of %d healthy, cannot tolerate another failure", q.Healthy, q.Voters)
+		return count + ", cannot tolerate another failure"
 	case q.Majority != "":
-		return fmt.Sprintf("%d of %d healthy, cannot tolerate the loss of %s", q.Healthy, q.Voters, q.Majority)
-	case q.Healthy == q.Voters:
-		return fmt.Sprintf("all %d healthy, can tolerate %d down", q.Voters, q.Tolerance)
+		return count + ", cannot tolerate the loss of " + q.Majority
+	case q.Healthy < q.Voters:
+		return fmt.Sprintf("%s, can tolerate %d more down", count, q.Tolerance)
+	case c.slowVoters() > 0:
+		return fmt.Sprintf("%s, can tolerate %d down", count, q.Tolerance)
+	case c.State == Degraded:
+		return fmt.Sprintf("all %d voting, can tolerate %d down", q.Voters, q.Tolerance)
 	default:
-		return fmt.Sprintf("%d of %d healthy, can tolerate %d more down", q.Healthy, q.Voters, q.Tolerance)
+		return fmt.Sprintf("all %d healthy, can tolerate %d down", q.Voters, q.Tolerance)
 	}
+}
+
+// headcount says how many voters count for the quorum, and how many of those are slow.
+func (c *Cluster) headcount() string {
+	if slow := c.slowVoters(); slow > 0 {
+		return fmt.Sprintf("%d of %d voting, %d slow", c.Quorum.Healthy, c.Quorum.Voters, slow)
+	}
+	return fmt.Sprintf("%d of %d healthy", c.Quorum.Healthy, c.Quorum.Voters)
+}
+
+func (c *Cluster) slowVoters() int {
+	slow := 0
+	for _, m := range c.Members {
+		if m.onlySlow() && m.Role != RoleLearner {
+			slow++
+		}
+	}
+	return slow
 }
 
 // rejectsWrites reports whether one of the alarms that stop all writes is raised. Only an unknown alarm is a wait with

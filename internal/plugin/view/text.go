@@ -16,7 +16,7 @@ const shownRecent = 5
 // unknown stands for what could not be found out.
 const unknown = "?"
 
-// Text renders one cluster for a terminal, wrapped at width. A width of 0 disables wrapping.
+// Text renders one cluster for a terminal, wrapped at width. A width of 0 keeps each sentence whole.
 func (c Cluster) Text(now time.Time, width int) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s  (namespace %s)  etcd %s  %s  %s\n", c.Name, c.Namespace, cmp.Or(c.Version, unknown), c.State,
@@ -62,6 +62,9 @@ func (c Cluster) writeAnswer(b *strings.Builder, now time.Time, width int) {
 		fold(b, lead, c.Message, now, width)
 	} else if c.Since != nil {
 		b.WriteString(strings.TrimRight(lead, " ") + "\n")
+	}
+	if rejected := c.RejectedText(now); rejected != "" {
+		fold(b, "  REJECTED: ", rejected, now, width)
 	}
 	for _, busy := range c.Busy {
 		fold(b, "  BUSY: ", busy, now, width)
@@ -136,7 +139,7 @@ func (m Member) row(now time.Time) []string {
 		up = Age(now.Sub(*m.Started))
 	}
 	return []string{
-		m.Name, string(m.Role), string(m.Health), node, cmp.Or(m.Zone, "-"), db, behind, certificate, up,
+		m.Name, string(m.Role), m.Standing(), node, cmp.Or(m.Zone, "-"), db, behind, certificate, up,
 	}
 }
 
@@ -209,33 +212,4 @@ func cut(text string, width int) string {
 		}
 	}
 	return strings.Join(lines, "\n")
-}
-
-// fold writes lead and then text, wrapped with a hanging indent. A command starts on its own line and is not wrapped,
-// so that it can be copied. A trailing runbook URL is dropped, because explain shows that page.
-func fold(b *strings.Builder, lead, text string, now time.Time, width int) {
-	text, _, _ = strings.Cut(text, "; see http")
-	b.WriteString(lead)
-	indent := utf8.RuneCountInString(lead)
-	column, inCommand, afterCommand := indent, false, false
-	for i, word := range strings.Fields(Clean(Local(text, now))) {
-		size := utf8.RuneCountInString(word)
-		begins := width > 0 && word == "kubectl" && !inCommand
-		switch {
-		case i == 0:
-		case begins || afterCommand || width > 0 && !inCommand && column+1+size > width:
-			b.WriteString("\n" + strings.Repeat(" ", indent))
-			column = indent
-		default:
-			b.WriteString(" ")
-			column++
-		}
-		if afterCommand = inCommand && strings.HasSuffix(word, "."); afterCommand {
-			word = strings.TrimSuffix(word, ".")
-		}
-		inCommand = begins || inCommand && !afterCommand
-		b.WriteString(word)
-		column += size
-	}
-	b.WriteString("\n")
 }

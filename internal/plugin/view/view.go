@@ -28,6 +28,8 @@ type Known struct {
 	Events []corev1.Event
 	// Answers are the members' own metrics.
 	Answers []Answer
+	// Rejections are from the members' logs, which are read only for a single cluster.
+	Rejections []Rejection
 	// Operator is nil if the user cannot determine whether the operator is running.
 	Operator *Operator
 	Unread   []Gap
@@ -44,7 +46,8 @@ type Answer struct {
 	// Committed and Applied are Raft log indexes.
 	Committed, Applied int64
 	// Load is nil if it could not be measured.
-	Load *Load
+	Load     *Load
+	Progress Progress
 	// CertificateEnds is when the member's server certificate expires.
 	CertificateEnds time.Time
 	// HandshakeLate reports whether a new connection to its client port timed out.
@@ -136,7 +139,7 @@ func summary(clusters []Cluster) string {
 		}
 	}
 	text := strings.Join(parts, ", ") + "."
-	warns := func(c Cluster) bool { return c.IfItLasts != "" || len(c.Busy) > 0 }
+	warns := func(c Cluster) bool { return c.IfItLasts != "" || len(c.Busy)+len(c.Rejected) > 0 }
 	if act+archives+down+degraded == 0 && !slices.ContainsFunc(clusters, warns) {
 		return "Nothing to do: " + text
 	}

@@ -5,6 +5,7 @@
 const seen = document.getElementById("seen");
 const lost = document.getElementById("lost");
 let source;
+let pointed = null; // the pointer's position on the time axis, while it is over a plot
 
 function update(was, is) {
   if (was.isEqualNode(is)) return;
@@ -24,7 +25,29 @@ function show(html) {
   const next = new DOMParser().parseFromString(html, "text/html").querySelector("main");
   document.title = next.dataset.title;
   update(document.querySelector("main"), next);
+  showPointed();
   if (focused && document.activeElement.id !== focused) document.getElementById(focused)?.focus({ preventScroll: true });
+}
+
+// All plots show the sample that is nearest to the pointer, so that they can be compared.
+function showPointed() {
+  const plots = document.querySelector(".plots");
+  if (!plots) return;
+  const places = plots.dataset.places.split("|");
+  const distances = places.map((x) => Math.abs(x - pointed));
+  const i = pointed === null ? places.length - 1 : distances.indexOf(Math.min(...distances));
+  for (const cursor of plots.querySelectorAll(".cursor")) for (const end of ["x1", "x2"]) cursor.setAttribute(end, places[i]);
+  for (const label of plots.querySelectorAll("[data-now]")) {
+    const text = pointed === null ? label.dataset.now : (label.dataset.values ?? plots.dataset.times).split("|")[i];
+    if (label.textContent !== text) label.textContent = text;
+  }
+}
+
+function point(event) {
+  const plot = event.target.closest(".plot svg"), box = plot?.getBoundingClientRect();
+  if (!plot && pointed === null) return;
+  pointed = plot && (plot.viewBox.baseVal.width * (event.clientX - box.left)) / box.width;
+  showPointed();
 }
 
 function listen() {
@@ -49,4 +72,5 @@ function pause() {
   document.addEventListener("visibilitychange", () => { clearTimeout(again); listen(); }, { once: true });
 }
 
+for (const type of ["pointermove", "pointerdown"]) document.body.addEventListener(type, point);
 listen();

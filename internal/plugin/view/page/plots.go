@@ -14,6 +14,8 @@ const (
 	plotted = 5 * time.Minute
 	// plotWidth and plotHeight are the size of a plot's viewBox.
 	plotWidth, plotHeight = 300, 60
+	// separator joins the lists from which live.js shows the sample under the pointer.
+	separator = "|"
 )
 
 // Sample is the load of a cluster's members at one time, by name.
@@ -50,6 +52,7 @@ var figures = []figure{
 	{"Requests per second", func(l view.Load) float64 { return l.Requests }, view.Rate},
 	{"Sent to clients", func(l view.Load) float64 { return l.Sent }, view.Throughput},
 	{"Watchers", func(l view.Load) float64 { return float64(l.Watchers) }, count},
+	{"Open connections and files", func(l view.Load) float64 { return float64(l.OpenFiles) }, count},
 	{"CPU", func(l view.Load) float64 { return l.CPU }, view.Cores},
 	{"Memory", func(l view.Load) float64 { return float64(l.Memory) }, size},
 }
@@ -64,8 +67,8 @@ type Plot struct {
 	Lines      []Line
 }
 
-// Line is one member's part of a plot: an SVG path, and the latest value.
-type Line struct{ Member, Path, Now string }
+// Line is one member's part of a plot: an SVG path, the latest value, and the value of each sample.
+type Line struct{ Member, Path, Now, Values string }
 
 // Plots returns the plots of the page's cluster; nil until a member's load has been measured.
 func (p Page) Plots() []Plot {
@@ -93,10 +96,11 @@ func (p Page) Plots() []Plot {
 func (p Page) line(f figure, member string, top float64) Line {
 	line, connected := Line{Member: member}, false
 	var path strings.Builder
+	var values []string
 	for _, s := range p.History {
 		l, measured := s.Loads[member]
 		if line.Now = unknown; measured {
-			x, y := plotWidth*(1-p.Overview.Time.Sub(s.Time).Seconds()/p.span().Seconds()), float64(plotHeight)
+			x, y := p.place(s), float64(plotHeight)
 			if top > 0 {
 				y *= 1 - f.value(l)/top
 			}
@@ -106,9 +110,9 @@ func (p Page) line(f figure, member string, top float64) Line {
 			fmt.Fprintf(&path, "L%.1f %.1f", x, y)
 			line.Now = f.format(f.value(l))
 		}
-		connected = measured
+		connected, values = measured, append(values, line.Now)
 	}
-	line.Path = path.String()
+	line.Path, line.Values = path.String(), strings.Join(values, separator)
 	return line
 }
 
@@ -119,3 +123,32 @@ func (p Page) span() time.Duration {
 
 // Span formats the time that the plots cover.
 func (p Page) Span() string { return view.Age(p.span()) }
+
+// place is a sample's position on the time axis.
+func (p Page) place(s Sample) float64 {
+	return plotWidth * (1 - p.Overview.Time.Sub(s.Time).Seconds()/p.span().Seconds())
+}
+
+// Ticks label the start, the middle and the end of the time axis.
+func (p Page) Ticks() []string {
+	before := func(d time.Duration) string { return p.Overview.Time.Add(-d).Format(time.TimeOnly) }
+	return []string{before(p.span()), before(p.span() / 2), before(0)}
+}
+
+// Places lists the position of each sample.
+func (p Page) Places() string {
+	return p.listSamples(func(s Sample) string { return fmt.Sprintf("%.1f", p.place(s)) })
+}
+
+// Times lists the time of each sample.
+func (p Page) Times() string {
+	return p.listSamples(func(s Sample) string { return view.Clock(s.Time) })
+}
+
+func (p Page) listSamples(format func(Sample) string) string {
+	var list []string
+	for _, s := range p.History {
+		list = append(list, format(s))
+	}
+	return strings.Join(list, separator)
+}

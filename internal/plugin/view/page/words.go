@@ -46,6 +46,8 @@ func (p Page) clusterAnswer() string {
 		return "Backups need attention"
 	case c.State == view.Paused:
 		return "Paused: nothing is repaired"
+	case len(c.Rejected) > 0:
+		return "Serving, but some clients are rejected"
 	case len(c.Busy) > 0:
 		return "Serving, but busy"
 	case c.IfItLasts != "":
@@ -156,10 +158,11 @@ func (p Page) Short(message string) string {
 	return strings.TrimSpace(text)
 }
 
-// Long returns the members whose messages do not fit their cards.
+// Long returns the members whose messages do not fit their cards, and are not part of the cluster's.
 func (p Page) Long(c view.Cluster) []view.Member {
 	return slices.DeleteFunc(slices.Clone(c.Members), func(m view.Member) bool {
-		return c.State == view.Hibernated || !strings.HasSuffix(p.Short(m.Message), "…")
+		return c.State == view.Hibernated || !strings.HasSuffix(p.Short(m.Message), "…") ||
+			strings.Contains(c.Message, m.Message)
 	})
 }
 

@@ -28,8 +28,10 @@ type Scene struct {
 
 // Scenes are all states, by their names.
 var Scenes = map[string]Scene{
-	"busy":  {State: view.Serving, Change: func(k *view.Known, _ *v1alpha1.EtcdCluster) { Loaded(k, 0) }},
-	"users": {State: view.Serving, Change: users},
+	"busy":            {State: view.Serving, Change: func(k *view.Known, _ *v1alpha1.EtcdCluster) { Loaded(k, 0) }},
+	"slow-member":     {State: view.Degraded, Health: 1, Change: slowMember},
+	"rejected-client": {State: view.Serving, Change: rejectedClient},
+	"users":           {State: view.Serving, Change: users},
 	"serving": {State: view.Serving, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
 		defragmented := "defragment demo-0: much of its database file is unused"
 		happened(k, 3*time.Hour, "Normal", v1alpha1.ReasonDefragmenting, defragmented)

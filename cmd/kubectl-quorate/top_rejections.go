@@ -1,0 +1,54 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/internal/plugin/view"
+)
+
+// topRejections shows the clients that did not get in. It says that there were none only if all logs were read.
+func (p *plugin) topRejections(ctx context.Context, pods []corev1.Pod, o topOptions) {
+	list, err := p.source.Rejections(ctx, pods, o.since, mostLogLines)
+	switch {
+	case len(list) > 0:
+		fmt.Fprintf(p.out, "\nRejected connections and logins in the last %s:\n", view.Age(o.since))
+		writeRejections(p.out, list, p.source.Now(), func(ip string) string { return p.callerAt(ctx, ip) })
+	case err == nil && len(pods) > 0:
+		fmt.Fprintf(p.out, "\nNo rejected connections or logins in the last %s.\n", view.Age(o.since))
+	}
+	p.notShown("rejected clients", err)
+}
+
+// writeRejections lists the most frequent rejections, and then the fix for each error.
+func writeRejections(out io.Writer, list []view.Rejection, now time.Time, callerAt func(ip string) string) {
+	table := newTable(out)
+	fmt.Fprintln(table, "CLIENT\tCOUNT\tLAST\tERROR")
+	var fixes []string
+	for _, r := range list[:min(len(list), mostCallers)] {
+		who, text := "user "+r.User, view.Clean(r.Error)
+		if r.Address != "" {
+			who = callerAt(r.Address)
+		}
+		if fix := r.Fix(); fix != "" {
+			if !slices.Contains(fixes, fix) {
+				fixes = append(fixes, fix)
+			}
+			text += fmt.Sprintf(" [%d]", slices.Index(fixes, fix)+1)
+		}
+		fmt.Fprintf(table, "%s\t%d\t%s ago\t%s\n", shortened(who), r.Count, view.Age(max(0, now.Sub(r.Last))), text)
+	}
+	_ = table.Flush() // the terminal is gone
+	if more := len(list) - mostCallers; more > 0 {
+		fmt.Fprintf(out, "and %d more\n", more)
+	}
+	for i, fix := range fixes {
+		fmt.Fprintf(out, "  [%d] %s\n", i+1, fix)
+	}
+	fmt.Fprintln(out, "  more: kubectl quorate explain clients/rejected-connections")
+}
