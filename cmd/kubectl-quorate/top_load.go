@@ -25,6 +25,8 @@ const (
 	readTime = 8 * time.Second
 	// probeTime bounds the read that is timed. By then, most clients have given up.
 	probeTime = 5 * time.Second
+	// fsyncColumn also shows a stalled disk, even if nothing else was measured.
+	fsyncColumn = "FSYNC P99"
 )
 
 // measure adds the members' load during the interval to what is known. It returns how long a linearizable read took
@@ -69,20 +71,16 @@ func (p *plugin) timeRead(ctx context.Context, cluster, member string) time.Dura
 
 // writeLoads shows the members: first how they are doing, then what clients ask of them.
 func writeLoads(out io.Writer, c view.Cluster, reads map[string]time.Duration) {
-	writeMembers(out, c, "REQUESTS/S\tFSYNC P99\tCOMMIT P99\tREAD\tCPU\tMEMORY\tCONNS+FILES\tELECTIONS\tPEER PROBES",
+	writeMembers(out, c, "REQUESTS/S\t"+fsyncColumn+"\tCOMMIT P99\tREAD\tCPU\tMEMORY\tCONNS+FILES\tELECTIONS\tPEER PROBES",
 		func(m view.Member, l view.Load) []any {
-			idle := "no writes"
-			if m.DiskStalled {
-				idle = "STALLED"
-			}
 			return []any{
-				fmt.Sprintf("%.1f", l.Requests), latency(l.Fsync, idle), latency(l.Commit, idle),
+				fmt.Sprintf("%.1f", l.Requests), latency(l.Fsync, "no writes"), latency(l.Commit, "no writes"),
 				latency(reads[m.Name].Seconds(), "failed"), l.CPUText(), l.MemoryText(), l.FilesText(), l.Elections,
 				roundTrips(c, l),
 			}
 		})
 	for _, m := range c.Members {
-		if m.Load == nil || m.Message != "" {
+		if m.Load == nil && !m.DiskStalled || m.Message != "" {
 			fmt.Fprintf(out, "  %s: %s\n", m.Name, view.Clean(cmp.Or(m.Message, "does not answer")))
 		}
 	}
@@ -117,6 +115,9 @@ func writeMembers(out io.Writer, c view.Cluster, header string, cells func(view.
 		row := slices.Repeat([]any{"-"}, strings.Count(header, "\t")+1)
 		if m.Load != nil {
 			row = cells(m, *m.Load)
+		}
+		if i := slices.Index(strings.Split(header, "\t"), fsyncColumn); i >= 0 && m.DiskStalled {
+			row[i] = "STALLED"
 		}
 		role := string(m.Role)
 		if m.Avoided {

@@ -107,3 +107,15 @@ func TestTop_FixesNameTopicsOfTheManual(t *testing.T) {
 		}
 	}
 }
+
+func TestTop_StorageBlocksTheMetrics(t *testing.T) {
+	k := viewtest.Loaded(viewtest.World(), 0)
+	k.Answers[2] = view.Answer{Namespace: "shop", Member: "demo-2", Blocked: true}
+	var out strings.Builder
+	writeLoads(&out, view.Build(*k).Clusters[0], nil)
+	for _, want := range []string{"demo-2 - STALLED", "BUSY: demo-2 is reachable"} {
+		if !strings.Contains(strings.Join(strings.Fields(out.String()), " "), want) {
+			t.Errorf("the output lacks %q:\n%s", want, &out)
+		}
+	}
+}

@@ -76,6 +76,9 @@ func running(pod *corev1.Pod) bool {
 func (s *Reader) ask(ctx context.Context, pod *corev1.Pod, span time.Duration) (view.Answer, error) {
 	a := view.Answer{Namespace: pod.Namespace, Member: pod.Name}
 	before, now, err := s.scrapeTwice(ctx, pod, span)
+	if a.Blocked = errors.Is(err, errBlocked); a.Blocked {
+		return a, nil
+	}
 	if err != nil {
 		return a, err
 	}

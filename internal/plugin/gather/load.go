@@ -51,6 +51,7 @@ const (
 	hasLeaderMetric = "etcd_server_has_leader"
 	messagesMetric  = "grpc_server_msg_received_total"
 	fromPeersMetric = "etcd_network_peer_received_bytes_total"
+	toPeersMetric   = "etcd_network_peer_sent_bytes_total"
 	snapshotsMetric = "etcd_network_snapshot_receive_inflights_total"
 	fsyncMetric     = "etcd_disk_wal_fsync_duration_seconds_bucket"
 	commitMetric    = "etcd_disk_backend_commit_duration_seconds_bucket"
@@ -59,7 +60,7 @@ const (
 )
 
 // peerMetrics appear only once a member has exchanged data with another.
-var peerMetrics = []string{tripTimeMetric, tripsMetric, fromPeersMetric, snapshotsMetric}
+var peerMetrics = []string{tripTimeMetric, tripsMetric, fromPeersMetric, toPeersMetric, snapshotsMetric}
 
 var wantedMetrics = append([]string{
 	versionMetric, leaderMetric, sizeMetric, inUseMetric, quotaMetric, committedMetric, appliedMetric, pendingMetric,
@@ -135,6 +136,9 @@ func loadBetween(before, after scrape) *view.Load {
 		OpenFiles: now(filesMetric), FileLimit: now(fileLimitMetric),
 		WatchRequests: increase(before, after, messagesMetric, "grpc_method")["Watch"] / span,
 	}
+	if after.Samples[snapshotsMetric] != nil {
+		l.Leases = 0 // a member that has caught up from a snapshot did not count the revocations that it missed
+	}
 	for method, calls := range increase(before, after, callsMetric, "grpc_method") {
 		if calls > 0 {
 			l.Calls[method] = calls / span
@@ -145,12 +149,13 @@ func loadBetween(before, after scrape) *view.Load {
 
 // progressBetween is how a member took part in Raft between two scrapes.
 func progressBetween(before, after scrape) view.Progress {
+	grown := func(name string) float64 { return after.Sum(name) - before.Sum(name) }
 	return view.Progress{
 		Span:      after.at.Sub(before.at),
 		Committed: int64(before.Sum(committedMetric)), Applied: int64(before.Sum(appliedMetric)),
 		Pending: int64(min(before.Sum(pendingMetric), after.Sum(pendingMetric))),
-		Following: before.Sum(hasLeaderMetric)+after.Sum(hasLeaderMetric) == 2 && after.Sum(snapshotsMetric) == 0 &&
-			after.Sum(fromPeersMetric) > before.Sum(fromPeersMetric),
+		Unanswered: before.Sum(hasLeaderMetric)+after.Sum(hasLeaderMetric) == 2 && after.Sum(snapshotsMetric) == 0 &&
+			grown(fromPeersMetric) > 2*grown(toPeersMetric),
 	}
 }
 

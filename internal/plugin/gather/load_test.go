@@ -1,7 +1,11 @@
 package gather
 
 import (
+	"context"
+	"errors"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -57,5 +61,43 @@ func TestLoad_BetweenTwoScrapes(t *testing.T) {
 	}
 	if got := loadBetween(before, scraped(t, 2, startMetric+" 2")); got != nil {
 		t.Errorf("the load across a restart is %+v, want none", got)
+	}
+}
+
+func TestMetrics_TimeOut(t *testing.T) {
+	for hanging, want := range map[string]error{"/metrics": errBlocked, "/": context.DeadlineExceeded} {
+		t.Run("everything below "+hanging+" hangs", func(t *testing.T) {
+			t.Parallel()
+			mux := http.NewServeMux()
+			mux.HandleFunc(hanging, func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
+			server := httptest.NewServer(mux)
+			defer server.Close()
+			ctx, cancel := context.WithTimeout(t.Context(), 3*promptly)
+			defer cancel()
+			if _, err := openUnlessBlocked(ctx, server.URL); !errors.Is(err, want) {
+				t.Errorf("got %v, want %v", err, want)
+			}
+		})
+	}
+}
+
+func TestLoad_LeasesAreUnknownAfterASnapshot(t *testing.T) {
+	for line, want := range map[string]int64{"": 6000, snapshotsMetric + `{From="a"} 0`: 0} {
+		after := scraped(t, 1, grantedMetric+" 8000", revokedMetric+" 2000", line)
+		if got := loadBetween(scraped(t, 0), after).Leases; got != want {
+			t.Errorf("with %q: %d leases, want %d", line, got, want)
+		}
+	}
+}
+
+func TestProgress_TellsADiskFromALink(t *testing.T) {
+	for name, row := range map[string]struct {
+		received, sent string
+		want           bool
+	}{"hung disk": {" 500", " 70", true}, "only small packets arrive": {" 500", " 480", false}, "cut": {" 0", " 0", false}} {
+		after := scraped(t, 1, hasLeaderMetric+" 1", fromPeersMetric+row.received, toPeersMetric+row.sent)
+		if got := progressBetween(scraped(t, 0, hasLeaderMetric+" 1"), after).Unanswered; got != row.want {
+			t.Errorf("%s: unanswered is %v", name, got)
+		}
 	}
 }

@@ -9,7 +9,6 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/etcd/metrics"
 )
 
 // Log reads the last lines of a container's log, or of the container that ran before it.
@@ -65,5 +64,5 @@ func (s *Reader) RawMetrics(ctx context.Context, pod *corev1.Pod) ([]byte, error
 }
 
 func openMetrics(ctx context.Context, member *Forward) (io.ReadCloser, error) {
-	return metrics.Open(ctx, direct, "http://"+member.Address(metadata.MetricsPort)+"/metrics")
+	return openUnlessBlocked(ctx, "http://"+member.Address(metadata.MetricsPort))
 }

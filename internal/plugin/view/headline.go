@@ -2,6 +2,7 @@ package view
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -38,6 +39,10 @@ func (c *Cluster) setHeadline(k Known, obj *v1alpha1.EtcdCluster) {
 		}
 	case progressing.Reason != v1alpha1.ReasonAsSpecified || since.Status != metav1.ConditionTrue:
 		c.setCause(progressing)
+	case c.State == Degraded: // and Ready, so Progressing does not say why
+		since = conditions[v1alpha1.ConditionDegraded]
+		c.setCause(since)
+		c.preferWait(obj.Status.Waits)
 	case progressing.Message != since.Message:
 		c.setCause(progressing)
 		c.Advice = NothingUrgent
@@ -69,6 +74,13 @@ func (c *Cluster) forewarn(waits []v1alpha1.Wait, now time.Time) {
 			c.Advice = notYet
 		}
 		return
+	}
+}
+
+// preferWait takes the message from the wait with the same reason, which has it in full and without the action.
+func (c *Cluster) preferWait(waits []v1alpha1.Wait) {
+	if i := slices.IndexFunc(waits, func(w v1alpha1.Wait) bool { return w.Reason == c.Reason }); i >= 0 {
+		c.Message = waits[i].Message
 	}
 }
 

@@ -137,6 +137,9 @@ func (c Cluster) total() Load {
 	for _, m := range c.Measured() {
 		all.Requests, all.Sent = all.Requests+m.Load.Requests, all.Sent+m.Load.Sent
 		all.Expiries, all.Watchers = all.Expiries+m.Load.Expiries, all.Watchers+m.Load.Watchers
+		if !m.DiskStalled {
+			all.Leases = max(all.Leases, m.Load.Leases)
+		}
 		for method, calls := range m.Load.Calls {
 			all.Calls[method] += calls
 		}
@@ -144,7 +147,6 @@ func (c Cluster) total() Load {
 	if all.Expiries > 0 { // etcd counts the keys of an expired lease as deletes
 		all.Writes -= max(0, l.Deletes-all.Calls["DeleteRange"])
 	}
-	all.Leases = l.Leases
 	return all
 }
 

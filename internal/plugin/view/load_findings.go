@@ -13,8 +13,8 @@ const (
 	// reservedFiles are the file descriptors that etcd keeps from clients (server/embed/etcd.go, reservedInternalFDNum).
 	reservedFiles = 150
 
-	fixExpiries = "Each expired lease is a write that clients wait behind. It ends by itself. To prevent it, share one " +
-		"lease between keys, and vary the TTLs: kubectl quorate explain clients/many-leases-expire-together"
+	fixExpiries = "Each expired lease is a write that clients wait behind, until all are gone. To prevent it, share " +
+		"one lease between keys, and vary the TTLs: kubectl quorate explain clients/many-leases-expire-together"
 	fixLogins = "Each login hashes a password, which takes far more CPU than a request. Reuse one client and its token, " +
 		"or use only the certificate: kubectl quorate explain clients/a-login-for-each-request"
 	fixConnections = "Each connection takes memory, and at the limit new clients hang. Look for an application that " +
@@ -69,10 +69,14 @@ func (c *Cluster) fixable(applies bool, text, fix string) finding {
 // memberStrain says what stands out about one member, starting with what makes its clients fail.
 func (c *Cluster) memberStrain(m Member) []string {
 	l := m.Load
+	if l == nil {
+		return applying(c.fixable(m.DiskStalled, "is reachable, but waits for its storage: its disk is hung or very slow, "+
+			"unless a defragmentation or a very large write is running", fixStall))
+	}
 	fewFilesLeft := l.FileLimit > 0 && float64(l.OpenFiles) >= nearLimit*float64(l.FileLimit-reservedFiles)
 	return append(applying(
-		c.fixable(m.DiskStalled, "finished no disk write in "+Age(m.progress.Span)+" although writes are waiting, so its "+
-			"disk is hung or very slow", fixStall),
+		c.fixable(m.DiskStalled, "has a hung or very slow disk (entries are waiting, and no write finished in "+
+			Age(m.progress.Span)+")", fixStall),
 		finding{m.HandshakeLate, "did not accept a new connection in time, so new clients may fail"},
 		c.fixable(fewFilesLeft || l.OpenFiles >= 1000,
 			fmt.Sprintf("has %d open connections and files (the limit is %d)", l.OpenFiles, l.FileLimit), fixConnections),
@@ -103,7 +107,7 @@ func (c *Cluster) setBusy() {
 	if len(c.Measured()) > 0 {
 		c.Busy = c.sharedStrain()
 	}
-	for _, m := range c.Measured() {
+	for _, m := range c.Members {
 		if own := c.memberStrain(m); len(own) > 0 {
 			c.Busy = append(c.Busy, m.Name+" "+strings.Join(own, ", and "))
 		}

@@ -15,15 +15,15 @@ func calm(k *view.Known) *view.Known {
 	for i := range k.Answers {
 		a := &k.Answers[i]
 		a.Load = &view.Load{Requests: 10, Writes: 10, Written: 1e5, Fsync: 0.002, OpenFiles: 40, FileLimit: 1024}
-		a.Committed, a.Applied, a.Progress = 1010, 1010, view.Progress{Committed: 1000, Applied: 1000, Following: true}
+		a.Committed, a.Applied, a.Progress = 1010, 1010, view.Progress{Committed: 1000, Applied: 1000, Unanswered: true}
 	}
 	return k
 }
 
 func TestBusy_NamesTheCause(t *testing.T) {
-	stop := func(a *view.Answer, following bool) {
+	stop := func(a *view.Answer, unanswered bool) {
 		a.Load, a.Committed = &view.Load{}, 900
-		a.Progress = view.Progress{Committed: 900, Applied: 900, Following: following}
+		a.Progress = view.Progress{Committed: 900, Applied: 900, Unanswered: unanswered}
 	}
 	for name, row := range map[string]struct {
 		change    func([]view.Answer)
@@ -40,7 +40,7 @@ func TestBusy_NamesTheCause(t *testing.T) {
 			}
 		}, "6.0 password logins/s for 24 other", "a-login"},
 		"few descriptors are left": {func(a []view.Answer) { a[1].Load.OpenFiles = 800 }, "demo-1 has 800", "connections"},
-		"a disk hangs":             {func(a []view.Answer) { stop(&a[2], true) }, "demo-2 finished no disk write", "volume"},
+		"a disk hangs":             {func(a []view.Answer) { stop(&a[2], true) }, "demo-2 has a hung", "volume"},
 		"a member is isolated":     {change: func(a []view.Answer) { stop(&a[2], false) }},
 		"an idle cluster gets a write between two members' readings": {change: func(a []view.Answer) {
 			a[2].Load, a[2].Committed = &view.Load{}, 1000

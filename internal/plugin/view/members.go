@@ -61,7 +61,7 @@ type Member struct {
 	// Slow is the operator's verdict. An Avoided member is out of the Services.
 	Slow    bool `json:"slow,omitempty"`
 	Avoided bool `json:"avoided,omitempty"`
-	// DiskStalled reports whether it had entries to write while it was measured, and finished none.
+	// DiskStalled reports whether it had entries to write and finished none or, without a Load, was Blocked.
 	DiskStalled bool `json:"diskStalled,omitempty"`
 
 	progress Progress
@@ -289,7 +289,7 @@ func (m *Member) listen(a *Answer, pod *corev1.Pod) {
 	if a.Size > 0 {
 		m.Database = &Database{Size: a.Size, InUse: a.InUse, Quota: cmp.Or(a.Quota, quotaOf(pod))}
 	}
-	m.HandshakeLate, m.progress = a.HandshakeLate, a.Progress
+	m.HandshakeLate, m.progress, m.DiskStalled = a.HandshakeLate, a.Progress, a.Blocked
 	if !a.CertificateEnds.IsZero() {
 		m.CertificateEnds = &a.CertificateEnds
 	}

@@ -48,6 +48,8 @@ type Answer struct {
 	// Load is nil if it could not be measured.
 	Load     *Load
 	Progress Progress
+	// Blocked means that etcd responds, but that its metrics wait for its storage. Nothing else is known then.
+	Blocked bool
 	// CertificateEnds is when the member's server certificate expires.
 	CertificateEnds time.Time
 	// HandshakeLate reports whether a new connection to its client port timed out.

@@ -46,8 +46,8 @@ type figure struct {
 }
 
 var figures = []figure{
-	{"Log fsync, p99", func(l view.Load) float64 { return l.Fsync }, view.Latency},
-	{"Database commit, p99", func(l view.Load) float64 { return l.Commit }, view.Latency},
+	{"Log fsync, p99", func(l view.Load) float64 { return l.Fsync }, diskTime},
+	{"Database commit, p99", func(l view.Load) float64 { return l.Commit }, diskTime},
 	{"Slow requests per second", func(l view.Load) float64 { return l.SlowRequests }, view.Rate},
 	{"Requests per second", func(l view.Load) float64 { return l.Requests }, view.Rate},
 	{"Sent to clients", func(l view.Load) float64 { return l.Sent }, view.Throughput},
@@ -55,6 +55,14 @@ var figures = []figure{
 	{"Open connections and files", func(l view.Load) float64 { return float64(l.OpenFiles) }, count},
 	{"CPU", func(l view.Load) float64 { return l.CPU }, view.Cores},
 	{"Memory", func(l view.Load) float64 { return float64(l.Memory) }, size},
+}
+
+// diskTime does not let a disk that finished no write look fast.
+func diskTime(seconds float64) string {
+	if seconds == 0 {
+		return "no writes"
+	}
+	return view.Latency(seconds)
 }
 
 func count(n float64) string { return fmt.Sprintf("%.0f", n) }
@@ -83,7 +91,10 @@ func (p Page) Plots() []Plot {
 				top = max(top, f.value(l))
 			}
 		}
-		plot := Plot{Title: f.title, Top: f.format(top)}
+		plot := Plot{Title: f.title, Top: "0"}
+		if top > 0 {
+			plot.Top = f.format(top)
+		}
 		for _, m := range p.Cluster().Members {
 			plot.Lines = append(plot.Lines, p.line(f, m.Name, top))
 		}

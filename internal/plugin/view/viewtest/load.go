@@ -33,7 +33,6 @@ func slowMember(_ *view.Known, c *v1alpha1.EtcdCluster) {
 	)
 	c.Status.Members[1].Slow = &v1alpha1.SlowStatus{Cause: new(v1alpha1.SlowDisk), Message: new(cause), Avoided: new(true)}
 	set(c, v1alpha1.ConditionDegraded, "True", v1alpha1.ReasonMemberSlow, "demo-1 "+cause)
-	set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonMemberSlow, "demo-1 "+cause+". "+action)
 	c.Status.Waits = []v1alpha1.Wait{{
 		Reason: v1alpha1.ReasonMemberSlow, Message: "demo-1 " + cause, Action: new(action), Since: ago(time.Minute),
 	}}
