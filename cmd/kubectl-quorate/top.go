@@ -48,7 +48,7 @@ func topCommand(p *plugin) *cobra.Command {
 	cmd.Flags().IntVar(&o.depth, "depth", 2, "number of /-separated key segments to group by")
 	cmd.Flags().IntVar(&o.rows, "rows", 20, "number of groups to show, largest first")
 	cmd.Flags().DurationVar(&o.interval, "interval", 2*time.Second, "how long to measure the load, up to 4m")
-	cmd.Flags().DurationVar(&o.since, "since", 5*time.Minute, "how far back to look for rejected clients and slow requests")
+	cmd.Flags().DurationVar(&o.since, "since", 5*time.Minute, "how far back to look for rejections and slow requests")
 	return cmd
 }
 

@@ -77,7 +77,9 @@ type scrape struct {
 }
 
 // scrapeTwice returns a new scrape, and one that is at least span older. If there is no recent one, it scrapes twice.
-func (s *Reader) scrapeTwice(ctx context.Context, pod *corev1.Pod, span time.Duration) (before, after scrape, err error) {
+func (s *Reader) scrapeTwice(
+	ctx context.Context, pod *corev1.Pod, span time.Duration,
+) (before, after scrape, err error) {
 	s.mu.Lock()
 	before = s.scrapes[pod.UID]
 	s.mu.Unlock()
