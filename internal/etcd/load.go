@@ -18,18 +18,14 @@ const (
 )
 
 var (
-	// busyMetrics are above 0 during a long operation, and finishedMetrics count those that have finished.
+	// busyMetrics are above 0 during a long operation.
 	busyMetrics = []string{
 		"etcd_disk_defrag_inflight", "etcd_network_snapshot_send_inflights_total",
 		"etcd_network_snapshot_receive_inflights_total", "etcd_server_snapshot_apply_in_progress_total",
 	}
-	finishedMetrics = []string{
-		"etcd_disk_backend_defrag_duration_seconds_count", "etcd_disk_backend_snapshot_duration_seconds_count",
-		"etcd_network_snapshot_receive_success",
-	}
-	loadMetrics = slices.Concat(busyMetrics, finishedMetrics, []string{
+	loadMetrics = slices.Concat(busyMetrics, []string{
 		serverIDMetric, processMetric, cpuMetric, fsyncMetric + "_sum", fsyncMetric + "_count",
-		startedMetric, handledMetric,
+		startedMetric, handledMetric, receivedMetric, sentMetric,
 	})
 )
 
@@ -43,11 +39,12 @@ type Load struct {
 	Fsyncs Timings
 	// Requests counts the calls for keys, leases, watches, locks and elections. Open counts those that have not ended.
 	Requests, Open float64
+	// Received and Sent are the bytes from and to its peers.
+	Received, Sent float64
 	// CPU is the CPU time that the process has used.
 	CPU time.Duration
-	// Busy reports whether a defragmentation or a snapshot is running, and Finished counts those that are over.
-	Busy     bool
-	Finished float64
+	// Busy reports whether a defragmentation or a snapshot is running.
+	Busy bool
 }
 
 // Timings are the number of operations, and the seconds that they took together.
@@ -74,11 +71,9 @@ func ReadLoad(ctx context.Context, address string, member uint64) (Load, error) 
 	}
 	l := Load{
 		At: began, Process: s.Sum(processMetric), CPU: seconds(s.Sum(cpuMetric)),
+		Received: s.Sum(receivedMetric), Sent: s.Sum(sentMetric),
 		Fsyncs: Timings{Count: s.Sum(fsyncMetric + "_count"), Seconds: s.Sum(fsyncMetric + "_sum")},
 		Busy:   slices.ContainsFunc(busyMetrics, func(name string) bool { return s.Sum(name) > 0 }),
-	}
-	for _, name := range finishedMetrics {
-		l.Finished += s.Sum(name)
 	}
 	started, handled := s.By(startedMetric, "grpc_service"), s.By(handledMetric, "grpc_service")
 	for _, service := range []string{

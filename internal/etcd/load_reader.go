@@ -3,6 +3,7 @@ package etcd
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"time"
 )
@@ -10,10 +11,10 @@ import (
 const (
 	// loadTimeout is long, because a throttled member needs seconds to produce its metrics.
 	loadTimeout = 15 * time.Second
-	// loadPatience is how long after the start of a request its caller waits.
+	// loadPatience is how long a caller waits.
 	loadPatience = 300 * time.Millisecond
-	// loadShelfLife is how long after the start of a request its result is kept for the next caller.
-	loadShelfLife = 45 * time.Second
+	// loadShelfLife is how long a result is kept for the next caller.
+	loadShelfLife = 20 * time.Second
 )
 
 var errLoadPending = errors.New("the metrics have not arrived yet")
@@ -24,41 +25,28 @@ type LoadReader struct {
 	requests sync.Map
 }
 
-type loadKey struct {
-	address string
-	member  uint64
-}
-
-type loadRequest struct {
-	done chan struct{}
+type loadResult struct {
 	load Load
 	err  error
 }
 
-// Read is ReadLoad, but a request that takes long continues in the background. A later call returns its result, unless
-// it gets a newer one in time.
+// Read is ReadLoad, but a request that takes long continues in the background, and a later call returns its result.
 func (r *LoadReader) Read(ctx context.Context, address string, member uint64) (Load, error) {
-	key, late := loadKey{address, member}, &loadRequest{err: errLoadPending}
-	if found, exists := r.requests.Load(key); exists {
-		late, _ = found.(*loadRequest)
-		select {
-		case <-late.done:
-		default:
-			return Load{}, errLoadPending
-		}
+	key := fmt.Sprint(member, "@", address)
+	request, pending := r.requests.LoadOrStore(key, make(chan loadResult, 1))
+	results, _ := request.(chan loadResult)
+	if !pending {
+		go func() {
+			load, err := ReadLoad(context.WithoutCancel(ctx), address, member)
+			results <- loadResult{load, err}
+			time.AfterFunc(loadShelfLife, func() { r.requests.CompareAndDelete(key, request) })
+		}()
 	}
-	request := &loadRequest{done: make(chan struct{})}
-	go func() {
-		defer close(request.done)
-		request.load, request.err = ReadLoad(context.WithoutCancel(ctx), address, member)
-	}()
 	select {
-	case <-request.done:
+	case result := <-results:
 		r.requests.Delete(key)
-		return request.load, request.err
+		return result.load, result.err
 	case <-time.After(loadPatience):
-		r.requests.Store(key, request)
-		time.AfterFunc(loadShelfLife, func() { r.requests.CompareAndDelete(key, request) })
-		return late.load, late.err
+		return Load{}, errLoadPending
 	}
 }

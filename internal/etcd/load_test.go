@@ -16,7 +16,7 @@ func TestReadLoad(t *testing.T) {
 etcd_disk_wal_fsync_duration_seconds_bucket{le="0.001"} 1
 etcd_disk_wal_fsync_duration_seconds_sum 1.5
 etcd_disk_wal_fsync_duration_seconds_count 3
-etcd_disk_backend_defrag_duration_seconds_count 2
+etcd_network_peer_received_bytes_total{From="b2"} 2
 grpc_server_started_total{grpc_method="Put",grpc_service="etcdserverpb.KV"} 7
 grpc_server_started_total{grpc_method="Watch",grpc_service="etcdserverpb.Watch"} 2
 grpc_server_started_total{grpc_method="Status",grpc_service="etcdserverpb.Maintenance"} 30
@@ -31,7 +31,7 @@ process_start_time_seconds 1.7e+09
 	address := server.Listener.Addr().String()
 	want := Load{
 		Process: 1.7e9, Fsyncs: Timings{3, 1.5}, Requests: 9, Open: 3,
-		CPU: 2500 * time.Millisecond, Busy: true, Finished: 2,
+		CPU: 2500 * time.Millisecond, Busy: true, Received: 2,
 	}
 	got, err := ReadLoad(t.Context(), address, 0xa1)
 	if want.At = got.At; err != nil || !reflect.DeepEqual(got, want) {

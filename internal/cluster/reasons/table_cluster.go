@@ -23,6 +23,11 @@ var (
 		Message: "the operator cannot reach the members: %s",
 		Action:  "Check the NetworkPolicies and the network between the namespaces, and do not delete anything",
 	})
+	ReadsTimeOut = row(Cause{
+		Reason: v1alpha1.ReasonOverloaded, GracePeriod: applied, Runbook: "slow",
+		Message: "reads time out, so the requests of clients probably do too: %s",
+		Action:  "Find the slow disks or the load with kubectl quorate top, and check the nodes' CPU and network",
+	})
 	PeersDisconnected = row(Cause{
 		Reason: "PeersDisconnected", GracePeriod: time.Minute, Runbook: "stuck-change",
 		Message: "%s reach the leader but not each other, so stopping or moving the leader could cost the quorum",

@@ -93,6 +93,9 @@ type Observer struct {
 	zones     zoneCount
 }
 
+// Stopwatch is WallClock, or its counterpart for a simulated clock.
+type Stopwatch func(ctx context.Context, limit time.Duration, call func(context.Context) error) (time.Duration, error)
+
 // Observe makes one observation. It reads Kubernetes through reader, which is the cache or, before an irreversible
 // step, the API server. An error means that Kubernetes could not be read. If etcd does not respond, that is part of the
 // observation.

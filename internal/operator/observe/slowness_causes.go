@@ -23,8 +23,9 @@ const (
 
 // figures are what a member's last two readings of the metrics show, if known is true.
 type figures struct {
-	load  etcd.Load
-	known bool
+	load etcd.Load
+	// mute means that it leaves most messages of its peers unanswered.
+	known, mute bool
 	// fsync is zero if none has finished.
 	fsync      time.Duration
 	millicores int64
@@ -35,10 +36,11 @@ type figures struct {
 
 func (f figures) next(load etcd.Load) figures {
 	before, window, next := f.load, load.At.Sub(f.load.At), figures{load: load}
-	if before.At.IsZero() || before.Process != load.Process || window <= 0 || before.Finished != load.Finished {
+	if before.At.IsZero() || before.Process != load.Process || window <= 0 {
 		return next
 	}
 	next.known, next.fsync = true, load.Fsyncs.MeanSince(before.Fsyncs)
+	next.mute = load.Received-before.Received > 2*(load.Sent-before.Sent)
 	next.millicores = int64(1000 * (load.CPU - before.CPU) / window)
 	if load.Open == 0 && load.Requests-before.Requests <= f.ownReads+3 { // and those of the current observation
 		next.unused = f.unused + window
@@ -78,15 +80,15 @@ func (l *latency) cause(m state.Member) (v1alpha1.SlowCause, string) {
 		return v1alpha1.SlowDisk, fmt.Sprintf("has a slow disk: an fsync took %d ms on average", f.fsync.Milliseconds())
 	case m.Probe.Answered && m.Probe.Leader == 0:
 		return v1alpha1.SlowNetwork, "cannot reach the leader"
+	case stuck && f.mute:
+		return v1alpha1.SlowDisk, "has a hung disk: it finished no fsync while the other members did"
 	case f.millicores >= busyMillicores:
 		return v1alpha1.SlowCPU, fmt.Sprintf("is busy: it used %dm of CPU", f.millicores)
 	case delay >= slowPing:
 		return v1alpha1.SlowNetwork, fmt.Sprintf("has a lossy link or a node that is short of CPU: a request that needs "+
 			"no disk took up to %d ms", worst.Milliseconds())
-	case stuck && m.Probe.Late:
-		return v1alpha1.SlowDisk, "has a hung disk: it finished no fsync while the other members did"
 	case stuck:
-		return v1alpha1.SlowUnknown, "stores no writes: large packets do not reach it (MTU), or its disk hangs"
+		return v1alpha1.SlowNetwork, "receives no writes from the leader, as with a wrong MTU"
 	case f.load.At.IsZero():
 		return v1alpha1.SlowUnknown, "shows no cause, because the operator cannot read its metrics on port 2381"
 	default:
@@ -101,11 +103,6 @@ func (l *latency) followersAreFine(c *state.Cluster) bool {
 		return m.ID == l.leader || !m.Probe.Answered || cause != v1alpha1.SlowUnknown
 	})
 	return len(fine) >= quorum.Majority(len(l.members))
-}
-
-func (l *latency) explainOutlier(m state.Member) (v1alpha1.SlowCause, string) {
-	cause, evidence := l.cause(m)
-	return cause, l.members[m.ID].symptom() + ". It " + evidence
 }
 
 // explainShared gives the evidence of one member as an example.

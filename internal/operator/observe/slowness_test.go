@@ -83,6 +83,7 @@ func (s *latencyTest) advance(c *state.Cluster, m *state.Member, b behavior) {
 		m.Probe = state.Probe{Late: true}
 	case b.hung:
 		m.Probe = state.Probe{Late: true, PingTime: ms(1)}
+		l.Received += 1000
 	case b.noLeader:
 		m.Probe.Leader, m.Probe.ReadTime = 0, 0
 	case !b.noEntries:
@@ -102,7 +103,7 @@ func TestReadSlowness_Verdicts(t *testing.T) {
 		"not for a few seconds":              {behaviors{1: disk}, 7, ""},
 		"a hung disk":                        {behaviors{1: {hung: true}}, 15, "1 Disk"},
 		"an isolated member":                 {behaviors{1: {noLeader: true}}, 15, "1 Network"},
-		"a wrong MTU":                        {behaviors{1: {noEntries: true}}, 15, "1 Unknown"},
+		"a wrong MTU":                        {behaviors{1: {noEntries: true}}, 15, "1 Network"},
 		"a lossy link":                       {behaviors{2: lossy}, 30, "2 Network"},
 		"a throttled member":                 {behaviors{2: {read: 500, millicores: 60, limit: 60}}, 15, "2 CPU"},
 		"without metrics":                    {behaviors{2: {read: 900, unreadable: true}}, 15, "2 Unknown"},

@@ -1,24 +1,20 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// Stopwatch makes a call, ends it after the limit unless that is zero, and returns how long it took.
-type Stopwatch func(ctx context.Context, limit time.Duration, call func(context.Context) error) (time.Duration, error)
-
-// WallClock is the Stopwatch outside of tests.
+// WallClock makes a call, ends it after the limit unless that is zero, and returns how long it took.
 func WallClock(ctx context.Context, limit time.Duration, call func(context.Context) error) (time.Duration, error) {
-	if limit > 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, limit)
-		defer cancel()
-	}
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(limit, time.Hour))
+	defer cancel()
 	began := time.Now()
 	err := call(ctx)
 	return time.Since(began), err
@@ -37,9 +33,8 @@ func (o *Observer) timeRequests(c *state.Cluster, pods []state.Pod, clients podC
 		if timed.pings || c.Now.Sub(known.written) < watchInterval {
 			timed.repeatBelow = heartbeat(c) / 2
 		}
-		m := known.members[p.MemberID]
-		blamed := p.Clients == state.ClientsClosing || known.suspect == p.MemberID
-		if cutShort || blamed && known.leader != p.MemberID && c.Now.Sub(m.firstLate) < urgentTime {
+		blamed := known.leader != p.MemberID && (p.Clients == state.ClientsClosing || known.suspect == p.MemberID)
+		if cutShort || blamed && c.Now.Sub(known.members[p.MemberID].firstLate) < urgentTime {
 			timed.limit = 4 * heartbeat(c)
 		}
 		clients[p.UID] = timed
@@ -80,24 +75,22 @@ type timedClient struct {
 // Status implements etcd.Client. A status waits for the database's lock, which a hung disk holds. The member's own list
 // does not, so it shows whether the process runs, and how fast its network and CPU are.
 func (c *timedClient) Status(ctx context.Context) (s etcd.Status, err error) {
-	pinging, cancel := context.WithCancel(ctx)
+	var pinging sync.WaitGroup
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	pinged := make(chan struct{})
-	go func() {
-		defer close(pinged)
-		if !c.pings {
-			return
-		}
-		took, err := c.time(pinging, c.limit, func(ctx context.Context) error { _, err := c.OwnMembers(ctx); return err })
-		if err == nil {
-			c.ping = took
-		}
-	}()
+	if c.pings {
+		pinging.Go(func() {
+			ping := func(ctx context.Context) error { _, err := c.OwnMembers(ctx); return err }
+			if took, err := c.time(ctx, c.limit, ping); err == nil {
+				c.ping = took
+			}
+		})
+	}
 	_, err = c.time(ctx, c.limit, func(ctx context.Context) (err error) { s, err = c.Client.Status(ctx); return err })
 	if err != nil {
 		cancel()
 	}
-	<-pinged
+	pinging.Wait()
 	return s, err
 }
 
@@ -105,12 +98,6 @@ func (c *timedClient) Status(ctx context.Context) (s etcd.Status, err error) {
 func (c *timedClient) Members(ctx context.Context) (l etcd.MemberList, err error) {
 	_, err = c.time(ctx, c.limit, func(ctx context.Context) (err error) { l, err = c.Client.Members(ctx); return err })
 	return l, err
-}
-
-// MayChange implements etcd.Client.
-func (c *timedClient) MayChange(ctx context.Context) error {
-	_, err := c.time(ctx, c.limit, c.Client.MayChange)
-	return err
 }
 
 // Read implements etcd.Client. A lossy link delays only some requests, so it keeps the slowest of up to three.

@@ -108,9 +108,8 @@ func (l *latency) majority(holds func(memberLatency) bool) bool {
 
 // judge adds the observation, and renews the verdicts.
 func (l *latency) judge(c *state.Cluster) {
-	leader := cmp.Or(c.Etcd.Leader, l.leader)
-	replaced := leader != l.leader
-	l.leader = leader
+	replaced := c.Etcd.Leader != 0 && c.Etcd.Leader != l.leader
+	l.leader = cmp.Or(c.Etcd.Leader, l.leader)
 	for _, m := range c.Voters() {
 		known, r := l.members[m.ID], l.readOf(c, m)
 		known.figures.ownReads += float64(m.Probe.Reads)
@@ -135,11 +134,13 @@ func (l *latency) judgeMember(c *state.Cluster, m state.Member) memberLatency {
 	})
 	switch {
 	case v.LateNow && late >= slowShare:
-		cause, detail := l.explainOutlier(m)
 		if !v.Outlier || v.Recovering {
-			v.Cause, v.Detail, v.Outlier, v.Episodes = cause, detail, true, v.Episodes+1
-		} else if v.Cause == v1alpha1.SlowUnknown && cause != v.Cause {
-			v.Cause, v.Detail = cause, detail
+			v.Cause, v.Outlier, v.Episodes = "", true, v.Episodes+1
+		}
+		// The first figures may mix the time before the fault with the time after it.
+		open := v.Cause == v1alpha1.SlowUnknown || m.Pod.Clients != "" && c.Now.Sub(known.firstLate) < lateWindow
+		if cause, evidence := l.cause(m); v.Cause == "" || open && cause != v.Cause && cause != v1alpha1.SlowUnknown {
+			v.Cause, v.Detail = cause, known.symptom()+". It "+evidence
 		}
 		if known.lastSlow = c.Now; l.suspect == m.ID {
 			l.suspect, l.suspected = 0, time.Time{}

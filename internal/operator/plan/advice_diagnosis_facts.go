@@ -107,7 +107,8 @@ func isolated(c *state.Cluster, m state.Member) bool {
 	if !c.Etcd.Serving || c.Etcd.Leader == 0 || m.Pod == nil || m.Pod.Terminating {
 		return false
 	}
-	still := m.Slowness.Cause == v1alpha1.SlowNetwork && !m.Pod.Served && m.Pod.Running && m.Peer == state.PeerInactive
+	still := m.Slowness.Cause == v1alpha1.SlowNetwork && !m.Pod.Served && m.Pod.RunningFor >= 15*time.Second &&
+		m.Peer == state.PeerInactive
 	return c.Answers(m) && m.Probe.Leader == 0 || still
 }
 

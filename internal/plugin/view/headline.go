@@ -2,6 +2,7 @@ package view
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -38,6 +39,10 @@ func (c *Cluster) setHeadline(k Known, obj *v1alpha1.EtcdCluster) {
 		}
 	case progressing.Reason != v1alpha1.ReasonAsSpecified || since.Status != metav1.ConditionTrue:
 		c.setCause(progressing)
+	case c.State == Degraded: // and Ready, so Progressing does not say why
+		since = conditions[v1alpha1.ConditionDegraded]
+		c.setCause(since)
+		c.preferWait(obj.Status.Waits)
 	case progressing.Message != since.Message:
 		c.setCause(progressing)
 		c.Advice = NothingUrgent
@@ -61,11 +66,21 @@ func (c *Cluster) forewarn(waits []v1alpha1.Wait, now time.Time) {
 		if reasons.Due(w) || w.Action == nil || w.Since == nil || now.Sub(w.Since.Time) < fleeting {
 			continue
 		}
-		c.IfItLasts = w.Message + ". " + *w.Action
+		c.IfItLasts = waitText(w) + ". " + *w.Action
+		if strings.Contains(c.Message, w.Message) { // say each only once
+			c.Message, c.IfItLasts = strings.Replace(c.Message, ". "+*w.Action, "", 1), *w.Action
+		}
 		if c.Advice == nothingToDo || c.Advice == NothingUrgent {
 			c.Advice = notYet
 		}
 		return
+	}
+}
+
+// preferWait takes the message from the wait with the same reason, which has it in full and without the action.
+func (c *Cluster) preferWait(waits []v1alpha1.Wait) {
+	if i := slices.IndexFunc(waits, func(w v1alpha1.Wait) bool { return w.Reason == c.Reason }); i >= 0 {
+		c.Message = waits[i].Message
 	}
 }
 
@@ -152,18 +167,23 @@ func (c *Cluster) callFor(waits []v1alpha1.Wait, action metav1.Condition) {
 	if first.Deadline != nil {
 		c.ActBefore = &first.Deadline.Time
 	}
-	c.Message = first.Message
-	if len(first.Members) > 0 {
-		c.Message += " (" + strings.Join(first.Members, ", ") + ")"
-	}
+	c.Message = waitText(first)
 	if first.Action != nil {
 		c.act(*first.Action)
 	}
 	for _, w := range waits[1:] {
 		if ptr.Deref(w.ActionRequired, false) {
-			c.Also = append(c.Also, strings.TrimSpace(w.Message+". "+ptr.Deref(w.Action, "")))
+			c.Also = append(c.Also, strings.TrimSpace(waitText(w)+". "+ptr.Deref(w.Action, "")))
 		}
 	}
+}
+
+// waitText is a wait's message, with the members that it is about.
+func waitText(w v1alpha1.Wait) string {
+	if len(w.Members) == 0 {
+		return w.Message
+	}
+	return w.Message + " (affects " + strings.Join(w.Members, ", ") + ")"
 }
 
 func (c *Cluster) act(advice string) { c.Act, c.Advice = true, advice }
