@@ -64,3 +64,18 @@ func TestService_OneStuckClientIsNoRecovery(t *testing.T) {
 		t.Errorf("recovered after %s, although one client's requests time out until the end", got)
 	}
 }
+
+func TestServed_PauseInTheFaultIsNoRecovery(t *testing.T) {
+	start := time.Now()
+	at := func(second int) time.Time { return start.Add(time.Duration(second) * time.Second) }
+	var requests []recorder.Request
+	for second := -9; second <= 70; second++ {
+		if second <= 0 || second%20 > 12 || second > 42 {
+			requests = append(requests, recorder.Request{Key: strconv.Itoa(second), Start: at(second), End: at(second)})
+		}
+	}
+	got := newService(requests, start, at(70)).served(newService(requests, at(-10), start))
+	if got != 41*time.Second { // from then on, at least four of every five seconds have a write
+		t.Errorf("the throughput is back after %s", got)
+	}
+}

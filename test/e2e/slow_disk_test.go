@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -30,12 +31,12 @@ func TestSlowMember_LeaderWithSlowDiskIsAvoided(t *testing.T) {
 	undo, err := c.SlowDisk(c.ctx, c.namespace, slow.Name, 8)
 	c.must(err)
 	t.Cleanup(func() { _ = undo() }) // the test checks the error of its own call
+	restarted := c.replaced(slow)
 	for _, m := range c.condition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonMemberSlow).Status.Members {
 		if (m.Slow != nil && *m.Slow.Cause == v1alpha1.SlowDisk) != (m.Name == slow.Name) {
 			t.Fatalf("the disk of %s is slow, and the status of %s has %+v", slow.Name, m.Name, m.Slow)
 		}
 	}
-	restarted := c.replaced(slow)
 	c.ready()
 	if c.leader() == slow.Name {
 		t.Errorf("%s still leads", slow.Name)
@@ -44,6 +45,15 @@ func TestSlowMember_LeaderWithSlowDiskIsAvoided(t *testing.T) {
 	c.leadsTo(slow.Name)
 	c.leadsTo(others[0], others[0])
 	t.Log(c.get().Status.Waits[0].Message)
+
+	began := time.Now()
+	other := c.pod(others[0])
+	c.must(c.Client.Delete(c.ctx, other))
+	t.Logf("%s was recreated after %s", other.Name, c.replaced(other).CreationTimestamp.Sub(began).Round(time.Second))
+	c.leadsTo("demo-client", others...)
+	if label := c.pod(slow.Name).Labels["quorate.dev/clients"]; label != "" {
+		c.broken("%s was readmitted while %s was away: its label is %s", slow.Name, other.Name, label)
+	}
 
 	c.must(undo())
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) {

@@ -40,7 +40,7 @@ func (o *Observer) timeRequests(c *state.Cluster, pods []state.Pod, clients podC
 		clients[p.UID] = timed
 	}
 	return func(a *answers) {
-		a.etcd.CutShort = cutShort
+		a.etcd.CutShort = cutShort && (!a.etcd.Serving || !a.etcd.Listed)
 		for uid, p := range a.probes {
 			if timed, is := clients[uid].(*timedClient); is {
 				p.Reads, p.ReadTime, p.PingTime = timed.reads, timed.read, timed.ping
