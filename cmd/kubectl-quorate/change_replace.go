@@ -41,7 +41,7 @@ func (p *plugin) replace(ctx context.Context, o changeOptions, name, member stri
 	}
 	id := ptr.Deref(m.ID, "")
 	if !o.yes && !o.dryRun {
-		fate := "It is unhealthy, so it is removed first."
+		fate := "It is unhealthy, so it is removed first, unless it responds again before that."
 		if m.Health == v1alpha1.HealthHealthy {
 			fate = "It is healthy, so it stays until its replacement is a voter."
 		}

@@ -52,10 +52,8 @@ type Timings struct{ Count, Seconds float64 }
 
 // MeanSince returns the mean time of the operations after an earlier reading; zero if there were none.
 func (t Timings) MeanSince(before Timings) time.Duration {
-	return seconds((t.Seconds - before.Seconds) / max(t.Count-before.Count, 1))
+	return time.Duration(float64(time.Second) * (t.Seconds - before.Seconds) / max(t.Count-before.Count, 1))
 }
-
-func seconds(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
 
 // ReadLoad reads the metrics at the address, which must belong to the member.
 func ReadLoad(ctx context.Context, address string, member uint64) (Load, error) {
@@ -70,7 +68,7 @@ func ReadLoad(ctx context.Context, address string, member uint64) (Load, error) 
 		return Load{}, fmt.Errorf("metrics at %s: %w", address, errNotTheMember)
 	}
 	l := Load{
-		At: began, Process: s.Sum(processMetric), CPU: seconds(s.Sum(cpuMetric)),
+		At: began, Process: s.Sum(processMetric), CPU: time.Duration(float64(time.Second) * s.Sum(cpuMetric)),
 		Received: s.Sum(receivedMetric), Sent: s.Sum(sentMetric),
 		Fsyncs: Timings{Count: s.Sum(fsyncMetric + "_count"), Seconds: s.Sum(fsyncMetric + "_sum")},
 		Busy:   slices.ContainsFunc(busyMetrics, func(name string) bool { return s.Sum(name) > 0 }),

@@ -123,8 +123,10 @@ func (o *Observer) readLoads(ctx context.Context, c *state.Cluster, members map[
 // describe adds the verdicts to the observation, and when to make the next one.
 func (l latency) describe(c *state.Cluster, now time.Time) {
 	c.Etcd.Written = c.Now.Sub(l.written) < time.Minute
+	urgent := c.Etcd.CutShort
 	for i := range c.Members {
-		m := &c.Members[i]
+		m, known := &c.Members[i], l.members[c.Members[i].ID]
+		urgent = urgent || c.Now.Sub(known.lastLate) < quietGap && c.Now.Sub(known.firstLate) < urgentTime
 		if m.Slowness = l.slowness(c.Now, m.ID); m.TooSlow() {
 			m.Reason = "does not answer in time"
 		}
@@ -132,9 +134,7 @@ func (l latency) describe(c *state.Cluster, now time.Time) {
 			c.Etcd.MeasureAgain = watchInterval
 		}
 	}
-	if c.Etcd.CutShort || l.count(func(m memberLatency) bool {
-		return c.Now.Sub(m.lastLate) < quietGap && c.Now.Sub(m.firstLate) < urgentTime
-	}) > 0 {
+	if urgent {
 		c.Etcd.MeasureAgain = max(closeInterval-now.Sub(c.Now), closeInterval/4)
 	}
 }

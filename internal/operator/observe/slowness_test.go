@@ -173,3 +173,17 @@ func TestReadSlowness_IdleClusterCostsNothing(t *testing.T) {
 		t.Errorf("it read the metrics %d times, and observed %+v", s.scrapes.Load(), s.last.Etcd)
 	}
 }
+
+// A commit to a slow disk holds the lock. The status waits for it, and the read that follows always finds it free.
+func TestTimedClient_CountsTheWaitOfTheStatus(t *testing.T) {
+	next := time.Second
+	c := &timedClient{Client: struct{ etcd.Client }{}, repeatBelow: 50 * time.Millisecond}
+	c.time = func(context.Context, time.Duration, func(context.Context) error) (time.Duration, error) {
+		defer func() { next = time.Millisecond }()
+		return next, nil
+	}
+	_, err := c.Status(t.Context())
+	if err = errors.Join(err, c.Read(t.Context())); err != nil || c.read != time.Second || c.reads != 3 {
+		t.Errorf("%d reads count as %s (%v)", c.reads, c.read, err)
+	}
+}

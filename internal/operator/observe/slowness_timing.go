@@ -68,8 +68,8 @@ type timedClient struct {
 	pings              bool
 	limit, repeatBelow time.Duration
 
-	reads      int
-	read, ping time.Duration
+	reads              int
+	status, read, ping time.Duration
 }
 
 // Status implements etcd.Client. A status waits for the database's lock, which a hung disk holds. The member's own list
@@ -86,8 +86,8 @@ func (c *timedClient) Status(ctx context.Context) (s etcd.Status, err error) {
 			}
 		})
 	}
-	_, err = c.time(ctx, c.limit, func(ctx context.Context) (err error) { s, err = c.Client.Status(ctx); return err })
-	if err != nil {
+	status := func(ctx context.Context) (err error) { s, err = c.Client.Status(ctx); return err }
+	if c.status, err = c.time(ctx, c.limit, status); err != nil {
 		cancel()
 	}
 	pinging.Wait()
@@ -102,6 +102,9 @@ func (c *timedClient) Members(ctx context.Context) (l etcd.MemberList, err error
 
 // Read implements etcd.Client. A lossy link delays only some requests, so it keeps the slowest of up to three.
 func (c *timedClient) Read(ctx context.Context) error {
+	if c.repeatBelow > 0 {
+		c.read = c.status // it has waited for the database's lock in this read's place
+	}
 	for {
 		took, err := c.time(ctx, c.limit, c.Client.Read)
 		if c.read, c.reads = max(c.read, took), c.reads+1; err != nil || c.reads >= 3 || took >= c.repeatBelow {

@@ -47,20 +47,20 @@ func slowMembers(w *planner) {
 	}
 	for _, m := range membersThat(c, state.Member.Slow) {
 		s := m.Slowness
-		p := reasons.MemberSlow.With(m.Name + " " + s.Detail).About(m.Name).Then(slowResponse(c, m))
+		p := reasons.MemberSlow.With(m.Name + " " + s.Detail).About(m.Name).Then(slowResponse(c, m)).Do(slowAdvice(c, m))
 		switch {
 		case !s.Outlier:
-			p = reasons.MemberSlow.With("the whole cluster " + s.Detail).About(c.Object.Name)
+			p = reasons.MemberSlow.With("the whole cluster " + s.Detail).About(c.Object.Name).Do(p.Action)
 		case s.Episodes >= lastEpisode:
 			p = p.Then(fmt.Sprintf("This has happened %d times. %s", s.Episodes, p.Next)).Within(0)
 		case s.Recovering:
-			p.Cause = reasons.MemberRecovering
+			p = reasons.MemberRecovering.With(m.Name + " was slow").About(m.Name).Then(p.Next)
 		case strandsClients(m) && (s.Failing >= 2*blipTime || s.Failing >= blipTime && restartedRecently(c, m)):
 			p = p.Within(0) // clients are known to fail
 		case m.Pod != nil && !m.Pod.NotReadySince.IsZero() && c.Now.Sub(m.Pod.NotReadySince) >= time.Minute:
 			p = p.Within(0) // the cluster lacks a voter
 		}
-		w.report(p.Of(m.Name).Do(slowAdvice(c, m)))
+		w.report(p.Of(m.Name))
 	}
 }
 

@@ -19,7 +19,9 @@ const (
 		"or use only the certificate: kubectl quorate explain clients/a-login-for-each-request"
 	fixConnections = "Each connection takes memory, and at the limit new clients hang. Look for an application that " +
 		"does not close its clients: kubectl quorate explain clients/too-many-open-connections"
-	fixStall = "Check the volume and the node of the member whose disk is stalled: kubectl quorate explain MemberSlow"
+	fixStall    = "Check the volume, the node and the MTU of the member that is stalled: kubectl quorate explain MemberSlow"
+	fixWatchers = "Each watcher takes memory. If their number keeps growing, an application does not cancel its " +
+		"watches: kubectl quorate explain clients/too-many-watchers"
 )
 
 // finding is a sentence that applies if a figure stands out.
@@ -41,19 +43,17 @@ func applying(findings ...finding) []string {
 // strain says what stands out in a member's own load. The thresholds only decide what is worth a look.
 func (l Load) strain() []string {
 	return applying(
+		finding{l.CPULimit > 0 && l.CPU >= nearLimit*l.CPULimit, "is at or near its CPU limit (" + l.CPUText() + ")"},
 		finding{l.Fsync > 0.2, "needs up to " + Latency(l.Fsync) + " per disk write"},
-		finding{l.CPULimit > 0 && l.CPU >= nearLimit*l.CPULimit, "is near its CPU limit (" + l.CPUText() + ")"},
 		finding{l.CPULimit == 0 && l.CPU >= 1, "uses " + Cores(l.CPU) + " of CPU"},
 		finding{
 			l.MemoryLimit > 0 && float64(l.Memory) >= nearLimit*float64(l.MemoryLimit),
-			"is near its memory limit (" + l.MemoryText() + ")",
+			"is at or near its memory limit (" + l.MemoryText() + ")",
 		},
 		finding{l.SlowRequests > 1, "has " + Rate(l.SlowRequests) + " slow requests/s"},
 		finding{l.Pending >= 50, fmt.Sprintf("has %d writes waiting", l.Pending)},
 		finding{l.Requests >= 500, "serves " + Rate(l.Requests) + " requests/s"},
 		finding{l.Sent >= 5<<20, "sends " + Throughput(l.Sent) + " to clients"},
-		finding{l.Watchers >= 1000 || l.SlowWatchers >= 10, fmt.Sprintf("has %d watchers, %d of them behind", l.Watchers,
-			l.SlowWatchers)},
 		finding{l.Events >= 1000, "sends " + Rate(l.Events) + " watch events/s"},
 	)
 }
@@ -70,8 +70,8 @@ func (c *Cluster) fixable(applies bool, text, fix string) finding {
 func (c *Cluster) memberStrain(m Member) []string {
 	l := m.Load
 	if l == nil {
-		return applying(c.fixable(m.DiskStalled, "is reachable, but waits for its storage: its disk is hung or very slow, "+
-			"unless a defragmentation or a very large write is running", fixStall))
+		return applying(c.fixable(m.DiskStalled, "answers small requests, but not with its metrics: its disk is hung or "+
+			"very slow, a defragmentation or a very large write is running, or large packets are lost (MTU)", fixStall))
 	}
 	fewFilesLeft := l.FileLimit > 0 && float64(l.OpenFiles) >= nearLimit*float64(l.FileLimit-reservedFiles)
 	return append(applying(
@@ -80,6 +80,8 @@ func (c *Cluster) memberStrain(m Member) []string {
 		finding{m.HandshakeLate, "did not accept a new connection in time, so new clients may fail"},
 		c.fixable(fewFilesLeft || l.OpenFiles >= 1000,
 			fmt.Sprintf("has %d open connections and files (the limit is %d)", l.OpenFiles, l.FileLimit), fixConnections),
+		c.fixable(l.Watchers >= 1000 || l.SlowWatchers >= 10,
+			fmt.Sprintf("has %d watchers, %d of them behind", l.Watchers, l.SlowWatchers), fixWatchers),
 	), l.strain()...)
 }
 
