@@ -48,11 +48,6 @@ func (t tally) String() string {
 
 // unreached are rules and steps that no schedule reaches, each with the reason.
 var unreached = map[string]string{
-	"rule foreign aliases": "it only reports; internal/operator/plan has tables",
-	"rule memory room":     "it only reports; internal/operator/plan has tables",
-	"rule pull secrets":    "it only reports; internal/operator/plan has tables",
-	"rule plain clients":   "it only reports; internal/operator/plan has tables",
-
 	"rule deleting":                "the model of Kubernetes deletes an EtcdCluster at once; the end-to-end tests see it go",
 	"rule stray volumes":           "no schedule creates an ephemeral cluster in place of one with volumes",
 	"rule invalid spec":            "the schema already rejects an invalid spec",

@@ -31,7 +31,8 @@ type Cause struct {
 
 	// GracePeriod is how long the problem may clear by itself before ActionRequired becomes True.
 	GracePeriod time.Duration
-	// Runbook is the page below docs/runbooks, without ".md". Its anchor is the reason in lower case.
+	// Runbook is the page below docs/runbooks, without ".md". Its anchor is the reason in lower case. An Advisory
+	// cause needs none if its row in the status reference has the command that fixes it.
 	Runbook string
 	// Message is what is wrong. A %s stands for the detail; see With. If it is empty, the detail is the message.
 	Message string
@@ -109,9 +110,12 @@ func Page(reason, subject string) string {
 	if reason == v1alpha1.ReasonAlarm && subject == Corruption {
 		return "docs/runbooks/alarm-corrupt.md#corrupt"
 	}
-	runbook := Of(reason).Runbook
-	if runbook == "" {
+	switch cause := Of(reason); {
+	case cause.Runbook != "":
+		return "docs/runbooks/" + cause.Runbook + ".md#" + strings.ToLower(reason)
+	case cause.Advisory:
+		return "docs/reference/status.md#problems"
+	default:
 		return ""
 	}
-	return "docs/runbooks/" + runbook + ".md#" + strings.ToLower(reason)
 }

@@ -25,8 +25,19 @@ func TestTable_HasEveryClusterReason(t *testing.T) {
 
 func TestTable_ProblemsHaveAdviceAndRunbook(t *testing.T) {
 	for reason, c := range table {
-		if problem := c.NeedsAction || c.GracePeriod > 0 || c.Message != "" || c.Action != ""; problem && (c.Action == "" || c.Runbook == "") {
+		if problem := c.NeedsAction || c.GracePeriod > 0 || c.Message != "" || c.Action != ""; problem && (c.Action == "" || Page(reason, "") == "") {
 			t.Errorf("%s has the advice %q and the runbook %q", reason, c.Action, c.Runbook)
+		}
+	}
+}
+
+func TestPage_WithoutRunbook(t *testing.T) {
+	cause := row(Cause{Reason: "Example"})
+	defer delete(table, cause.Reason)
+	for advisory, want := range map[bool]string{false: "", true: "docs/reference/status.md#problems"} {
+		cause.Advisory = advisory
+		if got := Page(cause.Reason, ""); got != want {
+			t.Errorf("Advisory is %t: the page is %q, want %q", advisory, got, want)
 		}
 	}
 }

@@ -1,6 +1,6 @@
 package reasons
 
-// Outages that are coming, or may come back. The cluster still serves, and each rule supplies the action.
+// Outages that are coming, or may come back. The cluster still serves.
 var (
 	DatabaseAlmostFull = row(Cause{
 		Reason: "DatabaseAlmostFull", Advisory: true, Runbook: "alarm-nospace",

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 
@@ -32,7 +31,7 @@ func (o *Observer) readRelease(ctx context.Context, c *state.Cluster, name strin
 	if latest == nil {
 		return network.HelmRelease{}, err
 	}
-	known := o.releases.Of(clusterKey(c))
+	known := o.memoryOf(c).releases
 	if known[name].secret == latest.UID {
 		return known[name].HelmRelease, nil
 	}
@@ -44,10 +43,7 @@ func (o *Observer) readRelease(ctx context.Context, c *state.Cluster, name strin
 	if err != nil {
 		log.FromContext(ctx).Error(err, "Judging the Service by its labels instead")
 	}
-	updated := releases{}
-	maps.Copy(updated, known)
-	updated[name] = knownRelease{release, latest.UID}
-	o.releases.Keep(clusterKey(c), updated)
+	o.memoryOf(c).releases = with(known, name, knownRelease{release, latest.UID})
 	return release, nil
 }
 

@@ -73,7 +73,7 @@ func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) 
 		a.askOwnLists(ctx, pods, clients)
 	}
 	if a.etcd.Serving {
-		if o.latencies.Of(clusterKey(c)).needsEntry(c.Now) {
+		if o.memoryOf(c).latency.needsEntry(c.Now) {
 			_, _ = clients[speaker].Alarms(ctx) // an entry that changes nothing; without it, the reads only prove less
 		}
 		a.askVoters(ctx, pods, clients, speaker)
@@ -83,13 +83,13 @@ func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) 
 	case speaker == "":
 		a.etcd.Err = "no voter responds"
 	case !a.complaint():
-		o.hashes.Forget(clusterKey(c))
+		o.memoryOf(c).hashes.set(nil)
 		at := slices.IndexFunc(pods, func(p state.Pod) bool { return p.UID == speaker })
 		a.etcd.History.Growing = a.etcd.Serving &&
 			o.historyGrows(ctx, c, clients[speaker], state.Member{Pod: &pods[at], Probe: a.probes[speaker]})
 	default:
 		a.askAlarms(ctx, clients[speaker])
-		o.askHashes(clusterKey(c), &a, pods, clients)
+		o.askHashes(c, &a, pods, clients)
 		a.askHistory(ctx, withPods(c, pods), clients[speaker], a.probes[speaker].Revision)
 	}
 	if a.etcd.Listed && a.minorsDiffer(c) {

@@ -35,20 +35,20 @@ var errCompactedMeanwhile = errors.New("the history was compacted during the com
 // readComparison sets the hashes of the members that Cluster.ToCompare returns, for all of them or for none. They are
 // computed in the background, which wakes the reconciler when it is done.
 func (o *Observer) readComparison(c *state.Cluster) {
-	cluster, members := clusterKey(c), c.ToCompare()
+	mem, members := o.memoryOf(c), c.ToCompare()
 	if len(members) == 0 {
-		o.compared.Forget(cluster)
+		mem.compared.set(nil)
 		return
 	}
 	var containers []string
 	for _, m := range members {
 		containers = append(containers, m.Pod.ContainerID)
 	}
-	last := o.compared.Of(cluster)
+	last := mem.compared.get()
 	if !slices.Equal(last.containers, containers) || last.agree() && state.RevisionsConflict(members) {
 		o.beginComparison(c, members, containers)
 	}
-	if known := o.compared.Of(cluster); slices.Equal(known.containers, containers) {
+	if known := mem.compared.get(); slices.Equal(known.containers, containers) {
 		for i, m := range members {
 			c.MemberByID(m.ID).Hash = new(known.hashes[i])
 		}
@@ -56,7 +56,7 @@ func (o *Observer) readComparison(c *state.Cluster) {
 }
 
 func (o *Observer) beginComparison(c *state.Cluster, members []state.Member, containers []string) {
-	cluster := clusterKey(c)
+	cluster, mem := clusterKey(c), o.memoryOf(c)
 	last := o.Operations.Of(cluster, comparisonKey)
 	if last.Err != nil {
 		c.Etcd.ComparisonErr = last.Err.Error()
@@ -72,11 +72,11 @@ func (o *Observer) beginComparison(c *state.Cluster, members []state.Member, con
 		}
 		compared = append(compared, comparedMember{client, m.Probe.Revision})
 	}
-	o.compared.Keep(cluster, dataHashes{})
+	mem.compared.set(&dataHashes{})
 	o.Operations.Start(cluster, comparisonKey, func(ctx context.Context) error {
 		hashes, err := hashInTurn(ctx, compared)
 		if err == nil {
-			o.compared.Change(cluster, func(dataHashes) dataHashes { return dataHashes{containers, hashes} })
+			mem.compared.change(func(dataHashes) dataHashes { return dataHashes{containers, hashes} })
 		}
 		return err
 	})

@@ -75,8 +75,8 @@ func (o *Observer) readFill(c *state.Cluster) {
 	}
 	share := func(m state.Member) float64 { return float64(m.Probe.DBSizeInUse) / float64(m.Quota()) }
 	fullest := slices.MaxFunc(sized, func(a, b state.Member) int { return cmp.Compare(share(a), share(b)) })
-	f := o.fills.Of(clusterKey(c)).after(level{c.Now, share(fullest)})
-	o.fills.Keep(clusterKey(c), f)
+	f := o.memoryOf(c).fill.after(level{c.Now, share(fullest)})
+	o.memoryOf(c).fill = f
 	if !c.AlmostFull(fullest) {
 		return
 	}

@@ -33,10 +33,10 @@ type revisionMark struct {
 // billion revisions, or after an earlier compaction, it shows only over time.
 func (o *Observer) historyGrows(ctx context.Context, c *state.Cluster, client etcd.Client, m state.Member) bool {
 	if c.AutoCompaction() != nil || !m.Uses(state.HistoryAlertPercent) {
-		o.marks.Forget(clusterKey(c))
+		o.memoryOf(c).mark = revisionMark{}
 		return false
 	}
-	mark := o.marks.Of(clusterKey(c)).current(c, m.Probe)
+	mark := o.memoryOf(c).mark.current(c, m.Probe)
 	old, overdue := m.Probe.Revision/2, mark.missed || c.Now.Sub(mark.set) >= mark.lag
 	if overdue {
 		old = max(old, mark.revision)
@@ -49,7 +49,7 @@ func (o *Observer) historyGrows(ctx context.Context, c *state.Cluster, client et
 		mark = mark.reached(c.Now, m.Probe.Revision)
 	}
 	mark.missed = overdue && !compacted
-	o.marks.Keep(clusterKey(c), mark)
+	o.memoryOf(c).mark = mark
 	return !compacted
 }
 

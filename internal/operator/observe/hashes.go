@@ -35,11 +35,10 @@ type hashes map[hashOf]etcd.Hash
 
 // askHashes makes every process hash its data, up to the revision that all of them have, when an alarm reports corrupt
 // data. That runs in the background, and its completion wakes the reconciler.
-func (o *Observer) askHashes(
-	cluster string, a *answers, pods []state.Pod, clients map[types.UID]etcd.Client,
-) {
+func (o *Observer) askHashes(c *state.Cluster, a *answers, pods []state.Pod, clients podClients) {
+	mem := o.memoryOf(c)
 	if called := (state.Cluster{Etcd: a.etcd}); !called.DataDiffers() {
-		o.hashes.Forget(cluster)
+		mem.hashes.set(nil)
 		return
 	}
 	common, alarms := a.commonRevision(), a.corruptAlarms()
@@ -49,34 +48,35 @@ func (o *Observer) askHashes(
 			asked = append(asked, hashOf{p.UID, p.ContainerID, common, alarms})
 		}
 	}
-	if o.hashes.Of(cluster) == nil {
-		o.hashes.Keep(cluster, hashes{}) // from now on hashes are taken in
+	if mem.hashes.get() == nil {
+		mem.hashes.set(&hashes{}) // from now on hashes are taken in
 	}
-	o.hashes.Change(cluster, func(known hashes) hashes { // hashes of earlier processes and revisions are dropped
+	mem.hashes.change(func(known hashes) hashes { // hashes of earlier processes and revisions are dropped
 		known = maps.Clone(known)
 		maps.DeleteFunc(known, func(of hashOf, _ etcd.Hash) bool { return !slices.Contains(asked, of) })
 		return known
 	})
 	a.hashes = map[types.UID]state.Hash{}
 	for _, of := range asked {
-		o.beginHash(cluster, of, clients[of.pod])
-		if h, done := o.hashes.Of(cluster)[of]; done {
+		o.beginHash(c, of, clients[of.pod])
+		if h, done := mem.hashes.get()[of]; done {
 			a.hashes[of.pod] = state.Hash{Value: h.Value, Revision: h.Revision, Compacted: h.Compacted}
 		}
-		a.etcd.Hashing = a.etcd.Hashing || o.Operations.Of(cluster, of.key()).Running
+		a.etcd.Hashing = a.etcd.Hashing || o.Operations.Of(clusterKey(c), of.key()).Running
 	}
 }
 
 // beginHash makes a process hash its data, unless the hash is known, is being computed, or has just failed.
-func (o *Observer) beginHash(cluster string, of hashOf, client etcd.Client) {
+func (o *Observer) beginHash(c *state.Cluster, of hashOf, client etcd.Client) {
+	cluster, mem := clusterKey(c), o.memoryOf(c)
 	last := o.Operations.Of(cluster, of.key())
-	if _, done := o.hashes.Of(cluster)[of]; done || last.Err != nil && o.Now().Sub(last.Ended) < hashRetry {
+	if _, done := mem.hashes.get()[of]; done || last.Err != nil && o.Now().Sub(last.Ended) < hashRetry {
 		return
 	}
 	o.Operations.Start(cluster, of.key(), func(ctx context.Context) error {
 		h, err := client.HashKV(ctx, of.revision)
 		if err == nil {
-			o.hashes.Change(cluster, func(known hashes) hashes { return with(known, of, h) })
+			mem.hashes.change(func(known hashes) hashes { return with(known, of, h) })
 		}
 		return err
 	})

@@ -27,7 +27,7 @@ type hangs map[outage]state.Process
 
 // readLiveness distinguishes hung processes from busy ones, among those that are running but do not respond.
 func (o *Observer) readLiveness(ctx context.Context, c *state.Cluster) {
-	before, kept := o.hangs.Of(clusterKey(c)), hangs{}
+	before, kept := o.memoryOf(c).hangs, hangs{}
 	var wg sync.WaitGroup
 	for i := range c.Members {
 		switch m := &c.Members[i]; {
@@ -47,7 +47,7 @@ func (o *Observer) readLiveness(ctx context.Context, c *state.Cluster) {
 			kept[key] = m.Process
 		}
 	}
-	o.hangs.Keep(clusterKey(c), kept)
+	o.memoryOf(c).hangs = kept
 }
 
 // unbroken returns when a condition became true, given its start times from the last check and from this one.

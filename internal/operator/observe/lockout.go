@@ -41,10 +41,10 @@ func (o *Observer) readLockout(ctx context.Context, c *state.Cluster) {
 	issues := mode == v1alpha1.TLSManaged || mode == v1alpha1.TLSCertManager
 	if o.ReadLockout == nil || !issues && !member.OpenToPlainClients(c) ||
 		permissions.WantsAuthentication(c.Object) || permissions.HasAuthentication(c.Object) {
-		o.lockouts.Forget(clusterKey(c))
+		o.memoryOf(c).lockout = lockout{}
 		return
 	}
-	last := o.lockouts.Of(clusterKey(c))
+	last := o.memoryOf(c).lockout
 	if last.cluster != c.Etcd.ClusterID {
 		last = lockout{cluster: c.Etcd.ClusterID}
 	}
@@ -57,7 +57,7 @@ func (o *Observer) readLockout(ctx context.Context, c *state.Cluster) {
 		} else {
 			last.locked, last.off, last.index = found.Locked, found.Off, leader.Probe.Committed+found.Entries
 		}
-		o.lockouts.Keep(clusterKey(c), last)
+		o.memoryOf(c).lockout = last
 	}
 	c.Etcd.ClientsLockedOut, c.Etcd.AuthenticationOff = last.locked && issues, last.off
 }

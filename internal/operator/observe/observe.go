@@ -75,22 +75,8 @@ type Observer struct {
 	// Operations track the long-running background calls.
 	Operations *etcd.Operations
 
-	served    memory.PerCluster[served]
-	published memory.PerCluster[published]
-	heard     memory.PerCluster[heard]
-	hashes    memory.PerCluster[hashes]
-	compared  memory.PerCluster[dataHashes]
-	sightings memory.PerCluster[sightings]
-	hangs     memory.PerCluster[hangs]
-	progress  memory.PerCluster[progress]
-	latencies memory.PerCluster[latency]
-	lockouts  memory.PerCluster[lockout]
-	marks     memory.PerCluster[revisionMark]
-	fills     memory.PerCluster[fill]
-	oomKills  memory.PerCluster[oomKills]
-	sources   memory.PerCluster[sourceMemory]
-	releases  memory.PerCluster[releases]
-	zones     zoneCount
+	clusters memory.PerCluster[*clusterMemory]
+	zones    zoneCount
 }
 
 // Stopwatch is WallClock, or its counterpart for a simulated clock.
@@ -137,8 +123,9 @@ func (o *Observer) Observe(
 		}
 		o.readClasses(ctx, c)
 	}
-	o.sightings.Keep(clusterKey(c), o.sightings.Of(clusterKey(c)).apply(c))
-	o.oomKills.Keep(clusterKey(c), o.oomKills.Of(clusterKey(c)).apply(c))
+	mem := o.memoryOf(c)
+	mem.sightings = mem.sightings.apply(c)
+	mem.oomKills = mem.oomKills.apply(c)
 	o.readFill(c)
 	o.readLiveness(ctx, c)
 	c.Assess()

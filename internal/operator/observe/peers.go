@@ -35,7 +35,7 @@ const (
 func (o *Observer) readPeers(ctx context.Context, c *state.Cluster) {
 	suspects := silent(c)
 	if !c.Formed() || !c.Etcd.Listed || c.Etcd.Leader == 0 || len(suspects) == 0 {
-		o.heard.Forget(clusterKey(c))
+		o.memoryOf(c).heard = nil
 		return
 	}
 	leader := c.MemberByID(c.Etcd.Leader)
@@ -50,8 +50,8 @@ func (o *Observer) readPeers(ctx context.Context, c *state.Cluster) {
 		return
 	}
 	taken := reading{PeerReading: r, begun: begun, ended: o.Now(), window: window(c)}
-	verdicts, kept := judgeSilence(o.heard.Of(clusterKey(c)), suspects, taken)
-	o.heard.Keep(clusterKey(c), kept)
+	verdicts, kept := judgeSilence(o.memoryOf(c).heard, suspects, taken)
+	o.memoryOf(c).heard = kept
 	for id, v := range verdicts {
 		c.MemberByID(id).Peer, c.MemberByID(id).PeerStuck = v.peer, v.stuck
 		if v.again > 0 && (c.Etcd.ListenAgain == 0 || v.again < c.Etcd.ListenAgain) {

@@ -95,8 +95,8 @@ func (p progress) after(c *state.Cluster) progress {
 // readProgress fills in when the cluster last made progress. Once that is long ago, it adds the last warning event of
 // each Pod that is not ready: some causes, such as a failed mount, appear nowhere else.
 func (o *Observer) readProgress(ctx context.Context, c *state.Cluster) {
-	p := o.progress.Of(clusterKey(c)).after(c)
-	o.progress.Keep(clusterKey(c), p)
+	p := o.memoryOf(c).progress.after(c)
+	o.memoryOf(c).progress = p
 	if c.Progressed = p.at; !p.calm.IsZero() && c.AllVotersHealthy() {
 		c.Progressed = c.Now
 	}

@@ -25,7 +25,7 @@ func (o *Observer) remember(c *state.Cluster, secrets secretsByName) {
 		cert := c.TLS.Certificates[name]
 		if s := secrets.own(c, cert.Secret); cert.Accepted() && s != nil {
 			pair := pki.Pair{Cert: s.Data[corev1.TLSCertKey], Key: s.Data[corev1.TLSPrivateKeyKey]}
-			o.published.Keep(clusterKey(c), with(o.published.Of(clusterKey(c)), name, pair))
+			o.memoryOf(c).published = with(o.memoryOf(c).published, name, pair)
 			continue
 		}
 		last, known := o.LastPublished(c, name)
@@ -43,11 +43,9 @@ func (o *Observer) remember(c *state.Cluster, secrets secretsByName) {
 
 // LastPublished is the certificate that was last seen in its Secret since the operator started.
 func (o *Observer) LastPublished(c *state.Cluster, name state.CertificateName) (pki.Pair, bool) {
-	pair, known := o.published.Of(clusterKey(c))[name]
+	pair, known := o.memoryOf(c).published[name]
 	return pair, known
 }
-
-func clusterKey(c *state.Cluster) string { return c.Object.Namespace + "/" + c.Object.Name }
 
 // with is the map with one more entry. It is a copy, because others may be reading the map.
 func with[M ~map[K]V, K comparable, V any](m M, key K, value V) M {

@@ -27,9 +27,8 @@ func (o *Observer) readServed(ctx context.Context, c *state.Cluster) {
 	if c.TLS == nil {
 		return
 	}
-	cluster := clusterKey(c)
-	last := o.served.Of(cluster)
-	peer, client := o.Credentials.Certificates(cluster)
+	last := o.memoryOf(c).served
+	peer, client := o.Credentials.Certificates(clusterKey(c))
 	now := served{}
 	var mu sync.Mutex
 	var wg sync.WaitGroup
@@ -53,7 +52,7 @@ func (o *Observer) readServed(ctx context.Context, c *state.Cluster) {
 		})
 	}
 	wg.Wait()
-	o.served.Keep(cluster, now)
+	o.memoryOf(c).served = now
 }
 
 // stillStarting reports whether the member probably accepts connections without answering them yet. A handshake would
@@ -75,24 +74,4 @@ func (o *Observer) serves(ctx context.Context, ip string, peer, client *tls.Cert
 		return fingerprint
 	}
 	return state.Serves{Peer: ask(metadata.PeerPort, peer), Server: ask(metadata.ClientPort, client)}
-}
-
-// Forget drops the in-memory state of a deleted cluster.
-func (o *Observer) Forget(cluster string) {
-	o.served.Forget(cluster)
-	o.published.Forget(cluster)
-	o.heard.Forget(cluster)
-	o.hashes.Forget(cluster)
-	o.compared.Forget(cluster)
-	o.sightings.Forget(cluster)
-	o.hangs.Forget(cluster)
-	o.progress.Forget(cluster)
-	o.latencies.Forget(cluster)
-	o.lockouts.Forget(cluster)
-	o.marks.Forget(cluster)
-	o.releases.Forget(cluster)
-	o.fills.Forget(cluster)
-	o.oomKills.Forget(cluster)
-	o.forgetSource(cluster)
-	o.Credentials.Forget(cluster)
 }

@@ -41,10 +41,10 @@ type latency struct {
 // readSlowness finds out which members are slow, from the reads that every observation makes.
 func (o *Observer) readSlowness(ctx context.Context, c *state.Cluster) {
 	if o.Time == nil || !c.Formed() || c.Hibernated() {
-		o.latencies.Forget(clusterKey(c))
+		o.memoryOf(c).latency = latency{}
 		return
 	}
-	l := o.latencies.Of(clusterKey(c)).carriedOver(c)
+	l := o.memoryOf(c).latency.carriedOver(c)
 	if !c.Etcd.CutShort {
 		if age := c.Now.Sub(l.measured); age >= metricsInterval && l.written.After(l.measured) ||
 			age >= watchInterval && l.lateWithin(c.Now, quietGap) {
@@ -53,7 +53,7 @@ func (o *Observer) readSlowness(ctx context.Context, c *state.Cluster) {
 		}
 		l.judge(c)
 	}
-	o.latencies.Keep(clusterKey(c), l)
+	o.memoryOf(c).latency = l
 	l.describe(c, o.Now())
 }
 

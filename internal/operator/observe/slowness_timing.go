@@ -23,7 +23,7 @@ func WallClock(ctx context.Context, limit time.Duration, call func(context.Conte
 // timeRequests makes the clients time their requests, and returns a function that adds the times to the answers. Two
 // steps are urgent, and must not wait for a slow member: moving its clients, and recreating another member's Pod.
 func (o *Observer) timeRequests(c *state.Cluster, pods []state.Pod, clients podClients) func(*answers) {
-	known := o.latencies.Of(clusterKey(c))
+	known := o.memoryOf(c).latency
 	cutShort := known.lacksPod(pods) && c.Now.Sub(known.whole) < 2*quietGap
 	for _, p := range pods {
 		if clients[p.UID] == nil || o.Time == nil {

@@ -56,19 +56,17 @@ type sourceReader struct {
 // readSource fills in c.Source. The operator contacts a source only after a Pod in the cluster's namespace has made a
 // trial copy of it, so spec.adopt cannot make it connect to anything that such a Pod could not reach.
 func (o *Observer) readSource(ctx context.Context, c *state.Cluster) error {
-	r, key := c.Takeover(), clusterKey(c)
+	r, key, known := c.Takeover(), clusterKey(c), &o.memoryOf(c).source
 	if r == nil || o.Sources == nil {
-		o.forgetSource(key)
+		o.forgetSource(key, known)
 		return nil
 	}
 	watches := r.Trial() != nil && (r == c.Underway() || c.AwaitsFirstMember(r)) && !c.RollingBack()
-	if known := o.sources.Of(key); known.record != r.UID || known.watching && !watches {
-		o.forgetSource(key)
+	if known.record != r.UID || known.watching && !watches {
+		o.forgetSource(key, known)
 	}
-	known := o.sources.Of(key)
 	known.record, known.watching = r.UID, watches
-	defer func() { o.sources.Keep(key, known) }()
-	s := sourceReader{sources: o.Sources, live: o.Live, c: c, r: r, known: &known}
+	s := sourceReader{sources: o.Sources, live: o.Live, c: c, r: r, known: known}
 	if c.RollingBack() {
 		s.awaitReturn(ctx)
 		return nil
@@ -84,11 +82,11 @@ func (o *Observer) readSource(ctx context.Context, c *state.Cluster) error {
 	return s.readForNextStep(ctx)
 }
 
-func (o *Observer) forgetSource(cluster string) {
-	if o.sources.Of(cluster).watching {
+func (o *Observer) forgetSource(cluster string, known *sourceMemory) {
+	if known.watching {
 		o.Sources.Forget(cluster)
 	}
-	o.sources.Forget(cluster)
+	*known = sourceMemory{}
 }
 
 // readForNextStep adds what the next decision about the takeover depends on.

@@ -1,13 +1,10 @@
 package plan
 
 import (
-	"cmp"
-	"fmt"
 	"time"
 
 	"k8s.io/utils/ptr"
 
-	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
@@ -42,31 +39,5 @@ func aliasEndpoints(w *planner) {
 	}
 	if len(wanted)+len(c.AliasSlices) > 0 {
 		w.ensure(steps.ApplyEndpointSlices{Aliases: wanted, Prune: !paused})
-	}
-}
-
-// foreignAliases reports the names that do not lead to the members, or not only to them. It blocks nothing.
-func foreignAliases(w *planner) {
-	c := w.c
-	if !c.Formed() || c.Hibernated() {
-		return
-	}
-	for _, a := range c.Aliases {
-		switch {
-		case len(a.Others) > 0 && c.Etcd.Serving: // until then, the source's endpoints may still be disappearing
-			w.report(reasons.SourceReachable.With(fmt.Sprintf("Service %s leads to %s", a.Name, abbreviate(a.Others))).
-				Do("If that is the source, stop it, keep it stopped and do not disarm its alarm: " +
-					cmp.Or(a.StopOthers, "delete its Pods or endpoints") + ". Otherwise remove the alias"))
-		case a.Switch != "" && !mayCarry(c, a):
-			w.report(reasons.AliasNotSwitched.About(a.Name).
-				Do("Remove the alias or, if its clients should use this cluster, run " + a.Switch))
-		}
-		switch {
-		case len(a.PodNames) == 0:
-		case !c.TookOver() && !hasSlice(c, a):
-			w.report(reasons.PodNamesWithoutTakeover.About(a.Name))
-		case a.Manager.Kind != "":
-			w.report(reasons.PodNamesWithheld.With(managerDanger(a)).Do(managerAdvice(c, a)))
-		}
 	}
 }

@@ -23,7 +23,7 @@ type Decision struct {
 	Rule string
 	// Rules are the rules that contributed an ensure, the Step, a blocker or a note, in their order.
 	Rules []string
-	// Problems are what the rules report, in their order.
+	// Problems are what the rules and checks report, in their order.
 	Problems reasons.Problems
 	// ClientsMustLoad identifies what clients must load before a rotation continues; empty if no rotation is waiting for
 	// them.
@@ -40,6 +40,11 @@ type Decision struct {
 	// AwaitsEtcd means that the operator is waiting for something that etcd does by itself, and that no event signals.
 	AwaitsEtcd bool
 }
+
+// reporter takes the warnings and notes of a check.
+type reporter func(reasons.Problem)
+
+func (d *Decision) add(p reasons.Problem) { d.Problems = append(d.Problems, p) }
 
 // Proposes reports whether the decision contains exactly this step.
 func (d Decision) Proposes(step steps.Step) bool {

@@ -6,13 +6,15 @@ import (
 	"go/token"
 	"maps"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
 
 // layers are the file name suffixes of the package's layers, from top to bottom. A layer uses the layers below it.
-// Actions and facts also use their own layer, but without cycles. A rule never uses another rule's file.
-var layers = []string{"plan.go", "_rule.go", "_actions.go", "planner.go", "_facts.go", "decision.go"}
+// Actions and facts also use their own layer, but without cycles. A rule never uses another rule's file, and only
+// plan.go uses a check.
+var layers = []string{"plan.go", "_rule.go", "_actions.go", "planner.go", "_check.go", "_facts.go", "decision.go"}
 
 // named are the receivers that have the same name everywhere: the planner, and the examination of a lost quorum.
 var named = map[string]bool{"w": true, "e": true}
@@ -74,7 +76,7 @@ func TestFileLayers(t *testing.T) {
 				return
 			}
 			used[file][at] = name
-			if to < from || to == from && layers[to] == "_rule.go" {
+			if to < from || to == from && layers[to] == "_rule.go" || layers[to] == "_check.go" && from > 0 {
 				t.Errorf("%s uses %s of %s: move that to a file of actions or facts", file, name, at)
 			}
 		}
@@ -92,6 +94,19 @@ func TestFileLayers(t *testing.T) {
 	}
 	for file, others := range circles(used) {
 		t.Errorf("%s is in a dependency cycle and uses %v: move what they need of each other to one of them", file, others)
+	}
+}
+
+// A blocker keeps the cluster from being Ready, so it belongs in a rule, which the simulation must reach.
+func TestChecks_ReportNoBlocker(t *testing.T) {
+	trees, _ := parsed(t)
+	blockers := []string{"Wait", "WaitOn", "Blocking", "ShownAs", "Brief", "KindBlocker"}
+	for file, tree := range trees {
+		for n := range ast.Preorder(tree) {
+			if s, ok := n.(*ast.SelectorExpr); ok && strings.HasSuffix(file, "_check.go") && slices.Contains(blockers, s.Sel.Name) {
+				t.Errorf("%s makes a blocker with %s: report a warning or a note, or write a rule", file, s.Sel.Name)
+			}
+		}
 	}
 }
 

@@ -2,14 +2,16 @@
 // (state.Cluster) and produce a Decision. Files are named after their feature, and end in their layer. Each layer uses
 // only those below it:
 //
-//	plan.go       the rules in their order
+//	plan.go       the rules and checks in their order
 //	*_rule.go     the rules; only plan.go names them
 //	*_actions.go  procedures that rules call: start, restart or remove a member
 //	planner.go    what rules and actions can do: propose a step, report a problem
+//	*_check.go    the checks, which only report warnings and notes; only plan.go names them
 //	*_facts.go    what is true of the cluster
 //	decision.go   the result
 //
-// To add a rule, write a function that takes a *planner, insert it in rules, and describe it in a table test.
+// To add a rule, write a function that takes a *planner, insert it in rules, and describe it in a table test. To add
+// a warning, write a check like the one in plain_clients_check.go, and append it to rules.
 package plan
 
 import (
@@ -93,32 +95,58 @@ var rules = []rule{
 	{"scale down", scaleDown},                        // last, because it takes redundancy away
 
 	// What can wait until all is well.
-	{"slow member", closeConnections},     // its clients move to the other members
-	{"clean up", cleanUp},                 // volumes of removed members, once they cannot be needed
-	{"defragmentation", defragmentation},  // never urgent
-	{"kept evidence", keptEvidence},       // an administrator may want to examine it
-	{"kept rebound volumes", keptRebound}, // only their owner deletes them
+	{"slow member", closeConnections},    // its clients move to the other members
+	{"clean up", cleanUp},                // volumes of removed members, once they cannot be needed
+	{"defragmentation", defragmentation}, // never urgent
+	check(keptEvidence),
+	check(keptRebound),
 	{"preferred leader", preferredLeader}, // only a preference
-	{"spread", spread},                    // a hint
-	{"growing history", growingHistory},   // a warning long before writes stop
-	{"pull secrets", pullSecrets},         // a warning for the day of a recovery
-	{"log room", logRoom},                 // a warning that blocks nothing
-	{"memory room", memoryRoom},           // a hint
-	{"foreign aliases", foreignAliases},   // only their owner changes them
-	{"plain clients", plainClients},       // a warning that the keys are open
+
+	// What the user should know.
+	hint(spread),
+	check(growingHistory),
+	minorHint(noCompaction),
+	hint(pullSecrets),
+	hint(logRoom),
+	hint(memoryRoom),
+	check(foreignAliases),
+	check(plainClients),
 }
 
 // rule examines the cluster and adds to the decision.
 type rule struct {
-	name     string
+	name     string // empty for a check
 	evaluate func(*planner)
 }
 
-// Rules are the names of all rules, in their order.
+// check runs a function that only reports. It gets no planner, so it can neither propose a step nor forbid one.
+func check(find func(*state.Cluster, reporter)) rule {
+	return checkIf(func(*planner) bool { return true }, find)
+}
+
+// hint is a check that is silent while the operator has something to do or to wait for.
+func hint(find func(*state.Cluster, reporter)) rule { return checkIf((*planner).idle, find) }
+
+// minorHint is a hint that is also silent after any other note.
+func minorHint(find func(*state.Cluster, reporter)) rule {
+	return checkIf(func(w *planner) bool { return w.idle() && len(w.d.Problems.Notes()) == 0 }, find)
+}
+
+func checkIf(applies func(*planner) bool, find func(*state.Cluster, reporter)) rule {
+	return rule{evaluate: func(w *planner) {
+		if applies(w) {
+			find(w.c, w.d.add)
+		}
+	}}
+}
+
+// Rules are the names of all rules, in their order, without the checks.
 func Rules() []string {
 	names := make([]string, 0, len(rules))
 	for _, r := range rules {
-		names = append(names, r.name)
+		if r.name != "" {
+			names = append(names, r.name)
+		}
 	}
 	return names
 }

@@ -64,7 +64,7 @@ func (w *planner) propose(c class, s steps.Step, activity, reason string) {
 
 // report adds a problem to the decision, and forbids what it blocks to later rules.
 func (w *planner) report(p reasons.Problem) {
-	w.d.Problems = append(w.d.Problems, p)
+	w.d.add(p)
 	w.hold(p.Blocks)
 	if p.Kind != reasons.KindWarning {
 		w.recordRule()

@@ -49,18 +49,3 @@ func (w *planner) stopRebound() {
 		}
 	}
 }
-
-// keptRebound names the rebound volumes of replaced members. The operator did not put the data there, so it never
-// deletes them.
-func keptRebound(w *planner) {
-	var kept []string
-	for _, v := range w.c.Leftovers.Volumes {
-		if v.Rebound() && v.Retired && !v.Terminating {
-			kept = append(kept, v.Name)
-		}
-	}
-	if len(kept) > 0 {
-		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
-			"these restored PVCs are no longer used, and you can delete them: "+abbreviate(kept)))
-	}
-}

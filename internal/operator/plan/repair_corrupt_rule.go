@@ -113,14 +113,3 @@ func corruptionAdvice(c *state.Cluster) string {
 	return "Compare their data (" + c.HashCommand() + "), save a snapshot of each (etcdctl snapshot save), remove the " +
 		"corrupt members (etcdctl member remove), and run etcdctl alarm disarm"
 }
-
-// keptEvidence reports volumes whose data is corrupt or made etcd crash. Only an administrator deletes them.
-func keptEvidence(w *planner) {
-	for _, v := range w.c.Leftovers.Volumes {
-		if v.Evidence && v.Retired {
-			w.report(reasons.Note(v1alpha1.ReasonAlarm,
-				"the PVC "+v.Name+" of a removed member is kept because its data is corrupt or made etcd crash").
-				About(reasons.Corruption).Then("Delete the PVC when you no longer need it"))
-		}
-	}
-}

@@ -9,14 +9,11 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// growingHistory warns that the data or its history will fill the quota, and when. It blocks nothing, so the cluster
-// stays Ready.
-func growingHistory(w *planner) {
-	c := w.c
-	halfFull := func(m state.Member) bool { return m.Uses(state.HistoryHintPercent) }
+// growingHistory warns that the data or its history will fill the quota, and when.
+func growingHistory(c *state.Cluster, report reporter) {
 	warn := func(p reasons.Problem) {
 		p.Deadline = c.Etcd.FullAt
-		w.report(p)
+		report(p)
 	}
 	switch {
 	case quotaReached(c):
@@ -28,9 +25,15 @@ func growingHistory(w *planner) {
 			todo = append(todo, "shorten etcd.autoCompaction.retention")
 		}
 		warn(reasons.DatabaseAlmostFull.With(fmt.Sprintf("%d%%", state.AlmostFullPercent)).Do(spaceAction(c, todo)))
-	case c.AutoCompaction() != nil:
-	case w.idle() && len(w.d.Problems.Notes()) == 0 && slices.ContainsFunc(c.Members, halfFull):
-		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
+	}
+}
+
+// noCompaction recommends automatic compaction, until growingHistory or the alarm says more.
+func noCompaction(c *state.Cluster, report reporter) {
+	halfFull := func(m state.Member) bool { return m.Uses(state.HistoryHintPercent) }
+	if c.AutoCompaction() == nil && slices.ContainsFunc(c.Members, halfFull) &&
+		!quotaReached(c) && !c.Etcd.History.Growing && !almostFull(c) {
+		report(reasons.Note(v1alpha1.ReasonAsSpecified,
 			"the database uses more than half of its quota, and etcd keeps every old revision until it is compacted").
 			Then("Set etcd.autoCompaction, unless a client such as kube-apiserver compacts"))
 	}

@@ -4,16 +4,17 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// plainClients warns while clients need neither a certificate nor a password. It blocks nothing.
-func plainClients(w *planner) {
-	if !w.c.Etcd.AuthenticationOff || !member.OpenToPlainClients(w.c) {
+// plainClients warns while clients need neither a certificate nor a password.
+func plainClients(c *state.Cluster, report reporter) {
+	if !c.Etcd.AuthenticationOff || !member.OpenToPlainClients(c) {
 		return
 	}
 	do := ""
-	if !metadata.AcceptsPlainClients(w.c.Object) {
+	if !metadata.AcceptsPlainClients(c.Object) {
 		do = "Let the rolling restart that closes http finish. If it is waiting, the Progressing condition says why"
 	}
-	w.report(reasons.PlainTextOpen.Problem().Do(do))
+	report(reasons.PlainTextOpen.Problem().Do(do))
 }

@@ -1,0 +1,78 @@
+package observe
+
+import (
+	"sync"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// clusterMemory is all that the observer remembers about one cluster. The reconciles of a cluster never overlap, so a
+// field needs no lock, unless background work uses it too.
+type clusterMemory struct {
+	served    served
+	published published
+	heard     heard
+	sightings sightings
+	hangs     hangs
+	progress  progress
+	latency   latency
+	lockout   lockout
+	mark      revisionMark
+	fill      fill
+	oomKills  oomKills
+	source    sourceMemory
+	releases  releases
+	hashes    shared[hashes]
+	compared  shared[dataHashes]
+}
+
+func clusterKey(c *state.Cluster) string { return c.Object.Namespace + "/" + c.Object.Name }
+
+// memoryOf must only be called by the cluster's reconcile. In the background, it would bring back a forgotten cluster.
+func (o *Observer) memoryOf(c *state.Cluster) *clusterMemory {
+	mem := o.clusters.Of(clusterKey(c))
+	if mem == nil {
+		mem = &clusterMemory{}
+		o.clusters.Keep(clusterKey(c), mem)
+	}
+	return mem
+}
+
+// Forget drops the in-memory state of a deleted cluster.
+func (o *Observer) Forget(cluster string) {
+	if mem := o.clusters.Of(cluster); mem != nil {
+		o.forgetSource(cluster, &mem.source)
+	}
+	o.clusters.Forget(cluster)
+	o.Credentials.Forget(cluster)
+}
+
+// shared is a value to which background work adds its result. Replace the maps in it instead of changing them.
+type shared[T any] struct {
+	mu    sync.Mutex
+	value *T
+}
+
+func (s *shared[T]) get() (value T) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.value != nil {
+		value = *s.value
+	}
+	return value
+}
+
+// set stores a value. After nil, change does nothing, which drops the results that are no longer wanted.
+func (s *shared[T]) set(value *T) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.value = value
+}
+
+func (s *shared[T]) change(change func(T) T) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.value != nil {
+		*s.value = change(*s.value)
+	}
+}

@@ -1,0 +1,34 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// foreignAliases reports the names that do not lead to the members, or not only to them.
+func foreignAliases(c *state.Cluster, report reporter) {
+	if !c.Formed() || c.Hibernated() {
+		return
+	}
+	for _, a := range c.Aliases {
+		switch {
+		case len(a.Others) > 0 && c.Etcd.Serving: // until then, the source's endpoints may still be disappearing
+			report(reasons.SourceReachable.With(fmt.Sprintf("Service %s leads to %s", a.Name, abbreviate(a.Others))).
+				Do("If that is the source, stop it, keep it stopped and do not disarm its alarm: " +
+					cmp.Or(a.StopOthers, "delete its Pods or endpoints") + ". Otherwise remove the alias"))
+		case a.Switch != "" && !mayCarry(c, a):
+			report(reasons.AliasNotSwitched.About(a.Name).
+				Do("Remove the alias or, if its clients should use this cluster, run " + a.Switch))
+		}
+		switch {
+		case len(a.PodNames) == 0:
+		case !c.TookOver() && !hasSlice(c, a):
+			report(reasons.PodNamesWithoutTakeover.About(a.Name))
+		case a.Manager.Kind != "":
+			report(reasons.PodNamesWithheld.With(managerDanger(a)).Do(managerAdvice(c, a)))
+		}
+	}
+}

@@ -1,0 +1,18 @@
+package plan
+
+import (
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// keptEvidence reports volumes whose data is corrupt or made etcd crash. Only an administrator deletes them.
+func keptEvidence(c *state.Cluster, report reporter) {
+	for _, v := range c.Leftovers.Volumes {
+		if v.Evidence && v.Retired {
+			report(reasons.Note(v1alpha1.ReasonAlarm,
+				"the PVC "+v.Name+" of a removed member is kept because its data is corrupt or made etcd crash").
+				About(reasons.Corruption).Then("Delete the PVC when you no longer need it"))
+		}
+	}
+}
