@@ -51,7 +51,7 @@ var (
 	memberQuota = clusterGauge("member_db_quota_bytes",
 		"Database size at which the member stops accepting writes.", "member")
 	memberVolume = clusterGauge("member_volume_size_bytes", "Size of the member's volume.", "member")
-	memberSlow   = clusterGauge("member_slow", "1 while the member is slow. The cause is Disk, Network or CPU.",
+	memberSlow   = clusterGauge("member_slow", "1 while the member is slow. The cause is Disk, Network, CPU or Unknown.",
 		"member", "cause")
 	memberAvoided = clusterGauge("member_avoided", "1 while a slow member is out of the Services.", "member")
 	memberApplied = clusterGauge("member_applied_index", "Raft index that the member has applied.", "member")

@@ -35,12 +35,6 @@ func (s Slowness) RecoveryTime() time.Duration {
 // Slow reports whether the member is known to be slow.
 func (m Member) Slow() bool { return m.Slowness.Cause != "" }
 
-// TooSlow reports whether a running member's slowness is why it is not healthy.
-func (m Member) TooSlow() bool {
-	return m.Slow() && m.Health != Healthy && m.Pod != nil && m.Pod.Running && !m.Pod.Terminating &&
-		!m.Process.Hung() && (m.Probe.Late || m.Probe.Stalled)
-}
-
 // Clients is the value of the Pod label by which Services select while a member is avoided.
 type Clients string
 

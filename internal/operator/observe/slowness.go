@@ -127,10 +127,7 @@ func (l latency) describe(c *state.Cluster, now time.Time) {
 	for i := range c.Members {
 		m, known := &c.Members[i], l.members[c.Members[i].ID]
 		urgent = urgent || c.Now.Sub(known.lastLate) < quietGap && c.Now.Sub(known.firstLate) < urgentTime
-		if m.Slowness = l.slowness(c.Now, m.ID); m.TooSlow() {
-			m.Reason = "does not answer in time"
-		}
-		if m.Slow() || l.lateWithin(c.Now, lateWindow) {
+		if m.Slowness = l.slowness(c.Now, m.ID); m.Slow() || l.lateWithin(c.Now, lateWindow) {
 			c.Etcd.MeasureAgain = watchInterval
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 )
@@ -96,13 +95,12 @@ func (l *latency) cause(m state.Member) (v1alpha1.SlowCause, string) {
 	}
 }
 
-// followersAreFine reports whether a majority would probably be fast under another leader.
+// followersAreFine reports whether the cluster would probably be fast under another leader.
 func (l *latency) followersAreFine(c *state.Cluster) bool {
-	fine := slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
+	return len(l.members) > 2 && !slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
 		cause, _ := l.cause(m)
-		return m.ID == l.leader || !m.Probe.Answered || cause != v1alpha1.SlowUnknown
+		return m.ID != l.leader && !m.Avoided && (!m.Probe.Answered || cause != v1alpha1.SlowUnknown)
 	})
-	return len(fine) >= quorum.Majority(len(l.members))
 }
 
 // explainShared gives the evidence of one member as an example.

@@ -49,8 +49,8 @@ func heartbeat(c *state.Cluster) time.Duration {
 }
 
 // readOf judges the read through a member. It is late if it takes one and a half heartbeats longer than the member's
-// fastest, of which two heartbeats count as distance. A member that starts, stops, defragments or installs a snapshot is
-// not judged, nor is one that waits for an election.
+// fastest, of which two heartbeats count as distance. A member that starts, stops, defragments or installs a snapshot
+// is not judged, nor is one that waits for an election.
 func (l *latency) readOf(c *state.Cluster, m state.Member) readResult {
 	p, known := m.Probe, l.members[m.ID]
 	r := readResult{at: c.Now, took: p.ReadTime, ping: p.PingTime, alive: p.Alive()}
@@ -134,16 +134,9 @@ func (l *latency) judgeMember(c *state.Cluster, m state.Member) memberLatency {
 	})
 	switch {
 	case v.LateNow && late >= slowShare:
-		if !v.Outlier || v.Recovering {
-			v.Cause, v.Outlier, v.Episodes = "", true, v.Episodes+1
-		}
-		// The first figures may mix the time before the fault with the time after it.
-		open := v.Cause == v1alpha1.SlowUnknown || m.Pod.Clients != "" && c.Now.Sub(known.firstLate) < lateWindow
-		if cause, evidence := l.cause(m); v.Cause == "" || open && cause != v.Cause && cause != v1alpha1.SlowUnknown {
-			v.Cause, v.Detail = cause, known.symptom()+". It "+evidence
-		}
+		l.markOutlier(c.Now, m, v)
 		if known.lastSlow = c.Now; l.suspect == m.ID {
-			l.suspect, l.suspected = 0, time.Time{}
+			l.suspect = 0
 		}
 	case v.Outlier && !v.Recovering && (m.Health != state.Healthy || late >= slowShare && c.Now.Equal(known.lastLate)):
 		known.lastSlow = c.Now // it is down, or the others wait for it
@@ -156,16 +149,26 @@ func (l *latency) judgeMember(c *state.Cluster, m state.Member) memberLatency {
 	return known
 }
 
+// markOutlier begins or continues an episode. Its first figures may be from before the fault, so it corrects the cause.
+func (l *latency) markOutlier(now time.Time, m state.Member, v *state.Slowness) {
+	if !v.Outlier || v.Recovering {
+		v.Cause, v.Outlier, v.Episodes = "", true, v.Episodes+1
+	}
+	open := v.Cause == v1alpha1.SlowUnknown || m.Pod.Clients != "" && now.Sub(l.members[m.ID].firstLate) < lateWindow
+	if cause, evidence := l.cause(m); v.Cause == "" || open && cause != v.Cause && cause != v1alpha1.SlowUnknown {
+		v.Cause, v.Detail = cause, l.members[m.ID].symptom()+". It "+evidence
+	}
+}
+
 // judgeMajority handles late reads through most members. If the followers have no problem of their own, the leader may
 // be the cause. A suspicion that is not confirmed is not repeated during the same slowdown, nor within an hour.
 func (l *latency) judgeMajority(c *state.Cluster) {
 	lateFor := func(share time.Duration) bool {
 		return l.majority(func(m memberLatency) bool { return m.lateTime() >= share && !m.verdict.Outlier })
 	}
-	if c.Now.Sub(l.suspected) >= time.Hour {
-		l.suspect = 0
-	}
 	switch {
+	case l.suspect != 0 && c.Now.Sub(l.suspected) >= time.Hour:
+		l.suspect = 0
 	case !lateFor(suspectShare):
 		l.shared = state.Slowness{}
 	case l.shared.Cause != "":

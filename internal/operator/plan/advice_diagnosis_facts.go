@@ -84,7 +84,7 @@ func memberAdvice(c *state.Cluster, m state.Member) string {
 		return reasons.Join("Bring node "+p.Node+" back", ifOff(c, p.Node))
 	case !p.Running && !p.Terminating, m.Health == state.Healthy:
 		return "Check the Pod's events: " + kubectl + " describe pod " + m.Name
-	case m.TooSlow(), m.Avoided && m.Slow() && !m.Slowness.Recovering && !requested(c, m):
+	case slownessExplains(m) && !requested(c, m):
 		return slowAdvice(c, m)
 	case busy(c, m):
 		return "A restart would repeat its work from the beginning. Check the disk of node " + p.Node + ", and " + logs

@@ -37,8 +37,8 @@ func tooSlowToLead(c *state.Cluster, m state.Member) bool {
 // toAvoid returns the slow voters that clients should not use. One that is slow now takes the place of one that is
 // recovering. No more are avoided while too few others take clients, but none returns for that.
 //
-// Invariant: the avoided voters are no majority, also after a scale-down. So every quorum includes a member that clients
-// can reach.
+// Invariant: the avoided voters are no majority, also after a scale-down. So every quorum includes a member that
+// clients can reach.
 func toAvoid(c *state.Cluster) []state.Member {
 	voters := c.Voters()
 	slow := slices.DeleteFunc(slices.Clone(voters), func(m state.Member) bool {
@@ -52,6 +52,11 @@ func toAvoid(c *state.Cluster) []state.Member {
 		return slow[:most]
 	}
 	return slow
+}
+
+// slownessExplains reports whether that is why the member does not serve.
+func slownessExplains(m state.Member) bool {
+	return m.Slow() && !m.Slowness.Recovering && !m.Process.Hung() && (m.Avoided || m.StoppedServing())
 }
 
 // strandsClients reports whether an avoided member keeps failing the clients that connected before.

@@ -81,7 +81,7 @@ func (w *planner) await(members []state.Member) {
 	}
 	p := reasons.Wait(v1alpha1.ReasonStartingMember, state.Summarize(members))
 	switch {
-	case !slices.ContainsFunc(members, func(m state.Member) bool { return !m.TooSlow() && !m.Avoided }):
+	case !slices.ContainsFunc(members, func(m state.Member) bool { return !slownessExplains(m) }):
 		p.Reason = v1alpha1.ReasonMemberSlow
 	case !slices.ContainsFunc(members, func(m state.Member) bool { return !m.StoppedServing() }):
 		p.Reason = v1alpha1.ReasonMemberUnhealthy

@@ -30,6 +30,9 @@ func (c *Cluster) setHeadline(k Known, obj *v1alpha1.EtcdCluster) {
 	available, progressing := conditions[v1alpha1.ConditionAvailable], conditions[v1alpha1.ConditionProgressing]
 	c.State, c.Advice = state(obj, conditions), nothingToDo
 	since := conditions[v1alpha1.ConditionReady]
+	slow := slices.IndexFunc(obj.Status.Waits, func(w v1alpha1.Wait) bool {
+		return w.Reason == v1alpha1.ReasonMemberSlow
+	})
 	switch {
 	case !c.State.Serves():
 		since = available
@@ -43,6 +46,10 @@ func (c *Cluster) setHeadline(k Known, obj *v1alpha1.EtcdCluster) {
 		since = conditions[v1alpha1.ConditionDegraded]
 		c.setCause(since)
 		c.preferWait(obj.Status.Waits)
+	case slow >= 0: // the whole cluster is
+		w := obj.Status.Waits[slow]
+		c.Reason, c.Message, c.Advice = w.Reason, w.Message, notYet
+		since.LastTransitionTime = ptr.Deref(w.Since, metav1.Time{})
 	case progressing.Message != since.Message:
 		c.setCause(progressing)
 		c.Advice = NothingUrgent

@@ -89,6 +89,20 @@ func TestMember_UnhealthyAndAvoided(t *testing.T) {
 	}
 }
 
+func TestCluster_SharedSlowdownIsSaidOnce(t *testing.T) {
+	const detail = "kept clients waiting"
+	k := viewtest.In("healthy")
+	status := &k.Clusters[0].Status
+	for i := range status.Members {
+		status.Members[i].Slow = &v1alpha1.SlowStatus{Message: new(detail)}
+	}
+	status.Waits = []v1alpha1.Wait{{Reason: v1alpha1.ReasonMemberSlow, Message: "the whole cluster " + detail}}
+	text := view.Build(*k).Clusters[0].Text(viewtest.Now, 0)
+	if strings.Count(text, detail) != 1 || strings.Contains(text, "nothing to do") {
+		t.Error(text)
+	}
+}
+
 func TestFold_LongAdvice(t *testing.T) {
 	const command = "kubectl quorate replace a-cluster-with-a-long-name a-cluster-with-a-long-name-1 -n shop"
 	want := []string{"Its disk is slow.", "Check its node, or run", command, "Then wait for it.", ""}

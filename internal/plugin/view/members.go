@@ -87,7 +87,8 @@ func (m *Member) setSlow(slow *v1alpha1.SlowStatus) {
 		return
 	}
 	m.Slow, m.Avoided = true, ptr.Deref(slow.Avoided, false)
-	if cause := ptr.Deref(slow.Message, ""); !strings.Contains(m.Message, cause) {
+	shared := slow.Episodes == nil && !m.Avoided // the headline says that once
+	if cause := ptr.Deref(slow.Message, ""); !shared && !strings.Contains(m.Message, cause) {
 		m.Message = strings.TrimPrefix(m.Message+"; "+cause, "; ")
 	}
 }
