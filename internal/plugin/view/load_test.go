@@ -91,7 +91,7 @@ func TestMember_UnhealthyAndAvoided(t *testing.T) {
 
 func TestCluster_SharedSlowdownIsSaidOnce(t *testing.T) {
 	const detail = "kept clients waiting"
-	k := viewtest.In("healthy")
+	k := viewtest.In("serving")
 	status := &k.Clusters[0].Status
 	for i := range status.Members {
 		status.Members[i].Slow = &v1alpha1.SlowStatus{Message: new(detail)}
