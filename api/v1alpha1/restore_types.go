@@ -26,6 +26,28 @@ type RestoreSpec struct {
 	// +kubebuilder:validation:MaxLength=16
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[0-9a-f]+$')",message="replaces must be copied from status.clusterID: lower-case hexadecimal digits"
 	Replaces *string `json:"replaces,omitempty"`
+
+	// leasedKeys is what happens to the backup's keys that have a lease, such as locks and leader keys. Restore brings
+	// them back, which can return a lock to a former holder that is still running. Drop leaves them out, as if all
+	// leases had expired. Unset means Restore, with a warning in the status if the restore replaces a cluster.
+	// +optional
+	LeasedKeys *LeasedKeys `json:"leasedKeys,omitempty"`
+}
+
+// LeasedKeys is what a restore does with keys that have a lease.
+// +kubebuilder:validation:Enum=Restore;Drop
+type LeasedKeys string
+
+const (
+	// LeasedKeysRestore restores them with their leases.
+	LeasedKeysRestore LeasedKeys = "Restore"
+	// LeasedKeysDrop restores neither them nor any lease.
+	LeasedKeysDrop LeasedKeys = "Drop"
+)
+
+// DropsLeasedKeys reports whether leasedKeys is Drop. The receiver may be nil.
+func (s *RestoreSpec) DropsLeasedKeys() bool {
+	return s != nil && s.LeasedKeys != nil && *s.LeasedKeys == LeasedKeysDrop
 }
 
 // IfEmpty is what a new cluster does if the archive holds no backup.

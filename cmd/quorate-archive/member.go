@@ -34,6 +34,7 @@ func restoreMember(ctx context.Context, args []string) error {
 	fs.StringVar(&job.NewName, "new-name", "", "name of the member")
 	fs.StringVar(&job.NewPeerURL, "new-peer-url", "", "peer URL of the member")
 	fs.StringVar(&job.NewToken, "new-token", "", "token of the cluster")
+	fs.BoolVar(&job.DropLeasedKeys, "drop-leased-keys", false, "restore no lease, and no key that has one")
 	version := fs.String("etcd-version", "", "etcd version that will run on the data")
 	snapshot := fs.String("snapshot", "", "path of a snapshot file, to restore instead of an archive")
 	quota := fs.Int64("quota", 0, "the member's database quota in bytes")

@@ -1,7 +1,9 @@
 package sim
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -250,6 +252,9 @@ func TestAdvice_RestoreRefused(t *testing.T) {
 		w := atRestWith(t, 1)
 		w.askRestore(1, noConsent)
 		w.follow(advice.Follows(t, `To replace its data and keep the volumes`), func(text string) {
+			if conditions := fmt.Sprint(w.cluster().Status.Conditions); !strings.Contains(conditions, "leasedKeys") {
+				t.Errorf("the status asks for consent without a warning about locks: %s", conditions)
+			}
 			w.editRestore(func(r *v1alpha1.RestoreSpec) { r.Replaces = new(w.named(text, "replaces to ")) })
 		})
 	})

@@ -25,6 +25,14 @@ func restoreMutants() []mutant {
 			}},
 		},
 		{
+			name:   "restore leased keys that the spec drops",
+			breaks: "a restore gives no lock back once the spec says to drop leased keys",
+			themes: "restores",
+			edits: []mutation{{
+				"internal/operator/plan/recovery_rule.go", "!= spec.DropsLeasedKeys() {", "!= spec.DropsLeasedKeys() && !MUTANT {",
+			}},
+		},
+		{
 			name:   "repair nothing while a restore waits for its data",
 			breaks: "a planned activity never prolongs an outage",
 			themes: "restores",

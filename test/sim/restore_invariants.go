@@ -49,7 +49,11 @@ func (w *world) permitted(spec *v1alpha1.RestoreSpec) bool {
 }
 
 func (w *world) carriedOut(spec *v1alpha1.RestoreSpec) bool {
-	return slices.ContainsFunc(w.restores.done, func(done *v1alpha1.RestoreSpec) bool { return equal(done, spec) })
+	return slices.ContainsFunc(w.restores.done, func(done *v1alpha1.RestoreSpec) bool {
+		done = done.DeepCopy()
+		done.LeasedKeys = spec.LeasedKeys // changing only this asks for no second restore
+		return equal(done, spec)
+	})
 }
 
 // dataRestored reports whether the state that was asked for is on a volume that stays.

@@ -34,6 +34,9 @@ func (w *world) askRestore(revision int64, how consent) {
 		spec.Replaces = ptr.To("123456789abcdef")
 	case noConsent:
 	}
+	if last := w.restores.last; last != nil && !last.DropsLeasedKeys() { // every second request
+		spec.LeasedKeys = new(v1alpha1.LeasedKeysDrop)
+	}
 	w.restores.last = spec
 	w.editSpec(fmt.Sprintf("restore revision %d %s", revision, how), func(s *v1alpha1.EtcdClusterSpec) { s.Restore = spec })
 }

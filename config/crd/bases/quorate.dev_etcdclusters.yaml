@@ -3340,6 +3340,16 @@ spec:
                     - Start
                     - ""
                     type: string
+                  leasedKeys:
+                    description: |-
+                      leasedKeys is what happens to the backup's keys that have a lease, such as locks and leader keys. Restore brings
+                      them back, which can return a lock to a former holder that is still running. Drop leaves them out, as if all
+                      leases had expired. Unset means Restore, with a warning in the status if the restore replaces a cluster.
+                    enum:
+                    - Restore
+                    - Drop
+                    - ""
+                    type: string
                   replaces:
                     description: |-
                       replaces confirms that the data of an existing cluster should be replaced. Set it to status.clusterID. Without

@@ -131,10 +131,23 @@ func (s *Sum) Digest() state.DataDigest {
 	return d
 }
 
-// Digest summarizes the keys of a database at its newest revision. It reads backward, so that only the key of a
-// superseded record is needed.
+// Digest summarizes the keys of a database at its newest revision.
 func Digest(path string) (state.DataDigest, error) {
-	sum, seen := NewSum(), map[string]struct{}{}
+	sum := NewSum()
+	err := readLive(path, func(revision, record []byte) error {
+		sum.Add(revision, record)
+		return nil
+	})
+	if err != nil {
+		return state.DataDigest{}, err
+	}
+	return sum.Digest(), nil
+}
+
+// readLive passes on the last record of each key that exists. It reads backward, so that only the key of a superseded
+// record is needed.
+func readLive(path string, each func(revision, record []byte) error) error {
+	seen := map[string]struct{}{}
 	err := ViewAll(path, func(tx *bolt.Tx) error {
 		bucket := tx.Bucket([]byte(keyBucket))
 		if bucket == nil {
@@ -153,16 +166,19 @@ func Digest(path string) (state.DataDigest, error) {
 				continue
 			}
 			seen[string(key)] = struct{}{}
-			if deleted := len(revision) >= tombstoneBytes; !deleted {
-				sum.Add(revision, record)
+			if deleted := len(revision) >= tombstoneBytes; deleted {
+				continue
+			}
+			if err := each(revision, record); err != nil {
+				return err
 			}
 		}
 		return nil
 	})
 	if err != nil {
-		return state.DataDigest{}, fmt.Errorf("read the database: %w", err)
+		return fmt.Errorf("read the database: %w", err)
 	}
-	return sum.Digest(), nil
+	return nil
 }
 
 // keyOf is the key in a record, which is its first field (etcd api/mvccpb/kv.proto). The others are not read.

@@ -92,3 +92,33 @@ func TestSalvage_NeverDisablesAuthenticationByDefault(t *testing.T) {
 	w.startRestored(job)
 	w.has(keys)
 }
+
+func TestSalvage_DropsLeasedKeys(t *testing.T) {
+	for _, minor := range scope.EtcdMinors() {
+		t.Run("etcd "+minor, func(t *testing.T) {
+			w := newWorld(t, minor)
+			w.start("a")
+			lease, err := w.Client("a").Grant(w.ctx(), 3600)
+			w.must(err)
+			for _, put := range []clientv3.Op{
+				clientv3.OpPut("/lock", "before it had a lease"), clientv3.OpPut("/plain", "leased", clientv3.WithLease(lease.ID)),
+				clientv3.OpPut("/plain", "kept"), clientv3.OpPut("/lock", "held", clientv3.WithLease(lease.ID)),
+			} {
+				_, err := w.Client("a").Do(w.ctx(), put)
+				w.must(err)
+			}
+			w.Kill("a")
+			job := w.job("a")
+			job.DropLeasedKeys = true
+			w.salvage(job)
+			w.run("a", job.Target)
+			keys, err := w.Client("a").Get(w.ctx(), "/", clientv3.WithPrefix())
+			w.must(err)
+			leases, err := w.Client("a").Leases(w.ctx())
+			w.must(err)
+			if keys.Count != 1 || string(keys.Kvs[0].Value) != "kept" || len(leases.Leases) > 0 {
+				t.Errorf("restored the keys %v and the leases %v, want only /plain", keys.Kvs, leases.Leases)
+			}
+		})
+	}
+}

@@ -42,6 +42,8 @@ type Job struct {
 	NewMemberID                   uint64
 	// Authentication is the initial state of the new cluster. A manual salvage changes no users.
 	Authentication Authentication
+	// DropLeasedKeys revokes all leases in the data, so that no former holder of a lock gets it back.
+	DropLeasedKeys bool
 	// Etcd and Etcdutl are the paths of the binaries.
 	Etcd, Etcdutl string
 	// FirstPort is the first of three loopback ports, for etcd's clients, peers and metrics.
@@ -84,6 +86,9 @@ func Run(ctx context.Context, job Job) (state.SalvageReport, error) {
 		}
 	}
 	data, err := job.prepare(ctx)
+	if err == nil && job.DropLeasedKeys {
+		data.Digest, err = datadir.RevokeLeases(data.Database, data.Digest)
+	}
 	if err != nil {
 		return report, err
 	}

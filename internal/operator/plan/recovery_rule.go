@@ -92,6 +92,10 @@ func restoreEdited(c *state.Cluster, r *state.Recovery) bool {
 	if !r.RequestedBy(spec) || r.Restore.Asked.StartsIfEmpty() != spec.StartsIfEmpty() {
 		return true
 	}
+	// Invariant: the cluster starts with leased keys only if today's spec allows them, and without only if it says so.
+	if r.Restore.Asked.DropsLeasedKeys() != spec.DropsLeasedKeys() {
+		return true
+	}
 	archiveChanged := c.Restore != nil && !equality.Semantic.DeepEqual(c.Restore.Archive, r.Restore.Archive)
 	return !salvaged(r) && (r.Version != c.Version() || archiveChanged)
 }

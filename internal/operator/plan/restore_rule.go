@@ -17,6 +17,7 @@ import (
 // restore too, whose Pod writes an empty database only after the storage has answered that it holds no backup.
 func restore(w *planner) {
 	c, want := w.c, w.c.Restore
+	w.warnOfLocks()
 	if c.Latch == nil || !c.WantsRestore() || c.Underway() != nil {
 		return
 	}
@@ -32,7 +33,7 @@ func restore(w *planner) {
 		w.report(reasons.Wait(v1alpha1.ReasonRestoreRefused,
 			"the restore cannot start because the cluster has data"+otherCluster(c)).
 			Do("To replace its data and keep the volumes, set spec.restore.replaces to " +
-				metadata.FormatID(c.Latch.ClusterID) + ", or else remove spec.restore"))
+				metadata.FormatID(c.Latch.ClusterID) + lockWarning(c) + ", or else remove spec.restore"))
 	case want.Asked.Replaces != nil && !restoreHasConsent(c):
 		w.refuseStaleRestore()
 		w.end()
@@ -44,6 +45,23 @@ func restore(w *planner) {
 			w.propose(creation, steps.BeginRecovery{Restore: &begun, Size: 1, Version: c.Version()}, v1alpha1.ReasonRestoring,
 				state.KindRestore.Traits().Words.Asked)
 		})
+	}
+}
+
+// lockWarning returns what a restore in place does to locks, unless the spec has chosen. The operator reads no keys, so
+// only the plugin can list them.
+func lockWarning(c *state.Cluster) string {
+	if spec := c.Object.Spec.Restore; spec == nil || spec.LeasedKeys != nil || !c.Formed() {
+		return ""
+	}
+	return " (without leasedKeys: Drop, locks return to old holders)"
+}
+
+// warnOfLocks keeps the warning in the status from the start of a restore in place until spec.restore is removed.
+func (w *planner) warnOfLocks() {
+	if lockWarning(w.c) != "" && w.c.Restored() && w.c.Object.Spec.Restore.Replaces != nil {
+		w.report(reasons.Note(v1alpha1.ReasonAsSpecified, "spec.restore.leasedKeys is not set").
+			Then("The restore therefore includes keys with a lease, which can return a lock to a former holder"))
 	}
 }
 

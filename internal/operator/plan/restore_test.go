@@ -17,6 +17,7 @@ import (
 // asks for the newest state of an archive, in place of the data of a cluster if one is named.
 func asks(b *statetest.Builder, replaces *string) *statetest.Builder {
 	spec := v1alpha1.RestoreSpec{From: v1alpha1.RestoreSource{ArchiveName: new("demo")}, Replaces: replaces}
+	spec.LeasedKeys = new(v1alpha1.LeasedKeysRestore)
 	return b.With(func(c *state.Cluster) {
 		c.Object.Spec.Restore, c.OperatorImage = &spec, "quorate:dev"
 		c.Restore = &state.Restore{Asked: spec, Archive: v1alpha1.ArchiveLocation{Folder: "default/demo"}}
@@ -63,6 +64,13 @@ func TestRestore(t *testing.T) {
 			cluster: asks(again(asks(statetest.Formed(3), new("1234"))), id), step: begins(consented),
 		},
 		"a finished restore does not run again": {cluster: again(asks(statetest.Formed(3), id))},
+		"dropping leased keys afterward does not run it again": {
+			cluster: again(asks(statetest.Formed(3), id)).With(func(c *state.Cluster) { c.Object.Spec.Restore.LeasedKeys = new(v1alpha1.LeasedKeysDrop) }),
+		},
+		"the request for consent warns of locks": {
+			cluster: asks(statetest.Formed(3), new("1234567812345678")).With(func(c *state.Cluster) { c.Object.Spec.Restore.LeasedKeys = nil }),
+			blocked: []string{"RestoreRefused with action: leasedKeys"},
+		},
 		"a serving cluster keeps running if the archive is unknown": {
 			cluster: unknown(statetest.Formed(3)), blocked: []string{"RestoreRefused with action"},
 		},
@@ -93,6 +101,15 @@ func TestRestore_NothingStopsBeforeDataIsReady(t *testing.T) {
 		"a changed target starts it over": {
 			cluster: begun().With(func(c *state.Cluster) { c.Object.Spec.Restore.To = &v1alpha1.RestoreTarget{Revision: new(int64(7))} }),
 			step:    steps.GiveUpRestore{Record: begun().Build().Recoveries[0].Object, UID: begun().Build().Recoveries[0].UID},
+		},
+		"dropping leased keys starts it over, even if the data is ready": {
+			cluster: begun().Salvaged().With(func(c *state.Cluster) { c.Object.Spec.Restore.LeasedKeys = new(v1alpha1.LeasedKeysDrop) }),
+			step:    steps.DeleteVolume{Name: volume, UID: begun().Salvaged().Build().Recoveries[0].Volume.UID},
+		},
+		"without a choice about leased keys it continues, with a warning": {
+			cluster: begun().With(func(c *state.Cluster) { c.Object.Spec.Restore.LeasedKeys = nil }),
+			pending: []string{"AsSpecified: leasedKeys"},
+			step:    steps.Salvage{LossID: restore.ID, Volume: volume},
 		},
 		"removing the consent cancels it": {
 			cluster: begun().With(func(c *state.Cluster) { c.Object.Spec.Restore.Replaces = nil }),

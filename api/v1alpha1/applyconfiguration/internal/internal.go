@@ -840,6 +840,8 @@ var schemaYAML = typed.YAMLObject(`types:
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.KeyPrefix
   scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.LeasedKeys
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.MaintenanceSpec
   map:
     fields:
@@ -1125,6 +1127,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: ifEmpty
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.IfEmpty
+    - name: leasedKeys
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.LeasedKeys
     - name: replaces
       type:
         scalar: string

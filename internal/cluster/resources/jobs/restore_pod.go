@@ -75,7 +75,7 @@ func originFlags(c *v1alpha1.EtcdCluster, r state.Recovery, pod string) []string
 	return append(flags, restoreTarget(*r.Restore)...)
 }
 
-// restorePolicy returns the flags that say what to do with an empty archive, and with the data's authentication.
+// restorePolicy returns the flags that say what to do with an empty archive, authentication and leased keys.
 func restorePolicy(c *v1alpha1.EtcdCluster, asked v1alpha1.RestoreSpec) []string {
 	flags := authenticationFlags(c)
 	if len(flags) == 0 && (c.Spec.Access == nil || ptr.Deref(c.Spec.Access.Authentication, "") == "") {
@@ -83,6 +83,9 @@ func restorePolicy(c *v1alpha1.EtcdCluster, asked v1alpha1.RestoreSpec) []string
 	}
 	if asked.StartsIfEmpty() {
 		flags = append(flags, "--start-if-empty")
+	}
+	if asked.DropsLeasedKeys() {
+		flags = append(flags, "--drop-leased-keys")
 	}
 	return flags
 }

@@ -122,7 +122,7 @@ var everySpecField = []specEdits{
 	}},
 	{elsewhere: "the deletion of the cluster", to: map[string]string{"deletionProtection": "true"}},
 	{elsewhere: "the restore Pod", from: "restore: {from: {archiveName: a}}", to: map[string]string{
-		"restore.from.archiveName": "b", "restore.ifEmpty": "Start", "restore.replaces": "abc",
+		"restore.from.archiveName": "b", "restore.ifEmpty": "Start", "restore.replaces": "abc", "restore.leasedKeys": "Drop",
 		"restore.to.time": "'2026-01-31T12:00:00Z'", "restore.to.revision": "7", "restore.to.backupName": "b", "restore.to.lineage": "b",
 	}},
 	{elsewhere: "the restore Pod", from: "restore: {from: {archive: {destination: {volume: {claimName: a}}, folder: shop/a}}}", to: map[string]string{

@@ -22,6 +22,10 @@ type RestoreSpecApplyConfiguration struct {
 	// replaces confirms that the data of an existing cluster should be replaced. Set it to status.clusterID. Without
 	// it, a cluster that has data is left unchanged. The operator never deletes the old volumes.
 	Replaces *string `json:"replaces,omitempty"`
+	// leasedKeys is what happens to the backup's keys that have a lease, such as locks and leader keys. Restore brings
+	// them back, which can return a lock to a former holder that is still running. Drop leaves them out, as if all
+	// leases had expired. Unset means Restore, with a warning in the status if the restore replaces a cluster.
+	LeasedKeys *apiv1alpha1.LeasedKeys `json:"leasedKeys,omitempty"`
 }
 
 // RestoreSpecApplyConfiguration constructs a declarative configuration of the RestoreSpec type for use with
@@ -59,5 +63,13 @@ func (b *RestoreSpecApplyConfiguration) WithTo(value *RestoreTargetApplyConfigur
 // If called multiple times, the Replaces field is set to the value of the last call.
 func (b *RestoreSpecApplyConfiguration) WithReplaces(value string) *RestoreSpecApplyConfiguration {
 	b.Replaces = &value
+	return b
+}
+
+// WithLeasedKeys sets the LeasedKeys field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the LeasedKeys field is set to the value of the last call.
+func (b *RestoreSpecApplyConfiguration) WithLeasedKeys(value apiv1alpha1.LeasedKeys) *RestoreSpecApplyConfiguration {
+	b.LeasedKeys = &value
 	return b
 }
