@@ -21,16 +21,18 @@ func Parse(text string, now time.Time) (time.Time, error) {
 	if age, is := parseAge(strings.TrimSuffix(strings.ToLower(text), " ago")); is {
 		return now.Add(-age), nil
 	}
-	readings := parseDate(strings.ToUpper(text), now)
+	readings := parseDate(normalize(strings.ToUpper(text), now), now)
 	switch {
 	case len(readings) == 0:
-		return time.Time{}, fmt.Errorf("%q is not a time in your zone. Examples: %s, %q, %s, \"5m ago\"", text,
-			Format(now), now.Format("2006-01-02 15:04"), now.Format("15:04"))
+		return time.Time{}, fmt.Errorf("%q is not a time in a known format and zone. Examples: %s, %q, %s, "+
+			`"yesterday 14:00", "5m ago", @%d`, text,
+			Format(now), now.Format("2006-01-02 15:04"), now.Format("15:04"), now.Unix())
 	case len(readings) > 1:
 		return time.Time{}, fmt.Errorf("%q occurred twice, because the clocks were set back: use %s or %s", text,
 			Format(readings[0]), Format(readings[1]))
 	case readings[0].After(now):
-		return time.Time{}, fmt.Errorf("%s is in the future: it is %s now", Format(readings[0]), Format(now))
+		return time.Time{}, fmt.Errorf("%s is in the future: it is %s now. For an earlier day, add the date or "+
+			`"yesterday"`, Format(readings[0]), Format(now))
 	default:
 		return readings[0], nil
 	}
@@ -39,7 +41,33 @@ func Parse(text string, now time.Time) (time.Time, error) {
 var (
 	ageInWords = regexp.MustCompile(`^(\d{1,5}) ?(s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?)$`)
 	zoneName   = regexp.MustCompile(`^(.*\d) ([A-Z]{3,5})$`)
+	twelveHour = regexp.MustCompile(`(?:^| )(0?[1-9]|1[0-2])((?::\d\d){1,2}) ?([AP])M\b`)
+	// dateOutput is what date prints: Mon Jan 2 15:04:05 MST 2006.
+	dateOutput = regexp.MustCompile(`^[A-Z]{3} ([A-Z]{3} \d\d?) (.+) (\d{4})$`)
+	// unixTime needs the @ of date -d, because revisions have ten digits too after a restore.
+	unixTime = regexp.MustCompile(`^@\d{1,10}$`)
 )
+
+// normalize rewrites other spellings as numbers that parseDate reads.
+func normalize(text string, now time.Time) string {
+	if unixTime.MatchString(text) {
+		seconds, _ := strconv.ParseInt(text[1:], 10, 64) // it has only digits
+		return Format(time.Unix(seconds, 0).UTC())
+	}
+	if m := twelveHour.FindStringSubmatch(text); m != nil {
+		hour, _ := strconv.Atoi(m[1]) // as above
+		if hour %= 12; m[3] == "P" {
+			hour += 12
+		}
+		text = strings.Replace(text, strings.TrimSpace(m[0]), fmt.Sprintf("%02d%s", hour, m[2]), 1)
+	}
+	if m := dateOutput.FindStringSubmatch(text); m != nil {
+		if date, err := time.Parse("Jan 2 2006", m[1]+" "+m[3]); err == nil {
+			return date.Format(time.DateOnly) + " " + m[2]
+		}
+	}
+	return strings.NewReplacer("TODAY ", "", "YESTERDAY ", now.AddDate(0, 0, -1).Format(time.DateOnly)+" ").Replace(text)
+}
 
 func parseAge(text string) (time.Duration, bool) {
 	if age, err := time.ParseDuration(text); err == nil {
@@ -61,7 +89,7 @@ func parseDate(text string, now time.Time) []time.Time {
 	switch {
 	case named == nil:
 		return parseNumbers(text, now)
-	case named[2] == "UTC":
+	case named[2] == "UTC" || named[2] == "GMT":
 		return parseNumbers(named[1], now.UTC())
 	default:
 		return slices.DeleteFunc(parseNumbers(named[1], now), func(t time.Time) bool {
