@@ -35,7 +35,8 @@ type access struct {
 	// user is the EtcdUser whose credentials are used, if any.
 	user    *v1alpha1.EtcdUser
 	members []reached
-	// dir has the files of the certificate; empty without TLS.
+	secure  bool
+	// dir has the files of the certificate, once another program needs them.
 	dir         string
 	credentials gather.Credentials
 	// hint is printed if a command fails. cleanUp deletes the relay Pod, if there is one.
@@ -49,8 +50,8 @@ type reached struct {
 	address string
 }
 
-// reach forwards a port to each running member, or only to the named one, until the context is canceled. The caller
-// must close the result to delete the certificate files.
+// reach forwards a port to each member that answers, or only to the named one, until the context is canceled. The
+// caller must close the result to delete the certificate files.
 func (p *plugin) reach(ctx context.Context, name, member string) (*access, error) {
 	if err := p.connect(); err != nil {
 		return nil, err
@@ -82,8 +83,8 @@ func (p *plugin) open(
 	if err != nil {
 		return nil, err
 	}
-	a := &access{cluster: cluster}
-	if metadata.ServesTLS(cluster) {
+	a := &access{cluster: cluster, secure: metadata.ServesTLS(cluster)}
+	if a.secure {
 		if a.credentials, err = credentials(); err != nil {
 			return nil, err
 		}
@@ -92,17 +93,7 @@ func (p *plugin) open(
 	if err != nil {
 		return nil, err
 	}
-	for i := range pods {
-		address, err := p.source.Keep(ctx, &pods[i], metadata.ClientPort)
-		if err != nil {
-			return nil, err
-		}
-		a.members = append(a.members, reached{pod: &pods[i], address: address})
-	}
-	if metadata.ServesTLS(cluster) {
-		err = a.writeCertificate()
-	}
-	return a, err
+	return a, p.forwardAll(ctx, a, pods)
 }
 
 // runningVoters returns the Pods that can serve clients. The leader is last, because followers are less busy.
@@ -133,6 +124,9 @@ func (p *plugin) runningVoters(ctx context.Context, c *v1alpha1.EtcdCluster, mem
 
 // writeCertificate writes the TLS files to a directory that only the current user can read.
 func (a *access) writeCertificate() error {
+	if !a.secure {
+		return nil
+	}
 	var err error
 	if a.dir, err = os.MkdirTemp("", "quorate-"); err != nil {
 		return fmt.Errorf("create a directory for the certificate: %w", err)
@@ -143,9 +137,6 @@ func (a *access) writeCertificate() error {
 		if writeErr := os.WriteFile(filepath.Join(a.dir, name), content, 0o600); writeErr != nil {
 			err = errors.Join(err, fmt.Errorf("write the certificate: %w", writeErr))
 		}
-	}
-	if err != nil {
-		a.close()
 	}
 	return err
 }
@@ -160,14 +151,17 @@ func (a *access) close() {
 	}
 }
 
-func (a *access) endpoints() string {
-	scheme := "http://"
-	if a.dir != "" {
-		scheme = "https://"
+func (a *access) urlOf(m reached) string {
+	if a.secure {
+		return "https://" + m.address
 	}
+	return "http://" + m.address
+}
+
+func (a *access) endpoints() string {
 	var list []string
 	for _, m := range a.members {
-		list = append(list, scheme+m.address)
+		list = append(list, a.urlOf(m))
 	}
 	return strings.Join(list, ",")
 }

@@ -5,8 +5,11 @@ import (
 	"io"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
@@ -74,4 +77,23 @@ func TestPermissionsHint_ClientSecretWithoutAccess(t *testing.T) {
 	if hint := noPermissionsHint(c, func(string) string { return "root" }); hint != "" {
 		t.Errorf("with a user in the environment: %s", hint)
 	}
+}
+
+func TestContactAll_DoesNotWaitForADeadNode(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		pods, began := make([]corev1.Pod, 3), time.Now()
+		got := contactAll(pods, func(pod *corev1.Pod) (string, error) {
+			switch pod {
+			case &pods[0]:
+				<-t.Context().Done()
+			case &pods[1]:
+				return "", io.EOF
+			}
+			return "address", nil
+		})
+		if got[0].err == nil || got[1].err == nil || got[2].err != nil || time.Since(began) != stragglerTime {
+			t.Errorf("got %v after %s", got, time.Since(began))
+		}
+	})
 }

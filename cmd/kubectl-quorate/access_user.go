@@ -57,7 +57,7 @@ func (p *plugin) reachAs(ctx context.Context, user string, o relayOptions) (*acc
 	if err != nil {
 		return nil, err
 	}
-	a := &access{credentials: credentials, user: u}
+	a := &access{credentials: credentials, user: u, secure: true}
 	if err := p.relay(ctx, a, u, o); err != nil {
 		a.close()
 		return nil, err
@@ -100,7 +100,7 @@ func (p *plugin) relay(ctx context.Context, a *access, u *v1alpha1.EtcdUser, o r
 			certs.ClusterOfUser(u), u.Namespace)
 	}
 	a.members = []reached{{pod: pod, address: address}}
-	return a.writeCertificate()
+	return nil
 }
 
 // awaitRunning waits for the relay to start.

@@ -1,8 +1,8 @@
 package main
 
 import (
-	"bufio"
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	documents "k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/yaml"
@@ -83,29 +85,43 @@ func (p *plugin) archivesIn(in io.Reader) ([]wantedArchive, error) {
 	return found, nil
 }
 
-// objectsIn decodes the EtcdArchives and EtcdClusters in the documents of a file.
+// manifests are the EtcdArchives and EtcdClusters of a file.
+type manifests struct {
+	archives []*v1alpha1.EtcdArchive
+	clusters []*v1alpha1.EtcdCluster
+}
+
+// objectsIn reads a file like kubectl: YAML documents or JSON objects, also in Lists, as UTF-8 or as UTF-16 with a BOM.
 func objectsIn(in io.Reader) (archives []*v1alpha1.EtcdArchive, clusters []*v1alpha1.EtcdCluster, err error) {
-	for each := documents.NewYAMLReader(bufio.NewReader(in)); ; {
-		document, err := each.Read()
-		if errors.Is(err, io.EOF) {
-			return archives, clusters, nil
-		}
-		var kind metav1.TypeMeta
-		if err == nil {
-			err = yaml.Unmarshal(document, &kind)
-		}
-		switch kind.GroupVersionKind().GroupKind() {
-		case v1alpha1.GroupVersion.WithKind("EtcdArchive").GroupKind():
-			archives = append(archives, &v1alpha1.EtcdArchive{})
-			err = yaml.Unmarshal(document, archives[len(archives)-1])
-		case v1alpha1.GroupVersion.WithKind("EtcdCluster").GroupKind():
-			clusters = append(clusters, &v1alpha1.EtcdCluster{})
-			err = yaml.Unmarshal(document, clusters[len(clusters)-1])
-		}
-		if err != nil {
-			return nil, nil, err //nolint:wrapcheck // the caller names the file
+	var found manifests
+	text := transform.NewReader(in, unicode.BOMOverride(unicode.UTF8.NewDecoder()))
+	for each := documents.NewYAMLOrJSONDecoder(text, 4096); err == nil; {
+		var document json.RawMessage
+		if err = each.Decode(&document); err == nil {
+			err = found.add(document)
 		}
 	}
+	return found.archives, found.clusters, ignoreEnd(err)
+}
+
+func (m *manifests) add(document []byte) error {
+	var object struct {
+		metav1.TypeMeta
+		Items []json.RawMessage `json:"items"`
+	}
+	err := yaml.Unmarshal(document, &object)
+	switch object.GroupVersionKind().GroupKind() {
+	case v1alpha1.GroupVersion.WithKind("EtcdArchive").GroupKind():
+		m.archives = append(m.archives, &v1alpha1.EtcdArchive{})
+		return yaml.Unmarshal(document, m.archives[len(m.archives)-1])
+	case v1alpha1.GroupVersion.WithKind("EtcdCluster").GroupKind():
+		m.clusters = append(m.clusters, &v1alpha1.EtcdCluster{})
+		return yaml.Unmarshal(document, m.clusters[len(m.clusters)-1])
+	}
+	for _, item := range object.Items {
+		err = errors.Join(err, m.add(item))
+	}
+	return err
 }
 
 // namespaceOf is the namespace for a manifest's object. --namespace wins, so that it can be restored elsewhere.

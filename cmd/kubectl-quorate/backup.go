@@ -79,7 +79,11 @@ func (p *plugin) backup(ctx context.Context, name, member, to string) error {
 
 // client connects to the members through their port forwards.
 func (a *access) client() (*clientv3.Client, error) {
-	config := clientv3.Config{DialTimeout: 10 * time.Second, Logger: zap.NewNop()}
+	config := clientv3.Config{
+		DialTimeout: 10 * time.Second, Logger: zap.NewNop(),
+		// Without pings, a member that freezes would keep getting its share of the requests.
+		DialKeepAliveTime: 10 * time.Second, DialKeepAliveTimeout: 10 * time.Second,
+	}
 	config.Username, config.Password = userOf(os.Getenv)
 	if a.user != nil {
 		config.Username, config.Password = a.credentials.User, a.credentials.Password
@@ -87,7 +91,7 @@ func (a *access) client() (*clientv3.Client, error) {
 	for _, m := range a.members {
 		config.Endpoints = append(config.Endpoints, m.address)
 	}
-	if a.dir != "" {
+	if a.secure {
 		var err error
 		if config.TLS, err = a.credentials.TLS(); err != nil {
 			return nil, err

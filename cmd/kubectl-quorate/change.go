@@ -110,3 +110,15 @@ func (p *plugin) confirm(question, word string) error {
 	}
 	return nil
 }
+
+// confirmUnlessInterrupted is confirm for a command that must clean up after Ctrl-C.
+func (p *plugin) confirmUnlessInterrupted(ctx context.Context, question, word string) error {
+	answered := make(chan error, 1) // reading the answer cannot be interrupted
+	go func() { answered <- p.confirm(question, word) }()
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case err := <-answered:
+		return err
+	}
+}

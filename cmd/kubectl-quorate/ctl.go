@@ -83,8 +83,7 @@ func envCommand(p *plugin) *cobra.Command {
 			if len(command) > 0 {
 				return p.run(cmd.Context(), a, command)
 			}
-			p.printVariables(cmd.Context(), a)
-			return nil
+			return p.printVariables(cmd.Context(), a)
 		},
 	}
 	cmd.Flags().StringVar(&user, "user", "", "name of an EtcdUser")
@@ -95,13 +94,17 @@ func envCommand(p *plugin) *cobra.Command {
 }
 
 // printVariables prints the variables, and keeps them valid until the context is canceled.
-func (p *plugin) printVariables(ctx context.Context, a *access) {
+func (p *plugin) printVariables(ctx context.Context, a *access) error {
+	if err := a.writeCertificate(); err != nil {
+		return err
+	}
 	for _, variable := range a.variables() {
 		name, value, _ := strings.Cut(variable, "=")
 		fmt.Fprintf(p.out, "export %s='%s'\n", name, value)
 	}
 	fmt.Fprintf(p.err, "# %s. Valid until you press Ctrl-C.\n%s", a.legend(), a.hint)
 	<-ctx.Done()
+	return nil
 }
 
 // anyMember asks for one member, whichever.
@@ -122,6 +125,9 @@ func (p *plugin) with(ctx context.Context, cluster, memberName string, command [
 
 // run runs a command of this machine against the members.
 func (p *plugin) run(ctx context.Context, a *access, command []string) error {
+	if err := a.writeCertificate(); err != nil {
+		return err
+	}
 	if len(command) > 1 && command[0] == etcdctl && command[1] == "endpoint" {
 		fmt.Fprintln(p.err, a.legend())
 	}
@@ -157,13 +163,14 @@ func (p *plugin) ctlInPod(ctx context.Context, name, memberName string, args []s
 	if err != nil {
 		return err
 	}
+	pod := p.podForExec(ctx, pods)
 	command := []string{etcdctl}
 	if memberName == "" && !slices.ContainsFunc(args,
 		func(arg string) bool { return strings.HasPrefix(arg, "--endpoints") }) {
 		command = append(command, "--endpoints="+strings.Join(cluster.Status.Endpoints, ","))
 	}
-	fmt.Fprintf(p.err, "running etcdctl in Pod %s\n", pods[0].Name)
-	status, err := p.source.Exec(ctx, &pods[0], member.EtcdContainer, append(command, args...), nil, p.out, p.err)
+	fmt.Fprintf(p.err, "running etcdctl in Pod %s\n", pod.Name)
+	status, err := p.source.Exec(ctx, pod, member.EtcdContainer, append(command, args...), nil, p.out, p.err)
 	if err == nil && status != 0 {
 		if permissions.HasAuthentication(cluster) {
 			// Not added here: Kubernetes writes the arguments of a command into its audit log.

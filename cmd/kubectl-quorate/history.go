@@ -15,6 +15,7 @@ import (
 type historyOptions struct {
 	keyOptions
 	since, output string
+	until         int64
 }
 
 func historyCommand(p *plugin) *cobra.Command {
@@ -33,19 +34,21 @@ func historyCommand(p *plugin) *cobra.Command {
 	}
 	o.addFlags(cmd)
 	cmd.Flags().StringVar(&o.since, "since", "", `revision or time to begin at, such as 4711, 2h or "2026-01-31 12:00"`)
+	cmd.Flags().Int64Var(&o.until, "until", 0, "revision to end at")
 	cmd.Flags().StringVarP(&o.output, "output", "o", "text", "output format: text, or json with one object a line")
 	return cmd
 }
 
-// start returns where the history begins.
-func (o historyOptions) start(now time.Time) (t undo.Target, err error) {
-	t.Lineage = o.lineage
-	if revision, notNumber := strconv.ParseUint(o.since, 10, 63); notNumber == nil {
+// parseSince reads a revision or a time.
+func parseSince(text string, now time.Time) (t undo.Target, err error) {
+	if revision, notNumber := strconv.ParseUint(text, 10, 63); notNumber == nil {
 		t.Revision = max(1, int64(revision))
-	} else if o.since != "" {
-		t.Time, err = times.Parse(o.since, now)
+	} else if text != "" {
+		if t.Time, err = times.Parse(text, now); err != nil {
+			return t, fmt.Errorf("--since: %w", err)
+		}
 	}
-	return t, err
+	return t, nil
 }
 
 func (p *plugin) history(ctx context.Context, o historyOptions) error {
@@ -53,13 +56,17 @@ func (p *plugin) history(ctx context.Context, o historyOptions) error {
 		return fmt.Errorf("unknown output format %s: choose text or json", o.output)
 	}
 	return p.withKeys(ctx, o.keyOptions, func(s *keySession) error {
-		since, err := o.start(p.source.Now())
+		since, err := parseSince(o.since, p.source.Now())
 		if err != nil {
-			return fmt.Errorf("--since: %w", err)
+			return err
 		}
+		since.Lineage = o.lineage
 		h, err := s.History(ctx, o.keys, since, p.source.Now())
 		if err != nil {
 			return err
+		}
+		if o.until > 0 {
+			h.EndAt(o.until)
 		}
 		table := &undo.Table{Out: p.out, History: h, Now: p.source.Now()}
 		add, notes := table.Add, table.Notes
@@ -82,14 +89,11 @@ func (p *plugin) history(ctx context.Context, o historyOptions) error {
 }
 
 func (p *plugin) suggestUndo(o keyOptions, table *undo.Table) {
-	suspect, what := table.Suspect, "the last change"
-	if suspect.Revision == 0 {
-		return
+	suggestions, hint := table.Suggestions()
+	for _, s := range suggestions {
+		fmt.Fprintf(p.err, "%s\n  %s\n", s.Title, p.requestLine(o, s.Request))
 	}
-	if suspect.Deleted > 0 {
-		what = "the largest deletion"
+	if len(suggestions) == 0 && hint != "" {
+		fmt.Fprintln(p.err, hint)
 	}
-	flags := stateFlags(undo.State{Revision: suspect.Revision - 1, Lineage: o.lineage})
-	fmt.Fprintf(p.err, "To go back to just before %s, revision %d:\n  %s\n", what, suspect.Revision,
-		p.undoLine(o, o.keys, flags...))
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"os"
 	"os/signal"
 	"runtime/debug"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"syscall"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/term"
 
 	"github.com/quorate/quorate/internal/archive/query"
 	"github.com/quorate/quorate/internal/etcd"
@@ -24,7 +26,7 @@ type keyOptions struct {
 	cluster, user, archive, lineage string
 	keys                            query.Range
 	relay                           relayOptions
-	noArchive                       bool
+	noArchive, yes                  bool
 }
 
 func (o *keyOptions) addFlags(cmd *cobra.Command) {
@@ -37,6 +39,7 @@ func (o *keyOptions) addFlags(cmd *cobra.Command) {
 	flags.StringVar(&o.relay.image, "image", "", "image of a temporary Pod: etcd's with --user, otherwise the operator's")
 	flags.StringToStringVar(&o.relay.labels, "pod-labels", nil,
 		"with --user, connect through a Pod with these labels, for a NetworkPolicy to match")
+	flags.BoolVarP(&o.yes, "yes", "y", false, "skip the confirmation prompt")
 	cmd.MarkFlagsMutuallyExclusive("user", "archive")
 	cmd.MarkFlagsMutuallyExclusive("no-archive", "archive")
 	cmd.MarkFlagsMutuallyExclusive("user", "lineage")
@@ -81,7 +84,15 @@ func (p *plugin) withKeys(ctx context.Context, o keyOptions, run func(*keySessio
 	}
 	defer func() { _ = client.Close() }() // every request has ended
 	s := &keySession{Cluster: undo.New(client), access: a, progress: newProgressBar(p.err)}
-	s.Progress = s.progress.report
+	s.Progress, s.Metrics = s.progress.report, a.metricsPage
+	s.Confirm = func(warning string) error {
+		s.progress.clear()
+		if in, isFile := p.in.(*os.File); !o.yes && isFile && term.IsTerminal(int(in.Fd())) {
+			return p.confirmUnlessInterrupted(ctx, warning, "yes")
+		}
+		fmt.Fprintln(p.err, warning) // a script cannot answer
+		return nil
+	}
 	defer s.rest(ctx)
 	if err := p.attachArchive(ctx, s, o); err != nil {
 		return err

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log"
 	"os"
 	"os/signal"
 	"path/filepath"
@@ -13,9 +14,13 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
+	"google.golang.org/grpc/grpclog"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	_ "k8s.io/client-go/plugin/pkg/client/auth" // users come with any kubeconfig
+	"k8s.io/klog/v2"
+	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
 )
 
 // version is set when a release is built.
@@ -42,8 +47,7 @@ const failed = 3
 const completer = "kubectl_complete-quorate"
 
 func main() {
-	// A port forward to a Pod that terminates is not an error of this program.
-	utilruntime.ErrorHandlers = nil //nolint:reassign // that is what the variable is for
+	silenceLibraries()
 	ends := []os.Signal{os.Interrupt, syscall.SIGTERM}
 	if !signal.Ignored(syscall.SIGHUP) {
 		ends = append(ends, syscall.SIGHUP) // the terminal was closed: also clean up what the command created
@@ -63,6 +67,16 @@ func main() {
 		fmt.Fprintln(os.Stderr, "error:", err)
 		os.Exit(failed)
 	}
+}
+
+// silenceLibraries keeps their logs off the terminal. They log what is no error of this program, such as a port forward
+// to a Pod that terminates, and return the errors that matter.
+func silenceLibraries() {
+	utilruntime.ErrorHandlers = nil //nolint:reassign // that is what the variable is for
+	klog.SetLogger(logr.Discard())
+	ctrllog.SetLogger(logr.Discard())
+	grpclog.SetLoggerV2(grpclog.NewLoggerV2(io.Discard, io.Discard, io.Discard))
+	log.SetOutput(io.Discard)
 }
 
 // streams are what a command reads and writes.

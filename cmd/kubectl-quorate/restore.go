@@ -19,6 +19,8 @@ type restoreOptions struct {
 	changeOptions
 	archive, time, backup, lineage string
 	revision                       int64
+	inPlace                        bool
+	leasedKeys                     *v1alpha1.LeasedKeys
 	// noCheck, image and timeout are for the check that precedes the restore.
 	noCheck bool
 	image   string
@@ -29,23 +31,30 @@ func restoreCommand(p *plugin) *cobra.Command {
 	var o restoreOptions
 	cmd := &cobra.Command{
 		Use:   "restore NEW-CLUSTER --archive ARCHIVE",
-		Short: "Restore a backup into a new cluster",
+		Short: "Restore a backup into a new cluster, or roll a cluster back",
 		Long: "Create a new cluster from an EtcdArchive, at the latest state or an earlier point in time. It\n" +
-			"copies the spec of the original cluster if that still exists. This command never modifies an\n" +
-			"existing cluster; to restore in place, see kubectl quorate explain restore.\n\n" +
+			"copies the spec of the original cluster if that still exists. With --in-place, it replaces the data of\n" +
+			"an existing cluster instead. It then lists the locks that would change their holder, and asks first.\n\n" +
 			"It first checks that the archive has the state, and creates no cluster if not. A time without a zone\n" +
 			"is in your local zone.",
 		Example: `  kubectl quorate restore demo2 --archive demo --time "5m ago"` + "\n" +
-			`  kubectl quorate restore demo2 --archive demo --time "2026-01-31 12:00 UTC"`,
+			`  kubectl quorate restore demo2 --archive demo --time "2026-01-31 12:00 UTC"` + "\n" +
+			`  kubectl quorate restore demo --archive demo --time "5m ago" --in-place --leased-keys drop`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := o.checkGiven(cmd.Flags().Changed); err != nil {
 				return err
 			}
+			if o.inPlace {
+				return p.restoreInPlace(cmd.Context(), o, args[0])
+			}
 			return p.restore(cmd.Context(), o, args[0])
 		},
 	}
 	o.addFlags(cmd)
+	o.addConfirmation(cmd)
+	cmd.Flags().BoolVar(&o.inPlace, "in-place", false, "replace the data of the existing cluster with this name")
+	cmd.Flags().Func("leased-keys", "`policy` for keys with a lease, such as locks: drop or restore", o.setLeasedKeys)
 	cmd.Flags().StringVar(&o.archive, "archive", "", "EtcdArchive to restore from")
 	cmd.Flags().StringVar(&o.time, "time", "", `point in time, such as "5m ago" or 12:00; defaults to the latest`)
 	cmd.Flags().Int64Var(&o.revision, "revision", 0, "etcd revision to restore")
@@ -66,7 +75,7 @@ func (p *plugin) restore(ctx context.Context, o restoreOptions, name string) err
 		return err
 	}
 	if _, err := p.source.Cluster(ctx, p.key(name)); err == nil {
-		return fmt.Errorf("%s already exists, and this command never overwrites a cluster: choose another name", name)
+		return fmt.Errorf("%s already exists: choose another name, or add --in-place to replace its data", name)
 	} else if !apierrors.IsNotFound(err) {
 		return err
 	}
@@ -122,7 +131,7 @@ func (p *plugin) restored(ctx context.Context, o restoreOptions, name, archived 
 			c.Spec.ClientService.Aliases, c.Spec.ClientService.PodNames = nil, nil // they are the original's names
 		}
 	}
-	c.Spec.Restore = &v1alpha1.RestoreSpec{From: v1alpha1.RestoreSource{ArchiveName: &o.archive}}
+	c.Spec.Restore = &v1alpha1.RestoreSpec{From: v1alpha1.RestoreSource{ArchiveName: &o.archive}, LeasedKeys: o.leasedKeys}
 	c.Spec.Restore.To, err = o.target(p.source.Now())
 	return c, err
 }

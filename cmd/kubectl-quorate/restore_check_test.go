@@ -84,3 +84,13 @@ func TestListArchive_GivesUp(t *testing.T) {
 		nothingLeft(t, p)
 	}
 }
+
+func TestRestorePatch_LeavesNothingOfAnEarlierRestore(t *testing.T) {
+	t.Parallel()
+	patch, err := restorePatch(
+		&v1alpha1.RestoreSpec{IfEmpty: new(v1alpha1.IfEmptyStart), To: &v1alpha1.RestoreTarget{Lineage: new("l")}},
+		&v1alpha1.RestoreSpec{Replaces: new("1a"), To: &v1alpha1.RestoreTarget{Revision: new(int64(1000000092))}})
+	if want := `{"ifEmpty":null,"replaces":"1a","to":{"lineage":null,"revision":1000000092}}`; string(patch) != want {
+		t.Errorf("got %s and %v, want %s", patch, err, want)
+	}
+}

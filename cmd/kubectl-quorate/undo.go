@@ -1,22 +1,26 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
+	"github.com/quorate/quorate/internal/plugin/objects"
 	"github.com/quorate/quorate/internal/plugin/times"
 	"github.com/quorate/quorate/internal/plugin/undo"
 )
 
 type undoOptions struct {
 	keyOptions
-	request              undo.Request
-	time                 string
-	allKeys, dryRun, yes bool
+	request             undo.Request
+	time, since, output string
+	allKeys, dryRun     bool
 }
 
 // incomplete is the exit code of an undo that had to leave keys alone.
@@ -25,22 +29,53 @@ const incomplete = 1
 func undoCommand(p *plugin) *cobra.Command {
 	var o undoOptions
 	cmd := &cobra.Command{
-		Use:   "undo CLUSTER PREFIX (--time TIME | --revision REVISION)",
-		Short: "Bring back an earlier state of a key or a prefix",
-		Long: "Give all keys that begin with PREFIX the values that they had at a time or revision, while the cluster\n" +
-			"keeps running. It shows the differences, and asks first. A key that someone changes after the preview\n" +
-			"is left alone, and the exit code is then 1. Times, and revisions that etcd has compacted, need an\n" +
-			"EtcdArchive.",
-		Example: "  kubectl quorate undo demo /config/ --time '5m ago'\n" +
-			"  kubectl quorate undo demo /config/ --revision 4710 --into /config-before/\n" +
-			"  kubectl quorate undo --user dns /skydns/ --revision 4710",
+		Use:   "undo CLUSTER PREFIX (--revert REVISIONS | --object OBJECT | --time TIME | --revision REVISION)",
+		Short: "Revert a mistake in a key or a prefix, or bring back a Kubernetes object",
+		Long: "Take back changes of the keys that begin with PREFIX, while the cluster keeps running. It shows a\n" +
+			"preview, and asks first.\n\n" +
+			"--revert takes back only the revisions that you name, like git revert. --object brings back a deleted\n" +
+			"Kubernetes namespace or object. --time and --revision reset the keys, and discard all later writes.\n\n" +
+			"If a key is left alone because someone else wrote it, the exit code is 1. Times, and revisions that\n" +
+			"etcd has compacted, need an EtcdArchive.",
+		Example: "  kubectl quorate undo demo /config/ --revert 4711-4730\n" +
+			"  kubectl quorate undo demo /registry/ --object namespace/shop\n" +
+			"  kubectl quorate undo demo /config/ --time '5m ago' --dry-run --show-all\n" +
+			"  kubectl quorate undo --user dns /skydns/ --revert 4711",
 		ValidArgsFunction: p.completeClusters,
 		RunE:              func(cmd *cobra.Command, _ []string) error { return p.undo(cmd.Context(), o) },
 	}
 	o.addFlags(cmd)
 	flags := cmd.Flags()
-	flags.StringVar(&o.time, "time", "", `time to go back to, such as "5m ago", 11:59 or 2026-01-31T11:59:00Z`)
-	flags.Int64Var(&o.request.To.Revision, "revision", 0, "revision to go back to: the one before the mistake")
+	o.addModeFlags(flags)
+	flags.StringVar((*string)(&o.request.Leases), "leased-keys", "", "keys with a lease: skip (default of --revert), "+
+		"restore unless another lease holds them (default of a reset), or take")
+	flags.BoolVar(&o.request.ShowAll, "show-all", false, "list every key, value and difference in the preview")
+	flags.BoolVar(&o.allKeys, "all-keys", false, "allow the empty prefix, which selects every key of the cluster")
+	flags.BoolVar(&o.dryRun, "dry-run", false, "only show the preview")
+	flags.StringVarP(&o.output, "output", "o", "text", "format of --dry-run: text, or json with both values of each key")
+	return cmd
+}
+
+// addModeFlags adds the flags that say what to undo.
+func (o *undoOptions) addModeFlags(flags *pflag.FlagSet) {
+	var reverted []string
+	flags.Func("revert", "`revisions` of the mistake, such as 40, 40-59 or 40-59,63", func(text string) (err error) {
+		reverted = append(reverted, text)
+		o.request.Revert, err = undo.ParseRevisions(strings.Join(reverted, ","))
+		return err
+	})
+	flags.BoolVar(&o.request.OnlyDeletions, "only-deletions", false, "with --revert, keep the puts of those revisions")
+	flags.Func("object", "deleted Kubernetes `object`: TYPE/NAME or TYPE/NAMESPACE/NAME", func(text string) error {
+		if o.request.Object != nil {
+			return errors.New("one command brings back one object")
+		}
+		name, err := objects.ParseName(text)
+		o.request.Object = &name
+		return err
+	})
+	flags.StringVar(&o.since, "since", "", "with --object, revision or time from which to search for the deletion")
+	flags.StringVar(&o.time, "time", "", `time to reset to, such as "5m ago", 11:59 or 2026-01-31T11:59:00Z`)
+	flags.Int64Var(&o.request.To.Revision, "revision", 0, "revision to reset to: the one before the mistake")
 	flags.BoolVar(&o.request.DeleteNew, "delete-new", false, "also delete the keys that did not exist then")
 	flags.Func("into", "write a copy below this `prefix`, and leave the original as it is", func(prefix string) error {
 		o.request.Into = append([]byte{}, prefix...)
@@ -48,11 +83,6 @@ func undoCommand(p *plugin) *cobra.Command {
 	})
 	flags.Int64Var(&o.request.UnchangedSince, "unchanged-since", 0,
 		"write only keys that have not changed since this revision, to repeat an earlier preview")
-	flags.BoolVar(&o.request.ShowAll, "show-all", false, "list every key and every difference in the preview")
-	flags.BoolVar(&o.allKeys, "all-keys", false, "allow the empty prefix, which selects every key of the cluster")
-	flags.BoolVar(&o.dryRun, "dry-run", false, "only show the preview")
-	flags.BoolVarP(&o.yes, "yes", "y", false, "skip the confirmation prompt")
-	return cmd
 }
 
 // requestAt returns the request, in which a relative time counts from now.
@@ -67,12 +97,19 @@ func (o undoOptions) requestAt(now time.Time) (r undo.Request, err error) {
 			return r, fmt.Errorf("--time: %w", err)
 		}
 	}
+	if r.Since, err = parseSince(o.since, now); err != nil {
+		return r, err
+	}
+	if o.output != "text" && (o.output != "json" || !o.dryRun) {
+		return r, errors.New("--output takes text, or json together with --dry-run")
+	}
+	r.ShowAll = r.ShowAll || o.output == "json"
 	return r, r.Validate()
 }
 
 func (p *plugin) undo(ctx context.Context, o undoOptions) error {
 	began := time.Now()
-	if o.time == "" { // a time is checked once the API server's clock is known
+	if o.time == "" && o.since == "" { // a time is checked once the API server's clock is known
 		if _, err := o.requestAt(began); err != nil {
 			return err
 		}
@@ -87,12 +124,17 @@ func (p *plugin) undo(ctx context.Context, o undoOptions) error {
 			return err
 		}
 		defer plan.Close()
-		switch err := plan.Print(ctx, p.out); {
+		if o.output == "json" {
+			for _, warning := range plan.Warnings() {
+				fmt.Fprintln(p.err, "WARNING:", warning)
+			}
+			return plan.PrintJSON(ctx, p.out)
+		}
+		switch err := cmp.Or(plan.Print(ctx, p.out), plan.CheckQuota()); {
 		case err != nil:
 			return err
 		case plan.Writes() == 0:
-			fmt.Fprintln(p.out, "There is nothing to write.")
-			return nil
+			return p.explainEmptyPlan(o, plan)
 		case o.dryRun:
 			fmt.Fprintf(p.out, "Nothing was changed. To apply this preview:\n  %s\n", p.repeatLine(o.keyOptions, plan))
 			return nil
@@ -102,60 +144,72 @@ func (p *plugin) undo(ctx context.Context, o undoOptions) error {
 	})
 }
 
+func (p *plugin) explainEmptyPlan(o undoOptions, plan *undo.Plan) error {
+	fmt.Fprintln(p.out, "There is nothing to write.")
+	if n := plan.To.Revision; n > 1 && plan.FoundNoDifference() {
+		fmt.Fprintf(p.out, "--revision names the state to go back to. If %d is the mistake itself, use --revert %[1]d.\n", n)
+	}
+	if plan.FoundNoKeys() || plan.Conflicts() > 0 && !o.dryRun {
+		return exit(incomplete)
+	}
+	return nil
+}
+
 func (p *plugin) applyUndo(ctx context.Context, o undoOptions, s *keySession, plan *undo.Plan) error {
 	if !o.yes {
-		answered := make(chan error, 1) // reading the answer cannot be interrupted
-		go func() { answered <- p.confirm("\nApply these changes?", "yes") }()
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case err := <-answered:
-			if err != nil {
-				return err
-			}
+		if err := p.confirmUnlessInterrupted(ctx, "\nApply these changes?", "yes"); err != nil {
+			return err
 		}
 	}
-	// This comes first, so that it is on the screen even if the process is killed.
-	fmt.Fprintf(p.out, "To undo this undo:\n  %s\n", p.reverseLine(o.keyOptions, plan))
 	result, err := s.Apply(ctx, plan)
 	s.progress.clear()
 	result.Print(p.out)
+	if result.Revisions != nil && plan.Object == nil { // an object is deleted through Kubernetes
+		fmt.Fprintf(p.out, "To undo this undo:\n  %s\n", p.requestLine(o.keyOptions, plan.Reverse(result)))
+	}
 	switch {
 	case err != nil:
 		fmt.Fprintf(p.err, "The undo is not complete. To continue it:\n  %s\n", p.repeatLine(o.keyOptions, plan))
 		return err
-	case !result.Complete():
+	case !result.Complete() || plan.Conflicts() > 0:
 		return exit(incomplete)
 	default:
 		return nil
 	}
 }
 
-func stateFlags(s undo.State) []string {
-	flags := []string{"--revision", fmt.Sprint(s.Revision)}
-	if s.Lineage != "" {
-		flags = append(flags, "--lineage", s.Lineage)
-	}
-	return flags
-}
-
 // repeatLine is the command that makes the same plan again, however much time has passed.
 func (p *plugin) repeatLine(o keyOptions, plan *undo.Plan) string {
-	flags := append(stateFlags(plan.Past), "--unchanged-since", fmt.Sprint(plan.Present))
-	if plan.DeleteNew {
-		flags = append(flags, "--delete-new")
+	r := plan.Request
+	if r.Revert == nil {
+		r.To, r.Since = undo.Target{Revision: plan.Past.Revision, Lineage: plan.Past.Lineage}, undo.Target{}
+		if r.Object == nil {
+			r.UnchangedSince = plan.Present
+		}
 	}
-	if plan.Into != nil {
-		flags = append(flags, "--into", string(plan.Into))
-	}
-	return p.undoLine(o, plan.Keys, flags...)
+	return p.requestLine(o, r)
 }
 
-// reverseLine is the command that returns the written keys to the state before the plan.
-func (p *plugin) reverseLine(o keyOptions, plan *undo.Plan) string {
-	flags := stateFlags(undo.State{Revision: plan.Present})
-	if plan.Counts[undo.Create] > 0 {
-		flags = append(flags, "--delete-new")
+// requestLine is the command for a request without times.
+func (p *plugin) requestLine(o keyOptions, r undo.Request) string {
+	var flags []string
+	add := func(wanted bool, words ...any) {
+		for _, word := range words {
+			if wanted {
+				flags = append(flags, fmt.Sprint(word))
+			}
+		}
 	}
-	return p.undoLine(o, plan.Written(), flags...)
+	add(r.Revert != nil, "--revert", r.Revert)
+	add(r.OnlyDeletions, "--only-deletions")
+	add(r.Object != nil, "--object", r.Object)
+	add(r.Since.Revision > 0, "--since", r.Since.Revision)
+	add(r.To.Revision > 0, "--revision", r.To.Revision)
+	add(r.To.Lineage != "", "--lineage", r.To.Lineage)
+	add(r.UnchangedSince > 0, "--unchanged-since", r.UnchangedSince)
+	add(r.DeleteNew, "--delete-new")
+	add(r.Into != nil, "--into", string(r.Into))
+	add(r.Leases != "", "--leased-keys", r.Leases)
+	add(o.noArchive, "--no-archive")
+	return p.undoLine(o, r.Keys, flags...)
 }

@@ -21,6 +21,11 @@ func TestUndo_RefusesBeforeItConnects(t *testing.T) {
 		"--all-keys":                  {"demo", "", "--revision=5"},
 		"overlaps /app":               {"demo", "/app", "--revision=5", "--into=/app-old"},
 		`--into "" overlaps`:          {"demo", "/app/", "--revision=5", "--into="},
+		"--revert excludes":           {"demo", "/app/", "--revert=5", "--revision=4"},
+		"skip, restore or take":       {"demo", "/app/", "--revert=5", "--leased-keys=yes"},
+		"together with --dry-run":     {"demo", "/app/", "--revert=5", "-o=json"},
+		"TYPE/NAME":                   {"demo", "/registry/", "--object=shop"},
+		"final slash":                 {"demo", "/registry", "--object=ns/shop"},
 		"[user lineage]":              {"--user=app", "/app/", "--revision=5", "--lineage=l"},
 	} {
 		cmd := root(streams{in: strings.NewReader(""), out: io.Discard, err: io.Discard})
@@ -39,11 +44,12 @@ func TestUndo_PrintedCommands(t *testing.T) {
 		Request: undo.Request{Keys: query.Range{Prefix: []byte("/a b/")}, To: undo.Target{Time: time.Unix(1, 0)}, Into: []byte("-\x1b")},
 		Past:    undo.State{Revision: 5, Lineage: "l"}, Present: 9,
 	}
-	plan.Counts[undo.Create] = 1
+	plan.Leased = 1
+	reverse := plan.Reverse(undo.Result{Revisions: undo.Revisions{{First: 11, Last: 12}}})
 	owner, tenant := keyOptions{cluster: "demo"}, keyOptions{user: "app", relay: relayOptions{labels: map[string]string{"a": "b"}}}
 	for got, want := range map[string]string{
 		p.repeatLine(owner, plan):         `demo '/a b/' --revision 5 --lineage l --unchanged-since 9 --into $'-\x1b' -n shop --context prod`,
-		p.reverseLine(owner, plan):        `demo --revision 9 --delete-new -n shop --context prod -- $'-\x1b'`,
+		p.requestLine(owner, reverse):     `demo --revert 11-12 --leased-keys take -n shop --context prod -- $'-\x1b'`,
 		p.undoLine(tenant, query.Range{}): `'' --all-keys --user app -n shop --context prod --pod-labels a=b`,
 	} {
 		if got != "kubectl quorate undo "+want {

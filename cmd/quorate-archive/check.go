@@ -39,7 +39,7 @@ func checkTarget(ctx context.Context, storage store.Store, target archive.Target
 		unavailable, _ := errors.AsType[*archive.Unavailable](err)
 		switch {
 		case err == nil:
-			return contents.Check{State: point.String()}, nil
+			return contents.Check{State: point.String(), Lineage: point.Lineage.ID, Revision: point.Path.Revision}, nil
 		case !archive.Refused(err):
 			return contents.Check{}, err
 		case unavailable == nil, unavailable.After != nil, time.Since(target.Time) > uploadDelay:

@@ -30,7 +30,9 @@ func Answer(ctx context.Context, storage store.Store, q query.Request, work stri
 	case query.KindState:
 		err = a.state(ctx, work)
 	case query.KindChanges:
-		err = a.changes(ctx)
+		err = a.readLog(ctx, a.sendChange)
+	case query.KindWrites:
+		err = a.readLog(ctx, a.sendWrites)
 	default:
 		err = fmt.Errorf("the request %q is unknown: upgrade the operator to the plugin's version", q.Kind)
 	}

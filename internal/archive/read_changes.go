@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"slices"
@@ -49,8 +50,8 @@ func (c Catalogue) writtenBefore(t time.Time) (revision int64) {
 	return revision
 }
 
-// changes sends a summary of each revision that changed one of the keys.
-func (a answer) changes(ctx context.Context) error {
+// readLog passes on each revision of the span, with the stretches whose times are not exact.
+func (a answer) readLog(ctx context.Context, send func(r Revision, unsure []Stretch) error) error {
 	h, err := a.selected()
 	if err != nil {
 		return err
@@ -71,7 +72,7 @@ func (a answer) changes(ctx context.Context) error {
 		if err == nil {
 			err = visitSegment(content, s, Visitor{
 				Times:    func(stretches []Stretch) { unsure = stretches },
-				Revision: path.within(i, func(r Revision) error { return a.sendChange(r, unsure) }),
+				Revision: path.within(i, func(r Revision) error { return send(r, unsure) }),
 			})
 		}
 		if err != nil {
@@ -81,13 +82,31 @@ func (a answer) changes(ctx context.Context) error {
 	return nil
 }
 
+func writeOf(r Revision, e Event) query.Key {
+	value, _ := field(e.Record, keyValueField)
+	_, version := field(e.Record, keyVersionField)
+	return query.Key{
+		Key: keyOf(e.Record), Value: value, Lease: LeaseOf(e.Record), ModRevision: r.Number, Version: int64(version),
+	}
+}
+
+func (a answer) sendWrites(r Revision, _ []Stretch) error {
+	for _, e := range r.Events {
+		if key := keyOf(e.Record); a.Keys.Contains(key) && bytes.HasSuffix(key, a.Suffix) {
+			if err := a.to.Send(query.Message{Key: new(writeOf(r, e))}); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// sendChange sends a summary of a revision, if it changed one of the keys.
 func (a answer) sendChange(r Revision, unsure []Stretch) error {
 	change := query.Change{Revision: r.Number, Time: r.Time}
 	for _, e := range r.Events {
-		if key := keyOf(e.Record); a.Keys.Contains(key) {
-			value, _ := field(e.Record, keyValueField)
-			_, version := field(e.Record, keyVersionField)
-			change.Add(key, value, int64(version))
+		if a.Keys.Contains(keyOf(e.Record)) {
+			change.Add(writeOf(r, e))
 		}
 	}
 	if change.Count() == 0 {

@@ -74,10 +74,13 @@ type Backup struct {
 	Gone bool `json:"gone,omitempty"`
 }
 
-// Check is what a restore would find. Exactly one field is set.
+// Check is what a restore would find. Either State or Refusal is set.
 type Check struct {
 	// State describes the state that would be restored.
 	State string `json:"state,omitempty"`
+	// Lineage and Revision identify it. Earlier releases do not report them.
+	Lineage  string `json:"lineage,omitempty"`
+	Revision int64  `json:"revision,omitempty"`
 	// Refusal says why the restore would be refused, and names the nearest states.
 	Refusal string `json:"refusal,omitempty"`
 }

@@ -28,6 +28,7 @@ type Event struct {
 	// Value may be only the beginning of the value, which has Size bytes.
 	Key, Value []byte
 	Size       int
+	Lease      int64
 }
 
 // Change summarizes what one revision did to a range of keys.
@@ -45,10 +46,10 @@ type Change struct {
 // Count returns the number of keys that changed.
 func (c *Change) Count() int { return c.Created + c.Updated + c.Deleted }
 
-// Add counts a key. Its version is etcd's: 1 after it was created, and 0 after it was deleted.
-func (c *Change) Add(key, value []byte, version int64) {
+// Add counts a write.
+func (c *Change) Add(w Key) {
 	action, count := Updated, &c.Updated
-	switch version {
+	switch w.Version {
 	case 0:
 		action, count = Deleted, &c.Deleted
 	case 1:
@@ -57,13 +58,8 @@ func (c *Change) Add(key, value []byte, version int64) {
 	*count++
 	if len(c.Events) < maxEvents {
 		c.Events = append(c.Events, Event{
-			Action: action, Key: bytes.Clone(key), Value: bytes.Clone(value[:min(len(value), maxValue)]), Size: len(value),
+			Action: action, Key: bytes.Clone(w.Key), Lease: w.Lease,
+			Value: bytes.Clone(w.Value[:min(len(w.Value), maxValue)]), Size: len(w.Value),
 		})
 	}
-}
-
-// Merge adds another part of the same revision.
-func (c *Change) Merge(other Change) {
-	c.Created, c.Updated, c.Deleted = c.Created+other.Created, c.Updated+other.Updated, c.Deleted+other.Deleted
-	c.Events = append(c.Events, other.Events[:min(len(other.Events), maxEvents-len(c.Events))]...)
 }

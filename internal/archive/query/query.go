@@ -19,6 +19,8 @@ const (
 	KindState Kind = "state"
 	// KindChanges asks for the changes in a span of the log, oldest first.
 	KindChanges Kind = "changes"
+	// KindWrites asks for every put and deletion in a span of the log, oldest first. Each is a Key.
+	KindWrites Kind = "writes"
 )
 
 // Request is a question to an archive.
@@ -26,12 +28,14 @@ type Request struct {
 	Kind Kind `json:"kind"`
 	// Cluster is the ID of the running cluster, which identifies its own history.
 	Cluster uint64 `json:"cluster,omitempty"`
-	// Lineage selects a history. KindState and KindChanges require it.
+	// Lineage selects a history. KindState, KindChanges and KindWrites require it.
 	Lineage  string    `json:"lineage,omitempty"`
 	Keys     Range     `json:"keys,omitzero"`
 	Revision int64     `json:"revision,omitempty"`
 	Time     time.Time `json:"time,omitzero"`
 	Span     Span      `json:"span,omitzero"`
+	// Suffix limits KindWrites to the keys that end with it.
+	Suffix []byte `json:"suffix,omitempty"`
 }
 
 // Range is all keys with a prefix, or one key.
@@ -87,8 +91,10 @@ type Found struct {
 type Key struct {
 	Key, Value []byte
 	Lease      int64
-	// ModRevision is set only for keys that come from etcd.
+	// ModRevision is not set in the answer to KindState.
 	ModRevision int64
+	// Version is set only for a write. It is 1 if that created the key, and 0 if it deleted it.
+	Version int64
 }
 
 // Progress is how many bytes of the archive have been read.

@@ -12,6 +12,8 @@ import (
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"golang.org/x/sync/errgroup"
+
+	"github.com/quorate/quorate/internal/archive/query"
 )
 
 const (
@@ -46,6 +48,8 @@ type Result struct {
 	Counts [outcomes]int64
 	// Examples are the first few keys of each outcome.
 	Examples [outcomes][][]byte
+	// Revisions are those of its acknowledged transactions. Reverting them undoes the undo.
+	Revisions Revisions
 }
 
 // Complete reports whether every planned key is as it was, except for those whose lease has expired.
@@ -64,9 +68,17 @@ type applier struct {
 
 // Apply writes a plan in batches. After an error, more may have been written than the result says.
 func (c *Cluster) Apply(ctx context.Context, p *Plan) (Result, error) {
+	if now := c.readSpace(ctx); now.quota > 0 { // the preview may be old
+		p.space = now
+	}
+	if err := p.CheckQuota(); err != nil {
+		return Result{}, err
+	}
 	a := &applier{Cluster: c, total: p.Writes(), maxKeys: batchKeys, maxBytes: batchBytes}
 	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(inFlight)
+	if group.SetLimit(inFlight); p.Object != nil {
+		group.SetLimit(1) // the order matters to controllers
+	}
 	var batch []step
 	size := 0
 	send := func() {
@@ -75,6 +87,9 @@ func (c *Cluster) Apply(ctx context.Context, p *Plan) (Result, error) {
 		group.Go(func() error { return a.write(ctx, full) })
 	}
 	err := p.steps.read(func(s step) error {
+		if !s.Action.writes() {
+			return nil
+		}
 		if len(batch) > 0 && !a.fits(len(batch)+1, size+sizeOf(s)) {
 			send()
 		}
@@ -86,6 +101,7 @@ func (c *Cluster) Apply(ctx context.Context, p *Plan) (Result, error) {
 		send()
 	}
 	err = cmp.Or(group.Wait(), err)
+	a.result.Revisions = a.result.Revisions.merged()
 	return a.result, err
 }
 
@@ -110,6 +126,7 @@ func (a *applier) write(ctx context.Context, batch []step) error {
 	response, err := call(ctx, a.kv.Txn, guardedWrites(batch), len(batch))
 	switch {
 	case err == nil && response.GetSucceeded():
+		a.recordRevision(response.GetHeader().GetRevision())
 		a.record(Written, batch...)
 		return nil
 	case err == nil:
@@ -182,6 +199,12 @@ func (s step) isDone(now *mvccpb.KeyValue) bool {
 		return now == nil
 	}
 	return now != nil && now.GetLease() == s.Lease && bytes.Equal(now.GetValue(), s.Value)
+}
+
+func (a *applier) recordRevision(revision int64) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.result.Revisions = append(a.result.Revisions, query.Span{First: revision, Last: revision})
 }
 
 func (a *applier) record(outcome Outcome, steps ...step) {

@@ -49,7 +49,11 @@ func askOne[T any](ctx context.Context, c *Cluster, q query.Request, pick func(q
 	return answer, err
 }
 
-func (c *Cluster) keysInArchive(ctx context.Context, keys query.Range, s State) stream[query.Key] {
+// keysOf streams the keys of a state in order, from etcd or from the archive.
+func (c *Cluster) keysOf(ctx context.Context, keys query.Range, s State) stream[query.Key] {
+	if s.Lineage == "" {
+		return c.keysAt(ctx, keys, s.Revision)
+	}
 	q := query.Request{Kind: query.KindState, Lineage: s.Lineage, Keys: keys, Revision: s.Revision}
 	return ask(ctx, c, q, func(m query.Message) *query.Key { return m.Key })
 }

@@ -100,7 +100,7 @@ func TestArchive_MatchesEtcd(t *testing.T) {
 	w.compactAfterFirstPage(last) // the first plan starts in etcd, and must change to the archive
 	for revision := last - 1; revision > 0; revision-- {
 		r := back("/app/", revision)
-		r.DeleteNew = true
+		r.DeleteNew, r.Leases = true, TakeLeases
 		p := w.plan(r)
 		if p.Past.Lineage == "" {
 			t.Fatalf("revision %d does not come from the archive", revision)
@@ -207,4 +207,30 @@ func TestArchive_BadAnswerIsNoPlan(t *testing.T) {
 		}
 		w.refuses(Request{Keys: under("/app/"), To: Target{Revision: 2}, DeleteNew: true}, want)
 	}
+}
+
+func TestArchive_Revert(t *testing.T) {
+	t.Parallel()
+	storage := newStore(t)
+	w := newWorld(t, "3.6").readFrom(t, storage)
+	var first, last int64
+	w.archiving(t, storage, func() {
+		w.fill("/app/", 30, 30, "old")
+		first = w.deletePrefix("/app/0000")
+		w.put("/app/00029", "between")
+		last = w.deletePrefix("/app/")
+		w.put("/app/00001", "later")
+		w.deletePrefix("/app/00001")
+	})
+	want := w.keys("/app/", first-1)
+	want["/app/00029"], want["/app/00002"] = held{Value: "between"}, held{Value: "in a gap"}
+	delete(want, "/app/00001")
+	gap := w.put("/app/00002", "in a gap")
+	w.compact(gap)
+	r := revert("/app/", first, last)
+	r.OnlyDeletions = true
+	w.in(t).refuses(r, "compacted", "no EtcdArchive")
+	w.refuses(revert("/app/", first, gap), "no longer available", fmt.Sprint("--revision ", first-1))
+	w.apply(w.previews(r, "from the archive", "Conflict: leaving 2 keys", "no longer available"))
+	w.holds("/app/", want)
 }

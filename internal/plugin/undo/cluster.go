@@ -1,5 +1,5 @@
 // Package undo shows the history of keys, and brings back an earlier state of them with ordinary writes. It reads from
-// etcd's own history and from the archive, and streams both, so its memory does not depend on the number of keys.
+// etcd's own history and from the archive, and streams both.
 package undo
 
 import (
@@ -25,11 +25,16 @@ type Cluster struct {
 	ArchiveLag time.Duration
 	// Progress is called during long work, by one goroutine at a time. The total is 0 if it is unknown.
 	Progress func(stage Stage, done, total int64)
+	// Confirm is asked before a read that slows a member down. An error cancels the read.
+	Confirm func(warning string) error
+	// Metrics returns a member's metrics page, for the quota if etcd's status does not report it. It may be nil.
+	Metrics func(ctx context.Context) ([]byte, error)
 
 	// These are the protocol's clients, because etcd's own cannot limit the size of one response.
-	kv      pb.KVClient
-	leases  pb.LeaseClient
-	watches pb.WatchClient
+	kv          pb.KVClient
+	leases      pb.LeaseClient
+	watches     pb.WatchClient
+	maintenance pb.MaintenanceClient
 }
 
 // Stage is a kind of work that reports its progress.
@@ -49,5 +54,6 @@ func New(client *clientv3.Client) *Cluster {
 	return &Cluster{
 		NoArchive: "the cluster has no EtcdArchive", Progress: func(Stage, int64, int64) {},
 		kv: pb.NewKVClient(conn), leases: pb.NewLeaseClient(conn), watches: pb.NewWatchClient(conn),
+		maintenance: pb.NewMaintenanceClient(conn), Confirm: func(string) error { return nil },
 	}
 }

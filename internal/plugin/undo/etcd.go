@@ -37,12 +37,16 @@ func call[Request, Response any](
 	if keys == 1 {
 		limit = math.MaxInt32 // it cannot be split
 	}
-	for end := time.Now().Add(retryFor); ; {
+	var end time.Time
+	for {
 		attempt, cancel := context.WithTimeout(clientv3.WithRequireLeader(ctx), requestTimeout)
 		response, err := method(attempt, request, grpc.MaxCallRecvMsgSize(limit))
 		cancel()
 		if err != nil && ctx.Err() != nil {
 			return response, ctx.Err()
+		}
+		if end.IsZero() { // a member that hangs must not use up the time for the others
+			end = time.Now().Add(retryFor)
 		}
 		if !isTemporary(err) || time.Now().After(end) {
 			return response, rpctypes.Error(err)
@@ -151,13 +155,4 @@ func (c *Cluster) keysAt(ctx context.Context, keys query.Range, revision int64) 
 			start, limit = successor(start), max(1, min(maxPage, limit*pageGrowth, pageBytes/(size/limit+1)))
 		}
 	}
-}
-
-// isLeaseAlive asks etcd, which answers with a TTL of -1 for a lease that has expired or was revoked.
-func (c *Cluster) isLeaseAlive(ctx context.Context, id int64) (bool, error) {
-	response, err := call(ctx, c.leases.LeaseTimeToLive, &pb.LeaseTimeToLiveRequest{ID: id}, 1)
-	if err != nil {
-		return false, fmt.Errorf("check lease %x: %w", id, err)
-	}
-	return response.GetTTL() >= 0, nil
 }

@@ -25,53 +25,79 @@ const (
 	// progressInterval is how often etcd is asked whether it has sent everything. It answers only once it has.
 	progressInterval = 100 * time.Millisecond
 	watchTimeout     = 5 * time.Minute
+	watchRetries     = 5
 	// eventsField is the number of WatchResponse.events (etcd api/etcdserverpb/rpc.proto).
 	eventsField = 11
 )
 
-// changesInEtcd streams the changes in a span of etcd's own history.
+// changesInEtcd streams a summary of each revision in a span of etcd's own history.
+func (c *Cluster) changesInEtcd(ctx context.Context, keys query.Range, s query.Span) stream[query.Change] {
+	return func(each func(query.Change) error) error {
+		var current query.Change
+		err := c.writesInEtcd(ctx, keys, s)(func(w query.Key) (err error) {
+			if current.Count() > 0 && current.Revision != w.ModRevision {
+				err = each(current)
+				current = query.Change{}
+			}
+			current.Revision = w.ModRevision
+			current.Add(w)
+			return err
+		})
+		if err != nil || current.Count() == 0 {
+			return err
+		}
+		return each(current)
+	}
+}
+
+// writesInEtcd streams the puts and deletions in a span of etcd's own history.
 //
 // A response has up to 1,000 revisions, so large values must come in fragments. But the time that etcd takes for a
 // fragment is quadratic in its events (v3rpc/watch.go, sendFragments), which is minutes for a mass deletion. So puts
 // and deletions have a watch each, which asks for fragments only after a response was too large.
-func (c *Cluster) changesInEtcd(ctx context.Context, keys query.Range, s query.Span) stream[query.Change] {
-	without := func(filter pb.WatchCreateRequest_FilterType) *cursor[query.Change] {
-		return open(func(each func(query.Change) error) error {
-			w := &watch{client: c.watches, keys: keys, rest: s, filter: filter, each: each}
-			err := w.run(ctx, false)
-			if isTooLarge(err) {
-				err = w.run(ctx, true)
-			}
-			if err != nil && !errors.Is(err, errDone) {
-				return fmt.Errorf("read the history of %s: %w", Quote(keys.Prefix), err)
-			}
-			return nil
+func (c *Cluster) writesInEtcd(ctx context.Context, keys query.Range, s query.Span) stream[query.Key] {
+	without := func(filter pb.WatchCreateRequest_FilterType) *cursor[query.Key] {
+		return open(func(each func(query.Key) error) error {
+			return (&watch{client: c.watches, keys: keys, rest: s, filter: filter, each: each}).complete(ctx)
 		})
 	}
-	return func(each func(query.Change) error) error {
+	return func(each func(query.Key) error) error {
 		deletions := without(pb.WatchCreateRequest_NOPUT)
 		defer deletions.stop()
 		puts := without(pb.WatchCreateRequest_NODELETE)
 		defer puts.stop()
-		byRevision := func(a, b *query.Change) int { return cmp.Compare(a.Revision, b.Revision) }
-		return join(deletions, puts, byRevision, func(deleted, put *query.Change) error {
-			if deleted != nil && put != nil {
-				deleted.Merge(*put)
-			}
+		deletionsFirst := func(a, b *query.Key) int { return cmp.Or(cmp.Compare(a.ModRevision, b.ModRevision), -1) }
+		return join(deletions, puts, deletionsFirst, func(deleted, put *query.Key) error {
 			return each(*cmp.Or(deleted, put))
 		})
 	}
 }
 
-// watch summarizes each revision while its events arrive.
+// watch passes on the events of a span.
 type watch struct {
 	client pb.WatchClient
 	keys   query.Range
 	filter pb.WatchCreateRequest_FilterType
-	each   func(query.Change) error
-	// rest has not been passed on yet, and current is the revision that is arriving.
-	rest    query.Span
-	current query.Change
+	each   func(query.Key) error
+	// rest has not begun to arrive. inFragment means that the revision before it may be incomplete.
+	rest       query.Span
+	inFragment bool
+}
+
+// complete reads the whole span. If a member fails, it continues with another.
+func (w *watch) complete(ctx context.Context) error {
+	for fragments, failures := false, 0; ; {
+		switch err := w.run(ctx, fragments); {
+		case errors.Is(err, errDone):
+			return nil
+		case isTooLarge(err) && !fragments:
+			fragments = true
+		case (isTemporary(err) || errors.Is(err, rpctypes.ErrNoLeader)) && !w.inFragment && failures < watchRetries:
+			failures++
+		default:
+			return fmt.Errorf("read the history of %s: %w", Quote(w.keys.Prefix), err)
+		}
+	}
 }
 
 // run returns errDone at the end of the span.
@@ -143,10 +169,8 @@ func (w *watch) take(encoded []byte) error {
 		events++
 		return w.add(e.GetKv())
 	})
+	w.inFragment = r.GetFragment()
 	if err = cmp.Or(err, whyCanceled(r)); err != nil || r.GetFragment() {
-		return err
-	}
-	if err := w.flush(); err != nil {
 		return err
 	}
 	if w.rest.First > w.rest.Last || events == 0 && r.GetHeader().GetRevision() >= w.rest.Last {
@@ -156,26 +180,14 @@ func (w *watch) take(encoded []byte) error {
 }
 
 func (w *watch) add(kv *mvccpb.KeyValue) error {
-	if kv.GetModRevision() != w.current.Revision {
-		if err := w.flush(); err != nil {
-			return err
-		}
-	}
 	if kv.GetModRevision() > w.rest.Last {
 		return errDone
 	}
-	w.current.Revision = kv.GetModRevision()
-	w.current.Add(kv.GetKey(), kv.GetValue(), kv.GetVersion())
-	return nil
-}
-
-func (w *watch) flush() error {
-	change := w.current
-	if change.Revision == 0 {
-		return nil
-	}
-	w.current, w.rest.First = query.Change{}, change.Revision+1
-	return w.each(change)
+	w.rest.First = kv.GetModRevision() + 1
+	return w.each(query.Key{
+		Key: kv.GetKey(), Value: kv.GetValue(), Lease: kv.GetLease(), ModRevision: kv.GetModRevision(),
+		Version: kv.GetVersion(),
+	})
 }
 
 // decodeResponse passes on the events of a response one at a time, and returns the response without them.

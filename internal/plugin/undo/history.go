@@ -1,9 +1,11 @@
 package undo
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/quorate/quorate/internal/archive/query"
@@ -13,6 +15,9 @@ const (
 	// recentRevisions is how far back etcd is read by default. A member that sends more responds slowly to other
 	// clients, because it scans them under a lock (storage/mvcc/watchable_store.go, syncWatchers).
 	recentRevisions = 15_000
+	// costlyRevisions is the span from which the user is asked first. For every 1,000 revisions that etcd sends, it scans
+	// all later ones, and no request can limit that.
+	costlyRevisions = 50_000
 	// recentTime is how far back the archive is read by default.
 	recentTime = 24 * time.Hour
 	// firstRevision is the first that changes a key. etcd starts at 1.
@@ -31,6 +36,8 @@ type History struct {
 	cluster *Cluster
 	since   Target
 	parts   []part
+	// current is the last revision of the cluster, or of the other history that was selected.
+	current int64
 }
 
 // source is where the changes of some revisions come from.
@@ -61,11 +68,11 @@ func (c *Cluster) History(ctx context.Context, keys query.Range, since Target, n
 		return nil, err
 	}
 	if !h.Log.Own && since.Lineage != "" {
-		h.First = h.firstRevision(h.Log.Newest)
+		h.First, h.current = h.firstRevision(h.Log.Newest), h.Log.Newest
 		h.parts = divide(query.Span{First: h.First, Last: h.Log.Newest}, h.Log.Spans, h.Log.Newest+1, 0)
 		return h, nil
 	}
-	h.First = h.firstRevision(current)
+	h.First, h.current = h.firstRevision(current), current
 	oldest, err := c.oldestRevision(ctx, keys, query.Span{First: min(h.First-1, current), Last: current})
 	if err != nil {
 		return nil, err
@@ -79,7 +86,7 @@ func (c *Cluster) History(ctx context.Context, keys query.Range, since Target, n
 	return h, nil
 }
 
-func (h *History) isRecentOnly() bool { return h.since.Revision == 0 && h.since.Time.IsZero() }
+func (h *History) isRecentOnly() bool { return !h.since.isSet() }
 
 // findLog asks the archive what it has, and returns etcd's current revision. A failing archive is an error only if
 // the request depends on it.
@@ -169,6 +176,9 @@ type Gap struct {
 
 // Read passes on the entries, oldest first.
 func (h *History) Read(ctx context.Context, each func(Entry) error) error {
+	if err := h.confirmCost(); err != nil {
+		return err
+	}
 	change := func(c query.Change) error {
 		if !c.Time.IsZero() && c.Time.Before(h.since.Time) {
 			return nil
@@ -185,6 +195,64 @@ func (h *History) Read(ctx context.Context, each func(Entry) error) error {
 		case gone, skipped:
 			err = each(Entry{Gap: &Gap{Span: p.Span, Skipped: p.source == skipped}})
 		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// EndAt leaves out the revisions after one.
+func (h *History) EndAt(last int64) {
+	h.parts = slices.DeleteFunc(h.parts, func(p part) bool { return p.First > last })
+	for i := range h.parts {
+		h.parts[i].Last = min(h.parts[i].Last, last)
+	}
+}
+
+func (h *History) confirmCost() error {
+	for _, p := range h.parts {
+		n := p.Last - p.First + 1
+		if p.source == fromEtcd && float64(n)*float64(h.current-p.First) > costlyRevisions*costlyRevisions {
+			return h.cluster.Confirm(fmt.Sprintf("This reads %d revisions from etcd. The member's CPU time grows with the "+
+				"square of that number, and its other\nclients can time out meanwhile. An EtcdArchive has no such cost.", n))
+		}
+	}
+	return nil
+}
+
+// gaps returns the spans that cannot be read.
+func (h *History) gaps() (gaps Revisions) {
+	for _, p := range h.parts {
+		if p.source == gone || p.source == skipped {
+			gaps = append(gaps, p.Span)
+		}
+	}
+	return gaps
+}
+
+// readWrites passes on every put and deletion of the keys with a suffix, oldest first, except for those in gaps.
+func (h *History) readWrites(ctx context.Context, suffix []byte, each func(query.Key)) error {
+	if err := h.confirmCost(); err != nil {
+		return err
+	}
+	for _, p := range h.parts {
+		var writes stream[query.Key]
+		switch p.source {
+		case fromArchive:
+			q := query.Request{Kind: query.KindWrites, Lineage: h.Log.Lineage, Keys: h.Keys, Span: p.Span, Suffix: suffix}
+			writes = ask(ctx, h.cluster, q, func(m query.Message) *query.Key { return m.Key })
+		case fromEtcd:
+			writes = h.cluster.writesInEtcd(ctx, h.Keys, p.Span)
+		case gone, skipped:
+			continue
+		}
+		err := writes(func(w query.Key) error {
+			if bytes.HasSuffix(w.Key, suffix) {
+				each(w)
+			}
+			return nil
+		})
 		if err != nil {
 			return err
 		}

@@ -20,10 +20,9 @@ type Table struct {
 	History *History
 	// Now has the reader's time zone.
 	Now time.Time
-	// Suspect is the change that most likely was the accident: the largest deletion, or else the last change.
-	Suspect query.Change
 
-	begun, untimed, late bool
+	suspects                      suspects
+	begun, changed, untimed, late bool
 }
 
 // Add prints an entry.
@@ -35,12 +34,11 @@ func (t *Table) Add(e Entry) error {
 		}
 	}
 	if e.Gap != nil {
-		return t.row("...", "", gapText(*e.Gap))
+		return t.row("...", "", t.gapText(*e.Gap))
 	}
 	c, at := e.Change, "-"
-	if c.Deleted >= t.Suspect.Deleted {
-		t.Suspect = c
-	}
+	t.changed = true
+	t.suspects.add(c)
 	switch {
 	case c.Time.IsZero():
 		t.untimed = true
@@ -61,9 +59,12 @@ func (t *Table) row(revision, at, change string) error {
 	return err
 }
 
-func gapText(g Gap) string {
+func (t *Table) gapText(g Gap) string {
 	if g.Skipped {
 		return fmt.Sprintf("revisions %d to %d were not read: add --since %[1]d", g.First, g.Last)
+	}
+	if t.History.Log.Others != "" {
+		return fmt.Sprintf("revisions %d to %d are not in this history: see --lineage below", g.First, g.Last)
 	}
 	return fmt.Sprintf("the changes of revisions %d to %d are no longer available", g.First, g.Last)
 }
@@ -74,7 +75,7 @@ func changeText(c query.Change) string {
 		if e.Action == query.Deleted {
 			return fmt.Sprintf("%s %s", e.Action, Quote(e.Key))
 		}
-		return fmt.Sprintf("%s %s = %s", e.Action, Quote(e.Key), brief(e.Value, e.Size))
+		return fmt.Sprintf("%s %s = %s", e.Action, Quote(e.Key), brief(e.Value, e.Size)) + leaseMark(e.Lease)
 	}
 	var totals, keys []string
 	total := func(action query.Action, n int) {
@@ -97,7 +98,7 @@ func changeText(c query.Change) string {
 // Notes explain the table, once all entries are added.
 func (t *Table) Notes() []string {
 	var notes []string
-	if t.Suspect.Revision == 0 {
+	if !t.changed {
 		notes = append(notes, fmt.Sprintf("No change of %s was found.", Quote(t.History.Keys.Prefix)))
 	}
 	if t.untimed && t.History.Log.Lineage != "" {
@@ -112,6 +113,9 @@ func (t *Table) Notes() []string {
 // Notes say what the history leaves out.
 func (h *History) Notes() []string {
 	var notes []string
+	if h.since.Revision > h.current {
+		notes = append(notes, fmt.Sprintf("--since is beyond the last revision, which is %d.", h.current))
+	}
 	if h.NoArchive != "" {
 		notes = append(notes, "etcd records no times. Only an archive does, but "+h.NoArchive+".")
 	}
@@ -143,6 +147,7 @@ type jsonEvent struct {
 	Value       *string      `json:"value,omitempty"`
 	ValueBase64 []byte       `json:"valueBase64,omitempty"`
 	ValueSize   int          `json:"valueSize"`
+	Lease       string       `json:"lease,omitempty"`
 }
 
 // PrintJSON writes an entry as one line.
@@ -158,6 +163,9 @@ func (e Entry) PrintJSON(out io.Writer) error {
 		j := jsonEvent{Action: event.Action, Key: Escape(event.Key), KeyBase64: event.Key, ValueSize: event.Size}
 		if event.Action != query.Deleted && len(event.Value) == event.Size {
 			j.Value, j.ValueBase64 = new(Escape(event.Value)), event.Value
+		}
+		if event.Lease != 0 {
+			j.Lease = leaseText(event.Lease)
 		}
 		line.Keys = append(line.Keys, j)
 	}

@@ -53,15 +53,15 @@ func TestPrint_EscapesHostileBytes(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		key, old, value := hostile.Draw(t, "key"), hostile.Draw(t, "old"), hostile.Draw(t, "value")
 		change := query.Change{Revision: 2}
-		change.Add(key, value, 1)
+		change.Add(query.Key{Key: key, Value: value, Version: 1})
 		var row, line, result bytes.Buffer
 		if err := errors.Join((&Table{Out: &row, History: &History{}}).Add(Entry{Change: change}), Entry{Change: change}.PrintJSON(&line)); err != nil {
 			t.Fatal(err)
 		}
 		Result{Counts: [outcomes]int64{Conflict: 1}, Examples: [outcomes][][]byte{Conflict: {key}}}.Print(&result)
-		plan := preview(t, &Plan{Request: Request{Keys: query.Range{Prefix: key}, Into: old}},
+		plan := preview(t, &Plan{Request: Request{Keys: query.Range{Prefix: key}, Into: old, ShowAll: rapid.Bool().Draw(t, "show all")}},
 			step{Action: Create, Key: key, Value: value}, step{Action: Update, Key: key, Value: value, Old: old},
-			step{Action: Delete, Key: key, Old: old})
+			step{Action: Delete, Key: key, Old: old, Absent: true, Changed: 3}, step{Action: SkipHeld, Key: key, Value: value})
 		var decoded jsonChange
 		if err := json.Unmarshal(line.Bytes(), &decoded); err != nil {
 			t.Fatal(err)
@@ -126,7 +126,7 @@ func TestDiff(t *testing.T) {
 func TestPlan_Preview(t *testing.T) {
 	t.Parallel()
 	steps := append(slices.Repeat([]step{{Action: Create, Key: []byte("/app/a")}}, batchKeys),
-		step{Action: Delete, Key: []byte("/app/z"), Old: []byte("v")}, step{Action: KeepNew}, step{Action: SkipExpired})
+		step{Action: Delete, Key: []byte("/app/z"), Old: []byte("v"), Absent: true}, step{Action: KeepNew}, step{Action: SkipExpired})
 	text := preview(t, &Plan{}, steps...)
 	for _, want := range []string{
 		`delete /app/z = "v"`, "and 118 more", "128 to create, 0 to change, 1 to delete", "--delete-new", "Skipping 1 key",
@@ -145,7 +145,7 @@ func TestPlan_Preview(t *testing.T) {
 	}
 }
 
-func TestTable_ShowsZonesAndSuspectsTheLargestDeletion(t *testing.T) {
+func TestTable_ShowsZones(t *testing.T) {
 	t.Parallel()
 	at := time.Date(2026, 1, 31, 12, 0, 0, 0, time.UTC)
 	var out strings.Builder
@@ -162,7 +162,7 @@ func TestTable_ShowsZonesAndSuspectsTheLargestDeletion(t *testing.T) {
 6           <2026-01-31T13:00:00+01:00  deleted 2 keys: ...
 7           -                           created 2 keys: ...
 `
-	if diff := cmp.Diff(want, out.String()); diff != "" || table.Suspect.Revision != 5 || len(table.Notes()) != 2 {
-		t.Errorf("suspects revision %d, with the notes %q (-want +got):\n%s", table.Suspect.Revision, table.Notes(), diff)
+	if diff := cmp.Diff(want, out.String()); diff != "" || len(table.Notes()) != 2 {
+		t.Errorf("got the notes %q (-want +got):\n%s", table.Notes(), diff)
 	}
 }

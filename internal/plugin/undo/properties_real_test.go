@@ -39,6 +39,7 @@ func newAccident(t *rapid.T, w *world, lease clientv3.LeaseID) *accident {
 	a.request.Keys = under(word(0, 2).Draw(t, "prefix"))
 	a.request.Keys.Exact = len(a.request.Keys.Prefix) > 0 && rapid.IntRange(0, 5).Draw(t, "exact") == 5
 	a.request.DeleteNew = rapid.Bool().Draw(t, "delete new")
+	a.request.Leases = TakeLeases
 	a.deletePrefix("")
 	a.request.To.Revision = a.scribble(3)
 	past := a.keys("", 0)
@@ -106,13 +107,16 @@ func check(t *testing.T, minor string, property func(*accident)) {
 func TestUndo_EndsAsItWasAndCanBeUndone(t *testing.T) {
 	check(t, "3.5", func(a *accident) {
 		p := a.plan(a.request)
-		if result := a.apply(p); result.Counts != [outcomes]int64{Written: p.Writes()} {
+		result := a.apply(p)
+		if result.Counts != [outcomes]int64{Written: p.Writes()} {
 			a.t.Fatalf("got the outcomes %v for %d writes", result.Counts, p.Writes())
 		}
 		a.holds("", a.want)
 		a.nothingOutsideChanged(p.Present)
 
-		a.apply(a.plan(Request{Keys: p.Written(), To: Target{Revision: p.Present}, DeleteNew: p.Counts[Create] > 0}))
+		if p.Writes() > 0 {
+			a.apply(a.plan(p.Reverse(result)))
+		}
 		a.holds("", a.before)
 	})
 }

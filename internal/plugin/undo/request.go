@@ -7,12 +7,22 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/internal/archive/query"
+	"github.com/quorate/quorate/internal/plugin/objects"
 )
 
 // Request describes an undo.
 type Request struct {
 	Keys query.Range
-	To   Target
+	// To is the state of a reset, which discards all later writes.
+	To Target
+	// Revert takes back only the writes of these revisions, or with OnlyDeletions only their deletions.
+	Revert        Revisions
+	OnlyDeletions bool
+	// Object brings back a deleted Kubernetes object. Its deletion is searched from Since on, unless To has the state.
+	Object *objects.Name
+	Since  Target
+	// Leases is empty for the default.
+	Leases LeasePolicy
 	// Into replaces the prefix of the keys that are written, unless it is nil.
 	Into []byte
 	// DeleteNew also deletes the keys that did not exist then.
@@ -30,16 +40,42 @@ func (r Request) Validate() error {
 	switch {
 	case r.To.Revision < 0 || r.UnchangedSince < 0:
 		return errors.New("a revision cannot be negative")
-	case (r.To.Revision == 0) == r.To.Time.IsZero():
-		return errors.New("specify either --time or --revision. kubectl quorate history shows both")
+	case !slices.Contains([]LeasePolicy{"", SkipLeases, RestoreLeases, TakeLeases}, r.Leases):
+		return errors.New("--leased-keys takes skip, restore or take")
 	case r.Keys.Exact && (len(r.Keys.Prefix) == 0 || len(written.Prefix) == 0):
 		return errors.New("--exact needs a key, and a key cannot be empty")
 	case r.Into != nil && (len(r.Into) == 0 || r.Keys.Contains(r.Into) || written.Contains(r.Keys.Prefix)):
 		return fmt.Errorf("--into %s overlaps %s, so the copy could overwrite the original: choose a separate prefix",
 			Quote(r.Into), Quote(r.Keys.Prefix))
 	default:
-		return nil
+		return r.validateMode()
 	}
+}
+
+// validateMode rejects a mix of a revert, a reset and the undo of an object.
+func (r Request) validateMode() error {
+	resetOnly := r.Into != nil || r.DeleteNew || r.UnchangedSince > 0
+	for _, rule := range []struct {
+		broken  bool
+		message string
+	}{
+		{r.To.Revision > 0 && !r.To.Time.IsZero(), "specify either --time or --revision"},
+		{r.Revert == nil && r.Object == nil && !r.To.isSet(), "name the mistake with --revert, or the state to go back to " +
+			"with either --time or --revision. kubectl quorate history shows them"},
+		{r.Revert != nil && (resetOnly || r.To != Target{} || r.Object != nil),
+			"--revert excludes --time, --revision, --lineage, --object, --into, --delete-new and --unchanged-since"},
+		{r.Revert == nil && r.OnlyDeletions, "--only-deletions needs --revert"},
+		{r.Object == nil && r.Since.isSet(), "--since needs --object"},
+		{r.Object != nil && (resetOnly || r.Keys.Exact || r.Leases != ""),
+			"--object excludes --exact, --leased-keys, --into, --delete-new and --unchanged-since"},
+		{r.Object != nil && !bytes.HasSuffix(r.Keys.Prefix, []byte("/")),
+			"--object needs the kube-apiserver's --etcd-prefix with a final slash, such as " + objects.DefaultPrefix},
+	} {
+		if rule.broken {
+			return errors.New(rule.message)
+		}
+	}
+	return nil
 }
 
 // Written returns the keys that the undo may change.
@@ -81,21 +117,36 @@ const (
 	KeepNew
 	// SkipExpired is for a key whose lease is gone. Without a lease, a lock or a registration would stay forever.
 	SkipExpired
+	// SkipLeased is for a key that would get a lease, and SkipHeld for one that would be taken from a lease.
+	SkipLeased
+	SkipHeld
+	// SkipWritten is for a key that was written again after the mistake, or a Service whose address was reused.
+	SkipWritten
+	// SkipObject is for any other Kubernetes object that is not created.
+	SkipObject
 	actions
 )
+
+func (a Action) writes() bool { return a <= Delete }
 
 // step is the plan for one key.
 type step struct {
 	Action     Action
 	Key, Value []byte
 	Lease      int64
+	// Absent means that the key did not exist in the past.
+	Absent bool
 	// Guard is the key's mod_revision in the preview. That of a key that does not exist is 0.
 	Guard int64
-	// Shown steps are in the preview. Only they have the value and the lease that they replace.
+	// Changed is the revision of the last write or deletion, if the preview names it.
+	Changed int64
+	// Shown steps are in the preview. Only they have the value that they replace.
 	Shown    bool
 	Old      []byte
 	OldLease int64
 }
+
+func (s step) hasLease() bool { return s.Lease != 0 || s.OldLease != 0 }
 
 // decide compares the past and the present of a key. One of them is nil if the key does not exist then.
 func (r Request) decide(past, present *query.Key) step {
@@ -103,9 +154,10 @@ func (r Request) decide(past, present *query.Key) step {
 	if present != nil {
 		s = step{Action: Update, Key: present.Key, Guard: present.ModRevision, Old: present.Value, OldLease: present.Lease}
 	}
-	if past == nil {
-		if s.Action = KeepNew; r.DeleteNew {
+	if s.Absent = past == nil; s.Absent {
+		if s.Action = KeepNew; r.DeleteNew || r.Revert != nil {
 			s.Action = Delete
+			s.Action = r.permitted(s)
 		}
 		return s
 	}
@@ -116,6 +168,8 @@ func (r Request) decide(past, present *query.Key) step {
 	}
 	if present != nil && s.Lease == present.Lease && bytes.Equal(s.Value, present.Value) {
 		s.Action = Unchanged
+	} else {
+		s.Action = r.permitted(s)
 	}
 	return s
 }

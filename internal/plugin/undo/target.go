@@ -23,6 +23,8 @@ type Target struct {
 	Lineage string
 }
 
+func (t Target) isSet() bool { return t.Revision > 0 || !t.Time.IsZero() }
+
 // State is a resolved target.
 type State struct {
 	Revision int64

@@ -77,9 +77,10 @@ func actAsPlugin(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c, table := undo.New(client), &undo.Table{Out: io.Discard}
+	c, table := undo.New(client), &undo.Table{}
 	// The large values come in fragments, and the small keys do not.
 	for _, part := range []string{"a/", "b/"} {
+		*table = undo.Table{Out: io.Discard}
 		keys := query.Range{Prefix: []byte(largePrefix + part)}
 		if table.History, err = c.History(ctx, keys, undo.Target{Revision: 1}, time.Now()); err != nil {
 			return err
@@ -88,7 +89,11 @@ func actAsPlugin(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := bringBack(ctx, c, largePrefix, table.Suspect.Revision-1); err != nil {
+	suggestions, hint := table.Suggestions()
+	if len(suggestions) == 0 {
+		return fmt.Errorf("history suggests no undo: %s", hint)
+	}
+	if err := bringBack(ctx, c, largePrefix, suggestions[0].Revert[0].First-1); err != nil {
 		return err
 	}
 	status, err := os.ReadFile("/proc/self/status")

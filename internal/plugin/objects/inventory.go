@@ -1,0 +1,144 @@
+package objects
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/quorate/quorate/internal/archive/query"
+)
+
+// Inventory has the objects that matter for bringing one back, as they were and as they are.
+type Inventory struct {
+	prefix  string
+	wanted  Name
+	entries map[Name]*entry
+	// byUID has the entries by their UID in the past, and addresses has the Services by their present addresses.
+	byUID     map[types.UID]*entry
+	addresses map[string]Name
+	// hiddenServices is the number of present Services that cannot be read.
+	hiddenServices int
+}
+
+// entry is a key. Its past or its present is nil if it does not exist then.
+type entry struct {
+	name          Name
+	past, present *object
+	// value is that of the past. It is kept only if the key is gone.
+	key, value []byte
+	unchanged  bool
+	verdict    Verdict
+}
+
+// NewInventory returns an empty inventory for the keys below a kube-apiserver's prefix.
+func NewInventory(prefix string, wanted Name) *Inventory {
+	return &Inventory{
+		prefix: prefix, wanted: wanted,
+		entries: map[Name]*entry{}, byUID: map[types.UID]*entry{}, addresses: map[string]Name{},
+	}
+}
+
+// namespace is where the objects are. It is empty for a cluster-scoped owner, whose dependents can be anywhere.
+func (v *Inventory) namespace() string {
+	if v.wanted.Resource == namespaces {
+		return v.wanted.Name
+	}
+	return v.wanted.Namespace
+}
+
+// Add takes both states of a key, of which one can be nil. It ignores keys with a lease, which are Events.
+func (v *Inventory) Add(past, present *query.Key) {
+	k := cmp.Or(past, present)
+	name, valid := nameOf(v.prefix, k.Key)
+	elsewhere := name.Namespace != "" && v.namespace() != "" && name.Namespace != v.namespace()
+	if !valid || k.Lease != 0 || elsewhere && name.Resource != services {
+		return
+	}
+	e := &entry{name: name, key: k.Key}
+	v.entries[name] = e
+	if past != nil {
+		if e.past = decode(name, past.Value); e.past.isReadable() {
+			v.byUID[e.past.uid] = e
+		}
+	}
+	if present == nil {
+		e.value = k.Value
+		return
+	}
+	e.present, e.unchanged = decode(name, present.Value), past != nil && bytes.Equal(past.Value, present.Value)
+	for _, address := range e.present.addresses {
+		v.addresses[address] = name
+	}
+	if name.Resource == services && !e.present.isReadable() {
+		v.hiddenServices++
+	}
+}
+
+// now returns the present state of an object, or nil.
+func (v *Inventory) now(name Name) *object {
+	if e := v.entries[name]; e != nil {
+		return e.present
+	}
+	return nil
+}
+
+// root returns the wanted object, if it can come back.
+func (v *Inventory) root() (*entry, error) {
+	name, err := v.wanted.choose(maps.Keys(v.entries))
+	home := Name{Resource: namespaces, Name: name.Namespace}
+	switch e := v.entries[name]; {
+	case err != nil:
+		return nil, err
+	case e == nil || e.past == nil:
+		return nil, fmt.Errorf("%s did not exist in that state", v.wanted)
+	case e.present != nil && e.present.terminating:
+		return nil, unfinished(name)
+	case e.present != nil && !e.present.isReadable() && !e.unchanged:
+		return nil, fmt.Errorf("%s exists and is encrypted, so it is unknown whether it is still being deleted", name)
+	case e.past.terminating:
+		return nil, fmt.Errorf("%s was already being deleted in that state. Search further back with --since, or name an "+
+			"earlier state with --revision or --time", name)
+	case home.Name != "" && v.now(home) == nil:
+		return nil, fmt.Errorf("the namespace is gone too. Bring it back first, with --object %s", home)
+	case home.Name != "" && v.now(home).terminating:
+		return nil, unfinished(home)
+	default:
+		return e, nil
+	}
+}
+
+// family returns an object and what Kubernetes deletes with it: its contents, its instances and their dependents.
+func (v *Inventory) family(root *entry) []*entry {
+	all, seen, dependents := []*entry{root}, map[*entry]bool{root: true}, map[types.UID][]*entry{}
+	include := func(e *entry) {
+		if !seen[e] {
+			all, seen[e] = append(all, e), true
+		}
+	}
+	for _, e := range v.entries {
+		if e.past == nil {
+			continue
+		}
+		for _, owner := range e.past.owners {
+			dependents[owner] = append(dependents[owner], e)
+		}
+		if root.name == (Name{Resource: namespaces, Name: e.name.Namespace}) || root == v.definitionOf(e) {
+			include(e)
+		}
+	}
+	for i := 0; i < len(all); i++ {
+		for _, e := range dependents[all[i].past.uid] {
+			include(e)
+		}
+	}
+	slices.SortFunc(all, func(a, b *entry) int { return bytes.Compare(a.key, b.key) })
+	return all
+}
+
+func (v *Inventory) definitionOf(e *entry) *entry {
+	return v.entries[Name{Resource: definitions, Name: e.name.Resource}]
+}
