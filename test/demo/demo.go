@@ -38,8 +38,6 @@ type demo struct {
 	// members and writer belong to the client that writes throughout.
 	members *framework.Members
 	writer  *framework.Writer
-	// beforeDeletion is the second before the keys were deleted.
-	beforeDeletion time.Time
 }
 
 var clusterKey = types.NamespacedName{Namespace: namespace, Name: cluster}

@@ -3,7 +3,9 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -18,6 +20,9 @@ import (
 
 // archive is the name in backup.yaml.
 const archive = "demo"
+
+// deletionLine finds the revision of the last deletion in a history.
+var deletionLine = regexp.MustCompile(`(?s).*\n(\d+) +\S+ +deleted `)
 
 func (d *demo) deleteKeys(ctx context.Context) error {
 	if _, err := d.command(ctx, "apply", "-f", "test/demo/backup.yaml"); err != nil {
@@ -35,7 +40,6 @@ func (d *demo) deleteKeys(ctx context.Context) error {
 		return err
 	}
 	at := now().Truncate(time.Second)
-	d.beforeDeletion = at.Add(-time.Second)
 	out, err := d.command(ctx, "quorate", "ctl", cluster, "--", "del", "--prefix", settingsPrefix)
 	if err != nil {
 		return err
@@ -59,8 +63,11 @@ func (d *demo) undoDeletion(ctx context.Context) error {
 		return err
 	}
 	d.show(out)
-	out, err = d.command(ctx, "quorate", "undo", cluster, settingsPrefix, "--time", d.beforeDeletion.Format(time.RFC3339),
-		"--yes")
+	deletion := deletionLine.FindStringSubmatch(out)
+	if deletion == nil {
+		return errors.New("the history does not show the deletion")
+	}
+	out, err = d.command(ctx, "quorate", "undo", cluster, settingsPrefix, "--revert", deletion[1], "--yes")
 	if err != nil {
 		return err
 	}

@@ -111,6 +111,7 @@ func (p *patroni) outlivesChanges(upgrade string) {
 type patroni struct {
 	*cluster
 	node, address, dir string
+	restPort, dataPort int
 	// programs is the directory of PostgreSQL's binaries.
 	programs string
 	// last is when a row was written last, and longest the longest time between two rows.
@@ -118,14 +119,9 @@ type patroni struct {
 	longest time.Duration
 }
 
-const (
-	restPort = 18008
-	dataPort = 15432
-)
-
-// patroni runs on the node with this index. Each test takes another one, because the ports are the same. The
-// options are added to its settings for etcd.
-func (c *cluster) patroni(node int, etcdOptions ...string) *patroni {
+// patroni runs on the node and ports of a slot, so each test takes another one. The options are added to its settings
+// for etcd.
+func (c *cluster) patroni(slot int, etcdOptions ...string) *patroni {
 	c.t.Helper()
 	if _, err := exec.LookPath("patroni"); err != nil {
 		c.t.Skip("Patroni is not installed: make e2e-full installs it")
@@ -135,7 +131,9 @@ func (c *cluster) patroni(node int, etcdOptions ...string) *patroni {
 	dir, err := os.MkdirTemp("", "patroni-") // the user postgres cannot access t.TempDir
 	c.must(err)
 	c.t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	node := slot % len(nodes.Items)
 	p := &patroni{cluster: c, node: nodes.Items[node].Name, address: nodes.Items[node].Status.Addresses[0].Address, dir: dir}
+	p.restPort, p.dataPort = 18008+2*slot, 15432+2*slot
 	installed, err := filepath.Glob("/usr/lib/postgresql/*/bin")
 	c.must(err)
 	if len(installed) == 0 {
@@ -166,7 +164,7 @@ func (p *patroni) config(i int, etcdOptions []string) string {
 	for _, url := range p.get().Status.Endpoints {
 		hosts = append(hosts, strings.TrimPrefix(url, "https://"))
 	}
-	rest, data := fmt.Sprintf("%s:%d", p.address, restPort+i), fmt.Sprintf("%s:%d", p.address, dataPort+i)
+	rest, data := fmt.Sprintf("%s:%d", p.address, p.restPort+i), fmt.Sprintf("%s:%d", p.address, p.dataPort+i)
 	return fmt.Sprintf(`
 scope: demo
 name: postgres-%[1]d
@@ -216,7 +214,7 @@ type serverState struct {
 }
 
 func (p *patroni) state(ctx context.Context, i int) (s serverState, err error) {
-	_, body, err := framework.PlainHTTP(ctx, "GET", fmt.Sprintf("http://%s:%d/patroni", p.address, restPort+i), nil)
+	_, body, err := framework.PlainHTTP(ctx, "GET", fmt.Sprintf("http://%s:%d/patroni", p.address, p.restPort+i), nil)
 	if err != nil {
 		return s, err
 	}
@@ -237,8 +235,10 @@ func (p *patroni) awaitRole(i int, role string) {
 	})
 }
 
-func (p *patroni) sql(command string) (string, error) {
-	return p.Run(p.ctx, "PGCONNECT_TIMEOUT=5", "psql", "-h", p.address, "-p", fmt.Sprint(dataPort), "-U", "postgres", "-v",
+func (p *patroni) sql(command string) (string, error) { return p.sqlOn(0, command) }
+
+func (p *patroni) sqlOn(i int, command string) (string, error) {
+	return p.Run(p.ctx, "PGCONNECT_TIMEOUT=5", "psql", "-h", p.address, "-p", fmt.Sprint(p.dataPort+i), "-U", "postgres", "-v",
 		"ON_ERROR_STOP=1", "-qAtc", command)
 }
 

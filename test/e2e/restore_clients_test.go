@@ -115,7 +115,7 @@ func TestRestore_PatroniAuthenticatesAgain(t *testing.T) {
 	for i := range 2 {
 		w.eventually(fmt.Sprintf("waiting until Patroni %d writes to etcd", i), time.Minute, func(ctx context.Context) string {
 			status, body, err := framework.PlainHTTP(ctx, http.MethodPatch,
-				fmt.Sprintf("http://%s:%d/config", p.address, restPort+i), strings.NewReader(fmt.Sprintf(`{"restored%d": 1}`, i)))
+				fmt.Sprintf("http://%s:%d/config", p.address, p.restPort+i), strings.NewReader(fmt.Sprintf(`{"restored%d": 1}`, i)))
 			if status != http.StatusOK {
 				return fmt.Sprint(status, body, err)
 			}

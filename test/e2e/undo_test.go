@@ -13,8 +13,10 @@ import (
 
 	"filippo.io/age"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/recorder"
 )
 
@@ -82,7 +84,7 @@ func TestUndo_TenantAccidentAndBeyondCompaction(t *testing.T) {
 	w.must(err)
 	_, err = root.Compact(w.ctx, now.Header.Revision)
 	w.must(err)
-	history = owner.run("kubectl quorate history demo /web/ -n "+w.namespace, "deleted 301 keys", fmt.Sprint("--revision ", deletion.Header.Revision-1))
+	history = owner.run("kubectl quorate history demo /web/ -n "+w.namespace, "deleted 301 keys", "--revert ")
 	owner.run(printedCommand(history)+" --yes", "from the archive", "Wrote 301 keys")
 	if !maps.Equal(before, app.below("/web/")) {
 		w.broken("the undo from the archive did not bring back the keys")
@@ -99,6 +101,48 @@ func TestUndo_TenantAccidentAndBeyondCompaction(t *testing.T) {
 		}
 		return ""
 	})
+}
+
+func TestUndo_LoopOfDeletionsWithAFrozenMember(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.localOnly()
+	c := w.create("demo", spec(3))
+	c.ready()
+	etcd, err := c.members.Client(w.ctx, c.leader())
+	w.must(err)
+	ok := func(_ any, err error) { w.must(err) }
+	puts := []clientv3.Op{clientv3.OpPut("/shop/last-invoice", "41"), clientv3.OpPut("/shop/tokens/ann", "secret")}
+	want := map[string]string{"/shop/last-invoice": "43"}
+	item := func(i int) string { return fmt.Sprintf("/shop/stock/%02d", i) }
+	for i := range 20 {
+		puts, want[item(i)] = append(puts, clientv3.OpPut(item(i), "5")), "5"
+	}
+	ok(etcd.Txn(w.ctx).Then(puts...).Commit())
+	for i := range 20 {
+		if ok(etcd.Delete(w.ctx, item(i))); i == 9 {
+			ok(etcd.Put(w.ctx, "/shop/last-invoice", "42"))
+		}
+	}
+	ok(etcd.Put(w.ctx, "/shop/last-invoice", "43"))
+	ok(etcd.Put(w.ctx, item(7), "9"))
+	ok(etcd.Delete(w.ctx, "/shop/tokens/ann"))
+	want[item(7)] = "9"
+
+	owner := shell{w, w.Kubeconfig()}
+	history := owner.run("kubectl quorate history demo /shop/ -n "+w.namespace, "deletion of 20 keys")
+	frozen := c.follower()
+	defer func(pod *corev1.Pod) { _ = framework.KillEtcd(pod) }(c.freeze(frozen)) // it may have been restarted
+	owner.run(printedCommand(history)+" --yes; test $? = 1", "Skipping "+frozen, "Conflict", "Wrote 19 keys")
+	all, err := etcd.Get(w.ctx, "/shop/", clientv3.WithPrefix())
+	w.must(err)
+	got := map[string]string{}
+	for _, kv := range all.Kvs {
+		got[string(kv.Key)] = string(kv.Value)
+	}
+	if !maps.Equal(got, want) {
+		w.broken("the keys are %v, want %v", got, want)
+	}
 }
 
 // shell is a user's terminal, in which kubectl runs only the plugin.
