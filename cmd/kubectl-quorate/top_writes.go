@@ -17,10 +17,11 @@ import (
 )
 
 const (
-	// firstRevisions, mostRevisions and mostBytes bound the history that is read. etcd loads all that a watch asks for
-	// into memory, so the amount grows in steps, and only while the values are small.
+	// firstRevisions, mostRevisions, mostWrites and mostBytes bound the history that is read. etcd loads all that a watch
+	// asks for into memory, so the amount grows in steps, and only while the revisions are small.
 	firstRevisions = 8
 	mostRevisions  = 2000
+	mostWrites     = 50_000
 	mostBytes      = 16 << 20
 	// progressPoll is how often a watch asks whether it has everything.
 	progressPoll = 200 * time.Millisecond
@@ -57,7 +58,8 @@ func recentWrites(ctx context.Context, etcd *clientv3.Client, o topOptions) (wri
 		if err != nil {
 			return last, explained(err)
 		}
-		next := min(16*wanted, mostRevisions, wanted*mostBytes/max(1, w.read.bytes))
+		next := min(16*wanted, mostRevisions,
+			wanted*mostBytes/max(1, w.read.bytes), wanted*mostWrites/max(1, w.read.writes))
 		if w.revisions < wanted || next < 2*wanted {
 			return w, nil
 		}

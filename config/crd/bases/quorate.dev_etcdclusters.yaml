@@ -4654,7 +4654,7 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
             type: object
-        title: EtcdCluster, schema revision 2
+        title: EtcdCluster, schema revision 3
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must be a DNS-1035 label (lower-case letters, digits

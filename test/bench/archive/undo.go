@@ -39,7 +39,7 @@ func undoKeys(ctx context.Context, b *bench) ([]line, error) {
 			return nil, fmt.Errorf("delete the keys: %w", err)
 		}
 		began = time.Now()
-		if err := bringBack(ctx, undo.New(w.client), prefix, deletion.Header.Revision-1); err != nil {
+		if err := bringBack(ctx, undo.New(w.client), prefix, deletion.Header.Revision); err != nil {
 			return nil, err
 		}
 		undone = append(undone, time.Since(began))
@@ -73,8 +73,11 @@ func (w *world) putBatches(ctx context.Context, prefix string, keys, together, s
 	return nil
 }
 
+// bringBack reverts the revision.
 func bringBack(ctx context.Context, c *undo.Cluster, prefix string, revision int64) error {
-	plan, err := c.Plan(ctx, undo.Request{Keys: query.Range{Prefix: []byte(prefix)}, To: undo.Target{Revision: revision}})
+	plan, err := c.Plan(ctx, undo.Request{
+		Keys: query.Range{Prefix: []byte(prefix)}, Revert: undo.Revisions{{First: revision, Last: revision}},
+	})
 	if err != nil {
 		return err
 	}

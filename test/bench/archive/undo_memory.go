@@ -93,7 +93,7 @@ func actAsPlugin(ctx context.Context) error {
 	if len(suggestions) == 0 {
 		return fmt.Errorf("history suggests no undo: %s", hint)
 	}
-	if err := bringBack(ctx, c, largePrefix, suggestions[0].Revert[0].First-1); err != nil {
+	if err := bringBack(ctx, c, largePrefix, suggestions[0].Revert[0].First); err != nil {
 		return err
 	}
 	status, err := os.ReadFile("/proc/self/status")
