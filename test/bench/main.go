@@ -120,7 +120,7 @@ func parse(g *gate.Gate, args []string) (options, error) {
 	fs.DurationVar(&o.rest, "rest", 5*time.Minute, "how long clusters at rest are watched")
 	fs.IntVar(&o.single, "single", 17, "clusters of one member at rest")
 	fs.IntVar(&o.triple, "triple", 3, "clusters of three members at rest")
-	fs.BoolVar(&o.slowBaseline, "slow-baseline", false, "also measure slow members in the baseline, which does not respond")
+	fs.BoolVar(&o.slowBaseline, "slow-baseline", false, "also measure slow members in the baseline")
 	fs.BoolVar(&o.blockMetrics, "block-metrics", false, "keep the operator from port 2381 while a member is slow")
 	fs.StringVar(&o.json, "json", "bin/bench.json", "file for the results, below the checkout's top directory")
 	if err := g.Parse(fs, args); err != nil {

@@ -97,7 +97,8 @@ func (e *Environment) WrongMTU(ctx context.Context, namespace, name string) (Und
 // BlockPort drops what the Pod receives from an address or a CIDR on connections to that port, in both directions and
 // also after a restart.
 func (e *Environment) BlockPort(ctx context.Context, namespace, name string, port int, from string) (Undo, error) {
-	return e.drop(ctx, namespace, name, fmt.Sprint("port", port), fmt.Sprintf("input ip saddr %s tcp dport %d", from, port),
+	return e.drop(ctx, namespace, name, fmt.Sprint("port", port),
+		fmt.Sprintf("input ip saddr %s tcp dport %d", from, port),
 		fmt.Sprintf("input ip saddr %s tcp sport %d", from, port))
 }
 

@@ -175,7 +175,9 @@ func (w *world) checkAvoided() {
 	if avoided := w.avoided(); 2*len(avoided) > voters && voters > 0 {
 		w.fail("%v are avoided, which is a majority of %d", avoided, voters)
 	}
-	ready := slices.DeleteFunc(w.voterPods(), func(p *corev1.Pod) bool { return !podReady(p) || p.DeletionTimestamp != nil })
+	ready := slices.DeleteFunc(w.voterPods(), func(p *corev1.Pod) bool {
+		return !podReady(p) || p.DeletionTimestamp != nil
+	})
 	served := slices.ContainsFunc(ready, func(p *corev1.Pod) bool {
 		return w.selects(metadata.ClientServiceName(clusterName), p)
 	})

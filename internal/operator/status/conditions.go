@@ -89,19 +89,26 @@ func available(c *state.Cluster) metav1.Condition {
 	case unreachable(c):
 		cond.Status, cond.Reason = metav1.ConditionUnknown, v1alpha1.ReasonObservationFailed
 		cond.Message = "the Pods are ready and may be serving clients, but the operator cannot reach them: " + unhealthy(c)
-	case plan.QuorumLoss(c) != nil && plan.QuorumLoss(c).Rebound():
-		cond.Reason, cond.Message = v1alpha1.ReasonQuorumLost, "the data came back on other PersistentVolumes, and the "+
-			"cluster needs a recovery to use it: status.quorumLoss shows the plan"
-	case plan.QuorumLoss(c) != nil && plan.QuorumLoss(c).OnlyAddedByHand():
-		cond.Reason, cond.Message = v1alpha1.ReasonQuorumLost, "voters that were added by hand keep the members from "+
-			"being a majority: status.quorumLoss shows how to recover with their data"
-	case plan.QuorumLoss(c) != nil:
-		cond.Reason, cond.Message = v1alpha1.ReasonQuorumLost, "a majority of the members has permanently lost its "+
-			"data: status.quorumLoss shows what is left and how to recover"
 	default:
-		cond.Reason, cond.Message = v1alpha1.ReasonQuorumLost, "quorum is lost, so clients cannot write: "+unhealthy(c)
+		cond.Reason, cond.Message = v1alpha1.ReasonQuorumLost, whyNoQuorum(c)
 	}
 	return cond
+}
+
+func whyNoQuorum(c *state.Cluster) string {
+	switch loss := plan.QuorumLoss(c); {
+	case loss == nil:
+		return "quorum is lost, so clients cannot write: " + unhealthy(c)
+	case loss.Rebound():
+		return "the data came back on other PersistentVolumes, and the cluster needs a recovery to use it: " +
+			"status.quorumLoss shows the plan"
+	case loss.OnlyAddedByHand():
+		return "voters that were added by hand keep the members from being a majority: status.quorumLoss shows how to " +
+			"recover with their data"
+	default:
+		return "a majority of the members has permanently lost its data: status.quorumLoss shows what is left and how " +
+			"to recover"
+	}
 }
 
 // defragmentsAlone reports whether the only voter is being defragmented.
@@ -203,11 +210,7 @@ func degraded(c *state.Cluster, d plan.Decision, blockers reasons.Problems, wait
 	}
 	// A member that failed soon after its start looks like one that is still restarting.
 	already := meta.IsStatusConditionTrue(c.Object.Status.Conditions, v1alpha1.ConditionDegraded)
-	unexplained := func(m state.Member) bool {
-		return m.Health != state.Healthy && (!m.Slowness.Outlier || m.Slowness.Recovering)
-	}
-	onlySlow := len(c.Voters()) > 0 && !slices.ContainsFunc(c.Voters(), unexplained)
-	if c.Formed() && !c.AllVotersHealthy() && (!planned || already) && !onlySlow {
+	if c.Formed() && unhealthyBeyondSlow(c) && (!planned || already) {
 		cond.Reason, cond.Message = v1alpha1.ReasonMemberUnhealthy, unhealthy(c)
 		return cond
 	}
@@ -230,6 +233,13 @@ func degraded(c *state.Cluster, d plan.Decision, blockers reasons.Problems, wait
 		cond.Message = "within the time allowed for a restart: " + unhealthy(c)
 	}
 	return cond
+}
+
+// unhealthyBeyondSlow reports whether the voters are not all healthy, and an outlier's slowness does not explain that.
+func unhealthyBeyondSlow(c *state.Cluster) bool {
+	return !c.AllVotersHealthy() && (len(c.Voters()) == 0 || slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
+		return m.Health != state.Healthy && (!m.Slowness.Outlier || m.Slowness.Recovering)
+	}))
 }
 
 // allReturn reports whether some voters are unhealthy, and all of those are only restarting.

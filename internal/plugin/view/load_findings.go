@@ -19,7 +19,7 @@ const (
 		"or use only the certificate: kubectl quorate explain clients/a-login-for-each-request"
 	fixConnections = "Each connection takes memory, and at the limit new clients hang. Look for an application that " +
 		"does not close its clients: kubectl quorate explain clients/too-many-open-connections"
-	fixStall    = "Check the volume, the node and the MTU of the member that is stalled: kubectl quorate explain MemberSlow"
+	fixStall    = "Check the volume, the node and the MTU of the stalled member: kubectl quorate explain MemberSlow"
 	fixWatchers = "Each watcher takes memory. If their number keeps growing, an application does not cancel its " +
 		"watches: kubectl quorate explain clients/too-many-watchers"
 )
