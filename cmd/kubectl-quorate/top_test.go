@@ -113,7 +113,7 @@ func TestTop_StorageBlocksTheMetrics(t *testing.T) {
 	k.Answers[2] = view.Answer{Namespace: "shop", Member: "demo-2", Blocked: true}
 	var out strings.Builder
 	writeLoads(&out, view.Build(*k).Clusters[0], nil)
-	for _, want := range []string{"demo-2 - STALLED", "BUSY: demo-2 is reachable"} {
+	for _, want := range []string{"demo-2 - STALLED", "BUSY: demo-2 answers small requests", "MTU"} {
 		if !strings.Contains(strings.Join(strings.Fields(out.String()), " "), want) {
 			t.Errorf("the output lacks %q:\n%s", want, &out)
 		}

@@ -154,10 +154,7 @@ func TestJudge_RecordsMatchOperations(t *testing.T) {
 // The benchmark stops waiting for clients to recover, so a record that is too high would accept every result.
 func TestJudge_FailsIfClientsNeverRecover(t *testing.T) {
 	for _, f := range slowFaults() {
-		if f.part == partLossyLink {
-			continue // the operator needs longer to detect it than the benchmark waits
-		}
-		for took, want := range map[time.Duration]bool{window: true, recoveryGoal + window: false} {
+		for took, want := range map[time.Duration]bool{window: true, faultTime: false} {
 			g := gate.New("bench")
 			if _, err := parse(g, []string{"-enforce", "-records", "recorded.csv"}); err != nil {
 				t.Fatal(err)

@@ -39,8 +39,8 @@ func TestService_SlowMember(t *testing.T) {
 		want  map[string]float64
 	}{
 		"unharmed": {0, map[string]float64{recoveredAfter: 0, lateRate: 1, lateLatency: 1, degradedFor: 0}},
-		// Up to 1% of a window's requests may still be slow.
-		"cured after 30 s": {30, map[string]float64{recoveredAfter: 28, lateRate: 1, degradedFor: 30, longestGap: 0.5}},
+		// One second of five may still be slow.
+		"cured after 30 s": {30, map[string]float64{recoveredAfter: 29, lateRate: 1, degradedFor: 30, longestGap: 0.5}},
 		"never cured":      {70, map[string]float64{recoveredAfter: 70, lateRate: 0.02, lateLatency: 50, degradedFor: 70}},
 	} {
 		after := served(70, slowUntil(tc.until))
