@@ -90,6 +90,9 @@ func (s *stage) victim(ctx context.Context, f slowFault) (*corev1.Pod, error) {
 			}
 		}
 	}
+	if s.options.blockMetrics { // without metrics, leadership is only transferred between Pods that have run for 75 s
+		pause(ctx, time.Minute)
+	}
 	victim := followers[0]
 	if victim.pod.Spec.NodeName == operator.Spec.NodeName {
 		victim = followers[1]
