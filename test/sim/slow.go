@@ -35,7 +35,7 @@ type slowness struct {
 	counters map[string]*counters
 	// entries counts the lists of alarms, which are entries in the log of etcd, but not of its model.
 	entries int
-	// longestWait is that of an operator for one answer.
+	// longestWait is the longest time that an operator waited for one answer.
 	longestWait time.Duration
 
 	// transfers are those since the last change of the faults or the Pods.

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// WallClock makes a call, ends it after the limit unless that is zero, and returns how long it took.
+// WallClock makes a call, cancels it after the limit unless that is zero, and returns how long it took.
 func WallClock(ctx context.Context, limit time.Duration, call func(context.Context) error) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(limit, time.Hour))
 	defer cancel()

@@ -78,7 +78,7 @@ func (v *Inventory) decision(e *entry) Decision {
 // usualDepth stands in for the owners of an object that cannot be read. Custom resources come before all of these.
 var usualDepth = map[string]int{"replicasets": 2, "jobs": 2, "controllerrevisions": 2, pods: 9, "secrets": 9}
 
-// depth is larger than that of all owners, because the garbage collector deletes an object whose owner is missing.
+// depth exceeds every owner's depth, because the garbage collector deletes an object whose owner is missing.
 // Likewise, a token's Secret is deleted without its ServiceAccount.
 func (v *Inventory) depth(e *entry, known map[*entry]int) int {
 	if depth, found := known[e]; found {

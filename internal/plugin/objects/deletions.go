@@ -23,7 +23,7 @@ type Deletion struct {
 
 // Deletions notices the keys of a kube-apiserver in a history, and which deletions may be accidents.
 type Deletions struct {
-	// Prefix is that of the kube-apiserver, or empty if no key looked like one of its own.
+	// Prefix is the kube-apiserver's key prefix, or empty if no key looked like a Kubernetes object.
 	Prefix             string
 	namespaces, others []Deletion
 }

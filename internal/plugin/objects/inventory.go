@@ -28,7 +28,7 @@ type Inventory struct {
 type entry struct {
 	name          Name
 	past, present *object
-	// value is that of the past. It is kept only if the key is gone.
+	// value is the former value. It is kept only if the key is gone.
 	key, value []byte
 	unchanged  bool
 	verdict    Verdict
