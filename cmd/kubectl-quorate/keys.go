@@ -17,6 +17,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/quorate/quorate/internal/archive/query"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plugin/undo"
 )
@@ -158,7 +159,7 @@ func (p *plugin) undoLine(o keyOptions, keys query.Range, flags ...string) strin
 		words = slices.Concat(words, []string{prefix}, flags)
 	}
 	for i, word := range words {
-		words[i] = undo.ShellQuote(word)
+		words[i] = reasons.ShellQuote(word)
 	}
 	return strings.Join(words, " ")
 }

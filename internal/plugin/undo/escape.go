@@ -2,7 +2,6 @@ package undo
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -24,27 +23,6 @@ func Quote(key []byte) string {
 		return quoted
 	}
 	return string(key)
-}
-
-var shellWord = regexp.MustCompile(`^[-\w/.:,@%+][-\w/.:,@%+=]*$`)
-
-// ShellQuote returns one word for bash or zsh.
-func ShellQuote(word string) string {
-	switch {
-	case shellWord.MatchString(word):
-		return word
-	case Escape([]byte(word)) == word && !strings.Contains(word, "'"):
-		return "'" + word + "'"
-	}
-	var quoted strings.Builder
-	for _, b := range []byte(word) {
-		if b < ' ' || b > '~' || strings.IndexByte(`'\!`, b) >= 0 {
-			fmt.Fprintf(&quoted, `\x%02x`, b)
-		} else {
-			quoted.WriteByte(b)
-		}
-	}
-	return "$'" + quoted.String() + "'"
 }
 
 // isText reports whether a value is for people to read. Text is escaped all the same.

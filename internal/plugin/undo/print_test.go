@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -18,6 +17,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/quorate/quorate/internal/archive/query"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
 // hostile is made of what terminals, shells and JSON readers act on.
@@ -70,7 +70,7 @@ func TestPrint_EscapesHostileBytes(t *testing.T) {
 		if !bytes.Equal(event.KeyBase64, key) || !bytes.Equal(event.ValueBase64, value) {
 			t.Fatalf("JSON does not have the exact bytes: %s", &line)
 		}
-		for _, text := range []string{row.String(), line.String(), result.String(), plan, event.Key, *event.Value, ShellQuote(string(key))} {
+		for _, text := range []string{row.String(), line.String(), result.String(), plan, event.Key, *event.Value, reasons.ShellQuote(string(key))} {
 			if !isHarmless(text) {
 				t.Fatalf("printed %q", text)
 			}
@@ -82,21 +82,6 @@ func TestPrint_EscapesHostileBytes(t *testing.T) {
 			t.Fatalf("%q and %q print the same", key, old)
 		}
 	})
-}
-
-func TestShellQuote_BashReadsTheSameBytes(t *testing.T) {
-	t.Parallel()
-	script, want := `printf '%s\0'`, ""
-	for seed := range 300 {
-		word := strings.ReplaceAll(string(hostile.Example(seed)), "\x00", "") // no argument has one
-		script, want = script+" "+ShellQuote(word), want+word+"\x00"
-	}
-	bash := exec.CommandContext(t.Context(), "bash")
-	bash.Stdin = strings.NewReader(script)
-	got, err := bash.Output()
-	if diff := cmp.Diff(strings.Split(want, "\x00"), strings.Split(string(got), "\x00")); err != nil || diff != "" {
-		t.Errorf("%v (-want +got):\n%s", err, diff)
-	}
 }
 
 func TestDiff(t *testing.T) {

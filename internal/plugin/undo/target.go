@@ -9,6 +9,7 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 
 	"github.com/quorate/quorate/internal/archive/query"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/plugin/times"
 )
 
@@ -84,7 +85,7 @@ func (c *Cluster) resolveInArchive(ctx context.Context, keys query.Range, t Targ
 		return State{}, err
 	case !found.Own && t.Lineage == "":
 		return State{}, fmt.Errorf("that state is in another history than the running cluster's: %s. To use it, add "+
-			"--lineage %s", Escape([]byte(found.Label)), ShellQuote(found.Lineage))
+			"--lineage %s", Escape([]byte(found.Label)), reasons.ShellQuote(found.Lineage))
 	case found.Own:
 		if has, err := c.hasRevision(ctx, keys, found.Revision); has || err != nil {
 			return State{Revision: found.Revision}, err
