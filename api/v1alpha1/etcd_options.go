@@ -40,6 +40,15 @@ type EtcdOptions struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]+ms|[0-9]+([.][0-9]{1,3})?[sm])+$') && duration(self) <= duration('50s')",message="electionTimeout must be a duration in whole milliseconds of at most 50s, such as 1s: etcd refuses to start otherwise"
 	ElectionTimeout *metav1.Duration `json:"electionTimeout,omitempty"`
 
+	// httpPort moves etcd's HTTP API (the JSON gateway, /version and /health) from port 2379 to this port, such as 2382.
+	// Port 2379 then serves only gRPC, which is faster with TLS, and lets a member finish its requests before it stops.
+	// HTTP clients must use status.httpEndpoints. Changing it restarts the members one at a time.
+	// +optional
+	// +kubebuilder:validation:Minimum=1024
+	// +kubebuilder:validation:Maximum=65535
+	// +kubebuilder:validation:XValidation:rule="!(self in [2379, 2380, 2381])",message="httpPort cannot be 2379, 2380 or 2381, which serve gRPC, peers and metrics: use a free port, such as 2382"
+	HTTPPort *int32 `json:"httpPort,omitempty"`
+
 	// extraArgs sets additional etcd flags from an allow-list. Use the etcd 3.7 names; the operator translates them for
 	// older versions. For example, set enable-grpc-gateway to "true" for HTTP/JSON clients such as Patroni, APISIX and
 	// OpenStack. See https://github.com/quorate/quorate/blob/main/docs/reference/extra-args.md

@@ -202,7 +202,7 @@ const (
 )
 
 // UserValue selects the content of a key in a Secret.
-// +kubebuilder:validation:Enum=CA;Certificate;PrivateKey;UserName;Password;Endpoints;Hosts;ServiceURL
+// +kubebuilder:validation:Enum=CA;Certificate;PrivateKey;UserName;Password;Endpoints;Hosts;ServiceURL;HTTPEndpoints;HTTPHosts;HTTPServiceURL
 type UserValue string
 
 const (
@@ -222,6 +222,12 @@ const (
 	ValueHosts UserValue = "Hosts"
 	// ValueServiceURL is the URL of the Service NAME-client, which routes to any member.
 	ValueServiceURL UserValue = "ServiceURL"
+	// ValueHTTPEndpoints is ValueEndpoints for clients of the HTTP API. It follows the cluster's spec.etcd.httpPort.
+	ValueHTTPEndpoints UserValue = "HTTPEndpoints"
+	// ValueHTTPHosts is ValueHosts for clients of the HTTP API.
+	ValueHTTPHosts UserValue = "HTTPHosts"
+	// ValueHTTPServiceURL is ValueServiceURL for clients of the HTTP API.
+	ValueHTTPServiceURL UserValue = "HTTPServiceURL"
 )
 
 // UserSecret is a Secret that the operator writes.
@@ -253,7 +259,8 @@ type UserSecret struct {
 	Annotations map[string]string `json:"annotations,omitempty"`
 
 	// data maps each key of the Secret to its content: CA, Certificate, PrivateKey, UserName, Password, Endpoints
-	// (comma-separated URLs), Hosts (comma-separated host:port) or ServiceURL. Defaults to the keys of the default
+	// (comma-separated URLs), Hosts (comma-separated host:port) or ServiceURL. HTTPEndpoints, HTTPHosts and
+	// HTTPServiceURL are the same addresses for clients of the JSON gateway. Defaults to the keys of the default
 	// Secret.
 	// +optional
 	// +kubebuilder:validation:MinProperties=1

@@ -9,7 +9,7 @@ import (
 //
 // Members can always reach each other on port 2380, and the operator can reach them on 2379, 2380 and 2381.
 type NetworkPolicySpec struct {
-	// clients lists the sources allowed to connect to port 2379. If empty, only the operator can.
+	// clients lists the sources allowed to connect to port 2379 and etcd.httpPort. If empty, only the operator can.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=32

@@ -49,6 +49,13 @@ type EtcdClusterStatus struct {
 	// +kubebuilder:validation:MaxItems=16
 	Endpoints []string `json:"endpoints,omitempty"`
 
+	// httpEndpoints are the URLs of the voting members' HTTP API, with the port that each member uses now. They are
+	// unset if that is the port of endpoints, because spec.etcd.httpPort is not set.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=16
+	HTTPEndpoints []string `json:"httpEndpoints,omitempty"`
+
 	// quorum reports how many more members can fail before the cluster loses quorum.
 	// +optional
 	Quorum *QuorumStatus `json:"quorum,omitempty"`

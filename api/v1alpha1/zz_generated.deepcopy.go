@@ -1059,6 +1059,11 @@ func (in *EtcdClusterStatus) DeepCopyInto(out *EtcdClusterStatus) {
 		*out = make([]string, len(*in))
 		copy(*out, *in)
 	}
+	if in.HTTPEndpoints != nil {
+		in, out := &in.HTTPEndpoints, &out.HTTPEndpoints
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
 	if in.Quorum != nil {
 		in, out := &in.Quorum, &out.Quorum
 		*out = new(QuorumStatus)
@@ -1153,6 +1158,11 @@ func (in *EtcdOptions) DeepCopyInto(out *EtcdOptions) {
 	if in.ElectionTimeout != nil {
 		in, out := &in.ElectionTimeout, &out.ElectionTimeout
 		*out = new(v1.Duration)
+		**out = **in
+	}
+	if in.HTTPPort != nil {
+		in, out := &in.HTTPPort, &out.HTTPPort
+		*out = new(int32)
 		**out = **in
 	}
 	if in.ExtraArgs != nil {

@@ -127,15 +127,21 @@ func (p *plugin) podForExec(ctx context.Context, pods []corev1.Pod) *corev1.Pod 
 	return &pods[len(pods)-1]
 }
 
-// metricsPage reads a member's metrics from its client port, which a tenant can reach too.
-func (a *access) metricsPage(ctx context.Context) (page []byte, err error) {
+// metricsPage reads a member's metrics from its HTTP API. A tenant's relay reaches that only on the client port.
+func (p *plugin) metricsPage(ctx context.Context, a *access) (page []byte, err error) {
+	m := a.members[0]
+	if port := member.HTTPPort(m.pod); port != 0 {
+		if m.address, err = p.source.Keep(ctx, m.pod, int(port)); err != nil {
+			return nil, err
+		}
+	}
 	transport := &http.Transport{}
 	if a.secure {
 		if transport.TLSClientConfig, err = a.credentials.TLS(); err != nil {
 			return nil, err
 		}
 	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, a.urlOf(a.members[0])+"/metrics", nil)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, a.urlOf(m)+"/metrics", nil)
 	if err != nil {
 		return nil, err
 	}

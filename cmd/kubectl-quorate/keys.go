@@ -85,7 +85,8 @@ func (p *plugin) withKeys(ctx context.Context, o keyOptions, run func(*keySessio
 	}
 	defer func() { _ = client.Close() }() // every request has ended
 	s := &keySession{Cluster: undo.New(client), access: a, progress: newProgressBar(p.err)}
-	s.Progress, s.Metrics = s.progress.report, a.metricsPage
+	s.Progress = s.progress.report
+	s.Metrics = func(ctx context.Context) ([]byte, error) { return p.metricsPage(ctx, a) }
 	s.Confirm = func(warning string) error {
 		s.progress.clear()
 		if in, isFile := p.in.(*os.File); !o.yes && isFile && term.IsTerminal(int(in.Fd())) {

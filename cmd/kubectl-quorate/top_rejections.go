@@ -9,18 +9,27 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
 // topRejections shows the clients that did not get in. It says that there were none only if all logs were read.
 func (p *plugin) topRejections(ctx context.Context, pods []corev1.Pod, o topOptions) {
 	list, err := p.source.Rejections(ctx, pods, o.since, mostLogLines)
+	// gRPC's own server logs a failed handshake only at the level that etcd discards (embed/config_logging.go).
+	unlogged := slices.ContainsFunc(pods, func(pod corev1.Pod) bool { return member.HTTPPort(&pod) != 0 })
 	switch {
 	case len(list) > 0:
 		fmt.Fprintf(p.out, "\nRejected connections and logins in the last %s:\n", view.Age(o.since))
 		writeRejections(p.out, list, p.source.Now(), func(ip string) string { return p.callerAt(ctx, ip) })
+	case err == nil && unlogged:
+		fmt.Fprintf(p.out, "\nNo rejected logins in the last %s.\n", view.Age(o.since))
 	case err == nil && len(pods) > 0:
 		fmt.Fprintf(p.out, "\nNo rejected connections or logins in the last %s.\n", view.Age(o.since))
+	}
+	if unlogged {
+		fmt.Fprintln(p.out, "With spec.etcd.httpPort, etcd does not log rejected certificates of gRPC clients. To see such "+
+			"an error, run etcdctl endpoint health with the client's certificate.")
 	}
 	p.notShown("rejected clients", err)
 }

@@ -22,6 +22,7 @@ spec:
     autoCompaction: # omit this if a kube-apiserver uses the cluster: it does its own compaction
       mode: Periodic
       retention: 1h
+    httpPort: 2382 # port 2379 then serves only gRPC
     snapshotCount: 900
     heartbeatInterval: 100ms
     electionTimeout: 1s

@@ -99,14 +99,22 @@ func (a *clientCA) values(p pki.Pair, c *v1alpha1.EtcdCluster) map[v1alpha1.User
 			trusted = append(trusted, one.PEM()...)
 		}
 	}
-	hosts := make([]string, len(c.Status.Endpoints))
-	for i, url := range c.Status.Endpoints {
-		_, hosts[i], _ = strings.Cut(url, "://")
-	}
 	return map[v1alpha1.UserValue][]byte{
 		v1alpha1.ValueCA: trusted, v1alpha1.ValueCertificate: p.Cert, v1alpha1.ValuePrivateKey: p.Key,
 		v1alpha1.ValueEndpoints:  []byte(strings.Join(c.Status.Endpoints, ",")),
-		v1alpha1.ValueHosts:      []byte(strings.Join(hosts, ",")),
+		v1alpha1.ValueHosts:      hostsOf(c.Status.Endpoints),
 		v1alpha1.ValueServiceURL: []byte(metadata.ClientServiceURL(c)),
+
+		v1alpha1.ValueHTTPEndpoints:  []byte(strings.Join(metadata.HTTPEndpoints(c), ",")),
+		v1alpha1.ValueHTTPHosts:      hostsOf(metadata.HTTPEndpoints(c)),
+		v1alpha1.ValueHTTPServiceURL: []byte(metadata.HTTPServiceURL(c)),
 	}
+}
+
+func hostsOf(urls []string) []byte {
+	hosts := make([]string, len(urls))
+	for i, url := range urls {
+		_, hosts[i], _ = strings.Cut(url, "://")
+	}
+	return []byte(strings.Join(hosts, ","))
 }

@@ -32,7 +32,8 @@ type backoff struct {
 func (o observation) inputs(u *v1alpha1.EtcdUser) string {
 	text := fmt.Sprintln(u.UID, u.Generation, u.Annotations[v1alpha1.AnnotationRenewCertificates])
 	if c := o.cluster; c != nil {
-		text += fmt.Sprintln(c.UID, c.Generation, c.Annotations[v1alpha1.AnnotationRenewCertificates], c.Status.Endpoints)
+		text += fmt.Sprintln(c.UID, c.Generation, c.Annotations[v1alpha1.AnnotationRenewCertificates], c.Status.Endpoints,
+			c.Status.HTTPEndpoints)
 	}
 	if a := o.clientCA; a != nil {
 		text += fmt.Sprintln(a.bundle.Hash(), a.signedBy.Hash())

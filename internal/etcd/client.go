@@ -34,6 +34,8 @@ type Target struct {
 	PodUID string
 	// Address is the host and port to dial. It uses the Pod's IP, so that the operator does not depend on DNS.
 	Address string
+	// HTTPAddress is where the member serves HTTP; empty if that is Address.
+	HTTPAddress string
 	// TLS reports whether the member uses TLS.
 	TLS bool
 	// ServerName is the member's DNS name; with TLS the certificate must be valid for it.

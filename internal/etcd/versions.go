@@ -1,6 +1,7 @@
 package etcd
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"encoding/json"
@@ -57,15 +58,16 @@ func minorNumber(version string) string {
 	return parts[0] + "." + parts[1]
 }
 
-// httpClient speaks to the same port as gRPC does. It is used so rarely that no connection is kept.
+// httpClient is used so rarely that no connection is kept.
 func httpClient(t Target, credentials *tls.Config) (client *http.Client, url string) {
 	transport := &http.Transport{DisableKeepAlives: true}
+	address := cmp.Or(t.HTTPAddress, t.Address)
 	if credentials == nil {
-		return &http.Client{Transport: transport}, "http://" + t.Address
+		return &http.Client{Transport: transport}, "http://" + address
 	}
 	transport.TLSClientConfig = credentials.Clone()
 	transport.TLSClientConfig.ServerName = t.ServerName
-	return &http.Client{Transport: transport}, "https://" + t.Address
+	return &http.Client{Transport: transport}, "https://" + address
 }
 
 // OwnMembers implements Versions.

@@ -45,6 +45,11 @@ func (e *Environment) NodeNetwork(ctx context.Context, node string) (*NodeNetwor
 	}, nil
 }
 
+// DialContext is Dial for an http.Transport.
+func (n *NodeNetwork) DialContext(ctx context.Context, _, address string) (net.Conn, error) {
+	return n.Dial(ctx, address)
+}
+
 // Dial resolves a name with the cluster's DNS, and connects to it. The name is fully qualified, or ends in ".svc".
 func (n *NodeNetwork) Dial(ctx context.Context, address string) (net.Conn, error) {
 	host, port, err := net.SplitHostPort(address)

@@ -126,6 +126,8 @@ func acceptedTLS() []specCase {
 		{name: "user-provided Secrets", spec: `{tls: {mode: Secrets, ` + sources + `}}`},
 		{name: "user-provided Secrets with extra SANs",
 			spec: `{tls: {mode: Secrets, ` + sources + `, extraSANs: [etcd.example.com]}}`},
+		{name: "a port for HTTP", spec: `{etcd: {httpPort: 2382}, tls: {plainClients: false}}`},
+		{name: "a port for HTTP without TLS", spec: `{etcd: {httpPort: 2382}, tls: {mode: Disabled, plainClients: true}}`},
 		{name: "plain clients under an old name", spec: `{tls: {plainClients: true}, clientService: {aliases: [old-etcd]}}`},
 		{name: "old Pod names", spec: `{clientService: {aliases: [etcd], podNames: [etcd-0.etcd, etcd-1.etcd]}}`},
 		{name: "plain text by explicit choice", spec: `{tls: {mode: Disabled}}`},

@@ -621,6 +621,19 @@ spec:
                         >= duration(''10ms'') && (duration(self.replace(''d'', ''h''))
                         + (timestamp(self.contains(''d'') ? int(self.split(''d'')[0])
                         * 82800 : 0) - timestamp(0))) <= duration(''10s'')))'
+                  httpPort:
+                    description: |-
+                      httpPort moves etcd's HTTP API (the JSON gateway, /version and /health) from port 2379 to this port, such as 2382.
+                      Port 2379 then serves only gRPC, which is faster with TLS, and lets a member finish its requests before it stops.
+                      HTTP clients must use status.httpEndpoints. Changing it restarts the members one at a time.
+                    format: int32
+                    maximum: 65535
+                    minimum: 1024
+                    type: integer
+                    x-kubernetes-validations:
+                    - message: 'httpPort cannot be 2379, 2380 or 2381, which serve
+                        gRPC, peers and metrics: use a free port, such as 2382'
+                      rule: '!(self in [2379, 2380, 2381])'
                   quotaBackendBytes:
                     anyOf:
                     - type: integer
@@ -881,7 +894,7 @@ spec:
                 properties:
                   clients:
                     description: clients lists the sources allowed to connect to port
-                      2379. If empty, only the operator can.
+                      2379 and etcd.httpPort. If empty, only the operator can.
                     items:
                       description: |-
                         NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of
@@ -3973,6 +3986,12 @@ spec:
                 != '''') || self.access.authentication != ''Enabled'' || !has(self.tls)
                 || !(has(self.tls.mode) && self.tls.mode != '''') || self.tls.mode
                 != ''Disabled'''
+            - fieldPath: .etcd.httpPort
+              message: 'etcd.httpPort cannot be combined with tls.plainClients, because
+                a port that serves only gRPC cannot accept both TLS and plain text:
+                remove httpPort until all clients use TLS'
+              rule: '!has(self.etcd) || !has(self.etcd.httpPort) || !self.?tls.?plainClients.orValue(false)
+                || self.?tls.?mode.orValue(”) == ''Disabled'''
           status:
             default:
               observedGeneration: -1
@@ -4060,6 +4079,15 @@ spec:
               endpoints:
                 description: endpoints are the client URLs of the voting members.
                   They stay the same when a member is replaced.
+                items:
+                  type: string
+                maxItems: 16
+                type: array
+                x-kubernetes-list-type: atomic
+              httpEndpoints:
+                description: |-
+                  httpEndpoints are the URLs of the voting members' HTTP API, with the port that each member uses now. They are
+                  unset if that is the port of endpoints, because spec.etcd.httpPort is not set.
                 items:
                   type: string
                 maxItems: 16
@@ -4654,7 +4682,7 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
             type: object
-        title: EtcdCluster, schema revision 3
+        title: EtcdCluster, schema revision 4
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must be a DNS-1035 label (lower-case letters, digits

@@ -231,10 +231,14 @@ spec:
                         - Endpoints
                         - Hosts
                         - ServiceURL
+                        - HTTPEndpoints
+                        - HTTPHosts
+                        - HTTPServiceURL
                         type: string
                       description: |-
                         data maps each key of the Secret to its content: CA, Certificate, PrivateKey, UserName, Password, Endpoints
-                        (comma-separated URLs), Hosts (comma-separated host:port) or ServiceURL. Defaults to the keys of the default
+                        (comma-separated URLs), Hosts (comma-separated host:port) or ServiceURL. HTTPEndpoints, HTTPHosts and
+                        HTTPServiceURL are the same addresses for clients of the JSON gateway. Defaults to the keys of the default
                         Secret.
                       maxProperties: 16
                       minProperties: 1
@@ -546,7 +550,7 @@ spec:
             type: object
         required:
         - spec
-        title: EtcdUser, schema revision 1
+        title: EtcdUser, schema revision 2
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must have lower-case letters, digits and ''-'' only,

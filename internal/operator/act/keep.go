@@ -22,11 +22,14 @@ import (
 // applyServices keeps the desired Services, and deletes Services of members and aliases that are no longer desired.
 func applyServices(ctx context.Context, w *writer, s steps.ApplyServices) error {
 	desired := []*corev1.Service{network.PeerService(w.cluster)}
+	forClients := func(svc *corev1.Service, steered bool) {
+		desired = append(desired, network.Steer(network.ServeHTTP(svc, s.HTTPPorts), steered))
+	}
 	if s.Clients {
-		desired = append(desired, network.Steer(network.ClientService(w.cluster), len(s.Avoid) > 0))
+		forClients(network.ClientService(w.cluster), len(s.Avoid) > 0)
 	}
 	for _, slot := range s.Slots {
-		desired = append(desired, network.Steer(network.MemberService(w.cluster, slot), slices.Contains(s.Avoid, slot)))
+		forClients(network.MemberService(w.cluster, slot), slices.Contains(s.Avoid, slot))
 	}
 	err := applyEach(ctx, w, desired)
 	for _, a := range s.Aliases {
@@ -147,7 +150,7 @@ func applyNetworkPolicy(ctx context.Context, w *writer, s steps.ApplyNetworkPoli
 		return errors.Join(w.removeOwn(ctx, network.NetworkPolicyName(w.cluster.Name), &networkingv1.NetworkPolicy{}),
 			w.removeOwn(ctx, network.ArchiverPolicyName(w.cluster.Name), &networkingv1.NetworkPolicy{}))
 	}
-	if err := w.applyPolicy(ctx, network.NetworkPolicy(w.cluster)); err != nil {
+	if err := w.applyPolicy(ctx, network.NetworkPolicy(w.cluster, s.HTTPPorts...)); err != nil {
 		return err
 	}
 	return w.applyPolicy(ctx, network.ArchiverPolicy(w.cluster))

@@ -34,7 +34,7 @@ type podClients = map[types.UID]etcd.Client
 
 // Target returns how to reach a member's process. It uses the Pod's IP, so that the operator does not depend on DNS.
 func Target(c *v1alpha1.EtcdCluster, p state.Pod) etcd.Target {
-	return etcd.Target{
+	t := etcd.Target{
 		Cluster:    c.Namespace + "/" + c.Name,
 		TLS:        metadata.SpeaksTLS(c) && p.HasCertificates(),
 		PodUID:     string(p.UID),
@@ -42,6 +42,10 @@ func Target(c *v1alpha1.EtcdCluster, p state.Pod) etcd.Target {
 		ServerName: metadata.PeerHost(c.Namespace, c.Name, p.Slot),
 		Starting:   !p.Ready,
 	}
+	if p.HTTPPort != 0 {
+		t.HTTPAddress = net.JoinHostPort(p.IP, fmt.Sprint(p.HTTPPort))
+	}
+	return t
 }
 
 // ask probes all members concurrently, each call with its own deadline, and queries one of them about the cluster. It

@@ -3,6 +3,7 @@ package plan
 import (
 	"slices"
 
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
@@ -10,11 +11,12 @@ import (
 // keep adds the ensures: Services, ownership, the records of placement, and the seals.
 func keep(w *planner) {
 	c := w.c
+	http := c.HTTPPorts(metadata.HTTPPort(c.Object))
 	if c.Latch != nil || len(c.Members) == 0 {
 		w.ensure(steps.ApplyServices{Clients: c.Formed(), Slots: serviceSlots(c), Aliases: ownAliases(c),
-			Prune: noMemberRelocates(c), Avoid: w.steerClients()})
+			Prune: noMemberRelocates(c), Avoid: w.steerClients(), HTTPPorts: http})
 	}
-	w.ensure(steps.ApplyNetworkPolicy{Wanted: c.Object.Spec.NetworkPolicy != nil})
+	w.ensure(steps.ApplyNetworkPolicy{Wanted: c.Object.Spec.NetworkPolicy != nil, HTTPPorts: http})
 	w.ensure(steps.ApplyMetadata{})
 	w.tieData()
 	w.releaseData()

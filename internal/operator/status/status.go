@@ -95,7 +95,24 @@ func setMembership(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
 			s.Endpoints = append(s.Endpoints, metadata.ClientURLWith(c.Object, m.Slot, servesTLS(c)))
 		}
 	}
-	s.Replicas = &listed
+	s.Replicas, s.HTTPEndpoints = &listed, httpEndpoints(c)
+}
+
+// httpEndpoints have the port of each voter's Pod, or of its next one. They are nil if all are client URLs.
+func httpEndpoints(c *state.Cluster) (urls []string) {
+	wanted := metadata.HTTPPort(c.Object)
+	if !c.Formed() || len(c.HTTPPorts(wanted)) == 0 {
+		return nil
+	}
+	for _, m := range c.Voters() {
+		port := wanted
+		if m.Pod != nil {
+			port = m.Pod.HTTPPort
+		}
+		url := metadata.ClientURLWith(c.Object, m.Slot, servesTLS(c))
+		urls = append(urls, metadata.WithPort(url, fmt.Sprint(cmp.Or(port, metadata.ClientPort))))
+	}
+	return urls
 }
 
 func quorumStatus(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {

@@ -18,6 +18,8 @@ type (
 		Prune   bool
 		// Avoid are the slots of slow members that no Service for clients leads to.
 		Avoid []int
+		// HTTPPorts are those that the spec or any Pod has only for HTTP.
+		HTTPPorts []int32
 	}
 	// ApplyEndpointSlices reconciles the EndpointSlices of these aliases. With Prune, the others are deleted.
 	ApplyEndpointSlices struct {
@@ -27,7 +29,10 @@ type (
 	// ApplyDisruptionBudget reconciles the PodDisruptionBudget. MinAvailable 0 removes it.
 	ApplyDisruptionBudget struct{ MinAvailable int }
 	// ApplyNetworkPolicy reconciles the NetworkPolicy, or removes it if the spec asks for none.
-	ApplyNetworkPolicy struct{ Wanted bool }
+	ApplyNetworkPolicy struct {
+		Wanted    bool
+		HTTPPorts []int32
+	}
 	// ApplyMetadata applies spec.InheritedMetadata to PVCs, Secrets and ConfigMaps. Other steps apply it to the objects
 	// that they reconcile as a whole.
 	ApplyMetadata struct{}

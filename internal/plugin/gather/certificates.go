@@ -68,7 +68,6 @@ func (s *Reader) CredentialsOf(ctx context.Context, u *v1alpha1.EtcdUser) (Crede
 				c.Key = secret.Data[key]
 			case v1alpha1.ValuePassword:
 				c.User, c.Password = permissions.Name(u), string(secret.Data[key])
-			case v1alpha1.ValueUserName, v1alpha1.ValueEndpoints, v1alpha1.ValueHosts, v1alpha1.ValueServiceURL:
 			}
 		}
 	}

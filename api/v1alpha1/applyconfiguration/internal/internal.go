@@ -563,6 +563,12 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             scalar: string
           elementRelationship: atomic
+    - name: httpEndpoints
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
     - name: leader
       type:
         scalar: string
@@ -636,6 +642,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: heartbeatInterval
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+    - name: httpPort
+      type:
+        scalar: numeric
     - name: quotaBackendBytes
       type:
         namedType: io.k8s.apimachinery.pkg.api.resource.Quantity

@@ -89,6 +89,7 @@ func identityFlags() []memberFlag {
 		{always("data-dir"), fixed(DataDir)},
 		{always("listen-peer-urls"), rendering.peerListener},
 		{always("listen-client-urls"), rendering.clientListeners},
+		{always("listen-client-http-urls"), rendering.httpListener},
 		{always("listen-metrics-urls"),
 			func(r rendering) string { return url(metadata.PlainScheme, r.wildcard, metadata.MetricsPort) }},
 		{always("initial-advertise-peer-urls"), func(r rendering) string { return r.incarnation.PeerURL }},
@@ -115,6 +116,15 @@ func (r rendering) clientListeners() string {
 		return url(metadata.PlainScheme, r.wildcard, metadata.ClientPort) + "," + own
 	}
 	return own
+}
+
+// httpListener gives HTTP a port of its own. With TLS, etcd otherwise serves gRPC through Go's HTTP server, which is
+// slower, and cannot finish the requests in flight when it stops (server/embed/etcd.go, stopServers).
+func (r rendering) httpListener() string {
+	if port := metadata.HTTPPort(r.cluster); port != 0 {
+		return url(metadata.Scheme(r.cluster), r.wildcard, int(port))
+	}
+	return ""
 }
 
 func serverFlags() []memberFlag {

@@ -25,6 +25,7 @@ var askingForNothing = map[string][]string{
 	"image.pullSecrets":                          {`[]`},
 	"etcd.quotaBackendBytes":                     nil, // its default depends on the volumes: see KeepSizes
 	"etcd.snapshotCount":                         nil,
+	"etcd.httpPort":                              nil,
 	"etcd.autoCompaction":                        nil,
 	"etcd.heartbeatInterval":                     {`"100ms"`},
 	"etcd.electionTimeout":                       {`"1s"`, `"1000ms"`},

@@ -40,7 +40,7 @@ func container(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) 
 		Command:   []string{"etcd"},
 		Args:      args(c, i, start),
 		Env:       append(environment(), etcdctlEnvironment(start.Trust)...),
-		Ports:     containerPorts(),
+		Ports:     containerPorts(c),
 		Resources: ContainerResources(PodTemplateSpec(c).Resources),
 		// etcd writes nowhere else: temporary files for snapshots and defragmentation are next to the database (etcd
 		// server/etcdserver/api/snap/db.go, server/storage/backend/backend.go).
@@ -107,12 +107,29 @@ func environment() []corev1.EnvVar {
 	}
 }
 
-func containerPorts() []corev1.ContainerPort {
-	return []corev1.ContainerPort{
+func containerPorts(c *v1alpha1.EtcdCluster) []corev1.ContainerPort {
+	ports := []corev1.ContainerPort{
 		{Name: metadata.ClientPortName, ContainerPort: metadata.ClientPort, Protocol: corev1.ProtocolTCP},
 		{Name: metadata.PeerPortName, ContainerPort: metadata.PeerPort, Protocol: corev1.ProtocolTCP},
 		{Name: metadata.MetricsPortName, ContainerPort: metadata.MetricsPort, Protocol: corev1.ProtocolTCP},
 	}
+	if port := metadata.HTTPPort(c); port != 0 {
+		ports = append(ports,
+			corev1.ContainerPort{Name: metadata.HTTPPortName, ContainerPort: port, Protocol: corev1.ProtocolTCP})
+	}
+	return ports
+}
+
+// HTTPPort returns the port that the Pod's etcd has only for HTTP; 0 if its client port serves that too.
+func HTTPPort(pod *corev1.Pod) int32 {
+	if container := etcdContainer(pod); container != nil {
+		for _, port := range container.Ports {
+			if port.Name == metadata.HTTPPortName {
+				return port.ContainerPort
+			}
+		}
+	}
+	return 0
 }
 
 // ContainerResources completes the user's resources. Unspecified CPU or memory keeps its default request, and a limit

@@ -42,6 +42,7 @@ func ParsePod(cluster string, pod *corev1.Pod) (state.Pod, error) {
 		Certificates:     pod.Annotations[metadata.AnnotationCertificates],
 		Version:          r.Text(metadata.AnnotationVersion),
 		PatchedContainer: patchedContainer(pod),
+		HTTPPort:         HTTPPort(pod),
 		IP:               pod.Status.PodIP,
 		Node:             pod.Spec.NodeName,
 		Created:          pod.CreationTimestamp.Time,

@@ -39,6 +39,7 @@ var everySpecField = []specEdits{
 		"image.pullPolicy":                 "Always",
 		"storage.size":                     "3Gi",
 		"etcd.quotaBackendBytes":           "100Mi",
+		"etcd.httpPort":                    "2382",
 		"etcd.snapshotCount":               "77",
 		"etcd.heartbeatInterval":           "50ms",
 		"etcd.electionTimeout":             "2s",

@@ -17,7 +17,7 @@ func NetworkPolicyName(cluster string) string { return cluster }
 // NetworkPolicy allows traffic between peers, from the operator, and from the sources in the spec. The operator is
 // allowed from any namespace, because its own is unknown when it runs outside the cluster. Only ingress is restricted:
 // a member that cannot reach DNS would be lost.
-func NetworkPolicy(c *v1alpha1.EtcdCluster) *networkingv1.NetworkPolicy {
+func NetworkPolicy(c *v1alpha1.EtcdCluster, httpPorts ...int32) *networkingv1.NetworkPolicy {
 	spec := *c.Spec.NetworkPolicy
 	members := networkingv1.NetworkPolicyPeer{PodSelector: &metav1.LabelSelector{MatchLabels: metadata.Selector(c.Name)}}
 	operator := operatorPeer()
@@ -36,6 +36,10 @@ func NetworkPolicy(c *v1alpha1.EtcdCluster) *networkingv1.NetworkPolicy {
 		// The operator asks the leader there from whom it still hears, and an archiver what etcd has compacted.
 		ingressRule(metadata.MetricsPort,
 			append([]networkingv1.NetworkPolicyPeer{operator, archivers}, spec.Monitoring...)...),
+	}
+	for _, port := range httpPorts {
+		ingress = append(ingress,
+			ingressRule(port, append([]networkingv1.NetworkPolicyPeer{members, operator}, spec.Clients...)...))
 	}
 	return ingressPolicy(c, NetworkPolicyName(c.Name), metadata.Selector(c.Name), ingress...)
 }

@@ -2,6 +2,8 @@
 package network
 
 import (
+	"strconv"
+
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
@@ -71,6 +73,19 @@ func MemberService(c *v1alpha1.EtcdCluster, slot int) *corev1.Service {
 		Type:     corev1.ServiceTypeClusterIP,
 		Selector: metadata.Merge(metadata.VoterSelector(c.Name), member),
 		Ports:    []corev1.ServicePort{servicePort(metadata.ClientPortName, metadata.ClientPort)},
+	}
+	return svc
+}
+
+// ServeHTTP adds the ports of etcd's HTTP API to a Service for clients. Each leads to the Pods that have such a port,
+// whatever its number there. So clients keep their port until the last member has changed.
+func ServeHTTP(svc *corev1.Service, ports []int32) *corev1.Service {
+	for i, number := range ports {
+		port := servicePort(metadata.HTTPPortName, number)
+		if i > 0 {
+			port.Name += "-" + strconv.Itoa(int(number))
+		}
+		svc.Spec.Ports = append(svc.Spec.Ports, port)
 	}
 	return svc
 }

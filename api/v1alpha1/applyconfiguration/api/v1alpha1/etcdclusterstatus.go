@@ -30,6 +30,9 @@ type EtcdClusterStatusApplyConfiguration struct {
 	Leader *string `json:"leader,omitempty"`
 	// endpoints are the client URLs of the voting members. They stay the same when a member is replaced.
 	Endpoints []string `json:"endpoints,omitempty"`
+	// httpEndpoints are the URLs of the voting members' HTTP API, with the port that each member uses now. They are
+	// unset if that is the port of endpoints, because spec.etcd.httpPort is not set.
+	HTTPEndpoints []string `json:"httpEndpoints,omitempty"`
 	// quorum reports how many more members can fail before the cluster loses quorum.
 	Quorum *QuorumStatusApplyConfiguration `json:"quorum,omitempty"`
 	// quorumLoss is set when a majority of voters have permanently lost their data. It shows the recovery plan.
@@ -135,6 +138,16 @@ func (b *EtcdClusterStatusApplyConfiguration) WithLeader(value string) *EtcdClus
 func (b *EtcdClusterStatusApplyConfiguration) WithEndpoints(values ...string) *EtcdClusterStatusApplyConfiguration {
 	for i := range values {
 		b.Endpoints = append(b.Endpoints, values[i])
+	}
+	return b
+}
+
+// WithHTTPEndpoints adds the given value to the HTTPEndpoints field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the HTTPEndpoints field.
+func (b *EtcdClusterStatusApplyConfiguration) WithHTTPEndpoints(values ...string) *EtcdClusterStatusApplyConfiguration {
+	for i := range values {
+		b.HTTPEndpoints = append(b.HTTPEndpoints, values[i])
 	}
 	return b
 }

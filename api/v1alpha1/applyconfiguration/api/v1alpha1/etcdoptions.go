@@ -28,6 +28,10 @@ type EtcdOptionsApplyConfiguration struct {
 	// electionTimeout is the Raft election timeout in whole milliseconds: at least 5 times heartbeatInterval and at
 	// most 50s. Defaults to 1s.
 	ElectionTimeout *v1.Duration `json:"electionTimeout,omitempty"`
+	// httpPort moves etcd's HTTP API (the JSON gateway, /version and /health) from port 2379 to this port, such as 2382.
+	// Port 2379 then serves only gRPC, which is faster with TLS, and lets a member finish its requests before it stops.
+	// HTTP clients must use status.httpEndpoints. Changing it restarts the members one at a time.
+	HTTPPort *int32 `json:"httpPort,omitempty"`
 	// extraArgs sets additional etcd flags from an allow-list. Use the etcd 3.7 names; the operator translates them for
 	// older versions. For example, set enable-grpc-gateway to "true" for HTTP/JSON clients such as Patroni, APISIX and
 	// OpenStack. See https://github.com/quorate/quorate/blob/main/docs/reference/extra-args.md
@@ -77,6 +81,14 @@ func (b *EtcdOptionsApplyConfiguration) WithHeartbeatInterval(value v1.Duration)
 // If called multiple times, the ElectionTimeout field is set to the value of the last call.
 func (b *EtcdOptionsApplyConfiguration) WithElectionTimeout(value v1.Duration) *EtcdOptionsApplyConfiguration {
 	b.ElectionTimeout = &value
+	return b
+}
+
+// WithHTTPPort sets the HTTPPort field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the HTTPPort field is set to the value of the last call.
+func (b *EtcdOptionsApplyConfiguration) WithHTTPPort(value int32) *EtcdOptionsApplyConfiguration {
+	b.HTTPPort = &value
 	return b
 }
 

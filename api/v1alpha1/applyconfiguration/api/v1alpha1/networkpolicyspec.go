@@ -14,7 +14,7 @@ import (
 //
 // Members can always reach each other on port 2380, and the operator can reach them on 2379, 2380 and 2381.
 type NetworkPolicySpecApplyConfiguration struct {
-	// clients lists the sources allowed to connect to port 2379. If empty, only the operator can.
+	// clients lists the sources allowed to connect to port 2379 and etcd.httpPort. If empty, only the operator can.
 	Clients []v1.NetworkPolicyPeer `json:"clients,omitempty"`
 	// monitoring lists the sources allowed to read metrics and health on port 2381, which requires no certificate. If
 	// empty, only the operator and the node's kubelet can.

@@ -20,7 +20,8 @@ type UserSecretApplyConfiguration struct {
 	// annotations are annotations to add, for tools that copy Secrets or restart Pods when a Secret changes.
 	Annotations map[string]string `json:"annotations,omitempty"`
 	// data maps each key of the Secret to its content: CA, Certificate, PrivateKey, UserName, Password, Endpoints
-	// (comma-separated URLs), Hosts (comma-separated host:port) or ServiceURL. Defaults to the keys of the default
+	// (comma-separated URLs), Hosts (comma-separated host:port) or ServiceURL. HTTPEndpoints, HTTPHosts and
+	// HTTPServiceURL are the same addresses for clients of the JSON gateway. Defaults to the keys of the default
 	// Secret.
 	Data map[string]apiv1alpha1.UserValue `json:"data,omitempty"`
 }

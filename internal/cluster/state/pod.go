@@ -1,0 +1,204 @@
+package state
+
+import (
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
+)
+
+// Pod is the part of a member's Pod that the planner needs.
+type Pod struct {
+	Name            string
+	UID             types.UID
+	ResourceVersion string
+	// Owner is the UID of the controlling EtcdCluster.
+	Owner types.UID
+	Slot  int
+	// Generation, MemberID and Volume identify the incarnation. Volume is the PVC's name; empty with ephemeral storage.
+	Generation int64
+	MemberID   uint64
+	Volume     string
+	// Token and Size repeat the latch, so that a lost latch can be restored.
+	Token string
+	Size  int
+	// Sealed reports whether its --initial-cluster-state is existing and its list holds only itself.
+	Sealed bool
+	// SealedAfter is the number of times that the container had been restarted when the Pod was sealed; 0 when it was
+	// created sealed.
+	SealedAfter int
+	// ClusterID is etcd's cluster ID. Only ephemeral Pods record it, and not those from earlier releases.
+	ClusterID uint64
+	// PeerURL is the URL on which it listens for peers.
+	PeerURL string
+	// InitialCluster is the list it starts with.
+	InitialCluster string
+	// Voter reports whether it carries the voter label, which the PodDisruptionBudget counts.
+	Voter bool
+	// Clients is its label for the Services; empty if it has none.
+	Clients Clients
+	// HTTPPort is the port that its etcd has only for HTTP; 0 if the client port serves that too.
+	HTTPPort int32
+	// CPULimit is the limit of etcd in millicores; 0 if it has none.
+	CPULimit int64
+	// Started, Retiring and Surge are the records of an ephemeral incarnation; see Volume.
+	Started  bool
+	Retiring bool
+	Surge    bool
+	// Unused reports whether no etcd had run on its volume when the Pod was created.
+	Unused bool
+	// Trust is the name of the ConfigMap with the CAs that it trusts; empty without TLS.
+	Trust string
+	// Certificates is the certificate revision that the kubelet was last prompted to refresh.
+	Certificates string
+	// Applied is the part of the spec that it was last rendered from.
+	Applied string
+	// Version of etcd that it was rendered with, and the quota of its database in bytes; 0 when it has none.
+	Version string
+	Quota   int64
+	// Args are its etcd's flags, and Flags is a hash of those that the operator set; empty in Pods from earlier releases.
+	Args  []string
+	Flags string
+	// Image is the image of etcd in its spec.
+	Image string
+	// ImageAlias is another name for the same image, with which the kubelet would restart etcd without a pull. It is
+	// empty if there is none, and once it has been used or refused.
+	ImageAlias string
+	// PatchedContainer is the container that ran when the image was changed in place. While it still runs, the new image
+	// does not. Empty when the image was never changed, or was changed while no container ran.
+	PatchedContainer string
+	// ImageRefused is an image that only a new Pod can get, because admission treats updates differently.
+	ImageRefused string
+	// Memory is what its etcd requests and may use.
+	Memory reasons.Memory
+	// Resize is the status of an in-place change of CPU or memory.
+	Resize Resize
+	IP     string
+	Node   string
+	// Created is when Kubernetes accepted it, and Seen when this operator first saw it; see AwaitedSince.
+	Created time.Time
+	Seen    time.Time
+	// Terminating reports whether it is being deleted; its containers may still run.
+	Terminating bool
+	// Forced reports whether it was force-deleted, without waiting for the kubelet. Only finalizers still keep it.
+	Forced bool
+	// GraceEnds is when the kubelet has to kill a Pod that is being deleted; zero for any other Pod.
+	GraceEnds  time.Time
+	Finalizers []string
+	// HasLivenessProbe reports whether the kubelet restarts its etcd when that hangs.
+	HasLivenessProbe bool
+	// LastWarning is its latest warning event. It is only read once the cluster has stopped making progress.
+	LastWarning string
+	// Finished reports whether its containers have terminated and will not be restarted.
+	Finished bool
+	// Running reports whether the etcd container runs, and RunningFor how long it has at the time of the observation.
+	Running    bool
+	RunningFor time.Duration
+	// Loading reports whether the container runs and has not passed its startup probe yet. etcd reads the whole database
+	// first, which takes minutes if it is large.
+	Loading bool
+	// RunningSince is when the container was started; zero when it does not run.
+	RunningSince time.Time
+	// Pinned is the node that the Pod must be scheduled on; empty if it may run anywhere.
+	Pinned string
+	// Tolerations are those that the Pod was given, by the spec and by admission.
+	Tolerations []corev1.Toleration
+	Ready       bool
+	// Served reports whether the running container has been ready at some time.
+	Served bool
+	// Beside is what, other than etcd, keeps the Pod from being ready, such as an injected sidecar, as Kubernetes reports
+	// it. It is empty if nothing does.
+	Beside string
+	// NotReadySince is when the Pod stopped being ready, or when this operator first saw that, whichever is later. It is
+	// zero if the Pod is ready or the time is unknown.
+	NotReadySince time.Time
+	// ReadySince is when this operator first saw the running container ready. It is zero if the Pod is not ready.
+	ReadySince time.Time
+	// AwaitsComparison reports whether its etcd started without the initial corruption check, and the operator has not
+	// compared its data with the other members' since.
+	AwaitsComparison bool
+	// ContainerID of the running container.
+	ContainerID string
+	Restarts    int
+	// Waiting is why the container or the Pod is not running yet, as Kubernetes reports it.
+	Waiting string
+	// Initializing means that etcd is waiting for an init container that has been created.
+	Initializing bool
+	// Problem is what keeps it from running and may need an administrator; nil if Kubernetes reports nothing.
+	Problem *reasons.Problem
+	// LastExit is how the container last exited; nil if it never has, other than to be restarted with its ImageAlias.
+	LastExit *Exit
+}
+
+// Resize is the status of an in-place change of CPU or memory.
+type Resize struct {
+	// Pending says why it is not done yet, as Kubernetes reports it; empty if no resize is pending.
+	Pending string
+	// Failure is the kubelet's error, such as a memory limit below the current usage. The kubelet keeps trying.
+	Failure string
+	// Infeasible reports whether the node can never fit it.
+	Infeasible bool
+	// Harmless reports whether the node only lacks room for now, and the change lowers no limit. The member keeps running
+	// unchanged, and the resize cannot kill it later.
+	Harmless bool
+	// Refused is the template with which Kubernetes refused it; see member.RefuseResize.
+	Refused string
+	// TooLarge reports whether it was refused because it exceeds the node's capacity.
+	TooLarge bool
+	// Room reports whether some node could run the Pod with the resources in the spec. It is only checked if the Pod's own
+	// node cannot, or the spec asks for more.
+	Room bool
+}
+
+// Exit is how a container exited.
+type Exit struct {
+	Code int
+	// Message is the end of its log.
+	Message string
+	At      time.Time
+	// OOMKilled reports whether it ran out of memory.
+	OOMKilled bool
+}
+
+// OOMKill is a time at which etcd ran out of memory, and the memory that it had.
+type OOMKill struct {
+	At     time.Time
+	Memory reasons.Memory
+}
+
+// HeldUp returns Beside in parentheses, to append to a sentence.
+func (p *Pod) HeldUp() string {
+	if p.Beside == "" {
+		return ""
+	}
+	return " (" + p.Beside + ")"
+}
+
+// AwaitedSince returns the time since which the Pod has been expected to run, by the operator's clock if known.
+func (p *Pod) AwaitedSince() time.Time {
+	if p.Seen.IsZero() {
+		return p.Created
+	}
+	return p.Seen
+}
+
+// HTTPPorts returns the ports that are only for HTTP: the wanted one, if it is not 0, and then those that Pods still
+// have.
+func (c *Cluster) HTTPPorts(wanted int32) []int32 {
+	var ports []int32
+	add := func(port int32) {
+		if port != 0 && !slices.Contains(ports, port) {
+			ports = append(ports, port)
+		}
+	}
+	add(wanted)
+	for _, m := range c.Members {
+		if m.Pod != nil {
+			add(m.Pod.HTTPPort)
+		}
+	}
+	return ports
+}
