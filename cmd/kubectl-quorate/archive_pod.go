@@ -138,7 +138,7 @@ func (p *plugin) reportDelay(ctx context.Context, pod *corev1.Pod, said *string)
 	if problem == nil {
 		return nil
 	}
-	why := view.Clean(reasons.Join(problem.Message, problem.Advice()))
+	why := view.Clean(reasons.Join(problem.Message, problem.Advice().String()))
 	if problem.Cause.GracePeriod < mayClear {
 		return fmt.Errorf("the Pod %s cannot start: %s", pod.Name, why)
 	}

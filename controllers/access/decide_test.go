@@ -85,7 +85,7 @@ func TestDecide_AuthenticationStaysOffIfClientsWouldLoseAccess(t *testing.T) {
 	} {
 		o := world(user("admin.a"))
 		tt.change(o)
-		if d := o.settled(); o.store.Enabled != (tt.want == "") || !strings.Contains(d.problem.Action, tt.want) {
+		if d := o.settled(); o.store.Enabled != (tt.want == "") || !strings.Contains(d.problem.Action.String(), tt.want) {
 			t.Errorf("%s: enabled is %t, and the status says %v; want %q", name, o.store.Enabled, d.problem, tt.want)
 		}
 	}
@@ -111,7 +111,7 @@ func TestDecide_AuthenticationStaysOnWhileTenantCertificatesAreValid(t *testing.
 		{func() { o.trusted, o.trustUnknown = []string{"second"}, true }, "until the rotation"},
 	} {
 		step.do()
-		if d := o.settled(); !o.store.Enabled || !strings.Contains(d.problem.Message+d.problem.Action, step.want) {
+		if d := o.settled(); !o.store.Enabled || !strings.Contains(d.problem.Message+d.problem.Action.String(), step.want) {
 			t.Fatalf("enabled is %t, and the status says %v; want %q", o.store.Enabled, d.problem, step.want)
 		}
 	}
@@ -145,7 +145,7 @@ func TestDecide_DisablingDoesNotReadmitRemovedUser(t *testing.T) {
 	o := world(user("admin.a"))
 	o.settled()
 	o.cluster.Spec.Access = nil
-	if d := o.settled(); !o.store.Enabled || !strings.Contains(d.problem.Action, "caRotation") {
+	if d := o.settled(); !o.store.Enabled || !strings.Contains(d.problem.Action.String(), "caRotation") {
 		t.Errorf("enabled is %t, and the status says %v", o.store.Enabled, d.problem)
 	}
 }

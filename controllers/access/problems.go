@@ -20,7 +20,7 @@ func (o observation) againstOn() reasons.Problem {
 	c := o.cluster
 	if o.store.Foreign(permissions.Client) && !permissions.ClientHasAllPermissions(c) {
 		return reasons.AuthChangeRefused.With("the user client keeps its permissions, because the operator did not " +
-			"create it").Do("Run etcdctl user delete client")
+			"create it").Do(reasons.DeleteClientUser)
 	}
 	if o.store.Enabled {
 		return reasons.Problem{}
@@ -28,15 +28,13 @@ func (o observation) againstOn() reasons.Problem {
 	for _, name := range o.withAllPermissions() {
 		if o.store.Foreign(name) && !o.store.User(name).All {
 			return reasons.AuthChangeRefused.With("authentication stays off: user " + name + " was created manually without " +
-				"the root role").Do(fmt.Sprintf("Run etcdctl user delete %s, and the operator will recreate it", name))
+				"the root role").Do(reasons.DeleteOperatorUser.With(name))
 		}
 	}
 	// A cluster that was created with authentication has had no clients without it.
 	if jobs.HasGateway(c) && c.Generation > 1 && !ptr.Deref(c.Spec.Access.GatewayClientsHavePasswords, false) {
 		return reasons.AuthChangeRefused.With("authentication stays off: the JSON gateway would reject any certificate " +
-			"with a common name").
-			Do("Give its clients an EtcdUser with a password and withCommonName: false, then set " +
-				"spec.access.gatewayClientsHavePasswords: true")
+			"with a common name").Do(reasons.GiveGatewayClientsPasswords)
 	}
 	return reasons.Problem{}
 }
@@ -59,15 +57,15 @@ func (o observation) againstOff(users []permissions.User, record jobs.RootUser) 
 	switch tenants := o.tenants(users); {
 	case o.store.Enabled && len(tenants) > 0:
 		return reasons.AuthChangeRefused.With(stays + ", because these users would otherwise get full access: " +
-			abbreviate(tenants)).Do("Delete them, or set spec.access.authentication: Enabled")
+			abbreviate(tenants)).Do(reasons.DeleteTenants)
 	case !o.accepts(record.TenantCAs):
 		return reasons.Problem{}
 	case !overlap(record.TenantCAs, ptr.Deref(o.clientCA.Next, o.clientCA.Signer).Certificates):
 		return reasons.Wait(v1alpha1.ReasonAuthChanging, stays+" until the rotation of the client CA has finished")
 	}
-	do := "Rotate the CAs: set spec.tls.caRotation to a new value"
+	do := reasons.RotateCAs
 	if certs.HasSource(o.cluster) {
-		do = "Give the client certificate issuer a new CA"
+		do = reasons.GiveIssuerNewCA
 	}
 	return reasons.AuthChangeRefused.With(stays + ", because withdrawn users' certificates would otherwise grant full " +
 		"access").Do(do)

@@ -27,5 +27,5 @@ type Standing struct {
 // Deprecated: Use Authentication.
 func (l *Ledger) Standing(c *v1alpha1.EtcdCluster) Standing {
 	a := l.Authentication(c)
-	return Standing{a.Enabled, a.ClusterID, Obstacle{a.Problem.Message, a.Problem.Action}, a.Failure, a.Users}
+	return Standing{a.Enabled, a.ClusterID, Obstacle{a.Problem.Message, a.Problem.Action.String()}, a.Failure, a.Users}
 }

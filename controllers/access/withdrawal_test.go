@@ -37,7 +37,7 @@ func TestWithdrawal_WithoutAuthentication(t *testing.T) {
 			t.Errorf("%s: with authentication the status is still %+v", name, o.notices(true))
 		}
 		spec.Authentication = nil
-		if d := o.settled(); !o.store.Enabled || !strings.Contains(d.problem.Action, "caRotation") {
+		if d := o.settled(); !o.store.Enabled || !strings.Contains(d.problem.Action.String(), "caRotation") {
 			t.Errorf("%s: before a rotation, enabled is %t, and the status says %v", name, o.store.Enabled, d.problem)
 		}
 		for range 4 {

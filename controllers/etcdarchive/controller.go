@@ -198,8 +198,7 @@ func (r *Reconciler) template(ctx context.Context, a *v1alpha1.EtcdArchive, seen
 	c := seen.cluster
 	settings, faults := backups.Choose(c, recorded, podsBroken(a))
 	if len(faults) > 0 {
-		seen.refused = new(reasons.NotApplied.With(strings.Join(faults, "; ")).
-			Do("Correct that field of EtcdCluster " + c.Name + ", whose settings backup Pods use"))
+		seen.refused = new(reasons.NotApplied.With(strings.Join(faults, "; ")).Do(reasons.CorrectClusterField.With(c.Name)))
 		return nil, nil //nolint:nilnil // the observation says why
 	}
 	seen.held = !settings.Equal(backups.SettingsOf(c))

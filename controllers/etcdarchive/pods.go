@@ -105,8 +105,7 @@ func (r *Reconciler) askArchiver(ctx context.Context, pod *corev1.Pod, seen *obs
 		seen.stopped = crash // also while it runs again, until it has stored something
 	case err != nil:
 		seen.waiting = cmp.Or(reasons.OfPod(pod), new(reasons.Of(v1alpha1.ReasonArchiverNotRunning).With(err.Error()).
-			Do(fmt.Sprintf("Allow the operator to reach port %d of the archiver Pod, for example in NetworkPolicies",
-				jobs.ArchiverPort))))
+			Do(reasons.AllowArchiverPort.With(jobs.ArchiverPort))))
 	default:
 		seen.report, seen.stopped = &got, nil
 		if got.Problem != "" {

@@ -34,15 +34,13 @@ func (o observation) rivalry(a *v1alpha1.EtcdArchive) reasons.Problems {
 		return reasons.Problems{
 			reasons.StartedEmpty.With(fmt.Sprintf("cluster %s started empty, but its backup folder holds earlier data: %s", id,
 				describeRivals(earlier))).About(id).
-				Do(fmt.Sprintf("To replace the current data with it, set spec.restore of EtcdCluster %s to %s. If you meant to "+
-					"start empty, %s", a.Spec.ClusterName, stanza(a, earlier, id), supersede(a, earlier))),
+				Do(reasons.RestoreEarlierHistory.With(a.Spec.ClusterName, stanza(a, earlier, id), supersede(a, earlier))),
 		}
 	}
 	return reasons.Problems{
 		reasons.SeveralHistories.With(fmt.Sprintf("the backup folder of cluster %s also holds another history, so a "+
 			"restore of the newest state would be refused: %s", id, describeRivals(rivals))).About(id).
-			Do(fmt.Sprintf("Compare them with kubectl quorate archive list %s -n %s. If this cluster has the data that "+
-				"counts, %s", a.Name, a.Namespace, supersede(a, rivals))),
+			Do(reasons.CompareHistories.With(a.Name, a.Namespace, supersede(a, rivals))),
 	}
 }
 

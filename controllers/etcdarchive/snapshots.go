@@ -172,8 +172,7 @@ func (o *observation) overdue(a *v1alpha1.EtcdArchive) verdict {
 	case o.lastAttempt() != nil:
 		return no(again(a, o.explain(a, reason, missing+". The last attempt failed: ", *o.failed).Within(0)))
 	default:
-		return no(again(a, reasons.Of(reason).With(missing).
-			Do("Check that the archive's CronJob is not suspended, and that its last Job has finished")))
+		return no(again(a, reasons.Of(reason).With(missing).Do(reasons.CheckCronJob)))
 	}
 }
 

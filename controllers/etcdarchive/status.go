@@ -269,6 +269,5 @@ func (o observation) proven(a *v1alpha1.EtcdArchive) verdict {
 
 // again adds to the action how to run the archive's CronJob, whose next run may be a day away.
 func again(a *v1alpha1.EtcdArchive, p reasons.Problem) reasons.Problem {
-	return p.Do(fmt.Sprintf("%s. To try again now: kubectl -n %s create job %s-$RANDOM --from=cronjob/%s", p.Advice(),
-		a.Namespace, a.Name, jobs.ArchiveKeeperName(a.Name)))
+	return p.Do(reasons.RetryJob.With(p.Advice(), a.Namespace, a.Name, jobs.ArchiveKeeperName(a.Name)))
 }

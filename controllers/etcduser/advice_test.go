@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/advice"
@@ -67,7 +68,7 @@ func newUser(t *testing.T, mode v1alpha1.TLSMode, more ...client.Object) *runnin
 func TestAdvice_NamespaceNotPermitted(t *testing.T) {
 	o := newUser(t, v1alpha1.TLSManaged)
 	o.put(kubetest.Cluster(v1alpha1.TLSManaged, permitting("other")))
-	o.follow(advice.Follows(t, `Recreate it for the correct cluster, or`), func() {
+	o.follow(advice.Follows(t, reasons.RecreateUserForCluster), func() {
 		o.put(kubetest.Cluster(v1alpha1.TLSManaged, permitting("other", "web")))
 	})
 }
@@ -75,7 +76,7 @@ func TestAdvice_NamespaceNotPermitted(t *testing.T) {
 func TestAdvice_NameTooLong(t *testing.T) {
 	t.Parallel()
 	o := newWorld(t, kubetest.Cluster(v1alpha1.TLSManaged, permitting("web")), user("web", strings.Repeat("x", 63))).run()
-	o.follow(advice.Follows(t, `Create an EtcdUser with a shorter name`), func() {
+	o.follow(advice.Follows(t, reasons.ShortenUserName), func() {
 		o.must(o.Delete(t.Context(), o.get()))
 		o.must(o.Create(t.Context(), user("web", "dns")))
 		o.user.Name = "dns"
@@ -85,13 +86,13 @@ func TestAdvice_NameTooLong(t *testing.T) {
 func TestAdvice_SecretOfAnother(t *testing.T) {
 	theirs := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "web", Name: "dns-etcd"}}
 	o := newUser(t, v1alpha1.TLSManaged, theirs)
-	o.follow(advice.Follows(t, `Delete it, or choose another name in spec.secrets`), func() { o.must(o.Delete(t.Context(), theirs)) })
+	o.follow(advice.Follows(t, reasons.RenameSecret), func() { o.must(o.Delete(t.Context(), theirs)) })
 }
 
 func TestAdvice_SecretRejected(t *testing.T) {
 	o := newUser(t, v1alpha1.TLSManaged)
 	o.admit = rejecting("dns-etcd")
-	o.follow(advice.Follows(t, `Correct spec.secrets, or the quota or policy`), func() {
+	o.follow(advice.Follows(t, reasons.CorrectUserSecrets), func() {
 		u := o.get()
 		u.Spec.Secrets = []v1alpha1.UserSecret{{Name: "allowed"}}
 		u.Generation++
@@ -102,7 +103,7 @@ func TestAdvice_SecretRejected(t *testing.T) {
 func TestAdvice_WebhookForSecretsDown(t *testing.T) {
 	o := newUser(t, v1alpha1.TLSManaged)
 	o.admit = func(*corev1.Secret) error { return errors.New("failed calling webhook") }
-	o.follow(advice.Follows(t, `Check the admission webhooks for Secrets`), func() { o.admit = rejecting("") })
+	o.follow(advice.Follows(t, reasons.SecretNotWritten.Action), func() { o.admit = rejecting("") })
 }
 
 func TestAdvice_ToolChangesSecret(t *testing.T) {
@@ -111,25 +112,25 @@ func TestAdvice_ToolChangesSecret(t *testing.T) {
 		s.Data["ca.crt"] = []byte("theirs")
 		return nil
 	}
-	o.follow(advice.Follows(t, `Exclude the Secret from the tool`), func() { o.admit = rejecting("") })
+	o.follow(advice.Follows(t, reasons.ExcludeSecretFromTool), func() { o.admit = rejecting("") })
 }
 
 func TestAdvice_ClusterHasNoCA(t *testing.T) {
 	o := newUser(t, v1alpha1.TLSManaged)
 	o.must(o.Delete(t.Context(), o.tls.Authority(state.ClientSide)))
-	o.follow(advice.Follows(t, `Ask its owner to check its status`), func() { o.must(o.Create(t.Context(), o.tls.Authority(state.ClientSide))) })
+	o.follow(advice.Follows(t, reasons.AskClusterOwner), func() { o.must(o.Create(t.Context(), o.tls.Authority(state.ClientSide))) })
 }
 
 func TestAdvice_IssuerDoesNotSign(t *testing.T) {
 	o := newUser(t, v1alpha1.TLSCertManager)
-	o.follow(advice.Follows(t, `describe certificaterequest`), o.signs)
+	o.follow(advice.Follows(t, reasons.DescribeCertificateRequest), o.signs)
 }
 
 func TestAdvice_IssuerSignsWithAnotherCA(t *testing.T) {
 	o := newUser(t, v1alpha1.TLSCertManager)
 	right := o.tls.CAs[state.ClientSide]
 	o.tls.CAs[state.ClientSide] = pkitest.CA(t, "another", start)
-	proof := advice.Follows(t, `Check the CertificatesValid condition of the EtcdCluster`)
+	proof := advice.Follows(t, reasons.NoCertificate.Action)
 	for range 20 {
 		if o.signs(); !proof.IsAsked(o.get()) {
 			o.until(func() bool { return o.r.orders.Of("web/dns") == nil })
@@ -149,7 +150,7 @@ func TestAdvice_SharedIssuer(t *testing.T) {
 	shared := o.tls.Cluster.DeepCopy()
 	shared.Spec.TLS.CertManager.ClientIssuer.Kind = new("ClusterIssuer")
 	o.put(shared)
-	o.follow(advice.Follows(t, `Give the cluster a dedicated Issuer`), func() {
+	o.follow(advice.Follows(t, reasons.DedicateIssuer), func() {
 		o.put(o.tls.Cluster.DeepCopy())
 		o.signs()
 	})

@@ -60,9 +60,8 @@ func (r *Reconciler) fromCertManager(ctx context.Context, u *v1alpha1.EtcdUser, 
 		return pki.Pair{}, errNotYet
 	case encoded == "":
 		return pki.Pair{}, &reasons.AdvisedError{
-			Err: errors.New("cert-manager has not signed it"),
-			Advice: fmt.Sprintf("To see why, run: kubectl -n %s describe certificaterequest %s", o.request.GetNamespace(),
-				o.request.GetName()),
+			Err:    errors.New("cert-manager has not signed it"),
+			Advice: reasons.DescribeCertificateRequest.With(o.request.GetNamespace(), o.request.GetName()),
 		}
 	}
 	certificate, err := base64.StdEncoding.DecodeString(encoded)

@@ -126,7 +126,7 @@ func overdue(u *v1alpha1.EtcdUser, now time.Time) decision {
 		return decision{again: retry}
 	}
 	return refusal(noCertificate(fmt.Sprintf("a certificate is due, but EtcdCluster %s has not published its client "+
-		"CA or set up this user", certs.ClusterOfUser(u))).Then("Ask its owner to check its status"))
+		"CA or set up this user", certs.ClusterOfUser(u))).Suggest(reasons.AskClusterOwner))
 }
 
 // refused says why the user gets nothing until an administrator makes a change.
@@ -142,7 +142,7 @@ func refused(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 	case seen.grant != nil && seen.grant.Taken:
 		return refusal(reasons.Wait(v1alpha1.ReasonUserExists,
 			"etcd has a user "+permissions.Name(u)+" that the operator did not create and will not change").
-			Then("Choose another name, or run etcdctl user delete " + permissions.Name(u))), true
+			Suggest(reasons.RenameUser.With(permissions.Name(u)))), true
 	default:
 		return decision{}, false
 	}
@@ -187,7 +187,7 @@ func noCA(c *v1alpha1.EtcdCluster) *reasons.Problem {
 			"without an EtcdUser", c.Namespace, c.Name, mode)))
 	case mode == v1alpha1.TLSSecrets:
 		return new(noCertificate(fmt.Sprintf("the CA of EtcdCluster %s/%s is not managed by the operator (tls.mode %s)",
-			c.Namespace, c.Name, mode)).Then("Request a client certificate from that CA's administrator"))
+			c.Namespace, c.Name, mode)).Suggest(reasons.RequestCertificateElsewhere))
 	case mode == v1alpha1.TLSCertManager && c.Spec.TLS.CertManager != nil &&
 		strings.HasSuffix(ptr.Deref(c.Spec.TLS.CertManager.ClientIssuer.Kind, ""), "ClusterIssuer"):
 		return new(sharedCA(c))
@@ -198,7 +198,7 @@ func noCA(c *v1alpha1.EtcdCluster) *reasons.Problem {
 
 func sharedCA(c *v1alpha1.EtcdCluster) reasons.Problem {
 	return noCertificate(fmt.Sprintf("the client CA of EtcdCluster %s/%s is shared, so a certificate would grant "+
-		"access beyond this cluster", c.Namespace, c.Name)).Then("Give the cluster a dedicated Issuer with a self-signed CA")
+		"access beyond this cluster", c.Namespace, c.Name)).Suggest(reasons.DedicateIssuer)
 }
 
 // given is the decision for a user whose Secrets are written.

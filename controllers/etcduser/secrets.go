@@ -34,7 +34,7 @@ func (e *foreignError) Error() string { return e.problem().Text() }
 func (e *foreignError) problem() reasons.Problem {
 	return reasons.Wait(v1alpha1.ReasonOwnershipConflict,
 		"Secret "+e.name+" does not belong to this EtcdUser, so the operator leaves it unchanged").About(e.name).
-		Then("Delete it, or choose another name in spec.secrets")
+		Suggest(reasons.RenameSecret)
 }
 
 // confirm reads the wanted Secrets from the API server. The cache may be behind, and it has neither the Secrets of

@@ -36,7 +36,7 @@ func outcome(d decision, err error, b backoff) decision {
 		if len(d.changes) > 0 && b.writes >= contested {
 			return d.notReady(reasons.Wait(v1alpha1.ReasonSecretNotWritten,
 				"something keeps changing Secret "+d.changes[0].wanted.Name+" after the operator writes it").
-				Do("Exclude the Secret from the tool or admission policy that changes it"))
+				Do(reasons.ExcludeSecretFromTool))
 		}
 		return d
 	}
@@ -46,8 +46,7 @@ func outcome(d decision, err error, b backoff) decision {
 		return refusal(foreign.problem())
 	case apierrors.IsForbidden(err), apierrors.IsInvalid(err):
 		return refusal(reasons.Wait(v1alpha1.ReasonNotApplied, "Kubernetes rejected a Secret: "+text).
-			Do("Correct spec.secrets, or the quota or policy that rejects the Secret. If the Secret is immutable, delete " +
-				"it, and the operator recreates it"))
+			Do(reasons.CorrectUserSecrets))
 	case b.attempts <= freeAttempts, errors.Is(err, errNotYet):
 		return decision{}
 	default:

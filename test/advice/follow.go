@@ -1,6 +1,6 @@
 // Package advice proves that what a status asks for works. A test declares an action with Follows, causes the problem,
 // shows the status to Asked, does what the action says, and shows the recovered status to Resolved. The package's own
-// test finds all actions in the product's source, and fails if one has no such test.
+// test fails if an action in package reasons has no such test.
 package advice
 
 import (
@@ -16,36 +16,48 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
 // Proof records how far a test has followed an action.
 type Proof struct {
 	t        testing.TB
-	pattern  string
+	action   reasons.Action
 	words    *regexp.Regexp
 	asked    string
 	resolved bool
 }
 
-// Follows declares that the test follows the action that matches the pattern, a regular expression that ignores case.
-// It must be a string literal, and match exactly one action in the source, where computed parts read "…". The test
-// fails unless it sees a status that asks for the action, and later a status that has recovered.
-func Follows(t testing.TB, pattern string) *Proof {
+// Follows declares that the test follows the action, which must be written as reasons.Name or reasons.Name.Action. The
+// test fails unless it sees a status that asks for the action, and later a status that has recovered.
+func Follows(t testing.TB, action reasons.Action) *Proof {
 	t.Helper()
-	p := &Proof{t: t, pattern: pattern, words: compile(pattern)}
+	p := &Proof{t: t, action: action, words: compile(action)}
 	t.Cleanup(func() {
 		switch {
 		case t.Failed():
+		case strings.Contains(p.asked, "%!") || strings.Contains(p.asked, "%s"):
+			t.Errorf("the arguments do not fit the action: %s", p.asked)
 		case p.asked == "":
-			t.Errorf("the test claims to follow %q, but no status asked for that", pattern)
+			t.Errorf("the test claims to follow %q, but no status asked for that", action)
 		case !p.resolved:
-			t.Errorf("the test claims to follow %q, but saw no recovery", pattern)
+			t.Errorf("the test claims to follow %q, but saw no recovery", action)
 		}
 	})
 	return p
 }
 
-func compile(pattern string) *regexp.Regexp { return regexp.MustCompile("(?i)" + pattern) }
+// variable matches what a status fills in: the arguments of an action, and the URL of a page of the manual.
+var variable = regexp.MustCompile(`%(\[\d\])?[a-z]|docs/[\w/#.-]*\w`)
+
+// compile returns a pattern for the action as a status shows it.
+func compile(action reasons.Action) *regexp.Regexp {
+	parts := variable.Split(action.String(), -1)
+	for i := range parts {
+		parts[i] = regexp.QuoteMeta(parts[i])
+	}
+	return regexp.MustCompile("(?i)" + strings.Join(parts, ".*"))
+}
 
 // IsAsked reports whether the status of the object, which is of one of the four kinds, asks for the action. An action
 // in status.waits counts once its grace period is over. A recommendation that only a condition shows counts at once.
@@ -61,7 +73,7 @@ func (p *Proof) IsAsked(obj runtime.Object) bool {
 func (p *Proof) Asked(obj runtime.Object) string {
 	p.t.Helper()
 	if !p.IsAsked(obj) {
-		p.t.Fatalf("the status does not ask for %q:\n%s", p.pattern, statusOf(obj))
+		p.t.Fatalf("the status does not ask for %q:\n%s", p.action, statusOf(obj))
 	}
 	return p.asked
 }
@@ -81,7 +93,7 @@ func (p *Proof) IsResolved(obj runtime.Object) bool {
 func (p *Proof) Resolved(obj runtime.Object) {
 	p.t.Helper()
 	if !p.IsResolved(obj) {
-		p.t.Fatalf("following %q (asked as %q) did not lead to recovery:\n%s", p.pattern, p.asked, statusOf(obj))
+		p.t.Fatalf("following %q (asked as %q) did not lead to recovery:\n%s", p.action, p.asked, statusOf(obj))
 	}
 }
 

@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/test/advice"
 )
 
@@ -68,7 +69,7 @@ func TestArchiver_VolumeFull(t *testing.T) {
 	if w.run(1); w.has(after) && after.ResourceVersion != before.ResourceVersion {
 		t.Error("the status is written at every attempt")
 	}
-	follow(w, advice.Follows(t, `^Expand it: kubectl -n .* patch pvc .* shorten spec.retention.window`), etcdArchive, w.expand)
+	follow(w, advice.Follows(t, reasons.ExpandBackupPVC), etcdArchive, w.expand)
 }
 
 func TestArchiver_VolumeNotWritable(t *testing.T) {
@@ -83,7 +84,7 @@ func TestArchiver_VolumeNotWritable(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)
 			w.owner = 1000
-			follow(w, advice.Follows(t, `Make that user the owner .* of EtcdCluster .* to its owner`), etcdArchive, func(string) {
+			follow(w, advice.Follows(t, reasons.MakeBackupVolumeWritable), etcdArchive, func(string) {
 				w.between(`(PVC store is not writable for user 65532)`, w.condition(v1alpha1.ConditionActionRequired).Message)
 				fix(w)
 			})
@@ -95,13 +96,13 @@ func TestArchiver_VolumeNotWritable(t *testing.T) {
 func TestArchiver_ActionBelongsToTheCause(t *testing.T) {
 	t.Parallel()
 	for proof, failure := range map[*advice.Proof]error{
-		advice.Follows(t, `Correct the credentials in the destination's Secret`): fmt.Errorf("%w the credentials", store.ErrRefused),
-		advice.Follows(t, `Make the object storage reachable from the Pod`): &store.Failure{
+		advice.Follows(t, reasons.CorrectStorageCredentials): fmt.Errorf("%w the credentials", store.ErrRefused),
+		advice.Follows(t, reasons.MakeStorageReachable): &store.Failure{
 			Err: &net.OpError{Op: "dial", Err: syscall.ECONNREFUSED},
 		},
-		advice.Follows(t, `Allow the Pod to reach DNS and port 2379`): archive.ErrNoEtcd,
-		advice.Follows(t, `Free up space on that node: a backup Pod`): syscall.ENOSPC,
-		advice.Follows(t, `^Fix the error that the message quotes; the Pod's log has the details$`): &store.Failure{
+		advice.Follows(t, reasons.AllowBackupPodToCluster): archive.ErrNoEtcd,
+		advice.Follows(t, reasons.FreeNodeDisk):            syscall.ENOSPC,
+		advice.Follows(t, reasons.FixQuoted): &store.Failure{
 			Err: errors.New("there is no bucket backups"),
 		},
 	} {
@@ -118,7 +119,7 @@ func TestArchiver_ClusterUnavailable(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t).archiving()
 	w.etcdDown = true
-	follow(w, advice.Follows(t, `Follow the advice in the cluster's status; backups resume`), etcdArchive,
+	follow(w, advice.Follows(t, reasons.ClusterUnavailable.Action), etcdArchive,
 		func(string) { w.etcdDown = false })
 }
 
@@ -126,7 +127,7 @@ func TestArchiver_NoCluster(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.remove(cluster())
-	follow(w, advice.Follows(t, `Create it. If the name is wrong, delete this object`), etcdArchive,
+	follow(w, advice.Follows(t, reasons.NoCluster.Action), etcdArchive,
 		func(string) { w.create(cluster()) })
 }
 
@@ -134,7 +135,7 @@ func TestArchiver_OperatorCannotReachIt(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t).archiving()
 	w.isolated = true
-	follow(w, advice.Follows(t, `Allow the operator to reach port .* of the archiver Pod`), etcdArchive,
+	follow(w, advice.Follows(t, reasons.AllowArchiverPort), etcdArchive,
 		func(string) { w.isolated = false })
 }
 
@@ -142,7 +143,7 @@ func TestArchiver_DestinationHangs(t *testing.T) {
 	t.Parallel()
 	for _, w := range []*world{newWorld(t), newWorld(t).archiving()} {
 		w.hangs = true
-		follow(w, advice.Follows(t, `Check the backup Pod's events and log`), etcdArchive, func(string) { w.hangs = false })
+		follow(w, advice.Follows(t, reasons.BackupSlow.Action), etcdArchive, func(string) { w.hangs = false })
 	}
 }
 
@@ -155,7 +156,7 @@ func TestArchiver_StorageClassMissing(t *testing.T) {
 		w := newWorld(t)
 		w.remove(pvc(""))
 		w.create(pvc("nfs"))
-		follow(w, advice.Follows(t, `Create that StorageClass, or delete the unbound PVC`), etcdArchive, func(string) {
+		follow(w, advice.Follows(t, reasons.RecreateBackupPVC), etcdArchive, func(string) {
 			w.between(`(PVC store .* StorageClass nfs)`, w.condition(v1alpha1.ConditionReady).Message)
 			fix(w)
 		})
@@ -232,7 +233,7 @@ func TestArchiver_KeepsRunningIfItsNewPodIsRejected(t *testing.T) {
 	w := newWorld(t).archiving()
 	w.policy = rejecting("this account may not be used", func(p *corev1.Pod) bool { return p.Spec.ServiceAccountName != "" })
 	edit(w, etcdArchive(), func(a *v1alpha1.EtcdArchive) { a.Spec.ServiceAccountName = new("admin") })
-	follow(w, advice.Follows(t, `^Correct the spec, or revert your last change to it$`), etcdArchive, func(string) {
+	follow(w, advice.Follows(t, reasons.NotApplied.Action), etcdArchive, func(string) {
 		if !w.is(v1alpha1.ConditionArchiving) {
 			t.Error("the archiver was stopped")
 		}
@@ -244,7 +245,7 @@ func TestArchiver_FirstSettingsAreInvalid(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.setPodSpec(memory("512m"))
-	follow(w, advice.Follows(t, `Correct that field of EtcdCluster .*, whose settings backup Pods use`), etcdArchive,
+	follow(w, advice.Follows(t, reasons.CorrectClusterField), etcdArchive,
 		func(string) { w.setPodSpec(memory("512Mi")) })
 }
 
@@ -252,7 +253,7 @@ func TestArchiver_NameTaken(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.create(archiver())
-	follow(w, advice.Follows(t, `Delete that object, or give the EtcdArchive another name`), etcdArchive,
+	follow(w, advice.Follows(t, reasons.NameTaken.Action), etcdArchive,
 		func(string) { w.remove(archiver()) })
 }
 
@@ -267,14 +268,14 @@ func TestArchiver_StartedEmpty(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.startedEmpty, w.rivals = true, []archive.Rival{{Lineage: "lost", Earlier: true}}
-	follow(w, advice.Follows(t, `To replace the current data with it, set spec.restore`), etcdArchive, w.annotate)
+	follow(w, advice.Follows(t, reasons.RestoreEarlierHistory), etcdArchive, w.annotate)
 }
 
 func TestArchiver_SeveralHistories(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.rivals = []archive.Rival{{Lineage: "drill", Active: true}}
-	follow(w, advice.Follows(t, `Compare them with kubectl quorate archive list`), etcdArchive, func(text string) {
+	follow(w, advice.Follows(t, reasons.CompareHistories), etcdArchive, func(text string) {
 		w.between(`(delete the other EtcdArchive)`, text)
 		w.rivals[0].Active = false
 		w.annotate(text)

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/test/advice"
 )
@@ -26,7 +27,7 @@ func TestRestoreTest_Fails(t *testing.T) {
 	w.runCronJob()
 	w.run(2)
 	w.failure = nil // the next scheduled test is a day away
-	follow(w, advice.Follows(t, `To try again now: kubectl -n .* create job`), etcdArchive, w.tryAgain)
+	follow(w, advice.Follows(t, reasons.RetryJob), etcdArchive, w.tryAgain)
 }
 
 func TestRestoreTest_CannotStart(t *testing.T) {
@@ -48,7 +49,7 @@ func TestSnapshots_BadSchedule(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.schedule("0 0 30 2 *")
-	follow(w, advice.Follows(t, `^Correct spec.snapshots.schedule$`), etcdArchive, func(string) { w.schedule("@daily") })
+	follow(w, advice.Follows(t, reasons.BadSchedule.Action), etcdArchive, func(string) { w.schedule("@daily") })
 }
 
 func TestSnapshots_VolumeFull(t *testing.T) {
@@ -56,7 +57,7 @@ func TestSnapshots_VolumeFull(t *testing.T) {
 	w := newWorld(t)
 	w.schedule("@hourly")
 	w.archiving().used = 3 << 29
-	follow(w, advice.Follows(t, `^Expand it: kubectl -n .* patch pvc .* shorten spec.retention.window`), etcdArchive, func(text string) {
+	follow(w, advice.Follows(t, reasons.ExpandBackupPVC), etcdArchive, func(text string) {
 		if got := w.condition(v1alpha1.ConditionArchiving); got.Reason != v1alpha1.ReasonNotStored {
 			t.Errorf("a failed snapshot is reported only once it is overdue: %+v", got)
 		}
@@ -70,7 +71,7 @@ func TestSnapshots_Suspended(t *testing.T) {
 	w := newWorld(t)
 	w.schedule("@hourly")
 	edit(w.archiving(), keeper(), func(c *batchv1.CronJob) { c.Spec.Suspend = new(true) })
-	follow(w, advice.Follows(t, `Check that the archive's CronJob is not suspended`), etcdArchive, func(text string) {
+	follow(w, advice.Follows(t, reasons.CheckCronJob), etcdArchive, func(text string) {
 		edit(w, keeper(), func(c *batchv1.CronJob) { c.Spec.Suspend = new(false) })
 		w.tryAgain(text)
 	})
@@ -81,7 +82,7 @@ func TestBackup_NoArchive(t *testing.T) {
 	w := newWorld(t)
 	w.remove(etcdArchive())
 	w.create(etcdBackup())
-	follow(w, advice.Follows(t, `Create it. If the name is wrong, delete this object`), etcdBackup,
+	follow(w, advice.Follows(t, reasons.NoCluster.Action), etcdBackup,
 		func(string) { w.create(etcdArchive()) })
 }
 
@@ -90,7 +91,7 @@ func TestBackup_VolumeFull(t *testing.T) {
 	w := newWorld(t).archiving()
 	w.used = 3 << 29
 	w.create(etcdBackup())
-	follow(w, advice.Follows(t, `^Expand it: kubectl -n .* patch pvc .* shorten spec.retention.window`), etcdBackup, w.expand)
+	follow(w, advice.Follows(t, reasons.ExpandBackupPVC), etcdBackup, w.expand)
 }
 
 func TestBackup_Hangs(t *testing.T) {
@@ -98,7 +99,7 @@ func TestBackup_Hangs(t *testing.T) {
 	w := newWorld(t).archiving()
 	w.hangs = true
 	w.create(etcdBackup())
-	follow(w, advice.Follows(t, `Check the backup Pod's events and log`), etcdBackup, func(string) { w.hangs = false })
+	follow(w, advice.Follows(t, reasons.BackupSlow.Action), etcdBackup, func(string) { w.hangs = false })
 }
 
 func TestBackup_PodCannotStart(t *testing.T) {
@@ -106,7 +107,7 @@ func TestBackup_PodCannotStart(t *testing.T) {
 	w := newWorld(t).archiving()
 	w.remove(pvc(""))
 	w.create(pvc("nfs"), etcdBackup())
-	follow(w, advice.Follows(t, `Create that StorageClass, or delete the unbound PVC`), etcdBackup, func(string) {
+	follow(w, advice.Follows(t, reasons.RecreateBackupPVC), etcdBackup, func(string) {
 		w.remove(pvc(""))
 		w.create(pvc("standard"))
 	})
@@ -117,7 +118,7 @@ func TestBackup_GivesUp(t *testing.T) {
 	w := newWorld(t).archiving()
 	w.failure = errors.New("there is no bucket backups")
 	w.create(etcdBackup())
-	follow(w, advice.Follows(t, `Fix the cause, then delete this EtcdBackup`), etcdBackup, func(string) {
+	follow(w, advice.Follows(t, reasons.NothingStored.Action), etcdBackup, func(string) {
 		w.failure = nil
 		w.remove(etcdBackup())
 		w.remove(&batchv1.Job{ObjectMeta: named(jobs.BackupJobName("demo"))}) // by the garbage collector

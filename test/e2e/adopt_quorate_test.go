@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/advice"
@@ -37,7 +38,7 @@ func TestAdopt_AnotherQuorateCluster(t *testing.T) {
 	})
 	c := w.create("demo", manifest)
 	asks(c, v1alpha1.ReasonStopSource)
-	cancel := advice.Follows(t, `Finish or cancel the takeover at the EtcdCluster`)
+	cancel := advice.Follows(t, reasons.Fenced.Action)
 	cancel.Asked(asks(old, v1alpha1.ReasonFenced))
 
 	// Without the consent, the source continues. The next copy has what was written since.

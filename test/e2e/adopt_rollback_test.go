@@ -11,6 +11,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/test/advice"
 	"github.com/quorate/quorate/test/framework/source"
 )
@@ -28,7 +29,7 @@ func TestAdopt_RollbackAndSecondTakeover(t *testing.T) {
 		return proof
 	}
 	c := w.create(source.Name, spec(1, old.adopting, func(s *v1alpha1.EtcdClusterSpec) { s.ClientService = nil }))
-	rename := asks(c, v1alpha1.ReasonTakeOverRefused, advice.Follows(t, `create it with a name other than the source's`))
+	rename := asks(c, v1alpha1.ReasonTakeOverRefused, advice.Follows(t, reasons.RenameCluster))
 	c.delete()
 	c = old.imported(plugin)
 	old.adopt(plugin, c)
@@ -38,7 +39,7 @@ func TestAdopt_RollbackAndSecondTakeover(t *testing.T) {
 	old.source.Kubeconfig = w.userWithPermissionsOf("adopt")
 	copied := *c.get().Status.TakeOver.CopiedRevision
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Adopt.RollBack = new(true) })
-	start := asks(c, v1alpha1.ReasonStartSource, advice.Follows(t, `Restore the source's Services and start it`))
+	start := asks(c, v1alpha1.ReasonStartSource, advice.Follows(t, reasons.StartSource.Action))
 	ctx, cancel := w.within(2 * settle)
 	defer cancel()
 	output, err := old.source.Adopt(ctx, plugin, c.key.Name, "--rollback")
@@ -58,7 +59,7 @@ func TestAdopt_RollbackAndSecondTakeover(t *testing.T) {
 
 	// Git takes the request back.
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Adopt.RollBack = nil })
-	cleanUp := asks(c, v1alpha1.ReasonRolledBack, advice.Follows(t, `Restart the source's clients, and delete`))
+	cleanUp := asks(c, v1alpha1.ReasonRolledBack, advice.Follows(t, reasons.RolledBack.Action))
 	c.leftRunning(c.pod(source.Name + "-0"))
 	c.delete()
 

@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/advice"
 	"github.com/quorate/quorate/test/framework"
@@ -69,7 +70,7 @@ func TestIntermediateCA_ExpiryReportedInAdvance(t *testing.T) {
 	series := fmt.Sprintf("quorate_certificate_expiry_timestamp_seconds{certificate=\"peer\",name=\"demo\",namespace=%q} %s\n",
 		obj.Namespace, strconv.FormatFloat(float64(end.Unix()), 'g', -1, 64))
 	w.eventually("waiting for the metric", settle, func(context.Context) string { return w.lacksSeries(url, token, series) })
-	renew := advice.Follows(t, `Put a new certificate in its source`)
+	renew := advice.Follows(t, reasons.ReplaceCertificate)
 	obj = c.condition(v1alpha1.ConditionActionRequired, metav1.ConditionTrue, "CertificateExpiring")
 	renew.Asked(obj)
 	if deadline := obj.Status.Waits[0].Deadline; deadline == nil || !deadline.Time.Equal(end) {

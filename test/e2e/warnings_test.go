@@ -17,6 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/test/advice"
 	"github.com/quorate/quorate/test/framework"
 )
@@ -63,7 +64,7 @@ func TestWarnings_DeletingAndCompactingEndsNoSpace(t *testing.T) {
 		s.Etcd.ExtraArgs = []v1alpha1.ExtraArg{{Name: "warning-unary-request-duration", Value: "1ms"}}
 	}))
 	c.ready()
-	kept, proof := c.fill(), advice.Follows(t, `To free deleted data and old revisions`)
+	kept, proof := c.fill(), advice.Follows(t, reasons.FindWhatFillsDatabase)
 	obj := c.leak(0, 27, "DatabaseAlmostFull")
 	if proof.Asked(obj); obj.Status.Waits[0].Deadline == nil || framework.Ready(obj) != "" {
 		t.Errorf("the warning has no deadline, or the cluster is not Ready: %s", framework.ShortStatus(obj))
@@ -105,7 +106,7 @@ func TestWarnings_OOMKillIsRemembered(t *testing.T) {
 	}
 	c := newWorld(t).create("demo", spec(1, volumeSize("2Gi"), limit("200Mi"), smallLog))
 	c.ready()
-	kept, proof := c.fill(), advice.Follows(t, `also lower snapshot-catchup-entries`)
+	kept, proof := c.fill(), advice.Follows(t, reasons.RaiseMemoryLimit)
 	// The database stays small, and the Raft log in memory grows to 400 MiB.
 	overwrite := func() error {
 		etcd, err := c.members.Client(c.ctx, "demo-0")
@@ -139,7 +140,7 @@ func TestWarnings_MemberAddedByHandCostsQuorum(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(1))
 	c.ready()
-	kept, proof := c.fill(), advice.Follows(t, `Then continue from the members' own data`)
+	kept, proof := c.fill(), advice.Follows(t, reasons.SaveSnapshotWhileOutvoted)
 	c.etcdctl("demo-0", "member", "add", "mine", "--peer-urls=https://127.0.0.1:12380")
 	obj := c.condition(v1alpha1.ConditionActionRequired, metav1.ConditionTrue, v1alpha1.ReasonUnmanagedMember)
 	if proof.Asked(obj); *obj.Status.Quorum.Required != 2 || !strings.Contains(obj.Status.Waits[0].Message, "127.0.0.1:12380") {

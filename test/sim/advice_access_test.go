@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -29,15 +30,15 @@ import (
 func TestAdvice_ClientsMustReloadCA(t *testing.T) {
 	w := atRestWith(t, 1, func(s *v1alpha1.EtcdClusterSpec) { s.TLS = &v1alpha1.TLSSpec{} })
 	w.askForRotation()
-	w.follow(advice.Follows(t, `then run kubectl annotate`), func(string) {
+	w.follow(advice.Follows(t, reasons.ConfirmClientsReloaded), func(string) {
 		w.await("the end of the rotation", func() bool { return !w.user.acknowledge() && w.unsettled() == "" })
-	}, advice.Follows(t, `Restart the clients that read the CA only at startup`), advice.Follows(t, `Restart those that read it once`))
+	}, advice.Follows(t, reasons.ClientsMustReload.Action), advice.Follows(t, reasons.RestartClients))
 }
 
 func TestAdvice_InvalidRenewalRequest(t *testing.T) {
 	w := atRestWith(t, 1, managedTLS)
 	w.annotate(v1alpha1.AnnotationRenewCertificates, "now")
-	w.follow(advice.Follows(t, `Set it to a value such as`), func(text string) {
+	w.follow(advice.Follows(t, reasons.CorrectTimestamp), func(text string) {
 		w.annotate(v1alpha1.AnnotationRenewCertificates, regexp.MustCompile(`such as (\S+),`).FindStringSubmatch(text)[1])
 	})
 }
@@ -46,7 +47,7 @@ func TestAdvice_BackToPlainText(t *testing.T) {
 	w := atRestWith(t, 1, managedTLS)
 	w.deleteCluster(orphan)
 	w.apply(1)
-	w.follow(advice.Follows(t, `Set another tls.mode`), w.editing(managedTLS))
+	w.follow(advice.Follows(t, reasons.ChangeTLSMode), w.editing(managedTLS))
 }
 
 // loseTrust deletes the peer CA and all that it could be rebuilt from, and returns the objects.
@@ -66,7 +67,7 @@ func TestAdvice_TrustLost(t *testing.T) {
 	t.Run("and restored", func(t *testing.T) {
 		w := atRestWith(t, 1, managedTLS)
 		lost := w.loseTrust()
-		w.follow(advice.Follows(t, `^Restore them, or`), func(string) {
+		w.follow(advice.Follows(t, reasons.RestoreCAs), func(string) {
 			for _, obj := range lost {
 				w.putBack(obj)
 			}
@@ -77,10 +78,10 @@ func TestAdvice_TrustLost(t *testing.T) {
 		node := w.pod("demo-1").Spec.NodeName
 		w.kube.cordon(node, true)
 		w.loseTrust()
-		first := advice.Follows(t, `wait until all members can restart together`)
+		first := advice.Follows(t, reasons.AwaitJointRestart)
 		w.asks(first)
 		w.kube.cordon(node, false)
-		w.follow(advice.Follows(t, `delete all member Pods at once`), func(string) { w.deletePods("demo-0", "demo-1", "demo-2") })
+		w.follow(advice.Follows(t, reasons.DeleteAllPods), func(string) { w.deletePods("demo-0", "demo-1", "demo-2") })
 		w.recovers(first)
 	})
 }
@@ -91,7 +92,7 @@ func TestAdvice_CertificateLostWithKeyOfCA(t *testing.T) {
 	w.damageSecret(certs.CAName(clusterName, state.PeerSide), 1)
 	w.store.drop(refOf(peer))
 	w.restart(0)
-	w.follow(advice.Follows(t, `^Restore the Secret, or`), func(string) { w.putBack(peer) })
+	w.follow(advice.Follows(t, reasons.RestoreCASecret), func(string) { w.putBack(peer) })
 }
 
 // issuer stands for cert-manager, or for the tool that fills the Secrets of tls.mode Secrets.
@@ -136,7 +137,7 @@ func (i issuer) nearlyExpired() {
 
 func TestAdvice_CertificatesNotIssued(t *testing.T) {
 	w, i := issuedBy(t, v1alpha1.TLSSecrets)
-	w.follow(advice.Follows(t, `Check the Secrets and their issuer`), func(string) { i.issue() })
+	w.follow(advice.Follows(t, reasons.CertificateProblem.Action), func(string) { i.issue() })
 }
 
 func TestAdvice_CertificateNotRenewed(t *testing.T) {
@@ -148,11 +149,11 @@ func TestAdvice_CertificateNotRenewed(t *testing.T) {
 	}
 	t.Run("by its owner", func(t *testing.T) {
 		w, renew := expiring(t, v1alpha1.TLSSecrets)
-		w.follow(advice.Follows(t, `Put a new certificate in its source`), renew)
+		w.follow(advice.Follows(t, reasons.ReplaceCertificate), renew)
 	})
 	t.Run("by cert-manager", func(t *testing.T) {
 		w, renew := expiring(t, v1alpha1.TLSCertManager)
-		w.follow(advice.Follows(t, `to see why cert-manager is not renewing it`), renew)
+		w.follow(advice.Follows(t, reasons.CheckCertManager), renew)
 	})
 	t.Run("by cert-manager, which says why", func(t *testing.T) {
 		w, renew := expiring(t, v1alpha1.TLSCertManager)
@@ -161,7 +162,7 @@ func TestAdvice_CertificateNotRenewed(t *testing.T) {
 				map[string]any{"type": "Issuing", "status": "False", "message": "the issuer is not ready"},
 			}}
 		})
-		w.follow(advice.Follows(t, `Fix its renewal: `), renew)
+		w.follow(advice.Follows(t, reasons.FixRenewal), renew)
 	})
 }
 
@@ -178,7 +179,7 @@ func TestAdvice_IssuerHasNewCA(t *testing.T) {
 	})
 	i.CAs[state.ClientSide] = pkitest.CA(t, "next", w.now)
 	i.issue(state.ServerCertificate)
-	w.follow(advice.Follows(t, `To make cert-manager reissue the others`), func(text string) {
+	w.follow(advice.Follows(t, reasons.ReissueCertificates), func(text string) {
 		_, names, _ := strings.Cut(text, "delete the Secrets ")
 		for name := range strings.SplitSeq(names, ", ") {
 			deleteNamed(w.world, "Secret", name)
@@ -191,12 +192,12 @@ func TestAdvice_OperatorLockedOut(t *testing.T) {
 	t.Run("in plain text", func(t *testing.T) {
 		w := atRestWith(t, 1)
 		w.etcd.Operator = etcdmodel.Nameless
-		w.follow(advice.Follows(t, `^Run etcdctl auth disable`), letIn(w))
+		w.follow(advice.Follows(t, reasons.DisableAuthentication), letIn(w))
 	})
 	t.Run("with a name", func(t *testing.T) {
 		w := atRestWith(t, 1, managedTLS)
 		w.etcd.Operator = etcdmodel.Ordinary
-		w.follow(advice.Follows(t, `grant the role root to the user`), letIn(w))
+		w.follow(advice.Follows(t, reasons.GrantRootRole), letIn(w))
 	})
 	t.Run("without a name", func(t *testing.T) {
 		w, i := issuedBy(t, v1alpha1.TLSSecrets)
@@ -206,7 +207,7 @@ func TestAdvice_OperatorLockedOut(t *testing.T) {
 		i.put(state.OperatorCertificate, pkitest.Issue(t, i.CAs[state.ClientSide], request, w.now))
 		w.rest()
 		w.etcd.Operator = etcdmodel.Nameless
-		w.follow(advice.Follows(t, `Give the operator a client certificate for a user`), func(text string) {
+		w.follow(advice.Follows(t, reasons.GiveOperatorCertificate), func(text string) {
 			i.issue(state.OperatorCertificate)
 			letIn(w)(text)
 		})
@@ -228,14 +229,14 @@ func TestAdvice_AuthenticationEnabledByHand(t *testing.T) {
 	w := atRestWith(t, 1, managedTLS)
 	users := w.readsLockout()
 	users.Users[permissions.Root], users.Enabled = []string{permissions.Root}, true
-	w.follow(advice.Follows(t, `Enabled to let the operator manage users`), func(string) { w.setAuthentication(true) })
+	w.follow(advice.Follows(t, reasons.ManageAuthentication), func(string) { w.setAuthentication(true) })
 }
 
 func TestAdvice_PlainTextOpen(t *testing.T) {
 	w := atRestWith(t, 3, managedTLS, func(s *v1alpha1.EtcdClusterSpec) { s.TLS.PlainClients = new(true) })
 	w.readsLockout()
-	rollout := advice.Follows(t, `Let the rolling restart that closes http finish`)
-	w.follow(advice.Follows(t, `Move the clients to https`), func(string) {
+	rollout := advice.Follows(t, reasons.AwaitHTTPClosed)
+	w.follow(advice.Follows(t, reasons.PlainTextOpen.Action), func(string) {
 		w.edit(func(s *v1alpha1.EtcdClusterSpec) { s.TLS.PlainClients = nil })
 		w.asks(rollout)
 	})
@@ -287,35 +288,35 @@ func TestAdvice_UserNotPermitted(t *testing.T) {
 	t.Run("without authentication", func(t *testing.T) {
 		w := withUsers(t, false)
 		w.followsUser("/a/")
-		w.follow(advice.Follows(t, `to Enabled, or delete this EtcdUser`), func(string) { w.setAuthentication(true) })
+		w.follow(advice.Follows(t, reasons.EnableAuthenticationOrDelete), func(string) { w.setAuthentication(true) })
 	})
 	t.Run("for a part of its prefixes", func(t *testing.T) {
 		w := withUsers(t, false)
 		w.permits("/a/")
 		w.followsUser("/a/", "/b/")
-		first := advice.Follows(t, `Set its spec.access.authentication to Enabled`)
+		first := advice.Follows(t, reasons.EnableAuthenticationOrAllow)
 		w.asks(first)
 		w.setAuthentication(true)
-		w.follow(advice.Follows(t, `Request fewer permissions, or (…|add)`), func(string) { w.requests("/a/") })
+		w.follow(advice.Follows(t, reasons.RequestFewerPermissions), func(string) { w.requests("/a/") })
 		w.recovers(first)
 	})
 	t.Run("because etcd has a user with its name", func(t *testing.T) {
 		w := withUsers(t, true)
 		w.addUserByHand("web.app")
 		w.followsUser("/a/")
-		w.follow(advice.Follows(t, `Choose another name, or run etcdctl user delete`), w.deleteUserByHand)
+		w.follow(advice.Follows(t, reasons.RenameUser), w.deleteUserByHand)
 	})
 	t.Run("on a release with a bypass", func(t *testing.T) {
 		w := withUsers(t, true, release("3.5.35"))
 		w.followsUser("/a/")
-		w.follow(advice.Follows(t, `Set spec.version of EtcdCluster .* or later`), func(text string) { w.edit(release(w.named(text, "demo to "))) })
+		w.follow(advice.Follows(t, reasons.UpgradeClusterForUser), func(text string) { w.edit(release(w.named(text, "demo to "))) })
 	})
 }
 
 func TestAdvice_ReleaseWithBypass(t *testing.T) {
 	w := withUsers(t, true, release("3.5.35"))
-	rollout := advice.Follows(t, `Let the rollout of .* finish`)
-	w.follow(advice.Follows(t, `Upgrade to .* or later: kubectl`), func(text string) {
+	rollout := advice.Follows(t, reasons.AwaitUpgrade)
+	w.follow(advice.Follows(t, reasons.UpgradeForPermissions), func(text string) {
 		w.edit(release(w.named(text, `"version":"`)))
 		w.asks(rollout)
 	})
@@ -327,7 +328,7 @@ func TestAdvice_AuthenticationNotEnabled(t *testing.T) {
 		w := withUsers(t, false)
 		w.addUserByHand(permissions.Client)
 		w.setAuthentication(true)
-		w.follow(advice.Follows(t, `and the operator will recreate it`), w.deleteUserByHand)
+		w.follow(advice.Follows(t, reasons.DeleteOperatorUser), w.deleteUserByHand)
 	})
 	t.Run("because the user client would keep its permissions", func(t *testing.T) {
 		w := withUsers(t, false)
@@ -335,14 +336,14 @@ func TestAdvice_AuthenticationNotEnabled(t *testing.T) {
 		w.setAuthentication(true)
 		w.tolerate("a certificate of client can") // as the status says
 		w.editAccess("NoRights", func(s *v1alpha1.AccessSpec) { s.ClientSecret = new(v1alpha1.ClientSecretNoRights) })
-		w.follow(advice.Follows(t, `Run etcdctl user delete client$`), w.deleteUserByHand)
+		w.follow(advice.Follows(t, reasons.DeleteClientUser), w.deleteUserByHand)
 	})
 	t.Run("because of the JSON gateway", func(t *testing.T) {
 		w := withUsers(t, false, inEtcd(func(o *v1alpha1.EtcdOptions) {
 			o.ExtraArgs = []v1alpha1.ExtraArg{{Name: member.FlagGateway, Value: "true"}}
 		}))
 		w.setAuthentication(true)
-		w.follow(advice.Follows(t, `Give its clients an EtcdUser with a password`), func(string) {
+		w.follow(advice.Follows(t, reasons.GiveGatewayClientsPasswords), func(string) {
 			w.editAccess("passwords", func(s *v1alpha1.AccessSpec) { s.GatewayClientsHavePasswords = new(true) })
 		})
 	})
@@ -350,7 +351,7 @@ func TestAdvice_AuthenticationNotEnabled(t *testing.T) {
 		w := withUsers(t, false)
 		forbid(w, "exceeded quota: team, requested: secrets=1, used: secrets=6, limited: secrets=6", func(*corev1.Secret) bool { return true })
 		w.setAuthentication(true)
-		w.follow(advice.Follows(t, `Fix that error. If it is from etcd`), w.clearObstacles)
+		w.follow(advice.Follows(t, reasons.UsersNotWritten.Action), w.clearObstacles)
 	})
 }
 
@@ -359,10 +360,10 @@ func TestAdvice_AuthenticationNotDisabled(t *testing.T) {
 	w.requests("/a/")
 	w.steps(8)
 	w.setAuthentication(false)
-	first := advice.Follows(t, `Delete them, or set spec.access.authentication`)
+	first := advice.Follows(t, reasons.DeleteTenants)
 	w.asks(first)
 	w.deleteUser("web")
-	w.follow(advice.Follows(t, `Rotate the CAs: set spec.tls.caRotation`), func(string) { w.askForRotation() })
+	w.follow(advice.Follows(t, reasons.RotateCAs), func(string) { w.askForRotation() })
 	w.recovers(first)
 }
 
@@ -376,7 +377,7 @@ func TestAdvice_AuthenticationNotDisabledWithCertManager(t *testing.T) {
 	w.steps(8)
 	w.deleteUser("web")
 	w.setAuthentication(false)
-	w.follow(advice.Follows(t, `Give the client certificate issuer a new CA`), func(string) {
+	w.follow(advice.Follows(t, reasons.GiveIssuerNewCA), func(string) {
 		i.CAs[state.ClientSide] = pkitest.CA(t, "next", w.now)
 		i.issue()
 	})
@@ -388,5 +389,5 @@ func TestAdvice_UserHoldsRotation(t *testing.T) {
 	w.steps(8)
 	w.tenants.stuck["web.app"] = true
 	w.askForRotation()
-	w.follow(advice.Follows(t, `Fix the cause that kubectl get etcdusers`), func(string) { w.deleteUser("web") })
+	w.follow(advice.Follows(t, reasons.UsersHoldRotation.Action), func(string) { w.deleteUser("web") })
 }

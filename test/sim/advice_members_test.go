@@ -11,6 +11,7 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
@@ -60,14 +61,14 @@ func (w *advised) roles() (leader string, followers []string) {
 func TestAdvice_OperatorCannotReachMembers(t *testing.T) {
 	w := atRestWith(t, 1)
 	w.hide(w.pod("demo-0"), true)
-	w.follow(advice.Follows(t, `the network between the namespaces`), func(string) { w.hide(w.pod("demo-0"), false) })
+	w.follow(advice.Follows(t, reasons.Unreachable.Action), func(string) { w.hide(w.pod("demo-0"), false) })
 }
 
 func TestAdvice_OperatorCannotReachOneMember(t *testing.T) {
 	w := atRestWith(t, 3)
 	_, followers := w.roles()
 	w.hide(w.pod(followers[0]), true)
-	w.follow(advice.Follows(t, `the network between the operator and the Pod`), func(string) { w.hide(w.pod(followers[0]), false) })
+	w.follow(advice.Follows(t, reasons.CheckPathToMember), func(string) { w.hide(w.pod(followers[0]), false) })
 }
 
 func TestAdvice_FollowersDisconnected(t *testing.T) {
@@ -76,7 +77,7 @@ func TestAdvice_FollowersDisconnected(t *testing.T) {
 	w.firewall(true, followers[0], followers[1])
 	w.wait(2 * time.Minute) // until their connections have timed out
 	w.annotate(v1alpha1.AnnotationPreferredLeader, followers[0])
-	w.follow(advice.Follows(t, `2380 between their Pods and nodes`), func(string) { w.firewall(false, followers[0], followers[1]) })
+	w.follow(advice.Follows(t, reasons.ConnectPeers), func(string) { w.firewall(false, followers[0], followers[1]) })
 }
 
 func TestAdvice_MemberIsolated(t *testing.T) {
@@ -97,12 +98,12 @@ func TestAdvice_MemberIsolated(t *testing.T) {
 	}
 	t.Run("the firewall is opened", func(t *testing.T) {
 		w, block := isolated(t)
-		w.follow(advice.Follows(t, `2380 to and from its Pod`), func(string) { block(false) })
+		w.follow(advice.Follows(t, reasons.ReconnectMember), func(string) { block(false) })
 	})
 	t.Run("the member is replaced", func(t *testing.T) {
 		w, _ := isolated(t)
 		w.tolerate("is removed, although it serves") // the invariant does not know the firewall
-		w.follow(advice.Follows(t, `If you cannot fix that, replace the member`), w.replaceAs)
+		w.follow(advice.Follows(t, reasons.ReplaceIfUnfixable), w.replaceWithPlugin)
 	})
 }
 
@@ -113,28 +114,28 @@ func TestAdvice_AllMembersIsolated(t *testing.T) {
 		w.firewall(on, "demo-1", "demo-2")
 	}
 	block(true)
-	w.follow(advice.Follows(t, `Check the members' disks, and the network and DNS`), func(string) { block(false) })
+	w.follow(advice.Follows(t, reasons.CheckPathBetweenMembers), func(string) { block(false) })
 }
 
 func TestAdvice_PausedWithoutQuorum(t *testing.T) {
 	w := atRestWith(t, 3)
 	w.pause(true)
 	w.deletePods("demo-0", "demo-1")
-	w.follow(advice.Follows(t, `Resume it: kubectl quorate resume`), func(string) { w.pause(false) })
+	w.follow(advice.Follows(t, reasons.ResumeCluster), func(string) { w.pause(false) })
 }
 
 func TestAdvice_FinalizerHoldsPod(t *testing.T) {
 	w := atRestWith(t, 3)
 	modify(w, "demo-1", func(p *corev1.Pod) { p.Finalizers = []string{"example.com/hold"} })
 	w.deletePods("demo-1")
-	w.follow(advice.Follows(t, `Fix the controller that owns the finalizer`), func(string) { w.obey() })
+	w.follow(advice.Follows(t, reasons.RemoveFinalizer), func(string) { w.obey() })
 }
 
 func TestAdvice_FinalizerHoldsRemovedMember(t *testing.T) {
 	w := atRestWith(t, 3)
 	modify(w, "demo-2", func(p *corev1.Pod) { p.Finalizers = []string{"example.com/hold"} })
 	scale(w.world, 1)
-	w.follow(advice.Follows(t, `The controller that owns them must remove them`), func(string) { w.run("patch pod", "demo-2") })
+	w.follow(advice.Follows(t, reasons.AwaitFinalizers), func(string) { w.run("patch pod", "demo-2") })
 }
 
 func TestAdvice_RemovedMemberOnDeadNodeWithoutNodePermission(t *testing.T) {
@@ -142,7 +143,7 @@ func TestAdvice_RemovedMemberOnDeadNodeWithoutNodePermission(t *testing.T) {
 	w.operators[0].reconciler.Observer.Nodes = false
 	w.kube.powerOff(w.pod("demo-2").Spec.NodeName)
 	scale(w.world, 1)
-	w.follow(advice.Follows(t, `If its node is permanently down, delete its Pod with --force`), func(string) {
+	w.follow(advice.Follows(t, reasons.ForceDeleteRemovedPod), func(string) {
 		must(w.store.remove(ref{"Pod", namespace, "demo-2"}, nil, true))
 	})
 }
@@ -151,14 +152,14 @@ func TestAdvice_NodeOfOnlyMemberDown(t *testing.T) {
 	w := atRestWith(t, 1)
 	node := w.pod("demo-0").Spec.NodeName
 	w.kube.powerOff(node)
-	w.follow(advice.Follows(t, `Bring node .* back`), func(text string) { w.kube.powerOn(w.named(text, "Bring node ")) })
+	w.follow(advice.Follows(t, reasons.BringNodeBack), func(text string) { w.kube.powerOn(w.named(text, "Bring node ")) })
 }
 
 func TestAdvice_DeadNodeHoldsUpHibernation(t *testing.T) {
 	w := atRestWith(t, 3)
 	w.kube.powerOff(w.pod("demo-2").Spec.NodeName)
 	w.hibernate(true)
-	w.follow(advice.Follows(t, `is permanently down, taint it with`), func(text string) {
+	w.follow(advice.Follows(t, reasons.TaintDeadNode), func(text string) {
 		w.kube.taintOutOfService(w.named(text, "If node "), true)
 	})
 }
@@ -167,27 +168,27 @@ func TestAdvice_VolumeOnNodeOutOfService(t *testing.T) {
 	w := atRestWith(t, 1)
 	node := w.pod("demo-0").Spec.NodeName
 	w.fenceNode(node, false)
-	w.follow(advice.Follows(t, `bring the node back, or delete the Node object`), func(string) { w.rejoin(node) })
+	w.follow(advice.Follows(t, reasons.BringVolumeNodeBack), func(string) { w.rejoin(node) })
 }
 
 func TestAdvice_DefragmentationOnSlowDisk(t *testing.T) {
 	w := atRestWith(t, 3)
 	_, followers := w.roles()
 	w.stick(w.pod(followers[0]), defragmenting)
-	w.follow(advice.Follows(t, `A restart would repeat its work`), func(string) { w.stick(w.pod(followers[0]), "") })
+	w.follow(advice.Follows(t, reasons.CheckLoadingMember), func(string) { w.stick(w.pod(followers[0]), "") })
 }
 
 func TestAdvice_DiskHangs(t *testing.T) {
 	w := atRestWith(t, 3)
 	w.stick(w.pod("demo-1"), diskHangs)
-	w.follow(advice.Follows(t, `Check the disk and the network of node`), w.replaceAs)
+	w.follow(advice.Follows(t, reasons.CheckMemberDiskAndNetwork), w.replaceAs)
 }
 
 func TestAdvice_OnlyMemberStuck(t *testing.T) {
 	t.Run("it can be killed", func(t *testing.T) {
 		w := atRestWith(t, 1)
 		w.stick(w.pod("demo-0"), diskHangs)
-		w.follow(advice.Follows(t, `Restart it, which keeps its data`), func(text string) {
+		w.follow(advice.Follows(t, reasons.RestartPod), func(text string) {
 			w.stick(w.pod("demo-0"), frozen)
 			w.deletePods(w.named(text, "delete pod "))
 		})
@@ -197,7 +198,7 @@ func TestAdvice_OnlyMemberStuck(t *testing.T) {
 		pod := w.pod("demo-0")
 		w.stick(pod, diskHangs)
 		w.deletePods(pod.Name)
-		w.follow(advice.Follows(t, `restart the node if the disk hangs`), func(string) {
+		w.follow(advice.Follows(t, reasons.CheckHungDisk), func(string) {
 			w.kube.powerOff(pod.Spec.NodeName)
 			w.stick(pod, "")
 			w.kube.powerOn(pod.Spec.NodeName)
@@ -214,11 +215,11 @@ func TestAdvice_EphemeralMemberHung(t *testing.T) {
 	}
 	t.Run("among others", func(t *testing.T) {
 		w := hung(t, 3)
-		w.follow(advice.Follows(t, `The other members have all of its data`), w.replaceAs)
+		w.follow(advice.Follows(t, reasons.ReplaceRedundantMember), w.replaceAs)
 	})
 	t.Run("alone", func(t *testing.T) {
 		w := hung(t, 1)
-		w.follow(advice.Follows(t, `Restart only its container`), func(string) { w.obey() })
+		w.follow(advice.Follows(t, reasons.RestartContainer), func(string) { w.obey() })
 	})
 }
 
@@ -234,7 +235,7 @@ func TestAdvice_NoProgressWithoutSuspect(t *testing.T) {
 		}
 	})
 	w.restartAll()
-	w.follow(advice.Follows(t, `Check the events of the cluster and the operator's log`), func(string) {
+	w.follow(advice.Follows(t, reasons.NoProgress.Action), func(string) {
 		w.shows("PodDisruptionBudget")
 		down = false
 	})
@@ -244,12 +245,12 @@ func TestAdvice_ManualRepair(t *testing.T) {
 	t.Run("of a lost member", func(t *testing.T) {
 		w := atRestWith(t, 3, manualRepair)
 		w.suffer(w.pod("demo-1"), volumeWiped)
-		w.follow(advice.Follows(t, `^To replace it, run`), w.replaceAs)
+		w.follow(advice.Follows(t, reasons.ReplaceMember), w.replaceAs)
 	})
 	t.Run("of a member whose PVC is being deleted", func(t *testing.T) {
 		w := atRestWith(t, 3, manualRepair)
 		w.suffer(w.pod("demo-1"), pvcDeleted)
-		w.follow(advice.Follows(t, `To move it first, run`), w.replaceAs)
+		w.follow(advice.Follows(t, reasons.MoveMemberFirst), w.replaceAs)
 	})
 }
 
@@ -261,7 +262,7 @@ func TestAdvice_PersistentVolumeMissing(t *testing.T) {
 	w.store.drop(refOf(pv))
 	w.etcd.Stop(string(pod.UID))
 	delete(w.kube.containers, pod.UID) // the node reboots, and cannot mount it again
-	w.follow(advice.Follows(t, `Its PersistentVolume is missing: restore it`), func(text string) {
+	w.follow(advice.Follows(t, reasons.RestorePersistentVolume), func(text string) {
 		w.putBack(pv)
 		w.putBack(pvc)
 		w.deletePods(w.named(text, "delete Pod "))
@@ -273,13 +274,13 @@ func TestAdvice_HibernationWouldLoseData(t *testing.T) {
 		w := atRestWith(t, 3)
 		w.suffer(w.pod("demo-1"), pvcDeleted)
 		w.hibernate(true)
-		w.follow(advice.Follows(t, `Remove spec.hibernated until the member is replaced`), func(string) { w.hibernate(false) })
+		w.follow(advice.Follows(t, reasons.WakeUntilReplaced), func(string) { w.hibernate(false) })
 	})
 	t.Run("with manual repair", func(t *testing.T) {
 		w := atRestWith(t, 3, manualRepair)
 		w.suffer(w.pod("demo-1"), pvcDeleted)
 		w.hibernate(true)
-		w.follow(advice.Follows(t, `Remove spec.hibernated and, to replace the member`), func(text string) {
+		w.follow(advice.Follows(t, reasons.WakeAndReplace), func(text string) {
 			w.hibernate(false)
 			w.replaceAs(text)
 		})
@@ -289,10 +290,10 @@ func TestAdvice_HibernationWouldLoseData(t *testing.T) {
 		pvc := existing[*corev1.PersistentVolumeClaim](w, pvcOf(w.pod("demo-1")))
 		modify(w, pvc.Name, func(c *corev1.PersistentVolumeClaim) { c.Annotations[metadata.AnnotationMemberID] = "?" })
 		w.hibernate(true)
-		w.follow(advice.Follows(t, `Remove spec.hibernated until it can be read`), func(string) {
+		w.follow(advice.Follows(t, reasons.WakeUntilReadable), func(string) {
 			w.hibernate(false)
 			w.putBack(pvc)
-		}, advice.Follows(t, `Correct that, but do not delete anything`))
+		}, advice.Follows(t, reasons.CorrectWithoutDeleting))
 	})
 }
 
@@ -300,14 +301,14 @@ func TestAdvice_InvalidAnnotations(t *testing.T) {
 	t.Run("no member ID", func(t *testing.T) {
 		w := atRestWith(t, 3)
 		w.annotate(v1alpha1.AnnotationReplaceMember, "demo-1")
-		w.follow(advice.Follows(t, `^Set it to one of .*, or remove it`), func(text string) {
+		w.follow(advice.Follows(t, reasons.ChooseOrRemove), func(text string) {
 			w.annotate(v1alpha1.AnnotationReplaceMember, w.named(text, "one of "))
 		})
 	})
 	t.Run("an unknown member ID", func(t *testing.T) {
 		w := atRestWith(t, 1)
 		w.annotate(v1alpha1.AnnotationReplaceMember, "abc")
-		proof, id := advice.Follows(t, `otherwise set it to one of`), w.memberID("demo-0")
+		proof, id := advice.Follows(t, reasons.ChooseMemberToReplace), w.memberID("demo-0")
 		w.annotate(v1alpha1.AnnotationReplaceMember, w.named(w.asks(proof), "one of "))
 		w.await("the replacement", func() bool { return w.memberID("demo-0") != id })
 		w.annotate(v1alpha1.AnnotationReplaceMember, "") // the note is expected after a replacement
@@ -316,7 +317,7 @@ func TestAdvice_InvalidAnnotations(t *testing.T) {
 	t.Run("an unknown leader", func(t *testing.T) {
 		w := atRestWith(t, 3)
 		w.annotate(v1alpha1.AnnotationPreferredLeader, "demo-7")
-		w.follow(advice.Follows(t, `Set it to one of (…|demo-0.*), or remove it`), func(string) {
+		w.follow(advice.Follows(t, reasons.ChooseOrRemove), func(string) {
 			w.annotate(v1alpha1.AnnotationPreferredLeader, "demo-2")
 		})
 	})
@@ -330,7 +331,7 @@ func TestAdvice_MemberAddedByHand(t *testing.T) {
 		id, err = c.AddLearner(ctx, "http://elsewhere:2380")
 		return err
 	})
-	w.follow(advice.Follows(t, `Revert a changed peer URL`), func(string) {
+	w.follow(advice.Follows(t, reasons.RevertManualMembership), func(string) {
 		w.etcdctl(func(ctx context.Context, c etcd.Client) error { return c.Remove(ctx, id) })
 	})
 }
@@ -342,7 +343,7 @@ func TestAdvice_DataOfAnotherCluster(t *testing.T) {
 	own := disk.dir
 	disk.dir = w.dataWith([]string{"foreign"}, defaultVersion).Clone()
 	w.deletePods("demo-1")
-	w.follow(advice.Follows(t, `Restore its original data`), func(string) {
+	w.follow(advice.Follows(t, reasons.RestoreOriginalData), func(string) {
 		disk.dir = own
 		w.deletePods("demo-1")
 	})
@@ -351,7 +352,7 @@ func TestAdvice_DataOfAnotherCluster(t *testing.T) {
 func TestAdvice_UnknownAlarm(t *testing.T) {
 	w := atRestWith(t, 1)
 	w.etcd.SetAlarms(w.formed, etcd.Alarm{Type: "NEW"})
-	w.follow(advice.Follows(t, `Look it up in the documentation of your etcd version`), func(string) { w.disarm() })
+	w.follow(advice.Follows(t, reasons.UnknownAlarm.Action), func(string) { w.disarm() })
 }
 
 func (w *advised) raiseCorrupt() { w.etcd.SetAlarms(w.formed, etcd.Alarm{Type: etcd.AlarmCorrupt}) }
@@ -359,7 +360,7 @@ func (w *advised) raiseCorrupt() { w.etcd.SetAlarms(w.formed, etcd.Alarm{Type: e
 func TestAdvice_CorruptAlarmWithEqualHashes(t *testing.T) {
 	w := atRestWith(t, 1)
 	w.raiseCorrupt()
-	w.follow(advice.Follows(t, `All hashes match, so run etcdctl alarm disarm`), func(string) { w.disarm() })
+	w.follow(advice.Follows(t, reasons.DisarmAlarm), func(string) { w.disarm() })
 }
 
 func TestAdvice_CorruptAlarmWithoutMajority(t *testing.T) {
@@ -367,9 +368,9 @@ func TestAdvice_CorruptAlarmWithoutMajority(t *testing.T) {
 	w.suffer(w.pod("demo-2"), volumeWiped)
 	w.etcd.Corrupt(string(w.pod("demo-1").UID))
 	w.raiseCorrupt()
-	first := advice.Follows(t, `First remove the members whose data is lost`)
+	first := advice.Follows(t, reasons.RemoveLostMembers)
 	w.removeByHand(w.named(w.asks(first), `member remove\): `))
-	w.follow(advice.Follows(t, `Compare their data`), func(string) {
+	w.follow(advice.Follows(t, reasons.RemoveCorruptMember), func(string) {
 		w.removeByHand("demo-1")
 		w.disarm()
 	})
@@ -379,7 +380,7 @@ func TestAdvice_CorruptAlarmWithoutMajority(t *testing.T) {
 func TestAdvice_CorruptVolumeKept(t *testing.T) {
 	w := atRestWith(t, 3)
 	w.corrupt(w.pod("demo-1"), namedByRelease)
-	w.follow(advice.Follows(t, `Delete the PVC when you no longer need it`), func(text string) {
+	w.follow(advice.Follows(t, reasons.DeleteCorruptPVC), func(text string) {
 		deleteNamed(w.world, "PersistentVolumeClaim", w.named(text, "the PVC "))
 	})
 }
@@ -395,13 +396,13 @@ func TestAdvice_DataDiffersFromPeers(t *testing.T) {
 		w := atRestWith(t, 3)
 		w.exits(fatal(state.DiffersFromPeers), w.withPVCOf("demo-1"))
 		w.deletePods("demo-1")
-		w.follow(advice.Follows(t, `delete the PVC and the Pod of the member whose data is wrong`), deleteData(w, "demo-1"))
+		w.follow(advice.Follows(t, reasons.DeleteWrongData), deleteData(w, "demo-1"))
 	})
 	t.Run("the wrong member runs", func(t *testing.T) {
 		w := atRestWith(t, 3)
 		wrong := w.withPVCOf("demo-0")
 		w.exits(fatal(state.DiffersFromPeers), func(*corev1.Pod) bool { return slices.ContainsFunc(view[*corev1.Pod](w.store), wrong) })
 		w.deletePods("demo-1", "demo-2")
-		w.follow(advice.Follows(t, `the member that runs may be the wrong one`), deleteData(w, "demo-0"))
+		w.follow(advice.Follows(t, reasons.CompareBeforeDeleting), deleteData(w, "demo-0"))
 	})
 }

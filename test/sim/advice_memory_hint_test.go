@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/test/advice"
 )
 
@@ -18,5 +19,5 @@ func TestAdvice_DatabaseOutgrowsMemoryLimit(t *testing.T) {
 	}
 	w := atRestWith(t, 3, limit("400Mi"))
 	w.fill(252 << 20)
-	w.follow(advice.Follows(t, `limits.memory to twice the database size`), w.editing(limit("600Mi")))
+	w.follow(advice.Follows(t, reasons.DoubleMemoryLimit), w.editing(limit("600Mi")))
 }

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/test/advice"
 )
 
@@ -116,13 +117,13 @@ func TestAdvice_ImageNotFound(t *testing.T) {
 	w := atRestWith(t, 3)
 	w.kube.unpullable["3.6.71"] = true
 	w.edit(release("3.6.71"))
-	w.follow(advice.Follows(t, `Correct spec.version or spec.image, or revert`), w.editing(release("3.6.17")))
+	w.follow(advice.Follows(t, reasons.ImageNotFound.Action), w.editing(release("3.6.17")))
 }
 
 func TestAdvice_OperatorImageNotFound(t *testing.T) {
 	w := withoutQuorum(t, 1)
 	w.cannotRun("ErrImagePull", operatorImage+": not found", func(p *corev1.Pod) bool { return p.Spec.Containers[0].Image == operatorImage })
-	w.follow(advice.Follows(t, `Deploy the operator with an image`), func(text string) {
+	w.follow(advice.Follows(t, reasons.OperatorImageNotFound.Action), func(text string) {
 		w.restart(0)
 		w.operators[0].reconciler.Observer.OperatorImage = "mirror.example/quorate:v1"
 		w.approve(text)
@@ -132,7 +133,7 @@ func TestAdvice_OperatorImageNotFound(t *testing.T) {
 func TestAdvice_ImageNeverPulled(t *testing.T) {
 	w := newCluster(t, func(s *v1alpha1.EtcdClusterSpec) { s.Image = &v1alpha1.ImageSpec{PullPolicy: new(corev1.PullNever)} })
 	w.cannotRun("ErrImageNeverPull", "", func(p *corev1.Pod) bool { return p.Spec.Containers[0].ImagePullPolicy == corev1.PullNever })
-	w.follow(advice.Follows(t, `Load the image onto the nodes, change the policy`),
+	w.follow(advice.Follows(t, reasons.ImageNeverPulled.Action),
 		w.editing(func(s *v1alpha1.EtcdClusterSpec) { s.Image.PullPolicy = new(corev1.PullIfNotPresent) }))
 }
 
@@ -143,19 +144,19 @@ func withPullSecret(s *v1alpha1.EtcdClusterSpec) {
 func TestAdvice_ImageAccessDenied(t *testing.T) {
 	w := newCluster(t)
 	w.cannotRun("ErrImagePull", "pull access denied", func(p *corev1.Pod) bool { return len(p.Spec.ImagePullSecrets) == 0 })
-	w.follow(advice.Follows(t, `Add a pull Secret to spec.image.pullSecrets`), w.editing(withPullSecret))
+	w.follow(advice.Follows(t, reasons.ImageDenied.Action), w.editing(withPullSecret))
 }
 
 func TestAdvice_OperatorNeedsPullSecret(t *testing.T) {
 	w := atRestWith(t, 1)
 	w.operators[0].reconciler.Observer.OperatorPullSecrets = []string{"registry"}
-	w.follow(advice.Follows(t, `Copy it to namespace .* and add it to spec.image.pullSecrets`), w.editing(withPullSecret))
+	w.follow(advice.Follows(t, reasons.CopyPullSecret), w.editing(withPullSecret))
 }
 
 func TestAdvice_RegistryUnreachable(t *testing.T) {
 	w := newCluster(t)
 	w.cannotRun("ErrImagePull", "dial tcp: lookup gcr.io: no such host", every)
-	w.follow(advice.Follows(t, `Make the registry reachable from the nodes`), w.clearObstacles)
+	w.follow(advice.Follows(t, reasons.ImageNotPulled.Action), w.clearObstacles)
 }
 
 func TestAdvice_WrongImage(t *testing.T) {
@@ -163,7 +164,7 @@ func TestAdvice_WrongImage(t *testing.T) {
 	w.edit(func(s *v1alpha1.EtcdClusterSpec) {
 		s.Image = &v1alpha1.ImageSpec{Repository: new(mislabeledRepository)}
 	})
-	w.follow(advice.Follows(t, `Correct spec.image or spec.version`), w.editing(func(s *v1alpha1.EtcdClusterSpec) { s.Image = nil }))
+	w.follow(advice.Follows(t, reasons.WrongImage.Action), w.editing(func(s *v1alpha1.EtcdClusterSpec) { s.Image = nil }))
 }
 
 func TestAdvice_WebhookRewritesRelease(t *testing.T) {
@@ -174,7 +175,7 @@ func TestAdvice_WebhookRewritesRelease(t *testing.T) {
 		}
 		return nil
 	}
-	w.follow(advice.Follows(t, `Check what is rewriting the images`), func(string) {
+	w.follow(advice.Follows(t, reasons.CheckImageRewriting), func(string) {
 		w.obstacles.admission = nil
 		w.restartAll()
 	})
@@ -186,7 +187,7 @@ func TestAdvice_PolicyRewritesOnlyNewPods(t *testing.T) {
 	w.apply(1, inMemory)
 	w.rest()
 	w.edit(release("3.7.3"))
-	w.follow(advice.Follows(t, `Make the policy cover Pod updates`), func(string) { w.admission.createsOnly = false })
+	w.follow(advice.Follows(t, reasons.CoverPodUpdates), func(string) { w.admission.createsOnly = false })
 }
 
 // oomKills models an etcd that needs 512 MiB, on a node that has no more than the Pod requests.
@@ -202,7 +203,7 @@ func (w *advised) oomKills() {
 func TestAdvice_MemoryLimitTooLow(t *testing.T) {
 	w := newCluster(t, withResources(nil, memory("256Mi")))
 	w.oomKills()
-	w.follow(advice.Follows(t, `limits.memory to .* or more`), func(text string) {
+	w.follow(advice.Follows(t, reasons.RaiseMemoryLimit), func(text string) {
 		w.edit(withResources(nil, memory(w.named(text, "limits.memory to "))))
 	})
 }
@@ -210,7 +211,7 @@ func TestAdvice_MemoryLimitTooLow(t *testing.T) {
 func TestAdvice_NodeOutOfMemory(t *testing.T) {
 	w := newCluster(t, withResources(memory("64Mi"), nil))
 	w.oomKills()
-	w.follow(advice.Follows(t, `requests.memory to what etcd needs`), w.editing(withResources(memory("512Mi"), nil)))
+	w.follow(advice.Follows(t, reasons.NodeOutOfMemory.Action), w.editing(withResources(memory("512Mi"), nil)))
 }
 
 func TestAdvice_ResizeFailed(t *testing.T) {
@@ -224,14 +225,14 @@ func TestAdvice_ResizeFailed(t *testing.T) {
 		}
 	})
 	w.edit(withResources(memory("16Mi"), memory("20Mi")))
-	w.follow(advice.Follows(t, `well above what etcd uses`), w.editing(withResources(memory("16Mi"), memory("512Mi"))))
+	w.follow(advice.Follows(t, reasons.ResizeFailed.Action), w.editing(withResources(memory("16Mi"), memory("512Mi"))))
 }
 
 func TestAdvice_RequestsFitNoNode(t *testing.T) {
 	w := atRestWith(t, 3, withResources(cpu("1"), nil))
 	w.edit(withResources(cpu("64"), nil))
-	w.follow(advice.Follows(t, `Add a node, or lower spec.podTemplate`), w.editing(withResources(cpu("2"), nil)),
-		advice.Follows(t, `Lower podTemplate.spec.resources.requests, add a larger node`))
+	w.follow(advice.Follows(t, reasons.NoRoom.Action), w.editing(withResources(cpu("2"), nil)),
+		advice.Follows(t, reasons.MakeRoomToResize))
 }
 
 func TestAdvice_ServiceAccountMissing(t *testing.T) {
@@ -240,7 +241,7 @@ func TestAdvice_ServiceAccountMissing(t *testing.T) {
 		_, exists := get[*corev1.ServiceAccount](w.store, namespace, "default")
 		return !exists
 	})
-	w.follow(advice.Follows(t, `Create it, or correct its name in the spec`), func(string) {
+	w.follow(advice.Follows(t, reasons.ObjectNotFound.Action), func(string) {
 		must(w.store.create(&corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "default"}}))
 	})
 }
@@ -248,7 +249,7 @@ func TestAdvice_ServiceAccountMissing(t *testing.T) {
 func TestAdvice_PriorityClassMissing(t *testing.T) {
 	w := newCluster(t, inPod(func(p *v1alpha1.PodSpec) { p.PriorityClassName = new("typo") }))
 	forbid(w, "no PriorityClass with name typo was found", func(p *corev1.Pod) bool { return p.Spec.PriorityClassName == "typo" })
-	w.follow(advice.Follows(t, `Create it, or correct spec.podTemplate.spec.`),
+	w.follow(advice.Follows(t, reasons.CreateOrCorrectPodField),
 		w.editing(inPod(func(p *v1alpha1.PodSpec) { p.PriorityClassName = new("high") })))
 }
 
@@ -256,7 +257,7 @@ func TestAdvice_FatalErrorIsQuoted(t *testing.T) {
 	const err = "listen tcp 0.0.0.0:2380: bind: address already in use"
 	w := newCluster(t)
 	w.exits(fatal(err), every)
-	w.follow(advice.Follows(t, `Check its log with kubectl quorate logs`), func(string) {
+	w.follow(advice.Follows(t, reasons.CrashLoop.Action), func(string) {
 		w.shows(err)
 		w.obstacles.process = nil
 	})
@@ -266,7 +267,7 @@ func TestAdvice_OneMemberKeepsCrashing(t *testing.T) {
 	w := atRestWith(t, 3)
 	w.exits(fatal("read /var/lib/etcd/data/member/snap/db: input/output error"), w.withPVCOf("demo-1"))
 	w.deletePods("demo-1")
-	w.follow(advice.Follows(t, `(…|can fix), replace it: `), w.replaceAs)
+	w.follow(advice.Follows(t, reasons.ReplaceUnlessFixed), w.replaceAs)
 }
 
 func TestAdvice_VolumeNotWritable(t *testing.T) {
@@ -282,7 +283,7 @@ func TestAdvice_VolumeNotWritable(t *testing.T) {
 			w := newCluster(t)
 			w.exits(fatal("cannot access data directory: mkdir /var/lib/etcd/data: permission denied"),
 				func(p *corev1.Pod) bool { return *p.Spec.SecurityContext.RunAsUser != 0 })
-			proof, began := advice.Follows(t, `to a user that can write there`), w.now
+			proof, began := advice.Follows(t, reasons.VolumeNotWritable.Action), w.now
 			if w.asks(proof); w.now.Sub(began) > 15*time.Second {
 				t.Errorf("it took %s to name the volume", w.now.Sub(began))
 			}
@@ -294,15 +295,15 @@ func TestAdvice_VolumeNotWritable(t *testing.T) {
 func TestAdvice_ContainerCannotBeCreated(t *testing.T) {
 	w := newCluster(t)
 	w.cannotRun("CreateContainerError", "failed to create containerd container: no space left on device", every)
-	w.follow(advice.Follows(t, `Check the events of the Pod with kubectl describe pod`), w.clearObstacles)
+	w.follow(advice.Follows(t, reasons.PodNotStarting.Action), w.clearObstacles)
 }
 
 func TestAdvice_MajorityCannotMount(t *testing.T) {
 	w := atRestWith(t, 3)
 	w.cannotRun("ContainerCreating", "", every)
 	w.deletePods("demo-1", "demo-2")
-	w.follow(advice.Follows(t, `Check the Pod's events`), w.clearObstacles,
-		advice.Follows(t, `Check its events: kubectl`))
+	w.follow(advice.Follows(t, reasons.DescribePod), w.clearObstacles,
+		advice.Follows(t, reasons.CheckPodEvents))
 }
 
 // provisions models a storage provider that has volumes of some classes.
@@ -316,31 +317,31 @@ func (w *advised) provisions(classes ...string) {
 func TestAdvice_StorageClassNotFound(t *testing.T) {
 	w := newCluster(t, inClass("typo"))
 	w.provisions(defaultClass)
-	w.follow(advice.Follows(t, `set spec.storage.storageClassName to an existing class`), w.editing(inClass(defaultClass)))
+	w.follow(advice.Follows(t, reasons.StorageClassNotFound.Action), w.editing(inClass(defaultClass)))
 }
 
 func TestAdvice_NoDefaultStorageClass(t *testing.T) {
 	w := newCluster(t, func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = nil })
 	w.provisions(defaultClass)
-	w.follow(advice.Follows(t, `^Set spec.storage.storageClassName$`), w.editing(inClass(defaultClass)))
+	w.follow(advice.Follows(t, reasons.NoDefaultStorageClass.Action), w.editing(inClass(defaultClass)))
 }
 
 func TestAdvice_VolumeNotProvisioned(t *testing.T) {
 	w := newCluster(t)
 	w.provisions()
-	w.follow(advice.Follows(t, `Check the events of the PVC`), func(string) { w.provisions(defaultClass) })
+	w.follow(advice.Follows(t, reasons.VolumeNotProvisioned.Action), func(string) { w.provisions(defaultClass) })
 }
 
 func TestAdvice_Unschedulable(t *testing.T) {
 	w := newCluster(t)
 	w.cannotSchedule("3 node(s) exceed max volume count", func(*corev1.Pod) bool { return w.joined == 0 })
-	w.follow(advice.Follows(t, `Add a node that meets the Pod's requirements`), func(string) { w.joinNode() })
+	w.follow(advice.Follows(t, reasons.Unschedulable.Action), func(string) { w.joinNode() })
 }
 
 func TestAdvice_NoNodeMatches(t *testing.T) {
 	w := newCluster(t, inPod(func(p *v1alpha1.PodSpec) { p.NodeSelector = map[string]string{"disk": "nvme"} }))
 	w.cannotSchedule("3 node(s) didn't match Pod's node affinity/selector", func(p *corev1.Pod) bool { return p.Spec.NodeSelector["disk"] != "" })
-	w.follow(advice.Follows(t, `Add a matching node, or change the affinity`),
+	w.follow(advice.Follows(t, reasons.NoNodeAdmits.Action),
 		w.editing(inPod(func(p *v1alpha1.PodSpec) { p.NodeSelector = nil })))
 }
 
@@ -348,13 +349,13 @@ func TestAdvice_QuotaExceeded(t *testing.T) {
 	w := newCluster(t, withResources(cpu("4"), nil))
 	forbid(w, "exceeded quota: team, requested: requests.cpu=4, used: requests.cpu=0, limited: requests.cpu=2",
 		func(p *corev1.Pod) bool { return resourcesOf(p).Requests.Cpu().Value() > 2 })
-	w.follow(advice.Follows(t, `Raise the quota, or request less`), w.editing(withResources(cpu("2"), nil)))
+	w.follow(advice.Follows(t, reasons.QuotaExceeded.Action), w.editing(withResources(cpu("2"), nil)))
 }
 
 func TestAdvice_QuotaNeedsLimits(t *testing.T) {
 	w := newCluster(t)
 	forbid(w, "failed quota: team: must specify limits.memory for: etcd", func(p *corev1.Pod) bool { return resourcesOf(p).Limits.Memory().IsZero() })
-	w.follow(advice.Follows(t, `Add the missing values to`), w.editing(withResources(nil, memory("1Gi"))))
+	w.follow(advice.Follows(t, reasons.QuotaNeedsResources.Action), w.editing(withResources(nil, memory("1Gi"))))
 }
 
 func TestAdvice_LimitRangeExceeded(t *testing.T) {
@@ -363,28 +364,28 @@ func TestAdvice_LimitRangeExceeded(t *testing.T) {
 		func(pvc *corev1.PersistentVolumeClaim) bool {
 			return pvc.Spec.Resources.Requests.Storage().Value() > 4*gib
 		})
-	w.follow(advice.Follows(t, `Change the LimitRange, or change the resources`), w.editing(sized("4Gi")))
+	w.follow(advice.Follows(t, reasons.LimitExceeded.Action), w.editing(sized("4Gi")))
 }
 
 func TestAdvice_PolicyViolated(t *testing.T) {
 	w := atRestWith(t, 3)
 	w.refusePods(againstRule, "")
 	w.deletePods("demo-1")
-	w.follow(advice.Follows(t, `Change the admission policy`), func(string) { w.refusePods("", "") })
+	w.follow(advice.Follows(t, reasons.PolicyViolated.Action), func(string) { w.refusePods("", "") })
 }
 
 func TestAdvice_OperatorForbidden(t *testing.T) {
 	w := newCluster(t)
 	forbid(w, `User "system:serviceaccount:quorate-system:quorate" cannot create resource "pods" in API group ""`, every)
-	w.follow(advice.Follows(t, `Reapply the ClusterRole`), w.clearObstacles)
+	w.follow(advice.Follows(t, reasons.PermissionsMissing.Action), w.clearObstacles)
 }
 
 func TestAdvice_WebhookDownCostsQuorum(t *testing.T) {
 	w := atRestWith(t, 3)
 	w.refusePods(webhookDown, "")
 	w.deletePods("demo-0", "demo-1", "demo-2")
-	w.follow(advice.Follows(t, `Check that the API server and its admission webhooks`), func(string) { w.refusePods("", "") },
-		advice.Follows(t, `Bring these members back`))
+	w.follow(advice.Follows(t, reasons.Failed.Action), func(string) { w.refusePods("", "") },
+		advice.Follows(t, reasons.QuorumLost.Action))
 }
 
 // staysDegraded fails the test whenever the status is not Degraded although it shows too few voters.
@@ -411,7 +412,7 @@ func TestAdvice_QuotaBlocksReplacement(t *testing.T) {
 				})
 			w.staysDegraded()
 			lose(w)
-			w.follow(advice.Follows(t, `free it by deleting the PVCs of removed members`), func(text string) {
+			w.follow(advice.Follows(t, reasons.FreeQuota), func(text string) {
 				if w.named(text, "delete pvc ") != old {
 					t.Fatalf("the advice does not name %s: %s", old, text)
 				}
@@ -441,7 +442,7 @@ func TestAdvice_RemovedMemberHoldsLastDisk(t *testing.T) {
 		func(*corev1.Pod) bool { return len(view[*corev1.PersistentVolume](w.store)) >= 3 })
 	w.staysDegraded()
 	w.suffer(w.pod("demo-1"), volumeWiped)
-	w.follow(advice.Follows(t, `If no volume is available, delete the PVCs of removed members`), func(text string) {
+	w.follow(advice.Follows(t, reasons.FreeFormerVolumes), func(text string) {
 		deleteNamed(w.world, "PersistentVolumeClaim", w.named(text, `their data\): `))
 	})
 }
@@ -470,7 +471,7 @@ func TestAdvice_AllMembersOnOneNode(t *testing.T) {
 	w.apply(3)
 	w.rest()
 	w.spreads()
-	first, second := advice.Follows(t, `Add nodes until members can run`), advice.Follows(t, `To move one, for example to node`)
+	first, second := advice.Follows(t, reasons.AddNodesToSpread), advice.Follows(t, reasons.MoveMemberToSpread)
 	text := w.asks(first)
 	w.joinNode()
 	w.joinNode()

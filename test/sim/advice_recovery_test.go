@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/advice"
 )
@@ -65,29 +66,29 @@ func (w *advised) cancelRecovery(text string) {
 func TestAdvice_MajorityLostItsData(t *testing.T) {
 	t.Run("and a volume comes back", func(t *testing.T) {
 		w := withoutQuorum(t, 1)
-		w.follow(advice.Follows(t, `or see the plan: kubectl quorate recover`), func(string) { w.comeBack() })
+		w.follow(advice.Follows(t, reasons.BringBackOrSeePlan), func(string) { w.comeBack() })
 	})
 	t.Run("and the plan is approved", func(t *testing.T) {
 		w := withoutQuorum(t, 1)
-		w.follow(advice.Follows(t, `or approve the plan in status.quorumLoss`), w.approve,
-			advice.Follows(t, `list in spec.recovery.confirmMissing`))
+		w.follow(advice.Follows(t, reasons.BringBackOrApprove), w.approve,
+			advice.Follows(t, reasons.ConfirmMissing))
 	})
 	t.Run("and another plan was approved", func(t *testing.T) {
 		w := withoutQuorum(t, 1)
 		w.awaitPlan()
 		w.agree(wrongID)
-		w.follow(advice.Follows(t, `review status.quorumLoss before you approve it`), w.approve)
+		w.follow(advice.Follows(t, reasons.ReviewOtherLoss), w.approve)
 	})
 	t.Run("and the approval is incomplete", func(t *testing.T) {
 		w := withoutQuorum(t, 1)
 		w.awaitPlan()
 		w.agree(incomplete)
-		w.follow(advice.Follows(t, `To complete the approval`), w.approve)
+		w.follow(advice.Follows(t, reasons.CompleteApproval), w.approve)
 	})
 	t.Run("and the operator does not know its image", func(t *testing.T) {
 		w := withoutQuorum(t, 1)
 		w.operators[0].reconciler.Observer.OperatorImage = ""
-		w.follow(advice.Follows(t, `Set the operator's --image flag$`), func(text string) {
+		w.follow(advice.Follows(t, reasons.SetImageFlag), func(text string) {
 			w.restart(0)
 			w.approve(text)
 		})
@@ -96,7 +97,7 @@ func TestAdvice_MajorityLostItsData(t *testing.T) {
 		w := withoutQuorum(t, 1)
 		w.restores.storeAway = true
 		w.askRestore(1, withConsent)
-		w.follow(advice.Follows(t, `To recover from the remaining volumes instead`), func(text string) {
+		w.follow(advice.Follows(t, reasons.RemoveRestoreToRecover), func(text string) {
 			w.takeRestoreBack()
 			w.steps(10)
 			w.approve(text)
@@ -110,7 +111,7 @@ func TestAdvice_DisksOfMajorityGone(t *testing.T) {
 	lost := []string{pvcOf(w.pod("demo-1")), pvcOf(w.pod("demo-2"))}
 	w.cannotRun("ContainerCreating", "", func(p *corev1.Pod) bool { return slices.Contains(lost, pvcOf(p)) })
 	w.deletePods("demo-1", "demo-2")
-	w.follow(advice.Follows(t, `if its disk is permanently lost, see`), func(text string) {
+	w.follow(advice.Follows(t, reasons.SeeLostLocalDisks), func(text string) {
 		for _, pvc := range lost { // as the runbook says
 			deleteNamed(w.world, "PersistentVolumeClaim", pvc)
 		}
@@ -125,13 +126,13 @@ func TestAdvice_OnlyVolumeUnusable(t *testing.T) {
 		disk := w.kube.diskOf(w.pod("demo-0"))
 		disk.damaged = true
 		w.etcd.Stop(string(w.pod("demo-0").UID))
-		w.follow(advice.Follows(t, `Repair the volume, or save its database`), func(string) { disk.damaged = false })
+		w.follow(advice.Follows(t, reasons.RepairVolume), func(string) { disk.damaged = false })
 	})
 	t.Run("its node is gone", func(t *testing.T) {
 		w := atRestWith(t, 1)
 		node := w.pod("demo-0").Spec.NodeName
 		w.kube.deleteNode(node)
-		w.follow(advice.Follows(t, `Bring such a node back`), func(string) { w.rejoin(node) })
+		w.follow(advice.Follows(t, reasons.BringNodeBackOrDeletePVC), func(string) { w.rejoin(node) })
 	})
 }
 
@@ -141,10 +142,10 @@ func TestAdvice_EphemeralMajorityLost(t *testing.T) {
 	node := w.pod("demo-0").Spec.NodeName
 	w.deletePods("demo-1", "demo-2")
 	w.kube.powerOff(node)
-	first := advice.Follows(t, `Wait until it is serving again`)
+	first := advice.Follows(t, reasons.AwaitServing)
 	w.asks(first)
 	w.kube.powerOn(node)
-	w.follow(advice.Follows(t, `then delete the Pod: any unsaved data will be lost`), func(text string) {
+	w.follow(advice.Follows(t, reasons.SaveThenDeletePod), func(text string) {
 		if process, _ := w.etcd.State(string(w.pod("demo-0").UID)); !process.Running {
 			t.Error("there is no etcd to save a snapshot from")
 		}
@@ -157,19 +158,19 @@ func TestAdvice_EphemeralMajorityLost(t *testing.T) {
 func TestAdvice_RecoveryStalls(t *testing.T) {
 	t.Run("and is canceled", func(t *testing.T) {
 		w := stalledRecovery(t)
-		w.follow(advice.Follows(t, `To cancel the recovery, remove spec.recovery`), w.cancelRecovery)
+		w.follow(advice.Follows(t, reasons.CancelRecovery), w.cancelRecovery)
 	})
 	t.Run("and a missing volume comes back", func(t *testing.T) {
 		w := stalledRecovery(t)
 		w.comeBack()
-		w.follow(advice.Follows(t, `Undo that change without deleting any PVC`), w.cancelRecovery)
+		w.follow(advice.Follows(t, reasons.UndoOrCancelRecovery), w.cancelRecovery)
 	})
 	t.Run("and the latch is deleted", func(t *testing.T) {
 		w := stalledRecovery(t)
 		latch := existing[*corev1.ConfigMap](w, "demo-latch")
 		deleteNamed(w.world, "ConfigMap", latch.Name)
 		w.obstacles.runtime = nil
-		w.follow(advice.Follows(t, `Recreate it as it was, and do not delete any data`), func(string) { w.putBack(latch) })
+		w.follow(advice.Follows(t, reasons.RecreateRecord), func(string) { w.putBack(latch) })
 	})
 	t.Run("because no node can attach both volumes", func(t *testing.T) {
 		w := stalledRecovery(t)
@@ -181,7 +182,7 @@ func TestAdvice_RecoveryStalls(t *testing.T) {
 			return isSalvage(p) && exists && pvc.UID == first
 		})
 		w.deletePods(pod.Name)
-		w.follow(advice.Follows(t, `If no node can attach both volumes`), func(text string) {
+		w.follow(advice.Follows(t, reasons.DeleteUnattachablePVC), func(text string) {
 			deleteNamed(w.world, "PersistentVolumeClaim", w.named(text, "delete the PVC "))
 		})
 	})
@@ -192,7 +193,7 @@ func TestAdvice_CorruptAlarmAfterRecovery(t *testing.T) {
 	w.approve("")
 	w.rest()
 	w.raiseCorrupt()
-	w.follow(advice.Follows(t, `run etcdctl alarm disarm to accept it`), func(string) { w.disarm() })
+	w.follow(advice.Follows(t, reasons.AcceptData), func(string) { w.disarm() })
 }
 
 // restoredByTool is a cluster whose volumes a backup tool has restored, with or without the Pods.
@@ -214,11 +215,11 @@ func TestAdvice_VolumesRestoredByTool(t *testing.T) {
 	t.Run("while the cluster hibernates", func(t *testing.T) {
 		w := restoredByTool(t, false)
 		w.hibernate(true)
-		wake, keep := advice.Follows(t, `Remove spec.hibernated so that`), advice.Follows(t, `Keep the PVCs, and once they have been inspected`)
+		wake, keep := advice.Follows(t, reasons.WakeToInspect), advice.Follows(t, reasons.ReviewReboundPlan)
 		w.asks(wake)
 		w.hibernate(false)
 		w.asks(keep)
-		w.follow(advice.Follows(t, `To continue from the newest log`), w.approve)
+		w.follow(advice.Follows(t, reasons.AcceptPlan), w.approve)
 		w.recovers(wake, keep)
 	})
 	t.Run("and the operator does not know its image", func(t *testing.T) {
@@ -226,7 +227,7 @@ func TestAdvice_VolumesRestoredByTool(t *testing.T) {
 		w.operators[0].reconciler.Observer.OperatorImage = ""
 		w.steps(10)
 		w.approve("")
-		w.follow(advice.Follows(t, `which it needs to inspect the volumes`), func(string) { w.restart(0) })
+		w.follow(advice.Follows(t, reasons.SetImageFlagToInspect), func(string) { w.restart(0) })
 	})
 }
 
@@ -251,7 +252,7 @@ func TestAdvice_RestoreRefused(t *testing.T) {
 	t.Run("without consent", func(t *testing.T) {
 		w := atRestWith(t, 1)
 		w.askRestore(1, noConsent)
-		w.follow(advice.Follows(t, `To replace its data and keep the volumes`), func(text string) {
+		w.follow(advice.Follows(t, reasons.SetRestoreReplaces), func(text string) {
 			if conditions := fmt.Sprint(w.cluster().Status.Conditions); !strings.Contains(conditions, "leasedKeys") {
 				t.Errorf("the status asks for consent without a warning about locks: %s", conditions)
 			}
@@ -261,7 +262,7 @@ func TestAdvice_RestoreRefused(t *testing.T) {
 	t.Run("with the consent for an earlier cluster", func(t *testing.T) {
 		w := restoringNew(t, 1, wrongConsent)
 		w.restores.latest = newestRevision
-		w.follow(advice.Follows(t, `Remove "replaces" and "to"`), func(string) {
+		w.follow(advice.Follows(t, reasons.ChooseRestore), func(string) {
 			w.editRestore(func(r *v1alpha1.RestoreSpec) { r.Replaces, r.To = nil, nil })
 		})
 	})
@@ -269,7 +270,7 @@ func TestAdvice_RestoreRefused(t *testing.T) {
 		w := restoringNew(t, 1, noConsent)
 		location := w.restores.last.From
 		w.editRestore(func(r *v1alpha1.RestoreSpec) { r.From = v1alpha1.RestoreSource{ArchiveName: new("gone")} })
-		w.follow(advice.Follows(t, `set spec.restore.from.archive to the location`), func(string) {
+		w.follow(advice.Follows(t, reasons.CreateArchiveToRestore), func(string) {
 			w.editRestore(func(r *v1alpha1.RestoreSpec) { r.From = location })
 		})
 	})
@@ -284,12 +285,12 @@ func TestAdvice_RestoreRefused(t *testing.T) {
 				From: v1alpha1.RestoreSource{ArchiveName: new("demo")}, To: &v1alpha1.RestoreTarget{BackupName: new("failed")},
 			}
 		})
-		w.follow(advice.Follows(t, `Correct spec.restore, or remove it$`), func(string) { w.takeRestoreBack() })
+		w.follow(advice.Follows(t, reasons.RestoreRefused.Action), func(string) { w.takeRestoreBack() })
 	})
 	t.Run("because the backup is not there yet", func(t *testing.T) {
 		w := restoringNew(t, 1, noConsent)
 		w.editRestore(func(r *v1alpha1.RestoreSpec) { r.To = nil })
-		w.follow(advice.Follows(t, `After a fix outside the spec, retry with`), func(text string) {
+		w.follow(advice.Follows(t, reasons.RetryAfterOutsideFix), func(text string) {
 			w.restores.latest = newestRevision
 			w.deletePods(w.named(text, "delete pod "))
 		})
@@ -300,25 +301,25 @@ func TestAdvice_RestoreFails(t *testing.T) {
 	t.Run("on the storage", func(t *testing.T) {
 		w := restoringNew(t, 1, noConsent)
 		w.restores.storeAway = true
-		w.follow(advice.Follows(t, `Check the object storage, its credentials`), func(text string) {
+		w.follow(advice.Follows(t, reasons.RestoreFailed.Action), func(text string) {
 			w.restores.storeAway = false
 			w.deletePods(w.named(text, "delete pod "))
-		}, advice.Follows(t, `The restore is retried every few minutes`))
+		}, advice.Follows(t, reasons.RetryRestore))
 	})
 	t.Run("in a new cluster", func(t *testing.T) {
 		w := restoringNew(t, newestRevision+1, noConsent)
-		proof := advice.Follows(t, `Correct spec.restore. If you remove it, the cluster starts empty`)
+		proof := advice.Follows(t, reasons.CorrectInitialRestore)
 		w.follow(proof, func(string) { w.askRestore(1, noConsent) })
 	})
 	t.Run("in a running cluster", func(t *testing.T) {
 		w := atRestWith(t, 1)
 		w.askRestore(newestRevision+1, withConsent)
-		w.follow(advice.Follows(t, `or remove it to cancel the restore`), func(string) { w.takeRestoreBack() })
+		w.follow(advice.Follows(t, reasons.CorrectOrCancelRestore), func(string) { w.takeRestoreBack() })
 	})
 	t.Run("for lack of a StorageClass", func(t *testing.T) {
 		w := restoringNew(t, 1, noConsent, inClass("typo"))
 		w.provisions(defaultClass)
-		w.follow(advice.Follows(t, `If the spec now names a different StorageClass`), func(text string) {
+		w.follow(advice.Follows(t, reasons.DeletePVCOfOtherClass), func(text string) {
 			w.edit(inClass(defaultClass))
 			deleteNamed(w.world, "PersistentVolumeClaim", w.named(text, "delete the PVC "))
 		})
@@ -334,7 +335,7 @@ func TestAdvice_RestoreFails(t *testing.T) {
 			w.deletePods(pod.Name)
 		}
 		w.restores.storeAway = false
-		w.follow(advice.Follows(t, `Recreate it as it was, or, to start an empty cluster`), func(string) { w.putBack(latch) })
+		w.follow(advice.Follows(t, reasons.RecreateRecordOrStartEmpty), func(string) { w.putBack(latch) })
 	})
 }
 
@@ -344,7 +345,7 @@ func TestAdvice_AllDataLostWithBackup(t *testing.T) {
 	w.rest()
 	w.restores.latest = newestRevision
 	w.loseQuorum(0)
-	w.follow(advice.Follows(t, `restore the latest backup by replacing spec.restore.ifEmpty`), func(text string) {
+	w.follow(advice.Follows(t, reasons.RestoreLatestBackup), func(text string) {
 		w.editRestore(func(r *v1alpha1.RestoreSpec) { r.IfEmpty, r.Replaces = nil, new(w.named(text, `replaces: "`)) })
 	})
 }

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
@@ -77,27 +78,27 @@ func TestAdvice_DatabaseFull(t *testing.T) {
 	}
 	t.Run("auto-compaction is enabled", func(t *testing.T) {
 		w := full(t)
-		w.follow(advice.Follows(t, `set etcd.autoCompaction, which drops old revisions`), w.editing(compacting("1h")))
+		w.follow(advice.Follows(t, reasons.SetAutoCompaction), w.editing(compacting("1h")))
 	})
 	t.Run("its retention is shortened", func(t *testing.T) {
 		w := full(t, compacting("100h"))
-		w.follow(advice.Follows(t, `shorten etcd.autoCompaction.retention`), w.editing(compacting("1h")))
+		w.follow(advice.Follows(t, reasons.ShortenRetention), w.editing(compacting("1h")))
 	})
 	t.Run("data is deleted", func(t *testing.T) {
 		w := full(t)
-		w.follow(advice.Follows(t, `delete data and compact`), func(string) { w.freeSpace() })
+		w.follow(advice.Follows(t, reasons.DeleteAndCompact), func(string) { w.freeSpace() })
 	})
 	t.Run("compaction is allowed, and then keeps fewer revisions", func(t *testing.T) {
 		w := full(t)
-		first := advice.Follows(t, `set maintenance.compactOnNoSpace`)
+		first := advice.Follows(t, reasons.CompactOnNoSpace)
 		w.asks(first)
 		w.editMaintenance(true, 1000)
-		w.follow(advice.Follows(t, `lower maintenance.keepRevisions`), func(string) { w.editMaintenance(true, 1) })
+		w.follow(advice.Follows(t, reasons.LowerKeepRevisions), func(string) { w.editMaintenance(true, 1) })
 		w.recovers(first)
 	})
 	t.Run("the volumes are expanded", func(t *testing.T) {
 		w := full(t)
-		w.follow(advice.Follows(t, `raise storage.size`), w.editing(sized("16Gi")))
+		w.follow(advice.Follows(t, reasons.RaiseSize), w.editing(sized("16Gi")))
 	})
 	t.Run("volumes that were expanded by hand are expanded further", func(t *testing.T) {
 		w := atRestWith(t, 1)
@@ -106,7 +107,7 @@ func TestAdvice_DatabaseFull(t *testing.T) {
 		})
 		w.wait(3 * time.Minute)
 		w.fillQuota(256 * mib)
-		w.follow(advice.Follows(t, `(^|storage.size) to more than (…|10Gi)`), w.editing(sized("16Gi")))
+		w.follow(advice.Follows(t, reasons.BeyondSize), w.editing(sized("16Gi")))
 	})
 	t.Run("data is deleted because the disk has no room to defragment it", func(t *testing.T) {
 		w := full(t)
@@ -118,26 +119,26 @@ func TestAdvice_DatabaseFull(t *testing.T) {
 			return w.etcdFault(call)
 		}
 		w.compactByHand()
-		w.follow(advice.Follows(t, `(^|writes\. )delete data(, or raise|$)`), func(string) {
+		w.follow(advice.Follows(t, reasons.DeleteData), func(string) {
 			w.freeSpace()
 			tooLarge = false
 		})
 	})
 	t.Run("the volumes may grow", func(t *testing.T) {
 		w := full(t)
-		w.follow(advice.Follows(t, `set storage.maxSize`), w.editing(growingTo("16Gi")))
+		w.follow(advice.Follows(t, reasons.SetMaxSize), w.editing(growingTo("16Gi")))
 	})
 	t.Run("the volumes may grow further", func(t *testing.T) {
 		w := full(t, growingTo("8Gi"))
-		w.follow(advice.Follows(t, `raise storage.maxSize`), w.editing(growingTo("16Gi")))
+		w.follow(advice.Follows(t, reasons.RaiseMaxSize), w.editing(growingTo("16Gi")))
 	})
 	t.Run("a fixed quota is raised", func(t *testing.T) {
 		w := full(t, withQuota("2Gi"))
-		w.follow(advice.Follows(t, `raise etcd.quotaBackendBytes, within storage.size`), w.editing(withQuota("3Gi")))
+		w.follow(advice.Follows(t, reasons.RaiseDatabaseQuota), w.editing(withQuota("3Gi")))
 	})
 	t.Run("the largest default quota is exceeded", func(t *testing.T) {
 		w := full(t, sized("40Gi"))
-		w.follow(advice.Follows(t, `set etcd.quotaBackendBytes to more than`), w.editing(withQuota("12Gi")))
+		w.follow(advice.Follows(t, reasons.SetDatabaseQuota), w.editing(withQuota("12Gi")))
 	})
 }
 
@@ -152,19 +153,19 @@ func TestAdvice_NoRoomToDefragment(t *testing.T) {
 		w := tight(t)
 		w.fillQuota(1600 * mib)
 		w.compactByHand()
-		w.follow(advice.Follows(t, `^It can be defragmented once its volume is larger`), w.editing(sized("16Gi")))
+		w.follow(advice.Follows(t, reasons.GrowToDefragment), w.editing(sized("16Gi")))
 	})
 	t.Run("at maxSize", func(t *testing.T) {
 		w := tight(t, growingTo("8Gi"))
 		w.fillQuota(1600 * mib)
 		w.compactByHand()
-		w.follow(advice.Follows(t, `raise storage.maxSize and `), w.editing(growingTo("16Gi"), sized("16Gi")))
+		w.follow(advice.Follows(t, reasons.RaiseMaxSizeAnd), w.editing(growingTo("16Gi"), sized("16Gi")))
 	})
 	t.Run("at rest", func(t *testing.T) {
 		w := tight(t, compacting("1h"), defragmentingOnlyMember)
 		w.overwrite(4, 1600*mib)
 		w.compactByHand()
-		w.follow(advice.Follows(t, `To make room, `), w.editing(sized("16Gi")))
+		w.follow(advice.Follows(t, reasons.MakeRoom), w.editing(sized("16Gi")))
 	})
 }
 
@@ -172,12 +173,12 @@ func TestAdvice_HistoryGrows(t *testing.T) {
 	t.Run("to half of the quota", func(t *testing.T) {
 		w := atRestWith(t, 1)
 		w.overwrite(7, 256*mib)
-		w.follow(advice.Follows(t, `Set etcd.autoCompaction, unless a client`), w.editing(compacting("1h")))
+		w.follow(advice.Follows(t, reasons.CompactUnlessClientDoes), w.editing(compacting("1h")))
 	})
 	t.Run("to most of the quota", func(t *testing.T) {
 		w := atRestWith(t, 1)
 		w.overwrite(10, 256*mib)
-		w.follow(advice.Follows(t, `Set spec.etcd.autoCompaction, for example`), w.editing(compacting("1h")))
+		w.follow(advice.Follows(t, reasons.HistoryGrowing.Action), w.editing(compacting("1h")))
 	})
 }
 
@@ -185,13 +186,13 @@ func TestAdvice_SingleMemberFragmented(t *testing.T) {
 	w := atRestWith(t, 1)
 	w.overwrite(4, 256*mib)
 	w.compactByHand()
-	w.follow(advice.Follows(t, `Set maintenance.defragmentation.singleMember`), w.editing(defragmentingOnlyMember))
+	w.follow(advice.Follows(t, reasons.AllowSingleMemberDefragmentation), w.editing(defragmentingOnlyMember))
 }
 
 func TestAdvice_FilesLeftByDefragmentation(t *testing.T) {
 	w := atRestWith(t, 3, release("3.7.3"))
 	modify(w, pvcOf(w.pod("demo-1")), func(c *corev1.PersistentVolumeClaim) { member.RecordCopies(c, state.Copies{Left: gib}) })
-	w.follow(advice.Follows(t, `To move the member to a new volume`), w.replaceAs)
+	w.follow(advice.Follows(t, reasons.MoveToNewVolume), w.replaceAs)
 }
 
 func TestAdvice_QuotaLoweredTooFar(t *testing.T) {
@@ -205,25 +206,25 @@ func TestAdvice_QuotaLoweredTooFar(t *testing.T) {
 	}
 	t.Run("for the data", func(t *testing.T) {
 		w := lowered(t, false)
-		w.follow(advice.Follows(t, `^Delete data, compact and defragment, or raise`), w.deleteData)
+		w.follow(advice.Follows(t, reasons.ShrinkOrRaise), w.deleteData)
 	})
 	t.Run("for the file", func(t *testing.T) {
 		w := lowered(t, true)
-		w.follow(advice.Follows(t, `Defragment by hand`), func(string) { w.defragment() })
+		w.follow(advice.Follows(t, reasons.DefragmentManually), func(string) { w.defragment() })
 	})
 }
 
 func TestAdvice_VolumesReachedMaxSize(t *testing.T) {
 	w := atRestWith(t, 1, growingTo("8Gi"), compacting("1h"))
 	w.overwrite(1, 2800*mib)
-	w.follow(advice.Follows(t, `Raise storage.maxSize \(a quota above`), w.editing(growingTo("16Gi")))
+	w.follow(advice.Follows(t, reasons.RaiseMaxSizeOrDelete), w.editing(growingTo("16Gi")))
 }
 
 func TestAdvice_DataTooLargeToShrink(t *testing.T) {
 	w := atRestWith(t, 1)
 	w.overwrite(1, gib)
 	w.edit(sized("2Gi"))
-	w.follow(advice.Follows(t, `Members will move to smaller volumes once`), w.deleteData)
+	w.follow(advice.Follows(t, reasons.ShrinkForSmallerVolumes), w.deleteData)
 }
 
 func TestAdvice_VolumeFull(t *testing.T) {
@@ -239,15 +240,15 @@ func TestAdvice_VolumeFull(t *testing.T) {
 	}
 	t.Run("of other files", func(t *testing.T) {
 		w := full(t, 3)
-		w.follow(advice.Follows(t, `Look for files on PVC`), w.clearObstacles)
+		w.follow(advice.Follows(t, reasons.RemoveForeignFiles), w.clearObstacles)
 	})
 	t.Run("without maxSize", func(t *testing.T) {
 		w := full(t, 1)
-		w.follow(advice.Follows(t, `, or set storage.maxSize to let volumes grow`), w.editing(growingTo("16Gi")))
+		w.follow(advice.Follows(t, reasons.LetVolumesGrow), w.editing(growingTo("16Gi")))
 	})
 	t.Run("at maxSize", func(t *testing.T) {
 		w := full(t, 1, growingTo("8Gi"))
-		w.follow(advice.Follows(t, `raise storage.maxSize, which the volumes have reached`), w.editing(growingTo("16Gi")))
+		w.follow(advice.Follows(t, reasons.RaiseReachedMaxSize), w.editing(growingTo("16Gi")))
 	})
 }
 
@@ -257,7 +258,7 @@ func TestAdvice_LogCanFillStorage(t *testing.T) {
 			s.Storage.Ephemeral.Medium = new(v1alpha1.EphemeralMedium("Memory"))
 		}
 		w := atRestWith(t, 1, inMemory, medium, withResources(nil, memory("512Mi")))
-		w.follow(advice.Follows(t, `Set storage.ephemeral.sizeLimit to`), func(text string) {
+		w.follow(advice.Follows(t, reasons.RaiseEphemeralLimit), func(text string) {
 			w.edit(withResources(nil, memory("4Gi")), func(s *v1alpha1.EtcdClusterSpec) {
 				s.Storage.Ephemeral.SizeLimit = new(resource.MustParse(w.named(text, "sizeLimit to ")))
 			})
@@ -265,11 +266,11 @@ func TestAdvice_LogCanFillStorage(t *testing.T) {
 	})
 	t.Run("on a small volume", func(t *testing.T) {
 		w := atRestWith(t, 1, sized("512Mi"))
-		w.follow(advice.Follows(t, `Raise \S+ to \S+ or more`), func(text string) { w.edit(sized(w.named(text, "storage.size to "))) })
+		w.follow(advice.Follows(t, reasons.RaiseSizeForLog), func(text string) { w.edit(sized(w.named(text, "storage.size to "))) })
 	})
 	t.Run("with rare snapshots", func(t *testing.T) {
 		w := atRestWith(t, 1, inEtcd(func(o *v1alpha1.EtcdOptions) { o.SnapshotCount = new(int64(1_000_000)) }))
-		w.follow(advice.Follows(t, `Lower or remove etcd.snapshotCount`), w.editing(func(s *v1alpha1.EtcdClusterSpec) { s.Etcd = nil }))
+		w.follow(advice.Follows(t, reasons.LowerSnapshotCount), w.editing(func(s *v1alpha1.EtcdClusterSpec) { s.Etcd = nil }))
 	})
 	t.Run("in a Pod of an earlier release", func(t *testing.T) {
 		w := atRestWith(t, 1, sized("2Gi"))
@@ -280,7 +281,7 @@ func TestAdvice_LogCanFillStorage(t *testing.T) {
 			})
 			c.Args = append(c.Args, "--snapshot-count=10000")
 		})
-		w.follow(advice.Follows(t, `To restart them one at a time, change spec.restartedAt`), func(string) { w.restartAll() })
+		w.follow(advice.Follows(t, reasons.RestartMembers), func(string) { w.restartAll() })
 	})
 }
 
@@ -319,7 +320,7 @@ func TestAdvice_ClassForbidsExpansion(t *testing.T) {
 			w := atRestWith(t, 1)
 			w.space.expandable = false
 			w.edit(sized("16Gi"))
-			w.follow(advice.Follows(t, `Only if the storage driver can expand volumes`), func(string) { test.fix(w) })
+			w.follow(advice.Follows(t, reasons.RevertSizeOrReplace), func(string) { test.fix(w) })
 			w.hasVolumes(test.size)
 		})
 	}
@@ -333,7 +334,7 @@ func TestAdvice_NoResizer(t *testing.T) {
 			w.edit(sized("16Gi"))
 			w.steps(3)
 			w.edit(sized(size))
-			proof := advice.Follows(t, `give each member a new volume by replacing it`)
+			proof := advice.Follows(t, reasons.VolumeNotExpanded.Action)
 			for range 3 {
 				w.replaceAs(w.asks(proof))
 				asked := w.cluster().Annotations[v1alpha1.AnnotationReplaceMember]
@@ -357,11 +358,11 @@ func TestAdvice_ExpansionRejected(t *testing.T) {
 	}
 	t.Run("by a ResourceQuota", func(t *testing.T) {
 		w := rejected(t, "exceeded quota: team, requested: requests.storage=8Gi, used: requests.storage=8Gi, limited: requests.storage=10Gi")
-		w.follow(advice.Follows(t, `or raise the ResourceQuota`), func(text string) { w.edit(sized(w.named(text, "back to "))) })
+		w.follow(advice.Follows(t, reasons.RevertSizeOrRaiseQuota), func(text string) { w.edit(sized(w.named(text, "back to "))) })
 	})
 	t.Run("by a LimitRange", func(t *testing.T) {
 		w := rejected(t, "maximum storage usage per PersistentVolumeClaim is 10Gi, but request is 16Gi")
-		w.follow(advice.Follows(t, `back to .*, or change the LimitRange`), func(string) { w.store.refuseSize = w.refuseSize })
+		w.follow(advice.Follows(t, reasons.RevertSizeOrChangeLimitRange), func(string) { w.store.refuseSize = w.refuseSize })
 	})
 }
 
@@ -401,16 +402,16 @@ func TestAdvice_ProviderFailsToExpand(t *testing.T) {
 	}
 	t.Run("that far", func(t *testing.T) {
 		w := tooLarge(t)
-		w.follow(advice.Follows(t, `Add storage capacity, or set`), w.editing(sized("12Gi")))
+		w.follow(advice.Follows(t, reasons.AddStorageCapacity), w.editing(sized("12Gi")))
 	})
 	t.Run("and Kubernetes 1.31 cannot lower the request", func(t *testing.T) {
 		w := lowered(t, "field can not be less than previous value")
-		w.follow(advice.Follows(t, `Kubernetes before 1.32 cannot cancel`), func(string) { w.replace("demo-0") })
+		w.follow(advice.Follows(t, reasons.ReplaceToCancelExpansion), func(string) { w.replace("demo-0") })
 		w.hasVolumes(12 * gib)
 	})
 	t.Run("and a policy forbids lowering the request", func(t *testing.T) {
 		w := lowered(t, "volumes must not shrink")
-		w.follow(advice.Follows(t, `^Set (…|storage.size) to \S+$`), func(text string) {
+		w.follow(advice.Follows(t, reasons.SetSize), func(text string) {
 			w.edit(sized(w.named(text, "size to ")))
 			w.obstacles.resizer = nil
 		})
@@ -421,7 +422,7 @@ func TestAdvice_ProviderFailsToExpand(t *testing.T) {
 			return map[bool]string{true: "rpc error: code = FailedPrecondition desc = in use"}[w.kube.podUsing(pvc) != nil]
 		})
 		w.edit(sized("16Gi"))
-		w.follow(advice.Follows(t, `Stop the cluster with spec.hibernated until`), func(string) {
+		w.follow(advice.Follows(t, reasons.HibernateToExpand), func(string) {
 			w.hibernate(true)
 			w.wait(2 * time.Minute)
 			w.hibernate(false)

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -22,7 +23,7 @@ import (
 func TestAdvice_InvalidSpec(t *testing.T) {
 	w := atRestWith(t, 1)
 	w.edit(inEtcd(func(o *v1alpha1.EtcdOptions) { o.ExtraArgs = []v1alpha1.ExtraArg{{Name: "data-dir", Value: "/"}} }))
-	w.follow(advice.Follows(t, `Correct the spec, or revert your last change`), w.editing(func(s *v1alpha1.EtcdClusterSpec) { s.Etcd = nil }))
+	w.follow(advice.Follows(t, reasons.NotApplied.Action), w.editing(func(s *v1alpha1.EtcdClusterSpec) { s.Etcd = nil }))
 }
 
 func TestAdvice_VersionRefused(t *testing.T) {
@@ -33,25 +34,25 @@ func TestAdvice_VersionRefused(t *testing.T) {
 	}
 	t.Run("an upgrade skips a minor version", func(t *testing.T) {
 		w := edited(t, "3.5.35", "3.7.3")
-		w.follow(advice.Follows(t, `to a release of .* first`), func(text string) { w.edit(release(w.named(text, "release of ") + ".16")) })
+		w.follow(advice.Follows(t, reasons.UpgradeToMinorFirst), func(text string) { w.edit(release(w.named(text, "release of ") + ".16")) })
 	})
 	t.Run("a downgrade skips a minor version", func(t *testing.T) {
 		w := edited(t, "3.7.3", "3.5.35")
-		w.follow(advice.Follows(t, `Set spec.version to a later release`), w.editing(release("3.6.16")))
+		w.follow(advice.Follows(t, reasons.UseLaterRelease), w.editing(release("3.6.16")))
 	})
 	t.Run("the new release is too old", func(t *testing.T) {
 		w := edited(t, "3.5.35", "3.6.0")
-		w.follow(advice.Follows(t, `to that release or later`), func(text string) { w.edit(release(w.named(text, "a release before "))) })
+		w.follow(advice.Follows(t, reasons.UseThatReleaseOrLater), func(text string) { w.edit(release(w.named(text, "a release before "))) })
 	})
 	t.Run("the running release is too old", func(t *testing.T) {
 		w := edited(t, "3.6.0", "3.7.3")
-		w.follow(advice.Follows(t, `to that release first`), func(text string) { w.edit(release(w.named(text, "and only "))) })
+		w.follow(advice.Follows(t, reasons.UseThatReleaseFirst), func(text string) { w.edit(release(w.named(text, "and only "))) })
 	})
 	t.Run("an ephemeral member would need other flags", func(t *testing.T) {
 		w := edited(t, "3.5.35", "3.6.16", inMemory, inEtcd(func(o *v1alpha1.EtcdOptions) {
 			o.ExtraArgs = []v1alpha1.ExtraArg{{Name: "watch-progress-notify-interval", Value: "5s"}}
 		}))
-		w.follow(advice.Follows(t, `Set spec.version back, or copy`), w.editing(release("3.5.35")))
+		w.follow(advice.Follows(t, reasons.RevertVersionOrCopy), w.editing(release("3.5.35")))
 	})
 }
 
@@ -59,7 +60,7 @@ func TestAdvice_FirstReleaseCrashes(t *testing.T) {
 	w := newCluster(t, release("3.6"+crashingPatch))
 	w.steps(15)
 	w.edit(release("3.7.3"))
-	w.follow(advice.Follows(t, `does not start, set spec.version to another release`), w.editing(release("3.6.16")))
+	w.follow(advice.Follows(t, reasons.TryReleaseIfNotStarting), w.editing(release("3.6.16")))
 }
 
 func TestAdvice_ReleaseCrashesBeforeUpgrade(t *testing.T) {
@@ -68,14 +69,14 @@ func TestAdvice_ReleaseCrashesBeforeUpgrade(t *testing.T) {
 	w.deletePods("demo-0")
 	w.steps(5)
 	w.edit(release("3.7.3"))
-	w.follow(advice.Follows(t, `^Set spec.version to another release of`), w.editing(release("3.6.17")))
+	w.follow(advice.Follows(t, reasons.TryAnotherRelease), w.editing(release("3.6.17")))
 }
 
 func TestAdvice_DataOfLaterVersion(t *testing.T) {
 	w := atRestWith(t, 1, release("3.6.16"))
 	w.exits(fatal("invalid downgrade"), func(p *corev1.Pod) bool { return state.Minor(versionOf(p.Spec.Containers[0].Image)) == "3.6" })
 	w.deletePods("demo-0")
-	w.follow(advice.Follows(t, `^Set spec.version to a release of \S+$`), func(text string) {
+	w.follow(advice.Follows(t, reasons.UseReleaseOfMinor), func(text string) {
 		w.edit(release(w.named(text, "release of ") + ".3"))
 	})
 }
@@ -92,19 +93,19 @@ func TestAdvice_NameIsTaken(t *testing.T) {
 		w := newCluster(t)
 		w.cannotSchedule("3 Insufficient cpu", func(p *corev1.Pod) bool { return p.Labels == nil })
 		must(w.store.create(&corev1.Pod{ObjectMeta: named("demo-0"), Spec: corev1.PodSpec{Containers: []corev1.Container{{}}}}))
-		w.follow(advice.Follows(t, `Find out what owns the conflicting object`), func(string) { w.deletePods("demo-0") })
+		w.follow(advice.Follows(t, reasons.OwnershipConflict.Action), func(string) { w.deletePods("demo-0") })
 	})
 	t.Run("by a Pod of another owner", func(t *testing.T) {
 		w := atRestWith(t, 3)
 		modify(w, "demo-1", func(p *corev1.Pod) { p.OwnerReferences = w.foreignOwner() })
-		w.follow(advice.Follows(t, `The operator continues once they are deleted`), func(string) { w.deletePods("demo-1") })
+		w.follow(advice.Follows(t, reasons.AwaitDeletion), func(string) { w.deletePods("demo-1") })
 	})
 	t.Run("by a Secret", func(t *testing.T) {
 		w := newCluster(t, managedTLS)
 		s := &corev1.Secret{ObjectMeta: named(certs.CAName(clusterName, state.PeerSide))}
 		s.Labels, s.OwnerReferences = map[string]string{metadata.LabelCluster: clusterName}, w.foreignOwner()
 		must(w.store.create(s))
-		w.follow(advice.Follows(t, `Delete or rename it`), func(string) { deleteNamed(w.world, "Secret", s.Name) })
+		w.follow(advice.Follows(t, reasons.DeleteOrRenameSecret), func(string) { deleteNamed(w.world, "Secret", s.Name) })
 	})
 }
 
@@ -112,7 +113,7 @@ func TestAdvice_LatchDamaged(t *testing.T) {
 	w := atRestWith(t, 1)
 	w.tolerate("the latch cannot be read")
 	modify(w, "demo-latch", func(cm *corev1.ConfigMap) { cm.Data = nil })
-	w.follow(advice.Follows(t, `only the ConfigMap .* can be deleted`), func(text string) {
+	w.follow(advice.Follows(t, reasons.DeleteOnlyLatch), func(text string) {
 		deleteNamed(w.world, "ConfigMap", w.named(text, "only the ConfigMap "))
 	})
 }
@@ -129,12 +130,12 @@ func TestAdvice_LatchAndLabelsLost(t *testing.T) {
 	}
 	t.Run("while the Pod runs", func(t *testing.T) {
 		w, restore := lost(t)
-		w.follow(advice.Follows(t, `If the PVCs lost the label`), restore)
+		w.follow(advice.Follows(t, reasons.RelabelOrRecreate), restore)
 	})
 	t.Run("along with the Pod", func(t *testing.T) {
 		w, restore := lost(t)
 		w.deletePods("demo-0")
-		w.follow(advice.Follows(t, `Restore the members' PVCs or their label`), restore)
+		w.follow(advice.Follows(t, reasons.RestorePVCsOrRecreate), restore)
 	})
 }
 
@@ -147,7 +148,7 @@ func TestAdvice_DataOfSeveralClusters(t *testing.T) {
 	stray.UID, stray.Spec.VolumeName, stray.Status = "stray", "", corev1.PersistentVolumeClaimStatus{}
 	w.store.put(stray)
 	deleteNamed(w.world, "ConfigMap", "demo-latch")
-	w.follow(advice.Follows(t, `choose one cluster and remove the label`), func(string) {
+	w.follow(advice.Follows(t, reasons.ChooseOneCluster), func(string) {
 		modify(w, stray.Name, func(c *corev1.PersistentVolumeClaim) { delete(c.Labels, metadata.LabelCluster) })
 	})
 }
@@ -156,7 +157,7 @@ func TestAdvice_EphemeralClusterNextToVolumes(t *testing.T) {
 	w := atRestWith(t, 1)
 	w.deleteCluster(background)
 	w.apply(1, inMemory)
-	w.follow(advice.Follows(t, `Recreate it without storage.ephemeral`), func(string) {
+	w.follow(advice.Follows(t, reasons.RecreateWithVolumes), func(string) {
 		w.deleteCluster(background)
 		w.apply(1)
 	})
@@ -164,7 +165,7 @@ func TestAdvice_EphemeralClusterNextToVolumes(t *testing.T) {
 
 func TestAdvice_DeletionNotProtected(t *testing.T) {
 	w := atRestWith(t, 1, func(s *v1alpha1.EtcdClusterSpec) { s.DeletionProtection = new(true) })
-	w.follow(advice.Follows(t, `Install both with the CRDs`), func(string) {
+	w.follow(advice.Follows(t, reasons.DeletionNotProtected.Action), func(string) {
 		files, err := filepath.Glob(filepath.Join(moduleRoot(t), "config", "crd", "policy", "*.yaml"))
 		must(err)
 		for _, file := range files {

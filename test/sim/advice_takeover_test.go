@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
@@ -94,7 +95,7 @@ func TestTakeoverAdvice_Trial(t *testing.T) {
 	t.Run("the source is down", func(t *testing.T) {
 		w := beginTakeover(t)
 		w.stopSource(true, w.old.members...)
-		w.fixes(advice.Follows(t, `Check spec.adopt, and that NetworkPolicies`), func(text string) {
+		w.fixes(advice.Follows(t, reasons.CheckPathToSource), func(text string) {
 			w.startSource(w.old.members...)
 			w.repeatTrial(text)
 		})
@@ -104,45 +105,45 @@ func TestTakeoverAdvice_Trial(t *testing.T) {
 		for _, node := range view[*corev1.Node](w.store) {
 			w.kube.powerOff(node.Name)
 		}
-		w.fixes(advice.Follows(t, `Resolve what keeps the Pod from running`), func(string) { w.reviveNodes() })
+		w.fixes(advice.Follows(t, reasons.UnblockTrialPod), func(string) { w.reviveNodes() })
 	})
 	t.Run("the copy is refused", func(t *testing.T) {
 		w := beginTakeover(t)
 		w.old.raise(etcd.Alarm{MemberID: 1, Type: etcd.AlarmNoSpace})
-		w.fixes(advice.Follows(t, `(^|\. )To retry at once, run (…|kubectl -n \S+ delete pod \S+)$`), func(text string) {
+		w.fixes(advice.Follows(t, reasons.RetryCopy), func(text string) {
 			w.disarmByHand()
 			w.repeatTrial(text)
 		})
 	})
 	t.Run("the Secret is missing", func(t *testing.T) {
 		w := beginTakeover(t, func(s *v1alpha1.EtcdClusterSpec) { s.Adopt.ClientSecret = &v1alpha1.AdoptSecret{Name: "old"} })
-		w.fixes(advice.Follows(t, `Correct that, or spec.adopt.clientSecret`), func(string) {
+		w.fixes(advice.Follows(t, reasons.CorrectSourceCredentials), func(string) {
 			must(w.store.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "old"}}))
 		})
 	})
 	t.Run("a member was down in the trial", func(t *testing.T) {
 		w := beginTakeover(t)
 		w.stopSource(true, w.old.members[2])
-		w.fixes(advice.Follows(t, `Start or remove them, or add their URLs`), func(text string) {
+		w.fixes(advice.Follows(t, reasons.CompleteSourceEndpoints), func(text string) {
 			w.startSource(w.old.members...)
 			w.repeatTrial(text)
-		}, advice.Follows(t, `After a fix at the source, run`))
+		}, advice.Follows(t, reasons.RetryAfterSourceFix))
 	})
 	t.Run("only the source has authentication", func(t *testing.T) {
 		w := beginTakeover(t, managedTLS)
 		w.old.authentication = true
 		w.admitTenants() // their controllers manage authentication
-		w.fixes(advice.Follows(t, `Set it to Enabled. The source's users`), w.editing(authenticating))
+		w.fixes(advice.Follows(t, reasons.EnableAuthenticationLikeSource), w.editing(authenticating))
 	})
 	t.Run("only the spec has authentication", func(t *testing.T) {
 		w := beginTakeover(t, managedTLS, authenticating)
-		w.fixes(advice.Follows(t, `Remove it, and set it again after the takeover`),
+		w.fixes(advice.Follows(t, reasons.RemoveUntilTakenOver),
 			w.editing(func(s *v1alpha1.EtcdClusterSpec) { s.Access = nil }))
 	})
 	t.Run("the cluster already has data", func(t *testing.T) {
 		w := atRestWith(t, 1)
 		w.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Adopt = &v1alpha1.AdoptSpec{Endpoints: []string{sourceService}} })
-		w.follow(advice.Follows(t, `Remove spec.adopt. To take over the source`),
+		w.follow(advice.Follows(t, reasons.RemoveAdopt),
 			w.editing(func(s *v1alpha1.EtcdClusterSpec) { s.Adopt = nil }))
 	})
 }
@@ -152,7 +153,7 @@ func TestTakeoverAdvice_SpecAgainstTrial(t *testing.T) {
 	t.Run("the copy does not fit into maxPause", func(t *testing.T) {
 		w := beginTakeover(t)
 		w.setMaxPause(5 * time.Second)
-		proof := advice.Follows(t, `Increase spec.adopt.maxPause with`)
+		proof := advice.Follows(t, reasons.IncreaseMaxPause)
 		w.setMaxPauseAs(w.asks(proof))
 		w.tookOver() // at once, because time passes faster the longer a test waits
 		w.recovers(proof)
@@ -160,7 +161,7 @@ func TestTakeoverAdvice_SpecAgainstTrial(t *testing.T) {
 	t.Run("a value is too large", func(t *testing.T) {
 		w := beginTakeover(t)
 		w.old.view.LargestValue = 1_900_000
-		w.fixes(advice.Follows(t, `Set max-request-bytes in spec.etcd.extraArgs`), func(text string) {
+		w.fixes(advice.Follows(t, reasons.MatchMaxRequestBytes), func(text string) {
 			w.edit(inEtcd(func(e *v1alpha1.EtcdOptions) {
 				e.ExtraArgs = []v1alpha1.ExtraArg{{Name: "max-request-bytes", Value: w.named(text, "or to ")}}
 			}))
@@ -179,14 +180,14 @@ func TestTakeoverAdvice_SpecAgainstTrial(t *testing.T) {
 		issue(state.PeerCertificate)
 		issue(state.ClientCertificate)
 		issue(state.ServerCertificate)
-		w.fixes(advice.Follows(t, `Issue the server certificate with these names`), func(string) {
+		w.fixes(advice.Follows(t, reasons.AddSourceNames), func(string) {
 			issue(state.ServerCertificate, name)
 		})
 	})
 	t.Run("a rollback is requested too early", func(t *testing.T) {
 		w := beginTakeover(t)
 		w.askRollBack(true)
-		w.fixes(advice.Follows(t, `^Remove spec.adopt.rollBack$`), func(string) { w.askRollBack(false) })
+		w.fixes(advice.Follows(t, reasons.RemoveRollBack), func(string) { w.askRollBack(false) })
 	})
 }
 
@@ -218,7 +219,7 @@ func TestTakeoverAdvice_Consent(t *testing.T) {
 	t.Parallel()
 	t.Run("nothing is wrong", func(t *testing.T) {
 		w := beginTakeover(t)
-		consent, stop := advice.Follows(t, `To take over, run`), advice.Follows(t, `Or stop the source yourself`)
+		consent, stop := advice.Follows(t, reasons.TakeOver), advice.Follows(t, reasons.StopFencedSource)
 		id, err := strconv.ParseUint(w.named(w.asks(consent), "takeOver to "), 16, 64)
 		must(err)
 		w.consentTo(id)
@@ -228,25 +229,25 @@ func TestTakeoverAdvice_Consent(t *testing.T) {
 	t.Run("it names another cluster", func(t *testing.T) {
 		w := beginTakeover(t)
 		w.consentTo(0x123)
-		w.fixes(advice.Follows(t, `Check that the endpoints lead to the right cluster`), func(string) { w.consent() })
+		w.fixes(advice.Follows(t, reasons.CheckSourceEndpoints), func(string) { w.consent() })
 	})
 	t.Run("the operator cannot reach the source", func(t *testing.T) {
 		w := beginTakeover(t)
 		w.old.cutOff = true
-		w.fixes(advice.Follows(t, `Check that these members run`), func(string) { w.old.cutOff = false })
+		w.fixes(advice.Follows(t, reasons.CheckSourceMembers), func(string) { w.old.cutOff = false })
 	})
 	t.Run("the operator cannot sign in", func(t *testing.T) {
 		w := beginTakeover(t)
 		w.old.denies = true
 		w.consentTo(w.old.id)
-		w.fixes(advice.Follows(t, `Check the source's quorum`), func(string) { w.old.denies = false })
+		w.fixes(advice.Follows(t, reasons.CheckSourceQuorum), func(string) { w.old.denies = false })
 	})
 	t.Run("the source raises an alarm after the trial", func(t *testing.T) {
 		w := beginTakeover(t)
 		w.until(v1alpha1.ReasonTakeOverReady)
 		w.old.raise(etcd.Alarm{MemberID: 1, Type: etcd.AlarmNoSpace})
 		w.consent()
-		w.fixes(advice.Follows(t, `Resolve it at the source first`), func(string) { w.disarmByHand() })
+		w.fixes(advice.Follows(t, reasons.ResolveAtSource), func(string) { w.disarmByHand() })
 	})
 }
 
@@ -258,7 +259,7 @@ func TestTakeoverAdvice_Pause(t *testing.T) {
 		w.consent()
 		w.await("the consent is recorded", func() bool { return w.takeoverStatus().FenceID != nil })
 		w.stopSource(true, w.old.members[2])
-		w.fixes(advice.Follows(t, `To cancel the takeover, remove spec.adopt.takeOver`), func(string) {
+		w.fixes(advice.Follows(t, reasons.CancelTakeover), func(string) {
 			w.withdrawConsent()
 			w.startSource(w.old.members...)
 		})
@@ -266,7 +267,7 @@ func TestTakeoverAdvice_Pause(t *testing.T) {
 	t.Run("the source is not stopped in time", func(t *testing.T) {
 		w := beginTakeover(t)
 		w.until(v1alpha1.ReasonStopSource)
-		w.fixes(advice.Follows(t, `If you changed its Service, change it back|To try again, run .*, and consent again`),
+		w.fixes(advice.Follows(t, reasons.RetryTakeover),
 			func(string) { w.withdrawConsent() })
 	})
 	t.Run("a user changes roles behind the fence", func(t *testing.T) {
@@ -275,7 +276,7 @@ func TestTakeoverAdvice_Pause(t *testing.T) {
 		w.admitTenants() // their controllers manage authentication
 		w.until(v1alpha1.ReasonStopSource)
 		w.old.users++
-		w.fixes(advice.Follows(t, `Review the source's users and roles`), func(string) {
+		w.fixes(advice.Follows(t, reasons.ReviewSourceUsers), func(string) {
 			w.old.users++ // the change is reverted
 			w.withdrawConsent()
 		})
@@ -284,7 +285,7 @@ func TestTakeoverAdvice_Pause(t *testing.T) {
 		w := beginTakeover(t)
 		w.until(v1alpha1.ReasonStopSource)
 		w.disarmByHand()
-		w.fixes(advice.Follows(t, `If it is incomplete, rescue the copy`), func(text string) {
+		w.fixes(advice.Follows(t, reasons.CheckSourceBeforeDeletingCopy), func(text string) {
 			deleteNamed(w.world, "PersistentVolumeClaim", w.named(text, "delete pvc "))
 			w.until(v1alpha1.ReasonTakeOverCanceled)
 			w.withdrawConsent()
@@ -295,13 +296,13 @@ func TestTakeoverAdvice_Pause(t *testing.T) {
 		w.until(v1alpha1.ReasonStopSource)
 		w.withdrawConsent()
 		w.stopSource(true, w.old.members...)
-		w.fixes(advice.Follows(t, `Start the source again, so that the operator`), func(string) { w.bringSourceBack() })
+		w.fixes(advice.Follows(t, reasons.SourceStillFenced.Action), func(string) { w.bringSourceBack() })
 	})
 	t.Run("the cluster is paused behind the fence", func(t *testing.T) {
 		w := beginTakeover(t)
 		w.until(v1alpha1.ReasonStopSource)
 		w.pause(true)
-		w.fixes(advice.Follows(t, `Resolve that. Or remove spec.adopt.takeOver`), func(string) { w.pause(false) })
+		w.fixes(advice.Follows(t, reasons.LiftFenceManually), func(string) { w.pause(false) })
 	})
 	t.Run("the node of the copy fails", func(t *testing.T) {
 		w := beginTakeover(t)
@@ -311,7 +312,7 @@ func TestTakeoverAdvice_Pause(t *testing.T) {
 		pod := w.takeover.programs[0].pod
 		w.kube.powerOff(pod.Spec.NodeName)
 		w.withdrawConsent()
-		w.fixes(advice.Follows(t, `If its node is down, run kubectl -n .* delete pod .* --force`), func(text string) {
+		w.fixes(advice.Follows(t, reasons.ForceDeleteCopyPod), func(text string) {
 			must(w.store.remove(ref{"Pod", namespace, w.named(text, "delete pod ")}, nil, true))
 		})
 	})
@@ -321,7 +322,7 @@ func TestTakeoverAdvice_Pause(t *testing.T) {
 		w.now = w.now.Add(time.Hour)
 		w.stopSource(true, w.old.members...)
 		w.restart(0)
-		w.fixes(advice.Follows(t, `if you are not sure, start the source again`), w.setMaxPauseAs)
+		w.fixes(advice.Follows(t, reasons.StartSourceIfUnsure), w.setMaxPauseAs)
 	})
 }
 
@@ -341,7 +342,7 @@ func TestTakeoverAdvice_AfterSwitch(t *testing.T) {
 		w.tick()
 		w.bringSourceBack()
 		w.disarmByHand()
-		w.fixes(advice.Follows(t, `Keep using the source, and take it over`), func(string) {
+		w.fixes(advice.Follows(t, reasons.KeepUsingSource), func(string) {
 			w.stopSource(true, w.old.members...)
 			w.removeAdopt()
 		})
@@ -350,7 +351,7 @@ func TestTakeoverAdvice_AfterSwitch(t *testing.T) {
 		w := beginTakeover(t)
 		w.tookOver()
 		w.bringSourceBack()
-		w.follow(advice.Follows(t, `Stop it, and remove it from Helm or Git`), func(string) {
+		w.follow(advice.Follows(t, reasons.SourceRunning.Action), func(string) {
 			w.stopSource(true, w.old.members...)
 		})
 	})
@@ -360,7 +361,7 @@ func TestTakeoverAdvice_AfterSwitch(t *testing.T) {
 		w.askRollBack(true)
 		w.until(v1alpha1.ReasonStartSource)
 		w.wipeSource()
-		w.follow(advice.Follows(t, `If it is incomplete, stop the source, and then remove`), func(string) {
+		w.follow(advice.Follows(t, reasons.CheckSourceAfterRollback), func(string) {
 			w.stopSource(true, w.takeover.current().members...)
 			w.askRollBack(false)
 		})

@@ -19,6 +19,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/test/advice"
@@ -163,7 +164,7 @@ func TestAliases_RestartedSourceIsReportedAtOnce(t *testing.T) {
 	if w.steps(2); w.asked() != v1alpha1.ReasonSourceRunning {
 		t.Errorf("the status is %s", describeStatus(w.cluster()))
 	}
-	w.follow(advice.Follows(t, `If that is the source, stop it`), func(string) {
+	w.follow(advice.Follows(t, reasons.StopSourceBehindAlias), func(string) {
 		w.stopSource(true, w.takeover.current().members...)
 	})
 }
@@ -194,7 +195,7 @@ func TestAliases_PodNamesWaitForMemberManagers(t *testing.T) {
 		"a hook of a Helm release": {
 			func(t *testing.T) *advice.Proof {
 				t.Helper()
-				return advice.Follows(t, `Upgrade the release without that hook`)
+				return advice.Follows(t, reasons.RemoveHelmHook)
 			},
 			func(w *advised, svc *corev1.Service) {
 				svc.Labels = map[string]string{chartLabel: chartWithHook}
@@ -206,7 +207,7 @@ func TestAliases_PodNamesWaitForMemberManagers(t *testing.T) {
 		"a chart without a release": {
 			func(t *testing.T) *advice.Proof {
 				t.Helper()
-				return advice.Follows(t, `in the chart's values.*and confirm that`)
+				return advice.Follows(t, reasons.DisablePreUpgradeJob)
 			},
 			func(_ *advised, svc *corev1.Service) { svc.Labels = map[string]string{chartLabel: chartWithHook} },
 			func(w *advised) { w.allowPodNames() },
@@ -214,7 +215,7 @@ func TestAliases_PodNamesWaitForMemberManagers(t *testing.T) {
 		"another operator": {
 			func(t *testing.T) *advice.Proof {
 				t.Helper()
-				return advice.Follows(t, `Take the source away from that operator`)
+				return advice.Follows(t, reasons.OrphanSource)
 			},
 			func(w *advised, svc *corev1.Service) {
 				owner := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rival"}}
@@ -260,7 +261,7 @@ func TestAliases_WithoutTakeoverServiceIsSwitchedByUser(t *testing.T) {
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: oldHeadless},
 		Spec:       corev1.ServiceSpec{ClusterIP: corev1.ClusterIPNone, Selector: map[string]string{"app": "old"}},
 	}))
-	w.follow(advice.Follows(t, `if its clients should use this cluster, run`), func(text string) {
+	w.follow(advice.Follows(t, reasons.RemoveOrSwitchAlias), func(text string) {
 		var patch []struct{ Value map[string]string }
 		must(json.Unmarshal([]byte(strings.Split(text, "'")[1]), &patch))
 		w.changeOldHeadless(func(svc *corev1.Service) { svc.Spec.Selector = patch[0].Value })
@@ -271,7 +272,7 @@ func TestAliases_PodNamesNeedTakeover(t *testing.T) {
 	w := atRestWith(t, 1, func(s *v1alpha1.EtcdClusterSpec) {
 		s.ClientService = &v1alpha1.ClientServiceSpec{Aliases: []string{oldHeadless}, PodNames: []string{"old-0." + oldHeadless}}
 	})
-	w.follow(advice.Follows(t, `remove spec.clientService.podNames`), func(string) {
+	w.follow(advice.Follows(t, reasons.PodNamesWithoutTakeover.Action), func(string) {
 		if found := view[*discoveryv1.EndpointSlice](w.store); len(found) > 0 {
 			t.Errorf("a cluster that has taken nothing over has the slice %s", found[0].Name)
 		}

@@ -14,6 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/test/advice"
 )
 
@@ -230,20 +231,20 @@ func (w *advised) replaceWithPlugin(text string) {
 func TestAdvice_OneSlowDisk(t *testing.T) {
 	w := measured(t, 3)
 	w.slowDisk("demo-1")
-	w.follow(advice.Follows(t, "replace the member with one on a new volume"), w.replaceWithPlugin)
+	w.follow(advice.Follows(t, reasons.CheckSlowDisk), w.replaceWithPlugin)
 }
 
 func TestAdvice_AllDisksSlow(t *testing.T) {
 	w := measured(t, 3)
 	w.slow.class = defaultClass
 	w.addClass("fast")
-	w.follow(advice.Follows(t, "storageClassName to a faster class"), w.editing(inClass("fast")))
+	w.follow(advice.Follows(t, reasons.MemberSlow.Action), w.editing(inClass("fast")))
 }
 
 func TestAdvice_ReadsTimeOut(t *testing.T) {
 	w := measured(t, 3)
 	w.slow.overloaded = true
-	w.follow(advice.Follows(t, "Find the slow disks or the load"), func(string) {
+	w.follow(advice.Follows(t, reasons.ReadsTimeOut.Action), func(string) {
 		if status := describeStatus(w.cluster()); strings.Contains(status, "cannot reach") {
 			t.Errorf("the status blames the network: %s", status)
 		}
@@ -254,7 +255,7 @@ func TestAdvice_ReadsTimeOut(t *testing.T) {
 func TestAdvice_OneSlowLink(t *testing.T) {
 	w := measured(t, 3)
 	w.slow.links[w.pod("demo-1").Spec.NodeName] = slowTime
-	w.follow(advice.Follows(t, "To move the member, cordon that node"), func(text string) {
+	w.follow(advice.Follows(t, reasons.CheckSlowNetwork), func(text string) {
 		w.kube.cordon(w.named(text, "CPU load of node "), true)
 		w.replaceWithPlugin(text)
 	})
@@ -265,7 +266,7 @@ func TestAdvice_AllLinksSlow(t *testing.T) {
 	for _, node := range w.kube.nodes {
 		w.slow.links[node] = slowTime
 	}
-	w.follow(advice.Follows(t, "far apart on purpose"), w.editing(inEtcd(func(e *v1alpha1.EtcdOptions) {
+	w.follow(advice.Follows(t, reasons.RaiseHeartbeat), w.editing(inEtcd(func(e *v1alpha1.EtcdOptions) {
 		e.HeartbeatInterval, e.ElectionTimeout = &metav1.Duration{Duration: 250 * time.Millisecond},
 			&metav1.Duration{Duration: 2500 * time.Millisecond}
 	})))
@@ -280,7 +281,7 @@ func TestAdvice_Throttled(t *testing.T) {
 	w := measured(t, 3, limit("100m"))
 	w.slow.millicores = 200
 	placement := w.placement()
-	w.follow(advice.Follows(t, "limits.cpu, or remove that limit"), func(string) {
+	w.follow(advice.Follows(t, reasons.ReduceLoad), func(string) {
 		if w.placement() != placement {
 			t.Errorf("equal limits changed %s to %s", placement, w.placement())
 		}

@@ -47,8 +47,7 @@ func (r Reader) Pending(ctx context.Context, pod *corev1.Pod, now time.Time) *re
 		return nil
 	case p.Reason == reasons.StorageClassNotFound.Reason:
 		p.Message = fmt.Sprintf("PVC %s gets no volume, because %s", claimOf(pod), p.Message)
-		return new(p.Do(fmt.Sprintf("Create that StorageClass, or delete the unbound PVC %s and create it again with "+
-			"a class from kubectl get storageclass", claimOf(pod))))
+		return new(p.Do(reasons.RecreateBackupPVC.With(claimOf(pod))))
 	default:
 		return new(WithOrigin(*p, pod.Labels[jobs.LabelArchived]))
 	}

@@ -97,28 +97,27 @@ func Refuse(c *v1alpha1.EtcdCluster, u *v1alpha1.EtcdUser) *reasons.Problem {
 	switch {
 	case len(asked.Name) > maxName:
 		return new(reasons.Wait(v1alpha1.ReasonNameTooLong, fmt.Sprintf("%s has %d characters, but the common name of a "+
-			"certificate can have at most %d", asked.Name, len(asked.Name), maxName)).
-			Then("Create an EtcdUser with a shorter name"))
+			"certificate can have at most %d", asked.Name, len(asked.Name), maxName)).Suggest(reasons.ShortenUserName))
 	case allowed.Empty():
 		return new(reasons.Wait(v1alpha1.ReasonNotPermitted, "there is no EtcdCluster "+cluster+" that permits this user").
-			Then("Recreate it for the correct cluster, or " + add))
+			Suggest(reasons.RecreateUserForCluster.With(add)))
 	case missing != "" && permitted.HasPermissions() && !WantsAuthentication(c):
 		return new(reasons.Wait(v1alpha1.ReasonNotPermitted, "EtcdCluster "+cluster+" permits less than this user "+
 			"requests, and has no authentication to enforce that, so no certificate is issued or renewed").
-			Then("Set its spec.access.authentication to Enabled, or " + add))
+			Suggest(reasons.EnableAuthenticationOrAllow.With(add)))
 	case missing != "":
 		return new(reasons.Wait(v1alpha1.ReasonNotPermitted,
 			"EtcdCluster "+cluster+" permits less than this user requests, which leaves it "+Effective(c, u).Summary()).
-			Then("Request fewer permissions, or " + add))
+			Suggest(reasons.RequestFewerPermissions.With(add)))
 	case !asked.All && !WantsAuthentication(c):
 		return new(reasons.Wait(v1alpha1.ReasonAuthenticationDisabled,
 			"without authentication the certificate would grant access to all keys").
-			Then("Set spec.access.authentication of EtcdCluster " + cluster + " to Enabled, or delete this EtcdUser"))
+			Suggest(reasons.EnableAuthenticationOrDelete.With(cluster)))
 	case permitted.HasPermissions() && !Effective(c, u).HasPermissions():
 		b := BypassIn(c)
 		return new(reasons.Wait(v1alpha1.ReasonPermissionsNotEnforced, fmt.Sprintf("etcd %s lets a restricted user get "+
 			"around its permissions, so no new one gets a certificate", b.Release)).
-			Then(fmt.Sprintf("Set spec.version of EtcdCluster %s to %s or later", cluster, b.FixedIn)))
+			Suggest(reasons.UpgradeClusterForUser.With(cluster, b.FixedIn)))
 	default:
 		return nil
 	}

@@ -65,7 +65,7 @@ func TestOfPod_FatalErrors(t *testing.T) {
 	}
 	elsewhere := strings.ReplaceAll(deniedLine, "/var/lib/etcd/data", "/etc/tls")
 	for _, state := range []corev1.ContainerState{backOff, {Terminated: &corev1.ContainerStateTerminated{ExitCode: 1, Message: elsewhere}}} {
-		if p := exited(elsewhere, state); p == nil || p.Cause != CrashLoop || !strings.Contains(p.Message, "/etc/tls: permission denied") {
+		if p := exited(elsewhere, state); p == nil || p.Reason != CrashLoop.Reason || !strings.Contains(p.Message, "/etc/tls: permission denied") {
 			t.Errorf("a denial outside the volume is reported as %+v", p)
 		}
 	}

@@ -10,8 +10,6 @@ import (
 // OOMKilled is the kubelet's reason for a container that ran out of memory.
 const OOMKilled = "OOMKilled"
 
-const memoryLimit = "spec.podTemplate.spec.resources.limits.memory"
-
 // Memory is the memory of a container, in bytes. 0 means that it is not set.
 type Memory struct{ Request, Limit int64 }
 
@@ -38,16 +36,11 @@ func OOMKill(limit int64) Problem {
 		return NodeOutOfMemory.Problem()
 	}
 	format := func(n int64) string { return resource.NewQuantity(n, resource.BinarySI).String() }
-	return OutOfMemory.About(format(limit)).Do("Set " + memoryLimit + " to " + format(2*limit) + " or more. If clients " +
-		"write large values, also lower snapshot-catchup-entries in spec.etcd.extraArgs, for example to 100")
+	return OutOfMemory.About(format(limit)).Do(RaiseMemoryLimit.With(format(2 * limit)))
 }
 
 // PastOOMKill is OOMKill for a container that runs again.
 func PastOOMKill(limit int64) Problem {
 	kill := OOMKill(limit)
-	p := RecentOOMKill.With(kill.Message).About(kill.Subject)
-	if p.Action = kill.Action; p.Action == "" {
-		p.Action = kill.Cause.Action
-	}
-	return p
+	return RecentOOMKill.With(kill.Message).About(kill.Subject).Do(kill.Advice())
 }

@@ -10,8 +10,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// etcdContainer is the container that runs spec.image.
-const etcdContainer = "etcd"
+const (
+	// etcdContainer is the container that runs spec.image.
+	etcdContainer = "etcd"
+	// clusterLabel is metadata.LabelCluster, whose package imports this one.
+	clusterLabel = "quorate.dev/cluster"
+)
 
 // OfPod returns what keeps a Pod from running, according to the Pod's status; nil if it shows no problem.
 func OfPod(pod *corev1.Pod) *Problem {
@@ -82,7 +86,12 @@ func ofCrash(pod *corev1.Pod, container string, exit *corev1.ContainerStateTermi
 	if exit != nil && lastError(exit.Message) != "" {
 		detail += ": " + lastError(exit.Message)
 	}
-	return since(notReadySince(pod), CrashLoop.With(detail))
+	logs := fmt.Sprintf("-n %s logs %s -c %s --previous", pod.Namespace, pod.Name, container)
+	if cluster := pod.Labels[clusterLabel]; cluster != "" && container == etcdContainer {
+		// This names no member, so that status.waits lists members with the same error together.
+		logs = fmt.Sprintf("quorate logs %s -n %s --previous", cluster, pod.Namespace)
+	}
+	return since(notReadySince(pod), CrashLoop.variant(CrashLoop.Message, CrashLoop.Action.With(logs)).With(detail))
 }
 
 // missingObject matches how the kubelet, the API server and the scheduler report a missing object that a Pod needs.
@@ -99,7 +108,7 @@ func objectNotFound(found []string) *Problem {
 	kind := kinds[strings.ToLower(found[1])]
 	p := ObjectNotFound.With(fmt.Sprintf("%s %s does not exist", kind[0], found[2])).About(found[2])
 	if kind[1] != "" {
-		p.Action = "Create it, or correct spec.podTemplate.spec." + kind[1]
+		p.Action = CreateOrCorrectPodField.With(kind[1])
 	}
 	return &p
 }

@@ -50,9 +50,19 @@ func TestOfPod_CauseAndFix(t *testing.T) {
 			pod: func() corev1.Pod {
 				pod := changedPod("CrashLoopBackOff", "back-off 10s restarting failed container", 2)
 				pod.Status.ContainerStatuses[0].Image = "mirror.example/etcd:v3.6.71"
+				pod.Namespace, pod.Name = "shop", "helper"
 				return pod
 			}(),
-			want: "container etcd keeps crashing. Check its log with kubectl quorate logs",
+			want: "container etcd keeps crashing. Check its log with kubectl -n shop logs helper -c etcd --previous",
+		},
+		"a crash of a member": {
+			pod: func() corev1.Pod {
+				pod := changedPod("CrashLoopBackOff", "back-off 10s restarting failed container", 2)
+				pod.Status.ContainerStatuses[0].Image = "mirror.example/etcd:v3.6.71"
+				pod.Namespace, pod.Labels = "shop", map[string]string{"quorate.dev/cluster": "demo"}
+				return pod
+			}(),
+			want: "container etcd keeps crashing. Check its log with kubectl quorate logs demo -n shop --previous",
 		},
 		"a Secret that does not exist": {
 			pod:  waitingPod("CreateContainerConfigError", `secret "demo-env" not found`),

@@ -11,7 +11,7 @@ import (
 // Problem is anything that a status reports: something that is wrong, or that the operator waits for. Create it with
 // Wait, Note or a Cause, and add the rest with its methods:
 //
-//	reasons.Wait(v1alpha1.ReasonMemberLost, "demo-1 is lost").Do("Replace it").Blocking(membership)
+//	reasons.Wait(v1alpha1.ReasonMemberLost, "demo-1 is lost").Do(reasons.ReplaceMember.With(command))
 //	reasons.ImageNotFound.About(image).Of("demo-1")
 type Problem struct {
 	Kind Kind
@@ -29,7 +29,7 @@ type Problem struct {
 	// Next continues the message with what happens next, or what the user can do.
 	Next string
 	// Action is what the user must do. Without it and without Next, the cause's action applies.
-	Action string
+	Action Action
 	// Summary holds the sentences that conditions show instead of those three; nil for most problems.
 	Summary []string
 
@@ -97,16 +97,19 @@ func (p Problem) Of(member string) Problem {
 	return p
 }
 
-// Then sets what comes next.
+// Then says what happens next. For something that the user can do, use Suggest or Do.
 func (p Problem) Then(next string) Problem {
 	p.Next = next
 	return p
 }
 
-// Do sets the action, and so lists the problem in status.waits. An empty action changes nothing.
-func (p Problem) Do(action string) Problem {
-	if action != "" {
-		p.Action, p.Cause = action, cmp.Or(p.Cause, Of(p.Reason))
+// Suggest continues the message with an action. Unlike Do, it does not make the problem require action.
+func (p Problem) Suggest(a Action) Problem { return p.Then(a.text) }
+
+// Do sets the action, and so lists the problem in status.waits. NoAction changes nothing.
+func (p Problem) Do(a Action) Problem {
+	if a != NoAction {
+		p.Action, p.Cause = a, cmp.Or(p.Cause, Of(p.Reason))
 	}
 	return p
 }
@@ -148,15 +151,15 @@ func (p Problem) Sentences() []string {
 	if p.Summary != nil {
 		return p.Summary
 	}
-	return nonEmpty(p.Message, p.Next, p.Action)
+	return nonEmpty(p.Message, p.Next, p.Action.text)
 }
 
 // Text is the sentences as one message.
 func (p Problem) Text() string { return Join(p.Sentences()...) }
 
-// Advice is the action that status.waits shows; empty if the message already continues with it.
-func (p Problem) Advice() string {
-	if p.Action != "" || p.Next != "" || p.Cause == nil {
+// Advice is the action that status.waits shows; NoAction if the message already continues with it.
+func (p Problem) Advice() Action {
+	if p.Action != NoAction || p.Next != "" || p.Cause == nil {
 		return p.Action
 	}
 	return p.Cause.Action
@@ -195,16 +198,16 @@ func (l Problems) Find(reason string) *Problem {
 // AdvisedError is an error that comes with advice.
 type AdvisedError struct {
 	Err    error
-	Advice string
+	Advice Action
 }
 
-func (e *AdvisedError) Error() string { return Join(e.Err.Error(), e.Advice) }
+func (e *AdvisedError) Error() string { return Join(e.Err.Error(), e.Advice.text) }
 func (e *AdvisedError) Unwrap() error { return e.Err }
 
 // WaitOn is Wait for an error. The advice of an AdvisedError, which wrapping leaves at the end, comes next.
 func WaitOn(reason string, err error) Problem {
 	if advised, is := errors.AsType[*AdvisedError](err); is {
-		return Wait(reason, strings.TrimSuffix(err.Error(), ". "+advised.Advice)).Then(advised.Advice)
+		return Wait(reason, strings.TrimSuffix(err.Error(), ". "+advised.Advice.text)).Suggest(advised.Advice)
 	}
 	return Wait(reason, err.Error())
 }

@@ -56,7 +56,7 @@ func TestActionRequired_LongErrorKeepsCauseAndAdvice(t *testing.T) {
 	}
 	got := ActionRequired(waits).Message
 	if len(got) > maxSummary+len("...") || !strings.Contains(got, "Get https://store.example/") ||
-		!strings.HasSuffix(got, "connection refused. "+Failed.Action) {
+		!strings.HasSuffix(got, "connection refused. "+Failed.Action.String()) {
 		t.Errorf("the condition has %d bytes: %s", len(got), got)
 	}
 }
@@ -88,12 +88,12 @@ func TestProblem_Advice(t *testing.T) {
 	invalid := Wait(v1alpha1.ReasonInvalidSpec, "first. Second")
 	for name, test := range map[string]struct {
 		problem Problem
-		want    string
+		want    Action
 	}{
 		"the cause's, however the message is worded": {invalid, invalid.Cause.Action},
-		"its own":                               {invalid.Then("Next").Do("Act"), "Act"},
-		"none if the message continues with it": {invalid.Then("Next"), ""},
-		"none for a mere wait":                  {Wait(v1alpha1.ReasonScalingUp, "soon").Do(""), ""},
+		"its own":                               {invalid.Then("Next").Do(action("Act")), action("Act")},
+		"none if the message continues with it": {invalid.Then("Next"), NoAction},
+		"none for a mere wait":                  {Wait(v1alpha1.ReasonScalingUp, "soon").Do(NoAction), NoAction},
 	} {
 		if got := test.problem.Advice(); got != test.want {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
@@ -103,7 +103,7 @@ func TestProblem_Advice(t *testing.T) {
 
 func TestWaitOn_WrappedAdvice(t *testing.T) {
 	t.Parallel()
-	err := fmt.Errorf("create: %w", &AdvisedError{Err: errors.New("taken"), Advice: "Rename it"})
+	err := fmt.Errorf("create: %w", &AdvisedError{Err: errors.New("taken"), Advice: action("Rename it")})
 	if p := WaitOn(v1alpha1.ReasonOwnershipConflict, err); p.Message != "create: taken" || p.Next != "Rename it" {
 		t.Errorf("got %+v", p)
 	}

@@ -36,8 +36,8 @@ type Cause struct {
 	Runbook string
 	// Message is what is wrong. A %s stands for the detail; see With. If it is empty, the detail is the message.
 	Message string
-	// Action is what to do, unless the Problem says it more exactly. Only rows with one can be ActionRequired.
-	Action string
+	// Action is what to do, unless the Problem says it more exactly. Leave it out if every Problem does.
+	Action Action
 }
 
 // Grace times.
@@ -65,9 +65,9 @@ func row(c Cause) *Cause {
 }
 
 // variant is the same reason with another text and advice.
-func (c *Cause) variant(message, action string) *Cause {
+func (c *Cause) variant(message string, do Action) *Cause {
 	v := *c
-	v.Message, v.Action = message, action
+	v.Message, v.Action = message, do
 	return &v
 }
 
@@ -86,11 +86,11 @@ func Of(reason string) *Cause {
 	return &Cause{Reason: reason}
 }
 
-// Words returns all reasons that ActionRequired can have, in alphabetical order.
+// Words returns all reasons that the manual explains, in alphabetical order. ActionRequired can have no other.
 func Words() []string {
 	var words []string
-	for reason, c := range table {
-		if c.Action != "" {
+	for reason := range table {
+		if Page(reason, "") != "" {
 			words = append(words, reason)
 		}
 	}

@@ -23,10 +23,10 @@ func TestTable_HasEveryClusterReason(t *testing.T) {
 	}
 }
 
-func TestTable_ProblemsHaveAdviceAndRunbook(t *testing.T) {
+func TestTable_ProblemsHaveRunbook(t *testing.T) {
 	for reason, c := range table {
-		if problem := c.NeedsAction || c.GracePeriod > 0 || c.Message != "" || c.Action != ""; problem && (c.Action == "" || Page(reason, "") == "") {
-			t.Errorf("%s has the advice %q and the runbook %q", reason, c.Action, c.Runbook)
+		if problem := c.NeedsAction || c.GracePeriod > 0 || c.Message != "" || c.Action != NoAction; problem && Page(reason, "") == "" {
+			t.Errorf("%s has no runbook", reason)
 		}
 	}
 }

@@ -6,84 +6,73 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-const (
-	// fixQuoted is the action for an error of the backup program whose cause is unknown.
-	fixQuoted = "Fix the error that the message quotes; the Pod's log has the details"
-	// firstCopy is how long a backup Pod may take to start and to store a full copy.
-	firstCopy = 30 * time.Minute
-)
+// firstCopy is how long a backup Pod may take to start and to store a full copy.
+const firstCopy = 30 * time.Minute
 
 // Reasons why an EtcdArchive or EtcdBackup is not Ready.
 var (
-	_ = row(Cause{
+	NoCluster = row(Cause{
 		Reason: v1alpha1.ReasonNoCluster, GracePeriod: unknown, Runbook: "archive-late",
-		Action: "Create it. If the name is wrong, delete this object and recreate it with the correct name",
+		Action: action("Create it. If the name is wrong, delete this object and recreate it with the correct name"),
 	})
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonNoArchive, GracePeriod: applied, Runbook: "archive-late",
-		Action: "Create it. If the name is wrong, delete this object and recreate it with the correct name",
+		Action: NoCluster.Action,
 	})
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonArchiverNotRunning, GracePeriod: applied, Runbook: "archive-late",
-		Action: fixQuoted,
+		Action: FixQuoted,
 	})
 	ClusterUnavailable = row(Cause{
 		Reason: "ClusterUnavailable", GracePeriod: applied, Runbook: "archive-late",
-		Action: "Follow the advice in the cluster's status; backups resume automatically",
+		Action: action("Follow the advice in the cluster's status; backups resume automatically"),
 	})
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonNotStored, GracePeriod: applied, Runbook: "archive-late",
-		Action: fixQuoted,
+		Action: FixQuoted,
 	})
 	NotApplied = row(Cause{
 		Reason: v1alpha1.ReasonNotApplied, Runbook: "archive-late",
-		Action: "Correct the spec, or revert your last change to it",
+		Action: action("Correct the spec, or revert your last change to it"),
 	})
-	NameTaken = NotApplied.after(applied).variant("", "Delete that object, or give the EtcdArchive another name")
-	_         = row(Cause{
+	NameTaken   = NotApplied.after(applied).variant("", action("Delete that object, or give the EtcdArchive another name"))
+	BadSchedule = row(Cause{
 		Reason: v1alpha1.ReasonBadSchedule, Runbook: "archive-late",
-		Action: "Correct spec.snapshots.schedule",
+		Action: action("Correct spec.snapshots.schedule"),
 	})
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonSnapshotMissing, GracePeriod: unknown, Runbook: "archive-late",
-		Action: fixQuoted,
+		Action: FixQuoted,
 	})
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonRehearsalFailed, Runbook: "archive-late",
-		Action: fixQuoted,
+		Action: FixQuoted,
 	})
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonRetrying, GracePeriod: unknown, Runbook: "archive-late",
-		Action: fixQuoted,
+		Action: FixQuoted,
 	})
 	// BackupSlow is the deadline of a backup Pod that shows no problem, but stores nothing either.
 	BackupSlow = row(Cause{
 		Reason: "BackupSlow", GracePeriod: firstCopy, Runbook: "archive-late",
-		Action: "Check the backup Pod's events and log, and that the destination responds",
+		Action: action("Check the backup Pod's events and log, and that the destination responds"),
 	})
 	NothingStored = row(Cause{
 		Reason: v1alpha1.ReasonNothingStored, Runbook: "archive-late",
-		Action: "Fix the cause, then delete this EtcdBackup and create it again",
+		Action: action("Fix the cause, then delete this EtcdBackup and create it again"),
 	})
 )
 
 // Reasons why a restore of the newest state would not choose the archived cluster's history. They leave Ready alone,
 // and the EtcdCluster repeats them.
 var (
-	StartedEmpty = row(Cause{
-		Reason: "StartedEmpty", Runbook: "wrong-history",
-		Action: "Restore the earlier history, or confirm that you meant to start empty",
-	})
-	SeveralHistories = row(Cause{
-		Reason: "SeveralHistories", Runbook: "wrong-history",
-		Action: "Stop the other cluster's backups to this folder, and declare its history superseded",
-	})
+	StartedEmpty     = row(Cause{Reason: "StartedEmpty", Runbook: "wrong-history"})
+	SeveralHistories = row(Cause{Reason: "SeveralHistories", Runbook: "wrong-history"})
 )
 
 // ArchiveMissing is a warning of an EtcdCluster whose EtcdArchive was deleted.
 var ArchiveMissing = row(Cause{
 	Reason: "ArchiveMissing", Advisory: true, GracePeriod: applied, Runbook: "archive-late",
-	Action: "Create the EtcdArchive again, or confirm that you deleted it on purpose",
 })
 
 // OfBackups reports whether a cluster's wait is about its backups, and so blocks no change.

@@ -11,53 +11,38 @@ var (
 	QuorumLost = row(Cause{
 		Reason: v1alpha1.ReasonQuorumLost, Degrades: true, GracePeriod: time.Minute, Runbook: "quorum-lost",
 		Message: "the cluster has no quorum: %s",
-		Action:  "Bring these members back: check their Pods, nodes and volumes, and do not delete any PVC",
+		Action:  action("Bring these members back: check their Pods, nodes and volumes, and do not delete any PVC"),
 	})
-	DataLost = QuorumLost.after(0).variant(
-		"a majority of the members has permanently lost its data: %s",
-		"Bring one of them back, or review the recovery plan with kubectl quorate recover")
+	DataLost      = QuorumLost.after(0).variant("a majority of the members has permanently lost its data: %s", NoAction)
 	AwaitedMember = row(Cause{Reason: v1alpha1.ReasonMemberUnhealthy, Runbook: "member-lost"}).after(never)
 	MemberRemoved = row(Cause{Reason: "MemberRemoved", Degrades: true})
 	Unreachable   = row(Cause{
 		Reason: "MembersUnreachable", GracePeriod: applied, Runbook: "blind",
 		Message: "the operator cannot reach the members: %s",
-		Action:  "Check the NetworkPolicies and the network between the namespaces, and do not delete anything",
+		Action:  action("Check the NetworkPolicies and the network between the namespaces, and do not delete anything"),
 	})
 	ReadsTimeOut = row(Cause{
 		Reason: v1alpha1.ReasonOverloaded, GracePeriod: applied, Runbook: "slow",
 		Message: "reads time out, so the requests of clients probably do too: %s",
-		Action:  "Find the slow disks or the load with kubectl quorate top, and check the nodes' CPU and network",
+		Action:  action("Find the slow disks or the load with kubectl quorate top, and check the nodes' CPU and network"),
 	})
 	PeersDisconnected = row(Cause{
 		Reason: "PeersDisconnected", GracePeriod: time.Minute, Runbook: "stuck-change",
 		Message: "%s reach the leader but not each other, so stopping or moving the leader could cost the quorum",
-		Action:  "Check DNS, and allow TCP port 2380 between the members' Pods and nodes",
 	})
 	MemberIsolated = row(Cause{
 		Reason: "MemberIsolated", GracePeriod: time.Minute, Runbook: "member-lost",
 		Message: "%s is running, but cannot reach the leader",
-		Action:  "Check DNS, and allow TCP port 2380 between the members' Pods and nodes",
 	})
-	_ = row(Cause{
-		Reason: v1alpha1.ReasonMemberLost, NeedsAction: true, Degrades: true, Runbook: "member-lost",
-		Action: "Bring its node or volume back, or replace the member with kubectl quorate replace",
-	})
-	_ = row(Cause{
-		Reason: v1alpha1.ReasonVolumeWiped, NeedsAction: true, Degrades: true, Runbook: "member-lost",
-		Action: "Put its data back, or replace the member with kubectl quorate replace",
-	})
-	_ = row(Cause{
-		Reason: v1alpha1.ReasonVolumeRebound, NeedsAction: true, Degrades: true, Runbook: "quorum-lost",
-		Action: "Keep the PVCs, and review the plan with kubectl quorate recover",
-	})
-	_ = row(Cause{
-		Reason: v1alpha1.ReasonWrongClusterID, NeedsAction: true, Degrades: true,
-		Runbook: "stuck-change",
-		Action:  "Put back the volumes that hold this cluster's data",
-	})
-	_ = row(Cause{
+
+	_ = row(Cause{Reason: v1alpha1.ReasonMemberLost, NeedsAction: true, Degrades: true, Runbook: "member-lost"})
+	_ = row(Cause{Reason: v1alpha1.ReasonVolumeWiped, NeedsAction: true, Degrades: true, Runbook: "member-lost"})
+	_ = row(Cause{Reason: v1alpha1.ReasonVolumeRebound, NeedsAction: true, Degrades: true, Runbook: "quorum-lost"})
+	_ = row(Cause{Reason: v1alpha1.ReasonWrongClusterID, NeedsAction: true, Degrades: true, Runbook: "stuck-change"})
+
+	UnmanagedMember = row(Cause{
 		Reason: v1alpha1.ReasonUnmanagedMember, NeedsAction: true, Runbook: "stuck-change",
-		Action: "Check the peer URLs with etcdctl member list, and remove only members that were added by hand",
+		Action: action("Check the peer URLs with etcdctl member list, and remove only members that were added by hand"),
 	})
 )
 
@@ -66,31 +51,25 @@ var (
 	DataDiffers = row(Cause{
 		Reason: "DataDiffers", Runbook: "alarm-corrupt",
 		Message: "etcd rejects writes because the members' data is inconsistent: %s",
-		Action:  "Find out which member has the correct data before you delete anything",
 	})
-	DiffersFromPeers = DataDiffers.variant(
-		"a member refuses to start because its data differs from a peer's",
-		"Find out which member has the correct data before you delete anything")
-	UnknownAlarm = row(Cause{
+	DiffersFromPeers = DataDiffers.variant("a member refuses to start because its data differs from a peer's", NoAction)
+	UnknownAlarm     = row(Cause{
 		Reason: v1alpha1.ReasonAlarm, Degrades: true, Runbook: "alarm-nospace",
 		Message: "etcd raised the alarm %s, which this operator does not recognize",
-		Action:  "Look it up in the documentation of your etcd version, fix its cause, and run etcdctl alarm disarm",
+		Action:  action("Look it up in the documentation of your etcd version, fix its cause, and run etcdctl alarm disarm"),
 	})
 	DatabaseFull = row(Cause{
 		Reason: "DatabaseFull", Runbook: "alarm-nospace",
 		Message: "etcd rejects writes because %s reached the database quota",
-		Action:  "Delete keys and compact the history, or raise spec.etcd.quotaBackendBytes",
 	})
 	HistoryGrowing = row(Cause{
 		Reason: "HistoryGrowing", Runbook: "alarm-nospace",
 		Message: "the database uses more than %s of its quota and its history is not being compacted, so writes will stop",
-		Action: "Set spec.etcd.autoCompaction, for example to {mode: Periodic, retention: 1h}, which restarts the members. " +
-			"If writes would stop before that has an effect, first run kubectl quorate compact",
+		Action: action("Set spec.etcd.autoCompaction, for example to {mode: Periodic, retention: 1h}, which restarts the " +
+			"members. If writes would stop before that has an effect, first run kubectl quorate compact"),
 	})
 	VolumeFull = row(Cause{
-		Reason: v1alpha1.ReasonVolumeFull, NeedsAction: true, Degrades: true,
-		Runbook: "alarm-nospace",
-		Action:  "Raise spec.storage.size, or set spec.storage.maxSize to let volumes grow automatically",
+		Reason: v1alpha1.ReasonVolumeFull, NeedsAction: true, Degrades: true, Runbook: "alarm-nospace",
 	})
 )
 
@@ -98,87 +77,70 @@ var (
 var (
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonInvalidSpec, NeedsAction: true, Runbook: "stuck-change",
-		Action: "Correct the spec, or revert your last change to it",
+		Action: NotApplied.Action,
 	})
-	_ = row(Cause{
-		Reason: v1alpha1.ReasonOwnershipConflict, NeedsAction: true, GracePeriod: applied,
-		Runbook: "stuck-change",
-		Action:  "Find out what owns the conflicting object, then rename or delete that object, or use another name",
+	OwnershipConflict = row(Cause{
+		Reason: v1alpha1.ReasonOwnershipConflict, NeedsAction: true, GracePeriod: applied, Runbook: "stuck-change",
+		Action: action("Find out what owns the conflicting object, then rename or delete that object, or use another name"),
 	})
-	_ = row(Cause{
-		Reason: v1alpha1.ReasonVersionRefused, NeedsAction: true, Runbook: "stuck-change",
-		Action: "Set spec.version back to the version that the members run",
-	})
-	VersionTooOld = row(Cause{
-		Reason: "VersionTooOld", Runbook: "stuck-change",
-		Action: "Upgrade spec.version one minor version at a time",
-	})
-	WrongImage = row(Cause{
+	_             = row(Cause{Reason: v1alpha1.ReasonVersionRefused, NeedsAction: true, Runbook: "stuck-change"})
+	VersionTooOld = row(Cause{Reason: "VersionTooOld", Runbook: "stuck-change"})
+	WrongImage    = row(Cause{
 		Reason: "WrongImage", Runbook: "stuck-change",
 		Message: "spec.image contains %s",
-		Action:  "Correct spec.image or spec.version",
+		Action:  action("Correct spec.image or spec.version"),
 	})
 	RestoreRefused = row(Cause{
 		Reason: v1alpha1.ReasonRestoreRefused, NeedsAction: true, Runbook: "stuck-change",
-		Action: "Correct spec.restore, or remove it",
+		Action: action("Correct spec.restore, or remove it"),
 	})
 	// ArchiveNotApplied is RestoreRefused for a new cluster whose EtcdArchive may be next in the same set of manifests.
 	ArchiveNotApplied = RestoreRefused.after(applied)
 	RestoreFailed     = row(Cause{
 		Reason: "RestoreFailed", GracePeriod: applied, Runbook: "stuck-change",
 		Message: "no data has been changed, because the last attempt to restore the backup failed: %s",
-		Action: "Check the object storage, its credentials, and that NetworkPolicies let the Pod reach it and DNS, or " +
-			"correct spec.restore. If you remove spec.restore, a new cluster starts empty",
+		Action: action("Check the object storage, its credentials, and that NetworkPolicies let the Pod reach it and " +
+			"DNS, or correct spec.restore. If you remove spec.restore, a new cluster starts empty"),
 	})
 )
 
 // Certificates and authentication.
 var (
-	certificateProblem = row(Cause{
-		Reason: v1alpha1.ReasonCertificateProblem, NeedsAction: true, GracePeriod: applied,
-		Runbook: "certificates",
-		Action:  "Check the Secrets and their issuer with kubectl quorate status",
+	CertificateProblem = row(Cause{
+		Reason: v1alpha1.ReasonCertificateProblem, NeedsAction: true, GracePeriod: applied, Runbook: "certificates",
+		Action: action("Check the Secrets and their issuer with kubectl quorate status"),
 	})
 	CertificateExpired = row(Cause{
 		Reason: v1alpha1.ReasonCertificateExpired, Runbook: "certificates",
 		Message: "the certificate in Secret %s, or a CA in its chain, has expired, so new connections fail",
-		Action:  certificateProblem.Action,
+		Action:  CertificateProblem.Action,
 	})
-	_ = row(Cause{
-		Reason: v1alpha1.ReasonAuthRequired, NeedsAction: true, Runbook: "stuck-change",
-		Action: "Give the operator's user the root role in etcd, or run etcdctl auth disable",
-	})
+	_                 = row(Cause{Reason: v1alpha1.ReasonAuthRequired, NeedsAction: true, Runbook: "stuck-change"})
 	ClientsMustReload = row(Cause{
 		Reason: "ClientsMustReload", Runbook: "certificates",
 		Message: "the client CA is being replaced, and clients that do not reload Secret %s will lose access",
-		Action:  "Restart the clients that read the CA only at startup, such as kube-apiserver",
+		Action:  action("Restart the clients that read the CA only at startup, such as kube-apiserver"),
 	})
 	UsersHoldRotation = row(Cause{
 		Reason: "UsersHoldRotation", GracePeriod: applied, Runbook: "authentication",
 		Message: "the rotation of the client CA is stuck, and old certificates keep working, because the Secrets of these " +
 			"EtcdUsers are not updated: %s",
-		Action: "Fix the cause that kubectl get etcdusers --all-namespaces -o wide shows, delete these users, or remove " +
-			"their namespaces from spec.access.users",
+		Action: action("Fix the cause that kubectl get etcdusers --all-namespaces -o wide shows, delete these users, or " +
+			"remove their namespaces from spec.access.users"),
 	})
-	AuthChangeRefused = row(Cause{
-		Reason: v1alpha1.ReasonAuthChangeRefused, Runbook: "authentication",
-		Action: "Revert the change to spec.access.authentication",
-	})
+	AuthChangeRefused   = row(Cause{Reason: v1alpha1.ReasonAuthChangeRefused, Runbook: "authentication"})
 	AuthEnabledManually = row(Cause{
 		Reason: v1alpha1.ReasonAuthEnabledManually, Runbook: "authentication",
 		Message: "authentication was enabled in etcd by hand and the user client does not exist, so etcd denies all " +
-			"clients " +
-			"that use Secret %s",
-		Action: "Set spec.access.authentication to Enabled, create the user client, or run etcdctl auth disable",
+			"clients that use Secret %s",
 	})
 	PermissionsNotEnforced = row(Cause{
 		Reason: v1alpha1.ReasonPermissionsNotEnforced, Runbook: "authentication",
 		Message: "etcd %s lets a restricted user get around its permissions, so no new one gets a certificate",
-		Action:  "Set spec.version of the EtcdCluster to the latest patch release",
 	})
 	UsersNotWritten = row(Cause{
 		Reason: "UsersNotWritten", GracePeriod: applied, Runbook: "authentication",
 		Message: "the operator cannot update etcd's users: %s",
-		Action:  "Fix that error. If it is from etcd, check that etcd accepts writes and root has the root role",
+		Action:  action("Fix that error. If it is from etcd, check that etcd accepts writes and root has the root role"),
 	})
 )

@@ -19,11 +19,10 @@ var (
 	NoProgress = row(Cause{
 		Reason: "NoProgress", Runbook: "stuck-change",
 		Message: "no progress since %s",
-		Action:  "Check the events of the cluster and the operator's log; kubectl quorate report collects both",
+		Action:  action("Check the events of the cluster and the operator's log; kubectl quorate report collects both"),
 	})
 	MemberHung = row(Cause{
 		Reason: "MemberHung", Runbook: "pod",
 		Message: "etcd in %s is hung, and the operator cannot restart it safely",
-		Action:  "Restart its container, and keep its Pod",
 	})
 )

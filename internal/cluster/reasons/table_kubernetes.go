@@ -11,24 +11,25 @@ var (
 	ImageNotFound = row(Cause{
 		Reason: "ImageNotFound", Runbook: "pod",
 		Message: "image %s does not exist",
-		Action:  "Correct spec.version or spec.image, or revert your last change to them",
+		Action:  action("Correct spec.version or spec.image, or revert your last change to them"),
 	})
 	OperatorImageNotFound = ImageNotFound.variant(
 		"image %s does not exist",
-		"Deploy the operator with an image that all nodes can pull")
+		action("Deploy the operator with an image that all nodes can pull"))
 	ImageNeverPulled = ImageNotFound.variant(
 		"image %s is not on the node, and spec.image.pullPolicy is Never",
-		"Load the image onto the nodes, change the policy, or revert your last change to spec.version or spec.image")
+		action("Load the image onto the nodes, change the policy, or revert your last change to spec.version or spec.image"))
 	ImageDenied = row(Cause{
 		Reason: "ImageAccessDenied", GracePeriod: applied, Runbook: "pod",
 		Message: "the registry denies access to image %s",
-		Action: "Add a pull Secret to spec.image.pullSecrets, or revert your last change to spec.version or " +
-			"spec.image",
+		Action: action("Add a pull Secret to spec.image.pullSecrets, or revert your last change to spec.version or " +
+			"spec.image"),
 	})
 	ImageNotPulled = row(Cause{
 		Reason: "ImageNotPulled", GracePeriod: unknown, Runbook: "pod",
 		Message: "image %s",
-		Action:  "Make the registry reachable from the nodes, or revert your last change to spec.version or spec.image",
+		Action: action("Make the registry reachable from the nodes, or revert your last change to spec.version or " +
+			"spec.image"),
 	})
 )
 
@@ -37,33 +38,34 @@ var (
 	OutOfMemory = row(Cause{
 		Reason: "OutOfMemory", Runbook: "pod",
 		Message: "etcd was OOM-killed at its memory limit of %s",
-		Action:  "Raise spec.podTemplate.spec.resources.limits.memory",
 	})
 	NodeOutOfMemory = OutOfMemory.variant(
 		"etcd was OOM-killed because its node ran out of memory",
-		"Set spec.podTemplate.spec.resources.requests.memory to what etcd needs")
+		action("Set spec.podTemplate.spec.resources.requests.memory to what etcd needs"))
 	ResizeFailed = row(Cause{
 		Reason: "ResizeFailed", GracePeriod: time.Minute, Runbook: "stuck-change",
 		Message: "the kubelet cannot apply the new CPU and memory: %s",
-		Action:  "Set " + memoryLimit + " well above what etcd uses, or revert your last change to the resources",
+		Action: action("Set spec.podTemplate.spec.resources.limits.memory well above what etcd uses, or revert your " +
+			"last change to the resources"),
 	})
 	ObjectNotFound = row(Cause{
 		Reason: "ObjectNotFound", GracePeriod: applied, Runbook: "pod",
-		Action: "Create it, or correct its name in the spec",
+		Action: action("Create it, or correct its name in the spec"),
 	})
+	// CrashLoop is reported by ofCrash, which completes its action.
 	CrashLoop = row(Cause{
 		Reason: "CrashLoopBackOff", GracePeriod: unknown, Runbook: "pod",
 		Message: "container %s",
-		Action:  "Check its log with kubectl quorate logs",
+		Action:  action("Check its log with kubectl %s"),
 	})
 	PodNotStarting = row(Cause{
 		Reason: "PodNotStarting", GracePeriod: unknown, Runbook: "pod",
 		Message: "the node cannot start the Pod: %s",
-		Action:  "Check the events of the Pod with kubectl describe pod",
+		Action:  action("Check the events of the Pod with kubectl describe pod"),
 	})
 	MemberNotStarting = PodNotStarting.after(cloud).variant(
 		"%s",
-		"Check the events of the Pod with kubectl describe pod")
+		PodNotStarting.Action)
 )
 
 // Volumes.
@@ -71,36 +73,33 @@ var (
 	StorageClassNotFound = row(Cause{
 		Reason: "StorageClassNotFound", GracePeriod: applied, Runbook: "pod",
 		Message: "StorageClass %s does not exist",
-		Action:  "Create it, or set spec.storage.storageClassName to an existing class",
+		Action:  action("Create it, or set spec.storage.storageClassName to an existing class"),
 	})
 	NoDefaultStorageClass = StorageClassNotFound.variant(
 		"there is no default StorageClass",
-		"Set spec.storage.storageClassName")
+		action("Set spec.storage.storageClassName"))
 	VolumeNotProvisioned = row(Cause{
 		Reason: "VolumeNotProvisioned", GracePeriod: cloud, Runbook: "pod",
 		Message: "no volume was provisioned for PVC %s",
-		Action:  "Check the events of the PVC with kubectl describe pvc",
+		Action:  action("Check the events of the PVC with kubectl describe pvc"),
 	})
 	VolumeNotWritable = row(Cause{
 		Reason: "VolumeNotWritable", Runbook: "pod",
 		Message: "the volume is not writable for %s",
-		Action: "Make that user the owner of the volume's root directory, or set spec.podTemplate.spec.securityContext " +
-			"to a user that can write there, such as {runAsUser: 0, runAsNonRoot: false}",
+		Action: action("Make that user the owner of the volume's root directory, or set " +
+			"spec.podTemplate.spec.securityContext to a user that can write there, such as {runAsUser: 0, runAsNonRoot: false}"),
 	})
 	VolumeNotExpanded = row(Cause{
 		Reason: "VolumeNotExpanded", GracePeriod: 5 * time.Minute, Runbook: "alarm-nospace",
 		Message: "no resizer has begun to expand the volume of %s",
-		Action:  "If the storage driver cannot expand volumes, give each member a new volume by replacing it",
+		Action:  action("If the storage driver cannot expand volumes, give each member a new volume by replacing it: %s"),
 	})
 	GrowthRefused = row(Cause{
-		Reason: v1alpha1.ReasonVolumeGrowthRefused, NeedsAction: true, Degrades: true,
-		Runbook: "stuck-change",
+		Reason: v1alpha1.ReasonVolumeGrowthRefused, NeedsAction: true, Degrades: true, Runbook: "stuck-change",
 		Message: "Kubernetes refuses to change volumes from %s",
-		Action:  "Use a StorageClass that allows volume expansion, or revert the change to spec.storage",
 	})
 	// GrowthRetried is GrowthRefused for an error that the resizer keeps retrying.
-	GrowthRetried = GrowthRefused.after(cloud).variant(
-		"the storage provider failed to expand %s", GrowthRefused.Action)
+	GrowthRetried = GrowthRefused.after(cloud).variant("the storage provider failed to expand %s", NoAction)
 )
 
 // Scheduling.
@@ -108,14 +107,14 @@ var (
 	Unschedulable = row(Cause{
 		Reason: "Unschedulable", GracePeriod: cloud, Runbook: "pod",
 		Message: "the Pod cannot be scheduled: %s",
-		Action:  "Add a node that meets the Pod's requirements, or relax them in spec.podTemplate.spec",
+		Action:  action("Add a node that meets the Pod's requirements, or relax them in spec.podTemplate.spec"),
 	})
 	NoRoom = Unschedulable.variant(
 		"no node has enough free resources: %s",
-		"Add a node, or lower spec.podTemplate.spec.resources.requests")
+		action("Add a node, or lower spec.podTemplate.spec.resources.requests"))
 	NoNodeAdmits = Unschedulable.variant(
 		"no node matches the Pod: %s",
-		"Add a matching node, or change the affinity, nodeSelector or tolerations in spec.podTemplate.spec")
+		action("Add a matching node, or change the affinity, nodeSelector or tolerations in spec.podTemplate.spec"))
 )
 
 // Requests that the API server rejects.
@@ -123,31 +122,31 @@ var (
 	QuotaExceeded = row(Cause{
 		Reason: "QuotaExceeded", GracePeriod: applied, Runbook: "pod",
 		Message: "ResourceQuota %s",
-		Action:  "Raise the quota, or request less in the spec",
+		Action:  action("Raise the quota, or request less in the spec"),
 	})
 	// VolumeQuotaExceeded is QuotaExceeded for a PVC.
 	VolumeQuotaExceeded = QuotaExceeded.after(QuotaExceeded.GracePeriod)
 	QuotaNeedsResources = QuotaExceeded.variant(
 		"ResourceQuota %s",
-		"Add the missing values to spec.podTemplate.spec.resources, or create a LimitRange with defaults")
+		action("Add the missing values to spec.podTemplate.spec.resources, or create a LimitRange with defaults"))
 	LimitExceeded = row(Cause{
 		Reason: "LimitRangeExceeded", GracePeriod: applied, Runbook: "pod",
 		Message: "a LimitRange rejects the requested resources: %s",
-		Action:  "Change the LimitRange, or change the resources or storage.size in the spec",
+		Action:  action("Change the LimitRange, or change the resources or storage.size in the spec"),
 	})
 	PolicyViolated = row(Cause{
 		Reason: "PolicyViolated", GracePeriod: applied, Runbook: "pod",
-		Action: "Change the admission policy, or make spec.podTemplate comply with it, for example its " +
-			"securityContext",
+		Action: action("Change the admission policy, or make spec.podTemplate comply with it, for example its " +
+			"securityContext"),
 	})
 	PermissionsMissing = row(Cause{
 		Reason: "OperatorForbidden", GracePeriod: applied, Runbook: "pod",
 		Message: "the operator lacks an RBAC permission: %s",
-		Action:  "Reapply the ClusterRole of this release",
+		Action:  action("Reapply the ClusterRole of this release"),
 	})
 	Failed = row(Cause{
 		Reason: v1alpha1.ReasonActionFailed, NeedsAction: true, GracePeriod: unknown, Runbook: "stuck-change",
 		Message: "a request from the operator failed: %s",
-		Action:  "Check that the API server and its admission webhooks respond",
+		Action:  action("Check that the API server and its admission webhooks respond"),
 	})
 )

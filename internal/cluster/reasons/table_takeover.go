@@ -8,40 +8,32 @@ import (
 
 // What happens while a cluster takes over a running etcd, its source.
 var (
-	_             = row(Cause{Reason: v1alpha1.ReasonTrialCopy, Requested: true, InProgress: true})
-	_             = row(Cause{Reason: v1alpha1.ReasonTakingOver, Requested: true, InProgress: true})
-	TakeOverReady = row(Cause{
-		Reason: v1alpha1.ReasonTakeOverReady, NeedsAction: true, Runbook: "take-over",
-		Action: "Set spec.adopt.takeOver to status.takeOver.sourceID, and be ready to stop the source",
-	})
-	StopSource = row(Cause{
-		Reason: v1alpha1.ReasonStopSource, NeedsAction: true, Runbook: "take-over",
-		Action: "Stop all members of the source",
-	})
+	_               = row(Cause{Reason: v1alpha1.ReasonTrialCopy, Requested: true, InProgress: true})
+	_               = row(Cause{Reason: v1alpha1.ReasonTakingOver, Requested: true, InProgress: true})
+	TakeOverReady   = row(Cause{Reason: v1alpha1.ReasonTakeOverReady, NeedsAction: true, Runbook: "take-over"})
+	StopSource      = row(Cause{Reason: v1alpha1.ReasonStopSource, NeedsAction: true, Runbook: "take-over"})
 	TakeoverRefused = row(Cause{
 		Reason: v1alpha1.ReasonTakeOverRefused, NeedsAction: true, Runbook: "take-over",
-		Action: "Correct spec.adopt. If you remove it, a new cluster starts empty",
 	})
 	// SourceUnreachable is TakeoverRefused for an error that the next attempt may not have.
 	SourceUnreachable = TakeoverRefused.after(time.Minute)
 	TakeOverCanceled  = row(Cause{
 		Reason: v1alpha1.ReasonTakeOverCanceled, NeedsAction: true, Runbook: "take-over",
-		Action: "To try again, remove spec.adopt.takeOver, wait for the trial copy, and set it again",
 	})
 	// CopyKept is TakeOverCanceled while the source may have lost data.
-	CopyKept          = TakeOverCanceled.variant("", "Check the source's data before you delete the copy")
+	CopyKept          = TakeOverCanceled.variant("", NoAction)
 	SourceStillFenced = row(Cause{
 		Reason: v1alpha1.ReasonSourceStillFenced, NeedsAction: true, Runbook: "take-over",
-		Action: "Start the source again, so that the operator can lift the fence",
+		Action: action("Start the source again, so that the operator can lift the fence"),
 	})
 	// CopyStillRunning is SourceStillFenced while the Pod that could set the fence again is terminating.
 	CopyStillRunning = SourceStillFenced.after(30*time.Second).variant(
-		"the takeover was canceled, and the fence is lifted once Pod %s has terminated", "Check the Pod's node")
+		"the takeover was canceled, and the fence is lifted once Pod %s has terminated", NoAction)
 	SourceRunning = row(Cause{
 		Reason: v1alpha1.ReasonSourceRunning, Runbook: "take-over",
 		Message: "the source (cluster %s) responds again, although this cluster has replaced it, so its clients read " +
 			"outdated data",
-		Action: "Stop it, and remove it from Helm or Git. Do not disarm its alarm: writes to it would be lost",
+		Action: action("Stop it, and remove it from Helm or Git. Do not disarm its alarm: writes to it would be lost"),
 	})
 	// SourceReachable is SourceRunning while an alias leads to the source, or to anything else but the members.
 	SourceReachable = SourceRunning.variant("%s, outside this cluster, so some clients read outdated data or fail",
@@ -50,19 +42,19 @@ var (
 	StartSource = row(Cause{
 		Reason: v1alpha1.ReasonStartSource, NeedsAction: true, Runbook: "take-over",
 		Message: "clients cannot write: the members have stopped for the rollback, and the source does not respond: %s",
-		Action:  "Restore the source's Services and start it, which kubectl quorate adopt --rollback does",
+		Action:  action("Restore the source's Services and start it, which kubectl quorate adopt --rollback does"),
 	})
 	RolledBack = row(Cause{
 		Reason: v1alpha1.ReasonRolledBack, NeedsAction: true, Runbook: "take-over",
 		Message: "the source accepts writes again, from revision %s. This cluster never starts again, and only its " +
 			"volumes and backups have the writes that it accepted",
-		Action: "Restart the source's clients, and delete this EtcdCluster once you no longer need those writes",
+		Action: action("Restart the source's clients, and delete this EtcdCluster once you no longer need those writes"),
 	})
 	Fenced = row(Cause{
 		Reason: v1alpha1.ReasonFenced, NeedsAction: true, Degrades: true, Runbook: "take-over",
 		Message: "another cluster is taking over this cluster's data or has done so, and has stopped all writes with the " +
 			"alarm CORRUPT for the ID %s",
-		Action: "Finish or cancel the takeover at the EtcdCluster that has this ID in status.takeOver.fenceID. Run etcdctl " +
-			"alarm disarm only if that cluster never started and no longer exists",
+		Action: action("Finish or cancel the takeover at the EtcdCluster that has this ID in status.takeOver.fenceID. " +
+			"Run etcdctl alarm disarm only if that cluster never started and no longer exists"),
 	})
 )

@@ -5,16 +5,14 @@ var (
 	DatabaseAlmostFull = row(Cause{
 		Reason: "DatabaseAlmostFull", Advisory: true, Runbook: "alarm-nospace",
 		Message: "the data and its history have reached %s of the database quota, at which etcd rejects all writes",
-		Action:  DatabaseFull.Action,
 	})
 	RecentOOMKill = row(Cause{
 		Reason: "RecentOOMKill", Advisory: true, Runbook: "pod",
 		Message: "%s within the last hour, and that is likely to happen again",
-		Action:  OutOfMemory.Action,
 	})
 	CertificateExpiring = row(Cause{
 		Reason: "CertificateExpiring", Runbook: "certificates",
 		Message: "the certificate in Secret %s, or a CA in its chain, is about to expire, and new connections will fail",
-		Action:  certificateProblem.Action,
+		Action:  CertificateProblem.Action,
 	})
 )

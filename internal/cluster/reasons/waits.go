@@ -33,8 +33,8 @@ func (p Problem) wait() v1alpha1.Wait {
 	if p.Subject != "" && len(p.Subject) <= maxSubject {
 		w.Subject = &p.Subject
 	}
-	if do := p.Advice(); do != "" {
-		w.Action = &do
+	if do := p.Advice(); do != NoAction {
+		w.Action = &do.text
 	}
 	if !p.Deadline.IsZero() {
 		w.Deadline = new(metav1.NewTime(p.Deadline.Truncate(time.Second)))
@@ -44,7 +44,8 @@ func (p Problem) wait() v1alpha1.Wait {
 
 // OfWait turns an entry of status.waits back into a warning.
 func OfWait(w v1alpha1.Wait) Problem {
-	p := Of(w.Reason).variant("", "").With(w.Message).About(ptr.Deref(w.Subject, "")).Do(ptr.Deref(w.Action, ""))
+	p := Of(w.Reason).variant("", NoAction).With(w.Message).About(ptr.Deref(w.Subject, "")).
+		Do(Action{ptr.Deref(w.Action, "")})
 	if Due(w) {
 		return p.Within(0)
 	}
@@ -183,10 +184,10 @@ func affected(members []string) string {
 }
 
 // OfReady returns the problem behind the Ready condition of an EtcdArchive, EtcdBackup or EtcdUser. It has a cause only
-// if the condition is not True, and its reason has an action.
+// if the condition is not True, and its reason has a runbook.
 func OfReady(ready metav1.Condition) Problem {
 	p := Problem{Kind: KindBlocker, Reason: ready.Reason, Message: ready.Message}
-	if cause := Of(ready.Reason); cause.Action != "" && ready.Status != metav1.ConditionTrue {
+	if cause := Of(ready.Reason); cause.Runbook != "" && ready.Status != metav1.ConditionTrue {
 		p.Cause = cause
 	}
 	return p

@@ -13,6 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
 // Cluster is one observation of an EtcdCluster. It is never modified after it is built.
@@ -71,7 +72,7 @@ type Cluster struct {
 	Restore        *Restore
 	RestoreProblem string
 	// RestoreAdvice is what to do about that, unless it says so itself.
-	RestoreAdvice string
+	RestoreAdvice reasons.Action
 	// Source is what is known about the etcd that the cluster takes over; nil if there is none.
 	Source *Source
 	// OtherHistories are the waits of the cluster's EtcdArchives about other histories in their folders.

@@ -104,10 +104,9 @@ func (m *Member) refusesPeers() bool {
 // volume may be needed to regain a quorum. A member that refuses to start logs its own hash at its last revision, and
 // the hash of each peer that differs there (server/etcdserver/corrupt.go, InitialCheck). Hashes from other members can
 // be compared with it only at that revision.
-func (c *Cluster) settleDifference() string {
-	const page = "Find out whose data is right (docs/runbooks/alarm-corrupt.md#corrupt)"
+func (c *Cluster) settleDifference() reasons.Action {
 	if c.Etcd.Serving {
-		return page + ", and delete the PVC and the Pod of the member whose data is wrong"
+		return reasons.DeleteWrongData
 	}
-	return page + " before you delete anything: the member that runs may be the wrong one"
+	return reasons.CompareBeforeDeleting
 }

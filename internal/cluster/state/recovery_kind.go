@@ -1,6 +1,9 @@
 package state
 
-import "github.com/quorate/quorate/api/v1alpha1"
+import (
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+)
 
 // RecoveryKind says where the data of a new cluster comes from. All kinds share one record, one new volume and one
 // switch of the latch.
@@ -93,17 +96,17 @@ func (r *Recovery) Words() Words {
 }
 
 // GiveUp returns the instructions for canceling r.
-func (c *Cluster) GiveUp(r *Recovery) string {
+func (c *Cluster) GiveUp(r *Recovery) reasons.Action {
 	switch kind := r.Kind(); {
 	case kind == KindTakeover && r.Takeover.Trial != nil:
-		return "To cancel the takeover, remove spec.adopt.takeOver"
+		return reasons.CancelTakeover
 	case kind == KindTakeover:
-		return "Resolve what keeps the Pod from running. If you remove spec.adopt instead, the cluster starts empty"
+		return reasons.UnblockTrialPod
 	case kind == KindRestore && !c.Formed():
-		return "Correct spec.restore. If you remove it, the cluster starts empty"
+		return reasons.CorrectInitialRestore
 	case kind == KindRestore:
-		return "Correct spec.restore, or remove it to cancel the restore"
+		return reasons.CorrectOrCancelRestore
 	default:
-		return "To cancel the recovery, remove spec.recovery and delete the ConfigMap " + r.Object
+		return reasons.CancelRecovery.With(r.Object)
 	}
 }

@@ -88,7 +88,7 @@ func createLatch(ctx context.Context, w *writer, l state.Latch) error {
 		return &reasons.AdvisedError{
 			Err: conflictError(fmt.Sprintf("ConfigMap %s is missing the label %s=%s: restore it, or an empty cluster may "+
 				"start next to the existing data", seen.Name, metadata.LabelCluster, w.cluster.Name)),
-			Advice: "Delete the ConfigMap only if it belongs to something else",
+			Advice: reasons.DeleteForeignLatch,
 		}
 	}
 	return err

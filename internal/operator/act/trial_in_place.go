@@ -43,8 +43,7 @@ func (e *Executor) tryImage(ctx context.Context, c *state.Cluster, step steps.St
 	if bypasses {
 		return &RefusedError{Step: step, Problems: reasons.Problems{
 			reasons.Wait(v1alpha1.ReasonInvalidSpec, s.Member+" keeps its image, because an admission policy rewrites only "+
-				"the images of new Pods and this Pod cannot be recreated").
-				Then("Make the policy cover Pod updates, or set the rewritten image in spec.image"),
+				"the images of new Pods and this Pod cannot be recreated").Suggest(reasons.CoverPodUpdates),
 		}}
 	}
 	return judge(err, pod, step)

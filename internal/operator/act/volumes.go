@@ -79,19 +79,16 @@ func growthRefused(c *v1alpha1.EtcdCluster, s steps.ResizeVolumes, target steps.
 		field = "storage.maxSize" // the volumes grow by themselves
 	}
 	// Without a resizer, an allowed expansion neither happens nor can be taken back.
-	advice := fmt.Sprintf("Set %s back to %s, or replace the members one at a time to get larger volumes "+
-		"(kubectl quorate replace). Only if the storage driver can expand volumes, set allowVolumeExpansion: true in "+
-		"the StorageClass", field, was)
+	advice := reasons.RevertSizeOrReplace.With(field, was)
 	switch {
 	case strings.Contains(cause.Error(), "less than previous value"): // without RecoverVolumeExpansionFailure
-		advice = fmt.Sprintf("Kubernetes before 1.32 cannot cancel an expansion. Replace the members one at a time (%s), "+
-			"or set %s back to %s and add storage capacity", v1alpha1.AnnotationReplaceMember, field, was)
+		advice = reasons.ReplaceToCancelExpansion.With(v1alpha1.AnnotationReplaceMember, field, was)
 	case s.Size < target.Request:
-		advice = fmt.Sprintf("Set %s to %s", field, was)
+		advice = reasons.SetSize.With(field, was)
 	case strings.Contains(cause.Error(), "exceeded quota"):
-		advice = fmt.Sprintf("Set %s back to %s, or raise the ResourceQuota", field, was)
+		advice = reasons.RevertSizeOrRaiseQuota.With(field, was)
 	case strings.Contains(cause.Error(), "usage per PersistentVolumeClaim"):
-		advice = fmt.Sprintf("Set %s back to %s, or change the LimitRange", field, was)
+		advice = reasons.RevertSizeOrChangeLimitRange.With(field, was)
 	}
 	about := fmt.Sprintf("%s to %s: %s", was, wanted, reasonOf(cause))
 	return &RefusedError{Step: s, Problems: reasons.Problems{reasons.GrowthRefused.With(about).Do(advice).Blocking()}}

@@ -97,19 +97,15 @@ func (d Destination) Problem(reason string, f Failure) reasons.Problem {
 		return cause.With("PVC " + d.claim() + " is full").About(d.claim()).Do(d.expansion()).Within(0)
 	case archive.FaultNotWritable:
 		return cause.With(fmt.Sprintf("PVC %s is not writable for %s", d.claim(), userOf(f.Pod))).About(d.claim()).
-			Do(fmt.Sprintf("Make that user the owner of the volume's root directory, or set runAsUser in "+
-				"spec.podTemplate.spec.securityContext of EtcdCluster %s to its owner", d.Archive.Spec.ClusterName)).Within(0)
+			Do(reasons.MakeBackupVolumeWritable.With(d.Archive.Spec.ClusterName)).Within(0)
 	case archive.FaultRefused:
-		return cause.With(quote).Do("Correct the credentials in the destination's Secret, or grant them that access")
+		return cause.With(quote).Do(reasons.CorrectStorageCredentials)
 	case archive.FaultUnreachable:
-		return cause.With(quote).Do("Make the object storage reachable from the Pod, or correct the endpoint or caSecret " +
-			"in spec.destination")
+		return cause.With(quote).Do(reasons.MakeStorageReachable)
 	case archive.FaultNoEtcd:
-		return cause.With(quote).Do(fmt.Sprintf("Allow the Pod to reach DNS and port 2379 of EtcdCluster %s, for example "+
-			"in NetworkPolicies", d.Archive.Spec.ClusterName))
+		return cause.With(quote).Do(reasons.AllowBackupPodToCluster.With(d.Archive.Spec.ClusterName))
 	case archive.FaultNodeFull:
-		return cause.With("the disk of the Pod's node is full").
-			Do("Free up space on that node: a backup Pod needs up to three times the size of the database")
+		return cause.With("the disk of the Pod's node is full").Do(reasons.FreeNodeDisk)
 	default:
 		return cause.With(quote)
 	}
@@ -117,14 +113,13 @@ func (d Destination) Problem(reason string, f Failure) reasons.Problem {
 
 // expansion asks for twice the size. A shorter retention does not help at once, because backups expire only after a
 // restore test has stored a new copy.
-func (d Destination) expansion() string {
+func (d Destination) expansion() reasons.Action {
 	size := "SIZE"
 	if double := d.Size.DeepCopy(); !double.IsZero() {
 		double.Add(d.Size)
 		size = double.String()
 	}
-	return fmt.Sprintf(`Expand it: kubectl -n %s patch pvc %s -p '{"spec":{"resources":{"requests":{"storage":%q}}}}'. `+
-		"To need less space afterward, shorten spec.retention.window", d.Archive.Namespace, d.claim(), size)
+	return reasons.ExpandBackupPVC.With(d.Archive.Namespace, d.claim(), size)
 }
 
 // outOfMemory is the members' diagnosis of an OOM kill; nil if there was none.

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -34,7 +35,7 @@ func (o *Observer) readRestore(ctx context.Context, c *state.Cluster) error {
 	switch {
 	case apierrors.IsNotFound(err), meta.IsNoMatchError(err):
 		c.RestoreProblem = "there is no EtcdArchive " + name + " in this namespace"
-		c.RestoreAdvice = "Create it, or set spec.restore.from.archive to the location of the backup"
+		c.RestoreAdvice = reasons.CreateArchiveToRestore
 		return nil
 	case err != nil:
 		return fmt.Errorf("read the EtcdArchive: %w", err)

@@ -51,7 +51,7 @@ func TestReadRestore_BackupName(t *testing.T) {
 			if err := o.readRestore(t.Context(), c); err != nil {
 				t.Fatal(err)
 			}
-			if found := c.Restore != nil; found != (tt.problem == "") || !strings.Contains(c.RestoreProblem+". "+c.RestoreAdvice, tt.problem) ||
+			if found := c.Restore != nil; found != (tt.problem == "") || !strings.Contains(c.RestoreProblem+". "+c.RestoreAdvice.String(), tt.problem) ||
 				found && c.Restore.Lineage != "" { // the archive refuses a name that several lineages have
 				t.Errorf("the restore is %+v, and the problem %q", c.Restore, c.RestoreProblem)
 			}

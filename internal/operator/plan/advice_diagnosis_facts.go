@@ -16,17 +16,17 @@ import (
 )
 
 // Remedy is the most promising action for a cluster whose problem has no known cause; empty when no Pod stands out.
-func Remedy(c *state.Cluster) string {
+func Remedy(c *state.Cluster) reasons.Action {
 	_, do := diagnose(c)
 	return do
 }
 
 // diagnose returns what Kubernetes shows about the Pod that most likely holds up the cluster, and what to do about it.
 // Both are empty when no Pod stands out.
-func diagnose(c *state.Cluster) (shown, do string) {
+func diagnose(c *state.Cluster) (shown string, do reasons.Action) {
 	name := c.Object.Name + " -n " + c.Object.Namespace
 	if ptr.Deref(c.Object.Spec.Paused, false) {
-		return "", "The operator repairs nothing while the cluster is paused. Resume it: kubectl quorate resume " + name
+		return "", reasons.ResumeCluster.With(name)
 	}
 	if outvoted(c, c.Members) {
 		return "", outvotedAdvice(c)
@@ -34,17 +34,16 @@ func diagnose(c *state.Cluster) (shown, do string) {
 	for _, p := range c.Pods() {
 		if p.Forced && len(p.Finalizers) > 0 {
 			return fmt.Sprintf("Pod %s has stopped, but is held by the finalizer %s", p.Name, strings.Join(p.Finalizers, ", ")),
-				fmt.Sprintf(`Fix the controller that owns the finalizer, or remove it: kubectl -n %s patch pod %s `+
-					`--type=merge -p '{"metadata":{"finalizers":null}}'`, c.Object.Namespace, p.Name)
+				reasons.RemoveFinalizer.With(c.Object.Namespace, p.Name)
 		}
 	}
 	suspects := membersThat(c, func(m state.Member) bool { return m.Health != state.Healthy || !m.Pod.Ready })
 	if len(suspects) == 0 {
-		return "", ""
+		return "", reasons.NoAction
 	}
 	m := slices.MaxFunc(suspects, func(a, b state.Member) int { return suspicion(c, a) - suspicion(c, b) })
 	if m.Pod == nil {
-		return "", ""
+		return "", reasons.NoAction
 	}
 	return describe(c, m), memberAdvice(c, m)
 }
@@ -76,28 +75,28 @@ func describe(c *state.Cluster, m state.Member) string {
 }
 
 // memberAdvice is what to do about a member that has a Pod and does not serve.
-func memberAdvice(c *state.Cluster, m state.Member) string {
+func memberAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	p, kubectl := m.Pod, "kubectl -n "+c.Object.Namespace
 	logs := "read the log: " + kubectl + " logs " + m.Name
 	switch {
 	case onNode(c, p.Node) != "":
-		return reasons.Join("Bring node "+p.Node+" back", ifOff(c, p.Node))
+		return reasons.BringNodeBack.With(p.Node).And(ifOff(c, p.Node))
 	case !p.Running && !p.Terminating, m.Health == state.Healthy:
-		return "Check the Pod's events: " + kubectl + " describe pod " + m.Name
+		return reasons.DescribePod.With(kubectl, m.Name)
 	case slownessExplains(m) && !requested(c, m):
 		return slowAdvice(c, m)
 	case busy(c, m):
-		return "A restart would repeat its work from the beginning. Check the disk of node " + p.Node + ", and " + logs
+		return reasons.CheckLoadingMember.With(p.Node, logs)
 	case mayReplace(c, m), neverJoined(c, m):
-		return "Check the disk and the network of node " + p.Node + ". To replace the member, run " + askCommand(c, m)
+		return reasons.CheckMemberDiskAndNetwork.With(p.Node, askCommand(c, m))
 	case p.Terminating:
-		return "The kubelet cannot stop it. Check the disk of node " + p.Node + ", and restart the node if the disk hangs"
+		return reasons.CheckHungDisk.With(p.Node)
 	case p.Ready:
-		return "Check the NetworkPolicies and the network between the operator and the Pod, and " + logs
+		return reasons.CheckPathToMember.With(logs)
 	case m.Process.Hung(), c.Etcd.Serving, len(c.Voters()) == 1:
 		return restartAdvice(c, m)
 	default:
-		return "Check the members' disks, and the network and DNS between them (port 2380). Then " + logs
+		return reasons.CheckPathBetweenMembers.With(logs)
 	}
 }
 
@@ -114,24 +113,22 @@ func isolated(c *state.Cluster, m state.Member) bool {
 
 // isolation reports an isolated member. A replacement helps only if it gets another network, so it comes last.
 func isolation(c *state.Cluster, m state.Member) reasons.Problem {
-	do := fmt.Sprintf("Check DNS and the MTU, and allow TCP port 2380 to and from its Pod on node %s; kubectl -n %s "+
-		"logs %s shows the errors", m.Pod.Node, c.Object.Namespace, m.Name)
+	do := reasons.ReconnectMember.With(m.Pod.Node, c.Object.Namespace, m.Name)
 	if mayReplace(c, m) {
-		do += ". If you cannot fix that, replace the member: " + askCommand(c, m)
+		do = do.And(reasons.ReplaceIfUnfixable.With(replaceCommand(c, m)))
 	}
 	return reasons.MemberIsolated.About(m.Name).Of(m.Name).Do(do)
 }
 
 // restartAdvice says how to restart a member without losing its data.
-func restartAdvice(c *state.Cluster, m state.Member) string {
+func restartAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	switch _, container, _ := strings.Cut(m.Pod.ContainerID, "://"); {
 	case survivesPodDeletion(c, m):
-		return fmt.Sprintf("Restart it, which keeps its data: kubectl -n %s delete pod %s", c.Object.Namespace, m.Name)
+		return reasons.RestartPod.With(c.Object.Namespace, m.Name)
 	case mayReplace(c, m):
-		return "The other members have all of its data. To replace it, run " + askCommand(c, m)
+		return reasons.ReplaceRedundantMember.With(askCommand(c, m))
 	default:
-		return fmt.Sprintf("Keep the Pod, because the member would not come back without it. Restart only its container, "+
-			"on node %s: crictl stop %s", m.Pod.Node, container)
+		return reasons.RestartContainer.With(m.Pod.Node, container)
 	}
 }
 

@@ -17,28 +17,22 @@ import (
 // Users follow the status to the letter. So a destructive action is advised only if it loses nothing. Otherwise the
 // status says how to save the data, or what to wait for. advice_test.go checks this for all rules.
 
-const (
-	// saveFirst says how to save data that exists only in a Pod. The page explains how to start a new cluster from it.
-	saveFirst = "copy the data into a new cluster with etcdctl snapshot save" + howTo
-	saveIt    = "save it with etcdctl snapshot save" + howTo
-	howTo     = " (docs/operate/copy-data.md)"
-	// unlabel says how to hide a PVC from the operator without losing its data.
-	unlabel = "remove the label " + metadata.LabelCluster + " from"
-)
+// unlabel says how to hide a PVC from the operator without losing its data.
+const unlabel = "remove the label " + metadata.LabelCluster + " from"
 
 // withoutTrust is the advice for when no certificate that the members accept can be restored. A new CA is created only
 // after no Pod trusts the old one, so a Pod that cannot terminate would keep all others from starting.
-func withoutTrust(c *state.Cluster) string {
+func withoutTrust(c *state.Cluster) reasons.Action {
 	if c.Ephemeral() {
-		return saveFirst + ": do not delete the Pods first, because they hold the data"
+		return reasons.KeepPods.With(reasons.CopyData)
 	}
 	if names := onlyInPods(c); len(names) > 0 {
-		return saveFirst + ": do not delete the Pods first, because they hold the data of " + abbreviate(names)
+		return reasons.KeepPodsOf.With(reasons.CopyData, abbreviate(names))
 	}
 	if why := whyCannotRestartAll(c); why != "" {
-		return "wait until all members can restart together, which gives them a new CA: " + why
+		return reasons.AwaitJointRestart.With(why)
 	}
-	return "delete all member Pods at once: they restart on their volumes with a new CA"
+	return reasons.DeleteAllPods
 }
 
 // onlyInPods names the members whose data would be lost or inaccessible after their Pods stop.
@@ -92,53 +86,57 @@ func whyCannotRestartAll(c *state.Cluster) string {
 
 // startAdvice is the advice for a member that does not start; empty if there is nothing to do, or if Kubernetes already
 // reports the cause.
-func startAdvice(c *state.Cluster, m state.Member) string {
+func startAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	if m.Health == state.Healthy || m.Pod != nil && m.Pod.Terminating {
-		return ""
+		return reasons.NoAction
 	}
-	for _, advice := range []func(*state.Cluster, state.Member) string{
+	for _, advice := range []func(*state.Cluster, state.Member) reasons.Action{
 		unmountable, awaitedNode, eventsOf, replacementAdvice,
 	} {
-		if do := advice(c, m); do != "" {
+		if do := advice(c, m); do != reasons.NoAction {
 			return do
 		}
 	}
-	return ""
+	return reasons.NoAction
 }
 
 // awaitedNode is the advice for a Pod whose volume can only be attached to out-of-service nodes, while its member
 // cannot be replaced. As long as such a node exists it may come back, so no data counts as lost.
-func awaitedNode(c *state.Cluster, m state.Member) string {
+func awaitedNode(c *state.Cluster, m state.Member) reasons.Action {
 	if c.Etcd.Serving || m.Pod == nil || m.Pod.Node != "" || m.Volume == nil ||
 		m.Volume.PV == nil || len(m.Volume.PV.Hosts) == 0 {
-		return ""
+		return reasons.NoAction
 	}
 	for _, name := range m.Volume.PV.Hosts {
 		if !c.Nodes[name].OutOfService {
-			return ""
+			return reasons.NoAction
 		}
 	}
-	return "Its volume can be attached only to " + strings.Join(m.Volume.PV.Hosts, " or ") +
-		" (out of service): bring the node back, or delete the Node object if it is permanently gone"
+	return reasons.BringVolumeNodeBack.With(strings.Join(m.Volume.PV.Hosts, " or "))
 }
 
 // replacementAdvice is the advice for a member that will never start on its data again; empty if it may. A replacement
 // is advised only if it can begin.
-func replacementAdvice(c *state.Cluster, m state.Member) string {
+func replacementAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	unusable := m.Volume != nil && m.Volume.Retired
 	alone := len(c.Voters()) == 1 && m.Health != state.Healthy
 	remade := needsNewPod(c, m) && !c.DataDiffers() // each copy may be the right one
 	stuck := unusable || remade || lostByRestart(c, m) || strandedByCordon(c, m) != ""
 	if !stuck || alone || m.Rebound() || !c.Etcd.Listed || requested(c, m) {
-		return ""
+		return reasons.NoAction
 	}
-	return "To replace it, run " + askCommand(c, m)
+	return reasons.ReplaceMember.With(askCommand(c, m))
 }
 
 // askCommand is the command that requests the replacement of the member.
 func askCommand(c *state.Cluster, m state.Member) string {
 	return fmt.Sprintf("kubectl -n %s annotate --overwrite etcdclusters.quorate.dev %s %s=%s",
 		c.Object.Namespace, c.Object.Name, v1alpha1.AnnotationReplaceMember, metadata.FormatID(m.ID))
+}
+
+// replaceCommand is askCommand with the plugin.
+func replaceCommand(c *state.Cluster, m state.Member) string {
+	return fmt.Sprintf("kubectl quorate replace %s %s -n %s", c.Object.Name, m.Name, c.Object.Namespace)
 }
 
 // mountTime is how long a Pod may wait for a node, its volumes and its image before the status says where to look.
@@ -151,16 +149,16 @@ func waitsLong(c *state.Cluster, p *state.Pod) bool {
 
 // eventsOf points to the Pod's events, the only place where Kubernetes says why a node does not create its containers.
 // For example, the directory of a local volume may be missing.
-func eventsOf(c *state.Cluster, m state.Member) string {
+func eventsOf(c *state.Cluster, m state.Member) reasons.Action {
 	if !waitsLong(c, m.Pod) || m.Pod.Waiting != "ContainerCreating" || m.Pod.Node == "" {
-		return ""
+		return reasons.NoAction
 	}
 	if n, known := c.Nodes[m.Pod.Node]; known && !n.Ready {
-		return ""
+		return reasons.NoAction
 	}
-	where := fmt.Sprintf("Check its events: kubectl -n %s describe pod %s", c.Object.Namespace, m.Name)
+	where := reasons.CheckPodEvents.With(c.Object.Namespace, m.Name)
 	if !c.Etcd.Listed && !c.Etcd.Serving && !majorityReady(c) && m.Volume != nil && m.Volume.Endangered() == "" {
-		where += ", and if its disk is permanently lost, see docs/runbooks/quorum-lost.md#lost-local-disks"
+		return reasons.SeeLostLocalDisks.With(where)
 	}
 	return where
 }
@@ -168,10 +166,10 @@ func eventsOf(c *state.Cluster, m state.Member) string {
 // formerVolumesAdvice names removed members that still hold volumes. If every node has one disk, a new member gets none
 // until their PVCs are deleted, and that deletion normally waits for the new member. Healthy voters have all of that
 // data, unless an alarm leaves it unclear whose data is correct.
-func formerVolumesAdvice(c *state.Cluster, m state.Member) string {
+func formerVolumesAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	if m.Volume == nil || m.Volume.PersistentVolume != "" || !waitsLong(c, m.Pod) || !c.AllVotersHealthy() ||
 		len(c.Etcd.Alarms) > 0 || !reasons.LacksVolume(m.Pod.Waiting) {
-		return ""
+		return reasons.NoAction
 	}
 	var names []string
 	for _, v := range c.Leftovers.Volumes {
@@ -181,39 +179,37 @@ func formerVolumesAdvice(c *state.Cluster, m state.Member) string {
 		}
 	}
 	if len(names) == 0 {
-		return ""
+		return reasons.NoAction
 	}
-	return "If no volume is available, delete the PVCs of removed members (the other members have all their data): " +
-		abbreviate(names)
+	return reasons.FreeFormerVolumes.With(abbreviate(names))
 }
 
 // unmountable is the advice for a Pod that cannot mount its volume, for example after a node restart, while the cluster
 // has no quorum. The volume does not count as lost until the Pod is deleted, because the Pod may still have it mounted.
-func unmountable(c *state.Cluster, m state.Member) string {
+func unmountable(c *state.Cluster, m state.Member) reasons.Action {
 	if c.Etcd.Listed || m.Volume == nil || m.Volume.Vanishing() == "" || m.Pod == nil ||
 		m.Pod.Waiting != "ContainerCreating" {
-		return ""
+		return reasons.NoAction
 	}
-	return "Its PersistentVolume is missing: restore it, or set it to Retain if it still exists, then delete Pod " + m.Name
+	return reasons.RestorePersistentVolume.With(m.Name)
 }
 
 // saveThenDelete is the advice for the Pod of an ephemeral member that is not serving, after so many others were lost
 // that no majority remains.
-func saveThenDelete(c *state.Cluster, p state.Pod) string {
+func saveThenDelete(c *state.Cluster, p state.Pod) reasons.Action {
 	if n, known := c.Nodes[p.Node]; known && !n.Ready && !n.OutOfService {
-		return "Wait until it is serving again" + onNode(c, p.Node)
+		return reasons.AwaitServing.With(onNode(c, p.Node))
 	}
-	return sentence(saveIt) + ", then delete the Pod: any unsaved data will be lost"
+	return reasons.SaveThenDeletePod
 }
 
 // withoutPVCs is the advice for when Pods or volumes exist, but neither the latch nor a usable PVC does.
-func withoutPVCs(c *state.Cluster) string {
-	return fmt.Sprintf("If the PVCs lost the label %s=%s, restore it, or else %s, then delete and recreate the "+
-		"EtcdCluster", metadata.LabelCluster, c.Object.Name, saveIt)
+func withoutPVCs(c *state.Cluster) reasons.Action {
+	return reasons.RelabelOrRecreate.With(metadata.LabelCluster, c.Object.Name)
 }
 
 // withoutAnything is the advice for when nothing remains of a cluster that has run before.
-func withoutAnything(c *state.Cluster) string {
+func withoutAnything(c *state.Cluster) reasons.Action {
 	outcome := "start empty"
 	if c.Object.Spec.Restore != nil {
 		outcome = "run spec.restore"
@@ -221,8 +217,7 @@ func withoutAnything(c *state.Cluster) string {
 	if c.Object.Spec.Adopt != nil {
 		outcome = "run spec.adopt again"
 	}
-	return fmt.Sprintf("Restore the members' PVCs or their label %s=%s, or delete and recreate the EtcdCluster to %s",
-		metadata.LabelCluster, c.Object.Name, outcome)
+	return reasons.RestorePVCsOrRecreate.With(metadata.LabelCluster, c.Object.Name, outcome)
 }
 
 // byBootstrap lists the members' volumes, or Pods, by the bootstrap from which they come.
@@ -241,14 +236,13 @@ func byBootstrap(c *state.Cluster) string {
 
 // anotherLatch says what happens if an unreadable latch is deleted: it is recreated from what the volumes or Pods
 // record. Without them, an empty cluster would start.
-func anotherLatch(c *state.Cluster) string {
+func anotherLatch(c *state.Cluster) reasons.Action {
 	name := metadata.LatchName(c.Object.Name)
 	unreadable := func(o state.ForeignObject) bool { return o.Kind == "ConfigMap" && o.Name == name && o.Problem != "" }
 	unfinished := func(r *state.Recovery) bool { return !r.Finished }
 	if !slices.ContainsFunc(c.Leftovers.Foreign, unreadable) || len(c.Members) == 0 ||
 		slices.ContainsFunc(c.Recoveries, unfinished) {
-		return ""
+		return reasons.NoAction
 	}
-	return fmt.Sprintf("; only the ConfigMap %s can be deleted: it is recreated from the metadata of %s", name,
-		byBootstrap(c))
+	return reasons.DeleteOnlyLatch.With(name, byBootstrap(c))
 }

@@ -3,15 +3,16 @@ package plan
 import (
 	"strings"
 
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // FreeQuotaAdvice is the advice for a ResourceQuota that rejects the PVC of a new member while PVCs of removed members
 // use it up; empty if there are none. The operator deletes those only after the new member has joined. Healthy voters
 // have all of their data, unless an alarm leaves it unclear whose data is correct.
-func FreeQuotaAdvice(c *state.Cluster) string {
+func FreeQuotaAdvice(c *state.Cluster) reasons.Action {
 	if !c.Etcd.Listed || !c.Formed() || !c.AllVotersHealthy() || len(c.Etcd.Alarms) > 0 {
-		return ""
+		return reasons.NoAction
 	}
 	var names []string
 	for _, v := range c.Leftovers.Volumes {
@@ -20,8 +21,7 @@ func FreeQuotaAdvice(c *state.Cluster) string {
 		}
 	}
 	if len(names) == 0 {
-		return ""
+		return reasons.NoAction
 	}
-	return "Raise the quota, or free it by deleting the PVCs of removed members (the other members have all their " +
-		"data): kubectl -n " + c.Object.Namespace + " delete pvc " + strings.Join(names, " ")
+	return reasons.FreeQuota.With(c.Object.Namespace, strings.Join(names, " "))
 }

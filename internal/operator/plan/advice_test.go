@@ -32,7 +32,7 @@ func everythingTold(d plan.Decision) string {
 		messages = append(messages, b.Text())
 	}
 	for _, t := range d.Problems.Warnings() {
-		messages = append(messages, t.Message+". "+t.Advice())
+		messages = append(messages, t.Message+". "+t.Advice().String())
 	}
 	return strings.Join(messages, "\n")
 }
@@ -54,7 +54,7 @@ func (a advices) run(t *testing.T) {
 			text, problems := everythingTold(d), d.Problems
 			for _, m := range c.Members {
 				if p := c.Problem(m); p != nil {
-					text, problems = text+"\n"+p.Action, append(problems, *p)
+					text, problems = text+"\n"+p.Action.String(), append(problems, *p)
 				}
 			}
 			checkWording(t, problems)

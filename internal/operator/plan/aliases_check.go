@@ -17,11 +17,9 @@ func foreignAliases(c *state.Cluster, report reporter) {
 		switch {
 		case len(a.Others) > 0 && c.Etcd.Serving: // until then, the source's endpoints may still be disappearing
 			report(reasons.SourceReachable.With(fmt.Sprintf("Service %s leads to %s", a.Name, abbreviate(a.Others))).
-				Do("If that is the source, stop it, keep it stopped and do not disarm its alarm: " +
-					cmp.Or(a.StopOthers, "delete its Pods or endpoints") + ". Otherwise remove the alias"))
+				Do(reasons.StopSourceBehindAlias.With(cmp.Or(a.StopOthers, "delete its Pods or endpoints"))))
 		case a.Switch != "" && !mayCarry(c, a):
-			report(reasons.AliasNotSwitched.About(a.Name).
-				Do("Remove the alias or, if its clients should use this cluster, run " + a.Switch))
+			report(reasons.AliasNotSwitched.About(a.Name).Do(reasons.RemoveOrSwitchAlias.With(a.Switch)))
 		}
 		switch {
 		case len(a.PodNames) == 0:

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -45,13 +46,13 @@ func carried(a state.Alias) state.Alias {
 
 // podNamesRefusal says why a takeover must not begin with the Pod names in the spec, and what to do. Both are empty if
 // it may.
-func podNamesRefusal(c *state.Cluster) (why, do string) {
+func podNamesRefusal(c *state.Cluster) (why string, do reasons.Action) {
 	for _, a := range c.Aliases {
 		if a.Manager.Kind != "" {
 			return managerDanger(a), managerAdvice(c, a)
 		}
 	}
-	return "", ""
+	return "", reasons.NoAction
 }
 
 // managerDanger says why the Pod names of an alias are not carried.
@@ -65,19 +66,16 @@ func managerDanger(a state.Alias) string {
 	return fmt.Sprintf("%s could remove this cluster's members through the Pod names below Service %s", who, a.Name)
 }
 
-func managerAdvice(c *state.Cluster, a state.Alias) string {
+func managerAdvice(c *state.Cluster, a state.Alias) reasons.Action {
 	m, namespace := a.Manager, c.Object.Namespace
 	allow := fmt.Sprintf("kubectl -n %s annotate service %s %s=%s", namespace, a.Name, v1alpha1.AnnotationPodNames,
 		v1alpha1.PodNamesAllowed)
 	switch m.Kind {
 	case state.ManagerHook:
-		return "Upgrade the release without that hook, and keep it off. In Bitnami's chart, set " +
-			"preUpgradeJob.enabled=false, below etcd if it is a subchart"
+		return reasons.RemoveHelmHook
 	case state.ManagerChart:
-		return "Set preUpgradeJob.enabled=false in the chart's values, below etcd if it is a subchart, and confirm that " +
-			"with " + allow
+		return reasons.DisablePreUpgradeJob.With(allow)
 	default:
-		return fmt.Sprintf("Take the source away from that operator, which leaves it running: kubectl -n %s delete %s/%s "+
-			"--cascade=orphan. If it manages no etcd members, run %s instead", namespace, m.Owner, m.Name, allow)
+		return reasons.OrphanSource.With(namespace, m.Owner, m.Name, allow)
 	}
 }

@@ -1,8 +1,6 @@
 package plan
 
 import (
-	"fmt"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -27,7 +25,8 @@ func authentication(w *planner) {
 		return
 	}
 	w.report(p.Blocking())
-	if known := c.Authentication.Problem; known.Message != "" && known.Action == "" && c.Now.After(w.scheduled) {
+	known := c.Authentication.Problem
+	if known.Message != "" && known.Action == reasons.NoAction && c.Now.After(w.scheduled) {
 		w.scheduled = c.Now // it waits for a CA rotation, which has its own deadlines
 	}
 }
@@ -57,9 +56,7 @@ func lockout(c *state.Cluster) reasons.Problem {
 		pod = c.Members[0].Name
 	}
 	return reasons.AuthEnabledManually.About(certs.CertificateSecretName(name, state.ClientCertificate)).
-		Do(fmt.Sprintf("Set spec.access.authentication to Enabled to let the operator manage users, create the user "+
-			"client yourself, or run kubectl -n %s exec %s -- etcdctl --user=root:PASSWORD auth disable", c.Object.Namespace,
-			pod))
+		Do(reasons.ManageAuthentication.With(c.Object.Namespace, pod))
 }
 
 // reportBypass asks for an upgrade while authentication relies on an etcd release with a known bypass.
@@ -70,15 +67,12 @@ func (w *planner) reportBypass() {
 	}
 	if b := permissions.BypassAmong(c.Version()); b != nil {
 		w.report(reasons.PermissionsNotEnforced.About(b.Release).
-			Do(fmt.Sprintf(`Upgrade to %[1]s or later: kubectl -n %[2]s patch `+
-				`etcdclusters.quorate.dev %[3]s --type=merge -p '{"spec":{"version":"%[1]s"}}'`, b.FixedIn, c.Object.Namespace,
-				c.Object.Name)))
+			Do(reasons.UpgradeForPermissions.With(b.FixedIn, c.Object.Namespace, c.Object.Name)))
 		return
 	}
 	for _, m := range c.Members {
 		if b := permissions.BypassAmong(m.Probe.Version, presentVersion(m)); b != nil {
-			w.report(reasons.PermissionsNotEnforced.About(b.Release).
-				Do("Let the rollout of " + c.Version() + " finish. If it is waiting, the Progressing condition says why"))
+			w.report(reasons.PermissionsNotEnforced.About(b.Release).Do(reasons.AwaitUpgrade.With(c.Version())))
 			return
 		}
 	}

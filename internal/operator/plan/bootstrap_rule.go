@@ -65,8 +65,7 @@ func restoreLatch(w *planner) {
 	}
 	if len(origins) > 1 {
 		w.report(reasons.Wait(v1alpha1.ReasonWrongClusterID, "found data from several clusters: "+byBootstrap(c)).
-			Do("Restore the ConfigMap " + metadata.LatchName(c.Object.Name) + ", or choose one cluster and " + unlabel +
-				" the other PVCs, which keeps their data").Blocking(everything))
+			Do(reasons.ChooseOneCluster.With(metadata.LatchName(c.Object.Name), unlabel)).Blocking(everything))
 		return
 	}
 	for o := range origins {
@@ -238,5 +237,5 @@ func (w *planner) reportDeferredVersion() {
 	}
 	w.report(reasons.Wait(v1alpha1.ReasonBootstrapping,
 		"etcd "+wanted+" will be used once the cluster has formed with "+has).
-		Then("If " + has + " does not start, set spec.version to another release of " + state.Minor(has)))
+		Suggest(reasons.TryReleaseIfNotStarting.With(has, state.Minor(has))))
 }

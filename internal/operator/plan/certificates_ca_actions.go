@@ -19,7 +19,7 @@ func (w *planner) rotateCA(side state.Side) {
 	why, urgent := rotationDue(w.c, side, a)
 	if name := disagreeing(w.c.TLS, side); name != "" {
 		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem,
-			"Secret "+name+" has a different ca.crt than the other Secrets").Then(reissue(w.c, a)))
+			"Secret "+name+" has a different ca.crt than the other Secrets").Suggest(reissue(w.c, a)))
 	}
 	switch {
 	case !a.Recorded || unrelated(w.c, side):
@@ -42,8 +42,8 @@ func (w *planner) establish(side state.Side, a state.CAState) {
 	t, name := w.c.TLS, certs.CAName(w.c.Object.Name, side)
 	switch a.Problem {
 	case certs.BelongsToOther:
-		w.report(reasons.Wait(v1alpha1.ReasonOwnershipConflict, "Secret "+name+" "+a.Problem).Do("Delete or rename it").
-			Blocking(creation | revival))
+		w.report(reasons.Wait(v1alpha1.ReasonOwnershipConflict, "Secret "+name+" "+a.Problem).
+			Do(reasons.DeleteOrRenameSecret).Blocking(creation | revival))
 		return
 	case certs.BeingDeleted:
 		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem, "Secret "+name+" "+a.Problem).Blocking(creation | revival))
@@ -87,7 +87,7 @@ func (w *planner) establish(side state.Side, a state.CAState) {
 	default:
 		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem,
 			"Secret "+name+" and the ConfigMaps with the CAs that members trust are lost").
-			Do("Restore them, or " + withoutTrust(w.c)))
+			Do(reasons.RestoreCAs.With(withoutTrust(w.c))))
 	}
 }
 
@@ -178,7 +178,7 @@ func (w *planner) clientsLoaded(a state.CAState) bool {
 	w.wakeAfter(until.Sub(c.Now))
 	w.report(reasons.Note(v1alpha1.ReasonRotatingCA,
 		"the client CA is being rotated: clients must reload Secret "+cert.Secret).About(cert.Secret).
-		Then(fmt.Sprintf("Restart those that read it once, such as kube-apiserver, then set the annotation %s=%s, or "+
-			"wait until %s%s", v1alpha1.AnnotationClientsLoaded, load, until.UTC().Format(time.RFC3339), delayed)))
+		Suggest(reasons.RestartClients.With(v1alpha1.AnnotationClientsLoaded, load, until.UTC().Format(time.RFC3339),
+			delayed)))
 	return false
 }

@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"fmt"
 	"time"
 
 	"k8s.io/utils/ptr"
@@ -34,7 +33,7 @@ func certificateExpiry(w *planner) {
 
 // reportExpiry warns once a certificate, or a CA in its chain, has used five sixths of its lifetime. In
 // the last 30 days that requires action.
-func (w *planner) reportExpiry(cert state.Certificate, signer state.CA, do string) {
+func (w *planner) reportExpiry(cert state.Certificate, signer state.CA, do reasons.Action) {
 	now, remindAt, end := w.c.Now, nearEnd(cert.RenewAt, cert.NotAfter), cert.NotAfter
 	if due := nearEnd(signer.RenewAt, signer.NotAfter); signer.ID != "" && now.Before(remindAt) && due.Before(remindAt) {
 		remindAt, end = due, signer.NotAfter
@@ -46,7 +45,7 @@ func (w *planner) reportExpiry(cert state.Certificate, signer state.CA, do strin
 		w.wakeAfter(actAt.Sub(now))
 		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
 			"the certificate in Secret "+cert.Secret+", or a CA in its chain, expires at "+end.UTC().Format(time.RFC3339)).
-			About(cert.Secret).Then(do))
+			About(cert.Secret).Suggest(do))
 	case now.Before(end):
 		w.wakeAfter(end.Sub(now))
 		p := reasons.CertificateExpiring.About(cert.Secret).Do(do)
@@ -60,16 +59,15 @@ func (w *planner) reportExpiry(cert state.Certificate, signer state.CA, do strin
 }
 
 // renewalAdvice says how to get a certificate renewed.
-func renewalAdvice(c *state.Cluster, name state.CertificateName, cert state.Certificate) string {
+func renewalAdvice(c *state.Cluster, name state.CertificateName, cert state.Certificate) reasons.Action {
 	switch {
 	case ptr.Deref(c.Object.Spec.Paused, false):
 		return Remedy(c)
 	case cert.External.NotIssued != "":
-		return "Fix its renewal: " + cert.External.NotIssued
+		return reasons.FixRenewal.With(cert.External.NotIssued)
 	case metadata.TLSMode(c.Object) == v1alpha1.TLSCertManager:
-		return fmt.Sprintf("Check Certificate %s-%s, or the Certificate of its issuer's CA, to see why cert-manager is "+
-			"not renewing it", c.Object.Name, name)
+		return reasons.CheckCertManager.With(c.Object.Name, name)
 	default:
-		return "Put a new certificate in its source, Secret " + cert.External.Secret
+		return reasons.ReplaceCertificate.With(cert.External.Secret)
 	}
 }

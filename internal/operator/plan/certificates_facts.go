@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -45,9 +46,9 @@ func disagreeing(t *state.TLS, side state.Side) string {
 
 // reissue says how to make cert-manager reissue the certificates that are still from the old CA. By itself it does so
 // only when they are due (cert-manager#2478).
-func reissue(c *state.Cluster, a state.CAState) string {
+func reissue(c *state.Cluster, a state.CAState) reasons.Action {
 	if metadata.TLSMode(c.Object) != v1alpha1.TLSCertManager {
-		return ""
+		return reasons.NoAction
 	}
 	var former []string
 	for _, name := range state.CertificateNames() {
@@ -56,9 +57,9 @@ func reissue(c *state.Cluster, a state.CAState) string {
 		}
 	}
 	if len(former) == 0 {
-		return ""
+		return reasons.NoAction
 	}
-	return "To make cert-manager reissue the others, delete the Secrets " + strings.Join(former, ", ")
+	return reasons.ReissueCertificates.With(strings.Join(former, ", "))
 }
 
 // lostForGood reports whether there is no accepted certificate, and no way to get one back.

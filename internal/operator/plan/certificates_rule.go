@@ -43,7 +43,7 @@ func (w *planner) renewalAsked() time.Time {
 	case err != nil:
 		w.report(reasons.Wait(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("the annotation %s is invalid: %q is not a timestamp",
 			v1alpha1.AnnotationRenewCertificates, asked)).
-			Then("Set it to a value such as " + w.c.Now.UTC().Format(time.RFC3339) + ", or remove it"))
+			Suggest(reasons.CorrectTimestamp.With(w.c.Now.UTC().Format(time.RFC3339))))
 	case !w.c.TLS.Managed:
 		w.report(reasons.Note(v1alpha1.ReasonAsSpecified, "the annotation "+v1alpha1.AnnotationRenewCertificates+
 			" has no effect because the operator does not issue the certificates: remove it, and renew them at their issuer"))
@@ -69,7 +69,7 @@ func (w *planner) certificate(name state.CertificateName, asked time.Time) {
 	if needed := name == state.PeerCertificate || name == state.ServerCertificate; needed && lostForGood(w.c, name, cert) {
 		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem,
 			"the certificate in Secret "+cert.Secret+" cannot be reissued, and members need it to start").
-			Do("Restore the Secret, or " + withoutTrust(w.c)))
+			Do(reasons.RestoreCASecret.With(withoutTrust(w.c))))
 	}
 	switch {
 	case why != "":

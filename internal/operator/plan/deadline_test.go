@@ -93,7 +93,7 @@ func TestNoProgress_RequiresAction(t *testing.T) {
 				}
 			}
 			if (found.Cause == nil) != (row.says == "") || !containsInOrder(found.Message, strings.Split(row.says, " | ")) ||
-				!strings.Contains(found.Action, row.do) {
+				!strings.Contains(found.Action.String(), row.do) {
 				t.Errorf("says %q and advises %q, want %q and %q", found.Message, found.Action, row.says, row.do)
 			}
 			checkWording(t, problems)
@@ -120,7 +120,7 @@ func TestLearner_NoSnapshotReplacedOnRequest(t *testing.T) {
 	c := silenced(statetest.Formed(2).Replicas(3).Learner(2).Launch(2).Run(2), alive(""), 2).Member(2, waiting).Build()
 	c.Progressed = c.Now.Add(-reasons.NoProgressAfter)
 	problems := plan.Next(c).Problems.Warnings()
-	if len(problems) != 1 || !strings.HasSuffix(problems[0].Action, "replace-member="+metadata.FormatID(c.Learner().ID)) {
+	if len(problems) != 1 || !strings.HasSuffix(problems[0].Action.String(), "replace-member="+metadata.FormatID(c.Learner().ID)) {
 		t.Fatalf("got %+v, want the advice to replace the learner", problems)
 	}
 	c.Object.Annotations = map[string]string{v1alpha1.AnnotationReplaceMember: metadata.FormatID(c.Learner().ID)}

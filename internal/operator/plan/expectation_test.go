@@ -28,7 +28,7 @@ func fieldsOf(p reasons.Problem) []string {
 	if p.Cause != nil {
 		cause = p.Cause.Reason
 	}
-	if p.Advice() != "" {
+	if p.Advice() != reasons.NoAction {
 		action = "action"
 	}
 	return []string{p.Reason, p.Member, p.Subject, cause, action, plan.ClassNames(p.Blocks)}
@@ -91,7 +91,7 @@ func containsInOrder(text string, parts []string) bool {
 }
 
 func TestExpectation_ChecksWhatItStates(t *testing.T) {
-	p := reasons.MemberHung.With("x").Of("demo-1").About("a, b").Do("Act").ShownAs("Shown", "8Gi is less than 16Gi")
+	p := reasons.MemberHung.With("x").Of("demo-1").About("a, b").Do(reasons.DeleteData).ShownAs("Shown", "8Gi is less than 16Gi")
 	p.Blocks = 1
 	for want, met := range map[string]bool{
 		"Shown":            true,

@@ -61,8 +61,7 @@ func strayVolumes(w *planner) {
 	}
 	w.report(reasons.Wait(v1alpha1.ReasonInvalidSpec,
 		"PVCs from an earlier cluster with this name exist: "+abbreviate(names)).
-		Do("Recreate it without storage.ephemeral to use their data, or " + unlabel + " them, which keeps their data, " +
-			"and delete the ConfigMap " + metadata.LatchName(c.Object.Name)).Blocking(everything))
+		Do(reasons.RecreateWithVolumes.With(unlabel, metadata.LatchName(c.Object.Name))).Blocking(everything))
 	w.end()
 }
 
@@ -82,12 +81,11 @@ func ownership(w *planner) {
 	}
 	if len(others) > 0 {
 		w.report(reasons.Wait(v1alpha1.ReasonOwnershipConflict,
-			"objects with names that this cluster needs have a different owner: "+abbreviate(others)).
-			Do("The operator continues once they are deleted"))
+			"objects with names that this cluster needs have a different owner: "+abbreviate(others)).Do(reasons.AwaitDeletion))
 	}
 	if len(damaged) > 0 {
 		w.report(reasons.Wait(v1alpha1.ReasonOwnershipConflict, "the operator cannot read "+abbreviate(damaged)).
-			Do("Correct that, but do not delete anything, because data could be lost" + anotherLatch(w.c)))
+			Do(reasons.CorrectWithoutDeleting.With(anotherLatch(w.c))))
 	}
 	if !w.c.Formed() {
 		w.end()
@@ -119,7 +117,7 @@ func tlsModeChanged(w *planner) {
 	}
 	w.report(reasons.Wait(v1alpha1.ReasonInvalidSpec,
 		"tls.mode cannot be Disabled because this cluster already uses TLS, and its members cannot go back to plain text").
-		Do("Set another tls.mode, and tls.plainClients: true if clients need http").Blocking(everything))
+		Do(reasons.ChangeTLSMode).Blocking(everything))
 	w.end()
 }
 
@@ -147,7 +145,7 @@ func wrongClusterID(w *planner) {
 	}
 	w.report(reasons.Wait(v1alpha1.ReasonWrongClusterID, fmt.Sprintf("the data of %s seems to belong to another "+
 		"cluster: its cluster ID is not %x", abbreviate(w.c.Etcd.WrongClusterID), w.c.Latch.ClusterID)).
-		Do("Restore its original data").Blocking(everything))
+		Do(reasons.RestoreOriginalData).Blocking(everything))
 	w.end()
 }
 
@@ -170,8 +168,7 @@ func unmanagedMember(w *planner) {
 	}
 	w.report(reasons.Wait(v1alpha1.ReasonUnmanagedMember,
 		"etcd lists members whose peer URLs do not belong to this cluster: "+abbreviate(list)).
-		Do("Revert a changed peer URL (etcdctl member update), and remove only members that were added by hand (etcdctl " +
-			"member remove)").Blocking(membership | cleanup))
+		Do(reasons.RevertManualMembership).Blocking(membership | cleanup))
 }
 
 // authRequired reports that etcd's authentication was enabled without giving the operator access. The members serve,
@@ -181,11 +178,11 @@ func authRequired(w *planner) {
 	if !w.c.Etcd.Forbidden && !slices.ContainsFunc(w.c.Members, refused) {
 		return
 	}
-	do := "Run etcdctl auth disable --user=root:PASSWORD"
+	do := reasons.DisableAuthentication
 	if t := w.c.TLS; w.c.AllHaveCertificates() {
-		do = "Give the operator a client certificate for a user with the role root, or run" + strings.TrimPrefix(do, "Run")
+		do = reasons.GiveOperatorCertificate
 		if name := t.Certificates[state.OperatorCertificate].CommonName; name != "" {
-			do = fmt.Sprintf("To give it access, grant the role root to the user %q", name)
+			do = reasons.GrantRootRole.With(name)
 		}
 	}
 	w.report(reasons.Wait(v1alpha1.ReasonAuthRequired,

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -21,11 +22,10 @@ func addedByHand(c *state.Cluster, id uint64) bool {
 
 // outvotedAdvice is what to do about voters that were added by hand, while there is no quorum. A member that restarts
 // without a quorum serves nothing, not even a snapshot.
-func outvotedAdvice(c *state.Cluster) string {
+func outvotedAdvice(c *state.Cluster) reasons.Action {
 	if !outvoted(c, c.Members) {
-		return "" // the quorum returns with the cluster's own members
+		return reasons.NoAction // the quorum returns with the cluster's own members
 	}
 	name := c.Object.Name + " -n " + c.Object.Namespace
-	return "Do not restart the members. While one still answers, save a snapshot: kubectl quorate backup " + name +
-		". Then continue from the members' own data, without the added voters: kubectl quorate recover " + name
+	return reasons.SaveSnapshotWhileOutvoted.With(name)
 }

@@ -55,7 +55,7 @@ func (w *planner) stopAll() {
 		w.propose(creation, steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: "the cluster is hibernated"},
 			v1alpha1.ReasonHibernating, "spec.hibernated is set, and its volume is kept")
 	case len(ending) > 0:
-		w.report(reasons.Wait(v1alpha1.ReasonHibernating, "the members are stopping: "+abbreviate(ending)).Then(hint))
+		w.report(reasons.Wait(v1alpha1.ReasonHibernating, "the members are stopping: "+abbreviate(ending)).Suggest(hint))
 	case all == 0:
 		w.asleep()
 	}
@@ -72,7 +72,7 @@ func (w *planner) mustRun(m state.Member) bool {
 
 // toStop returns the running members, the names of the terminating Pods, and the advice for a node that is down. While
 // etcd's member list is unavailable, the Pods include those of members whose removal was recorded.
-func (w *planner) toStop() (running []state.Member, ending []string, hint string) {
+func (w *planner) toStop() (running []state.Member, ending []string, hint reasons.Action) {
 	c := w.c
 	for _, m := range c.Members {
 		switch {
@@ -106,7 +106,7 @@ func (w *planner) stopsBefore(a, b state.Member) int {
 // stopProblem says why the member's Pod must not be stopped now, and what to do about it: its data would be lost, or
 // it is not yet recorded that it must never start empty. It is nil if nothing blocks it.
 func stopProblem(c *state.Cluster, m state.Member) *reasons.Problem {
-	because := func(why, do string) *reasons.Problem {
+	because := func(why string, do reasons.Action) *reasons.Problem {
 		return new(reasons.Wait(v1alpha1.ReasonHibernating, m.Name+" cannot be stopped because "+why).Do(do))
 	}
 	switch v := m.Volume; {
@@ -119,7 +119,7 @@ func stopProblem(c *state.Cluster, m state.Member) *reasons.Problem {
 	case v.Retired, v.Rebound():
 		return because("its PVC "+v.Name+" no longer belongs to it", wakeAdvice(c, m))
 	case c.Etcd.Listed && m.Pod.Running && !m.Sealed():
-		return because("it has just started", "")
+		return because("it has just started", reasons.NoAction)
 	default:
 		return nil
 	}
@@ -127,14 +127,14 @@ func stopProblem(c *state.Cluster, m state.Member) *reasons.Problem {
 
 // wakeAdvice is the advice for a member that must not be stopped. It is only replaced while the cluster is awake, and
 // not always automatically.
-func wakeAdvice(c *state.Cluster, m state.Member) string {
+func wakeAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	switch why := endangered(c, m); {
 	case why == "" && m.Volume == nil: // it is there, but cannot be read
-		return "Remove spec.hibernated until it can be read"
+		return reasons.WakeUntilReadable
 	case why != "" && replaceable(c, m):
-		return "Remove spec.hibernated until the member is replaced"
+		return reasons.WakeUntilReplaced
 	}
-	return "Remove spec.hibernated and, to replace the member, run " + askCommand(c, m)
+	return reasons.WakeAndReplace.With(askCommand(c, m))
 }
 
 // asleep reports that all Pods have terminated, and what is deferred until the cluster wakes.

@@ -32,9 +32,7 @@ func (w *planner) awaitLinks(without uint64, activity string) string {
 			}
 			return fmt.Sprintf("%s must connect to each other, which takes until DNS returns their new addresses", l)
 		case l.down() && !repair:
-			w.report(reasons.PeersDisconnected.With(l.String()).
-				Do("Check DNS, and allow TCP port 2380 between their Pods and nodes. To see the errors, run kubectl -n " +
-					w.c.Object.Namespace + " logs " + l.a.Name))
+			w.report(reasons.PeersDisconnected.With(l.String()).Do(reasons.ConnectPeers.With(w.c.Object.Namespace, l.a.Name)))
 			return fmt.Sprintf("%s must connect to each other", l)
 		}
 	}

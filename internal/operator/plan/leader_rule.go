@@ -46,7 +46,7 @@ func preferredLeader(w *planner) {
 	if !slices.Contains(voters, name) {
 		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
 			fmt.Sprintf("the annotation %s names %q, but no voter has this name", v1alpha1.AnnotationPreferredLeader, name)).
-			Then("Set it to one of " + strings.Join(voters, ", ") + ", or remove it"))
+			Suggest(reasons.ChooseOrRemove.With(strings.Join(voters, ", "))))
 		return
 	}
 	leader := c.MemberByID(c.Etcd.Leader)

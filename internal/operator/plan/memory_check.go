@@ -15,6 +15,6 @@ func memoryRoom(c *state.Cluster, report reporter) {
 	}
 	if slices.ContainsFunc(c.Members, tight) {
 		report(reasons.Note(v1alpha1.ReasonAsSpecified, "the database takes more than half of the members' memory limit, "+
-			"which invites OOM kills").Then("Raise podTemplate.spec.resources.limits.memory to twice the database size"))
+			"which invites OOM kills").Suggest(reasons.DoubleMemoryLimit))
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -49,12 +50,11 @@ func onNode(c *state.Cluster, node string) string {
 }
 
 // ifOff is the advice for a Pod that its node cannot terminate; empty if the node can.
-func ifOff(c *state.Cluster, node string) string {
+func ifOff(c *state.Cluster, node string) reasons.Action {
 	if n, known := c.Nodes[node]; !known || n.Ready || n.OutOfService {
-		return ""
+		return reasons.NoAction
 	}
-	return "If node " + node + " is permanently down, taint it with " +
-		"node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"
+	return reasons.TaintDeadNode.With(node)
 }
 
 // strandedByCordon says that an evicted member cannot come back for now, because its volume can only be attached to

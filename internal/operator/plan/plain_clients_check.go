@@ -12,9 +12,9 @@ func plainClients(c *state.Cluster, report reporter) {
 	if !c.Etcd.AuthenticationOff || !member.OpenToPlainClients(c) {
 		return
 	}
-	do := ""
+	do := reasons.NoAction
 	if !metadata.AcceptsPlainClients(c.Object) {
-		do = "Let the rolling restart that closes http finish. If it is waiting, the Progressing condition says why"
+		do = reasons.AwaitHTTPClosed
 	}
 	report(reasons.PlainTextOpen.Problem().Do(do))
 }

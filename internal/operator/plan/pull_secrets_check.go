@@ -15,5 +15,5 @@ func pullSecrets(c *state.Cluster, report reporter) {
 	}
 	report(reasons.Note(v1alpha1.ReasonAsSpecified, "backups and recovery run the operator's image, which the "+
 		"operator pulls with Secret "+c.OperatorPullSecrets[0]+", but this cluster has no pull Secret").
-		Then("Copy it to namespace " + c.Object.Namespace + " and add it to spec.image.pullSecrets"))
+		Suggest(reasons.CopyPullSecret.With(c.Object.Namespace)))
 }

@@ -44,7 +44,7 @@ func (w *planner) confirmEvidence(r *state.Recovery) bool {
 	}
 	p := reasons.Wait(r.Words().Activity, "these PVCs are being inspected again: "+abbreviate(waiting))
 	if stuck {
-		p.Next = w.c.GiveUp(r)
+		p = p.Suggest(w.c.GiveUp(r))
 	}
 	w.report(p.Blocking(everything))
 	return true

@@ -30,11 +30,11 @@ type examination struct {
 
 // doubt adds something that must be known first, and that resolves itself.
 func (e *examination) doubt(format string, args ...any) {
-	e.needs("", format, args...)
+	e.needs(reasons.NoAction, format, args...)
 }
 
 // needs adds a doubt that an administrator must resolve before the loss can be judged.
-func (e *examination) needs(do, format string, args ...any) {
+func (e *examination) needs(do reasons.Action, format string, args ...any) {
 	e.unknown = append(e.unknown, reasons.Wait(v1alpha1.ReasonQuorumLost, fmt.Sprintf(format, args...)).Do(do))
 }
 
@@ -66,8 +66,7 @@ func (e *examination) judge(c *state.Cluster, left []state.Member, reports map[u
 	}
 	switch {
 	case len(loss.Survivors) == 0 && len(broken) > 0:
-		e.needs("Repair the volume, or save its database (docs/operate/copy-data.md#damaged-data) and delete its PVC so "+
-			"that an empty cluster can start", "the remaining data is not usable as it is: %s",
+		e.needs(reasons.RepairVolume, "the remaining data is not usable as it is: %s",
 			state.Truncate(abbreviate(broken), 2*maxHeard))
 		return
 	case len(voters) == 0:
@@ -78,7 +77,7 @@ func (e *examination) judge(c *state.Cluster, left []state.Member, reports map[u
 	requireConfirmationOfUnread(c, loss.Missing, reports)
 	unplaced := slices.IndexFunc(loss.Missing, func(m state.Missing) bool { return m.NoNode })
 	if len(loss.Survivors) == 0 && unplaced >= 0 {
-		e.needs("Bring such a node back, or delete the PVC, which destroys its data, so that an empty cluster can start",
+		e.needs(reasons.BringNodeBackOrDeletePVC,
 			"no node can attach the volume of PVC %s", loss.Missing[unplaced].Volume)
 		return
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -68,8 +69,7 @@ func (e *examination) triesAgain(m state.Member) {
 func (e *examination) stillHeld(c *state.Cluster) {
 	for _, p := range c.Leftovers.Pods {
 		if holdsLostVolume(c, p) && !p.Terminating && !nodeFenced(c, p.Node) && !e.mayServeSoon(c, p) {
-			e.needs(sentence(saveIt)+", then delete the Pod: any unsaved data will be lost", "only Pod %s holds its data, "+
-				"because its PVC was deleted", p.Name)
+			e.needs(reasons.SaveThenDeletePod, "only Pod %s holds its data, because its PVC was deleted", p.Name)
 		}
 	}
 }
@@ -173,8 +173,7 @@ func (e *examination) reportOf(c *state.Cluster, m state.Member) (state.DataRepo
 		e.stale = append(e.stale, name)
 		e.doubt("PVC %s will be inspected again", m.Volume.Name)
 	case c.OperatorImage == "":
-		e.needs("Set the operator's --image flag", "PVC %s cannot be inspected because the operator does not know "+
-			"its own image",
+		e.needs(reasons.SetImageFlag, "PVC %s cannot be inspected because the operator does not know its own image",
 			m.Volume.Name)
 	case p == nil && whyCannotStart(c, m) == "":
 		e.doubt("%s will be started first", m.Name)

@@ -36,7 +36,7 @@ func dataLostForGood(w *planner) {
 		// Invariant: only one record at a time replaces a cluster.
 		w.report(reasons.Wait(v1alpha1.ReasonQuorumLost,
 			"a majority has permanently lost its data ("+missingNames(*e.loss)+"), and the restore will replace the cluster").
-			Then("To recover from the remaining volumes instead, remove spec.restore"))
+			Suggest(reasons.RemoveRestoreToRecover))
 	case e.loss != nil:
 		w.consented(*e.loss)
 	}
@@ -47,7 +47,7 @@ func dataLostForGood(w *planner) {
 func (w *planner) reportDoubts(doubts reasons.Problems) {
 	asked := false
 	for _, d := range doubts {
-		if d.Action != "" {
+		if d.Action != reasons.NoAction {
 			w.report(d)
 			asked = true
 		}
@@ -77,44 +77,40 @@ func QuorumLoss(c *state.Cluster) *state.QuorumLoss {
 // consented begins the recovery if the user agrees to this loss, and says what is missing otherwise.
 func (w *planner) consented(loss state.QuorumLoss) {
 	c, consent := w.c, w.c.Object.Spec.Recovery
-	say := func(message string) {
+	say := func(do reasons.Action) {
 		if loss.Rebound() {
-			w.report(reasons.Wait(v1alpha1.ReasonVolumeRebound, reboundNotice(reboundNames(loss))).Do(message))
+			w.report(reasons.Wait(v1alpha1.ReasonVolumeRebound, reboundNotice(reboundNames(loss))).Do(do))
 			return
 		}
 		if loss.OnlyAddedByHand() { // the rule about unmanaged members has the action
 			w.report(reasons.Wait(v1alpha1.ReasonQuorumLost, "the members are not a majority without "+missingNames(loss)).
-				Then(message))
+				Suggest(do))
 			return
 		}
 		w.report(reasons.Wait(v1alpha1.ReasonQuorumLost, "a majority has permanently lost its data: "+missingNames(loss)).
-			Then(message))
+			Suggest(do))
 		w.report(reasons.DataLost.With(missingNames(loss)).
-			Do(fmt.Sprintf("Bring one of them back, %sor see the plan: kubectl quorate recover %s -n %s", orRestore(c, loss),
-				c.Object.Name, c.Object.Namespace)))
+			Do(reasons.BringBackOrSeePlan.With(orRestore(c, loss), c.Object.Name, c.Object.Namespace)))
 	}
 	if consent == nil && loss.Rebound() {
-		say(fmt.Sprintf("To continue from the newest log, review and accept the plan in status.quorumLoss: kubectl "+
-			"quorate recover %s -n %s", c.Object.Name, c.Object.Namespace))
+		say(reasons.AcceptPlan.With(c.Object.Name, c.Object.Namespace))
 		return
 	}
 	if consent == nil {
-		say("Bring one of them back, or approve the plan in status.quorumLoss with spec.recovery.quorumLossID: " + loss.ID +
-			unconfirmedAdvice(loss, nil))
+		say(reasons.BringBackOrApprove.With(loss.ID, unconfirmedAdvice(loss, nil)))
 		return
 	}
 	unconfirmed := unconfirmed(loss, consent.ConfirmMissing)
 	switch {
 	case consent.QuorumLossID != loss.ID:
-		say(fmt.Sprintf("spec.recovery.quorumLossID is %s, but this loss is %s: review status.quorumLoss before you "+
-			"approve it",
-			consent.QuorumLossID, loss.ID))
+		say(reasons.ReviewOtherLoss.With(consent.QuorumLossID, loss.ID))
 	case slices.ContainsFunc(c.Recoveries, func(r *state.Recovery) bool { return r.ID() == loss.ID }):
-		say("This approval has already been used, and applies only once")
+		say(reasons.ApprovalUsed)
 	case len(unconfirmed) > 0:
-		say("To complete the approval" + strings.Replace(unconfirmedAdvice(loss, consent.ConfirmMissing), " and", "", 1))
+		rest := unconfirmedAdvice(loss, consent.ConfirmMissing).String()
+		say(reasons.CompleteApproval.With(strings.Replace(rest, " and", "", 1)))
 	case loss.Uninspected && c.OperatorImage == "":
-		say("Set the operator's --image flag, which it needs to inspect the volumes")
+		say(reasons.SetImageFlagToInspect)
 	case loss.Uninspected: // reboundVolumes stops the members first
 	default:
 		version, size := c.Version(), c.Replicas()
@@ -141,12 +137,11 @@ func missingNames(loss state.QuorumLoss) string {
 
 // orRestore offers the backup when no data remains. With ifEmpty: Start the user may expect it to be restored
 // automatically, but that never replaces a cluster that has run.
-func orRestore(c *state.Cluster, loss state.QuorumLoss) string {
+func orRestore(c *state.Cluster, loss state.QuorumLoss) reasons.Action {
 	if len(loss.Survivors) > 0 || !c.Object.Spec.Restore.StartsIfEmpty() {
-		return ""
+		return reasons.NoAction
 	}
-	return "restore the latest backup by replacing spec.restore.ifEmpty with replaces: \"" +
-		metadata.FormatID(c.Latch.ClusterID) + "\", "
+	return reasons.RestoreLatestBackup.With(metadata.FormatID(c.Latch.ClusterID))
 }
 
 // unconfirmed are the missing members that may still be running somewhere, and that the user has not confirmed.
@@ -160,13 +155,12 @@ func unconfirmed(loss state.QuorumLoss, confirmed []string) []string {
 	return names
 }
 
-func unconfirmedAdvice(loss state.QuorumLoss, confirmed []string) string {
+func unconfirmedAdvice(loss state.QuorumLoss, confirmed []string) reasons.Action {
 	names := unconfirmed(loss, confirmed)
 	if len(names) == 0 {
-		return ""
+		return reasons.NoAction
 	}
-	return ", and list in spec.recovery.confirmMissing the members that must never run again: " +
-		strings.Join(names, ", ")
+	return reasons.ConfirmMissing.With(strings.Join(names, ", "))
 }
 
 // LossPlan describes what the recovery does, in full sentences.

@@ -18,8 +18,7 @@ func reboundVolumes(w *planner) {
 	notice := reboundNotice(names(rebound))
 	switch {
 	case c.Hibernated():
-		w.report(reasons.Wait(v1alpha1.ReasonVolumeRebound, notice).
-			Do("Remove spec.hibernated so that the operator can check it"))
+		w.report(reasons.Wait(v1alpha1.ReasonVolumeRebound, notice).Do(reasons.WakeToInspect))
 	case !dependsOnRebound(c):
 		if !c.Etcd.Listed {
 			w.report(reasons.Wait(v1alpha1.ReasonReplacingMember, notice).
@@ -33,8 +32,7 @@ func reboundVolumes(w *planner) {
 		w.hold(membership | cleanup | caRotation | leadership) // once there is a plan, a later rule reports it
 		if examine(c).loss == nil {
 			w.report(reasons.Wait(v1alpha1.ReasonVolumeRebound, notice).
-				Do("Keep the PVCs, and once they have been inspected, review the plan: kubectl quorate recover " + c.Object.Name +
-					" -n " + c.Object.Namespace))
+				Do(reasons.ReviewReboundPlan.With(c.Object.Name, c.Object.Namespace)))
 		}
 	}
 }

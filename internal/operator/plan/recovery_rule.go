@@ -57,8 +57,7 @@ func (w *planner) advance(r *state.Recovery) {
 	c := w.c
 	if why := contradiction(c, r); why != "" {
 		w.report(reasons.Wait(v1alpha1.ReasonQuorumLost, "the recovery has stopped without losing any data: "+why).
-			Do("Undo that change without deleting any PVC, or cancel the recovery: remove spec.recovery and delete the " +
-				"ConfigMap " + r.Object).Blocking(everything))
+			Do(reasons.UndoOrCancelRecovery.With(r.Object)).Blocking(everything))
 		return
 	}
 	switch {
@@ -118,10 +117,9 @@ func (w *planner) latchLostInRecovery() {
 		if r.Finished {
 			continue
 		}
-		advice := "Recreate it as it was, and do not delete any data: only this ConfigMap records which data belongs to " +
-			"the cluster"
+		advice := reasons.RecreateRecord
 		if left := w.c.Leftovers; len(w.c.Members)+len(left.Pods)+len(unretired(left.Volumes))+len(left.Foreign) == 0 {
-			advice = "Recreate it as it was, or, to start an empty cluster, delete the ConfigMap " + r.Object
+			advice = reasons.RecreateRecordOrStartEmpty.With(r.Object)
 		}
 		w.report(reasons.Wait(v1alpha1.ReasonQuorumLost,
 			"ConfigMap "+metadata.LatchName(w.c.Object.Name)+" was deleted during a "+r.Words().Name).Do(advice).
@@ -181,7 +179,7 @@ func whatReturned(c *state.Cluster, gone state.Missing) string {
 // the member.
 // Invariant: an approval is recorded, and a Pod holds no data: every volume is kept.
 func (w *planner) stopOldCluster(r *state.Recovery) bool {
-	c, words, hint := w.c, r.Words(), ""
+	c, words, hint := w.c, r.Words(), reasons.NoAction
 	var waiting []string
 	for _, p := range c.Pods() {
 		if c.Ephemeral() && !p.Finished && !p.Terminating {
@@ -216,7 +214,7 @@ func (w *planner) stopOldCluster(r *state.Recovery) bool {
 	if len(waiting) == 0 {
 		return false
 	}
-	w.report(reasons.Wait(words.Activity, "the old cluster is stopping: "+abbreviate(waiting)).Then(hint).
+	w.report(reasons.Wait(words.Activity, "the old cluster is stopping: "+abbreviate(waiting)).Suggest(hint).
 		Blocking(everything))
 	return true
 }

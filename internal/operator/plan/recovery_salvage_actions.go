@@ -22,7 +22,7 @@ func (w *planner) salvage(r *state.Recovery) {
 	switch s := r.Salvage; {
 	case c.OperatorImage == "":
 		w.report(reasons.Wait(words.Activity, "the operator does not know its own image").
-			Do("Set the operator's --image flag").Blocking(everything))
+			Do(reasons.SetImageFlag).Blocking(everything))
 	case r.Volume != nil && r.Volume.Terminating && s != nil:
 		w.salvageAgain(r, "the new PVC is being deleted")
 	case r.Volume != nil && r.Volume.Terminating:
@@ -101,8 +101,7 @@ func filledWith(report *state.SalvageReport) string {
 // reportRefusedRestore requires action at once. The refusal contains its own advice, so it is never shortened.
 func (w *planner) reportRefusedRestore(s *state.Salvage) {
 	w.report(reasons.RestoreRefused.With("the restore was refused, and no data has been changed: " +
-		strings.TrimRight(s.Failure, ". ")).
-		Then("After a fix outside the spec, retry with kubectl -n " + w.c.Object.Namespace + " delete pod " + s.Pod).
+		strings.TrimRight(s.Failure, ". ")).Suggest(reasons.RetryAfterOutsideFix.With(w.c.Object.Namespace, s.Pod)).
 		Blocking(everything))
 }
 
@@ -110,27 +109,24 @@ func (w *planner) reportRefusedRestore(s *state.Salvage) {
 // minutes.
 func (w *planner) reportFailedRestore(s *state.Salvage) {
 	p := reasons.RestoreFailed.With(s.Failure).
-		Do(fmt.Sprintf("%s. The restore is retried every few minutes; to retry at once, run kubectl -n %s delete pod %s",
-			reasons.RestoreFailed.Action, w.c.Object.Namespace, s.Pod))
+		Do(reasons.RetryRestore.With(reasons.RestoreFailed.Action, w.c.Object.Namespace, s.Pod))
 	w.report(p.ShownAs(v1alpha1.ReasonRestoring, p.Message).Blocking(everything))
 }
 
 // reportFailedCopy reports why a running etcd could not be copied. A refusal contains its own advice.
 func (w *planner) reportFailedCopy(r *state.Recovery) {
 	s := r.Salvage
-	failure, retry := strings.TrimRight(s.Failure, ". "), "To retry at once, run "+repeatTrial(w.c, r)
+	failure, retry := strings.TrimRight(s.Failure, ". "), reasons.RetryCopy.With(repeatTrial(w.c, r))
 	switch {
 	case r.Takeover.Trial != nil:
 		w.report(reasons.Wait(v1alpha1.ReasonTakingOver,
-			"the copy failed, and is retried until spec.adopt.maxPause is over: "+failure).Then(w.c.GiveUp(r)).
+			"the copy failed, and is retried until spec.adopt.maxPause is over: "+failure).Suggest(w.c.GiveUp(r)).
 			Blocking(everything))
 	case s.Refused:
-		w.report(reasons.TakeoverRefused.With(cannotBegin + failure).Then(retry).Blocking(everything))
+		w.report(reasons.TakeoverRefused.With(cannotBegin + failure).Suggest(retry).Blocking(everything))
 	default:
 		w.report(reasons.SourceUnreachable.With("the source is unchanged, and the trial copy failed: " + failure).
-			Do("Check spec.adopt, and that NetworkPolicies let Pod " + s.Pod + " reach the source. " + retry +
-				". If the takeover finished long ago and this cluster was recreated, replace spec.adopt with spec.restore").
-			Blocking(everything).Brief())
+			Do(reasons.CheckPathToSource.With(s.Pod, retry)).Blocking(everything).Brief())
 	}
 }
 
@@ -140,7 +136,7 @@ func (w *planner) awaitSalvage(r *state.Recovery) {
 	switch v := r.Volume; {
 	case v != nil && v.Problem() != nil && (waiting == "" || v.ClassMissing || v.ActualStorageClass == ""):
 		waiting = v.Problem().Message
-		do = "If the spec now names a different StorageClass, delete the PVC " + v.Name + ", which will be recreated"
+		do = reasons.DeletePVCOfOtherClass.With(v.Name)
 	case waiting == "":
 		w.report(reasons.Wait(words.Activity, "Pod "+r.Salvage.Pod+" is about to "+words.Fill).
 			About(r.Salvage.Pod).Blocking(everything))
@@ -151,10 +147,10 @@ func (w *planner) awaitSalvage(r *state.Recovery) {
 		w.report(reasons.MemberNotStarting.With("Pod " + r.Salvage.Pod + " cannot " + words.Fill + " yet: " + waiting).Do(do))
 		return
 	case v != nil && strings.HasPrefix(waiting, "Unschedulable"):
-		do = "If no node can attach both volumes, delete the PVC " + v.Name + ", which will be recreated"
+		do = reasons.DeleteUnattachablePVC.With(v.Name)
 	}
 	why := fmt.Sprintf("Pod %s cannot %s yet: %s", r.Salvage.Pod, words.Fill, state.Truncate(waiting, maxHeard))
-	w.report(reasons.Wait(words.Activity, why).Then(do).Blocking(everything))
+	w.report(reasons.Wait(words.Activity, why).Suggest(do).Blocking(everything))
 	w.report(reasons.MemberNotStarting.With(why).Do(w.c.GiveUp(r))) // it may never start
 }
 

@@ -12,7 +12,7 @@ func keptEvidence(c *state.Cluster, report reporter) {
 		if v.Evidence && v.Retired {
 			report(reasons.Note(v1alpha1.ReasonAlarm,
 				"the PVC "+v.Name+" of a removed member is kept because its data is corrupt or made etcd crash").
-				About(reasons.Corruption).Then("Delete the PVC when you no longer need it"))
+				About(reasons.Corruption).Suggest(reasons.DeleteCorruptPVC))
 		}
 	}
 }

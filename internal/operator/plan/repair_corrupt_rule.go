@@ -59,7 +59,7 @@ func (w *planner) corruption(a state.Alarm) {
 	wrong := membersThat(c, func(m state.Member) bool { return (a.ID == 0 || a.ID == m.ID) && corrupt(c, m) })
 	switch {
 	case recoveredWith(c, a):
-		w.report(reasons.DataDiffers.About(a.Member).Do("Check the data, and run etcdctl alarm disarm to accept it"))
+		w.report(reasons.DataDiffers.About(a.Member).Do(reasons.AcceptData))
 		w.report(unsettled.Then("The cluster was recovered from the data of one member, and that data may be corrupt"))
 	case overcome(c, a):
 		w.propose(cleanup, steps.DisarmAlarm{Type: a.Type, Member: a.ID}, v1alpha1.ReasonAlarm,
@@ -102,14 +102,13 @@ func revisionsDiffer(members []state.Member) bool {
 
 // corruptionAdvice is the advice for when no majority shows whose data is correct. The operator replaces no member in
 // that state, so it takes etcdctl. New members get the data of those that remain.
-func corruptionAdvice(c *state.Cluster) string {
+func corruptionAdvice(c *state.Cluster) reasons.Action {
 	if c.Agreeing() == len(c.Voters()) && !revisionsDiffer(c.Voters()) {
-		return "All hashes match, so run etcdctl alarm disarm"
+		return reasons.DisarmAlarm
 	}
 	gone := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return goneForGood(c, m) == "" })
 	if len(gone) > 0 {
-		return "First remove the members whose data is lost (etcdctl member remove): " + namesOf(gone)
+		return reasons.RemoveLostMembers.With(namesOf(gone))
 	}
-	return "Compare their data (" + c.HashCommand() + "), save a snapshot of each (etcdctl snapshot save), remove the " +
-		"corrupt members (etcdctl member remove), and run etcdctl alarm disarm"
+	return reasons.RemoveCorruptMember.With(c.HashCommand())
 }

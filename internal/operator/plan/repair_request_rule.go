@@ -21,12 +21,11 @@ func unmetRequests(w *planner) {
 	switch m := c.MemberByID(id); {
 	case err != nil:
 		w.report(reasons.Wait(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("the annotation %s is invalid: %q is not a member ID",
-			v1alpha1.AnnotationReplaceMember, state.Truncate(asked, maxHeard))).
-			Do("Set it to one of " + memberIDs(c) + ", or remove it"))
+			v1alpha1.AnnotationReplaceMember, state.Truncate(asked, maxHeard))).Do(reasons.ChooseOrRemove.With(memberIDs(c))))
 	case m == nil:
 		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
 			"the annotation "+v1alpha1.AnnotationReplaceMember+" names "+asked+", but no member has this ID now").
-			Then("That is expected after a replacement; otherwise set it to one of " + memberIDs(c)))
+			Suggest(reasons.ChooseMemberToReplace.With(memberIDs(c))))
 	case lostByRestart(c, *m): // it is replaced once all others are healthy
 	case m.Health == state.Unknown:
 		w.report(reasons.Wait(v1alpha1.ReasonMovingMember, m.Name+" "+m.Reason).Of(m.Name).

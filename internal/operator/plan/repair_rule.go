@@ -37,7 +37,7 @@ func replaceLost(w *planner) {
 		switch {
 		case len(c.Voters()) == 1:
 			w.report(reasons.Wait(reasonOf(m), m.Name+", the only member, is lost: "+l.why).
-				Do("If it still responds, " + saveFirst).Blocking(membership))
+				Do(reasons.CopyIfResponding.With(reasons.CopyData)).Blocking(membership))
 		case !replaceable(c, m):
 			w.reportLost(m, l)
 		case i > 0:
@@ -101,7 +101,7 @@ func (w *planner) reportLost(m state.Member, l loss) {
 	if len(w.c.Voters()) <= w.c.Replicas() { // else scaling down removes the lost one first
 		p.Blocks = membership
 	}
-	w.report(p.About(m.Name).Do("To replace it, run " + askCommand(w.c, m)))
+	w.report(p.About(m.Name).Do(reasons.ReplaceMember.With(askCommand(w.c, m))))
 }
 
 func reasonOf(m state.Member) string {
@@ -117,7 +117,7 @@ func reportEndangered(w *planner) {
 		why := endangered(w.c, m)
 		if m.Listed && m.Health == state.Healthy && why != "" && !replaceable(w.c, m) {
 			w.report(reasons.Wait(v1alpha1.ReasonMemberLost, m.Name+" will lose its data when its Pod stops: "+why).
-				Do("To move it first, run " + askCommand(w.c, m)))
+				Do(reasons.MoveMemberFirst.With(askCommand(w.c, m))))
 		}
 	}
 }
@@ -136,6 +136,6 @@ func reportCrashLoops(w *planner) {
 			unless = "If the others have the same data (docs/runbooks/alarm-corrupt.md#corrupt)"
 		}
 		w.report(reasons.Wait(v1alpha1.ReasonMemberUnhealthy, fmt.Sprintf("%s keeps crashing (last exit code %d)", m.Name,
-			m.Pod.LastExit.Code)).Do(unless + ", replace it: " + askCommand(w.c, m)))
+			m.Pod.LastExit.Code)).Do(reasons.ReplaceUnlessFixed.With(unless, askCommand(w.c, m))))
 	}
 }

@@ -75,7 +75,7 @@ func TestPendingRestore_ReportsFailure(t *testing.T) {
 	}
 	b := d.Problems.Blockers()[0]
 	if b.Reason != v1alpha1.ReasonRestoring || !strings.HasSuffix(b.Text(), storeDown) ||
-		b.Cause != reasons.RestoreFailed || !strings.HasSuffix(b.Advice(), "delete pod p") {
+		b.Cause != reasons.RestoreFailed || !strings.HasSuffix(b.Advice().String(), "delete pod p") {
 		t.Errorf("got %+v", b)
 	}
 }

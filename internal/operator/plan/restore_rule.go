@@ -1,8 +1,6 @@
 package plan
 
 import (
-	"fmt"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -28,12 +26,11 @@ func restore(w *planner) {
 		w.end()
 	case want == nil:
 		w.report(reasons.Wait(v1alpha1.ReasonRestoreRefused, "the restore cannot start: "+c.RestoreProblem).
-			Then(c.RestoreAdvice))
+			Suggest(c.RestoreAdvice))
 	case !empty && !restoreHasConsent(c):
 		w.report(reasons.Wait(v1alpha1.ReasonRestoreRefused,
 			"the restore cannot start because the cluster has data"+otherCluster(c)).
-			Do("To replace its data and keep the volumes, set spec.restore.replaces to " +
-				metadata.FormatID(c.Latch.ClusterID) + lockWarning(c) + ", or else remove spec.restore"))
+			Do(reasons.SetRestoreReplaces.With(metadata.FormatID(c.Latch.ClusterID), lockWarning(c))))
 	case want.Asked.Replaces != nil && !restoreHasConsent(c):
 		w.refuseStaleRestore()
 		w.end()
@@ -71,7 +68,7 @@ func (w *planner) awaitArchive() {
 	if w.c.Object.Spec.Restore.StartsIfEmpty() {
 		cause = reasons.ArchiveNotApplied
 	}
-	w.report(cause.With("no member can start: " + w.c.RestoreProblem).Then(w.c.RestoreAdvice).Blocking(everything))
+	w.report(cause.With("no member can start: " + w.c.RestoreProblem).Suggest(w.c.RestoreAdvice).Blocking(everything))
 }
 
 // refuseStaleRestore stops a one-time restore that was left in the manifest from rolling back a later cluster.
@@ -80,8 +77,7 @@ func (w *planner) refuseStaleRestore() {
 	c := w.c
 	w.report(reasons.Wait(v1alpha1.ReasonRestoreRefused,
 		"no member starts: this cluster is new"+otherCluster(c)+", so the data could be outdated").
-		Do(fmt.Sprintf(`Remove "replaces" and "to" for the latest state, set "replaces" to %s to repeat that restore, or `+
-			"else remove spec.restore to start empty", metadata.FormatID(c.Latch.ClusterID))).Blocking(everything))
+		Do(reasons.ChooseRestore.With(metadata.FormatID(c.Latch.ClusterID))).Blocking(everything))
 }
 
 // otherCluster continues a sentence if spec.restore.replaces is set. The caller knows that it does not match.

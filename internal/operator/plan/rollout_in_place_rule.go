@@ -98,8 +98,7 @@ func (w *planner) reportFitsNoNode() bool {
 		w.report(reasons.NoRoom.With("the spec asks for more CPU or memory than the node of " + m.Name + " can provide"))
 		w.report(reasons.Wait(v1alpha1.ReasonResizing, m.Name+" cannot be resized because no known node has the CPU and "+
 			"memory that the spec asks for ("+cmp.Or(state.Truncate(m.Pod.Resize.Pending, maxHeard), whyNot(m))+")").
-			Then("Lower podTemplate.spec.resources.requests, add a larger node, or change spec.restartedAt to restart the " +
-				"members anyway"))
+			Suggest(reasons.MakeRoomToResize))
 		return true
 	}
 	return false

@@ -75,7 +75,7 @@ func (w *planner) mayStop(m state.Member, kind quorum.Kind, activity, why string
 	}
 	if kind == quorum.Stop {
 		if problem := returnProblem(c, m); problem != "" {
-			if do := replacementAdvice(c, m); do != "" {
+			if do := replacementAdvice(c, m); do != reasons.NoAction {
 				w.report(reasons.MemberNotStarting.With(m.Name + " cannot be restarted: " + problem).Do(do))
 			}
 			return wait("It would not start again: " + problem)

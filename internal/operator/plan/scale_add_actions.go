@@ -49,7 +49,7 @@ func (w *planner) awaitAcceptance(m state.Member, activity, want string) {
 	c := w.c
 	if c.Ephemeral() {
 		w.report(reasons.Wait(activity, m.Name+" cannot accept a new member until it restarts, which would lose its data").
-			Do(sentence(saveFirst)))
+			Do(reasons.Either(reasons.CopyData)))
 	} else {
 		w.report(reasons.Wait(activity, want).Then(m.Name + " cannot accept a new member until it restarts"))
 	}

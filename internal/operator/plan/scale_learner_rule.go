@@ -84,14 +84,14 @@ func starved(c *state.Cluster, l state.Member) bool {
 
 // awaitLearner says what a new member is waiting for, and what an administrator can do about it.
 func (w *planner) awaitLearner(l state.Member) {
-	what, do := "is in sync and is being promoted", ""
+	what, do := "is in sync and is being promoted", reasons.NoAction
 	if l.Health != state.Healthy {
 		what, do = l.Reason, cmp.Or(eventsOf(w.c, l), formerVolumesAdvice(w.c, l))
 	}
-	if do != "" {
+	if do != reasons.NoAction {
 		w.report(reasons.MemberNotStarting.With("learner " + l.Name + " " + what).Of(l.Name).Do(do))
 	}
-	w.report(reasons.Wait(v1alpha1.ReasonScalingUp, "learner "+l.Name+" "+what).Then(do).Blocking(membership))
+	w.report(reasons.Wait(v1alpha1.ReasonScalingUp, "learner "+l.Name+" "+what).Suggest(do).Blocking(membership))
 }
 
 // promote makes a learner in sync a voter, after the PDB protects the larger majority.

@@ -62,9 +62,9 @@ func removalProblem(c *state.Cluster, pod state.Pod) reasons.Problem {
 	switch {
 	case pod.Forced:
 		p.Message += ", but finalizers block the deletion of its Pod"
-		p.Next = "The controller that owns them must remove them"
+		return p.Suggest(reasons.AwaitFinalizers)
 	case c.Nodes == nil:
-		p.Next = "If its node is permanently down, delete its Pod with --force"
+		return p.Suggest(reasons.ForceDeleteRemovedPod)
 	}
 	return p
 }

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -84,24 +83,18 @@ func includes(members []state.Member, m state.Member) bool {
 }
 
 // slowAdvice is what to do about a slow member.
-func slowAdvice(c *state.Cluster, m state.Member) string {
-	replace := fmt.Sprintf("kubectl quorate replace %s %s -n %s", c.Object.Name, m.Name, c.Object.Namespace)
+func slowAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	top := "To see which clients cause load, run kubectl quorate top " + c.Object.Name + " -n " + c.Object.Namespace
 	switch s := m.Slowness; {
 	case s.Cause == v1alpha1.SlowCPU:
-		return "Reduce the load, or give the members more CPU: raise spec.podTemplate.spec.resources.limits.cpu, or " +
-			"remove that limit. " + top
+		return reasons.ReduceLoad.With(top)
 	case !s.Outlier && s.Cause == v1alpha1.SlowDisk:
 		return reasons.MemberSlow.Action
 	case !s.Outlier:
-		return "Check the nodes' CPU, disks and network. If they are far apart on purpose, raise " +
-			"spec.etcd.heartbeatInterval to the round trip, and electionTimeout to ten times that. " + top
+		return reasons.RaiseHeartbeat.With(top)
 	case s.Cause == v1alpha1.SlowDisk:
-		return "Check its volume and the disk of node " + m.NodeName() + ". To replace the member with one on a new " +
-			"volume, run " + replace
+		return reasons.CheckSlowDisk.With(m.NodeName(), replaceCommand(c, m))
 	default:
-		return "Check the network (port 2380, DNS, MTU, packet loss), the disk and the CPU load of node " + m.NodeName() +
-			". If it is far away on purpose, raise spec.etcd.heartbeatInterval, or set spec.repair.slowMembers to Report. " +
-			"To move the member, cordon that node and run " + replace
+		return reasons.CheckSlowNetwork.With(m.NodeName(), replaceCommand(c, m))
 	}
 }

@@ -40,7 +40,7 @@ func defragmentation(w *planner) {
 	if len(c.Voters()) == 1 && !ptr.Deref(o.SingleMember, false) {
 		w.report(reasons.Note(v1alpha1.ReasonDefragmenting, namesOf(fragmented)+" has a lot of unused space in its "+
 			"database file, but defragmenting the only member causes downtime").
-			Then("Set maintenance.defragmentation.singleMember to allow it"))
+			Suggest(reasons.AllowSingleMemberDefragmentation))
 		return
 	}
 	opens, known := windowOpens(c)
@@ -70,7 +70,7 @@ func (w *planner) copies() {
 		if left := m.Copies().Left; left > 0 && !w.c.DataDiffers() {
 			w.report(reasons.Note(v1alpha1.ReasonDefragmenting,
 				"up to "+state.FormatBytes(left)+" of the volume of "+m.Name+" is used by files left over from a defragmentation").
-				Of(m.Name).Then("To move the member to a new volume, run " + askCommand(w.c, m)))
+				Of(m.Name).Suggest(reasons.MoveToNewVolume.With(askCommand(w.c, m))))
 		}
 	}
 }
@@ -88,7 +88,7 @@ func (w *planner) defragmentNext(fragmented []state.Member) {
 		case room(m) < 0:
 			w.report(reasons.Note(v1alpha1.ReasonDefragmenting,
 				m.Name+" cannot be defragmented because its volume has no space for a copy of the data").Of(m.Name).
-				Then("To make room, " + largerVolumes(w.c)))
+				Suggest(reasons.MakeRoom.With(largerVolumes(w.c))))
 		default:
 			ready = append(ready, m)
 		}

@@ -9,16 +9,16 @@ import (
 )
 
 // reportFullVolumes reports each member that a full volume has stopped. grow is the advice for larger volumes.
-func (w *planner) reportFullVolumes(grow string) {
+func (w *planner) reportFullVolumes(grow reasons.Action) {
 	for _, m := range w.c.Members {
 		if !stoppedByFullVolume(m) {
 			continue
 		}
-		what, do := m.Name+" stopped because its volume is full", sentence(grow)
+		what, do := m.Name+" stopped because its volume is full", reasons.Either(grow)
 		if mostlyOtherFiles(w.c, m) {
 			what += fmt.Sprintf(", although the database takes less than a quarter of its %s",
 				state.FormatBytes(m.Volume.Capacity))
-			do = fmt.Sprintf("Look for files on PVC %s that are not etcd's and remove them, or %s", m.Volume.Name, grow)
+			do = reasons.RemoveForeignFiles.With(m.Volume.Name, grow)
 		}
 		w.report(reasons.Wait(v1alpha1.ReasonVolumeFull, what).Of(m.Name).Do(do))
 	}

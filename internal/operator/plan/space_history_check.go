@@ -20,9 +20,9 @@ func growingHistory(c *state.Cluster, report reporter) {
 	case c.AutoCompaction() == nil && c.Etcd.History.Growing:
 		warn(reasons.HistoryGrowing.With(fmt.Sprintf("%d%%", state.HistoryAlertPercent)))
 	case almostFull(c):
-		todo := []string{"delete data and compact"}
+		todo := []reasons.Action{reasons.DeleteAndCompact}
 		if c.AutoCompaction() != nil {
-			todo = append(todo, "shorten etcd.autoCompaction.retention")
+			todo = append(todo, reasons.ShortenRetention)
 		}
 		warn(reasons.DatabaseAlmostFull.With(fmt.Sprintf("%d%%", state.AlmostFullPercent)).Do(spaceAction(c, todo)))
 	}
@@ -35,6 +35,6 @@ func noCompaction(c *state.Cluster, report reporter) {
 		!quotaReached(c) && !c.Etcd.History.Growing && !almostFull(c) {
 		report(reasons.Note(v1alpha1.ReasonAsSpecified,
 			"the database uses more than half of its quota, and etcd keeps every old revision until it is compacted").
-			Then("Set etcd.autoCompaction, unless a client such as kube-apiserver compacts"))
+			Suggest(reasons.CompactUnlessClientDoes))
 	}
 }

@@ -13,8 +13,7 @@ func logRoom(c *state.Cluster, report reporter) {
 		if limit := member.MemoryOfData(c.Object); limit > 0 {
 			report(reasons.Note(v1alpha1.ReasonAsSpecified,
 				"heavy writes can fill the memory limit of "+state.FormatBytes(limit)+" with data and get all members OOM-killed").
-				Then("Set storage.ephemeral.sizeLimit to " + state.FormatBytes(member.SmallestVolume) + " or more, and " +
-					"resources.limits.memory above it"))
+				Suggest(reasons.RaiseEphemeralLimit.With(state.FormatBytes(member.SmallestVolume))))
 		}
 		return
 	}
@@ -25,17 +24,17 @@ func logRoom(c *state.Cluster, report reporter) {
 	if outgrown := membersThat(c, logOutgrows(c)); len(outgrown) > 0 {
 		report(reasons.Note(v1alpha1.ReasonAsSpecified,
 			"the write-ahead log of "+abbreviate(names(outgrown))+" can fill their "+place+" until they are restarted").
-			Then("To restart them one at a time, change spec.restartedAt"))
+			Suggest(reasons.RestartMembers))
 	}
 	switch limit := member.LogLimit(c.Object, quotaSize(c)); {
 	case !c.Ephemeral() && specSize(c) > storageBytes(c): // the spec already asks for more room
 	case storageBytes(c) < member.SmallestVolume:
 		report(reasons.Note(v1alpha1.ReasonAsSpecified,
 			"heavy writes can fill "+place+" with the write-ahead log, which crashes members").
-			Then("Raise " + field + " to " + state.FormatBytes(member.SmallestVolume) + " or more"))
+			Suggest(reasons.RaiseSizeForLog.With(field, state.FormatBytes(member.SmallestVolume))))
 	case limit > member.LogRoom(storageBytes(c)):
 		report(reasons.Note(v1alpha1.ReasonAsSpecified,
 			"large requests can fill "+place+" with the write-ahead log, which crashes members").
-			Then("Lower or remove etcd.snapshotCount, which lets the log grow to " + state.FormatBytes(limit)))
+			Suggest(reasons.LowerSnapshotCount.With(state.FormatBytes(limit))))
 	}
 }

@@ -25,5 +25,5 @@ func (w *planner) reportMissingResizer() {
 		return
 	}
 	w.report(reasons.VolumeNotExpanded.With(namesOf(waiting)).
-		Do(reasons.VolumeNotExpanded.Action + ": " + askCommand(c, waiting[0])))
+		Do(reasons.VolumeNotExpanded.Action.With(askCommand(c, waiting[0]))))
 }

@@ -134,9 +134,8 @@ func (w *planner) defragmentAbove(above []state.Member) string {
 			return m.Name + " will be defragmented once its volume is expanded"
 		}
 		if room(m) < 0 {
-			w.report(reasons.DatabaseFull.About(m.Name).
-				Do("It can be defragmented once its volume is larger: " + largerVolumes(w.c)))
-			return m.Name + " can be defragmented once its volume is larger: " + largerVolumes(w.c)
+			w.report(reasons.DatabaseFull.About(m.Name).Do(reasons.GrowToDefragment.With(largerVolumes(w.c))))
+			return m.Name + " can be defragmented once its volume is larger: " + largerVolumes(w.c).String()
 		}
 		freed := m.Defragmentation.Err == "" && percent(m.Probe.DBSize-dataSize(w.c, m), m.Quota()) > 0
 		if freed || !recently(w.c, m.Defragmentation, operationRetry) || beforeCompaction(w.c, m) {
@@ -188,20 +187,20 @@ func (w *planner) compact(full []state.Member) string {
 // It returns a short form.
 func (w *planner) askForSpace(full []state.Member, why string) string {
 	c := w.c
-	todo := []string{"delete data and compact"}
+	todo := []reasons.Action{reasons.DeleteAndCompact}
 	switch {
 	case !c.MayCompact() && c.AutoCompaction() == nil:
-		todo = []string{"set etcd.autoCompaction, which drops old revisions", todo[0], "set maintenance.compactOnNoSpace"}
+		todo = []reasons.Action{reasons.SetAutoCompaction, todo[0], reasons.CompactOnNoSpace}
 	case !c.MayCompact():
-		todo = append(todo, "shorten etcd.autoCompaction.retention", "set maintenance.compactOnNoSpace")
+		todo = append(todo, reasons.ShortenRetention, reasons.CompactOnNoSpace)
 	case c.KeepRevisions() > 1:
-		todo = append(todo, "lower maintenance.keepRevisions")
+		todo = append(todo, reasons.LowerKeepRevisions)
 	}
 	w.report(reasons.DatabaseFull.About(namesOf(full)).Do(spaceAction(c, todo)))
 	if why != "" {
-		todo = []string{"delete data"}
+		todo = []reasons.Action{reasons.DeleteData}
 	}
-	return either(append(todo, largerQuota(c)...)) + why
+	return reasons.Either(append(todo, largerQuota(c)...)...).String() + why
 }
 
 // aboveQuota are the members whose database file takes too much of their quota for the alarm to be disarmed.

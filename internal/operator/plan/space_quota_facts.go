@@ -2,8 +2,8 @@ package plan
 
 import (
 	"slices"
-	"strings"
 
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -55,32 +55,25 @@ func crowding(c *state.Cluster, quota int64) []state.Member {
 }
 
 // spaceAction lists these ways to make room and those to a larger quota, with the commands that they need.
-func spaceAction(c *state.Cluster, todo []string) string {
+func spaceAction(c *state.Cluster, todo []reasons.Action) reasons.Action {
 	name := c.Object.Name + " -n " + c.Object.Namespace
-	return either(append(todo, largerQuota(c)...)) + ". To see what fills the database: kubectl quorate top " + name +
-		". To free deleted data and old revisions: kubectl quorate compact " + name
-}
-
-// either joins alternatives into a sentence.
-func either(todo []string) string {
-	return sentence(strings.Join(todo, ", or "))
+	return reasons.FindWhatFillsDatabase.With(reasons.Either(append(todo, largerQuota(c)...)...), name)
 }
 
 // largerQuota is the advice for getting a larger quota; nil if that would lose the members' data.
-func largerQuota(c *state.Cluster) []string {
+func largerQuota(c *state.Cluster) []reasons.Action {
 	const anySize = 1 << 60
 	switch {
 	case c.Ephemeral():
 		return nil
 	case !member.DerivesQuota(c.Object):
-		return []string{"raise etcd.quotaBackendBytes, within storage.size"}
+		return []reasons.Action{reasons.RaiseDatabaseQuota}
 	case member.QuotaBackendBytes(c.Object, anySize) <= wantedQuota(c): // more does not follow from any volume
-		return []string{"set etcd.quotaBackendBytes to more than " + state.FormatBytes(wantedQuota(c)) +
-			", within storage.size"}
+		return []reasons.Action{reasons.SetDatabaseQuota.With(state.FormatBytes(wantedQuota(c)))}
 	case maxSize(c) > 0:
-		return []string{"raise storage.maxSize"}
+		return []reasons.Action{reasons.RaiseMaxSize}
 	default:
-		return []string{largerVolumes(c), "set storage.maxSize"}
+		return []reasons.Action{largerVolumes(c), reasons.SetMaxSize}
 	}
 }
 

@@ -39,13 +39,13 @@ func quotaEdit(w *planner) {
 			field += " or storage.ephemeral.sizeLimit"
 		}
 		w.report(reasons.Wait(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("%sthe data of %s uses more than %d%% of it", asks,
-			namesOf(data), highPercent)).Do("Delete data, compact and defragment, or raise " + field))
+			namesOf(data), highPercent)).Do(reasons.ShrinkOrRaise.With(field)))
 	case !c.AllVotersHealthy() || !c.Formed():
 		w.report(reasons.Wait(v1alpha1.ReasonRollingOut,
 			asks+"database files will be defragmented first, once all voters are healthy"))
 	default:
 		what, next := w.defragmentForQuota(above)
-		w.report(reasons.Wait(v1alpha1.ReasonRollingOut, asks+what).Then(next))
+		w.report(reasons.Wait(v1alpha1.ReasonRollingOut, asks+what).Suggest(next))
 	}
 }
 
@@ -65,10 +65,9 @@ func editsOf(c *state.Cluster, held []state.Member) string {
 
 // defragmentForQuota defragments one member whose file is too large for the quota, and says what is pending. If the
 // spec forbids that, or it does not help, it is left to an administrator.
-func (w *planner) defragmentForQuota(above []state.Member) (what, next string) {
+func (w *planner) defragmentForQuota(above []state.Member) (what string, next reasons.Action) {
 	c, names := w.c, namesOf(above)
-	by := fmt.Sprintf("Defragment by hand (kubectl quorate ctl %s -n %s -- defrag), or raise etcd.quotaBackendBytes",
-		c.Object.Name, c.Object.Namespace)
+	by := reasons.DefragmentManually.With(c.Object.Name, c.Object.Namespace)
 	o := ptr.Deref(c.Maintenance().Defragmentation, v1alpha1.Defragmentation{})
 	if ptr.Deref(o.Mode, v1alpha1.DefragmentationAutomatic) == v1alpha1.DefragmentationDisabled ||
 		len(c.Voters()) == 1 && !ptr.Deref(o.SingleMember, false) {
@@ -77,17 +76,17 @@ func (w *planner) defragmentForQuota(above []state.Member) (what, next string) {
 	}
 	switch opens, known := windowOpens(c); {
 	case !known:
-		return "the database file of " + names + " is too large, and maintenance.window is invalid", ""
+		return "the database file of " + names + " is too large, and maintenance.window is invalid", reasons.NoAction
 	case opens.After(c.Now):
 		w.wakeAfter(opens.Sub(c.Now))
 		return "the database file of " + names + " will be defragmented when the maintenance window opens, at " +
-			opens.UTC().Format(time.RFC3339), ""
+			opens.UTC().Format(time.RFC3339), reasons.NoAction
 	}
 	for _, m := range above {
 		switch {
 		case room(m) < 0:
-			return m.Name + " cannot be defragmented because its volume has no space for a copy of the data", "To make room, " +
-				largerVolumes(c)
+			return m.Name + " cannot be defragmented because its volume has no space for a copy of the data",
+				reasons.MakeRoom.With(largerVolumes(c))
 		case recently(c, m.Defragmentation, operationRetry):
 			w.wakeAfter(operationRetry - c.Now.Sub(m.Defragmentation.Ended))
 			return "the database file of " + m.Name + " is still too large" + because(m.Defragmentation), by
@@ -95,8 +94,9 @@ func (w *planner) defragmentForQuota(above []state.Member) (what, next string) {
 	}
 	m := w.lastLeader(above)
 	if regainsLeadership(c, m) {
-		return m.Name + " is the leader and will be defragmented once another voter is on a node that is not cordoned", ""
+		return m.Name + " is the leader and will be defragmented once another voter is on a node that is not cordoned",
+			reasons.NoAction
 	}
 	w.defragment(m, v1alpha1.ReasonRollingOut, "its file is too large for the new quota")
-	return "database files will be defragmented first: " + names, ""
+	return "database files will be defragmented first: " + names, reasons.NoAction
 }

@@ -87,13 +87,13 @@ func presentSize(c *state.Cluster) int64 {
 }
 
 // largerVolumes is the advice for getting larger volumes. storage.size only has an effect above their current size.
-func largerVolumes(c *state.Cluster) string {
-	advice := "raise storage.size"
+func largerVolumes(c *state.Cluster) reasons.Action {
+	advice := reasons.RaiseSize
 	if present := presentSize(c); present > specSize(c) {
-		advice += " to more than " + state.FormatBytes(present)
+		advice = reasons.BeyondSize.With(advice, state.FormatBytes(present))
 	}
 	if limit := maxSize(c); limit > 0 && limit <= presentSize(c) {
-		advice = "raise storage.maxSize and " + strings.TrimPrefix(advice, "raise ")
+		advice = reasons.RaiseMaxSizeAnd.With(strings.TrimPrefix(advice.String(), "raise "))
 	}
 	return advice
 }

@@ -58,13 +58,12 @@ func (w *planner) automaticGrowth(size int64) growth {
 	switch {
 	case due.why == "":
 	case maxSize(c) == 0 && due.full:
-		w.reportFullVolumes(largerVolumes(c) + ", or set storage.maxSize to let volumes grow automatically")
+		w.reportFullVolumes(reasons.LetVolumesGrow.With(largerVolumes(c)))
 	case maxSize(c) == 0:
 	case due.stuck && due.full:
-		w.reportFullVolumes("raise storage.maxSize, which the volumes have reached")
+		w.reportFullVolumes(reasons.RaiseReachedMaxSize)
 	case due.stuck:
-		w.report(reasons.Note(v1alpha1.ReasonVolumeGrowing, due.why).
-			Then("Raise storage.maxSize (a quota above 8Gi requires etcd.quotaBackendBytes), or delete data"))
+		w.report(reasons.Note(v1alpha1.ReasonVolumeGrowing, due.why).Suggest(reasons.RaiseMaxSizeOrDelete))
 	default:
 		return due
 	}
@@ -116,7 +115,7 @@ func (w *planner) reportFailedGrowth(retried, failed, inUse []string) {
 	if maxSize(w.c) > 0 {
 		field = "storage.maxSize" // up to which the PVCs keep their requests
 	}
-	do := "Add storage capacity, or set " + field + " to a smaller value that is still above the current volume size"
+	do := reasons.AddStorageCapacity.With(field)
 	switch {
 	case len(failed) > 0:
 		w.report(reasons.GrowthRetried.With(abbreviate(failed)).Within(0).Do(do).Blocking())
@@ -126,8 +125,7 @@ func (w *planner) reportFailedGrowth(retried, failed, inUse []string) {
 	if len(inUse) > 0 {
 		w.report(reasons.Wait(v1alpha1.ReasonVolumeGrowthRefused,
 			"the storage provider cannot expand volumes that are in use: "+abbreviate(inUse)).
-			Do("Stop the cluster with spec.hibernated until they are expanded, or replace the members one at a time (" +
-				v1alpha1.AnnotationReplaceMember + ")"))
+			Do(reasons.HibernateToExpand.With(v1alpha1.AnnotationReplaceMember)))
 	}
 }
 
@@ -157,7 +155,5 @@ func (w *planner) reportShrinking() {
 	}
 	w.report(reasons.Note(v1alpha1.ReasonMovingMember,
 		"the volumes are "+state.FormatBytes(presentSize(c))+" and storage.size asks for "+state.FormatBytes(specSize(c))).
-		Then("Members will move to smaller volumes once the database file is below " +
-			state.FormatBytes(shrunkLimit(c)/100*roomyPercent) +
-			": delete data and defragment"))
+		Suggest(reasons.ShrinkForSmallerVolumes.With(state.FormatBytes(shrunkLimit(c) / 100 * roomyPercent))))
 }

@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -30,11 +29,10 @@ func spread(c *state.Cluster, report reporter) {
 		follower = together[0]
 	}
 	// Not a spread constraint: it would restart members whose volumes tie them to nodes that it no longer allows.
-	do := fmt.Sprintf("Add nodes until members can run %s, and then move one with kubectl quorate replace %s %s -n %s",
-		apart, c.Object.Name, follower.Name, c.Object.Namespace)
+	do := reasons.AddNodesToSpread.With(apart, c.Object.Name, follower.Name, c.Object.Namespace)
 	if c.Spare != "" {
-		do = fmt.Sprintf("To move one, for example to node %s, run %s", c.Spare, askCommand(c, follower))
+		do = reasons.MoveMemberToSpread.With(c.Spare, askCommand(c, follower))
 	}
 	report(reasons.Note(v1alpha1.ReasonAsSpecified, strings.Join(names(together),
-		" and ")+" share "+place+", so its failure would break quorum").Then(do))
+		" and ")+" share "+place+", so its failure would break quorum").Suggest(do))
 }

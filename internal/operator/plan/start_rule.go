@@ -94,13 +94,13 @@ func (w *planner) await(members []state.Member) {
 			w.waitUntil(m.Pod.Created.Add(grace))
 		}
 		do := startAdvice(w.c, m)
-		if do != "" {
+		if do != reasons.NoAction {
 			w.report(reasons.MemberNotStarting.With(m.Name + " " + m.Reason).Of(m.Name).Do(do))
 		} else if m.Pod != nil && m.Pod.Terminating {
 			do = ifOff(w.c, m.Pod.Node)
 		}
-		if do != "" && p.Next == "" { // the first member that the user can help stands for all
-			p.Message, p.Next = m.Name+" "+m.Reason, do
+		if do != reasons.NoAction && p.Next == "" { // the first member that the user can help stands for all
+			p.Message, p.Next = m.Name+" "+m.Reason, do.String()
 		}
 	}
 	w.report(p)

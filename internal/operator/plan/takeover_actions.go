@@ -58,9 +58,9 @@ func (w *planner) tryCopy(r *state.Recovery) {
 		w.giveUpRestore(r)
 	case len(source.Conflicts) > 0:
 		w.refuse(reasons.TakeoverRefused, "this cluster needs names that are already in use: "+abbreviate(source.Conflicts),
-			"Delete this EtcdCluster, and create it with a name other than the source's")
+			reasons.RenameCluster)
 	case source.Problem != "":
-		w.refuse(reasons.SourceUnreachable, source.Problem, "Correct that, or spec.adopt.clientSecret")
+		w.refuse(reasons.SourceUnreachable, source.Problem, reasons.CorrectSourceCredentials)
 	case s == nil || s.Report == nil || !r.HasVolume():
 		w.salvage(r)
 	case r.Trial() == nil || s.Spec != jobs.HelperSpec(jobs.SalvagePod(c, *r)):
@@ -74,7 +74,7 @@ func (w *planner) tryCopy(r *state.Recovery) {
 func (w *planner) awaitConsent(r *state.Recovery, trial *state.Trial) {
 	c, id := w.c, metadata.FormatID(trial.ClusterID)
 	if why, do := unfit(c, trial.SourceReport); why != "" {
-		w.refuse(reasons.TakeoverRefused, why, do+". After a fix at the source, run "+repeatTrial(c, r))
+		w.refuse(reasons.TakeoverRefused, why, reasons.RetryAfterSourceFix.With(do, repeatTrial(c, r)))
 		return
 	}
 	if why, do := specAgainstTrial(c, trial); why != "" {
@@ -90,7 +90,7 @@ func (w *planner) awaitConsent(r *state.Recovery, trial *state.Trial) {
 	// Invariant: nothing is fenced unless the cluster that answered has the ID of the consent.
 	case consent != nil && !consentsTo(c, trial):
 		w.refuse(reasons.TakeoverRefused, fmt.Sprintf("spec.adopt.takeOver is %s, but the cluster at spec.adopt.endpoints "+
-			"has the ID %s", *consent, id), "Check that the endpoints lead to the right cluster, and correct one of the two")
+			"has the ID %s", *consent, id), reasons.CheckSourceEndpoints)
 	case why != "":
 		w.refuse(reasons.SourceUnreachable, why, do)
 	case consent == nil:
@@ -108,8 +108,7 @@ func (w *planner) awaitConsent(r *state.Recovery, trial *state.Trial) {
 // askForConsent reports the trial copy, and names its warnings.
 func (w *planner) askForConsent(t *state.Trial) {
 	c, pause := w.c, ExpectedPause(t)
-	do := fmt.Sprintf("To take over, run %s. Or set spec.adopt.takeOver to %x, and stop the source when the status asks",
-		AdoptCommand(c), t.ClusterID)
+	do := reasons.TakeOver.With(AdoptCommand(c), t.ClusterID)
 	w.report(reasons.TakeOverReady.With(fmt.Sprintf("the trial copy of cluster %x succeeded (etcd %s, %s, %s), and "+
 		"the source is unchanged", t.ClusterID, t.Version, state.Count(len(t.Members), "member"), state.FormatBytes(t.Size))).
 		Then(fmt.Sprintf("The takeover will pause writes for about %s%s", pause, warningsInBrief(c, t))).Do(do).
@@ -117,7 +116,7 @@ func (w *planner) askForConsent(t *state.Trial) {
 }
 
 // refuse reports why the takeover cannot begin.
-func (w *planner) refuse(cause *reasons.Cause, why, do string) {
+func (w *planner) refuse(cause *reasons.Cause, why string, do reasons.Action) {
 	w.report(cause.With(cannotBegin + why).Do(do).Blocking(everything).Brief())
 }
 
@@ -158,8 +157,8 @@ func (w *planner) awaitSilence(r *state.Recovery) bool {
 		longer := (silent.Sub(r.Takeover.FencedAt) + time.Hour).Truncate(time.Hour) + time.Hour
 		w.report(reasons.TakeoverRefused.With("the source does not respond, but the operator did not see it stop before " +
 			"the deadline").Then("The copy lacks writes if the fence was lifted by hand meanwhile").
-			Do("If it was, or if you are not sure, start the source again, which cancels the takeover. Otherwise finish the " +
-				"takeover with " + patchAdopt(c, "maxPause", fmt.Sprintf(`"%.0fh"`, longer.Hours()))).Blocking(everything).Brief())
+			Do(reasons.StartSourceIfUnsure.With(patchAdopt(c, "maxPause", fmt.Sprintf(`"%.0fh"`, longer.Hours())))).
+			Blocking(everything).Brief())
 	case c.Now.Before(silent.Add(drainTime)):
 		w.awaitDrain()
 	default:
@@ -179,9 +178,7 @@ func (w *planner) awaitDrain() {
 func (w *planner) askToStop(deadline time.Time, otherwise string) {
 	p := reasons.StopSource.With("the source is copied, and clients cannot write until all of its members have stopped")
 	p.Deadline = deadline
-	w.report(p.Then(otherwise).
-		Do(fmt.Sprintf("Run %s. Or stop the source yourself (delete its Pods with --grace-period=1 just before you scale "+
-			"it to 0, which saves 7 s)", AdoptCommand(w.c))).Blocking(everything).Brief())
+	w.report(p.Then(otherwise).Do(reasons.StopFencedSource.With(AdoptCommand(w.c))).Blocking(everything).Brief())
 }
 
 // holdFirstMember reports whether the first member must not serve, because the source is still stopping or has come
@@ -196,9 +193,7 @@ func (w *planner) holdFirstMember(r *state.Recovery) bool {
 			w.ensure(steps.RecordLaterWrites{Record: r.Object})
 		}
 		w.report(reasons.TakeoverRefused.With("no member starts: the source has come back after the switch, and has " +
-			"accepted writes that the copy lacks").
-			Do("Keep using the source, and take it over with an EtcdCluster of another name. To discard those writes " +
-				"instead, stop the source and remove spec.adopt").Blocking(everything).Brief())
+			"accepted writes that the copy lacks").Do(reasons.KeepUsingSource).Blocking(everything).Brief())
 	case startsBehindLock(c):
 		return true
 	case len(sourceOf(c).Answering) > 0:
@@ -246,9 +241,7 @@ func (w *planner) discardCopy(r *state.Recovery) {
 	// Invariant: and only once the user has reacted, because a stop of the source may still be under way.
 	case consentsTo(c, t.Trial):
 		w.report(reasons.TakeOverCanceled.With(why + ", and the source accepts writes again: " + t.Canceled).
-			Then(reviewAdvice(t.Trial)).
-			Do("If you changed its Service, change it back. To try again, run " + RetryCommand(c) + ", and consent again").
-			Blocking(everything).Brief())
+			Suggest(reviewAdvice(t.Trial)).Do(reasons.RetryTakeover.With(RetryCommand(c))).Blocking(everything).Brief())
 	case present:
 		w.propose(unconditional, steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, activity, why)
 	case r.Volume != nil:
@@ -264,8 +257,7 @@ func (w *planner) keepCopy(r *state.Recovery) {
 	w.report(reasons.CopyKept.With("the takeover was canceled (" + r.Takeover.Canceled + ")").
 		Then("The source may have lost data, because it is down, has an older revision or had lost the fence, so PVC " +
 			r.Volume.Name + " is kept").
-		Do(fmt.Sprintf("Check the source's data. If it is incomplete, rescue the copy, which has revision %d. Only if it "+
-			"is complete, run kubectl -n %s delete pvc %s", r.Takeover.Copy.Revision, w.c.Object.Namespace, r.Volume.Name)).
+		Do(reasons.CheckSourceBeforeDeletingCopy.With(r.Takeover.Copy.Revision, w.c.Object.Namespace, r.Volume.Name)).
 		Blocking(everything).Brief())
 }
 
@@ -276,8 +268,7 @@ func (w *planner) reportUnattendedFence() {
 		return
 	}
 	w.report(reasons.SourceStillFenced.With("the source may be rejecting writes, and the operator can neither finish " +
-		"nor cancel the takeover: " + blockers[0].Text()).
-		Do("Resolve that. Or remove spec.adopt.takeOver, and then run etcdctl alarm disarm against the source"))
+		"nor cancel the takeover: " + blockers[0].Text()).Do(reasons.LiftFenceManually))
 }
 
 // stopCopy deletes the Pod of a canceled takeover.
@@ -285,7 +276,6 @@ func (w *planner) stopCopy(s *state.Salvage) {
 	if !s.Terminating {
 		w.ensure(steps.DeleteHelper{Name: s.Pod, UID: s.UID})
 	}
-	p := reasons.CopyStillRunning.About(s.Pod).
-		Do(fmt.Sprintf("If its node is down, run kubectl -n %s delete pod %s --force", w.c.Object.Namespace, s.Pod))
+	p := reasons.CopyStillRunning.About(s.Pod).Do(reasons.ForceDeleteCopyPod.With(w.c.Object.Namespace, s.Pod))
 	w.report(p.ShownAs(v1alpha1.ReasonTakingOver, p.Message).Blocking(everything))
 }

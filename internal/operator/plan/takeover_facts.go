@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/permissions"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
@@ -52,7 +53,7 @@ func trialOutdated(c *state.Cluster, r *state.Recovery) bool {
 
 // unfit says why a source cannot become this cluster, and what to do. Both are empty if it can.
 // Invariant: a takeover neither opens a source that has authentication, nor locks out the clients of one that has none.
-func unfit(c *state.Cluster, source state.SourceReport) (why, do string) {
+func unfit(c *state.Cluster, source state.SourceReport) (why string, do reasons.Action) {
 	unset := c.Object.Spec.Access == nil || c.Object.Spec.Access.Authentication == nil
 	var hidden []string
 	for _, m := range source.Members {
@@ -63,34 +64,33 @@ func unfit(c *state.Cluster, source state.SourceReport) (why, do string) {
 	switch {
 	case len(hidden) > 0:
 		return "these members of the source do not respond at a client URL of their own, so the operator could not " +
-				"tell when they have stopped: " + abbreviate(hidden),
-			"Start or remove them, or add their URLs to spec.adopt.endpoints"
+			"tell when they have stopped: " + abbreviate(hidden), reasons.CompleteSourceEndpoints
 	case source.Authentication && unset && metadata.TLSMode(c.Object) != v1alpha1.TLSSecrets:
 		return "the source has authentication enabled, but spec.access.authentication is not set",
-			"Set it to Enabled. The source's users, roles and passwords are kept"
+			reasons.EnableAuthenticationLikeSource
 	case !source.Authentication && permissions.WantsAuthentication(c.Object):
 		return "the source has no authentication, so spec.access.authentication: Enabled would lock out its clients",
-			"Remove it, and set it again after the takeover"
+			reasons.RemoveUntilTakenOver
 	}
-	return "", ""
+	return "", reasons.NoAction
 }
 
 // specAgainstTrial says why the takeover must not begin with this spec, and what to do. Both are empty if it may.
-func specAgainstTrial(c *state.Cluster, t *state.Trial) (why, do string) {
+func specAgainstTrial(c *state.Cluster, t *state.Trial) (why string, do reasons.Action) {
 	switch copying := t.CopyTime(); {
 	case c.AsksRollBack():
-		return "spec.adopt.rollBack is set, but there is no takeover to roll back", "Remove spec.adopt.rollBack"
+		return "spec.adopt.rollBack is set, but there is no takeover to roll back", reasons.RemoveRollBack
 	case !state.MayStop(c.MaxPause()-copying, state.StopMargin):
 		ample := fmt.Sprintf(`"%.0fs"`, state.AmplePause(copying, state.StopMargin).Seconds())
 		return fmt.Sprintf("the copy takes about %s and stopping the source %s, but spec.adopt.maxPause is %s", copying,
-			state.StopMargin, c.MaxPause()), "Increase spec.adopt.maxPause with " + patchAdopt(c, "maxPause", ample)
+			state.StopMargin, c.MaxPause()), reasons.IncreaseMaxPause.With(patchAdopt(c, "maxPause", ample))
 	}
 	why, do = unusableForClients(c, t)
 	return why, do
 }
 
 // notReadyToFence says what would make the takeover fail after the fence, although the trial copy succeeded.
-func notReadyToFence(c *state.Cluster, r *state.Recovery) (why, do string) {
+func notReadyToFence(c *state.Cluster, r *state.Recovery) (why string, do reasons.Action) {
 	source := sourceOf(c)
 	unreached := slices.DeleteFunc(r.SourceMembers(), func(url string) bool {
 		return slices.Contains(source.Answering, url) && !slices.Contains(source.Unproven, url)
@@ -100,15 +100,14 @@ func notReadyToFence(c *state.Cluster, r *state.Recovery) (why, do string) {
 		return "the operator cannot reach the source at " + abbreviate(unreached) + ", so it could not tell when the " +
 				"source " +
 				"has stopped",
-			"Check that these members run, and that NetworkPolicies let the operator connect. If the source's members " +
-				"have changed, run " + repeatTrial(c, r)
+			reasons.CheckSourceMembers.With(repeatTrial(c, r))
 	case source.Err != "":
 		return "the operator cannot query the source, so it could not lift a fence: " + source.Err,
-			"Check the source's quorum, and the credentials in spec.adopt.clientSecret"
+			reasons.CheckSourceQuorum
 	case source.Answer != nil && len(source.Answer.Alarms) > 0:
-		return "the source has the alarm " + source.Answer.Alarms[0].Type, "Resolve it at the source first"
+		return "the source has the alarm " + source.Answer.Alarms[0].Type, reasons.ResolveAtSource
 	}
-	return "", ""
+	return "", reasons.NoAction
 }
 
 func repeatTrial(c *state.Cluster, r *state.Recovery) string {

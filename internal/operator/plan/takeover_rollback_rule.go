@@ -36,7 +36,7 @@ func rollBack(w *planner) {
 func (w *planner) stopForRollBack() bool {
 	const why = "the cluster returns to the source"
 	var waiting []string
-	hint := ""
+	hint := reasons.NoAction
 	for _, p := range w.c.Pods() {
 		if !p.Terminating || nodeFenced(w.c, p.Node) && !p.Forced {
 			w.propose(unconditional, steps.DeletePod{Name: p.Name, UID: p.UID, Why: why, Force: p.Terminating},
@@ -50,7 +50,7 @@ func (w *planner) stopForRollBack() bool {
 		}
 	}
 	if len(waiting) > 0 {
-		w.report(reasons.Wait(v1alpha1.ReasonRollingBack, "the members are stopping: "+abbreviate(waiting)).Then(hint).
+		w.report(reasons.Wait(v1alpha1.ReasonRollingBack, "the members are stopping: "+abbreviate(waiting)).Suggest(hint).
 			Blocking(everything))
 	}
 	return len(waiting) > 0
@@ -73,7 +73,6 @@ func (w *planner) resumeSource(r *state.Recovery) {
 	default:
 		w.report(reasons.TakeoverRefused.With(fmt.Sprintf("the members stay stopped: the source responds without the "+
 			"fence or without revision %d, so it may have lost its data", t.Copy.Revision)).
-			Do("Check the source's data. If it is incomplete, stop the source, and then remove spec.adopt.rollBack. If " +
-				"you lifted the fence yourself, delete this EtcdCluster").Blocking(everything).Brief())
+			Do(reasons.CheckSourceAfterRollback).Blocking(everything).Brief())
 	}
 }

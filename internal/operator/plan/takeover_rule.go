@@ -23,7 +23,7 @@ func beginTakeover(w *planner) {
 		w.end()
 	case c.Takeover() == nil:
 		w.report(reasons.TakeoverRefused.With("spec.adopt is ignored, because this cluster already has data").
-			Do("Remove spec.adopt. To take over the source, create an EtcdCluster with another name"))
+			Do(reasons.RemoveAdopt))
 		w.recordRule()
 	case sourceOf(c).Returned:
 		w.report(reasons.SourceRunning.About(metadata.FormatID(c.Takeover().Takeover.Copy.ClusterID)))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -18,20 +19,19 @@ import (
 
 // unusableForClients says what is certain to fail for the source's clients after the takeover, and what to do. It
 // refuses the takeover before the fence, and cancels it behind the fence.
-func unusableForClients(c *state.Cluster, t *state.Trial) (why, do string) {
+func unusableForClients(c *state.Cluster, t *state.Trial) (why string, do reasons.Action) {
 	if limit := member.MaxRequestBytes(c.Object); t.LargestValue >= limit {
 		enough := int64(1) << bits.Len64(uint64(t.LargestValue+requestOverhead)) //nolint:gosec // a size
 		return fmt.Sprintf("the source has a value of %d bytes, which clients could not write again, because this "+
 				"cluster accepts requests of up to %d bytes", t.LargestValue, limit),
-			fmt.Sprintf("Set max-request-bytes in spec.etcd.extraArgs to the source's value, or to %d", enough)
+			reasons.MatchMaxRequestBytes.With(enough)
 	}
 	// With another CA, clients have to change anyway, and get a warning.
 	if lost, _ := uncoveredHosts(c, t); len(lost) > 0 && metadata.TLSMode(c.Object) != v1alpha1.TLSManaged {
 		return "clients would reject this cluster's server certificate, which lacks names that the source's has: " +
-				listed(lost),
-			"Issue the server certificate with these names. For cert-manager, add them to spec.tls.extraSANs"
+			listed(lost), reasons.AddSourceNames
 	}
-	return "", ""
+	return "", reasons.NoAction
 }
 
 // requestOverhead is more than a request adds to its key and value.
@@ -90,11 +90,11 @@ func hostOf(address string) string {
 }
 
 // reviewAdvice is the advice after a canceled takeover whose fence let any user change users and roles.
-func reviewAdvice(t *state.Trial) string {
+func reviewAdvice(t *state.Trial) reasons.Action {
 	if t == nil || !skipsPermissions(t) {
-		return ""
+		return reasons.NoAction
 	}
-	return "Review the source's users and roles before you try again, because any user could change them behind the fence"
+	return reasons.ReviewSourceUsers
 }
 
 func skipsPermissions(t *state.Trial) bool {

@@ -213,7 +213,7 @@ func TestPlainClients_ReportedUntilHTTPIsClosed(t *testing.T) {
 			c.Members[0].Pod.Args = []string{"--listen-client-urls=http://0.0.0.0:2379,https://0.0.0.0:2379"}
 		}
 		problems := plan.Next(c).Problems.Warnings()
-		if got := len(problems) == 1 && strings.Contains(problems[0].Advice(), "closes http"); got != open {
+		if got := len(problems) == 1 && strings.Contains(problems[0].Advice().String(), "closes http"); got != open {
 			t.Errorf("with a member that accepts http (%t), it reports %v", open, problems)
 		}
 	}

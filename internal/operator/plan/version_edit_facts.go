@@ -11,8 +11,9 @@ import (
 )
 
 // refuse says why the wanted version does not reach the members, and what an administrator must change.
-func refuse(wanted, why, next string) *reasons.Problem {
-	return new(reasons.Wait(v1alpha1.ReasonVersionRefused, "version "+wanted+" is refused: "+why).About(wanted).Then(next))
+func refuse(wanted, why string, next reasons.Action) *reasons.Problem {
+	return new(reasons.Wait(v1alpha1.ReasonVersionRefused, "version "+wanted+" is refused: "+why).About(wanted).
+		Suggest(next))
 }
 
 // postpone says what an upgrade waits for.
@@ -45,7 +46,7 @@ func target(c *state.Cluster, m state.Member) (string, *reasons.Problem) {
 	}
 	if refused == nil && c.Ephemeral() && !sameFlags(c, m, wanted) {
 		refused = refuse(wanted, "it needs different flags, and with ephemeral storage that would lose the data",
-			"Set spec.version back, or copy the data into a new cluster"+howTo)
+			reasons.RevertVersionOrCopy)
 	}
 	if refused != nil {
 		return has, refused
@@ -84,15 +85,15 @@ func refuseUpgrade(c *state.Cluster) *reasons.Problem {
 			"with its members", wanted, current)
 	case nextMinor(current+".0") != state.Minor(wanted) && current != state.Minor(wanted):
 		return refuse(wanted, fmt.Sprintf("the cluster is at etcd %s, and minor versions cannot be skipped", current),
-			fmt.Sprintf("Set spec.version to a release of %s first", nextMinor(current+".0")))
+			reasons.UpgradeToMinorFirst.With(nextMinor(current+".0")))
 	case missingMinPatch(wanted) != "":
 		return refuse(wanted, fmt.Sprintf("upgrading to a release before %s is not supported", missingMinPatch(wanted)),
-			"Set spec.version to that release or later")
+			reasons.UseThatReleaseOrLater)
 	}
 	for _, m := range c.Members {
 		if minPatch := missingMinPatch(m.Probe.Version); m.Probe.Answered && minPatch != "" {
 			return refuse(wanted, fmt.Sprintf("%s runs %s, and only %s or later can be upgraded", m.Name, m.Probe.Version,
-				minPatch), "Set spec.version to that release first")
+				minPatch), reasons.UseThatReleaseFirst)
 		}
 	}
 	if why := whyMinorMustWait(c); why != "" {
@@ -162,7 +163,7 @@ func refuseReturn(c *state.Cluster, has string) *reasons.Problem {
 
 func refuseSkip(wanted, has string) *reasons.Problem {
 	return refuse(wanted, fmt.Sprintf("the cluster runs %s, and can be downgraded by only one minor version", has),
-		"Set spec.version to a later release")
+		reasons.UseLaterRelease)
 }
 
 // refuseDowngrade says why etcd's downgrade cannot be enabled now; nil when it can.
@@ -170,7 +171,7 @@ func refuseDowngrade(c *state.Cluster) *reasons.Problem {
 	wanted := c.Version()
 	if minPatch := missingMinPatch(wanted); minPatch != "" {
 		return refuse(wanted, fmt.Sprintf("downgrading to a release before %s is not supported", minPatch),
-			"Set spec.version to that release or later")
+			reasons.UseThatReleaseOrLater)
 	}
 	why := whyMinorMustWait(c)
 	for _, m := range c.Members {

@@ -46,8 +46,7 @@ func (w *planner) reportOtherReleases() {
 		}
 	}
 	if len(names) > 0 {
-		w.report(reasons.Note(v1alpha1.ReasonAsSpecified, abbreviate(names)).
-			Then("Check what is rewriting the images, such as an admission webhook"))
+		w.report(reasons.Note(v1alpha1.ReasonAsSpecified, abbreviate(names)).Suggest(reasons.CheckImageRewriting))
 	}
 }
 
@@ -65,7 +64,7 @@ func (w *planner) reportCrashingVersion() {
 		if has := versionFor(w.c, m); state.Minor(has) != state.Minor(wanted) {
 			w.report(reasons.Wait(v1alpha1.ReasonVersionRefused,
 				fmt.Sprintf("%s crashes with etcd %s, and version %s is refused until %s", m.Name, has, wanted, until)).
-				Do("Set spec.version to another release of " + state.Minor(has)))
+				Do(reasons.TryAnotherRelease.With(state.Minor(has))))
 			return
 		}
 	}
@@ -139,18 +138,18 @@ func (w *planner) correctVersion() {
 		case later != state.Minor(wanted):
 			w.report(reasons.Wait(v1alpha1.ReasonVersionRefused,
 				fmt.Sprintf("version %s is refused: the data of %s was written by etcd %s", wanted, m.Name, later)).
-				Do("Set spec.version to a release of " + later))
+				Do(reasons.UseReleaseOfMinor.With(later)))
 		case m.Volume == nil && sameFlags(w.c, m, wanted):
 			w.propose(creation, patchStep(w.c, m, wanted), v1alpha1.ReasonStartingMember, "its data is from a later "+
 				"minor version")
 		case m.Volume == nil:
-			advice := "To replace it, run " + askCommand(w.c, m)
+			advice := reasons.ReplaceMember.With(askCommand(w.c, m))
 			if len(w.c.Voters()) == 1 {
-				advice = "Copy the data into a new cluster" + howTo
+				advice = reasons.CopyDataToNewCluster
 			}
 			what := fmt.Sprintf("etcd %s cannot start on the data of %s, which is from a later minor version", p.Version, m.Name)
 			w.report(reasons.VersionTooOld.With(what).Do(advice))
-			w.report(reasons.Wait(v1alpha1.ReasonMemberUnhealthy, what).Then(advice))
+			w.report(reasons.Wait(v1alpha1.ReasonMemberUnhealthy, what).Suggest(advice))
 		case nextMinor(m.Volume.Version) == later:
 			w.ensure(steps.RecordVolumeVersion{Volume: m.Volume.Name, Version: wanted})
 		}

@@ -39,8 +39,8 @@ func checkWording(t *testing.T, problems reasons.Problems) {
 	var lines strings.Builder
 	for _, p := range problems {
 		line := described(p)
-		if p.Kind == reasons.KindWarning && p.Action == "" {
-			line = reasons.Join(line, p.Advice())
+		if p.Kind == reasons.KindWarning && p.Action == reasons.NoAction {
+			line = reasons.Join(line, p.Advice().String())
 		}
 		lines.WriteString("\t" + kindNames[p.Kind] + " " + strings.ReplaceAll(line, "\n", `\n`) + "\n")
 	}

@@ -37,9 +37,6 @@ func names(members []state.Member) []string {
 
 func namesOf(members []state.Member) string { return strings.Join(names(members), ", ") }
 
-// sentence capitalizes the first letter.
-func sentence(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
-
 // abbreviate lists the first few names, so that the message stays readable.
 func abbreviate(names []string) string {
 	const most = 3

@@ -32,7 +32,7 @@ func TestStatus_Authentication(t *testing.T) {
 			c.Progressed = c.Now.Add(-time.Hour)
 		}, "AuthChanging", "None"},
 		"refused": {func(c *state.Cluster) {
-			c.Authentication.Problem = reasons.AuthChangeRefused.With("it stays on").Do("Rotate the CAs")
+			c.Authentication.Problem = reasons.AuthChangeRefused.With("it stays on").Do(reasons.RotateCAs)
 		}, "AuthChangeRefused", "AuthChangeRefused: Rotate the CAs"},
 		"a member with a bypass": {func(c *state.Cluster) {
 			c.Members[1].Probe.Version = "3.6.13"

@@ -48,8 +48,6 @@ func missingArchive(c *state.Cluster) reasons.Problems {
 	}
 	return reasons.Problems{
 		reasons.ArchiveMissing.With(fmt.Sprintf("EtcdArchive %s no longer exists, so %s", name, effect)).About(name).
-			Do(fmt.Sprintf("Create the EtcdArchive and its Secrets again, and it continues its backups. If you deleted it on "+
-				"purpose, run kubectl -n %s annotate --overwrite etcdclusters.quorate.dev %s %s=%s",
-				c.Object.Namespace, c.Object.Name, v1alpha1.AnnotationRetiredArchive, name)),
+			Do(reasons.RecreateArchive.With(c.Object.Namespace, c.Object.Name, v1alpha1.AnnotationRetiredArchive, name)),
 	}
 }

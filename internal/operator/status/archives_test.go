@@ -74,7 +74,7 @@ func TestMissingArchive_Advice(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			proof := advice.Follows(t, `Create the EtcdArchive and its Secrets again`)
+			proof := advice.Follows(t, reasons.RecreateArchive)
 			c := statetest.Formed(3).Build()
 			withArchives(c, map[string]string{"a": "demo"})
 			withArchives(c, map[string]string{})

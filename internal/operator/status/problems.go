@@ -1,7 +1,6 @@
 package status
 
 import (
-	"fmt"
 	"slices"
 
 	"k8s.io/utils/ptr"
@@ -138,10 +137,9 @@ func reloadProblem(c *state.Cluster, d plan.Decision) *reasons.Problem {
 	if d.ClientsMustLoad == "" {
 		return nil
 	}
-	p := reasons.ClientsMustReload.About(certs.ClientSecretName(c.Object.Name)).Do(fmt.Sprintf(
-		"%s, then run kubectl annotate --overwrite etcdclusters.quorate.dev %s -n %s %s=%s",
-		reasons.ClientsMustReload.Action, c.Object.Name, c.Object.Namespace, v1alpha1.AnnotationClientsLoaded,
-		d.ClientsMustLoad))
+	p := reasons.ClientsMustReload.About(certs.ClientSecretName(c.Object.Name)).
+		Do(reasons.ConfirmClientsReloaded.With(reasons.ClientsMustReload.Action, c.Object.Name, c.Object.Namespace,
+			v1alpha1.AnnotationClientsLoaded, d.ClientsMustLoad))
 	p.Deadline = d.ClientsDeadline
 	return &p
 }

@@ -1,0 +1,42 @@
+package reasons
+
+// Actions for backups and restores.
+var (
+	CorrectClusterField       = action("Correct that field of EtcdCluster %s, whose settings backup Pods use")
+	RetryJob                  = action("%s. To try again now: kubectl -n %s create job %s-$RANDOM --from=cronjob/%s")
+	CorrectStorageCredentials = action("Correct the credentials in the destination's Secret, or grant them that access")
+	CreateArchiveToRestore    = action("Create it, or set spec.restore.from.archive to the location of the backup")
+	CorrectInitialRestore     = action("Correct spec.restore. If you remove it, the cluster starts empty")
+	CorrectOrCancelRestore    = action("Correct spec.restore, or remove it to cancel the restore")
+	RetryAfterOutsideFix      = action("After a fix outside the spec, retry with kubectl -n %s delete pod %s")
+	FixQuoted                 = action("Fix the error that the message quotes; the Pod's log has the details")
+
+	AllowArchiverPort = action(
+		"Allow the operator to reach port %d of the archiver Pod, for example in NetworkPolicies")
+	RestoreEarlierHistory = action("To replace the current data with it, set spec.restore of EtcdCluster %s to %s. If " +
+		"you meant to start empty, %s")
+	CompareHistories = action("Compare them with kubectl quorate archive list %s -n %s. If this cluster has the data " +
+		"that counts, %s")
+	CheckCronJob = action(
+		"Check that the archive's CronJob is not suspended, and that its last Job has finished")
+	RecreateBackupPVC = action("Create that StorageClass, or delete the unbound PVC %s and create it again with a class " +
+		"from kubectl get storageclass")
+	MakeBackupVolumeWritable = action("Make that user the owner of the volume's root directory, or set runAsUser in " +
+		"spec.podTemplate.spec.securityContext of EtcdCluster %s to its owner")
+	MakeStorageReachable = action("Make the object storage reachable from the Pod, or correct the endpoint or caSecret " +
+		"in spec.destination")
+	AllowBackupPodToCluster = action("Allow the Pod to reach DNS and port 2379 of EtcdCluster %s, for example in " +
+		"NetworkPolicies")
+	FreeNodeDisk = action(
+		"Free up space on that node: a backup Pod needs up to three times the size of the database")
+	ExpandBackupPVC = action("Expand it: kubectl -n %s patch pvc %s -p " +
+		`'{"spec":{"resources":{"requests":{"storage":%q}}}}'. To need less space afterward, shorten spec.retention.window`)
+	RecreateArchive = action("Create the EtcdArchive and its Secrets again, and it continues its backups. If you " +
+		"deleted it on purpose, run kubectl -n %s annotate --overwrite etcdclusters.quorate.dev %s %s=%s")
+	SetRestoreReplaces = action("To replace its data and keep the volumes, set spec.restore.replaces to %s%s, or else " +
+		"remove spec.restore")
+	ChooseRestore = action(`Remove "replaces" and "to" for the latest state, set "replaces" to %s to repeat that ` +
+		"restore, or else remove spec.restore to start empty")
+	RetryRestore = action("%s. The restore is retried every few minutes; to retry at once, run kubectl -n %s delete pod " +
+		"%s")
+)

@@ -1,0 +1,23 @@
+package reasons
+
+// Actions for certificates.
+var (
+	AwaitJointRestart      = action("wait until all members can restart together, which gives them a new CA: %s")
+	DeleteAllPods          = action("delete all member Pods at once: they restart on their volumes with a new CA")
+	DeleteOrRenameSecret   = action("Delete or rename it")
+	RestoreCAs             = action("Restore them, or %s")
+	FixRenewal             = action("Fix its renewal: %s")
+	ReplaceCertificate     = action("Put a new certificate in its source, Secret %s")
+	ReissueCertificates    = action("To make cert-manager reissue the others, delete the Secrets %s")
+	CorrectTimestamp       = action("Set it to a value such as %s, or remove it")
+	RestoreCASecret        = action("Restore the Secret, or %s")
+	ChangeTLSMode          = action("Set another tls.mode, and tls.plainClients: true if clients need http")
+	ConfirmClientsReloaded = action("%s, then run kubectl annotate --overwrite etcdclusters.quorate.dev %s -n %s %s=%s")
+
+	RestartClients = action("Restart those that read it once, such as kube-apiserver, then set the annotation %s=%s, or " +
+		"wait until %s%s")
+	CheckCertManager = action("Check Certificate %s-%s, or the Certificate of its issuer's CA, to see why cert-manager " +
+		"is not renewing it")
+	AwaitHTTPClosed = action("Let the rolling restart that closes http finish. If it is waiting, the Progressing " +
+		"condition says why")
+)

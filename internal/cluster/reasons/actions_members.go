@@ -1,0 +1,69 @@
+package reasons
+
+// Actions for members, their Pods and their nodes.
+var (
+	CreateOrCorrectPodField   = action("Create it, or correct spec.podTemplate.spec.%s")
+	CoverPodUpdates           = action("Make the policy cover Pod updates, or set the rewritten image in spec.image")
+	BringNodeBack             = action("Bring node %s back")
+	DescribePod               = action("Check the Pod's events: %s describe pod %s")
+	CheckMemberDiskAndNetwork = action("Check the disk and the network of node %s. To replace the member, run %s")
+	ReplaceIfUnfixable        = action("If you cannot fix that, replace the member: %s")
+	RestartPod                = action("Restart it, which keeps its data: kubectl -n %s delete pod %s")
+	ReplaceRedundantMember    = action("The other members have all of its data. To replace it, run %s")
+	ReplaceMember             = action("To replace it, run %s")
+	WakeUntilReadable         = action("Remove spec.hibernated until it can be read")
+	WakeUntilReplaced         = action("Remove spec.hibernated until the member is replaced")
+	WakeAndReplace            = action("Remove spec.hibernated and, to replace the member, run %s")
+	ChooseOrRemove            = action("Set it to one of %s, or remove it")
+	ChooseMemberToReplace     = action("That is expected after a replacement; otherwise set it to one of %s")
+	DoubleMemoryLimit         = action("Raise podTemplate.spec.resources.limits.memory to twice the database size")
+	CopyPullSecret            = action("Copy it to namespace %s and add it to spec.image.pullSecrets")
+	MoveMemberFirst           = action("To move it first, run %s")
+	ReplaceUnlessFixed        = action("%s, replace it: %s")
+	AwaitFinalizers           = action("The controller that owns them must remove them")
+	ForceDeleteRemovedPod     = action("If its node is permanently down, delete its Pod with --force")
+	MoveMemberToSpread        = action("To move one, for example to node %s, run %s")
+	CheckPodEvents            = action("Check its events: kubectl -n %s describe pod %s")
+
+	RaiseMemoryLimit = action("Set spec.podTemplate.spec.resources.limits.memory to %s or more. If clients write large " +
+		"values, also lower snapshot-catchup-entries in spec.etcd.extraArgs, for example to 100")
+	ResumeCluster = action("The operator repairs nothing while the cluster is paused. Resume it: kubectl quorate resume " +
+		"%s")
+	RemoveFinalizer = action("Fix the controller that owns the finalizer, or remove it: kubectl -n %s patch pod %s " +
+		`--type=merge -p '{"metadata":{"finalizers":null}}'`)
+	CheckLoadingMember = action(
+		"A restart would repeat its work from the beginning. Check the disk of node %s, and %s")
+	CheckHungDisk = action(
+		"The kubelet cannot stop it. Check the disk of node %s, and restart the node if the disk hangs")
+	CheckPathToMember = action(
+		"Check the NetworkPolicies and the network between the operator and the Pod, and %s")
+	CheckPathBetweenMembers = action(
+		"Check the members' disks, and the network and DNS between them (port 2380). Then %s")
+	ReconnectMember = action("Check DNS and the MTU, and allow TCP port 2380 to and from its Pod on node %s; kubectl -n " +
+		"%s logs %s shows the errors")
+	RestartContainer = action("Keep the Pod, because the member would not come back without it. Restart only its " +
+		"container, on node %s: crictl stop %s")
+	BringVolumeNodeBack = action("Its volume can be attached only to %s (out of service): bring the node back, or " +
+		"delete the Node object if it is permanently gone")
+	FreeFormerVolumes = action("If no volume is available, delete the PVCs of removed members (the other members have " +
+		"all their data): %s")
+	FreeQuota = action("Raise the quota, or free it by deleting the PVCs of removed members (the other members have all " +
+		"their data): kubectl -n %s delete pvc %s")
+	ConnectPeers = action("Check DNS, and allow TCP port 2380 between their Pods and nodes. To see the errors, run " +
+		"kubectl -n %s logs %s")
+	TaintDeadNode = action("If node %s is permanently down, taint it with " +
+		"node.kubernetes.io/out-of-service=nodeshutdown:NoExecute")
+	MakeRoomToResize = action("Lower podTemplate.spec.resources.requests, add a larger node, or change spec.restartedAt " +
+		"to restart the members anyway")
+	ReduceLoad = action("Reduce the load, or give the members more CPU: raise " +
+		"spec.podTemplate.spec.resources.limits.cpu, or remove that limit. %s")
+	RaiseHeartbeat = action("Check the nodes' CPU, disks and network. If they are far apart on purpose, raise " +
+		"spec.etcd.heartbeatInterval to the round trip, and electionTimeout to ten times that. %s")
+	CheckSlowDisk = action("Check its volume and the disk of node %s. To replace the member with one on a new volume, " +
+		"run %s")
+	CheckSlowNetwork = action("Check the network (port 2380, DNS, MTU, packet loss), the disk and the CPU load of node " +
+		"%s. If it is far away on purpose, raise spec.etcd.heartbeatInterval, or set spec.repair.slowMembers to Report. To " +
+		"move the member, cordon that node and run %s")
+	AddNodesToSpread = action("Add nodes until members can run %s, and then move one with kubectl quorate replace %s %s " +
+		"-n %s")
+)

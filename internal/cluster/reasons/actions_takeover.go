@@ -1,0 +1,59 @@
+package reasons
+
+// Actions for takeovers and aliases.
+var (
+	CancelTakeover                 = action("To cancel the takeover, remove spec.adopt.takeOver")
+	RemoveOrSwitchAlias            = action("Remove the alias or, if its clients should use this cluster, run %s")
+	RetryCopy                      = action("To retry at once, run %s")
+	RenameCluster                  = action("Delete this EtcdCluster, and create it with a name other than the source's")
+	CorrectSourceCredentials       = action("Correct that, or spec.adopt.clientSecret")
+	RetryAfterSourceFix            = action("%s. After a fix at the source, run %s")
+	ForceDeleteCopyPod             = action("If its node is down, run kubectl -n %s delete pod %s --force")
+	CompleteSourceEndpoints        = action("Start or remove them, or add their URLs to spec.adopt.endpoints")
+	EnableAuthenticationLikeSource = action("Set it to Enabled. The source's users, roles and passwords are kept")
+	RemoveUntilTakenOver           = action("Remove it, and set it again after the takeover")
+	RemoveRollBack                 = action("Remove spec.adopt.rollBack")
+	IncreaseMaxPause               = action("Increase spec.adopt.maxPause with %s")
+	CheckSourceQuorum              = action("Check the source's quorum, and the credentials in spec.adopt.clientSecret")
+	ResolveAtSource                = action("Resolve it at the source first")
+	MatchMaxRequestBytes           = action("Set max-request-bytes in spec.etcd.extraArgs to the source's value, or to %d")
+
+	UnblockTrialPod = action("Resolve what keeps the Pod from running. If you remove spec.adopt instead, the cluster " +
+		"starts empty")
+	StopSourceBehindAlias = action("If that is the source, stop it, keep it stopped and do not disarm its alarm: %s. " +
+		"Otherwise remove the alias")
+	RemoveHelmHook = action("Upgrade the release without that hook, and keep it off. In Bitnami's chart, set " +
+		"preUpgradeJob.enabled=false, below etcd if it is a subchart")
+	DisablePreUpgradeJob = action("Set preUpgradeJob.enabled=false in the chart's values, below etcd if it is a " +
+		"subchart, and confirm that with %s")
+	OrphanSource = action("Take the source away from that operator, which leaves it running: kubectl -n %s delete %s/%s " +
+		"--cascade=orphan. If it manages no etcd members, run %s instead")
+	CheckPathToSource = action("Check spec.adopt, and that NetworkPolicies let Pod %s reach the source. %s. If the " +
+		"takeover finished long ago and this cluster was recreated, replace spec.adopt with spec.restore")
+	CheckSourceEndpoints = action(
+		"Check that the endpoints lead to the right cluster, and correct one of the two")
+	TakeOver = action(
+		"To take over, run %s. Or set spec.adopt.takeOver to %x, and stop the source when the status asks")
+	StartSourceIfUnsure = action("If it was, or if you are not sure, start the source again, which cancels the " +
+		"takeover. Otherwise finish the takeover with %s")
+	StopFencedSource = action("Run %s. Or stop the source yourself (delete its Pods with --grace-period=1 just before " +
+		"you scale it to 0, which saves 7 s)")
+	KeepUsingSource = action("Keep using the source, and take it over with an EtcdCluster of another name. To discard " +
+		"those writes instead, stop the source and remove spec.adopt")
+	RetryTakeover = action(
+		"If you changed its Service, change it back. To try again, run %s, and consent again")
+	CheckSourceBeforeDeletingCopy = action("Check the source's data. If it is incomplete, rescue the copy, which has " +
+		"revision %d. Only if it is complete, run kubectl -n %s delete pvc %s")
+	LiftFenceManually = action("Resolve that. Or remove spec.adopt.takeOver, and then run etcdctl alarm disarm against " +
+		"the source")
+	CheckSourceMembers = action("Check that these members run, and that NetworkPolicies let the operator connect. If " +
+		"the source's members have changed, run %s")
+	CheckSourceAfterRollback = action("Check the source's data. If it is incomplete, stop the source, and then remove " +
+		"spec.adopt.rollBack. If you lifted the fence yourself, delete this EtcdCluster")
+	RemoveAdopt = action(
+		"Remove spec.adopt. To take over the source, create an EtcdCluster with another name")
+	AddSourceNames = action("Issue the server certificate with these names. For cert-manager, add them to " +
+		"spec.tls.extraSANs")
+	ReviewSourceUsers = action("Review the source's users and roles before you try again, because any user could change " +
+		"them behind the fence")
+)
