@@ -47,22 +47,24 @@ func openAzure(d v1alpha1.AzureDestination, secret keys) (*azureContainer, error
 
 // azureClient takes the key or the signature of a Secret, or else the identity of the Pod.
 func azureClient(account, address string, values map[string]string) (*container.Client, error) {
+	options := &container.ClientOptions{ClientOptions: azcore.ClientOptions{Transport: storeClient()}}
 	if key := values["AZURE_STORAGE_KEY"]; key != "" {
 		shared, err := container.NewSharedKeyCredential(account, key)
 		if err != nil {
 			return nil, fmt.Errorf("AZURE_STORAGE_KEY: %w", err)
 		}
-		return container.NewClientWithSharedKeyCredential(address, shared, nil)
+		return container.NewClientWithSharedKeyCredential(address, shared, options)
 	}
 	if signature := values["AZURE_STORAGE_SAS_TOKEN"]; signature != "" {
-		return container.NewClientWithNoCredential(address+"?"+strings.TrimPrefix(signature, "?"), nil)
+		return container.NewClientWithNoCredential(address+"?"+strings.TrimPrefix(signature, "?"), options)
 	}
-	identity, err := azidentity.NewWorkloadIdentityCredential(nil)
+	identity, err := azidentity.NewWorkloadIdentityCredential(
+		&azidentity.WorkloadIdentityCredentialOptions{ClientOptions: options.ClientOptions})
 	if err != nil {
 		return nil, fmt.Errorf("there is neither a Secret with AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN, nor a "+
 			"workload identity for the service account: %w", err)
 	}
-	return container.NewClient(address, identity, nil)
+	return container.NewClient(address, identity, options)
 }
 
 // Create uploads an object in one request if it fits in memory, and otherwise as a multipart upload.

@@ -13,6 +13,7 @@ import (
 
 	"cloud.google.com/go/auth"
 	"cloud.google.com/go/auth/credentials"
+	"cloud.google.com/go/auth/httptransport"
 	"google.golang.org/api/googleapi"
 	"google.golang.org/api/option"
 	"google.golang.org/api/storage/v1"
@@ -48,12 +49,16 @@ func openGCS(d v1alpha1.GCSDestination) (*googleBucket, error) {
 // googleClient uses the key that the environment specifies. Without a key, Google provides the Pod's identity.
 func googleClient(d v1alpha1.GCSDestination) (*storage.ObjectsService, error) {
 	identity, err := credentials.DetectDefault(&credentials.DetectOptions{
-		Scopes: []string{storage.DevstorageReadWriteScope}, UseSelfSignedJWT: true,
+		Scopes: []string{storage.DevstorageReadWriteScope}, UseSelfSignedJWT: true, Client: storeClient(),
 	})
 	if err != nil {
 		return nil, fmt.Errorf("the credentials for bucket %s: %w", d.Bucket, err)
 	}
-	options := []option.ClientOption{option.WithAuthCredentials(identity)}
+	client := storeClient()
+	if err := httptransport.AddAuthorizationMiddleware(client, identity); err != nil {
+		return nil, fmt.Errorf("prepare connections to the store: %w", err)
+	}
+	options := []option.ClientOption{option.WithHTTPClient(client)}
 	if endpoint := strings.TrimSuffix(ptr.Deref(d.Endpoint, ""), "/"); endpoint != "" {
 		options = append(options, option.WithEndpoint(endpoint+"/storage/v1/"))
 	}

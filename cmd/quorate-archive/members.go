@@ -38,6 +38,7 @@ func (m *members) connect() (*clientv3.Client, error) {
 	retry.MaxDelay = maxRedial
 	config.DialOptions = []grpc.DialOption{
 		grpc.WithConnectParams(grpc.ConnectParams{Backoff: retry, MinConnectTimeout: config.DialTimeout}),
+		grpc.WithNoProxy(), // HTTPS_PROXY is for the storage
 	}
 	if m.certificates != "" {
 		var err error

@@ -71,6 +71,7 @@ func s3Client(u *url.URL, region string, values map[string]string) (*minio.Clien
 	if err != nil {
 		return nil, fmt.Errorf("prepare connections to the store: %w", err)
 	}
+	transport.Proxy = storeProxy()
 	if err := trust(transport); err != nil {
 		return nil, err
 	}

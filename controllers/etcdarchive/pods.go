@@ -21,6 +21,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/httpclient"
 	"github.com/quorate/quorate/internal/operator/backups"
 )
 
@@ -164,10 +165,12 @@ func RefusedPod(ctx context.Context, c client.Client, job *batchv1.Job, pods []c
 }
 
 // direct connects to a Pod directly, ignoring any proxy in the environment.
-var direct = &http.Client{Transport: &http.Transport{}, Timeout: askTimeout}
+var direct = httpclient.New(&http.Transport{})
 
 // report asks an archiver. After is when the store last changed, as far as that is known.
 func report(ctx context.Context, address string, after time.Time) (r archive.Report, err error) {
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
 	url := "http://" + address + "/report?after=" + after.UTC().Format(time.RFC3339)
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, http.NoBody)
 	if err != nil {

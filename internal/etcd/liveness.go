@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/etcd/metrics"
+	"github.com/quorate/quorate/internal/httpclient"
 )
 
 // livenessTimeout bounds each request to a process that is suspected to hang. A live one answers from memory.
@@ -27,7 +28,7 @@ type Liveness struct {
 }
 
 // unpooled makes a new connection for each request. One from a pool would not show that the network still works.
-var unpooled = &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+var unpooled = httpclient.New(&http.Transport{DisableKeepAlives: true})
 
 // ReadLiveness requests the liveness path of the member whose metrics port is at the address.
 func ReadLiveness(ctx context.Context, address, path string) Liveness {

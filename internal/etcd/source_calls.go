@@ -16,6 +16,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/etcd/metrics"
+	"github.com/quorate/quorate/internal/httpclient"
 )
 
 // SourceDenies reports whether a source rejected the credentials, or requires some that were not given.
@@ -177,9 +178,9 @@ func (c *SourceConn) Quota(ctx context.Context) (int64, error) {
 var errNoMetric = errors.New("etcd has no such metric")
 
 func (c *SourceConn) gauge(ctx context.Context, name string) (float64, error) {
-	client := &http.Client{Transport: &http.Transport{
+	client := httpclient.New(&http.Transport{
 		DialContext: c.access.dial, TLSClientConfig: c.tls, DisableKeepAlives: true,
-	}}
+	})
 	body, err := metrics.Open(ctx, client, c.url.JoinPath("metrics").String())
 	if err != nil {
 		return 0, err

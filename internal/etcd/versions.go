@@ -12,6 +12,8 @@ import (
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/internal/httpclient"
 )
 
 // Versions holds the Client calls that an upgrade needs.
@@ -63,11 +65,11 @@ func httpClient(t Target, credentials *tls.Config) (client *http.Client, url str
 	transport := &http.Transport{DisableKeepAlives: true}
 	address := cmp.Or(t.HTTPAddress, t.Address)
 	if credentials == nil {
-		return &http.Client{Transport: transport}, "http://" + address
+		return httpclient.New(transport), "http://" + address
 	}
 	transport.TLSClientConfig = credentials.Clone()
 	transport.TLSClientConfig.ServerName = t.ServerName
-	return &http.Client{Transport: transport}, "https://" + address
+	return httpclient.New(transport), "https://" + address
 }
 
 // OwnMembers implements Versions.

@@ -10,6 +10,8 @@ import (
 	"os/exec"
 	"syscall"
 	"time"
+
+	"github.com/quorate/quorate/internal/httpclient"
 )
 
 const (
@@ -104,7 +106,7 @@ func answers(ctx context.Context, url string) bool {
 	if err != nil {
 		return false
 	}
-	resp, err := http.DefaultClient.Do(req)
+	resp, err := httpclient.New(&http.Transport{DisableKeepAlives: true}).Do(req)
 	if err != nil {
 		return false
 	}

@@ -12,6 +12,8 @@ import (
 	dto "github.com/prometheus/client_model/go"
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
+
+	"github.com/quorate/quorate/internal/httpclient"
 )
 
 // limit is more than etcd's metrics, of some 200 KiB, ever are.
@@ -19,7 +21,7 @@ const limit = 16 << 20
 
 // direct asks members themselves, never through a proxy of the environment, as all other connections to them do.
 // Compression would take the member longer than the transfer.
-var direct = &http.Client{Transport: &http.Transport{DisableCompression: true}}
+var direct = httpclient.New(&http.Transport{DisableCompression: true})
 
 // Read returns the metrics of the member at the URL, by name. It leaves out gRPC's, which are most of the text and
 // would delay every step that waits for a reading.

@@ -10,10 +10,12 @@ import (
 	"slices"
 
 	dto "github.com/prometheus/client_model/go"
+
+	"github.com/quorate/quorate/internal/httpclient"
 )
 
 // once keeps no connection open. With thousands of members, idle connections would use much of the operator's memory.
-var once = &http.Client{Transport: &http.Transport{DisableCompression: true, DisableKeepAlives: true}}
+var once = httpclient.New(&http.Transport{DisableCompression: true, DisableKeepAlives: true})
 
 // Samples are a few lines of a member's metrics, by the name that the line begins with. So the sum of a histogram is
 // under NAME_sum.

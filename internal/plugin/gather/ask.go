@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/httpclient"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
@@ -21,7 +22,7 @@ import (
 const answerTime = 5 * time.Second
 
 // direct never goes through a proxy: members are reached on loopback.
-var direct = &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+var direct = httpclient.New(&http.Transport{DisableKeepAlives: true})
 
 // Ask scrapes every member's metrics, which requires no certificate. Members that do not respond are omitted, and the
 // first error is returned. The load is measured since the previous call, and at least for the span.

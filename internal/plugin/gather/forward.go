@@ -16,6 +16,8 @@ import (
 	"k8s.io/client-go/transport/spdy"
 	"k8s.io/streaming/pkg/httpstream"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/httpclient"
 )
 
 const (
@@ -133,7 +135,7 @@ func (s *Reader) dialer(pod *corev1.Pod) (httpstream.Dialer, error) {
 	if err != nil {
 		return nil, fmt.Errorf("SPDY: %w", err)
 	}
-	older := spdy.NewDialerForStreaming(upgrader, &http.Client{Transport: transport}, http.MethodPost, url)
+	older := spdy.NewDialerForStreaming(upgrader, httpclient.New(transport), http.MethodPost, url)
 	newer, err := portforward.NewSPDYOverWebsocketDialerForStreaming(url, s.Config)
 	if err != nil {
 		return nil, fmt.Errorf("WebSockets: %w", err)

@@ -1,0 +1,34 @@
+package main
+
+import (
+	"net/http"
+	"net/netip"
+	"net/url"
+
+	"golang.org/x/net/http/httpproxy"
+
+	"github.com/quorate/quorate/internal/httpclient"
+)
+
+// amazonNodeServices are the IPv6 addresses of the instance metadata and of EKS Pod Identity.
+var amazonNodeServices = netip.MustParsePrefix("fd00:ec2::/32")
+
+// storeProxy chooses the proxy for a request to the storage from HTTPS_PROXY, HTTP_PROXY and NO_PROXY. The services
+// that give a Pod its cloud identity exist only on its node, so they need no entry in NO_PROXY.
+func storeProxy() func(*http.Request) (*url.URL, error) {
+	choose := httpproxy.FromEnvironment().ProxyFunc()
+	return func(r *http.Request) (*url.URL, error) {
+		if ip, err := netip.ParseAddr(r.URL.Hostname()); err == nil &&
+			(ip.IsLinkLocalUnicast() || amazonNodeServices.Contains(ip)) {
+			return nil, nil
+		}
+		return choose(r.URL)
+	}
+}
+
+// storeClient connects to the storage, or to the service that issues its tokens.
+func storeClient() *http.Client {
+	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport.Proxy = storeProxy()
+	return httpclient.New(transport)
+}
