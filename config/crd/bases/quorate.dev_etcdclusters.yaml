@@ -3991,7 +3991,7 @@ spec:
                 a port that serves only gRPC cannot accept both TLS and plain text:
                 remove httpPort until all clients use TLS'
               rule: '!has(self.etcd) || !has(self.etcd.httpPort) || !self.?tls.?plainClients.orValue(false)
-                || self.?tls.?mode.orValue(”) == ''Disabled'''
+                || self.?tls.?mode.orValue(''Managed'') == ''Disabled'''
           status:
             default:
               observedGeneration: -1
@@ -4682,7 +4682,7 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
             type: object
-        title: EtcdCluster, schema revision 4
+        title: EtcdCluster, schema revision 5
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must be a DNS-1035 label (lower-case letters, digits
