@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -37,7 +38,7 @@ type cluster struct {
 func spec(replicas int32, changes ...func(*v1alpha1.EtcdClusterSpec)) v1alpha1.EtcdClusterSpec {
 	s := v1alpha1.EtcdClusterSpec{
 		Replicas: &replicas,
-		// Most tests reach members by their Pod addresses, so rollouts need not wait for Services.
+		// Most tests reach members by their Pod addresses, so rollouts need not wait for Services. Journeys do.
 		MinReadySeconds: new(int32(0)),
 		Storage:         v1alpha1.StorageSpec{Size: ptr.To(resource.MustParse("1Gi"))},
 	}
@@ -68,6 +69,9 @@ func (w *world) create(name string, s v1alpha1.EtcdClusterSpec) *cluster {
 // createAgain recreates the EtcdCluster under the same name.
 func (c *cluster) createAgain(s v1alpha1.EtcdClusterSpec) {
 	c.t.Helper()
+	if strings.HasPrefix(c.t.Name(), "TestJourney") {
+		s.MinReadySeconds = nil // journeys run what is shipped
+	}
 	c.must(c.Client.Create(c.ctx, &v1alpha1.EtcdCluster{
 		ObjectMeta: metav1.ObjectMeta{Namespace: c.key.Namespace, Name: c.key.Name}, Spec: s,
 	}))
