@@ -5,7 +5,6 @@ package e2e
 import (
 	"context"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -54,9 +53,8 @@ func TestDisaster_ArchiverVanished(t *testing.T) {
 	git.must(git.Client.List(git.ctx, &pods, client.InNamespace(git.namespace),
 		client.MatchingLabels(jobs.ArchiverPods("demo"))))
 	for i := range pods.Items {
-		archiver, err := framework.Process(&pods.Items[i], "quorate-archive")
+		_, err := framework.Freeze(&pods.Items[i], "quorate-archive")
 		git.must(err)
-		git.must(archiver.Signal(syscall.SIGSTOP))
 	}
 	git.loseNamespace()
 	git.apply("secrets cluster archive user", []data{written})

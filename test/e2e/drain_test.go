@@ -33,24 +33,16 @@ func (c *cluster) drain(ctx context.Context, node string, limit time.Duration) e
 func (w *world) cordon(node string) {
 	w.t.Helper()
 	w.openLater(node)
-	_, err := w.Run(w.ctx, w.Kubectl("cordon", node)...)
-	w.must(err)
+	w.must(w.Cordon(w.ctx, node, true))
 }
 
 func (w *world) open(node string) {
 	w.t.Helper()
-	_, err := w.Run(w.ctx, w.Kubectl("uncordon", node)...)
-	w.must(err)
+	w.must(w.Cordon(w.ctx, node, false))
 }
 
 func (w *world) openLater(node string) {
-	w.t.Cleanup(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
-		defer cancel()
-		if _, err := w.Run(ctx, w.Kubectl("uncordon", node)...); err != nil {
-			w.t.Errorf("uncordon node %s: %v", node, err)
-		}
-	})
+	w.atLast("uncordon "+node, func(ctx context.Context) error { return w.Cordon(ctx, node, false) })
 }
 
 // spread places each member on a node of its own.

@@ -9,7 +9,6 @@ import (
 	"net/http/httptest"
 	"strings"
 	"sync/atomic"
-	"syscall"
 	"testing"
 	"time"
 
@@ -28,9 +27,8 @@ func (c *cluster) freeze(member string) *corev1.Pod {
 	c.t.Helper()
 	c.localOnly()
 	pod := c.pod(member)
-	process, err := framework.Process(pod, "etcd")
+	_, err := framework.Freeze(pod, "etcd")
 	c.must(err)
-	c.must(process.Signal(syscall.SIGSTOP))
 	return pod
 }
 

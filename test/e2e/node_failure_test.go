@@ -4,10 +4,8 @@ package e2e
 
 import (
 	"context"
-	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"k8s.io/utils/ptr"
 
@@ -34,28 +32,15 @@ func TestNodeFailure_AllNodesRebootWithSameMembers(t *testing.T) {
 	out, err := w.Run(w.ctx, w.Kubectl("get", "nodes", "-o", "jsonpath={.items[*].metadata.name}")...)
 	w.must(err)
 	nodes := strings.Fields(out)
-	t.Cleanup(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-		defer cancel()
-		for _, node := range nodes {
-			if err := w.Node(ctx, "start", node); err != nil {
-				t.Errorf("bring %s back: %v", node, err)
-			}
-		}
-	})
+	var bringBack []func()
 	for _, node := range nodes {
-		w.must(w.Node(w.ctx, "kill", node))
+		bringBack = append(bringBack, w.fail(node))
 	}
-	w.eventually("waiting until Kubernetes marks all nodes as failed", settle, func(ctx context.Context) string {
-		states, err := w.Run(ctx, w.Kubectl("get", "nodes", "-o",
-			`jsonpath={.items[*].status.conditions[?(@.type=="Ready")].status}`)...)
-		if err != nil || strings.Contains(states, "True") {
-			return fmt.Sprintf("their Ready conditions are %s (%v)", states, err)
-		}
-		return ""
-	})
 	for _, node := range nodes {
-		w.must(w.Node(w.ctx, "start", node))
+		w.givenUp(node)
+	}
+	for _, boot := range bringBack {
+		boot()
 	}
 	c.ready()
 	c.sameMembers(ids)
@@ -76,13 +61,7 @@ func nodeFault(t *testing.T, fault, remedy string, choose func(*cluster) string)
 	w.awayFromOperator(node)
 
 	w.must(w.Node(w.ctx, fault, node))
-	t.Cleanup(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-		defer cancel()
-		if err := w.Node(ctx, remedy, node); err != nil {
-			t.Errorf("bring %s back: %v", node, err)
-		}
-	})
+	bringBack := w.atLast("bring "+node+" back", func(ctx context.Context) error { return w.Node(ctx, remedy, node) })
 	c.await("waiting until the loss is reported", func(obj *v1alpha1.EtcdCluster) string {
 		if ptr.Deref(obj.Status.Leader, "") == victim {
 			return victim + " is still reported as the leader"
@@ -98,7 +77,7 @@ func nodeFault(t *testing.T, fault, remedy string, choose func(*cluster) string)
 	writing.continues()
 	c.sameMembers(ids) // a failed node removes no member
 
-	w.must(w.Node(w.ctx, remedy, node))
+	bringBack()
 	c.ready()
 	c.sameMembers(ids)
 	record := writing.nothingLost()
@@ -109,14 +88,7 @@ func nodeFault(t *testing.T, fault, remedy string, choose func(*cluster) string)
 // givenUp waits until Kubernetes knows that the node has failed.
 func (w *world) givenUp(node string) {
 	w.t.Helper()
-	w.eventually("waiting until Kubernetes gives "+node+" up", settle, func(ctx context.Context) string {
-		ready, err := w.Run(ctx, w.Kubectl("get", "node", node, "-o",
-			`jsonpath={.status.conditions[?(@.type=="Ready")].status}`)...)
-		if err != nil || ready == "True" {
-			return fmt.Sprintf("its Ready condition is %s (%v)", ready, err)
-		}
-		return ""
-	})
+	w.eventually("waiting until Kubernetes gives "+node+" up", settle, w.NodeIsReady(node, false))
 }
 
 // awayFromOperator moves the operator off this node, so that the fault does not affect it.

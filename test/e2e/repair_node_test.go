@@ -4,7 +4,6 @@ package e2e
 
 import (
 	"context"
-	"fmt"
 	"testing"
 	"time"
 
@@ -114,36 +113,21 @@ func TestRepair_PartitionedOperatorRemovesNoMember(t *testing.T) {
 	ids := c.ids()
 	writing := c.write()
 	operator := w.operatorNode()
-	var routes []string
+	var cut []string
 	for name := range ids {
 		if pod := c.pod(name); pod.Spec.NodeName != operator {
-			routes = append(routes, pod.Status.PodIP+"/32")
+			cut = append(cut, "ip daddr "+pod.Status.PodIP)
 		}
 	}
-	connect := func(ctx context.Context, verb string) error {
-		for _, route := range routes {
-			if _, err := w.NodeExec(ctx, operator, "ip", "route", verb, "blackhole", route); err != nil {
-				return err
-			}
-		}
-		return nil
-	}
-	w.must(connect(w.ctx, "add"))
-	cut := true
-	t.Cleanup(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-		defer cancel()
-		if cut {
-			w.must(connect(ctx, "del"))
-		}
-	})
+	undo, err := w.DropOnNode(w.ctx, operator, cut...)
+	w.must(err)
+	reconnect := w.atLast("reconnect the operator", func(context.Context) error { return undo() })
 	c.await("waiting until the operator notices", func(obj *v1alpha1.EtcdCluster) string {
 		return framework.Mentions(obj, v1alpha1.ConditionProgressing, "is unreachable")
 	})
 	c.remain(ids, 20*time.Second)
 	writing.continues()
-	w.must(connect(w.ctx, "del"))
-	cut = false
+	reconnect()
 	c.ready()
 	c.sameMembers(ids)
 	writing.nothingLost()
@@ -154,7 +138,9 @@ func TestRepair_PartitionedOperatorRemovesNoMember(t *testing.T) {
 func (w *world) fail(node string) (bringBack func()) {
 	w.t.Helper()
 	w.must(w.Node(w.ctx, "kill", node))
-	w.t.Cleanup(func() { w.nodeReadyAfterwards(node) })
+	w.atLast("wait for "+node+" on behalf of the next test", func(ctx context.Context) error {
+		return framework.Eventually(ctx, w.NodeIsReady(node, true))
+	})
 	return w.atLast("bring "+node+" back", func(ctx context.Context) error { return w.Node(ctx, "start", node) })
 }
 
@@ -178,27 +164,7 @@ func (w *world) atLast(what string, undo func(context.Context) error) func() {
 
 func (w *world) nodeReady(node string) {
 	w.t.Helper()
-	w.eventually("waiting until "+node+" is ready", settle, w.nodeNotReady(node))
-}
-
-// nodeReadyAfterwards waits for the node on behalf of the next test.
-func (w *world) nodeReadyAfterwards(node string) {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
-	if err := framework.Eventually(ctx, w.nodeNotReady(node)); err != nil {
-		w.t.Errorf("node %s: %v", node, err)
-	}
-}
-
-func (w *world) nodeNotReady(node string) func(context.Context) string {
-	return func(ctx context.Context) string {
-		ready, err := w.Run(ctx, w.Kubectl("get", "node", node, "-o",
-			`jsonpath={.status.conditions[?(@.type=="Ready")].status}`)...)
-		if err != nil || ready != "True" {
-			return fmt.Sprintf("its Ready condition is %q (%v)", ready, err)
-		}
-		return ""
-	}
+	w.eventually("waiting until "+node+" is ready", settle, w.NodeIsReady(node, true))
 }
 
 // operatorNode returns the node of the active operator.

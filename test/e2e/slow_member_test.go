@@ -116,12 +116,9 @@ func (c *cluster) stallDuring(operation string, pod *corev1.Pod, begun func(snap
 		}
 		return ""
 	})
-	_, err = c.Run(c.ctx, "fsfreeze", "--freeze", path)
+	thaw, err := c.HangDisk(c.ctx, pod)
 	c.must(err)
-	defer func() {
-		_, err := c.Run(context.WithoutCancel(c.ctx), "fsfreeze", "--unfreeze", path)
-		c.must(err)
-	}()
+	defer func() { c.must(thaw()) }()
 	var ready string
 	for end := time.Now().Add(stall); time.Now().Before(end); time.Sleep(time.Second) {
 		conditions := c.get().Status.Conditions

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"syscall"
 
 	corev1 "k8s.io/api/core/v1"
 )
@@ -22,6 +23,15 @@ func KillEtcd(pod *corev1.Pod) error {
 		return fmt.Errorf("kill etcd of Pod %s, process %d: %w", pod.Name, process.Pid, err)
 	}
 	return nil
+}
+
+// Freeze stops a program in a Pod with SIGSTOP.
+func Freeze(pod *corev1.Pod, program string) (*os.Process, error) {
+	process, err := Process(pod, program)
+	if err != nil {
+		return nil, err
+	}
+	return process, process.Signal(syscall.SIGSTOP)
 }
 
 // Process is a program that runs in a Pod on this machine.

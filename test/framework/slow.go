@@ -104,23 +104,20 @@ func (e *Environment) BlockPort(ctx context.Context, namespace, name string, por
 
 // drop drops the packets that match, in an nftables table of its own. A match begins with "input" or "output".
 func (e *Environment) drop(ctx context.Context, namespace, name, table string, matches ...string) (Undo, error) {
-	empty := fmt.Sprintf("add table ip %[1]s; delete table ip %[1]s", table)
-	rules := []string{empty, "add table ip " + table}
-	for _, hook := range []string{"input", "output"} {
-		rules = append(rules, fmt.Sprintf("add chain ip %s %s { type filter hook %[2]s priority 0; }", table, hook))
-	}
-	for _, match := range matches {
-		rules = append(rules, fmt.Sprintf("add rule ip %s %s drop", table, match))
-	}
-	return e.inNetwork(ctx, namespace, name, []string{"nft", strings.Join(rules, "; ")}, []string{"nft", empty})
+	add, remove := dropRules(table, matches)
+	return e.inNetwork(ctx, namespace, name, []string{"nft", add}, []string{"nft", remove})
 }
 
-// SlowLink limits what the Pod sends, also after a restart, so that its packets queue for up to a second. A plain delay
-// would need netem, which many kernels lack.
-func (e *Environment) SlowLink(ctx context.Context, namespace, name string, kbitPerSecond int) (Undo, error) {
-	return e.inNetwork(ctx, namespace, name,
-		strings.Fields(fmt.Sprintf("tc qdisc replace dev eth0 root tbf rate %dkbit burst 4kb latency 1s", kbitPerSecond)),
-		strings.Fields("tc qdisc delete dev eth0 root"))
+// dropRules returns the nftables scripts that create and delete such a table.
+func dropRules(table string, matches []string) (add, remove string) {
+	remove = fmt.Sprintf("add table ip %[1]s; delete table ip %[1]s", table)
+	rules := []string{remove, "add table ip " + table}
+	for _, match := range matches {
+		hook, _, _ := strings.Cut(match, " ")
+		rules = append(rules, fmt.Sprintf("add chain ip %s %s { type filter hook %[2]s priority -10; }", table, hook),
+			fmt.Sprintf("add rule ip %s %s drop", table, match))
+	}
+	return strings.Join(rules, "; "), remove
 }
 
 // inNetwork runs one command in the network of each Pod with this name, and the other one to undo it.

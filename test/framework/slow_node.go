@@ -11,24 +11,7 @@ import (
 	"strconv"
 	"sync"
 	"time"
-
-	corev1 "k8s.io/api/core/v1"
 )
-
-// HangDisk blocks every write to the Pod's volume. A process that waits for one cannot be killed.
-func (e *Environment) HangDisk(ctx context.Context, pod *corev1.Pod) (Undo, error) {
-	path, err := e.VolumePath(ctx, pod)
-	if err != nil {
-		return nil, err
-	}
-	if _, err := e.Run(ctx, "fsfreeze", "--freeze", path); err != nil {
-		return nil, err
-	}
-	return sync.OnceValue(func() error {
-		_, err := e.Run(context.WithoutCancel(ctx), "fsfreeze", "--unfreeze", path)
-		return err
-	}), nil
-}
 
 // OnAndOff causes a fault for the first part of every period.
 func OnAndOff(ctx context.Context, on, period time.Duration, cause func() (Undo, error)) (Undo, error) {

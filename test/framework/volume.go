@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"sync"
 	"syscall"
 
 	corev1 "k8s.io/api/core/v1"
@@ -84,4 +85,43 @@ func FillVolume(path string) error {
 		}
 	}
 	return errors.Join(file.Sync(), file.Close())
+}
+
+// HoldVolume keeps the Pod's volume mounted until the directory is closed. Otherwise a fault could hit the host's file
+// system, when the provisioner has just deleted the volume.
+func (e *Environment) HoldVolume(ctx context.Context, pod *corev1.Pod) (*os.File, error) {
+	path, err := e.VolumePath(ctx, pod)
+	if err != nil {
+		return nil, err
+	}
+	dir, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	var volume, parent syscall.Stat_t
+	err = errors.Join(syscall.Fstat(int(dir.Fd()), &volume), syscall.Stat(filepath.Dir(path), &parent))
+	if err != nil || volume.Dev == parent.Dev {
+		return nil, errors.Join(fmt.Errorf("no volume is mounted at %s", path), err, dir.Close())
+	}
+	return dir, nil
+}
+
+// HangDisk blocks every write to the Pod's volume. A process that waits for one cannot be killed. It thaws through an
+// open directory, because the volume may be unmounted while it is frozen.
+func (e *Environment) HangDisk(ctx context.Context, pod *corev1.Pod) (Undo, error) {
+	const freeze, thaw = 0xC0045877, 0xC0045878 // FIFREEZE and FITHAW of linux/fs.h
+	dir, err := e.HoldVolume(ctx, pod)
+	if err != nil {
+		return nil, err
+	}
+	ioctl := func(request uintptr) error {
+		if _, _, errno := syscall.Syscall(syscall.SYS_IOCTL, dir.Fd(), request, 0); errno != 0 {
+			return fmt.Errorf("freeze or thaw %s: %w", dir.Name(), errno)
+		}
+		return nil
+	}
+	if err := ioctl(freeze); err != nil {
+		return nil, errors.Join(err, dir.Close())
+	}
+	return sync.OnceValue(func() error { return errors.Join(ioctl(thaw), dir.Close()) }), nil
 }

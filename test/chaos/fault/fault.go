@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/test/chaos/cluster"
 	"github.com/quorate/quorate/test/chaos/history"
+	"github.com/quorate/quorate/test/framework"
 )
 
 const (
@@ -100,6 +101,14 @@ func (s *scene) left() time.Duration { return s.record.From + s.length - s.Now()
 
 // cure notes what ends the fault. It must do no harm when it runs again.
 func (s *scene) cure(cure func(context.Context) error) { s.cures = append(s.cures, cure) }
+
+// undoLater makes the undo of a fault its cure, if it was caused.
+func (s *scene) undoLater(undo framework.Undo, err error) error {
+	if err == nil {
+		s.cure(func(context.Context) error { return undo() })
+	}
+	return err
+}
 
 func (s *scene) heal(ctx context.Context) error {
 	var failures []error

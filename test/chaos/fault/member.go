@@ -18,7 +18,7 @@ func (s *scene) pauseEtcd(context.Context) error { return s.stopEtcd(s.pod, sysc
 
 // stopEtcd stops the process, which gets another signal when the fault ends.
 func (s *scene) stopEtcd(pod *corev1.Pod, then syscall.Signal) error {
-	process, err := framework.Process(pod, "etcd")
+	process, err := framework.Freeze(pod, "etcd")
 	if err != nil {
 		return err
 	}
@@ -28,7 +28,7 @@ func (s *scene) stopEtcd(pod *corev1.Pod, then syscall.Signal) error {
 		}
 		return nil
 	})
-	return process.Signal(syscall.SIGSTOP)
+	return nil
 }
 
 func (s *scene) deletePod(ctx context.Context) error {

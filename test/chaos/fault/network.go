@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
@@ -13,7 +12,7 @@ const (
 	// link is a node's own interface.
 	link        = "eth0"
 	lostPercent = 20
-	slowRate    = "128kbit"
+	slowKbit    = 128
 )
 
 func (s *scene) partitionNode(ctx context.Context) error {
@@ -45,27 +44,10 @@ func (s *scene) losePackets(ctx context.Context) error {
 	return s.drop(ctx, s.hitNode(), "iifname "+some, "oifname "+some)
 }
 
-// drop has a node drop the packets of its Pods that match one of the nftables expressions.
-func (s *scene) drop(ctx context.Context, node string, matches ...string) error {
-	s.cure(func(ctx context.Context) error {
-		return s.kube(ctx, "exec", node, "--", "nft", "add table ip chaos; delete table ip chaos")
-	})
-	script := []string{"add table ip chaos", "add chain ip chaos cut { type filter hook forward priority -10; }"}
-	for _, match := range matches {
-		script = append(script, "add rule ip chaos cut "+match+" drop")
-	}
-	return s.kube(ctx, "exec", node, "--", "nft", strings.Join(script, "; "))
+func (s *scene) drop(ctx context.Context, node string, expressions ...string) error {
+	return s.undoLater(s.DropOnNode(ctx, node, expressions...))
 }
 
-// slowLink limits the rate, so that packets queue. A plain delay needs netem, which many kernels lack.
 func (s *scene) slowLink(ctx context.Context) error {
-	node := s.hitNode()
-	err := s.kube(ctx, "exec", node, "--", "tc", "qdisc", "replace", "dev", link, "root", "tbf",
-		"rate", slowRate, "burst", "4kb", "latency", "1s")
-	if err == nil {
-		s.cure(func(ctx context.Context) error {
-			return s.kube(ctx, "exec", node, "--", "tc", "qdisc", "delete", "dev", link, "root")
-		})
-	}
-	return err
+	return s.undoLater(s.SlowLink(ctx, s.hitNode(), slowKbit))
 }

@@ -9,9 +9,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/test/chaos/cluster"
 )
@@ -59,8 +56,8 @@ func (s *scene) blackout(ctx context.Context, nodes ...string) error {
 // drainNode evicts the members of a node, as far as the disruption budget allows it in time.
 func (s *scene) drainNode(ctx context.Context) error {
 	pods := s.hitNodes(s.pod.Spec.NodeName)
-	s.cure(func(ctx context.Context) error { return s.cordon(ctx, false) })
-	if err := s.cordon(ctx, true); err != nil {
+	s.cure(func(ctx context.Context) error { return s.Cordon(ctx, s.pod.Spec.NodeName, false) })
+	if err := s.Cordon(ctx, s.pod.Spec.NodeName, true); err != nil {
 		return err
 	}
 	for s.left() > 0 && len(pods) > 0 && cluster.Sleep(ctx, time.Second/2) {
@@ -70,10 +67,4 @@ func (s *scene) drainNode(ctx context.Context) error {
 	}
 	s.record.Note += fmt.Sprintf(", %d evicted", len(s.record.Members)-len(pods))
 	return nil
-}
-
-func (s *scene) cordon(ctx context.Context, on bool) error {
-	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: s.pod.Spec.NodeName}}
-	patch := fmt.Appendf(nil, `{"spec": {"unschedulable": %t}}`, on)
-	return s.Client.Patch(ctx, node, client.RawPatch(types.MergePatchType, patch))
 }

@@ -27,12 +27,8 @@ var (
 
 func slowing(name string, cause v1alpha1.SlowCause, slow func(*scene, context.Context) (framework.Undo, error)) Kind {
 	return Kind{name, Member | Permanent, func(s *scene, ctx context.Context) error {
-		undo, err := slow(s, ctx)
-		if err == nil {
-			s.record.Slow = string(cause)
-			s.cure(func(context.Context) error { return undo() })
-		}
-		return err
+		s.record.Slow = string(cause)
+		return s.undoLater(slow(s, ctx))
 	}}
 }
 

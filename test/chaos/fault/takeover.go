@@ -62,21 +62,16 @@ func (s *scene) catchCopy(ctx context.Context) (process *os.Process, err error) 
 	if err != nil || len(source) == 0 {
 		return nil, cmp.Or(err, errors.New("the source has no Pod"))
 	}
-	member, err := framework.Process(&source[0], "etcd")
+	member, err := framework.Freeze(&source[0], "etcd")
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = member.Signal(syscall.SIGCONT) }() // it fails only if the process has exited
-	if err := member.Signal(syscall.SIGSTOP); err != nil {
-		return nil, err
-	}
-	if err := cluster.Retry(ctx, aimTime, func(context.Context) (err error) {
-		process, err = framework.Process(pod, copyProgram)
+	err = cluster.Retry(ctx, aimTime, func(context.Context) (err error) {
+		process, err = framework.Freeze(pod, copyProgram)
 		return err
-	}); err != nil {
-		return nil, err
-	}
-	return process, process.Signal(syscall.SIGSTOP)
+	})
+	return process, err
 }
 
 func (s *scene) killCopy(ctx context.Context) error {

@@ -2,8 +2,6 @@ package fault
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"syscall"
@@ -14,60 +12,16 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// holdVolume keeps a member's volume mounted until the fault ends. Otherwise the fault could hit the host's file
-// system, when the provisioner has just deleted the volume.
+// holdVolume keeps a member's volume mounted until the fault ends.
 func (s *scene) holdVolume(ctx context.Context, pod *corev1.Pod) (string, error) {
-	path, err := s.VolumePath(ctx, pod)
+	dir, err := s.HoldVolume(ctx, pod)
 	if err != nil {
 		return "", err
 	}
-	dir, err := os.Open(path)
-	if err != nil {
-		return "", err
-	}
-	s.cure(func(context.Context) error { return dir.Close() })
-	var volume, parent syscall.Stat_t
-	if err := errors.Join(syscall.Fstat(int(dir.Fd()), &volume), syscall.Stat(filepath.Dir(path), &parent)); err != nil {
-		return "", err
-	}
-	if volume.Dev == parent.Dev {
-		return "", fmt.Errorf("no volume is mounted at %s", path)
-	}
-	return path, nil
+	return dir.Name(), s.undoLater(dir.Close, nil)
 }
 
-// The ioctl requests FIFREEZE and FITHAW of linux/fs.h.
-const freezeRequest, thawRequest = 0xC0045877, 0xC0045878
-
-// freezeVolume thaws through an open directory, because the volume may be unmounted while it is frozen.
-func (s *scene) freezeVolume(ctx context.Context) error {
-	path, err := s.holdVolume(ctx, s.pod)
-	if err != nil {
-		return err
-	}
-	dir, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	s.cure(func(context.Context) error { return dir.Close() })
-	if err := ioctl(dir, freezeRequest); err != nil {
-		return fmt.Errorf("freeze %s: %w", path, err)
-	}
-	s.cure(func(context.Context) error {
-		if err := ioctl(dir, thawRequest); !errors.Is(err, syscall.EINVAL) { // EINVAL: it is not frozen
-			return err
-		}
-		return nil
-	})
-	return nil
-}
-
-func ioctl(file *os.File, request uintptr) error {
-	if _, _, errno := syscall.Syscall(syscall.SYS_IOCTL, file.Fd(), request, 0); errno != 0 {
-		return errno
-	}
-	return nil
-}
+func (s *scene) freezeVolume(ctx context.Context) error { return s.undoLater(s.HangDisk(ctx, s.pod)) }
 
 func (s *scene) fillVolume(ctx context.Context) error {
 	path, err := s.holdVolume(ctx, s.pod)

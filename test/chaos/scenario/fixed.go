@@ -75,13 +75,11 @@ func (s *scenario) syncVolumes(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		process, err := framework.Process(&pod, "etcd")
+		process, err := framework.Freeze(&pod, "etcd")
 		if err != nil {
 			return err
 		}
-		if err = process.Signal(syscall.SIGSTOP); err == nil {
-			_, err = s.Run(ctx, "sync", "--file-system", path)
-		}
+		_, err = s.Run(ctx, "sync", "--file-system", path)
 		if err := errors.Join(err, process.Signal(syscall.SIGCONT)); err != nil {
 			return err
 		}
