@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -22,3 +23,5 @@ func TestLock_OneBenchmarkAtATime(t *testing.T) {
 	}
 	unlock()
 }
+
+var errNotYet = errors.New("not yet")

@@ -59,14 +59,14 @@ func (s *stage) connect(ctx context.Context, r route, members int) (*clientv3.Cl
 }
 
 func (s operated) endpoints(ctx context.Context, members int) ([]string, error) {
-	p, err := s.journal.picture(ctx)
+	c, err := s.observer.cluster(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if p.cluster == nil || len(p.cluster.Status.Endpoints) < members {
+	if len(c.Status.Endpoints) < members {
 		return nil, fmt.Errorf("status.endpoints does not list %d members", members)
 	}
-	return p.cluster.Status.Endpoints[:members], nil
+	return c.Status.Endpoints[:members], nil
 }
 
 func (s *byHand) endpoints(_ context.Context, members int) ([]string, error) {

@@ -26,21 +26,11 @@ type measurement struct {
 
 // compare summarizes the samples of both sides.
 func (r *results) compare(samples []sample) {
-	var stones []string
-	for _, stone := range milestones(3) {
-		stones = append(stones, stone.name)
-	}
 	for _, size := range append([]string{sizeEmpty}, sizes()...) {
 		g := group{size, slices.DeleteFunc(slices.Clone(samples), func(l sample) bool { return l.size != size })}
 		for _, name := range operationNames() {
 			r.compareOperation(g, name)
 		}
-		r.Details = append(r.Details, g.gather(func(l sample) map[string]float64 { return l.times }, details()...)...)
-		r.Milestones = append(r.Milestones, g.gather(func(l sample) map[string]float64 { return l.milestones }, stones...)...)
-		r.Joining = append(r.Joining,
-			g.gather(func(l sample) map[string]float64 { return l.joining }, joiningFigures()...)...)
-		r.Deleting = append(r.Deleting,
-			g.gather(func(l sample) map[string]float64 { return l.deleting }, deletionFigures()...)...)
 	}
 }
 

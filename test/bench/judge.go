@@ -20,21 +20,18 @@ const (
 	recoveryNoise = 5
 )
 
-// noise is how many seconds chance alone can add to an operation on the operator's side.
-func noise(operation, size string) float64 {
-	join := 0.0
-	if size == sizeLarge {
-		join = joinNoise
-	}
+// noise is how many seconds chance alone can add to an operation on the operator's side, with the large database.
+// With the small one, chance decides whether the baseline meets etcd's timeouts, so it cannot show the machine's speed.
+func noise(operation string) float64 {
 	switch operation {
 	case allDeleted, allDeleted + ofFive:
 		return kubeletNoise + outageNoise
 	case woken, woken + ofFive:
 		return 2 * kubeletNoise // the last of several members, and an election
 	case scaleUp:
-		return kubeletNoise + 2*join
+		return kubeletNoise + 2*joinNoise
 	case volumeLost, repairDone:
-		return kubeletNoise + join
+		return kubeletNoise + joinNoise
 	case restartDone, upgradeDone:
 		return 2 * kubeletNoise // three members, which are rarely all unlucky
 	default:
@@ -54,7 +51,7 @@ func (r *results) judge(g *gate.Gate) error {
 		case m.Ratio > 0:
 			g.Compare(gate.Figure{
 				Name: name + ", s", Value: m.Operator.Median, Baseline: m.Baseline.Median, Goal: m.Target,
-				Noise: noise(m.Name, m.Size),
+				Noise: noise(m.Name), Ungated: m.Size != sizeLarge,
 			})
 		case len(m.Failures) == 0:
 			errs = append(errs, fmt.Errorf("%s: only one side was measured", name))

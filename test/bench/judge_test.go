@@ -35,19 +35,19 @@ func TestJudge_Times(t *testing.T) {
 		baseline, operator []float64
 		passes             bool
 	}{
-		"a missed goal":                         {scaleDown, sizeSmall, []float64{1.8}, []float64{2.4}, true},
-		"the kubelet is late":                   {scaleDown, sizeSmall, []float64{1.2}, []float64{4.4}, true},
-		"a removal waits 5 s":                   {scaleDown, sizeSmall, []float64{1.8}, []float64{7.4}, false},
-		"the corruption checks wait":            {allDeleted, sizeSmall, []float64{3}, []float64{18}, false},
-		"the leader stops slowly":               {allDeleted, sizeSmall, []float64{10}, []float64{12}, true},
-		"the baseline avoids etcd's timeout":    {volumeLost, sizeSmall, []float64{3.3}, []float64{5.8}, true},
-		"the operator no longer avoids it":      {volumeLost, sizeSmall, []float64{10.3}, []float64{11.8}, false},
-		"a large database waits once more":      {volumeLost, sizeLarge, []float64{4.2}, []float64{18.7}, true},
-		"one slow run of three":                 {restartDone, sizeSmall, []float64{10, 10, 11}, []float64{10, 40, 11}, true},
-		"two slow runs of three":                {restartDone, sizeSmall, []float64{10, 10, 11}, []float64{20, 20, 11}, false},
-		"both sides are slow on a busy machine": {restartDone, sizeSmall, []float64{21}, []float64{23}, true},
+		"a missed goal":                         {scaleDown, sizeLarge, []float64{1.8}, []float64{2.4}, true},
+		"the kubelet is late":                   {scaleDown, sizeLarge, []float64{1.2}, []float64{4.4}, true},
+		"a removal waits 5 s":                   {scaleDown, sizeLarge, []float64{1.8}, []float64{7.4}, false},
+		"a small database is not gated":         {scaleDown, sizeSmall, []float64{1.8}, []float64{7.4}, true},
+		"the corruption checks wait":            {allDeleted, sizeLarge, []float64{21}, []float64{21}, false},
+		"the leader stops slowly":               {allDeleted, sizeLarge, []float64{21}, []float64{17}, true},
+		"a join waits once more":                {volumeLost, sizeLarge, []float64{4.2}, []float64{18.7}, true},
+		"one slow run of three":                 {restartDone, sizeLarge, []float64{10, 10, 11}, []float64{10, 40, 11}, true},
+		"two slow runs of three":                {restartDone, sizeLarge, []float64{10, 10, 11}, []float64{20, 20, 11}, false},
+		"both sides are slow on a busy machine": {restartDone, sizeLarge, []float64{21}, []float64{23}, true},
 	} {
 		r, _ := compared(t, runs(true, tc.operation, tc.size, tc.baseline...), runs(false, tc.operation, tc.size, tc.operator...))
+		r.Rest = &rest{} // something to enforce
 		if passed, output := enforced(t, r); passed != tc.passes || !strings.Contains(output, " 0 not recorded") {
 			t.Errorf("%s: passed is %t: %s", name, passed, output)
 		}
@@ -65,6 +65,7 @@ func TestJudge_Goals(t *testing.T) {
 			}
 			for took, want := range map[float64]string{goal: "1 of 1 goals met", goal + 0.01: "0 of 1 goals met"} {
 				r, _ := compared(t, runs(true, name, size, 1), runs(false, name, size, took))
+				r.Rest = &rest{} // something to enforce
 				if passed, output := enforced(t, r); !passed || !strings.HasSuffix(output, want) {
 					t.Errorf("%s (%s) at %g times the baseline: want a pass with %s: %s", name, size, took, want, output)
 				}
@@ -138,7 +139,7 @@ func TestJudge_RecordsMatchOperations(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	recorded, measured := sets.New[string](), sets.New(operationNames()...)
+	recorded, measured := sets.New[string](), sets.New(operationNames()...).Delete(createVoters)
 	for _, record := range regexp.MustCompile(`(?m)^bench,"(.+) \(`).FindAllStringSubmatch(string(content), -1) {
 		recorded.Insert(record[1])
 	}

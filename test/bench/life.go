@@ -19,7 +19,7 @@ type sample struct {
 	// failure is why the operation failed or did not run. Its figures may be incomplete.
 	failure error
 
-	times, milestones, writing, joining, deleting map[string]float64
+	times, writing map[string]float64
 }
 
 func side(hand bool) string {
@@ -35,7 +35,6 @@ type stage struct {
 	options  options
 	subject  subject
 	observer *observer
-	journal  *journal
 	// hand tells that a person runs the cluster.
 	hand bool
 	// network is where clients connect from: the operator's node, which no operation loses.
@@ -93,8 +92,9 @@ func prepare(
 	if s.network, err = e.NodeNetwork(ctx, operator.Spec.NodeName); err != nil {
 		return nil, err
 	}
-	if s.journal, err = watchMilestones(ctx, objects, 3); err != nil {
-		return nil, err
+	go func() { _ = objects.Start(ctx) }() // it fails only if it was started before
+	if !objects.WaitForCacheSync(ctx) {
+		return nil, fmt.Errorf("watch namespace %s: %w", namespace, ctx.Err())
 	}
 	if hand {
 		m, err := o.manifest(namespace, clusterName, time.Now())
@@ -106,7 +106,7 @@ func prepare(
 		return s, nil
 	}
 	s.observer = newObserver(objects, namespace, o.credentials(objects, namespace))
-	s.subject = operated{client: e.Client, options: o, namespace: namespace, journal: s.journal}
+	s.subject = operated{client: e.Client, options: o, namespace: namespace, observer: s.observer}
 	return s, nil
 }
 
@@ -130,10 +130,7 @@ func (s *stage) play(ctx context.Context, plan []operation) {
 
 // take runs an operation and records its sample.
 func (s *stage) take(ctx context.Context, op operation, size string) error {
-	l := sample{
-		operation: op.name, size: size, hand: s.hand,
-		times: map[string]float64{}, joining: map[string]float64{}, deleting: map[string]float64{},
-	}
+	l := sample{operation: op.name, size: size, hand: s.hand, times: map[string]float64{}}
 	limited, cancel := context.WithTimeout(ctx, s.options.timeout)
 	defer cancel()
 	l.failure = op.run(s, limited, &l)
@@ -154,68 +151,6 @@ func (s *stage) note(l sample) {
 
 func (s *stage) say(format string, args ...any) {
 	say("%s %s  %s", side(s.hand), s.size, fmt.Sprintf(format, args...))
-}
-
-// create measures the way to a whole cluster, and what becomes usable after that.
-func (s *stage) create(ctx context.Context, l *sample) error {
-	usable := make(chan serviceAnswer, 1)
-	if !s.hand {
-		go func() { usable <- s.awaitService(ctx) }()
-	}
-	t, err := s.clock(ctx, whole{voters: 3}, nil, s.subject.create)
-	if err != nil {
-		return err
-	}
-	l.times[createVoters] = t.seconds()
-	start := t.start
-	at, err := s.journal.await(ctx, milestonePodsReady)
-	if err != nil {
-		return err
-	}
-	l.times[createPods] = at.Sub(start).Seconds()
-	if !s.hand {
-		answer := <-usable
-		if answer.err != nil {
-			return answer.err
-		}
-		l.times[createService] = answer.at.Sub(start).Seconds()
-		if at, err = s.journal.await(ctx, milestoneReady); err != nil {
-			return err
-		}
-		l.times[createReady] = at.Sub(start).Seconds()
-	}
-	l.milestones = s.journal.since(start)
-	return nil
-}
-
-type serviceAnswer struct {
-	at  time.Time
-	err error
-}
-
-// awaitService lets the probe begin when Kubernetes has an endpoint for the Service.
-func (s *stage) awaitService(ctx context.Context) serviceAnswer {
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	if _, err := s.journal.await(ctx, milestoneClients); err != nil {
-		return serviceAnswer{err: err}
-	}
-	err := repeat(ctx, "read through the client Service", func(ctx context.Context) error {
-		ctx, cancel := context.WithTimeout(ctx, callTimeout)
-		defer cancel()
-		conn, err := s.network.Dial(ctx, s.serviceAddress())
-		if err != nil {
-			return err // a client would back off from here on
-		}
-		_ = conn.Close()
-		c, err := s.connect(ctx, byService, 0)
-		if err != nil {
-			return err
-		}
-		defer func() { _ = c.Close() }()
-		return serves(ctx, connection{Client: c})
-	})
-	return serviceAnswer{at: time.Now(), err: err}
 }
 
 // connectedFor is for how long etcd wants all members connected before it changes the membership (5 s: etcd
@@ -264,12 +199,12 @@ func (s *stage) settle(ctx context.Context, next operation) error {
 
 // operatorBusy says what the operator still does; empty when nothing, or when there is none.
 func (s *stage) operatorBusy(ctx context.Context) string {
-	p, err := s.journal.picture(ctx)
+	if s.hand {
+		return ""
+	}
+	c, err := s.observer.cluster(ctx)
 	if err != nil {
 		return err.Error()
 	}
-	if p.cluster == nil {
-		return ""
-	}
-	return framework.Ready(p.cluster)
+	return framework.Ready(c)
 }

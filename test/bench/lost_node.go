@@ -1,9 +1,10 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"time"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -23,34 +24,23 @@ func awayFrom(node string, followers []memberState) (memberState, error) {
 }
 
 // lose takes the Pod's node away for good, as when a machine breaks and a cloud's controller deletes its Node.
-// Kubernetes must have noticed before: what became of a Pod that is still called ready, nobody knows. It returns when
-// the Node was gone.
-func (s *stage) lose(ctx context.Context, pod *corev1.Pod) (time.Time, error) {
-	node := pod.Spec.NodeName
-	if err := s.env.Node(ctx, "kill", node); err != nil {
-		return time.Time{}, err
+// Kubernetes must have noticed before: what became of a Pod that is still called ready, nobody knows.
+func (s *stage) lose(ctx context.Context, pod *corev1.Pod) error {
+	if err := s.env.Node(ctx, "kill", pod.Spec.NodeName); err != nil {
+		return err
 	}
-	waiting, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	err := framework.Eventually(waiting, func(ctx context.Context) string {
+	err := repeat(ctx, "lose "+pod.Spec.NodeName, func(ctx context.Context) error {
 		var now corev1.Pod
-		switch err := s.env.Client.Get(ctx, client.ObjectKeyFromObject(pod), &now); {
-		case err != nil:
-			return err.Error()
-		case framework.PodReady(&now):
-			return "Pod " + pod.Name + " is still ready by its last status"
-		default:
-			return ""
+		err := s.env.Client.Get(ctx, client.ObjectKeyFromObject(pod), &now)
+		if err == nil && framework.PodReady(&now) {
+			err = fmt.Errorf("the Pod %s is still ready by its last status", pod.Name)
 		}
+		return err
 	})
 	if err != nil {
-		return time.Time{}, fmt.Errorf("lose %s: %w", node, err)
+		return err
 	}
-	at := time.Now()
-	if err := s.env.Client.Delete(ctx, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: node}}); err != nil {
-		return time.Time{}, fmt.Errorf("lose %s: %w", node, err)
-	}
-	return at, nil
+	return s.env.Client.Delete(ctx, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: pod.Spec.NodeName}})
 }
 
 // bringBack boots the node and waits until it can run Pods again, also when ctx was cancelled.
@@ -59,7 +49,9 @@ func bringBack(ctx context.Context, e *framework.Environment, node string) error
 	defer cancel()
 	err := e.Node(ctx, "start", node)
 	if err == nil {
-		err = framework.Eventually(ctx, func(ctx context.Context) string { return notBack(ctx, e, node) })
+		err = framework.Eventually(ctx, func(ctx context.Context) string {
+			return cmp.Or(e.NodeIsReady(node, true)(ctx), lacksDNS(ctx, e, node))
+		})
 	}
 	if err != nil {
 		return fmt.Errorf("bring %s back (\"make kube-down kube-up\" starts afresh): %w", node, err)
@@ -67,34 +59,13 @@ func bringBack(ctx context.Context, e *framework.Environment, node string) error
 	return nil
 }
 
-// notBack says what the node lacks to run Pods: to be ready, and DNS, which each node has of its own.
-func notBack(ctx context.Context, e *framework.Environment, node string) string {
-	var n corev1.Node
-	if err := e.Client.Get(ctx, client.ObjectKey{Name: node}, &n); err != nil {
-		return err.Error()
-	}
-	if !nodeReady(&n) || len(n.Spec.Taints) > 0 {
-		return "it is not ready"
-	}
+// lacksDNS is empty once the node's own DNS server is ready.
+func lacksDNS(ctx context.Context, e *framework.Environment, node string) string {
 	var dns corev1.PodList
 	err := e.Client.List(ctx, &dns, client.InNamespace(metav1.NamespaceSystem),
-		client.MatchingLabels{"k8s-app": "kube-dns"})
-	if err != nil {
-		return err.Error()
+		client.MatchingLabels{"k8s-app": "kube-dns"}, client.MatchingFields{"spec.nodeName": node})
+	if err != nil || !slices.ContainsFunc(dns.Items, func(p corev1.Pod) bool { return framework.PodReady(&p) }) {
+		return fmt.Sprintf("its DNS is not ready (%v)", err)
 	}
-	for _, p := range dns.Items {
-		if p.Spec.NodeName == node && running(&p) && ready(&p) {
-			return ""
-		}
-	}
-	return "its DNS is not ready"
-}
-
-func nodeReady(n *corev1.Node) bool {
-	for _, c := range n.Status.Conditions {
-		if c.Type == corev1.NodeReady {
-			return c.Status == corev1.ConditionTrue
-		}
-	}
-	return false
+	return ""
 }

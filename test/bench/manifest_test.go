@@ -13,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/network"
@@ -212,31 +211,5 @@ func TestParseFlags_Invalid(t *testing.T) {
 	o, err := parseFlags(nil)
 	if err != nil || o.repeats != 5 || o.rest.Minutes() != 5 || o.single+o.triple != 20 || !o.tls {
 		t.Errorf("defaults are %+v, %v; want 5 repeats, 5 min and 20 clusters, with TLS", o, err)
-	}
-}
-
-func TestMilestones_ReadFromObjects(t *testing.T) {
-	sealed := map[string]string{metadata.AnnotationInitialClusterState: "existing"}
-	p := picture{
-		pods: []corev1.Pod{
-			{ObjectMeta: metav1.ObjectMeta{Annotations: sealed}, Spec: corev1.PodSpec{NodeName: "a"}},
-			{ObjectMeta: metav1.ObjectMeta{Annotations: sealed}, Spec: corev1.PodSpec{NodeName: "b"}},
-			{Spec: corev1.PodSpec{NodeName: "b"}},
-		},
-		secrets: []corev1.Secret{
-			{ObjectMeta: metav1.ObjectMeta{Name: "bench-peer-tls"}}, {ObjectMeta: metav1.ObjectMeta{Name: "bench-client-tls"}},
-		},
-		configMaps: []corev1.ConfigMap{{ObjectMeta: metav1.ObjectMeta{Name: "bench-trust-0123456789abcdef"}}},
-		cluster:    &v1alpha1.EtcdCluster{},
-	}
-	got := map[string]bool{}
-	for _, m := range milestones(3) {
-		got[m.name] = m.reached(p)
-	}
-	want := map[string]bool{milestonePods: true, milestoneScheduled: true, milestoneTrust: true}
-	for name, reached := range got {
-		if reached != want[name] {
-			t.Errorf("milestone %q: reached is %t, want %t", name, reached, want[name])
-		}
 	}
 }

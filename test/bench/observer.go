@@ -19,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
@@ -131,6 +132,16 @@ func (o *observer) list(ctx context.Context) ([]corev1.Pod, error) {
 		return nil, fmt.Errorf("list Pods: %w", err)
 	}
 	return pods.Items, nil
+}
+
+// cluster is the EtcdCluster as the cache has it. The baseline has none.
+func (o *observer) cluster(ctx context.Context) (*v1alpha1.EtcdCluster, error) {
+	c := &v1alpha1.EtcdCluster{}
+	return c, o.pods.Get(ctx, client.ObjectKey{Namespace: o.namespace, Name: clusterName}, c)
+}
+
+func ready(p *corev1.Pod) bool {
+	return len(p.Status.ContainerStatuses) == 1 && p.Status.ContainerStatuses[0].Ready
 }
 
 // wanted is what a wait is for.

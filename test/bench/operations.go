@@ -23,26 +23,6 @@ const (
 // ofFive follows the name of an operation that also runs with five members.
 const ofFive = ", 5 members"
 
-// Details of operations, which have no target.
-const (
-	createService = "create: client Service usable"
-	createReady   = "create: Ready=True"
-	createPods    = "create: all Pods ready"
-	// ofThatDeciding follows the name of a restart or upgrade: how long no member was changing.
-	ofThatDeciding = ", no member changing"
-	repairDecided  = "node lost: Node gone to decision"
-	// repairRemoved is longer for the operator, which spares the cluster a pause of all writes: it waits until the leader
-	// has given up its connections to the lost member.
-	repairRemoved = "node lost: decision to removal"
-)
-
-func details() []string {
-	return []string{
-		createPods, createService, createReady, restartDone + ofThatDeciding, upgradeDone + ofThatDeciding,
-		repairDecided, repairRemoved,
-	}
-}
-
 // ratioTarget is how many times the baseline's median an operation may take.
 func ratioTarget(name, size string) float64 {
 	switch {
@@ -115,4 +95,16 @@ func operationNames() []string {
 		names = append(names, op.name)
 	}
 	return names
+}
+
+func (s *stage) create(ctx context.Context, l *sample) error {
+	return s.time(ctx, l, createVoters, whole{voters: 3}, s.subject.create)
+}
+
+func (s *stage) grow(ctx context.Context, l *sample) error {
+	return s.timeInUse(ctx, l, scaleUp, whole{voters: 5}, s.subject.grow)
+}
+
+func (s *stage) shrink(ctx context.Context, l *sample) error {
+	return s.timeInUse(ctx, l, scaleDown, whole{voters: 3}, s.subject.shrink)
 }

@@ -33,13 +33,9 @@ func (s *stage) wake(ctx context.Context, l *sample) error {
 		if _, err := s.observer.awaitWhole(ctx, whole{}); err != nil {
 			return err
 		}
-		t, err := s.clock(ctx, whole{voters: len(members)}, nil, func(ctx context.Context) error {
+		return s.time(ctx, l, l.operation, whole{voters: len(members)}, func(ctx context.Context) error {
 			return s.subject.wake(ctx, len(members))
 		})
-		if err == nil {
-			l.times[l.operation] = t.seconds()
-		}
-		return err
 	})
 }
 

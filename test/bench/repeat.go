@@ -2,16 +2,9 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 )
-
-// permanent is an error that repeating does not mend.
-type permanent struct{ error }
-
-// errNotYet is the failure of a look that did not find what it is for.
-var errNotYet = errors.New("not yet")
 
 // repeat does something every tick until it succeeds: etcd refuses membership changes for a while, and says so.
 func repeat(ctx context.Context, what string, do func(context.Context) error) error {
@@ -28,10 +21,6 @@ func repeat(ctx context.Context, what string, do func(context.Context) error) er
 		}
 		if last == nil || ctx.Err() == nil {
 			last = err // not that of an attempt that the deadline cut off
-		}
-		var p permanent
-		if errors.As(err, &p) {
-			return fmt.Errorf("%s: %w", what, p.error)
 		}
 		select {
 		case <-ticker.C:

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -36,41 +35,19 @@ func (s *byHand) exchange(ctx context.Context, leader, lost memberState) (learne
 }
 
 // replace force-deletes the Pod only after the member's removal is confirmed: the removal is the fence.
-func (s *byHand) replace(ctx context.Context, leader, lost memberState) (decided time.Time, err error) {
-	decided = time.Now()
+func (s *byHand) replace(ctx context.Context, leader, lost memberState) error {
 	if err := deletePVC(ctx, s.client, &lost.pod); err != nil {
-		return decided, err
+		return err
 	}
 	id, err := s.exchange(ctx, leader, lost)
 	if err != nil {
-		return decided, err
+		return err
 	}
 	if err := deletePod(ctx, s.client, &lost.pod, client.GracePeriodSeconds(0)); err != nil {
-		return decided, err
+		return err
 	}
-	return decided, s.promote(ctx, leader.conn, id, lost.pod.Name, lost.pod.UID)
+	return s.promote(ctx, leader.conn, id, lost.pod.Name, lost.pod.UID)
 }
 
-// replace leaves it to the operator, and returns at the first sign that it has decided.
-func (s operated) replace(ctx context.Context, _, lost memberState) (decided time.Time, err error) {
-	return s.journal.awaitPicture(ctx, "the decision to replace "+lost.pod.Name, func(p picture) bool {
-		return removalBegun(p, lost.id())
-	})
-}
-
-// removalBegun reports whether the removal of one of three voters was announced to Kubernetes, by a disruption budget
-// that allows no other one to stop, or recorded on its volume.
-func removalBegun(p picture, id uint64) bool {
-	for _, b := range p.pdbs {
-		if least := b.Spec.MinAvailable; least != nil && least.IntValue() == 3 {
-			return true
-		}
-	}
-	for _, c := range p.pvcs {
-		if c.Annotations[metadata.AnnotationMemberID] == metadata.FormatID(id) &&
-			(c.Annotations[metadata.AnnotationRetiring] != "" || c.Annotations[metadata.AnnotationRetired] != "") {
-			return true
-		}
-	}
-	return false
-}
+// replace leaves it to the operator.
+func (operated) replace(context.Context, memberState, memberState) error { return nil }

@@ -24,20 +24,13 @@ type results struct {
 	LargeVolumeSize string `json:"largeVolumeSize,omitempty"`
 	// TLS tells that all clusters, on both sides, spoke TLS.
 	TLS bool `json:"tls"`
-	// Measurements are the operations, and Details the parts of them that have no target.
+	// Measurements are the operations.
 	Measurements []measurement `json:"measurements,omitempty"`
-	Details      []measurement `json:"details,omitempty"`
-	// Milestones of creation, since the apply.
-	Milestones []measurement `json:"milestones,omitempty"`
 	// Writing are figures of the clients that wrote during an operation or a fault.
 	Writing []measurement `json:"writing,omitempty"`
 	// Slow is the time until clients recover from a slow member, and Recovery has their throughput and latency.
 	Slow     []measurement `json:"slow,omitempty"`
 	Recovery []measurement `json:"recovery,omitempty"`
-	// Joining are moments on the way of members that join.
-	Joining []measurement `json:"joining,omitempty"`
-	// Deleting are moments between the deletion of Pods and their successors.
-	Deleting []measurement `json:"deleting,omitempty"`
 	Issuing  *issuing      `json:"issuing,omitempty"`
 	Rest     *rest         `json:"rest,omitempty"`
 
@@ -57,10 +50,6 @@ func (r *results) print(out io.Writer) error {
 	if r.Issuing != nil {
 		r.Issuing.print(line)
 	}
-	printFigures(line, "on the way of a creation, since the apply", r.Milestones)
-	printFigures(line, "on the way of a member that joins", r.Joining)
-	printFigures(line, "on the way of deleted Pods, for the last of them", r.Deleting)
-	printFigures(line, "details", r.Details)
 	if r.Rest != nil {
 		r.Rest.print(line, r.transport())
 	}
@@ -124,9 +113,6 @@ func (r *results) transport() string {
 
 func (r *rest) print(line func(string, ...any), transport string) {
 	line("\noperator with %d clusters (%d members) %s at rest for %.0f s\t", r.Clusters, r.Members, transport, r.Seconds)
-	line("working set, MiB\t%s", spread(&r.WorkingSet))
-	line("RSS, MiB\t%s", spread(&r.RSS))
-	line("the operator's CPU, seconds a minute\t%.2f", r.CPU)
 	line("all ready after their creation at once, seconds\t%.1f", r.AllReady)
 	line("writes to Kubernetes, its Lease aside\t%d", len(r.Writes))
 	const shown = 10
@@ -163,7 +149,7 @@ func worst(format string, m measurement) string {
 	return strings.Join(sides, " / ")
 }
 
-// String is the sample's result, followed by its timeline.
+// String is the sample's result.
 func (l sample) String() string {
 	if l.failure != nil {
 		return fmt.Sprintf("%s FAILED: %v", l.operation, l.failure)
@@ -173,20 +159,7 @@ func (l sample) String() string {
 		text += fmt.Sprintf(" (%.0f writes, %.0f failed, longest pause %.2f s)",
 			l.writing[l.operation+writesDone], l.writing[l.operation+writesFailed], l.writing[l.operation+longestGap])
 	}
-	var steps []string
-	last := ""
-	for _, name := range slices.Concat(joiningFigures(), deletionFigures()) {
-		for _, figures := range []map[string]float64{l.joining, l.deleting} {
-			if v, found := figures[name]; found {
-				who, moment, _ := strings.Cut(name, ": ")
-				if who != last {
-					moment, last = "\n    "+name, who
-				}
-				steps = append(steps, fmt.Sprintf("%s %.2f", moment, v))
-			}
-		}
-	}
-	return text + strings.Join(steps, "; ")
+	return text
 }
 
 // write stores the results as JSON; a relative name is below the checkout's top directory.

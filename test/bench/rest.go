@@ -2,13 +2,11 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"path/filepath"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -21,13 +19,11 @@ const (
 	// quiet is for how long the operator must have written nothing before clusters count as being at rest. Writes that
 	// come less often than this are found while they are watched.
 	quiet = 15 * time.Second
-	// sampleEvery is about how often the kubelet measures a container.
-	sampleEvery = 10 * time.Second
 	// restPatience is for many clusters that start at once.
 	restPatience = 10 * time.Minute
 )
 
-// rest is what the operator uses while nothing happens.
+// rest is what the operator writes while nothing happens.
 type rest struct {
 	Clusters int `json:"clusters"`
 	Members  int `json:"members"`
@@ -35,11 +31,6 @@ type rest struct {
 	Seconds float64 `json:"seconds"`
 	// AllReady is how many seconds the clusters, created at once, took to be ready.
 	AllReady float64 `json:"allReadySeconds"`
-	// WorkingSet and RSS of the operator's container, in MiB.
-	WorkingSet summary `json:"workingSetMiB"`
-	RSS        summary `json:"rssMiB"`
-	// CPU is the operator's, in seconds a minute.
-	CPU float64 `json:"cpuSecondsPerMinute"`
 	// Writes to Kubernetes by the operator, without those to its Lease, for these clusters.
 	Writes []string `json:"writes"`
 	// WritesElsewhere are for clusters that are not part of the benchmark.
@@ -138,117 +129,21 @@ func concerning(all []audit.Request, namespace string) (writes []audit.Request, 
 	return writes, elsewhere
 }
 
-// watch takes samples of the operator's container and counts its writes.
+// watch counts the operator's writes.
 func (r *rest) watch(ctx context.Context, e *framework.Environment, o options, namespace string) error {
 	start := time.Now()
-	first, err := operatorUsage(ctx, e)
+	if pause(ctx, o.rest); ctx.Err() != nil {
+		return ctx.Err()
+	}
+	writes, elsewhere, err := operatorWrites(e, namespace, start, time.Now())
 	if err != nil {
 		return err
 	}
-	last := first
-	var workingSet, rss []float64
-	for time.Since(start) < o.rest {
-		pause(ctx, min(sampleEvery, o.rest-time.Since(start)))
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
-		if last, err = operatorUsage(ctx, e); err != nil {
-			return err
-		}
-		workingSet = append(workingSet, last.workingSet/(1<<20))
-		rss = append(rss, last.rss/(1<<20))
-	}
-	end := time.Now()
-	writes, elsewhere, err := operatorWrites(e, namespace, start, end)
-	if err != nil {
-		return err
-	}
-	if r.CPU, err = cpuPerMinute(first, last); err != nil {
-		return err
-	}
-	r.Writes = []string{}
+	r.Seconds, r.Writes, r.WritesElsewhere = o.rest.Seconds(), []string{}, elsewhere
 	for _, w := range writes {
 		r.Writes = append(r.Writes, w.String())
 	}
-	r.Seconds, r.WritesElsewhere = end.Sub(start).Seconds(), elsewhere
-	r.WorkingSet, r.RSS = summarize(workingSet), summarize(rss)
 	return allReady(ctx, e, namespace)
-}
-
-// usage of a container at some time.
-type usage struct {
-	started         string    // the container's start: it counts anew after a restart
-	at              time.Time // of the CPU time
-	cpu             float64   // seconds since the start
-	workingSet, rss float64   // bytes
-}
-
-// cpuPerMinute is in seconds. The kubelet's own times are used: it does not measure at the moment of the question.
-func cpuPerMinute(first, last usage) (float64, error) {
-	switch elapsed := last.at.Sub(first.at).Minutes(); {
-	case first.started != last.started:
-		return 0, fmt.Errorf("the operator's container was restarted at %s, during the measurement", last.started)
-	case elapsed <= 0:
-		return 0, errors.New("the kubelet did not measure the operator's container twice: watch for longer (-rest)")
-	default:
-		return (last.cpu - first.cpu) / elapsed, nil
-	}
-}
-
-// stats is what is used of the kubelet's summary (k8s.io/kubelet/pkg/apis/stats/v1alpha1).
-type stats struct {
-	Pods []struct {
-		PodRef struct {
-			UID types.UID `json:"uid"`
-		} `json:"podRef"`
-		Containers []struct {
-			StartTime string `json:"startTime"`
-			CPU       struct {
-				Time                 time.Time `json:"time"`
-				UsageCoreNanoSeconds float64   `json:"usageCoreNanoSeconds"`
-			} `json:"cpu"`
-			Memory struct {
-				WorkingSetBytes float64 `json:"workingSetBytes"`
-				RSSBytes        float64 `json:"rssBytes"`
-			} `json:"memory"`
-		} `json:"containers"`
-	} `json:"pods"`
-}
-
-// operatorUsage asks the kubelet of the operator's node.
-func operatorUsage(ctx context.Context, e *framework.Environment) (usage, error) {
-	pod, err := e.OperatorPod(ctx)
-	if err != nil {
-		return usage{}, err
-	}
-	raw, err := e.Clientset.CoreV1().RESTClient().Get().Resource("nodes").Name(pod.Spec.NodeName).
-		SubResource("proxy", "stats", "summary").DoRaw(ctx)
-	if err != nil {
-		return usage{}, fmt.Errorf("ask the kubelet of %s for its statistics: %w", pod.Spec.NodeName, err)
-	}
-	u, err := usageOf(raw, pod)
-	if err != nil {
-		return usage{}, fmt.Errorf("statistics of the kubelet of %s: %w", pod.Spec.NodeName, err)
-	}
-	return u, nil
-}
-
-func usageOf(summary []byte, pod *corev1.Pod) (usage, error) {
-	var s stats
-	if err := json.Unmarshal(summary, &s); err != nil {
-		return usage{}, err
-	}
-	for _, p := range s.Pods {
-		if p.PodRef.UID != pod.UID || len(p.Containers) != 1 {
-			continue
-		}
-		c := p.Containers[0]
-		return usage{
-			started: c.StartTime, at: c.CPU.Time, cpu: c.CPU.UsageCoreNanoSeconds / 1e9,
-			workingSet: c.Memory.WorkingSetBytes, rss: c.Memory.RSSBytes,
-		}, nil
-	}
-	return usage{}, fmt.Errorf("they lack the container of Pod %s", pod.Name)
 }
 
 // allReady makes sure that the clusters were at rest and not broken.

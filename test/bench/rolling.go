@@ -54,18 +54,7 @@ func (s *stage) roll(ctx context.Context, l *sample, name, version string, chang
 	if err != nil {
 		return err
 	}
-	return s.whileWriting(ctx, l, name, func(ctx context.Context) error {
-		watching, stop := context.WithCancel(ctx)
-		defer stop()
-		decided := s.observer.deciding(watching, before)
-		t, err := s.clock(ctx, whole{voters: 3, restarted: before, version: version}, nil, change)
-		if err != nil {
-			return err
-		}
-		stop()
-		l.times[name], l.times[name+ofThatDeciding] = t.seconds(), (<-decided).Seconds()
-		return nil
-	})
+	return s.timeInUse(ctx, l, name, whole{voters: 3, restarted: before, version: version}, change)
 }
 
 // minReady is the operator's default, and the baseline's minReadySeconds.

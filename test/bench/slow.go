@@ -102,10 +102,10 @@ func (s *stage) followFault(ctx context.Context) int {
 				deleted[pods[i].UID] = true
 			}
 		}
-		if p, err := s.journal.picture(ctx); err == nil && p.cluster != nil {
-			status := fmt.Sprintf("leader %q, %d restarted", ptr.Deref(p.cluster.Status.Leader, ""), len(deleted))
-			if len(p.cluster.Status.Waits) > 0 {
-				status += ": " + p.cluster.Status.Waits[0].Message
+		if c, err := s.observer.cluster(ctx); err == nil {
+			status := fmt.Sprintf("leader %q, %d restarted", ptr.Deref(c.Status.Leader, ""), len(deleted))
+			if len(c.Status.Waits) > 0 {
+				status += ": " + c.Status.Waits[0].Message
 			}
 			if status != said {
 				s.say("after %.0f s: %s", time.Since(start).Seconds(), status)

@@ -33,8 +33,8 @@ type subject interface {
 	endpoints(ctx context.Context, members int) ([]string, error)
 	// refill replaces a follower whose PVC and Pod were just deleted.
 	refill(ctx context.Context, leader, lost memberState) error
-	// replace replaces a follower whose node is gone for good. It returns when that was decided.
-	replace(ctx context.Context, leader, lost memberState) (decided time.Time, err error)
+	// replace replaces a follower whose node is gone for good.
+	replace(ctx context.Context, leader, lost memberState) error
 }
 
 // operated leaves everything to the operator.
@@ -42,7 +42,7 @@ type operated struct {
 	client    client.Client
 	options   options
 	namespace string
-	journal   *journal
+	observer  *observer
 }
 
 func (s operated) create(ctx context.Context) error {

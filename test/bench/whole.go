@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -100,41 +99,21 @@ func (o *observer) awaitWhole(ctx context.Context, w whole) (time.Time, error) {
 	return time.Now(), err
 }
 
-// timing is when an operation began, when the cluster was whole, and when the moments in between were reached.
-type timing struct {
-	start, end time.Time
-	reached    map[string]time.Time
-}
-
-func (t timing) seconds() float64 { return t.end.Sub(t.start).Seconds() }
-
-// lateMoments is how long a timeline may trail a whole cluster: the kubelet reports a running container late.
-const lateMoments = 2 * time.Second
-
-// clock times an operation from calling do until the cluster is whole. The observer runs in parallel, so it does not
-// matter when do returns. The chains only make the timeline: a moment that is not seen is left out.
-func (s *stage) clock(ctx context.Context, w whole, chains [][]moment, do func(context.Context) error) (timing, error) {
+// clock returns the seconds from calling do until the cluster is whole. The observer runs in parallel, so it does not
+// matter when do returns.
+func (s *stage) clock(ctx context.Context, w whole, do func(context.Context) error) (float64, error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	found := make(chan map[string]time.Time, len(chains))
-	for _, chain := range chains {
-		go func() { found <- follow(ctx, chain) }()
-	}
-	t, observed := timing{start: time.Now(), reached: map[string]time.Time{}}, make(chan error, 1)
+	var end time.Time
+	start, observed := time.Now(), make(chan error, 1)
 	go func() {
 		var err error
-		t.end, err = s.observer.awaitWhole(ctx, w)
+		end, err = s.observer.awaitWhole(ctx, w)
 		observed <- err
 	}()
 	if err := do(ctx); err != nil {
-		return timing{}, err
+		return 0, err
 	}
-	if err := <-observed; err != nil {
-		return timing{}, err
-	}
-	defer time.AfterFunc(lateMoments, stop).Stop()
-	for range chains {
-		maps.Copy(t.reached, <-found)
-	}
-	return t, nil
+	err := <-observed
+	return end.Sub(start).Seconds(), err
 }

@@ -24,16 +24,17 @@ func pauseLimit(operation string) float64 {
 }
 
 // timeInUse times an operation while a client writes.
-func (s *stage) timeInUse(
-	ctx context.Context, l *sample, name string, w whole, chains [][]moment, do func(context.Context) error,
-) (t timing, err error) {
-	err = s.whileWriting(ctx, l, name, func(ctx context.Context) (err error) {
-		if t, err = s.clock(ctx, w, chains, do); err == nil {
-			l.times[name] = t.seconds()
-		}
-		return err
-	})
-	return t, err
+func (s *stage) timeInUse(ctx context.Context, l *sample, name string, w whole, do func(context.Context) error) error {
+	return s.whileWriting(ctx, l, name, func(ctx context.Context) error { return s.time(ctx, l, name, w, do) })
+}
+
+// time records how long an operation takes.
+func (s *stage) time(ctx context.Context, l *sample, name string, w whole, do func(context.Context) error) error {
+	seconds, err := s.clock(ctx, w, do)
+	if err == nil {
+		l.times[name] = seconds
+	}
+	return err
 }
 
 // whileWriting does something while a client on each route writes, and reads back what was acknowledged.

@@ -45,7 +45,7 @@ func load(ctx context.Context, b *bench) ([]line, error) {
 	}
 	p99 := func(side int) float64 { return percentile(latencies[side], 99).Seconds() * 1000 }
 	// A few slow disk syncs on one side move a percentile this high.
-	b.gate.Compare(gate.Figure{Name: "p99 write latency, ms", Value: p99(1), Baseline: p99(0), Noise: 10})
+	b.gate.Compare(gate.Figure{Name: "p99 write latency, ms", Value: p99(1), Baseline: p99(0), Ungated: true})
 	perWrite := func(side int) float64 { return cpu[side].Seconds() * 1000 / float64(len(latencies[side])) }
 	round := func(side int) string { return percentile(latencies[side], 99).Round(10 * time.Microsecond).String() }
 	return []line{

@@ -26,6 +26,8 @@ type Figure struct {
 	Goal float64
 	// Noise is how much chance alone can add to the value.
 	Noise float64
+	// Ungated means that chance can hide a regression, so the figure has no record and is only printed with its goal.
+	Ungated bool
 }
 
 // score is what the goal applies to.

@@ -46,9 +46,12 @@ func TestFinish(t *testing.T) {
 		"a figure without a baseline passes":     {args: "-enforce", figures: []Figure{{Name: "memory", Value: 125}}, last: "PASS"},
 		"a figure without a baseline regresses":  {args: "-enforce", figures: []Figure{{Name: "memory", Value: 126}}, last: ": FAIL"},
 		"a figure without a record is counted":   {args: "-enforce", figures: []Figure{{Name: "new", Value: 9}}, last: "1 not recorded"},
-		"an exceeded limit fails":                {args: "-enforce", failedWrites: 1, last: "FAIL: 1 of 1 limits exceeded"},
-		"problems are named without -enforce":    {figures: join(20, 10), failedWrites: 1, last: "WOULD FAIL with -enforce"},
-		"an error fails without -enforce":        {err: errors.New("lost a write\ndetails"), last: "b: FAIL: lost a write"},
+		"an ungated figure is neither compared nor recorded": {
+			args: "-enforce -record", figures: []Figure{{Name: "join", Value: 99, Ungated: true}},
+			last: "PASS: 0 of 1 limits exceeded, 0 of 0 figures regressed, 0 not recorded"},
+		"an exceeded limit fails":             {args: "-enforce", failedWrites: 1, last: "FAIL: 1 of 1 limits exceeded"},
+		"problems are named without -enforce": {figures: join(20, 10), failedWrites: 1, last: "WOULD FAIL with -enforce"},
+		"an error fails without -enforce":     {err: errors.New("lost a write\ndetails"), last: "b: FAIL: lost a write"},
 		"-record replaces only what was measured": {
 			args: "-record", figures: append(join(20.123456, 10), Figure{Name: "a, new", Value: 1}), last: "WOULD FAIL",
 			records: "benchmark,figure,value,baseline\nb,\"a, new\",1,0\nb,join,20.12,10\nb,memory,100,0\nother,join,1,1\n"},

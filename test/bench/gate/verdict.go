@@ -11,15 +11,15 @@ import (
 
 // tally sums up the figures.
 type tally struct {
-	goals, met, compared int
-	regressions          []string
+	goals, met, compared, unrecorded int
+	regressions                      []string
 }
 
 // Finish prints the figures, the problems and then the verdict, and reports whether the run passed. An error of the
 // benchmark, such as a lost write, fails it even without -enforce.
 func (g *Gate) Finish(out io.Writer, err error) bool {
 	t := g.printFigures(out)
-	if err == nil && g.enforce && g.limits+len(g.figures) == 0 {
+	if err == nil && g.enforce && g.limits+t.compared+t.unrecorded == 0 {
 		err = errors.New("the selected parts have nothing to enforce")
 	}
 	problems := slices.Concat(g.exceeded, t.regressions)
@@ -46,8 +46,7 @@ func (g *Gate) Finish(out io.Writer, err error) bool {
 		verdict = "WOULD FAIL with -enforce"
 	}
 	fmt.Fprintf(out, "%s: %s: %d of %d limits exceeded, %d of %d figures regressed, %d not recorded; %d of %d goals met\n",
-		g.benchmark, verdict, len(g.exceeded), g.limits, len(t.regressions), t.compared, len(g.figures)-t.compared,
-		t.met, t.goals)
+		g.benchmark, verdict, len(g.exceeded), g.limits, len(t.regressions), t.compared, t.unrecorded, t.met, t.goals)
 	return !failed
 }
 
@@ -58,10 +57,14 @@ func (g *Gate) printFigures(out io.Writer) tally {
 		fmt.Fprintln(table, "\nfigure\tmeasured\tgoal\trecorded\tfails above\tresult")
 	}
 	for _, f := range g.figures {
-		r, recorded := g.records[key{g.benchmark, f.Name}]
-		comparison := "-\t-\tnot recorded"
-		if recorded {
+		comparison := "-\t-\tnot gated"
+		switch r, recorded := g.records[key{g.benchmark, f.Name}]; {
+		case f.Ungated:
+		case recorded:
 			comparison = t.compare(f, r)
+		default:
+			comparison = "-\t-\tnot recorded"
+			t.unrecorded++
 		}
 		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", f.Name, withRatio(f.Value, f.Baseline), t.goal(f), comparison)
 	}
@@ -107,12 +110,13 @@ func withRatio(value, baseline float64) string {
 
 // save replaces the records of this run's figures, and keeps all others.
 func (g *Gate) save(out io.Writer) error {
-	for _, f := range g.figures {
+	gated := slices.DeleteFunc(slices.Clone(g.figures), func(f Figure) bool { return f.Ungated })
+	for _, f := range gated {
 		g.records[key{g.benchmark, f.Name}] = record{f.Value, f.Baseline}
 	}
 	if err := g.records.write(g.path); err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "recorded %d figures in %s\n", len(g.figures), g.path)
+	fmt.Fprintf(out, "recorded %d figures in %s\n", len(gated), g.path)
 	return nil
 }
