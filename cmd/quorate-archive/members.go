@@ -1,11 +1,13 @@
 package main
 
 import (
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
 	"flag"
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -15,6 +17,7 @@ import (
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
+	"google.golang.org/grpc/credentials"
 )
 
 // maxRedial is the longest time between attempts to connect. gRPC's two minutes would leave the first writes after an
@@ -41,10 +44,12 @@ func (m *members) connect() (*clientv3.Client, error) {
 		grpc.WithNoProxy(), // HTTPS_PROXY is for the storage
 	}
 	if m.certificates != "" {
-		var err error
-		if config.TLS, err = clientTLS(m.certificates); err != nil {
+		first, err := clientTLS(m.certificates)
+		if err != nil {
 			return nil, err
 		}
+		config.DialOptions = append(config.DialOptions,
+			grpc.WithTransportCredentials(reloadingTLS{credentials.NewTLS(first), m.certificates}))
 	}
 	client, err := clientv3.New(config)
 	if err != nil {
@@ -53,7 +58,27 @@ func (m *members) connect() (*clientv3.Client, error) {
 	return client, nil
 }
 
-// clientTLS shows the certificate that is in the directory at the time: it is renewed while this runs.
+// reloadingTLS reads the directory for each connection, because CAs are rotated and certificates are renewed while the
+// archiver runs.
+type reloadingTLS struct {
+	credentials.TransportCredentials
+	dir string
+}
+
+func (r reloadingTLS) ClientHandshake(
+	ctx context.Context, authority string, conn net.Conn,
+) (net.Conn, credentials.AuthInfo, error) {
+	config, err := clientTLS(r.dir)
+	if err != nil {
+		return nil, nil, err
+	}
+	return credentials.NewTLS(config).ClientHandshake(ctx, authority, conn) //nolint:wrapcheck // gRPC inspects it
+}
+
+func (r reloadingTLS) Clone() credentials.TransportCredentials {
+	return reloadingTLS{r.TransportCredentials.Clone(), r.dir}
+}
+
 func clientTLS(dir string) (*tls.Config, error) {
 	pem, err := os.ReadFile(filepath.Join(dir, "ca.crt"))
 	if err != nil {

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"flag"
@@ -9,7 +8,6 @@ import (
 	"log/slog"
 	"net/http"
 	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -18,11 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
-const (
-	// trustInterval is how often the CA files are checked.
-	trustInterval = 30 * time.Second
-	endTime       = 5 * time.Second
-)
+const endTime = 5 * time.Second
 
 // run archives until the context is canceled, and reports its progress over HTTP.
 func run(ctx context.Context, args []string) error {
@@ -48,11 +42,6 @@ func run(ctx context.Context, args []string) error {
 		return err
 	}
 	o.Store = archive.Remember(storage)
-	ctx, stop := context.WithCancel(ctx)
-	defer stop()
-	if to.certificates != "" {
-		go endWithTrust(ctx, filepath.Join(to.certificates, "ca.crt"), stop)
-	}
 	if o.Client, err = to.connect(); err != nil {
 		return err
 	}
@@ -75,24 +64,6 @@ func supersedesFlag(fs *flag.FlagSet, lineages *[]string) {
 		*lineages = strings.Split(s, ",")
 		return nil
 	})
-}
-
-// endWithTrust stops the process when the trusted CAs change. Its container restarts and resumes where it stopped.
-func endWithTrust(ctx context.Context, path string, stop func()) {
-	first, _ := os.ReadFile(path) // it was read just now
-	tick := time.NewTicker(trustInterval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-			if now, err := os.ReadFile(path); err == nil && !bytes.Equal(now, first) {
-				stop()
-				return
-			}
-		}
-	}
 }
 
 func serve(ctx context.Context, address string, r *reporter) error {
