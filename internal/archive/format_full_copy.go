@@ -92,6 +92,7 @@ func PushFull(ctx context.Context, storage store.Store, f Full, path string) err
 	}
 	defer func() { _ = in.Close() }() // it was only read
 	out, pipe := io.Pipe()
+	defer context.AfterFunc(ctx, func() { _ = pipe.CloseWithError(ctx.Err()) })() // a directory ignores the context
 	go func() {
 		zip, err := zstd.NewWriter(pipe, zstd.WithEncoderConcurrency(1))
 		if err == nil {

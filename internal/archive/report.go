@@ -30,6 +30,9 @@ func IsHead(name string) bool {
 	return strings.HasPrefix(name, headDir)
 }
 
+// IsFullCopy reports whether an object holds a full copy of the database.
+func IsFullCopy(name string) bool { return strings.HasSuffix(name, fullSuffix) }
+
 // NoteStored advances the state when an object has been uploaded. Its name begins with the lineage.
 func (s *State) NoteStored(name string) {
 	lineage, name, _ := strings.Cut(name, "/")

@@ -55,6 +55,13 @@ func (s *Server) run(flags ...string) {
 	s.cluster.AwaitServing(serverName)
 }
 
+// Restart kills the server, starts it again with the flags, and waits until it serves.
+func (s *Server) Restart(flags ...string) {
+	s.cluster.t.Helper()
+	s.member.Kill()
+	s.run(flags...)
+}
+
 // URL is for clients.
 func (s *Server) URL() string { return s.member.ClientURL }
 

@@ -45,7 +45,7 @@ type Options struct {
 	Work string
 	// Interval is the time that one segment spans. It is the most that is lost if the whole cluster is destroyed.
 	Interval time.Duration
-	// Buffer is the maximum number of bytes that are kept in Work while the store is unreachable.
+	// Buffer is the maximum number of bytes that are kept in Work while the store is unreachable, besides full copies.
 	Buffer int64
 	// Supersedes are the lineages that an administrator declared superseded by this cluster's.
 	Supersedes []string
@@ -66,8 +66,9 @@ type Archiver struct {
 	// gap says why the log cannot continue without a new full copy; empty if it can.
 	gap string
 	// due says why a full copy is needed while the log continues; empty if none is.
-	due  string
-	full archive.Full // the newest
+	due        string
+	full       archive.Full // the newest
+	background backgroundCopy
 	// version is the minor that the cluster ran when the members were asked last.
 	version string
 	// avoided are names of objects that are damaged in the store.
@@ -105,6 +106,7 @@ func New(o Options) (*Archiver, error) {
 
 // Run archives until the context is canceled, and then uploads what is left.
 func (a *Archiver) Run(ctx context.Context) error {
+	defer a.cancelCopy() // the next archiver takes it again
 	storing, stop := context.WithCancel(context.WithoutCancel(ctx))
 	var group sync.WaitGroup
 	group.Go(func() { a.outbox.run(storing) })
@@ -140,9 +142,8 @@ func (a *Archiver) judge(err error) {
 
 // follow archives until it is interrupted. It resumes at the end of the archive, or starts with a full copy.
 func (a *Archiver) follow(ctx context.Context) error {
-	if size := a.outbox.size(ctx); size > a.Buffer {
-		a.outbox.wake()
-		return fmt.Errorf("the buffer is full: %d bytes are waiting for upload", size)
+	if err := a.checkBuffer(ctx); err != nil {
+		return err
 	}
 	if a.last.Number == 0 && a.lineage.Parent == "" {
 		if err := a.resume(ctx); err != nil {

@@ -107,6 +107,10 @@ func TestArchiver_FullCopyAfterAuthChange(t *testing.T) {
 	end()
 	a, end = archived(t, source, storage) // it reads the members' metrics when it starts
 	reaches(t, a, work(t, c, rand.New(rand.NewPCG(4, 4)), 20))
+	etcdtest.Until(t, "another copy is stored", func() bool {
+		_, c := catalogueOf(t, storage)
+		return len(c.Fulls) > 1 && c.Fulls[1].Size > 0
+	})
 	end()
 	again, _ := restored(t, "3.7", storage, archive.Target{})
 	if r, err := again.Client().RoleList(t.Context()); err != nil || !slicesEqual(r.Roles, "reader") {

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
-	"time"
 
 	bolt "go.etcd.io/bbolt"
 
@@ -16,31 +15,27 @@ import (
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
-// retryCopy is how long after a full copy has failed the next one is taken.
-const retryCopy = 30 * time.Second
-
-// beginWithCopy stores a full copy, from which the log continues. If etcd has not yet compacted the revisions after the
-// last archived one, the copy contains them all, and there is no gap.
+// beginWithCopy takes a full copy, from which the log continues. If etcd has not yet compacted the revisions after the
+// last archived one, the copy contains them all. They go into the log, and there is no gap. Otherwise the copy goes into
+// the outbox, ahead of the log, which cannot be restored without it.
 func (a *Archiver) beginWithCopy(ctx context.Context, revision int64) error {
+	if size := a.outbox.size(ctx); size.total > a.Buffer {
+		return errBufferFull(size.total)
+	}
+	a.cancelCopy()
 	path, remove := a.database()
 	defer remove()
 	f, err := a.copyTo(ctx, path, revision)
 	if err != nil {
 		return err
 	}
-	whole := a.last.Number == 0 || f.Compacted <= a.last.Number
-	if whole && a.last.Number > 0 {
-		if err := a.extract(ctx, path); err != nil {
-			return err
-		}
+	if a.last.Number > 0 && f.Compacted <= a.last.Number {
+		err = a.extract(ctx, path)
+	} else {
+		err = a.enqueueCopy(ctx, f, path)
 	}
-	if err := archive.PushFull(ctx, a.pending(), f, path); err != nil {
+	if err != nil {
 		return err
-	}
-	a.outbox.wake()
-	if !whole {
-		a.Log.Warn("the archive has a gap", "after", a.last.Number, "until", f.Revision)
-		a.report(func(s *archive.State) { s.Gaps++ })
 	}
 	if a.last, err = archive.RevisionIn(path, f.Revision); err != nil {
 		return err
@@ -50,7 +45,20 @@ func (a *Archiver) beginWithCopy(ctx context.Context, revision int64) error {
 	}
 	a.last.Time = f.Taken
 	a.witness.Skip(f.Revision)
-	a.full, a.gap, a.due = f, "", ""
+	a.gap = ""
+	return nil
+}
+
+func (a *Archiver) enqueueCopy(ctx context.Context, f archive.Full, path string) error {
+	if err := archive.PushFull(ctx, a.pending(), f, path); err != nil {
+		return err
+	}
+	a.outbox.wake()
+	if a.last.Number > 0 {
+		a.Log.Warn("the archive has a gap", "after", a.last.Number, "until", f.Revision)
+		a.report(func(s *archive.State) { s.Gaps++ })
+	}
+	a.full, a.due = f, ""
 	a.note(copying, nil)
 	return nil
 }
@@ -82,62 +90,6 @@ func (a *Archiver) copyNow(ctx context.Context, path string, revision int64, avo
 		f.Sum, err = archive.RenewSum(path)
 	}
 	return f, err
-}
-
-// copied is the outcome of a copy that was taken while the log continued.
-type copied struct {
-	full archive.Full
-	err  error
-}
-
-// copyBeside takes a full copy when one is due. The log continues meanwhile.
-func (a *Archiver) copyBeside(ctx context.Context, w *watched) {
-	if a.due == "" || w.copying {
-		return
-	}
-	w.copying = true
-	last, avoided, lineage := a.last, slices.Clone(a.avoided), a.lineage.ID
-	a.Log.Info("taking a full copy", "because", a.due)
-	w.group.Go(func() {
-		f, err := a.copyWhile(ctx, last, avoided, lineage)
-		if err != nil && !errors.Is(err, errOther) {
-			a.note(copying, err)
-			sleep(ctx, retryCopy)
-		}
-		w.copied <- copied{f, err}
-	})
-}
-
-func (a *Archiver) copyWhile(
-	ctx context.Context, last archive.Revision, avoided []string, lineage string,
-) (archive.Full, error) {
-	path, remove := a.database()
-	defer remove()
-	f, err := a.copyNow(ctx, path, last.Number, avoided)
-	if err != nil {
-		return f, err
-	}
-	has, err := archive.RevisionIn(path, last.Number)
-	if err != nil {
-		return f, err
-	}
-	if last.Number > f.Compacted && len(last.Events) > 0 && !sameEvents(has, last) {
-		return f, fmt.Errorf("%w: revision %d has different content", errOther, last.Number)
-	}
-	return f, archive.PushFull(ctx, store.Within(a.outbox.local, lineage), f, path)
-}
-
-// adopt continues with a copy that was taken meanwhile, or leaves the copy due.
-func (a *Archiver) adopt(c copied) error {
-	if errors.Is(c.err, errOther) {
-		return c.err
-	}
-	if c.err == nil {
-		a.full, a.due = c.full, ""
-		a.note(copying, nil)
-		a.outbox.wake()
-	}
-	return nil
 }
 
 // compare checks whether a copy continues the archived history, because a cluster that was rolled back has the same ID.

@@ -116,6 +116,7 @@ func (a *Archiver) describe(ctx context.Context, l archive.Lineage) error {
 
 // leave closes the lineage. The next one names it as its parent.
 func (a *Archiver) leave() {
+	a.cancelCopy()
 	a.lineage = archive.Lineage{Parent: a.lineage.ID, ParentRevision: a.last.Number}
 	a.full, a.last, a.lastSegment = archive.Full{}, archive.Revision{}, archive.Segment{}
 	a.avoided, a.gap, a.due = nil, "", ""

@@ -87,13 +87,17 @@ func uploadOrder(a, b store.Object) int {
 	return strings.Compare(key(a), key(b))
 }
 
-func (o *outbox) size(ctx context.Context) int64 {
+// outboxSize is how many bytes wait for upload: in total, and in the largest full copy.
+type outboxSize struct{ total, fullCopy int64 }
+
+func (o *outbox) size(ctx context.Context) (size outboxSize) {
 	objects, _ := o.local.List(ctx, "") // if listing fails, writing fails too and reports the error
-	total := int64(0)
 	for _, object := range objects {
-		total += object.Size
+		if size.total += object.Size; archive.IsFullCopy(object.Name) {
+			size.fullCopy = max(size.fullCopy, object.Size)
+		}
 	}
-	return total
+	return size
 }
 
 func (o *outbox) wake() {

@@ -15,6 +15,7 @@ type task int
 
 const (
 	uploading task = iota
+	uploadingCopy
 	watching
 	copying
 	tasks
@@ -48,7 +49,7 @@ func (a *Archiver) State() archive.State {
 	for t := range tasks {
 		if p := a.problems[t]; p.err != nil {
 			s.Problem, s.Fault = p.err.Error(), archive.FaultOf(p.err)
-			s.Blocked = t == uploading || t == watching && time.Since(p.since) > interruption
+			s.Blocked = t == uploading || t == uploadingCopy || t == watching && time.Since(p.since) > interruption
 			break
 		}
 	}

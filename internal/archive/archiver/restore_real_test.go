@@ -25,7 +25,7 @@ import (
 const long = 2 * time.Minute
 
 // archived runs an archiver for a server until the returned function stops it.
-func archived(t *testing.T, s *etcdtest.Server, storage store.Store) (a *Archiver, end func()) {
+func archived(t *testing.T, s *etcdtest.Server, storage store.Store, edits ...func(*Options)) (a *Archiver, end func()) {
 	t.Helper()
 	a, err := New(Options{
 		Client: s.Client(), Metrics: []string{s.URL() + "/metrics"}, Store: storage, Work: t.TempDir(),
@@ -33,6 +33,9 @@ func archived(t *testing.T, s *etcdtest.Server, storage store.Store) (a *Archive
 	})
 	if err != nil {
 		t.Fatal(err)
+	}
+	for _, edit := range edits {
+		edit(&a.Options)
 	}
 	a.pollInterval = 100 * time.Millisecond
 	ctx, cancel := context.WithCancel(t.Context())

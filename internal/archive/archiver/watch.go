@@ -22,8 +22,6 @@ type watched struct {
 	answers chan *etcdserverpb.WatchResponse
 	ended   chan error
 	facts   chan facts
-	copied  chan copied
-	copying bool
 	group   sync.WaitGroup
 }
 
@@ -31,7 +29,6 @@ type watched struct {
 func (a *Archiver) watch(ctx context.Context) error {
 	w := &watched{
 		answers: make(chan *etcdserverpb.WatchResponse), ended: make(chan error, 1), facts: make(chan facts),
-		copied: make(chan copied, 1),
 	}
 	defer w.group.Wait()
 	ctx, cancel := context.WithCancel(clientv3.WithRequireLeader(ctx))
@@ -49,7 +46,6 @@ func (a *Archiver) watch(ctx context.Context) error {
 	f := &follower{cluster: a.lineage.Cluster, last: a.last}
 	var reported time.Time // so that the store immediately shows the archive as complete
 	for {
-		a.copyBeside(ctx, w)
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
@@ -61,10 +57,10 @@ func (a *Archiver) watch(ctx context.Context) error {
 			a.learn(facts)
 		case due := <-a.repairs.due:
 			a.due, a.avoided = due.because, due.avoided
-		case c := <-w.copied:
-			w.copying = false
-			err = a.adopt(c)
+		case c := <-a.background.done:
+			err = a.finishCopy(c)
 		case <-beat.C:
+			a.startCopy(ctx)
 			if err = a.sealWhenDue(ctx); err == nil {
 				err = stream.Send(&etcdserverpb.WatchRequest{RequestUnion: &etcdserverpb.WatchRequest_ProgressRequest{
 					ProgressRequest: &etcdserverpb.WatchProgressRequest{},
@@ -168,8 +164,22 @@ func (a *Archiver) sealWhenDue(ctx context.Context) error {
 	if a.open == nil || time.Since(a.begun) < a.Interval {
 		return nil
 	}
-	if size := a.outbox.size(ctx); size > a.Buffer {
-		return fmt.Errorf("the buffer is full: %d bytes are waiting for upload", size)
+	if err := a.checkBuffer(ctx); err != nil {
+		return err
 	}
 	return a.seal(ctx)
+}
+
+// checkBuffer fails while too much waits for upload. One full copy does not count: the watch must continue while a
+// large one is uploaded, or etcd could compact what follows it, and the archiver would start over each time.
+func (a *Archiver) checkBuffer(ctx context.Context) error {
+	if size := a.outbox.size(ctx); size.total-size.fullCopy > a.Buffer {
+		a.outbox.wake()
+		return errBufferFull(size.total)
+	}
+	return nil
+}
+
+func errBufferFull(size int64) error {
+	return fmt.Errorf("the buffer is full: %d bytes are waiting for upload", size)
 }

@@ -101,15 +101,16 @@ func (w *world) close() {
 	_ = os.RemoveAll(w.dir) // a temporary directory
 }
 
-// archiver runs beside the cluster. It has begun once it is returned.
-func (w *world) archiver(ctx context.Context) (*process, error) {
+// archiver runs beside the cluster. It has begun once it is returned. The flags override the usual ones.
+func (w *world) archiver(ctx context.Context, flags ...string) (*process, error) {
 	work := filepath.Join(w.dir, "work")
 	if err := os.MkdirAll(work, 0o700); err != nil {
 		return nil, fmt.Errorf("make a directory: %w", err)
 	}
-	p, err := start(w.programs.archive, credentials(), "run", storeArgument, "--folder="+folder, "--work="+work,
-		"--interval="+w.interval.String(), "--endpoints=http://"+etcdAddress, "--metrics=http://"+etcdAddress+"/metrics",
-		"--listen="+reportAddress)
+	p, err := start(w.programs.archive, credentials(), append([]string{
+		"run", storeArgument, "--folder=" + folder, "--work=" + work, "--interval=" + w.interval.String(),
+		"--endpoints=http://" + etcdAddress, "--metrics=http://" + etcdAddress + "/metrics", "--listen=" + reportAddress,
+	}, flags...)...)
 	if err != nil {
 		return nil, err
 	}

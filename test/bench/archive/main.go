@@ -5,6 +5,7 @@
 //	make bench-archive
 //	make bench-archive ARGS="-only restore -data 2Gi -changes 0"
 //	make bench-archive ARGS="-only restored -data 2Gi"
+//	make bench-archive ARGS="-only copy -data 6Gi"
 //	make bench-archive ARGS="-only undo,undo-read,undo-memory"
 //
 // Nothing else should run on the machine at the same time.
@@ -37,7 +38,7 @@ type line struct{ what, figure, beside string }
 func parts() []part {
 	return []part{
 		{"loss", loss}, {"load", load}, {"size", size}, {"restore", restore}, {"restored", restored},
-		{"undo", undoKeys}, {"undo-read", undoRead}, {"undo-memory", undoMemory},
+		{"copy", fullCopy}, {"undo", undoKeys}, {"undo-read", undoRead}, {"undo-memory", undoMemory},
 	}
 }
 
@@ -74,7 +75,7 @@ func run(ctx context.Context, g *gate.Gate, args []string) error {
 	fs.StringVar(&b.programs.archive, "archive", "", "program of the archive")
 	fs.DurationVar(&b.interval, "interval", 10*time.Second, "how often the archive stores")
 	fs.IntVar(&b.rounds, "rounds", 3, "how often loss, load, restore, undo and undo-read are measured")
-	data := fs.String("data", "1Gi", "size of the database that is restored")
+	data := fs.String("data", "1Gi", "size of the database that is restored or copied")
 	fs.IntVar(&b.changes, "changes", 1_000_000, "revisions in the log that is restored")
 	fs.IntVar(&b.rate, "rate", 3000, "how many of them are written a second at most")
 	fs.IntVar(&b.keys, "keys", 100_000, "keys that an undo brings back")

@@ -1,0 +1,110 @@
+package archiver
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/store"
+)
+
+// retryCopy is how long after a full copy has failed the next one is taken.
+const retryCopy = 30 * time.Second
+
+// backgroundCopy is a full copy that the log does not depend on. It bypasses the outbox, so that no segment waits for
+// it, and it outlasts a watch, because a large one takes longer than a rolling restart. The zero value is idle.
+type backgroundCopy struct {
+	cancel context.CancelFunc
+	done   chan copied
+}
+
+// copied is the outcome of a background copy.
+type copied struct {
+	full archive.Full
+	err  error
+}
+
+// startCopy starts a background copy if one is due. It waits for the copy that the log begins with, so that at most two
+// are on the disk.
+func (a *Archiver) startCopy(ctx context.Context) {
+	if a.due == "" || a.background.done != nil || a.outbox.size(ctx).fullCopy > 0 {
+		return
+	}
+	a.Log.Info("taking a full copy", "because", a.due)
+	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	done := make(chan copied, 1)
+	a.background = backgroundCopy{cancel: cancel, done: done}
+	last, avoided, storage := a.last, slices.Clone(a.avoided), store.Within(a.Store, a.lineage.ID)
+	go func() {
+		defer cancel()
+		f, err := a.copyInBackground(ctx, last, avoided, storage)
+		if err != nil && !errors.Is(err, errOther) && ctx.Err() == nil {
+			a.note(copying, err)
+			sleep(ctx, retryCopy)
+		}
+		done <- copied{f, err}
+	}()
+}
+
+func (a *Archiver) copyInBackground(
+	ctx context.Context, last archive.Revision, avoided []string, storage store.Store,
+) (archive.Full, error) {
+	path, remove := a.database()
+	defer remove()
+	f, err := a.copyNow(clientv3.WithRequireLeader(ctx), path, last.Number, avoided)
+	if err != nil {
+		return f, err
+	}
+	has, err := archive.RevisionIn(path, last.Number)
+	if err != nil {
+		return f, err
+	}
+	if last.Number > f.Compacted && len(last.Events) > 0 && !sameEvents(has, last) {
+		return f, fmt.Errorf("%w: revision %d has different content", errOther, last.Number)
+	}
+	return f, a.uploadCopy(ctx, storage, f, path)
+}
+
+// uploadCopy retries until the copy is stored, so that a failing store does not make etcd send its database again.
+func (a *Archiver) uploadCopy(ctx context.Context, storage store.Store, f archive.Full, path string) error {
+	defer a.note(uploadingCopy, nil)
+	for wait := retryStore; ctx.Err() == nil; wait = min(2*wait, retryStoreMax) {
+		err := archive.PushFull(ctx, storage, f, path)
+		if err == nil {
+			a.Log.Info("stored a full copy", "revision", f.Revision)
+			return nil
+		}
+		if ctx.Err() == nil {
+			a.note(uploadingCopy, err)
+			sleep(ctx, wait)
+		}
+	}
+	return ctx.Err()
+}
+
+// finishCopy continues with the background copy that has ended, or leaves a copy due.
+func (a *Archiver) finishCopy(c copied) error {
+	a.background = backgroundCopy{}
+	if errors.Is(c.err, errOther) {
+		return c.err
+	}
+	if c.err == nil {
+		a.full, a.due = c.full, ""
+		a.note(copying, nil)
+	}
+	return nil
+}
+
+// cancelCopy stops a background copy, which stays due.
+func (a *Archiver) cancelCopy() {
+	if b := a.background; b.done != nil {
+		b.cancel()
+		<-b.done
+		a.background = backgroundCopy{}
+	}
+}
