@@ -120,9 +120,10 @@ func (p *process) quota() int64 {
 
 // The methods of Maintenance.
 const (
-	MethodCompacted  Method = "Compacted"
-	MethodCompact    Method = "Compact"
-	MethodDefragment Method = "Defragment"
+	MethodCompacted   Method = "Compacted"
+	MethodCurrentSize Method = "CurrentSize"
+	MethodCompact     Method = "Compact"
+	MethodDefragment  Method = "Defragment"
 )
 
 func (c modelClient) Compacted(ctx context.Context, revision int64) (compacted bool, err error) {
@@ -140,6 +141,14 @@ func (c modelClient) Compacted(ctx context.Context, revision int64) (compacted b
 		return false, err
 	}
 	return compacted, nil
+}
+
+func (c modelClient) CurrentSize(ctx context.Context) (size int64, err error) {
+	err = c.call(ctx, Call{Method: MethodCurrentSize}, func(p *process) error {
+		size = p.disk.view.store.live
+		return nil
+	})
+	return size, err
 }
 
 func (c modelClient) Compact(ctx context.Context, revision int64) error {

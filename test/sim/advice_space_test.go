@@ -182,6 +182,23 @@ func TestAdvice_HistoryGrows(t *testing.T) {
 	})
 }
 
+func TestAdvice_CurrentKeysFillTheQuota(t *testing.T) {
+	for name, size := range map[string]int64{"a note at 70%": 2400 * mib, "a warning at 80%": 2700 * mib, "NOSPACE": 3200 * mib} {
+		t.Run(name, func(t *testing.T) {
+			w := atRestWith(t, 1)
+			if w.overwrite(1, size); name == "NOSPACE" {
+				w.overwrite(1, 100*mib)
+			}
+			proof := advice.Follows(t, reasons.RaiseSize)
+			w.asks(proof)
+			if status := describeStatus(w.cluster()); strings.Contains(status, "autoCompaction") {
+				t.Errorf("a compaction is advised: %s", status)
+			}
+			w.follow(proof, w.editing(sized("16Gi")))
+		})
+	}
+}
+
 func TestAdvice_SingleMemberFragmented(t *testing.T) {
 	w := atRestWith(t, 1)
 	w.overwrite(4, 256*mib)

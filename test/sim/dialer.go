@@ -200,6 +200,10 @@ func (c exclusiveClient) Compacted(ctx context.Context, revision int64) (bool, e
 	return read(c, func() (bool, error) { return c.client.Compacted(ctx, revision) })
 }
 
+func (c exclusiveClient) CurrentSize(ctx context.Context) (int64, error) {
+	return read(c, func() (int64, error) { return c.client.CurrentSize(ctx) })
+}
+
 func (c exclusiveClient) Compact(ctx context.Context, revision int64) error {
 	return c.begin(etcdmodel.MethodCompact, func() error {
 		return c.change(func() error { return c.client.Compact(ctx, revision) })

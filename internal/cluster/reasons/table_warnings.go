@@ -6,6 +6,9 @@ var (
 		Reason: "DatabaseAlmostFull", Advisory: true, Runbook: "alarm-nospace",
 		Message: "the data and its history have reached %s of the database quota, at which etcd rejects all writes",
 	})
+	KeysAlmostFillQuota = DatabaseAlmostFull.variant(
+		"the database has reached %s of the quota, at which etcd rejects all writes, and most of it is current keys, "+
+			"which compaction does not remove", NoAction)
 	RecentOOMKill = row(Cause{
 		Reason: "RecentOOMKill", Advisory: true, Runbook: "pod",
 		Message: "%s within the last hour, and that is likely to happen again",

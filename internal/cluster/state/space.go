@@ -81,6 +81,8 @@ type History struct {
 	Compacted bool
 	// Growing reports whether the database is nearly full, and more than half of all revisions were never compacted.
 	Growing bool
+	// MostlyCurrent reports whether the database is half full, mostly with current keys, which no compaction removes.
+	MostlyCurrent bool
 }
 
 // Quota is the database size in bytes at which the member starts rejecting writes, as it reports it (since etcd 3.6) or

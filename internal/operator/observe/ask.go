@@ -88,13 +88,16 @@ func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) 
 		a.etcd.Err = "no voter responds"
 	case !a.complaint():
 		o.memoryOf(c).hashes.set(nil)
-		at := slices.IndexFunc(pods, func(p state.Pod) bool { return p.UID == speaker })
-		a.etcd.History.Growing = a.etcd.Serving &&
-			o.historyGrows(ctx, c, clients[speaker], state.Member{Pod: &pods[at], Probe: a.probes[speaker]})
 	default:
 		a.askAlarms(ctx, clients[speaker])
 		o.askHashes(c, &a, pods, clients)
 		a.askHistory(ctx, withPods(c, pods), clients[speaker], a.probes[speaker].Revision)
+	}
+	if a.etcd.Serving {
+		at := slices.IndexFunc(pods, func(p state.Pod) bool { return p.UID == speaker })
+		m := state.Member{Pod: &pods[at], Probe: a.probes[speaker]}
+		a.etcd.History.Growing = !a.complaint() && o.historyGrows(ctx, c, clients[speaker], m)
+		a.etcd.History.MostlyCurrent = o.mostlyCurrent(ctx, c, clients[speaker], m)
 	}
 	if a.etcd.Listed && a.minorsDiffer(c) {
 		a.askVersions(ctx, pods, clients, speaker)

@@ -19,6 +19,7 @@ type clusterMemory struct {
 	lockout   lockout
 	mark      revisionMark
 	fill      fill
+	sample    keySample
 	oomKills  oomKills
 	source    sourceMemory
 	releases  releases

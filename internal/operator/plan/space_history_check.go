@@ -17,6 +17,11 @@ func growingHistory(c *state.Cluster, report reporter) {
 	}
 	switch {
 	case quotaReached(c):
+	case c.Etcd.History.MostlyCurrent:
+		if almostFull(c) {
+			warn(reasons.KeysAlmostFillQuota.With(fmt.Sprintf("%d%%", state.AlmostFullPercent)).
+				Do(spaceAction(c, []reasons.Action{reasons.DeleteAndCompact})))
+		}
 	case c.AutoCompaction() == nil && c.Etcd.History.Growing:
 		warn(reasons.HistoryGrowing.With(fmt.Sprintf("%d%%", state.HistoryAlertPercent)))
 	case almostFull(c):
@@ -28,11 +33,20 @@ func growingHistory(c *state.Cluster, report reporter) {
 	}
 }
 
-// noCompaction recommends automatic compaction, until growingHistory or the alarm says more.
+// noCompaction recommends automatic compaction, or more space if that would not help, until
+// growingHistory or the alarm says more.
 func noCompaction(c *state.Cluster, report reporter) {
 	halfFull := func(m state.Member) bool { return m.Uses(state.HistoryHintPercent) }
-	if c.AutoCompaction() == nil && slices.ContainsFunc(c.Members, halfFull) &&
-		!quotaReached(c) && !c.Etcd.History.Growing && !almostFull(c) {
+	nearlyFull := func(m state.Member) bool { return m.Uses(state.HistoryAlertPercent) }
+	switch {
+	case c.AutoCompaction() != nil, quotaReached(c), almostFull(c):
+	case c.Etcd.History.MostlyCurrent:
+		if slices.ContainsFunc(c.Members, nearlyFull) && maxSize(c) <= presentSize(c) {
+			report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the database uses more than %d%% of its quota, "+
+				"mostly for current keys", state.HistoryAlertPercent)).
+				Suggest(reasons.Either(append([]reasons.Action{reasons.DeleteAndCompact}, largerQuota(c)...)...)))
+		}
+	case slices.ContainsFunc(c.Members, halfFull) && !c.Etcd.History.Growing:
 		report(reasons.Note(v1alpha1.ReasonAsSpecified,
 			"the database uses more than half of its quota, and etcd keeps every old revision until it is compacted").
 			Suggest(reasons.CompactUnlessClientDoes))

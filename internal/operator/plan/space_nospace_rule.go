@@ -189,6 +189,7 @@ func (w *planner) askForSpace(full []state.Member, why string) string {
 	c := w.c
 	todo := []reasons.Action{reasons.DeleteAndCompact}
 	switch {
+	case c.Etcd.History.MostlyCurrent: // keeping less history would not help
 	case !c.MayCompact() && c.AutoCompaction() == nil:
 		todo = []reasons.Action{reasons.SetAutoCompaction, todo[0], reasons.CompactOnNoSpace}
 	case !c.MayCompact():

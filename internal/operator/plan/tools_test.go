@@ -93,18 +93,27 @@ func autoCompacted(mode v1alpha1.AutoCompactionMode, retention string) func(*v1a
 	}
 }
 
+// mostlyCurrent is a database that was never compacted, and has little to compact.
+func mostlyCurrent(c *state.Cluster) {
+	c.Etcd.History = state.History{Growing: true, MostlyCurrent: true}
+}
+
 func TestHistory_GrowthIsReported(t *testing.T) {
 	using := func(size string) *statetest.Builder {
 		return statetest.Formed(3).Volumes("8Gi").Database(size, size, 0, 1, 2)
 	}
 	growing := using("2400Mi").With(func(c *state.Cluster) { c.Etcd.History.Growing = true })
 	scenarios{
-		"below half of the quota": {cluster: using("1500Mi")},
-		"above it":                {cluster: using("1700Mi"), pending: []string{"AsSpecified: etcd.autoCompaction"}},
-		"never compacted":         {cluster: growing},
+		"below half of the quota":   {cluster: using("1500Mi")},
+		"above it":                  {cluster: using("1700Mi"), pending: []string{"AsSpecified: etcd.autoCompaction"}},
+		"never compacted":           {cluster: growing},
+		"half full of current keys": {cluster: using("1700Mi").With(mostlyCurrent)},
+		"nearly full of them":       {cluster: using("2400Mi").With(mostlyCurrent), pending: []string{"AsSpecified: current keys | storage.size"}},
+		"on volumes that will grow": {cluster: using("2400Mi").With(mostlyCurrent).MaxSize("64Gi")},
 	}.run(t)
 	advices{
 		"it requires action":        {growing, []string{"70%", "Set spec.etcd.autoCompaction"}, nil},
+		"not if it frees nothing":   {using("2400Mi").With(mostlyCurrent), nil, []string{"autoCompaction"}},
 		"not once the field is set": {using("2400Mi").Spec(autoCompacted("Periodic", "1h")), nil, []string{"autoCompaction"}},
 	}.run(t)
 }

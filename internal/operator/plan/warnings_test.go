@@ -54,6 +54,9 @@ func TestQuota_WarnsWhateverTheCause(t *testing.T) {
 			using("2700Mi").With(grows).With(func(c *state.Cluster) { c.Etcd.History.Growing = true }),
 			[]string{"HistoryGrowing"}, soon,
 		},
+		"current keys are the cause even if nothing compacts": {
+			using("2700Mi").With(grows).With(mostlyCurrent), []string{"DatabaseAlmostFull with action: current keys | storage.size"}, soon,
+		},
 		"it stays just below 80%":            {cluster: using("2500Mi").With(reported), want: full},
 		"it ends below 75%":                  {cluster: using("2400Mi").With(reported)},
 		"not if the volumes grow by itself":  {cluster: using("2700Mi").MaxSize("64Gi")},

@@ -1,0 +1,51 @@
+package observe
+
+import (
+	"context"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd"
+)
+
+const (
+	// currentPercent is how much of a database must be current keys for a compaction not to be worth advising.
+	currentPercent = 75
+	// The keys are sampled again after writes, once resampleAfter has passed or the size has changed by resamplePercent
+	// of the quota. retrySample is the time after a failure.
+	resampleAfter   = 10 * time.Minute
+	resamplePercent = 5
+	retrySample     = time.Minute
+)
+
+// keySample is the last estimate of what fills the database.
+type keySample struct {
+	at              time.Time
+	revision, inUse int64
+	failed, current bool
+}
+
+// mostlyCurrent reports whether the member's database is half full, mostly with current keys. Without an estimate, it
+// is false.
+func (o *Observer) mostlyCurrent(ctx context.Context, c *state.Cluster, client etcd.Client, m state.Member) bool {
+	last := &o.memoryOf(c).sample
+	if !m.Uses(state.HistoryHintPercent) {
+		*last = keySample{}
+	} else if last.outdated(c.Now, m) {
+		size, err := client.CurrentSize(ctx)
+		last.at, last.revision, last.inUse, last.failed = c.Now, m.Probe.Revision, m.Probe.DBSizeInUse, err != nil
+		if err == nil {
+			last.current = size >= m.Probe.DBSizeInUse/100*currentPercent
+		}
+	}
+	return last.current
+}
+
+func (s keySample) outdated(now time.Time, m state.Member) bool {
+	if s.failed {
+		return now.Sub(s.at) >= retrySample
+	}
+	change := m.Probe.DBSizeInUse - s.inUse
+	return max(change, -change) >= m.Quota()/100*resamplePercent ||
+		m.Probe.Revision != s.revision && now.Sub(s.at) >= resampleAfter
+}
