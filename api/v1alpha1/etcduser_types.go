@@ -58,6 +58,7 @@ type EtcdUserList struct {
 // +kubebuilder:validation:XValidation:rule="self.?allRights.orValue(false) != has(self.permissions)",message="set exactly one of permissions and allRights: true"
 // +kubebuilder:validation:XValidation:rule="has(self.password) || !has(self.certificate) || !has(self.certificate.withCommonName) || self.certificate.withCommonName",fieldPath=".certificate.withCommonName",message="a certificate without a common name does not identify a user: add password: {}"
 // +kubebuilder:validation:XValidation:rule="has(self.password) || !has(self.secrets) || self.secrets.all(s, !has(s.data) || s.data.all(k, s.data[k] != 'Password'))",fieldPath=".secrets",message="this user has no password to write: add password: {}"
+// +kubebuilder:validation:XValidation:rule="!has(self.password) || !has(self.password.overlap) || !has(self.secrets) || self.secrets.all(s, !has(s.data) || !s.data.exists(k, s.data[k] == 'Password') || s.data.exists(k, s.data[k] == 'UserName'))",fieldPath=".secrets",message="with password.overlap, the user name changes with the password: write UserName into each Secret that has Password, and make the application read it"
 // +kubebuilder:validation:XValidation:rule="!has(self.secrets) || ['Certificate', 'PrivateKey'].all(v, self.secrets.exists(s, !has(s.data) || s.data.exists(k, s.data[k] == v)))",fieldPath=".secrets",message="every client needs a certificate and its key: write Certificate and PrivateKey into a Secret"
 // +kubebuilder:validation:XValidation:rule="self.clusterName == oldSelf.clusterName && has(self.clusterNamespace) == has(oldSelf.clusterNamespace) && (!has(self.clusterNamespace) || self.clusterNamespace == oldSelf.clusterNamespace)",fieldPath=".clusterName",message="the cluster of a user cannot be changed, because it would lose access immediately: delete the EtcdUser and create it again"
 type EtcdUserSpec struct {
@@ -92,7 +93,9 @@ type EtcdUserSpec struct {
 	// +optional
 	Certificate *UserCertificate `json:"certificate,omitempty"`
 
-	// password generates a password in addition to the certificate. Enable it with "password: {}".
+	// password generates a password in addition to the certificate. Enable it with "password: {}". Prefer the
+	// certificate alone if the client allows it: a password's token expires after five idle minutes (auth-token-ttl),
+	// and a watch that starts later on the same stream fails with "invalid auth token".
 	// +optional
 	Password *UserPassword `json:"password,omitempty"`
 
@@ -133,12 +136,20 @@ type Permission struct {
 
 // UserPassword is a password that the operator generates.
 type UserPassword struct {
-	// rotation rotates the password whenever its value changes. The old password stops working immediately.
+	// rotation rotates the password whenever its value changes. To rotate without an outage, set overlap. Otherwise the
+	// old password stops working immediately, before clients can have loaded the new one.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=64
 	// +kubebuilder:example="2026-01-31"
 	Rotation *string `json:"rotation,omitempty"`
+
+	// overlap is how long the old password keeps working after a rotation has updated the Secrets, such as "1h". etcd
+	// has one password for each user, so the new password comes with a new user name: clients must read both from the
+	// Secret. To revoke old passwords immediately, set it to "0s", which is the default.
+	// +optional
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('0s') && duration(self) <= duration('2160h')",message="overlap must be a duration such as 1h or 30m, from 0s to 2160h"
+	Overlap *metav1.Duration `json:"overlap,omitempty"`
 }
 
 // KeyAlgorithm is the algorithm of a private key.
@@ -212,7 +223,7 @@ const (
 	ValueCertificate UserValue = "Certificate"
 	// ValuePrivateKey is the key of the client certificate.
 	ValuePrivateKey UserValue = "PrivateKey"
-	// ValueUserName is the name of the user in etcd.
+	// ValueUserName is the name of the user in etcd. With password.overlap, it changes with the password.
 	ValueUserName UserValue = "UserName"
 	// ValuePassword is the password of the user.
 	ValuePassword UserValue = "Password"
@@ -310,6 +321,15 @@ type EtcdUserStatus struct {
 	// userName is the name of the user in etcd, and the common name of the certificate: NAMESPACE.NAME.
 	// +optional
 	UserName *string `json:"userName,omitempty"`
+
+	// passwordUserName is the user name that belongs to the password in the Secrets. After a rotation with
+	// password.overlap, it is userName followed by a dot and a number.
+	// +optional
+	PasswordUserName *string `json:"passwordUserName,omitempty"`
+
+	// previousPasswordExpires is when the password before the last rotation stops working. It is set during an overlap.
+	// +optional
+	PreviousPasswordExpires *metav1.Time `json:"previousPasswordExpires,omitempty"`
 
 	// endpoints are the client URLs of the members. They are set while the EtcdCluster allows this namespace.
 	// +optional

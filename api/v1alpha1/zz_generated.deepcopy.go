@@ -1315,6 +1315,15 @@ func (in *EtcdUserStatus) DeepCopyInto(out *EtcdUserStatus) {
 		*out = new(string)
 		**out = **in
 	}
+	if in.PasswordUserName != nil {
+		in, out := &in.PasswordUserName, &out.PasswordUserName
+		*out = new(string)
+		**out = **in
+	}
+	if in.PreviousPasswordExpires != nil {
+		in, out := &in.PreviousPasswordExpires, &out.PreviousPasswordExpires
+		*out = (*in).DeepCopy()
+	}
 	if in.Endpoints != nil {
 		in, out := &in.Endpoints, &out.Endpoints
 		*out = make([]string, len(*in))
@@ -2583,6 +2592,11 @@ func (in *UserPassword) DeepCopyInto(out *UserPassword) {
 	if in.Rotation != nil {
 		in, out := &in.Rotation, &out.Rotation
 		*out = new(string)
+		**out = **in
+	}
+	if in.Overlap != nil {
+		in, out := &in.Overlap, &out.Overlap
+		*out = new(v1.Duration)
 		**out = **in
 	}
 }

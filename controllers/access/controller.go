@@ -98,6 +98,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		}
 	default:
 		e.Authentication, e.grants, e.held = authentication(o.cluster, d.enabled, d.problem), o.grants(d), ""
+		again = o.untilExpiry(again)
 		if !d.enabled && d.problem.Message != "" {
 			e.held = "its status shows why authentication is not enabled yet"
 		}

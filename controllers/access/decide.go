@@ -83,7 +83,7 @@ func (o observation) wantedUsers() []permissions.User {
 	}
 	for i := range o.users {
 		if wanted := o.wanted(&o.users[i]); wanted.HasPermissions() && !o.store.Foreign(wanted.Name) {
-			users = append(users, wanted)
+			users = append(users, o.etcdUsers(&o.users[i], wanted)...)
 		}
 	}
 	return users
@@ -113,9 +113,13 @@ func (o observation) grants(d decision) map[types.NamespacedName]Grant {
 			continue
 		}
 		g := Grant{
-			UID: u.UID, Generation: u.Generation, Password: wanted.Password,
-			Taken: d.enabled && o.store.Foreign(wanted.Name), Kept: permissions.Refuse(o.cluster, u) != nil,
+			UID: u.UID, Generation: u.Generation, UserName: wanted.Name, Password: wanted.Password,
+			PreviousExpires: o.previousExpires(u), Kept: permissions.Refuse(o.cluster, u) != nil,
 		}
+		if !d.enabled || !o.store.Foreign(wanted.Name) {
+			g.UserName = passwordUser(u, o.passwordVersion(u))
+		}
+		g.Taken = d.enabled && o.store.Foreign(g.UserName)
 		if !wanted.All {
 			g.Signer = o.clientCA.Signer.ID
 		}

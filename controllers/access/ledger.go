@@ -1,6 +1,8 @@
 package access
 
 import (
+	"time"
+
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -21,8 +23,10 @@ type Grant struct {
 	Taken bool
 	// Kept reports whether the user gets only a part of what it requests. Its Secrets are still written.
 	Kept bool
-	// Password is empty if the user wants no password.
-	Password string
+	// UserName is the etcd user that has the password, or that is taken. Password is empty if the user wants none.
+	UserName, Password string
+	// PreviousExpires is when the previous password stops working; zero unless an overlap is running.
+	PreviousExpires time.Time
 	// Signer is the only CA that may sign for a user with limited permissions, because it is recorded as a tenant CA.
 	Signer string
 }

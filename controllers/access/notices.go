@@ -104,7 +104,7 @@ func (o observation) unrevoked() []v1alpha1.UserNotice {
 		permitted[permissions.Name(&o.users[i])] = permissions.Permitted(o.cluster, &o.users[i])
 	}
 	var list []v1alpha1.UserNotice
-	for _, name := range o.store.Unwanted(nil) {
+	for _, name := range slices.DeleteFunc(o.store.Unwanted(nil), permissions.IsPasswordUser) {
 		namespace, user, isEtcdUser := strings.Cut(name, ".")
 		if has := o.store.User(name); isEtcdUser && !permitted[name].Includes(has) {
 			list = append(list, v1alpha1.UserNotice{

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -26,6 +27,7 @@ import (
 
 // observation is what is known of a cluster's users.
 type observation struct {
+	now     time.Time
 	cluster *v1alpha1.EtcdCluster
 	// users are the EtcdUsers that name the cluster, permitted or not.
 	users []v1alpha1.EtcdUser
@@ -71,7 +73,7 @@ func (o observation) held() string {
 
 // observe reads Kubernetes through reader. EtcdUsers always come from the cache.
 func (r *Reconciler) observe(ctx context.Context, reader client.Reader, key client.ObjectKey) (observation, error) {
-	o := observation{cluster: &v1alpha1.EtcdCluster{}}
+	o := observation{now: time.Now(), cluster: &v1alpha1.EtcdCluster{}}
 	err := reader.Get(ctx, key, o.cluster)
 	if err != nil {
 		return o, fmt.Errorf("read the EtcdCluster: %w", err)

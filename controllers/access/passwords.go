@@ -49,6 +49,7 @@ func (o observation) derive(u *v1alpha1.EtcdUser, v jobs.PasswordVersion) string
 func (o observation) passwordVersion(u *v1alpha1.EtcdUser) jobs.PasswordVersion {
 	recorded := o.record.Passwords[u.UID]
 	asked := jobs.PasswordVersion{Generation: u.Generation, Rotation: rotationOf(u)}
+	asked.OwnUser = overlapOf(u) > 0 && recorded.Rotation != "" && recorded.Rotation != noPassword
 	if recorded.Generation > asked.Generation { // the cache is behind
 		return recorded
 	}
@@ -72,8 +73,12 @@ func (o observation) passwordVersion(u *v1alpha1.EtcdUser) jobs.PasswordVersion 
 // as after a restore of etcd. It is newer if the record comes from an earlier release or from a backup.
 func (o observation) versionInEtcd(u *v1alpha1.EtcdUser, recorded jobs.PasswordVersion) (jobs.PasswordVersion, bool) {
 	v := jobs.PasswordVersion{Generation: max(recorded.Generation, firstGeneration), Rotation: rotationOf(u)}
-	has := func() bool { return o.store.HasPassword(permissions.Name(u), o.derive(u, v)) }
-	if (recorded == v || recorded.Rotation == "") && has() {
+	has := func() bool {
+		password := o.derive(u, v)
+		v.OwnUser = o.store.HasPassword(permissions.PasswordUserName(u, v.Generation), password)
+		return v.OwnUser || o.store.HasPassword(permissions.Name(u), password)
+	}
+	if (recorded.Rotation == v.Rotation || recorded.Rotation == "") && has() {
 		return v, true
 	}
 	oldest := max(v.Generation, u.Generation-searchedGenerations)

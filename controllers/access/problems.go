@@ -75,7 +75,7 @@ func (o observation) againstOff(users []permissions.User, record jobs.RootUser) 
 func (o observation) tenants(users []permissions.User) []string {
 	var names []string
 	for _, u := range users {
-		if !u.All {
+		if !u.All && !permissions.IsPasswordUser(u.Name) {
 			names = append(names, u.Name)
 		}
 	}

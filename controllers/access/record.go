@@ -27,6 +27,7 @@ func signs(c *v1alpha1.EtcdCluster) bool {
 func (o observation) tracked() jobs.RootUser {
 	record, full := o.record, map[string]bool{}
 	record.FullAccess, record.Withdrawn, record.Passwords = nil, nil, o.passwordVersions()
+	record.Previous = o.allPreviousPasswords()
 	for i := range o.users {
 		if u := &o.users[i]; signs(o.cluster) && permissions.Permitted(o.cluster, u).All {
 			record.FullAccess, full[title(u)] = append(record.FullAccess, title(u)), true
@@ -62,7 +63,8 @@ func (o observation) recordFor(users []permissions.User) jobs.RootUser {
 		for _, w := range record.Withdrawn {
 			cas = append(cas, w.CAs...)
 		}
-		if !record.Managed || len(o.tenants(users))+len(o.store.Unwanted(users)) > 0 {
+		removed := slices.DeleteFunc(o.store.Unwanted(users), permissions.IsPasswordUser)
+		if !record.Managed || len(o.tenants(users))+len(removed) > 0 {
 			cas = append(cas, o.signers()...)
 		}
 		record.TenantCAs = slices.Clone(record.TenantCAs)

@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -50,10 +51,13 @@ func SetupWithManager(mgr ctrl.Manager, r *Reconciler, cluster client.Object) er
 	return nil
 }
 
-// outline is what a decision depends on: the spec, and of a cluster its ID, its authentication, its members' versions
-// and the reasons of its conditions.
+// outline is what a decision depends on: the spec, of a user which password its Secrets have, and of a cluster its ID,
+// its authentication, its members' versions and the reasons of its conditions.
 func outline(obj client.Object) string {
 	text := fmt.Sprintln(obj.GetUID(), obj.GetGeneration())
+	if u, is := obj.(*v1alpha1.EtcdUser); is {
+		return text + ptr.Deref(u.Status.PasswordUserName, "")
+	}
 	stored, is := obj.(*unstructured.Unstructured)
 	if !is {
 		return text

@@ -108,7 +108,7 @@ func decide(u *v1alpha1.EtcdUser, seen observation) (decision, error) {
 	d.certificate, d.issuer = certificate, seen.clientCA.id(pair)
 	values := seen.clientCA.values(pair, seen.cluster)
 	values[v1alpha1.ValueUserName], values[v1alpha1.ValuePassword] =
-		[]byte(permissions.Name(u)), []byte(seen.grant.Password)
+		[]byte(seen.grant.UserName), []byte(seen.grant.Password)
 	d.changes, d.unwanted = seen.changes(u, values), seen.unwanted()
 	if len(d.changes)+len(d.unwanted) > 0 && !seen.confirmed {
 		return decision{}, errUnconfirmed
@@ -141,8 +141,8 @@ func refused(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 		return refusal(sharedCA(c)), true
 	case seen.grant != nil && seen.grant.Taken:
 		return refusal(reasons.Wait(v1alpha1.ReasonUserExists,
-			"etcd has a user "+permissions.Name(u)+" that the operator did not create and will not change").
-			Suggest(reasons.RenameUser.With(permissions.Name(u)))), true
+			"etcd has a user "+seen.grant.UserName+" that the operator did not create and will not change").
+			Suggest(reasons.RenameUser.With(seen.grant.UserName))), true
 	default:
 		return decision{}, false
 	}

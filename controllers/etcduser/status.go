@@ -14,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/controllers/access"
 	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -76,6 +77,9 @@ func (r *Reconciler) report(ctx context.Context, u *v1alpha1.EtcdUser, d decisio
 		s.CertificateExpires = new(metav1.NewTime(first.NotAfter))
 		s.CertificateRenewal = new(metav1.NewTime(pki.RenewAt(first).Truncate(time.Second)))
 	}
+	if d.certificate != nil { // all Secrets are written
+		setPassword(s, *seen.grant)
+	}
 	r.setAddresses(u, seen.cluster)
 	if has, known := seen.effective(u); known {
 		s.AllRights, s.Permissions = &has.All, has.Permissions()
@@ -99,6 +103,17 @@ func setConditions(u *v1alpha1.EtcdUser, d decision, now time.Time) {
 	for _, cond := range []metav1.Condition{d.ready, reasons.ActionRequired(s.Waits)} {
 		cond.ObservedGeneration = u.Generation
 		meta.SetStatusCondition(&s.Conditions, cond)
+	}
+}
+
+// setPassword reports which password the Secrets have. That starts the overlap of the previous one.
+func setPassword(s *v1alpha1.EtcdUserStatus, g access.Grant) {
+	s.PasswordUserName, s.PreviousPasswordExpires = nil, nil
+	if g.Password != "" {
+		s.PasswordUserName = &g.UserName
+	}
+	if !g.PreviousExpires.IsZero() {
+		s.PreviousPasswordExpires = new(metav1.NewTime(g.PreviousExpires.Truncate(time.Second)))
 	}
 }
 

@@ -38,6 +38,12 @@ func TestEtcdUsers(t *testing.T) {
 		"a type for service accounts":       {"dns", secret(`name: a, type: kubernetes.io/service-account-token`), "Unsupported value"},
 		"a TLS Secret without a key":        {"dns", secret(`name: a, type: kubernetes.io/tls, data: {tls.crt: CA}`), "needs the keys"},
 		"a key that Secrets do not have":    {"dns", secret(`name: a, data: {"a b": CA}`), "Secret keys must have"},
+		"an overlap":                        {"dns", `{clusterName: demo, allRights: true, password: {overlap: 7d}}`, ""},
+		"a negative overlap":                {"dns", `{clusterName: demo, allRights: true, password: {overlap: -1h}}`, "overlap must be a duration"},
+		"an overlap with the user name": {"dns", `{clusterName: demo, allRights: true, password: {overlap: 1h},
+			secrets: [{name: a}, {name: b, data: {u: UserName, p: Password}}]}`, ""},
+		"an overlap without the user name": {"dns", `{clusterName: demo, allRights: true, password: {overlap: 1h},
+			secrets: [{name: a}, {name: b, data: {p: Password}}]}`, "write UserName into each Secret"},
 		"a lifetime that is no duration": {"dns", `{clusterName: demo, allRights: true, certificate: {lifetime: 1y}}`,
 			"lifetime must be a duration"},
 	} {

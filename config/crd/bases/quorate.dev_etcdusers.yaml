@@ -147,12 +147,40 @@ spec:
                     letters, digits and ''-'''
                   rule: self == '' || (self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$'))
               password:
-                description: 'password generates a password in addition to the certificate.
-                  Enable it with "password: {}".'
+                description: |-
+                  password generates a password in addition to the certificate. Enable it with "password: {}". Prefer the
+                  certificate alone if the client allows it: a password's token expires after five idle minutes (auth-token-ttl),
+                  and a watch that starts later on the same stream fails with "invalid auth token".
                 properties:
+                  overlap:
+                    description: |-
+                      overlap is how long the old password keeps working after a rotation has updated the Secrets, such as "1h". etcd
+                      has one password for each user, so the new password comes with a new user name: clients must read both from the
+                      Secret. To revoke old passwords immediately, set it to "0s", which is the default.
+                    maxLength: 64
+                    oneOf:
+                    - enum:
+                      - a duration with a unit, such as 500ms, 90s, 12h or 30d
+                    - maximum: 0
+                      minimum: 1
+                      not:
+                        enum:
+                        - true
+                        - false
+                    type: string
+                    x-kubernetes-validations:
+                    - message: 'overlap must be a duration such as 1h or 30m, from
+                        0s to 2160h (units: d for days, h, m, s, ms)'
+                      rule: 'self == '''' || (self != '''' && self.matches(''^([0-9]{1,5}d)?(([01]?[0-9]{1,6}([.][0-9]*)?|[.][0-9]+)(h|m|s|ms|us|ns)|[0-9]{7,9}(m|s|ms|us|ns))*$'')
+                        && ((duration(self.replace(''d'', ''h'')) + (timestamp(self.contains(''d'')
+                        ? int(self.split(''d'')[0]) * 82800 : 0) - timestamp(0)))
+                        >= duration(''0s'') && (duration(self.replace(''d'', ''h''))
+                        + (timestamp(self.contains(''d'') ? int(self.split(''d'')[0])
+                        * 82800 : 0) - timestamp(0))) <= duration(''2160h'')))'
                   rotation:
-                    description: rotation rotates the password whenever its value
-                      changes. The old password stops working immediately.
+                    description: |-
+                      rotation rotates the password whenever its value changes. To rotate without an outage, set overlap. Otherwise the
+                      old password stops working immediately, before clients can have loaded the new one.
                     example: "2026-01-31"
                     maxLength: 64
                     oneOf:
@@ -314,6 +342,14 @@ spec:
                 > 0) || self.secrets.all(s, !has(s.data) || s.data.all(k, s.data[k]
                 != 'Password'))
             - fieldPath: .secrets
+              message: 'with password.overlap, the user name changes with the password:
+                write UserName into each Secret that has Password, and make the application
+                read it'
+              rule: '!has(self.password) || !(has(self.password.overlap) && self.password.overlap
+                != '''') || !(has(self.secrets) && size(self.secrets) > 0) || self.secrets.all(s,
+                !has(s.data) || !s.data.exists(k, s.data[k] == ''Password'') || s.data.exists(k,
+                s.data[k] == ''UserName''))'
+            - fieldPath: .secrets
               message: 'every client needs a certificate and its key: write Certificate
                 and PrivateKey into a Secret'
               rule: '!(has(self.secrets) && size(self.secrets) > 0) || [''Certificate'',
@@ -444,6 +480,11 @@ spec:
                   status reflects.
                 format: int64
                 type: integer
+              passwordUserName:
+                description: |-
+                  passwordUserName is the user name that belongs to the password in the Secrets. After a rotation with
+                  password.overlap, it is userName followed by a dot and a number.
+                type: string
               permissions:
                 description: |-
                   permissions are the effective permissions of a user without full access: the part of its request that the
@@ -477,6 +518,11 @@ spec:
                 maxItems: 256
                 type: array
                 x-kubernetes-list-type: atomic
+              previousPasswordExpires:
+                description: previousPasswordExpires is when the password before the
+                  last rotation stops working. It is set during an overlap.
+                format: date-time
+                type: string
               serviceURL:
                 description: serviceURL is the URL of the cluster's client Service,
                   for programs that take only one address.
@@ -550,7 +596,7 @@ spec:
             type: object
         required:
         - spec
-        title: EtcdUser, schema revision 2
+        title: EtcdUser, schema revision 4
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must have lower-case letters, digits and ''-'' only,

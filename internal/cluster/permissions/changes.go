@@ -120,7 +120,7 @@ func (s *Store) userChanges(u User, recorded []string) []Change {
 	}
 	kind := AddUser
 	if _, exists := s.Users[u.Name]; exists {
-		if slices.Equal(recorded, wanted) {
+		if u.KeepPassword || slices.Equal(recorded, wanted) {
 			return nil
 		}
 		kind = SetPassword
@@ -139,6 +139,12 @@ func (s *Store) userChanges(u User, recorded []string) []Change {
 func (s *Store) HasPassword(user, password string) bool {
 	_, recorded := s.Roles[passwordRole(user, password)]
 	return recorded
+}
+
+// HasAnyPassword reports whether the user exists, and etcd records a password for it.
+func (s *Store) HasAnyPassword(user string) bool {
+	_, exists := s.Users[user]
+	return exists && len(s.passwordRoles()[user]) > 0
 }
 
 func passwordRole(user, password string) string {

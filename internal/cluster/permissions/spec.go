@@ -20,6 +20,15 @@ const maxName = 64
 // operator's own certificates.
 func Name(u *v1alpha1.EtcdUser) string { return u.Namespace + "." + u.Name }
 
+// PasswordUserName returns the name of an additional etcd user, for the password that this generation asked for. The
+// names of EtcdUsers contain no dots either.
+func PasswordUserName(u *v1alpha1.EtcdUser, generation int64) string {
+	return fmt.Sprintf("%s.%d", Name(u), generation)
+}
+
+// IsPasswordUser reports whether one of the operator's users has a PasswordUserName. No certificate names such a user.
+func IsPasswordUser(name string) bool { return strings.Count(name, ".") > 1 }
+
 func accessOf(c *v1alpha1.EtcdCluster) v1alpha1.AccessSpec {
 	if c == nil {
 		return v1alpha1.AccessSpec{}

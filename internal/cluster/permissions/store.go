@@ -37,6 +37,8 @@ type User struct {
 	Ranges []Range
 	// Password is empty for a user that has only a certificate.
 	Password string
+	// KeepPassword leaves an existing user the password that it has.
+	KeepPassword bool
 }
 
 // HasPermissions reports whether the user has any permission.

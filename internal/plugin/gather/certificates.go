@@ -11,6 +11,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -67,7 +68,7 @@ func (s *Reader) CredentialsOf(ctx context.Context, u *v1alpha1.EtcdUser) (Crede
 			case v1alpha1.ValuePrivateKey:
 				c.Key = secret.Data[key]
 			case v1alpha1.ValuePassword:
-				c.User, c.Password = permissions.Name(u), string(secret.Data[key])
+				c.User, c.Password = ptr.Deref(u.Status.PasswordUserName, permissions.Name(u)), string(secret.Data[key])
 			}
 		}
 	}

@@ -740,12 +740,18 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: observedGeneration
       type:
         scalar: numeric
+    - name: passwordUserName
+      type:
+        scalar: string
     - name: permissions
       type:
         list:
           elementType:
             namedType: com.github.quorate.quorate.api.v1alpha1.Permission
           elementRelationship: atomic
+    - name: previousPasswordExpires
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: serviceURL
       type:
         scalar: string
@@ -1455,6 +1461,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.UserPassword
   map:
     fields:
+    - name: overlap
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
     - name: rotation
       type:
         scalar: string

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -26,6 +27,9 @@ const (
 	keyFullAccess = "full-access"
 	keyWithdrawn  = "withdrawn"
 	keyPasswords  = "passwords"
+	keyPrevious   = "previous-passwords"
+	// ownUser ends the line of a password that has its own etcd user.
+	ownUser = "own-user"
 )
 
 // RootUser is the content of the Secret NAME-root-user: the root password and the operator's persistent authentication
@@ -45,6 +49,16 @@ type RootUser struct {
 	// Passwords identifies the current password of each EtcdUser that has had one, by its UID. It is nil if an earlier
 	// release wrote the Secret.
 	Passwords map[types.UID]PasswordVersion
+	// Previous lists the replaced passwords that are still valid, by the UID of their EtcdUser, oldest first.
+	Previous map[types.UID][]PreviousPassword
+}
+
+// PreviousPassword is a replaced password that stays valid during an overlap.
+type PreviousPassword struct {
+	// User is the etcd user that has it.
+	User string
+	// Replaced is when the Secrets had a newer password; zero until they do.
+	Replaced time.Time
 }
 
 // PasswordVersion identifies one password of an EtcdUser. It does not reveal the password.
@@ -53,6 +67,8 @@ type PasswordVersion struct {
 	Generation int64
 	// Rotation is a hash of its spec.password.
 	Rotation string
+	// OwnUser reports whether it belongs to an additional etcd user, so that it can overlap with the one before.
+	OwnUser bool
 }
 
 // Withdrawal is an EtcdUser that has lost full access, with the fingerprints of the CAs that may have signed for it.
@@ -81,13 +97,20 @@ func RootUserSecret(c *v1alpha1.EtcdCluster, r RootUser) *corev1.Secret {
 	if r.Passwords != nil {
 		s.Data[keyPasswords] = encodePasswords(r.Passwords)
 	}
+	if len(r.Previous) > 0 {
+		s.Data[keyPrevious] = encodePrevious(r.Previous)
+	}
 	return s
 }
 
 func encodePasswords(passwords map[types.UID]PasswordVersion) []byte {
 	lines := []byte{}
 	for _, uid := range slices.Sorted(maps.Keys(passwords)) {
-		lines = fmt.Appendln(lines, uid, passwords[uid].Generation, passwords[uid].Rotation)
+		fields := []any{uid, passwords[uid].Generation, passwords[uid].Rotation}
+		if passwords[uid].OwnUser {
+			fields = append(fields, ownUser)
+		}
+		lines = fmt.Appendln(lines, fields...)
 	}
 	return lines
 }
@@ -98,10 +121,37 @@ func decodePasswords(lines []byte) map[types.UID]PasswordVersion {
 		var uid types.UID
 		var v PasswordVersion
 		if _, err := fmt.Sscan(line, &uid, &v.Generation, &v.Rotation); err == nil {
+			v.OwnUser = slices.Contains(strings.Fields(line), ownUser)
 			passwords[uid] = v
 		}
 	}
 	return passwords
+}
+
+func encodePrevious(previous map[types.UID][]PreviousPassword) (lines []byte) {
+	for _, uid := range slices.Sorted(maps.Keys(previous)) {
+		for _, p := range previous[uid] {
+			lines = fmt.Appendln(lines, uid, p.User, max(0, p.Replaced.Unix()))
+		}
+	}
+	return lines
+}
+
+func decodePrevious(lines []byte) map[types.UID][]PreviousPassword {
+	previous := map[types.UID][]PreviousPassword{}
+	for line := range strings.Lines(string(lines)) {
+		var uid types.UID
+		var p PreviousPassword
+		var seconds int64
+		if _, err := fmt.Sscan(line, &uid, &p.User, &seconds); err != nil {
+			continue
+		}
+		if seconds > 0 {
+			p.Replaced = time.Unix(seconds, 0)
+		}
+		previous[uid] = append(previous[uid], p)
+	}
+	return previous
 }
 
 // ReadRootUser decodes the Secret with the root password. Missing values are empty.
@@ -110,7 +160,7 @@ func ReadRootUser(s *corev1.Secret) RootUser {
 	r := RootUser{
 		Password: string(s.Data[corev1.BasicAuthPasswordKey]), Seed: string(s.Data[keySeed]),
 		Managed: managed, TenantCAs: strings.Fields(string(s.Data[keyTenantCAs])),
-		FullAccess: strings.Fields(string(s.Data[keyFullAccess])),
+		FullAccess: strings.Fields(string(s.Data[keyFullAccess])), Previous: decodePrevious(s.Data[keyPrevious]),
 	}
 	for line := range strings.Lines(string(s.Data[keyWithdrawn])) {
 		if fields := strings.Fields(line); len(fields) > 1 {

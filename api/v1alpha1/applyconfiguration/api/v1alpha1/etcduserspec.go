@@ -18,7 +18,9 @@ type EtcdUserSpecApplyConfiguration struct {
 	AllRights *bool `json:"allRights,omitempty"`
 	// certificate configures the lifetime and the private key of the client certificate.
 	Certificate *UserCertificateApplyConfiguration `json:"certificate,omitempty"`
-	// password generates a password in addition to the certificate. Enable it with "password: {}".
+	// password generates a password in addition to the certificate. Enable it with "password: {}". Prefer the
+	// certificate alone if the client allows it: a password's token expires after five idle minutes (auth-token-ttl),
+	// and a watch that starts later on the same stream fails with "invalid auth token".
 	Password *UserPasswordApplyConfiguration `json:"password,omitempty"`
 	// secrets lists the Secrets to write in the EtcdUser's namespace. Defaults to one Secret, NAME-etcd, with ca.crt,
 	// tls.crt and tls.key, plus username and password if the user has a password.

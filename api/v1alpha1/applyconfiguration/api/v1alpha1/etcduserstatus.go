@@ -20,6 +20,11 @@ type EtcdUserStatusApplyConfiguration struct {
 	Waits []WaitApplyConfiguration `json:"waits,omitempty"`
 	// userName is the name of the user in etcd, and the common name of the certificate: NAMESPACE.NAME.
 	UserName *string `json:"userName,omitempty"`
+	// passwordUserName is the user name that belongs to the password in the Secrets. After a rotation with
+	// password.overlap, it is userName followed by a dot and a number.
+	PasswordUserName *string `json:"passwordUserName,omitempty"`
+	// previousPasswordExpires is when the password before the last rotation stops working. It is set during an overlap.
+	PreviousPasswordExpires *metav1.Time `json:"previousPasswordExpires,omitempty"`
 	// endpoints are the client URLs of the members. They are set while the EtcdCluster allows this namespace.
 	Endpoints []string `json:"endpoints,omitempty"`
 	// serviceURL is the URL of the cluster's client Service, for programs that take only one address.
@@ -87,6 +92,22 @@ func (b *EtcdUserStatusApplyConfiguration) WithWaits(values ...*WaitApplyConfigu
 // If called multiple times, the UserName field is set to the value of the last call.
 func (b *EtcdUserStatusApplyConfiguration) WithUserName(value string) *EtcdUserStatusApplyConfiguration {
 	b.UserName = &value
+	return b
+}
+
+// WithPasswordUserName sets the PasswordUserName field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the PasswordUserName field is set to the value of the last call.
+func (b *EtcdUserStatusApplyConfiguration) WithPasswordUserName(value string) *EtcdUserStatusApplyConfiguration {
+	b.PasswordUserName = &value
+	return b
+}
+
+// WithPreviousPasswordExpires sets the PreviousPasswordExpires field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the PreviousPasswordExpires field is set to the value of the last call.
+func (b *EtcdUserStatusApplyConfiguration) WithPreviousPasswordExpires(value metav1.Time) *EtcdUserStatusApplyConfiguration {
+	b.PreviousPasswordExpires = &value
 	return b
 }
 

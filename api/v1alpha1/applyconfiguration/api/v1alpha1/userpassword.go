@@ -2,13 +2,22 @@
 
 package v1alpha1
 
+import (
+	v1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
 // UserPasswordApplyConfiguration represents a declarative configuration of the UserPassword type for use
 // with apply.
 //
 // UserPassword is a password that the operator generates.
 type UserPasswordApplyConfiguration struct {
-	// rotation rotates the password whenever its value changes. The old password stops working immediately.
+	// rotation rotates the password whenever its value changes. To rotate without an outage, set overlap. Otherwise the
+	// old password stops working immediately, before clients can have loaded the new one.
 	Rotation *string `json:"rotation,omitempty"`
+	// overlap is how long the old password keeps working after a rotation has updated the Secrets, such as "1h". etcd
+	// has one password for each user, so the new password comes with a new user name: clients must read both from the
+	// Secret. To revoke old passwords immediately, set it to "0s", which is the default.
+	Overlap *v1.Duration `json:"overlap,omitempty"`
 }
 
 // UserPasswordApplyConfiguration constructs a declarative configuration of the UserPassword type for use with
@@ -22,5 +31,13 @@ func UserPassword() *UserPasswordApplyConfiguration {
 // If called multiple times, the Rotation field is set to the value of the last call.
 func (b *UserPasswordApplyConfiguration) WithRotation(value string) *UserPasswordApplyConfiguration {
 	b.Rotation = &value
+	return b
+}
+
+// WithOverlap sets the Overlap field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Overlap field is set to the value of the last call.
+func (b *UserPasswordApplyConfiguration) WithOverlap(value v1.Duration) *UserPasswordApplyConfiguration {
+	b.Overlap = &value
 	return b
 }

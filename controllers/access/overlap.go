@@ -1,0 +1,106 @@
+package access
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+)
+
+// maxPrevious is how many previous passwords of an EtcdUser stay valid at once.
+const maxPrevious = 4
+
+func overlapOf(u *v1alpha1.EtcdUser) time.Duration {
+	if p := u.Spec.Password; p != nil && p.Overlap != nil {
+		return p.Overlap.Duration
+	}
+	return 0
+}
+
+// passwordUser returns the etcd user that has this password. etcd has one password for each user, so a password that
+// overlaps with another gets a user of its own.
+func passwordUser(u *v1alpha1.EtcdUser, v jobs.PasswordVersion) string {
+	if v.OwnUser {
+		return permissions.PasswordUserName(u, v.Generation)
+	}
+	return permissions.Name(u)
+}
+
+// previousPasswords returns the replaced passwords of a user that stay valid, oldest first.
+// Invariant: the overlap of a password begins only once the Secrets have a newer one.
+// Invariant: an overlap only keeps what etcd has, so it never brings a password back.
+func (o observation) previousPasswords(u *v1alpha1.EtcdUser) []jobs.PreviousPassword {
+	if overlapOf(u) == 0 || o.store == nil {
+		return nil
+	}
+	current, list := o.passwordVersion(u), slices.Clone(o.record.Previous[u.UID])
+	if recorded, found := o.record.Passwords[u.UID]; found && recorded != current {
+		list = append(list, jobs.PreviousPassword{User: passwordUser(u, recorded)})
+	}
+	name := passwordUser(u, current)
+	for i := range list {
+		if list[i].Replaced.IsZero() && ptr.Deref(u.Status.PasswordUserName, "") == name {
+			list[i].Replaced = time.Unix(o.now.Unix(), 0)
+		}
+	}
+	list = slices.DeleteFunc(list, func(p jobs.PreviousPassword) bool {
+		expired := !p.Replaced.IsZero() && !o.now.Before(p.Replaced.Add(overlapOf(u)))
+		return expired || p.User == name || !o.store.HasAnyPassword(p.User)
+	})
+	return list[max(0, len(list)-maxPrevious):]
+}
+
+// allPreviousPasswords returns what to record.
+func (o observation) allPreviousPasswords() map[types.UID][]jobs.PreviousPassword {
+	all := map[types.UID][]jobs.PreviousPassword{}
+	for i := range o.users {
+		if list := o.previousPasswords(&o.users[i]); len(list) > 0 {
+			all[o.users[i].UID] = list
+		}
+	}
+	return all
+}
+
+// etcdUsers returns all etcd users of an EtcdUser, with the same permissions: that of its certificate, and one for each
+// password that has its own.
+func (o observation) etcdUsers(u *v1alpha1.EtcdUser, wanted permissions.User) []permissions.User {
+	users := []permissions.User{wanted}
+	if name := passwordUser(u, o.passwordVersion(u)); name != wanted.Name {
+		users[0].Password, wanted.Name = "", name
+		users = append(users, wanted)
+	}
+	for _, p := range o.previousPasswords(u) {
+		if p.User == users[0].Name {
+			users[0].KeepPassword = true
+		} else {
+			users = append(users, permissions.User{Name: p.User, All: wanted.All, Ranges: wanted.Ranges, KeepPassword: true})
+		}
+	}
+	return users
+}
+
+// previousExpires returns when the last of a user's previous passwords expires; zero if no overlap is running.
+func (o observation) previousExpires(u *v1alpha1.EtcdUser) time.Time {
+	if list := o.previousPasswords(u); len(list) > 0 && !list[len(list)-1].Replaced.IsZero() {
+		return list[len(list)-1].Replaced.Add(overlapOf(u))
+	}
+	return time.Time{}
+}
+
+// untilExpiry shortens the time until the next reconcile to when a previous password expires.
+func (o observation) untilExpiry(again time.Duration) time.Duration {
+	for i := range o.users {
+		for _, p := range o.previousPasswords(&o.users[i]) {
+			if left := p.Replaced.Add(overlapOf(&o.users[i])).Sub(o.now); left > 0 {
+				again = min(cmp.Or(again, left), left)
+			}
+		}
+	}
+	return again
+}
