@@ -10,6 +10,8 @@ MUTANTS ?= $(LIES)
 LIES ?=
 ## FAULTS: The faults that chaos WHAT=unhealed injects, such as "process-frozen node-gone" (default: all)
 FAULTS ?=
+## DATA: The size of the database in chaos WHAT=large (default 2Gi)
+DATA ?= 2Gi
 
 .PHONY: chaos chaos-default
 chaos: chaos-$(or $(WHAT),default) ## Check that no acknowledged write is lost while clusters run under random faults (FOR, SEED, MUTANTS)
@@ -26,6 +28,10 @@ chaos-short: kube-up deploy #- Run a short chaos test with a fixed plan, as CI d
 chaos-move: chaos-takeover
 chaos-takeover: kube-up deploy bin/quorate-chaos #- Check that no acknowledged write is lost while a running etcd is taken over under faults (SEED)
 	bin/quorate-chaos $(if $(SEED),-seed $(SEED)) move
+
+.PHONY: chaos-large
+chaos-large: kube-up deploy bin/quorate-chaos #- Check that no acknowledged write is lost with a large database (DATA, SEED)
+	bin/quorate-chaos $(if $(SEED),-seed $(SEED)) large $(DATA)
 
 .PHONY: chaos-unhealed
 chaos-unhealed: kube-up deploy bin/quorate-chaos #- Check that faults that no one heals are repaired or reported in time (FAULTS)

@@ -2,6 +2,7 @@
 //
 //	chaos [flags] run                full scenarios, with faults that are drawn from a seed
 //	chaos [flags] move               a scenario that begins with the takeover of a hand-written StatefulSet
+//	chaos [flags] large SIZE         a scenario with a database of that size, such as 2Gi
 //	chaos [flags] mutants [NAME]...  operators with deliberate bugs, which the verdict must catch
 //	chaos [flags] unhealed [NAME]... faults that no one heals, which the operator must repair or report
 //	chaos [flags] compare            each fault alone, with the operator and without it
@@ -19,6 +20,8 @@ import (
 	"os/signal"
 	"syscall"
 	"time"
+
+	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/quorate/quorate/test/chaos/scenario"
 )
@@ -50,6 +53,12 @@ func command(ctx context.Context, name string, args []string) error {
 		do = func() error { return r.run(ctx, *seed, *length) }
 	case name == "move" && len(args) == 0:
 		do = func() error { return r.inRounds(ctx, [][]scenario.Plan{{scenario.Takeover(*seed)}}) }
+	case name == "large" && len(args) == 1:
+		size, err := resource.ParseQuantity(args[0])
+		if err != nil || size.Value() <= 0 {
+			return fmt.Errorf("%q is not a database size: use a quantity such as 2Gi", args[0])
+		}
+		do = func() error { return r.inRounds(ctx, [][]scenario.Plan{{scenario.Large(*seed, size.Value())}}) }
 	case name == "mutants" || name == "lies": // its former name
 		do = func() error { return r.runMutants(ctx, args) }
 	case name == "unhealed":
@@ -59,7 +68,7 @@ func command(ctx context.Context, name string, args []string) error {
 	case name == "sample" && len(args) == 0:
 		do = func() error { return r.inRounds(ctx, [][]scenario.Plan{{scenario.Sample()}}) }
 	default:
-		return errors.New("usage: chaos [flags] run | move | mutants [NAME]... | " +
+		return errors.New("usage: chaos [flags] run | move | large SIZE | mutants [NAME]... | " +
 			"unhealed [NAME]... | compare | sample | judge DIR [DIR]")
 	}
 	if err := r.connect(ctx); err != nil {

@@ -34,6 +34,8 @@ func (s Span) Overlaps(other Span) bool { return s.From <= other.To && other.Fro
 
 // Chapter is a time in which clients work and revisions follow one another. A restore begins a new chapter.
 type Chapter struct {
+	// Preloaded is how many revisions wrote other keys before the clients began.
+	Preloaded int64 `json:",omitempty"`
 	Span
 	// Restore is nil in the first chapter.
 	Restore  *Restore

@@ -32,7 +32,10 @@ func (v *Verdict) open(recorded history.Chapter) *chapter {
 		return nil
 	}
 	v.compareMemories(recorded)
-	c := &chapter{Chapter: recorded, first: 1}
+	c := &chapter{Chapter: recorded, first: 1, jump: recorded.Preloaded}
+	if c.jump > 0 {
+		c.removeJump()
+	}
 	if recorded.Restore != nil && !v.continueAfterRestore(c) {
 		return nil
 	}

@@ -8,7 +8,8 @@ import (
 	"github.com/quorate/quorate/test/chaos/history"
 )
 
-// removeJump lowers the revisions of a restored cluster, so that they follow the restored revision. It works on copies.
+// removeJump lowers the revisions of a restored or preloaded cluster, so that they follow the first revision. It
+// works on copies.
 func (c *chapter) removeJump() {
 	c.Calls = edited(c.Calls, func(call *history.Call) {
 		c.lowerRequest(&call.Request)

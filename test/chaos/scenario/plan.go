@@ -18,6 +18,8 @@ type Plan struct {
 	Steps []Step
 	// pace is the mean pause between two calls of a client, if it is not the usual one.
 	pace time.Duration
+	// preloaded says that the database is filled before the clients begin.
+	preloaded bool
 }
 
 func (p Plan) String() string {

@@ -101,8 +101,10 @@ func (s *scenario) endChapter(ctx context.Context, asked func(history.Look) []hi
 	chapter := s.traffic.End()
 	if len(s.history.Chapters) > 0 {
 		chapter.Restore = s.restored
+	} else if s.plan.preloaded {
+		chapter.Preloaded = s.traffic.Start.Revision - 1
 	}
-	err := cluster.Retry(ctx, time.Minute, func(ctx context.Context) (err error) {
+	err := cluster.Retry(ctx, 2*traffic.RecallTimeout, func(ctx context.Context) (err error) {
 		chapter.Memories, err = s.traffic.Recall(ctx, asked(s.Look()))
 		return err
 	})

@@ -76,9 +76,11 @@ func restore() Step {
 	}
 }
 
-func create(version string) Step {
-	spec := fmt.Sprintf(`{"replicas": 3, "version": %q, "storage": {"size": "512Mi", "reclaimPolicy": "Delete"},
-		"repair": {"after": "20s"}, "tls": {"clientGrace": "2s"}}`, version)
+func create(version string) Step { return createWithVolumes(version, "512Mi") }
+
+func createWithVolumes(version, size string) Step {
+	spec := fmt.Sprintf(`{"replicas": 3, "version": %q, "storage": {"size": %q, "reclaimPolicy": "Delete"},
+		"repair": {"after": "20s"}, "tls": {"clientGrace": "2s"}}`, version, size)
 	return Step{
 		Name: "create", meanwhile: (*scenario).beginChapter, spared: fault.Destroys,
 		begin: func(s *scenario, ctx context.Context) error { return s.create(ctx, &v1alpha1.EtcdCluster{}, spec) },

@@ -13,11 +13,12 @@ import (
 	"github.com/quorate/quorate/test/chaos/history"
 )
 
-const recallTimeout = 30 * time.Second
+// RecallTimeout allows each member to hash a database of several GiB.
+const RecallTimeout = 2 * time.Minute
 
 // Recall asks members for all that happened since the clients began. It fails if a late write arrives meanwhile.
 func (t *Traffic) Recall(ctx context.Context, members []history.Member) ([]history.Memory, error) {
-	ctx, cancel := context.WithTimeout(ctx, recallTimeout)
+	ctx, cancel := context.WithTimeout(ctx, RecallTimeout)
 	defer cancel()
 	pool := t.cluster.NewPool()
 	defer pool.Close()
