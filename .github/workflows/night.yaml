@@ -26,11 +26,13 @@ jobs:
           - make e2e KUBERNETES=1.34
           - make e2e KUBERNETES=1.31
           - make --keep-going e2e-kubeadm e2e-traefik e2e-vault
+          - make e2e-patroni
           - make e2e-sources
           - make --keep-going test-grafana test-argocd e2e-argocd
           - make chaos FOR=4h
           - make chaos-unhealed
           - make chaos-compare
+          - make chaos-large
           - make bench ARGS=-enforce
           - make bench-archive ARGS=-enforce
           - make bench-takeover ARGS=-enforce

@@ -141,6 +141,13 @@ e2e-vault: $(VAULT) kube-up deploy #- Check that Vault keeps its lock in rollout
 	QUORATE_VAULT=$(VAULT) $(TESTCOUNT) -v -out bin/counts/e2e-vault.json -- \
 		-tags=e2e,vault -count=1 -run=^TestVault $(ARGS) ./test/e2e
 
+# Patroni runs as the user postgres, which may not read the cache.
+.PHONY: e2e-patroni
+e2e-patroni: gateway-clients $(PATRONI) kube-up deploy #- Check that Patroni keeps its PostgreSQL primary in every planned operation
+	copy=$$(mktemp -d); trap 'rm -rf "$$copy"' EXIT; cp -r $(PATRONI)/. "$$copy"; chmod -R a+rX "$$copy"; \
+	PATH="$$copy/bin:$$PATH" PYTHONPATH="$$copy/lib/python3/dist-packages" $(TESTCOUNT) -v -out bin/counts/e2e-patroni.json -- \
+		-tags=e2e,patroni -count=1 -timeout 60m -run=Patroni $(ARGS) ./test/e2e
+
 .PHONY: e2e-kubeadm
 e2e-kubeadm: $(KUBEADM) kube-up deploy #- Take over kubeadm's etcd under a running kube-apiserver (installs kubeadm with micromamba)
 	QUORATE_KUBEADM=$(KUBEADM) $(TESTCOUNT) -v -out bin/counts/e2e-kubeadm.json -- \

@@ -19,6 +19,8 @@ PROMETHEUS := $(QUORATE_CACHE)/tools/prometheus-debian/usr/bin/prometheus
 PROMTOOL := $(dir $(PROMETHEUS))promtool
 # The oldest etcd that spec.adopt takes over, as Debian 12 packages it. etcdctl is in the same directory.
 ETCD_34 := $(QUORATE_CACHE)/tools/etcd-3.4-debian/usr/bin/etcd
+# Debian 12's Patroni cannot sign in again when its token ends. This one runs with the libraries of that package.
+PATRONI := $(QUORATE_CACHE)/tools/patroni-debian/usr
 TRAEFIK_VERSION := 3.7.1
 TRAEFIK := $(QUORATE_CACHE)/tools/traefik-$(TRAEFIK_VERSION)/bin/traefik
 HELM3_VERSION := 3.19.0
@@ -69,6 +71,12 @@ $(ETCD_34):
 	@hack/make/unpack.sh $(QUORATE_CACHE)/tools/etcd-3.4-debian etcd-server etcd-client
 	@[[ $$($@ --version) == *'Version: 3.4.'* ]] || \
 		SUITE=bookworm hack/make/unpack.sh $(QUORATE_CACHE)/tools/etcd-3.4-debian etcd-server etcd-client
+
+# Ubuntu has no Debian mirror, so it takes Patroni from PyPI.
+$(PATRONI):
+	@if grep -qx ID=debian /etc/os-release; then SUITE=testing hack/make/unpack.sh $(@D) patroni; else \
+		/usr/bin/python3 -m pip install --quiet --no-deps --target $@/lib/python3/dist-packages 'patroni==4.1.*' && \
+		ln -s lib/python3/dist-packages/bin $@/bin; fi
 
 # The tag leaves out gRPC's xDS support, which only Google's own network uses.
 $(GCS_SERVER):

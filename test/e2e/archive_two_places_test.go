@@ -35,16 +35,12 @@ func TestArchive_TwoPlaces(t *testing.T) {
 	for _, name := range places {
 		w.archiveIs(name, v1alpha1.ConditionArchiving)
 	}
-	archivers := func() string {
-		return w.kubectl("get", "pods", "--selector=app.kubernetes.io/component=archiver",
-			"--output=jsonpath={range .items[*]}{.metadata.name} {.status.containerStatuses[0].restartCount} {end}")
-	}
-	before := archivers()
+	before := w.archivers()
 	c.refuseAndReplace()
 	kept := c.fill()
 	w.archived("near")
 	w.archived("far")
-	if after := archivers(); after != before {
+	if after := w.archivers(); after != before {
 		t.Errorf("the archivers were %s, and are %s", before, after)
 	}
 
@@ -58,6 +54,13 @@ func TestArchive_TwoPlaces(t *testing.T) {
 	t.Cleanup(again.members.Close)
 	again.ready()
 	again.holds(kept)
+}
+
+// archivers returns the names of their Pods, and how often each has restarted.
+func (w *world) archivers() string {
+	w.t.Helper()
+	return w.kubectl("get", "pods", "--selector=app.kubernetes.io/component=archiver",
+		"--output=jsonpath={range .items[*]}{.metadata.name} {.status.containerStatuses[0].restartCount} {end}")
 }
 
 // refuseAndReplace applies an invalid spec, reverts it, and replaces the only member.

@@ -76,11 +76,12 @@ func TestRestore_PatroniKeepsOnePrimaryAfterSwitchover(t *testing.T) {
 func (p *patroni) outlastOutages() {
 	p.t.Helper()
 	status, body, err := framework.PlainHTTP(p.ctx, http.MethodPatch, fmt.Sprintf("http://%s:%d/config", p.address, p.restPort),
-		strings.NewReader(`{"ttl": 150, "retry_timeout": 60}`))
+		strings.NewReader(`{"ttl": 150, "loop_wait": 5, "retry_timeout": 60}`))
 	if status != http.StatusOK {
 		p.t.Fatal(status, body, err)
 	}
-	time.Sleep(15 * time.Second) // both take new leases in their next iterations
+	p.awaitIteration()
+	p.awaitIteration() // both have read the settings, and taken new leases
 }
 
 func (p *patroni) switchOver() {

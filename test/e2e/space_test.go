@@ -54,15 +54,31 @@ func TestSpace_VolumeGrowthResolvesFullQuota(t *testing.T) {
 
 func TestSpace_DefragmentsLeaderLast(t *testing.T) {
 	t.Parallel()
-	c := newWorld(t).create("demo", spec(3, func(s *v1alpha1.EtcdClusterSpec) {
-		s.Maintenance = &v1alpha1.MaintenanceSpec{Defragmentation: &v1alpha1.Defragmentation{
-			MinUnused: ptr.To(resource.MustParse("20Mi")),
-		}}
-	}))
+	c := newWorld(t).create("demo", spec(3, defragmentsEarly))
 	c.ready()
 	w := c.write()
 	log := c.members.Log(c.ctx, append(framework.RoleChanges, defragments)...)
 	c.t.Cleanup(log.Stop)
+	c.fragment()
+	if followed, led := framework.WhileLeading(log.Lines(), defragments); followed < 3 || led > 0 {
+		t.Errorf("%d members were defragmented as followers and %d as leaders, want 3 and 0:\n%s", followed,
+			led, strings.Join(log.Lines(), "\n"))
+	}
+	c.event(v1alpha1.ReasonDefragmenting)
+	w.nothingLost()
+	w.gapAtMost(tolerable)
+}
+
+// defragmentsEarly lets fragment cause a defragmentation.
+func defragmentsEarly(s *v1alpha1.EtcdClusterSpec) {
+	s.Maintenance = &v1alpha1.MaintenanceSpec{Defragmentation: &v1alpha1.Defragmentation{
+		MinUnused: ptr.To(resource.MustParse("20Mi")),
+	}}
+}
+
+// fragment writes and deletes 60 MiB, and waits until the operator has defragmented all three members.
+func (c *cluster) fragment() {
+	c.t.Helper()
 	c.putAll(60)
 	c.deleteFiller()
 	c.eventually("waiting until every member is defragmented", settle, func(context.Context) string {
@@ -78,13 +94,6 @@ func TestSpace_DefragmentsLeaderLast(t *testing.T) {
 		return ""
 	})
 	c.ready()
-	if followed, led := framework.WhileLeading(log.Lines(), defragments); followed < 3 || led > 0 {
-		t.Errorf("%d members were defragmented as followers and %d as leaders, want 3 and 0:\n%s", followed,
-			led, strings.Join(log.Lines(), "\n"))
-	}
-	c.event(v1alpha1.ReasonDefragmenting)
-	w.nothingLost()
-	w.gapAtMost(tolerable)
 }
 
 // defragments is what etcd logs when it defragments (server/etcdserver/api/v3rpc/maintenance.go).
