@@ -49,9 +49,10 @@ type EtcdOptions struct {
 	// +kubebuilder:validation:XValidation:rule="!(self in [2379, 2380, 2381])",message="httpPort cannot be 2379, 2380 or 2381, which serve gRPC, peers and metrics: use a free port, such as 2382"
 	HTTPPort *int32 `json:"httpPort,omitempty"`
 
-	// extraArgs sets additional etcd flags from an allow-list. Use the etcd 3.7 names; the operator translates them for
-	// older versions. For example, set enable-grpc-gateway to "true" for HTTP/JSON clients such as Patroni, APISIX and
-	// OpenStack. See https://github.com/quorate/quorate/blob/main/docs/reference/extra-args.md
+	// extraArgs sets additional etcd flags, except those that the operator manages or that endanger the data. Use the
+	// etcd 3.7 names; the operator translates them for older versions. For example, set enable-grpc-gateway to "true"
+	// for HTTP/JSON clients such as Patroni, APISIX and OpenStack.
+	// See https://github.com/quorate/quorate/blob/main/docs/reference/extra-args.md
 	// +optional
 	// +listType=map
 	// +listMapKey=name
@@ -86,7 +87,7 @@ type AutoCompaction struct {
 	Retention string `json:"retention,omitempty"`
 }
 
-// ExtraArg is an etcd flag. Values are validated too, because one that etcd cannot parse would crash every member.
+// ExtraArg is an etcd flag. The values of common flags are validated, and etcd checks the others when it starts.
 //
 // +kubebuilder:validation:XValidation:rule="!(self.name in ['backend-batch-interval', 'compaction-sleep-interval', 'grpc-keepalive-interval', 'grpc-keepalive-min-time', 'grpc-keepalive-timeout', 'warning-apply-duration', 'warning-unary-request-duration', 'watch-progress-notify-interval']) || self.value.matches('^([0-9]+([.][0-9]+)?(ms|s|m|h))+$')",fieldPath=".value",message="this flag takes a duration such as 100ms or 10s (units: h, m, s, ms)"
 // +kubebuilder:validation:XValidation:rule="!(self.name in ['auth-token-ttl', 'backend-batch-limit', 'bcrypt-cost', 'compaction-batch-limit', 'max-concurrent-streams', 'max-request-bytes', 'max-snapshots', 'max-txn-ops', 'max-wals', 'snapshot-catchup-entries']) || self.value.matches('^(0|[1-9][0-9]{0,8})$')",fieldPath=".value",message="this flag takes a whole number of at most 9 digits"
@@ -94,18 +95,27 @@ type AutoCompaction struct {
 // +kubebuilder:validation:XValidation:rule="self.name != 'metrics' || self.value in ['basic', 'extensive']",fieldPath=".value",message="metrics must be basic or extensive"
 // +kubebuilder:validation:XValidation:rule="self.name != 'backend-bbolt-freelist-type' || self.value in ['array', 'map']",fieldPath=".value",message="backend-bbolt-freelist-type must be array or map"
 // +kubebuilder:validation:XValidation:rule="self.name != 'enable-grpc-gateway' || self.value in ['true', 'false']",fieldPath=".value",message="enable-grpc-gateway must be true or false"
+// +kubebuilder:validation:XValidation:rule="self.name != 'feature-gates' || self.value.matches('^[A-Za-z0-9]+=(true|false)(,[A-Za-z0-9]+=(true|false))*$')",fieldPath=".value",message="feature-gates takes a list such as LeaseCheckpoint=true,LeaseCheckpointPersist=true"
+// +kubebuilder:validation:XValidation:rule="self.name != 'feature-gates' || !self.value.matches('(^|,)(InitialCorruptCheck|CompactHashCheck)=')",fieldPath=".value",message="the operator sets InitialCorruptCheck and CompactHashCheck, which detect corrupt data: remove them"
 type ExtraArg struct {
 	// name is the etcd 3.7 name of the flag, without leading dashes.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=64
-	// +kubebuilder:validation:XValidation:rule="self in ['auth-token-ttl', 'backend-batch-interval', 'backend-batch-limit', 'backend-bbolt-freelist-type', 'bcrypt-cost', 'compaction-batch-limit', 'compaction-sleep-interval', 'enable-grpc-gateway', 'grpc-keepalive-interval', 'grpc-keepalive-min-time', 'grpc-keepalive-timeout', 'log-level', 'max-concurrent-streams', 'max-request-bytes', 'max-snapshots', 'max-txn-ops', 'max-wals', 'metrics', 'snapshot-catchup-entries', 'warning-apply-duration', 'warning-unary-request-duration', 'watch-progress-notify-interval']",message="this flag is not in the allow-list: flags for identity, membership, URLs, the data directory, TLS and durability are managed by the operator, and compaction, the quota, the snapshot count, Raft timeouts, the TLS version and cipher suites have their own fields, such as etcd.autoCompaction and tls.minVersion. Allowed, without leading dashes: auth-token-ttl, backend-batch-interval, backend-batch-limit, backend-bbolt-freelist-type, bcrypt-cost, compaction-batch-limit, compaction-sleep-interval, enable-grpc-gateway, grpc-keepalive-interval, grpc-keepalive-min-time, grpc-keepalive-timeout, log-level, max-concurrent-streams, max-request-bytes, max-snapshots, max-txn-ops, max-wals, metrics, snapshot-catchup-entries, warning-apply-duration, warning-unary-request-duration, watch-progress-notify-interval"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z][-a-z0-9]*$')",message="name must be only the name of a flag, without leading dashes, such as max-txn-ops"
+	// +kubebuilder:validation:XValidation:rule="!self.matches('^(name|data-dir|wal-dir|config-file|initial-cluster.*|discovery.*|proxy.*|force-new-cluster|max-learners|strict-reconfig-check)$')",message="this flag cannot be set: the operator manages identity, membership and the data directory"
+	// +kubebuilder:validation:XValidation:rule="!self.matches('^(.*-urls|host-whitelist)$')",message="this flag cannot be set: the operator sets the addresses on which it and the clients reach members"
+	// +kubebuilder:validation:XValidation:rule="!self.matches('^((.*-)?(cert|key|ca|crl)-file|.*cert-(auth|allowed-.*|validity)|.*auto-tls|peer-skip-client-san-verification|tls-max-version)$')",message="this flag cannot be set: the operator manages TLS, which spec.tls configures"
+	// +kubebuilder:validation:XValidation:rule="!self.matches('^(quota-backend-bytes|snapshot-count|heartbeat-interval|election-timeout|auto-compaction-.*|tls-min-version|cipher-suites)$')",message="this flag cannot be set: it has its own field in spec.etcd or spec.tls"
+	// +kubebuilder:validation:XValidation:rule="!self.matches('^(unsafe-.*|pre-vote|enable-v2|v2-deprecation)$')",message="this flag cannot be set: it can lose acknowledged writes or disrupt the quorum"
+	// +kubebuilder:validation:XValidation:rule="!self.matches('^(logger|log-outputs|.*log-rotation.*|version|help|h)$')",message="this flag cannot be set: etcd must run and log to standard error, where the operator reads why it failed"
+	// +kubebuilder:validation:XValidation:rule="!self.matches('^(experimental-.*)$')",message="this flag cannot be set: the operator adds this prefix where etcd needs it, so use the flag or feature gate of etcd 3.7"
 	Name string `json:"name,omitempty"`
 
 	// value is the value of the flag.
 	// +required
 	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=128
+	// +kubebuilder:validation:MaxLength=512
 	// +kubebuilder:example="1024"
 	Value string `json:"value,omitempty"`
 }

@@ -72,7 +72,7 @@ type EtcdArchiveSpec struct {
 	Destination ArchiveDestination `json:"destination,omitzero"` //nolint:kubeapilinter // its rules demand a field
 
 	// serviceAccountName is the ServiceAccount of the backup Pods. Set it to use workload identity. If unset, the Pods
-	// use the namespace's default ServiceAccount without a token.
+	// use the one in the cluster's spec.helperPods, without a token.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253

@@ -128,6 +128,11 @@ type EtcdClusterSpec struct {
 	// +optional
 	PodTemplate *PodTemplate `json:"podTemplate,omitempty"`
 
+	// helperPods sets the resources, ServiceAccount and environment of the Pods for backups, restores, recoveries and
+	// takeovers. They take their labels, annotations, security context and nodes from podTemplate.
+	// +optional
+	HelperPods *HelperPods `json:"helperPods,omitempty"`
+
 	// restartedAt triggers a rolling restart whenever it is set to a new value. Use the current time, for example.
 	// Removing it restarts nothing.
 	// +optional

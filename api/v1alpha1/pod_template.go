@@ -37,6 +37,24 @@ type PodSpec struct {
 	// +optional
 	Resources *corev1.ResourceRequirements `json:"resources,omitempty"`
 
+	// serviceAccountName is the ServiceAccount of the Pods. Its token is not mounted. Defaults to the namespace's
+	// default ServiceAccount.
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')",message="must be the name of a ServiceAccount in this namespace: lower-case letters, digits, '-' and '.'"
+	ServiceAccountName *string `json:"serviceAccountName,omitempty"`
+
+	// env adds environment variables to the etcd container, such as GOMEMLIMIT. For etcd's own settings, use
+	// spec.etcd. Members never use a proxy.
+	// +optional
+	// +listType=map
+	// +listMapKey=name
+	// +kubebuilder:validation:MaxItems=64
+	// +kubebuilder:validation:XValidation:rule="self.all(e, !e.name.startsWith('ETCD_'))",message="etcd reads ETCD_* variables as flags: set the flag in spec.etcd.extraArgs instead"
+	// +kubebuilder:validation:XValidation:rule="self.all(e, !e.name.startsWith('ETCDCTL_') && !e.name.startsWith('INITIAL_CLUSTER'))",message="the operator sets the ETCDCTL_* and INITIAL_CLUSTER* variables: remove them"
+	Env []corev1.EnvVar `json:"env,omitempty"`
+
 	// affinity sets the scheduling affinity. By default members prefer different nodes and zones.
 	// +optional
 	Affinity *corev1.Affinity `json:"affinity,omitempty"`

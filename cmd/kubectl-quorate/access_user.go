@@ -25,10 +25,7 @@ import (
 const relayPatience = 20 * time.Second
 
 // relayOptions customize the Pod through which a user reaches a cluster in another namespace.
-type relayOptions struct {
-	image  string
-	labels map[string]string
-}
+type relayOptions struct{ image string }
 
 // reachAs is reach with the credentials of an EtcdUser. Without permissions in the cluster's namespace, or if the
 // options ask for it, it connects through a temporary Pod in the user's namespace.
@@ -45,7 +42,7 @@ func (p *plugin) reachAs(ctx context.Context, user string, o relayOptions) (*acc
 		fmt.Fprintf(p.err, "EtcdUser %s reports %s: %s\n", user, ready.Reason, view.Clean(ready.Message))
 	}
 	credentials, err := p.source.CredentialsOf(ctx, u)
-	if o.image == "" && len(o.labels) == 0 {
+	if o.image == "" && len(p.pod.labels) == 0 {
 		a, err := p.open(ctx, certs.ClusterOfUser(u), "", func() (gather.Credentials, error) { return credentials, err })
 		if err == nil {
 			a.user = u
@@ -72,12 +69,16 @@ func (p *plugin) relay(ctx context.Context, a *access, u *v1alpha1.EtcdUser, o r
 		return fmt.Errorf("the status of EtcdUser %[1]s has no endpoints or image yet: see kubectl -n %[2]s describe "+
 			"etcduser %[1]s", u.Name, u.Namespace)
 	}
-	pod := jobs.UserRelay(u, "quorate-relay-"+rand.String(5), image, o.labels, p.platformChoosesIDs(ctx))
+	observed, err := p.podSettings(ctx, p.newCluster(""), image)
+	if err != nil {
+		return err
+	}
+	pod := jobs.UserRelay(observed, u, "quorate-relay-"+rand.String(5), image)
 	// An interrupt can arrive while the Pod is being created. Creation continues, so that the deletion finds the Pod.
 	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastWords)
 	defer cancel()
 	if err := p.source.Client.Create(last, pod); err != nil {
-		return fmt.Errorf("create a Pod to reach the cluster from namespace %s: %w", u.Namespace, err)
+		return fmt.Errorf("create a Pod to reach the cluster from namespace %s: %w", u.Namespace, explainRefusal(err))
 	}
 	a.cleanUp = func() {
 		if err := p.deletePod(ctx, pod); err != nil {

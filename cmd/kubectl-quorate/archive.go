@@ -20,9 +20,7 @@ import (
 )
 
 func archiveCommand(p *plugin) *cobra.Command {
-	cmd := &cobra.Command{Use: "archive", Short: "Inspect backups", Args: cobra.NoArgs}
-	cmd.AddCommand(archiveListCommand(p))
-	return cmd
+	return parentCommand("archive", "Inspect backups", archiveListCommand(p))
 }
 
 // archiveOptions name an archive, and how it is read.
@@ -63,6 +61,7 @@ func archiveListCommand(p *plugin) *cobra.Command {
 	flags.StringVar(&o.image, "image", "", "operator image; defaults to the image of its Deployment")
 	flags.StringVarP(&o.output, "output", "o", "text", "output format: text or json")
 	flags.DurationVar(&o.timeout, "timeout", archiveTimeout, "maximum time to wait for the storage; 0 means no limit")
+	p.pod.addFlags(flags)
 	cmd.MarkFlagsMutuallyExclusive("filename", "destination")
 	return cmd
 }

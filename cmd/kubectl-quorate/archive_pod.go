@@ -41,7 +41,7 @@ func (p *plugin) askInPod(
 	defer cancel()
 	err = p.source.Client.Create(last, pod)
 	if refused := apierrors.APIStatus(nil); errors.As(err, &refused) {
-		return "", fmt.Errorf("create a Pod to read the archive: %w", err)
+		return "", fmt.Errorf("create a Pod to read the archive: %w", explainRefusal(err))
 	}
 	defer func() { err = errors.Join(err, p.deletePod(ctx, pod)) }()
 	if err != nil {
@@ -89,7 +89,7 @@ func (p *plugin) podSettings(ctx context.Context, c *v1alpha1.EtcdCluster, image
 	}
 	c = c.DeepCopy()
 	c.Namespace = p.namespace
-	return &state.Cluster{Object: c, OperatorImage: image, PlatformIDs: p.platformChoosesIDs(ctx)}, nil
+	return &state.Cluster{Object: c, OperatorImage: image, PlatformIDs: p.platformChoosesIDs(ctx)}, p.pod.applyTo(c)
 }
 
 func (p *plugin) deletePod(ctx context.Context, pod *corev1.Pod) error {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive/contents"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
 // printRestoreCommand prints how to restore a choice: a command if the EtcdArchive exists, otherwise a manifest.
@@ -19,7 +20,7 @@ func (p *plugin) printRestoreCommand(ctx context.Context, a wantedArchive, choic
 	command := fmt.Sprintf("kubectl quorate restore %s -n %s --archive %s", p.freeName(ctx, a.cluster.Name), p.namespace,
 		a.name)
 	if choice.Lineage != "" {
-		command += " --lineage " + choice.Lineage
+		command += " --lineage " + reasons.ShellQuote(choice.Lineage)
 	}
 	if choice.Revision > 0 {
 		command += fmt.Sprint(" --revision ", choice.Revision)

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
@@ -31,8 +32,7 @@ func (p *plugin) backupInArchive(ctx context.Context, cluster, name, archive str
 		ObjectMeta: metav1.ObjectMeta{Namespace: p.namespace, Name: name},
 		Spec:       v1alpha1.EtcdBackupSpec{ArchiveName: archive},
 	}
-	fmt.Fprintf(p.err, "$ kubectl create -n %s -f - <<< '{apiVersion: %s, kind: EtcdBackup, metadata: {name: %s}, "+
-		"spec: {archiveName: %s}}'\n", p.namespace, v1alpha1.GroupVersion, name, archive)
+	fmt.Fprintln(p.err, "$ "+createBackupCommand(backup))
 	if err := p.source.Client.Create(ctx, backup); err != nil {
 		return fmt.Errorf("create EtcdBackup %s: %w", name, err)
 	}
@@ -64,6 +64,13 @@ func (p *plugin) backupInArchive(ctx context.Context, cluster, name, archive str
 		case <-time.After(step):
 		}
 	}
+}
+
+// createBackupCommand does the same with kubectl alone. Older releases of kubectl read only JSON after a brace.
+func createBackupCommand(b *v1alpha1.EtcdBackup) string {
+	manifest := fmt.Sprintf(`{"apiVersion":%q,"kind":"EtcdBackup","metadata":{"name":%q},"spec":{"archiveName":%q}}`,
+		v1alpha1.GroupVersion, b.Name, b.Spec.ArchiveName)
+	return fmt.Sprintf("echo %s | kubectl create -n %s -f -", reasons.ShellQuote(manifest), b.Namespace)
 }
 
 // onlyArchive returns the cluster's EtcdArchive if it has exactly one.

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
 // change is a requested edit of an EtcdCluster and its completion check.
@@ -85,14 +86,14 @@ func (ch change) patch() []byte {
 func (ch change) command() string {
 	where := fmt.Sprintf("etcdclusters.quorate.dev %s -n %s", ch.cluster.Name, ch.cluster.Namespace)
 	if ch.spec != nil {
-		return fmt.Sprintf("kubectl patch %s --type=merge -p '%s'", where, ch.patch())
+		return fmt.Sprintf("kubectl patch %s --type=merge -p %s", where, reasons.ShellQuote(string(ch.patch())))
 	}
 	var list []string
 	for name, value := range ch.annotations {
 		if value == nil {
 			list = append(list, name+"-")
 		} else {
-			list = append(list, fmt.Sprintf("%s=%v", name, value))
+			list = append(list, name+"="+reasons.ShellQuote(fmt.Sprint(value)))
 		}
 	}
 	return fmt.Sprintf("kubectl annotate --overwrite %s %s", where, strings.Join(list, " "))

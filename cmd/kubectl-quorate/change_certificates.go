@@ -17,9 +17,7 @@ import (
 )
 
 func certificatesCommand(p *plugin) *cobra.Command {
-	cmd := &cobra.Command{Use: "certificates", Short: "Manage TLS certificates", Args: cobra.NoArgs}
-	cmd.AddCommand(renewCommand(p))
-	return cmd
+	return parentCommand("certificates", "Manage TLS certificates", renewCommand(p))
 }
 
 func renewCommand(p *plugin) *cobra.Command {

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/internal/cluster/permissions"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 )
@@ -88,8 +89,7 @@ func envCommand(p *plugin) *cobra.Command {
 	}
 	cmd.Flags().StringVar(&user, "user", "", "name of an EtcdUser")
 	cmd.Flags().StringVar(&relay.image, "image", "", "with --user, connect through a Pod with this etcd image")
-	cmd.Flags().StringToStringVar(&relay.labels, "pod-labels", nil,
-		"with --user, connect through a Pod with these labels, for a NetworkPolicy to match")
+	p.pod.addFlags(cmd.Flags())
 	return cmd
 }
 
@@ -100,7 +100,7 @@ func (p *plugin) printVariables(ctx context.Context, a *access) error {
 	}
 	for _, variable := range a.variables() {
 		name, value, _ := strings.Cut(variable, "=")
-		fmt.Fprintf(p.out, "export %s='%s'\n", name, value)
+		fmt.Fprintf(p.out, "export %s=%s\n", name, reasons.ShellQuote(value))
 	}
 	fmt.Fprintf(p.err, "# %s. Valid until you press Ctrl-C.\n%s", a.legend(), a.hint)
 	<-ctx.Done()

@@ -33,6 +33,7 @@ func historyCommand(p *plugin) *cobra.Command {
 		RunE:              func(cmd *cobra.Command, _ []string) error { return p.history(cmd.Context(), o) },
 	}
 	o.addFlags(cmd)
+	p.pod.addFlags(cmd.Flags())
 	cmd.Flags().StringVar(&o.since, "since", "", `revision or time to begin at, such as 4711, 2h or "2026-01-31 12:00"`)
 	cmd.Flags().Int64Var(&o.until, "until", 0, "revision to end at")
 	cmd.Flags().StringVarP(&o.output, "output", "o", "text", "output format: text, or json with one object a line")

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
 	"os/signal"
 	"runtime/debug"
@@ -38,8 +37,6 @@ func (o *keyOptions) addFlags(cmd *cobra.Command) {
 	flags.BoolVar(&o.noArchive, "no-archive", false, "use only etcd's own history, as when the backup storage is down")
 	flags.StringVar(&o.lineage, "lineage", "", "history of the archive to read, if not the cluster's own")
 	flags.StringVar(&o.relay.image, "image", "", "image of a temporary Pod: etcd's with --user, otherwise the operator's")
-	flags.StringToStringVar(&o.relay.labels, "pod-labels", nil,
-		"with --user, connect through a Pod with these labels, for a NetworkPolicy to match")
 	flags.BoolVarP(&o.yes, "yes", "y", false, "skip the confirmation prompt")
 	cmd.MarkFlagsMutuallyExclusive("user", "archive")
 	cmd.MarkFlagsMutuallyExclusive("no-archive", "archive")
@@ -178,8 +175,5 @@ func (p *plugin) connectionFlags(o keyOptions) []string {
 			flags = append(flags, flag[:]...)
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(o.relay.labels)) {
-		flags = append(flags, "--pod-labels", name+"="+o.relay.labels[name])
-	}
-	return flags
+	return append(flags, p.pod.arguments()...)
 }

@@ -158,7 +158,7 @@ func (r *archiveReader) start(ctx context.Context) error {
 		r.temporary = pod
 	}
 	if err != nil {
-		return fmt.Errorf("create a Pod to read the archive: %w", err)
+		return fmt.Errorf("create a Pod to read the archive: %w", explainRefusal(err))
 	}
 	fmt.Fprintf(p.err, "Reading the archive with the temporary Pod %s.\n", pod.Name)
 	starting, cancel := context.WithTimeout(ctx, readerStart)

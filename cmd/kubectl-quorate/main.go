@@ -113,7 +113,36 @@ func root(s streams) *cobra.Command {
 			cmd.AddCommand(sub)
 		}
 	}
+	cmd.InitDefaultCompletionCmd()
+	for _, sub := range cmd.Commands() {
+		requireSubcommand(sub)
+	}
 	return cmd
+}
+
+// parentCommand only groups other commands.
+func parentCommand(name, short string, subcommands ...*cobra.Command) *cobra.Command {
+	cmd := &cobra.Command{Use: name, Short: short}
+	cmd.AddCommand(subcommands...)
+	return cmd
+}
+
+// requireSubcommand makes a mistyped subcommand an error. Cobra would print the help and succeed.
+func requireSubcommand(cmd *cobra.Command) {
+	if !cmd.HasSubCommands() || cmd.Runnable() {
+		return
+	}
+	cmd.Args = cobra.ArbitraryArgs
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if len(args) == 0 {
+			return cmd.Help()
+		}
+		var names []string
+		for _, sub := range cmd.Commands() {
+			names = append(names, sub.Name())
+		}
+		return fmt.Errorf("unknown command %q for %q: use %s", args[0], cmd.CommandPath(), strings.Join(names, " or "))
+	}
 }
 
 // The help lists the commands of a group in the order below.

@@ -93,7 +93,7 @@ func TestNames_SeveralClusters(t *testing.T) {
 func TestHelp_GroupsEveryCommand(t *testing.T) {
 	var help strings.Builder
 	cmd := root(streams{in: strings.NewReader(""), out: &help, err: io.Discard})
-	if ungrouped := slices.IndexFunc(cmd.Commands(), func(c *cobra.Command) bool { return c.GroupID == "" }); ungrouped >= 0 {
+	if ungrouped := slices.IndexFunc(cmd.Commands(), func(c *cobra.Command) bool { return c.GroupID == "" && c.Name() != "completion" }); ungrouped >= 0 {
 		t.Errorf("%s is in no group", cmd.Commands()[ungrouped].Name())
 	}
 	cmd.SetArgs([]string{"--help"})

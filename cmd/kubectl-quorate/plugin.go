@@ -21,6 +21,7 @@ type plugin struct {
 	overrides clientcmd.ConfigOverrides
 	source    *gather.Reader
 	namespace string
+	pod       podOptions
 }
 
 // addFlags adds kubectl's standard connection flags.

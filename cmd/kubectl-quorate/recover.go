@@ -74,14 +74,16 @@ func (p *plugin) recover(ctx context.Context, o changeOptions, name string) erro
 // howToCheck explains how to make sure that a member is gone. Kubernetes cannot prove it: a node that is cut off keeps
 // running its containers, even after their Pods are deleted.
 func howToCheck(c *v1alpha1.EtcdCluster, m v1alpha1.MissingStatus) string {
-	pod := fmt.Sprintf("  Check that it has no Pod: kubectl get pod %s -n %s -o wide\n", m.Name, c.Namespace)
+	pod := fmt.Sprintf("  Check that it has no Pod: kubectl get pod %s -n %s -o wide\n", reasons.ShellQuote(m.Name),
+		c.Namespace)
 	if m.Node == nil {
 		return pod + "  Its node is not known, so check every node that is not Ready: kubectl get nodes\n" +
 			"  Such a node may still run etcd. Power it off or delete the machine.\n"
 	}
 	return pod + fmt.Sprintf("  Check its node: kubectl get node %s\n"+
 		"  A node that is NotReady or deleted may still run etcd. Confirm with your provider that the machine is powered\n"+
-		"  off or deleted, or log in to it and check that this prints no container: crictl ps --name etcd\n", *m.Node)
+		"  off or deleted, or log in to it and check that this prints no container: crictl ps --name etcd\n",
+		reasons.ShellQuote(*m.Node))
 }
 
 func onNode(m v1alpha1.MissingStatus) string {

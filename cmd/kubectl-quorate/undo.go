@@ -45,6 +45,7 @@ func undoCommand(p *plugin) *cobra.Command {
 		RunE:              func(cmd *cobra.Command, _ []string) error { return p.undo(cmd.Context(), o) },
 	}
 	o.addFlags(cmd)
+	p.pod.addFlags(cmd.Flags())
 	flags := cmd.Flags()
 	o.addModeFlags(flags)
 	flags.StringVar((*string)(&o.request.Leases), "leased-keys", "", "keys with a lease: skip (default of --revert), "+

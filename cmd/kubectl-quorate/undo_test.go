@@ -46,11 +46,13 @@ func TestUndo_PrintedCommands(t *testing.T) {
 	}
 	plan.Leased = 1
 	reverse := plan.Reverse(undo.Result{Revisions: undo.Revisions{{First: 11, Last: 12}}})
-	owner, tenant := keyOptions{cluster: "demo"}, keyOptions{user: "app", relay: relayOptions{labels: map[string]string{"a": "b"}}}
+	owner, tenant := keyOptions{cluster: "demo"}, keyOptions{user: "app"}
+	labeled := *p
+	labeled.pod.labels = map[string]string{"a": "b"}
 	for got, want := range map[string]string{
-		p.repeatLine(owner, plan):         `demo '/a b/' --revision 5 --lineage l --unchanged-since 9 --into $'-\x1b' -n shop --context prod`,
-		p.requestLine(owner, reverse):     `demo --revert 11-12 --leased-keys take -n shop --context prod -- $'-\x1b'`,
-		p.undoLine(tenant, query.Range{}): `'' --all-keys --user app -n shop --context prod --pod-labels a=b`,
+		p.repeatLine(owner, plan):               `demo '/a b/' --revision 5 --lineage l --unchanged-since 9 --into $'-\x1b' -n shop --context prod`,
+		p.requestLine(owner, reverse):           `demo --revert 11-12 --leased-keys take -n shop --context prod -- $'-\x1b'`,
+		labeled.undoLine(tenant, query.Range{}): `'' --all-keys --user app -n shop --context prod --pod-labels a=b`,
 	} {
 		if got != "kubectl quorate undo "+want {
 			t.Errorf("got  %s\nwant kubectl quorate undo %s", got, want)

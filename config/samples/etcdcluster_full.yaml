@@ -101,6 +101,21 @@ spec:
       # On GKE the namespace needs a ResourceQuota for it, such as config/manager/priority_quota.yaml.
       priorityClassName: system-cluster-critical
       terminationGracePeriodSeconds: 60
+      serviceAccountName: default
+      env:
+        - name: GOMEMLIMIT
+          value: 1600MiB
+  helperPods: # for backups, restores, recoveries and takeovers
+    serviceAccountName: default
+    resources:
+      requests:
+        cpu: 100m
+        memory: 256Mi
+      limits:
+        memory: 2Gi
+    # env:
+    #   - name: HTTPS_PROXY # only for object storage
+    #     value: http://proxy.example.com:3128
   # To take over a running etcd instead of starting empty. It excludes restore:
   # adopt:
   #   endpoints: ["http://etcd.shop.svc:2379"]

@@ -88,5 +88,5 @@ func supersede(a *v1alpha1.EtcdArchive, rivals []archive.Rival) string {
 		}
 	}
 	return fmt.Sprintf("%srun kubectl -n %s annotate --overwrite etcdarchive %s %s=%s", first, a.Namespace, a.Name,
-		jobs.AnnotationSupersedes, strings.Join(lineages, ","))
+		jobs.AnnotationSupersedes, reasons.ShellQuote(strings.Join(lineages, ",")))
 }

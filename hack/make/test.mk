@@ -15,6 +15,7 @@ unit: ## Run the tests that need neither root nor Kubernetes
 # Downloads run in the background. Compilations run one at a time, so that none repeats the work of another.
 .PHONY: test-programs
 test-programs:
+	@hack/make/check-machine.sh test
 	@echo "Preparing the tests. The first run downloads and compiles for several minutes."
 	@$(call prefetch,. $(if $(wildcard $(HELM)),,hack/tools/helm) $(if $(wildcard $(S3_SERVER)),,hack/tools/versitygw) \
 		$(if $(wildcard $(GCS_SERVER)),,hack/tools/fake-gcs-server)) \

@@ -17,8 +17,7 @@ refuse() {
 }
 
 check_local() {
-	[ "$(uname)" = Linux ] && [ "$(id -u)" = 0 ] || refuse "The local Kubernetes needs Linux and root." \
-		"To use the cluster of your kubeconfig instead, such as kind: make demo PROVIDER=current"
+	hack/make/check-machine.sh kubernetes
 	echo "Setting up a local Kubernetes with Quorate. The first run installs Debian packages and compiles for minutes."
 }
 

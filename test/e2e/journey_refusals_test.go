@@ -70,7 +70,7 @@ func (c *cluster) refusesAtOnce() {
 		"a flag that belongs to the operator": {
 			args: []string{"patch", "etcd", "demo", "--type=merge", "-p",
 				`{"spec":{"etcd":{"extraArgs":[{"name":"force-new-cluster","value":"true"}]}}}`},
-			want: "this flag is not in the allow-list",
+			want: "this flag cannot be set",
 		},
 		"an etcd that is too old": {
 			args: []string{"patch", "etcd", "demo", "--type=merge", "-p", `{"spec":{"version":"3.5.9"}}`},

@@ -11,7 +11,7 @@ const (
 	wantSleep      = "replicas cannot be 0: to stop all members and keep the data, set hibernated: true"
 	wantRelease    = "version must be a full etcd release number without a leading 'v'"
 	wantSupported  = "version must be 3.5.32 or later, 3.6.14 or later, or 3.7.2 or later"
-	wantAllowList  = "this flag is not in the allow-list"
+	wantFlagName   = "without leading dashes"
 	wantDuration   = "this flag takes a duration"
 	wantNumber     = "this flag takes a whole number"
 	wantVolume     = "a cluster with ephemeral storage cannot be hibernated"
@@ -152,7 +152,7 @@ func refusedSpecs() []specCase {
 	return slices.Concat(cases, refusedFlags(), refusedTLS(), refusedRepairs(), refusedRestores(), refusedTakeovers())
 }
 
-// refusedFlags are etcd flags that belong to the operator, would endanger the data, or do not exist.
+// refusedFlags are etcd flags that belong to the operator, or would endanger the data.
 func refusedFlags() []specCase {
 	var cases []specCase
 	for _, flag := range []string{
@@ -163,20 +163,21 @@ func refusedFlags() []specCase {
 		"peer-client-cert-auth", "auto-tls", "peer-auto-tls", "peer-skip-client-san-verification", "config-file",
 		"discovery", "discovery-srv", "discovery-token", "strict-reconfig-check", "pre-vote", "quota-backend-bytes",
 		"heartbeat-interval", "election-timeout", "snapshot-count", "auto-compaction-mode", "max-learners",
-		"feature-gates", "enable-pprof", "auth-token", "cors", "host-whitelist", "logger", "log-outputs",
-		"experimental-initial-corrupt-check", "downgrade-check-time", "ETCD_NAME", "ETCD_FORCE_NEW_CLUSTER",
-		"no-such-flag",
+		"host-whitelist", "logger", "log-outputs", "experimental-initial-corrupt-check", "version",
 	} {
-		for _, dashes := range []string{"", "-", "--"} {
-			cases = append(cases, specCase{
-				"the flag " + dashes + flag, extraArg(dashes+flag, "1"), wantAllowList,
-			})
-		}
+		cases = append(cases, specCase{"the flag " + flag, extraArg(flag, "1"), "this flag cannot be set: "},
+			specCase{"the flag -" + flag, extraArg("-"+flag, "1"), wantFlagName})
 	}
 	return append(cases,
+		specCase{"a variable as a flag", extraArg("ETCD_NAME", "a"), wantFlagName},
+		specCase{"a flag as a variable", `{podTemplate: {spec: {env: [{name: ETCD_FORCE_NEW_CLUSTER, value: "true"}]}}}`, "extraArgs"},
+		specCase{"a flag as a helper's variable", `{helperPods: {env: [{name: ETCD_WAL_DIR, value: /}]}}`, "extraArgs"},
+		specCase{"the operator's variable", `{podTemplate: {spec: {env: [{name: INITIAL_CLUSTER_STATE, value: new}]}}}`, "the operator sets"},
+		specCase{"the operator's feature gate", extraArg("feature-gates", "CompactHashCheck=false"), "detect corrupt data"},
+		specCase{"a feature gate without a value", extraArg("feature-gates", "LeaseCheckpoint"), "takes a list"},
 		specCase{"an allowed flag with dashes", extraArg("--log-level", "debug"), "without leading dashes"},
-		specCase{"an allowed flag with its value in the name", extraArg("log-level=debug", "debug"), wantAllowList},
-		specCase{"a second flag in the name", extraArg("log-level --force-new-cluster", "debug"), wantAllowList},
+		specCase{"an allowed flag with its value in the name", extraArg("log-level=debug", "debug"), wantFlagName},
+		specCase{"a second flag in the name", extraArg("log-level --force-new-cluster", "debug"), wantFlagName},
 		specCase{"an unknown log level",
 			extraArg("log-level", "verbose"), "log-level must be debug, info, warn, error, panic or fatal"},
 		specCase{"an unknown level of metrics", extraArg("metrics", "all"), "metrics must be basic or extensive"},

@@ -84,6 +84,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.GCSDestinationApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("Happening"):
 		return &apiv1alpha1.HappeningApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("HelperPods"):
+		return &apiv1alpha1.HelperPodsApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ImageSpec"):
 		return &apiv1alpha1.ImageSpecApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("InheritedMetadata"):

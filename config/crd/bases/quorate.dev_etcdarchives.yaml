@@ -404,7 +404,7 @@ spec:
               serviceAccountName:
                 description: |-
                   serviceAccountName is the ServiceAccount of the backup Pods. Set it to use workload identity. If unset, the Pods
-                  use the namespace's default ServiceAccount without a token.
+                  use the one in the cluster's spec.helperPods, without a token.
                 maxLength: 253
                 type: string
                 x-kubernetes-validations:

@@ -504,13 +504,13 @@ spec:
                         <= duration(''50s'')))'
                   extraArgs:
                     description: |-
-                      extraArgs sets additional etcd flags from an allow-list. Use the etcd 3.7 names; the operator translates them for
-                      older versions. For example, set enable-grpc-gateway to "true" for HTTP/JSON clients such as Patroni, APISIX and
-                      OpenStack. See https://github.com/quorate/quorate/blob/main/docs/reference/extra-args.md
+                      extraArgs sets additional etcd flags, except those that the operator manages or that endanger the data. Use the
+                      etcd 3.7 names; the operator translates them for older versions. For example, set enable-grpc-gateway to "true"
+                      for HTTP/JSON clients such as Patroni, APISIX and OpenStack.
+                      See https://github.com/quorate/quorate/blob/main/docs/reference/extra-args.md
                     items:
-                      description: ExtraArg is an etcd flag. Values are validated
-                        too, because one that etcd cannot parse would crash every
-                        member.
+                      description: ExtraArg is an etcd flag. The values of common
+                        flags are validated, and etcd checks the others when it starts.
                       properties:
                         name:
                           description: name is the etcd 3.7 name of the flag, without
@@ -519,32 +519,35 @@ spec:
                           minLength: 1
                           type: string
                           x-kubernetes-validations:
-                          - message: 'this flag is not in the allow-list: flags for
-                              identity, membership, URLs, the data directory, TLS
-                              and durability are managed by the operator, and compaction,
-                              the quota, the snapshot count, Raft timeouts, the TLS
-                              version and cipher suites have their own fields, such
-                              as etcd.autoCompaction and tls.minVersion. Allowed,
-                              without leading dashes: auth-token-ttl, backend-batch-interval,
-                              backend-batch-limit, backend-bbolt-freelist-type, bcrypt-cost,
-                              compaction-batch-limit, compaction-sleep-interval, enable-grpc-gateway,
-                              grpc-keepalive-interval, grpc-keepalive-min-time, grpc-keepalive-timeout,
-                              log-level, max-concurrent-streams, max-request-bytes,
-                              max-snapshots, max-txn-ops, max-wals, metrics, snapshot-catchup-entries,
-                              warning-apply-duration, warning-unary-request-duration,
-                              watch-progress-notify-interval'
-                            rule: self in ['auth-token-ttl', 'backend-batch-interval',
-                              'backend-batch-limit', 'backend-bbolt-freelist-type',
-                              'bcrypt-cost', 'compaction-batch-limit', 'compaction-sleep-interval',
-                              'enable-grpc-gateway', 'grpc-keepalive-interval', 'grpc-keepalive-min-time',
-                              'grpc-keepalive-timeout', 'log-level', 'max-concurrent-streams',
-                              'max-request-bytes', 'max-snapshots', 'max-txn-ops',
-                              'max-wals', 'metrics', 'snapshot-catchup-entries', 'warning-apply-duration',
-                              'warning-unary-request-duration', 'watch-progress-notify-interval']
+                          - message: name must be only the name of a flag, without
+                              leading dashes, such as max-txn-ops
+                            rule: self.matches('^[a-z][-a-z0-9]*$')
+                          - message: 'this flag cannot be set: the operator manages
+                              identity, membership and the data directory'
+                            rule: '!self.matches(''^(name|data-dir|wal-dir|config-file|initial-cluster.*|discovery.*|proxy.*|force-new-cluster|max-learners|strict-reconfig-check)$'')'
+                          - message: 'this flag cannot be set: the operator sets the
+                              addresses on which it and the clients reach members'
+                            rule: '!self.matches(''^(.*-urls|host-whitelist)$'')'
+                          - message: 'this flag cannot be set: the operator manages
+                              TLS, which spec.tls configures'
+                            rule: '!self.matches(''^((.*-)?(cert|key|ca|crl)-file|.*cert-(auth|allowed-.*|validity)|.*auto-tls|peer-skip-client-san-verification|tls-max-version)$'')'
+                          - message: 'this flag cannot be set: it has its own field
+                              in spec.etcd or spec.tls'
+                            rule: '!self.matches(''^(quota-backend-bytes|snapshot-count|heartbeat-interval|election-timeout|auto-compaction-.*|tls-min-version|cipher-suites)$'')'
+                          - message: 'this flag cannot be set: it can lose acknowledged
+                              writes or disrupt the quorum'
+                            rule: '!self.matches(''^(unsafe-.*|pre-vote|enable-v2|v2-deprecation)$'')'
+                          - message: 'this flag cannot be set: etcd must run and log
+                              to standard error, where the operator reads why it failed'
+                            rule: '!self.matches(''^(logger|log-outputs|.*log-rotation.*|version|help|h)$'')'
+                          - message: 'this flag cannot be set: the operator adds this
+                              prefix where etcd needs it, so use the flag or feature
+                              gate of etcd 3.7'
+                            rule: '!self.matches(''^(experimental-.*)$'')'
                         value:
                           description: value is the value of the flag.
                           example: "1024"
-                          maxLength: 128
+                          maxLength: 512
                           minLength: 1
                           oneOf:
                           - enum:
@@ -591,6 +594,13 @@ spec:
                         message: enable-grpc-gateway must be true or false
                         rule: self.name != 'enable-grpc-gateway' || self.value in
                           ['true', 'false']
+                      - fieldPath: .value
+                        message: feature-gates takes a list such as LeaseCheckpoint=true,LeaseCheckpointPersist=true
+                        rule: self.name != 'feature-gates' || self.value.matches('^[A-Za-z0-9]+=(true|false)(,[A-Za-z0-9]+=(true|false))*$')
+                      - fieldPath: .value
+                        message: 'the operator sets InitialCorruptCheck and CompactHashCheck,
+                          which detect corrupt data: remove them'
+                        rule: self.name != 'feature-gates' || !self.value.matches('(^|,)(InitialCorruptCheck|CompactHashCheck)=')
                     maxItems: 32
                     type: array
                     x-kubernetes-list-map-keys:
@@ -678,6 +688,280 @@ spec:
                     ''h'')) + (timestamp(self.heartbeatInterval.contains(''d'') ?
                     int(self.heartbeatInterval.split(''d'')[0]) * 82800 : 0) - timestamp(0)))
                     : duration(''100ms'')).getMilliseconds()'
+              helperPods:
+                description: |-
+                  helperPods sets the resources, ServiceAccount and environment of the Pods for backups, restores, recoveries and
+                  takeovers. They take their labels, annotations, security context and nodes from podTemplate.
+                properties:
+                  env:
+                    description: |-
+                      env adds environment variables to every container. Set HTTPS_PROXY to reach object storage through a proxy.
+                      Connections to etcd never use it.
+                    items:
+                      description: EnvVar represents an environment variable present
+                        in a Container.
+                      properties:
+                        name:
+                          description: |-
+                            Name of the environment variable.
+                            May consist of any printable ASCII characters except '='.
+                          type: string
+                        value:
+                          description: |-
+                            Variable references $(VAR_NAME) are expanded
+                            using the previously defined environment variables in the container and
+                            any service environment variables. If a variable cannot be resolved,
+                            the reference in the input string will be unchanged. Double $$ are reduced
+                            to a single $, which allows for escaping the $(VAR_NAME) syntax: i.e.
+                            "$$(VAR_NAME)" will produce the string literal "$(VAR_NAME)".
+                            Escaped references will never be expanded, regardless of whether the variable
+                            exists or not.
+                            Defaults to "".
+                          type: string
+                        valueFrom:
+                          description: Source for the environment variable's value.
+                            Cannot be used if value is not empty.
+                          properties:
+                            configMapKeyRef:
+                              description: Selects a key of a ConfigMap.
+                              properties:
+                                key:
+                                  description: |-
+                                    The key to select from the ConfigMap's Data field.
+                                    Keys in the BinaryData field are not currently propagated to container env vars.
+                                  type: string
+                                name:
+                                  default: ""
+                                  description: |-
+                                    Name of the referent.
+                                    This field is effectively required, but due to backwards compatibility is
+                                    allowed to be empty. Instances of this type with an empty value here are
+                                    almost certainly wrong.
+                                    More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                                  type: string
+                                optional:
+                                  description: Specify whether the ConfigMap or its
+                                    key must be defined
+                                  type: boolean
+                              required:
+                              - key
+                              type: object
+                              x-kubernetes-map-type: atomic
+                            fieldRef:
+                              description: |-
+                                Selects a field of the pod: supports metadata.name, metadata.namespace, `metadata.labels['<KEY>']`, `metadata.annotations['<KEY>']`,
+                                spec.nodeName, spec.serviceAccountName, status.hostIP, status.podIP, status.podIPs.
+                              properties:
+                                apiVersion:
+                                  description: Version of the schema the FieldPath
+                                    is written in terms of, defaults to "v1".
+                                  type: string
+                                fieldPath:
+                                  description: Path of the field to select in the
+                                    specified API version.
+                                  type: string
+                              required:
+                              - fieldPath
+                              type: object
+                              x-kubernetes-map-type: atomic
+                            fileKeyRef:
+                              description: |-
+                                FileKeyRef selects a key of the env file.
+                                Requires the EnvFiles feature gate to be enabled.
+                              properties:
+                                key:
+                                  description: |-
+                                    The key within the env file. An invalid key will prevent the pod from starting.
+                                    The keys defined within a source may consist of any printable ASCII characters except '='.
+                                    During Alpha stage of the EnvFiles feature gate, the key size is limited to 128 characters.
+                                  type: string
+                                optional:
+                                  default: false
+                                  description: |-
+                                    Specify whether the file or its key must be defined. If the file or key
+                                    does not exist, then the env var is not published.
+                                    If optional is set to true and the specified key does not exist,
+                                    the environment variable will not be set in the Pod's containers.
+
+                                    If optional is set to false and the specified key does not exist,
+                                    an error will be returned during Pod creation.
+                                  type: boolean
+                                path:
+                                  description: |-
+                                    The path within the volume from which to select the file.
+                                    Must be relative and may not contain the '..' path or start with '..'.
+                                  type: string
+                                volumeName:
+                                  description: The name of the volume mount containing
+                                    the env file.
+                                  type: string
+                              required:
+                              - key
+                              - path
+                              - volumeName
+                              type: object
+                              x-kubernetes-map-type: atomic
+                            resourceFieldRef:
+                              description: |-
+                                Selects a resource of the container: only resources limits and requests
+                                (limits.cpu, limits.memory, limits.ephemeral-storage, requests.cpu, requests.memory and requests.ephemeral-storage) are currently supported.
+                              properties:
+                                containerName:
+                                  description: 'Container name: required for volumes,
+                                    optional for env vars'
+                                  type: string
+                                divisor:
+                                  anyOf:
+                                  - type: integer
+                                  - type: string
+                                  description: Specifies the output format of the
+                                    exposed resources, defaults to "1"
+                                  oneOf:
+                                  - enum:
+                                    - a quantity such as 500m (for 0.5 CPUs) or 1.5Gi
+                                  - multipleOf: 1
+                                  pattern: ^$|^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                                  x-kubernetes-int-or-string: true
+                                  x-kubernetes-validations:
+                                  - message: 'must be a quantity such as 2Gi of memory
+                                      or 500m of CPU (units: Ki, Mi, Gi, Ti, or k,
+                                      M, G, T)'
+                                    rule: self == '' || (isQuantity(string(self)))
+                                resource:
+                                  description: 'Required: resource to select'
+                                  type: string
+                              required:
+                              - resource
+                              type: object
+                              x-kubernetes-map-type: atomic
+                            secretKeyRef:
+                              description: Selects a key of a secret in the pod's
+                                namespace
+                              properties:
+                                key:
+                                  description: The key of the secret to select from.  Must
+                                    be a valid secret key.
+                                  type: string
+                                name:
+                                  default: ""
+                                  description: |-
+                                    Name of the referent.
+                                    This field is effectively required, but due to backwards compatibility is
+                                    allowed to be empty. Instances of this type with an empty value here are
+                                    almost certainly wrong.
+                                    More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                                  type: string
+                                optional:
+                                  description: Specify whether the Secret or its key
+                                    must be defined
+                                  type: boolean
+                              required:
+                              - key
+                              type: object
+                              x-kubernetes-map-type: atomic
+                          type: object
+                      required:
+                      - name
+                      type: object
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
+                    x-kubernetes-validations:
+                    - message: 'etcd reads ETCD_* variables as flags: set the flag
+                        in spec.etcd.extraArgs instead'
+                      rule: self.all(e, !e.name.startsWith('ETCD_'))
+                  resources:
+                    description: |-
+                      resources sets the requests and limits of every container. By default, a Pod that restores or recovers data gets
+                      the members' resources, and the others get the members' limits with small requests.
+                    properties:
+                      claims:
+                        description: |-
+                          Claims lists the names of resources, defined in spec.resourceClaims,
+                          that are used by this container.
+
+                          This field depends on the
+                          DynamicResourceAllocation feature gate.
+
+                          This field is immutable. It can only be set for containers.
+                        items:
+                          description: ResourceClaim references one entry in PodSpec.ResourceClaims.
+                          properties:
+                            name:
+                              description: |-
+                                Name must match the name of one entry in pod.spec.resourceClaims of
+                                the Pod where this field is used. It makes that resource available
+                                inside a container.
+                              type: string
+                            request:
+                              description: |-
+                                Request is the name chosen for a request in the referenced claim.
+                                If empty, everything from the claim is made available, otherwise
+                                only the result of this request.
+                              type: string
+                          required:
+                          - name
+                          type: object
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - name
+                        x-kubernetes-list-type: map
+                      limits:
+                        additionalProperties:
+                          anyOf:
+                          - type: integer
+                          - type: string
+                          oneOf:
+                          - enum:
+                            - a quantity such as 500m (for 0.5 CPUs) or 1.5Gi
+                          - multipleOf: 1
+                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                          x-kubernetes-int-or-string: true
+                          x-kubernetes-validations:
+                          - message: 'must be a quantity such as 2Gi of memory or
+                              500m of CPU (units: Ki, Mi, Gi, Ti, or k, M, G, T)'
+                            rule: isQuantity(string(self))
+                        description: |-
+                          Limits describes the maximum amount of compute resources allowed.
+                          More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                        maxProperties: 12
+                        type: object
+                      requests:
+                        additionalProperties:
+                          anyOf:
+                          - type: integer
+                          - type: string
+                          oneOf:
+                          - enum:
+                            - a quantity such as 500m (for 0.5 CPUs) or 1.5Gi
+                          - multipleOf: 1
+                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                          x-kubernetes-int-or-string: true
+                          x-kubernetes-validations:
+                          - message: 'must be a quantity such as 2Gi of memory or
+                              500m of CPU (units: Ki, Mi, Gi, Ti, or k, M, G, T)'
+                            rule: isQuantity(string(self))
+                        description: |-
+                          Requests describes the minimum amount of compute resources required.
+                          If Requests is omitted for a container, it defaults to Limits if that is explicitly specified,
+                          otherwise to an implementation-defined value. Requests cannot exceed Limits.
+                          More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                        maxProperties: 12
+                        type: object
+                    type: object
+                  serviceAccountName:
+                    description: |-
+                      serviceAccountName is the ServiceAccount of the Pods. Its token is not mounted. Defaults to the members'. The
+                      serviceAccountName of an EtcdArchive or of spec.restore takes precedence.
+                    maxLength: 253
+                    type: string
+                    x-kubernetes-validations:
+                    - message: 'must be the name of a ServiceAccount in this namespace:
+                        lower-case letters, digits, ''-'' and ''.'''
+                      rule: self == '' || (self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$'))
+                type: object
               hibernated:
                 description: |-
                   hibernated stops all member Pods and keeps the volumes, Services and certificates. A membership change in
@@ -2139,6 +2423,189 @@ spec:
                                 x-kubernetes-list-type: atomic
                             type: object
                         type: object
+                      env:
+                        description: |-
+                          env adds environment variables to the etcd container, such as GOMEMLIMIT. For etcd's own settings, use
+                          spec.etcd. Members never use a proxy.
+                        items:
+                          description: EnvVar represents an environment variable present
+                            in a Container.
+                          properties:
+                            name:
+                              description: |-
+                                Name of the environment variable.
+                                May consist of any printable ASCII characters except '='.
+                              type: string
+                            value:
+                              description: |-
+                                Variable references $(VAR_NAME) are expanded
+                                using the previously defined environment variables in the container and
+                                any service environment variables. If a variable cannot be resolved,
+                                the reference in the input string will be unchanged. Double $$ are reduced
+                                to a single $, which allows for escaping the $(VAR_NAME) syntax: i.e.
+                                "$$(VAR_NAME)" will produce the string literal "$(VAR_NAME)".
+                                Escaped references will never be expanded, regardless of whether the variable
+                                exists or not.
+                                Defaults to "".
+                              type: string
+                            valueFrom:
+                              description: Source for the environment variable's value.
+                                Cannot be used if value is not empty.
+                              properties:
+                                configMapKeyRef:
+                                  description: Selects a key of a ConfigMap.
+                                  properties:
+                                    key:
+                                      description: |-
+                                        The key to select from the ConfigMap's Data field.
+                                        Keys in the BinaryData field are not currently propagated to container env vars.
+                                      type: string
+                                    name:
+                                      default: ""
+                                      description: |-
+                                        Name of the referent.
+                                        This field is effectively required, but due to backwards compatibility is
+                                        allowed to be empty. Instances of this type with an empty value here are
+                                        almost certainly wrong.
+                                        More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                                      type: string
+                                    optional:
+                                      description: Specify whether the ConfigMap or
+                                        its key must be defined
+                                      type: boolean
+                                  required:
+                                  - key
+                                  type: object
+                                  x-kubernetes-map-type: atomic
+                                fieldRef:
+                                  description: |-
+                                    Selects a field of the pod: supports metadata.name, metadata.namespace, `metadata.labels['<KEY>']`, `metadata.annotations['<KEY>']`,
+                                    spec.nodeName, spec.serviceAccountName, status.hostIP, status.podIP, status.podIPs.
+                                  properties:
+                                    apiVersion:
+                                      description: Version of the schema the FieldPath
+                                        is written in terms of, defaults to "v1".
+                                      type: string
+                                    fieldPath:
+                                      description: Path of the field to select in
+                                        the specified API version.
+                                      type: string
+                                  required:
+                                  - fieldPath
+                                  type: object
+                                  x-kubernetes-map-type: atomic
+                                fileKeyRef:
+                                  description: |-
+                                    FileKeyRef selects a key of the env file.
+                                    Requires the EnvFiles feature gate to be enabled.
+                                  properties:
+                                    key:
+                                      description: |-
+                                        The key within the env file. An invalid key will prevent the pod from starting.
+                                        The keys defined within a source may consist of any printable ASCII characters except '='.
+                                        During Alpha stage of the EnvFiles feature gate, the key size is limited to 128 characters.
+                                      type: string
+                                    optional:
+                                      default: false
+                                      description: |-
+                                        Specify whether the file or its key must be defined. If the file or key
+                                        does not exist, then the env var is not published.
+                                        If optional is set to true and the specified key does not exist,
+                                        the environment variable will not be set in the Pod's containers.
+
+                                        If optional is set to false and the specified key does not exist,
+                                        an error will be returned during Pod creation.
+                                      type: boolean
+                                    path:
+                                      description: |-
+                                        The path within the volume from which to select the file.
+                                        Must be relative and may not contain the '..' path or start with '..'.
+                                      type: string
+                                    volumeName:
+                                      description: The name of the volume mount containing
+                                        the env file.
+                                      type: string
+                                  required:
+                                  - key
+                                  - path
+                                  - volumeName
+                                  type: object
+                                  x-kubernetes-map-type: atomic
+                                resourceFieldRef:
+                                  description: |-
+                                    Selects a resource of the container: only resources limits and requests
+                                    (limits.cpu, limits.memory, limits.ephemeral-storage, requests.cpu, requests.memory and requests.ephemeral-storage) are currently supported.
+                                  properties:
+                                    containerName:
+                                      description: 'Container name: required for volumes,
+                                        optional for env vars'
+                                      type: string
+                                    divisor:
+                                      anyOf:
+                                      - type: integer
+                                      - type: string
+                                      description: Specifies the output format of
+                                        the exposed resources, defaults to "1"
+                                      oneOf:
+                                      - enum:
+                                        - a quantity such as 500m (for 0.5 CPUs) or
+                                          1.5Gi
+                                      - multipleOf: 1
+                                      pattern: ^$|^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                                      x-kubernetes-int-or-string: true
+                                      x-kubernetes-validations:
+                                      - message: 'must be a quantity such as 2Gi of
+                                          memory or 500m of CPU (units: Ki, Mi, Gi,
+                                          Ti, or k, M, G, T)'
+                                        rule: self == '' || (isQuantity(string(self)))
+                                    resource:
+                                      description: 'Required: resource to select'
+                                      type: string
+                                  required:
+                                  - resource
+                                  type: object
+                                  x-kubernetes-map-type: atomic
+                                secretKeyRef:
+                                  description: Selects a key of a secret in the pod's
+                                    namespace
+                                  properties:
+                                    key:
+                                      description: The key of the secret to select
+                                        from.  Must be a valid secret key.
+                                      type: string
+                                    name:
+                                      default: ""
+                                      description: |-
+                                        Name of the referent.
+                                        This field is effectively required, but due to backwards compatibility is
+                                        allowed to be empty. Instances of this type with an empty value here are
+                                        almost certainly wrong.
+                                        More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                                      type: string
+                                    optional:
+                                      description: Specify whether the Secret or its
+                                        key must be defined
+                                      type: boolean
+                                  required:
+                                  - key
+                                  type: object
+                                  x-kubernetes-map-type: atomic
+                              type: object
+                          required:
+                          - name
+                          type: object
+                        maxItems: 64
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - name
+                        x-kubernetes-list-type: map
+                        x-kubernetes-validations:
+                        - message: 'etcd reads ETCD_* variables as flags: set the
+                            flag in spec.etcd.extraArgs instead'
+                          rule: self.all(e, !e.name.startsWith('ETCD_'))
+                        - message: 'the operator sets the ETCDCTL_* and INITIAL_CLUSTER*
+                            variables: remove them'
+                          rule: self.all(e, !e.name.startsWith('ETCDCTL_') && !e.name.startsWith('INITIAL_CLUSTER'))
                       nodeSelector:
                         additionalProperties:
                           type: string
@@ -2480,6 +2947,16 @@ spec:
                                 type: string
                             type: object
                         type: object
+                      serviceAccountName:
+                        description: |-
+                          serviceAccountName is the ServiceAccount of the Pods. Its token is not mounted. Defaults to the namespace's
+                          default ServiceAccount.
+                        maxLength: 253
+                        type: string
+                        x-kubernetes-validations:
+                        - message: 'must be the name of a ServiceAccount in this namespace:
+                            lower-case letters, digits, ''-'' and ''.'''
+                          rule: self == '' || (self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$'))
                       terminationGracePeriodSeconds:
                         description: |-
                           terminationGracePeriodSeconds is the time that etcd gets to transfer leadership and shut down, from 30 to 600.
@@ -4682,7 +5159,7 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
             type: object
-        title: EtcdCluster, schema revision 5
+        title: EtcdCluster, schema revision 7
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must be a DNS-1035 label (lower-case letters, digits

@@ -1,6 +1,7 @@
 package resources
 
 import (
+	"bytes"
 	"os"
 	"regexp"
 	"slices"
@@ -72,6 +73,9 @@ func policiesOfTheManual(t *testing.T) []networkingv1.NetworkPolicy {
 		var p networkingv1.NetworkPolicy
 		if err := yaml.UnmarshalStrict(found[1], &p); err != nil {
 			t.Fatal(err)
+		}
+		if bytes.Contains(found[1], []byte("matchLabels")) {
+			t.Errorf("%s has matchLabels, to which Kustomize adds its common labels: use matchExpressions", p.Name)
 		}
 		policies = append(policies, p)
 	}

@@ -62,6 +62,8 @@ func (scc restrictedV2) refuses(s corev1.PodSpec) (why []string) {
 func everyPod(observed *state.Cluster) map[string]corev1.PodSpec {
 	c, a, restored := observed.Object, spectest.Archive(), spectest.Recovery()
 	restored.Restore = &state.Restore{Archive: v1alpha1.ArchiveLocation{Destination: a.Spec.Destination}}
+	takeover := spectest.Recovery()
+	takeover.Restore = &state.Restore{Adopt: &state.TakeoverOrigin{}}
 	start := state.Start{Trust: spectest.Trust, PlatformIDs: observed.PlatformIDs}
 	return map[string]corev1.PodSpec{
 		"a member":       member.Pod(c, spectest.Bootstrapped(c, 0, "3.6.16"), start).Spec,
@@ -70,7 +72,32 @@ func everyPod(observed *state.Cluster) map[string]corev1.PodSpec {
 		"a restore":      jobs.SalvagePod(observed, restored).Spec,
 		"an archiver":    jobs.Archiver(observed, a).Spec.Template.Spec,
 		"a restore test": jobs.ArchiveKeeper(observed, a, nil).Spec.JobTemplate.Spec.Template.Spec,
+		"a holder":       jobs.HolderPod(observed, "demo-0-a", "", true).Spec,
+		"a listing":      jobs.ArchiveList(observed, "list", restored.Restore.Archive).Spec,
+		"a reader":       jobs.ArchiveReader(observed, "read", restored.Restore.Archive).Spec,
+		"a relay":        jobs.UserRelay(observed, &v1alpha1.EtcdUser{}, "relay", "etcd").Spec,
+		"a takeover":     jobs.SalvagePod(observed, takeover).Spec,
 		"a backup":       jobs.BackupJob(observed, a, &v1alpha1.EtcdBackup{}).Spec.Template.Spec,
+	}
+}
+
+func TestHelperPods_TakeTheUsersSettings(t *testing.T) {
+	c := spectest.Cluster(spectest.PodSpec(v1alpha1.PodSpec{ServiceAccountName: new("etcd")}))
+	for name, pod := range everyPod(spectest.Observed(c)) {
+		if pod.ServiceAccountName != "etcd" || *pod.AutomountServiceAccountToken {
+			t.Errorf("%s runs as %q, want the members' ServiceAccount without its token", name, pod.ServiceAccountName)
+		}
+	}
+	size := corev1.ResourceList{corev1.ResourceCPU: *spectest.Quantity("2"), corev1.ResourceMemory: *spectest.Quantity("3Gi")}
+	resources, proxy := corev1.ResourceRequirements{Requests: size, Limits: size}, corev1.EnvVar{Name: "HTTPS_PROXY", Value: "proxy"}
+	c.Spec.HelperPods = &v1alpha1.HelperPods{ServiceAccountName: new("backup"), Resources: &resources, Env: []corev1.EnvVar{proxy}}
+	for name, pod := range everyPod(spectest.Observed(c)) {
+		for _, container := range append(pod.InitContainers, pod.Containers...) {
+			got := []bool{pod.ServiceAccountName == "backup", cmp.Equal(container.Resources, resources), slices.Contains(container.Env, proxy)}
+			if slices.Contains(got, name == "a member") {
+				t.Errorf("container %s of %s has the ServiceAccount, resources and variable: %v", container.Name, name, got)
+			}
+		}
 	}
 }
 

@@ -21,13 +21,17 @@ import (
 // Settings are the parts of an EtcdCluster's spec that backup Pods copy.
 type Settings struct {
 	PodTemplate       *v1alpha1.PodTemplate       `json:"podTemplate,omitempty"`
+	HelperPods        *v1alpha1.HelperPods        `json:"helperPods,omitempty"`
 	Image             *v1alpha1.ImageSpec         `json:"image,omitempty"`
 	InheritedMetadata *v1alpha1.InheritedMetadata `json:"inheritedMetadata,omitempty"`
 }
 
 // SettingsOf returns what the cluster's spec asks for.
 func SettingsOf(c *v1alpha1.EtcdCluster) Settings {
-	return Settings{PodTemplate: c.Spec.PodTemplate, Image: c.Spec.Image, InheritedMetadata: c.Spec.InheritedMetadata}
+	return Settings{
+		PodTemplate: c.Spec.PodTemplate, HelperPods: c.Spec.HelperPods, Image: c.Spec.Image,
+		InheritedMetadata: c.Spec.InheritedMetadata,
+	}
 }
 
 // ReadSettings returns the settings that the archive's Pods have; nil if none are recorded.
@@ -57,6 +61,7 @@ func (s Settings) Record(keeper *batchv1.CronJob) {
 func (s Settings) In(c *v1alpha1.EtcdCluster) *v1alpha1.EtcdCluster {
 	c = c.DeepCopy()
 	c.Spec.PodTemplate, c.Spec.Image, c.Spec.InheritedMetadata = s.PodTemplate, s.Image, s.InheritedMetadata
+	c.Spec.HelperPods = s.HelperPods
 	return c
 }
 

@@ -48,7 +48,7 @@ func edit(c *state.Cluster, m state.Member) state.Difference {
 
 // outdated reports whether the Pod was created from a different template than it would be now, ignoring labels.
 func outdated(c *state.Cluster, m state.Member) bool {
-	d := member.Compare(m.Pod.Applied, desiredTemplate(c, m))
+	d := member.Compare(m.Pod.Applied, member.KeepTuning(desiredTemplate(c, m), provenTuning(c, m)))
 	d.Metadata = false
 	return !d.None()
 }

@@ -122,6 +122,7 @@ func currentList(c *state.Cluster) string {
 // launch prepares the start of a member that has no Pod.
 func launch(c *state.Cluster, m state.Member) steps.Launch {
 	l := steps.Launch{Incarnation: incarnation(c, m), Start: start(c, m), First: dataMissing(c, m)}
+	l.Start.Tuning = provenTuning(c, m)
 	if !c.Ephemeral() {
 		l.Volume = metadata.VolumeName(c.Object.Name, m.Slot, m.ID)
 	}

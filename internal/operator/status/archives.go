@@ -48,6 +48,7 @@ func missingArchive(c *state.Cluster) reasons.Problems {
 	}
 	return reasons.Problems{
 		reasons.ArchiveMissing.With(fmt.Sprintf("EtcdArchive %s no longer exists, so %s", name, effect)).About(name).
-			Do(reasons.RecreateArchive.With(c.Object.Namespace, c.Object.Name, v1alpha1.AnnotationRetiredArchive, name)),
+			Do(reasons.RecreateArchive.With(c.Object.Namespace, c.Object.Name, v1alpha1.AnnotationRetiredArchive,
+				reasons.ShellQuote(name))),
 	}
 }

@@ -73,7 +73,7 @@ func (t *translation) options() {
 	t.compareLimits()
 	for _, name := range t.config.variables {
 		if strings.HasPrefix(name, "GO") || strings.HasSuffix(strings.ToUpper(name), "_PROXY") {
-			t.skip("%s: members take no environment variables.", name)
+			t.skip("%s: if the members need it, add it to podTemplate.spec.env. They never use a proxy.", name)
 		}
 	}
 	for _, what := range slices.Compact(t.config.unread) {

@@ -9,7 +9,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -202,9 +201,9 @@ func archivePod(
 		EmptyDir: &corev1.EmptyDirVolumeSource{},
 	}})
 	mounts = append(mounts, corev1.VolumeMount{Name: workVolume, MountPath: workPath})
-	container := helper(c, helperContainer, image, command, mounts...)
-	container.Resources = archiveResources(c)
-	pod.Spec.Containers, pod.Spec.Volumes = []corev1.Container{container}, volumes
+	pod.Spec.Containers = []corev1.Container{helper(c, helperContainer, image, command, mounts...)}
+	pod.Spec.Volumes = volumes
+	setResources(&pod.Spec, c, archiveResources(c))
 	labels := metadata.Merge(member.UserMetadata(c).Labels, archiveLabels(a, component))
 	reachStore(labels, &pod.Spec, v1alpha1.ArchiveLocation{
 		Destination: a.Spec.Destination, ServiceAccountName: a.Spec.ServiceAccountName, Encryption: a.Spec.Encryption,
@@ -215,30 +214,6 @@ func archivePod(
 	return corev1.PodTemplateSpec{
 		ObjectMeta: metav1.ObjectMeta{Labels: labels, Annotations: pod.Annotations}, Spec: pod.Spec,
 	}
-}
-
-// archiveResources are the resources of other helpers with smaller requests, because an archiver runs all the time. Its
-// Pods may use as much of the node's disk as members, because they keep copies of the database there.
-func archiveResources(c *v1alpha1.EtcdCluster) corev1.ResourceRequirements {
-	r := helperResources(c)
-	for name, enough := range map[corev1.ResourceName]resource.Quantity{
-		corev1.ResourceCPU: resource.MustParse("20m"), corev1.ResourceMemory: resource.MustParse("64Mi"),
-	} {
-		if request := r.Requests[name]; request.Cmp(enough) > 0 {
-			r.Requests[name] = enough
-		}
-	}
-	members := member.ContainerResources(member.PodTemplateSpec(c).Resources)
-	r.Requests = member.MergedQuantities(r.Requests, diskOf(members.Requests))
-	r.Limits = member.MergedQuantities(r.Limits, diskOf(members.Limits))
-	return r
-}
-
-func diskOf(list corev1.ResourceList) corev1.ResourceList {
-	if disk, given := list[corev1.ResourceEphemeralStorage]; given {
-		return corev1.ResourceList{corev1.ResourceEphemeralStorage: disk}
-	}
-	return nil
 }
 
 // besideArchive schedules the Pods of an archive on the same node if possible, because most volumes can be attached to

@@ -127,10 +127,9 @@ func restoreTestPod(
 	}
 	pod := archivePod(observed, a, component, member.Image(observed, ptr.Deref(c.Status.Version, "")),
 		command, volumes, mounts)
-	install := helper(c, "install", observed.OperatorImage,
-		[]string{OperatorProgram, "install", program, ArchiveProgram}, tools)
-	install.Resources = pod.Spec.Containers[0].Resources
-	pod.Spec.InitContainers = []corev1.Container{install}
+	pod.Spec.InitContainers = []corev1.Container{helper(c, "install", observed.OperatorImage,
+		[]string{OperatorProgram, "install", program, ArchiveProgram}, tools)}
+	setResources(&pod.Spec, c, archiveResources(c))
 	pod.Spec.Containers[0].ImagePullPolicy = member.PullPolicy(c.Spec.Image)
 	pod.Spec.RestartPolicy = corev1.RestartPolicyNever
 	placeLikeMember(&pod.Spec, c)

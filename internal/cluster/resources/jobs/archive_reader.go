@@ -20,7 +20,7 @@ func ArchiveReader(observed *state.Cluster, name string, at v1alpha1.ArchiveLoca
 	}})
 	container := &pod.Spec.Containers[0]
 	container.Command[1] = "read"
-	container.Resources = archiveResources(observed.Object)
+	setResources(&pod.Spec, observed.Object, archiveResources(observed.Object))
 	container.VolumeMounts = append(container.VolumeMounts, corev1.VolumeMount{Name: workVolume, MountPath: workPath})
 	return pod
 }

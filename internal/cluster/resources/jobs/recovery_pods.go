@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,7 +12,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -230,85 +228,6 @@ func recordSpec(pod *corev1.Pod) {
 // HelperSpec identifies the spec that an inspection or salvage Pod was created from. If it differs from the current
 // one, the image or the placement may have been fixed since.
 func HelperSpec(pod *corev1.Pod) string { return pod.Annotations[metadata.AnnotationApplied] }
-
-// helperPod is an auxiliary Pod. No Service of the operator selects it. It has the members' security settings and the
-// user's labels and annotations, which policies and injectors in the namespace may depend on.
-func helperPod(observed *state.Cluster, name, component, node string) *corev1.Pod {
-	c := observed.Object
-	template, user := member.PodTemplateSpec(c), member.UserMetadata(c)
-	annotations := maps.Clone(user.Annotations)
-	maps.DeleteFunc(annotations, func(key, _ string) bool { // they name a container that this Pod does not have
-		return strings.HasPrefix(key, corev1.DeprecatedAppArmorBetaContainerAnnotationKeyPrefix)
-	})
-	pod := &corev1.Pod{
-		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: c.Namespace, Name: name, Labels: metadata.Merge(user.Labels, metadata.ObjectLabels(c.Name, component)),
-			Annotations: annotations,
-		},
-		Spec: corev1.PodSpec{
-			RestartPolicy:                corev1.RestartPolicyOnFailure,
-			EnableServiceLinks:           new(false),
-			AutomountServiceAccountToken: new(false),
-			SecurityContext:              member.PodSecurityContext(template.SecurityContext, observed.PlatformIDs),
-			ImagePullSecrets:             member.PullSecrets(c.Spec.Image),
-			Tolerations:                  template.Tolerations,
-			RuntimeClassName:             template.RuntimeClassName,
-		},
-	}
-	if node == "" {
-		pod.Spec.NodeSelector = member.NodeSelector(template)
-	}
-	// This bypasses the scheduler, which has only one possible node for the Pod and rejects it if members repel other
-	// Pods. The members' current node constraints do not matter either.
-	pod.Spec.NodeName = node
-	metadata.SetOwner(pod, c, true)
-	return pod
-}
-
-func helper(
-	c *v1alpha1.EtcdCluster, name, image string, command []string, mounts ...corev1.VolumeMount,
-) corev1.Container {
-	return corev1.Container{
-		Name: name, Image: image, ImagePullPolicy: corev1.PullIfNotPresent, Command: command, VolumeMounts: mounts,
-		Resources:                helperResources(c),
-		TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
-		SecurityContext:          member.ContainerSecurityContext(),
-	}
-}
-
-// DemandLikeMember gives the containers of a helper Pod the resources of members.
-func DemandLikeMember(pod *corev1.Pod, c *v1alpha1.EtcdCluster) {
-	for _, containers := range [][]corev1.Container{pod.Spec.InitContainers, pod.Spec.Containers} {
-		for i := range containers {
-			containers[i].Resources = member.ContainerResources(member.PodTemplateSpec(c).Resources)
-		}
-	}
-}
-
-// helperResources have the members' limits, which a namespace quota may require and an administrator can raise, but
-// small requests, because a helper runs alongside a member.
-func helperResources(c *v1alpha1.EtcdCluster) corev1.ResourceRequirements {
-	r := member.ContainerResources(nil)
-	members := member.PodTemplateSpec(c).Resources
-	if members == nil {
-		return r
-	}
-	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory} {
-		limit, limited := members.Limits[name]
-		if !limited {
-			continue
-		}
-		if r.Limits == nil {
-			r.Limits = corev1.ResourceList{}
-		}
-		r.Limits[name] = limit
-		if request := r.Requests[name]; request.Cmp(limit) > 0 {
-			r.Requests[name] = limit
-		}
-	}
-	return r
-}
 
 func pvcVolume(name, pvc string) corev1.Volume {
 	return corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{

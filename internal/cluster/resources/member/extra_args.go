@@ -2,6 +2,7 @@ package member
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -11,16 +12,16 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// extraFlag is a flag that spec.etcd.extraArgs may set: its names in the minors, the last being the API's, and what
-// its value must be.
+// extraFlag is a flag that the operator knows: its names in the minors, the last being the API's, and what its value
+// must be.
 type extraFlag struct {
 	names names
 	check func(value string) error
 }
 
-// extraFlags is the allow-list. None of them touches identity, membership, URLs, the data directory or durability.
+// extraFlags are etcd's flags that are not refused. Any other name is passed on as it is, for releases that add flags.
 func extraFlags() []extraFlag {
-	return []extraFlag{
+	return append(uncheckedFlags(), []extraFlag{
 		{always("auth-token-ttl"), number(1, math.MaxInt32)},
 		{always("backend-batch-interval"), duration(time.Millisecond)},
 		{always("backend-batch-limit"), number(1, math.MaxInt32)},
@@ -49,8 +50,27 @@ func extraFlags() []extraFlag {
 		{since36("warning-unary-request-duration"), duration(time.Nanosecond)},
 		// etcd server/etcdserver/api/v3rpc/watch.go, minWatchProgressInterval.
 		{graduated("watch-progress-notify-interval"), duration(100 * time.Millisecond)},
-	}
+	}...)
 }
+
+// uncheckedFlags leave their values to etcd.
+func uncheckedFlags() []extraFlag {
+	var flags []extraFlag
+	for _, n := range []names{
+		always("auth-token"), always("cors"), always("enable-pprof"), always("initial-election-tick-advance"),
+		always("raft-read-timeout"), always("raft-write-timeout"), always("socket-reuse-address"),
+		always("socket-reuse-port"), since36("log-format"),
+		graduated("bootstrap-defrag-threshold-megabytes"), graduated("compact-hash-check-time"),
+		graduated("corrupt-check-time"), graduated("downgrade-check-time"), graduated("memory-mlock"),
+		graduated(flagTracing), graduated("distributed-tracing-address"), graduated("distributed-tracing-instance-id"),
+		graduated("distributed-tracing-sampling-rate"), graduated("distributed-tracing-service-name"),
+	} {
+		flags = append(flags, extraFlag{n, anyValue})
+	}
+	return flags
+}
+
+func anyValue(string) error { return nil }
 
 func (f extraFlag) name() string { return f.names[minors-1] }
 
@@ -63,51 +83,61 @@ func extraFlagNamed(name string) (extraFlag, bool) {
 	return flags[i], true
 }
 
-// IsExtraArg reports whether spec.etcd.extraArgs may set the flag.
+// IsExtraArg reports whether etcd is known to have the flag, and spec.etcd.extraArgs may set it.
 func IsExtraArg(name string) bool {
-	_, allowed := extraFlagNamed(name)
-	return allowed
+	_, known := extraFlagNamed(name)
+	return known || name == flagGates
 }
 
-// extraValues are the user's flags under the names of one minor.
-type extraValues struct {
-	order  []string
-	values map[string]string
+// translate returns the flags that an entry of spec.etcd.extraArgs becomes in a minor version, with their values.
+func translate(arg v1alpha1.ExtraArg, m minor) (map[string]string, error) {
+	if why := whyRefused(arg.Name); why != "" {
+		return nil, fmt.Errorf("cannot be set, because %s: remove it", why)
+	}
+	if arg.Name == flagGates {
+		return gateFlags(arg.Value, m)
+	}
+	f, known := extraFlagNamed(arg.Name)
+	if !known {
+		f = extraFlag{always(arg.Name), anyValue}
+	}
+	if f.names[m] == "" {
+		return nil, notIn(m)
+	}
+	if err := f.check(arg.Value); err != nil {
+		return nil, err
+	}
+	if d, err := time.ParseDuration(arg.Value); arg.Name == flagMinTime && err == nil && d == 0 {
+		arg.Value = anyPings
+	}
+	return map[string]string{f.names[m]: arg.Value}, nil
 }
 
-// extraArgs leaves out what Validate refuses: a flag that the minor does not know, or a value that it does not take,
-// would keep the member from starting.
-func extraArgs(e v1alpha1.EtcdOptions, m minor) extraValues {
-	out := extraValues{values: map[string]string{}}
+func notIn(m minor) error {
+	return fmt.Errorf("does not exist in etcd %s: remove it, or set spec.version to a later minor version", m)
+}
+
+// extraArgs returns the user's flags under the names of one minor. It leaves out what Validate refuses, because voters
+// without Pods start while the spec is refused.
+func extraArgs(e v1alpha1.EtcdOptions, m minor) map[string]string {
+	all := map[string]string{}
 	for _, arg := range e.ExtraArgs {
-		if f, ok := extraFlagNamed(arg.Name); ok && f.names[m] != "" && f.check(arg.Value) == nil {
-			out.order = append(out.order, f.names[m])
-			out.values[f.names[m]] = arg.Value
-			if d, err := time.ParseDuration(arg.Value); arg.Name == flagMinTime && err == nil && d == 0 {
-				out.values[f.names[m]] = anyPings
-			}
+		if flags, err := translate(arg, m); err == nil {
+			maps.Copy(all, flags)
 		}
 	}
-	slices.Sort(out.order)
-	return out
+	return all
 }
 
 func (f *findings) extraArgs(args []v1alpha1.ExtraArg, m minor) {
 	for _, arg := range args {
-		field := "spec.etcd.extraArgs[" + arg.Name + "]"
-		known, ok := extraFlagNamed(arg.Name)
-		switch {
-		case !ok:
-			f.addf(field, "is not an allowed flag: remove it")
-		case known.names[m] == "":
-			f.addf(field, "does not exist in etcd %s: remove it, or set spec.version to a later minor version", m)
-		default:
-			if err := known.check(arg.Value); err != nil {
-				f.addf(field, "%v", err)
-			}
+		if _, err := translate(arg, m); err != nil {
+			f.addf("spec.etcd.extraArgs["+arg.Name+"]", "%v", err)
 		}
 	}
 }
+
+const flagTracing = "enable-distributed-tracing"
 
 // flagMinTime is the minimum interval between a client's pings. With 0, etcd uses gRPC's default of five minutes
 // (embed/etcd.go) and closes connections that ping every 10 s, as many do. With anyPings, none are closed.

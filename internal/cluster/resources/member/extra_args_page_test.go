@@ -9,17 +9,20 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestExtraArgsPage_ListsAllowedFlags(t *testing.T) {
+func TestExtraArgsPage_ListsCheckedFlags(t *testing.T) {
 	page, err := os.ReadFile("../../../../docs/reference/extra-args.md")
 	if err != nil {
 		t.Fatal(err)
 	}
+	_, validated, _ := strings.Cut(string(page), "## Validated flags")
 	var want, got []string
 	for _, flag := range extraFlags() {
-		want = append(want, flag.name())
+		if flag.check("") != nil {
+			want = append(want, flag.name())
+		}
 	}
 	values := strings.NewReplacer("`", "", ",", "", " or more", "", " to ", " ")
-	for _, row := range regexp.MustCompile("(?m)^\\| `([^`]+)` \\| ([^|]+) \\|").FindAllStringSubmatch(string(page), -1) {
+	for _, row := range regexp.MustCompile("(?m)^\\| `([^`]+)` \\| ([^|]+) \\|").FindAllStringSubmatch(validated, -1) {
 		got = append(got, row[1])
 		flag, ok := extraFlagNamed(row[1])
 		if !ok {
@@ -32,6 +35,6 @@ func TestExtraArgsPage_ListsAllowedFlags(t *testing.T) {
 		}
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("flags (-allowed, +documented):\n%s", diff)
+		t.Errorf("flags (-checked, +documented):\n%s", diff)
 	}
 }

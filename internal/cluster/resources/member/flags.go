@@ -153,7 +153,7 @@ func serverFlags() []memberFlag {
 			return "true"
 		}},
 		{only35("experimental-compact-hash-check-enabled"), fixed("true")},
-		{since36("feature-gates"), func(r rendering) string {
+		{since36(flagGates), func(r rendering) string {
 			return fmt.Sprintf("InitialCorruptCheck=%t,CompactHashCheck=true", !r.start.Uncompared)
 		}},
 		// What kube-apiserver's watch cache wants; the default of 10 min lets it lag.
@@ -188,13 +188,16 @@ func (r rendering) args() []string {
 	var out []string
 	for _, f := range flagTable() {
 		name, value := f.names[m], f.value(r)
-		if _, overridden := extra.values[name]; name == "" || value == "" || overridden {
-			continue
+		given, overridden := extra[name]
+		if overridden && name == flagGates {
+			extra[name] = value + "," + given
 		}
-		out = append(out, "--"+name+"="+value)
+		if name != "" && value != "" && !overridden {
+			out = append(out, "--"+name+"="+value)
+		}
 	}
-	for _, name := range extra.order {
-		out = append(out, "--"+name+"="+extra.values[name])
+	for _, name := range sortedKeys(extra) {
+		out = append(out, "--"+name+"="+extra[name])
 	}
 	return out
 }

@@ -169,8 +169,8 @@ func TestNoFlagIsGivenTwice(t *testing.T) {
 	}
 }
 
-// The API names these flags in its allow-list, in the message next to it, and in a rule for each type of value.
-func TestTheAllowListIsTheAPIs(t *testing.T) {
+// The API has the same refusals, and a rule for each type of value.
+func TestExtraArgs_APIHasTheSameRules(t *testing.T) {
 	source, err := os.ReadFile("../../../../api/v1alpha1/etcd_options.go")
 	if err != nil {
 		t.Fatal(err)
@@ -187,11 +187,11 @@ func TestTheAllowListIsTheAPIs(t *testing.T) {
 			t.Errorf("%s (-API +extraFlags):\n%s", what, diff)
 		}
 	}
-	var all, durations, numbers []string
+	var durations, numbers []string
 	for _, f := range extraFlags() {
 		name := f.name()
-		all = append(all, name)
 		switch {
+		case f.check("") == nil:
 		case f.check("24h") == nil:
 			durations = append(durations, name)
 		case f.check("10") == nil || f.check("1000000") == nil:
@@ -203,11 +203,17 @@ func TestTheAllowListIsTheAPIs(t *testing.T) {
 			compare("message for "+name, `message="`+name+` must be ([^"]*)"`, strings.Split(words, ", "))
 		}
 	}
-	slices.Sort(all)
 	slices.Sort(durations)
 	slices.Sort(numbers)
-	compare("allow-list", `rule="self in \[([^\]]*)\]"`, all)
-	compare("message next to the allow-list", `Allowed, without leading dashes: ([^"]*)"`, all)
+	patterns := []string{flagName.String(), gateList.String(), ownGate.String()}
+	for _, r := range refusals {
+		patterns = append(patterns, r.flags.String()+`')",message="this flag cannot be set: `+r.why+`"`)
+	}
+	for _, pattern := range patterns {
+		if !strings.Contains(string(source), "matches('"+pattern) {
+			t.Errorf("the API has no rule with %s", pattern)
+		}
+	}
 	compare("rule for durations", `self\.name in \[([^\]]*)\][^\n]*takes a duration`, durations)
 	compare("rule for whole numbers", `self\.name in \[([^\]]*)\][^\n]*takes a whole number`, numbers)
 }

@@ -48,6 +48,7 @@ func normalPodSpec(s v1alpha1.PodSpec) v1alpha1.PodSpec {
 	maps.DeleteFunc(s.NodeSelector, func(key, value string) bool {
 		return key == corev1.LabelOSStable && value == string(corev1.Linux)
 	})
+	unset(&s.ServiceAccountName, "default")
 	unset(&s.SchedulerName, corev1.DefaultSchedulerName)
 	unset(&s.TerminationGracePeriodSeconds, defaultGracePeriod)
 	s.Tolerations = slices.Clone(s.Tolerations)

@@ -40,6 +40,8 @@ var askingForNothing = map[string][]string{
 	"podTemplate.spec.topologySpreadConstraints": {`[]`},
 	"podTemplate.spec.priorityClassName":         nil,
 	"podTemplate.spec.schedulerName":             {`"default-scheduler"`},
+	"podTemplate.spec.serviceAccountName":        {`"default"`},
+	"podTemplate.spec.env":                       {`[]`},
 	"podTemplate.spec.runtimeClassName":          nil,
 	"podTemplate.spec.securityContext": {
 		`{}`, `{"runAsNonRoot": true, "seccompProfile": {"type": "RuntimeDefault"}, "fsGroupChangePolicy": "OnRootMismatch"}`,

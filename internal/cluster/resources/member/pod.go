@@ -28,6 +28,7 @@ const (
 
 // Pod returns the Pod of an incarnation, with the startup settings in start.
 func Pod(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) *corev1.Pod {
+	c = withTuning(c, start.Tuning)
 	template := PodTemplateSpec(c)
 	pod := &corev1.Pod{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
@@ -39,6 +40,7 @@ func Pod(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) *corev
 			RestartPolicy:                 corev1.RestartPolicyAlways,
 			DNSPolicy:                     corev1.DNSClusterFirst,
 			EnableServiceLinks:            new(false),
+			ServiceAccountName:            ptr.Deref(template.ServiceAccountName, ""),
 			AutomountServiceAccountToken:  new(false),
 			TerminationGracePeriodSeconds: new(ptr.Deref(template.TerminationGracePeriodSeconds, defaultGracePeriod)),
 			SecurityContext:               PodSecurityContext(template.SecurityContext, start.PlatformIDs),

@@ -39,7 +39,7 @@ func container(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) 
 		// entrypoint may be a script that adds settings of its own.
 		Command:   []string{"etcd"},
 		Args:      args(c, i, start),
-		Env:       append(environment(), etcdctlEnvironment(start.Trust)...),
+		Env:       withUserVariables(append(environment(), etcdctlEnvironment(start.Trust)...), c),
 		Ports:     containerPorts(c),
 		Resources: ContainerResources(PodTemplateSpec(c).Resources),
 		// etcd writes nowhere else: temporary files for snapshots and defragmentation are next to the database (etcd

@@ -58,6 +58,8 @@ var everySpecField = []specEdits{
 		"podTemplate.spec.tolerations":                   "[{key: a, operator: Exists}]",
 		"podTemplate.spec.topologySpreadConstraints":     "[{maxSkew: 1, topologyKey: zone, whenUnsatisfiable: DoNotSchedule}]",
 		"podTemplate.spec.priorityClassName":             "high",
+		"podTemplate.spec.serviceAccountName":            "etcd",
+		"podTemplate.spec.env":                           "[{name: GOGC, value: '50'}]",
 		"podTemplate.spec.schedulerName":                 "other",
 		"podTemplate.spec.runtimeClassName":              "other",
 		"podTemplate.spec.securityContext":               "{runAsUser: 4242}",
@@ -83,6 +85,10 @@ var everySpecField = []specEdits{
 		from: "replicas: 1", to: map[string]string{"replicas": "3"}},
 
 	{elsewhere: "the Pod's record, which restarts the members", to: map[string]string{"restartedAt": "'2026-01-31T12:00:00Z'"}},
+	{elsewhere: "the Pods that are not members", to: map[string]string{
+		"helperPods.resources": "{limits: {memory: 1Gi}}", "helperPods.serviceAccountName": "backup",
+		"helperPods.env": "[{name: HTTPS_PROXY, value: 'http://proxy.example'}]",
+	}},
 	{elsewhere: "the PVCs", to: map[string]string{
 		"storage.maxSize": "100Gi", "storage.storageClassName": "fast", "storage.reclaimPolicy": "Retain",
 	}},

@@ -66,6 +66,9 @@ func ValidateBeside(c *v1alpha1.EtcdCluster) []string {
 	if t := c.Spec.PodTemplate; t != nil && t.Metadata != nil {
 		f.podAnnotations("spec.podTemplate.metadata.annotations", t.Metadata.Annotations, maxAnnotations)
 	}
+	if h := c.Spec.HelperPods; h != nil {
+		f.helperPods(*h)
+	}
 	if s := c.Spec.ClientService; s != nil {
 		f.clientService(s)
 		f.aliases(c.Name, s.Aliases)

@@ -26,6 +26,7 @@ func (f *findings) podSpec(p v1alpha1.PodSpec) {
 	if p.Affinity != nil {
 		f.affinity(podField+"affinity", *p.Affinity)
 	}
+	f.memberVariables(p.Env)
 	f.labels(podField+"nodeSelector", p.NodeSelector)
 	for _, t := range p.Tolerations {
 		f.toleration(podField+"tolerations", t)
@@ -37,7 +38,7 @@ func (f *findings) podSpec(p v1alpha1.PodSpec) {
 
 func (f *findings) resources(field string, r corev1.ResourceRequirements) {
 	if len(r.Claims) > 0 {
-		f.addf(field+".claims", "is not supported, because member Pods have no ResourceClaims: remove it")
+		f.addf(field+".claims", "is not supported, because the Pods have no ResourceClaims: remove it")
 	}
 	f.quantities(field+".requests", r.Requests)
 	f.quantities(field+".limits", r.Limits)

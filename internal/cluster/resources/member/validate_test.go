@@ -53,8 +53,12 @@ func compaction(mode v1alpha1.AutoCompactionMode, retention string) func(*v1alph
 
 func TestValidateRefusesExtraArgs(t *testing.T) {
 	for name, tc := range map[string]struct{ version, flag, value, want string }{
-		"a flag of the operator":       {"3.6.16", "data-dir", "/x", "is not an allowed flag: remove it"},
-		"an older name":                {"3.5.35", "experimental-warning-apply-duration", "1s", "not an allowed flag"},
+		"a flag of the operator":       {"3.6.16", "data-dir", "/x", "the operator manages identity"},
+		"an older name":                {"3.5.35", "experimental-warning-apply-duration", "1s", "use the flag or feature gate of etcd 3.7"},
+		"a flag with dashes":           {"3.6.16", "-data-dir", "/x", "without leading dashes"},
+		"a gate of the operator":       {"3.6.16", "feature-gates", "LeaseCheckpoint=true,CompactHashCheck=false", "corruption check"},
+		"a gate in a variable":         {"3.6.16", "feature-gates", "$(GATES)", "use a list such as"},
+		"a gate that the minor lacks":  {"3.5.35", "feature-gates", "PriorityRequest=true", "does not exist in etcd 3.5"},
 		"a flag that the minor lacks":  {"3.5.35", "warning-unary-request-duration", "1s", "does not exist in etcd 3.5"},
 		"no number":                    {"3.6.16", "max-txn-ops", "many", "use a whole number from 1"},
 		"a number in hexadecimal":      {"3.6.16", "max-txn-ops", "0x10", "use a whole number"},

@@ -17,7 +17,7 @@ type EtcdArchiveSpecApplyConfiguration struct {
 	// location is immutable.
 	Destination *ArchiveDestinationApplyConfiguration `json:"destination,omitempty"`
 	// serviceAccountName is the ServiceAccount of the backup Pods. Set it to use workload identity. If unset, the Pods
-	// use the namespace's default ServiceAccount without a token.
+	// use the one in the cluster's spec.helperPods, without a token.
 	ServiceAccountName *string `json:"serviceAccountName,omitempty"`
 	// encryption encrypts all keys and values before they are uploaded. Object names and timestamps are not encrypted.
 	// It cannot be added or removed later.

@@ -32,6 +32,9 @@ type EtcdClusterSpecApplyConfiguration struct {
 	InheritedMetadata *InheritedMetadataApplyConfiguration `json:"inheritedMetadata,omitempty"`
 	// podTemplate sets resources, scheduling, labels and the other supported fields of the member Pods.
 	PodTemplate *PodTemplateApplyConfiguration `json:"podTemplate,omitempty"`
+	// helperPods sets the resources, ServiceAccount and environment of the Pods for backups, restores, recoveries and
+	// takeovers. They take their labels, annotations, security context and nodes from podTemplate.
+	HelperPods *HelperPodsApplyConfiguration `json:"helperPods,omitempty"`
 	// restartedAt triggers a rolling restart whenever it is set to a new value. Use the current time, for example.
 	// Removing it restarts nothing.
 	RestartedAt *string `json:"restartedAt,omitempty"`
@@ -147,6 +150,14 @@ func (b *EtcdClusterSpecApplyConfiguration) WithInheritedMetadata(value *Inherit
 // If called multiple times, the PodTemplate field is set to the value of the last call.
 func (b *EtcdClusterSpecApplyConfiguration) WithPodTemplate(value *PodTemplateApplyConfiguration) *EtcdClusterSpecApplyConfiguration {
 	b.PodTemplate = value
+	return b
+}
+
+// WithHelperPods sets the HelperPods field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the HelperPods field is set to the value of the last call.
+func (b *EtcdClusterSpecApplyConfiguration) WithHelperPods(value *HelperPodsApplyConfiguration) *EtcdClusterSpecApplyConfiguration {
+	b.HelperPods = value
 	return b
 }
 

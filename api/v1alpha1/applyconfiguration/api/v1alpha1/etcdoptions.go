@@ -32,9 +32,10 @@ type EtcdOptionsApplyConfiguration struct {
 	// Port 2379 then serves only gRPC, which is faster with TLS, and lets a member finish its requests before it stops.
 	// HTTP clients must use status.httpEndpoints. Changing it restarts the members one at a time.
 	HTTPPort *int32 `json:"httpPort,omitempty"`
-	// extraArgs sets additional etcd flags from an allow-list. Use the etcd 3.7 names; the operator translates them for
-	// older versions. For example, set enable-grpc-gateway to "true" for HTTP/JSON clients such as Patroni, APISIX and
-	// OpenStack. See https://github.com/quorate/quorate/blob/main/docs/reference/extra-args.md
+	// extraArgs sets additional etcd flags, except those that the operator manages or that endanger the data. Use the
+	// etcd 3.7 names; the operator translates them for older versions. For example, set enable-grpc-gateway to "true"
+	// for HTTP/JSON clients such as Patroni, APISIX and OpenStack.
+	// See https://github.com/quorate/quorate/blob/main/docs/reference/extra-args.md
 	ExtraArgs []ExtraArgApplyConfiguration `json:"extraArgs,omitempty"`
 }
 

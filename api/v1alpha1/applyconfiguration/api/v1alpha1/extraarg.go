@@ -5,7 +5,7 @@ package v1alpha1
 // ExtraArgApplyConfiguration represents a declarative configuration of the ExtraArg type for use
 // with apply.
 //
-// ExtraArg is an etcd flag. Values are validated too, because one that etcd cannot parse would crash every member.
+// ExtraArg is an etcd flag. The values of common flags are validated, and etcd checks the others when it starts.
 type ExtraArgApplyConfiguration struct {
 	// name is the etcd 3.7 name of the flag, without leading dashes.
 	Name *string `json:"name,omitempty"`

@@ -14,6 +14,12 @@ type PodSpecApplyConfiguration struct {
 	// resources sets the requests and limits of the etcd container. Unless you set them, it requests 100m CPU and 100Mi
 	// of memory and has no limits.
 	Resources *v1.ResourceRequirements `json:"resources,omitempty"`
+	// serviceAccountName is the ServiceAccount of the Pods. Its token is not mounted. Defaults to the namespace's
+	// default ServiceAccount.
+	ServiceAccountName *string `json:"serviceAccountName,omitempty"`
+	// env adds environment variables to the etcd container, such as GOMEMLIMIT. For etcd's own settings, use
+	// spec.etcd. Members never use a proxy.
+	Env []v1.EnvVar `json:"env,omitempty"`
 	// affinity sets the scheduling affinity. By default members prefer different nodes and zones.
 	Affinity *v1.Affinity `json:"affinity,omitempty"`
 	// nodeSelector restricts the Pods to matching nodes. Defaults to kubernetes.io/os: linux.
@@ -48,6 +54,24 @@ func PodSpec() *PodSpecApplyConfiguration {
 // If called multiple times, the Resources field is set to the value of the last call.
 func (b *PodSpecApplyConfiguration) WithResources(value v1.ResourceRequirements) *PodSpecApplyConfiguration {
 	b.Resources = &value
+	return b
+}
+
+// WithServiceAccountName sets the ServiceAccountName field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ServiceAccountName field is set to the value of the last call.
+func (b *PodSpecApplyConfiguration) WithServiceAccountName(value string) *PodSpecApplyConfiguration {
+	b.ServiceAccountName = &value
+	return b
+}
+
+// WithEnv adds the given value to the Env field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Env field.
+func (b *PodSpecApplyConfiguration) WithEnv(values ...v1.EnvVar) *PodSpecApplyConfiguration {
+	for i := range values {
+		b.Env = append(b.Env, values[i])
+	}
 	return b
 }
 
