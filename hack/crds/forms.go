@@ -50,6 +50,8 @@ func addForms(s schema) {
 	for name := range s.child("properties") {
 		addForms(s.field(name))
 	}
+	// One for each environment variable would cost more than the API server allows. The pattern checks the syntax.
+	delete(s.field("divisor"), validations)
 	if items := s.child("items"); items != nil {
 		addForms(items)
 	}

@@ -822,11 +822,6 @@ spec:
                                   - multipleOf: 1
                                   pattern: ^$|^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                                   x-kubernetes-int-or-string: true
-                                  x-kubernetes-validations:
-                                  - message: 'must be a quantity such as 2Gi of memory
-                                      or 500m of CPU (units: Ki, Mi, Gi, Ti, or k,
-                                      M, G, T)'
-                                    rule: self == '' || (isQuantity(string(self)))
                                 resource:
                                   description: 'Required: resource to select'
                                   type: string
@@ -2553,11 +2548,6 @@ spec:
                                       - multipleOf: 1
                                       pattern: ^$|^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                                       x-kubernetes-int-or-string: true
-                                      x-kubernetes-validations:
-                                      - message: 'must be a quantity such as 2Gi of
-                                          memory or 500m of CPU (units: Ki, Mi, Gi,
-                                          Ti, or k, M, G, T)'
-                                        rule: self == '' || (isQuantity(string(self)))
                                     resource:
                                       description: 'Required: resource to select'
                                       type: string
@@ -5159,7 +5149,7 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
             type: object
-        title: EtcdCluster, schema revision 7
+        title: EtcdCluster, schema revision 8
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must be a DNS-1035 label (lower-case letters, digits
