@@ -27,14 +27,14 @@ var (
 
 func explainCommand(p *plugin) *cobra.Command {
 	return &cobra.Command{
-		Use:   "explain [REASON | ALERT | WORD | FIELD | PAGE]",
+		Use:   "explain [REASON | ALERT | ERROR | WORD | FIELD | PAGE]",
 		Short: "Show the runbook for a reason, alert or error, offline",
 		Long: "Explain a condition reason or an alert and how to fix it, or show a page of the documentation.\n" +
 			"Common Kubernetes and etcd terms work too, such as OOMKilled, Pending and quota. So do spec\n" +
-			"fields and ordinary words, such as nodePort, backups and log level.\n\n" +
+			"fields, ordinary words such as backups, and an error or log line of an etcd client, in quotes.\n\n" +
 			"This command works offline. Without an argument, it lists all topics.",
 		Example: "  kubectl quorate explain MemberLost\n  kubectl quorate explain OOMKilled\n" +
-			"  kubectl quorate explain upgrade",
+			"  kubectl quorate explain upgrade\n  kubectl quorate explain 'etcdserver: request timed out'",
 		Args: cobra.ArbitraryArgs,
 		ValidArgsFunction: func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 			if len(args) > 0 {
@@ -72,6 +72,9 @@ func explain(word string, width int) (string, error) {
 			text.WriteString("\n")
 		}
 		text.WriteString(passage)
+	}
+	if text.Len() == 0 {
+		text.WriteString(clientError(word, width))
 	}
 	if text.Len() == 0 {
 		text.WriteString(search(word, width))

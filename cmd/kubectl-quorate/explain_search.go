@@ -17,12 +17,11 @@ var synonyms = map[string]string{
 	"resize": "space/expand-volumes", "defrag": "space/defragmentation", "auth": "users",
 	"loadbalancer": "connect/connect-from-outside-kubernetes", "argocd": "gitops/argo-cd", "migrate": "move-in",
 	"migration": "move-in", "grafana": "monitoring", "prometheus": "monitoring", "ssl": "tls", "quorum": "concepts",
-	"bad certificate": "clients/rejected-connections", "unknown authority": "clients/rejected-connections",
 	"too many open files": "clients/too-many-open-connections",
 }
 
 const (
-	// fieldsPage has a row for every field of a spec.
+	// fieldsPage has an entry for every field of a spec.
 	fieldsPage = "reference/spec.md"
 	// mostHits is how many places a search lists.
 	mostHits = 5
@@ -47,7 +46,7 @@ func search(query string, width int) string {
 	if topic == "" && len(hits) > 0 && hits[0].inTitle {
 		topic = hits[0].topic
 	}
-	text := fieldRows(query, width)
+	text := fieldEntries(query, width)
 	if topic != "" {
 		text = passageOf(topic, width)
 	}
@@ -87,7 +86,8 @@ func findHits(wanted []string) []hit {
 				h.topic += "/" + slug(part.title)
 			}
 			h.weight = mentions(stems(part.text), wanted)
-			if title := stems(part.title); mentions(title, wanted) > 0 {
+			// The headings of the API reference are names of fields, which fieldEntries shows.
+			if title := stems(part.title); mentions(title, wanted) > 0 && name != fieldsPage {
 				h.inTitle, h.weight = true, -len(title)
 			}
 			if h.weight != 0 {
@@ -115,15 +115,14 @@ func mentions(text, wanted []string) int {
 	return least
 }
 
-// fieldRows shows the fields whose path ends with the query, such as nodePort or spec.storage.size.
-func fieldRows(query string, width int) string {
+// fieldEntries shows the fields whose path ends with the query, such as nodePort or spec.storage.size.
+func fieldEntries(query string, width int) string {
 	var text strings.Builder
 	suffix := "." + strings.TrimPrefix(strings.ToLower(query), "spec.")
 	for line := range strings.Lines(pageText(fieldsPage)) {
-		field, _, _ := strings.Cut(strings.TrimPrefix(line, "| `"), "`")
-		if cells := tableRow.FindStringSubmatch(strings.TrimSpace(line)); cells != nil &&
-			strings.HasSuffix("."+strings.ToLower(field), suffix) {
-			writeRow(&text, strings.Split(cells[1], "|"), width)
+		entry, isEntry := strings.CutPrefix(line, "* `")
+		if field, _, _ := strings.Cut(entry, "`"); isEntry && strings.HasSuffix("."+strings.ToLower(field), suffix) {
+			writeRow(&text, strings.SplitN(strings.ReplaceAll(entry, inPage, "]("+fieldsPage+"#"), ": ", 2), width)
 		}
 	}
 	return text.String()

@@ -68,8 +68,8 @@ func TestExplain_OrdinaryWords(t *testing.T) {
 		"backups": "Back up a cluster", "scale": "replicas", "scaling": "replicas", "password": "rotation",
 		"lineage": "Several histories", "rehearsal": "restore test", "EtcdArchive": "Continuous backup",
 		"log level": "log-level", "availability zone": "topology", "LoadBalancer": "clientService", "Argo CD": "argocd-cm",
-		"bad certificate": "Rejected connections",
-		"nodePort":        "30000 to 32767", "spec.storage.size": "Defaults to 8Gi", "sidecar": "explain network/service-meshes",
+		"bad certificate": "rejected-connections",
+		"nodePort":        "30000 to 32767", "spec.storage.size": "Default: 8Gi", "sidecar": "explain network/service-meshes",
 	} {
 		text, err := explain(word, 80)
 		if err != nil || !strings.Contains(strings.ToLower(strings.Join(strings.Fields(text), " ")), strings.ToLower(want)) {

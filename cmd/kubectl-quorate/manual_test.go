@@ -10,7 +10,7 @@ import (
 
 // The commands in the docs are parsed, but not run.
 func TestManual_PluginCommandsParse(t *testing.T) {
-	blocks, err := manual.Blocks("sh")
+	blocks, err := manual.Commands()
 	if err != nil {
 		t.Fatal(err)
 	}

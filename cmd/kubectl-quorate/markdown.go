@@ -37,7 +37,7 @@ func markdown(text string, width int) string {
 	for i, line := range lines {
 		marked := strings.HasPrefix(strings.TrimSpace(line), fence)
 		if !code {
-			line = anchors.ReplaceAllString(line, "")
+			line = strings.TrimPrefix(anchors.ReplaceAllString(line, ""), "> ")
 		}
 		cells, empty := tableRow.FindStringSubmatch(line), strings.TrimSpace(line) == ""
 		if marked || code || standsAlone(line) {
@@ -100,7 +100,8 @@ func plain(line string, width int) string {
 			return parts[1] + " (" + parts[2] + ")"
 		}
 		target, section, isPart := strings.Cut(parts[2], "#")
-		if !slices.Contains(pageNames(), pageName(target)) {
+		// The manual's index has the same name as the repository's README, which is not embedded.
+		if !slices.Contains(pageNames(), pageName(target)) || pageName(target) == "readme" {
 			return parts[1]
 		}
 		if isPart {

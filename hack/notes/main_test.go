@@ -16,16 +16,13 @@ const formerFields = `## EtcdCluster
 `
 
 const presentFields = `## EtcdCluster
-| field | type | meaning |
-| --- | --- | --- |
-| ` + "`replicas`" + ` | integer | replicas is how many members vote. Default 3. |
-| ` + "`repair.after`" + ` | string | after is a time. Defaults to 10m, in all modes. |
+* ` + "`replicas` (integer, default `3`)" + `: How many members vote.
+### repair
+* ` + "`repair.after` (string)" + `: A time. **Default:** 10m, in all modes.
 ## EtcdArchive
-| field | type | meaning |
-| --- | --- | --- |
-| ` + "`replicas`" + ` | integer | replicas is new here. Nobody knew it. |
+* ` + "`replicas` (integer, **required**)" + `: replicas is new here. Nobody knew it.
 ## Backup destination
-| ` + "`destination.s3`" + ` | object | A bucket. |
+* ` + "`destination.s3` ([object](#destinations3))" + `: A bucket.
 ## Records of the operator
 | ` + "`quorate.dev/secret`" + ` | what nobody sets |
 `

@@ -22,14 +22,29 @@ var (
 	// Other defaults are explained in words, which may change without them.
 	standard = regexp.MustCompile(`\bDefault(?::|s to)? ([0-9A-Z][^ ]*?|true|false)[.,;]?(?: |$)`)
 	divider  = regexp.MustCompile(` \| `)
+	// entry is a field of the API reference, which earlier releases had in a table.
+	entry = regexp.MustCompile("^\\* (`[^`]+`) \\((.*?)(?:, default `([^`]+)`)?\\): (.*)$")
 )
+
+// asRow returns a field's entry as the row of a table, and any other line as it is.
+func asRow(line string) string {
+	found := entry.FindStringSubmatch(line)
+	if found == nil {
+		return line
+	}
+	meaning := strings.ReplaceAll(found[4], "**", "")
+	if found[3] != "" {
+		meaning += " Default: " + found[3]
+	}
+	return "| " + found[1] + " | " + found[2] + " | " + meaning + " |"
+}
 
 // read takes the names with the kind of object to which the section is about.
 func read(page string) table {
 	t := table{rows: map[string]row{}}
 	section, defaults := "", false
 	for line := range strings.Lines(page) {
-		line = strings.TrimSpace(line)
+		line = asRow(strings.TrimSpace(line))
 		if title, found := strings.CutPrefix(line, "## "); found {
 			section = title
 		}

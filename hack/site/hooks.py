@@ -20,13 +20,22 @@ log = logging.getLogger("mkdocs.hooks")
 
 INDEX = "README.md"
 TROUBLESHOOTING = "troubleshoot.md"
+API_REFERENCE = "reference/spec.md"
 MERMAID = "assets/mermaid.min.js"
 # The most lines of a page that only points a released URL to its new place.
 STUB_LINES = 10
 
+# How much a match on a page counts in the search, by its directory. Other pages count 1.
+SEARCH_BOOST = {"": 2, "operate": 3, "develop": 0.001}
+
 PAGE_LINK = re.compile(r"\]\(([\w/-]+\.md)[#)]")
 LISTED_CODE = re.compile(r"(?ms)^( {2,3})```.*?^\1```$")
 FIELD = re.compile(r"<code>[\w.\[\]]{25,}</code>")
+WARNING = re.compile(r"(?m)^> \*\*Warning:\*\*\s*(.*\n(?:>.*\n)*)")
+# A paragraph that is only a link to a manifest in the repository.
+LINKED_FILE = re.compile(r"(?m)(?<=\n\n)\[[^\]]+\]\((\.\./[\w./-]+\.yaml)\)$(?=\n\n|\n\Z)")
+# A field of the API reference, as hack/fields writes it.
+API_FIELD = re.compile(r"(?m)^## (.+)$|^\* `([^`]+)` \((.*?)\): (.*)$")
 EXTERNAL_RESOURCE = re.compile(
     r'<(?:\w+ [^>]*\bsrc|link (?![^>]*rel="canonical")[^>]*\bhref)=["\']?((?:https?:)?//[^"\' >]+)'
 )
@@ -38,12 +47,11 @@ def on_config(config):
 
 
 def navigation(docs):
-    """Returns a section for the runbooks, and one for each row of the index's table. A page's first link counts."""
+    """Returns a section for each row of the index's table. The runbooks follow the troubleshooting page."""
     rows = re.findall(r"(?m)^\| (.+?) \|(.*)", (docs / INDEX).read_text())
     runbooks = [p for p in PAGE_LINK.findall((docs / TROUBLESHOOTING).read_text()) if p.startswith("runbooks/")]
-    sections = [("Troubleshoot", [TROUBLESHOOTING, *runbooks])]
-    sections += [(title, PAGE_LINK.findall(cell)) for title, cell in rows]
-    nav, seen = [{"Overview": INDEX}], {INDEX}
+    sections = [(title, PAGE_LINK.findall(cell) + (runbooks if TROUBLESHOOTING in cell else [])) for title, cell in rows]
+    nav, seen = [{"Home": INDEX}], {INDEX}
     for title, pages in sections:
         if unseen := [page for page in dict.fromkeys(pages) if page not in seen]:
             nav.append({title: unseen})
@@ -64,12 +72,42 @@ def on_files(files, config):
 
 def on_page_markdown(text, page, config, **_):
     config.extra["page"] = page.file.src_uri  # for RepositoryLinks
-    if page.file.inclusion == InclusionLevel.NOT_IN_NAV:
-        page.meta["search"] = {"exclude": True}
-    if "\n## " not in text:
+    page.meta["search"] = {
+        "exclude": page.file.inclusion == InclusionLevel.NOT_IN_NAV,
+        "boost": SEARCH_BOOST.get(posixpath.dirname(page.file.src_uri).partition("/")[0], 1),
+    }
+    if page.file.src_uri == INDEX:
+        text = text.partition("\n## Contents\n")[0]  # the navigation shows them
+    if page.file.src_uri == API_REFERENCE:
+        text = with_field_anchors(text)
+    if "\n## " not in text or page.file.src_uri == INDEX:
         page.meta["hide"] = ["toc"]
+    text = LINKED_FILE.sub(lambda link: with_content(link, page), text)
+    text = WARNING.sub(lambda quote: "!!! warning\n" + re.sub(r"(?m)^>? ?(?=.)", "    ", quote[1]), text)
     # A code block in a list needs four spaces here, but only the width of the list's marker on GitHub.
     return LISTED_CODE.sub(lambda block: textwrap.indent(textwrap.dedent(block[0]), "    "), text)
+
+
+def with_content(link, page):
+    """Shows a manifest below the link to it. RepositoryLinks reports a file that is missing."""
+    file = Path(page.file.abs_src_path).parent / link[1]
+    return f"{link[0]}\n\n```yaml\n{file.read_text()}```" if file.exists() else link[0]
+
+
+def with_field_anchors(text):
+    """Puts each field's name and type on a line of their own, with an anchor such as EtcdCluster.storage.size."""
+    kind = ""
+
+    def rewrite(line):
+        nonlocal kind
+        if line[1]:
+            kind = f"{line[1]}." if line[1].startswith("Etcd") else ""
+            return line[0]
+        anchor = kind + line[2].replace("[]", "")
+        name = f'<a id="{anchor}" class="field" href="#{anchor}"><code>{line[2]}</code></a>'
+        return f'\n{name} <span class="facts">{line[3]}</span><br>{line[4]}'
+
+    return API_FIELD.sub(rewrite, text)
 
 
 def on_page_content(html, page, files, **_):
@@ -86,7 +124,7 @@ def on_post_page(html, page, **_):
 
 
 class RepositoryLinks(Extension, Treeprocessor):
-    """Checks the links that leave docs/, and points them to the repository."""
+    """Checks the links to files that are not on the website, and points them to the repository."""
 
     def __init__(self, config):
         super().__init__()
@@ -99,8 +137,8 @@ class RepositoryLinks(Extension, Treeprocessor):
         for link in root.iterfind(".//a[@href]"):
             href = link.get("href")
             target = posixpath.normpath(posixpath.join(posixpath.dirname(self.site.extra["page"]), href))
-            if target.startswith("../"):
-                link.set("href", self.repository_url(target.removeprefix("../")))
+            if target.startswith(("../", "examples/")):
+                link.set("href", self.repository_url(posixpath.normpath(f"docs/{target}")))
 
     def repository_url(self, target):
         name, _, anchor = target.partition("#")

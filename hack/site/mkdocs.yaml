@@ -8,6 +8,7 @@ docs_dir: ../../docs
 site_dir: ../../bin/site
 exclude_docs: |
   *.go
+  examples/
   testdata/
 hooks: [hooks.py]
 
@@ -45,6 +46,7 @@ plugins:
       separator: '[\s\-,:=/.()\[\]"`]+'
 
 markdown_extensions:
+  - admonition
   - toc:
       permalink: true
       slugify: !!python/object/apply:pymdownx.slugs.slugify {kwds: {case: lower}} # the same anchors as on GitHub

@@ -1,5 +1,6 @@
 """Builds a small manual with the website's real configuration: make site-test."""
 
+import json
 import logging
 import os
 import re
@@ -13,7 +14,12 @@ from mkdocs.exceptions import Abort
 
 REPOSITORY = {
     "hack/README.md": "# Tools\n\n## Versions: `a` and b\n",
-    "docs/README.md": "# Manual\n\n| Task | Pages |\n| --- | --- |\n| Operate | [Back up](operate/backup.md#storage) |\n",
+    "config/sample.yaml": "kind: Sample\n",
+    "docs/README.md": "# Manual\n\nThe pitch.\n\n## Contents\n\n| Task | Pages |\n| --- | --- |\n"
+    "| Operate | [Back up](operate/backup.md#storage), [API](reference/spec.md) |\n"
+    "| Troubleshoot | [Symptoms](troubleshoot.md) |\n| Develop | [Design](develop/design/a.md) |\n",
+    "docs/reference/spec.md": "# API\n\n## EtcdUser\n\n* `secrets[].name` (string, **required**): The name.\n",
+    "docs/develop/design/a.md": "# Design\n",
     "docs/troubleshoot.md": "# Troubleshooting\n\n[Slow](runbooks/slow.md)\n",
     "docs/runbooks/slow.md": "# etcd is slow\n",
     "docs/operate/backup.md": '# Back up\n\n## Storage\n\n<a id="released"></a>\n\n',
@@ -37,11 +43,27 @@ class SiteTest(unittest.TestCase):
     def test_navigation_comes_from_the_index_and_leaves_out_stubs(self):
         site = self.build()
         entries = re.findall(r'href="([^"#]+)" class="md-nav__link', (site / "index.html").read_text())
-        self.assertEqual(entries, [".", "troubleshoot/", "runbooks/slow/", "operate/backup/"])
+        self.assertEqual(entries, [".", "operate/backup/", "reference/spec/", "troubleshoot/", "runbooks/slow/", "develop/design/a/"])
+        self.assertNotIn("<table", (site / "index.html").read_text())
         self.assertTrue((site / "operate/old/index.html").exists())
         search = (site / "search/search_index.json").read_text()
         self.assertIn("etcd is slow", search)
         self.assertNotIn("A stub", search)
+
+    def test_search_ranks_tasks_first_and_design_last(self):
+        index = json.loads((self.build() / "search/search_index.json").read_text())
+        boost = {entry["location"]: entry.get("boost", 1) for entry in index["docs"]}
+        self.assertGreater(boost["operate/backup/"], boost["runbooks/slow/"])
+        self.assertGreater(boost["runbooks/slow/"], boost["develop/design/a/"])
+
+    def test_fields_have_anchors(self):
+        self.assertIn('id="EtcdUser.secrets.name"', (self.build() / "reference/spec/index.html").read_text())
+
+    def test_warnings_are_boxes_and_linked_manifests_are_shown(self):
+        site = self.build(addition="> **Warning:**\n> Keep the\n> key.\n\n[sample.yaml](../../config/sample.yaml)\n")
+        page = (site / "operate/backup/index.html").read_text()
+        self.assertRegex(page, r'(?s)class="admonition warning">.*<p>Keep the\nkey.</p>\n</div>')
+        self.assertIn(">Sample<", page)
 
     def test_links_out_of_docs_lead_to_the_repository(self):
         site = self.build(addition="[a](../../hack/README.md#versions-a-and-b), [b](../../hack)")

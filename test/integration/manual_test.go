@@ -156,7 +156,7 @@ func TestDocs_PatchesAreAccepted(t *testing.T) {
 
 // callsOfTheManual returns the arguments of every kubectl call in the docs, except plugin calls.
 var callsOfTheManual = sync.OnceValues(func() ([][]string, error) {
-	blocks, err := manual.Blocks("sh")
+	blocks, err := manual.Commands()
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,138 @@
+// Command client is the example of docs/applications.md. While it holds a lock, it appends numbered entries to a log in
+// etcd, and it watches that log. It keeps working through restarts, certificate renewals and CA rotations.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"log"
+	"os"
+	"os/signal"
+	"strings"
+	"syscall"
+	"time"
+
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.etcd.io/etcd/client/v3/concurrency"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/backoff"
+)
+
+const (
+	prefix = "/example/log/"
+	lock   = "/example/lock"
+)
+
+func main() {
+	endpoints := flag.String("endpoints", "https://demo-client:2379", "comma-separated URLs from status.endpoints")
+	secret := flag.String("secret", "/etcd", "directory with ca.crt, tls.crt and tls.key")
+	flag.Parse()
+	client, err := connect(strings.Split(*endpoints, ","), *secret)
+	if err != nil {
+		log.Fatal(err)
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	go repeat(ctx, func() error { return listAndWatch(ctx, client) })
+	repeat(ctx, func() error { return lead(ctx, client) })
+}
+
+func connect(endpoints []string, secret string) (*clientv3.Client, error) {
+	reconnect := backoff.DefaultConfig
+	reconnect.MaxDelay = 3 * time.Second
+	return clientv3.New(clientv3.Config{
+		Endpoints:            endpoints,
+		DialKeepAliveTime:    10 * time.Second,
+		DialKeepAliveTimeout: 5 * time.Second,
+		DialOptions: []grpc.DialOption{
+			grpc.WithTransportCredentials(reloading(secret)),
+			grpc.WithConnectParams(grpc.ConnectParams{Backoff: reconnect, MinConnectTimeout: 5 * time.Second}),
+		},
+	})
+}
+
+// repeat calls a function again whenever it returns, until the context is canceled.
+func repeat(ctx context.Context, run func() error) {
+	for {
+		err := run()
+		if ctx.Err() != nil {
+			return
+		}
+		log.Println("starting over:", err)
+		time.Sleep(time.Second)
+	}
+}
+
+// lead acquires the lock, and appends entries until it loses it.
+func lead(ctx context.Context, client *clientv3.Client) error {
+	session, err := concurrency.NewSession(client, concurrency.WithTTL(30))
+	if err != nil {
+		return err
+	}
+	defer func() { _ = session.Close() }() // releases the lock; if that fails, the lease expires
+	mutex := concurrency.NewMutex(session, lock)
+	if err := mutex.Lock(ctx); err != nil {
+		return err
+	}
+	log.Println("acquired the lock")
+	entries, err := client.Get(ctx, prefix, clientv3.WithPrefix(), clientv3.WithCountOnly())
+	if err != nil {
+		return err
+	}
+	for next := entries.Count; ; {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-session.Done():
+			return errors.New("the session expired")
+		case <-time.After(200 * time.Millisecond):
+		}
+		switch owner, err := create(ctx, client, mutex, fmt.Sprintf("%s%08d", prefix, next)); {
+		case err != nil:
+			log.Println("retrying:", err)
+		case !owner:
+			return errors.New("the lock was lost")
+		default:
+			next++
+		}
+	}
+}
+
+// create writes a key unless it exists, so it is safe to repeat. It reports whether the lock is still held.
+func create(ctx context.Context, client *clientv3.Client, mutex *concurrency.Mutex, key string) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	absent := []clientv3.Cmp{clientv3.Compare(clientv3.CreateRevision(key), "=", 0)}
+	put := []clientv3.Op{clientv3.OpPut(key, "entry")}
+	response, err := client.Txn(ctx).If(mutex.IsOwner()).Then(clientv3.OpTxn(absent, put, nil)).Commit()
+	return err == nil && response.Succeeded, err
+}
+
+// listAndWatch reads the current entries, and then every change. It returns when the caller has to list again.
+func listAndWatch(ctx context.Context, client *clientv3.Client) error {
+	list, err := client.Get(ctx, prefix, clientv3.WithPrefix())
+	if err != nil {
+		return err
+	}
+	for _, entry := range list.Kvs {
+		log.Printf("saw %s", entry.Key)
+	}
+	next := list.Header.Revision + 1
+	for ctx.Err() == nil {
+		watch := client.Watch(clientv3.WithRequireLeader(ctx), prefix, clientv3.WithPrefix(), clientv3.WithRev(next))
+		for response := range watch {
+			if errors.Is(response.Err(), rpctypes.ErrCompacted) {
+				return response.Err() // list again
+			}
+			for _, event := range response.Events {
+				log.Printf("saw %s", event.Kv.Key)
+				next = event.Kv.ModRevision + 1
+			}
+		}
+		time.Sleep(time.Second) // the watch was closed: resume it
+	}
+	return ctx.Err()
+}

@@ -1,0 +1,98 @@
+package manual
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/docs"
+)
+
+// Step is a command that a reader pastes, and the output that the page shows for it.
+type Step struct{ Command, Output string }
+
+var (
+	fenced    = regexp.MustCompile("(?ms)^```(\\w*)\n(.*?)^```$")
+	fileName  = regexp.MustCompile(`^# ([\w-]+\.yaml)\n`)
+	prompt    = regexp.MustCompile(`(?m)^\$ ((?:.*\\\n)*.*)\n`)
+	subtitle  = regexp.MustCompile(`(?m)^##+ `)
+	changing  = regexp.MustCompile(`\S*\d\S*(?: (?:[KMG]i)?B(?:/s)?\b| (?:ms|s|min|h|d)\b)?`)
+	separator = regexp.MustCompile(`[ \t]+`)
+)
+
+// Section returns the text below a heading of a page, up to the next heading. Without a heading, it is the top.
+func Section(page, heading string) (string, error) {
+	content, err := docs.Pages.ReadFile(page)
+	if err != nil {
+		return "", fmt.Errorf("read a page: %w", err)
+	}
+	for i, section := range subtitle.Split(string(content), -1) {
+		if i == 0 && heading == "" || strings.HasPrefix(section, heading+"\n") {
+			return section, nil
+		}
+	}
+	return "", fmt.Errorf("%s has no heading %q", page, heading)
+}
+
+// Steps returns what a reader does with a text: save each manifest that begins with its file name as a comment, and
+// paste the sh and console blocks.
+func Steps(text string) []Step {
+	var steps []Step
+	for _, block := range fenced.FindAllStringSubmatch(text, -1) {
+		language, content := block[1], block[2]
+		switch name := fileName.FindStringSubmatch(content); {
+		case language == "yaml" && name != nil:
+			steps = append(steps, Step{Command: "cat > " + name[1] + " <<'EOF'\n" + content + "EOF"})
+		case language == "sh":
+			steps = append(steps, Step{Command: content})
+		case language == "console":
+			steps = append(steps, consoleSteps(content)...)
+		}
+	}
+	return steps
+}
+
+func consoleSteps(block string) []Step {
+	var steps []Step
+	outputs := prompt.Split(block, -1)
+	for i, command := range prompt.FindAllStringSubmatch(block, -1) {
+		steps = append(steps, Step{Command: command[1], Output: outputs[i+1]})
+	}
+	return steps
+}
+
+// Commands returns the sh blocks of all pages, and the commands of their console blocks.
+func Commands() ([]Block, error) {
+	blocks, err := Blocks("sh")
+	if err != nil {
+		return nil, err
+	}
+	consoles, err := Blocks("console")
+	for _, console := range consoles {
+		for _, step := range consoleSteps(console.Text) {
+			blocks = append(blocks, Block{Page: console.Page, Text: step.Command})
+		}
+	}
+	return blocks, err
+}
+
+// Missing returns the lines that the page shows, but the command did not print. Their order, the spacing, and words
+// with digits may differ, and "..." stands for the rest of a line.
+func (s Step) Missing(printed string) []string {
+	var missing []string
+	lines := strings.Split(shape(printed), "\n")
+	for line := range strings.Lines(s.Output) {
+		want, shortened := strings.CutSuffix(strings.TrimSpace(shape(line)), "...")
+		matches := func(got string) bool {
+			got = strings.TrimSpace(got)
+			return got == want || shortened && strings.HasPrefix(got, strings.TrimSpace(want))
+		}
+		if want != "" && !slices.ContainsFunc(lines, matches) {
+			missing = append(missing, strings.TrimSpace(line))
+		}
+	}
+	return missing
+}
+
+func shape(text string) string { return changing.ReplaceAllString(separator.ReplaceAllString(text, " "), "N") }
