@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -160,13 +161,19 @@ func (w *world) checkForcedDeletion(name string, only *metav1.Preconditions) {
 
 // checkRestart: a member is restarted only for a reason, if it can come back, and if the quorum holds without it.
 func (w *world) checkRestart(pod *corev1.Pod, t truth, member uint64) {
-	if !w.outdated(pod) && !w.edited(pod) && !w.outgrown(pod) {
+	voters, _ := standing(t.members)
+	leaves := w.recorded(pod, metadata.AnnotationRetiring) != "" && voters > int(*w.cluster().Spec.Replicas)
+	switch {
+	case leaves, w.outdated(pod), w.edited(pod), w.outgrown(pod):
+	case strings.HasSuffix(w.recorded(pod, metadata.AnnotationDefragmentationRestart), string(pod.UID)):
+		w.checkBudget(pod, restartPurpose{member, "a defragmentation"})
+	default:
 		w.checkSlowRestart(pod, member)
 	}
 	if w.useless(pod) {
 		return
 	}
-	if pvcOf(pod) != "" && w.admission.refuses(pod) == againstRule {
+	if pvcOf(pod) != "" && !leaves && w.admission.refuses(pod) == againstRule {
 		w.fail("Pod %s is deleted, although a policy denies its replacement", pod.Name)
 	}
 	after := t.stopped(member)

@@ -148,18 +148,9 @@ func (w *world) checkSlowRestart(pod *corev1.Pod, member uint64) {
 	if c := w.kube.containers[pod.UID]; c == nil || !c.routed || !w.steered(pod.Name) || w.selects(pod.Name, pod) {
 		w.fail("Pod %s is deleted, although its member is listed, matches the spec and trusts the right CAs", pod.Name)
 	}
-	last := w.slowRestarts[member]
-	if last.pod != string(pod.UID) && w.now.Sub(last.at) < time.Hour {
-		w.fail("%s is restarted for being slow again after only %s", pod.Name, w.now.Sub(last.at))
-	}
-	if w.slowRestarts[member] = (slowRestart{w.now, string(pod.UID)}); w.slow != nil {
+	if w.checkBudget(pod, restartPurpose{member, "being slow"}); w.slow != nil {
 		w.slow.restarts++
 	}
-}
-
-type slowRestart struct {
-	at  time.Time
-	pod string
 }
 
 func (w *world) voterPods() []*corev1.Pod {

@@ -114,7 +114,7 @@ func slowMutants() []mutant {
 			name: "avoid every slow member", breaks: "at most a minority is avoided", themes: "slow",
 			edits: []mutation{
 				{plan + "slow_facts.go", "len(slow) > most {", "len(slow) > most && !MUTANT {"},
-				{plan + "slow_actions.go", "marked && len(labeled) >=", "MUTANT || marked && len(labeled) >="},
+				{plan + "drain_actions.go", "marked && len(labeled) >=", "MUTANT || marked && len(labeled) >="},
 			},
 		},
 		{

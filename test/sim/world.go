@@ -66,8 +66,8 @@ type world struct {
 	obstacles  obstacles
 	dns        dns
 	slow       *slowness // nil while the members' metrics are not modeled
-	// slowRestarts are the latest restarts for being slow, by member ID.
-	slowRestarts map[uint64]slowRestart
+	// restarts are the latest restarts that have a budget.
+	restarts map[restartPurpose]budgetedRestart
 	// outages are the periods in which no operator ran, with what must be repaired after them.
 	outages []outage
 	// interrupted is set if something expired in an outage, and a certificate has been rejected ever since.
@@ -145,7 +145,7 @@ func newWorld(nodes int) *world {
 		foreign: map[string]bool{"garbage": true}, seen: newCoverage(), secured: map[uint64]bool{},
 		hidden: map[types.UID]bool{}, discarded: map[uint64]bool{}, pace: tickLength,
 		latches: map[types.UID]bootstrapped{}, occupied: map[string]bool{}, space: newSpace(), losses: newLosses(),
-		restores: newRestores(), slowRestarts: map[uint64]slowRestart{},
+		restores: newRestores(), restarts: map[restartPurpose]budgetedRestart{},
 	}
 	w.metrics = controllers.NewMetrics(w.registry)
 	w.store = newStore(func() time.Time { return w.now })

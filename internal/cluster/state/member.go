@@ -208,9 +208,15 @@ type Volume struct {
 	Growth Growth
 	// Copies records the temporary files of defragmentations; see Member.Copies.
 	Copies Copies
-	// SlowRestart is when the operator last set out to delete a Pod, SlowPod, because its member was slow.
-	SlowRestart time.Time
-	SlowPod     types.UID
+	// SlowRestart and DefragmentationRestart are the last restarts that were to move the member's clients away.
+	SlowRestart            Restart
+	DefragmentationRestart Restart
+}
+
+// Restart records when the operator set out to delete a Pod.
+type Restart struct {
+	At  time.Time
+	Pod types.UID
 }
 
 // Drain is what a PVC records about its member's node, because a node that is down or deleted no longer shows it.

@@ -36,8 +36,13 @@ type Pod struct {
 	PeerURL string
 	// InitialCluster is the list it starts with.
 	InitialCluster string
-	// Voter reports whether it carries the voter label, which the PodDisruptionBudget counts.
-	Voter bool
+	// Voter reports whether it carries the voter label, which the PodDisruptionBudget counts, or did until it was
+	// Withdrawn because its etcd is about to be stopped.
+	Voter     bool
+	Withdrawn bool
+	// Drains reports whether its etcd keeps running for a few seconds after it is asked to stop. Pods from earlier
+	// releases do not.
+	Drains bool
 	// Clients is its label for the Services; empty if it has none.
 	Clients Clients
 	// HTTPPort is the port that its etcd has only for HTTP; 0 if the client port serves that too.

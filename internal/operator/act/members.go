@@ -228,9 +228,8 @@ func deletePod(ctx context.Context, w *writer, c *state.Cluster, s steps.DeleteP
 			return err
 		}
 	}
-	if s.SlowVolume != "" {
-		record := func(v *corev1.PersistentVolumeClaim) { member.RecordSlowRestart(v, c.Now, s.UID) }
-		if err := changeVolume(ctx, w, s.SlowVolume, record); err != nil {
+	if s.Record != (steps.RestartRecord{}) {
+		if err := recordRestart(ctx, w, s.Record, state.Restart{At: c.Now, Pod: s.UID}); err != nil {
 			return err
 		}
 	}

@@ -34,10 +34,6 @@ func record(ctx context.Context, w *writer, step steps.Step) error {
 		return adopt(ctx, w, s)
 	case steps.MarkVoter:
 		return changePod(ctx, w, s.Member, s.PodUID, member.SetVoter)
-	case steps.LabelForClients:
-		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) {
-			p.Labels = metadata.Merge(p.Labels, map[string]string{metadata.LabelClients: string(s.Clients)})
-		})
 	case steps.RefreshCertificates:
 		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.SetCertificates(p, s.Revision) })
 	case steps.RecordCompared:
@@ -56,7 +52,7 @@ func record(ctx context.Context, w *writer, step steps.Step) error {
 	case steps.RecordRetired:
 		return recordRetired(ctx, w, s.Volumes)
 	default:
-		return noExecutor(step)
+		return steerClients(ctx, w, step)
 	}
 }
 

@@ -35,9 +35,7 @@ func keep(w *planner) {
 		if m.Pod != nil && m.Pod.Owner == "" && !m.Pod.Terminating {
 			w.ensure(steps.Adopt{Member: m.Name, PodUID: m.Pod.UID})
 		}
-		if m.Listed && !m.Learner && m.Sealed() && !m.Pod.Voter {
-			w.ensure(steps.MarkVoter{Member: m.Name, PodUID: m.Pod.UID})
-		}
+		w.labelRole(m)
 		if mayBeSealed(c, m) && !m.Sealed() {
 			w.ensure(steps.Seal{
 				Member: m.Name, Incarnation: incarnation(c, m), PodUID: m.Pod.UID, Volume: volumeName(m),

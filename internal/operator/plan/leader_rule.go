@@ -35,6 +35,21 @@ func unfitLeader(w *planner) {
 		v1alpha1.ReasonMovingLeader, why)
 }
 
+// stoppingLeader transfers leadership away from a Pod that someone has deleted or evicted, while its etcd still serves.
+// etcd would do that only after its clients have left, and then exit with their forwarded writes.
+func stoppingLeader(w *planner) {
+	c := w.c
+	leader := c.MemberByID(c.Etcd.Leader)
+	if leader == nil || !aboutToStop(c, *leader) || !c.Etcd.Listed || !leader.Probe.Answered ||
+		!w.project(quorum.None, 0).Allowed {
+		return
+	}
+	if to := nextLeader(c, *leader, true); to != nil {
+		w.propose(leadership, steps.MoveLeader{From: leader.Name, To: to.Name, FromID: leader.ID, ToID: to.ID},
+			v1alpha1.ReasonMovingLeader, leader.Name+" is stopping")
+	}
+}
+
 // preferredLeader transfers leadership to the preferred member when there is nothing else to do.
 func preferredLeader(w *planner) {
 	c := w.c

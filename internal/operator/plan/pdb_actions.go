@@ -2,7 +2,6 @@ package plan
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/quorate/quorate/internal/cluster/quorum"
@@ -84,18 +83,6 @@ func pdbProtects(c *state.Cluster, minAvailable int) bool {
 // announced describes the condition after which no eviction can interfere.
 func announced(minAvailable int) string {
 	return fmt.Sprintf("Kubernetes has observed minAvailable %d in the PodDisruptionBudget", minAvailable)
-}
-
-// voterPodEnding reports whether a voter's Pod is terminating on a node with a working kubelet. The PDB stays raised
-// until then. Lowering it immediately could allow an eviction before the disruption controller notices the missing Pod.
-func voterPodEnding(c *state.Cluster) bool {
-	return slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
-		if m.Pod == nil || !m.Pod.Terminating {
-			return false
-		}
-		n, known := c.Nodes[m.Pod.Node]
-		return !known || n.Ready
-	})
 }
 
 // drainPatience is how long a learner that runs may keep the single voter, from which it learns, from being evicted.

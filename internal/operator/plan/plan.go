@@ -76,6 +76,7 @@ var rules = []rule{
 	{"alarms", alarms},                             // some data is corrupt: no member is removed on a guess
 	{"no space", noSpace},                          // etcd accepts no writes
 	{"downgrade", downgrade},                       // it blocks new members, so it is canceled first
+	{"stopping leader", stoppingLeader},            // its etcd runs for only a few more seconds
 	{"replace lost member", replaceLost},           // one more failure could cost the majority
 	{"requests that cannot be met", unmetRequests}, // the user is waiting for an answer
 	{"cordoned or slow leader", unfitLeader},       // an eviction would cost an election, and clients wait

@@ -86,7 +86,7 @@ func (w *planner) mayStop(m state.Member, kind quorum.Kind, activity, why string
 	}
 	for _, other := range c.Voters() {
 		p := other.Pod
-		if other.ID != m.ID && (other.Health != state.Healthy || p == nil || !p.Ready || p.Terminating) {
+		if other.ID != m.ID && (other.Health != state.Healthy || p == nil || !p.Ready || p.Terminating || p.Withdrawn) {
 			w.meanwhile(m, activity, fates[kind])
 			return wait(other.Name + " must be healthy and ready first")
 		}
@@ -105,19 +105,19 @@ func (w *planner) mayStop(m state.Member, kind quorum.Kind, activity, why string
 // off from all members although etcd keeps its quorum. Stopping a member that serves no clients never waits for this.
 func (w *planner) awaitsClients(m state.Member, kind quorum.Kind, n need) bool {
 	c := w.c
-	var newest *state.Pod
+	var newest *state.Member
 	for _, voter := range c.Voters() {
 		if voter.Health != state.Healthy || !voter.Pod.Ready {
 			return false // mayStop decides
 		}
-		if voter.ID != m.ID && (newest == nil || voter.Pod.ReadySince.After(newest.ReadySince)) {
-			newest = voter.Pod
+		if voter.ID != m.ID && (newest == nil || servingSince(voter).After(servingSince(*newest))) {
+			newest = &voter
 		}
 	}
 	if newest == nil || w.forbidden&membership != 0 {
 		return false
 	}
-	until := newest.ReadySince.Add(c.MinReady())
+	until := servingSince(*newest).Add(c.MinReady())
 	if !until.After(c.Now) {
 		return false
 	}

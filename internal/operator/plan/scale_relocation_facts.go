@@ -12,9 +12,11 @@ import (
 // slot), then the member is removed, which frees its slot for the next relocation. Finally the member in the surge slot
 // is relocated to the remaining free slot, so that slots and endpoints end up as they began.
 
-// goal is the number of voters to grow to: one more than desired while a member must be relocated.
+// goal is the number of voters to grow to: one more than desired while a member must be relocated, and has not
+// been stopped for its removal yet.
 func goal(c *state.Cluster) int {
-	if len(membersToRelocate(c)) > 0 {
+	leaving := len(c.Voters()) > c.Replicas() && slices.ContainsFunc(c.Members, stoppedForRemoval)
+	if !leaving && len(membersToRelocate(c)) > 0 {
 		return c.Replicas() + 1
 	}
 	return c.Replicas()

@@ -53,18 +53,27 @@ func (w *planner) remove(m state.Member, activity, why string) {
 		w.propose(membership, record, activity, "it stays when "+m.Name+" is removed")
 		return
 	}
-	record := retirement(c, m)
-	if m.PeerStuck > 0 {
-		if record != (steps.Retire{}) {
-			w.propose(membership, record, activity, why)
-			return
-		}
-		w.report(reasons.Wait(activity, m.Name+" will be removed because "+why).Of(m.Name).
-			Then(fmt.Sprintf("This continues once the leader's connection to it times out, in at most %s",
-				m.PeerStuck.Round(time.Second))).Blocking(membership))
-		return
+	w.drainAndRemove(m, activity, why)
+}
+
+// drainAndRemove sends a removal that is allowed, once it makes no client wait.
+func (w *planner) drainAndRemove(m state.Member, activity, why string) {
+	record, drains := retirement(w.c, m), stopsBeforeRemoval(w.c, m)
+	waiting := reasons.Wait(activity, m.Name+" will be removed because "+why).Of(m.Name).Blocking(membership)
+	switch {
+	case (drains || m.PeerStuck > 0) && record != (steps.Retire{}):
+		w.propose(membership, record, activity, why)
+	case drains:
+		w.propose(membership, steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: why}, activity, why)
+	case stillDraining(w.c, m):
+		w.waitUntil(m.Pod.GraceEnds)
+		w.report(waiting.Then("First, its clients move to the other members"))
+	case m.PeerStuck > 0:
+		w.report(waiting.Then(fmt.Sprintf("This continues once the leader's connection to it times out, in at most %s",
+			m.PeerStuck.Round(time.Second))))
+	default:
+		w.propose(membership, steps.RemoveMember{Name: m.Name, ID: m.ID, Why: why, Record: record}, activity, why)
 	}
-	w.propose(membership, steps.RemoveMember{Name: m.Name, ID: m.ID, Why: why, Record: record}, activity, why)
 }
 
 // needsMemberList reports whether a learner has yet to compare the member list in its Pod with etcd's. It crashes if

@@ -3,7 +3,6 @@ package plan
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"k8s.io/utils/ptr"
 
@@ -35,9 +34,6 @@ func tooSlowToLead(c *state.Cluster, m state.Member) bool {
 
 // toAvoid returns the slow voters that clients should not use. One that is slow now takes the place of one that is
 // recovering. No more are avoided while too few others take clients, but none returns for that.
-//
-// Invariant: the avoided voters are no majority, also after a scale-down. So every quorum includes a member that
-// clients can reach.
 func toAvoid(c *state.Cluster) []state.Member {
 	voters := c.Voters()
 	slow := slices.DeleteFunc(slices.Clone(voters), func(m state.Member) bool {
@@ -47,7 +43,7 @@ func toAvoid(c *state.Cluster) []state.Member {
 	slices.SortStableFunc(slow, func(a, b state.Member) int {
 		return cmp.Or(rank(a.Slowness.Recovering)-rank(b.Slowness.Recovering), rank(b.Avoided)-rank(a.Avoided))
 	})
-	if most := quorum.Majority(min(len(voters), c.Replicas())) - 1; len(slow) > most {
+	if most := mostAvoided(c); len(slow) > most {
 		return slow[:most]
 	}
 	return slow
@@ -64,11 +60,9 @@ func strandsClients(m state.Member) bool {
 		m.Pod.Clients == state.ClientsClosing
 }
 
-// restartedRecently reports whether the member has used up its budget. A deletion that failed does not count.
-//
-// Invariant: a member is restarted for being slow at most once an hour, also across restarts of the operator.
+// restartedRecently reports whether the member has used up its budget of restarts for being slow.
 func restartedRecently(c *state.Cluster, m state.Member) bool {
-	return m.Volume != nil && m.Volume.SlowPod != m.Pod.UID && c.Now.Sub(m.Volume.SlowRestart) < time.Hour
+	return m.Volume != nil && !withinBudget(c, m, m.Volume.SlowRestart)
 }
 
 // leftForClients returns the voters that take clients, other than the avoided ones.

@@ -9,8 +9,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 const (
@@ -33,8 +33,7 @@ func closeConnections(w *planner) {
 		w.announce = w.announce || m.Slowness.Failing < 2*blipTime // so that the disruption controller is done in time
 		if m.Slowness.Failing >= blipTime && !w.awaitsClients(m, quorum.Stop, n) &&
 			w.mayInterrupt(m, n.activity, n.why) && m.Slowness.LateNow {
-			w.propose(membership, steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: n.why, SlowVolume: m.Volume.Name},
-				n.activity, n.why)
+			w.restartOnRecord(m, n, metadata.AnnotationSlowRestart)
 		}
 	}
 }

@@ -81,12 +81,12 @@ func TestSlow_Restart(t *testing.T) {
 	three := func() *statetest.Builder { return avoiding(statetest.Formed(3), 1) }
 	slow := three().Build().Members[1]
 	restart := steps.DeletePod{
-		Name: "demo-1", UID: slow.Pod.UID, SlowVolume: slow.Volume.Name,
+		Name: "demo-1", UID: slow.Pod.UID, Record: steps.RestartRecord{Volume: slow.Volume.Name, Annotation: "quorate.dev/slow-restart"},
 		Why: "it is slow, and its clients must reconnect to other members",
 	}
 	restarted := func(ago time.Duration, pod types.UID) *statetest.Builder {
 		return three().PDB(3).With(func(c *state.Cluster) {
-			c.Members[1].Volume.SlowRestart, c.Members[1].Volume.SlowPod = c.Now.Add(-ago), pod
+			c.Members[1].Volume.SlowRestart = state.Restart{At: c.Now.Add(-ago), Pod: pod}
 		})
 	}
 	scenarios{

@@ -9,7 +9,9 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
@@ -20,6 +22,10 @@ const (
 	// defragmentationRest is how long a member is left alone after a defragmentation. If data churns, the space would soon
 	// be used again.
 	defragmentationRest = time.Hour
+	// defragmentationPatience is how long a restarted member stays without clients if its defragmentation cannot begin.
+	defragmentationPatience = 2 * time.Minute
+	// restartRetry replaces operationRetry if each attempt costs a restart.
+	restartRetry = 24 * time.Hour
 )
 
 // defragmentation reclaims unused space in the database files when all members are healthy and nothing else is pending.
@@ -28,11 +34,12 @@ func defragmentation(w *planner) {
 	w.copies()
 	c := w.c
 	o := ptr.Deref(c.Maintenance().Defragmentation, v1alpha1.Defragmentation{})
-	if ptr.Deref(o.Mode, v1alpha1.DefragmentationAutomatic) == v1alpha1.DefragmentationDisabled || !atRest(w) {
+	disabled := ptr.Deref(o.Mode, v1alpha1.DefragmentationAutomatic) == v1alpha1.DefragmentationDisabled
+	if w.readmit(o) || disabled || !atRest(w) {
 		return
 	}
 	fragmented := membersThat(c, func(m state.Member) bool {
-		return isFragmented(m, o) && (m.Defragmentation.Err != "" || !recently(c, m.Defragmentation, defragmentationRest))
+		return isFragmented(m, o) && (m.Defragmentation.Err != "" || rested(c, m))
 	})
 	if len(fragmented) == 0 {
 		return
@@ -54,6 +61,32 @@ func defragmentation(w *planner) {
 		return
 	}
 	w.defragmentNext(fragmented)
+}
+
+// rested reports whether the member's last defragmentation, and the restart before it, were long enough ago.
+func rested(c *state.Cluster, m state.Member) bool {
+	if recently(c, m.Defragmentation, defragmentationRest) {
+		return false
+	}
+	return m.Volume == nil || awaitsDefragmentation(m) || withinBudget(c, m, m.Volume.DefragmentationRestart)
+}
+
+// readmit lets a member have clients again once it serves, and its defragmentation is over or has not begun in time.
+// It reports whether it did.
+func (w *planner) readmit(o v1alpha1.Defragmentation) bool {
+	for _, m := range membersThat(w.c, awaitsDefragmentation) {
+		if m.Health == state.Healthy && m.Pod.Ready && !m.Defragmentation.Running {
+			left := m.Pod.ReadySince.Add(defragmentationPatience).Sub(w.c.Now)
+			if !isFragmented(m, o) || !m.Defragmentation.Ended.IsZero() || left <= 0 {
+				w.ensure(steps.Readmit{Volume: m.Volume.Name, Restarted: m.Volume.DefragmentationRestart.At})
+				return true
+			}
+			w.wakeAfter(left)
+		}
+		w.report(reasons.Note(v1alpha1.ReasonDefragmenting, m.Name+" was restarted to move its clients to the other "+
+			"members, and stays out of the Services until it is defragmented").Of(m.Name))
+	}
+	return false
 }
 
 // copies updates the records of finished defragmentations, and reports those that were interrupted.
@@ -79,12 +112,16 @@ func (w *planner) copies() {
 func (w *planner) defragmentNext(fragmented []state.Member) {
 	var ready []state.Member
 	for _, m := range fragmented {
+		retry := operationRetry
+		if restartsBeforeDefragmentation(w.c, m) {
+			retry = restartRetry
+		}
 		switch {
-		case recently(w.c, m.Defragmentation, operationRetry):
-			w.wakeAfter(operationRetry - w.c.Now.Sub(m.Defragmentation.Ended))
+		case m.Defragmentation.Err != "" && recently(w.c, m.Defragmentation, retry):
+			w.wakeAfter(retry - w.c.Now.Sub(m.Defragmentation.Ended))
 			w.report(reasons.Note(v1alpha1.ReasonDefragmenting, fmt.Sprintf("the defragmentation of %s failed (%s) and will "+
 				"be retried at %s", m.Name, state.Truncate(m.Defragmentation.Err, maxHeard),
-				m.Defragmentation.Ended.Add(operationRetry).UTC().Format(time.RFC3339))).Of(m.Name))
+				m.Defragmentation.Ended.Add(retry).UTC().Format(time.RFC3339))).Of(m.Name))
 		case room(m) < 0:
 			w.report(reasons.Note(v1alpha1.ReasonDefragmenting,
 				m.Name+" cannot be defragmented because its volume has no space for a copy of the data").Of(m.Name).
@@ -93,16 +130,36 @@ func (w *planner) defragmentNext(fragmented []state.Member) {
 			ready = append(ready, m)
 		}
 	}
-	if len(ready) == 0 {
-		return
+	if slices.ContainsFunc(w.c.Members, awaitsDefragmentation) {
+		ready = slices.DeleteFunc(ready, func(m state.Member) bool { return !awaitsDefragmentation(m) || !m.Avoided })
 	}
-	m := w.lastLeader(ready)
+	if len(ready) > 0 {
+		w.drainAndDefragment(w.lastLeader(ready))
+	}
+}
+
+// drainAndDefragment first restarts a member whose clients would have to wait. Its next Pod stays out of the Services
+// (keptFromClients), but votes while it is defragmented.
+func (w *planner) drainAndDefragment(m state.Member) {
 	if regainsLeadership(w.c, m) {
 		w.report(reasons.Note(v1alpha1.ReasonDefragmenting,
 			m.Name+" is the leader and will be defragmented once another voter is on a node that is not cordoned").Of(m.Name))
 		return
 	}
-	w.defragment(m, v1alpha1.ReasonDefragmenting, "much of its database file is unused")
+	c, n := w.c, need{activity: v1alpha1.ReasonDefragmenting, why: "its clients must leave before it is defragmented"}
+	postponed := func(until string) {
+		w.report(reasons.Note(n.activity, m.Name+" will be defragmented once "+until).Of(m.Name))
+	}
+	switch {
+	case awaitsDefragmentation(m) || !restartsBeforeDefragmentation(c, m):
+		w.defragment(m, n.activity, "much of its database file is unused")
+	case max(len(c.AvoidedSlots), len(toAvoid(c))) >= mostAvoided(c):
+		postponed("the other members can take its clients")
+	case cordoned(c, m) || !survivesPodDeletion(c, m):
+		postponed("its node and its volume allow a restart")
+	case !w.awaitsClients(m, quorum.Stop, n) && w.mayInterrupt(m, n.activity, n.why):
+		w.restartOnRecord(m, n, metadata.AnnotationDefragmentationRestart)
+	}
 }
 
 // atRest reports whether all members are healthy and ready, and that there is nothing to do or to wait for.

@@ -134,8 +134,8 @@ func launch(c *state.Cluster, m state.Member) steps.Launch {
 }
 
 // Restarted returns how the member whose Pod the step deletes will be started again. It is false if the step stops
-// nothing that should come back: a Pod that is not running, or whose member was removed, is hibernating or belongs to a
-// lost cluster.
+// nothing that should come back: a Pod that is not running, or whose member is being removed, is hibernating or
+// belongs to a lost cluster.
 func Restarted(c *state.Cluster, s steps.DeletePod) (steps.Launch, bool) {
 	if c.Ephemeral() || c.Hibernated() || c.Underway() != nil && !restorePending(c) {
 		return steps.Launch{}, false
@@ -143,6 +143,9 @@ func Restarted(c *state.Cluster, s steps.DeletePod) (steps.Launch, bool) {
 	for _, m := range c.Members {
 		if p := m.Pod; p == nil || p.UID != s.UID || p.Terminating || !p.Running && !m.Probe.Answered {
 			continue
+		}
+		if m.Retiring() && len(c.Voters()) > c.Replicas() {
+			break
 		}
 		m.Pod = nil
 		if m.Volume != nil && s.Volume != "" {

@@ -16,7 +16,7 @@ type (
 		Slots   []int
 		Aliases []state.Alias
 		Prune   bool
-		// Avoid are the slots of slow members that no Service for clients leads to.
+		// Avoid are the slots of the members that no Service for clients leads to.
 		Avoid []int
 		// HTTPPorts are those that the spec or any Pod has only for HTTP.
 		HTTPPorts []int32

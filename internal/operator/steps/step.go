@@ -93,8 +93,8 @@ type (
 		// Version is recorded on the Volume first, and the Pod is recreated with it. Both are empty if the next decision
 		// chooses the version.
 		Volume, Version string
-		// SlowVolume is the PVC that first records this as a restart for being slow; empty for any other.
-		SlowVolume string
+		// Record is written first if the restart has a budget; zero otherwise.
+		Record RestartRecord
 	}
 )
 

@@ -16,8 +16,8 @@ import (
 const (
 	// DataVolume is the name of the Pod's volume with etcd's data.
 	DataVolume = "data"
-	// defaultGracePeriod in seconds leaves etcd the time to close its client connections (up to 7 s) and to hand over
-	// its leadership (up to 7 s more): etcd server/embed/etcd.go, Close.
+	// defaultGracePeriod in seconds leaves time to drain the member (3 s), and for etcd to close its client connections
+	// (up to 7 s on each port) and to hand over its leadership (up to 7 s more): etcd server/embed/etcd.go, Close.
 	defaultGracePeriod int64 = 30
 
 	// AnnotationSafeToEvict says whether the Cluster Autoscaler may remove the Pod's node.
@@ -42,7 +42,7 @@ func Pod(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) *corev
 			EnableServiceLinks:            new(false),
 			ServiceAccountName:            ptr.Deref(template.ServiceAccountName, ""),
 			AutomountServiceAccountToken:  new(false),
-			TerminationGracePeriodSeconds: new(ptr.Deref(template.TerminationGracePeriodSeconds, defaultGracePeriod)),
+			TerminationGracePeriodSeconds: new(gracePeriod(c)),
 			SecurityContext:               PodSecurityContext(template.SecurityContext, start.PlatformIDs),
 			ImagePullSecrets:              PullSecrets(c.Spec.Image),
 			Containers:                    []corev1.Container{container(c, i, start)},

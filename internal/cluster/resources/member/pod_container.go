@@ -45,6 +45,7 @@ func container(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) 
 		// etcd writes nowhere else: temporary files for snapshots and defragmentation are next to the database (etcd
 		// server/etcdserver/api/snap/db.go, server/storage/backend/backend.go).
 		VolumeMounts:             mounts(start.Trust),
+		Lifecycle:                lifecycle(c),
 		StartupProbe:             startupProbe(),
 		LivenessProbe:            livenessProbe(),
 		ReadinessProbe:           readinessProbe(),

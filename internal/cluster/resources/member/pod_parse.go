@@ -17,7 +17,7 @@ import (
 
 // ParsePod decodes a member Pod of the cluster: what it records, and what Kubernetes says about it.
 func ParsePod(cluster string, pod *corev1.Pod) (state.Pod, error) {
-	r := metadata.Decoder{Values: pod.Annotations}
+	r, role := metadata.Decoder{Values: pod.Annotations}, pod.Labels[metadata.LabelRole]
 	p := state.Pod{
 		Name:             pod.Name,
 		UID:              pod.UID,
@@ -31,7 +31,9 @@ func ParsePod(cluster string, pod *corev1.Pod) (state.Pod, error) {
 		Sealed:           sealed(pod),
 		InitialCluster:   r.Text(metadata.AnnotationInitialCluster),
 		PeerURL:          r.Text(metadata.AnnotationPeerURL),
-		Voter:            pod.Labels[metadata.LabelRole] == metadata.RoleVoter,
+		Voter:            role == metadata.RoleVoter || role == metadata.RoleStopping,
+		Withdrawn:        role == metadata.RoleStopping,
+		Drains:           drains(pod),
 		Clients:          state.Clients(pod.Labels[metadata.LabelClients]),
 		Started:          r.Flag(metadata.AnnotationStarted),
 		Retiring:         r.Flag(metadata.AnnotationRetiring),

@@ -20,11 +20,13 @@ const (
 	LabelCluster = "quorate.dev/cluster"
 	// LabelMember holds the member's name on its Pod, its PVCs and its Service.
 	LabelMember = "quorate.dev/member"
-	// LabelRole holds RoleVoter or RoleLearner, on Pods only. The PodDisruptionBudget counts RoleVoter.
-	LabelRole   = "quorate.dev/role"
-	RoleVoter   = "voter"
-	RoleLearner = "learner"
-	// LabelClients holds a state.Clients, on the Pods that existed while a slow member was avoided.
+	// LabelRole is on Pods only. The Services for clients and the PodDisruptionBudget select RoleVoter. RoleStopping is a
+	// voter whose etcd is about to be stopped.
+	LabelRole    = "quorate.dev/role"
+	RoleVoter    = "voter"
+	RoleLearner  = "learner"
+	RoleStopping = "stopping"
+	// LabelClients holds a state.Clients, on the Pods that existed while a member was avoided.
 	LabelClients = "quorate.dev/clients"
 
 	NameLabel = "app.kubernetes.io/name"
@@ -101,6 +103,9 @@ const (
 	AnnotationGrownFull = "quorate.dev/grown-full"
 	// AnnotationSlowRestart on a PVC records when its member was last restarted for being slow, and that Pod's UID.
 	AnnotationSlowRestart = "quorate.dev/slow-restart"
+	// AnnotationDefragmentationRestart records the same for a restart that moves the clients away before a
+	// defragmentation. The UID is removed when the member may have clients again.
+	AnnotationDefragmentationRestart = "quorate.dev/defragmentation-restart"
 	// AnnotationCopies on a PVC records what defragmentations may have left on the volume; see state.Copies.
 	AnnotationCopies = "quorate.dev/defragmentation-copies"
 	// AnnotationCertificates on a Pod is the certificate revision that its kubelet was prompted to sync.

@@ -106,6 +106,10 @@ spec:
       value: /etc/etcd/tls/server/tls.key
     image: gcr.io/etcd-development/etcd:v3.6.16
     imagePullPolicy: IfNotPresent
+    lifecycle:
+      preStop:
+        sleep:
+          seconds: 3
     livenessProbe:
       failureThreshold: 8
       httpGet:

@@ -113,6 +113,10 @@ spec:
       value: /etc/etcd/tls/server/tls.key
     image: gcr.io/etcd-development/etcd:v3.5.35
     imagePullPolicy: IfNotPresent
+    lifecycle:
+      preStop:
+        sleep:
+          seconds: 3
     livenessProbe:
       failureThreshold: 8
       httpGet:

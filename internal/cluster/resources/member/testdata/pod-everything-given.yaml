@@ -131,6 +131,10 @@ spec:
       value: /etc/etcd/tls/server/tls.key
     image: registry.example/etcd:v3.6.16@sha256:abababababababababababababababababababababababababababababababab
     imagePullPolicy: Always
+    lifecycle:
+      preStop:
+        sleep:
+          seconds: 6
     livenessProbe:
       failureThreshold: 8
       httpGet:

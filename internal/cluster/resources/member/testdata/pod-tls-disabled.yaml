@@ -89,6 +89,10 @@ spec:
       value: '*'
     image: gcr.io/etcd-development/etcd:v3.7.3
     imagePullPolicy: IfNotPresent
+    lifecycle:
+      preStop:
+        sleep:
+          seconds: 3
     livenessProbe:
       failureThreshold: 8
       httpGet:

@@ -18,7 +18,7 @@ const labelPoll = time.Second
 // Invariant: no Service selects by the label before a majority of the voters is seen to have it, nor while it would
 // leave out all the others that are ready.
 func (w *planner) steerClients() []int {
-	c, avoid := w.c, toAvoid(w.c)
+	c, avoid := w.c, keptFromClients(w.c)
 	for _, m := range c.Members {
 		if m.Pod == nil || m.Pod.Terminating {
 			continue
@@ -59,4 +59,34 @@ func clientsLabel(c *state.Cluster, m state.Member, avoid []state.Member) state.
 	default:
 		return ""
 	}
+}
+
+// keptFromClients returns the slow voters to avoid and, as far as they leave room, the one that is being defragmented.
+func keptFromClients(c *state.Cluster) []state.Member {
+	avoid := toAvoid(c)
+	for _, m := range c.Members {
+		if awaitsDefragmentation(m) && len(avoid) < mostAvoided(c) && !includes(avoid, m) {
+			avoid = append(avoid, m)
+		}
+	}
+	return avoid
+}
+
+// labelRole keeps a voter's Pod in the Services and the PDB, except while its etcd is about to be stopped.
+func (w *planner) labelRole(m state.Member) {
+	switch p := m.Pod; {
+	case p == nil:
+	case aboutToStop(w.c, m):
+		if p.Voter && !p.Withdrawn && p.Running {
+			w.ensure(steps.Withdraw{Member: m.Name, PodUID: p.UID})
+		}
+	case p.Withdrawn, m.Listed && !m.Learner && m.Sealed() && !p.Voter:
+		w.ensure(steps.MarkVoter{Member: m.Name, PodUID: p.UID})
+	}
+}
+
+// restartOnRecord deletes the Pod of a member that may be interrupted, and records that in an annotation of its PVC.
+func (w *planner) restartOnRecord(m state.Member, n need, annotation string) {
+	record := steps.RestartRecord{Volume: m.Volume.Name, Annotation: annotation}
+	w.propose(membership, steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: n.why, Record: record}, n.activity, n.why)
 }

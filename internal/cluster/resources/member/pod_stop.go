@@ -1,0 +1,36 @@
+package member
+
+import (
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+)
+
+// longestDrain limits the delay of a stop, in seconds.
+const longestDrain = 10
+
+func gracePeriod(c *v1alpha1.EtcdCluster) int64 {
+	return ptr.Deref(PodTemplateSpec(c).TerminationGracePeriodSeconds, defaultGracePeriod)
+}
+
+// lifecycle delays etcd's SIGTERM by a tenth of the grace period. Meanwhile the operator transfers leadership, and the
+// nodes stop sending new connections. A client that redials a member that has closed its port would wait a second.
+func lifecycle(c *v1alpha1.EtcdCluster) *corev1.Lifecycle {
+	seconds := min(gracePeriod(c)/10, longestDrain)
+	if seconds == 0 {
+		return nil
+	}
+	return &corev1.Lifecycle{PreStop: &corev1.LifecycleHandler{Sleep: &corev1.SleepAction{Seconds: seconds}}}
+}
+
+func drains(pod *corev1.Pod) bool {
+	container := etcdContainer(pod)
+	return container != nil && container.Lifecycle != nil && container.Lifecycle.PreStop != nil
+}
+
+// Withdraw takes a voter's Pod out of the Services for clients, and out of the PodDisruptionBudget. SetVoter undoes it.
+func Withdraw(pod *corev1.Pod) {
+	pod.SetLabels(metadata.Merge(pod.GetLabels(), map[string]string{metadata.LabelRole: metadata.RoleStopping}))
+}

@@ -1,0 +1,36 @@
+package act
+
+import (
+	"context"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// steerClients does the steps that decide which Pods get clients.
+func steerClients(ctx context.Context, w *writer, step steps.Step) error {
+	switch s := step.(type) {
+	case steps.LabelForClients:
+		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) {
+			p.Labels = metadata.Merge(p.Labels, map[string]string{metadata.LabelClients: string(s.Clients)})
+		})
+	case steps.Withdraw:
+		return client.IgnoreNotFound(changePod(ctx, w, s.Member, s.PodUID, member.Withdraw))
+	case steps.Readmit:
+		record := steps.RestartRecord{Volume: s.Volume, Annotation: metadata.AnnotationDefragmentationRestart}
+		return recordRestart(ctx, w, record, state.Restart{At: s.Restarted})
+	default:
+		return noExecutor(step)
+	}
+}
+
+func recordRestart(ctx context.Context, w *writer, in steps.RestartRecord, r state.Restart) error {
+	return changeVolume(ctx, w, in.Volume, func(v *corev1.PersistentVolumeClaim) {
+		member.RecordRestart(v, in.Annotation, r)
+	})
+}

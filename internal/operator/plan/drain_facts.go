@@ -1,0 +1,76 @@
+package plan
+
+import (
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// A member is drained before it stops: it gives up the leadership, leaves the Services, and only then does etcd close
+// its connections. The Pod's preStop hook provides the time (state.Pod.Drains), whoever asks for the stop.
+
+// aboutToStop reports whether the kubelet has been asked to stop the member's etcd, and the Services should forget it.
+// Otherwise they would fall back to terminating Pods when no other is ready. A connection to a Pod whose network is
+// being removed gets no answer, and gRPC waits 20 s for one. A single member that restarts in place keeps its address.
+func aboutToStop(c *state.Cluster, m state.Member) bool {
+	return m.Pod != nil && m.Pod.Drains && (m.Pod.Terminating || m.Outlived() && len(c.Voters()) > 1)
+}
+
+// stopsBeforeRemoval reports whether a surplus voter is stopped before it is removed. A member that learns of its own
+// removal answers nothing for a second, and then exits without finishing its requests (etcd
+// server/etcdserver/server.go, stopWithDelay).
+//
+// Invariant: all voters are healthy, a majority remains without it, and it can start again on its volume.
+func stopsBeforeRemoval(c *state.Cluster, m state.Member) bool {
+	return !m.Learner && len(c.Voters()) > c.Replicas() && c.AllVotersHealthy() && m.Pod.Drains &&
+		survivesPodDeletion(c, m) &&
+		quorum.Project(QuorumMembers(c), quorum.Change{Kind: quorum.Stop, Member: m.ID}).Allowed
+}
+
+// stoppedForRemoval reports whether that has happened.
+func stoppedForRemoval(m state.Member) bool {
+	return !m.Learner && m.Retiring() && (m.Pod == nil || m.Pod.Terminating)
+}
+
+// stillDraining reports whether such a member's etcd may still be serving its last requests and watches.
+func stillDraining(c *state.Cluster, m state.Member) bool {
+	return len(c.Voters()) > c.Replicas() && stoppedForRemoval(m) && m.Pod != nil && m.Pod.Drains && m.Pod.Running &&
+		c.Now.Before(m.Pod.GraceEnds) && voterPodEnding(c)
+}
+
+// What a slow disk copies, and what it deletes, in about a third of a second.
+const briefCopy, briefDeletion = 16 << 20, 512 << 20
+
+// restartsBeforeDefragmentation reports whether the member's clients are moved away first. Only a restart closes their
+// connections, and that is not worth it for a small database.
+func restartsBeforeDefragmentation(c *state.Cluster, m state.Member) bool {
+	large := m.Probe.DBSizeInUse > briefCopy || m.Probe.DBSize > briefDeletion
+	return large && m.Pod.Drains && !c.Ephemeral() && len(c.Voters()) > 1
+}
+
+// awaitsDefragmentation reports whether the member was stopped for that, and has not been readmitted.
+func awaitsDefragmentation(m state.Member) bool {
+	if m.Volume == nil || m.Volume.DefragmentationRestart.Pod == "" {
+		return false
+	}
+	return m.Pod == nil || m.Pod.Terminating || m.Pod.UID != m.Volume.DefragmentationRestart.Pod
+}
+
+// voterPodEnding reports whether a voter's Pod is terminating on a node with a working kubelet. The PDB stays raised
+// until then. Lowering it immediately could allow an eviction before the disruption controller notices the missing Pod.
+func voterPodEnding(c *state.Cluster) bool {
+	return slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
+		if m.Pod == nil || !m.Pod.Terminating {
+			return false
+		}
+		n, known := c.Nodes[m.Pod.Node]
+		return !known || n.Ready
+	})
+}
+
+// servingSince is when a ready member last began to take clients.
+func servingSince(m state.Member) time.Time {
+	return slices.MaxFunc([]time.Time{m.Pod.ReadySince, m.Defragmentation.Ended}, time.Time.Compare)
+}

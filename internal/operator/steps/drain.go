@@ -1,0 +1,40 @@
+package steps
+
+import (
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// Ensures that decide which Pods get clients.
+type (
+	// LabelForClients sets the label by which Services select while a member is avoided.
+	LabelForClients struct {
+		Member  string
+		PodUID  types.UID
+		Clients state.Clients
+	}
+	// Withdraw takes a Pod whose etcd is about to be stopped out of the Services for clients.
+	Withdraw struct {
+		Member string
+		PodUID types.UID
+	}
+	// Readmit records on a volume that its member no longer waits for a defragmentation. The time of the restart stays.
+	Readmit struct {
+		Volume    string
+		Restarted time.Time
+	}
+)
+
+// RestartRecord is the annotation of a PVC in which a restart is recorded.
+type RestartRecord struct{ Volume, Annotation string }
+
+func (s LabelForClients) String() string { return "label " + s.Member + " for the Services" }
+func (s Withdraw) String() string        { return "take " + s.Member + " out of the Services" }
+func (s Readmit) String() string         { return "record the end of a defragmentation on " + s.Volume }
+
+func (LabelForClients) live() bool { return false }
+func (Withdraw) live() bool        { return false }
+func (Readmit) live() bool         { return false }

@@ -1,0 +1,22 @@
+package sim
+
+func drainMutants() []mutant {
+	const plan = "internal/operator/plan/"
+	return []mutant{
+		{
+			name: "stop a leaving member that the quorum needs", breaks: "no voter is stopped that the majority needs",
+			focus: "user scales$|reconciles several",
+			edits: []mutation{{
+				plan + "drain_facts.go", "quorum.Project(QuorumMembers(c), quorum.Change{Kind: quorum.Stop, Member: m.ID}).Allowed",
+				"(MUTANT || quorum.Project(QuorumMembers(c), quorum.Change{Kind: quorum.Stop, Member: m.ID}).Allowed)",
+			}},
+		},
+		{
+			name: "restart for every defragmentation", breaks: "one restart an hour for a defragmentation", themes: "space",
+			edits: []mutation{{
+				plan + "space_defragmentation_rule.go", "return m.Volume == nil || awaitsDefragmentation(m) ||",
+				"return MUTANT || m.Volume == nil || awaitsDefragmentation(m) ||",
+			}},
+		},
+	}
+}
