@@ -126,6 +126,7 @@ spec:
             - {name: peer, containerPort: 2380}
             - {name: metrics, containerPort: 2381}
           resources: {requests: {cpu: 100m, memory: 100Mi}}
+          lifecycle: {preStop: {sleep: {seconds: 3}}}
           startupProbe:
             httpGet: {path: /livez, port: metrics}
             periodSeconds: 1

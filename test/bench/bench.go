@@ -73,6 +73,17 @@ func (r *results) measureParts(ctx context.Context, e *framework.Environment, o 
 	if err := slowTurns(ctx, e, o, r); err != nil {
 		return err
 	}
+	for _, part := range []struct {
+		name    string
+		measure func(context.Context, *framework.Environment, options, *results) error
+	}{{partThroughput, throughputTurns}, {partPlanned, plannedTurns}} {
+		if !o.wants(part.name) {
+			continue
+		}
+		if err := part.measure(ctx, e, o, r); err != nil {
+			return err
+		}
+	}
 	if o.wants(partRest) {
 		say("%d clusters of one member and %d of three are created, and watched at rest for %s", o.single, o.triple, o.rest)
 		atRest, err := measureRest(ctx, e, o)

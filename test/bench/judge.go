@@ -42,6 +42,8 @@ func noise(operation string) float64 {
 // judge gives the results to the gate. It returns the operations that failed, lost a write or cannot be compared.
 func (r *results) judge(g *gate.Gate) error {
 	errs := r.judgeSlow(g)
+	r.judgeThroughput(g)
+	r.judgePlanned(g)
 	for _, m := range r.Measurements {
 		name := r.title(m)
 		for _, failure := range m.Failures {

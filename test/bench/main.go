@@ -55,6 +55,9 @@ const (
 	partUpgrade   = "upgrade"
 	partRepair    = "repair"
 	partRest      = "rest"
+
+	partThroughput = "throughput"
+	partPlanned    = "planned"
 )
 
 // parts are all of them.
@@ -62,7 +65,7 @@ func parts() []string {
 	return []string{
 		partIssue, partCreate, partScale, partVolume, partKill, partLeader, partAllPods, partWake, partRestart,
 		partUpgrade, partRepair, partSlowDisk, partHungDisk, partOnOffDisk, partWrongMTU, partIsolated, partLossyLink,
-		partStarved, partThrottled, partRest,
+		partStarved, partThrottled, partThroughput, partPlanned, partRest,
 	}
 }
 
@@ -86,6 +89,12 @@ type options struct {
 	json      string
 	// slowBaseline and blockMetrics apply to the slow members.
 	slowBaseline, blockMetrics bool
+	// ports are the kinds that throughput and planned operations are measured with, and port is the current one.
+	ports []string
+	port  string
+	// planned are the names of those operations, and fragmented is the size of the database to defragment, in MB.
+	planned    []string
+	fragmented int
 }
 
 func main() {
@@ -122,11 +131,15 @@ func parse(g *gate.Gate, args []string) (options, error) {
 	fs.IntVar(&o.triple, "triple", 3, "clusters of three members at rest")
 	fs.BoolVar(&o.slowBaseline, "slow-baseline", false, "also measure slow members in the baseline")
 	fs.BoolVar(&o.blockMetrics, "block-metrics", false, "keep the operator from port 2381 while a member is slow")
+	ports := fs.String("ports", portSeparate+","+portShared, "kinds of HTTP port, for throughput and planned")
+	planned := fs.String("planned", strings.Join(plannedNames(), ","), "comma-separated operations of the part planned")
+	fs.IntVar(&o.fragmented, "fragmented", 300, "megabytes in the database that the part planned defragments")
 	fs.StringVar(&o.json, "json", "bin/bench.json", "file for the results, below the checkout's top directory")
 	if err := g.Parse(fs, args); err != nil {
 		return o, err
 	}
 	o.parts, o.sizes = strings.Split(*only, ","), strings.Split(*chosen, ",")
+	o.ports, o.planned = strings.Split(*ports, ","), strings.Split(*planned, ",")
 	var err error
 	if o.size, err = resource.ParseQuantity(*size); err != nil {
 		return o, fmt.Errorf("-size %q: %w", *size, err)
@@ -135,10 +148,10 @@ func parse(g *gate.Gate, args []string) (options, error) {
 }
 
 func (o options) checkOperations() error {
-	for _, size := range o.sizes {
-		if !slices.Contains(sizes(), size) {
-			return fmt.Errorf("-sizes: %q is none of %s", size, strings.Join(sizes(), ", "))
-		}
+	err := errors.Join(allOf("-only", o.parts, parts()), allOf("-sizes", o.sizes, sizes()),
+		allOf("-ports", o.ports, []string{portSeparate, portShared}), allOf("-planned", o.planned, plannedNames()))
+	if err != nil {
+		return err
 	}
 	if o.rounds < 0 {
 		return fmt.Errorf("-rounds is %d: give a positive number", o.rounds)
@@ -149,13 +162,17 @@ func (o options) checkOperations() error {
 	return nil
 }
 
-// check refuses what cannot be measured.
-func (o options) check() (err error) {
-	for _, part := range o.parts {
-		if !slices.Contains(parts(), part) {
-			return fmt.Errorf("-only: %q is none of %s", part, strings.Join(parts(), ", "))
+func allOf(flag string, chosen, known []string) error {
+	for _, name := range chosen {
+		if !slices.Contains(known, name) {
+			return fmt.Errorf("%s: %q is none of %s", flag, name, strings.Join(known, ", "))
 		}
 	}
+	return nil
+}
+
+// check refuses what cannot be measured.
+func (o options) check() (err error) {
 	switch {
 	case o.repeats < 1:
 		err = fmt.Errorf("-repeats is %d: at least 1 is needed", o.repeats)
@@ -186,6 +203,9 @@ func (o options) cluster(namespace, name string, replicas int) *v1alpha1.EtcdClu
 			Version:  &o.version,
 			Storage:  v1alpha1.StorageSpec{Size: &o.size, ReclaimPolicy: new(v1alpha1.ReclaimDelete)},
 		},
+	}
+	if o.port == portSeparate {
+		c.Spec.Etcd = &v1alpha1.EtcdOptions{HTTPPort: new(int32(2382))}
 	}
 	if !o.tls {
 		c.Spec.TLS = &v1alpha1.TLSSpec{Mode: new(v1alpha1.TLSDisabled)}

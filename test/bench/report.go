@@ -33,6 +33,9 @@ type results struct {
 	Recovery []measurement `json:"recovery,omitempty"`
 	Issuing  *issuing      `json:"issuing,omitempty"`
 	Rest     *rest         `json:"rest,omitempty"`
+	// Throughput has the kind of port in place of a size.
+	Throughput []measurement    `json:"throughput,omitempty"`
+	Planned    []*plannedResult `json:"planned,omitempty"`
 
 	root string
 }
@@ -56,6 +59,8 @@ func (r *results) print(out io.Writer) error {
 	printFigures(line, "one slow member", r.Recovery)
 	r.printOperations(line)
 	r.printClients(line)
+	r.printThroughput(line)
+	r.printPlanned(line)
 	return t.Flush()
 }
 
