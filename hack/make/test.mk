@@ -150,9 +150,9 @@ e2e-patroni: gateway-clients $(PATRONI) kube-up deploy #- Check that Patroni kee
 		-tags=e2e,patroni -count=1 -timeout 60m -run=Patroni $(ARGS) ./test/e2e
 
 .PHONY: e2e-kubeadm
-e2e-kubeadm: $(KUBEADM) kube-up deploy #- Take over kubeadm's etcd under a running kube-apiserver (installs kubeadm with micromamba)
+e2e-kubeadm: $(KUBEADM) kube-up deploy #- Run kubeadm's check of etcd, and take over its etcd under a running kube-apiserver (installs kubeadm with micromamba)
 	QUORATE_KUBEADM=$(KUBEADM) $(TESTCOUNT) -v -out bin/counts/e2e-kubeadm.json -- \
-		-tags=e2e,kubeadm -count=1 -timeout 20m -run=^TestAdoptKubeadm $(ARGS) ./test/e2e
+		-tags=e2e,kubeadm -count=1 -timeout 20m -run=Kubeadm $(ARGS) ./test/e2e
 
 .PHONY: e2e-sources
 e2e-sources: $(HELM) $(HELM3) $(ARGOCD) $(ARGOCD_CRDS) kube-up deploy #- Run the manual's recipes for taking over charts and operators (installs Helm 3 and Argo CD with micromamba)
