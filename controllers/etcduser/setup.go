@@ -92,7 +92,7 @@ func outline(obj client.Object) string {
 	text := fmt.Sprintln(obj.GetUID(), obj.GetGeneration(), obj.GetAnnotations()[v1alpha1.AnnotationRenewCertificates])
 	if cluster, is := obj.(*unstructured.Unstructured); is {
 		status, _ := cluster.Object["status"].(map[string]any)
-		text += fmt.Sprintln(status["endpoints"], status["version"], status["authentication"])
+		text += fmt.Sprintln(status["endpoints"], status["httpEndpoints"], status["version"], status["authentication"])
 	}
 	return text
 }
