@@ -47,11 +47,11 @@ func addForms(s schema) {
 	for _, validation := range s.children(validations) {
 		validation["rule"] = allowDays(fmt.Sprint(validation["rule"]))
 	}
+	// The quantity in an environment variable's resourceFieldRef: its rule would cost more than the API server allows.
+	delete(s.child("properties"), "divisor")
 	for name := range s.child("properties") {
 		addForms(s.field(name))
 	}
-	// One for each environment variable would cost more than the API server allows. The pattern checks the syntax.
-	delete(s.field("divisor"), validations)
 	if items := s.child("items"); items != nil {
 		addForms(items)
 	}

@@ -810,18 +810,6 @@ spec:
                                   description: 'Container name: required for volumes,
                                     optional for env vars'
                                   type: string
-                                divisor:
-                                  anyOf:
-                                  - type: integer
-                                  - type: string
-                                  description: Specifies the output format of the
-                                    exposed resources, defaults to "1"
-                                  oneOf:
-                                  - enum:
-                                    - a quantity such as 500m (for 0.5 CPUs) or 1.5Gi
-                                  - multipleOf: 1
-                                  pattern: ^$|^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
-                                  x-kubernetes-int-or-string: true
                                 resource:
                                   description: 'Required: resource to select'
                                   type: string
@@ -2535,19 +2523,6 @@ spec:
                                       description: 'Container name: required for volumes,
                                         optional for env vars'
                                       type: string
-                                    divisor:
-                                      anyOf:
-                                      - type: integer
-                                      - type: string
-                                      description: Specifies the output format of
-                                        the exposed resources, defaults to "1"
-                                      oneOf:
-                                      - enum:
-                                        - a quantity such as 500m (for 0.5 CPUs) or
-                                          1.5Gi
-                                      - multipleOf: 1
-                                      pattern: ^$|^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
-                                      x-kubernetes-int-or-string: true
                                     resource:
                                       description: 'Required: resource to select'
                                       type: string
@@ -5149,7 +5124,7 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
             type: object
-        title: EtcdCluster, schema revision 8
+        title: EtcdCluster, schema revision 9
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must be a DNS-1035 label (lower-case letters, digits
