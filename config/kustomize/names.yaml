@@ -20,6 +20,8 @@ nameReference:
     fieldSpecs:
       - {kind: EtcdCluster, path: spec/adopt/clientSecret/name}
       - {kind: EtcdCluster, path: spec/image/pullSecrets/name}
+      - {kind: EtcdCluster, path: spec/helperPods/env/valueFrom/secretKeyRef/name}
+      - {kind: EtcdCluster, path: spec/podTemplate/spec/env/valueFrom/secretKeyRef/name}
       - {kind: EtcdCluster, path: spec/tls/secrets/client}
       - {kind: EtcdCluster, path: spec/tls/secrets/peer}
       - {kind: EtcdCluster, path: spec/tls/secrets/server}
@@ -37,6 +39,11 @@ nameReference:
       - {kind: EtcdArchive, path: spec/destination/s3/caSecret/name}
       - {kind: EtcdArchive, path: spec/destination/s3/credentialsSecret/name}
       - {kind: EtcdArchive, path: spec/encryption/identitySecret/name}
+  - kind: ConfigMap
+    version: v1
+    fieldSpecs:
+      - {kind: EtcdCluster, path: spec/helperPods/env/valueFrom/configMapKeyRef/name}
+      - {kind: EtcdCluster, path: spec/podTemplate/spec/env/valueFrom/configMapKeyRef/name}
   - kind: PersistentVolumeClaim
     version: v1
     fieldSpecs:
@@ -48,6 +55,8 @@ nameReference:
     fieldSpecs:
       - {kind: EtcdCluster, path: spec/restore/from/archive/serviceAccountName}
       - {kind: EtcdCluster, path: spec/restore/from/snapshot/serviceAccountName}
+      - {kind: EtcdCluster, path: spec/helperPods/serviceAccountName}
+      - {kind: EtcdCluster, path: spec/podTemplate/spec/serviceAccountName}
       - {kind: EtcdArchive, path: spec/serviceAccountName}
   - kind: StorageClass
     group: storage.k8s.io
