@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
@@ -33,12 +34,16 @@ func TestRealEtcd_CorruptAlarmMemberID(t *testing.T) {
 			etcdtest.Until(t, "a write succeeds", func() bool { return w.put("a", "truth") == nil })
 			etcdtest.Until(t, "b has written its database", func() bool { return w.commit("b") == nil && falsified(t, w, "b", "truth") })
 			id := memberID(t, w, "b")
-			compact(t, w)
 			want := etcd.Alarm{Type: etcd.AlarmCorrupt, MemberID: id}
 			if minor == "3.5" {
 				want.MemberID = 0
 			}
+			var compacted time.Time
 			etcdtest.Until(t, "an alarm is raised", func() bool {
+				// The leader checks a compaction only once, and ignores a member that has not finished it by then.
+				if time.Since(compacted) > 5*time.Second && w.put("a", "filler") == nil && compact(w) == nil {
+					compacted = time.Now()
+				}
 				alarms, err := w.client("a").Alarms(t.Context())
 				if err == nil && len(alarms) > 0 && alarms[0] != want {
 					t.Fatalf("the alarms are %v, want %v", alarms, want)
@@ -86,15 +91,12 @@ func memberID(t *testing.T, w *realWorld, name string) uint64 {
 }
 
 // compact compacts the history, which makes all members hash their data.
-func compact(t *testing.T, w *realWorld) {
-	t.Helper()
-	etcdtest.Until(t, "the history is compacted", func() bool {
-		return w.kv("a", func(ctx context.Context, c *clientv3.Client) error {
-			r, err := c.Get(ctx, "truth")
-			if err == nil {
-				_, err = c.Compact(ctx, r.Header.Revision)
-			}
-			return err
-		}) == nil
+func compact(w *realWorld) error {
+	return w.kv("a", func(ctx context.Context, c *clientv3.Client) error {
+		r, err := c.Get(ctx, "truth")
+		if err == nil {
+			_, err = c.Compact(ctx, r.Header.Revision)
+		}
+		return err
 	})
 }
