@@ -15,8 +15,10 @@ IMG ?= quorate.dev/quorate:dev
 PROVIDER ?=
 ## ARGS: Extra arguments for run, demo and the benchmarks, or extra flags for go test
 ARGS ?=
-## VERSION: The version that the binaries report (default: from git describe)
-VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
+## VERSION: The version that the binaries report (default: the commit's tag, or one made from the commit)
+VERSION ?= $(shell hack/make/version.sh)
+# What links to the manual point to: VERSION if it is a tag of this commit, and otherwise the commit.
+REVISION = $(shell { git tag --points-at HEAD | grep -Fx -e '$(VERSION)' || git rev-parse --short=12 HEAD; } 2>/dev/null || echo main)
 
 # The cache is outside the checkout and keyed by version, so a fresh clone does not build everything again.
 ## QUORATE_CACHE: Where built tools and Kubernetes are kept (default ~/.cache/quorate)
@@ -38,7 +40,7 @@ GO_FLAGS += '-toolexec=env GOGC=off GOMEMLIMIT=1GiB'
 endif
 export CGO_ENABLED ?= 0
 export GOFLAGS := $(GO_FLAGS) $(filter-out $(GO_FLAGS),$(GOFLAGS))
-LINK_FLAGS := -ldflags "-s -w -X main.version=$(VERSION)"
+LINK_FLAGS := -ldflags "-s -w -X main.version=$(VERSION) -X main.revision=$(REVISION)"
 GO_BUILD := go build $(LINK_FLAGS)
 COMPILE := hack/make/compile.sh
 # Downloads the dependencies of some modules in the background. The build reports any that are still missing.

@@ -2,6 +2,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -49,8 +50,11 @@ const defaultWorkers = 32
 // would take a third more memory, because most of the heap is long-lived Kubernetes data about the clusters.
 const garbage = 50
 
-// version is set at build time.
-var version = "devel"
+// These are set at build time. revision is the commit or tag of the source, which a version need not name.
+var (
+	version  = "devel"
+	revision string
+)
 
 func main() {
 	do, args := run, os.Args[1:]
@@ -112,7 +116,7 @@ func flags(o *options) *flag.FlagSet {
 	fs.StringVar(&o.OperatorImage, "image", "",
 		"the operator's image, used to inspect volumes after quorum loss; defaults to the image of its own Pod")
 	fs.IntVar(&o.Workers, "workers", defaultWorkers, "number of clusters to reconcile concurrently")
-	fs.StringVar((*string)(&o.Manual), "docs-url", string(pages.Of(version)),
+	fs.StringVar((*string)(&o.Manual), "docs-url", string(pages.Of(cmp.Or(revision, version))),
 		"base URL for documentation links in messages; if empty, messages use repository paths")
 	o.metricsTLS.BindFlags(fs)
 	o.log.BindFlags(fs)

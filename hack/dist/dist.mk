@@ -30,8 +30,11 @@ define manifest
 		'resources: [../../../config/$(1)]' \
 		"images: [{name: quorate.dev/quorate, newName: $(IMG), newTag: $(VERSION), digest: '$$(cat $(WORK)/digest)'}]" \
 		> $(WORK)/$(1)/kustomization.yaml
-	{ printf '# %s\n' 'Quorate $(VERSION): $(3)' $(4); $(KUSTOMIZE) build $(WORK)/$(1); } > $(DIST_DIR)/$(2)
+	{ printf '# %s\n' 'Quorate $(VERSION): $(3)' $(4); $(KUSTOMIZE) build $(WORK)/$(1) | sed $(pin_runbooks); } > $(DIST_DIR)/$(2)
 endef
+
+# Alerts link to the runbooks of the release, as the operator's messages do.
+pin_runbooks = '/runbook_url/s|/blob/main/|/blob/$(REVISION)/|'
 
 .PHONY: bin/release
 bin/release:
@@ -42,15 +45,25 @@ release-version:
 	@[[ '$(VERSION)' =~ ^v[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$$ ]] || { \
 		echo "VERSION is $(VERSION): give the release's, as in VERSION=v0.2.0" >&2; exit 1; }
 
+.PHONY: release-registry
+release-registry:
+	@[[ '$(REGISTRY)' =~ ^[^/@]*[.:][^/@]*(/[^:@]*[^:@/])?$$ ]] || { \
+		echo "REGISTRY is '$(REGISTRY)': give the host and perhaps a path, as in REGISTRY=registry.example/team" >&2; exit 1; }
+
+# Writes IMG for all ARCHITECTURES to ARCHIVE, and its digest to $(WORK)/digest. It needs bin/release.
+.PHONY: image-archive
+image-archive:
+	for architecture in $(ARCHITECTURES); do \
+		$(MAKE) --no-print-directory pack ARCH=$$architecture PACK_DIR=$(WORK)/$$architecture; done
+	bin/release join --ref $(IMG) --out $(ARCHIVE) $(ARCHITECTURES:%=$(WORK)/%/quorate.tar) > $(WORK)/digest
+
 .PHONY: dist
 dist: release-version bin/kube bin/release $(KUSTOMIZE) $(HELM) ## Write the release files to dist/ (VERSION=v0.2.0 IMG=registry.example/quorate)
 	@[[ '$(IMG)' =~ ^[^:@]+(:[0-9]+/[^:@]+)?$$ ]] || { \
 		echo "IMG is $(IMG): give the image without tag, as in IMG=registry.example/quorate; its tag is $(VERSION)" >&2; exit 1; }
 	rm -rf $(DIST_DIR) $(WORK)
 	mkdir -p $(DIST_DIR) $(WORK)
-	for architecture in $(ARCHITECTURES); do \
-		$(MAKE) --no-print-directory pack ARCH=$$architecture IMG=$(IMG):$(VERSION) PACK_DIR=$(WORK)/$$architecture; done
-	bin/release join --ref $(IMG):$(VERSION) --out $(DIST_DIR)/quorate-image.tar $(ARCHITECTURES:%=$(WORK)/%/quorate.tar) > $(WORK)/digest
+	$(MAKE) --no-print-directory image-archive IMG=$(IMG):$(VERSION) ARCHIVE=$(DIST_DIR)/quorate-image.tar
 	$(call manifest,default,quorate.yaml,all that is needed to run it.,\
 		'Install or upgrade: kubectl apply --server-side --force-conflicts -f quorate.yaml' \
 		'Never delete what is in this file: with the CRDs go all clusters. quorate-operator.yaml is for that.')
@@ -63,6 +76,7 @@ dist: release-version bin/kube bin/release $(KUSTOMIZE) $(HELM) ## Write the rel
 	sed -i.checkout -e 's|quorate.dev/quorate:dev|$(IMG):$(VERSION)|' -e "s|image-digest: .*|image-digest: $$(cat $(WORK)/digest)|" \
 		$(WORK)/chart/Chart.yaml
 	sed -i.checkout 's|repository: quorate.dev/quorate$$|repository: $(IMG)|' $(WORK)/chart/values.yaml
+	sed $(pin_runbooks) config/prometheus/alerts.yaml > $(WORK)/chart/files/prometheus/alerts.yaml
 	rm $(WORK)/chart/*.checkout
 	cp -R charts/etcd-cluster $(WORK)/cluster-chart
 	@# Helm packs the times of the files: without them the same chart gives the same bytes.
@@ -77,9 +91,7 @@ dist: release-version bin/kube bin/release $(KUSTOMIZE) $(HELM) ## Write the rel
 	@ls -l $(DIST_DIR)
 
 .PHONY: publish
-publish: release-version bin/release $(if $(SIGN),$(COSIGN)) ## Build a release and push it to a registry (VERSION=v0.2.0 REGISTRY=registry.example/team SIGN=cosign.key)
-	@[[ '$(REGISTRY)' =~ ^[^/@]*[.:][^/@]*(/[^:@]*[^:@/])?$$ ]] || { \
-		echo "REGISTRY is '$(REGISTRY)': give the host and perhaps a path, as in REGISTRY=registry.example/team" >&2; exit 1; }
+publish: release-version release-registry bin/release $(if $(SIGN),$(COSIGN)) ## Build a release and push it to a registry (REGISTRY=registry.example/team; optional: VERSION=v0.2.0 SIGN=cosign.key)
 	bin/release check $(REGISTRY)/quorate $(CHARTS)/quorate $(CHARTS)/etcd-cluster
 	$(MAKE) --no-print-directory dist IMG=$(REGISTRY)/quorate
 	bin/release publish --image $(DIST_DIR)/quorate-image.tar --sbom $(DIST_DIR)/quorate.cdx.json \
@@ -88,6 +100,25 @@ publish: release-version bin/release $(if $(SIGN),$(COSIGN)) ## Build a release 
 	$(if $(SIGN),xargs $(COSIGN) sign --yes $(signer) < $(WORK)/published)
 	@printf '%s\n' 'Install it with Helm, or with $(DIST_DIR)/quorate.yaml:' \
 		'  helm upgrade --install quorate oci://$(CHARTS)/quorate --version $(CHART_VERSION) --namespace quorate-system --create-namespace'
+
+NODE_ARCHITECTURES = $(shell $(KUBECTL) get nodes --selector kubernetes.io/os=linux --output 'jsonpath={..nodeInfo.architecture}')
+empty :=
+
+# It needs neither Helm nor Kustomize. The tag names the architectures, so that publish can still use the plain one.
+.PHONY: quickstart
+quickstart: release-version release-registry bin/release ## Push the image for your nodes only, install it, and install the plugin (PROVIDER=current REGISTRY=registry.example/team)
+	@[ '$(PROVIDER)' = current ] || { echo "Add PROVIDER=current to install on the cluster of your kubeconfig." >&2; exit 1; }
+	bin/release check $(REGISTRY)/quorate
+	$(MAKE) --no-print-directory quickstart-operator ARCHITECTURES='$(sort $(NODE_ARCHITECTURES))' WORK=bin/quickstart
+	go install $(LINK_FLAGS) ./cmd/kubectl-quorate
+
+.PHONY: quickstart-operator
+quickstart-operator:
+	@[ -n '$(ARCHITECTURES)' ] || { echo "kubectl found no Linux nodes: check your kubeconfig with kubectl get nodes" >&2; exit 1; }
+	$(MAKE) --no-print-directory image-archive ARCHIVE=$(WORK)/image.tar \
+		IMG=$(REGISTRY)/quorate:$(VERSION)-$(subst $(empty) ,-,$(ARCHITECTURES))
+	bin/release publish --image $(WORK)/image.tar --out $(WORK)/published
+	$(MAKE) --no-print-directory deploy IMG=$$(cat $(WORK)/published)
 
 ## SINCE: The release that notes compares with (default: the previous tag)
 SINCE ?= $(shell git describe --tags --abbrev=0 --match 'v*' HEAD^ 2>/dev/null)

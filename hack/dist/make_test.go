@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -44,5 +45,41 @@ func TestMake_FailedCommandStopsRecipeWithoutShellFlags(t *testing.T) {
 	output, err := runMake(t, "--file=Makefile", "--file="+extra, ".SHELLFLAGS=-c", "failing")
 	if err == nil || !strings.Contains(output, "started") || strings.Contains(output, "continued") {
 		t.Errorf("got error %v, want the recipe to stop at the failed pipeline:\n%s", err, output)
+	}
+}
+
+func TestVersion_DiffersForEachCommit(t *testing.T) {
+	script, err := filepath.Abs(top + "hack/make/version.sh")
+	if err != nil {
+		t.Fatal(err)
+	}
+	clone, seen := t.TempDir(), map[string]bool{}
+	const commit = "git -c user.name=a -c user.email=a@example.com -c commit.gpgSign=false commit -qam change"
+	for _, step := range []struct{ change, want string }{
+		{"git init -q && echo 1 > file && git add file && " + commit, `v0\.0\.0-\d{14}-g[0-9a-f]{12}`},
+		{"echo 2 > file", `v0\.0\.0-\d{14}-g[0-9a-f]{12}-dirty`},
+		{commit + " && git tag -f no-version", `v0\.0\.0-\d{14}-g[0-9a-f]{12}`},
+		{"git tag v0.2.0", `v0\.2\.0`},
+		{"echo 3 > file && " + commit, `v0\.2\.0-1-g[0-9a-f]+`},
+	} {
+		shell := exec.CommandContext(t.Context(), "sh", "-c", step.change+` && "$0"`, script)
+		shell.Dir = clone
+		got, err := shell.CombinedOutput()
+		if err != nil || !regexp.MustCompile(`^`+step.want+`\n$`).Match(got) || seen[string(got)] {
+			t.Errorf("after %s, the version is %s (%v), want a new one like %s", step.change, got, err, step.want)
+		}
+		seen[string(got)] = true
+	}
+}
+
+func TestMakeDist_LinksToTheCommitUnlessTheVersionIsItsTag(t *testing.T) {
+	head, err := exec.CommandContext(t.Context(), "git", "rev-parse", "--short=12", "HEAD").Output()
+	commit := strings.TrimSpace(string(head))
+	if err != nil { // a source archive
+		commit = "main"
+	}
+	output, err := runMake(t, "--dry-run", "dist", "VERSION=v99.0.0", "IMG=registry.invalid/quorate")
+	if err != nil || !strings.Contains(output, "-X main.revision="+commit) || !strings.Contains(output, "|/blob/"+commit+"/|") {
+		t.Errorf("the operator and the alerts do not both link to %s (%v):\n%s", commit, err, output)
 	}
 }

@@ -92,10 +92,10 @@ deploy: $(if $(filter current,$(PROVIDER)),,load) ## Install the CRDs and the op
 		echo "The operator is not ready. On a slow machine, raise TIMEOUT_SCALE, which multiplies the timeout." >&2; exit 1; }
 
 .PHONY: undeploy
-undeploy: bin/kube $(KUSTOMIZE) ## Remove the operator; the CRDs and clusters are kept, and etcd keeps serving
+undeploy: bin/kube ## Remove the operator; the CRDs and clusters are kept, and etcd keeps serving
 	@# The operator needs its permissions until it exits, to release its Lease. Otherwise its successor has to wait.
 	$(KUBECTL) --namespace quorate-system delete --ignore-not-found --cascade=foreground deployment quorate-controller-manager
-	$(KUSTOMIZE) build config/operator | $(KUBECTL) delete --ignore-not-found -f -
+	$(KUBECTL) kustomize config/operator | $(KUBECTL) delete --ignore-not-found -f -
 	@$(bound_namespaces) | while read -r namespace; do \
 		$(KUBECTL) --namespace "$$namespace" delete rolebinding quorate-manager </dev/null; done
 	@echo "The CRDs, all clusters and the namespace quorate-system are still there." \

@@ -56,9 +56,9 @@ func joinCommand() *cobra.Command {
 
 func checkCommand() *cobra.Command {
 	return &cobra.Command{
-		Use:   "check IMAGE_REPOSITORY CHART_REPOSITORY...",
+		Use:   "check IMAGE_REPOSITORY [CHART_REPOSITORY...]",
 		Short: "Check that a release can be pushed to these repositories",
-		Args:  cobra.MinimumNArgs(2),
+		Args:  cobra.MinimumNArgs(1),
 		RunE:  func(cmd *cobra.Command, args []string) error { return Check(cmd.Context(), args...) },
 	}
 }
@@ -67,7 +67,7 @@ func publishCommand() *cobra.Command {
 	var release Release
 	var out string
 	command := &cobra.Command{
-		Use:   "publish --image FILE.tar --chart FILE.tgz --charts ADDRESS --sbom FILE.json --out FILE",
+		Use:   "publish --image FILE.tar [--chart FILE.tgz --charts ADDRESS] [--sbom FILE.json] --out FILE",
 		Short: "Push a release to its registry, unless its version exists with other content",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -87,7 +87,8 @@ func publishCommand() *cobra.Command {
 	flags.StringVar(&release.Charts, "charts", "", "where the charts go, such as registry.example/charts")
 	flags.StringVar(&release.Materials, "sbom", "", "bill of materials of the image")
 	flags.StringVar(&out, "out", "", "file to write, with image and charts by tag and digest, one a line")
-	for _, required := range []string{"image", "chart", "charts", "sbom", "out"} {
+	command.MarkFlagsRequiredTogether("chart", "charts")
+	for _, required := range []string{"image", "out"} {
 		_ = command.MarkFlagRequired(required)
 	}
 	return command

@@ -20,7 +20,7 @@ import (
 type Release struct {
 	// Image is an archive of "release join"; it knows its own name.
 	Image string
-	// Materials is a bill of materials in CycloneDX's format.
+	// Materials is a bill of materials in CycloneDX's format. It is optional.
 	Materials string
 	// Packaged are the files of the charts, and Charts is the address below which they go.
 	Packaged []string
@@ -140,7 +140,7 @@ func lacking(pieces []piece, options []remote.Option) ([]bool, error) {
 			return nil, fmt.Errorf("look for %s: %w", p.tag, err)
 		case there.Digest != p.digest:
 			refused = errors.Join(refused, fmt.Errorf("%s exists with other content, %s instead of %s. "+
-				"Publish this under a new VERSION", p.tag, there.Digest, p.digest))
+				"Commit your changes and leave VERSION unset, or choose a new one", p.tag, there.Digest, p.digest))
 		}
 	}
 	return missing, refused
@@ -160,6 +160,9 @@ func listed(tag name.Tag, options []remote.Option) bool {
 func (r Release) attach(
 	to name.Repository, index v1.ImageIndex, options []remote.Option, say func(format string, args ...any),
 ) error {
+	if r.Materials == "" {
+		return nil
+	}
 	content, err := os.ReadFile(r.Materials)
 	if err != nil {
 		return fmt.Errorf("attach the bill of materials: %w", err)

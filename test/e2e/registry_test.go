@@ -119,3 +119,26 @@ func TestInstall_PublishedReleaseFromRegistry(t *testing.T) {
 	r.create("by-kubectl", spec(3)).ready()
 	byHelm.ready()
 }
+
+// The second run stands for the one after git pull, which has another version.
+func TestInstall_QuickStartTwice(t *testing.T) {
+	w := newWorld(t)
+	w.localOnly()
+	w.registry()
+	r, plugins := w.outside(t.TempDir()), t.TempDir()
+	for _, version := range []string{"v0.0.0-1-g0000001", "v0.0.0-2-g0000002"} {
+		said, err := w.Run(w.ctx, "KUBECONFIG="+w.Kubeconfig(), "GOBIN="+plugins, "make", "quickstart", "PROVIDER=current",
+			"PATH="+w.programs().Kubernetes+":"+os.Getenv("PATH"), "REGISTRY="+registryHost+"/team", "VERSION="+version)
+		w.must(err)
+		if builds := strings.Count(said, "GOOS="); builds != 2 {
+			t.Errorf("there were %d builds, want the two programs of one image:\n%s", builds, said)
+		}
+		tag := version + "-" + runtime.GOARCH
+		r.runs(registryHost + "/team/quorate:" + tag + "@sha256:")
+		said, err = w.Run(w.ctx, "KUBECONFIG="+w.Kubeconfig(), filepath.Join(plugins, "kubectl-quorate"), "version")
+		if want := "plugin    " + version + "\noperator  " + tag; err != nil || strings.TrimSpace(said) != want {
+			t.Errorf("the plugin printed %q (%v), want %q", said, err, want)
+		}
+	}
+	w.create("demo", spec(1)).ready()
+}

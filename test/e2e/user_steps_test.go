@@ -125,8 +125,9 @@ func (a *application) isRefused(what string, err error) {
 
 // programs returns the directories with the binaries of the local Kubernetes.
 type programs struct {
-	CoreDNS string            `json:"coreDNS"`
-	Etcd    map[string]string `json:"etcd"`
+	CoreDNS    string            `json:"coreDNS"`
+	Etcd       map[string]string `json:"etcd"`
+	Kubernetes string            `json:"kubernetes"`
 }
 
 func (w *world) programs() programs {

@@ -15,6 +15,7 @@ func TestOf_Version(t *testing.T) {
 		"v0.2.0-rc.1":             "v0.2.0-rc.1",
 		"v0.2.0-3-g917bba2":       "917bba2",
 		"v0.2.0-3-g917bba2-dirty": "917bba2",
+		"v0.0.0-2026-g917bba2":    "917bba2",
 		"917bba2":                 "917bba2",
 		"917bba2-dirty":           "917bba2",
 		"v0.2.0-dirty":            "main",
