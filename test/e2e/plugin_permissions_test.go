@@ -104,7 +104,7 @@ type pluginPermission struct {
 // permissionsInManual returns the permissions of each row, by the row's first command.
 func permissionsInManual(t *testing.T) map[string][]pluginPermission {
 	t.Helper()
-	page, err := docs.Pages.ReadFile("operate/plugin.md")
+	page, err := docs.Pages.ReadFile("reference/plugin-permissions.md")
 	if err != nil {
 		t.Fatal(err)
 	}

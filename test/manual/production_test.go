@@ -87,6 +87,10 @@ var checks = map[string]struct {
 		func(s *sample) bool { return s.spec().Etcd.AutoCompaction != nil },
 		func(s *sample) { s.spec().Etcd.AutoCompaction = nil },
 	},
+	"HTTP port": {
+		func(s *sample) bool { return s.spec().Etcd.HTTPPort != nil },
+		func(s *sample) { s.spec().Etcd.HTTPPort = nil },
+	},
 	"Backups": {
 		func(s *sample) bool {
 			a := s.archive.Spec
@@ -155,7 +159,7 @@ func TestProductionSample_IsValidForTheOperator(t *testing.T) {
 	}
 }
 
-// checklist returns what each line of the checklist asks of the manifest.
+// checklist returns what each item of the checklist asks of the manifest, which is its first paragraph.
 func checklist(t *testing.T) map[string]string {
 	t.Helper()
 	page, err := docs.Pages.ReadFile("operate/production.md")
@@ -163,10 +167,8 @@ func checklist(t *testing.T) map[string]string {
 		t.Fatal(err)
 	}
 	lines := map[string]string{}
-	for _, row := range regexp.MustCompile(`(?m)^\|([^|]+)\|([^|]*)\|`).FindAllStringSubmatch(string(page), -1) {
-		if name := strings.TrimSpace(row[1]); name != "Check" && name != "---" {
-			lines[name] += row[2]
-		}
+	for _, item := range regexp.MustCompile(`(?m)^## (.+)\n\n((?:.+\n)+)`).FindAllStringSubmatch(string(page), -1) {
+		lines[item[1]] = strings.ReplaceAll(item[2], "\n", " ")
 	}
 	return lines
 }

@@ -1,0 +1,163 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/test/manual"
+)
+
+// These tests paste the examples of the task pages, and compare what they print with what the pages show. The manifests
+// for Azure and workload identity need a cloud, so only test/integration applies them.
+
+func TestExamples_QuickStartAndMaintenance(t *testing.T) {
+	t.Parallel()
+	r := newReader(t)
+	r.kubectl("label", "--overwrite", "namespace", r.namespace, "pod-security.kubernetes.io/enforce=baseline")
+	r.follow("start.md", "Create a cluster", "Connect an application")
+	r.follow("operate/plugin.md", "", "Find the cause of load")
+	r.kubectl("delete", "pod/client", "--now")
+	r.follow("operate/repair.md", "Replace a member")
+	r.follow("operate/hibernate.md", "")
+	r.follow("operate/delete-and-resume.md", "")
+}
+
+func TestExamples_BackUpAndRestore(t *testing.T) {
+	t.Parallel()
+	r, store, s3, gcs := newReader(t), newWorld(t), s3Server(), googleServer(t)
+	// Without these edits, the manifests would name the real clouds.
+	r.required = map[string]string{
+		"    s3:\n":  "    s3:\n      endpoint: " + *store.serve(s3).S3.Endpoint + "\n",
+		"    gcs:\n": "    gcs:\n      endpoint: " + *store.serve(gcs).GCS.Endpoint + "\n",
+	}
+	r.edits = append(r.edits, "eu-central-1", "us-east-1")
+	for name, value := range s3.credentials {
+		r.env = append(r.env, name+"="+value)
+	}
+	r.must(os.WriteFile(filepath.Join(r.dir, "key.json"), []byte(gcs.credentials["GOOGLE_APPLICATION_CREDENTIALS"]), 0o600))
+	_, err := r.Run(r.ctx, "go", "build", "-o", r.dir, "filippo.io/age/cmd/age-keygen")
+	r.must(err)
+	c := r.create("demo", spec(1))
+	c.ready()
+	written := c.fill()
+
+	r.follow("operate/backup.md", "Continuous backup", "On-demand backup", "Encryption", "Google Cloud Storage")
+	r.follow("operate/restore.md", "")
+	restored := &cluster{world: r.world, key: c.key}
+	restored.key.Name = "restored"
+	restored.members = r.Members(restored.key)
+	t.Cleanup(restored.members.Close)
+	restored.holds(written)
+}
+
+func TestExamples_NewClusters(t *testing.T) {
+	t.Parallel()
+	for page, headings := range map[string][]string{
+		"connect": {"Give access", "Try the access"}, "tls": {""}, "network": {""},
+		"platforms": {"Spread members across nodes and zones"},
+	} {
+		t.Run(page, func(t *testing.T) {
+			t.Parallel()
+			r := newReader(t)
+			r.edits = append(r.edits, "storage", r.namespace, "web", r.namespace)
+			r.follow("operate/"+page+".md", headings...)
+		})
+	}
+}
+
+func TestExamples_CertManager(t *testing.T) {
+	t.Parallel()
+	r := newReader(t)
+	_, err := r.Run(r.ctx, r.Tool("addon", "cert-manager")...)
+	r.must(err)
+	r.follow("operate/tls.md", "cert-manager")
+}
+
+// reader pastes commands of the manual into a shell, in which kubectl uses the test's namespace.
+type reader struct {
+	*world
+	// dir is the working directory, and also in the PATH.
+	dir string
+	env []string
+	// setup defines the shell function kubectl.
+	setup string
+	// edits are pairs of a text on the page and its replacement. Each EtcdArchive needs one of the required edits.
+	edits    []string
+	required map[string]string
+}
+
+func newReader(t *testing.T) *reader {
+	t.Helper()
+	w := newWorld(t)
+	w.localOnly()
+	return &reader{
+		world: w, dir: t.TempDir(), edits: []string{"namespace default", "namespace " + w.namespace},
+		env:   []string{"PATH=" + w.programs().Etcd["3.6.17"] + ":" + os.Getenv("PATH")},
+		setup: fmt.Sprintf(`PATH=$PATH:$PWD; kubectl() { %s/%s "$@"; }`, w.Root, strings.Join(w.Kubectl(), " ")),
+	}
+}
+
+// follow pastes the sections of a page into one shell, and returns what it printed.
+func (r *reader) follow(page string, headings ...string) string {
+	r.t.Helper()
+	var steps []manual.Step
+	for _, heading := range headings {
+		section, err := manual.Section(page, heading)
+		r.must(err)
+		found := manual.Steps(r.edit(section))
+		if len(found) == 0 {
+			r.t.Fatalf("%s has no example below %q", page, heading)
+		}
+		steps = append(steps, found...)
+	}
+	outputs := r.paste(steps)
+	for i, step := range steps {
+		if missing := step.Missing(outputs[i]); len(missing) > 0 {
+			r.t.Errorf("%s shows lines that %s did not print:\n%s", page, step.Command, strings.Join(missing, "\n"))
+		}
+	}
+	return strings.Join(outputs, "")
+}
+
+func (r *reader) edit(section string) string {
+	r.t.Helper()
+	edited := section
+	for text, replacement := range r.required {
+		edited = strings.ReplaceAll(edited, text, replacement)
+	}
+	if r.required != nil && edited == section && strings.Contains(section, "kind: EtcdArchive") {
+		r.t.Fatalf("this archive would not use the test's storage:\n%s", section)
+	}
+	return strings.NewReplacer(r.edits...).Replace(edited)
+}
+
+// paste returns the output of each step.
+func (r *reader) paste(steps []manual.Step) []string {
+	r.t.Helper()
+	const endOfStep = "\x1e"
+	script := []string{
+		"PATH=" + filepath.Dir(r.plugin()) + ":$PATH", r.setup, `eval "pasted_$(declare -f kubectl)"`,
+		`kubectl() { pasted_kubectl "$1" --namespace=` + r.namespace + ` "${@:2}"; }`,
+	}
+	for _, step := range steps {
+		script = append(script, step.Command, "printf '"+endOfStep+"'")
+	}
+	bash := exec.CommandContext(r.ctx, "bash", "-euo", "pipefail", "-c", strings.Join(script, "\n"))
+	bash.Dir, bash.Env, bash.WaitDelay = r.dir, slices.Concat(os.Environ(), r.env, []string{"TZ=UTC"}), 10*time.Second
+	output, err := bash.CombinedOutput()
+	outputs := strings.Split(string(output), endOfStep)
+	for i, printed := range outputs[:min(len(outputs), len(steps))] {
+		command, _, _ := strings.Cut(steps[i].Command, "\n")
+		r.t.Logf("$ %s\n%s", command, printed)
+	}
+	r.must(err)
+	return outputs
+}
