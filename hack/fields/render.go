@@ -18,7 +18,8 @@ const (
 		"These are the fields of each kind's `spec`, as in `kubectl explain etcdclusters.quorate.dev.spec`. For `status`,\n" +
 		"see [Status](status.md).\n\n" +
 		"A field is optional unless it is marked as required, which applies whenever its parent is set. An optional field\n" +
-		"that is `\"\"`, `[]` or `false` counts as not set, except where `true` is the default. `{}` is a value: it turns on\n" +
+		"that is `\"\"`, `[]` or `false` counts as not set, except where `true` is the default. " +
+		"`{}` is a value: it turns on\n" +
 		"`password`, `networkPolicy` and `storage.ephemeral`. A key with nothing after the colon is `null`, which\n" +
 		"Kubernetes drops. [JSON schemas](../operate/gitops.md#validate-manifests) catch that mistake.\n\n" +
 		"A duration has the units `d` (24 hours), `h`, `m`, `s` and `ms`, as in `90s`, `1.5h` or `1d12h`. A quantity is\n" +

@@ -95,4 +95,6 @@ func (s Step) Missing(printed string) []string {
 	return missing
 }
 
-func shape(text string) string { return changing.ReplaceAllString(separator.ReplaceAllString(text, " "), "N") }
+func shape(text string) string {
+	return changing.ReplaceAllString(separator.ReplaceAllString(text, " "), "N")
+}
