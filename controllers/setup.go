@@ -35,6 +35,7 @@ import (
 	"github.com/quorate/quorate/controllers/etcdarchive"
 	"github.com/quorate/quorate/controllers/etcdbackup"
 	"github.com/quorate/quorate/controllers/etcduser"
+	"github.com/quorate/quorate/internal/cluster/diagnosis"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/network"
@@ -141,7 +142,7 @@ func SetupWithManager(mgr ctrl.Manager, pool *etcd.Pool, credentials *etcd.Crede
 		Etcd: pool, Now: time.Now, DefaultVersion: opts.DefaultVersion, Nodes: opts.Nodes, Live: live,
 		Credentials: credentials, Handshake: etcd.Served, ReadPeers: etcd.ReadPeers, OperatorImage: opts.OperatorImage,
 		PlatformIDs: opts.PlatformIDs, ImageRepository: opts.ImageRepository,
-		Liveness: etcd.ReadLiveness, LastWarning: observe.LastWarning(live), ReadLinks: etcd.ReadLinks,
+		Liveness: etcd.ReadLiveness, LastWarning: diagnosis.LastWarning(live), ReadLinks: etcd.ReadLinks,
 		ReadLockout: pool.ReadLockout, OperatorPullSecrets: opts.OperatorPullSecrets, Sources: etcd.NewSources(pool.Wake),
 		ReadLoad: new(etcd.LoadReader).Read, Time: observe.WallClock,
 		Operations: &etcd.Operations{Now: time.Now, Go: func(f func()) { go f() }, Ended: pool.Wake},

@@ -134,7 +134,7 @@ const mayClear = 5 * time.Minute
 // reportDelay prints why a temporary Pod has not started, unless that was said last. It returns an error if the Pod
 // will not start without a fix.
 func (p *plugin) reportDelay(ctx context.Context, pod *corev1.Pod, said *string) error {
-	problem := diagnosis.Reader{Live: p.source.Client}.Pending(ctx, pod, p.source.Now())
+	problem := diagnosis.New(p.source.Client).Pending(ctx, pod, p.source.Now())
 	if problem == nil {
 		return nil
 	}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/cluster/diagnosis"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -92,7 +93,7 @@ func ofComponent(pods []corev1.Pod, component string) []*corev1.Pod {
 // askArchiver reads an archiver's report, or finds out why there is none.
 func (r *Reconciler) askArchiver(ctx context.Context, pod *corev1.Pod, seen *observation) {
 	if pod.Status.Phase != corev1.PodRunning || pod.Status.PodIP == "" { // an evicted one has a successor
-		seen.waiting = cmp.Or(backups.Diagnosis(r.Live).Pending(ctx, pod, seen.now), seen.waiting)
+		seen.waiting = cmp.Or(diagnosis.New(r.Live).Pending(ctx, pod, seen.now), seen.waiting)
 		return
 	}
 	query := r.Query
@@ -105,8 +106,9 @@ func (r *Reconciler) askArchiver(ctx context.Context, pod *corev1.Pod, seen *obs
 	case crash != nil && seen.now.Sub(crash.At) < recentCrash && got.Until.IsZero() && got.Problem == "":
 		seen.stopped = crash // also while it runs again, until it has stored something
 	case err != nil:
-		seen.waiting = cmp.Or(reasons.OfPod(pod), new(reasons.Of(v1alpha1.ReasonArchiverNotRunning).With(err.Error()).
-			Do(reasons.AllowArchiverPort.With(jobs.ArchiverPort))))
+		seen.waiting = cmp.Or(reasons.ForHelper(reasons.OfPod(pod), pod.Labels[jobs.LabelArchived]),
+			new(reasons.Of(v1alpha1.ReasonArchiverNotRunning).With(err.Error()).
+				Do(reasons.AllowArchiverPort.With(jobs.ArchiverPort))))
 	default:
 		seen.report, seen.stopped = &got, nil
 		if got.Problem != "" {
@@ -137,7 +139,7 @@ func (r *Reconciler) heldUpJob(
 	ctx context.Context, a *v1alpha1.EtcdArchive, component string, pods []corev1.Pod, now time.Time,
 ) (*reasons.Problem, error) {
 	for _, pod := range ofComponent(pods, component) {
-		if p := backups.Diagnosis(r.Live).Pending(ctx, pod, now); p != nil {
+		if p := diagnosis.New(r.Live).Pending(ctx, pod, now); p != nil {
 			return p, nil
 		}
 	}

@@ -19,6 +19,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers/etcdarchive"
+	"github.com/quorate/quorate/internal/cluster/diagnosis"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -194,7 +195,7 @@ func (r *Reconciler) ask(
 	seen.read(pods.Items, job)
 	seen.waiting = backups.OfRefusal(backups.RefusedPod(ctx, r.Client, job, pods.Items), job.Labels[jobs.LabelArchived])
 	for i := range pods.Items {
-		seen.waiting = cmp.Or(seen.waiting, backups.Diagnosis(r.Live).Pending(ctx, &pods.Items[i], r.now()))
+		seen.waiting = cmp.Or(seen.waiting, diagnosis.New(r.Live).Pending(ctx, &pods.Items[i], r.now()))
 	}
 	if a != nil {
 		seen.destination = backups.ReadDestination(ctx, r.Live, a, seen.failed)

@@ -163,6 +163,18 @@ func TestArchiver_StorageClassMissing(t *testing.T) {
 	}
 }
 
+func TestArchiver_OutOfMemory(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.needs = 300 << 20
+	w.setPodSpec(memory("256Mi"))
+	follow(w, advice.Follows(t, reasons.RaiseHelperMemory), etcdArchive, func(text string) {
+		edit(w, cluster(), func(c *v1alpha1.EtcdCluster) {
+			c.Spec.HelperPods = &v1alpha1.HelperPods{Resources: memory(w.between(`to (\d+Mi) or more`, text)).Resources}
+		})
+	})
+}
+
 // The causes and actions of members apply.
 func TestArchiver_DiagnosedLikeAMember(t *testing.T) {
 	t.Parallel()
@@ -171,12 +183,6 @@ func TestArchiver_DiagnosedLikeAMember(t *testing.T) {
 		"Unschedulable": {
 			func(w *world) { w.setPodSpec(v1alpha1.PodSpec{NodeSelector: map[string]string{"pool": "typo"}}) },
 			func(w *world) { w.setPodSpec(v1alpha1.PodSpec{}) },
-		},
-		"OutOfMemory": {
-			func(w *world) { w.needs = 300 << 20; w.setPodSpec(memory("256Mi")) },
-			func(w *world) {
-				w.setPodSpec(memory(w.between(`to (\d+Mi) or more`, w.condition(v1alpha1.ConditionActionRequired).Message)))
-			},
 		},
 		"QuotaExceeded": {
 			func(w *world) {

@@ -19,8 +19,12 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// slowStart is how long a node may take to provide a Pod's volumes and images before that is worth a message.
-const slowStart = time.Minute
+const (
+	// usualStart is how long a Pod's events are not worth reading.
+	usualStart = 10 * time.Second
+	// slowStart is how long a node may take to provide a Pod's volumes and images before that is worth a message.
+	slowStart = time.Minute
+)
 
 // Reader diagnoses Pods.
 type Reader struct {
@@ -29,6 +33,9 @@ type Reader struct {
 	// LastWarning returns the latest warning event of an object. It may be nil.
 	LastWarning func(ctx context.Context, namespace string, object types.UID) string
 }
+
+// New returns a Reader that also reads events.
+func New(live client.Reader) Reader { return Reader{Live: live, LastWarning: LastWarning(live)} }
 
 // Pending returns what keeps a Pod from starting; nil if it has started, or is starting normally.
 func (r Reader) Pending(ctx context.Context, pod *corev1.Pod, now time.Time) *reasons.Problem {
@@ -41,8 +48,8 @@ func (r Reader) Pending(ctx context.Context, pod *corev1.Pod, now time.Time) *re
 	}
 	p := state.HeldUp(state.Pod{Node: pod.Spec.NodeName, Problem: reasons.OfPod(pod)}, volume)
 	switch {
-	case p == nil && pod.Spec.NodeName != "" && now.Sub(pod.CreationTimestamp.Time) > slowStart:
-		return new(reasons.OfUncreated(r.lastWarning(ctx, pod)))
+	case p == nil && pod.Spec.NodeName != "":
+		return r.Uncreated(ctx, pod.Namespace, pod.UID, now.Sub(pod.CreationTimestamp.Time))
 	case p == nil:
 		return nil
 	case p.Reason == reasons.StorageClassNotFound.Reason:
@@ -53,16 +60,38 @@ func (r Reader) Pending(ctx context.Context, pod *corev1.Pod, now time.Time) *re
 	}
 }
 
-// WithOrigin says whose spec the action refers to, for causes that were worded for members.
+// Uncreated explains a Pod of this age that has a node but no containers; nil if it may still be starting normally.
+func (r Reader) Uncreated(ctx context.Context, namespace string, pod types.UID, age time.Duration) *reasons.Problem {
+	warning := ""
+	if r.LastWarning != nil && age > usualStart {
+		warning = r.LastWarning(ctx, namespace, pod)
+	}
+	p := reasons.OfUncreated(warning)
+	switch {
+	case p.Cause != reasons.ObjectNotFound && age > slowStart:
+		return &p
+	case p.Cause != reasons.ObjectNotFound:
+		return nil
+	case r.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: p.Subject}, &corev1.Secret{}) == nil:
+		// The event outlives its cause (kubelet pkg/util/goroutinemap/exponentialbackoff, maxDurationBeforeRetry).
+		return new(reasons.PodNotStarting.With("Secret " + p.Subject + " exists now, and the kubelet retries within " +
+			"about two minutes"))
+	default:
+		return &p
+	}
+}
+
+// WithOrigin adapts a cause that was worded for members to a backup Pod, and says whose spec the action refers to.
 func WithOrigin(p reasons.Problem, cluster string) reasons.Problem {
+	adapted := *reasons.ForHelper(&p, cluster)
 	switch p.Reason {
 	case reasons.ObjectNotFound.Reason, reasons.VolumeNotProvisioned.Reason, reasons.PodNotStarting.Reason:
 	default:
-		if cluster != "" {
-			p.Message += " (backup Pods use spec.podTemplate and spec.image of EtcdCluster " + cluster + ")"
+		if cluster != "" && adapted.Action == p.Action {
+			adapted.Message += " (backup Pods use spec.podTemplate and spec.image of EtcdCluster " + cluster + ")"
 		}
 	}
-	return p
+	return adapted
 }
 
 // volume reads the PVC of a Pod that is not scheduled yet; nil if there is none.
@@ -91,11 +120,4 @@ func claimOf(pod *corev1.Pod) string {
 		}
 	}
 	return ""
-}
-
-func (r Reader) lastWarning(ctx context.Context, pod *corev1.Pod) string {
-	if r.LastWarning == nil {
-		return ""
-	}
-	return r.LastWarning(ctx, pod.Namespace, pod.UID)
 }

@@ -6,7 +6,7 @@ var (
 	RetryJob                  = action("%s. To try again now: kubectl -n %s create job %s-$RANDOM --from=cronjob/%s")
 	CorrectStorageCredentials = action("Correct the credentials in the destination's Secret, or grant them that access")
 	CreateArchiveToRestore    = action("Create it, or set spec.restore.from.archive to the location of the backup")
-	CorrectInitialRestore     = action("Correct spec.restore. If you remove it, the cluster starts empty")
+	CorrectInitialRestore     = action("If spec.restore is wrong, correct it. Without it, the cluster starts empty")
 	CorrectOrCancelRestore    = action("Correct spec.restore, or remove it to cancel the restore")
 	RetryAfterOutsideFix      = action("After a fix outside the spec, retry with kubectl -n %s delete pod %s")
 	FixQuoted                 = action("Fix the error that the message quotes; the Pod's log has the details")

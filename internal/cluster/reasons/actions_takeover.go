@@ -18,8 +18,7 @@ var (
 	ResolveAtSource                = action("Resolve it at the source first")
 	MatchMaxRequestBytes           = action("Set max-request-bytes in spec.etcd.extraArgs to the source's value, or to %d")
 
-	UnblockTrialPod = action("Resolve what keeps the Pod from running. If you remove spec.adopt instead, the cluster " +
-		"starts empty")
+	UnblockTrialPod       = action("If spec.adopt is wrong, correct it. Without it, the cluster starts empty")
 	StopSourceBehindAlias = action("If that is the source, stop it, keep it stopped and do not disarm its alarm: %s. " +
 		"Otherwise remove the alias")
 	RemoveHelmHook = action("Upgrade the release without that hook, and keep it off. In Bitnami's chart, set " +

@@ -17,7 +17,9 @@ const maxQuote = 400
 var (
 	// fatalLine matches etcd's fatal error, from its logger, the Go runtime or package flag.
 	fatalLine = regexp.MustCompile(`"level":"(fatal|panic)"|\t(?i:fatal|panic)\t|^panic: |^fatal error: |` +
-		`^flag provided but not defined|^invalid (boolean )?value .* for (flag )?-`)
+		flagError.String())
+	// flagError matches how package flag rejects a command line.
+	flagError = regexp.MustCompile(`^flag provided but not defined|^invalid (boolean )?value .* for (flag )?-`)
 	// logField matches the message and the error of a line in either of etcd's log formats.
 	logField = regexp.MustCompile(`"(?:msg|error)": ?("(?:[^"\\]|\\.)*")`)
 )

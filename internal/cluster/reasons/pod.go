@@ -82,6 +82,9 @@ func ofExit(pod *corev1.Pod, s corev1.ContainerStatus) *Problem {
 
 // ofCrash reports a container that keeps crashing, and quotes its last error.
 func ofCrash(pod *corev1.Pod, container string, exit *corev1.ContainerStateTerminated) *Problem {
+	if exit != nil && container == etcdContainer && flagError.MatchString(lastError(exit.Message)) {
+		return since(notReadySince(pod), FlagRejected.With(lastError(exit.Message)))
+	}
 	detail := container + " keeps crashing"
 	if exit != nil && lastError(exit.Message) != "" {
 		detail += ": " + lastError(exit.Message)

@@ -1,6 +1,7 @@
 package reasons
 
 import (
+	"errors"
 	"regexp"
 	"strings"
 
@@ -33,6 +34,9 @@ var refusals = []refusal{
 
 // OfError classifies a failed request. An unrecognized error may be temporary, so it gets a long grace time.
 func OfError(err error) Problem {
+	if helper, is := errors.AsType[*HelperError](err); is {
+		return *ForHelper(new(OfError(helper.Err)), helper.Cluster)
+	}
 	message := err.Error()
 	if missing := missingObject.FindStringSubmatch(message); missing != nil && apierrors.IsForbidden(err) {
 		return *objectNotFound(missing)

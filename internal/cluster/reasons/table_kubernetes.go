@@ -58,6 +58,10 @@ var (
 		Message: "container %s",
 		Action:  action("Check its log with kubectl %s"),
 	})
+	// FlagRejected is a crash that no restart changes.
+	FlagRejected = CrashLoop.after(0).variant(
+		"etcd rejects a flag: %s",
+		action("Correct or remove it in spec.etcd.extraArgs"))
 	PodNotStarting = row(Cause{
 		Reason: "PodNotStarting", GracePeriod: unknown, Runbook: "pod",
 		Message: "the node cannot start the Pod: %s",
@@ -136,8 +140,8 @@ var (
 	})
 	PolicyViolated = row(Cause{
 		Reason: "PolicyViolated", GracePeriod: applied, Runbook: "pod",
-		Action: action("Change the admission policy, or make spec.podTemplate comply with it, for example its " +
-			"securityContext"),
+		Action: action("Change the admission policy, or comply with it in spec.podTemplate (securityContext, " +
+			"serviceAccountName) or spec.inheritedMetadata (labels)"),
 	})
 	PermissionsMissing = row(Cause{
 		Reason: "OperatorForbidden", GracePeriod: applied, Runbook: "pod",

@@ -157,6 +157,8 @@ type Inspection struct {
 	Spec string
 	// Waiting is why there is no report yet, as Kubernetes reports it.
 	Waiting string
+	// Uncreated is the same as in a Salvage.
+	Uncreated bool
 	// Problem is the same as Pod.Problem.
 	Problem *reasons.Problem
 }

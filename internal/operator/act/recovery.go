@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -29,7 +30,7 @@ func (e *Executor) recovery(ctx context.Context, w *writer, c *state.Cluster, st
 		err := w.create(ctx, pod)
 		if apierrors.IsForbidden(err) { // a LimitRange may demand that it asks for as much as a member does
 			jobs.DemandLikeMember(pod, w.cluster)
-			err = w.create(ctx, pod)
+			err = createHelper(ctx, w, pod)
 		}
 		return err
 	case steps.HoldVolume:
@@ -99,7 +100,15 @@ func salvage(ctx context.Context, w *writer, c *state.Cluster, s steps.Salvage) 
 			return err
 		}
 	}
-	return w.create(ctx, jobs.SalvagePod(c, *r))
+	return createHelper(ctx, w, jobs.SalvagePod(c, *r))
+}
+
+// createHelper creates a Pod that is not a member.
+func createHelper(ctx context.Context, w *writer, pod *corev1.Pod) error {
+	if err := w.create(ctx, pod); err != nil {
+		return &reasons.HelperError{Cluster: w.cluster.Name, Err: err}
+	}
+	return nil
 }
 
 // holdVolume creates the holder, unless a quota or a policy refuses it. That only costs time, so it is no failure.

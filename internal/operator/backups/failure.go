@@ -89,7 +89,7 @@ func (d Destination) claim() string {
 func (d Destination) Problem(reason string, f Failure) reasons.Problem {
 	cause, quote := reasons.Of(reason), f.Message
 	if p := outOfMemory(f.Pod); p != nil {
-		p.Reason, p.Message = reason, "the Pod was OOM-killed"
+		p.Reason = reason
 		return diagnosis.WithOrigin(*p, d.Archive.Spec.ClusterName)
 	}
 	switch f.Fault {

@@ -15,13 +15,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/diagnosis"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/operator/observe"
 )
-
-// Diagnosis returns the reader that explains pending Pods, with their events.
-func Diagnosis(live client.Reader) diagnosis.Reader {
-	return diagnosis.Reader{Live: live, LastWarning: observe.LastWarning(live)}
-}
 
 // RefusedPod returns why Kubernetes rejects the Pod of a Job that has none, or nil. Otherwise only events show this.
 func RefusedPod(ctx context.Context, c client.Client, job *batchv1.Job, pods []corev1.Pod) error {

@@ -54,7 +54,7 @@ type Observer struct {
 	ReadPeers func(ctx context.Context, address string, member uint64) (etcd.PeerReading, error)
 	// Liveness checks a process that does not answer; see etcd.ReadLiveness. Nil leaves the check out.
 	Liveness func(ctx context.Context, address, path string) etcd.Liveness
-	// LastWarning returns the latest warning event of an object; see the function of that name. It may be nil.
+	// LastWarning returns the latest warning event of an object; see diagnosis.LastWarning. It may be nil.
 	LastWarning func(ctx context.Context, namespace string, object types.UID) string
 	// ReadLinks reads which peers a member is connected to; see etcd.ReadLinks. If it is nil, links are not checked.
 	ReadLinks func(ctx context.Context, address string, member uint64) (map[uint64]bool, error)
@@ -132,6 +132,7 @@ func (o *Observer) Observe(
 	o.readComparison(c)
 	o.readPeers(ctx, c)
 	o.readSlowness(ctx, c)
+	o.readHelpers(ctx, c)
 	o.readProgress(ctx, c)
 	o.readAuthentication(ctx, c)
 	o.readIssuance(ctx, c)

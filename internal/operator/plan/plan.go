@@ -109,6 +109,8 @@ var rules = []rule{
 	minorHint(noCompaction),
 	hint(pullSecrets),
 	hint(logRoom),
+	hint(quotaRoom),
+	hint(idleSettings),
 	hint(memoryRoom),
 	check(foreignAliases),
 	check(plainClients),

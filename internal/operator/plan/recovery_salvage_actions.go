@@ -46,8 +46,8 @@ func (w *planner) salvage(r *state.Recovery) {
 		w.propose(creation, record, words.Activity, filledWith(s.Report))
 	case s.Finished && c.Now.Before(s.Created.Add(helperRetry)):
 		w.wakeAfter(s.Created.Add(helperRetry).Sub(c.Now))
-		w.report(reasons.Wait(words.Activity, failedSalvage(r)+", and will be retried in a minute").Do(w.c.GiveUp(r)).
-			Blocking(everything))
+		w.report(reasons.Wait(words.Activity, failedSalvage(r)+", and will be retried in a minute").
+			Do(fixOrGiveUp(c, r)).Blocking(everything).Brief())
 	case s.Finished:
 		w.salvageAgain(r, failedSalvage(r))
 	case s.Spec != jobs.HelperSpec(jobs.SalvagePod(c, *r)):
@@ -83,7 +83,7 @@ func startsNormally(c *state.Cluster, r *state.Recovery) bool {
 	if v := r.Volume; v != nil && v.Problem() != nil && v.Problem().Cause != reasons.VolumeNotProvisioned {
 		return false
 	}
-	return r.Salvage.Problem == nil && c.Now.Before(r.Salvage.Created.Add(usualStart))
+	return !diagnosed(r.Salvage) && c.Now.Before(r.Salvage.Created.Add(usualStart))
 }
 
 // filledWith says what is on the new volume.
@@ -132,26 +132,42 @@ func (w *planner) reportFailedCopy(r *state.Recovery) {
 
 // awaitSalvage says what the salvage Pod is waiting for, and what an administrator can do.
 func (w *planner) awaitSalvage(r *state.Recovery) {
-	words, waiting, do := r.Words(), r.Salvage.Waiting, w.c.GiveUp(r)
-	switch v := r.Volume; {
-	case v != nil && v.Problem() != nil && (waiting == "" || v.ClassMissing || v.ActualStorageClass == ""):
-		waiting = v.Problem().Message
-		do = reasons.DeletePVCOfOtherClass.With(v.Name)
-	case waiting == "":
-		w.report(reasons.Wait(words.Activity, "Pod "+r.Salvage.Pod+" is about to "+words.Fill).
-			About(r.Salvage.Pod).Blocking(everything))
-		return
-	case r.Kind() == state.KindTakeover && r.Salvage.Uncreated:
-		w.report(reasons.Wait(words.Activity, "Pod "+r.Salvage.Pod+" is about to "+words.Fill).
-			About(r.Salvage.Pod).Blocking(everything))
-		w.report(reasons.MemberNotStarting.With("Pod " + r.Salvage.Pod + " cannot " + words.Fill + " yet: " + waiting).Do(do))
-		return
-	case v != nil && strings.HasPrefix(waiting, "Unschedulable"):
-		do = reasons.DeleteUnattachablePVC.With(v.Name)
+	s, words := r.Salvage, r.Words()
+	cannot := "Pod " + s.Pod + " cannot " + words.Fill + " yet: "
+	about := reasons.Wait(words.Activity, "Pod "+s.Pod+" is about to "+words.Fill).About(s.Pod).Blocking(everything)
+	why, do := cannot+state.Truncate(s.Waiting, maxHeard), fixOrGiveUp(w.c, r)
+	if s.Problem != nil {
+		why = cannot + s.Problem.Message
 	}
-	why := fmt.Sprintf("Pod %s cannot %s yet: %s", r.Salvage.Pod, words.Fill, state.Truncate(waiting, maxHeard))
+	switch v := r.Volume; {
+	case v != nil && v.Problem() != nil && (s.Waiting == "" || v.ClassMissing || v.ActualStorageClass == ""):
+		why, do = cannot+v.Problem().Message, reasons.DeletePVCOfOtherClass.With(v.Name)
+	case s.Waiting == "":
+		w.report(about)
+		return
+	case v != nil && strings.Contains(s.Waiting, "volume") && strings.HasPrefix(s.Waiting, "Unschedulable"):
+		do = reasons.DeleteUnattachablePVC.With(v.Name)
+	case diagnosed(s): // status.waits lists it
+		w.report(reasons.Wait(words.Activity, why).Suggest(s.Problem.Advice()).Blocking(everything))
+		return
+	case r.Kind() == state.KindTakeover && s.Uncreated:
+		w.report(about)
+		w.report(reasons.MemberNotStarting.With(why).Do(do))
+		return
+	}
 	w.report(reasons.Wait(words.Activity, why).Suggest(do).Blocking(everything))
-	w.report(reasons.MemberNotStarting.With(why).Do(w.c.GiveUp(r))) // it may never start
+	w.report(reasons.MemberNotStarting.With(why).Do(do)) // it may never start
+}
+
+// diagnosed reports whether the Pod's problem has a fix of its own.
+func diagnosed(s *state.Salvage) bool {
+	return s.Problem != nil && s.Problem.Cause != reasons.PodNotStarting
+}
+
+// fixOrGiveUp is the advice for a Pod whose problem has no known fix. Giving up can cost the data that the Pod would
+// bring, so it never comes first or alone.
+func fixOrGiveUp(c *state.Cluster, r *state.Recovery) reasons.Action {
+	return reasons.FixWhatPodShows.With(c.Object.Namespace, r.Salvage.Pod).And(c.GiveUp(r))
 }
 
 // failedSalvage says why a Pod that its kubelet does not start again has not brought the data.

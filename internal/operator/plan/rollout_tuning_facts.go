@@ -1,6 +1,9 @@
 package plan
 
 import (
+	"slices"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -33,4 +36,19 @@ func provenTuning(c *state.Cluster, m state.Member) string {
 		return ""
 	}
 	return proven
+}
+
+// TuningAdvice is the action for a member that keeps crashing with the spec's extra flags and variables, while only
+// members with other ones run; NoAction for any other problem.
+func TuningAdvice(c *state.Cluster, m state.Member, p reasons.Problem) reasons.Action {
+	if p.Reason != reasons.CrashLoop.Reason || p.Cause == reasons.FlagRejected {
+		return reasons.NoAction
+	}
+	asked := member.Applied(c.Object, c.Version())
+	running := membersThat(c, func(other state.Member) bool { return other.Pod != nil && other.Probe.Answered })
+	hasAsked := func(m state.Member) bool { return member.SameTuning(m.Pod.Applied, asked) }
+	if !hasAsked(m) || len(running) == 0 || slices.ContainsFunc(running, hasAsked) {
+		return reasons.NoAction
+	}
+	return reasons.CorrectTuning.And(p.Advice())
 }

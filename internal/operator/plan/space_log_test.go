@@ -91,7 +91,7 @@ func TestLog_DefragmentationLeavesRoom(t *testing.T) {
 		"beside the file, the copy and the log": {cluster: three().Database("4Gi", "2Gi", 2), step: defragment(three(), 2)},
 		"not if the copy would use the fifth reserved for the log": {
 			cluster: three().Database("5Gi", "2Gi", 2),
-			pending: []string{"Defragmenting of demo-2: storage.size"},
+			pending: []string{"Defragmenting of demo-2: storage.size", "AsSpecified: 6Gi | 15Gi"},
 		},
 	}.run(t)
 }

@@ -66,7 +66,7 @@ func helper(
 			func(v corev1.EnvVar) bool { return member.IsFlagVariable(v.Name) }),
 		Resources:                resourcesOr(c, alongsideMember(c)),
 		TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
-		SecurityContext:          member.ContainerSecurityContext(),
+		SecurityContext:          member.ContainerSecurityContext(c),
 	}
 }
 

@@ -3,7 +3,6 @@ package jobs
 import (
 	"cmp"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -74,7 +73,7 @@ func ParseInspection(pod *corev1.Pod) state.Inspection {
 		Pod: pod.Name, UID: pod.UID, VolumeUID: types.UID(pod.Annotations[annotationVolumeUID]),
 		Terminating: pod.DeletionTimestamp != nil, Waiting: member.PodWaiting(pod), Spec: HelperSpec(pod),
 		Created: pod.CreationTimestamp.Time, Finished: member.IsFinished(pod), Confirms: pod.Annotations[annotationConfirms],
-		Problem: reasons.OfPod(pod),
+		Problem: problemOf(pod),
 	}
 	for _, v := range pod.Spec.Volumes {
 		if v.Name == sourceVolume && v.PersistentVolumeClaim != nil {
@@ -86,7 +85,7 @@ func ParseInspection(pod *corev1.Pod) state.Inspection {
 	if at != nil {
 		i.At, i.Report = at.Time, &report
 	} else if waiting.text != "" {
-		i.Waiting = waiting.text
+		i.Waiting, i.Uncreated = waiting.text, waiting.uncreated
 	}
 	return i
 }
@@ -143,7 +142,7 @@ func ParseSalvage(pod *corev1.Pod) state.Salvage {
 	s := state.Salvage{
 		Pod: pod.Name, UID: pod.UID, Terminating: pod.DeletionTimestamp != nil, Waiting: member.PodWaiting(pod),
 		Spec: HelperSpec(pod), Created: pod.CreationTimestamp.Time, Finished: member.IsFinished(pod),
-		Problem: reasons.OfPod(pod),
+		Problem: problemOf(pod),
 		Node:    pod.Spec.NodeName,
 	}
 	for _, container := range pod.Spec.Containers {
@@ -169,6 +168,10 @@ func ParseSalvage(pod *corev1.Pod) state.Salvage {
 	return s
 }
 
+func problemOf(pod *corev1.Pod) *reasons.Problem {
+	return reasons.ForHelper(reasons.OfPod(pod), pod.Labels[metadata.LabelCluster])
+}
+
 // helperWait is why a helper Pod has no result.
 type helperWait struct {
 	text string
@@ -190,15 +193,13 @@ func result(pod *corev1.Pod, into any) (at *metav1.Time, waiting helperWait) {
 		case w.Reason != member.ReasonPodInitializing && w.Reason != member.ReasonContainerCreating:
 			waiting = helperWait{text: "container " + member.DescribeContainer(status)}
 		case i == 0: // a Secret that it mounts may not exist, which no status says
-			waiting = helperWait{uncreated: true, text: fmt.Sprintf("its containers are not created yet. If this persists, "+
-				"check its events: kubectl -n %s describe pod %s", pod.Namespace, pod.Name)}
+			waiting = helperWait{uncreated: true, text: "its containers are not created yet"}
 		}
 		exit := member.LastExit(&status)
 		switch {
 		case exit == nil:
 		case exit.Code == killed:
-			waiting = helperWait{text: "it was killed, probably because it ran out of memory " +
-				"(podTemplate.spec.resources.limits.memory)"}
+			waiting = helperWait{text: "it was killed, probably because it ran out of memory"}
 		case strings.Contains(exit.Message, "exec format error"):
 			waiting = helperWait{text: "its image does not match the node's CPU architecture: deploy the operator with a " +
 				"multi-arch " +

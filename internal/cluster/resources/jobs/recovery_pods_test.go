@@ -108,7 +108,7 @@ func TestParseInspection(t *testing.T) {
 		},
 		"no containers yet": {
 			corev1.ContainerStatus{Name: helperContainer, State: spectest.WaitingFor(member.ReasonContainerCreating, "")}, nil,
-			"its containers are not created yet. If this persists, check its events: kubectl -n shop describe pod demo-0-a-inspect",
+			"its containers are not created yet",
 		},
 		"no image": {corev1.ContainerStatus{Name: helperContainer, State: corev1.ContainerState{
 			Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff"}}}, nil, "container quorate: ImagePullBackOff"},

@@ -31,7 +31,6 @@ func extraFlags() []extraFlag {
 		{graduated("compaction-batch-limit"), number(1, math.MaxInt32)},
 		{graduated("compaction-sleep-interval"), duration(time.Nanosecond)},
 		{always(FlagGateway), oneOf("true", "false")},
-		// Without TLS only: with it gRPC runs behind Go's HTTP server, which does not heed them (embed/serve.go).
 		{always("grpc-keepalive-interval"), duration(0)},
 		{always(flagMinTime), duration(0)},
 		{always("grpc-keepalive-timeout"), duration(0)},

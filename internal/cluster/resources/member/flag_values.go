@@ -19,7 +19,7 @@ func QuotaBackendBytes(c *v1alpha1.EtcdCluster, volumeSize int64) int64 {
 	if e := c.Spec.Etcd; e != nil && e.QuotaBackendBytes != nil {
 		return e.QuotaBackendBytes.Value()
 	}
-	return min(maxDefaultQuota, databaseRoom(StorageBytes(c, volumeSize)))
+	return min(maxDefaultQuota, DatabaseRoom(StorageBytes(c, volumeSize)))
 }
 
 func milliseconds(d *metav1.Duration) string {

@@ -36,8 +36,8 @@ const (
 // that etcd always keeps.
 func LogRoom(volumeSize int64) int64 { return max(volumeSize/5, (1+sideSegments)*logSegment) }
 
-// databaseRoom is how much of a volume the database may take, in bytes: two fifths.
-func databaseRoom(volumeSize int64) int64 { return volumeSize / 5 * 2 }
+// DatabaseRoom is how much of a volume the database may take, in bytes: two fifths.
+func DatabaseRoom(volumeSize int64) int64 { return volumeSize / 5 * 2 }
 
 // StorageBytes returns the total space for a member's data: its volume (volumeSize bytes) or the ephemeral storage
 // limit.

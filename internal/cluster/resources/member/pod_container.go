@@ -50,7 +50,7 @@ func container(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) 
 		LivenessProbe:            livenessProbe(),
 		ReadinessProbe:           readinessProbe(),
 		TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
-		SecurityContext:          ContainerSecurityContext(),
+		SecurityContext:          ContainerSecurityContext(c),
 	}
 }
 

@@ -1,6 +1,10 @@
 package member
 
-import corev1 "k8s.io/api/core/v1"
+import (
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
 
 // unprivilegedID is the user and group of the members: the "nonroot" of distroless images, which etcd's are.
 const unprivilegedID int64 = 65532
@@ -25,9 +29,11 @@ func PodSecurityContext(user *corev1.PodSecurityContext, platformIDs bool) *core
 	return out
 }
 
-// ContainerSecurityContext meets the restricted Pod Security Standard.
-func ContainerSecurityContext() *corev1.SecurityContext {
+// ContainerSecurityContext meets the restricted Pod Security Standard. It repeats the Pod's runAsNonRoot, because some
+// policies do not let a container inherit it.
+func ContainerSecurityContext(c *v1alpha1.EtcdCluster) *corev1.SecurityContext {
 	return &corev1.SecurityContext{
+		RunAsNonRoot:             PodSecurityContext(PodTemplateSpec(c).SecurityContext, false).RunAsNonRoot,
 		AllowPrivilegeEscalation: new(false),
 		ReadOnlyRootFilesystem:   new(true),
 		Capabilities:             &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},

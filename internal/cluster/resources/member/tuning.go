@@ -44,3 +44,8 @@ func withTuning(c *v1alpha1.EtcdCluster, applied string) *v1alpha1.EtcdCluster {
 	c.Spec.Etcd, c.Spec.PodTemplate = &etcd, &template
 	return c
 }
+
+// ExtraArgs returns spec.etcd.extraArgs.
+func ExtraArgs(c *v1alpha1.EtcdCluster) []v1alpha1.ExtraArg {
+	return ptr.Deref(c.Spec.Etcd, v1alpha1.EtcdOptions{}).ExtraArgs
+}

@@ -1,4 +1,4 @@
-package observe
+package diagnosis
 
 import (
 	"context"
@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// LastWarning returns a function for Observer.LastWarning that lists events through the reader. An event only adds
+// LastWarning returns a function for Reader.LastWarning that lists events through the reader. An event only adds
 // detail to a message, so an error gives an empty result.
 func LastWarning(reader client.Reader) func(context.Context, string, types.UID) string {
 	return func(ctx context.Context, namespace string, object types.UID) string {

@@ -1,0 +1,22 @@
+package reasons
+
+// Actions for the settings that the user passes to Pods.
+var (
+	FitHelperPods = action("Set spec.helperPods.resources of EtcdCluster %s to values that the %s allows, or change " +
+		"the %[2]s")
+	MakeHelperPodsComply = action("Change the admission policy, or comply with it in EtcdCluster %s: set " +
+		"spec.helperPods (resources, serviceAccountName), spec.inheritedMetadata or the securityContext in spec.podTemplate")
+	SetHelperRequests = action("Add a node, or set spec.helperPods.resources.requests of EtcdCluster %s to what the Pod " +
+		"needs and a node has free")
+	RaiseHelperMemory = action("Set spec.helperPods.resources.limits.memory of EtcdCluster %s to %s or more")
+	FixWhatPodShows   = action("Fix what keeps the Pod from running: kubectl -n %s describe pod %s")
+
+	CorrectTuning = action("Correct or revert your last change to spec.etcd.extraArgs or spec.podTemplate.spec.env: " +
+		"members without it still run")
+	RemoveOrEnable  = action("Remove it, or %s")
+	SetHTTPPort     = action("set spec.etcd.httpPort")
+	EnableTracing   = action("add enable-distributed-tracing")
+	SetTokenTTL     = action("replace it with the option ttl of auth-token")
+	SetProxyInstead = action("move it to spec.helperPods.env, where it applies to backups")
+	FitQuota        = action("Raise %s to %s, or lower etcd.quotaBackendBytes to %s")
+)

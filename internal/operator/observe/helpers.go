@@ -1,0 +1,24 @@
+package observe
+
+import (
+	"context"
+
+	"github.com/quorate/quorate/internal/cluster/diagnosis"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// readHelpers finds out why the kubelet has not created the containers of an inspection, restore, recovery or takeover
+// Pod. The Pod's status does not say.
+func (o *Observer) readHelpers(ctx context.Context, c *state.Cluster) {
+	reader := diagnosis.Reader{Live: o.Live, LastWarning: o.LastWarning}
+	for n := range c.Inspections {
+		if i := &c.Inspections[n]; i.Uncreated && i.Problem == nil && !i.Terminating {
+			i.Problem = reader.Uncreated(ctx, c.Object.Namespace, i.UID, c.Now.Sub(i.Created))
+		}
+	}
+	if r := c.Underway(); r != nil && r.Salvage != nil {
+		if s := r.Salvage; s.Uncreated && s.Problem == nil && !s.Terminating {
+			s.Problem = reader.Uncreated(ctx, c.Object.Namespace, s.UID, c.Now.Sub(s.Created))
+		}
+	}
+}
