@@ -83,13 +83,6 @@ func (w *world) gitOpsBlock(text string) string {
 	return ""
 }
 
-func (w *world) applyText(manifests string) {
-	w.t.Helper()
-	file := filepath.Join(w.t.TempDir(), "manifests.yaml")
-	w.must(os.WriteFile(file, []byte("---\n"+manifests), 0o600))
-	w.kubectl("apply", "--server-side", "--validate=strict", "--filename="+file)
-}
-
 // commitSample creates a Git repository with the sample, for one member and this bucket, and returns its directory.
 func (w *world) commitSample(bucket v1alpha1.ArchiveDestination, credentials map[string]string) string {
 	w.t.Helper()

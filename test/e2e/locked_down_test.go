@@ -10,6 +10,8 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -156,6 +158,13 @@ func (w *world) lockDown() {
 	})
 }
 
+func (w *world) applyText(manifests string) {
+	w.t.Helper()
+	file := filepath.Join(w.t.TempDir(), "manifests.yaml")
+	w.must(os.WriteFile(file, []byte("---\n"+manifests), 0o600))
+	w.kubectl("apply", "--server-side", "--validate=strict", "--filename="+file)
+}
+
 // proxyTo gives the bucket a name that only a new proxy resolves, and returns the proxy's URL. The test fails if the
 // proxy is asked for anything else.
 func (w *world) proxyTo(bucket *v1alpha1.ArchiveDestination) string {
@@ -226,8 +235,8 @@ func TestExtraArgs_UnknownFlagStopsOneMember(t *testing.T) {
 	flag("feature-gate", "LeaseCheckpoint=true")
 	said := c.waitSays("flag provided but not defined: -feature-gate")
 	t.Log(said)
-	if !strings.Contains(said.action, "spec.etcd.extraArgs") {
-		t.Errorf("the action is %q", said.action)
+	if !strings.Contains(said.advice, "spec.etcd.extraArgs") {
+		t.Errorf("the action is %q", said.advice)
 	}
 	// Another member loses its Pod meanwhile, and must come back without the flag.
 	for _, name := range []string{"demo-0", "demo-1"} {
