@@ -127,7 +127,8 @@ func TestLockedDown_WholeLife(t *testing.T) {
 	survivor := c.follower()
 	missing := c.others(survivor)
 	c.lose(missing...)
-	c.consent(c.lossOf(survivor, missing).ID, missing...)
+	loss := c.lossOf(survivor, missing)
+	c.consent(loss.ID, loss.Missing[0].Name, loss.Missing[1].Name) // a member may be known only by its ID
 	c.ready()
 	c.holds(kept)
 
@@ -242,8 +243,10 @@ func TestExtraArgs_UnknownFlagStopsOneMember(t *testing.T) {
 	for _, name := range []string{"demo-0", "demo-1"} {
 		if before := c.pod(name); !strings.Contains(fmt.Sprint(before.Spec.Containers[0].Args), "--feature-gate=") {
 			c.deletePod(name, 0)
-			c.replaced(before)
 			c.eventually("waiting until "+name+" serves writes again", settle, func(ctx context.Context) string {
+				if pod := (&corev1.Pod{}); c.Client.Get(ctx, client.ObjectKeyFromObject(before), pod) != nil || pod.UID == before.UID {
+					return "it has no new Pod"
+				}
 				if ready, err := c.putThrough(ctx, name); !ready || err != nil {
 					return fmt.Sprint("ready: ", ready, ", ", err)
 				}

@@ -115,7 +115,8 @@ func TestAdvice_QuotaOutgrowsVolume(t *testing.T) {
 		return inEtcd(func(e *v1alpha1.EtcdOptions) { e.QuotaBackendBytes = new(resource.MustParse(size)) })
 	}
 	t.Run("at creation", func(t *testing.T) {
-		w := atRestWith(t, 1, sized("8Gi"), quota("8Gi"))
+		w := newCluster(t, sized("8Gi"), quota("8Gi"))
+		w.space.quotaEdited = true
 		w.follow(advice.Follows(t, reasons.FitQuota), func(text string) { w.edit(sized(w.named(text, "storage.size to "))) })
 	})
 	t.Run("after an edit", func(t *testing.T) {

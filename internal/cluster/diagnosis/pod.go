@@ -74,8 +74,7 @@ func (r Reader) Uncreated(ctx context.Context, namespace string, pod types.UID, 
 		return nil
 	case r.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: p.Subject}, &corev1.Secret{}) == nil:
 		// The event outlives its cause (kubelet pkg/util/goroutinemap/exponentialbackoff, maxDurationBeforeRetry).
-		return new(reasons.PodNotStarting.With("Secret " + p.Subject + " exists now, and the kubelet retries within " +
-			"about two minutes"))
+		return new(reasons.SecretCreated.With(p.Subject))
 	default:
 		return &p
 	}

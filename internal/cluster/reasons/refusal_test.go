@@ -40,13 +40,13 @@ func TestOfError_CauseAndFix(t *testing.T) {
 			err: apierrors.NewForbidden(pods, "demo-1", errors.New(
 				`violates PodSecurity "restricted:latest": runAsNonRoot != true (pod must not set it to false)`)),
 			want: `PodSecurity "restricted:latest": runAsNonRoot != true (pod must not set it to false). Change the admission ` +
-				"policy, or make spec.podTemplate comply with it, for example its securityContext",
+				"policy, or comply with it in spec.podTemplate (securityContext, serviceAccountName) or spec.inheritedMetadata (labels)",
 		},
 		"a webhook": {
 			err: apierrors.NewForbidden(pods, "demo-1", errors.New(
 				`admission webhook "validate.example" denied the request: label team is missing`)),
 			want: `admission webhook "validate.example" denied the request: label team is missing. Change the admission ` +
-				"policy, or make spec.podTemplate comply with it, for example its securityContext",
+				"policy, or comply with it in spec.podTemplate (securityContext, serviceAccountName) or spec.inheritedMetadata (labels)",
 		},
 		"a PriorityClass that does not exist": {
 			err:  apierrors.NewForbidden(pods, "demo-1", errors.New("no PriorityClass with name high was found")),

@@ -67,6 +67,9 @@ var (
 		Message: "the node cannot start the Pod: %s",
 		Action:  action("Check the events of the Pod with kubectl describe pod"),
 	})
+	SecretCreated = PodNotStarting.variant(
+		"Secret %s exists now, and the kubelet retries within about two minutes",
+		PodNotStarting.Action)
 	MemberNotStarting = PodNotStarting.after(cloud).variant(
 		"%s",
 		PodNotStarting.Action)

@@ -118,7 +118,7 @@ func TestHelperPod_RecreatedAfterFailure(t *testing.T) {
 		},
 		"a salvage Pod is not recreated at once": {
 			cluster: salvaging(10 * time.Second), absent: []steps.Step{steps.DeleteHelper{}}, wake: 50 * time.Second,
-			blocked: []string{"Recovering with action: Evicted | spec.recovery"},
+			blocked: []string{"Recovering with action: Evicted"},
 		},
 	}.run(t)
 }

@@ -36,6 +36,7 @@ spec:
         drop:
         - ALL
       readOnlyRootFilesystem: true
+      runAsNonRoot: true
     terminationMessagePolicy: FallbackToLogsOnError
     volumeMounts:
     - mountPath: /credentials

@@ -2,7 +2,7 @@ apiVersion: v1
 kind: Pod
 metadata:
   annotations:
-    quorate.dev/applied: 81a474f87253ccbd
+    quorate.dev/applied: dad112c20474defc
     quorate.dev/volume-uid: uid-claim
   labels:
     app.kubernetes.io/component: inspection
@@ -38,6 +38,7 @@ spec:
         drop:
         - ALL
       readOnlyRootFilesystem: true
+      runAsNonRoot: true
     terminationMessagePolicy: FallbackToLogsOnError
     volumeMounts:
     - mountPath: /source

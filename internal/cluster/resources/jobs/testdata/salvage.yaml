@@ -2,7 +2,7 @@ apiVersion: v1
 kind: Pod
 metadata:
   annotations:
-    quorate.dev/applied: c155f98fa8563e9f
+    quorate.dev/applied: bf66fef985bc63ba
   labels:
     app.kubernetes.io/component: salvage
     app.kubernetes.io/managed-by: quorate
@@ -48,6 +48,7 @@ spec:
         drop:
         - ALL
       readOnlyRootFilesystem: true
+      runAsNonRoot: true
     terminationMessagePolicy: FallbackToLogsOnError
     volumeMounts:
     - mountPath: /source
@@ -79,6 +80,7 @@ spec:
         drop:
         - ALL
       readOnlyRootFilesystem: true
+      runAsNonRoot: true
     terminationMessagePolicy: FallbackToLogsOnError
     volumeMounts:
     - mountPath: /tools

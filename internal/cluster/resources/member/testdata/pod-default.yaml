@@ -147,6 +147,7 @@ spec:
         drop:
         - ALL
       readOnlyRootFilesystem: true
+      runAsNonRoot: true
     startupProbe:
       failureThreshold: 1800
       httpGet:
