@@ -48,6 +48,8 @@ func (s Server) Serve(ctx context.Context, use func(context.Context) error) erro
 		"--quota-backend-bytes=" + quotaBytes, "--log-outputs=stderr",
 	}, s.Flags...)...)
 	cmd.Stderr = os.Stderr
+	// While it replays the log, etcd dials the former peers. The Pod's proxy is only for object storage.
+	cmd.Env = append(os.Environ(), "NO_PROXY=*", "no_proxy=*")
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("start etcd: %w", err)
 	}
