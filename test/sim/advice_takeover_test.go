@@ -105,7 +105,12 @@ func TestTakeoverAdvice_Trial(t *testing.T) {
 		for _, node := range view[*corev1.Node](w.store) {
 			w.kube.powerOff(node.Name)
 		}
-		w.fixes(advice.Follows(t, reasons.UnblockTrialPod), func(string) { w.reviveNodes() })
+		w.fixes(advice.Follows(t, reasons.Unschedulable.Action), func(string) { w.reviveNodes() })
+	})
+	t.Run("the Pod does not start", func(t *testing.T) {
+		w := beginTakeover(t)
+		w.cannotRun("ContainerCreating", "", isSalvage)
+		w.fixes(advice.Follows(t, reasons.UnblockTrialPod), w.clearObstacles)
 	})
 	t.Run("the copy is refused", func(t *testing.T) {
 		w := beginTakeover(t)
