@@ -40,8 +40,9 @@ type AdoptSpec struct {
 	MaxPause *metav1.Duration `json:"maxPause,omitempty"`
 
 	// rollBack returns to the source after the switch, without the writes that this cluster has accepted since. The
-	// operator stops all members, waits for you to start the source, and lifts its fence. Removing it before the source
-	// responds starts the members again. After that, they never start again.
+	// members keep serving until you have started the source and it responds with its data. The operator then stops them,
+	// and lifts the source's fence. Until they have all stopped, removing it cancels the rollback. After that, they never
+	// start again.
 	// +optional
 	RollBack *bool `json:"rollBack,omitempty"`
 }
@@ -167,7 +168,7 @@ const (
 	TakeOverCanceling TakeOverResult = "Canceling"
 	// TakeOverCanceled means that the source accepts writes again.
 	TakeOverCanceled TakeOverResult = "Canceled"
-	// TakeOverRollingBack means that this cluster is stopping or stopped, and that the source may still be fenced.
+	// TakeOverRollingBack means that this cluster waits for the source or is stopping, and the source may still be fenced.
 	TakeOverRollingBack TakeOverResult = "RollingBack"
 	// TakeOverRolledBack means that the source accepts writes again, and that this cluster never starts again.
 	TakeOverRolledBack TakeOverResult = "RolledBack"
@@ -179,6 +180,10 @@ const (
 	AnnotationPodNames = "quorate.dev/pod-names"
 	PodNamesAllowed    = "allowed"
 )
+
+// AnnotationPreviousVolumes on an EtcdCluster lists the PVCs of an etcd that it replaces, separated by commas and
+// without their ordinals, such as data-shop-etcd. While one of them exists, a new cluster does not start empty.
+const AnnotationPreviousVolumes = "quorate.dev/previous-volumes"
 
 // Reasons of the conditions while a cluster takes over a source.
 const (
@@ -194,16 +199,20 @@ const (
 	ReasonTakeOverRefused = "TakeOverRefused"
 	// ReasonTakeOverCanceled means that the takeover was canceled, and the source accepts writes again.
 	ReasonTakeOverCanceled = "TakeOverCanceled"
-	// ReasonSourceStillFenced means that the takeover was canceled, but the operator cannot lift the fence.
+	// ReasonSourceStillFenced means that the takeover was canceled or is rolled back, but the fence is not lifted yet.
 	ReasonSourceStillFenced = "SourceStillFenced"
 	// ReasonSourceRunning means that the source responds again after the takeover, with outdated data.
 	ReasonSourceRunning = "SourceRunning"
 	// ReasonRollingBack means that the members are stopping, or the fence is being lifted, for spec.adopt.rollBack.
 	ReasonRollingBack = "RollingBack"
-	// ReasonStartSource means that all members have stopped for spec.adopt.rollBack, and the source must be started.
+	// ReasonStartSource means that the source must be started for spec.adopt.rollBack.
 	ReasonStartSource = "StartSource"
 	// ReasonRolledBack means that the source accepts writes again, and this cluster is only left to be deleted.
 	ReasonRolledBack = "RolledBack"
+	// ReasonClientsCutOff means that the operator cannot give a Service in spec.clientService.aliases its endpoints.
+	ReasonClientsCutOff = "ClientsCutOff"
+	// ReasonPreviousData means that a new cluster would start empty next to the volumes of the etcd that it replaces.
+	ReasonPreviousData = "PreviousData"
 	// ReasonFenced means that this cluster is the source of another cluster's takeover, and rejects writes.
 	ReasonFenced = "Fenced"
 )

@@ -191,9 +191,9 @@ type ClientServiceSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self.all(s, s.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$'))",message="aliases must be Service names without a namespace: lower-case letters, digits and '-', starting with a letter"
 	Aliases []string `json:"aliases,omitempty"`
 
-	// podNames are the DNS names of the source's Pods, such as etcd-0.etcd-headless, which lead to the members after a
-	// takeover with spec.adopt. Their Service must be in aliases, and stays headless. They are added to the server
-	// certificates.
+	// podNames are the DNS names of the source's Pods, such as etcd-0.etcd-headless, which lead to the members. Their
+	// Service must be in aliases, and is headless. If the operator did not create it, they need a takeover with spec.adopt.
+	// They are added to the server certificates.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16

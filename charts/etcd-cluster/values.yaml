@@ -1,4 +1,4 @@
-# Each spec is passed to Kubernetes as it is, after Helm has rendered the templates in it. For its fields, see
+# Each spec is passed to Kubernetes with its templates rendered, and without nulls and empty maps. For its fields, see
 # https://github.com/quorate/quorate/blob/main/docs/reference/spec.md
 
 # The cluster is named RELEASE-etcd-cluster, or RELEASE-ALIAS as a dependency with an alias. A renamed cluster is a new,
@@ -9,6 +9,16 @@ fullnameOverride: ""
 # Labels and annotations for the EtcdCluster, EtcdArchives and EtcdUsers. For Pods, use cluster.spec.inheritedMetadata.
 commonLabels: {}
 commonAnnotations: {}
+
+# global.imageRegistry, global.imagePullSecrets and global.storageClass apply unless cluster.spec sets those fields.
+
+# The etcd that this chart replaces. A new cluster does not start empty while that StatefulSet or its PVCs exist.
+previous:
+  # Defaults to the cluster's name and to RELEASE-etcd, as in Bitnami's chart.
+  statefulSet: ""
+  claimTemplate: data
+  # Start empty anyway.
+  ignore: false
 
 cluster:
   labels: {}

@@ -22,8 +22,9 @@ import (
 
 type adoptOptions struct {
 	changeOptions
-	statefulSet string
-	rollBack    bool
+	statefulSet    string
+	rollBack       bool
+	cancelRollBack bool
 }
 
 func adoptCommand(p *plugin) *cobra.Command {
@@ -34,8 +35,8 @@ func adoptCommand(p *plugin) *cobra.Command {
 		Long: "Wait for the trial copy, show the expected pause, and ask for your consent. Once the data is copied,\n" +
 			"stop the source's StatefulSet, with your own permissions. The operator leads its Services to the new cluster.\n" +
 			"If the takeover is canceled, start the source again. You can interrupt this command and rerun it at any time.\n\n" +
-			"With --rollback, return to the source. After the switch, that stops the new cluster for good, and the\n" +
-			"source does not get the writes since the takeover.",
+			"With --rollback, return to the source. After the switch, the new cluster serves until the source responds\n" +
+			"with its data, and then stops for good. The source does not get the writes since the takeover.",
 		Example: "  kubectl quorate adopt etcd-quorate -n shop --dry-run\n" +
 			"  kubectl quorate adopt etcd-quorate -n shop\n" +
 			"  kubectl quorate adopt etcd-quorate -n shop --rollback",
@@ -46,6 +47,9 @@ func adoptCommand(p *plugin) *cobra.Command {
 	o.addConfirmation(cmd)
 	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "only run the checks, and print the plan and its warnings")
 	cmd.Flags().BoolVar(&o.rollBack, "rollback", false, "cancel the takeover, or return to the source after it")
+	cmd.Flags().BoolVar(&o.cancelRollBack, "cancel-rollback", false,
+		"keep the new cluster although a rollback has begun, and stop the source again")
+	cmd.MarkFlagsMutuallyExclusive("rollback", "cancel-rollback")
 	cmd.Flags().StringVar(&o.statefulSet, "statefulset", "",
 		"StatefulSet to stop; defaults to the one that spec.adopt.endpoints lead to")
 	return cmd
@@ -76,6 +80,9 @@ type adopter struct {
 	reportedSince time.Time
 	// rollingBack is whether this run has seen or begun the rollback. It then never begins another.
 	rollingBack bool
+	// started is when this run first started the source, and gaveUp why it cancels the rollback by itself.
+	started time.Time
+	gaveUp  error
 }
 
 func (p *plugin) adopt(ctx context.Context, o adoptOptions, name string) error {
@@ -95,12 +102,13 @@ func (p *plugin) adopt(ctx context.Context, o adoptOptions, name string) error {
 	if a.old, err = p.findOld(ctx, c, o.statefulSet); err != nil {
 		return err
 	}
-	if stageOf(c) == "" && !o.rollBack {
+	forward := stageOf(c) == "" && !o.rollBack && !o.cancelRollBack
+	if forward {
 		if err := a.check(ctx); err != nil {
 			return err
 		}
 	}
-	if stageOf(c) == "" && consented(c) && !o.rollBack { // no summary follows
+	if forward && consented(c) { // no summary follows
 		for _, warning := range a.warnings(ptr.Deref(c.Status.TakeOver, v1alpha1.TakeOverStatus{})) {
 			fmt.Fprintln(p.err, "warning: "+warning)
 		}
@@ -189,12 +197,15 @@ func (a *adopter) advance(ctx context.Context) (bool, error) {
 	c := a.cluster
 	t := ptr.Deref(c.Status.TakeOver, v1alpha1.TakeOverStatus{})
 	switch stage := stageOf(c); {
+	case a.options.cancelRollBack, a.gaveUp != nil:
+		return a.cancelRollBack(ctx)
 	case a.options.rollBack:
 		return a.rollBack(ctx)
 	case a.options.dryRun:
 		return a.preview(ctx)
 	case stage == v1alpha1.TakeOverRollingBack:
-		return false, fmt.Errorf("the takeover is being rolled back. To finish that: %s --rollback", a.command())
+		return false, fmt.Errorf("the takeover is being rolled back. To finish that: %s --rollback\nTo cancel it: %[1]s "+
+			"--cancel-rollback", a.command())
 	case stage == v1alpha1.TakeOverRolledBack:
 		return false, fmt.Errorf("the takeover was rolled back, and %s never starts again. To try again, create an "+
 			"EtcdCluster with another name", c.Name)
@@ -213,7 +224,7 @@ func (a *adopter) advanceTakeover(ctx context.Context, t v1alpha1.TakeOverStatus
 		a.takingOver = true
 		a.say("The takeover is being canceled. The operator lifts the fence once the source runs")
 		a.printProgress()
-		a.retrying(ctx, a.undo(ctx))
+		a.retrying(ctx, a.startSource(ctx))
 		return false, nil
 	case stage != "", a.takingOver && !consented(c) && t.FenceID == nil && c.Spec.Adopt != nil:
 		return false, a.canceled(ctx)
@@ -229,7 +240,7 @@ func (a *adopter) advanceTakeover(ctx context.Context, t v1alpha1.TakeOverStatus
 		err := a.awaitTrial(t)
 		if err != nil && a.takingOver {
 			// Otherwise the source would be fenced once the problem is fixed, with no one there to stop it.
-			err = errors.Join(err, a.setTakeOver(ctx, nil))
+			err = errors.Join(err, a.setAdopt(ctx, "takeOver", nil))
 		}
 		return false, err
 	}
@@ -279,12 +290,7 @@ func (a *adopter) consent(ctx context.Context, t v1alpha1.TakeOverStatus) error 
 		}
 	}
 	a.takingOver, a.undone = true, false
-	return a.setTakeOver(ctx, t.SourceID)
-}
-
-func (a *adopter) setTakeOver(ctx context.Context, id any) error {
-	return a.carryOut(ctx, changeOptions{noWait: true},
-		change{cluster: a.cluster, spec: map[string]any{"adopt": map[string]any{"takeOver": id}}})
+	return a.setAdopt(ctx, "takeOver", t.SourceID)
 }
 
 // canceled ends a run whose takeover was canceled. A run that finds a canceled takeover starts over.
@@ -306,7 +312,7 @@ func (a *adopter) canceled(ctx context.Context) error {
 			a.say(a.headline().Message) // it may ask for a review of the source's users
 		}
 		a.say("The last takeover was canceled. Starting over with a new trial copy")
-		return a.setTakeOver(ctx, nil)
+		return a.setAdopt(ctx, "takeOver", nil)
 	default:
 		a.printProgress()
 		return a.blocked()

@@ -11,11 +11,13 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/plugin/importer"
+	"github.com/quorate/quorate/internal/plugin/view"
 )
 
 // rollBack does what the status asks for in a rollback, and reports whether the source has taken over again.
@@ -52,21 +54,23 @@ func (a *adopter) cancel(ctx context.Context) (bool, error) {
 	switch stage := stageOf(c); {
 	case c.Spec.Adopt == nil && stage == "":
 		return false, errors.New("spec.adopt was removed, so there is no takeover to roll back")
+	case stage == "" && len(c.Status.Endpoints) > 0:
+		return false, fmt.Errorf("%s has data, but no record of a takeover. %s", c.Name, byHand)
 	case consented(c) && stage == "" && a.emptied():
 		return false, fmt.Errorf("%s To finish the takeover instead: %s", a.rollbackHint(), a.command())
 	case consented(c):
-		return false, a.setTakeOver(ctx, nil)
+		return false, a.setAdopt(ctx, "takeOver", nil)
 	case stage == "" && ptr.Deref(c.Status.TakeOver, v1alpha1.TakeOverStatus{}).FenceID != nil:
 		a.say("Waiting for the operator to cancel the takeover")
 		return false, nil
 	}
-	if err := a.undo(ctx); err != nil {
-		return false, err
-	}
-	if stageOf(c) == v1alpha1.TakeOverCanceling {
+	if stageOf(c) == v1alpha1.TakeOverCanceling && !a.emptied() {
 		a.say("The takeover is being canceled. The operator lifts the fence once the source runs")
 		a.printProgress()
-		return false, nil
+		return false, a.startSource(ctx)
+	}
+	if err := a.undo(ctx); err != nil {
+		return false, err
 	}
 	fmt.Fprintf(a.err, "%s has not replaced the source, which is not fenced. No write was lost.\n", c.Name)
 	return true, nil
@@ -75,7 +79,7 @@ func (a *adopter) cancel(ctx context.Context) (bool, error) {
 // beginRollBack says what is lost, asks the user, and sets spec.adopt.rollBack.
 func (a *adopter) beginRollBack(ctx context.Context) error {
 	if a.rollingBack {
-		return errors.New("spec.adopt.rollBack was removed, so the rollback has ended, and the members start again. If " +
+		return errors.New("spec.adopt.rollBack was removed, so the rollback has ended, and the members serve. If " +
 			"you did not remove it, set it in Git, and check that the operator and its CRDs are up to date")
 	}
 	if err := errors.Join(a.sourceCanReturn(ctx), a.check(ctx)); err != nil {
@@ -88,11 +92,10 @@ func (a *adopter) beginRollBack(ctx context.Context) error {
 		}
 	}
 	a.rollingBack = true
-	return a.carryOut(ctx, changeOptions{noWait: true, dryRun: a.options.dryRun},
-		change{cluster: a.cluster, spec: map[string]any{"adopt": map[string]any{"rollBack": true}}})
+	return a.setAdopt(ctx, "rollBack", true)
 }
 
-// sourceCanReturn returns why the source cannot resume, so that the members are not stopped for nothing.
+// sourceCanReturn returns why the source cannot resume, so that it is never started without its data.
 func (a *adopter) sourceCanReturn(ctx context.Context) error {
 	c := a.cluster
 	if a.old.ephemeral() {
@@ -111,13 +114,26 @@ func (a *adopter) sourceCanReturn(ctx context.Context) error {
 				"clientService.aliases, and install the source again on its old volumes first", svc.Name, c.Name)
 		}
 	}
-	if a.old.set == nil {
+	if a.old.set == nil || !importer.IsStopped(a.old.set) {
 		return nil
 	}
+	if a.old.source.LostItsNodes() {
+		return errors.New("the source's data is in a hostPath volume, and its nodes were not recorded when it stopped. " +
+			"Start it on those nodes yourself, and run this command again: kubectl quorate explain " +
+			"take-over/start-the-source-yourself")
+	}
+	return errors.Join(a.checkVolumes(ctx), a.publishUnready(ctx, true))
+}
+
+// checkVolumes returns an error if a PVC of the source was deleted. Applying the StatefulSet again creates an empty one.
+func (a *adopter) checkVolumes(ctx context.Context) error {
+	fenced := a.cluster.Status.TakeOver.FenceTime
 	for _, name := range a.old.source.PVCNames() {
-		err := a.source.Client.Get(ctx, a.key(name), &corev1.PersistentVolumeClaim{})
-		if apierrors.IsNotFound(err) {
-			return fmt.Errorf("there can be no rollback, because the source's PVC %s was deleted", name)
+		var pvc corev1.PersistentVolumeClaim
+		err := a.source.Client.Get(ctx, a.key(name), &pvc)
+		if apierrors.IsNotFound(err) || pvc.DeletionTimestamp != nil || fenced.Before(&pvc.CreationTimestamp) {
+			return fmt.Errorf("there can be no rollback, because the source's PVC %s was deleted. If you have restored it, "+
+				"start the source yourself, and run this command again", name)
 		}
 		a.optional(err)
 	}
@@ -161,34 +177,84 @@ func (a *adopter) rollBackSummary(revision int64) string {
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "\nThe rollback to cluster %s:\n", c.Status.TakeOver.SourceID)
-	fmt.Fprintf(&b, "  Stops:     %s, for good. Its volumes are kept\n", c.Name)
 	if set := a.old.set; set != nil {
 		fmt.Fprintf(&b, "  Starts:    StatefulSet %s, with its Services\n", set.Name)
 	} else {
 		fmt.Fprintf(&b, "  Starts:    nothing. When this command tells you to, start the old members\n")
 	}
+	fmt.Fprintf(&b, "  Stops:     %s, for good, once the source responds with its data. Its volumes are kept\n", c.Name)
 	fmt.Fprintf(&b, "  Loses:     %s\n", lost)
 	fmt.Fprintf(&b, "  To keep a copy of those writes, first run: kubectl quorate backup %s -n %s\n\n",
 		c.Name, c.Namespace)
 	return b.String()
 }
 
-// awaitRollBack starts the source once the members have stopped.
+// sourcePatience is how long a source may take to respond before the rollback is canceled. New connections may reach
+// it meanwhile, and fail.
+const sourcePatience = 5 * time.Minute
+
+// awaitRollBack starts the source, and keeps at it until the source responds.
 func (a *adopter) awaitRollBack(ctx context.Context) error {
+	ours := !a.started.IsZero()
 	switch {
+	case hasReason(a.cluster, v1alpha1.ReasonTakeOverRefused) && ours:
+		a.gaveUp = errors.New("the source came back without its data")
 	case hasReason(a.cluster, v1alpha1.ReasonTakeOverRefused):
 		return stuck(a.headline())
 	case !hasReason(a.cluster, v1alpha1.ReasonStartSource):
-		a.say("Stopping the members of " + a.cluster.Name)
+		a.say("The source responds with its data. Stopping the members of " + a.cluster.Name)
+	case ours && a.source.Now().Sub(a.started) > sourcePatience && a.serves():
+		a.gaveUp = fmt.Errorf("the source did not respond within %s", view.Age(sourcePatience))
 	case a.old.set == nil:
-		a.retrying(ctx, a.undo(ctx))
-		a.say("The members have stopped. Start the old members now, and lead the clients back to them")
+		a.retrying(ctx, a.startSource(ctx))
+		a.say("Start the old members now. Once the fence is lifted, lead the clients back to them")
 	default:
-		a.say("The members have stopped. The operator lifts the fence once the source responds")
-		a.retrying(ctx, a.undo(ctx))
+		if !ours { // Git may have asked for the rollback, without this command's checks
+			if err := a.sourceCanReturn(ctx); err != nil {
+				return fmt.Errorf("%w\nTo cancel the rollback: %s --cancel-rollback", err, a.command())
+			}
+		}
+		a.say("Starting the source. The operator waits until it responds with its data")
+		a.retrying(ctx, a.startSource(ctx))
 	}
 	a.printProgress()
 	return nil
+}
+
+func (a *adopter) serves() bool {
+	return meta.IsStatusConditionTrue(a.cluster.Status.Conditions, v1alpha1.ConditionAvailable)
+}
+
+// cancelRollBack keeps the new cluster, and reports whether it serves again.
+//
+// Invariant: the source is stopped only after the operator has confirmed that the members may still run.
+func (a *adopter) cancelRollBack(ctx context.Context) (bool, error) {
+	c, stage := a.cluster, stageOf(a.cluster)
+	switch {
+	case stage == v1alpha1.TakeOverRollingBack && c.Spec.Adopt != nil && ptr.Deref(c.Spec.Adopt.RollBack, false):
+		a.rollingBack = true
+		return a.options.dryRun, a.setAdopt(ctx, "rollBack", nil)
+	case stage == v1alpha1.TakeOverRollingBack, stage == v1alpha1.TakeOverRolledBack:
+		return false, fmt.Errorf("it is too late to cancel the rollback, because %s never starts again. To finish it: "+
+			"%s --rollback", c.Name, a.command())
+	case stage != v1alpha1.TakeOverSwitched, !a.rollingBack:
+		return false, fmt.Errorf("%s is not being rolled back. To check that the source is stopped: %s", c.Name, a.command())
+	case a.old.set == nil:
+		a.say("Stop the old members again, if you have started them")
+	case !a.stopped:
+		if err := a.stop(ctx); err != nil {
+			return false, fmt.Errorf("the rollback is canceled, but the source was not stopped again: %w", err)
+		}
+	}
+	if !a.serves() && !ptr.Deref(c.Spec.Hibernated, false) {
+		a.printProgress()
+		return false, a.blocked()
+	}
+	if a.gaveUp != nil {
+		return false, fmt.Errorf("%w, so the rollback was canceled. %s keeps its data and its clients", a.gaveUp, c.Name)
+	}
+	fmt.Fprintf(a.err, "The rollback is canceled. %s keeps its data and its clients.\n", c.Name)
+	return true, nil
 }
 
 // rolledBack says what is left to do after the rollback.

@@ -37,7 +37,7 @@ func afterTakeover(t *testing.T) takeoverTest {
 
 func TestAdoptRollback_InterruptedAtEveryStep(t *testing.T) {
 	t.Parallel()
-	scenes := []scene{switched, stoppingMembers, awaitingSource, stoppingMembers, returned}
+	scenes := []scene{switched, awaitingSource, stoppingMembers, returned}
 	for n := 1; n < len(scenes); n++ {
 		m := afterTakeover(t)
 		said, err := m.run("demo\n", append([]scene{switched}, scenes[:n]...)...)
@@ -45,7 +45,7 @@ func TestAdoptRollback_InterruptedAtEveryStep(t *testing.T) {
 			t.Fatalf("interrupted after step %d: %v", n, err)
 		}
 		m.expectText(said.String(), "after revision 42", `"rollBack":true`, "To continue: kubectl quorate adopt demo -n shop --rollback")
-		m.expect("interrupted", map[bool]int32{true: 1}[n > 2]) // the source starts only once the members have stopped
+		m.expect("interrupted", map[bool]int32{true: 1}[n > 1]) // the source starts once the operator waits for it
 		if said, err = m.run("", scenes[n:]...); err != nil {
 			t.Fatalf("repeated after step %d: %v", n, err)
 		}
@@ -80,6 +80,23 @@ func TestAdoptRollback_RefusalChangesNothing(t *testing.T) {
 			m.editSet(func(s *appsv1.StatefulSet) { s.Spec.VolumeClaimTemplates = nil })
 			return switched
 		},
+		"nodes were not recorded": func(m takeoverTest) scene {
+			m.editSet(onHostPath)
+			return switched
+		},
+		"PVC data-old-0 was deleted": func(m takeoverTest) scene { // and an apply has created an empty one
+			pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "data-old-0"}}
+			err := m.api.Delete(m.Context(), pvc)
+			pvc.CreationTimestamp = metav1.Now()
+			if err := errors.Join(err, m.api.Create(m.Context(), pvc)); err != nil {
+				m.Fatal(err)
+			}
+			m.api.Writes = nil
+			return func(c *v1alpha1.EtcdCluster) {
+				switched(c)
+				c.Status.TakeOver.FenceTime = &metav1.Time{Time: time.Now().Add(-time.Hour)}
+			}
+		},
 		"PVC gone-old-0 was deleted": func(m takeoverTest) scene {
 			m.editSet(func(s *appsv1.StatefulSet) { s.Spec.VolumeClaimTemplates[0].Name = "gone" })
 			return switched
@@ -90,6 +107,47 @@ func TestAdoptRollback_RefusalChangesNothing(t *testing.T) {
 			t.Errorf("want %q, got %v, and wrote %q", want, err, m.api.Writes)
 		}
 	}
+}
+
+func onHostPath(s *appsv1.StatefulSet) {
+	pod := &s.Spec.Template.Spec
+	s.Spec.VolumeClaimTemplates = nil
+	pod.Volumes = []corev1.Volume{{Name: "data", VolumeSource: corev1.VolumeSource{HostPath: &corev1.HostPathVolumeSource{}}}}
+	pod.Containers[0].Command = []string{"etcd", "--data-dir=/data"}
+	pod.Containers[0].VolumeMounts = []corev1.VolumeMount{{Name: "data", MountPath: "/data"}}
+}
+
+// requested is a scene in which the spec asks for the rollback.
+func requested(s scene) scene {
+	return func(c *v1alpha1.EtcdCluster) { s(c); c.Spec.Adopt.RollBack = new(true) }
+}
+
+func TestAdoptRollback_Cancel(t *testing.T) {
+	t.Parallel()
+	refused := ended(v1alpha1.TakeOverRollingBack, v1alpha1.ReasonTakeOverRefused)
+	t.Run("the source is stopped once the operator has confirmed it", func(t *testing.T) {
+		m := afterTakeover(t)
+		_, _ = m.run("", requested(awaitingSource))
+		m.rollBack, m.cancelRollBack = false, true
+		if _, err := m.run("", requested(stoppingMembers), stoppingMembers); err == nil || !strings.Contains(err.Error(), "too late") {
+			t.Errorf("the cluster was given up meanwhile: %v", err)
+		}
+		m.expect("too late", 1)
+		said, err := m.run("", requested(awaitingSource), switched)
+		if err != nil {
+			t.Error(err)
+		}
+		m.expectText(said.String(), `"rollBack":null`, "The rollback is canceled")
+		m.expect("canceled", 0)
+	})
+	t.Run("a source that comes back empty is stopped again", func(t *testing.T) {
+		m := afterTakeover(t)
+		_, err := m.run("", requested(awaitingSource), requested(refused), requested(refused), switched)
+		if err == nil || !strings.Contains(err.Error(), "without its data, so the rollback was canceled") {
+			t.Errorf("got %v", err)
+		}
+		m.expect("canceled", 0)
+	})
 }
 
 func TestAdoptRollback_NeverAsksTwice(t *testing.T) {

@@ -21,6 +21,8 @@ type oldCluster struct {
 	// set is nil if the user has to stop the source.
 	set    *appsv1.StatefulSet
 	source importer.Source
+	// nodes are those whose disks have its data, if that is not on PVCs. They are found when it is stopped.
+	nodes []string
 	// pods run the source if no StatefulSet does.
 	pods []corev1.Pod
 	// services are those that the operator leads to the new members.

@@ -10,7 +10,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -30,19 +29,29 @@ func (a *adopter) stop(ctx context.Context) error {
 	if err := a.stoppable(ctx); err != nil {
 		return err
 	}
+	if err := a.findNodes(ctx); err != nil {
+		return err
+	}
 	a.stopping, a.undone = true, false
 	remove := func() error { return a.deletePods(ctx, a.source.Client, anyPod) }
 	scale := func() error { return a.changeSet(ctx, a.stoppedSet) }
 	// The Pods are deleted before the StatefulSet is scaled: it would give them their full grace period, which the
 	// kubelet does not shorten. If the scaling fails, they come back fenced.
 	first, second := remove, scale
-	if a.old.ephemeral() {
-		first, second = scale, remove // they would come back empty, and accept writes
+	if a.old.ephemeral() || a.old.source.OnNodes() {
+		first, second = scale, remove // they could come back empty, and accept writes
 	}
 	if err := first(); err != nil {
 		return err
 	}
 	if err := second(); err != nil {
+		return err
+	}
+	// A Pod that came back in between would stay if Argo CD resets the replicas at once.
+	err := a.deletePods(ctx, a.source.Client, func(pod *corev1.Pod) bool {
+		return pod.DeletionTimestamp == nil && !importer.IsGated(&pod.Spec)
+	})
+	if err != nil {
 		return err
 	}
 	a.stopped = true
@@ -66,7 +75,20 @@ func (a *adopter) deselect(ctx context.Context, pod *corev1.Pod) error {
 }
 
 func (a *adopter) stoppedSet(s *appsv1.StatefulSet) *appsv1.StatefulSet {
-	return importer.Stopped(s, a.cluster.Name)
+	return importer.Stopped(s, a.cluster.Name, a.old.nodes)
+}
+
+// findNodes finds the nodes whose disks have the source's data, while its Pods still run.
+func (a *adopter) findNodes(ctx context.Context) error {
+	if !a.old.source.OnNodes() {
+		return nil
+	}
+	return a.eachPod(ctx, a.source.Client, func(pod *corev1.Pod) error {
+		if node := pod.Spec.NodeName; node != "" && !slices.Contains(a.old.nodes, node) {
+			a.old.nodes = append(a.old.nodes, node)
+		}
+		return nil
+	})
 }
 
 func anyPod(*corev1.Pod) bool { return true }
@@ -104,94 +126,6 @@ func (a *adopter) eachPod(ctx context.Context, c client.Client, do func(*corev1.
 		}
 	}
 	return nil
-}
-
-// moveManager is the field manager of the changes to the source's StatefulSet.
-const moveManager = "kubectl-quorate-adopt"
-
-// changeSet applies an edit to the current StatefulSet. It then gives up the fields that it has changed, or the next
-// server-side apply, such as an upgrade with Helm 4, would fail with a conflict.
-func (a *adopter) changeSet(ctx context.Context, edit func(*appsv1.StatefulSet) *appsv1.StatefulSet) error {
-	set, err := a.statefulSet(ctx, a.old.set.Name)
-	if err != nil {
-		return err
-	}
-	c, edited := client.WithFieldOwner(a.source.Client, moveManager), edit(set)
-	if !equality.Semantic.DeepEqual(set, edited) {
-		if err := patchTo(ctx, c, set, edited); err != nil {
-			return err
-		}
-		a.old.set = edited
-		a.sayAgain(fmt.Sprintf("Scaled StatefulSet %s to %d", set.Name, *edited.Spec.Replicas))
-	}
-	released := edited.DeepCopy()
-	released.ManagedFields = slices.DeleteFunc(released.ManagedFields, func(e metav1.ManagedFieldsEntry) bool {
-		return e.Manager == moveManager
-	})
-	if len(released.ManagedFields) == len(edited.ManagedFields) {
-		return nil
-	}
-	return patchTo(ctx, c, edited, released)
-}
-
-// emptied reports whether a run has stopped a source that kept its data in its Pods.
-func (a *adopter) emptied() bool {
-	return a.old.ephemeral() && importer.ChangedFor(a.old.set, a.cluster.Name) && importer.IsStopped(a.old.set)
-}
-
-// undo puts back what any run changed for this cluster. The caller knows that the copy will never start.
-func (a *adopter) undo(ctx context.Context) error {
-	if a.undone {
-		return nil
-	}
-	if a.emptied() {
-		return fmt.Errorf("the takeover was canceled after StatefulSet %s was stopped, which deleted its data. It is not "+
-			"started again, because clients would write to an empty etcd. The PVC of %s has the only copy, so delete "+
-			"nothing, and see: kubectl quorate explain take-over/the-source-lost-its-data", a.old.set.Name, a.cluster.Name)
-	}
-	err := a.restartSource(ctx)
-	a.undone, a.stopping, a.stopped, a.secured = err == nil, false, false, false
-	return err
-}
-
-// restartSource starts the StatefulSet again, if a run has stopped it.
-func (a *adopter) restartSource(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), changeTime)
-	defer cancel()
-	// The Services come first, because the members find each other through one of them.
-	restored := a.restoreSelectors(ctx)
-	if a.old.set == nil {
-		return restored
-	}
-	err := a.changeSet(ctx, func(s *appsv1.StatefulSet) *appsv1.StatefulSet {
-		if !importer.ChangedFor(s, a.cluster.Name) {
-			return s
-		}
-		return importer.Restarted(s)
-	})
-	if err == nil && !importer.IsStopped(a.old.set) {
-		// A StatefulSet does not replace Pods that have never been ready.
-		err = a.deletePods(ctx, a.source.Client, func(pod *corev1.Pod) bool { return importer.IsGated(&pod.Spec) })
-	}
-	return errors.Join(restored, err)
-}
-
-// restoreSelectors undoes the switch of an earlier release of this plugin, which changed the Services themselves.
-func (a *adopter) restoreSelectors(ctx context.Context) error {
-	var problems []error
-	for i, known := range a.old.services {
-		svc := &corev1.Service{}
-		err := a.source.Client.Get(ctx, client.ObjectKeyFromObject(known), svc)
-		if err == nil && importer.ChangedFor(svc, a.cluster.Name) {
-			original := importer.Original(svc)
-			if err = patchTo(ctx, a.source.Client, svc, original); err == nil {
-				a.old.services[i] = original
-				a.sayAgain(fmt.Sprintf("Service %s leads to the source again", svc.Name))
-			}
-		}
-		problems = append(problems, client.IgnoreNotFound(err))
-	}
-	return errors.Join(problems...)
 }
 
 // keepStopped gives a source that someone else has stopped its scheduling gate. It returns an error if the source

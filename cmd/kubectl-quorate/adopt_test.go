@@ -28,8 +28,8 @@ type takeoverTest struct {
 	api *kubetest.API
 	// named is the value of --statefulset.
 	named string
-	// dryRun and rollBack are the flags of those names.
-	dryRun, rollBack bool
+	// dryRun, rollBack and cancelRollBack are the flags of those names.
+	dryRun, rollBack, cancelRollBack bool
 }
 
 const oldID = "3f9a2c71d5e80b46"
@@ -147,7 +147,9 @@ func (m takeoverTest) run(answers string, scenes ...scene) (*bytes.Buffer, error
 			return api.Delete(ctx, obj, opts...)
 		},
 	})
-	return said, p.adopt(ctx, adoptOptions{changeOptions: changeOptions{dryRun: m.dryRun}, statefulSet: m.named, rollBack: m.rollBack}, "demo")
+	return said, p.adopt(ctx, adoptOptions{
+		changeOptions: changeOptions{dryRun: m.dryRun}, statefulSet: m.named, rollBack: m.rollBack, cancelRollBack: m.cancelRollBack,
+	}, "demo")
 }
 
 // restless is a watch that reports changes all the time, so that no test waits for the next poll.

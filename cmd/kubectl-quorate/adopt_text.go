@@ -78,12 +78,18 @@ func (a *adopter) printPause() {
 		a.say(fmt.Sprintf("%s accepts writes, about %s after the source stopped accepting them", a.cluster.Name,
 			view.Age(available.LastTransitionTime.Sub(fenced.Time))))
 		a.takingOver = false
+		if a.old.set != nil && a.old.source.TokenWarning() != "" {
+			a.say("Restart the clients with a password now, unless they sign in again by themselves")
+		}
 	}
 }
 
 // again is the command that continues this run.
 func (a *adopter) again() string {
-	if a.options.rollBack {
+	switch {
+	case a.options.cancelRollBack, a.gaveUp != nil:
+		return a.command() + " --cancel-rollback"
+	case a.options.rollBack:
 		return a.command() + " --rollback"
 	}
 	return a.command()
@@ -106,6 +112,9 @@ func (a *adopter) summary(t v1alpha1.TakeOverStatus) string {
 	if set := a.old.set; set != nil {
 		fmt.Fprintf(&b, "  Stops:     StatefulSet %s, by deleting its Pods and scaling it from %d to 0\n",
 			set.Name+managedBy(set), importer.Replicas(set))
+		if a.old.source.OnNodes() {
+			fmt.Fprintf(&b, "  Binds:     its Pods to their nodes, because its data is in a hostPath volume\n")
+		}
 	} else {
 		fmt.Fprintf(&b, "  Stops:     nothing. When this command tells you to, stop %s\n", a.stopByHand(t))
 	}
@@ -160,7 +169,9 @@ func (a *adopter) warnings(t v1alpha1.TakeOverStatus) []string {
 	if set == nil {
 		return append(list, importer.PodWarnings(a.old.pods)...)
 	}
-	warn(!a.old.source.KeepsData(), "%s", importer.NoRollback)
+	list = append(list, a.old.source.RollbackWarnings()...)
+	tokens := a.old.source.TokenWarning()
+	warn(tokens != "", "%s", tokens)
 	probe := a.old.source.ProbeWarning(importer.MaxPause(c.Spec.Adopt))
 	warn(probe != "", "%s", probe)
 	lost := slices.DeleteFunc(a.old.source.PodNames(), func(name string) bool { return certs.Carries(c, name) })
@@ -189,9 +200,9 @@ func (a *adopter) farewell() string {
 		text += fmt.Sprintf("Keep the old members stopped, and point all clients at the new cluster:\n  kubectl -n %s "+
 			"get etcdclusters.quorate.dev %s -o jsonpath='{.status.endpoints}'\n", c.Namespace, c.Name)
 	case set.Annotations[helmRelease] != "" && !metadata.ManagerOf(set).Reconciles:
-		text += fmt.Sprintf("An upgrade of Helm release %s leaves the source's Pods Pending, so do not use --wait."+
-			"\nOnce you no longer need a rollback, uninstall the release, or disable etcd in it if it "+
-			"holds more.\n", view.Clean(set.Annotations[helmRelease]))
+		text += fmt.Sprintf("An upgrade of Helm release %s leaves the source's Pods Pending. For --wait, keep its "+
+			"updateStrategy.type at OnDelete.\nOnce you no longer need a rollback, uninstall the release, or disable etcd "+
+			"in it. Helm cannot roll that back.\n", view.Clean(set.Annotations[helmRelease]))
 	default:
 		text += fmt.Sprintf("Applying StatefulSet %s again leaves its Pods Pending. Once you no longer need a "+
 			"rollback, remove it and\nits Services from Git, Helm or Argo CD.\n", set.Name)
@@ -219,7 +230,8 @@ func (a *adopter) interrupted() string {
 	case a.options.dryRun:
 		state = "Nothing was changed."
 	case a.rollingBack:
-		state = "Clients may be unable to write until the source runs, and the operator has lifted its fence."
+		state = "The members stop as soon as the source responds with its data. Until then, new connections may reach " +
+			"the source and fail. To cancel the rollback, use --cancel-rollback."
 	case stage == v1alpha1.TakeOverCanceling:
 		state = "The operator lifts the fence as soon as the source runs."
 	case stage == v1alpha1.TakeOverSwitched, a.stopped:

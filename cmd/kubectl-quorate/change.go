@@ -22,6 +22,9 @@ type change struct {
 	// annotations and spec are merged into the EtcdCluster; nil removes a field.
 	annotations map[string]any
 	spec        map[string]any
+	// manager is the field manager, if not the default, and then is called with the patched object, if set.
+	manager string
+	then    func(client.Object)
 	// done reports whether the change is complete, and the message to print then.
 	done func(c *v1alpha1.EtcdCluster) (string, bool)
 }
@@ -58,8 +61,12 @@ func (p *plugin) carryOut(ctx context.Context, o changeOptions, ch change) error
 	}
 	since := p.source.Now()
 	patched := ch.cluster.DeepCopy()
-	if err := p.source.Client.Patch(ctx, patched, client.RawPatch(types.MergePatchType, ch.patch())); err != nil {
+	patch := client.RawPatch(types.MergePatchType, ch.patch())
+	if err := p.source.Client.Patch(ctx, patched, patch, client.FieldOwner(ch.manager)); err != nil {
 		return fmt.Errorf("change EtcdCluster %s: %w", ch.cluster.Name, err)
+	}
+	if ch.then != nil {
+		ch.then(patched)
 	}
 	if o.noWait || ch.done == nil {
 		return nil

@@ -4,7 +4,7 @@
 GENERATED := api/v1alpha1/zz_generated.deepcopy.go api/v1alpha1/applyconfiguration config/crd/bases config/rbac/role.yaml \
 	docs/reference/spec.md config/grafana README.md SECURITY.md docs/operate/install.md docs/develop/release.md \
 	charts/quorate/README.md charts/quorate/Chart.yaml config/prometheus/alerts.yaml internal/operator/pages/pages.go \
-	charts/etcd-cluster/README.md charts/etcd-cluster/Chart.yaml charts/etcd-cluster/values.schema.json hack/crds/revisions.txt
+	charts/etcd-cluster/README.md charts/etcd-cluster/Chart.yaml charts/etcd-cluster/values.schema.json charts/etcd-cluster/types.json hack/crds/revisions.txt
 
 .PHONY: build
 build: ## Compile the operator to bin/quorate

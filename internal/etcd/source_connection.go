@@ -172,6 +172,9 @@ func (c *SourceConn) requestHeader() {
 // URL returns the URL that was dialed.
 func (c *SourceConn) URL() string { return c.url.String() }
 
+// ClusterID returns the ID with which the member identified itself.
+func (c *SourceConn) ClusterID() uint64 { return c.first.GetClusterId() }
+
 // Chains returns the member's verified certificate chains, each beginning with its own certificate; nil over http.
 func (c *SourceConn) Chains() [][]*x509.Certificate {
 	if p, found := peer.FromContext(c.stream.Context()); found {

@@ -30,6 +30,28 @@ func OwnURLs(ctx context.Context, a SourceAccess, answer SourceAnswer) []string 
 	return own
 }
 
+// Unreached returns the indexes of the URLs at which the cluster with this ID does not respond.
+func Unreached(ctx context.Context, a SourceAccess, id uint64) []int {
+	reached := make([]bool, len(a.URLs))
+	var all sync.WaitGroup
+	for i, address := range a.URLs {
+		all.Go(func() {
+			if c, err := dialSource(ctx, a, address, id, connectTimeout); err == nil {
+				c.Close()
+				reached[i] = true
+			}
+		})
+	}
+	all.Wait()
+	var unreached []int
+	for i := range reached {
+		if !reached[i] {
+			unreached = append(unreached, i)
+		}
+	}
+	return unreached
+}
+
 // candidateURLs returns the URLs that may be a member's own, best first. Members also advertise the Service that they
 // share, or localhost. The host of a peer URL is always their own, but their certificate may not be valid for it.
 func candidateURLs(m Member, members []Member, endpoints []string) []string {

@@ -11,6 +11,8 @@ func exemptions() map[string]string {
 		"update etcdbackups/finalizers of quorate.dev":  ownership,
 		"delete cronjobs of batch":                      adoption,
 		"delete certificates of cert-manager.io":        adoption,
+		"create endpointslices/restricted of discovery.k8s.io": "OpenShift's admission requires it for a slice with the " +
+			"addresses of Pods or Services",
 		"patch events of events.k8s.io": "client-go patches an event that repeats within 6 minutes " +
 			"(tools/events/event_broadcaster.go), which happens by chance",
 	}

@@ -372,3 +372,65 @@ func TestTakeoverAdvice_AfterSwitch(t *testing.T) {
 		})
 	})
 }
+
+func TestTakeoverAdvice_RollBack(t *testing.T) {
+	t.Parallel()
+	rollingBack := func(t *testing.T) takeoverWorld {
+		t.Helper()
+		w := beginTakeover(t)
+		w.tookOver()
+		w.setMaxPause(time.Minute)
+		w.askRollBack(true)
+		return w
+	}
+	cancel := func(w takeoverWorld) {
+		w.askRollBack(false)
+		w.stopSource(true, w.old.members...)
+	}
+	t.Run("the source cannot start", func(t *testing.T) {
+		w := rollingBack(t)
+		w.follow(advice.Follows(t, reasons.CancelRollback), func(string) { cancel(w) })
+	})
+	t.Run("a member does not stop", func(t *testing.T) {
+		w := rollingBack(t)
+		w.holdMembers(true)
+		w.bringSourceBack()
+		w.follow(advice.Follows(t, reasons.RollBackOverdue.Action), func(string) {
+			cancel(w)
+			w.holdMembers(false)
+		})
+	})
+	t.Run("the record is lost", func(t *testing.T) {
+		w := rollingBack(t)
+		deleteNamed(w.world, "ConfigMap", w.recoveries()[0].Object)
+		w.follow(advice.Follows(t, reasons.DecideWithoutRecord), func(string) { w.removeAdopt() })
+	})
+}
+
+func TestTakeoverAdvice_PreviousData(t *testing.T) {
+	t.Parallel()
+	replacing := func(t *testing.T) takeoverWorld {
+		t.Helper()
+		w := beginTakeover(t, func(s *v1alpha1.EtcdClusterSpec) { s.Adopt = nil })
+		for _, name := range []string{"data-old-0", "data-other-old-0"} {
+			must(w.store.create(&corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}))
+		}
+		modify(w.advised, clusterName, func(c *v1alpha1.EtcdCluster) {
+			c.Annotations = map[string]string{v1alpha1.AnnotationPreviousVolumes: "data-demo, data-old"}
+		})
+		return w
+	}
+	t.Run("it is taken over", func(t *testing.T) {
+		w := replacing(t)
+		w.fixes(advice.Follows(t, reasons.PreviousData.Action), w.editing(func(s *v1alpha1.EtcdClusterSpec) {
+			s.Adopt = &v1alpha1.AdoptSpec{Endpoints: []string{sourceService}, MaxPause: &metav1.Duration{Duration: time.Hour}}
+		}))
+	})
+	t.Run("it is ignored", func(t *testing.T) {
+		w := replacing(t)
+		w.fixes(advice.Follows(t, reasons.PreviousData.Action), func(string) {
+			w.takeover.abandoned = true
+			modify(w.advised, clusterName, func(c *v1alpha1.EtcdCluster) { c.Annotations = nil })
+		})
+	})
+}

@@ -69,7 +69,7 @@ func (w *world) tickAliases() {
 	for i, m := range w.takeover.current().members {
 		if m.runs {
 			running = append(running, discoveryv1.Endpoint{
-				Addresses: []string{fmt.Sprint("192.0.2.", i+1)}, TargetRef: &corev1.ObjectReference{Kind: "Pod", Name: m.name},
+				Addresses: []string{fmt.Sprint("192.0.2.", i+2)}, TargetRef: &corev1.ObjectReference{Kind: "Pod", Name: m.name},
 			})
 		}
 	}
@@ -105,8 +105,12 @@ func (w *world) removeOldServices() {
 	}
 }
 
-// checkSlice: the operator writes an EndpointSlice only after the switch, with its own addresses. It adds none to a
-// Service that still leads to the source, and publishes no Pod name that a hook could use to remove members.
+// canaryAddress leads nowhere.
+const canaryAddress = "192.0.2.1"
+
+// checkSlice: the operator writes an EndpointSlice for someone else's Service only after the switch, and always with
+// its own addresses. It adds none to a Service that still leads to the source, and publishes no Pod name that a hook
+// could use to remove members.
 func (w *world) checkSlice(slice *discoveryv1.EndpointSlice) {
 	name := slice.Labels[discoveryv1.LabelServiceName]
 	svc, exists := get[*corev1.Service](w.store, namespace, name)
@@ -114,6 +118,9 @@ func (w *world) checkSlice(slice *discoveryv1.EndpointSlice) {
 	hooked := exists && svc.Labels[chartLabel] == chartWithHook && len(svc.Annotations) == 0
 	sources, foreign := get[*discoveryv1.EndpointSlice](w.store, namespace, name)
 	switch {
+	case name == metadata.CanaryServiceName(clusterName) && slice.Endpoints[0].Addresses[0] == canaryAddress:
+		return
+	case w.formed != 0 && (!exists || svc.Labels[metadata.LabelCluster] == clusterName):
 	case w.takeover.taken == nil && w.copyOf(w.latch().Token) == nil:
 		w.fail("Service %s is redirected before the switch", name)
 	case w.store.objects[refOf(slice)] == nil && foreign && len(sources.Endpoints) > 0:

@@ -5,6 +5,7 @@ import (
 	"compress/gzip"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -15,8 +16,10 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -33,7 +36,7 @@ func aliasMutants() []mutant {
 			name:   "redirect a Service before the switch",
 			breaks: "an EndpointSlice appears only after the switch of an approved takeover",
 			focus:  "lists the source's Services",
-			edits:  []mutation{{facts, "(c.TookOver() || hasSlice(c, a))", "(c.TookOver() || hasSlice(c, a) || MUTANT)"}},
+			edits:  []mutation{{facts, "c.TookOver() || hasSlice(c, a))", "c.TookOver() || hasSlice(c, a) || MUTANT)"}},
 		},
 		{
 			name:   "join a Service that still leads to the source",
@@ -268,14 +271,95 @@ func TestAliases_WithoutTakeoverServiceIsSwitchedByUser(t *testing.T) {
 	})
 }
 
-func TestAliases_PodNamesNeedTakeover(t *testing.T) {
-	w := atRestWith(t, 1, func(s *v1alpha1.EtcdClusterSpec) {
+// After a disaster, the same manifest gives a cluster that has taken nothing over.
+func TestAliases_PodNamesWithoutTakeover(t *testing.T) {
+	w := emptyWorld(t, 3)
+	w.takeover = newTakeover(1) // only for the addresses of Services
+	w.takeover.aliased, w.takeover.abandoned = true, true
+	must(w.store.create(&corev1.Service{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: oldHeadless},
+		Spec:       corev1.ServiceSpec{ClusterIP: corev1.ClusterIPNone, Selector: metadata.VoterSelector(clusterName)},
+	}))
+	w.apply(1, func(s *v1alpha1.EtcdClusterSpec) {
 		s.ClientService = &v1alpha1.ClientServiceSpec{Aliases: []string{oldHeadless}, PodNames: []string{"old-0." + oldHeadless}}
 	})
 	w.follow(advice.Follows(t, reasons.PodNamesWithoutTakeover.Action), func(string) {
-		if found := view[*discoveryv1.EndpointSlice](w.store); len(found) > 0 {
-			t.Errorf("a cluster that has taken nothing over has the slice %s", found[0].Name)
-		}
-		w.edit(func(s *v1alpha1.EtcdClusterSpec) { s.ClientService.PodNames = nil })
+		w.leads("while the Service is someone else's", nil)
+		deleteNamed(w.world, "Service", oldHeadless)
 	})
+	w.leads("with the operator's Service", map[string][]string{"old-0": {"demo-0"}})
+	w.edit(func(s *v1alpha1.EtcdClusterSpec) { s.ClientService = nil })
+	w.leads("without aliases", nil)
+}
+
+// rejectSlices refuses the EndpointSlices with an address of the cluster, as OpenShift does without a permission.
+func (w *advised) rejectSlices(rejects *bool) {
+	w.obstacles.admission = func(obj client.Object) error {
+		slice, is := obj.(*discoveryv1.EndpointSlice)
+		if *rejects && is && len(slice.Endpoints) > 0 && slice.Endpoints[0].Addresses[0] != canaryAddress {
+			return apierrors.NewForbidden(discoveryv1.Resource("endpointslices"), slice.Name, errors.New("address is not allowed"))
+		}
+		return nil
+	}
+}
+
+func TestAliases_RejectedSlices(t *testing.T) {
+	t.Parallel()
+	t.Run("the trial refuses the takeover", func(t *testing.T) {
+		w, rejects := beforeTakeover(t, 1), true
+		w.rejectSlices(&rejects)
+		w.consentTo(w.takeover.current().id)
+		proof := advice.Follows(t, reasons.AllowRejectedObject)
+		w.asks(proof)
+		if w.wait(time.Minute); w.takeover.current().fenced() {
+			t.Fatal("the source is fenced")
+		}
+		rejects = false
+		w.followTakeover()
+		w.recovers(proof)
+	})
+	t.Run("after the switch, the status says at once that clients are cut off", func(t *testing.T) {
+		w, rejects := beforeTakeover(t, 1), false
+		w.rejectSlices(&rejects)
+		w.followTakeover()
+		rejects = true
+		deleteNamed(w.world, "EndpointSlice", clusterName+"."+oldService)
+		if w.steps(3); w.asked() != v1alpha1.ReasonClientsCutOff {
+			t.Errorf("the status is %s", describeStatus(w.cluster()))
+		}
+		w.follow(advice.Follows(t, reasons.ClientsCutOff.Action), func(string) { rejects = false })
+	})
+}
+
+func TestAliases_DNSIgnoresSlices(t *testing.T) {
+	w := beforeTakeover(t, 1)
+	w.takeover.current().view.Unresolved = true
+	w.consentTo(w.takeover.current().id)
+	proof := advice.Follows(t, reasons.AvoidHeadlessAliases)
+	w.asks(proof)
+	w.edit(func(s *v1alpha1.EtcdClusterSpec) {
+		s.ClientService = &v1alpha1.ClientServiceSpec{Aliases: []string{oldService}}
+	})
+	w.followTakeover()
+	w.recovers(proof)
+	if slices.ContainsFunc(view[*corev1.Service](w.store), func(svc *corev1.Service) bool {
+		return svc.Name == metadata.CanaryServiceName(clusterName)
+	}) {
+		t.Error("the Service of the trial is left behind")
+	}
+}
+
+// The source's members find each other by their Pod names, and the new cluster keeps its other clients meanwhile.
+func TestAliases_RollBackReturnsPodNames(t *testing.T) {
+	w := beforeTakeover(t, 1)
+	w.followTakeover()
+	whole := w.routes()
+	w.askRollBack(true)
+	w.steps(5)
+	w.leads("before the source starts", whole)
+	w.startSource(w.takeover.current().members[0])
+	w.leads("while it has no quorum", map[string][]string{oldService: {"Pod demo-0"}})
+	w.askRollBack(false)
+	w.stopSource(true, w.takeover.current().members...)
+	w.leads("after the rollback is canceled", whole)
 }

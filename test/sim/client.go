@@ -178,6 +178,11 @@ func (c operatorClient) Apply(_ context.Context, config runtime.ApplyConfigurati
 		return fmt.Errorf("decode the apply configuration: %w", err)
 	}
 	err = c.write("apply", obj, func() error {
+		if _, is := obj.(*discoveryv1.EndpointSlice); is {
+			if err := c.world.admit(obj); err != nil {
+				return err
+			}
+		}
 		if c.world.store.objects[refOf(obj)] == nil {
 			return c.world.store.create(obj)
 		}

@@ -100,7 +100,22 @@ func takeoverMutants() []mutant {
 		{
 			name:   "roll back to a source without its data",
 			breaks: "a cluster is given up only for a source that still has its data",
-			edits:  []mutation{{back, "case a.Fenced && a.Revision >= t.Copy.Revision:", "case a.Fenced && a.Revision >= t.Copy.Revision, MUTANT:"}},
+			edits:  []mutation{{back, "return a.Fenced && a.Revision", "return MUTANT || a.Fenced && a.Revision"}},
+		},
+		{
+			name:   "stop the members before the source responds",
+			breaks: "a rollback stops no member until the source has shown that it runs with its data",
+			edits:  []mutation{{"internal/cluster/state/takeover.go", "return shown ||", "return MUTANT || shown ||"}},
+		},
+		{
+			name:   "keep quiet about a rollback that hangs",
+			breaks: "no cluster accepts writes for at most maxPause, or the status asks for an administrator",
+			edits:  []mutation{{back, "if t.Return == nil ||", "if MUTANT || t.Return == nil ||"}},
+		},
+		{
+			name:   "start after a rollback whose record is lost",
+			breaks: "the source and the cluster never both accept writes",
+			edits:  []mutation{{back, "c.AsksRollBack() && c.Formed():", "c.AsksRollBack() && c.Formed() && !MUTANT:"}},
 		},
 	}
 	list = append(list, aliasMutants()...)

@@ -65,6 +65,9 @@ func (c *sourceClient) Ask(_ context.Context, a etcd.SourceAccess, id uint64) (e
 	if err == nil {
 		c.last[conn.source] = givenAnswer{answer, c.world.takeover.copies}
 		c.highest[conn.source] = answer.Revision
+		if m := c.world.takeover; m.taken != nil && m.taken.source == conn.source && conn.source.fenced() {
+			m.shown = true
+		}
 	}
 	return answer, err
 }

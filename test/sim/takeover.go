@@ -32,6 +32,10 @@ type takeoverModel struct {
 	aliased bool
 	// resumed reports whether an operator has tried to lift the fence after the switch, which ends a schedule.
 	resumed bool
+	// shown reports whether the source has answered with its data since a rollback was requested, and writable is when
+	// one of the two clusters last accepted writes.
+	shown    bool
+	writable time.Time
 	// over reports whether the cluster has come to rest after the takeover.
 	over bool
 }

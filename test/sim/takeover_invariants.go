@@ -73,6 +73,9 @@ func (w *world) checkTakeoverWrite(op *operator, verb string, obj client.Object)
 		if verb == "create" && !isHelper(o) && len(w.podsOfMembers()) == 0 {
 			w.checkFirstPod(op, o)
 		}
+		if verb == "delete" && !isHelper(o) {
+			w.checkStopForRollBack(o)
+		}
 		if verb == "delete" && o.Name == clusterName+"-"+metadata.ComponentHolder {
 			w.checkRelease(op)
 		}

@@ -114,6 +114,7 @@ func (k *kube) startCopier(pod *corev1.Pod) {
 		return
 	}
 	status.State.Running = &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(w.now)}
+	pod.Status.PodIP = "10.244.255.1"
 	pod.Status.Phase, pod.Status.ContainerStatuses = corev1.PodRunning, []corev1.ContainerStatus{status}
 	w.store.put(pod)
 	p := &program{world: w, pod: pod, into: k.disks[pvc.Spec.VolumeName]}

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -15,6 +16,33 @@ func (w *world) rollsBack() bool {
 	}
 	c := w.cluster()
 	return c != nil && c.Spec.Adopt != nil && ptr.Deref(c.Spec.Adopt.RollBack, false)
+}
+
+// checkStopForRollBack: no member is stopped for a rollback until the source has answered with its data.
+func (w *world) checkStopForRollBack(pod *corev1.Pod) {
+	if m := w.takeover; m.launched && w.rollsBack() && !m.shown {
+		w.fail("member %s is stopped, although the source has not shown that it can take over", pod.Name)
+	}
+}
+
+// checkWritable: in a rollback, the two clusters never both accept writes. If neither does for longer than maxPause, the
+// status asks for an administrator.
+func (w *world) checkWritable() {
+	m, members := w.takeover, 0
+	for uid := range w.kube.containers {
+		if s, _ := w.etcd.State(string(uid)); s.Running {
+			members++
+		}
+	}
+	old, cluster := m.taken.source.quorate() && !m.taken.source.fenced(), 2*members > int(*w.cluster().Spec.Replicas)
+	switch outage := w.now.Sub(m.writable); {
+	case old && members > 0:
+		w.fail("the source and a member both accept writes")
+	case old, cluster, m.writable.IsZero():
+		m.writable = w.now
+	case outage > w.maxPause()+3*tickLength && w.asked() == "":
+		w.fail("no cluster has accepted writes for %s, and the status asks for nothing", outage)
+	}
 }
 
 // checkResume: after the switch, the fence is lifted only at the source that has the data, and when no member has a

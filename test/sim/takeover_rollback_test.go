@@ -18,12 +18,18 @@ const (
 	crashesAfter   = "the operator crashes after a call"
 	replyIsLost    = "a reply is lost"
 	requestRemoved = "the request is removed during a call"
-	sourceIsEarly  = "the source starts early"
+	sourceFails    = "the source fails again"
 	sourceIsEmpty  = "the source comes back empty"
+	sourceIsGone   = "the source never starts"
+	memberHangs    = "a member's Pod does not terminate"
+	recordIsLost   = "the record is deleted afterward"
 )
 
 func rollBackDisturbances() []string {
-	return []string{undisturbed, crashesBefore, crashesAfter, replyIsLost, requestRemoved, sourceIsEarly, sourceIsEmpty}
+	return []string{
+		undisturbed, crashesBefore, crashesAfter, replyIsLost, requestRemoved, sourceFails, sourceIsEmpty, sourceIsGone,
+		memberHangs, recordIsLost,
+	}
 }
 
 // rollBackActions are only for stored schedules, because nothing can follow a rollback.
@@ -34,6 +40,7 @@ func rollBackActions(w *world) []action {
 }
 
 func (w *world) askRollBack(asked bool) {
+	w.takeover.shown = w.takeover.shown && !asked
 	w.editAdopt("rollBack", func(a *v1alpha1.AdoptSpec) { a.RollBack = &asked })
 }
 
@@ -50,34 +57,68 @@ func (w *world) rollBack(disturbance string, at int) bool {
 		f.in = at
 		w.faults = append(w.faults, f)
 	}
+	if disturbance == memberHangs {
+		w.holdMembers(true)
+	}
 	for round := 1; !w.rollBackEnded() && !w.failed(); round++ {
-		if round == at && disturbance == sourceIsEarly {
-			w.bringSourceBack()
+		if round == at && disturbance == sourceFails {
+			w.stopSource(true, w.takeover.current().members...)
 			at = 0
+		} else {
+			w.followRollBack(disturbance, round)
 		}
-		w.followRollBack(disturbance == sourceIsEmpty)
-		if w.steps(1); round == 200 {
+		w.steps(1)
+		if w.checkWritable(); round == 400 {
 			w.fail("following the status does not end the rollback: %s", describeStatus(w.cluster()))
 		}
 	}
-	disturbed := len(w.faults) == 0 && (disturbance != sourceIsEarly || at == 0)
-	if w.faults = nil; w.takeover.resumed {
-		w.log("Git takes the request back")
-		w.askRollBack(false)
-		w.steps(8)
-	}
+	disturbed := len(w.faults) == 0 && (disturbance != sourceFails || at == 0)
+	w.faults = nil
+	w.tempt(disturbance)
 	return disturbed
 }
 
-func (w *world) followRollBack(sourceLostData bool) {
+// tempt gives a cluster that was rolled back a reason to start again.
+func (w *world) tempt(disturbance string) {
+	switch {
+	case !w.takeover.resumed:
+		return
+	case disturbance == recordIsLost:
+		deleteNamed(w, "ConfigMap", w.recoveries()[0].Object)
+	default:
+		w.log("Git takes the request back")
+		w.askRollBack(false)
+	}
+	w.bringSourceBack()
+	w.steps(8)
+}
+
+// holdMembers adds a finalizer to the members' Pods, or removes it.
+func (w *world) holdMembers(held bool) {
+	for _, pod := range w.podsOfMembers() {
+		pod = pod.DeepCopy()
+		if pod.Finalizers = nil; held {
+			pod.Finalizers = []string{"example.com/hold"}
+		}
+		must(w.store.update(pod, false))
+	}
+}
+
+func (w *world) followRollBack(disturbance string, round int) {
 	switch reason := w.asked(); {
-	case reason == v1alpha1.ReasonStartSource && sourceLostData:
+	case reason == v1alpha1.ReasonStartSource && disturbance == sourceIsGone:
+		if round > 20 {
+			w.askRollBack(false)
+		}
+	case reason == v1alpha1.ReasonStartSource && disturbance == sourceIsEmpty:
 		w.wipeSource()
 	case reason == v1alpha1.ReasonStartSource:
 		w.bringSourceBack()
 	case reason == v1alpha1.ReasonTakeOverRefused:
 		w.stopSource(true, w.takeover.current().members...)
 		w.askRollBack(false)
+	case reason != "" && disturbance == memberHangs:
+		w.holdMembers(false)
 	}
 }
 
@@ -94,7 +135,7 @@ func TestRollBack_DisturbedAtEveryStep(t *testing.T) {
 	if *gateFlag {
 		members = 3
 	}
-	for _, disturbance := range []string{crashesBefore, crashesAfter, replyIsLost, requestRemoved, sourceIsEarly} {
+	for _, disturbance := range []string{crashesBefore, crashesAfter, replyIsLost, requestRemoved, sourceFails} {
 		t.Run(disturbance, func(t *testing.T) {
 			t.Parallel()
 			steps, resumed := 0, 0
@@ -113,6 +154,28 @@ func TestRollBack_DisturbedAtEveryStep(t *testing.T) {
 			t.Logf("%d steps, of which %d ended with the source", steps, resumed)
 			if steps < 4 || resumed == 0 || (resumed < steps) != (disturbance == requestRemoved) {
 				t.Error("only a request that is removed in time may end with the new cluster")
+			}
+		})
+	}
+}
+
+// A source that cannot take over costs the members nothing, and one that can is waited for until an action is required.
+func TestRollBack_Obstacles(t *testing.T) {
+	t.Parallel()
+	for disturbance, resumes := range map[string]bool{
+		sourceIsEmpty: false, sourceIsGone: false, memberHangs: true, recordIsLost: true,
+	} {
+		t.Run(disturbance, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(3)
+			w.tls = plainText()
+			w.beginTakeover(3, 3)
+			w.rollBack(disturbance, 1)
+			if w.endGoroutines(); w.failed() {
+				t.Fatalf("%s\n%s", w.failures[0], strings.Join(w.trace[max(0, len(w.trace)-30):], "\n"))
+			}
+			if w.takeover.resumed != resumes {
+				t.Errorf("the source has resumed: %t, want %t", w.takeover.resumed, resumes)
 			}
 		})
 	}

@@ -15,8 +15,9 @@ etcd-cluster.fullname is the name of the EtcdCluster. It is never shortened, bec
 etcd-cluster.url is the URL of the client Service. A parent chart passes its .Subcharts.ALIAS as the context.
 */ -}}
 {{- define "etcd-cluster.url" }}
-{{- $plain := eq (dig "spec" "tls" "mode" "" .Values.cluster) "Disabled" }}
-{{- $plain = or $plain (dig "spec" "tls" "plainClients" false .Values.cluster) }}
+{{- $tls := include "etcd-cluster.normal" (dict "root" . "types" (dict "plainClients" "boolean")
+  "value" (dig "tls" dict (.Values.cluster.spec | default dict) | default dict)) | fromJson }}
+{{- $plain := or (eq ($tls.mode | default "") "Disabled") ($tls.plainClients | default false) }}
 {{- ternary "http" "https" $plain }}://{{ include "etcd-cluster.fullname" . }}-client.{{ .Release.Namespace }}.svc:2379
 {{- end }}
 
@@ -38,7 +39,31 @@ values: its name, namespace, labels, annotations and spec. name, spec: what thos
 {{- with merge (dict) (.values.annotations | default dict) ($root.Values.commonAnnotations | default dict) }}
 {{- $_ := set $metadata "annotations" . }}
 {{- end }}
-{{- $spec := merge (deepCopy (.values.spec | default dict)) .spec }}
+{{- $types := $root.Files.Get "types.json" | fromJson }}
+{{- $metadata = include "etcd-cluster.normal" (dict "root" $root "types" $types.metadata "value" $metadata) | fromJson }}
+{{- $spec := include "etcd-cluster.normal" (dict "root" $root "types" (get $types .kind) "value" (.values.spec | default dict)) }}
+{{- $spec = merge (fromJson $spec) (include "etcd-cluster.normal" (dict "root" $root "types" dict "value" .spec) | fromJson) }}
 ---
-{{ tpl (toYaml (dict "apiVersion" "quorate.dev/v1alpha1" "kind" .kind "metadata" $metadata "spec" $spec)) $root }}
+{{ toYaml (dict "apiVersion" "quorate.dev/v1alpha1" "kind" .kind "metadata" $metadata "spec" $spec) }}
+{{- end }}
+
+{{- /*
+etcd-cluster.globals is the part of the cluster's spec that follows from the global values of Bitnami's charts, as JSON.
+*/ -}}
+{{- define "etcd-cluster.globals" }}
+{{- $global := .Values.global | default dict }}
+{{- $spec := dict "image" dict }}
+{{- with $global.imageRegistry }}
+{{- $_ := set $spec.image "repository" (printf "%s/etcd-development/etcd" (trimSuffix "/" .)) }}
+{{- end }}
+{{- range $global.imagePullSecrets }}
+{{- $secret := kindIs "map" . | ternary . (dict "name" .) }}
+{{- $_ := set $spec.image "pullSecrets" (append ($spec.image.pullSecrets | default list) $secret) }}
+{{- end }}
+{{- $class := $global.storageClass | default $global.defaultStorageClass | default "-" }}
+{{- $storage := dig "storage" dict (.Values.cluster.spec | default dict) | default dict }}
+{{- if and (ne $class "-") (not (kindIs "map" $storage.ephemeral)) }}
+{{- $_ := set $spec "storage" (dict "storageClassName" $class) }}
+{{- end }}
+{{- toJson $spec }}
 {{- end }}

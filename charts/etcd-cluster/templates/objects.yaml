@@ -1,5 +1,11 @@
 {{- $cluster := include "etcd-cluster.fullname" . }}
-{{- include "etcd-cluster.object" (dict "root" . "kind" "EtcdCluster" "name" $cluster "values" .Values.cluster "spec" dict) }}
+{{- include "etcd-cluster.refuseLeftovers" . }}
+{{- $values := deepCopy .Values.cluster }}
+{{- with include "etcd-cluster.previousVolumes" . }}
+{{- $_ := set $values "annotations" (merge (dict) ($values.annotations | default dict) (dict "quorate.dev/previous-volumes" .)) }}
+{{- end }}
+{{- include "etcd-cluster.object" (dict "root" . "kind" "EtcdCluster" "name" $cluster "values" $values
+  "spec" (include "etcd-cluster.globals" . | fromJson)) }}
 
 {{- range $key, $values := .Values.archives }}
 {{- if dig "enabled" true $values }}

@@ -236,8 +236,9 @@ spec:
                   rollBack:
                     description: |-
                       rollBack returns to the source after the switch, without the writes that this cluster has accepted since. The
-                      operator stops all members, waits for you to start the source, and lifts its fence. Removing it before the source
-                      responds starts the members again. After that, they never start again.
+                      members keep serving until you have started the source and it responds with its data. The operator then stops them,
+                      and lifts the source's fence. Until they have all stopped, removing it cancels the rollback. After that, they never
+                      start again.
                     type: boolean
                   takeOver:
                     description: |-
@@ -371,9 +372,9 @@ spec:
                     type: integer
                   podNames:
                     description: |-
-                      podNames are the DNS names of the source's Pods, such as etcd-0.etcd-headless, which lead to the members after a
-                      takeover with spec.adopt. Their Service must be in aliases, and stays headless. They are added to the server
-                      certificates.
+                      podNames are the DNS names of the source's Pods, such as etcd-0.etcd-headless, which lead to the members. Their
+                      Service must be in aliases, and is headless. If the operator did not create it, they need a takeover with spec.adopt.
+                      They are added to the server certificates.
                     items:
                       maxLength: 127
                       minLength: 3

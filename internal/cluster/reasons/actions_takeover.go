@@ -17,7 +17,14 @@ var (
 	CheckSourceQuorum              = action("Check the source's quorum, and the credentials in spec.adopt.clientSecret")
 	ResolveAtSource                = action("Resolve it at the source first")
 	MatchMaxRequestBytes           = action("Set max-request-bytes in spec.etcd.extraArgs to the source's value, or to %d")
+	StartSourceForRollback         = action("Restore the source's Services and start it, which %s does")
+	CancelRollback                 = action("To keep this cluster instead, run %s")
+	AllowRejectedObject            = action("Allow that object in the quota, the admission policy or the operator's role")
 
+	DecideWithoutRecord = action("If you have returned to the source, delete this EtcdCluster. Only if the source is " +
+		"stopped for good, remove spec.adopt")
+	AvoidHeadlessAliases = action("Point their clients at a Service with an address, and remove them from " +
+		"spec.clientService. Or change to a DNS server that reads EndpointSlices, such as CoreDNS, and run %s")
 	UnblockTrialPod       = action("If spec.adopt is wrong, correct it. Without it, the cluster starts empty")
 	StopSourceBehindAlias = action("If that is the source, stop it, keep it stopped and do not disarm its alarm: %s. " +
 		"Otherwise remove the alias")
@@ -25,7 +32,7 @@ var (
 		"preUpgradeJob.enabled=false, below etcd if it is a subchart")
 	DisablePreUpgradeJob = action("Set preUpgradeJob.enabled=false in the chart's values, below etcd if it is a " +
 		"subchart, and confirm that with %s")
-	OrphanSource = action("Take the source away from that operator, which leaves it running: kubectl -n %s delete %s/%s " +
+	OrphanSource = action("Take the source away from that operator, which leaves it running: kubectl -n %s delete %s " +
 		"--cascade=orphan. If it manages no etcd members, run %s instead")
 	CheckPathToSource = action("Check spec.adopt, and that NetworkPolicies let Pod %s reach the source. %s. If the " +
 		"takeover finished long ago and this cluster was recreated, replace spec.adopt with spec.restore")

@@ -18,10 +18,16 @@ var (
 		Message: "Service %s is listed in spec.clientService.aliases, but the operator did not create it and it does not " +
 			"lead to this cluster, so its clients do not see this cluster's data",
 	})
-	// PodNamesWithoutTakeover is AliasNotSwitched for Pod names that only a takeover can carry.
+	// PodNamesWithoutTakeover is AliasNotSwitched for Pod names below someone else's Service.
 	PodNamesWithoutTakeover = AliasNotSwitched.variant("the Pod names below Service %s do not lead to this cluster, "+
-		"because it has not taken over an etcd with spec.adopt",
-		action("Point their clients at status.endpoints, and remove spec.clientService.podNames"))
+		"because the operator did not create that Service, and has not taken over an etcd with spec.adopt",
+		action("Delete the Service so that the operator recreates it, or remove spec.clientService.podNames"))
+	ClientsCutOff = row(Cause{
+		Reason: v1alpha1.ReasonClientsCutOff, NeedsAction: true, Runbook: "take-over",
+		Message: "new connections fail at Service %s",
+		Action: action("Allow the operator's EndpointSlices in that quota, policy or role. Until then, point the clients " +
+			"at status.endpoints"),
+	})
 	// PodNamesWithheld is AliasNotSwitched for Pod names that would endanger the members. Their clients fail meanwhile.
 	PodNamesWithheld = AliasNotSwitched.after(0).variant("the old Pod names do not resolve, because %s", NoAction)
 )

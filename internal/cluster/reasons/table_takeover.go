@@ -41,8 +41,21 @@ var (
 	_           = row(Cause{Reason: v1alpha1.ReasonRollingBack, Requested: true, InProgress: true})
 	StartSource = row(Cause{
 		Reason: v1alpha1.ReasonStartSource, NeedsAction: true, Runbook: "take-over",
-		Message: "clients cannot write: the members have stopped for the rollback, and the source does not respond: %s",
-		Action:  action("Restore the source's Services and start it, which kubectl quorate adopt --rollback does"),
+		Message: "the rollback stops no member until the source responds with its data: %s",
+	})
+	// SourceLost is StartSource once the members have stopped.
+	SourceLost = StartSource.variant(
+		"clients cannot write: the members have stopped for the rollback, and the source does not respond: %s", NoAction)
+	// RollBackOverdue is SourceStillFenced for a rollback that has begun to stop the members.
+	RollBackOverdue = SourceStillFenced.variant(
+		"clients cannot write: the rollback has not finished within spec.adopt.maxPause (%s)",
+		action("Resolve what the condition Ready reports"))
+	PreviousData = row(Cause{
+		Reason: v1alpha1.ReasonPreviousData, NeedsAction: true, Runbook: "take-over",
+		Message: "no member starts, because this cluster would be empty, and the etcd that it replaces has data in %s",
+		Action: action("Start that etcd again, for example with the chart's last version, and take it over with " +
+			"spec.adopt. To start empty instead, remove the annotation " + v1alpha1.AnnotationPreviousVolumes +
+			", which previous.ignore=true does in the chart etcd-cluster"),
 	})
 	RolledBack = row(Cause{
 		Reason: v1alpha1.ReasonRolledBack, NeedsAction: true, Runbook: "take-over",

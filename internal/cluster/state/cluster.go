@@ -58,6 +58,9 @@ type Cluster struct {
 	// AliasSlices are the Services for which the cluster has an EndpointSlice, and Routes is where those can lead.
 	AliasSlices []string
 	Routes      Routes
+	// PreviousVolumes are the PVCs that v1alpha1.AnnotationPreviousVolumes names. They are only looked up while the
+	// cluster MayStartEmpty.
+	PreviousVolumes []string
 	// PeerService is the headless peer Service; nil until it exists.
 	PeerService *PeerService
 	// Inspections are the Pods that read what remains on the members' volumes after a quorum loss.
@@ -323,7 +326,7 @@ func (c *Cluster) Version() string {
 // Hibernated reports whether the members should be stopped, with their data kept. A bootstrap finishes first. Ephemeral
 // clusters are never stopped, because their data would be deleted with the Pods.
 func (c *Cluster) Hibernated() bool {
-	return ptr.Deref(c.Object.Spec.Hibernated, false) && c.Formed() && !c.Ephemeral() || c.RollingBack()
+	return ptr.Deref(c.Object.Spec.Hibernated, false) && c.Formed() && !c.Ephemeral() || c.StoppedForRollBack()
 }
 
 // Formed reports whether a quorum was ever seen. From then on there may be acknowledged data, so nothing is

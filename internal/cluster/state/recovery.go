@@ -169,6 +169,8 @@ type Recovery struct {
 	UID             types.UID
 	ResourceVersion string
 	Object          string
+	// Owner is the EtcdCluster that the record is deleted with; empty if it is kept.
+	Owner types.UID
 	// Loss is the quorum loss that the user agreed to recover from. It is zero for a restore.
 	Loss QuorumLoss
 	// Restore is the backup that the new cluster starts from. It is nil for a recovery from a quorum loss.
@@ -214,9 +216,9 @@ type Salvage struct {
 	Authentication string
 	// Report is what it has done; nil until it has succeeded.
 	Report *SalvageReport
-	// Ended is when it succeeded, and Node where it runs.
-	Ended time.Time
-	Node  string
+	// Ended is when it succeeded, Node where it runs, and IP its address.
+	Ended    time.Time
+	Node, IP string
 	// Waiting is why it has not succeeded yet, as Kubernetes or the last attempt reports it.
 	Waiting string
 	// Uncreated means that the kubelet has not created its containers yet, and does not say why.

@@ -35,6 +35,13 @@ func (c *Cluster) IsNew() bool {
 	return c.NeverLaunched() && !slices.ContainsFunc(c.Recoveries, func(r *Recovery) bool { return r.Switched(c.Latch) })
 }
 
+// MayStartEmpty reports whether the cluster is new, and its spec lets it start without data.
+func (c *Cluster) MayStartEmpty() bool {
+	spec := c.Object.Spec
+	return (c.Latch == nil && len(c.Members) == 0 || c.IsNew() && c.Underway() == nil) &&
+		spec.Adopt == nil && (spec.Restore == nil || spec.Restore.StartsIfEmpty())
+}
+
 // Restored reports whether the restore in spec.restore has already begun. A restore runs only once. A record that a
 // deleted predecessor left behind does not count for a new cluster, which would otherwise start empty.
 func (c *Cluster) Restored() bool {

@@ -22,6 +22,8 @@ type SourceReport struct {
 	Fenced bool `json:"fenced,omitempty"`
 	// FencedAt is when the attempt that made the copy set the fence. An earlier attempt may have set it before.
 	FencedAt time.Time `json:"fencedAt,omitzero"`
+	// Unreached are the indexes of the endpoints at which the source did not respond. Only a trial fills them in.
+	Unreached []int `json:"unreached,omitempty"`
 	// ClientView is only filled in by a trial.
 	ClientView
 }
@@ -38,6 +40,8 @@ type ClientView struct {
 	Issuers []string `json:"issuers,omitempty"`
 	// Advertised are the client URLs in its member list.
 	Advertised []string `json:"advertised,omitempty"`
+	// Unresolved reports whether DNS did not know the name that the operator published for the trial; see Alias.Canary.
+	Unresolved bool `json:"unresolved,omitempty"`
 	// Omitted counts the hosts and URLs that did not fit into the report.
 	Omitted int `json:"omitted,omitempty"`
 }

@@ -17,7 +17,8 @@ type TakeoverOrigin struct {
 	ClientSecret *v1alpha1.AdoptSecret `json:"clientSecret,omitempty"`
 }
 
-// Takeover is what has happened to the source so far. Its JSON is part of a stored format. Each field is set once.
+// Takeover is what has happened to the source so far. Its JSON is part of a stored format. Each field but
+// Return is set once.
 type Takeover struct {
 	// Trial is the trial copy that the user's consent is for. Invariant: it is recorded before a Pod can set the fence,
 	// so while it is nil, the source has only been read.
@@ -36,10 +37,19 @@ type Takeover struct {
 	// Intact reports whether the source still had the fence after the takeover was canceled, and so all data before it.
 	// Its ID proves nothing: a source that lost its volumes comes back empty with the same one.
 	Intact bool `json:"intact,omitempty"`
+	// Return is the latest time at which the source proved, for a rollback, that it runs with its data.
+	Return *SourceReturn `json:"return,omitempty"`
 	// RolledBack reports whether the cluster was given up for the source after the switch. Invariant: it is recorded
 	// before the fence is lifted, and no member starts once it is. Resumed reports whether the fence has been lifted.
 	RolledBack bool `json:"rolledBack,omitempty"`
 	Resumed    bool `json:"resumed,omitempty"`
+}
+
+// SourceReturn allows the members to be stopped for a rollback.
+type SourceReturn struct {
+	At time.Time `json:"at"`
+	// Generation is that of the spec. A rollback that is canceled and requested again needs a new proof.
+	Generation int64 `json:"generation"`
 }
 
 // Trial is the result of a trial copy.
@@ -59,6 +69,8 @@ type Source struct {
 	// Services are the aliases that a tool manages, and Needs the objects in the spec that one of those tools manages
 	// too. They are only looked up before the consent.
 	Services, Needs []ManagedObject
+	// Rejected is Kubernetes' answer to the first write of the switch that failed as a dry run; see plan.DryRun.
+	Rejected string
 	// Answering are the URLs at which the source may still serve clients.
 	Answering []string
 	// Stopping are those among them at which it accepts no more connections, and only serves open streams.
@@ -112,15 +124,20 @@ func (r *Recovery) SourceMembers() []string {
 	return report.urls()
 }
 
-// SourceURLs returns all known URLs of the source. A fenced member can fail its readiness probe, and so drop out of the
-// Service that the endpoints name.
+// SourceURLs returns the URLs at which a Pod in the cluster's namespace has reached the source. They include the
+// members' own, because a fenced member can fail its readiness probe, and so drop out of its Service.
 func (r *Recovery) SourceURLs() []string {
-	urls := slices.Clone(r.Restore.Adopt.Endpoints)
-	known := r.SourceMembers()
-	if trial := r.Trial(); trial != nil {
-		known = append(trial.urls(), known...)
+	trial := r.Trial()
+	if trial == nil {
+		return nil
 	}
-	for _, url := range known {
+	var urls []string
+	for i, url := range r.Restore.Adopt.Endpoints {
+		if !slices.Contains(trial.Unreached, i) {
+			urls = append(urls, url)
+		}
+	}
+	for _, url := range append(trial.urls(), r.SourceMembers()...) {
 		if !slices.Contains(urls, url) {
 			urls = append(urls, url)
 		}
@@ -183,6 +200,17 @@ func (c *Cluster) AsksRollBack() bool {
 func (c *Cluster) RollingBack() bool {
 	r := c.Takeover()
 	return r != nil && r != c.Underway() && !c.Canceled(r) && (r.Takeover.RolledBack || c.AsksRollBack())
+}
+
+// StoppedForRollBack reports whether the members stop, or stay stopped, for a rollback.
+// Invariant: a member that serves is stopped only after the source has shown that it runs with its data.
+func (c *Cluster) StoppedForRollBack() bool {
+	if !c.RollingBack() {
+		return false
+	}
+	r := c.Takeover()
+	shown := r.Takeover.Return != nil && r.Takeover.Return.Generation == c.Object.Generation
+	return shown || r.Takeover.RolledBack || c.AwaitsFirstMember(r)
 }
 
 // MaxPause is how long the source may stay fenced.

@@ -4,6 +4,9 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -52,4 +55,17 @@ func abridge(r *state.SourceReport) {
 			r.Advertised = r.Advertised[:len(r.Advertised)-1]
 		}
 	}
+}
+
+// dnsPatience outlasts the 30 s for which CoreDNS caches the answer to a question that came too early.
+const dnsPatience = 45 * time.Second
+
+// resolves reports whether the name gets an address in time.
+func resolves(
+	ctx context.Context, lookup func(context.Context, string) ([]string, error), name string, patience time.Duration,
+) bool {
+	return wait.PollUntilContextTimeout(ctx, patience/100, patience, true, func(ctx context.Context) (bool, error) {
+		addresses, _ := lookup(ctx, name) // only the last answer counts
+		return len(addresses) > 0, nil
+	}) == nil
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -22,6 +23,8 @@ type Job struct {
 	Copier Copier
 	Access etcd.SourceAccess
 	Self   Self
+	// Canary is a DNS name that is published as the aliases will be; empty if there is none to look up.
+	Canary string
 }
 
 // Run copies the source, and restores it as the given job describes. A trial leaves nothing behind.
@@ -39,6 +42,9 @@ func (j Job) Run(ctx context.Context, restore salvage.Job) (state.SalvageReport,
 	report, err := salvage.Run(ctx, restore)
 	if err == nil && !source.began.IsZero() {
 		report.Source.Took = time.Since(source.began)
+	}
+	if err == nil && j.Canary != "" {
+		report.Source.Unresolved = !resolves(ctx, net.DefaultResolver.LookupHost, j.Canary, dnsPatience)
 	}
 	return report, err
 }
@@ -58,6 +64,10 @@ func (j Job) fill(ctx context.Context, source *member) (salvage.Data, error) {
 			return salvage.Data{}, fmt.Errorf("member %s of the source does not respond at a URL of its own", m.Name)
 		}
 	}
+	var unreached []int
+	if j.Copier.Consent == 0 {
+		unreached = etcd.Unreached(ctx, j.Access, source.conn.ClusterID())
+	}
 	if j.Copier.Room, err = room(filepath.Dir(source.path), j.Copier.Room); err != nil {
 		return salvage.Data{}, err
 	}
@@ -71,6 +81,7 @@ func (j Job) fill(ctx context.Context, source *member) (salvage.Data, error) {
 			ClusterID: answer.ClusterID, Version: answer.Version, Size: c.Size, Revision: c.Revision,
 			AuthRevision: c.AuthRevision, Authentication: c.Authentication, ShortestLease: c.ShortestLease,
 			Members: members, Took: time.Since(source.began), Fenced: j.Copier.Exact(c), FencedAt: source.fenced,
+			Unreached: unreached,
 		},
 	}
 	if !data.Source.Fenced {

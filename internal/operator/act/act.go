@@ -106,7 +106,7 @@ func (e *Executor) execute(ctx context.Context, c *state.Cluster, step steps.Ste
 		steps.SwitchCluster, steps.KeepFormerVolumes, steps.GiveUpRestore, steps.FinishRecovery, steps.HoldVolume:
 		return e.recovery(ctx, w, c, step)
 	case steps.BeginTakeOver, steps.RecordFence, steps.RecordFinalCopy, steps.RecordLaterWrites,
-		steps.CancelTakeOver, steps.LiftFence, steps.RecordRollBack, steps.ResumeSource:
+		steps.CancelTakeOver, steps.LiftFence, steps.RecordReturn, steps.RecordRollBack, steps.ResumeSource:
 		return e.takeover(ctx, w, c, step)
 	case steps.StartMembers:
 		return startMembers(ctx, w, c, s)
@@ -202,13 +202,17 @@ func (e *Executor) confirm(ctx context.Context, c *state.Cluster, step steps.Ste
 	}
 }
 
-// Decide plans the next step. If that step depends on the connections between followers, it reads them and plans again.
-// Only a decision from here may be executed.
+// Decide plans the next step. If that step depends on the connections between followers or on a dry run, it adds them
+// to the observation and plans again. Only a decision from here may be executed.
 func (e *Executor) Decide(ctx context.Context, c *state.Cluster) plan.Decision {
 	d := plan.Next(c)
-	if !d.NeedsLinks {
+	switch {
+	case d.NeedsLinks:
+		e.Observer.AddLinks(ctx, c)
+	case d.NeedsDryRun != nil:
+		c.Source.Rejected = e.dryRun(ctx, c, *d.NeedsDryRun)
+	default:
 		return d
 	}
-	e.Observer.AddLinks(ctx, c)
 	return plan.Next(c)
 }

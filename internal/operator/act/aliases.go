@@ -8,9 +8,11 @@ import (
 
 	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
@@ -20,22 +22,35 @@ import (
 func applyEndpointSlices(ctx context.Context, w *writer, c *state.Cluster, s steps.ApplyEndpointSlices) error {
 	var names []string
 	var failed error
+	var cutOff reasons.Problems
 	for _, a := range s.Aliases {
-		d, seen := network.AliasSlice(c, a), &discoveryv1.EndpointSlice{}
+		d, seen := network.AliasSlice(c, a, c.Routes), &discoveryv1.EndpointSlice{}
 		names = append(names, d.Name)
-		failed = errors.Join(failed, w.apply(ctx, kept{
+		err := w.apply(ctx, kept{
 			desired: d, seen: seen,
 			same: func() bool {
 				return equality.Semantic.DeepEqual(d.Endpoints, seen.Endpoints) &&
 					equality.Semantic.DeepEqual(d.Ports, seen.Ports)
 			},
 			repair: func() { seen.Endpoints, seen.Ports = d.Endpoints, d.Ports },
-		}))
+		})
+		if failed = errors.Join(failed, err); !a.Canary && persists(err) {
+			why := ", because Kubernetes rejects its endpoints: " + state.Lasting(err.Error())
+			cutOff = append(cutOff, reasons.ClientsCutOff.With(a.Name+why).About(a.Name).Blocking())
+		}
 	}
-	if !s.Prune {
-		return failed
+	if s.Prune {
+		failed = errors.Join(failed, pruneEndpointSlices(ctx, w, names))
 	}
-	return errors.Join(failed, pruneEndpointSlices(ctx, w, names))
+	if len(cutOff) > 0 {
+		return &RefusedError{Step: s, Problems: cutOff}
+	}
+	return failed
+}
+
+// persists reports whether RBAC, a quota or admission is in the way of a write, which a retry does not change.
+func persists(err error) bool {
+	return rejected(err) && !apierrors.IsTooManyRequests(err) && !NamespaceGone(err)
 }
 
 func pruneEndpointSlices(ctx context.Context, w *writer, keep []string) error {

@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -17,7 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// applyOwners makes the EtcdCluster the owner of its volumes and latch, or takes the owner away, as reclaimPolicy says.
+// applyOwners makes the EtcdCluster the owner of its volumes and records, or removes the owner, as reclaimPolicy says.
 func applyOwners(ctx context.Context, w *writer, c *state.Cluster, s steps.ApplyOwners) error {
 	set := func(ctx context.Context, w *writer, owned bool) error { return setOwners(ctx, w, c, owned) }
 	if !s.Owned {
@@ -91,15 +92,30 @@ func setOwners(ctx context.Context, w *writer, c *state.Cluster, owned bool) err
 			metadata.SetDataOwner(pvc, w.cluster, owned)
 		}))
 	}
-	if c.Latch != nil {
+	for _, cm := range recordsOf(c) {
 		if err := allowed(); err != nil {
 			return err
 		}
-		cm := &corev1.ConfigMap{}
-		cm.Namespace, cm.Name = w.cluster.Namespace, metadata.LatchName(w.cluster.Name)
-		errs = append(errs, w.change(ctx, cm, c.Latch.UID, func() { metadata.SetDataOwner(cm, w.cluster, owned) }))
+		errs = append(errs, w.change(ctx, cm, cm.UID, func() { metadata.SetDataOwner(cm, w.cluster, owned) }))
 	}
 	return errors.Join(errs...)
+}
+
+// recordsOf names the ConfigMaps that say what the volumes hold, and whether their members may start.
+func recordsOf(c *state.Cluster) []*corev1.ConfigMap {
+	var all []*corev1.ConfigMap
+	add := func(name string, uid types.UID) {
+		all = append(all, &corev1.ConfigMap{
+			ObjectMeta: metav1.ObjectMeta{Namespace: c.Object.Namespace, Name: name, UID: uid},
+		})
+	}
+	if c.Latch != nil {
+		add(metadata.LatchName(c.Object.Name), c.Latch.UID)
+	}
+	for _, r := range c.Recoveries {
+		add(r.Object, r.UID)
+	}
+	return all
 }
 
 // mayOwn returns an error unless the EtcdCluster exists and wants to own its data. It is read live: because of a

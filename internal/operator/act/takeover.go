@@ -49,6 +49,8 @@ func (e *Executor) takeover(ctx context.Context, w *writer, c *state.Cluster, st
 			return err
 		}
 		t.Lifted = true
+	case steps.RecordReturn:
+		t.Return = &state.SourceReturn{At: c.Now.UTC(), Generation: c.Object.Generation}
 	case steps.RecordRollBack:
 		t.RolledBack = true
 	case steps.ResumeSource:

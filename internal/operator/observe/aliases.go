@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/network"
@@ -22,11 +23,11 @@ import (
 // prolong.
 func (o *Observer) readAliases(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	names, r := certs.Aliases(c.Object), c.Takeover()
-	if !c.Formed() && (r == nil || r.Takeover.Trial != nil) || len(names) == 0 && !c.TookOver() {
+	if !c.Formed() && r == nil {
 		return nil
 	}
 	headless, err := readOwnSlices(ctx, reader, c)
-	if err != nil {
+	if err != nil || !c.Formed() && r.Takeover.Trial != nil {
 		return err
 	}
 	for _, name := range names {
@@ -104,13 +105,14 @@ func (o *Observer) readOthers(ctx context.Context, c *state.Cluster, a *state.Al
 		return fmt.Errorf("read Pod %s: %w", a.Others[0], err)
 	}
 	if owner := metav1.GetControllerOf(&pod); owner != nil && owner.Kind == "StatefulSet" {
-		a.StopOthers = fmt.Sprintf("kubectl -n %s scale statefulset %s --replicas=0", pod.Namespace, owner.Name)
+		a.StopOthers = fmt.Sprintf("kubectl -n %s scale statefulset %s --replicas=0", pod.Namespace,
+			reasons.ShellQuote(owner.Name))
 	}
 	return nil
 }
 
 func readRoutes(ctx context.Context, reader client.Reader, c *state.Cluster) error {
-	if !c.TookOver() && len(c.AliasSlices) == 0 {
+	if len(c.Aliases) == 0 || !c.TookOver() && len(c.AliasSlices)+len(certs.PodNames(c.Object)) == 0 {
 		return nil
 	}
 	var services corev1.ServiceList

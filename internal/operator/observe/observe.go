@@ -109,7 +109,9 @@ func (o *Observer) Observe(
 	join(c, objects, answers)
 	o.recallOperations(c)
 	o.readServed(ctx, c)
-	if err := errors.Join(o.findHidden(ctx, c), o.findUnlisted(ctx, c), o.readAliases(ctx, reader, c)); err != nil {
+	if err := errors.Join(
+		o.findHidden(ctx, c), o.findUnlisted(ctx, c), o.findPrevious(ctx, c), o.readAliases(ctx, reader, c),
+	); err != nil {
 		return nil, err
 	}
 	setTrust(c)

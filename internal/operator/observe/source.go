@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -15,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -53,8 +55,8 @@ type sourceReader struct {
 	known   *sourceMemory
 }
 
-// readSource fills in c.Source. The operator contacts a source only after a Pod in the cluster's namespace has made a
-// trial copy of it, so spec.adopt cannot make it connect to anything that such a Pod could not reach.
+// readSource fills in c.Source. The operator dials only the URLs at which the trial Pod, which is in the cluster's
+// namespace, reports that it has reached the source.
 func (o *Observer) readSource(ctx context.Context, c *state.Cluster) error {
 	r, key, known := c.Takeover(), clusterKey(c), &o.memoryOf(c).source
 	if r == nil || o.Sources == nil {
@@ -216,15 +218,26 @@ func (s *sourceReader) checkReturn(ctx context.Context) {
 		presences := s.sources.Watch(ctx, clusterKey(s.c), s.access, s.r.Trial().ClusterID)
 		s.sources.Forget(clusterKey(s.c))
 		s.known.checked = s.c.Now
-		s.known.returned = slices.ContainsFunc(presences, func(p etcd.Presence) bool { return p.Answers && p.Proven })
+		s.known.returned = slices.ContainsFunc(presences, func(p etcd.Presence) bool { return p.Answers && p.Proven }) ||
+			s.hasRunningPod(ctx)
 	}
 	s.c.Source = &state.Source{Returned: s.known.returned}
 }
 
-// awaitReturn asks the source during a rollback, from when the members have stopped until its fence is lifted.
+// hasRunningPod finds a source that cannot be asked, because its Pod names lead to the members.
+func (s *sourceReader) hasRunningPod(ctx context.Context) bool {
+	return slices.ContainsFunc(certs.PodNames(s.c.Object), func(name string) bool {
+		host, service, _ := strings.Cut(name, ".")
+		var pod corev1.Pod
+		return get(ctx, s.live, s.c, host, &pod) == nil && pod.Spec.Subdomain == service &&
+			pod.Status.Phase == corev1.PodRunning && pod.DeletionTimestamp == nil
+	})
+}
+
+// awaitReturn asks the source during a rollback: before the members stop, and again once they all have.
 func (s *sourceReader) awaitReturn(ctx context.Context) {
 	s.known.returned = false
-	if !s.r.Takeover.Resumed && len(s.c.Pods()) == 0 {
+	if !s.c.StoppedForRollBack() || !s.r.Takeover.Resumed && len(s.c.Pods()) == 0 {
 		s.readCredentials(ctx)
 		s.ask(ctx, askTimeout)
 	}
@@ -250,6 +263,9 @@ func (s *sourceReader) readConflicts(ctx context.Context) error {
 	}
 	check("Service", metadata.ClientServiceName(name), &corev1.Service{})
 	check("Service", metadata.PeerServiceName(name), &corev1.Service{})
+	if len(certs.Aliases(s.c.Object)) > 0 {
+		check("Service", metadata.CanaryServiceName(name), &corev1.Service{})
+	}
 	check("PodDisruptionBudget", metadata.PDBName(name), &policyv1.PodDisruptionBudget{})
 	return failed
 }

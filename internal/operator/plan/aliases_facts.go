@@ -3,6 +3,7 @@ package plan
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -13,9 +14,10 @@ import (
 func hasSlice(c *state.Cluster, a state.Alias) bool { return slices.Contains(c.AliasSlices, a.Name) }
 
 // mayCarry reports whether an EndpointSlice may lead the alias to the members.
-// Invariant: a slice can redirect anyone's traffic, so it appears only after the switch of an approved takeover.
+// Invariant: a slice can redirect anyone's traffic, so someone else's Service gets one only after the switch of an
+// approved takeover.
 func mayCarry(c *state.Cluster, a state.Alias) bool {
-	return len(a.Ports) > 0 && (c.TookOver() || hasSlice(c, a))
+	return len(a.Ports) > 0 && (!a.Foreign && c.Formed() || c.TookOver() || hasSlice(c, a))
 }
 
 // needsSlice reports whether the alias should have an EndpointSlice now.
@@ -25,7 +27,9 @@ func needsSlice(c *state.Cluster, a state.Alias) bool {
 		return false
 	case !a.Foreign:
 		return a.Headless
-	case c.Hibernated(): // in a rollback, the source's members need their names again
+	case c.Hibernated():
+		return false
+	case c.RollingBack() && a.Headless && len(a.Others) > 0: // the source's members need their names to find each other
 		return false
 	// Invariant: the operator never splits the clients of a Service that leads elsewhere between two clusters.
 	case len(a.Others) > 0 && !hasSlice(c, a):
@@ -76,6 +80,6 @@ func managerAdvice(c *state.Cluster, a state.Alias) reasons.Action {
 	case state.ManagerChart:
 		return reasons.DisablePreUpgradeJob.With(allow)
 	default:
-		return reasons.OrphanSource.With(namespace, m.Owner, m.Name, allow)
+		return reasons.OrphanSource.With(namespace, reasons.ShellQuote(strings.TrimLeft(m.Owner, "-")+"/"+m.Name), allow)
 	}
 }

@@ -5,7 +5,6 @@ import (
 
 	"k8s.io/utils/ptr"
 
-	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -25,7 +24,7 @@ func aliasEndpoints(w *planner) {
 		return
 	}
 	paused := ptr.Deref(c.Object.Spec.Paused, false)
-	var wanted []state.Alias
+	wanted := canary(c)
 	for _, a := range c.Aliases {
 		if paused && hasSlice(c, a) || !paused && needsSlice(c, a) {
 			wanted = append(wanted, carried(a))

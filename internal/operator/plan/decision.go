@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -37,8 +38,20 @@ type Decision struct {
 	// NeedsLinks means that the decision is provisional: it assumes that the followers are connected to each other, and
 	// has to be made again with Member.Links.
 	NeedsLinks bool
+	// NeedsDryRun means that the decision is provisional: it assumes that Kubernetes accepts these writes, and has to be
+	// made again with Source.Rejected.
+	NeedsDryRun *DryRun
 	// AwaitsEtcd means that the operator is waiting for something that etcd does by itself, and that no event signals.
 	AwaitsEtcd bool
+}
+
+// DryRun lists what a takeover is going to create.
+type DryRun struct {
+	// Slices and Services are the aliases that get one, and Routes stands in for the members' addresses.
+	Slices, Services []state.Alias
+	Routes           state.Routes
+	// First is the first member, which comes with the Services for clients and the PDB; nil to leave those out.
+	First *steps.Launch
 }
 
 // reporter takes the warnings and notes of a check.

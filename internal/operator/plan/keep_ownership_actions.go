@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// tieData makes the EtcdCluster the owner of the volumes and the latch if reclaimPolicy is Delete. If they have no
+// tieData makes the EtcdCluster the owner of the volumes and the records if reclaimPolicy is Delete. If they have no
 // owner, it keeps other tools from mistaking them for their own.
 func (w *planner) tieData() {
 	if differ := ownersDiffer(w.c); differ && owned(w.c) || !differ && prunable(w.c) {
@@ -19,7 +19,7 @@ func (w *planner) tieData() {
 	}
 }
 
-// releaseData removes the owner reference from the volumes and the latch if reclaimPolicy is Retain. It is always
+// releaseData removes the owner reference from the volumes and the records if reclaimPolicy is Retain. It is always
 // harmless and must not be skipped: until it is done, deleting the EtcdCluster deletes the data.
 func (w *planner) releaseData() {
 	if owned(w.c) || !ownersDiffer(w.c) {
@@ -38,6 +38,7 @@ func ownersDiffer(c *state.Cluster) bool {
 		want = c.Object.UID
 	}
 	return c.Latch != nil && c.Latch.Owner != want ||
+		slices.ContainsFunc(c.Recoveries, func(r *state.Recovery) bool { return r.Owner != want }) ||
 		slices.ContainsFunc(allVolumes(c), func(v state.Volume) bool { return v.Owner != want })
 }
 

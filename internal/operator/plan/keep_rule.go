@@ -14,7 +14,8 @@ func keep(w *planner) {
 	http := c.HTTPPorts(metadata.HTTPPort(c.Object))
 	if c.Latch != nil || len(c.Members) == 0 {
 		w.ensure(steps.ApplyServices{Clients: c.Formed(), Slots: serviceSlots(c), Aliases: ownAliases(c),
-			Prune: noMemberRelocates(c), Avoid: w.steerClients(), HTTPPorts: http})
+			Prune: noMemberRelocates(c) || c.Underway().Kind() == state.KindTakeover,
+			Avoid: w.steerClients(), HTTPPorts: http})
 	}
 	w.ensure(steps.ApplyNetworkPolicy{Wanted: c.Object.Spec.NetworkPolicy != nil, HTTPPorts: http})
 	w.ensure(steps.ApplyMetadata{})
@@ -67,7 +68,7 @@ func serviceSlots(c *state.Cluster) []int {
 
 // ownAliases are the aliases for which no one else has created a Service, once clients may connect.
 func ownAliases(c *state.Cluster) []state.Alias {
-	var own []state.Alias
+	own := canary(c)
 	for _, a := range c.Aliases {
 		if !a.Foreign && c.Formed() {
 			own = append(own, a)

@@ -47,7 +47,7 @@ var rules = []rule{
 	{"invalid spec", invalidSpec},       // no member is created from it
 	{"change of TLS", tlsModeChanged},   // there is no way back to plain text
 	{"keep services and records", keep}, // harmless, and the seals must never wait
-	{"roll back", rollBack},             // no member runs while the source takes over again
+	{"roll back", rollBack},             // no member runs once the source can take over again
 	{"volume growth", volumeGrowth},     // a full volume may be what everything else waits for
 
 	// Is something under way that must not be disturbed, or has the cluster yet to begin?
@@ -55,6 +55,7 @@ var rules = []rule{
 	{"labels of Pods", podMetadata},            // causes no disruption
 	{"certificates", certificates},             // without them no member starts
 	{"recovery", recovery},                     // a new cluster replaces this one: exclusive once members stop
+	{"previous data", previousData},            // a new cluster must not hide the data of the etcd that it replaces
 	{"restore", restore},                       // a new cluster begins with data, or other data replaces what is there
 	{"adopt", beginTakeover},                   // a new cluster begins with the data of a running etcd
 	{"bootstrap", bootstrap},                   // before a first quorum there is nothing to look after
@@ -160,6 +161,7 @@ func (w *planner) finish() {
 	if w.rule != "recovery" { // it ends the evaluation while a takeover may have a fence
 		w.reportUnattendedFence()
 	}
+	overdueRollBack(w)
 	w.joinBackground()
 	w.rule = "disruption budget"
 	w.planPDB()

@@ -61,6 +61,13 @@ func (w *planner) tryCopy(r *state.Recovery) {
 			reasons.RenameCluster)
 	case source.Problem != "":
 		w.refuse(reasons.SourceUnreachable, source.Problem, reasons.CorrectSourceCredentials)
+	case source.Rejected != "":
+		w.refuse(reasons.TakeoverRefused, "a dry run shows that Kubernetes rejects "+source.Rejected,
+			reasons.AllowRejectedObject)
+	case s == nil && c.Source != nil && awaitsCanary(c):
+		w.d.NeedsDryRun = &DryRun{Slices: canary(c), Services: canary(c)}
+		w.report(reasons.Wait(v1alpha1.ReasonTrialCopy, "a DNS name is being published for the trial Pod to resolve").
+			Blocking(everything))
 	case s == nil || s.Report == nil || !r.HasVolume():
 		w.salvage(r)
 	case r.Trial() == nil || s.Spec != jobs.HelperSpec(jobs.SalvagePod(c, *r)):
@@ -84,6 +91,13 @@ func (w *planner) awaitConsent(r *state.Recovery, trial *state.Trial) {
 	if why, do := podNamesRefusal(c); why != "" {
 		w.refuse(reasons.TakeoverRefused, why, do)
 		return
+	}
+	if why, do := unresolvable(c, r); why != "" {
+		w.refuse(reasons.TakeoverRefused, why, do)
+		return
+	}
+	if c.Source != nil {
+		w.d.NeedsDryRun = switchWrites(c, r)
 	}
 	why, do := notReadyToFence(c, r)
 	switch consent := c.Object.Spec.Adopt.TakeOver; {

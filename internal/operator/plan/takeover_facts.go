@@ -122,6 +122,9 @@ func AdoptCommand(c *state.Cluster) string {
 // RollBackCommand is the command that returns to the source.
 func RollBackCommand(c *state.Cluster) string { return AdoptCommand(c) + " --rollback" }
 
+// cancelRollBackCommand is the command that keeps the new cluster, and stops the source again.
+func cancelRollBackCommand(c *state.Cluster) string { return AdoptCommand(c) + " --cancel-rollback" }
+
 // patchAdopt is the command that sets a field of spec.adopt to a JSON value.
 func patchAdopt(c *state.Cluster, field, value string) string {
 	return fmt.Sprintf(`kubectl -n %s patch etcdclusters.quorate.dev %s --type=merge -p '{"spec":{"adopt":{"%s":%s}}}'`,

@@ -30,3 +30,14 @@ func beginTakeover(w *planner) {
 		w.recordRule()
 	}
 }
+
+// previousData keeps a new cluster from starting empty next to the volumes of the etcd that it replaces, as after a
+// chart has changed its dependency. Clients would take the empty cluster for their own.
+func previousData(w *planner) {
+	c := w.c
+	if len(c.PreviousVolumes) == 0 {
+		return
+	}
+	w.report(reasons.PreviousData.With("PVC " + abbreviate(c.PreviousVolumes)).Blocking(everything).Brief())
+	w.end()
+}

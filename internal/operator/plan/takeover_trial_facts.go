@@ -73,12 +73,7 @@ func aliasHosts(c *state.Cluster, t *state.Trial) []string {
 	for _, address := range t.Advertised {
 		known = append(known, hostOf(address))
 	}
-	for _, name := range slices.Concat(certs.Aliases(c.Object), certs.PodNames(c.Object)) {
-		qualified := name + "." + c.Object.Namespace
-		known = append(known, name, qualified, qualified+".svc", qualified+".svc.cluster.local")
-	}
-	slices.Sort(known)
-	return slices.DeleteFunc(slices.Compact(known), func(host string) bool { return !certs.Carries(c.Object, host) })
+	return certs.AliasHosts(c.Object, known...)
 }
 
 func hostOf(address string) string {

@@ -136,34 +136,50 @@ func TestTrialWarnings(t *testing.T) {
 	}
 }
 
-func TestTakeover_RollBack(t *testing.T) {
-	stopped := func(answer *state.SourceAnswer) takeoverCase {
-		return tookOver().rollBack(true).and(func(c *state.Cluster, _ *state.Recovery) {
-			for i := range c.Members {
-				c.Members[i].Pod = nil
-			}
-			c.Source = &state.Source{Answer: answer, Err: "connection refused"}
+func TestTakeover_TrialTriesTheSwitch(t *testing.T) {
+	aliased := func(m takeoverCase, headless bool) takeoverCase {
+		return m.spec(func(s *v1alpha1.EtcdClusterSpec) {
+			s.ClientService = &v1alpha1.ClientServiceSpec{Aliases: []string{"old"}}
+		}).and(func(c *state.Cluster, _ *state.Recovery) {
+			c.Aliases = []state.Alias{{Name: "old", Foreign: true, Headless: headless, Ports: []string{"client"}}}
 		})
 	}
-	givenUp := func(resumed bool) takeoverCase {
-		return stopped(&state.SourceAnswer{Revision: 41}).rollBack(false).and(func(_ *state.Cluster, r *state.Recovery) {
-			r.Takeover.RolledBack, r.Takeover.Resumed = true, resumed
-		})
+	ready := func(headless, unresolved bool) takeoverCase {
+		return aliased(trying(statetest.Bootstrap(3)), headless).consent(new("abc")).reports(sourceReport(false)).
+			found(func(r *state.SourceReport) { r.Unresolved = unresolved })
 	}
-	record := tookOver().record().Object
-	for name, tt := range map[string]struct {
-		takeoverCase
-		step   steps.Step
-		reason string
-	}{
-		"it asks for the source":        {stopped(nil), nil, v1alpha1.ReasonStartSource},
-		"the fence proves the data":     {stopped(&state.SourceAnswer{Fenced: true, Revision: 40}), steps.RecordRollBack{Record: record}, ""},
-		"a revision proves nothing":     {stopped(&state.SourceAnswer{Revision: 99}), nil, v1alpha1.ReasonTakeOverRefused},
-		"the record decides, not spec":  {givenUp(false), steps.ResumeSource{Record: record}, ""},
-		"no member starts from then on": {givenUp(true), nil, v1alpha1.ReasonRolledBack},
-	} {
-		if d := plan.Next(tt.Build()); d.Step != tt.step || tt.reason != "" && d.Problems.Find(tt.reason) == nil {
-			t.Errorf("%s: got %v and %q", name, d.Step, heard(d.Problems.Blockers()))
-		}
+	r := ready(false, true).record()
+	scenarios{
+		"the Pod waits for its canary": {cluster: aliased(trying(statetest.Bootstrap(3)), true).Builder, blocked: []string{"TrialCopy"}},
+		"DNS ignores slices":           {cluster: ready(true, true).Builder, blocked: []string{"TakeOverRefused: old"}},
+		"a Service with an address needs no DNS for its slice": {
+			cluster: ready(false, true).Builder, step: steps.BeginTakeOver{Record: r.Object, Trial: *r.Trial()},
+		},
+		"a write is rejected": {
+			cluster: ready(true, false).source(func(s *state.Source) { s.Rejected = "Service demo-client: no" }).Builder,
+			blocked: []string{"TakeOverRefused: demo-client"},
+		},
+	}.run(t)
+	if d := plan.Next(ready(true, false).Build()).NeedsDryRun; d == nil || len(d.Slices) != 1 || d.First == nil {
+		t.Errorf("the dry run is %+v, want the alias's slice and the first member", d)
+	}
+}
+
+func TestTakeover_OnlyReachedEndpointsAreDialed(t *testing.T) {
+	if urls := trying(statetest.Bootstrap(3)).record().SourceURLs(); len(urls) > 0 {
+		t.Errorf("before the trial: %q", urls)
+	}
+	r := tried().found(func(r *state.SourceReport) { r.Unreached = []int{0} }).record()
+	if urls := r.SourceURLs(); len(urls) != 1 || urls[0] != oldMember {
+		t.Errorf("got %q, want only the member's URL", urls)
+	}
+}
+
+func TestTakeover_AdviceQuotesOwner(t *testing.T) {
+	d := plan.Next(tried().and(func(c *state.Cluster, _ *state.Recovery) {
+		c.Aliases = []state.Alias{{Name: "old", Manager: state.MemberManager{Kind: state.ManagerOperator, Owner: "etcd", Name: "a;b"}}}
+	}).Build())
+	if got := d.Problems.Blockers()[0].Advice(); !strings.Contains(got, "delete 'etcd/a;b' --cascade") {
+		t.Errorf("the advice is %s", got)
 	}
 }

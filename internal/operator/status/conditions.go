@@ -68,7 +68,7 @@ func available(c *state.Cluster) metav1.Condition {
 			"missing or cannot be read, so the operator cannot tell whether the cluster has quorum"
 	case !c.Formed():
 		cond.Reason, cond.Message = beforeQuorum(c)
-	case c.RollingBack() && Hibernates(c):
+	case c.StoppedForRollBack() && Hibernates(c):
 		cond.Reason = v1alpha1.ReasonHibernated
 		cond.Message = "the members are stopped for the rollback to the source, and their data is kept"
 	case starting != "":

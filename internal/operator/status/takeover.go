@@ -77,7 +77,7 @@ func nextCommand(c *state.Cluster, problems reasons.Problems) string {
 			return plan.AdoptCommand(c)
 		case reasons.TakeOverCanceled:
 			return plan.RetryCommand(c)
-		case reasons.StartSource:
+		case reasons.StartSource, reasons.SourceLost:
 			return plan.RollBackCommand(c)
 		}
 	}

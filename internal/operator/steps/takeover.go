@@ -34,6 +34,8 @@ type (
 		// Intact means that the source still has its data, as the fence proves. That is recorded first.
 		Intact bool
 	}
+	// RecordReturn records that the source runs with its data, after which the members stop for the rollback.
+	RecordReturn struct{ Record string }
 	// RecordRollBack gives the cluster up for its source: no member starts after it.
 	RecordRollBack struct{ Record string }
 	// ResumeSource lifts the fence of the source that the cluster was given up for.
@@ -48,6 +50,7 @@ func (RecordLaterWrites) String() string {
 }
 func (CancelTakeOver) String() string { return "cancel the takeover" }
 func (LiftFence) String() string      { return "lift the fence of the source" }
+func (RecordReturn) String() string   { return "record that the source can take over again" }
 func (RecordRollBack) String() string { return "record that this cluster never starts again" }
 func (ResumeSource) String() string   { return "lift the fence, so that the source accepts writes again" }
 
@@ -57,5 +60,6 @@ func (RecordFinalCopy) live() bool   { return true }
 func (RecordLaterWrites) live() bool { return false }
 func (CancelTakeOver) live() bool    { return true }
 func (LiftFence) live() bool         { return true }
+func (RecordReturn) live() bool      { return true }
 func (RecordRollBack) live() bool    { return true }
 func (ResumeSource) live() bool      { return true }

@@ -122,11 +122,7 @@ func PodWarnings(pods []corev1.Pod) []string {
 	if len(pods) == 0 {
 		return nil
 	}
-	warnings := controllerWarnings(pods)
-	if !FromPods(pods, nil, nil).KeepsData() {
-		warnings = append(warnings, NoRollback)
-	}
-	return warnings
+	return append(controllerWarnings(pods), FromPods(pods, nil, nil).RollbackWarnings()...)
 }
 
 func controllerWarnings(pods []corev1.Pod) []string {

@@ -11,8 +11,10 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -83,14 +85,9 @@ func MaxPause(a *v1alpha1.AdoptSpec) time.Duration {
 	return cmp.Or(a.MaxPause, &metav1.Duration{Duration: defaultMaxPause}).Duration
 }
 
-// probes warns of what Kubernetes does to a source whose health checks fail, as they do while it is fenced.
+// probes warns of what Kubernetes does to a source that is stopped, or whose health checks fail behind the fence.
 func (t *translation) probes() {
-	etcd := container(t.StatefulSet)
-	if svc := t.governing(); svc != nil && !svc.Spec.PublishNotReadyAddresses && failsWhenFenced(etcd.ReadinessProbe) {
-		t.warn("The Pods become unready during the takeover, and then lose their DNS names, which the operator needs to "+
-			"cancel it. Keep them: kubectl -n %s patch service %s -p '{\"spec\":{\"publishNotReadyAddresses\":true}}'",
-			svc.Namespace, svc.Name)
-	}
+	t.warnings = append(t.warnings, t.RollbackWarnings()...)
 	if most, limited := t.SafePause(); limited && most < defaultMaxPause {
 		t.cluster.Spec.Adopt.MaxPause = &metav1.Duration{Duration: max(most, leastMaxPause)}
 		t.comment("spec.adopt.maxPause", "The source's liveness probe fails during the pause, and the takeover must end "+
@@ -190,6 +187,7 @@ func (t *translation) security() error {
 	case hasPassword:
 		spec.Access = &v1alpha1.AccessSpec{Authentication: new(v1alpha1.AuthenticationEnabled)}
 		t.comment("spec.access", "The source's users, roles and passwords are copied.")
+		t.warn("%s", t.TokenWarning())
 	default:
 		t.comment("spec.adopt", "No root password was found. If the source has authentication enabled, put it in "+
 			"the key password of clientSecret, and set access.authentication: Enabled.")
@@ -207,7 +205,7 @@ func (t *translation) mutualTLS(l listener) {
 	}
 	used := "the names that clients use"
 	if hosts := t.clientHosts(); len(hosts) > 0 {
-		used += " (the trial checks " + strings.Join(hosts, ", ") + ")"
+		used += " (the trial requires each of these that the source's covers: " + strings.Join(hosts, ", ") + ")"
 	}
 	t.warn("Clients keep their certificates only if the new members use the same CA. Create the three Secrets in "+
 		"tls.secrets, each with ca.crt, tls.crt and tls.key. Issue the server and client certificates from the "+
@@ -218,16 +216,24 @@ func (t *translation) mutualTLS(l listener) {
 		metadata.ClientServiceName(name), namespace, name, metadata.PeerServiceName(name), used)
 }
 
-// clientHosts are the names of the source's Services, and of the Pods below the headless one.
+// clientHosts are the names that the trial looks for in the new server certificate, if the source's has them.
 func (t *translation) clientHosts() []string {
-	var hosts []string
-	for _, svc := range t.ClientServices() {
-		hosts = append(hosts, svc.Name+"."+svc.Namespace+".svc")
+	var known []string
+	if _, domain, found := strings.Cut(t.advertisedDomain("https"), ".svc."); found { // it may not be cluster.local
+		for _, name := range slices.Concat(certs.Aliases(t.cluster), certs.PodNames(t.cluster)) {
+			known = append(known, name+"."+t.cluster.Namespace+".svc."+domain)
+		}
 	}
-	if svc := t.governing(); svc != nil {
-		hosts = append(hosts, "*."+svc.Name+"."+svc.Namespace+".svc")
+	return certs.AliasHosts(t.cluster, known...)
+}
+
+// TokenWarning is the warning about a source whose clients sign in with a password; empty if they do not.
+func (s Source) TokenWarning() string {
+	if _, has := (&translation{Source: s, config: s.read()}).password(); !has {
+		return ""
 	}
-	return hosts
+	return "The source's tokens are not valid at the new cluster. etcd's Go client signs in again by itself. Restart " +
+		"other clients with a password, such as APISIX, right after the takeover, or they are locked out for minutes."
 }
 
 // password returns where Bitnami's scripts get the root password. The reference is empty if that is not a key.
@@ -331,12 +337,17 @@ func (t *translation) oneSecret(keys map[string]reference) (name string, fits bo
 
 // reading returns the arguments of kubectl get that print a credential, or nothing if no command can.
 func (t *translation) reading(key string, ref reference) string {
+	// A key can be part of a path in etcd's flags, and Kubernetes does not validate the name in a volume either.
+	name := reasons.ShellQuote(strings.TrimLeft(ref.name, "-"))
 	field := "'{.data." + strings.ReplaceAll(ref.key, ".", `\.`) + "}'"
+	if len(validation.IsConfigMapKey(ref.key)) > 0 {
+		field = reasons.ShellQuote("{.data." + ref.key + "}")
+	}
 	switch {
 	case ref.secret:
-		return fmt.Sprintf("secret %s -o jsonpath=%s | base64 -d", ref.name, field)
+		return fmt.Sprintf("secret %s -o jsonpath=%s | base64 -d", name, field)
 	case ref.name != "":
-		return fmt.Sprintf("configmap %s -o jsonpath=%s", ref.name, field)
+		return fmt.Sprintf("configmap %s -o jsonpath=%s", name, field)
 	case key == "password" && slices.ContainsFunc(container(t.StatefulSet).Env, func(e corev1.EnvVar) bool {
 		return e.Name == "ETCD_ROOT_PASSWORD" && e.Value != "" && !kubernetesVariable.MatchString(e.Value)
 	}):

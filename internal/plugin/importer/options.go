@@ -34,7 +34,7 @@ var replaced = []string{
 
 // consequences say what it means that a flag has no counterpart.
 var consequences = map[string]string{
-	"auth-token":            "Quorate uses etcd's simple tokens. Clients with a password sign in again after the takeover",
+	"auth-token":            "Quorate uses etcd's simple tokens",
 	"enable-v2":             "the v2 API is not served, and its data is NOT copied",
 	"listen-metrics-urls":   "metrics and health checks are on port 2381",
 	"wal-dir":               "the write-ahead log shares the volume with the database",

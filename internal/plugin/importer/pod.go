@@ -26,9 +26,6 @@ func (t *translation) storage() {
 	if template == nil {
 		t.skip("The data directory is not on a volume claim template. The new members get 8Gi volumes of the default " +
 			"StorageClass, unless you set storage.")
-		if !t.KeepsData() {
-			t.warn("%s", NoRollback)
-		}
 		return
 	}
 	size := *template.Spec.Resources.Requests.Storage()
@@ -50,10 +47,6 @@ func (t *translation) storage() {
 		t.skip("The volume claim template selects existing PersistentVolumes. The new members need their own.")
 	}
 }
-
-// NoRollback is the warning about a source whose data is deleted with its Pods.
-const NoRollback = "The source keeps its data in its Pods, so stopping it deletes its data and there can be no " +
-	"rollback. Save a snapshot first: etcdctl snapshot save."
 
 func unlessEmpty(s string) *string {
 	if s == "" {

@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 
@@ -21,8 +22,11 @@ const AnnotationBeforeTakeover = "quorate.dev/before-move"
 // before is the value of AnnotationBeforeTakeover, as JSON.
 type before struct {
 	// Cluster is the name of the EtcdCluster that takes over.
-	Cluster  string            `json:"cluster"`
-	Replicas *int32            `json:"replicas,omitempty"`
+	Cluster  string                            `json:"cluster"`
+	Replicas *int32                            `json:"replicas,omitempty"`
+	Strategy *appsv1.StatefulSetUpdateStrategy `json:"updateStrategy,omitempty"`
+	// Nodes are those whose disks have the source's data.
+	Nodes    []string          `json:"nodes,omitempty"`
 	Selector map[string]string `json:"selector,omitempty"`
 	// TargetPorts has the former target of each port that was changed.
 	TargetPorts map[int32]intstr.IntOrString `json:"targetPorts,omitempty"`
@@ -70,10 +74,13 @@ func IsStopped(s *appsv1.StatefulSet) bool {
 	return ptr.Deref(s.Spec.Replicas, 1) == 0 || IsGated(&s.Spec.Template.Spec)
 }
 
-// Stopped returns the StatefulSet scaled to zero, and with the Gate.
-func Stopped(s *appsv1.StatefulSet, cluster string) *appsv1.StatefulSet {
-	out := s.DeepCopy()
-	before{Cluster: cluster, Replicas: new(Replicas(s))}.record(&out.ObjectMeta)
+// Stopped returns the StatefulSet scaled to zero, and with the Gate. nodes are where its data is, if not on PVCs.
+func Stopped(s *appsv1.StatefulSet, cluster string, nodes []string) *appsv1.StatefulSet {
+	was := recorded(s)
+	if was.Cluster = cluster; len(was.Nodes) == 0 {
+		was.Nodes = nodes
+	}
+	out := held(s, was)
 	out.Spec.Replicas = new(int32(0))
 	if pod := &out.Spec.Template.Spec; !IsGated(pod) {
 		pod.SchedulingGates = append(pod.SchedulingGates, corev1.PodSchedulingGate{Name: Gate})
@@ -81,16 +88,53 @@ func Stopped(s *appsv1.StatefulSet, cluster string) *appsv1.StatefulSet {
 	return out
 }
 
-// Restarted undoes Stopped.
+// Restarted returns a StatefulSet that was Stopped with its replicas, and without the Gate.
 func Restarted(s *appsv1.StatefulSet) *appsv1.StatefulSet {
-	out := s.DeepCopy()
+	out := held(s, recorded(s))
 	out.Spec.Replicas = new(Replicas(s))
 	pod := &out.Spec.Template.Spec
 	if pod.SchedulingGates = slices.DeleteFunc(pod.SchedulingGates, isGate); len(pod.SchedulingGates) == 0 {
 		pod.SchedulingGates = nil
 	}
+	return out
+}
+
+// Released ends the plugin's hold on a StatefulSet that was Restarted. Its Pods stay bound to the nodes of their data.
+func Released(s *appsv1.StatefulSet) *appsv1.StatefulSet {
+	out := s.DeepCopy()
+	out.Spec.UpdateStrategy = ptr.Deref(recorded(s).Strategy, s.Spec.UpdateStrategy)
 	delete(out.Annotations, AnnotationBeforeTakeover)
 	return out
+}
+
+// held records what the StatefulSet was, binds it to the nodes of its data, and gives it the strategy OnDelete. Helm
+// and Flux do not wait for such a StatefulSet. And a rolling update may recreate a deleted Pod from the previous
+// template, with the Gate (kubernetes pkg/controller/statefulset, newVersionedStatefulSetPod).
+func held(s *appsv1.StatefulSet, was before) *appsv1.StatefulSet {
+	out := s.DeepCopy()
+	was.Replicas, was.Strategy = new(Replicas(s)), cmp.Or(was.Strategy, &s.Spec.UpdateStrategy)
+	was.record(&out.ObjectMeta)
+	out.Spec.UpdateStrategy = appsv1.StatefulSetUpdateStrategy{Type: appsv1.OnDeleteStatefulSetStrategyType}
+	if len(was.Nodes) > 0 {
+		bind(&out.Spec.Template.Spec, was.Nodes)
+	}
+	return out
+}
+
+// bind lets the Pods run only on these nodes.
+// Invariant: on another node a member would start empty, without the fence, and accept writes.
+func bind(pod *corev1.PodSpec, nodes []string) {
+	required := &corev1.NodeSelector{}
+	for _, node := range nodes {
+		required.NodeSelectorTerms = append(required.NodeSelectorTerms, corev1.NodeSelectorTerm{
+			MatchFields: []corev1.NodeSelectorRequirement{
+				{Key: metav1.ObjectNameField, Operator: corev1.NodeSelectorOpIn, Values: []string{node}},
+			},
+		})
+	}
+	pod.Affinity = cmp.Or(pod.Affinity, &corev1.Affinity{})
+	pod.Affinity.NodeAffinity = cmp.Or(pod.Affinity.NodeAffinity, &corev1.NodeAffinity{})
+	pod.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution = required
 }
 
 // Original returns the Service as it was before an earlier release of the plugin changed its selector. What another

@@ -61,12 +61,16 @@ func (s Source) Translate(name string) (Import, error) {
 	}
 	t := &translation{Source: s, config: s.read(), cluster: &v1alpha1.EtcdCluster{}, comments: map[string][]string{}}
 	t.cluster.Namespace, t.cluster.Name = set.Namespace, name
-	for _, part := range []func() error{t.name, t.version, t.endpoints, t.security} {
+	for _, part := range []func() error{t.name, t.version, t.endpoints} {
 		if err := part(); err != nil {
 			return Import{}, err
 		}
 	}
-	for _, part := range []func(){t.replicas, t.aliases, t.probes, t.storage, t.options, t.pod, t.owners} {
+	t.aliases() // the server certificate needs their names
+	if err := t.security(); err != nil {
+		return Import{}, err
+	}
+	for _, part := range []func(){t.replicas, t.probes, t.storage, t.options, t.pod, t.owners} {
 		part()
 	}
 	manifest, err := t.manifest()

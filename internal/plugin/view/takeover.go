@@ -37,7 +37,7 @@ func TakeoverNotes(obj *v1alpha1.EtcdCluster) []string {
 	case result == v1alpha1.TakeOverSwitched:
 		return []string{"took over " + Source(t) + ": remove spec.adopt once the source is deleted"}
 	case result == v1alpha1.TakeOverRollingBack:
-		stage = "being rolled back, and WRITES ARE PAUSED. To finish: " + resume + " --rollback"
+		stage = "being rolled back, and WRITES MAY FAIL. To finish: " + resume + " --rollback (or --cancel-rollback)"
 	case result == v1alpha1.TakeOverRolledBack:
 		stage = "rolled back. The source accepts writes, and this cluster never starts again"
 	case result == v1alpha1.TakeOverCanceled:

@@ -72,6 +72,7 @@ spec:
   replicas: {{.Replicas}}
   serviceName: old-etcd-headless
   podManagementPolicy: Parallel
+  updateStrategy: {type: RollingUpdate}
   selector:
     matchLabels: *labels
   template:

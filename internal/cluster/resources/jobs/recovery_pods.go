@@ -143,7 +143,7 @@ func ParseSalvage(pod *corev1.Pod) state.Salvage {
 		Pod: pod.Name, UID: pod.UID, Terminating: pod.DeletionTimestamp != nil, Waiting: member.PodWaiting(pod),
 		Spec: HelperSpec(pod), Created: pod.CreationTimestamp.Time, Finished: member.IsFinished(pod),
 		Problem: problemOf(pod),
-		Node:    pod.Spec.NodeName,
+		Node:    pod.Spec.NodeName, IP: pod.Status.PodIP,
 	}
 	for _, container := range pod.Spec.Containers {
 		s.Authentication = cmp.Or(s.Authentication, authenticationIn(container.Command))

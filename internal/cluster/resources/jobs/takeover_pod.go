@@ -6,6 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -29,6 +30,9 @@ func sourceFlags(c *v1alpha1.EtcdCluster, r state.Recovery, pod string) []string
 	}
 	if trial := r.Takeover.Trial; trial != nil {
 		urls, flags = r.SourceURLs(), append(flags, "--take-over="+metadata.FormatID(trial.ClusterID), "--tried")
+	} else if len(certs.Aliases(c)) > 0 {
+		flags = append(flags,
+			fmt.Sprintf("--resolve=%s.%s.%s.svc", metadata.CanaryHost, metadata.CanaryServiceName(c.Name), c.Namespace))
 	}
 	for _, url := range urls {
 		flags = append(flags, "--source="+url)

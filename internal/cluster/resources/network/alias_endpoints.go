@@ -27,8 +27,12 @@ func AliasSliceLabels(cluster string) labels.Set {
 // AliasSlice leads a Service to the members, whatever its selector is. No tool that deploys the Service knows the
 // slice, so none can undo that.
 //
-// Invariant: it is in the cluster's namespace, and has only addresses of the cluster's own Pods and Services.
-func AliasSlice(c *state.Cluster, a state.Alias) *discoveryv1.EndpointSlice {
+// Invariant: it is in the cluster's namespace, and has only addresses of the cluster's own Pods and Services. The
+// canary has one that is reserved for documentation (RFC 5737 and RFC 3849).
+func AliasSlice(c *state.Cluster, a state.Alias, routes state.Routes) *discoveryv1.EndpointSlice {
+	if a.Canary {
+		routes = state.Routes{ClientIP: map[bool]string{false: "192.0.2.1", true: "2001:db8::1"}[usesIPv6(c)]}
+	}
 	slice := &discoveryv1.EndpointSlice{
 		TypeMeta: metav1.TypeMeta{APIVersion: discoveryv1.SchemeGroupVersion.String(), Kind: "EndpointSlice"},
 		ObjectMeta: metav1.ObjectMeta{
@@ -36,14 +40,14 @@ func AliasSlice(c *state.Cluster, a state.Alias) *discoveryv1.EndpointSlice {
 			Labels: metadata.ObjectLabels(c.Object.Name, metadata.ComponentAliasService),
 		},
 		AddressType: discoveryv1.AddressTypeIPv4,
-		Endpoints:   podEndpoints(c.Object, c.Routes, a.PodNames),
+		Endpoints:   podEndpoints(c.Object, routes, a.PodNames),
 	}
 	metadata.Inherit(slice, c.Object)
 	metadata.SetOwner(slice, c.Object, true)
 	slice.Labels[discoveryv1.LabelManagedBy], slice.Labels[discoveryv1.LabelServiceName] = SliceManager, a.Name
 	if a.Headless {
 		slice.Labels[corev1.IsHeadlessService] = ""
-		slice.Endpoints = serviceEndpoints(c.Routes, a.PodNames)
+		slice.Endpoints = serviceEndpoints(routes, a.PodNames)
 	}
 	if usesIPv6(c) {
 		slice.AddressType = discoveryv1.AddressTypeIPv6

@@ -72,7 +72,7 @@ func clientPorts(c *state.Cluster, svc *corev1.Service) []string {
 	}
 	var names, urls []string
 	if r := c.Takeover(); r != nil {
-		urls = r.SourceURLs()
+		urls = append(r.SourceURLs(), r.Restore.Adopt.Endpoints...)
 	}
 	known := func(port int32) bool {
 		return port == metadata.ClientPort ||

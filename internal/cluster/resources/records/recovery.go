@@ -123,7 +123,7 @@ func RecoveryRecord(c *v1alpha1.EtcdCluster, r state.Recovery) (*corev1.ConfigMa
 func ParseRecovery(cluster string, cm *corev1.ConfigMap) (*state.Recovery, error) {
 	r := metadata.Decoder{Values: cm.Data}
 	out := &state.Recovery{
-		UID: cm.UID, ResourceVersion: cm.ResourceVersion, Object: cm.Name,
+		UID: cm.UID, ResourceVersion: cm.ResourceVersion, Object: cm.Name, Owner: metadata.OwnerOf(cm),
 		From: r.Text(recoveryFrom), To: r.Text(KeyTo), Generation: r.Positive(recoveryGeneration),
 		Size: int(r.Positive(recoverySize)), Version: r.Text(recoveryVersion), PeerScheme: cm.Data[recoveryPeerScheme],
 		Finished: cm.Annotations[AnnotationFinished] == metadata.True,

@@ -8,6 +8,8 @@ metadata:
   annotations: {meta.helm.sh/release-name: shop}
 spec:
   replicas: 3
+  podManagementPolicy: Parallel
+  updateStrategy: {type: RollingUpdate}
   serviceName: shop-etcd-headless
   selector:
     matchLabels: {app.kubernetes.io/name: etcd, app.kubernetes.io/instance: shop, app.kubernetes.io/component: etcd}

@@ -24,8 +24,9 @@ type AdoptSpecApplyConfiguration struct {
 	// canceled, and the source accepts writes again. Defaults to 90s. You can increase it during a takeover.
 	MaxPause *v1.Duration `json:"maxPause,omitempty"`
 	// rollBack returns to the source after the switch, without the writes that this cluster has accepted since. The
-	// operator stops all members, waits for you to start the source, and lifts its fence. Removing it before the source
-	// responds starts the members again. After that, they never start again.
+	// members keep serving until you have started the source and it responds with its data. The operator then stops them,
+	// and lifts the source's fence. Until they have all stopped, removing it cancels the rollback. After that, they never
+	// start again.
 	RollBack *bool `json:"rollBack,omitempty"`
 }
 

@@ -39,9 +39,9 @@ type ClientServiceSpecApplyConfiguration struct {
 	// free, and never changes a Service that it did not create. After a takeover with spec.adopt, it leads such a Service
 	// to the members with an EndpointSlice.
 	Aliases []string `json:"aliases,omitempty"`
-	// podNames are the DNS names of the source's Pods, such as etcd-0.etcd-headless, which lead to the members after a
-	// takeover with spec.adopt. Their Service must be in aliases, and stays headless. They are added to the server
-	// certificates.
+	// podNames are the DNS names of the source's Pods, such as etcd-0.etcd-headless, which lead to the members. Their
+	// Service must be in aliases, and is headless. If the operator did not create it, they need a takeover with spec.adopt.
+	// They are added to the server certificates.
 	PodNames []string `json:"podNames,omitempty"`
 }
 

@@ -1,0 +1,49 @@
+package act
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/cluster/resources/network"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// dryRun returns why Kubernetes does not accept one of the objects; empty if it accepts all of them.
+func (e *Executor) dryRun(ctx context.Context, c *state.Cluster, d plan.DryRun) string {
+	for _, obj := range objectsOf(c, d) {
+		err := e.Client.Create(ctx, obj, client.DryRunAll)
+		_, isPod := obj.(*corev1.Pod)
+		switch {
+		case err == nil, apierrors.IsAlreadyExists(err), strings.Contains(err.Error(), "does not support dry run"):
+		case isPod && strings.Contains(err.Error(), "exceeded quota"):
+			// The trial Pod had the same resources, and the source's Pods still count.
+		default:
+			return state.Lasting(fmt.Sprintf("%s: %v", describe(obj), err))
+		}
+	}
+	return ""
+}
+
+func objectsOf(c *state.Cluster, d plan.DryRun) []client.Object {
+	var all []client.Object
+	for _, a := range d.Slices {
+		all = append(all, network.AliasSlice(c, a, d.Routes))
+	}
+	for _, a := range d.Services {
+		all = append(all, network.AliasService(c.Object, a.Name, a.Headless))
+	}
+	if d.First != nil {
+		all = append(all, launchedPod(c.Object, *d.First), network.ClientService(c.Object),
+			network.MemberService(c.Object, d.First.Incarnation.Slot))
+	}
+	if d.First != nil && c.Replicas() > 1 {
+		all = append(all, network.PDB(c.Object, 1))
+	}
+	return all
+}
