@@ -183,6 +183,7 @@ func (a *adopter) rollBackSummary(revision int64) string {
 		fmt.Fprintf(&b, "  Starts:    nothing. When this command tells you to, start the old members\n")
 	}
 	fmt.Fprintf(&b, "  Stops:     %s, for good, once the source responds with its data. Its volumes are kept\n", c.Name)
+	fmt.Fprintf(&b, "  Meanwhile: new connections may reach the fenced source, which has old data and rejects writes\n")
 	fmt.Fprintf(&b, "  Loses:     %s\n", lost)
 	fmt.Fprintf(&b, "  To keep a copy of those writes, first run: kubectl quorate backup %s -n %s\n\n",
 		c.Name, c.Namespace)

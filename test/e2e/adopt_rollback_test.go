@@ -7,8 +7,11 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -39,7 +42,7 @@ func TestAdopt_RollbackAndSecondTakeover(t *testing.T) {
 	old.source.Kubeconfig = w.userWithPermissionsOf("adopt")
 	copied := *c.get().Status.TakeOver.CopiedRevision
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Adopt.RollBack = new(true) })
-	start := asks(c, v1alpha1.ReasonStartSource, advice.Follows(t, reasons.StartSource.Action))
+	start := asks(c, v1alpha1.ReasonStartSource, advice.Follows(t, reasons.StartSourceForRollback))
 	ctx, cancel := w.within(2 * settle)
 	defer cancel()
 	output, err := old.source.Adopt(ctx, plugin, c.key.Name, "--rollback")
@@ -69,4 +72,69 @@ func TestAdopt_RollbackAndSecondTakeover(t *testing.T) {
 	old.takenOverBy(again)
 	start.Resolved(again.get())
 	cleanUp.Resolved(again.get())
+}
+
+func TestAdopt_RollbackToSourceThatCannotStart(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	plugin := w.plugin()
+	old := w.bitnami(sourceImage, 1, safeTTL)
+	c := old.imported(plugin)
+	old.source.Kubeconfig = w.userWithPermissionsOf("adopt")
+	old.adopt(plugin, c)
+	c.ready()
+	serving := c.pod("demo-0")
+
+	w.kubectl("set", "image", "statefulset/"+source.Name, "etcd=registry.example/withdrawn")
+	ctx, interrupt := w.within(30 * time.Second)
+	defer interrupt()
+	output, err := old.source.Adopt(ctx, plugin, c.key.Name, "--rollback")
+	if t.Log(output); err == nil {
+		t.Fatal("the rollback succeeded without a source")
+	}
+	cancel := advice.Follows(t, reasons.CancelRollback)
+	c.asksFor(v1alpha1.ReasonStartSource)
+	cancel.Asked(c.get())
+	w.must(old.clients.Writing(w.ctx))
+	old.adopt(plugin, c, "--cancel-rollback")
+	old.takenOverBy(c)
+	cancel.Resolved(c.get())
+	c.sameContainer(serving)
+	if now := old.stateAt(old.source.Member(0)); now.ClusterID == old.before.ClusterID {
+		w.broken("the Pod name leads to the source after the rollback was canceled")
+	}
+
+	w.kubectl("set", "image", "statefulset/"+source.Name, "etcd="+sourceImage)
+	old.adopt(plugin, c, "--rollback")
+	c.recordIsOwned(v1alpha1.ReclaimDelete, true)
+	record := c.recordIsOwned(v1alpha1.ReclaimRetain, false)
+
+	// The volumes come back from a backup of the namespace, but the record does not.
+	deleted := c.delete()
+	w.must(w.Client.Delete(w.ctx, record))
+	c.createAgain(deleted.Spec)
+	if why := lacking(c.asksFor(v1alpha1.ReasonTakeOverRefused), []string{"no record"}); why != "" {
+		t.Error(why)
+	}
+	w.staysSo("no member starts next to the source", 5*time.Second, func(context.Context) string {
+		return w.kubectl("get", "pods", "-l", "quorate.dev/cluster=demo", "-o", "name")
+	})
+}
+
+// recordIsOwned sets the policy, and waits until the takeover's record would be deleted with the cluster, or kept.
+func (c *cluster) recordIsOwned(policy v1alpha1.ReclaimPolicy, want bool) (record *corev1.ConfigMap) {
+	c.t.Helper()
+	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.ReclaimPolicy = &policy })
+	c.eventually("waiting until the record follows "+string(policy), settle, func(ctx context.Context) string {
+		var list corev1.ConfigMapList
+		c.must(c.Client.List(ctx, &list, client.InNamespace(c.namespace)))
+		for i, cm := range list.Items {
+			if cm.Annotations["quorate.dev/take-over"] != "" && len(cm.OwnerReferences) > 0 == want {
+				record = &list.Items[i]
+				return ""
+			}
+		}
+		return "there is no such record"
+	})
+	return record
 }

@@ -47,7 +47,9 @@ func TestSources_ArgoCDKeepsSyncing(t *testing.T) {
 	m.isRefused("etcd-12.0.18", v1alpha1.AnnotationPodNames)
 	m.kubectl("annotate", "service", m.headless, v1alpha1.AnnotationPodNames+"="+v1alpha1.PodNamesAllowed)
 	m.asksFor(v1alpha1.ReasonTakeOverReady)
+	m.startClients()
 	m.takeOver()
+	m.discovers(m.key.Name + "-0")
 	m.upgradeBy(func() { sync("{etcd: {preUpgradeJob: {enabled: false}}, note: unrelated}") })
 	m.removeBy(func() {
 		sync(fmt.Sprintf(`{etcd: {enabled: false}, externalEtcd: {user: "", host: ["%s"]}}`, m.ways[byService].Endpoint))

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	clientv3 "go.etcd.io/etcd/client/v3"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -137,11 +138,11 @@ func (o *oldEtcd) isNotFenced() {
 }
 
 // adopt runs `kubectl quorate adopt`.
-func (o *oldEtcd) adopt(plugin string, c *cluster) {
+func (o *oldEtcd) adopt(plugin string, c *cluster, flags ...string) {
 	o.t.Helper()
 	ctx, cancel := o.within(2 * settle)
 	defer cancel()
-	output, err := o.source.Adopt(ctx, plugin, c.key.Name)
+	output, err := o.source.Adopt(ctx, plugin, c.key.Name, flags...)
 	o.must(err)
 	o.t.Logf("kubectl quorate adopt:\n%s", output)
 }
@@ -185,4 +186,22 @@ func (o *oldEtcd) clientsLostNothing() source.Report {
 		o.broken("%v", err)
 	}
 	return report
+}
+
+// keysAt says which cluster responds to a new connection, and lists its keys, except for those of source.Clients.
+func keysAt(ctx context.Context, s *source.Source, endpoint string) (text string, err error) {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	err = s.AsRoot(ctx, endpoint, func(ctx context.Context, etcd *clientv3.Client) error {
+		answer, err := etcd.Get(ctx, "a", clientv3.WithFromKey())
+		if err != nil {
+			return err
+		}
+		text = fmt.Sprintf("cluster %x has:", answer.Header.ClusterId)
+		for _, kv := range answer.Kvs {
+			text += " " + string(kv.Key)
+		}
+		return nil
+	})
+	return text, err
 }

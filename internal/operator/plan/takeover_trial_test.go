@@ -179,7 +179,7 @@ func TestTakeover_AdviceQuotesOwner(t *testing.T) {
 	d := plan.Next(tried().and(func(c *state.Cluster, _ *state.Recovery) {
 		c.Aliases = []state.Alias{{Name: "old", Manager: state.MemberManager{Kind: state.ManagerOperator, Owner: "etcd", Name: "a;b"}}}
 	}).Build())
-	if got := d.Problems.Blockers()[0].Advice(); !strings.Contains(got, "delete 'etcd/a;b' --cascade") {
+	if got := d.Problems.Blockers()[0].Advice(); !strings.Contains(got.String(), "delete 'etcd/a;b' --cascade") {
 		t.Errorf("the advice is %s", got)
 	}
 }

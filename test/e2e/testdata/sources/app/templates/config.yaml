@@ -20,3 +20,21 @@ data:
   {{- if and (eq .Values.application "apisix") (not .Values.etcd.enabled) .Values.externalEtcd.user }}
   user: {{ .Values.externalEtcd.user }}
   {{- end }}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: {{ .Release.Name }}}
+spec:
+  selector:
+    matchLabels: {app: application}
+  template:
+    metadata:
+      labels: {app: application}
+    spec:
+      terminationGracePeriodSeconds: 1
+      securityContext: {runAsNonRoot: true, runAsUser: 1001, seccompProfile: {type: RuntimeDefault}}
+      containers:
+        - name: application
+          image: gcr.io/etcd-development/etcd:v3.6.17
+          command: [etcdctl, "--endpoints={{ join "," $endpoints }}", --dial-timeout=10m, watch, settings]
+          securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}

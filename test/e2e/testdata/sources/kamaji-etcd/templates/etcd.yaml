@@ -1,12 +1,16 @@
 {{- $selector := toJson (dict "app.kubernetes.io/name" "kamaji-etcd" "app.kubernetes.io/instance" .Release.Name) }}
-{{- $host := printf "kamaji-etcd-0.kamaji-etcd.%s.svc.cluster.local" .Release.Namespace }}
+{{- $domain := printf "kamaji-etcd.%s.svc.cluster.local" .Release.Namespace }}
+{{- $peers := list }}
+{{- range until 3 }}
+{{-   $peers = append $peers (printf "kamaji-etcd-%d=https://kamaji-etcd-%d.%s:2380" . . $domain) }}
+{{- end }}
 # It stands in for the DataStore.
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: client-settings
   annotations: {{ toJson (merge (dict "note" .Values.note) .Values.datastore.annotations) }}
-data: {endpoints: "{{ $host }}:2379"}
+data: {endpoints: "kamaji-etcd-0.{{ $domain }}:2379"}
 ---
 apiVersion: v1
 kind: Service
@@ -27,7 +31,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata: {name: kamaji-etcd}
 spec:
-  replicas: 1
+  replicas: 3
   serviceName: kamaji-etcd
   selector:
     matchLabels: {{ $selector }}
@@ -43,15 +47,25 @@ spec:
           image: {{ .Values.image }}
           command:
             - etcd
-            - --name=kamaji-etcd-0
+            - --name=$(POD_NAME)
             - --data-dir=/var/run/etcd
             - --listen-client-urls=https://0.0.0.0:2379
-            - --advertise-client-urls=https://{{ $host }}:2379
+            - --advertise-client-urls=https://$(POD_NAME).{{ $domain }}:2379
+            - --listen-metrics-urls=http://0.0.0.0:2381
+            - --listen-peer-urls=https://0.0.0.0:2380
+            - --initial-advertise-peer-urls=https://$(POD_NAME).{{ $domain }}:2380
+            - --initial-cluster={{ join "," $peers }}
             - --client-cert-auth=true
             - --trusted-ca-file=/etc/etcd/pki/ca.crt
             - --cert-file=/etc/etcd/pki/server.pem
             - --key-file=/etc/etcd/pki/server-key.pem
-          ports: [{name: client, containerPort: 2379}]
+            - --peer-client-cert-auth=true
+            - --peer-trusted-ca-file=/etc/etcd/pki/ca.crt
+            - --peer-cert-file=/etc/etcd/pki/server.pem
+            - --peer-key-file=/etc/etcd/pki/server-key.pem
+          env: [{name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}]
+          ports: [{name: client, containerPort: 2379}, {name: peer, containerPort: 2380}]
+          livenessProbe: {httpGet: {path: /livez, port: 2381}, initialDelaySeconds: 10, timeoutSeconds: 15}
           resources: {requests: {cpu: 100m}}
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           volumeMounts: [{name: data, mountPath: /var/run/etcd}, {name: certs, mountPath: /etc/etcd/pki}]

@@ -33,12 +33,16 @@ spec:
   replicas: {{ .Values.replicaCount }}
   serviceName: {{ $name }}-headless
   podManagementPolicy: Parallel
-  updateStrategy: {type: RollingUpdate}
+  updateStrategy: {{ toJson .Values.updateStrategy }}
   selector:
     matchLabels: {{ toJson $selector }}
   template:
     metadata:
       labels: {{ toJson $labels }}
+      {{- if .Values.policies }}
+      # The real checksum changes with the first upgrade, which therefore restarts the Pods.
+      annotations: {checksum/token-secret: {{ .Release.IsInstall | quote }}}
+      {{- end }}
     spec:
       securityContext: {runAsNonRoot: true, runAsUser: 1001, fsGroup: 1001, seccompProfile: {type: RuntimeDefault}}
       containers:
@@ -60,7 +64,18 @@ spec:
             - {name: peer, containerPort: 2380}
           resources: {requests: {cpu: 100m}}
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
-          readinessProbe: {httpGet: {path: /health, port: client}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 25}
+          livenessProbe:
+            httpGet: {path: {{ .Values.livenessPath }}, port: client}
+            initialDelaySeconds: 60
+            periodSeconds: 30
+            timeoutSeconds: 10
+            failureThreshold: 5
+          readinessProbe:
+            httpGet: {path: /health, port: client}
+            initialDelaySeconds: {{ .Values.readinessProbe.initialDelaySeconds }}
+            periodSeconds: {{ .Values.readinessProbe.periodSeconds }}
+            timeoutSeconds: 5
+            failureThreshold: 5
           {{- if .Values.removeMemberOnContainerTermination }}
           lifecycle: {preStop: {exec: {command: [/opt/bitnami/scripts/etcd/prestop.sh]}}}
           {{- end }}
@@ -68,6 +83,24 @@ spec:
   volumeClaimTemplates:
     - metadata: {name: data}
       spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 2Gi}}}
+{{- if .Values.policies }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {name: {{ $name }}}
+spec:
+  podSelector: {matchLabels: {{ toJson $selector }}}
+  policyTypes: [Ingress, Egress]
+  egress: [{}]
+  ingress: [{ports: [{port: 2379}, {port: 2380}]}]
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: {{ $name }}}
+spec:
+  minAvailable: 51%
+  selector: {matchLabels: {{ toJson $selector }}}
+{{- end }}
 {{- if .Values.preUpgradeJob.enabled }}
 ---
 apiVersion: batch/v1
