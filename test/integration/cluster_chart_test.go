@@ -1,6 +1,7 @@
 package integration
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"strings"
@@ -116,5 +117,29 @@ func TestClusterChart_InvalidValues(t *testing.T) {
 		if _, err := helm(t, "template", "demo", clusterChart, "--set="+value); err == nil {
 			t.Errorf("%s is accepted: %s", mistake, value)
 		}
+	}
+}
+
+func TestClusterChart_ValuesAsPeopleTypeThem(t *testing.T) {
+	namespace := newNamespace(t)
+	text := render(t, clusterChart, namespace, "--values="+writeFile(t, filepath.Join(t.TempDir(), "values.yaml"), `
+prefix: /apisix
+global: {members: 5, imageRegistry: registry.example, imagePullSecrets: [pull], storageClass: fast}
+cluster:
+  spec:
+    replicas: "{{ .Values.global.members }}"
+    storage: {storageClassName: }
+    etcd: {autoCompaction: {mode: Revision, retention: 1000}}
+    podTemplate: {spec: {nodeSelector: {}, resources: {requests: {cpu: 0.5}}}}
+`))
+	cluster := objectsIn(t, clusterChart, text)[0]
+	want := `{"etcd":{"autoCompaction":{"mode":"Revision","retention":"1000"}},` +
+		`"image":{"pullSecrets":[{"name":"pull"}],"repository":"registry.example/etcd-development/etcd"},` +
+		`"podTemplate":{"spec":{"resources":{"requests":{"cpu":"0.5"}}}},"replicas":5,"storage":{"storageClassName":"fast"}}`
+	if got, err := json.Marshal(cluster.Object["spec"]); err != nil || string(got) != want {
+		t.Errorf("the spec is %s (%v), want %s", got, err, want)
+	}
+	if err := client.WithFieldValidation(server.Client, "Strict").Create(t.Context(), cluster, client.DryRunAll); err != nil {
+		t.Error(err)
 	}
 }

@@ -27,7 +27,9 @@ func storedTakeOver(t *testing.T, name string) *corev1.ConfigMap {
 }
 
 func TestTakeoverRecord_RoundTrip(t *testing.T) {
-	for name, rolledBack := range map[string]bool{"record-of-take-over": false, "record-of-rollback": true} {
+	for name, rolledBack := range map[string]bool{
+		"record-of-take-over": false, "record-of-rollback": true, "record-of-return": true,
+	} {
 		t.Run(name, func(t *testing.T) {
 			if r := roundTrip(t, storedTakeOver(t, name)); r.RolledBack != rolledBack || (r.Trial.Quota > 0) != rolledBack {
 				t.Errorf("the record is read as %+v", r)

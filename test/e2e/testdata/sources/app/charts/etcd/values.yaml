@@ -1,5 +1,5 @@
 # The version of Bitnami's chart, for the labels.
-version: ""
+version: 12.0.18
 replicaCount: 1
 removeMemberOnContainerTermination: false
 preUpgradeJob: {enabled: false}
