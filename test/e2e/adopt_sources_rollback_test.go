@@ -65,8 +65,8 @@ func TestSources_RollbackToHostPath(t *testing.T) {
 	since := m.put("since")
 	m.upgradeBy(func() { m.run(m.upgrade) })
 
-	// The node was reinstalled, so the directory is empty.
-	m.run(strings.Replace(m.upgrade, "$PWD/data", "$PWD/empty", 1))
+	// Someone has emptied the directory.
+	m.run("mkdir empty\n" + strings.Replace(m.upgrade, "$PWD/data", "$PWD/empty", 1))
 	m.run(`if kubectl quorate adopt etcd-quorate -n "$ns" --rollback --yes 2>&1 | tee output; then exit 1; fi
 grep -q "without its data, so the rollback was canceled" output`)
 	m.ready()
@@ -78,6 +78,9 @@ grep -q "without its data, so the rollback was canceled" output`)
 	// All local nodes see the same directories, so the data alone would not show a Pod on the wrong one.
 	if pod := m.pod("etcd-0"); pod.Spec.NodeName != node || !strings.Contains(asJSON(pod.Spec.Affinity.NodeAffinity), node) {
 		m.broken("the source runs on %s with the affinity %s, but its data is on %s", pod.Spec.NodeName, asJSON(pod.Spec.Affinity), node)
+	}
+	if volume := m.pod("etcd-0").Spec.Volumes[0]; *volume.HostPath.Type != corev1.HostPathDirectory {
+		m.broken("on a reinstalled node, the source would start empty with the volume %s", asJSON(volume))
 	}
 	m.run(m.upgrade)
 	m.isBack(id)

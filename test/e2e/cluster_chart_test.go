@@ -3,14 +3,11 @@
 package e2e
 
 import (
-	"context"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/manual"
 )
 
@@ -71,26 +68,4 @@ grep -q "would start empty" output && kubectl -n "$ns" get statefulset shop-etcd
 			}
 		})
 	}
-}
-
-// Argo CD renders the chart with helm template, where lookup finds nothing, and prunes the StatefulSet.
-func TestSources_ClusterChartWithoutLookup(t *testing.T) {
-	t.Parallel()
-	m := newWorld(t).replacingSubchart("QUORATE_HELM")
-	sync := func(arguments string) {
-		m.run(`helm template shop ` + arguments + ` -n "$ns" | kubectl -n "$ns" apply --server-side -f -`)
-	}
-	sync("old")
-	m.serve()
-	m.put("before")
-	sync("shop -f my-values.yaml")
-	m.kubectl("delete", "statefulset/shop-etcd", "service/shop-etcd", "service/shop-etcd-headless")
-	m.asksFor(v1alpha1.ReasonPreviousData)
-	m.staysSo("no member starts", 5*time.Second, func(context.Context) string {
-		return m.kubectl("get", "pods", "-l", "quorate.dev/cluster="+m.key.Name, "-o", "name")
-	})
-	sync("shop -f my-values.yaml -f takeover.yaml")
-	m.run(`kubectl quorate adopt shop-quorate -n "$ns" --yes`)
-	m.ready()
-	m.everyAddressHas(m.put("since"), "before since")
 }

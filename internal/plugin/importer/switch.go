@@ -116,14 +116,19 @@ func held(s *appsv1.StatefulSet, was before) *appsv1.StatefulSet {
 	was.record(&out.ObjectMeta)
 	out.Spec.UpdateStrategy = appsv1.StatefulSetUpdateStrategy{Type: appsv1.OnDeleteStatefulSetStrategyType}
 	if len(was.Nodes) > 0 {
-		bind(&out.Spec.Template.Spec, was.Nodes)
+		bind(&out.Spec.Template.Spec, was.Nodes, Source{StatefulSet: s}.dataVolume())
 	}
 	return out
 }
 
-// bind lets the Pods run only on these nodes.
-// Invariant: on another node a member would start empty, without the fence, and accept writes.
-func bind(pod *corev1.PodSpec, nodes []string) {
+// bind lets the Pods run only on these nodes, and only while the directory of the data volume exists.
+// Invariant: on another node, or a reinstalled one, a member would start empty, without the fence, and accept writes.
+func bind(pod *corev1.PodSpec, nodes []string, data string) {
+	for _, v := range pod.Volumes {
+		if v.Name == data && v.HostPath != nil {
+			v.HostPath.Type = new(corev1.HostPathDirectory)
+		}
+	}
 	required := &corev1.NodeSelector{}
 	for _, node := range nodes {
 		required.NodeSelectorTerms = append(required.NodeSelectorTerms, corev1.NodeSelectorTerm{
