@@ -1,14 +1,17 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -19,15 +22,23 @@ const adoptManager = "kubectl-quorate-adopt"
 // server-side apply, such as an upgrade with Helm 4, would conflict with them, or leave them behind in a block that it
 // removes.
 func (a *adopter) disown(ctx context.Context, obj client.Object) error {
-	i := slices.IndexFunc(obj.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool {
-		return e.Manager == adoptManager
+	// Every write, such as one of the status, can reorder the list. The patch's test then fails as invalid.
+	err := retry.OnError(retry.DefaultRetry, apierrors.IsInvalid, func() error {
+		i := slices.IndexFunc(obj.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool {
+			return e.Manager == adoptManager
+		})
+		if i < 0 {
+			return nil
+		}
+		patch := fmt.Appendf(nil, `[{"op":"test","path":"/metadata/managedFields/%d/manager","value":%q},`+
+			`{"op":"remove","path":"/metadata/managedFields/%[1]d"}]`, i, adoptManager)
+		err := a.source.Client.Patch(ctx, obj, client.RawPatch(types.JSONPatchType, patch))
+		if apierrors.IsInvalid(err) {
+			return cmp.Or(a.source.Client.Get(ctx, client.ObjectKeyFromObject(obj), obj), err)
+		}
+		return err
 	})
-	if i < 0 {
-		return nil
-	}
-	patch := fmt.Appendf(nil, `[{"op":"test","path":"/metadata/managedFields/%d/manager","value":%q},`+
-		`{"op":"remove","path":"/metadata/managedFields/%[1]d"}]`, i, adoptManager)
-	if err := a.source.Client.Patch(ctx, obj, client.RawPatch(types.JSONPatchType, patch)); err != nil {
+	if err != nil {
 		return fmt.Errorf("give up the fields of %s: %w", obj.GetName(), err)
 	}
 	return nil
