@@ -120,7 +120,7 @@ func (w *world) hideSlicesFromDNS() {
 		return nil
 	}
 	const usual = "pods insecure"
-	const filtered = usual + "\nlabels endpointslice.kubernetes.io/managed-by!=" + network.SliceManager
+	const filtered = usual + "\nlabels endpointslice.kubernetes.io/managed-by notin (" + network.SliceManager + ")"
 	w.atLast("restore CoreDNS", func(ctx context.Context) error { return replace(ctx, filtered, usual) })
 	w.must(replace(w.ctx, usual, filtered))
 }

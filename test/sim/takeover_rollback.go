@@ -65,6 +65,7 @@ func (w *world) checkRolledBack() {
 		w.fail("the source accepts no writes after the rollback")
 	case len(w.pvcsWith(w.latch().Token)) < int(*w.cluster().Spec.Replicas):
 		w.fail("the rollback has deleted a volume")
+	case len(w.recoveries()) == 0 && w.asked() == v1alpha1.ReasonTakeOverRefused: // only the record says what happened
 	case result == nil || ptr.Deref(result.Result, "") != v1alpha1.TakeOverRolledBack:
 		w.fail("the status does not show the rollback: %s", describeStatus(w.cluster()))
 	}
