@@ -2,6 +2,7 @@ package sim
 
 import (
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -25,26 +26,6 @@ func (w *world) checkStopForRollBack(pod *corev1.Pod) {
 	}
 }
 
-// checkWritable: in a rollback, the two clusters never both accept writes. If neither does for longer than maxPause, the
-// status asks for an administrator.
-func (w *world) checkWritable() {
-	m, members := w.takeover, 0
-	for uid := range w.kube.containers {
-		if s, _ := w.etcd.State(string(uid)); s.Running {
-			members++
-		}
-	}
-	old, cluster := m.taken.source.quorate() && !m.taken.source.fenced(), 2*members > int(*w.cluster().Spec.Replicas)
-	switch outage := w.now.Sub(m.writable); {
-	case old && members > 0:
-		w.fail("the source and a member both accept writes")
-	case old, cluster, m.writable.IsZero():
-		m.writable = w.now
-	case outage > w.maxPause()+3*tickLength && w.asked() == "":
-		w.fail("no cluster has accepted writes for %s, and the status asks for nothing", outage)
-	}
-}
-
 // checkResume: after the switch, the fence is lifted only at the source that has the data, and when no member has a
 // Pod. checkFirstPod makes sure that none gets one later, so the two clusters never both accept writes.
 func (w *world) checkResume() {
@@ -60,12 +41,14 @@ func (w *world) checkResume() {
 // checkRolledBack: the source has all writes up to the fence and accepts more, and the cluster keeps its volumes.
 func (w *world) checkRolledBack() {
 	c := w.takeover.taken
+	asked := meta.FindStatusCondition(w.cluster().Status.Conditions, v1alpha1.ConditionActionRequired)
 	switch result := w.cluster().Status.TakeOver; {
 	case len(c.source.values) <= len(c.values):
 		w.fail("the source accepts no writes after the rollback")
 	case len(w.pvcsWith(w.latch().Token)) < int(*w.cluster().Spec.Replicas):
 		w.fail("the rollback has deleted a volume")
-	case len(w.recoveries()) == 0 && w.asked() == v1alpha1.ReasonTakeOverRefused: // only the record says what happened
+	case len(w.recoveries()) == 0 && asked != nil && asked.Reason == v1alpha1.ReasonTakeOverRefused:
+		// Only the record says what happened.
 	case result == nil || ptr.Deref(result.Result, "") != v1alpha1.TakeOverRolledBack:
 		w.fail("the status does not show the rollback: %s", describeStatus(w.cluster()))
 	}

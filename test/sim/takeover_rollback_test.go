@@ -180,3 +180,23 @@ func TestRollBack_Obstacles(t *testing.T) {
 		})
 	}
 }
+
+// checkWritable: in a rollback, the two clusters never both accept writes. If neither does for longer than maxPause, the
+// status asks for an administrator.
+func (w *world) checkWritable() {
+	m, members := w.takeover, 0
+	for uid := range w.kube.containers {
+		if s, _ := w.etcd.State(string(uid)); s.Running {
+			members++
+		}
+	}
+	old, cluster := m.taken.source.quorate() && !m.taken.source.fenced(), 2*members > int(*w.cluster().Spec.Replicas)
+	switch outage := w.now.Sub(m.writable); {
+	case old && members > 0:
+		w.fail("the source and a member both accept writes")
+	case old, cluster, m.writable.IsZero():
+		m.writable = w.now
+	case outage > w.maxPause()+3*tickLength && w.asked() == "":
+		w.fail("no cluster has accepted writes for %s, and the status asks for nothing", outage)
+	}
+}
