@@ -125,7 +125,7 @@ func (a *adopter) sourceCanReturn(ctx context.Context) error {
 	return errors.Join(a.checkVolumes(ctx), a.publishUnready(ctx, true))
 }
 
-// checkVolumes returns an error if a PVC of the source was deleted. Applying the StatefulSet again creates an empty one.
+// checkVolumes returns an error if a PVC of the source was deleted. The StatefulSet would create an empty one.
 func (a *adopter) checkVolumes(ctx context.Context) error {
 	fenced := a.cluster.Status.TakeOver.FenceTime
 	for _, name := range a.old.source.PVCNames() {
