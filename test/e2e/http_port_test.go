@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plugin/gather"
@@ -55,7 +56,9 @@ func TestHTTPPort_TurnedOnAndOff(t *testing.T) {
 	c.edit(httpPort(0))
 	c.ready()
 	c.servesHTTPOn(2379)
-	if ports, status := c.service("demo-client").Spec.Ports, c.get().Status; len(ports) != 1 || status.HTTPEndpoints != nil {
+	service := c.service("demo-client")
+	c.must(c.Client.Get(c.ctx, client.ObjectKeyFromObject(service), service))
+	if ports, status := service.Spec.Ports, c.get().Status; len(ports) != 1 || status.HTTPEndpoints != nil {
 		t.Errorf("without httpPort, the Service has the ports %v, and the status has %v", ports, status.HTTPEndpoints)
 	}
 	writer.nothingLost()
