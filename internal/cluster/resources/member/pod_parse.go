@@ -17,7 +17,7 @@ import (
 
 // ParsePod decodes a member Pod of the cluster: what it records, and what Kubernetes says about it.
 func ParsePod(cluster string, pod *corev1.Pod) (state.Pod, error) {
-	r, role := metadata.Decoder{Values: pod.Annotations}, pod.Labels[metadata.LabelRole]
+	r := metadata.Decoder{Values: pod.Annotations}
 	p := state.Pod{
 		Name:             pod.Name,
 		UID:              pod.UID,
@@ -31,10 +31,6 @@ func ParsePod(cluster string, pod *corev1.Pod) (state.Pod, error) {
 		Sealed:           sealed(pod),
 		InitialCluster:   r.Text(metadata.AnnotationInitialCluster),
 		PeerURL:          r.Text(metadata.AnnotationPeerURL),
-		Voter:            role == metadata.RoleVoter || role == metadata.RoleStopping,
-		Withdrawn:        role == metadata.RoleStopping,
-		Drains:           drains(pod),
-		Clients:          state.Clients(pod.Labels[metadata.LabelClients]),
 		Started:          r.Flag(metadata.AnnotationStarted),
 		Retiring:         r.Flag(metadata.AnnotationRetiring),
 		Surge:            r.Flag(metadata.AnnotationSurge),
@@ -77,6 +73,7 @@ func ParsePod(cluster string, pod *corev1.Pod) (state.Pod, error) {
 	readContainer(pod, &p)
 	readChange(pod, &p)
 	readAlias(pod, &p)
+	readDrain(pod, &p)
 	return p, nil
 }
 

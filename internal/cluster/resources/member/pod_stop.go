@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // longestDrain limits the delay of a stop, in seconds.
@@ -25,9 +26,13 @@ func lifecycle(c *v1alpha1.EtcdCluster) *corev1.Lifecycle {
 	return &corev1.Lifecycle{PreStop: &corev1.LifecycleHandler{Sleep: &corev1.SleepAction{Seconds: seconds}}}
 }
 
-func drains(pod *corev1.Pod) bool {
-	container := etcdContainer(pod)
-	return container != nil && container.Lifecycle != nil && container.Lifecycle.PreStop != nil
+// readDrain reads whether the Pod gets clients, and whether they can leave before it stops.
+func readDrain(pod *corev1.Pod, p *state.Pod) {
+	role, container := pod.Labels[metadata.LabelRole], etcdContainer(pod)
+	p.Withdrawn = role == metadata.RoleStopping
+	p.Voter = role == metadata.RoleVoter || p.Withdrawn
+	p.Clients = state.Clients(pod.Labels[metadata.LabelClients])
+	p.Drains = container != nil && container.Lifecycle != nil && container.Lifecycle.PreStop != nil
 }
 
 // Withdraw takes a voter's Pod out of the Services for clients, and out of the PodDisruptionBudget. SetVoter undoes it.
