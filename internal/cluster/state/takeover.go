@@ -48,7 +48,7 @@ type Takeover struct {
 // SourceReturn allows the members to be stopped for a rollback.
 type SourceReturn struct {
 	At time.Time `json:"at"`
-	// Generation is that of the spec. A rollback that is canceled and requested again needs a new proof.
+	// Generation is the spec's. A rollback that is canceled and requested again needs a new proof.
 	Generation int64 `json:"generation"`
 }
 

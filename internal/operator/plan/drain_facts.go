@@ -9,7 +9,7 @@ import (
 )
 
 // A member is drained before it stops: it gives up the leadership, leaves the Services, and only then does etcd close
-// its connections. The Pod's preStop hook provides the time (state.Pod.Drains), whoever asks for the stop.
+// its connections. The Pod's preStop hook provides the time (state.Pod.Drains), also for an eviction.
 
 // aboutToStop reports whether the kubelet has been asked to stop the member's etcd, and the Services should forget it.
 // Otherwise they would fall back to terminating Pods when no other is ready. A connection to a Pod whose network is
