@@ -192,7 +192,7 @@ type ClientServiceSpec struct {
 	Aliases []string `json:"aliases,omitempty"`
 
 	// podNames are the DNS names of the source's Pods, such as etcd-0.etcd-headless, which lead to the members. Their
-	// Service must be in aliases, and is headless. If the operator did not create it, they need a takeover with spec.adopt.
+	// Service must be in aliases, and is headless. Unless the operator created it, they need a takeover with spec.adopt.
 	// They are added to the server certificates.
 	// +optional
 	// +listType=atomic

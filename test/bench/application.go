@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	// applicationsPerRoute each start a read or a write every requestInterval: 240 requests a second in all. A request does
-	// not wait for the one before it, and is not retried beyond what etcd's client does by itself.
+	// applicationsPerRoute each start a read or a write every requestInterval: 240 requests a second in all. A request
+	// does not wait for the one before it, and is not retried beyond what etcd's client does by itself.
 	applicationsPerRoute = 3
 	requestInterval      = 25 * time.Millisecond
 	// sessionTTL is in seconds.

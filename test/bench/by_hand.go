@@ -83,7 +83,7 @@ func (s *byHand) add(ctx context.Context, leader connection, slot int) error {
 
 // promote promotes a learner as soon as it answers and has all that the leader had. former is the Pod it replaces.
 func (s *byHand) promote(ctx context.Context, leader connection, id uint64, name string, former types.UID) error {
-	_, err := s.observer.await(ctx, wanted{
+	err := s.observer.await(ctx, wanted{
 		what: "learner " + name + " in sync", pods: only(name, former),
 		etcd: func(ctx context.Context, learner connection) error { return inSync(ctx, leader, learner) },
 	})

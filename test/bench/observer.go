@@ -157,12 +157,11 @@ type wanted struct {
 type answer struct {
 	pod *corev1.Pod
 	err error
-	at  time.Time
 }
 
 // await returns when one of the Pods has answered as wanted. Each is asked again a tick after its last answer, and none
 // has to wait for another one that does not answer.
-func (o *observer) await(ctx context.Context, w wanted) (time.Time, error) {
+func (o *observer) await(ctx context.Context, w wanted) error {
 	start := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
@@ -173,7 +172,7 @@ func (o *observer) await(ctx context.Context, w wanted) (time.Time, error) {
 	for {
 		pods, err := o.list(ctx)
 		if err != nil {
-			return time.Time{}, fmt.Errorf("wait for %s: %w", w.what, err)
+			return fmt.Errorf("wait for %s: %w", w.what, err)
 		}
 		ask, missing := w.pods(pods)
 		if missing != "" {
@@ -190,13 +189,13 @@ func (o *observer) await(ctx context.Context, w wanted) (time.Time, error) {
 		case a := <-answers:
 			asked[a.pod.UID] = false
 			if a.err == nil {
-				return a.at, nil
+				return nil
 			}
 			if ctx.Err() == nil { // else the deadline cut it off
 				last = fmt.Errorf("member %s: %w", a.pod.Name, a.err)
 			}
 		case <-ctx.Done():
-			return time.Time{}, fmt.Errorf("after %s still no %s: %w (%w)",
+			return fmt.Errorf("after %s still no %s: %w (%w)",
 				time.Since(start).Round(time.Second), w.what, last, ctx.Err())
 		}
 	}
@@ -204,7 +203,7 @@ func (o *observer) await(ctx context.Context, w wanted) (time.Time, error) {
 
 // answerTo delivers the Pod's answer; one that is not as wanted a tick later.
 func (o *observer) answerTo(ctx context.Context, answers chan<- answer, pod *corev1.Pod, w wanted) {
-	a := answer{pod: pod, err: o.ask(ctx, pod, w.etcd), at: time.Now()}
+	a := answer{pod: pod, err: o.ask(ctx, pod, w.etcd)}
 	if a.err != nil {
 		pause(ctx, tick)
 	}

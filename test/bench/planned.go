@@ -35,7 +35,7 @@ type plannedResult struct {
 
 	// Pauses has the longest pause of each run.
 	Pauses []float64 `json:"pauses"`
-	// Returns has, for each full stop, the seconds from the return of the quorum until all clients of the Service were back.
+	// Returns has, for each full stop, the seconds from the quorum's return until all clients of the Service were back.
 	Returns []float64 `json:"returns,omitempty"`
 }
 

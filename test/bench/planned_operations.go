@@ -143,7 +143,7 @@ func (s *stage) hibernateBriefly(ctx context.Context) error {
 
 // awaitQuorum returns when any new Pod serves a linearizable read.
 func (s *stage) awaitQuorum(ctx context.Context, before []memberState) error {
-	_, err := s.observer.await(ctx, wanted{
+	err := s.observer.await(ctx, wanted{
 		what: "a quorum", etcd: serves,
 		pods: func(pods []corev1.Pod) ([]corev1.Pod, string) {
 			pods = slices.DeleteFunc(pods, func(p corev1.Pod) bool {

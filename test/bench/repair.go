@@ -32,7 +32,7 @@ func (s *stage) repair(ctx context.Context, l *sample) (err error) {
 	return s.whileWriting(ctx, l, repairDone, func(ctx context.Context) error {
 		replaced := make(chan error, 1)
 		go func() { replaced <- s.subject.replace(ctx, leader, lost) }()
-		if _, err := s.observer.await(ctx, removal(lost)); err != nil {
+		if err := s.observer.await(ctx, removal(lost)); err != nil {
 			return errors.Join(err, <-replaced)
 		}
 		return s.time(ctx, l, repairDone, replacing(lost), func(context.Context) error { return <-replaced })

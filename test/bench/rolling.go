@@ -84,7 +84,7 @@ func (s *byHand) roll(ctx context.Context, version string, change func(context.C
 		if err := change(ctx, next); err != nil {
 			return err
 		}
-		if _, err := s.observer.await(ctx, back(next, version)); err != nil {
+		if err := s.observer.await(ctx, back(next, version)); err != nil {
 			return err
 		}
 		done[next.id()] = true

@@ -373,7 +373,7 @@ spec:
                   podNames:
                     description: |-
                       podNames are the DNS names of the source's Pods, such as etcd-0.etcd-headless, which lead to the members. Their
-                      Service must be in aliases, and is headless. If the operator did not create it, they need a takeover with spec.adopt.
+                      Service must be in aliases, and is headless. Unless the operator created it, they need a takeover with spec.adopt.
                       They are added to the server certificates.
                     items:
                       maxLength: 127

@@ -16,8 +16,8 @@ import (
 )
 
 // beginWithCopy takes a full copy, from which the log continues. If etcd has not yet compacted the revisions after the
-// last archived one, the copy contains them all. They go into the log, and there is no gap. Otherwise the copy goes into
-// the outbox, ahead of the log, which cannot be restored without it.
+// last archived one, the copy contains them all. They go into the log, and there is no gap. Otherwise the copy goes
+// into the outbox, ahead of the log, which cannot be restored without it.
 func (a *Archiver) beginWithCopy(ctx context.Context, revision int64) error {
 	if size := a.outbox.size(ctx); size.total > a.Buffer {
 		return errBufferFull(size.total)

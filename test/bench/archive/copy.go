@@ -53,9 +53,9 @@ func fullCopy(ctx context.Context, b *bench) ([]line, error) {
 	}
 	b.gate.Limit("seconds that the store was behind during a full copy", c.behind.Seconds(), 2*b.interval.Seconds())
 	return []line{
-		{fmt.Sprintf("store behind during a full copy of %s at 20 MB/s, which took %.0f s", megabytes(b.data), c.took.Seconds()),
+		{fmt.Sprintf("store behind during a full copy of %s at 20 MB/s (%.0f s)", megabytes(b.data), c.took.Seconds()),
 			fmt.Sprintf("%.1f s", c.behind.Seconds()), "interval " + b.interval.String()},
-		{"disk space of the archiver meanwhile", megabytes(c.disk), megabytes(first.disk) + " after the first copy was taken"},
+		{"disk space of the archiver meanwhile", megabytes(c.disk), megabytes(first.disk) + " after the first copy"},
 	}, nil
 }
 
