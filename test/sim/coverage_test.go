@@ -56,7 +56,7 @@ var unreached = map[string]string{
 	"rule unmanaged member":        noIntruder,
 	"rule authentication required": noIntruder,
 	"rule outliving containers":    "it reports nothing, and only keeps the PDB raised",
-	"step MarkVoter":               "no schedule removes the label from a voter's Pod; internal/operator/plan has tables",
+	"rule previous data":           "no schedule replaces another chart's etcd; TestTakeoverAdvice_PreviousData does",
 	"step RequestCertificates":     "no schedule uses cert-manager; the end-to-end tests do",
 	"step RecordVolumeVersion":     noFormer,
 	"step RecordSizeInSpec":        noFormer,

@@ -38,7 +38,8 @@ func slowDown(r *draws, w *world) {
 	clear(w.slow.links)
 	w.slow.transfers = nil
 	for end := w.now.Add(45 * time.Minute); w.now.Before(end) && !w.failed(); {
-		if w.clientsWrite(time.Minute); !w.reportsSlow() {
+		// A member is also kept out of the Services while it is defragmented.
+		if w.clientsWrite(time.Minute); !w.reportsSlow() && !w.waitsFor(v1alpha1.ReasonDefragmenting) {
 			break
 		}
 	}
@@ -152,10 +153,10 @@ func (w *advised) placement() string {
 	return text
 }
 
-func (w *world) reportsSlow() bool {
-	return slices.ContainsFunc(w.cluster().Status.Waits, func(wait v1alpha1.Wait) bool {
-		return wait.Reason == v1alpha1.ReasonMemberSlow
-	})
+func (w *world) reportsSlow() bool { return w.waitsFor(v1alpha1.ReasonMemberSlow) }
+
+func (w *world) waitsFor(reason string) bool {
+	return slices.ContainsFunc(w.cluster().Status.Waits, func(wait v1alpha1.Wait) bool { return wait.Reason == reason })
 }
 
 func TestSlowDisk_AvoidedUntilItRecovers(t *testing.T) {
