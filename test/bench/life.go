@@ -54,11 +54,7 @@ func live(
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	defer func() { err = errors.Join(err, removeNamespaces(ctx, e)) }()
-	namespace := newNamespaceName()
-	if err := createNamespace(ctx, e, namespace); err != nil {
-		return nil, err
-	}
-	s, err := prepare(ctx, e, o.sized(size), namespace, hand)
+	s, err := prepare(ctx, e, o.sized(size), hand)
 	if err != nil {
 		return nil, err
 	}
@@ -75,9 +71,12 @@ func diagnosis(ctx context.Context, e *framework.Environment, namespace string) 
 	return e.Diagnose(ctx, namespace)
 }
 
-func prepare(
-	ctx context.Context, e *framework.Environment, o options, namespace string, hand bool,
-) (*stage, error) {
+// prepare returns a stage in a new namespace. It has no cluster yet.
+func prepare(ctx context.Context, e *framework.Environment, o options, hand bool) (*stage, error) {
+	namespace := newNamespaceName()
+	if err := createNamespace(ctx, e, namespace); err != nil {
+		return nil, err
+	}
 	objects, err := cache.New(e.Config, cache.Options{
 		Scheme: e.Client.Scheme(), DefaultNamespaces: map[string]cache.Config{namespace: {}},
 	})

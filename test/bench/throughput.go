@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -18,25 +19,39 @@ import (
 const (
 	// workers share one client of all endpoints, and send one request after the other for loadTime.
 	workers  = 32
-	loadTime = 5 * time.Second
+	loadTime = 2 * time.Second
+	// turnsPerRepeat is how often each cluster gets the load.
+	turnsPerRepeat = 2
 	// The figures, and how many times the baseline's they should be with a separate port.
 	readRate, readGoal   = "reads a second", 1.5
 	writeRate, writeGoal = "writes a second", 1.3
 )
 
-// throughputTurns compares a StatefulSet that has one port with the operator's cluster, for each kind of port.
-func throughputTurns(ctx context.Context, e *framework.Environment, o options, r *results) error {
-	plan := []operation{{name: partThroughput, from: 3, run: (*stage).saturate}}
-	samples := map[string][]sample{}
-	for range o.repeats {
-		for _, port := range append([]string{""}, o.ports...) {
-			o.port = port
-			taken, err := live(ctx, e, o, sizeSmall, port == "", plan)
-			if err = errors.Join(err, failures(taken)); err != nil {
-				return fmt.Errorf("measure the throughput: %w", err)
-			}
-			samples[port] = append(samples[port], taken...)
+// throughputTurns compares a StatefulSet that has one port with the operator's cluster, for each kind of port. All run
+// at the same time and get the load in turn, because the machine's speed drifts more than they differ.
+func throughputTurns(ctx context.Context, e *framework.Environment, o options, r *results) (err error) {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	defer func() { err = errors.Join(err, removeNamespaces(ctx, e)) }()
+	var stages []*stage
+	for _, o.port = range append([]string{""}, o.ports...) {
+		s, err := prepare(ctx, e, o, o.port == "")
+		if err != nil {
+			return err
 		}
+		defer s.observer.close()
+		s.size, stages = sizeSmall, append(stages, s)
+		if s.play(ctx, nil); failures(s.samples) != nil {
+			return failures(s.samples)
+		}
+	}
+	samples := map[string][]sample{}
+	for _, s := range slices.Repeat(stages, turnsPerRepeat*o.repeats) {
+		l := sample{hand: s.hand}
+		if err := s.saturate(ctx, &l); err != nil {
+			return fmt.Errorf("measure the throughput: %w", err)
+		}
+		samples[s.options.port] = append(samples[s.options.port], l)
 	}
 	for _, port := range o.ports {
 		g := group{port + " port", append(samples[port], samples[""]...)}
