@@ -38,13 +38,13 @@ func slowDown(r *draws, w *world) {
 	clear(w.slow.links)
 	w.slow.transfers = nil
 	for end := w.now.Add(45 * time.Minute); w.now.Before(end) && !w.failed(); {
-		// A member is also kept out of the Services while it is defragmented.
-		if w.clientsWrite(time.Minute); !w.reportsSlow() && !w.waitsFor(v1alpha1.ReasonDefragmenting) {
+		// A member is also kept out of the Services while it is restarted and defragmented.
+		if w.clientsWrite(time.Minute); !w.reportsSlow() && !w.reportsWork() {
 			break
 		}
 	}
 	if len(w.avoided()) > 0 {
-		w.fail("%v are still avoided, although all members are fast", w.avoided())
+		w.fail("%v are still avoided, although all members are fast\n%s", w.avoided(), describeStatus(w.cluster()))
 	}
 }
 
@@ -153,10 +153,15 @@ func (w *advised) placement() string {
 	return text
 }
 
-func (w *world) reportsSlow() bool { return w.waitsFor(v1alpha1.ReasonMemberSlow) }
+func (w *world) reportsSlow() bool {
+	return slices.ContainsFunc(w.cluster().Status.Waits, func(wait v1alpha1.Wait) bool {
+		return wait.Reason == v1alpha1.ReasonMemberSlow
+	})
+}
 
-func (w *world) waitsFor(reason string) bool {
-	return slices.ContainsFunc(w.cluster().Status.Waits, func(wait v1alpha1.Wait) bool { return wait.Reason == reason })
+func (w *world) reportsWork() bool {
+	p := meta.FindStatusCondition(w.cluster().Status.Conditions, v1alpha1.ConditionProgressing)
+	return p != nil && (p.Status == metav1.ConditionTrue || p.Reason == v1alpha1.ReasonDefragmenting)
 }
 
 func TestSlowDisk_AvoidedUntilItRecovers(t *testing.T) {
