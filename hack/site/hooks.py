@@ -25,8 +25,8 @@ MERMAID = "assets/mermaid.min.js"
 # The most lines of a page that only points a released URL to its new place.
 STUB_LINES = 10
 
-# How much a match on a page counts in the search, by its directory. Other pages count 1.
-SEARCH_BOOST = {"": 2, "operate": 3, "develop": 0.001}
+# How much a match on a page counts in the search, by its path or its directory. Other pages count 1.
+SEARCH_BOOST = {"": 2, "operate": 3, "runbooks/errors.md": 4, "develop": 0.001}
 
 PAGE_LINK = re.compile(r"\]\(([\w/-]+\.md)[#)]")
 LISTED_CODE = re.compile(r"(?ms)^( {2,3})```.*?^\1```$")
@@ -72,9 +72,10 @@ def on_files(files, config):
 
 def on_page_markdown(text, page, config, **_):
     config.extra["page"] = page.file.src_uri  # for RepositoryLinks
+    section = posixpath.dirname(page.file.src_uri).partition("/")[0]
     page.meta["search"] = {
         "exclude": page.file.inclusion == InclusionLevel.NOT_IN_NAV,
-        "boost": SEARCH_BOOST.get(posixpath.dirname(page.file.src_uri).partition("/")[0], 1),
+        "boost": SEARCH_BOOST.get(page.file.src_uri, SEARCH_BOOST.get(section, 1)),
     }
     if page.file.src_uri == INDEX:
         text = text.partition("\n## Contents\n")[0]  # the navigation shows them
