@@ -226,7 +226,7 @@ func (r *EtcdClusterReconciler) next(c *state.Cluster, d plan.Decision, o outcom
 		after = max(after, restingPoll(r.Metrics.clusters()))
 	}
 	if c.Etcd.Written {
-		after = soonest(after, max(busyPoll, 2*restingShare*time.Duration(r.Metrics.clusters())))
+		after = soonest(after, max(busyPoll, busyShare*time.Duration(r.Metrics.clusters())))
 	}
 	if d.Wake > 0 {
 		after = soonest(after, d.Wake)

@@ -15,9 +15,12 @@ const (
 	poll = 10 * time.Second
 	// busyPoll is the interval while clients write, if there are few clusters. No event shows that a member is slow.
 	busyPoll = 3 * time.Second
-	// restingShare is what each cluster adds to the interval of idle clusters, which limits the total to about 12
-	// reconciles per second. The interval never exceeds restingLimit.
-	restingShare = 60 * time.Millisecond
+	// busyShare is what each cluster adds to that interval.
+	busyShare = 120 * time.Millisecond
+	// restingShare is what each cluster beyond fewClusters adds to the interval of idle clusters, which limits the total
+	// to about 8 reconciles per second, or a tenth of a core. The interval never exceeds restingLimit.
+	fewClusters  = 150
+	restingShare = 80 * time.Millisecond
 	restingLimit = 2 * time.Minute
 	// connectedTime is how long connections to members stay open between reconciles. A lost connection shows
 	// immediately that a member has died. But with hundreds of clusters the connections would use most of the memory,
@@ -29,7 +32,7 @@ const (
 
 // restingPoll is the interval for a healthy cluster, given the total number of clusters.
 func restingPoll(clusters int) time.Duration {
-	least := min(max(poll, time.Duration(clusters)*restingShare), restingLimit)
+	least := min(poll+time.Duration(max(0, clusters-fewClusters))*restingShare, restingLimit)
 	return least + rand.N(least) //nolint:gosec // jitter, not security
 }
 

@@ -253,6 +253,8 @@ func mutants() []mutant {
 				{"internal/cluster/state/health.go", "	case m.Outlived():", "	case m.Outlived() && !MUTANT:"},
 				{"internal/cluster/state/health.go", "	return m.Probe.Answered && !m.Outlived() &&",
 					"	return !MUTANT && m.Probe.Answered && !m.Outlived() &&"},
+				{"internal/operator/plan/drain_facts.go", "m.Pod.Terminating || m.Outlived() &&",
+					"m.Pod.Terminating || !MUTANT && m.Outlived() &&"},
 			},
 		},
 		{

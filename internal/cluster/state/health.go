@@ -203,7 +203,7 @@ func (c *Cluster) agreedLeader() uint64 {
 			best, leader = n, m.Probe.Leader
 		}
 	}
-	if best < quorum.Majority(len(c.Voters())) {
+	if best < quorum.Majority(c.VoterCount()) {
 		return 0
 	}
 	return leader

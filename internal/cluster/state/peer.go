@@ -51,14 +51,14 @@ func (c *Cluster) largestGroup() (shared Hash, most int) {
 // HoldsSame reports whether the member holds the data that a majority of the voters holds.
 func (c *Cluster) HoldsSame(m Member) bool {
 	shared, voters := c.largestGroup()
-	return m.Hash != nil && *m.Hash == shared && voters >= quorum.Majority(len(c.Voters()))
+	return m.Hash != nil && *m.Hash == shared && voters >= quorum.Majority(c.VoterCount())
 }
 
 // HoldsOther reports whether the member's data differs from the data of a majority of the voters at the same revision.
 func (c *Cluster) HoldsOther(m Member) bool {
 	shared, voters := c.largestGroup()
 	return m.Hash != nil && m.Hash.Value != shared.Value && m.Hash.Revision == shared.Revision &&
-		m.Hash.Compacted == shared.Compacted && voters >= quorum.Majority(len(c.Voters()))
+		m.Hash.Compacted == shared.Compacted && voters >= quorum.Majority(c.VoterCount())
 }
 
 // HashCommand is the command that compares the data of the running members. It runs in each member's own Pod, because

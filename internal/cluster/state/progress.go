@@ -42,7 +42,7 @@ func (c *Cluster) Milestones() []string {
 	for _, m := range c.Members {
 		list = append(list, m.milestones(committed)...)
 	}
-	list = append(list, fmt.Sprint("members ", len(c.Members), len(c.Voters())))
+	list = append(list, fmt.Sprint("members ", len(c.Members), c.VoterCount()))
 	for _, p := range c.Leftovers.Pods {
 		list = append(list, fmt.Sprint("removed ", p.Name, p.Terminating, p.Forced))
 	}

@@ -12,6 +12,17 @@ func (c *Cluster) Voters() []Member {
 	return slices.DeleteFunc(slices.Clone(c.Members), func(m Member) bool { return m.Learner })
 }
 
+// VoterCount is the number of Voters. It copies no member.
+func (c *Cluster) VoterCount() int {
+	n := 0
+	for i := range c.Members {
+		if !c.Members[i].Learner {
+			n++
+		}
+	}
+	return n
+}
+
 // Learner is the member that is listed as a learner; nil when there is none. etcd lists one at most (--max-learners).
 func (c *Cluster) Learner() *Member {
 	for i := range c.Members {

@@ -248,7 +248,7 @@ func (c *Cluster) CanIssue(name CertificateName) bool {
 
 // Pods are all Pods of the cluster, including leftover Pods that belong to no member.
 func (c *Cluster) Pods() []Pod {
-	pods := slices.Clone(c.Leftovers.Pods)
+	pods := append(make([]Pod, 0, len(c.Leftovers.Pods)+len(c.Members)), c.Leftovers.Pods...)
 	for _, m := range c.Members {
 		if m.Pod != nil {
 			pods = append(pods, *m.Pod)

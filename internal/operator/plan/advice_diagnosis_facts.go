@@ -93,7 +93,7 @@ func memberAdvice(c *state.Cluster, m state.Member) reasons.Action {
 		return reasons.CheckHungDisk.With(p.Node)
 	case p.Ready:
 		return reasons.CheckPathToMember.With(logs)
-	case m.Process.Hung(), c.Etcd.Serving, len(c.Voters()) == 1:
+	case m.Process.Hung(), c.Etcd.Serving, c.VoterCount() == 1:
 		return restartAdvice(c, m)
 	default:
 		return reasons.CheckPathBetweenMembers.With(logs)

@@ -119,7 +119,7 @@ func awaitedNode(c *state.Cluster, m state.Member) reasons.Action {
 // is advised only if it can begin.
 func replacementAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	unusable := m.Volume != nil && m.Volume.Retired
-	alone := len(c.Voters()) == 1 && m.Health != state.Healthy
+	alone := c.VoterCount() == 1 && m.Health != state.Healthy
 	remade := needsNewPod(c, m) && !c.DataDiffers() // each copy may be the right one
 	stuck := unusable || remade || lostByRestart(c, m) || strandedByCordon(c, m) != ""
 	if !stuck || alone || m.Rebound() || !c.Etcd.Listed || requested(c, m) {

@@ -200,7 +200,7 @@ func (w *world) leads(id uint64) bool {
 			connected++
 		}
 	}
-	return connected >= quorum.Majority(len(w.c.Voters()))
+	return connected >= quorum.Majority(w.c.VoterCount())
 }
 
 // follows reports whether the member is part of the quorum.

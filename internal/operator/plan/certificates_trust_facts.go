@@ -41,7 +41,7 @@ func memberRejectingReturn(c *state.Cluster, m state.Member) string {
 // rejectsJoiners reports whether the voter does not accept a peer certificate that is published before it has
 // restarted. A new member also cannot join if the only voter cannot be dialed.
 func rejectsJoiners(c *state.Cluster, m state.Member) bool {
-	if undialable(m) && len(c.Voters()) == 1 {
+	if undialable(m) && c.VoterCount() == 1 {
 		return true
 	}
 	if c.TLS == nil || !c.TLS.Certificates[state.PeerCertificate].Accepted() || m.Pod == nil || !c.TLS.Knows(*m.Pod) {

@@ -11,7 +11,7 @@ import (
 //
 // Invariant: they are no majority, also after a scale-down. So every quorum includes a member that clients can reach.
 func mostAvoided(c *state.Cluster) int {
-	return quorum.Majority(min(len(c.Voters()), c.Replicas())) - 1
+	return quorum.Majority(min(c.VoterCount(), c.Replicas())) - 1
 }
 
 // withinBudget reports whether a restart that only moves clients is allowed, given the last one of its kind. A deletion

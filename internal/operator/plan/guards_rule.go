@@ -41,7 +41,7 @@ func paused(w *planner) {
 	}
 	w.releaseData()
 	p := reasons.Wait(v1alpha1.ReasonPaused, "spec.paused is set: the operator changes nothing until it is removed")
-	if d := w.c.PDB; d != nil && w.c.Etcd.Listed && d.MinAvailable > protectedMajority(len(w.c.Voters())) {
+	if d := w.c.PDB; d != nil && w.c.Etcd.Listed && d.MinAvailable > protectedMajority(w.c.VoterCount()) {
 		p.Next = "A removal was about to begin, so the PodDisruptionBudget blocks node drains until then"
 	}
 	w.report(p.Blocking(everything))

@@ -8,7 +8,7 @@ import (
 // majorityReady reports whether the kubelets see a possible majority as ready, so that only the operator cannot reach
 // it. While etcd's member list is unknown, one of an even number of members may be a learner.
 func majorityReady(c *state.Cluster) bool {
-	ready, voters := 0, len(c.Voters())
+	ready, voters := 0, c.VoterCount()
 	if !c.Etcd.Listed && voters%2 == 0 {
 		voters--
 	}
@@ -26,7 +26,7 @@ func corrupt(c *state.Cluster, m state.Member) bool {
 	return (c.CalledCorrupt(m.ID) || c.NoMemberNamed() && c.HoldsOther(m)) && majorityAgrees(c)
 }
 
-func majorityAgrees(c *state.Cluster) bool { return c.Agreeing() >= quorum.Majority(len(c.Voters())) }
+func majorityAgrees(c *state.Cluster) bool { return c.Agreeing() >= quorum.Majority(c.VoterCount()) }
 
 // QuorumMembers returns the membership in the form that quorum.Project takes.
 func QuorumMembers(c *state.Cluster) []quorum.Member {

@@ -141,7 +141,7 @@ func wakeAdvice(c *state.Cluster, m state.Member) reasons.Action {
 func (w *planner) asleep() {
 	c := w.c
 	w.d.Asleep = "no Pods are running, and the volumes are kept. Remove spec.hibernated to wake the cluster"
-	if len(c.Voters()) != c.Replicas() {
+	if c.VoterCount() != c.Replicas() {
 		w.d.Asleep += ": " + otherSize(c)
 	}
 }

@@ -50,7 +50,7 @@ func keep(w *planner) {
 // know, stays meanwhile.
 func noMemberRelocates(c *state.Cluster) bool {
 	relocating := slices.ContainsFunc(c.Members, func(m state.Member) bool { return inSurgeSlot(c, m) })
-	return c.Formed() && c.Etcd.Listed && len(c.Voters()) >= c.Replicas() && !relocating
+	return c.Formed() && c.Etcd.Listed && c.VoterCount() >= c.Replicas() && !relocating
 }
 
 // serviceSlots are the slots that clients reach by an individual name, which are the voters' slots.

@@ -11,7 +11,7 @@ import (
 // an election.
 func transfersLeadership(c *state.Cluster, m state.Member) bool {
 	reachable := m.Probe.Answered || m.Health == state.Unknown && !lockedOut(c, m)
-	return c.Etcd.Leader == m.ID && len(c.Voters()) > 1 && reachable
+	return c.Etcd.Leader == m.ID && c.VoterCount() > 1 && reachable
 }
 
 // transferLeadership picks another leader before this one is stopped or removed, which would leave the others to wait

@@ -26,7 +26,7 @@ func (w *planner) planPDB() {
 		w.ensure(steps.ApplyDisruptionBudget{MinAvailable: w.minAvailable()})
 	case c.PDB == nil && len(c.Members) > 0:
 		// The cluster is waking, or the PDB was deleted. Until etcd lists the voters, every launched member may be one.
-		w.ensure(steps.ApplyDisruptionBudget{MinAvailable: protectedMajority(max(len(c.Voters()), len(c.Latch.Launched)))})
+		w.ensure(steps.ApplyDisruptionBudget{MinAvailable: protectedMajority(max(c.VoterCount(), len(c.Latch.Launched)))})
 	}
 }
 
@@ -34,7 +34,7 @@ func (w *planner) planPDB() {
 // while a voter is about to be removed or restarted, until its Pod, which the PDB may still count, is gone. So it is
 // while an alarm says that the data of one differs.
 func (w *planner) minAvailable() int {
-	voters := len(w.c.Voters())
+	voters := w.c.VoterCount()
 	for _, f := range w.c.Etcd.Unmanaged {
 		if !f.Learner {
 			voters++
@@ -93,7 +93,7 @@ const drainPatience = 10 * time.Minute
 // drain.
 func teachesLearner(c *state.Cluster) bool {
 	l := c.Learner()
-	return l != nil && len(c.Voters()) == 1 && l.Pod != nil && l.Pod.Running && l.Pod.RunningFor < drainPatience
+	return l != nil && c.VoterCount() == 1 && l.Pod != nil && l.Pod.Running && l.Pod.RunningFor < drainPatience
 }
 
 // pdbLead is how long the PDB protects the majority of one voter more while a new learner starts, so that its promotion

@@ -99,7 +99,7 @@ func faults(c *state.Cluster, d plan.Decision) []string {
 			fault(!m.Listed || !m.Started || m.Probe.MemberID != m.ID, "a member that is not proven to have run is sealed")
 		}
 		if s, ok := e.(steps.ApplyDisruptionBudget); ok {
-			fault(c.Formed() && len(c.Voters()) > 1 && s.MinAvailable < quorum.Majority(len(c.Voters())),
+			fault(c.Formed() && c.VoterCount() > 1 && s.MinAvailable < quorum.Majority(c.VoterCount()),
 				"the PDB allows the loss of the majority")
 		}
 	}
@@ -133,7 +133,7 @@ func faults(c *state.Cluster, d plan.Decision) []string {
 	case steps.DeletePod:
 		list = append(list, podFaults(c, s)...)
 	case steps.EnableDowngrade:
-		fault(c.Learner() != nil || !c.AllVotersHealthy() || len(c.Voters()) != c.Replicas() || c.Etcd.ClusterVersion != "3.6" ||
+		fault(c.Learner() != nil || !c.AllVotersHealthy() || c.VoterCount() != c.Replicas() || c.Etcd.ClusterVersion != "3.6" ||
 			s.Target != "3.5", "a downgrade at the wrong time, or to the wrong minor")
 	case steps.PatchPod:
 		m := byName(c, s.Member)
@@ -161,7 +161,7 @@ func changeFaults(c *state.Cluster, change quorum.Change) []string {
 	if !c.Etcd.Listed || !c.Etcd.Serving || len(c.Etcd.Unmanaged) > 0 || alarmed(c) || !c.Formed() {
 		list = append(list, "the membership is not known, not serving, not ours alone, or alarmed")
 	}
-	surplus := change.Kind == quorum.Remove && len(c.Voters()) > c.Replicas() // may be removed while the previous one terminates
+	surplus := change.Kind == quorum.Remove && c.VoterCount() > c.Replicas() // may be removed while the previous one terminates
 	if slices.ContainsFunc(c.Leftovers.Pods, func(p state.Pod) bool { return p.Voter && (!surplus || !p.Terminating) }) {
 		list = append(list, "the former change is not finished")
 	}
@@ -178,17 +178,17 @@ func alarmed(c *state.Cluster) bool {
 		slices.ContainsFunc(c.Voters(), func(m state.Member) bool { return m.Health == state.Unhealthy })
 	switch c.Etcd.Alarms[0].Type {
 	case "NOSPACE":
-		return !replacing && len(c.Voters()) != 2
+		return !replacing && c.VoterCount() != 2
 	case "CORRUPT":
 		return true
 	default:
-		return !replacing && len(c.Voters()) >= c.Replicas()
+		return !replacing && c.VoterCount() >= c.Replicas()
 	}
 }
 
 // announcedToAll reports whether the observed PDB protects all voters, including leftover Pods still labeled as voters.
 func announcedToAll(c *state.Cluster) bool {
-	all := len(c.Voters())
+	all := c.VoterCount()
 	for _, p := range c.Leftovers.Pods {
 		if p.Voter {
 			all++
@@ -199,7 +199,7 @@ func announcedToAll(c *state.Cluster) bool {
 
 func removalFaults(c *state.Cluster, m state.Member, record steps.Retire) []string {
 	var list []string
-	surplus := len(c.Voters()) > c.Replicas()
+	surplus := c.VoterCount() > c.Replicas()
 	if m.Health == state.Unknown && !m.Learner && !surplus {
 		list = append(list, "a member of unknown health is blamed")
 	}

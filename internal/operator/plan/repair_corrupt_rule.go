@@ -38,7 +38,7 @@ func (w *planner) onWriteFence(a state.Alarm) {
 // replaced, because that destroys no data.
 func (w *planner) unknownAlarm(a state.Alarm) {
 	c, forbidden := w.c, membership|cleanup
-	if c.Learner() != nil || len(c.Voters()) < c.Replicas() ||
+	if c.Learner() != nil || c.VoterCount() < c.Replicas() ||
 		slices.ContainsFunc(c.Voters(), func(m state.Member) bool { return lost(c, m) != "" }) {
 		forbidden = cleanup
 	}
@@ -73,7 +73,7 @@ func (w *planner) corruption(a state.Alarm) {
 	default:
 		w.report(reasons.DataDiffers.About(a.Member).Do(corruptionAdvice(c)))
 		w.report(unsettled.Then(fmt.Sprintf("The hashes of %d of %d voters agree, which does not show whose data is wrong",
-			c.Agreeing(), len(c.Voters()))))
+			c.Agreeing(), c.VoterCount())))
 	}
 }
 
@@ -81,7 +81,7 @@ func (w *planner) corruption(a state.Alarm) {
 // members copied their data from that member, so their agreement proves nothing.
 func recoveredWith(c *state.Cluster, a state.Alarm) bool {
 	return slices.ContainsFunc(c.Recoveries, func(r *state.Recovery) bool {
-		return r.Loss.Chosen != 0 && (r.Loss.Chosen == a.ID || a.ID == 0 && c.Agreeing() == len(c.Voters()))
+		return r.Loss.Chosen != 0 && (r.Loss.Chosen == a.ID || a.ID == 0 && c.Agreeing() == c.VoterCount())
 	})
 }
 
@@ -103,7 +103,7 @@ func revisionsDiffer(members []state.Member) bool {
 // corruptionAdvice is the advice for when no majority shows whose data is correct. The operator replaces no member in
 // that state, so it takes etcdctl. New members get the data of those that remain.
 func corruptionAdvice(c *state.Cluster) reasons.Action {
-	if c.Agreeing() == len(c.Voters()) && !revisionsDiffer(c.Voters()) {
+	if c.Agreeing() == c.VoterCount() && !revisionsDiffer(c.Voters()) {
 		return reasons.DisarmAlarm
 	}
 	gone := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return goneForGood(c, m) == "" })

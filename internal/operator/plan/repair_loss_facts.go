@@ -308,7 +308,7 @@ func dependsOnRebound(c *state.Cluster) bool {
 	if !c.Formed() || len(reboundVoters(c)) == 0 {
 		return false
 	}
-	voters := len(c.Voters())
+	voters := c.VoterCount()
 	if !c.Etcd.Listed {
 		voters = max(voters, len(c.Latch.Launched))
 	}

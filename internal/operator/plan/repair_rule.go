@@ -35,7 +35,7 @@ func replaceLost(w *planner) {
 	for i, m := range due {
 		l := lossOf(c, m)
 		switch {
-		case len(c.Voters()) == 1:
+		case c.VoterCount() == 1:
 			w.report(reasons.Wait(reasonOf(m), m.Name+", the only member, is lost: "+l.why).
 				Do(reasons.CopyIfResponding.With(reasons.CopyData)).Blocking(membership))
 		case !replaceable(c, m):
@@ -98,7 +98,7 @@ func (w *planner) reportLost(m state.Member, l loss) {
 	if m.Rebound() {
 		p = reasons.Wait(v1alpha1.ReasonVolumeRebound, reboundNotice([]string{m.Name}))
 	}
-	if len(w.c.Voters()) <= w.c.Replicas() { // else scaling down removes the lost one first
+	if w.c.VoterCount() <= w.c.Replicas() { // else scaling down removes the lost one first
 		p.Blocks = membership
 	}
 	w.report(p.About(m.Name).Do(reasons.ReplaceMember.With(askCommand(w.c, m))))

@@ -45,7 +45,7 @@ func (w *planner) mayInterrupt(m state.Member, activity, why string) bool {
 		return false
 	}
 	w.announce = true
-	if voters := len(c.Voters()); voters > 1 && !pdbProtects(c, voters) {
+	if voters := c.VoterCount(); voters > 1 && !pdbProtects(c, voters) {
 		w.report(reasons.Wait(activity, m.Name+" will be restarted because "+why).Of(m.Name).
 			Then("This continues once " + announced(voters)).Blocking(membership))
 		return false
@@ -81,7 +81,7 @@ func (w *planner) mayStop(m state.Member, kind quorum.Kind, activity, why string
 			return wait("It would not start again: " + problem)
 		}
 	}
-	if len(c.Voters()) < c.Replicas() && !quotaReached(c) && !rejectsJoiners(c, m) {
+	if c.VoterCount() < c.Replicas() && !quotaReached(c) && !rejectsJoiners(c, m) {
 		return wait("A voter must be added first")
 	}
 	for _, other := range c.Voters() {
@@ -91,7 +91,7 @@ func (w *planner) mayStop(m state.Member, kind quorum.Kind, activity, why string
 			return wait(other.Name + " must be healthy and ready first")
 		}
 	}
-	if verdict := w.project(kind, m.ID); !verdict.Allowed && len(c.Voters()) > 1 {
+	if verdict := w.project(kind, m.ID); !verdict.Allowed && c.VoterCount() > 1 {
 		return wait("This must wait: " + verdict.Reason)
 	}
 	if name := memberRejectingReturn(c, m); name != "" {

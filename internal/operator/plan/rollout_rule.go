@@ -26,7 +26,7 @@ func changeMembers(w *planner) {
 	})
 	n, servesUntilRestart := nextNeed(c, m), m.Outlived() && m.Probe.Answered
 	switch {
-	case len(c.Voters()) > c.Replicas():
+	case c.VoterCount() > c.Replicas():
 	case n.how != relocated && w.awaitsClients(m, quorum.Stop, n):
 	case n.how == patched:
 		w.patchPod(m, n.activity, n.why)
@@ -34,7 +34,7 @@ func changeMembers(w *planner) {
 		w.updatePeerURL(m, n.activity, n.why)
 	case n.how == recreated:
 		w.restart(m, n.activity, n.why)
-	case n.unreachable && m.Health != state.Healthy && !servesUntilRestart && len(c.Voters()) > 1:
+	case n.unreachable && m.Health != state.Healthy && !servesUntilRestart && c.VoterCount() > 1:
 		if w.mayStop(m, quorum.Remove, n.activity, n.why) {
 			w.remove(m, n.activity, n.why)
 		}

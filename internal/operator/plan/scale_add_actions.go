@@ -58,7 +58,7 @@ func (w *planner) awaitAcceptance(m state.Member, activity, want string) {
 	if whyCannotStart(c, m) != "" {
 		fate = "replaced"
 	}
-	if (len(c.Voters()) == 2 || fate == "replaced") && transfersLeadership(c, m) &&
+	if (c.VoterCount() == 2 || fate == "replaced") && transfersLeadership(c, m) &&
 		slices.ContainsFunc(c.Voters(), accepts) {
 		w.transferLeadership(m, activity, fate)
 	}

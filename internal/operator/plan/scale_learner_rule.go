@@ -43,7 +43,7 @@ func learnerInFlight(w *planner) {
 
 // learnerUnwanted says why a learner is not wanted; empty when it is.
 func learnerUnwanted(c *state.Cluster, l state.Member) string {
-	if voters := len(c.Voters()); voters >= goal(c) && !relocatingMemberUnhealthy(c) {
+	if voters := c.VoterCount(); voters >= goal(c) && !relocatingMemberUnhealthy(c) {
 		return fmt.Sprintf("etcd has %s already", state.Count(voters, "voter"))
 	}
 	if c.Hibernated() && l.Health != state.Healthy {

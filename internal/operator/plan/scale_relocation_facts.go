@@ -15,7 +15,7 @@ import (
 // goal is the number of voters to grow to: one more than desired while a member must be relocated, and has not
 // been stopped for its removal yet.
 func goal(c *state.Cluster) int {
-	leaving := len(c.Voters()) > c.Replicas() && slices.ContainsFunc(c.Members, stoppedForRemoval)
+	leaving := c.VoterCount() > c.Replicas() && slices.ContainsFunc(c.Members, stoppedForRemoval)
 	if !leaving && len(membersToRelocate(c)) > 0 {
 		return c.Replicas() + 1
 	}

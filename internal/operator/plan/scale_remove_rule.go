@@ -36,7 +36,7 @@ func finishRemoval(w *planner) {
 				v1alpha1.ReasonScalingDown, "etcd no longer lists its member")
 		}
 		removal := removalProblem(c, p)
-		if !p.Terminating || len(c.Voters()) <= c.Replicas() { // the next surplus member needs neither its slot nor its node
+		if !p.Terminating || c.VoterCount() <= c.Replicas() { // the next surplus member needs neither its slot nor its node
 			removal.Blocks = membership
 		}
 		w.report(removal)
@@ -73,7 +73,7 @@ func removalProblem(c *state.Cluster, pod state.Pod) reasons.Problem {
 // retired, which was written only after a linearizable list lacked its member.
 func cleanUp(w *planner) {
 	c := w.c
-	if !c.Etcd.Listed || !c.AllVotersHealthy() || len(c.Voters()) != c.Replicas() {
+	if !c.Etcd.Listed || !c.AllVotersHealthy() || c.VoterCount() != c.Replicas() {
 		return
 	}
 	for _, v := range c.Leftovers.Volumes {

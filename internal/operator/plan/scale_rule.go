@@ -15,7 +15,7 @@ import (
 // promote it stand before this one (scale_learner_rule.go).
 func scaleUp(w *planner) {
 	c := w.c
-	if voters := len(c.Voters()); c.Etcd.Listed && voters < c.Replicas() {
+	if voters := c.VoterCount(); c.Etcd.Listed && voters < c.Replicas() {
 		w.addLearner(c.FreeSlot(), v1alpha1.ReasonScalingUp, otherSize(c))
 	}
 }
@@ -23,7 +23,7 @@ func scaleUp(w *planner) {
 // addBeforeRelocation adds one voter more than wanted when one must be relocated, which scaleDown then removes.
 func addBeforeRelocation(w *planner) {
 	c := w.c
-	if !c.Etcd.Listed || len(c.Voters()) != c.Replicas() || w.d.Step != nil {
+	if !c.Etcd.Listed || c.VoterCount() != c.Replicas() || w.d.Step != nil {
 		return
 	}
 	if relocating := membersToRelocate(c); len(relocating) > 0 {
@@ -44,7 +44,7 @@ const podFollows = 10 * time.Second
 // podMayFollowIn is how much longer to wait for that. Without its Pod the member is replaced in its own slot, which
 // copies the data once; a relocation copies it twice. A large clock skew relative to Kubernetes causes no wait.
 func podMayFollowIn(c *state.Cluster, m state.Member) time.Duration {
-	if m.Volume == nil || !m.Volume.Terminating || len(c.Voters()) == 1 {
+	if m.Volume == nil || !m.Volume.Terminating || c.VoterCount() == 1 {
 		return 0
 	}
 	if age := c.Now.Sub(m.Volume.Deleted); age.Abs() < podFollows {

@@ -15,7 +15,7 @@ import (
 // backend). So the PDB is not raised, but a leader, whose clients would all wait, transfers leadership first. Raft
 // blocks at a membership change until it is applied (server/etcdserver/raft.go), so operationInFlight allows none.
 func (w *planner) defragment(m state.Member, activity, why string) {
-	if w.c.Etcd.Leader == m.ID && len(w.c.Voters()) > 1 {
+	if w.c.Etcd.Leader == m.ID && w.c.VoterCount() > 1 {
 		w.transferLeadership(m, activity, "defragmented")
 		return
 	}

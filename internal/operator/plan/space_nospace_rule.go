@@ -46,7 +46,7 @@ func noSpace(w *planner) {
 // replacing reports whether a member is lost or its replacement is joining. Restarts for a larger quota and
 // defragmentation wait for that. With two voters, neither can be restarted until there is a third.
 func replacing(c *state.Cluster) bool {
-	return c.Learner() != nil || len(c.Voters()) == 2 ||
+	return c.Learner() != nil || c.VoterCount() == 2 ||
 		slices.ContainsFunc(c.Voters(), func(m state.Member) bool { return lost(c, m) != "" })
 }
 

@@ -29,7 +29,7 @@ const fullMark = "no space left on device"
 // livingVolumes are those that may be started, or run: the members', those whose member is not known to be removed, and
 // the one to which a lost cluster is salvaged.
 func livingVolumes(c *state.Cluster) []state.Volume {
-	var list []state.Volume
+	list := make([]state.Volume, 0, len(c.Members))
 	for _, m := range c.Members {
 		if m.Volume != nil {
 			list = append(list, *m.Volume)

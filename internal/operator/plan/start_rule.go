@@ -127,7 +127,7 @@ func (w *planner) dismisses() bool {
 // release. Every other change waits for its health, which only this can restore.
 func (w *planner) correctImage(m state.Member, activity string) {
 	c := w.c
-	if len(c.Voters()) > 1 || !m.Probe.Answered || m.Outlived() || m.Pod.Terminating ||
+	if c.VoterCount() > 1 || !m.Probe.Answered || m.Outlived() || m.Pod.Terminating ||
 		state.Release(m.Probe.Version) == state.Release(m.Pod.Version) {
 		return
 	}

@@ -42,7 +42,7 @@ func changing(b *statetest.Builder, stages ...int) *state.Cluster {
 			m.Pod.Trust, m.Pod.Certificates = c.TLS.Trust, c.TLS.Revision()
 		}
 	}
-	c.PDB = &state.PDB{MinAvailable: len(c.Voters()), Observed: true}
+	c.PDB = &state.PDB{MinAvailable: c.VoterCount(), Observed: true}
 	c.Etcd.LinksRead = true
 	for i := range c.Members {
 		c.Members[i].Links = map[uint64]bool{}

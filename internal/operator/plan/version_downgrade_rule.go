@@ -59,7 +59,7 @@ func joining(c *state.Cluster) string {
 			return m.Name + " is lost: " + why
 		}
 	}
-	if n := len(c.Voters()); n < goal(c) {
+	if n := c.VoterCount(); n < goal(c) {
 		return fmt.Sprintf("%d voters are needed, and etcd has %d", goal(c), n)
 	}
 	return ""

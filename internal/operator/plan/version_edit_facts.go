@@ -122,7 +122,7 @@ func whyMinorMustWait(c *state.Cluster) string {
 		return c.Learner().Name + " must be promoted or removed first"
 	case len(c.Etcd.Alarms) > 0:
 		return fmt.Sprintf("etcd has raised the alarm %s", c.Etcd.Alarms[0].Type)
-	case len(c.Voters()) != c.Replicas():
+	case c.VoterCount() != c.Replicas():
 		return otherSize(c)
 	case !c.AllVotersHealthy():
 		return c.UnhealthyVoters()

@@ -144,7 +144,7 @@ func (w *planner) correctVersion() {
 				"minor version")
 		case m.Volume == nil:
 			advice := reasons.ReplaceMember.With(askCommand(w.c, m))
-			if len(w.c.Voters()) == 1 {
+			if w.c.VoterCount() == 1 {
 				advice = reasons.CopyDataToNewCluster
 			}
 			what := fmt.Sprintf("etcd %s cannot start on the data of %s, which is from a later minor version", p.Version, m.Name)

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -24,7 +23,13 @@ func percent(part, whole int64) int64 {
 }
 
 func membersThat(c *state.Cluster, is func(state.Member) bool) []state.Member {
-	return slices.DeleteFunc(slices.Clone(c.Members), func(m state.Member) bool { return !is(m) })
+	var found []state.Member // usually none, and a member is too large to copy for nothing
+	for _, m := range c.Members {
+		if is(m) {
+			found = append(found, m)
+		}
+	}
+	return found
 }
 
 func names(members []state.Member) []string {
@@ -48,7 +53,7 @@ func abbreviate(names []string) string {
 
 // otherSize says how many voters are wanted, and how many there are.
 func otherSize(c *state.Cluster) string {
-	return fmt.Sprintf("the spec asks for %s, and etcd has %d", state.Count(c.Replicas(), "voter"), len(c.Voters()))
+	return fmt.Sprintf("the spec asks for %s, and etcd has %d", state.Count(c.Replicas(), "voter"), c.VoterCount())
 }
 
 func volumeName(m state.Member) string {

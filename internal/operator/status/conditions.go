@@ -34,8 +34,8 @@ func ready(c *state.Cluster, d plan.Decision, blockers reasons.Problems) metav1.
 		cond.Reason, cond.Message = v1alpha1.ReasonMemberUnhealthy, unhealthy(c)
 	default:
 		cond.Status, cond.Reason = metav1.ConditionTrue, v1alpha1.ReasonAsSpecified
-		cond.Message = fmt.Sprintf("all %d voters are healthy", len(c.Voters()))
-		if len(c.Voters()) == 1 {
+		cond.Message = fmt.Sprintf("all %d voters are healthy", c.VoterCount())
+		if c.VoterCount() == 1 {
 			cond.Message = "the only member is healthy"
 		}
 	}
@@ -55,7 +55,7 @@ func pausedAtRest(c *state.Cluster) bool {
 func available(c *state.Cluster) metav1.Condition {
 	cond := metav1.Condition{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse}
 	switch starting, first := plan.FirstStart(c); {
-	case c.Etcd.Serving && len(c.Voters()) == 1:
+	case c.Etcd.Serving && c.VoterCount() == 1:
 		cond.Status, cond.Reason = metav1.ConditionTrue, v1alpha1.ReasonSingleMember
 		cond.Message = "the only member is serving; no failure is tolerated, and a node drain causes downtime" +
 			withoutClients(c)
@@ -136,7 +136,7 @@ func unreachable(c *state.Cluster) bool {
 			maybe++
 		}
 	}
-	return maybe >= quorum.Majority(max(knownVoters(c), len(c.Voters())))
+	return maybe >= quorum.Majority(max(knownVoters(c), c.VoterCount()))
 }
 
 // overload reports that reads time out, and what the members show.
@@ -147,7 +147,7 @@ func overload(c *state.Cluster) reasons.Problem {
 // readsTimeOut reports whether a majority answers the operator and follows a leader, although no read has succeeded.
 // The only member is always a quorum while it runs.
 func readsTimeOut(c *state.Cluster) bool {
-	voters := max(knownVoters(c), len(c.Voters()))
+	voters := max(knownVoters(c), c.VoterCount())
 	responding := slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
 		follows := m.Health == state.Healthy || m.Overloaded() && c.Etcd.Leader != 0
 		blocked := voters == 1 && m.Probe.Late && m.Probe.Alive() && m.Process.Busy == ""
@@ -216,7 +216,7 @@ func degraded(c *state.Cluster, d plan.Decision, blockers reasons.Problems, wait
 	}
 	if voterMissing(c) {
 		cond.Reason = v1alpha1.ReasonReplacingMember
-		cond.Message = fmt.Sprintf("a member has not been replaced yet: etcd has %d of %d voters", len(c.Voters()),
+		cond.Message = fmt.Sprintf("a member has not been replaced yet: etcd has %d of %d voters", c.VoterCount(),
 			c.Replicas())
 		return cond
 	}
@@ -237,7 +237,7 @@ func degraded(c *state.Cluster, d plan.Decision, blockers reasons.Problems, wait
 
 // unhealthyBeyondSlow reports whether the voters are not all healthy, and an outlier's slowness does not explain that.
 func unhealthyBeyondSlow(c *state.Cluster) bool {
-	return !c.AllVotersHealthy() && (len(c.Voters()) == 0 || slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
+	return !c.AllVotersHealthy() && (c.VoterCount() == 0 || slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
 		return m.Health != state.Healthy && (!m.Slowness.Outlier || m.Slowness.Recovering)
 	}))
 }

@@ -16,7 +16,7 @@ import (
 // removed member has to remain.
 func voterMissing(c *state.Cluster) bool {
 	before := c.Object.Status
-	if !c.Formed() || len(c.Voters()) >= c.Replicas() {
+	if !c.Formed() || c.VoterCount() >= c.Replicas() {
 		return false
 	}
 	if meta.IsStatusConditionTrue(before.Conditions, v1alpha1.ConditionDegraded) {

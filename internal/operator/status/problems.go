@@ -169,7 +169,7 @@ func outageProblem(c *state.Cluster) *reasons.Problem {
 		}
 		p := reasons.QuorumLost.With(unhealthy(c)).Do(plan.Remedy(c))
 		withPods := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return m.Pod == nil })
-		if ptr.Deref(c.Object.Spec.Paused, false) && len(withPods) < quorum.Majority(len(c.Voters())) {
+		if ptr.Deref(c.Object.Spec.Paused, false) && len(withPods) < quorum.Majority(c.VoterCount()) {
 			return new(p.Within(0)) // nothing recreates the Pods, so the outage cannot end by itself
 		}
 		if plan.MajorityDown(c) {
