@@ -41,8 +41,8 @@ func worldMutants() []mutant {
 			breaks: "a member is defragmented only after it has handed over",
 			focus:  "fills|deletes data",
 			edits: []mutation{{
-				"internal/operator/plan/space_defragmentation_actions.go", "	if w.c.Etcd.Leader == m.ID && len(w.c.Voters()) > 1 {",
-				"	if w.c.Etcd.Leader == m.ID && len(w.c.Voters()) > 1 && !MUTANT {",
+				"internal/operator/plan/space_defragmentation_actions.go", "	if w.c.Etcd.Leader == m.ID && w.c.VoterCount() > 1 {",
+				"	if w.c.Etcd.Leader == m.ID && w.c.VoterCount() > 1 && !MUTANT {",
 			}},
 		},
 		{

@@ -19,9 +19,18 @@ func (m Member) TooLargeToCompare() bool {
 	return m.Health == Healthy && m.Probe.DBSizeInUse > comparedSize
 }
 
+// AwaitsDefragmentation reports whether the member was stopped for that, and has not been readmitted. That start is not
+// compared: the member was healthy and stopped gracefully, and hashing would stall the clients that left it.
+func (m Member) AwaitsDefragmentation() bool {
+	if m.Volume == nil || m.Volume.DefragmentationRestart.Pod == "" {
+		return false
+	}
+	return m.Pod == nil || m.Pod.Terminating || m.Pod.UID != m.Volume.DefragmentationRestart.Pod
+}
+
 // Uncompared returns the healthy voters whose data has yet to be compared with the other members'.
 func (c *Cluster) Uncompared() []Member {
-	if len(c.Voters()) < 2 {
+	if c.VoterCount() < 2 {
 		return nil
 	}
 	return slices.DeleteFunc(c.Voters(), func(m Member) bool { return m.Health != Healthy || !m.Pod.AwaitsComparison })
@@ -30,7 +39,9 @@ func (c *Cluster) Uncompared() []Member {
 // ToCompare returns the voters whose data must be hashed now, because one of them started without etcd's initial
 // corruption check. During a corruption alarm, all members are hashed anyway.
 func (c *Cluster) ToCompare() []Member {
-	due := func(m Member) bool { return c.AllVotersHealthy() || m.Pod.RunningFor >= stragglerTime }
+	due := func(m Member) bool {
+		return !m.AwaitsDefragmentation() && (c.AllVotersHealthy() || m.Pod.RunningFor >= stragglerTime)
+	}
 	if !slices.ContainsFunc(c.Uncompared(), due) || !c.Etcd.Serving || c.DataDiffers() {
 		return nil
 	}

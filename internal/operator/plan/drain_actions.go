@@ -38,7 +38,7 @@ func (w *planner) steerClients() []int {
 	var slots []int
 	for _, m := range avoid {
 		marked := m.Pod == nil || m.Pod.Clients == state.ClientsClosing
-		if m.Avoided || marked && len(labeled) >= quorum.Majority(len(c.Voters())) {
+		if m.Avoided || marked && len(labeled) >= quorum.Majority(c.VoterCount()) {
 			slots = append(slots, m.Slot)
 		}
 	}
@@ -65,7 +65,7 @@ func clientsLabel(c *state.Cluster, m state.Member, avoid []state.Member) state.
 func keptFromClients(c *state.Cluster) []state.Member {
 	avoid := toAvoid(c)
 	for _, m := range c.Members {
-		if awaitsDefragmentation(m) && len(avoid) < mostAvoided(c) && !includes(avoid, m) {
+		if m.AwaitsDefragmentation() && len(avoid) < mostAvoided(c) && !includes(avoid, m) {
 			avoid = append(avoid, m)
 		}
 	}

@@ -15,7 +15,7 @@ import (
 // Otherwise they would fall back to terminating Pods when no other is ready. A connection to a Pod whose network is
 // being removed gets no answer, and gRPC waits 20 s for one. A single member that restarts in place keeps its address.
 func aboutToStop(c *state.Cluster, m state.Member) bool {
-	return m.Pod != nil && m.Pod.Drains && (m.Pod.Terminating || m.Outlived() && len(c.Voters()) > 1)
+	return m.Pod != nil && m.Pod.Drains && (m.Pod.Terminating || m.Outlived() && c.VoterCount() > 1)
 }
 
 // stopsBeforeRemoval reports whether a surplus voter is stopped before it is removed. A member that learns of its own
@@ -24,7 +24,7 @@ func aboutToStop(c *state.Cluster, m state.Member) bool {
 //
 // Invariant: all voters are healthy, a majority remains without it, and it can start again on its volume.
 func stopsBeforeRemoval(c *state.Cluster, m state.Member) bool {
-	return !m.Learner && len(c.Voters()) > c.Replicas() && c.AllVotersHealthy() && m.Pod.Drains &&
+	return !m.Learner && c.VoterCount() > c.Replicas() && c.AllVotersHealthy() && m.Pod.Drains &&
 		survivesPodDeletion(c, m) &&
 		quorum.Project(QuorumMembers(c), quorum.Change{Kind: quorum.Stop, Member: m.ID}).Allowed
 }
@@ -36,7 +36,7 @@ func stoppedForRemoval(m state.Member) bool {
 
 // stillDraining reports whether such a member's etcd may still be serving its last requests and watches.
 func stillDraining(c *state.Cluster, m state.Member) bool {
-	return len(c.Voters()) > c.Replicas() && stoppedForRemoval(m) && m.Pod != nil && m.Pod.Drains && m.Pod.Running &&
+	return c.VoterCount() > c.Replicas() && stoppedForRemoval(m) && m.Pod != nil && m.Pod.Drains && m.Pod.Running &&
 		c.Now.Before(m.Pod.GraceEnds) && voterPodEnding(c)
 }
 
@@ -47,15 +47,7 @@ const briefCopy, briefDeletion = 16 << 20, 512 << 20
 // connections, and that is not worth it for a small database.
 func restartsBeforeDefragmentation(c *state.Cluster, m state.Member) bool {
 	large := m.Probe.DBSizeInUse > briefCopy || m.Probe.DBSize > briefDeletion
-	return large && m.Pod.Drains && !c.Ephemeral() && len(c.Voters()) > 1
-}
-
-// awaitsDefragmentation reports whether the member was stopped for that, and has not been readmitted.
-func awaitsDefragmentation(m state.Member) bool {
-	if m.Volume == nil || m.Volume.DefragmentationRestart.Pod == "" {
-		return false
-	}
-	return m.Pod == nil || m.Pod.Terminating || m.Pod.UID != m.Volume.DefragmentationRestart.Pod
+	return large && m.Pod.Drains && !c.Ephemeral() && c.VoterCount() > 1
 }
 
 // voterPodEnding reports whether a voter's Pod is terminating on a node with a working kubelet. The PDB stays raised

@@ -44,7 +44,7 @@ func defragmentation(w *planner) {
 	if len(fragmented) == 0 {
 		return
 	}
-	if len(c.Voters()) == 1 && !ptr.Deref(o.SingleMember, false) {
+	if c.VoterCount() == 1 && !ptr.Deref(o.SingleMember, false) {
 		w.report(reasons.Note(v1alpha1.ReasonDefragmenting, namesOf(fragmented)+" has a lot of unused space in its "+
 			"database file, but defragmenting the only member causes downtime").
 			Suggest(reasons.AllowSingleMemberDefragmentation))
@@ -68,13 +68,13 @@ func rested(c *state.Cluster, m state.Member) bool {
 	if recently(c, m.Defragmentation, defragmentationRest) {
 		return false
 	}
-	return m.Volume == nil || awaitsDefragmentation(m) || withinBudget(c, m, m.Volume.DefragmentationRestart)
+	return m.Volume == nil || m.AwaitsDefragmentation() || withinBudget(c, m, m.Volume.DefragmentationRestart)
 }
 
 // readmit lets a member have clients again once it serves, and its defragmentation is over or has not begun in time.
 // It reports whether it did.
 func (w *planner) readmit(o v1alpha1.Defragmentation) bool {
-	for _, m := range membersThat(w.c, awaitsDefragmentation) {
+	for _, m := range membersThat(w.c, state.Member.AwaitsDefragmentation) {
 		if m.Health == state.Healthy && m.Pod.Ready && !m.Defragmentation.Running {
 			left := m.Pod.ReadySince.Add(defragmentationPatience).Sub(w.c.Now)
 			if !isFragmented(m, o) || !m.Defragmentation.Ended.IsZero() || left <= 0 {
@@ -130,8 +130,8 @@ func (w *planner) defragmentNext(fragmented []state.Member) {
 			ready = append(ready, m)
 		}
 	}
-	if slices.ContainsFunc(w.c.Members, awaitsDefragmentation) {
-		ready = slices.DeleteFunc(ready, func(m state.Member) bool { return !awaitsDefragmentation(m) || !m.Avoided })
+	if slices.ContainsFunc(w.c.Members, state.Member.AwaitsDefragmentation) {
+		ready = slices.DeleteFunc(ready, func(m state.Member) bool { return !m.AwaitsDefragmentation() || !m.Avoided })
 	}
 	if len(ready) > 0 {
 		w.drainAndDefragment(w.lastLeader(ready))
@@ -151,7 +151,7 @@ func (w *planner) drainAndDefragment(m state.Member) {
 		w.report(reasons.Note(n.activity, m.Name+" will be defragmented once "+until).Of(m.Name))
 	}
 	switch {
-	case awaitsDefragmentation(m) || !restartsBeforeDefragmentation(c, m):
+	case m.AwaitsDefragmentation() || !restartsBeforeDefragmentation(c, m):
 		w.defragment(m, n.activity, "much of its database file is unused")
 	case max(len(c.AvoidedSlots), len(toAvoid(c))) >= mostAvoided(c):
 		postponed("the other members can take its clients")

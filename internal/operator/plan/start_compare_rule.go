@@ -25,6 +25,8 @@ func compareData(w *planner) {
 	case len(c.Uncompared()) == 0:
 	case slices.ContainsFunc(c.Voters(), state.Member.TooLargeToCompare):
 		w.recordCompared(c.Uncompared())
+	case slices.ContainsFunc(c.Uncompared(), state.Member.AwaitsDefragmentation):
+		w.recordCompared(membersThat(c, state.Member.AwaitsDefragmentation))
 	case len(hashed) > 1 && c.Agreeing() == len(hashed) && !state.RevisionsConflict(hashed):
 		w.recordCompared(hashed)
 	case len(hashed) > 1 && c.Agreeing() < len(hashed):

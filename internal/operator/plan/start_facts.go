@@ -73,6 +73,8 @@ func skipsInitialCheck(c *state.Cluster, m state.Member) (skips, comparedLater b
 		return false, false
 	case slices.ContainsFunc(peers, state.Member.TooLargeToCompare):
 		return true, false
+	case m.AwaitsDefragmentation():
+		return true, true // from the Pod's second start on
 	default:
 		together := (m.Started || m.RecordedStarted()) && slices.ContainsFunc(peers, down)
 		return together, together
@@ -144,7 +146,7 @@ func Restarted(c *state.Cluster, s steps.DeletePod) (steps.Launch, bool) {
 		if p := m.Pod; p == nil || p.UID != s.UID || p.Terminating || !p.Running && !m.Probe.Answered {
 			continue
 		}
-		if m.Retiring() && len(c.Voters()) > c.Replicas() {
+		if m.Retiring() && c.VoterCount() > c.Replicas() {
 			break
 		}
 		m.Pod = nil

@@ -2,6 +2,7 @@ package plan_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -94,6 +95,7 @@ func TestLaunch_InitialDataComparison(t *testing.T) {
 		"up to 2 GiB of data":                     {cluster: statetest.Formed(3).Database("8Gi", "2Gi", 0, 1, 2).NoPod(1)},
 		"not above":                               {cluster: statetest.Formed(3).Database("8Gi", "2049Mi", 0, 1, 2).NoPod(1), uncompared: true},
 		"only the size of the peers' data counts": {cluster: statetest.Formed(3).Database("8Gi", "4Gi", 1).NoPod(1)},
+		"not before a defragmentation":            {cluster: withoutClients(time.Second).NoPod(1), uncompared: true, later: true},
 		"a new one has no data":                   {cluster: statetest.Ephemeral(3).Replicas(5).Database("8Gi", "4Gi", 0, 1, 2).Learner(3)},
 	} {
 		t.Run(name, func(t *testing.T) {
