@@ -173,7 +173,7 @@ func (s *stage) fragment(ctx context.Context) error {
 	}
 	value := make([]byte, largeValue)
 	_, _ = rand.Read(value) // never fails
-	const writesPerMB = 10 // etcd keeps the last 5,000 writes in memory, so large ones would use it up
+	const writesPerMB = 10  // etcd keeps the last 5,000 writes in memory, so large ones would use it up
 	err = writeAll(ctx, leader.conn, s.options.fragmented*writesPerMB, 16, func(n int) (puts []clientv3.Op) {
 		for i := range valuesPerWrite / writesPerMB {
 			puts = append(puts, clientv3.OpPut(fmt.Sprintf("/fragment/%t/%d/%d", n%3 == 0, n, i), string(value)))
