@@ -133,8 +133,15 @@ type cost struct {
 	Errors map[string]int `json:"errors,omitempty"`
 }
 
-// addTo counts the requests since a moment. The application must have stopped sending.
+// addTo counts what was lost since a moment. The application must have stopped sending.
 func (a *application) addTo(c *cost, since time.Time) {
+	a.addRequestsTo(c, since)
+	if a.session.Ctx().Err() != nil {
+		c.LostSessions++
+	}
+}
+
+func (a *application) addRequestsTo(c *cost, since time.Time) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	lost, answered := a.watchLost, since
@@ -144,6 +151,7 @@ func (a *application) addTo(c *cost, since time.Time) {
 		}
 		if c.Requests++; r.err != nil {
 			c.count(r, a.metTransfer(r))
+			c.Pause = max(c.Pause, r.start.Sub(answered).Seconds()) // the client may never get an answer again
 			continue
 		}
 		pause := max(r.end.Sub(r.start), r.end.Sub(answered))
@@ -154,9 +162,6 @@ func (a *application) addTo(c *cost, since time.Time) {
 	}
 	if lost {
 		c.LostWatches++
-	}
-	if a.session.Ctx().Err() != nil {
-		c.LostSessions++
 	}
 }
 

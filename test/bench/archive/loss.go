@@ -52,7 +52,8 @@ func (b *bench) loseEverything(ctx context.Context) (time.Duration, error) {
 	if err != nil {
 		return 0, err
 	}
-	writing := 2*b.interval + rand.N(b.interval) //nolint:gosec // it chooses a moment
+	// Long enough for an archiver that stores nothing to exceed the gate's limit.
+	writing := 3*b.interval + rand.N(b.interval) //nolint:gosec // it chooses a moment
 	count := int(writing.Seconds() * lossRate)
 	_, acknowledged, err := w.write(ctx, count, lossRate, workers, func(i int) (string, string) {
 		return fmt.Sprintf("key/%08d", i), object(i)
