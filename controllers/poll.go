@@ -18,7 +18,7 @@ const (
 	// busyShare is what each cluster adds to that interval.
 	busyShare = 120 * time.Millisecond
 	// restingShare is what each cluster beyond fewClusters adds to the interval of idle clusters, which limits the total
-	// to about 8 reconciles per second, or a tenth of a core. The interval never exceeds restingLimit.
+	// to between 8 and 10 reconciles per second. The interval never exceeds restingLimit.
 	fewClusters  = 150
 	restingShare = 80 * time.Millisecond
 	restingLimit = 2 * time.Minute
