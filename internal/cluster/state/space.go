@@ -3,13 +3,19 @@ package state
 import (
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// defaultKeepRevisions is how many revisions a compaction under maintenance.compactOnNoSpace keeps.
-const defaultKeepRevisions = 1000
+const (
+	// defaultKeepRevisions is how many revisions a compaction under maintenance.compactOnNoSpace keeps.
+	defaultKeepRevisions = 1000
+	// The default thresholds of maintenance.defragmentation.
+	defaultUnusedPercent = 50
+	defaultMinUnused     = 100 << 20
+)
 
 // Maintenance returns spec.maintenance, or its zero value.
 func (c *Cluster) Maintenance() v1alpha1.MaintenanceSpec {
@@ -100,6 +106,14 @@ func (m Member) Quota() int64 {
 
 // Unused are the bytes of the member's database file that hold no data.
 func (m Member) Unused() int64 { return max(0, m.Probe.DBSize-m.Probe.DBSizeInUse) }
+
+// Fragmented reports whether the member's unused space passes both thresholds for a defragmentation.
+func (c *Cluster) Fragmented(m Member) bool {
+	o := ptr.Deref(c.Maintenance().Defragmentation, v1alpha1.Defragmentation{})
+	least := ptr.Deref(o.MinUnused, *resource.NewQuantity(defaultMinUnused, resource.BinarySI))
+	return m.Probe.Answered && m.Unused() > least.Value() &&
+		100*m.Unused() >= m.Probe.DBSize*int64(ptr.Deref(o.UnusedPercent, defaultUnusedPercent))
+}
 
 // Copies are the temporary files that remain on a volume when the member is killed during a defragmentation. etcd 3.7
 // never deletes them; other minor versions do on startup (server/etcdserver/api/snap/snapshotter.go, cleanupSnapdir).

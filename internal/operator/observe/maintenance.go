@@ -47,6 +47,15 @@ func (o *Observer) recallOperations(c *state.Cluster) {
 	}
 }
 
+// readFragmentation adds since when a member has been fragmented.
+func (o *Observer) readFragmentation(c *state.Cluster) {
+	mem := o.memoryOf(c)
+	if slices.ContainsFunc(c.Members, c.Fragmented) {
+		c.Etcd.FragmentedSince = unbroken(mem.fragmentedSince, c.Now)
+	}
+	mem.fragmentedSince = c.Etcd.FragmentedSince
+}
+
 func operation(o etcd.Operation) state.Operation {
 	s := state.Operation{Running: o.Running, Ended: o.Ended}
 	if o.Err != nil {

@@ -68,3 +68,18 @@ func TestRecallOperations(t *testing.T) {
 		t.Errorf("the compaction is %+v, want %+v", c.Etcd.Compaction, want)
 	}
 }
+
+func TestReadFragmentation_SinceFirstSeen(t *testing.T) {
+	o := &Observer{}
+	at := func(minute int) time.Time { return statetest.Now.Add(time.Duration(minute) * time.Minute) }
+	for minute, step := range []struct {
+		inUse string
+		want  time.Time
+	}{{"900Mi", time.Time{}}, {"100Mi", at(1)}, {"100Mi", at(1)}, {"900Mi", time.Time{}}, {"100Mi", at(4)}} {
+		c := statetest.Formed(3).Database("1Gi", step.inUse, 1).Build()
+		c.Now = at(minute)
+		if o.readFragmentation(c); !c.Etcd.FragmentedSince.Equal(step.want) {
+			t.Errorf("minute %d: fragmented since %s, want %s", minute, c.Etcd.FragmentedSince, step.want)
+		}
+	}
+}

@@ -2,6 +2,7 @@ package observe
 
 import (
 	"sync"
+	"time"
 
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -25,6 +26,8 @@ type clusterMemory struct {
 	releases  releases
 	hashes    shared[hashes]
 	compared  shared[dataHashes]
+
+	fragmentedSince time.Time
 }
 
 func clusterKey(c *state.Cluster) string { return c.Object.Namespace + "/" + c.Object.Name }

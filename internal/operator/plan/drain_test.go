@@ -122,8 +122,13 @@ func TestDrain_BeforeDefragmentation(t *testing.T) {
 	readmits := func(ago time.Duration) []steps.Step {
 		return []steps.Step{steps.Readmit{Volume: m.Volume.Name, Restarted: statetest.Now.Add(-ago)}}
 	}
+	compacted := func(ago time.Duration) func(*state.Cluster) {
+		return func(c *state.Cluster) { c.Etcd.FragmentedSince = c.Now.Add(-ago) }
+	}
 	noted := []string{"Defragmenting of demo-1"}
 	scenarios{
+		"not before etcd checks its hashes":  {cluster: before().PDB(3).With(compacted(time.Minute)), pending: noted},
+		"but right afterward":                {cluster: before().PDB(3).With(compacted(70 * time.Second)), step: restart},
 		"the member is restarted first":      {cluster: before().PDB(3), step: restart},
 		"unless its database is small":       {cluster: before().Database("200Mi", "10Mi", 1), step: defragment(before(), 1)},
 		"at most once an hour":               {cluster: before().PDB(3).Member(1, restartedForDefragmentation(59*time.Minute, ""))},

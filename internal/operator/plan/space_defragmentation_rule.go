@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -17,8 +16,10 @@ import (
 )
 
 const (
-	defaultUnusedPercent = 50
-	defaultMinUnused     = 100 << 20
+	// compactionCheck is how long etcd's leader can take to compare the members' hashes of a compaction: it does so once
+	// a minute (server/etcdserver/server.go, monitorCompactHash). A member that restarts before then has lost its hash,
+	// and keeps its clients waiting while it reads all data again.
+	compactionCheck = 70 * time.Second
 	// defragmentationRest is how long a member is left alone after a defragmentation. If data churns, the space would soon
 	// be used again.
 	defragmentationRest = time.Hour
@@ -35,11 +36,11 @@ func defragmentation(w *planner) {
 	c := w.c
 	o := ptr.Deref(c.Maintenance().Defragmentation, v1alpha1.Defragmentation{})
 	disabled := ptr.Deref(o.Mode, v1alpha1.DefragmentationAutomatic) == v1alpha1.DefragmentationDisabled
-	if w.readmit(o) || disabled || !atRest(w) {
+	if w.readmit() || disabled || !atRest(w) {
 		return
 	}
 	fragmented := membersThat(c, func(m state.Member) bool {
-		return isFragmented(m, o) && (m.Defragmentation.Err != "" || rested(c, m))
+		return c.Fragmented(m) && (m.Defragmentation.Err != "" || rested(c, m))
 	})
 	if len(fragmented) == 0 {
 		return
@@ -73,11 +74,11 @@ func rested(c *state.Cluster, m state.Member) bool {
 
 // readmit lets a member have clients again once it serves, and its defragmentation is over or has not begun in time.
 // It reports whether it did.
-func (w *planner) readmit(o v1alpha1.Defragmentation) bool {
+func (w *planner) readmit() bool {
 	for _, m := range membersThat(w.c, state.Member.AwaitsDefragmentation) {
 		if m.Health == state.Healthy && m.Pod.Ready && !m.Defragmentation.Running {
 			left := m.Pod.ReadySince.Add(defragmentationPatience).Sub(w.c.Now)
-			if !isFragmented(m, o) || !m.Defragmentation.Ended.IsZero() || left <= 0 {
+			if !w.c.Fragmented(m) || !m.Defragmentation.Ended.IsZero() || left <= 0 {
 				w.ensure(steps.Readmit{Volume: m.Volume.Name, Restarted: m.Volume.DefragmentationRestart.At})
 				return true
 			}
@@ -150,13 +151,16 @@ func (w *planner) drainAndDefragment(m state.Member) {
 	postponed := func(until string) {
 		w.report(reasons.Note(n.activity, m.Name+" will be defragmented once "+until).Of(m.Name))
 	}
-	switch {
+	switch checked := c.Etcd.FragmentedSince.Add(compactionCheck); {
 	case m.AwaitsDefragmentation() || !restartsBeforeDefragmentation(c, m):
 		w.defragment(m, n.activity, "much of its database file is unused")
 	case max(len(c.AvoidedSlots), len(toAvoid(c))) >= mostAvoided(c):
 		postponed("the other members can take its clients")
 	case cordoned(c, m) || !survivesPodDeletion(c, m):
 		postponed("its node and its volume allow a restart")
+	case checked.After(c.Now):
+		w.wakeAfter(checked.Sub(c.Now))
+		postponed("etcd has checked the last compaction, which takes about a minute")
 	case !w.awaitsClients(m, quorum.Stop, n) && w.mayInterrupt(m, n.activity, n.why):
 		w.restartOnRecord(m, n, metadata.AnnotationDefragmentationRestart)
 	}
@@ -170,11 +174,4 @@ func atRest(w *planner) bool {
 	})
 	return w.idle() && w.forbidden == 0 && ready && c.Formed() && c.Etcd.Serving &&
 		c.Etcd.Listed && c.AllVotersHealthy() && len(c.Etcd.Alarms) == 0 && !growing(c)
-}
-
-// isFragmented reports whether unused space passes both thresholds.
-func isFragmented(m state.Member, o v1alpha1.Defragmentation) bool {
-	least := ptr.Deref(o.MinUnused, *resource.NewQuantity(defaultMinUnused, resource.BinarySI))
-	return m.Probe.Answered && m.Unused() > least.Value() &&
-		percent(m.Unused(), m.Probe.DBSize) >= int64(ptr.Deref(o.UnusedPercent, defaultUnusedPercent))
 }
