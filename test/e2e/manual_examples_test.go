@@ -61,13 +61,13 @@ func TestExamples_BackUpAndRestore(t *testing.T) {
 func TestExamples_NewClusters(t *testing.T) {
 	t.Parallel()
 	for page, headings := range map[string][]string{
-		"connect": {"Give access", "Try the access"}, "tls": {""}, "network": {""},
+		"connect": {"Give access", "Try the access"}, "tls": {""}, "network": {""}, "kubernetes-datastore": {""},
 		"platforms": {"Spread members across nodes and zones"},
 	} {
 		t.Run(page, func(t *testing.T) {
 			t.Parallel()
 			r := newReader(t)
-			r.edits = append(r.edits, "storage", r.namespace, "web", r.namespace)
+			r.edits = append(r.edits, "storage", r.namespace, "web", r.namespace, "tenant", r.namespace)
 			r.follow("operate/"+page+".md", headings...)
 		})
 	}
