@@ -48,14 +48,19 @@ func (s Server) Serve(ctx context.Context, use func(context.Context) error) erro
 		"--quota-backend-bytes=" + quotaBytes, "--log-outputs=stderr",
 	}, s.Flags...)...)
 	cmd.Stderr = os.Stderr
+	n, err := listenForNotice(s.FirstPort)
+	if err != nil {
+		return err
+	}
+	defer n.close()
 	// While it replays the log, etcd dials the former peers. The Pod's proxy is only for object storage.
-	cmd.Env = append(os.Environ(), "NO_PROXY=*", "no_proxy=*")
+	cmd.Env = append(os.Environ(), "NO_PROXY=*", "no_proxy=*", n.variable())
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("start etcd: %w", err)
 	}
 	ended := make(chan error, 1)
 	go func() { ended <- cmd.Wait() }()
-	if err := ready(ctx, s.url(2)+readyPath, ended); err != nil {
+	if err := ready(ctx, s.url(2)+readyPath, n.received, ended); err != nil {
 		_ = cmd.Process.Kill() // it may have exited already
 		return err
 	}
@@ -85,8 +90,8 @@ func end(cmd *exec.Cmd, ended <-chan error) error {
 	}
 }
 
-// ready waits until etcd serves or has exited.
-func ready(ctx context.Context, url string, ended <-chan error) error {
+// ready waits until etcd has sent its notice and serves, or has exited.
+func ready(ctx context.Context, url string, notified func() bool, ended <-chan error) error {
 	tick := time.NewTicker(readyPoll)
 	defer tick.Stop()
 	for {
@@ -96,7 +101,7 @@ func ready(ctx context.Context, url string, ended <-chan error) error {
 		case err := <-ended:
 			return errors.Join(errors.New("etcd exited before it had read its log"), err)
 		case <-tick.C:
-			if answers(ctx, url) {
+			if notified() && answers(ctx, url) {
 				return nil
 			}
 		}

@@ -4,6 +4,7 @@ package salvage_test
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -108,4 +109,29 @@ func offset(t *testing.T, path, text string) int64 {
 		t.Fatalf("%q is not in %s: %v", text, path, err)
 	}
 	return int64(at)
+}
+
+// killedEtcd saves nothing by itself, and on SIGTERM exits as an etcd does that has not installed its handler yet.
+const killedEtcd = `#!/bin/bash
+%s "$@" --backend-batch-interval=1h &
+trap 'kill -KILL $!; wait; trap - TERM; kill -TERM $$' TERM
+wait
+`
+
+func TestSalvage_FailsUnlessTheWholeLogIsSaved(t *testing.T) {
+	w := newWorld(t, "3.6")
+	w.voters = 1
+	w.Start("a", w.InitialCluster("a"), "--backend-batch-interval=1h")
+	keys := w.write("a", 1)
+	w.Kill("a")
+	job := w.job("a")
+	killed := job
+	killed.Etcd = filepath.Join(t.TempDir(), "etcd")
+	w.must(os.WriteFile(killed.Etcd, fmt.Appendf(nil, killedEtcd, job.Etcd), 0o700))
+	if _, err := salvage.Run(w.ctx(), killed); err == nil || !strings.Contains(err.Error(), "of the log's") {
+		t.Fatalf("the error is %v, want that entries are missing", err)
+	}
+	w.salvage(job)
+	w.startRestored(job)
+	w.has(keys)
 }

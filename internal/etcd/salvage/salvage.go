@@ -139,7 +139,11 @@ func (j Job) prepare(ctx context.Context) (Data, error) {
 		}
 		return j.Fill(ctx, j.near())
 	}
-	if err := j.check(); err != nil {
+	source, err := datadir.Inspect(j.Source)
+	if err != nil {
+		return Data{}, fmt.Errorf("read the data: %w", err)
+	}
+	if err := j.check(source); err != nil {
 		return Data{}, err
 	}
 	if err := datadir.Copy(j.Source, j.copied()); err != nil {
@@ -148,7 +152,7 @@ func (j Job) prepare(ctx context.Context) (Data, error) {
 	if err := datadir.CommitAll(j.copied()); err != nil {
 		return Data{}, err
 	}
-	if err := j.replay(ctx); err != nil {
+	if err := j.replay(ctx, source.LastIndex); err != nil {
 		return Data{}, err
 	}
 	path := datadir.Database(j.copied())
@@ -179,12 +183,9 @@ func (j Job) finished() (state.SalvageReport, bool, error) {
 	return report, true, nil
 }
 
-// check reads the source again to verify that it is what the user approved.
-func (j Job) check() error {
-	r, err := datadir.Inspect(j.Source)
+// check verifies that the source is still what the user approved.
+func (j Job) check(r state.DataReport) error {
 	switch {
-	case err != nil:
-		return fmt.Errorf("read the data: %w", err)
 	case r.Problem != "":
 		return fmt.Errorf("read the data: %s", r.Problem)
 	case j.byHand():
@@ -336,9 +337,18 @@ func syncFile(path string) error {
 }
 
 // replay starts etcd on the copy as the only member, which applies the whole log to the database, and then stops it.
-func (j Job) replay(ctx context.Context) error {
+//
+// Invariant: the log is left behind only if the database is seen to have all of it.
+func (j Job) replay(ctx context.Context, lastIndex uint64) error {
 	s := localetcd.Server{
 		Program: j.Etcd, Dir: j.copied(), FirstPort: j.FirstPort, Flags: []string{"--name=salvage", "--force-new-cluster"},
 	}
-	return s.Serve(ctx, func(context.Context) error { return nil })
+	if err := s.Serve(ctx, func(context.Context) error { return nil }); err != nil {
+		return err
+	}
+	applied, err := datadir.AppliedIndex(datadir.Database(j.copied()))
+	if err == nil && applied < lastIndex {
+		err = fmt.Errorf("etcd stopped after it had saved %d of the log's %d entries", applied, lastIndex)
+	}
+	return err
 }
