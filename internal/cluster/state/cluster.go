@@ -134,9 +134,8 @@ type Etcd struct {
 	FullAt time.Time
 	// Compaction is what the operator remembers of the last compaction that it started.
 	Compaction Operation
-	// FragmentedSince is when the operator first saw a fragmented member, which is usually just after a compaction. It is
-	// zero while there is none.
-	FragmentedSince time.Time
+	// FreedAt is when a compaction was last seen to free space. It is zero while no member is fragmented.
+	FreedAt time.Time
 	// Unmanaged are listed members whose peer URL matches none of the cluster's slots: they were added or changed by hand.
 	// While the list is unknown, they are the voters that were added by hand, according to the members' own lists.
 	Unmanaged []UnmanagedMember

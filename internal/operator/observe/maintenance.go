@@ -3,6 +3,7 @@ package observe
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
@@ -47,13 +48,26 @@ func (o *Observer) recallOperations(c *state.Cluster) {
 	}
 }
 
-// readFragmentation adds since when a member has been fragmented.
-func (o *Observer) readFragmentation(c *state.Cluster) {
-	mem := o.memoryOf(c)
-	if slices.ContainsFunc(c.Members, c.Fragmented) {
-		c.Etcd.FragmentedSince = unbroken(mem.fragmentedSince, c.Now)
+// freed is when the unused space of all members together last reached a new peak, and that peak in bytes.
+type freed struct {
+	at   time.Time
+	peak int64
+}
+
+// readFreed adds when a compaction was last seen to free space, while a member is fragmented. A large compaction runs for
+// minutes. Only a new peak counts, so that frequent compactions cannot put off a defragmentation forever.
+func (o *Observer) readFreed(c *state.Cluster) {
+	last, unused := &o.memoryOf(c).freed, int64(0)
+	for _, m := range c.Members {
+		unused += m.Unused()
 	}
-	mem.fragmentedSince = c.Etcd.FragmentedSince
+	switch noise := last.peak / 50; {
+	case !slices.ContainsFunc(c.Members, c.Fragmented):
+		*last = freed{}
+	case unused > last.peak+noise:
+		*last = freed{at: c.Now, peak: unused}
+	}
+	c.Etcd.FreedAt = last.at
 }
 
 func operation(o etcd.Operation) state.Operation {

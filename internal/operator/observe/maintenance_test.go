@@ -69,17 +69,26 @@ func TestRecallOperations(t *testing.T) {
 	}
 }
 
-func TestReadFragmentation_SinceFirstSeen(t *testing.T) {
+func TestReadFreed_FollowsACompactionToItsEnd(t *testing.T) {
 	o := &Observer{}
 	at := func(minute int) time.Time { return statetest.Now.Add(time.Duration(minute) * time.Minute) }
 	for minute, step := range []struct {
-		inUse string
-		want  time.Time
-	}{{"900Mi", time.Time{}}, {"100Mi", at(1)}, {"100Mi", at(1)}, {"900Mi", time.Time{}}, {"100Mi", at(4)}} {
+		what, inUse string
+		want        time.Time
+	}{
+		{"not fragmented", "900Mi", time.Time{}},
+		{"a compaction runs", "400Mi", at(1)},
+		{"it ends", "100Mi", at(2)},
+		{"a few pages are freed", "99Mi", at(2)},
+		{"clients write", "300Mi", at(2)},
+		{"that is compacted again", "100Mi", at(2)},
+		{"no longer fragmented", "900Mi", time.Time{}},
+		{"fragmented again", "400Mi", at(7)},
+	} {
 		c := statetest.Formed(3).Database("1Gi", step.inUse, 1).Build()
 		c.Now = at(minute)
-		if o.readFragmentation(c); !c.Etcd.FragmentedSince.Equal(step.want) {
-			t.Errorf("minute %d: fragmented since %s, want %s", minute, c.Etcd.FragmentedSince, step.want)
+		if o.readFreed(c); !c.Etcd.FreedAt.Equal(step.want) {
+			t.Errorf("%s: freed at %s, want %s", step.what, c.Etcd.FreedAt, step.want)
 		}
 	}
 }

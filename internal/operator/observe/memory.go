@@ -2,7 +2,6 @@ package observe
 
 import (
 	"sync"
-	"time"
 
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -20,14 +19,13 @@ type clusterMemory struct {
 	lockout   lockout
 	mark      revisionMark
 	fill      fill
+	freed     freed
 	sample    keySample
 	oomKills  oomKills
 	source    sourceMemory
 	releases  releases
 	hashes    shared[hashes]
 	compared  shared[dataHashes]
-
-	fragmentedSince time.Time
 }
 
 func clusterKey(c *state.Cluster) string { return c.Object.Namespace + "/" + c.Object.Name }

@@ -129,7 +129,7 @@ func (o *Observer) Observe(
 	mem.sightings = mem.sightings.apply(c)
 	mem.oomKills = mem.oomKills.apply(c)
 	o.readFill(c)
-	o.readFragmentation(c)
+	o.readFreed(c)
 	o.readLiveness(ctx, c)
 	c.Assess()
 	o.readComparison(c)

@@ -123,7 +123,7 @@ func TestDrain_BeforeDefragmentation(t *testing.T) {
 		return []steps.Step{steps.Readmit{Volume: m.Volume.Name, Restarted: statetest.Now.Add(-ago)}}
 	}
 	compacted := func(ago time.Duration) func(*state.Cluster) {
-		return func(c *state.Cluster) { c.Etcd.FragmentedSince = c.Now.Add(-ago) }
+		return func(c *state.Cluster) { c.Etcd.FreedAt = c.Now.Add(-ago) }
 	}
 	noted := []string{"Defragmenting of demo-1"}
 	scenarios{

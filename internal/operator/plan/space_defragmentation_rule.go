@@ -151,7 +151,7 @@ func (w *planner) drainAndDefragment(m state.Member) {
 	postponed := func(until string) {
 		w.report(reasons.Note(n.activity, m.Name+" will be defragmented once "+until).Of(m.Name))
 	}
-	switch checked := c.Etcd.FragmentedSince.Add(compactionCheck); {
+	switch checked := c.Etcd.FreedAt.Add(compactionCheck); {
 	case m.AwaitsDefragmentation() || !restartsBeforeDefragmentation(c, m):
 		w.defragment(m, n.activity, "much of its database file is unused")
 	case max(len(c.AvoidedSlots), len(toAvoid(c))) >= mostAvoided(c):
