@@ -29,8 +29,9 @@ const (
 	teams  = 20
 	broken = "broken"
 	// hanging is the label of the Secrets whose writes hang, and hangingUsers how many users have such a Secret.
+	// If they could take all workers, the other tenants would wait for minutes.
 	hanging      = "hanging"
-	hangingUsers = 16
+	hangingUsers = 64
 	// stuffedPairs fill a Secret with about 800 kB.
 	stuffedPairs = 1000
 )
@@ -208,6 +209,7 @@ func deadWebhook(address string) *admissionv1.ValidatingWebhookConfiguration {
 		ObjectMeta: metav1.ObjectMeta{Name: hanging},
 		Webhooks: []admissionv1.ValidatingWebhook{{
 			Name: "hanging.example.com", AdmissionReviewVersions: []string{"v1"},
+			TimeoutSeconds: new(int32(30)), // the longest that Kubernetes allows
 			SideEffects:    new(admissionv1.SideEffectClassNone),
 			ClientConfig:   admissionv1.WebhookClientConfig{URL: new("https://" + address)},
 			ObjectSelector: &metav1.LabelSelector{MatchLabels: map[string]string{hanging: "true"}},
