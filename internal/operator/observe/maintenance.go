@@ -54,8 +54,8 @@ type freed struct {
 	peak int64
 }
 
-// readFreed adds when a compaction was last seen to free space, while a member is fragmented. A large compaction runs for
-// minutes. Only a new peak counts, so that frequent compactions cannot put off a defragmentation forever.
+// readFreed adds when a compaction was last seen to free space, while a member is fragmented. A large compaction runs
+// for minutes. Only a new peak counts, so that frequent compactions cannot put off a defragmentation forever.
 func (o *Observer) readFreed(c *state.Cluster) {
 	last, unused := &o.memoryOf(c).freed, int64(0)
 	for _, m := range c.Members {
