@@ -40,10 +40,10 @@ func (a *answers) askHistory(ctx context.Context, c *state.Cluster, client etcd.
 
 // recallOperations adds what is remembered of the long calls in the background.
 func (o *Observer) recallOperations(c *state.Cluster) {
-	c.Etcd.Compaction = operation(o.Operations.Of(clusterKey(c), CompactionKey))
+	c.Etcd.Compaction = operation(o.Operations.Of(clusterKey(c), CompactionKey), c.Now)
 	for i := range c.Members {
 		if m := &c.Members[i]; m.Pod != nil {
-			m.Defragmentation = operation(o.Operations.Of(clusterKey(c), string(m.Pod.UID)))
+			m.Defragmentation = operation(o.Operations.Of(clusterKey(c), string(m.Pod.UID)), c.Now)
 		}
 	}
 }
@@ -70,7 +70,12 @@ func (o *Observer) readFreed(c *state.Cluster) {
 	c.Etcd.FreedAt = last.at
 }
 
-func operation(o etcd.Operation) state.Operation {
+// operation returns the state of a call at the start of the observation. One that ended later still counts as running,
+// because the members may have been asked while it blocked them. Its end triggers another observation.
+func operation(o etcd.Operation, began time.Time) state.Operation {
+	if o.Ended.After(began) {
+		return state.Operation{Running: true}
+	}
 	s := state.Operation{Running: o.Running, Ended: o.Ended}
 	if o.Err != nil {
 		s.Err = etcd.Reason(o.Err)

@@ -67,6 +67,11 @@ func TestRecallOperations(t *testing.T) {
 	if want := (state.Operation{Ended: statetest.Now, Err: "request timed out"}); c.Etcd.Compaction != want {
 		t.Errorf("the compaction is %+v, want %+v", c.Etcd.Compaction, want)
 	}
+	c.Now = c.Now.Add(-time.Second)
+	(&Observer{Operations: ops}).recallOperations(c)
+	if want := (state.Operation{Running: true}); c.Etcd.Compaction != want {
+		t.Errorf("a compaction that ended during the observation is %+v, want %+v", c.Etcd.Compaction, want)
+	}
 }
 
 func TestReadFreed_FollowsACompactionToItsEnd(t *testing.T) {
