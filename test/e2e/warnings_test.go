@@ -39,7 +39,18 @@ func (c *cluster) runsPlugin(command string, words ...string) string {
 	return c.pluginSays(c.plugin(), append([]string{"--kubeconfig", c.Kubeconfig()}, strings.Fields(command)...), words...)
 }
 
-// leak writes new keys of 1 MiB until the status gives this reason, and at most so many.
+// filler returns new keys that take 1 MiB of a database. Large values would leave so many free pages that the file
+// reaches the quota before the data causes a warning.
+func filler(n int) []clientv3.Op {
+	const keys, overhead = 128, 256
+	ops := make([]clientv3.Op, keys)
+	for i := range ops {
+		ops[i] = clientv3.OpPut(fmt.Sprintf("/filler/%d-%d", n, i), strings.Repeat("x", mebibyte/keys-overhead))
+	}
+	return ops
+}
+
+// leak writes 1 MiB at a time until the status gives this reason, and at most so often.
 func (c *cluster) leak(first, most int, reason string) *v1alpha1.EtcdCluster {
 	c.t.Helper()
 	etcd, err := c.members.Client(c.ctx, "demo-0")
@@ -47,7 +58,7 @@ func (c *cluster) leak(first, most int, reason string) *v1alpha1.EtcdCluster {
 	next := first
 	c.eventually("writing until "+reason, settle, func(ctx context.Context) string {
 		for next < first+most {
-			if _, err := etcd.Put(ctx, fmt.Sprint("/filler/", next), strings.Repeat("x", mebibyte)); err != nil {
+			if _, err := etcd.Txn(ctx).Then(filler(next)...).Commit(); err != nil {
 				break // during a defragmentation, or for good
 			}
 			next++
