@@ -110,15 +110,18 @@ func Compare(granted []Permission, requests []Request) Findings {
 	return f
 }
 
-// passing tells of a refusal that no right would have prevented: in a namespace that ends, by a quota, of a volume
-// whose storage class permits no expansion, of more cpu than the Pod's node has, of a missing PriorityClass, and within
-// half a minute after the CRD was installed, while the plugin that guards owner references does not know the kind yet
-// (OwnerReferencesPermissionEnforcement).
+// passing reports whether no permission would have prevented a refusal.
 func passing(refused string) bool {
-	return strings.HasSuffix(refused, "because it is being terminated") ||
-		strings.Contains(refused, "exceeded quota: ") ||
-		strings.Contains(refused, "no PriorityClass with name ") ||
-		strings.Contains(refused, "only dynamically provisioned pvc can be resized") ||
-		strings.Contains(refused, "node didn't have enough allocatable resources") ||
-		strings.Contains(refused, "cannot find RESTMapping for APIVersion quorate.dev/")
+	return slices.ContainsFunc([]string{
+		"because it is being terminated", // the namespace
+		// Tests cause these on purpose.
+		"exceeded quota: ",
+		"minimum memory usage per Container", // a LimitRange
+		"ValidatingAdmissionPolicy 'e2e-",    // never one of Quorate's policies
+		"no PriorityClass with name ",
+		"only dynamically provisioned pvc can be resized",
+		"node didn't have enough allocatable resources",
+		// OwnerReferencesPermissionEnforcement learns of a new CRD within half a minute.
+		"cannot find RESTMapping for APIVersion quorate.dev/",
+	}, func(text string) bool { return strings.Contains(refused, text) })
 }

@@ -103,6 +103,16 @@ func TestCompare_PermissionsAndRequests(t *testing.T) {
 					`node didn't have enough allocatable resources: cpu, requested: 4000000, allocatable: 2000`),
 			},
 		},
+		"refusals by a test's LimitRange or admission policy": {
+			everywhere: []rbacv1.PolicyRule{rule("get", "", "pods")},
+			requests: []Request{
+				getPod,
+				refused(asked("create", "", "pods", "shop", ""), `pods "demo-volume-holder" is forbidden: `+
+					`[minimum memory usage per Container is 128Mi, but request is 100Mi]`),
+				refused(asked("create", "", "services", "shop", ""), `services "old" is forbidden: `+
+					`ValidatingAdmissionPolicy 'e2e-43cd31f1' with binding 'e2e-43cd31f1' denied request: not allowed`),
+			},
+		},
 		"a request before the API server knows the owner's kind": {
 			everywhere: []rbacv1.PolicyRule{rule("get", "", "pods")},
 			requests: []Request{getPod, refused(asked("create", "", "secrets", "shop", ""),
