@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -50,6 +51,31 @@ func TestScale_StuckLearnerReportedAndRemoved(t *testing.T) {
 	c.onlyVolumesOfMembers()
 	w.nothingLost()
 	w.gapAtMost(tolerable)
+}
+
+func TestScale_LearnerWithoutSnapshotAddedAgain(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.localOnly()
+	c := w.create("demo", spec(1, withTLS(mode(v1alpha1.TLSDisabled))))
+	c.ready()
+	kept := []data{c.fill(), c.fill(), c.fill()} // after 100 log entries, a new member needs a snapshot
+	undo, err := c.HangSnapshots(c.ctx, c.namespace, "demo-0")
+	c.must(err)
+	t.Cleanup(func() { _ = undo() }) // the test checks the error of its own call
+	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Replicas = ptr.To[int32](3) })
+	c.await("waiting until the learner is removed", func(obj *v1alpha1.EtcdCluster) string {
+		if strings.Contains(fmt.Sprint(obj.Status.Recent), "the leader's snapshot never reached it") {
+			return ""
+		}
+		return framework.ShortStatus(obj)
+	})
+	c.must(undo())
+	c.ready()
+	c.onlyVolumesOfMembers()
+	for _, d := range kept {
+		c.holds(d)
+	}
 }
 
 // sameMembers checks that etcd lists the same members as before.

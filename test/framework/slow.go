@@ -102,6 +102,14 @@ func (e *Environment) BlockPort(ctx context.Context, namespace, name string, por
 		fmt.Sprintf("input ip saddr %s tcp sport %d", from, port))
 }
 
+// HangSnapshots silences each connection on which the Pod sends a POST request to a peer in plain text, as if its
+// node had died. Raft's streams are GET requests, and keep working.
+func (e *Environment) HangSnapshots(ctx context.Context, namespace, name string) (Undo, error) {
+	// The payload follows a TCP header of 32 bytes.
+	return e.drop(ctx, namespace, name, "snapshots",
+		fmt.Sprintf("output tcp dport 2380 @th,256,32 %#x ct mark set 1", "POST"), "input ct mark 1")
+}
+
 // drop drops the packets that match, in an nftables table of its own. A match begins with "input" or "output".
 func (e *Environment) drop(ctx context.Context, namespace, name, table string, matches ...string) (Undo, error) {
 	add, remove := dropRules(table, matches)

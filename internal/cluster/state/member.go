@@ -85,6 +85,10 @@ func (m Member) RecordedStarted() bool {
 	return m.Pod != nil && m.Pod.Started
 }
 
+// NeverAnswered reports whether the member has yet to answer a request. Started says less: a new member publishes its
+// name before it receives the snapshot.
+func (m Member) NeverAnswered() bool { return !m.RecordedStarted() && !m.Probe.Answered }
+
 // Retiring reports whether the member's removal was recorded, and is not finished or withdrawn.
 func (m Member) Retiring() bool {
 	if m.Volume != nil {

@@ -146,7 +146,7 @@ func mayReplace(c *state.Cluster, m state.Member) bool {
 // neverJoined reports whether the member is a learner that has not received the cluster's data. Replacing it loses
 // nothing, and also resets the leader's connections to it, which a restart does not.
 func neverJoined(c *state.Cluster, m state.Member) bool {
-	return c.Etcd.Listed && m.Learner && !m.Started && !requested(c, m)
+	return c.Etcd.Listed && m.Learner && m.NeverAnswered() && !requested(c, m)
 }
 
 // busy reports whether the member is known to be working on its database: loading, defragmenting or receiving it.

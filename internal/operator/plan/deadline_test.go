@@ -116,7 +116,7 @@ func TestNoProgress_PostponedByCauseInGracePeriod(t *testing.T) {
 }
 
 func TestLearner_NoSnapshotReplacedOnRequest(t *testing.T) {
-	waiting := func(m *state.Member) { m.Started, m.Peer = false, state.PeerActive }
+	waiting := func(m *state.Member) { m.Started, m.Peer = true, state.PeerActive }
 	c := silenced(statetest.Formed(2).Replicas(3).Learner(2).Launch(2).Run(2), alive(""), 2).Member(2, waiting).Build()
 	c.Progressed = c.Now.Add(-reasons.NoProgressAfter)
 	problems := plan.Next(c).Problems.Warnings()
@@ -141,7 +141,7 @@ func TestLearner_NoSnapshotAddedAgain(t *testing.T) {
 		"a long transfer":            {alive("receiving a snapshot"), false, 0},
 	} {
 		b := silenced(statetest.Formed(2).Replicas(3).Learner(2).Launch(2).Run(2), row.process, 2)
-		c := b.Member(2, func(m *state.Member) { m.Started, m.Peer = false, state.PeerActive }).Build()
+		c := b.Member(2, func(m *state.Member) { m.Started, m.Peer = true, state.PeerActive }).Build()
 		for range row.failed {
 			c.Leftovers.Volumes = append(c.Leftovers.Volumes, state.Volume{Slot: 2, Retired: true})
 		}

@@ -55,7 +55,7 @@ func learnerUnwanted(c *state.Cluster, l state.Member) string {
 	if why := cmp.Or(otherClass(c, l.Volume), strandedByCordon(c, l)); why != "" {
 		return why
 	}
-	if requested(c, l) && !l.Started {
+	if requested(c, l) && l.NeverAnswered() {
 		return "its replacement was requested, and it has not joined yet"
 	}
 	if starved(c, l) {
@@ -78,7 +78,7 @@ func starved(c *state.Cluster, l state.Member) bool {
 		failed += rank(v.Slot == l.Slot && !v.Started)
 	}
 	since := l.Process.EmptySince
-	return !l.Started && l.Peer == state.PeerActive && !since.IsZero() && c.Now.Sub(since) >= staleAddress &&
+	return l.NeverAnswered() && l.Peer == state.PeerActive && !since.IsZero() && c.Now.Sub(since) >= staleAddress &&
 		failed < attempts
 }
 
