@@ -85,7 +85,7 @@ func (m Member) RecordedStarted() bool {
 	return m.Pod != nil && m.Pod.Started
 }
 
-// NeverAnswered reports whether the member has yet to answer a request. Started says less: a new member publishes its
+// NeverAnswered reports whether the member has never responded. Started proves less: a new member publishes its
 // name before it receives the snapshot.
 func (m Member) NeverAnswered() bool { return !m.RecordedStarted() && !m.Probe.Answered }
 
