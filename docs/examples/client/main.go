@@ -78,7 +78,7 @@ func lead(ctx context.Context, client *clientv3.Client) error {
 		return err
 	}
 	log.Println("acquired the lock")
-	entries, err := client.Get(ctx, prefix, clientv3.WithPrefix(), clientv3.WithCountOnly())
+	entries, err := read(ctx, client, clientv3.WithCountOnly())
 	if err != nil {
 		return err
 	}
@@ -111,9 +111,16 @@ func create(ctx context.Context, client *clientv3.Client, mutex *concurrency.Mut
 	return err == nil && response.Succeeded, err
 }
 
+// read returns the entries.
+func read(ctx context.Context, client *clientv3.Client, options ...clientv3.OpOption) (*clientv3.GetResponse, error) {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	return client.Get(ctx, prefix, append(options, clientv3.WithPrefix())...)
+}
+
 // listAndWatch reads the current entries, and then every change. It returns when the caller has to list again.
 func listAndWatch(ctx context.Context, client *clientv3.Client) error {
-	list, err := client.Get(ctx, prefix, clientv3.WithPrefix())
+	list, err := read(ctx, client)
 	if err != nil {
 		return err
 	}
