@@ -1,5 +1,5 @@
 # A cluster, its backup and one application's user, as docs/operate/production.md recommends. Change the lines marked
-# EDIT. The cluster starts once these two Secrets exist. Keep copies of both outside this Kubernetes cluster:
+# EDIT. Apply it, then create these two Secrets, which the cluster waits for. Keep copies outside Kubernetes:
 #   kubectl -n shop create secret generic s3 --from-literal=AWS_ACCESS_KEY_ID=... --from-literal=AWS_SECRET_ACCESS_KEY=...
 #   age-keygen -o identity && kubectl -n shop create secret generic backup-key --from-file=identity
 apiVersion: v1
