@@ -17,7 +17,7 @@ const (
 	CoreDNSVersion     = "1.15.0"
 	CertManagerVersion = "v1.21.2"
 	// DefaultEtcdVersion is what the control plane runs on, and what the operator gives new clusters.
-	DefaultEtcdVersion = "3.6.17"
+	DefaultEtcdVersion = "3.6.18"
 )
 
 // EtcdVersions are the etcd releases that can be compiled for the nodes: the newest ones and the former ones.
@@ -26,11 +26,11 @@ func EtcdVersions() []string {
 }
 
 // NewestEtcdVersions has the newest release of each minor version.
-func NewestEtcdVersions() []string { return []string{"3.5.36", DefaultEtcdVersion, "3.7.4"} }
+func NewestEtcdVersions() []string { return []string{"3.5.37", DefaultEtcdVersion, "3.7.5"} }
 
 // formerEtcdVersions are those from which tests upgrade, and which manifests of the operator's first release name. The
 // module of each is named after the whole version, as in tools/etcd-3.6.16; that of the newest is tools/etcd-3.6.
-func formerEtcdVersions() []string { return []string{"3.5.35", "3.6.16", "3.7.3"} }
+func formerEtcdVersions() []string { return []string{"3.5.35", "3.6.16", "3.6.17", "3.7.3"} }
 
 // binaries is one set of programs that are built together from one module.
 type binaries struct {
