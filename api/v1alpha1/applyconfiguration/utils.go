@@ -116,6 +116,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.QuorumLossStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("QuorumStatus"):
 		return &apiv1alpha1.QuorumStatusApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("RecoverySource"):
+		return &apiv1alpha1.RecoverySourceApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("RecoverySpec"):
 		return &apiv1alpha1.RecoverySpecApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("RepairSpec"):

@@ -3173,9 +3173,20 @@ spec:
                     maxItems: 16
                     type: array
                     x-kubernetes-list-type: set
+                  leasedKeys:
+                    description: |-
+                      leasedKeys is what happens to keys that have a lease, such as locks and leader keys. Restore, the default, keeps
+                      them, which can return a lock to a former holder if the source lacks the last writes. Drop leaves them out, as if
+                      all leases had expired.
+                    enum:
+                    - Restore
+                    - Drop
+                    - ""
+                    type: string
                   quorumLossID:
-                    description: quorumLossID is the value of status.quorumLoss.id.
-                      Setting it approves the plan shown there.
+                    description: |-
+                      quorumLossID is the value of status.quorumLoss.id. Setting it approves the plan shown there. To recover from
+                      another source, use its id in status.quorumLoss.sources.
                     maxLength: 16
                     minLength: 16
                     type: string
@@ -4680,13 +4691,13 @@ spec:
                   lost their data. It shows the recovery plan.
                 properties:
                   chosen:
-                    description: chosen is the survivor with the newest log, from
-                      which the cluster is rebuilt. Unset if no data is left.
+                    description: chosen is the survivor from which the cluster is
+                      rebuilt. Unset if the source is not a survivor.
                     type: string
                   id:
                     description: |-
                       id identifies this quorum loss. Copy it to spec.recovery.quorumLossID to approve the plan. It changes whenever
-                      the evidence changes.
+                      the evidence changes. If no source is proposed, use the id of one of the sources instead.
                     maxLength: 16
                     minLength: 16
                     type: string
@@ -4755,6 +4766,80 @@ spec:
                   recovering:
                     description: recovering is true while the approved plan is running.
                     type: boolean
+                  source:
+                    description: source is the name of the source that the plan uses.
+                      Unset if the operator proposes none.
+                    type: string
+                  sources:
+                    description: sources lists the volumes and archives that may hold
+                      the cluster's data, best first.
+                    items:
+                      description: RecoverySource is a volume or an archive that may
+                        hold the cluster's data.
+                      properties:
+                        checked:
+                          description: checked names the independent witnesses that
+                            its keys were compared with, or is "not checked".
+                          type: string
+                        id:
+                          description: id approves a recovery from this source when
+                            copied to spec.recovery.quorumLossID. Unset if it cannot
+                            be used.
+                          type: string
+                        keys:
+                          description: keys is the number of keys at that revision.
+                          format: int64
+                          type: integer
+                        leasedKeys:
+                          description: leasedKeys is how many of them have a lease.
+                          format: int64
+                          type: integer
+                        loses:
+                          description: loses describes what a recovery from this source
+                            gives up.
+                          type: string
+                        name:
+                          description: |-
+                            name is the name of a member, the name of a PVC that belongs to no member, archive/NAME, or "empty" for a start
+                            without data.
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                        reason:
+                          description: reason explains why it cannot be used, or what
+                            else to know before choosing it.
+                          type: string
+                        revision:
+                          description: revision is the last etcd revision that it
+                            holds.
+                          format: int64
+                          type: integer
+                        state:
+                          description: |-
+                            state is the result of the inspection. Only a Good source is proposed. A Disputed one differs from another, and
+                            nothing shows which is right. A Contradicted one is wrong according to a witness. Unknown means that it could not
+                            be read, and Failed that a recovery from it has failed.
+                          enum:
+                          - Good
+                          - Disputed
+                          - Contradicted
+                          - Damaged
+                          - Empty
+                          - Unknown
+                          - Failed
+                          type: string
+                        time:
+                          description: time is when the cluster was last known to
+                            be at that revision. Only an archive records it.
+                          format: date-time
+                          type: string
+                      required:
+                      - name
+                      - state
+                      type: object
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: atomic
                   survivors:
                     description: survivors lists the members that still have their
                       data, with the position of their write-ahead logs.
@@ -5125,7 +5210,7 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
             type: object
-        title: EtcdCluster, schema revision 9
+        title: EtcdCluster, schema revision 10
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must be a DNS-1035 label (lower-case letters, digits

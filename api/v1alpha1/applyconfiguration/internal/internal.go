@@ -1092,6 +1092,15 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: recovering
       type:
         scalar: boolean
+    - name: source
+      type:
+        scalar: string
+    - name: sources
+      type:
+        list:
+          elementType:
+            namedType: com.github.quorate.quorate.api.v1alpha1.RecoverySource
+          elementRelationship: atomic
     - name: survivors
       type:
         list:
@@ -1126,6 +1135,39 @@ var schemaYAML = typed.YAMLObject(`types:
         scalar: numeric
 - name: com.github.quorate.quorate.api.v1alpha1.ReclaimPolicy
   scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.RecoverySource
+  map:
+    fields:
+    - name: checked
+      type:
+        scalar: string
+    - name: id
+      type:
+        scalar: string
+    - name: keys
+      type:
+        scalar: numeric
+    - name: leasedKeys
+      type:
+        scalar: numeric
+    - name: loses
+      type:
+        scalar: string
+    - name: name
+      type:
+        scalar: string
+    - name: reason
+      type:
+        scalar: string
+    - name: revision
+      type:
+        scalar: numeric
+    - name: state
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.SourceState
+    - name: time
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: com.github.quorate.quorate.api.v1alpha1.RecoverySpec
   map:
     fields:
@@ -1135,6 +1177,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             scalar: string
           elementRelationship: associative
+    - name: leasedKeys
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.LeasedKeys
     - name: quorumLossID
       type:
         scalar: string
@@ -1267,6 +1312,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: serviceAccountName
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.SourceState
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.StorageSpec
   map:
     fields:

@@ -125,7 +125,7 @@ var everySpecField = []specEdits{
 		"maintenance.defragmentation.mode": "Disabled", "maintenance.defragmentation.unusedPercent": "70",
 		"maintenance.defragmentation.minUnused": "1Gi", "maintenance.defragmentation.singleMember": "true",
 		"maintenance.compactOnNoSpace": "true", "maintenance.keepRevisions": "5000",
-		"recovery.quorumLossID": "fedcba9876543210", "recovery.confirmMissing": "[demo-1]",
+		"recovery.quorumLossID": "fedcba9876543210", "recovery.confirmMissing": "[demo-1]", "recovery.leasedKeys": "Drop",
 	}},
 	{elsewhere: "the deletion of the cluster", to: map[string]string{"deletionProtection": "true"}},
 	{elsewhere: "the restore Pod", from: "restore: {from: {archiveName: a}}", to: map[string]string{

@@ -8,8 +8,12 @@ package v1alpha1
 // QuorumLossStatus describes a permanent loss of quorum and the proposed recovery.
 type QuorumLossStatusApplyConfiguration struct {
 	// id identifies this quorum loss. Copy it to spec.recovery.quorumLossID to approve the plan. It changes whenever
-	// the evidence changes.
+	// the evidence changes. If no source is proposed, use the id of one of the sources instead.
 	ID *string `json:"id,omitempty"`
+	// source is the name of the source that the plan uses. Unset if the operator proposes none.
+	Source *string `json:"source,omitempty"`
+	// sources lists the volumes and archives that may hold the cluster's data, best first.
+	Sources []RecoverySourceApplyConfiguration `json:"sources,omitempty"`
 	// survivors lists the members that still have their data, with the position of their write-ahead logs.
 	Survivors []SurvivorStatusApplyConfiguration `json:"survivors,omitempty"`
 	// missing lists the voters that have lost their data.
@@ -17,7 +21,7 @@ type QuorumLossStatusApplyConfiguration struct {
 	// rebound is true if data came back on other PersistentVolumes, for example from Velero or CSI snapshots. While
 	// restored members still serve, survivors and chosen are not set: the logs are compared after you agree.
 	Rebound *bool `json:"rebound,omitempty"`
-	// chosen is the survivor with the newest log, from which the cluster is rebuilt. Unset if no data is left.
+	// chosen is the survivor from which the cluster is rebuilt. Unset if the source is not a survivor.
 	Chosen *string `json:"chosen,omitempty"`
 	// plan lists the steps that the operator takes once you approve.
 	Plan []string `json:"plan,omitempty"`
@@ -38,6 +42,27 @@ func QuorumLossStatus() *QuorumLossStatusApplyConfiguration {
 // If called multiple times, the ID field is set to the value of the last call.
 func (b *QuorumLossStatusApplyConfiguration) WithID(value string) *QuorumLossStatusApplyConfiguration {
 	b.ID = &value
+	return b
+}
+
+// WithSource sets the Source field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Source field is set to the value of the last call.
+func (b *QuorumLossStatusApplyConfiguration) WithSource(value string) *QuorumLossStatusApplyConfiguration {
+	b.Source = &value
+	return b
+}
+
+// WithSources adds the given value to the Sources field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Sources field.
+func (b *QuorumLossStatusApplyConfiguration) WithSources(values ...*RecoverySourceApplyConfiguration) *QuorumLossStatusApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithSources")
+		}
+		b.Sources = append(b.Sources, *values[i])
+	}
 	return b
 }
 

@@ -2,17 +2,26 @@
 
 package v1alpha1
 
+import (
+	apiv1alpha1 "github.com/quorate/quorate/api/v1alpha1"
+)
+
 // RecoverySpecApplyConfiguration represents a declarative configuration of the RecoverySpec type for use
 // with apply.
 //
 // RecoverySpec approves disaster recovery after a majority of members have lost their data. It applies once, and only
 // to the quorum loss that it identifies.
 type RecoverySpecApplyConfiguration struct {
-	// quorumLossID is the value of status.quorumLoss.id. Setting it approves the plan shown there.
+	// quorumLossID is the value of status.quorumLoss.id. Setting it approves the plan shown there. To recover from
+	// another source, use its id in status.quorumLoss.sources.
 	QuorumLossID *string `json:"quorumLossID,omitempty"`
 	// confirmMissing lists the members in status.quorumLoss.missing that are not fenced. List a member only after you
 	// have made sure that it can never run again.
 	ConfirmMissing []string `json:"confirmMissing,omitempty"`
+	// leasedKeys is what happens to keys that have a lease, such as locks and leader keys. Restore, the default, keeps
+	// them, which can return a lock to a former holder if the source lacks the last writes. Drop leaves them out, as if
+	// all leases had expired.
+	LeasedKeys *apiv1alpha1.LeasedKeys `json:"leasedKeys,omitempty"`
 }
 
 // RecoverySpecApplyConfiguration constructs a declarative configuration of the RecoverySpec type for use with
@@ -36,5 +45,13 @@ func (b *RecoverySpecApplyConfiguration) WithConfirmMissing(values ...string) *R
 	for i := range values {
 		b.ConfirmMissing = append(b.ConfirmMissing, values[i])
 	}
+	return b
+}
+
+// WithLeasedKeys sets the LeasedKeys field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the LeasedKeys field is set to the value of the last call.
+func (b *RecoverySpecApplyConfiguration) WithLeasedKeys(value apiv1alpha1.LeasedKeys) *RecoverySpecApplyConfiguration {
+	b.LeasedKeys = &value
 	return b
 }
