@@ -9,52 +9,6 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
-// DataReport is what an inspection found in a member's data directory. It is the Pod's termination message, in JSON.
-type DataReport struct {
-	// Empty reports whether there is no write-ahead log, which means that the data was wiped.
-	Empty bool `json:"empty,omitempty"`
-	// Problem says why the log cannot be read. Then the other fields mean nothing.
-	Problem string `json:"problem,omitempty"`
-	// ClusterID and MemberID of the member that wrote the log.
-	ClusterID uint64 `json:"clusterID,omitempty"`
-	MemberID  uint64 `json:"memberID,omitempty"`
-	// Term and Commit that the member recorded last.
-	Term   uint64 `json:"term,omitempty"`
-	Commit uint64 `json:"commit,omitempty"`
-	// LastTerm and LastIndex of the last entry of the log, by which raft compares logs.
-	LastTerm  uint64 `json:"lastTerm,omitempty"`
-	LastIndex uint64 `json:"lastIndex,omitempty"`
-	// Voters at the end of the log.
-	Voters []uint64 `json:"voters,omitempty"`
-	// Names of members by their IDs, as far as they could be read.
-	Names map[uint64]string `json:"names,omitempty"`
-}
-
-// DataDigest summarizes the keys of a database at its latest revision.
-type DataDigest struct {
-	Revision int64 `json:"revision"`
-	Keys     int   `json:"keys"`
-	// Hash over all keys with their values and leases.
-	Hash string `json:"hash"`
-}
-
-// SalvageReport is the result of a salvage. It is the Pod's termination message, in JSON.
-type SalvageReport struct {
-	// QuorumLossID of the loss that the data was salvaged from.
-	QuorumLossID string `json:"quorumLossID"`
-	// Digest of the data. It was the same before and after the restore.
-	Digest DataDigest `json:"digest"`
-	// State describes the point in time that was restored from a backup.
-	State string `json:"state,omitempty"`
-	// Empty reports whether the archive held no backup, so that the database is new.
-	Empty bool `json:"empty,omitempty"`
-	// Source describes the running etcd that the data was copied from, if any.
-	Source *SourceReport `json:"source,omitempty"`
-}
-
-// ExitRefused is the exit code of a restore that cannot succeed until an administrator acts.
-const ExitRefused = 3
-
 // QuorumLoss is the proof that a majority of the voters has permanently lost its data, and what remains to recover
 // from.
 type QuorumLoss struct {

@@ -1,0 +1,100 @@
+package state
+
+import (
+	"fmt"
+	"time"
+)
+
+// DataReport is what an inspection found in a member's data directory or in an archive. It is the Pod's termination
+// message, in JSON. At most one of Empty, Problem and Unknown is set.
+type DataReport struct {
+	// Empty reports whether everything could be read, and there is neither a write-ahead log nor a key.
+	Empty bool `json:"empty,omitempty"`
+	// Problem says how the data is damaged. It cannot be salvaged. The log is still described if it could be read.
+	Problem string `json:"problem,omitempty"`
+	// Unknown says why the data could not be judged. Another inspection may succeed.
+	Unknown string `json:"unknown,omitempty"`
+	// Incomplete says what is wrong with the write-ahead log of data that can be salvaged. Its last writes may be
+	// missing, and its member must not start on it.
+	Incomplete string `json:"incomplete,omitempty"`
+	// ClusterID and MemberID of the member that wrote the log. They are 0 for a database without a log.
+	ClusterID uint64 `json:"clusterID,omitempty"`
+	MemberID  uint64 `json:"memberID,omitempty"`
+	// Term and Commit that the member recorded last.
+	Term   uint64 `json:"term,omitempty"`
+	Commit uint64 `json:"commit,omitempty"`
+	// LastTerm and LastIndex of the last entry that a salvage keeps, by which raft compares logs.
+	LastTerm  uint64 `json:"lastTerm,omitempty"`
+	LastIndex uint64 `json:"lastIndex,omitempty"`
+	// Voters after that entry.
+	Voters []uint64 `json:"voters,omitempty"`
+	// Names of members by their IDs, as far as they could be read.
+	Names map[uint64]string `json:"names,omitempty"`
+	// Minor is the cluster version that the database records, such as 3.6; empty if it records none.
+	Minor string `json:"minor,omitempty"`
+	// Lineage is set for an archive.
+	Lineage string `json:"lineage,omitempty"`
+	// Time is when the cluster had this state. Only an archive knows it.
+	Time time.Time `json:"time,omitzero"`
+	// Fingerprint describes the keys that a recovery from this source starts with.
+	Fingerprint
+}
+
+// Good reports whether a cluster can start from the data. It does not mean that a witness confirms it.
+func (r DataReport) Good() bool { return !r.Empty && r.Problem == "" && r.Unknown == "" }
+
+// Fingerprint describes the keys of a source so that it can be compared with sources at other revisions.
+type Fingerprint struct {
+	// Revision is at least 1, except in the reports of earlier releases. Keys is the number of keys at it.
+	Revision int64 `json:"revision,omitempty"`
+	Keys     int   `json:"keys,omitempty"`
+	// Leased is how many of the keys have a lease.
+	Leased int `json:"leased,omitempty"`
+	// Uncommitted is how many of the last revisions, at most, come from entries that were not known to be committed.
+	Uncommitted int64 `json:"uncommitted,omitempty"`
+	// Logged is how many of the last revisions the source's own write-ahead log confirms.
+	Logged int64 `json:"logged,omitempty"`
+	// Hashes cover all keys that existed at a revision, with their values, versions and leases. A compaction limits the
+	// revisions, but changes no hash.
+	Hashes map[int64]uint32 `json:"hashes,omitempty"`
+}
+
+// Committed is a revision up to which the source has only writes that the cluster committed.
+func (f Fingerprint) Committed() int64 { return f.Revision - f.Uncommitted }
+
+// Content identifies the keys at the last revision. It is empty if they are not known.
+func (f Fingerprint) Content() string {
+	if f.Revision == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%d-%d-%08x", f.Revision, f.Keys, f.Hashes[f.Revision])
+}
+
+// DataDigest summarizes the keys of a database at its latest revision.
+type DataDigest struct {
+	Revision int64 `json:"revision"`
+	Keys     int   `json:"keys"`
+	// Hash over all keys with their values and leases.
+	Hash string `json:"hash"`
+}
+
+// SalvageReport is the result of a salvage. It is the Pod's termination message, in JSON.
+type SalvageReport struct {
+	// QuorumLossID of the loss that the data was salvaged from.
+	QuorumLossID string `json:"quorumLossID"`
+	// Digest of the data. It describes the result, and does not show that the source was intact.
+	Digest DataDigest `json:"digest"`
+	// Checked says what a manual salvage checked the data against.
+	Checked string `json:"checked,omitempty"`
+	// Incomplete is the same as in a DataReport.
+	Incomplete string `json:"incomplete,omitempty"`
+	// State describes the point in time that was restored from a backup.
+	State string `json:"state,omitempty"`
+	// Empty reports whether the archive held no backup, so that the database is new.
+	Empty bool `json:"empty,omitempty"`
+	// Source describes the running etcd that the data was copied from, if any.
+	Source *SourceReport `json:"source,omitempty"`
+}
+
+// ExitRefused is the exit code of a salvage or restore that cannot succeed until an administrator acts.
+const ExitRefused = 3

@@ -1,0 +1,137 @@
+package state
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// OwnLog is the name of a source's own write-ahead log as a witness.
+const OwnLog = "its write-ahead log"
+
+// DataCheck is what independent witnesses say about the keys of one source.
+type DataCheck struct {
+	// Witnesses confirm all or some of the revisions.
+	Witnesses []string
+	// Verified reports whether together they confirm every key, and nothing speaks against the source.
+	Verified bool
+	// UncheckedFrom and UncheckedTo are the first and last revision that no witness covers, or 0.
+	UncheckedFrom, UncheckedTo int64
+	// ContradictedBy are the sources that show this one to be wrong.
+	ContradictedBy []string
+	// DisputedBy are the sources that disagree with this one, where nothing decides which is right.
+	DisputedBy []string
+}
+
+// String describes the check as a part of a sentence.
+func (c DataCheck) String() string {
+	switch {
+	case len(c.ContradictedBy) > 0:
+		return "contradicted by " + strings.Join(c.ContradictedBy, " and ")
+	case len(c.DisputedBy) > 0:
+		return "differs from " + strings.Join(c.DisputedBy, " and ") + ", and nothing shows which is right"
+	case c.Verified:
+		return "verified against " + strings.Join(c.Witnesses, " and ")
+	case len(c.Witnesses) > 0:
+		return fmt.Sprintf("matches %s, but revisions %d to %d are not checked", strings.Join(c.Witnesses, " and "),
+			c.UncheckedFrom, c.UncheckedTo)
+	default:
+		return "not checked"
+	}
+}
+
+// CrossCheck compares the sources of one cluster's history, by name. Only good sources with a fingerprint take part.
+func CrossCheck(reports map[string]DataReport) map[string]DataCheck {
+	all := witnesses(maps.Clone(reports))
+	maps.DeleteFunc(all, func(_ string, r DataReport) bool { return !r.Good() || r.Revision == 0 })
+	checks := map[string]DataCheck{}
+	for name := range all {
+		checks[name] = all.check(name)
+	}
+	return checks
+}
+
+// witnesses are the sources that can be compared, by name.
+type witnesses map[string]DataReport
+
+// check weighs one source against the others.
+// Invariant: a source is verified only if its log takes over at or before the revision that another source confirms.
+func (w witnesses) check(name string) DataCheck {
+	var c DataCheck
+	r, confirmed := w[name], int64(1) // revision 1 has no keys
+	for _, by := range slices.Sorted(maps.Keys(w)) {
+		other := w[by]
+		switch at, same := compareHashes(r, other, r.Revision); {
+		case by == name:
+		case w.refutes(other, r):
+			c.ContradictedBy = append(c.ContradictedBy, by)
+		case w.refutes(r, other):
+		case !same:
+			c.DisputedBy = append(c.DisputedBy, by)
+		case at > 1:
+			c.Witnesses, confirmed = append(c.Witnesses, by), max(confirmed, at)
+		}
+	}
+	if r.Logged > 0 {
+		c.Witnesses = append(c.Witnesses, OwnLog)
+	}
+	if unlogged := r.Revision - r.Logged; unlogged > confirmed {
+		c.UncheckedFrom, c.UncheckedTo = confirmed+1, unlogged
+	}
+	c.Verified = len(c.Witnesses) > 0 && c.UncheckedTo == 0 && len(c.ContradictedBy)+len(c.DisputedBy) == 0
+	return c
+}
+
+// refutes reports whether a shows that b is wrong.
+func (w witnesses) refutes(a, b DataReport) bool {
+	at, same := compareHashes(a, b, a.Revision)
+	_, sameCommitted := compareHashes(a, b, min(a.Committed(), b.Committed()))
+	switch {
+	case same:
+		return lacksWrites(b, a)
+	case sameCommitted && (overwrote(a, b, at) || overwrote(b, a, at)):
+		return overwrote(a, b, at)
+	default:
+		return w.support(a, b) > w.support(b, a)
+	}
+}
+
+// lacksWrites reports whether r claims to have applied all of the other's log, but has fewer revisions.
+func lacksWrites(r, other DataReport) bool {
+	return other.LastIndex > 0 && r.Revision < other.Committed() &&
+		cmp.Or(cmp.Compare(r.LastTerm, other.LastTerm), cmp.Compare(r.LastIndex, other.LastIndex)) >= 0
+}
+
+// overwrote reports whether a difference at a revision is explained by proposals in b that a later leader replaced.
+func overwrote(a, b DataReport, at int64) bool {
+	return at > b.Committed() && (a.Lineage != "" || a.LastTerm > b.LastTerm)
+}
+
+// support counts what speaks for a against b: the sources that side with it, and checksums over all of its keys, which
+// an archive and a complete log have and a database lacks.
+func (w witnesses) support(a, b DataReport) int {
+	n := 0
+	if a.Lineage != "" || a.Revision-a.Logged <= 1 {
+		n++
+	}
+	for _, third := range w {
+		at, likeA := compareHashes(third, a, third.Revision)
+		if _, likeB := compareHashes(third, b, third.Revision); at > 0 && likeA && !likeB {
+			n++
+		}
+	}
+	return n
+}
+
+// compareHashes compares two sources at the highest revision up to limit for which both have a hash. If there is none,
+// it returns 0 and true.
+func compareHashes(a, b DataReport, limit int64) (at int64, same bool) {
+	for revision := range a.Hashes {
+		if _, both := b.Hashes[revision]; both && revision <= limit {
+			at = max(at, revision)
+		}
+	}
+	return at, a.Hashes[at] == b.Hashes[at]
+}
