@@ -31,6 +31,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/etcd"
@@ -38,9 +39,6 @@ import (
 	"github.com/quorate/quorate/internal/operator/serving"
 	"github.com/quorate/quorate/internal/operator/subcommands"
 )
-
-// defaultEtcdVersion is what a new cluster without spec.version gets. It is chosen once for each cluster.
-const defaultEtcdVersion = "3.6.17"
 
 // defaultWorkers is high, because each worker may wait 5 s for an unresponsive cluster. With 8 workers, a hundred such
 // clusters delayed the repair of all others for minutes.
@@ -107,7 +105,7 @@ func flags(o *options) *flag.FlagSet {
 		"operator's")
 	fs.StringVar(&o.namespaces, "namespaces", os.Getenv("WATCH_NAMESPACE"),
 		"comma-separated namespaces to watch; defaults to WATCH_NAMESPACE, or all")
-	fs.StringVar(&o.DefaultVersion, "default-etcd-version", defaultEtcdVersion,
+	fs.StringVar(&o.DefaultVersion, "default-etcd-version", releases.Default,
 		"etcd version for new clusters without spec.version")
 	fs.Func("etcd-image-repository", "etcd image, without a tag, for clusters without spec.image.repository; running "+
 		"members keep their image; defaults to "+member.DefaultImageRepository, setRepository(&o.ImageRepository))

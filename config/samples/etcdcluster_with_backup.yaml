@@ -8,7 +8,7 @@ metadata:
   name: shop
 spec:
   replicas: 3
-  version: 3.6.17 # pinned, because an older etcd may not read the backup
+  version: 3.6.18 # pinned, because an older etcd may not read the backup
   restore:
     from:
       archiveName: shop

@@ -8,6 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
+
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
 const top = "../../"
@@ -81,7 +83,7 @@ func TestArtifactHub_CRDsAndSamples(t *testing.T) {
 
 func TestArtifactHub_DefaultImages(t *testing.T) {
 	etcd := find(t, "internal/cluster/resources/member/pod_container.go", `DefaultImageRepository += "(.+)"`) + ":v" +
-		find(t, "main.go", `defaultEtcdVersion += "(.+)"`)
+		releases.Default
 	want := []map[string]string{
 		{"name": "quorate", "image": "quorate.dev/quorate:dev"}, // make dist replaces it
 		{"name": "etcd", "image": etcd},

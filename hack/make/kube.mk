@@ -1,6 +1,6 @@
 ##@ Local Kubernetes
 
-## ETCD: The etcd releases in the local Kubernetes: all (the default), default, newest, or a list such as 3.6.17,3.7.4
+## ETCD: The etcd releases in the local Kubernetes: all (the default), default, newest, or a list such as 3.6.18,3.7.5
 ETCD ?= all
 ## KUBERNETES: The minor version of the local Kubernetes: 1.37, 1.34, 1.33 or 1.31 (default: the newest; for demo and test, the quickest to get)
 KUBERNETES ?=

@@ -27,6 +27,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -123,8 +124,8 @@ func parse(g *gate.Gate, args []string) (options, error) {
 	fs.DurationVar(&o.timeout, "timeout", 3*time.Minute, "how long one operation may take before it fails")
 	only := fs.String("only", strings.Join(parts(), ","), "comma-separated parts to measure")
 	fs.BoolVar(&o.tls, "tls", true, "run the clusters with TLS; false runs the baseline and the operator in plain text")
-	fs.StringVar(&o.version, "version", "3.6.17", "etcd version, of 3.6 or 3.7")
-	fs.StringVar(&o.upgradeTo, "upgrade-to", "3.7.4", "etcd version to upgrade to")
+	fs.StringVar(&o.version, "version", releases.Etcd36, "etcd version, of 3.6 or 3.7")
+	fs.StringVar(&o.upgradeTo, "upgrade-to", releases.Etcd37, "etcd version to upgrade to")
 	size := fs.String("size", "1Gi", "size of each volume; at least "+largeVolume+" is used for the large database")
 	fs.DurationVar(&o.rest, "rest", 5*time.Minute, "how long clusters at rest are watched")
 	fs.IntVar(&o.single, "single", 17, "clusters of one member at rest")
@@ -177,7 +178,7 @@ func (o options) check() (err error) {
 	case o.repeats < 1:
 		err = fmt.Errorf("-repeats is %d: at least 1 is needed", o.repeats)
 	case !regexp.MustCompile(`^3\.[67]\.\d+$`).MatchString(o.version):
-		err = fmt.Errorf("-version is %q: give a full release of 3.6 or 3.7, such as 3.6.17", o.version)
+		err = fmt.Errorf("-version is %q: give a full release of 3.6 or 3.7, such as %s", o.version, releases.Default)
 	case o.size.Cmp(resource.MustParse("300Mi")) < 0:
 		err = fmt.Errorf("-size is %s: XFS needs at least 300Mi", o.size.String())
 	case o.rest <= 0:

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/network"
@@ -71,11 +72,11 @@ func essence(pod *corev1.Pod) corev1.PodSpec {
 
 func TestBaseline_MatchesOperatorObjects(t *testing.T) {
 	for name, o := range map[string]options{
-		"3.6 with TLS":      {version: "3.6.17", tls: true},
-		"3.6 with 500 MB":   {version: "3.6.17", tls: true, size: resource.MustParse(largeVolume)},
-		"3.7 with TLS":      {version: "3.7.4", tls: true},
-		"3.6 in plain text": {version: "3.6.17"},
-		"3.7 in plain text": {version: "3.7.4"},
+		"3.6 with TLS":      {version: releases.Etcd36, tls: true},
+		"3.6 with 500 MB":   {version: releases.Etcd36, tls: true, size: resource.MustParse(largeVolume)},
+		"3.7 with TLS":      {version: releases.Etcd37, tls: true},
+		"3.6 in plain text": {version: releases.Etcd36},
+		"3.7 in plain text": {version: releases.Etcd37},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if o.size.IsZero() {
@@ -132,7 +133,7 @@ func compareServices(t *testing.T, operator, baseline *corev1.Service) {
 }
 
 func TestBaseline_InitialCluster(t *testing.T) {
-	m := manifestOf(t, options{version: "3.6.17", size: resource.MustParse("1Gi"), tls: true})
+	m := manifestOf(t, options{version: releases.Etcd36, size: resource.MustParse("1Gi"), tls: true})
 	first, err := m.bootstrap(1)
 	if err != nil {
 		t.Fatal(err)
@@ -185,27 +186,27 @@ func TestManifest_LargeDatabaseFitsQuota(t *testing.T) {
 
 func TestParseFlags_Invalid(t *testing.T) {
 	for args, want := range map[string]string{
-		"-repeats=0":           "-repeats",
-		"-version=3.5.36":      "-version",
-		"-version=3.6":         "-version",
-		"-version=3.7.4":       "-upgrade-to",
-		"-upgrade-to=3.6.17":   "-upgrade-to",
-		"-upgrade-to=3.7":      "-upgrade-to",
-		"-size=50Mi":           "-size",
-		"-sizes=small,huge":    "huge",
-		"-rounds=-1":           "-rounds",
-		"-timeout=0":           "-timeout",
-		"-size=big":            "-size",
-		"-only=create,destroy": "destroy",
-		"-rest=-1m":            "-rest",
-		"-single=0 -triple=0":  "-single",
-		"surplus":              "surplus",
+		"-repeats=0":                     "-repeats",
+		"-version=" + releases.Etcd35:    "-version",
+		"-version=3.6":                   "-version",
+		"-version=" + releases.Etcd37:    "-upgrade-to",
+		"-upgrade-to=" + releases.Etcd36: "-upgrade-to",
+		"-upgrade-to=3.7":                "-upgrade-to",
+		"-size=50Mi":                     "-size",
+		"-sizes=small,huge":              "huge",
+		"-rounds=-1":                     "-rounds",
+		"-timeout=0":                     "-timeout",
+		"-size=big":                      "-size",
+		"-only=create,destroy":           "destroy",
+		"-rest=-1m":                      "-rest",
+		"-single=0 -triple=0":            "-single",
+		"surplus":                        "surplus",
 	} {
 		if _, err := parseFlags(strings.Fields(args)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: error is %v, want one that contains %q", args, err, want)
 		}
 	}
-	if _, err := parseFlags([]string{"-version=3.7.4", "-only=create"}); err != nil {
+	if _, err := parseFlags([]string{"-version=" + releases.Etcd37, "-only=create"}); err != nil {
 		t.Errorf("3.7 without an upgrade: %v", err)
 	}
 	o, err := parseFlags(nil)

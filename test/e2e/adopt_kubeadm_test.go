@@ -21,6 +21,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/test/framework/source"
 	"github.com/quorate/quorate/test/framework/tenant"
@@ -33,7 +34,7 @@ func TestAdoptKubeadm_APIServerKeepsRunning(t *testing.T) {
 	w.localOnly()
 	host := w.kubeadmEtcd()
 	old := w.inUse(host.source, sessionTTL)
-	c := w.create("demo", spec(3, version("3.6.17"), withTLS(mode(v1alpha1.TLSSecrets), func(s *v1alpha1.TLSSpec) {
+	c := w.create("demo", spec(3, version(releases.Etcd36), withTLS(mode(v1alpha1.TLSSecrets), func(s *v1alpha1.TLSSpec) {
 		s.Secrets = &v1alpha1.SecretsTLS{Peer: peerSource, Server: serverSource, Client: clientSource}
 	}), func(s *v1alpha1.EtcdClusterSpec) {
 		s.ClientService = &v1alpha1.ClientServiceSpec{Aliases: []string{source.Name}}
@@ -92,7 +93,7 @@ apiVersion: kubeadm.k8s.io/v1beta4
 kind: ClusterConfiguration
 kubernetesVersion: %s
 etcd:
-  local: {imageRepository: gcr.io/etcd-development, imageTag: v3.6.17, serverCertSANs: [%s]}
+  local: {imageRepository: gcr.io/etcd-development, imageTag: v` + releases.Etcd36 + `, serverCertSANs: [%s]}
 `
 
 // kubeadmEtcd has kubeadm generate certificates and the manifest, and runs it behind a Service.

@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/test/framework/source"
 )
 
@@ -38,7 +39,7 @@ func TestAdopt_BadInputLeavesSourceUntouched(t *testing.T) {
 	for c, words := range map[*cluster]string{
 		w.create("password", manifest(func(s *v1alpha1.EtcdClusterSpec) { s.Adopt.ClientSecret = &v1alpha1.AdoptSecret{Name: "wrong"} })): "password",
 		w.create("id", manifest(takeOver("1234567890abcdef"))):                                                                            old.before.ID(),
-		w.create("older", manifest(version("3.5.36"))):                                                                                    "3.6.17",
+		w.create("older", manifest(version(releases.Etcd35))):                                                                             releases.Etcd36,
 		w.create(source.Name, manifest(func(s *v1alpha1.EtcdClusterSpec) { s.ClientService = nil })):                                      source.Name,
 	} {
 		refused(c, words)

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/framework/source"
@@ -22,7 +23,7 @@ import (
 )
 
 const (
-	sourceImage = member.DefaultImageRepository + ":v3.6.17"
+	sourceImage = member.DefaultImageRepository + ":v" + releases.Etcd36
 	// sessionTTL is the default of etcd's sessions, which locks and elections use.
 	sessionTTL = time.Minute
 	// safeTTL is above the default maxPause, so it gets no ShortLease warning. Next to other tests, taking over three

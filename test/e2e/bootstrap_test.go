@@ -14,6 +14,7 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/utils/ptr"
 
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
@@ -103,7 +104,7 @@ func (c *cluster) isSealed() {
 
 func TestBootstrap_EverySupportedMinorFormsAndGrows(t *testing.T) {
 	t.Parallel()
-	for _, v := range []string{"3.5.36", "3.6.17", "3.7.4"} {
+	for _, v := range []string{releases.Etcd35, releases.Etcd36, releases.Etcd37} {
 		t.Run(v, func(t *testing.T) {
 			t.Parallel()
 			c := newWorld(t).create("demo", spec(1, version(v)))

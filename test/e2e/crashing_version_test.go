@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/test/framework"
 )
 
@@ -21,7 +22,7 @@ func TestUpgrade_CrashingVersionStopsAtOneMemberUntilReverted(t *testing.T) {
 	w := newWorld(t)
 	w.localOnly() // only there can an image be loaded
 	w.loadCrashingVersion()
-	c := w.create("demo", spec(3, version("3.6.17")))
+	c := w.create("demo", spec(3, version(releases.Etcd36)))
 	c.ready()
 	ids, before := c.ids(), c.incarnations()
 	writing := c.write()
@@ -49,9 +50,9 @@ func TestUpgrade_CrashingVersionStopsAtOneMemberUntilReverted(t *testing.T) {
 	})
 	writing.continues()
 
-	c.edit(version("3.6.17"))
+	c.edit(version(releases.Etcd36))
 	c.ready()
-	c.runs("3.6.17")
+	c.runs(releases.Etcd36)
 	c.untouched(before, broken)
 	c.sameMembers(ids)
 	writing.nothingLost()

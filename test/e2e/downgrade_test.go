@@ -10,11 +10,13 @@ import (
 	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
 func TestDowngrade_CanceledForRepairThenContinues(t *testing.T) {
 	t.Parallel()
-	c := newWorld(t).create("demo", spec(3, version("3.7.4")))
+	c := newWorld(t).create("demo", spec(3, version(releases.Etcd37)))
 	c.ready()
 	ids := c.ids()
 	w := c.write()
@@ -22,7 +24,7 @@ func TestDowngrade_CanceledForRepairThenContinues(t *testing.T) {
 	// Look up the objects to delete first, because the downgrade does not wait.
 	victim := c.pod(c.follower())
 	volume := c.volumeOf(victim)
-	c.edit(version("3.6.17"))
+	c.edit(version(releases.Etcd36))
 	c.eventually("waiting until the downgrade is enabled", settle, func(context.Context) string {
 		if !slices.Contains(seen.history(), "enabled") {
 			return "it is not enabled"
@@ -32,7 +34,7 @@ func TestDowngrade_CanceledForRepairThenContinues(t *testing.T) {
 	c.must(c.Client.Delete(c.ctx, volume))
 	c.must(c.Client.Delete(c.ctx, victim, client.GracePeriodSeconds(0)))
 	c.onlyReplaced(ids, victim.Name)
-	c.runs("3.6.17")
+	c.runs(releases.Etcd36)
 	if got, want := seen.history(), []string{"enabled", "disabled", "enabled"}; len(got) < len(want) || !slices.Equal(got[:3], want) {
 		t.Errorf("members reported the downgrade as %v, want %v: it is canceled for the repair, and then continues", got, want)
 	}
@@ -40,9 +42,9 @@ func TestDowngrade_CanceledForRepairThenContinues(t *testing.T) {
 
 	ids = c.ids()
 	before, start := c.incarnations(), time.Now()
-	c.edit(version("3.5.36"))
-	c.runs("3.5.36")
-	t.Logf("3.6.17 down to 3.5.36 took %s", time.Since(start).Round(100*time.Millisecond))
+	c.edit(version(releases.Etcd35))
+	c.runs(releases.Etcd35)
+	t.Logf("3.6 down to 3.5 took %s", time.Since(start).Round(100*time.Millisecond))
 	c.remade(before, true, true)
 	c.sameMembers(ids)
 	c.onlyVolumesOfMembers()

@@ -14,6 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/verdict"
@@ -90,13 +91,13 @@ func TestDrain_AllNodesAtOnceKeepsQuorum(t *testing.T) {
 }
 
 func TestDrain_AllNodesDuringUpgrade(t *testing.T) {
-	c := newWorld(t).create("demo", spec(3, spread, version("3.6.17")))
+	c := newWorld(t).create("demo", spec(3, spread, version(releases.Etcd36)))
 	c.ready()
 	ids := c.ids()
 	writing := c.write()
 	done := make(chan drained)
 	nodes := map[string]bool{}
-	c.edit(version("3.7.4"))
+	c.edit(version(releases.Etcd37))
 	for _, m := range c.get().Status.Members {
 		node := ptr.Deref(m.Node, "")
 		nodes[node] = true
@@ -110,7 +111,7 @@ func TestDrain_AllNodesDuringUpgrade(t *testing.T) {
 		writing.continues()
 		c.open(one.node)
 	}
-	c.runs("3.7.4")
+	c.runs(releases.Etcd37)
 	c.sameMembers(ids)
 	writing.nothingLost()
 	writing.gapAtMost(tolerable)

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/plugin/gather"
 )
 
@@ -34,7 +35,7 @@ func TestHTTPPort_TurnedOnAndOff(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly()
-	c := w.create("demo", spec(3, gateway, version("3.5.36"), permits(w.namespace)))
+	c := w.create("demo", spec(3, gateway, version(releases.Etcd35), permits(w.namespace)))
 	w.createUser("app", c, func(s *v1alpha1.EtcdUserSpec) {
 		s.Secrets = []v1alpha1.UserSecret{{Name: "app-etcd", Data: map[string]v1alpha1.UserValue{
 			"ca.crt": v1alpha1.ValueCA, "tls.crt": v1alpha1.ValueCertificate, "tls.key": v1alpha1.ValuePrivateKey,
@@ -50,7 +51,7 @@ func TestHTTPPort_TurnedOnAndOff(t *testing.T) {
 	c.ready()
 	c.servesHTTPOn(2382)
 	c.pluginReachesMembers()
-	c.edit(version("3.6.17")) // the operator reads the cluster's version over HTTP
+	c.edit(version(releases.Etcd36)) // the operator reads the cluster's version over HTTP
 	c.ready()
 
 	c.edit(httpPort(0))

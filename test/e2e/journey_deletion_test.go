@@ -8,11 +8,12 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
 func TestJourney_DeletionFollowsReclaimPolicy(t *testing.T) {
 	t.Parallel()
-	const old = "3.5.36" // not the operator's default minor version
+	const old = releases.Etcd35 // not the operator's default minor version
 	c := newWorld(t).create("demo", spec(3, version(old), reclaim(v1alpha1.ReclaimDelete)))
 	before := c.ready()
 	ids := c.ids()

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -24,13 +25,13 @@ func TestPatroni_KeepsLeader(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly()
-	c := w.create("demo", spec(3, gateway, version("3.6.17"), permits(w.namespace)))
+	c := w.create("demo", spec(3, gateway, version(releases.Etcd36), permits(w.namespace)))
 	w.createUser("patroni", c)
 	c.ready()
 	w.userIs("patroni", metav1.ConditionTrue, v1alpha1.ReasonAccessGiven)
 	p := c.patroni(0)
 	p.openStack()
-	p.outlivesChanges("3.7.4")
+	p.outlivesChanges(releases.Etcd37)
 	p.openStack()
 }
 
@@ -43,9 +44,9 @@ func TestPatroni_KeepsLeaderWithPassword(t *testing.T) {
 	w.localOnly()
 	installed, _ := w.Run(w.ctx, "patroni", "--version") // c.patroni handles a missing Patroni
 	_, installed, _ = strings.Cut(strings.TrimSpace(installed), " ")
-	old, release := state.Older(installed, "4.1.1"), "3.6.17"
+	old, release := state.Older(installed, "4.1.1"), releases.Etcd36
 	if old {
-		release = "3.5.36"
+		release = releases.Etcd35
 	}
 	c := w.create("demo", spec(3, gateway, version(release), permits(w.namespace)))
 	w.createUser("patroni", c, forGateway)
@@ -73,7 +74,7 @@ func TestPatroni_KeepsLeaderWithPassword(t *testing.T) {
 		t.Logf("skipped, because Patroni %s is too old: enabling authentication while it runs, and member restarts", installed)
 		return
 	}
-	p.outlivesChanges("3.7.4")
+	p.outlivesChanges(releases.Etcd37)
 }
 
 func (p *patroni) outlivesChanges(upgrade string) {

@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
 const externalEtcd = `apiVersion: kubeadm.k8s.io/v1beta4
@@ -29,7 +31,7 @@ func TestKubeadm_VersionCheckNeedsHTTP(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly()
-	c := w.create("demo", spec(1, version("3.6.17")))
+	c := w.create("demo", spec(1, version(releases.Etcd36)))
 	c.ready()
 	expect := func(port int, want bool) {
 		t.Helper()

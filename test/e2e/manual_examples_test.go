@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/test/manual"
 )
 
@@ -100,7 +101,7 @@ func newReader(t *testing.T) *reader {
 	w.localOnly()
 	return &reader{
 		world: w, dir: t.TempDir(), edits: []string{"namespace default", "namespace " + w.namespace},
-		env:   []string{"PATH=" + w.programs().Etcd["3.6.17"] + ":" + os.Getenv("PATH")},
+		env:   []string{"PATH=" + w.programs().Etcd[releases.Etcd36] + ":" + os.Getenv("PATH")},
 		setup: fmt.Sprintf(`PATH=$PATH:$PWD; kubectl() { %s/%s "$@"; }`, w.Root, strings.Join(w.Kubectl(), " ")),
 	}
 }

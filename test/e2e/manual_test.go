@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/test/manual"
 )
@@ -98,7 +99,7 @@ func (w *world) runBlock(block manual.Block) {
 	bash.Dir = w.t.TempDir()
 	w.locally("finding etcdctl for the plugin", func() {
 		bash.Env = append(os.Environ(), "KUBECONFIG="+w.Kubeconfig(),
-			"PATH="+w.programs().Etcd["3.6.17"]+":"+os.Getenv("PATH"))
+			"PATH="+w.programs().Etcd[releases.Etcd36]+":"+os.Getenv("PATH"))
 	})
 	if output, err := bash.CombinedOutput(); err != nil {
 		w.t.Errorf("%s: %v: %s\n%s", block.Page, err, block.Text, output)

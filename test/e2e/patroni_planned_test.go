@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
 // patroniReload is how long Patroni keeps a replaced password. It would demote its primary after 20 s without etcd.
@@ -31,7 +32,7 @@ func TestPatroni_PlannedOperations(t *testing.T) {
 				t.Parallel()
 				w := newWorld(t)
 				w.localOnly()
-				c := w.create("demo", spec(3, gateway, httpPort(port), defragmentsEarly, version("3.6.17"), permits(w.namespace),
+				c := w.create("demo", spec(3, gateway, httpPort(port), defragmentsEarly, version(releases.Etcd36), permits(w.namespace),
 					authentication(v1alpha1.AuthenticationEnabled), withTLS(clientGrace(24*time.Hour))))
 				w.createUser("patroni", c, forGateway, may(v1alpha1.AccessReadWrite, "/service/demo/"))
 				c.ready()
@@ -47,7 +48,7 @@ func (p *patroni) outlivesRolloutsAndRotations() {
 	p.t.Helper()
 	c := p.cluster
 	p.keepsItsLeader("the password is rotated", p.rotatePassword)
-	p.outlivesRollouts("3.7.4")
+	p.outlivesRollouts(releases.Etcd37)
 	p.keepsItsLeader("the CAs are rotated", func() {
 		old, load := c.credentials(), ""
 		c.edit(withTLS(caRotation("once")))

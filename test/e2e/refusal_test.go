@@ -11,6 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/test/framework"
 )
 
@@ -32,7 +33,7 @@ func TestImage_UnavailableReportedUntilEdited(t *testing.T) {
 				s.Version = ptr.To("3.6.99")
 				s.Image = &v1alpha1.ImageSpec{PullPolicy: ptr.To(corev1.PullNever)}
 			},
-			good:    version("3.6.17"),
+			good:    version(releases.Etcd36),
 			message: "pullPolicy is Never",
 		},
 	}

@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
 )
@@ -45,7 +46,7 @@ func TestRepair_CorruptAlarmNamesNoMember(t *testing.T) {
 	t.Parallel()
 	world := newWorld(t)
 	world.localOnly()
-	c := world.create("demo", spec(3, version("3.5.36")))
+	c := world.create("demo", spec(3, version(releases.Etcd35)))
 	c.ready()
 	kept := c.fill()
 	ids := c.ids()

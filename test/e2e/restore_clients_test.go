@@ -21,6 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/framework"
@@ -95,9 +96,9 @@ func TestRestore_PatroniAuthenticatesAgain(t *testing.T) {
 	w.localOnly()
 	installed, _ := w.Run(w.ctx, "patroni", "--version") // c.patroni handles a missing Patroni
 	_, installed, _ = strings.Cut(strings.TrimSpace(installed), " ")
-	old, release := state.Older(installed, "4.1.1"), "3.6.17"
+	old, release := state.Older(installed, "4.1.1"), releases.Etcd36
 	if old {
-		release = "3.5.36"
+		release = releases.Etcd35
 	}
 	c := w.create("demo", spec(1, gateway, version(release), permits(w.namespace),
 		authentication(v1alpha1.AuthenticationEnabled),

@@ -9,12 +9,13 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
 func TestRollout_EphemeralMembersRelocatedButUpgradedInPlace(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("cache", v1alpha1.EtcdClusterSpec{
-		Replicas: ptr.To[int32](3), Version: ptr.To("3.6.17"),
+		Replicas: ptr.To[int32](3), Version: ptr.To(releases.Etcd36),
 		Storage: v1alpha1.StorageSpec{Ephemeral: &v1alpha1.EphemeralStorage{}},
 	})
 	c.ready()
@@ -22,9 +23,9 @@ func TestRollout_EphemeralMembersRelocatedButUpgradedInPlace(t *testing.T) {
 	w := c.write()
 
 	before, start := c.incarnations(), time.Now()
-	c.edit(version("3.7.4"))
-	c.runs("3.7.4")
-	t.Logf("3.6.17 to 3.7.4 took %s", time.Since(start).Round(100*time.Millisecond))
+	c.edit(version(releases.Etcd37))
+	c.runs(releases.Etcd37)
+	t.Logf("3.6 to 3.7 took %s", time.Since(start).Round(100*time.Millisecond))
 	c.remade(before, false, true)
 	c.sameMembers(ids)
 	w.continues()

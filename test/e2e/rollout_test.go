@@ -14,6 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/test/verdict"
 )
@@ -133,7 +134,7 @@ func TestRollout_RewrittenImageCausesNoLoop(t *testing.T) {
 
 func TestRollout_SingleMember(t *testing.T) {
 	t.Parallel()
-	c := newWorld(t).create("demo", spec(1, version("3.6.17")))
+	c := newWorld(t).create("demo", spec(1, version(releases.Etcd36)))
 	c.ready()
 	d := c.fill()
 	before := c.incarnations()
@@ -141,8 +142,8 @@ func TestRollout_SingleMember(t *testing.T) {
 	c.ready()
 	c.remade(before, true, true)
 	before = c.incarnations()
-	c.edit(version("3.7.4"))
-	c.runs("3.7.4")
+	c.edit(version(releases.Etcd37))
+	c.runs(releases.Etcd37)
 	c.remade(before, false, true)
 	before = c.incarnations()
 	c.edit(cpu("150m"))

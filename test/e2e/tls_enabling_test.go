@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
 )
@@ -69,7 +70,7 @@ func TestEnableTLS_WhileServing(t *testing.T) {
 func TestEnableTLS_WithScaleUpAndAuth(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	c := w.create("demo", spec(1, version("3.5.36"), withTLS(mode(v1alpha1.TLSDisabled))))
+	c := w.create("demo", spec(1, version(releases.Etcd35), withTLS(mode(v1alpha1.TLSDisabled))))
 	before := c.ready()
 	d := c.fill()
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) {
@@ -93,7 +94,7 @@ func TestEnableTLS_WithScaleUpAndAuth(t *testing.T) {
 
 func TestEnableTLS_EphemeralMembersReplaced(t *testing.T) {
 	t.Parallel()
-	c := newWorld(t).create("demo", spec(1, version("3.7.4"), withTLS(mode(v1alpha1.TLSDisabled)),
+	c := newWorld(t).create("demo", spec(1, version(releases.Etcd37), withTLS(mode(v1alpha1.TLSDisabled)),
 		func(s *v1alpha1.EtcdClusterSpec) {
 			s.Storage = v1alpha1.StorageSpec{Ephemeral: &v1alpha1.EphemeralStorage{}}
 		}))

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
@@ -117,8 +118,8 @@ func TestTools_CreateOnlyImagePolicyNotBypassed(t *testing.T) {
 	c := w.create("demo", spec(1, version("3.6.16"), repository(closed)))
 	c.ready()
 	kept, before := c.fill(), c.incarnations()
-	c.edit(version("3.6.17"))
-	c.runs("3.6.17")
+	c.edit(version(releases.Etcd36))
+	c.runs(releases.Etcd36)
 	c.remade(before, true, true)
 	c.holds(kept)
 }

@@ -17,6 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/test/framework"
 )
 
@@ -25,7 +26,7 @@ func TestUser_SecretsWorkWithClusterAPI(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly()
-	c := w.create("demo", spec(3, version("3.5.36"), permits(w.namespace)))
+	c := w.create("demo", spec(3, version(releases.Etcd35), permits(w.namespace)))
 	w.createUser("prod", c, func(s *v1alpha1.EtcdUserSpec) {
 		for name, data := range map[string]map[string]v1alpha1.UserValue{
 			"prod-apiserver-etcd-client": {"tls.crt": v1alpha1.ValueCertificate, "tls.key": v1alpha1.ValuePrivateKey},
@@ -46,7 +47,7 @@ func TestUser_SecretsWorkWithClusterAPI(t *testing.T) {
 		"--etcd-compaction-interval=0")
 	k.observe()
 	k.fault("authentication is switched on", func() { k.edit(authentication(v1alpha1.AuthenticationEnabled)); k.ready() })
-	k.fault("etcd is upgraded from 3.5 to 3.6", func() { k.edit(version("3.6.17")); k.ready() })
+	k.fault("etcd is upgraded from 3.5 to 3.6", func() { k.edit(version(releases.Etcd36)); k.ready() })
 	k.finish()
 
 	w.editUser("prod", may(v1alpha1.AccessReadWrite, "/registry/"))
@@ -59,7 +60,7 @@ func TestUser_CoreDNSAnswersDuringUpgrade(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly()
-	c := w.create("demo", spec(3, version("3.6.17"), permits(w.namespace), authentication(v1alpha1.AuthenticationEnabled)))
+	c := w.create("demo", spec(3, version(releases.Etcd36), permits(w.namespace), authentication(v1alpha1.AuthenticationEnabled)))
 	w.createUser("certificate", c, may(v1alpha1.AccessRead, "/skydns/"))
 	w.createUser("password", c, may(v1alpha1.AccessRead, "/skydns/"), forGateway)
 	c.ready()
@@ -78,7 +79,7 @@ func TestUser_CoreDNSAnswersDuringUpgrade(t *testing.T) {
 		return ""
 	}
 	w.eventually("waiting until CoreDNS answers", settle, ask)
-	c.edit(version("3.7.4"))
+	c.edit(version(releases.Etcd37))
 	answers, longest := 0, time.Duration(0)
 	for ; framework.Ready(c.get()) != ""; answers += len(zones) {
 		start := time.Now()

@@ -13,11 +13,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
 func TestUser_SurvivesRestoreQuorumLossAndHibernation(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{"3.5.36", "3.7.4"} {
+	for _, release := range []string{releases.Etcd35, releases.Etcd37} {
 		t.Run("etcd "+release, func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)

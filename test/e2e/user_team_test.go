@@ -15,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
 // onlyPrefix enables authentication, and allows a namespace one prefix.
@@ -30,7 +31,7 @@ func onlyPrefix(namespace string, prefix v1alpha1.KeyPrefix) func(*v1alpha1.Etcd
 // pluginPrints runs the plugin, with a local etcdctl, until its output has all the parts.
 func (w *world) pluginPrints(command []string, parts ...string) {
 	w.t.Helper()
-	path := "PATH=" + w.programs().Etcd["3.6.17"] + ":" + os.Getenv("PATH")
+	path := "PATH=" + w.programs().Etcd[releases.Etcd36] + ":" + os.Getenv("PATH")
 	w.eventually(fmt.Sprint("waiting for the output of ", command[1:]), settle, func(ctx context.Context) string {
 		run := exec.CommandContext(ctx, command[0], command[1:]...)
 		run.Env = append(os.Environ(), path)

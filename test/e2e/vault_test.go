@@ -21,6 +21,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
 // Vault's lock is a lease of 15 s. If Vault cannot renew it, Vault steps down and its own clients fail.
@@ -28,7 +29,7 @@ func TestVault_KeepsItsLockThroughRolloutsWhileServicesLag(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly()
-	c := w.create("demo", spec(3, version("3.6.17"), onlyPrefix(w.namespace, "/vault/"), func(s *v1alpha1.EtcdClusterSpec) {
+	c := w.create("demo", spec(3, version(releases.Etcd36), onlyPrefix(w.namespace, "/vault/"), func(s *v1alpha1.EtcdClusterSpec) {
 		s.MinReadySeconds = nil
 		s.TLS = &v1alpha1.TLSSpec{ExtraSANs: []string{"*." + w.namespace + ".svc"}}
 	}))
@@ -40,7 +41,7 @@ func TestVault_KeepsItsLockThroughRolloutsWhileServicesLag(t *testing.T) {
 	for _, rollout := range []struct {
 		name string
 		edit func(*v1alpha1.EtcdClusterSpec)
-	}{{"restart", restartedAt("now")}, {"upgrade", version("3.7.4")}} {
+	}{{"restart", restartedAt("now")}, {"upgrade", version(releases.Etcd37)}} {
 		stop := v.write()
 		c.edit(rollout.edit)
 		c.ready()

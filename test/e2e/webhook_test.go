@@ -23,6 +23,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/framework/audit"
@@ -36,13 +37,13 @@ func TestWebhook_RewrittenImagesAccepted(t *testing.T) {
 		return strings.Replace(image, mirror, member.DefaultImageRepository, 1)
 	})
 	// Only the webhook makes it an image that the nodes have.
-	c := w.create("demo", spec(3, version("3.6.17"), repository(mirror)))
+	c := w.create("demo", spec(3, version(releases.Etcd36), repository(mirror)))
 	c.ready()
 	w.atRest()
 	stops, before, ids := c.stops(), c.incarnations(), c.ids()
 	writing := c.write()
-	c.edit(version("3.7.4"))
-	c.runs("3.7.4")
+	c.edit(version(releases.Etcd37))
+	c.runs(releases.Etcd37)
 	w.atRest()
 	c.remade(before, false, true)
 	c.rolled(stops, 1)
@@ -55,11 +56,11 @@ func TestWebhook_KeepingOldImageCausesNoLoop(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.rewriteImages(func(before, image string) string { return cmp.Or(before, image) })
-	c := w.create("demo", spec(1, version("3.6.17")))
+	c := w.create("demo", spec(1, version(releases.Etcd36)))
 	c.ready()
 	before := c.incarnations()
 	edited := time.Now()
-	c.edit(version("3.7.4"))
+	c.edit(version(releases.Etcd37))
 	c.eventually("waiting until the operator has tried", settle, func(context.Context) string {
 		if !slices.ContainsFunc(w.writes(edited), func(q audit.Request) bool { return q.Resource == "pods" }) {
 			return "it has written to no Pod"

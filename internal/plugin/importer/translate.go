@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -129,11 +130,6 @@ func (t *translation) collision(name string) string {
 	return ""
 }
 
-// releases has the newest tested release of each minor version that Quorate runs. etcd 3.4 moves to the default one.
-var releases = map[string]string{"3.4": "3.6.17", "3.5": "3.5.36", "3.6": "3.6.17", "3.7": newest}
-
-const newest = "3.7.4"
-
 var versionIn = regexp.MustCompile(`^v?(\d+\.\d+(\.\d+)?)`)
 
 // version keeps the source's minor version if it can, so that the takeover changes as little as possible.
@@ -145,15 +141,19 @@ func (t *translation) version() error {
 		found = versionIn.FindStringSubmatch(t.StatefulSet.Labels["app.kubernetes.io/version"])
 	}
 	if !isEtcdVersion(found) {
-		t.cluster.Spec.Version = new(newest)
+		t.cluster.Spec.Version = new(releases.Newest)
 		t.comment("spec.version", "The image does not show the source's version, so this is the newest that Quorate "+
 			"runs. You can use any that is not older than the source.")
 		return nil
 	}
 	source := found[1]
-	release, supported := releases[state.Minor(source)]
-	if !supported {
-		return fmt.Errorf("the source runs etcd %s, but only 3.4 to %s can be taken over", source, state.Minor(newest))
+	release := releases.Of(state.Minor(source))
+	if state.Minor(source) == "3.4" {
+		release = releases.Default
+	}
+	if release == "" {
+		return fmt.Errorf("the source runs etcd %s, but only 3.4 to %s can be taken over",
+			source, state.Minor(releases.Newest))
 	}
 	if state.Older(release, source) {
 		release = source

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -150,8 +151,8 @@ func TestTranslate_RefusesUnsafeTakeover(t *testing.T) {
 func TestTranslate_VersionIsSupportedAndNotOlder(t *testing.T) {
 	t.Parallel()
 	for image, want := range map[string]string{
-		"etcd:v3.4.37": "3.6.17", "etcd:3.5.9-0": "3.5.36", "etcd:3.5": "3.5.36", "etcd:v3.6.99": "3.6.99",
-		"host:5000/etcd:v3.7.0": "3.7.4", "host:5000/etcd": "3.6.17", "example.com/our-etcd:1.2.3": "3.6.17",
+		"etcd:v3.4.37": releases.Etcd36, "etcd:3.5.9-0": releases.Etcd35, "etcd:3.5": releases.Etcd35, "etcd:v3.6.99": "3.6.99",
+		"host:5000/etcd:v3.7.0": releases.Etcd37, "host:5000/etcd": releases.Etcd36, "example.com/our-etcd:1.2.3": releases.Etcd36,
 	} {
 		s := sample(t, "bitnami") // its label says 3.6.4
 		etcdOf(s).Image = image

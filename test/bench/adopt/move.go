@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/framework/source"
@@ -19,7 +20,7 @@ import (
 
 const (
 	clusterName = "demo"
-	sourceImage = member.DefaultImageRepository + ":v3.6.17"
+	sourceImage = member.DefaultImageRepository + ":v" + releases.Etcd36
 )
 
 // result is one move.

@@ -8,13 +8,14 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/chaos/fault"
 	"github.com/quorate/quorate/test/chaos/history"
 )
 
 // Releases of etcd that the local Kubernetes has.
-const etcd35, etcd36, etcd37 = "3.5.36", "3.6.17", "3.7.4"
+const etcd35, etcd36, etcd37 = releases.Etcd35, releases.Etcd36, releases.Etcd37
 
 // action is tried again until it succeeds.
 type action func(*scenario, context.Context) error

@@ -104,12 +104,20 @@ func TestVersions_MatchModulePins(t *testing.T) {
 	}
 }
 
-func TestDefaultEtcdVersion_MatchesOperator(t *testing.T) {
-	operator, err := os.ReadFile(filepath.Join("..", "..", "..", "..", "main.go"))
+// This module cannot import the operator's package releases without taking on the operator's dependencies.
+func TestEtcdVersions_MatchOperator(t *testing.T) {
+	operator, err := os.ReadFile("../../../../internal/cluster/releases/releases.go")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := `defaultEtcdVersion = "` + DefaultEtcdVersion + `"`; !strings.Contains(string(operator), want) {
-		t.Errorf("the operator's main.go has no %s: a cluster of the demo would find no image", want)
+	constant := func(version string) string { return "Etcd3" + strings.Split(version, ".")[1] }
+	lines := []string{"Default = " + constant(DefaultEtcdVersion)}
+	for _, version := range NewestEtcdVersions() {
+		lines = append(lines, constant(version)+` = "`+version+`"`)
+	}
+	for _, want := range lines {
+		if !strings.Contains(string(operator), want) {
+			t.Errorf("the operator's releases.go has no %s: its clusters would find no image", want)
+		}
 	}
 }

@@ -40,7 +40,7 @@ spec:
   securityContext: {runAsNonRoot: true, runAsUser: 1001, fsGroup: 1001, seccompProfile: {type: RuntimeDefault}}
   containers:
     - name: etcd
-      image: gcr.io/etcd-development/etcd:v3.6.17
+      image: gcr.io/etcd-development/etcd:v3.6.18
       command:
         - etcd
         - --name=etcd-x7k2p

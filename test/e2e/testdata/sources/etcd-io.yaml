@@ -26,7 +26,7 @@ spec:
       securityContext: {runAsNonRoot: true, runAsUser: 1001, fsGroup: 1001, seccompProfile: {type: RuntimeDefault}}
       containers:
         - name: etcd
-          image: gcr.io/etcd-development/etcd:v3.6.17
+          image: gcr.io/etcd-development/etcd:v3.6.18
           command: [/usr/local/bin/etcd]
           args:
             - --name=$(POD_NAME)

@@ -38,7 +38,7 @@ spec:
         - {name: server-cert, secret: {secretName: etcd-certs}}
       containers:
         - name: etcd
-          image: gcr.io/etcd-development/etcd:v3.6.17
+          image: gcr.io/etcd-development/etcd:v3.6.18
           command:
             - /usr/local/bin/etcd
             - --name

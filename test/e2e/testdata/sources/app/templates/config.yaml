@@ -35,6 +35,6 @@ spec:
       securityContext: {runAsNonRoot: true, runAsUser: 1001, seccompProfile: {type: RuntimeDefault}}
       containers:
         - name: application
-          image: gcr.io/etcd-development/etcd:v3.6.17
+          image: gcr.io/etcd-development/etcd:v3.6.18
           command: [etcdctl, "--endpoints={{ join "," $endpoints }}", --dial-timeout=10m, watch, settings]
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}

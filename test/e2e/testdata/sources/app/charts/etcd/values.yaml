@@ -3,7 +3,7 @@ version: 12.0.18
 replicaCount: 1
 removeMemberOnContainerTermination: false
 preUpgradeJob: {enabled: false}
-image: gcr.io/etcd-development/etcd:v3.6.17
+image: gcr.io/etcd-development/etcd:v3.6.18
 updateStrategy: {type: RollingUpdate}
 # Whether it has the NetworkPolicy, the PodDisruptionBudget and the token checksum of newer versions.
 policies: false
