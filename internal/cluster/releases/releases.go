@@ -1,5 +1,4 @@
 // Package releases names the etcd releases that Quorate is tested with, uses by default and recommends.
-// docs/develop/release.md says how to raise them.
 package releases
 
 // The newest tested release of each minor version.
