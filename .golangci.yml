@@ -77,7 +77,12 @@ linters:
           files:
             - "**/*.go"
             - "!**/cmd/kubectl-quorate/**"
+            - "!**/internal/plugin/access/**"
+            - "!**/internal/plugin/cli/**"
+            - "!**/internal/plugin/cmd/**"
             - "!**/internal/plugin/gather/**"
+            - "!**/internal/plugin/helperpod/**"
+            - "!**/internal/plugin/keyspace/**"
             - "!**/internal/plugin/undo/**"
             - "!**/test/**"
             - "!**/hack/**"
@@ -116,6 +121,11 @@ linters:
             - {pkg: github.com/quorate/quorate/internal/operator, desc: "imports point down: move what both need below"}
             - {pkg: github.com/quorate/quorate/internal/plugin, desc: "imports point down: move what both need below"}
             - {pkg: github.com/quorate/quorate/controllers, desc: "imports point down: move what both need below"}
+        commands-stand-alone:
+          list-mode: lax
+          files: ["**/internal/**"]
+          deny:
+            - {pkg: github.com/quorate/quorate/internal/plugin/cmd, desc: "only main imports commands: move what both need below"}
         api-stands-alone:
           list-mode: lax
           files: ["**/api/**"]

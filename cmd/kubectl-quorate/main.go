@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
-	"runtime/debug"
 	"strings"
 	"syscall"
 
@@ -21,27 +20,21 @@ import (
 	_ "k8s.io/client-go/plugin/pkg/client/auth" // users come with any kubeconfig
 	"k8s.io/klog/v2"
 	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/quorate/quorate/internal/plugin/cli"
+	"github.com/quorate/quorate/internal/plugin/cmd/backup"
+	"github.com/quorate/quorate/internal/plugin/cmd/change"
+	"github.com/quorate/quorate/internal/plugin/cmd/explain"
+	"github.com/quorate/quorate/internal/plugin/cmd/keys"
+	"github.com/quorate/quorate/internal/plugin/cmd/logs"
+	"github.com/quorate/quorate/internal/plugin/cmd/report"
+	"github.com/quorate/quorate/internal/plugin/cmd/status"
+	"github.com/quorate/quorate/internal/plugin/cmd/takeover"
+	"github.com/quorate/quorate/internal/plugin/cmd/top"
 )
 
 // version is set when a release is built.
 var version string
-
-// versionOf returns the release version, or else the version that `go install` fetched.
-func versionOf() string {
-	build, known := debug.ReadBuildInfo()
-	if version == "" && known {
-		return build.Main.Version
-	}
-	return version
-}
-
-// exit is an error that only sets the exit code. Any message has already been printed.
-type exit int
-
-func (e exit) Error() string { return fmt.Sprintf("exit status %d", int(e)) }
-
-// failed is the exit status of a command that could not do its work.
-const failed = 3
 
 // completer is the executable name that kubectl calls for shell completion.
 const completer = "kubectl_complete-quorate"
@@ -53,19 +46,19 @@ func main() {
 		ends = append(ends, syscall.SIGHUP) // the terminal was closed: also clean up what the command created
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), ends...)
-	cmd := root(streams{in: os.Stdin, out: os.Stdout, err: os.Stderr})
+	cmd := root(cli.Streams{In: os.Stdin, Out: os.Stdout, Err: os.Stderr})
 	if strings.HasPrefix(filepath.Base(os.Args[0]), completer) {
 		cmd.SetArgs(append([]string{cobra.ShellCompRequestCmd}, os.Args[1:]...))
 	}
 	err := cmd.ExecuteContext(ctx)
 	stop()
-	var status exit
+	var status cli.Exit
 	switch {
 	case errors.As(err, &status):
 		os.Exit(int(status))
 	case err != nil:
 		fmt.Fprintln(os.Stderr, "error:", err)
-		os.Exit(failed)
+		os.Exit(cli.Failed)
 	}
 }
 
@@ -79,15 +72,9 @@ func silenceLibraries() {
 	log.SetOutput(io.Discard)
 }
 
-// streams are what a command reads and writes.
-type streams struct {
-	in       io.Reader
-	out, err io.Writer
-}
-
 // root is the command with all others below it.
-func root(s streams) *cobra.Command {
-	p := &plugin{streams: s}
+func root(s cli.Streams) *cobra.Command {
+	p := &cli.Plugin{Streams: s, Release: version}
 	cmd := &cobra.Command{
 		Use:   "kubectl-quorate",
 		Short: "Inspect and manage etcd clusters",
@@ -97,19 +84,19 @@ func root(s streams) *cobra.Command {
 			"CLUSTER is a name or etcdcluster/NAME, and is optional if the namespace has only one. MEMBER is\n" +
 			"demo-1, pod/demo-1 or 1, and needs no CLUSTER before it.",
 		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl quorate"},
-		Version:       versionOf(),
+		Version:       p.Version(),
 		SilenceErrors: true, SilenceUsage: true,
 	}
-	cmd.SetIn(s.in)
-	cmd.SetOut(s.out)
-	cmd.SetErr(s.err)
-	p.addFlags(cmd.PersistentFlags())
+	cmd.SetIn(s.In)
+	cmd.SetOut(s.Out)
+	cmd.SetErr(s.Err)
+	p.AddFlags(cmd.PersistentFlags())
 	for _, group := range commandGroups() {
 		cmd.AddGroup(&cobra.Group{ID: group.title, Title: group.title + ":"})
 		for _, command := range group.commands {
 			sub := command(p)
 			sub.GroupID = group.title
-			p.resolveNames(sub)
+			p.ResolveNames(sub)
 			cmd.AddCommand(sub)
 		}
 	}
@@ -117,13 +104,6 @@ func root(s streams) *cobra.Command {
 	for _, sub := range cmd.Commands() {
 		requireSubcommand(sub)
 	}
-	return cmd
-}
-
-// parentCommand only groups other commands.
-func parentCommand(name, short string, subcommands ...*cobra.Command) *cobra.Command {
-	cmd := &cobra.Command{Use: name, Short: short}
-	cmd.AddCommand(subcommands...)
 	return cmd
 }
 
@@ -151,20 +131,20 @@ func init() { cobra.EnableCommandSorting = false }
 // commandGroup is a task in the help, and its commands.
 type commandGroup struct {
 	title    string
-	commands []func(*plugin) *cobra.Command
+	commands []func(*cli.Plugin) *cobra.Command
 }
 
 func commandGroups() []commandGroup {
-	type list = []func(*plugin) *cobra.Command
+	type list = []func(*cli.Plugin) *cobra.Command
 	return []commandGroup{
-		{"Inspect and troubleshoot", list{statusCommand, uiCommand, topCommand, logsCommand, explainCommand, reportCommand}},
-		{"Read and write keys", list{ctlCommand, envCommand, historyCommand, undoCommand}},
+		{"Inspect and troubleshoot", list{status.NewStatusCommand, status.NewUICommand, top.NewTopCommand, logs.NewLogsCommand, explain.NewExplainCommand, report.NewReportCommand}},
+		{"Read and write keys", list{keys.NewCtlCommand, keys.NewEnvCommand, keys.NewHistoryCommand, keys.NewUndoCommand}},
 		{"Maintain a cluster", list{
-			restartCommand, moveLeaderCommand, replaceCommand, certificatesCommand, compactCommand,
-			pauseCommand, resumeCommand, hibernateCommand, wakeCommand,
+			change.NewRestartCommand, change.NewMoveLeaderCommand, change.NewReplaceCommand, change.NewCertificatesCommand, change.NewCompactCommand,
+			change.NewPauseCommand, change.NewResumeCommand, change.NewHibernateCommand, change.NewWakeCommand,
 		}},
-		{"Back up and restore", list{backupCommand, archiveCommand, restoreCommand, recoverCommand}},
-		{"Take over another etcd", list{importCommand, adoptCommand}},
-		{"Check the installation", list{checkCommand, versionCommand}},
+		{"Back up and restore", list{backup.NewBackupCommand, backup.NewArchiveCommand, backup.NewRestoreCommand, change.NewRecoverCommand}},
+		{"Take over another etcd", list{takeover.NewImportCommand, takeover.NewAdoptCommand}},
+		{"Check the installation", list{status.NewCheckCommand, status.NewVersionCommand}},
 	}
 }

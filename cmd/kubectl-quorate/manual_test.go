@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/test/manual"
 )
 
@@ -28,7 +29,7 @@ func TestManual_PluginCommandsParse(t *testing.T) {
 				continue
 			}
 			tried++
-			cmd, args, err := root(streams{in: strings.NewReader(""), out: io.Discard, err: io.Discard}).Find(call[1:])
+			cmd, args, err := root(cli.Streams{In: strings.NewReader(""), Out: io.Discard, Err: io.Discard}).Find(call[1:])
 			if err == nil {
 				err = cmd.ParseFlags(args)
 			}

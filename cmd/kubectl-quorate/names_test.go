@@ -7,10 +7,13 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+
+	"github.com/quorate/quorate/internal/plugin/cli"
+	"github.com/quorate/quorate/internal/plugin/cli/clitest"
 )
 
 // received runs a command line, and returns the arguments and name flags that reach the command, or the error.
-func received(t *testing.T, p *plugin, line string) string {
+func received(t *testing.T, p *cli.Plugin, line string) string {
 	t.Helper()
 	top, got := &cobra.Command{SilenceErrors: true, SilenceUsage: true}, ""
 	var record func(cmd *cobra.Command)
@@ -32,7 +35,7 @@ func received(t *testing.T, p *plugin, line string) string {
 		for _, command := range group.commands {
 			cmd := command(p)
 			record(cmd)
-			p.resolveNames(cmd)
+			p.ResolveNames(cmd)
 			top.AddCommand(cmd)
 		}
 	}
@@ -44,7 +47,7 @@ func received(t *testing.T, p *plugin, line string) string {
 }
 
 func TestNames_OneCluster(t *testing.T) {
-	p, _ := at(t, demo(), "")
+	p, _ := clitest.New(t, clitest.Demo(), "")
 	for line, want := range map[string]string{
 		"status": "", "status etcdcluster.quorate.dev/demo": "demo", "status etcd/demo": "demo",
 		"top": "demo", "backup": "demo", "pause": "demo", "certificates renew": "demo", "report EtcdClusters/demo": "demo",
@@ -69,10 +72,10 @@ func TestNames_OneCluster(t *testing.T) {
 }
 
 func TestNames_SeveralClusters(t *testing.T) {
-	p, _ := at(t, demo(), "")
-	second := demo()
+	p, _ := clitest.New(t, clitest.Demo(), "")
+	second := clitest.Demo()
 	second.Name = "demo-1"
-	if err := p.source.Client.Create(t.Context(), second); err != nil {
+	if err := p.Source.Client.Create(t.Context(), second); err != nil {
 		t.Fatal(err)
 	}
 	const choose = "error: specify a cluster: namespace shop has demo, demo-1"
@@ -84,15 +87,15 @@ func TestNames_SeveralClusters(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", line, got, want)
 		}
 	}
-	_, err := p.cluster(t.Context(), "dmeo")
-	if err := p.explainNotFound(t.Context(), err); err == nil || !strings.HasSuffix(err.Error(), "has demo, demo-1") {
+	_, err := p.Cluster(t.Context(), "dmeo")
+	if err := p.ExplainNotFound(t.Context(), err); err == nil || !strings.HasSuffix(err.Error(), "has demo, demo-1") {
 		t.Errorf("a mistyped name gives %v, want the clusters that exist", err)
 	}
 }
 
 func TestHelp_GroupsEveryCommand(t *testing.T) {
 	var help strings.Builder
-	cmd := root(streams{in: strings.NewReader(""), out: &help, err: io.Discard})
+	cmd := root(cli.Streams{In: strings.NewReader(""), Out: &help, Err: io.Discard})
 	if ungrouped := slices.IndexFunc(cmd.Commands(), func(c *cobra.Command) bool { return c.GroupID == "" && c.Name() != "completion" }); ungrouped >= 0 {
 		t.Errorf("%s is in no group", cmd.Commands()[ungrouped].Name())
 	}

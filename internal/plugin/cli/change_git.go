@@ -1,0 +1,57 @@
+package cli
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// deployTool is a tool that applies EtcdClusters from manifests.
+type deployTool struct {
+	name string
+	// mark is a label or annotation, and manager the field manager, by which its objects are recognized.
+	mark, manager string
+	// manifest is where users change a field.
+	manifest string
+	// removesFields means that it reverts even a field that the manifest does not set.
+	removesFields bool
+}
+
+// deployTools are in the order in which they are checked: the GitOps tools can also install a chart.
+var deployTools = []deployTool{
+	{name: "Argo CD", mark: "argocd.argoproj.io/tracking-id", manager: "argocd-controller", manifest: "Git"},
+	{name: "Flux", mark: "kustomize.toolkit.fluxcd.io/name", manifest: "Git", removesFields: true},
+	{name: "Flux", mark: "helm.toolkit.fluxcd.io/name", manifest: "the HelmRelease"},
+	{name: "Helm", mark: "meta.helm.sh/release-name", manifest: "the chart"},
+}
+
+// undoCommands take back a field that a command has set.
+var undoCommands = map[string]string{FieldPaused: "resume", FieldHibernated: "wake"}
+
+func (t deployTool) manages(c *v1alpha1.EtcdCluster) bool {
+	return c.Annotations[t.mark] != "" || c.Labels[t.mark] != "" || t.manager != "" &&
+		slices.ContainsFunc(c.ManagedFields, func(e metav1.ManagedFieldsEntry) bool { return e.Manager == t.manager })
+}
+
+// gitWarning says what the tool that manages the cluster does with an edit of the spec. It is empty if there is none.
+func gitWarning(ch Change) string {
+	i := slices.IndexFunc(deployTools, func(t deployTool) bool { return t.manages(ch.Cluster) })
+	if i < 0 || len(ch.Spec) == 0 {
+		return ""
+	}
+	tool, field := deployTools[i], slices.Min(slices.Collect(maps.Keys(ch.Spec)))
+	text := "This EtcdCluster is managed by " + tool.name + ". "
+	if tool.removesFields && ch.Spec[field] != nil {
+		return text + "Make the change in " + tool.manifest + " too, or it will be reverted."
+	}
+	text += "The change stays, unless " + tool.manifest + " sets spec." + field + "."
+	if undo := undoCommands[field]; undo != "" && ch.Spec[field] != nil {
+		text += " Removing the field there may not undo it. To undo it, run: " +
+			strings.Join([]string{"kubectl quorate", undo, ch.Cluster.Name, "-n", ch.Cluster.Namespace}, " ")
+	}
+	return text
+}

@@ -1,0 +1,136 @@
+package backup
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	documents "k8s.io/apimachinery/pkg/util/yaml"
+	"sigs.k8s.io/yaml"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/cli"
+	"github.com/quorate/quorate/internal/plugin/helperpod"
+)
+
+// archiveInFile finds the archive in a manifest. A name selects one of several.
+func archiveInFile(p *cli.Plugin, file, name string) (wantedArchive, error) {
+	in := p.In
+	if file != "-" {
+		f, err := os.Open(file)
+		if err != nil {
+			return wantedArchive{}, fmt.Errorf("read the manifest: %w", err)
+		}
+		defer func() { _ = f.Close() }() // it was only read
+		in = f
+	}
+	found, err := archivesIn(p, in)
+	if err != nil {
+		return wantedArchive{}, fmt.Errorf("read the manifest %s: %w", file, err)
+	}
+	var names []string
+	var chosen []wantedArchive
+	for _, a := range found {
+		names = append(names, a.cluster.Name)
+		if name == "" || name == a.cluster.Name || strings.HasSuffix(a.at.Folder, "/"+name) {
+			chosen = append(chosen, a)
+		}
+	}
+	switch {
+	case len(found) == 0:
+		return wantedArchive{}, fmt.Errorf("%s has neither an EtcdArchive nor an EtcdCluster with restore.from.archive", file)
+	case len(chosen) != 1:
+		return wantedArchive{}, fmt.Errorf("%s has the archives of %s: specify one of "+
+			"them", file, strings.Join(names, ", "))
+	}
+	p.Namespace = chosen[0].cluster.Namespace
+	return chosen[0], nil
+}
+
+// archivesIn returns the archives that the documents of a file name, each with its EtcdCluster if the file has it.
+func archivesIn(p *cli.Plugin, in io.Reader) ([]wantedArchive, error) {
+	archives, clusters, err := objectsIn(in)
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range clusters {
+		c.Namespace = namespaceOf(p, c.Namespace)
+	}
+	var found []wantedArchive
+	for _, archive := range archives {
+		a := wantedArchive{
+			at:      helperpod.LocationOf(archive, cmp.Or(archive.Namespace, p.Namespace)),
+			cluster: p.NewCluster(archive.Spec.ClusterName),
+		}
+		a.cluster.Namespace = namespaceOf(p, archive.Namespace)
+		if i := slices.IndexFunc(clusters, func(c *v1alpha1.EtcdCluster) bool {
+			return c.Name == a.cluster.Name && c.Namespace == a.cluster.Namespace
+		}); i >= 0 {
+			a.cluster, a.specKnown = clusters[i], true
+		}
+		found = append(found, a)
+	}
+	for _, c := range clusters {
+		// The cluster's own EtcdArchive has the newer data. The one in its spec is where it once came from.
+		archived := slices.ContainsFunc(found, func(a wantedArchive) bool { return a.cluster == c })
+		if r := c.Spec.Restore; r != nil && r.From.Archive != nil && !archived {
+			found = append(found, wantedArchive{at: *r.From.Archive, cluster: c, specKnown: true})
+		}
+	}
+	return found, nil
+}
+
+// manifests are the EtcdArchives and EtcdClusters of a file.
+type manifests struct {
+	archives []*v1alpha1.EtcdArchive
+	clusters []*v1alpha1.EtcdCluster
+}
+
+// objectsIn reads a file like kubectl: YAML documents or JSON objects, also in Lists, as UTF-8 or as UTF-16 with a BOM.
+func objectsIn(in io.Reader) (archives []*v1alpha1.EtcdArchive, clusters []*v1alpha1.EtcdCluster, err error) {
+	var found manifests
+	text := transform.NewReader(in, unicode.BOMOverride(unicode.UTF8.NewDecoder()))
+	for each := documents.NewYAMLOrJSONDecoder(text, 4096); err == nil; {
+		var document json.RawMessage
+		if err = each.Decode(&document); err == nil {
+			err = found.add(document)
+		}
+	}
+	return found.archives, found.clusters, cli.IgnoreEnd(err)
+}
+
+func (m *manifests) add(document []byte) error {
+	var object struct {
+		metav1.TypeMeta
+		Items []json.RawMessage `json:"items"`
+	}
+	err := yaml.Unmarshal(document, &object)
+	switch object.GroupVersionKind().GroupKind() {
+	case v1alpha1.GroupVersion.WithKind("EtcdArchive").GroupKind():
+		m.archives = append(m.archives, &v1alpha1.EtcdArchive{})
+		return yaml.Unmarshal(document, m.archives[len(m.archives)-1])
+	case v1alpha1.GroupVersion.WithKind("EtcdCluster").GroupKind():
+		m.clusters = append(m.clusters, &v1alpha1.EtcdCluster{})
+		return yaml.Unmarshal(document, m.clusters[len(m.clusters)-1])
+	}
+	for _, item := range object.Items {
+		err = errors.Join(err, m.add(item))
+	}
+	return err
+}
+
+// namespaceOf is the namespace for a manifest's object. --namespace wins, so that it can be restored elsewhere.
+func namespaceOf(p *cli.Plugin, manifest string) string {
+	if manifest == "" || p.Overrides.Context.Namespace != "" {
+		return p.Namespace
+	}
+	return manifest
+}

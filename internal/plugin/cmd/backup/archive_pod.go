@@ -1,0 +1,111 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/util/rand"
+	"k8s.io/client-go/kubernetes/scheme"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/plugin/cli"
+	"github.com/quorate/quorate/internal/plugin/helperpod"
+)
+
+// askInPod runs quorate-archive in a temporary Pod and returns its output. It always deletes the Pod.
+func askInPod(
+	ctx context.Context, p *cli.Plugin, a wantedArchive, image string, flags ...string,
+) (output string, err error) {
+	pod, err := listPod(ctx, p, a, image, flags...)
+	if err != nil {
+		return "", err
+	}
+	// An interrupt can arrive while the Pod is being created. Creation continues, so that the deletion finds the Pod.
+	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), helperpod.CleanupTimeout)
+	defer cancel()
+	err = p.Source.Client.Create(last, pod)
+	if refused := apierrors.APIStatus(nil); errors.As(err, &refused) {
+		return "", fmt.Errorf("create a Pod to read the archive: %w", helperpod.ExplainRefusal(err))
+	}
+	defer func() { err = errors.Join(err, helperpod.Delete(ctx, p, pod)) }()
+	if err != nil {
+		return "", fmt.Errorf("create a Pod to read the archive: %w", err)
+	}
+	fmt.Fprintf(p.Err, "Reading the archive with Pod %s.\n", pod.Name)
+	worked, err := awaitEnd(ctx, p, pod)
+	if err != nil {
+		return "", err
+	}
+	text, err := podOutput(ctx, p, pod)
+	switch {
+	case worked:
+		return text, err
+	case err != nil || strings.TrimSpace(text) == "": // it may never have started
+		return "", fmt.Errorf("the Pod that reads the archive failed: %s %s", pod.Status.Reason, pod.Status.Message)
+	default:
+		return "", &helperpod.RefusedError{Text: text}
+	}
+}
+
+// listPod builds the temporary Pod after checking its prerequisites.
+func listPod(ctx context.Context, p *cli.Plugin, a wantedArchive, image string, flags ...string) (*corev1.Pod, error) {
+	at, err := helperpod.CheckNeeds(ctx, p, a.at)
+	if err != nil {
+		return nil, err
+	}
+	observed, err := helperpod.Settings(ctx, p, a.cluster, image)
+	if err != nil {
+		return nil, err
+	}
+	pod := jobs.ArchiveList(observed, "quorate-archive-list-"+rand.String(5), at, flags...)
+	if deadline, has := ctx.Deadline(); has {
+		*pod.Spec.ActiveDeadlineSeconds = max(*pod.Spec.ActiveDeadlineSeconds, int64(time.Until(deadline).Seconds()))
+	}
+	return pod, nil
+}
+
+// awaitEnd waits for the archive container to exit, ignoring injected sidecars, and reports delays.
+func awaitEnd(ctx context.Context, p *cli.Plugin, pod *corev1.Pod) (worked bool, err error) {
+	said := ""
+	for {
+		if err := p.Source.Client.Get(ctx, client.ObjectKeyFromObject(pod), pod); err != nil && ctx.Err() == nil {
+			return false, fmt.Errorf("get the Pod that reads the archive: %w", err)
+		}
+		for _, s := range pod.Status.ContainerStatuses {
+			if end := s.State.Terminated; end != nil && s.Name == jobs.ArchiveContainer {
+				return end.ExitCode == 0, nil
+			}
+		}
+		if pod.Status.Phase == corev1.PodFailed {
+			return false, nil
+		}
+		if err := helperpod.ReportDelay(ctx, p, pod, &said); err != nil {
+			return false, err
+		}
+		select {
+		case <-ctx.Done():
+			return false, cutShort(ctx, said)
+		case <-time.After(cli.PollInterval):
+		}
+	}
+}
+
+// podOutput returns everything that the Pod has printed.
+func podOutput(ctx context.Context, p *cli.Plugin, pod *corev1.Pod) (string, error) {
+	core, err := p.Source.Core()
+	if err != nil {
+		return "", err
+	}
+	text, err := core.Get().Namespace(pod.Namespace).Resource("pods").Name(pod.Name).SubResource("log").
+		VersionedParams(&corev1.PodLogOptions{Container: jobs.ArchiveContainer}, scheme.ParameterCodec).DoRaw(ctx)
+	if err != nil {
+		return "", fmt.Errorf("read the Pod's output: %w", err)
+	}
+	return string(text), nil
+}

@@ -1,0 +1,70 @@
+package backup
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/archive/contents"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/plugin/cli"
+)
+
+// printRestoreCommand prints how to restore a choice: a command if the EtcdArchive exists, otherwise a manifest.
+func printRestoreCommand(ctx context.Context, p *cli.Plugin, a wantedArchive, choice contents.Choice) error {
+	if a.name == "" {
+		return printManifest(ctx, p, a, choice)
+	}
+	command := fmt.Sprintf("kubectl quorate restore %s -n %s --archive %s", freeName(ctx, p, a.cluster.Name), p.Namespace,
+		a.name)
+	if choice.Lineage != "" {
+		command += " --lineage " + reasons.ShellQuote(choice.Lineage)
+	}
+	if choice.Revision > 0 {
+		command += fmt.Sprint(" --revision ", choice.Revision)
+	}
+	fmt.Fprintf(p.Out, "To restore it (or pick another point with --time, --revision or --backup):\n\n  %s\n", command)
+	return nil
+}
+
+// printManifest prints the user's EtcdCluster, in which only spec.restore is changed.
+func printManifest(ctx context.Context, p *cli.Plugin, a wantedArchive, choice contents.Choice) error {
+	c := a.cluster.DeepCopy()
+	var to v1alpha1.RestoreTarget
+	if choice.Lineage != "" {
+		to.Lineage = &choice.Lineage
+	}
+	if choice.Revision > 0 {
+		to.Revision = &choice.Revision
+	}
+	c.Spec.Restore = &v1alpha1.RestoreSpec{From: v1alpha1.RestoreSource{Archive: &a.at}}
+	if to != (v1alpha1.RestoreTarget{}) {
+		c.Spec.Restore.To = &to
+	}
+	manifest, err := manifestOf(c)
+	if err != nil {
+		return err
+	}
+	if !a.specKnown {
+		fmt.Fprintln(p.Out, "The spec of the original EtcdCluster is unknown. Add your settings, especially access, or pass "+
+			"its manifest with -f too.")
+	}
+	if live, err := p.Source.Cluster(ctx, p.Key(c.Name)); err == nil && live.Status.ClusterID != nil {
+		fmt.Fprintf(p.Out, "EtcdCluster %s exists. Choose another name, or replace its data by adding replaces: %q to "+
+			"spec.restore.\n", c.Name, *live.Status.ClusterID)
+	}
+	fmt.Fprintf(p.Out, "To restore it, apply this manifest (or pick another point with restore.to):\n\n%s", manifest)
+	return nil
+}
+
+// freeName suggests a name for the restored cluster: the original name, unless that cluster still exists.
+func freeName(ctx context.Context, p *cli.Plugin, cluster string) string {
+	const longest, suffix = 45, "-restored"
+	if _, err := p.Source.Cluster(ctx, p.Key(cluster)); apierrors.IsNotFound(err) {
+		return cluster
+	}
+	return strings.TrimRight(cluster[:min(len(cluster), longest-len(suffix))], "-") + suffix
+}

@@ -1,0 +1,94 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/plugin/cli"
+	"github.com/quorate/quorate/internal/plugin/view"
+)
+
+// backupInArchive creates an EtcdBackup and waits for it.
+func backupInArchive(ctx context.Context, p *cli.Plugin, cluster, name, archive string) error {
+	if err := p.Connect(); err != nil {
+		return err
+	}
+	if archive == "" {
+		var err error
+		if archive, err = onlyArchive(ctx, p, cluster); err != nil {
+			return err
+		}
+	}
+	backup := &v1alpha1.EtcdBackup{
+		ObjectMeta: metav1.ObjectMeta{Namespace: p.Namespace, Name: name},
+		Spec:       v1alpha1.EtcdBackupSpec{ArchiveName: archive},
+	}
+	fmt.Fprintln(p.Err, "$ "+createBackupCommand(backup))
+	if err := p.Source.Client.Create(ctx, backup); err != nil {
+		return fmt.Errorf("create EtcdBackup %s: %w", name, err)
+	}
+	output := ""
+	for {
+		if err := p.Source.Client.Get(ctx, p.Key(name), backup); err != nil {
+			return fmt.Errorf("read EtcdBackup %s: %w", name, err)
+		}
+		ready := ptr.Deref(meta.FindStatusCondition(backup.Status.Conditions, v1alpha1.ConditionReady), metav1.Condition{})
+		if ready.Message != output {
+			fmt.Fprintln(p.Err, view.Clean(ready.Message))
+			output = ready.Message
+		}
+		switch {
+		case ready.Status == metav1.ConditionTrue:
+			fmt.Fprintf(p.Out, "%s holds revision %d. Restore it: kubectl quorate restore NEW-CLUSTER --archive %s "+
+				"--backup %s\n", name, ptr.Deref(backup.Status.Revision, 0), archive, name)
+			return nil
+		case ready.Reason == v1alpha1.ReasonNothingStored:
+			return errors.New("the backup failed")
+		case meta.IsStatusConditionTrue(backup.Status.Conditions, v1alpha1.ConditionActionRequired):
+			action := meta.FindStatusCondition(backup.Status.Conditions, v1alpha1.ConditionActionRequired)
+			return fmt.Errorf("the backup continues after manual action: %s", cli.Sentence(action.Message))
+		}
+		select {
+		case <-ctx.Done():
+			return fmt.Errorf("interrupted; the backup continues: kubectl get etcdbackups.quorate.dev %s -n %s", name,
+				p.Namespace)
+		case <-time.After(cli.PollInterval):
+		}
+	}
+}
+
+// createBackupCommand does the same with kubectl alone. Older releases of kubectl read only JSON after a brace.
+func createBackupCommand(b *v1alpha1.EtcdBackup) string {
+	manifest := fmt.Sprintf(`{"apiVersion":%q,"kind":"EtcdBackup","metadata":{"name":%q},"spec":{"archiveName":%q}}`,
+		v1alpha1.GroupVersion, b.Name, b.Spec.ArchiveName)
+	return fmt.Sprintf("echo %s | kubectl create -n %s -f -", reasons.ShellQuote(manifest), b.Namespace)
+}
+
+// onlyArchive returns the cluster's EtcdArchive if it has exactly one.
+func onlyArchive(ctx context.Context, p *cli.Plugin, cluster string) (string, error) {
+	var list v1alpha1.EtcdArchiveList
+	if err := p.Source.Client.List(ctx, &list, client.InNamespace(p.Namespace)); err != nil {
+		return "", fmt.Errorf("list EtcdArchives: %w", err)
+	}
+	var names []string
+	for _, archive := range list.Items {
+		if archive.Spec.ClusterName == cluster {
+			names = append(names, archive.Name)
+		}
+	}
+	if len(names) != 1 {
+		return "", fmt.Errorf("%s has %d archives (%s): choose one with --archive, or use --to for a local "+
+			"snapshot", cluster, len(names), strings.Join(names, ", "))
+	}
+	return names[0], nil
+}

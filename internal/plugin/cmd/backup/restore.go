@@ -1,0 +1,165 @@
+package backup
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/cli"
+)
+
+type restoreOptions struct {
+	cli.ChangeOptions
+	archive, time, backup, lineage string
+	revision                       int64
+	inPlace                        bool
+	leasedKeys                     *v1alpha1.LeasedKeys
+	// noCheck, image and timeout are for the check that precedes the restore.
+	noCheck bool
+	image   string
+	timeout time.Duration
+}
+
+// NewRestoreCommand returns the restore command.
+func NewRestoreCommand(p *cli.Plugin) *cobra.Command {
+	var o restoreOptions
+	cmd := &cobra.Command{
+		Use:   "restore NEW-CLUSTER --archive ARCHIVE",
+		Short: "Restore a backup into a new cluster, or roll a cluster back",
+		Long: "Create a new cluster from an EtcdArchive, at the latest state or an earlier point in time. It\n" +
+			"copies the spec of the original cluster if that still exists. With --in-place, it replaces the data of\n" +
+			"an existing cluster instead. It then lists the locks that would change their holder, and asks first.\n\n" +
+			"It first checks that the archive has the state, and creates no cluster if not. A time without a zone\n" +
+			"is in your local zone.",
+		Example: `  kubectl quorate restore demo2 --archive demo --time "5m ago"` + "\n" +
+			`  kubectl quorate restore demo2 --archive demo --time "2026-01-31 12:00 UTC"` + "\n" +
+			`  kubectl quorate restore demo --archive demo --time "5m ago" --in-place --leased-keys drop`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := o.checkGiven(cmd.Flags().Changed); err != nil {
+				return err
+			}
+			if o.inPlace {
+				return restoreInPlace(cmd.Context(), p, o, args[0])
+			}
+			return restore(cmd.Context(), p, o, args[0])
+		},
+	}
+	o.AddFlags(cmd)
+	o.AddConfirmation(cmd)
+	cmd.Flags().BoolVar(&o.inPlace, "in-place", false, "replace the data of the existing cluster with this name")
+	cmd.Flags().Func("leased-keys", "`policy` for keys with a lease, such as locks: drop or restore", o.setLeasedKeys)
+	cmd.Flags().StringVar(&o.archive, "archive", "", "EtcdArchive to restore from")
+	cmd.Flags().StringVar(&o.time, "time", "", `point in time, such as "5m ago" or 12:00; defaults to the latest`)
+	cmd.Flags().Int64Var(&o.revision, "revision", 0, "etcd revision to restore")
+	cmd.Flags().StringVar(&o.backup, "backup", "", "EtcdBackup to restore")
+	cmd.MarkFlagsMutuallyExclusive("time", "revision", "backup")
+	cmd.Flags().StringVar(&o.lineage, "lineage", "", "revision history to use if the target matches several")
+	cmd.Flags().BoolVar(&o.noCheck, "no-check", false, "create the cluster without checking the archive first")
+	cmd.Flags().DurationVar(&o.timeout, "timeout", archiveTimeout, "maximum time for that check; 0 means no limit")
+	cmd.Flags().StringVar(&o.image, "image", "", "operator image for that check; defaults to the image of its Deployment")
+	if err := cmd.MarkFlagRequired("archive"); err != nil {
+		panic(err) // there is no such flag
+	}
+	return cmd
+}
+
+func restore(ctx context.Context, p *cli.Plugin, o restoreOptions, name string) error {
+	if err := p.Connect(); err != nil {
+		return err
+	}
+	if _, err := p.Source.Cluster(ctx, p.Key(name)); err == nil {
+		return fmt.Errorf("%s already exists: choose another name, or add --in-place to replace its data", name)
+	} else if !apierrors.IsNotFound(err) {
+		return err
+	}
+	var archive v1alpha1.EtcdArchive
+	if err := p.Source.Client.Get(ctx, p.Key(o.archive), &archive); err != nil {
+		return fmt.Errorf("read EtcdArchive %s: %w", o.archive, err)
+	}
+	c, err := restored(ctx, p, o, name, archive.Spec.ClusterName)
+	if err != nil {
+		return err
+	}
+	if err := checkRestore(ctx, p, o, &archive, c); err != nil {
+		return err
+	}
+	return createRestored(ctx, p, o, c)
+}
+
+// createRestored prints the cluster, creates it, and follows the restore.
+func createRestored(ctx context.Context, p *cli.Plugin, o restoreOptions, c *v1alpha1.EtcdCluster) error {
+	manifest, err := manifestOf(c)
+	if err != nil {
+		return err
+	}
+	fmt.Fprint(p.Out, manifest)
+	if o.DryRun {
+		return nil
+	}
+	since := p.Source.Now()
+	if err := p.Source.Client.Create(ctx, c); err != nil {
+		return fmt.Errorf("create EtcdCluster %s: %w", c.Name, err)
+	}
+	if o.NoWait {
+		return nil
+	}
+	return p.Follow(ctx, c, since, func(c *v1alpha1.EtcdCluster) (string, bool) {
+		return c.Name + " is serving the restored data", cli.AsSpecified(c)
+	})
+}
+
+// restored is the new cluster: the same as the archived one, except for settings specific to that cluster.
+func restored(
+	ctx context.Context, p *cli.Plugin, o restoreOptions, name, archived string,
+) (*v1alpha1.EtcdCluster, error) {
+	c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: p.Namespace, Name: name}}
+	model, err := p.Source.Cluster(ctx, p.Key(archived))
+	if client.IgnoreNotFound(err) != nil {
+		return nil, err
+	}
+	if err == nil {
+		c.Spec = model.Spec
+		c.Spec.Recovery, c.Spec.Hibernated, c.Spec.Paused, c.Spec.RestartedAt = nil, nil, nil, nil
+		c.Spec.DeletionProtection = nil // the copy is often a drill
+		c.Spec.Adopt = nil
+		if c.Spec.ClientService != nil {
+			c.Spec.ClientService.Aliases, c.Spec.ClientService.PodNames = nil, nil // they are the original's names
+		}
+	}
+	c.Spec.Restore = &v1alpha1.RestoreSpec{From: v1alpha1.RestoreSource{ArchiveName: &o.archive}, LeasedKeys: o.leasedKeys}
+	c.Spec.Restore.To, err = o.target(p.Source.Now())
+	return c, err
+}
+
+// manifestOf returns the manifest as a user would apply it.
+func manifestOf(c *v1alpha1.EtcdCluster) (string, error) {
+	spec, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&c.Spec)
+	if err != nil {
+		return "", fmt.Errorf("write the manifest: %w", err)
+	}
+	if storage, is := spec["storage"].(map[string]any); is && len(storage) == 0 {
+		delete(spec, "storage") // not part of a manifest
+	}
+	metadata := map[string]any{"name": c.Name, "namespace": c.Namespace}
+	for key, values := range map[string]map[string]string{"labels": c.Labels, "annotations": c.Annotations} {
+		if len(values) > 0 {
+			metadata[key] = values
+		}
+	}
+	manifest, err := yaml.Marshal(map[string]any{
+		"apiVersion": v1alpha1.GroupVersion.String(), "kind": "EtcdCluster", "metadata": metadata, "spec": spec,
+	})
+	if err != nil {
+		return "", fmt.Errorf("write the manifest: %w", err)
+	}
+	return string(manifest), nil
+}

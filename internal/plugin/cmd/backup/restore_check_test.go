@@ -1,0 +1,97 @@
+package backup
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/cli"
+)
+
+func archiveSince2026() *v1alpha1.EtcdArchive {
+	a := &v1alpha1.EtcdArchive{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo"}}
+	a.Spec.ClusterName, a.Spec.Destination.Volume = "demo", &v1alpha1.VolumeDestination{ClaimName: "store"}
+	a.Status.RecoverableFrom = new(metav1.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC))
+	return a
+}
+
+func TestRestore_ChecksBeforeItCreates(t *testing.T) {
+	const (
+		found   = `{"state": "revision 7"}`
+		tooOld  = "flag provided but not defined: -check"
+		inRange = "--time=2026-01-02 13:00:55.123 +0100"
+	)
+	for name, tt := range map[string]struct {
+		flag, printed string
+		exit          int32
+		created       bool
+		want          string
+	}{
+		"a time as typed":             {flag: inRange, printed: found, created: true, want: `time: "2026-01-02T12:00:55Z"`},
+		"a time that is refused":      {flag: inRange, printed: `{"refusal": "the archive begins after it"}`, want: "begins after it"},
+		"a store that cannot be read": {flag: inRange, printed: "no route", exit: 1, want: "--no-check"},
+		"no check":                    {flag: "--no-check", printed: "no route", exit: 1, created: true},
+		"an older operator":           {flag: inRange, printed: tooOld, exit: 1, created: true, want: "was not checked"},
+		"its status rules it out":     {flag: "--time=2020-01-01", printed: tooOld, exit: 1, want: "2026-01-01T00:00:00Z"},
+		"a dry run":                   {flag: "--dry-run", want: "creates no Pod"},
+		"an empty time":               {flag: "--time=", printed: found, want: "--time is empty"},
+		"revision 0":                  {flag: "--revision=0", printed: found, want: "1 or more"},
+		"no time at all":              {flag: "--time=noon", printed: found, want: "Examples"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p, n, said := emptied(t, tt.printed, archiveSince2026())
+			n.ends = &tt.exit
+			cmd := NewRestoreCommand(p)
+			cmd.SetArgs([]string{"copy", "--archive=demo", "--no-wait", tt.flag})
+			cmd.SilenceUsage, cmd.SilenceErrors = true, true
+			err := cmd.ExecuteContext(t.Context())
+			created := n.Get(t.Context(), p.Key("copy"), &v1alpha1.EtcdCluster{}) == nil
+			if created != tt.created || !strings.Contains(fmt.Sprint(said, err), tt.want) {
+				t.Errorf("created: %t, error: %v, want %q; said:\n%s", created, err, tt.want, said)
+			}
+			if tt.flag == inRange && !slices.Contains(n.ran[0].Spec.Containers[0].Command, "--time=2026-01-02T12:00:55Z") {
+				t.Errorf("the check runs %v", n.ran[0].Spec.Containers[0].Command)
+			}
+			nothingLeft(t, p)
+		})
+	}
+}
+
+func TestListArchive_GivesUp(t *testing.T) {
+	pvc := func(class, volume string) *corev1.PersistentVolumeClaim {
+		return &corev1.PersistentVolumeClaim{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "store"},
+			Spec:       corev1.PersistentVolumeClaimSpec{StorageClassName: &class, VolumeName: volume},
+		}
+	}
+	for want, objects := range map[string][]client.Object{
+		"PVC store does not exist":        nil,
+		"StorageClass nfs does not exist": {pvc("nfs", "")},
+		"was not read in time":            {pvc("nfs", "bound")},
+	} {
+		p, n, _ := emptied(t, "", append(objects, archiveSince2026())...)
+		n.ends, n.pending = nil, true
+		err := listArchive(t.Context(), p, archiveOptions{output: "text", timeout: cli.PollInterval / 2}, "demo")
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("the error is %v, want %q", err, want)
+		}
+		nothingLeft(t, p)
+	}
+}
+
+func TestRestorePatch_LeavesNothingOfAnEarlierRestore(t *testing.T) {
+	t.Parallel()
+	patch, err := restorePatch(
+		&v1alpha1.RestoreSpec{IfEmpty: new(v1alpha1.IfEmptyStart), To: &v1alpha1.RestoreTarget{Lineage: new("l")}},
+		&v1alpha1.RestoreSpec{Replaces: new("1a"), To: &v1alpha1.RestoreTarget{Revision: new(int64(1000000092))}})
+	if want := `{"ifEmpty":null,"replaces":"1a","to":{"lineage":null,"revision":1000000092}}`; string(patch) != want {
+		t.Errorf("got %s and %v, want %s", patch, err, want)
+	}
+}

@@ -1,0 +1,164 @@
+package backup
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/access"
+	"github.com/quorate/quorate/internal/plugin/cli"
+	"github.com/quorate/quorate/internal/plugin/keyspace"
+	"github.com/quorate/quorate/internal/plugin/undo"
+	"github.com/quorate/quorate/internal/plugin/view"
+)
+
+const chooseLeasedKeys = "Add --leased-keys drop to restore no key with a lease, so that clients acquire their locks " +
+	"again.\nOr stop those clients, and add --leased-keys restore"
+
+func (o *restoreOptions) setLeasedKeys(text string) error {
+	for _, policy := range []v1alpha1.LeasedKeys{v1alpha1.LeasedKeysDrop, v1alpha1.LeasedKeysRestore} {
+		if strings.EqualFold(text, string(policy)) {
+			o.leasedKeys = &policy
+			return nil
+		}
+	}
+	return errors.New("choose drop or restore")
+}
+
+// restoreInPlace shows what a rollback does to locks, asks, and sets spec.restore.
+func restoreInPlace(ctx context.Context, p *cli.Plugin, o restoreOptions, name string) error {
+	c, err := p.Cluster(ctx, name)
+	if err != nil {
+		return err
+	}
+	id := ptr.Deref(c.Status.ClusterID, "")
+	if id == "" {
+		return fmt.Errorf("%s has no data to replace yet: run kubectl quorate status %[1]s", name)
+	}
+	target, err := o.target(p.Source.Now())
+	if err != nil {
+		return err
+	}
+	to := ptr.Deref(target, v1alpha1.RestoreTarget{})
+	if err := previewRollback(ctx, p, o, name, to); err != nil {
+		return fmt.Errorf("nothing was changed: %w", err)
+	}
+	if !o.Yes && !o.DryRun {
+		question := fmt.Sprintf("\nAll members of %s will restart with the backup. Their volumes are kept.", name)
+		if err := p.ConfirmUnlessInterrupted(ctx, question, name); err != nil {
+			return err
+		}
+	}
+	patch, err := restorePatch(c.Spec.Restore, &v1alpha1.RestoreSpec{
+		From: v1alpha1.RestoreSource{ArchiveName: &o.archive}, To: target, Replaces: &id, LeasedKeys: o.leasedKeys,
+	})
+	if err != nil {
+		return err
+	}
+	return rollBack(ctx, p, o, cli.Change{
+		Cluster: c, Spec: map[string]any{"restore": patch},
+		Done: func(c *v1alpha1.EtcdCluster) (string, bool) {
+			return name + " is serving the restored data. Now remove spec.restore, or put back its former value",
+				ptr.Deref(c.Status.ClusterID, id) != id && cli.AsSpecified(c)
+		},
+	})
+}
+
+// rollBack tries the change first, because an older CRD would ignore leasedKeys, and the locks would come back.
+func rollBack(ctx context.Context, p *cli.Plugin, o restoreOptions, ch cli.Change) error {
+	if !o.DryRun {
+		err := p.Source.Client.Patch(ctx, ch.Cluster.DeepCopy(), client.RawPatch(types.MergePatchType, ch.Patch()),
+			client.DryRunAll, client.FieldValidation(metav1.FieldValidationStrict))
+		if err != nil {
+			return fmt.Errorf("nothing was changed. If a field is unknown, upgrade the operator: %w", err)
+		}
+	}
+	return p.CarryOut(ctx, o.ChangeOptions, ch)
+}
+
+// restorePatch returns the merge patch that leaves nothing of an earlier spec.restore.
+func restorePatch(earlier, wanted *v1alpha1.RestoreSpec) (json.RawMessage, error) {
+	with := func(r *v1alpha1.RestoreSpec) *v1alpha1.EtcdCluster {
+		return &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{Restore: r}}
+	}
+	data, err := client.MergeFrom(with(earlier)).Data(with(wanted))
+	if err != nil {
+		return nil, fmt.Errorf("write the patch: %w", err)
+	}
+	var patch struct {
+		Spec struct{ Restore json.RawMessage }
+	}
+	patch.Spec.Restore = json.RawMessage("{}") // if nothing differs
+	err = json.Unmarshal(data, &patch)
+	return patch.Spec.Restore, err
+}
+
+// previewRollback returns an error if the archive lacks the state, or if a lock may go to a former holder and the user
+// has not chosen what to do.
+func previewRollback(
+	ctx context.Context, p *cli.Plugin, o restoreOptions, name string, to v1alpha1.RestoreTarget,
+) error {
+	var holders undo.Holders
+	unknown := errors.New("--no-check is set")
+	if !o.noCheck {
+		state, err := findRollback(ctx, p, o, to)
+		if err != nil {
+			return err
+		}
+		holders, unknown = compareHolders(ctx, p, o, name, state)
+	}
+	if unknown == nil {
+		holders.Print(p.Out)
+	} else {
+		fmt.Fprintf(p.Err, "The keys with a lease were not compared: %v.\n", unknown)
+	}
+	if o.leasedKeys == nil && (unknown != nil || holders.Moved.Count+holders.Revived.Count > 0) {
+		return errors.New("a former holder could get a lock back while the current one still acts on it.\n" +
+			chooseLeasedKeys)
+	}
+	if ptr.Deref(o.leasedKeys, "") == v1alpha1.LeasedKeysDrop {
+		fmt.Fprintln(p.Out, "No key with a lease will be restored, as if all leases had expired.")
+	}
+	return ctx.Err()
+}
+
+func findRollback(
+	ctx context.Context, p *cli.Plugin, o restoreOptions, to v1alpha1.RestoreTarget,
+) (undo.Target, error) {
+	var archive v1alpha1.EtcdArchive
+	if err := p.Source.Client.Get(ctx, p.Key(o.archive), &archive); err != nil {
+		return undo.Target{}, fmt.Errorf("read EtcdArchive %s: %w", o.archive, err)
+	}
+	o.DryRun = false // the preview is the purpose of a dry run, even if it takes a Pod
+	found, err := findTarget(ctx, p, o, &archive, to)
+	switch {
+	case err != nil:
+		return undo.Target{}, fmt.Errorf("%w\nTo restore without checking the archive, add --no-check", err)
+	case found.Refusal != "":
+		return undo.Target{}, errors.New(view.Clean(found.Refusal))
+	}
+	fmt.Fprintf(p.Err, "The archive can restore %s.\n", view.Clean(found.State))
+	return undo.Target{Revision: found.Revision, Lineage: found.Lineage}, nil
+}
+
+func compareHolders(
+	ctx context.Context, p *cli.Plugin, o restoreOptions, name string, state undo.Target,
+) (holders undo.Holders, err error) {
+	if state.Revision == 0 {
+		return holders, errors.New("the operator is older than the plugin")
+	}
+	keys := keyspace.Options{Cluster: name, Archive: o.archive, Relay: access.RelayOptions{Image: o.image}}
+	err = keyspace.With(ctx, p, keys, func(s *keyspace.Session) (err error) {
+		holders, err = s.Holders(ctx, state)
+		return err
+	})
+	return holders, err
+}

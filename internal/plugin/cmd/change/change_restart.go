@@ -1,0 +1,153 @@
+package change
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/plugin/cli"
+	"github.com/quorate/quorate/internal/plugin/view"
+)
+
+// NewRestartCommand returns the restart command.
+func NewRestartCommand(p *cli.Plugin) *cobra.Command {
+	var o cli.ChangeOptions
+	cmd := &cobra.Command{
+		Use: "restart CLUSTER [MEMBER]", Short: "Perform a rolling restart, or restart one member",
+		Long: "Restart all members one at a time, the leader last. Quorum is maintained throughout, except that a\n" +
+			"single-member cluster is unavailable while it restarts.\n\n" +
+			"With MEMBER, evict that member's Pod as a node drain would, once the PodDisruptionBudget allows\n" +
+			"it. The operator recreates the Pod on the same volume.",
+		Example: "  kubectl quorate restart demo\n  kubectl quorate restart demo demo-1",
+		Args:    cobra.RangeArgs(1, 2), ValidArgsFunction: p.CompleteMembers,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) > 1 {
+				return restartMember(cmd.Context(), p, o, args[0], args[1])
+			}
+			return applyEdit(cmd.Context(), p, o, edit{
+				field: cli.FieldRestartedAt,
+				value: func(p *cli.Plugin) any { return p.Source.Now().UTC().Format(time.RFC3339) },
+				done:  cli.AsSpecified, result: "all members have restarted",
+			}, args[0])
+		},
+	}
+	o.AddFlags(cmd)
+	return cmd
+}
+
+// restartMember has Kubernetes evict the Pod. The operator's PodDisruptionBudget says when that may be.
+func restartMember(ctx context.Context, p *cli.Plugin, o cli.ChangeOptions, name, member string) error {
+	c, err := p.Cluster(ctx, name)
+	if err != nil {
+		return err
+	}
+	if _, err := memberOf(c, member); err != nil {
+		return err
+	}
+	if ptr.Deref(c.Spec.Paused, false) {
+		return errors.New("the cluster is paused, so the Pod would not be recreated: kubectl quorate resume " + name)
+	}
+	var pod corev1.Pod
+	if err := p.Source.Client.Get(ctx, p.Key(member), &pod); apierrors.IsNotFound(err) {
+		return fmt.Errorf("%s has no Pod to restart: kubectl quorate status %s", member, name)
+	} else if err != nil {
+		return fmt.Errorf("read Pod %s: %w", member, err)
+	}
+	if err := keepsData(ctx, p, &pod, name); err != nil {
+		return err
+	}
+	fmt.Fprintf(p.Err, "$ echo '{\"apiVersion\":\"policy/v1\",\"kind\":\"Eviction\",\"metadata\":{\"name\":%q}}' | "+
+		"kubectl create --raw /api/v1/namespaces/%s/pods/%s/eviction -f -\n", member, pod.Namespace, member)
+	if o.DryRun {
+		return nil
+	}
+	since := p.Source.Now()
+	if err := evict(ctx, p, o, &pod, name); err != nil || o.NoWait {
+		return err
+	}
+	return p.Follow(ctx, c, since, func(c *v1alpha1.EtcdCluster) (string, bool) {
+		return member + " has restarted", runsAgain(ctx, p, c, &pod)
+	})
+}
+
+// keepsData refuses to restart a member whose data would be deleted with its Pod.
+func keepsData(ctx context.Context, p *cli.Plugin, pod *corev1.Pod, cluster string) error {
+	for _, volume := range pod.Spec.Volumes {
+		if volume.PersistentVolumeClaim == nil {
+			continue
+		}
+		var pvc corev1.PersistentVolumeClaim
+		err := p.Source.Client.Get(ctx, p.Key(volume.PersistentVolumeClaim.ClaimName), &pvc)
+		if apierrors.IsNotFound(err) || err == nil && (pvc.DeletionTimestamp != nil ||
+			pvc.Status.Phase == corev1.ClaimLost) {
+			return fmt.Errorf("the volume of %s is lost or is being deleted, so it could not start again. Nothing "+
+				"was changed. To replace it, run kubectl quorate replace %s %s", pod.Name, cluster, pod.Name)
+		}
+		return nil // a user who cannot read PVCs can still restart members
+	}
+	return fmt.Errorf("%s has ephemeral storage, so a restart would delete its data. Nothing was changed. To replace "+
+		"it, run kubectl quorate replace %s %s", pod.Name, cluster, pod.Name)
+}
+
+// evict retries the eviction until the PodDisruptionBudget allows it, and reports progress.
+func evict(ctx context.Context, p *cli.Plugin, o cli.ChangeOptions, pod *corev1.Pod, cluster string) error {
+	said := ""
+	for {
+		err := p.Source.Client.SubResource("eviction").Create(ctx, pod, &policyv1.Eviction{
+			ObjectMeta:    metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name},
+			DeleteOptions: &metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: &pod.UID}},
+		})
+		switch {
+		case ctx.Err() != nil:
+			fmt.Fprintf(p.Err, "%s was not restarted.\n", pod.Name)
+			return cli.Exit(1)
+		case err == nil:
+			return nil
+		case !apierrors.IsTooManyRequests(err):
+			return fmt.Errorf("evict Pod %s: %w", pod.Name, err)
+		case o.NoWait:
+			return fmt.Errorf("%s cannot be evicted safely now, so it was not restarted: kubectl quorate status "+
+				"%s", pod.Name, cluster)
+		}
+		if why := workOn(ctx, p, cluster); why != said {
+			now := p.Source.Now()
+			fmt.Fprintf(p.Err, "%s  %s cannot be evicted safely now: "+
+				"%s\n", view.Clock(now), pod.Name, view.Local(why, now))
+			said = why
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(cli.RefreshInterval):
+		}
+	}
+}
+
+// workOn is what the operator does with the cluster, or waits for.
+func workOn(ctx context.Context, p *cli.Plugin, cluster string) string {
+	c, err := p.Source.Cluster(ctx, p.Key(cluster))
+	if err == nil && meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionProgressing) {
+		return cli.Sentence(meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionProgressing).Message)
+	}
+	return "waiting for the other members"
+}
+
+// runsAgain reports whether the member has a new Pod and is healthy.
+func runsAgain(ctx context.Context, p *cli.Plugin, c *v1alpha1.EtcdCluster, former *corev1.Pod) bool {
+	var pod corev1.Pod
+	if p.Source.Client.Get(ctx, p.Key(former.Name), &pod) != nil || pod.UID == former.UID {
+		return false
+	}
+	m, err := memberOf(c, former.Name)
+	return err == nil && m.Health == v1alpha1.HealthHealthy && reasons.PodReady(&pod)
+}

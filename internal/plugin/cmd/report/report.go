@@ -1,0 +1,125 @@
+// Package report has the report command.
+package report
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/plugin/cli"
+	"github.com/quorate/quorate/internal/plugin/gather"
+	"github.com/quorate/quorate/internal/plugin/view"
+)
+
+// NewReportCommand returns the report command.
+func NewReportCommand(p *cli.Plugin) *cobra.Command {
+	var to string
+	cmd := &cobra.Command{
+		Use:   "report CLUSTER",
+		Short: "Collect a support bundle",
+		Long: "Collect status, objects, events, logs and metrics in one file. It contains no private keys or\n" +
+			"passwords: for Secrets, only names and certificate details are included. Logs may contain the\n" +
+			"names of your etcd keys, so review the file before you share it. Anything that could not be read\n" +
+			"is listed in errors.txt.",
+		Example: "  kubectl quorate report demo",
+		Args:    cobra.ExactArgs(1), ValidArgsFunction: p.CompleteClusters,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if to == "" {
+				to = fmt.Sprintf("%s-report-%s.tar.gz", args[0], time.Now().UTC().Format("20060102-150405Z"))
+			}
+			return writeReport(cmd.Context(), p, args[0], to)
+		},
+	}
+	cmd.Flags().StringVar(&to, "to", "", "output file; defaults to CLUSTER-report-TIME.tar.gz")
+	return cmd
+}
+
+// writeReport writes the support bundle.
+func writeReport(ctx context.Context, p *cli.Plugin, name, to string) error {
+	if err := p.Connect(); err != nil {
+		return err
+	}
+	defer p.Source.Close()
+	known, err := p.Source.Known(ctx, gather.Scope{Namespace: p.Namespace, Name: name, Members: true})
+	if err != nil {
+		return err
+	}
+	b, err := newBundle(to, name)
+	if err != nil {
+		return err
+	}
+	seen := view.Build(known).Clusters[0]
+	b.add("status.txt", []byte(seen.Text(known.Time, 0)))
+	asJSON, err := json.MarshalIndent(seen, "", "  ")
+	b.addOr("status.json", asJSON, err)
+	b.add("plugin.txt", []byte("kubectl-quorate "+p.Release+"\n"))
+	r := reporter{Plugin: p, bundle: b, cluster: name, namespace: p.Namespace}
+	r.objects(ctx)
+	r.secrets(ctx)
+	for i := range known.Pods {
+		r.logs(ctx, &known.Pods[i])
+		r.metrics(ctx, &known.Pods[i])
+	}
+	operator := cli.OperatorNamespace
+	if known.Operator != nil {
+		operator = known.Operator.Namespace
+	}
+	r.operator(ctx, operator)
+	if err := b.close(); err != nil {
+		return err
+	}
+	info, err := os.Stat(to)
+	if err != nil {
+		return fmt.Errorf("read the size of the report: %w", err)
+	}
+	fmt.Fprintf(p.Out, "%s  %s, %d files, contains no keys\n", to, view.Bytes(info.Size()), b.files)
+	for _, problem := range b.errors {
+		fmt.Fprintln(p.Err, "missing: "+problem)
+	}
+	return nil
+}
+
+// reporter adds what belongs to one cluster.
+type reporter struct {
+	*cli.Plugin
+	bundle             *bundle
+	cluster, namespace string
+}
+
+// maxLines of a log are taken, the last ones.
+const maxLines = 50_000
+
+// logs adds the logs of all containers, including their previous instances.
+func (r reporter) logs(ctx context.Context, pod *corev1.Pod) {
+	for _, list := range [][]corev1.ContainerStatus{pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses} {
+		for _, c := range list {
+			r.log(ctx, pod, c.Name, false)
+			if c.RestartCount > 0 {
+				r.log(ctx, pod, c.Name, true)
+			}
+		}
+	}
+}
+
+func (r reporter) log(ctx context.Context, pod *corev1.Pod, container string, previous bool) {
+	name := fmt.Sprintf("logs/%s/%s.log", pod.Name, container)
+	if previous {
+		name = fmt.Sprintf("logs/%s/%s.previous.log", pod.Name, container)
+	}
+	text, err := r.Source.Log(ctx, pod, container, previous, maxLines)
+	r.bundle.addOr(name, text, err)
+}
+
+func (r reporter) metrics(ctx context.Context, pod *corev1.Pod) {
+	if pod.Labels[metadata.ComponentLabel] != metadata.ComponentMember || pod.Status.Phase != corev1.PodRunning {
+		return
+	}
+	text, err := r.Source.RawMetrics(ctx, pod)
+	r.bundle.addOr("metrics/"+pod.Name+".txt", text, err)
+}

@@ -1,0 +1,122 @@
+package report
+
+import (
+	"context"
+	"crypto/x509"
+	"encoding/pem"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
+	"sigs.k8s.io/yaml"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+)
+
+// objects adds all that belongs to the cluster, and what it stands on.
+func (r reporter) objects(ctx context.Context) {
+	here, labelled := client.InNamespace(r.namespace), client.MatchingLabels{metadata.LabelCluster: r.cluster}
+	for _, list := range []client.ObjectList{
+		&corev1.PodList{}, &corev1.PersistentVolumeClaimList{}, &corev1.ServiceList{}, &corev1.ConfigMapList{},
+		&policyv1.PodDisruptionBudgetList{}, &networkingv1.NetworkPolicyList{}, &appsv1.DeploymentList{},
+		&batchv1.CronJobList{}, &batchv1.JobList{},
+	} {
+		r.list(ctx, list, here, labelled)
+	}
+	for _, list := range []client.ObjectList{
+		&v1alpha1.EtcdClusterList{}, &v1alpha1.EtcdArchiveList{}, &corev1.EventList{}, &corev1.ResourceQuotaList{},
+		&corev1.LimitRangeList{},
+	} {
+		r.list(ctx, list, here)
+	}
+	for _, list := range []client.ObjectList{&corev1.NodeList{}, &storagev1.StorageClassList{}} {
+		r.list(ctx, list)
+	}
+}
+
+// list adds the objects of one kind, as one file.
+func (r reporter) list(ctx context.Context, list client.ObjectList, options ...client.ListOption) {
+	kind, err := apiutil.GVKForObject(list, r.Source.Client.Scheme())
+	name := "objects/" + strings.ToLower(strings.TrimSuffix(kind.Kind, "List")) + ".yaml"
+	if err == nil {
+		err = r.Source.Client.List(ctx, list, options...)
+	}
+	if err != nil {
+		r.bundle.addOr(name, nil, err)
+		return
+	}
+	var text strings.Builder
+	err = meta.EachListItem(list, func(item runtime.Object) error {
+		if object, ok := item.(client.Object); ok {
+			object.SetManagedFields(nil)
+		}
+		part, err := yaml.Marshal(item)
+		text.WriteString("---\n" + string(part))
+		return err //nolint:wrapcheck // named by addOr
+	})
+	if text.Len() > 0 || err != nil {
+		r.bundle.addOr(name, []byte(text.String()), err)
+	}
+}
+
+// secrets adds information about Secrets without revealing secret data.
+func (r reporter) secrets(ctx context.Context) {
+	var list corev1.SecretList
+	err := r.Source.Client.List(ctx, &list, client.InNamespace(r.namespace),
+		client.MatchingLabels{metadata.LabelCluster: r.cluster})
+	var text strings.Builder
+	for _, secret := range list.Items {
+		fmt.Fprintf(&text, "%s  type %s\n", secret.Name, secret.Type)
+		for _, key := range slices.Sorted(maps.Keys(secret.Data)) {
+			fmt.Fprintf(&text, "  %s: %d bytes\n", key, len(secret.Data[key]))
+			describeCertificates(&text, secret.Data[key])
+		}
+	}
+	r.bundle.addOr("secrets.txt", []byte(text.String()), err)
+}
+
+func describeCertificates(text *strings.Builder, content []byte) {
+	for block, rest := pem.Decode(content); block != nil; block, rest = pem.Decode(rest) {
+		if block.Type != "CERTIFICATE" {
+			continue
+		}
+		certificate, err := x509.ParseCertificate(block.Bytes)
+		if err != nil {
+			fmt.Fprintf(text, "    a certificate that cannot be read: %v\n", err)
+			continue
+		}
+		fmt.Fprintf(text, "    %s, signed by %s, from %s to %s, for %s %v\n", certificate.Subject, certificate.Issuer,
+			certificate.NotBefore.Format(time.RFC3339), certificate.NotAfter.Format(time.RFC3339),
+			strings.Join(certificate.DNSNames, " "), certificate.IPAddresses)
+	}
+}
+
+// operator adds the operator's own Pods and logs.
+func (r reporter) operator(ctx context.Context, namespace string) {
+	var pods corev1.PodList
+	err := r.Source.Client.List(ctx, &pods, client.InNamespace(namespace), client.MatchingLabels{
+		metadata.NameLabel: "quorate", metadata.ComponentLabel: "controller-manager",
+	})
+	if err != nil {
+		r.bundle.addOr("logs of the operator", nil, err)
+	}
+	for i := range pods.Items {
+		r.logs(ctx, &pods.Items[i])
+		pods.Items[i].ManagedFields = nil
+		text, err := yaml.Marshal(&pods.Items[i])
+		r.bundle.addOr("objects/operator/"+pods.Items[i].Name+".yaml", text, err)
+	}
+}

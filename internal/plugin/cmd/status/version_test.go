@@ -1,0 +1,47 @@
+package status
+
+import (
+	"strings"
+	"testing"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/internal/plugin/cli"
+	"github.com/quorate/quorate/internal/plugin/cli/clitest"
+	"github.com/quorate/quorate/test/kubetest"
+)
+
+func TestVersionsOfPluginAndOperator(t *testing.T) {
+	for name, c := range map[string]struct{ own, image, operator, hint string }{
+		"the same":            {own: "v0.4.0", image: "quorate.dev/quorate:v0.4.0@sha256:12", operator: "v0.4.0"},
+		"one minor apart":     {own: "v0.4.0", image: "registry:5000/quorate:v0.5.2", operator: "v0.5.2"},
+		"far apart":           {own: "v0.4.0", image: "quorate.dev/quorate:v0.6.0", operator: "v0.6.0", hint: "The versions are too far apart"},
+		"another major":       {own: "v1.0.0", image: "quorate.dev/quorate:v0.9.0", operator: "v0.9.0", hint: "The versions are too far apart"},
+		"a development build": {own: "39f1ad8-dirty", image: "quorate.dev/quorate:dev", operator: "dev"},
+		"without a tag":       {own: "v0.4.0", image: "registry:5000/quorate@sha256:12", operator: "registry:5000/quorate@sha256:12"},
+		"not installed":       {own: "v0.4.0", operator: "unknown: the operator is not installed in namespace quorate-system"},
+		"a Go pseudo-version": {own: "v0.0.0-20261222120000-39f1ad8aaaaa", image: "quorate.dev/quorate:v0.6.0", operator: "v0.6.0"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p, said := clitest.New(t, clitest.Demo(), "")
+			if c.image != "" {
+				d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: cli.OperatorNamespace, Name: "manager"}}
+				d.Spec.Template.Labels = map[string]string{
+					"app.kubernetes.io/name": "quorate", "app.kubernetes.io/component": "controller-manager",
+				}
+				d.Spec.Template.Spec.Containers = []corev1.Container{
+					{Name: "mesh", Image: "mesh:v9"}, {Name: cli.OperatorContainer, Image: c.image},
+				}
+				p.Source.Client = kubetest.New(t, d)
+			}
+			versions(t.Context(), p, c.own)
+			lines := "plugin    " + c.own + "\noperator  " + c.operator + "\n"
+			hint, found := strings.CutPrefix(said.String(), lines)
+			if !found || !strings.HasPrefix(hint, c.hint) || c.hint == "" && hint != "" {
+				t.Errorf("said:\n%s\nwant:\n%s%s", said, lines, c.hint)
+			}
+		})
+	}
+}

@@ -1,0 +1,115 @@
+// Package helperpod prepares, awaits and deletes the Pods that work for a command.
+package helperpod
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/diagnosis"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/plugin/cli"
+	"github.com/quorate/quorate/internal/plugin/view"
+)
+
+// AwaitStart waits until a Pod is no longer pending, and reports delays.
+func AwaitStart(ctx context.Context, p *cli.Plugin, pod *corev1.Pod) error {
+	said := ""
+	err := wait.PollUntilContextCancel(ctx, cli.PollInterval, true, func(ctx context.Context) (bool, error) {
+		if err := p.Source.Client.Get(ctx, client.ObjectKeyFromObject(pod), pod); err != nil {
+			return false, err //nolint:wrapcheck // it is wrapped below
+		}
+		return pod.Status.Phase != corev1.PodPending, ReportDelay(ctx, p, pod, &said)
+	})
+	if err != nil {
+		return fmt.Errorf("wait for Pod %s: %w", pod.Name, err)
+	}
+	return nil
+}
+
+// CleanupTimeout is the timeout for API calls that must finish even after an interrupt.
+const CleanupTimeout = 15 * time.Second
+
+// Settings returns what a temporary Pod is built from. The image defaults to the operator's.
+func Settings(ctx context.Context, p *cli.Plugin, c *v1alpha1.EtcdCluster, image string) (_ *state.Cluster, err error) {
+	if image == "" {
+		if image, err = operatorImage(ctx, p); err != nil {
+			return nil, err
+		}
+	}
+	c = c.DeepCopy()
+	c.Namespace = p.Namespace
+	return &state.Cluster{Object: c, OperatorImage: image, PlatformIDs: platformChoosesIDs(ctx, p)}, p.Pod.ApplyTo(c)
+}
+
+// Delete deletes a temporary Pod, even after an interrupt.
+func Delete(ctx context.Context, p *cli.Plugin, pod *corev1.Pod) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), CleanupTimeout)
+	defer cancel()
+	if err := client.IgnoreNotFound(p.Source.Client.Delete(ctx, pod)); err != nil {
+		return fmt.Errorf("delete the Pod: %w. To clean up, run kubectl -n %s delete pod "+
+			"%s", err, pod.Namespace, pod.Name)
+	}
+	return nil
+}
+
+// mayClear is the shortest grace period of a cause that Kubernetes may resolve by itself, such as by adding a node.
+const mayClear = 5 * time.Minute
+
+// ReportDelay prints why a temporary Pod has not started, unless that was said last. It returns an error if the Pod
+// will not start without a fix.
+func ReportDelay(ctx context.Context, p *cli.Plugin, pod *corev1.Pod, said *string) error {
+	problem := diagnosis.New(p.Source.Client).Pending(ctx, pod, p.Source.Now())
+	if problem == nil {
+		return nil
+	}
+	why := view.Clean(reasons.Join(problem.Message, problem.Advice().String()))
+	if problem.Cause.GracePeriod < mayClear {
+		return fmt.Errorf("the Pod %s cannot start: %s", pod.Name, why)
+	}
+	if why != *said {
+		fmt.Fprintf(p.Err, "Waiting for the Pod: %s\n", view.Clean(problem.Message))
+		*said = why
+	}
+	return nil
+}
+
+// ErrNoImage means that the user must set --image.
+var ErrNoImage = errors.New("cannot determine the operator's image")
+
+// operatorImage returns the image of the operator's Deployment.
+func operatorImage(ctx context.Context, p *cli.Plugin) (string, error) {
+	image, err := p.DeployedImage(ctx)
+	if err != nil {
+		return "", fmt.Errorf("%w (%w): set --image", ErrNoImage, err)
+	}
+	return image, nil
+}
+
+// platformChoosesIDs reports whether this is OpenShift, which assigns user IDs to Pods.
+func platformChoosesIDs(ctx context.Context, p *cli.Plugin) bool {
+	core, err := p.Source.Core()
+	if err != nil {
+		return false
+	}
+	_, err = core.Get().AbsPath("/apis/security.openshift.io").DoRaw(ctx)
+	return err == nil
+}
+
+// ExplainRefusal adds what to do if a policy of the namespace rejects a temporary Pod.
+func ExplainRefusal(err error) error {
+	switch reasons.OfError(err).Reason {
+	case reasons.LimitExceeded.Reason, reasons.QuotaExceeded.Reason, reasons.PolicyViolated.Reason:
+		return fmt.Errorf("%w. To make the Pod comply, set --pod-labels, or resources and serviceAccountName in "+
+			"--helper-pods", err)
+	default:
+		return err
+	}
+}
