@@ -14,8 +14,7 @@ func drainMutants() []mutant {
 		{
 			name: "restart for every defragmentation", breaks: "one restart an hour for a defragmentation", themes: "space",
 			edits: []mutation{{
-				plan + "space_defragmentation_rule.go", "return m.Volume == nil || m.AwaitsDefragmentation() ||",
-				"return MUTANT || m.Volume == nil || m.AwaitsDefragmentation() ||",
+				plan + "space_defragmentation_rule.go", "case withinBudget(c, m, b):", "case MUTANT || withinBudget(c, m, b):",
 			}},
 		},
 	}

@@ -285,6 +285,8 @@ type Latch struct {
 	// Launched are the members whose volume (or Pod, when ephemeral) was created or may have been. Each ID is written here
 	// before the creation. If such a volume is missing, the member has lost its data and must not start empty.
 	Launched []uint64
+	// Learners records the learners that were removed because their data never arrived, until no voter is missing.
+	Learners Backoff
 	// Formed reports whether a quorum of sealed members was ever seen. From then on nothing is bootstrapped again.
 	Formed bool
 	// ClusterID that etcd derives from InitialCluster and Token.

@@ -22,10 +22,10 @@ func (m Member) TooLargeToCompare() bool {
 // AwaitsDefragmentation reports whether the member was stopped for that, and has not been readmitted. That start is not
 // compared: the member was healthy and stopped gracefully, and hashing would stall the clients that left it.
 func (m Member) AwaitsDefragmentation() bool {
-	if m.Volume == nil || m.Volume.DefragmentationRestart.Pod == "" {
+	if m.Volume == nil || m.Volume.DefragmentationRestart.Target == "" {
 		return false
 	}
-	return m.Pod == nil || m.Pod.Terminating || m.Pod.UID != m.Volume.DefragmentationRestart.Pod
+	return m.Pod == nil || m.Pod.Terminating || !m.Volume.DefragmentationRestart.Targets(string(m.Pod.UID))
 }
 
 // Uncompared returns the healthy voters whose data has yet to be compared with the other members'.

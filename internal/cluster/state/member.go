@@ -212,15 +212,10 @@ type Volume struct {
 	Growth Growth
 	// Copies records the temporary files of defragmentations; see Member.Copies.
 	Copies Copies
-	// SlowRestart and DefragmentationRestart are the last restarts that were to move the member's clients away.
-	SlowRestart            Restart
-	DefragmentationRestart Restart
-}
-
-// Restart records when the operator set out to delete a Pod.
-type Restart struct {
-	At  time.Time
-	Pod types.UID
+	// SlowRestart records the restarts for being slow, and DefragmentationRestart the defragmentations. The second has a
+	// target from a restart until the member may have clients again.
+	SlowRestart            Backoff
+	DefragmentationRestart Backoff
 }
 
 // Drain is what a PVC records about its member's node, because a node that is down or deleted no longer shows it.

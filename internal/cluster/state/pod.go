@@ -53,6 +53,8 @@ type Pod struct {
 	Started  bool
 	Retiring bool
 	Surge    bool
+	// Defragmentations is such a record, too; see Member.Defragmentations.
+	Defragmentations Backoff
 	// Unused reports whether no etcd had run on its volume when the Pod was created.
 	Unused bool
 	// Trust is the name of the ConfigMap with the CAs that it trusts; empty without TLS.

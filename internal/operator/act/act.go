@@ -72,7 +72,7 @@ func (e *Executor) execute(ctx context.Context, c *state.Cluster, step steps.Ste
 	w := e.writer(c)
 	switch s := step.(type) {
 	case steps.CreateLatch, steps.RestoreLatch, steps.RestartBootstrap, steps.FormLatch, steps.RecordVersion,
-		steps.SwitchVersion, steps.RecordSnapshots, steps.TrimLaunched:
+		steps.SwitchVersion, steps.RecordSnapshots, steps.TrimLaunched, steps.RecordLearners:
 		return e.latch(ctx, w, c, step)
 	case steps.Promote:
 		if err := changePod(ctx, w, s.Name, s.PodUID, member.SetVoter); err != nil {
@@ -94,7 +94,7 @@ func (e *Executor) execute(ctx context.Context, c *state.Cluster, step steps.Ste
 	case steps.ResizeVolumes:
 		return e.resizeVolumes(ctx, w, c, s)
 	case steps.Defragment:
-		if err := recordCopy(ctx, w, c.MemberByID(s.ID)); err != nil {
+		if err := recordDefragmentation(ctx, w, c, c.MemberByID(s.ID)); err != nil {
 			return err
 		}
 		return e.defragment(ctx, c, s)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -22,15 +21,10 @@ func steerClients(ctx context.Context, w *writer, step steps.Step) error {
 	case steps.Withdraw:
 		return client.IgnoreNotFound(changePod(ctx, w, s.Member, s.PodUID, member.Withdraw))
 	case steps.Readmit:
-		record := steps.RestartRecord{Volume: s.Volume, Annotation: metadata.AnnotationDefragmentationRestart}
-		return recordRestart(ctx, w, record, state.Restart{At: s.Restarted})
+		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
+			v.Annotations = metadata.WithBackoff(v.Annotations, metadata.AnnotationDefragmentationRestart, s.Backoff)
+		})
 	default:
 		return noExecutor(step)
 	}
-}
-
-func recordRestart(ctx context.Context, w *writer, in steps.RestartRecord, r state.Restart) error {
-	return changeVolume(ctx, w, in.Volume, func(v *corev1.PersistentVolumeClaim) {
-		member.RecordRestart(v, in.Annotation, r)
-	})
 }

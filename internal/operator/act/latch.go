@@ -45,6 +45,8 @@ func (e *Executor) latch(ctx context.Context, w *writer, c *state.Cluster, step 
 			l.Launched = without(l.Launched, s.Removed)
 			return *l
 		})
+	case steps.RecordLearners:
+		return changeLatch(ctx, w, c, func(l *state.Latch) state.Latch { l.Learners = s.Backoff; return *l })
 	case steps.RecordSnapshots:
 		return changeLatch(ctx, w, c, func(l *state.Latch) state.Latch {
 			l.Snapshots, l.Saving = s.Members, false

@@ -5,9 +5,11 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/steps"
@@ -26,15 +28,28 @@ func (e *Executor) compact(ctx context.Context, c *state.Cluster, s steps.Compac
 	return nil
 }
 
-// recordCopy records the database copy that the member is about to create, in a location where nothing deletes it if
-// the member is killed meanwhile. The record is removed when the defragmentation has finished.
-func recordCopy(ctx context.Context, w *writer, m *state.Member) error {
-	if m == nil || m.Volume == nil || m.Pod == nil || !state.LeavesCopies(m.Probe.Version) {
+// recordDefragmentation counts a defragmentation, unless a restart already has or an alarm asks for it. It also records
+// the database copy that the member is about to create, if nothing would delete it after a kill. That record is removed
+// when the defragmentation has finished.
+func recordDefragmentation(ctx context.Context, w *writer, c *state.Cluster, m *state.Member) error {
+	if m == nil || m.Pod == nil {
 		return nil
 	}
-	copies := m.Copies()
-	copies.Begun, copies.Container = m.Probe.DBSizeInUse, m.Pod.ContainerID
-	return changeVolume(ctx, w, m.Volume.Name, func(v *corev1.PersistentVolumeClaim) { member.RecordCopies(v, copies) })
+	count := func(obj metav1.Object) {
+		if !m.AwaitsDefragmentation() && len(c.Etcd.Alarms) == 0 {
+			countAttempt(obj, metadata.AnnotationDefragmentationRestart, c.Now, "")
+		}
+	}
+	if m.Volume == nil {
+		return changePod(ctx, w, m.Name, m.Pod.UID, func(p *corev1.Pod) { count(p) })
+	}
+	return changeVolume(ctx, w, m.Volume.Name, func(v *corev1.PersistentVolumeClaim) {
+		if count(v); state.LeavesCopies(m.Probe.Version) {
+			copies := m.Copies()
+			copies.Begun, copies.Container = m.Probe.DBSizeInUse, m.Pod.ContainerID
+			member.RecordCopies(v, copies)
+		}
+	})
 }
 
 func (e *Executor) defragment(ctx context.Context, c *state.Cluster, s steps.Defragment) error {

@@ -229,7 +229,7 @@ func deletePod(ctx context.Context, w *writer, c *state.Cluster, s steps.DeleteP
 		}
 	}
 	if s.Record != (steps.RestartRecord{}) {
-		if err := recordRestart(ctx, w, s.Record, state.Restart{At: c.Now, Pod: s.UID}); err != nil {
+		if err := recordRestart(ctx, w, c.Now, s); err != nil {
 			return err
 		}
 	}

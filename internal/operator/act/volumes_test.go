@@ -202,7 +202,7 @@ func TestRecordCopy(t *testing.T) {
 		c := fake.NewClientBuilder().WithObjects(pvc.DeepCopy()).Build()
 		m.Probe.Version = version
 		w := &writer{Client: c, live: c, expect: NewExpectations(c, c, clock), cluster: cluster.Object}
-		if err := recordCopy(t.Context(), w, m); err != nil {
+		if err := recordDefragmentation(t.Context(), w, &state.Cluster{}, m); err != nil {
 			t.Fatal(err)
 		}
 		got := &corev1.PersistentVolumeClaim{}

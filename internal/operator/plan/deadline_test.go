@@ -142,8 +142,13 @@ func TestLearner_NoSnapshotAddedAgain(t *testing.T) {
 	} {
 		b := silenced(statetest.Formed(2).Replicas(3).Learner(2).Launch(2).Run(2), row.process, 2)
 		c := b.Member(2, func(m *state.Member) { m.Started, m.Peer = true, state.PeerActive }).Build()
-		for range row.failed {
-			c.Leftovers.Volumes = append(c.Leftovers.Volumes, state.Volume{Slot: 2, Retired: true})
+		c.Latch.Learners = state.Backoff{At: c.Now.Add(-time.Hour), Count: row.failed, Target: "former"}
+		d := plan.Next(c)
+		if d.Step != nil {
+			t.Errorf("%s: %q comes before the record of the attempt", name, d.Step)
+		}
+		if record, is := ensureLike(d, steps.RecordLearners{}).(steps.RecordLearners); is {
+			c.Latch.Learners = record.Backoff
 		}
 		if step, removes := plan.Next(c).Step.(steps.RemoveMember); removes != row.removed || removes && step.Name != memberAt(2) {
 			t.Errorf("%s: removes %q, want a removal: %t", name, step.Name, row.removed)

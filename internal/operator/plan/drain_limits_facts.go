@@ -14,10 +14,14 @@ func mostAvoided(c *state.Cluster) int {
 	return quorum.Majority(min(c.VoterCount(), c.Replicas())) - 1
 }
 
-// withinBudget reports whether a restart that only moves clients is allowed, given the last one of its kind. A deletion
-// that failed does not count.
-//
-// Invariant: there is at most one of each kind in an hour, also across restarts of the operator.
-func withinBudget(c *state.Cluster, m state.Member, last state.Restart) bool {
-	return last.Pod == m.Pod.UID || c.Now.Sub(last.At) >= time.Hour
+// firstRest is the first wait of a member's backoffs. The next ones are 4, 16 and 24 hours, so each disrupts a member
+// at most four times on the first day, and once a day after that.
+const firstRest = time.Hour
+
+// withinBudget reports whether the member, which has a Pod, may be disrupted again for the purpose of the backoff.
+func withinBudget(c *state.Cluster, m state.Member, b state.Backoff) bool {
+	return b.Allows(c.Now, firstRest, string(m.Pod.UID))
 }
+
+// restEnds is when that will be, for a message.
+func restEnds(b state.Backoff) string { return b.Ends(firstRest).UTC().Format(time.RFC3339) }

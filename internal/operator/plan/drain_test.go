@@ -96,7 +96,7 @@ func fragmentedWithClients() *statetest.Builder {
 
 func restartedForDefragmentation(ago time.Duration, pod types.UID) func(*state.Member) {
 	return func(m *state.Member) {
-		m.Volume.DefragmentationRestart = state.Restart{At: statetest.Now.Add(-ago), Pod: pod}
+		m.Volume.DefragmentationRestart = state.Backoff{At: statetest.Now.Add(-ago), Count: 1, Target: string(pod)}
 		m.Pod.ReadySince = statetest.Now.Add(-ago)
 	}
 }
@@ -119,11 +119,15 @@ func TestDrain_BeforeDefragmentation(t *testing.T) {
 	ended := func(slot int, ago time.Duration, err string) (int, func(*state.Member)) {
 		return slot, func(m *state.Member) { m.Defragmentation = endedAgo(ago, err) }
 	}
-	readmits := func(ago time.Duration) []steps.Step {
-		return []steps.Step{steps.Readmit{Volume: m.Volume.Name, Restarted: statetest.Now.Add(-ago)}}
+	readmits := func(ago time.Duration, count int) []steps.Step {
+		return []steps.Step{steps.Readmit{Volume: m.Volume.Name, Backoff: state.Backoff{At: statetest.Now.Add(-ago), Count: count}}}
 	}
 	compacted := func(ago time.Duration) func(*state.Cluster) {
 		return func(c *state.Cluster) { c.Etcd.FreedAt = c.Now.Add(-ago) }
+	}
+	relapsed := func(ago time.Duration) *statetest.Builder {
+		return before().PDB(3).Member(1, restartedForDefragmentation(ago, "")).
+			Member(1, func(m *state.Member) { m.Volume.DefragmentationRestart.Count = 2 })
 	}
 	noted := []string{"Defragmenting of demo-1"}
 	scenarios{
@@ -131,7 +135,10 @@ func TestDrain_BeforeDefragmentation(t *testing.T) {
 		"but right afterward":                {cluster: before().PDB(3).With(compacted(70 * time.Second)), step: restart},
 		"the member is restarted first":      {cluster: before().PDB(3), step: restart},
 		"unless its database is small":       {cluster: before().Database("200Mi", "10Mi", 1), step: defragment(before(), 1)},
-		"at most once an hour":               {cluster: before().PDB(3).Member(1, restartedForDefragmentation(59*time.Minute, ""))},
+		"at most once an hour":               {cluster: before().PDB(3).Member(1, restartedForDefragmentation(59*time.Minute, "")), pending: noted},
+		"a relapse waits longer":             {cluster: relapsed(3 * time.Hour), pending: noted},
+		"until its backoff ends":             {cluster: relapsed(4 * time.Hour), step: restart},
+		"or the quota is near":               {cluster: relapsed(time.Hour).Database("2700Mi", "400Mi", 1), step: restart},
 		"a deletion that failed is repeated": {cluster: before().PDB(3).Member(1, restartedForDefragmentation(time.Minute, m.Pod.UID)), step: restart},
 		"after a failure, once a day":        {cluster: before().PDB(3).Member(ended(1, 2*time.Hour, "x")), pending: noted},
 		"not on a cordoned node":             {cluster: before().PDB(3).With(onNodes(3, 1)), pending: noted},
@@ -143,9 +150,9 @@ func TestDrain_BeforeDefragmentation(t *testing.T) {
 		"not while its Service leads to it": {
 			cluster: withoutClients(time.Minute).Member(1, func(m *state.Member) { m.Avoided = false }), pending: noted,
 		},
-		"it is readmitted afterward":        {cluster: withoutClients(time.Minute).Database("400Mi", "400Mi", 1), ensures: readmits(time.Minute)},
-		"also after a failure":              {cluster: withoutClients(time.Minute).Member(ended(1, time.Second, "x")), ensures: readmits(time.Minute)},
-		"and if it could not begin in time": {cluster: withoutClients(2 * time.Minute), ensures: readmits(2 * time.Minute)},
+		"it is readmitted afterward":        {cluster: withoutClients(time.Minute).Database("400Mi", "400Mi", 1), ensures: readmits(time.Minute, 1)},
+		"also after a failure":              {cluster: withoutClients(time.Minute).Member(ended(1, time.Second, "x")), ensures: readmits(time.Minute, 4)},
+		"and if it could not begin in time": {cluster: withoutClients(2 * time.Minute), ensures: readmits(2*time.Minute, 1)},
 	}.run(t)
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
@@ -19,6 +20,7 @@ func learnerInFlight(w *planner) {
 		w.report(reasons.Wait(v1alpha1.ReasonStartingMember, "the peer Service does not exist yet").Blocking(membership))
 		return
 	}
+	w.countStarvedLearners()
 	l := c.Learner()
 	if l == nil || !c.Etcd.Listed {
 		return
@@ -58,7 +60,7 @@ func learnerUnwanted(c *state.Cluster, l state.Member) string {
 	if requested(c, l) && l.NeverAnswered() {
 		return "its replacement was requested, and it has not joined yet"
 	}
-	if starved(c, l) {
+	if starved(c, l) && c.Latch.Learners.Targets(metadata.FormatID(l.ID)) {
 		return "the leader's snapshot never reached it"
 	}
 	if needsNewPod(c, l) {
@@ -71,15 +73,28 @@ func learnerUnwanted(c *state.Cluster, l state.Member) string {
 // If its predecessor's node died, the leader can send the snapshot over an idle connection to that node, and waits
 // without a timeout (etcd rafthttp/snapshot_sender.go). Only removing the learner cancels that. It holds no data.
 func starved(c *state.Cluster, l state.Member) bool {
-	// Each attempt leaves a PVC behind until the cluster is whole. If the cause is a firewall, retrying never helps.
-	const attempts = 3
-	failed := 0
-	for _, v := range c.Leftovers.Volumes {
-		failed += rank(v.Slot == l.Slot && !v.Started)
-	}
 	since := l.Process.EmptySince
-	return l.NeverAnswered() && l.Peer == state.PeerActive && !since.IsZero() && c.Now.Sub(since) >= staleAddress &&
-		failed < attempts
+	return l.NeverAnswered() && l.Peer == state.PeerActive && !since.IsZero() && c.Now.Sub(since) >= staleAddress
+}
+
+// countStarvedLearners records a starved learner, which permits its removal, and starts over once no voter is missing.
+//
+// Invariant: at most three are replaced in a row. If the cause is a firewall, retrying never helps, and each attempt
+// costs two membership changes, a snapshot and a PVC.
+func (w *planner) countStarvedLearners() {
+	const attempts = 3
+	c := w.c
+	if !c.Etcd.Listed || c.Latch == nil {
+		return
+	}
+	switch l, b := c.Learner(), c.Latch.Learners; {
+	case l == nil && b.Count > 0 && c.VoterCount() >= goal(c):
+		w.ensure(steps.RecordLearners{})
+	case l != nil && starved(c, *l) && b.Count < attempts:
+		if id := metadata.FormatID(l.ID); !b.Targets(id) && b.Allows(c.Now, time.Minute, id) {
+			w.ensure(steps.RecordLearners{Backoff: b.Next(c.Now, id)})
+		}
+	}
 }
 
 // awaitLearner says what a new member is waiting for, and what an administrator can do about it.

@@ -81,7 +81,8 @@ func slowResponse(c *state.Cluster, m state.Member) string {
 	case strandsClients(m) && !survivesPodDeletion(c, m):
 		return avoids + ". Open connections stay, because it would not survive a restart"
 	case strandsClients(m) && restartedRecently(c, m):
-		return avoids + ". Open connections stay, because it was already restarted within the last hour"
+		return avoids + ". Open connections stay, because it was already restarted, and is not restarted again before " +
+			restEnds(m.Volume.SlowRestart)
 	default:
 		return avoids
 	}

@@ -86,7 +86,7 @@ func TestSlow_Restart(t *testing.T) {
 	}
 	restarted := func(ago time.Duration, pod types.UID) *statetest.Builder {
 		return three().PDB(3).With(func(c *state.Cluster) {
-			c.Members[1].Volume.SlowRestart = state.Restart{At: c.Now.Add(-ago), Pod: pod}
+			c.Members[1].Volume.SlowRestart = state.Backoff{At: c.Now.Add(-ago), Count: 1, Target: string(pod)}
 		})
 	}
 	scenarios{

@@ -20,9 +20,8 @@ const (
 	// a minute (server/etcdserver/server.go, monitorCompactHash). A member that restarts before then has lost its hash,
 	// and keeps its clients waiting while it reads all data again.
 	compactionCheck = 70 * time.Second
-	// defragmentationRest is how long a member is left alone after a defragmentation. If data churns, the space would soon
-	// be used again.
-	defragmentationRest = time.Hour
+	// nearQuota is the size of a database file, in percent of its quota, from which its backoff does not grow.
+	nearQuota = 80
 	// defragmentationPatience is how long a restarted member stays without clients if its defragmentation cannot begin.
 	defragmentationPatience = 2 * time.Minute
 	// restartRetry replaces operationRetry if each attempt costs a restart.
@@ -39,9 +38,7 @@ func defragmentation(w *planner) {
 	if w.readmit() || disabled || !atRest(w) {
 		return
 	}
-	fragmented := membersThat(c, func(m state.Member) bool {
-		return c.Fragmented(m) && (m.Defragmentation.Err != "" || rested(c, m))
-	})
+	fragmented := w.dueForDefragmentation()
 	if len(fragmented) == 0 {
 		return
 	}
@@ -64,12 +61,27 @@ func defragmentation(w *planner) {
 	w.defragmentNext(fragmented)
 }
 
-// rested reports whether the member's last defragmentation, and the restart before it, were long enough ago.
-func rested(c *state.Cluster, m state.Member) bool {
-	if recently(c, m.Defragmentation, defragmentationRest) {
-		return false
+// dueForDefragmentation returns the fragmented members, without those whose backoff has not ended. If data churns, the
+// space that a defragmentation frees is soon needed again.
+func (w *planner) dueForDefragmentation() (due []state.Member) {
+	c := w.c
+	for _, m := range membersThat(c, c.Fragmented) {
+		b := m.Defragmentations()
+		if m.Quota() > 0 && 100*m.Probe.DBSize >= nearQuota*m.Quota() {
+			b.Count = 1
+		}
+		switch {
+		case m.AwaitsDefragmentation(), m.Defragmentation.Err != "": // defragmentNext reports a failure
+			due = append(due, m)
+		case recently(c, m.Defragmentation, firstRest): // perhaps during an alarm, which is not recorded
+		case withinBudget(c, m, b):
+			due = append(due, m)
+		default:
+			w.report(reasons.Note(v1alpha1.ReasonDefragmenting, m.Name+" has a lot of unused space despite its last "+
+				"defragmentation, and the next one waits until "+restEnds(b)).Of(m.Name))
+		}
 	}
-	return m.Volume == nil || m.AwaitsDefragmentation() || withinBudget(c, m, m.Volume.DefragmentationRestart)
+	return due
 }
 
 // readmit lets a member have clients again once it serves, and its defragmentation is over or has not begun in time.
@@ -79,7 +91,11 @@ func (w *planner) readmit() bool {
 		if m.Health == state.Healthy && m.Pod.Ready && !m.Defragmentation.Running {
 			left := m.Pod.ReadySince.Add(defragmentationPatience).Sub(w.c.Now)
 			if !w.c.Fragmented(m) || !m.Defragmentation.Ended.IsZero() || left <= 0 {
-				w.ensure(steps.Readmit{Volume: m.Volume.Name, Restarted: m.Volume.DefragmentationRestart.At})
+				b := m.Defragmentations()
+				if b.Target = ""; m.Defragmentation.Err != "" {
+					b = b.Longest(firstRest)
+				}
+				w.ensure(steps.Readmit{Volume: m.Volume.Name, Backoff: b})
 				return true
 			}
 			w.wakeAfter(left)
@@ -113,7 +129,8 @@ func (w *planner) copies() {
 func (w *planner) defragmentNext(fragmented []state.Member) {
 	var ready []state.Member
 	for _, m := range fragmented {
-		retry := operationRetry
+		b := m.Defragmentations()
+		retry := b.Ends(operationRetry).Sub(b.At)
 		if restartsBeforeDefragmentation(w.c, m) {
 			retry = restartRetry
 		}

@@ -1,8 +1,6 @@
 package steps
 
 import (
-	"time"
-
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -21,15 +19,12 @@ type (
 		Member string
 		PodUID types.UID
 	}
-	// Readmit records on a volume that its member no longer waits for a defragmentation. The time of the restart stays.
+	// Readmit records on a volume that its member no longer waits for a defragmentation. Backoff has no target.
 	Readmit struct {
-		Volume    string
-		Restarted time.Time
+		Volume  string
+		Backoff state.Backoff
 	}
 )
-
-// RestartRecord is the annotation of a PVC in which a restart is recorded.
-type RestartRecord struct{ Volume, Annotation string }
 
 func (s LabelForClients) String() string { return "label " + s.Member + " for the Services" }
 func (s Withdraw) String() string        { return "take " + s.Member + " out of the Services" }

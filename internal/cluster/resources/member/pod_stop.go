@@ -32,6 +32,7 @@ func readDrain(pod *corev1.Pod, p *state.Pod) {
 	p.Withdrawn = role == metadata.RoleStopping
 	p.Voter = role == metadata.RoleVoter || p.Withdrawn
 	p.Clients = state.Clients(pod.Labels[metadata.LabelClients])
+	p.Defragmentations = metadata.BackoffIn(pod.Annotations, metadata.AnnotationDefragmentationRestart)
 	p.Drains = container != nil && container.Lifecycle != nil && container.Lifecycle.PreStop != nil
 }
 

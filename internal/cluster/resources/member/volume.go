@@ -112,8 +112,8 @@ func ParseVolume(cluster string, pvc *corev1.PersistentVolumeClaim) (state.Volum
 	}
 	v.Drain = state.Drain{Cordoned: r.Flag(metadata.AnnotationCordoned), Stopped: r.Flag(metadata.AnnotationStopped)}
 	readSize(pvc, &v)
-	v.SlowRestart = recordedRestart(pvc, metadata.AnnotationSlowRestart)
-	v.DefragmentationRestart = recordedRestart(pvc, metadata.AnnotationDefragmentationRestart)
+	v.SlowRestart = metadata.BackoffIn(pvc.Annotations, metadata.AnnotationSlowRestart)
+	v.DefragmentationRestart = metadata.BackoffIn(pvc.Annotations, metadata.AnnotationDefragmentationRestart)
 	v.Growth.At, v.Copies = r.Time(metadata.AnnotationGrownFull), copies(pvc)
 	if r.Values[metadata.AnnotationClusterID] != "" {
 		v.ClusterID = r.ID(metadata.AnnotationClusterID)

@@ -101,10 +101,10 @@ const (
 	AnnotationEvidence = "quorate.dev/evidence"
 	// AnnotationGrownFull is when the operator last expanded the PVC because it was full.
 	AnnotationGrownFull = "quorate.dev/grown-full"
-	// AnnotationSlowRestart on a PVC records when its member was last restarted for being slow, and that Pod's UID.
+	// AnnotationSlowRestart on a PVC is the backoff of its member's restarts for being slow; see WithBackoff.
 	AnnotationSlowRestart = "quorate.dev/slow-restart"
-	// AnnotationDefragmentationRestart records the same for a restart that moves the clients away before a
-	// defragmentation. The UID is removed when the member may have clients again.
+	// AnnotationDefragmentationRestart on a PVC or an ephemeral Pod is the backoff of its defragmentations. After a restart
+	// that moved the clients away, it has the old Pod's UID until the member may have clients again.
 	AnnotationDefragmentationRestart = "quorate.dev/defragmentation-restart"
 	// AnnotationCopies on a PVC records what defragmentations may have left on the volume; see state.Copies.
 	AnnotationCopies = "quorate.dev/defragmentation-copies"

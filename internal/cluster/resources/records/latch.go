@@ -24,6 +24,7 @@ const (
 	latchInitialCluster = "initial-cluster"
 	latchClusterID      = "cluster-id"
 	latchLaunched       = "launched"
+	latchLearners       = "retried-learner"
 	latchSince          = "since"
 	latchFormed         = "formed"
 	latchLogSince       = "log-since"
@@ -110,6 +111,7 @@ func Latch(c *v1alpha1.EtcdCluster, l state.Latch) *corev1.ConfigMap {
 			latchSince:          l.Since.UTC().Format(time.RFC3339),
 		},
 	}
+	cm.Data = metadata.WithBackoff(cm.Data, latchLearners, l.Learners)
 	if l.LogSince != "" {
 		cm.Data[latchLogSince] = l.LogSince
 	}
@@ -141,6 +143,7 @@ func ParseLatch(cm *corev1.ConfigMap) (state.Latch, error) {
 		InitialCluster:  r.Text(latchInitialCluster),
 		ClusterID:       r.ID(latchClusterID),
 		Launched:        r.IDs(latchLaunched),
+		Learners:        metadata.BackoffIn(cm.Data, latchLearners),
 		Formed:          r.Flag(latchFormed),
 		Since:           r.Time(latchSince),
 		LogSince:        cm.Data[latchLogSince],

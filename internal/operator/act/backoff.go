@@ -1,0 +1,25 @@
+package act
+
+import (
+	"context"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// countAttempt adds an attempt to the backoff in an annotation.
+func countAttempt(obj metav1.Object, annotation string, now time.Time, target string) {
+	next := metadata.BackoffIn(obj.GetAnnotations(), annotation).Next(now, target)
+	obj.SetAnnotations(metadata.WithBackoff(obj.GetAnnotations(), annotation, next))
+}
+
+// recordRestart counts the deletion of a Pod that is about to be sent.
+func recordRestart(ctx context.Context, w *writer, now time.Time, s steps.DeletePod) error {
+	return changeVolume(ctx, w, s.Record.Volume, func(v *corev1.PersistentVolumeClaim) {
+		countAttempt(v, s.Record.Annotation, now, string(s.UID))
+	})
+}
