@@ -2,16 +2,13 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
 	"log"
 	"os"
-	"os/signal"
 	"path/filepath"
 	"strings"
-	"syscall"
 
 	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
@@ -41,23 +38,19 @@ const completer = "kubectl_complete-quorate"
 
 func main() {
 	silenceLibraries()
-	ends := []os.Signal{os.Interrupt, syscall.SIGTERM}
-	if !signal.Ignored(syscall.SIGHUP) {
-		ends = append(ends, syscall.SIGHUP) // the terminal was closed: also clean up what the command created
-	}
-	ctx, stop := signal.NotifyContext(context.Background(), ends...)
-	cmd := root(cli.Streams{In: os.Stdin, Out: os.Stdout, Err: os.Stderr})
+	ctx, stop := cli.HandleSignals(os.Stderr)
+	defer stop()
+	cmd := root(cli.Streams{In: os.Stdin, Out: cli.Output(ctx, os.Stdout), Err: cli.Output(ctx, os.Stderr)})
 	if strings.HasPrefix(filepath.Base(os.Args[0]), completer) {
 		cmd.SetArgs(append([]string{cobra.ShellCompRequestCmd}, os.Args[1:]...))
 	}
 	err := cmd.ExecuteContext(ctx)
-	stop()
 	var status cli.Exit
 	switch {
 	case errors.As(err, &status):
 		os.Exit(int(status))
 	case err != nil:
-		fmt.Fprintln(os.Stderr, "error:", err)
+		fmt.Fprintln(cmd.ErrOrStderr(), "error:", err)
 		os.Exit(cli.Failed)
 	}
 }

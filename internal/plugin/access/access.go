@@ -129,7 +129,7 @@ func RunningVoters(ctx context.Context, p *cli.Plugin, c *v1alpha1.EtcdCluster, 
 }
 
 // WriteCertificate writes the TLS files to a directory that only the current user can read.
-func (a *Connection) WriteCertificate() error {
+func (a *Connection) WriteCertificate(ctx context.Context) error {
 	if !a.secure {
 		return nil
 	}
@@ -137,6 +137,7 @@ func (a *Connection) WriteCertificate() error {
 	if a.dir, err = os.MkdirTemp("", "quorate-"); err != nil {
 		return fmt.Errorf("create a directory for the certificate: %w", err)
 	}
+	defer context.AfterFunc(ctx, a.removeCertificate) // a second signal leaves no time for Close
 	for name, content := range map[string][]byte{
 		"ca.crt": a.credentials.CA, "tls.crt": a.credentials.Certificate, "tls.key": a.credentials.Key,
 	} {
@@ -152,6 +153,10 @@ func (a *Connection) Close() {
 	if a.cleanUp != nil {
 		a.cleanUp()
 	}
+	a.removeCertificate()
+}
+
+func (a *Connection) removeCertificate() {
 	if a.dir != "" {
 		_ = os.RemoveAll(a.dir) // it is in the temporary directory
 	}

@@ -12,27 +12,20 @@ import (
 // ErrNotConfirmed means that the user typed something else, or nothing.
 var ErrNotConfirmed = errors.New("not confirmed, nothing was changed")
 
+// maxAnswer is far more than any name, in bytes.
+const maxAnswer = 4096
+
 // Confirm asks the user to type a word before an action that is hard to undo.
-func (p *Plugin) Confirm(question, word string) error {
+func (p *Plugin) Confirm(ctx context.Context, question, word string) error {
 	fmt.Fprintf(p.Err, "%s\nType %s to continue: ", question, word)
-	answer, err := bufio.NewReader(oneByte{p.In}).ReadString('\n')
+	answer, err := Interruptible(ctx, func() (string, error) {
+		return bufio.NewReader(oneByte{io.LimitReader(p.In, maxAnswer)}).ReadString('\n')
+	})
 	if strings.TrimSpace(answer) != word {
 		fmt.Fprintln(p.Err)
 		return errors.Join(ErrNotConfirmed, IgnoreEnd(err))
 	}
 	return nil
-}
-
-// ConfirmUnlessInterrupted is confirm for a command that must clean up after Ctrl-C.
-func (p *Plugin) ConfirmUnlessInterrupted(ctx context.Context, question, word string) error {
-	answered := make(chan error, 1) // reading the answer cannot be interrupted
-	go func() { answered <- p.Confirm(question, word) }()
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case err := <-answered:
-		return err
-	}
 }
 
 // oneByte never reads ahead, so that the next prompt gets its own answer.

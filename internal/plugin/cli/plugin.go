@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"runtime/debug"
 	"time"
 
@@ -45,6 +46,11 @@ func (p *Plugin) AddFlags(flags *pflag.FlagSet) {
 func (p *Plugin) Connect() error {
 	if p.Source != nil {
 		return nil
+	}
+	for _, name := range p.Rules.GetLoadingPrecedence() {
+		if isTooLarge(os.Stat(name)) {
+			return fmt.Errorf("read the kubeconfig %s: %w", name, ErrTooLarge)
+		}
 	}
 	loader := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(p.Rules, &p.Overrides)
 	config, err := loader.ClientConfig()

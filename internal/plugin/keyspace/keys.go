@@ -89,7 +89,7 @@ func With(ctx context.Context, p *cli.Plugin, o Options, run func(*Session) erro
 	s.Confirm = func(warning string) error {
 		s.Bar.Clear()
 		if in, isFile := p.In.(*os.File); !o.Yes && isFile && term.IsTerminal(int(in.Fd())) {
-			return p.ConfirmUnlessInterrupted(ctx, warning, "yes")
+			return p.Confirm(ctx, warning, "yes")
 		}
 		fmt.Fprintln(p.Err, warning) // a script cannot answer
 		return nil
@@ -126,7 +126,7 @@ func (s *Session) Rest(ctx context.Context) {
 func (s *Session) explain(ctx context.Context, err error) error {
 	switch user := s.access.User; {
 	case err != nil && ctx.Err() != nil:
-		return errors.New("interrupted")
+		return cli.ErrInterrupted
 	case errors.Is(err, syscall.EPIPE) && errors.As(err, new(*fs.PathError)):
 		return cli.Exit(cli.Failed) // no one reads the output any more
 	case user != nil && etcd.Forbidden(err):

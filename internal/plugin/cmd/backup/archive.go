@@ -117,7 +117,7 @@ func listArchive(ctx context.Context, p *cli.Plugin, o archiveOptions, name stri
 func wanted(ctx context.Context, p *cli.Plugin, o archiveOptions, name string) (wantedArchive, error) {
 	switch {
 	case o.file != "":
-		return archiveInFile(p, o.file, name)
+		return archiveInFile(ctx, p, o.file, name)
 	case o.destination != "":
 		a := wantedArchive{at: v1alpha1.ArchiveLocation{Folder: strings.Trim(o.folder, "/")}}
 		if err := yaml.UnmarshalStrict([]byte(o.destination), &a.at.Destination); err != nil {

@@ -65,7 +65,7 @@ func withTimeout(ctx context.Context, timeout time.Duration) (context.Context, c
 // cutShort is the error for a context that has ended. The last known obstacle may be empty.
 func cutShort(ctx context.Context, obstacle string) error {
 	if !errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return errors.New("interrupted")
+		return cli.ErrInterrupted
 	}
 	return errors.New(reasons.Join("the archive was not read in time", obstacle, "To wait longer, set --timeout"))
 }

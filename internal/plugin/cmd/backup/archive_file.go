@@ -2,11 +2,11 @@ package backup
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 
@@ -22,20 +22,15 @@ import (
 )
 
 // archiveInFile finds the archive in a manifest. A name selects one of several.
-func archiveInFile(p *cli.Plugin, file, name string) (wantedArchive, error) {
-	in := p.In
-	if file != "-" {
-		f, err := os.Open(file)
-		if err != nil {
-			return wantedArchive{}, fmt.Errorf("read the manifest: %w", err)
-		}
-		defer func() { _ = f.Close() }() // it was only read
-		in = f
+func archiveInFile(ctx context.Context, p *cli.Plugin, file, name string) (wantedArchive, error) {
+	objects, err := cli.ParseFile(ctx, p, file, objectsIn)
+	if errors.Is(err, cli.ErrTooLarge) {
+		err = fmt.Errorf("%w. Pass only the EtcdArchive and its EtcdCluster", err)
 	}
-	found, err := archivesIn(p, in)
 	if err != nil {
 		return wantedArchive{}, fmt.Errorf("read the manifest %s: %w", file, err)
 	}
+	found := archivesIn(p, objects)
 	var names []string
 	var chosen []wantedArchive
 	for _, a := range found {
@@ -56,11 +51,8 @@ func archiveInFile(p *cli.Plugin, file, name string) (wantedArchive, error) {
 }
 
 // archivesIn returns the archives that the documents of a file name, each with its EtcdCluster if the file has it.
-func archivesIn(p *cli.Plugin, in io.Reader) ([]wantedArchive, error) {
-	archives, clusters, err := objectsIn(in)
-	if err != nil {
-		return nil, err
-	}
+func archivesIn(p *cli.Plugin, file manifests) []wantedArchive {
+	archives, clusters := file.archives, file.clusters
 	for _, c := range clusters {
 		c.Namespace = namespaceOf(p, c.Namespace)
 	}
@@ -85,7 +77,7 @@ func archivesIn(p *cli.Plugin, in io.Reader) ([]wantedArchive, error) {
 			found = append(found, wantedArchive{at: *r.From.Archive, cluster: c, specKnown: true})
 		}
 	}
-	return found, nil
+	return found
 }
 
 // manifests are the EtcdArchives and EtcdClusters of a file.
@@ -95,16 +87,15 @@ type manifests struct {
 }
 
 // objectsIn reads a file like kubectl: YAML documents or JSON objects, also in Lists, as UTF-8 or as UTF-16 with a BOM.
-func objectsIn(in io.Reader) (archives []*v1alpha1.EtcdArchive, clusters []*v1alpha1.EtcdCluster, err error) {
-	var found manifests
+func objectsIn(in io.Reader) (found manifests, err error) {
 	text := transform.NewReader(in, unicode.BOMOverride(unicode.UTF8.NewDecoder()))
 	for each := documents.NewYAMLOrJSONDecoder(text, 4096); err == nil; {
 		var document json.RawMessage
-		if err = each.Decode(&document); err == nil {
+		if err = each.Decode(&document); err == nil && len(document) > 0 {
 			err = found.add(document)
 		}
 	}
-	return found.archives, found.clusters, cli.IgnoreEnd(err)
+	return found, cli.IgnoreEnd(err)
 }
 
 func (m *manifests) add(document []byte) error {
@@ -112,7 +103,7 @@ func (m *manifests) add(document []byte) error {
 		metav1.TypeMeta
 		Items []json.RawMessage `json:"items"`
 	}
-	err := yaml.Unmarshal(document, &object)
+	err := json.Unmarshal(document, &object)
 	switch object.GroupVersionKind().GroupKind() {
 	case v1alpha1.GroupVersion.WithKind("EtcdArchive").GroupKind():
 		m.archives = append(m.archives, &v1alpha1.EtcdArchive{})

@@ -20,8 +20,8 @@ func TestObjectsIn_ReadsLikeKubectl(t *testing.T) {
 		"documents": stream, "UTF-16": wide, "JSON objects after a BOM": "\ufeff" + cluster + archive,
 		"a List": "apiVersion: v1\nkind: List\nitems:\n- " + cluster + "\n- " + archive,
 	} {
-		if archives, clusters, err := objectsIn(strings.NewReader(text)); len(archives) != 1 || len(clusters) != 1 || err != nil {
-			t.Errorf("%s: got %d archives, %d clusters and %v", name, len(archives), len(clusters), err)
+		if m, err := objectsIn(strings.NewReader(text)); len(m.archives) != 1 || len(m.clusters) != 1 || err != nil {
+			t.Errorf("%s: got %d archives, %d clusters and %v", name, len(m.archives), len(m.clusters), err)
 		}
 	}
 }

@@ -53,7 +53,7 @@ func restoreInPlace(ctx context.Context, p *cli.Plugin, o restoreOptions, name s
 	}
 	if !o.Yes && !o.DryRun {
 		question := fmt.Sprintf("\nAll members of %s will restart with the backup. Their volumes are kept.", name)
-		if err := p.ConfirmUnlessInterrupted(ctx, question, name); err != nil {
+		if err := p.Confirm(ctx, question, name); err != nil {
 			return err
 		}
 	}

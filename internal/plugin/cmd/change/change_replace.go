@@ -46,7 +46,7 @@ func replace(ctx context.Context, p *cli.Plugin, o cli.ChangeOptions, name, memb
 		if m.Health == v1alpha1.HealthHealthy {
 			fate = "It is healthy, so it stays until its replacement is a voter."
 		}
-		err := p.Confirm(fmt.Sprintf("%s (ID %s, volume %s) will be replaced by a new member with a copy of the "+
+		err := p.Confirm(ctx, fmt.Sprintf("%s (ID %s, volume %s) will be replaced by a new member with a copy of the "+
 			"data, and its volume will be deleted. %s", member, id, ptr.Deref(m.Volume, "none"), fate), member)
 		if err != nil {
 			return err

@@ -102,7 +102,7 @@ func applyEdit(ctx context.Context, p *cli.Plugin, o cli.ChangeOptions, e edit, 
 		return errors.New("the cluster is paused, so nothing would happen: kubectl quorate resume " + name)
 	}
 	if e.warning != "" && !o.Yes && !o.DryRun {
-		if err := p.Confirm(fmt.Sprintf(e.warning, name), name); err != nil {
+		if err := p.Confirm(ctx, fmt.Sprintf(e.warning, name), name); err != nil {
 			return err
 		}
 	}

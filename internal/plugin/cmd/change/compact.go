@@ -59,7 +59,7 @@ func compact(ctx context.Context, p *cli.Plugin, o compactOptions, name string) 
 	if !o.Yes {
 		question := fmt.Sprintf("This permanently drops all revisions of %s before %d. Current values stay. Watchers "+
 			"that are further behind must start again,\nand only a backup can undo earlier changes.", name, revision)
-		if err := p.Confirm(question, name); err != nil {
+		if err := p.Confirm(ctx, question, name); err != nil {
 			return err
 		}
 	}

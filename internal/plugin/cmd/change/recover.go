@@ -63,11 +63,11 @@ func recoverCluster(ctx context.Context, p *cli.Plugin, o cli.ChangeOptions, nam
 		}
 		question := fmt.Sprintf("%s may still be running%s. If it came back, two clusters would accept writes (split "+
 			"brain). Make sure that it never runs again.\n%s", m.Name, onNode(m), howToCheck(c, m))
-		if err := p.Confirm(question, m.Name); err != nil {
+		if err := p.Confirm(ctx, question, m.Name); err != nil {
 			return err
 		}
 	}
-	if err := p.Confirm("Enter the quorum loss ID to approve the plan above.", loss.ID); err != nil {
+	if err := p.Confirm(ctx, "Enter the quorum loss ID to approve the plan above.", loss.ID); err != nil {
 		return err
 	}
 	return p.CarryOut(ctx, o, cli.Change{Cluster: c, Spec: consent(*loss), Done: recovered})

@@ -9,6 +9,8 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
+	"syscall"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -97,7 +99,7 @@ func NewEnvCommand(p *cli.Plugin) *cobra.Command {
 
 // printVariables prints the variables, and keeps them valid until the context is canceled.
 func printVariables(ctx context.Context, p *cli.Plugin, a *access.Connection) error {
-	if err := a.WriteCertificate(); err != nil {
+	if err := a.WriteCertificate(ctx); err != nil {
 		return err
 	}
 	for _, variable := range a.Variables() {
@@ -125,17 +127,23 @@ func with(ctx context.Context, p *cli.Plugin, cluster, memberName string, comman
 	return run(ctx, p, a, command)
 }
 
+// After a signal, the user's command has some time to finish, because it usually got the same one from the terminal.
+const terminateDelay, killDelay = 2 * time.Second, 10 * time.Second
+
 // run runs a command of this machine against the members.
 func run(ctx context.Context, p *cli.Plugin, a *access.Connection, command []string) error {
-	if err := a.WriteCertificate(); err != nil {
+	if err := a.WriteCertificate(ctx); err != nil {
 		return err
 	}
 	if len(command) > 1 && command[0] == access.Etcdctl && command[1] == "endpoint" {
 		fmt.Fprintln(p.Err, a.Legend())
 	}
-	// The command gets Ctrl-C itself, and may have something to finish.
-	run := exec.CommandContext(context.WithoutCancel(ctx), command[0], command[1:]...) //nolint:gosec // the user's command
-	run.Stdin, run.Stdout, run.Stderr = p.In, p.Out, p.Err
+	run := exec.CommandContext(ctx, command[0], command[1:]...) //nolint:gosec // the user's command
+	run.WaitDelay, run.Cancel = killDelay, func() error {
+		time.AfterFunc(terminateDelay, func() { _ = run.Process.Signal(syscall.SIGTERM) }) // it may have exited
+		return os.ErrProcessDone                                                           // keeps the command's own exit code
+	}
+	run.Stdin, run.Stdout, run.Stderr = p.In, cli.File(p.Out), cli.File(p.Err)
 	run.Env = append(os.Environ(), a.Variables()...)
 	err := run.Run()
 	if ended, is := errors.AsType[*exec.ExitError](err); is {

@@ -161,7 +161,7 @@ func explainEmptyPlan(p *cli.Plugin, o undoOptions, plan *undo.Plan) error {
 
 func applyUndo(ctx context.Context, p *cli.Plugin, o undoOptions, s *keyspace.Session, plan *undo.Plan) error {
 	if !o.Yes {
-		if err := p.ConfirmUnlessInterrupted(ctx, "\nApply these changes?", "yes"); err != nil {
+		if err := p.Confirm(ctx, "\nApply these changes?", "yes"); err != nil {
 			return err
 		}
 	}

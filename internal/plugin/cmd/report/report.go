@@ -2,6 +2,7 @@
 package report
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -71,7 +72,8 @@ func writeReport(ctx context.Context, p *cli.Plugin, name, to string) error {
 		operator = known.Operator.Namespace
 	}
 	r.operator(ctx, operator)
-	if err := b.close(); err != nil {
+	if err := cmp.Or(context.Cause(ctx), b.close()); err != nil {
+		_ = os.Remove(to) // the first error says more
 		return err
 	}
 	info, err := os.Stat(to)

@@ -288,7 +288,7 @@ func (a *adopter) consent(ctx context.Context, t v1alpha1.TakeOverStatus) error 
 		return err
 	}
 	if !a.options.Yes {
-		if err := a.Confirm("Clients cannot write during the pause.", a.cluster.Name); err != nil {
+		if err := a.Confirm(ctx, "Clients cannot write during the pause.", a.cluster.Name); err != nil {
 			return err
 		}
 	}

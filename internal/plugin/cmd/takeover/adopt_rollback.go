@@ -89,7 +89,7 @@ func (a *adopter) beginRollBack(ctx context.Context) error {
 	}
 	fmt.Fprint(a.Err, a.rollBackSummary(a.revision(ctx)))
 	if !a.options.Yes && !a.options.DryRun {
-		if err := a.Confirm("The source will not have the writes since the takeover.", a.cluster.Name); err != nil {
+		if err := a.Confirm(ctx, "The source will not have the writes since the takeover.", a.cluster.Name); err != nil {
 			return err
 		}
 	}
