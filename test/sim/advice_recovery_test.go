@@ -319,10 +319,7 @@ func TestAdvice_RestoreFails(t *testing.T) {
 	t.Run("for lack of a StorageClass", func(t *testing.T) {
 		w := restoringNew(t, 1, noConsent, inClass("typo"))
 		w.provisions(defaultClass)
-		w.follow(advice.Follows(t, reasons.DeletePVCOfOtherClass), func(text string) {
-			w.edit(inClass(defaultClass))
-			deleteNamed(w.world, "PersistentVolumeClaim", w.named(text, "delete the PVC "))
-		})
+		w.follow(advice.Follows(t, reasons.StorageClassNotFound.Action), w.editing(inClass(defaultClass)))
 	})
 	t.Run("because its latch and its volume are deleted", func(t *testing.T) {
 		w := restoringNew(t, 1, noConsent)

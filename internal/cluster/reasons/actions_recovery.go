@@ -69,8 +69,6 @@ var (
 		"spec.recovery and delete the ConfigMap %s")
 	RecreateRecord = action("Recreate it as it was, and do not delete any data: only this ConfigMap records which data " +
 		"belongs to the cluster")
-	DeletePVCOfOtherClass = action("If the spec now names a different StorageClass, delete the PVC %s, which will be " +
-		"recreated")
 	RemoveCorruptMember = action("Compare their data (%s), save a snapshot of each (etcdctl snapshot save), remove the " +
 		"corrupt members (etcdctl member remove), and run etcdctl alarm disarm")
 	ChooseOneCluster = action("Restore the ConfigMap %s, or choose one cluster and %s the other PVCs, which keeps their " +

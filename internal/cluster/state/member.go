@@ -232,5 +232,8 @@ func (v Volume) Rebound() bool {
 	return v.RecordedPersistentVolume != "" && v.RecordedPersistentVolume != v.PersistentVolume
 }
 
+// NeverBound reports whether the PVC has never had a PersistentVolume, and so holds no data.
+func (v Volume) NeverBound() bool { return v.PersistentVolume == "" && !v.Rebound() && !v.Started }
+
 // Rebound reports whether the member has a volume that is rebound.
 func (m Member) Rebound() bool { return m.Volume != nil && m.Volume.Rebound() }

@@ -256,8 +256,8 @@ func podVersion(c *state.Cluster, uid types.UID) string {
 // deleteVolume deletes exactly the retired volume that was observed live, in the state in which it was observed.
 func deleteVolume(ctx context.Context, w *writer, c *state.Cluster, s steps.DeleteVolume) error {
 	candidates := slices.Clone(c.Leftovers.Volumes)
-	if r := c.Underway(); r != nil && r.Volume != nil && (r.FetchesData() || !r.HasVolume()) {
-		candidates = append(candidates, *r.Volume) // its restore was canceled, or its PersistentVolume is gone
+	if r := c.Underway(); r != nil && r.Volume != nil && (r.FetchesData() || !r.HasVolume() || r.Volume.NeverBound()) {
+		candidates = append(candidates, *r.Volume) // its restore was canceled, or it has no PersistentVolume
 	}
 	if r := c.Takeover(); c.Canceled(r) && r.Volume != nil {
 		candidates = append(candidates, *r.Volume)

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"k8s.io/utils/ptr"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -159,15 +157,15 @@ func formedNow(c *state.Cluster) bool {
 // after they ran (or may have) that the rest is not a majority. None may start empty under its ID, so the generation is
 // abandoned. Invariant: the latch does not say formed, so the client Services never existed and no write was
 // acknowledged; RestartBootstrap checks that again by writing the latch at the resourceVersion that it saw. While a
-// majority remains, it may have formed unobserved, so it continues and the lost members are replaced afterward. A
-// pending PVC of a class that the spec no longer names counts as lost, because Kubernetes cannot change a PVC's class.
+// majority remains, it may have formed unobserved, so it continues and the lost members are replaced afterward. An
+// outdatedPVC counts as lost.
 func bootstrapFailed(c *state.Cluster) string {
 	var gone, waiting []string
 	for _, m := range c.Members {
 		switch {
 		case m.Launched && dataMissing(c, m) || m.Wiped():
 			gone = append(gone, m.Name)
-		case misplaced(c, m.Volume):
+		case outdatedPVC(c, m.Volume) != "":
 			waiting = append(waiting, m.Name)
 		}
 	}
@@ -175,17 +173,10 @@ func bootstrapFailed(c *state.Cluster) string {
 	case len(c.Members)-len(gone)-len(waiting) >= quorum.Majority(c.Latch.Size):
 		return ""
 	case len(waiting) > 0:
-		return "the StorageClass in the spec changed while the PVCs of " + abbreviate(waiting) + " were pending"
+		return "spec.storage changed while the PVCs of " + abbreviate(waiting) + " were pending"
 	default:
 		return "the data of " + abbreviate(gone) + " was lost"
 	}
-}
-
-// misplaced reports whether a PVC is pending with a different StorageClass than the spec now asks for.
-func misplaced(c *state.Cluster, v *state.Volume) bool {
-	wanted := ptr.Deref(c.Object.Spec.Storage.StorageClassName, "")
-	return v != nil && v.PersistentVolume == "" && v.StorageClass != wanted &&
-		(wanted == "" || v.ActualStorageClass != wanted)
 }
 
 // clearEarlierGenerations deletes what a failed bootstrap left. Invariant: an earlier generation exists only together

@@ -32,6 +32,9 @@ func (w *planner) salvage(r *state.Recovery) {
 	case !r.HasVolume() && r.Volume != nil:
 		// Invariant: the PVC has no PersistentVolume, so it holds no data.
 		w.propose(creation, steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, words.Activity, r.Volume.Vanishing())
+	case outdatedPVC(c, r.Volume) != "":
+		w.propose(creation, steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, words.Activity,
+			outdatedPVC(c, r.Volume))
 	case s == nil:
 		// Invariant: it mounts the volume of the survivor for reading, and writes to a volume that was made for it.
 		setSizes(c, state.Member{}, &in)
@@ -135,14 +138,13 @@ func (w *planner) awaitSalvage(r *state.Recovery) {
 	s, words := r.Salvage, r.Words()
 	cannot := "Pod " + s.Pod + " cannot " + words.Fill + " yet: "
 	about := reasons.Wait(words.Activity, "Pod "+s.Pod+" is about to "+words.Fill).About(s.Pod).Blocking(everything)
-	why, first, do := cannot+state.Truncate(s.Waiting, maxHeard), reasons.NoAction, fixOrGiveUp(w.c, r)
+	why, do := cannot+state.Truncate(s.Waiting, maxHeard), fixOrGiveUp(w.c, r)
 	if s.Problem != nil {
 		why = cannot + s.Problem.Message
 	}
 	switch v := r.Volume; {
 	case v != nil && v.Problem() != nil && (s.Waiting == "" || v.ClassMissing || v.ActualStorageClass == ""):
-		why, do = cannot+v.Problem().Message, reasons.DeletePVCOfOtherClass.With(v.Name)
-		first = v.Problem().Advice()
+		why, do = cannot+v.Problem().Message, v.Problem().Advice()
 	case s.Waiting == "":
 		w.report(about)
 		return
@@ -157,7 +159,7 @@ func (w *planner) awaitSalvage(r *state.Recovery) {
 		return
 	}
 	w.report(reasons.Wait(words.Activity, why).Suggest(do).Blocking(everything))
-	w.report(reasons.MemberNotStarting.With(why).Do(first.And(do))) // it may never start
+	w.report(reasons.MemberNotStarting.With(why).Do(do)) // it may never start
 }
 
 // diagnosed reports whether the Pod's problem has a fix of its own.

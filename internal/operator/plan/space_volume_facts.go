@@ -27,7 +27,7 @@ const (
 const fullMark = "no space left on device"
 
 // livingVolumes are those that may be started, or run: the members', those whose member is not known to be removed, and
-// the one to which a lost cluster is salvaged.
+// the one to which a lost cluster is salvaged. A PVC that was never bound has no volume yet.
 func livingVolumes(c *state.Cluster) []state.Volume {
 	list := make([]state.Volume, 0, len(c.Members))
 	for _, m := range c.Members {
@@ -39,8 +39,25 @@ func livingVolumes(c *state.Cluster) []state.Volume {
 		list = append(list, *r.Volume)
 	}
 	return slices.DeleteFunc(append(list, unretired(c.Leftovers.Volumes)...), func(v state.Volume) bool {
-		return v.Retired || v.Terminating || v.Rebound()
+		return v.Retired || v.Terminating || v.Rebound() || v.NeverBound()
 	})
+}
+
+// outdatedPVC says why a pending PVC must be replaced; empty if it need not, or is nil. Kubernetes can change neither
+// the class nor the size of such a PVC. What an admission webhook has changed is no difference, because the next PVC
+// would get that too.
+// Invariant: a PVC is replaced for an edit without a copy of its data only if it was never bound.
+func outdatedPVC(c *state.Cluster, v *state.Volume) string {
+	switch class := ptr.Deref(c.Object.Spec.Storage.StorageClassName, ""); {
+	case v == nil || !v.NeverBound():
+		return ""
+	case v.StorageClass != class && (class == "" || v.ActualStorageClass != class):
+		return "its PVC was never bound, and spec.storage.storageClassName has changed"
+	case v.SizeInSpec != 0 && v.Request == v.SizeInSpec && v.Request != specSize(c) && v.Request != presentSize(c):
+		return "its PVC was never bound, and spec.storage.size has changed"
+	default:
+		return ""
+	}
 }
 
 // quotaSize is the volume size in bytes that determines the default quota of all members: the actual size of the
