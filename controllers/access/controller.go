@@ -185,6 +185,9 @@ func (r *Reconciler) report(ctx context.Context, o observation, e entry) {
 	key, before := client.ObjectKeyFromObject(o.cluster).String(), r.Ledger.entry(o.cluster)
 	o.store = cmp.Or(o.store, r.stores.Of(key))
 	e.Users = o.notices(e.Enabled)
+	if o.store != nil {
+		e.HasRestrictedUsers = o.store.HasRestrictedUsers()
+	}
 	if e.Enabled && o.store == nil { // etcd has not been read since the operator started
 		e.Users = withWithdrawn(e.Users, before.Users)
 	}

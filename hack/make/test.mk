@@ -21,7 +21,7 @@ test-programs:
 		$(if $(wildcard $(GCS_SERVER)),,hack/tools/fake-gcs-server)) \
 	$(MAKE) --silent $(PROMTOOL) $(ETCD_34) & packages=$$!; \
 	$(MAKE) --silent bin/kube; \
-	bin/kube servers --quick --etcd=newest --kubernetes=$(KUBERNETES) bin/kubernetes; \
+	bin/kube servers --quick --etcd=$(if $(QUORATE_TEST_FULL),all,newest) --kubernetes=$(KUBERNETES) bin/kubernetes; \
 	$(COMPILE) "the operator's packages" ./api/... ./controllers/... ./internal/...; \
 	for tool in $(HELM) $(KUSTOMIZE) $(S3_SERVER) $(GCS_SERVER); do $(MAKE) --silent $$tool; done; \
 	wait $$packages

@@ -14,6 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
 // allows replaces spec.access.users with these prefixes for one namespace.
@@ -77,6 +78,21 @@ func TestUser_RefusedOnVulnerableReleaseUntilUpgrade(t *testing.T) {
 	_, command, _ := strings.Cut(*wait.Action, "kubectl ")
 	c.kubectl(strings.Fields(strings.ReplaceAll(command, "'", ""))...)
 	w.application("shop", c).isLimitedTo("/shop/")
+	c.condition(v1alpha1.ConditionActionRequired, metav1.ConditionFalse, v1alpha1.ReasonNone)
+}
+
+func TestUser_AdmittedWithWarningWherePrefixesAreNotEnforced(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	c := w.create("demo", spec(1, version("3.6.17"), permits(w.namespace), authentication(v1alpha1.AuthenticationEnabled)))
+	w.createUser("shop", c, may(v1alpha1.AccessReadWrite, "/shop/"))
+	w.userIs("shop", metav1.ConditionTrue, v1alpha1.ReasonAccessGiven)
+	wait := c.condition(v1alpha1.ConditionActionRequired, metav1.ConditionTrue, "PrefixNotEnforced").Status.Waits[0]
+	t.Log(wait.Message, *wait.Action)
+	c.runs("3.6.17")
+	_, command, _ := strings.Cut(*wait.Action, "kubectl ")
+	c.kubectl(strings.Fields(strings.ReplaceAll(command, "'", ""))...)
+	c.runs(releases.Etcd36)
 	c.condition(v1alpha1.ConditionActionRequired, metav1.ConditionFalse, v1alpha1.ReasonNone)
 }
 

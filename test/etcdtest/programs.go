@@ -1,16 +1,19 @@
 package etcdtest
 
 import (
+	"cmp"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
-// Programs returns the directory in $QUORATE_CACHE with etcd, etcdctl and etcdutl of a minor version, such as 3.6.
-// Version 3.4 comes from Debian, and has no etcdutl.
+// Programs returns the directory in $QUORATE_CACHE with etcd, etcdctl and etcdutl of a minor version, such as 3.6, or
+// of an exact release. Version 3.4 comes from Debian, and has no etcdutl.
 func Programs(t *testing.T, minor string) string {
 	t.Helper()
 	cache := os.Getenv("QUORATE_CACHE")
@@ -29,9 +32,10 @@ func Programs(t *testing.T, minor string) string {
 		}
 		return dir
 	}
-	found, _ := filepath.Glob(filepath.Join(cache, "etcd-v"+minor+".*", "etcdutl")) // the pattern is well formed
+	release := cmp.Or(releases.Of(minor), minor)
+	found, _ := filepath.Glob(filepath.Join(cache, "etcd-v"+release+"-*", "etcdutl")) // the pattern is well formed
 	if len(found) == 0 {
-		t.Fatalf("no etcd %s in %s: run make kube-build, or set QUORATE_CACHE", minor, cache)
+		t.Fatalf("no etcd %s in %s: run make kube-build, or set QUORATE_CACHE", release, cache)
 	}
 	return filepath.Dir(slices.Max(found))
 }

@@ -3,6 +3,7 @@ package sim
 import (
 	"context"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -321,6 +322,21 @@ func TestAdvice_ReleaseWithBypass(t *testing.T) {
 		w.asks(rollout)
 	})
 	w.recovers(rollout)
+}
+
+func TestAdvice_PrefixNotEnforced(t *testing.T) {
+	w := withUsers(t, true, release("3.6.17"))
+	if waits := w.cluster().Status.Waits; len(waits) > 0 {
+		t.Fatalf("a cluster without restricted users has the waits %v", waits)
+	}
+	w.requests("/a/")
+	w.follow(advice.Follows(t, reasons.UpgradeForPermissions), func(text string) {
+		status := w.cluster().Status
+		if *status.Version != "3.6.17" || status.Users != nil || slices.ContainsFunc(status.Waits, reasons.HoldsUp) {
+			t.Errorf("the warning has upgraded, refused or held up something: %s", describeStatus(w.cluster()))
+		}
+		w.edit(release(w.named(text, `"version":"`)))
+	})
 }
 
 func TestAdvice_AuthenticationNotEnabled(t *testing.T) {

@@ -265,7 +265,11 @@ func (w *world) checkTenantsAtRest() {
 		w.fail("authentication is enabled: %t, unlike in the spec or the status", s.Enabled)
 	}
 	bypass := w.firstVersion == bypassable
-	if meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionActionRequired) != (bypass && s.Enabled) {
+	warned := bypass
+	for name := range s.Users { // the default release does not enforce prefixes
+		warned = warned || w.firstVersion == "" && enforced(s, name) != 0 && enforced(s, name) != everything
+	}
+	if meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionActionRequired) != (warned && s.Enabled) {
 		w.fail("ActionRequired is wrong for etcd %q: %s", w.firstVersion, describeStatus(c))
 	}
 	for _, u := range view[*v1alpha1.EtcdUser](w.store) {

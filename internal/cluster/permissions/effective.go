@@ -120,14 +120,14 @@ func (u User) Summary() string {
 	return strings.Join(list, ", ")
 }
 
-// Bypass is an etcd release in which a restricted user can get around its permissions.
+// Bypass is an etcd release in which a restricted user can get around its permissions, and that admits no new one.
 type Bypass struct{ Release, FixedIn string }
 
 // BypassAmong returns the first of the releases that has a known bypass, or nil.
 func BypassAmong(releases ...string) *Bypass {
 	for _, release := range releases {
-		if minPatch := state.MinPatchesOf(release).Permissions; state.Below(release, minPatch) {
-			return &Bypass{Release: release, FixedIn: minPatch}
+		if oldest := state.MinPatchesOf(release); state.Below(release, oldest.Permissions) {
+			return &Bypass{Release: release, FixedIn: oldest.Prefixes}
 		}
 	}
 	return nil

@@ -73,6 +73,16 @@ func (s *Store) User(name string) User {
 	return User{Name: name, All: slices.Contains(s.Users[name], Root), Ranges: s.Roles[RolePrefix+name]}
 }
 
+// HasRestrictedUsers reports whether any user, including one that was added by hand, has some keys but is not root.
+func (s *Store) HasRestrictedUsers() bool {
+	for name := range s.Users {
+		if u := s.User(name); !u.All && (len(u.Ranges) > 0 || s.Foreign(name)) {
+			return true
+		}
+	}
+	return false
+}
+
 // passwordRoles are the roles with PasswordPrefix, by user.
 func (s *Store) passwordRoles() map[string][]string {
 	roles := map[string][]string{}

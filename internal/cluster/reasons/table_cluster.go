@@ -138,6 +138,10 @@ var (
 		Reason: v1alpha1.ReasonPermissionsNotEnforced, Runbook: "authentication",
 		Message: "etcd %s lets a restricted user get around its permissions, so no new one gets a certificate",
 	})
+	PrefixNotEnforced = row(Cause{
+		Reason: "PrefixNotEnforced", Advisory: true, Runbook: "authentication",
+		Message: "etcd %s lets a restricted user read and delete keys outside its prefixes",
+	})
 	UsersNotWritten = row(Cause{
 		Reason: "UsersNotWritten", GracePeriod: applied, Runbook: "authentication",
 		Message: "the operator cannot update etcd's users: %s",

@@ -9,6 +9,8 @@ import (
 type Authentication struct {
 	// Enabled reports whether the operator has enabled authentication.
 	Enabled bool
+	// HasRestrictedUsers reports whether etcd has a user whose permissions are limited to some keys.
+	HasRestrictedUsers bool
 	// ClusterID identifies the etcd cluster whose users were last written. A restore or recovery changes it.
 	ClusterID string
 	// Problem is what keeps authentication from matching the spec; zero if nothing does.

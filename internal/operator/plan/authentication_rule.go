@@ -4,6 +4,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -65,15 +66,29 @@ func (w *planner) reportBypass() {
 	if !permissions.WantsAuthentication(c.Object) && !c.Authentication.Enabled {
 		return
 	}
-	if b := permissions.BypassAmong(c.Version()); b != nil {
-		w.report(reasons.PermissionsNotEnforced.About(b.Release).
-			Do(reasons.UpgradeForPermissions.With(b.FixedIn, c.Object.Namespace, c.Object.Name)))
+	if cause := bypassIn(c, c.Version()); cause != nil {
+		fixed := releases.Of(state.Minor(c.Version()))
+		w.report(cause.About(c.Version()).Do(reasons.UpgradeForPermissions.With(fixed, c.Object.Namespace, c.Object.Name)))
 		return
 	}
 	for _, m := range c.Members {
-		if b := permissions.BypassAmong(m.Probe.Version, presentVersion(m)); b != nil {
-			w.report(reasons.PermissionsNotEnforced.About(b.Release).Do(reasons.AwaitUpgrade.With(c.Version())))
-			return
+		for _, release := range []string{m.Probe.Version, presentVersion(m)} {
+			if cause := bypassIn(c, release); cause != nil {
+				w.report(cause.About(release).Do(reasons.AwaitUpgrade.With(c.Version())))
+				return
+			}
 		}
+	}
+}
+
+// bypassIn returns how the cluster's users could get around their permissions in the release, or nil.
+func bypassIn(c *state.Cluster, release string) *reasons.Cause {
+	switch {
+	case permissions.BypassAmong(release) != nil:
+		return reasons.PermissionsNotEnforced
+	case c.Authentication.HasRestrictedUsers && !state.EnforcesPrefixes(release):
+		return reasons.PrefixNotEnforced
+	default:
+		return nil
 	}
 }

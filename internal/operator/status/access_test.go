@@ -39,7 +39,7 @@ func TestStatus_Authentication(t *testing.T) {
 		}, "", "PermissionsNotEnforced: etcd 3.6.13 lets a restricted user"},
 		"a spec with a bypass": {func(c *state.Cluster) {
 			c.Object.Spec.Version = new("3.5.35")
-		}, "", `PermissionsNotEnforced: {"spec":{"version":"3.5.36"}}`},
+		}, "", `PermissionsNotEnforced: {"spec":{"version":"3.5.37"}}`},
 	} {
 		c := statetest.Formed(3).TLS().Build()
 		c.Object.Spec.Access = &v1alpha1.AccessSpec{Authentication: new(v1alpha1.AuthenticationEnabled)}
