@@ -1,7 +1,8 @@
 # syntax=docker/dockerfile:1
 
 # Compiles on the machine's own platform for any target: docker buildx build --platform linux/amd64,linux/arm64 .
-FROM --platform=$BUILDPLATFORM golang:1.26.8 AS build
+# This line also names the Go of make TOOLCHAIN=release. Keep it at the newest patch.
+FROM --platform=$BUILDPLATFORM golang:1.26.12 AS build
 ARG TARGETOS
 ARG TARGETARCH
 ARG VERSION=dev

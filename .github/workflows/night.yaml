@@ -15,7 +15,7 @@ jobs:
       matrix:
         command:
           - make race RACE=all
-          - make govulncheck
+          - make govulncheck TOOLCHAIN=release
           - make sim
           - make sim-search FOR=2h
           - make conformance

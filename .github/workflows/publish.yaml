@@ -27,7 +27,8 @@ jobs:
         with:
           go-version-file: hack/tools/helm/go.mod # it asks for the newest Go of all modules
           cache: false # what is signed is built only from source
+      - run: make govulncheck TOOLCHAIN=release
       - run: docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
-      - run: make publish VERSION="$GITHUB_REF_NAME" REGISTRY="ghcr.io/${GITHUB_REPOSITORY_OWNER,,}" SIGN=keyless
+      - run: make publish TOOLCHAIN=release VERSION="$GITHUB_REF_NAME" REGISTRY="ghcr.io/${GITHUB_REPOSITORY_OWNER,,}" SIGN=keyless
       - run: make --silent notes > bin/notes.md
       - run: gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file bin/notes.md dist/*

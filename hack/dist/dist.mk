@@ -2,6 +2,10 @@
 
 ##@ Release
 
+## TOOLCHAIN: "release" downloads and uses the Go patch that the Dockerfile names, instead of the installed Go
+ifeq ($(TOOLCHAIN),release)
+export GOTOOLCHAIN := go$(shell sed -n 's/^FROM .* golang:\([0-9.]*\) .*/\1/p' Dockerfile)
+endif
 ## ARCHITECTURES: The architectures of a release's image (default: amd64 arm64)
 ARCHITECTURES ?= amd64 arm64
 ## PLATFORMS: The platforms of a release's kubectl plugin, such as linux-amd64 (default: all six)

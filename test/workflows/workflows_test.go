@@ -132,3 +132,10 @@ func TestPublish_NeedsGreenTests(t *testing.T) {
 		}
 	}
 }
+
+func TestPublish_ChecksTheGoThatItBuildsWith(t *testing.T) {
+	before, _, publishes := strings.Cut(read(t, ".github/workflows/publish.yaml"), "run: make publish TOOLCHAIN=release ")
+	if !publishes || !strings.Contains(before, "run: make govulncheck TOOLCHAIN=release\n") {
+		t.Error("publish.yaml must run make govulncheck and then make publish, both with TOOLCHAIN=release")
+	}
+}
