@@ -25,6 +25,8 @@ type Liveness struct {
 	Empty bool
 	// SnapshotApplied means that the process is alive, and has received and loaded a snapshot since it started.
 	SnapshotApplied bool
+	// Leaderless means that the process is alive and knows no leader.
+	Leaderless bool
 }
 
 // unpooled makes a new connection for each request. One from a pool would not show that the network still works.
@@ -61,9 +63,10 @@ func readActivity(ctx context.Context, address string) Liveness {
 		}
 		return false
 	}
-	const applied = "etcd_server_proposals_applied_total"
+	const applied, hasLeader = "etcd_server_proposals_applied_total", "etcd_server_has_leader"
 	return Liveness{
 		Empty:           families[applied] != nil && !raised(applied),
+		Leaderless:      families[hasLeader] != nil && !raised(hasLeader),
 		SnapshotApplied: raised("etcd_network_snapshot_receive_success") && raised(applied),
 		Defragmenting:   raised("etcd_disk_defrag_inflight"),
 		Snapshot: raised("etcd_network_snapshot_receive_inflights_total") ||

@@ -45,6 +45,8 @@ func TestReadLiveness_Activity(t *testing.T) {
 	t.Parallel()
 	for sample, want := range map[string]etcd.Liveness{
 		"etcd_disk_defrag_inflight 0":                    {},
+		"etcd_server_has_leader 0":                       {Leaderless: true},
+		"etcd_server_has_leader 1":                       {},
 		"etcd_server_proposals_applied_total 0":          {Empty: true},
 		"etcd_server_proposals_applied_total 7":          {},
 		"etcd_disk_defrag_inflight 1":                    {Defragmenting: true},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 )
 
@@ -52,6 +53,9 @@ func minorName(minor int) string { return "3." + strconv.Itoa(minor) }
 // all members respond, lowers it when a downgrade is enabled, and completes the downgrade when all members are
 // downgraded (etcd server/etcdserver/version/monitor.go).
 func (m *Model) decideVersion(leader *process) {
+	if m.monitorHangs(leader) {
+		return
+	}
 	lowest, highest := leader.minor, leader.minor
 	for _, member := range leader.disk.view.members {
 		p := m.member(leader, member.id)
@@ -69,6 +73,18 @@ func (m *Model) decideVersion(leader *process) {
 	case v.downgrade != 0 && lowest == v.downgrade && highest == v.downgrade:
 		m.propose(leader, &entry{kind: entryDowngrade})
 	}
+}
+
+// HangVersionMonitors leaves the cluster version undecided under the next n leaders, starting with the current one. In
+// etcd 3.5, the monitor waits forever for a peer that does not answer (etcdserver/cluster_util.go, getVersion).
+func (m *Model) HangVersionMonitors(n int) { m.monitorsToHang, m.hungMonitors = n, nil }
+
+func (m *Model) monitorHangs(leader *process) bool {
+	if len(m.hungMonitors) < m.monitorsToHang && !slices.Contains(m.hungMonitors, leader) {
+		m.hungMonitors = append(m.hungMonitors, leader)
+		m.propose(leader, &entry{kind: entryVersion})
+	}
+	return slices.Contains(m.hungMonitors, leader)
 }
 
 // convert brings the storage version of a member to the cluster version, which servers since 3.6 do by themselves.

@@ -39,6 +39,9 @@ type Model struct {
 	writes      []write
 	clusters    []uint64
 	violations  []Violation
+
+	monitorsToHang int
+	hungMonitors   []*process
 }
 
 // ModelOptions set the pace of a Model.

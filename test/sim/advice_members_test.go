@@ -100,6 +100,12 @@ func TestAdvice_MemberIsolated(t *testing.T) {
 		w, block := isolated(t)
 		w.follow(advice.Follows(t, reasons.ReconnectMember), func(string) { block(false) })
 	})
+	t.Run("the member restarts before it was seen without a leader", func(t *testing.T) {
+		w, block := isolated(t)
+		_, followers := w.roles()
+		w.deletePods(followers[0])
+		w.follow(advice.Follows(t, reasons.ReconnectMember), func(string) { block(false) })
+	})
 	t.Run("the member is replaced", func(t *testing.T) {
 		w, _ := isolated(t)
 		w.tolerate("is removed, although it serves") // the invariant does not know the firewall

@@ -220,7 +220,8 @@ func (w *world) checkVolumeDeletion(pvc *corev1.PersistentVolumeClaim) {
 		return
 	}
 	t := w.truth()
-	if !t.quorate && live.Annotations[metadata.AnnotationRetired] == "" {
+	unfilled := live.Spec.VolumeName == "" && live.Annotations[metadata.AnnotationClusterID] != metadata.FormatID(w.formed)
+	if !t.quorate && live.Annotations[metadata.AnnotationRetired] == "" && !unfilled {
 		w.fail("volume %s is deleted while the member list is not known", live.Name)
 	}
 	for _, m := range t.members {

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -19,6 +20,8 @@ func toolActions(w *world) []action {
 		{"admission treats updates differently", 1, durable | sameVersion, atRest(w, upgradeBehindAdmission)},
 		{"history fills the quota", 1, durable, atRest(w, fillWithHistory)},
 		{"a PVC and its Pod are deleted", 1, durable, atRest(w, deletePVCAndPod)},
+		{"the user mistypes the StorageClass", 1, durable, atRest(w, mistypeClass)},
+		{"etcd 3.5 stops raising its cluster version", 1, durable | sameVersion, atRest(w, stallClusterVersion)},
 	}
 }
 
@@ -126,7 +129,7 @@ func deletePVCAndPod(r *draws, w *world) {
 
 // toolMutants break the invariants of the theme "tools".
 func toolMutants() []mutant {
-	return []mutant{
+	return slices.Concat(pendingPVCMutants(), versionStallMutants(), []mutant{
 		{
 			name:   "stop restored members without consent",
 			breaks: "members that serve on restored volumes are stopped only by a consent to those volumes",
@@ -163,5 +166,5 @@ func toolMutants() []mutant {
 				"internal/cluster/state/compaction.go", `return retention == "" ||`, `return MUTANT || retention == "" ||`,
 			}},
 		},
-	}
+	})
 }

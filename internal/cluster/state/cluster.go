@@ -144,6 +144,11 @@ type Etcd struct {
 	// ClusterVersion is the minor version at which the members work together, such as "3.6". It is only queried while a
 	// member's minor version differs from the desired one; otherwise, or if it is unknown, it is empty.
 	ClusterVersion string
+	// VersionUndecided reports whether that query returned no version, or the 3.0 that etcd sets until its leader has
+	// heard from all members.
+	VersionUndecided bool
+	// VersionStall is what the operator remembers of that.
+	VersionStall VersionStall
 	// ListsDiffer names the members whose own member list is unknown or differs from the linearizable one. It is queried
 	// together with ClusterVersion.
 	ListsDiffer []string
@@ -166,6 +171,14 @@ type Etcd struct {
 	CutShort bool
 	// Nudged reports whether an entry was added to the raft log for a member that may be waiting for one.
 	Nudged bool
+}
+
+// VersionStall is a cluster version that stays undecided although all members are healthy.
+type VersionStall struct {
+	// Since is when that began under the current leader; zero if it is not so now.
+	Since time.Time
+	// Leaders are the members that have led meanwhile, in that order.
+	Leaders []uint64
 }
 
 // UnmanagedMember is a listed member whose peer URL does not belong to the cluster.

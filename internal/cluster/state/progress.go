@@ -16,6 +16,8 @@ type Process struct {
 	Busy string
 	// SnapshotApplied reports whether it has received the leader's snapshot and finished loading it.
 	SnapshotApplied bool
+	// Leaderless reports whether its metrics show that it knows no leader.
+	Leaderless bool
 }
 
 // Joining reports whether the member is a learner that has just reached the leader, and does not serve yet.

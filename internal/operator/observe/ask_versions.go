@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -30,7 +31,7 @@ func (a *answers) askVersions(
 	ctx context.Context, pods []state.Pod, clients map[types.UID]etcd.Client, speaker types.UID,
 ) {
 	if minor, err := clients[speaker].ClusterVersion(ctx); err == nil {
-		a.etcd.ClusterVersion = minor
+		a.etcd.ClusterVersion, a.etcd.VersionUndecided = minor, minor == "" || minor == "3.0"
 	}
 	var mu sync.Mutex
 	var wg sync.WaitGroup
@@ -52,6 +53,23 @@ func (a *answers) askVersions(
 	}
 	wg.Wait()
 	slices.Sort(a.etcd.ListsDiffer)
+}
+
+// readVersionStall times an undecided cluster version. Its leaders are remembered until etcd has decided, or the
+// upgrade is withdrawn.
+func (o *Observer) readVersionStall(c *state.Cluster) {
+	stall, e := &o.memoryOf(c).versionStall, c.Etcd
+	switch {
+	case state.Minor(c.Version()) == "3.5", e.ClusterVersion != "" && !e.VersionUndecided:
+		*stall = state.VersionStall{}
+	case !e.VersionUndecided || !c.AllVotersHealthy() || c.Learner() != nil:
+		stall.Since = time.Time{}
+	case !slices.Contains(stall.Leaders, e.Leader):
+		*stall = state.VersionStall{Since: c.Now, Leaders: append(stall.Leaders, e.Leader)}
+	case stall.Since.IsZero():
+		stall.Since = c.Now
+	}
+	c.Etcd.VersionStall = *stall
 }
 
 // sameMembers reports whether two lists name the same members in the same roles, in whatever order.

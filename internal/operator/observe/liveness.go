@@ -77,8 +77,8 @@ func (o *Observer) checkProcess(ctx context.Context, now time.Time, p *state.Pod
 	case l.Snapshot:
 		return state.Process{Busy: "receiving a snapshot"}
 	case l.Empty:
-		return state.Process{EmptySince: now}
+		return state.Process{EmptySince: now, Leaderless: l.Leaderless}
 	default:
-		return state.Process{SnapshotApplied: l.SnapshotApplied}
+		return state.Process{SnapshotApplied: l.SnapshotApplied, Leaderless: l.Leaderless}
 	}
 }

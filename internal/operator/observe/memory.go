@@ -26,6 +26,8 @@ type clusterMemory struct {
 	releases  releases
 	hashes    shared[hashes]
 	compared  shared[dataHashes]
+
+	versionStall state.VersionStall
 }
 
 func clusterKey(c *state.Cluster) string { return c.Object.Namespace + "/" + c.Object.Name }

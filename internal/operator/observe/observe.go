@@ -135,6 +135,7 @@ func (o *Observer) Observe(
 	o.readComparison(c)
 	o.readPeers(ctx, c)
 	o.readSlowness(ctx, c)
+	o.readVersionStall(c)
 	o.readHelpers(ctx, c)
 	o.readProgress(ctx, c)
 	o.readAuthentication(ctx, c)

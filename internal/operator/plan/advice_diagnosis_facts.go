@@ -101,14 +101,14 @@ func memberAdvice(c *state.Cluster, m state.Member) reasons.Action {
 }
 
 // isolated reports whether the member's raft is running and knows no leader, while the others serve. A member with a
-// hung disk still names its last leader. Once it has been restarted for that, it does not answer until it finds one.
+// hung disk still names its last leader. One that has just started does not answer until it finds one.
 func isolated(c *state.Cluster, m state.Member) bool {
 	if !c.Etcd.Serving || c.Etcd.Leader == 0 || m.Pod == nil || m.Pod.Terminating {
 		return false
 	}
-	still := m.Slowness.Cause == v1alpha1.SlowNetwork && !m.Pod.Served && m.Pod.RunningFor >= 15*time.Second &&
-		m.Peer == state.PeerInactive
-	return c.Answers(m) && m.Probe.Leader == 0 || still
+	searching := (m.Process.Leaderless || m.Slowness.Cause == v1alpha1.SlowNetwork) && !m.Pod.Served &&
+		m.Pod.RunningFor >= 15*time.Second && m.Peer == state.PeerInactive
+	return c.Answers(m) && m.Probe.Leader == 0 || searching
 }
 
 // isolation reports an isolated member. A replacement helps only if it gets another network, so it comes last.

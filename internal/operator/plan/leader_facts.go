@@ -13,14 +13,20 @@ type merit int
 
 const (
 	isPreferred merit = 1 << iota
+	raisesVersion
 	isNotSlow
 	isNotCordoned
 )
 
 func meritOf(c *state.Cluster, m state.Member) merit {
-	preferred := m.Name == c.Object.Annotations[v1alpha1.AnnotationPreferredLeader]
+	preferred := m.Name == c.Object.Annotations[v1alpha1.AnnotationPreferredLeader] && !stallsVersion(c, m)
 	return merit(rank(!cordoned(c, m)))*isNotCordoned | merit(rank(!tooSlowToLead(c, m)))*isNotSlow |
-		merit(rank(preferred))*isPreferred
+		merit(rank(!stallsVersion(c, m)))*raisesVersion | merit(rank(preferred))*isPreferred
+}
+
+// stallsVersion reports whether the member has led without deciding the cluster version that an upgrade waits for.
+func stallsVersion(c *state.Cluster, m state.Member) bool {
+	return slices.Contains(c.Etcd.VersionStall.Leaders, m.ID)
 }
 
 // farAbove reports whether the merit is higher for more than a preference, so that a transfer should not wait.

@@ -89,6 +89,7 @@ var rules = []rule{
 
 	// What the spec asks for, least disruptive first.
 	{"version edit", versionEdit},                    // says what an upgrade or downgrade waits for
+	{"version stall", stalledClusterVersion},         // another leader lets the upgrade begin
 	{"quota edit", quotaEdit},                        // says why a quota would stop all writes
 	{"resize", resize},                               // CPU and memory, without a restart
 	{"change members", changeMembers},                // restarts, one at a time

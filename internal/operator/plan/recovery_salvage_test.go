@@ -21,6 +21,7 @@ func TestSalvage_VolumeSize(t *testing.T) {
 	r := fenced().Salvaged().Build().Recoveries[0]
 	small := func(r *state.Recovery) {
 		r.Volume.Started, r.Volume.Request, r.Volume.Capacity = false, 8*gib, 8*gib
+		r.Volume.PersistentVolume = "pv-new"
 		r.Salvage = &state.Salvage{Pod: "p", UID: "u", Spec: jobs.HelperSpec(jobs.SalvagePod(grown().Build(), *r)), Waiting: "no space left on device"}
 	}
 	scenarios{
@@ -33,7 +34,7 @@ func TestSalvage_VolumeSize(t *testing.T) {
 				Size: 40 * gib, SizeInSpec: 8 * gib, Why: "all volumes must have the same size",
 				PVCs: []steps.PVC{{Name: r.Volume.Name, UID: r.Volume.UID, Request: 8 * gib}},
 			}},
-			blocked: []string{"Recovering: p | StorageClass"},
+			blocked: []string{"Recovering: p | no space"},
 		},
 	}.run(t)
 }

@@ -94,6 +94,7 @@ func (s *Reader) ask(ctx context.Context, pod *corev1.Pod, span time.Duration) (
 	defer cancel()
 	certificate := s.certificateEnds(ctx, pod)
 	a.CertificateEnds, a.HandshakeLate = certificate.ends, certificate.late
+	a.Leaderless = now.Sum(hasLeaderMetric) == 0
 	return a, nil
 }
 

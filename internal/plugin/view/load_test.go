@@ -113,3 +113,13 @@ func TestFold_LongAdvice(t *testing.T) {
 		}
 	}
 }
+
+func TestBusy_NotWhileLookingForALeader(t *testing.T) {
+	for _, leaderless := range []bool{false, true} {
+		k := calm(viewtest.World())
+		k.Answers[2].HandshakeLate, k.Answers[2].Leaderless = true, leaderless
+		if busy := view.Build(*k).Clusters[0].Busy; (len(busy) == 0) != leaderless {
+			t.Errorf("a late handshake without a leader (%t) gives %q", leaderless, busy)
+		}
+	}
+}

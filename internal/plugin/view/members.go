@@ -53,7 +53,7 @@ type Member struct {
 	Behind *int64 `json:"behind,omitempty"`
 	// CertificateEnds is when the member's server certificate expires.
 	CertificateEnds *time.Time `json:"certificateEnds,omitempty"`
-	// HandshakeLate reports whether a new connection to its client port timed out.
+	// HandshakeLate reports whether a new connection to its client port timed out, although it has a leader.
 	HandshakeLate bool `json:"handshakeLate,omitempty"`
 	// Started is when etcd last started.
 	Started  *time.Time `json:"started,omitempty"`
@@ -290,7 +290,7 @@ func (m *Member) listen(a *Answer, pod *corev1.Pod) {
 	if a.Size > 0 {
 		m.Database = &Database{Size: a.Size, InUse: a.InUse, Quota: cmp.Or(a.Quota, quotaOf(pod))}
 	}
-	m.HandshakeLate, m.progress, m.DiskStalled = a.HandshakeLate, a.Progress, a.Blocked
+	m.HandshakeLate, m.progress, m.DiskStalled = a.HandshakeLate && !a.Leaderless, a.Progress, a.Blocked
 	if !a.CertificateEnds.IsZero() {
 		m.CertificateEnds = &a.CertificateEnds
 	}

@@ -54,6 +54,8 @@ type Answer struct {
 	CertificateEnds time.Time
 	// HandshakeLate reports whether a new connection to its client port timed out.
 	HandshakeLate bool
+	// Leaderless reports whether it knows no leader. After a start, etcd accepts no client until it has found one.
+	Leaderless bool
 }
 
 // Operator is the operator's liveness, as shown by its leader election Lease.
