@@ -14,8 +14,11 @@ import (
 // refusesTypos models a provisioner that has neither the class "typo" nor volumes of a terabyte.
 func (w *world) refusesTypos() {
 	w.obstacles.scheduler = func(pod *corev1.Pod) string {
-		if pvc, exists := get[*corev1.PersistentVolumeClaim](w.store, namespace, pvcOf(pod)); exists && hasTypo(pvc) {
-			return "0/5 nodes are available: pod has unbound immediate PersistentVolumeClaims."
+		for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
+			mounts := func(v corev1.Volume) bool { return v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ClaimName == pvc.Name }
+			if hasTypo(pvc) && slices.ContainsFunc(pod.Spec.Volumes, mounts) {
+				return "0/5 nodes are available: pod has unbound immediate PersistentVolumeClaims."
+			}
 		}
 		return ""
 	}

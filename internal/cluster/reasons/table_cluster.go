@@ -140,7 +140,7 @@ var (
 	})
 	PrefixNotEnforced = row(Cause{
 		Reason: "PrefixNotEnforced", Advisory: true, Runbook: "authentication",
-		Message: "etcd %s lets a restricted user read and delete keys outside its prefixes",
+		Message: "etcd %s lets a restricted user read keys outside its prefixes",
 	})
 	UsersNotWritten = row(Cause{
 		Reason: "UsersNotWritten", GracePeriod: applied, Runbook: "authentication",

@@ -19,7 +19,7 @@ type MinPatches struct {
 // Before 3.5.33, 3.6.14 and 3.7.1, an open-ended watch reads beyond the permitted keys (GHSA-xg4h-6gfc-h4m8). Before
 // 3.5.36, an alarm turns off the checks of deletes and user changes, so a user who fills the database can become root
 // (etcd-io/etcd#22386). Newer minor versions never had that bug. Before 3.5.37 and 3.6.18, a range_end that is present
-// but empty is checked as one key, and applied to all keys from there on (mkGteRange). 3.7 decodes it as absent.
+// but empty is checked as one key, but reads all keys from there on (mkGteRange). 3.7 decodes it as absent.
 func MinPatchesOf(release string) MinPatches {
 	return map[string]MinPatches{
 		"3.5": {Upgrade: "3.5.32", Permissions: "3.5.36", Prefixes: "3.5.37"},

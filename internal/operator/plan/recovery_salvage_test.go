@@ -22,7 +22,7 @@ func TestSalvage_VolumeSize(t *testing.T) {
 	small := func(r *state.Recovery) {
 		r.Volume.Started, r.Volume.Request, r.Volume.Capacity = false, 8*gib, 8*gib
 		r.Volume.PersistentVolume = "pv-new"
-		r.Salvage = &state.Salvage{Pod: "p", UID: "u", Spec: jobs.HelperSpec(jobs.SalvagePod(grown().Build(), *r)), Waiting: "no space left on device"}
+		r.Salvage = &state.Salvage{Pod: "p", UID: "u", Spec: jobs.HelperSpec(jobs.SalvagePod(grown().Build(), *r))}
 	}
 	scenarios{
 		"the new volume is as large as the survivor's has grown": {
@@ -34,7 +34,7 @@ func TestSalvage_VolumeSize(t *testing.T) {
 				Size: 40 * gib, SizeInSpec: 8 * gib, Why: "all volumes must have the same size",
 				PVCs: []steps.PVC{{Name: r.Volume.Name, UID: r.Volume.UID, Request: 8 * gib}},
 			}},
-			blocked: []string{"Recovering: p | no space"},
+			blocked: []string{"Recovering about p"},
 		},
 	}.run(t)
 }
