@@ -110,7 +110,6 @@ func editActions(w *world) []action {
 		{"the user edits the storage class", 3, always, func(r *draws) {
 			w.editStorageClass(pick(r, "class", []string{"", "slow", "fast"}))
 		}},
-		{"the user mistypes a flag, and Pods are deleted meanwhile", 1, durable | noRestores | notTakingOver, atRest(w, mistypeFlag)},
 		{"the user edits the reclaim policy", 3, noRestores | notTakingOver, func(*draws) { w.swapReclaimPolicy() }},
 	}
 }

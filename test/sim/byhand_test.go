@@ -61,6 +61,8 @@ func (w *world) undoRefused() bool {
 		w.withdrawRefused()
 	case asked("remove it to cancel the restore") && w.restoredCopyIsLost():
 		w.takeRestoreBack()
+	case asked("The spec has failed three times") && !w.hasMistake():
+		w.restartAll()
 	case asked("it needs different flags"):
 		for _, pod := range view[*corev1.Pod](w.store) {
 			w.editVersion(versionOf(pod.Spec.Containers[0].Image))

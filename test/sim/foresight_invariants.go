@@ -72,14 +72,17 @@ func (w *world) checkNotRestarting(id uint64) {
 }
 
 // checkWanted: a serving voter is removed only if there are more voters than the current spec asks for, if etcd reports
-// its data as corrupt, or if it runs on a copy that may have forgotten votes and writes.
+// its data as corrupt, or if it runs on a copy that may have forgotten votes and writes. On request, so is one of four
+// or six healthy voters, which adds no failure tolerance.
 func (w *world) checkWanted(call etcdmodel.Call) {
 	c, t := w.cluster(), w.provable()
 	m, listed := t.find(call.ID)
 	if c == nil || !listed || !m.Voter || !m.Healthy || w.interrupted || w.calledCorrupt(m.ID) || w.runsOnCopy(m.ID) {
 		return
 	}
-	if voters, _ := standing(t.members); voters <= wantedVoters(c) {
+	voters, healthy := standing(t.members)
+	requested := c.Annotations[v1alpha1.AnnotationReplaceMember] == metadata.FormatID(m.ID)
+	if spare := voters > 2 && voters%2 == 0 && healthy == voters; voters <= wantedVoters(c) && (!requested || !spare) {
 		w.fail("voter %x is removed, although it serves and the spec asks for %d of the %d voters", call.ID,
 			wantedVoters(c), voters)
 	}

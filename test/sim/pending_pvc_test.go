@@ -100,7 +100,7 @@ func pendingPVCMutants() []mutant {
 		themes: "tools",
 		focus:  "mistypes the StorageClass",
 		edits: []mutation{{
-			"internal/operator/plan/space_pvc_facts.go", "v == nil || !v.NeverBound():", "v == nil || !v.NeverBound() && !MUTANT:",
+			"internal/operator/plan/space_pvc_facts.go", "v == nil || !v.NeverBound() {", "v == nil || !v.NeverBound() && !MUTANT {",
 		}},
 	}}
 }

@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -95,6 +96,24 @@ func (w *world) endMaintenance() {
 		w.kube.taintOutOfService(node, false)
 		w.kube.uncordon(node)
 	}
+}
+
+// hasMistake reports whether no member can run with the spec.
+func (w *world) hasMistake() bool {
+	image := w.cluster().Spec.Image
+	return w.crashing() || image != nil && ptr.Deref(image.Repository, "") == badRepository
+}
+
+// requireService: once the faults have ended, a cluster that has worked regains its quorum without a corrected spec.
+func (w *world) requireService() {
+	if w.hasMistake() && w.latch().Template != "" {
+		w.within(time.Hour, "a quorum while the mistake stands", func() { w.step(0); w.help(false) },
+			func() bool { return w.truth().quorate || !w.hasMistake() })
+	}
+}
+
+// correctMistakes reverts the edits with which members cannot run.
+func (w *world) correctMistakes() {
 	asked := corev1.ResourceRequirements{Requests: member.Requests(w.cluster())}
 	if slices.ContainsFunc(w.kube.nodes, func(node string) bool { return !feasible(node, asked) }) {
 		w.editSpec("as much cpu as every node has", func(s *v1alpha1.EtcdClusterSpec) { s.PodTemplate.Spec.Resources = nil })
@@ -152,6 +171,8 @@ func settle(w *world) {
 	w.editRepair(nil)
 	w.endMaintenance()
 	w.reviveNodes()
+	w.requireService()
+	w.correctMistakes()
 	// A rotation restarts every member twice, and another may follow. Before a recovery, the operator waits 300 rounds
 	// for a lost node.
 	const rounds, rest = 600, 8

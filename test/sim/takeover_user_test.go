@@ -150,6 +150,7 @@ func (w *world) leaveTakeoverAlone() {
 	w.faults, w.interruptions = nil, nil
 	w.hibernate(false)
 	w.endMaintenance()
+	w.correctMistakes()
 	w.reviveNodes()
 	reason, calm := "", 0
 	ended := w.strideUntil(func() bool {

@@ -49,6 +49,7 @@ func themes() []theme {
 		{name: "stuck", actions: stuckActions, setup: addNodes, opening: "."},
 		{name: "slow", actions: slowActions, opening: "."},
 		{name: "cloud", actions: cloudActions, durable: true},
+		{name: "overlaps", actions: overlapActions, opening: "."},
 		{name: "unhealed", actions: unhealedActions},
 		// Tenants need certificates from the start: the model has no clients that use plain text.
 		{name: "tenants", actions: tenantActions, durable: true, pauses: []int{6, 0, 6, 1, 0, 2}, excludes: "tls-change"},

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -30,41 +31,6 @@ func hasFlag(flag string) func(*corev1.Pod) bool {
 	return func(p *corev1.Pod) bool { return slices.Contains(p.Spec.Containers[0].Args, "--"+flag) }
 }
 
-// mistypeFlag rolls out a flag that etcd rejects, and deletes the Pods of other members meanwhile, one at a time.
-func mistypeFlag(r *draws, w *world) {
-	if len(w.podsWithoutHelpers()) == 2 {
-		return // with one down and one deleted, no member shows the former flags
-	}
-	mistyped := hasFlag("typo=1")
-	w.obstacles.process = func(p *corev1.Pod) *corev1.ContainerStateTerminated {
-		if !mistyped(p) {
-			return nil
-		}
-		return &corev1.ContainerStateTerminated{ExitCode: 2, Message: unknownFlag}
-	}
-	w.editSpec("a mistyped flag", withFlags("typo=1"))
-	w.steps(number(r, "times", 0, 20))
-	for range number(r, "Pods", 1, 3) {
-		deleteNamed(w, "Pod", pickPod(r, w.podsWithoutHelpers()).Name)
-		minutesPass(w, 3)
-		pods := w.podsWithoutHelpers()
-		if down := slices.DeleteFunc(pods, func(p *corev1.Pod) bool { return !mistyped(p) }); len(down) > 1 {
-			w.fail("a flag that etcd rejects has stopped %d members", len(down))
-		}
-	}
-	w.editSpec("without the mistyped flag", withFlags())
-}
-
-func tuningMutants() []mutant {
-	return []mutant{{
-		name:   "give every new Pod an unproven flag",
-		breaks: "a flag that etcd rejects stops at most one member",
-		edits: []mutation{{
-			"internal/operator/plan/rollout_tuning_facts.go", "if !tried {", "if !tried || MUTANT {",
-		}},
-	}}
-}
-
 func TestAdvice_UnknownFlag(t *testing.T) {
 	for name, replicas := range map[string]int32{"one member": 1, "three members": 3} {
 		t.Run(name, func(t *testing.T) {
@@ -83,7 +49,22 @@ func TestAdvice_FlagValueCrashesMember(t *testing.T) {
 	w := atRestWith(t, 3)
 	w.exits(fatal("auth: invalid auth options"), hasFlag("auth-token=typo"))
 	w.edit(withFlags("auth-token=typo"))
-	w.follow(advice.Follows(t, reasons.CorrectTuning), w.editing(withFlags()))
+	w.follow(advice.Follows(t, reasons.CorrectTemplate), w.editing(withFlags()))
+}
+
+func TestAdvice_RolloutHasFailedThreeTimes(t *testing.T) {
+	w := atRestWith(t, 1)
+	w.kube.unpullable["3.6.71"] = true
+	w.edit(release("3.6.71"))
+	w.follow(advice.Follows(t, reasons.RetryRollout), func(string) {
+		w.steps(10)
+		pod := w.pod("demo-0")
+		if w.wait(time.Hour); !w.truth().quorate || w.pod("demo-0").ResourceVersion != pod.ResourceVersion {
+			t.Error("the only member is not left to serve")
+		}
+		clear(w.kube.unpullable)
+		w.restartAll()
+	})
 }
 
 func TestAdvice_SettingHasNoEffect(t *testing.T) {

@@ -11,8 +11,10 @@ var (
 	RaiseHelperMemory = action("Set spec.helperPods.resources.limits.memory of EtcdCluster %s to %s or more")
 	FixWhatPodShows   = action("Fix what keeps the Pod from running: kubectl -n %s describe pod %s")
 
-	CorrectTuning = action("Correct or revert your last change to spec.etcd.extraArgs or spec.podTemplate.spec.env: " +
-		"members without it still run")
+	CorrectTemplate = action("Correct or revert your last change to spec.version, image, etcd or podTemplate: " +
+		"etcd ran without it")
+	RetryRollout = action("The spec has failed three times. Correct it, or fix the cause and try again: " +
+		"kubectl quorate restart %s -n %s")
 	RemoveOrEnable  = action("Remove it, or %s")
 	SetHTTPPort     = action("set spec.etcd.httpPort")
 	EnableTracing   = action("add enable-distributed-tracing")

@@ -192,3 +192,9 @@ func OfReady(ready metav1.Condition) Problem {
 	}
 	return p
 }
+
+// RefusesPod reports whether the wait is about a request that admission refuses, and might accept for a different Pod.
+func RefusesPod(w v1alpha1.Wait) bool {
+	causes := []*Cause{QuotaExceeded, QuotaNeedsResources, LimitExceeded, PolicyViolated, ObjectNotFound}
+	return len(w.Members) == 0 && slices.ContainsFunc(causes, func(c *Cause) bool { return c.Reason == w.Reason })
+}

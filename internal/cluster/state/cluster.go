@@ -285,6 +285,10 @@ type Latch struct {
 	Size int
 	// Version is the etcd version that was chosen when the latch was created, or that the members last settled on.
 	Version string
+	// Template is the last one with which a member was healthy for spec.minReadySeconds; see member.Template. It is empty
+	// until a member is healthy. Canaries is zero unless the spec asks for another.
+	Template string
+	Canaries Canaries
 	// LogSince is the earliest minor version, such as "3.6", whose entries may be in the members' logs; empty if unknown.
 	LogSince string
 	// Snapshots are the members that have saved a snapshot since then, so their logs hold no entries from an earlier minor

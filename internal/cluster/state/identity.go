@@ -111,9 +111,8 @@ type Start struct {
 	// each start of the container.
 	Uncompared    bool
 	ComparedLater bool
-	// Tuning is the Pod.Applied of a member whose extra flags and variables this one gets instead of the spec's; empty
-	// for the spec's.
-	Tuning string
+	// Template is the proven template, which the Pod gets instead of the spec's; empty for the spec's.
+	Template string
 	// Node pins the Pod to a node; empty leaves it to the scheduler.
 	Node string
 	// ImageRepository is the operator's own; see Cluster.ImageRepository.

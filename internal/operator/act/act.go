@@ -72,7 +72,7 @@ func (e *Executor) execute(ctx context.Context, c *state.Cluster, step steps.Ste
 	w := e.writer(c)
 	switch s := step.(type) {
 	case steps.CreateLatch, steps.RestoreLatch, steps.RestartBootstrap, steps.FormLatch, steps.RecordVersion,
-		steps.SwitchVersion, steps.RecordSnapshots, steps.TrimLaunched, steps.RecordLearners:
+		steps.SwitchVersion, steps.RecordSnapshots, steps.TrimLaunched, steps.RecordTemplate, steps.RecordLearners:
 		return e.latch(ctx, w, c, step)
 	case steps.Promote:
 		if err := changePod(ctx, w, s.Name, s.PodUID, member.SetVoter); err != nil {

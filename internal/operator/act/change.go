@@ -24,11 +24,11 @@ func changeInPlace(ctx context.Context, w *writer, c *state.Cluster, step steps.
 	case steps.ApplyPodMetadata:
 		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.ChangeMetadata(p, w.cluster) })
 	case steps.PatchPod:
-		return patchPod(ctx, w, c, s)
+		return patchPod(ctx, w, member.ClusterFor(c, s.Member), s)
 	case steps.RestartLearner:
 		return restartLearner(ctx, w, s)
 	case steps.ResizePod:
-		return resizePod(ctx, w, c, s)
+		return resizePod(ctx, w, member.ClusterFor(c, s.Member), s)
 	default:
 		return noExecutor(step)
 	}
@@ -106,19 +106,19 @@ func resizePod(ctx context.Context, w *writer, c *state.Cluster, s steps.ResizeP
 	if err != nil {
 		return err
 	}
-	template := member.Applied(w.cluster, pod.Annotations[metadata.AnnotationVersion])
+	template := member.Applied(c.Object, pod.Annotations[metadata.AnnotationVersion])
 	if member.TemplateHash(template) != s.Template {
 		return fmt.Errorf("the template of Pod %s: %w", s.Member, errChanged)
 	}
 	before := pod.DeepCopy()
-	member.ChangeResources(pod, w.cluster)
+	member.ChangeResources(pod, c.Object)
 	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
 	err = w.SubResource("resize").Patch(ctx, pod, patch)
 	switch {
 	case refusedForGood(err), err != nil && refusesPod(err) && acceptsNewPod(ctx, w, c, s.Member, ""):
 		nodeTooSmall := apierrors.HasStatusCause(err, causeNodeCapacity) || apierrors.IsNotFound(err) && lacksRoom(c, s)
 		if err := changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) {
-			member.RefuseResize(p, w.cluster, nodeTooSmall)
+			member.RefuseResize(p, c.Object, nodeTooSmall)
 		}); err != nil {
 			return err
 		}
@@ -128,7 +128,7 @@ func resizePod(ctx context.Context, w *writer, c *state.Cluster, s steps.ResizeP
 	}
 	w.expect.Wrote(w.key(), pod)
 	before = pod.DeepCopy()
-	member.RecordResources(pod, w.cluster)
+	member.RecordResources(pod, c.Object)
 	if err := w.Patch(ctx, pod, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); err != nil {
 		return fmt.Errorf("record the resources of Pod %s: %w", s.Member, err)
 	}

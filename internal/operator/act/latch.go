@@ -32,6 +32,7 @@ func (e *Executor) latch(ctx context.Context, w *writer, c *state.Cluster, step 
 			token := state.Token(state.Lineage(old.Token), s.Generation)
 			l := records.NewLatch(c.Object, s.Generation, token, s.Size, s.Version)
 			l.UID, l.ResourceVersion, l.Since = old.UID, old.ResourceVersion, c.Now
+			l.Template, l.Canaries = old.Template, old.Canaries
 			return l
 		})
 	case steps.FormLatch:
@@ -40,6 +41,11 @@ func (e *Executor) latch(ctx context.Context, w *writer, c *state.Cluster, step 
 		return recordVersion(ctx, w, c, s.Version)
 	case steps.SwitchVersion:
 		return recordVersion(ctx, w, c, s.Version)
+	case steps.RecordTemplate:
+		return changeLatch(ctx, w, c, func(l *state.Latch) state.Latch {
+			l.Template, l.Canaries = s.Template, s.Canaries
+			return *l
+		})
 	case steps.TrimLaunched:
 		return changeLatch(ctx, w, c, func(l *state.Latch) state.Latch {
 			l.Launched = without(l.Launched, s.Removed)

@@ -123,7 +123,8 @@ func startMember(ctx context.Context, w *writer, l steps.Launch) (created bool, 
 	switch {
 	case l.Volume == "":
 	case l.First:
-		if err := w.create(ctx, member.Volume(w.cluster, l.Incarnation)); err != nil {
+		volume := member.Volume(member.WithTemplate(w.cluster, l.Start.Template), l.Incarnation)
+		if err := w.create(ctx, volume); err != nil {
 			return false, ownedByOther(ctx, w, err, &corev1.PersistentVolumeClaim{}, l.Volume)
 		}
 		created = true

@@ -29,7 +29,7 @@ func (e *Executor) recovery(ctx context.Context, w *writer, c *state.Cluster, st
 		jobs.RecordConfirms(pod, s.Confirms)
 		err := w.create(ctx, pod)
 		if apierrors.IsForbidden(err) { // a LimitRange may demand that it asks for as much as a member does
-			jobs.DemandLikeMember(pod, w.cluster)
+			jobs.DemandLikeMember(pod, member.ClusterFor(c, state.NewCluster).Object)
 			err = createHelper(ctx, w, pod)
 		}
 		return err
@@ -95,7 +95,7 @@ func salvage(ctx context.Context, w *writer, c *state.Cluster, s steps.Salvage) 
 	if r.Volume == nil {
 		first := records.RecoveredMember(w.cluster, *r)
 		first.VolumeSize, first.SizeInSpec = s.Size, s.SizeInSpec
-		volume := member.Volume(w.cluster, first)
+		volume := member.Volume(member.ClusterFor(c, state.NewCluster).Object, first)
 		if err := w.create(ctx, volume); err != nil && !apierrors.IsAlreadyExists(err) {
 			return err
 		}
@@ -136,6 +136,8 @@ func switchCluster(ctx context.Context, w *writer, c *state.Cluster) error {
 	return changeLatch(ctx, w, c, func(old *state.Latch) state.Latch {
 		l := records.RecoveredLatch(w.cluster, *r)
 		l.UID, l.ResourceVersion, l.Since = old.UID, old.ResourceVersion, c.Now
+		l.Template, l.Canaries = old.Template, old.Canaries
+		l.Canaries.Members, l.Canaries.Rescued = nil, false
 		return l
 	})
 }

@@ -24,15 +24,15 @@ func (e *Executor) tryImage(ctx context.Context, c *state.Cluster, step steps.St
 	if !patches {
 		return nil
 	}
-	w := e.writer(c)
+	w, from := e.writer(c), member.ClusterFor(c, s.Member)
 	pod, err := livePod(ctx, w, s.Member, s.PodUID)
 	if err != nil {
 		return err
 	}
 	tried := pod.DeepCopy()
-	member.ChangeImage(tried, c, s.Version)
+	member.ChangeImage(tried, from, s.Version)
 	err = w.Patch(ctx, tried, client.MergeFrom(pod), client.DryRunAll)
-	bypasses := err == nil && member.BypassesAdmission(pod, tried, c, s.Image)
+	bypasses := err == nil && member.BypassesAdmission(pod, tried, from, s.Image)
 	if (bypasses || err != nil && refusesPod(err)) && acceptsNewPod(ctx, w, c, s.Member, s.Version) {
 		err := changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.RefuseImage(p, s.Image) })
 		if err != nil {

@@ -165,7 +165,7 @@ func bootstrapFailed(c *state.Cluster) string {
 		switch {
 		case m.Launched && dataMissing(c, m) || m.Wiped():
 			gone = append(gone, m.Name)
-		case outdatedPVC(c, m.Volume) != "":
+		case outdatedPVC(c, m.Name, m.Volume) != "":
 			waiting = append(waiting, m.Name)
 		}
 	}

@@ -216,8 +216,8 @@ func (w *world) pass() (*state.Cluster, plan.Decision) {
 	seen := w.observe()
 	d := plan.Next(seen)
 	for _, s := range d.Ensures {
-		switch {
-		case s == steps.ApplyMetadata{}: // not modeled
+		switch _, template := s.(steps.RecordTemplate); {
+		case s == steps.ApplyMetadata{}, template: // not modeled
 		case w.one(8): // failed, or crashed before
 		case w.one(12):
 			w.late = append(w.late, decided{s, seen})

@@ -93,10 +93,11 @@ func ownership(w *planner) {
 }
 
 // invalidSpec rejects what the schema cannot check. Running members keep running, and those that lose their Pods get
-// new ones. Nothing else is done to members while the error affects what they are created from.
+// new ones. Nothing else is done to members while the error affects what they are created from, except for urgent
+// work, which uses the proven template.
 func invalidSpec(w *planner) {
 	faults, forbidden := member.Validate(w.c.Object, w.c.Version()), class(0)
-	if len(faults) > 0 {
+	if len(faults) > 0 && (!rolloutHeld(w.c) || !specValid(member.AsProven(w.c))) {
 		forbidden = membership | creation
 	}
 	faults = append(faults, member.ValidateBeside(w.c.Object)...)

@@ -83,3 +83,28 @@ func regainsLeadership(c *state.Cluster, m state.Member) bool {
 	next := nextLeader(c, m, true)
 	return next != nil && meritOf(c, m).farAbove(meritOf(c, *next))
 }
+
+// whyCannotLead says why the voter must not take over from the leader on request; empty if it may.
+func whyCannotLead(c *state.Cluster, leader, m state.Member) string {
+	switch {
+	case m.Health != state.Healthy:
+		return "it " + m.Reason
+	case tooSlowToLead(c, m):
+		return "it is slow, or requests were while it led"
+	case !staysInPlace(c, m) || meritOf(c, m) <= meritOf(c, leader):
+		return "it or its node is about to stop"
+	case stopsEvenAsLeader(c, m):
+		return "it must be restarted or replaced first: " + needOf(c, m).why
+	default:
+		return ""
+	}
+}
+
+// stopsEvenAsLeader reports whether the voter is the next one that a rollout stops, although the leader comes last.
+func stopsEvenAsLeader(c *state.Cluster, m state.Member) bool {
+	leading := *c
+	leading.Etcd.Leader = m.ID
+	next, _ := nextToChange(&leading)
+	stalled := !c.AllVotersHealthy() || c.VoterCount() < c.Replicas()
+	return next.ID == m.ID && !stalled || rejectsJoiners(c, m)
+}

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -50,7 +52,8 @@ func stoppingLeader(w *planner) {
 	}
 }
 
-// preferredLeader transfers leadership to the preferred member when there is nothing else to do.
+// preferredLeader transfers leadership to the preferred member, or says why that must wait. It comes last to see what
+// the other rules are about to stop, but goes before their step if that can wait. So no stalled change holds it.
 func preferredLeader(w *planner) {
 	c := w.c
 	name := c.Object.Annotations[v1alpha1.AnnotationPreferredLeader]
@@ -64,21 +67,44 @@ func preferredLeader(w *planner) {
 			Suggest(reasons.ChooseOrRemove.With(strings.Join(voters, ", "))))
 		return
 	}
-	leader := c.MemberByID(c.Etcd.Leader)
-	if leader == nil || !w.idle() || !c.AllVotersHealthy() {
+	leader, to := c.MemberByID(c.Etcd.Leader), c.Voters()[slices.Index(voters, name)]
+	if leader == nil || !w.stepCanWait() {
 		return
 	}
-	switch to := nextLeader(c, *leader, false); {
-	case to == nil || to.Name != name:
-		why := "it or its node is about to stop"
-		if tooSlowToLead(c, c.Voters()[slices.Index(voters, name)]) {
-			why = "it is slow, or requests were while it led"
-		}
+	if why := cmp.Or(whyCannotLead(c, *leader, to), w.whyLeaderStays(*leader)); why != "" {
 		w.report(reasons.Note(v1alpha1.ReasonMovingLeader, name+" cannot become the leader as requested, because "+why).
 			Of(name))
-	case w.linkedForNewLeader():
-		w.propose(membership, steps.MoveLeader{From: leader.Name, To: name, FromID: leader.ID, ToID: to.ID},
+	} else if w.linkedForNewLeader() {
+		w.d.Step = nil
+		w.propose(leadership, steps.MoveLeader{From: leader.Name, To: name, FromID: leader.ID, ToID: to.ID},
 			v1alpha1.ReasonMovingLeader, "the preferred leader is "+name)
+	}
+}
+
+// stepCanWait reports whether the decision's step, if any, belongs to a rollout or a scale-up, or is being refused.
+func (w *planner) stepCanWait() bool {
+	_, moving := w.d.Step.(steps.MoveLeader)
+	return !moving && (w.d.Step == nil || refusedPod(w.c) != nil || slices.Contains([]string{
+		v1alpha1.ReasonRollingOut, v1alpha1.ReasonUpgrading, v1alpha1.ReasonDowngrading, v1alpha1.ReasonResizing,
+		v1alpha1.ReasonRotatingCA, v1alpha1.ReasonEnablingTLS, v1alpha1.ReasonScalingUp,
+	}, w.d.Activity))
+}
+
+// whyLeaderStays names the work that a requested transfer waits behind; empty if there is none. That is work that
+// chooses the leader itself, and so would undo the transfer.
+func (w *planner) whyLeaderStays(leader state.Member) string {
+	busy := func(reason string) bool { return w.d.Activity == reason || w.waitsFor(reason) }
+	switch {
+	case !w.c.Etcd.Serving || leader.Health != state.Healthy || !w.project(quorum.None, 0).Allowed:
+		return "the leader and a majority must be healthy first"
+	case w.forbidden&leadership != 0:
+		return w.d.Problems.Blockers()[0].Message
+	case len(w.c.Etcd.Alarms) > 0:
+		return "etcd's alarm must be resolved first"
+	case busy(v1alpha1.ReasonDefragmenting), slices.ContainsFunc(w.c.Members, state.Member.AwaitsDefragmentation):
+		return "a defragmentation must finish first"
+	default:
+		return ""
 	}
 }
 

@@ -22,7 +22,7 @@ import (
 func Next(c *state.Cluster) Decision {
 	considered := *c
 	considered.Differences = map[state.Comparison]state.Difference{}
-	w := &planner{c: &considered}
+	w := &planner{c: &considered, storedLatch: c.Latch}
 	for _, r := range rules {
 		w.rule = r.name
 		r.evaluate(w)
@@ -44,6 +44,7 @@ var rules = []rule{
 	{"paused", paused},                  // an administrator is working on it
 	{"stray volumes", strayVolumes},     // an ephemeral cluster would take over data that was promised to be kept
 	{"ownership", ownership},            // objects with its names have another owner or cannot be read
+	{"proven template", provenTemplate}, // decides from which template every later rule starts a Pod
 	{"invalid spec", invalidSpec},       // no member is created from it
 	{"change of TLS", tlsModeChanged},   // there is no way back to plain text
 	{"keep services and records", keep}, // harmless, and the seals must never wait
@@ -73,16 +74,17 @@ var rules = []rule{
 	{"untrusting members", untrusting},        // they accept no connections until they restart
 
 	// What endangers data or writes, before what is merely wanted.
-	{"compare data", compareData},                  // etcd's own check was skipped, to start sooner
-	{"alarms", alarms},                             // some data is corrupt: no member is removed on a guess
-	{"no space", noSpace},                          // etcd accepts no writes
-	{"downgrade", downgrade},                       // it blocks new members, so it is canceled first
-	{"stopping leader", stoppingLeader},            // its etcd runs for only a few more seconds
-	{"replace lost member", replaceLost},           // one more failure could cost the majority
-	{"requests that cannot be met", unmetRequests}, // the user is waiting for an answer
-	{"cordoned or slow leader", unfitLeader},       // an eviction would cost an election, and clients wait
-	{"learner in flight", learnerInFlight},         // one change of the membership at a time
-	{"missing Pod", missingPod},                    // a voter that is down is restarted
+	{"compare data", compareData},                       // etcd's own check was skipped, to start sooner
+	{"alarms", alarms},                                  // some data is corrupt: no member is removed on a guess
+	{"no space", noSpace},                               // etcd accepts no writes
+	{"downgrade", downgrade},                            // it blocks new members, so it is canceled first
+	{"stopping leader", stoppingLeader},                 // its etcd runs for only a few more seconds
+	{"replace lost member", replaceLost},                // one more failure could cost the majority
+	{"requests that cannot be met", unmetRequests},      // the user is waiting for an answer
+	{"replace during a scale-up", replaceDuringScaleUp}, // a request goes before more voters
+	{"cordoned or slow leader", unfitLeader},            // an eviction would cost an election, and clients wait
+	{"learner in flight", learnerInFlight},              // one change of the membership at a time
+	{"missing Pod", missingPod},                         // a voter that is down is restarted
 	{"Pod of a learner", learnerPod},
 	{"lost publish", lostPublish}, // only saves time
 	{"hung members", hungMembers}, // needs no quorum
@@ -96,6 +98,7 @@ var rules = []rule{
 	{"scale up", scaleUp},                            // more voters first, so that a failure costs less
 	{"add before a relocation", addBeforeRelocation}, // a relocation never reduces redundancy
 	{"scale down", scaleDown},                        // last, because it takes redundancy away
+	{"held rollout", heldRollout},                    // after the work that it waits for
 
 	// What can wait until all is well.
 	{"slow member", closeConnections},    // its clients move to the other members
@@ -103,7 +106,7 @@ var rules = []rule{
 	{"defragmentation", defragmentation}, // never urgent
 	check(keptEvidence),
 	check(keptRebound),
-	{"preferred leader", preferredLeader}, // only a preference
+	{"preferred leader", preferredLeader}, // overtakes rollouts and scaling
 
 	// What the user should know.
 	hint(spread),

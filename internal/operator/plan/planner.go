@@ -39,6 +39,8 @@ type planner struct {
 	ended     bool
 	// scheduled is the latest time until which a rule waits on purpose, such as the end of spec.repair.after.
 	scheduled time.Time
+	// storedLatch is the latch as it was observed. The one in c also has what an ensure is about to record.
+	storedLatch *state.Latch
 	// background are the decisions of inBackground. finish adds them to d.
 	background []Decision
 

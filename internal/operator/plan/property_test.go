@@ -71,7 +71,7 @@ var (
 	ensures = []steps.Step{
 		steps.ApplyServices{}, steps.ApplyDisruptionBudget{}, steps.ApplyOwners{}, steps.Seal{}, steps.RecordPlacement{},
 		steps.RecordDrain{},
-		steps.FormLatch{}, steps.RecordVersion{}, steps.TrimLaunched{}, steps.RecordSizeInSpec{}, steps.MarkVoter{}, steps.ApplyNetworkPolicy{},
+		steps.FormLatch{}, steps.RecordVersion{}, steps.TrimLaunched{}, steps.RecordTemplate{}, steps.RecordSizeInSpec{}, steps.MarkVoter{}, steps.ApplyNetworkPolicy{},
 		steps.ApplyMetadata{},
 		steps.ApplyPodMetadata{}, steps.RecordVolumeVersion{}, steps.RecordSnapshots{},
 	}

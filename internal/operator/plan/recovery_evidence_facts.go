@@ -158,10 +158,10 @@ func survivor(c *state.Cluster, m state.Member, r state.DataReport) state.Surviv
 // salvageVersion is the release that reads the member's data: the desired one, unless the data is from another minor
 // version. That includes a reverted upgrade, because etcd's cluster version can no longer be determined.
 func salvageVersion(c *state.Cluster, m state.Member) string {
-	if recorded := m.Volume.Version; state.Minor(recorded) != state.Minor(c.Version()) {
+	if recorded := m.Volume.Version; state.Minor(recorded) != state.Minor(newClusterVersion(c)) {
 		return recorded
 	}
-	return c.Version()
+	return newClusterVersion(c)
 }
 
 // missing are the voters that did not survive.

@@ -113,7 +113,7 @@ func (w *planner) consented(loss state.QuorumLoss) {
 		say(reasons.SetImageFlagToInspect)
 	case loss.Uninspected: // reboundVolumes stops the members first
 	default:
-		version, size := c.Version(), c.Replicas()
+		version, size := newClusterVersion(c), c.Replicas()
 		if s := loss.ChosenSurvivor(); s != nil {
 			version, size = s.Version, 1
 		}

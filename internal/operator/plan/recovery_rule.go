@@ -96,7 +96,7 @@ func restoreEdited(c *state.Cluster, r *state.Recovery) bool {
 		return true
 	}
 	archiveChanged := c.Restore != nil && !equality.Semantic.DeepEqual(c.Restore.Archive, r.Restore.Archive)
-	return !salvaged(r) && (r.Version != c.Version() || archiveChanged)
+	return !salvaged(r) && (r.Version != newClusterVersion(c) || archiveChanged)
 }
 
 // endStrays deletes Pods that were started for the lost cluster after it was abandoned, because they occupy the new

@@ -3,7 +3,6 @@ package plan
 import (
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -32,9 +31,9 @@ func (w *planner) salvage(r *state.Recovery) {
 	case !r.HasVolume() && r.Volume != nil:
 		// Invariant: the PVC has no PersistentVolume, so it holds no data.
 		w.propose(creation, steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, words.Activity, r.Volume.Vanishing())
-	case outdatedPVC(c, r.Volume) != "":
+	case outdatedPVC(c, state.NewCluster, r.Volume) != "":
 		w.propose(creation, steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, words.Activity,
-			outdatedPVC(c, r.Volume))
+			outdatedPVC(c, state.NewCluster, r.Volume))
 	case s == nil:
 		// Invariant: it mounts the volume of the survivor for reading, and writes to a volume that was made for it.
 		setSizes(c, state.Member{}, &in)
@@ -77,9 +76,6 @@ func (w *planner) reportSalvage(r *state.Recovery) {
 		w.awaitSalvage(r)
 	}
 }
-
-// usualStart is how long a restore Pod may wait for its volume, node and image before the status mentions that.
-const usualStart = 2 * time.Minute
 
 // startsNormally reports whether the Pod is new, and neither it nor its PVC shows a problem.
 func startsNormally(c *state.Cluster, r *state.Recovery) bool {

@@ -64,8 +64,8 @@ func lossOf(c *state.Cluster, m state.Member) loss {
 		return loss{}
 	case m.Wiped():
 		return loss{why: "its data was wiped and it refuses to start empty", certain: true}
-	case outdatedPVC(c, m.Volume) != "":
-		return loss{why: outdatedPVC(c, m.Volume), certain: true}
+	case outdatedPVC(c, m.Name, m.Volume) != "":
+		return loss{why: outdatedPVC(c, m.Name, m.Volume), certain: true}
 	case m.Rebound() && dependsOnRebound(c):
 		return loss{} // its data is evidence for a recovery
 	case m.Rebound():

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -38,6 +39,26 @@ func unmetRequests(w *planner) {
 		w.report(reasons.Wait(v1alpha1.ReasonMovingMember, m.Name+" "+m.Reason).Of(m.Name).
 			Then(fmt.Sprintf("It will be replaced as requested once it is healthy or has not been ready for %s",
 				requestPatience)))
+	}
+}
+
+// replaceDuringScaleUp puts a requested replacement before the rest of a scale-up, which may be stalled. The last voter
+// that was added stands in for the old one. Invariant: the removal leaves at least three voters, which tolerate as
+// many failures as the present ones.
+func replaceDuringScaleUp(w *planner) {
+	c := w.c
+	asked := membersThat(c, func(m state.Member) bool { return !m.Learner && requested(c, m) })
+	if len(asked) == 0 || !c.Etcd.Listed || c.VoterCount() >= c.Replicas() || repairing(c) || !c.AllVotersHealthy() {
+		return
+	}
+	const why = "its replacement was requested"
+	m, p := asked[0], reasons.Wait(v1alpha1.ReasonMovingMember, asked[0].Name+" will be replaced because "+why)
+	if rest := w.project(quorum.Remove, m.ID); rest.Voters >= 3 &&
+		rest.FailureTolerance() >= w.project(quorum.None, 0).FailureTolerance() {
+		w.remove(m, v1alpha1.ReasonMovingMember, why)
+		w.report(p.Of(m.Name).Blocking(membership))
+	} else if l := c.Learner(); l != nil && l.Health != state.Healthy {
+		w.report(p.Of(m.Name).Then("To keep its redundancy, the cluster first needs " + l.Name + " as another voter"))
 	}
 }
 

@@ -39,8 +39,8 @@ func restore(w *planner) {
 		begun.ClusterID = c.Latch.ClusterID
 		begun.ID = records.RestoreID(begun)
 		w.replaceCluster(func(w *planner) {
-			w.propose(creation, steps.BeginRecovery{Restore: &begun, Size: 1, Version: c.Version()}, v1alpha1.ReasonRestoring,
-				state.KindRestore.Traits().Words.Asked)
+			w.propose(creation, steps.BeginRecovery{Restore: &begun, Size: 1, Version: newClusterVersion(c)},
+				v1alpha1.ReasonRestoring, state.KindRestore.Traits().Words.Asked)
 		})
 	}
 }

@@ -42,7 +42,7 @@ func resize(w *planner) {
 	}
 	var wanting []state.Member
 	for _, m := range c.Members {
-		if wantsResize(c, m) {
+		if wantsResize(rolloutTarget(c, m), m) {
 			wanting = append(wanting, m)
 		}
 	}
@@ -70,7 +70,18 @@ func resize(w *planner) {
 			return
 		}
 	}
-	w.propose(membership, resizeStep(c, m), v1alpha1.ReasonResizing, "spec.podTemplate.spec.resources changed")
+	w.resizePod(m)
+}
+
+func (w *planner) resizePod(m state.Member) {
+	const activity = v1alpha1.ReasonResizing
+	switch {
+	case w.forbidden&membership != 0:
+	case w.makeCanary(m, activity):
+		w.propose(membership, resizeStep(rolloutTarget(w.c, m), m), activity, "spec.podTemplate.spec.resources changed")
+	default:
+		w.report(reasons.Wait(activity, "CPU and memory of "+m.Name+" will be resized").Of(m.Name).Blocking(membership))
+	}
 }
 
 func wantsResize(c *state.Cluster, m state.Member) bool {

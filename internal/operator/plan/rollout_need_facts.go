@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"k8s.io/utils/ptr"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -50,6 +48,7 @@ func needOf(c *state.Cluster, m state.Member) need {
 	if m.Learner || !m.Listed {
 		return most
 	}
+	c = rolloutTarget(c, m)
 	for _, source := range changeReasons {
 		if n := source(c, m); n.how > most.how {
 			most = n
@@ -75,14 +74,26 @@ func keepingData(c *state.Cluster, n need) need {
 	return n
 }
 
+// nextToChange returns all voters that need a change, and the one whose turn it is.
+func nextToChange(c *state.Cluster) (next state.Member, changing []state.Member) {
+	changing = slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return needOf(c, m).how == untouched })
+	if len(changing) == 0 {
+		return state.Member{}, nil
+	}
+	return slices.MinFunc(changing, func(a, b state.Member) int {
+		return cmp.Or(cmp.Compare(rank(inSurgeSlot(c, a)), rank(inSurgeSlot(c, b))), turn(c, a, b))
+	}), changing
+}
+
 // turn orders members for a change: unhealthy ones first, then those that would reject a restarted peer or cannot be
-// dialed, then from the highest slot down, with the leader last.
+// dialed, then those that must be replaced, then from the highest slot down, with the leader last.
 func turn(c *state.Cluster, a, b state.Member) int {
 	return cmp.Or(
 		cmp.Compare(rank(a.Health == state.Healthy), rank(b.Health == state.Healthy)),
 		cmp.Compare(rank(!rejectsJoiners(c, a)), rank(!rejectsJoiners(c, b))),
 		cmp.Compare(rank(!undialable(a)), rank(!undialable(b))),
 		cmp.Compare(rank(!strandsClients(a)), rank(!strandsClients(b))),
+		cmp.Compare(repairNeed(c, b).how, repairNeed(c, a).how),
 		leaderLast(c, a, b),
 	)
 }
@@ -247,18 +258,6 @@ func relocationNeed(c *state.Cluster, m state.Member) need {
 	return need{how: relocated, activity: v1alpha1.ReasonMovingMember, why: why}
 }
 
-// otherClass says that the volume has a different StorageClass than the spec; empty if it does not. A spec without a
-// class accepts any. Both the requested and the actual class count, so that an admission webhook that changes the class
-// does not cause endless relocations.
-func otherClass(c *state.Cluster, v *state.Volume) string {
-	wanted := ptr.Deref(c.Object.Spec.Storage.StorageClassName, "")
-	if v == nil || wanted == "" || v.StorageClass == wanted || v.ActualStorageClass == wanted {
-		return ""
-	}
-	return fmt.Sprintf("its PVC uses StorageClass %q and the spec asks for %q",
-		cmp.Or(v.ActualStorageClass, v.StorageClass), wanted)
-}
-
 // strandedBySpec says that a Pod recreated from the current spec could not run where its volume is; empty if it could.
 // A node that merely stops matching the spec causes no relocation: running Pods stay, as they do for any workload.
 func strandedBySpec(c *state.Cluster, m state.Member) string {
@@ -304,17 +303,4 @@ func surgeNeed(c *state.Cluster, m state.Member) need {
 		how: relocated, activity: v1alpha1.ReasonMovingMember,
 		why: "it was a temporary extra member",
 	}
-}
-
-// inSurgeSlot reports whether the member was added in the surge slot, and stands in for another.
-func inSurgeSlot(c *state.Cluster, m state.Member) bool { return m.Surge() && m.Slot >= c.Replicas() }
-
-// vacancy is the lowest free slot among those that the members should end up in.
-func vacancy(c *state.Cluster) (slot int, vacant bool) {
-	for slot := range c.Replicas() {
-		if !c.SlotOccupied(slot) {
-			return slot, true
-		}
-	}
-	return 0, false
 }

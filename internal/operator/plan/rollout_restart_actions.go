@@ -5,6 +5,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
@@ -17,7 +18,7 @@ func (w *planner) restart(m state.Member, activity, why string) {
 		return
 	}
 	step := steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: why}
-	if version, _ := target(w.c, m); m.Volume != nil && m.Volume.Version != version {
+	if version, _ := target(member.ClusterFor(w.c, m.Name), m); m.Volume != nil && m.Volume.Version != version {
 		step.Volume, step.Version = m.Volume.Name, version
 	}
 	w.propose(membership, step, activity, why)
@@ -29,8 +30,9 @@ func (w *planner) patchPod(m state.Member, activity, why string) {
 	if !w.mayInterrupt(m, activity, why) {
 		return
 	}
-	version, _ := target(w.c, m)
-	w.propose(membership, patchStep(w.c, m, version), activity, why)
+	c := member.ClusterFor(w.c, m.Name)
+	version, _ := target(c, m)
+	w.propose(membership, patchStep(c, m, version), activity, why)
 }
 
 // mayInterrupt reports whether a voter may be stopped now to start again: it is permitted, announced to Kubernetes, and
@@ -40,6 +42,7 @@ func (w *planner) mayInterrupt(m state.Member, activity, why string) bool {
 	if !w.mayStop(m, quorum.Stop, activity, why) {
 		return false
 	}
+	recorded := templateNeed(rolloutTarget(c, m), m).how == untouched || w.makeCanary(m, activity)
 	if missing := w.awaitLinks(m.ID, activity); missing != "" {
 		w.report(reasons.Wait(activity, m.Name+" will be restarted because "+why).Of(m.Name).Then("First, " + missing))
 		return false
@@ -54,7 +57,7 @@ func (w *planner) mayInterrupt(m state.Member, activity, why string) bool {
 		w.transferLeadership(m, activity, "restarted")
 		return false
 	}
-	return true
+	return recorded
 }
 
 // fates are what becomes of a member that may be stopped, by the kind of the change.

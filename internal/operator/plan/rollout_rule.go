@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -17,13 +16,10 @@ func changeMembers(w *planner) {
 	if !c.Etcd.Listed {
 		return
 	}
-	changing := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return needOf(c, m).how == untouched })
+	m, changing := nextToChange(c)
 	if len(changing) == 0 {
 		return
 	}
-	m := slices.MinFunc(changing, func(a, b state.Member) int {
-		return cmp.Or(cmp.Compare(rank(inSurgeSlot(c, a)), rank(inSurgeSlot(c, b))), turn(c, a, b))
-	})
 	n, servesUntilRestart := nextNeed(c, m), m.Outlived() && m.Probe.Answered
 	switch {
 	case c.VoterCount() > c.Replicas():

@@ -48,7 +48,7 @@ func edit(c *state.Cluster, m state.Member) state.Difference {
 
 // outdated reports whether the Pod was created from a different template than it would be now, ignoring labels.
 func outdated(c *state.Cluster, m state.Member) bool {
-	d := member.Compare(m.Pod.Applied, member.KeepTuning(desiredTemplate(c, m), provenTuning(c, m)))
+	d := member.Compare(m.Pod.Applied, desiredTemplate(member.ClusterFor(c, m.Name), m))
 	d.Metadata = false
 	return !d.None()
 }
@@ -164,6 +164,7 @@ func needsNewPod(c *state.Cluster, m state.Member) bool {
 	if !c.Ephemeral() || m.Pod == nil || m.Pod.Terminating || m.Pod.Running || m.Pod.Restarts < enoughRestarts {
 		return false
 	}
+	c = member.ClusterFor(c, m.Name)
 	d := difference(c, m, m.Pod.Version)
 	return len(d.Recreate) > 0 || unresizable(c, m, d)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
@@ -54,7 +55,7 @@ func learnerUnwanted(c *state.Cluster, l state.Member) string {
 	if m := voterRejectingJoiners(c); m != nil && l.Health != state.Healthy {
 		return m.Name + " must restart before it can accept the learner"
 	}
-	if why := cmp.Or(otherClass(c, l.Volume), strandedByCordon(c, l)); why != "" {
+	if why := cmp.Or(otherClass(member.ClusterFor(c, l.Name), l.Volume), strandedByCordon(c, l)); why != "" {
 		return why
 	}
 	if requested(c, l) && l.NeverAnswered() {

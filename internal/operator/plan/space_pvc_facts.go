@@ -54,10 +54,11 @@ func largestSize(c *state.Cluster) int64 {
 // the class nor the size of such a PVC. What an admission webhook has changed is no difference, because the next PVC
 // would get that too.
 // Invariant: a PVC is replaced for an edit without a copy of its data only if it was never bound.
-func outdatedPVC(c *state.Cluster, v *state.Volume) string {
-	switch class := ptr.Deref(c.Object.Spec.Storage.StorageClassName, ""); {
-	case v == nil || !v.NeverBound():
+func outdatedPVC(c *state.Cluster, owner string, v *state.Volume) string {
+	if v == nil || !v.NeverBound() {
 		return ""
+	}
+	switch class := ptr.Deref(member.ClusterFor(c, owner).Object.Spec.Storage.StorageClassName, ""); {
 	case v.StorageClass != class && (class == "" || v.ActualStorageClass != class):
 		return "its PVC was never bound, and spec.storage.storageClassName has changed"
 	case v.SizeInSpec != 0 && v.Request == v.SizeInSpec && v.Request != specSize(c) && v.Request != largestSize(c):

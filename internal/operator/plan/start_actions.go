@@ -87,7 +87,7 @@ func mayHoldData(c *state.Cluster, m state.Member) bool {
 // patchStoppedPod gives the current image, CPU and memory to a Pod that is not running and holds its member's data. It
 // stops nothing.
 func (w *planner) patchStoppedPod(m state.Member, activity string) bool {
-	c := w.c
+	c := member.ClusterFor(w.c, m.Name)
 	if m.Pod.Running || m.Probe.Answered || m.Pod.Finished {
 		return false
 	}

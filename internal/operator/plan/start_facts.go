@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -123,8 +124,11 @@ func currentList(c *state.Cluster) string {
 
 // launch prepares the start of a member that has no Pod.
 func launch(c *state.Cluster, m state.Member) steps.Launch {
-	l := steps.Launch{Incarnation: incarnation(c, m), Start: start(c, m), First: dataMissing(c, m)}
-	l.Start.Tuning = provenTuning(c, m)
+	from := member.ClusterFor(c, m.Name)
+	l := steps.Launch{Incarnation: incarnation(from, m), Start: start(c, m), First: dataMissing(c, m)}
+	if from != c {
+		l.Start.Template = c.Latch.Template
+	}
 	if !c.Ephemeral() {
 		l.Volume = metadata.VolumeName(c.Object.Name, m.Slot, m.ID)
 	}

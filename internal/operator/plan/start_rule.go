@@ -6,6 +6,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
@@ -126,7 +127,7 @@ func (w *planner) dismisses() bool {
 // correctImage gives the desired image, such as one with the correct digest, to a sole voter that runs the wrong
 // release. Every other change waits for its health, which only this can restore.
 func (w *planner) correctImage(m state.Member, activity string) {
-	c := w.c
+	c := member.ClusterFor(w.c, m.Name)
 	if c.VoterCount() > 1 || !m.Probe.Answered || m.Outlived() || m.Pod.Terminating ||
 		state.Release(m.Probe.Version) == state.Release(m.Pod.Version) {
 		return

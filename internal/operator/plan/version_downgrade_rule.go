@@ -30,7 +30,7 @@ func downgrade(w *planner) {
 		w.cancelDowngrade("it is no longer requested")
 	case enabled != "" && joining(c) != "":
 		w.cancelDowngrade(joining(c))
-	case enabled == "" && mayDowngrade(c):
+	case enabled == "" && mayDowngrade(c) && !rolloutHeld(c):
 		w.propose(membership, steps.EnableDowngrade{Target: state.Minor(c.Version())}, v1alpha1.ReasonDowngrading,
 			"the spec asks for etcd "+c.Version())
 	}

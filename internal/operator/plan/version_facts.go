@@ -5,6 +5,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/version"
 
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -36,11 +37,16 @@ func versionFor(c *state.Cluster, m state.Member) string {
 
 // bootstrapVersion is what members start with until a quorum was seen.
 func bootstrapVersion(c *state.Cluster) string {
-	wanted, ran := c.Version(), versionThatRan(c)
+	wanted, ran := newClusterVersion(c), versionThatRan(c)
 	if ran == "" || state.Minor(ran) == state.Minor(wanted) {
 		return wanted
 	}
 	return ran
+}
+
+// newClusterVersion is the version that a bootstrap, a restore or a recovery should use.
+func newClusterVersion(c *state.Cluster) string {
+	return member.ClusterFor(c, state.NewCluster).Version()
 }
 
 // versionThatRan is the latest one that a member may have run; empty while surely none ran.

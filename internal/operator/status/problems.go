@@ -117,7 +117,7 @@ func memberProblems(c *state.Cluster, known reasons.Problems) reasons.Problems {
 		lingering := slices.DeleteFunc(c.Lingering(m), func(p reasons.Problem) bool { return listed(known, p) })
 		exact := slices.ContainsFunc(lingering, func(p reasons.Problem) bool { return reasons.AboutImage(p.Cause.Reason) })
 		if p := c.Problem(m); p != nil && (!p.Vague || !exact) {
-			all = append(all, p.Do(plan.TuningAdvice(c, m, *p)))
+			all = append(all, p.Do(plan.CanaryAdvice(c, m, *p)))
 		} else {
 			all = append(all, lingering...)
 		}

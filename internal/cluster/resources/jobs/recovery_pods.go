@@ -47,6 +47,7 @@ func SalvageName(cluster, lossID string) string {
 // InspectionPod reads the data on a volume and reports on it in its termination message. The volume is mounted
 // read-only. The Pod runs on node, where the member's Pod is, or on any node if that is empty.
 func InspectionPod(c *state.Cluster, volume string, uid types.UID, node string) *corev1.Pod {
+	c = member.ClusterFor(c, state.NewCluster)
 	pod := helperPod(c, InspectionName(volume), metadata.ComponentInspection, node)
 	metadata.SetAnnotation(pod, annotationVolumeUID, string(uid))
 	// It only reads, so there is no need to wait for it to terminate if its node is down.
@@ -94,6 +95,7 @@ func ParseInspection(pod *corev1.Pod) state.Inspection {
 // the version that wrote the data, starts alone on a copy of it, and etcdutl restores the result under the new
 // identity. The operator's binary, copied alongside them, runs both. The old volume is mounted read-only.
 func SalvagePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
+	observed = member.ClusterFor(observed, state.NewCluster)
 	c := observed.Object
 	if r.FetchesData() {
 		return restorePod(observed, r)

@@ -29,6 +29,9 @@ type appliedSpec struct {
 
 	MinTLSVersion v1alpha1.TLSVersion `json:"minTLSVersion,omitempty"`
 	CipherSuites  []string            `json:"cipherSuites,omitempty"`
+
+	// StorageClass is only set in a template. A Pod does not record it.
+	StorageClass *string `json:"storageClassName,omitempty"`
 }
 
 // Applied renders the part of the spec that shapes a member Pod of the version as canonical JSON. Equivalent specs give

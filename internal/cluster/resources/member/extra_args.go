@@ -188,3 +188,11 @@ func oneOf(allowed ...string) func(string) error {
 		return nil
 	}
 }
+
+// ExtraArgs returns spec.etcd.extraArgs.
+func ExtraArgs(c *v1alpha1.EtcdCluster) []v1alpha1.ExtraArg {
+	if c.Spec.Etcd == nil {
+		return nil
+	}
+	return c.Spec.Etcd.ExtraArgs
+}

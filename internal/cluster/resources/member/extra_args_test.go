@@ -10,7 +10,6 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/spectest"
-	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 func TestExtraArgs_PassThrough(t *testing.T) {
@@ -67,17 +66,5 @@ func TestUserVariables(t *testing.T) {
 	}
 	if problems := Validate(c, "3.6.16"); len(problems) != 2 || !strings.Contains(problems[0], "spec.etcd.extraArgs") {
 		t.Errorf("got %q, want the flag and the operator's variable to be refused", problems)
-	}
-}
-
-func TestPod_StartsWithTheTuningOfAnother(t *testing.T) {
-	former := spectest.Cluster(spectest.PodSpec(v1alpha1.PodSpec{Env: []corev1.EnvVar{{Name: "GOGC", Value: "50"}}}))
-	c := spectest.Cluster(spectest.EtcdOptions(v1alpha1.EtcdOptions{ExtraArgs: []v1alpha1.ExtraArg{{Name: "typo", Value: "1"}}}))
-	in, record := spectest.Bootstrapped(c, 0, "3.6.16"), Applied(former, "3.6.16")
-	if diff := cmp.Diff(Pod(former, in, state.Start{}), Pod(c, in, state.Start{Tuning: record})); diff != "" {
-		t.Errorf("(-want +got):\n%s", diff)
-	}
-	if got := KeepTuning(Applied(c, "3.6.16"), record); got != record {
-		t.Errorf("the desired record is %s, want %s", got, record)
 	}
 }

@@ -28,7 +28,7 @@ const (
 
 // Pod returns the Pod of an incarnation, with the startup settings in start.
 func Pod(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) *corev1.Pod {
-	c = withTuning(c, start.Tuning)
+	c = WithTemplate(c, start.Template)
 	template := PodTemplateSpec(c)
 	pod := &corev1.Pod{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},

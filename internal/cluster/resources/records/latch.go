@@ -2,6 +2,7 @@
 package records
 
 import (
+	"encoding/json"
 	"fmt"
 	"strconv"
 	"strings"
@@ -30,6 +31,8 @@ const (
 	latchLogSince       = "log-since"
 	latchSnapshots      = "snapshots"
 	latchSaving         = "saving-snapshots"
+	latchTemplate       = "proven-template"
+	latchCanaries       = "canaries"
 )
 
 // NewLatch is the record of a bootstrap that is about to start. The token must be unique to this generation: etcd
@@ -121,6 +124,7 @@ func Latch(c *v1alpha1.EtcdCluster, l state.Latch) *corev1.ConfigMap {
 	if l.Saving {
 		cm.Data[latchSaving] = strconv.FormatBool(true)
 	}
+	encodeTemplate(l, cm.Data)
 	metadata.Inherit(cm, c)
 	metadata.SetOwner(cm, c, l.Owner != "")
 	return cm
@@ -152,6 +156,7 @@ func ParseLatch(cm *corev1.ConfigMap) (state.Latch, error) {
 	if cm.Data[latchSnapshots] != "" {
 		l.Snapshots = r.IDs(latchSnapshots)
 	}
+	decodeTemplate(cm.Data, &l)
 	if r.Err == nil {
 		r.Err = checkLatch(cm, l)
 	}
@@ -188,4 +193,25 @@ func checkLatch(cm *corev1.ConfigMap, l state.Latch) error {
 			latchClusterID, metadata.FormatID(l.ClusterID), metadata.FormatID(id))
 	}
 	return nil
+}
+
+func encodeTemplate(l state.Latch, data map[string]string) {
+	if l.Template != "" {
+		data[latchTemplate] = l.Template
+	}
+	if canaries, err := json.Marshal(l.Canaries); err == nil && l.Canaries.Spec != "" {
+		data[latchCanaries] = string(canaries)
+	}
+}
+
+// decodeTemplate leaves out what is unreadable, because the healthy Pods show it again.
+func decodeTemplate(data map[string]string, l *state.Latch) {
+	var template struct{ Version string }
+	if json.Unmarshal([]byte(data[latchTemplate]), &template) != nil || template.Version == "" {
+		return
+	}
+	l.Template = data[latchTemplate]
+	if json.Unmarshal([]byte(data[latchCanaries]), &l.Canaries) != nil {
+		l.Canaries = state.Canaries{}
+	}
 }

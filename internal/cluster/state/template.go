@@ -1,0 +1,31 @@
+package state
+
+import (
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// NewCluster stands in Canaries.Members for the Pods that create a cluster: those that inspect, salvage and restore
+// data, and the members of a bootstrap.
+const NewCluster = "new cluster"
+
+// Canaries records who gets the spec's template while it is not proven. Everyone else gets Latch.Template.
+type Canaries struct {
+	// Spec is a hash of the template that is being tried.
+	Spec string `json:"spec"`
+	// Members are the names of the canaries. There is at most one, unless they are Rescued.
+	Members []string `json:"members,omitempty"`
+	// Rescued means that they were chosen because they cannot run with the proven template.
+	Rescued bool `json:"rescued,omitempty"`
+	// Since is when the spec or the canaries last changed.
+	Since time.Time `json:"since"`
+	// Failure is why a canary last returned to the proven template; nil if none has.
+	Failure *v1alpha1.Wait `json:"failure,omitempty"`
+	// Failures counts the rollouts of this template that ended that way.
+	Failures int `json:"failures,omitempty"`
+}
+
+// Has reports whether the member with this name is a canary.
+func (c Canaries) Has(name string) bool { return slices.Contains(c.Members, name) }

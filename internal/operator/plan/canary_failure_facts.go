@@ -1,0 +1,153 @@
+package plan
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// usualStart is how long a Pod normally waits at most for its volume, node and image.
+const usualStart = 2 * time.Minute
+
+// slowStart is how long an autoscaler may take to add a node, or a cloud to attach a disk.
+const slowStart = 10 * time.Minute
+
+// startFailure is a Pod that cannot run, possibly because of its template.
+type startFailure struct {
+	// name is the member's, or state.NewCluster.
+	name    string
+	problem reasons.Problem
+	// created is when the Pod was; zero if Kubernetes refuses it.
+	created time.Time
+	// slow means that the Pod may only need more time.
+	slow bool
+	// ownData means that etcd blames the member's data.
+	ownData bool
+	// holdsQuorum means that the other voters are no majority.
+	holdsQuorum bool
+}
+
+// startFailures returns those of the canaries, and those of all others.
+func startFailures(c *state.Cluster) (withSpec, withProven []startFailure) {
+	add := func(f *startFailure) {
+		switch {
+		case f == nil:
+		case c.Latch.Canaries.Has(f.name):
+			withSpec = append(withSpec, *f)
+		case !slices.ContainsFunc(withProven, func(known startFailure) bool { return known.name == f.name }):
+			withProven = append(withProven, *f)
+		}
+	}
+	for _, m := range c.Members {
+		add(memberFailure(c, m))
+	}
+	add(helperFailure(c))
+	return withSpec, withProven
+}
+
+// memberFailure returns why the member cannot run with the template that it should have; nil if it may.
+func memberFailure(c *state.Cluster, m state.Member) *startFailure {
+	if m.Health != state.Unhealthy || noTemplateHelps(c, m) {
+		return nil
+	}
+	var f *startFailure
+	switch p := m.Pod; {
+	case p == nil && whyCannotStart(c, m) == "":
+		f = refusedPod(c)
+	case p != nil && !p.Terminating && !awaitsTemplate(c, m):
+		f = podFailure(c, m)
+	}
+	if f != nil {
+		f.name, f.ownData, f.holdsQuorum = m.Name, blamesItsData(m), !m.Learner && c.VoterCount() <= 2
+		if !c.Formed() {
+			f.name = state.NewCluster
+		}
+	}
+	return f
+}
+
+// noTemplateHelps reports whether the member is down because of its node or its volume.
+func noTemplateHelps(c *state.Cluster, m state.Member) bool {
+	if p := m.Pod; p != nil {
+		if n, known := c.Nodes[cmp.Or(p.Node, p.Pinned)]; known && !n.Ready {
+			return true
+		}
+		if v := m.Volume; p.Node == "" && v != nil && v.PV != nil && v.PV.Searched && !c.Attachable(v, "") {
+			return true
+		}
+	}
+	return m.Wiped() || m.Rebound() || dataGone(c, m).why != ""
+}
+
+// awaitsTemplate reports whether the Pod is about to get another template, so that its failure shows nothing.
+func awaitsTemplate(c *state.Cluster, m state.Member) bool {
+	if !c.Latch.Canaries.Has(m.Name) || c.Latch.Canaries.Rescued || c.Ephemeral() || m.Pod.Running {
+		return false
+	}
+	return outdated(c, m)
+}
+
+// podFailure returns what Kubernetes reports about the member's Pod. One crash, as after a reboot, is no failure.
+func podFailure(c *state.Cluster, m state.Member) *startFailure {
+	p, problem := m.Pod, c.Problem(m)
+	if problem != nil && problem.Reason == reasons.CrashLoop.Reason && p.Restarts < 2 {
+		problem = nil
+	}
+	if problem != nil {
+		problem = new(problem.Do(CanaryAdvice(c, m, *problem)))
+	}
+	silent := !p.Running && p.LastExit == nil || p.Running && p.RunningFor > usualStart && !p.Served && !loading(c, m) &&
+		!m.Probe.Answered && c.Etcd.Serving
+	return failureOf(c, problem, p.Created, silent, m.Name+" "+m.Reason)
+}
+
+// failureOf judges any Pod. One that shows no cause fails once it has not started in the usual time.
+func failureOf(c *state.Cluster, p *reasons.Problem, created time.Time, unstarted bool, why string) *startFailure {
+	switch {
+	case p != nil && !p.Vague && p.Cause != reasons.VolumeNotProvisioned:
+		return &startFailure{problem: *p, created: created, slow: p.Reason == reasons.Unschedulable.Reason}
+	case unstarted && c.Now.Sub(created) >= usualStart:
+		return &startFailure{problem: reasons.PodNotStarting.With(why), created: created, slow: true}
+	default:
+		return nil
+	}
+}
+
+// helperFailure returns why a Pod that inspects, salvages or restores data cannot do so; nil if they may.
+func helperFailure(c *state.Cluster) *startFailure {
+	var f *startFailure
+	for _, i := range c.Inspections {
+		f = cmp.Or(f, failureOf(c, i.Problem, i.Created, i.Uncreated, i.Waiting))
+	}
+	switch r := c.Underway(); {
+	case r == nil && c.Etcd.Serving, r != nil && salvaged(r):
+	case r == nil || r.Salvage == nil:
+		f = cmp.Or(f, refusedPod(c))
+	case r.Salvage.Failure != "":
+		f = &startFailure{problem: reasons.RestoreFailed.With(r.Salvage.Failure), created: r.Salvage.Created}
+	case r.Volume != nil && r.Volume.Problem() != nil && r.Salvage.Problem == nil:
+		f = failureOf(c, r.Volume.Problem(), r.Salvage.Created, true, r.Volume.Problem().Message)
+	default:
+		f = failureOf(c, r.Salvage.Problem, r.Salvage.Created, r.Salvage.Uncreated, r.Salvage.Waiting)
+	}
+	if f != nil {
+		f.name = state.NewCluster
+	}
+	return f
+}
+
+// refusalLag is how long the status may still show a refusal of the template that was tried before.
+const refusalLag = 10 * time.Second
+
+// refusedPod returns why Kubernetes refuses to create Pods; nil if it does not. Only the status remembers that.
+func refusedPod(c *state.Cluster) *startFailure {
+	for _, wait := range c.Object.Status.Waits {
+		if reasons.RefusesPod(wait) && c.Now.Sub(c.Latch.Canaries.Since) >= refusalLag {
+			return &startFailure{problem: reasons.OfWait(wait)}
+		}
+	}
+	return nil
+}
