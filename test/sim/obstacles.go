@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// obstacles are properties of a platform that only an administrator can change. No schedule has them: the tests that
+// obstacles are properties of a platform that only an administrator can change. Stalls and the tests that
 // follow the status's advice set them. Each function may be nil, and returns a zero value where it does not apply.
 type obstacles struct {
 	// admission rejects or changes an object that the operator creates.

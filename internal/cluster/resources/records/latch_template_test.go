@@ -1,0 +1,40 @@
+package records
+
+import (
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+func TestLatch_TemplateFormat(t *testing.T) {
+	c := &v1alpha1.EtcdCluster{}
+	c.Namespace, c.Name = "shop", "demo"
+	stored := Latch(c, NewLatch(c, 1, "token-1", 3, "3.6.16"))
+	stored.Data["proven-template"] = `{"version":"3.6.16","etcd":{"snapshotCount":500},"storageClassName":"fast"}`
+	stored.Data["canaries"] = `{"spec":"1f","members":["demo-2"],"rescued":true,"since":"2026-01-01T00:00:00Z",` +
+		`"failure":{"reason":"CrashLoop","message":"etcd keeps crashing"},"failures":2}`
+	l, err := ParseLatch(stored)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := state.Canaries{
+		Spec: "1f", Members: []string{"demo-2"}, Rescued: true, Since: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC),
+		Failure: &v1alpha1.Wait{Reason: "CrashLoop", Message: "etcd keeps crashing"}, Failures: 2,
+	}
+	if diff := cmp.Diff(want, l.Canaries) + cmp.Diff(stored.Data, Latch(c, l).Data); diff != "" {
+		t.Error(diff)
+	}
+	if s := member.WithTemplate(c, l.Template).Spec; *s.Version != "3.6.16" || *s.Etcd.SnapshotCount != 500 || *s.Storage.StorageClassName != "fast" {
+		t.Errorf("the template gives the spec %+v", s)
+	}
+
+	stored.Data["proven-template"] = "{"
+	if l, err := ParseLatch(stored); err != nil || l.Template != "" || l.Canaries.Spec != "" {
+		t.Errorf("an unreadable template gives %+v and %v, want a latch without one", l, err)
+	}
+}
