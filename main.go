@@ -35,6 +35,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/etcd/salvage"
 	"github.com/quorate/quorate/internal/operator/pages"
 	"github.com/quorate/quorate/internal/operator/serving"
 	"github.com/quorate/quorate/internal/operator/subcommands"
@@ -61,7 +62,7 @@ func main() {
 	}
 	if err := do(ctrl.SetupSignalHandler(), args); err != nil {
 		fmt.Fprintln(os.Stderr, "quorate:", err)
-		os.Exit(1)
+		os.Exit(salvage.Fail(err))
 	}
 }
 

@@ -21,36 +21,33 @@ import (
 func restoreMember(ctx context.Context, args []string) error {
 	var at place
 	var o fillOptions
+	var inspect inspection
 	var source takeover.Job
 	job := salvage.Job{Etcd: "etcd", Etcdutl: "etcdutl", FirstPort: 2379}
 	fs := flag.NewFlagSet("quorate-archive restore-member", flag.ContinueOnError)
 	at.flags(fs)
 	o.flags(fs)
 	sourceFlags(fs, &source)
-	job.Authentication.Flags(fs)
-	fs.StringVar(&job.QuorumLossID, "id", "", "the operator's ID for this restore")
-	fs.StringVar(&job.Work, "work", "", "working directory with space for two copies of the database")
-	fs.StringVar(&job.Target, "target", "", "data directory of the member")
-	fs.StringVar(&job.NewName, "new-name", "", "name of the member")
-	fs.StringVar(&job.NewPeerURL, "new-peer-url", "", "peer URL of the member")
-	fs.StringVar(&job.NewToken, "new-token", "", "token of the cluster")
-	fs.BoolVar(&job.DropLeasedKeys, "drop-leased-keys", false, "restore no lease, and no key that has one")
+	jobFlags(fs, &job)
+	inspect.flags(fs)
 	version := fs.String("etcd-version", "", "etcd version that will run on the data")
 	snapshot := fs.String("snapshot", "", "path of a snapshot file, to restore instead of an archive")
 	quota := fs.Int64("quota", 0, "the member's database quota in bytes")
-	fs.Func("new-member-id", "member ID in hexadecimal", func(s string) (err error) {
-		job.NewMemberID, err = strconv.ParseUint(s, 16, 64)
-		return err
-	})
 	if err := fs.Parse(args); err != nil {
 		return fmt.Errorf("flags: %w", err)
 	}
-	run, found := salvage.Run, ""
+	usable := func(database string) error { return errors.Join(starts(database, *version), fits(database, *quota)) }
+	if inspect.wanted {
+		inspect.target, inspect.work, inspect.usable = o.target, job.Work, usable
+		return inspect.run(ctx, at)
+	}
+	run := salvage.Run
 	if len(source.Access.URLs) > 0 {
 		source.Copier.Version, source.Copier.Quota = *version, *quota
 		run = source.Run // it brings its own Fill
 	}
 	job.Fill = func(ctx context.Context, near string) (data salvage.Data, err error) {
+		var found string
 		if *snapshot != "" {
 			data, found, err = fillFromSnapshot(ctx, at, *snapshot, job.Work)
 			data.Origin.Replaces = o.target.Replaces
@@ -63,14 +60,29 @@ func restoreMember(ctx context.Context, args []string) error {
 		if err != nil {
 			return data, err
 		}
-		return data, errors.Join(starts(data.Database, *version), fits(data.Database, *quota))
+		data.State = found
+		return data, usable(data.Database)
 	}
 	report, err := run(ctx, job)
 	if err != nil {
 		return err
 	}
-	report.State = found
 	return salvage.WriteReport(report)
+}
+
+func jobFlags(fs *flag.FlagSet, job *salvage.Job) {
+	job.Authentication.Flags(fs)
+	fs.StringVar(&job.QuorumLossID, "id", "", "the operator's ID for this restore")
+	fs.StringVar(&job.Work, "work", "", "working directory with space for two copies of the database")
+	fs.StringVar(&job.Target, "target", "", "data directory of the member")
+	fs.StringVar(&job.NewName, "new-name", "", "name of the member")
+	fs.StringVar(&job.NewPeerURL, "new-peer-url", "", "peer URL of the member")
+	fs.StringVar(&job.NewToken, "new-token", "", "token of the cluster")
+	fs.BoolVar(&job.DropLeasedKeys, "drop-leased-keys", false, "restore no lease, and no key that has one")
+	fs.Func("new-member-id", "member ID in hexadecimal", func(s string) (err error) {
+		job.NewMemberID, err = strconv.ParseUint(s, 16, 64)
+		return err
+	})
 }
 
 // hasRoom reports whether a directory has room for the full copy and the new database at the same time. Neither is

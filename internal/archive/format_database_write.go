@@ -54,6 +54,9 @@ func openSnapshot(path string) (d *database, err error) {
 	if err := datadir.RemoveSum(path); err != nil {
 		return nil, err
 	}
+	if err := datadir.WriteFreelist(path); err != nil {
+		return nil, err
+	}
 	return openDatabase(path)
 }
 

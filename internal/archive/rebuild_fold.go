@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"hash"
 	"hash/crc32"
+	"path/filepath"
 	"slices"
 
 	bolt "go.etcd.io/bbolt"
@@ -34,6 +35,8 @@ type folding struct {
 	// sum is the checksum of the selected records, for a member's own database, which has no trailing checksum because
 	// that would cost another pass over all of it. It is nil for a snapshot.
 	sum *datadir.Sum
+	// fingerprint gets all records during an inspection, and is nil otherwise.
+	fingerprint *datadir.Fingerprinter
 	// expected is the hash that the members reported, and hasher computes it.
 	expected *Hash
 	hasher   *hasher
@@ -70,7 +73,8 @@ func (f *folding) run(ctx context.Context, out string, fetch func(context.Contex
 	if err := f.path.checkNotCompacted(); err != nil {
 		return Folded{}, err
 	}
-	f.chosen, f.leases = newSelection(), map[int64]int64{}
+	f.chosen, f.leases = newSelection(filepath.Dir(out)), map[int64]int64{}
+	defer f.chosen.seen.Close()
 	var err error
 	if f.out, err = newDatabase(out); err != nil {
 		return Folded{}, err
@@ -185,6 +189,9 @@ func (f *folding) takeLast(events []loggedEvent) error {
 
 // chooses reports whether a record is live, once it has seen all newer ones.
 func (f *folding) chooses(key, record []byte) bool {
+	if f.fingerprint != nil {
+		f.fingerprint.Add(key, record)
+	}
 	if !f.chosen.note(keyOf(record), len(key) == tombstoneBytes) {
 		return false
 	}

@@ -154,7 +154,8 @@ func Prove(ctx context.Context, storage store.Store, f Full, work string, test R
 	if err := fetchFull(ctx, storage, f, base, false); err != nil {
 		return Proof{}, err
 	}
-	whole := &folding{path: Path{Full: f, Revision: f.Revision}, base: base, chosen: newSelection()}
+	whole := &folding{path: Path{Full: f, Revision: f.Revision}, base: base, chosen: newSelection(work)}
+	defer whole.chosen.seen.Close()
 	if err := whole.choose(ctx); err != nil {
 		return Proof{}, fmt.Errorf("read the copy of revision %d: %w", f.Revision, err)
 	}

@@ -1,11 +1,11 @@
 package archive
 
-import "crypto/sha256"
+import "github.com/quorate/quorate/internal/etcd/datadir"
 
 // selection remembers which of many records are chosen, with one bit a record. They are noted from the newest to the
 // oldest, and asked for in the opposite order.
 type selection struct {
-	seen  map[keyID]struct{}
+	seen  *datadir.KeyTable
 	bits  []uint64
 	noted int
 	// count is of the chosen records, and keys of those among them that clients see. A restore raises the revision with
@@ -15,22 +15,19 @@ type selection struct {
 	leases map[int64]bool
 }
 
-// keyID stands for a key, which can be long.
-type keyID [16]byte
-
 const wordBits = 64
 
-func newSelection() selection { return selection{seen: map[keyID]struct{}{}, leases: map[int64]bool{}} }
+// newSelection uses the directory for temporary files. The caller closes seen.
+func newSelection(dir string) selection {
+	return selection{seen: datadir.NewKeyTable(dir), leases: map[int64]bool{}}
+}
 
 // note chooses the record if it is the newest of its key, and no deletion. It reports whether it did.
 func (s *selection) note(key []byte, deleted bool) (chosen bool) {
 	if s.noted%wordBits == 0 {
 		s.bits = append(s.bits, 0)
 	}
-	sum := sha256.Sum256(key)
-	id := keyID(sum[:len(keyID{})])
-	if _, known := s.seen[id]; !known {
-		s.seen[id] = struct{}{}
+	if s.seen.Add(key) {
 		if chosen = !deleted; chosen {
 			s.bits[s.noted/wordBits] |= 1 << (s.noted % wordBits)
 			s.count++

@@ -1,7 +1,6 @@
 package archive
 
 import (
-	"bytes"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -10,8 +9,6 @@ import (
 	"strings"
 
 	bolt "go.etcd.io/bbolt"
-	"go.etcd.io/etcd/api/v3/mvccpb"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/datadir"
@@ -35,8 +32,8 @@ var errCut = errors.New("it is incomplete: an upload or a copy was interrupted. 
 func (s SnapshotFile) String() string {
 	text := fmt.Sprintf("%s, revision %d", s.Name, s.Revision)
 	if s.Copied {
-		text += ". The file has no checksum, so it was probably copied from a data directory: its pages and records are " +
-			"intact, but the last writes before the copy may be missing"
+		text += ". The keys were not checked: the file has no checksum, so it was probably copied from a data directory. " +
+			"Its structure is intact, but keys may be missing or changed, and it lacks the last writes before the copy"
 	}
 	return text
 }
@@ -87,13 +84,13 @@ func checkSnapshot(path string) (revision int64, copied bool, err error) {
 		if tx.Size() > size {
 			return errCut
 		}
-		if !copied {
-			return nil // the sum says it all
-		}
-		return readAll(tx)
+		return nil
 	})
 	if errors.Is(err, errCut) {
 		return 0, copied, errCut
+	}
+	if err == nil && copied {
+		err = datadir.CheckDatabase(path)
 	}
 	var f Full
 	if err == nil {
@@ -104,31 +101,4 @@ func checkSnapshot(path string) (revision int64, copied bool, err error) {
 			"copy it after etcd has stopped", err)
 	}
 	return f.Revision, copied, err
-}
-
-// readAll reads every record of a database. A file that was copied while etcd was writing to it mixes pages from
-// different times: keys are out of order, or records have different revisions than their keys.
-func readAll(tx *bolt.Tx) error {
-	return tx.ForEach(func(bucket []byte, b *bolt.Bucket) error {
-		var last []byte
-		return b.ForEach(func(key, value []byte) error {
-			if last != nil && bytes.Compare(last, key) >= 0 {
-				return fmt.Errorf("its database is damaged: the keys of %q are out of order", bucket)
-			}
-			last = key
-			if string(bucket) != keyBucket {
-				return nil
-			}
-			var record mvccpb.KeyValue
-			if err := proto.Unmarshal(value, &record); err != nil {
-				return fmt.Errorf("its database is damaged: revision %d cannot be read: %w", datadir.RevisionOf(key), err)
-			}
-			// A deletion has the key only, and the mark that a restore leaves not even that.
-			if len(key) == recordBytes && len(record.Key) > 0 && record.ModRevision != datadir.RevisionOf(key) {
-				return fmt.Errorf("its database is damaged: revision %d has the record of revision %d", datadir.RevisionOf(key),
-					record.ModRevision)
-			}
-			return nil
-		})
-	})
 }

@@ -40,6 +40,7 @@ func snapshotOf(t *testing.T, record func(revision int64) int64) []byte {
 	for r := int64(2); r <= lastRevision; r++ {
 		kv, err := proto.Marshal(&mvccpb.KeyValue{
 			Key: fmt.Appendf(nil, "/registry/%d", r), Value: bytes.Repeat([]byte("x"), 100), ModRevision: record(r),
+			CreateRevision: r, Version: 1,
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -162,7 +163,7 @@ func TestReadSnapshot_Formats(t *testing.T) {
 			if left, err := os.ReadDir(filepath.Dir(path)); err != nil || len(left) != 1 {
 				t.Errorf("%d files are left, %v, want only the database", len(left), err)
 			}
-			if reported := strings.Contains(got.String(), "has no checksum"); reported != tt.copied {
+			if reported := strings.Contains(got.String(), "not checked"); reported != tt.copied {
 				t.Errorf("the description is %q", got)
 			}
 		})

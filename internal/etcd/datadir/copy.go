@@ -1,46 +1,51 @@
 package datadir
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
-	"path/filepath"
-	"slices"
 	"syscall"
 )
 
-// Copy copies the write-ahead log, the snapshots and the database of a data directory that no etcd has open. The target
-// must not exist.
-func Copy(from, to string) error {
-	if _, err := os.Lstat(to); err == nil {
-		return fmt.Errorf("copy to %s: it exists", to)
-	}
-	for _, dir := range []string{walDir, snapDir} {
-		if err := os.MkdirAll(filepath.Join(to, dir), 0o700); err != nil {
-			return fmt.Errorf("copy the data: %w", err)
-		}
-		entries, err := os.ReadDir(filepath.Join(from, dir))
+const (
+	copyAttempts = 3
+	// headBytes include both meta pages, for pages of up to 64 KiB.
+	headBytes = 128 << 10
+)
+
+// copyDatabase copies a database that etcd may have open.
+// Invariant: no transaction was committed during the copy. Each one changes a meta page, and until then writes only to
+// free pages.
+func copyDatabase(from, to string, kept bool) error {
+	for range copyAttempts {
+		before, err := readHead(from)
 		if err != nil {
-			return fmt.Errorf("copy the data: %w", err)
+			return err
 		}
-		for _, e := range entries {
-			if !wanted(e) {
-				continue
-			}
-			if err := copyFile(filepath.Join(from, dir, e.Name()), filepath.Join(to, dir, e.Name())); err != nil {
-				return err
-			}
+		if err := copyFile(from, to, kept); err != nil {
+			return err
+		}
+		if after, err := readHead(from); err != nil || bytes.Equal(before, after) {
+			return err
 		}
 	}
-	return nil
+	return errors.New("etcd keeps writing to its database")
 }
 
-// wanted excludes files that etcd was writing when it exited (".tmp"), and files that it set aside (".broken").
-func wanted(e fs.DirEntry) bool {
-	return e.Type().IsRegular() &&
-		(e.Name() == "db" || slices.Contains([]string{".wal", ".snap", ".db"}, filepath.Ext(e.Name())))
+func readHead(path string) ([]byte, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, fmt.Errorf("read its database: %w", err)
+	}
+	defer func() { _ = file.Close() }() // it was only read
+	head, err := io.ReadAll(io.LimitReader(file, headBytes))
+	if err != nil {
+		return nil, fmt.Errorf("read its database: %w", err)
+	}
+	return head, nil
 }
 
 // Move replaces a file with another, even across file systems.
@@ -51,7 +56,7 @@ func Move(from, to string) error {
 	}
 	err := os.Rename(from, to)
 	if errors.Is(err, syscall.EXDEV) {
-		return errors.Join(copyFile(from, to), os.Remove(from))
+		return errors.Join(copyFile(from, to, true), os.Remove(from))
 	}
 	if err != nil {
 		return fmt.Errorf("move %s: %w", from, err)
@@ -59,23 +64,25 @@ func Move(from, to string) error {
 	return nil
 }
 
-func copyFile(from, to string) (err error) {
+// copyFile flushes a file that is kept as it grows, so that the final sync waits only for the remainder.
+func copyFile(from, to string, kept bool) error {
 	in, err := os.Open(from)
 	if err != nil {
-		return fmt.Errorf("copy the data: %w", err)
+		return fmt.Errorf("copy the database: %w", err)
 	}
 	defer func() { _ = in.Close() }() // it was only read
-	out, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	out, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
-		return fmt.Errorf("copy the data: %w", err)
+		return fmt.Errorf("copy the database: %w", err)
 	}
-	defer func() {
-		if closed := out.Close(); err == nil && closed != nil {
-			err = fmt.Errorf("copy the data: %w", closed)
+	for n := int64(flushBytes); n == flushBytes && err == nil; {
+		n, err = io.Copy(out, io.LimitReader(in, flushBytes))
+		if copiedBytes.Add(n); kept {
+			beginFlush(out)
 		}
-	}()
-	if _, err := io.Copy(out, in); err != nil {
-		return fmt.Errorf("copy %s: %w", from, err)
+	}
+	if err = errors.Join(err, out.Close()); err != nil {
+		return fmt.Errorf("copy the database: %w", err)
 	}
 	return nil
 }

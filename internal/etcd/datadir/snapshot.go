@@ -69,6 +69,7 @@ type summed struct {
 func (s *summed) Write(b []byte) (int, error) {
 	n, err := s.out.Write(b)
 	s.size += int64(n)
+	copiedBytes.Add(int64(n))
 	s.add(b[:n])
 	return n, err //nolint:wrapcheck // it stands for the other writer
 }
@@ -107,11 +108,15 @@ const flushBytes = 8 << 20
 // rangeWrite begins to write what has changed, and does not wait for it (linux/fs.h, SYNC_FILE_RANGE_WRITE).
 const rangeWrite = 2
 
+func beginFlush(file *os.File) {
+	_ = syscall.SyncFileRange(int(file.Fd()), 0, 0, rangeWrite) // without it there is more to sync
+}
+
 func (w *writtenOut) Write(b []byte) (int, error) {
 	n, err := w.File.Write(b)
 	if w.pending += n; w.pending >= flushBytes {
 		w.pending = 0
-		_ = syscall.SyncFileRange(int(w.Fd()), 0, 0, rangeWrite) // without it there is more to sync
+		beginFlush(w.File)
 	}
 	return n, err //nolint:wrapcheck // it stands for the file
 }

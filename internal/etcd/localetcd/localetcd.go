@@ -2,6 +2,7 @@
 package localetcd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,7 +20,7 @@ const (
 	// the data from being read.
 	readyPath = "/readyz?exclude=data_corruption"
 
-	readyPoll = 100 * time.Millisecond
+	readyPoll = 20 * time.Millisecond
 	stopTime  = time.Minute
 	// quotaBytes is above what any database reaches, so that nothing is refused.
 	quotaBytes = "17179869184"
@@ -29,7 +30,7 @@ const (
 type Server struct {
 	// Program is the etcd binary, and Dir the data directory.
 	Program, Dir string
-	// FirstPort is the first of three loopback ports, for etcd's clients, peers and metrics.
+	// FirstPort is the first of three loopback ports, for etcd's clients, peers and metrics. With 0, Serve chooses.
 	FirstPort int
 	Flags     []string
 }
@@ -41,19 +42,23 @@ func (s Server) ClientURL() string { return s.url(0) }
 
 // Serve runs the server until the function returns, and then stops it cleanly so that its database is closed.
 func (s Server) Serve(ctx context.Context, use func(context.Context) error) error {
+	if s.FirstPort == 0 {
+		s.FirstPort = unusedPorts()
+	}
 	cmd := exec.Command(s.Program, append([]string{ //nolint:gosec // the program of the image that runs members
 		"--data-dir=" + s.Dir,
 		"--listen-client-urls=" + s.url(0), "--advertise-client-urls=" + s.url(0),
 		"--listen-peer-urls=" + s.url(1), "--listen-metrics-urls=" + s.url(2),
 		"--quota-backend-bytes=" + quotaBytes, "--log-outputs=stderr",
 	}, s.Flags...)...)
-	cmd.Stderr = os.Stderr
+	log := &failureLog{}
+	cmd.Stderr = log
 	n, err := listenForNotice(s.FirstPort)
 	if err != nil {
 		return err
 	}
 	defer n.close()
-	// While it replays the log, etcd dials the former peers. The Pod's proxy is only for object storage.
+	// The Pod's proxy is only for object storage.
 	cmd.Env = append(os.Environ(), "NO_PROXY=*", "no_proxy=*", n.variable())
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("start etcd: %w", err)
@@ -62,7 +67,7 @@ func (s Server) Serve(ctx context.Context, use func(context.Context) error) erro
 	go func() { ended <- cmd.Wait() }()
 	if err := ready(ctx, s.url(2)+readyPath, n.received, ended); err != nil {
 		_ = cmd.Process.Kill() // it may have exited already
-		return err
+		return log.explain(err)
 	}
 	used := use(ctx)
 	return errors.Join(used, end(cmd, ended))
@@ -99,7 +104,7 @@ func ready(ctx context.Context, url string, notified func() bool, ended <-chan e
 		case <-ctx.Done():
 			return fmt.Errorf("wait for etcd: %w", ctx.Err())
 		case err := <-ended:
-			return errors.Join(errors.New("etcd exited before it had read its log"), err)
+			return fmt.Errorf("etcd exited before it had read its log: %w", cmp.Or(err, errors.New("exit status 0")))
 		case <-tick.C:
 			if notified() && answers(ctx, url) {
 				return nil
@@ -124,9 +129,10 @@ func answers(ctx context.Context, url string) bool {
 // Run runs another program and waits for it to exit.
 func Run(ctx context.Context, program string, args ...string) error {
 	cmd := exec.CommandContext(ctx, program, args...) //nolint:gosec // the program of the image that runs members
-	cmd.Stdout, cmd.Stderr = os.Stderr, os.Stderr
+	log := &failureLog{}
+	cmd.Stdout, cmd.Stderr = log, log
 	if err := cmd.Run(); err != nil {
-		return fmt.Errorf("run %s: %w", program, err)
+		return log.explain(fmt.Errorf("run %s: %w", program, err))
 	}
 	return nil
 }

@@ -6,18 +6,15 @@ import (
 	"bytes"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
-	"github.com/quorate/quorate/internal/etcd/datadir"
+	clientv3 "go.etcd.io/etcd/client/v3"
+
 	"github.com/quorate/quorate/internal/etcd/salvage"
 	"github.com/quorate/quorate/test/scope"
 )
-
-// page is bbolt's page size.
-const page = 4096
 
 func TestInspect_ReportsDamage(t *testing.T) {
 	w := newWorld(t, "3.6")
@@ -25,47 +22,45 @@ func TestInspect_ReportsDamage(t *testing.T) {
 	w.write("a", 200)
 	w.commit("a")
 	w.Kill("a")
-	db, log := filepath.Join("member", "snap", "db"), filepath.Join("member", "wal", "0000000000000000-0000000000000000.wal")
+	intact := w.readImage("a")
+	changeLast := func(file []byte, text string) { file[bytes.LastIndex(file, []byte(text))]++ }
 	tests := map[string]struct {
-		damage  func(dir string) error
-		problem string
+		damage              func(image)
+		problem, incomplete string
 	}{
-		"intact data": {func(string) error { return nil }, ""},
-		"a database that was cut short": {
-			func(dir string) error { return os.Truncate(filepath.Join(dir, db), 3*page) }, "its database",
+		"intact data":                        {damage: func(image) {}},
+		"a database that was cut short":      {damage: func(m image) { m[dbFile] = m[dbFile][:3*page] }, problem: "the file has"},
+		"a database without its first pages": {damage: func(m image) { clear(m[dbFile][:2*page]) }, problem: "invalid"},
+		"a database without its other pages": {damage: func(m image) { clear(m[dbFile][2*page:]) }, problem: "overwritten"},
+		"no database":                        {damage: func(m image) { delete(m, dbFile) }, problem: "is missing"},
+		"a changed value": {
+			damage:  func(m image) { m[dbFile] = bytes.ReplaceAll(m[dbFile], []byte("*\x07key-100"), []byte("*\x07changed")) },
+			problem: "does not match entry",
 		},
-		"a database without its first pages": {
-			func(dir string) error { return blank(filepath.Join(dir, db), 0, 2*page) }, "its database",
-		},
-		"a database whose other pages are gone": {
-			func(dir string) error { return blank(filepath.Join(dir, db), 2*page, 40*page) }, "its database",
-		},
-		"a log that was cut short": {
-			func(dir string) error { return blank(filepath.Join(dir, log), 4*page, 1<<20) }, "its write-ahead log ends with entry ",
-		},
-		"a log that was changed": {
-			func(dir string) error {
-				return blank(filepath.Join(dir, log), offset(t, filepath.Join(dir, log), "key-100"), 3)
-			},
-			"crc mismatch",
-		},
+		"no log":                   {damage: func(m image) { delete(m, walFile) }, incomplete: "is missing"},
+		"a log that was cut short": {damage: func(m image) { clear(m[walFile][2*page:]) }, incomplete: "ends with entry"},
+		"a log that was changed":   {damage: func(m image) { changeLast(m[walFile], "key-100") }, incomplete: "is damaged"},
 	}
-	for name, test := range tests {
+	says := func(got, want string) bool { return strings.Contains(got, want) && (got == "") == (want == "") }
+	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
-			dir := filepath.Join(t.TempDir(), "data")
-			w.must(datadir.Copy(filepath.Join(w.Dir, "a"), dir))
-			w.must(test.damage(dir))
-			r, err := datadir.Inspect(dir)
-			w.must(err)
-			if !strings.Contains(r.Problem, test.problem) || test.problem == "" && r.Problem != "" {
-				t.Errorf("the problem is %q, want %q", r.Problem, test.problem)
+			files := intact.clone()
+			tt.damage(files)
+			r := w.inspect(w.writeImage(files))
+			if !says(r.Problem, tt.problem) || !says(r.Incomplete, tt.incomplete) || tt.problem == "" && r.Keys != 200 {
+				t.Errorf("the report is %+v, want the problem %q, or 200 keys and %q", r, tt.problem, tt.incomplete)
+			}
+			if got := check(r); got.Verified != (tt.problem+tt.incomplete == "") {
+				t.Errorf("the data is %s", got)
 			}
 		})
 	}
+	if r := w.inspect(filepath.Join(t.TempDir(), "data")); !r.Empty {
+		t.Errorf("a new volume has the report %+v", r)
+	}
 }
 
-// What docs/operate/copy-data.md advises where only the log is damaged.
-func TestManualRestore_DamagedLog(t *testing.T) {
+func TestSalvage_DatabaseWithoutLog(t *testing.T) {
 	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			w := newWorld(t, minor)
@@ -73,42 +68,136 @@ func TestManualRestore_DamagedLog(t *testing.T) {
 			acked := w.write("a", 20)
 			w.commit("a")
 			w.Kill("a")
-			w.must(os.RemoveAll(filepath.Join(w.Dir, "a", "member", "wal")))
-			restored := filepath.Join(w.Dir, "restored")
-			out, err := exec.Command(filepath.Join(w.Programs, "etcdutl"), "snapshot", "restore",
-				filepath.Join(w.Dir, "a", "member", "snap", "db"), "--skip-hash-check", "--data-dir", restored,
-				"--bump-revision=1000000000", "--mark-compacted").CombinedOutput()
-			if err != nil {
-				t.Fatalf("%v: %s", err, out)
+			job := w.job("a")
+			w.must(os.RemoveAll(filepath.Join(job.Source, "member", "wal")))
+			if r := w.salvage(w.manualJob(job.Source)); r.Checked != "not checked" || r.Incomplete == "" {
+				t.Errorf("a manual salvage reports %+v", r)
 			}
-			w.startRestored(salvage.Job{Target: restored})
+			r := w.inspect(job.Source)
+			job.LastTerm, job.LastIndex = r.LastTerm, r.LastIndex
+			w.salvage(job)
+			w.startRestored(job)
 			w.has(acked)
 		})
 	}
 }
 
-// blank writes zeros over a part of the file.
-func blank(path string, from, length int64) error {
-	f, err := os.OpenFile(path, os.O_WRONLY, 0)
-	if err != nil {
-		return err
+// The log has several files, of which the oldest were purged, and the database lacks the last writes.
+func TestSalvage_PurgedLog(t *testing.T) {
+	w := newWorld(t, "3.6")
+	w.voters = 1
+	w.Start("a", w.InitialCluster("a"), "--unsafe-no-fsync", "--snapshot-count=20")
+	for c, i := w.Client("a"), 0; i < 130; i++ {
+		_, err := c.Delete(w.ctx(), strings.Repeat("x", 1<<20))
+		w.must(err)
+		_, err = c.Put(w.ctx(), "key-000", "old")
+		w.must(err)
 	}
-	_, err = f.WriteAt(make([]byte, length), from)
-	if err != nil {
-		return err
+	w.Start("a", "--backend-batch-interval=1h")
+	keys := append(w.write("a", 3), "last")
+	_, err := w.Client("a").Put(w.ctx(), "last", "last")
+	w.must(err)
+	w.Kill("a")
+	w.must(os.Remove(filepath.Join(w.Dir, "a", walFile)))
+	if got := check(w.inspectRunning("a")); got.Verified || got.UncheckedTo < 50 || got.UncheckedTo > 70 {
+		t.Errorf("the data %s, want the first file's 62 writes to be unchecked", got)
 	}
-	return f.Close()
+	job := w.job("a")
+	w.salvage(job)
+	w.startRestored(job)
+	w.has(keys)
 }
 
-// offset at which the file has the text.
-func offset(t *testing.T, path, text string) int64 {
-	t.Helper()
-	content, err := os.ReadFile(path)
-	at := bytes.Index(content, []byte(text))
-	if err != nil || at < 0 {
-		t.Fatalf("%q is not in %s: %v", text, path, err)
+func TestSalvage_MarkerIsBoundToInputAndOutput(t *testing.T) {
+	w := newWorld(t, "3.6")
+	w.start("a")
+	keys := w.write("a", 3)
+	w.Kill("a")
+	job := w.job("a")
+	refuses := func(job salvage.Job, text string) {
+		t.Helper()
+		job.Work = t.TempDir()
+		if _, err := salvage.Run(w.ctx(), job); !salvage.Refused(err) || !strings.Contains(err.Error(), text) {
+			t.Errorf("the error is %v, want a refusal with %q", err, text)
+		}
 	}
-	return int64(at)
+	report := w.salvage(job)
+	other := job
+	other.Expect += "0"
+	refuses(other, "belongs to another")
+
+	const released = `{"quorumLossID":%q,"digest":{"revision":4,"keys":3,"hash":%q}}`
+	w.must(os.WriteFile(job.Target+".salvaged", fmt.Appendf(nil, released, job.QuorumLossID, report.Digest.Hash), 0o600))
+	if again := w.salvage(other); again != report {
+		t.Errorf("with the marker of an earlier release, the report is %+v, want %+v", again, report)
+	}
+
+	w.must(os.RemoveAll(job.Target))
+	w.salvage(job)
+	w.startRestored(job)
+	w.has(keys)
+	w.write("new", 5)
+	w.commit("new")
+	w.Kill("new")
+	refuses(job, "differs")
+}
+
+func TestManualSalvage_WorksOrFails(t *testing.T) {
+	w := newWorld(t, "3.6")
+	w.start("a")
+	w.write("a", 3)
+	w.learn("b", "a")
+	w.Kill("b")
+	w.write("a", 6)
+	w.commit("a")
+	w.Kill("a")
+	newer, older := filepath.Join(w.Dir, "a"), filepath.Join(w.Dir, "b")
+	changed := w.writeImage(image{dbFile: bytes.ReplaceAll(w.readImage("a")[dbFile], []byte("*\x07key-001"), []byte("*\x07changed"))})
+	job := w.manualJob(older)
+	fails := func(text, source string, witnesses ...string) {
+		t.Helper()
+		job := job
+		job.Source, job.Witnesses = source, witnesses
+		if _, err := salvage.Run(w.ctx(), job); err == nil || !strings.Contains(err.Error(), text) {
+			t.Errorf("the error is %v, want %q", err, text)
+		}
+	}
+	w.salvage(job)
+	fails("exists", newer)
+	w.must(os.RemoveAll(job.Target))
+	fails("no etcd data", newer+"-misspelled")
+	fails("use that as the source", older, newer)
+	fails("contradicted by "+newer, changed, newer)
+	fails("not independent", changed, changed+"/")
+	job.Source = newer
+	if r := w.salvage(job); r.Digest.Keys != 6 {
+		t.Errorf("the second salvage reports %+v, want 6 keys", r)
+	}
+}
+
+// lingeringEtcd stays up after SIGTERM until short leases have expired.
+const lingeringEtcd = `#!/bin/bash
+%s "$@" &
+trap 'sleep 4; kill $!; wait; exit 0' TERM
+wait
+`
+
+func TestInspect_NoLeaseExpiresDuringReplay(t *testing.T) {
+	w := newWorld(t, "3.6")
+	w.start("a")
+	c := w.Client("a")
+	lease, err := c.Grant(w.ctx(), 2)
+	w.must(err)
+	_, err = c.Put(w.ctx(), "lock", "", clientv3.WithLease(lease.ID))
+	w.must(err)
+	w.Kill("a")
+	job := w.manualJob(filepath.Join(w.Dir, "a"))
+	script := fmt.Appendf(nil, lingeringEtcd, job.Etcd)
+	job.Etcd = filepath.Join(t.TempDir(), "etcd")
+	w.must(os.WriteFile(job.Etcd, script, 0o700))
+	if r, err := salvage.Inspect(w.ctx(), job); err != nil || r.Leased != 1 {
+		t.Errorf("the report is %+v, %v, want the leased key", r, err)
+	}
 }
 
 // killedEtcd saves nothing by itself, and on SIGTERM exits as an etcd does that has not installed its handler yet.
@@ -122,7 +211,9 @@ func TestSalvage_FailsUnlessTheWholeLogIsSaved(t *testing.T) {
 	w := newWorld(t, "3.6")
 	w.voters = 1
 	w.Start("a", w.InitialCluster("a"), "--backend-batch-interval=1h")
-	keys := w.write("a", 1)
+	keys := append(w.write("a", 1), "last")
+	_, err := w.Client("a").Put(w.ctx(), "last", "last")
+	w.must(err)
 	w.Kill("a")
 	job := w.job("a")
 	killed := job

@@ -30,7 +30,7 @@ type Origin struct {
 	Replaces uint64 `json:"replaces,omitempty"`
 	// Recovered reports whether the data was salvaged from that cluster after a quorum loss.
 	Recovered bool `json:"recovered,omitempty"`
-	// Lineage and Revision are the state that was restored from an archive.
+	// Lineage and Revision are the state that was restored from an archive. Salvaged data has only a revision.
 	Lineage  string `json:"lineage,omitempty"`
 	Revision int64  `json:"revision,omitempty"`
 	// Asked is the recovery target of that restore, or "" for the newest state.
@@ -68,9 +68,6 @@ func (j Job) recordOrigin(database string, o Origin) error {
 	o.Cluster = state.BootstrapClusterID([]uint64{j.NewMemberID})
 	if o.At.IsZero() {
 		o.At = time.Now().UTC()
-	}
-	if j.Fill == nil {
-		o.Replaces, o.Recovered = j.ClusterID, true
 	}
 	if err := datadir.Change(database, o.Write); err != nil {
 		return fmt.Errorf("record the origin of the data: %w", err)

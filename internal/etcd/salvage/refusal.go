@@ -5,6 +5,7 @@ import (
 	"os"
 
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
 // refusedError is an error that no retry can fix.
@@ -15,8 +16,10 @@ func (e refusedError) Unwrap() error { return e.error }
 // Refuse marks an error as one that only an administrator can fix.
 func Refuse(err error) error { return refusedError{err} }
 
-// Refused reports whether Refuse marked the error.
-func Refused(err error) bool { return errors.As(err, &refusedError{}) }
+// Refused reports whether Refuse marked the error, or the data is damaged.
+func Refused(err error) bool {
+	return errors.As(err, &refusedError{}) || errors.Is(err, datadir.ErrDamaged)
+}
 
 // Fail makes the error the container's termination message, and returns the exit code for it. Otherwise the kubelet
 // would report the end of the log, which mixes the error with the output of etcd and etcdutl.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd/salvage"
-	"github.com/quorate/quorate/test/etcdtest"
 	"github.com/quorate/quorate/test/scope"
 )
 
@@ -26,6 +26,9 @@ func TestSalvage_KeepsUncommittedEntries(t *testing.T) {
 			if before.LastIndex != job.LastIndex || before.LastTerm != job.LastTerm {
 				t.Errorf("the log ends at %d/%d while etcd runs, but at %d/%d after it stopped",
 					before.LastTerm, before.LastIndex, job.LastTerm, job.LastIndex)
+			}
+			if before.Uncommitted != 1 || before.Content() != job.Expect {
+				t.Errorf("while etcd runs, the report is %+v, want one uncommitted revision and %s", before, job.Expect)
 			}
 			if want := len(acked) + 1; report.Digest.Keys != want {
 				t.Errorf("%d keys were salvaged, want %d", report.Digest.Keys, want)
@@ -45,12 +48,11 @@ func TestManualSalvage_KeepsUncommittedEntries(t *testing.T) {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			w, acked := survivor(t, minor)
 			w.Kill("a")
-			job := salvage.Job{
-				Source: filepath.Join(w.Dir, "a"), Work: filepath.Join(w.Dir, "work"), Target: filepath.Join(w.Dir, "restored"),
-				NewName: "salvaged", NewPeerURL: "http://127.0.0.1:2380", NewToken: "salvaged", FirstPort: etcdtest.Ports(t, 3),
-				Etcd: filepath.Join(w.Programs, "etcd"), Etcdutl: filepath.Join(w.Programs, "etcdutl"),
+			job := w.manualJob(filepath.Join(w.Dir, "a"))
+			job.Witnesses = []string{filepath.Join(w.Dir, "b")}
+			if r := w.salvage(job); r.Checked != "verified against "+job.Witnesses[0]+" and "+state.OwnLog {
+				t.Errorf("the data is %q, want both witnesses", r.Checked)
 			}
-			w.salvage(job)
 			again := job
 			again.Target = job.Source
 			if _, err := salvage.Run(t.Context(), again); err == nil {
@@ -117,6 +119,7 @@ func TestSalvage_RefusesLogWithoutConsent(t *testing.T) {
 	w.write("a", 10)
 	w.Kill("a", "b", "c")
 	tests := map[string]func(*salvage.Job){
+		"changed after its inspection":           func(j *salvage.Job) { j.Expect += "0" },
 		"ends with":                              func(j *salvage.Job) { j.LastIndex-- },
 		"belongs to member":                      func(j *salvage.Job) { j.MemberID++ },
 		"belongs to another recovery or restore": func(j *salvage.Job) { w.must(os.WriteFile(j.Target+".salvaged", []byte("{}"), 0o600)) },

@@ -129,23 +129,47 @@ func (w *world) address(name string) string { return w.Member(name).Address() }
 // writeWithoutQuorum reports whether the write reached the member's log: not when the member does not lead any more.
 func (w *world) writeWithoutQuorum(name, key string) bool {
 	w.t.Helper()
-	index := w.inspectRunning(name).LastIndex
+	index := w.readLog(name).LastIndex
 	ctx, cancel := context.WithTimeout(w.t.Context(), 300*time.Millisecond)
 	defer cancel()
 	if _, err := w.Client(name).Put(ctx, key, key); err == nil {
 		w.t.Fatal("a write succeeded without a quorum")
 	}
-	after := w.inspectRunning(name)
+	after := w.readLog(name)
 	w.t.Logf("the log went from %d to %d, of which %d is committed", index, after.LastIndex, after.Commit)
 	return after.LastIndex > index && after.Commit < after.LastIndex
 }
 
+// readLog is quick enough to run before a leader without a quorum steps down.
+func (w *world) readLog(name string) state.DataReport {
+	w.t.Helper()
+	s := datadir.Source{Dir: filepath.Join(w.Dir, name), Copy: filepath.Join(w.t.TempDir(), "db")}
+	defer s.Close()
+	w.must(s.Open())
+	return s.Report
+}
+
+// manualJob is what docs/operate/copy-data.md runs.
+func (w *world) manualJob(source string) salvage.Job {
+	return salvage.Job{
+		Source: source, Work: w.t.TempDir(), Target: filepath.Join(w.t.TempDir(), "restored"),
+		NewName: "salvaged", NewPeerURL: "http://127.0.0.1:2380", NewToken: "salvaged",
+		Etcd: filepath.Join(w.Programs, "etcd"), Etcdutl: filepath.Join(w.Programs, "etcdutl"),
+	}
+}
+
+func (w *world) inspect(dir string) state.DataReport {
+	w.t.Helper()
+	r, err := salvage.Inspect(w.ctx(), w.manualJob(dir))
+	w.must(err)
+	return r
+}
+
 func (w *world) inspectRunning(name string) state.DataReport {
 	w.t.Helper()
-	r, err := datadir.Inspect(filepath.Join(w.Dir, name))
-	w.must(err)
-	if r.Problem != "" {
-		w.t.Fatalf("the data of %s cannot be read: %s", name, r.Problem)
+	r := w.inspect(filepath.Join(w.Dir, name))
+	if !r.Good() || r.Incomplete != "" {
+		w.t.Fatalf("the data of %s is not intact: %+v", name, r)
 	}
 	return r
 }
@@ -162,7 +186,7 @@ func (w *world) job(name string) salvage.Job {
 	return salvage.Job{
 		QuorumLossID: "0123456789abcdef", Source: filepath.Join(w.Dir, name), Work: w.t.TempDir(),
 		Target: filepath.Join(w.t.TempDir(), "data"), ClusterID: r.ClusterID, MemberID: r.MemberID,
-		LastTerm: r.LastTerm, LastIndex: r.LastIndex, NewName: "new", NewPeerURL: url, NewToken: token,
+		LastTerm: r.LastTerm, LastIndex: r.LastIndex, Expect: r.Content(), NewName: "new", NewPeerURL: url, NewToken: token,
 		NewMemberID: state.BootstrapMemberID(url, token), FirstPort: etcdtest.Ports(w.t, 3),
 		Etcd: filepath.Join(w.Programs, "etcd"), Etcdutl: filepath.Join(w.Programs, "etcdutl"),
 	}

@@ -1,0 +1,86 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd/salvage"
+)
+
+// reachTime is how long an unreachable store delays the plan for a recovery.
+const reachTime = 30 * time.Second
+
+// inspection tries a restore without a volume, so that a recovery can weigh the archive against the volumes.
+type inspection struct {
+	wanted    bool
+	revisions []int64
+	target    archive.Target
+	work      string
+	// usable is what a restore demands of the database.
+	usable func(database string) error
+}
+
+func (i *inspection) flags(fs *flag.FlagSet) {
+	fs.BoolVar(&i.wanted, "inspect", false, "only report what would be restored")
+	fs.Func("at", "with --inspect: comma-separated revisions at which the keys are also hashed", func(s string) error {
+		return json.Unmarshal([]byte("["+s+"]"), &i.revisions)
+	})
+}
+
+func (i *inspection) run(ctx context.Context, at place) error {
+	report := i.report(ctx, at)
+	if ctx.Err() != nil {
+		return fmt.Errorf("inspect the archive: %w", ctx.Err())
+	}
+	return salvage.WriteReport(report)
+}
+
+// report calls the archive unknown unless its content is at fault. Wrong credentials say nothing about the data.
+func (i *inspection) report(ctx context.Context, at place) state.DataReport {
+	r, err := salvage.WithProgress(ctx, func(ctx context.Context) (state.DataReport, error) { return i.try(ctx, at) })
+	switch {
+	case err == nil:
+	case errors.Is(err, archive.ErrEmpty):
+		r.Empty = true
+	case archive.Refused(err) && !errors.Is(err, store.ErrRefused):
+		r.Problem = state.Truncate(err.Error(), salvage.MaxReason)
+	default:
+		r.Unknown = state.Truncate(err.Error(), salvage.MaxReason)
+	}
+	return r
+}
+
+func (i *inspection) try(ctx context.Context, at place) (r state.DataReport, err error) {
+	storage, err := at.open()
+	if err != nil {
+		return r, err
+	}
+	brief, cancel := context.WithTimeout(ctx, reachTime)
+	defer cancel()
+	if _, err := archive.Lineages(brief, storage); err != nil {
+		return r, err
+	}
+	storage = archive.Remember(storage)
+	point, err := archive.FindForRecovery(ctx, storage, i.target)
+	if err != nil {
+		return r, err
+	}
+	database := filepath.Join(i.work, "new.db")
+	defer func() { _ = os.Remove(database) }() // it only takes room
+	if r, err = archive.Inspect(ctx, storage, point, i.work, database, i.revisions...); err != nil {
+		return r, err
+	}
+	if err = i.usable(database); salvage.Refused(err) {
+		err = archive.Refuse(err)
+	}
+	return r, err
+}

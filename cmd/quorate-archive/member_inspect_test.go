@@ -1,0 +1,30 @@
+package main
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/archive/store/storetest"
+)
+
+func TestInspection_EmptyOnlyAfterSuccessfulListing(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		habits storetest.Habits
+		empty  bool
+	}{
+		"the folder is empty":          {empty: true},
+		"the credentials are wrong":    {habits: storetest.Habits{Keys: []string{"other"}}},
+		"the folder may not be listed": {habits: storetest.Habits{AllowedPrefix: "other/"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			to := bucketOf(storetest.NewS3(t, tt.habits))
+			at := place{destination: v1alpha1.ArchiveDestination{S3: &to}, folder: "shop/demo", credentials: string(keysOfS3(t, "test"))}
+			r := (&inspection{work: t.TempDir()}).report(t.Context(), at)
+			if r.Empty != tt.empty || (r.Unknown == "") != tt.empty || r.Problem != "" {
+				t.Errorf("the report is %+v", r)
+			}
+		})
+	}
+}

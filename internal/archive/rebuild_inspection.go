@@ -1,0 +1,55 @@
+package archive
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+
+	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd/datadir"
+)
+
+// FindForRecovery returns the highest revision that the archive has of the target's cluster, even if the cluster was
+// rolled back since. If it has none, or the target selects a state, it is like Find.
+func FindForRecovery(ctx context.Context, storage store.Store, t Target) (Point, error) {
+	all, err := histories(ctx, storage)
+	if err != nil {
+		return Point{}, err
+	}
+	own, highest := Target{}, int64(1)
+	for _, h := range all {
+		if h.Cluster == t.Cluster && h.highest() > 1 && h.highest() >= highest {
+			own.Lineage, highest = h.ID, h.highest()
+		}
+	}
+	if own.Lineage == "" || t.asked() != "" {
+		return Find(ctx, storage, t)
+	}
+	return findIn(ctx, all, own)
+}
+
+// Inspect is like BuildDatabase, and describes the result so that it can be compared with volumes. The fingerprint
+// reaches back to the compaction of the full copy, and includes the revisions at.
+func Inspect(
+	ctx context.Context, storage store.Store, p Point, work, out string, at ...int64,
+) (state.DataReport, error) {
+	report := state.DataReport{Lineage: p.Lineage.ID, ClusterID: p.Lineage.Cluster, Time: p.Time}
+	storage = store.Within(storage, p.Lineage.ID)
+	base := filepath.Join(work, "full.db")
+	defer func() { _ = os.Remove(base) }() // it only takes room
+	err := p.tryPaths(func(path Path) error {
+		fingerprint := datadir.NewFingerprinter(work, path.Full.Compacted, path.Revision, at)
+		defer fingerprint.Close()
+		f := &folding{storage: storage, path: path, base: base, sum: datadir.NewSum(), fingerprint: fingerprint}
+		_, err := f.run(ctx, out, func(ctx context.Context) error { return fetchFull(ctx, storage, path.Full, base, false) })
+		if err == nil {
+			report.Fingerprint = fingerprint.Result()
+		}
+		return err
+	})
+	if err == nil {
+		report.Minor, err = NeededMinor(out)
+	}
+	return report, err
+}

@@ -1,0 +1,74 @@
+package salvage
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd/datadir"
+)
+
+// MaxReason leaves room for the rest of a report in a termination message.
+const MaxReason = 500
+
+// Inspect tries a salvage of the job's source in its working directory, and reports what it yields. The keys are also
+// hashed at the revisions at. It returns an error only if it was interrupted.
+// Invariant: a failure that does not prove damage makes the source unknown, never empty or good.
+func Inspect(ctx context.Context, job Job, at ...int64) (state.DataReport, error) {
+	report, err := WithProgress(ctx, func(ctx context.Context) (state.DataReport, error) { return job.inspect(ctx, at) })
+	switch {
+	case ctx.Err() != nil:
+		return state.DataReport{}, fmt.Errorf("inspect the data: %w", ctx.Err())
+	case errors.Is(err, datadir.ErrDamaged):
+		report.Problem = state.Truncate(err.Error(), MaxReason)
+	case err != nil:
+		report.Unknown = state.Truncate(err.Error(), MaxReason)
+	}
+	return report, nil
+}
+
+func (j Job) inspect(ctx context.Context, at []int64) (state.DataReport, error) {
+	dir, err := scratchDir(j.Work)
+	if err != nil {
+		return state.DataReport{}, fmt.Errorf("create a directory for the copy: %w", err)
+	}
+	defer func() { _ = os.RemoveAll(dir) }() // it only takes room
+	source := &datadir.Source{Dir: j.Source, Copy: filepath.Join(dir, "db")}
+	defer source.Close()
+	if err := source.Open(); err != nil || source.Report.Empty {
+		return source.Report, err
+	}
+	return j.examine(ctx, source, at)
+}
+
+// scratchDir reuses its place in a working directory, so that the copies of killed attempts do not add up.
+func scratchDir(work string) (string, error) {
+	if work == "" {
+		return os.MkdirTemp("", "quorate-inspection")
+	}
+	dir := filepath.Join(work, "quorate-inspection")
+	return dir, errors.Join(os.RemoveAll(dir), os.MkdirAll(dir, 0o700))
+}
+
+// examine checks the copy, and has etcd start on it and apply the rest of the log.
+func (j Job) examine(ctx context.Context, source *datadir.Source, at []int64) (state.DataReport, error) {
+	r := source.Report
+	confirmedAfter, err := source.Check()
+	if err != nil {
+		return r, err
+	}
+	if err := j.replay(ctx, source); err != nil {
+		return r, err
+	}
+	if r.Fingerprint, err = datadir.Fingerprint(source.Copy, at...); err != nil {
+		return r, err
+	}
+	r.Uncommitted = min(source.Uncommitted, r.Revision-source.Revision)
+	if confirmedAfter > 0 {
+		r.Logged = r.Revision - confirmedAfter
+	}
+	return r, nil
+}

@@ -1,0 +1,110 @@
+package salvage
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd/datadir"
+	"github.com/quorate/quorate/internal/etcd/localetcd"
+)
+
+// restore writes the data directory of the new cluster, with a new cluster ID, a new member ID and no other members.
+// etcdutl would copy the database and scan it repeatedly, so it is given only the parts that it changes.
+func (j Job) restore(ctx context.Context, data Data, to string) error {
+	frame, restored := filepath.Join(j.copied(), "frame.db"), datadir.Database(to)
+	if err := writeFrame(data.Database, frame); err != nil {
+		return err
+	}
+	if err := j.recordOrigin(frame, data.Origin); err != nil {
+		return err
+	}
+	drop := dropReplayAlarm
+	if data.Source != nil {
+		drop = dropAlarms
+	}
+	if err := datadir.Change(frame, drop); err != nil {
+		return err
+	}
+	if err := j.restoreFrame(ctx, frame, data, to); err != nil {
+		return err
+	}
+	if err := takeFrame(restored, data.Database); err != nil {
+		return err
+	}
+	if err := datadir.Move(data.Database, restored); err != nil {
+		return err
+	}
+	if err := os.Remove(frame); err != nil {
+		return fmt.Errorf("remove temporary files: %w", err)
+	}
+	return nil
+}
+
+// restoreFrame runs etcdutl. Unless the job is manual, it also sets the authentication and the first raft index.
+func (j Job) restoreFrame(ctx context.Context, frame string, data Data, to string) error {
+	args := []string{
+		"snapshot", "restore", frame,
+		"--skip-hash-check", // the file has no hash
+		"--data-dir=" + to,
+		"--name=" + j.NewName,
+		"--initial-cluster=" + j.NewName + "=" + j.NewPeerURL,
+		"--initial-advertise-peer-urls=" + j.NewPeerURL,
+		"--initial-cluster-token=" + j.NewToken,
+	}
+	if data.Bump > 0 {
+		args = append(args, "--bump-revision="+strconv.FormatInt(data.Bump, 10), "--mark-compacted")
+	}
+	if j.byHand() {
+		return localetcd.Run(ctx, j.Etcdutl, args...)
+	}
+	if err := datadir.Change(frame, j.Authentication.write); err != nil {
+		return err
+	}
+	applied, err := datadir.AppliedIndex(frame)
+	if err != nil {
+		return err
+	}
+	if err := localetcd.Run(ctx, j.Etcdutl, args...); err != nil {
+		return err
+	}
+	return datadir.RaiseIndex(to, firstIndex(max(applied, data.inspected.LastIndex), time.Now()))
+}
+
+// checkResult checks that the restore changed no key, and gave the data its new identity. It says nothing about whether
+// the source was intact.
+func (j Job) checkResult(dir string, found state.DataDigest) error {
+	var restored state.DataDigest
+	var r state.DataReport
+	if err := together(
+		func() (err error) {
+			restored, err = datadir.Digest(datadir.Database(dir))
+			return err
+		},
+		func() (err error) {
+			r, err = datadir.ReadIdentity(dir)
+			return err
+		},
+	); err != nil {
+		return err
+	}
+	if restored.Keys != found.Keys || restored.Hash != found.Hash {
+		return fmt.Errorf("the restored data differs from the source: %d keys (%s), expected %d (%s)",
+			restored.Keys, restored.Hash, found.Keys, found.Hash)
+	}
+	if r.Incomplete != "" {
+		return fmt.Errorf("read the restored data: %s", r.Incomplete)
+	}
+	if j.byHand() {
+		return nil
+	}
+	if r.MemberID != j.NewMemberID || r.ClusterID == j.ClusterID || len(r.Voters) != 1 || r.Voters[0] != j.NewMemberID {
+		return fmt.Errorf("the restored data has member %x of %x in cluster %x, expected only %x in a new cluster",
+			r.MemberID, r.Voters, r.ClusterID, j.NewMemberID)
+	}
+	return nil
+}
