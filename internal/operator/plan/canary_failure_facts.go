@@ -5,7 +5,10 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/equality"
+
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -60,13 +63,38 @@ func memberFailure(c *state.Cluster, m state.Member) *startFailure {
 	case p != nil && !p.Terminating && !awaitsTemplate(c, m):
 		f = podFailure(c, m)
 	}
-	if f != nil {
-		f.name, f.ownData, f.holdsQuorum = m.Name, blamesItsData(m), !m.Learner && c.VoterCount() <= 2
-		if !c.Formed() {
-			f.name = state.NewCluster
-		}
+	if f == nil || c.Latch.Canaries.Has(m.Name) && cannotGoBack(c, m) {
+		return nil
+	}
+	f.name, f.ownData, f.holdsQuorum = m.Name, blamesItsData(m), !m.Learner && c.VoterCount() <= 2
+	if !c.Formed() {
+		f.name = state.NewCluster
 	}
 	return f
+}
+
+// cannotGoBack reports whether the proven template would be even worse for a canary that crashes: it has less of the
+// memory that ran out, or the only member may have converted its data to a later minor version.
+func cannotGoBack(c *state.Cluster, m state.Member) bool {
+	if m.Pod == nil || m.Pod.LastExit == nil || inGoodOrder(*m.Pod.LastExit) {
+		return false
+	}
+	proven := member.AsProven(c)
+	had, has := memoryLimitOf(proven), memoryLimitOf(c)
+	return m.Pod.LastExit.OOMKilled && c.Latch.Canaries.Rescued && had > 0 && (has == 0 || has > had) ||
+		c.VoterCount() == 1 && !m.Learner && nextMinor(proven.Version()) == state.Minor(m.Pod.Version)
+}
+
+func memoryLimitOf(c *state.Cluster) int64 {
+	limits := member.ContainerResources(member.PodTemplateSpec(c.Object).Resources).Limits
+	return limits.Memory().Value()
+}
+
+// podSettingsEdited reports whether the spec differs from the proven template in more than etcd's image and options.
+func podSettingsEdited(c *state.Cluster) bool {
+	proven := member.AsProven(c).Object
+	return !equality.Semantic.DeepEqual(member.PodTemplateSpec(proven), member.PodTemplateSpec(c.Object)) ||
+		!equality.Semantic.DeepEqual(proven.Spec.Storage, c.Object.Spec.Storage)
 }
 
 // noTemplateHelps reports whether the member is down because of its node or its volume.
@@ -93,6 +121,9 @@ func awaitsTemplate(c *state.Cluster, m state.Member) bool {
 // podFailure returns what Kubernetes reports about the member's Pod. One crash, as after a reboot, is no failure.
 func podFailure(c *state.Cluster, m state.Member) *startFailure {
 	p, problem := m.Pod, c.Problem(m)
+	if earlier := c.Lingering(m); problem != nil && problem.Vague && len(earlier) > 0 {
+		problem = &earlier[0]
+	}
 	if problem != nil && problem.Reason == reasons.CrashLoop.Reason && p.Restarts < 2 {
 		problem = nil
 	}
@@ -126,6 +157,9 @@ func helperFailure(c *state.Cluster) *startFailure {
 	case r == nil && c.Etcd.Serving, r != nil && salvaged(r):
 	case r == nil || r.Salvage == nil:
 		f = cmp.Or(f, refusedPod(c))
+	case r.Salvage.Failure != "" && !r.Salvage.Refused &&
+		(c.Latch.Canaries.Has(state.NewCluster) || !podSettingsEdited(c)):
+		// It runs, and retries. Another template would only discard the download.
 	case r.Salvage.Failure != "":
 		f = &startFailure{problem: reasons.RestoreFailed.With(r.Salvage.Failure), created: r.Salvage.Created}
 	case r.Volume != nil && r.Volume.Problem() != nil && r.Salvage.Problem == nil:

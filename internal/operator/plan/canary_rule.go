@@ -96,20 +96,32 @@ func (w *planner) chooseCanaries() {
 		*canaries = state.Canaries{Spec: hash, Members: canaries.Members, Rescued: canaries.Rescued, Since: c.Now}
 	}
 	withSpec, withProven := startFailures(c)
-	switch l := c.Learner(); {
-	case c.Hibernated():
-		w.setCanaries(nil, false)
+	switch {
 	case len(withSpec) > 0:
 		w.withdrawCanaries(withSpec)
+	case c.Hibernated():
+		w.setCanaries(nil, false)
 	case len(withProven) > 0 && specValid(c):
 		w.rescue(withProven)
 	case restoresOtherMinor(c):
 		w.setCanaries(append(slices.Clone(canaries.Members), state.NewCluster), true)
 	case rolloutHeld(c) && !canaries.Rescued:
 		w.setCanaries(names(membersThat(c, func(m state.Member) bool { return m.Pod != nil && tryingSpec(c, m) })), false)
-	case l != nil && l.Pod == nil && !rolloutHeld(c) && otherCanary(c, *l) == "" && !canaries.Has(l.Name):
-		w.setCanaries([]string{l.Name}, false)
+	case !rolloutHeld(c) && startingCanary(c) != "":
+		w.setCanaries([]string{startingCanary(c)}, false)
 	}
+}
+
+// startingCanary names a member that tries the spec with the Pod that it is about to get: a learner, or a voter while
+// the nodes have no room for a resize in place. It is empty if there is none.
+func startingCanary(c *state.Cluster) string {
+	noRoom := slices.ContainsFunc(c.Pods(), func(p state.Pod) bool { return p.Resize.Harmless })
+	for _, m := range c.Members {
+		if m.Pod == nil && (m.Learner || noRoom && !otherVoterDown(c, m.Name)) && otherCanary(c, m) == "" {
+			return m.Name
+		}
+	}
+	return ""
 }
 
 // restoresOtherMinor reports whether a restore has yet to try another minor version, which its backup may need.
@@ -159,7 +171,8 @@ func (w *planner) rescue(failures []startFailure) {
 	canaries := w.c.Latch.Canaries
 	members := slices.Clone(canaries.Members)
 	for _, f := range failures {
-		if canaries.Failure == nil || !f.ownData && w.hadItsTurn(f) {
+		mayHelp := f.problem.Reason != reasons.Unschedulable.Reason || podSettingsEdited(w.c)
+		if canaries.Failure == nil && mayHelp || !f.ownData && w.hadItsTurn(f) {
 			members = append(members, f.name)
 		}
 	}

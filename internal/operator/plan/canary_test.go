@@ -2,10 +2,15 @@ package plan_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
@@ -18,16 +23,7 @@ func mistyped(size int) *statetest.Builder {
 	flag := func(s *v1alpha1.EtcdClusterSpec) {
 		s.Etcd, s.MinReadySeconds = &v1alpha1.EtcdOptions{ExtraArgs: []v1alpha1.ExtraArg{{Name: "typo", Value: "1"}}}, new(int32(10))
 	}
-	proven := member.SpecTemplate(statetest.Formed(size).Build())
-	b := statetest.Formed(size).Replicas(size).Spec(flag)
-	for slot := range size {
-		b.Template(func(s *v1alpha1.EtcdClusterSpec) { s.Etcd = nil }, slot)
-	}
-	return b.Template(flag, 2).With(func(c *state.Cluster) {
-		c.Latch.Template, c.Latch.Canaries = proven, state.Canaries{
-			Spec: member.TemplateHash(member.SpecTemplate(c)), Members: []string{"demo-2"}, Since: c.Now.Add(-time.Hour),
-		}
-	})
+	return withCanaries(size, func(s *v1alpha1.EtcdClusterSpec) { s.Etcd = nil }, flag, 2)
 }
 
 func TestCanary_OnlyOneGetsTheSpec(t *testing.T) {
@@ -74,5 +70,78 @@ func TestCanary_StalledClusterOfAnEarlierRelease(t *testing.T) {
 	record, _ := ensureLike(d, steps.RecordTemplate{}).(steps.RecordTemplate)
 	if d.Step != nil || record.Template != want || !slices.Equal(record.Canaries.Members, []string{"demo-2"}) {
 		t.Errorf("the step is %v and the record %#v, want no step, the healthy Pods' template, and demo-2", d.Step, record)
+	}
+}
+
+// withCanaries has run with the former spec. The edit has reached these slots, which became canaries an hour ago.
+func withCanaries(size int, former, edit func(*v1alpha1.EtcdClusterSpec), slots ...int) *statetest.Builder {
+	proven := member.SpecTemplate(statetest.Formed(size).Spec(former).Build())
+	b := statetest.Formed(size).Replicas(size).Spec(edit)
+	for slot := range size {
+		b.Template(former, slot)
+	}
+	return b.Template(edit, slots...).With(func(c *state.Cluster) {
+		c.Latch.Template = proven
+		c.Latch.Canaries = state.Canaries{Spec: member.TemplateHash(member.SpecTemplate(c)), Since: c.Now.Add(-time.Hour), Rescued: len(slots) > 1}
+		for _, slot := range slots {
+			c.Latch.Canaries.Members = append(c.Latch.Canaries.Members, memberAt(slot))
+		}
+	})
+}
+
+func memoryOf(limit string) func(*v1alpha1.EtcdClusterSpec) {
+	return func(s *v1alpha1.EtcdClusterSpec) {
+		s.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{Resources: &corev1.ResourceRequirements{
+			Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse(limit)},
+		}}}
+	}
+}
+
+func TestCanary_Chosen(t *testing.T) {
+	at := func(v string) func(*v1alpha1.EtcdClusterSpec) {
+		return func(s *v1alpha1.EtcdClusterSpec) { s.Version = &v }
+	}
+	all := func(b *statetest.Builder, cause *reasons.Cause, age time.Duration) *statetest.Builder {
+		for slot := range b.Build().Members {
+			b.Crash(slot).With(func(c *state.Cluster) {
+				p := c.Members[slot].Pod
+				p.Problem, p.Created, p.LastExit = new(cause.Problem()), c.Now.Add(-age), &state.Exit{Code: 137, OOMKilled: true}
+			})
+		}
+		return b.Unlisted()
+	}
+	deferred := func(m *state.Member) { m.Pod.Resize = state.Resize{Pending: "Deferred", Harmless: true} }
+	small, large, oom := memoryOf("1Gi"), memoryOf("4Gi"), reasons.OutOfMemory
+	for name, c := range map[string]struct {
+		cluster *statetest.Builder
+		want    string
+	}{
+		"an evicted member while a resize has no room": {withCanaries(3, small, large, 2).Member(2, deferred).NoPod(1), "demo-1"},
+		"no version helps a pending Pod":               {all(withCanaries(3, at("3.6.16"), at("3.6.71")), reasons.NoRoom, time.Minute), ""},
+		"less memory may":                              {all(withCanaries(3, large, small), reasons.NoRoom, time.Minute), "demo-0 demo-1 demo-2"},
+		"more memory is not taken back":                {all(withCanaries(3, small, large, 0, 1, 2), oom, time.Hour), "demo-0 demo-1 demo-2"},
+		"less is":                                      {all(withCanaries(3, large, small, 0, 1, 2), oom, time.Hour), ""},
+		"the only member is not downgraded":            {all(withCanaries(1, at("3.6.16"), at("3.7.3"), 0).RunVersion("3.7.3", 0), oom, time.Hour), "demo-0"},
+		"but gets its former patch release":            {all(withCanaries(1, at("3.6.16"), at("3.6.71"), 0).RunVersion("3.6.71", 0), oom, time.Hour), ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			observed := c.cluster.Build()
+			got := observed.Latch.Canaries
+			if record, changes := ensureLike(plan.Next(observed), steps.RecordTemplate{}).(steps.RecordTemplate); changes {
+				got = record.Canaries
+			}
+			if strings.Join(got.Members, " ") != c.want {
+				t.Errorf("the canaries are %q, want %q", got.Members, c.want)
+			}
+		})
+	}
+}
+
+func TestCanary_GetsANewPodAfterAnInfeasibleResize(t *testing.T) {
+	d := plan.Next(withCanaries(3, memoryOf("1Gi"), memoryOf("4Gi"), 1).PDB(3).Member(1, func(m *state.Member) {
+		m.Pod.Resize = state.Resize{Pending: "Infeasible", Infeasible: true, Room: true}
+	}).Build())
+	if step, _ := d.Step.(steps.DeletePod); step.Name != "demo-1" {
+		t.Errorf("the step is %v, and the problems are %q", d.Step, heard(d.Problems))
 	}
 }

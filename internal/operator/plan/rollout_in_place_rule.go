@@ -79,7 +79,7 @@ func (w *planner) resizePod(m state.Member) {
 	case w.forbidden&membership != 0:
 	case w.makeCanary(m, activity):
 		w.propose(membership, resizeStep(rolloutTarget(w.c, m), m), activity, "spec.podTemplate.spec.resources changed")
-	default:
+	case otherCanary(w.c, m) == "": // else that one may need a new Pod first
 		w.report(reasons.Wait(activity, "CPU and memory of "+m.Name+" will be resized").Of(m.Name).Blocking(membership))
 	}
 }

@@ -86,7 +86,7 @@ func nextToChange(c *state.Cluster) (next state.Member, changing []state.Member)
 }
 
 // turn orders members for a change: unhealthy ones first, then those that would reject a restarted peer or cannot be
-// dialed, then those that must be replaced, then from the highest slot down, with the leader last.
+// dialed, then those that must be replaced, then the canary, then from the highest slot down, with the leader last.
 func turn(c *state.Cluster, a, b state.Member) int {
 	return cmp.Or(
 		cmp.Compare(rank(a.Health == state.Healthy), rank(b.Health == state.Healthy)),
@@ -94,6 +94,7 @@ func turn(c *state.Cluster, a, b state.Member) int {
 		cmp.Compare(rank(!undialable(a)), rank(!undialable(b))),
 		cmp.Compare(rank(!strandsClients(a)), rank(!strandsClients(b))),
 		cmp.Compare(repairNeed(c, b).how, repairNeed(c, a).how),
+		cmp.Compare(rank(tryingSpec(c, b)), rank(tryingSpec(c, a))),
 		leaderLast(c, a, b),
 	)
 }
