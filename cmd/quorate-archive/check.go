@@ -36,6 +36,9 @@ func (p place) check(ctx context.Context, target archive.Target) error {
 func checkTarget(ctx context.Context, storage store.Store, target archive.Target) (contents.Check, error) {
 	for {
 		point, err := archive.Find(ctx, storage, target)
+		if err == nil {
+			err = point.CheckKeys(ctx, storage)
+		}
 		unavailable, _ := errors.AsType[*archive.Unavailable](err)
 		switch {
 		case err == nil:

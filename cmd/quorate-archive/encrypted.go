@@ -15,11 +15,8 @@ import (
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
-// Data encrypted by age begins with ageMagic, and data compressed by zstd begins with zstdMagic.
-const (
-	ageMagic  = "age-encryption.org/"
-	zstdMagic = "\x28\xb5\x2f\xfd"
-)
+// ageMagic begins data that age has encrypted.
+const ageMagic = "age-encryption.org/"
 
 // encrypted is a store whose data cannot be read without the identity. Names and descriptions are not encrypted.
 type encrypted struct {
@@ -29,7 +26,7 @@ type encrypted struct {
 
 func encrypt(storage store.Store, path string) (store.Store, error) {
 	if _, err := os.Stat(path); err != nil {
-		return nil, fmt.Errorf("read the identity of the archive: %w", err)
+		return nil, fmt.Errorf("%w: %w", archive.ErrInvalidKey, err)
 	}
 	e := encrypted{Store: storage, identities: &current[[]age.Identity]{
 		read: func() map[string]string {
@@ -50,7 +47,7 @@ func parseIdentities(content string) ([]age.Identity, error) {
 	}
 	identities, err := age.ParseIdentities(strings.NewReader(strings.Join(lines, "\n")))
 	if err != nil {
-		return nil, fmt.Errorf("the Secret with the identity of the archive: %w", err)
+		return nil, fmt.Errorf("%w: %w", archive.ErrInvalidKey, err)
 	}
 	return identities, nil
 }
@@ -100,13 +97,17 @@ func (e encrypted) Open(ctx context.Context, name string) (io.ReadCloser, error)
 	if err != nil {
 		return nil, err
 	}
+	return e.openWith(ctx, name, identities...)
+}
+
+func (e encrypted) openWith(ctx context.Context, name string, identities ...age.Identity) (io.ReadCloser, error) {
 	object, err := e.Store.Open(ctx, name)
 	if err != nil || !hidden(name) {
 		return object, err
 	}
 	d := &decrypted{ReadCloser: object, name: name}
 	content := bufio.NewReader(source{d})
-	if begin, _ := content.Peek(len(zstdMagic)); string(begin) == zstdMagic { // the next read returns the error
+	if begin, _ := content.Peek(4); archive.IsCompressed(begin) { // the next read returns the error
 		d.content = content // the archive began without encryption
 		return d, nil
 	}
@@ -115,12 +116,46 @@ func (e encrypted) Open(ctx context.Context, name string) (io.ReadCloser, error)
 		return d, nil
 	}
 	if _, is := errors.AsType[*age.NoIdentityMatchError](err); is {
-		err = archive.Refuse(fmt.Errorf("%s was encrypted for a different identity: set encryption.identitySecret to the "+
-			"one that the archive was created with", name))
+		err = fmt.Errorf("%w: %s was encrypted for a different identity. Add that identity to the Secret in "+
+			"encryption.identitySecret, on its own line, and keep the others", archive.ErrNoKey, name)
 	} else {
 		err = d.explain(err)
 	}
 	return nil, errors.Join(err, object.Close())
+}
+
+// keyVersion returns the function for archiver.Options.KeyVersion.
+func keyVersion(storage store.Store) func() int {
+	if e, is := storage.(encrypted); is {
+		return e.identities.version
+	}
+	return nil
+}
+
+// keysOf returns the IDs of the current keys that decrypt an object; none if the store is not encrypted.
+func keysOf(ctx context.Context, storage store.Store, name string) ([]string, error) {
+	e, is := storage.(encrypted)
+	if !is {
+		return nil, nil
+	}
+	identities, err := e.identities.get()
+	if err != nil {
+		return nil, err
+	}
+	var ids []string
+	for _, identity := range identities {
+		switch object, err := e.openWith(ctx, name, identity); {
+		case err == nil:
+			_ = object.Close() // the rest is not wanted
+			ids = append(ids, archive.KeyIDs(fmt.Sprint(identity))...)
+		case !errors.Is(err, archive.ErrNoKey):
+			return nil, err
+		}
+	}
+	if len(ids) == 0 {
+		return nil, fmt.Errorf("%w: it was replaced while %s was stored", archive.ErrNoKey, name)
+	}
+	return ids, nil
 }
 
 // decrypted is the content of an object. It distinguishes a failed download from data that was altered.
@@ -169,8 +204,8 @@ func (u unencrypted) Open(ctx context.Context, name string) (io.ReadCloser, erro
 	}
 	content := bufio.NewReader(object)
 	if begin, _ := content.Peek(len(ageMagic)); string(begin) == ageMagic { // the next read returns the error
-		return nil, errors.Join(archive.Refuse(errors.New("the archive is encrypted: set encryption.identitySecret, next "+
-			"to destination (without the operator: --identity=FILE)")), object.Close())
+		return nil, errors.Join(fmt.Errorf("%w: the archive is encrypted: set encryption.identitySecret, next to "+
+			"destination (without the operator: --identity=FILE)", archive.ErrNoKey), object.Close())
 	}
 	return struct {
 		io.Reader

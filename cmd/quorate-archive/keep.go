@@ -1,10 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"os"
 	"strings"
 	"time"
@@ -15,18 +17,22 @@ import (
 
 // keeper maintains an archive without contacting the cluster.
 type keeper struct {
-	work     string
-	window   time.Duration
-	owner    string
-	kept     []string
-	programs archive.Programs
+	work   string
+	window time.Duration
+	owner  string
+	kept   []string
+	log    io.Writer
+	// test returns the restore test for a working directory.
+	test func(work string) archive.RestoreTest
 }
 
 func (k *keeper) flags(fs *flag.FlagSet) {
-	k.programs = archive.Programs{Etcd: "etcd", Etcdutl: "etcdutl"}
+	k.log = os.Stderr
+	programs := archive.Programs{Etcd: "etcd", Etcdutl: "etcdutl"}
+	k.test = func(work string) archive.RestoreTest { return programs.RestoreTest(work) } // with the parsed port
 	fs.StringVar(&k.work, "work", os.TempDir(), "working directory with space for three copies of the database")
 	fs.DurationVar(&k.window, "window", 720*time.Hour, "retention window for point-in-time restores")
-	fs.IntVar(&k.programs.FirstPort, "first-port", 2379, "first of three ports on the loopback interface")
+	fs.IntVar(&programs.FirstPort, "first-port", 2379, "first of three ports on the loopback interface")
 	fs.StringVar(&k.owner, "owner", "", "UID of the EtcdArchive. The copies of its deleted EtcdBackups are released")
 	fs.Func("kept", "UIDs of the existing EtcdBackups, comma-separated", func(s string) error {
 		k.kept = strings.Split(s, ",")
@@ -56,11 +62,18 @@ func (k *keeper) keep(ctx context.Context, storage store.Store) error {
 	if err != nil {
 		return err
 	}
-	var failed []error
+	var failed, locked []error
 	for _, l := range lineages {
-		if err := k.lineage(ctx, store.Within(storage, l.ID)); err != nil {
+		if err := k.lineage(ctx, store.Within(storage, l.ID)); errors.Is(err, archive.ErrNoKey) {
+			fmt.Fprintf(k.log, "lineage %s: %v\n", l.ID, err)
+			locked = append(locked, err)
+		} else if err != nil {
 			failed = append(failed, fmt.Errorf("lineage %s: %w", l.ID, err))
 		}
+	}
+	// A history whose key is lost must not fail every later run, but a run that could test nothing has not passed.
+	if len(locked) > 0 && len(locked) == len(lineages) {
+		return locked[0]
 	}
 	return errors.Join(failed...)
 }
@@ -70,9 +83,12 @@ func (k *keeper) lineage(ctx context.Context, storage store.Store) error {
 	if err != nil {
 		return err
 	}
-	proof, err := archive.Advance(ctx, storage, k.work, k.programs.RestoreTest(k.work))
-	if err != nil && !errors.Is(err, archive.ErrNothingNew) {
-		return err
+	proof, untested := archive.Advance(ctx, storage, k.work, k.test(k.work))
+	if errors.Is(untested, archive.ErrNothingNew) {
+		untested = nil
+	}
+	if untested != nil && !errors.Is(untested, archive.ErrNoKey) {
+		return untested
 	}
 	if k.owner != "" {
 		if err := archive.Release(ctx, storage, k.owner, k.kept, time.Now()); err != nil {
@@ -80,13 +96,13 @@ func (k *keeper) lineage(ctx context.Context, storage store.Store) error {
 		}
 	}
 	expired, err := archive.Expire(ctx, storage, time.Now(), k.window)
-	if err != nil {
+	if err = cmp.Or(err, untested); err != nil {
 		return err
 	}
 	tried := "nothing was written since the last restore test"
 	if proof.Full != "" {
 		tried = fmt.Sprintf("revision %d with %d keys was restored in etcd %s", proof.Revision, proof.Keys, proof.Etcd)
 	}
-	fmt.Fprintf(os.Stderr, "%d segments merged, %s, %d objects deleted\n", merged, tried, expired)
+	fmt.Fprintf(k.log, "%d segments merged, %s, %d objects deleted\n", merged, tried, expired)
 	return nil
 }

@@ -37,12 +37,15 @@ type current[C any] struct {
 	mu     sync.Mutex
 	of     map[string]string
 	client C
+	// seen are the last values, valid or not, and changes counts them.
+	seen    map[string]string
+	changes int
 }
 
 func (c *current[C]) get() (C, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	values := c.read()
+	values := c.readAndCount()
 	if c.of != nil && maps.Equal(c.of, values) {
 		return c.client, nil
 	}
@@ -51,4 +54,20 @@ func (c *current[C]) get() (C, error) {
 		c.client, c.of = client, values
 	}
 	return client, err
+}
+
+func (c *current[C]) readAndCount() map[string]string {
+	if values := c.read(); !maps.Equal(c.seen, values) {
+		c.seen = values
+		c.changes++
+	}
+	return c.seen
+}
+
+// version returns a number that grows whenever the values change.
+func (c *current[C]) version() int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.readAndCount()
+	return c.changes
 }

@@ -18,6 +18,8 @@ const (
 	surveyTime     = 15 * time.Minute
 	// surveyWait is how long a response waits for the listing. The operator waits for 5 s.
 	surveyWait = 3 * time.Second
+	// refreshInterval is how often the archiver checks by itself whether a listing is due.
+	refreshInterval = 30 * time.Second
 )
 
 // reporter serves the archiver's progress and the contents of the store.
@@ -25,14 +27,19 @@ type reporter struct {
 	state func() archive.State
 	// survey lists the current lineage. It reports whether to list it again soon.
 	survey func(context.Context) (found archive.Report, again bool, err error)
+	// changes returns a number that grows whenever the last listing is outdated.
+	changes func() int64
 
 	mu sync.Mutex
 	// found is what was last listed, in the lineage of, from asked on.
 	found archive.Report
 	of    string
 	asked time.Time
-	// failed is why the last listing found nothing.
-	failed error
+	// changed is the result of changes at that time.
+	changed int64
+	// failed is why the last listing found nothing, and failures counts such listings in a row.
+	failed   error
+	failures int
 	// listing is closed when the current listing finishes; nil if none is running.
 	listing chan struct{}
 }
@@ -63,8 +70,20 @@ func (r *reporter) report(ctx context.Context, after time.Time) archive.Report {
 	if state.Problem == "" && r.failed != nil && !errors.Is(r.failed, fs.ErrNotExist) {
 		state.Problem, state.Fault = r.failed.Error(), archive.FaultOf(r.failed)
 	}
-	report.State = state
+	report.State, report.Unreadable = state, r.failures > 1 && state.Problem != ""
 	return report
+}
+
+// refreshAlways keeps repairs going while no operator asks for reports.
+func (r *reporter) refreshAlways(ctx context.Context) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(refreshInterval):
+			r.refresh(ctx, r.state().Lineage, time.Time{})
+		}
+	}
 }
 
 // refresh lists the lineage if the last result is stale, one listing at a time. The channel is closed once no newer
@@ -78,7 +97,7 @@ func (r *reporter) refresh(ctx context.Context, lineage string, after time.Time)
 	done := make(chan struct{})
 	// Times of Kubernetes have whole seconds.
 	known := r.of == lineage && !r.found.From.IsZero() && time.Since(r.asked) <= surveyInterval &&
-		after.Before(r.asked.Truncate(time.Second))
+		after.Before(r.asked.Truncate(time.Second)) && r.changed == r.changes() && r.failed == nil
 	if lineage == "" || known {
 		close(done)
 		return done
@@ -94,13 +113,15 @@ func (r *reporter) refresh(ctx context.Context, lineage string, after time.Time)
 func (r *reporter) list(ctx context.Context, lineage string) {
 	ctx, cancel := context.WithTimeout(ctx, surveyTime)
 	defer cancel()
-	began := time.Now()
+	began, changed := time.Now(), r.changes()
 	found, again, err := r.survey(ctx)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.listing, r.failed = nil, err; err != nil {
+		r.failures++
 		return
 	}
+	r.changed, r.failures = changed, 0
 	if r.found, r.asked, r.of = found, began, lineage; again {
 		r.asked = time.Time{}
 	}

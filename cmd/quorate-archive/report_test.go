@@ -33,7 +33,7 @@ func TestReporter_AnswersDuringSlowListing(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		storage := &slowStore{takes: 40 * time.Second}
-		r := &reporter{survey: storage.survey, state: func() archive.State { return archive.State{Lineage: "l", Revision: 7} }}
+		r := &reporter{changes: func() int64 { return 0 }, survey: storage.survey, state: func() archive.State { return archive.State{Lineage: "l", Revision: 7} }}
 		for asked := range 4 {
 			began := time.Now()
 			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
@@ -57,7 +57,7 @@ func TestReporter_ListsAgainWhenStorageMayHaveChanged(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		storage, lineage := &slowStore{takes: time.Second}, "l"
-		r := &reporter{survey: storage.survey, state: func() archive.State { return archive.State{Lineage: lineage} }}
+		r := &reporter{changes: func() int64 { return 0 }, survey: storage.survey, state: func() archive.State { return archive.State{Lineage: lineage} }}
 		began := time.Now()
 		for _, step := range []struct {
 			what     string

@@ -13,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/archiver"
+	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
@@ -41,7 +42,6 @@ func run(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	o.Store = archive.Remember(storage)
 	if o.Client, err = to.connect(); err != nil {
 		return err
 	}
@@ -50,13 +50,23 @@ func run(ctx context.Context, args []string) error {
 	if *member != "" {
 		o.Metrics, o.Members = nil, &archiver.Members{Seeds: o.Client.Endpoints(), Endpoint: *member, Metrics: *metrics}
 	}
-	a, err := archiver.New(o)
+	a, r, err := newArchiver(o, storage)
 	if err != nil {
 		return err
 	}
 	served := make(chan error, 1)
-	go func() { served <- serve(ctx, *listen, &reporter{state: a.State, survey: a.Survey}) }()
+	go func() { served <- serve(ctx, *listen, r) }()
+	go r.refreshAlways(ctx)
 	return errors.Join(a.Run(ctx), <-served)
+}
+
+func newArchiver(o archiver.Options, storage store.Store) (*archiver.Archiver, *reporter, error) {
+	o.Store, o.KeyVersion = archive.Remember(storage), keyVersion(storage)
+	a, err := archiver.New(o)
+	if err != nil {
+		return nil, nil, err
+	}
+	return a, &reporter{state: a.State, survey: a.Survey, changes: a.Changes}, nil
 }
 
 func supersedesFlag(fs *flag.FlagSet, lineages *[]string) {

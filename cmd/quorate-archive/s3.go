@@ -197,7 +197,7 @@ func (b *bucket) List(ctx context.Context, prefix string) ([]store.Object, error
 		}
 		found = append(found, store.Object{Name: o.Key, Size: o.Size})
 	}
-	return found, nil
+	return found, b.explain(ctx.Err()) // between two pages, the client ends a canceled listing without an error
 }
 
 // Delete removes an object.

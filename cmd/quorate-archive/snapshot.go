@@ -6,8 +6,9 @@ import (
 	"flag"
 	"fmt"
 	"log/slog"
-	"os"
 	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/archiver"
@@ -33,14 +34,15 @@ func snapshot(ctx context.Context, args []string) error {
 	if err := fs.Parse(args); err != nil {
 		return fmt.Errorf("flags: %w", err)
 	}
-	storage, err := at.open()
+	opened, err := at.open()
 	if err != nil {
 		return err
 	}
-	storage, point.Owner = archive.Remember(storage), k.owner
+	storage := archive.Remember(opened)
+	point.Owner = k.owner
 	taken, err := archive.Recall(ctx, storage, point) // an earlier attempt may not have reported it
 	if err == nil && taken == nil {
-		taken, err = take(ctx, storage, to, k, point, *schedule)
+		taken, err = take(ctx, storage, to.connect, k, point, *schedule)
 	}
 	if err != nil {
 		return err
@@ -58,26 +60,30 @@ func snapshot(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
+	if made.KeyIDs, err = keysOf(ctx, opened, taken.Lineage.ID+"/"+taken.Full.Name()); err != nil {
+		return err
+	}
 	made.Rivalry = rivalry
 	return errors.Join(failed, salvage.WriteReport(made))
 }
 
 func take(
-	ctx context.Context, storage store.Store, to members, k keeper, point archive.Named, schedule bool,
+	ctx context.Context, storage store.Store, connect func() (*clientv3.Client, error), k keeper, point archive.Named,
+	schedule bool,
 ) (*archive.Taken, error) {
-	client, err := to.connect()
+	client, err := connect()
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = client.Close() }() // the process is exiting
 	taken, err := archiver.Take(ctx, archiver.Options{
-		Client: client, Store: storage, Work: k.work, Log: slog.New(slog.NewTextHandler(os.Stderr, nil)),
+		Client: client, Store: storage, Work: k.work, Log: slog.New(slog.NewTextHandler(k.log, nil)),
 	}, schedule)
 	if err != nil {
 		return nil, err
 	}
 	storage = store.Within(storage, taken.Lineage.ID)
-	if _, err := archive.Prove(ctx, storage, taken.Full, k.work, k.programs.RestoreTest(k.work)); err != nil {
+	if _, err := archive.Prove(ctx, storage, taken.Full, k.work, k.test(k.work)); err != nil {
 		return nil, err
 	}
 	if point.Name != "" {

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
@@ -28,6 +30,8 @@ type Full struct {
 	// Folded reports whether the copy was built from an earlier copy and the log. It then has one record per key.
 	Folded bool      `json:"folded,omitempty"`
 	Taken  time.Time `json:"taken"`
+	// SourceTaken is when etcd sent the copy that a folded one goes back to. Earlier releases do not record it.
+	SourceTaken time.Time `json:"sourceTaken,omitzero"`
 	// Origin is the record that a restore or a recovery left in the database.
 	Origin salvage.Origin `json:"origin,omitzero"`
 }
@@ -52,7 +56,11 @@ type Catalogue struct {
 	Unread []*Damaged
 	// Marked are the names of objects that a reader found damaged.
 	Marked []string
+	// Locked are the names of objects that the reader has no key for, as far as that was checked.
+	Locked []string
 
+	// described are the descriptions of all copies, usable or not, in the order of Fulls.
+	described []Full
 	// heads are names of which only the newest is needed.
 	heads []string
 	// writers are the marks of archivers, oldest first. Only the newest is needed.
@@ -63,8 +71,8 @@ type Catalogue struct {
 	undescribed bool
 }
 
-// ReadCatalogue lists the objects of a lineage.
-func ReadCatalogue(ctx context.Context, storage store.Store) (Catalogue, error) {
+// listOnce builds a catalog from a single listing, which can be inconsistent.
+func listOnce(ctx context.Context, storage store.Store) (Catalogue, error) {
 	c := Catalogue{undescribed: true}
 	objects, err := storage.List(ctx, "")
 	if err != nil {
@@ -157,7 +165,7 @@ func (c *Catalogue) nameUndescribed(objects []store.Object) {
 		}
 		copies = append(copies, f)
 	}
-	c.Fulls = copies
+	c.Fulls, c.described = copies, c.Fulls
 }
 
 // sort puts everything in the order documented on the fields.
@@ -170,9 +178,12 @@ func (c *Catalogue) sort() {
 		_, other, _ := parseMark(headDir, b)
 		return one.Compare(other)
 	})
-	slices.SortStableFunc(c.Fulls, func(a, b Full) int {
-		return cmp.Or(cmp.Compare(a.Revision, b.Revision), a.Taken.Compare(b.Taken))
-	})
+	for _, copies := range [][]Full{c.Fulls, c.described} {
+		slices.SortStableFunc(copies, func(a, b Full) int {
+			return cmp.Or(cmp.Compare(a.Revision, b.Revision), cmp.Compare(a.Authentication, b.Authentication),
+				a.Taken.Compare(b.Taken))
+		})
+	}
 	slices.SortStableFunc(c.Segments, func(a, b Segment) int {
 		return cmp.Or(cmp.Compare(a.First, b.First), cmp.Compare(a.Last, b.Last))
 	})
@@ -184,21 +195,20 @@ func (c *Catalogue) reached(revision int64, at time.Time) {
 	}
 }
 
-// without returns the catalog as if an object did not exist.
-func (c Catalogue) without(object string) Catalogue {
-	c.Fulls = slices.DeleteFunc(slices.Clone(c.Fulls), func(f Full) bool { return f.Name() == object })
-	c.Segments = slices.DeleteFunc(slices.Clone(c.Segments), func(s Segment) bool { return s.Name() == object })
+// without returns the catalog as if some objects did not exist.
+func (c Catalogue) without(objects ...string) Catalogue {
+	if len(objects) == 0 {
+		return c
+	}
+	gone := sets.New(objects...)
+	c.Fulls = slices.DeleteFunc(slices.Clone(c.Fulls), func(f Full) bool { return gone.Has(f.Name()) })
+	c.Segments = slices.DeleteFunc(slices.Clone(c.Segments), func(s Segment) bool { return gone.Has(s.Name()) })
 	return c
 }
 
 // Sound returns the catalog without the objects that a reader found damaged. A restore still tries those objects,
 // because they may have been replaced.
-func (c Catalogue) Sound() Catalogue {
-	for _, name := range c.Marked {
-		c = c.without(name)
-	}
-	return c
-}
+func (c Catalogue) Sound() Catalogue { return c.without(c.Marked...) }
 
 // newest returns the last revision in any object name, and the latest time at which anything was known.
 func (c Catalogue) newest() (revision int64, at time.Time) {

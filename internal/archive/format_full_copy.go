@@ -170,6 +170,9 @@ func (f Full) compare(path string) error {
 		return err
 	}
 	if f.Size == 0 { // its description is lost
+		if has.Authentication < f.Authentication {
+			return errors.New("it has no description, and its users and roles are outdated")
+		}
 		f.Compacted, f.Authentication = has.Compacted, has.Authentication
 	}
 	if has.Revision != f.Revision || has.Compacted != f.Compacted || has.Authentication != f.Authentication {

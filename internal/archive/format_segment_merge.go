@@ -29,13 +29,23 @@ func mergeAll(ctx context.Context, storage store.Store, before time.Time) (merge
 	if err != nil {
 		return 0, err
 	}
-	for _, group := range c.Sound().mergeable(before) {
-		if err := merge(ctx, storage, group); errors.Is(err, store.ErrKept) {
+	for groups := c.Sound().mergeable(before); len(groups) > 0; groups = groups[1:] {
+		switch err := merge(ctx, storage, groups[0]); {
+		case errors.Is(err, store.ErrKept):
 			return merged, nil // the small ones cannot be deleted, so merging gains nothing
-		} else if err != nil {
+		case errors.Is(err, ErrNoKey): // locked segments stay as they are until they expire
+			locked, err := KeyChecks{}.locked(ctx, storage, namesOf(groups[0]))
+			if err != nil {
+				return merged, err
+			}
+			if len(locked) > 0 {
+				groups = append(groups, Catalogue{Segments: groups[0]}.without(locked...).mergeable(before)...)
+			}
+		case err != nil:
 			return merged, err
+		default:
+			merged += len(groups[0])
 		}
-		merged += len(group)
 	}
 	return merged, nil
 }
@@ -98,4 +108,18 @@ func merge(ctx context.Context, storage store.Store, group []Segment) error {
 		}
 	}
 	return nil
+}
+
+// ReadSegmentOrMerged passes on the revisions of a segment that was listed or stored a while ago, wherever they are by
+// now. It passes on none if they have expired or cannot be read.
+func ReadSegmentOrMerged(ctx context.Context, storage store.Store, s Segment, each func(Revision) error) error {
+	wanted := Path{Full: Full{Revision: s.First - 1}, Revision: s.Last}
+	return Catalogue{Segments: []Segment{s}}.readAround(ctx, storage, func(c Catalogue) error {
+		for _, holder := range c.Segments {
+			if holder.First <= s.First && s.Last <= holder.Last {
+				return ReadSegment(ctx, storage, holder, Visitor{Revision: wanted.within(0, each)})
+			}
+		}
+		return nil
+	})
 }

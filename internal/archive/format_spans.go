@@ -65,6 +65,8 @@ func (c Catalogue) holes(spans []Span) []Hole {
 			from = c.Segments[0].From
 		}
 		holes = append(holes, Hole{From: from, To: at, First: before.Last + 1, Last: newest, Open: true})
+	} else if source := c.sourceAt(newest); len(spans) > 0 && !c.restores(newest) { // its users are lost
+		holes = append(holes, Hole{From: source.Taken, To: at, First: source.Revision, Last: newest, Open: true})
 	}
 	return holes
 }

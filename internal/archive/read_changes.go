@@ -3,11 +3,11 @@ package archive
 import (
 	"bytes"
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/quorate/quorate/internal/archive/query"
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // log describes the log of a history, from the names of its objects.
@@ -56,15 +56,26 @@ func (a answer) readLog(ctx context.Context, send func(r Revision, unsure []Stre
 	if err != nil {
 		return err
 	}
-	chain, last := h.Sound().after(a.Span.First - 1)
+	return h.readAround(ctx, h.storage, func(c Catalogue) error {
+		return a.readSpan(ctx, h.storage, c.Sound(), func(r Revision, unsure []Stretch) error {
+			a.Span.First = r.Number + 1 // another attempt sends nothing twice
+			return send(r, unsure)
+		})
+	})
+}
+
+func (a answer) readSpan(
+	ctx context.Context, storage store.Store, c Catalogue, send func(Revision, []Stretch) error,
+) error {
+	chain, last := c.after(a.Span.First - 1)
 	if last < a.Span.Last {
-		return Refuse(fmt.Errorf("revision %d is missing from the store", last+1))
+		return &Unavailable{What: "the log", Why: missing(last+1, last+1), othersUnknown: true}
 	}
 	path := Path{
 		Full: Full{Revision: a.Span.First - 1}, Revision: a.Span.Last,
 		Segments: slices.DeleteFunc(chain, func(s Segment) bool { return s.First > a.Span.Last }),
 	}
-	early, stop := readAhead(ctx, meter(h.storage, segmentBytes(path.Segments), a.to), path.Segments)
+	early, stop := readAhead(ctx, meter(storage, segmentBytes(path.Segments), a.to), path.Segments)
 	defer stop()
 	for i, s := range path.Segments {
 		var unsure []Stretch

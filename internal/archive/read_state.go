@@ -30,7 +30,7 @@ func (a answer) state(ctx context.Context, work string) error {
 		return fmt.Errorf("create a working directory: %w", err)
 	}
 	defer func() { _ = os.RemoveAll(dir) }() // it only takes room
-	return p.tryPaths(func(path Path) error {
+	return p.tryPaths(ctx, h.storage, func(path Path) error {
 		full, err := h.storage.List(ctx, path.Full.Name())
 		if err != nil {
 			return err

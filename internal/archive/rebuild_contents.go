@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,11 +29,15 @@ func Contents(ctx context.Context, storage store.Store) (contents.Archive, error
 	defer cancel()
 	for i, l := range slices.Backward(lineages) { // the newest get the budget first
 		h, within := &a.Histories[i], store.Within(storage, l.ID)
-		if c, err := ReadCatalogue(ctx, within); err == nil {
+		c, err := ReadCatalogue(ctx, within)
+		if err == nil {
+			c, err = c.CheckCopies(ctx, within)
+		}
+		if err == nil {
 			read = slices.Insert(read, 0, history{Lineage: l, Catalogue: c})
-			*h = c.history()
-			h.Problem = c.tryNewest(ctx, within)
 			untimed, unchecked := c.untimed(limited, within)
+			*h = c.history()
+			h.Problem = cmp.Or(c.unlocked().tryNewest(ctx, within), c.describeLocked())
 			splitStretches(h, untimed)
 			h.Unchecked = unchecked.Truncate(time.Second)
 		} else {
@@ -59,16 +64,30 @@ func relate(listed []contents.History, read []history) {
 	}
 }
 
-// history is what a lineage holds.
+// describeLocked says what is left out for lack of a key; empty if nothing is.
+func (c Catalogue) describeLocked() string {
+	h := c.lockedRange()
+	if h == nil {
+		return ""
+	}
+	return fmt.Sprintf("Backups from %s to %s are encrypted with a missing key, and are not listed. To restore them, add "+
+		"that key to the Secret in encryption.identitySecret, on its own line", timeText(h.From), timeText(h.To))
+}
+
+// history is what can be restored from a lineage with the reader's keys.
 func (c Catalogue) history() contents.History {
-	h := contents.History{Bytes: c.Bytes}
+	h, all := contents.History{Bytes: c.Bytes}, c
+	c = c.unlocked()
+	locked := func(revision int64) bool { return len(c.Locked) > 0 && !c.restores(revision) && all.restores(revision) }
+	c.Moments = slices.DeleteFunc(slices.Clone(c.Moments), func(m Moment) bool { return locked(m.Revision) })
+	c.Points = slices.DeleteFunc(slices.Clone(c.Points), func(n Named) bool { return locked(n.Revision) })
 	for _, m := range c.Moments {
 		h.Snapshots = append(h.Snapshots, contents.State{Time: firstSecond(m.Time), Revision: m.Revision})
 	}
 	for _, n := range c.Points {
 		b := contents.Backup{Name: n.Name, State: contents.State{Time: firstSecond(n.Time), Revision: n.Revision}}
-		if i := c.full(n.Full); i >= 0 {
-			b.Bytes = c.Fulls[i].Size
+		if i := all.full(n.Full); i >= 0 {
+			b.Bytes = all.Fulls[i].Size
 		} else {
 			b.Gone = true
 		}
@@ -91,7 +110,7 @@ func (c Catalogue) history() contents.History {
 		}
 		h.Stretches = append(h.Stretches, next)
 	}
-	if behind := c.behind(spans); behind != nil {
+	if behind := all.behind(spans); behind != nil {
 		h.Holes = append(h.Holes, contents.Hole{Before: *h.Newest, Stored: behind})
 	}
 	return h

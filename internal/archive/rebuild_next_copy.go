@@ -56,17 +56,30 @@ func advance(ctx context.Context, storage store.Store, work string, test Restore
 	if err != nil {
 		return Proof{}, err
 	}
-	c = c.Sound()
-	if len(c.Fulls) == 0 {
+	if c, err = (KeyChecks{}).check(ctx, storage, c.Sound(), 0); err != nil {
+		return Proof{}, err
+	}
+	newest, found := c.Base()
+	switch {
+	case !found && len(c.Locked) > 0:
+		return Proof{}, fmt.Errorf("no restore test is possible: %w", ErrNoKey)
+	case !found:
 		return Proof{}, errors.New("the archive has no full copy yet")
 	}
-	path, expected, err := c.next(ctx, storage)
+	path, expected, err := c.unlocked().next(ctx, storage, newest)
 	if errors.Is(err, ErrNothingNew) {
-		return c.proveNewest(ctx, storage, work, test)
+		return proveOnce(ctx, storage, newest, work, test)
 	}
 	if err != nil {
 		return Proof{}, err
 	}
+	return c.storeNext(ctx, storage, path, expected, work, test)
+}
+
+// storeNext builds the copy at the end of a path, tests it, and stores it with its proof.
+func (c Catalogue) storeNext(
+	ctx context.Context, storage store.Store, path Path, expected *Hash, work string, test RestoreTest,
+) (Proof, error) {
 	base, out := filepath.Join(work, "full.db"), filepath.Join(work, "next.db")
 	if err := fetchFull(ctx, storage, path.Full, base, false); err != nil {
 		return Proof{}, err
@@ -82,7 +95,10 @@ func advance(ctx context.Context, storage store.Store, work string, test Restore
 	if next.Sum, err = checkSum(out); err != nil {
 		return Proof{}, err
 	}
-	next.Folded, next.Etcd, next.Taken = true, path.Full.Etcd, path.until()
+	if next, err = AvoidName(ctx, storage, next, out, c.Marked); err != nil {
+		return Proof{}, err
+	}
+	next.Folded, next.Etcd, next.Taken, next.SourceTaken = true, path.Full.Etcd, path.until(), path.Full.sourceTaken()
 	p := Proof{Full: next.Name(), Revision: next.Revision, Keys: folded.Keys, Hash: folded.Proven}
 	if test != nil {
 		if p.Etcd, err = test(ctx, out, next.Revision, folded.Keys); err != nil {
@@ -99,11 +115,8 @@ func advance(ctx context.Context, storage store.Store, work string, test Restore
 	return p, writeJSON(ctx, storage, p.name(), p)
 }
 
-// proveNewest proves the newest full copy, unless that was done: it came from a member, and nothing was written since.
-func (c Catalogue) proveNewest(
-	ctx context.Context, storage store.Store, work string, test RestoreTest,
-) (Proof, error) {
-	newest := c.Fulls[len(c.Fulls)-1]
+// proveOnce proves the newest full copy, unless that was done: it came from a member, and nothing was written since.
+func proveOnce(ctx context.Context, storage store.Store, newest Full, work string, test RestoreTest) (Proof, error) {
 	proofs, err := readProofs(ctx, storage)
 	if err != nil {
 		return Proof{}, err
@@ -123,8 +136,7 @@ func (w Path) until() time.Time {
 }
 
 // next is the path to the next full copy, and the hash that it has to have.
-func (c Catalogue) next(ctx context.Context, storage store.Store) (Path, *Hash, error) {
-	newest := c.Fulls[len(c.Fulls)-1]
+func (c Catalogue) next(ctx context.Context, storage store.Store, newest Full) (Path, *Hash, error) {
 	chain, last := c.after(newest.Revision)
 	if last == newest.Revision {
 		return Path{}, nil, ErrNothingNew

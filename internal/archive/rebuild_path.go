@@ -19,21 +19,31 @@ type Path struct {
 // To finds a path to a revision, starting from the newest earlier full copy that the log connects to it. Failing that,
 // a later copy may have the revision in its history. If there is no path, the error is Unavailable.
 func (c Catalogue) To(revision int64) (Path, error) {
+	source, outdated := c.sourceAt(revision), false
 	for _, f := range slices.Backward(c.Fulls) {
 		if f.Revision > revision {
 			continue
 		}
-		if chain, last := c.after(f.Revision); last >= revision {
+		switch chain, last := c.after(f.Revision); {
+		case last < revision:
+		case f.predates(source):
+			outdated = true
+		default:
+			f.Authentication = max(f.Authentication, source.Authentication) // what one without a description must have
 			segments := slices.DeleteFunc(chain, func(s Segment) bool { return s.First > revision })
 			return Path{Full: f, Segments: segments, Revision: revision}, nil
 		}
 	}
 	for _, f := range c.Fulls {
-		if f.holds(revision) {
+		if f.holds(revision) && !f.predates(source) {
 			return Path{Full: f, Revision: revision}, nil
 		}
 	}
-	return Path{}, c.unavailable(fmt.Sprintf("revision %d", revision), revision, revision)
+	what := fmt.Sprintf("revision %d", revision)
+	if outdated {
+		return Path{}, &Unavailable{What: what, Why: formerUsers(source), othersUnknown: true}
+	}
+	return Path{}, c.unavailable(what, revision, revision)
 }
 
 // first is the earliest revision of which the copy has the state. What a member sends has all since its last
@@ -76,6 +86,8 @@ type Unavailable struct {
 	What, Why string
 	// Before and After are the nearest states that can be restored. Each is nil if there is none.
 	Before, After *Moment
+
+	othersUnknown bool
 }
 
 func (u *Unavailable) Error() string {
@@ -85,6 +97,8 @@ func (u *Unavailable) Error() string {
 		after = Moment{Revision: u.After.Revision, Time: firstSecond(u.After.Time)}
 	}
 	switch {
+	case u.othersUnknown:
+		return text
 	case u.Before != nil && u.After != nil:
 		return fmt.Sprintf("%s. The nearest restorable states are %s before it and %s after it", text, u.Before, after)
 	case u.Before != nil:

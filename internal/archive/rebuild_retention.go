@@ -16,6 +16,9 @@ func Expire(ctx context.Context, storage store.Store, now time.Time, window time
 	if err != nil {
 		return 0, err
 	}
+	if c, err = c.CheckCopies(ctx, storage); err != nil {
+		return 0, err
+	}
 	proofs, err := readProofs(ctx, storage)
 	if err != nil {
 		return 0, err
@@ -88,11 +91,17 @@ func (c Catalogue) spared() []string {
 	return names
 }
 
-// firstNeeded is the newest proven copy before a time.
+// firstNeeded is the newest proven copy before a time that a restore would use. A locked copy counts only in a history
+// that ended before that time and has no other, which would otherwise never shrink.
 func (c Catalogue) firstNeeded(proofs []Proof, begin time.Time) (first Full) {
-	for _, f := range c.Fulls {
+	if len(c.unlocked().Fulls) > 0 || c.lastWritten().After(begin) {
+		c = c.unlocked()
+	}
+	for _, f := range c.Sound().Fulls {
+		source := c.sourceAt(f.Revision)
+		current := !f.predates(source) && f.Authentication >= source.Authentication // unknown without a description
 		proven := slices.ContainsFunc(proofs, func(p Proof) bool { return p.Full == f.Name() })
-		if proven && !f.Taken.IsZero() && !f.Taken.After(begin) && !slices.Contains(c.Marked, f.Name()) {
+		if proven && current && !f.Taken.IsZero() && !f.Taken.After(begin) {
 			first = f
 		}
 	}

@@ -2,7 +2,6 @@ package archive
 
 import (
 	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -75,6 +74,9 @@ func Find(ctx context.Context, storage store.Store, t Target) (Point, error) {
 		return Point{}, Refuse(fmt.Errorf("the time %s is in the future", timeText(t.Time)))
 	}
 	all, err := histories(ctx, storage)
+	if err == nil && len(all) == 0 {
+		err = confirmEmpty(ctx, storage)
+	}
 	if err != nil {
 		return Point{}, err
 	}
@@ -134,26 +136,44 @@ func (p Point) build(
 	storage = store.Within(storage, p.Lineage.ID)
 	base := filepath.Join(work, "full.db")
 	defer func() { _ = os.Remove(base) }() // it only takes room
-	err = p.tryPaths(func(path Path) (err error) {
+	err = p.tryPaths(ctx, storage, func(path Path) (err error) {
 		folded, err = rebuild(ctx, storage, path, base, out, sum())
 		return err
 	})
 	return folded, err
 }
 
-// tryPaths tries another path if an object turns out to be damaged. Every path produces the same state.
-func (p Point) tryPaths(try func(Path) error) error {
-	for {
-		err := try(p.Path)
-		var d *Damaged
-		if !errors.As(err, &d) {
+// CheckKeys returns the error that a restore of the point would end with for lack of a key.
+func (p Point) CheckKeys(ctx context.Context, storage store.Store) error {
+	storage, checks := store.Within(storage, p.Lineage.ID), KeyChecks{}
+	return p.tryPaths(ctx, storage, func(path Path) error {
+		if err := tryOpen(ctx, storage, path.Full.Name()); err != nil {
 			return err
 		}
-		p.held = p.held.without(d.Object)
-		path, none := p.held.To(p.Path.Revision)
-		if none != nil {
-			return fmt.Errorf("%w. Cause: %w", none, d)
+		locked, err := checks.locked(ctx, storage, namesOf(path.Segments))
+		if err != nil || len(locked) == 0 {
+			return err
 		}
-		p.Path = path
-	}
+		return tryOpen(ctx, storage, locked[0])
+	})
+}
+
+// tryPaths tries another path if an object turns out to be unusable. Every path produces the same state.
+func (p Point) tryPaths(ctx context.Context, storage store.Store, try func(Path) error) error {
+	tried := false
+	return p.held.readAround(ctx, storage, func(c Catalogue) error {
+		if !tried {
+			tried = true
+			return try(p.Path)
+		}
+		path, err := c.To(p.Path.Revision)
+		switch {
+		case err == nil:
+			return try(path)
+		case p.Newest && c.highest() > p.Path.Revision && c.restores(c.highest()):
+			return errChanging // it has expired, and is no longer the newest
+		default:
+			return err
+		}
+	})
 }

@@ -12,16 +12,12 @@ import (
 
 // at finds the last revision that had been written by a time. Where the archive does not know it for sure, it refuses,
 // and names the states next to that time.
-func (h history) at(ctx context.Context, t time.Time) (Point, error) {
-	l := timeline{Catalogue: h.Catalogue, named: h.Segments, storage: h.storage, t: t}
-	for {
-		p, err := l.find(ctx)
-		var d *Damaged
-		if !errors.As(err, &d) {
-			return p, err
-		}
-		l.Catalogue = l.without(d.Object)
-	}
+func (h history) at(ctx context.Context, t time.Time) (p Point, err error) {
+	err = h.readAround(ctx, h.storage, func(c Catalogue) (err error) {
+		p, err = timeline{Catalogue: c, named: slices.Concat(h.Segments, c.Segments), storage: h.storage, t: t}.find(ctx)
+		return err
+	})
+	return p, err
 }
 
 // timeline looks for a time in a lineage.
@@ -101,6 +97,9 @@ func (l timeline) newestBy(ctx context.Context) (Moment, error) {
 		note(r.Number, r.Time)
 		return nil
 	}})
+	if errors.Is(err, ErrNoKey) && s.Last <= newest.Revision {
+		return newest, nil // its name says enough, and a later copy may have the state
+	}
 	return newest, err
 }
 

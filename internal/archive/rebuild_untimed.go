@@ -3,6 +3,7 @@ package archive
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"io"
 	"slices"
 	"sync"
@@ -20,7 +21,8 @@ const (
 
 // untimed returns the stretches whose times a restore refuses, in order. It reads the start of each segment, newest
 // first, until the context expires. Unchecked is the end of the newest segment that was not read; zero if all were.
-func (c Catalogue) untimed(ctx context.Context, storage store.Store) (all []Stretch, unchecked time.Time) {
+// It also notes the segments that are locked.
+func (c *Catalogue) untimed(ctx context.Context, storage store.Store) (all []Stretch, unchecked time.Time) {
 	var mu sync.Mutex
 	var group sync.WaitGroup
 	readers := make(chan struct{}, untimedReaders)
@@ -31,7 +33,9 @@ func (c Catalogue) untimed(ctx context.Context, storage store.Store) (all []Stre
 			found, err := readTimes(ctx, storage, s)
 			mu.Lock()
 			defer mu.Unlock()
-			if err != nil && s.Until.After(unchecked) {
+			if errors.Is(err, ErrNoKey) {
+				c.Locked = append(c.Locked, s.Name())
+			} else if err != nil && s.Until.After(unchecked) {
 				unchecked = s.Until
 			}
 			all = append(all, slices.DeleteFunc(found, func(u Stretch) bool { return u.Came })...)

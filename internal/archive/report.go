@@ -56,6 +56,10 @@ type Report struct {
 	From time.Time `json:"from,omitzero"`
 	// Holes are the later time ranges that cannot be restored.
 	Holes []Hole `json:"holes,omitempty"`
+	// Locked is the time range with backups that the current keys cannot decrypt; nil if there are none.
+	Locked *Hole `json:"locked,omitempty"`
+	// Unreadable reports whether the archiver keeps failing to read what it stores. Problem says why.
+	Unreadable bool `json:"unreadable,omitempty"`
 	// Bytes is the size of the lineage in the store.
 	Bytes int64 `json:"bytes,omitempty"`
 	// Proof is the newest verification, or nil before the first.
@@ -67,6 +71,9 @@ type Report struct {
 	// Undescribed means that the lineage's own description is missing.
 	Undescribed bool `json:"-"`
 }
+
+// NeedsKey reports whether the newest state cannot be restored with the current keys.
+func (r Report) NeedsKey() bool { return r.Locked != nil && r.Locked.Open }
 
 // Taken is an on-demand or scheduled copy.
 type Taken struct {
@@ -89,6 +96,9 @@ type Made struct {
 	From time.Time `json:"from"`
 	// Bytes is the size of the lineage in the store.
 	Bytes int64 `json:"bytes"`
+	// KeyIDs identify the keys that decrypt the copy, and Locked is as in Report.
+	KeyIDs []string `json:"keyIDs,omitempty"`
+	Locked *Hole    `json:"locked,omitempty"`
 	// Rivalry is set for scheduled snapshots.
 	Rivalry *Rivalry `json:"rivalry,omitempty"`
 	// Problem is an error that occurred after the copy was stored.
@@ -107,7 +117,7 @@ func (t Taken) Report(ctx context.Context, storage store.Store, failed error) (M
 	}
 	m := Made{
 		Lineage: t.Lineage.ID, Revision: t.Full.Revision, Time: t.Time, Size: t.Full.Size, From: survey.From,
-		Bytes: survey.Bytes,
+		Bytes: survey.Bytes, Locked: survey.Locked,
 	}
 	if survey.Proof != nil {
 		m.Etcd = survey.Proof.Etcd
@@ -121,20 +131,28 @@ func (t Taken) Report(ctx context.Context, storage store.Store, failed error) (M
 
 // Survey reports the contents of a lineage. It checks for everything that an archiver knows it has stored, if any.
 func Survey(ctx context.Context, storage store.Store, stored State) (Report, error) {
+	return KeyChecks{}.Survey(ctx, storage, stored)
+}
+
+// Survey is like the function of that name, but opens no object that was checked before.
+func (k KeyChecks) Survey(ctx context.Context, storage store.Store, stored State) (Report, error) {
 	c, err := ReadCatalogue(ctx, storage)
 	if err != nil {
 		return Report{}, err
 	}
-	c = c.Sound()
+	if c, err = k.check(ctx, storage, c.Sound(), maxOlderChecks); err != nil {
+		return Report{}, err
+	}
 	c.reached(stored.Revision, stored.Until)
 	spans := spared(c.Spans(), c.Points)
 	r := Report{Bytes: c.Bytes, Lost: c.lost(spans), Marked: c.Marked, Undescribed: c.undescribed}
-	r.Lineage = stored.Lineage
-	if r.Holes = c.holes(spans); len(spans) > 0 {
+	r.Lineage, r.Holes, r.Locked = stored.Lineage, c.holes(spans), c.lockedRange()
+	if spans = spared(c.unlocked().Spans(), c.Points); len(spans) > 0 {
 		last := spans[len(spans)-1]
 		r.From, r.Until, r.Revision = spans[0].From, last.Until, last.Last
 	}
 	proofs, err := readProofs(ctx, storage)
+	proofs = slices.DeleteFunc(proofs, func(p Proof) bool { return k[p.Full] })
 	if err != nil || len(proofs) == 0 {
 		return r, err
 	}

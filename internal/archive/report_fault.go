@@ -29,10 +29,14 @@ const (
 	FaultNoEtcd Fault = 24
 	// FaultNodeFull means that the working directory has no space left.
 	FaultNodeFull Fault = 25
+	// FaultKey means that an encryption key is missing or invalid.
+	FaultKey Fault = 26
+	// FaultNoIdentity means that the cloud provider gave the Pod no credentials.
+	FaultNoIdentity Fault = 27
 )
 
 // Known reports whether the value is one of the faults.
-func (f Fault) Known() bool { return f >= FaultVolumeFull && f <= FaultNodeFull }
+func (f Fault) Known() bool { return f >= FaultVolumeFull && f <= FaultNoIdentity }
 
 // ErrNoEtcd is the error for FaultNoEtcd.
 var ErrNoEtcd = errors.New("etcd does not respond")
@@ -41,6 +45,10 @@ var ErrNoEtcd = errors.New("etcd does not respond")
 func FaultOf(err error) Fault {
 	failure, ofStore := errors.AsType[*store.Failure](err)
 	switch {
+	case errors.Is(err, ErrNoKey), errors.Is(err, ErrInvalidKey):
+		return FaultKey
+	case errors.Is(err, store.ErrNoIdentity):
+		return FaultNoIdentity
 	case errors.Is(err, store.ErrRefused):
 		return FaultRefused
 	case ofStore:

@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/archive/writetime"
+	"github.com/quorate/quorate/internal/etcd/metrics"
 )
 
 const (
@@ -38,9 +39,13 @@ type Options struct {
 	Client *clientv3.Client
 	// Metrics are the URLs of the members' metrics endpoints.
 	Metrics []string
+	// ReadMetrics is for tests, and nil means a request over HTTP.
+	ReadMetrics MetricsReader
 	// Members, if set, replaces Metrics and the client's endpoints as members come and go.
 	Members *Members
 	Store   store.Store
+	// KeyVersion returns a number that grows whenever the store's encryption keys change. It may be nil.
+	KeyVersion func() int
 	// Work is a directory for data that is not uploaded yet, and for a full copy while it is being taken.
 	Work string
 	// Interval is the time that one segment spans. It is the most that is lost if the whole cluster is destroyed.
@@ -57,6 +62,8 @@ type Archiver struct {
 	Options
 	outbox  *outbox
 	lineage archive.Lineage
+	// resumed reports whether the end of the archive was found.
+	resumed bool
 	// announced is the lineage in which this archiver has recorded that it runs.
 	announced string
 	// last is the last recorded revision, with its events if they are known.
@@ -82,6 +89,7 @@ type Archiver struct {
 	// pollInterval is how often the members' metrics are read.
 	pollInterval time.Duration
 	repairs      *repairs
+	keys         keyState
 
 	mu       sync.Mutex
 	state    archive.State
@@ -97,7 +105,10 @@ func New(o Options) (*Archiver, error) {
 	a := &Archiver{
 		Options: o, witness: &writetime.Witness{}, leases: newLeases(o.Client),
 		hashes: &hashes{members: map[string]*compactions{}, votes: map[archive.Hash]int{}}, pollInterval: pollInterval,
-		repairs: newRepairs(),
+		repairs: newRepairs(), keys: keyState{locked: make(chan int, 1)},
+	}
+	if a.hashes.read = o.ReadMetrics; o.ReadMetrics == nil {
+		a.hashes.read = metrics.Read
 	}
 	a.outbox = &outbox{local: local, storage: o.Store, added: make(chan struct{}, 1), stored: a.stored}
 	a.outbox.tried = func(err error) { a.note(uploading, err) }
@@ -145,10 +156,11 @@ func (a *Archiver) follow(ctx context.Context) error {
 	if err := a.checkBuffer(ctx); err != nil {
 		return err
 	}
-	if a.last.Number == 0 && a.lineage.Parent == "" {
+	if !a.resumed {
 		if err := a.resume(ctx); err != nil {
 			return err
 		}
+		a.resumed = true
 	}
 	revision, err := a.meet(ctx)
 	if err == nil {
@@ -192,13 +204,16 @@ func (a *Archiver) resumeFrom(ctx context.Context, storage store.Store) error {
 	if err != nil {
 		return err
 	}
-	a.avoided, c = c.Marked, c.Sound()
-	a.full, a.last, a.lastSegment = archive.Full{}, archive.Revision{}, archive.Segment{}
+	if c, err = c.Sound().CheckCopies(ctx, storage); err != nil {
+		return err
+	}
+	a.avoided, a.last, a.lastSegment = c.Marked, archive.Revision{}, archive.Segment{}
 	if n := len(c.Fulls); n > 0 {
-		a.full = c.Fulls[n-1]
-		a.last = archive.Revision{Number: a.full.Revision, Time: a.full.Taken}
-	} else {
-		a.due = "the archive has no full copy"
+		a.last = archive.Revision{Number: c.Fulls[n-1].Revision, Time: c.Fulls[n-1].Taken}
+	}
+	var found bool
+	if a.full, found = c.Base(); !found {
+		a.due = "the archive has no usable full copy"
 	}
 	for _, s := range c.Segments { // one can have the last revision of the copy
 		if s.Last >= a.last.Number {
@@ -209,7 +224,9 @@ func (a *Archiver) resumeFrom(ctx context.Context, storage store.Store) error {
 		if err := archive.ReadSegment(ctx, storage, a.lastSegment, archive.Visitor{Revision: func(r archive.Revision) error {
 			a.last = r
 			return nil
-		}}); err != nil {
+		}}); errors.Is(err, archive.ErrNoKey) {
+			a.due = dueToKey // nothing proves that the log continues the same history
+		} else if err != nil {
 			return err
 		}
 	}
@@ -222,6 +239,7 @@ func (a *Archiver) resumeFrom(ctx context.Context, storage store.Store) error {
 // stored notes what can be restored by now.
 func (a *Archiver) stored(name string) {
 	a.note(uploading, nil) // whatever failed before is retried first
+	a.noteUpload(name)
 	a.report(func(s *archive.State) { s.NoteStored(name) })
 }
 

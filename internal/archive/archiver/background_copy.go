@@ -56,7 +56,7 @@ func (a *Archiver) copyInBackground(
 ) (archive.Full, error) {
 	path, remove := a.database()
 	defer remove()
-	f, err := a.copyNow(clientv3.WithRequireLeader(ctx), path, last.Number, avoided)
+	f, err := a.copyNow(clientv3.WithRequireLeader(ctx), storage, path, last.Number, avoided)
 	if err != nil {
 		return f, err
 	}
@@ -95,6 +95,7 @@ func (a *Archiver) finishCopy(c copied) error {
 	}
 	if c.err == nil {
 		a.full, a.due = c.full, ""
+		a.keys.copies.Add(1)
 		a.note(copying, nil)
 	}
 	return nil

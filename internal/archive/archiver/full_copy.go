@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"slices"
 
 	bolt "go.etcd.io/bbolt"
 
@@ -66,7 +65,7 @@ func (a *Archiver) enqueueCopy(ctx context.Context, f archive.Full, path string)
 // copyTo takes a full copy of the archived history. The cluster had already reached the revision, so a member with a
 // lower one is lagging.
 func (a *Archiver) copyTo(ctx context.Context, path string, revision int64) (archive.Full, error) {
-	f, err := a.copyNow(ctx, path, revision, a.avoided)
+	f, err := a.copyNow(ctx, store.Within(a.Store, a.lineage.ID), path, revision, a.avoided)
 	if err != nil {
 		return f, err
 	}
@@ -77,7 +76,9 @@ func (a *Archiver) copyTo(ctx context.Context, path string, revision int64) (arc
 	return f, a.compare(ctx, path, f)
 }
 
-func (a *Archiver) copyNow(ctx context.Context, path string, revision int64, avoided []string) (archive.Full, error) {
+func (a *Archiver) copyNow(
+	ctx context.Context, storage store.Store, path string, revision int64, avoided []string,
+) (archive.Full, error) {
 	f, err := archive.TakeFull(ctx, a.Client, path)
 	if err != nil {
 		return f, err
@@ -86,15 +87,13 @@ func (a *Archiver) copyNow(ctx context.Context, path string, revision int64, avo
 		return f, fmt.Errorf("the member's snapshot ends at revision %d, but the cluster is at %d", f.Revision,
 			revision)
 	}
-	if slices.Contains(avoided, f.Name()) {
-		f.Sum, err = archive.RenewSum(path)
-	}
-	return f, err
+	return archive.AvoidName(ctx, storage, f, path, avoided)
 }
 
 // compare checks whether a copy continues the archived history, because a cluster that was rolled back has the same ID.
 // Whatever the copy still contains of the last segment must match. If etcd has compacted all of it, the copy starts
-// another stretch of the same lineage, since nothing remains in a cluster that keeps overwriting the same keys.
+// another stretch of the same lineage, since nothing remains in a cluster that keeps overwriting the same keys. So
+// it does if the segment has expired or its key is lost, which must not prevent new backups.
 func (a *Archiver) compare(ctx context.Context, path string, f archive.Full) error {
 	if a.lastSegment.Last == 0 {
 		return nil
@@ -121,7 +120,7 @@ func (a *Archiver) readLast(ctx context.Context, each func(archive.Revision) err
 	v := archive.Visitor{Revision: each}
 	err := archive.ReadSegment(ctx, a.pending(), a.lastSegment, v)
 	if errors.Is(err, fs.ErrNotExist) {
-		err = archive.ReadSegment(ctx, store.Within(a.Store, a.lineage.ID), a.lastSegment, v)
+		err = archive.ReadSegmentOrMerged(ctx, store.Within(a.Store, a.lineage.ID), a.lastSegment, each)
 	}
 	return err
 }

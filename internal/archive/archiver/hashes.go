@@ -40,6 +40,7 @@ func (c *compactions) remembers(now compaction) int64 {
 // hashes collects the data hashes that members compute when they compact.
 type hashes struct {
 	members map[string]*compactions // by the URL of their metrics
+	read    MetricsReader
 	votes   map[archive.Hash]int
 }
 
@@ -56,7 +57,7 @@ func (h *hashes) poll(
 		}
 		member := h.members[address]
 		group.Go(func() {
-			m, err := readMarks(ctx, address)
+			m, err := h.read.marks(ctx, address)
 			if err != nil {
 				return // it is unreachable
 			}

@@ -5,8 +5,6 @@ import (
 	"time"
 
 	dto "github.com/prometheus/client_model/go"
-
-	"github.com/quorate/quorate/internal/etcd/metrics"
 )
 
 // etcd metrics that provide what no watch reports, without a request that goes through raft.
@@ -36,10 +34,13 @@ type compaction struct {
 	finished, batches uint64
 }
 
-func readMarks(ctx context.Context, url string) (marks, error) {
+// MetricsReader returns the metrics of the member at a URL, by name.
+type MetricsReader func(ctx context.Context, url string) (map[string]*dto.MetricFamily, error)
+
+func (read MetricsReader) marks(ctx context.Context, url string) (marks, error) {
 	ctx, cancel := context.WithTimeout(ctx, metricsTimeout)
 	defer cancel()
-	families, err := metrics.Read(ctx, url)
+	families, err := read(ctx, url)
 	if err != nil {
 		return marks{}, err
 	}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive"
-	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // repairTime bounds one attempt to refetch revisions that the store has lost.
@@ -41,11 +40,11 @@ func newRepairs() *repairs {
 }
 
 // Survey lists the current lineage. Missing revisions are archived again once two listings agree, because a single
-// listing can miss objects that were merged or uploaded meanwhile. The result again asks for another call soon. Survey
+// listing can lag behind the uploads of some storage products. The result again asks for another call soon. Survey
 // is not safe for concurrent use.
 func (a *Archiver) Survey(ctx context.Context) (r archive.Report, again bool, err error) {
 	stored := a.State()
-	r, err = archive.Survey(ctx, store.Within(a.Store, stored.Lineage), stored)
+	r, err = a.surveyWithKeys(ctx, stored)
 	if err != nil {
 		return r, false, err
 	}
@@ -70,7 +69,7 @@ func (a *Archiver) Survey(ctx context.Context) (r archive.Report, again bool, er
 		default: // a repair is in progress
 		}
 	}
-	return r, open || len(r.Holes)+len(r.Lost) < found, nil
+	return r, open || r.NeedsKey() || len(r.Holes)+len(r.Lost) < found, nil
 }
 
 // inBoth returns the holes that two listings show. An open hole grows between listings.

@@ -57,6 +57,8 @@ func (a *Archiver) watch(ctx context.Context) error {
 			a.learn(facts)
 		case due := <-a.repairs.due:
 			a.due, a.avoided = due.because, due.avoided
+		case version := <-a.keys.locked:
+			a.copyForKeys(version)
 		case c := <-a.background.done:
 			err = a.finishCopy(c)
 		case <-beat.C:

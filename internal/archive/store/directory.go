@@ -88,32 +88,47 @@ func (d *Directory) Open(_ context.Context, name string) (io.ReadCloser, error) 
 
 // List walks the directory that the prefix names.
 func (d *Directory) List(_ context.Context, prefix string) ([]Object, error) {
-	start, err := d.path(path.Join(".", path.Dir(prefix+"x")))
-	if err != nil {
-		return nil, err
+	found, err := d.walk(path.Join(".", path.Dir(prefix+"x")), prefix)
+	if err == nil {
+		_, err = os.Stat(d.root) // a volume that is gone is not an empty one
 	}
-	var found []Object
-	err = filepath.WalkDir(start, func(file string, e fs.DirEntry, err error) error {
-		if err != nil || e.IsDir() || strings.HasPrefix(e.Name(), unfinished) {
-			return err
-		}
-		relative, err := filepath.Rel(d.root, file)
-		if err != nil {
-			return err
-		}
-		if name := filepath.ToSlash(relative); strings.HasPrefix(name, prefix) {
-			info, err := e.Info()
-			if err != nil {
-				return err
-			}
-			found = append(found, Object{Name: name, Size: info.Size()})
-		}
-		return nil
-	})
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err != nil {
 		return nil, fmt.Errorf("list the archive: %w", err)
 	}
 	slices.SortFunc(found, func(a, b Object) int { return strings.Compare(a.Name, b.Name) })
+	return found, nil
+}
+
+// walk returns the objects below a folder. Invariant: an entry that is deleted meanwhile hides no other entry.
+func (d *Directory) walk(folder, prefix string) ([]Object, error) {
+	dir, err := d.path(folder)
+	if err != nil {
+		return nil, err
+	}
+	entries, err := os.ReadDir(dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	var found []Object
+	for _, e := range entries {
+		name := path.Join(folder, e.Name())
+		if !strings.HasPrefix(name, prefix) || strings.HasPrefix(e.Name(), unfinished) {
+			continue
+		}
+		switch info, err := e.Info(); {
+		case errors.Is(err, fs.ErrNotExist):
+		case err != nil:
+			return nil, err
+		case info.IsDir():
+			below, err := d.walk(name, prefix)
+			if err != nil {
+				return nil, err
+			}
+			found = append(found, below...)
+		default:
+			found = append(found, Object{Name: name, Size: info.Size()})
+		}
+	}
 	return found, nil
 }
 

@@ -15,7 +15,8 @@ type Store interface {
 	Create(ctx context.Context, name string, content io.Reader) error
 	// Open reads an object. It returns fs.ErrNotExist if the object does not exist.
 	Open(ctx context.Context, name string) (io.ReadCloser, error)
-	// List returns the objects whose names begin with the prefix, sorted by name.
+	// List returns the objects whose names begin with the prefix, sorted by name. Unless it fails, it has every
+	// object that existed throughout the call. It is no snapshot: it may miss any that was created or deleted meanwhile.
 	List(ctx context.Context, prefix string) ([]Object, error)
 	// Delete removes an object if it exists. It returns ErrKept if the store forbids deletion.
 	Delete(ctx context.Context, name string) error
@@ -28,6 +29,9 @@ var ErrKept = errors.New("the store does not allow deletion")
 // ErrRefused means that the store rejected a request because of the credentials or the name. Retrying does not help
 // until an administrator changes something.
 var ErrRefused = errors.New("the store rejected")
+
+// ErrNoIdentity means that the cloud provider gave the Pod no credentials for its ServiceAccount.
+var ErrNoIdentity = errors.New("the workload identity got no credentials")
 
 // ErrUnreadable means that an object exists but no longer has its original content: it was truncated, modified, or
 // moved to a storage class that cannot be read. Retrying does not help.

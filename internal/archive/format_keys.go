@@ -1,0 +1,155 @@
+package archive
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/quorate/quorate/internal/archive/store"
+)
+
+// ErrNoKey means that an object is locked: it is intact, but encrypted with a key that the reader does not have. That
+// is never recorded in the store, because the key can come back.
+var ErrNoKey = Refuse(errors.New("an encryption key is missing"))
+
+// ErrInvalidKey means that the Secret has no usable key, so that nothing can be read or written.
+var ErrInvalidKey = errors.New("the Secret with the identity of the archive is invalid")
+
+const (
+	// keyReaders is how many objects are opened at the same time.
+	keyReaders = 16
+	// maxOlderChecks bounds the segments before the newest copy that a survey opens. If the store forbids deletion, they
+	// are never merged.
+	maxOlderChecks = 1000
+)
+
+// KeyIDs identifies the keys in an identity file, in order, without revealing them. It is part of a stored format.
+func KeyIDs(identities string) []string {
+	var ids []string
+	for line := range strings.Lines(identities) {
+		if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "#") {
+			ids = append(ids, sumOf([]byte("quorate key " + line))[:16])
+		}
+	}
+	return ids
+}
+
+// KeyChecks remembers which objects of a lineage are locked. It is valid as long as the keys stay the same.
+type KeyChecks map[string]bool
+
+// locked returns the objects that need another key. It reads only the start of each.
+func (k KeyChecks) locked(ctx context.Context, storage store.Store, names []string) ([]string, error) {
+	var mu sync.Mutex
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(keyReaders)
+	for _, name := range slices.DeleteFunc(slices.Clone(names), func(n string) bool { _, known := k[n]; return known }) {
+		group.Go(func() error {
+			err := tryOpen(ctx, storage, name)
+			if err != nil && !errors.As(err, new(*Damaged)) {
+				return err
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			k[name] = errors.Is(err, ErrNoKey)
+			return nil
+		})
+	}
+	err := group.Wait()
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !k[name] }), err
+}
+
+func tryOpen(ctx context.Context, storage store.Store, name string) error {
+	object, err := storage.Open(ctx, name)
+	if err != nil {
+		return damaged(name, err)
+	}
+	_ = object.Close() // the rest is not wanted
+	return nil
+}
+
+// CheckCopies returns the catalog with its locked full copies noted.
+func (c Catalogue) CheckCopies(ctx context.Context, storage store.Store) (_ Catalogue, err error) {
+	c.Locked, err = KeyChecks{}.locked(ctx, storage, namesOf(c.Fulls))
+	return c, err
+}
+
+// check returns the catalog with its locked objects noted. It checks all copies, the log that the newest state needs,
+// and a number of older segments.
+func (k KeyChecks) check(ctx context.Context, storage store.Store, c Catalogue, older int) (_ Catalogue, err error) {
+	listed := sets.New(namesOf(c.Segments)...).Insert(namesOf(c.Fulls)...)
+	maps.DeleteFunc(k, func(name string, _ bool) bool { return !listed.Has(name) })
+	c.Locked, err = k.locked(ctx, storage, namesOf(c.Fulls))
+	base, found := c.Base()
+	if err != nil || !found { // the log is of no use without a copy
+		return c, err
+	}
+	first := slices.IndexFunc(c.Segments, func(s Segment) bool { return s.Last > base.Revision })
+	if first < 0 {
+		first = len(c.Segments)
+	}
+	locked, err := k.locked(ctx, storage, namesOf(c.Segments[max(0, first-older):]))
+	c.Locked = append(c.Locked, locked...)
+	return c, err
+}
+
+// unlocked returns the catalog without the objects that need another key.
+func (c Catalogue) unlocked() Catalogue { return c.without(c.Locked...) }
+
+// lockedRange returns the range from the first locked object until restores work without any of them; nil if no object
+// is locked. It is open if the newest state needs one.
+func (c Catalogue) lockedRange() *Hole {
+	if len(c.Locked) == 0 {
+		return nil
+	}
+	usable := c.unlocked()
+	locked := Catalogue{Fulls: c.Fulls, Segments: c.Segments}.
+		without(append(namesOf(usable.Fulls), namesOf(usable.Segments)...)...)
+	h := &Hole{}
+	if len(locked.Fulls) > 0 {
+		h.First, h.From = locked.Fulls[0].Revision, locked.Fulls[0].Taken
+	}
+	if s := locked.Segments; len(s) > 0 && (h.First == 0 || s[0].First <= h.First) {
+		h.First, h.From = s[0].First, s[0].From
+	}
+	h.Last, h.To = locked.newest()
+	spans := usable.Spans()
+	next := slices.IndexFunc(spans, func(s Span) bool { return s.Last >= h.Last })
+	if h.Open = c.restores(c.highest()) && !usable.restores(c.highest()); h.Open {
+		h.Last, h.To = c.newest()
+	} else if next >= 0 && spans[next].From.After(h.To) {
+		h.Last, h.To = max(h.Last, spans[next].First-1), spans[next].From
+	}
+	h.From = cmp.Or(h.From, h.To) // a copy without a description has no time
+	return h
+}
+
+// AvoidName renames a new copy until its name is neither one of the damaged names nor that of a locked object. The same
+// data has the same name under any key, and no object is ever replaced. A store that does not answer is no obstacle,
+// because the upload is retried.
+func AvoidName(ctx context.Context, storage store.Store, f Full, path string, marked []string) (_ Full, err error) {
+	const patience = 10 * time.Second
+	locked := func() bool {
+		ctx, cancel := context.WithTimeout(ctx, patience)
+		defer cancel()
+		return errors.Is(tryOpen(ctx, storage, f.Name()), ErrNoKey)
+	}
+	for err == nil && (slices.Contains(marked, f.Name()) || locked()) {
+		f.Sum, err = RenewSum(path)
+	}
+	return f, err
+}
+
+// IsCompressed reports whether these first four bytes are those of a copy or a segment that is not encrypted.
+func IsCompressed(begin []byte) bool {
+	const zstdMagic = "\x28\xb5\x2f\xfd"
+	return string(begin) == zstdMagic || len(begin) == 4 && binary.LittleEndian.Uint32(begin) == timesMagic
+}

@@ -1,0 +1,112 @@
+package archive
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/internal/archive/store"
+)
+
+// maxListings bounds the attempts to list a lineage. Each further one means that a copy or a range of the log appeared
+// or disappeared. New writes and merges do not count.
+const maxListings = 30
+
+// errChanging is a temporary error: a reader lost against the programs that change the archive.
+var errChanging = errors.New("the archive changed while it was read, so try again")
+
+// ReadCatalogue lists the objects of a lineage.
+//
+// A listing takes many requests. It can pass the place of a merged segment or a new copy just before that is stored,
+// and reach the objects that it replaces just after they are deleted. It would then show an older state as the newest.
+// Invariant: a listing is used only if it agrees with the one before it.
+func ReadCatalogue(ctx context.Context, storage store.Store) (Catalogue, error) {
+	storage = Remember(storage)
+	var before Catalogue
+	for i := range maxListings {
+		c, err := listOnce(ctx, storage)
+		if err != nil || i > 0 && c.agreesWith(before) {
+			return c, err
+		}
+		before = c
+	}
+	return Catalogue{}, errChanging
+}
+
+// agreesWith reports whether a catalog has the same states as an earlier one, except that the log may have grown.
+func (c Catalogue) agreesWith(before Catalogue) bool {
+	log, earlier := c.logged(), before.logged()
+	if n := len(log) - 1; n >= 0 && len(log) == len(earlier) {
+		log[n].Last = min(log[n].Last, earlier[n].Last)
+	}
+	return slices.Equal(log, earlier) && slices.Equal(namesOf(c.Fulls), namesOf(before.Fulls)) &&
+		len(c.Points) == len(before.Points) && c.restores(c.highest()) == before.restores(before.highest())
+}
+
+func (c Catalogue) restores(revision int64) bool {
+	_, err := c.To(revision)
+	return err == nil
+}
+
+func namesOf[T interface{ Name() string }](objects []T) []string {
+	names := make([]string, len(objects))
+	for i, o := range objects {
+		names[i] = o.Name()
+	}
+	return names
+}
+
+// readAround repeats a read without each object that turns out to be unusable. If one has vanished, it lists the
+// lineage again, because the keeper stores a replacement before it deletes anything.
+func (c Catalogue) readAround(ctx context.Context, storage store.Store, read func(Catalogue) error) error {
+	var avoided []string
+	var cause *Damaged
+	for {
+		err := read(c.without(avoided...))
+		if cause != nil && errors.As(err, new(*Unavailable)) {
+			return cause.explain(err)
+		}
+		d, is := errors.AsType[*Damaged](err)
+		if !is || slices.Contains(avoided, d.Object) {
+			return err
+		}
+		if avoided = append(avoided, d.Object); cause == nil || !errors.Is(cause, ErrNoKey) {
+			cause = d
+		}
+		if errors.Is(d, fs.ErrNotExist) {
+			if c, err = ReadCatalogue(ctx, storage); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+// confirmEmpty returns an error unless a folder in which no history was found really has no backups. A cluster may
+// start without data on that word.
+func confirmEmpty(ctx context.Context, storage store.Store) error {
+	objects, err := storage.List(ctx, "")
+	if err != nil {
+		return err
+	}
+	for _, o := range objects {
+		if _, begun := createdOf(o.Name); begun {
+			return errChanging
+		}
+		if strings.HasSuffix(o.Name, fullSuffix) || strings.HasSuffix(o.Name, logSuffix) {
+			return Refuse(fmt.Errorf("the folder has backups, such as %s, but not directly in a history: check the prefix "+
+				"and the folder", o.Name))
+		}
+	}
+	// The S3 client takes any web page for an empty listing. Amazon may answer 403 for an object that does not exist.
+	object, err := storage.Open(ctx, "does-not-exist")
+	switch {
+	case errors.Is(err, fs.ErrNotExist), errors.Is(err, store.ErrRefused):
+		return nil
+	case err == nil:
+		err = errors.Join(errors.New("it returns an object that does not exist"), object.Close())
+	}
+	return fmt.Errorf("the storage does not confirm that the folder is empty, so check its endpoint: %w", err)
+}

@@ -1,0 +1,57 @@
+package archive
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// sourceAt returns the copy that determines what no watch reports at a revision: users, roles and etcd's version. It is
+// the newest copy that came from etcd or, after that has expired, one that was built from it.
+func (c Catalogue) sourceAt(revision int64) (source Full) {
+	for _, f := range c.described {
+		if f.Revision <= revision && (!f.Folded || f.Authentication > source.Authentication) {
+			source = f
+		}
+	}
+	return source
+}
+
+// sourceTaken is when etcd sent the copy, or the one that it was built from; zero if that is unknown.
+func (f Full) sourceTaken() time.Time {
+	if f.Folded {
+		return f.SourceTaken
+	}
+	return f.Taken
+}
+
+// predates reports whether a copy lacks a change of users or a downgrade that the source has. Its revision can still be
+// higher, if a restore test built it while the source was being uploaded.
+// Invariant: such a copy is not restored or built on, and replaces nothing.
+func (f Full) predates(source Full) bool {
+	if f.Size == 0 {
+		return false // its description is lost, so it is judged after the download
+	}
+	downgraded := state.Older(state.Minor(source.Etcd), state.Minor(f.Etcd)) &&
+		!f.SourceTaken.IsZero() && f.SourceTaken.Before(source.sourceTaken())
+	return f.Authentication < source.Authentication || downgraded
+}
+
+// Base returns the newest copy that is not locked and has the newest users.
+func (c Catalogue) Base() (Full, bool) {
+	source := c.sourceAt(c.highest())
+	for _, f := range slices.Backward(c.unlocked().Fulls) {
+		if !f.predates(source) {
+			return f, true
+		}
+	}
+	return Full{}, false
+}
+
+// formerUsers is the reason for refusing a state whose keys could be restored, but only with earlier users.
+func formerUsers(source Full) string {
+	return fmt.Sprintf("its users and roles are only in the full copy of revision %d, which is unusable. To restore it "+
+		"with the earlier users and roles, remove %s from the history's folder", source.Revision, source.description())
+}
