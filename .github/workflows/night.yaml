@@ -20,6 +20,7 @@ jobs:
           - make sim-search FOR=2h
           - make conformance
           - make test-full BINARIES=source
+          - make test-interleavings
           - make browser
           - make demo
           - make kube-build KUBERNETES=1.34 BINARIES=source

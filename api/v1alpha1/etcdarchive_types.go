@@ -1,8 +1,6 @@
 package v1alpha1
 
-import (
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-)
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // Deleting this CRD would stop all backups, so GitOps tools must not prune it.
 //
@@ -266,6 +264,14 @@ type ArchivedState struct {
 	// version is the etcd version with which the snapshot was tested.
 	// +optional
 	Version *string `json:"version,omitempty"`
+
+	// keyIDs are hashes of the encryption keys that decrypt the snapshot. If the Secret has none of these keys, the archive
+	// is not Ready until a new snapshot is stored.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=16
+	// +kubebuilder:validation:items:MaxLength=16
+	KeyIDs []string `json:"keyIDs,omitempty"`
 }
 
 // ArchiveGap is a period that point-in-time recovery cannot target. The cluster has lost no data, and the state at the

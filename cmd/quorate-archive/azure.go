@@ -58,13 +58,16 @@ func azureClient(account, address string, values map[string]string) (*container.
 	if signature := values["AZURE_STORAGE_SAS_TOKEN"]; signature != "" {
 		return container.NewClientWithNoCredential(address+"?"+strings.TrimPrefix(signature, "?"), options)
 	}
-	identity, err := azidentity.NewWorkloadIdentityCredential(
-		&azidentity.WorkloadIdentityCredentialOptions{ClientOptions: options.ClientOptions})
+	return azureIdentityClient(address, azidentity.WorkloadIdentityCredentialOptions{ClientOptions: options.ClientOptions})
+}
+
+func azureIdentityClient(address string, o azidentity.WorkloadIdentityCredentialOptions) (*container.Client, error) {
+	identity, err := azidentity.NewWorkloadIdentityCredential(&o)
 	if err != nil {
-		return nil, fmt.Errorf("there is neither a Secret with AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN, nor a "+
-			"workload identity for the service account: %w", err)
+		return nil, noIdentity(fmt.Errorf("there is neither a Secret with AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN, "+
+			"nor an identity in the Pod: %w", err))
 	}
-	return container.NewClient(address, identity, options)
+	return container.NewClient(address, identity, &container.ClientOptions{ClientOptions: o.ClientOptions})
 }
 
 // Create uploads an object in one request if it fits in memory, and otherwise as a multipart upload.
@@ -159,12 +162,10 @@ func (c *azureContainer) explain(err error) error {
 		return fmt.Errorf("there is no container %s in storage account %s: create it, or specify another one in a new "+
 			"EtcdArchive", c.name, c.account)
 	case errors.As(err, &noToken):
-		return fmt.Errorf("the service account's workload identity was rejected by Azure: %w", err)
+		return noIdentity(azureCause(noToken))
 	case errors.As(err, &answer) &&
 		(answer.StatusCode == http.StatusForbidden || answer.StatusCode == http.StatusUnauthorized):
-		return fmt.Errorf("%w the credentials (%s): check the Secret or the service account, and that they may list, read, "+
-			"write and delete blobs of container %s. A corrected Secret is used without a restart",
-			store.ErrRefused, answer.ErrorCode, c.name)
+		return rejected(answer.ErrorCode, "blobs of container "+c.name)
 	case errors.As(err, &answer) && answer.StatusCode == http.StatusBadRequest:
 		return fmt.Errorf("%w the request (%s)", store.ErrRefused, answer.ErrorCode)
 	case errors.As(err, &answer):

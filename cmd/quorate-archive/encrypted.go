@@ -155,7 +155,8 @@ func keysOf(ctx context.Context, storage store.Store, name string) ([]string, er
 	if len(ids) == 0 {
 		return nil, fmt.Errorf("%w: it was replaced while %s was stored", archive.ErrNoKey, name)
 	}
-	return ids, nil
+	const most = 16 // as in the status
+	return ids[max(0, len(ids)-most):], nil
 }
 
 // decrypted is the content of an object. It distinguishes a failed download from data that was altered.

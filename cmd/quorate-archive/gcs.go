@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -51,8 +52,13 @@ func googleClient(d v1alpha1.GCSDestination) (*storage.ObjectsService, error) {
 	identity, err := credentials.DetectDefault(&credentials.DetectOptions{
 		Scopes: []string{storage.DevstorageReadWriteScope}, UseSelfSignedJWT: true, Client: storeClient(),
 	})
-	if err != nil {
+	switch hasKey := os.Getenv(googleKey) != ""; {
+	case err != nil && hasKey:
 		return nil, fmt.Errorf("the credentials for bucket %s: %w", d.Bucket, err)
+	case err != nil:
+		return nil, noIdentity(err)
+	case !hasKey:
+		identity.TokenProvider = googleIdentity{identity.TokenProvider}
 	}
 	client := storeClient()
 	if err := httptransport.AddAuthorizationMiddleware(client, identity); err != nil {
@@ -172,13 +178,14 @@ func (b *googleBucket) explain(err error) error {
 	switch {
 	case err == nil:
 		return nil
+	case errors.Is(err, store.ErrNoIdentity):
+		return cmp.Or(errors.Unwrap(err), err) // without the URL of the storage, which was not asked
 	case answers(err, http.StatusNotFound):
 		return fmt.Errorf("there is no bucket %s: create it, or specify another one in a new EtcdArchive", b.name)
 	case answers(err, http.StatusBadRequest):
 		return fmt.Errorf("%w the request: %w", store.ErrRefused, err)
 	case answers(err, http.StatusUnauthorized), answers(err, http.StatusForbidden), errors.As(err, &noToken):
-		return fmt.Errorf("%w the credentials: check the Secret or the service account, and that they may list, read, write "+
-			"and delete objects of bucket %s. A corrected Secret is used without a restart: %w", store.ErrRefused, b.name, err)
+		return rejected(err.Error(), "objects of bucket "+b.name)
 	default:
 		return fmt.Errorf("the request to the store failed: %w", err)
 	}

@@ -1,6 +1,9 @@
 package main
 
 import (
+	"fmt"
+	"net/http"
+	"strings"
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -18,6 +21,7 @@ func TestFill_StartsEmptyOnlyIfStorageConfirmsNoHistory(t *testing.T) {
 	}{
 		"the folder is empty":              {starts: true},
 		"only another folder has a backup": {object: "shop/demo-2/" + lineage + "/lineage.json", starts: true},
+		"the backups are one level deeper": {object: "shop/demo/demo/" + lineage + "/full/1-a.db.zst"},
 		"the spec says to wait":            {waits: true},
 		"the bucket does not exist":        {bucket: "misspelled"},
 		"the credentials are wrong":        {habits: storetest.Habits{Keys: []string{"other"}}},
@@ -48,5 +52,17 @@ func TestFill_StartsEmptyOnlyIfStorageConfirmsNoHistory(t *testing.T) {
 				t.Errorf("the exit code is %d, want that of a refusal", code)
 			}
 		})
+	}
+}
+
+func TestFill_WebPageIsNoEmptyArchive(t *testing.T) {
+	t.Parallel()
+	to := v1alpha1.S3Destination{
+		Bucket: "backups", Region: new("local"), Endpoint: new(answering(t, http.StatusOK, "<html><body>Log in</body></html>")),
+	}
+	at := place{destination: v1alpha1.ArchiveDestination{S3: &to}, folder: "shop/demo", credentials: string(keysOfS3(t, "test"))}
+	o := fillOptions{startIfEmpty: true}
+	if _, _, err := o.fill(t.Context(), at, t.TempDir(), t.TempDir(), 0); !strings.Contains(fmt.Sprint(err), "check its endpoint") {
+		t.Errorf("the error is %v", err)
 	}
 }

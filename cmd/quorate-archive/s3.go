@@ -38,6 +38,8 @@ const (
 type bucket struct {
 	client *current[*minio.Client]
 	name   string
+	// identity provides the credentials if no Secret does.
+	identity amazonIdentity
 	// unused is the path of the endpoint. Former releases admitted one, and left it out as well.
 	unused string
 	// unconditional means that the store rejects conditional writes.
@@ -49,7 +51,8 @@ func openS3(d v1alpha1.S3Destination, secret keys) (*bucket, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the endpoint of the store: %w", err)
 	}
-	b := &bucket{name: d.Bucket, unused: strings.Trim(u.Path, "/"), client: &current[*minio.Client]{
+	b := &bucket{name: d.Bucket, unused: strings.Trim(u.Path, "/")}
+	b.client = &current[*minio.Client]{
 		read: func() map[string]string {
 			values := secret.read("AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY", "AWS_SECRET_ACCESS_KEY", "AWS_SECRET_KEY",
 				"AWS_SESSION_TOKEN")
@@ -58,15 +61,15 @@ func openS3(d v1alpha1.S3Destination, secret keys) (*bucket, error) {
 			return values
 		},
 		open: func(values map[string]string) (*minio.Client, error) {
-			return s3Client(u, ptr.Deref(d.Region, ""), values)
+			return b.newClient(u, ptr.Deref(d.Region, ""), values)
 		},
-	}}
+	}
 	_, err = b.client.get()
 	return b, err
 }
 
-// s3Client takes the keys of a Secret, or else the identity of the Pod.
-func s3Client(u *url.URL, region string, values map[string]string) (*minio.Client, error) {
+// newClient takes the keys of a Secret, or else the identity of the Pod.
+func (b *bucket) newClient(u *url.URL, region string, values map[string]string) (*minio.Client, error) {
 	transport, err := minio.DefaultTransport(u.Scheme == "https")
 	if err != nil {
 		return nil, fmt.Errorf("prepare connections to the store: %w", err)
@@ -82,8 +85,8 @@ func s3Client(u *url.URL, region string, values map[string]string) (*minio.Clien
 			"AWS_SECRET_ACCESS_KEY: both are needed")
 	}
 	identity := credentials.NewStaticV4(id, key, values["AWS_SESSION_TOKEN"])
-	if id == "" {
-		identity = credentials.NewChainCredentials([]credentials.Provider{&credentials.IAM{}})
+	if b.identity.failed.Store(nil); id == "" {
+		identity = credentials.NewChainCredentials([]credentials.Provider{&b.identity})
 	}
 	client, err := minio.New(u.Host, &minio.Options{
 		Creds: identity, Secure: u.Scheme == "https", Region: region, Transport: transport, MaxRetries: 3,
@@ -211,7 +214,7 @@ func (b *bucket) Delete(ctx context.Context, name string) error {
 	switch answer.StatusCode {
 	case http.StatusForbidden, http.StatusMethodNotAllowed, http.StatusConflict:
 		// Each store has its own codes for a missing permission, a lock and a retention.
-		if !unknownKeys(answer.Code) {
+		if !unknownKeys(answer.Code) && b.identity.failure() == nil {
 			return fmt.Errorf("delete %s: %w", name, store.ErrKept)
 		}
 	}
@@ -243,8 +246,10 @@ func (b *bucket) advise(err error) error {
 	case r.Code == minio.NoSuchBucket:
 		return fmt.Errorf("there is no bucket %s: create it, or specify another one in a new EtcdArchive", b.name)
 	case r.Code == minio.AccessDenied, unknownKeys(r.Code):
-		return fmt.Errorf("%w the credentials (%s): check the Secret, and that they may list, read, write and delete "+
-			"objects of bucket %s. A corrected Secret is used without a restart", store.ErrRefused, r.Code, b.name)
+		if serviceAccount() != "" {
+			r.Code += " for " + amazonRole()
+		}
+		return cmp.Or(b.identity.failure(), rejected(r.Code, "objects of bucket "+b.name))
 	case r.StatusCode == http.StatusBadRequest:
 		return fmt.Errorf("%w the request: %w", store.ErrRefused, err)
 	default:

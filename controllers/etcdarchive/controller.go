@@ -24,6 +24,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/cluster/diagnosis"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -35,6 +36,8 @@ import (
 const (
 	// poll is how often the operator queries an archiver's progress.
 	poll = 15 * time.Second
+	// startingPoll replaces it during the first minute of a normal start.
+	startingPoll = 2 * time.Second
 	// maxMessage bounds the messages of conditions, in bytes. Kubernetes takes 32768.
 	maxMessage = 2400
 	fieldOwner = client.FieldOwner("quorate")
@@ -137,10 +140,21 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 			return ctrl.Result{}, fmt.Errorf("write the status: %w", err)
 		}
 	}
-	return ctrl.Result{RequeueAfter: poll}, nil
+	return ctrl.Result{RequeueAfter: nextPoll(a, seen.now)}, nil
+}
+
+func nextPoll(a *v1alpha1.EtcdArchive, now time.Time) time.Duration {
+	ready := meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionReady)
+	if ready.Reason == v1alpha1.ReasonStarting && now.Sub(ready.LastTransitionTime.Time) < time.Minute {
+		return startingPoll
+	}
+	return poll
 }
 
 func (r *Reconciler) observe(ctx context.Context, a *v1alpha1.EtcdArchive, seen *observation) error {
+	if err := r.readSecrets(ctx, a, seen); err != nil {
+		return err
+	}
 	c := &v1alpha1.EtcdCluster{}
 	err := r.Client.Get(ctx, types.NamespacedName{Namespace: a.Namespace, Name: a.Spec.ClusterName}, c)
 	if err != nil && !apierrors.IsNotFound(err) {
@@ -173,6 +187,7 @@ func (r *Reconciler) run(ctx context.Context, a *v1alpha1.EtcdArchive, seen *obs
 	}
 	keeper := jobs.ArchiveKeeper(cluster, a, kept)
 	backups.SettingsOf(cluster.Object).Record(keeper)
+	diagnosis.New(r.Live).AvoidMultiAttach(ctx, a.Namespace, &keeper.Spec.JobTemplate.Spec.Template.Spec)
 	err = r.apply(ctx, a, keeper)
 	if a.Spec.Snapshots == nil { // a problem with one of them does not block the other
 		return errors.Join(r.apply(ctx, a, jobs.Archiver(cluster, a)), err)
@@ -183,10 +198,14 @@ func (r *Reconciler) run(ctx context.Context, a *v1alpha1.EtcdArchive, seen *obs
 	if err := r.endArchiver(ctx, a); err != nil {
 		return err
 	}
-	if a.Status.NewestSnapshot != nil || *keeper.Spec.Suspend {
-		return nil
+	switch occasion := seen.keyChange(a); {
+	case *keeper.Spec.Suspend:
+	case a.Status.NewestSnapshot == nil:
+		return r.snapshotNow(ctx, jobs.FirstSnapshot(a, keeper))
+	case occasion != "":
+		return r.snapshotNow(ctx, jobs.KeySnapshot(a, keeper, occasion))
 	}
-	return r.snapshotNow(ctx, jobs.FirstSnapshot(a, keeper))
+	return nil
 }
 
 // template returns the cluster with the settings that the archive's Pods should have; nil if there are no valid ones.
@@ -256,7 +275,7 @@ func (r *Reconciler) snapshotNow(ctx context.Context, job *batchv1.Job) error {
 		err = r.Client.Create(ctx, job)
 	}
 	if err != nil && !apierrors.IsAlreadyExists(err) {
-		return fmt.Errorf("start the first snapshot: %w", err)
+		return fmt.Errorf("start a snapshot: %w", err)
 	}
 	return nil
 }

@@ -26,11 +26,18 @@ func (o observation) gaps(a *v1alpha1.EtcdArchive) []v1alpha1.ArchiveGap {
 	// It is not a failure if an archive continues in a folder that has gaps, or that held only snapshots until now.
 	begins := ptr.Deref(was.Lineage, "") != o.report.Lineage || was.RecoverableFrom == nil || was.NewestSnapshot != nil
 	var gaps []v1alpha1.ArchiveGap
-	for _, h := range o.report.Holes[max(0, len(o.report.Holes)-maxGaps):] {
+	holes, locked := slices.Clone(o.report.Holes), o.report.Locked
+	if locked != nil {
+		holes = slices.Insert(holes, 0, *locked)
+		slices.SortStableFunc(holes, func(a, b archive.Hole) int { return a.To.Compare(b.To) })
+	}
+	for _, h := range holes[max(0, len(holes)-maxGaps):] {
 		g := gap(h)
 		known := slices.IndexFunc(was.Gaps, func(k v1alpha1.ArchiveGap) bool { return k.From.Equal(g.From) })
 		now := new(metav1.NewTime(o.now.Truncate(time.Second)))
 		switch {
+		case locked != nil && h == *locked && (known < 0 || !h.Open && !was.Gaps[known].To.Equal(g.To)):
+			g.Noticed = now // also in a new archive, and when the loss of another key extends it
 		case known >= 0:
 			g.Noticed = was.Gaps[known].Noticed
 		case !begins:

@@ -14,6 +14,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -124,6 +125,10 @@ func (r *Reconciler) refusedArchiver(ctx context.Context, a *v1alpha1.EtcdArchiv
 	key := client.ObjectKey{Namespace: a.Namespace, Name: jobs.ArchiverName(a.Name)}
 	if err := r.Client.Get(ctx, key, archiver); client.IgnoreNotFound(err) != nil {
 		return nil, fmt.Errorf("read the archiver: %w", err)
+	}
+	if ptr.Deref(archiver.Spec.Replicas, 1) == 0 {
+		return new(reasons.Of(v1alpha1.ReasonArchiverNotRunning).With("its Deployment was scaled to 0").
+			Do(reasons.ResumeArchiver.With(key.Namespace, key.Name))), nil
 	}
 	var refusal error
 	for _, c := range archiver.Status.Conditions {

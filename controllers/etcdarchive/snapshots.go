@@ -58,6 +58,7 @@ func (o *observation) snapshots(a *v1alpha1.EtcdArchive, pods []corev1.Pod) {
 		o.note(archive.Made{
 			Lineage: ptr.Deref(a.Status.Lineage, ""), Time: s.Time.Time, Revision: ptr.Deref(s.Revision, 0),
 			Etcd: ptr.Deref(s.Version, ""), From: ptr.Deref(a.Status.RecoverableFrom, metav1.Time{}).Time,
+			KeyIDs: s.KeyIDs,
 		}, nil)
 	}
 	for _, pod := range ofComponent(pods, jobs.ComponentArchiveSnapshot) {
@@ -88,7 +89,7 @@ func (o *observation) every() time.Duration {
 
 // note remembers a snapshot if it is the newest. Its Pod may have failed after storing it.
 func (o *observation) note(m archive.Made, failure *backups.Failure) {
-	if o.report != nil && !m.Time.After(o.report.Until) {
+	if o.report != nil && m.Time.Before(o.report.Until) {
 		return
 	}
 	if o.unkept = nil; m.Problem != "" {
@@ -97,8 +98,9 @@ func (o *observation) note(m archive.Made, failure *backups.Failure) {
 	}
 	o.report = &archive.Report{
 		State: archive.State{Lineage: m.Lineage, Until: m.Time, Revision: m.Revision}, From: m.From, Bytes: m.Bytes,
-		Proof: &archive.Proof{Revision: m.Revision, Etcd: m.Etcd, At: m.Time}, Rivalry: m.Rivalry,
+		Proof: &archive.Proof{Revision: m.Revision, Etcd: m.Etcd, At: m.Time}, Rivalry: m.Rivalry, Locked: m.Locked,
 	}
+	o.snapshotKeyIDs = m.KeyIDs
 }
 
 func (o *observation) newest() *v1alpha1.ArchivedState {
@@ -107,7 +109,7 @@ func (o *observation) newest() *v1alpha1.ArchivedState {
 	}
 	return &v1alpha1.ArchivedState{
 		Time: new(metav1.NewTime(o.report.Until.Truncate(time.Second))), Revision: &o.report.Revision,
-		Version: &o.report.Proof.Etcd,
+		Version: &o.report.Proof.Etcd, KeyIDs: o.snapshotKeyIDs,
 	}
 }
 

@@ -36,6 +36,10 @@ type observation struct {
 	stopped *backups.Failure
 	// refused is why the current spec is not applied.
 	refused *reasons.Problem
+	// secret is the problem of a Secret that a restore needs.
+	secret *reasons.Problem
+	// keyIDs identify the encryption keys in the Secret, and snapshotKeyIDs those that decrypt the newest snapshot.
+	keyIDs, snapshotKeyIDs []string
 	// held reports whether the Pods keep earlier settings of the cluster.
 	held bool
 	// failed is the last failure of a restore test or a snapshot.
@@ -106,8 +110,8 @@ func status(a *v1alpha1.EtcdArchive, o observation) v1alpha1.EtcdArchiveStatus {
 	} else {
 		archiving, proven, s.NewestSnapshot = o.snapshotting(a), o.provenSnapshot(a), o.newest()
 	}
-	ready := o.ready(archiving, proven, s.Gaps)
-	problems := reasons.Problems{ready.Problem, proven.Problem}
+	ready := o.ready(a, archiving, proven, s.Gaps)
+	problems := append(reasons.Problems{ready.Problem, proven.Problem}, o.olderLocked(a, s.Gaps)...)
 	if p := o.restoreTestProblem; p != nil {
 		problems = append(problems, backups.Leading(p.Reason, cannotTest, *p))
 	}
@@ -161,9 +165,12 @@ func otherLineages(others []archive.Other) []v1alpha1.ArchivedLineage {
 }
 
 // ready summarizes the other conditions, and adds anything else that the user must know.
-func (o observation) ready(archiving, proven verdict, gaps []v1alpha1.ArchiveGap) verdict {
-	switch {
+// Invariant: it is not true while the newest state is known to need a Secret or a key that is missing.
+func (o observation) ready(a *v1alpha1.EtcdArchive, archiving, proven verdict, gaps []v1alpha1.ArchiveGap) verdict {
+	switch p := o.unrestorable(a); {
 	case archiving.status != metav1.ConditionTrue:
+	case p != nil:
+		return no(*p)
 	case o.refused != nil:
 		return no(backups.Leading(v1alpha1.ReasonNotApplied,
 			"archiving continues with the previous settings, because the new ones cannot be applied: ", *o.refused))
@@ -203,6 +210,8 @@ func (o observation) archiving(a *v1alpha1.EtcdArchive, gaps []v1alpha1.ArchiveG
 		return yes(v1alpha1.ReasonArchived, describeGaps(gaps))
 	case o.stopped != nil:
 		return o.notStoring(a, *o.stopped, "new writes are not being backed up: ")
+	case r.Until.IsZero() && !r.From.IsZero():
+		return starting("the archiver is starting")
 	case r.Until.IsZero():
 		return starting("the first full copy is being stored")
 	default:

@@ -150,7 +150,9 @@ func (r *Reconciler) start(
 	cluster := &state.Cluster{
 		Object: c, OperatorImage: r.Image, ImageRepository: r.EtcdRepository, PlatformIDs: r.PlatformIDs,
 	}
-	switch err := r.Client.Create(ctx, jobs.BackupJob(cluster, a, b)); {
+	job := jobs.BackupJob(cluster, a, b)
+	diagnosis.New(r.Live).AvoidMultiAttach(ctx, job.Namespace, &job.Spec.Template.Spec)
+	switch err := r.Client.Create(ctx, job); {
 	case apierrors.IsForbidden(err), apierrors.IsInvalid(err):
 		seen.waiting = backups.OfRefusal(err, c.Name)
 	case client.IgnoreAlreadyExists(err) != nil:

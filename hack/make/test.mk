@@ -55,6 +55,10 @@ test-azure: $(AZURE_SERVER) #- Test backups to Azure Blob Storage against Azurit
 	QUORATE_AZURE_SERVER=$(AZURE_SERVER) $(TESTCOUNT) -out bin/counts/azure.json -- \
 		-tags=integration,azure -count=1 -run '^TestAzure$$' ./cmd/quorate-archive
 
+.PHONY: test-interleavings
+test-interleavings: #- Run the backup programs against each other in 10,000 random orders (ARGS=-seeds=N for fewer)
+	GOGC=400 go test ./cmd/quorate-archive -count=1 -timeout 5h -run '^TestInterleavings$$' -seeds=10000 $(ARGS)
+
 .PHONY: test-grafana
 test-grafana: $(GRAFANA_LIBRARY) #- Load the dashboards with Grafana's own library (installs Node.js if it is missing)
 	NODE_PATH=$(GRAFANA_LIBRARY) node --test hack/tools/grafana/dashboards.test.js

@@ -3,9 +3,12 @@ package archive
 import (
 	"context"
 	"fmt"
+	"io"
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/quorate/quorate/internal/archive/query"
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
@@ -37,5 +40,35 @@ func TestMergeAndExpire_DeletionForbidden(t *testing.T) {
 	}
 	if _, last := c.after(1); last != 4 {
 		t.Errorf("the log reaches to revision %d, want 4", last)
+	}
+}
+
+func TestMerge_ReadersThatListedBefore(t *testing.T) {
+	t.Parallel()
+	full := Full{Revision: 1, Sum: "a"}
+	storage := memoryStore{full.Name(): []byte("x")}
+	for n := 2; n <= 4; n++ {
+		s, content := sealed(t, []Revision{{Number: int64(n), After: day(n), Time: day(n), Events: []Event{{Record: []byte("x")}}}})
+		storage[s.Name()] = content
+	}
+	c, unread := ReadCatalogue(t.Context(), storage)
+	first := storage[c.Segments[0].Name()]
+	if merged, err := Merge(t.Context(), storage, day(9)); merged != 3 {
+		t.Fatal(merged, unread, err)
+	}
+	storage[c.Segments[0].Name()] = first // the readers lose the race halfway
+	h := history{Lineage: Lineage{ID: "l"}, Catalogue: c, storage: storage}
+	if p, err := h.at(t.Context(), day(3).Add(time.Hour)); err != nil || p.Path.Revision != 3 {
+		t.Errorf("a restore by time finds %v, %v", p, err)
+	}
+	var read []int64
+	note := func(r Revision) error { read = append(read, r.Number); return nil }
+	a := answer{Request: query.Request{Lineage: "l", Span: query.Span{First: 2, Last: 4}}, all: []history{h}, to: query.NewWriter(io.Discard)}
+	if err := a.readLog(t.Context(), func(r Revision, _ []Stretch) error { return note(r) }); err != nil || !slices.Equal(read, []int64{2, 3, 4}) {
+		t.Errorf("undo reads the revisions %v, %v", read, err)
+	}
+	read = nil
+	if err := ReadSegmentOrMerged(t.Context(), storage, c.Segments[2], note); err != nil || !slices.Equal(read, []int64{4}) {
+		t.Errorf("the archiver reads %v, %v from its last segment", read, err)
 	}
 }

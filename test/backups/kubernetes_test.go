@@ -82,7 +82,7 @@ func (w *world) runCluster() {
 // runDeployment keeps one Pod, and recreates it when the template changes.
 func (w *world) runDeployment() {
 	d, pod := archiver(), &corev1.Pod{ObjectMeta: named(archiverPod)}
-	ours := w.has(d) && len(d.Spec.Template.Spec.Containers) > 0
+	ours := w.has(d) && len(d.Spec.Template.Spec.Containers) > 0 && ptr.Deref(d.Spec.Replicas, 1) > 0
 	exists := w.has(pod)
 	if pod.Spec.NodeName = ""; exists && (!ours || !equality.Semantic.DeepEqual(pod.Spec, d.Spec.Template.Spec)) {
 		w.remove(pod)
@@ -160,6 +160,8 @@ func (w *world) runPod(pod *corev1.Pod) {
 		status.Conditions = unschedulable("pod has unbound immediate PersistentVolumeClaims")
 	case pod.Spec.NodeSelector["pool"] == "typo":
 		status.Conditions = unschedulable("3 node(s) didn't match Pod's node affinity/selector")
+	case w.nodeFull && w.mustJoin(pod):
+		status.Conditions = unschedulable("1 Insufficient cpu, 2 node(s) didn't match pod affinity rules. preemption: no")
 	default:
 		pod.Spec.NodeName, status = "node", w.runProgram(pod)
 		w.must(w.Update(w.t.Context(), pod))
@@ -178,7 +180,12 @@ func (w *world) runProgram(pod *corev1.Pod) corev1.PodStatus {
 	case err != nil:
 		end.ExitCode, end.Message = int32(max(1, archive.FaultOf(err))), "quorate-archive: "+err.Error()
 	default:
-		made, err := json.Marshal(archive.Made{Lineage: "l", Revision: 7, Time: w.now, From: w.now, Etcd: "3.6.16"})
+		if pod.Name != archiverPod {
+			w.storeCopy()
+		}
+		made, err := json.Marshal(archive.Made{
+			Lineage: "l", Revision: 7, Time: w.now, From: w.now, Etcd: "3.6.16", KeyIDs: w.keyIDs(), Locked: w.locked(),
+		})
 		w.must(err)
 		status.Phase, end.Message = corev1.PodSucceeded, string(made)
 	}
@@ -233,6 +240,9 @@ func (w *world) query(context.Context, string, time.Time) (archive.Report, error
 			return !rival.Active && strings.Contains(command, "--supersedes="+rival.Lineage)
 		})
 		r.Lineage, r.From = "l", pod.CreationTimestamp.Time
+		if r.Locked = w.locked(); len(w.copies) == 0 || r.NeedsKey() {
+			w.storeCopy()
+		}
 		r.Rivalry = &archive.Rivalry{Cluster: w.clusterID, Rivals: w.rivals, StartedEmpty: w.startedEmpty}
 	}
 	return r, nil

@@ -231,6 +231,10 @@ type surroundings struct {
 	used, owner int64
 	// needs is how much memory the program needs.
 	needs int64
+	// copies are the full copies that encrypted archives have stored.
+	copies []encryptedCopy
+	// nodeFull means that the archiver's node has no room for another Pod.
+	nodeFull bool
 	// failure is an error of the program's environment.
 	failure error
 	// hangs means that the destination accepts connections and never responds.

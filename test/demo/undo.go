@@ -28,6 +28,9 @@ func (d *demo) deleteKeys(ctx context.Context) error {
 	if _, err := d.command(ctx, "apply", "-f", "test/demo/backup.yaml"); err != nil {
 		return err
 	}
+	if _, err := d.command(ctx, "wait", "etcdarchive/"+archive, "--for=condition=Ready", "--timeout=5m"); err != nil {
+		return err
+	}
 	now, err := d.clock(ctx)
 	if err != nil {
 		return err

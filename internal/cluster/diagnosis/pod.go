@@ -42,6 +42,9 @@ func (r Reader) Pending(ctx context.Context, pod *corev1.Pod, now time.Time) *re
 	if pod.Status.Phase != corev1.PodPending || pod.DeletionTimestamp != nil {
 		return nil
 	}
+	if p := r.BackupVolumeInUse(ctx, pod); p != nil {
+		return p
+	}
 	volume, err := r.volume(ctx, pod)
 	if apierrors.IsNotFound(err) {
 		return new(reasons.ObjectNotFound.With("PVC " + claimOf(pod) + " does not exist").About(claimOf(pod)))

@@ -11,6 +11,17 @@ var (
 	RetryAfterOutsideFix      = action("After a fix outside the spec, retry with kubectl -n %s delete pod %s")
 	FixQuoted                 = action("Fix the error that the message quotes; the Pod's log has the details")
 
+	AddFormerKey = action("Put the former key back into the entry identity of Secret %s, on its own line, and keep any " +
+		"new key")
+	EncryptAgain            = action("Create the EtcdArchive again with its former spec.encryption")
+	RecreateBackupSecret    = action("Create Secret %s again with its former content")
+	CorrectWorkloadIdentity = action("Correct the cloud identity of ServiceAccount %s and its permissions, and allow " +
+		"egress to the provider's token service. A changed annotation applies only to new Pods: kubectl -n %s delete pod " +
+		"-l quorate.dev/archive=%s")
+	RunBesideBackupVolume = action("Let the Pod run on node %s, or wait until Pod %s has finished")
+	FreeBackupVolume      = action("Let the Pod run on node %s. Or free the volume, which pauses backups until you scale " +
+		"back to 1: kubectl -n %s scale deployment %s --replicas=0")
+	ResumeArchiver    = action("Start it again: kubectl -n %s scale deployment %s --replicas=1")
 	AllowArchiverPort = action(
 		"Allow the operator to reach port %d of the archiver Pod, for example in NetworkPolicies")
 	RestoreEarlierHistory = action("To replace the current data with it, set spec.restore of EtcdCluster %s to %s. If " +

@@ -57,7 +57,11 @@ var (
 		Reason: "BackupSlow", GracePeriod: firstCopy, Runbook: "archive-late",
 		Action: action("Check the backup Pod's events and log, and that the destination responds"),
 	})
-	NothingStored = row(Cause{
+	// KeyMissing means that backups are encrypted with a key that is not in the Secret.
+	KeyMissing = row(Cause{Reason: "KeyMissing", Runbook: "archive-late"})
+	// BackupVolumeInUse also holds up a restore. A volume takes a moment to move from one node to another.
+	BackupVolumeInUse = row(Cause{Reason: "BackupVolumeInUse", GracePeriod: applied, Runbook: "archive-late"})
+	NothingStored     = row(Cause{
 		Reason: v1alpha1.ReasonNothingStored, Runbook: "archive-late",
 		Action: action("Fix the cause, then delete this EtcdBackup and create it again"),
 	})

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/quorate/quorate/internal/cluster/diagnosis"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
@@ -105,6 +106,7 @@ func salvage(ctx context.Context, w *writer, c *state.Cluster, s steps.Salvage) 
 
 // createHelper creates a Pod that is not a member.
 func createHelper(ctx context.Context, w *writer, pod *corev1.Pod) error {
+	diagnosis.New(w.live).AvoidMultiAttach(ctx, pod.Namespace, &pod.Spec)
 	if err := w.create(ctx, pod); err != nil {
 		return &reasons.HelperError{Cluster: w.cluster.Name, Err: err}
 	}

@@ -12,12 +12,14 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/cluster/diagnosis"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 )
 
 // Failure is an error of the backup program.
@@ -98,8 +100,10 @@ func (d Destination) Problem(reason string, f Failure) reasons.Problem {
 	case archive.FaultNotWritable:
 		return cause.With(fmt.Sprintf("PVC %s is not writable for %s", d.claim(), userOf(f.Pod))).About(d.claim()).
 			Do(reasons.MakeBackupVolumeWritable.With(d.Archive.Spec.ClusterName)).Within(0)
-	case archive.FaultRefused:
-		return cause.With(quote).Do(reasons.CorrectStorageCredentials)
+	case archive.FaultRefused, archive.FaultNoIdentity:
+		return cause.With(quote).Do(d.correctAccess(f.Pod))
+	case archive.FaultKey:
+		return cause.With(quote).Do(AddKey(d.Archive))
 	case archive.FaultUnreachable:
 		return cause.With(quote).Do(reasons.MakeStorageReachable)
 	case archive.FaultNoEtcd:
@@ -109,6 +113,24 @@ func (d Destination) Problem(reason string, f Failure) reasons.Problem {
 	default:
 		return cause.With(quote)
 	}
+}
+
+// correctAccess names the Secret or the ServiceAccount, whichever the credentials come from.
+func (d Destination) correctAccess(pod *corev1.Pod) reasons.Action {
+	a := d.Archive
+	if !jobs.UsesWorkloadIdentity(a.Spec.Destination) {
+		return reasons.CorrectStorageCredentials
+	}
+	account := ptr.Deref(a.Spec.ServiceAccountName, ptr.Deref(pod, corev1.Pod{}).Spec.ServiceAccountName)
+	return reasons.CorrectWorkloadIdentity.With(cmp.Or(account, "default"), a.Namespace, a.Name)
+}
+
+// AddKey is the action for backups that need a key that the archive does not have.
+func AddKey(a *v1alpha1.EtcdArchive) reasons.Action {
+	if a.Spec.Encryption == nil {
+		return reasons.EncryptAgain
+	}
+	return reasons.AddFormerKey.With(a.Spec.Encryption.IdentitySecret.Name)
 }
 
 // expansion asks for twice the size. A shorter retention does not help at once, because backups expire only after a

@@ -1,7 +1,11 @@
 package observe
 
 import (
+	"cmp"
 	"context"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/diagnosis"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -19,6 +23,12 @@ func (o *Observer) readHelpers(ctx context.Context, c *state.Cluster) {
 	if r := c.Underway(); r != nil && r.Salvage != nil {
 		if s := r.Salvage; s.Uncreated && s.Problem == nil && !s.Terminating {
 			s.Problem = reader.Uncreated(ctx, c.Object.Namespace, s.UID, c.Now.Sub(s.Created))
+		}
+		if s := r.Salvage; s.Problem != nil && r.Restore != nil && r.Restore.Archive.Destination.Volume != nil {
+			pod := &corev1.Pod{}
+			if o.Live.Get(ctx, client.ObjectKey{Namespace: c.Object.Namespace, Name: s.Pod}, pod) == nil {
+				s.Problem = cmp.Or(reader.BackupVolumeInUse(ctx, pod), s.Problem)
+			}
 		}
 	}
 }

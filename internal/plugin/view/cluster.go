@@ -103,6 +103,8 @@ type Archive struct {
 	Name string `json:"name"`
 	// OK reports whether backups are current and the last restore test, if any, passed.
 	OK bool `json:"ok"`
+	// Starting reports whether it is not OK only because it is starting normally.
+	Starting bool `json:"starting,omitempty"`
 	// Act reports whether manual action is required. Message describes it.
 	Act     bool   `json:"act,omitempty"`
 	Message string `json:"message"`

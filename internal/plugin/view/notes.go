@@ -59,6 +59,7 @@ func archives(k Known, obj *v1alpha1.EtcdCluster) []Archive {
 		if from := a.Status.RecoverableFrom; from != nil {
 			shown.From = &from.Time
 		}
+		shown.Starting = archiving == nil || archiving.Reason == v1alpha1.ReasonStarting
 		if archiving != nil {
 			shown.OK, shown.Message = archiving.Status == "True", archiving.Message
 		}
@@ -66,11 +67,15 @@ func archives(k Known, obj *v1alpha1.EtcdCluster) []Archive {
 			shown.OK = proven.Status != "False"
 			shown.Message += "; " + proven.Message
 		}
+		ready := meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionReady)
+		if shown.OK && ready != nil && ready.Status == metav1.ConditionFalse {
+			shown.OK, shown.Message = false, ready.Message
+		}
 		repeated := slices.ContainsFunc(obj.Status.Waits, func(w v1alpha1.Wait) bool {
 			return action != nil && w.Reason == action.Reason && reasons.OfHistories(w)
 		})
 		if action != nil && action.Status == metav1.ConditionTrue && !repeated {
-			shown.OK, shown.Act, shown.Message = false, true, action.Message
+			shown.OK, shown.Starting, shown.Act, shown.Message = false, false, true, action.Message
 		}
 		list = append(list, shown)
 	}

@@ -96,12 +96,16 @@ func (c Cluster) todo() string {
 		return notYet
 	case c.ArchiveWaits():
 		return "backups need attention"
-	case c.Advice == nothingToDo && slices.ContainsFunc(c.Archives, func(a Archive) bool { return !a.OK }):
+	case c.Advice == nothingToDo && slices.ContainsFunc(c.Archives, Archive.failing):
 		return "backups are not up to date, but " + notYet
+	case c.Advice == nothingToDo && slices.ContainsFunc(c.Archives, func(a Archive) bool { return a.Starting }):
+		return "backups are starting, and " + notYet
 	default:
 		return c.Advice
 	}
 }
+
+func (a Archive) failing() bool { return !a.OK && !a.Starting }
 
 func (c Cluster) writeMembers(b *strings.Builder, now time.Time, width int) {
 	table := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
@@ -156,7 +160,7 @@ func (c Cluster) writePast(b *strings.Builder, now time.Time, width int) {
 		if a.Gaps > 0 {
 			text += fmt.Sprintf("; %d gaps", a.Gaps)
 		}
-		fold(b, map[bool]string{true: "backup    ", false: "backup !  "}[a.OK], text, now, width)
+		fold(b, map[bool]string{true: "backup    ", false: "backup !  "}[!a.failing()], text, now, width)
 	}
 	lead := "events    "
 	for _, h := range c.Recent[:min(len(c.Recent), shownRecent)] {

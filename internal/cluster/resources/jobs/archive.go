@@ -30,6 +30,8 @@ const (
 	LabelArchived = "quorate.dev/archived-cluster"
 	// LabelBackupStorage is "true" on every Pod that connects to the backup storage, for NetworkPolicies.
 	LabelBackupStorage = "quorate.dev/backup-storage"
+	// LabelBackupVolume holds a hash of the PVC's name on every Pod that mounts a backup PVC.
+	LabelBackupVolume = "quorate.dev/backup-volume"
 	// ComponentArchiver writes the archive.
 	ComponentArchiver = "archiver"
 	// ComponentArchiveKeeper runs the restore tests.

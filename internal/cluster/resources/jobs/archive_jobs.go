@@ -89,6 +89,14 @@ func FirstSnapshot(a *v1alpha1.EtcdArchive, keeper *batchv1.CronJob) *batchv1.Jo
 	return job
 }
 
+// KeySnapshot returns a Job like the first snapshot's, for after a change of the encryption keys. It has the same name
+// for the same occasion.
+func KeySnapshot(a *v1alpha1.EtcdArchive, keeper *batchv1.CronJob, occasion string) *batchv1.Job {
+	job := FirstSnapshot(a, keeper)
+	job.Name = a.Name + "-key-" + metadata.ShortHash(occasion)[:8]
+	return job
+}
+
 // BackupJob returns the Job that takes the backup for an EtcdBackup.
 func BackupJob(observed *state.Cluster, a *v1alpha1.EtcdArchive, b *v1alpha1.EtcdBackup) *batchv1.Job {
 	flags := []string{"--name=" + b.Name, "--id=" + string(b.UID), "--owner=" + string(a.UID)}

@@ -1,12 +1,15 @@
 package jobs
 
 import (
+	"cmp"
 	"encoding/json"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 const (
@@ -16,6 +19,7 @@ const (
 	identityPath = "/identity"
 
 	credentialsVolume = "store-credentials"
+	storeVolume       = "store"
 
 	// googleKey names the file with the credentials for Google, and is the key of a Secret that has its content.
 	googleKey = "GOOGLE_APPLICATION_CREDENTIALS"
@@ -71,12 +75,59 @@ func reachStore(labels map[string]string, pod *corev1.PodSpec, at v1alpha1.Archi
 		mount(secretVolume("store-ca", d.S3.CASecret.Name), storeCAPath, true)
 	}
 	if d.Volume != nil {
-		mount(pvcVolume("store", d.Volume.ClaimName), storePath, false)
+		mount(pvcVolume(storeVolume, d.Volume.ClaimName), storePath, false)
+		labels[LabelBackupVolume] = metadata.ShortHash(d.Volume.ClaimName)
+	}
+	if UsesWorkloadIdentity(d) { // for error messages
+		container.Env = append(container.Env,
+			corev1.EnvVar{Name: "QUORATE_SERVICE_ACCOUNT", Value: cmp.Or(pod.ServiceAccountName, "default")})
 	}
 	if at.Encryption != nil {
 		mount(secretVolume("identity", at.Encryption.IdentitySecret.Name), identityPath, true)
 		container.Command = append(container.Command, "--identity="+identityPath+"/identity")
 	}
+}
+
+// UsesWorkloadIdentity reports whether a destination gets its credentials through the Pod's ServiceAccount.
+func UsesWorkloadIdentity(d v1alpha1.ArchiveDestination) bool {
+	return d.Volume == nil && CredentialsSecret(d) == nil
+}
+
+// CredentialsSecret returns the Secret with the credentials of a destination; nil if it has none.
+func CredentialsSecret(d v1alpha1.ArchiveDestination) *v1alpha1.SecretName {
+	switch {
+	case d.S3 != nil:
+		return d.S3.CredentialsSecret
+	case d.GCS != nil:
+		return d.GCS.CredentialsSecret
+	case d.Azure != nil:
+		return d.Azure.CredentialsSecret
+	default:
+		return nil
+	}
+}
+
+// BackupPVC returns the name of the backup PVC that a Pod mounts, or "".
+func BackupPVC(pod *corev1.PodSpec) string {
+	for _, v := range pod.Volumes {
+		if v.Name == storeVolume && v.PersistentVolumeClaim != nil {
+			return v.PersistentVolumeClaim.ClaimName
+		}
+	}
+	return ""
+}
+
+// RequireBackupNode keeps a Pod on the node where other Pods use its backup PVC. If there are none, it can run on any
+// node, because it matches its own term (kube-scheduler, interpodaffinity.satisfyPodAffinity).
+func RequireBackupNode(pod *corev1.PodSpec) {
+	pod.Affinity = cmp.Or(pod.Affinity, &corev1.Affinity{})
+	pod.Affinity.PodAffinity = cmp.Or(pod.Affinity.PodAffinity, &corev1.PodAffinity{})
+	pod.Affinity.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution = []corev1.PodAffinityTerm{{
+		TopologyKey: corev1.LabelHostname,
+		LabelSelector: &metav1.LabelSelector{
+			MatchLabels: map[string]string{LabelBackupVolume: metadata.ShortHash(BackupPVC(pod))},
+		},
+	}}
 }
 
 // allKeys are the keys of a Secret as environment.

@@ -1,0 +1,96 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"sync/atomic"
+
+	"cloud.google.com/go/auth"
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
+	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
+	"github.com/minio/minio-go/v7/pkg/credentials"
+
+	"github.com/quorate/quorate/internal/archive/store"
+)
+
+// serviceAccount returns the Pod's ServiceAccount if the destination has no Secret, and otherwise "".
+func serviceAccount() string { return os.Getenv("QUORATE_SERVICE_ACCOUNT") }
+
+// noIdentity quotes the error of a cloud provider that gave the Pod no credentials.
+func noIdentity(cause error) error {
+	if account := serviceAccount(); account != "" {
+		return fmt.Errorf("%w for ServiceAccount %s: %w", store.ErrNoIdentity, account, cause)
+	}
+	return fmt.Errorf("no credentials are set, and %w: %w", store.ErrNoIdentity, cause)
+}
+
+// rejected explains credentials that the storage does not accept for some objects, by where they came from.
+func rejected(code, objects string) error {
+	needs := "they may list, read, write and delete " + objects
+	if account := serviceAccount(); account != "" {
+		return fmt.Errorf("%w the credentials of ServiceAccount %s (%s): check that %s", store.ErrRefused, account, code,
+			needs)
+	}
+	return fmt.Errorf("%w the credentials (%s): check the Secret, and that %s. A corrected Secret is used without a "+
+		"restart", store.ErrRefused, code, needs)
+}
+
+// amazonIdentity remembers the last error of Amazon's provider. The client drops it and continues anonymously, which a
+// bucket without authentication relies on.
+type amazonIdentity struct {
+	credentials.IAM
+	failed atomic.Pointer[error]
+}
+
+func (a *amazonIdentity) RetrieveWithCredContext(c *credentials.CredContext) (credentials.Value, error) {
+	value, err := a.IAM.RetrieveWithCredContext(c)
+	a.failed.Store(&err)
+	return value, err
+}
+
+// failure returns why the last request had no credentials; nil if it had some.
+func (a *amazonIdentity) failure() error {
+	if err := a.failed.Load(); err != nil && *err != nil {
+		return noIdentity(fmt.Errorf("%s: %w", amazonRole(), *err))
+	}
+	return nil
+}
+
+// amazonRole says which role the provider asks for, from the variables that EKS adds to a Pod.
+func amazonRole() string {
+	switch {
+	case os.Getenv("AWS_WEB_IDENTITY_TOKEN_FILE") != "":
+		return "role " + os.Getenv("AWS_ROLE_ARN")
+	case os.Getenv("AWS_CONTAINER_CREDENTIALS_FULL_URI")+os.Getenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI") != "":
+		return "the role from EKS Pod Identity"
+	default:
+		return "the node's role, because the Pod has none"
+	}
+}
+
+// googleIdentity tells the errors of Google's metadata server from those of the storage.
+type googleIdentity struct{ auth.TokenProvider }
+
+func (g googleIdentity) Token(ctx context.Context) (*auth.Token, error) {
+	token, err := g.TokenProvider.Token(ctx)
+	if err != nil {
+		return nil, noIdentity(err)
+	}
+	return token, nil
+}
+
+// azureCause shortens an error of Microsoft Entra ID, which is a page long and has new trace IDs at every attempt.
+func azureCause(failed *azidentity.AuthenticationFailedError) error {
+	var answer struct {
+		Description string `json:"error_description"`
+	}
+	if failed.RawResponse == nil || runtime.UnmarshalAsJSON(failed.RawResponse, &answer) != nil ||
+		answer.Description == "" {
+		return failed
+	}
+	cause, _, _ := strings.Cut(answer.Description, "Trace ID:")
+	return errors.New(strings.TrimSpace(cause))
+}

@@ -1,0 +1,132 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
+	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/container"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/archive/store/storetest"
+)
+
+// These tests set every endpoint of a provider to a mock, so that no default address is contacted.
+
+// asServiceAccount clears the machine's cloud settings, and returns the file with the ServiceAccount's token.
+func asServiceAccount(t *testing.T) string {
+	t.Helper()
+	for _, variable := range os.Environ() {
+		name, _, _ := strings.Cut(variable, "=")
+		if cloud, _, _ := strings.Cut(name, "_"); slices.Contains([]string{"AWS", "AZURE", "MSAL", "GOOGLE", "GCE", "CLOUDSDK"}, cloud) {
+			t.Setenv(name, "")
+		}
+	}
+	t.Setenv("HOME", t.TempDir())
+	t.Setenv("QUORATE_SERVICE_ACCOUNT", "archive")
+	return filepath.Join(string(secretFiles(t, map[string]string{"token": "token"})), "token")
+}
+
+func answering(t *testing.T, status int, body string) string {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(status)
+		fmt.Fprint(w, body)
+	}))
+	t.Cleanup(server.Close)
+	return server.URL
+}
+
+func blamesIdentity(t *testing.T, storage store.Store, fault archive.Fault, quote string) {
+	t.Helper()
+	_, err := store.Destination(storage).List(t.Context(), "")
+	text := fmt.Sprint(err)
+	if t.Log(text); archive.FaultOf(err) != fault || !strings.Contains(text, quote) ||
+		!strings.Contains(text, "ServiceAccount archive") || strings.Contains(text, "Secret") || strings.Contains(text, "Trace ID") {
+		t.Errorf("the fault is %d, want %d, with the ServiceAccount and %q", archive.FaultOf(err), fault, quote)
+	}
+}
+
+func TestIdentity_Amazon(t *testing.T) {
+	const (
+		untrusted = `<ErrorResponse xmlns="https://sts.amazonaws.com/doc/2011-06-15/"><Error><Code>AccessDenied</Code>` +
+			`<Message>Not authorized to perform sts:AssumeRoleWithWebIdentity</Message></Error></ErrorResponse>`
+		granted = `<AssumeRoleWithWebIdentityResponse xmlns="https://sts.amazonaws.com/doc/2011-06-15/"><AssumeRoleWithWebIdentityResult>` +
+			`<Credentials><AccessKeyId>role</AccessKeyId><SecretAccessKey>x</SecretAccessKey><Expiration>2100-01-01T00:00:00Z</Expiration>` +
+			`</Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>`
+	)
+	token, s := asServiceAccount(t), storetest.NewS3(t, storetest.Habits{AllowedPrefix: "other/"})
+	b, err := openS3(bucketOf(s), "") // it sends no request
+	if err != nil {
+		t.Fatal(err)
+	}
+	b.identity.Endpoint = answering(t, http.StatusNotFound, "")
+	blamesIdentity(t, b, archive.FaultNoIdentity, "the node's role")
+	if err := b.Delete(t.Context(), "log/1"); !errors.Is(err, store.ErrNoIdentity) {
+		t.Errorf("the error of a deletion is %v", err)
+	}
+
+	t.Setenv("AWS_WEB_IDENTITY_TOKEN_FILE", token)
+	t.Setenv("AWS_ROLE_ARN", "arn:aws:iam::1:role/backups")
+	b.identity.Endpoint = answering(t, http.StatusForbidden, untrusted)
+	blamesIdentity(t, b, archive.FaultNoIdentity, "role/backups: Not authorized to perform sts:AssumeRoleWithWebIdentity")
+
+	b.identity.Endpoint = answering(t, http.StatusOK, granted)
+	blamesIdentity(t, b, archive.FaultRefused, "AccessDenied for role arn:aws:iam::1:role/backups")
+
+	s.Become(storetest.Habits{Keys: []string{"role"}})
+	write(t, b, "log/1", "it recovers without a restart")
+}
+
+func TestIdentity_Google(t *testing.T) {
+	asServiceAccount(t)
+	const denied = "Permission 'iam.serviceAccounts.getAccessToken' denied"
+	t.Setenv("GCE_METADATA_HOST", strings.TrimPrefix(answering(t, http.StatusForbidden, denied), "http://"))
+	b, err := openGCS(v1alpha1.GCSDestination{Bucket: "backups", Endpoint: new(answering(t, http.StatusOK, "{}"))})
+	if err != nil {
+		t.Fatal(err)
+	}
+	blamesIdentity(t, b, archive.FaultNoIdentity, denied)
+}
+
+// onlyTo sends no request to any host but the mock's.
+type onlyTo struct{ *httptest.Server }
+
+func (o onlyTo) Do(r *http.Request) (*http.Response, error) {
+	if r.URL.Host != o.Listener.Addr().String() {
+		return nil, fmt.Errorf("%s is not the mock", r.URL.Host)
+	}
+	return o.Client().Do(r)
+}
+
+func TestIdentity_Azure(t *testing.T) {
+	const cause = "AADSTS700213: No matching federated identity record found."
+	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasSuffix(r.URL.Path, "openid-configuration") {
+			fmt.Fprintf(w, `{"token_endpoint": "%[1]s/token", "authorization_endpoint": "%[1]s/authorize", "issuer": "%[1]s/v2.0"}`,
+				"https://"+r.Host+"/tenant")
+			return
+		}
+		w.WriteHeader(http.StatusUnauthorized)
+		fmt.Fprintf(w, `{"error": "invalid_client", "error_description": "%s Trace ID: 1"}`, cause)
+	}))
+	t.Cleanup(server.Close)
+	o := azidentity.WorkloadIdentityCredentialOptions{
+		ClientID: "client", TenantID: "tenant", TokenFilePath: asServiceAccount(t), DisableInstanceDiscovery: true,
+	}
+	o.Transport, o.Cloud.ActiveDirectoryAuthorityHost = onlyTo{server}, server.URL
+	blamesIdentity(t, &azureContainer{client: &current[*container.Client]{
+		read: func() map[string]string { return nil },
+		open: func(map[string]string) (*container.Client, error) {
+			return azureIdentityClient(server.URL+"/backups", o)
+		},
+	}}, archive.FaultNoIdentity, cause)
+}

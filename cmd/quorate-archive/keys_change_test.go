@@ -1,0 +1,141 @@
+package main
+
+import (
+	"context"
+	"maps"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/contents"
+	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/archive/store/storetest"
+)
+
+// read runs a function with the storage and the current keys, while no time passes.
+func (w *world) read(do func(context.Context, store.Store) error) {
+	w.start("reader", func(ctx context.Context, storage store.Store, _ string) error { return do(ctx, storage) })
+	w.drain()
+}
+
+func (w *world) report() (r archive.Report) {
+	w.read(func(ctx context.Context, _ store.Store) error { r = w.reporter.report(ctx, time.Time{}); return nil })
+	return r
+}
+
+// offered returns what archive list and the plugin's check say.
+func (w *world) offered() (h contents.History, check contents.Check) {
+	w.read(func(ctx context.Context, storage store.Store) error {
+		listed, err := archive.Contents(ctx, storage)
+		if err != nil {
+			return err
+		}
+		h = listed.Histories[0]
+		check, err = checkTarget(ctx, storage, archive.Target{})
+		return err
+	})
+	return h, check
+}
+
+func (w *world) writeSegments(n int) {
+	for range n {
+		w.write()
+		w.settle(2)
+	}
+}
+
+func TestKeys_Replaced(t *testing.T) {
+	for name, writes := range map[string]int{"in an idle cluster, whose next copy has the same bytes": 0, "after writes": 3} {
+		t.Run(name, func(t *testing.T) {
+			inWorld(t, 0, false, true, func(w *world) {
+				w.writeSegments(writes)
+				for range 2 {
+					if r := w.report(); r.NeedsKey() {
+						w.fail("a key is missed before the change: %+v", r.Locked)
+					}
+					w.setKeys(w.newKey())
+					if h, check := w.offered(); h.Newest != nil || len(h.Stretches) > 0 || h.Problem == "" || check.Refusal == "" {
+						w.fail("unreadable states are offered: %+v, %+v", h, check)
+					}
+					if !w.report().NeedsKey() {
+						w.fail("the first report after the change does not show it")
+					}
+					w.settle(2)
+					w.mustRestoreNewest()
+					if r := w.report(); r.Locked == nil || r.NeedsKey() {
+						w.fail("after the new copy, the locked range is %+v", r.Locked)
+					}
+					if h, check := w.offered(); len(h.Stretches) != 1 || h.Stretches[0].From.Revision != w.etcd.revision() || check.Refusal != "" {
+						w.fail("after the new copy, it offers %+v, %+v", h, check)
+					}
+				}
+				if w.setKeys(0b111); w.report().Locked != nil {
+					w.fail("a key is missed although all are back")
+				}
+				w.mustRestore(archive.Target{Revision: 2}, promise{revision: 2})
+			})
+		})
+	}
+}
+
+func TestKeys_RetentionAfterLoss(t *testing.T) {
+	inWorld(t, 0, false, true, func(w *world) {
+		w.window = 3 * time.Hour
+		w.writeSegments(3)
+		locked := slices.Collect(maps.Keys(w.ledger.objects))
+		w.setKeys(w.newKey())
+		w.settle(20)
+		for _, want := range []int{len(locked), 0} { // after two and after four hours
+			w.writeSegments(2)
+			w.skip(2 * time.Hour)
+			w.startKeeper()
+			w.settle(2)
+			left := slices.DeleteFunc(slices.Clone(locked), func(name string) bool { return w.ledger.objects[name].last == 0 })
+			if proof := w.report().Proof; len(left) != want || proof == nil || proof.Revision != w.etcd.revision() {
+				w.fail("%d locked objects are left, want %d, and the last restore test is %+v", len(left), want, proof)
+			}
+		}
+	})
+}
+
+func TestKeys_Invalid(t *testing.T) {
+	inWorld(t, 0, false, true, func(w *world) {
+		w.report()
+		w.setKeys(0)
+		w.settle(31)
+		var r archive.Report
+		go func() { r = w.reporter.report(w.t.Context(), time.Time{}) }()
+		if w.drain(); !r.Unreadable || r.Fault != archive.FaultKey {
+			w.fail("an idle archiver without a key reports %+v", r)
+		}
+	})
+}
+
+func TestKeys_AddedToPlainArchive(t *testing.T) {
+	inWorld(t, 0, false, false, func(w *world) {
+		w.writeSegments(2)
+		w.secret = filepath.Join(w.t.TempDir(), "identity")
+		w.setKeys(w.newKey())
+		w.mustRestoreNewest()
+	})
+}
+
+// The operator derives the same IDs from the Secret.
+func TestKeysOf_OnlyThoseThatDecrypt(t *testing.T) {
+	t.Parallel()
+	classic, hybrid := identities(t)
+	storage, err := encrypt(openBucket(t, storetest.NewS3(t, storetest.Habits{})), identityFile(t, classic, hybrid))
+	if err != nil {
+		t.Fatal(err)
+	}
+	write(t, storage, "copy.zst", "age does not mix the two types")
+	got, err := keysOf(t.Context(), storage, "copy.zst")
+	if want := archive.KeyIDs("# a comment\n" + hybrid.String() + " \r\n"); err != nil || !slices.Equal(got, want) {
+		t.Errorf("the keys are %v, %v, want %v", got, err, want)
+	}
+	if got := archive.KeyIDs("AGE-SECRET-KEY-1"); !slices.Equal(got, []string{"c47d16d4a4e8600f"}) {
+		t.Errorf("the stored format of an ID has changed: %v", got)
+	}
+}

@@ -1,0 +1,40 @@
+package archive
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestTo_UsersAndVersionOfNewestCopyFromEtcd(t *testing.T) {
+	t.Parallel()
+	first := Full{Revision: 1, Authentication: 2, Etcd: "3.7.0", Size: 1, Taken: day(1)}
+	built := Full{Revision: 3, Authentication: 2, Etcd: "3.7.0", Size: 1, Taken: day(3), Folded: true, SourceTaken: day(1)}
+	for name, source := range map[string]Full{
+		"the users changed":   {Revision: 2, Authentication: 4, Etcd: "3.7.0", Size: 1, Taken: day(2)},
+		"etcd was downgraded": {Revision: 2, Authentication: 2, Etcd: "3.6.0", Size: 1, Taken: day(2)},
+	} {
+		copies := []Full{first, source, built}
+		c := Catalogue{Fulls: copies, described: copies, Segments: []Segment{{First: 2, Last: 4}}}
+		if path, err := c.To(4); err != nil || path.Full != source {
+			t.Errorf("%s: a restore starts from %+v, %v", name, path.Full, err)
+		}
+		if names := c.expired([]Proof{{Full: built.Name(), Revision: 3}}, day(9)); len(names) > 0 {
+			t.Errorf("%s: an outdated copy replaces %v", name, names)
+		}
+	}
+}
+
+func TestTo_CopyWithUsersIsLost(t *testing.T) {
+	t.Parallel()
+	first, lost := Full{Revision: 1, Authentication: 2, Size: 1}, Full{Revision: 2, Authentication: 4, Size: 1}
+	c := Catalogue{Fulls: []Full{first}, described: []Full{first, lost}, Segments: []Segment{{First: 2, Last: 4}}}
+	if _, err := c.To(4); !Refused(err) || !strings.Contains(err.Error(), "remove "+lost.description()) {
+		t.Errorf("the error is %v", err)
+	}
+	if holes := c.holes(c.Spans()); len(holes) != 1 || !holes[0].Open {
+		t.Errorf("nothing makes the archiver take another copy: %+v", holes)
+	}
+	if c.described = c.Fulls; !c.restores(4) {
+		t.Error("the advice does not work")
+	}
+}

@@ -1,0 +1,127 @@
+package backups
+
+import (
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/test/advice"
+)
+
+// encryptedCopy is a full copy, with the keys that decrypt it.
+type encryptedCopy struct {
+	at   time.Time
+	keys []string
+}
+
+func keySecret(keys string) *corev1.Secret {
+	return &corev1.Secret{ObjectMeta: named("key"), Data: map[string][]byte{"identity": []byte(keys)}}
+}
+
+func (w *world) setKeys(keys string) {
+	edit(w, keySecret(""), func(s *corev1.Secret) { s.Data = keySecret(keys).Data })
+}
+
+func (w *world) setEncryption(on bool) {
+	edit(w, etcdArchive(), func(a *v1alpha1.EtcdArchive) {
+		if a.Spec.Encryption = nil; on {
+			a.Spec.Encryption = &v1alpha1.ArchiveEncryption{IdentitySecret: v1alpha1.SecretName{Name: "key"}}
+		}
+	})
+}
+
+// keyIDs are the keys that the program has. The kubelet keeps the files of a deleted Secret.
+func (w *world) keyIDs() []string {
+	a, s := etcdArchive(), keySecret("first")
+	if w.has(s); !w.has(a) || a.Spec.Encryption == nil {
+		return nil
+	}
+	return archive.KeyIDs(string(s.Data["identity"]))
+}
+
+func (w *world) storeCopy() { w.copies = append(w.copies, encryptedCopy{w.now, w.keyIDs()}) }
+
+func (w *world) locked() (h *archive.Hole) {
+	for i, c := range w.copies {
+		if len(c.keys) > 0 && !sets.New(c.keys...).HasAny(w.keyIDs()...) {
+			h = &archive.Hole{From: w.copies[0].at, To: c.at, First: 1, Last: 7, Open: i == len(w.copies)-1}
+		}
+	}
+	return h
+}
+
+func encryptedWorld(t *testing.T, schedule string) *world {
+	w := newWorld(t)
+	w.create(keySecret("first"))
+	if w.setEncryption(true); schedule != "" {
+		w.schedule(schedule)
+	}
+	return w.archiving()
+}
+
+func TestKey_Replaced(t *testing.T) {
+	t.Parallel()
+	for name, schedule := range map[string]string{"continuous": "", "snapshots": "0 0 * * *"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := encryptedWorld(t, schedule)
+			w.setKeys("second")
+			if w.run(1); w.condition(v1alpha1.ConditionReady).Reason != reasons.KeyMissing.Reason {
+				t.Errorf("the replaced key does not show: %+v", w.condition(v1alpha1.ConditionReady))
+			}
+			follow(w.archiving(), advice.Follows(t, reasons.AddFormerKey), etcdArchive, func(string) { w.setKeys("second\nfirst") })
+		})
+	}
+}
+
+func TestKey_LostRequiresActionForADay(t *testing.T) {
+	t.Parallel()
+	w := encryptedWorld(t, "")
+	for _, key := range []string{"second", "third"} {
+		if w.setKeys(key); !w.archiving().is(v1alpha1.ConditionActionRequired) {
+			t.Errorf("with the %s key, the former one is not asked for", key)
+		}
+		if w.now = w.now.Add(24 * time.Hour); w.archiving().is(v1alpha1.ConditionActionRequired) {
+			t.Errorf("with the %s key, the former one is still asked for a day later", key)
+		}
+	}
+}
+
+func TestKey_EncryptionRemoved(t *testing.T) {
+	t.Parallel()
+	w := encryptedWorld(t, "")
+	w.setEncryption(false)
+	follow(w, advice.Follows(t, reasons.EncryptAgain), etcdArchive, func(string) { w.setEncryption(true) })
+}
+
+func TestKey_SecretDeleted(t *testing.T) {
+	t.Parallel()
+	w := encryptedWorld(t, "")
+	w.remove(keySecret(""))
+	if w.run(1); w.is(v1alpha1.ConditionReady) {
+		t.Error("the archive is Ready without its Secret")
+	}
+	follow(w, advice.Follows(t, reasons.RecreateBackupSecret), etcdArchive, func(string) { w.create(keySecret("first")) })
+}
+
+func TestWorkloadIdentity_Fails(t *testing.T) {
+	t.Parallel()
+	for _, failure := range []error{store.ErrNoIdentity, store.ErrRefused} {
+		w := newWorld(t)
+		edit(w, etcdArchive(), func(a *v1alpha1.EtcdArchive) {
+			a.Spec.ServiceAccountName = new("backups")
+			a.Spec.Destination = v1alpha1.ArchiveDestination{S3: &v1alpha1.S3Destination{Bucket: "backups"}}
+		})
+		w.failure = failure
+		follow(w, advice.Follows(t, reasons.CorrectWorkloadIdentity), etcdArchive, func(text string) {
+			w.between(`(ServiceAccount backups )`, text)
+			w.failure = nil
+		})
+	}
+}
