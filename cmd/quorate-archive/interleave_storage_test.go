@@ -128,7 +128,7 @@ type ledger struct {
 	objects  map[string]entry
 	fromEtcd []entry
 	newest   int64
-	// marked is an object that was marked as damaged. None ever is.
+	// marked is an object that was wrongly marked as damaged. Only a copy that has no description may be.
 	marked string
 }
 
@@ -148,8 +148,10 @@ func (l *ledger) created(name string, content []byte, keys uint32, fromEtcd bool
 	_, _ = fmt.Sscanf(short, "full/%d", &e.last)
 	var description struct{ Authentication uint64 }
 	switch _, exists := l.objects[name]; {
-	case strings.HasPrefix(short, "damaged/") && !bytes.Contains(content, []byte("users and roles are outdated")):
-		l.marked = string(content)
+	case strings.HasPrefix(short, "damaged/"):
+		if e, exists := l.objects[strings.Replace(name, "damaged/", "", 1)]; !exists || e.first > 0 || e.users > 0 {
+			l.marked = name
+		}
 	case e.last == 0, exists:
 	case json.Unmarshal(content, &description) != nil:
 		l.objects[name], l.newest = e, max(l.newest, e.last)

@@ -35,10 +35,13 @@ func (w *world) interleave() {
 			w.settle(2)
 		}
 		w.skip(61 * time.Minute)
+		if w.random.IntN(2) == 0 {
+			w.overtake()
+		}
 		// Each round leaves out some kinds of events, so that the others meet more often.
 		events := slices.DeleteFunc(w.events(), func(func()) bool { return w.random.IntN(3) == 0 })
 		events = append(events, w.startKeeper, w.restoreSomething, w.restoreSomething)
-		for range 50 {
+		for range 35 {
 			w.step++
 			events[w.random.IntN(len(events))]()
 			w.serveSome()
@@ -55,7 +58,7 @@ func (w *world) events() []func() {
 	return []func(){
 		func() { w.write(); w.tick() },
 		func() { w.write(); w.tick(); w.tick() },
-		w.tick, w.startBackup, w.changeUsers, w.changeKeys, w.crash, w.etcd.compact,
+		w.tick, w.startBackup, w.changeUsers, w.changeKeys, w.crash, w.etcd.compact, w.overtake,
 		func() { w.stall(w.anyProgram(), "") },
 		func() { w.stall("archiver", ".db.zst") },
 	}
@@ -70,6 +73,19 @@ func (w *world) serveSome() {
 		}
 		for n := 1 << w.random.IntN(6); n > 0 && w.serve(ready); n-- {
 		}
+	}
+}
+
+// overtake runs the whole keeper while a restore is somewhere in the log, which chance alone seldom does.
+func (w *world) overtake() {
+	w.restoreSomething()
+	ofRestore := func(c call) bool { return c.by.name == "restore" }
+	for range 1 + w.random.IntN(4) {
+		w.serve(ofRestore)
+		for w.serve(func(c call) bool { return ofRestore(c) && !strings.Contains(c.what, "/log/") }) {
+		}
+	}
+	for w.startKeeper(); w.serve(func(c call) bool { return c.by.name == "keeper" }); {
 	}
 }
 

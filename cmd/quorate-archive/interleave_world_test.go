@@ -180,13 +180,17 @@ func (w *world) start(name string, program func(ctx context.Context, storage sto
 	synctest.Wait()
 }
 
-// isTrue reports whether a program may end with an error. Nothing is ever damaged in this world, so only a restore of
-// an old revision has another reason than a key.
+// isTrue reports whether a program may end with an error. Nothing is ever damaged in this world, so the only reasons
+// are keys, retention, and revisions that were never archived.
 func (w *world) isTrue(name string, err error) bool {
-	namesKey := strings.Contains(err.Error(), "identity") || strings.Contains(err.Error(), "encryption key")
-	return w.excused[name] && (namesKey || name == "restore" && w.restoring != 0) ||
-		name == "restore" && w.window <= time.Hour && !archive.Refused(err) && strings.Contains(err.Error(), "try again") ||
-		w.excused[name] && strings.Contains(err.Error(), "try again")
+	switch text := err.Error(); {
+	case name == "restore" && w.restoring != 0:
+		return w.excused[name]
+	case strings.Contains(text, "try again"): // the state that it chose has expired or lost its key
+		return name == "restore" && !archive.Refused(err) && (w.window <= time.Hour || w.excused[name])
+	default:
+		return w.excused[name] && (strings.Contains(text, "identity") || strings.Contains(text, "encryption key"))
+	}
 }
 
 func (w *world) kill(name string) {

@@ -560,6 +560,16 @@ spec:
                 description: newestSnapshot is the latest snapshot that can be restored.
                   It is set only with spec.snapshots.
                 properties:
+                  keyIDs:
+                    description: |-
+                      keyIDs are hashes of the encryption keys that decrypt the snapshot. If the Secret has none of these keys, the archive
+                      is not Ready until a new snapshot is stored.
+                    items:
+                      maxLength: 16
+                      type: string
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
                   revision:
                     description: revision is the etcd revision of the snapshot.
                     format: int64
@@ -680,7 +690,7 @@ spec:
             type: object
         required:
         - spec
-        title: EtcdArchive, schema revision 1
+        title: EtcdArchive, schema revision 2
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must be a DNS-1035 label (lower-case letters, digits

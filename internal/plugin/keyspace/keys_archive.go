@@ -18,6 +18,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive/query"
+	"github.com/quorate/quorate/internal/cluster/diagnosis"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/gather"
@@ -152,6 +153,7 @@ func (r *archiveReader) start(ctx context.Context) error {
 		return err
 	}
 	pod := jobs.ArchiveReader(observed, "quorate-archive-read-"+rand.String(5), at)
+	diagnosis.New(p.Source.Client).AvoidMultiAttach(ctx, pod.Namespace, &pod.Spec)
 	// An interrupt can arrive while the Pod is being created. Creation continues, so that the deletion finds the Pod.
 	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), helperpod.CleanupTimeout)
 	defer cancel()

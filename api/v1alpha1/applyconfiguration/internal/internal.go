@@ -166,6 +166,12 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.ArchivedState
   map:
     fields:
+    - name: keyIDs
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
     - name: revision
       type:
         scalar: numeric

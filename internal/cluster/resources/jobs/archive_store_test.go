@@ -45,7 +45,8 @@ func TestArchivePods_StorageCredentials(t *testing.T) {
 			},
 		},
 		"Google's identity": {
-			v1alpha1.ArchiveDestination{GCS: &v1alpha1.GCSDestination{}}, added{Labels: map[string]string{}},
+			v1alpha1.ArchiveDestination{GCS: &v1alpha1.GCSDestination{}},
+			added{Env: []corev1.EnvVar{{Name: "QUORATE_SERVICE_ACCOUNT", Value: "default"}}, Labels: map[string]string{}},
 		},
 		"a key of Azure": {
 			v1alpha1.ArchiveDestination{Azure: &v1alpha1.AzureDestination{CredentialsSecret: secret}},
@@ -55,7 +56,7 @@ func TestArchivePods_StorageCredentials(t *testing.T) {
 		},
 		"Azure's identity": {
 			v1alpha1.ArchiveDestination{Azure: &v1alpha1.AzureDestination{}},
-			added{Labels: map[string]string{"azure.workload.identity/use": "true"}},
+			added{Env: []corev1.EnvVar{{Name: "QUORATE_SERVICE_ACCOUNT", Value: "default"}}, Labels: map[string]string{"azure.workload.identity/use": "true"}},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

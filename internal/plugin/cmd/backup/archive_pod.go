@@ -13,6 +13,7 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/internal/cluster/diagnosis"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/helperpod"
@@ -64,6 +65,7 @@ func listPod(ctx context.Context, p *cli.Plugin, a wantedArchive, image string, 
 		return nil, err
 	}
 	pod := jobs.ArchiveList(observed, "quorate-archive-list-"+rand.String(5), at, flags...)
+	diagnosis.New(p.Source.Client).AvoidMultiAttach(ctx, pod.Namespace, &pod.Spec)
 	if deadline, has := ctx.Deadline(); has {
 		*pod.Spec.ActiveDeadlineSeconds = max(*pod.Spec.ActiveDeadlineSeconds, int64(time.Until(deadline).Seconds()))
 	}

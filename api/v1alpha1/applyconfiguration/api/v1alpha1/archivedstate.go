@@ -17,6 +17,9 @@ type ArchivedStateApplyConfiguration struct {
 	Revision *int64 `json:"revision,omitempty"`
 	// version is the etcd version with which the snapshot was tested.
 	Version *string `json:"version,omitempty"`
+	// keyIDs are hashes of the encryption keys that decrypt the snapshot. If the Secret has none of these keys, the archive
+	// is not Ready until a new snapshot is stored.
+	KeyIDs []string `json:"keyIDs,omitempty"`
 }
 
 // ArchivedStateApplyConfiguration constructs a declarative configuration of the ArchivedState type for use with
@@ -46,5 +49,15 @@ func (b *ArchivedStateApplyConfiguration) WithRevision(value int64) *ArchivedSta
 // If called multiple times, the Version field is set to the value of the last call.
 func (b *ArchivedStateApplyConfiguration) WithVersion(value string) *ArchivedStateApplyConfiguration {
 	b.Version = &value
+	return b
+}
+
+// WithKeyIDs adds the given value to the KeyIDs field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the KeyIDs field.
+func (b *ArchivedStateApplyConfiguration) WithKeyIDs(values ...string) *ArchivedStateApplyConfiguration {
+	for i := range values {
+		b.KeyIDs = append(b.KeyIDs, values[i])
+	}
 	return b
 }
