@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -178,10 +179,15 @@ func (c *Catalogue) sort() {
 		_, other, _ := parseMark(headDir, b)
 		return one.Compare(other)
 	})
+	users := func(f Full) uint64 {
+		if f.Size == 0 { // its description may be on its way, so it is tried first
+			return math.MaxUint64
+		}
+		return f.Authentication
+	}
 	for _, copies := range [][]Full{c.Fulls, c.described} {
 		slices.SortStableFunc(copies, func(a, b Full) int {
-			return cmp.Or(cmp.Compare(a.Revision, b.Revision), cmp.Compare(a.Authentication, b.Authentication),
-				a.Taken.Compare(b.Taken))
+			return cmp.Or(cmp.Compare(a.Revision, b.Revision), cmp.Compare(users(a), users(b)), a.Taken.Compare(b.Taken))
 		})
 	}
 	slices.SortStableFunc(c.Segments, func(a, b Segment) int {
