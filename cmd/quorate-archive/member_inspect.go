@@ -44,14 +44,14 @@ func (i *inspection) run(ctx context.Context, at place) error {
 	return salvage.WriteReport(report)
 }
 
-// report calls the archive unknown unless its content is at fault. Wrong credentials say nothing about the data.
+// report calls the archive unknown unless its content is at fault. Wrong credentials or keys say nothing about it.
 func (i *inspection) report(ctx context.Context, at place) state.DataReport {
 	r, err := salvage.WithProgress(ctx, func(ctx context.Context) (state.DataReport, error) { return i.try(ctx, at) })
 	switch {
 	case err == nil:
 	case errors.Is(err, archive.ErrEmpty):
 		r.Empty = true
-	case archive.Refused(err) && !errors.Is(err, store.ErrRefused):
+	case archive.Refused(err) && !errors.Is(err, store.ErrRefused) && !errors.Is(err, archive.ErrNoKey):
 		r.Problem = state.Truncate(err.Error(), salvage.MaxReason)
 	default:
 		r.Unknown = state.Truncate(err.Error(), salvage.MaxReason)

@@ -38,7 +38,7 @@ func Inspect(
 	storage = store.Within(storage, p.Lineage.ID)
 	base := filepath.Join(work, "full.db")
 	defer func() { _ = os.Remove(base) }() // it only takes room
-	err := p.tryPaths(func(path Path) error {
+	err := p.tryPaths(ctx, storage, func(path Path) error {
 		fingerprint := datadir.NewFingerprinter(work, path.Full.Compacted, path.Revision, at)
 		defer fingerprint.Close()
 		f := &folding{storage: storage, path: path, base: base, sum: datadir.NewSum(), fingerprint: fingerprint}
