@@ -36,6 +36,7 @@ jobs:
           - make chaos-large
           - make bench ARGS=-enforce
           - make bench-archive ARGS=-enforce
+          - make bench-recovery ARGS=-enforce
           - make bench-takeover ARGS=-enforce
           - make --keep-going bench-scale bench-users ARGS=-enforce
     steps:

@@ -21,6 +21,10 @@ bench-takeover: kube-up deploy #- Measure how long writes pause while a running 
 	go build -o bin/kubectl-quorate ./cmd/kubectl-quorate
 	$(call benchmark,bench/adopt) -plugin $(CURDIR)/bin/kubectl-quorate $(ARGS)
 
+.PHONY: bench-recovery
+bench-recovery: kube-up deploy #- Measure a recovery of 2 GiB from a volume and from the archive, against a restore by hand
+	$(call benchmark,bench/recovery) $(ARGS)
+
 .PHONY: bench-scale
 bench-scale: kube-build build #- Measure one operator with 10, 100 and 1000 clusters, on simulated nodes
 	$(call benchmark,bench/scale) $(ARGS)
