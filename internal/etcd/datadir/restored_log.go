@@ -7,34 +7,42 @@ import (
 	"path/filepath"
 
 	bolt "go.etcd.io/bbolt"
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/snap"
 	"go.etcd.io/etcd/server/v3/storage/wal"
 	"go.etcd.io/etcd/server/v3/storage/wal/walpb"
 	"go.etcd.io/raft/v3/raftpb"
 	"go.uber.org/zap"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// restoredLog is the log that etcdutl writes, which ends with a snapshot. It is open for writing.
+// restoredLog is the log that etcdutl writes, which ends with a snapshot.
 type restoredLog struct {
 	wal      *wal.WAL
+	metadata []byte
 	snapshot *walpb.Snapshot
 	state    *raftpb.HardState
 }
 
 var errNotRestored = errors.New("the write-ahead log is not that of a restored snapshot")
 
-func openRestoredLog(dir string) (*restoredLog, error) {
+type opener func(*zap.Logger, string, *walpb.Snapshot) (*wal.WAL, error)
+
+func openRestoredLog(dir string, open opener) (*restoredLog, error) {
 	quiet, path := zap.NewNop(), filepath.Join(dir, walDir)
 	snapshots, err := wal.ValidSnapshotEntries(quiet, path)
 	if err != nil || len(snapshots) == 0 {
 		return nil, errors.Join(errNotRestored, err)
 	}
 	l := &restoredLog{snapshot: snapshots[len(snapshots)-1]}
-	if l.wal, err = wal.Open(quiet, path, l.snapshot); err != nil {
+	if l.wal, err = open(quiet, path, l.snapshot); err != nil {
 		return nil, fmt.Errorf("open the write-ahead log: %w", err)
 	}
 	var entries []*raftpb.Entry
-	if _, l.state, entries, err = l.wal.ReadAll(); err != nil || len(entries) > 0 || l.snapshot.GetIndex() == 0 {
+	l.metadata, l.state, entries, err = l.wal.ReadAll()
+	if err != nil || len(entries) > 0 || l.snapshot.GetIndex() == 0 {
 		l.close()
 		return nil, errors.Join(errNotRestored, err)
 	}
@@ -42,6 +50,26 @@ func openRestoredLog(dir string) (*restoredLog, error) {
 }
 
 func (l *restoredLog) close() { _ = l.wal.Close() } // what matters was synced before
+
+// ReadIdentity returns the IDs and the voters of a restored data directory on which no etcd has run.
+func ReadIdentity(dir string) (state.DataReport, error) {
+	l, err := openRestoredLog(dir, wal.OpenForRead)
+	if err != nil {
+		return state.DataReport{}, err
+	}
+	defer l.close()
+	var of etcdserverpb.Metadata
+	if err := proto.Unmarshal(l.metadata, &of); err != nil {
+		return state.DataReport{}, fmt.Errorf("read the metadata of the write-ahead log: %w", err)
+	}
+	applied, err := AppliedIndex(Database(dir))
+	if err == nil && applied > l.snapshot.GetIndex() {
+		err = errNotRestored
+	}
+	return state.DataReport{
+		ClusterID: of.GetClusterID(), MemberID: of.GetNodeID(), Voters: l.snapshot.GetConfState().GetVoters(),
+	}, err
+}
 
 // commit appends a request as a committed entry.
 func (l *restoredLog) commit(request []byte) error {
@@ -57,7 +85,7 @@ func (l *restoredLog) commit(request []byte) error {
 // CommitPending appends the pending requests, and then one more, to the log of a temporary directory that etcdutl has
 // restored from the source's database. It returns the index of the last entry.
 func (s *Source) CommitPending(dir string, last []byte) (uint64, error) {
-	l, err := openRestoredLog(dir)
+	l, err := openRestoredLog(dir, wal.Open)
 	if err != nil {
 		return 0, err
 	}
@@ -82,7 +110,7 @@ func (s *Source) CommitPending(dir string, last []byte) (uint64, error) {
 // file, the write-ahead log and the database all record the index (server/etcdserver/raft.go). The caller syncs the
 // files.
 func RaiseIndex(dir string, index uint64) error {
-	l, err := openRestoredLog(dir)
+	l, err := openRestoredLog(dir, wal.Open)
 	if err != nil {
 		return err
 	}

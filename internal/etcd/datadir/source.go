@@ -146,6 +146,9 @@ func (s *Source) connect() error {
 			r.LastTerm, r.LastIndex = max(s.content.term, run.termAt(run.last())), run.last()
 		}
 	}
+	if applied == 0 && s.Revision > 1 && len(after) > 0 {
+		return damaged("it has keys, but does not record which entries of the log it has applied")
+	}
 	r.Incomplete = s.describeLogDamage()
 	for i, place := range after {
 		if err := s.takePending(applied+1+uint64(i), place); err != nil {
@@ -208,18 +211,4 @@ func changesData(request []byte) bool {
 		}
 	})
 	return changes
-}
-
-// ReadIdentity returns the IDs and the voters of a data directory that was just restored.
-func ReadIdentity(dir string) (state.DataReport, error) {
-	content, err := readDatabase(Database(dir))
-	if err != nil {
-		return state.DataReport{}, err
-	}
-	s := Source{Dir: dir, content: content}
-	defer s.Close()
-	if err = s.readLog(); err == nil {
-		err = s.connect()
-	}
-	return s.Report, err
 }

@@ -37,6 +37,12 @@ func TestInspect_ReportsDamage(t *testing.T) {
 			damage:  func(m image) { m[dbFile] = bytes.ReplaceAll(m[dbFile], []byte("*\x07key-100"), []byte("*\x07changed")) },
 			problem: "does not match entry",
 		},
+		"no applied index": {
+			damage: func(m image) {
+				m[dbFile] = bytes.ReplaceAll(m[dbFile], []byte("consistent_index"), []byte("consistent_\x00\x00\x00\x00\x00"))
+			},
+			problem: "does not record",
+		},
 		"no log":                   {damage: func(m image) { delete(m, walFile) }, incomplete: "is missing"},
 		"a log that was cut short": {damage: func(m image) { clear(m[walFile][2*page:]) }, incomplete: "ends with entry"},
 		"a log that was changed":   {damage: func(m image) { changeLast(m[walFile], "key-100") }, incomplete: "is damaged"},
@@ -139,7 +145,7 @@ func TestSalvage_MarkerIsBoundToInputAndOutput(t *testing.T) {
 	w.write("new", 5)
 	w.commit("new")
 	w.Kill("new")
-	refuses(job, "differs")
+	refuses(job, "check the result of an earlier attempt")
 }
 
 func TestManualSalvage_WorksOrFails(t *testing.T) {

@@ -96,9 +96,6 @@ func (j Job) checkResult(dir string, found state.DataDigest) error {
 		return fmt.Errorf("the restored data differs from the source: %d keys (%s), expected %d (%s)",
 			restored.Keys, restored.Hash, found.Keys, found.Hash)
 	}
-	if r.Incomplete != "" {
-		return fmt.Errorf("read the restored data: %s", r.Incomplete)
-	}
 	if j.byHand() {
 		return nil
 	}

@@ -106,10 +106,11 @@ func (j Job) run(ctx context.Context) (state.SalvageReport, error) {
 		return report, err
 	}
 	report, err = j.build(ctx, half)
-	if trial := report.Source != nil && !report.Source.Fenced; err == nil && !trial {
-		err = j.finish(half, report)
+	err = errors.Join(err, removeAll(j.near(), j.copied()))
+	if trial := report.Source != nil && !report.Source.Fenced; err != nil || trial {
+		return report, errors.Join(err, removeAll(half))
 	}
-	return report, errors.Join(err, removeAll(half, j.near(), j.copied()))
+	return report, j.finish(half, report)
 }
 
 // build writes and syncs the new data directory.
