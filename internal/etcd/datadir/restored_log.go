@@ -94,6 +94,9 @@ func (s *Source) CommitPending(dir string, last []byte) (uint64, error) {
 	for _, place := range s.pending {
 		_, request, err := s.log.entry(place)
 		if err == nil {
+			request, err = keepReads(request)
+		}
+		if err == nil {
 			err = l.commit(request)
 		}
 		if err != nil {

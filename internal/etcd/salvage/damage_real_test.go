@@ -181,6 +181,24 @@ func TestManualSalvage_WorksOrFails(t *testing.T) {
 	}
 }
 
+func TestSalvage_RejectedTransactionStaysRejected(t *testing.T) {
+	w := newWorld(t, "3.6")
+	w.voters = 1
+	w.Start("a", w.InitialCluster("a"), "--backend-batch-interval=1h")
+	keys := w.write("a", 1)
+	_, err := w.Client("a").Txn(w.ctx()).Then(clientv3.OpPut("rejected", ""), clientv3.OpGet("k", clientv3.WithRev(99))).Commit()
+	if err == nil {
+		t.Fatal("a read of a future revision succeeded")
+	}
+	w.recovered("a")
+	w.has(keys)
+
+	w.Start("a")
+	if r, err := w.Client("a").Get(w.ctx(), "rejected"); err != nil || r.Count != 1 {
+		t.Errorf("etcd's own replay yields %v, %v: if it is fixed, update docs/develop/etcd-behavior.md", r, err)
+	}
+}
+
 // lingeringEtcd stays up after SIGTERM until short leases have expired.
 const lingeringEtcd = `#!/bin/bash
 %s "$@" &

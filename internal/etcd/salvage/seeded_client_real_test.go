@@ -30,10 +30,10 @@ type randomClient struct {
 	*world
 	*rand.Rand
 	// user may write only below /k/, if authentication is enabled.
-	admin, user *clientv3.Client
-	compacts    bool
-	revision    int64
-	record      map[int64]keySet
+	admin, user           *clientv3.Client
+	compacts, hasFollower bool
+	revision              int64
+	record                map[int64]keySet
 }
 
 func (c *randomClient) enableAuthentication() {
@@ -105,7 +105,8 @@ func (c *randomClient) transact(ctx context.Context, keys keySet) error {
 	drawn, ops := map[bool][]operation{}, map[bool][]clientv3.Op{}
 	for i := range 1 + c.IntN(6) {
 		op, succeeds := c.drawOperation(), i != 2
-		if i == 3 {
+		// Before 3.7, a follower ignores a failing read on the top level, and then has writes that the client has not.
+		if i == 3 || op.IsGet() && c.hasFollower {
 			op.Op = clientv3.OpTxn(nil, []clientv3.Op{op.Op}, nil)
 		}
 		drawn[succeeds], ops[succeeds] = append(drawn[succeeds], op), append(ops[succeeds], op.Op)

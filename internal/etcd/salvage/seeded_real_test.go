@@ -77,7 +77,7 @@ func recordHistory(w *world, seed int) history {
 	w.AwaitServing("a")
 	h := history{randomClient: &randomClient{
 		world: w, Rand: rand.New(rand.NewPCG(uint64(seed), 1<<32)), admin: w.Client("a"), user: w.Client("a"),
-		compacts: seed&1 != 0, revision: 1, record: map[int64]keySet{1: {}},
+		compacts: seed&1 != 0, hasFollower: member == "b", revision: 1, record: map[int64]keySet{1: {}},
 	}}
 	h.steps(150)
 	if member == "b" {
