@@ -74,3 +74,19 @@ func (m *Model) Salvage(from, into *DataDir, name, peerURL, token string) {
 	m.ran[d.id()] = d
 	into.disk = d
 }
+
+// Values returns all writes in the log, and how many of them are known to be committed.
+func (d *DataDir) Values() (values []string, committed int) {
+	if d.disk == nil {
+		return nil, 0
+	}
+	for i, e := range d.disk.log {
+		if e.kind == entryPut {
+			values = append(values, e.value)
+		}
+		if i < d.disk.commit {
+			committed = len(values)
+		}
+	}
+	return values, committed
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/advice"
 )
 
@@ -126,13 +127,13 @@ func TestAdvice_OnlyVolumeUnusable(t *testing.T) {
 		disk := w.kube.diskOf(w.pod("demo-0"))
 		disk.damaged = true
 		w.etcd.Stop(string(w.pod("demo-0").UID))
-		w.follow(advice.Follows(t, reasons.RepairVolume), func(string) { disk.damaged = false })
+		w.follow(advice.Follows(t, reasons.RepairOrChooseSource), func(string) { disk.damaged = false })
 	})
 	t.Run("its node is gone", func(t *testing.T) {
 		w := atRestWith(t, 1)
 		node := w.pod("demo-0").Spec.NodeName
 		w.kube.deleteNode(node)
-		w.follow(advice.Follows(t, reasons.BringNodeBackOrDeletePVC), func(string) { w.rejoin(node) })
+		w.follow(advice.Follows(t, reasons.BringNodeBackOrChooseSource), func(string) { w.rejoin(node) })
 	})
 }
 
@@ -342,7 +343,8 @@ func TestAdvice_AllDataLostWithBackup(t *testing.T) {
 	w.rest()
 	w.restores.latest = newestRevision
 	w.loseQuorum(0)
-	w.follow(advice.Follows(t, reasons.RestoreLatestBackup), func(text string) {
-		w.editRestore(func(r *v1alpha1.RestoreSpec) { r.IfEmpty, r.Replaces = nil, new(w.named(text, `replaces: "`)) })
+	w.follow(advice.Follows(t, reasons.RepairOrChooseSource), func(string) {
+		w.agreeTo(state.ArchivePrefix+state.RestoreArchive, completely)
 	})
+	w.checkHolds(archived(newestRevision))
 }

@@ -164,6 +164,10 @@ func (k *kube) start(pod *corev1.Pod, c *container) {
 		c.end(k.world.now, 2, "panic: freepages: failed to get all reachable pages")
 		return
 	}
+	if d := k.diskOf(pod); d != nil && d.flaw == withoutWAL {
+		c.end(k.world.now, 1, "cannot fetch cluster info from peer urls")
+		return
+	}
 	k.world.checkQuota(pod, quotaOf(pod))
 	c.since = k.world.now
 	c.started, c.starting = true, true

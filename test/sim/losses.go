@@ -25,6 +25,8 @@ type losses struct {
 	nodes []string
 	// agreed are the IDs of losses to which the user consented, and recovered those that were acted on.
 	agreed, recovered map[string]bool
+	// vault is what the cluster's EtcdArchive holds, if it has one.
+	vault vault
 }
 
 func newLosses() losses {
@@ -113,12 +115,20 @@ func (w *world) comeBack() {
 
 // agree has the user consent to the loss in the status: completely, with a wrong ID, or without confirming the missing
 // members.
-func (w *world) agree(how string) {
+func (w *world) agree(how string) { w.agreeTo("", how) }
+
+// agreeTo is agree for the named source.
+func (w *world) agreeTo(source, how string) {
 	c := w.cluster()
 	if c == nil || c.Status.QuorumLoss == nil {
 		return
 	}
 	loss, consent := c.Status.QuorumLoss, &v1alpha1.RecoverySpec{QuorumLossID: c.Status.QuorumLoss.ID}
+	for _, s := range loss.Sources {
+		if s.Name == source {
+			consent.QuorumLossID = *s.ID
+		}
+	}
 	for _, m := range loss.Missing {
 		if !ptr.Deref(m.Fenced, false) {
 			consent.ConfirmMissing = append(consent.ConfirmMissing, m.Name)
@@ -152,11 +162,14 @@ func (w *world) checkSalvage(pod *corev1.Pod, from, into *disk) {
 	if from.dir.InUse() || into.dir.InUse() {
 		w.fail("Pod %s works on a volume on which etcd runs", pod.Name)
 	}
+	if from.flaw == torn {
+		w.fail("Pod %s salvages a torn copy", pod.Name)
+	}
 	chosen, _ := from.dir.Inspect()
 	missing := w.missing(option(pod, "--quorum-loss-id="))
 	for name, d := range w.kube.disks {
 		r, found := d.dir.Inspect()
-		readable := found && !d.lost && !d.damaged && w.kube.node(d.node) != nil
+		readable := found && !d.lost && !d.damaged && d.flaw == flawless && w.kube.node(d.node) != nil
 		if !readable || r.ClusterID != chosen.ClusterID || missing[r.MemberID] {
 			continue
 		}

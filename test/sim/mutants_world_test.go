@@ -59,10 +59,9 @@ func worldMutants() []mutant {
 			breaks: "nothing is done about a lost quorum before the user agrees to exactly that",
 			themes: "recovery",
 			edits: []mutation{{
-				"internal/operator/plan/recovery_quorum_loss_rule.go", "	case consent.QuorumLossID != loss.ID:",
-				"	case consent.QuorumLossID != loss.ID && !MUTANT:",
+				"internal/operator/plan/recovery_choice_facts.go", "&& chosen.ID == id {", `&& (chosen.ID == id || MUTANT && id != "") {`,
 			}, {
-				"internal/operator/plan/recovery_quorum_loss_rule.go", "	case len(unconfirmed) > 0:", "	case len(unconfirmed) > 0 && !MUTANT:",
+				"internal/operator/plan/recovery_quorum_loss_rule.go", "consent.ConfirmMissing)) > 0:", "consent.ConfirmMissing)) > 0 && !MUTANT:",
 			}},
 		},
 		{

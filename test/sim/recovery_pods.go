@@ -70,6 +70,9 @@ func (k *kube) runHelper(pod *corev1.Pod) {
 		}
 		disks = append(disks, k.disks[pvc.Spec.VolumeName])
 	}
+	if k.readsArchiveForRecovery(pod, disks) {
+		return
+	}
 	if isRestorer(pod) {
 		k.restore(pod, disks[0])
 		return
@@ -77,7 +80,7 @@ func (k *kube) runHelper(pod *corev1.Pod) {
 	var report any = inspect(disks[0])
 	if pod.Labels[metadata.ComponentLabel] == metadata.ComponentSalvage {
 		if why := otherLog(pod, disks[0]); why != "" {
-			k.endHelper(pod, corev1.PodRunning, corev1.ContainerStateTerminated{ExitCode: 1, Message: why})
+			k.endHelper(pod, corev1.PodRunning, corev1.ContainerStateTerminated{ExitCode: state.ExitRefused, Message: why})
 			return
 		}
 		report = k.salvage(pod, disks[0], disks[1])
@@ -100,6 +103,9 @@ func (k *kube) endHelper(pod *corev1.Pod, phase corev1.PodPhase, how corev1.Cont
 
 // otherLog says why salvage-data leaves the disk alone: the consent is for another log.
 func otherLog(pod *corev1.Pod, d *disk) string {
+	if d.flaw == failsSalvage {
+		return "the database cannot be copied"
+	}
 	r, _ := d.dir.Inspect()
 	ends := fmt.Sprintf("term %d, index %d", r.LastTerm, r.LastIndex)
 	agreed := fmt.Sprintf("term %s, index %s", option(pod, "--last-term="), option(pod, "--last-index="))
@@ -118,16 +124,13 @@ func inspect(d *disk) state.DataReport {
 	if !found {
 		return state.DataReport{Empty: true}
 	}
-	return state.DataReport{
+	return d.flaw.apply(d, state.DataReport{
 		ClusterID: r.ClusterID, MemberID: r.MemberID, Term: r.Term, Commit: r.Commit, LastTerm: r.LastTerm,
 		LastIndex: r.LastIndex, Voters: r.Voters, Names: r.Names,
-	}
+	})
 }
 
-func readable(d *disk) bool {
-	r := inspect(d)
-	return !r.Empty && r.Problem == ""
-}
+func readable(d *disk) bool { return inspect(d).Good() }
 
 // salvage is what salvage-data would do. No member of the lost cluster may run meanwhile.
 func (k *kube) salvage(pod *corev1.Pod, from, into *disk) state.SalvageReport {

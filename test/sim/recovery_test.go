@@ -6,6 +6,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
 )
 
 // recoveryActions destroy the data of a majority of the voters. Missing volumes may come back at any time.
@@ -30,6 +32,8 @@ func recoveryActions(w *world) []action {
 			w.comeBack()
 		}},
 		{"a missing member comes back", 4, durable | sameUsers, func(*draws) { w.comeBack() }},
+		{"a disaster leaves several sources", 6, durable | sameUsers | noRestores, atRest(w, leaveSources)},
+		{"only the PersistentVolumes are retained", 2, durable | sameUsers | noRestores, atRest(w, recoverRetained)},
 		{"the user agrees to a recovery", 4, durable | sameUsers, func(r *draws) { drawConsent(r, w) }},
 	}
 }
@@ -55,7 +59,11 @@ func (w *world) giveUp(status string) bool {
 			w.rejoin(w.losses.nodes[gone])
 		}
 		return gone >= 0
-	case (asked("spec.recovery") || asked("accept the plan in status.quorumLoss")) && w.cluster().Status.QuorumLoss != nil:
+	case asked("choose one yourself"):
+		sources, before := w.cluster().Status.QuorumLoss.Sources, w.store.version
+		w.agreeTo(sources[slices.IndexFunc(sources, func(s v1alpha1.RecoverySource) bool { return s.ID != nil })].Name, completely)
+		return w.store.version != before
+	case (asked("spec.recovery") || asked("the next source") || asked("accept the plan in status.quorumLoss")) && w.cluster().Status.QuorumLoss != nil:
 		before := w.store.version
 		w.agree(completely)
 		return w.store.version != before

@@ -67,7 +67,9 @@ func (w *world) dataWith(values []string, version string) *etcdmodel.DataDir {
 	return dir
 }
 
-func isRestorer(pod *corev1.Pod) bool { return isHelper(pod) && option(pod, "--folder=") != "" }
+func isRestorer(pod *corev1.Pod) bool {
+	return isHelper(pod) && option(pod, "--folder=") != "" && option(pod, "--id=") != ""
+}
 
 // wanted is the revision that a restore has to bring.
 func (r restores) wanted(spec *v1alpha1.RestoreSpec) int64 {

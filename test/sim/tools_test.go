@@ -145,7 +145,7 @@ func toolMutants() []mutant {
 			themes: "tools",
 			focus:  "backup tool",
 			edits: []mutation{{
-				"internal/operator/plan/recovery_evidence_facts.go", "		if newer(r, newest) ||", "		if MUTANT && m.Rebound() || newer(r, newest) ||",
+				"internal/operator/plan/recovery_choice_facts.go", "	all := volumes\n", "	if MUTANT {\n\t\tslices.Reverse(volumes)\n\t}\n\tall := volumes\n",
 			}},
 		},
 		{

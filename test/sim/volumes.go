@@ -15,6 +15,8 @@ type disk struct {
 	node string
 	// lost is set if it no longer exists, and damaged if etcd cannot read it and exits.
 	lost, damaged bool
+	// flaw is what else is wrong with its files.
+	flaw flaw
 	// copied is a backup tool's last copy, or nil.
 	copied *etcdmodel.DataDir
 }

@@ -184,6 +184,7 @@ func (w *world) restart(i int) {
 		ReadLoad:   w.readLoad,
 		ReadLinks:  w.readLinks,
 		Sources:    op.sources,
+		Archives:   op.cache.view,
 		Operations: &etcd.Operations{Now: clock, Go: w.background(op), Ended: func(string) {}},
 	}
 	expect := act.NewExpectations(op.cache.view, live, clock)

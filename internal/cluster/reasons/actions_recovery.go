@@ -14,7 +14,7 @@ var (
 	SetImageFlag               = action("Set the operator's --image flag")
 	SetImageFlagToInspect      = action("Set the operator's --image flag, which it needs to inspect the volumes")
 	RemoveRestoreToRecover     = action("To recover from the remaining volumes instead, remove spec.restore")
-	BringBackOrSeePlan         = action("Bring one of them back, %sor see the plan: kubectl quorate recover %s -n %s")
+	BringBackOrSeePlan         = action("Bring one of them back, or see the plan to %s: kubectl quorate recover %s -n %s")
 	ApprovalUsed               = action("This approval has already been used, and applies only once")
 	CompleteApproval           = action("To complete the approval%s")
 	WakeToInspect              = action("Remove spec.hibernated so that the operator can check it")
@@ -49,18 +49,20 @@ var (
 	SaveSnapshotWhileOutvoted = action("Do not restart the members. While one still answers, save a snapshot: kubectl " +
 		"quorate backup %[1]s. Then continue from the members' own data, without the added voters: kubectl quorate recover " +
 		"%[1]s")
-	RepairVolume = action("Repair the volume, or save its database (docs/operate/copy-data.md#damaged-data) and delete " +
-		"its PVC so that an empty cluster can start")
-	BringNodeBackOrDeletePVC = action("Bring such a node back, or delete the PVC, which destroys its data, so that an " +
-		"empty cluster can start")
-	AcceptPlan = action("To continue from the newest log, review and accept the plan in status.quorumLoss: kubectl " +
+	MakeVolumeReadable   = action("Fix that, and keep the PVC: it is inspected again every minute")
+	RepairOrChooseSource = action("Keep all PVCs. Repair a source, or choose one yourself: kubectl quorate recover " +
+		"%s -n %s")
+	BringNodeBackOrChooseSource = action("Bring such a node back, or choose a source yourself: kubectl quorate recover " +
+		"%s -n %s")
+	ApproveNextSource  = action("Review the plan for the next source, %s: kubectl quorate recover %s -n %s")
+	FetchGivenUpWrites = action("To get them, restore that source into a second cluster " +
+		"(docs/runbooks/quorum-lost.md#get-writes-that-were-given-up), then remove spec.recovery")
+	AcceptPlan = action("To continue from the best source, review and accept the plan in status.quorumLoss: kubectl " +
 		"quorate recover %s -n %s")
 	BringBackOrApprove = action("Bring one of them back, or approve the plan in status.quorumLoss with " +
 		"spec.recovery.quorumLossID: %s%s")
 	ReviewOtherLoss = action("spec.recovery.quorumLossID is %s, but this loss is %s: review status.quorumLoss before " +
 		"you approve it")
-	RestoreLatestBackup = action(
-		`restore the latest backup by replacing spec.restore.ifEmpty with replaces: "%s", `)
 	ConfirmMissing = action(
 		", and list in spec.recovery.confirmMissing the members that must never run again: %s")
 	ReviewReboundPlan = action("Keep the PVCs, and once they have been inspected, review the plan: kubectl quorate " +

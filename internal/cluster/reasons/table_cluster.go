@@ -14,6 +14,9 @@ var (
 		Action:  action("Bring these members back: check their Pods, nodes and volumes, and do not delete any PVC"),
 	})
 	DataLost      = QuorumLost.after(0).variant("a majority of the members has permanently lost its data: %s", NoAction)
+	NoSource      = QuorumLost.after(0).variant("the quorum is lost, and no source is safe to propose: %s", NoAction)
+	SourceFailed  = QuorumLost.after(0).variant("the recovery from %s", NoAction)
+	RetainedData  = row(Cause{Reason: "RetainedData", NeedsAction: true, Runbook: "quorum-lost"})
 	AwaitedMember = row(Cause{Reason: v1alpha1.ReasonMemberUnhealthy, Runbook: "member-lost"}).after(never)
 	MemberRemoved = row(Cause{Reason: "MemberRemoved", Degrades: true})
 	Unreachable   = row(Cause{

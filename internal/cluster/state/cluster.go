@@ -61,6 +61,11 @@ type Cluster struct {
 	// PreviousVolumes are the PVCs that v1alpha1.AnnotationPreviousVolumes names. They are only looked up while the
 	// cluster MayStartEmpty.
 	PreviousVolumes []string
+	// Retained are PVCs that are named like a member's and belong to none: retired ones, and those that lack the
+	// cluster's label. The latter are only looked up for a new cluster, and while members' PVCs are missing.
+	Retained []Volume
+	// ArchiveSources are the cluster's EtcdArchives, and the archive that it restores from whenever it is new.
+	ArchiveSources []ArchiveSource
 	// PeerService is the headless peer Service; nil until it exists.
 	PeerService *PeerService
 	// Inspections are the Pods that read what remains on the members' volumes after a quorum loss.

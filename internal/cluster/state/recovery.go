@@ -12,22 +12,32 @@ import (
 // QuorumLoss is the proof that a majority of the voters has permanently lost its data, and what remains to recover
 // from.
 type QuorumLoss struct {
-	// ID is a hash of ClusterID and the evidence, so that approving one loss does not approve another.
+	// ID is a hash of ClusterID, the evidence and the source, so that approving one plan does not approve another.
 	ID        string `json:"id"`
 	ClusterID uint64 `json:"clusterID"`
 	// Survivors are the members that still have their data, in the order of their slots.
 	Survivors []Survivor `json:"survivors,omitempty"`
 	// Missing are the voters whose data is gone or cannot be read.
 	Missing []Missing `json:"missing"`
-	// Chosen is the ID of the survivor with the newest log; 0 when nothing is left.
+	// Chosen is the ID of the survivor whose data is used; 0 if the source is no survivor.
 	Chosen uint64 `json:"chosen,omitempty"`
+	// Sources are all places that may hold data, best first, and Source is the name of the one that is used. It is empty
+	// if none is proposed. Earlier releases recorded neither.
+	Sources []DataSource `json:"sources,omitempty"`
+	Source  string       `json:"source,omitempty"`
+	// AnyVolume means that the user approved the best of the rebound volumes before they could be read.
+	AnyVolume bool `json:"anyVolume,omitempty"`
+	// DropLeasedKeys is spec.recovery.leasedKeys at the time of the consent.
+	DropLeasedKeys bool `json:"dropLeasedKeys,omitempty"`
+	// InsteadOf is the Recovery.To of an attempt with another source, which this one ends.
+	InsteadOf string `json:"insteadOf,omitempty"`
 	// Uninspected means that the members still run on rebound volumes, so the newest log is not known yet. No recovery
 	// begins from such a loss.
 	Uninspected bool `json:"-"`
 }
 
 // Empty reports whether the new cluster starts without data.
-func (r *Recovery) Empty() bool { return r.Kind() == KindQuorumLoss && r.Loss.Chosen == 0 }
+func (r *Recovery) Empty() bool { return r.Kind() == KindQuorumLoss && r.Loss.ChosenSource() == nil }
 
 // ID identifies the quorum loss or the restore.
 func (r *Recovery) ID() string {
@@ -52,6 +62,8 @@ type Survivor struct {
 	Commit    uint64 `json:"commit"`
 	// Rebound reports whether the data came back on another PersistentVolume.
 	Rebound bool `json:"rebound,omitempty"`
+	// Unstartable means that the data can be salvaged, but its member cannot run on it.
+	Unstartable bool `json:"unstartable,omitempty"`
 }
 
 // Missing is a voter that has lost its data.
@@ -68,6 +80,8 @@ type Missing struct {
 	Volume string `json:"volume,omitempty"`
 	// NoNode reports whether the volume exists, but no node to which it can be attached.
 	NoNode bool `json:"noNode,omitempty"`
+	// Inspected means that an inspection found the volume unusable. Its etcd may respond all the same.
+	Inspected bool `json:"inspected,omitempty"`
 	// Why its data counts as lost, as a part of a sentence.
 	Why string `json:"why"`
 }
@@ -86,7 +100,7 @@ func (l QuorumLoss) ChosenSurvivor() *Survivor {
 	return &l.Survivors[i]
 }
 
-// Inspection is a Pod that reads, or has read, the data on a volume.
+// Inspection is a Pod that reads, or has read, the data on a volume or in an archive.
 type Inspection struct {
 	Pod       string
 	UID       types.UID
@@ -95,6 +109,8 @@ type Inspection struct {
 	// Confirms is the token of the new cluster (Recovery.To) if the inspection ran after all Pods of the lost cluster had
 	// stopped; empty otherwise.
 	Confirms string
+	// Revisions are those at which it was asked for additional hashes.
+	Revisions []int64
 	// At is when it finished; zero until then.
 	At time.Time
 	// Report is what it read; nil until it has succeeded.
@@ -196,7 +212,7 @@ func (r *Recovery) Switched(l *Latch) bool { return l != nil && Lineage(l.Token)
 // Underway is the recovery whose new cluster has not replaced the lost one yet; nil if there is none.
 func (c *Cluster) Underway() *Recovery {
 	for _, r := range c.Recoveries {
-		if c.Latch != nil && r.From == c.Latch.Token {
+		if c.Latch != nil && r.From == c.Latch.Token && !c.Abandoned(r) {
 			return r
 		}
 	}

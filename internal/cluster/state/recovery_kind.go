@@ -12,7 +12,7 @@ type RecoveryKind int
 const (
 	// KindNone is the kind of a nil Recovery.
 	KindNone RecoveryKind = iota
-	// KindQuorumLoss starts from the volume of a surviving member, or empty.
+	// KindQuorumLoss starts from the volume or archive that the user approved, or empty.
 	KindQuorumLoss
 	// KindRestore starts from a backup.
 	KindRestore
@@ -61,6 +61,7 @@ var traits = map[RecoveryKind]Traits{
 		Activity: v1alpha1.ReasonRecovering, Name: "recovery", Begin: "begin the recovery from quorum loss",
 		Fill: "salvage the data", Filled: "the salvaged data is ready",
 		Asked: "spec.recovery approves it", Stop: "the cluster is being recovered, and its volumes are kept",
+		Edited: "spec.recovery has changed",
 	}},
 	KindRestore: {FetchesData: true, Words: Words{
 		Activity: v1alpha1.ReasonRestoring, Name: "restore", Begin: "begin the restore",

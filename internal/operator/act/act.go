@@ -103,7 +103,8 @@ func (e *Executor) execute(ctx context.Context, c *state.Cluster, step steps.Ste
 	case steps.RequestCertificates:
 		return e.requestCertificates(ctx, w, c)
 	case steps.InspectVolume, steps.DeleteHelper, steps.BeginRecovery, steps.Salvage, steps.RecordSalvaged,
-		steps.SwitchCluster, steps.KeepFormerVolumes, steps.GiveUpRestore, steps.FinishRecovery, steps.HoldVolume:
+		steps.SwitchCluster, steps.KeepFormerVolumes, steps.GiveUpRestore, steps.FinishRecovery, steps.HoldVolume,
+		steps.InspectArchive:
 		return e.recovery(ctx, w, c, step)
 	case steps.BeginTakeOver, steps.RecordFence, steps.RecordFinalCopy, steps.RecordLaterWrites,
 		steps.CancelTakeOver, steps.LiftFence, steps.RecordReturn, steps.RecordRollBack, steps.ResumeSource:

@@ -30,7 +30,7 @@ func everyStep() []steps.Step {
 		steps.CancelDowngrade{}, steps.CancelTakeOver{}, steps.Compact{},
 		steps.CreateLatch{}, steps.Defragment{}, steps.DeleteHelper{}, steps.DeletePod{}, steps.DeleteVolume{},
 		steps.DisarmAlarm{}, steps.EnableDowngrade{}, steps.FinishRecovery{}, steps.FormLatch{}, steps.GiveUpRestore{},
-		steps.InspectVolume{},
+		steps.InspectArchive{}, steps.InspectVolume{},
 		steps.KeepFormerVolumes{}, steps.LabelForClients{}, steps.LiftFence{}, steps.RaiseCorrupt{}, steps.RecordCompared{}, steps.RecordReturn{}, steps.RecordRollBack{}, steps.ResumeSource{},
 		steps.MarkVoter{}, steps.MoveLeader{}, steps.PatchPod{}, steps.Promote{}, steps.PruneTrust{},
 		steps.PublishCertificate{}, steps.PublishTrust{}, steps.RecordCopies{}, steps.RecordFence{}, steps.RecordFinalCopy{}, steps.RecordLaterWrites{},

@@ -257,8 +257,10 @@ func podVersion(c *state.Cluster, uid types.UID) string {
 // deleteVolume deletes exactly the retired volume that was observed live, in the state in which it was observed.
 func deleteVolume(ctx context.Context, w *writer, c *state.Cluster, s steps.DeleteVolume) error {
 	candidates := slices.Clone(c.Leftovers.Volumes)
-	if r := c.Underway(); r != nil && r.Volume != nil && (r.FetchesData() || !r.HasVolume() || r.Volume.NeverBound()) {
-		candidates = append(candidates, *r.Volume) // its restore was canceled, or it has no PersistentVolume
+	for _, r := range c.Recoveries {
+		if r.Volume != nil && (r == c.Underway() || c.Abandoned(r)) {
+			candidates = append(candidates, *r.Volume) // it holds a copy on which no member has run
+		}
 	}
 	if r := c.Takeover(); c.Canceled(r) && r.Volume != nil {
 		candidates = append(candidates, *r.Volume)

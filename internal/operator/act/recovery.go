@@ -28,12 +28,9 @@ func (e *Executor) recovery(ctx context.Context, w *writer, c *state.Cluster, st
 	case steps.InspectVolume:
 		pod := jobs.InspectionPod(c, s.Volume, s.VolumeUID, s.Node)
 		jobs.RecordConfirms(pod, s.Confirms)
-		err := w.create(ctx, pod)
-		if apierrors.IsForbidden(err) { // a LimitRange may demand that it asks for as much as a member does
-			jobs.DemandLikeMember(pod, member.ClusterFor(c, state.NewCluster).Object)
-			err = createHelper(ctx, w, pod)
-		}
-		return err
+		return inspect(ctx, w, c, pod, s.Revisions)
+	case steps.InspectArchive:
+		return inspect(ctx, w, c, jobs.ArchiveInspectionPod(c, s.Archive), s.Revisions)
 	case steps.HoldVolume:
 		return holdVolume(ctx, w, c, s)
 	case steps.DeleteHelper:
@@ -66,6 +63,16 @@ func (e *Executor) recovery(ctx context.Context, w *writer, c *state.Cluster, st
 	default:
 		return noExecutor(step)
 	}
+}
+
+func inspect(ctx context.Context, w *writer, c *state.Cluster, pod *corev1.Pod, revisions []int64) error {
+	jobs.HashAt(pod, revisions)
+	err := w.create(ctx, pod)
+	if apierrors.IsForbidden(err) { // a LimitRange may demand that it asks for as much as a member does
+		jobs.DemandLikeMember(pod, member.ClusterFor(c, state.NewCluster).Object)
+		err = createHelper(ctx, w, pod)
+	}
+	return err
 }
 
 // beginRecovery records consent, plan and evidence in an object that it creates exclusively: when two operators try,

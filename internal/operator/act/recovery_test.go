@@ -130,7 +130,7 @@ func (w *lostWorld) kubelet(lossID string) {
 		case metadata.ComponentInspection:
 			report = state.DataReport{
 				ClusterID: w.latch.ClusterID, MemberID: w.latch.Launched[0], LastTerm: 3, LastIndex: 70,
-				Voters: w.latch.Launched,
+				Voters: w.latch.Launched, Fingerprint: state.Fingerprint{Revision: 60},
 			}
 		case metadata.ComponentSalvage:
 			report = state.SalvageReport{QuorumLossID: lossID, Digest: state.DataDigest{Keys: 9}}

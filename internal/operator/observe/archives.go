@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -15,6 +17,13 @@ import (
 
 // readArchives reads which EtcdArchives exist, and what those of the cluster report about other histories.
 func (o *Observer) readArchives(ctx context.Context, c *state.Cluster) error {
+	var restored v1alpha1.RestoreSource
+	if spec := c.Object.Spec.Restore; spec.StartsIfEmpty() {
+		restored = spec.From
+	}
+	if restored.Archive != nil {
+		c.ArchiveSources = []state.ArchiveSource{{Name: state.RestoreArchive, Location: *restored.Archive}}
+	}
 	if o.Archives == nil {
 		return nil
 	}
@@ -26,6 +35,9 @@ func (o *Observer) readArchives(ctx context.Context, c *state.Cluster) error {
 	c.Archives = make(map[string]string, len(list.Items))
 	for _, a := range list.Items {
 		c.Archives[a.Name] = a.Spec.ClusterName
+		if a.Spec.ClusterName == c.Object.Name || a.Name == ptr.Deref(restored.ArchiveName, "") {
+			addArchiveSource(c, state.ArchiveSource{Name: a.Name, Location: locationOf(&a)})
+		}
 		for _, w := range a.Status.Waits {
 			if a.Spec.ClusterName == c.Object.Name && reasons.OfHistories(w) {
 				c.OtherHistories = append(c.OtherHistories, w)
@@ -33,4 +45,19 @@ func (o *Observer) readArchives(ctx context.Context, c *state.Cluster) error {
 		}
 	}
 	return nil
+}
+
+// addArchiveSource lists each folder once, or it would count as its own witness.
+func addArchiveSource(c *state.Cluster, a state.ArchiveSource) {
+	c.ArchiveSources = append(slices.DeleteFunc(c.ArchiveSources, func(other state.ArchiveSource) bool {
+		return other.Location.Folder == a.Location.Folder &&
+			equality.Semantic.DeepEqual(other.Location.Destination, a.Location.Destination)
+	}), a)
+}
+
+func locationOf(a *v1alpha1.EtcdArchive) v1alpha1.ArchiveLocation {
+	return v1alpha1.ArchiveLocation{
+		Destination: a.Spec.Destination, Folder: a.Namespace + "/" + a.Name, ServiceAccountName: a.Spec.ServiceAccountName,
+		Encryption: a.Spec.Encryption,
+	}
 }

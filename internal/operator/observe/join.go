@@ -17,6 +17,7 @@ import (
 func join(c *state.Cluster, o objects, a answers) {
 	c.Etcd = a.etcd
 	o = recovered(c, o)
+	c.Retained = retired(o.volumes)
 	o = ofLineage(c, o)
 	switch {
 	case c.Latch == nil:

@@ -110,7 +110,7 @@ func (o *Observer) Observe(
 	o.recallOperations(c)
 	o.readServed(ctx, c)
 	if err := errors.Join(
-		o.findHidden(ctx, c), o.findUnlisted(ctx, c), o.findPrevious(ctx, c), o.readAliases(ctx, reader, c),
+		o.findHidden(ctx, c), o.findUnlabeled(ctx, c), o.findPrevious(ctx, c), o.readAliases(ctx, reader, c),
 	); err != nil {
 		return nil, err
 	}
@@ -229,6 +229,8 @@ func takePod(c *state.Cluster, pod *corev1.Pod, found *objects) {
 func takeVolume(c *state.Cluster, pvc *corev1.PersistentVolumeClaim, found *objects) {
 	v, err := member.ParseVolume(c.Object.Name, pvc)
 	switch {
+	case err != nil && lacksRecords(pvc):
+		foreign(c, "PersistentVolumeClaim", pvc.Name, errNoRecords)
 	case err != nil:
 		foreign(c, "PersistentVolumeClaim", pvc.Name, err)
 	case v.Owner != "" && v.Owner != c.Object.UID:
@@ -328,30 +330,6 @@ func (o *Observer) findHidden(ctx context.Context, c *state.Cluster) error {
 		}
 		if err == nil {
 			foreign(c, kind, name, hiddenBecause(into, c.Object.Name))
-		}
-	}
-	return nil
-}
-
-// findUnlisted looks up the PVCs of members that only the latch records, while etcd's member list is unknown. A PVC
-// that lost its label is not found as a member's PVC, but it is not lost data either.
-func (o *Observer) findUnlisted(ctx context.Context, c *state.Cluster) error {
-	if c.Ephemeral() || !c.Formed() || c.Etcd.Listed {
-		return nil
-	}
-	unknown := slices.DeleteFunc(slices.Clone(c.Latch.Launched), func(id uint64) bool { return c.MemberByID(id) != nil })
-	if len(unknown) == 0 {
-		return nil
-	}
-	var pvcs corev1.PersistentVolumeClaimList
-	if err := o.Live.List(ctx, &pvcs, client.InNamespace(c.Object.Namespace)); err != nil {
-		return fmt.Errorf("check for PVCs without the cluster's label: %w", err)
-	}
-	for i := range pvcs.Items {
-		pvc := &pvcs.Items[i]
-		named := func(id uint64) bool { return metadata.IsVolumeOf(c.Object.Name, id, pvc.Name) }
-		if slices.ContainsFunc(unknown, named) && pvc.Labels[metadata.LabelCluster] != c.Object.Name {
-			foreign(c, "PersistentVolumeClaim", pvc.Name, errLabelLost)
 		}
 	}
 	return nil

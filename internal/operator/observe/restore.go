@@ -40,10 +40,7 @@ func (o *Observer) readRestore(ctx context.Context, c *state.Cluster) error {
 	case err != nil:
 		return fmt.Errorf("read the EtcdArchive: %w", err)
 	}
-	want.Archive = v1alpha1.ArchiveLocation{
-		Destination: a.Spec.Destination, Folder: a.Namespace + "/" + a.Name, ServiceAccountName: a.Spec.ServiceAccountName,
-		Encryption: a.Spec.Encryption,
-	}
+	want.Archive = locationOf(&a)
 	problem, err := o.readBackup(ctx, c.Object.Namespace, want)
 	if c.RestoreProblem = problem; problem == "" && err == nil {
 		c.Restore = want

@@ -19,6 +19,7 @@ func TestLookForUnlisted_PVCWithoutLabel(t *testing.T) {
 	claimOf := func(name string, labels map[string]string) *corev1.PersistentVolumeClaim {
 		return &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{
 			Namespace: three().Build().Object.Namespace, Name: name, Labels: labels,
+			Annotations: map[string]string{metadata.AnnotationToken: "token-1"},
 		}}
 	}
 	volume := metadata.VolumeName(statetest.Name, 1, three().ID(1))
@@ -41,7 +42,7 @@ func TestLookForUnlisted_PVCWithoutLabel(t *testing.T) {
 			c.Latch.Launched = []uint64{c.Members[0].ID, c.Members[1].ID, c.Members[2].ID}
 			c.Members = []state.Member{c.Members[0], c.Members[2]}
 			c.Etcd.Listed = test.listed
-			if err := (&Observer{Live: kubetest.New(t, test.claim)}).findUnlisted(t.Context(), c); err != nil {
+			if err := (&Observer{Live: kubetest.New(t, test.claim)}).findUnlabeled(t.Context(), c); err != nil {
 				t.Fatal(err)
 			}
 			if got := c.Unusable("PersistentVolumeClaim", test.claim.Name); got != test.found {

@@ -57,6 +57,7 @@ var rules = []rule{
 	{"certificates", certificates},             // without them no member starts
 	{"recovery", recovery},                     // a new cluster replaces this one: exclusive once members stop
 	{"previous data", previousData},            // a new cluster must not hide the data of the etcd that it replaces
+	{"retained volumes", retainedVolumes},      // nor the data of an earlier cluster with its name
 	{"restore", restore},                       // a new cluster begins with data, or other data replaces what is there
 	{"adopt", beginTakeover},                   // a new cluster begins with the data of a running etcd
 	{"bootstrap", bootstrap},                   // before a first quorum there is nothing to look after
@@ -106,6 +107,7 @@ var rules = []rule{
 	{"defragmentation", defragmentation}, // never urgent
 	check(keptEvidence),
 	check(keptRebound),
+	check(givenUpWrites),
 	{"preferred leader", preferredLeader}, // overtakes rollouts and scaling
 
 	// What the user should know.

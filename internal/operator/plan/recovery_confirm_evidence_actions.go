@@ -1,9 +1,11 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
@@ -11,30 +13,31 @@ import (
 
 // confirmEvidence rereads the logs from which the newest was chosen, now that nothing can append to them. They may have
 // been read long before the approval, and a quorum may have formed and failed since without being observed, so another
-// log may be the newest now. A single log has no competitor, and the salvage itself compares it with the evidence. It
-// reports whether there is still something to do.
+// log may be the newest now. The salvage itself compares the chosen one with the evidence. It reports
+// whether there is still something to do.
 func (w *planner) confirmEvidence(r *state.Recovery) bool {
 	c := w.c
-	if len(r.Loss.Survivors) < 2 || salvaged(r) || c.OperatorImage == "" {
+	if salvaged(r) || c.OperatorImage == "" {
 		return false
 	}
 	var waiting []string
 	stuck := false
-	for _, s := range r.Loss.Survivors {
+	for _, s := range passedOver(r.Loss) {
 		m := c.MemberByID(s.MemberID)
 		if m == nil || m.Volume == nil || m.Volume.UID != s.VolumeUID {
-			continue // the chosen one is looked after elsewhere; another was older when it was there
+			continue // it was older when it was there
 		}
-		i := confirmation(c, r, s)
+		var e examination
+		i, node := confirmation(c, r, s), inspectionNode(c, *m)
 		switch {
 		case i == nil:
-			w.ensure(steps.InspectVolume{Volume: s.Volume, VolumeUID: s.VolumeUID, Node: inspectionNode(c, *m), Confirms: r.To})
+			w.ensure(steps.InspectVolume{Volume: s.Volume, VolumeUID: s.VolumeUID, Node: node, Confirms: r.To})
 		case i.Report != nil:
 			continue
-		case !i.Terminating && (staleSpec(c, *m, *i) || i.Finished && !c.Now.Before(i.Created.Add(helperRetry))):
+		case !i.Terminating && e.repeats(c, *i, volumeTarget(c, s.Name, *m.Volume, node).spec):
 			w.ensure(steps.DeleteHelper{Name: i.Pod, UID: i.UID})
-		case i.Finished:
-			w.wakeAfter(i.Created.Add(helperRetry).Sub(c.Now))
+		case e.wake > 0:
+			w.wakeAfter(e.wake)
 		}
 		waiting = append(waiting, s.Volume+waitingOf(i))
 		stuck = stuck || waitingOf(i) != ""
@@ -48,6 +51,13 @@ func (w *planner) confirmEvidence(r *state.Recovery) bool {
 	}
 	w.report(p.Blocking(everything))
 	return true
+}
+
+// passedOver are the survivors that were not chosen, and from which no recovery has failed.
+func passedOver(loss state.QuorumLoss) []state.Survivor {
+	return slices.DeleteFunc(slices.Clone(loss.Survivors), func(s state.Survivor) bool {
+		return s.MemberID == loss.Chosen || slices.Contains(loss.Named(v1alpha1.SourceFailed), s.Name)
+	})
 }
 
 // confirmation is the inspection of the survivor's volume after all Pods of the lost cluster had terminated; nil if
@@ -75,9 +85,9 @@ func otherLogs(c *state.Cluster, r *state.Recovery) string {
 		i := confirmation(c, r, s)
 		switch {
 		case i == nil || i.Report == nil:
-		case i.Report.Problem != "":
+		case !i.Report.Good():
 			return fmt.Sprintf("the data of %s can no longer be read: %s", s.Name,
-				state.Truncate(i.Report.Problem, maxProblem))
+				state.Truncate(cmp.Or(i.Report.Problem, i.Report.Unknown, "it is empty"), maxProblem))
 		case i.Report.LastTerm != s.LastTerm || i.Report.LastIndex != s.LastIndex:
 			return fmt.Sprintf("the log of %s now ends at entry %d instead of %d", s.Name, i.Report.LastIndex, s.LastIndex)
 		}

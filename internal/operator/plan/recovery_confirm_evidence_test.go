@@ -45,7 +45,7 @@ func TestRecovery_ConfirmsNewestLog(t *testing.T) {
 		},
 		"volumes are inspected again once no Pod is left": {
 			cluster: begun().NoPod(0, 1).With(func(c *state.Cluster) { c.Inspections = nil }),
-			ensures: []steps.Step{again(0), again(1)}, blocked: []string{"Recovering: " + old[0].Volume},
+			ensures: []steps.Step{again(1)}, blocked: []string{"Recovering: " + old[1].Volume},
 		},
 		"a pending inspection is waited for": {
 			cluster: confirmed(func(i *state.Inspection) { i.Report, i.At, i.Waiting = nil, time.Time{}, "unschedulable" }),

@@ -2,10 +2,8 @@ package plan
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
@@ -13,92 +11,101 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// examination is what is known about a quorum that may be permanently lost.
-type examination struct {
-	// loss is proven; nil otherwise.
-	loss *state.QuorumLoss
-	// unknown says what has to be known before it can be.
-	unknown reasons.Problems
-	// inspect are the volumes to inspect, and stale are the inspection Pods whose reports are outdated.
-	inspect []steps.InspectVolume
-	stale   []string
-	wake    time.Duration
-}
-
-// doubt adds something that must be known first, and that resolves itself.
-func (e *examination) doubt(format string, args ...any) {
-	e.needs(reasons.NoAction, format, args...)
-}
-
-// needs adds a doubt that an administrator must resolve before the loss can be judged.
-func (e *examination) needs(do reasons.Action, format string, args ...any) {
-	e.unknown = append(e.unknown, reasons.Wait(v1alpha1.ReasonQuorumLost, fmt.Sprintf(format, args...)).Do(do))
-}
-
-// judge compares what is left with the voters that the newest log names.
+// judge compares what is left with the voters that the newest log names. If that is no majority, it weighs all sources.
 func (e *examination) judge(c *state.Cluster, left []state.Member, reports map[uint64]state.DataReport) {
 	loss := state.QuorumLoss{ClusterID: c.Latch.ClusterID}
-	voters, names, broken := slices.Clone(c.Latch.Launched), memberNames(c), []string{}
-	useless := map[uint64]state.Missing{}
-	newest := state.DataReport{}
+	var found []candidate
 	for _, m := range left {
 		r := reports[m.ID]
-		switch why := unusableData(m, r); {
-		case why != "":
-			broken = append(broken, m.Name+": "+why)
-			useless[m.ID] = state.Missing{Volume: m.Volume.Name, Why: why}
-			continue
-		case r.Empty:
-			useless[m.ID] = state.Missing{Volume: m.Volume.Name, Why: "its PVC " + m.Volume.Name + " holds no data"}
-			continue
-		case r.ClusterID != c.Latch.ClusterID || r.MemberID != m.ID:
+		if r.Good() && r.MemberID != 0 && (r.ClusterID != c.Latch.ClusterID || r.MemberID != m.ID) {
 			e.doubt("PVC %s contains the data of member %x of cluster %x", m.Volume.Name, r.MemberID, r.ClusterID)
 			return
 		}
-		loss.Survivors = append(loss.Survivors, survivor(c, m, r))
-		maps.Copy(names, r.Names)
-		if newer(r, newest) || loss.Chosen != 0 && !newer(newest, r) && votes(r) && !votes(newest) {
-			newest, voters, loss.Chosen = r, r.Voters, m.ID
+		s := survivor(c, m, r)
+		if r.Good() {
+			loss.Survivors = append(loss.Survivors, s)
+		}
+		found = append(found, volumeCandidate(s, c.Latch.ClusterID, r))
+	}
+	voters, names := newestMembership(c, found)
+	if e.majorityMayStart(found, voters) {
+		return
+	}
+	found = append(found, unattachable(c)...)
+	found = append(found, e.retainedCandidates(c, len(loss.Survivors) == 0)...)
+	if len(e.unknown) == 0 {
+		found = append(found, e.archiveCandidates(c)...)
+	}
+	if len(e.unknown) > 0 {
+		return
+	}
+	if c.IsNew() {
+		voters, names = unretainedVoters(c, found)
+	}
+	loss.Missing = missing(c, loss, voters, names, reports)
+	loss.Sources = weigh(c, found)
+	e.loss = new(withEarlyConsent(c, records.WithSource(loss, proposal(c, loss))))
+}
+
+// newestMembership returns the voters of the newest usable log, or else those of the latch, and all known names.
+func newestMembership(c *state.Cluster, found []candidate) (voters []uint64, names map[uint64]string) {
+	voters, names = c.Latch.Launched, memberNames(c)
+	var newest *state.DataReport
+	for _, f := range found {
+		if r := f.report; r.Good() && len(r.Voters) > 0 {
+			maps.Copy(names, r.Names)
+			if newest == nil || compareLogs(r, *newest) > 0 {
+				newest, voters = &r, r.Voters
+			}
 		}
 	}
-	switch {
-	case len(loss.Survivors) == 0 && len(broken) > 0:
-		e.needs(reasons.RepairVolume, "the remaining data is not usable as it is: %s",
-			state.Truncate(abbreviate(broken), 2*maxHeard))
-		return
-	case len(voters) == 0:
-		e.doubt("the newest surviving log lists no voters")
-		return
-	}
-	loss.Missing = missing(c, loss, voters, names, useless)
-	requireConfirmationOfUnread(c, loss.Missing, reports)
-	unplaced := slices.IndexFunc(loss.Missing, func(m state.Missing) bool { return m.NoNode })
-	if len(loss.Survivors) == 0 && unplaced >= 0 {
-		e.needs(reasons.BringNodeBackOrDeletePVC,
-			"no node can attach the volume of PVC %s", loss.Missing[unplaced].Volume)
-		return
-	}
-	if startable(loss, voters) >= quorum.Majority(len(voters)) {
-		return // those that are left are a majority: they only have to run
-	}
-	loss.ID = records.LossID(loss)
-	e.loss = &loss
+	return voters, names
 }
 
-// startable counts the surviving voters that can start again as themselves.
-func startable(loss state.QuorumLoss, voters []uint64) int {
-	n := 0
-	for _, s := range loss.Survivors {
-		n += rank(!s.Rebound && slices.Contains(voters, s.MemberID))
-	}
-	return n
+// unretainedVoters are the voters of an earlier cluster whose volumes were not brought back. They may run elsewhere.
+func unretainedVoters(c *state.Cluster, found []candidate) ([]uint64, map[uint64]string) {
+	voters, names := newestMembership(c, found)
+	return slices.DeleteFunc(slices.Clone(voters), func(id uint64) bool {
+		return slices.ContainsFunc(c.Retained, func(v state.Volume) bool { return v.MemberID == id })
+	}), names
 }
 
-// uninspectedLoss is the loss of a cluster that depends on rebound volumes, before any log is read. It has the same ID
-// afterward, unless a volume turns out to be unusable.
+// majorityMayStart reports whether enough voters can start again as themselves.
+// Invariant: a volume that could not be read proves no loss.
+func (e *examination) majorityMayStart(found []candidate, voters []uint64) bool {
+	var good, unread []candidate
+	for _, f := range found {
+		switch v := f.Volume; {
+		case v.Rebound || v.Unstartable || !slices.Contains(voters, v.MemberID):
+		case f.report.Good():
+			good = append(good, f)
+		case f.report.Unknown != "":
+			unread = append(unread, f)
+		}
+	}
+	lacking := quorum.Majority(len(voters)) - len(good)
+	if lacking > 0 && len(unread) >= lacking {
+		e.needs(reasons.MakeVolumeReadable, "PVC %s could not be read: %s", unread[0].Volume.Volume, unread[0].Reason)
+	}
+	return len(unread) >= lacking
+}
+
+// withEarlyConsent applies a consent that was given to rebound volumes before they could be read.
+// Invariant: it covers only the best of those volumes, and only if no other source may be better.
+func withEarlyConsent(c *state.Cluster, loss state.QuorumLoss) state.QuorumLoss {
+	early, consent := loss, c.Object.Spec.Recovery
+	early.AnyVolume = true
+	early.ID = records.LossID(early)
+	if consent != nil && consent.QuorumLossID == early.ID && loss.Rebound() && loss.Chosen != 0 &&
+		len(loss.Named(v1alpha1.SourceUnknown)) == 0 {
+		return early
+	}
+	return loss
+}
+
+// uninspectedLoss is the loss of a cluster that depends on rebound volumes, before any log is read.
 func uninspectedLoss(c *state.Cluster) state.QuorumLoss {
 	loss := state.QuorumLoss{ClusterID: c.Latch.ClusterID, Uninspected: true}
 	var voters []uint64
@@ -115,79 +122,25 @@ func uninspectedLoss(c *state.Cluster) state.QuorumLoss {
 	return loss
 }
 
-// requireConfirmationOfUnread makes the user confirm by name each member whose data exists but is unusable, because its
-// log may be the newest.
-func requireConfirmationOfUnread(c *state.Cluster, missing []state.Missing, reports map[uint64]state.DataReport) {
-	for i := range missing {
-		gone := &missing[i]
-		if m := c.MemberByID(gone.MemberID); reports[gone.MemberID].Problem != "" || m != nil && blamesItsData(*m) {
-			gone.Fenced = false
-		}
-	}
-}
-
-// unusableData says why the cluster cannot continue from the data on the volume; empty if it can, or if there is no
-// data.
+// unusableData says why an inspection found that the cluster cannot continue from a volume.
 func unusableData(m state.Member, r state.DataReport) string {
-	switch {
-	case r.Problem != "":
-		return "its data cannot be read: " + state.Truncate(r.Problem, maxProblem)
-	case blamesItsData(m):
-		return fmt.Sprintf("etcd keeps crashing on its data (last exit code %d)", m.Pod.LastExit.Code)
-	default:
-		return ""
+	if r.Empty {
+		return "its PVC " + m.Volume.Name + " holds no data"
 	}
-}
-
-// newer is raft's own order of logs: the one that no other can outvote.
-func newer(r, than state.DataReport) bool {
-	return cmp.Or(cmp.Compare(r.LastTerm, than.LastTerm), cmp.Compare(r.LastIndex, than.LastIndex)) > 0
-}
-
-// votes reports whether the member votes at the end of its own log: else it is a learner, or was removed.
-func votes(r state.DataReport) bool { return slices.Contains(r.Voters, r.MemberID) }
-
-func survivor(c *state.Cluster, m state.Member, r state.DataReport) state.Survivor {
-	return state.Survivor{
-		Name: m.Name, MemberID: m.ID, Volume: m.Volume.Name, VolumeUID: m.Volume.UID,
-		PersistentVolume: m.Volume.PersistentVolume, Version: salvageVersion(c, m),
-		LastTerm: r.LastTerm, LastIndex: r.LastIndex, Commit: r.Commit, Rebound: m.Rebound(),
-	}
-}
-
-// salvageVersion is the release that reads the member's data: the desired one, unless the data is from another minor
-// version. That includes a reverted upgrade, because etcd's cluster version can no longer be determined.
-func salvageVersion(c *state.Cluster, m state.Member) string {
-	if recorded := m.Volume.Version; state.Minor(recorded) != state.Minor(newClusterVersion(c)) {
-		return recorded
-	}
-	return newClusterVersion(c)
+	return "its data cannot be read: " + state.Truncate(cmp.Or(r.Problem, r.Unknown), maxProblem)
 }
 
 // missing are the voters that did not survive.
 func missing(
-	c *state.Cluster, loss state.QuorumLoss, voters []uint64, names map[uint64]string, useless map[uint64]state.Missing,
+	c *state.Cluster, loss state.QuorumLoss, voters []uint64, names map[uint64]string,
+	reports map[uint64]state.DataReport,
 ) []state.Missing {
 	var list []state.Missing
 	for _, id := range voters {
 		if slices.ContainsFunc(loss.Survivors, func(s state.Survivor) bool { return s.MemberID == id }) {
 			continue
 		}
-		entry := useless[id]
-		entry.MemberID, entry.Name = id, cmp.Or(names[id], metadata.FormatID(id))
-		if m := c.MemberByID(id); m != nil {
-			entry.Node = m.NodeName()
-			entry.Why = cmp.Or(entry.Why, goneForGood(c, *m))
-			entry.NoNode = noNodeForLong(c, *m) != ""
-			if m.Volume != nil && m.Volume.Vanishing() == "" {
-				entry.Volume = m.Volume.Name
-			}
-		}
-		if addedByHand(c, id) {
-			entry.Name, entry.Why = metadata.FormatID(id), reasons.AddedByHand
-		}
-		entry.Why = cmp.Or(entry.Why, withoutTrace(c))
-		entry.Fenced = nodeFenced(c, entry.Node)
+		entry := missingVoter(c, id, names[id], reports)
 		// The user confirms members by name, so a name must not also refer to another member, least of all a survivor.
 		if slices.ContainsFunc(list, func(m state.Missing) bool { return m.Name == entry.Name }) ||
 			slices.ContainsFunc(loss.Survivors, func(s state.Survivor) bool { return s.Name == entry.Name }) {
@@ -199,6 +152,27 @@ func missing(
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.MemberID, b.MemberID))
 	})
 	return list
+}
+
+func missingVoter(c *state.Cluster, id uint64, name string, reports map[uint64]state.DataReport) state.Missing {
+	entry := state.Missing{MemberID: id, Name: cmp.Or(name, metadata.FormatID(id))}
+	r, inspected := reports[id]
+	if m := c.MemberByID(id); m != nil {
+		entry.Node, entry.Why, entry.NoNode = m.NodeName(), goneForGood(c, *m), noNodeForLong(c, *m) != ""
+		if inspected {
+			entry.Why, entry.Inspected = unusableData(*m, r), true
+		}
+		if inspected || m.Volume != nil && m.Volume.Vanishing() == "" {
+			entry.Volume = m.Volume.Name
+		}
+	}
+	if c.Formed() && addedByHand(c, id) {
+		entry.Name, entry.Why = metadata.FormatID(id), reasons.AddedByHand
+	}
+	entry.Why = cmp.Or(entry.Why, withoutTrace(c))
+	// The user confirms by name each member whose data exists but is unusable, because its log may be the newest.
+	entry.Fenced = nodeFenced(c, entry.Node) && (!inspected || r.Empty)
+	return entry
 }
 
 // withoutTrace is the reason for a missing member of which nothing remains.

@@ -136,14 +136,16 @@ func TestQuorumLoss_DamagedDataDoesNotCount(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			loss := lossOf(t, test.cluster)
-			if loss.Chosen != test.cluster.ID(2) || len(loss.Missing) != test.missing {
-				t.Errorf("the loss is %+v, want demo-2 chosen and %d missing", loss, test.missing)
+			if loss := lossOf(t, test.cluster); loss.Chosen == test.cluster.ID(2) || !loss.ChosenSurvivor().Unstartable {
+				t.Errorf("the loss is %+v, want the newest data chosen, because the trial salvage could use it", loss)
 			}
-			for _, m := range loss.Missing {
-				if m.Name == "demo-0" && (m.Fenced || m.Why != "etcd keeps crashing on its data (last exit code 2)") {
-					t.Errorf("%+v: want it to be given up by name, because etcd crashes on its data", m)
+			loss := lossOf(t, test.cluster.With(func(c *state.Cluster) {
+				for i := range len(c.Inspections) - 1 {
+					c.Inspections[i].Report = &state.DataReport{Problem: "crc mismatch"}
 				}
+			}))
+			if loss.Chosen != test.cluster.ID(2) || len(loss.Missing) != test.missing || loss.Missing[0].Fenced {
+				t.Errorf("the loss is %+v, want demo-2 chosen and %d missing, to be given up by name", loss, test.missing)
 			}
 		})
 	}

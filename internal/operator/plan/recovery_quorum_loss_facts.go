@@ -1,24 +1,18 @@
 package plan
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // startingGrace is how long a member's etcd may run without serving before its volume is inspected. A cluster that is
 // only restarting is serving by then, or its next restart shows a reason.
 const startingGrace = 30 * time.Second
-
-// helperRetry is how long after its creation a failed helper Pod, which its kubelet does not restart, is replaced.
-const helperRetry = time.Minute
 
 // examine determines whether so many voters have lost their data that the rest is not a majority. The number of voters
 // comes from the newest surviving log. The latch, which records every member that ever had a volume, only decides when
@@ -29,7 +23,7 @@ func examine(c *state.Cluster) examination {
 		return examination{loss: new(uninspectedLoss(c))}
 	}
 	left, suspected := remains(c)
-	if !suspected && !e.leaderless(c, left) {
+	if !suspected && !c.BesideRetained() && !e.leaderless(c, left) {
 		return e
 	}
 	if len(c.Leftovers.Foreign) > 0 {
@@ -83,15 +77,16 @@ func remains(c *state.Cluster) (left []state.Member, suspected bool) {
 		if m.Health == state.Unknown {
 			return nil, false // it may well serve: the operator itself may be cut off
 		}
-		if goneForGood(c, m) == "" {
+		if goneForGood(c, m) == "" || !c.Ephemeral() && storageGone(c, m) == "" {
 			left = append(left, m)
 		}
 	}
-	usable := slices.DeleteFunc(slices.Clone(left), func(m state.Member) bool {
+	unwiped := slices.DeleteFunc(slices.Clone(left), func(m state.Member) bool { return m.Wiped() })
+	usable := slices.DeleteFunc(slices.Clone(unwiped), func(m state.Member) bool {
 		return blamesItsData(m) || m.Rebound()
 	})
 	if slices.ContainsFunc(usable, func(m state.Member) bool { return m.Pod != nil && m.Pod.Ready }) {
-		usable = left // those that were ready a moment ago merely elect a leader
+		usable = unwiped // those that were ready a moment ago merely elect a leader
 	}
 	return left, mayBeTooFew(c, usable) || outvoted(c, usable)
 }
@@ -157,34 +152,20 @@ func (e *examination) reportOf(c *state.Cluster, m state.Member) (state.DataRepo
 		e.doubt("a tool may still be copying files to PVC %s (%s)", m.Volume.Name, state.Truncate(m.Pod.Waiting, maxHeard))
 		return state.DataReport{}, false
 	}
-	name := jobs.InspectionName(m.Volume.Name)
-	at := slices.IndexFunc(c.Inspections, func(i state.Inspection) bool { return i.Pod == name })
-	if at >= 0 && c.Inspections[at].VolumeUID == m.Volume.UID && !outrun(m, c.Inspections[at]) &&
-		!staleSpec(c, m, c.Inspections[at]) && !e.failed(c, c.Inspections[at]) {
-		if i := c.Inspections[at]; i.Report == nil || i.Terminating {
-			e.doubt("PVC %s is being inspected (%s)", m.Volume.Name,
-				cmp.Or(state.Truncate(i.Waiting, maxHeard), "Pod "+i.Pod+" is running"))
-			return state.DataReport{}, false
-		}
-		return *c.Inspections[at].Report, true
-	}
-	switch p := m.Pod; {
-	case at >= 0:
-		e.stale = append(e.stale, name)
-		e.doubt("PVC %s will be inspected again", m.Volume.Name)
-	case c.OperatorImage == "":
-		e.needs(reasons.SetImageFlag, "PVC %s cannot be inspected because the operator does not know its own image",
-			m.Volume.Name)
+	target := volumeTarget(c, m.Name, *m.Volume, inspectionNode(c, m))
+	target.patient = true
+	switch p, i := m.Pod, inspectionOf(c, target.pod); {
+	case i != nil:
+		target.outdated = target.outdated || outrun(m, *i)
+		return e.read(c, target)
+	case c.OperatorImage == "" || shownUnknown(c, m.Name) != "":
+		return e.read(c, target)
 	case p == nil && whyCannotStart(c, m) == "":
 		e.doubt("%s will be started first", m.Name)
 	case p != nil && p.Terminating:
 		e.doubt("the Pod of %s is being deleted", m.Name)
-	case p != nil && e.mayServeSoon(c, *p):
-	default:
-		e.inspect = append(e.inspect, steps.InspectVolume{
-			Volume: m.Volume.Name, VolumeUID: m.Volume.UID, Node: inspectionNode(c, m),
-		})
-		e.doubt("PVC %s will be inspected", m.Volume.Name)
+	case p == nil || !e.mayServeSoon(c, *p):
+		return e.read(c, target)
 	}
 	return state.DataReport{}, false
 }
@@ -236,23 +217,6 @@ func mayServeIn(c *state.Cluster, p state.Pod) time.Duration {
 func outrun(m state.Member, i state.Inspection) bool {
 	p := m.Pod
 	return p != nil && p.Running && p.RunningFor >= startingGrace && !i.At.IsZero() && p.RunningSince.After(i.At)
-}
-
-// staleSpec reports whether an inspection without a report was created with an outdated image or node.
-func staleSpec(c *state.Cluster, m state.Member, i state.Inspection) bool {
-	wanted := jobs.InspectionPod(c, m.Volume.Name, m.Volume.UID, inspectionNode(c, m))
-	return i.Report == nil && i.Spec != jobs.HelperSpec(wanted)
-}
-
-// failed reports whether an inspection Pod terminated without a report, for example because it was evicted, and it is
-// time to retry.
-func (e *examination) failed(c *state.Cluster, i state.Inspection) bool {
-	if i.Report != nil || !i.Finished {
-		return false
-	}
-	wait := i.Created.Add(helperRetry).Sub(c.Now)
-	e.wake = max(wait, e.wake)
-	return wait <= 0
 }
 
 // inspectionNode is where the volume is in use, or may be: a volume is attached to one node at a time.

@@ -141,10 +141,10 @@ func TestQuorumLoss_InspectsVolumesFirst(t *testing.T) {
 			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report.MemberID = 7 }),
 			blocked: []string{"QuorumLost: demo-0-", "QuorumLost", "StartingMember: demo-0"},
 		},
-		"no loss is reported if the only remaining data is unreadable": {
+		"nothing is proposed if the only remaining data is unreadable": {
 			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report = &state.DataReport{Problem: "crc mismatch"} }),
 			blocked: []string{
-				"QuorumLost with action: demo-0 | docs/operate/copy-data.md#damaged-data", "QuorumLost",
+				"QuorumLost with action: demo-0 | crc mismatch", "QuorumLost",
 				"StartingMember: demo-0",
 			},
 		},
@@ -251,8 +251,8 @@ func TestQuorumLoss_VolumesWithoutNode(t *testing.T) {
 	if len(loss.Missing) != 2 || !loss.Missing[0].NoNode || loss.Missing[0].Volume == "" {
 		t.Errorf("the loss is %+v, want two members missing whose volumes have no node", loss)
 	}
-	if loss := plan.QuorumLoss(waiting(time.Hour, 0, 1, 2).Build()); loss != nil {
-		t.Errorf("the loss %+v is reported although all volumes exist: an empty cluster would start", loss)
+	if loss := lossOf(t, waiting(time.Hour, 0, 1, 2)); loss.Source != "" {
+		t.Errorf("the loss %+v proposes a source although all volumes exist, and none was read", loss)
 	}
 	recovering := func() *statetest.Builder { return waiting(time.Hour, 1, 2).Inspect(0, 4, 120).Recover(loss) }
 	scenarios{

@@ -24,7 +24,7 @@ func reboundVolumes(w *planner) {
 			w.report(reasons.Wait(v1alpha1.ReasonReplacingMember, notice).
 				Then("It will be replaced once the other members have a quorum"))
 		}
-	case agreedTo(c, uninspectedLoss(c)) && !restorePending(c):
+	case agreedTo(c, uninspectedLoss(c)) && !restorePending(c) && !asksAgain(c):
 		w.report(reasons.Wait(v1alpha1.ReasonRecovering, "spec.recovery approves continuing from the newest log, so the "+
 			"members are being stopped to inspect their volumes").Blocking(membership | cleanup | caRotation | leadership))
 		w.stopRebound()
@@ -46,4 +46,10 @@ func (w *planner) stopRebound() {
 			w.propose(creation, steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: why}, v1alpha1.ReasonRecovering, why)
 		}
 	}
+}
+
+// asksAgain reports whether the volumes have been read, and the consent that was given before does not cover the plan.
+func asksAgain(c *state.Cluster) bool {
+	loss := examine(c).loss
+	return loss != nil && (undecided(*loss) || !agreedTo(c, *loss))
 }

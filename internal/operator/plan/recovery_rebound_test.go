@@ -66,7 +66,8 @@ func TestRebound_NeitherHealthyNorLost(t *testing.T) {
 
 // One consent is enough to continue from the newest rebound volume.
 func TestRebound_Consent(t *testing.T) {
-	serving, inspected := lossOf(t, restoredWithPods()), lossOf(t, restoredAndInspected())
+	serving := lossOf(t, restoredWithPods())
+	inspected := lossOf(t, restoredAndInspected().Consent(serving.ID))
 	if serving.ID != inspected.ID || inspected.Chosen != restoredWithPods().ID(1) || len(inspected.Missing) > 0 {
 		t.Fatalf("the loss is %+v while the members serve and %+v after, want one ID and demo-1 chosen", serving, inspected)
 	}
@@ -82,6 +83,9 @@ func TestRebound_Consent(t *testing.T) {
 		"and copies the data":                      {restoredWithPods().Recover(inspected), steps.DeletePod{}},
 		"another ID stops no member":               {restoredWithPods().Consent("0123456789abcdef"), nil},
 		"nor does one for an earlier restore":      {restoredWithPods().Member(0, again).Consent(serving.ID), nil},
+		"a newer archive needs a new consent":      {restoredAndInspected().Archive("vault", archivedAt(9000)).Consent(serving.ID), nil},
+		"and so does one that cannot be read":      {restoredAndInspected().Archive("vault", state.DataReport{Unknown: "timeout"}).Consent(serving.ID), nil},
+		"an older archive does not":                {restoredAndInspected().Archive("vault", archivedAt(2)).Consent(serving.ID), steps.BeginRecovery{}},
 		"an unreadable volume needs a new consent": {restoredAndInspected().Report(unreadable).Consent(serving.ID), nil},
 	} {
 		if d := plan.Next(row.cluster.Build()); kindOf(d.Step) != kindOf(row.step) {

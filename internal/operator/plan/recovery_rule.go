@@ -9,6 +9,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
@@ -55,9 +56,12 @@ func recovery(w *planner) {
 // advance plans the next step of a recovery or restore, judging only by which objects exist.
 func (w *planner) advance(r *state.Recovery) {
 	c := w.c
+	if w.followConsent(r) {
+		return
+	}
 	if why := contradiction(c, r); why != "" {
 		w.report(reasons.Wait(v1alpha1.ReasonQuorumLost, "the recovery has stopped without losing any data: "+why).
-			Do(reasons.UndoOrCancelRecovery.With(r.Object)).Blocking(everything))
+			Do(reasons.UndoOrCancelRecovery.With(r.Object)).Within(0).Blocking(everything))
 		return
 	}
 	switch {
@@ -70,7 +74,9 @@ func (w *planner) advance(r *state.Recovery) {
 		w.salvage(r)
 	case w.stopOldCluster(r):
 	case w.confirmEvidence(r):
-	case r.Loss.Chosen != 0 && !salvaged(r):
+	case RecoveryFailed(r) && r.HasVolume() && r.Salvage.Spec == jobs.HelperSpec(jobs.SalvagePod(c, *r)):
+		w.reportFailedRecovery(r)
+	case !r.Empty() && !salvaged(r):
 		w.salvage(r)
 	case w.replaceCAs(r):
 	default:
@@ -137,20 +143,19 @@ func contradiction(c *state.Cluster, r *state.Recovery) string {
 			return why
 		}
 	}
-	chosen := r.Loss.ChosenSurvivor()
-	if chosen == nil || salvaged(r) {
+	if salvaged(r) {
 		return ""
 	}
-	if why := otherLogs(c, r); why != "" {
+	source := r.Loss.ChosenSource()
+	if why := otherLogs(c, r); why != "" || source == nil || source.Volume == nil {
 		return why
 	}
-	m := c.MemberByID(chosen.MemberID)
-	switch {
-	case m == nil || m.Volume == nil || m.Volume.UID != chosen.VolumeUID:
-		return fmt.Sprintf("the PVC %s of %s, whose data was chosen, is missing", chosen.Volume, chosen.Name)
-	case m.Volume.Vanishing() != "", m.Rebound() != chosen.Rebound,
-		chosen.PersistentVolume != "" && m.Volume.PersistentVolume != chosen.PersistentVolume:
-		return fmt.Sprintf("the PVC %s of %s, whose data was chosen, has changed", chosen.Volume, chosen.Name)
+	switch chosen, v := source.Volume, c.VolumeByUID(source.Volume.VolumeUID); {
+	case v == nil:
+		return fmt.Sprintf("the PVC %s, whose data was chosen, is missing", chosen.Volume)
+	case v.Vanishing() != "", v.Rebound() != chosen.Rebound,
+		chosen.PersistentVolume != "" && v.PersistentVolume != chosen.PersistentVolume:
+		return fmt.Sprintf("the PVC %s, whose data was chosen, has changed", chosen.Volume)
 	}
 	return ""
 }
@@ -161,7 +166,7 @@ func whatReturned(c *state.Cluster, gone state.Missing) string {
 	switch {
 	case m == nil:
 		return ""
-	case m.Probe.Answered && m.Probe.MemberID == m.ID:
+	case m.Probe.Answered && m.Probe.MemberID == m.ID && (!gone.Inspected || c.Etcd.Serving):
 		return fmt.Sprintf("%s, which was missing, is responding", m.Name)
 	case m.Volume == nil || m.Volume.Vanishing() != "":
 		return ""
@@ -256,7 +261,7 @@ func (w *planner) concludeRecovery(r *state.Recovery) {
 		return
 	}
 	for _, i := range w.c.Inspections {
-		if !i.Terminating && !ofMember(w.c, i) {
+		if !i.Terminating && i.Confirms == r.To {
 			w.ensure(steps.DeleteHelper{Name: i.Pod, UID: i.UID})
 		}
 	}
@@ -266,14 +271,6 @@ func (w *planner) concludeRecovery(r *state.Recovery) {
 	if len(keep) == 0 && r.Salvage == nil && w.c.Etcd.Serving && w.c.Formed() {
 		w.ensure(steps.FinishRecovery{Record: r.Object})
 	}
-}
-
-// ofMember reports whether the inspection is of a volume that the cluster uses: it may be about to lose its quorum
-// again.
-func ofMember(c *state.Cluster, i state.Inspection) bool {
-	return slices.ContainsFunc(c.Members, func(m state.Member) bool {
-		return m.Volume != nil && m.Volume.UID == i.VolumeUID
-	})
 }
 
 // awaitSaving stops a recovery that would delete the Pod of an ephemeral member: it starts an empty cluster.

@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// salvage copies the chosen survivor's data to the new cluster's volume.
+// salvage copies the chosen data to the new cluster's volume.
 func (w *planner) salvage(r *state.Recovery) {
 	c := w.c
 	in := records.RecoveredMember(c.Object, *r)
@@ -45,7 +45,7 @@ func (w *planner) salvage(r *state.Recovery) {
 		if r.Kind() == state.KindTakeover {
 			record.Node = s.Node
 		}
-		w.propose(creation, record, words.Activity, filledWith(s.Report))
+		w.propose(creation, record, words.Activity, filledWith(r))
 	case s.Finished && c.Now.Before(s.Created.Add(helperRetry)):
 		w.wakeAfter(s.Created.Add(helperRetry).Sub(c.Now))
 		w.report(reasons.Wait(words.Activity, failedSalvage(r)+", and will be retried in a minute").
@@ -68,6 +68,9 @@ func (w *planner) reportSalvage(r *state.Recovery) {
 		w.reportRefusedRestore(s)
 	case s.Failure != "" && r.Kind() == state.KindRestore:
 		w.reportFailedRestore(s)
+	case s.Failure != "":
+		w.report(reasons.Wait(v1alpha1.ReasonRecovering, failedSalvage(r)+", and is being retried").
+			Do(fixOrGiveUp(w.c, r)).Within(helperRetry).Blocking(everything).Brief())
 	case r.Kind() == state.KindRestore && startsNormally(w.c, r):
 		w.wakeAfter(s.Created.Add(usualStart).Sub(w.c.Now))
 		w.report(reasons.Wait(r.Words().Activity, "Pod "+s.Pod+" is about to "+r.Words().Fill).About(s.Pod).
@@ -86,14 +89,16 @@ func startsNormally(c *state.Cluster, r *state.Recovery) bool {
 }
 
 // filledWith says what is on the new volume.
-func filledWith(report *state.SalvageReport) string {
-	switch {
+func filledWith(r *state.Recovery) string {
+	switch report, source := r.Salvage.Report, r.Loss.ChosenSource(); {
+	case source != nil && source.Volume != nil:
+		return fmt.Sprintf("%d keys were copied from %s (%s)", report.Digest.Keys, source.Name, source.Checked)
 	case report.Empty:
 		return "the archive holds no backup, so the cluster starts empty, as spec.restore.ifEmpty asks"
 	case report.State != "":
 		return fmt.Sprintf("%d keys were restored from the backup: the state of %s", report.Digest.Keys, report.State)
 	default:
-		return fmt.Sprintf("%d keys were copied and verified, at revision %d", report.Digest.Keys, report.Digest.Revision)
+		return fmt.Sprintf("%d keys were copied, at revision %d", report.Digest.Keys, report.Digest.Revision)
 	}
 }
 
@@ -183,8 +188,8 @@ func (w *planner) salvageAgain(r *state.Recovery, why string) {
 	w.report(reasons.Wait(r.Words().Activity, "the "+r.Words().Name+" is restarting because "+why).Blocking(everything))
 }
 
-// giveUpRestore rolls back a restore that the spec no longer asks for. Invariant: the latch still belongs to the old
-// cluster, and the volume was created for this restore, so it only holds a copy of the backup.
+// giveUpRestore rolls back a restore or recovery that the spec no longer asks for. Invariant: the latch still belongs
+// to the old cluster, and the volume was created for this record, so it only holds a copy of the source.
 func (w *planner) giveUpRestore(r *state.Recovery) {
 	activity, why := r.Words().Activity, r.Words().Edited
 	if r.Salvage != nil && !r.Salvage.Terminating {

@@ -52,7 +52,7 @@ func TestRecovery(t *testing.T) {
 			step:    steps.Salvage{LossID: loss.ID, Volume: volume},
 		},
 		"the salvage Pod is waited for": {
-			cluster: fenced().Salvaged().Recovery(salvage(nil)), blocked: []string{"Recovering: demo-recovery-bf3e4140961f62b0-salvage | StorageClass"},
+			cluster: fenced().Salvaged().Recovery(salvage(nil)), blocked: []string{"Recovering: demo-recovery-9b6bca8fbcbcd3b1-salvage | StorageClass"},
 		},
 		"the salvage Pod is recreated if its image was corrected": {
 			cluster: fenced().Salvaged().Recovery(salvage(nil)).Spec(func(s *v1alpha1.EtcdClusterSpec) {
@@ -63,7 +63,7 @@ func TestRecovery(t *testing.T) {
 		},
 		"a report for another loss is ignored": {
 			cluster: fenced().Salvaged().Recovery(salvage(&state.SalvageReport{QuorumLossID: "other"})),
-			blocked: []string{"Recovering: demo-recovery-bf3e4140961f62b0-salvage | StorageClass"},
+			blocked: []string{"Recovering: demo-recovery-9b6bca8fbcbcd3b1-salvage | StorageClass"},
 		},
 		"the salvage is recorded, so that the member never starts empty": {
 			cluster: fenced().Salvaged().Recovery(salvage(done)),
@@ -150,7 +150,9 @@ func TestRecovery_Finish(t *testing.T) {
 		})
 	}
 	reading := func(volume types.UID) func(*state.Cluster) {
-		return func(c *state.Cluster) { c.Inspections = []state.Inspection{{Pod: "p", UID: "u", VolumeUID: volume}} }
+		return func(c *state.Cluster) {
+			c.Inspections = []state.Inspection{{Pod: "p", UID: "u", Confirms: statetest.NewToken, VolumeUID: volume}}
+		}
 	}
 	finish := steps.FinishRecovery{Record: records.RecoveryName(statetest.Name, loss.ID)}
 	scenarios{

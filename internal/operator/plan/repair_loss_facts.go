@@ -281,6 +281,12 @@ func goneForGood(c *state.Cluster, m state.Member) string {
 	if m.Wiped() {
 		return "its data was wiped and it refuses to start empty"
 	}
+	return storageGone(c, m)
+}
+
+// storageGone says why there is nothing to inspect. etcd's word is not enough: it also refuses to start on an intact
+// database if it cannot list its write-ahead log.
+func storageGone(c *state.Cluster, m state.Member) string {
 	if l := dataGone(c, m); l.why != "" && l.at.IsZero() {
 		return l.why
 	}

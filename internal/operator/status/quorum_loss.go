@@ -1,10 +1,12 @@
 package status
 
 import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
@@ -20,8 +22,9 @@ func quorumLossStatus(c *state.Cluster) *v1alpha1.QuorumLossStatus {
 	}
 	s := &v1alpha1.QuorumLossStatus{
 		ID: loss.ID, Plan: plan.LossPlan(c, *loss), MayBeLost: state.Truncate(plan.MayBeLost(*loss), maxLossText),
+		Source: nilWhenEmpty(loss.Source), Sources: sourceStatuses(*loss),
 	}
-	if r := c.Underway(); r.Kind() == state.KindQuorumLoss {
+	if r := c.Underway(); r.Kind() == state.KindQuorumLoss && !plan.RecoveryFailed(r) {
 		s.Recovering = ptr.To(true)
 	}
 	if loss.Rebound() {
@@ -47,6 +50,30 @@ func quorumLossStatus(c *state.Cluster) *v1alpha1.QuorumLossStatus {
 		})
 	}
 	return s
+}
+
+// maxSources is the schema's limit.
+const maxSources = 64
+
+// sourceStatuses is the table from which the user chooses.
+func sourceStatuses(loss state.QuorumLoss) []v1alpha1.RecoverySource {
+	var rows []v1alpha1.RecoverySource
+	for _, s := range loss.Sources {
+		row := v1alpha1.RecoverySource{
+			Name: s.Name, State: s.State, Checked: nilWhenEmpty(s.Checked), Reason: nilWhenEmpty(s.Reason),
+		}
+		if s.Choosable() {
+			row.ID, row.Loses = new(records.WithSource(loss, s.Name).ID), new(plan.Loses(loss, s))
+		}
+		if s.Revision > 0 {
+			row.Revision, row.Keys, row.LeasedKeys = &s.Revision, new(int64(s.Keys)), new(int64(s.Leased))
+		}
+		if !s.Time.IsZero() {
+			row.Time = new(metav1.NewTime(s.Time).Rfc3339Copy())
+		}
+		rows = append(rows[:min(len(rows), maxSources-1)], row) // the last one, to start empty, is always listed
+	}
+	return rows
 }
 
 // indexNumber converts a raft term or index. They are unsigned, but no cluster lives long enough to overflow an int64.

@@ -97,5 +97,8 @@ func beforeQuorum(c *state.Cluster) (reason, message string) {
 	if r := c.Takeover(); r != nil {
 		return r.Words().Activity, "no member runs until this cluster has taken over the source that spec.adopt names"
 	}
+	if c.BesideRetained() || c.Underway().Kind() == state.KindQuorumLoss {
+		return v1alpha1.ReasonResuming, "no member runs until the data of the earlier cluster is recovered or given up"
+	}
 	return v1alpha1.ReasonBootstrapping, firstStart
 }

@@ -106,6 +106,13 @@ type (
 		Node string
 		// Confirms is the token of the new cluster if no Pod of the lost cluster remains; empty otherwise.
 		Confirms string
+		// Revisions are where other sources end.
+		Revisions []int64
+	}
+	// InspectArchive starts a Pod that rebuilds the cluster's newest state from an archive, and keeps nothing.
+	InspectArchive struct {
+		Archive   state.ArchiveSource
+		Revisions []int64
 	}
 	// HoldVolume starts a Pod that keeps a new volume attached to the node; an ensure. With Lock, the Pod also keeps etcd
 	// from opening the database.
@@ -151,7 +158,7 @@ type (
 	}
 	// KeepFormerVolumes marks the volumes of the lost cluster as retired: they are kept, and never started again.
 	KeepFormerVolumes struct{ Volumes []string }
-	// GiveUpRestore deletes the record of a restore that the spec no longer asks for.
+	// GiveUpRestore deletes the record of a restore or recovery that the spec no longer asks for.
 	GiveUpRestore struct {
 		Record string
 		UID    types.UID
@@ -179,7 +186,7 @@ func (s KeepFormerVolumes) String() string {
 	return "keep " + strings.Join(s.Volumes, ", ") + " of the old cluster"
 }
 func (s GiveUpRestore) String() string {
-	return "cancel the restore or takeover that " + s.Record + " records"
+	return "cancel the restore, recovery or takeover that " + s.Record + " records"
 }
 func (s FinishRecovery) String() string { return "record that the recovery is finished" }
 
@@ -195,3 +202,6 @@ func (FinishRecovery) live() bool    { return false }
 
 func (s HoldVolume) String() string { return "keep " + s.Volume + " attached to node " + s.Node }
 func (HoldVolume) live() bool       { return false }
+
+func (s InspectArchive) String() string { return "inspect the archive " + s.Archive.Name }
+func (InspectArchive) live() bool       { return false }

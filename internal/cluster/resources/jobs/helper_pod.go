@@ -131,6 +131,11 @@ func archiveResources(c *v1alpha1.EtcdCluster) corev1.ResourceRequirements {
 			r.Requests[name] = enough
 		}
 	}
+	return withMembersDisk(c, r)
+}
+
+// withMembersDisk lets a Pod use as much of the node's disk as a member.
+func withMembersDisk(c *v1alpha1.EtcdCluster, r corev1.ResourceRequirements) corev1.ResourceRequirements {
 	members := member.ContainerResources(member.PodTemplateSpec(c).Resources)
 	r.Requests = member.MergedQuantities(r.Requests, diskOf(members.Requests))
 	r.Limits = member.MergedQuantities(r.Limits, diskOf(members.Limits))

@@ -9,8 +9,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -36,59 +36,9 @@ const (
 	annotationConfirms = "quorate.dev/confirms"
 )
 
-// InspectionName is the name of the Pod that reads a volume.
-func InspectionName(volume string) string { return volume + "-inspect" }
-
 // SalvageName returns the name of the Pod that copies a lost cluster's data to the new cluster's volume.
 func SalvageName(cluster, lossID string) string {
 	return records.RecoveryName(cluster, lossID) + "-salvage"
-}
-
-// InspectionPod reads the data on a volume and reports on it in its termination message. The volume is mounted
-// read-only. The Pod runs on node, where the member's Pod is, or on any node if that is empty.
-func InspectionPod(c *state.Cluster, volume string, uid types.UID, node string) *corev1.Pod {
-	c = member.ClusterFor(c, state.NewCluster)
-	pod := helperPod(c, InspectionName(volume), metadata.ComponentInspection, node)
-	metadata.SetAnnotation(pod, annotationVolumeUID, string(uid))
-	// It only reads, so there is no need to wait for it to terminate if its node is down.
-	pod.Spec.TerminationGracePeriodSeconds = new(int64(0))
-	pod.Spec.Volumes = []corev1.Volume{pvcVolume(sourceVolume, volume)}
-	pod.Spec.Containers = []corev1.Container{helper(c.Object, helperContainer, c.OperatorImage,
-		[]string{OperatorProgram, "inspect-data", "--data-dir=" + sourcePath + "/data"},
-		corev1.VolumeMount{Name: sourceVolume, MountPath: sourcePath, ReadOnly: true})}
-	recordSpec(pod)
-	return pod
-}
-
-// RecordConfirms records on an inspection Pod that no Pod of the lost cluster remains, so that its findings are what
-// the cluster with this token starts from. An empty token records nothing.
-func RecordConfirms(pod *corev1.Pod, token string) {
-	if token != "" {
-		metadata.SetAnnotation(pod, annotationConfirms, token)
-	}
-}
-
-// ParseInspection decodes a Pod that reads a volume.
-func ParseInspection(pod *corev1.Pod) state.Inspection {
-	i := state.Inspection{
-		Pod: pod.Name, UID: pod.UID, VolumeUID: types.UID(pod.Annotations[annotationVolumeUID]),
-		Terminating: pod.DeletionTimestamp != nil, Waiting: member.PodWaiting(pod), Spec: HelperSpec(pod),
-		Created: pod.CreationTimestamp.Time, Finished: member.IsFinished(pod), Confirms: pod.Annotations[annotationConfirms],
-		Problem: problemOf(pod),
-	}
-	for _, v := range pod.Spec.Volumes {
-		if v.Name == sourceVolume && v.PersistentVolumeClaim != nil {
-			i.Volume = v.PersistentVolumeClaim.ClaimName
-		}
-	}
-	var report state.DataReport
-	at, waiting := result(pod, &report)
-	if at != nil {
-		i.At, i.Report = at.Time, &report
-	} else if waiting.text != "" {
-		i.Waiting, i.Uncreated = waiting.text, waiting.uncreated
-	}
-	return i
 }
 
 // SalvagePod copies the chosen survivor's data to the volume of the new cluster's first member. An isolated etcd, of
@@ -100,14 +50,19 @@ func SalvagePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
 	if r.FetchesData() {
 		return restorePod(observed, r)
 	}
-	chosen, first := *r.Loss.ChosenSurvivor(), records.RecoveredMember(c, r)
+	source := r.Loss.ChosenSource()
+	if source.Archive != nil {
+		r.Restore = restoreOf(r.Loss, *source)
+		return restorePod(observed, r)
+	}
+	chosen, first := *source.Volume, records.RecoveredMember(c, r)
 	pod := helperPod(observed, SalvageName(c.Name, r.ID()), metadata.ComponentSalvage, "")
 	program := toolsPath + OperatorProgram
 	pod.Spec.Volumes = []corev1.Volume{
 		pvcVolume(sourceVolume, chosen.Volume),
 		pvcVolume(member.DataVolume, metadata.VolumeName(c.Name, first.Slot, first.MemberID)),
-		{Name: toolsVolume, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}},
-		{Name: workVolume, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}},
+		emptyDir(toolsVolume),
+		emptyDir(workVolume),
 	}
 	pod.Spec.InitContainers = []corev1.Container{helper(c, "install", observed.OperatorImage,
 		[]string{OperatorProgram, "install", program}, corev1.VolumeMount{Name: toolsVolume, MountPath: toolsPath})}
@@ -117,7 +72,7 @@ func SalvagePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
 		"--source=" + sourcePath + "/data",
 		"--work=" + workPath,
 		"--target=" + member.DataDir,
-		"--cluster-id=" + metadata.FormatID(r.Loss.ClusterID),
+		"--cluster-id=" + metadata.FormatID(source.ClusterID),
 		"--member-id=" + metadata.FormatID(chosen.MemberID),
 		"--last-term=" + strconv.FormatUint(chosen.LastTerm, 10),
 		"--last-index=" + strconv.FormatUint(chosen.LastIndex, 10),
@@ -130,13 +85,37 @@ func SalvagePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
 		corev1.VolumeMount{Name: member.DataVolume, MountPath: member.MountPath},
 		corev1.VolumeMount{Name: toolsVolume, MountPath: toolsPath, ReadOnly: true},
 		corev1.VolumeMount{Name: workVolume, MountPath: workPath})
-	salvage.Command = append(salvage.Command, authenticationFlags(c)...)
+	salvage.Command = slices.Concat(salvage.Command, authenticationFlags(c), contentFlags(r.Loss))
 	salvage.ImagePullPolicy = member.PullPolicy(c.Spec.Image)
 	pod.Spec.Containers = []corev1.Container{salvage}
 	placeLikeMember(&pod.Spec, c)
 	DemandLikeMember(pod, c) // no member runs alongside it
 	recordSpec(pod)
 	return pod
+}
+
+// contentFlags say which keys the user approved.
+func contentFlags(loss state.QuorumLoss) []string {
+	var flags []string
+	if content := loss.ChosenSource().Content; content != "" {
+		flags = append(flags, "--expect="+content)
+	}
+	if loss.DropLeasedKeys {
+		flags = append(flags, "--drop-leased-keys")
+	}
+	return flags
+}
+
+// restoreOf describes a recovery from an archive as a restore. It names no revision, so that it includes what the
+// archiver has uploaded since the inspection.
+func restoreOf(loss state.QuorumLoss, source state.DataSource) *state.Restore {
+	asked := v1alpha1.RestoreSpec{
+		To: &v1alpha1.RestoreTarget{Lineage: &source.Lineage}, Replaces: new(metadata.FormatID(loss.ClusterID)),
+	}
+	if loss.DropLeasedKeys {
+		asked.LeasedKeys = new(v1alpha1.LeasedKeysDrop)
+	}
+	return &state.Restore{ID: loss.ID, ClusterID: loss.ClusterID, Asked: asked, Archive: *source.Archive}
 }
 
 // ParseSalvage decodes the Pod that salvages data.

@@ -26,8 +26,8 @@ func restorePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
 	program := toolsPath + ArchiveProgram
 	pod.Spec.Volumes = []corev1.Volume{
 		pvcVolume(member.DataVolume, metadata.VolumeName(c.Name, first.Slot, first.MemberID)),
-		{Name: toolsVolume, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}},
-		{Name: workVolume, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}},
+		emptyDir(toolsVolume),
+		emptyDir(workVolume),
 	}
 	pod.Spec.InitContainers = []corev1.Container{helper(c, "install", observed.OperatorImage,
 		[]string{OperatorProgram, "install", program, ArchiveProgram},

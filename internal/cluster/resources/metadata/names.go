@@ -62,6 +62,12 @@ func IsVolumeOf(cluster string, memberID uint64, name string) bool {
 	return found && isSlot
 }
 
+// ParseVolumeName returns the member ID in the name of a PVC, and whether the cluster could have given that name.
+func ParseVolumeName(cluster, name string) (uint64, bool) {
+	id, err := ParseID(name[strings.LastIndex(name, "-")+1:])
+	return id, err == nil && IsVolumeOf(cluster, id, name)
+}
+
 // LatchName is the name of the ConfigMap that records the bootstrap.
 func LatchName(cluster string) string { return cluster + "-latch" }
 

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -33,7 +35,8 @@ const AnnotationFinished = "quorate.dev/finished"
 // RecoveryName is the name of the ConfigMap that records the recovery from a loss.
 func RecoveryName(cluster, lossID string) string { return cluster + "-recovery-" + lossID }
 
-// LossID identifies a loss by the cluster and the evidence: which data survives, how recent it is, and what is missing.
+// LossID identifies a plan by the cluster, the evidence (which data survives, how recent it is, and what is missing)
+// and the source.
 func LossID(l state.QuorumLoss) string {
 	evidence := metadata.FormatID(l.ClusterID)
 	for _, s := range l.Survivors {
@@ -47,7 +50,28 @@ func LossID(l state.QuorumLoss) string {
 	for _, m := range l.Missing {
 		evidence += fmt.Sprintf("\nmissing %x", m.MemberID)
 	}
+	if l.Source != "" && !l.AnyVolume {
+		evidence += "\nsource " + l.Source + sourceEvidence(l)
+	}
 	return metadata.ShortHash(evidence)
+}
+
+// sourceEvidence is what the user accepts with a source: its content and state, and the writes that it gives up.
+func sourceEvidence(l state.QuorumLoss) string {
+	s := ptr.Deref(l.ChosenSource(), state.DataSource{Name: state.EmptySource})
+	return fmt.Sprintf(" %s %s %s %s %d", s.State, s.Content, s.Lineage, ptr.Deref(s.Volume, state.Survivor{}).VolumeUID,
+		ptr.Deref(l.Ahead(s), state.DataSource{}).Revision)
+}
+
+// WithSource returns the plan that recovers from the named source.
+func WithSource(l state.QuorumLoss, name string) state.QuorumLoss {
+	l.AnyVolume = l.AnyVolume && name == l.Source
+	l.Source, l.Chosen = name, 0
+	if s := l.ChosenSource(); s != nil && s.Volume != nil && slices.Contains(l.Survivors, *s.Volume) {
+		l.Chosen = s.Volume.MemberID
+	}
+	l.ID = LossID(l)
+	return l
 }
 
 // RestoreID identifies a restore by the cluster that it replaces and the backup that it selects.

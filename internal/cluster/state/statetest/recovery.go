@@ -1,6 +1,7 @@
 package statetest
 
 import (
+	"cmp"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -37,6 +38,7 @@ func (b *Builder) Inspect(slot int, term, index uint64) *Builder {
 	m := b.member(slot)
 	r := state.DataReport{
 		ClusterID: b.c.Latch.ClusterID, MemberID: m.ID, Term: term, Commit: index - 1, LastTerm: term, LastIndex: index,
+		Fingerprint: state.Fingerprint{Revision: int64(100*term + index), Keys: 10},
 	}
 	for _, in := range records.LatchMembers(b.c.Object, *b.c.Latch) {
 		r.Voters = append(r.Voters, in.MemberID)
@@ -49,6 +51,18 @@ func (b *Builder) Inspect(slot int, term, index uint64) *Builder {
 	b.c.Inspections = append(b.c.Inspections, state.Inspection{
 		Pod: pod, UID: types.UID("uid-" + pod), Volume: m.Volume.Name, VolumeUID: m.Volume.UID, At: Now, Report: &r,
 		Spec: jobs.HelperSpec(jobs.InspectionPod(b.c, m.Volume.Name, m.Volume.UID, node)),
+	})
+	return b
+}
+
+// Archive adds an EtcdArchive of the cluster, and a fresh inspection of it.
+func (b *Builder) Archive(name string, r state.DataReport) *Builder {
+	a := state.ArchiveSource{Name: name, Location: v1alpha1.ArchiveLocation{Folder: "default/" + name}}
+	pod := jobs.ArchiveInspectionPod(b.c, a)
+	r.ClusterID = cmp.Or(r.ClusterID, b.c.Latch.ClusterID)
+	b.c.ArchiveSources = append(b.c.ArchiveSources, a)
+	b.c.Inspections = append(b.c.Inspections, state.Inspection{
+		Pod: pod.Name, UID: types.UID("uid-" + pod.Name), At: Now, Report: &r, Spec: jobs.HelperSpec(pod),
 	})
 	return b
 }
@@ -68,7 +82,7 @@ func (b *Builder) Consent(lossID string, confirm ...string) *Builder {
 // Recover records the recovery from an approved loss.
 func (b *Builder) Recover(loss state.QuorumLoss, confirmed ...string) *Builder {
 	size := 1
-	if loss.Chosen == 0 {
+	if loss.ChosenSource() == nil {
 		size = int(*b.c.Object.Spec.Replicas)
 	}
 	b.c.Recoveries = append(b.c.Recoveries, &state.Recovery{

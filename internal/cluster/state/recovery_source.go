@@ -1,0 +1,122 @@
+package state
+
+import (
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// EmptySource is the name of the choice to start without data.
+const EmptySource = "empty"
+
+// ArchivePrefix precedes the name of an archive among the sources.
+const ArchivePrefix = "archive/"
+
+// DataSource is a volume or an archive from which a recovery could start. Its JSON is part of a stored format.
+type DataSource struct {
+	// Name is that of v1alpha1.RecoverySource.
+	Name  string               `json:"name"`
+	State v1alpha1.SourceState `json:"state"`
+	// Reason says why it cannot be used, or what else the user should know.
+	Reason string `json:"reason,omitempty"`
+	// Checked is what the witnesses say; see DataCheck.
+	Checked string `json:"checked,omitempty"`
+	// ClusterID is the cluster whose history it holds, or 0 if that is not known. Revisions compare only within one.
+	ClusterID uint64 `json:"clusterID,omitempty"`
+	// Revision, Keys, Leased, Content and Time are those of its DataReport.
+	Revision int64     `json:"revision,omitempty"`
+	Keys     int       `json:"keys,omitempty"`
+	Leased   int       `json:"leased,omitempty"`
+	Content  string    `json:"content,omitempty"`
+	Time     time.Time `json:"time,omitzero"`
+	// Volume is set for a volume, whether or not it belongs to a member.
+	Volume *Survivor `json:"volume,omitempty"`
+	// Archive and Lineage are set for an archive.
+	Archive *v1alpha1.ArchiveLocation `json:"archive,omitempty"`
+	Lineage string                    `json:"lineage,omitempty"`
+}
+
+// Choosable reports whether the user can approve a recovery from the source.
+func (s DataSource) Choosable() bool {
+	return s.Name == EmptySource || s.Revision > 0 && s.State != v1alpha1.SourceFailed
+}
+
+// ArchiveSource is an archive that may hold the cluster's data.
+type ArchiveSource struct {
+	// Name is that of the EtcdArchive, or RestoreArchive.
+	Name     string
+	Location v1alpha1.ArchiveLocation
+}
+
+// RestoreArchive names the archive in spec.restore.from.archive. No EtcdArchive's name has a dot.
+const RestoreArchive = "spec.restore"
+
+// ChosenSource is the source whose data is used; nil if there is none, or the cluster starts empty.
+func (l QuorumLoss) ChosenSource() *DataSource {
+	for i, s := range l.Sources {
+		if s.Name == l.Source && s.Name != EmptySource {
+			return &l.Sources[i]
+		}
+	}
+	if s := l.ChosenSurvivor(); s != nil { // an earlier release recorded no sources
+		return &DataSource{Name: s.Name, ClusterID: l.ClusterID, Checked: DataCheck{}.String(), Volume: s}
+	}
+	return nil
+}
+
+// Ahead is the source with the most writes that s lacks; nil if none is known to have any.
+func (l QuorumLoss) Ahead(s DataSource) *DataSource {
+	var ahead *DataSource
+	highest := s.Revision
+	for i, other := range l.Sources {
+		sameHistory := other.ClusterID == s.ClusterID || s.Name == EmptySource
+		if sameHistory && other.Revision > highest && other.State != v1alpha1.SourceContradicted {
+			ahead, highest = &l.Sources[i], other.Revision
+		}
+	}
+	return ahead
+}
+
+// Named returns the names of the sources that are in one of these states.
+func (l QuorumLoss) Named(states ...v1alpha1.SourceState) []string {
+	var names []string
+	for _, s := range l.Sources {
+		if slices.Contains(states, s.State) {
+			names = append(names, s.Name)
+		}
+	}
+	return names
+}
+
+// Abandoned reports whether the user has approved another source in place of r.
+func (c *Cluster) Abandoned(r *Recovery) bool {
+	return slices.ContainsFunc(c.Recoveries, func(next *Recovery) bool { return next != r && next.Loss.InsteadOf == r.To })
+}
+
+// VolumeByUID finds a member's volume or a retained one; nil if there is none.
+func (c *Cluster) VolumeByUID(uid types.UID) *Volume {
+	for _, m := range c.Members {
+		if m.Volume != nil && m.Volume.UID == uid {
+			return m.Volume
+		}
+	}
+	if i := slices.IndexFunc(c.Retained, func(v Volume) bool { return v.UID == uid }); i >= 0 {
+		return &c.Retained[i]
+	}
+	return nil
+}
+
+// SalvageVersion is the release that reads a volume: the desired one, unless the volume records another minor version.
+// That includes a reverted upgrade, because etcd's cluster version can no longer be determined.
+func (c *Cluster) SalvageVersion(v *Volume) string {
+	if v != nil && v.Version != "" && Minor(v.Version) != Minor(c.Version()) {
+		return v.Version
+	}
+	return c.Version()
+}
+
+// BesideRetained reports whether a new cluster would start without the data that a PVC with a member's name may hold.
+func (c *Cluster) BesideRetained() bool { return len(c.Retained) > 0 && c.IsNew() && c.MayStartEmpty() }

@@ -1,0 +1,150 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// undecided reports whether the sources are known, and none is proposed.
+func undecided(loss state.QuorumLoss) bool { return len(loss.Sources) > 0 && loss.Source == "" }
+
+// whyUndecided says what is wrong with the best source that is not empty.
+func whyUndecided(loss state.QuorumLoss) string {
+	s := loss.Sources[slices.IndexFunc(loss.Sources, func(s state.DataSource) bool {
+		return s.State != v1alpha1.SourceEmpty
+	})]
+	if s.State == v1alpha1.SourceDisputed {
+		return s.Name + " " + s.Checked
+	}
+	return s.Name + ": " + state.Truncate(cmp.Or(s.Reason, s.Checked), maxHeard)
+}
+
+func chooseAdvice(c *state.Cluster, loss state.QuorumLoss) reasons.Action {
+	do := reasons.RepairOrChooseSource
+	if slices.ContainsFunc(loss.Missing, func(m state.Missing) bool { return m.NoNode }) {
+		do = reasons.BringNodeBackOrChooseSource
+	}
+	return do.With(c.Object.Name, c.Object.Namespace)
+}
+
+// missingNames lists the voters that cannot run again.
+func missingNames(loss state.QuorumLoss) string {
+	var names []string
+	for _, s := range loss.Survivors {
+		if s.Unstartable {
+			names = append(names, s.Name)
+		}
+	}
+	for _, m := range loss.Missing {
+		names = append(names, m.Name)
+	}
+	return strings.Join(names, ", ")
+}
+
+func retainedNotice(c *state.Cluster) string {
+	var names []string
+	for _, v := range c.Retained {
+		names = append(names, v.Name)
+	}
+	return "no member starts, because an earlier cluster may have left data in PVC " + abbreviate(names)
+}
+
+// planSummary continues "the plan to".
+func planSummary(loss state.QuorumLoss) string {
+	switch s := loss.ChosenSource(); {
+	case s == nil:
+		return "start empty"
+	case s.Time.IsZero():
+		return "recover from " + s.Name
+	default:
+		return "recover from " + s.Name + " as of " + s.Time.Format(time.RFC3339)
+	}
+}
+
+// LossPlan describes what the recovery does, in full sentences.
+func LossPlan(c *state.Cluster, loss state.QuorumLoss) []string {
+	plan := []string{"All member Pods are stopped. No volume is deleted or changed: all PVCs are kept."}
+	if loss.Uninspected {
+		plan = append(plan, "The volumes are not checked yet. They are then compared with each other and with the "+
+			"cluster's archives. Unless the best source is one of these volumes, you are asked again.")
+	}
+	hasData := func(s state.DataSource) bool { return s.Revision > 0 }
+	if loss.Source != state.EmptySource && (len(loss.Survivors) > 0 || slices.ContainsFunc(loss.Sources, hasData)) {
+		plan = append(plan, "The source's data is copied to a new volume, under a new cluster ID and new member IDs.",
+			"The revision is raised by 1,000,000,000 and all earlier revisions are compacted, so that every watcher notices.",
+			fmt.Sprintf("One member starts on the new volume. Others then join until there are %d.", c.Replicas()))
+	} else {
+		plan = append(plan, fmt.Sprintf("If you approve the source %q, %s without data.", state.EmptySource,
+			"a cluster of "+state.Count(c.Replicas(), "member")+" starts"))
+		plan = append(plan, openAliases(c)...)
+	}
+	switch {
+	case c.TLS != nil && c.TLS.Managed:
+		plan = append(plan, "New CAs are created: clients must reload the client Secret.")
+	case c.TLS != nil:
+		plan = append(plan, "The certificates are issued externally and do not change: replace their CA at the issuer to "+
+			"lock out old clients.")
+	}
+	return plan
+}
+
+// openAliases warns about Services that the operator cannot close while an empty cluster forms.
+func openAliases(c *state.Cluster) []string {
+	var names []string
+	for _, a := range c.Aliases {
+		if a.Foreign && a.Switch == "" {
+			names = append(names, a.Name)
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return []string{"Writes through these Services can be lost until the new cluster is Ready, because the operator did " +
+		"not create them and cannot close them: " + abbreviate(names) + ". Stop their clients first."}
+}
+
+// Loses says in a phrase what a recovery from the source gives up.
+func Loses(loss state.QuorumLoss, s state.DataSource) string {
+	switch ahead := loss.Ahead(s); {
+	case s.Name == state.EmptySource:
+		return "everything"
+	case s.State == v1alpha1.SourceContradicted, s.State == v1alpha1.SourceDisputed:
+		return "any key may be missing or wrong"
+	case ahead != nil:
+		return fmt.Sprintf("%s that %s has", state.Count(int(ahead.Revision-s.Revision), "revision"), ahead.Name)
+	case s.Revision == 0: // an earlier release recorded none
+		return "any writes that only the missing members had"
+	default:
+		return fmt.Sprintf("any writes after revision %d", s.Revision)
+	}
+}
+
+// MayBeLost says which data a recovery cannot bring back.
+func MayBeLost(loss state.QuorumLoss) string {
+	s := loss.ChosenSource()
+	switch {
+	case loss.Uninspected:
+		return "writes that were acknowledged after the volumes were copied. If the members were stopped before the " +
+			"copy, nothing is lost."
+	case undecided(loss):
+		return "it depends on the source that you choose."
+	case s == nil:
+		return "everything: the cluster starts empty. If you have a backup elsewhere, restore it instead."
+	}
+	text := Loses(loss, *s) + "."
+	if unread := loss.Named(v1alpha1.SourceUnknown, v1alpha1.SourceDamaged); len(unread) > 0 {
+		text += " Later writes may be in " + abbreviate(unread) + ", which could not be read."
+	}
+	if s.Leased > 0 && !loss.DropLeasedKeys {
+		text += " A lock can return to a former holder, unless spec.recovery.leasedKeys is Drop (" +
+			state.Count(s.Leased, "key") + " with a lease)."
+	}
+	return text
+}

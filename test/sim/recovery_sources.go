@@ -1,0 +1,117 @@
+package sim
+
+import (
+	"encoding/json"
+	"hash/crc32"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// flaw is something wrong with the files on a disk, which only a recovery notices.
+type flaw int
+
+const (
+	flawless flaw = iota
+	// torn is well formed, but has other keys than the cluster had.
+	torn
+	// withoutWAL makes etcd exit as if the disk were empty.
+	withoutWAL
+	// unreadable fails every inspection with an I/O error.
+	unreadable
+	// failsSalvage passes the inspection.
+	failsSalvage
+)
+
+// apply completes the report on a disk's log with what the inspection finds in its database.
+func (f flaw) apply(d *disk, r state.DataReport) state.DataReport {
+	values, committed := d.dir.Values()
+	switch f {
+	case unreadable:
+		return state.DataReport{Unknown: "input/output error"}
+	case torn:
+		values[0] = "torn"
+	case withoutWAL:
+		r.Incomplete, r.ClusterID, r.MemberID = "it has no write-ahead log", 0, 0
+	}
+	r.Fingerprint = fingerprintOf(values)
+	r.Uncommitted = int64(len(values) - committed)
+	return r
+}
+
+// fingerprintOf describes data in which each revision adds one value.
+func fingerprintOf(values []string) state.Fingerprint {
+	f := state.Fingerprint{Revision: int64(len(values) + 1), Keys: len(values), Hashes: map[int64]uint32{}}
+	var hash uint32
+	for i, value := range values {
+		if hash = crc32.Update(hash, crc32.IEEETable, []byte(value)); len(values)-i <= 32 {
+			f.Hashes[int64(i+2)] = hash
+		}
+	}
+	return f
+}
+
+// vaultName is the name of the cluster's EtcdArchive.
+const vaultName = "vault"
+
+// vault is the content of an archive.
+type vault struct {
+	cluster uint64
+	values  []string
+	away    bool
+}
+
+func (v vault) inspect() state.DataReport {
+	switch {
+	case v.away:
+		return state.DataReport{Unknown: storeError}
+	case len(v.values) == 0:
+		return state.DataReport{Empty: true}
+	default:
+		return state.DataReport{ClusterID: v.cluster, Lineage: "lineage", Fingerprint: fingerprintOf(v.values)}
+	}
+}
+
+// archiveAll gives the cluster an EtcdArchive that holds every acknowledged write so far.
+func (w *world) archiveAll() {
+	if w.losses.vault.cluster == 0 {
+		must(w.store.create(&v1alpha1.EtcdArchive{
+			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: vaultName},
+			Spec:       v1alpha1.EtcdArchiveSpec{ClusterName: clusterName},
+		}))
+	}
+	w.losses.vault = vault{cluster: w.formed, values: w.etcd.AcknowledgedWrites(w.formed)}
+	for _, op := range w.operators {
+		op.cache.sync() // it was created long before any disaster
+	}
+}
+
+// readsArchiveForRecovery runs the Pod if it inspects an archive or recovers from one, and reports whether it does.
+func (k *kube) readsArchiveForRecovery(pod *corev1.Pod, disks []*disk) bool {
+	w, v := k.world, k.world.losses.vault
+	if option(pod, "--folder=") != namespace+"/"+vaultName { // the archive of spec.restore, which another cluster wrote
+		v = vault{cluster: 1, values: archived(w.restores.latest), away: w.restores.storeAway}
+	}
+	var report any
+	switch {
+	case len(disks) == 0:
+		report = v.inspect()
+	case option(pod, "--lineage=") == "":
+		return false
+	case v.away:
+		k.endHelper(pod, corev1.PodRunning, corev1.ContainerStateTerminated{ExitCode: 1, Message: storeError})
+		return true
+	default:
+		w.checkRestoreTarget(pod, disks[0])
+		w.etcd.Salvage(w.dataWith(v.values, option(pod, "--etcd-version=")), disks[0].dir,
+			option(pod, "--new-name="), option(pod, "--new-peer-url="), option(pod, "--new-token="))
+		report = state.SalvageReport{QuorumLossID: option(pod, "--id=")}
+	}
+	message, err := json.Marshal(report)
+	must(err)
+	k.endHelper(pod, corev1.PodSucceeded, corev1.ContainerStateTerminated{Message: string(message)})
+	return true
+}

@@ -1,0 +1,221 @@
+package sim
+
+import (
+	"slices"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/test/advice"
+)
+
+// The disasters of leaveSources. After each, some source still has every acknowledged write.
+const (
+	onlyArchive    = "only the archive is left"
+	archiveAway    = "only the archive is left, and it is unreachable at first"
+	volumesBehind  = "all volumes come back from an older copy"
+	oneTorn        = "all volumes come back, and one is torn"
+	noWAL          = "every volume loses its write-ahead log"
+	salvagesFailed = "every volume fails after its inspection"
+)
+
+var sourceDisasters = []string{onlyArchive, archiveAway, volumesBehind, oneTorn, noWAL, salvagesFailed}
+
+// leaveSources causes a disaster, approves whatever the status proposes, and compares the result with the writes that
+// clients saw acknowledged.
+func leaveSources(r *draws, w *world) {
+	acknowledged := w.strike(pick(r, "what", sourceDisasters))
+	w.approveProposals(acknowledged)
+}
+
+// strike causes one of the sourceDisasters, and returns the acknowledged writes.
+func (w *world) strike(what string) []string {
+	w.snapshot()
+	w.archiveAll()
+	put(w)
+	w.tick()
+	w.tick()
+	if what != noWAL {
+		w.archiveAll()
+	}
+	if what != volumesBehind {
+		w.snapshot()
+	}
+	before, acknowledged := w.truth(), w.etcd.AcknowledgedWrites(w.formed)
+	if w.losses.vault.away = what == archiveAway; what == onlyArchive || what == archiveAway {
+		w.loseQuorum(0)
+		return acknowledged
+	}
+	for i, pod := range w.podsWithoutHelpers() {
+		if what == noWAL {
+			w.etcd.Stop(string(pod.UID))
+		} else {
+			w.restoreCopy(pod)
+		}
+		if what != oneTorn || i == 0 {
+			w.kube.diskOf(pod).flaw = map[string]flaw{oneTorn: torn, noWAL: withoutWAL, salvagesFailed: failsSalvage}[what]
+		}
+	}
+	w.keepVolumes(before)
+	return acknowledged
+}
+
+// approveProposals follows the status until another cluster serves, and checks that it has these writes.
+func (w *world) approveProposals(acknowledged []string) {
+	lost := w.formed
+	for range 400 {
+		w.step(0)
+		switch loss := w.cluster().Status.QuorumLoss; {
+		case w.failed():
+			return
+		case w.formed != lost && w.formed != 0:
+			w.checkHolds(acknowledged)
+			return
+		case loss == nil:
+		case loss.Source == nil:
+			w.losses.vault.away = false
+		case !w.losses.agreed[loss.ID] &&
+			meta.IsStatusConditionTrue(w.cluster().Status.Conditions, v1alpha1.ConditionActionRequired):
+			w.agree(completely)
+		}
+	}
+	w.fail("following the status does not end the recovery: %s", describeStatus(w.cluster()))
+}
+
+func (w *world) checkHolds(acknowledged []string) {
+	has := w.etcd.AcknowledgedWrites(w.formed)
+	for _, value := range acknowledged {
+		if !slices.Contains(has, value) {
+			w.fail("the recovery lost the acknowledged write %s, which a source still held", value)
+			return
+		}
+	}
+}
+
+// retainVolumes leaves what a user has after binding the PersistentVolumes of a deleted namespace again: PVCs without
+// labels or annotations. It then creates the same EtcdCluster, and returns the acknowledged writes.
+func (w *world) retainVolumes() []string {
+	put(w)
+	w.tick()
+	old, acknowledged := w.cluster(), w.etcd.AcknowledgedWrites(w.formed)
+	for _, pvc := range all[*corev1.PersistentVolumeClaim](w.store) {
+		if pvc.Annotations[metadata.AnnotationRetired] != "" {
+			delete(w.losses.kept, pvc.UID)
+			deleteNamed(w, "PersistentVolumeClaim", pvc.Name)
+			continue
+		}
+		pvc.Labels, pvc.Annotations, pvc.OwnerReferences = nil, nil, nil
+		w.store.put(pvc)
+	}
+	w.deleteCluster(background)
+	w.discard()
+	for _, cm := range all[*corev1.ConfigMap](w.store) {
+		deleteNamed(w, "ConfigMap", cm.Name)
+	}
+	w.mustReach("the Pods are gone", func() bool { return len(view[*corev1.Pod](w.store)) == 0 })
+	create(w, *old.Spec.Replicas, false, func(s *v1alpha1.EtcdClusterSpec) { s.Version, s.Storage = old.Status.Version, old.Spec.Storage })
+	return acknowledged
+}
+
+func recoverRetained(_ *draws, w *world) {
+	if w.losses.vault.cluster != 0 {
+		w.archiveAll()
+	}
+	w.approveProposals(w.retainVolumes())
+	for _, pvc := range all[*corev1.PersistentVolumeClaim](w.store) {
+		if len(pvc.Labels) == 0 { // as the recipe ends
+			deleteNamed(w, "PersistentVolumeClaim", pvc.Name)
+		}
+	}
+}
+
+func TestRecovery_KeepsWhatAnySourceHolds(t *testing.T) {
+	for _, what := range sourceDisasters {
+		t.Run(what, func(t *testing.T) {
+			w := atRestWith(t, 3)
+			w.approveProposals(w.strike(what))
+			w.rest()
+			w.checkRestoresAtRest()
+		})
+	}
+}
+
+func TestRecovery_LeasedKeysChangedBeforeTheSwitch(t *testing.T) {
+	w := stalledRecovery(t)
+	w.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Recovery.LeasedKeys = new(v1alpha1.LeasedKeysDrop) })
+	w.await("a salvage that drops leased keys", func() bool {
+		return slices.ContainsFunc(view[*corev1.Pod](w.store), func(p *corev1.Pod) bool {
+			return slices.Contains(p.Spec.Containers[0].Command, "--drop-leased-keys")
+		})
+	})
+	w.obstacles.runtime = nil
+	w.deletePods(jobs.SalvageName(clusterName, w.cluster().Spec.Recovery.QuorumLossID))
+	w.rest()
+}
+
+func TestAdvice_RecoverySources(t *testing.T) {
+	t.Run("the chosen one fails", func(t *testing.T) {
+		w := atRestWith(t, 1)
+		acknowledged := w.strike(salvagesFailed)
+		w.approve("")
+		w.follow(advice.Follows(t, reasons.ApproveNextSource), w.approve)
+		w.checkHolds(acknowledged)
+	})
+	t.Run("an older one is chosen", func(t *testing.T) {
+		w := atRestWith(t, 1)
+		w.strike(volumesBehind)
+		w.awaitPlan()
+		w.agreeTo("demo-0", completely)
+		w.rest()
+		w.shows("lineage of archive/vault")
+		w.follow(advice.Follows(t, reasons.FetchGivenUpWrites), w.editing(func(s *v1alpha1.EtcdClusterSpec) { s.Recovery = nil }))
+	})
+	t.Run("one that may complete a majority cannot be read", func(t *testing.T) {
+		w := atRestWith(t, 3)
+		before, pod := w.truth(), w.pod("demo-1")
+		w.kube.diskOf(pod).flaw = unreadable
+		w.cannotRun("CreateContainerError", "input/output error", func(p *corev1.Pod) bool { return p.Name == pod.Name })
+		w.deletePods(pod.Name)
+		w.detach(w.keepVolumes(before)[2])
+		w.follow(advice.Follows(t, reasons.MakeVolumeReadable), func(string) {
+			if w.cluster().Status.QuorumLoss != nil {
+				t.Error("an unreadable volume counts as lost")
+			}
+			w.kube.diskOf(pod).flaw, w.obstacles.runtime = flawless, nil
+		})
+	})
+	t.Run("retained volumes are given up", func(t *testing.T) {
+		w := atRestWith(t, 1)
+		w.retainVolumes()
+		w.follow(advice.Follows(t, reasons.AcceptPlan), func(string) { w.agreeTo(state.EmptySource, completely) })
+		w.shows("which PVC demo-0-")
+	})
+}
+
+// sourceMutants break the choice among the sources of a recovery.
+func sourceMutants() []mutant {
+	const plan, choice = "internal/operator/plan/", "internal/operator/plan/recovery_choice_facts.go"
+	broken := func(name, breaks string, edit mutation) mutant {
+		return mutant{name: name, breaks: breaks, themes: "recovery", focus: "sources|retained", edits: []mutation{edit}}
+	}
+	return []mutant{
+		broken("prefer a volume to a newer archive", "no acknowledged write is lost that the archive holds",
+			mutation{choice, "all = slices.Insert(all, at, a)", "all = slices.Insert(all, max(at, rank(MUTANT)*len(all)), a)"}),
+		broken("ignore the witnesses of a volume", "a source that a witness contradicts is not proposed",
+			mutation{choice, "case !compared:", "case !compared || MUTANT:"}),
+		broken("take an unreadable source for empty", "starting empty is not proposed while a source could not be read",
+			mutation{choice, "== len(loss.Sources) {", "+rank(MUTANT)*len(loss.Named(v1alpha1.SourceUnknown)) == len(loss.Sources) {"}),
+		broken("take a volume without a log for empty", "a database without its write-ahead log is a source",
+			mutation{plan + "recovery_quorum_loss_facts.go", "|| !c.Ephemeral() && storageGone", "|| !MUTANT && !c.Ephemeral() && storageGone"}),
+		broken("go on to the next source without consent", "a consent does not carry over to another source",
+			mutation{plan + "recovery_source_actions.go", "case !agreed:", "case !agreed && !MUTANT:"}),
+		broken("start empty beside retained volumes", "no cluster starts empty next to a PVC with a member's name",
+			mutation{plan + "recovery_quorum_loss_rule.go", "if w.c.BesideRetained() {", "if w.c.BesideRetained() && !MUTANT {"}),
+	}
+}
