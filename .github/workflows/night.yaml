@@ -34,6 +34,7 @@ jobs:
           - make chaos-unhealed
           - make chaos-compare
           - make chaos-large
+          - make chaos-disasters DISASTERS=36
           - make bench ARGS=-enforce
           - make bench-archive ARGS=-enforce
           - make bench-recovery ARGS=-enforce

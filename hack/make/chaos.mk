@@ -10,6 +10,8 @@ MUTANTS ?= $(LIES)
 LIES ?=
 ## FAULTS: The faults that chaos WHAT=unhealed injects, such as "process-frozen node-gone" (default: all)
 FAULTS ?=
+## DISASTERS: How many times chaos loses a majority for good (default 6, one of each kind)
+DISASTERS ?= 6
 ## DATA: The size of the database in chaos WHAT=large (default 2Gi)
 DATA ?= 2Gi
 
@@ -18,6 +20,7 @@ chaos: chaos-$(or $(WHAT),default) ## Check that no acknowledged write is lost w
 chaos-default: kube-up deploy bin/quorate-chaos
 	bin/quorate-chaos -for $(FOR) $(if $(SEED),-seed $(SEED)) run
 	bin/quorate-chaos $(if $(SEED),-seed $(SEED)) move
+	bin/quorate-chaos -disasters $(DISASTERS) $(if $(SEED),-seed $(SEED)) disasters
 	$(if $(filter no,$(MUTANTS)),,bin/quorate-chaos mutants)
 
 .PHONY: chaos-short
@@ -28,6 +31,10 @@ chaos-short: kube-up deploy #- Run a short chaos test with a fixed plan, as CI d
 chaos-move: chaos-takeover
 chaos-takeover: kube-up deploy bin/quorate-chaos #- Check that no acknowledged write is lost while a running etcd is taken over under faults (SEED)
 	bin/quorate-chaos $(if $(SEED),-seed $(SEED)) move
+
+.PHONY: chaos-disasters
+chaos-disasters: kube-up deploy bin/quorate-chaos #- Check that a recovery keeps every write that a volume or the archive holds (DISASTERS, SEED)
+	bin/quorate-chaos -disasters $(DISASTERS) $(if $(SEED),-seed $(SEED)) disasters
 
 .PHONY: chaos-large
 chaos-large: kube-up deploy bin/quorate-chaos #- Check that no acknowledged write is lost with a large database (DATA, SEED)

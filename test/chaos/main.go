@@ -2,6 +2,7 @@
 //
 //	chaos [flags] run                full scenarios, with faults that are drawn from a seed
 //	chaos [flags] move               a scenario that begins with the takeover of a hand-written StatefulSet
+//	chaos [flags] disasters          majorities that are lost for good, and recovered as the status says
 //	chaos [flags] large SIZE         a scenario with a database of that size, such as 2Gi
 //	chaos [flags] mutants [NAME]...  operators with deliberate bugs, which the verdict must catch
 //	chaos [flags] unhealed [NAME]... faults that no one heals, which the operator must repair or report
@@ -29,6 +30,7 @@ import (
 var (
 	seed   = flag.Uint64("seed", rand.Uint64N(1e6), "seed of the first scenario; each further one takes the next")
 	length = flag.Duration("for", 10*time.Minute, "about how long to run; a scenario always runs to its end")
+	count  = flag.Uint("disasters", 6, "how many disasters to cause")
 	output = flag.String("dir", "bin/chaos", "directory for histories, pictures and logs")
 )
 
@@ -53,6 +55,8 @@ func command(ctx context.Context, name string, args []string) error {
 		do = func() error { return r.run(ctx, *seed, *length) }
 	case name == "move" && len(args) == 0:
 		do = func() error { return r.inRounds(ctx, [][]scenario.Plan{{scenario.Takeover(*seed)}}) }
+	case name == "disasters" && *count > 0:
+		do = func() error { return r.disasters(ctx, *seed, int(*count)) }
 	case name == "large" && len(args) == 1:
 		size, err := resource.ParseQuantity(args[0])
 		if err != nil || size.Value() <= 0 {
@@ -68,7 +72,7 @@ func command(ctx context.Context, name string, args []string) error {
 	case name == "sample" && len(args) == 0:
 		do = func() error { return r.inRounds(ctx, [][]scenario.Plan{{scenario.Sample()}}) }
 	default:
-		return errors.New("usage: chaos [flags] run | move | large SIZE | mutants [NAME]... | " +
+		return errors.New("usage: chaos [flags] run | move | disasters | large SIZE | mutants [NAME]... | " +
 			"unhealed [NAME]... | compare | sample | judge DIR [DIR]")
 	}
 	if err := r.connect(ctx); err != nil {

@@ -11,6 +11,7 @@ import (
 )
 
 // mutant is an operator with a deliberate bug, a plan in which the bug does harm, and the finding that must follow.
+// Without a plan, it meets a disaster.
 type mutant struct {
 	name      string
 	plan      scenario.Plan
@@ -30,6 +31,9 @@ func mutants() []mutant {
 			{"internal/operator/plan/rollout_restart_actions.go", "if other.ID != m.ID && (other.Health",
 				"if false && (other.Health"},
 		}},
+		{"no-archive", scenario.Plan{}, judge.Lost, []mutation{{
+			"internal/operator/plan/recovery_choice_facts.go", "slices.Insert(all, at, a)", "append(all, a)",
+		}}},
 		{"no-seal", scenario.Amnesia(), judge.Lost, []mutation{{
 			"internal/cluster/resources/member/flags.go", `fixed("$(" + envInitialCluster + ")")},
 		{always("initial-cluster-state"), fixed("$(" + envInitialClusterState + ")")},`,
@@ -65,6 +69,9 @@ func (r *runner) runMutant(ctx context.Context, m mutant) error {
 	}
 	if err := r.switchOperator(ctx, image); err != nil {
 		return err
+	}
+	if len(m.plan.Steps) == 0 {
+		return r.losesWrites(ctx, m)
 	}
 	_, v, err := r.runScenario(ctx, m.plan)
 	if err != nil {

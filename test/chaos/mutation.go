@@ -53,8 +53,10 @@ func (r *runner) loadMutant(ctx context.Context, image string, mutations []mutat
 	// Each boot of a node imports what was loaded. An image from the same path replaces the former one.
 	program, packed := filepath.Join(dir, "quorate"), "bin/quorate-mutant.tar"
 	return r.commands(ctx,
-		[]string{"CGO_ENABLED=0", "go", "build", "-overlay", overlay, "-ldflags=-s -w", "-o", program, "."},
-		r.env.Tool("pack", "--ref", image, "--out", packed, "--entrypoint", "/quorate", "--file", program+"=/quorate"),
+		[]string{"CGO_ENABLED=0", "go", "build", "-overlay", overlay, "-ldflags=-s -w", "-o", dir, ".",
+			"./cmd/quorate-archive"},
+		r.env.Tool("pack", "--ref", image, "--out", packed, "--entrypoint", "/quorate", "--file", program+"=/quorate",
+			"--file", program+"-archive=/quorate-archive"),
 		r.env.Tool("load", packed),
 	)
 }

@@ -1,0 +1,165 @@
+package disaster
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"syscall"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/test/framework"
+)
+
+// step is a part of a disaster.
+type step func(*site, context.Context) error
+
+// Kind is a way to lose the quorum for good.
+type Kind struct {
+	Name  string
+	steps []step
+}
+
+// Kinds returns all disasters. In each, only the right source has all the writes that must be kept.
+func Kinds() []Kind {
+	work := (*site).work
+	return []Kind{
+		LaggingSurvivor(),
+		{"majority lost", []step{unarchived(work, replicated, crash(first, second)), destroy(first, second)}},
+		{"all volumes lost", []step{work, archived, crash(all...), destroy(all...)}},
+		{"old volumes back", []step{backUp, work, archived, crash(all...), putBack, rebind}},
+		{"one copy altered", []step{mark, unarchived(work, replicated, crash(all...)), alter, rebind}},
+		{"logs lost", []step{unarchived(work, replicated, stop(all...)), removeLogs}},
+	}
+}
+
+// LaggingSurvivor exposes an operator that overlooks the archive.
+func LaggingSurvivor() Kind {
+	return Kind{"lagging survivor", []step{
+		stop(third), (*site).work, archived, (*site).compact, crash(first, second), destroy(first, second),
+	}}
+}
+
+// pause keeps the operator from repairing one member before the next is lost, and notes where the members are.
+func pause(s *site, ctx context.Context) error {
+	if err := s.edit(ctx, func(spec *v1alpha1.EtcdClusterSpec) { spec.Paused = new(true) }); err != nil {
+		return err
+	}
+	pods, err := s.members.Pods(ctx)
+	s.pods, s.paths = map[string]*corev1.Pod{}, map[string]string{}
+	for _, pod := range pods {
+		path, failed := s.VolumePath(ctx, &pod)
+		s.pods[pod.Name], s.paths[pod.Name], err = &pod, filepath.Join(path, "data"), errors.Join(err, failed)
+	}
+	if err != nil || !slices.Equal(slices.Sorted(maps.Keys(s.pods)), all) {
+		return errors.Join(fmt.Errorf("find the volumes of %v", all), err)
+	}
+	return s.await(ctx, func(c *v1alpha1.EtcdCluster) string {
+		return framework.HasCondition(c, v1alpha1.ConditionProgressing, metav1.ConditionFalse, v1alpha1.ReasonPaused)
+	})
+}
+
+func resume(s *site, ctx context.Context) error {
+	return s.edit(ctx, func(spec *v1alpha1.EtcdClusterSpec) { spec.Paused = nil })
+}
+
+// replicated makes sure that every volume has all writes so far.
+func replicated(s *site, ctx context.Context) error {
+	s.held = len(s.record)
+	return each(all, func(member string) (err error) {
+		_, s.revision, err = s.read(ctx, member)
+		return err
+	})
+}
+
+func each(members []string, do func(member string) error) error {
+	for _, member := range members {
+		if err := do(member); err != nil {
+			return fmt.Errorf("%s: %w", member, err)
+		}
+	}
+	return nil
+}
+
+// stop shuts members down cleanly.
+func stop(members ...string) step {
+	return func(s *site, ctx context.Context) error {
+		return s.kubectl(ctx, append([]string{"delete", "pod"}, members...)...)
+	}
+}
+
+// crash stops members instantly while the client writes. They are frozen first, so that no kubelet restarts them.
+func crash(members ...string) step {
+	return func(s *site, ctx context.Context) error {
+		return errors.Join(s.underLoad(ctx, func() error {
+			return each(members, func(member string) error {
+				_, err := framework.Freeze(s.pods[member], "etcd")
+				return err
+			})
+		}), s.kubectl(ctx, append([]string{"delete", "pod", "--grace-period=1"}, members...)...))
+	}
+}
+
+// onClaims runs kubectl on the members' PVCs.
+func (s *site) onClaims(ctx context.Context, members []string, verb string, args ...string) error {
+	return each(members, func(member string) error {
+		pvc, err := s.ClaimOf(ctx, s.pods[member])
+		if err != nil {
+			return err
+		}
+		return s.kubectl(ctx, append([]string{verb, "pvc", pvc.Name}, args...)...)
+	})
+}
+
+func destroy(members ...string) step {
+	return func(s *site, ctx context.Context) error { return s.onClaims(ctx, members, "delete") }
+}
+
+// rebind makes the PVCs look as they do after a backup tool has restored them to other PersistentVolumes.
+func rebind(s *site, ctx context.Context) error {
+	return s.onClaims(ctx, all, "annotate", "--overwrite", metadata.AnnotationVolumeName+"=the-original")
+}
+
+// backUp takes a snapshot of each volume, at different revisions.
+func backUp(s *site, ctx context.Context) error {
+	return each(all, func(member string) error {
+		etcd, err := framework.Freeze(s.pods[member], "etcd")
+		if err != nil {
+			return err
+		}
+		_, err = s.Run(ctx, "cp", "--archive", "--sparse=always", s.paths[member], s.paths[member]+".old")
+		return errors.Join(err, etcd.Signal(syscall.SIGCONT), s.overwrite(ctx))
+	})
+}
+
+func putBack(s *site, _ context.Context) error {
+	return each(all, func(member string) error {
+		return errors.Join(os.RemoveAll(s.paths[member]), os.Rename(s.paths[member]+".old", s.paths[member]))
+	})
+}
+
+const marked = "a value that one copy gets wrong"
+
+func mark(s *site, ctx context.Context) error { return s.send(ctx, write{"/marked", marked}, 0) }
+
+// alter changes a value in the first member's database, which stays well formed.
+func alter(s *site, _ context.Context) error {
+	file := filepath.Join(s.paths[first], "member", "snap", "db")
+	db, err := os.ReadFile(file)
+	if err != nil || !bytes.Contains(db, []byte(marked)) {
+		return errors.Join(fmt.Errorf("find the marked value in %s", file), err)
+	}
+	return os.WriteFile(file, bytes.ReplaceAll(db, []byte(marked), make([]byte, len(marked))), 0o600)
+}
+
+func removeLogs(s *site, _ context.Context) error {
+	return each(all, func(member string) error { return os.RemoveAll(filepath.Join(s.paths[member], "member", "wal")) })
+}

@@ -1,0 +1,56 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"path/filepath"
+	"sync"
+
+	"github.com/quorate/quorate/test/chaos/disaster"
+)
+
+// sitesAtOnce is how many clusters suffer disasters at the same time.
+const sitesAtOnce = 3
+
+// disasters causes that many disasters. Each cluster suffers every kind once, in an order that its seed decides.
+func (r *runner) disasters(ctx context.Context, seed uint64, count int) error {
+	var running sync.WaitGroup
+	places, failures := make(chan struct{}, sitesAtOnce), make([]error, count)
+	for done := 0; done < count; seed++ {
+		kinds, own, failure := disaster.Kinds(), seed, &failures[done]
+		rand.New(rand.NewPCG(seed, 1)).Shuffle(len(kinds), func(i, j int) { kinds[i], kinds[j] = kinds[j], kinds[i] })
+		kinds = kinds[:min(len(kinds), count-done)]
+		done += len(kinds)
+		places <- struct{}{}
+		running.Go(func() {
+			*failure = r.runDisasters(ctx, fmt.Sprint("disasters-", own), own, kinds...)
+			<-places
+		})
+	}
+	running.Wait()
+	if err := errors.Join(failures...); err != nil {
+		return err
+	}
+	fmt.Fprintf(r.out, "Disasters: %d. No acknowledged write was lost that an intact source held.\n", count)
+	return nil
+}
+
+func (r *runner) runDisasters(ctx context.Context, name string, seed uint64, kinds ...disaster.Kind) error {
+	out := labeled{name, r.out}
+	if err := disaster.Run(ctx, r.env, seed, kinds, filepath.Join(r.dir, name), out); err != nil {
+		fmt.Fprintln(out, err)
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	return nil
+}
+
+// losesWrites fails unless the running mutant loses writes in a disaster.
+func (r *runner) losesWrites(ctx context.Context, m mutant) error {
+	if err := r.runDisasters(ctx, m.plan.Name, 1, disaster.LaggingSurvivor()); !errors.Is(err, disaster.ErrLost) {
+		return errors.Join(fmt.Errorf("the mutant %s was not caught", m.name), err)
+	}
+	fmt.Fprintf(r.out, "The mutant %s was caught.\n", m.name)
+	return nil
+}
