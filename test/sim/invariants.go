@@ -211,7 +211,7 @@ func (w *world) checkVolumeDeletion(pvc *corev1.PersistentVolumeClaim) {
 	if exists && w.losses.kept[live.UID] {
 		w.fail("volume %s is deleted, although it must be kept since the quorum was lost", live.Name)
 	}
-	if !exists || w.formed == 0 || w.isRestoredCopy(live) {
+	if !exists || w.formed == 0 || w.isRestoredCopy(live) || w.isUnfinishedCopy(live) {
 		return
 	}
 	id, err := metadata.ParseID(live.Annotations[metadata.AnnotationMemberID])

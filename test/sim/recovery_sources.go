@@ -3,11 +3,13 @@ package sim
 import (
 	"encoding/json"
 	"hash/crc32"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -114,4 +116,12 @@ func (k *kube) readsArchiveForRecovery(pod *corev1.Pod, disks []*disk) bool {
 	must(err)
 	k.endHelper(pod, corev1.PodSucceeded, corev1.ContainerStateTerminated{Message: string(message)})
 	return true
+}
+
+// isUnfinishedCopy reports whether the PVC was created for a recovery that has not recorded any data on it.
+func (w *world) isUnfinishedCopy(pvc *corev1.PersistentVolumeClaim) bool {
+	return pvc.Annotations[metadata.AnnotationStarted] == "" &&
+		slices.ContainsFunc(w.recoveries(), func(r *state.Recovery) bool {
+			return r.From == w.latch().Token && r.To == pvc.Annotations[metadata.AnnotationToken]
+		})
 }

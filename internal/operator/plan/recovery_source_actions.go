@@ -39,6 +39,8 @@ func (w *planner) followConsent(r *state.Recovery) bool {
 		return true
 	}
 	switch next, agreed := approved(c, currentPlan(c, r)); {
+	case salvaged(r): // the copy may be all that is left of its source by now
+		return false
 	case !agreed:
 		return false
 	case next.Source != r.Loss.Source:

@@ -56,7 +56,7 @@ func NewRestoreCommand(p *cli.Plugin) *cobra.Command {
 	o.AddFlags(cmd)
 	o.AddConfirmation(cmd)
 	cmd.Flags().BoolVar(&o.inPlace, "in-place", false, "replace the data of the existing cluster with this name")
-	cmd.Flags().Func("leased-keys", "`policy` for keys with a lease, such as locks: drop or restore", o.setLeasedKeys)
+	cli.AddLeasedKeysFlag(cmd, &o.leasedKeys)
 	cmd.Flags().StringVar(&o.archive, "archive", "", "EtcdArchive to restore from")
 	cmd.Flags().StringVar(&o.time, "time", "", `point in time, such as "5m ago" or 12:00; defaults to the latest`)
 	cmd.Flags().Int64Var(&o.revision, "revision", 0, "etcd revision to restore")

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -19,19 +18,6 @@ import (
 	"github.com/quorate/quorate/internal/plugin/undo"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
-
-const chooseLeasedKeys = "Add --leased-keys drop to restore no key with a lease, so that clients acquire their locks " +
-	"again.\nOr stop those clients, and add --leased-keys restore"
-
-func (o *restoreOptions) setLeasedKeys(text string) error {
-	for _, policy := range []v1alpha1.LeasedKeys{v1alpha1.LeasedKeysDrop, v1alpha1.LeasedKeysRestore} {
-		if strings.EqualFold(text, string(policy)) {
-			o.leasedKeys = &policy
-			return nil
-		}
-	}
-	return errors.New("choose drop or restore")
-}
 
 // restoreInPlace shows what a rollback does to locks, asks, and sets spec.restore.
 func restoreInPlace(ctx context.Context, p *cli.Plugin, o restoreOptions, name string) error {
@@ -122,7 +108,7 @@ func previewRollback(
 	}
 	if o.leasedKeys == nil && (unknown != nil || holders.Moved.Count+holders.Revived.Count > 0) {
 		return errors.New("a former holder could get a lock back while the current one still acts on it.\n" +
-			chooseLeasedKeys)
+			cli.ChooseLeasedKeys)
 	}
 	if ptr.Deref(o.leasedKeys, "") == v1alpha1.LeasedKeysDrop {
 		fmt.Fprintln(p.Out, "No key with a lease will be restored, as if all leases had expired.")

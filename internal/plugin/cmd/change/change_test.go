@@ -70,7 +70,9 @@ func TestChanges(t *testing.T) {
 		},
 		"recover": {
 			cluster: lost(), answers: "demo-2\nbf3e4140961f62b0\n",
-			do: func(ctx context.Context, p *cli.Plugin) error { return recoverCluster(ctx, p, noWait, "demo") },
+			do: func(ctx context.Context, p *cli.Plugin) error {
+				return recoverCluster(ctx, p, recoverOptions{ChangeOptions: noWait}, "demo")
+			},
 			want: func(c *v1alpha1.EtcdCluster) bool {
 				r := c.Spec.Recovery
 				return r != nil && r.QuorumLossID == "bf3e4140961f62b0" && len(r.ConfirmMissing) == 1 &&
@@ -98,7 +100,9 @@ func TestChanges(t *testing.T) {
 func TestChanges_NeedConfirmation(t *testing.T) {
 	for name, do := range map[string]func(context.Context, *cli.Plugin) error{
 		"replace": func(ctx context.Context, p *cli.Plugin) error { return replace(ctx, p, noWait, "demo", "demo-1") },
-		"recover": func(ctx context.Context, p *cli.Plugin) error { return recoverCluster(ctx, p, noWait, "demo") },
+		"recover": func(ctx context.Context, p *cli.Plugin) error {
+			return recoverCluster(ctx, p, recoverOptions{ChangeOptions: noWait}, "demo")
+		},
 	} {
 		for _, answers := range []string{"", "y\n", "demo-2\n", "demo-2\nyes\n"} {
 			p, said := clitest.New(t, lost(), answers)

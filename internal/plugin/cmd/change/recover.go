@@ -2,9 +2,9 @@ package change
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -16,47 +16,81 @@ import (
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
+type recoverOptions struct {
+	cli.ChangeOptions
+	source     string
+	leasedKeys *v1alpha1.LeasedKeys
+}
+
 // NewRecoverCommand returns the recover command.
 func NewRecoverCommand(p *cli.Plugin) *cobra.Command {
-	var o cli.ChangeOptions
+	var o recoverOptions
 	cmd := &cobra.Command{
 		Use:   "recover CLUSTER",
 		Short: "Approve disaster recovery after a majority has lost its data",
-		Long: "Show the surviving data and the recovery plan after a majority of members have permanently lost\n" +
-			"their data. Nothing happens until you approve the plan. You must confirm that each missing member\n" +
-			"that is not fenced can never run again.",
-		Example: "  kubectl quorate recover demo",
-		Args:    cobra.ExactArgs(1), ValidArgsFunction: p.CompleteClusters,
+		Long: "Compare the volumes and archives that remain after a majority of members have permanently lost\n" +
+			"their data, and show the recovery plan. Nothing happens until you approve it. You must confirm that\n" +
+			"each missing member that is not fenced can never run again.",
+		Example: "  kubectl quorate recover demo\n" +
+			"  kubectl quorate recover demo --source archive/demo --leased-keys drop",
+		Args: cobra.ExactArgs(1), ValidArgsFunction: p.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error { return recoverCluster(cmd.Context(), p, o, args[0]) },
 	}
 	o.AddFlags(cmd)
+	cmd.Flags().StringVar(&o.source, "source", "", "`name` of a source in the table; defaults to the proposed one")
+	cli.AddLeasedKeysFlag(cmd, &o.leasedKeys)
 	return cmd
 }
 
-func recoverCluster(ctx context.Context, p *cli.Plugin, o cli.ChangeOptions, name string) error {
+func recoverCluster(ctx context.Context, p *cli.Plugin, o recoverOptions, name string) error {
 	c, err := p.Cluster(ctx, name)
 	if err != nil {
 		return err
 	}
 	loss := c.Status.QuorumLoss
-	if loss == nil && slices.ContainsFunc(c.Status.Waits, func(w v1alpha1.Wait) bool {
+	if loss == nil {
+		return noPlan(c)
+	}
+	chosen, err := choose(*loss, o.source)
+	fmt.Fprint(p.Out, lossText(chosen))
+	if err != nil {
+		return err
+	}
+	fmt.Fprint(p.Out, planText(chosen))
+	if ptr.Deref(loss.Recovering, false) && chosen.ID == loss.ID && o.leasedKeys == nil {
+		fmt.Fprintln(p.Err, "The recovery is already running.")
+		return p.Follow(ctx, c, p.Source.Now(), recovered(chosen))
+	}
+	if o.leasedKeys == nil && locksMayMove(chosen) {
+		return errors.New("nothing was changed: a former holder could get a lock back while the current one still acts " +
+			"on it.\n" + cli.ChooseLeasedKeys)
+	}
+	if o.leasedKeys != nil && len(loss.Sources) == 0 && !ptr.Deref(loss.Rebound, false) {
+		return errors.New("nothing was changed: an earlier release of the operator made this plan, and ignores --leased-keys")
+	}
+	if !o.DryRun {
+		if err := confirmRecovery(ctx, p, c, chosen); err != nil {
+			return err
+		}
+	}
+	return p.CarryOut(ctx, o.ChangeOptions,
+		cli.Change{Cluster: c, Spec: consent(c, chosen, o.leasedKeys), Done: recovered(chosen)})
+}
+
+func noPlan(c *v1alpha1.EtcdCluster) error {
+	if slices.ContainsFunc(c.Status.Waits, func(w v1alpha1.Wait) bool {
 		return w.Reason == v1alpha1.ReasonUnmanagedMember && w.Subject != nil
 	}) {
 		return fmt.Errorf("there is no plan to approve yet, because the operator reads the members' volumes first. Try "+
-			"again in a minute, or see kubectl quorate status %s", name)
+			"again in a minute, or see kubectl quorate status %s", c.Name)
 	}
-	if loss == nil {
-		return fmt.Errorf("the operator has not detected that %s lost a majority of its data, so there is nothing to "+
-			"approve: kubectl quorate status %s", name, name)
-	}
-	fmt.Fprint(p.Out, lossText(*loss))
-	if ptr.Deref(loss.Recovering, false) {
-		fmt.Fprintln(p.Err, "The recovery is already running.")
-		return p.Follow(ctx, c, p.Source.Now(), recovered)
-	}
-	if o.DryRun {
-		return p.CarryOut(ctx, o, cli.Change{Cluster: c, Spec: consent(*loss)})
-	}
+	return fmt.Errorf("the operator has not detected that %s lost a majority of its data, or is still reading what "+
+		"is left, so there is nothing to approve: kubectl quorate status %[1]s", c.Name)
+}
+
+func confirmRecovery(
+	ctx context.Context, p *cli.Plugin, c *v1alpha1.EtcdCluster, loss v1alpha1.QuorumLossStatus,
+) error {
 	for _, m := range loss.Missing {
 		if ptr.Deref(m.Fenced, false) {
 			continue
@@ -67,10 +101,7 @@ func recoverCluster(ctx context.Context, p *cli.Plugin, o cli.ChangeOptions, nam
 			return err
 		}
 	}
-	if err := p.Confirm(ctx, "Enter the quorum loss ID to approve the plan above.", loss.ID); err != nil {
-		return err
-	}
-	return p.CarryOut(ctx, o, cli.Change{Cluster: c, Spec: consent(*loss), Done: recovered})
+	return p.Confirm(ctx, "Enter the quorum loss ID to approve the plan above.", loss.ID)
 }
 
 // howToCheck explains how to make sure that a member is gone. Kubernetes cannot prove it: a node that is cut off keeps
@@ -96,8 +127,11 @@ func onNode(m v1alpha1.MissingStatus) string {
 }
 
 // consent names the loss, and every missing member that is not fenced.
-func consent(loss v1alpha1.QuorumLossStatus) map[string]any {
+func consent(c *v1alpha1.EtcdCluster, loss v1alpha1.QuorumLossStatus, leased *v1alpha1.LeasedKeys) map[string]any {
 	recovery := map[string]any{"quorumLossID": loss.ID, "confirmMissing": nil}
+	if earlier := c.Spec.Recovery; leased != nil || earlier != nil && earlier.LeasedKeys != nil {
+		recovery["leasedKeys"] = leased // the choice for an earlier plan does not carry over
+	}
 	var missing []string
 	for _, m := range loss.Missing {
 		if !ptr.Deref(m.Fenced, false) {
@@ -110,51 +144,16 @@ func consent(loss v1alpha1.QuorumLossStatus) map[string]any {
 	return map[string]any{"recovery": recovery}
 }
 
-func recovered(c *v1alpha1.EtcdCluster) (string, bool) {
-	return "recovered: the cluster is serving the surviving data", c.Status.QuorumLoss == nil && cli.AsSpecified(c) &&
-		meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionAvailable)
-}
-
-// lossText is what is left, what is missing, and what would be done.
-func lossText(loss v1alpha1.QuorumLossStatus) string {
-	var b strings.Builder
-	what, none := "A majority of the members have lost their data", "none"
-	own := func(m v1alpha1.MissingStatus) bool { return m.Reason != reasons.AddedByHand }
-	if len(loss.Missing) > 0 && !slices.ContainsFunc(loss.Missing, own) {
-		what = "The members are not a majority, because voters were added by hand"
+func recovered(loss v1alpha1.QuorumLossStatus) func(*v1alpha1.EtcdCluster) (string, bool) {
+	result := "recovered: the cluster is serving the surviving data"
+	switch s := sourceNamed(loss, ptr.Deref(loss.Source, "")); {
+	case s != nil && s.Revision != nil:
+		result = view.Clean("recovered: the cluster is serving the data of " + s.Name + ", " + ptr.Deref(s.Checked, ""))
+	case s != nil, loss.Chosen == nil && !ptr.Deref(loss.Rebound, false):
+		result = "the cluster has started empty"
 	}
-	if ptr.Deref(loss.Rebound, false) {
-		what, none = "The data came back on other PersistentVolumes", "the members still run, so their logs are read later"
+	return func(c *v1alpha1.EtcdCluster) (string, bool) {
+		return result, c.Status.QuorumLoss == nil && cli.AsSpecified(c) &&
+			meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionAvailable)
 	}
-	fmt.Fprintf(&b, "%s. Quorum loss ID: %s\n\nSurvivors:\n", what, loss.ID)
-	for _, s := range loss.Survivors {
-		mark := ""
-		if s.Name == ptr.Deref(loss.Chosen, "") {
-			mark = "  <- newest, will be used"
-		}
-		fmt.Fprintf(&b, "  %s  last log entry %d, term %d, committed %d%s\n", s.Name,
-			ptr.Deref(s.Index, 0), ptr.Deref(s.Term, 0), ptr.Deref(s.Committed, 0), mark)
-	}
-	if len(loss.Survivors) == 0 {
-		b.WriteString("  " + none + "\n")
-	}
-	if len(loss.Missing) > 0 {
-		b.WriteString("Missing:\n")
-	}
-	for _, m := range loss.Missing {
-		fence := "may still be running: you must confirm that it is not"
-		if ptr.Deref(m.Fenced, false) {
-			fence = "cannot run again"
-		}
-		fmt.Fprintf(&b, "  %s%s  %s. It %s\n", m.Name, onNode(m), view.Clean(m.Reason), fence)
-	}
-	b.WriteString("Plan:\n")
-	for i, step := range loss.Plan {
-		fmt.Fprintf(&b, "  %d. %s\n", i+1, view.Clean(step))
-	}
-	fmt.Fprintf(&b, "Possible data loss:\n  %s\n\n", view.Clean(loss.MayBeLost))
-	if len(loss.Missing) > 0 {
-		b.WriteString("Bring a missing member back if you can: that is safer than any recovery.\n")
-	}
-	return b.String()
 }

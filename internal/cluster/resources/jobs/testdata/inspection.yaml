@@ -2,7 +2,7 @@ apiVersion: v1
 kind: Pod
 metadata:
   annotations:
-    quorate.dev/applied: dad112c20474defc
+    quorate.dev/applied: 0baa2318bebb22bc
     quorate.dev/volume-uid: uid-claim
   labels:
     app.kubernetes.io/component: inspection
@@ -22,10 +22,11 @@ spec:
   automountServiceAccountToken: false
   containers:
   - command:
-    - /quorate
+    - /tools/quorate
     - inspect-data
     - --data-dir=/source/data
-    image: quorate.dev/quorate:v1
+    - --work=/work
+    image: gcr.io/etcd-development/etcd:v
     imagePullPolicy: IfNotPresent
     name: quorate
     resources:
@@ -44,7 +45,35 @@ spec:
     - mountPath: /source
       name: source
       readOnly: true
+    - mountPath: /tools
+      name: tools
+      readOnly: true
+    - mountPath: /work
+      name: work
   enableServiceLinks: false
+  initContainers:
+  - command:
+    - /quorate
+    - install
+    - /tools/quorate
+    image: quorate.dev/quorate:v1
+    imagePullPolicy: IfNotPresent
+    name: install
+    resources:
+      requests:
+        cpu: 100m
+        memory: 100Mi
+    securityContext:
+      allowPrivilegeEscalation: false
+      capabilities:
+        drop:
+        - ALL
+      readOnlyRootFilesystem: true
+      runAsNonRoot: true
+    terminationMessagePolicy: FallbackToLogsOnError
+    volumeMounts:
+    - mountPath: /tools
+      name: tools
   nodeName: node-1
   restartPolicy: OnFailure
   securityContext:
@@ -60,4 +89,8 @@ spec:
   - name: source
     persistentVolumeClaim:
       claimName: demo-0-a
+  - emptyDir: {}
+    name: tools
+  - emptyDir: {}
+    name: work
 status: {}

@@ -1,0 +1,60 @@
+package change
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"testing"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/cli/clitest"
+)
+
+func TestRecover_Sources(t *testing.T) {
+	const archiveID, volumeID = "aaaaaaaaaaaaaaaa", "bbbbbbbbbbbbbbbb"
+	drop := new(v1alpha1.LeasedKeysDrop)
+	for name, test := range map[string]struct {
+		proposed *string
+		leased   int64
+		options  recoverOptions
+		approved string
+		refusal  string
+	}{
+		"the proposed one":         {proposed: new("archive/vault"), approved: archiveID},
+		"another one":              {proposed: new("archive/vault"), options: recoverOptions{source: "demo-0"}, approved: volumeID},
+		"a damaged one":            {options: recoverOptions{source: "demo-1"}, refusal: "Damaged"},
+		"a misspelled one":         {options: recoverOptions{source: "vault"}, refusal: "no source named"},
+		"none is proposed":         {refusal: "--source"},
+		"an archive with locks":    {proposed: new("archive/vault"), leased: 1, refusal: "--leased-keys"},
+		"an old volume with locks": {leased: 1, options: recoverOptions{source: "demo-0"}, refusal: "--leased-keys"},
+		"locks that are dropped":   {proposed: new("archive/vault"), leased: 1, options: recoverOptions{leasedKeys: drop}, approved: archiveID},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := lost()
+			c.Spec.Recovery = &v1alpha1.RecoverySpec{QuorumLossID: "0000000000000000", LeasedKeys: drop}
+			loss := c.Status.QuorumLoss
+			loss.ID, loss.Source, loss.Sources = archiveID, test.proposed, []v1alpha1.RecoverySource{
+				{Name: "archive/vault", State: v1alpha1.SourceGood, ID: new(archiveID), Revision: new(int64(9)), LeasedKeys: &test.leased},
+				{Name: "demo-0", State: v1alpha1.SourceGood, ID: new(volumeID), Revision: new(int64(5)), LeasedKeys: &test.leased},
+				{Name: "demo-1", State: v1alpha1.SourceDamaged, Reason: new("crc mismatch")},
+			}
+			p, said := clitest.New(t, c, "demo-2\n"+test.approved+"\n")
+			test.options.ChangeOptions = noWait
+			err := recoverCluster(t.Context(), p, test.options, "demo")
+			if (err == nil) != (test.refusal == "") || !strings.Contains(fmt.Sprint(err), test.refusal) ||
+				!strings.Contains(said.String(), "demo-1: crc mismatch") {
+				t.Fatalf("error %v, want %q after the table:\n%s", err, test.refusal, said)
+			}
+			now, err := p.Source.Cluster(t.Context(), p.Key("demo"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := now.Spec.Recovery; got.QuorumLossID != cmp.Or(test.approved, "0000000000000000") ||
+				test.approved != "" && !ptr.Equal(got.LeasedKeys, test.options.leasedKeys) {
+				t.Errorf("spec.recovery is %+v, want a consent to %q", got, test.approved)
+			}
+		})
+	}
+}
