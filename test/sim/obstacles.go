@@ -43,6 +43,9 @@ func (k *kube) cannotCreate(pod *corev1.Pod) bool {
 		return false
 	}
 	before, spec := pod.Status.DeepCopy(), pod.Spec.Containers[0]
+	if first := pod.Spec.InitContainers; len(first) > 0 && strings.Contains(waiting.Message, first[0].Image) {
+		spec = first[0]
+	}
 	pod.Status.Phase, pod.Status.ObservedGeneration = corev1.PodPending, pod.Generation
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
 		Name: spec.Name, Image: spec.Image, State: corev1.ContainerState{Waiting: waiting},

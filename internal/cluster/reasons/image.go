@@ -16,11 +16,11 @@ func ofImage(pod *corev1.Pod, s corev1.ContainerStatus) *Problem {
 	image := wantedImage(pod, s)
 	switch w.Reason {
 	case "InvalidImageName":
-		return notFound(s.Name, image)
+		return notFound(hasEtcdImage(pod, s.Name), image)
 	case "ErrImageNeverPull":
 		return new(ImageNeverPulled.About(image))
 	case "ErrImagePull", "ImagePullBackOff", "ImageInspectError":
-		return ofPull(s.Name, image, w.Message)
+		return ofPull(hasEtcdImage(pod, s.Name), image, w.Message)
 	case "CrashLoopBackOff":
 		// The kubelet also reports this between pulls, for a container that it stopped itself to change the image.
 		if ranAnother(s, image) {
@@ -62,7 +62,7 @@ func tag(image string) string {
 }
 
 // ofPull classifies a failed pull by the wording of containerd, CRI-O and the registries.
-func ofPull(container, image, message string) *Problem {
+func ofPull(etcd bool, image, message string) *Problem {
 	says := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(strings.ToLower(message), w) })
 	}
@@ -71,7 +71,7 @@ func ofPull(container, image, message string) *Problem {
 		"authentication required", "no basic auth"):
 		return new(ImageDenied.About(image))
 	case says(": not found", "manifest unknown", "name unknown", "manifest_unknown", "name_unknown"):
-		return notFound(container, image)
+		return notFound(etcd, image)
 	case !says(": "): // a back-off message without the error of the last pull
 		return notPulledYet(image)
 	default:
@@ -85,8 +85,15 @@ func notPulledYet(image string) *Problem {
 	return &p
 }
 
-func notFound(container, image string) *Problem {
-	if container == etcdContainer {
+// hasEtcdImage reports whether the container is a member's, or one into which the operator installs its own program.
+func hasEtcdImage(pod *corev1.Pod, container string) bool {
+	const installer = "install"
+	return container == etcdContainer || container != installer &&
+		slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == installer })
+}
+
+func notFound(etcd bool, image string) *Problem {
+	if etcd {
 		return new(ImageNotFound.About(image))
 	}
 	return new(OperatorImageNotFound.About(image))

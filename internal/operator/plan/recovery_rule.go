@@ -261,7 +261,8 @@ func (w *planner) concludeRecovery(r *state.Recovery) {
 		return
 	}
 	for _, i := range w.c.Inspections {
-		if !i.Terminating && i.Confirms == r.To {
+		// Any other may be examining the next loss.
+		if !i.Terminating && (i.Confirms == r.To || i.VolumeUID != "" && w.c.VolumeByUID(i.VolumeUID) == nil) {
 			w.ensure(steps.DeleteHelper{Name: i.Pod, UID: i.UID})
 		}
 	}

@@ -59,7 +59,7 @@ func (w *planner) reportFailedRecovery(r *state.Recovery) {
 	c, next := w.c, currentPlan(w.c, r)
 	do := c.GiveUp(r)
 	if next.Source != "" {
-		do = reasons.ApproveNextSource.With(next.Source, c.Object.Name, c.Object.Namespace)
+		do = reasons.ApproveNextSource.With(next.Source, c.Object.Name, c.Object.Namespace).And(do)
 	}
 	w.report(reasons.SourceFailed.With(r.Loss.ChosenSource().Name + " has failed: " +
 		state.Truncate(r.Salvage.Failure, maxProblem)).Do(do).Blocking(everything).Brief())

@@ -151,7 +151,7 @@ func TestRecovery_Finish(t *testing.T) {
 	}
 	reading := func(volume types.UID) func(*state.Cluster) {
 		return func(c *state.Cluster) {
-			c.Inspections = []state.Inspection{{Pod: "p", UID: "u", Confirms: statetest.NewToken, VolumeUID: volume}}
+			c.Inspections = []state.Inspection{{Pod: "p", UID: "u", VolumeUID: volume}}
 		}
 	}
 	finish := steps.FinishRecovery{Record: records.RecoveryName(statetest.Name, loss.ID)}
