@@ -91,6 +91,14 @@ func (l QuorumLoss) Named(states ...v1alpha1.SourceState) []string {
 	return names
 }
 
+// ReadsBackupPVC reports whether the data of a restore or recovery comes from a backup on a PVC.
+func (r *Recovery) ReadsBackupPVC() bool {
+	if s := r.Loss.ChosenSource(); s != nil && s.Archive != nil {
+		return s.Archive.Destination.Volume != nil
+	}
+	return r.Restore != nil && r.Restore.Archive.Destination.Volume != nil
+}
+
 // Abandoned reports whether the user has approved another source in place of r.
 func (c *Cluster) Abandoned(r *Recovery) bool {
 	return slices.ContainsFunc(c.Recoveries, func(next *Recovery) bool { return next != r && next.Loss.InsteadOf == r.To })

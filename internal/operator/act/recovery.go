@@ -67,7 +67,7 @@ func (e *Executor) recovery(ctx context.Context, w *writer, c *state.Cluster, st
 
 func inspect(ctx context.Context, w *writer, c *state.Cluster, pod *corev1.Pod, revisions []int64) error {
 	jobs.HashAt(pod, revisions)
-	err := w.create(ctx, pod)
+	err := createHelper(ctx, w, pod.DeepCopy())
 	if apierrors.IsForbidden(err) { // a LimitRange may demand that it asks for as much as a member does
 		jobs.DemandLikeMember(pod, member.ClusterFor(c, state.NewCluster).Object)
 		err = createHelper(ctx, w, pod)

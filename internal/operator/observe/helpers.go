@@ -24,7 +24,7 @@ func (o *Observer) readHelpers(ctx context.Context, c *state.Cluster) {
 		if s := r.Salvage; s.Uncreated && s.Problem == nil && !s.Terminating {
 			s.Problem = reader.Uncreated(ctx, c.Object.Namespace, s.UID, c.Now.Sub(s.Created))
 		}
-		if s := r.Salvage; s.Problem != nil && r.Restore != nil && r.Restore.Archive.Destination.Volume != nil {
+		if s := r.Salvage; s.Problem != nil && r.ReadsBackupPVC() {
 			pod := &corev1.Pod{}
 			if o.Live.Get(ctx, client.ObjectKey{Namespace: c.Object.Namespace, Name: s.Pod}, pod) == nil {
 				s.Problem = cmp.Or(reader.BackupVolumeInUse(ctx, pod), s.Problem)
