@@ -13,8 +13,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-var errNoRecords = errors.New("its annotations are missing: restore them, or remove its label " + metadata.LabelCluster +
-	" if it was recreated for a retained PersistentVolume")
+var errNoRecords = errors.New("its annotations are missing: restore them, or remove its label " +
+	metadata.LabelCluster + " if it was recreated for a retained PersistentVolume")
 
 // lacksRecords reports whether the PVC has none of the operator's records, as when it was created by hand.
 func lacksRecords(pvc *corev1.PersistentVolumeClaim) bool {

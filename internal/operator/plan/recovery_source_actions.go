@@ -29,8 +29,8 @@ func (w *planner) beginRecovery(loss state.QuorumLoss, confirmed []string) {
 		v1alpha1.ReasonRecovering, state.KindQuorumLoss.Traits().Words.Asked)
 }
 
-// followConsent ends an attempt that spec.recovery no longer describes, and reports whether there is one. The record for
-// another source is created before the old one is deleted, so the members stay stopped and the evidence stays valid.
+// followConsent ends an attempt that spec.recovery no longer describes, and reports whether there is one. The record
+// for another source is created before the old one is deleted, so the members stay stopped and the evidence stays valid.
 // Invariant: the operator never moves on to another source by itself.
 func (w *planner) followConsent(r *state.Recovery) bool {
 	c := w.c

@@ -60,7 +60,7 @@ func (s *site) storedRevision(ctx context.Context) (int64, error) {
 	return report.Revision, errors.Join(err, response.Body.Close())
 }
 
-// unarchived takes steps while the archiver is frozen, and then deletes its Pod, so that only the volumes have the writes.
+// unarchived takes steps while the archiver is frozen, and then deletes its Pod, so only the volumes have the writes.
 func unarchived(steps ...step) step {
 	return func(s *site, ctx context.Context) error {
 		pod, err := s.archiver(ctx)

@@ -1,5 +1,5 @@
 // Package disaster destroys the majority of a cluster again and again, follows the status as a user would, and checks
-// that no acknowledged write is lost that an intact volume or the archive holds. Its only witness is the client's record.
+// that no acknowledged write is lost that an intact volume or the archive holds. Its witness is the client's record.
 package disaster
 
 import (

@@ -90,7 +90,7 @@ func lossHeadline(loss v1alpha1.QuorumLossStatus) string {
 	}
 }
 
-// writeSources prints the table, with a mark at the source that is used, and then the reasons, which are too long for it.
+// writeSources prints the table, with a mark at the source that is used, and then the longer notes.
 func writeSources(b *strings.Builder, loss v1alpha1.QuorumLossStatus) {
 	table, notes := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0), ""
 	fmt.Fprintln(table, "  SOURCE\tSTATE\tREVISION\tTIME\tKEYS\tLOSES\tCHECKED")
