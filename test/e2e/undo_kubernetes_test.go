@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
@@ -26,6 +27,16 @@ kind: EncryptionConfiguration
 resources: [{resources: [secrets], providers: [{aesgcm: {keys: [{name: a, secret: MDEyMzQ1Njc4OWFiY2RlZg==}]}}]}]
 `
 
+// encryptionFlag makes a kube-apiserver encrypt Secrets.
+func encryptionFlag(t *testing.T) string {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "encryption.yaml")
+	if err := os.WriteFile(file, []byte(encryptSecrets), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return "--encryption-provider-config=" + file
+}
+
 func TestUndo_KubernetesNamespaceAndObjects(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -33,9 +44,7 @@ func TestUndo_KubernetesNamespaceAndObjects(t *testing.T) {
 	c := w.create("demo", spec(1))
 	c.ready()
 	w.archive("demo", w.archiveVolume(), nil)
-	encryption := filepath.Join(t.TempDir(), "encryption.yaml")
-	w.must(os.WriteFile(encryption, []byte(encryptSecrets), 0o600))
-	s := openShop(c.kubernetesOnTop("--encryption-provider-config=" + encryption))
+	s := openShop(c.kubernetesOnTop(encryptionFlag(t)))
 	want, owner := s.contents(), shell{w, w.Kubeconfig()}
 	undo := "kubectl quorate undo demo /registry/ --yes -n " + w.namespace + " --object "
 
@@ -73,27 +82,35 @@ func TestUndo_KubernetesNamespaceAndObjects(t *testing.T) {
 	}
 }
 
-// shop is a namespace in the Kubernetes on top, with more objects than two transactions hold.
+// shop is a namespace in the Kubernetes on top.
 type shop struct {
 	*onTop
 	api client.Client
+	// ignored is a kind that contents leaves out.
+	ignored string
 }
 
-func openShop(k *onTop) shop {
+func emptyShop(k *onTop) shop {
 	k.t.Helper()
 	api, err := client.New(k.plane.Config(), client.Options{Scheme: k.Client.Scheme()})
 	k.must(err)
+	return shop{onTop: k, api: api}
+}
+
+// openShop creates more objects than two transactions hold.
+func openShop(k *onTop) shop {
+	k.t.Helper()
+	s := emptyShop(k)
 	manifests, err := os.ReadFile(filepath.Join(k.Root, "test/e2e/testdata/undo-shop.yaml"))
 	k.must(err)
 	for manifest := range strings.SplitSeq(string(manifests), "---\n") {
 		var o unstructured.Unstructured
 		k.must(yaml.Unmarshal([]byte(manifest), &o))
-		k.eventually("creating "+o.GetName(), settle, func(ctx context.Context) string { return errorText(api.Create(ctx, &o)) })
+		k.eventually("creating "+o.GetName(), settle, func(ctx context.Context) string { return errorText(s.api.Create(ctx, &o)) })
 	}
 	for i := range 300 {
-		k.must(api.Create(k.ctx, shopObject("v1/ConfigMap", fmt.Sprintf("settings-%03d", i))))
+		k.must(s.api.Create(k.ctx, shopObject("v1/ConfigMap", fmt.Sprintf("settings-%03d", i))))
 	}
-	s := shop{k, api}
 	s.has("Pods", "4")
 	s.has("phase of PersistentVolumeClaim data", "Bound")
 	s.has("phase of PersistentVolumeClaim cache", "Bound")
@@ -104,6 +121,15 @@ func shopObject(kind, name string) *unstructured.Unstructured {
 	return &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": filepath.Dir(kind), "kind": filepath.Base(kind), "metadata": map[string]any{"namespace": "shop", "name": name},
 	}}
+}
+
+// exists waits for an object, and returns it.
+func (s shop) exists(o *unstructured.Unstructured) *unstructured.Unstructured {
+	s.t.Helper()
+	s.eventually("waiting for "+o.GetName(), settle, func(ctx context.Context) string {
+		return errorText(s.api.Get(ctx, client.ObjectKeyFromObject(o), o))
+	})
+	return o
 }
 
 // remove deletes objects, and waits until they are gone.
@@ -125,8 +151,13 @@ func (s shop) contents() map[string]string {
 		"v1/Namespace", "v1/ConfigMap", "v1/Secret", "v1/ServiceAccount", "v1/Service", "v1/PersistentVolumeClaim",
 		"v1/PersistentVolume", "apps/v1/Deployment", "apps/v1/ReplicaSet", "example.com/v1/Widget",
 	} {
+		if filepath.Base(kind) == s.ignored {
+			continue
+		}
 		list := &unstructured.UnstructuredList{Object: shopObject(kind+"List", "").Object}
-		s.must(s.api.List(s.ctx, list, client.InNamespace("shop")))
+		if err := s.api.List(s.ctx, list, client.InNamespace("shop")); !meta.IsNoMatchError(err) { // an empty shop has no Widgets
+			s.must(err)
+		}
 		for _, o := range list.Items {
 			name := o.GetKind() + " " + o.GetName()
 			all[name] = fmt.Sprint(o.GetUID(), o.GetDeletionTimestamp(), o.Object["data"], o.Object["spec"])

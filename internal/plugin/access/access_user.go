@@ -28,7 +28,7 @@ const relayPatience = 20 * time.Second
 // RelayOptions customize the Pod through which a user reaches a cluster in another namespace.
 type RelayOptions struct{ Image string }
 
-// ReachAs is reach with the credentials of an EtcdUser. Without permissions in the cluster's namespace, or if the
+// ReachAs is Reach with the credentials of an EtcdUser. Without permissions in the cluster's namespace, or if the
 // options ask for it, it connects through a temporary Pod in the user's namespace.
 func ReachAs(ctx context.Context, p *cli.Plugin, user string, o RelayOptions) (*Connection, error) {
 	if err := p.Connect(); err != nil {

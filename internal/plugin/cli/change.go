@@ -18,10 +18,10 @@ import (
 // Change is a requested edit of an EtcdCluster and its completion check.
 type Change struct {
 	Cluster *v1alpha1.EtcdCluster
-	// Annotations and spec are merged into the EtcdCluster; nil removes a field.
+	// Annotations and Spec are merged into the EtcdCluster; nil removes a field.
 	Annotations map[string]any
 	Spec        map[string]any
-	// Manager is the field manager, if not the default, and then is called with the patched object, if set.
+	// Manager is the field manager, if not the default, and Then is called with the patched object, if set.
 	Manager string
 	Then    func(client.Object)
 	// Done reports whether the change is complete, and the message to print then.

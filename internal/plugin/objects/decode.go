@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"google.golang.org/protobuf/encoding/protowire"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -19,10 +20,12 @@ var protobufMagic, encryptedMagic = []byte("k8s\x00"), []byte("k8s:enc:")
 type object struct {
 	kind        string
 	uid         types.UID
-	owners      []types.UID
+	owners      []metav1.OwnerReference
 	terminating bool
 	// controlled means that a controller has created it.
 	controlled bool
+	// local means that the kube-apiserver itself serves an APIService.
+	local bool
 	// addresses are a Service's cluster IPs and node ports.
 	addresses []string
 	// volume is the PersistentVolume of a PVC.
@@ -54,9 +57,7 @@ func decode(name Name, value []byte) *object {
 	o := &object{
 		kind: kind + m.Kind, uid: m.UID, terminating: m.DeletionTimestamp != nil,
 		controlled: metav1.GetControllerOf(&m) != nil || m.Labels["endpoints.kubernetes.io/managed-by"] != "",
-	}
-	for _, owner := range m.OwnerReferences {
-		o.owners = append(o.owners, owner.UID)
+		owners:     m.OwnerReferences, local: m.Labels["kube-aggregator.kubernetes.io/automanaged"] != "",
 	}
 	switch name.Resource {
 	case services:
@@ -90,4 +91,30 @@ func addressesOf(s corev1.ServiceSpec) (all []string) {
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
+}
+
+// startsTerminating reports whether the beginning of a value has a deletionTimestamp.
+func startsTerminating(value []byte) bool {
+	const raw, metadata, deletionTimestamp = 2, 1, 9 // in runtime.Unknown, any object, and metav1.ObjectMeta
+	wrapped, isProtobuf := bytes.CutPrefix(value, protobufMagic)
+	if !isProtobuf {
+		return bytes.Contains(value, []byte(`"deletionTimestamp":"`))
+	}
+	return len(field(field(field(wrapped, raw), metadata), deletionTimestamp)) > 0
+}
+
+// field returns what a truncated protobuf message has of a nested one.
+func field(message []byte, wanted protowire.Number) []byte {
+	for {
+		if number, _, tag := protowire.ConsumeTag(message); number == wanted {
+			length, n := protowire.ConsumeVarint(message[tag:])
+			rest := message[tag+max(n, 0):]
+			return rest[:min(length, uint64(len(rest)))]
+		}
+		_, _, size := protowire.ConsumeField(message)
+		if size < 0 {
+			return nil
+		}
+		message = message[size:]
+	}
 }

@@ -12,14 +12,19 @@ import (
 	"github.com/quorate/quorate/internal/archive/query"
 )
 
-// Inventory has the objects that matter for bringing one back, as they were and as they are.
+// Inventory has the objects that matter for bringing some back, as they were and as they are.
 type Inventory struct {
-	prefix  string
-	wanted  Name
-	entries map[Name]*entry
+	prefix string
+	wanted []Name
+	// namespace is where the objects are. It is empty if they, or their dependents, can be in several.
+	namespace string
+	entries   map[Name]*entry
 	// byUID has the entries by their UID in the past, and addresses has the Services by their present addresses.
 	byUID     map[types.UID]*entry
 	addresses map[string]Name
+	// existing has the present UIDs, and unreadable has the names of the objects whose UIDs are unknown.
+	existing   map[types.UID]bool
+	unreadable map[string]bool
 	// hiddenServices is the number of present Services that cannot be read.
 	hiddenServices int
 }
@@ -31,30 +36,31 @@ type entry struct {
 	// value is the former value. It is kept only if the key is gone.
 	key, value []byte
 	unchanged  bool
-	verdict    Verdict
+	// root means that the user has named it.
+	root    bool
+	verdict Verdict
 }
 
 // NewInventory returns an empty inventory for the keys below a kube-apiserver's prefix.
-func NewInventory(prefix string, wanted Name) *Inventory {
-	return &Inventory{
-		prefix: prefix, wanted: wanted,
+func NewInventory(prefix string, wanted ...Name) *Inventory {
+	v := &Inventory{
+		prefix: prefix, wanted: slices.Clone(wanted), existing: map[types.UID]bool{}, unreadable: map[string]bool{},
 		entries: map[Name]*entry{}, byUID: map[types.UID]*entry{}, addresses: map[string]Name{},
 	}
+	if !slices.ContainsFunc(wanted, func(n Name) bool { return n.home() != wanted[0].home() }) {
+		v.namespace = wanted[0].home().Name
+	}
+	return v
 }
 
-// namespace is where the objects are. It is empty for a cluster-scoped owner, whose dependents can be anywhere.
-func (v *Inventory) namespace() string {
-	if v.wanted.Resource == namespaces {
-		return v.wanted.Name
-	}
-	return v.wanted.Namespace
-}
+// Wanted returns the names of the wanted objects. After Decide, they are spelled as in the keys.
+func (v *Inventory) Wanted() []Name { return v.wanted }
 
 // Add takes both states of a key, of which one can be nil. It ignores keys with a lease, which are Events.
 func (v *Inventory) Add(past, present *query.Key) {
 	k := cmp.Or(past, present)
 	name, valid := nameOf(v.prefix, k.Key)
-	elsewhere := name.Namespace != "" && v.namespace() != "" && name.Namespace != v.namespace()
+	elsewhere := name.Namespace != "" && v.namespace != "" && name.Namespace != v.namespace
 	if !valid || k.Lease != 0 || elsewhere && name.Resource != services {
 		return
 	}
@@ -63,6 +69,8 @@ func (v *Inventory) Add(past, present *query.Key) {
 	if past != nil {
 		if e.past = decode(name, past.Value); e.past.isReadable() {
 			v.byUID[e.past.uid] = e
+		} else {
+			v.unreadable[name.Name] = true
 		}
 	}
 	if present == nil {
@@ -70,6 +78,9 @@ func (v *Inventory) Add(past, present *query.Key) {
 		return
 	}
 	e.present, e.unchanged = decode(name, present.Value), past != nil && bytes.Equal(past.Value, present.Value)
+	if v.existing[e.present.uid] = true; !e.present.isReadable() {
+		v.unreadable[name.Name] = true
+	}
 	for _, address := range e.present.addresses {
 		v.addresses[address] = name
 	}
@@ -86,15 +97,15 @@ func (v *Inventory) now(name Name) *object {
 	return nil
 }
 
-// root returns the wanted object, if it can come back.
-func (v *Inventory) root() (*entry, error) {
-	name, err := v.wanted.choose(maps.Keys(v.entries))
+// root returns a wanted object, if it can come back.
+func (v *Inventory) root(wanted Name) (*entry, error) {
+	name, err := wanted.choose(maps.Keys(v.entries))
 	home := Name{Resource: namespaces, Name: name.Namespace}
 	switch e := v.entries[name]; {
 	case err != nil:
 		return nil, err
 	case e == nil || e.past == nil:
-		return nil, fmt.Errorf("%s did not exist in that state", v.wanted)
+		return nil, fmt.Errorf("%s did not exist in that state", wanted)
 	case e.present != nil && e.present.terminating:
 		return nil, unfinished(name)
 	case e.present != nil && !e.present.isReadable() && !e.unchanged:
@@ -102,18 +113,18 @@ func (v *Inventory) root() (*entry, error) {
 	case e.past.terminating:
 		return nil, fmt.Errorf("%s was already being deleted in that state. Search further back with --since, or name an "+
 			"earlier state with --revision or --time", name)
-	case home.Name != "" && v.now(home) == nil:
+	case home.Name != "" && v.now(home) == nil && !slices.Contains(v.wanted, home):
 		return nil, fmt.Errorf("the namespace is gone too. Bring it back first, with --object %s", home)
-	case home.Name != "" && v.now(home).terminating:
+	case v.now(home) != nil && v.now(home).terminating:
 		return nil, unfinished(home)
 	default:
 		return e, nil
 	}
 }
 
-// family returns an object and what Kubernetes deletes with it: its contents, its instances and their dependents.
-func (v *Inventory) family(root *entry) []*entry {
-	all, seen, dependents := []*entry{root}, map[*entry]bool{root: true}, map[types.UID][]*entry{}
+// family returns the roots and what Kubernetes deletes with them: their contents, instances and dependents.
+func (v *Inventory) family() (all []*entry) {
+	seen, dependents := map[*entry]bool{}, map[types.UID][]*entry{}
 	include := func(e *entry) {
 		if !seen[e] {
 			all, seen[e] = append(all, e), true
@@ -124,9 +135,9 @@ func (v *Inventory) family(root *entry) []*entry {
 			continue
 		}
 		for _, owner := range e.past.owners {
-			dependents[owner] = append(dependents[owner], e)
+			dependents[owner.UID] = append(dependents[owner.UID], e)
 		}
-		if root.name == (Name{Resource: namespaces, Name: e.name.Namespace}) || root == v.definitionOf(e) {
+		if e.root || v.entries[e.name.home()].isRoot() || v.definitionOf(e).isRoot() {
 			include(e)
 		}
 	}
@@ -139,6 +150,6 @@ func (v *Inventory) family(root *entry) []*entry {
 	return all
 }
 
-func (v *Inventory) definitionOf(e *entry) *entry {
-	return v.entries[Name{Resource: definitions, Name: e.name.Resource}]
-}
+func (v *Inventory) definitionOf(e *entry) *entry { return v.entries[e.name.definition()] }
+
+func (e *entry) isRoot() bool { return e != nil && e.root }

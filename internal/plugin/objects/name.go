@@ -21,7 +21,11 @@ const (
 	pvcs        = "persistentvolumeclaims"
 	volumes     = "persistentvolumes"
 	definitions = "customresourcedefinitions.apiextensions.k8s.io"
+	apiServices = "apiservices.apiregistration.k8s.io"
 )
+
+// finalized are the resources that are marked for deletion before they are deleted.
+var finalized = []string{namespaces, pvcs, volumes, pods, definitions}
 
 // Name identifies an object.
 type Name struct {
@@ -80,6 +84,29 @@ func nameOf(prefix string, key []byte) (name Name, valid bool) {
 }
 
 func (n Name) path() string { return strings.TrimPrefix(n.Namespace+"/"+n.Name, "/") }
+
+// home is the namespace that an object is in, or that it is. For other cluster-scoped objects, its name is empty.
+func (n Name) home() Name {
+	if n.Resource == namespaces {
+		return n
+	}
+	return Name{Resource: namespaces, Name: n.Namespace}
+}
+
+// definition is the CustomResourceDefinition that the object has if it is a custom resource.
+func (n Name) definition() Name { return Name{Resource: definitions, Name: n.Resource} }
+
+// group is the API group that a CustomResourceDefinition or an APIService is named after.
+func (n Name) group() string {
+	_, group, _ := strings.Cut(n.Name, ".")
+	return group
+}
+
+// IsDefinition reports whether it names a CustomResourceDefinition.
+func (n Name) IsDefinition() bool { return n.Resource == definitions }
+
+// IsContainer reports whether deleting the object deletes others that it does not own.
+func (n Name) IsContainer() bool { return n.Resource == namespaces || n.IsDefinition() }
 
 // String is what ParseName reads.
 func (n Name) String() string { return n.Resource + "/" + n.path() }

@@ -22,7 +22,7 @@ func stored(uid, metadata, spec string) string {
 func plain(uid string) string { return stored(uid, "", "") }
 
 func owned(uid, owner string) string {
-	return stored(uid, `,"ownerReferences":[{"controller":true,"uid":"`+owner+`"}]`, "")
+	return stored(uid, `,"ownerReferences":[{"apiVersion":"z.example/v1","name":"`+owner+`","controller":true,"uid":"`+owner+`"}]`, "")
 }
 
 func TestInventory_Decide(t *testing.T) {
@@ -32,7 +32,7 @@ func TestInventory_Decide(t *testing.T) {
 	for name, c := range map[string]struct {
 		object  string
 		keys    keys
-		created string
+		created string // with | for a pause
 		says    string
 	}{
 		"owners come first, and the namespace last": {"ns/shop", keys{
@@ -40,6 +40,20 @@ func TestInventory_Decide(t *testing.T) {
 			"configmaps/shop/own": {owned("c", "n")}, "pods/shop/pod": {owned("p", "d")}, "configmaps/shop2/other": {plain("o")},
 			"clusterroles/shop": {plain("r")}, "configmaps/shop/dying": {stored("x", terminating, "")},
 		}, "app web shop own", ""},
+		"an owner that has an owner is seen before its dependents": {"app/a", keys{
+			"z.example/apps/a": {plain("a")}, "roles/shop/b": {owned("b", "a")}, "configmaps/shop/c": {owned("c", "b")},
+			"configmaps/shop/c2": {owned("c2", "b")}, "configmaps/shop/d": {owned("d", "c")},
+		}, "a b | c c2 | d", "restart kube-controller-manager"},
+		"the owner was deleted earlier": {"rs/shop/web-1", keys{
+			"namespaces/shop": both(plain("n")), "replicasets/shop/web-1": {owned("r", "d")},
+		}, "", "its owner instead"},
+		"the owner may be encrypted": {"rs/shop/web-1", keys{
+			"namespaces/shop": both(plain("n")), "replicasets/shop/web-1": {owned("r", "d")}, "deployments/shop/d": both(encrypted),
+		}, "web-1", ""},
+		"the owner may be in another API server": {"rs/shop/web-1", keys{
+			"namespaces/shop": both(plain("n")), "replicasets/shop/web-1": {owned("r", "d")},
+			"apiregistration.k8s.io/apiservices/v1.z.example": both(plain("s")),
+		}, "web-1", ""},
 		"a token follows its ServiceAccount": {"ns/shop", keys{
 			"namespaces/shop": {plain("n")}, "secrets/shop/token": {encrypted}, "serviceaccounts/shop/sa": {plain("s")},
 		}, "sa token shop", "secrets are encrypted"},
@@ -60,11 +74,11 @@ func TestInventory_Decide(t *testing.T) {
 		}, "data", "another PVC"},
 		"a CRD brings its objects": {"crd/apps.z.example", keys{
 			"apiextensions.k8s.io/customresourcedefinitions/apps.z.example": {plain("c")}, "z.example/apps/shop/app": {plain("a")},
-		}, "apps.z.example app", ""},
+		}, "apps.z.example | app", "restart kube-controller-manager"},
 		"an object needs its CRD": {"app/shop/app", keys{
 			"namespaces/shop": both(plain("n")),
 			"apiextensions.k8s.io/customresourcedefinitions/apps.z.example": {plain("c")}, "z.example/apps/shop/app": {plain("a")},
-		}, "", ""},
+		}, "", "--object customresourcedefinitions"},
 		"the garbage collector has not finished": {"deployment.apps/shop/web", keys{
 			"namespaces/shop": both(plain("n")), "deployments/shop/web": {plain("d")}, "replicasets/shop/web-1": both(owned("r", "d")),
 		}, "", "has not finished"},
@@ -90,6 +104,9 @@ func TestInventory_Decide(t *testing.T) {
 		decisions, err := v.Decide()
 		var created []string
 		for _, d := range decisions {
+			if d.Pause > 0 {
+				created = append(created, "|")
+			}
 			if d.Verdict == Create {
 				created = append(created, d.Name.Name)
 			}

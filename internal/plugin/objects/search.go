@@ -70,7 +70,7 @@ func (s *Search) Began() (int64, error) {
 		return 0, err
 	case l.marked > 0:
 		return 0, unfinished(name)
-	case len(l.doubts) > 0 && slices.Contains([]string{namespaces, pvcs, volumes, pods, definitions}, name.Resource):
+	case len(l.doubts) > 0 && slices.Contains(finalized, name.Resource):
 		return 0, fmt.Errorf("%s is encrypted, so it is unknown which of its last updates began the deletion: revisions "+
 			"%v. Name a state before that with --revision or --time", name, l.doubts)
 	default:

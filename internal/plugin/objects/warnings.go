@@ -25,6 +25,9 @@ func (v *Inventory) Warnings(decisions []Decision) (all []string) {
 				v.volumeProblem(e.past)))
 		}
 	}
+	if slices.ContainsFunc(decisions, v.risksCollection) {
+		all = append(all, collectorWarning)
+	}
 	if len(unreadable) > 0 {
 		all = append(all, strings.Join(slices.Sorted(maps.Keys(unreadable)), ", ")+" are encrypted, and come back "+
 			"unchecked. The kube-apiserver must still have their encryption key, or it fails to list that type.")

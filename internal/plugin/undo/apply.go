@@ -76,7 +76,7 @@ func (c *Cluster) Apply(ctx context.Context, p *Plan) (Result, error) {
 	}
 	a := &applier{Cluster: c, total: p.Writes(), maxKeys: batchKeys, maxBytes: batchBytes}
 	group, ctx := errgroup.WithContext(ctx)
-	if group.SetLimit(inFlight); p.Object != nil {
+	if group.SetLimit(inFlight); p.Objects != nil {
 		group.SetLimit(1) // the order matters to controllers
 	}
 	var batch []step
@@ -90,8 +90,11 @@ func (c *Cluster) Apply(ctx context.Context, p *Plan) (Result, error) {
 		if !s.Action.writes() {
 			return nil
 		}
-		if len(batch) > 0 && !a.fits(len(batch)+1, size+sizeOf(s)) {
+		if len(batch) > 0 && (s.Pause > 0 || !a.fits(len(batch)+1, size+sizeOf(s))) {
 			send()
+		}
+		if s.Pause > 0 {
+			group.Go(func() error { return sleep(ctx, s.Pause) })
 		}
 		s.Old = nil
 		batch, size = append(batch, s), size+sizeOf(s)
@@ -198,7 +201,7 @@ func (s step) isDone(now *mvccpb.KeyValue) bool {
 	if s.Action == Delete {
 		return now == nil
 	}
-	return now != nil && now.GetLease() == s.Lease && bytes.Equal(now.GetValue(), s.Value)
+	return now != nil && (s.Replaceable || now.GetLease() == s.Lease && bytes.Equal(now.GetValue(), s.Value))
 }
 
 func (a *applier) recordRevision(revision int64) {

@@ -32,6 +32,8 @@ type Plan struct {
 	Kubernetes bool
 	// Leased is the number of writes to keys that have or get a lease.
 	Leased int64
+	// Wider also brings back what was deleted shortly before a namespace or a CustomResourceDefinition. It may be nil.
+	Wider *Suggestion
 
 	// steps are the writes, and with ShowAll the skipped keys too. shown of them are in the preview.
 	steps *spool
@@ -73,7 +75,7 @@ func (c *Cluster) Plan(ctx context.Context, r Request) (*Plan, error) {
 		return nil, err
 	}
 	fill := c.planReset
-	if r.Object != nil {
+	if r.Objects != nil {
 		fill = c.planObject
 	} else if r.Revert != nil {
 		fill = c.planRevert
@@ -145,7 +147,7 @@ func (p *Plan) noteWrite(s step) {
 	if s.hasLease() {
 		p.Leased++
 	}
-	if p.Object != nil {
+	if p.Objects != nil {
 		return
 	}
 	p.Kubernetes = p.Kubernetes || bytes.HasPrefix(s.Key, []byte(objects.DefaultPrefix))

@@ -18,7 +18,7 @@ import (
 // Print writes the preview: the keys with their differences, the totals, and warnings.
 func (p *Plan) Print(ctx context.Context, out io.Writer) error {
 	fmt.Fprintf(out, "%s\n\n", p.title())
-	if p.Object != nil {
+	if p.Objects != nil {
 		p.printObjects(out)
 	} else {
 		p.printLaterWrites(out)
@@ -86,8 +86,8 @@ func (p *Plan) title() string {
 		from = "the archive"
 	}
 	switch {
-	case p.Object != nil:
-		return fmt.Sprintf("Bring back %s as of %s, from %s:", Quote([]byte(p.Object.String())), when, from)
+	case p.Objects != nil:
+		return fmt.Sprintf("Bring back %s as of %s, from %s:", p.objectNames(), when, from)
 	case p.OnlyDeletions:
 		return fmt.Sprintf("Revert the deletions of %s in %s, from %s:", p.Revert.phrase(), Quote(p.Keys.Prefix), from)
 	case p.Revert != nil:
@@ -187,7 +187,7 @@ func (p *Plan) printTotals(out io.Writer) {
 
 // FoundNoKeys reports whether a reset's prefix is empty in both states, as after a typo.
 func (p *Plan) FoundNoKeys() bool {
-	return p.Revert == nil && p.Object == nil && p.Counts == [actions]int64{}
+	return p.Revert == nil && p.Objects == nil && p.Counts == [actions]int64{}
 }
 
 // FoundNoDifference reports whether a reset has neither a key to write nor one to skip.

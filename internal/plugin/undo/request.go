@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/quorate/quorate/internal/archive/query"
 	"github.com/quorate/quorate/internal/plugin/objects"
@@ -18,9 +19,9 @@ type Request struct {
 	// Revert takes back only the writes of these revisions, or with OnlyDeletions only their deletions.
 	Revert        Revisions
 	OnlyDeletions bool
-	// Object brings back a deleted Kubernetes object. Its deletion is searched from Since on, unless To has the state.
-	Object *objects.Name
-	Since  Target
+	// Objects brings back deleted Kubernetes objects. The deletion is searched from Since on, unless To has the state.
+	Objects []objects.Name
+	Since   Target
 	// Leases is empty for the default.
 	Leases LeasePolicy
 	// Into replaces the prefix of the keys that are written, unless it is nil.
@@ -60,15 +61,16 @@ func (r Request) validateMode() error {
 		message string
 	}{
 		{r.To.Revision > 0 && !r.To.Time.IsZero(), "specify either --time or --revision"},
-		{r.Revert == nil && r.Object == nil && !r.To.isSet(), "name the mistake with --revert, or the state to go back to " +
+		{r.Revert == nil && r.Objects == nil && !r.To.isSet(), "name the mistake with --revert, or the state to go back to " +
 			"with either --time or --revision. kubectl quorate history shows them"},
-		{r.Revert != nil && (resetOnly || r.To != Target{} || r.Object != nil),
+		{r.Revert != nil && (resetOnly || r.To != Target{} || r.Objects != nil),
 			"--revert excludes --time, --revision, --lineage, --object, --into, --delete-new and --unchanged-since"},
 		{r.Revert == nil && r.OnlyDeletions, "--only-deletions needs --revert"},
-		{r.Object == nil && r.Since.isSet(), "--since needs --object"},
-		{r.Object != nil && (resetOnly || r.Keys.Exact || r.Leases != ""),
+		{len(r.Objects) > 1 && !r.To.isSet(), "several objects need one state: add --revision or --time"},
+		{r.Objects == nil && r.Since.isSet(), "--since needs --object"},
+		{r.Objects != nil && (resetOnly || r.Keys.Exact || r.Leases != ""),
 			"--object excludes --exact, --leased-keys, --into, --delete-new and --unchanged-since"},
-		{r.Object != nil && !bytes.HasSuffix(r.Keys.Prefix, []byte("/")),
+		{r.Objects != nil && !bytes.HasSuffix(r.Keys.Prefix, []byte("/")),
 			"--object needs the kube-apiserver's --etcd-prefix with a final slash, such as " + objects.DefaultPrefix},
 	} {
 		if rule.broken {
@@ -140,6 +142,9 @@ type step struct {
 	Guard int64
 	// Changed is the revision of the last write or deletion, if the preview names it.
 	Changed int64
+	// Pause and Replaceable are those of an objects.Decision.
+	Pause       time.Duration
+	Replaceable bool
 	// Shown steps are in the preview. Only they have the value that they replace.
 	Shown    bool
 	Old      []byte

@@ -1,28 +1,12 @@
 package undo
 
 import (
-	"bytes"
-	"cmp"
 	"fmt"
 	"slices"
-	"time"
-
-	"k8s.io/utils/lru"
+	"strings"
 
 	"github.com/quorate/quorate/internal/archive/query"
 	"github.com/quorate/quorate/internal/plugin/objects"
-)
-
-const (
-	// A run ends after a pause, or after this many other changes of the prefix or revisions of the cluster.
-	runPause, runChanges, runRevisions = time.Minute, 20, 1000
-	// standsOut is how many times larger than any other a deletion must be.
-	standsOut = 3
-	// routineRuns is the number of runs from which their kind of change counts as the application's routine.
-	routineRuns = 4
-	// untimedOverwrites is how many overwrites in a row count as one accident, even if their times are unknown.
-	untimedOverwrites = 5
-	rememberedKeys    = 50_000
 )
 
 // Suggestion is an undo for what looks like an accident.
@@ -32,221 +16,104 @@ type Suggestion struct {
 	Request
 }
 
-// Suggestions returns the undos to offer once all entries are added, and else a hint. When in doubt, it offers none.
-func (t *Table) Suggestions() (all []Suggestion, hint string) {
+// Suggestions returns the undos to offer once all entries are added, and a note to print before them. If it is unclear
+// where an accident begins or ends, there is one for each reading.
+func (t *Table) Suggestions() (all []Suggestion, note string) {
 	h, s := t.History, &t.suspects
-	switch {
+	switch r := s.accident(); {
 	case !t.changed:
 		return nil, ""
 	case s.kubernetes.Prefix != "":
-		for _, d := range s.kubernetes.Suspects() {
-			r := Request{Keys: query.Range{Prefix: []byte(s.kubernetes.Prefix)}, Object: &d.Name}
-			if r.To.Lineage = h.since.Lineage; h.since.isSet() {
-				r.Since.Revision = h.First
+		for _, suspect := range s.kubernetes.Suspects() {
+			lead := "To bring back "
+			if suspect.Partial {
+				lead = "Or, if the rest was intended, only "
 			}
-			all = append(all, Suggestion{Request: r, Title: fmt.Sprintf("To bring back %s, deleted at revision %d:",
-				Quote([]byte(d.Name.String())), d.Revision)})
+			all = append(all, h.suggestObjects(s.kubernetes.Prefix, lead, suspect))
 		}
-		return all, "To bring back a deleted Kubernetes object, use kubectl quorate undo with --object."
+		if len(all) == 0 {
+			note = "To bring back a deleted Kubernetes object, use kubectl quorate undo with --object."
+		}
+		return all, note
 	case h.since.Lineage != "" && !h.Log.Own:
 		return nil, "To go back to a state of this history, use kubectl quorate undo with --revision and --lineage."
-	}
-	if r := s.accident(); r != nil {
-		all = []Suggestion{{Title: s.title(r), Request: Request{
-			Keys: h.Keys, Revert: r.revisions, OnlyDeletions: r.widestGap > 0,
-		}}}
-	}
-	return all, "No change stands out. To take back a revision or a range, use kubectl quorate undo with --revert."
-}
-
-// run is a series of deletions, or of overwrites, that look like the work of one command or script.
-type run struct {
-	deletes       bool
-	revisions     Revisions
-	keys, changes int
-	// directory is what its keys have in common, up to a slash.
-	directory []byte
-	// position and at are those of its last change, which had several keys if bulk is set.
-	position int
-	at       time.Time
-	bulk     bool
-	// widestGap is the largest number of other changes between two of its own.
-	widestGap int
-	// created is the last revision that created one of its keys.
-	created int64
-}
-
-// lastWrite is what is remembered of a key.
-type lastWrite struct {
-	created, written int64
-	leased           bool
-}
-
-// suspects groups the changes of a history into runs.
-type suspects struct {
-	kubernetes objects.Deletions
-	writes     *lru.Cache
-	// position counts the changes, except for those of keys with a lease.
-	position int
-	// open are the runs of deletions that may continue, and largest are the two with the most keys.
-	open, largest []*run
-	// last has the last change, if that deleted or overwrote keys, and lastDeletion has the last deletion.
-	last, lastDeletion                   *run
-	deletedKeys, deletions, overwritings int
-}
-
-func (s *suspects) add(c query.Change) {
-	for _, e := range c.Events {
-		s.kubernetes.Add(c.Revision, e.Key, e.Value, e.Action == query.Deleted)
-	}
-	before := s.remember(c)
-	if before.leased { // a released lock or an expired lease is no accident
-		return
-	}
-	s.position++
-	switch {
-	case c.Deleted > 0:
-		s.last = s.addDeletion(c, before)
-	case c.Updated == 0:
-		s.last = nil
-	case s.last != nil && !s.last.deletes && s.last.isRecent(c) && before.written < s.last.revisions.first():
-		s.last.add(c, s.position, true)
-	default:
-		s.overwritings++
-		s.last = &run{}
-		s.last.add(c, s.position, false)
-	}
-}
-
-// remember returns the newest earlier writes to the keys of a change, and whether all of the keys have a lease.
-func (s *suspects) remember(c query.Change) lastWrite {
-	if s.writes == nil {
-		s.writes = lru.New(rememberedKeys)
-	}
-	all := lastWrite{leased: true}
-	for _, e := range c.Events {
-		known, _ := s.writes.Get(idOf(e.Key))
-		w, _ := known.(lastWrite)
-		all.created, all.written = max(all.created, w.created), max(all.written, w.written)
-		if w.written = c.Revision; e.Action != query.Deleted {
-			w.leased = e.Lease != 0
-		}
-		if e.Action == query.Created {
-			w.created = c.Revision
-		}
-		all.leased = all.leased && w.leased
-		s.writes.Add(idOf(e.Key), w)
-	}
-	return all
-}
-
-func (s *suspects) addDeletion(c query.Change, before lastWrite) *run {
-	s.open = slices.DeleteFunc(s.open, func(r *run) bool { return s.position-r.position > runChanges || !r.isRecent(c) })
-	// Deleting what was created during the run is how a queue works.
-	i := slices.IndexFunc(s.open, func(r *run) bool {
-		return before.created < r.revisions.first() && r.continuesWith(c, s.position)
-	})
-	if i < 0 {
-		i, s.open = len(s.open), append(s.open, &run{deletes: true})
-		s.deletions++
-	}
-	r := s.open[i]
-	r.add(c, s.position, r == s.lastDeletion)
-	if r.created = max(r.created, before.created); r.changes == 2 {
-		r = s.resume(r)
-	}
-	s.lastDeletion, s.deletedKeys = r, s.deletedKeys+c.Deleted
-	if !slices.Contains(s.largest, r) {
-		s.largest = append(s.largest, r)
-	}
-	slices.SortStableFunc(s.largest, func(a, b *run) int { return b.keys - a.keys })
-	s.largest = s.largest[:min(len(s.largest), 2)]
-	return r
-}
-
-// resume joins a new run to an earlier one in the same directory: it is one loop, which a burst of writes interrupted.
-func (s *suspects) resume(r *run) *run {
-	i := slices.IndexFunc(s.open, func(earlier *run) bool {
-		return earlier != r && earlier.bulk == r.bulk && bytes.HasPrefix(r.directory, earlier.directory) &&
-			r.created < earlier.revisions.first()
-	})
-	if i < 0 {
-		return r
-	}
-	earlier, isNew := s.open[i], func(other *run) bool { return other == r }
-	earlier.revisions = append(earlier.revisions, r.revisions...).merged()
-	earlier.keys, earlier.changes = earlier.keys+r.keys, earlier.changes+r.changes
-	earlier.position, earlier.at, earlier.widestGap = r.position, r.at, max(earlier.widestGap, r.widestGap)
-	s.open, s.largest = slices.DeleteFunc(s.open, isNew), slices.DeleteFunc(s.largest, isNew)
-	s.deletions--
-	return earlier
-}
-
-func (r *run) isRecent(c query.Change) bool {
-	if r.at.IsZero() || c.Time.IsZero() {
-		return c.Revision-r.revisions.last() <= runRevisions
-	}
-	return c.Time.Sub(r.at) <= runPause
-}
-
-// continuesWith reports whether a deletion belongs to the run. After other writes, it must keep the run's pace.
-func (r *run) continuesWith(c query.Change, position int) bool {
-	gap := position - r.position - 1
-	alike, nearby := r.bulk == (c.Deleted > 1), bytes.HasPrefix(c.Events[0].Key, r.directory)
-	if gap == 0 {
-		return alike || nearby
-	}
-	return alike && nearby && (r.changes < standsOut || gap <= standsOut*r.widestGap+2)
-}
-
-// add includes a change. With extend, the revisions since the previous one are included too.
-func (r *run) add(c query.Change, position int, extend bool) {
-	if r.changes++; r.changes == 1 {
-		r.directory = c.Events[0].Key
-	} else {
-		r.widestGap = max(r.widestGap, position-r.position-1)
-	}
-	for _, e := range c.Events {
-		for len(r.directory) > 0 && (r.directory[len(r.directory)-1] != '/' || !bytes.HasPrefix(e.Key, r.directory)) {
-			r.directory = r.directory[:len(r.directory)-1]
-		}
-	}
-	if !extend {
-		r.revisions = append(r.revisions, query.Span{First: c.Revision})
-	}
-	r.revisions[len(r.revisions)-1].Last = c.Revision
-	r.keys += cmp.Or(c.Deleted, c.Updated)
-	r.position, r.at, r.bulk = position, c.Time, c.Deleted > 1
-}
-
-// accident returns a deletion that is much larger than all others, or else the last run if such changes are rare.
-func (s *suspects) accident() *run {
-	usual := 1
-	if len(s.largest) > 1 {
-		usual = s.largest[1].keys
-	}
-	switch r := s.last; {
-	case len(s.largest) > 0 && s.largest[0].keys >= standsOut*usual:
-		return s.largest[0]
 	case r == nil:
-		return nil
-	case r.deletes && s.deletions < routineRuns && r.keys == s.largest[0].keys:
-		return r
-	case !r.deletes && s.overwritings < routineRuns && (len(s.largest) == 0 || r.keys >= s.largest[0].keys) &&
-		(r.changes == 1 || r.changes >= untimedOverwrites || !r.at.IsZero()):
-		return r
+		return nil, "No change stands out. To take back a revision or a range, use kubectl quorate undo with --revert."
 	default:
-		return nil
+		return s.suggestReverts(h.Keys, r)
 	}
 }
 
-func (s *suspects) title(r *run) string {
-	if !r.deletes {
-		return fmt.Sprintf("To revert the last change, which overwrote %s in %s:", count(r.keys, "key"), r.revisions.phrase())
+func (h *History) suggestObjects(prefix, lead string, s objects.Suspect) Suggestion {
+	r := Request{
+		Keys: query.Range{Prefix: []byte(prefix)}, Objects: s.Objects,
+		To: Target{Revision: s.Revision, Lineage: h.since.Lineage},
 	}
-	title := fmt.Sprintf("To revert the deletion of %s in %s", count(r.keys, "key"), r.revisions.phrase())
-	if others := s.deletedKeys - r.keys; others > 0 {
-		title += fmt.Sprintf(", but not of %s", count(others, "other key"))
+	if h.since.isSet() && s.Revision == 0 {
+		r.Since.Revision = h.First
 	}
-	return title + ":"
+	title := strings.Join(slices.Concat([]string{lead + s.What + "."}, s.Caveats), " ")
+	return Suggestion{Request: r, Title: Escape([]byte(strings.TrimSuffix(title, "."))) + ":"}
+}
+
+func (s *suspects) suggestReverts(keys query.Range, r *run) (all []Suggestion, note string) {
+	readings := s.readings(r)
+	if len(readings) == 0 {
+		return nil, fmt.Sprintf("Revisions %d to %d stand out, but the history is too long to tell what belongs to them. "+
+			"Shorten it with --since and --until, or use kubectl quorate undo with --revert.",
+			r.revisions.first(), r.revisions.last())
+	}
+	if len(readings) > 1 {
+		note = "etcd does not record who wrote what, so it is unclear which writes belong to the accident. Choose one:"
+	}
+	for _, reading := range readings {
+		all = append(all, s.suggestRevert(keys, reading))
+	}
+	return all, note
+}
+
+// suggestRevert takes back the changes at some positions of the log.
+func (s *suspects) suggestRevert(keys query.Range, reading []int) Suggestion {
+	var sum tally
+	for _, i := range reading {
+		sum.add(s.log[i].tally)
+	}
+	r := Request{Keys: keys}
+	for n, i := range reading {
+		between := s.log[min(reading[max(0, n-1)]+1, i):i]
+		// --only-deletions keeps the command short, where a list would have to leave out each put.
+		bridged := sum.puts() == 0 && !slices.ContainsFunc(between, func(c logged) bool { return c.deleted > 0 })
+		if n == 0 || len(between) > 0 && !bridged {
+			r.Revert = append(r.Revert, query.Span{First: s.log[i].revision})
+		}
+		r.Revert[len(r.Revert)-1].Last = s.log[i].revision
+		r.OnlyDeletions = r.OnlyDeletions || len(between) > 0 && bridged
+	}
+	title := fmt.Sprintf("To revert %s in %s", sum, Revisions{{First: r.Revert.first(), Last: r.Revert.last()}}.phrase())
+	if kept := reading[len(reading)-1] - reading[0] + 1 - len(reading); kept > 0 {
+		title += fmt.Sprintf(", but not %s in between", count(kept, "other change"))
+	}
+	if sum.created > 0 {
+		title += ". This deletes the keys that are new"
+	}
+	return Suggestion{Title: title + ":", Request: r}
+}
+
+// tally counts writes.
+type tally struct{ deleted, updated, created int }
+
+func (t tally) puts() int { return t.updated + t.created }
+
+func (t *tally) add(more tally) {
+	*t = tally{t.deleted + more.deleted, t.updated + more.updated, t.created + more.created}
+}
+
+func (t tally) String() string {
+	var parts []string
+	for i, n := range []int{t.deleted, t.updated, t.created} {
+		if n > 0 {
+			parts = append(parts, fmt.Sprintf("the %s of %s", []string{"deletion", "update", "creation"}[i], count(n, "key")))
+		}
+	}
+	return strings.Replace(strings.Join(parts, " and "), " and ", ", ", max(0, len(parts)-2))
 }

@@ -119,6 +119,11 @@ func (c *ControlPlane) Config() *rest.Config {
 	}
 }
 
+// Kubeconfig writes Config to a file, and returns its path.
+func (c *ControlPlane) Kubeconfig() (string, error) {
+	return c.access.writeKubeconfig("admin", c.place.url(), c.access.admin)
+}
+
 // run starts a process that Stop ends. Its output goes to a log, but for its standard output when that is given.
 func (c *ControlPlane) run(name string, stdout *os.File, argv []string) (*process, error) {
 	p, err := startProcess(name, filepath.Join(c.dir, name+".log"), c.place.kube.Root, stdout, argv)
@@ -200,6 +205,16 @@ func (c *ControlPlane) startManager() error {
 	)
 	c.manager, err = c.run("kube-controller-manager", nil, argv)
 	return err
+}
+
+// RestartManager stops kube-controller-manager, and starts it again.
+func (c *ControlPlane) RestartManager(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, stopTimeout)
+	defer cancel()
+	if err := c.manager.stop(ctx); err != nil {
+		return err
+	}
+	return c.startManager()
 }
 
 // RestartAPIServer stops the API server, lets it read the datastore's certificates anew, and waits until it is ready.

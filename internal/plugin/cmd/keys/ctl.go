@@ -141,7 +141,8 @@ func run(ctx context.Context, p *cli.Plugin, a *access.Connection, command []str
 	run := exec.CommandContext(ctx, command[0], command[1:]...) //nolint:gosec // the user's command
 	run.WaitDelay, run.Cancel = killDelay, func() error {
 		time.AfterFunc(terminateDelay, func() { _ = run.Process.Signal(syscall.SIGTERM) }) // it may have exited
-		return os.ErrProcessDone                                                           // keeps the command's own exit code
+		// This error keeps the command's own exit code.
+		return os.ErrProcessDone
 	}
 	run.Stdin, run.Stdout, run.Stderr = p.In, cli.File(p.Out), cli.File(p.Err)
 	run.Env = append(os.Environ(), a.Variables()...)

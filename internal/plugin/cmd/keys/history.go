@@ -93,11 +93,15 @@ func showHistory(ctx context.Context, p *cli.Plugin, o historyOptions) error {
 }
 
 func suggestUndo(p *cli.Plugin, o keyspace.Options, table *undo.Table) {
-	suggestions, hint := table.Suggestions()
+	suggestions, note := table.Suggestions()
+	if note != "" {
+		fmt.Fprintln(p.Err, note)
+	}
 	for _, s := range suggestions {
-		fmt.Fprintf(p.Err, "%s\n  %s\n", s.Title, requestLine(p, o, s.Request))
+		printSuggestion(p, o, s)
 	}
-	if len(suggestions) == 0 && hint != "" {
-		fmt.Fprintln(p.Err, hint)
-	}
+}
+
+func printSuggestion(p *cli.Plugin, o keyspace.Options, s undo.Suggestion) {
+	fmt.Fprintf(p.Err, "%s\n  %s\n", s.Title, requestLine(p, o, s.Request))
 }

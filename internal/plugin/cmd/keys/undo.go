@@ -1,7 +1,6 @@
 package keys
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -69,12 +68,10 @@ func (o *undoOptions) addModeFlags(flags *pflag.FlagSet) {
 		return err
 	})
 	flags.BoolVar(&o.request.OnlyDeletions, "only-deletions", false, "with --revert, keep the puts of those revisions")
-	flags.Func("object", "deleted Kubernetes `object`: TYPE/NAME or TYPE/NAMESPACE/NAME", func(text string) error {
-		if o.request.Object != nil {
-			return errors.New("one command brings back one object")
-		}
+	const object = "deleted Kubernetes `object`: TYPE/NAME or TYPE/NAMESPACE/NAME; repeatable"
+	flags.Func("object", object, func(text string) error {
 		name, err := objects.ParseName(text)
-		o.request.Object = &name
+		o.request.Objects = append(o.request.Objects, name)
 		return err
 	})
 	flags.StringVar(&o.since, "since", "", "with --object, revision or time from which to search for the deletion")
@@ -128,13 +125,10 @@ func runUndo(ctx context.Context, p *cli.Plugin, o undoOptions) error {
 			return err
 		}
 		defer plan.Close()
-		if o.output == "json" {
-			for _, warning := range plan.Warnings() {
-				fmt.Fprintln(p.Err, "WARNING:", warning)
-			}
-			return plan.PrintJSON(ctx, p.Out)
+		if err := printPreview(ctx, p, o, plan); err != nil || o.output == "json" {
+			return err
 		}
-		switch err := cmp.Or(plan.Print(ctx, p.Out), plan.CheckQuota()); {
+		switch err := plan.CheckQuota(); {
 		case err != nil:
 			return err
 		case plan.Writes() == 0:
@@ -146,6 +140,19 @@ func runUndo(ctx context.Context, p *cli.Plugin, o undoOptions) error {
 			return applyUndo(ctx, p, o, s, plan)
 		}
 	})
+}
+
+func printPreview(ctx context.Context, p *cli.Plugin, o undoOptions, plan *undo.Plan) error {
+	if plan.Wider != nil {
+		defer printSuggestion(p, o.Options, *plan.Wider)
+	}
+	if o.output != "json" {
+		return plan.Print(ctx, p.Out)
+	}
+	for _, warning := range plan.Warnings() {
+		fmt.Fprintln(p.Err, "WARNING:", warning)
+	}
+	return plan.PrintJSON(ctx, p.Out)
 }
 
 func explainEmptyPlan(p *cli.Plugin, o undoOptions, plan *undo.Plan) error {
@@ -168,8 +175,11 @@ func applyUndo(ctx context.Context, p *cli.Plugin, o undoOptions, s *keyspace.Se
 	result, err := s.Apply(ctx, plan)
 	s.Bar.Clear()
 	result.Print(p.Out)
-	if result.Revisions != nil && plan.Object == nil { // an object is deleted through Kubernetes
+	if result.Revisions != nil && plan.Objects == nil { // an object is deleted through Kubernetes
 		fmt.Fprintf(p.Out, "To undo this undo:\n  %s\n", requestLine(p, o.Options, plan.Reverse(result)))
+	}
+	if err == nil && plan.Objects != nil {
+		err = s.CheckObjects(ctx, plan, p.Out)
 	}
 	switch {
 	case err != nil:
@@ -187,7 +197,7 @@ func repeatLine(p *cli.Plugin, o keyspace.Options, plan *undo.Plan) string {
 	r := plan.Request
 	if r.Revert == nil {
 		r.To, r.Since = undo.Target{Revision: plan.Past.Revision, Lineage: plan.Past.Lineage}, undo.Target{}
-		if r.Object == nil {
+		if r.Objects == nil {
 			r.UnchangedSince = plan.Present
 		}
 	}
@@ -206,7 +216,9 @@ func requestLine(p *cli.Plugin, o keyspace.Options, r undo.Request) string {
 	}
 	add(r.Revert != nil, "--revert", r.Revert)
 	add(r.OnlyDeletions, "--only-deletions")
-	add(r.Object != nil, "--object", r.Object)
+	for _, object := range r.Objects {
+		add(true, "--object", object)
+	}
 	add(r.Since.Revision > 0, "--since", r.Since.Revision)
 	add(r.To.Revision > 0, "--revision", r.To.Revision)
 	add(r.To.Lineage != "", "--lineage", r.To.Lineage)
