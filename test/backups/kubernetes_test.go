@@ -160,7 +160,7 @@ func (w *world) runPod(pod *corev1.Pod) {
 		status.Conditions = unschedulable("pod has unbound immediate PersistentVolumeClaims")
 	case pod.Spec.NodeSelector["pool"] == "typo":
 		status.Conditions = unschedulable("3 node(s) didn't match Pod's node affinity/selector")
-	case w.nodeFull && w.mustJoin(pod):
+	case w.nodeFull && w.mustJoin(pod), w.noRetry && len(pod.Status.Conditions) > 0 && pod.Labels["retry"] == "":
 		status.Conditions = unschedulable("1 Insufficient cpu, 2 node(s) didn't match pod affinity rules. preemption: no")
 	default:
 		pod.Spec.NodeName, status = "node", w.runProgram(pod)

@@ -61,3 +61,16 @@ func TestBackupVolume_SharedNeedsNoParticularNode(t *testing.T) {
 		t.Errorf("the backup waits: %+v", b.Status.Conditions)
 	}
 }
+
+func TestBackupVolume_FreeAgain(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t).archiving()
+	w.nodeFull, w.noRetry = true, true
+	w.create(etcdBackup())
+	w.run(2)
+	w.scaleArchiver("scale deployment demo-archiver --replicas=0")
+	follow(w, advice.Follows(t, reasons.RetryScheduling), etcdBackup, func(text string) {
+		pod := &corev1.Pod{ObjectMeta: named(w.between(`pod (\S+) retry=`, text))}
+		edit(w, pod, func(p *corev1.Pod) { p.Labels["retry"] = "1" })
+	})
+}

@@ -235,6 +235,8 @@ type surroundings struct {
 	copies []encryptedCopy
 	// nodeFull means that the archiver's node has no room for another Pod.
 	nodeFull bool
+	// noRetry means that the scheduler does not try a Pod again until it has the label retry.
+	noRetry bool
 	// failure is an error of the program's environment.
 	failure error
 	// hangs means that the destination accepts connections and never responds.

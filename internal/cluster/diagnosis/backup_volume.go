@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -38,9 +39,15 @@ func (r Reader) BackupVolumeInUse(ctx context.Context, pod *corev1.Pod) *reasons
 	if pod.Spec.NodeName == "" && refusal == "" || pod.Status.PodIP != "" || !r.attachesOnce(ctx, pod.Namespace, pvc) {
 		return nil
 	}
-	holder := r.holder(ctx, pod)
-	if holder == nil {
+	holder, err := r.holder(ctx, pod)
+	switch {
+	case err != nil, holder == nil && refusal == "":
 		return nil
+	case holder == nil:
+		// The end of a Pod wakes only those that it repels, but a changed label wakes any (kube-scheduler,
+		// interpodaffinity/plugin.go).
+		return new(reasons.BackupVolumeInUse.With("PVC " + pvc + " is free again, but the scheduler can take five minutes " +
+			"to notice").About(pvc).Do(reasons.RetryScheduling.With(pod.Namespace, pod.Name)))
 	}
 	node, where := holder.Spec.NodeName, "was scheduled on node "+pod.Spec.NodeName
 	if refusal != "" {
@@ -66,17 +73,17 @@ func affinityRefusal(pod *corev1.Pod) string {
 	return ""
 }
 
-// holder returns a running Pod that has the same backup PVC on another node, or nil.
-func (r Reader) holder(ctx context.Context, pod *corev1.Pod) *corev1.Pod {
+// holder returns a Pod that has the same backup PVC on another node, or nil. A Pod that has not started counts for the
+// scheduler, but may not have attached the volume.
+func (r Reader) holder(ctx context.Context, pod *corev1.Pod) (holder *corev1.Pod, err error) {
 	var pods corev1.PodList
-	if r.Live.List(ctx, &pods, client.InNamespace(pod.Namespace), client.HasLabels{jobs.LabelBackupStorage}) != nil {
-		return nil
-	}
+	err = r.Live.List(ctx, &pods, client.InNamespace(pod.Namespace), client.HasLabels{jobs.LabelBackupStorage})
 	for i := range pods.Items {
-		if other := &pods.Items[i]; other.Status.Phase == corev1.PodRunning && other.DeletionTimestamp == nil &&
-			other.Spec.NodeName != pod.Spec.NodeName && jobs.BackupPVC(&other.Spec) == jobs.BackupPVC(&pod.Spec) {
-			return other
+		other := &pods.Items[i]
+		holds := other.Status.Phase == corev1.PodRunning || other.Status.Phase == corev1.PodPending && pod.Spec.NodeName == ""
+		if holds && other.Spec.NodeName != pod.Spec.NodeName && jobs.BackupPVC(&other.Spec) == jobs.BackupPVC(&pod.Spec) {
+			holder = cmp.Or(holder, other)
 		}
 	}
-	return nil
+	return holder, err
 }

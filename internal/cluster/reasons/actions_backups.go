@@ -21,6 +21,7 @@ var (
 	RunBesideBackupVolume = action("Let the Pod run on node %s, or wait until Pod %s has finished")
 	FreeBackupVolume      = action("Let the Pod run on node %s. Or free the volume, which pauses backups until you scale " +
 		"back to 1: kubectl -n %s scale deployment %s --replicas=0")
+	RetryScheduling   = action("To make it try now: kubectl -n %s label --overwrite pod %s retry=$RANDOM")
 	ResumeArchiver    = action("Start it again: kubectl -n %s scale deployment %s --replicas=1")
 	AllowArchiverPort = action(
 		"Allow the operator to reach port %d of the archiver Pod, for example in NetworkPolicies")
