@@ -91,7 +91,7 @@ func (w *world) pod(ctx context.Context, name string) (*corev1.Pod, error) {
 	return pod, w.Client.Get(ctx, client.ObjectKey{Namespace: w.cluster.Namespace, Name: name}, pod)
 }
 
-// createArchive also waits for the first restore test, which would otherwise run during the measurement.
+// createArchive waits until the archive has a full copy.
 func (w *world) createArchive(ctx context.Context) error {
 	if err := w.createVolume(ctx, "store"); err != nil {
 		return err
@@ -101,5 +101,5 @@ func (w *world) createArchive(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return w.kubectl(ctx, "wait", "etcdarchive/vault", "--for=condition=Proven", "--timeout=30m")
+	return w.kubectl(ctx, "wait", "etcdarchive/vault", "--for=condition=Ready", "--timeout=30m")
 }
