@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -28,34 +29,50 @@ const (
 func (p *Plugin) Follow(
 	ctx context.Context, c *v1alpha1.EtcdCluster, since time.Time, done func(*v1alpha1.EtcdCluster) (string, bool),
 ) error {
+	err := p.follow(ctx, c, since, watch{done: done, heldUp: HeldUp, patience: Hesitation})
+	if err != nil && ctx.Err() != nil {
+		fmt.Fprintf(p.Err, "The operator continues in the background. To check on it: kubectl quorate status %s -n %s\n",
+			c.Name, c.Namespace)
+	}
+	return err
+}
+
+// watch says when following a change ends: when it is done, or has been held up for longer than the patience.
+type watch struct {
+	done     func(*v1alpha1.EtcdCluster) (string, bool)
+	heldUp   func(view.Cluster, *v1alpha1.EtcdCluster) bool
+	patience time.Duration
+	// queued prints all that the operator waits for, because the change may not be the first in line.
+	queued bool
+}
+
+func (p *Plugin) follow(ctx context.Context, c *v1alpha1.EtcdCluster, since time.Time, w watch) error {
 	reporter := Progress{Out: p.Err, since: since.Truncate(time.Second), Seen: map[string]bool{}}
-	scope := gather.Scope{Namespace: c.Namespace, Name: c.Name}
 	var called time.Time
 	for {
-		known, err := p.Source.Known(ctx, scope)
+		known, err := p.Source.Known(ctx, gather.Scope{Namespace: c.Namespace, Name: c.Name})
 		if ctx.Err() != nil {
-			fmt.Fprintf(p.Err, "The operator continues in the background. To check on it: kubectl quorate status %s "+
-				"-n %s\n", c.Name,
-				c.Namespace)
 			return Exit(1)
 		}
 		if err != nil {
 			return err
 		}
-		seen := view.Build(known).Clusters[0]
-		current := known.Clusters[0]
+		seen, current := view.Build(known).Clusters[0], known.Clusters[0]
 		takenUp := ptr.Deref(current.Status.ObservedGeneration, -1) >= c.Generation
 		reporter.report(seen, known.Time, takenUp)
-		if result, ok := done(&current); ok && takenUp {
+		if result, ok := w.done(&current); ok && takenUp {
 			fmt.Fprintf(p.Err, "%s (%s)\n", result, view.Age(known.Time.Sub(since)))
 			return nil
 		}
+		if w.queued {
+			reporter.reportQueue(&current, known.Time)
+		}
 		switch {
-		case !HeldUp(seen, &current):
+		case !w.heldUp(seen, &current):
 			called = time.Time{}
 		case called.IsZero():
 			called = known.Time
-		case known.Time.Sub(called) > Hesitation:
+		case known.Time.Sub(called) > w.patience:
 			return Stuck(seen)
 		}
 		select {
@@ -99,6 +116,15 @@ func (t *Progress) report(c view.Cluster, now time.Time, current bool) {
 		// The first sentence says what the operator is doing or waiting for. The rest is left to the status command.
 		first, _, _ := strings.Cut(c.Message, ". ")
 		t.Line(now, now, first)
+	}
+}
+
+func (t *Progress) reportQueue(c *v1alpha1.EtcdCluster, now time.Time) {
+	progressing := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionProgressing)
+	if progressing != nil && progressing.Reason != v1alpha1.ReasonAsSpecified {
+		for sentence := range strings.SplitSeq(progressing.Message, ". ") {
+			t.Line(now, now, sentence)
+		}
 	}
 }
 

@@ -20,8 +20,8 @@ func NewMoveLeaderCommand(p *cli.Plugin) *cobra.Command {
 		Use:   "move-leader CLUSTER MEMBER",
 		Short: "Transfer leadership to another member",
 		Long: "Transfer leadership to another member without disconnecting clients. This is a one-time transfer\n" +
-			"unless you pass --keep, which makes the member the preferred leader whenever all members are\n" +
-			"healthy.",
+			"unless you pass --keep, which makes the member the preferred leader. If the command fails or is\n" +
+			"interrupted, it withdraws the request.",
 		Example: "  kubectl quorate move-leader demo demo-2",
 		Args:    cobra.ExactArgs(2), ValidArgsFunction: p.CompleteMembers,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -41,22 +41,16 @@ func moveLeader(ctx context.Context, p *cli.Plugin, o cli.ChangeOptions, name, m
 	if _, err := memberOf(c, member); err != nil {
 		return err
 	}
-	wished := c.Annotations[v1alpha1.AnnotationPreferredLeader] != ""
 	if ptr.Deref(c.Status.Leader, "") == member && !keep {
 		fmt.Fprintf(p.Err, "%s is already the leader\n", member)
 		return nil
 	}
-	err = p.CarryOut(ctx, o, cli.Change{
-		Cluster: c, Annotations: map[string]any{v1alpha1.AnnotationPreferredLeader: member},
+	return p.Request(ctx, o, cli.Request{
+		Cluster: c, Annotation: v1alpha1.AnnotationPreferredLeader, Value: member, Patience: cli.Hesitation,
+		Keep: keep || c.Annotations[v1alpha1.AnnotationPreferredLeader] != "", // a former preference would undo it
 		Done: func(c *v1alpha1.EtcdCluster) (string, bool) {
 			return member + " is the leader", ptr.Deref(c.Status.Leader, "") == member
 		},
-	})
-	if err != nil || keep || wished || o.NoWait {
-		return err
-	}
-	return p.CarryOut(ctx, o, cli.Change{
-		Cluster: c, Annotations: map[string]any{v1alpha1.AnnotationPreferredLeader: nil},
 	})
 }
 
