@@ -2,7 +2,7 @@ package v1alpha1
 
 // RestoreSpec selects a backup that initializes a new cluster or replaces an existing cluster's data. It runs once.
 //
-// +kubebuilder:validation:XValidation:rule="!has(self.ifEmpty) || self.ifEmpty != 'Start' || !(has(self.to) || has(self.replaces))",fieldPath=".ifEmpty",message="ifEmpty: Start restores the latest state into a new cluster, so it excludes to and replaces: remove ifEmpty for this restore, and put it back afterward"
+// +kubebuilder:validation:XValidation:rule="!has(self.ifEmpty) || self.ifEmpty != 'Start' || !has(self.to) || has(self.replaces)",fieldPath=".ifEmpty",message="ifEmpty: Start restores the latest state into a new cluster, so to needs replaces: set replaces to roll back this cluster, or remove to"
 // +kubebuilder:validation:XValidation:rule="!has(self.ifEmpty) || self.ifEmpty != 'Start' || !has(self.from.snapshot)",fieldPath=".ifEmpty",message="ifEmpty: Start needs an archive, not a snapshot file: remove ifEmpty, or use from.archiveName"
 type RestoreSpec struct {
 	// from is the source of the backup. Set exactly one field.
@@ -11,7 +11,7 @@ type RestoreSpec struct {
 
 	// ifEmpty is what a new cluster does if the archive holds no backup. Wait, the default, starts no member. Start
 	// starts an empty cluster, so that one manifest works on the first day and after a disaster. With Start, a cluster
-	// that has data is always left unchanged. Start excludes to and replaces.
+	// that has data is left unchanged. Start has no effect while replaces is set, and otherwise excludes to.
 	// +optional
 	IfEmpty *IfEmpty `json:"ifEmpty,omitempty"`
 
@@ -61,9 +61,9 @@ const (
 	IfEmptyStart IfEmpty = "Start"
 )
 
-// StartsIfEmpty reports whether ifEmpty is Start. The receiver may be nil.
+// StartsIfEmpty reports whether ifEmpty is Start, and replaces does not override it. The receiver may be nil.
 func (s *RestoreSpec) StartsIfEmpty() bool {
-	return s != nil && s.IfEmpty != nil && *s.IfEmpty == IfEmptyStart
+	return s != nil && s.IfEmpty != nil && *s.IfEmpty == IfEmptyStart && s.Replaces == nil
 }
 
 // RestoreSource is the source of a backup. Set exactly one field.

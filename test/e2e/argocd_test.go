@@ -40,6 +40,11 @@ func TestArgoCD_RestoresDeletedNamespace(t *testing.T) {
 		"https://git.example.com/shop.git", "file://"+repository).Replace(w.gitOpsBlock("kind: Application")))
 	argo.synced()
 	c.ready()
+	c.rollsBackUnder(func() {
+		argo.kubectl("patch", "applications.argoproj.io", "shop-etcd", "--type=merge",
+			`--patch={"operation": {"sync": {}}, "status": {"operationState": null}}`)
+		argo.synced()
+	}, false)
 	written := c.fill()
 	c.archived("shop")
 

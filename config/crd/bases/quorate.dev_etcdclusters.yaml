@@ -3801,7 +3801,7 @@ spec:
                     description: |-
                       ifEmpty is what a new cluster does if the archive holds no backup. Wait, the default, starts no member. Start
                       starts an empty cluster, so that one manifest works on the first day and after a disaster. With Start, a cluster
-                      that has data is always left unchanged. Start excludes to and replaces.
+                      that has data is left unchanged. Start has no effect while replaces is set, and otherwise excludes to.
                     enum:
                     - Wait
                     - Start
@@ -3875,11 +3875,11 @@ spec:
                 x-kubernetes-validations:
                 - fieldPath: .ifEmpty
                   message: 'ifEmpty: Start restores the latest state into a new cluster,
-                    so it excludes to and replaces: remove ifEmpty for this restore,
-                    and put it back afterward'
+                    so to needs replaces: set replaces to roll back this cluster,
+                    or remove to'
                   rule: '!(has(self.ifEmpty) && self.ifEmpty != '''') || self.ifEmpty
-                    != ''Start'' || !(has(self.to) || (has(self.replaces) && self.replaces
-                    != ''''))'
+                    != ''Start'' || !has(self.to) || (has(self.replaces) && self.replaces
+                    != '''')'
                 - fieldPath: .ifEmpty
                   message: 'ifEmpty: Start needs an archive, not a snapshot file:
                     remove ifEmpty, or use from.archiveName'
@@ -5210,7 +5210,7 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
             type: object
-        title: EtcdCluster, schema revision 10
+        title: EtcdCluster, schema revision 11
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must be a DNS-1035 label (lower-case letters, digits

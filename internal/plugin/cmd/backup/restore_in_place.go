@@ -2,14 +2,10 @@ package backup
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plugin/access"
@@ -43,48 +39,9 @@ func restoreInPlace(ctx context.Context, p *cli.Plugin, o restoreOptions, name s
 			return err
 		}
 	}
-	patch, err := restorePatch(c.Spec.Restore, &v1alpha1.RestoreSpec{
+	return rollBack(ctx, p, o.ChangeOptions, c, &v1alpha1.RestoreSpec{
 		From: v1alpha1.RestoreSource{ArchiveName: &o.archive}, To: target, Replaces: &id, LeasedKeys: o.leasedKeys,
 	})
-	if err != nil {
-		return err
-	}
-	return rollBack(ctx, p, o, cli.Change{
-		Cluster: c, Spec: map[string]any{"restore": patch},
-		Done: func(c *v1alpha1.EtcdCluster) (string, bool) {
-			return name + " is serving the restored data. Now remove spec.restore, or put back its former value",
-				ptr.Deref(c.Status.ClusterID, id) != id && cli.AsSpecified(c)
-		},
-	})
-}
-
-// rollBack tries the change first, because an older CRD would ignore leasedKeys, and the locks would come back.
-func rollBack(ctx context.Context, p *cli.Plugin, o restoreOptions, ch cli.Change) error {
-	if !o.DryRun {
-		err := p.Source.Client.Patch(ctx, ch.Cluster.DeepCopy(), client.RawPatch(types.MergePatchType, ch.Patch()),
-			client.DryRunAll, client.FieldValidation(metav1.FieldValidationStrict))
-		if err != nil {
-			return fmt.Errorf("nothing was changed. If a field is unknown, upgrade the operator: %w", err)
-		}
-	}
-	return p.CarryOut(ctx, o.ChangeOptions, ch)
-}
-
-// restorePatch returns the merge patch that leaves nothing of an earlier spec.restore.
-func restorePatch(earlier, wanted *v1alpha1.RestoreSpec) (json.RawMessage, error) {
-	with := func(r *v1alpha1.RestoreSpec) *v1alpha1.EtcdCluster {
-		return &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{Restore: r}}
-	}
-	data, err := client.MergeFrom(with(earlier)).Data(with(wanted))
-	if err != nil {
-		return nil, fmt.Errorf("write the patch: %w", err)
-	}
-	var patch struct {
-		Spec struct{ Restore json.RawMessage }
-	}
-	patch.Spec.Restore = json.RawMessage("{}") // if nothing differs
-	err = json.Unmarshal(data, &patch)
-	return patch.Spec.Restore, err
 }
 
 // previewRollback returns an error if the archive lacks the state, or if a lock may go to a former holder and the user

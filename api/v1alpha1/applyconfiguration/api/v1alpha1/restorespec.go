@@ -15,7 +15,7 @@ type RestoreSpecApplyConfiguration struct {
 	From *RestoreSourceApplyConfiguration `json:"from,omitempty"`
 	// ifEmpty is what a new cluster does if the archive holds no backup. Wait, the default, starts no member. Start
 	// starts an empty cluster, so that one manifest works on the first day and after a disaster. With Start, a cluster
-	// that has data is always left unchanged. Start excludes to and replaces.
+	// that has data is left unchanged. Start has no effect while replaces is set, and otherwise excludes to.
 	IfEmpty *apiv1alpha1.IfEmpty `json:"ifEmpty,omitempty"`
 	// to is the recovery target. Defaults to the latest state.
 	To *RestoreTargetApplyConfiguration `json:"to,omitempty"`
