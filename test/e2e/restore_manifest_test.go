@@ -11,7 +11,10 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/quorate/quorate/api/v1alpha1"
 )
 
 func TestRestore_ManifestAppliesAfterRollback(t *testing.T) {
@@ -28,7 +31,12 @@ func TestRestore_ManifestAppliesAfterRollback(t *testing.T) {
   spec: {replicas: 1, storage: {size: 1Gi, `+storage+`}, restore: {from: {archiveName: demo}, ifEmpty: Start}}}`), 0o600))
 				w.kubectl("apply", fmt.Sprint("--server-side=", serverSide), "--filename="+file)
 			}
-			w.archive("demo", w.archiveVolume(), nil)
+			w.must(w.Client.Create(w.ctx, &v1alpha1.EtcdArchive{
+				ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "demo"},
+				Spec: v1alpha1.EtcdArchiveSpec{
+					ClusterName: "demo", Destination: w.archiveVolume(), Interval: &metav1.Duration{Duration: time.Second},
+				},
+			}))
 			apply("storageClassName: typo")
 			c.waitSays("StorageClass typo does not exist")
 			apply("") // the PVC of the restore was never bound, so this is enough
@@ -41,12 +49,12 @@ func TestRestore_ManifestAppliesAfterRollback(t *testing.T) {
 // rollsBackUnder restores in place with the plugin, and checks that applying the manifest causes no second restore.
 func (c *cluster) rollsBackUnder(apply func(), noWait bool) {
 	c.t.Helper()
+	c.archiveIs(c.key.Name, v1alpha1.ConditionArchiving)
 	name, before, kept := c.key.Name, c.get(), c.fill()
 	c.archived(name)
 	owner := shell{c.world, c.Kubeconfig()}
 	said := owner.run(fmt.Sprintf("kubectl quorate restore %s --archive %[1]s --in-place --leased-keys drop --yes -n %s --no-wait=%t",
 		name, c.namespace, noWait))
-	c.t.Log(said)
 	apply()
 	restored := c.ready()
 	if *restored.Status.ClusterID == *before.Status.ClusterID {
@@ -54,8 +62,8 @@ func (c *cluster) rollsBackUnder(apply func(), noWait bool) {
 	}
 	later := c.fill()
 	if apply(); noWait {
-		_, command, _ := strings.Cut(said, "or to cancel it, run: ")
-		owner.run(command)
+		_, command, _ := strings.Cut(said, "or to cancel it, run: kubectl ")
+		c.kubectl(strings.Fields(strings.ReplaceAll(command, "'", ""))...)
 		apply()
 	}
 	c.remain(c.ids(), 10*time.Second)

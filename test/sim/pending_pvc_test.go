@@ -15,7 +15,9 @@ import (
 func (w *world) refusesTypos() {
 	w.obstacles.scheduler = func(pod *corev1.Pod) string {
 		for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
-			mounts := func(v corev1.Volume) bool { return v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ClaimName == pvc.Name }
+			mounts := func(v corev1.Volume) bool {
+				return v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ClaimName == pvc.Name
+			}
 			if hasTypo(pvc) && slices.ContainsFunc(pod.Spec.Volumes, mounts) {
 				return "0/5 nodes are available: pod has unbound immediate PersistentVolumeClaims."
 			}

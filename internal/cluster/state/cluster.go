@@ -219,6 +219,19 @@ type Leftovers struct {
 	// Foreign are objects that carry the cluster's label or name but belong to something else, such as a predecessor with
 	// the same name that is being deleted. The operator never uses them, and waits until they are deleted.
 	Foreign []ForeignObject
+	// Copies are the foreign Pods that belong to the members of a cluster in another namespace.
+	Copies []CopiedPod
+}
+
+// CopiedPod is a member's Pod that a tool has restored into another namespace.
+type CopiedPod struct {
+	Name string
+	UID  types.UID
+	// From is the original's namespace.
+	From        string
+	Terminating bool
+	// Initializing reports whether an init container has yet to finish. Velero restores files meanwhile.
+	Initializing bool
 }
 
 // ForeignObject carries the cluster's label or name, but is not used by it.

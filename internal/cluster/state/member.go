@@ -181,6 +181,8 @@ type Volume struct {
 	// PersistentVolume that it is bound to, and the one that it recorded; they differ when a backup tool re-created it.
 	PersistentVolume         string
 	RecordedPersistentVolume string
+	// CopiedFrom is the namespace for which the PVC was created; empty if that is its own.
+	CopiedFrom string
 	// Node on which its last Pod ran, and what was known about that node when it was last ready.
 	Node        string
 	Drain       Drain
@@ -227,9 +229,10 @@ type Drain struct {
 }
 
 // Rebound reports whether the PVC is no longer bound to the PersistentVolume that it recorded, so its data may be an
-// older copy. A PVC that is restored from a snapshot is not bound at all until a Pod uses it.
+// older copy. A PVC that is restored from a snapshot is not bound at all until a Pod uses it. One from another
+// namespace counts too, whatever it is bound to.
 func (v Volume) Rebound() bool {
-	return v.RecordedPersistentVolume != "" && v.RecordedPersistentVolume != v.PersistentVolume
+	return v.CopiedFrom != "" || v.RecordedPersistentVolume != "" && v.RecordedPersistentVolume != v.PersistentVolume
 }
 
 // NeverBound reports whether the PVC has never had a PersistentVolume, and so holds no data.
@@ -237,3 +240,13 @@ func (v Volume) NeverBound() bool { return v.PersistentVolume == "" && !v.Reboun
 
 // Rebound reports whether the member has a volume that is rebound.
 func (m Member) Rebound() bool { return m.Volume != nil && m.Volume.Rebound() }
+
+// CopiedFrom is the namespace from which the members' PVCs were copied; empty if they were created here.
+func (c *Cluster) CopiedFrom() string {
+	for _, m := range c.Members {
+		if m.Volume != nil && m.Volume.CopiedFrom != "" {
+			return m.Volume.CopiedFrom
+		}
+	}
+	return ""
+}

@@ -58,8 +58,10 @@ func (s Server) Serve(ctx context.Context, use func(context.Context) error) erro
 		return err
 	}
 	defer n.close()
-	// The Pod's proxy is only for object storage.
-	cmd.Env = append(os.Environ(), "NO_PROXY=*", "no_proxy=*", n.variable())
+	// Until it has applied its log, etcd dials the peers in its data, which are alive if the data is a copy. A proxy on
+	// port 0, where nothing can listen, cuts it off from everything but loopback.
+	const nowhere = "http://127.0.0.1:0"
+	cmd.Env = append(os.Environ(), "HTTP_PROXY="+nowhere, "HTTPS_PROXY="+nowhere, "NO_PROXY=", "no_proxy=", n.variable())
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("start etcd: %w", err)
 	}

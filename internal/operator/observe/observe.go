@@ -210,6 +210,12 @@ func (o *Observer) read(ctx context.Context, reader client.Reader, c *state.Clus
 const shortestReadiness = 5 * time.Second
 
 func takePod(c *state.Cluster, pod *corev1.Pod, found *objects) {
+	if copied, is := member.ParseCopy(c.Object.Name, pod); is {
+		c.Leftovers.Copies = append(c.Leftovers.Copies, copied)
+		slices.SortFunc(c.Leftovers.Copies, func(a, b state.CopiedPod) int { return cmp.Compare(a.Name, b.Name) })
+		foreign(c, "Pod", pod.Name, nil)
+		return
+	}
 	p, err := member.ParsePod(c.Object.Name, pod)
 	switch {
 	case err != nil:

@@ -58,7 +58,7 @@ func restoreLatch(w *planner) {
 		origins[o] = true
 		latch := latchOf(c, o, version)
 		formed = formed || m.RecordedStarted() || !slices.ContainsFunc(
-			records.LatchMembers(c.Object, latch),
+			records.LatchMembers(asBootstrapped(c), latch),
 			func(in state.Incarnation) bool { return in.MemberID == m.ID })
 	}
 	if len(origins) > 1 {
@@ -69,7 +69,7 @@ func restoreLatch(w *planner) {
 	for o := range origins {
 		latch := latchOf(c, o, version)
 		latch.Formed, latch.LogSince = formed, "" // nothing records with which version it began
-		for _, in := range records.LatchMembers(c.Object, latch) {
+		for _, in := range records.LatchMembers(asBootstrapped(c), latch) {
 			latch.Launched = append(latch.Launched, in.MemberID)
 		}
 		for _, m := range c.Members {
@@ -83,7 +83,14 @@ func restoreLatch(w *planner) {
 }
 
 func latchOf(c *state.Cluster, o origin, version string) state.Latch {
-	return records.NewLatchWith(c.Object, o.generation, o.token, o.size, version, bootstrappedWithTLS(c, o))
+	return records.NewLatchWith(asBootstrapped(c), o.generation, o.token, o.size, version, bootstrappedWithTLS(c, o))
+}
+
+// asBootstrapped is the EtcdCluster in the namespace of its bootstrap, from which etcd derived the IDs in the data.
+func asBootstrapped(c *state.Cluster) *v1alpha1.EtcdCluster {
+	obj := c.Object.DeepCopy()
+	obj.Namespace = cmp.Or(c.CopiedFrom(), obj.Namespace)
+	return obj
 }
 
 // form starts the members of the latch and watches them become quorate.

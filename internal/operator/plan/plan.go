@@ -41,6 +41,7 @@ func Next(c *state.Cluster) Decision {
 var rules = []rule{
 	// May this cluster be touched at all?
 	{"deleting", deleting},              // Kubernetes collects what it owns
+	{"copied Pods", copiedPods},         // they endanger the cluster in another namespace
 	{"paused", paused},                  // an administrator is working on it
 	{"stray volumes", strayVolumes},     // an ephemeral cluster would take over data that was promised to be kept
 	{"ownership", ownership},            // objects with its names have another owner or cannot be read

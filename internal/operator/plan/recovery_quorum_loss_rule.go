@@ -116,7 +116,7 @@ func (w *planner) reportLoss(loss state.QuorumLoss, do reasons.Action) {
 	case !c.Formed():
 		w.report(reasons.RetainedData.With(retainedNotice(c)).Do(do).Blocking())
 	case loss.Rebound():
-		w.report(reasons.Wait(v1alpha1.ReasonVolumeRebound, reboundNotice(reboundNames(loss))).Do(do))
+		w.report(reasons.Wait(v1alpha1.ReasonVolumeRebound, reboundNotice(c, reboundNames(loss))).Do(do))
 	case loss.OnlyAddedByHand(): // the rule about unmanaged members has the action
 		w.report(reasons.Wait(v1alpha1.ReasonQuorumLost, "the members are not a majority without "+missingNames(loss)).
 			Suggest(do))

@@ -18,7 +18,10 @@ func beingFilled(m state.Member) bool {
 }
 
 // reboundNotice says which members are on rebound volumes.
-func reboundNotice(members []string) string {
+func reboundNotice(c *state.Cluster, members []string) string {
+	if from := c.CopiedFrom(); from != "" {
+		return "the data is a copy from namespace " + from + ", and a recovery makes it a separate cluster"
+	}
 	return "the data of " + abbreviate(members) + " was restored to different PersistentVolumes and may be an older copy"
 }
 

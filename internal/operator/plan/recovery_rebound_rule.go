@@ -15,7 +15,7 @@ func reboundVolumes(w *planner) {
 	if len(rebound) == 0 {
 		return
 	}
-	notice := reboundNotice(names(rebound))
+	notice := reboundNotice(w.c, names(rebound))
 	switch {
 	case c.Hibernated():
 		w.report(reasons.Wait(v1alpha1.ReasonVolumeRebound, notice).Do(reasons.WakeToInspect))
@@ -52,4 +52,22 @@ func (w *planner) stopRebound() {
 func asksAgain(c *state.Cluster) bool {
 	loss := examine(c).loss
 	return loss != nil && (undecided(*loss) || !agreedTo(c, *loss))
+}
+
+// copiedPods deletes the Pods of a cluster in another namespace. Those from an earlier release would join it. They are
+// not members here, so a pause does not cover them.
+// Invariant: every PVC is kept, and no Pod is deleted while a tool may be restoring files through it.
+func copiedPods(w *planner) {
+	copies := w.c.Leftovers.Copies
+	for _, p := range copies {
+		if !p.Terminating && !p.Initializing {
+			w.ensure(steps.DeleteHelper{Name: p.Name, UID: p.UID})
+		}
+	}
+	if len(copies) > 0 && len(w.c.Pods()) == 0 && dependsOnRebound(w.c) {
+		w.report(reasons.Wait(v1alpha1.ReasonVolumeRebound, "the Pods are copies from namespace "+copies[0].From+
+			", and are deleted once their init containers have finished").
+			Do(reasons.ReviewReboundPlan.With(w.c.Object.Name, w.c.Object.Namespace)).Blocking(everything))
+		w.end()
+	}
 }

@@ -96,7 +96,7 @@ func (w *planner) awaitLoss(m state.Member) {
 func (w *planner) reportLost(m state.Member, l loss) {
 	p := reasons.Wait(reasonOf(m), m.Name+" is lost: "+l.why)
 	if m.Rebound() {
-		p = reasons.Wait(v1alpha1.ReasonVolumeRebound, reboundNotice([]string{m.Name}))
+		p = reasons.Wait(v1alpha1.ReasonVolumeRebound, reboundNotice(w.c, []string{m.Name}))
 	}
 	if w.c.VoterCount() <= w.c.Replicas() { // else scaling down removes the lost one first
 		p.Blocks = membership

@@ -72,6 +72,7 @@ func Pod(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) *corev
 	}
 	metadata.SetFlag(pod, metadata.AnnotationSurge, i.Surge)
 	metadata.SetAnnotation(pod, metadata.AnnotationFlags, FlagsHash(pod.Spec.Containers[0].Args))
+	confineToNamespace(pod)
 	return pod
 }
 

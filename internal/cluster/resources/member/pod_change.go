@@ -1,7 +1,6 @@
 package member
 
 import (
-	"slices"
 	"strings"
 	"time"
 
@@ -21,13 +20,15 @@ func Flags(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) []st
 // Pods from earlier releases do not record this.
 func Given(p state.Pod, flags []string) bool {
 	if p.Flags == "" {
-		return slices.Equal(p.Args, flags)
+		return FlagsHash(p.Args) == FlagsHash(flags)
 	}
 	return p.Flags == FlagsHash(flags)
 }
 
-// FlagsHash returns a hash of etcd's flags.
-func FlagsHash(flags []string) string { return metadata.ShortHash(strings.Join(flags, "\n")) }
+// FlagsHash returns a hash of etcd's flags. It leaves out the namespaceCheck, for which no member is restarted.
+func FlagsHash(flags []string) string {
+	return metadata.ShortHash(strings.Replace(strings.Join(flags, "\n"), namespaceCheck, "", 1))
+}
 
 // ChangeMetadata updates the user's labels and annotations on the Pod, and removes those that are no longer in the
 // spec. Other keys, including the operator's own, are unchanged.

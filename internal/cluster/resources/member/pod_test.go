@@ -190,8 +190,8 @@ func TestPodsMeetTheRestrictedPodSecurityStandard(t *testing.T) {
 				t.Error("runs as root")
 			}
 			for _, v := range s.Volumes {
-				if v.EmptyDir == nil && v.PersistentVolumeClaim == nil && v.Secret == nil && v.ConfigMap == nil {
-					t.Errorf("volume %s is not an emptyDir, PVC, Secret or ConfigMap", v.Name)
+				if v.EmptyDir == nil && v.PersistentVolumeClaim == nil && v.Secret == nil && v.ConfigMap == nil && v.DownwardAPI == nil {
+					t.Errorf("volume %s is not an emptyDir, PVC, Secret, ConfigMap or downward API", v.Name)
 				}
 			}
 			if len(s.InitContainers)+len(s.EphemeralContainers) > 0 || len(s.Containers) != 1 {

@@ -157,7 +157,7 @@ func TestVolumesWithCertificates(t *testing.T) {
 	// Modes with external Secrets publish copies under the same names: the members never see those Secrets.
 	for _, mode := range []v1alpha1.TLSMode{v1alpha1.TLSManaged, v1alpha1.TLSCertManager, v1alpha1.TLSSecrets} {
 		pod := tlsPod(spectest.Cluster(spectest.TLSMode(mode)), state.Start{Trust: spectest.Trust})
-		if diff := cmp.Diff(want, pod.Spec.Volumes[1:]); diff != "" {
+		if diff := cmp.Diff(want, pod.Spec.Volumes[1:len(pod.Spec.Volumes)-1]); diff != "" {
 			t.Errorf("mode %s (-want +got):\n%s", mode, diff)
 		}
 		for _, m := range pod.Spec.Containers[0].VolumeMounts[1:] {
@@ -165,12 +165,12 @@ func TestVolumesWithCertificates(t *testing.T) {
 				t.Errorf("mode %s: the mount %s can be written to, or is never brought up to date: %+v", mode, m.Name, m)
 			}
 		}
-		if len(pod.Spec.Containers[0].VolumeMounts) != 4 {
+		if len(pod.Spec.Containers[0].VolumeMounts) != 5 {
 			t.Errorf("mode %s: got the mounts %+v", mode, pod.Spec.Containers[0].VolumeMounts)
 		}
 	}
 	plain := tlsPod(spectest.Cluster(spectest.TLSMode(v1alpha1.TLSDisabled)), state.Start{})
-	if len(plain.Spec.Volumes) != 1 || len(plain.Spec.Containers[0].VolumeMounts) != 1 {
+	if len(plain.Spec.Volumes) != 2 || len(plain.Spec.Containers[0].VolumeMounts) != 2 { // data and namespace
 		t.Errorf("a member that speaks plain text has the volumes %+v", plain.Spec.Volumes)
 	}
 }

@@ -120,6 +120,7 @@ func ParseVolume(cluster string, pvc *corev1.PersistentVolumeClaim) (state.Volum
 	}
 	if r.Err == nil {
 		v.Slot, r.Err = volumeSlot(cluster, pvc, v)
+		v.CopiedFrom = metadata.CopiedFrom(v.PeerURL, pvc.Namespace, cluster, v.Slot)
 	}
 	if r.Err != nil {
 		return state.Volume{}, fmt.Errorf("PVC %s/%s: %w", pvc.Namespace, pvc.Name, r.Err)
@@ -135,10 +136,10 @@ func volumeSlot(cluster string, pvc *corev1.PersistentVolumeClaim, v state.Volum
 		return 0, fmt.Errorf("label %s is %q and %s is %s, which do not match the name; restore them",
 			metadata.LabelMember, member, metadata.AnnotationMemberID, metadata.FormatID(v.MemberID))
 	}
-	if !metadata.IsPeerURL(v.PeerURL, pvc.Namespace, cluster, slot) {
-		return 0, fmt.Errorf("%s is %q, which does not point to %s: restore it. If the PVC was copied from "+
-			"another namespace, its data can be used only there: remove the label %s",
-			metadata.AnnotationPeerURL, v.PeerURL, metadata.PeerHost(pvc.Namespace, cluster, slot), metadata.LabelCluster)
+	if !metadata.IsPeerURL(v.PeerURL, pvc.Namespace, cluster, slot) &&
+		metadata.CopiedFrom(v.PeerURL, pvc.Namespace, cluster, slot) == "" {
+		return 0, fmt.Errorf("%s is %q, which does not point to %s: restore it",
+			metadata.AnnotationPeerURL, v.PeerURL, metadata.PeerHost(pvc.Namespace, cluster, slot))
 	}
 	return slot, nil
 }

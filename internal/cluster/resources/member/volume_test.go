@@ -156,16 +156,18 @@ func TestParseVolume_InconsistentRecords(t *testing.T) {
 		change func(*corev1.PersistentVolumeClaim)
 		want   string
 	}{
-		"no records":             {func(p *corev1.PersistentVolumeClaim) { p.Annotations = nil }, "generation is"},
-		"no label":               {func(p *corev1.PersistentVolumeClaim) { p.Labels = nil }, "do not match the name"},
-		"retired is no Boolean":  {annotate(metadata.AnnotationRetired, "1"), "retired is"},
-		"started is no Boolean":  {annotate(metadata.AnnotationStarted, "TRUE"), "started is"},
-		"an invalid cluster ID":  {annotate(metadata.AnnotationClusterID, "zz"), "cluster-id is"},
-		"no member ID":           {annotate(metadata.AnnotationMemberID, ""), "member-id is"},
-		"another member's ID":    {annotate(metadata.AnnotationMemberID, "abc"), "do not match the name"},
-		"another slot's label":   {label("demo-1"), "do not match"},
-		"no size":                {annotate(metadata.AnnotationSize, ""), "size is"},
-		"restored elsewhere":     {func(p *corev1.PersistentVolumeClaim) { p.Namespace = "copy" }, "another namespace"},
+		"no records":            {func(p *corev1.PersistentVolumeClaim) { p.Annotations = nil }, "generation is"},
+		"no label":              {func(p *corev1.PersistentVolumeClaim) { p.Labels = nil }, "do not match the name"},
+		"retired is no Boolean": {annotate(metadata.AnnotationRetired, "1"), "retired is"},
+		"started is no Boolean": {annotate(metadata.AnnotationStarted, "TRUE"), "started is"},
+		"an invalid cluster ID": {annotate(metadata.AnnotationClusterID, "zz"), "cluster-id is"},
+		"no member ID":          {annotate(metadata.AnnotationMemberID, ""), "member-id is"},
+		"another member's ID":   {annotate(metadata.AnnotationMemberID, "abc"), "do not match the name"},
+		"another slot's label":  {label("demo-1"), "do not match"},
+		"no size":               {annotate(metadata.AnnotationSize, ""), "size is"},
+		"another peer URL": {func(p *corev1.PersistentVolumeClaim) {
+			p.Annotations[metadata.AnnotationPeerURL] = "https://a.b.c.svc:2380"
+		}, "does not point to"},
 		"of a cluster demo-0":    {label("demo-0-0"), "do not match"},
 		"peer URL of other slot": {annotate(metadata.AnnotationPeerURL, metadata.PeerURL(spectest.Cluster(), 1)), "peer-url is"},
 	} {

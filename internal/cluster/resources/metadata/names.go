@@ -187,6 +187,16 @@ func IsPeerURL(url, namespace, cluster string, slot int) bool {
 		url == FormatPeerURL(TLSScheme, namespace, cluster, slot)
 }
 
+// CopiedFrom returns the namespace in which a recorded URL is the slot's, unless that is the given one. It is empty for
+// a URL that is the slot's in no namespace.
+func CopiedFrom(url, namespace, cluster string, slot int) string {
+	if labels := strings.Split(url, "."); len(labels) == 4 && labels[2] != namespace &&
+		IsPeerURL(url, labels[2], cluster, slot) {
+		return labels[2]
+	}
+	return ""
+}
+
 // FormatID renders a member or cluster ID as etcd prints it (client/pkg/types/id.go).
 func FormatID(id uint64) string { return strconv.FormatUint(id, 16) }
 

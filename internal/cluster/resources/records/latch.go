@@ -2,6 +2,7 @@
 package records
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"strconv"
@@ -130,8 +131,9 @@ func Latch(c *v1alpha1.EtcdCluster, l state.Latch) *corev1.ConfigMap {
 	return cm
 }
 
-// ParseLatch decodes the latch. It rejects one that is inconsistent or was created for another namespace or cluster,
-// because bootstrapping from it could form a second cluster next to the existing data.
+// ParseLatch decodes the latch. It rejects one that is inconsistent or was created for another cluster, because
+// bootstrapping from it could form a second cluster next to the existing data. One from another namespace must have
+// formed: then only a recovery continues from it.
 func ParseLatch(cm *corev1.ConfigMap) (state.Latch, error) {
 	r := metadata.Decoder{Values: cm.Data}
 	l := state.Latch{
@@ -177,11 +179,14 @@ func checkLatch(cm *corev1.ConfigMap, l state.Latch) error {
 			latchInitialCluster, len(entries), latchSize, l.Size)
 	}
 	latchScheme := metadata.SchemeWith(metadata.RecordsTLS(l.InitialCluster))
-	ids := make([]uint64, 0, l.Size)
+	ids, namespace := make([]uint64, 0, l.Size), cm.Namespace
+	if _, url, _ := strings.Cut(entries[0], "="); l.Formed {
+		namespace = cmp.Or(metadata.CopiedFrom(url, namespace, cluster, 0), namespace)
+	}
 	for slot, entry := range entries {
 		name, url, _ := strings.Cut(entry, "=")
 		wantName, wantURL := metadata.MemberName(cluster, slot),
-			metadata.FormatPeerURL(latchScheme, cm.Namespace, cluster, slot)
+			metadata.FormatPeerURL(latchScheme, namespace, cluster, slot)
 		if name != wantName || url != wantURL {
 			return fmt.Errorf("%s has %q instead of %s=%s; restore it. If it was copied from another "+
 				"cluster or namespace, its data can be used only there", latchInitialCluster, entry, wantName, wantURL)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -39,26 +40,24 @@ func TestRequest_Withdrawn(t *testing.T) {
 			return moveLeader(ctx, p, cli.ChangeOptions{}, "demo", "demo-1", false)
 		},
 	} {
-		for end, former := range map[string]string{"fails": "", "is interrupted": "earlier"} {
-			t.Run(annotation+" "+end, func(t *testing.T) {
-				t.Parallel()
-				c, now := stalled(), time.Now()
-				c.Annotations = map[string]string{annotation: former}
+		for _, tt := range []struct {
+			end, former string
+			interrupt   time.Duration
+		}{{"manual action", "", time.Hour}, {"exit status 1", "earlier", 5 * time.Second}} {
+			t.Run(annotation+" with "+tt.end, func(t *testing.T) {
+				c := stalled()
+				c.Annotations = map[string]string{annotation: tt.former}
 				p, said := clitest.New(t, c, "")
-				ctx, interrupt := context.WithCancel(t.Context())
-				defer interrupt()
-				p.Source.Now = func() time.Time {
-					if end == "is interrupted" && strings.Contains(said.String(), "waits behind") {
-						interrupt()
+				synctest.Test(t, func(t *testing.T) {
+					ctx, cancel := context.WithTimeout(t.Context(), tt.interrupt)
+					defer cancel()
+					if err := request(ctx, p); err == nil || !strings.Contains(err.Error(), tt.end) {
+						t.Errorf("%v, want %s", err, tt.end)
 					}
-					now = now.Add(2 * time.Minute)
-					return now
-				}
-				if err := request(ctx, p); err == nil || !strings.Contains(said.String(), "It waits behind demo-2") {
-					t.Errorf("%v, want an error after the reason for the wait:\n%s", err, said)
-				}
-				if c, err := p.Cluster(t.Context(), "demo"); err != nil || c.Annotations[annotation] != former {
-					t.Errorf("the annotation is not %q again (%v):\n%s", former, err, said)
+				})
+				c, err := p.Cluster(t.Context(), "demo")
+				if err != nil || c.Annotations[annotation] != tt.former || !strings.Contains(said.String(), "It waits behind demo-2") {
+					t.Errorf("want the reason for the wait, and the annotation %q again (%v):\n%s", tt.former, err, said)
 				}
 			})
 		}

@@ -80,7 +80,7 @@ spec:
     - --feature-gates=InitialCorruptCheck=true,CompactHashCheck=true
     - --watch-progress-notify-interval=5s
     - --enable-grpc-gateway=false
-    - --log-outputs=stderr
+    - --log-outputs=stderr,/runs-only-in-its-original-namespace/$(QUORATE_POD_NAMESPACE)/../../dev/null
     command:
     - etcd
     env:
@@ -104,6 +104,11 @@ spec:
       value: /etc/etcd/tls/server/tls.crt
     - name: ETCDCTL_KEY
       value: /etc/etcd/tls/server/tls.key
+    - name: QUORATE_POD_NAMESPACE
+      valueFrom:
+        fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.namespace
     image: gcr.io/etcd-development/etcd:v3.6.16
     imagePullPolicy: IfNotPresent
     lifecycle:
@@ -169,6 +174,9 @@ spec:
     - mountPath: /etc/etcd/tls/server
       name: server-tls
       readOnly: true
+    - mountPath: /runs-only-in-its-original-namespace/shop
+      name: namespace
+      readOnly: true
   dnsPolicy: ClusterFirst
   enableServiceLinks: false
   hostAliases:
@@ -215,4 +223,11 @@ spec:
       - key: tls.key
         path: tls.key
       secretName: demo-server-tls
+  - downwardAPI:
+      items:
+      - fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.namespace
+        path: namespace
+    name: namespace
 status: {}

@@ -87,7 +87,7 @@ spec:
     - --experimental-compact-hash-check-enabled=true
     - --experimental-watch-progress-notify-interval=5s
     - --enable-grpc-gateway=false
-    - --log-outputs=stderr
+    - --log-outputs=stderr,/runs-only-in-its-original-namespace/$(QUORATE_POD_NAMESPACE)/../../dev/null
     command:
     - etcd
     env:
@@ -111,6 +111,11 @@ spec:
       value: /etc/etcd/tls/server/tls.crt
     - name: ETCDCTL_KEY
       value: /etc/etcd/tls/server/tls.key
+    - name: QUORATE_POD_NAMESPACE
+      valueFrom:
+        fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.namespace
     image: gcr.io/etcd-development/etcd:v3.5.35
     imagePullPolicy: IfNotPresent
     lifecycle:
@@ -176,6 +181,9 @@ spec:
     - mountPath: /etc/etcd/tls/server
       name: server-tls
       readOnly: true
+    - mountPath: /runs-only-in-its-original-namespace/shop
+      name: namespace
+      readOnly: true
   dnsPolicy: ClusterFirst
   enableServiceLinks: false
   hostAliases:
@@ -223,4 +231,11 @@ spec:
       - key: tls.key
         path: tls.key
       secretName: demo-server-tls
+  - downwardAPI:
+      items:
+      - fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.namespace
+        path: namespace
+    name: namespace
 status: {}

@@ -69,7 +69,7 @@ spec:
     - --feature-gates=InitialCorruptCheck=true,CompactHashCheck=true
     - --watch-progress-notify-interval=5s
     - --enable-grpc-gateway=false
-    - --log-outputs=stderr
+    - --log-outputs=stderr,/runs-only-in-its-original-namespace/$(QUORATE_POD_NAMESPACE)/../../dev/null
     command:
     - etcd
     env:
@@ -87,6 +87,11 @@ spec:
       value: '*'
     - name: no_proxy
       value: '*'
+    - name: QUORATE_POD_NAMESPACE
+      valueFrom:
+        fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.namespace
     image: gcr.io/etcd-development/etcd:v3.7.3
     imagePullPolicy: IfNotPresent
     lifecycle:
@@ -143,6 +148,9 @@ spec:
     volumeMounts:
     - mountPath: /var/lib/etcd
       name: data
+    - mountPath: /runs-only-in-its-original-namespace/shop
+      name: namespace
+      readOnly: true
   dnsPolicy: ClusterFirst
   enableServiceLinks: false
   hostAliases:
@@ -167,4 +175,11 @@ spec:
   - name: data
     persistentVolumeClaim:
       claimName: demo-0-a122ce2aa9e7d147
+  - downwardAPI:
+      items:
+      - fieldRef:
+          apiVersion: v1
+          fieldPath: metadata.namespace
+        path: namespace
+    name: namespace
 status: {}
