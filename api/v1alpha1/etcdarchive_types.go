@@ -265,7 +265,7 @@ type ArchivedState struct {
 	// +optional
 	Version *string `json:"version,omitempty"`
 
-	// keyIDs are hashes of the encryption keys that decrypt the snapshot. If the Secret has none of these keys, the archive
+	// keyIDs are hashes of the encryption keys that decrypt the snapshot. If the Secret has none of them, the archive
 	// is not Ready until a new snapshot is stored.
 	// +optional
 	// +listType=atomic

@@ -34,6 +34,9 @@ func (w *world) interleave() {
 			w.write()
 			w.settle(2)
 		}
+		if w.random.IntN(4) > 0 {
+			w.outbox = w.t.TempDir() // no final head tells a reader where the log ends
+		}
 		w.skip(61 * time.Minute)
 		if w.random.IntN(2) == 0 {
 			w.overtake()

@@ -562,7 +562,7 @@ spec:
                 properties:
                   keyIDs:
                     description: |-
-                      keyIDs are hashes of the encryption keys that decrypt the snapshot. If the Secret has none of these keys, the archive
+                      keyIDs are hashes of the encryption keys that decrypt the snapshot. If the Secret has none of them, the archive
                       is not Ready until a new snapshot is stored.
                     items:
                       maxLength: 16

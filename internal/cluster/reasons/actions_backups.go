@@ -19,8 +19,8 @@ var (
 		"egress to the provider's token service. A changed annotation applies only to new Pods: kubectl -n %s delete pod " +
 		"-l quorate.dev/archive=%s")
 	RunBesideBackupVolume = action("Let the Pod run on node %s, or wait until Pod %s has finished")
-	FreeBackupVolume      = action("Let the Pod run on node %s. Or free the volume, which pauses backups until you scale " +
-		"back to 1: kubectl -n %s scale deployment %s --replicas=0")
+	FreeBackupVolume      = action("Let the Pod run on node %s. Or free the volume, which pauses backups until you " +
+		"scale back to 1: kubectl -n %s scale deployment %s --replicas=0")
 	RetryScheduling   = action("To make it try now: kubectl -n %s label --overwrite pod %s retry=$RANDOM")
 	ResumeArchiver    = action("Start it again: kubectl -n %s scale deployment %s --replicas=1")
 	AllowArchiverPort = action(

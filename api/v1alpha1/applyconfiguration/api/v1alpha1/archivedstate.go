@@ -17,7 +17,7 @@ type ArchivedStateApplyConfiguration struct {
 	Revision *int64 `json:"revision,omitempty"`
 	// version is the etcd version with which the snapshot was tested.
 	Version *string `json:"version,omitempty"`
-	// keyIDs are hashes of the encryption keys that decrypt the snapshot. If the Secret has none of these keys, the archive
+	// keyIDs are hashes of the encryption keys that decrypt the snapshot. If the Secret has none of them, the archive
 	// is not Ready until a new snapshot is stored.
 	KeyIDs []string `json:"keyIDs,omitempty"`
 }
