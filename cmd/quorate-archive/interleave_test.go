@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/store/storetest"
 )
 
 var (
@@ -22,6 +23,28 @@ var (
 func TestInterleavings(t *testing.T) {
 	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { inWorld(t, seed, seed%2 == 1, seed%4 >= 2, (*world).interleave) })
+	}
+}
+
+// A merge between two pages of a listing hides the end of the log. Few seeds have that order.
+func TestRestore_KeeperRunsAfterEachCall(t *testing.T) {
+	for calls, overtaken := 0, true; overtaken && !t.Failed(); calls++ {
+		inWorld(t, 0, true, false, func(w *world) {
+			w.s3.Become(storetest.Habits{Page: 5})
+			for range 4 {
+				w.write()
+				w.settle(2)
+			}
+			w.kill("archiver")
+			time.Sleep(2 * time.Hour)
+			w.startRestore(archive.Target{}, promise{revision: w.etcd.revision(), restorable: true})
+			for range calls {
+				overtaken = w.serve(func(call) bool { return true })
+			}
+			for w.startKeeper(); w.serve(func(c call) bool { return c.by.name == "keeper" }); {
+			}
+			w.drain()
+		})
 	}
 }
 
