@@ -78,13 +78,16 @@ func TestPendingPVC_ReplacedWhenSpecIsCorrected(t *testing.T) {
 	}
 }
 
-// mistypeClass restarts a member while the spec names a class that does not exist, and then corrects the spec.
+// mistypeClass keeps a member down while the spec names a class that does not exist, and then corrects the spec.
 func mistypeClass(r *draws, w *world) {
 	before, voters := ptr.Deref(w.cluster().Spec.Storage.StorageClassName, ""), w.truth().members
-	w.refusesTypos()
-	w.editStorageClass("typo")
+	w.obstacles.scheduler = func(*corev1.Pod) string { return "0/5 nodes are available: 5 Insufficient cpu." }
 	deleteNamed(w, "Pod", pickPod(r, w.podsWithoutHelpers()).Name)
-	w.steps(30)
+	w.steps(10)
+	w.editStorageClass("typo")
+	w.steps(40)
+	w.refusesTypos()
+	w.steps(15)
 	for _, m := range voters {
 		if !w.truth().lists(m.ID) {
 			w.fail("member %x is removed for a StorageClass that does not exist", m.ID)
