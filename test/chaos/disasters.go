@@ -16,6 +16,9 @@ const sitesAtOnce = 3
 
 // disasters causes that many disasters. Each cluster suffers every kind once, in an order that its seed decides.
 func (r *runner) disasters(ctx context.Context, seed uint64, count int) error {
+	if count == 0 {
+		return errors.New("-disasters must be at least 1")
+	}
 	var running sync.WaitGroup
 	places, failures := make(chan struct{}, sitesAtOnce), make([]error, count)
 	for done := 0; done < count; seed++ {

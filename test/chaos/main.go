@@ -55,7 +55,7 @@ func command(ctx context.Context, name string, args []string) error {
 		do = func() error { return r.run(ctx, *seed, *length) }
 	case name == "move" && len(args) == 0:
 		do = func() error { return r.inRounds(ctx, [][]scenario.Plan{{scenario.Takeover(*seed)}}) }
-	case name == "disasters" && *count > 0:
+	case name == "disasters":
 		do = func() error { return r.disasters(ctx, *seed, int(*count)) }
 	case name == "large" && len(args) == 1:
 		size, err := resource.ParseQuantity(args[0])

@@ -30,7 +30,7 @@ func (s *site) archiver(ctx context.Context) (*corev1.Pod, error) {
 }
 
 // archived waits until the archiver has stored all writes so far.
-func archived(s *site, ctx context.Context) (err error) {
+func archived(ctx context.Context, s *site) (err error) {
 	s.held = len(s.record)
 	if _, s.revision, err = s.read(ctx, first); err != nil {
 		return err
@@ -62,14 +62,14 @@ func (s *site) storedRevision(ctx context.Context) (int64, error) {
 
 // unarchived takes steps while the archiver is frozen, and then deletes its Pod, so only the volumes have the writes.
 func unarchived(steps ...step) step {
-	return func(s *site, ctx context.Context) error {
+	return func(ctx context.Context, s *site) error {
 		pod, err := s.archiver(ctx)
 		if err != nil {
 			return err
 		}
 		_, err = framework.Freeze(pod, "quorate-archive")
 		for i := 0; i < len(steps) && err == nil; i++ {
-			err = steps[i](s, ctx)
+			err = steps[i](ctx, s)
 		}
 		return errors.Join(err, s.Client.Delete(ctx, pod, client.GracePeriodSeconds(1)))
 	}

@@ -58,7 +58,7 @@ func (s *site) overwrite(ctx context.Context) error {
 }
 
 // work writes and deletes keys, takes a lock that outlasts the run, and lets another lease expire.
-func (s *site) work(ctx context.Context) error {
+func work(ctx context.Context, s *site) error {
 	const expiring, day = "/session", 24 * 60 * 60
 	err := errors.Join(s.send(ctx, write{"/lock", s.value()}, day), s.send(ctx, write{expiring, s.value()}, 2))
 	for n := 50 + s.random.IntN(100); n > 0 && err == nil; n-- {
@@ -94,7 +94,7 @@ func (s *site) read(ctx context.Context, member string) (keys map[string]string,
 }
 
 // compact drops the history up to a recent revision.
-func (s *site) compact(ctx context.Context) error {
+func compact(ctx context.Context, s *site) error {
 	revision := s.revision - s.random.Int64N(20)
 	return s.call(ctx, first, func(ctx context.Context, etcd *clientv3.Client) error {
 		_, err := etcd.Compact(ctx, revision, clientv3.WithCompactPhysical())

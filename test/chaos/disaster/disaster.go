@@ -68,9 +68,9 @@ func Run(ctx context.Context, env *framework.Environment, seed uint64, kinds []K
 }
 
 func (s *site) suffer(ctx context.Context, kind Kind) error {
-	steps := slices.Concat([]step{(*site).work, archived, (*site).compact, pause}, kind.steps, []step{resume})
+	steps := slices.Concat([]step{work, archived, compact, pause}, kind.steps, []step{resume})
 	for _, do := range steps {
-		if err := do(s, ctx); err != nil {
+		if err := do(ctx, s); err != nil {
 			return err
 		}
 	}

@@ -20,7 +20,7 @@ import (
 )
 
 // step is a part of a disaster.
-type step func(*site, context.Context) error
+type step func(context.Context, *site) error
 
 // Kind is a way to lose the quorum for good.
 type Kind struct {
@@ -30,7 +30,6 @@ type Kind struct {
 
 // Kinds returns all disasters. In each, only the right source has all the writes that must be kept.
 func Kinds() []Kind {
-	work := (*site).work
 	return []Kind{
 		LaggingSurvivor(),
 		{"majority lost", []step{unarchived(work, replicated, crash(first, second)), destroy(first, second)}},
@@ -44,12 +43,12 @@ func Kinds() []Kind {
 // LaggingSurvivor exposes an operator that overlooks the archive.
 func LaggingSurvivor() Kind {
 	return Kind{"lagging survivor", []step{
-		stop(third), (*site).work, archived, (*site).compact, crash(first, second), destroy(first, second),
+		stop(third), work, archived, compact, crash(first, second), destroy(first, second),
 	}}
 }
 
 // pause keeps the operator from repairing one member before the next is lost, and notes where the members are.
-func pause(s *site, ctx context.Context) error {
+func pause(ctx context.Context, s *site) error {
 	if err := s.edit(ctx, func(spec *v1alpha1.EtcdClusterSpec) { spec.Paused = new(true) }); err != nil {
 		return err
 	}
@@ -67,12 +66,12 @@ func pause(s *site, ctx context.Context) error {
 	})
 }
 
-func resume(s *site, ctx context.Context) error {
+func resume(ctx context.Context, s *site) error {
 	return s.edit(ctx, func(spec *v1alpha1.EtcdClusterSpec) { spec.Paused = nil })
 }
 
 // replicated makes sure that every volume has all writes so far.
-func replicated(s *site, ctx context.Context) error {
+func replicated(ctx context.Context, s *site) error {
 	s.held = len(s.record)
 	return each(all, func(member string) (err error) {
 		_, s.revision, err = s.read(ctx, member)
@@ -91,14 +90,14 @@ func each(members []string, do func(member string) error) error {
 
 // stop shuts members down cleanly.
 func stop(members ...string) step {
-	return func(s *site, ctx context.Context) error {
+	return func(ctx context.Context, s *site) error {
 		return s.kubectl(ctx, append([]string{"delete", "pod"}, members...)...)
 	}
 }
 
 // crash stops members instantly while the client writes. They are frozen first, so that no kubelet restarts them.
 func crash(members ...string) step {
-	return func(s *site, ctx context.Context) error {
+	return func(ctx context.Context, s *site) error {
 		return errors.Join(s.underLoad(ctx, func() error {
 			return each(members, func(member string) error {
 				_, err := framework.Freeze(s.pods[member], "etcd")
@@ -120,16 +119,16 @@ func (s *site) onClaims(ctx context.Context, members []string, verb string, args
 }
 
 func destroy(members ...string) step {
-	return func(s *site, ctx context.Context) error { return s.onClaims(ctx, members, "delete") }
+	return func(ctx context.Context, s *site) error { return s.onClaims(ctx, members, "delete") }
 }
 
 // rebind makes the PVCs look as they do after a backup tool has restored them to other PersistentVolumes.
-func rebind(s *site, ctx context.Context) error {
+func rebind(ctx context.Context, s *site) error {
 	return s.onClaims(ctx, all, "annotate", "--overwrite", metadata.AnnotationVolumeName+"=the-original")
 }
 
 // backUp takes a snapshot of each volume, at different revisions.
-func backUp(s *site, ctx context.Context) error {
+func backUp(ctx context.Context, s *site) error {
 	return each(all, func(member string) error {
 		etcd, err := framework.Freeze(s.pods[member], "etcd")
 		if err != nil {
@@ -140,7 +139,7 @@ func backUp(s *site, ctx context.Context) error {
 	})
 }
 
-func putBack(s *site, _ context.Context) error {
+func putBack(_ context.Context, s *site) error {
 	return each(all, func(member string) error {
 		return errors.Join(os.RemoveAll(s.paths[member]), os.Rename(s.paths[member]+".old", s.paths[member]))
 	})
@@ -148,10 +147,10 @@ func putBack(s *site, _ context.Context) error {
 
 const marked = "a value that one copy gets wrong"
 
-func mark(s *site, ctx context.Context) error { return s.send(ctx, write{"/marked", marked}, 0) }
+func mark(ctx context.Context, s *site) error { return s.send(ctx, write{"/marked", marked}, 0) }
 
 // alter changes a value in the first member's database, which stays well formed.
-func alter(s *site, _ context.Context) error {
+func alter(_ context.Context, s *site) error {
 	file := filepath.Join(s.paths[first], "member", "snap", "db")
 	db, err := os.ReadFile(file)
 	if err != nil || !bytes.Contains(db, []byte(marked)) {
@@ -160,6 +159,6 @@ func alter(s *site, _ context.Context) error {
 	return os.WriteFile(file, bytes.ReplaceAll(db, []byte(marked), make([]byte, len(marked))), 0o600)
 }
 
-func removeLogs(s *site, _ context.Context) error {
+func removeLogs(_ context.Context, s *site) error {
 	return each(all, func(member string) error { return os.RemoveAll(filepath.Join(s.paths[member], "member", "wal")) })
 }
