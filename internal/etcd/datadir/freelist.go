@@ -19,8 +19,8 @@ const (
 )
 
 // WriteFreelist checks the pages of a database that is about to be changed, and appends the list of its free pages.
-// etcd stores none, and bbolt would rebuild it with a map of all pages on the heap (bbolt db.go, freepages). A list that
-// is there already is replaced, because nothing has checked it.
+// etcd stores none, and bbolt would rebuild it with a map of all pages on the heap (bbolt db.go, freepages). A list
+// that is there already is replaced, because nothing has checked it.
 func WriteFreelist(path string) error {
 	tree, err := checkPages(path)
 	if err != nil {

@@ -5,8 +5,8 @@ import (
 	"net"
 )
 
-// unusedPorts returns the first of three ports that were free just now, because a workstation may run another etcd. They
-// are below the range for outgoing connections. If it finds none, etcd reports the error.
+// unusedPorts returns the first of three ports that were free just now, because a workstation may run another etcd.
+// They are below the range for outgoing connections. If it finds none, etcd reports the error.
 func unusedPorts() int {
 	const lowest, count, attempts = 24_000, 5_000, 20
 	first := 0

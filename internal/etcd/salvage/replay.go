@@ -18,8 +18,8 @@ import (
 // Otherwise leases could expire before etcd has stopped, and two replays would have different results.
 const replayAlarmID = 0x5a17a9e0_00000001
 
-// replay has etcd apply the pending requests to the copy. It runs as a new cluster whose log has only those, so it needs
-// none of the old member's other files, and contacts none of its peers.
+// replay has etcd apply the pending requests to the copy. It runs as a new cluster whose log has only those, so it
+// needs none of the old member's other files, and contacts none of its peers.
 //
 // Invariant: the log is left behind only if the database is seen to have all of it.
 func (j Job) replay(ctx context.Context, source *datadir.Source) error {

@@ -10,7 +10,7 @@ import (
 )
 
 // watchMemory samples the programs that inspect, salvage and restore, without the etcd that they run. The result stops
-// it, and returns the most that one of them had, in MiB. Mapped files do not count, because the kernel can reclaim them.
+// it, and returns the most that one of them had, in MiB. Mapped files do not count: the kernel can reclaim them.
 func watchMemory(ctx context.Context) (peak func() int) {
 	ctx, stop := context.WithCancel(ctx)
 	result := make(chan int, 1)
