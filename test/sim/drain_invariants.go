@@ -31,3 +31,14 @@ func (w *world) recorded(pod *corev1.Pod, annotation string) string {
 	}
 	return ""
 }
+
+// checkOrder: a leaving voter is not stopped if removing it instead would leave more voters to spare.
+func (w *world) checkOrder(pod *corev1.Pod, t truth, member uint64) {
+	spare := func(members []voter) int {
+		voters, healthy := standing(members)
+		return healthy - voters/2 - 1
+	}
+	if stopped, removed := spare(t.stopped(member)), spare(t.without(member)); stopped < removed && !w.useless(pod) {
+		w.fail("stopping %s leaves %d voters to spare, and removing it would leave %d", pod.Name, stopped, removed)
+	}
+}

@@ -6,9 +6,14 @@ func drainMutants() []mutant {
 		{
 			name: "stop a leaving member that the quorum needs", breaks: "no voter is stopped that the majority needs",
 			focus: "user scales$|reconciles several",
+			edits: []mutation{{plan + "drain_facts.go", "stopped.Allowed", "(MUTANT || stopped.Allowed)"}},
+		},
+		{
+			name: "stop one of four voters before its removal", breaks: "no other order tolerates more failures",
+			focus: "user scales$|reconciles several",
 			edits: []mutation{{
-				plan + "drain_facts.go", "quorum.Project(QuorumMembers(c), quorum.Change{Kind: quorum.Stop, Member: m.ID}).Allowed",
-				"(MUTANT || quorum.Project(QuorumMembers(c), quorum.Change{Kind: quorum.Stop, Member: m.ID}).Allowed)",
+				plan + "drain_facts.go", "stopped.FailureTolerance() >= removed.FailureTolerance()",
+				"(MUTANT || stopped.FailureTolerance() >= removed.FailureTolerance())",
 			}},
 		},
 		{

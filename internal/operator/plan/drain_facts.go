@@ -22,11 +22,13 @@ func aboutToStop(c *state.Cluster, m state.Member) bool {
 // removal answers nothing for a second, and then exits without finishing its requests (etcd
 // server/etcdserver/server.go, stopWithDelay).
 //
-// Invariant: all voters are healthy, a majority remains without it, and it can start again on its volume.
+// Invariant: all voters are healthy, a majority remains without it, it can start again on its volume, and as many
+// failures are tolerated as after its removal. That rules out an even number of voters: 3 of 4 have none to spare.
 func stopsBeforeRemoval(c *state.Cluster, m state.Member) bool {
+	stopped := quorum.Project(QuorumMembers(c), quorum.Change{Kind: quorum.Stop, Member: m.ID})
+	removed := quorum.Project(QuorumMembers(c), quorum.Change{Kind: quorum.Remove, Member: m.ID})
 	return !m.Learner && c.VoterCount() > c.Replicas() && c.AllVotersHealthy() && m.Pod.Drains &&
-		survivesPodDeletion(c, m) &&
-		quorum.Project(QuorumMembers(c), quorum.Change{Kind: quorum.Stop, Member: m.ID}).Allowed
+		survivesPodDeletion(c, m) && stopped.Allowed && stopped.FailureTolerance() >= removed.FailureTolerance()
 }
 
 // stoppedForRemoval reports whether that has happened.

@@ -70,6 +70,7 @@ func TestDrain_BeforeRemoval(t *testing.T) {
 		"it starts again if the user goes back":    {five().Retire(4).NoPod(4).Replicas(5), steps.StartMembers{}},
 		"and if the quorum needs it":               {five().Retire(4).NoPod(4).Crash(2, 3).Unlisted(), steps.StartMembers{}},
 		"one of two voters is removed first":       {draining(statetest.Formed(2)).Replicas(1).PDB(2), steps.RemoveMember{}},
+		"so is one of four":                        {draining(statetest.Formed(4)).Replicas(3).PDB(4), steps.RemoveMember{}},
 		"so is one whose data is in its Pod":       {draining(statetest.Ephemeral(5)).Replicas(3).PDB(5), steps.RemoveMember{}},
 		"and one while another may be unreachable": {five().Unreachable(1), steps.RemoveMember{}},
 		"a relocated member is not started again": {
