@@ -67,6 +67,11 @@ func TestAdvice_RolloutHasFailedThreeTimes(t *testing.T) {
 	})
 }
 
+func TestAdvice_LogLevelHidesDamage(t *testing.T) {
+	w := atRestWith(t, 1, withFlags("log-level=fatal"))
+	w.follow(advice.Follows(t, reasons.LogWarnings), w.editing(withFlags("log-level=warn")))
+}
+
 func TestAdvice_SettingHasNoEffect(t *testing.T) {
 	proxy := []corev1.EnvVar{{Name: "https_proxy", Value: "http://proxy.example:3128"}}
 	t.Run("keepalive with TLS", func(t *testing.T) {

@@ -15,6 +15,7 @@ var (
 		"etcd ran without it")
 	RetryRollout = action("The spec has failed three times. Correct it, or fix the cause and try again: " +
 		"kubectl quorate restart %s -n %s")
+	LogWarnings     = action("Set log-level to warn in spec.etcd.extraArgs")
 	RemoveOrEnable  = action("Remove it, or %s")
 	SetHTTPPort     = action("set spec.etcd.httpPort")
 	EnableTracing   = action("add enable-distributed-tracing")

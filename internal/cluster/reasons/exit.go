@@ -5,23 +5,21 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/internal/cluster/etcdlog"
 )
 
 // maxQuote limits the length of a program's last error, in bytes.
 const maxQuote = 400
 
 var (
-	// fatalLine matches etcd's fatal error, from its logger, the Go runtime or package flag.
-	fatalLine = regexp.MustCompile(`"level":"(fatal|panic)"|\t(?i:fatal|panic)\t|^panic: |^fatal error: |` +
-		flagError.String())
+	// fatalLine matches a fatal error from the Go runtime or package flag.
+	fatalLine = regexp.MustCompile(`^panic: |^fatal error: |` + flagError.String())
 	// flagError matches how package flag rejects a command line.
 	flagError = regexp.MustCompile(`^flag provided but not defined|^invalid (boolean )?value .* for (flag )?-`)
-	// logField matches the message and the error of a line in either of etcd's log formats.
-	logField = regexp.MustCompile(`"(?:msg|error)": ?("(?:[^"\\]|\\.)*")`)
 )
 
 // lastError returns the error that a container exited with; empty if its termination message has none. Our own programs
@@ -29,10 +27,10 @@ var (
 func lastError(message string) string {
 	lines := strings.Split(strings.TrimSpace(message), "\n")
 	last := lines[len(lines)-1]
-	switch i := slices.IndexFunc(lines, fatalLine.MatchString); {
+	switch i := slices.IndexFunc(lines, isFatal); {
 	case i >= 0:
 		return quote(cmp.Or(fieldsOf(lines[i]), lines[i]))
-	case strings.Contains(last, `"error":`): // invalid flags, for example, are logged as a warning
+	case etcdlog.Parse(last).Get("error") != "": // invalid flags, for example, are logged as a warning
 		return quote(fieldsOf(last))
 	case strings.Contains(message, "{"):
 		return ""
@@ -45,13 +43,14 @@ func quote(text string) string { return Shorten(oneLine(text), maxQuote) }
 
 // fieldsOf joins the message and the error of a log line.
 func fieldsOf(line string) string {
-	var texts []string
-	for _, found := range logField.FindAllStringSubmatch(line, -1) {
-		if text, err := strconv.Unquote(found[1]); err == nil {
-			texts = append(texts, text)
-		}
-	}
+	fields := etcdlog.Parse(line)
+	texts := slices.DeleteFunc([]string{fields.Get("msg"), fields.Get("error")}, func(s string) bool { return s == "" })
 	return strings.Join(texts, ": ")
+}
+
+func isFatal(line string) bool {
+	level := etcdlog.Parse(line).Get("level")
+	return level == "fatal" || level == "panic" || fatalLine.MatchString(line)
 }
 
 // ofUnwritable reports a container that exited because it may not write to its PVC, which no restart changes. hostPath

@@ -20,7 +20,7 @@ func TestLastError(t *testing.T) {
 		"a fatal line after a line that the kubelet cut": {infoLine[20:] + deniedLine, "discovery failed: " + denied},
 		"a fatal line that lacks its beginning":          {deniedLine[100:], denied},
 		"a fatal line without an error":                  {`{"level":"fatal","msg":"invalid \"downgrade\""}`, `invalid "downgrade"`},
-		"the console format":                             {"2026-12-27T00:10:11Z\tfatal\tetcd.go:183\tfailed\t{\"error\": \"no room\"}", "no room"},
+		"the console format":                             {"2026-12-27T00:10:11Z\tfatal\tetcd.go:183\tfailed\t{\"error\": \"no room\"}", "failed: no room"},
 		"a panic with its stack": {
 			infoLine + "panic: freepages: failed to get all reachable pages\n\ngoroutine 1 [running]:\nmain.f({0x1})\n",
 			"panic: freepages: failed to get all reachable pages",

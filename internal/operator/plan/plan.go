@@ -119,6 +119,7 @@ var rules = []rule{
 	hint(logRoom),
 	hint(quotaRoom),
 	hint(idleSettings),
+	hint(hiddenPanics),
 	hint(memoryRoom),
 	check(foreignAliases),
 	check(plainClients),

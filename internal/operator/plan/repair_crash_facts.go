@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/quorate/quorate/internal/cluster/etcdlog"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -57,8 +58,6 @@ var damaged = []string{
 	// The write-ahead log (etcd server/storage/wal/wal.go, walpb/record.go, 3.5: server/wal).
 	"walpb: crc mismatch", "wal: crc mismatch", "wal: conflicting metadata found", "wal: file not found",
 	"wal: snapshot mismatch", "wal: snapshot not found", "wal: slice bounds out of range",
-	// Not "failed to repair", which a full disk can cause, too.
-	`cannot be repaired","error":"unexpected eof`,
 	// A database that is older than the log's snapshots (etcd server/etcdserver/bootstrap.go, server/storage/backend.go).
 	"recover v3 backend from snapshot", "failed to find database snapshot file",
 	// The log lacks what the member had acknowledged, or holds less than was applied (raft/v3 log.go, raft.go).
@@ -66,9 +65,22 @@ var damaged = []string{
 	"is out of range [lastindex(", "is out of bound lastindex(", "cannot use none as id",
 	" state.commit ",
 	// The database (bbolt errors/errors.go, db.go, internal/common/page.go, internal/freelist).
-	`"error":"invalid database"`, `"error":"checksum error"`, "invalid meta pages",
+	"invalid meta pages",
 	"freepages: failed to get all reachable pages", "page expected to be: ", "invalid freelist page: ",
 	"non-freelist page: ", "misplaced bucket header: ", "unexpected bucket header flag: ", "free page id: ",
+}
+
+// damageErrors are errors that are too general to look for anywhere else than at the start of a line's field "error",
+// with the words that this line must also have.
+var damageErrors = map[string]string{
+	"invalid database": "", "checksum error": "",
+	"unexpected eof": "cannot be repaired", // not "failed to repair", which a full disk can cause, too
+}
+
+func logsDamageError(line string) bool {
+	cause, _, _ := strings.Cut(etcdlog.Parse(line).Get("error"), ":")
+	words, known := damageErrors[cause]
+	return known && strings.Contains(line, words)
 }
 
 // opening are functions in a panic's stack trace, for when the message did not fit in the 2 KiB of log that the kubelet
@@ -90,5 +102,6 @@ const allGoroutines = " fp=0x"
 func blamesData(message string) bool {
 	message = strings.ToLower(message)
 	says := func(words string) bool { return strings.Contains(message, words) }
-	return slices.ContainsFunc(damaged, says) || slices.ContainsFunc(opening, says) && !says(allGoroutines)
+	return slices.ContainsFunc(damaged, says) || slices.ContainsFunc(opening, says) && !says(allGoroutines) ||
+		slices.ContainsFunc(strings.Split(message, "\n"), logsDamageError)
 }

@@ -5,6 +5,7 @@ package plan
 import (
 	"io"
 	"io/fs"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -31,7 +32,8 @@ func TestDamagedData_MessagesInEtcdSource(t *testing.T) {
 	for minor, absent := range gone {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			source := etcdSource(t, filepath.Join("..", "..", "..", "hack", "tools", "etcd-"+minor))
-			for _, words := range slices.Concat(damaged, opening, []string{state.DiffersFromPeers}) {
+			errors := slices.AppendSeq(slices.Collect(maps.Keys(damageErrors)), maps.Values(damageErrors))
+			for _, words := range slices.Concat(damaged, errors, opening, []string{state.DiffersFromPeers}) {
 				if says := saysItself(source, words); says == slices.Contains(absent, words) {
 					t.Errorf("the source of etcd %s contains %q: %t, want %t", minor, words, says, !says)
 				}
@@ -45,12 +47,7 @@ func saysItself(source, words string) bool {
 	if function, is := strings.CutSuffix(words, "("); is && strings.Contains(words, ".") {
 		return strings.Contains(source, declaration(function))
 	}
-	for part := range strings.SplitSeq(words, `"error":"`) {
-		if !strings.Contains(source, strings.Trim(part, `",`)) {
-			return false
-		}
-	}
-	return true
+	return strings.Contains(source, words)
 }
 
 // declaration turns a stack trace's name, such as "bbolt.(*tx).check", into its declaration without the receiver name.

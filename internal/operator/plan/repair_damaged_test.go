@@ -134,8 +134,10 @@ func TestDamagedData_RecognizedMessages(t *testing.T) {
 		"bytes changed in the log, 3.7": `"error":"walpb: crc mismatch: expected: dbd1f8ff computed: 9a698adf: in file '0000.wal' at position: 19032"`,
 		"a length changed in the log": `"msg":"failed to read WAL, cannot be repaired","error":"unexpected EOF: [wal] max entry ` +
 			`size limit exceeded when reading \"0.wal\", recBytes: 72057594037928120, fileSize(64000000)`,
-		"the log overwritten":                    "panic: cannot use none as id\n\ngoroutine 1 [running]:\ngo.etcd.io/raft/v3.newRaft(0x2c269720e8c0)",
-		"the log's end lost":                     "panic: tocommit(123) is out of range [lastIndex(60)]. Was the raft log corrupted, truncated, or lost?",
+		"the log overwritten": "panic: cannot use none as id\n\ngoroutine 1 [running]:\ngo.etcd.io/raft/v3.newRaft(0x2c269720e8c0)",
+		"the log's end lost":  "panic: tocommit(123) is out of range [lastIndex(60)]. Was the raft log corrupted, truncated, or lost?",
+		"a bad header in the console format": "2026-12-29T23:27:19.212199Z\tpanic\tbackend/backend.go:205\tfailed to open database\t" +
+			`{"path": "db", "error": "invalid database"}`,
 		"the database's first pages overwritten": `"msg":"failed to open database","path":"member/snap/db","error":"invalid database",`,
 		"other pages of it overwritten":          "panic: assertion failed: Page expected to be: 55, but self identifies as 59199355988344",
 		"the same, of which only the trace is left": "go.etcd.io/bbolt.(*Tx).checkInvariantProperties(0x1470f2274000, 0x21)\n\t" +

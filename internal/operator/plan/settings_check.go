@@ -48,6 +48,14 @@ func idleSettings(c *state.Cluster, report reporter) {
 	}
 }
 
+// hiddenPanics notes a log level that leaves out the error of a panic, which blamesData needs.
+func hiddenPanics(c *state.Cluster, report reporter) {
+	if slices.Contains(member.ExtraArgs(c.Object), v1alpha1.ExtraArg{Name: "log-level", Value: "fatal"}) {
+		report(reasons.Note(v1alpha1.ReasonAsSpecified, "with log-level fatal, etcd does not log why it cannot open a "+
+			"damaged database, so such a member is not replaced automatically").Suggest(reasons.LogWarnings))
+	}
+}
+
 // proxyOfMembers names a proxy variable in the members' template; empty if there is none.
 func proxyOfMembers(c *state.Cluster) string {
 	for _, v := range member.PodTemplateSpec(c.Object).Env {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/etcdlog"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
@@ -118,9 +119,11 @@ func tooOld(p state.Pod) bool {
 		return false
 	}
 	words, minor := p.LastExit.Message, nextMinor(p.Version)
-	const names = `"current-server-version":"`
-	return strings.Contains(words, "invalid downgrade") &&
-		(!strings.Contains(words, names) || strings.Contains(words, names+state.Minor(p.Version))) ||
+	ofAnotherMinor := slices.ContainsFunc(strings.Split(words, "\n"), func(line string) bool {
+		ran := etcdlog.Parse(line).Get("current-server-version")
+		return ran != "" && state.Minor(ran) != state.Minor(p.Version)
+	})
+	return strings.Contains(words, "invalid downgrade") && !ofAnotherMinor ||
 		strings.Contains(words, `version "`+minor+`.0" is not supported`) ||
 		strings.Contains(words, `version \"`+minor+`.0\" is not supported`)
 }

@@ -3,7 +3,6 @@ package gather
 import (
 	"bufio"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"net"
@@ -13,6 +12,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/quorate/quorate/internal/cluster/etcdlog"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
@@ -87,22 +87,18 @@ func parseRejections(log io.Reader) ([]view.Rejection, error) {
 }
 
 func rejectionIn(line string) (view.Rejection, bool) {
-	var entry struct {
-		Message string `json:"msg"`
-		Remote  string `json:"remote-addr"`
-		User    string `json:"user"`
-		Error   string `json:"error"`
-	}
 	stamp, text, _ := strings.Cut(line, " ")
 	at, err := time.Parse(time.RFC3339Nano, stamp)
-	if err != nil || json.Unmarshal([]byte(text), &entry) != nil {
+	if err != nil {
 		return view.Rejection{}, false
 	}
-	r := view.Rejection{User: entry.User, Count: 1, Last: at}
-	r.Address, _, _ = net.SplitHostPort(entry.Remote) // a login has none
+	entry := etcdlog.Parse(text)
+	message, cause := entry.Get("msg"), entry.Get("error")
+	r := view.Rejection{User: entry.Get("user"), Count: 1, Last: at}
+	r.Address, _, _ = net.SplitHostPort(entry.Get("remote-addr")) // a login has none
 	// These details differ from line to line, or add nothing.
-	r.Error, _, _ = strings.Cut(strings.TrimPrefix(entry.Error, "tls: failed to verify certificate: "), ": current time")
+	r.Error, _, _ = strings.Cut(strings.TrimPrefix(cause, "tls: failed to verify certificate: "), ": current time")
 	r.Error, _, _ = strings.Cut(r.Error, " (possibly because")
 	// Without an error of TLS itself, the client only hung up, as the health check of a load balancer does.
-	return r, entry.Message == loginFailed || entry.Message == handshakeFailed && strings.Contains(entry.Error, "tls: ")
+	return r, message == loginFailed || message == handshakeFailed && strings.Contains(cause, "tls: ")
 }

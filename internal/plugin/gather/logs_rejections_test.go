@@ -34,3 +34,12 @@ func TestRejections_GroupedByClientAndError(t *testing.T) {
 		t.Errorf("error %v, rejections (-want +got):\n%s", err, diff)
 	}
 }
+
+func TestParseRejections_ConsoleFormat(t *testing.T) {
+	const line = "2026-12-29T23:29:37.379Z 2026-12-29T23:29:37.378953Z\twarn\tembed/config_logging.go:194\t" +
+		"rejected connection on client endpoint\t" +
+		`{"remote-addr": "10.0.0.7:41696", "server-name": "", "error": "tls: first record does not look like a TLS handshake"}`
+	if found, err := parseRejections(strings.NewReader(line)); err != nil || len(found) != 1 || found[0].Address != "10.0.0.7" {
+		t.Errorf("found %v (%v), want the client 10.0.0.7", found, err)
+	}
+}

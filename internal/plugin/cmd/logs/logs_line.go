@@ -9,7 +9,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/quorate/quorate/internal/plugin/gather"
+	"github.com/quorate/quorate/internal/cluster/etcdlog"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
@@ -44,16 +44,8 @@ var unimportant = []string{"level", "ts", "msg", "caller", "logger", "stacktrace
 // readable formats the entry for humans: time, member, level, message and fields. Names replace member IDs.
 func (e logEntry) readable(names *strings.Replacer, width int, zone *time.Location) string {
 	level, message, details := "", e.text, ""
-	if fields := gather.LogFields(e.text); fields != nil {
-		details = detailsOf(fields)
-		for _, f := range fields {
-			switch f.Name {
-			case "level":
-				level = f.Value
-			case "msg":
-				message = f.Value
-			}
-		}
+	if fields := etcdlog.Parse(e.text); fields.Get("msg") != "" {
+		level, message, details = fields.Get("level"), fields.Get("msg"), detailsOf(fields)
 	}
 	text := names.Replace(view.Clean(message + details))
 	return fmt.Sprintf("%s  %-*s  %-5s  %s\n", e.time.In(zone).Format(logTime), width, e.member, view.Clean(level), text)
@@ -73,10 +65,10 @@ func (e logEntry) raw() string {
 }
 
 // detailsOf returns the informative fields, starting with the error.
-func detailsOf(fields []gather.LogField) string {
+func detailsOf(fields etcdlog.Line) string {
 	var details strings.Builder
-	isError := func(f gather.LogField) bool { return f.Name == "error" }
-	ordered := slices.Concat(slices.DeleteFunc(slices.Clone(fields), func(f gather.LogField) bool { return !isError(f) }),
+	isError := func(f etcdlog.Field) bool { return f.Name == "error" }
+	ordered := slices.Concat(slices.DeleteFunc(slices.Clone(fields), func(f etcdlog.Field) bool { return !isError(f) }),
 		slices.DeleteFunc(slices.Clone(fields), isError))
 	for _, f := range ordered {
 		if f.Value == "" || slices.Contains(unimportant, f.Name) {

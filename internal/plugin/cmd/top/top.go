@@ -14,6 +14,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/quorate/quorate/internal/cluster/etcdlog"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/plugin/access"
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/gather"
@@ -82,11 +84,27 @@ func showTop(ctx context.Context, p *cli.Plugin, o topOptions, name string) erro
 	pods := slices.DeleteFunc(known.Pods, func(pod corev1.Pod) bool {
 		return !slices.ContainsFunc(c.Measured(), func(m view.Member) bool { return m.Name == pod.Name })
 	})
+	topLogs(ctx, p, pods, o)
+	return topData(ctx, p, c, o, quickest(c, reads))
+}
+
+// topLogs shows what only the warnings in the members' logs reveal.
+func topLogs(ctx context.Context, p *cli.Plugin, pods []corev1.Pod, o topOptions) {
+	if slices.ContainsFunc(pods, hidesWarnings) {
+		notShown(p, "rejected clients and slow requests",
+			errors.New("etcd does not log them while log-level in spec.etcd.extraArgs is above warn"))
+		return
+	}
 	topRejections(ctx, p, pods, o)
 	slow, err := slowRequests(ctx, p, pods, o.since)
 	writeSlowRequests(p.Out, slow, o, err == nil && len(pods) > 0)
 	notShown(p, "slow requests", err)
-	return topData(ctx, p, c, o, quickest(c, reads))
+}
+
+func hidesWarnings(pod corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool {
+		return c.Name == member.EtcdContainer && etcdlog.Hides(c.Args, "warn")
+	})
 }
 
 // topData shows the keys, as one member has them.

@@ -17,10 +17,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/internal/cluster/etcdlog"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/plugin/access"
 	"github.com/quorate/quorate/internal/plugin/cli"
-	"github.com/quorate/quorate/internal/plugin/gather"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
@@ -87,11 +87,7 @@ func countSlowRequests(log io.Reader, groups map[slowKind]slowGroup) error {
 	lines := bufio.NewScanner(log)
 	lines.Buffer(nil, mostBytes)
 	for lines.Scan() {
-		f := map[string]string{}
-		for _, field := range gather.LogFields(lines.Text()) {
-			f[field.Name] = field.Value
-		}
-		kind, took, size := slowRequestIn(f)
+		kind, took, size := slowRequestIn(etcdlog.Parse(lines.Text()))
 		if took == 0 {
 			continue
 		}
@@ -105,27 +101,27 @@ func countSlowRequests(log io.Reader, groups map[slowKind]slowGroup) error {
 }
 
 // slowRequestIn reads the fields of a log line. The time is 0 if the line is about something else.
-func slowRequestIn(f map[string]string) (kind slowKind, took time.Duration, bytes int64) {
+func slowRequestIn(f etcdlog.Line) (kind slowKind, took time.Duration, bytes int64) {
 	number := func(text string) int64 {
 		n, _ := strconv.ParseInt(text, 10, 64) // etcd logs -1 for a call without a size
 		return max(0, n)
 	}
 	switch {
-	case f["msg"] == "request stats":
-		kind.caller, _, _ = net.SplitHostPort(f["remote"])
-		kind.caller, kind.method = cmp.Or(kind.caller, noCaller), path.Base(f["response type"])
-		took, _ = time.ParseDuration(f["time spent"])
-		bytes = number(f["request size"]) + number(f["response size"])
-	case f["msg"] == "apply request took too long" && f["prefix"] == "read-only range ":
+	case f.Get("msg") == "request stats":
+		kind.caller, _, _ = net.SplitHostPort(f.Get("remote"))
+		kind.caller, kind.method = cmp.Or(kind.caller, noCaller), path.Base(f.Get("response type"))
+		took, _ = time.ParseDuration(f.Get("time spent"))
+		bytes = number(f.Get("request size")) + number(f.Get("response size"))
+	case f.Get("msg") == "apply request took too long" && f.Get("prefix") == "read-only range ":
 		kind.caller, kind.method = noCaller, "Range"
-		if took, _ = time.ParseDuration(f["took"]); took >= 300*time.Millisecond {
+		if took, _ = time.ParseDuration(f.Get("took")); took >= 300*time.Millisecond {
 			return kind, 0, 0 // it has a line with its caller, too
 		}
-		if found := responseSize.FindStringSubmatch(f["response"]); found != nil {
+		if found := responseSize.FindStringSubmatch(f.Get("response")); found != nil {
 			bytes = number(found[1])
 		}
 	}
-	if found := requestKey.FindStringSubmatch(f["request content"] + f["request"]); found != nil {
+	if found := requestKey.FindStringSubmatch(f.Get("request content") + f.Get("request")); found != nil {
 		kind.prefix = parentOf(found[1], topOptions{depth: 2})
 	}
 	return kind, took, bytes

@@ -1,0 +1,42 @@
+package etcdlog
+
+import (
+	"slices"
+	"testing"
+)
+
+func TestParse(t *testing.T) {
+	const (
+		inJSON  = `{"level":"panic","msg":"failed to open database","size":7,"error":"invalid database"}`
+		console = "2026-12-29T23:27:19.212199Z\tpanic\tbackend/backend.go:205\tfailed to open database\t" +
+			`{"size": 7, "error": "invalid database"}`
+	)
+	whole := Line{{"level", "panic"}, {"msg", "failed to open database"}, {"size", "7"}, {"error", "invalid database"}}
+	for name, row := range map[string]struct {
+		text string
+		want Line
+	}{
+		"JSON":                      {inJSON + "\n", whole},
+		"console":                   {console + "\n", whole},
+		"JSON without its start":    {inJSON[25:], whole[3:]},
+		"console without its start": {console[40:], whole[3:]},
+		"JSON without its end":      {inJSON[:len(inJSON)-2], slices.Concat(whole[:2], whole[3:])},
+		"a named logger, and no fields": {
+			"2026-12-29T23:27:19.2Z\tinfo\traft\tv3@v3.6.0/raft.go:970\t8e became leader", Line{{"level", "info"}, {"msg", "8e became leader"}},
+		},
+		"a panic":   {"panic: failed to open database", nil},
+		"its stack": {"\tgo.etcd.io/etcd/server/v3/main.go:31 +0x28", nil},
+	} {
+		if got := Parse(row.text); !slices.Equal(got, row.want) {
+			t.Errorf("%s: got %q, want %q", name, got, row.want)
+		}
+	}
+}
+
+func TestHides(t *testing.T) {
+	for flag, want := range map[string]bool{"--name=a": false, "--log-level=warn": false, "--log-level=error": true} {
+		if got := Hides([]string{flag}, "warn"); got != want {
+			t.Errorf("%s hides warnings: %t, want %t", flag, got, want)
+		}
+	}
+}
