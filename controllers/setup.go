@@ -196,7 +196,7 @@ func watchClusters(mgr ctrl.Manager, r *EtcdClusterReconciler, pool *etcd.Pool, 
 			RateLimiter: rateLimiter(),
 		}).
 		WatchesRawSource(source.Channel(changes.out, &handler.EnqueueRequestForObject{}))
-	b = b.Watches(&corev1.Pod{}, podEvents(), builder.WithPredicates(untilGone())).
+	b = b.Watches(&corev1.Pod{}, podEvents(), builder.WithPredicates(notedBy(r.Observer), untilGone())).
 		Watches(&policyv1.PodDisruptionBudget{}, byLabel, builder.WithPredicates(pdbChanged())).
 		Watches(&corev1.PersistentVolumeClaim{}, byLabel, builder.WithPredicates(pvcChanged()))
 	for _, obj := range []client.Object{

@@ -6,10 +6,13 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/quorate/quorate/internal/operator/observe"
 )
 
 // podEvents enqueues the cluster of a changed Pod: immediately, or within statusLag if the Pod is not running yet. The
@@ -41,4 +44,14 @@ func untilGone() predicate.Predicate {
 		return !ok || pod.DeletionTimestamp == nil || ptr.Deref(pod.DeletionGracePeriodSeconds, 1) > 0 ||
 			len(pod.Finalizers) > 0
 	}}
+}
+
+// notedBy shows every event to the observer before it is queued, and filters out none.
+func notedBy(o *observe.Observer) predicate.Predicate {
+	return predicate.NewPredicateFuncs(func(obj client.Object) bool {
+		if pod, ok := obj.(*corev1.Pod); ok {
+			o.NotePod(pod)
+		}
+		return true
+	})
 }

@@ -85,6 +85,7 @@ func (k *kube) runPod(pod *corev1.Pod) {
 			c.dir = k.disks[pvc.Spec.VolumeName].dir
 		}
 		k.containers[pod.UID] = c
+		k.notify(pod)
 	}
 	if pod.DeletionTimestamp != nil {
 		k.terminate(pod, c)
@@ -188,8 +189,38 @@ func (k *kube) process(pod *corev1.Pod, c *container) etcdmodel.ProcessConfig {
 		Existing:       a[metadata.AnnotationInitialClusterState] == "existing",
 		Token:          argument(pod, "--initial-cluster-token="), Version: releaseIn(c.image), DataDir: c.dir,
 		Quota: quotaOf(pod), NoCertificates: c.paths.peerCert == "",
-		NoInitialCheck: argument(pod, "--experimental-initial-corrupt-check=") == "" &&
-			!strings.Contains(argument(pod, "--feature-gates="), "InitialCorruptCheck=true"),
+		NoInitialCheck: expand(pod, argument(pod, "--experimental-initial-corrupt-check=")) != "true" &&
+			!strings.Contains(expand(pod, argument(pod, "--feature-gates=")), "InitialCorruptCheck=true"),
+	}
+}
+
+// expand replaces the variables in an argument that come from annotations.
+func expand(pod *corev1.Pod, arg string) string {
+	for _, v := range pod.Spec.Containers[0].Env {
+		if v.ValueFrom != nil && v.ValueFrom.FieldRef != nil {
+			key := strings.TrimSuffix(strings.TrimPrefix(v.ValueFrom.FieldRef.FieldPath, "metadata.annotations['"), "']")
+			arg = strings.ReplaceAll(arg, "$("+v.Name+")", pod.Annotations[key])
+		}
+	}
+	return arg
+}
+
+// reportExit shows the operators the last status of a deleted Pod, which only their watches see.
+func (k *kube) reportExit(pod *corev1.Pod, c *container) {
+	exit := &corev1.ContainerStateTerminated{}
+	if process, _ := k.world.etcd.State(string(pod.UID)); !process.Running || c.stuck != "" {
+		exit.ExitCode = 137
+	}
+	last := pod.DeepCopy()
+	last.Status.ContainerStatuses = []corev1.ContainerStatus{
+		{Name: member.EtcdContainer, State: corev1.ContainerState{Terminated: exit}},
+	}
+	k.notify(last)
+}
+
+func (k *kube) notify(pod *corev1.Pod) {
+	for _, op := range k.world.operators {
+		op.reconciler.Observer.NotePod(pod)
 	}
 }
 

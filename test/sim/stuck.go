@@ -68,6 +68,7 @@ func (k *kube) terminate(pod *corev1.Pod, c *container) {
 		k.report(pod, c)
 		return
 	}
+	k.reportExit(pod, c)
 	k.world.etcd.Stop(string(pod.UID))
 	if pvcOf(pod) == "" {
 		c.dir.Wipe()

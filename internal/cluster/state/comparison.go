@@ -19,13 +19,18 @@ func (m Member) TooLargeToCompare() bool {
 	return m.Health == Healthy && m.Probe.DBSizeInUse > comparedSize
 }
 
-// AwaitsDefragmentation reports whether the member was stopped for that, and has not been readmitted. That start is not
-// compared: the member was healthy and stopped gracefully, and hashing would stall the clients that left it.
+// AwaitsDefragmentation reports whether the member was stopped for that, and has not been readmitted.
 func (m Member) AwaitsDefragmentation() bool {
 	if m.Volume == nil || m.Volume.DefragmentationRestart.Target == "" {
 		return false
 	}
 	return m.Pod == nil || m.Pod.Terminating || !m.Volume.DefragmentationRestart.Targets(string(m.Pod.UID))
+}
+
+// StoppedForDefragmentation reports whether the member's next start needs no comparison, which would stall the clients
+// that just left it. Invariant: its latest Pod is the healthy one that the operator deleted, and etcd exited cleanly.
+func (m Member) StoppedForDefragmentation() bool {
+	return m.Defragmentations().Targets(string(m.CleanStop))
 }
 
 // Uncompared returns the healthy voters whose data has yet to be compared with the other members'.
@@ -40,7 +45,7 @@ func (c *Cluster) Uncompared() []Member {
 // corruption check. During a corruption alarm, all members are hashed anyway.
 func (c *Cluster) ToCompare() []Member {
 	due := func(m Member) bool {
-		return !m.AwaitsDefragmentation() && (c.AllVotersHealthy() || m.Pod.RunningFor >= stragglerTime)
+		return !m.Pod.AfterCleanStop && (c.AllVotersHealthy() || m.Pod.RunningFor >= stragglerTime)
 	}
 	if !slices.ContainsFunc(c.Uncompared(), due) || !c.Etcd.Serving || c.DataDiffers() {
 		return nil

@@ -107,10 +107,11 @@ type Start struct {
 	Certificates string
 	// AnyPeerName accepts any common name in peer certificates; see TLS.AnyPeerName.
 	AnyPeerName bool
-	// Uncompared skips etcd's initial corruption check. With ComparedLater, the operator compares the data instead, after
-	// each start of the container.
-	Uncompared    bool
-	ComparedLater bool
+	// Uncompared skips etcd's initial corruption check. With ComparedLater, the operator compares the data instead, and
+	// then turns the check on for the Pod's later containers. AfterCleanStop exempts the first container from both.
+	Uncompared     bool
+	AfterCleanStop bool
+	ComparedLater  bool
 	// Template is the proven template, which the Pod gets instead of the spec's; empty for the spec's.
 	Template string
 	// Node pins the Pod to a node; empty leaves it to the scheduler.

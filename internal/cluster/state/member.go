@@ -46,6 +46,8 @@ type Member struct {
 	Hash *Hash
 	// Defragmentation is what the operator remembers of the last defragmentation of the process in Pod.
 	Defragmentation Operation
+	// CleanStop is the UID of its latest Pod if the operator saw that Pod's etcd shut down cleanly, and otherwise empty.
+	CleanStop types.UID
 	// Slowness is what reads through it have shown, and Avoided reports whether its Service leaves it out.
 	Slowness Slowness
 	Avoided  bool

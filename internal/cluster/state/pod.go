@@ -127,6 +127,8 @@ type Pod struct {
 	// AwaitsComparison reports whether its etcd started without the initial corruption check, and the operator has not
 	// compared its data with the other members' since.
 	AwaitsComparison bool
+	// AfterCleanStop reports whether this container is exempt from that; see Start.AfterCleanStop.
+	AfterCleanStop bool
 	// ContainerID of the running container.
 	ContainerID string
 	Restarts    int

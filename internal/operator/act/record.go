@@ -37,7 +37,7 @@ func record(ctx context.Context, w *writer, step steps.Step) error {
 	case steps.RefreshCertificates:
 		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.SetCertificates(p, s.Revision) })
 	case steps.RecordCompared:
-		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.RecordCompared(p, s.Container) })
+		return recordCompared(ctx, w, s)
 	case steps.UpdateStart:
 		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.SetStart(p, s.Start) })
 	case steps.Retire:
@@ -54,6 +54,14 @@ func record(ctx context.Context, w *writer, step steps.Step) error {
 	default:
 		return steerClients(ctx, w, step)
 	}
+}
+
+func recordCompared(ctx context.Context, w *writer, s steps.RecordCompared) error {
+	return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) {
+		if member.RecordCompared(p, s.Container); !s.TooLarge {
+			member.EnableCheck(p)
+		}
+	})
 }
 
 func recordRetired(ctx context.Context, w *writer, volumes []string) error {

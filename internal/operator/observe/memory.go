@@ -3,7 +3,10 @@ package observe
 import (
 	"sync"
 
+	"k8s.io/apimachinery/pkg/types"
+
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/memory"
 )
 
 // clusterMemory is all that the observer remembers about one cluster. The reconciles of a cluster never overlap, so a
@@ -28,6 +31,7 @@ type clusterMemory struct {
 	compared  shared[dataHashes]
 
 	versionStall state.VersionStall
+	cleanStops   memory.PerObject[types.UID] // by the name of the Pod
 }
 
 func clusterKey(c *state.Cluster) string { return c.Object.Namespace + "/" + c.Object.Name }

@@ -108,6 +108,7 @@ func (o *Observer) Observe(
 	}))
 	join(c, objects, answers)
 	o.recallOperations(c)
+	o.recallStops(c)
 	o.readServed(ctx, c)
 	if err := errors.Join(
 		o.findHidden(ctx, c), o.findUnlabeled(ctx, c), o.findPrevious(ctx, c), o.readAliases(ctx, reader, c),

@@ -4,7 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
@@ -83,6 +85,37 @@ func (w *planner) labelRole(m state.Member) {
 	case p.Withdrawn, m.Listed && !m.Learner && m.Sealed() && !p.Voter:
 		w.ensure(steps.MarkVoter{Member: m.Name, PodUID: p.UID})
 	}
+}
+
+// readmit lets a member have clients again once it serves, and its defragmentation is over or has not begun in time.
+// It reports whether it did. Invariant: a member that may have crashed has been compared first.
+func (w *planner) readmit(patience time.Duration) bool {
+	for _, m := range membersThat(w.c, state.Member.AwaitsDefragmentation) {
+		until := "it is defragmented"
+		switch {
+		case includes(w.c.Uncompared(), m):
+			until = "its data is known to match theirs"
+		case m.Health == state.Healthy && m.Pod.Ready && !m.Defragmentation.Running:
+			left := m.Pod.ReadySince.Add(patience).Sub(w.c.Now)
+			if !w.c.Fragmented(m) || !m.Defragmentation.Ended.IsZero() || left <= 0 {
+				w.ensure(readmission(m))
+				return true
+			}
+			w.wakeAfter(left)
+		}
+		w.report(reasons.Note(v1alpha1.ReasonDefragmenting, m.Name+" was restarted to move its clients to the other "+
+			"members, and stays out of the Services until "+until).Of(m.Name))
+	}
+	return false
+}
+
+func readmission(m state.Member) steps.Readmit {
+	b := m.Defragmentations()
+	b.Target = ""
+	if m.Defragmentation.Err != "" {
+		b = b.Longest(firstRest)
+	}
+	return steps.Readmit{Volume: m.Volume.Name, Backoff: b}
 }
 
 // restartOnRecord deletes the Pod of a member that may be interrupted, and records that in an annotation of its PVC.

@@ -92,8 +92,9 @@ func versionActivity(from, to string) string {
 func runsWith(c *state.Cluster, m state.Member, version string) bool {
 	in, at := incarnation(c, m), start(c, m)
 	in.Version = version
-	return c.PeerService != nil && slices.ContainsFunc([]bool{false, true}, func(uncompared bool) bool {
-		at.Uncompared = uncompared
+	checks := []state.Start{{}, {Uncompared: true}, {Uncompared: true, ComparedLater: true}}
+	return c.PeerService != nil && slices.ContainsFunc(checks, func(check state.Start) bool {
+		at.Uncompared, at.ComparedLater = check.Uncompared, check.ComparedLater
 		return member.Given(*m.Pod, member.Flags(c.Object, in, at)) ||
 			c.Ephemeral() && member.Given(*m.Pod, member.FormerFlags(c.Object, in, at))
 	})

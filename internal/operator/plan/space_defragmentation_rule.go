@@ -35,7 +35,7 @@ func defragmentation(w *planner) {
 	c := w.c
 	o := ptr.Deref(c.Maintenance().Defragmentation, v1alpha1.Defragmentation{})
 	disabled := ptr.Deref(o.Mode, v1alpha1.DefragmentationAutomatic) == v1alpha1.DefragmentationDisabled
-	if w.readmit() || disabled || !atRest(w) {
+	if w.readmit(defragmentationPatience) || disabled || !atRest(w) {
 		return
 	}
 	fragmented := w.dueForDefragmentation()
@@ -82,28 +82,6 @@ func (w *planner) dueForDefragmentation() (due []state.Member) {
 		}
 	}
 	return due
-}
-
-// readmit lets a member have clients again once it serves, and its defragmentation is over or has not begun in time.
-// It reports whether it did.
-func (w *planner) readmit() bool {
-	for _, m := range membersThat(w.c, state.Member.AwaitsDefragmentation) {
-		if m.Health == state.Healthy && m.Pod.Ready && !m.Defragmentation.Running {
-			left := m.Pod.ReadySince.Add(defragmentationPatience).Sub(w.c.Now)
-			if !w.c.Fragmented(m) || !m.Defragmentation.Ended.IsZero() || left <= 0 {
-				b := m.Defragmentations()
-				if b.Target = ""; m.Defragmentation.Err != "" {
-					b = b.Longest(firstRest)
-				}
-				w.ensure(steps.Readmit{Volume: m.Volume.Name, Backoff: b})
-				return true
-			}
-			w.wakeAfter(left)
-		}
-		w.report(reasons.Note(v1alpha1.ReasonDefragmenting, m.Name+" was restarted to move its clients to the other "+
-			"members, and stays out of the Services until it is defragmented").Of(m.Name))
-	}
-	return false
 }
 
 // copies updates the records of finished defragmentations, and reports those that were interrupted.
@@ -190,5 +168,5 @@ func atRest(w *planner) bool {
 		return m.Learner || m.Pod == nil || !m.Pod.Ready || m.Pod.Terminating
 	})
 	return w.idle() && w.forbidden == 0 && ready && c.Formed() && c.Etcd.Serving &&
-		c.Etcd.Listed && c.AllVotersHealthy() && len(c.Etcd.Alarms) == 0 && !growing(c)
+		c.Etcd.Listed && c.AllVotersHealthy() && len(c.Etcd.Alarms) == 0 && !growing(c) && len(c.Uncompared()) == 0
 }

@@ -17,18 +17,13 @@ const comparisonPoll = 5 * time.Second
 // after a compaction, it raises the corruption alarm if the data differs, and the rule alarms handles that.
 func compareData(w *planner) {
 	c := w.c
-	hashed := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return m.Hash == nil })
-	switch {
+	switch hashed, passed := hashedVoters(c), passedComparison(c); {
 	case c.DataDiffers():
 		// The comparison is not repeated after an alarm, which an administrator may disarm to accept the data.
 		w.recordCompared(c.Voters())
 	case len(c.Uncompared()) == 0:
-	case slices.ContainsFunc(c.Voters(), state.Member.TooLargeToCompare):
-		w.recordCompared(c.Uncompared())
-	case slices.ContainsFunc(c.Uncompared(), state.Member.AwaitsDefragmentation):
-		w.recordCompared(membersThat(c, state.Member.AwaitsDefragmentation))
-	case len(hashed) > 1 && c.Agreeing() == len(hashed) && !state.RevisionsConflict(hashed):
-		w.recordCompared(hashed)
+	case len(passed) > 0:
+		w.recordCompared(passed)
 	case len(hashed) > 1 && c.Agreeing() < len(hashed):
 		w.propose(cleanup, steps.RaiseCorrupt{Member: soleDissenter(c, hashed)}, v1alpha1.ReasonAlarm,
 			"the members have different data at the same revision")
@@ -38,14 +33,6 @@ func compareData(w *planner) {
 			"the members' data has not been compared since their start: "+c.Etcd.ComparisonErr).Then("This will be retried"))
 	default:
 		w.wakeAfter(comparisonPoll)
-	}
-}
-
-func (w *planner) recordCompared(members []state.Member) {
-	for _, m := range members {
-		if p := m.Pod; p != nil && p.AwaitsComparison && !p.Terminating {
-			w.ensure(steps.RecordCompared{Member: m.Name, PodUID: p.UID, Container: p.ContainerID})
-		}
 	}
 }
 

@@ -74,8 +74,8 @@ func skipsInitialCheck(c *state.Cluster, m state.Member) (skips, comparedLater b
 		return false, false
 	case slices.ContainsFunc(peers, state.Member.TooLargeToCompare):
 		return true, false
-	case m.AwaitsDefragmentation():
-		return true, true // from the Pod's second start on
+	case m.StoppedForDefragmentation():
+		return true, true
 	default:
 		together := (m.Started || m.RecordedStarted()) && slices.ContainsFunc(peers, down)
 		return together, together
@@ -89,6 +89,7 @@ func start(c *state.Cluster, m state.Member) state.Start {
 	s.IPv6, s.PlatformIDs = c.PeerService != nil && c.PeerService.IPv6, c.PlatformIDs
 	s.ImageRepository = c.ImageRepository
 	s.Uncompared, s.ComparedLater = skipsInitialCheck(c, m)
+	s.AfterCleanStop = m.StoppedForDefragmentation()
 	if c.TLS != nil {
 		s.Trust, s.Certificates, s.AnyPeerName = c.TLS.Trust, c.TLS.Revision(), c.TLS.AnyPeerName
 	}

@@ -48,6 +48,8 @@ type (
 		Member    string
 		PodUID    types.UID
 		Container string
+		// TooLarge keeps etcd's own check off for the Pod's later containers.
+		TooLarge bool
 	}
 	// RaiseCorrupt raises etcd's CORRUPT alarm. Member is 0 if no majority shows whose data is wrong.
 	RaiseCorrupt struct{ Member uint64 }

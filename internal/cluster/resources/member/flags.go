@@ -147,14 +147,14 @@ func serverFlags() []memberFlag {
 		// Every member checks it when it applies a change, so it must always be the same on all members.
 		{since36("max-learners"), fixed("1")},
 		{only35("experimental-initial-corrupt-check"), func(r rendering) string {
-			if r.start.Uncompared {
+			if r.start.Uncompared && !r.start.ComparedLater {
 				return ""
 			}
-			return "true"
+			return initialCheck(r.start)
 		}},
 		{only35("experimental-compact-hash-check-enabled"), fixed("true")},
 		{since36(flagGates), func(r rendering) string {
-			return fmt.Sprintf("InitialCorruptCheck=%t,CompactHashCheck=true", !r.start.Uncompared)
+			return fmt.Sprintf("InitialCorruptCheck=%s,CompactHashCheck=true", initialCheck(r.start))
 		}},
 		// What kube-apiserver's watch cache wants; the default of 10 min lets it lag.
 		{graduated("watch-progress-notify-interval"), fixed("5s")},

@@ -65,7 +65,7 @@ func Pod(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) *corev
 		SetVoter(pod)
 	}
 	if start.ComparedLater {
-		RecordCompared(pod, "none")
+		deferCheck(pod, start)
 	}
 	if c.Spec.Storage.Ephemeral != nil && i.ClusterID != 0 {
 		metadata.SetAnnotation(pod, metadata.AnnotationClusterID, metadata.FormatID(i.ClusterID))

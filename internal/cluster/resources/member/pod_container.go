@@ -95,17 +95,18 @@ func PullPolicy(spec *v1alpha1.ImageSpec) corev1.PullPolicy {
 // container. Members reach their peers through no proxy, whatever the image or an admission webhook sets: etcd asks the
 // environment for one (client/pkg/transport/transport.go), and NO_PROXY seldom covers names that end in .svc.
 func environment() []corev1.EnvVar {
-	annotation := func(key string) *corev1.EnvVarSource {
-		return &corev1.EnvVarSource{FieldRef: &corev1.ObjectFieldSelector{
-			APIVersion: "v1", FieldPath: "metadata.annotations['" + key + "']",
-		}}
-	}
 	return []corev1.EnvVar{
-		{Name: envInitialCluster, ValueFrom: annotation(metadata.AnnotationInitialCluster)},
-		{Name: envInitialClusterState, ValueFrom: annotation(metadata.AnnotationInitialClusterState)},
+		{Name: envInitialCluster, ValueFrom: fromAnnotation(metadata.AnnotationInitialCluster)},
+		{Name: envInitialClusterState, ValueFrom: fromAnnotation(metadata.AnnotationInitialClusterState)},
 		{Name: "NO_PROXY", Value: "*"},
 		{Name: "no_proxy", Value: "*"},
 	}
+}
+
+func fromAnnotation(key string) *corev1.EnvVarSource {
+	return &corev1.EnvVarSource{FieldRef: &corev1.ObjectFieldSelector{
+		APIVersion: "v1", FieldPath: "metadata.annotations['" + key + "']",
+	}}
 }
 
 func containerPorts(c *v1alpha1.EtcdCluster) []corev1.ContainerPort {

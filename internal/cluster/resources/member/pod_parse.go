@@ -107,7 +107,7 @@ func readContainer(pod *corev1.Pod, p *state.Pod) {
 	}
 	if p.Running {
 		p.ContainerID = status.ContainerID
-		p.AwaitsComparison = awaitsComparison(pod, status.ContainerID)
+		readComparison(pod, p)
 		p.RunningSince = status.State.Running.StartedAt.Time
 		p.Loading = !ptr.Deref(status.Started, true)
 		return

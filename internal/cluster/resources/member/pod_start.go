@@ -49,16 +49,6 @@ func setStart(pod *corev1.Pod, start state.Start, self string) {
 	metadata.SetAnnotation(pod, metadata.AnnotationInitialClusterState, clusterState)
 }
 
-// RecordCompared records the last container whose data was compared with the other members'.
-func RecordCompared(pod *corev1.Pod, container string) {
-	metadata.SetAnnotation(pod, metadata.AnnotationCompared, container)
-}
-
-func awaitsComparison(pod *corev1.Pod, container string) bool {
-	compared, expected := pod.Annotations[metadata.AnnotationCompared]
-	return expected && compared != container
-}
-
 // sealed reports whether the Pod starts as Seal wants it.
 func sealed(pod *corev1.Pod) bool {
 	return pod.Annotations[metadata.AnnotationInitialClusterState] == clusterStateExisting &&

@@ -113,6 +113,8 @@ const (
 	// AnnotationCompared on a Pod that skips etcd's initial corruption check is the last container whose data the operator
 	// compared with the other members' instead.
 	AnnotationCompared = "quorate.dev/compared"
+	// AnnotationInitialCheck on such a Pod says whether its next container runs that check.
+	AnnotationInitialCheck = "quorate.dev/initial-check"
 	// AnnotationApplied is the part of the spec that a Pod was last rendered from; see Applied.
 	AnnotationApplied = "quorate.dev/applied"
 	// AnnotationFlags is a hash of the flags that etcd was given when its Pod was rendered: a webhook may have added some.

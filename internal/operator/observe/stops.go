@@ -1,0 +1,27 @@
+package observe
+
+import (
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// NotePod takes every event of a Pod. The kubelet deletes a Pod right after it reports the exit code, so a reconcile
+// would rarely see that. A stop that was missed counts as a crash.
+func (o *Observer) NotePod(pod *corev1.Pod) {
+	switch mem := o.clusters.Of(pod.Namespace + "/" + pod.Labels[metadata.LabelCluster]); {
+	case mem == nil:
+	case member.StoppedCleanly(pod):
+		mem.cleanStops.Keep(pod.Name, pod.UID)
+	default:
+		mem.cleanStops.Forget(pod.Name)
+	}
+}
+
+func (o *Observer) recallStops(c *state.Cluster) {
+	for i := range c.Members {
+		c.Members[i].CleanStop = o.memoryOf(c).cleanStops.Of(c.Members[i].Name)
+	}
+}
