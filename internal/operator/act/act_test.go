@@ -41,7 +41,7 @@ func everyStep() []steps.Step {
 		steps.RestartBootstrap{}, steps.RestartLearner{}, steps.RestoreLatch{}, steps.Resume{}, steps.Retire{}, steps.Salvage{}, steps.Seal{},
 		steps.SetAuthority{Change: steps.BeginRotation}, steps.StartMembers{}, steps.SwitchCluster{}, steps.SwitchVersion{},
 		steps.TrimLaunched{}, steps.UpdatePeerURL{}, steps.UpdateStart{}, steps.Withdraw{}, steps.Readmit{},
-		steps.RecordLearners{}, steps.RecordTemplate{},
+		steps.RecordLearners{}, steps.RecordTemplate{}, steps.ReopenServices{},
 	}
 }
 

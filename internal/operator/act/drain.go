@@ -2,8 +2,11 @@ package act
 
 import (
 	"context"
+	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/resources/member"
@@ -20,6 +23,8 @@ func steerClients(ctx context.Context, w *writer, step steps.Step) error {
 		})
 	case steps.Withdraw:
 		return client.IgnoreNotFound(changePod(ctx, w, s.Member, s.PodUID, member.Withdraw))
+	case steps.ReopenServices:
+		return reopenServices(ctx, w, s)
 	case steps.Readmit:
 		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
 			v.Annotations = metadata.WithBackoff(v.Annotations, metadata.AnnotationDefragmentationRestart, s.Backoff)
@@ -27,4 +32,25 @@ func steerClients(ctx context.Context, w *writer, step steps.Step) error {
 	default:
 		return noExecutor(step)
 	}
+}
+
+func reopenServices(ctx context.Context, w *writer, s steps.ReopenServices) error {
+	var list corev1.ServiceList
+	if err := w.List(ctx, &list, client.InNamespace(w.cluster.Namespace),
+		client.MatchingLabels{metadata.LabelCluster: w.cluster.Name}); err != nil {
+		return fmt.Errorf("list the Services: %w", err)
+	}
+	for i := range list.Items {
+		svc, avoids := &list.Items[i], len(s.Avoid) > 0
+		if slot, ofMember := metadata.ParseSlot(w.cluster.Name, svc.Name); ofMember {
+			avoids = slices.Contains(s.Avoid, slot)
+		}
+		if avoids || !metav1.IsControlledBy(svc, w.cluster) {
+			continue
+		}
+		if err := w.change(ctx, svc, svc.UID, func() { delete(svc.Spec.Selector, metadata.LabelClients) }); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -18,6 +18,9 @@ func aboutToStop(c *state.Cluster, m state.Member) bool {
 	return m.Pod != nil && m.Pod.Drains && (m.Pod.Terminating || m.Outlived() && c.VoterCount() > 1)
 }
 
+// outOfServices reports whether the operator keeps new clients from the member's Pod.
+func outOfServices(m state.Member) bool { return m.Pod != nil && (m.Avoided || m.Pod.Withdrawn) }
+
 // stopsBeforeRemoval reports whether a surplus voter is stopped before it is removed. A member that learns of its own
 // removal answers nothing for a second, and then exits without finishing its requests (etcd
 // server/etcdserver/server.go, stopWithDelay).

@@ -34,7 +34,7 @@ func deleting(w *planner) {
 	w.end()
 }
 
-// paused leaves a paused cluster alone.
+// paused leaves a paused cluster alone, apart from finishDrains.
 func paused(w *planner) {
 	if !ptr.Deref(w.c.Object.Spec.Paused, false) {
 		return
@@ -42,7 +42,10 @@ func paused(w *planner) {
 	w.releaseData()
 	p := reasons.Wait(v1alpha1.ReasonPaused, "spec.paused is set: the operator changes nothing until it is removed")
 	if d := w.c.PDB; d != nil && w.c.Etcd.Listed && d.MinAvailable > protectedMajority(w.c.VoterCount()) {
-		p.Next = "A removal was about to begin, so the PodDisruptionBudget blocks node drains until then"
+		p.Next = "A member was being changed, so the PodDisruptionBudget blocks node drains during the pause"
+	}
+	if out := membersThat(w.c, outOfServices); len(out) > 0 {
+		p.Message += ". The Services still leave out " + namesOf(out)
 	}
 	w.report(p.Blocking(everything))
 	w.end()

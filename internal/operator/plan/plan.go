@@ -174,6 +174,8 @@ func (w *planner) finish() {
 	w.rule = "disruption budget"
 	w.planPDB()
 	// These are not in the list, because they apply even when a rule ended the evaluation.
+	w.rule = "finish drains"
+	finishDrains(w)
 	w.rule = "alias endpoints"
 	aliasEndpoints(w)
 	w.rule = "certificate expiry"

@@ -69,7 +69,7 @@ func slowResponse(c *state.Cluster, m state.Member) string {
 		m.Slowness.RecoveryTime().Minutes())
 	switch off := slownessOnlyReported(c); {
 	case m.Avoided && ptr.Deref(c.Object.Spec.Paused, false):
-		return "It stays out of the Services while spec.paused is set"
+		return "It stays out of the Services until it has recovered"
 	case off != "":
 		return "The operator only reports this, because " + off
 	case m.Slowness.Recovering && !m.Avoided:

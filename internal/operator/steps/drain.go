@@ -19,6 +19,8 @@ type (
 		Member string
 		PodUID types.UID
 	}
+	// ReopenServices changes only the selectors of existing Services, so that they leave out no other slots than these.
+	ReopenServices struct{ Avoid []int }
 	// Readmit records on a volume that its member no longer waits for a defragmentation. Backoff has no target.
 	Readmit struct {
 		Volume  string
@@ -29,7 +31,9 @@ type (
 func (s LabelForClients) String() string { return "label " + s.Member + " for the Services" }
 func (s Withdraw) String() string        { return "take " + s.Member + " out of the Services" }
 func (s Readmit) String() string         { return "record the end of a defragmentation on " + s.Volume }
+func (ReopenServices) String() string    { return "return members to the Services" }
 
+func (ReopenServices) live() bool  { return false }
 func (LabelForClients) live() bool { return false }
 func (Withdraw) live() bool        { return false }
 func (Readmit) live() bool         { return false }

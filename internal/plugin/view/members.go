@@ -244,6 +244,10 @@ func (m Member) with(k Known, obj *v1alpha1.EtcdCluster, pod *corev1.Pod) Member
 	if pod != nil {
 		m.Node = cmp.Or(pod.Spec.NodeName, m.Node)
 		m.Zone = pod.Labels[corev1.LabelTopologyZone]
+		// Only the operator puts it back, and the status does not show this if the operator is down.
+		if pod.Labels[metadata.LabelRole] == metadata.RoleStopping && m.Message == "" {
+			m.Message = "is out of the Services until the operator has seen its restart"
+		}
 		for _, st := range pod.Status.ContainerStatuses {
 			if running := st.State.Running; running != nil && st.Name == member.EtcdContainer {
 				m.Started = ptr.To(running.StartedAt.Time)
