@@ -14,14 +14,27 @@ type restartPurpose struct {
 type budgetedRestart struct {
 	at  time.Time
 	pod string
+	// relapses counts the restarts that came before it, without three quiet days in between.
+	relapses int
 }
 
-// checkBudget: a restart that only moves a member's clients happens at most once an hour for each cause.
+// checkBudget: the restarts of a member for one cause are 1, 4, 16 and then 24 hours apart, unless its quota is near.
 func (w *world) checkBudget(pod *corev1.Pod, p restartPurpose) {
-	if last := w.restarts[p]; last.pod != string(pod.UID) && w.now.Sub(last.at) < time.Hour {
-		w.fail("%s is restarted for %s again after only %s", pod.Name, p.cause, w.now.Sub(last.at))
+	last := w.restarts[p]
+	rest := []time.Duration{1, 4, 16, 24}[min(last.relapses, 3)] * time.Hour
+	if file, quota, _, _ := w.etcd.Space(string(pod.UID)); file >= quota/100*roomPercent {
+		rest = time.Hour
 	}
-	w.restarts[p] = budgetedRestart{w.now, string(pod.UID)}
+	switch since := w.now.Sub(last.at); {
+	case since >= 72*time.Hour:
+		last.relapses = 0
+	case last.pod == string(pod.UID):
+	case since < rest:
+		w.fail("%s is restarted for %s again after only %s", pod.Name, p.cause, since)
+	default:
+		last.relapses++
+	}
+	w.restarts[p] = budgetedRestart{w.now, string(pod.UID), last.relapses}
 }
 
 // recorded returns an annotation of the Pod's PVC.

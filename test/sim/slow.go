@@ -143,7 +143,7 @@ func (w *world) steered(service string) bool {
 }
 
 // checkSlowRestart: a restart that the spec does not ask for is only for an avoided member that may have clients from
-// before, and happens at most once an hour.
+// before, and has a backoff.
 func (w *world) checkSlowRestart(pod *corev1.Pod, member uint64) {
 	if c := w.kube.containers[pod.UID]; c == nil || !c.routed || !w.steered(pod.Name) || w.selects(pod.Name, pod) {
 		w.fail("Pod %s is deleted, although its member is listed, matches the spec and trusts the right CAs", pod.Name)
