@@ -69,7 +69,7 @@ func (w *world) churnFor(hours int) int {
 
 // defragmentationMoments recognize a member's Pod on its way through a defragmentation.
 var defragmentationMoments = map[string]func(*world, *corev1.Pod) bool{
-	"it stops": func(_ *world, pod *corev1.Pod) bool { return pod.DeletionTimestamp != nil },
+	"it stops": func(w *world, pod *corev1.Pod) bool { return pod.DeletionTimestamp != nil && w.steered(pod.Name) },
 	"it starts": func(w *world, pod *corev1.Pod) bool {
 		process, _ := w.etcd.State(string(pod.UID))
 		return process.Running && pod.DeletionTimestamp == nil && w.now.Sub(pod.CreationTimestamp.Time) < time.Minute
@@ -85,7 +85,7 @@ func (w *world) defragmentUntil(moment string) *corev1.Pod {
 	w.churn()
 	minutesPass(w, 1)
 	for range 200 {
-		for _, half := range []func(){func() { w.operators[0].cache.sync(); w.reconcile(0) }, w.tick} {
+		for _, half := range []func(){w.reconcileThroughPreStop, w.tick} {
 			half()
 			for _, pod := range view[*corev1.Pod](w.store) {
 				if defragmentationMoments[moment](w, pod) {
@@ -95,6 +95,17 @@ func (w *world) defragmentUntil(moment string) *corev1.Pod {
 		}
 	}
 	panic("no defragmentation reaches the moment at which " + moment)
+}
+
+// reconcileThroughPreStop reconciles once, or three times while a Pod stops. The model's kubelet skips the preStop hook.
+func (w *world) reconcileThroughPreStop() {
+	for range 3 {
+		w.operators[0].cache.sync()
+		w.reconcile(0)
+		if !slices.ContainsFunc(view[*corev1.Pod](w.store), func(p *corev1.Pod) bool { return p.DeletionTimestamp != nil }) {
+			return
+		}
+	}
 }
 
 // crashDamaged kills etcd and changes its data. Invariant: no Service leads to that data without an alarm.

@@ -29,8 +29,9 @@ func (m Member) AwaitsDefragmentation() bool {
 
 // StoppedForDefragmentation reports whether the member's next start needs no comparison, which would stall the clients
 // that just left it. Invariant: its latest Pod is the healthy one that the operator deleted, and etcd exited cleanly.
+// The Services already leave it out, in case the new Pod crashes at once.
 func (m Member) StoppedForDefragmentation() bool {
-	return m.Defragmentations().Targets(string(m.CleanStop))
+	return m.Avoided && m.Defragmentations().Targets(string(m.CleanStop))
 }
 
 // Uncompared returns the healthy voters whose data has yet to be compared with the other members'.

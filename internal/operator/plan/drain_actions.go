@@ -39,7 +39,7 @@ func (w *planner) steerClients() []int {
 	}
 	var slots []int
 	for _, m := range avoid {
-		marked := m.Pod == nil || m.Pod.Clients == state.ClientsClosing
+		marked := m.Pod == nil || m.Pod.Terminating || m.Pod.Clients == state.ClientsClosing
 		if m.Avoided || marked && len(labeled) >= quorum.Majority(c.VoterCount()) {
 			slots = append(slots, m.Slot)
 		}

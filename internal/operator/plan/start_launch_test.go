@@ -95,7 +95,8 @@ func TestLaunch_InitialDataComparison(t *testing.T) {
 		"up to 2 GiB of data":                     {cluster: statetest.Formed(3).Database("8Gi", "2Gi", 0, 1, 2).NoPod(1)},
 		"not above":                               {cluster: statetest.Formed(3).Database("8Gi", "2049Mi", 0, 1, 2).NoPod(1), uncompared: true},
 		"only the size of the peers' data counts": {cluster: statetest.Formed(3).Database("8Gi", "4Gi", 1).NoPod(1)},
-		"not before a defragmentation":            {cluster: withoutClients(time.Second).NoPod(1), uncompared: true, later: true},
+		"not before a defragmentation":            {cluster: withoutClients(time.Second).NoPod(1).Member(1, func(m *state.Member) { m.CleanStop = "former" }), uncompared: true, later: true},
+		"unless its clean stop was not seen":      {cluster: withoutClients(time.Second).NoPod(1)},
 		"a new one has no data":                   {cluster: statetest.Ephemeral(3).Replicas(5).Database("8Gi", "4Gi", 0, 1, 2).Learner(3)},
 	} {
 		t.Run(name, func(t *testing.T) {
