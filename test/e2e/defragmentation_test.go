@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -32,9 +33,11 @@ func TestDefragmentation_PausedThenCrashed(t *testing.T) {
 	pod := c.startedWithoutCheck()
 
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) })
-	c.eventually("waiting until "+pod.Name+" has clients again", settle, func(context.Context) string {
-		if network.Steered(c.service("demo-client")) || network.Steered(c.service(pod.Name)) {
-			return "a Service leaves it out"
+	c.eventually("waiting until "+pod.Name+" has clients again", settle, func(ctx context.Context) string {
+		for _, svc := range []*corev1.Service{c.service("demo-client"), c.service(pod.Name)} {
+			if err := c.Client.Get(ctx, client.ObjectKeyFromObject(svc), svc); err != nil || network.Steered(svc) {
+				return fmt.Sprintf("Service %s selects %v (%v)", svc.Name, svc.Spec.Selector, err)
+			}
 		}
 		return ""
 	})
