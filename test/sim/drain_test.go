@@ -6,6 +6,10 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/test/etcdmodel"
 )
 
 func TestDrain_CrashIsComparedBeforeItServes(t *testing.T) {
@@ -61,6 +65,20 @@ func TestDrain_FinishesWhilePaused(t *testing.T) {
 		w.await("a withdrawn Pod", func() bool { return len(w.voterPods()) < len(view[*corev1.Pod](w.store)) })
 		w.pauseDrain()
 	})
+}
+
+func TestAdvice_ComparisonKeepsFailing(t *testing.T) {
+	w := atRestWith(t, 3)
+	pod := w.defragmentUntil("it starts")
+	w.etcd.Fault = func(call etcdmodel.Call) etcdmodel.Outcome {
+		if call.Method == etcdmodel.MethodHashKV {
+			return etcdmodel.DropRequest
+		}
+		return w.etcdFault(call)
+	}
+	w.etcd.Stop(string(pod.UID))
+	w.follow(advice.Follows(t, reasons.RestartPod), func(text string) { w.deletePods(w.named(text, "delete pod ")) })
+	w.await("it has clients", func() bool { return !w.steered(pod.Name) })
 }
 
 func TestBackoff_RestartsUnderChurn(t *testing.T) {

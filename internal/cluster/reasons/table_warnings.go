@@ -9,6 +9,10 @@ var (
 	KeysAlmostFillQuota = DatabaseAlmostFull.variant(
 		"the database has reached %s of the quota, at which etcd rejects all writes, and most of it is current keys, "+
 			"which compaction does not remove", NoAction)
+	DataNotCompared = row(Cause{
+		Reason: "DataNotCompared", Advisory: true,
+		Message: "%s may have crashed, and stays out of the Services because its data is not known to match the others'",
+	})
 	RecentOOMKill = row(Cause{
 		Reason: "RecentOOMKill", Advisory: true, Runbook: "pod",
 		Message: "%s within the last hour, and that is likely to happen again",

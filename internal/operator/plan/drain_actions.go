@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -95,6 +97,7 @@ func (w *planner) readmit(patience time.Duration) bool {
 		switch {
 		case includes(w.c.Uncompared(), m):
 			until = "its data is known to match theirs"
+			w.reportUncompared(m)
 		case m.Health == state.Healthy && m.Pod.Ready && !m.Defragmentation.Running:
 			left := m.Pod.ReadySince.Add(patience).Sub(w.c.Now)
 			if !w.c.Fragmented(m) || !m.Defragmentation.Ended.IsZero() || left <= 0 {
@@ -107,6 +110,21 @@ func (w *planner) readmit(patience time.Duration) bool {
 			"members, and stays out of the Services until "+until).Of(m.Name))
 	}
 	return false
+}
+
+// comparisonPatience is how long a member may wait for its comparison without clients before that asks for action.
+const comparisonPatience = 5 * time.Minute
+
+func (w *planner) reportUncompared(m state.Member) {
+	if m.Pod.RunningFor < comparisonPatience {
+		return
+	}
+	obj := w.c.Object
+	do := reasons.RestartPod.With(obj.Namespace, m.Name) // the next Pod runs etcd's own check
+	if ptr.Deref(obj.Spec.Paused, false) {
+		do = reasons.ResumeCluster.With(obj.Name + " -n " + obj.Namespace)
+	}
+	w.report(reasons.DataNotCompared.With(m.Name).About(m.Name).Do(do))
 }
 
 func readmission(m state.Member) steps.Readmit {
