@@ -23,6 +23,10 @@ const (
 	// stop, from the return of the quorum. Both are in seconds.
 	longestPause = 0.5
 	returnGoal   = 5
+	// removalPause is how long etcd answers nothing after its own removal (server/etcdserver/server.go, stopWithDelay).
+	// removalFailures is that member's share of the requests in that time: a quarter of 240.
+	removalPause    = 1
+	removalFailures = 60
 	// warmUp lets a client connect to all its endpoints, and its watch deliver the last events.
 	warmUp = 2 * time.Second
 )
@@ -33,19 +37,21 @@ type plannedResult struct {
 	Port string `json:"port"`
 	cost
 
+	// removes means that one of four voters is removed while it serves.
+	removes bool
 	// Pauses has the longest pause of each run.
 	Pauses []float64 `json:"pauses"`
 	// Returns has, for each full stop, the seconds from the quorum's return until all clients of the Service were back.
 	Returns []float64 `json:"returns,omitempty"`
 }
 
-// plannedTurns runs the planned operations on new clusters, because a member is defragmented only once an hour.
+// plannedTurns runs the planned operations on new clusters, because a member is defragmented at most once an hour.
 func plannedTurns(ctx context.Context, e *framework.Environment, o options, r *results) (err error) {
 	for _, port := range o.ports {
 		var plan []operation
 		for _, p := range plannedOperations() {
 			if slices.Contains(o.planned, p.name) {
-				result := &plannedResult{Name: p.name, Port: port}
+				result := &plannedResult{Name: p.name, Port: port, removes: p.reconfigures}
 				r.Planned = append(r.Planned, result)
 				plan = append(plan, operation{name: p.name, from: 3, reconfigures: p.reconfigures,
 					run: func(s *stage, ctx context.Context, _ *sample) error { return s.underApplications(ctx, p, result) }})
@@ -156,10 +162,14 @@ func (r *results) judgePlanned(g *gate.Gate) {
 			})
 			continue
 		}
-		g.Limit(name+"longest pause, s", p.Pause, longestPause)
+		longest, failed := longestPause, 0
+		if p.removes {
+			longest, failed = longestPause+removalPause, removalFailures*len(p.Pauses)
+		}
+		g.Limit(name+"longest pause, s", p.Pause, longest)
 		g.Limit(name+"lost watches and sessions", float64(p.LostWatches+p.LostSessions), 0)
 		if p.Port == portSeparate {
-			g.Limit(name+"failed requests", float64(p.FailedReads+p.FailedWrites), 0)
+			g.Limit(name+"failed requests", float64(p.FailedReads+p.FailedWrites), float64(failed))
 		}
 	}
 }
