@@ -103,8 +103,8 @@ const (
 	AnnotationGrownFull = "quorate.dev/grown-full"
 	// AnnotationSlowRestart on a PVC is the backoff of its member's restarts for being slow; see WithBackoff.
 	AnnotationSlowRestart = "quorate.dev/slow-restart"
-	// AnnotationDefragmentationRestart on a PVC or an ephemeral Pod is the backoff of its defragmentations. After a restart
-	// that moved the clients away, it has the old Pod's UID until the member may have clients again.
+	// AnnotationDefragmentationRestart on a PVC or an ephemeral Pod is the backoff of its defragmentations. After a
+	// restart that moved the clients away, it has the old Pod's UID until the member may have clients again.
 	AnnotationDefragmentationRestart = "quorate.dev/defragmentation-restart"
 	// AnnotationCopies on a PVC records what defragmentations may have left on the volume; see state.Copies.
 	AnnotationCopies = "quorate.dev/defragmentation-copies"
