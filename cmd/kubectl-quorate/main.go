@@ -130,13 +130,19 @@ type commandGroup struct {
 func commandGroups() []commandGroup {
 	type list = []func(*cli.Plugin) *cobra.Command
 	return []commandGroup{
-		{"Inspect and troubleshoot", list{status.NewStatusCommand, status.NewUICommand, top.NewTopCommand, logs.NewLogsCommand, explain.NewExplainCommand, report.NewReportCommand}},
+		{"Inspect and troubleshoot", list{
+			status.NewStatusCommand, status.NewUICommand, top.NewTopCommand, logs.NewLogsCommand,
+			explain.NewExplainCommand, report.NewReportCommand,
+		}},
 		{"Read and write keys", list{keys.NewCtlCommand, keys.NewEnvCommand, keys.NewHistoryCommand, keys.NewUndoCommand}},
 		{"Maintain a cluster", list{
-			change.NewRestartCommand, change.NewMoveLeaderCommand, change.NewReplaceCommand, change.NewCertificatesCommand, change.NewCompactCommand,
+			change.NewRestartCommand, change.NewMoveLeaderCommand, change.NewReplaceCommand, change.NewCertificatesCommand,
+			change.NewCompactCommand,
 			change.NewPauseCommand, change.NewResumeCommand, change.NewHibernateCommand, change.NewWakeCommand,
 		}},
-		{"Back up and restore", list{backup.NewBackupCommand, backup.NewArchiveCommand, backup.NewRestoreCommand, change.NewRecoverCommand}},
+		{"Back up and restore", list{
+			backup.NewBackupCommand, backup.NewArchiveCommand, backup.NewRestoreCommand, change.NewRecoverCommand,
+		}},
 		{"Take over another etcd", list{takeover.NewImportCommand, takeover.NewAdoptCommand}},
 		{"Check the installation", list{status.NewCheckCommand, status.NewVersionCommand}},
 	}

@@ -137,7 +137,6 @@ func (a *Connection) WriteCertificate(ctx context.Context) error {
 	if a.dir, err = os.MkdirTemp("", "quorate-"); err != nil {
 		return fmt.Errorf("create a directory for the certificate: %w", err)
 	}
-	defer context.AfterFunc(ctx, a.removeCertificate) // a second signal leaves no time for Close
 	for name, content := range map[string][]byte{
 		"ca.crt": a.credentials.CA, "tls.crt": a.credentials.Certificate, "tls.key": a.credentials.Key,
 	} {
@@ -145,6 +144,7 @@ func (a *Connection) WriteCertificate(ctx context.Context) error {
 			err = errors.Join(err, fmt.Errorf("write the certificate: %w", writeErr))
 		}
 	}
+	context.AfterFunc(ctx, a.removeCertificate) // a second signal leaves no time for Close
 	return err
 }
 
