@@ -122,7 +122,9 @@ func TestAdvice_ImageNotFound(t *testing.T) {
 
 func TestAdvice_OperatorImageNotFound(t *testing.T) {
 	w := withoutQuorum(t, 1)
-	w.cannotRun("ErrImagePull", operatorImage+": not found", func(p *corev1.Pod) bool { return len(p.Spec.InitContainers) > 0 && p.Spec.InitContainers[0].Image == operatorImage })
+	w.cannotRun("ErrImagePull", operatorImage+": not found", func(p *corev1.Pod) bool {
+		return len(p.Spec.InitContainers) > 0 && p.Spec.InitContainers[0].Image == operatorImage
+	})
 	w.follow(advice.Follows(t, reasons.OperatorImageNotFound.Action), func(text string) {
 		w.restart(0)
 		w.operators[0].reconciler.Observer.OperatorImage = "mirror.example/quorate:v1"

@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 func create(w *world, replicas int32, ephemeral bool, more ...func(*v1alpha1.EtcdClusterSpec)) {
@@ -108,8 +109,18 @@ func (w *world) hasMistake() bool {
 func (w *world) requireService() {
 	if w.hasMistake() && w.latch().Template != "" {
 		w.within(time.Hour, "a quorum while the mistake stands", func() { w.step(0); w.help(false) },
-			func() bool { return w.truth().quorate || !w.hasMistake() })
+			func() bool { return w.truth().quorate || !w.hasMistake() || w.onlyMemberRanLaterMinor() })
 	}
+}
+
+// onlyMemberRanLaterMinor is the one exception: that etcd may have converted the data before it crashed.
+func (w *world) onlyMemberRanLaterMinor() bool {
+	pods := w.podsWithoutHelpers()
+	if len(pods) != 1 || w.kube.containers[pods[0].UID] == nil {
+		return false
+	}
+	ran := w.kube.containers[pods[0].UID].ran
+	return crashes(ran) && state.Older(state.Minor(w.latch().Version), state.Minor(versionOf(ran)))
 }
 
 // correctMistakes reverts the edits with which members cannot run.

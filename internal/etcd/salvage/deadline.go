@@ -24,14 +24,14 @@ func WithProgress[T any](ctx context.Context, work func(context.Context) (T, err
 	defer cancel(nil)
 	go func() { cancel(awaitStall(ctx, datadir.Progress)) }()
 	var result, none T
-	ended := make(chan error, 1)
+	var err error
+	ended := make(chan struct{})
 	go func() {
-		var err error
 		result, err = work(ctx)
-		ended <- err
+		close(ended)
 	}()
 	select {
-	case err := <-ended:
+	case <-ended:
 		return result, err
 	case <-ctx.Done():
 	}

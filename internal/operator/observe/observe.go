@@ -126,6 +126,20 @@ func (o *Observer) Observe(
 		}
 		o.readClasses(ctx, c)
 	}
+	o.assess(ctx, c)
+	if err := o.readSource(ctx, c); err != nil {
+		return nil, err
+	}
+	if o.Nodes {
+		if err := o.readPlaces(ctx, reader, c); err != nil {
+			return nil, err
+		}
+	}
+	return c, nil
+}
+
+// assess adds the members' health, and the readings that it needs or that depend on it. None of them can fail.
+func (o *Observer) assess(ctx context.Context, c *state.Cluster) {
 	mem := o.memoryOf(c)
 	mem.sightings = mem.sightings.apply(c)
 	mem.oomKills = mem.oomKills.apply(c)
@@ -141,15 +155,6 @@ func (o *Observer) Observe(
 	o.readProgress(ctx, c)
 	o.readAuthentication(ctx, c)
 	o.readIssuance(ctx, c)
-	if err := o.readSource(ctx, c); err != nil {
-		return nil, err
-	}
-	if o.Nodes {
-		if err := o.readPlaces(ctx, reader, c); err != nil {
-			return nil, err
-		}
-	}
-	return c, nil
 }
 
 // objects of a cluster as plain data, before join makes members of them.

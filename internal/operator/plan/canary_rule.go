@@ -46,7 +46,9 @@ func (w *planner) recordFirstTemplate() {
 	if !c.Formed() || len(working) == 0 {
 		return
 	}
-	oldest := slices.MinFunc(working, func(a, b state.Member) int { return a.Pod.RunningSince.Compare(b.Pod.RunningSince) })
+	oldest := slices.MinFunc(working, func(a, b state.Member) int {
+		return a.Pod.RunningSince.Compare(b.Pod.RunningSince)
+	})
 	record := steps.RecordTemplate{Template: templateOf(c, oldest)}
 	if record.Template != member.SpecTemplate(c) {
 		trying := func(m state.Member) bool { return m.Pod == nil || templateOf(c, m) != record.Template }
@@ -199,7 +201,8 @@ func heldRollout(w *planner) {
 		return
 	}
 	canaries := c.Latch.Canaries
-	p := reasons.Wait(v1alpha1.ReasonRollingOut, "the rollout is on hold, and members start with the last template that worked")
+	p := reasons.Wait(v1alpha1.ReasonRollingOut,
+		"the rollout is on hold, and members start with the last template that worked")
 	switch at, retried := retryAt(canaries); {
 	case !retried:
 		p = p.Do(reasons.RetryRollout.With(c.Object.Name, c.Object.Namespace))

@@ -30,7 +30,7 @@ func (w *planner) beginRecovery(loss state.QuorumLoss, confirmed []string) {
 }
 
 // followConsent ends an attempt that spec.recovery no longer describes, and reports whether there is one. The record
-// for another source is created before the old one is deleted, so the members stay stopped and the evidence stays valid.
+// for another source is created before the old one is deleted, so the members stay stopped and the evidence holds.
 // Invariant: the operator never moves on to another source by itself.
 func (w *planner) followConsent(r *state.Recovery) bool {
 	c := w.c
