@@ -39,7 +39,8 @@ func podsOf(o objects) []*corev1.Pod {
 	return pods
 }
 
-// essence strips names, the way that the initial cluster is passed to etcd, and the host alias.
+// essence strips names, the way that the initial cluster is passed to etcd, the host alias, and the check of the
+// namespace, whose cost counts against the operator.
 func essence(pod *corev1.Pod) corev1.PodSpec {
 	spec := pod.Spec.DeepCopy()
 	spec.Volumes[0].PersistentVolumeClaim.ClaimName = ""
@@ -60,11 +61,15 @@ func essence(pod *corev1.Pod) corev1.PodSpec {
 		p.HTTPGet.Scheme = ""
 	}
 	c.Env = nil
+	spec.Volumes = slices.DeleteFunc(spec.Volumes, func(v corev1.Volume) bool { return v.Name == "namespace" })
+	c.VolumeMounts = slices.DeleteFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == "namespace" })
 	for i, arg := range c.Args {
 		name, _, _ := strings.Cut(arg, "=")
 		switch name {
 		case "--initial-cluster", "--initial-cluster-state", "--initial-cluster-token", "--advertise-client-urls":
 			c.Args[i] = name
+		case "--log-outputs":
+			c.Args[i], _, _ = strings.Cut(arg, ",")
 		}
 	}
 	return *spec

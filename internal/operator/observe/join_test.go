@@ -234,6 +234,11 @@ func TestJoin_MatchesBuilder(t *testing.T) {
 					want.Members[i].PeerURL = statetest.PeerURL(m.Slot)
 				}
 			}
+			for _, v := range want.Leftovers.Volumes {
+				if v.Retired {
+					want.Retained = append(want.Retained, v)
+				}
+			}
 			if diff := cmp.Diff(want, c); diff != "" {
 				t.Errorf("joined (-built +joined):\n%s", diff)
 			}
