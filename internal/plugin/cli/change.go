@@ -26,6 +26,8 @@ type Change struct {
 	Then    func(client.Object)
 	// Done reports whether the change is complete, and the message to print then.
 	Done func(c *v1alpha1.EtcdCluster) (string, bool)
+	// Overtakes is the stall that the change goes ahead of, and that is no reason to stop following it.
+	Overtakes Stall
 }
 
 // ChangeOptions are flags of all commands that change something.
@@ -63,7 +65,7 @@ func (p *Plugin) CarryOut(ctx context.Context, o ChangeOptions, ch Change) error
 	if o.NoWait || ch.Done == nil {
 		return nil
 	}
-	return p.Follow(ctx, patched, since, ch.Done)
+	return p.Follow(ctx, patched, since, ch.Done, ch.Overtakes...)
 }
 
 // Patch returns the change as a JSON merge patch.

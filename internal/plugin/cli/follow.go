@@ -28,8 +28,12 @@ const (
 // Follow prints a cluster's progress until the change completes, needs manual action or is interrupted.
 func (p *Plugin) Follow(
 	ctx context.Context, c *v1alpha1.EtcdCluster, since time.Time, done func(*v1alpha1.EtcdCluster) (string, bool),
+	overtaken ...v1alpha1.Wait,
 ) error {
-	err := p.follow(ctx, c, since, watch{done: done, heldUp: HeldUp, patience: Hesitation})
+	heldUp := func(seen view.Cluster, c *v1alpha1.EtcdCluster) bool {
+		return HeldUp(seen, c) && !Stall(overtaken).ExplainsAll(c)
+	}
+	err := p.follow(ctx, c, since, watch{done: done, heldUp: heldUp, patience: Hesitation})
 	if err != nil && ctx.Err() != nil {
 		fmt.Fprintf(p.Err, "The operator continues in the background. To check on it: kubectl quorate status %s -n %s\n",
 			c.Name, c.Namespace)

@@ -36,10 +36,11 @@ func rollBack(
 	// Without the labels there is no warning about Git, to which this change returns.
 	named := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}}
 	end, untouched := cli.Change{Cluster: named, Spec: map[string]any{"restore": patch}}, true
+	begin.Overtakes = cli.StallOf(c)
 	begin.Done = func(c *v1alpha1.EtcdCluster) (string, bool) {
 		untouched = equality.Semantic.DeepEqual(c.Spec.Restore, wanted)
 		return c.Name + " is serving the restored data",
-			ptr.Deref(c.Status.ClusterID, *wanted.Replaces) != *wanted.Replaces && cli.AsSpecified(c)
+			ptr.Deref(c.Status.ClusterID, *wanted.Replaces) != *wanted.Replaces && begin.Overtakes.Settled(c)
 	}
 	switch err = p.CarryOut(ctx, o, begin); {
 	case !untouched: // a pipeline or a person has set it since

@@ -59,7 +59,7 @@ func recoverCluster(ctx context.Context, p *cli.Plugin, o recoverOptions, name s
 	fmt.Fprint(p.Out, planText(chosen))
 	if ptr.Deref(loss.Recovering, false) && chosen.ID == loss.ID && o.leasedKeys == nil {
 		fmt.Fprintln(p.Err, "The recovery is already running.")
-		return p.Follow(ctx, c, p.Source.Now(), recovered(chosen))
+		return p.Follow(ctx, c, p.Source.Now(), recovered(chosen, cli.StallOf(c)), cli.StallOf(c)...)
 	}
 	if o.leasedKeys == nil && locksMayMove(chosen) {
 		return errors.New("nothing was changed: a former holder could get a lock back while the current one still acts " +
@@ -74,7 +74,8 @@ func recoverCluster(ctx context.Context, p *cli.Plugin, o recoverOptions, name s
 		}
 	}
 	return p.CarryOut(ctx, o.ChangeOptions,
-		cli.Change{Cluster: c, Spec: consent(c, chosen, o.leasedKeys), Done: recovered(chosen)})
+		cli.Change{Cluster: c, Spec: consent(c, chosen, o.leasedKeys), Overtakes: cli.StallOf(c),
+			Done: recovered(chosen, cli.StallOf(c))})
 }
 
 func noPlan(c *v1alpha1.EtcdCluster) error {
@@ -144,7 +145,7 @@ func consent(c *v1alpha1.EtcdCluster, loss v1alpha1.QuorumLossStatus, leased *v1
 	return map[string]any{"recovery": recovery}
 }
 
-func recovered(loss v1alpha1.QuorumLossStatus) func(*v1alpha1.EtcdCluster) (string, bool) {
+func recovered(loss v1alpha1.QuorumLossStatus, stall cli.Stall) func(*v1alpha1.EtcdCluster) (string, bool) {
 	result := "recovered: the cluster is serving the surviving data"
 	switch s := sourceNamed(loss, ptr.Deref(loss.Source, "")); {
 	case s != nil && s.Revision != nil:
@@ -153,7 +154,7 @@ func recovered(loss v1alpha1.QuorumLossStatus) func(*v1alpha1.EtcdCluster) (stri
 		result = "the cluster has started empty"
 	}
 	return func(c *v1alpha1.EtcdCluster) (string, bool) {
-		return result, c.Status.QuorumLoss == nil && cli.AsSpecified(c) &&
+		return result, c.Status.QuorumLoss == nil && stall.Settled(c) &&
 			meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionAvailable)
 	}
 }
