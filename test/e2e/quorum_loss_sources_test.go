@@ -98,7 +98,8 @@ func TestRecovery_OlderSourceOnRequest(t *testing.T) {
 		c.kubectl("delete", "pod", "demo-2")
 		c.etcdctl("demo-0", "put", "late", "write")
 		c.archived("demo")
-		c.lose("demo-0", "demo-1")
+		c.kubectl("delete", "pvc", "--wait=false", c.volumeOf(c.pod("demo-0")).Name, c.volumeOf(c.pod("demo-1")).Name)
+		c.kubectl("delete", "pod", "demo-0", "demo-1") // after a forced deletion, demo-2 could still catch up with them
 	})
 	c.consent(*c.proposes("archive/demo").Sources[1].ID, "demo-0", "demo-1")
 	note := meta.FindStatusCondition(c.ready().Status.Conditions, v1alpha1.ConditionProgressing).Message

@@ -56,7 +56,7 @@ func TestStalledUpgrade_HoldsNoRequestAndSurvivesLostPods(t *testing.T) {
 	owner.run("kubectl quorate replace demo " + follower + " --yes -n " + w.namespace)
 	c.awaitWait(reasons.ImageNotFound, 2) // the rollout tries again
 
-	owner.run("kubectl delete pods -l app.kubernetes.io/component=member -n " + w.namespace)
+	c.kubectl("delete", "pods", "-l", "app.kubernetes.io/component=member")
 	writing.continues()
 	c.edit(version(releases.Etcd36))
 	c.ready()
@@ -80,6 +80,9 @@ func TestStalledRollout_RestoreAndWakeUseTheProvenTemplate(t *testing.T) {
 	c.awaitWait(reasons.CrashLoop, 2)
 
 	owner.run("kubectl quorate restore demo --archive demo --in-place --yes -n "+w.namespace, "serving the restored data")
+	if left := c.get().Spec.Restore; left != nil {
+		t.Errorf("spec.restore was not removed: %+v", left)
+	}
 	c.awaitValue("key", "archived")
 	owner.run("kubectl quorate hibernate demo --yes -n " + w.namespace)
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = nil })
@@ -116,12 +119,11 @@ func TestStalledUpgrade_OnlyMemberReturnsToTheProvenTemplate(t *testing.T) {
 
 func TestOutage_EditReachesEveryMember(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	c, owner := w.create("demo", spec(3)), shell{w, w.Kubeconfig()}
+	c := newWorld(t).create("demo", spec(3))
 	c.ready()
 	c.etcdctl("demo-0", "put", "key", "kept")
-	owner.run("kubectl create quota memory --hard=limits.memory=8Gi -n " + w.namespace)
-	owner.run("kubectl delete pods -l app.kubernetes.io/component=member -n " + w.namespace)
+	c.kubectl("create", "quota", "memory", "--hard=limits.memory=8Gi")
+	c.kubectl("delete", "pods", "-l", "app.kubernetes.io/component=member")
 	c.awaitWait(reasons.QuotaNeedsResources, 0)
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) {
 		s.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{Resources: &corev1.ResourceRequirements{

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -130,16 +131,17 @@ func TestTools_MissingImageGetsOneNewPod(t *testing.T) {
 	c.ready()
 	kept, old := c.fill(), c.pod("demo-0")
 	c.edit(repository("registry.invalid/etcd"))
-	c.eventually("waiting until a new Pod cannot pull the image", settle, func(ctx context.Context) string {
+	c.eventually("waiting until a new Pod tries the image", settle, func(ctx context.Context) string {
 		pod := &corev1.Pod{}
 		if err := c.Client.Get(ctx, client.ObjectKeyFromObject(old), pod); err != nil {
 			return err.Error()
 		}
-		if p, _ := member.ParsePod("demo", pod); p.UID == old.UID || !strings.Contains(p.Waiting, "Image") {
+		if p, _ := member.ParsePod("demo", pod); p.UID == old.UID || !strings.HasPrefix(p.Image, "registry.invalid/") {
 			return fmt.Sprintf("Pod %s waits for %q", p.UID, p.Waiting)
 		}
 		return ""
 	})
+	c.awaitWait(reasons.ImageNotPulled, 1) // it has its former image again
 	c.nothingHappens(10 * time.Second)
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Image = nil })
 	c.ready()

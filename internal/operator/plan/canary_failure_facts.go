@@ -110,12 +110,12 @@ func noTemplateHelps(c *state.Cluster, m state.Member) bool {
 	return m.Wiped() || m.Rebound() || dataGone(c, m).why != ""
 }
 
-// awaitsTemplate reports whether the Pod is about to get another template, so that its failure shows nothing.
+// awaitsTemplate reports whether the Pod is about to be recreated, so that its failure shows nothing.
 func awaitsTemplate(c *state.Cluster, m state.Member) bool {
 	if !c.Latch.Canaries.Has(m.Name) || c.Latch.Canaries.Rescued || c.Ephemeral() || m.Pod.Running {
 		return false
 	}
-	return outdated(c, m)
+	return outdated(c, m) || stuckAfterPatch(c, m)
 }
 
 // podFailure returns what Kubernetes reports about the member's Pod. One crash, as after a reboot, is no failure.

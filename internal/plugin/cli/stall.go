@@ -18,16 +18,18 @@ type Stall []v1alpha1.Wait
 func StallOf(c *v1alpha1.EtcdCluster) Stall {
 	return slices.DeleteFunc(slices.Clone(c.Status.Waits), func(w v1alpha1.Wait) bool {
 		ofPods := len(w.Members) > 0 || reasons.RefusesPod(w)
-		return !ofPods && w.Reason != v1alpha1.ReasonInvalidSpec && w.Reason != v1alpha1.ReasonRollingOut
+		return reasons.Of(w.Reason).Advisory ||
+			!ofPods && w.Reason != v1alpha1.ReasonInvalidSpec && w.Reason != v1alpha1.ReasonRollingOut
 	})
 }
 
 func (s Stall) explains(w v1alpha1.Wait) bool {
-	return reasons.HoldsUp(w) &&
-		slices.ContainsFunc(s, func(old v1alpha1.Wait) bool { return old.Reason == w.Reason && old.Message == w.Message })
+	return slices.ContainsFunc(s, func(old v1alpha1.Wait) bool {
+		return old.Reason == w.Reason && old.Message == w.Message
+	})
 }
 
-// ExplainsAll reports whether the cluster asks for action, and only because of the stall.
+// ExplainsAll reports whether the stall is still reported, and nothing else asks for action.
 func (s Stall) ExplainsAll(c *v1alpha1.EtcdCluster) bool {
 	return slices.ContainsFunc(c.Status.Waits, s.explains) &&
 		!slices.ContainsFunc(c.Status.Waits, func(w v1alpha1.Wait) bool { return reasons.HoldsUp(w) && !s.explains(w) })

@@ -116,6 +116,7 @@ func passing(refused string) bool {
 		"because it is being terminated", // the namespace
 		// Tests cause these on purpose.
 		"exceeded quota: ",
+		"failed quota: memory: must specify",
 		"minimum memory usage per Container", // a LimitRange
 		"ValidatingAdmissionPolicy 'e2e-",    // never one of Quorate's policies
 		"no PriorityClass with name ",

@@ -88,6 +88,9 @@ func tryRestore(
 
 // restorePatch returns the merge patch that leaves nothing of an earlier spec.restore.
 func restorePatch(earlier, wanted *v1alpha1.RestoreSpec) (json.RawMessage, error) {
+	if wanted == nil {
+		return json.RawMessage("null"), nil
+	}
 	with := func(r *v1alpha1.RestoreSpec) *v1alpha1.EtcdCluster {
 		return &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{Restore: r}}
 	}
