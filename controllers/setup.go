@@ -43,6 +43,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/crd"
+	"github.com/quorate/quorate/internal/operator/mountretry"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/pages"
 )
@@ -173,6 +174,9 @@ func SetupWithManager(mgr ctrl.Manager, pool *etcd.Pool, credentials *etcd.Crede
 	registerBuild(metrics.Registry, opts.Version)
 	if err := watchClusters(mgr, r, pool, opts); err != nil {
 		return err
+	}
+	if err := mountretry.SetupWithManager(mgr); err != nil {
+		return fmt.Errorf("set up the retries of mounts: %w", err)
 	}
 	if users {
 		if err := setUpUsers(mgr, r, pool, opts); err != nil {

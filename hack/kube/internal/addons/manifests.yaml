@@ -115,18 +115,3 @@ spec:
   ports:
   - {name: dns, port: 53, protocol: UDP, targetPort: dns}
   - {name: dns-tcp, port: 53, protocol: TCP, targetPort: dns-tcp}
----
-# On a small machine, a kubelet often asks for a new Pod's PVC before the API server's Node authorizer has seen the Pod.
-# It is refused, and retries only after 10 to 15 s, which adds random delays to tests and benchmarks.
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRole
-metadata: {name: kubelet-volume-reader}
-rules:
-- {apiGroups: [""], resources: [persistentvolumeclaims, persistentvolumes], verbs: [get]}
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRoleBinding
-metadata: {name: kubelet-volume-reader}
-roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: kubelet-volume-reader}
-subjects:
-- {apiGroup: rbac.authorization.k8s.io, kind: Group, name: "system:nodes"}

@@ -234,3 +234,6 @@ func OwnerOf(obj metav1.Object) types.UID {
 	}
 	return ref.UID
 }
+
+// AnnotationMountRetries counts how often a new Pod's kubelet was prompted to mount its volumes.
+const AnnotationMountRetries = "quorate.dev/mount-retries"
