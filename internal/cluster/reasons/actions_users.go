@@ -1,11 +1,14 @@
 package reasons
 
+// The field is often removed by accident, when a partial manifest is applied.
+const orKeepAuth = ". To keep authentication instead, set spec.access.authentication: Enabled"
+
 // Actions for authentication, users and their Secrets.
 var (
 	DeleteClientUser            = action("Run etcdctl user delete client")
 	DeleteOperatorUser          = action("Run etcdctl user delete %s, and the operator will recreate it")
 	DeleteTenants               = action("Delete them, or set spec.access.authentication: Enabled")
-	RotateCAs                   = action("Rotate the CAs: set spec.tls.caRotation to a new value")
+	RotateCAs                   = action("Rotate the CAs: set spec.tls.caRotation to a new value" + orKeepAuth)
 	DescribeCertificateRequest  = action("To see why, run: kubectl -n %s describe certificaterequest %s")
 	AskClusterOwner             = action("Ask its owner to check its status")
 	RenameUser                  = action("Choose another name, or run etcdctl user delete %s")
@@ -20,7 +23,7 @@ var (
 	UpgradeClusterForUser       = action("Set spec.version of EtcdCluster %s to %s or later")
 	DisableAuthentication       = action("Run etcdctl auth disable --user=root:PASSWORD")
 	GrantRootRole               = action("To give it access, grant the role root to the user %q")
-	GiveIssuerNewCA             = action("Give the client certificate issuer a new CA")
+	GiveIssuerNewCA             = action("Give the client certificate issuer a new CA" + orKeepAuth)
 
 	GiveGatewayClientsPasswords = action("Give its clients an EtcdUser with a password and withCommonName: false, then " +
 		"set spec.access.gatewayClientsHavePasswords: true")
