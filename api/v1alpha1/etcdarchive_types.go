@@ -82,7 +82,7 @@ type EtcdArchiveSpec struct {
 	// +optional
 	Encryption *ArchiveEncryption `json:"encryption,omitempty"`
 
-	// interval is the time between uploads, and so the most data you can lose if the whole cluster is destroyed (the
+	// interval is the time between uploads, and about the most data you can lose while uploads succeed (the
 	// RPO). Each upload is one storage request. Defaults to 10s. Ignored if snapshots is set.
 	// +optional
 	// +default="10s"

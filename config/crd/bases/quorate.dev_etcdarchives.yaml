@@ -323,7 +323,7 @@ spec:
               interval:
                 default: 10s
                 description: |-
-                  interval is the time between uploads, and so the most data you can lose if the whole cluster is destroyed (the
+                  interval is the time between uploads, and about the most data you can lose while uploads succeed (the
                   RPO). Each upload is one storage request. Defaults to 10s. Ignored if snapshots is set.
                 maxLength: 64
                 oneOf:

@@ -22,7 +22,7 @@ type EtcdArchiveSpecApplyConfiguration struct {
 	// encryption encrypts all keys and values before they are uploaded. Object names and timestamps are not encrypted.
 	// It cannot be added or removed later.
 	Encryption *ArchiveEncryptionApplyConfiguration `json:"encryption,omitempty"`
-	// interval is the time between uploads, and so the most data you can lose if the whole cluster is destroyed (the
+	// interval is the time between uploads, and about the most data you can lose while uploads succeed (the
 	// RPO). Each upload is one storage request. Defaults to 10s. Ignored if snapshots is set.
 	Interval *v1.Duration `json:"interval,omitempty"`
 	// snapshots stores full snapshots on a schedule instead of every revision. You can then restore only those
