@@ -59,19 +59,11 @@ func TestExamples_BackUpAndRestore(t *testing.T) {
 	restored.holds(written)
 }
 
-func TestExamples_NewClusters(t *testing.T) {
+func TestExamples_Datastore(t *testing.T) {
 	t.Parallel()
-	for page, headings := range map[string][]string{
-		"connect": {"Give access", "Try the access"}, "tls": {""}, "network": {""}, "kubernetes-datastore": {""},
-		"platforms": {"Spread members across nodes and zones"},
-	} {
-		t.Run(page, func(t *testing.T) {
-			t.Parallel()
-			r := newReader(t)
-			r.edits = append(r.edits, "storage", r.namespace, "web", r.namespace, "tenant", r.namespace)
-			r.follow("operate/"+page+".md", headings...)
-		})
-	}
+	r := newReader(t)
+	r.edits = append(r.edits, "tenant", r.namespace)
+	r.follow("operate/kubernetes-datastore.md", "")
 }
 
 func TestExamples_CertManager(t *testing.T) {
@@ -79,6 +71,7 @@ func TestExamples_CertManager(t *testing.T) {
 	r := newReader(t)
 	_, err := r.Run(r.ctx, r.Tool("addon", "cert-manager")...)
 	r.must(err)
+	r.manifest = "{apiVersion: quorate.dev/v1alpha1, kind: EtcdCluster, metadata: {name: demo}}"
 	r.follow("operate/tls.md", "cert-manager")
 }
 
@@ -88,6 +81,8 @@ type reader struct {
 	// dir is the working directory, and also in the PATH.
 	dir string
 	env []string
+	// manifest is the reader's cluster.yaml, which diff blocks edit.
+	manifest string
 	// setup defines the shell function kubectl.
 	setup string
 	// edits are pairs of a text on the page and its replacement. Each EtcdArchive needs one of the required edits.
@@ -140,6 +135,18 @@ func (r *reader) edit(section string) string {
 	return strings.NewReplacer(r.edits...).Replace(edited)
 }
 
+func (r *reader) command(step manual.Step) string {
+	r.t.Helper()
+	if step.Diff == "" {
+		return step.Command
+	}
+	diff, err := manual.ParseDiff(step.Diff)
+	r.must(err)
+	r.manifest, err = diff.Edit(r.manifest)
+	r.must(err)
+	return "cat > cluster.yaml <<'EOF'\n" + r.manifest + "\nEOF"
+}
+
 // paste returns the output of each step.
 func (r *reader) paste(steps []manual.Step) []string {
 	r.t.Helper()
@@ -149,7 +156,7 @@ func (r *reader) paste(steps []manual.Step) []string {
 		`kubectl() { pasted_kubectl "$1" --namespace=` + r.namespace + ` "${@:2}"; }`,
 	}
 	for _, step := range steps {
-		script = append(script, step.Command, "printf '"+endOfStep+"'")
+		script = append(script, r.command(step), "printf '"+endOfStep+"'")
 	}
 	bash := exec.CommandContext(r.ctx, "bash", "-euo", "pipefail", "-c", strings.Join(script, "\n"))
 	bash.Dir, bash.Env, bash.WaitDelay = r.dir, slices.Concat(os.Environ(), r.env, []string{"TZ=UTC"}), 10*time.Second

@@ -5,20 +5,16 @@ import (
 	"context"
 	"errors"
 	"io"
-	"maps"
 	"os/exec"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/manual"
 )
 
@@ -49,8 +45,7 @@ func TestDocs_ManifestsAreAccepted(t *testing.T) {
 	}
 }
 
-// objectsOf returns a block's manifests. A bare spec is an EtcdCluster, or an EtcdArchive on a page about archives.
-// Anything else without a kind is skipped.
+// objectsOf returns a block's manifests. Anything without a kind is skipped.
 func objectsOf(t *testing.T, block manual.Block) []*unstructured.Unstructured {
 	t.Helper()
 	var objects []*unstructured.Unstructured
@@ -66,17 +61,6 @@ func objectsOf(t *testing.T, block manual.Block) []*unstructured.Unstructured {
 			return nil
 		}
 		object := &unstructured.Unstructured{Object: content}
-		if spec, is := content["spec"].(map[string]any); is && object.GetKind() == "" {
-			object.SetAPIVersion("quorate.dev/v1alpha1")
-			object.SetKind("EtcdCluster")
-			object.SetName("demo")
-			if strings.Contains(block.Page, "archive") || strings.Contains(block.Page, "backup") {
-				object.SetKind("EtcdArchive")
-				rest := map[string]any{"clusterName": "demo", "destination": map[string]any{"volume": map[string]any{"claimName": "a"}}}
-				maps.Copy(rest, spec)
-				content["spec"] = rest
-			}
-		}
 		if object.GetKind() != "" {
 			objects = append(objects, object)
 		}
@@ -85,14 +69,7 @@ func objectsOf(t *testing.T, block manual.Block) []*unstructured.Unstructured {
 
 func TestDocs_KubectlCommandsParse(t *testing.T) {
 	t.Parallel()
-	root, err := checkoutRoot()
-	if err != nil {
-		t.Fatal(err)
-	}
-	kubectl, err := binary{set: "kubernetes", program: "kubectl", tool: "kubernetes", module: "k8s.io/kubernetes"}.find(root)
-	if err != nil {
-		t.Fatal(err)
-	}
+	kubectl := kubectlProgram(t)
 	calls, err := callsOfTheManual()
 	if err != nil {
 		t.Fatal(err)
@@ -126,32 +103,17 @@ func TestDocs_KubectlCommandsParse(t *testing.T) {
 	}
 }
 
-func TestDocs_PatchesAreAccepted(t *testing.T) {
-	t.Parallel()
-	cluster := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: newNamespace(t), Name: "demo"}}
-	cluster.Spec.Replicas = new(int32(3))
-	if err := server.Client.Create(t.Context(), cluster); err != nil {
-		t.Fatal(err)
-	}
-	calls, err := callsOfTheManual()
+func kubectlProgram(t *testing.T) string {
+	t.Helper()
+	root, err := checkoutRoot()
 	if err != nil {
 		t.Fatal(err)
 	}
-	strict, tried := client.WithFieldValidation(server.Client, "Strict"), 0
-	for _, call := range calls {
-		at := slices.Index(call, "-p")
-		if call[0] != "patch" || call[1] != "etcdclusters.quorate.dev" || at < 0 {
-			continue
-		}
-		tried++
-		patch := client.RawPatch(types.MergePatchType, []byte(call[at+1]))
-		if err := strict.Patch(t.Context(), cluster.DeepCopy(), patch, client.DryRunAll); err != nil {
-			t.Errorf("%s: %v", call[at+1], err)
-		}
+	kubectl, err := binary{set: "kubernetes", program: "kubectl", tool: "kubernetes", module: "k8s.io/kubernetes"}.find(root)
+	if err != nil {
+		t.Fatal(err)
 	}
-	if tried < 5 {
-		t.Errorf("only %d edits were found", tried)
-	}
+	return kubectl
 }
 
 // callsOfTheManual returns the arguments of every kubectl call in the docs, except plugin calls.

@@ -22,7 +22,6 @@ type Block struct {
 
 // Blocks are those of a language, such as sh or yaml, in all pages for users.
 func Blocks(language string) ([]Block, error) {
-	fence := regexp.MustCompile("(?ms)^( *)```" + language + "\n(.*?)^ *```$")
 	var blocks []Block
 	err := fs.WalkDir(docs.Pages, ".", func(page string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
@@ -32,9 +31,8 @@ func Blocks(language string) ([]Block, error) {
 		if err != nil {
 			return fmt.Errorf("read a page: %w", err)
 		}
-		for _, found := range fence.FindAllStringSubmatch(string(content), -1) {
-			indent, text := found[1], found[2]
-			blocks = append(blocks, Block{Page: page, Text: strings.ReplaceAll("\n"+text, "\n"+indent, "\n")[1:]})
+		for _, text := range Fenced(string(content), language) {
+			blocks = append(blocks, Block{Page: page, Text: text})
 		}
 		return nil
 	})
@@ -42,6 +40,17 @@ func Blocks(language string) ([]Block, error) {
 		return nil, fmt.Errorf("read the manual: %w", err)
 	}
 	return blocks, nil
+}
+
+// Fenced returns the blocks of a language in the text of a page, without the indentation of a list.
+func Fenced(page, language string) []string {
+	fence := regexp.MustCompile("(?ms)^( *)```" + language + "\n(.*?)^ *```$")
+	var blocks []string
+	for _, found := range fence.FindAllStringSubmatch(page, -1) {
+		indent, text := found[1], found[2]
+		blocks = append(blocks, strings.ReplaceAll("\n"+text, "\n"+indent, "\n")[1:])
+	}
+	return blocks
 }
 
 const (

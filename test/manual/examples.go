@@ -10,7 +10,11 @@ import (
 )
 
 // Step is a command that a reader pastes, and the output that the page shows for it.
-type Step struct{ Command, Output string }
+type Step struct {
+	Command, Output string
+	// Diff is an edit of the reader's cluster.yaml, in place of a command.
+	Diff string
+}
 
 var (
 	fenced    = regexp.MustCompile("(?ms)^```(\\w*)\n(.*?)^```$")
@@ -35,8 +39,8 @@ func Section(page, heading string) (string, error) {
 	return "", fmt.Errorf("%s has no heading %q", page, heading)
 }
 
-// Steps returns what a reader does with a text: save each manifest that begins with its file name as a comment, and
-// paste the sh and console blocks.
+// Steps returns what a reader does with a text: save each manifest that begins with its file name as a comment,
+// make the edits of diff blocks, and paste the sh and console blocks.
 func Steps(text string) []Step {
 	var steps []Step
 	for _, block := range fenced.FindAllStringSubmatch(text, -1) {
@@ -44,6 +48,8 @@ func Steps(text string) []Step {
 		switch name := fileName.FindStringSubmatch(content); {
 		case language == "yaml" && name != nil:
 			steps = append(steps, Step{Command: "cat > " + name[1] + " <<'EOF'\n" + content + "EOF"})
+		case language == "diff":
+			steps = append(steps, Step{Diff: content})
 		case language == "sh":
 			steps = append(steps, Step{Command: content})
 		case language == "console":

@@ -23,9 +23,28 @@ func RunbookCommands() ([]Block, error) {
 		if err != nil {
 			return nil, fmt.Errorf("read a page: %w", err)
 		}
-		for _, found := range inlineCommand.FindAllStringSubmatch(string(content), -1) {
-			commands = append(commands, Block{Page: page, Text: strings.Join(strings.Fields(found[1]), " ")})
+		for _, command := range inlineCommands(string(content)) {
+			commands = append(commands, Block{Page: page, Text: command})
 		}
 	}
 	return commands, nil
+}
+
+// CommandsIn returns all commands in the text of a page: in its sentences, and in sh and console blocks.
+func CommandsIn(page string) []string {
+	commands := append(inlineCommands(page), Fenced(page, "sh")...)
+	for _, console := range Fenced(page, "console") {
+		for _, step := range consoleSteps(console) {
+			commands = append(commands, step.Command)
+		}
+	}
+	return commands
+}
+
+func inlineCommands(page string) []string {
+	var commands []string
+	for _, found := range inlineCommand.FindAllStringSubmatch(page, -1) {
+		commands = append(commands, strings.Join(strings.Fields(found[1]), " "))
+	}
+	return commands
 }
