@@ -208,7 +208,9 @@ func (w *world) kill(name string) {
 // serve lets one of the selected calls reach the storage, and reports whether there was one.
 func (w *world) serve(selected func(call) bool) bool {
 	synctest.Wait()
+	w.mu.Lock()
 	ready := slices.DeleteFunc(slices.Clone(w.calls), func(c call) bool { return !selected(c) })
+	w.mu.Unlock()
 	if len(ready) == 0 {
 		return false
 	}
