@@ -50,7 +50,6 @@ func (t tally) String() string {
 var unreached = map[string]string{
 	"rule deleting":                "the model of Kubernetes deletes an EtcdCluster at once; the end-to-end tests see it go",
 	"rule stray volumes":           "no schedule creates an ephemeral cluster in place of one with volumes",
-	"rule invalid spec":            "the schema already rejects an invalid spec",
 	"rule wrong cluster ID":        noIntruder,
 	"step UpdateStart":             noIntruder,
 	"rule unmanaged member":        noIntruder,

@@ -95,14 +95,14 @@ func (w *world) checkWrite(verb string, obj client.Object) {
 	}
 }
 
-// checkStart: no member starts on a retired volume, or on one that holds other data than it records. Inspecting such a
-// volume is harmless.
+// checkStart: no member starts on a retired volume, or on one that holds other data than it records. Inspecting or
+// copying such a volume is harmless.
 func (w *world) checkStart(pod *corev1.Pod) {
 	if pod.Labels[metadata.ComponentLabel] == metadata.ComponentInspection {
 		return
 	}
 	pvc, exists := get[*corev1.PersistentVolumeClaim](w.store, pod.Namespace, pvcOf(pod))
-	if exists && pvc.Annotations[metadata.AnnotationRetired] != "" {
+	if exists && pvc.Annotations[metadata.AnnotationRetired] != "" && mayWrite(pod, pvc.Name) {
 		w.fail("Pod %s is created on the retired volume %s", pod.Name, pvc.Name)
 	}
 	if exists && !isHelper(pod) {

@@ -1,6 +1,9 @@
 package sim
 
 import (
+	"maps"
+	"slices"
+
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -22,6 +25,16 @@ func (w *world) endMember(id string) {
 		node := w.machineOf(pvc)
 		if pvc.Annotations[metadata.AnnotationMemberID] == id && w.partitioned[node] && !w.kube.down[node] {
 			w.kube.powerOff(node)
+		}
+	}
+}
+
+// endForceDeleted has the user stop the members whose Pods were force-deleted, as the manual asks before a restore in
+// place. Kubernetes has no trace of them, so the operator cannot wait for them.
+func (w *world) endForceDeleted() {
+	for _, uid := range slices.Sorted(maps.Keys(w.kube.containers)) {
+		if !slices.ContainsFunc(view[*corev1.Pod](w.store), func(pod *corev1.Pod) bool { return pod.UID == uid }) {
+			w.etcd.Stop(string(uid))
 		}
 	}
 }

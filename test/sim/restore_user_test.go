@@ -29,6 +29,7 @@ func (w *world) askRestore(revision int64, how consent) {
 	}
 	switch how {
 	case withConsent:
+		w.endForceDeleted()
 		spec.Replaces = w.cluster().Status.ClusterID
 	case wrongConsent:
 		spec.Replaces = ptr.To("123456789abcdef")

@@ -125,7 +125,7 @@ func slowMutants() []mutant {
 		{
 			name: "prefer a slow leader", breaks: "the leadership does not flap", themes: "slow",
 			edits: []mutation{{
-				plan + "leader_facts.go", "&& !tooSlowToLead(c, m)\n", "&& !tooSlowToLead(c, m) || MUTANT && meritOf(c, m)&isPreferred != 0\n",
+				plan + "leader_facts.go", "\tcase tooSlowToLead(c, m):\n", "\tcase MUTANT:\nreturn \"\"\ncase tooSlowToLead(c, m):\n",
 			}},
 		},
 	}

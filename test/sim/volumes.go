@@ -200,3 +200,14 @@ func pinnedTo(pod *corev1.Pod, node string) bool {
 	}
 	return false
 }
+
+// mayWrite reports whether a container mounts the PVC for writing.
+func mayWrite(pod *corev1.Pod, pvc string) bool {
+	at := slices.IndexFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
+		return v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ClaimName == pvc
+	})
+	writable := func(m corev1.VolumeMount) bool { return m.Name == pod.Spec.Volumes[at].Name && !m.ReadOnly }
+	return slices.ContainsFunc(slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers), func(c corev1.Container) bool {
+		return slices.ContainsFunc(c.VolumeMounts, writable)
+	})
+}

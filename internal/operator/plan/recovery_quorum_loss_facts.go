@@ -155,6 +155,8 @@ func (e *examination) reportOf(c *state.Cluster, m state.Member) (state.DataRepo
 	target := volumeTarget(c, m.Name, *m.Volume, inspectionNode(c, m))
 	target.patient = true
 	switch p, i := m.Pod, inspectionOf(c, target.pod); {
+	case m.Volume.NeverBound(): // no Pod could mount it
+		return state.DataReport{Empty: true}, true
 	case i != nil:
 		target.outdated = target.outdated || outrun(m, *i)
 		return e.read(c, target)
