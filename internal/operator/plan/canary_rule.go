@@ -162,6 +162,8 @@ func (w *planner) mustReturn(f startFailure) bool {
 		return w.hadItsTurn(f)
 	case urgentWork(c) != "", otherVoterDown(c, f.name), f.ownData:
 		return true
+	case f.problem.Reason == reasons.PolicyViolated.Reason: // a dry run shows when that ends, with no member down
+		return true
 	default:
 		return f.holdsQuorum && (!f.slow || w.hadItsTurn(f))
 	}
