@@ -24,7 +24,7 @@ func server(t *testing.T, variable string, env []string, args ...string) string 
 	t.Helper()
 	program := os.Getenv(variable)
 	if program == "" {
-		t.Fatalf("%s names no server: run make test, or for Azure make e2e-full", variable)
+		t.Fatalf("%s names no server: run make test-all, or for Azure make e2e-full", variable)
 	}
 	const host = "127.0.0.1"
 	port := strconv.Itoa(etcdtest.Port(t))

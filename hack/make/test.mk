@@ -26,18 +26,41 @@ test-programs:
 	for tool in $(HELM) $(KUSTOMIZE) $(S3_SERVER) $(GCS_SERVER); do $(MAKE) --silent $$tool; done; \
 	wait $$packages
 
-.PHONY: test test-default
-test: test-$(or $(WHAT),default) ## Run the unit and integration tests of all modules, against a real kube-apiserver
-test-default: test-programs
-	@# Many of these tests wait for servers, so run more at once than there are CPUs. The simulation uses the idle time.
+# make test needs no program that make demo does not, and uses Go's test cache. That cache does not see what a child
+# process reads, so the tests that run Helm, make or the compiler are left to test-all.
+PRODUCT_PACKAGES := . ./api/... ./cmd/... ./controllers/... ./docs ./internal/... ./test/advice ./test/backups
+SERVER_PACKAGES := ./internal/etcd/salvage ./test/integration
+NEED_MORE_PROGRAMS := Chart|Kustomize|CRDRollback|^TestOperator_|^TestDocs_|DamagedDirectories/etcd_3\.[57]
+
+.PHONY: test test-default test_product test_servers
+test: test-$(or $(WHAT),default) ## Run the product's unit tests, the API against a real kube-apiserver, and recovery against real etcd
+test-default:
+	@hack/make/check-machine.sh test
+	@$(MAKE) --silent bin/kube
+	@bin/kube servers --quick --etcd=default --kubernetes=$(KUBERNETES) bin/kubernetes
+	@$(COMPILE) "the operator's packages" ./api/... ./controllers/... ./internal/...
+	@rm -rf bin/counts/test; failed=0; \
+	$(MAKE) --silent --keep-going --jobs=2 test_servers test_product || failed=1; \
+	$(TESTCOUNT) -sum bin/counts/test/*.json; exit $$failed
+
+test_product:
+	$(TESTCOUNT) -out bin/counts/test/product.json -- -p $$(($$(nproc) + 1)) -timeout 45m $(ARGS) $(PRODUCT_PACKAGES)
+
+test_servers:
+	QUORATE_KUBERNETES=$$(readlink bin/kubernetes) $(TESTCOUNT) -out bin/counts/test/servers.json -- \
+		-tags=integration '-skip=$(NEED_MORE_PROGRAMS)' -parallel 4 -timeout 45m $(ARGS) $(SERVER_PACKAGES)
+
+.PHONY: test-all
+test-all: test-programs #- Also run the simulation, all tests with real servers and tools, and the other modules, as CI does
+	@# Many of these tests wait for servers, so run more at once than there are CPUs.
 	QUORATE_S3_SERVER=$(S3_SERVER) QUORATE_GCS_SERVER=$(GCS_SERVER) QUORATE_HELM=$(HELM) QUORATE_PROMTOOL=$(PROMTOOL) \
-		QUORATE_KUBERNETES=$$(readlink bin/kubernetes) $(TESTCOUNT) -out bin/counts/test.json -first ./test/sim \
-		-module . -module hack/kube -module hack/release -module test/chaos -- -exec=$(CURDIR)/hack/make/run-test.sh \
-		-tags=integration -p $$(($$(nproc) + 2)) -parallel 4 -timeout 45m $(ARGS) ./...
+		QUORATE_KUBERNETES=$$(readlink bin/kubernetes) $(TESTCOUNT) -out bin/counts/test-all.json -first ./test/sim \
+		-module . -module hack/kube -module hack/release -module test/chaos -- \
+		-tags=integration -count=1 -p $$(($$(nproc) + 2)) -parallel 4 -timeout 45m $(ARGS) ./...
 
 .PHONY: test-full
-test-full: #- Run make test with every supported etcd version and more random cases, as the nightly CI does
-	QUORATE_TEST_FULL=yes $(MAKE) --no-print-directory test-default
+test-full: #- Run test-all with every supported etcd version and more random cases, as the nightly CI does
+	QUORATE_TEST_FULL=yes $(MAKE) --no-print-directory test-all
 
 # The race detector slows tests down several times, so CI runs it on the packages whose goroutines share memory.
 RACE_PACKAGES := ./controllers/... ./internal/operator/act ./internal/operator/memory ./internal/operator/observe \
@@ -47,7 +70,7 @@ RACE_PACKAGES := ./controllers/... ./internal/operator/act ./internal/operator/m
 .PHONY: race
 race: ## Run the unit tests of the concurrent packages with the race detector (needs gcc; RACE=all for every package)
 	CGO_ENABLED=1 $(TESTCOUNT) -out bin/counts/race.json $(if $(filter all,$(RACE)),-module . -module hack/kube -module hack/release -module test/chaos) -- \
-		-race -short -timeout 60m $(ARGS) $(if $(filter all,$(RACE)),./...,$(RACE_PACKAGES))
+		-race -short -count=1 -timeout 60m $(ARGS) $(if $(filter all,$(RACE)),./...,$(RACE_PACKAGES))
 
 # Not part of test: Node and Azurite take 250 MB.
 .PHONY: test-azure

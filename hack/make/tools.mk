@@ -1,10 +1,10 @@
 # The tools that other targets need. Each is built into the cache on first use.
 
-# Tools are pinned in the go.mod files below hack/tools. Those that `make test` needs require the same versions of shared
+# Tools are pinned in the go.mod files below hack/tools. Those that `make test-all` needs require the same versions of shared
 # libraries as the operator, so that Go compiles each library once.
 pinned = $(shell awk '$$1 == "$(2)" {print $$2}' hack/tools/$(1)/go.mod)
-TOOLCHAIN := $(shell go env GOVERSION)
-tool = $(QUORATE_CACHE)/tools/$(1)-$(TOOLCHAIN)/$(2)
+GO_VERSION := $(shell go env GOVERSION)
+tool = $(QUORATE_CACHE)/tools/$(1)-$(GO_VERSION)/$(2)
 CONTROLLER_GEN := $(call tool,controller-gen-$(call pinned,generate,sigs.k8s.io/controller-tools),controller-gen)
 KUSTOMIZE := $(call tool,kustomize-$(call pinned,kustomize,sigs.k8s.io/kustomize/kustomize/v5),kustomize)
 S3_SERVER := $(call tool,versitygw-$(call pinned,versitygw,github.com/versity/versitygw),versitygw)

@@ -28,7 +28,7 @@ func Programs(t *testing.T, minor string) string {
 		dir := filepath.Join(cache, "tools", "etcd-3.4-debian", "usr", "bin")
 		version, err := exec.Command(filepath.Join(dir, "etcd"), "--version").Output()
 		if err != nil || !strings.Contains(string(version), "Version: 3.4.") {
-			t.Fatalf("no etcd 3.4 in %s (%v): delete any other version there, and run make test", dir, err)
+			t.Fatalf("no etcd 3.4 in %s (%v): delete any other version there, and run make test-all", dir, err)
 		}
 		return dir
 	}

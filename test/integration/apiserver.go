@@ -117,7 +117,7 @@ type binary struct {
 }
 
 func etcd() binary {
-	return binary{set: "etcd", program: "etcd", tool: "etcd-3.7", module: "go.etcd.io/etcd/server/v3"}
+	return binary{set: "etcd", program: "etcd", tool: "etcd-3.6", module: "go.etcd.io/etcd/server/v3"}
 }
 
 func kubeAPIServer() binary {

@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// These tests render charts/quorate with the real Helm, which make test builds and names in QUORATE_HELM.
+// These tests render charts/quorate with the real Helm, which make test-all builds and names in QUORATE_HELM.
 
 const (
 	chart              = "charts/quorate"
@@ -46,7 +46,7 @@ func helm(t *testing.T, args ...string) (string, error) {
 	t.Helper()
 	program := os.Getenv("QUORATE_HELM")
 	if program == "" {
-		t.Fatal("QUORATE_HELM is not set: run make test")
+		t.Fatal("QUORATE_HELM is not set: run make test-all")
 	}
 	return run(t, program, args...)
 }

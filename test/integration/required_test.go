@@ -2,5 +2,5 @@
 
 package integration
 
-// required is true with the build tag of "make test", which provides the servers and Helm.
+// required is true with the build tag of "make test-all", which provides the servers and Helm.
 const required = true

@@ -11,12 +11,12 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// TestAlerts_Promtool runs the cases with promtool, which make test unpacks and names in QUORATE_PROMTOOL.
+// TestAlerts_Promtool runs the cases with promtool, which make test-all unpacks and names in QUORATE_PROMTOOL.
 func TestAlerts_Promtool(t *testing.T) {
 	t.Parallel()
 	promtool := os.Getenv("QUORATE_PROMTOOL")
 	if promtool == "" {
-		t.Fatal("QUORATE_PROMTOOL is not set: run make test")
+		t.Fatal("QUORATE_PROMTOOL is not set: run make test-all")
 	}
 	rules := alerts(t)
 	for _, group := range rules.Groups {
