@@ -3,6 +3,8 @@ package main
 import (
 	"strings"
 	"testing"
+
+	"k8s.io/apimachinery/pkg/api/resource"
 )
 
 func TestMeasureIssue_CPUTime(t *testing.T) {
@@ -24,4 +26,8 @@ func TestMeasureIssue_CPUTime(t *testing.T) {
 	if !strings.Contains(out.String(), "2 authorities and 4 certificates for each of 100 clusters") {
 		t.Errorf("the table does not say what was issued:\n%s", out.String())
 	}
+}
+
+func withTLS() options {
+	return options{version: "3.6.17", size: resource.MustParse("1Gi"), tls: true}
 }

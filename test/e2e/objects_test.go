@@ -122,63 +122,6 @@ func TestObjects_ClientServiceFollowsSpec(t *testing.T) {
 	c.ready()
 }
 
-func TestObjects_ForeignOnesReportedNotOverwritten(t *testing.T) {
-	t.Parallel()
-	foreign := map[string]string{"app": "of-somebody-else"}
-	tests := map[string]func(namespace string) client.Object{
-		"the ConfigMap that records the bootstrap": func(ns string) client.Object {
-			return &corev1.ConfigMap{
-				ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: metadata.LatchName("demo"), Labels: foreign},
-				Data:       map[string]string{"key": "value"},
-			}
-		},
-		"the Service of a member": func(ns string) client.Object {
-			return &corev1.Service{
-				ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: metadata.MemberServiceName("demo", 0), Labels: foreign},
-				Spec:       corev1.ServiceSpec{Selector: foreign, Ports: []corev1.ServicePort{{Port: 80}}},
-			}
-		},
-		"a Pod with a member's name": func(ns string) client.Object {
-			return &corev1.Pod{
-				ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: metadata.MemberName("demo", 0), Labels: foreign},
-				Spec: corev1.PodSpec{
-					NodeSelector: unschedulable,
-					SecurityContext: &corev1.PodSecurityContext{
-						RunAsNonRoot: ptr.To(true), RunAsUser: ptr.To[int64](65532),
-						SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
-					},
-					Containers: []corev1.Container{{
-						Name: "app", Image: "localhost:1/app",
-						SecurityContext: &corev1.SecurityContext{
-							AllowPrivilegeEscalation: ptr.To(false),
-							Capabilities:             &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
-						},
-					}},
-				},
-			}
-		},
-		"a PDB with the cluster's name": func(ns string) client.Object {
-			return &policyv1.PodDisruptionBudget{
-				ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: metadata.PDBName("demo"), Labels: foreign},
-				Spec:       policyv1.PodDisruptionBudgetSpec{MinAvailable: ptr.To(intstr.FromInt32(1))},
-			}
-		},
-	}
-	for name, object := range tests {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			w := newWorld(t)
-			obj := object(w.namespace)
-			w.must(w.Client.Create(w.ctx, obj))
-			c := w.create("demo", spec(3))
-			c.leavesAlone(obj)
-			w.must(w.Client.Delete(w.ctx, obj, client.GracePeriodSeconds(0)))
-			c.ready()
-			c.holds(c.fill())
-		})
-	}
-}
-
 // leavesAlone waits until the cluster reports that the object has another owner, and checks that it is unchanged.
 func (c *cluster) leavesAlone(obj client.Object) {
 	c.t.Helper()

@@ -81,20 +81,6 @@ func TestRelocation_SmallerVolumesUnderWrites(t *testing.T) {
 	c.volumesHave("800Mi")
 }
 
-func TestRelocation_TooSmallVolumesReported(t *testing.T) {
-	t.Parallel()
-	c := newWorld(t).create("demo", spec(3, volumeSize("1Gi"), fixedQuota("40Mi")))
-	c.ready()
-	ids := c.ids()
-	c.putAll(24)
-	c.edit(volumeSize("800Mi"))
-	c.await("waiting until the status reports that the data must shrink first", func(obj *v1alpha1.EtcdCluster) string {
-		return framework.Mentions(obj, v1alpha1.ConditionProgressing, "the volumes are 1Gi and storage.size asks for 800Mi")
-	})
-	c.sameMembers(ids)
-	c.volumesHave("1Gi")
-}
-
 // relocatesBy edits the spec of a cluster under writes, and expects every member to be replaced.
 func (c *cluster) relocatesBy(edit func(*v1alpha1.EtcdClusterSpec)) {
 	c.t.Helper()

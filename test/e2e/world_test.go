@@ -173,3 +173,20 @@ func (w *world) kubectl(args ...string) string {
 func (w *world) tryKubectl(args ...string) (string, error) {
 	return w.Run(w.ctx, w.Kubectl(append([]string{"-n", w.namespace}, args...)...)...)
 }
+
+// staysSo fails the test if check reports anything within d.
+func (w *world) staysSo(what string, d time.Duration, check func(context.Context) string) {
+	w.t.Helper()
+	ticker := time.NewTicker(500 * time.Millisecond)
+	defer ticker.Stop()
+	for end := time.After(d); ; {
+		if fault := check(w.ctx); fault != "" {
+			w.t.Fatalf("%s: %s", what, fault)
+		}
+		select {
+		case <-end:
+			return
+		case <-ticker.C:
+		}
+	}
+}

@@ -97,6 +97,20 @@ func (s *scenario) loseQuorum() {
 	s.untilServing("a", "c")
 }
 
+func (s *scenario) startWithWrongList() {
+	s.start("d", true, "a", "b", "e", "d")
+	s.wantExit("d", []int{1}, "no match found for existing member")
+	s.start("d", false, "a", "b", "c")
+	s.wantExit("d", []int{1}, "couldn't find local name")
+}
+
+func (s *scenario) shrinkToOne() {
+	leader := s.untilLeader()
+	s.mustRemove(map[string]string{"a": "c", "c": "a"}[leader])
+	s.wantError(etcd.ErrLater, s.leader().Remove(s.ctx(), s.id(leader)))
+	s.wantMembers(leader + " voter")
+}
+
 // promoteMember promotes a learner, as soon as etcd lets it.
 func (s *scenario) promoteMember(name string) {
 	s.Helper()

@@ -59,6 +59,7 @@ var steps = []struct {
 	{"a learner's ID derives from the second it was added", (*scenario).addLearner},
 	{"a second learner, a used peer URL and an unready learner are refused", (*scenario).refuseChanges},
 	{"a joiner whose list is short exits", (*scenario).joinWithShortList},
+	{"a member whose list has a wrong or missing entry exits", (*scenario).startWithWrongList},
 	{"a learner answers for its status only", (*scenario).startLearner},
 	{"a learner in sync is promoted once", (*scenario).promote},
 	{"a sealed member restarts on its log", (*scenario).restartSealed},
@@ -71,6 +72,7 @@ var steps = []struct {
 	{"a member that started once does not bootstrap again", (*scenario).bootstrapAgain},
 	{"a member that lost its log is given its old ID and crashes under the old leader", (*scenario).amnesia},
 	{"without a quorum a member that ran answers, and one that starts does not", (*scenario).loseQuorum},
+	{"one of two is removed, but not the last member", (*scenario).shrinkToOne},
 	{"no acknowledged write is lost", (*scenario).checkWrites},
 }
 
@@ -180,6 +182,9 @@ func (s *scenario) startLearner() {
 	}
 	if _, err := s.client("d").Members(s.ctx()); err == nil || !strings.Contains(err.Error(), "not supported for learner") {
 		s.Errorf("a learner that is asked for the members: got error %v, want a refusal", err)
+	}
+	if s.leader().MoveLeader(s.ctx(), s.id("d")) == nil {
+		s.Error("leadership was transferred to a learner")
 	}
 	s.wantMembers("a voter", "b voter", "c voter", "d learner")
 }

@@ -72,34 +72,6 @@ func lifetime(d time.Duration) func(*pki.Request) {
 	return func(r *pki.Request) { r.Lifetime = d }
 }
 
-func issue(t testing.TB, ca pki.Pair, r pki.Request, at time.Time) pki.Pair {
-	t.Helper()
-	p, err := pki.Issue(ca, r, at)
-	if err != nil {
-		t.Fatalf("issue %+v: %v", r, err)
-	}
-	return p
-}
-
-func certificate(t testing.TB, p pki.Pair) *x509.Certificate {
-	t.Helper()
-	c, err := pki.ParsePair(p)
-	if err != nil {
-		t.Fatalf("parse a pair: %v", err)
-	}
-	return c
-}
-
-// trust is the bundle of the CAs.
-func trust(t testing.TB, cas ...pki.Pair) pki.Bundle {
-	t.Helper()
-	var b pki.Bundle
-	for _, ca := range cas {
-		b = b.With(pki.NewBundle(certificate(t, ca)))
-	}
-	return b
-}
-
 // parent is an external CA; nil means self-signed.
 type parent struct {
 	cert *x509.Certificate

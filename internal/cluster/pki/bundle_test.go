@@ -13,11 +13,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
 )
 
 func TestBundle_IsASet(t *testing.T) {
 	oldPair, newPair := newCA(t, now), newCA(t, now.Add(hour))
-	oldest, newest := certificate(t, oldPair), certificate(t, newPair)
+	oldest, newest := pkitest.Certificate(t, oldPair), pkitest.Certificate(t, newPair)
 	both := pki.NewBundle(oldest, newest)
 	for name, b := range map[string]pki.Bundle{
 		"in another order":              pki.NewBundle(newest, oldest),
@@ -28,7 +29,7 @@ func TestBundle_IsASet(t *testing.T) {
 		"as written and read":           must(pki.ParseBundle(both.PEM()))(t),
 		"as read with comments":         must(pki.ParseBundle(slices.Concat([]byte("# old\n"), oldPair.Cert, []byte("# new\n"), newPair.Cert)))(t),
 		"as read in another order":      must(pki.ParseBundle(slices.Concat(newPair.Cert, oldPair.Cert)))(t),
-		"as read from another parse":    pki.NewBundle(certificate(t, newPair), certificate(t, oldPair)),
+		"as read from another parse":    pki.NewBundle(pkitest.Certificate(t, newPair), pkitest.Certificate(t, oldPair)),
 	} {
 		t.Run(name, func(t *testing.T) {
 			if b.Hash() != both.Hash() || !bytes.Equal(b.PEM(), both.PEM()) || len(b.Certificates()) != 2 {
@@ -51,7 +52,7 @@ func TestBundle_IsASet(t *testing.T) {
 }
 
 func TestBundle_Immutable(t *testing.T) {
-	ca, other := certificate(t, newCA(t, now)), certificate(t, newCA(t, now))
+	ca, other := pkitest.Certificate(t, newCA(t, now)), pkitest.Certificate(t, newCA(t, now))
 	given := []*x509.Certificate{ca}
 	b := pki.NewBundle(given...)
 	given[0] = other
@@ -63,7 +64,7 @@ func TestBundle_Immutable(t *testing.T) {
 }
 
 func TestContains(t *testing.T) {
-	a, b := trust(t, newCA(t, now)), trust(t, newCA(t, now))
+	a, b := pkitest.Bundle(t, newCA(t, now)), pkitest.Bundle(t, newCA(t, now))
 	for name, test := range map[string]struct {
 		outer, inner pki.Bundle
 		want         bool
@@ -83,7 +84,7 @@ func TestContains(t *testing.T) {
 
 func TestBundle_EmptyTrustsNothing(t *testing.T) {
 	var none pki.Bundle
-	p := issue(t, newCA(t, now), peer(), now)
+	p := pkitest.Issue(t, newCA(t, now), peer(), now)
 	if !none.Empty() || none.Hash() != "" || len(none.PEM()) != 0 || none.String() != "no CA" {
 		t.Errorf("got hash %q, PEM %q, name %q", none.Hash(), none.PEM(), none)
 	}
@@ -99,7 +100,7 @@ func TestBundle_EmptyTrustsNothing(t *testing.T) {
 
 func TestRefusedBundles(t *testing.T) {
 	ca := newCA(t, now)
-	leaf := issue(t, ca, peer(), now)
+	leaf := pkitest.Issue(t, ca, peer(), now)
 	unmarked := foreignCA(t, "old", nil, func(c *x509.Certificate) { c.BasicConstraintsValid, c.IsCA = false, false })
 	plain := foreign(t, nil, ecdsaKey(t), func(*x509.Certificate) {})
 	crl := foreignCA(t, "lists", nil, func(c *x509.Certificate) { c.KeyUsage = x509.KeyUsageCRLSign })
@@ -132,28 +133,28 @@ func TestRefusedBundles(t *testing.T) {
 
 func TestIssuerOf(t *testing.T) {
 	first, second := newCA(t, now), newCA(t, now)
-	twin := foreignCA(t, certificate(t, first).Subject.CommonName, nil)
-	if !bytes.Equal(twin.cert.RawSubject, certificate(t, first).RawSubject) {
+	twin := foreignCA(t, pkitest.Certificate(t, first).Subject.CommonName, nil)
+	if !bytes.Equal(twin.cert.RawSubject, pkitest.Certificate(t, first).RawSubject) {
 		t.Fatalf("the twin has another name: %s", twin.cert.Subject)
 	}
-	both := trust(t, first, second)
+	both := pkitest.Bundle(t, first, second)
 	for name, test := range map[string]struct {
 		bundle pki.Bundle
 		leaf   pki.Pair
 		want   *pki.Pair
 	}{
-		"the CA that signed":                      {both, issue(t, first, peer(), now), &first},
-		"the other CA that signed":                {both, issue(t, second, peer(), now), &second},
-		"none of other CAs":                       {trust(t, second), issue(t, first, peer(), now), nil},
-		"not a CA that has only the name":         {both, issue(t, twin.pair(t), peer(), now), nil},
-		"the CA, beside another of its name":      {both.With(pki.NewBundle(twin.cert)), issue(t, first, peer(), now), &first},
+		"the CA that signed":                      {both, pkitest.Issue(t, first, peer(), now), &first},
+		"the other CA that signed":                {both, pkitest.Issue(t, second, peer(), now), &second},
+		"none of other CAs":                       {pkitest.Bundle(t, second), pkitest.Issue(t, first, peer(), now), nil},
+		"not a CA that has only the name":         {both, pkitest.Issue(t, twin.pair(t), peer(), now), nil},
+		"the CA, beside another of its name":      {both.With(pki.NewBundle(twin.cert)), pkitest.Issue(t, first, peer(), now), &first},
 		"a self-signed one itself":                {both, first, &first},
-		"the CA of one that is expired by now":    {both, issue(t, first, peer(lifetime(time.Second)), now), &first},
-		"the CA of one that begins with its name": {both, issue(t, first, peer(commonName("")), now), &first},
+		"the CA of one that is expired by now":    {both, pkitest.Issue(t, first, peer(lifetime(time.Second)), now), &first},
+		"the CA of one that begins with its name": {both, pkitest.Issue(t, first, peer(commonName("")), now), &first},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := test.bundle.IssuerOf(test.leaf.Cert)
-			if (got == nil) != (test.want == nil) || got != nil && !got.Equal(certificate(t, *test.want)) {
+			if (got == nil) != (test.want == nil) || got != nil && !got.Equal(pkitest.Certificate(t, *test.want)) {
 				t.Errorf("got %s", subject(got))
 			}
 		})
@@ -172,7 +173,7 @@ func TestIssuerOf_NewestCertificateOfCA(t *testing.T) {
 	renewed := foreign(t, nil, root.key, func(c *x509.Certificate) {
 		c.Subject.CommonName, c.IsCA, c.KeyUsage, c.NotBefore = "root", true, x509.KeyUsageCertSign, now.Add(-time.Minute)
 	})
-	leaf := issue(t, root.pair(t), peer(), now)
+	leaf := pkitest.Issue(t, root.pair(t), peer(), now)
 	if pki.NewBundle(root.cert).Hash() == pki.NewBundle(renewed).Hash() {
 		t.Errorf("two certificates of one CA have the same hash")
 	}
@@ -192,9 +193,9 @@ func TestIssuerOf_Chain(t *testing.T) {
 			c.Subject, c.IsCA, c.KeyUsage = ca.cert.Subject, true, x509.KeyUsageCertSign
 		})
 	}
-	leaf := certificate(t, issue(t, lower.pair(t), peer(), now))
-	lost := certificate(t, issue(t, left.pair(t), peer(), now))
-	ofLeaf := certificate(t, issue(t, foreignCA(t, "x", nil).pair(t), peer(), now))
+	leaf := pkitest.Certificate(t, pkitest.Issue(t, lower.pair(t), peer(), now))
+	lost := pkitest.Certificate(t, pkitest.Issue(t, left.pair(t), peer(), now))
+	ofLeaf := pkitest.Certificate(t, pkitest.Issue(t, foreignCA(t, "x", nil).pair(t), peer(), now))
 	for name, test := range map[string]struct {
 		bundle *x509.Certificate
 		chain  []byte
@@ -228,9 +229,9 @@ func TestIssuerOf_Chain(t *testing.T) {
 
 func TestVerify(t *testing.T) {
 	ca := newCA(t, now)
-	both := issue(t, ca, peer(), now)
-	client := issue(t, ca, peer(usages(false, true)), now)
-	twin := foreignCA(t, certificate(t, ca).Subject.CommonName, nil)
+	both := pkitest.Issue(t, ca, peer(), now)
+	client := pkitest.Issue(t, ca, peer(usages(false, true)), now)
+	twin := foreignCA(t, pkitest.Certificate(t, ca).Subject.CommonName, nil)
 	for name, test := range map[string]struct {
 		leaf  []byte
 		usage x509.ExtKeyUsage
@@ -245,13 +246,13 @@ func TestVerify(t *testing.T) {
 		"it is not valid three hours earlier":         {both.Cert, x509.ExtKeyUsageServerAuth, now.Add(-3 * hour), "is not valid until 2027-03-04T03:06:07Z"},
 		"it is valid until it expires":                {both.Cert, x509.ExtKeyUsageServerAuth, now.Add(24*hour - time.Second), ""},
 		"it is not valid after it expires":            {both.Cert, x509.ExtKeyUsageServerAuth, now.Add(24 * hour), "expired at 2027-03-05T05:06:07Z"},
-		"another CA of the same name is refused":      {issue(t, twin.pair(t), peer(), now).Cert, x509.ExtKeyUsageServerAuth, now, "unknown authority"},
-		"another CA is refused":                       {issue(t, newCA(t, now), peer(), now).Cert, x509.ExtKeyUsageServerAuth, now, "unknown authority"},
+		"another CA of the same name is refused":      {pkitest.Issue(t, twin.pair(t), peer(), now).Cert, x509.ExtKeyUsageServerAuth, now, "unknown authority"},
+		"another CA is refused":                       {pkitest.Issue(t, newCA(t, now), peer(), now).Cert, x509.ExtKeyUsageServerAuth, now, "unknown authority"},
 		"input that is not a certificate is reported": {both.Key, x509.ExtKeyUsageServerAuth, now, "PEM block 1 is a PRIVATE KEY"},
 		"a zero time is refused":                      {both.Cert, x509.ExtKeyUsageServerAuth, time.Time{}, "the current time is not set"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			wantError(t, trust(t, ca).Verify(test.leaf, test.usage, test.at), test.fault)
+			wantError(t, pkitest.Bundle(t, ca).Verify(test.leaf, test.usage, test.at), test.fault)
 		})
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
 )
 
 func until(d time.Duration) func(*x509.Certificate) {
@@ -67,7 +68,7 @@ func TestHandshake_SiblingCAsBelowRoot(t *testing.T) {
 	root := foreignCA(t, "root", nil)
 	ours, sibling := foreignCA(t, "ours", root), foreignCA(t, "sibling", root)
 	of := func(ca *parent) pki.Pair {
-		leaf := issue(t, ca.pair(t), peer(), now)
+		leaf := pkitest.Issue(t, ca.pair(t), peer(), now)
 		return pki.Pair{Cert: slices.Concat(leaf.Cert, chain(ca.cert)), Key: leaf.Key}
 	}
 	for name, test := range map[string]struct {

@@ -9,10 +9,11 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
 )
 
 func TestDiffers(t *testing.T) {
-	c := certificate(t, issue(t, newCA(t, now), peer(organization("o")), now))
+	c := pkitest.Certificate(t, pkitest.Issue(t, newCA(t, now), peer(organization("o")), now))
 	same := organization("o")
 	for name, test := range map[string]struct {
 		request pki.Request

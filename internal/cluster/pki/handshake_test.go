@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
 )
 
 // serverOf demands client certificates of the trusted CAs, as etcd does. Its clock stands still.
@@ -64,10 +65,12 @@ func handshake(t *testing.T, server, client *tls.Config) (ofServer, ofClient err
 
 func TestHandshakes(t *testing.T) {
 	oldCA, nextCA := newCA(t, now), newCA(t, now)
-	twin := foreignCA(t, certificate(t, oldCA).Subject.CommonName, nil).pair(t)
-	old, next := trust(t, oldCA), trust(t, nextCA)
+	twin := foreignCA(t, pkitest.Certificate(t, oldCA).Subject.CommonName, nil).pair(t)
+	old, next := pkitest.Bundle(t, oldCA), pkitest.Bundle(t, nextCA)
 	both := old.With(next)
-	of := func(ca pki.Pair, change ...func(*pki.Request)) pki.Pair { return issue(t, ca, peer(change...), now) }
+	of := func(ca pki.Pair, change ...func(*pki.Request)) pki.Pair {
+		return pkitest.Issue(t, ca, peer(change...), now)
+	}
 	const late, early = 4 * time.Minute, -4 * time.Minute
 
 	type side struct {
@@ -141,16 +144,16 @@ func TestHandshake_ServerAnnouncesTrustedCAs(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var announced [][]byte
-			client := clientOf(t, trust(t, oldCA), pki.Pair{}, now)
+			client := clientOf(t, pkitest.Bundle(t, oldCA), pki.Pair{}, now)
 			client.GetClientCertificate = func(info *tls.CertificateRequestInfo) (*tls.Certificate, error) {
 				announced = info.AcceptableCAs
 				return &tls.Certificate{}, nil
 			}
-			_, _ = handshake(t, serverOf(t, trust(t, trusted...), issue(t, oldCA, peer(), now), now), client)
+			_, _ = handshake(t, serverOf(t, pkitest.Bundle(t, trusted...), pkitest.Issue(t, oldCA, peer(), now), now), client)
 			for _, ca := range []pki.Pair{oldCA, newCA} {
-				c := certificate(t, ca)
+				c := pkitest.Certificate(t, ca)
 				got := slices.ContainsFunc(announced, func(name []byte) bool { return bytes.Equal(name, c.RawSubject) })
-				if want := trust(t, trusted...).Contains(pki.NewBundle(c)); got != want || len(announced) != len(trusted) {
+				if want := pkitest.Bundle(t, trusted...).Contains(pki.NewBundle(c)); got != want || len(announced) != len(trusted) {
 					t.Errorf("%s is among the %d announced: %t, want %t", c.Subject, len(announced), got, want)
 				}
 			}

@@ -14,11 +14,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
 )
 
 func TestNewCA_Properties(t *testing.T) {
 	p := newCA(t, now)
-	c := certificate(t, p)
+	c := pkitest.Certificate(t, p)
 	wantECDSA(t, p, c)
 	type traits struct {
 		IsCA, Valid, ZeroLength bool
@@ -40,7 +41,7 @@ func TestNewCA_Properties(t *testing.T) {
 	if err := c.CheckSignatureFrom(c); err != nil {
 		t.Errorf("the CA did not sign itself: %v", err)
 	}
-	if other := certificate(t, newCA(t, now)); string(other.RawSubject) == string(c.RawSubject) ||
+	if other := pkitest.Certificate(t, newCA(t, now)); string(other.RawSubject) == string(c.RawSubject) ||
 		other.SerialNumber.Cmp(c.SerialNumber) == 0 {
 		t.Errorf("two CAs of one name share subject %q or serial %s", c.Subject, c.SerialNumber)
 	}
@@ -76,7 +77,7 @@ func TestNamesOfCAs(t *testing.T) {
 			if err != nil {
 				return
 			}
-			cn := certificate(t, p).Subject.CommonName
+			cn := pkitest.Certificate(t, p).Subject.CommonName
 			if !strings.HasPrefix(cn, test.prefix) || len(cn) != len(test.prefix)+12 || len(cn) > 64 {
 				t.Errorf("got common name %q, want %q and 12 random characters", cn, test.prefix)
 			}
@@ -97,8 +98,8 @@ func TestIssue_MatchesRequest(t *testing.T) {
 		"addresses in other notations":   peer(addresses("FD00:0::1", "fd00::1", "::ffff:10.0.0.1")),
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := issue(t, ca, r, now)
-			c := certificate(t, p)
+			p := pkitest.Issue(t, ca, r, now)
+			c := pkitest.Certificate(t, p)
 			wantECDSA(t, p, c)
 			if d := pki.Differs(c, r); d != "" {
 				t.Errorf("the certificate differs from the request: it %s", d)
@@ -109,7 +110,7 @@ func TestIssue_MatchesRequest(t *testing.T) {
 			if c.IsCA || c.KeyUsage != x509.KeyUsageDigitalSignature || !c.BasicConstraintsValid {
 				t.Errorf("got CA %t, key usage %b; want a leaf for digital signatures", c.IsCA, c.KeyUsage)
 			}
-			if trust(t, ca).IssuerOf(p.Cert) == nil {
+			if pkitest.Bundle(t, ca).IssuerOf(p.Cert) == nil {
 				t.Errorf("the CA did not sign the certificate")
 			}
 			keyOf(t, p)
@@ -118,7 +119,7 @@ func TestIssue_MatchesRequest(t *testing.T) {
 }
 
 func TestIssue_SortsAndDeduplicatesNames(t *testing.T) {
-	c := certificate(t, issue(t, newCA(t, now), peer(names("b", "A", "a"), addresses("fd00:0::1", "10.0.0.1", "fd00::1")), now))
+	c := pkitest.Certificate(t, pkitest.Issue(t, newCA(t, now), peer(names("b", "A", "a"), addresses("fd00:0::1", "10.0.0.1", "fd00::1")), now))
 	if diff := cmp.Diff([]string{"a", "b"}, c.DNSNames); diff != "" {
 		t.Errorf("the names differ (-want +got):\n%s", diff)
 	}
@@ -145,7 +146,7 @@ func TestIssue_ValidityPeriod(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c := certificate(t, issue(t, newCA(t, now.Add(-test.caAge)), peer(lifetime(test.lifetime)), now))
+			c := pkitest.Certificate(t, pkitest.Issue(t, newCA(t, now.Add(-test.caAge)), peer(lifetime(test.lifetime)), now))
 			// The CA expires on a whole second, so its remaining lifetime is shorter by the fraction of now.
 			if !near(c.NotBefore, test.from) || !near(c.NotAfter, test.to) {
 				t.Errorf("valid from %s to %s, want %s to %s", c.NotBefore, c.NotAfter, test.from, test.to)
@@ -157,8 +158,8 @@ func TestIssue_ValidityPeriod(t *testing.T) {
 	}
 	t.Run("it is not valid before a CA that was created with a clock ahead", func(t *testing.T) {
 		ca := newCA(t, now.Add(2*time.Minute))
-		c := certificate(t, issue(t, ca, peer(), now))
-		if want := certificate(t, ca).NotBefore; !c.NotBefore.Equal(want) {
+		c := pkitest.Certificate(t, pkitest.Issue(t, ca, peer(), now))
+		if want := pkitest.Certificate(t, ca).NotBefore; !c.NotBefore.Equal(want) {
 			t.Errorf("valid from %s, want from the start of its CA, %s", c.NotBefore, want)
 		}
 	})
@@ -171,7 +172,7 @@ func TestRenewAt_NewCertificateIsNotDue(t *testing.T) {
 	for _, life := range []time.Duration{
 		10 * time.Second, time.Minute, 5 * time.Minute, 6 * time.Minute, hour, 90 * 24 * hour,
 	} {
-		due := pki.RenewAt(certificate(t, issue(t, ca, peer(lifetime(life)), now)))
+		due := pki.RenewAt(pkitest.Certificate(t, pkitest.Issue(t, ca, peer(lifetime(life)), now)))
 		if due.Before(now.Add(life/3-time.Second)) || due.After(now.Add(life*2/3)) {
 			t.Errorf("one for %s is due %s after its issue, want between a third and two thirds", life, due.Sub(now))
 		}
@@ -246,7 +247,7 @@ func TestRefusedIssuers(t *testing.T) {
 		fault string
 	}{
 		"none":                      {pki.Pair{}, now, "CA: certificate: no PEM block: it is empty"},
-		"a leaf":                    {issue(t, good, peer(), now), now, "is not a CA"},
+		"a leaf":                    {pkitest.Issue(t, good, peer(), now), now, "is not a CA"},
 		"a key of another CA":       {pki.Pair{Cert: good.Cert, Key: newCA(t, now).Key}, now, "does not belong to the certificate"},
 		"an expired one":            {good, now.Add(2 * year), "expired at 2028-03-03T05:06:07Z"},
 		"one that is not valid yet": {good, now.Add(-3 * hour), "is not valid before 2027-03-04T03:06:07Z: check for clock skew"},
@@ -287,8 +288,8 @@ func TestIssue_UserProvidedCAs(t *testing.T) {
 			ca.Cert = chain(foreign(t, nil, key, func(c *x509.Certificate) {
 				c.IsCA, c.KeyUsage = true, x509.KeyUsageCertSign
 			}))
-			p := issue(t, ca, peer(), now)
-			if err := trust(t, ca).Verify(p.Cert, x509.ExtKeyUsageServerAuth, now); err != nil {
+			p := pkitest.Issue(t, ca, peer(), now)
+			if err := pkitest.Bundle(t, ca).Verify(p.Cert, x509.ExtKeyUsageServerAuth, now); err != nil {
 				t.Errorf("the certificate is not accepted: %v", err)
 			}
 		})

@@ -14,10 +14,11 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
 )
 
 func TestPair_NeverShowsKey(t *testing.T) {
-	p := issue(t, newCA(t, now), peer(), now)
+	p := pkitest.Issue(t, newCA(t, now), peer(), now)
 	pairs := map[string]pki.Pair{
 		"a good one":                       p,
 		"the key instead of a certificate": {Cert: p.Key, Key: p.Key},
@@ -43,7 +44,7 @@ func TestPair_NeverShowsKey(t *testing.T) {
 			}
 		})
 	}
-	want := `"CN=0a1b2c3d" sha256:` + pki.Fingerprint(certificate(t, p))
+	want := `"CN=0a1b2c3d" sha256:` + pki.Fingerprint(pkitest.Certificate(t, p))
 	if got := fmt.Sprintf("%+v", p); got != want {
 		t.Errorf("a pair prints as %s, want %s", got, want)
 	}
@@ -108,8 +109,8 @@ func TestKeysOfAllFormats(t *testing.T) {
 func windows(pem []byte) []byte { return bytes.ReplaceAll(pem, []byte("\n"), []byte("\r\n")) }
 
 func TestRefusedPairs(t *testing.T) {
-	good := issue(t, newCA(t, now), peer(), now)
-	other := issue(t, newCA(t, now), peer(), now)
+	good := pkitest.Issue(t, newCA(t, now), peer(), now)
+	other := pkitest.Issue(t, newCA(t, now), peer(), now)
 	join := func(parts ...[]byte) []byte { return bytes.Join(parts, nil) }
 	agreement := must(ecdh.X25519().GenerateKey(rand.Reader))(t)
 	encrypted := pem.EncodeToMemory(&pem.Block{
@@ -213,7 +214,7 @@ func badURI(t *testing.T, host string) []byte {
 
 func TestParse_TruncatedFile(t *testing.T) {
 	ca := newCA(t, now)
-	p := issue(t, ca, peer(), now)
+	p := pkitest.Issue(t, ca, peer(), now)
 	whole := len(p.Cert)
 	both := append(bytes.Clone(p.Cert), ca.Cert...)
 	for n := range len(both) {
@@ -234,7 +235,7 @@ func TestParse_TruncatedFile(t *testing.T) {
 
 func FuzzParse(f *testing.F) {
 	ca := newCA(f, now)
-	p := issue(f, ca, peer(), now)
+	p := pkitest.Issue(f, ca, peer(), now)
 	key := p.Key
 	for _, seed := range [][]byte{
 		nil, p.Cert, p.Key, ca.Cert, append(bytes.Clone(p.Cert), ca.Cert...), append(bytes.Clone(p.Cert), p.Key...),
@@ -261,7 +262,7 @@ func FuzzParse(f *testing.F) {
 				t.Errorf("bundle %s becomes %s when written and read: %v", b.Hash(), again.Hash(), err)
 			}
 		}
-		_ = trust(t, ca).IssuerOf(data)
-		_ = trust(t, ca).Verify(data, x509.ExtKeyUsageAny, now)
+		_ = pkitest.Bundle(t, ca).IssuerOf(data)
+		_ = pkitest.Bundle(t, ca).Verify(data, x509.ExtKeyUsageAny, now)
 	})
 }

@@ -88,7 +88,7 @@ func distrust(c *state.Cluster) {
 // Restarting all members at once is advised only if all of them can start again.
 func TestAdvice_RestartAllMembers(t *testing.T) {
 	lost := func(change func(*state.Member)) *statetest.Builder {
-		return formed(3)().With(distrust).Member(1, change)
+		return formed(3).With(distrust).Member(1, change)
 	}
 	disk := func(d state.PV) func(*state.Member) { return func(m *state.Member) { m.Volume.PV = &d } }
 	pvc := func(problem string) func(*state.Cluster) {
@@ -104,7 +104,7 @@ func TestAdvice_RestartAllMembers(t *testing.T) {
 		return advice{b, data, []string{restartAll}}
 	}
 	advices{
-		"all members can start again":         {formed(3)().With(distrust), []string{restartAll}, nil},
+		"all members can start again":         {formed(3).With(distrust), []string{restartAll}, nil},
 		"a PVC is being deleted":              inPods(lost(func(m *state.Member) { m.Volume.Terminating = true })),
 		"a PVC is gone":                       inPods(lost(func(m *state.Member) { m.Volume = nil })),
 		"a PersistentVolume is gone":          inPods(lost(disk(state.PV{Gone: true}))),
@@ -112,16 +112,16 @@ func TestAdvice_RestartAllMembers(t *testing.T) {
 		"a PersistentVolume is being deleted": inPods(lost(disk(state.PV{Terminating: true}))),
 		"no node is left for a volume":        inPods(lost(disk(state.PV{Searched: true}))),
 		"the data is in the Pods":             inPods(statetest.Ephemeral(3).TLS().With(distrust)),
-		"a PVC is gone, and there is no member list": inPods(formed(3)().With(distrust).With(func(c *state.Cluster) {
+		"a PVC is gone, and there is no member list": inPods(formed(3).With(distrust).With(func(c *state.Cluster) {
 			p := *c.Members[1].Pod
 			c.Leftovers.Pods = append(c.Leftovers.Pods, p)
 		}).NoPod(1).NoVolume(1).Unlisted()),
-		"a node is not ready": waits(formed(3)().With(distrust).With(nodeOf(1, state.Node{})), "demo-1", "node-1"),
-		"a node is cordoned":  waits(formed(3)().With(distrust).With(nodeOf(1, state.Node{Ready: true, Unschedulable: true})), "demo-1", "node-1"),
+		"a node is not ready": waits(formed(3).With(distrust).With(nodeOf(1, state.Node{})), "demo-1", "node-1"),
+		"a node is cordoned":  waits(formed(3).With(distrust).With(nodeOf(1, state.Node{Ready: true, Unschedulable: true})), "demo-1", "node-1"),
 		"a node is out of service, so its Pods terminate": {
-			formed(3)().With(distrust).With(nodeOf(1, state.Node{OutOfService: true})), []string{restartAll}, nil,
+			formed(3).With(distrust).With(nodeOf(1, state.Node{OutOfService: true})), []string{restartAll}, nil,
 		},
-		"a PVC cannot be read":                             waits(formed(3)().With(distrust).With(pvc("no version")), "demo-1"),
+		"a PVC cannot be read":                             waits(formed(3).With(distrust).With(pvc("no version")), "demo-1"),
 		"a PVC is bound to another volume":                 waits(lost(func(m *state.Member) { m.Volume.PersistentVolume = "pv-x" }), "demo-1-"),
 		"no node that the spec admits can have the volume": waits(lost(disk(state.PV{Excluded: true, Hosts: []string{"node-1"}})), "demo-1"),
 	}.run(t)
@@ -159,7 +159,7 @@ func TestAdvice_LostRecords(t *testing.T) {
 			[]string{"storage.ephemeral"}, deletes,
 		},
 		"a cluster is created again without TLS": {
-			formed(3)().Spec(func(s *v1alpha1.EtcdClusterSpec) { s.TLS.Mode = new(v1alpha1.TLSDisabled) }),
+			formed(3).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.TLS.Mode = new(v1alpha1.TLSDisabled) }),
 			[]string{"tls.mode", "tls.plainClients"}, deletes,
 		},
 	}.run(t)

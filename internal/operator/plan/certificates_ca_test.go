@@ -23,7 +23,7 @@ var noChange = []steps.Step{steps.SetAuthority{}}
 
 func TestCA_Create(t *testing.T) {
 	bootstrap := func() *statetest.Builder { return statetest.Bootstrap(3).TLS() }
-	trusting := func() *statetest.Builder { return formed(3)() }
+	trusting := func() *statetest.Builder { return formed(3) }
 	create := func(side state.Side, why string) steps.Step { return set(side, steps.CreateCA, why) }
 	restore := func(side state.Side, why string) steps.Step { return set(side, steps.RestoreCA, why) }
 	const none = "it does not exist yet"
@@ -131,22 +131,22 @@ func TestCARotation_Begin(t *testing.T) {
 		return b.Record(state.PeerSide, func(a *state.CAState) { a.Signer.RenewAt = statetest.Now })
 	}
 	another := statetest.Fresh().CA("another")
-	sourced := func() *statetest.Builder { return formed(3)().From(v1alpha1.TLSSecrets) }
+	sourced := func() *statetest.Builder { return formed(3).From(v1alpha1.TLSSecrets) }
 	scenarios{
 		"when the private key is lost": {
-			cluster: formed(3)().LoseKey(state.ClientSide), ensures: begin(state.ClientSide, key),
+			cluster: formed(3).LoseKey(state.ClientSide), ensures: begin(state.ClientSide, key),
 			pending: []string{"RotatingCA: client"},
 		},
 		"when two thirds of its lifetime have passed": {
-			cluster: due(formed(3)()), ensures: begin(state.PeerSide, over), pending: []string{"RotatingCA: peer"},
+			cluster: due(formed(3)), ensures: begin(state.PeerSide, over), pending: []string{"RotatingCA: peer"},
 		},
 		"of both sides when the spec asks for it": {
-			cluster: formed(3)().TLSSpec(wants),
+			cluster: formed(3).TLSSpec(wants),
 			ensures: append(begin(state.PeerSide, asked), begin(state.ClientSide, asked)...),
 			pending: []string{"RotatingCA: peer | spec.tls.caRotation", "RotatingCA: client | spec.tls.caRotation"},
 		},
 		"not twice for the same request": {
-			cluster: formed(3)().TLSSpec(wants).Record(state.PeerSide, honoured).Record(state.ClientSide, honoured), absent: noChange,
+			cluster: formed(3).TLSSpec(wants).Record(state.PeerSide, honoured).Record(state.ClientSide, honoured), absent: noChange,
 			wake: 365 * 24 * time.Hour / 3 * 2,
 		},
 		"when its source has a new CA": {
@@ -172,7 +172,7 @@ func honoured(a *state.CAState) { a.Rotation = "2026" }
 
 // introduced is a cluster in which all members trust the side's next CA, and the Secrets include it.
 func introduced(side state.Side) *statetest.Builder {
-	b := formed(3)()
+	b := formed(3)
 	former := b.Build().TLS.Trust
 	return b.BeginRotation(side, b.CA("next")).PublishTrust().Bundle(state.CertificateNames()...).Load(0, 1, 2).
 		With(func(c *state.Cluster) { delete(c.TLS.Trusts, former) })
@@ -204,7 +204,7 @@ func TestCARotation_Switch(t *testing.T) {
 		return []string{"RotatingCA about demo-client-tls: client | kube-apiserver | quorate.dev/clients-loaded=" + load(introduced(client)) + " | " + until}
 	}
 	before := func(slot int) func(*state.Member) {
-		return func(m *state.Member) { m.Slot, m.Pod.Trust = slot, formed(3)().Build().TLS.Trust }
+		return func(m *state.Member) { m.Slot, m.Pod.Trust = slot, formed(3).Build().TLS.Trust }
 	}
 	signer := func(change func(*state.CA)) func(*state.CAState) {
 		return func(a *state.CAState) { change(&a.Signer) }
@@ -295,4 +295,19 @@ func TestCARotation_Switch(t *testing.T) {
 			ensures: []steps.Step{set(peer, steps.BeginRotation, "the CA of the certificate source changed again")},
 		},
 	}.run(t)
+}
+
+func formed(voters int) *statetest.Builder { return statetest.Formed(voters).Replicas(voters).TLS() }
+
+func withoutVolumes(voters int) *statetest.Builder {
+	return statetest.Ephemeral(voters).Replicas(voters).TLS()
+}
+
+func from(mode v1alpha1.TLSMode) *statetest.Builder { return formed(3).From(mode) }
+
+// old is a cluster whose CAs are due for rotation, and whose certificates are new.
+func old() *statetest.Builder {
+	b := formed(3)
+	age := certs.CALifetime(b.Build().Object) / 4 * 3
+	return b.Later(age).Issue(state.CertificateNames()...).Serve(0, 1, 2)
 }

@@ -4,79 +4,12 @@ import (
 	"slices"
 	"testing"
 
-	"k8s.io/apimachinery/pkg/types"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
-
-// take changes the mode; the sources have other certificates of the CAs that there are.
-func take(mode v1alpha1.TLSMode) func(*world) { return func(w *world) { w.TakeFrom(mode, true) } }
-
-// takeAnew changes the mode; the sources have certificates from other CAs.
-func takeAnew(mode v1alpha1.TLSMode) func(*world) {
-	return func(w *world) {
-		w.TakeFrom(mode, true)
-		for _, side := range statetest.Sides() {
-			w.ExternalCA(side, w.CA(string(side)+" of "+string(mode)))
-		}
-	}
-}
-
-// manageTooEarly leaves one member demanding a common name that no peer presents, as a former release did.
-func manageTooEarly(w *world) {
-	manage(w)
-	w.Member(2, func(m *state.Member) {
-		m.Pod.Args, m.Pod.Trust = w.Args(m.Slot, m.ID, m.Pod.Version), "demo-trust-too-early"
-		w.c.TLS.Trusts[m.Pod.Trust] = w.processes[m.Pod.UID].trust
-		w.processes[m.Pod.UID].demanded = certs.DemandedBy(*m.Pod)
-		for uid, p := range w.processes {
-			if uid == m.Pod.UID {
-				p.peers = map[types.UID]bool{}
-			}
-			delete(p.peers, m.Pod.UID)
-		}
-	})
-}
-
-// TestTLSMode_ChangeWithoutOutage goes from each mode with certificates to each other one.
-func TestTLSMode_ChangeWithoutOutage(t *testing.T) {
-	given, issued := from(v1alpha1.TLSSecrets), from(v1alpha1.TLSCertManager)
-	toGiven, toIssued := takeAnew(v1alpha1.TLSSecrets), takeAnew(v1alpha1.TLSCertManager)
-	journeys{
-		"from Secrets to Managed":                     {cluster: given, begin: manage, starts: 6},
-		"from Secrets to CertManager":                 {cluster: given, begin: toIssued, starts: 6},
-		"from Secrets to CertManager of the same CAs": {cluster: given, begin: take(v1alpha1.TLSCertManager), anew: none, starts: 3},
-		"from CertManager to Secrets":                 {cluster: issued, begin: toGiven, starts: 6},
-		"from CertManager to Secrets of the same CAs": {cluster: issued, begin: take(v1alpha1.TLSSecrets), anew: none, starts: 3},
-		"from Managed to Secrets":                     {cluster: formed(3), begin: toGiven, starts: 6},
-		"from Managed to CertManager":                 {cluster: formed(3), begin: toIssued, starts: 6},
-		"from CertManager to Managed":                 {cluster: issued, begin: manage, starts: 6},
-		"to Managed with a single member": {
-			cluster: func() *statetest.Builder { return formed(1)().From(v1alpha1.TLSSecrets) }, begin: manage, starts: 2,
-		},
-		"to Managed with ephemeral members": {
-			cluster: func() *statetest.Builder { return withoutVolumes(3)().From(v1alpha1.TLSSecrets) }, begin: manage,
-		},
-		"to Managed while members crash":      {cluster: given, begin: manage, meanwhile: several(crash, 4)},
-		"to Managed while connections break":  {cluster: given, begin: manage, meanwhile: several(glitch, 4)},
-		"to Managed while the cluster grows":  {cluster: given, begin: manage, meanwhile: several(scale(5), 1)},
-		"to Managed while Pods are deleted":   {cluster: given, begin: manage, meanwhile: several(deletePod, 4)},
-		"to Managed while trusts are deleted": {cluster: given, begin: manage, meanwhile: several(loseTrusts, 3)},
-		"to Managed and back":                 {cluster: given, begin: manage, meanwhile: []func(*world){toGiven}, anew: none},
-		"to Secrets and back":                 {cluster: formed(3), begin: toGiven, meanwhile: []func(*world){manage}, anew: none},
-		"to Managed while a Pod cannot be read": {
-			cluster: given, begin: manage, meanwhile: []func(*world){hide, show},
-		},
-		"to CertManager of the same CAs while Pods are deleted": {
-			cluster: given, begin: take(v1alpha1.TLSCertManager), anew: none, meanwhile: several(deletePod, 4),
-		},
-		"to Managed where a former release has cut a member off": {cluster: given, begin: manageTooEarly, outage: true},
-	}.run(t)
-}
 
 // Members that demand the common name are restarted only for a certificate that would lock them out permanently.
 func TestPeerName_Demanded(t *testing.T) {
@@ -102,30 +35,30 @@ func TestPeerName_Demanded(t *testing.T) {
 	unseen := func(m *state.Member) { m.Serves = state.Serves{} }
 	next := statetest.Fresh().CA("next")
 	rotating := func() *statetest.Builder {
-		return formed(3)().BeginRotation(state.PeerSide, next).SwitchCA(state.PeerSide).PublishTrust()
+		return formed(3).BeginRotation(state.PeerSide, next).SwitchCA(state.PeerSide).PublishTrust()
 	}
 	for name, row := range map[string]struct {
 		cluster *statetest.Builder
 		any     bool
 	}{
-		"they keep demanding it":                                       {formed(3)(), false},
-		"when none is seen":                                            {formed(3)().Member(0, unseen).Member(1, unseen).Member(2, unseen), false},
-		"when the certificate is lost":                                 {formed(3)().LoseCertificates(state.PeerCertificate), false},
-		"when the certificate and the key are lost":                    {formed(3)().LoseCertificates(state.PeerCertificate).LoseKey(state.PeerSide), false},
-		"when the certificate is swapped for another from the same CA": {formed(3)().With(named("x")), false},
-		"not if the swapped certificate cannot be replaced now":        {formed(3)().LoseKey(state.PeerSide).With(named("x")), true},
+		"they keep demanding it":                                       {formed(3), false},
+		"when none is seen":                                            {formed(3).Member(0, unseen).Member(1, unseen).Member(2, unseen), false},
+		"when the certificate is lost":                                 {formed(3).LoseCertificates(state.PeerCertificate), false},
+		"when the certificate and the key are lost":                    {formed(3).LoseCertificates(state.PeerCertificate).LoseKey(state.PeerSide), false},
+		"when the certificate is swapped for another from the same CA": {formed(3).With(named("x")), false},
+		"not if the swapped certificate cannot be replaced now":        {formed(3).LoseKey(state.PeerSide).With(named("x")), true},
 		"while a CA is rotated":                                        {rotating(), false},
-		"when one demands it that others do not yet":                   {formed(3)().With(accepting(1, 2)), false},
-		"not demanded yet, and all present it":                         {formed(3)().With(accepting(0, 1, 2)), false},
-		"not demanded yet, and one is not seen to present it":          {formed(3)().With(accepting(0, 1, 2)).Member(1, unseen), true},
-		"not demanded yet, and a Pod cannot be read":                   {formed(3)().With(accepting(0, 1, 2)).With(foreign), true},
-		"not demanded yet, and the certificate is lost":                {formed(3)().With(accepting(0, 1, 2)).LoseCertificates(state.PeerCertificate), true},
-		"not demanded yet, and another name is presented":              {formed(3)().With(accepting(0, 1, 2)).With(named("x")), true},
+		"when one demands it that others do not yet":                   {formed(3).With(accepting(1, 2)), false},
+		"not demanded yet, and all present it":                         {formed(3).With(accepting(0, 1, 2)), false},
+		"not demanded yet, and one is not seen to present it":          {formed(3).With(accepting(0, 1, 2)).Member(1, unseen), true},
+		"not demanded yet, and a Pod cannot be read":                   {formed(3).With(accepting(0, 1, 2)).With(foreign), true},
+		"not demanded yet, and the certificate is lost":                {formed(3).With(accepting(0, 1, 2)).LoseCertificates(state.PeerCertificate), true},
+		"not demanded yet, and another name is presented":              {formed(3).With(accepting(0, 1, 2)).With(named("x")), true},
 		"not demanded before the rotation is over":                     {rotating().With(accepting(0, 1, 2)), true},
-		"in mode Secrets there is none":                                {from(v1alpha1.TLSSecrets)(), false},
+		"in mode Secrets there is none":                                {from(v1alpha1.TLSSecrets), false},
 		"nor without TLS":                                              {statetest.Formed(3), false},
 		"no member runs yet":                                           {statetest.Fresh().TLS(), false},
-		"no member runs, and the certificate has another name":         {formed(3)().NoPod(0, 1, 2).With(named("x")), true},
+		"no member runs, and the certificate has another name":         {formed(3).NoPod(0, 1, 2).With(named("x")), true},
 	} {
 		if got := certs.AcceptsAnyPeerName(row.cluster.Build()); got != row.any {
 			t.Errorf("%s: any name is accepted: %t, want %t", name, got, row.any)
@@ -141,7 +74,7 @@ func demanding(m *state.Member) {
 // A peer certificate is taken unless a member demands another common name.
 func TestPeerName_ExternalCertificate(t *testing.T) {
 	given := func() *statetest.Builder {
-		b := from(v1alpha1.TLSSecrets)()
+		b := from(v1alpha1.TLSSecrets)
 		signer := b.Build().TLS.Peer.Signer
 		return b.Renew(state.PeerCertificate, b.CA("another")).Renew(state.PeerCertificate, signer)
 	}
@@ -178,7 +111,7 @@ func TestPeerName_ExternalCertificate(t *testing.T) {
 
 // If the published certificate is swapped for one from the same CA with another name, it is replaced without a restart.
 func TestPeerName_SwappedCertificate(t *testing.T) {
-	b := formed(3)().From(v1alpha1.TLSCertManager).With(func(c *state.Cluster) {
+	b := formed(3).From(v1alpha1.TLSCertManager).With(func(c *state.Cluster) {
 		cert := c.TLS.Certificates[state.PeerCertificate]
 		cert.CommonName, cert.Fingerprint = "x", "0123456789abcdef0123456789abcdef"
 		c.TLS.Certificates[state.PeerCertificate] = cert

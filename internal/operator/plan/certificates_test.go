@@ -61,23 +61,23 @@ func TestCertificate(t *testing.T) {
 	expired := func(a *state.CAState) { a.Signer.NotAfter = statetest.Now }
 	scenarios{
 		"that is missing is issued": {
-			cluster: formed(3)().LoseCertificates(state.ServerCertificate),
+			cluster: formed(3).LoseCertificates(state.ServerCertificate),
 			ensures: []steps.Step{publish(state.ServerCertificate, "it does not exist yet")},
 		},
 		"that is damaged is reissued": {
-			cluster: formed(3)().DamageCertificate(state.OperatorCertificate, "lacks the key tls.key"),
+			cluster: formed(3).DamageCertificate(state.OperatorCertificate, "lacks the key tls.key"),
 			ensures: []steps.Step{publish(state.OperatorCertificate, "its Secret lacks the key tls.key")},
 		},
 		"that lacks a wanted name is reissued": {
-			cluster: formed(3)().Differ(state.ServerCertificate, "lacks the DNS name etcd.example.com"),
+			cluster: formed(3).Differ(state.ServerCertificate, "lacks the DNS name etcd.example.com"),
 			ensures: []steps.Step{publish(state.ServerCertificate, "lacks the DNS name etcd.example.com")},
 		},
 		"is renewed after two thirds of its lifetime, and not before": {
-			cluster: formed(3)().With(longer).Later(2 * third),
+			cluster: formed(3).With(longer).Later(2 * third),
 			ensures: []steps.Step{publish(state.ClientCertificate, "two thirds of its lifetime have passed")},
 		},
 		"that is not valid yet because the issuing clock was ahead is renewed": {
-			cluster: formed(3)().With(func(c *state.Cluster) {
+			cluster: formed(3).With(func(c *state.Cluster) {
 				cert := c.TLS.Certificates[state.ServerCertificate]
 				cert.NotBefore = c.Now.Add(time.Hour)
 				c.TLS.Certificates[state.ServerCertificate] = cert
@@ -85,7 +85,7 @@ func TestCertificate(t *testing.T) {
 			ensures: []steps.Step{publish(state.ServerCertificate, "it is not valid yet: the clock was ahead when it was issued")},
 		},
 		"is kept if the operator's clock is behind: a new one would expire sooner": {
-			cluster: formed(3)().With(func(c *state.Cluster) {
+			cluster: formed(3).With(func(c *state.Cluster) {
 				cert := c.TLS.Certificates[state.ServerCertificate]
 				cert.NotBefore = c.Now.Add(2 * cert.Wanted.Lifetime)
 				cert.RenewAt, cert.NotAfter = cert.NotBefore.Add(time.Hour), cert.NotBefore.Add(2*time.Hour)
@@ -94,30 +94,30 @@ func TestCertificate(t *testing.T) {
 			absent: noCertificates,
 		},
 		"is renewed on request": {
-			cluster: formed(3)().Later(time.Hour).With(askedAt(time.Hour)),
+			cluster: formed(3).Later(time.Hour).With(askedAt(time.Hour)),
 			ensures: []steps.Step{
 				publish(state.PeerCertificate, asked), publish(state.ServerCertificate, asked),
 				publish(state.ClientCertificate, asked), publish(state.OperatorCertificate, asked),
 			},
 		},
 		"is not renewed twice for the same request": {
-			cluster: formed(3)().Later(time.Hour).Issue(state.CertificateNames()...).Serve(0, 1, 2).With(askedAt(time.Hour)).
+			cluster: formed(3).Later(time.Hour).Issue(state.CertificateNames()...).Serve(0, 1, 2).With(askedAt(time.Hour)).
 				Later(time.Hour),
 			absent: noCertificates,
 		},
 		"is renewed at the requested time, and not before": {
-			cluster: formed(3)().With(askedAt(time.Hour)), absent: noCertificates, wake: time.Hour,
+			cluster: formed(3).With(askedAt(time.Hour)), absent: noCertificates, wake: time.Hour,
 			pending: []string{"AsSpecified: 2026-11-21T13:00:00Z"},
 		},
 		"is not renewed for an invalid timestamp": {
-			cluster: formed(3)().With(annotated(v1alpha1.AnnotationRenewCertificates, "now")), absent: noCertificates,
+			cluster: formed(3).With(annotated(v1alpha1.AnnotationRenewCertificates, "now")), absent: noCertificates,
 			blocked: []string{`InvalidSpec: quorate.dev/renew-certificates | "now"`},
 		},
 		"is checked again when its renewal is due": {
-			cluster: formed(3)().With(longer).Later(2*third - time.Minute), absent: noCertificates, wake: time.Minute,
+			cluster: formed(3).With(longer).Later(2*third - time.Minute), absent: noCertificates, wake: time.Minute,
 		},
 		"is republished unchanged with the current CA bundle": {
-			cluster: formed(3)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")),
+			cluster: formed(3).BeginRotation(state.PeerSide, statetest.Fresh().CA("next")),
 			ensures: []steps.Step{steps.PublishCertificate{Name: state.PeerCertificate, Why: bundle}},
 			blocked: []string{"RotatingCA of demo-2", "RotatingCA of demo-2: demo-0, demo-1"},
 			pending: []string{"RotatingCA: peer | demo-0, demo-1, demo-2"},
@@ -128,7 +128,7 @@ func TestCertificate(t *testing.T) {
 			absent:  []steps.Step{steps.PublishCertificate{}},
 		},
 		"is not issued by an expired CA": {
-			cluster: formed(3)().Differ(state.PeerCertificate, "lacks the DNS name x").Record(state.PeerSide, func(a *state.CAState) {
+			cluster: formed(3).Differ(state.PeerCertificate, "lacks the DNS name x").Record(state.PeerSide, func(a *state.CAState) {
 				a.Signer.RenewAt = statetest.Now
 				expired(a)
 			}),
@@ -137,7 +137,7 @@ func TestCertificate(t *testing.T) {
 			pending: []string{"RotatingCA: peer"},
 		},
 		"that cannot be reissued is republished from the operator's memory": {
-			cluster: formed(3)().LoseKey(state.PeerSide).LoseCertificates(state.PeerCertificate).
+			cluster: formed(3).LoseKey(state.PeerSide).LoseCertificates(state.PeerCertificate).
 				BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust().With(remembered),
 			ensures: []steps.Step{publish(state.PeerCertificate,
 				"it was lost along with the key of its CA")},
@@ -145,7 +145,7 @@ func TestCertificate(t *testing.T) {
 			pending: []string{"RotatingCA: peer | demo-0, demo-1, demo-2"},
 		},
 		"that is lost and cannot be reissued is reported, and no running member is touched": {
-			cluster: formed(3)().LoseKey(state.PeerSide).LoseCertificates(state.PeerCertificate).
+			cluster: formed(3).LoseKey(state.PeerSide).LoseCertificates(state.PeerCertificate).
 				BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust(),
 			blocked: []string{
 				"CertificateProblem with action: demo-peer-tls", "RotatingCA of demo-2",
@@ -163,7 +163,7 @@ func TestCertificate(t *testing.T) {
 			pending: []string{"RotatingCA: peer | demo-0, demo-1, demo-2"},
 		},
 		"that is lost and cannot be reissued makes the next CA sign if there is no quorum": {
-			cluster: formed(3)().LoseKey(state.PeerSide).LoseCertificates(state.PeerCertificate).Unlisted().
+			cluster: formed(3).LoseKey(state.PeerSide).LoseCertificates(state.PeerCertificate).Unlisted().
 				BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust(),
 			step: set(state.PeerSide, steps.SwitchCA,
 				"the old CA has expired, or its certificates are lost"),
@@ -205,7 +205,7 @@ func when(after time.Duration) string { return statetest.Now.Add(after).UTC().Fo
 
 // rotatingWithoutKey is a cluster that lost the key of the CA of its peers, which is being rotated because of that.
 func rotatingWithoutKey() *statetest.Builder {
-	return formed(3)().LoseKey(state.PeerSide).BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust()
+	return formed(3).LoseKey(state.PeerSide).BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust()
 }
 
 func foreign(c *state.Cluster) {
@@ -221,8 +221,8 @@ func remembered(c *state.Cluster) {
 }
 
 func TestCertificate_External(t *testing.T) {
-	sourced := func() *statetest.Builder { return formed(3)().From(v1alpha1.TLSSecrets) }
-	managed := func() *statetest.Builder { return formed(3)().From(v1alpha1.TLSCertManager) }
+	sourced := func() *statetest.Builder { return formed(3).From(v1alpha1.TLSSecrets) }
+	managed := func() *statetest.Builder { return formed(3).From(v1alpha1.TLSCertManager) }
 	another := statetest.Fresh().CA("another")
 	renewed := func(b *statetest.Builder, name state.CertificateName) *statetest.Builder {
 		signer := b.Build().TLS.CA(name.Side()).Signer
@@ -303,10 +303,10 @@ func mortal(b *statetest.Builder) *statetest.Builder {
 }
 
 func TestTrust(t *testing.T) {
-	former := formed(3)().Build().TLS.Trust
+	former := formed(3).Build().TLS.Trust
 	name := func(b *statetest.Builder) string { return b.Build().TLS.Trust }
 	stale := func() *statetest.Builder {
-		return formed(3)().With(func(c *state.Cluster) {
+		return formed(3).With(func(c *state.Cluster) {
 			c.TLS.Trusts["demo-trust-b"], c.TLS.Trusts["demo-trust-a"] = state.Trust{}, state.Trust{}
 		})
 	}
@@ -316,12 +316,12 @@ func TestTrust(t *testing.T) {
 			cluster: fresh, ensures: []steps.Step{steps.PublishTrust{Name: name(introduced(state.PeerSide))}},
 			absent: []steps.Step{steps.PruneTrust{}}, pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
 		},
-		"is not published again": {cluster: formed(3)(), absent: noCertificates},
+		"is not published again": {cluster: formed(3), absent: noCertificates},
 		"that no Pod mounts is deleted": {
 			cluster: stale(), ensures: []steps.Step{steps.PruneTrust{Names: []string{"demo-trust-a", "demo-trust-b"}}},
 		},
 		"that a member's Pod mounts is kept: it could not start again without": {
-			cluster: formed(3)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust().
+			cluster: formed(3).BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust().
 				Bundle(state.CertificateNames()...),
 			absent: []steps.Step{steps.PruneTrust{}}, pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
 			blocked: []string{"RotatingCA of demo-2: minAvailable 3", "RotatingCA of demo-2: demo-0, demo-1"},
@@ -337,9 +337,9 @@ func TestTrust(t *testing.T) {
 			blocked: []string{"OwnershipConflict with action: demo-1", "StartingMember: demo-1"},
 		},
 		"that is wanted is kept also when no Pod mounts it yet": {
-			cluster: formed(3)().NoPod(0, 1, 2).Unlisted().With(func(c *state.Cluster) { delete(c.TLS.Trusts, "none") }),
+			cluster: formed(3).NoPod(0, 1, 2).Unlisted().With(func(c *state.Cluster) { delete(c.TLS.Trusts, "none") }),
 			absent:  []steps.Step{steps.PruneTrust{}}, blocked: []string{"QuorumLost"},
-			step: startTogether(secured(resumed(3, 0), formed(3)()), secured(resumed(3, 1), formed(3)()), secured(resumed(3, 2), formed(3)())),
+			step: startTogether(secured(resumed(3, 0), formed(3)), secured(resumed(3, 1), formed(3)), secured(resumed(3, 2), formed(3))),
 		},
 	}.run(t)
 	if former == name(introduced(state.PeerSide)) {
@@ -360,7 +360,7 @@ func secured(l steps.Launch, b *statetest.Builder) steps.Launch {
 }
 
 func TestCertificates_RefreshMembers(t *testing.T) {
-	fresh := func() *statetest.Builder { return formed(3)().Issue(state.ServerCertificate) }
+	fresh := func() *statetest.Builder { return formed(3).Issue(state.ServerCertificate) }
 	bring := func(slot int) steps.Step {
 		return steps.RefreshCertificates{Member: memberAt(slot), PodUID: podUID(slot), Revision: fresh().Build().TLS.Revision()}
 	}
@@ -386,7 +386,7 @@ func TestCertificates_RefreshMembers(t *testing.T) {
 		},
 		"nothing is left to do when all serve them": {cluster: fresh().Serve(0, 1, 2), absent: noCertificates},
 		"not while a certificate is missing": {
-			cluster: formed(3)().LoseCertificates(state.PeerCertificate), absent: []steps.Step{steps.RefreshCertificates{}},
+			cluster: formed(3).LoseCertificates(state.PeerCertificate), absent: []steps.Step{steps.RefreshCertificates{}},
 		},
 	}.run(t)
 }

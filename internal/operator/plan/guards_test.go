@@ -248,11 +248,11 @@ func TestAuthentication_OperatorLockedOut(t *testing.T) {
 			blocked: []string{"AuthRequired with action blocking membership+cleanup+caRotation+leadership"},
 		},
 		"is reported with the user in the certificate": {
-			cluster: formed(3)().From(v1alpha1.TLSSecrets).With(denied).With(named("ops")),
+			cluster: formed(3).From(v1alpha1.TLSSecrets).With(denied).With(named("ops")),
 			blocked: []string{`AuthRequired with action blocking membership+cleanup+caRotation+leadership: "ops"`},
 		},
 		"is reported when the certificate names no user": {
-			cluster: formed(3)().From(v1alpha1.TLSSecrets).With(denied).With(named("")),
+			cluster: formed(3).From(v1alpha1.TLSSecrets).With(denied).With(named("")),
 			blocked: []string{"AuthRequired with action blocking membership+cleanup+caRotation+leadership"},
 		},
 	}.run(t)

@@ -55,7 +55,7 @@ func TestDrain_TransfersLeadership(t *testing.T) {
 			cluster: five(), blocked: []string{"ScalingDown of demo-4: 3 | 5"},
 		},
 		"not to a member that is about to restart, which would hand it back": {
-			cluster: outdated(formed(3)()).Load(0, 1).With(onNodes(3, 0, 1)).PDB(3), step: restarted(2),
+			cluster: outdated(formed(3)).Load(0, 1).With(onNodes(3, 0, 1)).PDB(3), step: restarted(2),
 			blocked: []string{"RotatingCA of demo-2"}, pending: []string{"RotatingCA: demo-2"},
 		},
 		"also while a learner joins": {
@@ -79,7 +79,7 @@ func TestDrain_TransfersLeadership(t *testing.T) {
 		to      int
 	}{
 		"a leader that is about to restart prefers a node that is not cordoned": {
-			outdated(formed(3)()).Load(0, 1).Leader(2).With(onNodes(3, 1)).Member(1, func(m *state.Member) { m.Probe.Applied++ }).
+			outdated(formed(3)).Load(0, 1).Leader(2).With(onNodes(3, 1)).Member(1, func(m *state.Member) { m.Probe.Applied++ }).
 				PDB(3), 0,
 		},
 	} {

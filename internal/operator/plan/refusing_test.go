@@ -38,9 +38,9 @@ func stale(b *statetest.Builder) *statetest.Builder {
 }
 
 func TestCARotation_MembersThatRejectOthers(t *testing.T) {
-	three := func() *statetest.Builder { return outdated(formed(3)()) }
+	three := func() *statetest.Builder { return outdated(formed(3)) }
 	ready := func() *statetest.Builder { return three().PDB(3) }
-	id := formed(3)().ID
+	id := formed(3).ID
 	node := func(name string, n state.Node) func(*state.Cluster) {
 		return func(c *state.Cluster) { c.Nodes[name] = n }
 	}
@@ -63,12 +63,12 @@ func TestCARotation_MembersThatRejectOthers(t *testing.T) {
 	deleting := func(m *state.Member) { m.Volume.Terminating = true }
 	scenarios{
 		"a leader that locks the operator out restarts without a leadership transfer": {
-			cluster: shut(formed(3)()).Unreachable(0), step: freed(0),
+			cluster: shut(formed(3)).Unreachable(0), step: freed(0),
 			blocked: []string{"StartingMember: demo-0", "RotatingCA of demo-0: demo-1, demo-2"},
 			pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
 		},
 		"such a leader also restarts on a cordoned node": {
-			cluster: shut(formed(3)()).Unreachable(0).Load(1, 2).With(node("node-0", state.Node{Ready: true, Unschedulable: true})),
+			cluster: shut(formed(3)).Unreachable(0).Load(1, 2).With(node("node-0", state.Node{Ready: true, Unschedulable: true})),
 			step:    freed(0), blocked: []string{"StartingMember: demo-0", "RotatingCA of demo-0"},
 			pending: []string{"RotatingCA: demo-0"},
 		},
@@ -78,22 +78,22 @@ func TestCARotation_MembersThatRejectOthers(t *testing.T) {
 			step:    steps.MoveLeader{From: memberAt(0), To: memberAt(1), FromID: id(0), ToID: id(1)},
 		},
 		"a member that would reject the others restarts first": {
-			cluster: outcast(formed(3)()).Load(0, 2).Outdate(0, 2).PDB(3), step: restarted(1),
+			cluster: outcast(formed(3)).Load(0, 2).Outdate(0, 2).PDB(3), step: restarted(1),
 			pending: []string{"RotatingCA: demo-1", "CertificateRenewing"}, blocked: []string{"RotatingCA of demo-1"},
 		},
 		"a member to be relocated restarts first if it would reject its successor": {
-			cluster: outcast(formed(1)().Replicas(1)).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = ptr.To("fast") }).
+			cluster: outcast(formed(1).Replicas(1)).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = ptr.To("fast") }).
 				Member(0, func(m *state.Member) { m.Volume.StorageClass = "slow" }),
 			step:    restarted(0),
 			blocked: []string{"RotatingCA of demo-0"},
 			pending: []string{"RotatingCA: demo-0"},
 		},
 		"a member that cannot restart because its PVC is being deleted does not block its successor": {
-			cluster: outcast(formed(3)()).Load(0, 2).PDB(2).Member(1, deleting), step: secureLearner(3), pending: unserved,
+			cluster: outcast(formed(3)).Load(0, 2).PDB(2).Member(1, deleting), step: secureLearner(3), pending: unserved,
 			blocked: []string{"RotatingCA of demo-1", "RotatingCA of demo-1"},
 		},
 		"a leader in that state transfers leadership first": {
-			cluster: outcast(formed(3)()).Load(1, 2).PDB(2).Member(0, deleting),
+			cluster: outcast(formed(3)).Load(1, 2).PDB(2).Member(0, deleting),
 			pending: []string{"RotatingCA: demo-1, demo-2", "CertificateRenewing: demo-1, demo-2"},
 			step:    steps.MoveLeader{From: memberAt(0), To: memberAt(1), FromID: id(0), ToID: id(1)},
 			blocked: []string{
@@ -109,7 +109,7 @@ func TestCARotation_MembersThatRejectOthers(t *testing.T) {
 			pending: []string{"RotatingCA: peer | demo-0, demo-1, demo-2"},
 		},
 		"a stopped Pod is recreated if its trust bundle was republished: it may have mounted another": {
-			cluster: formed(3)().Crash(1).With(func(c *state.Cluster) {
+			cluster: formed(3).Crash(1).With(func(c *state.Cluster) {
 				trust := c.TLS.Trusts[c.TLS.Trust]
 				trust.Created = c.Members[1].Pod.Created.Add(time.Second)
 				c.TLS.Trusts[c.TLS.Trust] = trust
@@ -119,24 +119,24 @@ func TestCARotation_MembersThatRejectOthers(t *testing.T) {
 			blocked: []string{"StartingMember: demo-1"},
 		},
 		"a member that locks the operator out and whose PVC is being deleted waits for the user": {
-			cluster: shut(formed(3)()).Unreachable(1).Member(1, deleting),
+			cluster: shut(formed(3)).Unreachable(1).Member(1, deleting),
 			pending: []string{"RotatingCA: demo-0, demo-1, demo-2"}, blocked: []string{
-				"StartingMember: demo-1", "RotatingCA of demo-1: " + volume(formed(3)(), 1),
+				"StartingMember: demo-1", "RotatingCA of demo-1: " + volume(formed(3), 1),
 				"RotatingCA of demo-1: demo-0, demo-2",
 			},
 		},
 		"such a member is replaced on request": {
-			cluster: shut(formed(3)()).Unreachable(1).Member(1, deleting).With(replacing(1)),
-			step:    retire(formed(3)(), 1), pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
+			cluster: shut(formed(3)).Unreachable(1).Member(1, deleting).With(replacing(1)),
+			step:    retire(formed(3), 1), pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
 			blocked: []string{"StartingMember: demo-1", "RotatingCA of demo-1: demo-0, demo-2"},
 		},
 		"such a leader is replaced on request, without a leadership transfer": {
-			cluster: shut(formed(3)()).Unreachable(0).Member(0, deleting).With(replacing(0)),
-			step:    retire(formed(3)(), 0), pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
+			cluster: shut(formed(3)).Unreachable(0).Member(0, deleting).With(replacing(0)),
+			step:    retire(formed(3), 0), pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
 			blocked: []string{"StartingMember: demo-0", "RotatingCA of demo-0: demo-1, demo-2"},
 		},
 		"such a member is not replaced while another is unhealthy": {
-			cluster: shut(formed(3)()).Unreachable(1).Member(1, deleting).Member(2, func(m *state.Member) { m.Pod.Ready = false }).
+			cluster: shut(formed(3)).Unreachable(1).Member(1, deleting).Member(2, func(m *state.Member) { m.Pod.Ready = false }).
 				With(replacing(1)), pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
 			blocked: []string{
 				"StartingMember: demo-1", "RotatingCA of demo-1: demo-2", "RotatingCA of demo-1: demo-0",
@@ -144,7 +144,7 @@ func TestCARotation_MembersThatRejectOthers(t *testing.T) {
 			},
 		},
 		"a member that can start again is restarted, not replaced": {
-			cluster: shut(formed(3)()).Unreachable(1).With(replacing(1)).
+			cluster: shut(formed(3)).Unreachable(1).With(replacing(1)).
 				Member(1, func(m *state.Member) {
 					m.Volume.PV = &state.PV{Searched: true, Terminating: true, Hosts: []string{"node-1"}}
 				}),
@@ -154,15 +154,15 @@ func TestCARotation_MembersThatRejectOthers(t *testing.T) {
 			},
 		},
 		"a single member restarts before others join that it would not accept": {
-			cluster: outcast(formed(1)()).Replicas(3), step: restarted(0),
+			cluster: outcast(formed(1)).Replicas(3), step: restarted(0),
 			blocked: []string{"RotatingCA of demo-0", "ScalingUp: 3 | 1 | demo-0"}, pending: []string{"RotatingCA: demo-0"},
 		},
 		"a joining learner is removed, to be added again later": {
-			cluster: outcast(formed(1)().Replicas(3).Learner(1).Launch(1)).Crash(1), pending: []string{"RotatingCA: demo-1"},
-			step: retire(formed(1)().Learner(1), 1), blocked: []string{"ScalingDown of demo-1: demo-0", "RotatingCA of demo-0"},
+			cluster: outcast(formed(1).Replicas(3).Learner(1).Launch(1)).Crash(1), pending: []string{"RotatingCA: demo-1"},
+			step: retire(formed(1).Learner(1), 1), blocked: []string{"ScalingDown of demo-1: demo-0", "RotatingCA of demo-0"},
 		},
 		"a single member also restarts first if the certificate has expired and waits for the next CA": {
-			cluster: stale(outdated(formed(1)())).Replicas(3), step: restarted(0),
+			cluster: stale(outdated(formed(1))).Replicas(3), step: restarted(0),
 			blocked: []string{"RotatingCA of demo-0", "ScalingUp: 3 | 1 | demo-0"},
 			pending: []string{"RotatingCA: peer | demo-0"},
 		},
@@ -171,12 +171,12 @@ func TestCARotation_MembersThatRejectOthers(t *testing.T) {
 			blocked: []string{"RotatingCA of demo-2: demo-0", "RotatingCA of demo-2: demo-0, demo-1"},
 		},
 		"of two members a leader that would reject a third transfers leadership first": {
-			cluster: outcast(formed(2)()).Replicas(3).Load(1), pending: unserved,
+			cluster: outcast(formed(2)).Replicas(3).Load(1), pending: unserved,
 			step:    steps.MoveLeader{From: memberAt(0), To: memberAt(1), FromID: id(0), ToID: id(1)},
 			blocked: []string{"RotatingCA of demo-0: 1 of 2", "RotatingCA of demo-0", "ScalingUp: 3 | 2 | demo-0"},
 		},
 		"that member restarts after a third has joined": {
-			cluster: outcast(formed(2)()).Replicas(3).Load(1).Leader(1), pending: unserved, step: secureLearner(2),
+			cluster: outcast(formed(2)).Replicas(3).Load(1).Leader(1), pending: unserved, step: secureLearner(2),
 			blocked: []string{"RotatingCA of demo-0: 1 of 2", "RotatingCA of demo-0"},
 		},
 		"a relocation's learner is kept if the member that it replaces is briefly unreachable": {

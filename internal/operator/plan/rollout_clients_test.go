@@ -12,7 +12,7 @@ import (
 
 func TestRollout_MinReadySeconds(t *testing.T) {
 	backFor := func(d time.Duration) *statetest.Builder {
-		return outdated(formed(3)()).PDB(3).Load(2).Member(2, func(m *state.Member) { m.Pod.ReadySince = ago(d) })
+		return outdated(formed(3)).PDB(3).Load(2).Member(2, func(m *state.Member) { m.Pod.ReadySince = ago(d) })
 	}
 	minReady := func(seconds int32) func(*v1alpha1.EtcdClusterSpec) {
 		return func(s *v1alpha1.EtcdClusterSpec) { s.MinReadySeconds = &seconds }

@@ -23,9 +23,9 @@ func outdated(b *statetest.Builder) *statetest.Builder {
 }
 
 func TestRestart_OneAtATime(t *testing.T) {
-	three := func() *statetest.Builder { return outdated(formed(3)()) }
+	three := func() *statetest.Builder { return outdated(formed(3)) }
 	ready := func() *statetest.Builder { return three().PDB(3) }
-	id := formed(3)().ID
+	id := formed(3).ID
 	node := func(name string, n state.Node) func(*state.Cluster) {
 		return func(c *state.Cluster) { c.Nodes[name] = n }
 	}
@@ -101,8 +101,8 @@ func TestRestart_OneAtATime(t *testing.T) {
 			pending: []string{"RotatingCA: peer | demo-0, demo-1, demo-2"},
 		},
 		"none whose PVC is being deleted: only its Pod keeps it": {
-			cluster: outdated(formed(5)()).Replicas(3).PDB(5).Member(4, func(m *state.Member) { m.Volume.Terminating = true }),
-			pending: []string{"RotatingCA: peer | demo-0, demo-1, demo-2"}, step: retire(formed(5)(), 4),
+			cluster: outdated(formed(5)).Replicas(3).PDB(5).Member(4, func(m *state.Member) { m.Volume.Terminating = true }),
+			pending: []string{"RotatingCA: peer | demo-0, demo-1, demo-2"}, step: retire(formed(5), 4),
 			blocked: []string{"MovingMember of demo-4: demo-4-"},
 		},
 		"none whose node is not ready": {
@@ -118,7 +118,7 @@ func TestRestart_OneAtATime(t *testing.T) {
 			},
 		},
 		"none that the others would not accept": {
-			cluster: formed(3)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).SwitchCA(state.PeerSide).
+			cluster: formed(3).BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).SwitchCA(state.PeerSide).
 				PublishTrust().Issue(state.PeerCertificate).Serve(0, 1, 2).PDB(3).
 				With(func(c *state.Cluster) { c.TLS.Peer.Previous.NotAfter = statetest.Now }),
 			pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
@@ -135,7 +135,7 @@ func TestRestart_OneAtATime(t *testing.T) {
 			blocked: []string{"RotatingCA of demo-1: demo-0"},
 		},
 		"a single member restarts": {
-			cluster: outdated(formed(1)()), step: restarted(0), blocked: []string{"RotatingCA of demo-0"},
+			cluster: outdated(formed(1)), step: restarted(0), blocked: []string{"RotatingCA of demo-0"},
 			pending: []string{"RotatingCA: peer | demo-0"},
 		},
 		"a learner in flight comes first": {
@@ -156,12 +156,12 @@ func TestRestart_OneAtATime(t *testing.T) {
 }
 
 func secureLearner(slot int) steps.Step {
-	return steps.AddLearner{Slot: slot, Name: memberAt(slot), PeerURL: metadata.PeerURL(formed(1)().Build().Object, slot)}
+	return steps.AddLearner{Slot: slot, Name: memberAt(slot), PeerURL: metadata.PeerURL(formed(1).Build().Object, slot)}
 }
 
 func TestRestart_MembersTrustNoPublishedCertificate(t *testing.T) {
 	stranded := func(voters int) *statetest.Builder {
-		return formed(voters)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).SwitchCA(state.PeerSide).
+		return formed(voters).BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).SwitchCA(state.PeerSide).
 			PublishTrust().Issue(state.PeerCertificate).Serve(0)
 	}
 	cutOff := func(slot int) steps.Step {
@@ -169,7 +169,7 @@ func TestRestart_MembersTrustNoPublishedCertificate(t *testing.T) {
 	}
 	unready := func(m *state.Member) { m.Pod.Ready = false }
 	client := func() *statetest.Builder {
-		return formed(3)().BeginRotation(state.ClientSide, statetest.Fresh().CA("next")).SwitchCA(state.ClientSide).
+		return formed(3).BeginRotation(state.ClientSide, statetest.Fresh().CA("next")).SwitchCA(state.ClientSide).
 			PublishTrust().Issue(state.ServerCertificate, state.ClientCertificate, state.OperatorCertificate).Serve(0, 1, 2).
 			Load(2).Unreachable(0, 1)
 	}
@@ -199,7 +199,7 @@ func TestRestart_MembersTrustNoPublishedCertificate(t *testing.T) {
 			pending: []string{"RotatingCA: peer | demo-1, demo-2", "CertificateRenewing: demo-1, demo-2"}, wake: 1e9,
 		},
 		"not while older certificates that they accept are published": {
-			cluster: formed(3)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).SwitchCA(state.PeerSide).
+			cluster: formed(3).BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).SwitchCA(state.PeerSide).
 				PublishTrust().Unlisted(),
 			blocked: []string{"QuorumLost", "StartingMember: demo-0"}, pending: []string{"RotatingCA: demo-peer-tls"},
 		},

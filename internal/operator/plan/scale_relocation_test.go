@@ -13,7 +13,7 @@ import (
 
 // An ephemeral member that has to load other CAs cannot restart on its data: another takes its place first.
 func TestRelocation_SurgeSlot(t *testing.T) {
-	three := func() *statetest.Builder { return outdated(withoutVolumes(3)()) }
+	three := func() *statetest.Builder { return outdated(withoutVolumes(3)) }
 	// four is the cluster when the member in the surge slot votes, having loaded what is trusted now.
 	four := func() *statetest.Builder {
 		return outdated(statetest.Ephemeral(4).Replicas(3).TLS()).Load(3).Member(3, surge).PDB(4)
@@ -90,7 +90,7 @@ func TestRelocation_SurgeSlot(t *testing.T) {
 			cluster: without(settled(), 0).Leader(1).Replicas(5).PDB(2), step: secureLearner(0),
 		},
 		"a single member is relocated as well": {
-			cluster: outdated(withoutVolumes(1)()), step: secureLearner(1), blocked: []string{"RotatingCA of demo-0"},
+			cluster: outdated(withoutVolumes(1)), step: secureLearner(1), blocked: []string{"RotatingCA of demo-0"},
 			pending: []string{"RotatingCA: demo-0"},
 		},
 		"an unreachable member is removed at once if all others are healthy": {

@@ -29,17 +29,17 @@ func TestCARotation_Finish(t *testing.T) {
 	}
 	another := statetest.Fresh().CA("another")
 	keyless := func(a *state.CAState) { a.Signer.Key = false }
-	former := func(m *state.Member) { m.Serves.Peer = formed(3)().Build().Members[1].Serves.Peer }
+	former := func(m *state.Member) { m.Serves.Peer = formed(3).Build().Members[1].Serves.Peer }
 	signsFor := func(d time.Duration) func(*state.CAState) {
 		return func(a *state.CAState) {
 			a.Signer.RenewAt, a.Signer.NotAfter = statetest.Now.Add(d), statetest.Now.Add(2*d)
 		}
 	}
 	outdated := func(slot int) func(*state.Member) {
-		return func(m *state.Member) { m.Pod.Trust = formed(3)().Build().TLS.Trust }
+		return func(m *state.Member) { m.Pod.Trust = formed(3).Build().TLS.Trust }
 	}
 	published := func(b *statetest.Builder) *statetest.Builder {
-		t := formed(3)().Build().TLS
+		t := formed(3).Build().TLS
 		return b.With(func(c *state.Cluster) { c.TLS.Trusts[t.Trust] = t.Trusts[t.Trust] })
 	}
 	both := func(b *statetest.Builder) *statetest.Builder {

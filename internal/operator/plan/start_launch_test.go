@@ -22,7 +22,7 @@ func TestRestarted_MatchesNextLaunch(t *testing.T) {
 		"another version with other flags": func() *statetest.Builder {
 			return statetest.Formed(3).Spec(version).PDB(3).Member(2, otherFlags)
 		},
-		"another CA": func() *statetest.Builder { return outdated(formed(3)()).PDB(3) },
+		"another CA": func() *statetest.Builder { return outdated(formed(3)).PDB(3) },
 		"a large database": func() *statetest.Builder {
 			return statetest.Formed(3).Outdate(0, 1, 2).PDB(3).Database("3Gi", "3Gi", 0, 1, 2)
 		},

@@ -4,6 +4,7 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -17,13 +18,23 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files instead of comparing with them")
 
+// snapshots are the scenes that together use every element and class. Package view compares the text of all scenes.
+var snapshots = []string{
+	"archived", "hibernated", "image-not-found", "node-away", "operator-gone", "out-of-memory", "paused", "quorum-lost",
+	"scaling-down", "slow-member", "starting", "users",
+}
+
 func TestPageOfACluster(t *testing.T) {
 	for name := range viewtest.Scenes {
 		t.Run(name, func(t *testing.T) {
 			p := page.Page{
 				Place: page.Place{Namespace: "shop", Name: "demo"}, Context: "prod-eu", Overview: view.Build(*viewtest.In(name)),
 			}
-			compare(t, name, p.Main)
+			if slices.Contains(snapshots, name) {
+				compare(t, name, p.Main)
+			} else if html, err := p.Main(); err != nil || !strings.Contains(string(html), "demo") {
+				t.Errorf("got the error %v, and the page:\n%s", err, html)
+			}
 		})
 	}
 }
