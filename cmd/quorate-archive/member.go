@@ -47,12 +47,11 @@ func restoreMember(ctx context.Context, args []string) error {
 		run = source.Run // it brings its own Fill
 	}
 	job.Fill = func(ctx context.Context, near string) (data salvage.Data, err error) {
-		var found string
 		if *snapshot != "" {
-			data, found, err = fillFromSnapshot(ctx, at, *snapshot, job.Work)
+			data, err = fillFromSnapshot(ctx, at, *snapshot, job.Work)
 			data.Origin.Replaces = o.target.Replaces
 		} else {
-			data, found, err = o.fill(ctx, at, near, job.Work, *quota)
+			data, err = o.fill(ctx, at, near, job.Work, *quota)
 		}
 		if o.startsEmpty(err) {
 			return job.Blank(ctx)
@@ -60,7 +59,6 @@ func restoreMember(ctx context.Context, args []string) error {
 		if err != nil {
 			return data, err
 		}
-		data.State = found
 		return data, usable(data.Database)
 	}
 	report, err := run(ctx, job)
@@ -96,19 +94,19 @@ func hasRoom(dir string, most int64) bool {
 }
 
 // fillFromSnapshot does the same with a snapshot file. It may have to be unpacked twice: a volume has no room for that.
-func fillFromSnapshot(
-	ctx context.Context, at place, snapshot, work string,
-) (data salvage.Data, found string, err error) {
+func fillFromSnapshot(ctx context.Context, at place, snapshot, work string) (salvage.Data, error) {
 	storage, err := at.storage()
 	if err != nil {
-		return data, "", err
+		return salvage.Data{}, err
 	}
-	data.Database, data.Bump = filepath.Join(work, "new.db"), salvage.RevisionBump
-	file, err := archive.ReadSnapshot(ctx, storage, snapshot, data.Database)
-	if err == nil {
-		data.Digest, err = datadir.Digest(data.Database)
-	}
-	return data, file.String(), err
+	return salvage.WithProgress(ctx, func(ctx context.Context) (salvage.Data, error) {
+		data := salvage.Data{Database: filepath.Join(work, "new.db"), Bump: salvage.RevisionBump}
+		file, err := archive.ReadSnapshot(ctx, progressing{storage}, snapshot, data.Database)
+		if data.State = file.String(); err == nil {
+			data.Digest, err = datadir.Digest(data.Database)
+		}
+		return data, err
+	})
 }
 
 // firstSchema is the first minor version that checks which version its data requires. The previous one starts on any

@@ -44,7 +44,7 @@ func TestFill_StartsEmptyOnlyIfStorageConfirmsNoHistory(t *testing.T) {
 				destination: v1alpha1.ArchiveDestination{S3: &to}, folder: "shop/demo", credentials: string(keysOfS3(t, "test")),
 			}
 			o := fillOptions{startIfEmpty: !tt.waits}
-			_, _, err := o.fill(t.Context(), at, t.TempDir(), t.TempDir(), 0)
+			_, err := o.fill(t.Context(), at, t.TempDir(), t.TempDir(), 0)
 			if err == nil || o.startsEmpty(err) != tt.starts {
 				t.Fatalf("the error is %v, and the cluster starts empty: %t", err, o.startsEmpty(err))
 			}
@@ -62,7 +62,7 @@ func TestFill_WebPageIsNoEmptyArchive(t *testing.T) {
 	}
 	at := place{destination: v1alpha1.ArchiveDestination{S3: &to}, folder: "shop/demo", credentials: string(keysOfS3(t, "test"))}
 	o := fillOptions{startIfEmpty: true}
-	if _, _, err := o.fill(t.Context(), at, t.TempDir(), t.TempDir(), 0); !strings.Contains(fmt.Sprint(err), "check its endpoint") {
+	if _, err := o.fill(t.Context(), at, t.TempDir(), t.TempDir(), 0); !strings.Contains(fmt.Sprint(err), "check its endpoint") {
 		t.Errorf("the error is %v", err)
 	}
 }

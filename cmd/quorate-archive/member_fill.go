@@ -37,32 +37,38 @@ func (o *fillOptions) flags(fs *flag.FlagSet) {
 	fs.Func("replaces", "spec.restore.replaces of that EtcdCluster", id(&o.target.Replaces))
 }
 
-// fill writes the requested database, and reports which state it contains.
-func (o *fillOptions) fill(
-	ctx context.Context, at place, near, work string, quota int64,
-) (data salvage.Data, found string, err error) {
+// fill writes the requested database.
+func (o *fillOptions) fill(ctx context.Context, at place, near, work string, quota int64) (salvage.Data, error) {
 	storage, err := at.open()
 	if err != nil {
-		return data, "", err
+		return salvage.Data{}, err
 	}
-	storage = archive.Remember(storage)
+	return o.fillFrom(ctx, storage, near, work, quota)
+}
+
+func (o *fillOptions) fillFrom(
+	ctx context.Context, storage store.Store, near, work string, quota int64,
+) (salvage.Data, error) {
+	storage = archive.Remember(progressing{storage})
 	if o.startIfEmpty {
 		if err := awaitQuiet(ctx, storage, work); err != nil {
-			return data, "", err
+			return salvage.Data{}, err
 		}
 	}
-	began := time.Now()
-	point, err := archive.Find(ctx, storage, o.target)
-	if err != nil {
-		return data, "", err
-	}
-	if size := point.Path.Full.Size; size == 0 || !hasRoom(near, max(size, quota)) {
-		near = work
-	}
-	data.Database, data.Origin = filepath.Join(near, "new.db"), point.Origin(o.target, began)
-	built, err := archive.BuildDatabase(ctx, storage, point, near, data.Database)
-	data.Digest, data.Bump = built.Digest, point.Highest-point.Path.Revision+salvage.RevisionBump
-	return data, point.String(), err
+	return salvage.WithProgress(ctx, func(ctx context.Context) (data salvage.Data, err error) {
+		began := time.Now()
+		point, err := archive.Find(ctx, storage, o.target)
+		if err != nil {
+			return data, err
+		}
+		if size := point.Path.Full.Size; size == 0 || !hasRoom(near, max(size, quota)) {
+			near = work
+		}
+		data.Database, data.Origin, data.State = filepath.Join(near, "new.db"), point.Origin(o.target, began), point.String()
+		built, err := archive.BuildDatabase(ctx, storage, point, near, data.Database)
+		data.Digest, data.Bump = built.Digest, point.Highest-point.Path.Revision+salvage.RevisionBump
+		return data, err
+	})
 }
 
 // startsEmpty reports whether the error of fill means that the cluster starts without data.

@@ -69,7 +69,7 @@ func (i *inspection) try(ctx context.Context, at place) (r state.DataReport, err
 	if _, err := archive.Lineages(brief, storage); err != nil {
 		return r, err
 	}
-	storage = archive.Remember(storage)
+	storage = archive.Remember(progressing{storage})
 	point, err := archive.FindForRecovery(ctx, storage, i.target)
 	if err != nil {
 		return r, err

@@ -11,3 +11,6 @@ func Progress() (step, bytes int64) {
 	bytes = copiedBytes.Load()
 	return steps.Load() + bytes, bytes
 }
+
+// NoteProgress counts a step of the job that another package has made.
+func NoteProgress() { steps.Add(1) }
