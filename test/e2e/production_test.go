@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"filippo.io/age"
 	corev1 "k8s.io/api/core/v1"
@@ -70,7 +71,7 @@ func (r *reader) changeSettings() {
 // runDrill checks that the drill restores the data, and leaves production and its backups as they were.
 func (r *reader) runDrill(c *cluster) {
 	r.runBlock(manual.Block{Page: "the test", Text: "kubectl quorate ctl demo -- put /checkout/last-order paid"})
-	r.archived("demo")
+	time.Sleep(11 * time.Second) // a restore may lose the default interval plus one second
 	before := c.incarnations()
 	r.answerRecover("drill")
 	r.follow("operate/disaster.md", "Restore a copy", "Destroy and recover the copy", "Clean up")
@@ -85,7 +86,8 @@ func (r *reader) runDrill(c *cluster) {
 func (r *reader) surviveDisaster(c *cluster) {
 	c.lose("demo-0", "demo-1")
 	c.proposes("demo-2")
-	r.edits = append(r.edits, "$ kubectl quorate status demo\n", "$ kubectl quorate status demo || [ $? = 2 ]\n")
+	r.edits = append(r.edits, "$ kubectl quorate status demo\n", "$ kubectl quorate status demo || [ $? = 2 ]\n",
+		"-n default", "-n "+r.namespace)
 	r.answerRecover("demo")
 	r.follow("operate/disaster.md", "1. See what is left", "3. Read the plan", "4. Approve it", "5. Bring the clients back")
 }
