@@ -26,6 +26,7 @@ jobs:
           - make kube-build KUBERNETES=1.34 BINARIES=source
           - make e2e KUBERNETES=1.34
           - make e2e KUBERNETES=1.31
+          - make e2e IP_FAMILY=ipv6
           - make --keep-going e2e-kubeadm e2e-traefik e2e-vault
           - make e2e-patroni
           - make e2e-sources

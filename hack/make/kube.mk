@@ -6,6 +6,8 @@ ETCD ?= all
 KUBERNETES ?=
 ## DNS_CACHE: Seconds for which the local Kubernetes caches DNS answers (default: 30 for the chaos targets, otherwise 1)
 DNS_CACHE ?=
+## IP_FAMILY: The only IP family of a new local Kubernetes: ipv4 (the default) or ipv6
+IP_FAMILY ?=
 ## BINARIES: Where Kubernetes comes from: source (compiled), conda (conda-forge), or official (downloaded, like etcd and CoreDNS)
 BINARIES ?=
 ## BINARIES_MIRROR: The URL of a mirror that serves those releases below the names of their hosts
@@ -40,7 +42,11 @@ kube-build: bin/kube #- Compile Kubernetes, etcd and CoreDNS into the cache (tak
 .PHONY: kube-up
 kube-up: bin/kube ## Start the local Kubernetes; with PROVIDER=current, check your cluster instead
 	bin/kube up$(if $(filter current,$(PROVIDER)),, --etcd=$(ETCD) --kubernetes=$(KUBERNETES) $(if $(filter yes,$(QUICK)),--quick) \
-		--dns-cache=$(or $(DNS_CACHE),$(if $(filter chaos%,$(MAKECMDGOALS)),30,0)))
+		$(addprefix --ip-family=,$(IP_FAMILY)) --dns-cache=$(or $(DNS_CACHE),$(if $(filter chaos%,$(MAKECMDGOALS)),30,0)))
+
+.PHONY: kube-policies
+kube-policies: kube-up #- Start the local Kubernetes and make it enforce NetworkPolicies, as the end-to-end tests do
+	bin/kube addon network-policies
 
 .PHONY: kube-down
 kube-down: bin/kube ## Remove the local Kubernetes and all its data

@@ -99,8 +99,9 @@ conformance: kube-build ## Compare the etcd model with real servers on random se
 # The last -run wins, so one in ARGS can select any end-to-end test.
 .PHONY: e2e e2e-default
 e2e: e2e-$(or $(WHAT),default) ## Run the journeys, the end-to-end tests of what users rely on most, as CI does
-e2e-default: kube-up deploy
-	$(TESTCOUNT) -v -out bin/counts/e2e.json -- -tags=e2e -count=1 -timeout 30m -run=^TestJourney $(ARGS) ./test/e2e/...
+e2e-default: $(S3_SERVER) kube-policies deploy
+	QUORATE_S3_SERVER=$(S3_SERVER) $(TESTCOUNT) -v -out bin/counts/e2e.json -- \
+		-tags=e2e -count=1 -timeout 30m -run=^TestJourney $(ARGS) ./test/e2e/...
 
 # Clients of etcd's JSON gateway, from Debian.
 .PHONY: gateway-clients
@@ -109,7 +110,7 @@ gateway-clients:
 		DEBIAN_FRONTEND=noninteractive apt-get install --yes -qq --no-install-recommends patroni postgresql python3-etcd3gw; }
 
 .PHONY: e2e-flux
-e2e-flux: kube-up deploy #- Test waiting, pruning and deletion protection with Flux's own libraries
+e2e-flux: kube-policies deploy #- Test waiting, pruning and deletion protection with Flux's own libraries
 	$(TESTCOUNT) -v -out bin/counts/e2e-flux.json -module test/flux -- -tags=e2e -count=1 -parallel 5 -timeout 20m .
 
 # Serial tests stop nodes or the operator, and mostly wait. They run on a second local Kubernetes, at the same time as
@@ -131,9 +132,9 @@ e2e-programs: bin/kube $(KUSTOMIZE) $(S3_SERVER) $(GCS_SERVER) $(HELM) $(PROMETH
 
 # The first part also runs the Azure and Flux tests.
 .PHONY: e2e-full
-e2e-full: $(if $(filter-out 1/%,$(PART)),,test-azure e2e-flux) gateway-clients e2e-programs kube-up deploy ## Run all end-to-end tests, or one PART, and compare the operator's permissions with those it used
+e2e-full: $(if $(filter-out 1/%,$(PART)),,test-azure e2e-flux) gateway-clients e2e-programs kube-policies deploy ## Run all end-to-end tests, or one PART, and compare the operator's permissions with those it used
 	rm -rf $(E2E_COUNTS)-{all,serial,parallel}.json $(if $(E2E_IS_WHOLE),$(E2E_USAGE))
-	$(if $(filter serial,$(E2E_GROUPS)),$(MAKE) --no-print-directory kube-up deploy QUORATE_KUBE_DIR=$(SERIAL_KUBE_DIR))
+	$(if $(filter serial,$(E2E_GROUPS)),$(MAKE) --no-print-directory kube-policies deploy QUORATE_KUBE_DIR=$(SERIAL_KUBE_DIR))
 	@failed=0; \
 	$(MAKE) --no-print-directory --keep-going --jobs=2 $(E2E_GROUPS:%=e2e-group-%) || failed=1; \
 	$(if $(E2E_IS_WHOLE),$(MAKE) --silent e2e-permissions || failed=1;) \
@@ -155,34 +156,34 @@ e2e-permissions: #- Check that the operator used all its permissions in the part
 
 # Not part of e2e-full: Debian has no Traefik, and not every machine has micromamba.
 .PHONY: e2e-traefik
-e2e-traefik: $(TRAEFIK) kube-up deploy #- Run Traefik with read access to one prefix (installs it with micromamba)
+e2e-traefik: $(TRAEFIK) kube-policies deploy #- Run Traefik with read access to one prefix (installs it with micromamba)
 	QUORATE_TRAEFIK=$(TRAEFIK) $(TESTCOUNT) -v -out bin/counts/e2e-traefik.json -- \
 		-tags=e2e,traefik -count=1 -run=^TestTraefik $(ARGS) ./test/e2e
 
 .PHONY: e2e-argocd
-e2e-argocd: $(ARGOCD) $(ARGOCD_CRDS) $(S3_SERVER) kube-up deploy #- Recover a deleted namespace under the real Argo CD (installs it with micromamba)
+e2e-argocd: $(ARGOCD) $(ARGOCD_CRDS) $(S3_SERVER) kube-policies deploy #- Recover a deleted namespace under the real Argo CD (installs it with micromamba)
 	QUORATE_ARGOCD=$(ARGOCD) QUORATE_ARGOCD_CRDS=$(ARGOCD_CRDS) QUORATE_S3_SERVER=$(S3_SERVER) $(TESTCOUNT) -v \
 		-out bin/counts/e2e-argocd.json -- -tags=e2e,argocd -count=1 -timeout 20m -run=^TestArgoCD $(ARGS) ./test/e2e
 
 .PHONY: e2e-vault
-e2e-vault: $(VAULT) kube-up deploy #- Check that Vault keeps its lock in rollouts while Services lag (installs it with micromamba)
+e2e-vault: $(VAULT) kube-policies deploy #- Check that Vault keeps its lock in rollouts while Services lag (installs it with micromamba)
 	QUORATE_VAULT=$(VAULT) $(TESTCOUNT) -v -out bin/counts/e2e-vault.json -- \
 		-tags=e2e,vault -count=1 -run=^TestVault $(ARGS) ./test/e2e
 
 # Patroni runs as the user postgres, which may not read the cache.
 .PHONY: e2e-patroni
-e2e-patroni: gateway-clients $(PATRONI) kube-up deploy #- Check that Patroni keeps its PostgreSQL primary in every planned operation
+e2e-patroni: gateway-clients $(PATRONI) kube-policies deploy #- Check that Patroni keeps its PostgreSQL primary in every planned operation
 	copy=$$(mktemp -d); trap 'rm -rf "$$copy"' EXIT; cp -r $(PATRONI)/. "$$copy"; chmod -R a+rX "$$copy"; \
 	PATH="$$copy/bin:$$PATH" PYTHONPATH="$$copy/lib/python3/dist-packages" $(TESTCOUNT) -v -out bin/counts/e2e-patroni.json -- \
 		-tags=e2e,patroni -count=1 -timeout 60m -run=Patroni $(ARGS) ./test/e2e
 
 .PHONY: e2e-kubeadm
-e2e-kubeadm: $(KUBEADM) kube-up deploy #- Run kubeadm's check of etcd, and take over its etcd under a running kube-apiserver (installs kubeadm with micromamba)
+e2e-kubeadm: $(KUBEADM) kube-policies deploy #- Run kubeadm's check of etcd, and take over its etcd under a running kube-apiserver (installs kubeadm with micromamba)
 	QUORATE_KUBEADM=$(KUBEADM) $(TESTCOUNT) -v -out bin/counts/e2e-kubeadm.json -- \
 		-tags=e2e,kubeadm -count=1 -timeout 20m -run=Kubeadm $(ARGS) ./test/e2e
 
 .PHONY: e2e-sources
-e2e-sources: $(HELM) $(HELM3) $(ARGOCD) $(ARGOCD_CRDS) kube-up deploy #- Run the manual's recipes for taking over charts and operators (installs Helm 3 and Argo CD with micromamba)
+e2e-sources: $(HELM) $(HELM3) $(ARGOCD) $(ARGOCD_CRDS) kube-policies deploy #- Run the manual's recipes for taking over charts and operators (installs Helm 3 and Argo CD with micromamba)
 	PATH="$(dir $(HELM3)):$$PATH" QUORATE_ARGOCD=$(ARGOCD) QUORATE_ARGOCD_CRDS=$(ARGOCD_CRDS) \
 		QUORATE_HELM=$(HELM) QUORATE_HELM3=$(HELM3) $(TESTCOUNT) -v -out bin/counts/e2e-sources.json -- \
 		-tags=e2e,sources,argocd -count=1 -timeout 40m -parallel 1 -run=^TestSources $(ARGS) ./test/e2e

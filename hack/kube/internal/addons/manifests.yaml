@@ -47,7 +47,7 @@ kind: ConfigMap
 metadata: {name: coredns, namespace: kube-system}
 data:
   Corefile: |
-    .:1053 {
+    .:53 {
         errors
         health
         ready
@@ -77,6 +77,8 @@ spec:
       terminationGracePeriodSeconds: 5
       tolerations: [{operator: Exists}]
       dnsPolicy: Default
+      # NetworkPolicies match the Pod's port, so it is 53 as on most clusters.
+      securityContext: {sysctls: [{name: net.ipv4.ip_unprivileged_port_start, value: "53"}]}
       containers:
       - name: coredns
         image: {{.CoreDNSImage}}
@@ -84,8 +86,8 @@ spec:
         args: [-conf, /etc/coredns/Corefile]
         resources: {requests: {cpu: 10m, memory: 30Mi}}
         ports:
-        - {name: dns, containerPort: 1053, protocol: UDP}
-        - {name: dns-tcp, containerPort: 1053, protocol: TCP}
+        - {name: dns, containerPort: 53, protocol: UDP}
+        - {name: dns-tcp, containerPort: 53, protocol: TCP}
         readinessProbe:
           httpGet: {path: /ready, port: 8181}
           periodSeconds: 1

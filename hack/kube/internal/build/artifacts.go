@@ -16,6 +16,7 @@ const (
 	KubernetesVersion  = "v1.37.3"
 	CoreDNSVersion     = "1.15.0"
 	CertManagerVersion = "v1.21.2"
+	KubeRouterVersion  = "v2.1.0"
 	// DefaultEtcdVersion is what the control plane runs on, and what the operator gives new clusters.
 	DefaultEtcdVersion = "3.6.18"
 )
@@ -110,6 +111,14 @@ func certManager() binaries {
 		sources:   []string{"tools/cert-manager"},
 		packages:  map[string]string{"github.com/quorate/quorate/hack/tools/cert-manager": "cert-manager"},
 		manifests: moduleDirectory{module: "github.com/cert-manager/cert-manager", directory: "deploy/crds"},
+	}
+}
+
+func kubeRouter() binaries {
+	return binaries{
+		name: "kube-router", version: KubeRouterVersion, module: "tools/kube-router", ldflags: "-s -w",
+		sources:  []string{"tools/kube-router"},
+		packages: map[string]string{"github.com/quorate/quorate/hack/tools/kube-router": "kube-router"},
 	}
 }
 

@@ -152,6 +152,20 @@ func (b *Builder) CertManager(ctx context.Context) (CertManager, error) {
 	return CertManager{Image: images[0], CRDs: filepath.Join(dir, manifestsDirectory)}, nil
 }
 
+// KubeRouter installs what kube-router needs, compiles it unless it is cached, and returns its path.
+func (b *Builder) KubeRouter(ctx context.Context) (string, error) {
+	release, err := b.begin(ctx)
+	if err != nil {
+		return "", err
+	}
+	defer release()
+	if err := debian.Install(ctx, b.Report, "ipset"); err != nil {
+		return "", err
+	}
+	dir, err := b.compile(ctx, kubeRouter())
+	return filepath.Join(dir, "kube-router"), err
+}
+
 // begin takes the lock and finds the toolchain.
 func (b *Builder) begin(ctx context.Context) (release func(), err error) {
 	release, err = b.lock()

@@ -12,7 +12,7 @@ func (e *environment) addonCommand() *cobra.Command {
 		Short: "Install in the cluster what only some tests need",
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	command.AddCommand(e.certManagerCommand())
+	command.AddCommand(e.certManagerCommand(), e.networkPoliciesCommand())
 	return command
 }
 
@@ -34,6 +34,29 @@ func (e *environment) certManagerCommand() *cobra.Command {
 				return err
 			}
 			return c.InstallCertManager(cmd.Context(), builder)
+		},
+	}
+}
+
+func (e *environment) networkPoliciesCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "network-policies",
+		Short: "Enforce NetworkPolicies with kube-router; compile it first when the cache lacks it",
+		Args:  cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if e.current() {
+				e.print("nothing to do: your cluster's network plugin decides whether NetworkPolicies are enforced")
+				return nil
+			}
+			c, err := e.locked()
+			if err != nil {
+				return err
+			}
+			builder, err := e.builder()
+			if err != nil {
+				return err
+			}
+			return c.EnforceNetworkPolicies(cmd.Context(), builder)
 		},
 	}
 }

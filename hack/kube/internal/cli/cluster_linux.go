@@ -1,11 +1,13 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/hack/kube/internal/cluster"
+	"github.com/quorate/quorate/hack/kube/internal/network"
 	"github.com/quorate/quorate/hack/kube/internal/provider"
 )
 
@@ -32,6 +34,9 @@ func (e *environment) buildCommand() *cobra.Command {
 				return err
 			}
 			if withAddons {
+				if _, err := builder.KubeRouter(cmd.Context()); err != nil {
+					return err
+				}
 				if _, err := builder.CertManager(cmd.Context()); err != nil {
 					return err
 				}
@@ -47,6 +52,7 @@ func (e *environment) buildCommand() *cobra.Command {
 
 func (e *environment) upCommand() *cobra.Command {
 	workers, dnsCache := 3, 0
+	var family network.Family
 	var versions versionFlags
 	command := &cobra.Command{
 		Use:   "up",
@@ -64,7 +70,7 @@ func (e *environment) upCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := c.Up(cmd.Context(), builder, workers, dnsCache); err != nil {
+			if err := c.Up(cmd.Context(), builder, workers, dnsCache, family); err != nil {
 				return err
 			}
 			e.print("use it with: export KUBECONFIG=%s", c.Layout.Kubeconfig())
@@ -72,6 +78,13 @@ func (e *environment) upCommand() *cobra.Command {
 		},
 	}
 	command.Flags().IntVar(&workers, "workers", workers, "number of worker nodes")
+	command.Flags().Func("ip-family", "ipv4 or ipv6; without it a running cluster keeps its own, and a new one gets ipv4",
+		func(value string) error {
+			if family = network.Family(value); family != network.IPv4 && family != network.IPv6 {
+				return errors.New("use ipv4 or ipv6")
+			}
+			return nil
+		})
 	command.Flags().IntVar(&dnsCache, "dns-cache", dnsCache, fmt.Sprintf(
 		"seconds for which DNS caches answers; without it a running cluster keeps its value, and a new one gets %d",
 		cluster.DefaultDNSCache))

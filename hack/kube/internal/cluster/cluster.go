@@ -61,7 +61,7 @@ func (c *Cluster) controlPlane(state State) controlplane.ControlPlane {
 func (c *Cluster) nodes(state State) node.Nodes {
 	return node.Nodes{
 		Layout: c.Layout, Network: c.network(state.Ranges), Cgroups: c.Cgroups,
-		Artifacts: state.Artifacts,
+		Artifacts: state.Artifacts, KubeRouter: state.KubeRouter,
 		Processes: c.processes(), Server: c.controlPlane(state).Server(), Count: state.Workers,
 	}
 }

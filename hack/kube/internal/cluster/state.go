@@ -29,6 +29,8 @@ type State struct {
 	Ranges  network.Ranges `json:"ranges"`
 	// DNSCache is how many seconds the cluster's DNS caches an answer.
 	DNSCache int `json:"dnsCache"`
+	// KubeRouter is the program that enforces NetworkPolicies, once that add-on is installed.
+	KubeRouter string `json:"kubeRouter,omitempty"`
 	// BootID is that of the kernel: after a reboot of the host nothing of the cluster runs any more.
 	BootID string `json:"bootID"`
 	// KernelSettings are the values of the kernel settings that are changed, as they were before.

@@ -22,8 +22,8 @@ import (
 
 // Up brings the cluster to a state in which all is up, from whatever state it is in. A cluster that had come up
 // keeps its data; one that never had is thrown away first. With a dnsCache of 0, a running cluster keeps its DNS
-// settings and a new one gets DefaultDNSCache.
-func (c *Cluster) Up(ctx context.Context, builder *build.Builder, workers, dnsCache int) error {
+// settings and a new one gets DefaultDNSCache. Likewise, without a family, a new one gets IPv4.
+func (c *Cluster) Up(ctx context.Context, builder *build.Builder, workers, dnsCache int, family network.Family) error {
 	if dnsCache < 0 || dnsCache > maxDNSCache {
 		return fmt.Errorf("--dns-cache must be between 1 and %d seconds, got %d", maxDNSCache, dnsCache)
 	}
@@ -33,9 +33,12 @@ func (c *Cluster) Up(ctx context.Context, builder *build.Builder, workers, dnsCa
 	state, err := c.running()
 	switch {
 	case errors.Is(err, ErrNotRunning):
-		return c.create(ctx, builder, workers, cmp.Or(dnsCache, DefaultDNSCache))
+		return c.create(ctx, builder, workers, cmp.Or(dnsCache, DefaultDNSCache), family)
 	case err != nil:
 		return err
+	case cmp.Or(family, state.Ranges.Family()) != state.Ranges.Family():
+		return fmt.Errorf("a cluster with %s is up: run \"kube down\" first to get one with %s",
+			state.Ranges.Family(), family)
 	case state.Workers != workers:
 		return fmt.Errorf("a cluster with %d workers is up: run \"kube down\" first to get one with %d",
 			state.Workers, workers)
@@ -84,7 +87,9 @@ func (c *Cluster) addEtcd(ctx context.Context, builder *build.Builder, state Sta
 }
 
 // create starts a new cluster on a machine from which everything of an earlier one was removed.
-func (c *Cluster) create(ctx context.Context, builder *build.Builder, workers, dnsCache int) error {
+func (c *Cluster) create(
+	ctx context.Context, builder *build.Builder, workers, dnsCache int, family network.Family,
+) error {
 	if len(c.Leftovers(ctx)) > 0 {
 		// The search also reports something if a program that it runs is missing.
 		if err := debian.Install(ctx, c.Report); err != nil {
@@ -101,7 +106,7 @@ func (c *Cluster) create(ctx context.Context, builder *build.Builder, workers, d
 	if err != nil {
 		return err
 	}
-	state, err := c.begin(ctx, artifacts, workers)
+	state, err := c.begin(ctx, artifacts, workers, family)
 	if err != nil {
 		return err
 	}
@@ -114,12 +119,14 @@ func (c *Cluster) create(ctx context.Context, builder *build.Builder, workers, d
 }
 
 // begin records what is needed to undo everything, before anything is done.
-func (c *Cluster) begin(ctx context.Context, artifacts build.Artifacts, workers int) (State, error) {
+func (c *Cluster) begin(
+	ctx context.Context, artifacts build.Artifacts, workers int, family network.Family,
+) (State, error) {
 	used, err := network.UsedByHost(ctx)
 	if err != nil {
 		return State{}, err
 	}
-	ranges, err := network.ChooseRanges(used)
+	ranges, err := network.ChooseRanges(family, used)
 	if err != nil {
 		return State{}, err
 	}

@@ -48,7 +48,7 @@ type ControlPlane struct {
 
 // Server is the URL of the apiserver.
 func (c ControlPlane) Server() string {
-	return fmt.Sprintf("https://%s:%d", c.Ranges.Host(), apiserverPort)
+	return c.url(apiserverPort)
 }
 
 // Prepare writes certificates, kubeconfigs and configuration files.

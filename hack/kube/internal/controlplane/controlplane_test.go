@@ -14,7 +14,7 @@ import (
 
 func sample(t *testing.T) ControlPlane {
 	t.Helper()
-	ranges, err := network.ChooseRanges(nil)
+	ranges, err := network.ChooseRanges(network.IPv4, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -38,12 +38,16 @@ func timeoutFlag(name string, s timeout.Seconds) string {
 
 func loopback() []netip.Addr { return []netip.Addr{netip.AddrFrom4([4]byte{127, 0, 0, 1})} }
 
+func (c ControlPlane) url(port uint16) string {
+	return "https://" + netip.AddrPortFrom(c.Ranges.Host(), port).String()
+}
+
 func (c ControlPlane) etcdURL() string {
-	return fmt.Sprintf("https://%s:%d", c.Ranges.Host(), etcdClientPort)
+	return c.url(etcdClientPort)
 }
 
 func (c ControlPlane) etcdArgv() []string {
-	peer := fmt.Sprintf("https://%s:%d", c.Ranges.Host(), etcdPeerPort)
+	peer := c.url(etcdPeerPort)
 	return []string{
 		c.Artifacts.Etcd("etcd"),
 		"--name=control-plane",

@@ -28,9 +28,14 @@ func requirements() []requirement {
 	}
 }
 
-// Install installs the packages of those programs that are missing; it does nothing when none is.
-func Install(ctx context.Context, report *progress.Reporter) error {
-	missing := missingPackages(requirements(), have)
+// Install installs the packages of those programs that are missing; it does nothing when none is. Each of the extra
+// programs is in a package of its name.
+func Install(ctx context.Context, report *progress.Reporter, extra ...string) error {
+	wanted := requirements()
+	for _, program := range extra {
+		wanted = append(wanted, requirement{program, program})
+	}
+	missing := missingPackages(wanted, have)
 	if len(missing) == 0 {
 		return nil
 	}

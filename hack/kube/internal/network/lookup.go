@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/hack/kube/internal/timeout"
 )
 
-// Lookup asks a DNS server for the IPv4 address of a name and compares it with the expected one.
+// Lookup asks a DNS server for the address of a name and compares it with the expected one.
 func Lookup(server netip.Addr, name string, want netip.Addr, limit timeout.Seconds) error {
 	connection, err := net.DialUDP("udp", nil, net.UDPAddrFromAddrPort(netip.AddrPortFrom(server, 53)))
 	if err != nil {
@@ -30,6 +30,9 @@ func Lookup(server netip.Addr, name string, want netip.Addr, limit timeout.Secon
 		Questions: []dnsmessage.Question{{
 			Name: question, Type: dnsmessage.TypeA, Class: dnsmessage.ClassINET,
 		}},
+	}
+	if want.Is6() {
+		query.Questions[0].Type = dnsmessage.TypeAAAA
 	}
 	packed, err := query.Pack()
 	if err != nil {
@@ -53,6 +56,9 @@ func expectAddress(packet []byte, name string, want netip.Addr) error {
 	}
 	for _, resource := range answer.Answers {
 		if body, ok := resource.Body.(*dnsmessage.AResource); ok && netip.AddrFrom4(body.A) == want {
+			return nil
+		}
+		if body, ok := resource.Body.(*dnsmessage.AAAAResource); ok && netip.AddrFrom16(body.AAAA) == want {
 			return nil
 		}
 	}

@@ -34,7 +34,7 @@ type Network struct {
 
 // UsedByHost lists the prefixes that the host routes, and its name servers.
 func UsedByHost(ctx context.Context) ([]netip.Prefix, error) {
-	output, err := command.Output(ctx, "ip", "-4", "-j", "route", "show", "table", "all")
+	output, err := command.Output(ctx, "ip", "-j", "route", "show", "table", "all")
 	if err != nil {
 		return nil, fmt.Errorf("read the routes of the host: %w", err)
 	}
@@ -76,7 +76,7 @@ func (n Network) Create(ctx context.Context) error {
 	}
 	err := n.ip(ctx, "", []string{
 		fmt.Sprintf("link add %s type veth peer name host netns %s", n.Layout.HostInterface(), n.Layout.NetNS(switchName)),
-		fmt.Sprintf("addr add %s/24 dev %s", n.Ranges.Host(), n.Layout.HostInterface()),
+		n.addAddress(n.Ranges.Host(), n.Layout.HostInterface()),
 		fmt.Sprintf("link set %s up", n.Layout.HostInterface()),
 		fmt.Sprintf("route add blackhole %s %s", n.Ranges.Cluster, n.mark()),
 		fmt.Sprintf("route add blackhole %s %s", n.Ranges.Services, n.mark()),
@@ -89,7 +89,33 @@ func (n Network) Create(ctx context.Context) error {
 
 // mark is how the host's routes are known as those of this cluster.
 func (n Network) mark() string {
-	return fmt.Sprintf("proto %s metric %d", routeProtocol, n.Layout.RouteMetric())
+	return fmt.Sprintf("proto %s metric %d", routeProtocol, n.metric(n.Ranges.Family()))
+}
+
+// metric is never 0 for IPv6, where the kernel would replace that with its default.
+func (n Network) metric(family Family) int {
+	if family == IPv6 {
+		return n.Layout.RouteMetric() + 1
+	}
+	return n.Layout.RouteMetric()
+}
+
+// addAddress skips IPv6's duplicate address detection, during which nothing could listen on the address.
+func (n Network) addAddress(address netip.Addr, device string) string {
+	line := fmt.Sprintf("addr add %s/%d dev %s", address, n.Ranges.subnetBits(), device)
+	if address.Is6() {
+		line += " nodad"
+	}
+	return line
+}
+
+// forwarding is the script that makes a new namespace a router. It cannot look for IPv6 neighbors on a link until the
+// link's own address has passed duplicate address detection, so that is turned off.
+func (n Network) forwarding() string {
+	if n.Ranges.Family() == IPv6 {
+		return "cd /proc/sys/net/ipv6/conf && echo 1 > all/forwarding && echo 0 > default/accept_dad"
+	}
+	return "echo 1 > /proc/sys/net/ipv4/ip_forward"
 }
 
 // Connect creates the namespace of the node-th of all nodes and links it to the switch.
@@ -99,6 +125,9 @@ func (n Network) Connect(ctx context.Context, node, nodes int) error {
 	if err := createNetNS(ctx, file); err != nil {
 		return err
 	}
+	if err := command.Run(ctx, command.InNetNS(file, "sh", "-c", n.forwarding())...); err != nil {
+		return fmt.Errorf("let %s forward packets of its Pods: %w", name, err)
+	}
 	link := fmt.Sprintf("link add %s address %s netns %s type veth peer name eth0 address %s netns %s",
 		name, hardwareAddress(1, node), n.Layout.NetNS(switchName), hardwareAddress(0, node), file)
 	if err := n.ip(ctx, "", []string{link}); err != nil {
@@ -106,10 +135,6 @@ func (n Network) Connect(ctx context.Context, node, nodes int) error {
 	}
 	if err := n.ip(ctx, name, n.nodeSetup(node, nodes)); err != nil {
 		return fmt.Errorf("set up the network of %s: %w", name, err)
-	}
-	forward := command.InNetNS(file, "sh", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward")
-	if err := command.Run(ctx, forward...); err != nil {
-		return fmt.Errorf("let %s forward packets of its Pods: %w", name, err)
 	}
 	if err := n.ip(ctx, switchName, []string{"link set " + name + " master " + bridge + " up"}); err != nil {
 		return fmt.Errorf("link %s: %w", name, err)
@@ -125,7 +150,7 @@ func (n Network) Connect(ctx context.Context, node, nodes int) error {
 func (n Network) nodeSetup(node, nodes int) []string {
 	lines := []string{
 		"link set lo up",
-		fmt.Sprintf("addr add %s/24 dev eth0", n.Ranges.Node(node)),
+		n.addAddress(n.Ranges.Node(node), "eth0"),
 		"link set eth0 up",
 		fmt.Sprintf("route add blackhole %s", n.Ranges.Cluster),
 		fmt.Sprintf("route add %s via %s", n.Ranges.Services, n.Ranges.Host()),

@@ -1,6 +1,7 @@
 package network
 
 import (
+	"fmt"
 	"net/netip"
 	"strings"
 	"testing"
@@ -31,7 +32,7 @@ func TestChooseRanges(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			got, err := ChooseRanges(test.used)
+			got, err := ChooseRanges(IPv4, test.used)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -43,14 +44,14 @@ func TestChooseRanges(t *testing.T) {
 }
 
 func TestChooseRangesRefusesAFullHost(t *testing.T) {
-	_, err := ChooseRanges(prefixes("10.0.0.0/8"))
+	_, err := ChooseRanges(IPv4, prefixes("10.0.0.0/8"))
 	if err == nil || !strings.Contains(err.Error(), "no room") {
 		t.Errorf("got error %v, want one that says that there is no room", err)
 	}
 }
 
 func TestAddressesOfTheCluster(t *testing.T) {
-	ranges, err := ChooseRanges(nil)
+	ranges, err := ChooseRanges(IPv4, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -94,7 +95,7 @@ func TestParseRoutes(t *testing.T) {
 }
 
 func TestNodeSetup_Routes(t *testing.T) {
-	ranges, err := ChooseRanges(nil)
+	ranges, err := ChooseRanges(IPv4, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -110,5 +111,13 @@ func TestNodeSetup_Routes(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("set-up differs (-want +got):\n%s", diff)
+	}
+}
+
+func TestChooseRanges_IPv6(t *testing.T) {
+	r, err := ChooseRanges(IPv6, prefixes("10.0.0.0/8", "fd71:756f:100:2::/64"))
+	got := fmt.Sprint(r.Host(), r.Node(2), r.Pods(2), r.DNSService(), r.DefaultRoute())
+	if want := "fd71:756f:101::1 fd71:756f:101::c fd71:756f:101:2::/64 fd71:756f:200::a ::/0"; err != nil || got != want {
+		t.Errorf("got %s and the error %v, want %s", got, err, want)
 	}
 }

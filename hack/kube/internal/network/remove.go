@@ -45,7 +45,7 @@ func (n Network) Remove(ctx context.Context) error {
 
 // OwnRoutes lists the host's routes that carry our mark, as arguments of "ip route".
 func (n Network) OwnRoutes(ctx context.Context) ([]string, error) {
-	output, err := command.Output(ctx, "ip", "-4", "-j", "-d", "route", "show", "proto", routeProtocol)
+	output, err := command.Output(ctx, "ip", "-j", "-d", "route", "show", "table", "all", "proto", routeProtocol)
 	if err != nil {
 		return nil, fmt.Errorf("list our routes: %w", err)
 	}
@@ -59,8 +59,13 @@ func (n Network) OwnRoutes(ctx context.Context) ([]string, error) {
 	}
 	lines := make([]string, 0, len(routes))
 	for _, route := range routes {
-		if route.Metric == n.Layout.RouteMetric() {
-			lines = append(lines, route.Type+" "+route.Destination+" "+n.mark())
+		family := IPv4
+		if strings.Contains(route.Destination, ":") {
+			family = IPv6
+		}
+		if route.Metric == n.metric(family) {
+			lines = append(lines,
+				fmt.Sprintf("%s %s proto %s metric %d", route.Type, route.Destination, routeProtocol, route.Metric))
 		}
 	}
 	return lines, nil

@@ -83,7 +83,7 @@ const cniTemplate = `{
       "ipam": {
         "type": "host-local",
         "ranges": [[{"subnet": %q}]],
-        "routes": [{"dst": "0.0.0.0/0"}]
+        "routes": [{"dst": %q}]
       }
     },
     {"type": "portmap", "capabilities": {"portMappings": true}}
@@ -92,7 +92,7 @@ const cniTemplate = `{
 `
 
 func (n Nodes) cniConfig(number int) string {
-	return fmt.Sprintf(cniTemplate, n.Network.Ranges.Pods(number).String())
+	return fmt.Sprintf(cniTemplate, n.Network.Ranges.Pods(number), n.Network.Ranges.DefaultRoute())
 }
 
 const kubeletTemplate = `apiVersion: kubelet.config.k8s.io/v1beta1

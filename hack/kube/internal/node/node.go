@@ -35,6 +35,8 @@ type Nodes struct {
 	Server string
 	// Count is how many nodes the cluster has.
 	Count int
+	// KubeRouter is the program that enforces NetworkPolicies, or empty if none does.
+	KubeRouter string
 }
 
 // Names of a node's processes.
@@ -167,7 +169,7 @@ func (n Nodes) Repair(ctx context.Context, number int) error {
 			return fmt.Errorf("repair %s: %w", name, err)
 		}
 	}
-	return n.StartKubelet(number)
+	return errors.Join(n.StartKubeRouter(ctx, number), n.StartKubelet(number))
 }
 
 // Kill is a loss of power. The link goes first, so that the dying processes' sockets tell nobody; then everything
@@ -210,7 +212,7 @@ func (n Nodes) Boot(ctx context.Context, number int) error {
 	if err := n.importLoaded(ctx, number); err != nil {
 		return fmt.Errorf("boot %s: %w", name, err)
 	}
-	return n.StartKubelet(number)
+	return errors.Join(n.StartKubeRouter(ctx, number), n.StartKubelet(number))
 }
 
 // Running reports whether any process of the node runs.
@@ -227,7 +229,7 @@ func (n Nodes) Complete(number int) bool {
 			return false
 		}
 	}
-	return n.Network.LinkUp(number)
+	return !n.lacksKubeRouter(name) && n.Network.LinkUp(number)
 }
 
 // DevicePluginsDir is a fixed path of the kubelet, which has to exist on the host like CNIStateDir. With one for all
