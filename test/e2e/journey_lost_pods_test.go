@@ -15,7 +15,10 @@ func TestJourney_LostPodsKeepVolumesAndMembers(t *testing.T) {
 	ids := c.ids()
 	w := c.write()
 
-	c.podComesBack(c.follower(), 30)
+	follower := c.follower()
+	stayedListed := c.watchEndpoints(c.pod(follower), "demo-client")
+	c.podComesBack(follower, 30)
+	stayedListed()
 	w.continues()
 	c.podComesBack(c.leader(), 0) // no graceful shutdown, so an election follows
 	w.continues()

@@ -56,6 +56,8 @@ type Routes struct {
 	ClientIP string
 	// Members are those that the client Service leads to, by slot.
 	Members []Route
+	// Terminating are those that it still lists, for their open connections.
+	Terminating []Route
 }
 
 // Route leads to one member that serves clients.

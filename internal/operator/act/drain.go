@@ -22,7 +22,11 @@ func steerClients(ctx context.Context, w *writer, step steps.Step) error {
 			p.Labels = metadata.Merge(p.Labels, map[string]string{metadata.LabelClients: string(s.Clients)})
 		})
 	case steps.Withdraw:
-		return client.IgnoreNotFound(changePod(ctx, w, s.Member, s.PodUID, member.Withdraw))
+		leave := member.Withdraw
+		if s.OwnServiceOnly {
+			leave = member.LeaveOwnService
+		}
+		return client.IgnoreNotFound(changePod(ctx, w, s.Member, s.PodUID, leave))
 	case steps.ReopenServices:
 		return reopenServices(ctx, w, s)
 	case steps.Readmit:

@@ -29,7 +29,8 @@ func applyServices(ctx context.Context, w *writer, s steps.ApplyServices) error 
 		forClients(network.ClientService(w.cluster), len(s.Avoid) > 0)
 	}
 	for _, slot := range s.Slots {
-		forClients(network.MemberService(w.cluster, slot), slices.Contains(s.Avoid, slot))
+		own := network.AwaitNextPod(network.MemberService(w.cluster, slot), slices.Contains(s.Terminating, slot))
+		forClients(own, slices.Contains(s.Avoid, slot))
 	}
 	err := applyEach(ctx, w, desired)
 	for _, a := range s.Aliases {

@@ -80,6 +80,10 @@ func keptFromClients(c *state.Cluster) []state.Member {
 func (w *planner) labelRole(m state.Member) {
 	switch p := m.Pod; {
 	case p == nil:
+	case staysAsTerminating(w.c, m):
+		if p.HasServiceLabel && p.Running {
+			w.ensure(steps.Withdraw{Member: m.Name, PodUID: p.UID, OwnServiceOnly: true})
+		}
 	case aboutToStop(w.c, m):
 		if p.Voter && !p.Withdrawn && p.Running {
 			w.ensure(steps.Withdraw{Member: m.Name, PodUID: p.UID})

@@ -11,11 +11,32 @@ import (
 // A member is drained before it stops: it gives up the leadership, leaves the Services, and only then does etcd close
 // its connections. The Pod's preStop hook provides the time (state.Pod.Drains), also for an eviction.
 
-// aboutToStop reports whether the kubelet has been asked to stop the member's etcd, and the Services should forget it.
-// Otherwise they would fall back to terminating Pods when no other is ready. A connection to a Pod whose network is
+// aboutToStop reports whether the kubelet has been asked to stop the member's etcd, and it should get no new clients.
+// Services fall back to terminating Pods when no other is ready. A connection to a Pod whose network is
 // being removed gets no answer, and gRPC waits 20 s for one. A single member that restarts in place keeps its address.
 func aboutToStop(c *state.Cluster, m state.Member) bool {
 	return m.Pod != nil && m.Pod.Drains && (m.Pod.Terminating || m.Outlived() && c.VoterCount() > 1)
+}
+
+// staysAsTerminating reports whether the Services that the member shares with others keep its deleted Pod as a
+// terminating endpoint. Some proxies, such as Cilium's, reset the connections to an endpoint that is no longer listed.
+//
+// Invariant: those Services have another ready Pod, so they do not fall back to this one. Its own Service never has.
+func staysAsTerminating(c *state.Cluster, m state.Member) bool {
+	return aboutToStop(c, m) && m.Pod.Terminating && slices.ContainsFunc(c.Voters(), func(other state.Member) bool {
+		p := other.Pod
+		return p != nil && p.Voter && p.Ready && !p.Terminating && !outOfServices(other) && !aboutToStop(c, other)
+	})
+}
+
+// terminatingSlots are the slots of those members.
+func terminatingSlots(c *state.Cluster) (slots []int) {
+	for _, m := range c.Voters() {
+		if staysAsTerminating(c, m) {
+			slots = append(slots, m.Slot)
+		}
+	}
+	return slots
 }
 
 // outOfServices reports whether the operator keeps new clients from the member's Pod.

@@ -19,7 +19,7 @@ import (
 func draining(b *statetest.Builder) *statetest.Builder {
 	return b.With(func(c *state.Cluster) {
 		for _, m := range c.Members {
-			m.Pod.Drains = true
+			m.Pod.Drains, m.Pod.HasServiceLabel = true, true
 		}
 	})
 }
@@ -37,7 +37,15 @@ func TestDrain_StoppingPod(t *testing.T) {
 	withdraws := []steps.Step{steps.Withdraw{Member: "demo-1", PodUID: pod(1)}}
 	waits := []string{"StartingMember: demo-1"}
 	scenarios{
-		"a deleted Pod leaves the Services":  {cluster: three().Member(1, inPreStop), ensures: withdraws, blocked: waits},
+		"a deleted Pod leaves only its own Service": {
+			cluster: three().Member(1, inPreStop), blocked: waits, ensures: []steps.Step{
+				steps.Withdraw{Member: "demo-1", PodUID: pod(1), OwnServiceOnly: true},
+				steps.ApplyServices{Clients: true, Slots: []int{0, 1, 2}, Prune: true, Terminating: []int{1}},
+			},
+		},
+		"it leaves all if they have no other Pod": {
+			cluster: three().Member(1, inPreStop).Member(0, withdrawn).Member(2, withdrawn), ensures: withdraws, blocked: waits,
+		},
 		"so does one that restarts in place": {cluster: three().Member(1, patched), ensures: withdraws, blocked: waits},
 		"it is not put back while the old container runs": {
 			cluster: three().Member(1, patched).Member(1, withdrawn), blocked: waits,

@@ -15,7 +15,7 @@ func keep(w *planner) {
 	if c.Latch != nil || len(c.Members) == 0 {
 		w.ensure(steps.ApplyServices{Clients: c.Formed(), Slots: serviceSlots(c), Aliases: ownAliases(c),
 			Prune: noMemberRelocates(c) || c.Underway().Kind() == state.KindTakeover,
-			Avoid: w.steerClients(), HTTPPorts: http})
+			Avoid: w.steerClients(), Terminating: terminatingSlots(c), HTTPPorts: http})
 	}
 	w.ensure(steps.ApplyNetworkPolicy{Wanted: c.Object.Spec.NetworkPolicy != nil, HTTPPorts: http})
 	w.ensure(steps.ApplyMetadata{})

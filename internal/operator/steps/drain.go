@@ -18,6 +18,8 @@ type (
 	Withdraw struct {
 		Member string
 		PodUID types.UID
+		// OwnServiceOnly leaves it in the Services that it shares with other members.
+		OwnServiceOnly bool
 	}
 	// ReopenServices changes only the selectors of existing Services, so that they leave out no other slots than these.
 	ReopenServices struct{ Avoid []int }

@@ -101,8 +101,9 @@ func PodMetadata(c *v1alpha1.EtcdCluster, i state.Incarnation) metav1.ObjectMeta
 	if c.Spec.Storage.Ephemeral != nil {
 		labelsOf = metadata.ObjectLabels // it holds the data
 	}
-	own := metadata.Merge(labelsOf(c.Name, metadata.ComponentMember),
-		map[string]string{metadata.LabelMember: name, metadata.LabelRole: metadata.RoleLearner})
+	own := metadata.Merge(labelsOf(c.Name, metadata.ComponentMember), map[string]string{
+		metadata.LabelMember: name, metadata.LabelRole: metadata.RoleLearner, metadata.LabelMemberService: "true",
+	})
 	return metav1.ObjectMeta{
 		Namespace: c.Namespace,
 		Name:      name,

@@ -31,6 +31,7 @@ func readDrain(pod *corev1.Pod, p *state.Pod) {
 	role, container := pod.Labels[metadata.LabelRole], etcdContainer(pod)
 	p.Withdrawn = role == metadata.RoleStopping
 	p.Voter = role == metadata.RoleVoter || p.Withdrawn
+	p.HasServiceLabel = pod.Labels[metadata.LabelMemberService] != ""
 	p.Clients = state.Clients(pod.Labels[metadata.LabelClients])
 	p.Defragmentations = metadata.BackoffIn(pod.Annotations, metadata.AnnotationDefragmentationRestart)
 	p.Drains = container != nil && container.Lifecycle != nil && container.Lifecycle.PreStop != nil
@@ -40,3 +41,6 @@ func readDrain(pod *corev1.Pod, p *state.Pod) {
 func Withdraw(pod *corev1.Pod) {
 	pod.SetLabels(metadata.Merge(pod.GetLabels(), map[string]string{metadata.LabelRole: metadata.RoleStopping}))
 }
+
+// LeaveOwnService takes a terminating Pod out of its member's Service, together with network.AwaitNextPod.
+func LeaveOwnService(pod *corev1.Pod) { delete(pod.Labels, metadata.LabelMemberService) }

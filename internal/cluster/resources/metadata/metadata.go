@@ -28,6 +28,8 @@ const (
 	RoleStopping = "stopping"
 	// LabelClients holds a state.Clients, on the Pods that existed while a member was avoided.
 	LabelClients = "quorate.dev/clients"
+	// LabelMemberService is "true" on a member's Pod until that is deleted; see network.AwaitNextPod.
+	LabelMemberService = "quorate.dev/member-service"
 
 	NameLabel = "app.kubernetes.io/name"
 	// InstanceLabel is never set on objects that hold data or keys. When Argo CD tracks by this label, it treats an

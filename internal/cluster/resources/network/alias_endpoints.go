@@ -63,8 +63,14 @@ func AliasSlice(c *state.Cluster, a state.Alias, routes state.Routes) *discovery
 // podEndpoints are for a Service with an address: kube-proxy does not forward from one Service to another.
 func podEndpoints(c *v1alpha1.EtcdCluster, routes state.Routes, podNames []string) []discoveryv1.Endpoint {
 	all := []discoveryv1.Endpoint{}
-	for _, m := range routes.Members {
+	if len(routes.Members) == 0 {
+		return all // kube-proxy would fall back to the terminating ones
+	}
+	for i, m := range slices.Concat(routes.Members, routes.Terminating) {
 		e := endpoint(m.PodIP)
+		if i >= len(routes.Members) {
+			e.Conditions = discoveryv1.EndpointConditions{Ready: new(false), Serving: new(true), Terminating: new(true)}
+		}
 		e.NodeName = &m.Node
 		e.TargetRef = &corev1.ObjectReference{Kind: "Pod", Namespace: c.Namespace, Name: m.Pod, UID: m.PodUID}
 		if m.Slot < len(podNames) {
@@ -120,13 +126,19 @@ func ParseRoutes(observed *state.Cluster, services []corev1.Service, pods []core
 		pod := &pods[i]
 		slot, isMember := metadata.ParseSlot(c.Name, pod.Name)
 		if isMember && metav1.IsControlledBy(pod, c) && selectsReady(clients.Selector, pod) {
-			routes.Members = append(routes.Members, state.Route{
+			list := &routes.Members
+			if pod.DeletionTimestamp != nil {
+				list = &routes.Terminating
+			}
+			*list = append(*list, state.Route{
 				Slot: slot, Pod: pod.Name, PodUID: pod.UID, Node: pod.Spec.NodeName, PodIP: pod.Status.PodIP,
 				ServiceIP: addressOf(observed, own[metadata.MemberServiceName(c.Name, slot)]),
 			})
 		}
 	}
-	slices.SortFunc(routes.Members, func(a, b state.Route) int { return cmp.Compare(a.Slot, b.Slot) })
+	for _, list := range [][]state.Route{routes.Members, routes.Terminating} {
+		slices.SortFunc(list, func(a, b state.Route) int { return cmp.Compare(a.Slot, b.Slot) })
+	}
 	return routes
 }
 
@@ -144,7 +156,7 @@ func usesIPv6(c *state.Cluster) bool { return c.PeerService != nil && c.PeerServ
 
 func selectsReady(selector map[string]string, pod *corev1.Pod) bool {
 	return len(selector) > 0 && labels.SelectorFromSet(selector).Matches(labels.Set(pod.Labels)) &&
-		pod.DeletionTimestamp == nil && pod.Status.PodIP != "" &&
+		pod.Status.PodIP != "" &&
 		slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 			return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
 		})

@@ -126,3 +126,16 @@ func TestManagerOf_ReleaseOverridesLabelAndAnnotation(t *testing.T) {
 		t.Error("a damaged release was accepted")
 	}
 }
+
+func TestAliasSlice_ListsTerminatingPodOnlyNextToReadyOne(t *testing.T) {
+	c := spectest.Observed(spectest.Cluster())
+	routes := state.Routes{Terminating: []state.Route{{Slot: 1, PodIP: "192.0.2.2"}}}
+	if got := AliasSlice(c, state.Alias{}, routes).Endpoints; len(got) > 0 {
+		t.Errorf("without a ready Pod, the endpoints are %v", got)
+	}
+	routes.Members = []state.Route{{PodIP: "192.0.2.1"}}
+	got := AliasSlice(c, state.Alias{}, routes).Endpoints
+	if len(got) != 2 || !*got[0].Conditions.Ready || *got[1].Conditions.Ready || !*got[1].Conditions.Terminating {
+		t.Errorf("the endpoints are %v, want a ready and a terminating one", got)
+	}
+}
