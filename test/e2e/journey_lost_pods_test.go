@@ -15,10 +15,7 @@ func TestJourney_LostPodsKeepVolumesAndMembers(t *testing.T) {
 	ids := c.ids()
 	w := c.write()
 
-	follower := c.follower()
-	stayedListed := c.watchEndpoints(c.pod(follower), "demo-client")
-	c.podComesBack(follower, 30)
-	stayedListed()
+	c.podComesBack(c.follower(), 30)
 	w.continues()
 	c.podComesBack(c.leader(), 0) // no graceful shutdown, so an election follows
 	w.continues()

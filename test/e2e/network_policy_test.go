@@ -19,7 +19,7 @@ import (
 // archivers.
 const wantedPorts = "2380 for 2, 2379 for 4, 2381 for 2"
 
-// This test checks only the object, because the local Kubernetes does not enforce NetworkPolicies.
+// This test checks the object. TestJourney_DefaultDenyNamespace checks its effect.
 func TestNetworkPolicy_FollowsSpec(t *testing.T) {
 	t.Parallel()
 	clients := networkingv1.NetworkPolicyPeer{

@@ -4,13 +4,37 @@ package e2e
 
 import (
 	"slices"
+	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
 )
+
+func TestDeletedPod_StaysInSharedServicesAsTerminating(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	old := w.bitnami(sourceImage, 1, safeTTL) // its Service gets an EndpointSlice of the operator
+	c := w.create("demo", spec(3, old.adopting, func(s *v1alpha1.EtcdClusterSpec) {
+		// The preStop hook then takes 10 s.
+		s.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{TerminationGracePeriodSeconds: new(int64(100))}}
+	}))
+	old.adopt(w.plugin(), c)
+	c.ready()
+	member := c.follower()
+	for range 2 { // the next Pod must return to all of them
+		pod := c.pod(member)
+		client, alias := c.watchEndpoints(pod, "demo-client"), c.watchEndpoints(pod, "old-etcd")
+		c.podComesBack(member, 100)
+		client()
+		alias()
+	}
+	old.clientsLostNothing()
+}
 
 // watchEndpoints records what the EndpointSlices say about a Pod that is about to be deleted. The function that it
 // returns checks that the shared Service still listed it as terminating when its own Service had dropped it.
@@ -25,10 +49,13 @@ func (c *cluster) watchEndpoints(pod *corev1.Pod, shared string) (check func()) 
 	since, done := map[string]time.Time{}, make(chan struct{})
 	go func() {
 		defer close(done)
+		listed := map[string]bool{}
 		for event := range watch.ResultChan() {
 			if slice, is := event.Object.(*discoveryv1.EndpointSlice); is {
 				service := slice.Labels[discoveryv1.LabelServiceName]
-				if state := service + " " + endpointState(slice, pod); since[state].IsZero() {
+				state := endpointState(slice, pod)
+				listed[slice.Name] = listed[slice.Name] || state != "gone"
+				if state = service + " " + state; listed[slice.Name] && since[state].IsZero() {
 					since[state] = time.Now()
 				}
 			}
@@ -40,7 +67,7 @@ func (c *cluster) watchEndpoints(pod *corev1.Pod, shared string) (check func()) 
 		<-done
 		deleted := since[shared+" terminating"]
 		own, others := since[pod.Name+" gone"].Sub(deleted), since[shared+" gone"].Sub(deleted)
-		if deleted.IsZero() || others-own < time.Second { // the preStop hook takes 3 s
+		if deleted.IsZero() || since[pod.Name+" gone"].IsZero() || others-own < 3*time.Second {
 			c.t.Errorf("%s did not stay in Service %s after it left its own: %v", pod.Name, shared, since)
 		}
 		c.t.Logf("%s was terminating for %s in Service %s, and left its own after %s", pod.Name, others, shared, own)

@@ -45,6 +45,20 @@ func (e *Environment) NodeNetwork(ctx context.Context, node string) (*NodeNetwor
 	}, nil
 }
 
+// PodNetwork returns the network of a running Pod. NetworkPolicies treat its connections as the Pod's own.
+func (e *Environment) PodNetwork(ctx context.Context, pod *corev1.Pod) (*NodeNetwork, error) {
+	network, err := e.NodeNetwork(ctx, pod.Spec.NodeName)
+	if err != nil {
+		return nil, err
+	}
+	pid := anyProcess(cgroups{}.of(pod))
+	if pid == "" {
+		return nil, fmt.Errorf("find the network of Pod %s: it has no process on this machine", pod.Name)
+	}
+	network.namespace = filepath.Join("/proc", pid, "ns", "net")
+	return network, nil
+}
+
 // DialContext is Dial for an http.Transport.
 func (n *NodeNetwork) DialContext(ctx context.Context, _, address string) (net.Conn, error) {
 	return n.Dial(ctx, address)
@@ -62,7 +76,7 @@ func (n *NodeNetwork) Dial(ctx context.Context, address string) (net.Conn, error
 	resolver := net.Resolver{PreferGo: true, Dial: func(ctx context.Context, protocol, _ string) (net.Conn, error) {
 		return dialIn(ctx, n.namespace, protocol, n.nameserver)
 	}}
-	ips, err := resolver.LookupIP(ctx, "ip4", host+".")
+	ips, err := resolver.LookupIP(ctx, "ip", host+".")
 	if err != nil {
 		return nil, err
 	}

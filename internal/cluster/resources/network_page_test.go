@@ -22,7 +22,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// The local Kubernetes enforces no NetworkPolicy, so this evaluates the manual's and the operator's policies itself.
+// This covers every kind of Pod. On Kubernetes, a short-lived one can finish before its policies are enforced.
 func TestNetworkPage_DefaultDenyNamespace(t *testing.T) {
 	c := spectest.Observed(spectest.Cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.NetworkPolicy = &v1alpha1.NetworkPolicySpec{} }))
 	policies := append(policiesOfTheManual(t), *network.NetworkPolicy(c.Object), *network.ArchiverPolicy(c.Object))

@@ -69,6 +69,8 @@ type Source struct {
 	// Services are the aliases that a tool manages, and Needs the objects in the spec that one of those tools manages
 	// too. They are only looked up before the consent.
 	Services, Needs []ManagedObject
+	// Policies are only looked up between the trial and the consent.
+	Policies SourcePolicies
 	// Rejected is Kubernetes' answer to the first write of the switch that failed as a dry run; see plan.DryRun.
 	Rejected string
 	// Answering are the URLs at which the source may still serve clients.
@@ -88,6 +90,13 @@ type Source struct {
 	Err    string
 	// Returned reports whether the source responds again after the switch.
 	Returned bool
+}
+
+// SourcePolicies names the NetworkPolicies that would keep the source's clients from the members.
+type SourcePolicies struct {
+	Egress, Ingress []string
+	// Unknown says which could not be checked, and why.
+	Unknown string
 }
 
 // ManagedObject is an object, such as "Service etcd", and the tool that manages it, such as "Helm release shop".

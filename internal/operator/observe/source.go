@@ -43,6 +43,7 @@ type sourceMemory struct {
 	// returned reports whether the source answered when it was last checked after the switch.
 	returned bool
 	checked  time.Time
+	policies policiesReading
 }
 
 // sourceReader makes one observation of a source.
@@ -103,6 +104,7 @@ func (s *sourceReader) readForNextStep(ctx context.Context) error {
 			s.ask(ctx, askTimeout)
 		}
 		s.readManagers(ctx)
+		s.readPolicies(ctx)
 		return s.readConflicts(ctx)
 	case t.Copy != nil && s.r.Volume != nil && s.r.Volume.Started:
 		s.askBehindFence(ctx)

@@ -23,6 +23,8 @@ func TrialWarnings(c *state.Cluster, t *state.Trial) []v1alpha1.TakeOverWarning 
 		message func(*state.Cluster, *state.Trial) string
 	}{
 		{"PermissionChecksOff", permissionsWarning},
+		{"EgressPolicy", egressWarning},
+		{"IngressPolicy", ingressWarning},
 		{"OtherScheme", schemeWarning},
 		{"OtherCA", caWarning},
 		{"CertificateNames", hostsWarning},
@@ -59,6 +61,25 @@ func permissionsWarning(_ *state.Cluster, t *state.Trial) string {
 	return fmt.Sprintf("The fence turns off the permission checks of etcd %s: during the pause, any user can change "+
 		"users and roles, and become root. Upgrade the source to %s first, unless you trust all of its users.", t.Version,
 		state.MinPatchesOf("3.5").Permissions)
+}
+
+func egressWarning(c *state.Cluster, _ *state.Trial) string {
+	names := sourceOf(c).Policies.Egress
+	if len(names) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("Applications lose etcd at the switch, unless you first allow their egress to port %d of Pods "+
+		"with the label %s=%s. These NetworkPolicies allow only the source: %s.", metadata.ClientPort,
+		metadata.LabelCluster, c.Object.Name, strings.Join(names, ", "))
+}
+
+func ingressWarning(c *state.Cluster, _ *state.Trial) string {
+	names := sourceOf(c).Policies.Ingress
+	if len(names) == 0 {
+		return ""
+	}
+	return "List the applications in spec.networkPolicy.clients first. Otherwise, only what these NetworkPolicies " +
+		"allow can reach the members after the switch: " + strings.Join(names, ", ") + "."
 }
 
 // sourceUsesTLS reports whether the source is reached over https.
@@ -166,13 +187,16 @@ func needsWarning(c *state.Cluster, _ *state.Trial) string {
 		"copies of your own, or make sure that they are kept."
 }
 
-func gapsWarning(_ *state.Cluster, t *state.Trial) string {
+func gapsWarning(c *state.Cluster, t *state.Trial) string {
 	var gaps []string
 	if len(t.Advertised) > 0 && t.Quota == 0 { // a trial of an older release has neither
 		gaps = append(gaps, "the source's quota, because its metrics cannot be read")
 	}
 	if t.Omitted > 0 {
 		gaps = append(gaps, fmt.Sprintf("%d of the source's certificate names and URLs, because it has too many", t.Omitted))
+	}
+	if unknown := sourceOf(c).Policies.Unknown; unknown != "" {
+		gaps = append(gaps, unknown)
 	}
 	if len(gaps) == 0 {
 		return ""

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/network"
 )
 
 // barePods is the kind of a StatefulSet that FromPods has made up, and the annotation that has its Pods' names. The API
@@ -109,7 +110,7 @@ func PodsAround(name string, services []corev1.Service, pods []corev1.Pod) []cor
 func PodsBehind(endpoints []string, services []corev1.Service, pods []corev1.Pod) []corev1.Pod {
 	for _, endpoint := range endpoints {
 		for i := range services {
-			if _, is := Addresses(endpoint, &services[i]); is {
+			if _, is := network.Addresses(endpoint, &services[i]); is {
 				return PodsOf(services[i].Name, services, pods)
 			}
 		}

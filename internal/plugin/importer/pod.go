@@ -116,12 +116,6 @@ func (t *translation) restOfPod(from *corev1.PodSpec, etcd corev1.Container) {
 			t.skip("%s", part.text)
 		}
 	}
-	for _, policy := range t.Policies {
-		if t.selectsSource(&policy.Spec.PodSelector) {
-			t.skip("NetworkPolicy %s: it must admit the new cluster's Pods and the operator during the takeover. To "+
-				"restrict access to the new members, set networkPolicy.", policy.Name)
-		}
-	}
 }
 
 func (t *translation) selectsSource(s *metav1.LabelSelector) bool {

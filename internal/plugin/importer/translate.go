@@ -71,7 +71,7 @@ func (s Source) Translate(name string) (Import, error) {
 	if err := t.security(); err != nil {
 		return Import{}, err
 	}
-	for _, part := range []func(){t.replicas, t.probes, t.storage, t.options, t.pod, t.owners} {
+	for _, part := range []func(){t.replicas, t.probes, t.storage, t.options, t.pod, t.policies, t.owners} {
 		part()
 	}
 	manifest, err := t.manifest()

@@ -70,6 +70,13 @@ func (s *Source) Through(autoSync time.Duration, endpoints ...string) *Source {
 	return &other
 }
 
+// From returns the same etcd for applications in another network, such as a Pod's.
+func (s *Source) From(network *framework.NodeNetwork) *Source {
+	other := *s
+	other.network = network
+	return &other
+}
+
 // Connect returns etcd's Go client with its default settings, including its delays between connection attempts.
 func (s *Source) Connect(ctx context.Context, endpoint, user, password string) (*clientv3.Client, error) {
 	c, err := clientv3.New(clientv3.Config{

@@ -176,7 +176,7 @@ func (c *ControlPlane) apiserverFlags() []string {
 		"--token-auth-file="+c.access.tokenFile(),
 		"--anonymous-auth=false",
 		"--authorization-mode=Node,RBAC",
-		"--service-cluster-ip-range="+serviceRange,
+		"--service-cluster-ip-range="+c.place.serviceRange(),
 		"--service-account-issuer=https://kubernetes.default.svc",
 		"--service-account-key-file="+c.access.serviceAccountKey(),
 		"--service-account-signing-key-file="+c.access.serviceAccountKey(),

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net"
 	"os"
 	"path/filepath"
 
@@ -73,7 +74,15 @@ func isReady(node *corev1.Node) bool {
 }
 
 // url is that of the tenant's API server.
-func (p place) url() string { return fmt.Sprintf("https://%s:%d", p.address, p.port) }
+func (p place) url() string { return "https://" + net.JoinHostPort(p.address, fmt.Sprint(p.port)) }
+
+// serviceRange is for the tenant's Services, which nothing routes. It must have the API server's IP family.
+func (p place) serviceRange() string {
+	if net.ParseIP(p.address).To4() == nil {
+		return "2001:db8::/112"
+	}
+	return serviceRange
+}
 
 // kubernetes is a command of Kubernetes in the node's network.
 func (p place) kubernetes(program string, flags ...string) []string {

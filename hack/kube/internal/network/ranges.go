@@ -86,7 +86,9 @@ func (r Ranges) Host() netip.Addr { return r.address(0, 1) }
 func (r Ranges) Node(n int) netip.Addr { return r.address(0, byte(10+n)) }
 
 // Pods is the range of the Pods on the n-th node.
-func (r Ranges) Pods(n int) netip.Prefix { return netip.PrefixFrom(r.address(byte(n), 0), r.subnetBits()) }
+func (r Ranges) Pods(n int) netip.Prefix {
+	return netip.PrefixFrom(r.address(byte(n), 0), r.subnetBits())
+}
 
 // subnetBits is the prefix length of the nodes' network, and of each node's Pods.
 func (r Ranges) subnetBits() int { return map[Family]int{IPv4: 24, IPv6: 64}[r.Family()] }

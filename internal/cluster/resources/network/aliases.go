@@ -13,7 +13,6 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
-	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -96,7 +95,7 @@ func leadsToMembers(c *v1alpha1.EtcdCluster, svc *corev1.Service) bool {
 	if svc.Spec.Type == corev1.ServiceTypeExternalName {
 		return strings.HasPrefix(svc.Spec.ExternalName, metadata.ClientServiceName(c.Name)+"."+c.Namespace+".svc")
 	}
-	voter := labels.Set(metadata.Merge(member.PodMetadata(c, state.Incarnation{}).Labels, metadata.VoterSelector(c.Name)))
+	voter := memberTarget(c).Labels
 	return len(svc.Spec.Selector) > 0 && labels.SelectorFromSet(svc.Spec.Selector).Matches(voter) &&
 		(isHeadless(svc) || slices.ContainsFunc(svc.Spec.Ports, targetsClientPort))
 }

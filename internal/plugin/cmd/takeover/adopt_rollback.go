@@ -16,6 +16,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/internal/plugin/access"
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/importer"
@@ -109,7 +110,7 @@ func (a *adopter) sourceCanReturn(ctx context.Context) error {
 	}
 	for _, svc := range services {
 		if svc.Labels[metadata.LabelCluster] == c.Name && slices.ContainsFunc(c.Spec.Adopt.Endpoints, func(e string) bool {
-			_, is := importer.Addresses(e, &svc)
+			_, is := network.Addresses(e, &svc)
 			return is
 		}) {
 			return fmt.Errorf("the source's Service %s was deleted, and now belongs to %s. Remove it from "+

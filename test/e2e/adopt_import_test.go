@@ -4,7 +4,7 @@ package e2e
 
 import "testing"
 
-func TestJourney_TakeoverOfBitnamiReleaseKeepsClients(t *testing.T) {
+func TestAdopt_ImportedManifestKeepsClients(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	plugin := w.plugin()

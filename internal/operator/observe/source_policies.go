@@ -1,0 +1,69 @@
+package observe
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/cluster/resources/network"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// policiesInterval limits how often all NetworkPolicies are listed, because a takeover can wait days for its consent.
+const policiesInterval = 15 * time.Second
+
+// policiesReading is the last check of the NetworkPolicies, for one generation of the spec.
+type policiesReading struct {
+	found      state.SourcePolicies
+	at         time.Time
+	generation int64
+}
+
+// readPolicies finds the NetworkPolicies that would cut off the source's clients. The cache has only our own.
+func (s *sourceReader) readPolicies(ctx context.Context) {
+	if s.r.Trial() == nil {
+		return
+	}
+	last, generation := &s.known.policies, s.c.Object.Generation
+	if last.generation != generation || s.c.Now.Sub(last.at) >= policiesInterval {
+		*last = policiesReading{s.checkPolicies(ctx), s.c.Now, generation}
+	}
+	s.c.Source.Policies = last.found
+}
+
+func (s *sourceReader) checkPolicies(ctx context.Context) (found state.SourcePolicies) {
+	var (
+		policies  networkingv1.NetworkPolicyList
+		services  corev1.ServiceList
+		pods      corev1.PodList
+		namespace corev1.Namespace
+	)
+	obj, here := s.c.Object, client.InNamespace(s.c.Object.Namespace)
+	err := s.live.List(ctx, &policies)
+	if apierrors.IsForbidden(err) {
+		found.Unknown = "the NetworkPolicies of other namespaces, because the operator may not list them"
+		err = s.live.List(ctx, &policies, here)
+	}
+	if len(policies.Items) > 0 {
+		err = errors.Join(s.live.List(ctx, &services, here), s.live.List(ctx, &pods, here),
+			s.live.Get(ctx, client.ObjectKey{Name: obj.Namespace}, &namespace))
+	}
+	if err != nil {
+		return state.SourcePolicies{Unknown: "the NetworkPolicies (" + state.Lasting(err.Error()) + ")"}
+	}
+	source := network.SourceTargets(s.c, services.Items, pods.Items)
+	if len(source) == 0 && slices.ContainsFunc(policies.Items, func(p networkingv1.NetworkPolicy) bool {
+		return len(p.Spec.Egress) > 0
+	}) {
+		found.Unknown = "egress NetworkPolicies, because no Service in this namespace selects the source's Pods"
+	}
+	found.Egress = network.EgressToSourceOnly(obj, namespace.Labels, source, policies.Items)
+	found.Ingress = network.IngressWithoutClients(obj, policies.Items)
+	return found
+}
