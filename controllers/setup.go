@@ -140,7 +140,8 @@ func SetupWithManager(mgr ctrl.Manager, pool *etcd.Pool, credentials *etcd.Crede
 	live := clusterReader{mgr.GetAPIReader()}
 	cached := clusterClient{Client: ownerClient{mgr.GetClient()}, cache: clusterReader{mgr.GetCache()}}
 	observer := &observe.Observer{
-		Etcd: pool, Now: time.Now, DefaultVersion: opts.DefaultVersion, Nodes: opts.Nodes, Live: live,
+		Namespaces: opts.Namespaces,
+		Etcd:       pool, Now: time.Now, DefaultVersion: opts.DefaultVersion, Nodes: opts.Nodes, Live: live,
 		Credentials: credentials, Handshake: etcd.Served, ReadPeers: etcd.ReadPeers, OperatorImage: opts.OperatorImage,
 		PlatformIDs: opts.PlatformIDs, ImageRepository: opts.ImageRepository,
 		Liveness: etcd.ReadLiveness, LastWarning: diagnosis.LastWarning(live), ReadLinks: etcd.ReadLinks,

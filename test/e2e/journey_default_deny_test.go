@@ -35,7 +35,7 @@ func TestJourney_DefaultDenyNamespace(t *testing.T) {
 	w.localOnly()
 	bucket := outside.serve(server)
 	w.secret(server.name, server.credentials)
-	app, stranger := w.application("checkout"), outside.application("checkout")
+	app, stranger := w.idlePod("checkout"), outside.idlePod("checkout")
 	c := w.takeOverBehindPolicies(app)
 
 	kept := c.fill()
@@ -122,8 +122,8 @@ func (w *world) manualPolicies(name string) string {
 	return file
 }
 
-// application starts an idle Pod with the label app=NAME, and returns its network.
-func (w *world) application(name string) *framework.NodeNetwork {
+// idlePod starts a Pod with the label app=NAME, and returns its network.
+func (w *world) idlePod(name string) *framework.NodeNetwork {
 	w.t.Helper()
 	pod := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: name, Labels: map[string]string{"app": name}},

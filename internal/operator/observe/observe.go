@@ -38,6 +38,8 @@ type Observer struct {
 	// Nodes reports whether the operator has permission to read nodes, PersistentVolumes and StorageClasses. Without it,
 	// the operator cannot take their failures into account.
 	Nodes bool
+	// Namespaces are those in which the operator has permissions; empty means all.
+	Namespaces []string
 	// ImageRepository is the default repository of the etcd image. Empty means the official one.
 	ImageRepository string
 	// OperatorImage is the image of this operator; empty when it is not known.

@@ -54,6 +54,8 @@ type sourceReader struct {
 	r       *state.Recovery
 	access  etcd.SourceAccess
 	known   *sourceMemory
+	// namespaces is Observer.Namespaces.
+	namespaces []string
 }
 
 // readSource fills in c.Source. The operator dials only the URLs at which the trial Pod, which is in the cluster's
@@ -69,7 +71,7 @@ func (o *Observer) readSource(ctx context.Context, c *state.Cluster) error {
 		o.forgetSource(key, known)
 	}
 	known.record, known.watching = r.UID, watches
-	s := sourceReader{sources: o.Sources, live: o.Live, c: c, r: r, known: known}
+	s := sourceReader{sources: o.Sources, live: o.Live, c: c, r: r, known: known, namespaces: o.Namespaces}
 	if c.RollingBack() {
 		s.awaitReturn(ctx)
 		return nil

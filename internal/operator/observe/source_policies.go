@@ -8,7 +8,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/resources/network"
@@ -39,18 +38,16 @@ func (s *sourceReader) readPolicies(ctx context.Context) {
 
 func (s *sourceReader) checkPolicies(ctx context.Context) (found state.SourcePolicies) {
 	var (
-		policies  networkingv1.NetworkPolicyList
 		services  corev1.ServiceList
 		pods      corev1.PodList
 		namespace corev1.Namespace
 	)
 	obj, here := s.c.Object, client.InNamespace(s.c.Object.Namespace)
-	err := s.live.List(ctx, &policies)
-	if apierrors.IsForbidden(err) {
-		found.Unknown = "the NetworkPolicies of other namespaces, because the operator may not list them"
-		err = s.live.List(ctx, &policies, here)
+	if len(s.namespaces) > 0 {
+		found.Unknown = "the NetworkPolicies of the namespaces that the operator does not watch"
 	}
-	if len(policies.Items) > 0 {
+	policies, err := s.listPolicies(ctx)
+	if len(policies) > 0 {
 		err = errors.Join(s.live.List(ctx, &services, here), s.live.List(ctx, &pods, here),
 			s.live.Get(ctx, client.ObjectKey{Name: obj.Namespace}, &namespace))
 	}
@@ -58,12 +55,27 @@ func (s *sourceReader) checkPolicies(ctx context.Context) (found state.SourcePol
 		return state.SourcePolicies{Unknown: "the NetworkPolicies (" + state.Lasting(err.Error()) + ")"}
 	}
 	source := network.SourceTargets(s.c, services.Items, pods.Items)
-	if len(source) == 0 && slices.ContainsFunc(policies.Items, func(p networkingv1.NetworkPolicy) bool {
+	if len(source) == 0 && slices.ContainsFunc(policies, func(p networkingv1.NetworkPolicy) bool {
 		return len(p.Spec.Egress) > 0
 	}) {
 		found.Unknown = "egress NetworkPolicies, because no Service in this namespace selects the source's Pods"
 	}
-	found.Egress = network.EgressToSourceOnly(obj, namespace.Labels, source, policies.Items)
-	found.Ingress = network.IngressWithoutClients(obj, policies.Items)
+	found.Egress = network.EgressToSourceOnly(obj, namespace.Labels, source, policies)
+	found.Ingress = network.IngressWithoutClients(obj, policies)
 	return found
+}
+
+func (s *sourceReader) listPolicies(ctx context.Context) (all []networkingv1.NetworkPolicy, err error) {
+	namespaces := s.namespaces
+	if len(namespaces) == 0 {
+		namespaces = []string{corev1.NamespaceAll}
+	}
+	for _, namespace := range namespaces {
+		var list networkingv1.NetworkPolicyList
+		if err := s.live.List(ctx, &list, client.InNamespace(namespace)); err != nil {
+			return nil, err
+		}
+		all = append(all, list.Items...)
+	}
+	return all, nil
 }

@@ -126,6 +126,15 @@ func TestTrialWarnings(t *testing.T) {
 		"the release owns the StorageClass": {
 			tried().source(func(s *state.Source) { s.Needs = release("StorageClass localpv") }), "OwnedBySource", "localpv",
 		},
+		"a policy allows only the source": {
+			tried().source(func(s *state.Source) { s.Policies.Egress = []string{"web/etcd"} }), "EgressPolicy", "web/etcd",
+		},
+		"a policy isolates the members": {
+			tried().source(func(s *state.Source) { s.Policies.Ingress = []string{"deny"} }), "IngressPolicy", "deny",
+		},
+		"the policies cannot be read": {
+			tried().source(func(s *state.Source) { s.Policies.Unknown = "timeout" }), "NotCompared", "timeout",
+		},
 		"names were omitted": {found(func(r *state.SourceReport) { r.Omitted = 7 }), "NotCompared", "7"},
 	} {
 		got := plan.TrialWarnings(tt.Build(), tt.record().Trial())

@@ -24,8 +24,6 @@ const (
 	startTimeout = 2 * time.Minute
 	// stopTimeout is when a process that was asked to end is killed.
 	stopTimeout = 20 * time.Second
-	// serviceRange is that of the tenant's Services; nothing routes it.
-	serviceRange = "10.200.0.0/16"
 )
 
 // ControlPlane is a kube-apiserver and a kube-controller-manager on an EtcdCluster.

@@ -81,7 +81,7 @@ func (p place) serviceRange() string {
 	if net.ParseIP(p.address).To4() == nil {
 		return "2001:db8::/112"
 	}
-	return serviceRange
+	return "10.200.0.0/16"
 }
 
 // kubernetes is a command of Kubernetes in the node's network.

@@ -109,3 +109,11 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: shop-etcd, namespace: shop}
 spec: {podSelector: {matchLabels: {app.kubernetes.io/name: etcd}}}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {name: checkout, namespace: shop}
+spec:
+  podSelector: {matchLabels: {app: checkout}}
+  policyTypes: [Egress]
+  egress: [{to: [{podSelector: {matchLabels: {app.kubernetes.io/name: etcd}}}]}]
