@@ -116,4 +116,4 @@ metadata: {name: checkout, namespace: shop}
 spec:
   podSelector: {matchLabels: {app: checkout}}
   policyTypes: [Egress]
-  egress: [{to: [{podSelector: {matchLabels: {app.kubernetes.io/name: etcd}}}]}]
+  egress: [{to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: shop}}}]}]

@@ -22,6 +22,7 @@ metadata:
     app.kubernetes.io/name: etcd
     quorate.dev/cluster: demo
     quorate.dev/member: demo-0
+    quorate.dev/member-service: "true"
     quorate.dev/role: voter
   name: demo-0
   namespace: shop

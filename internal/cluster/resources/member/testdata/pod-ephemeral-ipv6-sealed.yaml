@@ -21,6 +21,7 @@ metadata:
     app.kubernetes.io/name: etcd
     quorate.dev/cluster: demo
     quorate.dev/member: demo-2
+    quorate.dev/member-service: "true"
     quorate.dev/role: voter
   name: demo-2
   namespace: shop

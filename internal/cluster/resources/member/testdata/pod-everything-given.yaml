@@ -23,6 +23,7 @@ metadata:
     app.kubernetes.io/name: etcd
     quorate.dev/cluster: demo
     quorate.dev/member: demo-3
+    quorate.dev/member-service: "true"
     quorate.dev/role: learner
     team: a
   name: demo-3
