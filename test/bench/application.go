@@ -1,8 +1,8 @@
 package main
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"sync"
@@ -19,6 +19,8 @@ const (
 	// does not wait for the one before it, and is not retried beyond what etcd's client does by itself.
 	applicationsPerRoute = 3
 	requestInterval      = 25 * time.Millisecond
+	// requestTimeout is longer than etcd's own 7 s, so that the whole wait shows.
+	requestTimeout = 10 * time.Second
 	// sessionTTL is in seconds.
 	sessionTTL = 10
 	// transferTime is how long before the first answer of a new term a write can have met the leadership transfer.
@@ -70,7 +72,7 @@ func startApplication(sending context.Context, r route, c *clientv3.Client) (*ap
 }
 
 func (a *application) send(write bool) {
-	ctx, cancel := context.WithTimeout(a.client.Ctx(), slowTimeout)
+	ctx, cancel := context.WithTimeout(a.client.Ctx(), requestTimeout)
 	defer cancel()
 	r := request{write: write, start: time.Now()}
 	if write {
@@ -115,7 +117,7 @@ func (a *application) servedAfter(moment time.Time) time.Time {
 	return time.Time{}
 }
 
-// cost is what applications lost.
+// cost is what applications lost in one run.
 type cost struct {
 	Requests     int `json:"requests"`
 	FailedReads  int `json:"failedReads"`
@@ -129,8 +131,13 @@ type cost struct {
 	LostSessions int `json:"lostSessions"`
 	// Pause is the longest time, in seconds, that a successful request or a watch event took, or that a client got no
 	// answer at all.
-	Pause  float64        `json:"longestPause"`
-	Errors map[string]int `json:"errors,omitempty"`
+	Pause float64 `json:"longestPause"`
+	// LongestFailure is the longest time, in seconds, that a request took to fail.
+	LongestFailure float64 `json:"longestFailure"`
+	// LeaderChanges is how far the raft term rose.
+	LeaderChanges int            `json:"leaderChanges"`
+	Example       exampleCost    `json:"example"`
+	Errors        map[string]int `json:"errors,omitempty"`
 }
 
 // addTo counts what was lost since a moment. The application must have stopped sending.
@@ -145,7 +152,12 @@ func (a *application) addRequestsTo(c *cost, since time.Time) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	lost, answered := a.watchLost, since
+	var firstTerm uint64
 	for _, r := range a.requests {
+		if r.err == nil {
+			firstTerm = cmp.Or(firstTerm, r.header.RaftTerm)
+			c.LeaderChanges = max(c.LeaderChanges, int(r.header.RaftTerm)-int(firstTerm))
+		}
 		if r.start.Before(since) {
 			continue
 		}
@@ -181,13 +193,14 @@ func (a *application) metTransfer(failed request) bool {
 }
 
 func (c *cost) count(r request, inTransfer bool) {
+	c.LongestFailure = max(c.LongestFailure, r.end.Sub(r.start).Seconds())
 	switch {
 	case !r.write:
 		c.FailedReads++
 	case inTransfer && strings.Contains(r.err.Error(), "raft proposal dropped"):
 		c.Refused++
 		return
-	case inTransfer && errors.Is(r.err, context.DeadlineExceeded):
+	case inTransfer && r.end.Sub(r.start) >= slowTimeout:
 		c.Dropped++
 		return
 	default:

@@ -39,7 +39,7 @@ func (r *results) compareOperation(g group, name string) {
 	if !ran {
 		return
 	}
-	m.Target = ratioTarget(name, g.size)
+	m.Target = ratioTarget(name)
 	r.Measurements = append(r.Measurements, m)
 	for _, w := range g.written(name, clientFigures()) {
 		if strings.HasSuffix(w.Name, writesFailed) {

@@ -11,7 +11,7 @@ import (
 const (
 	// kubeletNoise is one period of the kubelet to start or stop a container, and another to probe it.
 	kubeletNoise = 2
-	// joinNoise is etcd's timeout, which a new member avoids only by chance unless the operator restarts it.
+	// joinNoise is etcd's timeout, which a new member avoids only by chance.
 	joinNoise = 7
 	// outageNoise is the time for which a stopping leader may try to hand over to a member that stops too.
 	outageNoise = 7

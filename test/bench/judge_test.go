@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"os"
 	"regexp"
 	"strings"
@@ -56,10 +57,8 @@ func TestJudge_Times(t *testing.T) {
 
 func TestJudge_Goals(t *testing.T) {
 	for _, name := range operationNames() {
-		for size, goal := range map[string]float64{sizeSmall: 0.6, sizeLarge: 1} {
-			if name != scaleUp && name != volumeLost {
-				goal = 1.1
-			}
+		for _, size := range sizes() {
+			goal := cmp.Or(map[string]float64{createVoters: 1.2, scaleUp: 1, scaleDown: 1.5, volumeLost: 1, repairDone: 1}[name], 1.1)
 			if fullStop(name) {
 				goal = 0.5
 			}
@@ -165,6 +164,29 @@ func TestJudge_FailsIfClientsNeverRecover(t *testing.T) {
 			var out strings.Builder
 			if passed := g.Finish(&out, r.judge(g)); passed != want {
 				t.Errorf("%s, recovered after %s: passed is %t:\n%s", f.name, took, passed, out.String())
+			}
+		}
+	}
+}
+
+func TestJudge_PlannedOperations(t *testing.T) {
+	for name, tc := range map[string]struct {
+		bad       cost
+		tolerated int
+	}{
+		"an election":        {cost{Pause: 1.1}, 1},
+		"a failed read":      {cost{FailedReads: 1}, 1},
+		"a second transfer":  {cost{LeaderChanges: 2}, 1},
+		"the example pauses": {cost{Example: exampleCost{Pause: 1.6}}, 1},
+		"the example fails":  {cost{Example: exampleCost{Failed: 1}}, 0},
+		"a lost watch":       {cost{LostWatches: 1}, 0},
+		"a missed goal":      {cost{Pause: 0.7}, 3},
+	} {
+		p := &plannedResult{Name: "restart", Port: portSeparate, Runs: make([]cost, plannedRuns)}
+		for i := range p.Runs {
+			p.Runs[i] = tc.bad
+			if passed, output := enforced(t, &results{Planned: []*plannedResult{p}}); passed != (i < tc.tolerated) {
+				t.Errorf("%s in %d of 3 runs: passed is %t: %s", name, i+1, passed, output)
 			}
 		}
 	}

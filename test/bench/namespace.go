@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -51,7 +52,7 @@ func removeNamespaces(ctx context.Context, e *framework.Environment) error {
 		for i := range list.Items {
 			ns := &list.Items[i]
 			if ns.DeletionTimestamp.IsZero() {
-				if err := client.IgnoreNotFound(e.Client.Delete(ctx, ns)); err != nil {
+				if err := deleteNamespace(ctx, e, ns); err != nil {
 					return "delete namespace " + ns.Name + ": " + err.Error()
 				}
 			}
@@ -61,6 +62,15 @@ func removeNamespaces(ctx context.Context, e *framework.Environment) error {
 		}
 		return releasedVolumes(ctx, e)
 	})
+}
+
+// deleteNamespace also deletes the Pods and PVCs. The namespace controller begins only after 5 s, and would then wait
+// for them.
+func deleteNamespace(ctx context.Context, e *framework.Environment, ns *corev1.Namespace) error {
+	in := client.InNamespace(ns.Name)
+	return errors.Join(client.IgnoreNotFound(e.Client.Delete(ctx, ns)),
+		e.Client.DeleteAllOf(ctx, &corev1.Pod{}, in, client.GracePeriodSeconds(1)),
+		e.Client.DeleteAllOf(ctx, &corev1.PersistentVolumeClaim{}, in))
 }
 
 // releasedVolumes tells of volumes that outlived their claims: their deletion would disturb the next measurement.

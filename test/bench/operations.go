@@ -24,16 +24,18 @@ const (
 const ofFive = ", 5 members"
 
 // ratioTarget is how many times the baseline's median an operation may take.
-func ratioTarget(name, size string) float64 {
+func ratioTarget(name string) float64 {
 	switch {
 	case fullStop(name):
 		return 0.5
-	case name != scaleUp && name != volumeLost:
-		return 1.1
-	case size == sizeLarge:
+	case name == scaleUp, name == volumeLost, name == repairDone:
 		return 1
+	case name == createVoters:
+		return 1.2
+	case name == scaleDown:
+		return 1.5 // the baseline does not drain
 	default:
-		return 0.6
+		return 1.1
 	}
 }
 

@@ -1,14 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
-	"github.com/quorate/quorate/test/bench/gate"
 	"github.com/quorate/quorate/test/framework"
 )
 
@@ -19,14 +18,8 @@ const (
 )
 
 const (
-	// longestPause is the limit for a planned operation, and returnGoal the goal for clients of the Service after a full
-	// stop, from the return of the quorum. Both are in seconds.
-	longestPause = 0.5
-	returnGoal   = 5
-	// removalPause is how long etcd answers nothing after its own removal (server/etcdserver/server.go, stopWithDelay).
-	// removalFailures is that member's share of the requests in that time: a quarter of 240.
-	removalPause    = 1
-	removalFailures = 60
+	// plannedRuns is the least number of runs whose median ignores one stall of the disk that all members share.
+	plannedRuns = 3
 	// warmUp lets a client connect to all its endpoints, and its watch deliver the last events.
 	warmUp = 2 * time.Second
 )
@@ -35,18 +28,18 @@ const (
 type plannedResult struct {
 	Name string `json:"name"`
 	Port string `json:"port"`
-	cost
-
 	// removes means that one of four voters is removed while it serves.
 	removes bool
-	// Pauses has the longest pause of each run.
-	Pauses []float64 `json:"pauses"`
+	Runs    []cost `json:"runs"`
 	// Returns has, for each full stop, the seconds from the quorum's return until all clients of the Service were back.
 	Returns []float64 `json:"returns,omitempty"`
 }
 
 // plannedTurns runs the planned operations on new clusters, because a member is defragmented at most once an hour.
 func plannedTurns(ctx context.Context, e *framework.Environment, o options, r *results) (err error) {
+	if _, err := e.Run(ctx, "go", "build", "-o", exampleProgram, "./docs/examples/client"); err != nil {
+		return err
+	}
 	for _, port := range o.ports {
 		var plan []operation
 		for _, p := range plannedOperations() {
@@ -58,7 +51,7 @@ func plannedTurns(ctx context.Context, e *framework.Environment, o options, r *r
 			}
 		}
 		o.port = port
-		for turn := 1; turn <= max(o.rounds, 1) && ctx.Err() == nil; turn++ {
+		for turn := 1; turn <= cmp.Or(o.rounds, plannedRuns) && ctx.Err() == nil; turn++ {
 			say("planned operations with a %s port, round %d", port, turn)
 			taken, errLive := live(ctx, e, o.withRoomFor(o.fragmented), sizeSmall, false, plan)
 			err = errors.Join(err, errLive, failures(taken))
@@ -85,6 +78,10 @@ func (s *stage) underApplications(ctx context.Context, p planned, result *planne
 	if err != nil {
 		return err
 	}
+	examples, err := s.startExamples(sending, p)
+	if err != nil {
+		return err
+	}
 	pause(ctx, warmUp)
 	start := time.Now()
 	if err := p.run(s, ctx); err != nil {
@@ -98,9 +95,12 @@ func (s *stage) underApplications(ctx context.Context, p planned, result *planne
 	if err := s.awaitReady(ctx); err != nil {
 		return err
 	}
+	example, took := costOfExamples(ctx, examples, start), time.Since(start)
 	stop()
-	result.add(ctx, all, start)
-	s.say("%s, %s port, %.0f s: %+v %.1f", p.name, result.Port, time.Since(start).Seconds(), result.cost, result.Returns)
+	run := costOf(ctx, all, start)
+	run.Example = example
+	result.Runs = append(result.Runs, run)
+	s.say("%s, %s port, %.0f s: %+v %.1f", p.name, result.Port, took.Seconds(), run, result.Returns)
 	return nil
 }
 
@@ -138,60 +138,14 @@ func (r *plannedResult) awaitReturn(ctx context.Context, all []*application) err
 	return err
 }
 
-func (r *plannedResult) add(ctx context.Context, all []*application, start time.Time) {
+// costOf waits for the last requests and events, and counts what was lost since the start.
+func costOf(ctx context.Context, all []*application, start time.Time) (c cost) {
 	for _, a := range all {
 		a.running.Wait()
 	}
 	pause(ctx, warmUp)
-	before := r.Pause
-	r.Pause = 0
 	for _, a := range all {
-		a.addTo(&r.cost, start)
+		a.addTo(&c, start)
 	}
-	r.Pauses, r.Pause = append(r.Pauses, r.Pause), max(before, r.Pause)
-}
-
-// judgePlanned gives the limits to the gate. With a shared port, etcd fails the requests in flight when it stops.
-func (r *results) judgePlanned(g *gate.Gate) {
-	for _, p := range r.Planned {
-		name := fmt.Sprintf("%s, %s port: ", p.Name, p.Port)
-		if len(p.Returns) > 0 {
-			g.Compare(gate.Figure{
-				Name: name + "Service clients back after the quorum, s", Value: slices.Max(p.Returns), Goal: returnGoal,
-				Ungated: true, // it depends on where the outage ends in gRPC's backoff
-			})
-			continue
-		}
-		longest, failed := longestPause, 0
-		if p.removes {
-			longest, failed = longestPause+removalPause, removalFailures*len(p.Pauses)
-		}
-		g.Limit(name+"longest pause, s", p.Pause, longest)
-		g.Limit(name+"lost watches and sessions", float64(p.LostWatches+p.LostSessions), 0)
-		if p.Port == portSeparate {
-			g.Limit(name+"failed requests", float64(p.FailedReads+p.FailedWrites), float64(failed))
-		}
-	}
-}
-
-func (r *results) printPlanned(line func(string, ...any)) {
-	if len(r.Planned) == 0 {
-		return
-	}
-	line("\nWhat planned operations cost applications, in all runs together.")
-	line("operation\tport\trequests\tfailed reads\tfailed writes\tin a transfer: refused, dropped\t" +
-		"lost watches, sessions\tlongest pause of each run, s")
-	for _, p := range r.Planned {
-		line("%s\t%s\t%d\t%d\t%d\t%d, %d\t%d, %d\t%.2f", p.Name, p.Port, p.Requests, p.FailedReads, p.FailedWrites,
-			p.Refused, p.Dropped, p.LostWatches, p.LostSessions, p.Pauses)
-	}
-	for _, p := range r.Planned {
-		if len(p.Returns) > 0 {
-			line("%s, %s port: Service clients were back %.1f s after the quorum", p.Name, p.Port, p.Returns)
-			continue
-		}
-		for _, text := range slices.Sorted(maps.Keys(p.Errors)) {
-			line("%s, %s port: %d times %s", p.Name, p.Port, p.Errors[text], text)
-		}
-	}
+	return c
 }

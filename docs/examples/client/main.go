@@ -21,9 +21,9 @@ import (
 	"google.golang.org/grpc/backoff"
 )
 
-const (
-	prefix = "/example/log/"
-	lock   = "/example/lock"
+var (
+	prefix   = flag.String("prefix", "/example/", "prefix of the log and the lock")
+	interval = flag.Duration("interval", 200*time.Millisecond, "time between two entries")
 )
 
 func main() {
@@ -73,7 +73,7 @@ func lead(ctx context.Context, client *clientv3.Client) error {
 		return err
 	}
 	defer func() { _ = session.Close() }() // releases the lock; if that fails, the lease expires
-	mutex := concurrency.NewMutex(session, lock)
+	mutex := concurrency.NewMutex(session, *prefix+"lock")
 	if err := mutex.Lock(ctx); err != nil {
 		return err
 	}
@@ -82,40 +82,44 @@ func lead(ctx context.Context, client *clientv3.Client) error {
 	if err != nil {
 		return err
 	}
-	for next := entries.Count; ; {
+	for next := entries.Count; ; next++ {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-session.Done():
 			return errors.New("the session expired")
-		case <-time.After(200 * time.Millisecond):
+		case <-time.After(*interval):
 		}
-		switch owner, err := create(ctx, client, mutex, fmt.Sprintf("%s%08d", prefix, next)); {
+		switch owner, err := create(ctx, client, mutex, fmt.Sprintf("%slog/%08d", *prefix, next)); {
 		case err != nil:
-			log.Println("retrying:", err)
+			return err
 		case !owner:
 			return errors.New("the lock was lost")
-		default:
-			next++
 		}
 	}
 }
 
-// create writes a key unless it exists, so it is safe to repeat. It reports whether the lock is still held.
+// create writes a key unless it exists, so it is safe to repeat. It reports whether the lock is still held. Each
+// attempt has a short deadline, because etcd takes 7 s to fail a write that it dropped in a leadership transfer.
 func create(ctx context.Context, client *clientv3.Client, mutex *concurrency.Mutex, key string) (bool, error) {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
-	defer cancel()
 	absent := []clientv3.Cmp{clientv3.Compare(clientv3.CreateRevision(key), "=", 0)}
 	put := []clientv3.Op{clientv3.OpPut(key, "entry")}
-	response, err := client.Txn(ctx).If(mutex.IsOwner()).Then(clientv3.OpTxn(absent, put, nil)).Commit()
-	return err == nil && response.Succeeded, err
+	for start := time.Now(); ; time.Sleep(50 * time.Millisecond) {
+		attempt, cancel := context.WithTimeout(ctx, time.Second)
+		response, err := client.Txn(attempt).If(mutex.IsOwner()).Then(clientv3.OpTxn(absent, put, nil)).Commit()
+		cancel()
+		if err == nil || ctx.Err() != nil || time.Since(start) > 30*time.Second {
+			return err == nil && response.Succeeded, err
+		}
+		log.Println("retrying:", err)
+	}
 }
 
 // read returns the entries.
 func read(ctx context.Context, client *clientv3.Client, options ...clientv3.OpOption) (*clientv3.GetResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	return client.Get(ctx, prefix, append(options, clientv3.WithPrefix())...)
+	return client.Get(ctx, *prefix+"log/", append(options, clientv3.WithPrefix())...)
 }
 
 // listAndWatch reads the current entries, and then every change. It returns when the caller has to list again.
@@ -127,9 +131,9 @@ func listAndWatch(ctx context.Context, client *clientv3.Client) error {
 	for _, entry := range list.Kvs {
 		log.Printf("saw %s", entry.Key)
 	}
-	next := list.Header.Revision + 1
+	entries, next := *prefix+"log/", list.Header.Revision+1
 	for ctx.Err() == nil {
-		watch := client.Watch(clientv3.WithRequireLeader(ctx), prefix, clientv3.WithPrefix(), clientv3.WithRev(next))
+		watch := client.Watch(clientv3.WithRequireLeader(ctx), entries, clientv3.WithPrefix(), clientv3.WithRev(next))
 		for response := range watch {
 			if errors.Is(response.Err(), rpctypes.ErrCompacted) {
 				return response.Err() // list again
@@ -139,7 +143,7 @@ func listAndWatch(ctx context.Context, client *clientv3.Client) error {
 				next = event.Kv.ModRevision + 1
 			}
 		}
-		time.Sleep(time.Second) // the watch was closed: resume it
+		time.Sleep(100 * time.Millisecond) // the watch was closed: resume it
 	}
 	return ctx.Err()
 }
