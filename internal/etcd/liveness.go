@@ -23,8 +23,6 @@ type Liveness struct {
 	Defragmenting, Snapshot bool
 	// Empty means that the process is alive and has never applied a raft entry.
 	Empty bool
-	// SnapshotApplied means that the process is alive, and has received and loaded a snapshot since it started.
-	SnapshotApplied bool
 	// Leaderless means that the process is alive and knows no leader.
 	Leaderless bool
 }
@@ -57,7 +55,7 @@ func readActivity(ctx context.Context, address string) Liveness {
 	}
 	raised := func(name string) bool {
 		for _, m := range families[name].GetMetric() {
-			if m.GetGauge().GetValue() > 0 || m.GetCounter().GetValue() > 0 {
+			if m.GetGauge().GetValue() > 0 {
 				return true
 			}
 		}
@@ -65,10 +63,9 @@ func readActivity(ctx context.Context, address string) Liveness {
 	}
 	const applied, hasLeader = "etcd_server_proposals_applied_total", "etcd_server_has_leader"
 	return Liveness{
-		Empty:           families[applied] != nil && !raised(applied),
-		Leaderless:      families[hasLeader] != nil && !raised(hasLeader),
-		SnapshotApplied: raised("etcd_network_snapshot_receive_success") && raised(applied),
-		Defragmenting:   raised("etcd_disk_defrag_inflight"),
+		Empty:         families[applied] != nil && !raised(applied),
+		Leaderless:    families[hasLeader] != nil && !raised(hasLeader),
+		Defragmenting: raised("etcd_disk_defrag_inflight"),
 		Snapshot: raised("etcd_network_snapshot_receive_inflights_total") ||
 			raised("etcd_server_snapshot_apply_in_progress_total"),
 	}

@@ -61,18 +61,3 @@ func TestReadLiveness_Activity(t *testing.T) {
 		server.Close()
 	}
 }
-
-func TestReadLiveness_SnapshotApplied(t *testing.T) {
-	t.Parallel()
-	for applied, want := range map[int]bool{0: false, 7: true} {
-		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-			fmt.Fprintf(w, "# TYPE etcd_network_snapshot_receive_success counter\n"+
-				"etcd_network_snapshot_receive_success{From=\"a\"} 1\n"+
-				"# TYPE etcd_server_proposals_applied_total gauge\netcd_server_proposals_applied_total %d\n", applied)
-		}))
-		if got := etcd.ReadLiveness(t.Context(), server.Listener.Addr().String(), "/livez"); got.SnapshotApplied != want {
-			t.Errorf("with %d entries applied: %+v", applied, got)
-		}
-		server.Close()
-	}
-}

@@ -3,6 +3,7 @@ package etcd
 import (
 	"context"
 	"errors"
+	"strings"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -23,6 +24,11 @@ func Reason(err error) string {
 	default:
 		return "request failed"
 	}
+}
+
+// ConnectionRefused reports whether nothing listens on the member's port. gRPC keeps only the text of a dial's error.
+func ConnectionRefused(err error) bool {
+	return status.Code(rootCause(err)) == codes.Unavailable && strings.Contains(err.Error(), "connection refused")
 }
 
 func rootCause(err error) error {

@@ -193,11 +193,7 @@ func TestTools_PVCAndPodDeletedTogetherCauseOneReplacement(t *testing.T) {
 	c.must(c.Client.Delete(c.ctx, c.volumeOf(pod)))
 	c.reports(member + " will be replaced") // the operator sees the PVC first
 	c.deletePod(member, 30)
-	replacement, planned := c.replaced(pod), int32(0)
-	if replacement.Annotations[metadata.AnnotationStoppedLearner] != "" {
-		planned = 1
-	}
-	if restarts := replacement.Status.ContainerStatuses[0].RestartCount; restarts > planned {
+	if restarts := c.replaced(pod).Status.ContainerStatuses[0].RestartCount; restarts > 0 {
 		t.Errorf("the new member crashed %d times", restarts)
 	}
 	created := 0

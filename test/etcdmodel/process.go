@@ -45,8 +45,6 @@ type ProcessState struct {
 	ListedSelf bool
 	// ListedURL is its own peer URL in that list.
 	ListedURL string
-	// MissedPublish reports whether it has its data and waits to publish itself again; see Model.PublishTicks.
-	MissedPublish bool
 }
 
 type process struct {
@@ -121,7 +119,7 @@ func (p *process) state() ProcessState {
 	if s.Running {
 		self, listedSelf := p.disk.view.find(p.disk.member)
 		s.Ready, s.Leader, s.Learner, s.ListedSelf = p.ready, p.lead, self.learner, listedSelf
-		s.ListedURL, s.MissedPublish = self.peerURL, p.published && !p.ready
+		s.ListedURL = self.peerURL
 	}
 	return s
 }

@@ -60,13 +60,8 @@ func (k *kube) change(pod *corev1.Pod, c *container) {
 	}
 	if spec.Image != c.image {
 		k.world.log("the kubelet restarts %s for %s", pod.Name, spec.Image)
-		process, _ := k.world.etcd.State(string(pod.UID))
 		k.world.etcd.Stop(string(pod.UID))
-		id := c.id(pod)
 		c.end(k.world.now, 0, "")
-		if process.MissedPublish { // etcd handles SIGTERM only once it serves
-			c.last.ExitCode, c.last.ContainerID = 2, id
-		}
 		c.wait, c.image = 0, spec.Image
 	}
 }

@@ -56,9 +56,6 @@ func (w *world) checkPatch(pod *corev1.Pod) {
 	if !known || !state.Running || !t.quorate || w.formed == 0 || !t.lists(state.MemberID) || w.useless(live) {
 		return
 	}
-	if m, _ := t.find(state.MemberID); m.Voter && pod.Annotations[metadata.AnnotationOriginalImage] != "" {
-		w.fail("Pod %s is restarted to serve sooner, although its member votes", pod.Name)
-	}
 	w.checkForeseen("another image for Pod "+pod.Name, t.members, t.stopped(state.MemberID))
 }
 

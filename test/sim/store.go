@@ -49,6 +49,8 @@ type store struct {
 	objects    map[ref]client.Object
 	history    map[string][]change
 	version    uint64
+	// podGrace is the grace period of a deleted Pod. Without one, the operator waits for no drain.
+	podGrace time.Duration
 }
 
 func newStore(now func() time.Time) *store {
@@ -257,6 +259,9 @@ func (s *store) remove(r ref, pre *metav1.Preconditions, force bool) error {
 	if old.GetDeletionTimestamp() == nil {
 		marked := clone(old)
 		now := metav1.NewTime(s.now())
+		if isPod {
+			now.Time = now.Add(s.podGrace)
+		}
 		marked.SetDeletionTimestamp(&now)
 		s.put(marked)
 	}

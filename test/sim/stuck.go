@@ -95,7 +95,7 @@ func (w *world) readLiveness(_ context.Context, address, _ string) etcd.Liveness
 			process, _ := w.etcd.State(string(uid))
 			return etcd.Liveness{
 				Hung: c.stuck == frozen, Defragmenting: c.stuck == defragmenting || w.occupied[string(uid)],
-				SnapshotApplied: process.MissedPublish, Leaderless: process.Running && process.Leader == 0,
+				Leaderless: process.Running && process.Leader == 0,
 			}
 		}
 	}

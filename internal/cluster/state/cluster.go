@@ -174,8 +174,6 @@ type Etcd struct {
 	// CutShort reports whether the requests got too little time for a slow member, so that a missing Pod is recreated
 	// at once. Such an observation is safe to act on, but may miss a quorum.
 	CutShort bool
-	// Nudged reports whether an entry was added to the raft log for a member that may be waiting for one.
-	Nudged bool
 }
 
 // VersionStall is a cluster version that stays undecided although all members are healthy.

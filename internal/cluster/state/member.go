@@ -40,6 +40,9 @@ type Member struct {
 	// etcd closes the connection under a lock when the member is removed, and all writes wait for that (rafthttp,
 	// Transport.RemovePeer).
 	PeerStuck time.Duration
+	// ShutDown reports whether an etcd that is being stopped for its removal has left both its clients and raft. The
+	// kubelet reports its exit up to 2 s later.
+	ShutDown bool
 	// Links are the peers that it reports as connected; nil if its metrics were not read. See Etcd.LinksRead.
 	Links map[uint64]bool
 	// Hash is the hash of its data. It is nil except during a corruption alarm and for Cluster.ToCompare.
@@ -142,6 +145,8 @@ type Probe struct {
 	Err string
 	// Late reports whether it is connected but did not respond in time. No event signals when it responds again.
 	Late bool
+	// Refused means that its machine responded, and nothing listens on the port.
+	Refused bool
 	// Forbidden reports whether it refused to answer because the operator is not one of its users.
 	Forbidden bool
 }

@@ -73,9 +73,6 @@ type Pod struct {
 	Flags string
 	// Image is the image of etcd in its spec.
 	Image string
-	// ImageAlias is another name for the same image, with which the kubelet would restart etcd without a pull. It is
-	// empty if there is none, and once it has been used or refused.
-	ImageAlias string
 	// PatchedContainer is the container that ran when the image was changed in place. While it still runs, the new image
 	// does not. Empty when the image was never changed, or was changed while no container ran.
 	PatchedContainer string
@@ -140,7 +137,7 @@ type Pod struct {
 	Initializing bool
 	// Problem is what keeps it from running and may need an administrator; nil if Kubernetes reports nothing.
 	Problem *reasons.Problem
-	// LastExit is how the container last exited; nil if it never has, other than to be restarted with its ImageAlias.
+	// LastExit is how the container last exited; nil if it never has, other than for a learner's planned restart.
 	LastExit *Exit
 }
 

@@ -14,17 +14,8 @@ type Process struct {
 	EmptySince time.Time
 	// Busy is the long operation that blocks it, such as "defragmenting its database"; empty when none is known.
 	Busy string
-	// SnapshotApplied reports whether it has received the leader's snapshot and finished loading it.
-	SnapshotApplied bool
 	// Leaderless reports whether its metrics show that it knows no leader.
 	Leaderless bool
-}
-
-// Joining reports whether the member is a learner that has just reached the leader, and does not serve yet.
-func (m *Member) Joining() bool {
-	p := m.Pod
-	return m.Learner && m.Started && !m.Probe.Answered &&
-		p != nil && p.Running && !p.Terminating && p.IP != "" && p.RunningFor < startTime
 }
 
 // Hung reports whether the process failed its latest liveness check.

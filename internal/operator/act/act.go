@@ -111,7 +111,7 @@ func (e *Executor) execute(ctx context.Context, c *state.Cluster, step steps.Ste
 		return e.takeover(ctx, w, c, step)
 	case steps.StartMembers:
 		return startMembers(ctx, w, c, s)
-	case steps.ApplyPodMetadata, steps.PatchPod, steps.RestartLearner, steps.ResizePod:
+	case steps.ApplyPodMetadata, steps.PatchPod, steps.ResizePod:
 		return changeInPlace(ctx, w, c, step)
 	case steps.DeletePod:
 		return deletePod(ctx, w, c, s)

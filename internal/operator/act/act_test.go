@@ -38,7 +38,7 @@ func everyStep() []steps.Step {
 		steps.HoldVolume{}, steps.RecordDrain{}, steps.RecordPlacement{}, steps.RecordRetired{}, steps.RecordSalvaged{},
 		steps.RecordSizeInSpec{}, steps.RecordSnapshots{}, steps.RecordSurge{}, steps.RecordVersion{}, steps.RecordVolumeVersion{},
 		steps.RefreshCertificates{}, steps.RemoveMember{}, steps.RequestCertificates{}, steps.ResizePod{}, steps.ResizeVolumes{},
-		steps.RestartBootstrap{}, steps.RestartLearner{}, steps.RestoreLatch{}, steps.Resume{}, steps.Retire{}, steps.Salvage{}, steps.Seal{},
+		steps.RestartBootstrap{}, steps.RestoreLatch{}, steps.Resume{}, steps.Retire{}, steps.Salvage{}, steps.Seal{},
 		steps.SetAuthority{Change: steps.BeginRotation}, steps.StartMembers{}, steps.SwitchCluster{}, steps.SwitchVersion{},
 		steps.TrimLaunched{}, steps.UpdatePeerURL{}, steps.UpdateStart{}, steps.Withdraw{}, steps.Readmit{},
 		steps.RecordLearners{}, steps.RecordTemplate{}, steps.ReopenServices{},

@@ -1,7 +1,6 @@
 package act
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -25,8 +24,6 @@ func changeInPlace(ctx context.Context, w *writer, c *state.Cluster, step steps.
 		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.ChangeMetadata(p, w.cluster) })
 	case steps.PatchPod:
 		return patchPod(ctx, w, member.ClusterFor(c, s.Member), s)
-	case steps.RestartLearner:
-		return restartLearner(ctx, w, s)
 	case steps.ResizePod:
 		return resizePod(ctx, w, member.ClusterFor(c, s.Member), s)
 	default:
@@ -54,28 +51,6 @@ func patchPod(ctx context.Context, w *writer, c *state.Cluster, s steps.PatchPod
 		return fmt.Errorf("pod %s: %w", s.Member, errChanged)
 	}
 	return changeImage(ctx, w, pod, func(p *corev1.Pod) { member.ChangeImage(p, c, s.Version) })
-}
-
-// restartLearner only saves time, so it is no failure if admission denies or undoes the change in a dry run. The Pod
-// records that, and the learner waits. Invariant: a promotion labels the Pod as a voter's first, and the change is
-// conditional on the Pod that was read here.
-func restartLearner(ctx context.Context, w *writer, s steps.RestartLearner) error {
-	pod, err := livePod(ctx, w, s.Member, s.PodUID)
-	if err != nil {
-		return err
-	}
-	if p, err := member.ParsePod(w.cluster.Name, pod); err != nil || p.Voter || p.ImageAlias != s.Image {
-		return fmt.Errorf("pod %s: %w", s.Member, errChanged)
-	}
-	restart, tried := func(p *corev1.Pod) { member.RestartWithAlias(p, s.Image) }, pod.DeepCopy()
-	restart(tried)
-	err = w.Patch(ctx, tried, client.MergeFrom(pod), client.DryRunAll)
-	if err == nil && member.HasImage(tried, s.Image) {
-		return changeImage(ctx, w, pod, restart)
-	}
-	refuse := func(p *corev1.Pod) { member.RefuseImage(p, s.Image) }
-	return cmp.Or(changePod(ctx, w, s.Member, s.PodUID, refuse),
-		fmt.Errorf("admission does not accept the image %s: %w", s.Image, errChanged))
 }
 
 // changeImage changes the image of a Pod, unless the Pod has changed since it was read.

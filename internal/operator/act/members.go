@@ -237,6 +237,9 @@ func deletePod(ctx context.Context, w *writer, c *state.Cluster, s steps.DeleteP
 	if s.Force {
 		return w.remove(ctx, pod, client.GracePeriodSeconds(0))
 	}
+	if s.Drained {
+		return w.remove(ctx, pod, client.GracePeriodSeconds(1)) // the least that still waits for the kubelet
+	}
 	return w.remove(ctx, pod)
 }
 

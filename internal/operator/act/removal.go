@@ -30,7 +30,7 @@ func deleteRemovedPod(ctx context.Context, w *writer, c *state.Cluster, removed 
 		err = recordRetired(ctx, w, []string{m.Volume.Name})
 	}
 	if err == nil && m.Pod != nil && !m.Pod.Terminating {
-		err = deletePod(ctx, w, c, steps.DeletePod{Name: m.Pod.Name, UID: m.Pod.UID})
+		err = deletePod(ctx, w, c, steps.DeletePod{Name: m.Pod.Name, UID: m.Pod.UID, Drained: m.Avoided || !m.Pod.Voter})
 	}
 	if err != nil {
 		log.FromContext(ctx).V(1).Info("Postponed the cleanup of a removed member", "member", m.Name, "cause", err.Error())

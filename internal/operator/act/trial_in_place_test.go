@@ -79,38 +79,3 @@ func TestResizePod_DeniedByPolicy(t *testing.T) {
 		t.Error("the Pod does not record the refusal")
 	}
 }
-
-// Only a learner is restarted, and a denial by admission is not a failure.
-func TestRestartLearner(t *testing.T) {
-	const alias = member.DefaultImageRepository + ":v" + statetest.Version + "@sha256:a"
-	for name, row := range map[string]struct {
-		role              string
-		denial            error
-		restarts, records bool
-	}{
-		"a learner":        {role: metadata.RoleLearner, restarts: true},
-		"admission denies": {role: metadata.RoleLearner, denial: forbidden(""), records: true},
-		"promoted by now":  {role: metadata.RoleVoter},
-	} {
-		w := editedWorld(t)
-		pod := w.pod()
-		pod.Status.ContainerStatuses[0].ImageID = member.DefaultImageRepository + "@sha256:a"
-		if err := w.api.Status().Update(t.Context(), pod); err != nil {
-			t.Fatal(err)
-		}
-		pod.Labels[metadata.LabelRole] = row.role
-		if err := w.api.Update(t.Context(), pod); err != nil {
-			t.Fatal(err)
-		}
-		c := w.observe()
-		w.api.Before = func(_ context.Context, _ client.WithWatch, verb string, _ client.Object) error {
-			return map[string]error{"try to patch": row.denial}[verb]
-		}
-		err := w.operator.Do(t.Context(), c, steps.RestartLearner{Member: "demo-0", PodUID: "uid-demo-0", Image: alias})
-		pod = w.pod()
-		if errors.Is(err, errChanged) == row.restarts || member.HasImage(pod, alias) != row.restarts ||
-			(pod.Annotations[metadata.AnnotationImageRefused] == alias) != row.records {
-			t.Errorf("%s: got error %v, image %s and annotations %v", name, err, pod.Spec.Containers[0].Image, pod.Annotations)
-		}
-	}
-}

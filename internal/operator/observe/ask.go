@@ -175,6 +175,7 @@ func probe(ctx context.Context, client etcd.Client) state.Probe {
 	if err != nil {
 		return state.Probe{
 			Err: etcd.Reason(err), Forbidden: etcd.Forbidden(err), Late: errors.Is(err, context.DeadlineExceeded),
+			Refused: etcd.ConnectionRefused(err),
 		}
 	}
 	return state.Probe{

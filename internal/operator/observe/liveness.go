@@ -30,12 +30,8 @@ func (o *Observer) readLiveness(ctx context.Context, c *state.Cluster) {
 	before, kept := o.memoryOf(c).hangs, hangs{}
 	var wg sync.WaitGroup
 	for i := range c.Members {
-		switch m := &c.Members[i]; {
-		case o.Liveness == nil:
-		case suspect(c, *m):
+		if m := &c.Members[i]; o.Liveness != nil && suspect(c, *m) {
 			wg.Go(func() { m.Process = o.checkProcess(ctx, c.Now, m.Pod) })
-		case m.Joining() && m.Pod.ImageAlias != "": // too young to be called hung
-			wg.Go(func() { m.Process.SnapshotApplied = o.checkProcess(ctx, c.Now, m.Pod).SnapshotApplied })
 		}
 	}
 	wg.Wait()
@@ -79,6 +75,6 @@ func (o *Observer) checkProcess(ctx context.Context, now time.Time, p *state.Pod
 	case l.Empty:
 		return state.Process{EmptySince: now, Leaderless: l.Leaderless}
 	default:
-		return state.Process{SnapshotApplied: l.SnapshotApplied, Leaderless: l.Leaderless}
+		return state.Process{Leaderless: l.Leaderless}
 	}
 }

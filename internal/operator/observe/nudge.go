@@ -24,7 +24,6 @@ func (a *answers) nudge(ctx context.Context, pods []state.Pod, clients map[types
 		return listed && clients[p.UID] != nil && !p.Terminating && !a.probes[p.UID].Answered
 	}
 	if a.probes[speaker].Committed > maxApplyGap && slices.ContainsFunc(pods, silent) {
-		_, err := clients[speaker].Alarms(ctx)
-		a.etcd.Nudged = err == nil // the next observation tries again
+		_, _ = clients[speaker].Alarms(ctx) // the next observation tries again
 	}
 }

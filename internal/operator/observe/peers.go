@@ -53,12 +53,27 @@ func (o *Observer) readPeers(ctx context.Context, c *state.Cluster) {
 	verdicts, kept := judgeSilence(o.memoryOf(c).heard, suspects, taken)
 	o.memoryOf(c).heard = kept
 	for id, v := range verdicts {
-		c.MemberByID(id).Peer, c.MemberByID(id).PeerStuck = v.peer, v.stuck
+		m := c.MemberByID(id)
+		if shuttingDown(*m) {
+			if v.again, m.ShutDown = shutdownPoll, !r.Active[id]; m.ShutDown {
+				v = verdict{peer: state.PeerInactive}
+			}
+		}
+		m.Peer, m.PeerStuck = v.peer, v.stuck
 		if v.again > 0 && (c.Etcd.ListenAgain == 0 || v.again < c.Etcd.ListenAgain) {
 			c.Etcd.ListenAgain = v.again
 		}
 	}
 	c.Assess()
+}
+
+// shutdownPoll is how often the leader is asked about a member that is shutting down.
+const shutdownPoll = 200 * time.Millisecond
+
+// shuttingDown reports whether a member that is stopped for its removal has closed its client port. Its machine does
+// not hang then. etcd leaves raft only after its last request has ended (server/embed/etcd.go, Close).
+func shuttingDown(m state.Member) bool {
+	return m.Retiring() && m.Pod != nil && m.Pod.Terminating && m.Probe.Refused
 }
 
 // silent are the listed members that do not answer, but for those that Kubernetes knows not to run.

@@ -193,3 +193,21 @@ func TestWindow_SpansSeveralHeartbeats(t *testing.T) {
 		t.Errorf("%v with a heartbeat of 10s that a member was started with, want 30s", got)
 	}
 }
+
+func TestReadPeers_ShutDownNeedsTwoWitnesses(t *testing.T) {
+	for name, row := range map[string]struct{ refused, active, shutDown, stuck bool }{
+		"it has closed its port and left raft": {refused: true, shutDown: true},
+		"it still serves its watches":          {refused: true, active: true},
+		"its machine may hang":                 {stuck: true},
+	} {
+		c := statetest.Formed(5).Retire(4).Unreachable(4).Build()
+		m := &c.Members[4]
+		m.Pod.Terminating, m.Probe.Refused = true, row.refused
+		o := &Observer{Now: time.Now, ReadPeers: func(context.Context, string, uint64) (etcd.PeerReading, error) {
+			return etcd.PeerReading{Active: map[uint64]bool{m.ID: row.active}}, nil
+		}}
+		if o.readPeers(t.Context(), c); m.ShutDown != row.shutDown || (m.PeerStuck > 0) != row.stuck {
+			t.Errorf("%s: shut down: %t, stuck for %s", name, m.ShutDown, m.PeerStuck)
+		}
+	}
+}

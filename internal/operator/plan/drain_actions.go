@@ -24,7 +24,7 @@ const labelPoll = time.Second
 func (w *planner) steerClients() []int {
 	c, avoid := w.c, keptFromClients(w.c)
 	for _, m := range c.Members {
-		if m.Pod == nil || m.Pod.Terminating {
+		if m.Pod == nil || m.Pod.Terminating && !stillDraining(c, m) { // that one stays a terminating endpoint
 			continue
 		}
 		if label := clientsLabel(c, m, avoid); label != m.Pod.Clients {
@@ -50,6 +50,20 @@ func (w *planner) steerClients() []int {
 	return slots
 }
 
+// sharesDrain reports whether the voter is the next to be removed after one that is being stopped. It leaves the
+// Services at the same time, so that the other's clients do not move to it, and it needs no drain of its own.
+//
+// Invariant: it keeps its vote and its place in the PDB, and returns as soon as a voter that stays is unhealthy.
+func sharesDrain(c *state.Cluster, m state.Member) bool {
+	draining := func(other state.Member) bool { return stillDraining(c, other) }
+	if !c.Etcd.Listed || !m.Avoided && !slices.ContainsFunc(c.Members, draining) {
+		return false
+	}
+	running := slices.DeleteFunc(c.Voters(), stoppedForRemoval)
+	return len(running) > c.Replicas() && surplus(c, running).ID == m.ID &&
+		!slices.ContainsFunc(running, func(v state.Member) bool { return v.Health != state.Healthy })
+}
+
 // clientsLabel is the label that the member's Pod should have. It is never removed, because a Service may still select
 // by it.
 func clientsLabel(c *state.Cluster, m state.Member, avoid []state.Member) state.Clients {
@@ -65,11 +79,12 @@ func clientsLabel(c *state.Cluster, m state.Member, avoid []state.Member) state.
 	}
 }
 
-// keptFromClients returns the slow voters to avoid and, as far as they leave room, the one that is being defragmented.
+// keptFromClients returns the slow voters to avoid and, as far as they leave room, the one that is being defragmented
+// or is the next to leave.
 func keptFromClients(c *state.Cluster) []state.Member {
 	avoid := toAvoid(c)
 	for _, m := range c.Members {
-		if m.AwaitsDefragmentation() && len(avoid) < mostAvoided(c) && !includes(avoid, m) {
+		if (m.AwaitsDefragmentation() || sharesDrain(c, m)) && len(avoid) < mostAvoided(c) && !includes(avoid, m) {
 			avoid = append(avoid, m)
 		}
 	}

@@ -63,7 +63,7 @@ func stoppedForRemoval(m state.Member) bool {
 // stillDraining reports whether such a member's etcd may still be serving its last requests and watches.
 func stillDraining(c *state.Cluster, m state.Member) bool {
 	return c.VoterCount() > c.Replicas() && stoppedForRemoval(m) && m.Pod != nil && m.Pod.Drains && m.Pod.Running &&
-		c.Now.Before(m.Pod.GraceEnds) && voterPodEnding(c)
+		c.Now.Before(m.Pod.GraceEnds) && voterPodEnding(c) && !m.ShutDown
 }
 
 // What a slow disk copies, and what it deletes, in about a third of a second.

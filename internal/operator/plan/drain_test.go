@@ -66,6 +66,7 @@ func TestDrain_StoppingPod(t *testing.T) {
 func TestDrain_BeforeRemoval(t *testing.T) {
 	five := func() *statetest.Builder { return draining(statetest.Formed(5)).Replicas(3).PDB(5) }
 	last := five().Build().Members[4]
+	shutDown := func(m *state.Member) { inPreStop(m); m.ShutDown = true }
 	for name, row := range map[string]struct {
 		cluster *statetest.Builder
 		want    steps.Step
@@ -74,6 +75,7 @@ func TestDrain_BeforeRemoval(t *testing.T) {
 		"then the member is stopped":               {five().Retire(4), steps.DeletePod{}},
 		"its last requests are awaited":            {five().Retire(4).Member(4, inPreStop), nil},
 		"but not beyond its grace period":          {five().Retire(4).Member(4, inPreStop).Later(time.Minute), steps.RemoveMember{}},
+		"nor once its etcd has shut down":          {five().Retire(4).Member(4, shutDown), steps.RemoveMember{}},
 		"it is removed once it has exited":         {five().Retire(4).NoPod(4), steps.RemoveMember{}},
 		"it starts again if the user goes back":    {five().Retire(4).NoPod(4).Replicas(5), steps.StartMembers{}},
 		"and if the quorum needs it":               {five().Retire(4).NoPod(4).Crash(2, 3).Unlisted(), steps.StartMembers{}},

@@ -54,6 +54,7 @@ func nextLeader(c *state.Cluster, leader state.Member, leaving bool) *state.Memb
 		return cmp.Or(
 			cmp.Compare(rank(b.Retiring()), rank(a.Retiring())),
 			cmp.Compare(rank(tooSlowToLead(c, b)), rank(tooSlowToLead(c, a))),
+			cmp.Compare(rank(leavesLater(c, b)), rank(leavesLater(c, a))),
 			cmp.Compare(needOf(c, b).how, needOf(c, a).how),
 			cmp.Compare(meritOf(c, a), meritOf(c, b)),
 			cmp.Compare(rank(a.Pod.Ready), rank(b.Pod.Ready)),
@@ -61,6 +62,12 @@ func nextLeader(c *state.Cluster, leader state.Member, leaving bool) *state.Memb
 			cmp.Compare(b.Slot, a.Slot),
 		)
 	}))
+}
+
+// leavesLater reports whether a scale-down or a relocation will remove the voter. As the leader, it would cost a second
+// transfer, and etcd drops the writes that are forwarded during each.
+func leavesLater(c *state.Cluster, m state.Member) bool {
+	return m.Slot >= c.Replicas() && c.VoterCount() > c.Replicas() || needOf(c, m).how == relocated
 }
 
 // staysInPlace reports whether a healthy voter is ready, is not about to be removed, and has a working node.

@@ -88,7 +88,6 @@ var rules = []rule{
 	{"learner in flight", learnerInFlight},              // one change of the membership at a time
 	{"missing Pod", missingPod},                         // a voter that is down is restarted
 	{"Pod of a learner", learnerPod},
-	{"lost publish", lostPublish}, // only saves time
 	{"hung members", hungMembers}, // needs no quorum
 
 	// What the spec asks for, least disruptive first.

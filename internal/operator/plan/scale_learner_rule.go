@@ -37,12 +37,18 @@ func learnerInFlight(w *planner) {
 		promote(w, *l)
 	}
 	w.awaitLearner(*l)
-	// A nudge helps only after the leader has sent its snapshot, which no event signals.
-	awaitsNudge := c.Etcd.Nudged && l.Pod != nil && l.Pod.Running && l.Pod.RunningFor < time.Minute
-	if (l.Probe.Answered || awaitsNudge) && !blocked {
+	switch {
+	case blocked:
+	case l.Probe.Answered:
 		w.wakeAfter(learnerPoll)
+	case l.Pod != nil && l.Pod.Running && l.Pod.RunningFor < time.Minute:
+		// No event signals that the leader has sent its snapshot, after which the learner may need a nudge.
+		w.wakeAfter(min(max(joinPoll, l.Pod.RunningFor/30), learnerPoll))
 	}
 }
+
+// joinPoll is the shortest interval at which a learner is checked until it serves. It grows to learnerPoll.
+const joinPoll = 100 * time.Millisecond
 
 // learnerUnwanted says why a learner is not wanted; empty when it is.
 func learnerUnwanted(c *state.Cluster, l state.Member) string {

@@ -142,9 +142,11 @@ func TestScaleDown_Steps(t *testing.T) {
 		"then leadership is transferred": {
 			cluster: three().PDB(3).Leader(2), step: moveLeader(three(), 2, 0), ensures: []steps.Step{budget(3)},
 		},
-		"leadership goes to the voter that has applied most": {
-			cluster: three().PDB(3).Leader(2).Member(1, func(m *state.Member) { m.Probe.Applied = 101 }),
-			step:    moveLeader(three(), 2, 1),
+		"leadership goes to the voter that stays and has applied most": {
+			cluster: statetest.Formed(5).Replicas(3).PDB(5).Leader(4).
+				Member(1, func(m *state.Member) { m.Probe.Applied = 101 }).
+				Member(3, func(m *state.Member) { m.Probe.Applied = 102 }),
+			step: moveLeader(statetest.Formed(5), 4, 1),
 		},
 		"then the removal is recorded": {
 			cluster: three().PDB(3), step: retire(three(), 2), ensures: []steps.Step{budget(3)},

@@ -100,10 +100,19 @@ func start(c *state.Cluster, m state.Member) state.Start {
 	case bootstrapped(c, m):
 		s.InitialCluster = c.Latch.InitialCluster
 	default:
-		s.Existing = true
+		s.Existing, s.AwaitsDNS = true, joinsBySnapshot(c)
 		s.InitialCluster = currentList(c)
 	}
 	return s
+}
+
+// keptEntries is how much of its log a leader keeps by default (etcd server/etcdserver/server.go,
+// DefaultSnapshotCatchUpEntries).
+const keptEntries = 5000
+
+// joinsBySnapshot reports whether the leader may have dropped the beginning of its log.
+func joinsBySnapshot(c *state.Cluster) bool {
+	return slices.ContainsFunc(c.Members, func(m state.Member) bool { return m.Probe.Committed > keptEntries })
 }
 
 func initialMember(c *state.Cluster, m state.Member) state.InitialMember {

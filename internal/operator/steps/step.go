@@ -90,6 +90,8 @@ type (
 		// Force does not wait for the kubelet of a node that is not ready. Only for Pods of removed members, and of those
 		// that a recovery leaves behind.
 		Force bool
+		// Drained cuts the preStop hook short. Only for Pods of removed members to which no Service leads.
+		Drained bool
 		// Version is recorded on the Volume first, and the Pod is recreated with it. Both are empty if the next decision
 		// chooses the version.
 		Volume, Version string
@@ -226,12 +228,6 @@ type (
 		Version string
 		Image   string
 	}
-	// RestartLearner restarts the container of a learner that does not serve yet, by giving its image another name.
-	RestartLearner struct {
-		Member string
-		PodUID types.UID
-		Image  string
-	}
 	// ResizePod changes the CPU and memory of a running Pod without restarting its container. Template identifies the
 	// template that requests it.
 	ResizePod struct {
@@ -251,14 +247,12 @@ func (s RecordVolumeVersion) String() string {
 func (s PatchPod) String() string {
 	return "restart " + s.Member + " in place with the image " + s.Image
 }
-func (s RestartLearner) String() string { return "restart the learner " + s.Member + " in place" }
-func (s ResizePod) String() string      { return "resize CPU and memory of " + s.Member + " in place" }
+func (s ResizePod) String() string { return "resize CPU and memory of " + s.Member + " in place" }
 
 func (RecordSurge) live() bool         { return false }
 func (ApplyPodMetadata) live() bool    { return false }
 func (RecordVolumeVersion) live() bool { return false }
 func (PatchPod) live() bool            { return true }
-func (RestartLearner) live() bool      { return false }
 func (ResizePod) live() bool           { return false }
 
 type (

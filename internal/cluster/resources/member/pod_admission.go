@@ -39,9 +39,3 @@ func repositoryOf(image string) string {
 func RefuseImage(pod *corev1.Pod, image string) {
 	metadata.SetAnnotation(pod, metadata.AnnotationImageRefused, image)
 }
-
-// HasImage reports whether the Pod's etcd has exactly this image.
-func HasImage(pod *corev1.Pod, image string) bool {
-	container := etcdContainer(pod)
-	return container != nil && container.Image == image
-}
