@@ -3,6 +3,7 @@ package sim
 import (
 	"slices"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -144,6 +145,19 @@ func TestRecovery_KeepsWhatAnySourceHolds(t *testing.T) {
 			w.checkRestoresAtRest()
 		})
 	}
+}
+
+func TestRecovery_NamedBackupComesBeforeStartingEmpty(t *testing.T) {
+	w := withoutQuorum(t, 0)
+	w.askRestore(4, noConsent)
+	w.awaitPlan()
+	if w.wait(time.Minute); w.cluster().Status.QuorumLoss.Source != nil {
+		t.Fatalf("a source is proposed: %s", describeStatus(w.cluster()))
+	}
+	asked := meta.FindStatusCondition(w.cluster().Status.Conditions, v1alpha1.ConditionActionRequired).Message
+	w.editRestore(func(s *v1alpha1.RestoreSpec) { s.Replaces = new(w.named(asked, "spec.restore.replaces to ")) })
+	w.rest()
+	w.checkHolds(archived(4))
 }
 
 func TestRecovery_LeasedKeysChangedBeforeTheSwitch(t *testing.T) {

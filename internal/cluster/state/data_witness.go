@@ -34,6 +34,8 @@ func (c DataCheck) String() string {
 		return "differs from " + strings.Join(c.DisputedBy, " and ") + ", and nothing shows which is right"
 	case c.Verified:
 		return "verified against " + strings.Join(c.Witnesses, " and ")
+	case len(c.Witnesses) > 0 && c.UncheckedFrom == c.UncheckedTo:
+		return fmt.Sprintf("matches %s, but revision %d is not checked", strings.Join(c.Witnesses, " and "), c.UncheckedTo)
 	case len(c.Witnesses) > 0:
 		return fmt.Sprintf("matches %s, but revisions %d to %d are not checked", strings.Join(c.Witnesses, " and "),
 			c.UncheckedFrom, c.UncheckedTo)

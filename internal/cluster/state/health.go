@@ -135,7 +135,7 @@ func Release(version string) string {
 func (c *Cluster) notRunning(m *Member) string {
 	switch {
 	case m.Wiped():
-		return "refuses to start because its volume was wiped"
+		return "refuses to start because its volume was wiped, or lacks the WAL"
 	case m.refusesPeers():
 		return "refuses to start because its data differs from a peer's"
 	case !m.Pod.Running && m.heldUp() != nil:

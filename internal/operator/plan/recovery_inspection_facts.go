@@ -132,12 +132,12 @@ func (e *examination) read(c *state.Cluster, t inspectionTarget) (state.DataRepo
 }
 
 // repeats reports whether an inspection is replaced now: an earlier release made it, it found nothing usable and its
-// spec was corrected since, or it came to no result a while ago.
+// spec or Secret was corrected since, or it came to no result a while ago.
 func (e *examination) repeats(c *state.Cluster, i state.Inspection, spec string) bool {
 	switch r := i.Report; {
 	case r != nil && r.Good():
 		return r.Revision == 0
-	case i.Spec != spec:
+	case i.Spec != spec, i.Problem != nil && i.Problem.Cause == reasons.SecretCreated:
 		return true
 	case r == nil:
 		return i.Finished && e.reached(c, i.Created.Add(helperRetry))

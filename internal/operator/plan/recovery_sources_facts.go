@@ -8,6 +8,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -124,6 +125,10 @@ func (e *examination) archiveCandidates(c *state.Cluster) []candidate {
 		if name != "" && c.Archives[name] == "" {
 			found = append(found, unknownCandidate(state.ArchivePrefix+name, "the EtcdArchive does not exist"))
 		}
+	}
+	if c.Formed() && c.WantsRestore() { // so starting empty is not proposed to a user who has named a backup
+		found = append(found, unknownCandidate(state.RestoreArchive,
+			"to restore its backup, set spec.restore.replaces to "+metadata.FormatID(c.Latch.ClusterID)))
 	}
 	return found
 }

@@ -79,7 +79,10 @@ func LossPlan(c *state.Cluster, loss state.QuorumLoss) []string {
 	if loss.Source != state.EmptySource && (len(loss.Survivors) > 0 || slices.ContainsFunc(loss.Sources, hasData)) {
 		plan = append(plan, "The source's data is copied to a new volume, under a new cluster ID and new member IDs.",
 			"The revision is raised by 1,000,000,000 and all earlier revisions are compacted, so that every watcher notices.",
-			fmt.Sprintf("One member starts on the new volume. Others then join until there are %d.", c.Replicas()))
+			"One member starts on the new volume.")
+		if c.Replicas() > 1 {
+			plan[len(plan)-1] += fmt.Sprintf(" Others then join until there are %d.", c.Replicas())
+		}
 	} else {
 		plan = append(plan, fmt.Sprintf("If you approve the source %q, %s without data.", state.EmptySource,
 			"a cluster of "+state.Count(c.Replicas(), "member")+" starts"))

@@ -29,7 +29,7 @@ func restore(w *planner) {
 			Suggest(c.RestoreAdvice))
 	case !empty && !restoreHasConsent(c):
 		w.report(reasons.Wait(v1alpha1.ReasonRestoreRefused,
-			"the restore cannot start because the cluster has data"+otherCluster(c)).
+			"the restore cannot start because the cluster is not new"+otherCluster(c)).
 			Do(reasons.SetRestoreReplaces.With(metadata.FormatID(c.Latch.ClusterID), lockWarning(c))))
 	case want.Asked.Replaces != nil && !restoreHasConsent(c):
 		w.refuseStaleRestore()

@@ -83,10 +83,10 @@ func noPlan(c *v1alpha1.EtcdCluster) error {
 		return w.Reason == v1alpha1.ReasonUnmanagedMember && w.Subject != nil
 	}) {
 		return fmt.Errorf("there is no plan to approve yet, because the operator reads the members' volumes first. Try "+
-			"again in a minute, or see kubectl quorate status %s", c.Name)
+			"again in a minute, or see kubectl quorate status %s -n %s", c.Name, c.Namespace)
 	}
 	return fmt.Errorf("the operator has not detected that %s lost a majority of its data, or is still reading what "+
-		"is left, so there is nothing to approve: kubectl quorate status %[1]s", c.Name)
+		"is left, so there is nothing to approve: kubectl quorate status %[1]s -n %s", c.Name, c.Namespace)
 }
 
 func confirmRecovery(
@@ -108,8 +108,8 @@ func confirmRecovery(
 // howToCheck explains how to make sure that a member is gone. Kubernetes cannot prove it: a node that is cut off keeps
 // running its containers, even after their Pods are deleted.
 func howToCheck(c *v1alpha1.EtcdCluster, m v1alpha1.MissingStatus) string {
-	pod := fmt.Sprintf("  Check that it has no Pod: kubectl get pod %s -n %s -o wide\n", reasons.ShellQuote(m.Name),
-		c.Namespace)
+	pod := fmt.Sprintf("  A Pod on a Ready node is no risk, because the operator stops it: kubectl get pod %s -n %s "+
+		"-o wide\n", reasons.ShellQuote(m.Name), c.Namespace)
 	if m.Node == nil {
 		return pod + "  Its node is not known, so check every node that is not Ready: kubectl get nodes\n" +
 			"  Such a node may still run etcd. Power it off or delete the machine.\n"
