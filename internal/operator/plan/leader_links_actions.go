@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // linkPoll is how often a missing link is checked while DNS may be the cause. No event reports a new connection.
@@ -37,4 +38,16 @@ func (w *planner) awaitLinks(without uint64, activity string) string {
 		}
 	}
 	return ""
+}
+
+// cutOff reports whether a follower is known to lack a link to another one. It is for a transfer that cannot wait.
+func (w *planner) cutOff(m state.Member) bool {
+	links := followerLinks(w.c, w.c.Etcd.Leader)
+	w.d.NeedsLinks = w.d.NeedsLinks || len(links) > 0 && !w.c.Etcd.LinksRead
+	for _, l := range links {
+		if (l.a.ID == m.ID || l.b.ID == m.ID) && l.down() {
+			return true
+		}
+	}
+	return false
 }

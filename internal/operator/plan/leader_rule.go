@@ -46,7 +46,7 @@ func stoppingLeader(w *planner) {
 		!w.project(quorum.None, 0).Allowed {
 		return
 	}
-	if to := nextLeader(c, *leader, true); to != nil && w.linkedForNewLeader() {
+	if to := nextLeader(c, *leader, true); to != nil && !w.cutOff(*to) {
 		w.propose(leadership, steps.MoveLeader{From: leader.Name, To: to.Name, FromID: leader.ID, ToID: to.ID},
 			v1alpha1.ReasonMovingLeader, leader.Name+" is stopping")
 	}

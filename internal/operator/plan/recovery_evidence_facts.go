@@ -45,7 +45,7 @@ func (e *examination) judge(c *state.Cluster, left []state.Member, reports map[u
 		voters, names = unretainedVoters(c, found)
 	}
 	loss.Missing = missing(c, loss, voters, names, reports)
-	loss.Sources = weigh(c, found)
+	loss.Sources = weigh(c, withNamedBackup(c, found))
 	e.loss = new(withEarlyConsent(c, records.WithSource(loss, proposal(c, loss))))
 }
 

@@ -126,9 +126,14 @@ func (e *examination) archiveCandidates(c *state.Cluster) []candidate {
 			found = append(found, unknownCandidate(state.ArchivePrefix+name, "the EtcdArchive does not exist"))
 		}
 	}
-	if c.Formed() && c.WantsRestore() { // so starting empty is not proposed to a user who has named a backup
-		found = append(found, unknownCandidate(state.RestoreArchive,
-			"to restore its backup, set spec.restore.replaces to "+metadata.FormatID(c.Latch.ClusterID)))
-	}
 	return found
+}
+
+// withNamedBackup keeps the plan from proposing an empty start while spec.restore names a backup.
+func withNamedBackup(c *state.Cluster, found []candidate) []candidate {
+	if !c.Formed() || !c.WantsRestore() || slices.ContainsFunc(found, func(f candidate) bool { return !f.report.Empty }) {
+		return found
+	}
+	return append(found, unknownCandidate(state.RestoreArchive,
+		"to restore its backup, set spec.restore.replaces to "+metadata.FormatID(c.Latch.ClusterID)))
 }
