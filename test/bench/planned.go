@@ -35,24 +35,32 @@ type plannedResult struct {
 	Returns []float64 `json:"returns,omitempty"`
 }
 
-// plannedTurns runs the planned operations on new clusters, because a member is defragmented at most once an hour.
+// plannedTurns repeats the planned operations on one cluster, and those that cannot be repeated on new ones.
 func plannedTurns(ctx context.Context, e *framework.Environment, o options, r *results) (err error) {
 	if _, err := e.Run(ctx, "go", "build", "-o", exampleProgram, "./docs/examples/client"); err != nil {
 		return err
 	}
 	for _, port := range o.ports {
-		var plan []operation
+		var repeated, once []operation
 		for _, p := range plannedOperations() {
-			if slices.Contains(o.planned, p.name) {
-				result := &plannedResult{Name: p.name, Port: port, removes: p.reconfigures}
-				r.Planned = append(r.Planned, result)
-				plan = append(plan, operation{name: p.name, from: 3, reconfigures: p.reconfigures,
-					run: func(s *stage, ctx context.Context, _ *sample) error { return s.underApplications(ctx, p, result) }})
+			if !slices.Contains(o.planned, p.name) {
+				continue
+			}
+			result := &plannedResult{Name: p.name, Port: port, removes: p.reconfigures}
+			r.Planned = append(r.Planned, result)
+			op := operation{name: p.name, from: 3, reconfigures: p.reconfigures,
+				run: func(s *stage, ctx context.Context, _ *sample) error { return s.underApplications(ctx, p, result) }}
+			if p.once {
+				once = append(once, op)
+			} else {
+				repeated = append(repeated, op)
 			}
 		}
 		o.port = port
-		for turn := 1; turn <= cmp.Or(o.rounds, plannedRuns) && ctx.Err() == nil; turn++ {
-			say("planned operations with a %s port, round %d", port, turn)
+		runs := cmp.Or(o.rounds, plannedRuns)
+		plan := append(slices.Repeat(repeated, runs), once...)
+		for turn := 1; turn <= runs && len(plan) > 0 && ctx.Err() == nil; turn, plan = turn+1, once {
+			say("planned operations with a %s port, cluster %d", port, turn)
 			taken, errLive := live(ctx, e, o.withRoomFor(o.fragmented), sizeSmall, false, plan)
 			err = errors.Join(err, errLive, failures(taken))
 		}

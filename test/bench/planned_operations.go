@@ -25,6 +25,8 @@ type planned struct {
 	// run returns when the operation is done or, for a full stop, as soon as the quorum is back.
 	run                    func(*stage, context.Context) error
 	reconfigures, fullStop bool
+	// once means that it cannot be repeated on the same cluster.
+	once bool
 }
 
 func plannedOperations() []planned {
@@ -34,10 +36,10 @@ func plannedOperations() []planned {
 		{name: "eviction", run: (*stage).evictLeader},
 		{name: "pod-deletion", run: (*stage).deleteLeaderPod},
 		{name: "restart", run: (*stage).restartAll},
-		{name: "upgrade", run: (*stage).upgradeAll},
+		{name: "upgrade", run: (*stage).upgradeAll, once: true},
 		{name: "all-pods-deleted", run: (*stage).deleteEveryPod, fullStop: true},
 		{name: "hibernation", run: (*stage).hibernateBriefly, fullStop: true},
-		{name: "defragmentation", prepare: (*stage).fragment, run: (*stage).defragmentAll},
+		{name: "defragmentation", prepare: (*stage).fragment, run: (*stage).defragmentAll, once: true},
 	}
 }
 
