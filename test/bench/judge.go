@@ -53,7 +53,7 @@ func (r *results) judge(g *gate.Gate) error {
 		case m.Ratio > 0:
 			g.Compare(gate.Figure{
 				Name: name + ", s", Value: m.Operator.Median, Baseline: m.Baseline.Median, Goal: m.Target,
-				Noise: noise(m.Name), Ungated: m.Size != sizeLarge,
+				Noise: noise(m.Name), Ungated: m.Size != sizeLarge && m.Name != scaleDown, // which meets no such timeout
 			})
 		case len(m.Failures) == 0:
 			errs = append(errs, fmt.Errorf("%s: only one side was measured", name))

@@ -39,7 +39,7 @@ func TestJudge_Times(t *testing.T) {
 		"a missed goal":                         {scaleDown, sizeLarge, []float64{1.8}, []float64{2.4}, true},
 		"the kubelet is late":                   {scaleDown, sizeLarge, []float64{1.2}, []float64{4.4}, true},
 		"a removal waits 5 s":                   {scaleDown, sizeLarge, []float64{1.8}, []float64{7.4}, false},
-		"a small database is not gated":         {scaleDown, sizeSmall, []float64{1.8}, []float64{7.4}, true},
+		"a small database is not gated":         {volumeLost, sizeSmall, []float64{1.8}, []float64{7.4}, true},
 		"the corruption checks wait":            {allDeleted, sizeLarge, []float64{21}, []float64{21}, false},
 		"the leader stops slowly":               {allDeleted, sizeLarge, []float64{21}, []float64{17}, true},
 		"a join waits once more":                {volumeLost, sizeLarge, []float64{4.2}, []float64{18.7}, true},
@@ -174,13 +174,14 @@ func TestJudge_PlannedOperations(t *testing.T) {
 		bad       cost
 		tolerated int
 	}{
-		"an election":        {cost{Pause: 1.1}, 1},
-		"a failed read":      {cost{FailedReads: 1}, 1},
-		"a second transfer":  {cost{LeaderChanges: 2}, 1},
-		"the example pauses": {cost{Example: exampleCost{Pause: 1.6}}, 1},
-		"the example fails":  {cost{Example: exampleCost{Failed: 1}}, 0},
-		"a lost watch":       {cost{LostWatches: 1}, 0},
-		"a missed goal":      {cost{Pause: 0.7}, 3},
+		"an election":         {cost{Pause: 1.1}, 1},
+		"many dropped writes": {cost{Dropped: 120}, 1},
+		"a failed read":       {cost{FailedReads: 1}, 1},
+		"a second transfer":   {cost{LeaderChanges: 2}, 1},
+		"the example pauses":  {cost{Example: exampleCost{Pause: 1.6}}, 1},
+		"the example fails":   {cost{Example: exampleCost{Failed: 1}}, 0},
+		"a lost watch":        {cost{LostWatches: 1}, 0},
+		"a missed goal":       {cost{Pause: 0.7}, 3},
 	} {
 		p := &plannedResult{Name: "restart", Port: portSeparate, Runs: make([]cost, plannedRuns)}
 		for i := range p.Runs {

@@ -60,6 +60,8 @@ func (p *plannedResult) judge(g *gate.Gate, name string) {
 		ofRuns(p, func(c cost) float64 { return c.Example.Pause }).Median, examplePause)
 	g.Limit(name+"failed operations of the example", ofRuns(p, func(c cost) int { return c.Example.Failed }).Max, 0)
 	g.Limit(name+"lost watches and sessions", ofRuns(p, func(c cost) int { return c.LostWatches + c.LostSessions }).Max, 0)
+	g.Limit(name+"median failed requests, including transfers", // an election fails about twice as many
+		ofRuns(p, func(c cost) int { return c.FailedReads + c.FailedWrites + c.Refused + c.Dropped }).Median, removalFailures)
 	if p.Port == portSeparate { // with a shared port, etcd fails the requests in flight when it stops
 		g.Limit(name+"median failed requests",
 			ofRuns(p, func(c cost) int { return c.FailedReads + c.FailedWrites }).Median, failed)
