@@ -53,10 +53,11 @@ func TestJourney_DefaultDenyNamespace(t *testing.T) {
 	}))
 	restored.ready()
 	restored.servesBothPorts(app, kept)
-	member, storage := "restored-0."+w.namespace+".svc", server.name+"."+outside.namespace+".svc:"+storePort
-	w.admitsOnly(app, stranger, member+":2379")
-	w.admitsOnly(app, stranger, member+":2382")
-	w.admitsOnly(stranger, app, storage)
+	for member := range restored.ids() { // each node enforces the policies of its own Pods
+		w.admitsOnly(app, stranger, member+"."+w.namespace+".svc:2379")
+		w.admitsOnly(app, stranger, member+"."+w.namespace+".svc:2382")
+	}
+	w.admitsOnly(stranger, app, server.name+"."+outside.namespace+".svc:"+storePort)
 
 	later, survivor := restored.fill(), restored.follower()
 	restored.holds(later)

@@ -8,6 +8,7 @@ import (
 	"log"
 	"net/netip"
 	"sync"
+	"time"
 
 	"github.com/cloudnativelabs/kube-router/v2/pkg/controllers/netpol"
 	"github.com/cloudnativelabs/kube-router/v2/pkg/healthcheck"
@@ -53,6 +54,7 @@ func main() {
 func newController(
 	client kubernetes.Interface, config *options.KubeRouterConfig,
 ) (*netpol.NetworkPolicyController, error) {
+	awaitNode(client, config.HostnameOverride)
 	factory := informers.NewSharedInformerFactory(client, 0)
 	pods := factory.Core().V1().Pods().Informer()
 	namespaces := factory.Core().V1().Namespaces().Informer()
@@ -82,4 +84,17 @@ func newController(
 	}
 	return c, errors.Join(handle(pods, c.PodEventHandler), handle(namespaces, c.NamespaceEventHandler),
 		handle(policies, c.NetworkPolicyEventHandler))
+}
+
+// awaitNode waits for the Node's address, which the controller reads only once. A node that boots after its Node was
+// deleted has to register first.
+func awaitNode(client kubernetes.Interface, name string) {
+	for {
+		node, err := utils.GetNodeObject(client, name)
+		if err == nil && len(node.Status.Addresses) > 0 {
+			return
+		}
+		log.Printf("waiting for the address of Node %s (error: %v)", name, err)
+		time.Sleep(time.Second)
+	}
 }
