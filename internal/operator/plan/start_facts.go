@@ -112,7 +112,13 @@ const keptEntries = 5000
 
 // joinsBySnapshot reports whether the leader may have dropped the beginning of its log.
 func joinsBySnapshot(c *state.Cluster) bool {
-	return slices.ContainsFunc(c.Members, func(m state.Member) bool { return m.Probe.Committed > keptEntries })
+	return slices.ContainsFunc(c.Members, func(m state.Member) bool {
+		kept := int64(keptEntries)
+		if m.Pod != nil && state.Minor(m.Probe.Version) == "3.5" { // it drops entries only when it saves a snapshot
+			kept = max(kept, member.GivenSnapshotCount(m.Pod.Args))
+		}
+		return m.Probe.Committed > uint64(kept)
+	})
 }
 
 func initialMember(c *state.Cluster, m state.Member) state.InitialMember {
