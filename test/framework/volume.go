@@ -16,6 +16,20 @@ import (
 // Ballast is the name of the file with which FillVolume fills a volume.
 const Ballast = "ballast"
 
+// StorageClasses of the local Kubernetes.
+const (
+	// LocalClass has volumes that stay on one node.
+	LocalClass = "standard"
+	// AttachableClass has volumes that attach to one node at a time. It needs InstallDisks.
+	AttachableClass = "attachable"
+)
+
+// InstallDisks installs AttachableClass unless it is there.
+func (e *Environment) InstallDisks(ctx context.Context) error {
+	_, err := e.Run(ctx, e.Tool("addon", "disks")...)
+	return err
+}
+
 // ClaimOf is the claim that a Pod mounts.
 func (e *Environment) ClaimOf(ctx context.Context, pod *corev1.Pod) (*corev1.PersistentVolumeClaim, error) {
 	for _, v := range pod.Spec.Volumes {
@@ -37,6 +51,9 @@ func (e *Environment) VolumePath(ctx context.Context, pod *corev1.Pod) (string, 
 	pv := &corev1.PersistentVolume{}
 	if err := e.Client.Get(ctx, client.ObjectKey{Name: pvc.Spec.VolumeName}, pv); err != nil {
 		return "", fmt.Errorf("find the volume of PVC %s: %w", pvc.Name, err)
+	}
+	if e.Provider == Local && pv.Spec.StorageClassName == AttachableClass {
+		return filepath.Join(e.Dir(), "volumes", pod.Spec.NodeName, pv.Name), nil
 	}
 	if pv.Spec.Local == nil {
 		return "", fmt.Errorf("volume %s is not a local one, so its files cannot be reached", pv.Name)

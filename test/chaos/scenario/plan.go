@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/test/chaos/fault"
+	"github.com/quorate/quorate/test/framework"
 )
 
 // Plan is all that will be done to one cluster.
@@ -20,11 +21,20 @@ type Plan struct {
 	pace time.Duration
 	// preloaded says that the database is filled before the clients begin.
 	preloaded bool
+	// attachable gives the members and the archive volumes that move between nodes.
+	attachable bool
+}
+
+func (p Plan) storageClass() string {
+	if p.attachable {
+		return framework.AttachableClass
+	}
+	return framework.LocalClass
 }
 
 func (p Plan) String() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "Plan %s\n", p.Name)
+	fmt.Fprintf(&b, "Plan %s, on StorageClass %s\n", p.Name, p.storageClass())
 	for _, step := range p.Steps {
 		var faults []string
 		for _, f := range step.Faults {
@@ -53,7 +63,7 @@ func Draw(seed uint64) Plan {
 	for _, step := range steps {
 		schedule(random, step.Faults)
 	}
-	return Plan{Name: fmt.Sprint("seed-", seed), Seed: seed, Steps: steps}
+	return Plan{Name: fmt.Sprint("seed-", seed), Seed: seed, Steps: steps, attachable: seed%2 == 1}
 }
 
 // deal gives each kind to a step, and reports whether all found one and no step stayed empty.

@@ -27,8 +27,8 @@ const (
 
 func (s *scenario) createArchive(ctx context.Context) error {
 	return errors.Join(
-		s.create(ctx, &corev1.PersistentVolumeClaim{},
-			`{"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}`),
+		s.create(ctx, &corev1.PersistentVolumeClaim{}, fmt.Sprintf(`{"storageClassName": %q,
+			"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}`, s.plan.storageClass())),
 		s.create(ctx, &v1alpha1.EtcdArchive{},
 			fmt.Sprintf(`{"clusterName": %q, "interval": %q, "destination": %s}`, cluster.Name, archiveInterval, destination)),
 	)

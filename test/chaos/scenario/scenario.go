@@ -73,6 +73,11 @@ func Run(ctx context.Context, env *framework.Environment, plan Plan, dir string,
 }
 
 func (s *scenario) allSteps(ctx context.Context) error {
+	if s.plan.attachable {
+		if err := s.InstallDisks(ctx); err != nil {
+			return err
+		}
+	}
 	if err := s.CreateNamespace(ctx, s.Namespace); err != nil {
 		return err
 	}

@@ -80,11 +80,13 @@ func restore() Step {
 func create(version string) Step { return createWithVolumes(version, "512Mi") }
 
 func createWithVolumes(version, size string) Step {
-	spec := fmt.Sprintf(`{"replicas": 3, "version": %q, "storage": {"size": %q, "reclaimPolicy": "Delete"},
-		"repair": {"after": "20s"}, "tls": {"clientGrace": "2s"}}`, version, size)
+	const spec = `{"replicas": 3, "version": %q, "repair": {"after": "20s"}, "tls": {"clientGrace": "2s"},
+		"storage": {"size": %q, "storageClassName": %q, "reclaimPolicy": "Delete"}}`
 	return Step{
 		Name: "create", meanwhile: (*scenario).beginChapter, spared: fault.Destroys,
-		begin: func(s *scenario, ctx context.Context) error { return s.create(ctx, &v1alpha1.EtcdCluster{}, spec) },
+		begin: func(s *scenario, ctx context.Context) error {
+			return s.create(ctx, &v1alpha1.EtcdCluster{}, fmt.Sprintf(spec, version, size, s.plan.storageClass()))
+		},
 	}
 }
 

@@ -9,12 +9,6 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
-	"time"
-
-	"k8s.io/client-go/kubernetes"
-	"k8s.io/client-go/tools/clientcmd"
-	"k8s.io/client-go/util/workqueue"
-	"sigs.k8s.io/sig-storage-lib-external-provisioner/v13/controller"
 
 	"github.com/quorate/quorate/hack/kube/internal/storage"
 	"github.com/quorate/quorate/hack/kube/internal/volume"
@@ -34,27 +28,10 @@ func main() {
 }
 
 func run(ctx context.Context, kubeconfig string, store volume.Store) error {
-	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
+	client, err := storage.Connect(kubeconfig)
 	if err != nil {
-		return fmt.Errorf("read kubeconfig: %w", err)
+		return err
 	}
-	config.QPS, config.Burst = 200, 400
-	client, err := kubernetes.NewForConfig(config)
-	if err != nil {
-		return fmt.Errorf("create client: %w", err)
-	}
-	provisioner := controller.NewProvisionController(
-		ctx, client, storage.ProvisionerName, storage.Provisioner{Store: store},
-		controller.LeaderElection(false),
-		controller.Threadiness(16),
-		controller.FailedProvisionThreshold(0),
-		controller.FailedDeleteThreshold(0),
-		controller.RateLimiter(workqueue.NewTypedItemExponentialFailureRateLimiter[string](
-			100*time.Millisecond, 5*time.Second)),
-	)
-	resizer := &storage.Resizer{Client: client, Grow: store.Grow}
-	resized := make(chan error, 1)
-	go func() { resized <- resizer.Run(ctx) }()
-	provisioner.Run(ctx)
-	return <-resized
+	return storage.Run(ctx, storage.Provisioner{Store: store},
+		&storage.Resizer{Client: client, Provisioner: storage.ProvisionerName, Grow: store.Grow})
 }

@@ -141,6 +141,16 @@ func provisioner() binaries {
 	}
 }
 
+func diskDriver() binaries {
+	return binaries{
+		name: "disk-driver", version: "1", module: "kube", ldflags: "-s -w",
+		sources: append(provisioner().sources,
+			"kube/cmd/disk-driver", "kube/internal/csi", "kube/internal/layout", "kube/internal/process",
+			"kube/internal/cgroup"),
+		packages: map[string]string{"./cmd/disk-driver": "disk-driver"},
+	}
+}
+
 // CertManager is what cert-manager is installed from.
 type CertManager struct {
 	// Image is the tarball of CertManagerImage; its path changes with its content.

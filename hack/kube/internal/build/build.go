@@ -134,6 +134,17 @@ func (b *Builder) etcdVersions() []string {
 	})
 }
 
+// DiskDriver compiles the CSI driver unless it is cached, and returns its path.
+func (b *Builder) DiskDriver(ctx context.Context) (string, error) {
+	release, err := b.begin(ctx)
+	if err != nil {
+		return "", err
+	}
+	defer release()
+	dir, err := b.compile(ctx, diskDriver())
+	return filepath.Join(dir, "disk-driver"), err
+}
+
 // CertManager compiles and packs cert-manager unless it is cached. It takes minutes, and few clusters need it.
 func (b *Builder) CertManager(ctx context.Context) (CertManager, error) {
 	release, err := b.begin(ctx)

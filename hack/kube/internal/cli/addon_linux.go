@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"errors"
+
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/hack/kube/internal/provider"
@@ -12,8 +14,30 @@ func (e *environment) addonCommand() *cobra.Command {
 		Short: "Install in the cluster what only some tests need",
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	command.AddCommand(e.certManagerCommand(), e.networkPoliciesCommand())
+	command.AddCommand(e.certManagerCommand(), e.networkPoliciesCommand(), e.disksCommand())
 	return command
+}
+
+func (e *environment) disksCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "disks",
+		Short: "Install the StorageClass attachable, whose volumes attach to one node at a time",
+		Args:  cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if e.current() {
+				return errors.New("only the local Kubernetes can have this add-on")
+			}
+			c, err := e.cluster()
+			if err != nil {
+				return err
+			}
+			builder, err := e.builder()
+			if err != nil {
+				return err
+			}
+			return c.InstallDisks(cmd.Context(), builder)
+		},
+	}
 }
 
 func (e *environment) certManagerCommand() *cobra.Command {

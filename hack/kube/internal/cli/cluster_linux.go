@@ -37,6 +37,9 @@ func (e *environment) buildCommand() *cobra.Command {
 				if _, err := builder.KubeRouter(cmd.Context()); err != nil {
 					return err
 				}
+				if _, err := builder.DiskDriver(cmd.Context()); err != nil {
+					return err
+				}
 				if _, err := builder.CertManager(cmd.Context()); err != nil {
 					return err
 				}

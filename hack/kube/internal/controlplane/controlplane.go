@@ -164,6 +164,12 @@ func (c ControlPlane) StartProvisioner() error {
 	return c.startUnlessRunning(Provisioner, c.provisionerArgv(), nil)
 }
 
+// StartDiskDriver starts the CSI driver unless it runs.
+func (c ControlPlane) StartDiskDriver(program string, workers int) error {
+	argv := []string{program, "--dir=" + c.Layout.Dir, fmt.Sprint("--workers=", workers)}
+	return c.startUnlessRunning("disk-driver", argv, nil)
+}
+
 // Ready asks the apiserver whether it is.
 func (c ControlPlane) Ready() error {
 	client, err := kubeapi.NewClient(c.Layout.Kubeconfig())

@@ -27,6 +27,8 @@ const provisionedBy = "pv.kubernetes.io/provisioned-by"
 // when no Pod uses the PVC.
 type Resizer struct {
 	Client kubernetes.Interface
+	// Provisioner names the provisioner whose volumes it expands.
+	Provisioner string
 	// Grow makes the volume of a PersistentVolume larger; see volume.Store.
 	Grow func(ctx context.Context, node, name string, size int64) error
 
@@ -103,7 +105,7 @@ func (r *Resizer) resize(ctx context.Context, pvc *corev1.PersistentVolumeClaim)
 	if err != nil {
 		return fmt.Errorf("read PersistentVolume %s: %w", pvc.Spec.VolumeName, err)
 	}
-	if pv.Annotations[provisionedBy] != ProvisionerName {
+	if pv.Annotations[provisionedBy] != r.Provisioner {
 		return nil
 	}
 	size := volume.Size(pvc.Spec.Resources.Requests.Storage().Value())

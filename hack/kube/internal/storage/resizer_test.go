@@ -36,7 +36,7 @@ func boundPVC() (*corev1.PersistentVolumeClaim, *corev1.PersistentVolume) {
 func TestResize_Expands(t *testing.T) {
 	pvc, pv := boundPVC()
 	client, grown := fake.NewClientset(pvc, pv), int64(0)
-	r := &Resizer{Client: client, Grow: func(_ context.Context, node, name string, size int64) error {
+	r := &Resizer{Client: client, Provisioner: ProvisionerName, Grow: func(_ context.Context, node, name string, size int64) error {
 		if node != "worker-1" || name != "pvc-1" {
 			t.Errorf("volume %s of %s grows, want pvc-1 of worker-1", name, node)
 		}
@@ -60,7 +60,7 @@ func TestResize_Expands(t *testing.T) {
 func TestResize_ReportsFailureInPVC(t *testing.T) {
 	pvc, pv := boundPVC()
 	client := fake.NewClientset(pvc, pv)
-	r := &Resizer{Client: client, Grow: func(context.Context, string, string, int64) error { return errors.New("disk full") }}
+	r := &Resizer{Client: client, Provisioner: ProvisionerName, Grow: func(context.Context, string, string, int64) error { return errors.New("disk full") }}
 	if err := r.resize(t.Context(), pvc); err == nil {
 		t.Error("got no error, so the expansion would not be retried")
 	}
@@ -84,7 +84,7 @@ func TestResize_OnlyOwnBoundVolumes(t *testing.T) {
 	} {
 		pvc, pv := boundPVC()
 		change(pvc, pv)
-		r := &Resizer{Client: fake.NewClientset(pvc, pv), Grow: func(context.Context, string, string, int64) error {
+		r := &Resizer{Client: fake.NewClientset(pvc, pv), Provisioner: ProvisionerName, Grow: func(context.Context, string, string, int64) error {
 			t.Errorf("expanded a volume that is %s", name)
 			return nil
 		}}
