@@ -35,7 +35,12 @@ func stripPV(obj any) (any, error) {
 		ObjectMeta: metav1.ObjectMeta{
 			Name: pv.Name, UID: pv.UID, ResourceVersion: pv.ResourceVersion, DeletionTimestamp: pv.DeletionTimestamp,
 		},
-		Spec: corev1.PersistentVolumeSpec{NodeAffinity: pv.Spec.NodeAffinity, ClaimRef: pv.Spec.ClaimRef},
+		Spec: corev1.PersistentVolumeSpec{
+			NodeAffinity: pv.Spec.NodeAffinity, ClaimRef: pv.Spec.ClaimRef, StorageClassName: pv.Spec.StorageClassName,
+			Capacity: pv.Spec.Capacity, PersistentVolumeReclaimPolicy: pv.Spec.PersistentVolumeReclaimPolicy,
+			PersistentVolumeSource: corev1.PersistentVolumeSource{Local: pv.Spec.Local},
+		},
+		Status: corev1.PersistentVolumeStatus{Phase: pv.Status.Phase},
 	}, nil
 }
 

@@ -486,3 +486,22 @@ func TestAdvice_AllMembersOnOneNode(t *testing.T) {
 		t.Errorf("node %s still holds a majority", *q.MajorityNode)
 	}
 }
+
+func TestAdvice_MajorityOnOneNodeWithMovableVolumes(t *testing.T) {
+	w := emptyWorld(t, 2)
+	w.apply(3)
+	w.rest()
+	w.joinNode()
+	w.kube.enterCloud(cloud{}, false)
+	for _, node := range w.kube.nodes {
+		w.kube.putInZone(node, "a")
+	}
+	w.kube.setAffinities(func(*disk) *corev1.NodeSelector { return onLabel(zoneLabel, "a") })
+	w.spreads()
+	w.follow(advice.Follows(t, reasons.RestartToSpread), func(text string) {
+		deleteNamed(w.world, "Pod", w.named(text, "delete pod "))
+	})
+	if q := w.cluster().Status.Quorum; q.MajorityNode != nil {
+		t.Errorf("node %s still holds a majority", *q.MajorityNode)
+	}
+}

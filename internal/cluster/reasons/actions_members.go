@@ -47,6 +47,13 @@ var (
 		"delete the Node object if it is permanently gone")
 	FreeFormerVolumes = action("If no volume is available, delete the PVCs of removed members (the other members have " +
 		"all their data): %s")
+	FreeKeptVolume = action("Add a PersistentVolume. Or, once you no longer need the older data that is kept in PVC %s, " +
+		"delete that PVC to release its volume")
+	ReuseReleasedVolume = action("Add a PersistentVolume, or reuse %s: move all files out of it, and then run kubectl " +
+		`patch pv %s -p '{"spec":{"claimRef":null}}'`)
+	EmptyVolume     = action("Move all files out of %s, and then run kubectl -n %s delete pod %s")
+	RestartToSpread = action("Node %s can attach the volume of %s. While no other member is being restarted, run " +
+		"kubectl -n %s delete pod %s")
 	FreeQuota = action("Raise the quota, or free it by deleting the PVCs of removed members (the other members have all " +
 		"their data): kubectl -n %s delete pvc %s")
 	ConnectPeers = action("Check DNS, and allow TCP port 2380 between their Pods and nodes. To see the errors, run " +
@@ -64,6 +71,6 @@ var (
 	CheckSlowNetwork = action("Check the network (port 2380, DNS, MTU, packet loss), the disk and the CPU load of node " +
 		"%s. If it is far away on purpose, raise spec.etcd.heartbeatInterval, or set spec.repair.slowMembers to Report. To " +
 		"move the member, cordon that node and run %s")
-	AddNodesToSpread = action("Add nodes until members can run %s, and then move one with kubectl quorate replace %s %s " +
-		"-n %s")
+	AddNodesToSpread = action("Add nodes, or uncordon them, until members can run %s, and then move one with " +
+		"kubectl quorate replace %s %s -n %s")
 )

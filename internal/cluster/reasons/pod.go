@@ -1,6 +1,7 @@
 package reasons
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -13,6 +14,11 @@ import (
 const (
 	// etcdContainer is the container that runs spec.image.
 	etcdContainer = "etcd"
+	// VolumeCheckContainer runs before a new member whose volume may have been used before.
+	VolumeCheckContainer = "check-volume"
+	// ExitRefused is the exit code of the operator's subcommands for an error that no retry fixes.
+	ExitRefused    = 3
+	noVolumeToBind = "didn't find available persistent volumes to bind"
 	// clusterLabel is metadata.LabelCluster, whose package imports this one.
 	clusterLabel = "quorate.dev/cluster"
 )
@@ -52,6 +58,10 @@ func ofContainer(pod *corev1.Pod, s corev1.ContainerStatus) *Problem {
 	}
 	if p := ofUnwritable(pod, s); p != nil {
 		return p
+	}
+	if exit := cmp.Or(s.State.Terminated, s.LastTerminationState.Terminated); s.Name == VolumeCheckContainer &&
+		exit != nil && exit.ExitCode == ExitRefused {
+		return new(VolumeNotEmpty.With(oneLine(exit.Message)))
 	}
 	w := s.State.Waiting
 	if w == nil {
@@ -145,6 +155,8 @@ func ofScheduling(pod *corev1.Pod, cond corev1.PodCondition) *Problem {
 	switch {
 	case strings.Contains(about, "Insufficient "), strings.Contains(about, "Too many pods"):
 		cause = NoRoom
+	case strings.Contains(about, noVolumeToBind):
+		cause = NoNodeHasVolume
 	case strings.Contains(about, "affinity"), strings.Contains(about, "taint"), strings.Contains(about, "unschedulable"),
 		strings.Contains(about, "topology spread"):
 		cause = NoNodeAdmits
@@ -155,7 +167,7 @@ func ofScheduling(pod *corev1.Pod, cond corev1.PodCondition) *Problem {
 // LacksVolume reports whether the scheduler's message says that there is no volume for the Pod's PVC (kube-scheduler
 // plugins/volumebinding).
 func LacksVolume(message string) bool {
-	return strings.Contains(message, "didn't find available persistent volumes to bind") ||
+	return strings.Contains(message, noVolumeToBind) ||
 		strings.Contains(message, "did not have enough free storage") ||
 		strings.Contains(message, "unbound immediate PersistentVolumeClaims")
 }

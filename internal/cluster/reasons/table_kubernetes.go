@@ -90,6 +90,14 @@ var (
 		Message: "no volume was provisioned for PVC %s",
 		Action:  action("Check the events of the PVC with kubectl describe pvc"),
 	})
+	NoFreeVolume = row(Cause{
+		Reason: "NoFreeVolume", GracePeriod: applied, Runbook: "volumes",
+		Action: action("Add an empty PersistentVolume of that class, with at least the size in spec.storage"),
+	})
+	VolumeNotEmpty = row(Cause{
+		Reason: "VolumeNotEmpty", Runbook: "volumes",
+		Message: "a new member does not start on its volume, because %s",
+	})
 	VolumeNotWritable = row(Cause{
 		Reason: "VolumeNotWritable", Runbook: "pod",
 		Message: "the volume is not writable for %s",
@@ -119,6 +127,10 @@ var (
 	NoRoom = Unschedulable.variant(
 		"no node has enough free resources: %s",
 		action("Add a node, or lower spec.podTemplate.spec.resources.requests"))
+	// NoNodeHasVolume is what the scheduler's message alone shows of NoFreeVolume.
+	NoNodeHasVolume = Unschedulable.variant(
+		"no suitable node has a free PersistentVolume of the PVC's StorageClass: %s",
+		NoFreeVolume.Action)
 	NoNodeAdmits = Unschedulable.variant(
 		"no node matches the Pod: %s",
 		action("Add a matching node, or change the affinity, nodeSelector or tolerations in spec.podTemplate.spec"))

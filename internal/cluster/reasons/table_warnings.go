@@ -13,7 +13,9 @@ var (
 		Reason: "DataNotCompared", Advisory: true,
 		Message: "%s may have crashed, and stays out of the Services because its data is not known to match the others'",
 	})
-	RecentOOMKill = row(Cause{
+	// MajorityColocated has time for a node upgrade, in which the next drain often spreads the members again.
+	MajorityColocated = row(Cause{Reason: "MajorityColocated", Advisory: true, GracePeriod: cloud, Runbook: "node-dead"})
+	RecentOOMKill     = row(Cause{
 		Reason: "RecentOOMKill", Advisory: true, Runbook: "pod",
 		Message: "%s within the last hour, and that is likely to happen again",
 	})

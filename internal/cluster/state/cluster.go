@@ -44,6 +44,10 @@ type Cluster struct {
 	GoneSince map[string]time.Time
 	// Spare is a node that could run a member and has none. It is only looked up when another node is Crowded.
 	Spare string
+	// Movable are the members on the Crowded node whose volumes can be attached to Spare.
+	Movable []string
+	// Supplies are by StorageClass. They are only read while a new volume is needed, or etcd does not serve.
+	Supplies map[string]Supply
 	// Zones is the number of zones that the nodes have. It is only counted while there is a MajorityZone.
 	Zones int
 	// MemberServices are the slots that have a member Service, so clients may know their names.

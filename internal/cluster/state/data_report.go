@@ -3,6 +3,8 @@ package state
 import (
 	"fmt"
 	"time"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
 // DataReport is what an inspection found in a member's data directory or in an archive. It is the Pod's termination
@@ -97,4 +99,4 @@ type SalvageReport struct {
 }
 
 // ExitRefused is the exit code of a salvage or restore that cannot succeed until an administrator acts.
-const ExitRefused = 3
+const ExitRefused = reasons.ExitRefused

@@ -116,6 +116,8 @@ type Start struct {
 	ComparedLater  bool
 	// Template is the proven template, which the Pod gets instead of the spec's; empty for the spec's.
 	Template string
+	// VolumeCheckImage is the operator's image, if the volume must first be checked for another member's data.
+	VolumeCheckImage string
 	// Node pins the Pod to a node; empty leaves it to the scheduler.
 	Node string
 	// ImageRepository is the operator's own; see Cluster.ImageRepository.

@@ -196,6 +196,8 @@ type Volume struct {
 	Terminating bool
 	// Deleted is when its deletion was requested; zero unless it is Terminating.
 	Deleted time.Time
+	// NoneFree reports whether its Pod waits for a hand-made PersistentVolume.
+	NoneFree bool
 	// PVGone reports whether Kubernetes found the PVC's PersistentVolume missing, or bound to another PVC.
 	PVGone bool
 	// PV is its PersistentVolume; nil if it has none yet, or the operator has no permission to read it.

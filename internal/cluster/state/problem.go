@@ -23,6 +23,11 @@ func (c *Cluster) Problem(m Member) *reasons.Problem {
 		p = new(reasons.WrongImage.With(fmt.Sprintf("etcd %s, but spec.version asks for %s", m.Probe.Version, m.Pod.Version)))
 	case m.refusesPeers():
 		p = new(reasons.DiffersFromPeers.Problem().Do(c.settleDifference()))
+	case p == nil, m.Volume == nil:
+	case p.Cause == reasons.NoFreeVolume:
+		p = new(c.adviseFreeing(*p, m.Volume))
+	case p.Cause == reasons.VolumeNotEmpty:
+		p = new(p.Do(reasons.EmptyVolume.With(m.Volume.PV.locate(m.Volume.PersistentVolume), c.Object.Namespace, m.Name)))
 	}
 	if p == nil {
 		return nil
@@ -86,6 +91,9 @@ func (v *Volume) Problem() *reasons.Problem {
 		return nil
 	case v.ActualStorageClass == "":
 		return new(reasons.NoDefaultStorageClass.Problem())
+	case v.NoneFree:
+		return new(reasons.NoFreeVolume.With(fmt.Sprintf("StorageClass %s has no free PersistentVolume for PVC %s on a "+
+			"node that can run the Pod", v.ActualStorageClass, v.Name)).About(v.Name))
 	case v.ClassMissing:
 		return new(reasons.StorageClassNotFound.About(v.ActualStorageClass))
 	default:

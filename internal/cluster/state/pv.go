@@ -8,6 +8,8 @@ type PV struct {
 	Gone bool
 	// Terminating reports whether it is being deleted. It remains until the PVC is deleted.
 	Terminating bool
+	// Path is the directory of a local volume on its node.
+	Path string
 	// Searched reports whether Hosts were looked up. That happens if the member is unhealthy, its node was deleted, or the
 	// spec restricts the nodes.
 	Searched bool

@@ -153,11 +153,18 @@ func together(one, other func() error) error {
 
 func (j Job) byHand() bool { return j.QuorumLossID == "" }
 
-// wouldOverwrite rejects existing directories that a user specified.
+// wouldOverwrite rejects existing directories that a user specified, and a member's data on a reused volume.
 func (j Job) wouldOverwrite() error {
+	if !j.byHand() {
+		owner, err := datadir.Owner(j.Target)
+		if err == nil && owner != 0 && owner != j.NewMemberID {
+			err = fmt.Errorf("the new volume holds the data of member %x: move its files elsewhere", owner)
+		}
+		return err
+	}
 	for _, dir := range []string{j.Target, j.copied()} {
 		switch _, err := os.Lstat(dir); {
-		case !j.byHand(), errors.Is(err, fs.ErrNotExist):
+		case errors.Is(err, fs.ErrNotExist):
 		case err != nil:
 			return fmt.Errorf("check that nothing is overwritten: %w", err)
 		default:

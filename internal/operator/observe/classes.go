@@ -14,8 +14,8 @@ import (
 // an operator that cannot read them, such as one with the permissions of an earlier release, continues without them.
 func (o *Observer) readClasses(ctx context.Context, c *state.Cluster) {
 	missing := map[string]bool{}
-	for _, v := range awaitedVolumes(c) {
-		if v == nil || v.PersistentVolume != "" || v.ActualStorageClass == "" {
+	for _, v := range awaitedVolumes(c, func(why string) bool { return why != "" }) {
+		if v.PersistentVolume != "" || v.ActualStorageClass == "" {
 			continue
 		}
 		if _, known := missing[v.ActualStorageClass]; !known {
@@ -26,15 +26,16 @@ func (o *Observer) readClasses(ctx context.Context, c *state.Cluster) {
 	}
 }
 
-// awaitedVolumes are the volumes of member, restore and recovery Pods that wait for a node.
-func awaitedVolumes(c *state.Cluster) []*state.Volume {
+// awaitedVolumes are the volumes of member, restore and recovery Pods that wait for a node for such a reason.
+func awaitedVolumes(c *state.Cluster, because func(string) bool) []*state.Volume {
 	var volumes []*state.Volume
 	for _, m := range c.Members {
-		if m.Pod != nil && m.Pod.Waiting != "" && m.Pod.Node == "" {
+		if m.Pod != nil && m.Volume != nil && because(m.Pod.Waiting) && m.Pod.Node == "" {
 			volumes = append(volumes, m.Volume)
 		}
 	}
-	if r := c.Underway(); r != nil && r.Salvage != nil && r.Salvage.Waiting != "" && r.Salvage.Node == "" {
+	if r := c.Underway(); r != nil && r.Salvage != nil && r.Volume != nil &&
+		because(r.Salvage.Waiting) && r.Salvage.Node == "" {
 		volumes = append(volumes, r.Volume)
 	}
 	return volumes

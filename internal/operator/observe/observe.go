@@ -123,7 +123,7 @@ func (o *Observer) Observe(
 		return nil, err
 	}
 	if o.Nodes {
-		if err := o.readNodes(ctx, reader, c); err != nil {
+		if err := errors.Join(o.readNodes(ctx, reader, c), o.readSupplies(ctx, reader, c)); err != nil {
 			return nil, err
 		}
 		o.readClasses(ctx, c)

@@ -44,6 +44,7 @@ func (o *Observer) readPVs(ctx context.Context, reader client.Reader, c *state.C
 		if err := findHosts(pv, nodes, m.Volume.PV); err != nil {
 			return fmt.Errorf("PersistentVolume %s of PVC %s: %w", pv.Name, m.Volume.Name, err)
 		}
+		m.Volume.PV.Path = pathOf(pv)
 		m.Volume.PV.Zonal = zonal(pv, m.Volume.Node)
 		m.Volume.PV.Excluded = excluded(c.Object, nodes, m.Volume.PV.Hosts)
 	}

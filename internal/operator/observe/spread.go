@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/resources/member"
@@ -31,6 +32,23 @@ func (o *Observer) readSpare(ctx context.Context, reader client.Reader, c *state
 	for _, n := range admitted {
 		if !slices.Contains(taken, n.Name) && has(n, member.Requests(c.Object)) && (c.Spare == "" || n.Name < c.Spare) {
 			c.Spare = n.Name
+		}
+	}
+	return findMovable(ctx, reader, c, slices.DeleteFunc(admitted, func(n corev1.Node) bool { return n.Name != c.Spare }))
+}
+
+// findMovable finds the members of the crowded node that could restart on the spare one with their volumes.
+func findMovable(ctx context.Context, reader client.Reader, c *state.Cluster, spare []corev1.Node) error {
+	for _, m := range c.Voters() {
+		if len(spare) == 0 || m.Volume == nil || m.NodeName() != c.Crowded() {
+			continue
+		}
+		hosts, err := admitting(ctx, reader, c, &m, spare)
+		if err != nil {
+			return err
+		}
+		if len(hosts) > 0 {
+			c.Movable = append(c.Movable, m.Name)
 		}
 	}
 	return nil

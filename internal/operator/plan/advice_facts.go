@@ -171,14 +171,8 @@ func formerVolumesAdvice(c *state.Cluster, m state.Member) reasons.Action {
 		len(c.Etcd.Alarms) > 0 || !reasons.LacksVolume(m.Pod.Waiting) {
 		return reasons.NoAction
 	}
-	var names []string
-	for _, v := range c.Leftovers.Volumes {
-		if v.Retired && !v.Evidence && !v.Rebound() && !v.Terminating && v.PersistentVolume != "" &&
-			v.ActualStorageClass == m.Volume.ActualStorageClass {
-			names = append(names, v.Name)
-		}
-	}
-	if len(names) == 0 {
+	names, _ := c.FormerVolumes(m.Volume.ActualStorageClass)
+	if len(names) == 0 || m.Volume.NoneFree { // which has its own advice
 		return reasons.NoAction
 	}
 	return reasons.FreeFormerVolumes.With(abbreviate(names))

@@ -111,6 +111,7 @@ var rules = []rule{
 	{"preferred leader", preferredLeader}, // overtakes rollouts and scaling
 
 	// What the user should know.
+	check(crowdedByDrain),
 	hint(spread),
 	check(growingHistory),
 	minorHint(noCompaction),

@@ -144,6 +144,9 @@ func (w *planner) awaitSalvage(r *state.Recovery) {
 		why = cannot + s.Problem.Message
 	}
 	switch v := r.Volume; {
+	case v != nil && v.NoneFree && v.Problem() != nil:
+		w.report(v.Problem().Within(0).ShownAs(words.Activity, cannot+v.Problem().Message).Blocking(everything))
+		return
 	case v != nil && v.Problem() != nil && (s.Waiting == "" || v.ClassMissing || v.ActualStorageClass == ""):
 		why, do = cannot+v.Problem().Message, v.Problem().Advice()
 	case s.Waiting == "":

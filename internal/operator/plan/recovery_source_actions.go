@@ -12,6 +12,11 @@ import (
 // beginRecovery records the approved plan.
 func (w *planner) beginRecovery(loss state.QuorumLoss, confirmed []string) {
 	c := w.c
+	if need, missing := spareNeeded(c, loss); missing && loss.InsteadOf == "" { // the members still serve stale reads
+		p := reasons.NoFreeVolume.With("the recovery needs " + need).Do(reasons.NoFreeVolume.Action).Within(0)
+		w.report(p.ShownAs(v1alpha1.ReasonQuorumLost, p.Message))
+		return
+	}
 	version, size := newClusterVersion(c), 1
 	switch s := loss.ChosenSource(); {
 	case s == nil:

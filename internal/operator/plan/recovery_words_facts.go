@@ -70,7 +70,8 @@ func planSummary(loss state.QuorumLoss) string {
 
 // LossPlan describes what the recovery does, in full sentences.
 func LossPlan(c *state.Cluster, loss state.QuorumLoss) []string {
-	plan := []string{"All member Pods are stopped. No volume is deleted or changed: all PVCs are kept."}
+	plan := append(sparePlan(c, loss),
+		"All member Pods are stopped. No volume is deleted or changed: all PVCs are kept.")
 	if loss.Uninspected {
 		plan = append(plan, "The volumes are not checked yet. They are then compared with each other and with the "+
 			"cluster's archives. Unless the best source is one of these volumes, you are asked again.")

@@ -9,12 +9,27 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// spread reports a node or zone that holds a majority of the voters. The user decides what to do: a relocation copies
-// all data, and only the scheduler knows where the new member would run. While the operator is busy, only status.quorum
-// shows it.
+// crowdedByDrain warns about a majority on one node that a restart would end. A drain leaves that behind if volumes
+// can move, and Kubernetes never moves a Pod back. It is reported during other work too, which may be stalled.
+func crowdedByDrain(c *state.Cluster, report reporter) {
+	movable := membersThat(c, func(m state.Member) bool {
+		return slices.Contains(c.Movable, m.Name) && endangered(c, m) == ""
+	})
+	if len(movable) == 0 || !c.AllVotersHealthy() {
+		return
+	}
+	m := slices.MinFunc(movable, func(a, b state.Member) int { return leaderLast(c, a, b) })
+	report(reasons.MajorityColocated.With("node " + c.Crowded() + " runs a majority of the members, so its failure " +
+		"would break quorum").About(c.Crowded()).
+		Do(reasons.RestartToSpread.With(c.Spare, m.Name, c.Object.Namespace, m.Name)))
+}
+
+// spread reports any other node or zone that holds a majority of the voters. The user decides what to do: a
+// relocation copies all data, and only the scheduler knows where the new member would run. While the operator is busy,
+// only status.quorum shows it.
 func spread(c *state.Cluster, report reporter) {
 	node, zone := c.Crowded(), c.CrowdedZone()
-	if node == "" && zone == "" || !c.AllVotersHealthy() {
+	if node == "" && zone == "" || len(c.Movable) > 0 || !c.AllVotersHealthy() {
 		return
 	}
 	place, shares := "node "+node, func(m state.Member) bool { return m.NodeName() == node }

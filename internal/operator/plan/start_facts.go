@@ -103,6 +103,9 @@ func start(c *state.Cluster, m state.Member) state.Start {
 		s.Existing, s.AwaitsDNS = true, joinsBySnapshot(c)
 		s.InitialCluster = currentList(c)
 	}
+	if !s.Sealed && c.MayReuseVolumes() {
+		s.VolumeCheckImage = c.OperatorImage
+	}
 	return s
 }
 

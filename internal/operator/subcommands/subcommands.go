@@ -1,4 +1,4 @@
-// Package subcommands has what the operator's binary runs in the helper Pods of a recovery, a restore or a takeover.
+// Package subcommands has what the operator's binary runs in other Pods, such as those of a recovery or a restore.
 package subcommands
 
 import (
@@ -18,6 +18,7 @@ import (
 // Named returns the subcommand with this name, or nil.
 func Named(name string) func(ctx context.Context, args []string) error {
 	return map[string]func(context.Context, []string) error{
+		"check-volume": checkVolume,
 		"hold-volume":  holdVolume,
 		"inspect-data": inspectData,
 		"install":      install,

@@ -20,7 +20,7 @@ import (
 
 const (
 	// OperatorProgram is the operator's binary in its image.
-	OperatorProgram = "/quorate"
+	OperatorProgram = member.OperatorProgram
 
 	helperContainer = "quorate"
 	sourceVolume    = "source"

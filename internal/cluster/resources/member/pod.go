@@ -72,6 +72,9 @@ func Pod(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) *corev
 	}
 	metadata.SetFlag(pod, metadata.AnnotationSurge, i.Surge)
 	metadata.SetAnnotation(pod, metadata.AnnotationFlags, FlagsHash(pod.Spec.Containers[0].Args))
+	if start.VolumeCheckImage != "" {
+		pod.Spec.InitContainers = []corev1.Container{volumeCheck(pod, i, start.VolumeCheckImage)}
+	}
 	confineToNamespace(pod)
 	return pod
 }

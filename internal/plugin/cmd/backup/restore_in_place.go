@@ -33,6 +33,9 @@ func restoreInPlace(ctx context.Context, p *cli.Plugin, o restoreOptions, name s
 	if err := previewRollback(ctx, p, o, name, to); err != nil {
 		return fmt.Errorf("nothing was changed: %w", err)
 	}
+	if err := previewVolumes(ctx, p, c); err != nil {
+		fmt.Fprintf(p.Err, "Each member needs a new volume. Whether there are enough was not checked: %v.\n", err)
+	}
 	if !o.Yes && !o.DryRun {
 		question := fmt.Sprintf("\nAll members of %s will restart with the backup. Their volumes are kept.", name)
 		if err := p.Confirm(ctx, question, name); err != nil {

@@ -1,0 +1,84 @@
+package observe
+
+import (
+	"context"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/cluster/diagnosis"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// readSupplies finds out where new volumes come from, while the cluster needs one or may need a recovery.
+func (o *Observer) readSupplies(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+	lacking := awaitedVolumes(c, reasons.LacksVolume)
+	unlaunched := func(m state.Member) bool { return m.Pod == nil && !m.RecordedStarted() }
+	down := c.Formed() && !c.Etcd.Serving && !c.Hibernated()
+	if c.Ephemeral() || !down && len(c.Members) > 0 && len(lacking) == 0 && !slices.ContainsFunc(c.Members, unlaunched) {
+		return nil
+	}
+	classes := []string{c.NewVolumeClass()}
+	if member.Unproven(c) {
+		classes = append(classes, member.AsProven(c).NewVolumeClass())
+	}
+	c.Supplies = map[string]state.Supply{}
+	for _, class := range slices.Compact(classes) {
+		supply, err := o.readSupply(ctx, reader, c, class)
+		if err != nil && !apierrors.IsForbidden(err) { // the role of an earlier release has no StorageClasses
+			return err
+		}
+		c.Supplies[class] = supply
+	}
+	for _, v := range lacking {
+		s := c.Supplies[v.ActualStorageClass]
+		v.NoneFree = s.Static && (s.Fitting(v.Request) == 0 || len(s.Released) > 0)
+	}
+	return nil
+}
+
+func (o *Observer) readSupply(
+	ctx context.Context, reader client.Reader, c *state.Cluster, class string,
+) (state.Supply, error) {
+	unbound, static, err := diagnosis.Reader{Live: o.Live}.UnboundPVs(ctx, reader, class)
+	var nodes []corev1.Node
+	if static && len(unbound) > 0 {
+		nodes, err = o.listNodes(ctx, reader, c)
+	}
+	if err != nil {
+		return state.Supply{}, err
+	}
+	s := state.Supply{Static: static}
+	for _, pv := range unbound {
+		u := state.UnboundPV{Name: pv.Name, Capacity: pv.Spec.Capacity.Storage().Value(), PV: state.PV{Path: pathOf(pv)}}
+		switch {
+		case findHosts(pv, nodes, &u.PV) != nil: // the scheduler cannot use it either
+		case pv.Spec.ClaimRef == nil:
+			s.Available = append(s.Available, u)
+		case releasedBy(c, pv):
+			s.Released = append(s.Released, u)
+		}
+	}
+	return s, nil
+}
+
+// releasedBy reports whether the volume's last PVC was a member's, and only an administrator can free it.
+func releasedBy(c *state.Cluster, pv *corev1.PersistentVolume) bool {
+	ref := pv.Spec.ClaimRef
+	_, ofMember := metadata.ParseVolumeName(c.Object.Name, ref.Name)
+	return pv.Status.Phase == corev1.VolumeReleased &&
+		pv.Spec.PersistentVolumeReclaimPolicy == corev1.PersistentVolumeReclaimRetain &&
+		ref.Namespace == c.Object.Namespace && ofMember
+}
+
+func pathOf(pv *corev1.PersistentVolume) string {
+	if pv.Spec.Local == nil {
+		return ""
+	}
+	return pv.Spec.Local.Path
+}
