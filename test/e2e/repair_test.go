@@ -26,10 +26,6 @@ func repairAfter(d time.Duration) func(*v1alpha1.EtcdClusterSpec) {
 	}
 }
 
-func repairManually(s *v1alpha1.EtcdClusterSpec) {
-	s.Repair = &v1alpha1.RepairSpec{Mode: ptr.To(v1alpha1.RepairManual), After: &metav1.Duration{Duration: time.Second}}
-}
-
 func TestRepair_TwoOfFiveReplacedOneAtATime(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(5))

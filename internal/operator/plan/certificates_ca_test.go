@@ -305,9 +305,3 @@ func withoutVolumes(voters int) *statetest.Builder {
 
 func from(mode v1alpha1.TLSMode) *statetest.Builder { return formed(3).From(mode) }
 
-// old is a cluster whose CAs are due for rotation, and whose certificates are new.
-func old() *statetest.Builder {
-	b := formed(3)
-	age := certs.CALifetime(b.Build().Object) / 4 * 3
-	return b.Later(age).Issue(state.CertificateNames()...).Serve(0, 1, 2)
-}

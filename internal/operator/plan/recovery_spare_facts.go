@@ -25,8 +25,9 @@ func spareNeeded(c *state.Cluster, loss state.QuorumLoss) (need string, missing 
 			nodes, where = v.PV.Hosts, " on node "+v.PV.Hosts[0]
 		}
 	}
+	certain := c.Object.Spec.Storage.StorageClassName != nil // the default class may have a provisioner by now
 	return fmt.Sprintf("%s of StorageClass %s with at least %s%s", state.Count(count, "spare PersistentVolume"), class,
-		&size, where), c.Supplies[class].Fitting(size.Value(), nodes...) < count
+		&size, where), certain && c.Supplies[class].Fitting(size.Value(), nodes...) < count
 }
 
 // sparePlan is the part of a recovery's plan that is about hand-made volumes.
