@@ -7,7 +7,7 @@ import (
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
-// add, remove, promote and so on are calls at the leader.
+// add, remove and moveLeader are calls at the leader.
 func add(name string) func(*modelWorld) error {
 	return func(w *modelWorld) error {
 		_, err := w.leader().AddLearner(w.t.Context(), w.peerURL(name))
@@ -19,23 +19,8 @@ func remove(name string) func(*modelWorld) error {
 	return func(w *modelWorld) error { return w.leader().Remove(w.t.Context(), w.id(name)) }
 }
 
-func promote(name string) func(*modelWorld) error {
-	return func(w *modelWorld) error { return w.leader().Promote(w.t.Context(), w.id(name)) }
-}
-
 func moveLeader(name string) func(*modelWorld) error {
 	return func(w *modelWorld) error { return w.leader().MoveLeader(w.t.Context(), w.id(name)) }
-}
-
-// killed kills followers, and waits until they are noticed.
-func killed(names ...string) func(*modelWorld) {
-	return func(w *modelWorld) {
-		lead(w, "a")
-		for _, name := range names {
-			w.kill(name)
-		}
-		w.pass(6 * time.Second)
-	}
 }
 
 // lead makes a member the leader.
@@ -47,25 +32,6 @@ func lead(w *modelWorld, name string) {
 		}
 	}
 }
-
-// learner adds a learner and starts it.
-func learner(name string, others ...string) func(*modelWorld) {
-	return func(w *modelWorld) {
-		if err := add(name)(w); err != nil {
-			w.t.Fatalf("adding %s: %v", name, err)
-		}
-		w.start(name, true, append(others, name)...)
-	}
-}
-
-func nothing(*modelWorld) {}
-
-var (
-	one   = []string{"a"}
-	two   = []string{"a", "b"}
-	three = []string{"a", "b", "c"}
-	five  = []string{"a", "b", "c", "d", "e"}
-)
 
 // A partitioned leader writes an addition only to its own log. The outcome depends on the next leader.
 func TestModel_AddLearnerTimeout(t *testing.T) {

@@ -304,4 +304,3 @@ func withoutVolumes(voters int) *statetest.Builder {
 }
 
 func from(mode v1alpha1.TLSMode) *statetest.Builder { return formed(3).From(mode) }
-
