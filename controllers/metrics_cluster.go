@@ -53,7 +53,8 @@ var (
 	memberVolume = clusterGauge("member_volume_size_bytes", "Size of the member's volume.", "member")
 	memberSlow   = clusterGauge("member_slow", "1 while the member is slow. The cause is Disk, Network, CPU or Unknown.",
 		"member", "cause")
-	memberAvoided = clusterGauge("member_avoided", "1 while a slow member is out of the Services.", "member")
+	memberAvoided = clusterGauge("member_avoided",
+		"1 while a member is out of the Services because it is slow, being defragmented or about to be removed.", "member")
 	memberApplied = clusterGauge("member_applied_index", "Raft index that the member has applied.", "member")
 
 	certificateExpiry = clusterGauge("certificate_expiry_timestamp_seconds",
