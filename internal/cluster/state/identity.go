@@ -97,8 +97,6 @@ type Start struct {
 	// Sealed reports whether InitialCluster holds only the member itself and Existing is set, because the incarnation has
 	// run.
 	Sealed bool
-	// AwaitsDNS keeps a new member from joining until DNS has its name.
-	AwaitsDNS bool
 	// Voter puts the voter label on the Pod, which the PodDisruptionBudget counts.
 	Voter bool
 	// IPv6 listens on [::] instead of 0.0.0.0.

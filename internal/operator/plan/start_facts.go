@@ -100,28 +100,13 @@ func start(c *state.Cluster, m state.Member) state.Start {
 	case bootstrapped(c, m):
 		s.InitialCluster = c.Latch.InitialCluster
 	default:
-		s.Existing, s.AwaitsDNS = true, joinsBySnapshot(c)
+		s.Existing = true
 		s.InitialCluster = currentList(c)
 	}
 	if !s.Sealed && c.MayReuseVolumes() {
 		s.VolumeCheckImage = c.OperatorImage
 	}
 	return s
-}
-
-// keptEntries is how much of its log a leader keeps by default (etcd server/etcdserver/server.go,
-// DefaultSnapshotCatchUpEntries).
-const keptEntries = 5000
-
-// joinsBySnapshot reports whether the leader may have dropped the beginning of its log.
-func joinsBySnapshot(c *state.Cluster) bool {
-	return slices.ContainsFunc(c.Members, func(m state.Member) bool {
-		kept := int64(keptEntries)
-		if m.Pod != nil && state.Minor(m.Probe.Version) == "3.5" { // it drops entries only when it saves a snapshot
-			kept = max(kept, member.GivenSnapshotCount(m.Pod.Args))
-		}
-		return m.Probe.Committed > uint64(kept)
-	})
 }
 
 func initialMember(c *state.Cluster, m state.Member) state.InitialMember {

@@ -130,9 +130,6 @@ func LogLimitOf(flags []string) int64 {
 	return b.limit()
 }
 
-// GivenSnapshotCount returns the snapshot count in etcd's flags, or 0 if they do not set it.
-func GivenSnapshotCount(flags []string) int64 { return boundsOf(flags).count }
-
 // boundsOf returns the bounds of an etcd with these flags. The count is 0 if the flags do not set it.
 func boundsOf(flags []string) logBounds {
 	b := etcdLogBounds

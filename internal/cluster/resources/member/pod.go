@@ -36,7 +36,7 @@ func Pod(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) *corev
 		Spec: corev1.PodSpec{
 			Hostname:                      metadata.MemberName(c.Name, i.Slot),
 			Subdomain:                     metadata.PeerServiceName(c.Name),
-			HostAliases:                   ownName(c, i.Slot, start),
+			HostAliases:                   ownName(c, i.Slot),
 			RestartPolicy:                 corev1.RestartPolicyAlways,
 			DNSPolicy:                     corev1.DNSClusterFirst,
 			EnableServiceLinks:            new(false),
@@ -82,14 +82,7 @@ func Pod(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) *corev
 // ownName lets a new member resolve its own peer URL. etcd resolves all peer URLs before it joins, but DNS has the name
 // only after the Pod has started. etcd would retry after a second, and a DNS server may cache the negative answer for
 // longer. Nothing connects to the address: it only has to differ from the other members' addresses.
-//
-// A member that needs a snapshot is faster if it waits. It announces itself at its first contact with the leader, which
-// needs the name to send the snapshot. A later snapshot includes the announcement, so the member never applies it, and
-// serves only after a timeout of 7 s (etcd server/etcdserver/server.go, publishV3).
-func ownName(c *v1alpha1.EtcdCluster, slot int, start state.Start) []corev1.HostAlias {
-	if start.AwaitsDNS {
-		return nil
-	}
+func ownName(c *v1alpha1.EtcdCluster, slot int) []corev1.HostAlias {
 	return []corev1.HostAlias{{IP: "127.0.0.1", Hostnames: []string{metadata.PeerHost(c.Namespace, c.Name, slot)}}}
 }
 
