@@ -147,7 +147,7 @@ func TestIssuerOf(t *testing.T) {
 		"the other CA that signed":                {both, pkitest.Issue(t, second, peer(), now), &second},
 		"none of other CAs":                       {pkitest.Bundle(t, second), pkitest.Issue(t, first, peer(), now), nil},
 		"not a CA that has only the name":         {both, pkitest.Issue(t, twin.pair(t), peer(), now), nil},
-		"the CA, beside another of its name":      {both.With(pki.NewBundle(twin.cert)), pkitest.Issue(t, first, peer(), now), &first},
+		"the CA, and another with that name":      {both.With(pki.NewBundle(twin.cert)), pkitest.Issue(t, first, peer(), now), &first},
 		"a self-signed one itself":                {both, first, &first},
 		"the CA of one that is expired by now":    {both, pkitest.Issue(t, first, peer(lifetime(time.Second)), now), &first},
 		"the CA of one that begins with its name": {both, pkitest.Issue(t, first, peer(commonName("")), now), &first},

@@ -66,7 +66,7 @@ func EgressToSourceOnly(
 }
 
 // onlyForTakeover reports whether the policy is for the Pod that copies the source, or for the source's own members.
-// A selector that an application may share with them, such as that of a Helm release, is not.
+// A selector that an application may share with them, such as a Helm release's label, is not.
 func onlyForTakeover(p networkingv1.NetworkPolicy, source Target) bool {
 	only := func(key, value string) bool {
 		return includes(metav1.LabelSelector{MatchLabels: map[string]string{key: value}}, p.Spec.PodSelector)
