@@ -250,3 +250,17 @@ func TestSalvage_FailsUnlessTheWholeLogIsSaved(t *testing.T) {
 	w.startRestored(job)
 	w.has(keys)
 }
+
+func TestSalvage_KeepsAnotherMembersDataOnAReusedVolume(t *testing.T) {
+	w := newWorld(t, "3.6")
+	w.start("a")
+	w.write("a", 3)
+	w.Kill("a")
+	job := w.job("a")
+	w.must(os.CopyFS(job.Target, os.DirFS(w.Member("a").Dir)))
+	if _, err := salvage.Run(w.ctx(), job); err == nil || !strings.Contains(err.Error(), "holds the data of member") {
+		t.Errorf("the error is %v, want one that names the other member", err)
+	}
+	_, err := os.Stat(job.Target + "/member/snap/db")
+	w.must(err)
+}
