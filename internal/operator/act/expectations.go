@@ -40,7 +40,9 @@ type expectation struct {
 	uid     types.UID
 	version uint64 // resource version of the write; of a deletion, the last that is known of the object
 	deleted bool
-	since   time.Time
+	// terminating means that the object was already being deleted, so the cache may never show the write.
+	terminating bool
+	since       time.Time
 }
 
 // NewExpectations returns Expectations that check cached, and fall back to live if the cache lags.
@@ -51,7 +53,9 @@ func NewExpectations(cached, live client.Reader, now func() time.Time) *Expectat
 
 // Wrote remembers a write for the cluster, with the object as the API server returned it.
 func (e *Expectations) Wrote(cluster client.ObjectKey, obj client.Object) {
-	e.add(cluster, obj, expectation{uid: obj.GetUID(), version: versionOf(obj), since: e.now()})
+	e.add(cluster, obj, expectation{
+		uid: obj.GetUID(), version: versionOf(obj), terminating: obj.GetDeletionTimestamp() != nil, since: e.now(),
+	})
 }
 
 // Deleted remembers a deletion that the API server accepted.
@@ -124,7 +128,7 @@ func (e *Expectations) settled(ctx context.Context, key expectationKey, x expect
 	if err != nil || x.shownBy(seen) {
 		return err == nil, err
 	}
-	if e.now().Sub(x.since) < liveCheckAfter {
+	if probablyGone := x.terminating && seen == nil; !probablyGone && e.now().Sub(x.since) < liveCheckAfter {
 		return false, nil
 	}
 	now, err := read(ctx, e.live, key)
