@@ -110,6 +110,42 @@ func TestRemoveMember_RecordedBeforeConfirmation(t *testing.T) {
 	}
 }
 
+// deletions records the grace periods that deletions ask for.
+type deletions struct {
+	*kubetest.API
+	grace []int64
+}
+
+func (d *deletions) Delete(ctx context.Context, obj client.Object, opts ...client.DeleteOption) error {
+	if seconds := new(client.DeleteOptions).ApplyOptions(opts).GracePeriodSeconds; seconds != nil {
+		d.grace = append(d.grace, *seconds)
+	}
+	return d.API.Delete(ctx, obj, opts...)
+}
+
+func TestDeleteRemovedPod_DrainsOnlyAPodWithClients(t *testing.T) {
+	for name, row := range map[string]struct {
+		voter, avoided bool
+		want           []int64
+	}{
+		"a voter in the Services keeps its grace period": {voter: true},
+		"one that shared a drain gets a second":          {voter: true, avoided: true, want: []int64{1}},
+		"so does a learner":                              {want: []int64{1}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := statetest.Formed(3).Build()
+			m := &c.Members[2]
+			m.Pod.Voter, m.Avoided = row.voter, row.avoided
+			api := &deletions{API: withMember(t, *m)}
+			e := &Executor{Client: api, Live: api, Expect: NewExpectations(api, api, func() time.Time { return statetest.Now })}
+			deleteRemovedPod(t.Context(), e.writer(c), c, m.ID)
+			if !slices.Contains(api.Writes, "delete Pod demo-2") || !slices.Equal(api.grace, row.want) {
+				t.Errorf("the writes are %q, with the grace periods %v, want %v", api.Writes, api.grace, row.want)
+			}
+		})
+	}
+}
+
 // withMember is an API server that has the Pod and PVC of a member, as they were observed.
 func withMember(t *testing.T, m state.Member) *kubetest.API {
 	t.Helper()
