@@ -131,13 +131,25 @@ func restored(
 		c.Spec.Recovery, c.Spec.Hibernated, c.Spec.Paused, c.Spec.RestartedAt = nil, nil, nil, nil
 		c.Spec.DeletionProtection = nil // the copy is often a drill
 		c.Spec.Adopt = nil
-		if c.Spec.ClientService != nil {
-			c.Spec.ClientService.Aliases, c.Spec.ClientService.PodNames = nil, nil // they are the original's names
+		if s := c.Spec.ClientService; s != nil && dropAddresses(s) {
+			fmt.Fprintf(p.Err, "The node port, labels and annotations of %s's Service could attract its clients, so %s gets "+
+				"a plain ClusterIP Service. To expose it, set spec.clientService afterward.\n", archived, name)
 		}
 	}
 	c.Spec.Restore = &v1alpha1.RestoreSpec{From: v1alpha1.RestoreSource{ArchiveName: &o.archive}, LeasedKeys: o.leasedKeys}
 	c.Spec.Restore.To, err = o.target(p.Source.Now())
 	return c, err
+}
+
+// dropAddresses removes what would give a copy the original's addresses, such as an annotation for external-dns or a
+// fixed IP. It reports whether that leaves a plain Service: an annotation may be all that keeps a load balancer private.
+func dropAddresses(s *v1alpha1.ClientServiceSpec) bool {
+	s.Aliases, s.PodNames = nil, nil
+	if s.NodePort == nil && len(s.Annotations) == 0 && len(s.Labels) == 0 {
+		return false
+	}
+	*s = v1alpha1.ClientServiceSpec{IPFamilyPolicy: s.IPFamilyPolicy, IPFamilies: s.IPFamilies}
+	return true
 }
 
 // manifestOf returns the manifest as a user would apply it.

@@ -2,6 +2,7 @@ package backup
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -60,6 +61,34 @@ func TestRestore_ChecksBeforeItCreates(t *testing.T) {
 				t.Errorf("the check runs %v", n.ran[0].Spec.Containers[0].Command)
 			}
 			nothingLeft(t, p)
+		})
+	}
+}
+
+func TestRestore_CopyTakesNoAddressOfTheOriginal(t *testing.T) {
+	type service = v1alpha1.ClientServiceSpec
+	balancer, ipv6 := new(corev1.ServiceTypeLoadBalancer), []corev1.IPFamily{corev1.IPv6Protocol}
+	named := map[string]string{"external-dns.alpha.kubernetes.io/hostname": "etcd.example.com"}
+	for name, tt := range map[string]struct {
+		original, want service
+		explained      bool
+	}{
+		"an alias":      {service{Type: balancer, Aliases: []string{"etcd"}}, service{Type: balancer}, false},
+		"a node port":   {service{Type: balancer, NodePort: new(int32(32379))}, service{}, true},
+		"an annotation": {service{Type: balancer, Annotations: named, IPFamilies: ipv6}, service{IPFamilies: ipv6}, true},
+		"a label":       {service{Labels: map[string]string{"backend": "etcd"}}, service{}, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			original := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo"}}
+			original.Spec.ClientService = &tt.original
+			p, _, said := emptied(t, "", original)
+			c, err := restored(t.Context(), p, restoreOptions{archive: "demo"}, "copy", "demo")
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := *c.Spec.ClientService; !reflect.DeepEqual(got, tt.want) || (said.Len() > 0) != tt.explained {
+				t.Errorf("the copy's Service is %+v, want %+v; said: %s", got, tt.want, said)
+			}
 		})
 	}
 }
