@@ -41,8 +41,27 @@ func choose(loss v1alpha1.QuorumLossStatus, name string) (v1alpha1.QuorumLossSta
 			"If the operator manages the CAs, it replaces them: clients must reload the client Secret.",
 		}
 	}
-	loss.ID, loss.Source, loss.MayBeLost = *s.ID, &name, ptr.Deref(s.Loses, "")+"."
+	loss.ID, loss.Source, loss.MayBeLost = *s.ID, &name, mayBeLost(loss, *s)
 	return loss, nil
+}
+
+// mayBeLost is what the status would say if it proposed this source.
+func mayBeLost(loss v1alpha1.QuorumLossStatus, chosen v1alpha1.RecoverySource) string {
+	text := ptr.Deref(chosen.Loses, "") + "."
+	var unread []string
+	for _, s := range loss.Sources {
+		if s.Name != chosen.Name && (s.State == v1alpha1.SourceUnknown || s.State == v1alpha1.SourceDamaged) {
+			unread = append(unread, s.Name)
+		}
+	}
+	if len(unread) > 0 {
+		text += " Later writes may be in " + strings.Join(unread, ", ") + ", which could not be read."
+	}
+	if leased := int(ptr.Deref(chosen.LeasedKeys, 0)); leased > 0 {
+		text += " A lock can return to a former holder, unless you pass --leased-keys drop (" +
+			state.Count(leased, "key") + " with a lease)."
+	}
+	return text
 }
 
 func hasRevision(s v1alpha1.RecoverySource) bool { return s.Revision != nil }

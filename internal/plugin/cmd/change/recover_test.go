@@ -58,3 +58,19 @@ func TestRecover_Sources(t *testing.T) {
 		})
 	}
 }
+
+func TestChoose_AnotherSourceKeepsTheWarnings(t *testing.T) {
+	good := func(name string, leased int64) v1alpha1.RecoverySource {
+		return v1alpha1.RecoverySource{Name: name, State: v1alpha1.SourceGood, ID: &name, LeasedKeys: &leased}
+	}
+	loss := v1alpha1.QuorumLossStatus{Source: new("demo-0"), Sources: []v1alpha1.RecoverySource{
+		good("demo-0", 0), good("demo-1", 2), good("demo-2", 0), {Name: "archive/vault", State: v1alpha1.SourceUnknown},
+	}}
+	for source, locks := range map[string]bool{"demo-1": true, "demo-2": false} {
+		chosen, err := choose(loss, source)
+		if text := chosen.MayBeLost; err != nil || !strings.Contains(text, "archive/vault") ||
+			strings.Contains(text, "2 keys") != locks || strings.Contains(text, "--leased-keys") != locks {
+			t.Errorf("with %s, the possible loss is %q (%v)", source, text, err)
+		}
+	}
+}
