@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -37,10 +38,29 @@ func (s *stage) lose(ctx context.Context, pod *corev1.Pod) error {
 		}
 		return err
 	})
+	if err == nil {
+		err = repeat(ctx, "wait for kube-proxy", s.serviceAnswers)
+	}
 	if err != nil {
 		return err
 	}
 	return s.env.Client.Delete(ctx, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: pod.Spec.NodeName}})
+}
+
+// serviceAnswers fails while the client Service still leads to a dead Pod. kube-proxy lags up to a second behind the
+// Pod's status, and a client that starts in that time can wait 20 s for its connection, with or without the operator.
+func (s *stage) serviceAnswers(ctx context.Context) error {
+	const dials = 25 // all of them miss one of three Pods once in 25,000 times
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	for range dials {
+		conn, err := s.network.Dial(ctx, s.serviceAddress())
+		if err != nil {
+			return err
+		}
+		_ = conn.Close() // nothing was sent
+	}
+	return nil
 }
 
 // bringBack boots the node and waits until it can run Pods again, also when ctx was cancelled.
