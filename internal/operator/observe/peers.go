@@ -100,8 +100,8 @@ func rests(c *state.Cluster, m state.Member) bool {
 	switch {
 	case m.Pod != nil && m.Pod.Running:
 		return false
-	case m.Pod == nil && m.Volume == nil && !m.Launched && !m.Started:
-		return true
+	case m.Pod == nil && m.Volume == nil: // nothing names its node
+		return !m.Launched && !m.Started || m.CleanStop != ""
 	case m.Pod != nil && m.Pod.Node != "":
 		node = m.Pod.Node
 	case m.Volume != nil:

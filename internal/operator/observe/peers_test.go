@@ -154,6 +154,12 @@ func TestSilent_SkipsMembersKnownToBeDown(t *testing.T) {
 				c.Nodes[c.Members[1].Volume.Node] = state.Node{}
 			})
 		}},
+		"its Pod and PVC are gone": {want: true, change: func(b *statetest.Builder) {
+			b.NoPod(1).Member(1, func(m *state.Member) { m.Volume = nil })
+		}},
+		"they are gone, and its kubelet reported the exit": {change: func(b *statetest.Builder) {
+			b.NoPod(1).Member(1, func(m *state.Member) { m.Volume, m.CleanStop = nil, "its-pod" })
+		}},
 		"its container runs": {change: func(b *statetest.Builder) { b.Unreachable(1) }, want: true},
 		"its node is not ready": {want: true, change: func(b *statetest.Builder) {
 			b.NoPod(1).With(func(c *state.Cluster) { c.Nodes[c.Members[1].Volume.Node] = state.Node{} })
