@@ -34,6 +34,11 @@ const (
 	// connection that was given up is such a failure (rafthttp/stream.go).
 	sentMetric         = "etcd_network_peer_sent_bytes_total"
 	sentFailuresMetric = "etcd_network_peer_sent_failures_total"
+	// sendingMetric is above 0 while a snapshot is on its way to a peer. The other two count those that have ended
+	// (rafthttp/snapshot_sender.go).
+	sendingMetric         = "etcd_network_snapshot_send_inflights_total"
+	sentSnapshotsMetric   = "etcd_network_snapshot_send_success"
+	failedSnapshotsMetric = "etcd_network_snapshot_send_failures"
 )
 
 var (
@@ -58,6 +63,8 @@ type PeerReading struct {
 	Received map[uint64]float64
 	// Sent counts the bytes sent to each peer, and Failures counts the failed sends.
 	Sent, Failures map[uint64]float64
+	// Snapshots numbers the snapshot that is on its way to a peer, from 1. It changes with each attempt.
+	Snapshots map[uint64]int
 }
 
 // ReadPeers reads the metrics at the address. They must belong to the member, and the member must be the leader.
@@ -73,11 +80,23 @@ func ReadPeers(ctx context.Context, address string, member uint64) (PeerReading,
 		Leadership: Leadership{
 			Member: member, Process: single(families[processMetric]), Changes: single(families[leaderChangesMetric]),
 		},
-		Active:   activePeers(families, member),
-		Received: byPeer(families[receivedMetric], "From"),
-		Sent:     byPeer(families[sentMetric], "To"),
-		Failures: byPeer(families[sentFailuresMetric], "To"),
+		Active:    activePeers(families, member),
+		Received:  byPeer(families[receivedMetric], "From"),
+		Sent:      byPeer(families[sentMetric], "To"),
+		Failures:  byPeer(families[sentFailuresMetric], "To"),
+		Snapshots: snapshotsInFlight(families),
 	}, nil
+}
+
+func snapshotsInFlight(families map[string]*dto.MetricFamily) map[uint64]int {
+	sent, failed := byPeer(families[sentSnapshotsMetric], "To"), byPeer(families[failedSnapshotsMetric], "To")
+	numbers := map[uint64]int{}
+	for _, m := range families[sendingMetric].GetMetric() {
+		if to := labelID(m, "To"); m.GetGauge().GetValue() > 0 {
+			numbers[to] = int(sent[to]+failed[to]) + 1
+		}
+	}
+	return numbers
 }
 
 // ReadLinks returns the peers that the member at the address reports as connected. The member may be a follower:

@@ -37,6 +37,14 @@ etcd_network_peer_received_bytes_total{From="d"} 500
 etcd_network_peer_sent_bytes_total{To="b"} 200
 # TYPE etcd_network_peer_sent_failures_total counter
 etcd_network_peer_sent_failures_total{To="c"} 3
+# TYPE etcd_network_snapshot_send_inflights_total gauge
+etcd_network_snapshot_send_inflights_total{To="b"} 0
+etcd_network_snapshot_send_inflights_total{To="d"} 1
+# TYPE etcd_network_snapshot_send_success counter
+etcd_network_snapshot_send_success{To="b"} 1
+etcd_network_snapshot_send_success{To="d"} 1
+# TYPE etcd_network_snapshot_send_failures counter
+etcd_network_snapshot_send_failures{To="d"} 2
 `, fromB)
 }
 
@@ -63,6 +71,7 @@ func TestReadPeers_Leader(t *testing.T) {
 		Leadership: Leadership{Member: 0xa, Process: 1.76382e+09, Changes: 4}, Active: map[uint64]bool{0xb: true, 0xd: true},
 		Received: map[uint64]float64{0: 7, 0xb: 300, 0xd: 500},
 		Sent:     map[uint64]float64{0xb: 200}, Failures: map[uint64]float64{0xc: 3},
+		Snapshots: map[uint64]int{0xd: 4},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

@@ -40,6 +40,9 @@ type Member struct {
 	// etcd closes the connection under a lock when the member is removed, and all writes wait for that (rafthttp,
 	// Transport.RemovePeer).
 	PeerStuck time.Duration
+	// SnapshotSince is since when the leader's current attempt to send a learner its data has lasted, at least. It is
+	// zero if there is none.
+	SnapshotSince time.Time
 	// ShutDown reports whether an etcd that is being stopped for its removal has left both its clients and raft. The
 	// kubelet reports its exit up to 2 s later.
 	ShutDown bool

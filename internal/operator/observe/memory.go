@@ -2,6 +2,7 @@ package observe
 
 import (
 	"sync"
+	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -29,6 +30,9 @@ type clusterMemory struct {
 	releases  releases
 	hashes    shared[hashes]
 	compared  shared[dataHashes]
+
+	snapshot      snapshot
+	snapshotSince time.Time
 
 	versionStall state.VersionStall
 	cleanStops   memory.PerObject[types.UID] // by the name of the Pod

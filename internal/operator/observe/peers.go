@@ -52,6 +52,7 @@ func (o *Observer) readPeers(ctx context.Context, c *state.Cluster) {
 	taken := reading{PeerReading: r, begun: begun, ended: o.Now(), window: window(c)}
 	verdicts, kept := judgeSilence(o.memoryOf(c).heard, suspects, taken)
 	o.memoryOf(c).heard = kept
+	o.followSnapshot(c, r)
 	for id, v := range verdicts {
 		m := c.MemberByID(id)
 		if shuttingDown(*m) {
@@ -65,6 +66,25 @@ func (o *Observer) readPeers(ctx context.Context, c *state.Cluster) {
 		}
 	}
 	c.Assess()
+}
+
+// snapshot identifies one attempt of a leader to send its data to a learner.
+type snapshot struct {
+	leadership etcd.Leadership
+	to         uint64
+	number     int
+}
+
+// followSnapshot says since when the leader has been seen sending one and the same snapshot to the learner.
+func (o *Observer) followSnapshot(c *state.Cluster, r etcd.PeerReading) {
+	l, mem := c.Learner(), o.memoryOf(c)
+	if l == nil || r.Snapshots[l.ID] == 0 {
+		return
+	}
+	if now := (snapshot{r.Leadership, l.ID, r.Snapshots[l.ID]}); now != mem.snapshot {
+		mem.snapshot, mem.snapshotSince = now, c.Now
+	}
+	l.SnapshotSince = mem.snapshotSince
 }
 
 // shutdownPoll is how often the leader is asked about a member that is shutting down.

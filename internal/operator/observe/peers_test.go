@@ -217,3 +217,25 @@ func TestReadPeers_ShutDownNeedsTwoWitnesses(t *testing.T) {
 		}
 	}
 }
+
+func TestFollowSnapshot_TimesOneAttempt(t *testing.T) {
+	o := &Observer{Now: time.Now}
+	for i, row := range []struct {
+		number int
+		term   float64
+		since  int // the reading at which the attempt was first seen; -1 for none
+	}{{0, 1, -1}, {1, 1, 1}, {1, 1, 1}, {2, 1, 3}, {2, 2, 4}, {0, 2, -1}} {
+		c := statetest.Formed(2).Replicas(3).Learner(2).Build()
+		c.Now = statetest.Now.Add(time.Duration(i) * time.Second)
+		o.followSnapshot(c, etcd.PeerReading{
+			Leadership: etcd.Leadership{Changes: row.term}, Snapshots: map[uint64]int{c.Learner().ID: row.number},
+		})
+		var want time.Time
+		if row.since >= 0 {
+			want = statetest.Now.Add(time.Duration(row.since) * time.Second)
+		}
+		if got := c.Learner().SnapshotSince; !got.Equal(want) {
+			t.Errorf("reading %d: the snapshot has been on its way since %v, want %v", i, got, want)
+		}
+	}
+}

@@ -129,6 +129,29 @@ func TestLearner_NoSnapshotReplacedOnRequest(t *testing.T) {
 	}
 }
 
+func TestLearner_HangingSnapshotIsNotAwaited(t *testing.T) {
+	empty := func(ago time.Duration) func(time.Time) state.Process {
+		return func(now time.Time) state.Process { return state.Process{EmptySince: now.Add(-ago)} }
+	}
+	for name, row := range map[string]struct {
+		process func(time.Time) state.Process
+		sending time.Duration
+		starved bool
+	}{
+		"nothing of one snapshot has arrived": {empty(10 * time.Second), 10 * time.Second, true},
+		"the attempts fail on a stale name":   {empty(time.Minute), 2 * time.Second, false},
+		"the learner was busy until now":      {empty(time.Second), time.Minute, false},
+		"a long transfer":                     {alive("receiving a snapshot"), time.Hour, false},
+	} {
+		b := silenced(statetest.Formed(2).Replicas(3).Learner(2).Launch(2).Run(2), row.process, 2)
+		c := b.Member(2, func(m *state.Member) { m.Started, m.Peer = true, state.PeerActive }).Build()
+		c.Members[2].SnapshotSince = c.Now.Add(-row.sending)
+		if _, counted := ensureLike(plan.Next(c), steps.RecordLearners{}).(steps.RecordLearners); counted != row.starved {
+			t.Errorf("%s: the attempt counts as failed: %t", name, counted)
+		}
+	}
+}
+
 func TestLearner_NoSnapshotAddedAgain(t *testing.T) {
 	for name, row := range map[string]struct {
 		process func(time.Time) state.Process

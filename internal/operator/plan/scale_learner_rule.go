@@ -76,12 +76,16 @@ func learnerUnwanted(c *state.Cluster, l state.Member) string {
 	return lost(c, l)
 }
 
+// snapshotPatience is how long one snapshot may be on its way without arriving. A dial to a stale address fails sooner.
+const snapshotPatience = 10 * time.Second
+
 // starved reports whether a learner, connected to the leader, has waited for its data longer than DNS can explain.
 // If its predecessor's node died, the leader can send the snapshot over an idle connection to that node, and waits
 // without a timeout (etcd rafthttp/snapshot_sender.go). Only removing the learner cancels that. It holds no data.
 func starved(c *state.Cluster, l state.Member) bool {
-	since := l.Process.EmptySince
-	return l.NeverAnswered() && l.Peer == state.PeerActive && !since.IsZero() && c.Now.Sub(since) >= staleAddress
+	lasted := func(since time.Time, least time.Duration) bool { return !since.IsZero() && c.Now.Sub(since) >= least }
+	hangs := lasted(l.SnapshotSince, snapshotPatience) && lasted(l.Process.EmptySince, snapshotPatience)
+	return l.NeverAnswered() && l.Peer == state.PeerActive && (hangs || lasted(l.Process.EmptySince, staleAddress))
 }
 
 // countStarvedLearners records a starved learner, which permits its removal, and starts over once no voter is missing.
