@@ -128,7 +128,7 @@ func (e *Expectations) settled(ctx context.Context, key expectationKey, x expect
 	if err != nil || x.shownBy(seen) {
 		return err == nil, err
 	}
-	if probablyGone := x.terminating && seen == nil; !probablyGone && e.now().Sub(x.since) < liveCheckAfter {
+	if e.now().Sub(x.since) < x.patience(seen) {
 		return false, nil
 	}
 	now, err := read(ctx, e.live, key)
@@ -142,6 +142,15 @@ func (e *Expectations) settled(ctx context.Context, key expectationKey, x expect
 	gone := now == nil || now.GetUID() != x.uid
 	caughtUp := seen == nil && now == nil || seen != nil && now != nil && seen.GetUID() == now.GetUID()
 	return gone && caughtUp || seen == nil && now != nil && x.shownBy(now) && hidden(now), nil
+}
+
+// patience is how long to wait for the cache before asking the API server. A terminating object that the cache lacks is
+// probably gone, and no event will follow.
+func (x expectation) patience(cached client.Object) time.Duration {
+	if x.terminating && cached == nil {
+		return 0
+	}
+	return liveCheckAfter
 }
 
 // hidden reports whether the object has lost the label by which the cache selects, and so does not show there.

@@ -142,7 +142,8 @@ func restored(
 }
 
 // dropAddresses removes what would give a copy the original's addresses, such as an annotation for external-dns or a
-// fixed IP. It reports whether that leaves a plain Service: an annotation may be all that keeps a load balancer private.
+// fixed IP. It reports whether it made the Service a plain ClusterIP one, because an annotation may be all that keeps a
+// load balancer private.
 func dropAddresses(s *v1alpha1.ClientServiceSpec) bool {
 	s.Aliases, s.PodNames = nil, nil
 	if s.NodePort == nil && len(s.Annotations) == 0 && len(s.Labels) == 0 {
