@@ -29,9 +29,7 @@ func TestJourney_UserInOtherNamespaceSurvivesCARotation(t *testing.T) {
 	c.edit(authentication(v1alpha1.AuthenticationEnabled))
 	c.ready()
 	writing.continues()
-	if r := writing.nothingLost(); r.Failed > 0 {
-		t.Errorf("%d writes failed while authentication was switched on: %v", r.Failed, r.LastFailure)
-	}
+	c.noWriteFailed(writing.nothingLost(), "while authentication was switched on")
 	start = time.Now()
 	web.createUser("reader", c, may(v1alpha1.AccessRead, "/writer/"))
 	application := web.application("reader", c)

@@ -24,7 +24,7 @@ var (
 	// mayLogIn matches the commands that can reach etcd, and so depend on its authentication.
 	mayLogIn = regexp.MustCompile(`^kubectl (exec|quorate) .*(demo|--user)`)
 	// editsKubernetes matches the plugin's commands that never log in to the cluster's etcd.
-	editsKubernetes = regexp.MustCompile(`^kubectl quorate (adopt|archive|recover|replace|restore|resume) `)
+	editsKubernetes = regexp.MustCompile(`^kubectl quorate (adopt|archive|recover|replace|restart|restore|resume) `)
 )
 
 // The cluster has authentication, like the production sample.

@@ -36,13 +36,12 @@ func TestTLS_RenewalUnderLoadWithoutRestart(t *testing.T) {
 		t.Error(err)
 	}
 	t.Logf("%d new connections were used", made)
-	if record := l.unnoticed(); record.Failed > 0 {
-		t.Errorf("%d writes failed, want none; the last: %v", record.Failed, record.LastFailure)
-	}
+	record := l.unnoticed()
 	if got := l.watch.Connections(); got != 1 {
 		t.Errorf("the watch needed %d connections, want the first one to survive the renewals", got)
 	}
 	c.sameProcesses(processes)
+	c.noWriteFailed(record, "during the renewals")
 }
 
 // renewed waits until every certificate is replaced.

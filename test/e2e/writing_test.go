@@ -5,6 +5,7 @@ package e2e
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"time"
 
@@ -57,6 +58,21 @@ func (w *writing) nothingLost() framework.Record {
 	w.t.Logf("%d writes acknowledged and read back, %d attempts failed, longest gap %s",
 		len(record.Acknowledged), record.Failed, record.LongestGap.Round(time.Millisecond))
 	return record
+}
+
+// noWriteFailed stops the test if a write failed. One that ran into its deadline is a timeout like any other.
+func (w *world) noWriteFailed(r framework.Record, during string) {
+	w.t.Helper()
+	var failures []error
+	for _, request := range r.Requests {
+		if errors.Is(request.Err, context.DeadlineExceeded) {
+			request.Err = verdict.Timeout(request.Err)
+		}
+		failures = append(failures, request.Err)
+	}
+	if err := errors.Join(failures...); err != nil {
+		w.must(fmt.Errorf("%d writes failed %s, want none: %w", r.Failed, during, err))
+	}
 }
 
 // gapAtMost checks that no write pause was longer than the limit.
