@@ -30,6 +30,7 @@ jobs:
           - make --keep-going e2e-kubeadm e2e-traefik e2e-vault
           - make e2e-patroni
           - make e2e-sources
+          - make e2e-upgrade
           - make --keep-going test-grafana test-argocd e2e-argocd
           - make chaos FOR=4h
           - make chaos-unhealed
@@ -43,6 +44,8 @@ jobs:
           - make --keep-going bench-scale bench-users ARGS=-enforce
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0 # e2e-upgrade builds the released commit
       - uses: ./.github/actions/run
         with:
           command: ${{ matrix.command }}

@@ -141,7 +141,8 @@ e2e-full: $(if $(filter-out 1/%,$(PART)),,test-azure e2e-flux) gateway-clients e
 	$(TESTCOUNT) -sum $(E2E_GROUPS:%=$(E2E_COUNTS)-%.json); exit $$failed
 
 # After a failure, the second Kubernetes is kept so that you can inspect it. make kube-down removes both.
-on_group_kube = $(if $(filter serial,$*),QUORATE_KUBE_DIR=$(SERIAL_KUBE_DIR) KUBECONFIG=$(SERIAL_KUBE_DIR)/kubeconfig)
+on_second_kube = QUORATE_KUBE_DIR=$(SERIAL_KUBE_DIR) KUBECONFIG=$(SERIAL_KUBE_DIR)/kubeconfig
+on_group_kube = $(if $(filter serial,$*),$(on_second_kube))
 e2e-group-%:
 	$(on_group_kube) QUORATE_E2E_PART=$(PART) QUORATE_E2E_GROUP=$(filter-out all,$*) \
 		QUORATE_E2E_USAGE=$(if $(filter current,$(PROVIDER)),,$(CURDIR)/$(E2E_USAGE)) \
@@ -153,6 +154,33 @@ e2e-group-%:
 .PHONY: e2e-permissions
 e2e-permissions: #- Check that the operator used all its permissions in the parts of e2e-full that have run
 	go run ./test/permissions $(E2E_USAGE)
+
+# The released operator is built from the Git history, with its own libraries. Its CRDs are refused where newer ones are
+# installed, so the test starts the second local Kubernetes anew.
+RELEASED := 3eb0b206
+RELEASED_DIR := $(QUORATE_CACHE)/released-$(RELEASED)
+UPGRADE_DIR := $(CURDIR)/bin/e2e-upgrade
+manifests_of = $(MAKE) --silent --no-print-directory -C $(1) manifests IMG=$(2) RENDER="$(CURDIR)/bin/kube kubectl kustomize"
+
+$(RELEASED_DIR)/bin/quorate.tar:
+	@git cat-file -e $(RELEASED) || { echo "This test needs the whole Git history: run git fetch --unshallow" >&2; exit 1; }
+	mkdir -p $(RELEASED_DIR)
+	git archive $(RELEASED) | tar -x -C $(RELEASED_DIR)
+	$(MAKE) --no-print-directory -C $(RELEASED_DIR) bin/quorate.tar IMG=quorate.dev/quorate:released VERSION=v0.0.1
+
+.PHONY: e2e-upgrade
+e2e-upgrade: $(RELEASED_DIR)/bin/quorate.tar $(S3_SERVER) bin/kube #- Upgrade the released operator under running clusters, and restore its backups
+	$(if $(filter current,$(PROVIDER)),$(error This test needs the local Kubernetes: remove PROVIDER=current))
+	$(on_second_kube) bin/kube down
+	$(MAKE) --no-print-directory kube-policies load QUORATE_KUBE_DIR=$(SERIAL_KUBE_DIR)
+	$(on_second_kube) bin/kube load $<
+	mkdir -p $(UPGRADE_DIR)
+	$(on_second_kube) $(call manifests_of,$(RELEASED_DIR),quorate.dev/quorate:released) > $(UPGRADE_DIR)/released.yaml
+	$(on_second_kube) $(call manifests_of,.,$(IMG)) > $(UPGRADE_DIR)/current.yaml
+	$(on_second_kube) bin/kube kubectl apply --server-side -f $(UPGRADE_DIR)/released.yaml
+	$(on_second_kube) QUORATE_UPGRADE=$(UPGRADE_DIR) QUORATE_S3_SERVER=$(S3_SERVER) $(TESTCOUNT) -v \
+		-out bin/counts/e2e-upgrade.json -- -tags=e2e,upgrade -count=1 -timeout 30m -run=^TestOperatorUpgrade $(ARGS) ./test/e2e
+	$(on_second_kube) bin/kube down
 
 # Not part of e2e-full: Debian has no Traefik, and not every machine has micromamba.
 .PHONY: e2e-traefik
