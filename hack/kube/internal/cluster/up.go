@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"sync"
 	"time"
@@ -147,7 +146,7 @@ func (c *Cluster) begin(
 	if err := raiseKernelSettings(settings); err != nil {
 		return State{}, err
 	}
-	return state, errors.Join(os.MkdirAll(node.CNIStateDir, 0o755), os.MkdirAll(node.DevicePluginsDir, 0o755))
+	return state, nil
 }
 
 func (c *Cluster) start(ctx context.Context, state State) error {

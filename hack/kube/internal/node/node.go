@@ -78,6 +78,12 @@ func (n Nodes) StartRuntime(ctx context.Context, number int) error {
 	if err := n.Network.Connect(ctx, number, n.Count); err != nil {
 		return err
 	}
+	// Removing another cluster also removes a mount point while all nodes of this one are stopped.
+	for _, bind := range n.binds(name) {
+		if err := os.MkdirAll(bind.To, 0o755); err != nil {
+			return fmt.Errorf("start %s: %w", name, err)
+		}
+	}
 	return n.startContainerd(name, process.Placement{
 		Cgroup: n.Layout.NodeSystemCgroup(name),
 		NetNS:  n.Layout.NetNS(name),
@@ -232,9 +238,9 @@ func (n Nodes) Complete(number int) bool {
 	return !n.lacksKubeRouter(name) && n.Network.LinkUp(number)
 }
 
-// DevicePluginsDir is a fixed path of the kubelet, which has to exist on the host like CNIStateDir. With one for all
+// devicePluginsDir is a fixed path of the kubelet, which has to exist on the host like cniStateDir. With one for all
 // nodes, a kubelet can find its socket taken by another that starts in the same moment, and ends.
-const DevicePluginsDir = "/var/lib/kubelet/device-plugins"
+const devicePluginsDir = "/var/lib/kubelet/device-plugins"
 
 // bindSources are directories of the node that stand for fixed paths of a machine, in the order of binds.
 func (n Nodes) bindSources(name string) []string {
@@ -247,7 +253,7 @@ func (n Nodes) bindSources(name string) []string {
 func (n Nodes) binds(name string) []process.Bind {
 	sources := n.bindSources(name)
 	return []process.Bind{
-		{From: sources[0], To: "/var/log"}, {From: sources[1], To: CNIStateDir}, {From: sources[2], To: DevicePluginsDir},
+		{From: sources[0], To: "/var/log"}, {From: sources[1], To: cniStateDir}, {From: sources[2], To: devicePluginsDir},
 	}
 }
 
