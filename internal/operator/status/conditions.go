@@ -52,9 +52,11 @@ func pausedAtRest(c *state.Cluster) bool {
 	return ready(&resumed, d, d.Problems.Blockers()).Status == metav1.ConditionTrue
 }
 
+// available is False only if the members are known not to serve. What the spec asks for does not show that: members
+// that the operator cannot reach keep serving, also while they are meant to stop or to start.
 func available(c *state.Cluster) metav1.Condition {
-	cond := metav1.Condition{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse}
-	switch starting, first := plan.FirstStart(c); {
+	cond := metav1.Condition{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionUnknown}
+	switch {
 	case c.Etcd.Serving && c.VoterCount() == 1:
 		cond.Status, cond.Reason = metav1.ConditionTrue, v1alpha1.ReasonSingleMember
 		cond.Message = "the only member is serving; no failure is tolerated, and a node drain causes downtime" +
@@ -63,36 +65,43 @@ func available(c *state.Cluster) metav1.Condition {
 		cond.Status, cond.Reason = metav1.ConditionTrue, v1alpha1.ReasonQuorate
 		cond.Message = "the cluster has quorum" + withoutClients(c)
 	case c.Latch == nil && ptr.Deref(c.Object.Status.ClusterID, "") != "":
-		cond.Status, cond.Reason = metav1.ConditionUnknown, v1alpha1.ReasonObservationFailed
+		cond.Reason = v1alpha1.ReasonObservationFailed
 		cond.Message = "ConfigMap " + metadata.LatchName(c.Object.Name) + ", which records the cluster's identity, is " +
 			"missing or cannot be read, so the operator cannot tell whether the cluster has quorum"
-	case !c.Formed():
-		cond.Reason, cond.Message = beforeQuorum(c)
-	case c.StoppedForRollBack() && Hibernates(c):
-		cond.Reason = v1alpha1.ReasonHibernated
-		cond.Message = "the members are stopped for the rollback to the source, and their data is kept"
-	case starting != "":
-		cond.Reason, cond.Message = starting, first
-	case Hibernates(c):
-		cond.Reason = v1alpha1.ReasonHibernated
-		cond.Message = "spec.hibernated is set: the members are stopped, and their data is kept"
-	case waking(c):
-		cond.Reason, cond.Message = v1alpha1.ReasonWaking, "the members are starting with their data: "+unhealthy(c)
-	case plan.RestoreStopsMembers(c):
-		cond.Reason = v1alpha1.ReasonRestoring
-		cond.Message = "the members are stopped so that the restored data can replace theirs, as spec.restore asks"
 	case defragmentsAlone(c):
-		cond.Reason = v1alpha1.ReasonDefragmenting
+		cond.Status, cond.Reason = metav1.ConditionFalse, v1alpha1.ReasonDefragmenting
 		cond.Message = "the only member is being defragmented, and serves no clients until that has finished"
 	case readsTimeOut(c):
-		cond.Status, cond.Reason, cond.Message = metav1.ConditionUnknown, v1alpha1.ReasonOverloaded, overload(c).Message
+		cond.Reason, cond.Message = v1alpha1.ReasonOverloaded, overload(c).Message
 	case unreachable(c):
-		cond.Status, cond.Reason = metav1.ConditionUnknown, v1alpha1.ReasonObservationFailed
+		cond.Reason = v1alpha1.ReasonObservationFailed
 		cond.Message = "the Pods are ready and may be serving clients, but the operator cannot reach them: " + unhealthy(c)
 	default:
-		cond.Reason, cond.Message = v1alpha1.ReasonQuorumLost, whyNoQuorum(c)
+		cond.Status = metav1.ConditionFalse
+		cond.Reason, cond.Message = whyUnavailable(c)
 	}
 	return cond
+}
+
+// whyUnavailable says why no majority serves.
+func whyUnavailable(c *state.Cluster) (reason, message string) {
+	switch starting, first := plan.FirstStart(c); {
+	case !c.Formed():
+		return beforeQuorum(c)
+	case c.StoppedForRollBack() && Hibernates(c):
+		return v1alpha1.ReasonHibernated, "the members are stopped for the rollback to the source, and their data is kept"
+	case starting != "":
+		return starting, first
+	case Hibernates(c):
+		return v1alpha1.ReasonHibernated, "spec.hibernated is set: the members are stopped, and their data is kept"
+	case waking(c):
+		return v1alpha1.ReasonWaking, "the members are starting with their data: " + unhealthy(c)
+	case plan.RestoreStopsMembers(c):
+		return v1alpha1.ReasonRestoring,
+			"the members are stopped so that the restored data can replace theirs, as spec.restore asks"
+	default:
+		return v1alpha1.ReasonQuorumLost, whyNoQuorum(c)
+	}
 }
 
 func whyNoQuorum(c *state.Cluster) string {

@@ -27,7 +27,10 @@ func waking(c *state.Cluster) bool {
 	if before == nil || before.Reason != v1alpha1.ReasonHibernated && before.Reason != v1alpha1.ReasonWaking {
 		return false
 	}
-	return !c.Hibernated() && !c.Etcd.Serving && !slices.ContainsFunc(c.Pods(), func(p state.Pod) bool {
+	if c.Hibernated() || c.Etcd.Serving || unreachable(c) {
+		return false
+	}
+	return !slices.ContainsFunc(c.Pods(), func(p state.Pod) bool {
 		return !p.Terminating && (p.Finished || p.Restarts > 0 || c.Now.Sub(p.Created) > wakingTime)
 	})
 }
