@@ -79,3 +79,24 @@ func TestUpgrade_NotDegradedWhileKubeletIsLate(t *testing.T) {
 	}
 	requireOfSchedule(t, w, waited, "the operator never waited for a kubelet")
 }
+
+// The operator was cut off during a hibernation. Available said that the members were stopped, while they served.
+func TestHibernation_AvailableUnknownWhileOperatorIsCutOff(t *testing.T) {
+	w := newWorld(6)
+	create(w, 3, false)
+	settle(w)
+	cutOff := func(on bool) {
+		for _, pod := range all[*corev1.Pod](w.store) {
+			w.hide(pod, on)
+		}
+	}
+	cutOff(true)
+	w.hibernate(true)
+	minutesPass(w, 1)
+	available := meta.FindStatusCondition(w.cluster().Status.Conditions, v1alpha1.ConditionAvailable)
+	requireOfSchedule(t, w, available.Status == "Unknown", "Available is not Unknown: "+available.Message)
+	cutOff(false)
+	minutesPass(w, 3)
+	requireOfSchedule(t, w, w.conditionReason(v1alpha1.ConditionAvailable) == v1alpha1.ReasonHibernated,
+		"the hibernation did not continue")
+}
