@@ -8,6 +8,9 @@ import (
 	"sync"
 )
 
+// endpointConnections is so many that a Service of two members passes for one of them once in 65,536 times.
+const endpointConnections = 16
+
 // OwnURLs returns, for each member in the answer, a URL at which that member and no other responds, or "".
 func OwnURLs(ctx context.Context, a SourceAccess, answer SourceAnswer) []string {
 	own := make([]string, len(answer.Members))
@@ -15,11 +18,7 @@ func OwnURLs(ctx context.Context, a SourceAccess, answer SourceAnswer) []string 
 	for i, m := range answer.Members {
 		all.Go(func() {
 			for _, address := range candidateURLs(m, answer.Members, a.URLs) {
-				c, err := dialSource(ctx, a, address, answer.ClusterID, connectTimeout)
-				if err != nil {
-					continue
-				}
-				if c.Close(); c.first.GetMemberId() == m.ID {
+				if leadsOnlyTo(ctx, a, address, answer.ClusterID, m.ID) {
 					own[i] = address
 					return
 				}
@@ -28,6 +27,25 @@ func OwnURLs(ctx context.Context, a SourceAccess, answer SourceAnswer) []string 
 	}
 	all.Wait()
 	return own
+}
+
+// leadsOnlyTo reports whether the member responds at the address, and no other. The user's endpoints are often a
+// Service, which chooses a member for each connection, so one response proves nothing about them.
+func leadsOnlyTo(ctx context.Context, a SourceAccess, address string, cluster, member uint64) bool {
+	connections := 1
+	if slices.Contains(a.URLs, address) {
+		connections = endpointConnections
+	}
+	for range connections {
+		c, err := dialSource(ctx, a, address, cluster, connectTimeout)
+		if err != nil {
+			return false
+		}
+		if c.Close(); c.first.GetMemberId() != member {
+			return false
+		}
+	}
+	return true
 }
 
 // Unreached returns the indexes of the URLs at which the cluster with this ID does not respond.
