@@ -74,7 +74,8 @@ func (s *scenario) createSource(ctx context.Context) error {
 	return nil
 }
 
-// useSource starts the clients once all members of the source run.
+// useSource starts the clients once all members of the source run, and respond at their names. They have looked each
+// other up before those existed, DNS remembers that for 30 s, and a trial refuses a member that it cannot reach.
 func (s *scenario) useSource(ctx context.Context) error {
 	var source appsv1.StatefulSet
 	if err := s.Client.Get(ctx, s.Key(cluster.Source), &source); err != nil {
@@ -82,6 +83,18 @@ func (s *scenario) useSource(ctx context.Context) error {
 	}
 	if ready := source.Status.ReadyReplicas; ready < *source.Spec.Replicas {
 		return fmt.Errorf("%d members of the source are ready", ready)
+	}
+	network, err := s.NodeNetwork(ctx, "")
+	if err != nil {
+		return err
+	}
+	for i := range *source.Spec.Replicas {
+		address := fmt.Sprintf("%s-%d.%s.%s.svc:2379", source.Name, i, source.Spec.ServiceName, s.Namespace)
+		conn, err := network.Dial(ctx, address)
+		if err != nil {
+			return fmt.Errorf("member %d of the source: %w", i, err)
+		}
+		_ = conn.Close()
 	}
 	return s.beginChapter(ctx)
 }
