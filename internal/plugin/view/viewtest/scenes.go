@@ -51,7 +51,7 @@ var Scenes = map[string]Scene{
 		happened(k, 4*time.Minute, "Warning", "MemberUnhealthy", "Degraded is True: demo-1 "+silent)
 	}},
 	"upgrading": {State: view.Working, Health: 1, Change: func(_ *view.Known, c *v1alpha1.EtcdCluster) {
-		message := "demo-2 will be restarted because etcd 3.6.16 replaces 3.6.14"
+		message := "demo-2 will be restarted because etcd 3.6.18 replaces 3.6.14"
 		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonUpgrading, message)
 		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonUpgrading, message)
 	}},
@@ -258,7 +258,7 @@ func archive(name string) v1alpha1.EtcdArchive {
 		Status:     v1alpha1.EtcdArchiveStatus{RecoverableFrom: ptr.To(metav1.NewTime(Now.Add(-700 * time.Hour)))},
 	}
 	condition(&a, v1alpha1.ConditionArchiving, "True", "every revision is stored")
-	condition(&a, v1alpha1.ConditionProven, "True", "revision 8812345 passed a restore test with etcd 3.6.16")
+	condition(&a, v1alpha1.ConditionProven, "True", "revision 8812345 passed a restore test with etcd 3.6.18")
 	return a
 }
 

@@ -39,7 +39,7 @@ func World() *view.Known {
 			}},
 		})
 		k.Answers = append(k.Answers, view.Answer{
-			Namespace: namespace, Member: name, Version: "3.6.16", Leader: i == 0, Size: 1181116006, InUse: 900 << 20,
+			Namespace: namespace, Member: name, Version: "3.6.18", Leader: i == 0, Size: 1181116006, InUse: 900 << 20,
 			Committed: 8812345, Applied: 8812345 - int64(i), CertificateEnds: Now.Add(290 * 24 * time.Hour),
 		})
 	}
@@ -52,14 +52,14 @@ func healthy(name string) v1alpha1.EtcdCluster {
 			Namespace: namespace, Name: name, Generation: 2, CreationTimestamp: metav1.NewTime(Now.Add(-300 * time.Hour)),
 		},
 		Status: v1alpha1.EtcdClusterStatus{
-			ObservedGeneration: ptr.To[int64](2), Version: ptr.To("3.6.16"), Leader: ptr.To(name + "-0"),
+			ObservedGeneration: ptr.To[int64](2), Version: ptr.To("3.6.18"), Leader: ptr.To(name + "-0"),
 		},
 	}
 	for i, node := range []string{"node-a", "node-b", "node-c"} {
 		member := fmt.Sprintf("%s-%d", name, i)
 		c.Status.Members = append(c.Status.Members, v1alpha1.MemberStatus{
 			Name: member, ID: ptr.To(fmt.Sprintf("8e9e05c52164694%d", i)), Role: v1alpha1.RoleVoter,
-			Health: v1alpha1.HealthHealthy, Version: ptr.To("3.6.16"), Node: ptr.To(node), Volume: ptr.To(member + "-volume"),
+			Health: v1alpha1.HealthHealthy, Version: ptr.To("3.6.18"), Node: ptr.To(node), Volume: ptr.To(member + "-volume"),
 		})
 	}
 	voters(&c, 3)
