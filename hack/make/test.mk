@@ -156,11 +156,12 @@ e2e-permissions: #- Check that the operator used all its permissions in the part
 	go run ./test/permissions $(E2E_USAGE)
 
 # The released operator is built from the Git history, with its own libraries. Its CRDs are refused where newer ones are
-# installed, so the test starts the second local Kubernetes anew.
+# installed, so the test recreates the second local Kubernetes.
 RELEASED := 3eb0b206
 RELEASED_DIR := $(QUORATE_CACHE)/released-$(RELEASED)
 UPGRADE_DIR := $(CURDIR)/bin/e2e-upgrade
-manifests_of = $(MAKE) --silent --no-print-directory -C $(1) manifests IMG=$(2) RENDER="$(CURDIR)/bin/kube kubectl kustomize"
+manifests_of = $(MAKE) --silent --no-print-directory -C $(1) manifests IMG=$(2) QUORATE_KUBE_DIR=$(SERIAL_KUBE_DIR) \
+	RENDER="$(CURDIR)/bin/kube kubectl kustomize"
 
 $(RELEASED_DIR)/bin/quorate.tar:
 	@git cat-file -e $(RELEASED) || { echo "This test needs the whole Git history: run git fetch --unshallow" >&2; exit 1; }
@@ -175,8 +176,8 @@ e2e-upgrade: $(RELEASED_DIR)/bin/quorate.tar $(S3_SERVER) bin/kube #- Upgrade th
 	$(MAKE) --no-print-directory kube-policies load QUORATE_KUBE_DIR=$(SERIAL_KUBE_DIR)
 	$(on_second_kube) bin/kube load $<
 	mkdir -p $(UPGRADE_DIR)
-	$(on_second_kube) $(call manifests_of,$(RELEASED_DIR),quorate.dev/quorate:released) > $(UPGRADE_DIR)/released.yaml
-	$(on_second_kube) $(call manifests_of,.,$(IMG)) > $(UPGRADE_DIR)/current.yaml
+	$(call manifests_of,$(RELEASED_DIR),quorate.dev/quorate:released) > $(UPGRADE_DIR)/released.yaml
+	$(call manifests_of,.,$(IMG)) > $(UPGRADE_DIR)/current.yaml
 	$(on_second_kube) bin/kube kubectl apply --server-side -f $(UPGRADE_DIR)/released.yaml
 	$(on_second_kube) QUORATE_UPGRADE=$(UPGRADE_DIR) QUORATE_S3_SERVER=$(S3_SERVER) $(TESTCOUNT) -v \
 		-out bin/counts/e2e-upgrade.json -- -tags=e2e,upgrade -count=1 -timeout 30m -run=^TestOperatorUpgrade $(ARGS) ./test/e2e
