@@ -155,8 +155,8 @@ e2e-group-%:
 e2e-permissions: #- Check that the operator used all its permissions in the parts of e2e-full that have run
 	go run ./test/permissions $(E2E_USAGE)
 
-# The released operator is built from the Git history, with its own libraries. Its CRDs are refused where newer ones are
-# installed, so the test recreates the second local Kubernetes.
+# The released operator is built from the Git history, with its own libraries. The test deletes the CRDs, and with them
+# all clusters, so it runs on the second local Kubernetes.
 RELEASED := 3eb0b206
 RELEASED_DIR := $(QUORATE_CACHE)/released-$(RELEASED)
 UPGRADE_DIR := $(CURDIR)/bin/e2e-upgrade
@@ -173,12 +173,11 @@ $(RELEASED_DIR)/bin/quorate.tar:
 e2e-upgrade: $(RELEASED_DIR)/bin/quorate.tar $(S3_SERVER) bin/kube #- Upgrade the released operator under running clusters, and restore its backups
 	$(if $(filter current,$(PROVIDER)),$(error This test needs the local Kubernetes: remove PROVIDER=current))
 	$(on_second_kube) bin/kube down
-	$(MAKE) --no-print-directory kube-policies load QUORATE_KUBE_DIR=$(SERIAL_KUBE_DIR)
+	$(MAKE) --no-print-directory kube-policies deploy QUORATE_KUBE_DIR=$(SERIAL_KUBE_DIR)
 	$(on_second_kube) bin/kube load $<
 	mkdir -p $(UPGRADE_DIR)
 	$(call manifests_of,$(RELEASED_DIR),quorate.dev/quorate:released) > $(UPGRADE_DIR)/released.yaml
 	$(call manifests_of,.,$(IMG)) > $(UPGRADE_DIR)/current.yaml
-	$(on_second_kube) bin/kube kubectl apply --server-side -f $(UPGRADE_DIR)/released.yaml
 	$(on_second_kube) QUORATE_UPGRADE=$(UPGRADE_DIR) QUORATE_S3_SERVER=$(S3_SERVER) $(TESTCOUNT) -v \
 		-out bin/counts/e2e-upgrade.json -- -tags=e2e,upgrade -count=1 -timeout 30m -run=^TestOperatorUpgrade $(ARGS) ./test/e2e
 	$(on_second_kube) bin/kube down

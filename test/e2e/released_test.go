@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/releases"
+	"github.com/quorate/quorate/test/framework"
 )
 
 // inherited is a cluster that the released operator created, and what it had before the upgrade.
@@ -21,11 +22,9 @@ type inherited struct {
 	written data
 }
 
-// make e2e-upgrade installs the released operator on a new Kubernetes, and this test upgrades it.
 func TestOperatorUpgrade_FromReleasedCommit(t *testing.T) {
 	store := newWorld(t)
-	operator := &install{world: store, dir: os.Getenv("QUORATE_UPGRADE")}
-	operator.runs("quorate.dev/quorate:released")
+	operator := store.installReleased()
 	secured, app := withUserAndBucket(t, store.serve(s3Server()))
 	single := newWorld(t).create("demo", spec(1, withTLS(mode(v1alpha1.TLSDisabled))))
 	ephemeral := newWorld(t).create("demo", spec(3, func(s *v1alpha1.EtcdClusterSpec) {
@@ -55,6 +54,27 @@ func TestOperatorUpgrade_FromReleasedCommit(t *testing.T) {
 	clusters[0].repairs(func(member string) { secured.lose(member) })
 	clusters[0].getsNewPods()
 	app.isLimitedTo("/app/")
+}
+
+// installReleased replaces whatever is installed, so that a retry also starts from the release. The released CRDs are
+// refused where newer ones exist. Those are deleted first, while the operator can still remove its finalizers.
+func (w *world) installReleased() *install {
+	w.t.Helper()
+	operator := &install{world: w, dir: os.Getenv("QUORATE_UPGRADE")}
+	if operator.dir == "" {
+		w.t.Fatal("this test deletes all clusters: run make e2e-upgrade, which gives it its own Kubernetes")
+	}
+	root, err := framework.Root()
+	w.must(err)
+	absent(func() {
+		for _, what := range []string{"--kustomize=" + root + "/config/crd", "--filename=" + operator.file("current.yaml")} {
+			_, err := w.Run(w.ctx, w.Kubectl("delete", "--ignore-not-found", what)...)
+			w.must(err)
+		}
+	})
+	operator.apply("released.yaml")
+	operator.runs("quorate.dev/quorate:released")
+	return operator
 }
 
 // withUserAndBucket is a cluster with authentication and an encrypted archive. The application never reloads its Secret.
