@@ -225,7 +225,7 @@ func degraded(c *state.Cluster, d plan.Decision, blockers reasons.Problems, wait
 	}
 	if voterMissing(c) {
 		cond.Reason = v1alpha1.ReasonReplacingMember
-		cond.Message = fmt.Sprintf("a member has not been replaced yet: etcd has %d of %d voters", c.VoterCount(),
+		cond.Message = fmt.Sprintf("etcd has only %d of %d voters after a failure or a replacement", c.VoterCount(),
 			c.Replicas())
 		return cond
 	}

@@ -103,6 +103,13 @@ func TestConditions(t *testing.T) {
 			"False ScalingUp: the spec asks for 5 voters, and etcd has 3", quorate,
 			"True ScalingUp: add demo-3 as a learner: the spec asks for 5 voters", fine,
 		}},
+		"a scale-up after a failure claims no lost member": {
+			statetest.Formed(3).Replicas(5).With(func(c *state.Cluster) {
+				c.Object.Status.Conditions = []metav1.Condition{
+					{Type: v1alpha1.ConditionDegraded, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonMemberSlow},
+				}
+			}), nil, conditions{"False ScalingUp", quorate, "True ScalingUp", "True: 3 of 5 voters after a failure"},
+		},
 		"a scale-down that waits": {statetest.Formed(3).Replicas(1), nil, conditions{
 			"False ScalingDown: demo-2 will be removed because the spec asks for 1 voter, and etcd has 3. This continues once",
 			quorate,
