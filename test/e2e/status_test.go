@@ -106,13 +106,12 @@ func TestStatus_MemberRemovedByHandCausesWarning(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()
-	victim := c.follower()
-	id := c.ids()[victim]
+	ids, victim := c.ids(), c.follower()
 	// etcd rejects a removal until its peers have been connected for five seconds.
 	c.eventually("removing "+victim, settle, func(ctx context.Context) string {
 		etcd, err := c.members.Client(ctx, c.leader())
 		if err == nil {
-			_, err = etcd.MemberRemove(ctx, id)
+			_, err = etcd.MemberRemove(ctx, ids[victim])
 		}
 		if err != nil {
 			return err.Error()
@@ -122,5 +121,6 @@ func TestStatus_MemberRemovedByHandCausesWarning(t *testing.T) {
 	if e := c.event("MemberRemoved"); e.Type != corev1.EventTypeWarning || !strings.Contains(e.Note, victim) {
 		t.Errorf("the event is %s: %s", e.Type, e.Note)
 	}
-	c.ready()
+	// The event comes before the status, so Ready may still be from before the removal.
+	c.onlyReplaced(ids, victim)
 }
