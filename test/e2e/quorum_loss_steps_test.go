@@ -241,10 +241,12 @@ func (c *cluster) retainPersistentVolume(pvc *corev1.PersistentVolumeClaim) {
 	})
 }
 
-// bringBack recreates a PVC that is bound to its former PersistentVolume.
+// bringBack recreates a PVC that is bound to its former PersistentVolume. As in the manual, the volume stays reserved
+// for that name: without a claimRef, any new PVC could take it.
 func (c *cluster) bringBack(pvc *corev1.PersistentVolumeClaim) {
 	c.t.Helper()
-	c.kubectl("patch", "pv", pvc.Spec.VolumeName, "--type=merge", "--patch", `{"spec":{"claimRef":null}}`)
+	c.kubectl("patch", "pv", pvc.Spec.VolumeName, "--type=merge", "--patch",
+		`{"spec":{"claimRef":{"uid":null,"resourceVersion":null}}}`)
 	again := &corev1.PersistentVolumeClaim{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: pvc.Namespace, Name: pvc.Name, Labels: pvc.Labels, Annotations: map[string]string{},
