@@ -4,7 +4,7 @@ import "slices"
 
 // PV is the PersistentVolume that a PVC is bound to.
 type PV struct {
-	// Gone reports whether no PersistentVolume of this name exists.
+	// Gone reports whether no PersistentVolume of this name exists, or it is bound to another PVC.
 	Gone bool
 	// Terminating reports whether it is being deleted. It remains until the PVC is deleted.
 	Terminating bool
@@ -32,7 +32,7 @@ func (v Volume) Vanishing() string {
 	case v.Terminating:
 		return "its PVC " + v.Name + " is being deleted"
 	case v.PVGone || v.PV != nil && v.PV.Gone:
-		return "the PersistentVolume of its PVC " + v.Name + " no longer exists"
+		return "the PersistentVolume of its PVC " + v.Name + " is gone or bound to another PVC"
 	default:
 		return ""
 	}

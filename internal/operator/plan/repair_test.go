@@ -59,12 +59,12 @@ func TestRepair_LostData(t *testing.T) {
 		},
 		"when its PersistentVolume is gone": {
 			cluster: three().NoPod(1).Retire(1).Member(1, disk(state.PV{Gone: true})),
-			step:    gone(three(), 1, "the PersistentVolume of its PVC "+volume(three(), 1)+" no longer exists"),
+			step:    gone(three(), 1, "the PersistentVolume of its PVC "+volume(three(), 1)+" is gone or bound to another PVC"),
 			blocked: []string{"ReplacingMember of demo-1"},
 		},
 		"when Kubernetes marks its PVC as lost": {
 			cluster: three().NoPod(1).Retire(1).Member(1, func(m *state.Member) { m.Volume.PVGone = true }),
-			step:    gone(three(), 1, "the PersistentVolume of its PVC "+volume(three(), 1)+" no longer exists"),
+			step:    gone(three(), 1, "the PersistentVolume of its PVC "+volume(three(), 1)+" is gone or bound to another PVC"),
 			blocked: []string{"ReplacingMember of demo-1"},
 		},
 		"when its PVC is being deleted and no Pod keeps it": {
