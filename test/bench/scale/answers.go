@@ -189,3 +189,14 @@ func (answers) MemberRemove(ctx context.Context, r *pb.MemberRemoveRequest) (*pb
 	}
 	return &pb.MemberRemoveResponse{Header: header}, nil
 }
+
+// MoveLeader is needed because a busy machine makes some leaders look slow.
+func (answers) MoveLeader(ctx context.Context, r *pb.MoveLeaderRequest) (*pb.MoveLeaderResponse, error) {
+	_, header, err := ask(ctx, func(ctx context.Context, c etcd.Client) (struct{}, error) {
+		return struct{}{}, c.MoveLeader(ctx, r.TargetID)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return &pb.MoveLeaderResponse{Header: header}, nil
+}
