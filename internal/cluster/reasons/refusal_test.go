@@ -58,8 +58,8 @@ func TestOfError_CauseAndFix(t *testing.T) {
 		},
 		"a slow API server": {
 			err: context.DeadlineExceeded,
-			want: "a request from the operator failed: context deadline exceeded. Check that the API server " +
-				"and its admission webhooks respond",
+			want: "a request from the operator failed: context deadline exceeded. Check that the API server, " +
+				"its admission webhooks and the etcd members respond",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

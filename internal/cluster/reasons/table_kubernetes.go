@@ -166,6 +166,6 @@ var (
 	Failed = row(Cause{
 		Reason: v1alpha1.ReasonActionFailed, NeedsAction: true, GracePeriod: unknown, Runbook: "stuck-change",
 		Message: "a request from the operator failed: %s",
-		Action:  action("Check that the API server and its admission webhooks respond"),
+		Action:  action("Check that the API server, its admission webhooks and the etcd members respond"),
 	})
 )
