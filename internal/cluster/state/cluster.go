@@ -317,6 +317,8 @@ type Latch struct {
 	// Saving reports whether etcd's downgrade was enabled only to force snapshots, and no member has been given the lower
 	// minor version since.
 	Saving bool
+	// RaftSnapshot is zero unless a member runs an etcd that can forget its voters.
+	RaftSnapshot RaftSnapshot
 	// InitialCluster is etcd's --initial-cluster of this generation.
 	InitialCluster string
 	// Launched are the members whose volume (or Pod, when ephemeral) was created or may have been. Each ID is written here
