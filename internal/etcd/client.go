@@ -121,9 +121,16 @@ type Client interface {
 	// Alarms lists the active alarms. It requires a quorum, and every call adds an entry to etcd's log, so call it only
 	// when Status.Errors mentions an alarm.
 	Alarms(ctx context.Context) ([]Alarm, error)
-	// HashKV hashes the member's own data up to a revision that it has (Status.Revision is its latest). It costs a full
+	// HashKV hashes the member's own data up to a revision that it has, or up to its latest for 0. It costs a full
 	// read of the database.
 	HashKV(ctx context.Context, revision int64) (Hash, error)
+	// HashWrite hashes the first write of a recent revision that the member has. It reads only the revisions since.
+	HashWrite(ctx context.Context, revision int64) (uint32, error)
+	// AddEntries adds entries to the raft log that change no key and no revision. It stops early, without an error, if
+	// that takes too long.
+	AddEntries(ctx context.Context, entries uint64) error
+	// RaftPeers returns the sorted IDs of the voters and learners in the member's raft, or ErrNotLeader.
+	RaftPeers(ctx context.Context) ([]uint64, error)
 	// RaiseCorrupt raises the CORRUPT alarm for a member, or for none with the ID 0. It requires a quorum.
 	RaiseCorrupt(ctx context.Context, id uint64) error
 	// Disarm clears an alarm. It requires a quorum. Clearing an alarm that is not raised is not an error.

@@ -1,7 +1,11 @@
 package etcd
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"fmt"
+	"hash/crc32"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -28,5 +32,30 @@ func (c *memberClient) HashKV(ctx context.Context, revision int64) (Hash, error)
 	if err != nil {
 		return Hash{}, c.failed("hash", classify(err))
 	}
-	return Hash{Value: r.Hash, Revision: revision, Compacted: r.CompactRevision}, nil
+	return Hash{Value: r.Hash, Revision: cmp.Or(revision, r.Header.GetRevision()), Compacted: r.CompactRevision}, nil
+}
+
+var errRevisionGone = errors.New("the revision is compacted, or may not be read")
+
+// HashWrite implements Client. Fragments limit how much of a large revision is received.
+func (c *memberClient) HashWrite(ctx context.Context, revision int64) (uint32, error) {
+	ctx, cancel := c.begin(ctx, readTimeout)
+	defer cancel()
+	stream, err := etcdserverpb.NewWatchClient(c.etcd.ActiveConnection()).Watch(ctx)
+	if err == nil {
+		all := &etcdserverpb.WatchCreateRequest{Key: []byte{0}, RangeEnd: []byte{0}, StartRevision: revision, Fragment: true}
+		err = stream.Send(&etcdserverpb.WatchRequest{
+			RequestUnion: &etcdserverpb.WatchRequest_CreateRequest{CreateRequest: all},
+		})
+	}
+	for err == nil {
+		var r *etcdserverpb.WatchResponse
+		if r, err = stream.Recv(); r.GetCanceled() {
+			err = errRevisionGone
+		} else if events := r.GetEvents(); len(events) > 0 {
+			kv := events[0].Kv
+			return crc32.ChecksumIEEE(fmt.Appendf(nil, "%q %d %d %s", kv.Key, kv.CreateRevision, kv.Version, kv.Value)), nil
+		}
+	}
+	return 0, c.failed("read a revision", classify(err))
 }

@@ -222,6 +222,9 @@ func (c *memberClient) Remove(ctx context.Context, id uint64) error {
 	if _, err := c.etcd.MemberRemove(ctx, id); err != nil {
 		return c.failed(fmt.Sprintf("remove member %x", id), classify(err))
 	}
+	// etcd flushes the commit of an entry only with the next one. A sole survivor that crashes before that waits for
+	// the removed member's vote forever (releases.LostRemoval).
+	_ = c.AddEntries(ctx, 1) // the removal has succeeded
 	return nil
 }
 

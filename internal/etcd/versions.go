@@ -27,28 +27,32 @@ type Versions interface {
 
 // ClusterVersion implements Versions.
 func (c *memberClient) ClusterVersion(ctx context.Context) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
-	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, c.url+"/version", nil)
-	if err != nil {
-		return "", c.failed("version", err)
-	}
-	response, err := c.http.Do(request)
-	if err != nil {
-		return "", c.failed("version", err)
-	}
-	defer response.Body.Close() //nolint:errcheck // it was read
-	if response.StatusCode != http.StatusOK {
-		return "", c.failed("version", fmt.Errorf("unexpected HTTP status %s", response.Status))
-	}
 	var versions struct {
 		Cluster string `json:"etcdcluster"`
 	}
-	const enough = 1 << 16
-	if err := json.NewDecoder(io.LimitReader(response.Body, enough)).Decode(&versions); err != nil {
+	if err := c.getJSON(ctx, "/version", &versions); err != nil {
 		return "", c.failed("version", err)
 	}
 	return minorNumber(versions.Cluster), nil
+}
+
+func (c *memberClient) getJSON(ctx context.Context, path string, into any) error {
+	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	defer cancel()
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, c.url+path, nil)
+	if err != nil {
+		return err
+	}
+	response, err := c.http.Do(request)
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close() //nolint:errcheck // it was read
+	if response.StatusCode != http.StatusOK {
+		return fmt.Errorf("unexpected HTTP status %s", response.Status)
+	}
+	const enough = 1 << 20
+	return json.NewDecoder(io.LimitReader(response.Body, enough)).Decode(into)
 }
 
 // minorNumber is "3.6" of "3.6.0"; empty for what is no version: etcd says "not_decided" until it has one.

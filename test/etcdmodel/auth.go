@@ -24,11 +24,11 @@ const (
 func (m *Model) refusal(method Method, p *process) error {
 	nameWill := false
 	switch method {
-	case MethodClusterVersion, MethodCompact: // HTTP, and what every client may
+	case MethodClusterVersion, MethodRaftPeers, MethodCompact: // HTTP, and what every client may
 		return nil
 	case MethodStatus:
 		nameWill = !p.guardsStatus()
-	case MethodMembers, MethodOwnMembers, MethodAlarms, MethodRead: // a denied Read proves as much as another
+	case MethodMembers, MethodOwnMembers, MethodAlarms, MethodAddEntries, MethodRead: // a denied Read proves as much
 		nameWill = true
 	case MethodCompacted:
 		nameWill = m.Operator == Ordinary

@@ -1,6 +1,7 @@
 package etcdmodel
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -12,6 +13,15 @@ func (m *Model) Corrupt(podUID string) {
 	if p := m.pods[podUID]; p != nil && p.disk != nil {
 		m.corrupt[p.disk] = true
 	}
+}
+
+// SkipRevision corrupts the member in the Pod as a transaction does that only this member rejects: the others write
+// one more revision (etcd-io/etcd#18667).
+func (m *Model) SkipRevision(podUID string) {
+	p := m.pods[podUID]
+	m.propose(m.leaderFor(p), &entry{kind: entryOverwrite, number: modelOverhead})
+	p.disk.view.store.written--
+	m.Corrupt(podUID)
 }
 
 // Corrupted reports whether the data that the member last ran on is corrupt.
@@ -77,7 +87,7 @@ const MethodHashKV Method = "HashKV"
 
 func (c modelClient) HashKV(ctx context.Context, revision int64) (h etcd.Hash, err error) {
 	err = c.call(ctx, Call{Method: MethodHashKV}, func(p *process) error {
-		if revision > p.disk.view.store.revision() {
+		if revision = cmp.Or(revision, p.disk.view.store.revision()); revision > p.disk.view.store.revision() {
 			return errFutureRevision
 		}
 		h = etcd.Hash{Value: uint32(revision), Revision: revision, Compacted: p.disk.view.store.compacted}
@@ -90,4 +100,26 @@ func (c modelClient) HashKV(ctx context.Context, revision int64) (h etcd.Hash, e
 		return etcd.Hash{}, err
 	}
 	return h, nil
+}
+
+// MethodHashWrite is the method of Client that reads one revision.
+const MethodHashWrite Method = "HashWrite"
+
+// HashWrite stands for the write by its place in the log, which differs on a member that has skipped a revision.
+func (c modelClient) HashWrite(ctx context.Context, revision int64) (sum uint32, err error) {
+	err = c.call(ctx, Call{Method: MethodHashWrite}, func(p *process) error {
+		at := p.disk.view.store.revision()
+		for i, e := range slices.Backward(p.disk.log[:p.disk.commit]) {
+			if e.kind != entryPut && e.kind != entryOverwrite {
+				continue
+			}
+			if at == revision {
+				sum = uint32(i)
+				return nil
+			}
+			at--
+		}
+		return errCompacted
+	})
+	return sum, err
 }

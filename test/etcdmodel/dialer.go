@@ -153,8 +153,16 @@ func meaning(err error) error {
 	return fmt.Errorf("%w: %w", known, err)
 }
 
-// linearizable fails unless the member's leader has a quorum now.
+// linearizable fails unless the member replicates, and its raft knows the leader that answers the read.
 func (m *Model) linearizable(p *process) error {
+	if _, known := p.disk.raft().find(p.lead); !known && p.disk.stale != nil {
+		return context.DeadlineExceeded
+	}
+	return m.replicates(p)
+}
+
+// replicates fails unless the member's leader has a quorum now.
+func (m *Model) replicates(p *process) error {
 	leader := m.leaderFor(p)
 	if leader == nil || !m.hasQuorum(leader) || p.disk.commit < leader.disk.commit {
 		return errTimedOut
@@ -167,7 +175,8 @@ func (c modelClient) Status(ctx context.Context) (s etcd.Status, err error) {
 		d := p.disk
 		s = etcd.Status{
 			ClusterID: d.cluster, MemberID: d.member, Version: p.cfg.Version, Leader: p.lead, Term: d.term,
-			Committed: uint64(d.commit), Applied: uint64(d.commit), Learner: d.view.isLearner(d.member),
+			Committed: uint64(d.commit + d.view.padding), Applied: uint64(d.commit + d.view.padding),
+			Learner:  d.view.isLearner(d.member),
 			Revision: d.view.store.revision(), DBSize: d.file, DBSizeInUse: d.view.store.inUse(),
 		}
 		if p.minor >= 6 {
@@ -214,7 +223,7 @@ func (c modelClient) Read(ctx context.Context) error {
 func (c modelClient) Alarms(ctx context.Context) (alarms []etcd.Alarm, err error) {
 	err = c.call(ctx, Call{Method: MethodAlarms}, func(p *process) error {
 		alarms = append([]etcd.Alarm(nil), c.model.alarms[p.disk.cluster]...)
-		return c.model.linearizable(p)
+		return c.model.replicates(p)
 	})
 	if err != nil {
 		return nil, err

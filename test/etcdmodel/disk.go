@@ -58,8 +58,10 @@ type disk struct {
 	view            view
 	file            int64 // size of the database file, in bytes: it shrinks by a defragmentation only
 	destroyed       bool
-	snapshot        int // number of entries that the last snapshot covers
-	storage         int // minor of the storage version; 0 before 3.6 wrote one
+	snapshot        int   // number of entries that the last snapshot covers
+	snapshotList    int   // number of entries that its member list reflects, if that is more
+	stale           *view // raft's members, if they are not the listed ones; replaced, never changed in place
+	storage         int   // minor of the storage version; 0 before 3.6 wrote one
 }
 
 func (d *disk) id() identity { return identity{d.cluster, d.member} }
@@ -86,6 +88,9 @@ func (d *disk) applyTo(commit, maxLearners int) {
 	for ; d.commit < commit; d.commit++ {
 		e, minor := d.log[d.commit], d.view.minor
 		d.view.apply(e, maxLearners)
+		if d.stale != nil {
+			d.stale = d.stale.configured(e)
+		}
 		if e.kind == entryVersion && e.minor < minor {
 			d.snapshot = d.commit + 1 // server etcdserver/apply/backend.go, ClusterVersionSet
 		}
@@ -114,6 +119,7 @@ type entryKind uint8
 
 const (
 	entryNoop entryKind = iota
+	entryPadding
 	entryPut
 	entryOverwrite
 	entryCompact
@@ -135,7 +141,7 @@ type entry struct {
 	member listed
 	minor  int    // of entryVersion; of entryDowngrade its target, 0 to cancel
 	value  string // of entryPut
-	number int64  // of entryOverwrite its size in bytes, of entryCompact the revision
+	number int64  // of entryOverwrite its size in bytes, of entryCompact the revision, of entryPadding the entries
 	legacy bool   // written by the v2 API of etcd 3.5
 	err    error  // why applying it was refused, the same on every member
 }
@@ -157,6 +163,8 @@ type view struct {
 	store   store
 	// downgrade is the minor to which a downgrade is enabled; 0 when none is.
 	downgrade int
+	// padding is how many more raft entries there are than entries of the model.
+	padding int
 }
 
 func (v *view) find(id uint64) (listed, bool) {
@@ -197,6 +205,8 @@ func (v *view) hasRemoved(id uint64) bool { return slices.Contains(v.removed, id
 func (v *view) apply(e *entry, maxLearners int) {
 	switch e.kind {
 	case entryNoop:
+	case entryPadding:
+		v.padding += int(e.number) - 1
 	case entryPut, entryOverwrite:
 		v.store.put(e)
 	case entryCompact:

@@ -60,6 +60,9 @@ func (m *Model) decideVersion(leader *process) {
 	for _, member := range leader.disk.view.members {
 		p := m.member(leader, member.id)
 		if p == nil {
+			if !leader.disk.versionLogged() { // 3.0, until all members have answered
+				m.propose(leader, stamped(&entry{kind: entryVersion}, leader.minor))
+			}
 			return
 		}
 		lowest, highest = min(lowest, p.minor), max(highest, p.minor)
@@ -73,6 +76,10 @@ func (m *Model) decideVersion(leader *process) {
 	case v.downgrade != 0 && lowest == v.downgrade && highest == v.downgrade:
 		m.propose(leader, &entry{kind: entryDowngrade})
 	}
+}
+
+func (d *disk) versionLogged() bool {
+	return d.view.minor != 0 || slices.ContainsFunc(d.log, func(e *entry) bool { return e.kind == entryVersion })
 }
 
 // HangVersionMonitors leaves the cluster version undecided under the next n leaders, starting with the current one. In

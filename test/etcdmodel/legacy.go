@@ -31,6 +31,7 @@ func (d *disk) unreadable(minor, from, to int) bool {
 func (p *process) snapshotFrom(leader *process) {
 	if len(p.disk.log) < leader.first {
 		p.disk.snapshot, p.first = leader.disk.commit, leader.disk.commit
+		p.disk.stale = nil
 		p.model.corrupt[p.disk] = p.model.corrupt[leader.disk] // the database is the leader's
 	}
 }

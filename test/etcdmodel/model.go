@@ -97,6 +97,8 @@ const (
 	LostWrite ViolationKind = "LostWrite"
 	// TwoLeaders are two leaders in one term, and a member that crashed because its log contradicts the leader's.
 	TwoLeaders ViolationKind = "TwoLeaders"
+	// StaleVoters is a member that starts with other voters in its raft than in its member list.
+	StaleVoters ViolationKind = "StaleVoters"
 )
 
 // Violation is an occurrence of something that must never happen.

@@ -126,12 +126,12 @@ func (m *Model) leaderFor(p *process) *process {
 // hasQuorum reports whether a leader is connected to a majority of the voters.
 func (m *Model) hasQuorum(leader *process) bool {
 	n := 0
-	for _, member := range leader.disk.view.members {
+	for _, member := range leader.disk.raft().members {
 		if !member.learner && m.member(leader, member.id) != nil {
 			n++
 		}
 	}
-	return n >= leader.disk.view.quorum()
+	return n >= leader.disk.raft().quorum()
 }
 
 var errNotLeading = errors.New("the member is no longer the leader")

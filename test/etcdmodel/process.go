@@ -28,6 +28,7 @@ type ProcessConfig struct {
 	NoInitialCheck bool
 	MaxLearners    int   // --max-learners, the default 1 if 0
 	Quota          int64 // --quota-backend-bytes, the default 2 GiB if 0
+	SnapshotCount  int64 // --snapshot-count, the default 10,000 if 0
 }
 
 // ProcessState is what the container runtime and the metrics port report about a process.
@@ -89,6 +90,7 @@ func (m *Model) Start(cfg ProcessConfig) ProcessState {
 		p.republishIn = m.PublishTicks
 	}
 	m.recordStart(p)
+	p.replay()
 	cfg.DataDir.owner = p
 	m.running = append(m.running, p)
 	m.reconnect()

@@ -91,7 +91,7 @@ func (m *Model) follow() {
 		}
 		leader := (*process)(nil)
 		for _, l := range leaders {
-			_, known := l.disk.view.find(p.disk.member)
+			_, known := l.disk.raft().find(p.disk.member)
 			if known && l.leading && m.connected(l, p) && (leader == nil || l.disk.term > leader.disk.term) {
 				leader = l
 			}
@@ -116,7 +116,7 @@ func (m *Model) follow() {
 func (m *Model) elect() {
 	candidates := []*process(nil)
 	for _, p := range m.running {
-		if !p.leading && p.lead == 0 && p.alone >= m.opts.ElectionTicks && p.disk.view.isVoter(p.disk.member) {
+		if !p.leading && p.lead == 0 && p.alone >= m.opts.ElectionTicks && p.disk.raft().isVoter(p.disk.member) {
 			candidates = append(candidates, p)
 		}
 	}
@@ -128,7 +128,7 @@ func (m *Model) elect() {
 		if c.lead != 0 || c.ended {
 			continue
 		}
-		if voters := m.votesFor(c); len(voters) >= c.disk.view.quorum() {
+		if voters := m.votesFor(c); len(voters) >= c.disk.raft().quorum() {
 			m.crown(c, voters)
 		}
 	}
@@ -138,7 +138,7 @@ func (m *Model) elect() {
 // is not ahead. A member that lost its log and its memory of earlier votes votes like any other.
 func (m *Model) votesFor(c *process) []*process {
 	granted := []*process(nil)
-	for _, member := range c.disk.view.members {
+	for _, member := range c.disk.raft().members {
 		if member.learner {
 			continue
 		}
@@ -189,7 +189,7 @@ func (m *Model) propose(leader *process, e *entry) bool {
 func (m *Model) replicate(leader *process) {
 	for before := -1; before != leader.disk.commit && leader.leading; {
 		before = leader.disk.commit
-		for _, member := range leader.disk.view.members {
+		for _, member := range leader.disk.raft().members {
 			if p := m.member(leader, member.id); p != nil && p != leader {
 				m.send(leader, p)
 			}
@@ -228,7 +228,7 @@ func (m *Model) send(leader, p *process) {
 func (m *Model) commit(leader *process) {
 	d := leader.disk
 	held := make([]int, 0, len(d.view.members))
-	for _, member := range d.view.members {
+	for _, member := range d.raft().members {
 		switch {
 		case member.learner:
 		case member.id == d.member:
@@ -257,6 +257,9 @@ func (m *Model) apply(p *process, commit int) {
 		return
 	}
 	p.disk.applyTo(commit, p.maxLearners())
+	if p.snapshotDue(commit) {
+		p.disk.snapshot = commit
+	}
 	changed := false
 	for _, e := range p.disk.log[from:commit] {
 		if e.kind == entryRemove && e.err == nil {

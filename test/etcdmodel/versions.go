@@ -16,7 +16,7 @@ const (
 // ClusterVersion implements Versions. Any serving member responds, including a learner.
 func (c modelClient) ClusterVersion(ctx context.Context) (minor string, err error) {
 	err = c.call(ctx, Call{Method: MethodClusterVersion}, func(p *process) error {
-		if p.disk.view.minor != 0 {
+		if p.disk.versionLogged() {
 			minor = "3." + strconv.Itoa(p.disk.view.minor)
 		}
 		return nil

@@ -114,6 +114,20 @@ func (c exclusiveClient) HashKV(ctx context.Context, revision int64) (etcd.Hash,
 	return read(c, func() (etcd.Hash, error) { return c.client.HashKV(ctx, revision) })
 }
 
+func (c exclusiveClient) HashWrite(ctx context.Context, revision int64) (uint32, error) {
+	return read(c, func() (uint32, error) { return c.client.HashWrite(ctx, revision) })
+}
+
+func (c exclusiveClient) RaftPeers(ctx context.Context) ([]uint64, error) {
+	return read(c, func() ([]uint64, error) { return c.client.RaftPeers(context.WithoutCancel(ctx)) })
+}
+
+// AddEntries is concurrent like a read. All calls add the same, so their order does not matter.
+func (c exclusiveClient) AddEntries(ctx context.Context, entries uint64) error {
+	_, err := read(c, func() (struct{}, error) { return struct{}{}, c.client.AddEntries(ctx, entries) })
+	return err
+}
+
 func (c exclusiveClient) RaiseCorrupt(ctx context.Context, id uint64) error {
 	return c.change(func() error { return c.client.RaiseCorrupt(ctx, id) })
 }

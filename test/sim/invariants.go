@@ -301,7 +301,8 @@ func (w *world) checkEtcd() {
 			if len(w.latches) < 2 {
 				w.fail("%s", v)
 			}
-		case etcdmodel.DuplicateMember, etcdmodel.SharedDataDir, etcdmodel.Amnesia, etcdmodel.LostWrite, etcdmodel.TwoLeaders:
+		case etcdmodel.DuplicateMember, etcdmodel.SharedDataDir, etcdmodel.Amnesia, etcdmodel.LostWrite, etcdmodel.TwoLeaders,
+			etcdmodel.StaleVoters:
 			w.fail("%s", v)
 		}
 	}

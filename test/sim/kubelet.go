@@ -181,6 +181,8 @@ func (k *kube) start(pod *corev1.Pod, c *container) {
 // process is how the kubelet starts etcd: annotations are resolved at every start of the container.
 func (k *kube) process(pod *corev1.Pod, c *container) etcdmodel.ProcessConfig {
 	a := pod.Annotations
+	count, err := strconv.ParseInt(argument(pod, "--snapshot-count="), 10, 64)
+	must(err)
 	return etcdmodel.ProcessConfig{
 		PodUID: string(pod.UID), Name: pod.Name, Address: k.address(pod),
 		PeerURL:        a[metadata.AnnotationPeerURL],
@@ -188,7 +190,7 @@ func (k *kube) process(pod *corev1.Pod, c *container) etcdmodel.ProcessConfig {
 		InitialCluster: a[metadata.AnnotationInitialCluster],
 		Existing:       a[metadata.AnnotationInitialClusterState] == "existing",
 		Token:          argument(pod, "--initial-cluster-token="), Version: releaseIn(c.image), DataDir: c.dir,
-		Quota: quotaOf(pod), NoCertificates: c.paths.peerCert == "",
+		Quota: quotaOf(pod), SnapshotCount: count, NoCertificates: c.paths.peerCert == "",
 		NoInitialCheck: expand(pod, argument(pod, "--experimental-initial-corrupt-check=")) != "true" &&
 			!strings.Contains(expand(pod, argument(pod, "--feature-gates=")), "InitialCorruptCheck=true"),
 	}

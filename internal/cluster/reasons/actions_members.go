@@ -27,6 +27,8 @@ var (
 
 	RaiseMemoryLimit = action("Set spec.podTemplate.spec.resources.limits.memory to %s or more. If clients write large " +
 		"values, also lower snapshot-catchup-entries in spec.etcd.extraArgs, for example to 100")
+	ReplaceStaleMember = action("Bring back any members that are down. If it is still not replaced, back up its data " +
+		"and run %s")
 	ResumeCluster = action("The operator repairs nothing while the cluster is paused. Resume it: kubectl quorate resume " +
 		"%s")
 	RemoveFinalizer = action("Fix the controller that owns the finalizer, or remove it: kubectl -n %s patch pod %s " +

@@ -37,6 +37,13 @@ var (
 		Reason: "MemberIsolated", GracePeriod: time.Minute, Runbook: "member-lost",
 		Message: "%s is running, but cannot reach the leader",
 	})
+	StaleVoters = row(Cause{
+		Reason: "StaleVoters", Degrades: true, GracePeriod: time.Minute, Runbook: "member-lost",
+		Message: "%s has forgotten a membership change (a bug of etcd 3.6), so it could act as a second leader",
+	})
+	SecondLeader = StaleVoters.after(0).variant("%s has forgotten a membership change and leads without a majority, so "+
+		"its clients' writes do not reach the other members", NoAction)
+	SavingSnapshots = row(Cause{Reason: "SavingRaftSnapshots", InProgress: true})
 
 	_ = row(Cause{Reason: v1alpha1.ReasonMemberLost, NeedsAction: true, Degrades: true, Runbook: "member-lost"})
 	_ = row(Cause{Reason: v1alpha1.ReasonVolumeWiped, NeedsAction: true, Degrades: true, Runbook: "member-lost"})
@@ -56,7 +63,11 @@ var (
 		Message: "etcd rejects writes because the members' data is inconsistent: %s",
 	})
 	DiffersFromPeers = DataDiffers.variant("a member refuses to start because its data differs from a peer's", NoAction)
-	UnknownAlarm     = row(Cause{
+	HashesDiffer     = row(Cause{
+		Reason: "HashesDiffer", Degrades: true, Runbook: "alarm-corrupt",
+		Message: "the members have different data, so what a client reads depends on the member that it reaches",
+	})
+	UnknownAlarm = row(Cause{
 		Reason: v1alpha1.ReasonAlarm, Degrades: true, Runbook: "alarm-nospace",
 		Message: "etcd raised the alarm %s, which this operator does not recognize",
 		Action:  action("Look it up in the documentation of your etcd version, fix its cause, and run etcdctl alarm disarm"),

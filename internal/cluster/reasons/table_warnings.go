@@ -13,6 +13,12 @@ var (
 		Reason: "DataNotCompared", Advisory: true,
 		Message: "%s may have crashed, and stays out of the Services because its data is not known to match the others'",
 	})
+	WritesOnKeptVolume = row(Cause{
+		Reason: "WritesOnKeptVolume", Advisory: true, Runbook: "alarm-corrupt",
+		Message: "a replaced member may have acknowledged writes that the cluster lacks, so its PVC %s is kept",
+		Action: action("Compare its keys with the cluster's (docs/runbooks/alarm-corrupt.md#writesonkeptvolume), and " +
+			"delete the PVC when you no longer need it"),
+	})
 	// MajorityColocated has time for a node upgrade, in which the next drain often spreads the members again.
 	MajorityColocated = row(Cause{Reason: "MajorityColocated", Advisory: true, GracePeriod: cloud, Runbook: "node-dead"})
 	RecentOOMKill     = row(Cause{

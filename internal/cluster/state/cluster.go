@@ -135,6 +135,8 @@ type Etcd struct {
 	Alarms []Alarm
 	// Hashing reports whether the members' data is being hashed because of a corruption alarm; see Member.Hash.
 	Hashing bool
+	// ComparisonDue reports whether running members must be compared, and Sampling whether that is being decided.
+	ComparisonDue, Sampling bool
 	// ComparisonErr is why the last attempt to hash the members of Cluster.ToCompare failed; empty if it did not.
 	ComparisonErr string
 	// History is only queried while the quota is reached and the spec allows a compaction.
@@ -151,7 +153,7 @@ type Etcd struct {
 	// WrongClusterID names members that answered with another cluster's ID.
 	WrongClusterID []string
 	// ClusterVersion is the minor version at which the members work together, such as "3.6". It is only queried while a
-	// member's minor version differs from the desired one; otherwise, or if it is unknown, it is empty.
+	// member's minor version differs from the desired one, or SnapshotTask waits for it. Otherwise it is empty.
 	ClusterVersion string
 	// VersionUndecided reports whether that query returned no version, or the 3.0 that etcd sets until its leader has
 	// heard from all members.
@@ -319,6 +321,8 @@ type Latch struct {
 	Saving bool
 	// RaftSnapshot is zero unless a member runs an etcd that can forget its voters.
 	RaftSnapshot RaftSnapshot
+	// StaleVoters are the members that were seen to have forgotten a membership change.
+	StaleVoters []uint64
 	// InitialCluster is etcd's --initial-cluster of this generation.
 	InitialCluster string
 	// Launched are the members whose volume (or Pod, when ephemeral) was created or may have been. Each ID is written here

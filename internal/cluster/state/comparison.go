@@ -3,6 +3,8 @@ package state
 import (
 	"slices"
 	"time"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
 // stragglerTime is how long a comparison waits for voters that are still starting, so that one round covers them all.
@@ -43,15 +45,18 @@ func (c *Cluster) Uncompared() []Member {
 }
 
 // ToCompare returns the voters whose data must be hashed now, because one of them started without etcd's initial
-// corruption check. During a corruption alarm, all members are hashed anyway.
+// corruption check, or because of Etcd.ComparisonDue. During a corruption alarm, all members are hashed anyway.
 func (c *Cluster) ToCompare() []Member {
+	if c.Etcd.ComparisonDue {
+		return c.HealthyVoters()
+	}
 	due := func(m Member) bool {
 		return !m.Pod.AfterCleanStop && (c.AllVotersHealthy() || m.Pod.RunningFor >= stragglerTime)
 	}
 	if !slices.ContainsFunc(c.Uncompared(), due) || !c.Etcd.Serving || c.DataDiffers() {
 		return nil
 	}
-	healthy := slices.DeleteFunc(c.Voters(), func(m Member) bool { return m.Health != Healthy })
+	healthy := c.HealthyVoters()
 	if len(healthy) < 2 || slices.ContainsFunc(healthy, Member.TooLargeToCompare) {
 		return nil
 	}
@@ -73,3 +78,11 @@ func RevisionsConflict(members []Member) bool {
 	}
 	return false
 }
+
+// RevisionsDiffer reports whether the members reported different revisions, as they also do while clients write.
+func RevisionsDiffer(members []Member) bool {
+	return slices.ContainsFunc(members, func(m Member) bool { return m.Probe.Revision != members[0].Probe.Revision })
+}
+
+// DifferenceReported reports whether the status says that the hashes differ. That outlasts a restart of the operator.
+func (c *Cluster) DifferenceReported() bool { return c.Reported(reasons.HashesDiffer.Reason) != nil }

@@ -58,6 +58,19 @@ func (c *Cluster) judge(m *Member, committed uint64) (Health, string) {
 		return Unhealthy, fmt.Sprintf("reports a different cluster ID (%x)", p.ClusterID)
 	case p.MemberID != m.ID:
 		return Unhealthy, fmt.Sprintf("reports a different member ID (%x)", p.MemberID)
+	case m.HasStaleVoters():
+		// Invariant: a member that counts other voters than etcd lists never counts toward a majority.
+		return Unhealthy, "has stale raft voters"
+	case m.RaftVoters == VotersSuspect:
+		return Unhealthy, "applies writes but ignores the leader: it may have stale raft voters"
+	default:
+		return c.judgeProgress(m, committed)
+	}
+}
+
+// judgeProgress returns the health of a member that has answered as itself.
+func (c *Cluster) judgeProgress(m *Member, committed uint64) (Health, string) {
+	switch p := m.Probe; {
 	case p.Leader == 0 || p.Leader != c.Etcd.Leader:
 		return Unhealthy, "is not following the leader"
 	case len(c.serious(*m)) > 0:

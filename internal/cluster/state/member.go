@@ -30,6 +30,8 @@ type Member struct {
 	Volume *Volume
 	// Probe is what the member answered.
 	Probe Probe
+	// RaftVoters says whether its raft has the listed members.
+	RaftVoters RaftVoters
 	// Process is only checked while the member runs and does not answer.
 	Process Process
 	// Serves are the certificates that it was seen serving.
@@ -205,8 +207,10 @@ type Volume struct {
 	PVGone bool
 	// PV is its PersistentVolume; nil if it has none yet, or the operator has no permission to read it.
 	PV *PV
-	// Evidence reports whether its data is corrupt or made etcd crash. Such a volume is kept after its member was removed.
+	// Evidence reports whether its data may differ from the cluster's, or made etcd crash. It outlives its member.
 	Evidence bool
+	// Diverged reports whether such a volume may hold acknowledged writes that the cluster lacks.
+	Diverged bool
 	// StorageClass is the class that it was created with; empty if none was requested. ActualStorageClass is the class
 	// that it has, such as the default class or one that an admission webhook set.
 	StorageClass       string

@@ -12,6 +12,11 @@ func (c *Cluster) Voters() []Member {
 	return slices.DeleteFunc(slices.Clone(c.Members), func(m Member) bool { return m.Learner })
 }
 
+// HealthyVoters are the Voters that are proven healthy.
+func (c *Cluster) HealthyVoters() []Member {
+	return slices.DeleteFunc(c.Voters(), func(m Member) bool { return m.Health != Healthy })
+}
+
 // VoterCount is the number of Voters. It copies no member.
 func (c *Cluster) VoterCount() int {
 	n := 0

@@ -56,7 +56,7 @@ type SnapshotTask struct {
 // SnapshotTask returns the next task of a cluster that has formed.
 func (c *Cluster) SnapshotTask() SnapshotTask {
 	t := SnapshotTask{Record: c.Latch.RaftSnapshot}
-	healthy := slices.DeleteFunc(c.Voters(), func(m Member) bool { return m.Health != Healthy })
+	healthy := c.HealthyVoters()
 	switch {
 	case !c.Etcd.Listed || len(healthy) == 0:
 		return t

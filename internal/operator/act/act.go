@@ -72,7 +72,8 @@ func (e *Executor) execute(ctx context.Context, c *state.Cluster, step steps.Ste
 	w := e.writer(c)
 	switch s := step.(type) {
 	case steps.CreateLatch, steps.RestoreLatch, steps.RestartBootstrap, steps.FormLatch, steps.RecordVersion,
-		steps.SwitchVersion, steps.RecordSnapshots, steps.TrimLaunched, steps.RecordTemplate, steps.RecordLearners:
+		steps.SwitchVersion, steps.RecordSnapshots, steps.TrimLaunched, steps.RecordTemplate, steps.RecordLearners,
+		steps.RecordRaftSnapshot, steps.RecordStaleVoters:
 		return e.latch(ctx, w, c, step)
 	case steps.Promote:
 		if err := changePod(ctx, w, s.Name, s.PodUID, member.SetVoter); err != nil {
@@ -98,6 +99,8 @@ func (e *Executor) execute(ctx context.Context, c *state.Cluster, step steps.Ste
 			return err
 		}
 		return e.defragment(ctx, c, s)
+	case steps.PadLog:
+		return e.padLog(ctx, c, s)
 	case steps.Compact:
 		return e.compact(ctx, c, s)
 	case steps.RequestCertificates:

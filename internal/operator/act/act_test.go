@@ -36,6 +36,7 @@ func everyStep() []steps.Step {
 		steps.PublishCertificate{}, steps.PublishTrust{}, steps.RecordCopies{}, steps.RecordFence{}, steps.RecordFinalCopy{}, steps.RecordLaterWrites{},
 		steps.RecordPeerURL{},
 		steps.HoldVolume{}, steps.RecordDrain{}, steps.RecordPlacement{}, steps.RecordRetired{}, steps.RecordSalvaged{},
+		steps.PadLog{}, steps.RecordRaftSnapshot{}, steps.RecordStaleVoters{},
 		steps.RecordSizeInSpec{}, steps.RecordSnapshots{}, steps.RecordSurge{}, steps.RecordVersion{}, steps.RecordVolumeVersion{},
 		steps.RefreshCertificates{}, steps.RemoveMember{}, steps.RequestCertificates{}, steps.ResizePod{}, steps.ResizeVolumes{},
 		steps.RestartBootstrap{}, steps.RestoreLatch{}, steps.Resume{}, steps.Retire{}, steps.Salvage{}, steps.Seal{},

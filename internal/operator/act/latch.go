@@ -53,6 +53,10 @@ func (e *Executor) latch(ctx context.Context, w *writer, c *state.Cluster, step 
 		})
 	case steps.RecordLearners:
 		return changeLatch(ctx, w, c, func(l *state.Latch) state.Latch { l.Learners = s.Backoff; return *l })
+	case steps.RecordRaftSnapshot:
+		return changeLatch(ctx, w, c, func(l *state.Latch) state.Latch { l.RaftSnapshot = s.Record; return *l })
+	case steps.RecordStaleVoters:
+		return changeLatch(ctx, w, c, func(l *state.Latch) state.Latch { l.StaleVoters = s.Members; return *l })
 	case steps.RecordSnapshots:
 		return changeLatch(ctx, w, c, func(l *state.Latch) state.Latch {
 			l.Snapshots, l.Saving = s.Members, false

@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
@@ -25,6 +26,22 @@ func (e *Executor) compact(ctx context.Context, c *state.Cluster, s steps.Compac
 	e.inBackground(ctx, c, observe.CompactionKey, s, func(ctx context.Context) error {
 		return asked.Compact(ctx, revision)
 	})
+	return nil
+}
+
+// padLog treats a failure as a change of the cluster: a member has stopped, or there is an election.
+func (e *Executor) padLog(ctx context.Context, c *state.Cluster, s steps.PadLog) error {
+	var voters []etcd.Client
+	for _, m := range c.HealthyVoters() {
+		client, err := e.connect(c, m)
+		if err != nil {
+			return err
+		}
+		voters = append(voters, client)
+	}
+	if err := etcd.PadLog(ctx, voters, s.Entries); err != nil {
+		return fmt.Errorf("%s: %s: %w", s, etcd.Reason(err), errChanged)
+	}
 	return nil
 }
 

@@ -106,6 +106,7 @@ func setRetiring(ctx context.Context, w *writer, s steps.Retire, retiring bool) 
 		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
 			member.RecordRetiring(v, retiring)
 			member.RecordEvidence(v, s.Evidence)
+			metadata.SetFlag(v, metadata.AnnotationDiverged, s.Diverged)
 		})
 	}
 	return changePod(ctx, w, s.Name, s.PodUID, func(p *corev1.Pod) { member.RecordPodRetiring(p, retiring) })

@@ -17,8 +17,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// releases are the Helm releases of a cluster's aliases, by name. Their Secrets are large, so each is read once.
-type releases map[string]knownRelease
+// helmReleases are those of a cluster's aliases, by name. Their Secrets are large, so each is read once.
+type helmReleases map[string]knownRelease
 
 type knownRelease struct {
 	network.HelmRelease

@@ -27,6 +27,9 @@ type answers struct {
 	ownLists []etcd.Member
 	// hashes of the members' data. They are known only while an alarm says that some data is corrupt.
 	hashes map[types.UID]state.Hash
+	// raftVoters are by member ID. minorityLeader is a leader whose side must not speak for the cluster, or 0.
+	raftVoters     map[uint64]state.RaftVoters
+	minorityLeader uint64
 }
 
 // podClients are the clients of the running members, by Pod.
@@ -51,7 +54,7 @@ func Target(c *v1alpha1.EtcdCluster, p state.Pod) etcd.Target {
 // ask probes all members concurrently, each call with its own deadline, and queries one of them about the cluster. It
 // does not wait for the process of a member that etcd does not list, which is about to exit and responds slowly.
 func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) (a answers) {
-	a = answers{probes: map[types.UID]state.Probe{}}
+	a = answers{probes: map[types.UID]state.Probe{}, raftVoters: map[uint64]state.RaftVoters{}}
 	if c.Latch != nil {
 		a.etcd.ClusterID = c.Latch.ClusterID
 	}
@@ -62,16 +65,11 @@ func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) 
 	probes := probeAll(probing, clients)
 	// No request continues in the background. The next observation asks again.
 	defer func() { stop(); a.drain(probes, len(clients)) }()
-	a.collect(probes, len(clients), func() bool { return a.leads(pods) })
-	speaker := choose(pods, a)
-	if speaker != "" {
-		a.askCluster(ctx, clients[speaker])
-	}
-	a.collect(probes, len(clients), func() bool { return a.etcd.Listed && a.complete(pods, clients) })
-	// The first one that claimed to lead may have been cut off without noticing yet.
-	if better := choose(pods, a); !a.etcd.Listed && better != speaker {
-		speaker = better
-		a.askCluster(ctx, clients[speaker])
+	speaker := a.askSpeaker(ctx, pods, clients, probes)
+	o.askLeaders(ctx, c, &a, pods, clients)
+	if leader := a.probes[speaker].Leader; a.etcd.Listed && a.leadsMinority(leader) {
+		a.minorityLeader, a.list, a.etcd = leader, nil, state.Etcd{ClusterID: a.etcd.ClusterID}
+		speaker = a.askSpeaker(ctx, pods, clients, probes)
 	}
 	if !a.etcd.Listed && c.Formed() {
 		a.askOwnLists(ctx, pods, clients)
@@ -101,8 +99,28 @@ func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) 
 	}
 	if a.etcd.Listed && a.minorsDiffer(c) {
 		a.askVersions(ctx, pods, clients, speaker)
+	} else if a.etcd.Listed && awaitsFirstVersion(c, a.probes[speaker]) {
+		a.etcd.ClusterVersion, _ = clients[speaker].ClusterVersion(ctx) // the next observation asks again
 	}
 	return a
+}
+
+// askSpeaker chooses the member that speaks for the cluster and asks it, while the other members' probes arrive.
+func (a *answers) askSpeaker(
+	ctx context.Context, pods []state.Pod, clients podClients, probes <-chan answer,
+) types.UID {
+	a.collect(probes, len(clients), func() bool { return a.probes[choose(pods, *a)].ClaimsLeadership() })
+	speaker := choose(pods, *a)
+	if speaker != "" {
+		a.askCluster(ctx, clients[speaker])
+	}
+	a.collect(probes, len(clients), func() bool { return a.etcd.Listed && a.complete(pods, clients) })
+	// The first one that claimed to lead may have been cut off without noticing yet.
+	if better := choose(pods, *a); !a.etcd.Listed && better != speaker {
+		speaker = better
+		a.askCluster(ctx, clients[speaker])
+	}
+	return speaker
 }
 
 // answer of one process.
@@ -132,12 +150,6 @@ func (a *answers) drain(results <-chan answer, total int) {
 	for n := len(a.probes); n < total; n++ {
 		<-results
 	}
-}
-
-// leads reports whether the leader is among those that answered.
-func (a *answers) leads(pods []state.Pod) bool {
-	speaker := a.probes[choose(pods, *a)]
-	return speaker.Answered && speaker.Leader == speaker.MemberID
 }
 
 // complete reports whether every process of a listed member has answered or failed to.
@@ -193,7 +205,7 @@ func choose(pods []state.Pod, a answers) types.UID {
 	for _, p := range pods {
 		pr := a.probes[p.UID]
 		ours := a.etcd.ClusterID == 0 || pr.ClusterID == a.etcd.ClusterID
-		if !pr.Answered || pr.Learner || pr.Leader == 0 || !ours || pr.MemberID != p.MemberID {
+		if !pr.Answered || pr.Learner || pr.Leader == 0 || pr.Leader == a.minorityLeader || !ours || pr.MemberID != p.MemberID {
 			continue
 		}
 		// A leader that was cut off claims to lead until it notices; the real one has a higher term.

@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 )
@@ -24,6 +25,12 @@ func (a *answers) minorsDiffer(c *state.Cluster) bool {
 		}
 	}
 	return false
+}
+
+// awaitsFirstVersion reports whether Cluster.SnapshotTask needs the cluster version, because a member is late.
+func awaitsFirstVersion(c *state.Cluster, p state.Probe) bool {
+	return c.Formed() && c.Latch.RaftSnapshot.Voters == "" && p.StorageVersion == "" &&
+		releases.StaleVoters.Affects(p.Version)
 }
 
 // askVersions asks for what an upgrade depends on: the cluster version, and whether all members agree on who they are.

@@ -19,7 +19,8 @@ func (a *answers) askVoters(ctx context.Context, pods []state.Pod, clients podCl
 	for i, p := range pods {
 		said := a.probes[p.UID]
 		listed := slices.ContainsFunc(a.list, func(m etcd.Member) bool { return m.ID == said.MemberID })
-		if listed && !said.Learner && said.Leader == a.probes[speaker].Leader && !p.Terminating && p.UID != speaker {
+		follows := said.Leader == a.probes[speaker].Leader && a.raftVoters[p.MemberID] != state.VotersStale
+		if listed && !said.Learner && follows && !p.Terminating && p.UID != speaker {
 			wg.Go(func() { failures[i] = clients[p.UID].Read(ctx) })
 		}
 	}

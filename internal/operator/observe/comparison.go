@@ -52,6 +52,9 @@ func (o *Observer) readComparison(c *state.Cluster) {
 		for i, m := range members {
 			c.MemberByID(m.ID).Hash = new(known.hashes[i])
 		}
+		if known.agree() {
+			mem.schedule.dueSince = time.Time{}
+		}
 	}
 }
 
@@ -61,16 +64,12 @@ func (o *Observer) beginComparison(c *state.Cluster, members []state.Member, con
 	if last.Err != nil {
 		c.Etcd.ComparisonErr = last.Err.Error()
 	}
-	if last.Running || last.Err != nil && o.Now().Sub(last.Ended) < comparisonRetry(c) {
+	if last.Running || last.Err != nil && o.Now().Sub(last.Ended) < comparisonRetry(c, mem.schedule.dueSince) {
 		return
 	}
-	var compared []comparedMember
-	for _, m := range members {
-		client, err := o.Etcd.Client(Target(c.Object, *m.Pod))
-		if err != nil {
-			return // the planner asks for another reconcile
-		}
-		compared = append(compared, comparedMember{client, m.Probe.Revision})
+	compared := o.comparedMembers(c, members)
+	if compared == nil {
+		return // the planner asks for another reconcile
 	}
 	mem.compared.set(&dataHashes{})
 	o.Operations.Start(cluster, comparisonKey, func(ctx context.Context) error {
@@ -82,9 +81,28 @@ func (o *Observer) beginComparison(c *state.Cluster, members []state.Member, con
 	})
 }
 
-// comparisonRetry grows with the time since the latest start, because each attempt pauses writes.
-func comparisonRetry(c *state.Cluster) time.Duration {
-	retry := time.Hour
+// comparedMembers returns nil if one of the members has no client.
+func (o *Observer) comparedMembers(c *state.Cluster, members []state.Member) (compared []comparedMember) {
+	for _, m := range members {
+		client, err := o.Etcd.Client(Target(c.Object, *m.Pod))
+		if err != nil {
+			return nil
+		}
+		compared = append(compared, comparedMember{client, m.Probe.Revision})
+	}
+	return compared
+}
+
+func highestRevision(members []comparedMember) (highest int64) {
+	for _, m := range members {
+		highest = max(highest, m.revision)
+	}
+	return highest
+}
+
+// comparisonRetry grows with the time since the comparison became due, because each attempt pauses writes.
+func comparisonRetry(c *state.Cluster, dueSince time.Time) time.Duration {
+	retry := min(time.Hour, c.Now.Sub(dueSince)/2)
 	for _, m := range c.Uncompared() {
 		retry = min(retry, m.Pod.RunningFor/2)
 	}
@@ -94,10 +112,7 @@ func comparisonRetry(c *state.Cluster) time.Duration {
 // hashInTurn hashes one member at a time, because a member applies no writes while it hashes. It hashes up to the
 // highest revision, because a member that has lost its last writes agrees with the others at the lowest.
 func hashInTurn(ctx context.Context, members []comparedMember) ([]state.Hash, error) {
-	var highest int64
-	for _, m := range members {
-		highest = max(highest, m.revision)
-	}
+	highest := highestRevision(members)
 	var hashes []state.Hash
 	for _, m := range members {
 		h, err := m.hashUpTo(ctx, highest)
@@ -113,18 +128,32 @@ func hashInTurn(ctx context.Context, members []comparedMember) ([]state.Hash, er
 }
 
 // hashUpTo hashes the data up to a revision that some member has reported, or all of it if this member lacks that one.
+func (m comparedMember) hashUpTo(ctx context.Context, revision int64) (etcd.Hash, error) {
+	revision, err := m.catchUp(ctx, revision)
+	if err != nil {
+		return etcd.Hash{}, err
+	}
+	if compacted, _ := m.client.Compacted(ctx, revision); !compacted || revision == 1 {
+		return m.client.HashKV(ctx, revision)
+	}
+	// For the revision of a compaction, etcd returns the hash that it cached then (server/storage/mvcc/hash.go).
+	h, err := m.client.HashKV(ctx, 0)
+	if err == nil && h.Revision != revision {
+		err = errCompactedMeanwhile
+	}
+	return h, err
+}
+
+// catchUp returns the revision, which some member has reported, or this member's latest if it lacks that one.
 // Invariant: a member that only lags is never taken for one that has lost writes. After a linearizable read, it has
 // applied every entry that any member had applied before.
-func (m comparedMember) hashUpTo(ctx context.Context, revision int64) (etcd.Hash, error) {
-	if m.revision < revision {
-		if err := m.client.Read(ctx); err != nil {
-			return etcd.Hash{}, err
-		}
-		status, err := m.client.Status(ctx)
-		if err != nil {
-			return etcd.Hash{}, err
-		}
-		revision = min(revision, status.Revision)
+func (m comparedMember) catchUp(ctx context.Context, revision int64) (int64, error) {
+	if m.revision >= revision {
+		return revision, nil
 	}
-	return m.client.HashKV(ctx, revision)
+	if err := m.client.Read(ctx); err != nil {
+		return 0, err
+	}
+	status, err := m.client.Status(ctx)
+	return min(revision, status.Revision), err
 }

@@ -36,6 +36,7 @@ func join(c *state.Cluster, o objects, a answers) {
 	for i := range c.Members {
 		m := &c.Members[i]
 		m.Launched = c.Latch != nil && slices.Contains(c.Latch.Launched, m.ID)
+		m.RaftVoters = a.raftVoters[m.ID]
 		m.Avoided = slices.Contains(c.AvoidedSlots, m.Slot)
 		if m.Pod == nil {
 			continue

@@ -27,9 +27,12 @@ type clusterMemory struct {
 	sample    keySample
 	oomKills  oomKills
 	source    sourceMemory
-	releases  releases
+	releases  helmReleases
 	hashes    shared[hashes]
 	compared  shared[dataHashes]
+
+	schedule               comparisonSchedule
+	leaderChecks, symptoms votersChecks
 
 	snapshot      snapshot
 	snapshotSince time.Time

@@ -149,6 +149,8 @@ func (o *Observer) assess(ctx context.Context, c *state.Cluster) {
 	o.readFreed(c)
 	o.readLiveness(ctx, c)
 	c.Assess()
+	o.readSymptoms(ctx, c)
+	o.scheduleComparison(ctx, c)
 	o.readComparison(c)
 	o.readPeers(ctx, c)
 	o.readSlowness(ctx, c)

@@ -91,10 +91,14 @@ func keptFromClients(c *state.Cluster) []state.Member {
 	return avoid
 }
 
-// labelRole keeps a voter's Pod in the Services and the PDB, except while its etcd is about to be stopped.
+// labelRole keeps a voter's Pod in the Services and the PDB, unless it is unsafe or about to be stopped.
 func (w *planner) labelRole(m state.Member) {
 	switch p := m.Pod; {
 	case p == nil:
+	case unsafeForClients(w.c, m):
+		if p.Voter && !p.Withdrawn {
+			w.ensure(steps.Withdraw{Member: m.Name, PodUID: p.UID})
+		}
 	case staysAsTerminating(w.c, m):
 		if p.HasServiceLabel && p.Running {
 			w.ensure(steps.Withdraw{Member: m.Name, PodUID: p.UID, OwnServiceOnly: true})

@@ -18,6 +18,18 @@ func aboutToStop(c *state.Cluster, m state.Member) bool {
 	return m.Pod != nil && m.Pod.Drains && (m.Pod.Terminating || m.Outlived() && c.VoterCount() > 1)
 }
 
+// unsafeForClients reports whether the member is a second leader, or could become one. It keeps its clients only while
+// it is part of a majority that has too few other members.
+//
+// Invariant: no Service leads to a member that is seen to acknowledge writes without the listed majority.
+func unsafeForClients(c *state.Cluster, m state.Member) bool {
+	if !m.HasStaleVoters() && m.RaftVoters != state.VotersSuspect {
+		return false
+	}
+	return c.Etcd.Leader == 0 || m.Probe.Leader != c.Etcd.Leader ||
+		len(c.HealthyVoters()) >= quorum.Majority(c.VoterCount())
+}
+
 // staysAsTerminating reports whether the Services that the member shares with others keep its deleted Pod as a
 // terminating endpoint. Some proxies, such as Cilium's, reset the connections to an endpoint that is no longer listed.
 //

@@ -72,6 +72,7 @@ var rules = []rule{
 	{"rebound volumes", reboundVolumes},       // a copy of the data may be older than what was acknowledged
 	{"hibernate", hibernate},                  // nothing is repaired while it is hibernated
 	{"data lost for good", dataLostForGood},   // a majority cannot come back: an administrator decides
+	{"stale voters", staleVoters},             // a leader with other voters may be why no majority is healthy
 	{"no majority", noMajority},               // a majority may come back: no change of the membership until then
 	{"untrusting members", untrusting},        // they accept no connections until they restart
 
@@ -91,6 +92,7 @@ var rules = []rule{
 	{"hung members", hungMembers}, // needs no quorum
 
 	// What the spec asks for, least disruptive first.
+	{"raft snapshots", raftSnapshots},                // etcd 3.6 must not forget what the next rules change
 	{"version edit", versionEdit},                    // says what an upgrade or downgrade waits for
 	{"version stall", stalledClusterVersion},         // another leader lets the upgrade begin
 	{"quota edit", quotaEdit},                        // says why a quota would stop all writes

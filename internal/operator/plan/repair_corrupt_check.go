@@ -9,7 +9,9 @@ import (
 // keptEvidence reports volumes whose data is corrupt or made etcd crash. Only an administrator deletes them.
 func keptEvidence(c *state.Cluster, report reporter) {
 	for _, v := range c.Leftovers.Volumes {
-		if v.Evidence && v.Retired {
+		if v.Diverged && v.Retired {
+			report(reasons.WritesOnKeptVolume.About(v.Name))
+		} else if v.Evidence && v.Retired {
 			report(reasons.Note(v1alpha1.ReasonAlarm,
 				"the PVC "+v.Name+" of a removed member is kept because its data is corrupt or made etcd crash").
 				About(reasons.Corruption).Suggest(reasons.DeleteCorruptPVC))

@@ -93,17 +93,13 @@ func overcome(c *state.Cluster, a state.Alarm) bool {
 		return c.Etcd.Listed && c.MemberByID(a.ID) == nil && majorityAgrees(c)
 	}
 	voters := c.Voters()
-	return c.Etcd.Listed && len(voters) > 1 && c.Agreeing() == len(voters) && !revisionsDiffer(voters)
-}
-
-func revisionsDiffer(members []state.Member) bool {
-	return slices.ContainsFunc(members, func(m state.Member) bool { return m.Probe.Revision != members[0].Probe.Revision })
+	return c.Etcd.Listed && len(voters) > 1 && c.Agreeing() == len(voters) && !state.RevisionsDiffer(voters)
 }
 
 // corruptionAdvice is the advice for when no majority shows whose data is correct. The operator replaces no member in
 // that state, so it takes etcdctl. New members get the data of those that remain.
 func corruptionAdvice(c *state.Cluster) reasons.Action {
-	if c.Agreeing() == c.VoterCount() && !revisionsDiffer(c.Voters()) {
+	if c.Agreeing() == c.VoterCount() && !state.RevisionsDiffer(c.Voters()) {
 		return reasons.DisarmAlarm
 	}
 	gone := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return goneForGood(c, m) == "" })

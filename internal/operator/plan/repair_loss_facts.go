@@ -60,6 +60,8 @@ func lossOf(c *state.Cluster, m state.Member) loss {
 		return loss{}
 	case corrupt(c, m):
 		return loss{why: "its data differs from the majority's", certain: true}
+	case m.HasStaleVoters() && mayReplaceStale(c, m):
+		return loss{why: "it has stale raft voters", certain: true}
 	case m.Health != state.Unhealthy:
 		return loss{}
 	case m.Wiped():
@@ -81,6 +83,15 @@ func lossOf(c *state.Cluster, m state.Member) loss {
 		return onRequest(c, m, l)
 	}
 	return l
+}
+
+// mayReplaceStale reports whether replacing a member with stale voters is known to be safe, or was requested.
+// Invariant: the leader's raft has the listed members, so the new member gets those. And the member's volume is kept,
+// because it may have acknowledged writes as a second leader.
+func mayReplaceStale(c *state.Cluster, m state.Member) bool {
+	leader := c.MemberByID(c.Etcd.Leader)
+	return leader != nil && !leader.HasStaleVoters() &&
+		(requested(c, m) || leader.RaftVoters == state.VotersCurrent && !c.Ephemeral())
 }
 
 // crashing is the loss of a member whose log shows that it crashes on its own data.

@@ -39,7 +39,7 @@ type need struct {
 
 // changeReasons each report one reason why a voter must change. To add a reason, add a function here.
 var changeReasons = []func(*state.Cluster, state.Member) need{
-	repairNeed, trustNeed, templateNeed, quotaNeed, relocationNeed, shrinkNeed, surgeNeed, peerURLNeed,
+	repairNeed, trustNeed, templateNeed, quotaNeed, relocationNeed, shrinkNeed, surgeNeed, peerURLNeed, snapshotCountNeed,
 }
 
 // needOf is the most disruptive change that anything requires of the member. The first one wins a tie.
@@ -212,6 +212,14 @@ func quotaNeed(c *state.Cluster, m state.Member) need {
 		how: recreated, activity: v1alpha1.ReasonVolumeGrowing,
 		why: "its volume was expanded, which raises its quota",
 	}
+}
+
+// snapshotCountNeed restarts a member that had to start with a higher snapshot-count, once it may get the spec's.
+func snapshotCountNeed(c *state.Cluster, m state.Member) need {
+	if m.Pod == nil || !m.Pod.CountHeld || c.MinSnapshotCount() != 0 {
+		return need{}
+	}
+	return need{how: recreated, activity: v1alpha1.ReasonRollingOut, why: "it must load the lower snapshot count"}
 }
 
 // quotaOnHold reports whether the member's rollout is on hold because of the new quota.

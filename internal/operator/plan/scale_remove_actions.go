@@ -86,11 +86,12 @@ func needsMemberList(l state.Member) bool {
 
 // retirement is what has to be recorded before the member is removed; zero when all is.
 func retirement(c *state.Cluster, m state.Member) steps.Retire {
-	evidence := m.Volume != nil && (corrupt(c, m) || gaveUp(c, m))
+	diverged := m.Volume != nil && (corrupt(c, m) || m.HasStaleVoters())
+	evidence := diverged || m.Volume != nil && gaveUp(c, m)
 	if m.Volume == nil && m.Pod == nil || m.Retiring() && (!evidence || m.Volume.Evidence) {
 		return steps.Retire{}
 	}
-	r := steps.Retire{Name: m.Name, Volume: volumeName(m), Evidence: evidence}
+	r := steps.Retire{Name: m.Name, Volume: volumeName(m), Evidence: evidence, Diverged: diverged}
 	if c.Ephemeral() && m.Pod != nil {
 		r.PodUID = m.Pod.UID
 	}

@@ -13,27 +13,54 @@ import (
 // comparisonPoll is how often a comparison is checked on that waits for other voters.
 const comparisonPoll = 5 * time.Second
 
-// compareData takes the place of etcd's initial corruption check for members that started without it. Like etcd's check
-// after a compaction, it raises the corruption alarm if the data differs, and the rule alarms handles that.
+// maxKeptVolumes is the budget of repairs for different data. After that many, the cause is probably a client.
+const maxKeptVolumes = 2
+
+// compareData acts on the hashes of members that started without etcd's initial corruption check, or whose comparison
+// is due for another reason.
 func compareData(w *planner) {
 	c := w.c
 	switch hashed, passed := hashedVoters(c), passedComparison(c); {
 	case c.DataDiffers():
 		// The comparison is not repeated after an alarm, which an administrator may disarm to accept the data.
 		w.recordCompared(c.Voters())
-	case len(c.Uncompared()) == 0:
+	case len(c.Uncompared()) == 0 && !c.Etcd.ComparisonDue && !c.Etcd.Sampling:
+	case len(hashed) > 1 && c.Agreeing() < len(hashed):
+		w.settleDifference(soleDissenter(c, hashed))
+	case len(hashed) == 0 && c.DifferenceReported(): // until new hashes disprove it
+		w.reportDifference()
+		w.wakeAfter(comparisonPoll)
 	case len(passed) > 0:
 		w.recordCompared(passed)
-	case len(hashed) > 1 && c.Agreeing() < len(hashed):
-		w.propose(cleanup, steps.RaiseCorrupt{Member: soleDissenter(c, hashed)}, v1alpha1.ReasonAlarm,
-			"the members have different data at the same revision")
-		w.hold(membership | cleanup)
 	case c.Etcd.ComparisonErr != "":
 		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
-			"the members' data has not been compared since their start: "+c.Etcd.ComparisonErr).Then("This will be retried"))
+			"the members' data could not be compared: "+c.Etcd.ComparisonErr).Then("This will be retried"))
+		w.wakeAfter(comparisonPoll)
 	default:
 		w.wakeAfter(comparisonPoll)
 	}
+}
+
+// settleDifference raises the corruption alarm, as etcd's own checks do, and the rule alarms handles that. The alarm
+// stops all writes. So members that were already serving only get it if the operator can repair them by itself.
+func (w *planner) settleDifference(dissenter uint64) {
+	c := w.c
+	m := c.MemberByID(dissenter)
+	kept := slices.DeleteFunc(slices.Clone(c.Leftovers.Volumes), func(v state.Volume) bool { return !v.Diverged })
+	repairs := m != nil && (requested(c, *m) || replaceable(c, *m) && !c.Ephemeral() && len(kept) < maxKeptVolumes)
+	if !repairs && len(c.Uncompared()) == 0 {
+		w.reportDifference()
+		return
+	}
+	w.propose(cleanup, steps.RaiseCorrupt{Member: dissenter}, v1alpha1.ReasonAlarm,
+		"the members have different data at the same revision")
+	w.hold(membership | cleanup)
+}
+
+// reportDifference also holds restarts, because etcd does not start next to a peer with different data.
+func (w *planner) reportDifference() {
+	w.report(reasons.HashesDiffer.Problem().Do(reasons.RemoveCorruptMember.With(w.c.HashCommand())).
+		Blocking(membership | cleanup))
 }
 
 // soleDissenter returns the ID of the only member whose data differs from a majority's, or 0. Invariant: the operator

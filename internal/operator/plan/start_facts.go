@@ -137,6 +137,9 @@ func launch(c *state.Cluster, m state.Member) steps.Launch {
 		l.Volume = metadata.VolumeName(c.Object.Name, m.Slot, m.ID)
 	}
 	if m.Volume != nil {
+		if least := c.MinSnapshotCount(); least > member.SnapshotCount(from.Object, l.Incarnation) {
+			l.Start.MinSnapshotCount = least
+		}
 		l.VolumeUID = m.Volume.UID
 		l.Unused = !c.Formed() && neverRan(c, m)
 	}

@@ -22,7 +22,7 @@ func downgrade(w *planner) {
 		return
 	}
 	w.forgetSnapshots()
-	if w.forceSnapshots() {
+	if w.forceSnapshots() || c.DowngradeTarget() != "" && c.SnapshotTask().Downgrading && !repairing(c) {
 		return
 	}
 	switch enabled := c.DowngradeTarget(); {

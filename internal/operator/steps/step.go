@@ -157,6 +157,8 @@ type (
 		PodUID types.UID
 		// Evidence means that the volume's data is corrupt, and has to be kept after the removal.
 		Evidence bool
+		// Diverged means that it may also hold acknowledged writes that the other members lack.
+		Diverged bool
 	}
 	// Resume reverts Retire: the member is still listed, and no longer needs to be removed.
 	Resume struct {

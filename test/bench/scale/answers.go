@@ -153,7 +153,7 @@ func (answers) HashKV(ctx context.Context, r *pb.HashKVRequest) (*pb.HashKVRespo
 }
 
 func (answers) Alarm(ctx context.Context, _ *pb.AlarmRequest) (*pb.AlarmResponse, error) {
-	_, header, err := ask(ctx, func(ctx context.Context, c etcd.Client) ([]etcd.Alarm, error) { return c.Alarms(ctx) })
+	_, header, err := ask(ctx, func(ctx context.Context, c etcd.Client) (any, error) { return nil, c.AddEntries(ctx, 1) })
 	if err != nil {
 		return nil, err
 	}

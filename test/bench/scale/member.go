@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
@@ -41,7 +42,7 @@ func startMember(
 		handler http.Handler
 		side    state.Side
 	}{
-		{metadata.ClientPort, api, state.ClientSide},
+		{metadata.ClientPort, withRaftStatus(api), state.ClientSide},
 		{metadata.MetricsPort, http.HandlerFunc(m.serveMetrics), ""},
 	}
 	if certs != nil {
@@ -102,6 +103,22 @@ func (m *fakeMember) kill() {
 		_ = s.Close() // what it closes may be closed by the other side already
 	}
 	m.ensemble.change(func(model *etcdmodel.Model) { model.Stop(m.config.PodUID) })
+}
+
+// withRaftStatus also serves the part of /debug/vars that the operator reads.
+func withRaftStatus(api http.Handler) http.Handler {
+	mux := http.NewServeMux()
+	mux.Handle("/", api)
+	mux.HandleFunc("/debug/vars", func(w http.ResponseWriter, r *http.Request) {
+		// A follower has no peers to show.
+		ids, _, _ := ask(r.Context(), func(ctx context.Context, c etcd.Client) ([]uint64, error) { return c.RaftPeers(ctx) })
+		var progress []string
+		for _, id := range ids {
+			progress = append(progress, fmt.Sprintf(`"%x":{}`, id))
+		}
+		_, _ = io.WriteString(w, `{"raft.status":{"progress":{`+strings.Join(progress, ",")+`}}}`) // the reader may have gone
+	})
+	return mux
 }
 
 // serveMetrics serves the part of a member's metrics that the operator reads: its peers.

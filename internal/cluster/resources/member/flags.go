@@ -133,7 +133,9 @@ func serverFlags() []memberFlag {
 			quota := cmp.Or(r.incarnation.Quota, QuotaBackendBytes(r.cluster, QuotaSize(r.cluster, r.incarnation)))
 			return strconv.FormatInt(quota, 10)
 		}},
-		{always(flagSnapshotCount), func(r rendering) string { return strconv.FormatInt(r.logBounds().count, 10) }},
+		{always(flagSnapshotCount), func(r rendering) string {
+			return strconv.FormatInt(max(r.logBounds().count, r.start.MinSnapshotCount), 10)
+		}},
 		{always(flagMaxWALs), func(r rendering) string {
 			if r.formerLog {
 				return ""

@@ -101,6 +101,7 @@ func ParseVolume(cluster string, pvc *corev1.PersistentVolumeClaim) (state.Volum
 		Terminating:              pvc.DeletionTimestamp != nil,
 		PVGone:                   pvc.Status.Phase == corev1.ClaimLost,
 		Evidence:                 r.Flag(metadata.AnnotationEvidence),
+		Diverged:                 r.Flag(metadata.AnnotationDiverged),
 		StorageClass:             r.Values[metadata.AnnotationStorageClass],
 		ActualStorageClass:       ptr.Deref(pvc.Spec.StorageClassName, ""),
 	}

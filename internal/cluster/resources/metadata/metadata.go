@@ -94,6 +94,8 @@ const (
 	// AnnotationCordoned and AnnotationStopped on a PVC describe the node in AnnotationNode; see state.Drain.
 	AnnotationCordoned = "quorate.dev/cordoned"
 	AnnotationStopped  = "quorate.dev/stopped"
+	// AnnotationCountHeld on a Pod means that it kept a higher snapshot-count than the spec asked for.
+	AnnotationCountHeld = "quorate.dev/snapshot-count-held"
 	// AnnotationUnused on a Pod means that etcd had never run on its volume when the Pod was created.
 	AnnotationUnused = "quorate.dev/unused"
 	// AnnotationSurge marks an extra member that was added to stand in for members that are being relocated.
@@ -101,6 +103,8 @@ const (
 	AnnotationRetired = "quorate.dev/retired"
 	// AnnotationEvidence marks a PVC whose data is corrupt or crashed etcd. The PVC is kept for investigation.
 	AnnotationEvidence = "quorate.dev/evidence"
+	// AnnotationDiverged marks such a PVC whose member may have acknowledged writes that the others lack.
+	AnnotationDiverged = "quorate.dev/diverged"
 	// AnnotationGrownFull is when the operator last expanded the PVC because it was full.
 	AnnotationGrownFull = "quorate.dev/grown-full"
 	// AnnotationSlowRestart on a PVC is the backoff of its member's restarts for being slow; see WithBackoff.

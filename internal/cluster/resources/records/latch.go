@@ -34,6 +34,8 @@ const (
 	latchSaving         = "saving-snapshots"
 	latchTemplate       = "proven-template"
 	latchCanaries       = "canaries"
+	latchRaftSnapshot   = "raft-snapshot"
+	latchStaleVoters    = "stale-voters"
 )
 
 // NewLatch is the record of a bootstrap that is about to start. The token must be unique to this generation: etcd
@@ -116,15 +118,7 @@ func Latch(c *v1alpha1.EtcdCluster, l state.Latch) *corev1.ConfigMap {
 		},
 	}
 	cm.Data = metadata.WithBackoff(cm.Data, latchLearners, l.Learners)
-	if l.LogSince != "" {
-		cm.Data[latchLogSince] = l.LogSince
-	}
-	if len(l.Snapshots) > 0 {
-		cm.Data[latchSnapshots] = metadata.FormatIDs(l.Snapshots)
-	}
-	if l.Saving {
-		cm.Data[latchSaving] = strconv.FormatBool(true)
-	}
+	encodeRaft(l, cm.Data)
 	encodeTemplate(l, cm.Data)
 	metadata.Inherit(cm, c)
 	metadata.SetOwner(cm, c, l.Owner != "")
@@ -152,12 +146,8 @@ func ParseLatch(cm *corev1.ConfigMap) (state.Latch, error) {
 		Learners:        metadata.BackoffIn(cm.Data, latchLearners),
 		Formed:          r.Flag(latchFormed),
 		Since:           r.Time(latchSince),
-		LogSince:        cm.Data[latchLogSince],
-		Saving:          cm.Data[latchSaving] == strconv.FormatBool(true),
 	}
-	if cm.Data[latchSnapshots] != "" {
-		l.Snapshots = r.IDs(latchSnapshots)
-	}
+	decodeRaft(&r, &l)
 	decodeTemplate(cm.Data, &l)
 	if r.Err == nil {
 		r.Err = checkLatch(cm, l)
@@ -198,6 +188,38 @@ func checkLatch(cm *corev1.ConfigMap, l state.Latch) error {
 			latchClusterID, metadata.FormatID(l.ClusterID), metadata.FormatID(id))
 	}
 	return nil
+}
+
+// encodeRaft writes what is known about the members' raft logs.
+func encodeRaft(l state.Latch, data map[string]string) {
+	if l.LogSince != "" {
+		data[latchLogSince] = l.LogSince
+	}
+	if len(l.Snapshots) > 0 {
+		data[latchSnapshots] = metadata.FormatIDs(l.Snapshots)
+	}
+	if l.Saving {
+		data[latchSaving] = strconv.FormatBool(true)
+	}
+	if record, err := json.Marshal(l.RaftSnapshot); err == nil && l.RaftSnapshot.Voters != "" {
+		data[latchRaftSnapshot] = string(record)
+	}
+	if len(l.StaleVoters) > 0 {
+		data[latchStaleVoters] = metadata.FormatIDs(l.StaleVoters)
+	}
+}
+
+func decodeRaft(r *metadata.Decoder, l *state.Latch) {
+	l.LogSince, l.Saving = r.Values[latchLogSince], r.Values[latchSaving] == strconv.FormatBool(true)
+	if r.Values[latchSnapshots] != "" {
+		l.Snapshots = r.IDs(latchSnapshots)
+	}
+	if json.Unmarshal([]byte(r.Values[latchRaftSnapshot]), &l.RaftSnapshot) != nil {
+		l.RaftSnapshot = state.RaftSnapshot{} // the members save another one
+	}
+	if r.Values[latchStaleVoters] != "" {
+		l.StaleVoters = r.IDs(latchStaleVoters)
+	}
 }
 
 func encodeTemplate(l state.Latch, data map[string]string) {

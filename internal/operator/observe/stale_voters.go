@@ -1,0 +1,149 @@
+package observe
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd"
+)
+
+const (
+	// promptTime is the limit for a request that shows that a member works, and unansweredTime for one that shows that it
+	// gets no answer. etcd repeats a read's request to the leader every 500 ms.
+	promptTime     = 500 * time.Millisecond
+	unansweredTime = 3 * time.Second
+	// A symptom counts once it was seen in symptomChecks observations in a row, and for symptomTime.
+	symptomChecks = 3
+	symptomTime   = 10 * time.Second
+)
+
+// memberTerm is one process of a member in one raft term. Its voters can only become stale at a start.
+type memberTerm struct {
+	member    uint64
+	container string
+	term      uint64
+}
+
+// votersCheck is the result of checking a member's voters, and when and how often that was tried.
+type votersCheck struct {
+	result      state.RaftVoters
+	first, last time.Time
+	count       int
+}
+
+type votersChecks map[memberTerm]votersCheck
+
+func (v votersCheck) repeated(now time.Time, result state.RaftVoters) votersCheck {
+	if v.count == 0 {
+		v.first = now
+	}
+	return votersCheck{result: result, first: v.first, last: now, count: v.count + 1}
+}
+
+// askLeaders checks the voters of each member that claims to lead, once in a term. It retries less and less often.
+func (o *Observer) askLeaders(ctx context.Context, c *state.Cluster, a *answers, pods []state.Pod, clients podClients) {
+	if !c.Formed() {
+		return
+	}
+	for _, id := range c.Latch.StaleVoters {
+		a.raftVoters[id] = state.VotersStale
+	}
+	mem, kept := o.memoryOf(c), votersChecks{}
+	for _, p := range pods {
+		said := a.probes[p.UID]
+		if !said.ClaimsLeadership() || said.MemberID != p.MemberID || a.etcd.ReadLate {
+			continue
+		}
+		key := memberTerm{p.MemberID, p.ContainerID, said.Term}
+		check := mem.leaderChecks[key]
+		if check.result == state.VotersUnknown && c.Now.Sub(check.last) >= min(check.last.Sub(check.first), time.Hour) {
+			check = check.repeated(c.Now, compareVoters(ctx, clients[p.UID]))
+		}
+		if kept[key] = check; check.result != state.VotersUnknown {
+			a.raftVoters[p.MemberID] = check.result
+		}
+	}
+	mem.leaderChecks = kept
+}
+
+// compareVoters compares a leader's raft with its member list. Invariant: a membership change in flight is not taken
+// for a forgotten one, because the linearizable lists before and after it differ.
+func compareVoters(ctx context.Context, leader etcd.Client) state.RaftVoters {
+	ctx, cancel := context.WithTimeout(ctx, 2*promptTime)
+	defer cancel()
+	before, beforeErr := leader.Members(ctx)
+	peers, peersErr := leader.RaftPeers(ctx)
+	after, afterErr := leader.Members(ctx)
+	unknown := func(m etcd.Member) bool { return !slices.Contains(peers, m.ID) }
+	switch {
+	case errors.Join(beforeErr, peersErr, afterErr) != nil, !sameMembers(before.Members, after.Members):
+		return state.VotersUnknown
+	case len(peers) != len(after.Members), slices.ContainsFunc(after.Members, unknown):
+		return state.VotersStale
+	default:
+		return state.VotersCurrent
+	}
+}
+
+// leadsMinority reports whether the listed majority does not follow the leader, and may never have. Its linearizable
+// reads then prove no quorum, and its member list may be outdated.
+func (a *answers) leadsMinority(leader uint64) bool {
+	followers, voters, most := map[uint64]int{}, 0, 0
+	for _, m := range a.list {
+		if !m.Learner {
+			voters++
+		}
+	}
+	for _, p := range a.probes {
+		if p.Leader != 0 && !p.Learner && p.ClusterID == a.etcd.ClusterID {
+			followers[p.Leader]++
+			most = max(most, followers[p.Leader])
+		}
+	}
+	majority := quorum.Majority(voters)
+	return followers[leader] < majority && (a.raftVoters[leader] == state.VotersStale || most >= majority)
+}
+
+// readSymptoms finds the stale voters that no leader's raft shows.
+func (o *Observer) readSymptoms(ctx context.Context, c *state.Cluster) {
+	mem, kept := o.memoryOf(c), votersChecks{}
+	for i := range c.Members {
+		m := &c.Members[i]
+		if m.HasStaleVoters() || !o.hasSymptom(ctx, c, m) {
+			continue
+		}
+		key := memberTerm{m.ID, m.Pod.ContainerID, m.Probe.Term}
+		check := mem.symptoms[key].repeated(c.Now, state.VotersSuspect)
+		if check.count >= symptomChecks && c.Now.Sub(check.first) >= symptomTime {
+			check.result = state.VotersStale
+		}
+		kept[key], m.RaftVoters = check, check.result
+		m.Probe.Reads, m.Probe.ReadTime = 0, 0 // they say nothing about its speed
+	}
+	if mem.symptoms = kept; len(kept) > 0 {
+		c.Assess()
+	}
+}
+
+// hasSymptom reports whether the member serves as a second leader, or follows a leader that its raft does not know.
+// Raft takes entries from such a leader, but drops its answers to reads (raft/node.go, run). Invariant: a member whose
+// disk or network hangs has neither symptom, because it cannot apply an entry of its own in time.
+func (o *Observer) hasSymptom(ctx context.Context, c *state.Cluster, m *state.Member) bool {
+	if c.Etcd.Leader == 0 || c.Etcd.Leader == m.ID || !c.Answers(*m) || !m.Probe.Stalled && !m.Probe.ClaimsLeadership() {
+		return false
+	}
+	client, err := o.Etcd.Client(Target(c.Object, *m.Pod))
+	if err != nil {
+		return false
+	}
+	_, err = WallClock(ctx, promptTime, func(ctx context.Context) error { _, err := client.Alarms(ctx); return err })
+	if err != nil || m.Probe.ClaimsLeadership() {
+		return err == nil
+	}
+	_, err = WallClock(ctx, unansweredTime, client.Read)
+	return errors.Is(err, context.DeadlineExceeded)
+}

@@ -1,0 +1,38 @@
+package plan
+
+import (
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// raftSnapshots makes the members save the snapshots that keep etcd 3.6 from forgetting membership changes.
+//
+// Invariant: no member is added, removed or restarted before the first snapshot, except in a repair. A repair only
+// waits for one attempt, because ensures run before the step.
+func raftSnapshots(w *planner) {
+	c := w.c
+	if !c.Formed() {
+		return
+	}
+	if _, starts := w.d.Step.(steps.StartMembers); starts {
+		return // that is more urgent, and may write the latch
+	}
+	const why = "etcd 3.6 could otherwise forget a membership change"
+	task := c.SnapshotTask()
+	if task.Record != c.Latch.RaftSnapshot {
+		w.ensure(steps.RecordRaftSnapshot{Record: task.Record})
+	} else if task.Enable && !repairing(c) {
+		w.propose(membership, steps.EnableDowngrade{Target: state.SnapshotDowngrade, Save: true},
+			reasons.SavingSnapshots.Reason, "that forces raft snapshots, and "+why)
+	}
+	if task.Entries > 0 && (task.Wait || w.d.Step == nil) {
+		w.ensure(steps.PadLog{Entries: task.Entries})
+		w.wakeAfter(learnerPoll)
+	}
+	if task.Wait && !repairing(c) {
+		w.report(reasons.Wait(reasons.SavingSnapshots.Reason, "the members are saving raft snapshots, because "+why).
+			Blocking(membership))
+		w.wakeAfter(learnerPoll)
+	}
+}

@@ -1,0 +1,21 @@
+package steps
+
+import "github.com/quorate/quorate/internal/cluster/state"
+
+// Ensures against stale raft voters.
+type (
+	// PadLog adds entries that change no key and no revision, so that the members save raft snapshots.
+	PadLog struct{ Entries uint64 }
+	// RecordRaftSnapshot records in the latch which snapshot the members must save, or have saved.
+	RecordRaftSnapshot struct{ Record state.RaftSnapshot }
+	// RecordStaleVoters records in the latch which members have forgotten a membership change.
+	RecordStaleVoters struct{ Members []uint64 }
+)
+
+func (PadLog) String() string             { return "make the members save raft snapshots" }
+func (RecordRaftSnapshot) String() string { return "record the state of the raft snapshots" }
+func (RecordStaleVoters) String() string  { return "record the members with stale raft voters" }
+
+func (PadLog) live() bool             { return false }
+func (RecordRaftSnapshot) live() bool { return false }
+func (RecordStaleVoters) live() bool  { return false }
