@@ -46,6 +46,8 @@ type ProcessState struct {
 	ListedSelf bool
 	// ListedURL is its own peer URL in that list.
 	ListedURL string
+	// StaleVoters reports whether its raft has other members than that list.
+	StaleVoters bool
 }
 
 type process struct {
@@ -121,7 +123,7 @@ func (p *process) state() ProcessState {
 	if s.Running {
 		self, listedSelf := p.disk.view.find(p.disk.member)
 		s.Ready, s.Leader, s.Learner, s.ListedSelf = p.ready, p.lead, self.learner, listedSelf
-		s.ListedURL = self.peerURL
+		s.ListedURL, s.StaleVoters = self.peerURL, p.disk.stale != nil
 	}
 	return s
 }

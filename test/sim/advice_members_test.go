@@ -386,6 +386,14 @@ func TestAdvice_CorruptAlarmWithoutMajority(t *testing.T) {
 func TestAdvice_CorruptVolumeKept(t *testing.T) {
 	w := atRestWith(t, 3)
 	w.corrupt(w.pod("demo-1"), namedByRelease)
+	w.follow(advice.Follows(t, reasons.WritesOnKeptVolume.Action), func(string) {
+		deleteNamed(w.world, "PersistentVolumeClaim", *w.cluster().Status.Waits[0].Subject)
+	})
+}
+
+func TestAdvice_DamagedVolumeKept(t *testing.T) {
+	w := atRestWith(t, 3)
+	w.suffer(w.pod("demo-1"), dataDamaged)
 	w.follow(advice.Follows(t, reasons.DeleteCorruptPVC), func(text string) {
 		deleteNamed(w.world, "PersistentVolumeClaim", w.named(text, "the PVC "))
 	})

@@ -32,7 +32,7 @@ func (w *world) truth() truth {
 	var list []etcd.Member
 	for _, pod := range view[*corev1.Pod](w.store) {
 		state, known := w.etcd.State(string(pod.UID))
-		serves := known && state.Running && state.Ready && !w.discarded[state.ClusterID]
+		serves := known && state.Running && state.Ready && !state.StaleVoters && !w.discarded[state.ClusterID]
 		if !serves || w.partitioned[pod.Spec.NodeName] || w.untrusted[pod.UID] || w.stuckIn(pod).silent() {
 			continue
 		}

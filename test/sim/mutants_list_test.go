@@ -17,7 +17,7 @@ type mutant struct {
 type mutation struct{ file, old, mutated string }
 
 func mutants() []mutant {
-	return slices.Concat(cloudMutants(), stuckMutants(), slowMutants(), drainMutants(), overlapMutants(), plainTextMutants(), statusMutants(), worldMutants(), dnsMutants(), requestMutants(), restoreMutants(), disasterMutants(), takeoverMutants(), toolMutants(), sourceMutants(), tenantMutants(), []mutant{
+	return slices.Concat(staleVoterMutants(), cloudMutants(), stuckMutants(), slowMutants(), drainMutants(), overlapMutants(), plainTextMutants(), statusMutants(), worldMutants(), dnsMutants(), requestMutants(), restoreMutants(), disasterMutants(), takeoverMutants(), toolMutants(), sourceMutants(), tenantMutants(), []mutant{
 		{
 			name:   "skip the quorum check",
 			breaks: "no voter is stopped or removed that the majority needs",

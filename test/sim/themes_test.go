@@ -58,7 +58,7 @@ func themes() []theme {
 
 // allActions is the table of all actions.
 func allActions(w *world) []action {
-	list := append(setupActions(w), drainScenarios(w)...)
+	list := slices.Concat(setupActions(w), drainScenarios(w), staleVoterScenarios(w))
 	for _, t := range themes() {
 		list = append(list, t.actions(w)...)
 	}

@@ -17,7 +17,7 @@ func TestComparisonRetry_BacksOff(t *testing.T) {
 		time.Second: hashRetry, 10 * time.Minute: 5 * time.Minute, 48 * time.Hour: time.Hour,
 	} {
 		c := statetest.Formed(3).Member(1, func(m *state.Member) { m.Pod.AwaitsComparison, m.Pod.RunningFor = true, running })
-		if got := comparisonRetry(c.Build()); got != want {
+		if got := comparisonRetry(c.Build(), time.Time{}); got != want {
 			t.Errorf("%s after the start, the retry comes after %s, want %s", running, got, want)
 		}
 	}
@@ -26,8 +26,8 @@ func TestComparisonRetry_BacksOff(t *testing.T) {
 // replica is a member that applies its pending writes only for a linearizable read.
 type replica struct {
 	etcd.Client
-	revision, pending, compacted int64
-	readErr                      error
+	revision, pending, compacted, skipped int64
+	readErr                               error
 }
 
 func (r *replica) Read(context.Context) error {
@@ -41,6 +41,31 @@ func (r *replica) Status(context.Context) (etcd.Status, error) {
 
 func (r *replica) HashKV(_ context.Context, revision int64) (etcd.Hash, error) {
 	return etcd.Hash{Revision: revision, Compacted: r.compacted}, nil
+}
+
+func (r *replica) Compacted(_ context.Context, revision int64) (bool, error) {
+	return revision <= r.compacted, nil
+}
+
+func (r *replica) HashWrite(_ context.Context, revision int64) (uint32, error) {
+	return uint32(revision + r.skipped), nil
+}
+
+func TestCompareRevision_UnderLoad(t *testing.T) {
+	for name, row := range map[string]struct {
+		other   replica
+		differs bool
+	}{
+		"it lags":                              {other: replica{revision: 7, pending: 5}},
+		"it cannot catch up":                   {other: replica{revision: 7, readErr: context.DeadlineExceeded}},
+		"it lacks the last revision":           {other: replica{revision: 8}, differs: true},
+		"later writes hide a skipped revision": {other: replica{revision: 7, pending: 5, skipped: 1}, differs: true},
+	} {
+		got, err := compareRevision(t.Context(), []comparedMember{{&replica{revision: 9}, 9}, {&row.other, row.other.revision}})
+		if got != row.differs || !errors.Is(err, row.other.readErr) {
+			t.Errorf("%s: got %t and the error %v", name, got, err)
+		}
+	}
 }
 
 func TestHashInTurn_DiffersOnlyForLostWrites(t *testing.T) {

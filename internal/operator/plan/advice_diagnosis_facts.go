@@ -106,6 +106,9 @@ func isolated(c *state.Cluster, m state.Member) bool {
 	if !c.Etcd.Serving || c.Etcd.Leader == 0 || m.Pod == nil || m.Pod.Terminating {
 		return false
 	}
+	if leader := c.MemberByID(c.Etcd.Leader); leader != nil && leader.HasStaleVoters() {
+		return false // the leader may have forgotten it
+	}
 	searching := (m.Process.Leaderless || m.Slowness.Cause == v1alpha1.SlowNetwork) && !m.Pod.Served &&
 		m.Pod.RunningFor >= 15*time.Second && m.Peer == state.PeerInactive
 	return c.Answers(m) && m.Probe.Leader == 0 || searching

@@ -38,3 +38,25 @@ func TestLatch_TemplateFormat(t *testing.T) {
 		t.Errorf("an unreadable template gives %+v and %v, want a latch without one", l, err)
 	}
 }
+
+func TestLatch_RaftFormat(t *testing.T) {
+	c := &v1alpha1.EtcdCluster{}
+	c.Namespace, c.Name = "shop", "demo"
+	stored := Latch(c, NewLatch(c, 1, "token-1", 3, "3.6.16"))
+	stored.Data["raft-snapshot"] = `{"voters":"[a b c]","index":7,"count":929,"firstSaved":true,"since":5,"downgraded":true}`
+	stored.Data["stale-voters"] = "1a2b3c4d5e6f7081"
+	l, err := ParseLatch(stored)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := state.RaftSnapshot{Voters: "[a b c]", Index: 7, Count: 929, FirstSaved: true, Since: 5, Downgraded: true}
+	if diff := cmp.Diff(want, l.RaftSnapshot) + cmp.Diff([]uint64{0x1a2b3c4d5e6f7081}, l.StaleVoters) +
+		cmp.Diff(stored.Data, Latch(c, l).Data); diff != "" {
+		t.Error(diff)
+	}
+
+	stored.Data["raft-snapshot"] = `{"firstSaved":true,"index":"x"}`
+	if l, err := ParseLatch(stored); err != nil || l.RaftSnapshot != (state.RaftSnapshot{}) {
+		t.Errorf("an unreadable record gives %+v and %v, want a latch without one", l, err)
+	}
+}
