@@ -12,17 +12,16 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/releases"
-	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/test/etcdtest"
 	"github.com/quorate/quorate/test/scope"
 )
 
 // The status warns about exactly the releases in which the role that the operator writes does not confine its user.
-func TestEnforcesPrefixes_MatchesEtcd(t *testing.T) {
+func TestEmptyRangeEnd_MatchesEtcd(t *testing.T) {
 	tested := []string{releases.Etcd35, releases.Etcd36, releases.Etcd37}
 	for _, release := range tested {
-		if !state.EnforcesPrefixes(release) {
+		if releases.EmptyRangeEnd.Affects(release) {
 			t.Errorf("the recommended release %s does not enforce prefixes", release)
 		}
 	}
@@ -42,7 +41,7 @@ func TestEnforcesPrefixes_MatchesEtcd(t *testing.T) {
 			if readErr != nil || err != nil {
 				t.Fatal(readErr, err)
 			}
-			want := map[bool]int64{true: 1, false: 2}[state.EnforcesPrefixes(release)]
+			want := map[bool]int64{true: 1, false: 2}[!releases.EmptyRangeEnd.Affects(release)]
 			t.Logf("the owner of one key read %d and deleted %d", read.Count, deleted.Deleted)
 			if read.Count != want || deleted.Deleted != 1 { // a write is encoded again for the Raft log
 				t.Errorf("want %d and 1", want)

@@ -317,7 +317,7 @@ func TestAdvice_UserNotPermitted(t *testing.T) {
 func TestAdvice_ReleaseWithBypass(t *testing.T) {
 	w := withUsers(t, true, release("3.5.35"))
 	rollout := advice.Follows(t, reasons.AwaitUpgrade)
-	w.follow(advice.Follows(t, reasons.UpgradeForPermissions), func(text string) {
+	w.follow(advice.Follows(t, reasons.UpgradeToPatch), func(text string) {
 		w.edit(release(w.named(text, `"version":"`)))
 		w.asks(rollout)
 	})
@@ -330,7 +330,7 @@ func TestAdvice_PrefixNotEnforced(t *testing.T) {
 		t.Fatalf("a cluster without restricted users has the waits %v", waits)
 	}
 	w.requests("/a/")
-	w.follow(advice.Follows(t, reasons.UpgradeForPermissions), func(text string) {
+	w.follow(advice.Follows(t, reasons.UpgradeToPatch), func(text string) {
 		status := w.cluster().Status
 		if *status.Version != "3.6.17" || status.Users != nil || slices.ContainsFunc(status.Waits, reasons.HoldsUp) {
 			t.Errorf("the warning has upgraded, refused or held up something: %s", describeStatus(w.cluster()))

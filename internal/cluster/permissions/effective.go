@@ -8,7 +8,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
 // Permitted returns the intersection of what an EtcdUser requests and what spec.access allows its namespace. It depends
@@ -124,10 +124,11 @@ func (u User) Summary() string {
 type Bypass struct{ Release, FixedIn string }
 
 // BypassAmong returns the first of the releases that has a known bypass, or nil.
-func BypassAmong(releases ...string) *Bypass {
-	for _, release := range releases {
-		if oldest := state.MinPatchesOf(release); state.Below(release, oldest.Permissions) {
-			return &Bypass{Release: release, FixedIn: oldest.Prefixes}
+func BypassAmong(versions ...string) *Bypass {
+	for _, release := range versions {
+		if len(releases.With(releases.RefuseTenants).In(release)) > 0 {
+			fixed := releases.With(releases.RefuseTenants, releases.WarnTenants).FixFor(release)
+			return &Bypass{Release: release, FixedIn: fixed}
 		}
 	}
 	return nil
@@ -135,9 +136,9 @@ func BypassAmong(releases ...string) *Bypass {
 
 // BypassIn returns a known bypass in the release that the spec asks for or in one that a member runs, or nil.
 func BypassIn(c *v1alpha1.EtcdCluster) *Bypass {
-	releases := []string{ptr.Deref(c.Spec.Version, ""), ptr.Deref(c.Status.Version, "")}
+	versions := []string{ptr.Deref(c.Spec.Version, ""), ptr.Deref(c.Status.Version, "")}
 	for _, m := range c.Status.Members {
-		releases = append(releases, ptr.Deref(m.Version, ""))
+		versions = append(versions, ptr.Deref(m.Version, ""))
 	}
-	return BypassAmong(releases...)
+	return BypassAmong(versions...)
 }

@@ -33,8 +33,6 @@ var (
 		"EtcdUser")
 	ManageAuthentication = action("Set spec.access.authentication to Enabled to let the operator manage users, create " +
 		"the user client yourself, or run kubectl -n %s exec %s -- etcdctl --user=root:PASSWORD auth disable")
-	UpgradeForPermissions = action("Upgrade to %[1]s or later: kubectl -n %[2]s patch etcdclusters.quorate.dev %[3]s " +
-		`--type=merge -p '{"spec":{"version":"%[1]s"}}'`)
 	AwaitUpgrade = action(
 		"Let the rollout of %s finish. If it is waiting, the Progressing condition says why")
 	GiveOperatorCertificate = action("Give the operator a client certificate for a user with the role root, or run " +

@@ -12,6 +12,9 @@ var (
 	UseReleaseOfMinor       = action("Set spec.version to a release of %s")
 	CopyDataToNewCluster    = action("Copy the data into a new cluster (docs/operate/copy-data.md)")
 
+	UpgradeToPatch = action("Upgrade to %[1]s or later: kubectl -n %[2]s patch etcdclusters.quorate.dev %[3]s " +
+		`--type=merge -p '{"spec":{"version":"%[1]s"}}'`)
+	UpgradeWithDigest   = action("Set spec.version to %s, and spec.image.digest to the digest of that release")
 	RevertVersionOrCopy = action(
 		"Set spec.version back, or copy the data into a new cluster (docs/operate/copy-data.md)")
 )

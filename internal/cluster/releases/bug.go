@@ -2,6 +2,7 @@ package releases
 
 import (
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/util/version"
 )
@@ -28,7 +29,7 @@ const Unfixed = ""
 // Response is what Quorate does about a bug.
 type Response int
 
-// A new row takes effect by its response alone, except that WorkAround and Detect need code that calls Affects.
+// A new row takes effect by its response alone, except that WorkAround and Detect need code of their own.
 const (
 	// Refuse keeps a release out of spec.version, upgrades and downgrades.
 	Refuse Response = iota
@@ -56,9 +57,9 @@ func (b *Bug) Affects(release string) bool {
 // Bugs are rows of the table.
 type Bugs []*Bug
 
-// With returns the bugs that get the response.
-func With(response Response) Bugs {
-	return known.filter(func(b *Bug) bool { return b.Response == response })
+// With returns the bugs that get one of the responses.
+func With(responses ...Response) Bugs {
+	return known.filter(func(b *Bug) bool { return slices.Contains(responses, b.Response) })
 }
 
 // In returns those of the bugs that the release has.

@@ -1,4 +1,5 @@
-// Package releases names the etcd releases that Quorate is tested with, uses by default and recommends.
+// Package releases names the etcd releases that Quorate is tested with, uses by default and recommends, and
+// lists their known bugs.
 package releases
 
 // The newest tested release of each minor version.

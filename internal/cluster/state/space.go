@@ -7,6 +7,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
 const (
@@ -127,7 +128,7 @@ type Copies struct {
 
 // Copies returns the leftover files on the member's volume. No defragmentation may be in progress.
 func (m Member) Copies() Copies {
-	if m.Volume == nil || m.Pod == nil || !LeavesCopies(m.Probe.Version) {
+	if m.Volume == nil || m.Pod == nil || !releases.LeftoverCopies.Affects(m.Probe.Version) {
 		return Copies{}
 	}
 	left := m.Volume.Copies.Left
@@ -136,6 +137,3 @@ func (m Member) Copies() Copies {
 	}
 	return Copies{Left: left}
 }
-
-// LeavesCopies reports whether this etcd version never deletes the files of an interrupted defragmentation.
-func LeavesCopies(version string) bool { return Minor(version) == "3.7" }

@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -61,7 +62,7 @@ func recordDefragmentation(ctx context.Context, w *writer, c *state.Cluster, m *
 		return changePod(ctx, w, m.Name, m.Pod.UID, func(p *corev1.Pod) { count(p) })
 	}
 	return changeVolume(ctx, w, m.Volume.Name, func(v *corev1.PersistentVolumeClaim) {
-		if count(v); state.LeavesCopies(m.Probe.Version) {
+		if count(v); releases.LeftoverCopies.Affects(m.Probe.Version) {
 			copies := m.Copies()
 			copies.Begun, copies.Container = m.Probe.DBSizeInUse, m.Pod.ContainerID
 			member.RecordCopies(v, copies)

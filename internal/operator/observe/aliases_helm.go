@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// helmReleases are those of a cluster's aliases, by name. Their Secrets are large, so each is read once.
+// helmReleases are the Helm releases of a cluster's aliases, by name. Their Secrets are large, so each is read once.
 type helmReleases map[string]knownRelease
 
 type knownRelease struct {

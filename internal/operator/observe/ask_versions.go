@@ -67,7 +67,7 @@ func (a *answers) askVersions(
 func (o *Observer) readVersionStall(c *state.Cluster) {
 	stall, e := &o.memoryOf(c).versionStall, c.Etcd
 	switch {
-	case state.Minor(c.Version()) == "3.5", e.ClusterVersion != "" && !e.VersionUndecided:
+	case releases.UndecidedVersion.Affects(c.Version()), e.ClusterVersion != "" && !e.VersionUndecided:
 		*stall = state.VersionStall{}
 	case !e.VersionUndecided || !c.AllVotersHealthy() || c.Learner() != nil:
 		stall.Since = time.Time{}

@@ -50,7 +50,7 @@ func (a advices) run(t *testing.T) {
 	for name, row := range a {
 		t.Run(name, func(t *testing.T) {
 			c := row.cluster.Build()
-			d := plan.Next(c)
+			d := nextWithoutPatchNote(c)
 			text, problems := everythingTold(d), d.Problems
 			for _, m := range c.Members {
 				if p := c.Problem(m); p != nil {

@@ -68,7 +68,7 @@ func (w *planner) reportBypass() {
 	}
 	if cause := bypassIn(c, c.Version()); cause != nil {
 		fixed := releases.Of(state.Minor(c.Version()))
-		w.report(cause.About(c.Version()).Do(reasons.UpgradeForPermissions.With(fixed, c.Object.Namespace, c.Object.Name)))
+		w.report(cause.About(c.Version()).Do(reasons.UpgradeToPatch.With(fixed, c.Object.Namespace, c.Object.Name)))
 		return
 	}
 	for _, m := range c.Members {
@@ -86,7 +86,7 @@ func bypassIn(c *state.Cluster, release string) *reasons.Cause {
 	switch {
 	case permissions.BypassAmong(release) != nil:
 		return reasons.PermissionsNotEnforced
-	case c.Authentication.HasRestrictedUsers && !state.EnforcesPrefixes(release):
+	case c.Authentication.HasRestrictedUsers && len(releases.With(releases.WarnTenants).In(release)) > 0:
 		return reasons.PrefixNotEnforced
 	default:
 		return nil

@@ -394,12 +394,12 @@ func TestCertificates_RefreshMembers(t *testing.T) {
 // The operator wakes up to warn about an expiring certificate that it does not issue.
 func TestCertificate_ExternalExpiryWake(t *testing.T) {
 	sourced := func() *statetest.Builder { return statetest.Formed(3).TLS().From(v1alpha1.TLSSecrets) }
-	before := plan.Next(sourced().Build())
+	before := nextWithoutPatchNote(sourced().Build())
 	if len(before.Problems) > 0 || before.Wake == 0 {
 		t.Fatalf("at first: %v, wakes after %s", before.Problems, before.Wake)
 	}
 	t.Run("then", func(t *testing.T) {
-		then := plan.Next(sourced().Later(before.Wake).Build()).Problems.Notes()
+		then := nextWithoutPatchNote(sourced().Later(before.Wake).Build()).Problems.Notes()
 		if !slices.ContainsFunc(then, func(p reasons.Problem) bool { return meets(p, "AsSpecified about demo-peer-tls") }) {
 			t.Errorf("after %s there is no warning: %q", before.Wake, heard(then))
 		}

@@ -31,6 +31,9 @@ func Next(c *state.Cluster) Decision {
 		}
 	}
 	w.finish()
+	if !w.ended {
+		hint(fixedBugs).evaluate(w) // it can last for months, so it must not displace any other note
+	}
 	return w.d
 }
 

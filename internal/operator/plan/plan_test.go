@@ -45,7 +45,7 @@ func (s scenarios) run(t *testing.T) {
 	t.Helper()
 	for name, row := range s {
 		t.Run(name, func(t *testing.T) {
-			d := plan.Next(row.cluster.Build())
+			d := nextWithoutPatchNote(row.cluster.Build())
 			if diff := cmp.Diff(row.step, begun(d.Step)); diff != "" {
 				t.Errorf("step (-want +got):\n%s", diff)
 			}

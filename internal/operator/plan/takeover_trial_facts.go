@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -93,5 +94,5 @@ func reviewAdvice(t *state.Trial) reasons.Action {
 }
 
 func skipsPermissions(t *state.Trial) bool {
-	return t.Authentication && state.AlarmSkipsPermissions(t.Version)
+	return t.Authentication && releases.AlarmSkipsPermissions.Affects(t.Version)
 }

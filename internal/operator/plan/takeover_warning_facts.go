@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -60,7 +61,7 @@ func permissionsWarning(_ *state.Cluster, t *state.Trial) string {
 	}
 	return fmt.Sprintf("The fence turns off the permission checks of etcd %s: during the pause, any user can change "+
 		"users and roles, and become root. Upgrade the source to %s first, unless you trust all of its users.", t.Version,
-		state.MinPatchesOf("3.5").Permissions)
+		releases.AlarmSkipsPermissions.FixedIn["3.5"])
 }
 
 func egressWarning(c *state.Cluster, _ *state.Trial) string {

@@ -5,6 +5,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/version"
 
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -97,7 +98,9 @@ const (
 
 // oldLogs names a member whose log the wanted version may not be able to read; empty when there is none.
 func oldLogs(c *state.Cluster) string {
-	if state.Minor(c.Version()) != forgets || c.Latch.LogSince != "" && !state.Older(c.Latch.LogSince, forgotten) {
+	// Ask for the whole minor version, because any of its patch releases can follow without another check.
+	affected := releases.UnreadableOldLog.Affects(state.Minor(c.Version()))
+	if !affected || c.Latch.LogSince != "" && !state.Older(c.Latch.LogSince, forgotten) {
 		return ""
 	}
 	for _, m := range c.Members {
@@ -152,9 +155,4 @@ func nextMinor(v string) string {
 }
 
 // missingMinPatch is the oldest release of its minor that may be upgraded, when the version is older than that.
-func missingMinPatch(v string) string {
-	if minPatch := state.MinPatchesOf(v).Upgrade; state.Below(v, minPatch) {
-		return minPatch
-	}
-	return ""
-}
+func missingMinPatch(v string) string { return releases.With(releases.Refuse).FixFor(v) }

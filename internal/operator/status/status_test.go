@@ -13,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -51,17 +52,17 @@ func TestConditions(t *testing.T) {
 		outside reasons.Problems
 		want    conditions
 	}{
-		"a cluster at rest": {statetest.Formed(3), nil, conditions{
+		"a cluster at rest": {statetest.Formed(3).SettledOn(releases.Etcd36), nil, conditions{
 			"True AsSpecified: all 3 voters are healthy", quorate, asSpecified, fine,
 		}},
 		"a request that was carried out": {statetest.Formed(3).With(replacementAsked), nil, conditions{
 			"True AsSpecified: all 3 voters are healthy", quorate,
 			"False AsSpecified: the annotation quorate.dev/replace-member names 8e9e05c52164694d, but no member has this ID now", fine,
 		}},
-		"a single member reports that it tolerates no failure": {statetest.Formed(1).Replicas(1), nil, conditions{
+		"a single member reports that it tolerates no failure": {statetest.Formed(1).SettledOn(releases.Etcd36).Replicas(1), nil, conditions{
 			"True AsSpecified: the only member is healthy", "True SingleMember: no failure is tolerated", asSpecified, fine,
 		}},
-		"a NetworkPolicy that allows no clients": {statetest.Formed(3).Spec(closed), nil, conditions{
+		"a NetworkPolicy that allows no clients": {statetest.Formed(3).SettledOn(releases.Etcd36).Spec(closed), nil, conditions{
 			"True AsSpecified: all 3 voters are healthy", "True Quorate: spec.networkPolicy lists no clients", asSpecified, fine,
 		}},
 		"a new cluster": {statetest.Fresh(), nil, conditions{
@@ -307,7 +308,7 @@ func TestStatusOfMembership(t *testing.T) {
 		"before anything exists": {statetest.Fresh(), 0, 0, "0/0", 0, "", nil},
 		"in bootstrap there is no endpoint": {statetest.Bootstrap(3).Launch(0, 1, 2).Run(0, 1, 2).Serving(), 3, 0,
 			"0/3", 0, "demo-0", nil},
-		"at rest": {statetest.Formed(3), 3, 3, "3/3", 1, "demo-0", url("0", "1", "2")},
+		"at rest": {statetest.Formed(3).SettledOn(releases.Etcd36), 3, 3, "3/3", 1, "demo-0", url("0", "1", "2")},
 		"a member down keeps its endpoint": {statetest.Formed(3).Crash(1), 3, 2, "2/3", 0, "demo-0",
 			url("0", "1", "2")},
 		"a learner has no endpoint and is not a replica": {statetest.Formed(3).Replicas(5).Learner(3), 3, 3, "3/3", 1, "demo-0",

@@ -19,7 +19,6 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
-	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 var update = flag.Bool("update", false, "write the golden files instead of comparing with them")
@@ -157,7 +156,7 @@ func TestTranslate_VersionIsSupportedAndNotOlder(t *testing.T) {
 		s := sample(t, "bitnami") // its label says 3.6.4
 		etcdOf(s).Image = image
 		c, _ := translated(t, s, "")
-		if got := *c.Spec.Version; got != want || state.Below(got, state.MinPatchesOf(got).Permissions) {
+		if got := *c.Spec.Version; got != want || len(releases.With(releases.RefuseTenants).In(got)) > 0 {
 			t.Errorf("%s: %s, want %s", image, got, want)
 		}
 	}

@@ -150,6 +150,15 @@ func (b *Builder) RunVersion(version string, slots ...int) *Builder {
 	})
 }
 
+// SettledOn makes all members run the version, and the latch record it.
+func (b *Builder) SettledOn(version string) *Builder {
+	b.c.Latch.Version = version
+	for _, m := range b.c.Members {
+		b.RunVersion(version, m.Slot)
+	}
+	return b
+}
+
 // Retire records that the members are about to be removed.
 func (b *Builder) Retire(slots ...int) *Builder {
 	return b.each(slots, func(m *state.Member) {

@@ -1,0 +1,26 @@
+package plan
+
+import (
+	"fmt"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/releases"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// fixedBugs recommends the patch release that fixes a silent bug. It is a note, because ActionRequired would fire an
+// alert and fail Argo CD's syncs after an operator upgrade, for a cluster in which nothing has changed.
+func fixedBugs(c *state.Cluster, report reporter) {
+	bugs := releases.With(releases.Warn).In(c.Version())
+	if len(bugs) == 0 {
+		return
+	}
+	fixed := releases.Of(state.Minor(c.Version()))
+	edit := reasons.UpgradeToPatch.With(fixed, c.Object.Namespace, c.Object.Name)
+	if image := c.Object.Spec.Image; image != nil && image.Digest != nil {
+		edit = reasons.UpgradeWithDigest.With(fixed)
+	}
+	message := fmt.Sprintf("in etcd %s, %s", c.Version(), bugs[0].Effect) // the same edit fixes the others
+	report(reasons.Note(v1alpha1.ReasonAsSpecified, message).About(c.Version()).Suggest(edit))
+}
