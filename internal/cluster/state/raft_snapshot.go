@@ -14,7 +14,7 @@ import (
 // version, or if snapshot-count has fallen. So the operator makes the members save snapshots while they serve:
 //
 //   - The first, before any planned change, drops the old cluster versions and replaces a snapshot that is already bad.
-//   - One after each change of the voters drops that change. Until it is saved, no member gets a lower snapshot-count.
+//   - One after each membership change drops that change. Until it is saved, no member gets a lower snapshot-count.
 
 const (
 	// maxPadding is the highest snapshot-count that is reached by adding entries. It is etcd's default. Above it, the
@@ -73,7 +73,7 @@ func (c *Cluster) SnapshotTask() SnapshotTask {
 	switch {
 	case !unsaved && c.AllVotersHealthy():
 		t.Record = RaftSnapshot{Voters: t.Record.Voters, Count: c.highestSnapshotCount(), FirstSaved: true}
-	case !unsaved:
+	case !unsaved, t.Record.FirstSaved && c.Learner() != nil: // its promotion needs another
 	case t.Record.Count > maxPadding:
 		c.forceLargeSnapshot(&t)
 	default:
@@ -83,12 +83,12 @@ func (c *Cluster) SnapshotTask() SnapshotTask {
 }
 
 // MinSnapshotCount is the lowest snapshot-count with which a member may start on its data; 0 if any will do.
-// Invariant: the count does not fall while a log may hold a change of the voters.
+// Invariant: the count does not fall while a log may hold a membership change.
 func (c *Cluster) MinSnapshotCount() int64 {
 	if !c.Formed() {
 		return 0
 	}
-	if r := c.Latch.RaftSnapshot; r.Index != 0 || r.Voters != c.voterSet() {
+	if r := c.Latch.RaftSnapshot; r.Index != 0 || r.Voters != c.membership() {
 		return r.Count
 	}
 	return 0
@@ -116,15 +116,19 @@ func (c *Cluster) versionLogged(healthy []Member) bool {
 		slices.ContainsFunc(healthy, func(m Member) bool { return m.Probe.StorageVersion != "" })
 }
 
-func (c *Cluster) voterSet() string {
-	var ids []uint64
+// membership renders the voters' IDs, and then the learner's.
+func (c *Cluster) membership() string {
+	var voters []uint64
+	learner := ""
 	for i := range c.Members {
-		if m := &c.Members[i]; !m.Learner {
-			ids = append(ids, m.ID)
+		if m := &c.Members[i]; m.Learner {
+			learner = fmt.Sprintf("+%x", m.ID)
+		} else {
+			voters = append(voters, m.ID)
 		}
 	}
-	slices.Sort(ids)
-	return fmt.Sprintf("%x", ids)
+	slices.Sort(voters)
+	return fmt.Sprintf("%x%s", voters, learner)
 }
 
 func (c *Cluster) highestSnapshotCount() (count int64) {
@@ -139,7 +143,7 @@ func (c *Cluster) highestSnapshotCount() (count int64) {
 // currentSnapshotRecord is the latch's record, brought up to date with the voters and their flags.
 func (c *Cluster) currentSnapshotRecord() RaftSnapshot {
 	r := c.Latch.RaftSnapshot
-	if voters := c.voterSet(); r.Voters != voters {
+	if voters := c.membership(); r.Voters != voters {
 		r = RaftSnapshot{Voters: voters, Index: c.highestCommitted(), FirstSaved: r.FirstSaved}
 	}
 	r.Count = max(c.MinSnapshotCount(), c.highestSnapshotCount())

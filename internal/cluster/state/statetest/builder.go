@@ -114,6 +114,10 @@ func (b *Builder) MakeEphemeral() *Builder {
 func (b *Builder) Build() *state.Cluster {
 	slices.SortStableFunc(b.c.Members, func(a, b state.Member) int { return cmp.Compare(a.Slot, b.Slot) })
 	b.c.Assess()
+	if l := b.c.Latch; b.c.Formed() && l.RaftSnapshot.Index == 0 { // unless a test says so, no raft snapshot is due
+		l.RaftSnapshot = b.c.SnapshotTask().Record
+		l.RaftSnapshot.Index, l.RaftSnapshot.FirstSaved = 0, l.RaftSnapshot.Voters != ""
+	}
 	return b.c
 }
 
