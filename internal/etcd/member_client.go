@@ -223,7 +223,7 @@ func (c *memberClient) Remove(ctx context.Context, id uint64) error {
 		return c.failed(fmt.Sprintf("remove member %x", id), classify(err))
 	}
 	// etcd flushes the commit of an entry only with the next one. A sole survivor that crashes before that waits for
-	// the removed member's vote forever (releases.LostRemoval).
+	// the removed member's vote forever (3.5 and 3.6; server/storage/wal/wal.go, Save).
 	_ = c.AddEntries(ctx, 1) // the removal has succeeded
 	return nil
 }

@@ -20,7 +20,7 @@ func TestCompareData_RevisionsDiffer(t *testing.T) {
 	for range 2 {
 		w.wait(time.Minute)
 		w.etcd.SkipRevision(string(w.pod("demo-1").UID))
-		if w.step(0); w.isReady() {
+		if w.steps(3); w.isReady() {
 			t.Fatal("the cluster is still Ready")
 		}
 		w.awaitKept(pvcOf(w.pod("demo-1")))

@@ -100,7 +100,7 @@ func (w *world) leadAlone() {
 	w.tick()
 	w.tick()
 	w.step(0)
-	if pod := w.podNamed("demo-0"); pod != nil && (w.selects(clusterName, pod) || w.selects("demo-0", pod)) {
+	if pod := w.podNamed("demo-0"); pod != nil && (w.selects("demo-client", pod) || w.selects("demo-0", pod)) {
 		w.fail("a Service still leads to the second leader")
 	}
 	w.awaitKept(pvcOf(stale))

@@ -105,7 +105,7 @@ func TestStaleVoters_AMajorityIsLeftAlone(t *testing.T) {
 	if first := w.cluster().Status.Waits[0]; first.Reason != reasons.StaleVoters.Reason || !reasons.Due(first) {
 		t.Errorf("the status does not ask for action first:\n%s", describeStatus(w.cluster()))
 	}
-	if w.pod("demo-0").UID+w.pod("demo-1").UID+w.pod("demo-2").UID != before || !w.selects(clusterName, w.pod("demo-0")) {
+	if w.pod("demo-0").UID+w.pod("demo-1").UID+w.pod("demo-2").UID != before || !w.selects("demo-client", w.pod("demo-0")) {
 		t.Error("a member was stopped, or the only majority lost its clients")
 	}
 }

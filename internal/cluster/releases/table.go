@@ -5,7 +5,7 @@ var (
 	StaleVoters = &Bug{
 		Effect: "a restarted member can forget a membership change, which can lead to two leaders",
 		Source: "`ClusterVersionSet`", FixedIn: Fixes{"3.6": Unfixed},
-		Response: WorkAround, Handling: "Makes members save a snapshot first",
+		Response: WorkAround, Handling: "Makes members save raft snapshots, and replaces one that is already affected",
 	}
 	RejectedTransaction = &Bug{
 		Effect: "a transaction that is rejected for one of its reads still writes on the other members",
@@ -49,6 +49,11 @@ var known = Bugs{
 	LeftoverCopies,
 	AlarmSkipsPermissions,
 	EmptyRangeEnd,
+	{
+		Effect: "a member that crashes right after its only peer was removed never regains its quorum",
+		Source: "`WAL.Save`", FixedIn: Fixes{"3.5": Unfixed, "3.6": Unfixed},
+		Response: WorkAround, Handling: "Adds a log entry after each removal",
+	},
 	{
 		Effect:   "learner promotions are lost, or repairs are rejected in the next minor version",
 		Source:   "etcd-io/etcd#19557, #20793 and others",

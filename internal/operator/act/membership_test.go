@@ -41,6 +41,8 @@ func (c *rememberedClient) Members(context.Context) (etcd.MemberList, error) {
 	return list, nil
 }
 
+func (c *rememberedClient) AddEntries(context.Context, uint64) error { return nil }
+
 func (c *rememberedClient) Remove(context.Context, uint64) error {
 	for _, m := range c.dialer.cluster.Members {
 		if m.Pod != nil && string(m.Pod.UID) == c.pod {

@@ -171,7 +171,7 @@ func TestCorruptAlarm_NamedMember(t *testing.T) {
 	hashed := func(zero, two state.Hash) *statetest.Builder {
 		return three().With(alarm(three().ID(1))).Member(0, hash(zero)).Member(1, hash(wrong)).Member(2, hash(two))
 	}
-	retire := steps.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true}
+	retire := steps.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true, Diverged: true}
 	const why = "its data differs from the majority's"
 	without := func(b *statetest.Builder) *statetest.Builder {
 		return b.With(func(c *state.Cluster) { c.Members = append(c.Members[:1], c.Members[2:]...) }).PDB(2)
@@ -262,7 +262,7 @@ func TestCorruptAlarm_UnnamedMember(t *testing.T) {
 	ended := steps.DisarmAlarm{Type: "CORRUPT"}
 	scenarios{
 		"it is recorded, with its volume as evidence": {
-			cluster: three(), step: steps.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true},
+			cluster: three(), step: steps.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true, Diverged: true},
 			blocked: []string{"Alarm about CORRUPT: demo-1", "ReplacingMember of demo-1"},
 		},
 		"it is removed": {

@@ -20,13 +20,16 @@ func raftSnapshots(w *planner) {
 	}
 	const why = "etcd 3.6 could otherwise forget a membership change"
 	task := c.SnapshotTask()
-	if task.Record != c.Latch.RaftSnapshot {
+	recorded := task.Record == c.Latch.RaftSnapshot
+	if !recorded {
 		w.ensure(steps.RecordRaftSnapshot{Record: task.Record})
 	} else if task.Enable && !repairing(c) {
 		w.propose(membership, steps.EnableDowngrade{Target: state.SnapshotDowngrade, Save: true},
 			reasons.SavingSnapshots.Reason, "that forces raft snapshots, and "+why)
 	}
-	if task.Entries > 0 && (task.Wait || w.d.Step == nil) {
+	// Entries count only after the recorded index. A repair cannot wait for that record.
+	beforeRepair := task.Wait && (w.d.Step != nil || repairing(c))
+	if task.Entries > 0 && (beforeRepair || recorded && w.d.Step == nil) {
 		w.ensure(steps.PadLog{Entries: task.Entries})
 		w.wakeAfter(learnerPoll)
 	}

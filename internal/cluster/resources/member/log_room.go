@@ -4,8 +4,6 @@ import (
 	"strconv"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -126,13 +124,6 @@ func boundsOn(c *v1alpha1.EtcdCluster, volumeSize int64) logBounds {
 // SnapshotCount returns the snapshot-count that the spec gives the incarnation.
 func SnapshotCount(c *v1alpha1.EtcdCluster, i state.Incarnation) int64 {
 	return rendering{cluster: c, incarnation: i}.logBounds().count
-}
-
-func renderedSnapshotCount(pod *corev1.Pod) int64 {
-	if etcd := etcdContainer(pod); etcd != nil {
-		return boundsOf(etcd.Args).count
-	}
-	return 0
 }
 
 // LogLimitOf returns LogLimit for an etcd with these flags, or 0 if the flags do not determine it.

@@ -144,6 +144,7 @@ func readChange(pod *corev1.Pod, p *state.Pod) {
 		return
 	}
 	p.Args, p.Flags = container.Args, pod.Annotations[metadata.AnnotationFlags]
+	p.SnapshotCount = boundsOf(p.Args).count
 	p.Image, p.CPULimit = container.Image, container.Resources.Limits.Cpu().MilliValue()
 	p.ImageRefused = pod.Annotations[metadata.AnnotationImageRefused]
 	readResize(pod, container, p)

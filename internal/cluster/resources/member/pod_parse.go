@@ -55,7 +55,6 @@ func ParsePod(cluster string, pod *corev1.Pod) (state.Pod, error) {
 		Pinned:           pinnedNode(pod),
 		Tolerations:      pod.Spec.Tolerations,
 		Quota:            renderedQuota(pod),
-		SnapshotCount:    renderedSnapshotCount(pod),
 		CountHeld:        r.Flag(metadata.AnnotationCountHeld),
 		Memory:           reasons.MemoryOf(pod, EtcdContainer),
 		Problem:          reasons.OfPod(pod),
