@@ -29,46 +29,67 @@ func parseStep(step string) (kind string, n int, moment string) {
 	return kind, n, moment
 }
 
-// generate returns the sequence of a seed. Repeating a choice makes it more likely.
+// generator tracks the size and the version, to draw steps that apply and to keep most clusters small and cheap.
+type generator struct {
+	*rand.Rand
+	steps       sequence
+	size, minor int
+}
+
+// draw appends one of the choices. Repeating one makes it more likely, "-" is no step, and "?" is any member.
+func (g *generator) draw(choices string) string {
+	all := strings.Fields(choices)
+	step := strings.ReplaceAll(all[g.IntN(len(all))], "?", strconv.Itoa(g.IntN(maxVoters)))
+	if step != "-" {
+		g.steps = append(g.steps, step)
+	}
+	return step
+}
+
 func generate(seed int) sequence {
-	r := rand.New(rand.NewPCG(uint64(seed), 0))
-	pick := func(choices string) string {
-		all := strings.Fields(choices)
-		return strings.ReplaceAll(all[r.IntN(len(all))], "?", strconv.Itoa(r.IntN(maxVoters)))
-	}
-	first, counts := pick("100 929 929"), "100 100 929"
-	if r.IntN(8) == 0 {
-		large := pick("10000 1000000")
-		first, counts = pick(first+" "+large+" "+large), "100 929 "+large
-	}
-	s := sequence{pick("minor:5 minor:6 minor:6 minor:7"), "count:" + first,
-		pick("create:1 create:1 create:1 create:3 create:3 late:3 late:3 late:3 late:3 late:5")}
-	for range 2 + r.IntN(2) {
-		for range r.IntN(3) {
-			s = append(s, pick("write:5 write:110 write:110 large:3 large:3 busy idle"))
+	g := generator{Rand: rand.New(rand.NewPCG(uint64(seed), 0))}
+	large := map[int]string{0: " count:10000", 1: " count:1000000"}[g.IntN(16)]
+	_, g.minor, _ = parseStep(g.draw("minor:5 minor:6 minor:6 minor:7"))
+	g.draw("count:100 count:929 count:929" + strings.Repeat(large, 6))
+	_, g.size, _ = parseStep(g.draw("create:1 create:1 create:1 create:1 create:3 late:3 late:3"))
+	for round := range 2 + g.IntN(2) {
+		g.draw("- write:5 write:110 write:110 write:110 busy idle idle")
+		g.draw("- large:3")
+		g.draw("- - - count:100 count:100 count:929" + large)
+		if g.IntN(5) < []int{4, 2, 3}[round] {
+			g.changeMembers()
+		} else {
+			g.changeCluster()
 		}
-		if r.IntN(3) == 0 {
-			s = append(s, "count:"+pick(counts))
-		}
-		change, moments := pick("add add add replace:? replace:? remove:?"), "added joined promoted promoted removed"
-		if r.IntN(5) < 2 {
-			change = pick("upgrade upgrade upgrade downgrade downgrade revert-upgrade revert-downgrade roll roll restore recover:?")
-			moments = "rolling rolled"
-		}
-		if r.IntN(2) == 0 {
-			s = append(s, pick("kill:? kill-twice:? kill-twice:? recreate:? recreate-kill:? outage")+"@"+pick(moments+" precaution precaution"))
-		}
-		s = append(s, change)
-		if r.IntN(2) == 0 {
-			s = append(s, pick("restart:? kill:? recreate:? lag:? transfer:? defragment:?"))
-		}
+		g.draw("- - - - - - idle restart:? kill:? recreate:? lag:? transfer:? defragment:?")
 	}
 	managed := creationSteps
-	if r.IntN(4) == 0 {
-		managed += r.IntN(len(s) - creationSteps)
+	if g.IntN(4) == 0 {
+		managed += g.IntN(len(g.steps) - creationSteps)
 	}
 	// One start can save a wrong snapshot, and only the next one reads it.
-	return append(slices.Insert(s, managed, "manage"), "outage", "outage")
+	return append(slices.Insert(g.steps, managed, "manage"), "outage", "outage")
+}
+
+func (g *generator) changeMembers() {
+	g.drawFault("precaution", "precaution", "added", "joined", "promoted", "promoted", "removed")
+	step := g.draw(strings.Repeat("add ", max(1, 5-g.size)) + strings.Repeat("replace:? ", g.size) + strings.Repeat("remove:? ", g.size-1))
+	kind, _, _ := parseStep(step)
+	g.size += map[string]int{"add": 1, "remove": -1}[kind]
+}
+
+func (g *generator) changeCluster() {
+	const up, down = " upgrade upgrade revert-upgrade", " downgrade downgrade revert-downgrade"
+	g.drawFault("precaution", "rolling", "rolled")
+	step := g.draw("roll restore recover:?" + map[int]string{5: up + up + " upgrade upgrade", 6: up + down + " roll", 7: down}[g.minor])
+	g.minor += map[string]int{"upgrade": 1, "downgrade": -1}[step]
+}
+
+func (g *generator) drawFault(moments ...string) {
+	if g.IntN(2) == 0 {
+		g.draw("kill:? kill-twice:? kill-twice:? recreate:? recreate-kill:? outage")
+		g.steps[len(g.steps)-1] += "@" + moments[g.IntN(len(moments))]
+	}
 }
 
 // shrink leaves out one step after another, as long as the sequence still fails.

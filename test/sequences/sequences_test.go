@@ -29,8 +29,9 @@ var (
 )
 
 func TestMain(m *testing.M) {
-	// etcd inherits these, and needs less CPU time with them.
-	for name, value := range map[string]string{"GOMAXPROCS": "1", "GOGC": "off", "GOMEMLIMIT": "128MiB"} {
+	// etcd inherits these, and needs less CPU time with them. The data stays on disk, because on tmpfs each start would
+	// pay for the 64 MB that the WAL preallocates.
+	for name, value := range map[string]string{"GOMAXPROCS": "1", "GOGC": "off", "GOMEMLIMIT": "64MiB"} {
 		must(os.Setenv(name, value))
 	}
 	m.Run()

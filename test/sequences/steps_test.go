@@ -43,7 +43,7 @@ func (w *world) kinds() map[string]func(int) {
 		"write":            func(n int) { w.write(n, 10) },
 		"large":            func(n int) { w.write(n, 600_000) }, // etcd replays its log in batches of 1 MiB
 		"busy":             func(int) { w.record.keepWriting(w.t.Context()) },
-		"idle":             func(int) { w.record.pause(); w.reconcile(finished); w.awaitVersion(w.minor) },
+		"idle":             w.idle,
 		"add":              func(int) { w.replicas = min(w.replicas+1, maxVoters); w.add(planned) },
 		"remove":           onMember(w.scaleDown),
 		"replace":          onMember(w.replace),
@@ -98,6 +98,14 @@ func (w *world) create(size, late int) {
 		w.start(w.members[size-late:]...)
 	}
 	w.latch.Formed = true
+}
+
+// idle waits until neither the client, etcd nor the operator has anything left to do.
+func (w *world) idle(int) {
+	w.record.pause()
+	w.reconcile(finished)
+	w.awaitVersion(w.minor)
+	w.reconcile(finished)
 }
 
 func (w *world) write(n, size int) (revision int64) {
