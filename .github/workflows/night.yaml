@@ -21,6 +21,7 @@ jobs:
           - make conformance
           - make test-full BINARIES=source
           - make test-interleavings
+          - make test-sequences
           - make browser
           - make demo
           - make kube-build KUBERNETES=1.34 BINARIES=source

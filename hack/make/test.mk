@@ -82,6 +82,11 @@ test-azure: $(AZURE_SERVER) #- Test backups to Azure Blob Storage against Azurit
 test-interleavings: #- Run the backup programs against each other in 10,000 random orders (ARGS=-seeds=N for fewer)
 	GOGC=400 go test ./cmd/quorate-archive -count=1 -timeout 5h -run '^TestInterleavings$$' -seeds=10000 $(ARGS)
 
+.PHONY: test-sequences
+test-sequences: bin/kube #- Play 1,000 random sequences of the operator's actions against real etcd (ARGS=-seeds=N for fewer)
+	bin/kube servers --quick --etcd=newest --kubernetes=$(KUBERNETES) bin/kubernetes
+	go test ./test/sequences -tags=integration -v -count=1 -timeout 5h -run '^TestSequences$$' -seeds=1000 -workers=12 $(ARGS)
+
 .PHONY: test-grafana
 test-grafana: $(GRAFANA_LIBRARY) #- Load the dashboards with Grafana's own library (installs Node.js if it is missing)
 	NODE_PATH=$(GRAFANA_LIBRARY) node --test hack/tools/grafana/dashboards.test.js
