@@ -113,6 +113,9 @@ const (
 	invalid       outcome = "could not be played"
 	// lostRemoval is for the last member of two, if it no longer knows that the other's removal was committed.
 	lostRemoval outcome = "lost removal"
+	// knownLimit is for stale voters between a repair and the first snapshot, with a snapshot count above 10,000. That
+	// snapshot needs all members, and a repair does not wait for it.
+	knownLimit outcome = "known limit"
 	// staleBefore is for a member that had stale voters before the step manage, which no precaution can prevent.
 	staleBefore outcome = "stale before manage"
 )

@@ -43,25 +43,37 @@ func TestTriggers(t *testing.T) {
 	// The sequences mostly wait, so they do not count against -parallel.
 	var all sync.WaitGroup
 	for name, steps := range map[string]string{
-		"a member starts late":     "minor:6 count:929 late:3 manage idle large:3 remove:2 kill-twice:0",
-		"an upgrade from 3.5":      "minor:5 count:929 create:1 manage idle large:3 add upgrade idle kill-twice:0",
-		"the snapshot count falls": "minor:6 count:929 create:1 manage write:110 large:3 add count:100 roll kill:0",
+		"a member starts late":          "minor:6 count:929 late:3 manage idle large:3 remove:2 kill-twice:0",
+		"an upgrade from 3.5":           "minor:5 count:929 create:1 manage idle large:3 add upgrade idle kill-twice:0",
+		"the snapshot count falls":      "minor:6 count:929 create:1 manage write:110 large:3 add count:100 roll kill:0",
+		"the count falls during a join": "minor:6 count:929 create:1 manage idle write:110 large:3 count:100 recreate-kill:0@added add",
 	} {
 		for precaution, want := range map[bool]outcome{false: staleVoters, true: passed} {
 			all.Go(func() {
 				t.Run(fmt.Sprintf("%s, precaution %t", name, precaution), func(t *testing.T) {
-					switch r := play(t, etcdtest.Ports(t, portsPerWorld), strings.Fields(steps), precaution); r.outcome {
-					case want:
-					case timedOut:
-						verdict.TimedOut(t, "%s", r)
-					default:
-						t.Errorf("want %s, got %s", want, r)
-					}
+					expect(t, steps, precaution, want)
 				})
 			})
 		}
 	}
 	all.Wait()
+}
+
+// etcd writes the commit of a removal to the WAL only with the next entry, which the product's client adds.
+func TestRemove_SurvivorIsKilled(t *testing.T) {
+	t.Parallel()
+	expect(t, "minor:5 count:100 create:1 manage add remove:1 kill:0", true, passed)
+}
+
+func expect(t *testing.T, steps string, precaution bool, want outcome) {
+	t.Helper()
+	switch r := play(t, etcdtest.Ports(t, portsPerWorld), strings.Fields(steps), precaution); r.outcome {
+	case want:
+	case timedOut:
+		verdict.TimedOut(t, "%s", r)
+	default:
+		t.Errorf("want %s, got %s", want, r)
+	}
 }
 
 func TestSequences(t *testing.T) {
@@ -102,7 +114,9 @@ func judge(t *testing.T, port int, s sequence, results *[]result) {
 		verdict.Diagnose(t, "%s: %s", t.Name(), r)
 	}
 	switch r.outcome {
-	case passed, staleBefore:
+	case passed:
+	case staleBefore, knownLimit:
+		t.Skip(r.outcome)
 	case timedOut:
 		verdict.TimedOut(t, "the sequence timed out twice")
 	default:

@@ -197,6 +197,7 @@ func (w *world) replace(m *server) {
 	}
 	w.kill(m)
 	w.reconcile(repair)
+	w.repairedEarly = !w.latch.RaftSnapshot.FirstSaved && w.latch.RaftSnapshot.Count > 10000
 	w.remove(m)
 	w.add(repair)
 }
@@ -325,7 +326,7 @@ func (w *world) rebuild(source *server, prepare func(*server) salvage.Job) {
 	w.checkData()
 	job := prepare(source)
 	w.kill(w.members...)
-	w.members, w.oldLogs = nil, false
+	w.members, w.oldLogs, w.repairedEarly = nil, false, false
 	w.latch.Generation++
 	m := w.newServer()
 	job.QuorumLossID, job.Work, job.Target, job.FirstPort = w.token(), m.Dir+".work", m.Dir, w.firstPort+3*maxVoters

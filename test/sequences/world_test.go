@@ -48,6 +48,8 @@ type world struct {
 	latch                  state.Latch
 	// The precaution is taken if it is wanted, from the step manage on.
 	wanted, managed bool
+	// repairedEarly means that a repair has met the conditions of knownLimit.
+	repairedEarly bool
 	// oldLogs means that a log may have entries that etcd 3.5 wrote.
 	oldLogs bool
 	// downgrading means that a step has enabled a downgrade, and not the precaution.
@@ -86,8 +88,11 @@ func play(t *testing.T, firstPort int, s sequence, precaution bool) (r result) {
 			}
 			r.detail += w.saveLogs()
 		}
-		if r.outcome == staleVoters && precaution && !w.managed {
+		switch stale := r.outcome == staleVoters && precaution; {
+		case stale && !w.managed:
 			r.outcome = staleBefore
+		case stale && w.repairedEarly && !w.latch.RaftSnapshot.FirstSaved:
+			r.outcome = knownLimit
 		}
 		r.played, r.minors = w.played, strings.Join(slices.Sorted(maps.Keys(w.minors)), "+")
 	}()
