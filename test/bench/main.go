@@ -178,7 +178,7 @@ func (o options) check() (err error) {
 	case o.repeats < 1:
 		err = fmt.Errorf("-repeats is %d: at least 1 is needed", o.repeats)
 	case !regexp.MustCompile(`^3\.[67]\.\d+$`).MatchString(o.version):
-		err = fmt.Errorf("-version is %q: give a full release of 3.6 or 3.7, such as %s", o.version, releases.Default)
+		err = fmt.Errorf("-version is %q: give a full release of 3.6 or 3.7, such as %s", o.version, releases.Etcd36)
 	case o.size.Cmp(resource.MustParse("300Mi")) < 0:
 		err = fmt.Errorf("-size is %s: XFS needs at least 300Mi", o.size.String())
 	case o.rest <= 0:

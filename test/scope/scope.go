@@ -11,5 +11,5 @@ func Choose[T any](quick, full T) T {
 	return quick
 }
 
-// EtcdMinors are the etcd versions for a test that repeats itself for each: the default version, or all supported ones.
+// EtcdMinors are the etcd versions for a test that repeats itself for each: 3.6, or all supported ones.
 func EtcdMinors() []string { return Choose([]string{"3.6"}, []string{"3.5", "3.6", "3.7"}) }

@@ -19,6 +19,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/bench/gate"
@@ -79,7 +80,8 @@ func (m measurement) createTenants(ctx context.Context) error {
 	objects := []client.Object{&v1alpha1.EtcdCluster{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: key(0).Name},
 		Spec: v1alpha1.EtcdClusterSpec{
-			Access: &v1alpha1.AccessSpec{Users: []v1alpha1.UserAccess{{Namespaces: namespaces, AllRights: new(true)}}},
+			Version: new(releases.Etcd36),
+			Access:  &v1alpha1.AccessSpec{Users: []v1alpha1.UserAccess{{Namespaces: namespaces, AllRights: new(true)}}},
 		},
 	}}
 	for _, name := range namespaces {
