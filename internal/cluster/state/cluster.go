@@ -4,6 +4,7 @@
 package state
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -366,8 +367,21 @@ func (c *Cluster) Version() string {
 	case c.Latch != nil && c.Latch.Version != "":
 		return c.Latch.Version
 	default:
-		return c.DefaultVersion
+		return cmp.Or(c.formerVersion(), c.DefaultVersion)
 	}
+}
+
+// formerVersion is what a cluster that has lost its latch ran; empty for a new cluster.
+func (c *Cluster) formerVersion() string {
+	if status := c.Object.Status; len(status.Endpoints) > 0 && status.Version != nil {
+		return *status.Version
+	}
+	for _, m := range c.Members {
+		if m.Volume != nil && m.Volume.Version != "" {
+			return m.Volume.Version
+		}
+	}
+	return ""
 }
 
 // Hibernated reports whether the members should be stopped, with their data kept. A bootstrap finishes first. Ephemeral

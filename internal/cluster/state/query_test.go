@@ -63,3 +63,25 @@ func TestDefaults(t *testing.T) {
 		t.Errorf("the version %s is not the spec's", c.Version())
 	}
 }
+
+func TestVersion_WithoutLatch(t *testing.T) {
+	const newDefault = "3.7.5"
+	reported := func(endpoints ...string) func(*state.Cluster) {
+		return func(c *state.Cluster) {
+			c.Object.Status.Version, c.Object.Status.Endpoints = new(statetest.Version), endpoints
+		}
+	}
+	for name, row := range map[string]struct {
+		cluster *statetest.Builder
+		want    string
+	}{
+		"volumes remain":          {statetest.Formed(3).LatchLost(), statetest.Version},
+		"only the status remains": {statetest.Fresh().With(reported("https://demo-0:2379")), statetest.Version},
+		"it has never served":     {statetest.Fresh().With(reported()), newDefault},
+	} {
+		c := row.cluster.With(func(c *state.Cluster) { c.DefaultVersion = newDefault }).Build()
+		if got := c.Version(); got != row.want {
+			t.Errorf("%s: the version is %s, want %s", name, got, row.want)
+		}
+	}
+}

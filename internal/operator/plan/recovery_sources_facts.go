@@ -7,6 +7,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -90,7 +91,10 @@ func (e *examination) retainedCandidates(c *state.Cluster, lastResort bool) []ca
 
 func retainedCandidate(c *state.Cluster, v state.Volume, r state.DataReport) candidate {
 	if v.Version == "" && r.Minor != "" && r.Minor != state.Minor(newClusterVersion(c)) {
-		return unknownCandidate(v.Name, "its data needs a release of etcd "+r.Minor+" in spec.version")
+		v.Version = releases.Of(r.Minor) // the data decides, not the operator's current default
+		if v.Version == "" || c.Object.Spec.Version != nil || pinsDigest(c) {
+			return unknownCandidate(v.Name, "its data needs a release of etcd "+r.Minor+" in spec.version")
+		}
 	}
 	cluster := cmp.Or(r.ClusterID, v.ClusterID)
 	if slices.Contains(c.Latch.Launched, v.MemberID) {

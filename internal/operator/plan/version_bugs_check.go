@@ -18,7 +18,7 @@ func fixedBugs(c *state.Cluster, report reporter) {
 	}
 	fixed := releases.Of(state.Minor(c.Version()))
 	edit := reasons.UpgradeToPatch.With(fixed, c.Object.Namespace, c.Object.Name)
-	if image := c.Object.Spec.Image; image != nil && image.Digest != nil {
+	if pinsDigest(c) {
 		edit = reasons.UpgradeWithDigest.With(fixed)
 	}
 	message := fmt.Sprintf("in etcd %s, %s", c.Version(), bugs[0].Effect) // the same edit fixes the others

@@ -156,3 +156,8 @@ func nextMinor(v string) string {
 
 // missingMinPatch is the oldest release of its minor that may be upgraded, when the version is older than that.
 func missingMinPatch(v string) string { return releases.With(releases.Refuse).FixFor(v) }
+
+// pinsDigest reports whether the spec names one image, whatever the version.
+func pinsDigest(c *state.Cluster) bool {
+	return c.Object.Spec.Image != nil && c.Object.Spec.Image.Digest != nil
+}

@@ -149,7 +149,7 @@ func (t *translation) version() error {
 	source := found[1]
 	release := releases.Of(state.Minor(source))
 	if state.Minor(source) == "3.4" {
-		release = releases.Default
+		release = releases.Etcd36
 	}
 	if release == "" {
 		return fmt.Errorf("the source runs etcd %s, but only 3.4 to %s can be taken over",

@@ -1,8 +1,10 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -13,6 +15,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/plugin/cli"
 )
 
@@ -131,6 +134,7 @@ func restored(
 		c.Spec.Recovery, c.Spec.Hibernated, c.Spec.Paused, c.Spec.RestartedAt = nil, nil, nil, nil
 		c.Spec.DeletionProtection = nil // the copy is often a drill
 		c.Spec.Adopt = nil
+		c.Spec.Version = cmp.Or(c.Spec.Version, runningRelease(model)) // the default may have changed since
 		if s := c.Spec.ClientService; s != nil && dropAddresses(s) {
 			fmt.Fprintf(p.Err, "The node port, labels and annotations of %s's Service could attract its clients, so %s gets "+
 				"a plain ClusterIP Service. To expose it, set spec.clientService afterward.\n", archived, name)
@@ -139,6 +143,15 @@ func restored(
 	c.Spec.Restore = &v1alpha1.RestoreSpec{From: v1alpha1.RestoreSource{ArchiveName: &o.archive}, LeasedKeys: o.leasedKeys}
 	c.Spec.Restore.To, err = o.target(p.Source.Now())
 	return c, err
+}
+
+// runningRelease returns the cluster's etcd version, or nil if spec.version would not accept it.
+func runningRelease(c *v1alpha1.EtcdCluster) *string {
+	v := c.Status.Version
+	if v == nil || strings.ContainsAny(*v, "-+") || len(releases.With(releases.Refuse).In(*v)) > 0 {
+		return nil
+	}
+	return v
 }
 
 // dropAddresses removes what would give a copy the original's addresses, such as an annotation for external-dns or a

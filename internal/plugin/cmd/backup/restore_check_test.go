@@ -93,6 +93,26 @@ func TestRestore_CopyTakesNoAddressOfTheOriginal(t *testing.T) {
 	}
 }
 
+func TestRestore_CopyKeepsVersionOfTheOriginal(t *testing.T) {
+	for name, tt := range map[string]struct{ spec, status, want *string }{
+		"not pinned":      {nil, new("3.6.18"), new("3.6.18")},
+		"being upgraded":  {new("3.7.5"), new("3.6.18"), new("3.7.5")},
+		"a custom build":  {nil, new("3.6.18-fips"), nil},
+		"a refused patch": {nil, new("3.6.4"), nil},
+		"no status":       {},
+	} {
+		t.Run(name, func(t *testing.T) {
+			original := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo"}}
+			original.Spec.Version, original.Status.Version = tt.spec, tt.status
+			p, _, _ := emptied(t, "", original)
+			c, err := restored(t.Context(), p, restoreOptions{archive: "demo"}, "copy", "demo")
+			if err != nil || !reflect.DeepEqual(c.Spec.Version, tt.want) {
+				t.Errorf("the copy has the wrong version (error: %v)", err)
+			}
+		})
+	}
+}
+
 func TestListArchive_GivesUp(t *testing.T) {
 	pvc := func(class, volume string) *corev1.PersistentVolumeClaim {
 		return &corev1.PersistentVolumeClaim{
