@@ -106,8 +106,9 @@ func flags(o *options) *flag.FlagSet {
 		"operator's")
 	fs.StringVar(&o.namespaces, "namespaces", os.Getenv("WATCH_NAMESPACE"),
 		"comma-separated namespaces to watch; defaults to WATCH_NAMESPACE, or all")
-	fs.StringVar(&o.DefaultVersion, "default-etcd-version", releases.Default,
-		"etcd version for new clusters without spec.version")
+	fs.StringVar(&o.DefaultVersion, "default-etcd-version", "",
+		"etcd version for new clusters without spec.version; defaults to "+releases.Default+", or to "+
+			releases.FirstDefault+" with a mirrored, pinned or preloaded image")
 	fs.Func("etcd-image-repository", "etcd image, without a tag, for clusters without spec.image.repository; running "+
 		"members keep their image; defaults to "+member.DefaultImageRepository, setRepository(&o.ImageRepository))
 	fs.BoolVar(&o.Nodes, "nodes", true,
@@ -148,7 +149,7 @@ func run(ctx context.Context, args []string) error {
 		debug.SetGCPercent(garbage)
 	}
 	ctrl.SetLogger(zap.New(zap.UseFlagOptions(&o.log)))
-	ctrl.Log.Info("Starting", "version", version, "defaultEtcdVersion", o.DefaultVersion)
+	ctrl.Log.Info("Starting", "version", version, "defaultEtcdVersion", cmp.Or(o.DefaultVersion, "automatic"))
 	config, err := ctrl.GetConfig()
 	if err != nil {
 		return fmt.Errorf("find the Kubernetes API: %w", err)

@@ -64,7 +64,7 @@ const (
 
 // Options configures the controllers.
 type Options struct {
-	// DefaultVersion is the etcd version of a new cluster without spec.version.
+	// DefaultVersion is the etcd version of a new cluster without spec.version. If empty, it depends on the image.
 	DefaultVersion string
 	// ImageRepository is the etcd image for clusters that specify no repository; empty means the official image.
 	ImageRepository string

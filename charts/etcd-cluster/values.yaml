@@ -25,7 +25,7 @@ cluster:
   annotations: {}
   # The spec of the EtcdCluster. By default it has three members with TLS and 8Gi volumes, and no compaction.
   spec: {}
-  #  version: 3.6.18
+  #  version: 3.7.5
   #  etcd: {autoCompaction: {mode: Periodic, retention: 1h}}
   #  restore: {from: {archiveName: '{{ include "etcd-cluster.fullname" . }}-s3'}, ifEmpty: Start}
   #  access: {users: [{namespaces: ["{{ .Release.Namespace }}"], allRights: true}]}

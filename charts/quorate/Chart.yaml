@@ -31,7 +31,7 @@ annotations:
     - name: quorate
       image: quorate.dev/quorate:dev
     - name: etcd
-      image: gcr.io/etcd-development/etcd:v3.6.18
+      image: gcr.io/etcd-development/etcd:v3.7.5
   artifacthub.io/crds: |
     - kind: EtcdCluster
       version: v1alpha1

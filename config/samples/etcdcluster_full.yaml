@@ -6,7 +6,7 @@ metadata:
   name: production
 spec:
   replicas: 5 # 1, 3, 5 or 7; change it at any time, also with kubectl scale
-  version: 3.6.18 # if unset, the operator's default at creation is used and kept
+  # version: 3.7.5 # if unset, the operator's default at creation is used and kept
   image:
     repository: gcr.io/etcd-development/etcd # or your mirror of it
     pullPolicy: IfNotPresent

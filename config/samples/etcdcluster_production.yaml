@@ -26,7 +26,7 @@ metadata:
   namespace: shop
 spec:
   replicas: 3
-  version: 3.6.18 # pinned, because an older etcd may not read the backup
+  # version: 3.7.5 # pin the version that the cluster runs, so that a restore after a disaster gets the same
   deletionProtection: true
   storage:
     storageClassName: fast-ssd # EDIT: an SSD class with allowVolumeExpansion and WaitForFirstConsumer

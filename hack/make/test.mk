@@ -28,6 +28,7 @@ test-programs:
 
 # make test needs no program that make demo does not, and uses Go's test cache. That cache does not see what a child
 # process reads, so the tests that run Helm, make or the compiler are left to test-all.
+# The empty --etcd compiles only the control plane's etcd 3.6.
 PRODUCT_PACKAGES := . ./api/... ./cmd/... ./controllers/... ./docs ./internal/... ./test/advice ./test/backups
 SERVER_PACKAGES := ./internal/etcd/salvage ./test/integration
 NEED_MORE_PROGRAMS := Chart|Kustomize|CRDRollback|^TestOperator_|^TestDocs_|DamagedDirectories/etcd_3\.[57]
@@ -37,7 +38,7 @@ test: test-$(or $(WHAT),default) ## Run the product's unit tests, the API agains
 test-default:
 	@hack/make/check-machine.sh test
 	@$(MAKE) --silent bin/kube
-	@bin/kube servers --quick --etcd=default --kubernetes=$(KUBERNETES) bin/kubernetes
+	@bin/kube servers --quick --etcd= --kubernetes=$(KUBERNETES) bin/kubernetes
 	@$(COMPILE) "the operator's packages" ./api/... ./controllers/... ./internal/...
 	@rm -rf bin/counts/test; failed=0; \
 	$(MAKE) --silent --keep-going --jobs=2 test_servers test_product || failed=1; \

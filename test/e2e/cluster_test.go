@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/verdict"
@@ -56,6 +57,9 @@ func version(v string) func(*v1alpha1.EtcdClusterSpec) {
 	return func(s *v1alpha1.EtcdClusterSpec) { s.Version = &v }
 }
 
+// unpinned leaves the version to the operator. Without it, a test that names none runs etcd 3.6.
+func unpinned(s *v1alpha1.EtcdClusterSpec) { s.Version = new("") }
+
 // create creates an EtcdCluster without waiting.
 func (w *world) create(name string, s v1alpha1.EtcdClusterSpec) *cluster {
 	w.t.Helper()
@@ -71,6 +75,12 @@ func (c *cluster) createAgain(s v1alpha1.EtcdClusterSpec) {
 	c.t.Helper()
 	if strings.HasPrefix(c.t.Name(), "TestJourney") {
 		s.MinReadySeconds = nil // journeys run what is shipped
+	}
+	switch {
+	case s.Version == nil:
+		s.Version = new(releases.Etcd36)
+	case *s.Version == "":
+		s.Version = nil
 	}
 	c.must(c.Client.Create(c.ctx, &v1alpha1.EtcdCluster{
 		ObjectMeta: metav1.ObjectMeta{Namespace: c.key.Namespace, Name: c.key.Name}, Spec: s,

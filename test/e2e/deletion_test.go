@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
@@ -73,7 +74,7 @@ func TestDeletion_RecreatedClusterResumesOrStartsEmpty(t *testing.T) {
 			c.delete()
 			c.eventually("recreating the cluster immediately", settle, func(ctx context.Context) string {
 				err := c.Client.Create(ctx, &v1alpha1.EtcdCluster{
-					ObjectMeta: metav1.ObjectMeta{Namespace: c.key.Namespace, Name: c.key.Name}, Spec: spec(3, reclaim(policy)),
+					ObjectMeta: metav1.ObjectMeta{Namespace: c.key.Namespace, Name: c.key.Name}, Spec: spec(3, version(releases.Etcd36), reclaim(policy)),
 				})
 				if err != nil {
 					return err.Error()
@@ -129,7 +130,7 @@ func TestScaleDown_RetiredVolumesNeverStartAgain(t *testing.T) {
 	c.delete()
 	c.onlyLeft(map[string]int{"PersistentVolumeClaim": 5, "ConfigMap": 1})
 
-	c.createAgain(spec(3))
+	c.createAgain(spec(3, unpinned))
 	c.ready()
 	c.holds(more)
 	now := c.ids()

@@ -87,7 +87,7 @@ func TestHibernation_NewClusterFormsFirst(t *testing.T) {
 	c.asleep()
 	// A hibernated cluster that is deleted and recreated stays hibernated, and wakes with its data.
 	c.onlyLeftAfterDeletion()
-	c.createAgain(spec(1, func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = ptr.To(true) }))
+	c.createAgain(spec(1, unpinned, func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = ptr.To(true) }))
 	c.asleep()
 	c.hibernate(false)
 	c.ready()

@@ -10,12 +10,15 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
 func TestJourney_CreateWithOnlyReplicas(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	c := w.create("demo", v1alpha1.EtcdClusterSpec{Replicas: ptr.To[int32](3)})
+	s := v1alpha1.EtcdClusterSpec{Replicas: ptr.To[int32](3)}
+	unpinned(&s)
+	c := w.create("demo", s)
 	obj := c.ready()
 	c.etcdctl("demo-0", "put", "/greeting", "hello")
 	if got := c.etcdctl("demo-1", "get", "/", "--prefix", "--keys-only"); strings.TrimSpace(got) != "/greeting" {
@@ -32,8 +35,8 @@ func TestJourney_CreateWithOnlyReplicas(t *testing.T) {
 	} {
 		c.condition(want.kind, want.status, want.reason)
 	}
-	if obj.Spec.Version != nil || ptr.Deref(obj.Status.Version, "") == "" {
-		t.Errorf("spec.version is %v and status.version %v, want the spec untouched and a version chosen",
+	if obj.Spec.Version != nil || ptr.Deref(obj.Status.Version, "") != releases.Default {
+		t.Errorf("spec.version is %v and status.version %v, want the spec untouched and the default version",
 			obj.Spec.Version, obj.Status.Version)
 	}
 	c.showsColumns()

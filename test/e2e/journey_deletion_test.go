@@ -23,7 +23,7 @@ func TestJourney_DeletionFollowsReclaimPolicy(t *testing.T) {
 	c.delete()
 	c.onlyLeft(map[string]int{"PersistentVolumeClaim": 3, "ConfigMap": 1})
 
-	c.createAgain(spec(1)) // a different size, and no version
+	c.createAgain(spec(1, unpinned)) // a different size, and no version
 	after := c.ready()
 	c.sameCluster(before)
 	if got := ptr.Deref(after.Status.Version, ""); got != old {

@@ -15,6 +15,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/manual"
 )
@@ -127,7 +128,7 @@ func TestRecovery_RetainedVolumesByTheManual(t *testing.T) {
 	recipe := blocks[slices.IndexFunc(blocks, func(b manual.Block) bool { return strings.Contains(b.Text, "$phase == Released") })]
 	recipe.Text = strings.Replace(recipe.Text, "namespace=shop", "namespace="+c.namespace, 1)
 	c.runBlock(recipe)
-	c.createAgain(spec(3))
+	c.createAgain(spec(3, unpinned))
 	loss := c.proposes("demo-")
 	if len(loss.Sources) != 4 || !strings.HasPrefix(*loss.Sources[0].Checked, "verified against demo-") {
 		t.Errorf("the best of %d sources is %s, want three volumes that confirm each other", len(loss.Sources), *loss.Sources[0].Checked)
@@ -135,6 +136,7 @@ func TestRecovery_RetainedVolumesByTheManual(t *testing.T) {
 	c.nothingHappens(5 * time.Second)
 	c.consent(loss.ID)
 	c.ready()
+	c.runs(releases.Etcd36)
 	c.holds(kept)
 	c.isTidied()
 }

@@ -26,8 +26,8 @@ func TestOperatorUpgrade_FromReleasedCommit(t *testing.T) {
 	store := newWorld(t)
 	operator := store.installReleased()
 	secured, app := withUserAndBucket(t, store.serve(s3Server()))
-	single := newWorld(t).create("demo", spec(1, withTLS(mode(v1alpha1.TLSDisabled))))
-	ephemeral := newWorld(t).create("demo", spec(3, func(s *v1alpha1.EtcdClusterSpec) {
+	single := newWorld(t).create("demo", spec(1, unpinned, withTLS(mode(v1alpha1.TLSDisabled))))
+	ephemeral := newWorld(t).create("demo", spec(3, unpinned, func(s *v1alpha1.EtcdClusterSpec) {
 		s.Storage = v1alpha1.StorageSpec{Ephemeral: &v1alpha1.EphemeralStorage{}}
 	}))
 	single.archive("demo", single.archiveVolume(), nil)
@@ -113,7 +113,7 @@ func (c *inherited) keepsItsPods() {
 func (c *inherited) restoresBothBackups(later data) {
 	c.t.Helper()
 	restore := func(name string, to *v1alpha1.RestoreTarget) *cluster {
-		return c.create(name, spec(1, permits(c.namespace), authentication(v1alpha1.AuthenticationEnabled),
+		return c.create(name, spec(1, unpinned, permits(c.namespace), authentication(v1alpha1.AuthenticationEnabled),
 			func(s *v1alpha1.EtcdClusterSpec) {
 				s.Restore = &v1alpha1.RestoreSpec{From: v1alpha1.RestoreSource{ArchiveName: new("demo")}, To: to}
 			}))

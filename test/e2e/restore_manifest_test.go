@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
 func TestRestore_ManifestAppliesAfterRollback(t *testing.T) {
@@ -28,7 +29,7 @@ func TestRestore_ManifestAppliesAfterRollback(t *testing.T) {
 			t.Cleanup(c.members.Close)
 			apply := func(storage string) {
 				w.must(os.WriteFile(file, []byte(`{apiVersion: quorate.dev/v1alpha1, kind: EtcdCluster, metadata: {name: demo},
-  spec: {replicas: 1, storage: {size: 1Gi, `+storage+`}, restore: {from: {archiveName: demo}, ifEmpty: Start}}}`), 0o600))
+  spec: {replicas: 1, version: `+releases.Etcd36+`, storage: {size: 1Gi, `+storage+`}, restore: {from: {archiveName: demo}, ifEmpty: Start}}}`), 0o600))
 				w.kubectl("apply", fmt.Sprint("--server-side=", serverSide), "--filename="+file)
 			}
 			w.must(w.Client.Create(w.ctx, &v1alpha1.EtcdArchive{

@@ -18,6 +18,7 @@ import (
 
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/test/etcdtest"
 )
 
@@ -88,6 +89,30 @@ func TestArchiver_Resume(t *testing.T) {
 	}
 	if _, err := catalogue.To(last - 10); !errors.As(err, new(*archive.Unavailable)) {
 		t.Errorf("a revision in the gap: got error %v, want Unavailable", err)
+	}
+}
+
+// A manifest without a version restores into the default, whichever version wrote the archive.
+func TestRestore_OlderDataIntoDefaultVersion(t *testing.T) {
+	t.Parallel()
+	for _, minor := range []string{"3.5", "3.6"} {
+		t.Run(minor, func(t *testing.T) {
+			source := etcdtest.Start(t, minor, filepath.Join(t.TempDir(), "data"))
+			storage, err := store.NewDirectory(t.TempDir())
+			if err != nil {
+				t.Fatal(err)
+			}
+			a, end := archived(t, source, storage)
+			if _, err := source.Client().Put(t.Context(), "written by", minor); err != nil {
+				t.Fatal(err)
+			}
+			reaches(t, a, work(t, source.Client(), rand.New(rand.NewPCG(5, 5)), 20))
+			end()
+			again, _ := restored(t, releases.Default, storage, archive.Target{})
+			if r, err := again.Client().Delete(t.Context(), "written by"); err != nil || r.Deleted != 1 {
+				t.Errorf("deleting a restored key returned %v (%v)", r, err)
+			}
+		})
 	}
 }
 

@@ -11,7 +11,10 @@ const (
 
 const (
 	// Default is what a new cluster without spec.version gets. It is chosen once for each cluster.
-	Default = Etcd36
+	Default = Etcd37
+	// FirstDefault is the default of Quorate's first release, and what a cluster gets that may have no image of Default.
+	// It does not follow Etcd36, because a mirror or a digest may provide only this release.
+	FirstDefault = "3.6.18"
 	// Newest is the release of the newest minor version.
 	Newest = Etcd37
 )

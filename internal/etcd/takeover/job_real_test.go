@@ -62,7 +62,10 @@ func TestTakeover_KeepsKeysHistoryLeasesAndUsers(t *testing.T) {
 	for _, tt := range []struct {
 		from, to string
 		size     int
-	}{{"3.4", "3.5", 1}, {"3.4", "3.6", 1}, {"3.4", "3.7", 1}, {"3.5", "3.6", 3}, {"3.6", "3.6", 1}, {"3.7", "3.7", 1}} {
+	}{
+		{"3.4", "3.5", 1}, {"3.4", "3.6", 1}, {"3.4", "3.7", 1}, {"3.5", "3.6", 3}, {"3.5", "3.7", 1},
+		{"3.6", "3.6", 1}, {"3.6", "3.7", 1}, {"3.7", "3.7", 1},
+	} {
 		t.Run(tt.from+" to "+tt.to, func(t *testing.T) {
 			t.Parallel()
 			s := newSource(t, tt.from, tt.size, nil)

@@ -31,7 +31,7 @@ type Observer struct {
 	Etcd etcd.Dialer
 	// Now is the clock.
 	Now func() time.Time
-	// DefaultVersion is the etcd version of a new cluster without spec.version.
+	// DefaultVersion is the etcd version of a new cluster without spec.version. If empty, it depends on the image.
 	DefaultVersion string
 	// Live reads directly from the API server.
 	Live client.Reader
@@ -91,8 +91,9 @@ func (o *Observer) Observe(
 	ctx context.Context, reader client.Reader, obj *v1alpha1.EtcdCluster,
 ) (*state.Cluster, error) {
 	c := &state.Cluster{
-		Now: o.Now(), Object: obj, DefaultVersion: o.DefaultVersion, OperatorImage: o.OperatorImage,
+		Now: o.Now(), Object: obj, OperatorImage: o.OperatorImage,
 		PlatformIDs: o.PlatformIDs, ImageRepository: o.ImageRepository, OperatorPullSecrets: o.OperatorPullSecrets,
+		DefaultVersion: cmp.Or(o.DefaultVersion, member.DefaultVersion(obj, o.ImageRepository)),
 	}
 	objects, err := o.read(ctx, reader, c)
 	if err != nil {

@@ -17,8 +17,10 @@ const (
 	CoreDNSVersion     = "1.15.0"
 	CertManagerVersion = "v1.21.2"
 	KubeRouterVersion  = "v2.1.0"
-	// DefaultEtcdVersion is what the control plane runs on, and what the operator gives new clusters.
-	DefaultEtcdVersion = "3.6.18"
+	// DefaultEtcdVersion is what the operator gives new clusters.
+	DefaultEtcdVersion = "3.7.5"
+	// baseEtcdVersion is always compiled: the control plane and most tests run on it.
+	baseEtcdVersion = "3.6.18"
 )
 
 // EtcdVersions are the etcd releases that can be compiled for the nodes: the newest ones and the former ones.
@@ -27,7 +29,7 @@ func EtcdVersions() []string {
 }
 
 // NewestEtcdVersions has the newest release of each minor version.
-func NewestEtcdVersions() []string { return []string{"3.5.37", DefaultEtcdVersion, "3.7.5"} }
+func NewestEtcdVersions() []string { return []string{"3.5.37", baseEtcdVersion, DefaultEtcdVersion} }
 
 // formerEtcdVersions are those from which tests upgrade, and which manifests of the operator's first release name. The
 // module of each is named after the whole version, as in tools/etcd-3.6.16; that of the newest is tools/etcd-3.6.
@@ -179,7 +181,7 @@ func (a Artifacts) Kubernetes(program string) string { return filepath.Join(a.Ku
 
 // Etcd is the path of etcd, etcdctl or etcdutl of the version that the control plane runs on.
 func (a Artifacts) Etcd(program string) string {
-	return filepath.Join(a.EtcdDirs[DefaultEtcdVersion], program)
+	return filepath.Join(a.EtcdDirs[baseEtcdVersion], program)
 }
 
 // Provisioner is the path of the volume provisioner.

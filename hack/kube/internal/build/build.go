@@ -29,7 +29,7 @@ type Builder struct {
 	Hack   string
 	Layout layout.Layout
 	Report *progress.Reporter
-	// Etcd are the etcd releases that are compiled beside DefaultEtcdVersion, which the control plane needs.
+	// Etcd are the etcd releases that are compiled beside baseEtcdVersion, which the control plane needs.
 	Etcd []string
 	// Kubernetes is one of KubernetesMinors; empty: the newest.
 	Kubernetes string
@@ -130,7 +130,7 @@ func (b *Builder) programs(ctx context.Context, artifacts *Artifacts, others ...
 // etcdVersions are those to compile, in the order of EtcdVersions.
 func (b *Builder) etcdVersions() []string {
 	return slices.DeleteFunc(EtcdVersions(), func(version string) bool {
-		return version != DefaultEtcdVersion && !slices.Contains(b.Etcd, version)
+		return version != baseEtcdVersion && !slices.Contains(b.Etcd, version)
 	})
 }
 

@@ -1,0 +1,21 @@
+package member
+
+import (
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
+)
+
+// DefaultVersion returns the release for a new cluster without spec.version, given the operator's image repository.
+//
+// Such a manifest may have been written for the first default, so it gets the current one only if it pulls that
+// release's official image. A mirror, a digest or a preloaded image may provide no other release. Flags and sources
+// need no check, because the current default accepts all that the first did, which tests with real etcd confirm.
+func DefaultVersion(c *v1alpha1.EtcdCluster, repository string) string {
+	official := imageOf(c, repository, releases.Default) == DefaultImageRepository+":v"+releases.Default
+	if official && PullPolicy(c.Spec.Image) != corev1.PullNever {
+		return releases.Default
+	}
+	return releases.FirstDefault
+}
