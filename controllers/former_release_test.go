@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -106,6 +107,7 @@ type recorded struct {
 	claims     map[string]*corev1.PersistentVolumeClaim
 	served     map[string]string // fingerprints of the certificates that are served, by port
 	leader     uint64
+	added      atomic.Uint64 // raft entries
 	elapsed    time.Duration // how far a test has moved the clock
 	connected  bool          // whether connections to members were kept
 }
@@ -254,8 +256,8 @@ func (m recordedMember) Status(context.Context) (etcd.Status, error) {
 		storage = "" // 3.5 has no storage version
 	}
 	return etcd.Status{
-		ClusterID: m.clusterID(), MemberID: idOf(m.pod), Version: version, Leader: m.leader, Term: 2, Committed: 9,
-		Applied: 9, StorageVersion: storage,
+		ClusterID: m.clusterID(), MemberID: idOf(m.pod), Version: version, Leader: m.leader, Term: 2,
+		Committed: 9 + m.added.Load(), Applied: 9 + m.added.Load(), StorageVersion: storage,
 	}, nil
 }
 
@@ -277,4 +279,16 @@ func (m recordedMember) MayChange(context.Context) error { return nil }
 func (m recordedMember) MoveLeader(_ context.Context, to uint64) error {
 	m.leader = to
 	return nil
+}
+
+func (m recordedMember) AddEntries(_ context.Context, entries uint64) error {
+	m.added.Add(entries)
+	return nil
+}
+
+func (m recordedMember) RaftPeers(context.Context) (ids []uint64, _ error) {
+	for _, p := range m.pods {
+		ids = append(ids, idOf(p))
+	}
+	return ids, nil
 }

@@ -34,8 +34,9 @@ func raftSnapshots(w *planner) {
 		w.wakeAfter(learnerPoll)
 	}
 	if task.Wait && !repairing(c) {
-		w.report(reasons.Wait(reasons.SavingSnapshots.Reason, "the members are saving raft snapshots, because "+why).
-			Blocking(membership))
+		// A note leaves a cluster at rest Ready. A rule whose step is held reports that itself.
+		w.report(reasons.Note(reasons.SavingSnapshots.Reason, "the members are saving raft snapshots, because "+why))
+		w.hold(membership)
 		w.wakeAfter(learnerPoll)
 	}
 }
