@@ -11,7 +11,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -107,7 +106,7 @@ type recorded struct {
 	claims     map[string]*corev1.PersistentVolumeClaim
 	served     map[string]string // fingerprints of the certificates that are served, by port
 	leader     uint64
-	added      atomic.Uint64 // raft entries
+	written    uint64        // raft entries; clients write enough between reconciles for a raft snapshot
 	elapsed    time.Duration // how far a test has moved the clock
 	connected  bool          // whether connections to members were kept
 }
@@ -257,7 +256,7 @@ func (m recordedMember) Status(context.Context) (etcd.Status, error) {
 	}
 	return etcd.Status{
 		ClusterID: m.clusterID(), MemberID: idOf(m.pod), Version: version, Leader: m.leader, Term: 2,
-		Committed: 9 + m.added.Load(), Applied: 9 + m.added.Load(), StorageVersion: storage,
+		Committed: 9 + m.written, Applied: 9 + m.written, StorageVersion: storage,
 	}, nil
 }
 
@@ -278,11 +277,6 @@ func (m recordedMember) MayChange(context.Context) error { return nil }
 
 func (m recordedMember) MoveLeader(_ context.Context, to uint64) error {
 	m.leader = to
-	return nil
-}
-
-func (m recordedMember) AddEntries(_ context.Context, entries uint64) error {
-	m.added.Add(entries)
 	return nil
 }
 

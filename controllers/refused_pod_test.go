@@ -57,6 +57,7 @@ func (r *recorded) reconcile(times int) (last ctrl.Result, writes []string) {
 	ctx := logr.NewContext(r.t.Context(), logr.Discard())
 	r.api.Writes = nil
 	for range times {
+		r.written += 100_000
 		var err error
 		if last, err = r.reconciler.Reconcile(ctx, ctrl.Request{NamespacedName: r.key}); err != nil {
 			r.t.Fatal(err)

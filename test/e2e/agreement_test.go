@@ -12,6 +12,7 @@ import (
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -40,7 +41,10 @@ func TestAgreement_RejectedTransactionUnderLoad(t *testing.T) {
 	}
 	began := time.Now()
 	c.eventually("waiting until the cluster is not Ready", time.Minute, func(context.Context) string {
-		return framework.HasCondition(c.get(), v1alpha1.ConditionReady, "False", "")
+		if obj := c.get(); meta.IsStatusConditionTrue(obj.Status.Conditions, v1alpha1.ConditionReady) {
+			return framework.ShortStatus(obj)
+		}
+		return ""
 	})
 	t.Logf("Ready ended after %s", time.Since(began).Round(time.Second))
 	c.onlyReplaced(ids, victim.Name)
@@ -74,6 +78,7 @@ func TestAgreement_VotersSurviveAReplay(t *testing.T) {
 				c.must(err)
 			}
 			c.scale(3)
+			c.ready()
 			c.edit(row.edit)
 			c.ready()
 			ids := c.ids()
