@@ -26,7 +26,7 @@ metadata:
   namespace: shop
 spec:
   replicas: 3
-  # version: 3.7.5 # pin the version that the cluster runs, so that a restore after a disaster gets the same
+  # version: 3.7.5 # EDIT: uncomment it, so that a restore gets the same version. For a running cluster, use its own
   deletionProtection: true
   storage:
     storageClassName: fast-ssd # EDIT: an SSD class with allowVolumeExpansion and WaitForFirstConsumer

@@ -179,12 +179,14 @@ func readSample(t *testing.T) *sample {
 	if err != nil {
 		t.Fatal(err)
 	}
+	// The reader sets the pin, because one that we shipped would upgrade a cluster whenever we raised it.
+	pinned := strings.Replace(string(content), "  # version: ", "  version: ", 1)
 	s := &sample{}
 	typed := map[any]any{
 		"Namespace": &s.namespace, "PriorityClass": &s.priority, "EtcdCluster": &s.cluster, "EtcdArchive": &s.archive,
 		"EtcdUser": &s.user,
 	}
-	for document := range strings.SplitSeq(string(content), "\n---\n") {
+	for document := range strings.SplitSeq(pinned, "\n---\n") {
 		var object map[string]any
 		if err := yaml.Unmarshal([]byte(document), &object); err != nil {
 			t.Fatal(err)
