@@ -229,7 +229,7 @@ browser: ## Test `kubectl quorate ui` in Chromium (installed if it is missing); 
 	go -C hack/tools/browser test -mod=mod -count=1 -v $(ARGS) .
 
 .PHONY: readme
-readme: #- Regenerate the README's status sample and screenshot
-	go test ./internal/plugin/view -count=1 -run Readme -update
+readme: #- Regenerate the README's screenshot and the evaluation page's status sample
+	go test ./internal/plugin/view -count=1 -run EvaluationPage -update
 	$(MAKE) --no-print-directory browser ARGS=-run=Readme
 	cp bin/pictures/readme.png docs/images/ui.png

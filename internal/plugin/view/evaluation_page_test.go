@@ -11,16 +11,16 @@ import (
 	"github.com/quorate/quorate/internal/plugin/view/viewtest"
 )
 
-func TestTheReadmeShowsTheCurrentStatusOutput(t *testing.T) {
-	const path, prompt, fence = "../../../README.md", "$ kubectl quorate status demo\n", "```"
-	readme, err := os.ReadFile(path)
+func TestEvaluationPage_ShowsCurrentStatusOutput(t *testing.T) {
+	const path, prompt, fence = "../../../docs/evaluation.md", "$ kubectl quorate status demo\n", "```"
+	page, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	before, rest, _ := strings.Cut(string(readme), prompt)
+	before, rest, _ := strings.Cut(string(page), prompt)
 	sample, after, found := strings.Cut(rest, fence)
 	if !found {
-		t.Fatalf("README.md has no code block with %q", prompt)
+		t.Fatalf("docs/evaluation.md has no code block with %q", prompt)
 	}
 	output := view.Build(*viewtest.In("node-away")).Clusters[0].Text(viewtest.Now, 105)
 	if *update {
@@ -30,6 +30,6 @@ func TestTheReadmeShowsTheCurrentStatusOutput(t *testing.T) {
 		return
 	}
 	if diff := cmp.Diff(output, sample); diff != "" {
-		t.Errorf("README.md is out of date; run make readme (-the plugin, +README.md):\n%s", diff)
+		t.Errorf("docs/evaluation.md is out of date; run make readme (-the plugin, +the page):\n%s", diff)
 	}
 }
