@@ -32,6 +32,7 @@ type modelEtcd struct {
 	pb.UnimplementedKVServer
 	pb.UnimplementedWatchServer
 	pb.UnimplementedMaintenanceServer
+	pb.UnimplementedClusterServer
 	listener *bufconn.Listener
 	dir      string
 	// users is the auth revision. Each change replaces the only user by one with that number.
@@ -51,6 +52,7 @@ func startModelEtcd(t *testing.T) *modelEtcd {
 	pb.RegisterKVServer(server, e)
 	pb.RegisterWatchServer(server, e)
 	pb.RegisterMaintenanceServer(server, e)
+	pb.RegisterClusterServer(server, e)
 	go func() { _ = server.Serve(e.listener) }() // it ends with Stop
 	t.Cleanup(server.Stop)
 	return e
@@ -104,7 +106,15 @@ func (e *modelEtcd) keysAt(revision int64) map[string]string {
 }
 
 func (e *modelEtcd) header() *pb.ResponseHeader {
-	return &pb.ResponseHeader{ClusterId: 1, Revision: e.revision()}
+	return &pb.ResponseHeader{ClusterId: 1, MemberId: 1, Revision: e.revision()}
+}
+
+func (e *modelEtcd) MemberList(context.Context, *pb.MemberListRequest) (*pb.MemberListResponse, error) {
+	return &pb.MemberListResponse{Header: e.header(), Members: []*pb.Member{{ID: 1}}}, nil
+}
+
+func (e *modelEtcd) Status(context.Context, *pb.StatusRequest) (*pb.StatusResponse, error) {
+	return &pb.StatusResponse{Header: e.header(), Leader: 1, Version: "3.6.0"}, nil
 }
 
 func (e *modelEtcd) Range(context.Context, *pb.RangeRequest) (*pb.RangeResponse, error) {

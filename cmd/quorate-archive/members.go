@@ -8,16 +8,21 @@ import (
 	"flag"
 	"fmt"
 	"net"
+	"net/url"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"time"
 
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/credentials"
+
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // maxRedial is the longest time between attempts to connect. gRPC's two minutes would leave the first writes after an
@@ -56,6 +61,16 @@ func (m *members) connect() (*clientv3.Client, error) {
 		return nil, fmt.Errorf("connect to etcd: %w", err)
 	}
 	return client, nil
+}
+
+// metricsOf returns the URL of a member's metrics. Its peer address resolves even while it is left out of the Services.
+func metricsOf(m *pb.Member) string {
+	for _, peer := range m.GetPeerURLs() {
+		if u, err := url.Parse(peer); err == nil {
+			return "http://" + net.JoinHostPort(u.Hostname(), strconv.Itoa(int(metadata.MetricsPort))) + "/metrics"
+		}
+	}
+	return ""
 }
 
 // reloadingTLS reads the directory for each connection, because CAs are rotated and certificates are renewed while the

@@ -22,7 +22,7 @@ const endTime = 5 * time.Second
 // run archives until the context is canceled, and reports its progress over HTTP.
 func run(ctx context.Context, args []string) error {
 	var at place
-	o := archiver.Options{Log: slog.New(slog.NewTextHandler(os.Stderr, nil))}
+	o := archiver.Options{MetricsOf: metricsOf, Log: slog.New(slog.NewTextHandler(os.Stderr, nil))}
 	fs := flag.NewFlagSet("quorate-archive run", flag.ContinueOnError)
 	at.flags(fs)
 	var to members

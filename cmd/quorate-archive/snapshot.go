@@ -77,7 +77,8 @@ func take(
 	}
 	defer func() { _ = client.Close() }() // the process is exiting
 	taken, err := archiver.Take(ctx, archiver.Options{
-		Client: client, Store: storage, Work: k.work, Log: slog.New(slog.NewTextHandler(k.log, nil)),
+		Client: client, MetricsOf: metricsOf,
+		Store: storage, Work: k.work, Log: slog.New(slog.NewTextHandler(k.log, nil)),
 	}, schedule)
 	if err != nil {
 		return nil, err

@@ -19,9 +19,9 @@ import (
 )
 
 // TakeFull saves a snapshot of etcd to a file. What it holds is read from the file: etcd can have written more between
-// any two calls.
-func TakeFull(ctx context.Context, client *clientv3.Client, path string) (Full, error) {
-	snapshot, err := client.SnapshotWithVersion(ctx)
+// any two calls. The snapshot is requested through from, so that the caller can choose the member.
+func TakeFull(ctx context.Context, client *clientv3.Client, from clientv3.Maintenance, path string) (Full, error) {
+	snapshot, err := from.SnapshotWithVersion(ctx)
 	if err != nil {
 		return Full{}, fmt.Errorf("take a snapshot: %w", err)
 	}

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/archive"
@@ -39,6 +40,8 @@ type Options struct {
 	Client *clientv3.Client
 	// Metrics are the URLs of the members' metrics endpoints.
 	Metrics []string
+	// MetricsOf returns the URL of a listed member's metrics. If it is nil, the endpoints must reach a majority.
+	MetricsOf func(*pb.Member) string
 	// ReadMetrics is for tests, and nil means a request over HTTP.
 	ReadMetrics MetricsReader
 	// Members, if set, replaces Metrics and the client's endpoints as members come and go.
@@ -90,6 +93,10 @@ type Archiver struct {
 	pollInterval time.Duration
 	repairs      *repairs
 	keys         keyState
+	// confirmed has the time until which responses of a memberTerm are accepted. The zero time means always.
+	confirmed sync.Map
+	// refused has each memberTerm that was found outside the majority.
+	refused sync.Map
 
 	mu       sync.Mutex
 	state    archive.State
@@ -110,6 +117,7 @@ func New(o Options) (*Archiver, error) {
 	if a.hashes.read = o.ReadMetrics; o.ReadMetrics == nil {
 		a.hashes.read = metrics.Read
 	}
+	a.leases.confirm = a.confirm
 	a.outbox = &outbox{local: local, storage: o.Store, added: make(chan struct{}, 1), stored: a.stored}
 	a.outbox.tried = func(err error) { a.note(uploading, err) }
 	return a, nil
@@ -147,6 +155,8 @@ func (a *Archiver) judge(err error) {
 		a.leave()
 	case errors.Is(err, errGap):
 		a.gap = err.Error()
+	case errors.Is(err, errMinority):
+		a.reconnect()
 	}
 	a.note(watching, err)
 }
@@ -156,6 +166,7 @@ func (a *Archiver) follow(ctx context.Context) error {
 	if err := a.checkBuffer(ctx); err != nil {
 		return err
 	}
+	a.discover(ctx, confirmTime) // a seed alone reaches no majority
 	if !a.resumed {
 		if err := a.resume(ctx); err != nil {
 			return err

@@ -8,6 +8,8 @@ import (
 	"io/fs"
 
 	bolt "go.etcd.io/bbolt"
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
@@ -79,7 +81,13 @@ func (a *Archiver) copyTo(ctx context.Context, path string, revision int64) (arc
 func (a *Archiver) copyNow(
 	ctx context.Context, storage store.Store, path string, revision int64, avoided []string,
 ) (archive.Full, error) {
-	f, err := archive.TakeFull(ctx, a.Client, path)
+	conn, _, err := a.dialMajority(ctx) // a snapshot has no header that names its member
+	if err != nil {
+		return archive.Full{}, fmt.Errorf("take a snapshot: %w", err)
+	}
+	defer func() { _ = conn.Close() }() // it was only read
+	member := clientv3.NewMaintenanceFromMaintenanceClient(pb.NewMaintenanceClient(conn), a.Client)
+	f, err := archive.TakeFull(ctx, a.Client, member, path)
 	if err != nil {
 		return f, err
 	}

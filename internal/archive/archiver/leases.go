@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/archive"
@@ -25,8 +26,10 @@ const (
 // leases remember for how long each was granted.
 type leases struct {
 	client clientv3.Lease
-	mu     sync.Mutex
-	known  map[int64]int64
+	// confirm, if set, rejects a member outside the majority, which reports newer leases as expired.
+	confirm func(context.Context, *pb.ResponseHeader) error
+	mu      sync.Mutex
+	known   map[int64]int64
 	// unanswered are the leases whose TTL did not arrive in time, and late are the TTLs that have arrived since.
 	unanswered map[int64]bool
 	late       map[int64]int64
@@ -64,6 +67,9 @@ func (l *leases) ask(ctx context.Context, lease int64, limit time.Duration) (int
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	r, err := l.client.TimeToLive(ctx, clientv3.LeaseID(lease))
+	if err == nil && r.GrantedTTL <= 0 && l.confirm != nil {
+		err = l.confirm(ctx, r.ResponseHeader)
+	}
 	if err != nil {
 		return 0, fmt.Errorf("ask etcd for the TTL of lease %x: %w", lease, err)
 	}

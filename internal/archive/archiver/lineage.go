@@ -18,7 +18,7 @@ import (
 // own returns the last lineage of the archived cluster, because another cluster may write to the same folder. If there
 // is none, it returns the last of all, which meet then leaves.
 func (a *Archiver) own(ctx context.Context, lineages []archive.Lineage) (archive.Lineage, error) {
-	now, err := a.ask(ctx)
+	now, err := a.askMajority(ctx)
 	if err != nil {
 		return archive.Lineage{}, err
 	}
@@ -33,7 +33,7 @@ func (a *Archiver) own(ctx context.Context, lineages []archive.Lineage) (archive
 // meet requests the cluster's revision, and verifies that the lineage belongs to the responding cluster. It starts a
 // lineage if there is none yet.
 func (a *Archiver) meet(ctx context.Context) (revision int64, err error) {
-	now, err := a.ask(ctx)
+	now, err := a.askMajority(ctx)
 	if err != nil {
 		return 0, err
 	}
@@ -57,19 +57,32 @@ func (a *Archiver) meet(ctx context.Context) (revision int64, err error) {
 
 // ask returns the ID of the responding cluster and its revision, as known to a majority.
 func (a *Archiver) ask(ctx context.Context) (writetime.Reading, error) {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	brief, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	began := time.Now()
-	r, err := a.Client.Get(ctx, "\x00", clientv3.WithCountOnly())
+	r, err := a.Client.Get(brief, "\x00", clientv3.WithCountOnly())
 	if errors.Is(err, context.DeadlineExceeded) {
 		err = archive.ErrNoEtcd
 	}
 	if err != nil {
 		return writetime.Reading{}, fmt.Errorf("ask etcd for its revision: %w", err)
 	}
-	return writetime.Reading{
-		Cluster: r.Header.ClusterId, Revision: r.Header.Revision, Began: began, Ended: time.Now(),
-	}, nil
+	now := writetime.Reading{Cluster: r.Header.ClusterId, Revision: r.Header.Revision, Began: began, Ended: time.Now()}
+	return now, a.confirm(ctx, r.Header)
+}
+
+// askMajority is like ask, but tries the other members if the first is outside the majority or serves no reads.
+func (a *Archiver) askMajority(ctx context.Context) (writetime.Reading, error) {
+	now, err := a.ask(ctx)
+	if !errors.Is(err, errMinority) && !errors.Is(err, archive.ErrNoEtcd) {
+		return now, err
+	}
+	began := time.Now()
+	conn, h, failure := a.dialMajority(ctx)
+	if failure != nil {
+		return now, err
+	}
+	return writetime.Reading{Cluster: h.ClusterId, Revision: h.Revision, Began: began, Ended: time.Now()}, conn.Close()
 }
 
 // askAlways sends a request every second, even while one is pending, because the next member may respond.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
@@ -17,11 +18,11 @@ type Members struct {
 }
 
 // discover follows the list of voters. It keeps the previous list while etcd does not respond.
-func (a *Archiver) discover(ctx context.Context) {
+func (a *Archiver) discover(ctx context.Context, timeout time.Duration) {
 	if a.Members == nil {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	list, err := a.Client.MemberList(ctx)
 	if err != nil {

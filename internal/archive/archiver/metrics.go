@@ -15,6 +15,8 @@ const (
 	compactMetric        = "etcd_debugging_mvcc_compact_revision"
 	compactionsMetric    = "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds"
 	batchesMetric        = "etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds"
+	isLeaderMetric       = "etcd_server_is_leader"
+	hasLeaderMetric      = "etcd_server_has_leader"
 	metricsTimeout       = 5 * time.Second
 )
 
@@ -23,6 +25,8 @@ type marks struct {
 	authentication uint64
 	version        string // of the cluster, as in 3.6
 	compaction     compaction
+	// isLeader and hasLeader are 0 or 1.
+	isLeader, hasLeader int64
 }
 
 // compaction is how far a member has got with its compactions.
@@ -56,6 +60,8 @@ func marksIn(families map[string]*dto.MetricFamily) marks {
 	}
 	m := marks{
 		authentication: uint64(only(authenticationMetric).GetGauge().GetValue()),
+		isLeader:       int64(only(isLeaderMetric).GetGauge().GetValue()),
+		hasLeader:      int64(only(hasLeaderMetric).GetGauge().GetValue()),
 		compaction: compaction{
 			process: only(startMetric).GetGauge().GetValue(), revision: int64(only(compactMetric).GetGauge().GetValue()),
 			finished: only(compactionsMetric).GetHistogram().GetSampleCount(),

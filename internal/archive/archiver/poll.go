@@ -26,7 +26,7 @@ func (a *Archiver) pollAlways(ctx context.Context, out chan<- facts) {
 	tick := time.NewTicker(a.pollInterval)
 	defer tick.Stop()
 	for {
-		a.discover(ctx)
+		a.discover(ctx, askTimeout)
 		var f facts
 		var seen []marks
 		seen, f.hash = a.hashes.poll(ctx, a.Client, a.Metrics)

@@ -148,6 +148,9 @@ func (a *Archiver) fill(ctx context.Context, lineage archive.Lineage, h archive.
 	f := &follower{cluster: lineage.Cluster, last: archive.Revision{Number: h.First - 1}}
 	for f.last.Number < h.Last {
 		answer, err := stream.Recv()
+		if err == nil {
+			err = a.confirm(ctx, answer.GetHeader())
+		}
 		if err != nil {
 			return fmt.Errorf("watch etcd: %w", err)
 		}

@@ -257,7 +257,7 @@ func TestTakeFull_MemberDown(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = c.Close() })
-	f, err := archive.TakeFull(t.Context(), c, filepath.Join(t.TempDir(), "full.db"))
+	f, err := archive.TakeFull(t.Context(), c, c, filepath.Join(t.TempDir(), "full.db"))
 	if err != nil || !strings.HasPrefix(f.Etcd, "3.5.") || f.Revision != 4 {
 		t.Errorf("the copy is %+v (%v), want one of etcd 3.5 at revision 4", f, err)
 	}

@@ -2,7 +2,9 @@ package archiver
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"math"
 	"sync"
 	"time"
@@ -64,15 +66,24 @@ func (a *Archiver) watch(ctx context.Context) error {
 		case <-beat.C:
 			a.startCopy(ctx)
 			if err = a.sealWhenDue(ctx); err == nil {
-				err = stream.Send(&etcdserverpb.WatchRequest{RequestUnion: &etcdserverpb.WatchRequest_ProgressRequest{
-					ProgressRequest: &etcdserverpb.WatchProgressRequest{},
-				}})
+				err = requestProgress(stream)
 			}
 		}
 		if err != nil {
 			return err
 		}
 	}
+}
+
+// requestProgress leaves it to Recv to report the end of the stream, after the responses that have already arrived.
+func requestProgress(stream etcdserverpb.Watch_WatchClient) error {
+	err := stream.Send(&etcdserverpb.WatchRequest{RequestUnion: &etcdserverpb.WatchRequest_ProgressRequest{
+		ProgressRequest: &etcdserverpb.WatchProgressRequest{},
+	}})
+	if errors.Is(err, io.EOF) {
+		return nil
+	}
+	return err
 }
 
 // watchFrom requests all changes from a revision on. It uses the protocol directly, because the client's watcher
@@ -115,6 +126,9 @@ func receive(
 
 // take records the revisions in a response. It periodically records in the store that nothing has changed since.
 func (a *Archiver) take(ctx context.Context, f *follower, r *etcdserverpb.WatchResponse, reported *time.Time) error {
+	if err := a.confirm(ctx, r.GetHeader()); err != nil {
+		return err
+	}
 	revisions, err := f.take(r)
 	if err == nil && !r.Created { // etcd refuses a compacted revision only after it has created the watch
 		a.note(watching, nil)
