@@ -57,6 +57,7 @@ const (
 	ReasonResizing            = "Resizing"
 	ReasonUpgrading           = "Upgrading"
 	ReasonDowngrading         = "Downgrading"
+	ReasonSavingRaftSnapshots = "SavingRaftSnapshots"
 	ReasonVersionRefused      = "VersionRefused"
 	ReasonVolumeWiped         = "VolumeWiped"
 	ReasonDeleting            = "Deleting"

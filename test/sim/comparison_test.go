@@ -44,5 +44,17 @@ func TestCompareData_OnlyHashesDiffer(t *testing.T) {
 	if w.pace = tickLength; w.isReady() {
 		t.Fatal("the cluster is still Ready after a day, in which the operator kept restarting")
 	}
-	w.follow(advice.Follows(t, reasons.RemoveCorruptMember), func(string) { w.removeByHand("demo-1") })
+	w.step(0)
+	w.hide(w.pod("demo-1"), true)
+	w.steps(3)
+	w.hide(w.pod("demo-1"), false)
+	if w.steps(3); w.isReady() {
+		t.Fatal("the difference was forgotten while the member did not answer")
+	}
+	pvc := pvcOf(w.pod("demo-1"))
+	w.follow(advice.Follows(t, reasons.RemoveCorruptMember), func(string) {
+		w.removeByHand("demo-1")
+		w.awaitKept(pvc)
+		deleteNamed(w.world, "PersistentVolumeClaim", pvc)
+	})
 }

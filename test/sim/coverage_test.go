@@ -55,6 +55,7 @@ var unreached = map[string]string{
 	"rule unmanaged member":        noIntruder,
 	"rule authentication required": noIntruder,
 	"rule outliving containers":    "it reports nothing, and only keeps the PDB raised",
+	"rule different data":          "no schedule leaves running members with different data; TestCompareData_* do",
 	"rule previous data":           "no schedule replaces another chart's etcd; TestTakeoverAdvice_PreviousData does",
 	"step RequestCertificates":     "no schedule uses cert-manager; the end-to-end tests do",
 	"step RecordVolumeVersion":     noFormer,

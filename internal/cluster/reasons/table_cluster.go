@@ -43,7 +43,6 @@ var (
 	})
 	SecondLeader = StaleVoters.after(0).variant("%s has forgotten a membership change and leads without a majority, so "+
 		"its clients' writes do not reach the other members", NoAction)
-	SavingSnapshots = row(Cause{Reason: "SavingRaftSnapshots", InProgress: true})
 
 	_ = row(Cause{Reason: v1alpha1.ReasonMemberLost, NeedsAction: true, Degrades: true, Runbook: "member-lost"})
 	_ = row(Cause{Reason: v1alpha1.ReasonVolumeWiped, NeedsAction: true, Degrades: true, Runbook: "member-lost"})

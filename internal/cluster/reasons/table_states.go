@@ -31,6 +31,7 @@ var (
 	_ = row(Cause{Reason: v1alpha1.ReasonResizing, InProgress: true})
 	_ = row(Cause{Reason: v1alpha1.ReasonUpgrading, InProgress: true})
 	_ = row(Cause{Reason: v1alpha1.ReasonDowngrading, InProgress: true})
+	_ = row(Cause{Reason: v1alpha1.ReasonSavingRaftSnapshots, InProgress: true})
 	_ = row(Cause{Reason: v1alpha1.ReasonCertificateRenewing, InProgress: true})
 	_ = row(Cause{Reason: v1alpha1.ReasonRotatingCA, InProgress: true})
 	_ = row(Cause{Reason: v1alpha1.ReasonAuthChanging, InProgress: true})

@@ -174,6 +174,8 @@ func (c *Cluster) forceLargeSnapshot(t *SnapshotTask) {
 	otherMinor := func(m Member) bool { return !releases.StaleVoters.Affects(m.Pod.Version) }
 	unconverted := func(m Member) bool { return Minor(m.Probe.StorageVersion) != Minor(m.Pod.Version) }
 	switch {
+	case !r.FirstSaved && !c.AllVotersHealthy() && c.VoterCount() > c.Replicas(): // a scale-down does not wait for all
+		c.padLog(t)
 	case !c.AllVotersHealthy() || c.Learner() != nil || enabled && !r.Downgraded,
 		r.FirstSaved && (c.VoterCount() != c.Replicas() || slices.ContainsFunc(c.Members, otherMinor)):
 		r.Since = 0

@@ -50,7 +50,7 @@ func record(ctx context.Context, w *writer, step steps.Step) error {
 		}
 		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordSurge(v) })
 	case steps.RecordRetired:
-		return recordRetired(ctx, w, s.Volumes)
+		return recordRetired(ctx, w, s)
 	default:
 		return steerClients(ctx, w, step)
 	}
@@ -64,9 +64,15 @@ func recordCompared(ctx context.Context, w *writer, s steps.RecordCompared) erro
 	})
 }
 
-func recordRetired(ctx context.Context, w *writer, volumes []string) error {
-	for _, name := range volumes {
-		if err := changeVolume(ctx, w, name, member.RecordRetired); err != nil {
+func recordRetired(ctx context.Context, w *writer, s steps.RecordRetired) error {
+	retire := func(v *corev1.PersistentVolumeClaim) {
+		if member.RecordRetired(v); s.Diverged {
+			member.RecordEvidence(v, true)
+			metadata.SetFlag(v, metadata.AnnotationDiverged, true)
+		}
+	}
+	for _, name := range s.Volumes {
+		if err := changeVolume(ctx, w, name, retire); err != nil {
 			return err
 		}
 	}

@@ -50,7 +50,7 @@ func (e *Executor) recovery(ctx context.Context, w *writer, c *state.Cluster, st
 	case steps.SwitchCluster:
 		return switchCluster(ctx, w, c)
 	case steps.KeepFormerVolumes:
-		return recordRetired(ctx, w, s.Volumes)
+		return recordRetired(ctx, w, steps.RecordRetired{Volumes: s.Volumes})
 	case steps.GiveUpRestore:
 		record := &corev1.ConfigMap{}
 		record.Namespace, record.Name, record.UID = w.cluster.Namespace, s.Record, s.UID

@@ -27,7 +27,7 @@ func deleteRemovedPod(ctx context.Context, w *writer, c *state.Cluster, removed 
 	m := c.MemberByID(removed)
 	var err error
 	if m.Volume != nil {
-		err = recordRetired(ctx, w, []string{m.Volume.Name})
+		err = recordRetired(ctx, w, steps.RecordRetired{Volumes: []string{m.Volume.Name}})
 	}
 	if err == nil && m.Pod != nil && !m.Pod.Terminating {
 		err = deletePod(ctx, w, c, steps.DeletePod{Name: m.Pod.Name, UID: m.Pod.UID, Drained: m.Avoided || !m.Pod.Voter})

@@ -14,6 +14,9 @@ import (
 // comparisonKey names the background operation, of which a cluster has one at a time.
 const comparisonKey = "compare data"
 
+// hashLifetime is how long a difference counts without new hashes. A compaction can end it.
+const hashLifetime = time.Hour
+
 // dataHashes has the hashes of these containers, in the same order.
 type dataHashes struct {
 	containers []string
@@ -22,6 +25,30 @@ type dataHashes struct {
 
 func (d dataHashes) agree() bool {
 	return !slices.ContainsFunc(d.hashes, func(h state.Hash) bool { return h != d.hashes[0] })
+}
+
+// members returns the voters that still run in the hashed containers.
+func (d dataHashes) members(c *state.Cluster) []state.Member {
+	return slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
+		return m.Pod == nil || !slices.Contains(d.containers, m.Pod.ContainerID)
+	})
+}
+
+// covers reports whether these are the hashes that the cluster waits for. Those of a comparison that is due outlast
+// changes of the members' health, which the hashing of a large database causes itself.
+func (d dataHashes) covers(c *state.Cluster) bool {
+	members := c.ToCompare()
+	if c.Etcd.ComparisonDue {
+		members = d.members(c)
+	}
+	return len(members) > 0 && slices.Equal(d.containers, containersOf(members))
+}
+
+func containersOf(members []state.Member) (containers []string) {
+	for _, m := range members {
+		containers = append(containers, m.Pod.ContainerID)
+	}
+	return containers
 }
 
 // comparedMember is a member to hash, with the revision that it last reported.
@@ -37,28 +64,29 @@ var errCompactedMeanwhile = errors.New("the history was compacted during the com
 func (o *Observer) readComparison(c *state.Cluster) {
 	mem, members := o.memoryOf(c), c.ToCompare()
 	if len(members) == 0 {
-		mem.compared.set(nil)
+		if mem.schedule.dueSince.IsZero() || c.DataDiffers() {
+			mem.compared.set(nil)
+		}
 		return
 	}
-	var containers []string
-	for _, m := range members {
-		containers = append(containers, m.Pod.ContainerID)
-	}
 	last := mem.compared.get()
-	if !slices.Equal(last.containers, containers) || last.agree() && state.RevisionsConflict(members) {
-		o.beginComparison(c, members, containers)
+	expired := c.Now.Sub(o.Operations.Of(clusterKey(c), comparisonKey).Ended) > hashLifetime
+	if !last.covers(c) || expired || !c.Etcd.ComparisonDue && last.agree() && state.RevisionsConflict(members) {
+		o.beginComparison(c, members)
 	}
-	if known := mem.compared.get(); slices.Equal(known.containers, containers) {
-		for i, m := range members {
-			c.MemberByID(m.ID).Hash = new(known.hashes[i])
-		}
-		if known.agree() {
-			mem.schedule.dueSince = time.Time{}
-		}
+	known := mem.compared.get()
+	if !known.covers(c) {
+		return
+	}
+	for i, m := range known.members(c) {
+		c.MemberByID(m.ID).Hash = new(known.hashes[i])
+	}
+	if known.agree() {
+		mem.schedule.dueSince = time.Time{}
 	}
 }
 
-func (o *Observer) beginComparison(c *state.Cluster, members []state.Member, containers []string) {
+func (o *Observer) beginComparison(c *state.Cluster, members []state.Member) {
 	cluster, mem := clusterKey(c), o.memoryOf(c)
 	last := o.Operations.Of(cluster, comparisonKey)
 	if last.Err != nil {
@@ -71,6 +99,7 @@ func (o *Observer) beginComparison(c *state.Cluster, members []state.Member, con
 	if compared == nil {
 		return // the planner asks for another reconcile
 	}
+	containers := containersOf(members)
 	mem.compared.set(&dataHashes{})
 	o.Operations.Start(cluster, comparisonKey, func(ctx context.Context) error {
 		hashes, err := hashInTurn(ctx, compared)

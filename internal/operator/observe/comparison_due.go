@@ -42,7 +42,7 @@ func (o *Observer) scheduleComparison(ctx context.Context, c *state.Cluster) {
 		return
 	}
 	if s.revision == 0 {
-		s.turn, s.revision = turnAt(c, c.Now.Add(-restartSlack)), healthy[0].Probe.Revision
+		s.turn, s.revision = turnAt(c, c.Now.Add(-restartSlack)), 1
 	}
 	if s.dueSince.IsZero() && (c.DifferenceReported() || o.sampleDiffers(c, healthy) || o.takeTurn(ctx, c, healthy[0])) {
 		s.dueSince = c.Now
@@ -52,11 +52,11 @@ func (o *Observer) scheduleComparison(ctx context.Context, c *state.Cluster) {
 	c.Etcd.ComparisonDue = !s.dueSince.IsZero()
 }
 
-// takeTurn reports whether the daily comparison is due. A large database is spared if it was compacted since the last
-// turn, because etcd then compares the hashes itself, without pausing writes.
+// takeTurn reports whether the daily comparison is due. A large database is spared if it gets compacted,
+// because etcd then compares the hashes itself, without pausing writes.
 func (o *Observer) takeTurn(ctx context.Context, c *state.Cluster, m state.Member) bool {
 	s, turn := &o.memoryOf(c).schedule, turnAt(c, c.Now)
-	if turn == s.turn {
+	if turn == s.turn || !c.AllVotersHealthy() {
 		return false
 	}
 	since := s.revision
@@ -64,6 +64,9 @@ func (o *Observer) takeTurn(ctx context.Context, c *state.Cluster, m state.Membe
 	client, err := o.Etcd.Client(Target(c.Object, *m.Pod))
 	if err != nil || !m.TooLargeToCompare() {
 		return true
+	}
+	if e := c.Object.Spec.Etcd; e != nil && e.AutoCompaction != nil {
+		return false
 	}
 	compacted, err := client.Compacted(ctx, since+1)
 	return err != nil || !compacted

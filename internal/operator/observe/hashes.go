@@ -37,7 +37,8 @@ type hashes map[hashOf]etcd.Hash
 // data. That runs in the background, and its completion wakes the reconciler.
 func (o *Observer) askHashes(c *state.Cluster, a *answers, pods []state.Pod, clients podClients) {
 	mem := o.memoryOf(c)
-	if called := (state.Cluster{Etcd: a.etcd}); !called.DataDiffers() {
+	called := state.Cluster{Etcd: a.etcd}
+	if !called.DataDiffers() {
 		mem.hashes.set(nil)
 		return
 	}
@@ -58,7 +59,10 @@ func (o *Observer) askHashes(c *state.Cluster, a *answers, pods []state.Pod, cli
 	})
 	a.hashes = map[types.UID]state.Hash{}
 	for _, of := range asked {
-		o.beginHash(c, of, clients[of.pod])
+		// For a compacted revision, only the members that have not restarted return a cached hash. That hash is needed
+		// to find a member that the alarm does not name.
+		fresh := !called.NoMemberNamed() && a.probes[of.pod].Revision == common
+		o.beginHash(c, of, clients[of.pod], fresh)
 		if h, done := mem.hashes.get()[of]; done {
 			a.hashes[of.pod] = state.Hash{Value: h.Value, Revision: h.Revision, Compacted: h.Compacted}
 		}
@@ -67,14 +71,18 @@ func (o *Observer) askHashes(c *state.Cluster, a *answers, pods []state.Pod, cli
 }
 
 // beginHash makes a process hash its data, unless the hash is known, is being computed, or has just failed.
-func (o *Observer) beginHash(c *state.Cluster, of hashOf, client etcd.Client) {
+func (o *Observer) beginHash(c *state.Cluster, of hashOf, client etcd.Client, fresh bool) {
 	cluster, mem := clusterKey(c), o.memoryOf(c)
 	last := o.Operations.Of(cluster, of.key())
 	if _, done := mem.hashes.get()[of]; done || last.Err != nil && o.Now().Sub(last.Ended) < hashRetry {
 		return
 	}
+	hash := client.HashKV
+	if fresh {
+		hash = comparedMember{client, of.revision}.hashUpTo
+	}
 	o.Operations.Start(cluster, of.key(), func(ctx context.Context) error {
-		h, err := client.HashKV(ctx, of.revision)
+		h, err := hash(ctx, of.revision)
 		if err == nil {
 			mem.hashes.change(func(known hashes) hashes { return with(known, of, h) })
 		}

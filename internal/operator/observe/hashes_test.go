@@ -27,6 +27,8 @@ func (h hashing) HashKV(_ context.Context, revision int64) (etcd.Hash, error) {
 	return etcd.Hash{Value: h.value, Revision: revision, Compacted: 3}, h.err
 }
 
+func (hashing) Compacted(_ context.Context, revision int64) (bool, error) { return revision <= 3, nil }
+
 // hashed is an observer of three members and of a fourth process that cannot hash. What it starts in the background
 // is done when the test says so.
 type hashed struct {

@@ -141,9 +141,23 @@ func (o *Observer) hasSymptom(ctx context.Context, c *state.Cluster, m *state.Me
 		return false
 	}
 	_, err = WallClock(ctx, promptTime, func(ctx context.Context) error { _, err := client.Alarms(ctx); return err })
-	if err != nil || m.Probe.ClaimsLeadership() {
-		return err == nil
+	if err != nil {
+		return false
+	}
+	if m.Probe.ClaimsLeadership() { // unless it has just handed over
+		status, err := client.Status(ctx)
+		return err == nil && status.Leader == m.ID && status.Term == m.Probe.Term && m.Probe.Term <= leaderTerm(c)
 	}
 	_, err = WallClock(ctx, unansweredTime, client.Read)
 	return errors.Is(err, context.DeadlineExceeded)
+}
+
+// leaderTerm is the term in which the agreed leader is followed. A leader of a later one may just have been elected.
+func leaderTerm(c *state.Cluster) (term uint64) {
+	for _, m := range c.Members {
+		if m.Probe.Leader == c.Etcd.Leader {
+			term = max(term, m.Probe.Term)
+		}
+	}
+	return term
 }

@@ -26,6 +26,9 @@ func unsafeForClients(c *state.Cluster, m state.Member) bool {
 	if !m.HasStaleVoters() && m.RaftVoters != state.VotersSuspect {
 		return false
 	}
+	if !m.Probe.Answered && m.Pod.Ready {
+		return m.Pod.Withdrawn // only the operator may be cut off
+	}
 	return c.Etcd.Leader == 0 || m.Probe.Leader != c.Etcd.Leader ||
 		len(c.HealthyVoters()) >= quorum.Majority(c.VoterCount())
 }

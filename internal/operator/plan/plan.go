@@ -95,6 +95,7 @@ var rules = []rule{
 	{"hung members", hungMembers}, // needs no quorum
 
 	// What the spec asks for, least disruptive first.
+	{"different data", differentData},                // a new member could copy the wrong data
 	{"raft snapshots", raftSnapshots},                // etcd 3.6 must not forget what the next rules change
 	{"version edit", versionEdit},                    // says what an upgrade or downgrade waits for
 	{"version stall", stalledClusterVersion},         // another leader lets the upgrade begin

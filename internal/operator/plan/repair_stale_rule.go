@@ -13,12 +13,18 @@ import (
 // another member leads, they count as lost.
 func staleVoters(w *planner) {
 	c := w.c
+	if !c.Formed() {
+		return
+	}
+	// One that was removed by hand stays on record until its volume is retired.
+	ids := slices.DeleteFunc(slices.Clone(c.Latch.StaleVoters), func(id uint64) bool {
+		return c.MemberByID(id) != nil || !c.Remembered(id)
+	})
 	stale := membersThat(c, state.Member.HasStaleVoters)
-	var ids []uint64
 	for _, m := range stale {
 		ids = append(ids, m.ID)
 	}
-	if c.Formed() && !slices.Equal(ids, c.Latch.StaleVoters) {
+	if !slices.Equal(ids, c.Latch.StaleVoters) {
 		w.ensure(steps.RecordStaleVoters{Members: ids})
 	}
 	for _, m := range stale {
@@ -30,12 +36,16 @@ func staleVoters(w *planner) {
 		if m.Probe.ClaimsLeadership() && c.Etcd.Leader != m.ID {
 			p = reasons.SecondLeader.About(m.Name)
 		}
-		w.report(p.Do(staleVotersAdvice(c, m, len(stale))).Blocking())
+		w.report(p.Do(staleVotersAdvice(c, m)).Blocking())
 	}
 }
 
-func staleVotersAdvice(c *state.Cluster, m state.Member, stale int) reasons.Action {
-	if c.VoterCount()-stale < quorum.Majority(c.VoterCount()-1) {
+// staleVotersAdvice asks for a replacement only if the other members can be a majority, which every removal needs.
+func staleVotersAdvice(c *state.Cluster, m state.Member) reasons.Action {
+	sound := slices.DeleteFunc(c.Voters(), func(v state.Member) bool {
+		return v.HasStaleVoters() || goneForGood(c, v) != ""
+	})
+	if len(sound) < quorum.Majority(c.VoterCount()) {
 		return reasons.CopyDataToNewCluster
 	}
 	return reasons.ReplaceStaleMember.With(askCommand(c, m))

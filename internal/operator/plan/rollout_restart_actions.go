@@ -84,6 +84,9 @@ func (w *planner) mayStop(m state.Member, kind quorum.Kind, activity, why string
 			return wait("It would not start again: " + problem)
 		}
 	}
+	if w.waitsFor(reasons.HashesDiffer.Reason) {
+		return wait("It would not start next to a peer with different data")
+	}
 	if c.VoterCount() < c.Replicas() && !quotaReached(c) && !rejectsJoiners(c, m) {
 		return wait("A voter must be added first")
 	}

@@ -17,15 +17,15 @@ func finishRemoval(w *planner) {
 		return
 	}
 	w.trimLaunched()
-	var unretired []string
+	record := steps.RecordRetired{Diverged: c.DifferenceReported()}
 	for _, v := range c.Leftovers.Volumes {
 		if !v.Retired {
-			unretired = append(unretired, v.Name)
+			record.Volumes = append(record.Volumes, v.Name)
+			record.Diverged = record.Diverged || slices.Contains(c.Latch.StaleVoters, v.MemberID)
 		}
 	}
-	if len(unretired) > 0 {
-		w.propose(cleanup, steps.RecordRetired{Volumes: unretired}, v1alpha1.ReasonScalingDown,
-			"etcd no longer lists the member")
+	if len(record.Volumes) > 0 {
+		w.propose(cleanup, record, v1alpha1.ReasonScalingDown, "etcd no longer lists the member")
 	}
 	for _, p := range c.Leftovers.Pods {
 		// The removal is enough: raft ignores the member from now on, even on an unreachable node.

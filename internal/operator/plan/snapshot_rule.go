@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
@@ -25,7 +26,7 @@ func raftSnapshots(w *planner) {
 		w.ensure(steps.RecordRaftSnapshot{Record: task.Record})
 	} else if task.Enable && !repairing(c) {
 		w.propose(membership, steps.EnableDowngrade{Target: state.SnapshotDowngrade, Save: true},
-			reasons.SavingSnapshots.Reason, "that forces raft snapshots, and "+why)
+			v1alpha1.ReasonSavingRaftSnapshots, "that forces raft snapshots, and "+why)
 	}
 	// Entries count only after the recorded index. A repair cannot wait for that record.
 	beforeRepair := task.Wait && (w.d.Step != nil || repairing(c))
@@ -35,7 +36,7 @@ func raftSnapshots(w *planner) {
 	}
 	if task.Wait && !repairing(c) {
 		// A note leaves a cluster at rest Ready. A rule whose step is held reports that itself.
-		w.report(reasons.Note(reasons.SavingSnapshots.Reason, "the members are saving raft snapshots, because "+why))
+		w.report(reasons.Note(v1alpha1.ReasonSavingRaftSnapshots, "the members are saving raft snapshots, because "+why))
 		w.hold(membership)
 		w.wakeAfter(learnerPoll)
 	}

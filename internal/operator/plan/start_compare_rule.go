@@ -57,10 +57,16 @@ func (w *planner) settleDifference(dissenter uint64) {
 	w.hold(membership | cleanup)
 }
 
-// reportDifference also holds restarts, because etcd does not start next to a peer with different data.
 func (w *planner) reportDifference() {
-	w.report(reasons.HashesDiffer.Problem().Do(reasons.RemoveCorruptMember.With(w.c.HashCommand())).
-		Blocking(membership | cleanup))
+	w.report(reasons.HashesDiffer.Problem().Do(reasons.RemoveCorruptMember.With(w.c.HashCommand())).Blocking())
+}
+
+// differentData holds the planned changes until an administrator has decided whose data is correct.
+func differentData(w *planner) {
+	if w.waitsFor(reasons.HashesDiffer.Reason) {
+		w.hold(membership | cleanup)
+		w.recordRule()
+	}
 }
 
 // soleDissenter returns the ID of the only member whose data differs from a majority's, or 0. Invariant: the operator

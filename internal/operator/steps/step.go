@@ -176,7 +176,11 @@ type (
 		Record Retire
 	}
 	// RecordRetired records that etcd no longer lists the volume's member: it must never be started again.
-	RecordRetired struct{ Volumes []string }
+	RecordRetired struct {
+		Volumes []string
+		// Diverged keeps the volumes; see Retire.
+		Diverged bool
+	}
 	// DeleteVolume deletes a retired volume.
 	DeleteVolume struct {
 		Name string
