@@ -46,7 +46,7 @@ func TestTriggers(t *testing.T) {
 		"a member starts late":          "minor:6 count:929 late:3 manage idle large:3 remove:2 kill-twice:0",
 		"an upgrade from 3.5":           "minor:5 count:929 create:1 manage idle large:3 add upgrade idle kill-twice:0",
 		"the snapshot count falls":      "minor:6 count:929 create:1 manage write:110 large:3 add count:100 roll kill:0",
-		"the count falls during a join": "minor:6 count:929 create:1 manage idle write:110 large:3 count:100 recreate-kill:0@added add",
+		"the count falls during a join": "minor:6 count:929 create:1 manage idle write:110 large:3 count:100 recreate-kill:0@joined add",
 	} {
 		for precaution, want := range map[bool]outcome{false: staleVoters, true: passed} {
 			all.Go(func() {
