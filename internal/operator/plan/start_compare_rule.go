@@ -24,12 +24,12 @@ func compareData(w *planner) {
 	case c.DataDiffers():
 		// The comparison is not repeated after an alarm, which an administrator may disarm to accept the data.
 		w.recordCompared(c.Voters())
-	case len(c.Uncompared()) == 0 && !c.Etcd.ComparisonDue && !c.Etcd.Sampling:
 	case len(hashed) > 1 && c.Agreeing() < len(hashed):
 		w.settleDifference(soleDissenter(c, hashed))
-	case len(hashed) == 0 && c.DifferenceReported(): // until new hashes disprove it
+	case len(hashed) == 0 && c.DifferenceReported() && c.VoterCount() > 1: // until new hashes disprove it
 		w.reportDifference()
 		w.wakeAfter(comparisonPoll)
+	case len(c.Uncompared()) == 0 && !c.Etcd.ComparisonDue && !c.Etcd.Sampling:
 	case len(passed) > 0:
 		w.recordCompared(passed)
 	case c.Etcd.ComparisonErr != "":
