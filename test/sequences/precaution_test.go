@@ -106,7 +106,21 @@ func (w *world) podCount(m *server) int {
 	if m.learner {
 		return w.count
 	}
-	return max(w.count, int(w.observe(w.t.Context()).MinSnapshotCount()))
+	c := w.observe(w.t.Context())
+	if most := int(c.MaxSnapshotCount()); w.wanted && w.managed && most != 0 && w.count > most {
+		return most
+	}
+	return max(w.count, int(c.MinSnapshotCount()))
+}
+
+// lowerCounts restarts the members whose snapshot count is too high for an upgrade.
+func (w *world) lowerCounts() {
+	c := w.observe(w.t.Context())
+	for i, m := range w.members {
+		if w.wanted && w.managed && c.ExceedsSnapshotCount(c.Members[i]) {
+			w.recreate(m)
+		}
+	}
 }
 
 // manage begins the precautions. A cluster with a past may already have a wrong snapshot on disk, which a crash would

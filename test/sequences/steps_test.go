@@ -263,6 +263,7 @@ func (w *world) upgrade(members []*server) {
 		return
 	}
 	w.minor++
+	w.lowerCounts()
 	w.reconcile(planned)
 	w.awaitVersion(w.minor - 1)
 	if w.minor == 7 && w.oldLogs { // see forceSnapshots in the planner

@@ -123,9 +123,9 @@ func staleVoterMutants() []mutant {
 	}
 	return []mutant{
 		of("force no raft snapshot", forgets, "internal/cluster/state/raft_snapshot.go",
-			"case !c.mayForgetVoters():", "case MUTANT || !c.mayForgetVoters():"),
+			"case !c.mayForgetVoters(),", "case MUTANT || !c.mayForgetVoters(),"),
 		of("lower the snapshot count at once", forgets, "internal/operator/plan/start_facts.go",
-			"l.Start.MinSnapshotCount = least", "if !MUTANT { l.Start.MinSnapshotCount = least }"),
+			"case wanted < least:", "case wanted < least && !MUTANT:"),
 		of("leave a second leader in the Services", "no Service leads to a second leader", "internal/operator/plan/drain_facts.go",
 			"if !m.HasStaleVoters() &&", "if MUTANT || !m.HasStaleVoters() &&"),
 		of("delete the volume of a second leader", "a repair that may discard writes keeps the volume",

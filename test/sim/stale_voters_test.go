@@ -45,6 +45,16 @@ func TestRaftSnapshots_LateMember(t *testing.T) {
 	}
 }
 
+func TestRaftSnapshots_UpgradeWithALargeCount(t *testing.T) {
+	w := atRestWith(t, 1, release("3.5.35"), snapshotCount(1_000_000))
+	replayTriggers["an upgrade from 3.5"](w.world)
+	w.killTwice("demo-0")
+	w.rest()
+	if count := argument(w.pod("demo-0"), "--snapshot-count="); count != "1000000" || w.raftIndex() > 11_000 {
+		t.Errorf("the count is %s, and the log has %d entries", count, w.raftIndex())
+	}
+}
+
 func TestRaftSnapshots_NotRepeatedByANewOperator(t *testing.T) {
 	w := atRestWith(t, 3)
 	before := w.raftIndex()

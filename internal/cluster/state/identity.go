@@ -112,8 +112,8 @@ type Start struct {
 	Uncompared     bool
 	AfterCleanStop bool
 	ComparedLater  bool
-	// MinSnapshotCount overrides a lower snapshot-count; see Cluster.MinSnapshotCount.
-	MinSnapshotCount int64
+	// SnapshotCount overrides the spec's, unless it is 0; see Cluster.MinSnapshotCount and MaxSnapshotCount.
+	SnapshotCount int64
 	// Template is the proven template, which the Pod gets instead of the spec's; empty for the spec's.
 	Template string
 	// VolumeCheckImage is the operator's image, if the volume must first be checked for another member's data.

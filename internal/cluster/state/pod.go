@@ -68,7 +68,7 @@ type Pod struct {
 	// Version of etcd that it was rendered with, and the quota of its database in bytes; 0 when it has none.
 	Version string
 	Quota   int64
-	// SnapshotCount is its snapshot-count. CountHeld means that this is more than the spec asked for.
+	// SnapshotCount is its snapshot-count. CountHeld means that the spec asked for another.
 	SnapshotCount int64
 	CountHeld     bool
 	// Args are its etcd's flags, and Flags is a hash of those that the operator set; empty in Pods from earlier releases.

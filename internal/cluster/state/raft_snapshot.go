@@ -60,7 +60,7 @@ func (c *Cluster) SnapshotTask() SnapshotTask {
 	switch {
 	case !c.Etcd.Listed || len(healthy) == 0:
 		return t
-	case !c.mayForgetVoters():
+	case !c.mayForgetVoters(), slices.ContainsFunc(c.Members, c.ExceedsSnapshotCount):
 		return SnapshotTask{}
 	case t.Record.Voters == "" && !c.versionLogged(healthy):
 		return t
@@ -94,6 +94,22 @@ func (c *Cluster) MinSnapshotCount() int64 {
 	return 0
 }
 
+// MaxSnapshotCount is the highest snapshot-count with which a member may start; 0 if any will do. etcd 3.5 has no
+// downgrade that forces a snapshot, but can safely get a lower count before its upgrade.
+func (c *Cluster) MaxSnapshotCount() int64 {
+	upgraded := func(m Member) bool { return m.Volume != nil && !Older(m.Volume.Version, Minor(c.Version())) }
+	if !c.Formed() || c.Latch.RaftSnapshot.FirstSaved || c.Ephemeral() || !releases.StaleVoters.Affects(c.Version()) ||
+		slices.ContainsFunc(c.Members, upgraded) {
+		return 0
+	}
+	return maxPadding
+}
+
+// ExceedsSnapshotCount reports whether the member must restart with MaxSnapshotCount before an upgrade.
+func (c *Cluster) ExceedsSnapshotCount(m Member) bool {
+	return m.Pod != nil && m.Pod.SnapshotCount > maxPadding && c.MaxSnapshotCount() != 0
+}
+
 // mayForgetVoters reports whether a member has a release with the bug, or is about to be upgraded to one. A downgrade
 // saves a snapshot by itself.
 func (c *Cluster) mayForgetVoters() bool {
@@ -102,7 +118,7 @@ func (c *Cluster) mayForgetVoters() bool {
 		if m.Pod == nil {
 			return m.Volume != nil && affected(m.Volume.Version)
 		}
-		return affected(m.Pod.Version) || affected(c.Version()) && Older(m.Pod.Version, c.Version())
+		return affected(m.Pod.Version) || affected(c.Version()) && Older(m.Pod.Version, c.Version()) && !c.Ephemeral()
 	})
 }
 

@@ -214,12 +214,16 @@ func quotaNeed(c *state.Cluster, m state.Member) need {
 	}
 }
 
-// snapshotCountNeed restarts a member that had to start with a higher snapshot-count, once it may get the spec's.
+// snapshotCountNeed restarts a member that needs a temporary snapshot-count, or may have the spec's again.
 func snapshotCountNeed(c *state.Cluster, m state.Member) need {
-	if m.Pod == nil || !m.Pod.CountHeld || c.MinSnapshotCount() != 0 {
+	switch {
+	case c.ExceedsSnapshotCount(m):
+		return need{how: recreated, activity: v1alpha1.ReasonUpgrading, why: "the upgrade needs a lower snapshot count first"}
+	case m.Pod != nil && m.Pod.CountHeld && c.MinSnapshotCount() == 0 && c.MaxSnapshotCount() == 0:
+		return need{how: recreated, activity: v1alpha1.ReasonRollingOut, why: "it must load the snapshot count from the spec"}
+	default:
 		return need{}
 	}
-	return need{how: recreated, activity: v1alpha1.ReasonRollingOut, why: "it must load the lower snapshot count"}
 }
 
 // quotaOnHold reports whether the member's rollout is on hold because of the new quota.

@@ -137,13 +137,23 @@ func launch(c *state.Cluster, m state.Member) steps.Launch {
 		l.Volume = metadata.VolumeName(c.Object.Name, m.Slot, m.ID)
 	}
 	if m.Volume != nil {
-		if least := c.MinSnapshotCount(); least > member.SnapshotCount(from.Object, l.Incarnation) {
-			l.Start.MinSnapshotCount = least
-		}
+		l.Start.SnapshotCount = safeSnapshotCount(rolloutTarget(c, m), member.SnapshotCount(from.Object, l.Incarnation))
 		l.VolumeUID = m.Volume.UID
 		l.Unused = !c.Formed() && neverRan(c, m)
 	}
 	return l
+}
+
+// safeSnapshotCount returns the snapshot-count that a member with data gets instead of the wanted one, or 0.
+func safeSnapshotCount(c *state.Cluster, wanted int64) int64 {
+	switch least, most := c.MinSnapshotCount(), c.MaxSnapshotCount(); {
+	case most != 0 && wanted > most:
+		return most
+	case wanted < least:
+		return least
+	default:
+		return 0
+	}
 }
 
 // Restarted returns how the member whose Pod the step deletes will be started again. It is false if the step stops

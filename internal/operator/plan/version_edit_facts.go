@@ -126,6 +126,8 @@ func whyMinorMustWait(c *state.Cluster) string {
 		return otherSize(c)
 	case !c.AllVotersHealthy():
 		return c.UnhealthyVoters()
+	case slices.ContainsFunc(c.Members, c.ExceedsSnapshotCount):
+		return "the members must restart with a lower snapshot count, so that they save raft snapshots"
 	case len(c.Etcd.ListsDiffer) > 0:
 		return "the member list of " + strings.Join(c.Etcd.ListsDiffer, " and ") + " differs from the cluster's"
 	default:

@@ -134,7 +134,7 @@ func serverFlags() []memberFlag {
 			return strconv.FormatInt(quota, 10)
 		}},
 		{always(flagSnapshotCount), func(r rendering) string {
-			return strconv.FormatInt(max(r.logBounds().count, r.start.MinSnapshotCount), 10)
+			return strconv.FormatInt(cmp.Or(r.start.SnapshotCount, r.logBounds().count), 10)
 		}},
 		{always(flagMaxWALs), func(r rendering) string {
 			if r.formerLog {

@@ -71,7 +71,7 @@ func Pod(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) *corev
 		metadata.SetAnnotation(pod, metadata.AnnotationClusterID, metadata.FormatID(i.ClusterID))
 	}
 	metadata.SetFlag(pod, metadata.AnnotationSurge, i.Surge)
-	metadata.SetFlag(pod, metadata.AnnotationCountHeld, start.MinSnapshotCount != 0)
+	metadata.SetFlag(pod, metadata.AnnotationCountHeld, start.SnapshotCount != 0)
 	metadata.SetAnnotation(pod, metadata.AnnotationFlags, FlagsHash(pod.Spec.Containers[0].Args))
 	if start.VolumeCheckImage != "" {
 		pod.Spec.InitContainers = []corev1.Container{volumeCheck(pod, i, start.VolumeCheckImage)}

@@ -94,7 +94,7 @@ const (
 	// AnnotationCordoned and AnnotationStopped on a PVC describe the node in AnnotationNode; see state.Drain.
 	AnnotationCordoned = "quorate.dev/cordoned"
 	AnnotationStopped  = "quorate.dev/stopped"
-	// AnnotationCountHeld on a Pod means that it kept a higher snapshot-count than the spec asked for.
+	// AnnotationCountHeld on a Pod means that it has another snapshot-count than the spec asked for.
 	AnnotationCountHeld = "quorate.dev/snapshot-count-held"
 	// AnnotationUnused on a Pod means that etcd had never run on its volume when the Pod was created.
 	AnnotationUnused = "quorate.dev/unused"
