@@ -188,11 +188,13 @@ func (c *Cluster) padLog(t *SnapshotTask) {
 func (c *Cluster) forceLargeSnapshot(t *SnapshotTask) {
 	r, enabled := &t.Record, c.DowngradeTarget() != ""
 	otherMinor := func(m Member) bool { return !releases.StaleVoters.Affects(m.Pod.Version) }
+	// A downgrade from a later minor version has saved a snapshot, and an upgrade to one needs none.
+	later := func(m Member) bool { return otherMinor(m) && Minor(m.Pod.Version) != SnapshotDowngrade }
 	unconverted := func(m Member) bool { return Minor(m.Probe.StorageVersion) != Minor(m.Pod.Version) }
 	switch {
 	case !r.FirstSaved && !c.AllVotersHealthy() && c.VoterCount() > c.Replicas(): // a scale-down does not wait for all
 		c.padLog(t)
-	case !c.AllVotersHealthy() || c.Learner() != nil || enabled && !r.Downgraded,
+	case !c.AllVotersHealthy() || c.Learner() != nil || enabled && !r.Downgraded || slices.ContainsFunc(c.Members, later),
 		r.FirstSaved && (c.VoterCount() != c.Replicas() || slices.ContainsFunc(c.Members, otherMinor)):
 		r.Since = 0
 	case slices.ContainsFunc(c.Members, otherMinor), r.Since != 0 && c.Now.Sub(time.Unix(r.Since, 0)) > downgradePatience:

@@ -122,7 +122,7 @@ func (o *Observer) readSymptoms(ctx context.Context, c *state.Cluster) {
 			check.result = state.VotersStale
 		}
 		kept[key], m.RaftVoters = check, check.result
-		m.Probe.Reads, m.Probe.ReadTime = 0, 0 // they say nothing about its speed
+		m.Probe.Reads, m.Probe.ReadTime, m.Probe.Stalled = 0, 0, false // its reads say nothing about its speed
 	}
 	if mem.symptoms = kept; len(kept) > 0 {
 		c.Assess()
