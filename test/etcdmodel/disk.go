@@ -136,14 +136,15 @@ func (k entryKind) changesMembership() bool { return k >= entryAdd }
 
 // entry is one entry of the raft log.
 type entry struct {
-	term   uint64
-	kind   entryKind
-	member listed
-	minor  int    // of entryVersion; of entryDowngrade its target, 0 to cancel
-	value  string // of entryPut
-	number int64  // of entryOverwrite its size in bytes, of entryCompact the revision, of entryPadding the entries
-	legacy bool   // written by the v2 API of etcd 3.5
-	err    error  // why applying it was refused, the same on every member
+	term     uint64
+	kind     entryKind
+	member   listed
+	minor    int    // of entryVersion; of entryDowngrade its target, 0 to cancel
+	value    string // of entryPut
+	number   int64  // of entryOverwrite its size in bytes, of entryCompact the revision, of entryPadding the entries
+	restored *store // of a salvage's last entry: the database that a new member gets as a snapshot
+	legacy   bool   // written by the v2 API of etcd 3.5
+	err      error  // why applying it was refused, the same on every member
 }
 
 // listed is a member as the member list has it.
@@ -221,6 +222,9 @@ func (v *view) apply(e *entry, maxLearners int) {
 		if e.err = v.validate(e, maxLearners); e.err == nil {
 			v.change(e)
 		}
+	}
+	if e.restored != nil {
+		v.store = *e.restored
 	}
 }
 

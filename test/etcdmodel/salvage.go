@@ -68,7 +68,7 @@ func (m *Model) Salvage(from, into *DataDir, name, peerURL, token string) {
 			writes = append(writes, write{cluster: d.cluster, index: len(d.log), entry: copied})
 		}
 	}
-	m.writes = writes
+	m.writes, d.log[len(d.log)-1].restored = writes, &whole.store
 	d.commit, d.snapshot = len(d.log), len(d.log)
 	d.view = view{members: []listed{self}, minor: whole.minor, store: whole.store}
 	m.ran[d.id()] = d

@@ -269,7 +269,8 @@ func (w *world) checkTenantsAtRest() {
 	for name := range s.Users { // the default release does not enforce prefixes
 		warned = warned || w.firstVersion == "" && enforced(s, name) != 0 && enforced(s, name) != everything
 	}
-	if meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionActionRequired) != (warned && s.Enabled) {
+	kept := slices.ContainsFunc(c.Status.Waits, func(w v1alpha1.Wait) bool { return w.Reason == "WritesOnKeptVolume" })
+	if meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionActionRequired) != (warned && s.Enabled || kept) {
 		w.fail("ActionRequired is wrong for etcd %q: %s", w.firstVersion, describeStatus(c))
 	}
 	for _, u := range view[*v1alpha1.EtcdUser](w.store) {
