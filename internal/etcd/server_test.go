@@ -111,7 +111,7 @@ func (s *server) called(ctx context.Context, call string) error {
 	deadline, _ := ctx.Deadline()
 	s.mu.Lock()
 	s.calls = append(s.calls, call)
-	s.left = time.Until(deadline)
+	s.left = cmp.Or(s.left, time.Until(deadline)) // of the first request
 	s.mu.Unlock()
 	if s.block {
 		<-ctx.Done()

@@ -124,7 +124,7 @@ func staleVoterMutants() []mutant {
 	return []mutant{
 		of("force no raft snapshot", forgets, "internal/cluster/state/raft_snapshot.go",
 			"case !c.mayForgetVoters(),", "case MUTANT || !c.mayForgetVoters(),"),
-		of("lower the snapshot count at once", forgets, "internal/operator/plan/start_facts.go",
+		of("lower the snapshot count at once", forgets, "internal/operator/plan/start_launch_facts.go",
 			"case wanted < least:", "case wanted < least && !MUTANT:"),
 		of("leave a second leader in the Services", "no Service leads to a second leader", "internal/operator/plan/drain_facts.go",
 			"if !m.HasStaleVoters() &&", "if MUTANT || !m.HasStaleVoters() &&"),

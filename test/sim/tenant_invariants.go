@@ -269,10 +269,7 @@ func (w *world) checkTenantsAtRest() {
 	for name := range s.Users { // the default release does not enforce prefixes
 		warned = warned || w.firstVersion == "" && enforced(s, name) != 0 && enforced(s, name) != everything
 	}
-	kept := slices.ContainsFunc(c.Status.Waits, func(w v1alpha1.Wait) bool { return w.Reason == "WritesOnKeptVolume" })
-	if meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionActionRequired) != (warned && s.Enabled || kept) {
-		w.fail("ActionRequired is wrong for etcd %q: %s", w.firstVersion, describeStatus(c))
-	}
+	w.checkWarned(warned && s.Enabled)
 	for _, u := range view[*v1alpha1.EtcdUser](w.store) {
 		name, app := permissions.Name(u), w.tenants.apps[u.UID]
 		want := granted[name]
@@ -312,5 +309,14 @@ func (w *world) loseUserRecord() {
 		permissions.HasAuthentication(c) {
 		w.tenants.calm = 0
 		deleteNamed(w, "Secret", jobs.RootUserName(clusterName))
+	}
+}
+
+// checkWarned checks that action is required only for a weak release, or for a kept volume.
+func (w *world) checkWarned(weakRelease bool) {
+	c := w.cluster()
+	kept := slices.ContainsFunc(c.Status.Waits, func(w v1alpha1.Wait) bool { return w.Reason == "WritesOnKeptVolume" })
+	if meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionActionRequired) != (weakRelease || kept) {
+		w.fail("ActionRequired is wrong for etcd %q: %s", w.firstVersion, describeStatus(c))
 	}
 }

@@ -81,11 +81,7 @@ func (e *Executor) execute(ctx context.Context, c *state.Cluster, step steps.Ste
 		}
 		return e.membership(ctx, c, step)
 	case steps.RemoveMember:
-		if err := e.membership(ctx, c, step); err != nil {
-			return err
-		}
-		deleteRemovedPod(ctx, w, c, s.ID)
-		return nil
+		return e.removeMember(ctx, w, c, s)
 	case steps.AddLearner, steps.UpdatePeerURL, steps.MoveLeader, steps.EnableDowngrade, steps.CancelDowngrade:
 		return e.membership(ctx, c, step)
 	case steps.RaiseCorrupt:

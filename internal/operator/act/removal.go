@@ -20,6 +20,14 @@ func (e *Executor) recordRemoval(ctx context.Context, c *state.Cluster, step ste
 	return s, err
 }
 
+func (e *Executor) removeMember(ctx context.Context, w *writer, c *state.Cluster, s steps.RemoveMember) error {
+	if err := e.membership(ctx, c, s); err != nil {
+		return err
+	}
+	deleteRemovedPod(ctx, w, c, s.ID)
+	return nil
+}
+
 // deleteRemovedPod retires the volume of a member that was just removed, then deletes its Pod. Invariant: etcd has
 // confirmed the removal, so raft never lets it vote again. A failure is not the removal's: what is left here, the next
 // decision sees and does (finishRemoval).

@@ -314,3 +314,13 @@ func TestPatchPod_RejectedVersionIsNotRecorded(t *testing.T) {
 	}
 	requireWrites(t, w.api)
 }
+
+func (p healthyPeer) RaftPeers(ctx context.Context) (ids []uint64, err error) {
+	list, err := p.Members(ctx)
+	for _, m := range list.Members {
+		ids = append(ids, m.ID)
+	}
+	return ids, err
+}
+
+func (healthyPeer) ClusterVersion(context.Context) (string, error) { return "", nil }

@@ -205,7 +205,8 @@ func choose(pods []state.Pod, a answers) types.UID {
 	for _, p := range pods {
 		pr := a.probes[p.UID]
 		ours := a.etcd.ClusterID == 0 || pr.ClusterID == a.etcd.ClusterID
-		if !pr.Answered || pr.Learner || pr.Leader == 0 || pr.Leader == a.minorityLeader || !ours || pr.MemberID != p.MemberID {
+		led := pr.Leader != 0 && pr.Leader != a.minorityLeader
+		if !pr.Answered || pr.Learner || !led || !ours || pr.MemberID != p.MemberID {
 			continue
 		}
 		// A leader that was cut off claims to lead until it notices; the real one has a higher term.

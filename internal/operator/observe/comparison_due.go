@@ -35,7 +35,7 @@ func turnAt(c *state.Cluster, t time.Time) int64 {
 	return int64((t.Sub(c.Object.CreationTimestamp.Time) + offset) / hashInterval)
 }
 
-// scheduleComparison sets Etcd.ComparisonDue: once a day, and as soon as the members number their revisions differently.
+// scheduleComparison sets Etcd.ComparisonDue: once a day, and as soon as the members' revisions differ.
 func (o *Observer) scheduleComparison(ctx context.Context, c *state.Cluster) {
 	s, healthy := &o.memoryOf(c).schedule, c.HealthyVoters()
 	if len(healthy) < 2 || !c.Etcd.Serving || c.DataDiffers() {

@@ -91,8 +91,7 @@ func (w *planner) mayStop(m state.Member, kind quorum.Kind, activity, why string
 		return wait("A voter must be added first")
 	}
 	for _, other := range c.Voters() {
-		p := other.Pod
-		if other.ID != m.ID && (other.Health != state.Healthy || p == nil || !p.Ready || p.Terminating || p.Withdrawn) {
+		if other.ID != m.ID && !takesClients(other) {
 			w.meanwhile(m, activity, fates[kind])
 			return wait(other.Name + " must be healthy and ready first")
 		}
@@ -104,6 +103,10 @@ func (w *planner) mayStop(m state.Member, kind quorum.Kind, activity, why string
 		return wait(name + " would not accept it, because it trusts only a CA that no longer has valid certificates")
 	}
 	return true
+}
+
+func takesClients(m state.Member) bool {
+	return m.Health == state.Healthy && m.Pod != nil && m.Pod.Ready && !m.Pod.Terminating && !m.Pod.Withdrawn
 }
 
 // awaitsClients reports whether a rollout must wait before it stops the member, because another one has not been ready

@@ -5,11 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // incarnation describes the member as its volume and Pod record it.
@@ -124,61 +122,6 @@ func currentList(c *state.Cluster) string {
 		list = append(list, initialMember(c, m))
 	}
 	return state.InitialCluster(list)
-}
-
-// launch prepares the start of a member that has no Pod.
-func launch(c *state.Cluster, m state.Member) steps.Launch {
-	from := member.ClusterFor(c, m.Name)
-	l := steps.Launch{Incarnation: incarnation(from, m), Start: start(c, m), First: dataMissing(c, m)}
-	if from != c {
-		l.Start.Template = c.Latch.Template
-	}
-	if !c.Ephemeral() {
-		l.Volume = metadata.VolumeName(c.Object.Name, m.Slot, m.ID)
-	}
-	if m.Volume != nil {
-		l.Start.SnapshotCount = safeSnapshotCount(rolloutTarget(c, m), member.SnapshotCount(from.Object, l.Incarnation))
-		l.VolumeUID = m.Volume.UID
-		l.Unused = !c.Formed() && neverRan(c, m)
-	}
-	return l
-}
-
-// safeSnapshotCount returns the snapshot-count that a member with data gets instead of the wanted one, or 0.
-func safeSnapshotCount(c *state.Cluster, wanted int64) int64 {
-	switch least, most := c.MinSnapshotCount(), c.MaxSnapshotCount(); {
-	case most != 0 && wanted > most:
-		return most
-	case wanted < least:
-		return least
-	default:
-		return 0
-	}
-}
-
-// Restarted returns how the member whose Pod the step deletes will be started again. It is false if the step stops
-// nothing that should come back: a Pod that is not running, or whose member is being removed, is hibernating or
-// belongs to a lost cluster.
-func Restarted(c *state.Cluster, s steps.DeletePod) (steps.Launch, bool) {
-	if c.Ephemeral() || c.Hibernated() || c.Underway() != nil && !restorePending(c) {
-		return steps.Launch{}, false
-	}
-	for _, m := range c.Members {
-		if p := m.Pod; p == nil || p.UID != s.UID || p.Terminating || !p.Running && !m.Probe.Answered {
-			continue
-		}
-		if m.Retiring() && c.VoterCount() > c.Replicas() {
-			break
-		}
-		m.Pod = nil
-		if m.Volume != nil && s.Volume != "" {
-			recorded := *m.Volume
-			recorded.Version = s.Version
-			m.Volume = &recorded
-		}
-		return launch(c, m), true
-	}
-	return steps.Launch{}, false
 }
 
 // whyCannotStart says why the member's Pod cannot be created on its volume now; empty when it can.
