@@ -3,6 +3,7 @@ package act
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -68,6 +69,7 @@ func editedWorld(t *testing.T) *world {
 	latch := records.NewLatch(c, 1, "token-1", 1, statetest.Version)
 	in := records.LatchMembers(c, latch)[0]
 	latch.Formed, latch.Launched = true, []uint64{in.MemberID}
+	latch.RaftSnapshot = state.RaftSnapshot{Voters: fmt.Sprintf("%x", latch.Launched), Count: 929, FirstSaved: true}
 	pvc, pod := member.Volume(c, in), member.Pod(c, in, state.Start{Voter: true})
 	pvc.UID, pvc.Spec.VolumeName, pvc.Status.Phase = "uid-claim", "pv-0", corev1.ClaimBound
 	member.RecordStarted(pvc, in.ClusterID)
@@ -322,5 +324,3 @@ func (p healthyPeer) RaftPeers(ctx context.Context) (ids []uint64, err error) {
 	}
 	return ids, err
 }
-
-func (healthyPeer) ClusterVersion(context.Context) (string, error) { return "", nil }
