@@ -48,7 +48,7 @@ func TestAgreement_RejectedTransactionUnderLoad(t *testing.T) {
 	})
 	t.Logf("Ready ended after %s", time.Since(began).Round(time.Second))
 	c.onlyReplaced(ids, victim.Name)
-	c.keptAsEvidence(volume)
+	c.keptAsEvidence(volume, v1alpha1.ConditionActionRequired)
 	c.awaitWait(reasons.WritesOnKeptVolume, 3)
 	w.continues()
 	c.holds(kept)

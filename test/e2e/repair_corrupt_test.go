@@ -60,7 +60,7 @@ func TestRepair_CorruptAlarmNamesNoMember(t *testing.T) {
 	_, err = client.Compact(c.ctx, latest.Header.Revision)
 	c.must(err)
 	c.onlyReplaced(ids, victim.Name)
-	c.keptAsEvidence(volume)
+	c.keptAsEvidence(volume, v1alpha1.ConditionActionRequired)
 	c.write().continues() // no write is accepted while the alarm is raised
 	c.holds(kept)
 }
@@ -81,7 +81,7 @@ func TestRepair_CorruptMemberCaughtAfterFullStop(t *testing.T) {
 	c.falsify(victim, kept)
 	c.hibernate(false)
 	c.onlyReplaced(ids, victim.Name)
-	c.keptAsEvidence(volume)
+	c.keptAsEvidence(volume, v1alpha1.ConditionActionRequired)
 	c.write().continues() // no write is accepted while the alarm is raised
 	c.holds(kept)
 }

@@ -28,7 +28,7 @@ func TestRepair_DamagedDatabaseReplacedAndVolumeKept(t *testing.T) {
 	volume := c.volumeOf(victim)
 	c.damageDatabase(victim) // the next write makes it panic
 	c.onlyReplaced(ids, victim.Name)
-	c.keptAsEvidence(volume)
+	c.keptAsEvidence(volume, v1alpha1.ConditionProgressing)
 	w.nothingLost()
 	w.gapAtMost(tolerable)
 }
@@ -39,11 +39,11 @@ func (c *cluster) damageDatabase(pod *corev1.Pod) {
 	c.must(framework.DamageDatabase(c.pathOf(pod)))
 }
 
-// keptAsEvidence waits until the status reports that the volume is kept, and checks that it is retired and marked.
-func (c *cluster) keptAsEvidence(volume *corev1.PersistentVolumeClaim) {
+// keptAsEvidence waits until the condition names the kept volume, and checks that it is retired and marked.
+func (c *cluster) keptAsEvidence(volume *corev1.PersistentVolumeClaim, condition string) {
 	c.t.Helper()
 	c.await("waiting until the status names the volume that is kept", func(obj *v1alpha1.EtcdCluster) string {
-		return framework.Mentions(obj, v1alpha1.ConditionProgressing, "the PVC "+volume.Name+" of a removed member is kept")
+		return framework.Mentions(obj, condition, "PVC "+volume.Name)
 	})
 	c.staysSo("the volume must be kept", 3*time.Second, func(ctx context.Context) string {
 		pvcs, err := c.pvcs(ctx)

@@ -263,8 +263,8 @@ func mutants() []mutant {
 			breaks: "a member is restarted only when all others are healthy",
 			focus:  "rotation|killed|reconciles several",
 			edits: []mutation{{
-				"internal/operator/plan/rollout_restart_actions.go", "if other.ID != m.ID && (other.Health != state.Healthy ||",
-				"if !MUTANT && other.ID != m.ID && (other.Health != state.Healthy ||",
+				"internal/operator/plan/rollout_restart_actions.go", "if other.ID != m.ID && !takesClients(other)",
+				"if !MUTANT && other.ID != m.ID && !takesClients(other)",
 			}, {
 				"internal/operator/plan/rollout_restart_actions.go", "if verdict := w.project(kind, m.ID); !verdict.Allowed &&",
 				"if verdict := w.project(kind, m.ID); !MUTANT && !verdict.Allowed &&",
