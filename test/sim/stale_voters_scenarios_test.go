@@ -128,7 +128,9 @@ func staleVoterMutants() []mutant {
 			"case wanted < least:", "case wanted < least && !MUTANT:"),
 		of("leave a second leader in the Services", "no Service leads to a second leader", "internal/operator/plan/drain_facts.go",
 			"if !m.HasStaleVoters() &&", "if MUTANT || !m.HasStaleVoters() &&"),
-		of("delete the volume of a second leader", "a repair that may discard writes keeps the volume",
-			"internal/operator/plan/scale_remove_actions.go", "|| m.HasStaleVoters())", "|| m.HasStaleVoters() && !MUTANT)"),
+		{name: "delete the volume of a second leader", breaks: "a repair that may discard writes keeps the volume", edits: []mutation{
+			{"internal/operator/plan/scale_remove_actions.go", "|| m.HasStaleVoters())", "|| m.HasStaleVoters() && !MUTANT)"},
+			{"internal/operator/plan/scale_remove_rule.go", "record.Diverged || slices", "record.Diverged || !MUTANT && slices"},
+		}},
 	}
 }
