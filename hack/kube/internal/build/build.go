@@ -29,7 +29,7 @@ type Builder struct {
 	Hack   string
 	Layout layout.Layout
 	Report *progress.Reporter
-	// Etcd are the etcd releases that are compiled beside baseEtcdVersion, which the control plane needs.
+	// Etcd are the etcd releases that are compiled along with baseEtcdVersion, which the control plane needs.
 	Etcd []string
 	// Kubernetes is one of KubernetesMinors; empty: the newest.
 	Kubernetes string
