@@ -28,8 +28,8 @@ func mutants() []mutant {
 		{"no-quorum-check", scenario.RiskyRestart(), judge.Quorum, []mutation{
 			{"internal/cluster/quorum/quorum.go", "v.Voters > 0 && v.Healthy >= v.Required", "v.Voters > 0"},
 			// A restart also waits for all other members, which prevents the same harm.
-			{"internal/operator/plan/rollout_restart_actions.go", "if other.ID != m.ID && (other.Health",
-				"if false && (other.Health"},
+			{"internal/operator/plan/rollout_restart_actions.go", "if other.ID != m.ID && !takesClients(other)",
+				"if false"},
 		}},
 		{"no-archive", scenario.Plan{}, judge.Lost, []mutation{{
 			"internal/operator/plan/recovery_choice_facts.go", "slices.Insert(all, at, a)", "append(all, a)",
