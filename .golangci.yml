@@ -138,6 +138,8 @@ linters:
       forbid:
         - pattern: ^time\.(Now|Since|Until|Sleep|After|AfterFunc|Tick|NewTimer|NewTicker)$
           msg: decisions are pure; the time of the observation is in state.Cluster
+        - pattern: ^v1alpha1\.EtcdCluster\.Status$
+          msg: the status is stored state; read it through state.LastReport
     funlen:
       lines: 60
       statements: -1
@@ -197,6 +199,13 @@ linters:
         linters: [kubeapilinter]
       - path-except: ^internal/(operator/(plan|status|steps)|cluster/(quorum|state|resources|reasons|permissions)|plugin/(view|importer))/
         linters: [forbidigo]
+        text: decisions are pure
+      - path-except: ^internal/(operator/(plan|observe)|cluster/state)/
+        linters: [forbidigo]
+        text: LastReport
+      - path: (_test|/last_report)\.go$
+        linters: [forbidigo]
+        text: LastReport
       # The dashboards use Grafana's classic JSON model, which older releases of Grafana can import too.
       - path: ^hack/tools/dashboards/
         linters: [staticcheck]

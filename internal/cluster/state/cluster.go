@@ -17,7 +17,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
-// Cluster is one observation of an EtcdCluster. It is never modified after it is built.
+// Cluster is one observation of an EtcdCluster. Planning does not modify it. Only act.Executor.Decide adds to it: the
+// answers that a provisional decision has asked for.
 type Cluster struct {
 	// Now is the time of the observation.
 	Now time.Time
@@ -373,8 +374,8 @@ func (c *Cluster) Version() string {
 
 // formerVersion is what a cluster that has lost its latch ran; empty for a new cluster.
 func (c *Cluster) formerVersion() string {
-	if status := c.Object.Status; len(status.Endpoints) > 0 && status.Version != nil {
-		return *status.Version
+	if served := c.LastReport().Version; served != "" {
+		return served
 	}
 	for _, m := range c.Members {
 		if m.Volume != nil && m.Volume.Version != "" {

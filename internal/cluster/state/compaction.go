@@ -31,16 +31,6 @@ func (c *Cluster) AlmostFull(m Member) bool {
 	return m.Uses(AlmostFullPercent) || m.Uses(roomAgainPercent) && c.Reported(reasons.DatabaseAlmostFull.Reason) != nil
 }
 
-// Reported returns the first entry of status.waits with this reason; nil if there is none.
-func (c *Cluster) Reported(reason string) *v1alpha1.Wait {
-	for i, w := range c.Object.Status.Waits {
-		if w.Reason == reason {
-			return &c.Object.Status.Waits[i]
-		}
-	}
-	return nil
-}
-
 // Uses reports whether the member's data, including its history, takes at least this percentage of its quota.
 func (m Member) Uses(percent int64) bool {
 	return m.Probe.Answered && m.Quota() > 0 && m.Probe.DBSizeInUse >= m.Quota()/100*percent

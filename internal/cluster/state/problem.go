@@ -6,8 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"k8s.io/utils/ptr"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 )
@@ -42,12 +40,12 @@ const steady = 30 * time.Second
 // kubelet shows a cause only at times: not while it restarts the container, and not between image pulls.
 // Invariant: a cause stays until the container runs steadily, the spec changes, or the kubelet names another cause.
 func (c *Cluster) Lingering(m Member) []reasons.Problem {
-	status := c.Object.Status
-	if ptr.Deref(status.ObservedGeneration, 0) != c.Object.Generation || c.Hibernated() {
+	last := c.LastReport()
+	if !last.Current || c.Hibernated() {
 		return nil
 	}
 	var list []reasons.Problem
-	for _, w := range status.Waits {
+	for _, w := range last.Waits {
 		if slices.Contains(w.Members, m.Name) && m.mayStillHave(w) {
 			list = append(list, reasons.OfWait(w).Of(m.Name))
 		}

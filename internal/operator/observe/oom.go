@@ -56,7 +56,7 @@ func sameMemory(a, b reasons.Memory) bool {
 // reportedKills are the kills in the status that still apply, so that restarting the operator withdraws no warning.
 func reportedKills(c *state.Cluster) map[string]state.OOMKill {
 	kills := map[string]state.OOMKill{}
-	for _, w := range c.Object.Status.Waits {
+	for _, w := range c.LastReport().Waits {
 		if w.Since == nil || w.Reason != reasons.RecentOOMKill.Reason && w.Reason != reasons.OutOfMemory.Reason {
 			continue
 		}

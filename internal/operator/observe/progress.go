@@ -8,10 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/utils/ptr"
 
-	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -52,7 +50,7 @@ func (p progress) whileReady(c *state.Cluster, resting bool) progress {
 		return p
 	}
 	ready := progress{at: c.Now}
-	for _, w := range c.Object.Status.Waits {
+	for _, w := range c.LastReport().Waits {
 		ready.background = append(ready.background, w.Reason)
 	}
 	return ready
@@ -61,9 +59,9 @@ func (p progress) whileReady(c *state.Cluster, resting bool) progress {
 // after adds an observation. The clock stands still while the status names a known cause and asks for action, so that
 // the fix has the full time to take effect.
 func (p progress) after(c *state.Cluster) progress {
-	status := c.Object.Status
+	last := c.LastReport()
 	resting := ptr.Deref(c.Object.Spec.Paused, false) && c.Etcd.Serving && c.AllVotersHealthy() // maybe not Ready
-	if resting || meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionReady) {
+	if resting || last.Ready {
 		return p.whileReady(c, resting)
 	}
 	first := p.at.IsZero()
@@ -80,7 +78,7 @@ func (p progress) after(c *state.Cluster) progress {
 			p.reached[milestone], p.at = true, c.Now
 		}
 	}
-	for _, w := range status.Waits {
+	for _, w := range last.Waits {
 		switch stall := w.Reason == reasons.NoProgress.Reason; {
 		case stall && first && w.Since != nil:
 			p.at = w.Since.Time // restarting the operator is no progress

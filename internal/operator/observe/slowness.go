@@ -63,7 +63,7 @@ func (l latency) carriedOver(c *state.Cluster) latency {
 	l.members = map[uint64]memberLatency{}
 	for _, m := range c.Voters() {
 		l.members[m.ID], revision = before[m.ID], max(revision, m.Probe.Revision)
-		for _, st := range c.Object.Status.Members {
+		for _, st := range c.LastReport().Members {
 			if before == nil && m.Avoided && st.Slow != nil && ptr.Deref(st.ID, "") == metadata.FormatID(m.ID) {
 				l.members[m.ID] = memberLatency{lastSlow: c.Now, verdict: state.Slowness{
 					Cause: ptr.Deref(st.Slow.Cause, ""), Detail: ptr.Deref(st.Slow.Message, ""), Outlier: true,

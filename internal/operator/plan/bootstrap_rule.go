@@ -27,7 +27,7 @@ func bootstrap(w *planner) {
 		w.report(reasons.Wait(v1alpha1.ReasonResuming,
 			"the bootstrap ConfigMap is missing, and no member can start from what remains").Do(withoutPVCs(c)).
 			Blocking(everything))
-	case c.Latch == nil && len(c.Object.Status.Endpoints) > 0:
+	case c.Latch == nil && c.LastReport().Served:
 		// Invariant: an EtcdCluster that has ever served starts empty only if an administrator decides so. A recreated
 		// EtcdCluster has no status.
 		w.report(reasons.Wait(v1alpha1.ReasonResuming, "this cluster has run before, but neither its PVCs nor ConfigMap "+

@@ -178,7 +178,7 @@ const refusalLag = 10 * time.Second
 
 // refusedPod returns why Kubernetes refuses to create Pods; nil if it does not. Only the status remembers that.
 func refusedPod(c *state.Cluster) *startFailure {
-	for _, wait := range c.Object.Status.Waits {
+	for _, wait := range c.LastReport().Waits {
 		if reasons.RefusesPod(wait) && c.Now.Sub(c.Latch.Canaries.Since) >= refusalLag {
 			return &startFailure{problem: reasons.OfWait(wait)}
 		}

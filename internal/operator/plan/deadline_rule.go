@@ -59,7 +59,7 @@ func (w *planner) due() time.Time {
 		return !ptr.Deref(wait.ActionRequired, false) && !reasons.Of(wait.Reason).Advisory // a warning explains no stall
 	}
 	patience := reasons.NoProgressAfter
-	switch waits := c.Object.Status.Waits; {
+	switch waits := c.LastReport().Waits; {
 	case slices.ContainsFunc(waits, stalled):
 		return c.Progressed.Add(patience)
 	case copying(c):

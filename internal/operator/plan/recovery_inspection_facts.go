@@ -166,7 +166,7 @@ func (e *examination) reached(c *state.Cluster, at time.Time) bool {
 
 // shownUnknown is why the status lists the source as unknown; empty if it does not.
 func shownUnknown(c *state.Cluster, source string) string {
-	for _, s := range ptr.Deref(c.Object.Status.QuorumLoss, v1alpha1.QuorumLossStatus{}).Sources {
+	for _, s := range ptr.Deref(c.LastReport().QuorumLoss, v1alpha1.QuorumLossStatus{}).Sources {
 		if s.Name == source && s.State == v1alpha1.SourceUnknown {
 			return ptr.Deref(s.Reason, "")
 		}

@@ -121,7 +121,7 @@ func (e *examination) archiveCandidates(c *state.Cluster) []candidate {
 			found = append(found, archive)
 		}
 	}
-	expected := []string{ptr.Deref(c.Object.Status.Archive, "")}
+	expected := []string{c.LastReport().Archive}
 	if spec := c.Object.Spec.Restore; spec.StartsIfEmpty() {
 		expected = append(expected, ptr.Deref(spec.From.ArchiveName, ""))
 	}

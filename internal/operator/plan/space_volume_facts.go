@@ -138,7 +138,7 @@ func expanding(c *state.Cluster) bool {
 
 // growthOverdue reports whether the status has listed a failing expansion for its whole grace period.
 func growthOverdue(c *state.Cluster) bool {
-	return slices.ContainsFunc(c.Object.Status.Waits, func(w v1alpha1.Wait) bool {
+	return slices.ContainsFunc(c.LastReport().Waits, func(w v1alpha1.Wait) bool {
 		return w.Reason == reasons.GrowthRetried.Reason && w.Since != nil &&
 			c.Now.Sub(w.Since.Time) >= reasons.GrowthRetried.GracePeriod
 	})
