@@ -171,3 +171,22 @@ func (c *Cluster) FreeSlot() int {
 		}
 	}
 }
+
+// MembersWith returns the members for which is reports true.
+func (c *Cluster) MembersWith(is func(Member) bool) []Member {
+	var found []Member // usually none, and a member is too large to copy needlessly
+	for _, m := range c.Members {
+		if is(m) {
+			found = append(found, m)
+		}
+	}
+	return found
+}
+
+// VolumeName is the name of the member's PVC; empty if it has none.
+func (m Member) VolumeName() string {
+	if m.Volume == nil {
+		return ""
+	}
+	return m.Volume.Name
+}

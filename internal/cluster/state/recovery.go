@@ -205,6 +205,10 @@ type Salvage struct {
 // lost its PersistentVolume.
 func (r *Recovery) HasVolume() bool { return r.Volume != nil && r.Volume.Vanishing() == "" }
 
+// Seeded reports whether the data is on the new volume and recorded there.
+// Invariant: nothing stops or switches for data on a volume that no member can start on.
+func (r *Recovery) Seeded() bool { return r.HasVolume() && r.Volume.Started }
+
 // Switched reports whether the latch belongs to the new cluster. Generations are not compared, because the bootstrap of
 // an empty cluster may have been restarted.
 func (r *Recovery) Switched(l *Latch) bool { return l != nil && Lineage(l.Token) == Lineage(r.To) }

@@ -37,7 +37,7 @@ func diagnose(c *state.Cluster) (shown string, do reasons.Action) {
 				reasons.RemoveFinalizer.With(c.Object.Namespace, p.Name)
 		}
 	}
-	suspects := membersThat(c, func(m state.Member) bool { return m.Health != state.Healthy || !m.Pod.Ready })
+	suspects := c.MembersWith(func(m state.Member) bool { return m.Health != state.Healthy || !m.Pod.Ready })
 	if len(suspects) == 0 {
 		return "", reasons.NoAction
 	}
@@ -143,7 +143,7 @@ func survivesPodDeletion(c *state.Cluster, m state.Member) bool {
 // mayReplace reports whether a request to replace the member would be carried out now.
 func mayReplace(c *state.Cluster, m state.Member) bool {
 	return c.Etcd.Listed && len(c.Etcd.Alarms) == 0 && m.Health == state.Unhealthy && !m.Pod.Ready && !requested(c, m) &&
-		quorum.Project(QuorumMembers(c), quorum.Change{Kind: quorum.Remove, Member: m.ID}).Allowed
+		project(c, quorum.Remove, m.ID).Allowed
 }
 
 // neverJoined reports whether the member is a learner that has not received the cluster's data. Replacing it loses
@@ -178,7 +178,7 @@ func returnProblem(c *state.Cluster, m state.Member) string {
 // restore the quorum. Lost data is not such a cause: it leads to a recovery plan.
 func MajorityDown(c *state.Cluster) bool {
 	voters := c.Voters()
-	mayServe := membersThat(c, func(m state.Member) bool {
+	mayServe := c.MembersWith(func(m state.Member) bool {
 		n, known := c.Nodes[m.NodeName()]
 		down := c.Problem(m) != nil || known && !n.Ready && m.Pod != nil && m.Pod.Node != ""
 		return !m.Learner && (!down || m.Health != state.Unhealthy || m.Probe.Answered || goneForGood(c, m) != "")

@@ -219,7 +219,7 @@ func byBootstrap(c *state.Cluster) string {
 	names := map[string][]string{}
 	for _, m := range c.Members {
 		token := originOf(m).token
-		names[token] = append(names[token], cmp.Or(volumeName(m), m.Name))
+		names[token] = append(names[token], cmp.Or(m.VolumeName(), m.Name))
 	}
 	var groups []string
 	for _, token := range slices.Sorted(maps.Keys(names)) {

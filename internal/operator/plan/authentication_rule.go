@@ -27,8 +27,8 @@ func authentication(w *planner) {
 	}
 	w.report(p.Blocking())
 	known := c.Authentication.Problem
-	if known.Message != "" && known.Action == reasons.NoAction && c.Now.After(w.scheduled) {
-		w.scheduled = c.Now // it waits for a CA rotation, which has its own deadlines
+	if known.Message != "" && known.Action == reasons.NoAction {
+		w.excuseUntil(c.Now) // it waits for a CA rotation, which has its own deadlines
 	}
 }
 

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
@@ -13,7 +12,7 @@ import (
 // makeCanary reports whether a rollout may change the member now. For an unproven template, the latch must first name
 // it as the only canary. Otherwise it would come back unchanged.
 func (w *planner) makeCanary(m state.Member, activity string) bool {
-	c, stored := w.c, w.storedLatch
+	c, stored := w.c, w.StoredLatch
 	if isCanary := c.Latch.Canaries.Has(m.Name); isCanary || !member.Unproven(c) || rolloutHeld(c) {
 		return stored.Template == c.Latch.Template && stored.Canaries.Has(m.Name) == isCanary
 	}
@@ -30,9 +29,5 @@ func (w *planner) makeCanary(m state.Member, activity string) bool {
 
 // saveCanaries stores the planner's copy of the record, with one write for each decision.
 func (w *planner) saveCanaries() {
-	w.d.Ensures = slices.DeleteFunc(w.d.Ensures, func(s steps.Step) bool {
-		_, earlier := s.(steps.RecordTemplate)
-		return earlier
-	})
-	w.ensure(steps.RecordTemplate{Template: w.c.Latch.Template, Canaries: w.c.Latch.Canaries})
+	w.ensureOnly(steps.RecordTemplate{Template: w.c.Latch.Template, Canaries: w.c.Latch.Canaries})
 }

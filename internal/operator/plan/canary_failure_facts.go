@@ -154,7 +154,7 @@ func helperFailure(c *state.Cluster) *startFailure {
 		f = cmp.Or(f, failureOf(c, i.Problem, i.Created, i.Uncreated, i.Waiting))
 	}
 	switch r := c.Underway(); {
-	case r == nil && c.Etcd.Serving, r != nil && salvaged(r):
+	case r == nil && c.Etcd.Serving, r != nil && r.Seeded():
 	case r == nil || r.Salvage == nil:
 		f = cmp.Or(f, refusedPod(c))
 	case r.Salvage.Failure != "" && !r.Salvage.Refused &&

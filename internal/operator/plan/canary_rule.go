@@ -19,7 +19,7 @@ import (
 //
 // Invariant: an unproven template stops at most one member that could run, and none that the cluster needs.
 func provenTemplate(w *planner) {
-	c, stored := w.c, w.storedLatch
+	c, stored := w.c, w.StoredLatch
 	if stored == nil {
 		return
 	}
@@ -42,7 +42,7 @@ func provenTemplate(w *planner) {
 // release, a member may be trying another one already.
 func (w *planner) recordFirstTemplate() {
 	c := w.c
-	working := membersThat(c, func(m state.Member) bool { return runsWell(m) && templateOf(c, m) != "" })
+	working := c.MembersWith(func(m state.Member) bool { return runsWell(m) && templateOf(c, m) != "" })
 	if !c.Formed() || len(working) == 0 {
 		return
 	}
@@ -52,7 +52,7 @@ func (w *planner) recordFirstTemplate() {
 	record := steps.RecordTemplate{Template: templateOf(c, oldest)}
 	if record.Template != member.SpecTemplate(c) {
 		trying := func(m state.Member) bool { return m.Pod == nil || templateOf(c, m) != record.Template }
-		record.Canaries = state.Canaries{Spec: specHash(c), Members: names(membersThat(c, trying)), Since: c.Now}
+		record.Canaries = state.Canaries{Spec: specHash(c), Members: names(c.MembersWith(trying)), Since: c.Now}
 	}
 	w.ensure(record)
 }
@@ -75,7 +75,7 @@ func specHash(c *state.Cluster) string {
 // all of the spec is proven now.
 func (w *planner) prove() bool {
 	c := w.c
-	for _, m := range membersThat(c, runsWell) {
+	for _, m := range c.MembersWith(runsWell) {
 		since := m.Pod.ReadySince
 		if canaries := c.Latch.Canaries; canaries.Has(m.Name) && canaries.Since.After(since) {
 			since = canaries.Since // a resize does not interrupt its readiness
@@ -108,7 +108,7 @@ func (w *planner) chooseCanaries() {
 	case restoresOtherMinor(c):
 		w.setCanaries(append(slices.Clone(canaries.Members), state.NewCluster), true)
 	case rolloutHeld(c) && !canaries.Rescued:
-		w.setCanaries(names(membersThat(c, func(m state.Member) bool { return m.Pod != nil && tryingSpec(c, m) })), false)
+		w.setCanaries(names(c.MembersWith(func(m state.Member) bool { return m.Pod != nil && tryingSpec(c, m) })), false)
 	case !rolloutHeld(c) && startingCanary(c) != "":
 		w.setCanaries([]string{startingCanary(c)}, false)
 	}

@@ -174,7 +174,7 @@ func (w *planner) clientsLoaded(a state.CAState) bool {
 		delayed = " (counted from the late update of EtcdUser " + last + ")"
 	}
 	load, until := clientsLoad(c), clientsUntil(c, a)
-	w.d.ClientsMustLoad, w.d.ClientsDeadline = load, until
+	w.Signals.ClientsMustLoad, w.Signals.ClientsDeadline = load, until
 	w.wakeAfter(until.Sub(c.Now))
 	w.report(reasons.Note(v1alpha1.ReasonRotatingCA,
 		"the client CA is being rotated: clients must reload Secret "+cert.Secret).About(cert.Secret).

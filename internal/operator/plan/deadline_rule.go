@@ -32,7 +32,7 @@ func deadline(w *planner) {
 
 // unfinished says what has not happened yet; empty when the cluster is as specified.
 func (w *planner) unfinished() string {
-	c, blockers := w.c, w.d.Problems.Blockers()
+	c, blockers := w.c, w.blockers()
 	unhealthy := ""
 	if !c.Hibernated() && (!c.Etcd.Serving || !c.AllVotersHealthy()) {
 		unhealthy = cmp.Or(c.UnhealthyVoters(), "etcd is not responding")
@@ -44,8 +44,8 @@ func (w *planner) unfinished() string {
 		return unhealthy // a pause may last for as long as it harms nothing
 	case len(blockers) > 0:
 		return blockers[0].Text()
-	case w.d.Step != nil:
-		return "the operator keeps trying to " + w.d.Step.String()
+	case w.step() != nil:
+		return "the operator keeps trying to " + w.step().String()
 	default:
 		return unhealthy
 	}
@@ -70,7 +70,7 @@ func (w *planner) due() time.Time {
 		patience = reasons.NoProgressAfterSlowWork
 	}
 	// A repair that is scheduled gets a minute to show its effect.
-	return slices.MaxFunc([]time.Time{c.Progressed.Add(patience), w.scheduled.Add(time.Minute)}, time.Time.Compare)
+	return slices.MaxFunc([]time.Time{c.Progressed.Add(patience), w.excusedUntil().Add(time.Minute)}, time.Time.Compare)
 }
 
 // slowWork reports whether something runs that takes long on a large database, and shows no progress until it is done.

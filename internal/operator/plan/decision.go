@@ -22,10 +22,17 @@ type Decision struct {
 	Reason string
 	// Rule is the rule that proposed Step; empty without a step.
 	Rule string
-	// Rules are the rules that contributed an ensure, the Step, a blocker or a note, in their order.
+	// Rules are the rules that contributed an ensure, the Step or a problem, in their order.
 	Rules []string
 	// Problems are what the rules and checks report, in their order.
 	Problems reasons.Problems
+	// Wake is when to reconcile again even without an event. Zero relies on events and the slow poll.
+	Wake time.Duration
+	Signals
+}
+
+// Signals are what rules tell the status and the executor besides steps and problems.
+type Signals struct {
 	// ClientsMustLoad identifies what clients must load before a rotation continues; empty if no rotation is waiting for
 	// them.
 	ClientsMustLoad string
@@ -33,8 +40,6 @@ type Decision struct {
 	ClientsDeadline time.Time
 	// Asleep is the status message of a cluster that is fully hibernated, with no Pods left; empty otherwise.
 	Asleep string
-	// Wake is when to reconcile again even without an event. Zero relies on events and the slow poll.
-	Wake time.Duration
 	// NeedsLinks means that the decision is provisional: it assumes that the followers are connected to each other, and
 	// has to be made again with Member.Links.
 	NeedsLinks bool
@@ -56,8 +61,6 @@ type DryRun struct {
 
 // reporter takes the warnings and notes of a check.
 type reporter func(reasons.Problem)
-
-func (d *Decision) add(p reasons.Problem) { d.Problems = append(d.Problems, p) }
 
 // Proposes reports whether the decision contains exactly this step.
 func (d Decision) Proposes(step steps.Step) bool {

@@ -115,7 +115,7 @@ func (w *planner) labelRole(m state.Member) {
 // readmit lets a member have clients again once it serves, and its defragmentation is over or has not begun in time.
 // It reports whether it did. Invariant: a member that may have crashed has been compared first.
 func (w *planner) readmit(patience time.Duration) bool {
-	for _, m := range membersThat(w.c, state.Member.AwaitsDefragmentation) {
+	for _, m := range w.c.MembersWith(state.Member.AwaitsDefragmentation) {
 		until := "it is defragmented"
 		switch {
 		case includes(w.c.Uncompared(), m):

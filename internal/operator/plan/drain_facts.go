@@ -64,8 +64,8 @@ func outOfServices(m state.Member) bool { return m.Pod != nil && (m.Avoided || m
 // Invariant: all voters are healthy, a majority remains without it, it can start again on its volume, and as many
 // failures are tolerated as after its removal. That rules out an even number of voters: 3 of 4 have none to spare.
 func stopsBeforeRemoval(c *state.Cluster, m state.Member) bool {
-	stopped := quorum.Project(QuorumMembers(c), quorum.Change{Kind: quorum.Stop, Member: m.ID})
-	removed := quorum.Project(QuorumMembers(c), quorum.Change{Kind: quorum.Remove, Member: m.ID})
+	stopped := project(c, quorum.Stop, m.ID)
+	removed := project(c, quorum.Remove, m.ID)
 	return !m.Learner && c.VoterCount() > c.Replicas() && c.AllVotersHealthy() && m.Pod.Drains &&
 		survivesPodDeletion(c, m) && stopped.Allowed && stopped.FailureTolerance() >= removed.FailureTolerance()
 }

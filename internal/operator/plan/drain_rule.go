@@ -13,14 +13,14 @@ import (
 // Invariant: a healthy member does not stay out of the Services because of a step that no longer continues.
 func finishDrains(w *planner) {
 	c := w.c
-	if !w.ended || !c.Formed() || c.NamespaceDeleting || !c.Object.DeletionTimestamp.IsZero() {
+	if !w.hasEnded() || !c.Formed() || c.NamespaceDeleting || !c.Object.DeletionTimestamp.IsZero() {
 		return
 	}
 	if slices.ContainsFunc(c.Members, state.Member.AwaitsDefragmentation) {
 		w.recordCompared(passedComparison(c))
 		w.readmit(0)
 	}
-	if slices.ContainsFunc(w.d.Ensures, func(s steps.Step) bool { _, is := s.(steps.ApplyServices); return is }) {
+	if w.ensures(steps.ApplyServices{}) {
 		return // the rule keep has done the rest
 	}
 	for _, m := range c.Members {

@@ -44,7 +44,7 @@ func paused(w *planner) {
 	if d := w.c.PDB; d != nil && w.c.Etcd.Listed && d.MinAvailable > protectedMajority(w.c.VoterCount()) {
 		p.Next = "A member was being changed, so the PodDisruptionBudget blocks node drains during the pause"
 	}
-	if out := membersThat(w.c, outOfServices); len(out) > 0 {
+	if out := w.c.MembersWith(outOfServices); len(out) > 0 {
 		p.Message += ". The Services still leave out " + namesOf(out)
 	}
 	w.report(p.Blocking(everything))
@@ -197,7 +197,7 @@ func authRequired(w *planner) {
 // noMajority forbids every change of the membership while no majority is proven. Members that do not run are started
 // again by a later rule: with a majority of the volumes, raft loses nothing.
 func noMajority(w *planner) {
-	if w.c.Etcd.Serving && w.c.Etcd.Listed && w.project(quorum.None, 0).Allowed {
+	if w.c.Etcd.Serving && w.c.Etcd.Listed && project(w.c, quorum.None, 0).Allowed {
 		return
 	}
 	var p reasons.Problem

@@ -41,3 +41,8 @@ func QuorumMembers(c *state.Cluster) []quorum.Member {
 	}
 	return list
 }
+
+// project reports whether the change leaves a proven majority behind.
+func project(c *state.Cluster, kind quorum.Kind, id uint64) quorum.Verdict {
+	return quorum.Project(QuorumMembers(c), quorum.Change{Kind: kind, Member: id})
+}

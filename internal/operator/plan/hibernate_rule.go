@@ -40,18 +40,18 @@ func hibernate(w *planner) {
 func (w *planner) stopAll() {
 	c := w.c
 	running, ending, hint := w.toStop()
-	if len(running) > 0 && (w.d.Step != nil || w.forbidden&creation != 0) {
+	if len(running) > 0 && (w.step() != nil || w.forbids(creation)) {
 		return // something else comes first, or a problem reported above blocks it
 	}
 	all := len(running)
-	running = slices.DeleteFunc(running, w.mustRun)
+	running = slices.DeleteFunc(running, func(m state.Member) bool { return w.mustRun(m) })
 	if len(running) < all && c.Etcd.Listed {
 		return // a majority serves: it is not given up before all can sleep
 	}
-	w.stopping = true
+	w.PDB.Remove = true
 	switch {
 	case len(running) > 1 || len(running) == 1 && len(ending) == 0:
-		m := slices.MinFunc(running, w.stopsBefore)
+		m := slices.MinFunc(running, func(a, b state.Member) int { return stopsBefore(c, a, b) })
 		w.propose(creation, steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: "the cluster is hibernated"},
 			v1alpha1.ReasonHibernating, "spec.hibernated is set, and its volume is kept")
 	case len(ending) > 0:
@@ -96,11 +96,11 @@ func (w *planner) toStop() (running []state.Member, ending []string, hint reason
 
 // stopsBefore orders the members: the leader last or, once there is none anymore, the one that applied most; else from
 // the highest slot down.
-func (w *planner) stopsBefore(a, b state.Member) int {
-	if w.c.Etcd.Leader == 0 {
-		return cmp.Or(cmp.Compare(a.Probe.Applied, b.Probe.Applied), leaderLast(w.c, a, b))
+func stopsBefore(c *state.Cluster, a, b state.Member) int {
+	if c.Etcd.Leader == 0 {
+		return cmp.Or(cmp.Compare(a.Probe.Applied, b.Probe.Applied), leaderLast(c, a, b))
 	}
-	return leaderLast(w.c, a, b)
+	return leaderLast(c, a, b)
 }
 
 // stopProblem says why the member's Pod must not be stopped now, and what to do about it: its data would be lost, or
@@ -140,8 +140,8 @@ func wakeAdvice(c *state.Cluster, m state.Member) reasons.Action {
 // asleep reports that all Pods have terminated, and what is deferred until the cluster wakes.
 func (w *planner) asleep() {
 	c := w.c
-	w.d.Asleep = "no Pods are running, and the volumes are kept. Remove spec.hibernated to wake the cluster"
+	w.Signals.Asleep = "no Pods are running, and the volumes are kept. Remove spec.hibernated to wake the cluster"
 	if c.VoterCount() != c.Replicas() {
-		w.d.Asleep += ": " + otherSize(c)
+		w.Signals.Asleep += ": " + otherSize(c)
 	}
 }

@@ -39,7 +39,7 @@ func keep(w *planner) {
 		w.labelRole(m)
 		if mayBeSealed(c, m) && !m.Sealed() {
 			w.ensure(steps.Seal{
-				Member: m.Name, Incarnation: incarnation(c, m), PodUID: m.Pod.UID, Volume: volumeName(m),
+				Member: m.Name, Incarnation: incarnation(c, m), PodUID: m.Pod.UID, Volume: m.VolumeName(),
 				Restarts: m.Pod.Restarts,
 			})
 		}

@@ -24,7 +24,7 @@ func (w *planner) awaitLinks(without uint64, activity string) string {
 	for _, l := range followerLinks(w.c, without) {
 		switch {
 		case !w.c.Etcd.LinksRead:
-			w.d.NeedsLinks = true
+			w.Signals.NeedsLinks = true
 		case l.up():
 		case l.fresh():
 			w.wakeAfter(linkPoll)
@@ -43,7 +43,7 @@ func (w *planner) awaitLinks(without uint64, activity string) string {
 // cutOff reports whether a follower is known to lack a link to another one. It is for a transfer that cannot wait.
 func (w *planner) cutOff(m state.Member) bool {
 	links := followerLinks(w.c, w.c.Etcd.Leader)
-	w.d.NeedsLinks = w.d.NeedsLinks || len(links) > 0 && !w.c.Etcd.LinksRead
+	w.Signals.NeedsLinks = w.Signals.NeedsLinks || len(links) > 0 && !w.c.Etcd.LinksRead
 	for _, l := range links {
 		if (l.a.ID == m.ID || l.b.ID == m.ID) && l.down() {
 			return true

@@ -19,7 +19,7 @@ func unfitLeader(w *planner) {
 	c := w.c
 	leader := c.MemberByID(c.Etcd.Leader)
 	if leader == nil || !c.Etcd.Listed || !c.Etcd.Serving || !transfersLeadership(c, *leader) ||
-		!cordoned(c, *leader) && !tooSlowToLead(c, *leader) || !w.project(quorum.None, 0).Allowed {
+		!cordoned(c, *leader) && !tooSlowToLead(c, *leader) || !project(w.c, quorum.None, 0).Allowed {
 		return
 	}
 	to := nextLeader(c, *leader, false)
@@ -43,7 +43,7 @@ func stoppingLeader(w *planner) {
 	c := w.c
 	leader := c.MemberByID(c.Etcd.Leader)
 	if leader == nil || !aboutToStop(c, *leader) || !c.Etcd.Listed || !leader.Probe.Answered ||
-		!w.project(quorum.None, 0).Allowed {
+		!project(w.c, quorum.None, 0).Allowed {
 		return
 	}
 	if to := nextLeader(c, *leader, true); to != nil && !w.cutOff(*to) {
@@ -75,7 +75,7 @@ func preferredLeader(w *planner) {
 		w.report(reasons.Note(v1alpha1.ReasonMovingLeader, name+" cannot become the leader as requested, because "+why).
 			Of(name))
 	} else if w.linkedForNewLeader() {
-		w.d.Step = nil
+		w.withdrawStep()
 		w.propose(leadership, steps.MoveLeader{From: leader.Name, To: name, FromID: leader.ID, ToID: to.ID},
 			v1alpha1.ReasonMovingLeader, "the preferred leader is "+name)
 	}
@@ -83,22 +83,22 @@ func preferredLeader(w *planner) {
 
 // stepCanWait reports whether the decision's step, if any, belongs to a rollout or a scale-up, or is being refused.
 func (w *planner) stepCanWait() bool {
-	_, moving := w.d.Step.(steps.MoveLeader)
-	return !moving && (w.d.Step == nil || refusedPod(w.c) != nil || slices.Contains([]string{
+	_, moving := w.step().(steps.MoveLeader)
+	return !moving && (w.step() == nil || refusedPod(w.c) != nil || slices.Contains([]string{
 		v1alpha1.ReasonRollingOut, v1alpha1.ReasonUpgrading, v1alpha1.ReasonDowngrading, v1alpha1.ReasonResizing,
 		v1alpha1.ReasonRotatingCA, v1alpha1.ReasonEnablingTLS, v1alpha1.ReasonScalingUp,
-	}, w.d.Activity))
+	}, w.activity()))
 }
 
 // whyLeaderStays names the work that a requested transfer waits behind; empty if there is none. That is work that
 // chooses the leader itself, and so would undo the transfer.
 func (w *planner) whyLeaderStays(leader state.Member) string {
-	busy := func(reason string) bool { return w.d.Activity == reason || w.waitsFor(reason) }
+	busy := func(reason string) bool { return w.activity() == reason || w.waitsFor(reason) }
 	switch {
-	case !w.c.Etcd.Serving || leader.Health != state.Healthy || !w.project(quorum.None, 0).Allowed:
+	case !w.c.Etcd.Serving || leader.Health != state.Healthy || !project(w.c, quorum.None, 0).Allowed:
 		return "the leader and a majority must be healthy first"
-	case w.forbidden&leadership != 0:
-		return w.d.Problems.Blockers()[0].Message
+	case w.forbids(leadership):
+		return w.blockers()[0].Message
 	case len(w.c.Etcd.Alarms) > 0:
 		return "etcd's alarm must be resolved first"
 	case busy(v1alpha1.ReasonDefragmenting), slices.ContainsFunc(w.c.Members, state.Member.AwaitsDefragmentation):

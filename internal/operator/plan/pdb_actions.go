@@ -10,9 +10,9 @@ import (
 )
 
 // planPDB keeps the PodDisruptionBudget at what the voters can spare, and above it around a change of our own.
-func (w *planner) planPDB() {
+func planPDB(w *planner) {
 	c := w.c
-	if !c.Object.DeletionTimestamp.IsZero() || c.Latch == nil || w.forbidden == everything && w.ended {
+	if !c.Object.DeletionTimestamp.IsZero() || c.Latch == nil || w.frozen() {
 		return
 	}
 	if !c.Formed() {
@@ -20,7 +20,7 @@ func (w *planner) planPDB() {
 		return
 	}
 	switch {
-	case w.stopping:
+	case w.PDB.Remove:
 		w.ensure(steps.ApplyDisruptionBudget{})
 	case c.Etcd.Listed:
 		w.ensure(steps.ApplyDisruptionBudget{MinAvailable: w.minAvailable()})
@@ -49,9 +49,9 @@ func (w *planner) minAvailable() int {
 	switch {
 	case leaving > 0:
 		return voters + leaving
-	case w.announce, voterPodEnding(w.c) && w.c.PDB != nil && w.c.PDB.MinAvailable == voters:
+	case w.PDB.ProtectAll, voterPodEnding(w.c) && w.c.PDB != nil && w.c.PDB.MinAvailable == voters:
 		return voters
-	case w.promoting:
+	case w.PDB.Promoting:
 		return protectedMajority(voters + 1)
 	case teachesLearner(w.c):
 		return 1

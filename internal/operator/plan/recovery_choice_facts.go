@@ -143,7 +143,7 @@ func approved(c *state.Cluster, loss state.QuorumLoss) (state.QuorumLoss, bool) 
 
 // RecoveryFailed reports whether the Pod of a recovery has given up on its source.
 func RecoveryFailed(r *state.Recovery) bool {
-	return r.Kind() == state.KindQuorumLoss && !salvaged(r) && r.Salvage != nil && r.Salvage.Refused
+	return r.Kind() == state.KindQuorumLoss && !r.Seeded() && r.Salvage != nil && r.Salvage.Refused
 }
 
 // currentPlan is the plan of a recovery that has begun or, after its final failure, the one with the next source.

@@ -17,7 +17,7 @@ import (
 // whether there is still something to do.
 func (w *planner) confirmEvidence(r *state.Recovery) bool {
 	c := w.c
-	if salvaged(r) || c.OperatorImage == "" {
+	if r.Seeded() || c.OperatorImage == "" {
 		return false
 	}
 	var waiting []string

@@ -41,7 +41,7 @@ func reboundVolumes(w *planner) {
 // recovery from exactly these volumes, and every volume is kept.
 func (w *planner) stopRebound() {
 	const why = "spec.recovery approves it, and its volume is kept"
-	for _, m := range membersThat(w.c, state.Member.Rebound) {
+	for _, m := range w.c.MembersWith(state.Member.Rebound) {
 		if m.Pod != nil && !m.Pod.Terminating && !beingFilled(m) && m.Volume.Endangered() == "" && w.c.OperatorImage != "" {
 			w.propose(creation, steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: why}, v1alpha1.ReasonRecovering, why)
 		}

@@ -15,11 +15,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// recovery carries out a recorded recovery or restore, in this order: no Pod of the old cluster runs; the data is on a
-// new volume; the old CAs are replaced; the latch names the new cluster. A restore fetches its data first and keeps the
-// CAs. The old cluster's data does not change before the latch does, so deleting the record goes back to it.
-// A restore that takes over a running etcd has no old members of its own, and stops the source instead.
-func recovery(w *planner) {
+// cleanUpReseeds deletes the Pods that a reseed no longer needs, and finishes the records of those that have switched.
+func cleanUpReseeds(w *planner) {
 	c := w.c
 	if c.Latch == nil {
 		w.latchLostInRecovery()
@@ -36,19 +33,19 @@ func recovery(w *planner) {
 			w.concludeRecovery(r)
 		}
 	}
-	switch r, takeover := c.Underway(), c.Takeover(); {
-	case c.Canceled(takeover):
-		w.deleteHolder()
-		w.undoTakeover(takeover)
-		w.end()
-	case r.Kind() == state.KindTakeover:
-		w.holdVolume(r)
-		w.advanceTakeover(r)
-		w.end()
+}
+
+// recovery carries out a recorded recovery or restore, in this order: no Pod of the old cluster runs; the data is on a
+// new volume; the old CAs are replaced; the latch names the new cluster. A restore fetches its data first and keeps the
+// CAs. The old cluster's data does not change before the latch does, so deleting the record goes back to it.
+func recovery(w *planner) {
+	switch c, r := w.c, w.c.Underway(); {
+	case c.Latch == nil:
 	case r != nil:
 		w.holdVolume(r)
 		w.replaceCluster(func(w *planner) { w.advance(r) })
-	case !w.holdFirstMember(takeover):
+	case c.AwaitsFirstMember(c.Takeover()) && startsBehindLock(c): // the holder keeps its lock until the source is silent
+	default:
 		w.handOverVolume()
 	}
 }
@@ -70,13 +67,13 @@ func (w *planner) advance(r *state.Recovery) {
 	case r.Kind() == state.KindRestore && hasOutdatedAuthentication(c, r):
 		// Invariant: restored data starts with today's authentication. Users may have got certificates since it was read.
 		w.giveUpRestore(r)
-	case r.Kind() == state.KindRestore && !salvaged(r): // nothing stops before the data is there
+	case r.Kind() == state.KindRestore && !r.Seeded(): // nothing stops before the data is there
 		w.salvage(r)
 	case w.stopOldCluster(r):
 	case w.confirmEvidence(r):
 	case RecoveryFailed(r) && r.HasVolume() && r.Salvage.Spec == jobs.HelperSpec(jobs.SalvagePod(c, *r)):
 		w.reportFailedRecovery(r)
-	case !r.Empty() && !salvaged(r):
+	case !r.Empty() && !r.Seeded():
 		w.salvage(r)
 	case w.replaceCAs(r):
 	default:
@@ -102,7 +99,7 @@ func restoreEdited(c *state.Cluster, r *state.Recovery) bool {
 		return true
 	}
 	archiveChanged := c.Restore != nil && !equality.Semantic.DeepEqual(c.Restore.Archive, r.Restore.Archive)
-	return !salvaged(r) && (r.Version != newClusterVersion(c) || archiveChanged)
+	return !r.Seeded() && (r.Version != newClusterVersion(c) || archiveChanged)
 }
 
 // endStrays deletes Pods that were started for the lost cluster after it was abandoned, because they occupy the new
@@ -143,7 +140,7 @@ func contradiction(c *state.Cluster, r *state.Recovery) string {
 			return why
 		}
 	}
-	if salvaged(r) {
+	if r.Seeded() {
 		return ""
 	}
 	source := r.Loss.ChosenSource()

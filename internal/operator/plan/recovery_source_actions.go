@@ -44,7 +44,7 @@ func (w *planner) followConsent(r *state.Recovery) bool {
 		return true
 	}
 	switch next, agreed := approved(c, currentPlan(c, r)); {
-	case salvaged(r): // the copy may be all that is left of its source by now
+	case r.Seeded(): // the copy may be all that is left of its source by now
 		return false
 	case !agreed:
 		return false

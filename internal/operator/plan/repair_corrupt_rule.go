@@ -56,7 +56,7 @@ func (w *planner) corruption(a state.Alarm) {
 		return reasons.Wait(v1alpha1.ReasonAlarm, "etcd reports "+a.Type+what).About(reasons.Corruption)
 	}
 	unsettled := alarm(" for " + a.Member + " and is rejecting writes").Blocking(membership | cleanup)
-	wrong := membersThat(c, func(m state.Member) bool { return (a.ID == 0 || a.ID == m.ID) && corrupt(c, m) })
+	wrong := c.MembersWith(func(m state.Member) bool { return (a.ID == 0 || a.ID == m.ID) && corrupt(c, m) })
 	switch {
 	case recoveredWith(c, a):
 		w.report(reasons.DataDiffers.About(a.Member).Do(reasons.AcceptData))

@@ -319,7 +319,7 @@ func noNodeForLong(c *state.Cluster, m state.Member) string {
 
 // reboundVoters are the voters on rebound volumes that may hold data.
 func reboundVoters(c *state.Cluster) []state.Member {
-	return membersThat(c, func(m state.Member) bool { return !m.Learner && m.Rebound() && goneForGood(c, m) == "" })
+	return c.MembersWith(func(m state.Member) bool { return !m.Learner && m.Rebound() && goneForGood(c, m) == "" })
 }
 
 // dependsOnRebound reports whether there are voters on rebound volumes, and the others can never form a majority.
@@ -331,6 +331,6 @@ func dependsOnRebound(c *state.Cluster) bool {
 	if !c.Etcd.Listed {
 		voters = max(voters, len(c.Latch.Launched))
 	}
-	original := membersThat(c, func(m state.Member) bool { return !m.Learner && !m.Rebound() && goneForGood(c, m) == "" })
+	original := c.MembersWith(func(m state.Member) bool { return !m.Learner && !m.Rebound() && goneForGood(c, m) == "" })
 	return len(original) < quorum.Majority(voters)
 }

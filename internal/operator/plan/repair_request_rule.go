@@ -47,14 +47,14 @@ func unmetRequests(w *planner) {
 // many failures as the present ones.
 func replaceDuringScaleUp(w *planner) {
 	c := w.c
-	asked := membersThat(c, func(m state.Member) bool { return !m.Learner && requested(c, m) })
+	asked := c.MembersWith(func(m state.Member) bool { return !m.Learner && requested(c, m) })
 	if len(asked) == 0 || !c.Etcd.Listed || c.VoterCount() >= c.Replicas() || repairing(c) || !c.AllVotersHealthy() {
 		return
 	}
 	const why = "its replacement was requested"
 	m, p := asked[0], reasons.Wait(v1alpha1.ReasonMovingMember, asked[0].Name+" will be replaced because "+why)
-	if rest := w.project(quorum.Remove, m.ID); rest.Voters >= 3 &&
-		rest.FailureTolerance() >= w.project(quorum.None, 0).FailureTolerance() {
+	if rest := project(w.c, quorum.Remove, m.ID); rest.Voters >= 3 &&
+		rest.FailureTolerance() >= project(w.c, quorum.None, 0).FailureTolerance() {
 		w.remove(m, v1alpha1.ReasonMovingMember, why)
 		w.report(p.Of(m.Name).Blocking(membership))
 	} else if l := c.Learner(); l != nil && l.Health != state.Healthy {

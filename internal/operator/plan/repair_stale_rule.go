@@ -20,7 +20,7 @@ func staleVoters(w *planner) {
 	ids := slices.DeleteFunc(slices.Clone(c.Latch.StaleVoters), func(id uint64) bool {
 		return c.MemberByID(id) != nil || !c.Remembered(id)
 	})
-	stale := membersThat(c, state.Member.HasStaleVoters)
+	stale := c.MembersWith(state.Member.HasStaleVoters)
 	for _, m := range stale {
 		ids = append(ids, m.ID)
 	}

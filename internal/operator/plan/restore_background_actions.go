@@ -14,6 +14,7 @@ func (w *planner) inBackground(plan func(*planner)) {
 // Kubernetes keeps refusing it.
 func (w *planner) joinBackground() {
 	for _, b := range w.background {
+		w.recordRule()
 		w.d.Ensures = append(w.d.Ensures, b.Ensures...)
 		switch {
 		case b.Step == nil:

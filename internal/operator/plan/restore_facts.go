@@ -19,7 +19,7 @@ func restorePending(c *state.Cluster) bool {
 	case !c.Formed():
 		return false
 	case r != nil:
-		return r.FetchesData() && !salvaged(r)
+		return r.FetchesData() && !r.Seeded()
 	default:
 		return c.Restore != nil && !c.Restored() && restoreHasConsent(c)
 	}
@@ -33,18 +33,12 @@ func restoreHasConsent(c *state.Cluster) bool {
 // RestoreStopsMembers reports whether a restore has its data, and so is stopping the members or has stopped them.
 func RestoreStopsMembers(c *state.Cluster) bool {
 	r := c.Underway()
-	return r.FetchesData() && salvaged(r)
-}
-
-// salvaged reports whether the data is on the new volume and recorded there.
-// Invariant: nothing stops or switches for data on a volume that no member can start on.
-func salvaged(r *state.Recovery) bool {
-	return r.HasVolume() && r.Volume.Started
+	return r.FetchesData() && r.Seeded()
 }
 
 // hasOutdatedAuthentication reports whether spec.access has changed since the data was put on the new volume.
 func hasOutdatedAuthentication(c *state.Cluster, r *state.Recovery) bool {
-	return salvaged(r) && r.Volume.Authentication != jobs.InitialAuthentication(c)
+	return r.Seeded() && r.Volume.Authentication != jobs.InitialAuthentication(c)
 }
 
 // firstStartTime is how long the first member of a restore or takeover may take to start before the cluster counts

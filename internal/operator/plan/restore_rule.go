@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// restore begins what spec.restore asks for, once. The recovery rule carries it out.
+// restore begins what spec.restore asks for, once. Package reseed carries it out.
 // Invariant: no member of the cluster was ever launched, or the spec names the cluster whose data is replaced.
 // Invariant: a new cluster with spec.restore never bootstraps. With ifEmpty: Start it gets its first member from a
 // restore too, whose Pod writes an empty database only after the storage has answered that it holds no backup.

@@ -27,7 +27,7 @@ func podMetadata(w *planner) {
 func outliving(w *planner) {
 	for _, m := range w.c.Voters() {
 		if m.Pod != nil && m.Outlived() && m.Pod.Ready {
-			w.announce = true
+			w.PDB.ProtectAll = true
 		}
 	}
 }
@@ -49,7 +49,7 @@ func resize(w *planner) {
 	if w.reportFitsNoNode() {
 		return
 	}
-	for _, m := range membersThat(c, isResized) {
+	for _, m := range c.MembersWith(isResized) {
 		w.report(reasons.Wait(v1alpha1.ReasonResizing, "the node of "+m.Name+" has not resized its CPU and memory yet ("+
 			state.Truncate(m.Pod.Resize.Pending, maxHeard)+")").Of(m.Name))
 		if failure := m.Pod.Resize.Failure; failure != "" {
@@ -76,7 +76,7 @@ func resize(w *planner) {
 func (w *planner) resizePod(m state.Member) {
 	const activity = v1alpha1.ReasonResizing
 	switch {
-	case w.forbidden&membership != 0:
+	case w.forbids(membership):
 	case w.makeCanary(m, activity):
 		w.propose(membership, resizeStep(rolloutTarget(w.c, m), m), activity, "spec.podTemplate.spec.resources changed")
 	case otherCanary(w.c, m) == "": // else that one may need a new Pod first

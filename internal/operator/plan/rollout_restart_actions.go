@@ -47,7 +47,7 @@ func (w *planner) mayInterrupt(m state.Member, activity, why string) bool {
 		w.report(reasons.Wait(activity, m.Name+" will be restarted because "+why).Of(m.Name).Then("First, " + missing))
 		return false
 	}
-	w.announce = true
+	w.PDB.ProtectAll = true
 	if voters := c.VoterCount(); voters > 1 && !pdbProtects(c, voters) {
 		w.report(reasons.Wait(activity, m.Name+" will be restarted because "+why).Of(m.Name).
 			Then("This continues once " + announced(voters)).Blocking(membership))
@@ -68,7 +68,7 @@ var fates = map[quorum.Kind]string{quorum.Stop: "restarted", quorum.Remove: "rep
 // nothing.
 func (w *planner) mayStop(m state.Member, kind quorum.Kind, activity, why string) bool {
 	c := w.c
-	if m.Pod != nil && m.Pod.Terminating || w.forbidden&membership != 0 {
+	if m.Pod != nil && m.Pod.Terminating || w.forbids(membership) {
 		return false
 	}
 	wait := func(first string) bool {
@@ -96,7 +96,7 @@ func (w *planner) mayStop(m state.Member, kind quorum.Kind, activity, why string
 			return wait(other.Name + " must be healthy and ready first")
 		}
 	}
-	if verdict := w.project(kind, m.ID); !verdict.Allowed && c.VoterCount() > 1 {
+	if verdict := project(w.c, kind, m.ID); !verdict.Allowed && c.VoterCount() > 1 {
 		return wait("This must wait: " + verdict.Reason)
 	}
 	if name := memberRejectingReturn(c, m); name != "" {
@@ -123,7 +123,7 @@ func (w *planner) awaitsClients(m state.Member, kind quorum.Kind, n need) bool {
 			newest = &voter
 		}
 	}
-	if newest == nil || w.forbidden&membership != 0 {
+	if newest == nil || w.forbids(membership) {
 		return false
 	}
 	until := servingSince(*newest).Add(c.MinReady())
@@ -131,7 +131,7 @@ func (w *planner) awaitsClients(m state.Member, kind quorum.Kind, n need) bool {
 		return false
 	}
 	w.waitUntil(until)
-	w.announce = w.announce || c.MinReady() <= pdbLead // a longer wait must not block drains
+	w.PDB.ProtectAll = w.PDB.ProtectAll || c.MinReady() <= pdbLead // a longer wait must not block drains
 	w.report(reasons.Wait(n.activity, fmt.Sprintf("%s will be %s because %s", m.Name, fates[kind], n.why)).Of(m.Name).
 		Then(fmt.Sprintf("First, clients get %s to reconnect to %s (spec.minReadySeconds)", c.MinReady(), newest.Name)))
 	return true
@@ -154,7 +154,7 @@ func (w *planner) meanwhile(m state.Member, activity, fate string) {
 	if left <= 0 {
 		return
 	}
-	w.announce = true
+	w.PDB.ProtectAll = true
 	w.wakeAfter(left)
 	if transfersLeadership(c, m) {
 		w.transferLeadership(m, activity, fate)

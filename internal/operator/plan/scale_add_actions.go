@@ -30,7 +30,7 @@ func (w *planner) addLearner(slot int, activity, want string) {
 		w.awaitAcceptance(*m, activity, want)
 		return
 	}
-	if verdict := w.project(quorum.AddLearner, 0); !verdict.Allowed {
+	if verdict := project(w.c, quorum.AddLearner, 0); !verdict.Allowed {
 		w.report(reasons.Wait(activity, want).Then("This must wait: " + verdict.Reason).Blocking(membership))
 		return
 	}
@@ -38,7 +38,7 @@ func (w *planner) addLearner(slot int, activity, want string) {
 		Slot: slot, Name: metadata.MemberName(c.Object.Name, slot),
 		PeerURL: joinerPeerURL(c, slot),
 	}, activity, want)
-	if w.d.Step == nil && !w.waitsFor(activity) {
+	if w.step() == nil && !w.waitsFor(activity) {
 		w.report(reasons.Wait(activity, want).Then("This is the next step"))
 	}
 }

@@ -16,7 +16,7 @@ import (
 
 // learnerInFlight carries a learner to its promotion, or removes it when it is no longer wanted.
 func learnerInFlight(w *planner) {
-	c, blocked := w.c, w.forbidden&membership != 0
+	c, blocked := w.c, w.forbids(membership)
 	if c.Etcd.Listed && c.PeerService == nil { // a new member would not be found, nor are its flags known
 		w.report(reasons.Wait(v1alpha1.ReasonStartingMember, "the peer Service does not exist yet").Blocking(membership))
 		return
@@ -33,7 +33,7 @@ func learnerInFlight(w *planner) {
 		return
 	}
 	w.resumeUnwanted(0)
-	if w.promoting = Promotable(c, l.Pod) || justBegan(l.Pod); l.Health == state.Healthy {
+	if w.PDB.Promoting = Promotable(c, l.Pod) || justBegan(l.Pod); l.Health == state.Healthy {
 		promote(w, *l)
 	}
 	w.awaitLearner(*l)
@@ -123,13 +123,13 @@ func (w *planner) awaitLearner(l state.Member) {
 // promote makes a learner in sync a voter, after the PDB protects the larger majority.
 func promote(w *planner, l state.Member) {
 	c := w.c
-	verdict := w.project(quorum.Promote, l.ID)
+	verdict := project(w.c, quorum.Promote, l.ID)
 	if !verdict.Allowed {
 		w.report(reasons.Wait(v1alpha1.ReasonScalingUp, "learner "+l.Name+" cannot be promoted yet: "+verdict.Reason).
 			Of(l.Name).Blocking(membership))
 		return
 	}
-	w.promoting = true
+	w.PDB.Promoting = true
 	if !pdbProtects(c, protectedMajority(verdict.Voters)) {
 		w.report(reasons.Wait(v1alpha1.ReasonScalingUp,
 			"learner "+l.Name+" will be promoted once "+announced(protectedMajority(verdict.Voters))).

@@ -15,7 +15,7 @@ import (
 // leadership is transferred. Only then is the removal recorded and sent.
 func (w *planner) remove(m state.Member, activity, why string) {
 	c := w.c
-	if verdict := w.project(quorum.Remove, m.ID); !verdict.Allowed {
+	if verdict := project(w.c, quorum.Remove, m.ID); !verdict.Allowed {
 		w.report(reasons.Wait(activity, m.Name+" cannot be removed yet: "+verdict.Reason).Of(m.Name).
 			Then("It must be removed because " + why).Blocking(membership))
 		return
@@ -36,8 +36,8 @@ func (w *planner) remove(m state.Member, activity, why string) {
 			return
 		}
 	}
-	w.announce = w.announce || !m.Learner && m.Pod != nil && w.forbidden&membership == 0
-	if w.announce {
+	w.PDB.ProtectAll = w.PDB.ProtectAll || !m.Learner && m.Pod != nil && !w.forbids(membership)
+	if w.PDB.ProtectAll {
 		if all := w.minAvailable(); !pdbProtects(c, all) {
 			w.report(reasons.Wait(activity, m.Name+" will be removed because "+why).Of(m.Name).
 				Then("This continues once " + announced(all)).
@@ -91,7 +91,7 @@ func retirement(c *state.Cluster, m state.Member) steps.Retire {
 	if m.Volume == nil && m.Pod == nil || m.Retiring() && (!evidence || m.Volume.Evidence) {
 		return steps.Retire{}
 	}
-	r := steps.Retire{Name: m.Name, Volume: volumeName(m), Evidence: evidence, Diverged: diverged}
+	r := steps.Retire{Name: m.Name, Volume: m.VolumeName(), Evidence: evidence, Diverged: diverged}
 	if c.Ephemeral() && m.Pod != nil {
 		r.PodUID = m.Pod.UID
 	}
@@ -110,7 +110,7 @@ func surgeRecord(c *state.Cluster, leaving state.Member) steps.Step {
 		if m.ID == leaving.ID || m.Slot < c.Replicas() || m.Surge() || m.Volume == nil && (m.Pod == nil || !c.Ephemeral()) {
 			continue
 		}
-		r := steps.RecordSurge{Member: m.Name, Volume: volumeName(m)}
+		r := steps.RecordSurge{Member: m.Name, Volume: m.VolumeName()}
 		if c.Ephemeral() {
 			r.PodUID = m.Pod.UID
 		}
@@ -140,7 +140,7 @@ func (w *planner) resumeUnwanted(wanted uint64) {
 		if !m.Listed || !m.Retiring() || m.ID == wanted {
 			continue
 		}
-		r := steps.Resume{Name: m.Name, Volume: volumeName(m)}
+		r := steps.Resume{Name: m.Name, Volume: m.VolumeName()}
 		if w.c.Ephemeral() && m.Pod != nil {
 			r.PodUID = m.Pod.UID
 		}

@@ -23,7 +23,7 @@ func scaleUp(w *planner) {
 // addBeforeRelocation adds one voter more than wanted when one must be relocated, which scaleDown then removes.
 func addBeforeRelocation(w *planner) {
 	c := w.c
-	if !c.Etcd.Listed || c.VoterCount() != c.Replicas() || w.d.Step != nil {
+	if !c.Etcd.Listed || c.VoterCount() != c.Replicas() || w.step() != nil {
 		return
 	}
 	if relocating := membersToRelocate(c); len(relocating) > 0 {
@@ -93,7 +93,7 @@ func scaleDown(w *planner) {
 	}
 	w.resumeUnwanted(victim.ID)
 	w.remove(victim, v1alpha1.ReasonScalingDown, why)
-	if w.d.Step == nil && !w.waitsFor(v1alpha1.ReasonScalingDown) {
+	if w.step() == nil && !w.waitsFor(v1alpha1.ReasonScalingDown) {
 		w.report(reasons.Wait(v1alpha1.ReasonScalingDown, why).Then("This is the next step"))
 	}
 }
@@ -108,8 +108,8 @@ func followsOtherLeader(c *state.Cluster, m state.Member) bool {
 
 // mayLinger reports whether the voter could be removed now, but that no more failures would be tolerated without it.
 func (w *planner) mayLinger(m state.Member) bool {
-	without := w.project(quorum.Remove, m.ID)
-	return without.Allowed && without.FailureTolerance() <= w.project(quorum.None, 0).FailureTolerance()
+	without := project(w.c, quorum.Remove, m.ID)
+	return without.Allowed && without.FailureTolerance() <= project(w.c, quorum.None, 0).FailureTolerance()
 }
 
 // removeRelocated removes the voter that is being relocated, now that there is one more than desired. Invariant: all

@@ -30,7 +30,7 @@ func closeConnections(w *planner) {
 			restartedRecently(c, m) || needOf(c, m).how != untouched {
 			continue
 		}
-		w.announce = w.announce || m.Slowness.Failing < 2*blipTime // so that the disruption controller is done in time
+		w.PDB.ProtectAll = w.PDB.ProtectAll || m.Slowness.Failing < 2*blipTime // so that the disruption controller is done in time
 		if m.Slowness.Failing >= blipTime && !w.awaitsClients(m, quorum.Stop, n) &&
 			w.mayInterrupt(m, n.activity, n.why) && m.Slowness.LateNow {
 			w.restartOnRecord(m, n, metadata.AnnotationSlowRestart)
@@ -44,7 +44,7 @@ func slowMembers(w *planner) {
 	if again := c.Etcd.MeasureAgain; again > 0 {
 		w.wakeAfter(again)
 	}
-	for _, m := range membersThat(c, state.Member.Slow) {
+	for _, m := range c.MembersWith(state.Member.Slow) {
 		s := m.Slowness
 		p := reasons.MemberSlow.With(m.Name + " " + s.Detail).About(m.Name).Then(slowResponse(c, m)).Do(slowAdvice(c, m))
 		switch {

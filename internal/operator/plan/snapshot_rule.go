@@ -16,7 +16,7 @@ func raftSnapshots(w *planner) {
 	if !c.Formed() {
 		return
 	}
-	if _, starts := w.d.Step.(steps.StartMembers); starts {
+	if _, starts := w.step().(steps.StartMembers); starts {
 		return // that is more urgent, and may write the latch
 	}
 	const why = "etcd 3.6 could otherwise forget a membership change"
@@ -29,8 +29,8 @@ func raftSnapshots(w *planner) {
 			v1alpha1.ReasonSavingRaftSnapshots, "that forces raft snapshots, and "+why)
 	}
 	// Entries count only after the recorded index. A repair cannot wait for that record.
-	beforeRepair := task.Wait && (w.d.Step != nil || repairing(c))
-	if task.Entries > 0 && (beforeRepair || recorded && w.d.Step == nil) {
+	beforeRepair := task.Wait && (w.step() != nil || repairing(c))
+	if task.Entries > 0 && (beforeRepair || recorded && w.step() == nil) {
 		w.ensure(steps.PadLog{Entries: task.Entries})
 		w.wakeAfter(learnerPoll)
 	}

@@ -65,7 +65,7 @@ func defragmentation(w *planner) {
 // space that a defragmentation frees is soon needed again.
 func (w *planner) dueForDefragmentation() (due []state.Member) {
 	c := w.c
-	for _, m := range membersThat(c, c.Fragmented) {
+	for _, m := range c.MembersWith(c.Fragmented) {
 		b := m.Defragmentations()
 		if m.Quota() > 0 && 100*m.Probe.DBSize >= nearQuota*m.Quota() {
 			b.Count = 1
@@ -167,6 +167,6 @@ func atRest(w *planner) bool {
 	ready := !slices.ContainsFunc(c.Members, func(m state.Member) bool {
 		return m.Learner || m.Pod == nil || !m.Pod.Ready || m.Pod.Terminating
 	})
-	return w.idle() && w.forbidden == 0 && ready && c.Formed() && c.Etcd.Serving &&
+	return w.idle() && !w.forbids(everything) && ready && c.Formed() && c.Etcd.Serving &&
 		c.Etcd.Listed && c.AllVotersHealthy() && len(c.Etcd.Alarms) == 0 && !growing(c) && len(c.Uncompared()) == 0
 }

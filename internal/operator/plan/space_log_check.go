@@ -21,7 +21,7 @@ func logRoom(c *state.Cluster, report reporter) {
 	if c.Ephemeral() {
 		place, field = "ephemeral storage of "+state.FormatBytes(storageBytes(c)), "storage.ephemeral.sizeLimit"
 	}
-	if outgrown := membersThat(c, logOutgrows(c)); len(outgrown) > 0 {
+	if outgrown := c.MembersWith(logOutgrows(c)); len(outgrown) > 0 {
 		report(reasons.Note(v1alpha1.ReasonAsSpecified,
 			"the write-ahead log of "+abbreviate(names(outgrown))+" can fill their "+place+" until they are restarted").
 			Suggest(reasons.RestartMembers))

@@ -17,7 +17,7 @@ func awaitsResizer(v state.Volume) bool {
 // capacity again. It names one member at a time.
 func (w *planner) reportMissingResizer() {
 	c := w.c
-	waiting := membersThat(c, func(m state.Member) bool {
+	waiting := c.MembersWith(func(m state.Member) bool {
 		return m.Volume != nil && !m.Volume.Terminating && awaitsResizer(*m.Volume)
 	})
 	takenUp := func(v state.Volume) bool { return v.Growing() && !awaitsResizer(v) }

@@ -53,7 +53,7 @@ func replacing(c *state.Cluster) bool {
 // makeSpace takes the next step that helps, and says what it is or what an administrator must do.
 func (w *planner) makeSpace(raised []state.Alarm) string {
 	c := w.c
-	if w.forbidden&membership != 0 || !c.Etcd.Listed {
+	if w.forbids(membership) || !c.Etcd.Listed {
 		return "Another operation must finish first"
 	}
 	above := aboveQuota(c)
@@ -64,7 +64,7 @@ func (w *planner) makeSpace(raised []state.Alarm) string {
 		w.disarm(raised)
 		return "Space is available again, and the alarm is being disarmed"
 	}
-	full := membersThat(c, func(m state.Member) bool { return dataFillsQuota(c, m) })
+	full := c.MembersWith(func(m state.Member) bool { return dataFillsQuota(c, m) })
 	if len(full) > 0 && expanding(c) {
 		return "The quota will grow once the volumes are expanded"
 	}
@@ -73,7 +73,7 @@ func (w *planner) makeSpace(raised []state.Alarm) string {
 	if small := belowWantedQuota(c); len(small) > 0 && !expanding(c) && !c.Ephemeral() {
 		return w.raiseQuota(small)
 	}
-	unseen := membersThat(c, func(m state.Member) bool { return freedUnseen(c, m) })
+	unseen := c.MembersWith(func(m state.Member) bool { return freedUnseen(c, m) })
 	switch {
 	case len(full) == 0:
 		return w.defragmentAbove(above)
@@ -206,7 +206,7 @@ func (w *planner) askForSpace(full []state.Member, why string) string {
 
 // aboveQuota are the members whose database file takes too much of their quota for the alarm to be disarmed.
 func aboveQuota(c *state.Cluster) []state.Member {
-	return membersThat(c, func(m state.Member) bool {
+	return c.MembersWith(func(m state.Member) bool {
 		return m.Probe.Answered && (m.Quota() == 0 || percent(m.Probe.DBSize, m.Quota()) >= highPercent)
 	})
 }
@@ -233,13 +233,13 @@ func dataSize(c *state.Cluster, m state.Member) int64 {
 // silentMembers names the members that may be running but do not report their size. One that is known to be down does
 // not count: if it restarts above its quota, it raises the alarm again.
 func silentMembers(c *state.Cluster) string {
-	return namesOf(membersThat(c, func(m state.Member) bool {
+	return namesOf(c.MembersWith(func(m state.Member) bool {
 		return !m.Probe.Answered && m.Pod != nil && (m.Health == state.Unknown || m.Pod.Running)
 	}))
 }
 
 func belowWantedQuota(c *state.Cluster) []state.Member {
-	return membersThat(c, func(m state.Member) bool {
+	return c.MembersWith(func(m state.Member) bool {
 		return !m.Learner && m.Pod != nil && m.Pod.Quota > 0 && m.Pod.Quota < quotaToGive(c)
 	})
 }

@@ -45,7 +45,7 @@ func quotaAheadOfVolumes(c *state.Cluster, quota int64) bool {
 // size. One that already has this quota blocks nothing: a new member's file, written from the log, may be larger than
 // all others.
 func crowding(c *state.Cluster, quota int64) []state.Member {
-	return membersThat(c, func(m state.Member) bool {
+	return c.MembersWith(func(m state.Member) bool {
 		if m.Quota() == quota {
 			return false
 		}

@@ -18,7 +18,7 @@ import (
 // database of any member reaches none; see quotaToGive. What fits once the file is defragmented is defragmented first.
 func quotaEdit(w *planner) {
 	c := w.c
-	held := membersThat(c, func(m state.Member) bool { return quotaOnHold(c, m) })
+	held := c.MembersWith(func(m state.Member) bool { return quotaOnHold(c, m) })
 	if len(held) == 0 {
 		return
 	}

@@ -12,7 +12,7 @@ import (
 // crowdedByDrain warns about a majority on one node that a restart would end. A drain leaves that behind if volumes
 // can move, and Kubernetes never moves a Pod back. It is reported during other work too, which may be stalled.
 func crowdedByDrain(c *state.Cluster, report reporter) {
-	movable := membersThat(c, func(m state.Member) bool {
+	movable := c.MembersWith(func(m state.Member) bool {
 		return slices.Contains(c.Movable, m.Name) && endangered(c, m) == ""
 	})
 	if len(movable) == 0 || !c.AllVotersHealthy() {

@@ -107,7 +107,7 @@ func (w *planner) patchStoppedPod(m state.Member, activity string) bool {
 
 func patchStep(c *state.Cluster, m state.Member, version string) steps.PatchPod {
 	return steps.PatchPod{
-		Member: m.Name, PodUID: m.Pod.UID, Volume: volumeName(m), Version: version,
+		Member: m.Name, PodUID: m.Pod.UID, Volume: m.VolumeName(), Version: version,
 		Image: member.Image(c, version),
 	}
 }

@@ -110,18 +110,18 @@ func (w *planner) await(members []state.Member) {
 // removable reports whether a lost member is about to be removed, so that it need not be started. Any other is: its Pod
 // may wait for a node that is yet to come, which an autoscaler adds for a Pod that waits and for nothing else.
 func (w *planner) removable(m state.Member) bool {
-	return w.c.Etcd.Listed && replaceable(w.c, m) && w.project(quorum.Remove, m.ID).Allowed
+	return w.c.Etcd.Listed && replaceable(w.c, m) && project(w.c, quorum.Remove, m.ID).Allowed
 }
 
 // dismisses reports whether scaling down is about to remove a voter that has no Pod. Creating its Pod may be rejected
 // for a long time, for example by a quota, and must not block the removal.
 func (w *planner) dismisses() bool {
 	voters := w.c.Voters()
-	if !w.c.Etcd.Listed || len(voters) <= goal(w.c) || w.forbidden&membership != 0 {
+	if !w.c.Etcd.Listed || len(voters) <= goal(w.c) || w.forbids(membership) {
 		return false
 	}
 	victim := surplus(w.c, voters)
-	return victim.Pod == nil && w.project(quorum.Remove, victim.ID).Allowed
+	return victim.Pod == nil && project(w.c, quorum.Remove, victim.ID).Allowed
 }
 
 // correctImage gives the desired image, such as one with the correct digest, to a sole voter that runs the wrong

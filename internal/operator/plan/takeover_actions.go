@@ -36,7 +36,7 @@ func (w *planner) advanceTakeover(r *state.Recovery) {
 		return
 	}
 	w.wakeAfter(sourcePoll)
-	if t.Copy == nil || !salvaged(r) {
+	if t.Copy == nil || !r.Seeded() {
 		w.copyBehindFence(r)
 		return
 	}
@@ -65,7 +65,7 @@ func (w *planner) tryCopy(r *state.Recovery) {
 		w.refuse(reasons.TakeoverRefused, "a dry run shows that Kubernetes rejects "+source.Rejected,
 			reasons.AllowRejectedObject)
 	case s == nil && c.Source != nil && awaitsCanary(c):
-		w.d.NeedsDryRun = &DryRun{Slices: canary(c), Services: canary(c)}
+		w.Signals.NeedsDryRun = &DryRun{Slices: canary(c), Services: canary(c)}
 		w.report(reasons.Wait(v1alpha1.ReasonTrialCopy, "a DNS name is being published for the trial Pod to resolve").
 			Blocking(everything))
 	case s == nil || s.Report == nil || !r.HasVolume():
@@ -97,7 +97,7 @@ func (w *planner) awaitConsent(r *state.Recovery, trial *state.Trial) {
 		return
 	}
 	if c.Source != nil {
-		w.d.NeedsDryRun = switchWrites(c, r)
+		w.Signals.NeedsDryRun = switchWrites(c, r)
 	}
 	why, do := notReadyToFence(c, r)
 	switch consent := c.Object.Spec.Adopt.TakeOver; {
@@ -195,13 +195,13 @@ func (w *planner) askToStop(deadline time.Time, otherwise string) {
 	w.report(p.Then(otherwise).Do(reasons.StopFencedSource.With(AdoptCommand(w.c))).Blocking(everything).Brief())
 }
 
-// holdFirstMember reports whether the first member must not serve, because the source is still stopping or has come
-// back since the switch. The member then gets no Pod, or its etcd waits for the holder's lock.
+// holdFirstMember keeps the first member from serving while the source is still stopping, or has come back since
+// the switch. The member then gets no Pod, or its etcd waits for the holder's lock.
 // Invariant: no new member serves while an old one answers.
-func (w *planner) holdFirstMember(r *state.Recovery) bool {
+func (w *planner) holdFirstMember(r *state.Recovery) {
 	switch c := w.c; {
 	case !c.AwaitsFirstMember(r):
-		return false
+		return
 	case (r.Takeover.LaterWrites || sourceOf(c).Revision > r.Takeover.Copy.Revision) && c.Object.Spec.Adopt != nil:
 		if !r.Takeover.LaterWrites {
 			w.ensure(steps.RecordLaterWrites{Record: r.Object})
@@ -209,16 +209,15 @@ func (w *planner) holdFirstMember(r *state.Recovery) bool {
 		w.report(reasons.TakeoverRefused.With("no member starts: the source has come back after the switch, and has " +
 			"accepted writes that the copy lacks").Do(reasons.KeepUsingSource).Blocking(everything).Brief())
 	case startsBehindLock(c):
-		return true
+		return
 	case len(sourceOf(c).Answering) > 0:
 		w.askToStop(time.Time{}, "It has come back after the switch: do not disarm its alarm, or writes will be lost")
 	case len(sourceOf(c).Unproven) > 0 && c.Now.Sub(sourceOf(c).SilentSince) < drainTime:
 		w.awaitDrain() // it may have come back and been stopped again
 	default:
-		return false
+		return
 	}
 	w.end()
-	return true
 }
 
 // undoTakeover cleans up after a canceled takeover: the Pod and the fence, and the rest once the consent is gone. Until
@@ -276,9 +275,9 @@ func (w *planner) keepCopy(r *state.Recovery) {
 }
 
 // reportUnattendedFence says that maxPause does not apply, because an earlier rule has ended the evaluation.
-func (w *planner) reportUnattendedFence() {
-	r, blockers := w.c.Takeover(), w.d.Problems.Blockers()
-	if r == nil || r.Takeover.Trial == nil || r.Takeover.Lifted || w.c.Formed() || len(blockers) == 0 {
+func reportUnattendedFence(w *planner) {
+	r, blockers := w.c.Takeover(), w.blockers()
+	if w.FenceAttended || r == nil || r.Takeover.Trial == nil || r.Takeover.Lifted || w.c.Formed() || len(blockers) == 0 {
 		return
 	}
 	w.report(reasons.SourceStillFenced.With("the source may be rejecting writes, and the operator can neither finish " +

@@ -171,7 +171,7 @@ func specChanged(c *state.Cluster, r *state.Recovery) bool {
 	unusable, _ := unusableForClients(c, r.Takeover.Trial)
 	return why != "" || unusable != "" ||
 		!equality.Semantic.DeepEqual(originOfSpec(c.Object.Spec.Adopt), r.Restore.Adopt) ||
-		r.Takeover.Fence != records.FenceOf(c.Object, *r) || !salvaged(r) && r.Version != c.Version() ||
+		r.Takeover.Fence != records.FenceOf(c.Object, *r) || !r.Seeded() && r.Version != c.Version() ||
 		hasOutdatedAuthentication(c, r)
 }
 
@@ -226,5 +226,5 @@ func changedSinceCopy(source state.Source, copied *state.SourceReport) string {
 
 // AwaitsStop reports whether the final copy is complete, so that the source can be stopped.
 func AwaitsStop(c *state.Cluster, r *state.Recovery) bool {
-	return r == c.Underway() && r.Takeover.Copy != nil && salvaged(r) && cancelReason(c, r) == ""
+	return r == c.Underway() && r.Takeover.Copy != nil && r.Seeded() && cancelReason(c, r) == ""
 }

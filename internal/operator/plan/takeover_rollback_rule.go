@@ -27,7 +27,7 @@ func rollBack(w *planner) {
 		return
 	}
 	defer w.end()
-	w.stopping = true
+	w.PDB.Remove = true
 	switch t := r.Takeover; {
 	case w.stopForRollBack():
 	case t.Resumed:

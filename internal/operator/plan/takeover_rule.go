@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// beginTakeover begins the takeover that spec.adopt asks for, once. The recovery rule carries it out.
+// beginTakeover begins the takeover that spec.adopt asks for, once. Advance carries it out.
 // Invariant: a new cluster with spec.adopt never bootstraps, and a cluster that may have data is never changed.
 func beginTakeover(w *planner) {
 	c := w.c
@@ -24,11 +24,27 @@ func beginTakeover(w *planner) {
 	case c.Takeover() == nil:
 		w.report(reasons.TakeoverRefused.With("spec.adopt is ignored, because this cluster already has data").
 			Do(reasons.RemoveAdopt))
-		w.recordRule()
 	case sourceOf(c).Returned:
 		w.report(reasons.SourceRunning.About(metadata.FormatID(c.Takeover().Takeover.Copy.ClusterID)))
-		w.recordRule()
 	}
+}
+
+// carryOutTakeover carries out a recorded takeover, or undoes a canceled one. Unlike other reseeds, a takeover has no
+// old members of its own, and waits for the source to stop instead.
+func carryOutTakeover(w *planner) {
+	switch r, takeover := w.c.Underway(), w.c.Takeover(); {
+	case w.c.Canceled(takeover):
+		w.deleteHolder()
+		w.undoTakeover(takeover)
+		w.end()
+	case r.Kind() == state.KindTakeover:
+		w.holdVolume(r)
+		w.advanceTakeover(r)
+		w.end()
+	case r == nil:
+		w.holdFirstMember(takeover)
+	}
+	w.FenceAttended = w.hasEnded()
 }
 
 // previousData keeps a new cluster from starting empty next to the volumes of the etcd that it replaces, as after a

@@ -31,7 +31,7 @@ func versionEdit(w *planner) {
 		}
 		if _, refused := target(c, m); refused != nil {
 			w.report(*refused)
-			w.d.AwaitsEtcd = refused.AwaitsEtcd
+			w.Signals.AwaitsEtcd = refused.AwaitsEtcd
 			return
 		}
 	}

@@ -22,16 +22,6 @@ func percent(part, whole int64) int64 {
 	return int64(float64(part) / float64(whole) * 100)
 }
 
-func membersThat(c *state.Cluster, is func(state.Member) bool) []state.Member {
-	var found []state.Member // usually none, and a member is too large to copy for nothing
-	for _, m := range c.Members {
-		if is(m) {
-			found = append(found, m)
-		}
-	}
-	return found
-}
-
 func names(members []state.Member) []string {
 	var list []string
 	for _, m := range members {
@@ -54,13 +44,6 @@ func abbreviate(names []string) string {
 // otherSize says how many voters are wanted, and how many there are.
 func otherSize(c *state.Cluster) string {
 	return fmt.Sprintf("the spec asks for %s, and etcd has %d", state.Count(c.Replicas(), "voter"), c.VoterCount())
-}
-
-func volumeName(m state.Member) string {
-	if m.Volume == nil {
-		return ""
-	}
-	return m.Volume.Name
 }
 
 // maxProblem bounds a message from elsewhere, in bytes, that goes into a record or the status.
