@@ -176,11 +176,19 @@ func helperFailure(c *state.Cluster) *startFailure {
 // refusalLag is how long the status may still show a refusal of the template that was tried before.
 const refusalLag = 10 * time.Second
 
-// refusedPod returns why Kubernetes refuses to create Pods; nil if it does not. Only the status remembers that.
+// refusedPod is the failure of a Pod that Kubernetes refuses to create; nil if it refuses none.
 func refusedPod(c *state.Cluster) *startFailure {
+	if p := podRefusal(c); p != nil {
+		return &startFailure{problem: *p}
+	}
+	return nil
+}
+
+// podRefusal returns why Kubernetes refuses to create Pods; nil if it does not. Only the status remembers that.
+func podRefusal(c *state.Cluster) *reasons.Problem {
 	for _, wait := range c.LastReport().Waits {
 		if reasons.RefusesPod(wait) && c.Now.Sub(c.Latch.Canaries.Since) >= refusalLag {
-			return &startFailure{problem: reasons.OfWait(wait)}
+			return new(reasons.OfWait(wait))
 		}
 	}
 	return nil

@@ -84,7 +84,7 @@ func preferredLeader(w *planner) {
 // stepCanWait reports whether the decision's step, if any, belongs to a rollout or a scale-up, or is being refused.
 func (w *planner) stepCanWait() bool {
 	_, moving := w.step().(steps.MoveLeader)
-	return !moving && (w.step() == nil || refusedPod(w.c) != nil || slices.Contains([]string{
+	return !moving && (w.step() == nil || podRefusal(w.c) != nil || slices.Contains([]string{
 		v1alpha1.ReasonRollingOut, v1alpha1.ReasonUpgrading, v1alpha1.ReasonDowngrading, v1alpha1.ReasonResizing,
 		v1alpha1.ReasonRotatingCA, v1alpha1.ReasonEnablingTLS, v1alpha1.ReasonScalingUp,
 	}, w.activity()))
