@@ -121,6 +121,27 @@ linters:
             - {pkg: github.com/quorate/quorate/internal/operator, desc: "imports point down: move what both need below"}
             - {pkg: github.com/quorate/quorate/internal/plugin, desc: "imports point down: move what both need below"}
             - {pkg: github.com/quorate/quorate/controllers, desc: "imports point down: move what both need below"}
+        # In the planner, they point from the list to rules, procedures, the planner and facts.
+        rules-stand-alone:
+          list-mode: lax
+          files: ["**/internal/operator/plan/*/**"]
+          deny:
+            - {pkg: github.com/quorate/quorate/internal/operator/plan/rules, desc: "only plan.go imports rules: move what both need to facts or procedures"}
+        procedures-are-for-rules:
+          list-mode: lax
+          files: ["**/internal/operator/plan/facts/**", "**/internal/operator/plan/planner/**"]
+          deny:
+            - {pkg: github.com/quorate/quorate/internal/operator/plan/procedures, desc: "imports point down: only rules call procedures"}
+        facts-decide-nothing:
+          list-mode: lax
+          files: ["**/internal/operator/plan/facts/**"]
+          deny:
+            - {pkg: github.com/quorate/quorate/internal/operator/plan/planner, desc: "a fact only reads state.Cluster: move this to a rule or a procedure"}
+        planner-knows-no-feature:
+          list-mode: lax
+          files: ["**/internal/operator/plan/planner/**"]
+          deny:
+            - {pkg: github.com/quorate/quorate/internal/operator/plan/facts, desc: "the planner only collects the decision: move this to a procedure"}
         commands-stand-alone:
           list-mode: lax
           files: ["**/internal/**"]

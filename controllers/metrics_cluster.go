@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
 	"github.com/quorate/quorate/internal/operator/status"
 )
 
@@ -107,7 +107,7 @@ func (m measures) collect(cluster string, out chan<- prometheus.Metric) {
 
 // measure computes all metrics of a cluster.
 func measure(c *state.Cluster, report status.Report) measures {
-	v := quorum.Project(plan.QuorumMembers(c), quorum.Change{})
+	v := quorum.Project(health.QuorumMembers(c), quorum.Change{})
 	m := measures{}
 	m.set(clusterAvailable, number(c.Etcd.Serving))
 	m.set(clusterVoters, float64(v.Voters))

@@ -28,11 +28,11 @@ func mutants() []mutant {
 		{"no-quorum-check", scenario.RiskyRestart(), judge.Quorum, []mutation{
 			{"internal/cluster/quorum/quorum.go", "v.Voters > 0 && v.Healthy >= v.Required", "v.Voters > 0"},
 			// A restart also waits for all other members, which prevents the same harm.
-			{"internal/operator/plan/rollout_restart_actions.go", "if other.ID != m.ID && !takesClients(other)",
+			{"internal/operator/plan/procedures/restart.go", "if other.ID != m.ID && !takesClients(other)",
 				"if false"},
 		}},
 		{"no-archive", scenario.Plan{}, judge.Lost, []mutation{{
-			"internal/operator/plan/recovery_choice_facts.go", "slices.Insert(all, at, a)", "append(all, a)",
+			"internal/operator/plan/facts/quorumloss/choice.go", "slices.Insert(all, at, a)", "append(all, a)",
 		}}},
 		{"no-seal", scenario.Amnesia(), judge.Lost, []mutation{{
 			"internal/cluster/resources/member/flags.go", `fixed("$(" + envInitialCluster + ")")},

@@ -36,21 +36,21 @@ func aliasMutants() []mutant {
 			name:   "redirect a Service before the switch",
 			breaks: "an EndpointSlice appears only after the switch of an approved takeover",
 			focus:  "lists the source's Services",
-			edits:  []mutation{{facts, "c.TookOver() || hasSlice(c, a))", "c.TookOver() || hasSlice(c, a) || MUTANT)"}},
+			edits:  []mutation{{"internal/operator/plan/facts/aliases/aliases.go", "c.TookOver() || HasSlice(c, a))", "c.TookOver() || HasSlice(c, a) || MUTANT)"}},
 		},
 		{
 			name:   "join a Service that still leads to the source",
 			breaks: "the operator never splits the clients of a Service between two clusters",
 			focus:  "lists the source's Services|the source is started again",
 			edits: []mutation{{
-				facts, "case len(a.Others) > 0 && !hasSlice(c, a):", "case len(a.Others) > 0 && !hasSlice(c, a) && !MUTANT:",
+				"internal/operator/plan/rules/objects/aliases.go", "case len(a.Others) > 0 && !aliases.HasSlice(c, a):", "case len(a.Others) > 0 && !aliases.HasSlice(c, a) && !MUTANT:",
 			}},
 		},
 		{
 			name:   "carry Pod names that a hook can reach",
 			breaks: "no Pod name leads to a member while something removes unknown members through it",
 			focus:  "latch is switched|lists the source's Services",
-			edits:  []mutation{{facts, "a.PodNames = nil", "if !MUTANT {\na.PodNames = nil\n}"}},
+			edits:  []mutation{{"internal/operator/plan/rules/objects/aliases.go", "a.PodNames = nil", "if !MUTANT {\na.PodNames = nil\n}"}},
 		},
 	}
 }

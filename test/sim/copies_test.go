@@ -42,13 +42,13 @@ func copyMutants() []mutant {
 			name:   "let a copied Pod run",
 			breaks: "a member's Pod from another namespace is deleted",
 			themes: "tools", focus: "another namespace",
-			edits: []mutation{{rule, "if !p.Terminating &&", "if !MUTANT && !p.Terminating &&"}},
+			edits: []mutation{{"internal/operator/plan/rules/recovery/rebound.go", "if !p.Terminating &&", "if !MUTANT && !p.Terminating &&"}},
 		},
 		{
 			name:   "delete a copied Pod before it has its files",
 			breaks: "no Pod is deleted while a tool may be restoring files through it",
 			themes: "tools", focus: "another namespace",
-			edits: []mutation{{rule, "!p.Initializing {", "(!p.Initializing || MUTANT) {"}},
+			edits: []mutation{{"internal/operator/plan/rules/recovery/rebound.go", "!p.Initializing {", "(!p.Initializing || MUTANT) {"}},
 		},
 	}
 }

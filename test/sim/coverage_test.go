@@ -48,18 +48,18 @@ func (t tally) String() string {
 
 // unreached are rules and steps that no schedule reaches, each with the reason.
 var unreached = map[string]string{
-	"rule deleting":                "the model of Kubernetes deletes an EtcdCluster at once; the end-to-end tests see it go",
-	"rule stray volumes":           "no schedule creates an ephemeral cluster in place of one with volumes",
-	"rule wrong cluster ID":        noIntruder,
-	"step UpdateStart":             noIntruder,
-	"rule unmanaged member":        noIntruder,
-	"rule authentication required": noIntruder,
-	"rule outliving containers":    "it reports nothing, and only keeps the PDB raised",
-	"rule different data":          "no schedule leaves running members with different data; TestCompareData_* do",
-	"rule previous data":           "no schedule replaces another chart's etcd; TestTakeoverAdvice_PreviousData does",
-	"step RequestCertificates":     "no schedule uses cert-manager; the end-to-end tests do",
-	"step RecordVolumeVersion":     noFormer,
-	"step RecordSizeInSpec":        noFormer,
+	"rule guards.Deleting":                   "the model of Kubernetes deletes an EtcdCluster at once; the end-to-end tests see it go",
+	"rule guards.StrayVolumes":               "no schedule creates an ephemeral cluster in place of one with volumes",
+	"rule guards.WrongClusterID":             noIntruder,
+	"step UpdateStart":                       noIntruder,
+	"rule guards.UnmanagedMember":            noIntruder,
+	"rule guards.AuthRequired":               noIntruder,
+	"rule rollout.ProtectRestartingPods":     "it reports nothing, and only keeps the PDB raised",
+	"rule agreement.HoldChangesOnDifference": "no schedule leaves running members with different data; TestCompareData_* do",
+	"rule takeover.GuardPreviousData":        "no schedule replaces another chart's etcd; TestTakeoverAdvice_PreviousData does",
+	"step RequestCertificates":               "no schedule uses cert-manager; the end-to-end tests do",
+	"step RecordVolumeVersion":               noFormer,
+	"step RecordSizeInSpec":                  noFormer,
 }
 
 const (

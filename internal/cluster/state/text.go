@@ -3,6 +3,7 @@ package state
 import (
 	"fmt"
 	"regexp"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
@@ -35,4 +36,38 @@ func FormatBytes(bytes int64) string {
 		bytes = bytes / mib * mib
 	}
 	return resource.NewQuantity(bytes, resource.BinarySI).String()
+}
+
+// Limits, in bytes, for text from other components.
+const (
+	// MaxMessage applies to a whole message that goes into a record or the status.
+	MaxMessage = 400
+	// MaxQuoted applies to text that is quoted within one of our messages.
+	MaxQuoted = 120
+)
+
+// Names returns the names of the members.
+func Names(members []Member) []string {
+	var list []string
+	for _, m := range members {
+		list = append(list, m.Name)
+	}
+	return list
+}
+
+// JoinNames lists all of the members in a message.
+func JoinNames(members []Member) string { return strings.Join(Names(members), ", ") }
+
+// Abbreviate lists the first few names, so that the message stays readable.
+func Abbreviate(names []string) string {
+	const most = 3
+	if len(names) <= most+1 {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+}
+
+// SizeMismatch says how many voters are wanted, and how many there are.
+func SizeMismatch(c *Cluster) string {
+	return fmt.Sprintf("the spec asks for %s, and etcd has %d", Count(c.Replicas(), "voter"), c.VoterCount())
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/procedures"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -71,5 +71,5 @@ func mayVote(c *state.Cluster, pod *corev1.Pod) bool {
 		return true
 	}
 	m := c.MemberByID(p.MemberID)
-	return m != nil && !m.Learner || plan.Promotable(c, &p)
+	return m != nil && !m.Learner || procedures.Promotable(c, &p)
 }

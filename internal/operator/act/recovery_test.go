@@ -24,6 +24,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -168,7 +169,7 @@ func (w *lostWorld) recover() state.QuorumLoss {
 			if err != nil {
 				w.t.Fatal(err)
 			}
-			if loss = plan.QuorumLoss(c); loss != nil {
+			if loss = quorumloss.Current(c); loss != nil {
 				w.agree(*loss)
 			}
 		}

@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -25,7 +25,7 @@ func successor(c *state.Cluster, step steps.Step) *corev1.Pod {
 	if !deletes {
 		return nil
 	}
-	l, restarts := plan.Restarted(c, s)
+	l, restarts := launch.AfterRestart(c, s)
 	if !restarts {
 		return nil
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/facts/drift"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -51,7 +51,7 @@ func (e *Executor) tryImage(ctx context.Context, c *state.Cluster, step steps.St
 
 // acceptsNewPod reports whether the member can be given a new Pod with this version, and a dry run does not refuse it.
 func acceptsNewPod(ctx context.Context, w *writer, c *state.Cluster, member, version string) bool {
-	l, possible := plan.Recreated(c, member, version)
+	l, possible := drift.LaunchInNewPod(c, member, version)
 	if !possible {
 		return false
 	}

@@ -1,64 +1,49 @@
 package plan_test
 
 import (
+	"slices"
+	"strings"
 	"testing"
-	"time"
 
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// A rotation of the client CA updates the Secrets of EtcdUsers before their new content is needed.
-func TestCARotation_WaitsForEtcdUsers(t *testing.T) {
-	client, everybody := state.ClientSide, "all members and clients trust the new CA"
-	current := load(introduced(client))
-	users := func(list ...state.User) func(*state.Cluster) { return func(c *state.Cluster) { c.TLS.Users = list } }
-	written := func(name, holds string, after time.Duration) state.User {
-		return state.User{Name: name, Holds: holds, Since: statetest.Now.Add(after)}
+func TestAuthentication_PlainClients_AliasesBlockNothing(t *testing.T) {
+	b := statetest.Formed(3).TLSFor(v1alpha1.TLSSpec{PlainClients: new(true)})
+	c := b.Build()
+	for _, m := range c.Members {
+		m.Pod.Applied = member.Applied(c.Object, statetest.Version)
 	}
-	behind := written("web/dns", "former", 0)
-	many := make([]state.User, 7)
-	for i := range many {
-		many[i] = written("web/"+string(rune('a'+i)), "former", 0)
+	c.Etcd.AuthenticationOff = true
+	c.Aliases = []state.Alias{{Name: "free"}, {Name: "switched", Foreign: true}, {Name: "helm", Foreign: true, Switch: "this"}}
+	d := plan.Next(c)
+	var problems []string
+	for _, problem := range d.Problems.Warnings() {
+		problems = append(problems, problem.Cause.Reason+" "+problem.Subject)
 	}
-	scenarios{
-		"even if the user confirms that clients have reloaded": {
-			cluster: introduced(client).With(loaded(current)).With(users(behind)), wake: 5 * time.Second,
-			pending: []string{"RotatingCA: client | web/dns"},
-		},
-		"even if the clients' grace period is over": {
-			cluster: introduced(client).Later(24 * time.Hour).With(users(behind, written("web/b", current, 0))),
-			pending: []string{"RotatingCA: client | web/dns"},
-		},
-		"a long list of users is abbreviated": {
-			cluster: introduced(client).With(users(many...)),
-			pending: []string{"RotatingCA: client | web/a | web/b | web/c | 4"},
-		},
-		"the grace period counts from the last update": {
-			cluster: introduced(client).Later(24 * time.Hour).With(users(written("web/dns", current, time.Hour))),
-			wake:    time.Hour, mustLoad: current,
-			pending: []string{"RotatingCA about demo-client-tls: 2026-11-22T13:00:00Z | EtcdUser"},
-		},
-		"not for a user that was created since": {
-			cluster: introduced(client).Later(24 * time.Hour).With(users(state.User{
-				Name: "web/preview", Holds: current, Since: statetest.Now.Add(time.Hour), Created: statetest.Now.Add(time.Hour),
-			})),
-			step: set(client, steps.SwitchCA, everybody),
-		},
-		"not until a future time that a user wrote into its status": {
-			cluster: introduced(client).Later(24 * time.Hour).With(users(written("web/dns", current, 1000*time.Hour))),
-			step:    set(client, steps.SwitchCA, everybody),
-		},
-		"not once the Secrets are updated": {
-			cluster: introduced(client).With(loaded(current)).With(users(written("web/dns", current, 0))),
-			step:    set(client, steps.SwitchCA, everybody),
-		},
-		"not so long that the CA expires for all others": {
-			cluster: introduced(client).With(users(behind)).Record(client, func(a *state.CAState) {
-				a.Signer.RenewAt, a.Signer.NotAfter = statetest.Now.Add(-2*time.Hour), statetest.Now.Add(time.Hour)
-			}),
-			step: set(client, steps.SwitchCA, everybody),
-		},
-	}.run(t)
+	if d.Step != nil || len(d.Problems.Blockers()) > 0 || !slices.Equal(problems, []string{"AliasNotSwitched helm", "PlainTextOpen "}) {
+		t.Errorf("the step is %v, it waits for %q, and reports %q", d.Step, heard(d.Problems.Blockers()), problems)
+	}
+	if s, _ := ensureLike(d, steps.ApplyServices{}).(steps.ApplyServices); len(s.Aliases) != 1 || s.Aliases[0].Name != "free" {
+		t.Errorf("it keeps Services for %+v, want only the name that is free", s.Aliases)
+	}
+}
+
+func TestAuthentication_PlainClients_ReportedUntilHTTPIsClosed(t *testing.T) {
+	for _, open := range []bool{true, false} {
+		c := statetest.Formed(3).TLS().Build()
+		c.Etcd.AuthenticationOff = true
+		if open {
+			c.Members[0].Pod.Args = []string{"--listen-client-urls=http://0.0.0.0:2379,https://0.0.0.0:2379"}
+		}
+		problems := plan.Next(c).Problems.Warnings()
+		if got := len(problems) == 1 && strings.Contains(problems[0].Advice().String(), "closes http"); got != open {
+			t.Errorf("with a member that accepts http (%t), it reports %v", open, problems)
+		}
+	}
 }

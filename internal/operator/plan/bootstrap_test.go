@@ -24,7 +24,7 @@ func latchOf(b *statetest.Builder, size int, formed bool) steps.Step {
 	return steps.RestoreLatch{Latch: latch}
 }
 
-func TestLatch(t *testing.T) {
+func TestBootstrap_Latch(t *testing.T) {
 	version := func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To("3.5.35") }
 	scenarios{
 		"a new cluster gets its latch before anything else": {
@@ -157,7 +157,7 @@ func waitsFor(class string) func(*state.Member) {
 	}
 }
 
-func TestFailedBootstrap(t *testing.T) {
+func TestBootstrap_FailedBootstrap(t *testing.T) {
 	restart := steps.RestartBootstrap{Generation: 2, Size: 3, Version: statetest.Version}
 	started := func() *statetest.Builder { return statetest.Bootstrap(3).Launch(0, 1, 2) }
 	next := func(b *statetest.Builder) *statetest.Builder {

@@ -12,7 +12,7 @@ import (
 )
 
 // Members of 3.6 are launched, and another version is wanted by now.
-func TestVersionEditsDuringABootstrap(t *testing.T) {
+func TestBootstrap_VersionEditsDuringABootstrap(t *testing.T) {
 	wanting := func(version string) func(*v1alpha1.EtcdClusterSpec) {
 		return func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To(version) }
 	}

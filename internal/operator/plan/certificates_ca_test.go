@@ -21,7 +21,7 @@ func set(side state.Side, change steps.CAChange, why string) steps.Step {
 // noChange are the ensures that change a CA.
 var noChange = []steps.Step{steps.SetAuthority{}}
 
-func TestCA_Create(t *testing.T) {
+func TestCertificates_CA_Create(t *testing.T) {
 	bootstrap := func() *statetest.Builder { return statetest.Bootstrap(3).TLS() }
 	trusting := func() *statetest.Builder { return formed(3) }
 	create := func(side state.Side, why string) steps.Step { return set(side, steps.CreateCA, why) }
@@ -119,7 +119,7 @@ func TestCA_Create(t *testing.T) {
 	}.run(t)
 }
 
-func TestCARotation_Begin(t *testing.T) {
+func TestCertificates_CARotation_Begin(t *testing.T) {
 	begin := func(side state.Side, why string) []steps.Step {
 		return []steps.Step{set(side, steps.BeginRotation, why)}
 	}
@@ -195,7 +195,7 @@ func grace(d time.Duration) func(*v1alpha1.TLSSpec) {
 }
 
 // The next CA starts signing once all members and clients trust it.
-func TestCARotation_Switch(t *testing.T) {
+func TestCertificates_CARotation_Switch(t *testing.T) {
 	peer, client := state.PeerSide, state.ClientSide
 	take := func(side state.Side) steps.Step {
 		return set(side, steps.SwitchCA, "all members and clients trust the new CA")

@@ -12,7 +12,7 @@ import (
 )
 
 // Members that demand the common name are restarted only for a certificate that would lock them out permanently.
-func TestPeerName_Demanded(t *testing.T) {
+func TestCertificates_PeerName_Demanded(t *testing.T) {
 	accepting := func(slots ...int) func(*state.Cluster) {
 		return func(c *state.Cluster) {
 			for i := range c.Members {
@@ -72,7 +72,7 @@ func demanding(m *state.Member) {
 }
 
 // A peer certificate is taken unless a member demands another common name.
-func TestPeerName_ExternalCertificate(t *testing.T) {
+func TestCertificates_PeerName_ExternalCertificate(t *testing.T) {
 	given := func() *statetest.Builder {
 		b := from(v1alpha1.TLSSecrets)
 		signer := b.Build().TLS.Peer.Signer
@@ -110,7 +110,7 @@ func TestPeerName_ExternalCertificate(t *testing.T) {
 }
 
 // If the published certificate is swapped for one from the same CA with another name, it is replaced without a restart.
-func TestPeerName_SwappedCertificate(t *testing.T) {
+func TestCertificates_PeerName_SwappedCertificate(t *testing.T) {
 	b := formed(3).From(v1alpha1.TLSCertManager).With(func(c *state.Cluster) {
 		cert := c.TLS.Certificates[state.PeerCertificate]
 		cert.CommonName, cert.Fingerprint = "x", "0123456789abcdef0123456789abcdef"

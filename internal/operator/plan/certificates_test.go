@@ -46,7 +46,7 @@ func publish(name state.CertificateName, why string) steps.Step {
 	return steps.PublishCertificate{Name: name, Renew: true, Why: why}
 }
 
-func TestCertificate(t *testing.T) {
+func TestCertificates_Issue(t *testing.T) {
 	const bundle = "the CA bundle has changed"
 	const third = 365 * 24 * time.Hour / 3
 	longer := func(c *state.Cluster) {
@@ -220,7 +220,7 @@ func remembered(c *state.Cluster) {
 	c.TLS.Certificates[state.PeerCertificate] = cert
 }
 
-func TestCertificate_External(t *testing.T) {
+func TestCertificates_External(t *testing.T) {
 	sourced := func() *statetest.Builder { return formed(3).From(v1alpha1.TLSSecrets) }
 	managed := func() *statetest.Builder { return formed(3).From(v1alpha1.TLSCertManager) }
 	another := statetest.Fresh().CA("another")
@@ -302,7 +302,7 @@ func mortal(b *statetest.Builder) *statetest.Builder {
 	})
 }
 
-func TestTrust(t *testing.T) {
+func TestCertificates_Trust(t *testing.T) {
 	former := formed(3).Build().TLS.Trust
 	name := func(b *statetest.Builder) string { return b.Build().TLS.Trust }
 	stale := func() *statetest.Builder {
@@ -392,7 +392,7 @@ func TestCertificates_RefreshMembers(t *testing.T) {
 }
 
 // The operator wakes up to warn about an expiring certificate that it does not issue.
-func TestCertificate_ExternalExpiryWake(t *testing.T) {
+func TestCertificates_ExternalExpiryWake(t *testing.T) {
 	sourced := func() *statetest.Builder { return statetest.Formed(3).TLS().From(v1alpha1.TLSSecrets) }
 	before := nextWithoutPatchNote(sourced().Build())
 	if len(before.Problems) > 0 || before.Wake == 0 {
@@ -405,4 +405,29 @@ func TestCertificate_ExternalExpiryWake(t *testing.T) {
 		}
 		checkWording(t, then)
 	})
+}
+
+func TestCertificates_ExpiryRequiresAction(t *testing.T) {
+	sourced := func() *statetest.Builder { return mortal(statetest.Formed(3).TLS().From(v1alpha1.TLSSecrets)) }
+	end := statetest.Now.Add(90 * day)
+	expired := []string{"CertificateExpired about demo-peer-tls with action: my-peer"}
+	pause := func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) }
+	warnings{
+		"not while it is valid for long": {cluster: sourced().Later(30 * day)},
+		"with a deadline": {
+			sourced().Later(85 * day), []string{"CertificateExpiring about demo-peer-tls with action: my-peer"}, end,
+		},
+		"from cert-manager, with where to look": {
+			mortal(statetest.Formed(3).TLS().From(v1alpha1.TLSCertManager)).Later(85 * day),
+			[]string{"CertificateExpiring about demo-peer-tls: demo-peer | cert-manager"}, end,
+		},
+		"once it has expired": {cluster: sourced().Later(91 * day), want: expired},
+		"also if its source is unusable": {
+			cluster: sourced().Later(91*day).ExternalProblem(state.PeerCertificate, "Secret my-peer: has expired"), want: expired,
+		},
+		"not one that the operator renews": {cluster: statetest.Formed(3).TLS().Later(350 * day)},
+		"unless the cluster is paused": {
+			mortal(statetest.Formed(3).TLS()).Later(85 * day).Spec(pause), []string{"CertificateExpiring: quorate resume demo"}, end,
+		},
+	}.run(t)
 }

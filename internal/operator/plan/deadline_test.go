@@ -8,11 +8,9 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
-	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // silenced makes members run without answering the kubelet or the operator.
@@ -34,30 +32,7 @@ func alive(busy string) func(time.Time) state.Process {
 	return func(time.Time) state.Process { return state.Process{Busy: busy} }
 }
 
-// The operator restarts a hung member only where the kubelet does not.
-func TestHungMember_Restart(t *testing.T) {
-	probed := func(m *state.Member) { m.Pod.HasLivenessProbe = true }
-	heardByLeader := func(m *state.Member) { m.Peer = state.PeerActive }
-	for name, row := range map[string]struct {
-		cluster *statetest.Builder
-		deleted bool
-	}{
-		"with a quorum":                 {silenced(statetest.Formed(3), hungFor(time.Minute), 1), true},
-		"without a quorum":              {silenced(statetest.Formed(3), hungFor(time.Minute), 1, 2).NotServing(), true},
-		"not before the timeout":        {silenced(statetest.Formed(3), hungFor(59*time.Second), 1), false},
-		"not with a probe":              {silenced(statetest.Formed(3), hungFor(time.Hour), 1).Member(1, probed), false},
-		"not while it votes":            {silenced(statetest.Formed(3), hungFor(time.Hour), 1).Member(1, heardByLeader), false},
-		"not while it is alive":         {silenced(statetest.Formed(3), alive(""), 1), false},
-		"not if the Pod holds the data": {silenced(statetest.Ephemeral(3), hungFor(time.Hour), 1), false},
-	} {
-		step, deletes := plan.Next(row.cluster.Build()).Step.(steps.DeletePod)
-		if deletes != row.deleted || deletes && step.Name != memberAt(1) {
-			t.Errorf("%s: deletes %q, want a deletion: %t", name, step.Name, row.deleted)
-		}
-	}
-}
-
-func TestNoProgress_RequiresAction(t *testing.T) {
+func TestDeadline_NoProgress_RequiresAction(t *testing.T) {
 	held := func(m *state.Member) { m.Pod.Forced, m.Pod.Finalizers = true, []string{"example.com/hold"} }
 	warned := func(m *state.Member) { m.Pod.LastWarning = "Unhealthy: Readiness probe failed" }
 	pause := func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) }
@@ -101,7 +76,7 @@ func TestNoProgress_RequiresAction(t *testing.T) {
 	}
 }
 
-func TestNoProgress_PostponedByCauseInGracePeriod(t *testing.T) {
+func TestDeadline_NoProgress_PostponedByCauseInGracePeriod(t *testing.T) {
 	for cause, postpones := range map[*reasons.Cause]bool{reasons.Unschedulable: true, reasons.MemberSlow: false} {
 		c := silenced(statetest.Formed(3), alive(""), 1).Build()
 		c.Progressed = c.Now.Add(-reasons.NoProgressAfter)
@@ -111,70 +86,6 @@ func TestNoProgress_PostponedByCauseInGracePeriod(t *testing.T) {
 		})
 		if reported == postpones {
 			t.Errorf("next to %s, NoProgress is reported: %t", cause.Reason, reported)
-		}
-	}
-}
-
-func TestLearner_NoSnapshotReplacedOnRequest(t *testing.T) {
-	waiting := func(m *state.Member) { m.Started, m.Peer = true, state.PeerActive }
-	c := silenced(statetest.Formed(2).Replicas(3).Learner(2).Launch(2).Run(2), alive(""), 2).Member(2, waiting).Build()
-	c.Progressed = c.Now.Add(-reasons.NoProgressAfter)
-	problems := plan.Next(c).Problems.Warnings()
-	if len(problems) != 1 || !strings.HasSuffix(problems[0].Action.String(), "replace-member="+metadata.FormatID(c.Learner().ID)) {
-		t.Fatalf("got %+v, want the advice to replace the learner", problems)
-	}
-	c.Object.Annotations = map[string]string{v1alpha1.AnnotationReplaceMember: metadata.FormatID(c.Learner().ID)}
-	if step := plan.Next(c).Step; step == nil || !strings.Contains(step.String(), "remove") {
-		t.Errorf("after the request the step is %v, want the learner's removal", step)
-	}
-}
-
-func TestLearner_HangingSnapshotIsNotAwaited(t *testing.T) {
-	empty := func(ago time.Duration) func(time.Time) state.Process {
-		return func(now time.Time) state.Process { return state.Process{EmptySince: now.Add(-ago)} }
-	}
-	for name, row := range map[string]struct {
-		process func(time.Time) state.Process
-		sending time.Duration
-		starved bool
-	}{
-		"nothing of one snapshot has arrived": {empty(10 * time.Second), 10 * time.Second, true},
-		"the attempts fail on a stale name":   {empty(time.Minute), 2 * time.Second, false},
-		"the learner was busy until now":      {empty(time.Second), time.Minute, false},
-		"a long transfer":                     {alive("receiving a snapshot"), time.Hour, false},
-	} {
-		b := silenced(statetest.Formed(2).Replicas(3).Learner(2).Launch(2).Run(2), row.process, 2)
-		c := b.Member(2, func(m *state.Member) { m.Started, m.Peer = true, state.PeerActive }).Build()
-		c.Members[2].SnapshotSince = c.Now.Add(-row.sending)
-		if _, counted := ensureLike(plan.Next(c), steps.RecordLearners{}).(steps.RecordLearners); counted != row.starved {
-			t.Errorf("%s: the attempt counts as failed: %t", name, counted)
-		}
-	}
-}
-
-func TestLearner_NoSnapshotAddedAgain(t *testing.T) {
-	for name, row := range map[string]struct {
-		process func(time.Time) state.Process
-		removed bool
-		failed  int
-	}{
-		"three attempts have failed": {func(now time.Time) state.Process { return state.Process{EmptySince: now.Add(-time.Hour)} }, false, 3},
-		"empty for long":             {func(now time.Time) state.Process { return state.Process{EmptySince: now.Add(-75 * time.Second)} }, true, 2},
-		"DNS may be stale":           {func(now time.Time) state.Process { return state.Process{EmptySince: now.Add(-time.Minute)} }, false, 0},
-		"a long transfer":            {alive("receiving a snapshot"), false, 0},
-	} {
-		b := silenced(statetest.Formed(2).Replicas(3).Learner(2).Launch(2).Run(2), row.process, 2)
-		c := b.Member(2, func(m *state.Member) { m.Started, m.Peer = true, state.PeerActive }).Build()
-		c.Latch.Learners = state.Backoff{At: c.Now.Add(-time.Hour), Count: row.failed, Target: "former"}
-		d := plan.Next(c)
-		if d.Step != nil {
-			t.Errorf("%s: %q comes before the record of the attempt", name, d.Step)
-		}
-		if record, is := ensureLike(d, steps.RecordLearners{}).(steps.RecordLearners); is {
-			c.Latch.Learners = record.Backoff
-		}
-		if step, removes := plan.Next(c).Step.(steps.RemoveMember); removes != row.removed || removes && step.Name != memberAt(2) {
-			t.Errorf("%s: removes %q, want a removal: %t", name, step.Name, row.removed)
 		}
 	}
 }

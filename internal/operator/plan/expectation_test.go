@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
 // expectation is how a table states a problem. Only the reason is required, and what is left out is not checked:
@@ -31,7 +31,7 @@ func fieldsOf(p reasons.Problem) []string {
 	if p.Advice() != reasons.NoAction {
 		action = "action"
 	}
-	return []string{p.Reason, p.Member, p.Subject, cause, action, plan.ClassNames(p.Blocks)}
+	return []string{p.Reason, p.Member, p.Subject, cause, action, classNames(p.Blocks)}
 }
 
 // described is the problem as an expectation with all of its fields, and its whole text.
@@ -113,4 +113,24 @@ func TestExpectation_ChecksWhatItStates(t *testing.T) {
 	if meets(reasons.Note("Shown", "text"), "Shown with action") {
 		t.Error("a problem without an action meets an expectation with one")
 	}
+}
+
+// classNames lists the classes of steps in a set, by their names in the code.
+func classNames(set planner.Class) string {
+	if set == planner.Everything {
+		return "everything"
+	}
+	var list []string
+	for _, c := range []struct {
+		class planner.Class
+		name  string
+	}{
+		{planner.Membership, "membership"}, {planner.Creation, "creation"}, {planner.Revival, "revival"},
+		{planner.Cleanup, "cleanup"}, {planner.CARotation, "caRotation"}, {planner.Leadership, "leadership"},
+	} {
+		if set&c.class != 0 {
+			list = append(list, c.name)
+		}
+	}
+	return strings.Join(list, "+")
 }

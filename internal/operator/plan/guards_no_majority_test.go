@@ -2,9 +2,13 @@ package plan_test
 
 import (
 	"testing"
+	"time"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/facts/remedy"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -12,7 +16,7 @@ func unmanaged(c *state.Cluster) {
 	c.Etcd.Unmanaged = []state.UnmanagedMember{{ID: 0xbeef, PeerURLs: []string{"http://10.0.0.9:2380"}}}
 }
 
-func TestQuorumLost(t *testing.T) {
+func TestGuards_QuorumLost(t *testing.T) {
 	scenarios{
 		"members that do not run are started again on their volumes, all at once": {
 			cluster: statetest.Formed(3).NoPod(1, 2).Unlisted(),
@@ -101,7 +105,7 @@ func TestQuorumLost(t *testing.T) {
 
 // A member that etcd lists at an address of no slot may be one of ours whose peer URL a user changed: its Pod and volume
 // then look like those of a removed member.
-func TestUnmanagedMembers(t *testing.T) {
+func TestGuards_UnmanagedMembers(t *testing.T) {
 	scenarios{
 		"forbid a scale-up": {
 			cluster: statetest.Formed(3).Replicas(5).With(unmanaged),
@@ -139,5 +143,44 @@ func TestUnmanagedMembers(t *testing.T) {
 			cluster: statetest.Formed(3).With(unmanaged), ensures: []steps.Step{budget(3)},
 			blocked: []string{"UnmanagedMember with action: beef | 10.0.0.9 | 2380"},
 		},
+	}.run(t)
+}
+
+func TestGuards_UnmanagedMembers_WithoutQuorum(t *testing.T) {
+	outvoted := func() *statetest.Builder { return statetest.Formed(1).Replicas(1).Lose().With(unmanaged) }
+	inspected := func() *statetest.Builder {
+		return outvoted().Inspect(0, 2, 9).Report(func(i *state.Inspection) {
+			i.Report.Voters, i.Report.Names = append(i.Report.Voters, 0xbeef), map[uint64]string{0xbeef: "10"}
+		})
+	}
+	silent := func(m *state.Member) {
+		m.Probe, m.Pod.Ready, m.Pod.NotReadySince = state.Probe{Err: "no answer in time"}, false, ago(time.Hour)
+	}
+	for name, b := range map[string]*statetest.Builder{
+		"the volume is inspected at once":                   outvoted(),
+		"also if the member restarted before that was seen": statetest.Formed(1).Replicas(1).Lose().Member(0, silent),
+	} {
+		if ensureLike(plan.Next(b.Build()), steps.InspectVolume{}) == nil {
+			t.Errorf("%s: no inspection", name)
+		}
+	}
+	if ensureLike(plan.Next(statetest.Formed(3).Crash(2).Lose().With(unmanaged).Build()), steps.InspectVolume{}) != nil {
+		t.Error("a volume is inspected, although the cluster's own members are a majority")
+	}
+	advices{
+		"the member is named": {inspected(), []string{"beef", "10.0.0.9"}, []string{"delete pod", "lost its data"}},
+	}.run(t)
+	wayOut := []string{"quorate backup demo", "quorate recover demo"}
+	p := plan.Next(inspected().Build()).Problems.Find(v1alpha1.ReasonUnmanagedMember)
+	if p == nil || !containsInOrder(p.Action.String(), wayOut) || !containsInOrder(remedy.MostPromising(outvoted().Build()).String(), wayOut) {
+		t.Errorf("the advice is not to save a snapshot and recover: %+v", p)
+	}
+	loss := lossOf(t, inspected())
+	if !loss.OnlyAddedByHand() || loss.Missing[0].Name != "beef" || loss.Missing[0].Fenced || loss.ChosenSurvivor() == nil {
+		t.Errorf("the loss is %+v, want demo-0 chosen, and only beef missing and not fenced", loss)
+	}
+	nextSteps{
+		"no recovery before the added member is confirmed": {inspected().Consent(loss.ID), nil, ""},
+		"with consent": {inspected().Consent(loss.ID, "beef"), steps.BeginRecovery{}, ""},
 	}.run(t)
 }

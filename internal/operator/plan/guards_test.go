@@ -62,7 +62,7 @@ func TestGuards_DeletingAndPaused(t *testing.T) {
 	}.run(t)
 }
 
-func TestOwnershipConflict(t *testing.T) {
+func TestGuards_OwnershipConflict(t *testing.T) {
 	foreign := func(c *state.Cluster) {
 		c.Leftovers.Foreign = []state.ForeignObject{{Kind: "Pod", Name: "demo-1"}, {Kind: "ConfigMap", Name: "demo-latch"}}
 	}
@@ -88,7 +88,7 @@ func TestOwnershipConflict(t *testing.T) {
 	}.run(t)
 }
 
-func TestInvalidSpec(t *testing.T) {
+func TestGuards_InvalidSpec(t *testing.T) {
 	unknown := func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To("3.4.1") }
 	refusedFlag := func(s *v1alpha1.EtcdClusterSpec) {
 		s.Etcd = &v1alpha1.EtcdOptions{ExtraArgs: []v1alpha1.ExtraArg{{Name: "max-txn-ops", Value: "many"}}}
@@ -145,7 +145,7 @@ func TestInvalidSpec(t *testing.T) {
 	}.run(t)
 }
 
-func TestWrongClusterID(t *testing.T) {
+func TestGuards_WrongClusterID(t *testing.T) {
 	wrong := func(c *state.Cluster) { c.Etcd.WrongClusterID = []string{"demo-2"} }
 	scenarios{
 		"stops a missing Pod, a scale-down and the clean-up": {
@@ -166,64 +166,7 @@ func TestWrongClusterID(t *testing.T) {
 	}.run(t)
 }
 
-func TestAlarms(t *testing.T) {
-	alarm := func(kind string) func(*state.Cluster) {
-		return func(c *state.Cluster) { c.Etcd.Alarms = []state.Alarm{{Type: kind, Member: "demo-1"}} }
-	}
-	scenarios{
-		"NOSPACE stops a scale-up": {
-			cluster: statetest.Formed(3).Replicas(5).With(alarm("NOSPACE")),
-			blocked: []string{"Alarm blocking membership: demo-1", "ScalingUp: 5 | 3"},
-		},
-		"NOSPACE stops a scale-down, and the PDB is not raised for it": {
-			cluster: statetest.Formed(3).Replicas(1).With(alarm("NOSPACE")), ensures: []steps.Step{budget(2)},
-			blocked: []string{"Alarm blocking membership: demo-1", "ScalingDown: 1 | 3"},
-		},
-		"NOSPACE lets a missing Pod be created": {
-			cluster: statetest.Formed(3).NoPod(1).With(alarm("NOSPACE")), step: start(resumed(3, 1)),
-			blocked: []string{"Alarm blocking membership: demo-1"},
-		},
-		"CORRUPT keeps retired volumes": {
-			cluster: statetest.Formed(3).LeftoverVolume(3, true).With(alarm("CORRUPT")),
-			blocked: []string{"Alarm about CORRUPT blocking membership+cleanup: demo-1 | 0 of 3"},
-		},
-		"an unknown alarm is reported as unknown, and keeps retired volumes": {
-			cluster: statetest.Formed(3).LeftoverVolume(3, true).With(alarm("NEW")),
-			blocked: []string{"Alarm blocking membership+cleanup: demo-1"},
-		},
-		"an unknown alarm lets a missing Pod be created": {
-			cluster: statetest.Formed(3).NoPod(1).With(alarm("NEW")), step: start(resumed(3, 1)),
-			blocked: []string{"Alarm blocking membership+cleanup: demo-1"},
-		},
-		"an unknown alarm stops a scale-down": {
-			cluster: statetest.Formed(3).Replicas(1).With(alarm("NEW")), ensures: []steps.Step{budget(2)},
-			blocked: []string{"Alarm blocking membership+cleanup: demo-1", "ScalingDown: 1 | 3"},
-		},
-		"an unknown alarm stops a restart that the spec asks for": {
-			cluster: statetest.Formed(3).PDB(3).With(alarm("NEW")).Spec(func(s *v1alpha1.EtcdClusterSpec) {
-				s.RestartedAt = ptr.To("now")
-			}),
-			blocked: []string{"Alarm blocking membership+cleanup: demo-1", "RollingOut of demo-2"},
-		},
-		"an unknown alarm lets a lost member be replaced": {
-			cluster: statetest.Formed(3).PDB(3).Wipe(1).With(alarm("NEW")),
-			step:    retire(statetest.Formed(3), 1), blocked: []string{
-				"Alarm blocking cleanup: demo-1", "ReplacingMember of demo-1 blocking membership",
-				"StartingMember: demo-1",
-			},
-		},
-		"an unknown alarm lets a member be added in the place of a lost one": {
-			cluster: statetest.Formed(2).Replicas(3).With(alarm("NEW")),
-			step:    addLearner(2), blocked: []string{"Alarm blocking cleanup: demo-1"},
-		},
-		"CORRUPT lets a missing Pod be created": {
-			cluster: statetest.Formed(3).NoPod(1).With(alarm("CORRUPT")), step: start(resumed(3, 1)),
-			blocked: []string{"Alarm about CORRUPT blocking membership+cleanup: demo-1 | 0 of 3"},
-		},
-	}.run(t)
-}
-
-func TestAuthentication_OperatorLockedOut(t *testing.T) {
+func TestGuards_Authentication_OperatorLockedOut(t *testing.T) {
 	denied := func(c *state.Cluster) { c.Etcd.Forbidden = true }
 	named := func(name string) func(*state.Cluster) {
 		return func(c *state.Cluster) {

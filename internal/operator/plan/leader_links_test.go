@@ -34,7 +34,7 @@ func linked(b *statetest.Builder, first, second report, age time.Duration) *stat
 		With(func(c *state.Cluster) { c.Etcd.LinksRead = true })
 }
 
-func TestLinks_LeaderWaitsForFollowers(t *testing.T) {
+func TestLeader_Links_LeaderWaitsForFollowers(t *testing.T) {
 	restart := func() *statetest.Builder { return statetest.Formed(3).Leader(0).Outdate(0).PDB(3) }
 	b := restart()
 	move := steps.MoveLeader{From: "demo-0", To: "demo-1", FromID: b.ID(0), ToID: b.ID(1)}
@@ -72,7 +72,7 @@ func TestLinks_LeaderWaitsForFollowers(t *testing.T) {
 	}.run(t)
 }
 
-func TestLinks_DownIsReported(t *testing.T) {
+func TestLeader_Links_DownIsReported(t *testing.T) {
 	for age, want := range map[time.Duration]int{10 * time.Second: 0, time.Hour: 1} {
 		d := plan.Next(linked(statetest.Formed(3).Leader(0).Outdate(0), disconnected, disconnected, age).Build())
 		if len(d.Problems.Warnings()) != want || want == 1 && d.Problems.Warnings()[0].Cause != reasons.PeersDisconnected {
@@ -81,7 +81,7 @@ func TestLinks_DownIsReported(t *testing.T) {
 	}
 }
 
-func TestLinks_DownBlocksNoRepair(t *testing.T) {
+func TestLeader_Links_DownBlocksNoRepair(t *testing.T) {
 	for name, b := range map[string]*statetest.Builder{
 		"a lost member is replaced": statetest.Formed(5).Leader(0).NoPod(4).NoVolume(4),
 		"a missing Pod is created":  statetest.Formed(5).Leader(0).NoPod(4),
@@ -96,7 +96,7 @@ func TestLinks_DownBlocksNoRepair(t *testing.T) {
 	}
 }
 
-func TestLinks_ReadOnlyWhenNeeded(t *testing.T) {
+func TestLeader_Links_ReadOnlyWhenNeeded(t *testing.T) {
 	for name, test := range map[string]struct {
 		cluster *statetest.Builder
 		want    bool

@@ -2,6 +2,10 @@ package plan_test
 
 import (
 	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -190,3 +194,23 @@ func TestNext_AtRest(t *testing.T) {
 }
 
 func diffOf(want, got steps.Step) string { return cmp.Diff(want, got) }
+
+// A blocker keeps the cluster from being Ready, so it belongs in a rule, which the simulation must reach.
+func TestChecks_ReportNoBlocker(t *testing.T) {
+	files, err := filepath.Glob("rules/*/*_check.go")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("found no checks: %v", err)
+	}
+	blockers := []string{"Wait", "WaitOn", "Blocking", "ShownAs", "Brief", "KindBlocker"}
+	for _, file := range files {
+		tree, err := parser.ParseFile(token.NewFileSet(), file, nil, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for n := range ast.Preorder(tree) {
+			if s, ok := n.(*ast.SelectorExpr); ok && slices.Contains(blockers, s.Sel.Name) {
+				t.Errorf("%s makes a blocker with %s: report a warning or a note, or write a rule", file, s.Sel.Name)
+			}
+		}
+	}
+}

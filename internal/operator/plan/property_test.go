@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
 	"github.com/quorate/quorate/internal/operator/steps"
 	"github.com/quorate/quorate/test/scope"
 )
@@ -155,7 +156,7 @@ func faults(c *state.Cluster, d plan.Decision) []string {
 // changeFaults checks what must hold for each change of the membership.
 func changeFaults(c *state.Cluster, change quorum.Change) []string {
 	var list []string
-	if v := quorum.Project(plan.QuorumMembers(c), change); !v.Allowed {
+	if v := quorum.Project(health.QuorumMembers(c), change); !v.Allowed {
 		list = append(list, "the projection forbids it: "+v.Reason)
 	}
 	if !c.Etcd.Listed || !c.Etcd.Serving || len(c.Etcd.Unmanaged) > 0 || alarmed(c) || !c.Formed() {

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -167,7 +168,7 @@ func restartFaults(c *state.Cluster, m state.Member, inPlace bool) []string {
 	if len(voters) == 1 && voters[0].ID == m.ID {
 		return list
 	}
-	fault(!quorum.Project(plan.QuorumMembers(c), quorum.Change{Kind: quorum.Stop, Member: m.ID}).Allowed,
+	fault(!quorum.Project(health.QuorumMembers(c), quorum.Change{Kind: quorum.Stop, Member: m.ID}).Allowed,
 		"no proven majority would be left")
 	fault(m.ID == c.Etcd.Leader, "it leads")
 	fault(!m.Learner && !announcedToAll(c), "it was not announced")

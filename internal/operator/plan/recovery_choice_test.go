@@ -1,6 +1,7 @@
 package plan_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -77,15 +79,23 @@ func TestRecovery_ConsentCoversWhatIsLost(t *testing.T) {
 	}
 }
 
-func TestInspection_RepeatedForUncommittedRevisions(t *testing.T) {
+func TestRecovery_Inspection_RepeatedForUncommittedRevisions(t *testing.T) {
 	b := func(asked ...int64) *state.Cluster {
 		return lostQuorum().Report(func(i *state.Inspection) { i.Report.Uncommitted, i.Revisions = 100, asked }).
 			Archive("vault", archivedAt(450)).Build()
 	}
-	if plan.QuorumLoss(b()) != nil || ensureLike(plan.Next(b()), steps.DeleteHelper{}) == nil {
+	if quorumloss.Current(b()) != nil || ensureLike(plan.Next(b()), steps.DeleteHelper{}) == nil {
 		t.Error("a volume is proposed before its uncommitted writes were compared with the archive")
 	}
-	if plan.QuorumLoss(b(450)) == nil {
+	if quorumloss.Current(b(450)) == nil {
 		t.Error("the inspection is repeated without end")
+	}
+}
+
+func TestRecovery_LossPlan_NamesOpenAliases(t *testing.T) {
+	c := statetest.Formed(3).Build()
+	c.Aliases = []state.Alias{{Name: "own"}, {Name: "switched", Foreign: true}, {Name: "helm", Foreign: true, Switch: "this"}}
+	if got := strings.Join(quorumloss.DescribePlan(c, state.QuorumLoss{}), " "); !strings.Contains(got, "close them: switched. Stop") {
+		t.Errorf("the plan is %q", got)
 	}
 }

@@ -9,10 +9,11 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-func TestQuorumLoss_LearnerDoesNotHideIt(t *testing.T) {
+func TestRecovery_QuorumLoss_LearnerDoesNotHideIt(t *testing.T) {
 	// The voters of the newest log are demo-0 and demo-1; or four, of which two are lost.
 	tests := map[string]struct {
 		cluster *statetest.Builder
@@ -27,14 +28,14 @@ func TestQuorumLoss_LearnerDoesNotHideIt(t *testing.T) {
 			for i := range c.Inspections {
 				c.Inspections[i].Report.Voters = c.Inspections[i].Report.Voters[:test.voters]
 			}
-			if loss := plan.QuorumLoss(c); loss == nil {
+			if loss := quorumloss.Current(c); loss == nil {
 				t.Error("no loss is found")
 			}
 		})
 	}
 }
 
-func TestQuorumLoss_VotersComeFromLogs(t *testing.T) {
+func TestRecovery_QuorumLoss_VotersComeFromLogs(t *testing.T) {
 	one := func() *statetest.Builder {
 		return statetest.Formed(3).Crash(0).Lose(1).With(func(c *state.Cluster) {
 			// A replacement request does not make a member lost while its volume exists.
@@ -44,12 +45,12 @@ func TestQuorumLoss_VotersComeFromLogs(t *testing.T) {
 	if s := ensureLike(plan.Next(one().Build()), steps.InspectVolume{}); s == nil {
 		t.Error("with one volume of three gone, the others are not read")
 	}
-	if loss := plan.QuorumLoss(one().Inspect(0, 4, 120).Inspect(2, 4, 120).Build()); loss != nil {
+	if loss := quorumloss.Current(one().Inspect(0, 4, 120).Inspect(2, 4, 120).Build()); loss != nil {
 		t.Errorf("with one voter of three gone a loss is found: %+v", loss)
 	}
 }
 
-func TestQuorumLoss_EphemeralVotersComeFromPods(t *testing.T) {
+func TestRecovery_QuorumLoss_EphemeralVotersComeFromPods(t *testing.T) {
 	two := func() *statetest.Builder { return statetest.Ephemeral(3).Lose(1) }
 	scenarios{
 		"two of three voters are left": {cluster: two(), blocked: []string{"QuorumLost", "StartingMember: demo-0"}},
@@ -62,32 +63,32 @@ func TestQuorumLoss_EphemeralVotersComeFromPods(t *testing.T) {
 	}.run(t)
 }
 
-func TestQuorumLoss_PrefersVoterAmongEqualLogs(t *testing.T) {
+func TestRecovery_QuorumLoss_PrefersVoterAmongEqualLogs(t *testing.T) {
 	b := statetest.Formed(3).Lose(2).Inspect(0, 4, 120).Inspect(1, 4, 120)
 	c := b.Build()
 	for i := range c.Inspections {
 		c.Inspections[i].Report.Voters = c.Inspections[i].Report.Voters[1:]
 	}
-	if loss := plan.QuorumLoss(c); loss == nil || loss.Chosen != b.ID(1) {
+	if loss := quorumloss.Current(c); loss == nil || loss.Chosen != b.ID(1) {
 		t.Errorf("the loss is %+v, want the voter demo-1 chosen and not the learner demo-0", loss)
 	}
 }
 
-func TestQuorumLoss_MissingMemberName(t *testing.T) {
+func TestRecovery_QuorumLoss_MissingMemberName(t *testing.T) {
 	b := statetest.Formed(3).Lose(1, 2).Inspect(0, 4, 120)
 	gone := uint64(0xabc) // a former member of slot 0, which the newest log still lists
 	c := b.Report(func(i *state.Inspection) {
 		i.Report.Voters = append(i.Report.Voters, gone)
 		i.Report.Names = map[uint64]string{gone: "demo-0"}
 	}).Build()
-	for _, m := range plan.QuorumLoss(c).Missing {
+	for _, m := range quorumloss.Current(c).Missing {
 		if m.MemberID == gone && m.Name != metadata.FormatID(gone) {
 			t.Errorf("the former member is named %s, so giving it up would also give up the survivor", m.Name)
 		}
 	}
 }
 
-func TestQuorumLoss_PodOutlivesPVC(t *testing.T) {
+func TestRecovery_QuorumLoss_PodOutlivesPVC(t *testing.T) {
 	// The finalizer was removed from the PVC of demo-1.
 	b := func(change func(*state.Pod)) *statetest.Builder {
 		return statetest.Formed(5).Lose(1, 2, 3).Inspect(0, 4, 120).Inspect(4, 4, 120).With(func(c *state.Cluster) {
@@ -112,13 +113,13 @@ func TestQuorumLoss_PodOutlivesPVC(t *testing.T) {
 		"one that was never started":   func(p *state.Pod) { p.Node = "" },
 		"one that belongs to no voter": func(p *state.Pod) { p.MemberID = 0xabc },
 	} {
-		if plan.QuorumLoss(b(change).With(nodes("node-1")).Build()) == nil {
+		if quorumloss.Current(b(change).With(nodes("node-1")).Build()) == nil {
 			t.Errorf("%s prevents the loss from being reported", name)
 		}
 	}
 }
 
-func TestQuorumLoss_DamagedDataDoesNotCount(t *testing.T) {
+func TestRecovery_QuorumLoss_DamagedDataDoesNotCount(t *testing.T) {
 	crash := func(m *state.Member) {
 		m.Pod.Restarts, m.Pod.LastExit = 4, &state.Exit{Code: 2, Message: "panic: freepages: failed to get all reachable pages"}
 	}
@@ -149,7 +150,7 @@ func TestQuorumLoss_DamagedDataDoesNotCount(t *testing.T) {
 			}
 		})
 	}
-	if loss := plan.QuorumLoss(statetest.Formed(3).Crash(0, 1, 2).Unlisted().Member(0, crash).Build()); loss != nil {
+	if loss := quorumloss.Current(statetest.Formed(3).Crash(0, 1, 2).Unlisted().Member(0, crash).Build()); loss != nil {
 		t.Errorf("with the data of one of three damaged a loss is found: %+v", loss)
 	}
 	again := func(m *state.Member) { crash(m); m.Pod.Restarts = 1 }

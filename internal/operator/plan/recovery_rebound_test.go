@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -30,7 +31,7 @@ func restoredAndInspected() *statetest.Builder {
 	return restoredWithoutPods().Inspect(0, 4, 110).Inspect(1, 4, 130).Inspect(2, 4, 120)
 }
 
-func TestRebound_NeitherHealthyNorLost(t *testing.T) {
+func TestRecovery_Rebound_NeitherHealthyNorLost(t *testing.T) {
 	const command = "kubectl quorate recover demo -n "
 	wrong := []string{"is lost", "lost its data", replace, "delete"}
 	unbound := func(m *state.Member) { m.Volume.PersistentVolume = "" }
@@ -65,7 +66,7 @@ func TestRebound_NeitherHealthyNorLost(t *testing.T) {
 }
 
 // One consent is enough to continue from the newest rebound volume.
-func TestRebound_Consent(t *testing.T) {
+func TestRecovery_Rebound_Consent(t *testing.T) {
 	serving := lossOf(t, restoredWithPods())
 	inspected := lossOf(t, restoredAndInspected().Consent(serving.ID))
 	if serving.ID != inspected.ID || inspected.Chosen != restoredWithPods().ID(1) || len(inspected.Missing) > 0 {
@@ -94,7 +95,7 @@ func TestRebound_Consent(t *testing.T) {
 	}
 }
 
-func TestRebound_MinorityIsReplaced(t *testing.T) {
+func TestRecovery_Rebound_MinorityIsReplaced(t *testing.T) {
 	for name, row := range map[string]struct {
 		cluster *statetest.Builder
 		removed bool
@@ -107,8 +108,8 @@ func TestRebound_MinorityIsReplaced(t *testing.T) {
 	} {
 		c := row.cluster.Build()
 		d := plan.Next(c)
-		if s, removes := d.Step.(steps.RemoveMember); removes != row.removed || removes && s.Name != "demo-1" || plan.QuorumLoss(c) != nil {
-			t.Errorf("%s: step %v, loss %v; want demo-1 removed: %t, and no consent", name, d.Step, plan.QuorumLoss(c), row.removed)
+		if s, removes := d.Step.(steps.RemoveMember); removes != row.removed || removes && s.Name != "demo-1" || quorumloss.Current(c) != nil {
+			t.Errorf("%s: step %v, loss %v; want demo-1 removed: %t, and no consent", name, d.Step, quorumloss.Current(c), row.removed)
 		}
 		advices{name: {row.cluster, []string{"demo-1"}, []string{"is lost"}}}.run(t)
 	}

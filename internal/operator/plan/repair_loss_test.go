@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-func TestLostMember(t *testing.T) {
+func TestRepair_LostMember(t *testing.T) {
 	gone := func() *statetest.Builder { return statetest.Formed(3).NoPod(1).NoVolume(1) }
 	scenarios{
 		"a lost member forbids a scale-up": {
@@ -44,7 +44,7 @@ func TestLostMember(t *testing.T) {
 	}.run(t)
 }
 
-func TestLostEphemeralMember(t *testing.T) {
+func TestRepair_LostEphemeralMember(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Ephemeral(3) }
 	id := three().ID(1)
 	removed := func(why string) steps.Step { return steps.RemoveMember{Name: memberAt(1), ID: id, Why: why} }
@@ -120,7 +120,7 @@ func unreadablePod(c *state.Cluster) {
 	c.Leftovers.Foreign = []state.ForeignObject{{Kind: "Pod", Name: "demo-1", Problem: "no version"}}
 }
 
-func TestMissingPod(t *testing.T) {
+func TestRepair_MissingPod(t *testing.T) {
 	node := func(slot int, n state.Node) func(*state.Cluster) {
 		return func(c *state.Cluster) { c.Nodes[[]string{"node-0", "node-1", "node-2"}[slot]] = n }
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
 
-func TestNodeDown_Member(t *testing.T) {
+func TestRepair_NodeDown_Member(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3) }
 	node := func(n state.Node) func(*state.Cluster) { return func(c *state.Cluster) { c.Nodes["node-1"] = n } }
 	since := func(d time.Duration) state.Node { return state.Node{NotReadySince: ago(d)} }

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-func TestReplaceMember_Request(t *testing.T) {
+func TestRepair_ReplaceMember_Request(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3) }
 	id := metadata.FormatID(three().ID(1))
 	ask := func(b *statetest.Builder, value string) *statetest.Builder {
@@ -90,37 +90,6 @@ func TestReplaceMember_Request(t *testing.T) {
 		"a completed request is reported": {
 			cluster: ask(three(), "abc"), wake: never,
 			pending: []string{"AsSpecified: quorate.dev/replace-member"},
-		},
-	}.run(t)
-}
-
-func TestPreferredLeader(t *testing.T) {
-	transfer := steps.MoveLeader{From: memberAt(0), To: memberAt(2), FromID: statetest.Formed(3).ID(0), ToID: statetest.Formed(3).ID(2)}
-	three := func() *statetest.Builder { return statetest.Formed(3) }
-	prefer := func(b *statetest.Builder, name string) *statetest.Builder {
-		return b.With(annotated(v1alpha1.AnnotationPreferredLeader, name))
-	}
-	node := func(n state.Node) func(*state.Cluster) { return func(c *state.Cluster) { c.Nodes["node-2"] = n } }
-	scenarios{
-		"leadership is transferred to it": {
-			cluster: prefer(three(), "demo-2"),
-			step:    transfer,
-		},
-		"it already leads":       {cluster: prefer(three(), "demo-0")},
-		"no voter has that name": {cluster: prefer(three(), "demo-7"), pending: []string{`AsSpecified: "demo-7" | demo-0, demo-1, demo-2`}},
-		"also while another member is down": {
-			cluster: prefer(three().Crash(1), "demo-2"), blocked: []string{starting}, step: transfer,
-		},
-		"not while it is down itself": {
-			cluster: prefer(three().Crash(2), "demo-2"), blocked: []string{"StartingMember: demo-2"}, pending: []string{"MovingLeader of demo-2"},
-		},
-		"before a scale-up": {cluster: prefer(three(), "demo-2").Replicas(5), step: transfer},
-		"not on a cordoned node": {
-			cluster: prefer(three(), "demo-2").With(node(state.Node{Ready: true, Unschedulable: true})),
-			pending: []string{"MovingLeader of demo-2"},
-		},
-		"not on a node that is not ready": {
-			cluster: prefer(three(), "demo-2").With(node(state.Node{})), pending: []string{"MovingLeader of demo-2"},
 		},
 	}.run(t)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -202,4 +203,61 @@ func TestRepair_RelocatesBeforeVolumeIsLost(t *testing.T) {
 			blocked: []string{"MemberLost with action: demo-1 | " + volume(three(), 1) + " | kubectl -n default annotate"},
 		},
 	}.run(t)
+}
+
+// The operator restarts a hung member only where the kubelet does not.
+func TestRepair_HungMember_Restart(t *testing.T) {
+	probed := func(m *state.Member) { m.Pod.HasLivenessProbe = true }
+	heardByLeader := func(m *state.Member) { m.Peer = state.PeerActive }
+	for name, row := range map[string]struct {
+		cluster *statetest.Builder
+		deleted bool
+	}{
+		"with a quorum":                 {silenced(statetest.Formed(3), hungFor(time.Minute), 1), true},
+		"without a quorum":              {silenced(statetest.Formed(3), hungFor(time.Minute), 1, 2).NotServing(), true},
+		"not before the timeout":        {silenced(statetest.Formed(3), hungFor(59*time.Second), 1), false},
+		"not with a probe":              {silenced(statetest.Formed(3), hungFor(time.Hour), 1).Member(1, probed), false},
+		"not while it votes":            {silenced(statetest.Formed(3), hungFor(time.Hour), 1).Member(1, heardByLeader), false},
+		"not while it is alive":         {silenced(statetest.Formed(3), alive(""), 1), false},
+		"not if the Pod holds the data": {silenced(statetest.Ephemeral(3), hungFor(time.Hour), 1), false},
+	} {
+		step, deletes := plan.Next(row.cluster.Build()).Step.(steps.DeletePod)
+		if deletes != row.deleted || deletes && step.Name != memberAt(1) {
+			t.Errorf("%s: deletes %q, want a deletion: %t", name, step.Name, row.deleted)
+		}
+	}
+}
+
+// Deleting both causes only one replacement.
+func TestRepair_PVCAndPodDeletedTogether(t *testing.T) {
+	deleted := func(since time.Duration) *statetest.Builder {
+		return statetest.Formed(3).Member(1, func(m *state.Member) { m.Volume.Terminating, m.Volume.Deleted = true, ago(since) })
+	}
+	joining := func() *statetest.Builder { return deleted(time.Minute).Learner(3).Launch(3) }
+	stale := func(m *state.Member) { m.Pod.InitialCluster = "demo-9=http://gone" }
+	crashed := func(m *state.Member) { m.Pod.Running, m.Pod.LastExit = false, &state.Exit{Code: 1} }
+	scaling := func() *statetest.Builder {
+		return statetest.Formed(3).Replicas(5).Learner(3).Launch(3).Member(3, stale)
+	}
+	nextSteps{
+		"the Pod's deletion may still follow":                   {deleted(time.Second), nil, ""},
+		"the Pod is deleted too":                                {deleted(time.Second).NoPod(1), steps.RemoveMember{}, "demo-1"},
+		"the Pod is not deleted":                                {deleted(11 * time.Second), steps.AddLearner{}, "demo-3"},
+		"a learner that has not started goes first":             {joining().NoPod(1), steps.RemoveMember{}, "demo-3"},
+		"one that has started stays":                            {joining().Run(3).Seal(3).NoPod(1), steps.RemoveMember{}, "demo-1"},
+		"a manual membership change updates the learner's list": {scaling(), steps.UpdateStart{}, "demo-3"},
+		"a crashed learner with a stale list gets a new Pod":    {scaling().Member(3, crashed), steps.DeletePod{}, "demo-3"},
+	}.run(t)
+}
+
+// A terminating PVC exists only as long as its Pod does: deleting the Pod would delete the data.
+func TestRepair_TerminatingPVC_PodIsNotDeleted(t *testing.T) {
+	for _, finished := range []bool{false, true} {
+		b := statetest.Formed(3).Crash(1).Member(1, func(m *state.Member) {
+			m.Volume.Terminating, m.Pod.Applied, m.Pod.Finished = true, "an older template", finished
+		})
+		if d := plan.Next(b.Build()); d.Step != nil {
+			t.Errorf("finished %t: step %v, want none", finished, d.Step)
+		}
+	}
 }

@@ -37,7 +37,7 @@ func restoreFailing(b *statetest.Builder) *statetest.Builder {
 	})
 }
 
-func TestPendingRestore_RepairsContinue(t *testing.T) {
+func TestRestore_PendingRestore_RepairsContinue(t *testing.T) {
 	for damage, cluster := range map[string]func() *statetest.Builder{
 		"a Pod is deleted":      func() *statetest.Builder { return statetest.Formed(3).NoPod(2) },
 		"a majority is deleted": func() *statetest.Builder { return statetest.Formed(3).NoPod(1, 2).Unlisted() },
@@ -60,7 +60,7 @@ func TestPendingRestore_RepairsContinue(t *testing.T) {
 	}
 }
 
-func TestPendingRestore_NotStarvedByRepair(t *testing.T) {
+func TestRestore_PendingRestore_NotStarvedByRepair(t *testing.T) {
 	b := restoreRequested(statetest.Formed(3).NoPod(2))
 	d := plan.Next(b.Build())
 	if _, starts := d.Step.(steps.StartMembers); !starts || !d.Proposes(begins(b)) {
@@ -68,7 +68,7 @@ func TestPendingRestore_NotStarvedByRepair(t *testing.T) {
 	}
 }
 
-func TestPendingRestore_ReportsFailure(t *testing.T) {
+func TestRestore_PendingRestore_ReportsFailure(t *testing.T) {
 	d := plan.Next(restoreFailing(statetest.Formed(3)).Build())
 	if len(d.Problems.Blockers()) != 1 || len(d.Problems.Warnings()) > 0 {
 		t.Fatalf("waits %q and problems %v, want only the restore", heard(d.Problems.Blockers()), d.Problems.Warnings())
@@ -80,7 +80,7 @@ func TestPendingRestore_ReportsFailure(t *testing.T) {
 	}
 }
 
-func TestPendingRestore_BlocksIrreversibleSteps(t *testing.T) {
+func TestRestore_PendingRestore_BlocksIrreversibleSteps(t *testing.T) {
 	version := func(v string) *statetest.Builder {
 		return statetest.Formed(3).With(func(c *state.Cluster) { c.Object.Spec.Version = &v })
 	}

@@ -31,7 +31,7 @@ func killed(m *state.Member) {
 	m.Pod.NotReadySince, m.Pod.Resize.Room = ago(time.Hour), true
 }
 
-func TestResize_OOMKilledEphemeralMember(t *testing.T) {
+func TestRollout_Resize_OOMKilledEphemeralMember(t *testing.T) {
 	enlarged := func(size int) *statetest.Builder {
 		b := statetest.Ephemeral(size).Replicas(size).Spec(memoryLimit("2Gi"))
 		for slot := range size {
@@ -57,7 +57,7 @@ func TestResize_OOMKilledEphemeralMember(t *testing.T) {
 	}.run(t)
 }
 
-func TestCrashingEphemeralMember_NeedsNewPod(t *testing.T) {
+func TestRollout_CrashingEphemeralMember_NeedsNewPod(t *testing.T) {
 	// The memory limit was taken away, and no Pod can lose one in place.
 	voter := statetest.Ephemeral(3).PDB(3).Template(memoryLimit("512Mi"), 0, 1, 2).Crash(2).Member(2, killed)
 	learner := statetest.Ephemeral(3).Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).
@@ -87,7 +87,7 @@ func TestCrashingEphemeralMember_NeedsNewPod(t *testing.T) {
 	}.run(t)
 }
 
-func TestAdvice_NoReplacementDuringCorruptAlarm(t *testing.T) {
+func TestRollout_Advice_NoReplacementDuringCorruptAlarm(t *testing.T) {
 	d := plan.Next(statetest.Ephemeral(3).PDB(3).Template(memoryLimit("512Mi"), 0, 1, 2).Crash(2).Member(2, killed).
 		With(func(c *state.Cluster) {
 			c.Etcd.Alarms = []state.Alarm{{Type: "CORRUPT", ID: c.Members[1].ID, Member: "demo-1"}}
@@ -97,7 +97,7 @@ func TestAdvice_NoReplacementDuringCorruptAlarm(t *testing.T) {
 	}
 }
 
-func TestDigest_SingleMember(t *testing.T) {
+func TestRollout_Digest_SingleMember(t *testing.T) {
 	pinned := func(version, digest string) func(*v1alpha1.EtcdClusterSpec) {
 		return func(s *v1alpha1.EtcdClusterSpec) {
 			s.Version, s.Image = &version, &v1alpha1.ImageSpec{Digest: new("sha256:" + digest)}

@@ -12,7 +12,7 @@ import (
 )
 
 // Users who pin images edit version and digest together.
-func TestDigest_FollowsVersion(t *testing.T) {
+func TestRollout_Digest_FollowsVersion(t *testing.T) {
 	digest := func(of string) string { return "sha256:" + strings.Repeat(of, 64) }
 	pinned := func(v, d string) func(*v1alpha1.EtcdClusterSpec) {
 		return func(s *v1alpha1.EtcdClusterSpec) {

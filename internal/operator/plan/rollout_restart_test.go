@@ -22,7 +22,7 @@ func outdated(b *statetest.Builder) *statetest.Builder {
 	return b.BeginRotation(state.PeerSide, b.CA("next")).PublishTrust().Bundle(state.CertificateNames()...)
 }
 
-func TestRestart_OneAtATime(t *testing.T) {
+func TestRollout_Restart_OneAtATime(t *testing.T) {
 	three := func() *statetest.Builder { return outdated(formed(3)) }
 	ready := func() *statetest.Builder { return three().PDB(3) }
 	id := formed(3).ID
@@ -157,74 +157,4 @@ func TestRestart_OneAtATime(t *testing.T) {
 
 func secureLearner(slot int) steps.Step {
 	return steps.AddLearner{Slot: slot, Name: memberAt(slot), PeerURL: metadata.PeerURL(formed(1).Build().Object, slot)}
-}
-
-func TestRestart_MembersTrustNoPublishedCertificate(t *testing.T) {
-	stranded := func(voters int) *statetest.Builder {
-		return formed(voters).BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).SwitchCA(state.PeerSide).
-			PublishTrust().Issue(state.PeerCertificate).Serve(0)
-	}
-	cutOff := func(slot int) steps.Step {
-		return steps.DeletePod{Name: memberAt(slot), UID: podUID(slot), Why: "it trusts none of the current certificates"}
-	}
-	unready := func(m *state.Member) { m.Pod.Ready = false }
-	client := func() *statetest.Builder {
-		return formed(3).BeginRotation(state.ClientSide, statetest.Fresh().CA("next")).SwitchCA(state.ClientSide).
-			PublishTrust().Issue(state.ServerCertificate, state.ClientCertificate, state.OperatorCertificate).Serve(0, 1, 2).
-			Load(2).Unreachable(0, 1)
-	}
-	forget := func(c *state.Cluster) { delete(c.TLS.Trusts, byName(c, "demo-0").Pod.Trust) }
-	scenarios{
-		"restart, all of them, when no majority serves": {
-			cluster: stranded(3).Member(0, unready).Member(1, unready).Unlisted(), step: cutOff(0),
-			blocked: []string{"QuorumLost", "StartingMember: demo-0"}, wake: 1e9,
-			pending: []string{"RotatingCA: peer | demo-1, demo-2", "CertificateRenewing: demo-2"},
-		},
-		"not while a majority is ready and renewed certificates may still let the operator in": {
-			cluster: stranded(3).Unlisted(), blocked: []string{"QuorumLost", "StartingMember: demo-0"},
-			pending: []string{"RotatingCA: peer | demo-1, demo-2", "CertificateRenewing: demo-1, demo-2"}, wake: 1e9,
-		},
-		"one after the other, without waiting": {
-			cluster: stranded(3).Terminate(0).Member(1, unready).Unlisted(), step: cutOff(1),
-			blocked: []string{"QuorumLost", "StartingMember: demo-0"}, wake: 1e9,
-			pending: []string{"RotatingCA: peer | demo-1, demo-2", "CertificateRenewing: demo-2"},
-		},
-		"they start again once all have terminated": {
-			cluster: stranded(3).NoPod(0).Load(1, 2).Unlisted(), step: startTogether(secured(resumed(3, 0), stranded(3))),
-			blocked: []string{"QuorumLost", "StartingMember: demo-1"},
-			pending: []string{"RotatingCA: peer | demo-1, demo-2", "CertificateRenewing: demo-1, demo-2"}, wake: 1e9,
-		},
-		"not before the trust bundle that they need exists": {
-			cluster: stranded(3).LoseTrusts().Unlisted(), blocked: []string{"QuorumLost", "StartingMember: demo-0"},
-			pending: []string{"RotatingCA: peer | demo-1, demo-2", "CertificateRenewing: demo-1, demo-2"}, wake: 1e9,
-		},
-		"not while older certificates that they accept are published": {
-			cluster: formed(3).BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).SwitchCA(state.PeerSide).
-				PublishTrust().Unlisted(),
-			blocked: []string{"QuorumLost", "StartingMember: demo-0"}, pending: []string{"RotatingCA: demo-peer-tls"},
-		},
-		"not when their volume is being deleted": {
-			cluster: stranded(1).Member(0, func(m *state.Member) { m.Volume.Terminating = true }).Unlisted(),
-			blocked: []string{"QuorumLost", "StartingMember: demo-0"}, pending: []string{"RotatingCA: demo-0"},
-		},
-		"not ephemeral ones, whose data would be lost": {
-			cluster: statetest.Ephemeral(1).Replicas(1).TLS().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).
-				SwitchCA(state.PeerSide).PublishTrust().Issue(state.PeerCertificate).Serve(0).Unlisted(),
-			blocked: []string{"QuorumLost", "StartingMember: demo-0"}, pending: []string{"RotatingCA: demo-0"},
-		},
-		"that only the operator cannot reach restart one at a time": {
-			cluster: client(), step: steps.DeletePod{Name: memberAt(0), UID: podUID(0), Why: "it trusts none of the current certificates"},
-			blocked: []string{"MemberUnhealthy: demo-0", "StartingMember: demo-0", "RotatingCA of demo-1: demo-0"},
-			pending: []string{"RotatingCA: client | demo-0, demo-1"},
-		},
-		"not one whose trust bundle is unknown, while a majority serves": {
-			cluster: client().With(forget), pending: []string{"RotatingCA: client | demo-0, demo-1"},
-			blocked: []string{"MemberUnhealthy: demo-0", "StartingMember: demo-0", "RotatingCA of demo-1: demo-0"},
-		},
-		"not until the kubelets find all others ready": {
-			cluster: client().Member(1, func(m *state.Member) { m.Pod.Ready = false }),
-			pending: []string{"RotatingCA: client | demo-0, demo-1"},
-			blocked: []string{"MemberUnhealthy: demo-0", "StartingMember: demo-0", "RotatingCA of demo-1: demo-0"},
-		},
-	}.run(t)
 }

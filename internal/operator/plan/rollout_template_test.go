@@ -191,7 +191,7 @@ func labelled(s *v1alpha1.EtcdClusterSpec) {
 	s.PodTemplate = &v1alpha1.PodTemplate{Metadata: &v1alpha1.PodMetadata{Labels: map[string]string{"team": "a"}}}
 }
 
-func TestResize_InPlace(t *testing.T) {
+func TestRollout_Resize_InPlace(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3).Template(cpu("200m"), 0, 1, 2) }
 	hash := member.TemplateHash(member.Applied(statetest.Formed(3).Build().Object, statetest.Version))
 	resized := func(slot int) steps.Step {
@@ -295,5 +295,27 @@ func TestResize_InPlace(t *testing.T) {
 			}, 2), step: steps.DeletePod{Name: "demo-2", UID: podUID(2), Why: "spec.restartedAt changed"},
 			blocked: []string{"RollingOut of demo-2"},
 		},
+	}.run(t)
+}
+
+func TestRollout_FallsBackToNewPod(t *testing.T) {
+	const release = "3.6.99"
+	edited := func(b *statetest.Builder) *statetest.Builder {
+		return b.Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Version = new(release) }).PDB(3)
+	}
+	refused := func(image string) func(*state.Member) { return func(m *state.Member) { m.Pod.ImageRefused = image } }
+	wanted := member.DefaultImageRepository + ":v" + release
+	down := func(b *statetest.Builder, patched, waiting string) *statetest.Builder {
+		return b.Crash(2).Member(2, func(m *state.Member) { m.Pod.PatchedContainer, m.Pod.Waiting = patched, waiting })
+	}
+	nextSteps{
+		"an image is changed in place":           {edited(statetest.Formed(3)), steps.PatchPod{}, "demo-2"},
+		"unless admission refuses that":          {edited(statetest.Formed(3)).Member(2, refused(wanted)), steps.DeletePod{}, "demo-2"},
+		"another image is tried in place again":  {edited(statetest.Formed(3)).Member(2, refused("other")), steps.PatchPod{}, "demo-2"},
+		"an ephemeral member is relocated":       {edited(statetest.Ephemeral(3)).Member(2, refused(wanted)), steps.AddLearner{}, "demo-3"},
+		"a patched Pod that cannot pull":         {down(statetest.Formed(3), "old", "ErrImagePull: no route"), steps.DeletePod{}, "demo-2"},
+		"the new Pod stays, so there is no loop": {down(statetest.Formed(3), "", "ImagePullBackOff"), nil, ""},
+		"a crash is no reason":                   {down(statetest.Formed(3), "old", "CrashLoopBackOff"), nil, ""},
+		"ephemeral data is never deleted":        {down(statetest.Ephemeral(3), "old", "ErrImagePull"), nil, ""},
 	}.run(t)
 }

@@ -1,11 +1,16 @@
 package plan_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -15,7 +20,7 @@ func addLearner(slot int) steps.Step {
 	}
 }
 
-func TestScaleUp(t *testing.T) {
+func TestScale_Up(t *testing.T) {
 	up := func(voters, replicas int) *statetest.Builder { return statetest.Formed(voters).Replicas(replicas) }
 	scenarios{
 		"adds a learner for the lowest slot that is free": {cluster: up(3, 5), step: addLearner(3)},
@@ -61,7 +66,7 @@ func sealOf(b *statetest.Builder, size, slot int) steps.Step {
 	}
 }
 
-func TestLearner(t *testing.T) {
+func TestScale_Learner(t *testing.T) {
 	learner := func() *statetest.Builder { return statetest.Formed(3).Replicas(5).Learner(3) }
 	inSync := func() *statetest.Builder { return learner().Launch(3).Run(3).Seal(3) }
 	labelled := func() *statetest.Builder { return inSync().Member(3, func(m *state.Member) { m.Pod.Voter = true }) }
@@ -196,4 +201,117 @@ func sealedLearner() steps.Launch {
 func sealLearner() steps.Step {
 	l := joining(3, 3, 0, 1, 2, 3)
 	return steps.Seal{Member: memberAt(3), Incarnation: l.Incarnation, PodUID: podUID(3), Volume: l.Volume}
+}
+
+func TestScale_Learner_NoSnapshotReplacedOnRequest(t *testing.T) {
+	waiting := func(m *state.Member) { m.Started, m.Peer = true, state.PeerActive }
+	c := silenced(statetest.Formed(2).Replicas(3).Learner(2).Launch(2).Run(2), alive(""), 2).Member(2, waiting).Build()
+	c.Progressed = c.Now.Add(-reasons.NoProgressAfter)
+	problems := plan.Next(c).Problems.Warnings()
+	if len(problems) != 1 || !strings.HasSuffix(problems[0].Action.String(), "replace-member="+metadata.FormatID(c.Learner().ID)) {
+		t.Fatalf("got %+v, want the advice to replace the learner", problems)
+	}
+	c.Object.Annotations = map[string]string{v1alpha1.AnnotationReplaceMember: metadata.FormatID(c.Learner().ID)}
+	if step := plan.Next(c).Step; step == nil || !strings.Contains(step.String(), "remove") {
+		t.Errorf("after the request the step is %v, want the learner's removal", step)
+	}
+}
+
+func TestScale_Learner_HangingSnapshotIsNotAwaited(t *testing.T) {
+	empty := func(ago time.Duration) func(time.Time) state.Process {
+		return func(now time.Time) state.Process { return state.Process{EmptySince: now.Add(-ago)} }
+	}
+	for name, row := range map[string]struct {
+		process func(time.Time) state.Process
+		sending time.Duration
+		starved bool
+	}{
+		"nothing of one snapshot has arrived": {empty(10 * time.Second), 10 * time.Second, true},
+		"the attempts fail on a stale name":   {empty(time.Minute), 2 * time.Second, false},
+		"the learner was busy until now":      {empty(time.Second), time.Minute, false},
+		"a long transfer":                     {alive("receiving a snapshot"), time.Hour, false},
+	} {
+		b := silenced(statetest.Formed(2).Replicas(3).Learner(2).Launch(2).Run(2), row.process, 2)
+		c := b.Member(2, func(m *state.Member) { m.Started, m.Peer = true, state.PeerActive }).Build()
+		c.Members[2].SnapshotSince = c.Now.Add(-row.sending)
+		if _, counted := ensureLike(plan.Next(c), steps.RecordLearners{}).(steps.RecordLearners); counted != row.starved {
+			t.Errorf("%s: the attempt counts as failed: %t", name, counted)
+		}
+	}
+}
+
+func TestScale_Learner_NoSnapshotAddedAgain(t *testing.T) {
+	for name, row := range map[string]struct {
+		process func(time.Time) state.Process
+		removed bool
+		failed  int
+	}{
+		"three attempts have failed": {func(now time.Time) state.Process { return state.Process{EmptySince: now.Add(-time.Hour)} }, false, 3},
+		"empty for long":             {func(now time.Time) state.Process { return state.Process{EmptySince: now.Add(-75 * time.Second)} }, true, 2},
+		"DNS may be stale":           {func(now time.Time) state.Process { return state.Process{EmptySince: now.Add(-time.Minute)} }, false, 0},
+		"a long transfer":            {alive("receiving a snapshot"), false, 0},
+	} {
+		b := silenced(statetest.Formed(2).Replicas(3).Learner(2).Launch(2).Run(2), row.process, 2)
+		c := b.Member(2, func(m *state.Member) { m.Started, m.Peer = true, state.PeerActive }).Build()
+		c.Latch.Learners = state.Backoff{At: c.Now.Add(-time.Hour), Count: row.failed, Target: "former"}
+		d := plan.Next(c)
+		if d.Step != nil {
+			t.Errorf("%s: %q comes before the record of the attempt", name, d.Step)
+		}
+		if record, is := ensureLike(d, steps.RecordLearners{}).(steps.RecordLearners); is {
+			c.Latch.Learners = record.Backoff
+		}
+		if step, removes := plan.Next(c).Step.(steps.RemoveMember); removes != row.removed || removes && step.Name != memberAt(2) {
+			t.Errorf("%s: removes %q, want a removal: %t", name, step.Name, row.removed)
+		}
+	}
+}
+
+// A learner is checked often only while it can be promoted.
+func TestScale_Learner_WakeInterval(t *testing.T) {
+	behind := func() *statetest.Builder {
+		return statetest.Formed(3).Replicas(4).Learner(3).Launch(3).Run(3).Member(3, func(m *state.Member) { m.Probe.Leader = 0 })
+	}
+	corrupt := func(c *state.Cluster) { c.Etcd.Alarms = []state.Alarm{{Type: "CORRUPT"}} }
+	if d := plan.Next(behind().Build()); d.Wake == 0 || d.Wake > time.Second {
+		t.Errorf("a learner that is catching up is checked again after %s, want at most a second: %v", d.Wake, d.Problems.Blockers())
+	}
+	if d := plan.Next(behind().With(corrupt).Build()); d.Wake != 0 {
+		t.Errorf("a learner that waits for user action is checked again after %s, want never: %v", d.Wake, d.Problems.Blockers())
+	}
+}
+
+// A learner that was evicted and cannot be scheduled again is added elsewhere.
+func TestScale_Drain_UnschedulableLearner(t *testing.T) {
+	learner := func() *statetest.Builder {
+		return statetest.Formed(3).Replicas(5).Learner(3).Launch(3).With(onNodes(4, 3)).Member(3, func(m *state.Member) {
+			m.Pod.Waiting, m.Volume.Node = "Unschedulable: 1 node(s) were unschedulable", "node-3"
+			m.Volume.PV = &state.PV{Searched: true, Hosts: []string{"node-3"}}
+		})
+	}
+	scenarios{
+		"its volume stays on the cordoned node": {
+			cluster: learner(), step: retire(learner(), 3),
+			blocked: []string{"ScalingDown of demo-3"},
+		},
+		"the spec admits none of the nodes to which it can be attached": {
+			cluster: learner().With(onNodes(4)).Member(3, func(m *state.Member) { m.Volume.PV.Excluded = true }),
+			step:    retire(learner(), 3),
+			blocked: []string{"ScalingDown of demo-3: spec.podTemplate | node-3"},
+		},
+		"not when it can be attached to another node": {
+			cluster: learner().Member(3, func(m *state.Member) { m.Volume.PV.Hosts = []string{"node-0", "node-3"} }),
+			blocked: []string{"ScalingUp: demo-3"},
+		},
+		"not when the node is open again": {cluster: learner().With(onNodes(4)), blocked: []string{"ScalingUp: demo-3"}},
+		"not while it runs there": {
+			cluster: learner().Member(3, func(m *state.Member) { m.Pod.Node = "node-3" }), blocked: []string{"ScalingUp: demo-3"},
+		},
+		"not when it never ran: the next one would fare no better": {
+			cluster: learner().Member(3, func(m *state.Member) { m.Volume.Node = "" }), blocked: []string{"ScalingUp: demo-3"},
+		},
+		"not where volumes may not be read": {
+			cluster: learner().Member(3, func(m *state.Member) { m.Volume.PV = nil }), blocked: []string{"ScalingUp: demo-3"},
+		},
+	}.run(t)
 }

@@ -21,7 +21,7 @@ func of(asked, actual string) func(*state.Member) {
 	return func(m *state.Member) { m.Volume.StorageClass, m.Volume.ActualStorageClass = asked, actual }
 }
 
-func TestRelocation_StorageClass(t *testing.T) {
+func TestScale_Relocation_StorageClass(t *testing.T) {
 	slow := func(voters int) *statetest.Builder {
 		b := statetest.Formed(voters).Replicas(voters).Spec(class("fast"))
 		for slot := range voters {
@@ -86,7 +86,7 @@ func TestRelocation_StorageClass(t *testing.T) {
 }
 
 // A member is relocated if the spec allows no node that can attach its volume.
-func TestRelocation_NoAllowedNode(t *testing.T) {
+func TestScale_Relocation_NoAllowedNode(t *testing.T) {
 	apart := func(m *state.Member) {
 		m.Volume.PV = &state.PV{Searched: true, Hosts: []string{"node-1"}, Excluded: true}
 	}
@@ -147,7 +147,7 @@ func TestRelocation_NoAllowedNode(t *testing.T) {
 	}.run(t)
 }
 
-func TestRelocation_SingleMemberOnCordonedNode(t *testing.T) {
+func TestScale_Relocation_SingleMemberOnCordonedNode(t *testing.T) {
 	one := func(cordoned ...int) *statetest.Builder {
 		return statetest.Formed(1).Replicas(1).With(onNodes(2, cordoned...))
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // An ephemeral member that has to load other CAs cannot restart on its data: another takes its place first.
-func TestRelocation_SurgeSlot(t *testing.T) {
+func TestScale_Relocation_SurgeSlot(t *testing.T) {
 	three := func() *statetest.Builder { return outdated(withoutVolumes(3)) }
 	// four is the cluster when the member in the surge slot votes, having loaded what is trusted now.
 	four := func() *statetest.Builder {
@@ -102,7 +102,7 @@ func TestRelocation_SurgeSlot(t *testing.T) {
 }
 
 // spec.replicas may have changed since the member in the surge slot was added, so nothing records why it was added.
-func TestRelocation_RecordsSurgeMember(t *testing.T) {
+func TestScale_Relocation_RecordsSurgeMember(t *testing.T) {
 	// voters are those in the slots, of which so many are wanted.
 	voters := func(replicas int, slots ...int) *statetest.Builder {
 		return statetest.Formed(4).Replicas(replicas).PDB(len(slots)).With(func(c *state.Cluster) {

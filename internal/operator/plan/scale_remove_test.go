@@ -1,14 +1,17 @@
 package plan_test
 
 import (
+	"reflect"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -26,7 +29,7 @@ func moveLeader(b *statetest.Builder, from, to int) steps.Step {
 
 const threeOfFive = "the spec asks for 3 voters, and etcd has 5"
 
-func TestRemove_WaitsIfItWouldStallWrites(t *testing.T) {
+func TestScale_Remove_WaitsIfItWouldStallWrites(t *testing.T) {
 	stuck := func(rest time.Duration) *statetest.Builder {
 		return statetest.Formed(5).Replicas(3).PDB(5).Crash(4).Retire(4).Member(4, func(m *state.Member) {
 			m.Peer, m.PeerStuck = state.PeerInactive, rest
@@ -43,7 +46,7 @@ func TestRemove_WaitsIfItWouldStallWrites(t *testing.T) {
 }
 
 // A removal records itself, or is recorded separately while it waits.
-func TestRemove_Recording(t *testing.T) {
+func TestScale_Remove_Recording(t *testing.T) {
 	five := statetest.Formed(5).Replicas(3).PDB(5).Crash(4)
 	record := steps.Retire{Name: memberAt(4), Volume: volume(five, 4)}
 	removal := steps.RemoveMember{Name: memberAt(4), ID: five.ID(4), Why: threeOfFive, Record: record}
@@ -56,7 +59,7 @@ func TestRemove_Recording(t *testing.T) {
 	}
 }
 
-func TestScaleDown_ChoosesVoter(t *testing.T) {
+func TestScale_Down_ChoosesVoter(t *testing.T) {
 	five := func() *statetest.Builder { return statetest.Formed(5).Replicas(3).PDB(5) }
 	six := func() *statetest.Builder { return statetest.Formed(6).Replicas(3).PDB(6) }
 	rows := scenarios{
@@ -116,7 +119,7 @@ func arrives(b *statetest.Builder, slot int, ago time.Duration) *statetest.Build
 	})
 }
 
-func TestScaleDown_Steps(t *testing.T) {
+func TestScale_Down_Steps(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3).Replicas(1) }
 	const oneOfThree = "the spec asks for 1 voter, and etcd has 3"
 	scenarios{
@@ -200,7 +203,7 @@ func terminateLeftovers(c *state.Cluster) {
 	}
 }
 
-func TestRemove_RefusedOrWithdrawn(t *testing.T) {
+func TestScale_Remove_RefusedOrWithdrawn(t *testing.T) {
 	five := func() *statetest.Builder { return statetest.Formed(5).Replicas(3).PDB(5) }
 	ephemeral := func() *statetest.Builder { return statetest.Ephemeral(5).Replicas(3).PDB(5) }
 	resume := func(b *statetest.Builder, slot int) steps.Step {
@@ -275,7 +278,7 @@ func TestRemove_RefusedOrWithdrawn(t *testing.T) {
 }
 
 // If removed members still counted as launched, a majority would wrongly seem lost.
-func TestRemove_TrimsLaunched(t *testing.T) {
+func TestScale_Remove_TrimsLaunched(t *testing.T) {
 	launched := func(ids ...uint64) func(*state.Cluster) {
 		return func(c *state.Cluster) { c.Latch.Launched = append(c.Latch.Launched, ids...) }
 	}
@@ -308,7 +311,7 @@ func TestRemove_TrimsLaunched(t *testing.T) {
 	}.run(t)
 }
 
-func TestCleanUp(t *testing.T) {
+func TestScale_CleanUp(t *testing.T) {
 	leftover := func() *statetest.Builder { return statetest.Formed(3).LeftoverVolume(3, true) }
 	scenarios{
 		"a retired volume is deleted once all voters are healthy": {
@@ -335,4 +338,41 @@ func TestCleanUp(t *testing.T) {
 			step:    steps.RecordRetired{Volumes: []string{"demo-3-00000000000000f3"}},
 		},
 	}.run(t)
+}
+
+func TestScale_Drain_BeforeRemoval(t *testing.T) {
+	five := func() *statetest.Builder { return draining(statetest.Formed(5)).Replicas(3).PDB(5) }
+	last := five().Build().Members[4]
+	shutDown := func(m *state.Member) { inPreStop(m); m.ShutDown = true }
+	for name, row := range map[string]struct {
+		cluster *statetest.Builder
+		want    steps.Step
+	}{
+		"the removal is recorded":                  {five(), steps.Retire{}},
+		"then the member is stopped":               {five().Retire(4), steps.DeletePod{}},
+		"its last requests are awaited":            {five().Retire(4).Member(4, inPreStop), nil},
+		"but not beyond its grace period":          {five().Retire(4).Member(4, inPreStop).Later(time.Minute), steps.RemoveMember{}},
+		"nor once its etcd has shut down":          {five().Retire(4).Member(4, shutDown), steps.RemoveMember{}},
+		"it is removed once it has exited":         {five().Retire(4).NoPod(4), steps.RemoveMember{}},
+		"it starts again if the user goes back":    {five().Retire(4).NoPod(4).Replicas(5), steps.StartMembers{}},
+		"and if the quorum needs it":               {five().Retire(4).NoPod(4).Crash(2, 3).Unlisted(), steps.StartMembers{}},
+		"one of two voters is removed first":       {draining(statetest.Formed(2)).Replicas(1).PDB(2), steps.RemoveMember{}},
+		"so is one of four":                        {draining(statetest.Formed(4)).Replicas(3).PDB(4), steps.RemoveMember{}},
+		"so is one whose data is in its Pod":       {draining(statetest.Ephemeral(5)).Replicas(3).PDB(5), steps.RemoveMember{}},
+		"and one while another may be unreachable": {five().Unreachable(1), steps.RemoveMember{}},
+		"a relocated member is not started again": {
+			draining(statetest.Formed(4)).Replicas(3).PDB(4).Retire(1).NoPod(1).
+				Member(3, func(m *state.Member) { m.Volume.Surge = true }).
+				Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = new("other") }), steps.RemoveMember{},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if d := plan.Next(row.cluster.Build()); reflect.TypeOf(d.Step) != reflect.TypeOf(row.want) {
+				t.Errorf("the step is %#v, want a %T: %v", d.Step, row.want, d.Problems)
+			}
+		})
+	}
+	if _, comesBack := launch.AfterRestart(five().Retire(4).Build(), steps.DeletePod{Name: last.Name, UID: last.Pod.UID}); comesBack {
+		t.Error("a quota that rejects new Pods would block the scale-down")
+	}
 }

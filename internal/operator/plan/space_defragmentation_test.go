@@ -1,6 +1,7 @@
 package plan_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -29,7 +31,7 @@ func window(schedule string) func(*v1alpha1.EtcdClusterSpec) {
 	}})
 }
 
-func TestDefragmentation(t *testing.T) {
+func TestSpace_Defragmentation(t *testing.T) {
 	// At 12:00 UTC; demo-0 leads.
 	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi") }
 	fragmented := func(slots ...int) *statetest.Builder { return three().Database("1Gi", "400Mi", slots...) }
@@ -102,7 +104,7 @@ func TestDefragmentation(t *testing.T) {
 	}.run(t)
 }
 
-func TestMaintenanceWindow_NeverOccurs(t *testing.T) {
+func TestSpace_MaintenanceWindow_NeverOccurs(t *testing.T) {
 	never := maintain(v1alpha1.MaintenanceSpec{Window: &v1alpha1.MaintenanceWindow{
 		Schedule: "0 3 30 2 *", Duration: &metav1.Duration{Duration: time.Hour},
 	}})
@@ -115,7 +117,7 @@ func TestMaintenanceWindow_NeverOccurs(t *testing.T) {
 }
 
 // etcd 3.7 does not delete the files of an interrupted defragmentation.
-func TestDefragmentation_LeftoverFiles(t *testing.T) {
+func TestSpace_Defragmentation_LeftoverFiles(t *testing.T) {
 	const container, mib = "container-of-demo-1", 1 << 20
 	three := func(release string, recorded state.Copies) *statetest.Builder {
 		return statetest.Formed(3).Volumes("8Gi").Database("1Gi", "400Mi", 1).ClusterVersion(state.Minor(release)).
@@ -158,4 +160,81 @@ func TestDefragmentation_LeftoverFiles(t *testing.T) {
 			ensures: []steps.Step{record(0)},
 		},
 	}.run(t)
+}
+
+func TestSpace_Drain_BeforeDefragmentation(t *testing.T) {
+	before := fragmentedWithClients
+	m := before().Build().Members[1]
+	restart := steps.DeletePod{
+		Name: m.Name, UID: m.Pod.UID, Why: "its clients must leave before it is defragmented",
+		Record: steps.RestartRecord{Volume: m.Volume.Name, Annotation: "quorate.dev/defragmentation-restart"},
+	}
+	ended := func(slot int, ago time.Duration, err string) (int, func(*state.Member)) {
+		return slot, func(m *state.Member) { m.Defragmentation = endedAgo(ago, err) }
+	}
+	readmits := func(ago time.Duration, count int) []steps.Step {
+		return []steps.Step{steps.Readmit{Volume: m.Volume.Name, Backoff: state.Backoff{At: statetest.Now.Add(-ago), Count: count}}}
+	}
+	compacted := func(ago time.Duration) func(*state.Cluster) {
+		return func(c *state.Cluster) { c.Etcd.FreedAt = c.Now.Add(-ago) }
+	}
+	relapsed := func(ago time.Duration) *statetest.Builder {
+		return before().PDB(3).Member(1, restartedForDefragmentation(ago, "")).
+			Member(1, func(m *state.Member) { m.Volume.DefragmentationRestart.Count = 2 })
+	}
+	noted := []string{"Defragmenting of demo-1"}
+	scenarios{
+		"not before etcd checks its hashes":  {cluster: before().PDB(3).With(compacted(time.Minute)), pending: noted},
+		"but right afterward":                {cluster: before().PDB(3).With(compacted(70 * time.Second)), step: restart},
+		"the member is restarted first":      {cluster: before().PDB(3), step: restart},
+		"unless its database is small":       {cluster: before().Database("200Mi", "10Mi", 1), step: defragment(before(), 1)},
+		"at most once an hour":               {cluster: before().PDB(3).Member(1, restartedForDefragmentation(59*time.Minute, "")), pending: noted},
+		"a relapse waits longer":             {cluster: relapsed(3 * time.Hour), pending: noted},
+		"until its backoff ends":             {cluster: relapsed(4 * time.Hour), step: restart},
+		"or the quota is near":               {cluster: relapsed(time.Hour).Database("2700Mi", "400Mi", 1), step: restart},
+		"a deletion that failed is repeated": {cluster: before().PDB(3).Member(1, restartedForDefragmentation(time.Minute, m.Pod.UID)), step: restart},
+		"after a failure, once a day":        {cluster: before().PDB(3).Member(ended(1, 2*time.Hour, "x")), pending: noted},
+		"not on a cordoned node":             {cluster: before().PDB(3).With(onNodes(3, 1)), pending: noted},
+		"not while a slow member is avoided": {cluster: avoiding(before().PDB(3), 2).Member(2, func(m *state.Member) { m.Pod.Clients = "" }), pending: noted},
+		"clients first return to the previous member": {
+			cluster: before().PDB(3).Member(ended(2, time.Second, "")), blocked: []string{"Defragmenting of demo-1: demo-2"},
+		},
+		"it is defragmented without clients": {cluster: withoutClients(time.Minute), step: defragment(before(), 1), pending: noted},
+		"not while its Service leads to it": {
+			cluster: withoutClients(time.Minute).Member(1, func(m *state.Member) { m.Avoided = false }), pending: noted,
+		},
+		"it is readmitted afterward":        {cluster: withoutClients(time.Minute).Database("400Mi", "400Mi", 1), ensures: readmits(time.Minute, 1)},
+		"also after a failure":              {cluster: withoutClients(time.Minute).Member(ended(1, time.Second, "x")), ensures: readmits(time.Minute, 4)},
+		"and if it could not begin in time": {cluster: withoutClients(2 * time.Minute), ensures: readmits(2*time.Minute, 1)},
+	}.run(t)
+}
+
+func TestSpace_Drain_RestartForDefragmentationHashesNoData(t *testing.T) {
+	awaiting := func(m *state.Member) { m.Pod.AwaitsComparison = true }
+	c := withoutClients(time.Minute).Member(1, awaiting).Member(1, func(m *state.Member) { m.Pod.AfterCleanStop = true }).Build()
+	m := c.Members[1]
+	var recorded steps.Step = steps.RecordCompared{Member: m.Name, PodUID: m.Pod.UID, Container: m.Pod.ContainerID}
+	if ensures := plan.Next(c).Ensures; len(c.ToCompare()) > 0 || !slices.Contains(ensures, recorded) {
+		t.Errorf("%d members are hashed, and the ensures are %v", len(c.ToCompare()), ensures)
+	}
+	if later := withoutClients(time.Minute).Member(1, awaiting).Build().ToCompare(); len(later) != 3 {
+		t.Errorf("after a later start of that Pod, %d members are hashed, want 3", len(later))
+	}
+}
+
+func TestSpace_Drain_DefragmentedMemberStaysOutOfTheServices(t *testing.T) {
+	for name, row := range map[string]struct {
+		cluster *statetest.Builder
+		avoid   []int
+	}{
+		"before it has a Pod":             {withoutClients(time.Second).NoPod(1), []int{1}},
+		"until it is defragmented":        {withoutClients(time.Second), []int{1}},
+		"but not as the only member left": {withoutClients(time.Second).Replicas(1), nil},
+		"nor after it was readmitted":     {withoutClients(time.Second).Member(1, restartedForDefragmentation(time.Second, "")), nil},
+	} {
+		services, _ := ensureLike(plan.Next(row.cluster.Build()), steps.ApplyServices{}).(steps.ApplyServices)
+		if !slices.Equal(services.Avoid, row.avoid) {
+			t.Errorf("%s: the Services avoid %v, want %v", name, services.Avoid, row.avoid)
+		}
+	}
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-func TestLog_CanFillVolume(t *testing.T) {
+func TestSpace_Log_CanFillVolume(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi") }
 	scenarios{
 		"a log that fits is not reported": {cluster: three()},
@@ -44,7 +44,7 @@ func TestLog_CanFillVolume(t *testing.T) {
 }
 
 // If Kubernetes then refuses the expansion, the advice to raise the size would contradict the advice to set it back.
-func TestLog_NoAdviceOnceLargerVolumesAreRequested(t *testing.T) {
+func TestSpace_Log_NoAdviceOnceLargerVolumesAreRequested(t *testing.T) {
 	d := plan.Next(statetest.Formed(3).Volumes("1Gi").Spec(sizeOf("2Gi")).Build())
 	for _, problem := range d.Problems {
 		if strings.Contains(problem.Text(), "write-ahead log") {
@@ -62,7 +62,7 @@ func inMemory(s *v1alpha1.EtcdClusterSpec) {
 }
 
 // A version edit reaches members on volumes by a new Pod, which brings the flags; a Pod that holds the data stays.
-func TestLog_BoundedByNextVersionEdit(t *testing.T) {
+func TestSpace_Log_BoundedByNextVersionEdit(t *testing.T) {
 	edit := func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To("3.6.17") }
 	onVolumes := statetest.Formed(3).Volumes("8Gi").PDB(3).FormerLog(0, 1, 2).Spec(edit)
 	restart, ok := plan.Next(onVolumes.Build()).Step.(steps.DeletePod)
@@ -75,7 +75,7 @@ func TestLog_BoundedByNextVersionEdit(t *testing.T) {
 	}
 }
 
-func TestLog_GrowsSmallVolumes(t *testing.T) {
+func TestSpace_Log_GrowsSmallVolumes(t *testing.T) {
 	small := func() *statetest.Builder {
 		return statetest.Formed(3).Volumes("512Mi").MaxSize("10Gi").Database("30Mi", "20Mi", 0, 1, 2)
 	}
@@ -85,7 +85,7 @@ func TestLog_GrowsSmallVolumes(t *testing.T) {
 	scenarioEnsures(t, plan.Next(small().FormerLog(1).Build()), nil, []steps.Step{steps.ResizeVolumes{}})
 }
 
-func TestLog_DefragmentationLeavesRoom(t *testing.T) {
+func TestSpace_Log_DefragmentationLeavesRoom(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3).Spec(quotaOf("6Gi")).Volumes("8Gi") }
 	scenarios{
 		"beside the file, the copy and the log": {cluster: three().Database("4Gi", "2Gi", 2), step: defragment(three(), 2)},

@@ -35,7 +35,7 @@ func endedAgo(d time.Duration, err string) state.Operation {
 	return state.Operation{Ended: statetest.Now.Add(-d), Err: err}
 }
 
-func TestNoSpace_Repair(t *testing.T) {
+func TestSpace_NoSpace_Repair(t *testing.T) {
 	// The quota of 8Gi is 3276 MiB, 80 % of it 2621 MiB. demo-0 leads.
 	three := func() *statetest.Builder {
 		return statetest.Formed(3).Volumes("8Gi").Database("3276Mi", "1Gi", 0, 1, 2).NoSpace(1)

@@ -20,7 +20,7 @@ func quotaOf(size string) func(*v1alpha1.EtcdClusterSpec) {
 	}
 }
 
-func TestQuota_Edit(t *testing.T) {
+func TestSpace_Quota_Edit(t *testing.T) {
 	// The quota of 8Gi is 3276 MiB. demo-0 leads.
 	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi").PDB(3) }
 	large := func() *statetest.Builder {
@@ -97,7 +97,7 @@ func TestQuota_Edit(t *testing.T) {
 }
 
 // A restarted member must not get a quota that stops the writes of the whole cluster.
-func TestQuota_OnHoldForStartingMember(t *testing.T) {
+func TestSpace_Quota_OnHoldForStartingMember(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi").PDB(3) }
 	for name, row := range map[string]struct {
 		cluster *statetest.Builder
@@ -119,7 +119,7 @@ func TestQuota_OnHoldForStartingMember(t *testing.T) {
 	}
 }
 
-func TestQuota_AppliedAfterHold(t *testing.T) {
+func TestSpace_Quota_AppliedAfterHold(t *testing.T) {
 	c := statetest.Formed(3).Spec(quotaOf("2Gi")).Volumes("8Gi").PDB(3).Member(1, func(m *state.Member) { m.Pod.Quota = 8 * gib })
 	scenarios{"the member restarts": {
 		cluster: c, step: steps.DeletePod{Name: memberAt(1), UID: podUID(1), Why: "it must load the quota from the spec"},

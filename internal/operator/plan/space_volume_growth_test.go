@@ -43,7 +43,7 @@ func resize(b *statetest.Builder, to int64, why string, slots ...int) steps.Step
 	return s
 }
 
-func TestVolumeGrowth_SizeInSpec(t *testing.T) {
+func TestSpace_VolumeGrowth_SizeInSpec(t *testing.T) {
 	none := []steps.Step{steps.ResizeVolumes{}}
 	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi") }
 	larger := three().Spec(sizeOf("16Gi"))
@@ -101,7 +101,7 @@ func scenarioEnsures(t *testing.T, d plan.Decision, want, absent []steps.Step) {
 	}
 }
 
-func TestVolumeGrowth_Automatic(t *testing.T) {
+func TestSpace_VolumeGrowth_Automatic(t *testing.T) {
 	none := []steps.Step{steps.ResizeVolumes{}}
 	// The quota of 8Gi is 3.2Gi, 80 % of it are 2.56Gi.
 	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi").MaxSize("64Gi") }
@@ -156,7 +156,7 @@ func TestVolumeGrowth_Automatic(t *testing.T) {
 	}
 }
 
-func TestVolumeGrowth_Reporting(t *testing.T) {
+func TestSpace_VolumeGrowth_Reporting(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi") }
 	waits := func(b *statetest.Builder) *statetest.Builder {
 		return b.Request("16Gi", 2).Member(2, func(m *state.Member) { m.Volume.Growth.Waiting = "FileSystemResizePending: x" })
@@ -240,7 +240,7 @@ func TestVolumeGrowth_Reporting(t *testing.T) {
 	}.run(t)
 }
 
-func TestVolumeGrowth_NewMemberMatchesOthers(t *testing.T) {
+func TestSpace_VolumeGrowth_NewMemberMatchesOthers(t *testing.T) {
 	c := statetest.Formed(3).Volumes("8Gi").MaxSize("16Gi").Grown("16Gi", 0, 1, 2).Replicas(5).Learner(3)
 	step, ok := plan.Next(c.Build()).Step.(steps.StartMembers)
 	if !ok || len(step.Members) != 1 {
@@ -257,7 +257,7 @@ func TestVolumeGrowth_NewMemberMatchesOthers(t *testing.T) {
 }
 
 // Kubernetes 1.31 cannot lower a PVC's request, so the status advises replacing the members.
-func TestVolumeGrowth_ReplaceAfterFailedExpansion(t *testing.T) {
+func TestSpace_VolumeGrowth_ReplaceAfterFailedExpansion(t *testing.T) {
 	failed := func() *statetest.Builder {
 		b := statetest.Formed(3).Volumes("8Gi").Request("80Ti", 0, 1, 2).Spec(sizeOf("10Gi"))
 		for slot := range 3 {

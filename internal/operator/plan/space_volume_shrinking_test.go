@@ -10,7 +10,7 @@ import (
 )
 
 // A volume of 4Gi gives a quota of 1.6Gi.
-func TestVolumeShrinking_Relocation(t *testing.T) {
+func TestSpace_VolumeShrinking_Relocation(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi").Spec(sizeOf("4Gi")) }
 	four := func() *statetest.Builder {
 		b := statetest.Formed(4).Replicas(3).Volumes("8Gi").Spec(sizeOf("4Gi")).Grown("4Gi", 3).PDB(4)
@@ -66,7 +66,7 @@ func TestVolumeShrinking_Relocation(t *testing.T) {
 	}.run(t)
 }
 
-func TestVolumeShrinking_SmallerVolumes(t *testing.T) {
+func TestSpace_VolumeShrinking_SmallerVolumes(t *testing.T) {
 	mixed := func() *statetest.Builder {
 		return statetest.Formed(3).Volumes("8Gi").Spec(sizeOf("4Gi")).Grown("4Gi", 2)
 	}
@@ -95,7 +95,7 @@ func TestVolumeShrinking_SmallerVolumes(t *testing.T) {
 
 // Found by the simulation: the only member restarted forever, because without it etcd's list cannot be read, and its
 // predecessor's leftover PVC counted.
-func TestQuota_IgnoresReboundPVC(t *testing.T) {
+func TestSpace_Quota_IgnoresReboundPVC(t *testing.T) {
 	b := statetest.Formed(2).Replicas(1).Volumes("8Gi").NoPod(0, 1).Unlisted().Member(1, func(m *state.Member) {
 		m.Volume.Capacity, m.Volume.PersistentVolume = 4*gib, "of a backup"
 	})
@@ -109,7 +109,7 @@ func TestQuota_IgnoresReboundPVC(t *testing.T) {
 }
 
 // The record distinguishes volumes that are to shrink from those that grew for another reason than the spec.
-func TestVolumeShrinking_RecordsSizeInSpec(t *testing.T) {
+func TestSpace_VolumeShrinking_RecordsSizeInSpec(t *testing.T) {
 	sized := func(spec string) *statetest.Builder {
 		return statetest.Formed(3).Volumes("8Gi").Spec(sizeOf(spec))
 	}
@@ -143,7 +143,7 @@ func TestVolumeShrinking_RecordsSizeInSpec(t *testing.T) {
 	}
 }
 
-func TestVolumeShrinking_NewMemberVolume(t *testing.T) {
+func TestSpace_VolumeShrinking_NewMemberVolume(t *testing.T) {
 	joining := func(size string) *statetest.Builder {
 		return statetest.Formed(3).Volumes("8Gi").Spec(sizeOf(size)).Replicas(5).Learner(3)
 	}

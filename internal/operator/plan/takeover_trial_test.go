@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/rules/takeover"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -77,7 +78,7 @@ func TestTakeover_TrialAgainstSpec(t *testing.T) {
 	}.run(t)
 }
 
-func TestTrialWarnings(t *testing.T) {
+func TestTakeover_TrialWarnings(t *testing.T) {
 	found := func(change func(*state.SourceReport)) takeoverCase { return tried().found(change) }
 	advertising := func(url string) takeoverCase {
 		return triedOverTLS(v1alpha1.TLSSecrets, "", "").found(func(r *state.SourceReport) {
@@ -137,7 +138,7 @@ func TestTrialWarnings(t *testing.T) {
 		},
 		"names were omitted": {found(func(r *state.SourceReport) { r.Omitted = 7 }), "NotCompared", "7"},
 	} {
-		got := plan.TrialWarnings(tt.Build(), tt.record().Trial())
+		got := takeover.TrialWarnings(tt.Build(), tt.record().Trial())
 		if tt.reason == "" && len(got) > 0 || tt.reason != "" &&
 			(len(got) != 1 || got[0].Reason != tt.reason || !strings.Contains(got[0].Message, tt.data)) {
 			t.Errorf("%s: got %+v, want %q with %q", name, got, tt.reason, tt.data)

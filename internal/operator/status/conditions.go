@@ -15,6 +15,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
+	"github.com/quorate/quorate/internal/operator/plan/facts/restores"
 )
 
 // firstStart describes a cluster before its first quorum.
@@ -27,9 +29,9 @@ func ready(c *state.Cluster, d plan.Decision, blockers reasons.Problems) metav1.
 		cond.Reason, cond.Message = blockers[0].Reason, blockers[0].Text()
 	case d.Step != nil:
 		cond.Reason, cond.Message = d.Activity, DescribeStep(d)
-	case d.Asleep != "":
+	case d.Hibernated != "":
 		// These are the rules of kstatus: the cluster is as the spec asks. Available says that it does not serve.
-		cond.Status, cond.Reason, cond.Message = metav1.ConditionTrue, v1alpha1.ReasonHibernated, d.Asleep
+		cond.Status, cond.Reason, cond.Message = metav1.ConditionTrue, v1alpha1.ReasonHibernated, d.Hibernated
 	case !c.Etcd.Serving || !c.AllVotersHealthy():
 		cond.Reason, cond.Message = v1alpha1.ReasonMemberUnhealthy, unhealthy(c)
 	default:
@@ -85,7 +87,7 @@ func available(c *state.Cluster) metav1.Condition {
 
 // whyUnavailable says why no majority serves.
 func whyUnavailable(c *state.Cluster) (reason, message string) {
-	switch starting, first := plan.FirstStart(c); {
+	switch starting, first := restores.FirstStart(c); {
 	case !c.Formed():
 		return beforeQuorum(c)
 	case c.StoppedForRollBack() && Hibernates(c):
@@ -96,7 +98,7 @@ func whyUnavailable(c *state.Cluster) (reason, message string) {
 		return v1alpha1.ReasonHibernated, "spec.hibernated is set: the members are stopped, and their data is kept"
 	case waking(c):
 		return v1alpha1.ReasonWaking, "the members are starting with their data: " + unhealthy(c)
-	case plan.RestoreStopsMembers(c):
+	case restores.StopsMembers(c):
 		return v1alpha1.ReasonRestoring,
 			"the members are stopped so that the restored data can replace theirs, as spec.restore asks"
 	default:
@@ -105,7 +107,7 @@ func whyUnavailable(c *state.Cluster) (reason, message string) {
 }
 
 func whyNoQuorum(c *state.Cluster) string {
-	switch loss := plan.QuorumLoss(c); {
+	switch loss := quorumloss.Current(c); {
 	case loss == nil:
 		return "quorum is lost, so clients cannot write: " + unhealthy(c)
 	case loss.Rebound():
@@ -186,8 +188,8 @@ func progressing(d plan.Decision, problems reasons.Problems) metav1.Condition {
 		cond.Reason, sentences = d.Activity, []string{DescribeStep(d)}
 	case inProgress >= 0:
 		cond.Reason = notes[inProgress].Reason
-	case d.Asleep != "":
-		cond.Status, cond.Reason, cond.Message = metav1.ConditionFalse, v1alpha1.ReasonHibernated, d.Asleep
+	case d.Hibernated != "":
+		cond.Status, cond.Reason, cond.Message = metav1.ConditionFalse, v1alpha1.ReasonHibernated, d.Hibernated
 	default:
 		cond.Status, cond.Reason = metav1.ConditionFalse, v1alpha1.ReasonAsSpecified
 	}
@@ -254,7 +256,7 @@ func unhealthyBeyondSlow(c *state.Cluster) bool {
 // allReturn reports whether some voters are unhealthy, and all of those are only restarting.
 func allReturn(c *state.Cluster, d plan.Decision) bool {
 	return len(c.Members) > 0 && !c.AllVotersHealthy() && !slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
-		return m.Health != state.Healthy && !plan.Returns(c, d, m)
+		return m.Health != state.Healthy && !expectedBack(c, d, m)
 	})
 }
 

@@ -12,6 +12,10 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
+	"github.com/quorate/quorate/internal/operator/plan/facts/remedy"
+	"github.com/quorate/quorate/internal/operator/plan/rules/canary"
 )
 
 // lingeringBlockers returns the blocking causes that the Pods do not show at this moment, but that are not gone either.
@@ -68,7 +72,7 @@ func waits(c *state.Cluster, d plan.Decision, problems reasons.Problems) reasons
 		case p.Cause == reasons.AwaitedMember:
 			awaited = append(awaited, p)
 		case p.Cause == reasons.VolumeQuotaExceeded:
-			all = append(all, inTime(p.Do(plan.FreeQuotaAdvice(c))))
+			all = append(all, inTime(p.Do(remedy.FreeQuotaAdvice(c))))
 		case p.Reason == v1alpha1.ReasonActionFailed:
 			all = append(all, inTime(p))
 		default:
@@ -104,7 +108,7 @@ func pastOOMKills(c *state.Cluster, known reasons.Problems) reasons.Problems {
 func duringMaintenance(c *state.Cluster, p reasons.Problem) reasons.Problem {
 	for _, m := range c.Members {
 		if m.Name == p.Member {
-			return p.NotBefore(plan.MaintenanceGrace(c, m))
+			return p.NotBefore(health.MaintenanceGrace(c, m))
 		}
 	}
 	return p
@@ -117,7 +121,7 @@ func memberProblems(c *state.Cluster, known reasons.Problems) reasons.Problems {
 		lingering := slices.DeleteFunc(c.Lingering(m), func(p reasons.Problem) bool { return listed(known, p) })
 		exact := slices.ContainsFunc(lingering, func(p reasons.Problem) bool { return reasons.AboutImage(p.Cause.Reason) })
 		if p := c.Problem(m); p != nil && (!p.Vague || !exact) {
-			all = append(all, p.Do(plan.CanaryAdvice(c, m, *p)))
+			all = append(all, p.Do(canary.CrashAdvice(c, m, *p)))
 		} else {
 			all = append(all, lingering...)
 		}
@@ -164,15 +168,15 @@ func outageProblem(c *state.Cluster) *reasons.Problem {
 	}
 	switch available(c).Reason {
 	case v1alpha1.ReasonQuorumLost:
-		if plan.QuorumLoss(c) != nil || len(c.Inspections) > 0 {
+		if quorumloss.Current(c) != nil || len(c.Inspections) > 0 {
 			return nil // the plan says how to recover, or soon will
 		}
-		p := reasons.QuorumLost.With(unhealthy(c)).Do(plan.Remedy(c))
+		p := reasons.QuorumLost.With(unhealthy(c)).Do(remedy.MostPromising(c))
 		withPods := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return m.Pod == nil })
 		if ptr.Deref(c.Object.Spec.Paused, false) && len(withPods) < quorum.Majority(c.VoterCount()) {
 			return new(p.Within(0)) // nothing recreates the Pods, so the outage cannot end by itself
 		}
-		if plan.MajorityDown(c) {
+		if remedy.MajorityDown(c) {
 			return new(p.Within(0)) // clients are known to fail, and the grace period is only for elections and restarts
 		}
 		return &p

@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
 )
 
 // maxLossText bounds the texts of status.quorumLoss, in bytes.
@@ -16,15 +16,16 @@ const maxLossText = 1000
 
 // quorumLossStatus shows a proven loss, or the loss from which the cluster is being recovered; nil without a loss.
 func quorumLossStatus(c *state.Cluster) *v1alpha1.QuorumLossStatus {
-	loss := plan.QuorumLoss(c)
+	loss := quorumloss.Current(c)
 	if loss == nil {
 		return nil
 	}
 	s := &v1alpha1.QuorumLossStatus{
-		ID: loss.ID, Plan: plan.LossPlan(c, *loss), MayBeLost: state.Truncate(plan.MayBeLost(*loss), maxLossText),
-		Source: nilWhenEmpty(loss.Source), Sources: sourceStatuses(*loss),
+		ID: loss.ID, Plan: quorumloss.DescribePlan(c, *loss),
+		MayBeLost: state.Truncate(quorumloss.MayBeLost(*loss), maxLossText),
+		Source:    nilWhenEmpty(loss.Source), Sources: sourceStatuses(*loss),
 	}
-	if r := c.Underway(); r.Kind() == state.KindQuorumLoss && !plan.RecoveryFailed(r) {
+	if r := c.Underway(); r.Kind() == state.KindQuorumLoss && !quorumloss.SourceFailed(r) {
 		s.Recovering = ptr.To(true)
 	}
 	if loss.Rebound() {
@@ -63,7 +64,7 @@ func sourceStatuses(loss state.QuorumLoss) []v1alpha1.RecoverySource {
 			Name: s.Name, State: s.State, Checked: nilWhenEmpty(s.Checked), Reason: nilWhenEmpty(s.Reason),
 		}
 		if s.Choosable() {
-			row.ID, row.Loses = new(records.WithSource(loss, s.Name).ID), new(plan.Loses(loss, s))
+			row.ID, row.Loses = new(records.WithSource(loss, s.Name).ID), new(quorumloss.WhatIsGivenUp(loss, s))
 		}
 		if s.Revision > 0 {
 			row.Revision, row.Keys, row.LeasedKeys = &s.Revision, new(int64(s.Keys)), new(int64(s.Leased))

@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
 )
 
 // Report is what the operator says about a cluster.
@@ -116,7 +117,7 @@ func httpEndpoints(c *state.Cluster) (urls []string) {
 }
 
 func quorumStatus(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
-	v := quorum.Project(plan.QuorumMembers(c), quorum.Change{})
+	v := quorum.Project(health.QuorumMembers(c), quorum.Change{})
 	if known := knownVoters(c); v.Voters < known {
 		v.Voters, v.Required = known, quorum.Majority(known)
 	}

@@ -1,0 +1,73 @@
+// Package aliases says which of the names in spec.clientService.aliases may lead to the members.
+package aliases
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// HasSlice reports whether the cluster has an EndpointSlice for the alias.
+func HasSlice(c *state.Cluster, a state.Alias) bool { return slices.Contains(c.AliasSlices, a.Name) }
+
+// MayRoute reports whether an EndpointSlice may lead the alias to the members.
+// Invariant: a slice can redirect anyone's traffic, so someone else's Service gets one only after the switch of an
+// approved takeover.
+func MayRoute(c *state.Cluster, a state.Alias) bool {
+	return len(a.Ports) > 0 && (!a.Foreign && c.Formed() || c.TookOver() || HasSlice(c, a))
+}
+
+// ManagerDanger says why the Pod names of an alias are not carried.
+func ManagerDanger(a state.Alias) string {
+	m := a.Manager
+	who := map[state.ManagerKind]string{
+		state.ManagerHook:     fmt.Sprintf("the hook %s of Helm release %s", m.Name, m.Owner),
+		state.ManagerChart:    "the pre-upgrade hook of the chart " + m.Name,
+		state.ManagerOperator: fmt.Sprintf("the operator of %s/%s", m.Owner, m.Name),
+	}[m.Kind]
+	return fmt.Sprintf("%s could remove this cluster's members through the Pod names below Service %s", who, a.Name)
+}
+
+// ManagerAdvice is what to do about the danger that ManagerDanger describes.
+func ManagerAdvice(c *state.Cluster, a state.Alias) reasons.Action {
+	m, namespace := a.Manager, c.Object.Namespace
+	allow := fmt.Sprintf("kubectl -n %s annotate service %s %s=%s", namespace, a.Name, v1alpha1.AnnotationPodNames,
+		v1alpha1.PodNamesAllowed)
+	switch m.Kind {
+	case state.ManagerHook:
+		return reasons.RemoveHelmHook
+	case state.ManagerChart:
+		return reasons.DisablePreUpgradeJob.With(allow)
+	default:
+		return reasons.OrphanSource.With(namespace, reasons.ShellQuote(strings.TrimLeft(m.Owner, "-")+"/"+m.Name), allow)
+	}
+}
+
+// DNSProbe is a Pod name that is published like those of the aliases until the consent, for the trial Pod to resolve.
+// The list is empty if there is none.
+func DNSProbe(c *state.Cluster) []state.Alias {
+	r := c.Underway()
+	if r.Kind() != state.KindTakeover || r.Takeover.Trial != nil || len(certs.Aliases(c.Object)) == 0 ||
+		c.Source == nil || len(c.Source.Conflicts) > 0 || c.PeerService == nil {
+		return nil
+	}
+	a := state.Alias{
+		Name: metadata.CanaryServiceName(c.Object.Name), Canary: true, Headless: true,
+		Ports: []string{metadata.ClientPortName}, PodNames: []string{metadata.CanaryHost},
+	}
+	if c.Source.Rejected != "" && !HasSlice(c, a) {
+		return nil
+	}
+	return []state.Alias{a}
+}
+
+// AwaitsDNSProbe reports whether the trial Pod would not find the canary yet.
+func AwaitsDNSProbe(c *state.Cluster) bool {
+	return len(certs.Aliases(c.Object)) > 0 && !slices.Contains(c.AliasSlices, metadata.CanaryServiceName(c.Object.Name))
+}

@@ -1,0 +1,56 @@
+package drift
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
+	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
+	"github.com/quorate/quorate/internal/operator/plan/facts/templates"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// Admission often treats the update of a Pod differently from its creation: it may rewrite images or add pull Secrets
+// only in new Pods, or deny only updates. A change that fails in place is then made with a new Pod.
+
+// imageRefused reports whether only a new Pod can get the image of this version.
+func imageRefused(c *state.Cluster, m state.Member, version string) bool {
+	return m.Pod.ImageRefused == member.Image(c, version) && survivesNewPod(c, m, version)
+}
+
+// survivesNewPod reports whether the member can reach the version through a new Pod. An ephemeral member is relocated
+// for that, and a new member always joins with the cluster's current minor version.
+func survivesNewPod(c *state.Cluster, m state.Member, version string) bool {
+	return !c.Ephemeral() || state.Minor(version) == state.Minor(m.Pod.Version)
+}
+
+// LaunchInNewPod is how the member would start in a new Pod with this version, or with its own if that is empty. It is
+// false if a new Pod is no alternative to a change in place.
+func LaunchInNewPod(c *state.Cluster, member, version string) (steps.Launch, bool) {
+	for _, m := range c.Members {
+		if m.Name != member || m.Pod == nil || m.Health != state.Healthy {
+			continue
+		}
+		l := launch.Prepare(c, m)
+		if version != "" {
+			l.Incarnation.Version = version
+		}
+		return l, survivesNewPod(c, m, l.Incarnation.Version)
+	}
+	return steps.Launch{}, false
+}
+
+// cannotCreate are the kubelet's reasons for a container that it cannot create from its image (kubelet
+// pkg/kubelet/images/types.go, kuberuntime).
+var cannotCreate = []string{"ErrImage", "ImagePullBackOff", "ImageInspectError", "InvalidImageName", "CreateContainer"}
+
+// StuckAfterPatch reports whether the container cannot be created since its image was changed in place, and a new Pod
+// could replace this one. The new Pod was never patched, so an image that is really missing causes no loop.
+// Invariant: the data is on a volume, and the member is already down.
+func StuckAfterPatch(c *state.Cluster, m state.Member) bool {
+	waits := func(reason string) bool { return strings.HasPrefix(m.Pod.Waiting, reason) }
+	return !c.Ephemeral() && m.Pod.PatchedContainer != "" && slices.ContainsFunc(cannotCreate, waits) &&
+		launch.WhyCannotStart(c, m) == "" && templates.WhyUnschedulable(c, m) == "" && !nodes.IsCordoned(c, m)
+}

@@ -1,0 +1,54 @@
+package drift
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/templates"
+	"github.com/quorate/quorate/internal/operator/plan/facts/traffic"
+	"github.com/quorate/quorate/internal/operator/plan/facts/trust"
+)
+
+// NextNeed is the change that the member gets first. Making it reachable again comes first, because everything else
+// waits for its health. So does making it accept new members, which a relocation requires.
+func NextNeed(c *state.Cluster, m state.Member) Need {
+	if n := trustNeed(c, m); n.Treatment != Untouched && (m.Health != state.Healthy || trust.RejectsJoiners(c, m)) {
+		return keepingData(c, n)
+	}
+	return NeedOf(c, m)
+}
+
+// NextToChange returns all voters that need a change, and the one whose turn it is.
+func NextToChange(c *state.Cluster) (next state.Member, changing []state.Member) {
+	changing = slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return NeedOf(c, m).Treatment == Untouched })
+	if len(changing) == 0 {
+		return state.Member{}, nil
+	}
+	return slices.MinFunc(changing, func(a, b state.Member) int {
+		return cmp.Or(cmp.Compare(state.OneIf(health.InSurgeSlot(c, a)), state.OneIf(health.InSurgeSlot(c, b))),
+			CompareRestartOrder(c, a, b))
+	}), changing
+}
+
+// CompareRestartOrder orders members for a change: unhealthy ones first, then those that would reject a restarted peer
+// or cannot be dialed, then those that must be replaced, then the canary, then from the highest slot down, with the
+// leader last.
+func CompareRestartOrder(c *state.Cluster, a, b state.Member) int {
+	return cmp.Or(
+		cmp.Compare(state.OneIf(a.Health == state.Healthy), state.OneIf(b.Health == state.Healthy)),
+		cmp.Compare(state.OneIf(!trust.RejectsJoiners(c, a)), state.OneIf(!trust.RejectsJoiners(c, b))),
+		cmp.Compare(state.OneIf(!trust.AwaitsTLSRestart(a)), state.OneIf(!trust.AwaitsTLSRestart(b))),
+		cmp.Compare(state.OneIf(!traffic.StrandsClients(a)), state.OneIf(!traffic.StrandsClients(b))),
+		cmp.Compare(repairNeed(c, b).Treatment, repairNeed(c, a).Treatment),
+		cmp.Compare(state.OneIf(templates.TryingSpec(c, b)), state.OneIf(templates.TryingSpec(c, a))),
+		CompareLeaderLast(c, a, b),
+	)
+}
+
+// CompareLeaderLast orders members from the highest slot down, and the leader after all others.
+func CompareLeaderLast(c *state.Cluster, a, b state.Member) int {
+	return cmp.Or(cmp.Compare(state.OneIf(a.ID == c.Etcd.Leader), state.OneIf(b.ID == c.Etcd.Leader)),
+		cmp.Compare(b.Slot, a.Slot))
+}

@@ -1,0 +1,89 @@
+package drift
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/traffic"
+)
+
+// A healthy member is relocated without reducing redundancy. An extra voter is added in the lowest free slot (the surge
+// slot), then the member is removed, which frees its slot for the next relocation. Finally the member in the surge slot
+// is relocated to the remaining free slot, so that slots and endpoints end up as they began.
+
+// VoterGoal is the number of voters to grow to: one more than desired while a member must be relocated, and has not
+// been stopped for its removal yet.
+func VoterGoal(c *state.Cluster) int {
+	leaving := c.VoterCount() > c.Replicas() && slices.ContainsFunc(c.Members, traffic.StoppedForRemoval)
+	if !leaving && len(MembersToRelocate(c)) > 0 {
+		return c.Replicas() + 1
+	}
+	return c.Replicas()
+}
+
+// MembersToRelocate are the voters that have to be relocated, in the order in which they leave: the one in the surge
+// slot last, so that it stands in for all of them, and before it the leader.
+func MembersToRelocate(c *state.Cluster) []state.Member {
+	list := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return NeedOf(c, m).Treatment != Relocated })
+	slices.SortStableFunc(list, func(a, b state.Member) int {
+		return cmp.Or(cmp.Compare(state.OneIf(health.InSurgeSlot(c, a)), state.OneIf(health.InSurgeSlot(c, b))),
+			CompareLeaderLast(c, a, b))
+	})
+	return list
+}
+
+// SurplusVoter chooses the voter to remove, in this order: an unhealthy one (preferably not one that is just starting),
+// one whose removal has begun, one that must be relocated anyway, the one with the highest slot. Unknown health does
+// not count as unhealthy.
+func SurplusVoter(c *state.Cluster, voters []state.Member) state.Member {
+	return slices.MaxFunc(voters, func(a, b state.Member) int {
+		for _, key := range []func(state.Member) int{
+			func(m state.Member) int { return state.OneIf(m.Health == state.Unhealthy && StartupWait(c, m) == 0) },
+			func(m state.Member) int { return state.OneIf(m.Health == state.Unhealthy) },
+			func(m state.Member) int { return state.OneIf(m.Retiring()) },
+			func(m state.Member) int {
+				return state.OneIf(NeedOf(c, m).Treatment == Relocated && !health.InSurgeSlot(c, m))
+			},
+			func(m state.Member) int { return m.Slot },
+		} {
+			if d := key(a) - key(b); d != 0 {
+				return d
+			}
+		}
+		return 0
+	})
+}
+
+// startupPatience is how long a scale-down waits for a member whose Pod was just created.
+const startupPatience = time.Minute
+
+// StartupWait is how much longer to wait for an unhealthy voter to become healthy; 0 means not at all. It is loading
+// its data or has not failed yet, and removing it from a slot that stays would force another member to relocate there.
+// A large clock skew relative to Kubernetes causes no wait.
+func StartupWait(c *state.Cluster, m state.Member) time.Duration {
+	p := m.Pod
+	if m.Slot >= c.Replicas() || m.Retiring() || m.Health != state.Unhealthy || p == nil || p.Terminating || p.Finished ||
+		health.WhyLost(c, m) != "" {
+		return 0
+	}
+	if health.IsLoading(c, m) {
+		return startupPatience
+	}
+	if p.LastExit != nil || c.Now.Sub(p.Created).Abs() >= startupPatience {
+		return 0
+	}
+	return startupPatience - c.Now.Sub(p.Created)
+}
+
+// VacantSlot is the lowest free slot among those that the members should end up in.
+func VacantSlot(c *state.Cluster) (slot int, vacant bool) {
+	for slot := range c.Replicas() {
+		if !c.SlotOccupied(slot) {
+			return slot, true
+		}
+	}
+	return 0, false
+}

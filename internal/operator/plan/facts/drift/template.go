@@ -1,0 +1,73 @@
+package drift
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
+	"github.com/quorate/quorate/internal/operator/plan/facts/restores"
+	"github.com/quorate/quorate/internal/operator/plan/facts/versions"
+)
+
+// TargetVersion is the version that a member with a Pod should get: the desired one if the change is allowed, or else
+// its current one. Patch releases of one minor version can change in both directions.
+func TargetVersion(c *state.Cluster, m state.Member) (string, *reasons.Problem) {
+	wanted, has := c.Version(), m.Pod.Version
+	switch {
+	case !m.Pod.Running && !m.Probe.Answered:
+		return versions.ForStoppedMember(c, m), nil
+	case state.Minor(wanted) == state.Minor(has):
+		return versions.RevertForSnapshots(c, wanted)
+	case restores.Pending(c): // the wanted minor is for the restored cluster
+		return has, nil
+	}
+	refused := versions.UpgradeRefusal(c)
+	if state.Older(wanted, has) {
+		refused = versions.RevertRefusal(c, has)
+	}
+	if refused == nil && c.Ephemeral() && !launch.SameFlags(c, m, wanted) {
+		refused = versions.Refusal(wanted, "it needs different flags, and with ephemeral storage that would lose the data",
+			reasons.RevertVersionOrCopy)
+	}
+	if refused != nil {
+		return has, refused
+	}
+	return wanted, nil
+}
+
+// behindOperator reports whether the member needs a different minor version that its Pod cannot get in place, because
+// an earlier operator release gave it different flags. An ephemeral member is relocated first, whether or not the
+// version change is allowed right now, because none is during a relocation.
+func behindOperator(c *state.Cluster, m state.Member) bool {
+	return c.Ephemeral() && state.Minor(c.Version()) != state.Minor(m.Pod.Version) &&
+		launch.SameFlags(c, m, c.Version()) && !launch.HasFlagsOf(c, m, m.Pod.Version)
+}
+
+// templateChange returns the activity, and what has changed for the member.
+func templateChange(m state.Member, version string, d state.Difference) (activity, why string) {
+	switch {
+	case m.Pod.Version != version:
+		return versionActivity(m.Pod.Version, version), fmt.Sprintf("etcd %s replaces %s", version, m.Pod.Version)
+	case d.Image:
+		return versionActivity(m.Pod.Version, version), "its image changed"
+	case slices.Contains(d.Recreate, member.Unreadable):
+		return v1alpha1.ReasonRollingOut, member.Unreadable
+	default:
+		return v1alpha1.ReasonRollingOut, "spec." + state.Abbreviate(d.Recreate) + " changed"
+	}
+}
+
+func versionActivity(from, to string) string {
+	switch {
+	case state.Minor(from) == state.Minor(to):
+		return v1alpha1.ReasonRollingOut
+	case state.Older(from, to):
+		return v1alpha1.ReasonUpgrading
+	default:
+		return v1alpha1.ReasonDowngrading
+	}
+}

@@ -1,0 +1,329 @@
+package health
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
+	"github.com/quorate/quorate/internal/operator/plan/facts/trust"
+	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
+)
+
+// WhyLost says why the member is lost; empty if it is not, or if that is not certain yet.
+func WhyLost(c *state.Cluster, m state.Member) string {
+	l := LossOf(c, m)
+	if l.Why == "" || l.Pending(c) || l.WhyUncertain(c, m) != "" {
+		return ""
+	}
+	return l.Why
+}
+
+// Loss is why a member does not come back with its data.
+type Loss struct {
+	// Why is a sentence part; empty when there is no loss.
+	Why string
+	// CountsAt is when it counts; zero at once.
+	CountsAt time.Time
+	// certain means that it is a loss whether the member's process runs or not.
+	certain bool
+	// unconfirmed means that nothing authoritative confirms that the process has stopped.
+	unconfirmed bool
+}
+
+// Pending reports whether the loss does not count yet.
+func (l Loss) Pending(c *state.Cluster) bool { return c.Now.Before(l.CountsAt) }
+
+// WhyUncertain says why the loss is not sure enough to act on; empty when it is.
+func (l Loss) WhyUncertain(c *state.Cluster, m state.Member) string {
+	switch {
+	case l.certain:
+		return ""
+	case m.Peer == state.PeerActive:
+		return "the leader is connected to it"
+	case l.unconfirmed && m.Peer == state.PeerUnknown:
+		return "it may still be running, and the leader cannot confirm that it is down" +
+			strings.TrimSuffix(": "+state.Truncate(c.Etcd.PeersErr, state.MaxQuoted), ": ")
+	default:
+		return ""
+	}
+}
+
+// LossOf reports whether and why a member is lost. A member that is healthy, or that only the operator cannot reach, is
+// never lost unless its data is corrupt. Neither is one whose Pod can be recreated on its volume.
+func LossOf(c *state.Cluster, m state.Member) Loss {
+	switch {
+	case c.Unusable("Pod", m.Name) || c.Unusable("PersistentVolumeClaim", metadata.VolumeName(c.Object.Name, m.Slot,
+		m.ID)):
+		return Loss{}
+	case IsCorrupt(c, m):
+		return Loss{Why: "its data differs from the majority's", certain: true}
+	case m.HasStaleVoters() && mayReplaceStale(c, m):
+		return Loss{Why: "it has stale raft voters", certain: true}
+	case m.Health != state.Unhealthy:
+		return Loss{}
+	case m.Wiped():
+		return Loss{Why: "its data was wiped and it refuses to start empty", certain: true}
+	case volumes.WhyPVCOutdated(c, m.Name, m.Volume) != "":
+		return Loss{Why: volumes.WhyPVCOutdated(c, m.Name, m.Volume), certain: true}
+	case m.Rebound() && DependsOnRebound(c):
+		return Loss{} // its data is evidence for a recovery
+	case m.Rebound():
+		return Loss{Why: "its data was restored to a different PersistentVolume and may be an older copy", certain: true}
+	}
+	var l Loss
+	kinds := []func(*state.Cluster, state.Member) Loss{LossOfStorage, lossByMissingNode, lossByDeadNode, lossByCrashes}
+	for _, find := range kinds {
+		if l = find(c, m); l.Why != "" {
+			break
+		}
+	}
+	if ReplacementRequested(c, m) {
+		return lossOnRequest(c, m, l)
+	}
+	return l
+}
+
+// mayReplaceStale reports whether replacing a member with stale voters is known to be safe, or was requested.
+// Invariant: the leader's raft has the listed members, so the new member gets those. And the member's volume is kept,
+// because it may have acknowledged writes as a second leader.
+func mayReplaceStale(c *state.Cluster, m state.Member) bool {
+	leader := c.MemberByID(c.Etcd.Leader)
+	return leader != nil && !leader.HasStaleVoters() &&
+		(ReplacementRequested(c, m) || leader.RaftVoters == state.VotersCurrent && !c.Ephemeral())
+}
+
+// lossByCrashes is the loss of a member whose log shows that it crashes on its own data.
+func lossByCrashes(c *state.Cluster, m state.Member) Loss {
+	if !InCrashLoop(c, m) || !showsBadData(m.Pod.LastExit.Message) {
+		return Loss{}
+	}
+	return Loss{
+		Why:      fmt.Sprintf("it keeps crashing on corrupt data (last exit code %d)", m.Pod.LastExit.Code),
+		CountsAt: m.Pod.NotReadySince.Add(member.RepairAfter(c.Object)),
+	}
+}
+
+// RequestPatience is how long a member whose replacement was requested may be unready before it counts as lost. It is
+// longer than a restart takes. A member that recovers is relocated instead, which does not reduce redundancy.
+const RequestPatience = time.Minute
+
+// lossOnRequest is the loss of an unhealthy member whose replacement was requested. The request makes it certain.
+func lossOnRequest(c *state.Cluster, m state.Member, found Loss) Loss {
+	l := Loss{Why: cmp.Or(found.Why, "its replacement was requested"), certain: true}
+	switch {
+	case found.Why != "" && !found.Pending(c):
+	case m.Pod == nil && m.Volume != nil && m.Volume.Retired: // it can never be started
+	case m.Pod == nil || m.Pod.Ready || IsLoading(c, m):
+		return found // it is started first, or is serving and its problem may be temporary
+	default:
+		since := m.Pod.NotReadySince
+		if since.IsZero() {
+			since = m.Pod.AwaitedSince()
+		}
+		l.CountsAt = since.Add(RequestPatience)
+		if found.Why != "" && found.CountsAt.Before(l.CountsAt) {
+			l.CountsAt = found.CountsAt
+		}
+	}
+	return l
+}
+
+// ReplacementRequested reports whether the replacement of this exact incarnation was requested. The new member has a
+// different ID, so a request applies only once.
+func ReplacementRequested(c *state.Cluster, m state.Member) bool {
+	id, err := metadata.ParseID(c.Object.Annotations[v1alpha1.AnnotationReplaceMember])
+	return err == nil && id != 0 && id == m.ID
+}
+
+// IsReplaceable reports whether a lost member may be replaced, automatically or on request. One that never served has
+// nothing to lose.
+func IsReplaceable(c *state.Cluster, m state.Member) bool {
+	return member.RepairsAutomatically(c.Object) || !m.Started || ReplacementRequested(c, m)
+}
+
+// loadingGrace is how long a kubelet may take to stop a container that failed its startup probe.
+const loadingGrace = 5 * time.Minute
+
+// IsLoading reports whether the member's etcd is still loading its data. That excludes one that has failed to finish in
+// several starts, and one that its kubelet should have restarted by now, whose disk may be hung.
+func IsLoading(c *state.Cluster, m state.Member) bool {
+	p := m.Pod
+	if p == nil || !p.Loading || p.Terminating || p.Restarts >= CrashLoopRestarts ||
+		p.RunningFor > member.StartupTime+loadingGrace {
+		return false
+	}
+	n, exists := c.Nodes[p.Node]
+	return !exists || n.Ready
+}
+
+// DataMissing reports whether what holds the incarnation's data does not exist: it never did, or the data is lost.
+func DataMissing(c *state.Cluster, m state.Member) bool {
+	if c.Ephemeral() {
+		return m.Pod == nil
+	}
+	return m.Volume == nil
+}
+
+// WhyEndangered says why a running member would be lost when its Pod stops; empty if it would not.
+func WhyEndangered(c *state.Cluster, m state.Member) string {
+	switch {
+	case m.Volume != nil:
+		return m.Volume.Endangered()
+	case c.Ephemeral() || c.Unusable("PersistentVolumeClaim", metadata.VolumeName(c.Object.Name, m.Slot, m.ID)):
+		return ""
+	default:
+		return "its PVC was deleted"
+	}
+}
+
+// LossOfStorage is the loss of a member whose storage was deleted, or will be deleted with the last Pod that uses it.
+func LossOfStorage(c *state.Cluster, m state.Member) Loss {
+	switch {
+	case c.Ephemeral() && m.Pod == nil && (m.Launched || m.Started):
+		return Loss{Why: "its Pod was deleted along with its data", certain: true}
+	case c.Ephemeral() && m.Pod != nil && m.Pod.Finished:
+		l := Loss{Why: "its Pod has terminated and its data is lost", certain: true}
+		if rest := nodes.AdmissionRetryIn(c, *m.Pod); rest > 0 {
+			l.CountsAt = c.Now.Add(rest)
+		}
+		return l
+	case c.Ephemeral():
+		return Loss{}
+	case m.Volume == nil && (m.Launched || m.Started):
+		return keptByPod(c, m, Loss{Why: "its PVC was deleted", certain: true})
+	case m.Volume == nil:
+		return Loss{}
+	case m.Volume.Vanishing() != "":
+		return keptByPod(c, m, Loss{Why: m.Volume.Vanishing(), certain: true})
+	default:
+		// A PersistentVolume that is being deleted remains until its PVC is deleted, so the Pod can be recreated on it.
+		return Loss{}
+	}
+}
+
+// keptByPod accounts for a scheduled Pod keeping its volume, whatever happened to the PVC (the finalizers
+// kubernetes.io/pvc-protection and pv-protection). The member may recover, and is then relocated.
+func keptByPod(c *state.Cluster, m state.Member, l Loss) Loss {
+	p := m.Pod
+	switch {
+	case p == nil || p.Node == "" || p.Finished || nodes.IsDeleted(c, p.Node):
+		return l
+	case p.Terminating || p.NotReadySince.IsZero():
+		return Loss{}
+	default:
+		l.CountsAt = p.NotReadySince.Add(member.RepairAfter(c.Object))
+		return l
+	}
+}
+
+// lossByMissingNode is the loss of a member whose volume cannot be attached to any existing node. A zonal volume may
+// still get one, but an autoscaler only adds a node for a pending Pod.
+func lossByMissingNode(c *state.Cluster, m state.Member) Loss {
+	switch p := m.Pod; {
+	case m.Volume == nil || !m.Volume.PV.NoNode():
+		return Loss{}
+	case !m.Volume.PV.Zonal:
+		return Loss{Why: m.Volume.Endangered()}
+	case p == nil || p.Node != "":
+		return Loss{} // a new Pod is created first, once the old one is deleted
+	default:
+		return Loss{Why: m.Volume.Endangered(), CountsAt: awaitedSince(c, m).Add(nodes.Patience(c, m))}
+	}
+}
+
+// awaitedSince is when the member's Pod began waiting for a node that does not exist.
+func awaitedSince(c *state.Cluster, m state.Member) time.Time {
+	if gone := c.GoneSince[m.Volume.Node]; gone.After(m.Pod.AwaitedSince()) {
+		return gone
+	}
+	return m.Pod.AwaitedSince()
+}
+
+// lossByDeadNode is the loss of a member whose node is not ready and whose volume cannot be attached elsewhere: either
+// no other node can attach it, or nothing confirms that the member has stopped.
+func lossByDeadNode(c *state.Cluster, m state.Member) Loss {
+	name := m.NodeName()
+	n, exists := c.Nodes[name]
+	if !exists || n.Ready || n.NotReadySince.IsZero() || m.Probe.Answered {
+		return Loss{}
+	}
+	since := n.NotReadySince
+	if m.Pod != nil && m.Pod.Node == "" && !n.OutOfService && m.Pod.AwaitedSince().After(since) {
+		since = m.Pod.AwaitedSince() // time spent hibernated does not count
+	}
+	l := Loss{CountsAt: since.Add(nodes.Patience(c, m)), unconfirmed: !n.OutOfService}
+	switch {
+	case c.Ephemeral():
+		l.Why = "its data is on node " + name + ", which is not ready"
+	case !n.OutOfService && !nodes.StopConfirmed(m):
+		l.Why = "its node " + name + " is not ready and still holds its volume"
+	case c.Attachable(m.Volume, name):
+		return Loss{}
+	case !n.OutOfService:
+		l.Why = "its node " + name + " is not ready, and no other node can attach its volume"
+	default:
+		l.Why = "its node " + name + " is out of service, and no other node can attach its volume"
+	}
+	return l
+}
+
+// MaintenanceGrace is how long a voter that maintenance has left without a node needs no administrator. It is 0 for
+// any other member.
+func MaintenanceGrace(c *state.Cluster, m state.Member) time.Duration {
+	if m.Learner || m.Pod == nil || m.Pod.Node != "" || !nodes.InMaintenance(c, m) {
+		return 0
+	}
+	grace := nodes.Patience(c, m)
+	if l := LossOf(c, m); l.Pending(c) { // it is replaced then, which gets a minute to show progress
+		grace = max(grace, l.CountsAt.Sub(m.Pod.Created)+time.Minute)
+	}
+	return grace
+}
+
+// WhyDataLost says why the member's data cannot come back by itself. A PVC that is being deleted keeps its data while a
+// scheduled Pod uses it. This is stricter than repair, because a node that is not ready may come back.
+func WhyDataLost(c *state.Cluster, m state.Member) string {
+	if c.Unusable("Pod", m.Name) || c.Unusable("PersistentVolumeClaim", metadata.VolumeName(c.Object.Name, m.Slot,
+		m.ID)) {
+		return ""
+	}
+	if m.Wiped() {
+		return "its data was wiped and it refuses to start empty"
+	}
+	return WhyStorageLost(c, m)
+}
+
+// WhyStorageLost says why there is nothing to inspect. etcd's word is not enough: it also refuses to start on an intact
+// database if it cannot list its write-ahead log.
+func WhyStorageLost(c *state.Cluster, m state.Member) string {
+	if l := LossOfStorage(c, m); l.Why != "" && l.CountsAt.IsZero() {
+		return l.Why
+	}
+	return WhyLongWithoutNode(c, m)
+}
+
+// WhyLongWithoutNode says that the member's Pod has waited for a node that can attach its volume for longer than an
+// autoscaler would take to add one.
+func WhyLongWithoutNode(c *state.Cluster, m state.Member) string {
+	p := m.Pod
+	if p == nil || p.Node != "" || c.Now.Sub(p.Created) < member.RepairAfter(c.Object) {
+		return ""
+	}
+	if l := lossByMissingNode(c, m); !l.Pending(c) || !nodes.InMaintenance(c, m) {
+		return l.Why
+	}
+	return ""
+}
+
+// LostByRestart reports whether a member is unreachable until it restarts, but would not come back because its volume
+// would be deleted with its Pod. Only an administrator can decide whether it is needed.
+func LostByRestart(c *state.Cluster, m state.Member) bool {
+	v := m.Volume
+	return !c.Ephemeral() && trust.RejectsOperator(c, m) && (v == nil || v.Vanishing() != "" || v.PV.NoNode())
+}

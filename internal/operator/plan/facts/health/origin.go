@@ -1,0 +1,18 @@
+package health
+
+import "github.com/quorate/quorate/internal/cluster/state"
+
+// Origin is the bootstrap that an incarnation records.
+type Origin struct {
+	Generation int64
+	Token      string
+	Size       int
+}
+
+// OriginOf returns the bootstrap that the member's volume or Pod records.
+func OriginOf(m state.Member) Origin {
+	if v := m.Volume; v != nil {
+		return Origin{v.Generation, v.Token, v.Size}
+	}
+	return Origin{m.Pod.Generation, m.Pod.Token, m.Pod.Size}
+}

@@ -1,0 +1,77 @@
+// Package health says whether a member is lost, crashing or endangered, and whether a majority remains without it.
+package health
+
+import (
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// MajorityReady reports whether the kubelets see a possible majority as ready, so that only the operator cannot reach
+// it. While etcd's member list is unknown, one of an even number of members may be a learner.
+func MajorityReady(c *state.Cluster) bool {
+	ready, voters := 0, c.VoterCount()
+	if !c.Etcd.Listed && voters%2 == 0 {
+		voters--
+	}
+	for _, m := range c.Voters() {
+		if m.Pod != nil && m.Pod.Ready && !m.Pod.Terminating {
+			ready++
+		}
+	}
+	return ready > 0 && ready >= quorum.Majority(voters)
+}
+
+// IsCorrupt reports whether the member is known to be corrupt: an alarm names it, or names no member while its hash
+// differs, and a majority of the voters without it has identical data.
+func IsCorrupt(c *state.Cluster, m state.Member) bool {
+	return (c.CalledCorrupt(m.ID) || c.NoMemberNamed() && c.HoldsOther(m)) && MajorityAgrees(c)
+}
+
+// MajorityAgrees reports whether a majority of the voters has identical data.
+func MajorityAgrees(c *state.Cluster) bool { return c.Agreeing() >= quorum.Majority(c.VoterCount()) }
+
+// QuorumMembers returns the membership in the form that quorum.Project takes.
+func QuorumMembers(c *state.Cluster) []quorum.Member {
+	list := make([]quorum.Member, 0, len(c.Members))
+	for _, m := range c.Members {
+		if m.Listed || !c.Etcd.Listed {
+			list = append(list, quorum.Member{ID: m.ID, Voter: !m.Learner, Healthy: m.Health == state.Healthy})
+		}
+	}
+	for _, f := range c.Etcd.Unmanaged {
+		list = append(list, quorum.Member{ID: f.ID, Voter: !f.Learner})
+	}
+	return list
+}
+
+// ProjectQuorum reports whether the change leaves a proven majority behind.
+func ProjectQuorum(c *state.Cluster, kind quorum.Kind, id uint64) quorum.Verdict {
+	return quorum.Project(QuorumMembers(c), quorum.Change{Kind: kind, Member: id})
+}
+
+// IsOutvoted reports whether so many voters were added by hand that these members are not a majority. etcd removes no
+// member without a quorum, so only a recovery helps, unless those voters start.
+func IsOutvoted(c *state.Cluster, members []state.Member) bool {
+	added := len(c.Etcd.Unmanaged)
+	return !c.Etcd.Listed && !c.Etcd.Serving && added > 0 && len(members) < quorum.Majority(len(c.Members)+added)
+}
+
+// OutvotedAdvice is what to do about voters that were added by hand, while there is no quorum. A member that restarts
+// without a quorum serves nothing, not even a snapshot.
+func OutvotedAdvice(c *state.Cluster) reasons.Action {
+	if !IsOutvoted(c, c.Members) {
+		return reasons.NoAction // the quorum returns with the cluster's own members
+	}
+	name := c.Object.Name + " -n " + c.Object.Namespace
+	return reasons.SaveSnapshotWhileOutvoted.With(name)
+}
+
+// InSurgeSlot reports whether the member was added in the surge slot, and stands in for another.
+func InSurgeSlot(c *state.Cluster, m state.Member) bool { return m.Surge() && m.Slot >= c.Replicas() }
+
+// LacksFormerVoter reports whether the cluster lacks a voter that it had. Its Service is kept until the cluster is
+// whole.
+func LacksFormerVoter(c *state.Cluster) bool {
+	return c.VoterCount() < min(c.Replicas(), len(c.MemberServices))
+}

@@ -1,0 +1,36 @@
+package launch
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// HasFlagsOf reports whether etcd of this version would get exactly the flags that the Pod has. Only then can the image
+// be changed in place. The initial corruption check is no reason for a new Pod. Neither are the log limits, if the data
+// would be lost with the Pod.
+func HasFlagsOf(c *state.Cluster, m state.Member, version string) bool {
+	in, at := Incarnation(c, m), StartOptions(c, m)
+	in.Version = version
+	checks := []state.Start{{}, {Uncompared: true}, {Uncompared: true, ComparedLater: true}}
+	return c.PeerService != nil && slices.ContainsFunc(checks, func(check state.Start) bool {
+		at.Uncompared, at.ComparedLater = check.Uncompared, check.ComparedLater
+		return member.Given(*m.Pod, member.Flags(c.Object, in, at)) ||
+			c.Ephemeral() && member.Given(*m.Pod, member.FormerFlags(c.Object, in, at))
+	})
+}
+
+// SameFlags reports whether the version change alone needs no different flags. Other edits may.
+func SameFlags(c *state.Cluster, m state.Member, version string) bool {
+	has, gets := Incarnation(c, m), Incarnation(c, m)
+	has.Version, gets.Version = m.Pod.Version, version
+	at := StartOptions(c, m)
+	return slices.Equal(member.Flags(c.Object, has, at), member.Flags(c.Object, gets, at))
+}
+
+// CanPatchStopped reports whether a Pod that is not running can get a new image in place: one of the same minor
+// version, or one that takes the same flags. Other edits reach the member later.
+func CanPatchStopped(c *state.Cluster, m state.Member, d state.Difference, version string) bool {
+	return d.Image && (state.Minor(version) == state.Minor(m.Pod.Version) || SameFlags(c, m, version))
+}

@@ -1,0 +1,155 @@
+package launch
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
+	"github.com/quorate/quorate/internal/operator/plan/facts/sizing"
+	"github.com/quorate/quorate/internal/operator/plan/facts/trust"
+	"github.com/quorate/quorate/internal/operator/plan/facts/versions"
+	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
+)
+
+// Incarnation describes the member as its volume and Pod record it.
+func Incarnation(c *state.Cluster, m state.Member) state.Incarnation {
+	in := state.Incarnation{
+		Slot:      m.Slot,
+		MemberID:  m.ID,
+		ClusterID: c.Etcd.ClusterID,
+		PeerURL:   trust.NextPeerURL(c, m),
+		Version:   versions.ForStoppedMember(c, m),
+		Surge:     m.Surge() || health.DataMissing(c, m) && m.Learner && m.Slot >= c.Replicas(),
+	}
+	SetSizes(c, m, &in)
+	if given := sizing.StartingQuota(c); given != sizing.WantedQuota(c) {
+		in.Quota = given
+	}
+	if c.Latch != nil {
+		in.Generation, in.Token, in.Size = c.Latch.Generation, c.Latch.Token, c.Latch.Size
+		if isBootstrapMember(c, m) {
+			in.BootstrapList = c.Latch.InitialCluster
+		}
+	}
+	return in
+}
+
+// SetSizes makes a new incarnation's volume as large as the others, unless they are shrinking, and gives it their
+// quota, limited to what its own volume can hold. Values that equal the spec's are left at zero.
+func SetSizes(c *state.Cluster, m state.Member, in *state.Incarnation) {
+	if c.Ephemeral() {
+		return
+	}
+	volume, quota := sizing.CommonVolumeSize(c), sizing.SmallestVolumeSize(c)
+	if sizing.HasOversizedVolumes(c) && sizing.FitOnSpecSize(c) == sizing.DataFits {
+		volume = volumes.SpecSize(c)
+	}
+	if m.Volume == nil {
+		quota = min(quota, volume)
+	}
+	if volume != volumes.SpecSize(c) {
+		in.VolumeSize = volume
+		in.SizeInSpec = sizing.LargestInSpec(c)
+	}
+	if quota != volumes.SpecSize(c) {
+		in.QuotaSize = quota
+	}
+}
+
+// isBootstrapMember reports whether the member is one of those that the bootstrap started, not one that joined later.
+func isBootstrapMember(c *state.Cluster, m state.Member) bool {
+	return c.Latch.Token != "" &&
+		state.BootstrapMemberID(records.BootstrapPeerURL(c.Object, c.Latch, m.Slot), c.Latch.Token) == m.ID
+}
+
+// skipsInitialCheck reports whether the member starts without etcd's initial corruption check, and whether the operator
+// compares its data afterward instead. The check waits 7 s for each peer that listens but is itself still in that check
+// (etcd server/embed/etcd.go, StartEtcd), so it suits only a member that starts alone.
+func skipsInitialCheck(c *state.Cluster, m state.Member) (skips, comparedLater bool) {
+	peers := slices.DeleteFunc(c.Voters(), func(peer state.Member) bool { return peer.ID == m.ID })
+	down := func(peer state.Member) bool { return peer.Health != state.Healthy }
+	switch {
+	case c.Ephemeral(): // it would be replaced if its flags changed
+		return false, false
+	case slices.ContainsFunc(peers, state.Member.TooLargeToCompare):
+		return true, false
+	case m.StoppedForDefragmentation():
+		return true, true
+	default:
+		together := (m.Started || m.RecordedStarted()) && slices.ContainsFunc(peers, down)
+		return together, together
+	}
+}
+
+// StartOptions says how the member's etcd starts: sealed once it ran; else as a member of the bootstrap, whose list
+// never changes; else as a joiner, with the list as it is now.
+func StartOptions(c *state.Cluster, m state.Member) state.Start {
+	s := state.Start{Voter: !m.Learner || m.Pod != nil && m.Pod.Voter, Node: nodes.RequiredNode(c, m)}
+	s.IPv6, s.PlatformIDs = c.PeerService != nil && c.PeerService.IPv6, c.PlatformIDs
+	s.ImageRepository = c.ImageRepository
+	s.Uncompared, s.ComparedLater = skipsInitialCheck(c, m)
+	s.AfterCleanStop = m.StoppedForDefragmentation()
+	if c.TLS != nil {
+		s.Trust, s.Certificates, s.AnyPeerName = c.TLS.Trust, c.TLS.Revision(), c.TLS.AnyPeerName
+	}
+	switch {
+	case m.Started || m.RecordedStarted():
+		s.Existing, s.Sealed = true, true
+		s.InitialCluster = state.InitialCluster([]state.InitialMember{initialMember(c, m)})
+	case isBootstrapMember(c, m):
+		s.InitialCluster = c.Latch.InitialCluster
+	default:
+		s.Existing = true
+		s.InitialCluster = JoinerMemberList(c)
+	}
+	if !s.Sealed && c.MayReuseVolumes() {
+		s.VolumeCheckImage = c.OperatorImage
+	}
+	return s
+}
+
+func initialMember(c *state.Cluster, m state.Member) state.InitialMember {
+	return state.InitialMember{
+		Name:    m.Name,
+		PeerURL: cmp.Or(m.PeerURL, trust.NextPeerURL(c, m)),
+	}
+}
+
+// JoinerMemberList is the member list as a joiner needs it: all listed members, itself included, no more and no fewer
+// (etcd server/etcdserver/api/membership, ValidateClusterAndAssignIDs).
+func JoinerMemberList(c *state.Cluster) string {
+	list := make([]state.InitialMember, 0, len(c.Members))
+	for _, m := range c.Members {
+		list = append(list, initialMember(c, m))
+	}
+	return state.InitialCluster(list)
+}
+
+// WhyCannotStart says why the member's Pod cannot be created on its volume now; empty when it can.
+func WhyCannotStart(c *state.Cluster, m state.Member) string {
+	switch v := m.Volume; {
+	case c.PeerService == nil:
+		return "the peer Service does not exist yet"
+	case c.TLS != nil && !c.TLS.Usable():
+		return "its certificates are not ready yet"
+	case health.DataMissing(c, m) && (m.Launched || m.Started):
+		return "its data is lost, and it must not start empty"
+	case c.Unusable("Pod", m.Name), c.Unusable("PersistentVolumeClaim", metadata.VolumeName(c.Object.Name, m.Slot, m.ID)):
+		return "an object that it needs belongs to something else or cannot be read"
+	case v == nil:
+		return ""
+	case v.Vanishing() != "":
+		return v.Vanishing()
+	case v.Retired:
+		return fmt.Sprintf("its PVC %s is retired", v.Name)
+	case v.Rebound():
+		return "its data was restored to a different PersistentVolume"
+	default:
+		return ""
+	}
+}

@@ -1,0 +1,33 @@
+package nodes
+
+import (
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// InMaintenance reports whether the member's absence is planned: its node is cordoned, or was when it was last ready.
+// An out-of-service taint says that the node has failed after all.
+func InMaintenance(c *state.Cluster, m state.Member) bool {
+	n := c.Nodes[m.NodeName()]
+	return !n.OutOfService && (n.Unschedulable || m.Volume != nil && m.Volume.Drain.Cordoned)
+}
+
+// Patience is how long the member may wait for a node before it counts as lost.
+// Invariant: ordinary maintenance replaces no member.
+func Patience(c *state.Cluster, m state.Member) time.Duration {
+	if InMaintenance(c, m) {
+		return member.RepairAfterMaintenance(c.Object)
+	}
+	return member.RepairAfter(c.Object)
+}
+
+// StopConfirmed reports whether the member is known not to run on its last node. A Pod that is not pinned was created
+// while that node was ready, so its kubelet had stopped the Pod before it.
+func StopConfirmed(m state.Member) bool {
+	if m.Volume == nil || m.Peer == state.PeerActive || m.Pod != nil && m.Pod.Node != "" {
+		return false
+	}
+	return m.Volume.Drain.Stopped || m.Pod != nil && m.Pod.Pinned == ""
+}

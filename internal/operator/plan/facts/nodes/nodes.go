@@ -1,0 +1,120 @@
+// Package nodes says what the state of a Kubernetes node means for the member on it.
+package nodes
+
+import (
+	"strings"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// IsDeleted reports whether the node no longer exists.
+func IsDeleted(c *state.Cluster, node string) bool {
+	_, exists := c.Nodes[node]
+	return c.Nodes != nil && !exists
+}
+
+// KnownToBeDown reports whether nothing can be running on the node: it does not exist, or it is tainted as out of
+// service.
+func KnownToBeDown(c *state.Cluster, node string) bool {
+	n, exists := c.Nodes[node]
+	return node != "" && c.Nodes != nil && (!exists || n.OutOfService)
+}
+
+// IsCordoned reports whether the member's node is unschedulable, which usually means that it is about to be drained.
+func IsCordoned(c *state.Cluster, m state.Member) bool {
+	return m.Pod != nil && c.Nodes[m.Pod.Node].Unschedulable
+}
+
+// RequiredNode names the node that a new Pod must return to. The old Pod may still be running there if the node is not
+// ready and has no out-of-service taint, unless its stop was confirmed before.
+func RequiredNode(c *state.Cluster, m state.Member) string {
+	if m.Volume == nil {
+		return ""
+	}
+	if n, known := c.Nodes[m.Volume.Node]; known && !n.Ready && !n.OutOfService && !StopConfirmed(m) {
+		return m.Volume.Node
+	}
+	return firstNode(c, m)
+}
+
+// DescribeIfDown continues a sentence about a Pod with its node, if that is not ready; empty otherwise.
+func DescribeIfDown(c *state.Cluster, node string) string {
+	switch n, known := c.Nodes[node]; {
+	case !known || n.Ready:
+		return ""
+	case n.OutOfService:
+		return " on node " + node + ", which is out of service"
+	default:
+		return " on node " + node + ", which is not ready"
+	}
+}
+
+// DeadNodeAdvice is the advice for a Pod that its node cannot terminate; empty if the node can.
+func DeadNodeAdvice(c *state.Cluster, node string) reasons.Action {
+	if n, known := c.Nodes[node]; !known || n.Ready || n.OutOfService {
+		return reasons.NoAction
+	}
+	return reasons.TaintDeadNode.With(node)
+}
+
+// WhyStranded says that an evicted member cannot come back for now, because its volume can only be attached to
+// nodes that are cordoned, not ready, or excluded by the spec. It is empty if the member can, or if that is unknown. A
+// learner has nothing that the voters lack, so another one is added where it can run.
+func WhyStranded(c *state.Cluster, m state.Member) string {
+	v := m.Volume
+	if v == nil || v.Node == "" || m.Pod == nil || m.Pod.Node != "" || v.PV == nil || !v.PV.Searched ||
+		len(v.PV.Hosts) == 0 {
+		return ""
+	}
+	switch hosts := " (" + strings.Join(v.PV.Hosts, ", ") + ")"; {
+	case v.PV.Excluded:
+		return "its volume can be attached only to nodes that spec.podTemplate does not allow" + hosts
+	case !c.Attachable(v, ""):
+		return "its volume can be attached only to nodes that are currently unschedulable" + hosts
+	default:
+		return ""
+	}
+}
+
+// AdmissionPause is how long after its creation a Pod that its node rejected is recreated.
+const AdmissionPause = 30 * time.Second
+
+// AdmissionRetryIn is the rest of that pause; 0 for a Pod that ran or may run. A kubelet rejects a Pod immediately
+// (such as OutOfcpu, NodeAffinity, UnexpectedAdmissionError), and the scheduler may well send it the next one too. A
+// large clock skew relative to Kubernetes causes no pause.
+func AdmissionRetryIn(c *state.Cluster, p state.Pod) time.Duration {
+	age := c.Now.Sub(p.Created)
+	if !p.Finished || p.LastExit != nil || p.Restarts > 0 || age.Abs() >= AdmissionPause {
+		return 0
+	}
+	return AdmissionPause - age
+}
+
+// TakesPods reports whether the node is ready and not cordoned, as far as the operator may know.
+func TakesPods(c *state.Cluster, node string) bool {
+	n := c.Nodes[node]
+	return c.Nodes == nil || n.Ready && !n.Unschedulable
+}
+
+// FirstNodeTime is how long the first member of a new cluster insists on the node on which its volume was filled.
+const FirstNodeTime = 10 * time.Second
+
+// firstNode returns that node while the holder keeps the volume attached there. Without a holder, a takeover still
+// prefers it for the image. It is empty for any other member.
+func firstNode(c *state.Cluster, m state.Member) string {
+	node := ""
+	switch r := c.Takeover(); {
+	case c.Holder.Holds(m.Volume):
+		node = c.Holder.Node
+	case r != nil && r.Switched(c.Latch) && !r.Finished && c.Now.Sub(c.Latch.Since) < FirstNodeTime &&
+		m.ID == records.RecoveredMember(c.Object, *r).MemberID:
+		node = m.Volume.Node
+	}
+	if !TakesPods(c, node) {
+		return ""
+	}
+	return node
+}

@@ -1,0 +1,161 @@
+package quorumloss
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// rankSources checks the sources against each other, and returns them best first. Starting empty comes last.
+func rankSources(c *state.Cluster, found []candidate) []state.DataSource {
+	for i, f := range found { // a slot can have the volumes of two members
+		if slices.ContainsFunc(found[:i], func(other candidate) bool { return other.Name == f.Name }) {
+			found[i].Name = f.Volume.Volume
+		}
+	}
+	crossCheck(found)
+	var sources []state.DataSource
+	for _, f := range bestFirst(c, found) {
+		if f.Revision > 0 && f.ClusterID != c.Latch.ClusterID && (c.Formed() || severalHistories(found)) {
+			f.Reason = reasons.Join(fmt.Sprintf("it holds the data of another etcd cluster (%x)", f.ClusterID), f.Reason)
+		}
+		sources = append(sources, f.DataSource)
+	}
+	return append(sources, state.DataSource{Name: state.EmptySource, State: v1alpha1.SourceEmpty})
+}
+
+func severalHistories(found []candidate) bool {
+	clusters := map[uint64]bool{}
+	for _, f := range found {
+		if f.Revision > 0 {
+			clusters[f.ClusterID] = true
+		}
+	}
+	return len(clusters) > 1
+}
+
+// crossCheck records what the other sources of the same history say about each one.
+func crossCheck(found []candidate) {
+	histories := map[uint64]map[string]state.DataReport{}
+	for _, f := range found {
+		if histories[f.ClusterID] == nil {
+			histories[f.ClusterID] = map[string]state.DataReport{}
+		}
+		histories[f.ClusterID][f.Name] = f.report
+	}
+	checks := map[string]state.DataCheck{}
+	for _, reports := range histories {
+		maps.Copy(checks, state.CrossCheck(reports))
+	}
+	for i := range found {
+		f := &found[i]
+		check, compared := checks[f.Name]
+		switch {
+		case !compared:
+			continue
+		case len(check.ContradictedBy) > 0:
+			f.State = v1alpha1.SourceContradicted
+		case len(check.DisputedBy) > 0:
+			f.State = v1alpha1.SourceDisputed
+		}
+		f.Checked, f.verified = check.String(), check.Verified
+	}
+}
+
+// bestFirst orders volumes as raft orders logs, because a deposed leader can have more revisions but fewer acknowledged
+// writes. An archive goes before the first volume that it is ahead of: a volume wins a tie, for its leases and users.
+func bestFirst(c *state.Cluster, found []candidate) []candidate {
+	var volumes, archives []candidate
+	for _, f := range found {
+		if f.Volume != nil {
+			volumes = append(volumes, f)
+		} else {
+			archives = append(archives, f)
+		}
+	}
+	slices.SortStableFunc(volumes, func(b, a candidate) int {
+		return cmp.Or(compareStanding(c, a, b), compareLogs(a.report, b.report),
+			state.OneIf(a.verified)-state.OneIf(b.verified),
+			state.OneIf(b.Volume.Unstartable)-state.OneIf(a.Volume.Unstartable),
+			state.OneIf(isVoterInOwnLog(a.report))-state.OneIf(isVoterInOwnLog(b.report)))
+	})
+	all := volumes
+	for _, a := range archives {
+		at := 0
+		for at < len(all) && cmp.Or(compareStanding(c, a, all[at]), cmp.Compare(a.Revision, all[at].Revision)) <= 0 {
+			at++
+		}
+		all = slices.Insert(all, at, a)
+	}
+	return all
+}
+
+// compareStanding is positive if a is better than b whatever their revisions are. It keeps each history together.
+func compareStanding(c *state.Cluster, a, b candidate) int {
+	return cmp.Or(
+		state.OneIf(a.Choosable())-state.OneIf(b.Choosable()),
+		state.OneIf(b.State == v1alpha1.SourceContradicted)-state.OneIf(a.State == v1alpha1.SourceContradicted),
+		state.OneIf(a.ClusterID == c.Latch.ClusterID)-state.OneIf(b.ClusterID == c.Latch.ClusterID),
+		cmp.Compare(a.ClusterID, b.ClusterID),
+	)
+}
+
+// compareLogs is raft's own order of logs. It is positive if a is newer.
+func compareLogs(a, b state.DataReport) int {
+	return cmp.Or(cmp.Compare(a.LastTerm, b.LastTerm), cmp.Compare(a.LastIndex, b.LastIndex))
+}
+
+// isVoterInOwnLog reports whether the member votes at the end of its own log: else it is a learner, or was removed.
+func isVoterInOwnLog(r state.DataReport) bool { return slices.Contains(r.Voters, r.MemberID) }
+
+// proposedSource is the name of the best source; empty if the user must choose.
+// Invariant: no source is proposed that a witness speaks against, or that may be of the wrong cluster.
+// Invariant: starting empty is proposed only if every source was read completely, and is empty.
+func proposedSource(c *state.Cluster, loss state.QuorumLoss) string {
+	if len(loss.Named(v1alpha1.SourceEmpty)) == len(loss.Sources) {
+		return state.EmptySource
+	}
+	best := loss.Sources[slices.IndexFunc(loss.Sources, state.DataSource.Choosable)]
+	rival := func(s state.DataSource) bool { return s.Revision > 0 && s.ClusterID != best.ClusterID }
+	own := best.ClusterID == loss.ClusterID || !c.Formed() && !slices.ContainsFunc(loss.Sources, rival)
+	if best.State == v1alpha1.SourceGood && own {
+		return best.Name
+	}
+	return ""
+}
+
+// ApprovedPlan returns the plan whose ID is in spec.recovery, and whether there is one.
+func ApprovedPlan(c *state.Cluster, loss state.QuorumLoss) (state.QuorumLoss, bool) {
+	id := ptr.Deref(c.Object.Spec.Recovery, v1alpha1.RecoverySpec{}).QuorumLossID
+	for _, s := range loss.Sources {
+		if chosen := records.WithSource(loss, s.Name); s.Choosable() && chosen.ID == id {
+			return chosen, true
+		}
+	}
+	return loss, loss.Uninspected && loss.ID == id
+}
+
+// SourceFailed reports whether the Pod of a recovery has given up on its source.
+func SourceFailed(r *state.Recovery) bool {
+	return r.Kind() == state.KindQuorumLoss && !r.Seeded() && r.Salvage != nil && r.Salvage.Refused
+}
+
+// CurrentPlan is the plan of a recovery that has begun or, after its final failure, the one with the next source.
+func CurrentPlan(c *state.Cluster, r *state.Recovery) state.QuorumLoss {
+	loss := r.Loss
+	if !SourceFailed(r) || len(loss.Sources) == 0 {
+		return loss
+	}
+	loss.Sources = slices.Clone(loss.Sources)
+	failed := loss.ChosenSource()
+	failed.State, failed.Reason = v1alpha1.SourceFailed, state.Truncate(r.Salvage.Failure, state.MaxMessage)
+	return records.WithSource(loss, proposedSource(c, loss))
+}

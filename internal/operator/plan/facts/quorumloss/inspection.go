@@ -1,0 +1,181 @@
+package quorumloss
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// HelperRetry is how long after its creation a failed helper Pod, which its kubelet does not restart, is replaced.
+const HelperRetry = time.Minute
+
+// maxHashed is how many additional revisions an inspection can hash.
+const maxHashed = 8
+
+// Examination is what is known about a quorum that may be permanently lost.
+type Examination struct {
+	// Loss is proven; nil otherwise.
+	Loss *state.QuorumLoss
+	// Doubts says what has to be known before it can be.
+	Doubts reasons.Problems
+	// ToInspect are the inspections to start, and stale are the inspection Pods whose reports are outdated.
+	ToInspect []steps.Step
+	StalePods []string
+	Wake      time.Duration
+}
+
+// addDoubt adds something that must be known first, and that resolves itself.
+func (e *Examination) addDoubt(format string, args ...any) {
+	e.addDoubtWithAdvice(reasons.NoAction, format, args...)
+}
+
+// addDoubtWithAdvice adds a doubt that an administrator must resolve before the loss can be judged.
+func (e *Examination) addDoubtWithAdvice(do reasons.Action, format string, args ...any) {
+	e.Doubts = append(e.Doubts, reasons.Wait(v1alpha1.ReasonQuorumLost, fmt.Sprintf(format, args...)).Do(do))
+}
+
+// InspectionTarget is a source, and the Pod that reads it.
+type InspectionTarget struct {
+	// source is its name in the plan, and what its name in a sentence.
+	source, what string
+	// pod and spec are the name and the jobs.HelperSpec of the Pod that step creates.
+	pod, Spec string
+	step      steps.Step
+	// outdated means that the existing Pod's report no longer counts.
+	outdated bool
+	// patient means that no plan is made while the Pod cannot run, because the quorum may depend on this volume.
+	patient bool
+}
+
+// VolumeTarget returns the inspection of a PVC, on the node if one is given.
+func VolumeTarget(c *state.Cluster, source string, v state.Volume, node string) InspectionTarget {
+	pod := jobs.InspectionPod(c, v.Name, v.UID, node)
+	archived := lastRevisions(c, func(i state.Inspection) bool { return i.Volume == "" })
+	i := inspectionOf(c, pod.Name)
+	return InspectionTarget{
+		source: source, what: "PVC " + v.Name, pod: pod.Name, Spec: jobs.HelperSpec(pod),
+		step:     steps.InspectVolume{Volume: v.Name, VolumeUID: v.UID, Node: node, Revisions: archived},
+		outdated: i != nil && (i.VolumeUID != v.UID || lacksHash(*i, archived)),
+	}
+}
+
+func archiveTarget(c *state.Cluster, a state.ArchiveSource) InspectionTarget {
+	pod := jobs.ArchiveInspectionPod(c, a)
+	onVolumes := lastRevisions(c, func(i state.Inspection) bool { return i.Volume != "" })
+	i, spec := inspectionOf(c, pod.Name), jobs.HelperSpec(pod)
+	return InspectionTarget{
+		source: state.ArchivePrefix + a.Name, what: "the archive " + a.Name, pod: pod.Name, Spec: spec,
+		step: steps.InspectArchive{Archive: a, Revisions: onVolumes}, outdated: i != nil && i.Spec != spec,
+	}
+}
+
+// lastRevisions are the revisions at which the matching sources end.
+func lastRevisions(c *state.Cluster, matches func(state.Inspection) bool) []int64 {
+	var list []int64
+	for _, i := range c.Inspections {
+		if r := i.Report; matches(i) && r != nil && r.Revision > 0 && !slices.Contains(list, r.Revision) {
+			list = append(list, r.Revision)
+		}
+	}
+	slices.Sort(list)
+	return list[max(0, len(list)-maxHashed):]
+}
+
+// lacksHash reports whether an archive ends among the volume's uncommitted revisions, where the two cannot be compared
+// yet. A deposed leader has other writes there than the ones that were acknowledged.
+func lacksHash(i state.Inspection, archived []int64) bool {
+	return i.Report != nil && slices.ContainsFunc(archived, func(revision int64) bool {
+		_, hashed := i.Report.Hashes[revision]
+		return revision > i.Report.Committed() && revision <= i.Report.Revision && !hashed &&
+			!slices.Contains(i.Revisions, revision)
+	})
+}
+
+func inspectionOf(c *state.Cluster, pod string) *state.Inspection {
+	if at := slices.IndexFunc(c.Inspections, func(i state.Inspection) bool { return i.Pod == pod }); at >= 0 {
+		return &c.Inspections[at]
+	}
+	return nil
+}
+
+// readSource returns the report on a source. If there is no valid one, it requests an inspection and adds a doubt.
+func (e *Examination) readSource(c *state.Cluster, t InspectionTarget) (state.DataReport, bool) {
+	var progress string
+	switch i := inspectionOf(c, t.pod); {
+	case i == nil && c.OperatorImage == "":
+		e.addDoubtWithAdvice(reasons.SetImageFlag,
+			"%s cannot be inspected because the operator does not know its own image", t.what)
+		return state.DataReport{}, false
+	case i == nil:
+		e.ToInspect, progress = append(e.ToInspect, t.step), "will be inspected"
+	case t.outdated || e.MustRepeat(c, *i, t.Spec):
+		e.StalePods, progress = append(e.StalePods, t.pod), "will be inspected again"
+	case i.Report != nil && !i.Terminating:
+		return *i.Report, true
+	case !t.patient && e.whyStalled(c, *i) != "":
+		return state.DataReport{Unknown: e.whyStalled(c, *i)}, true
+	default:
+		waiting := state.Truncate(i.Waiting, state.MaxQuoted)
+		progress = "is being inspected (" + cmp.Or(waiting, "Pod "+i.Pod+" is running") + ")"
+	}
+	if why := shownUnknown(c, t.source); why != "" { // a retry does not take the plan away from the user
+		return state.DataReport{Unknown: why}, true
+	}
+	e.addDoubt("%s %s", t.what, progress)
+	return state.DataReport{}, false
+}
+
+// MustRepeat reports whether an inspection is replaced now: an earlier release made it, it found nothing usable and its
+// spec or Secret was corrected since, or it came to no result a while ago.
+func (e *Examination) MustRepeat(c *state.Cluster, i state.Inspection, spec string) bool {
+	switch r := i.Report; {
+	case r != nil && r.Good():
+		return r.Revision == 0
+	case i.Spec != spec, i.Problem != nil && i.Problem.Cause == reasons.SecretCreated:
+		return true
+	case r == nil:
+		return i.Finished && e.timeHasCome(c, i.Created.Add(HelperRetry))
+	default:
+		return r.Unknown != "" && e.timeHasCome(c, i.At.Add(HelperRetry))
+	}
+}
+
+// whyStalled says why the plan no longer waits for an inspection; empty while it runs or may be about to.
+func (e *Examination) whyStalled(c *state.Cluster, i state.Inspection) string {
+	switch {
+	case i.Terminating || i.Waiting == "" || !i.Finished && !e.timeHasCome(c, i.Created.Add(UsualStartTime)):
+		return ""
+	case i.Problem != nil:
+		return i.Problem.Message
+	default:
+		return "Pod " + i.Pod + ": " + i.Waiting
+	}
+}
+
+// timeHasCome reports whether the time has come, and otherwise asks for a reconcile then.
+func (e *Examination) timeHasCome(c *state.Cluster, at time.Time) bool {
+	e.Wake = max(at.Sub(c.Now), e.Wake)
+	return !c.Now.Before(at)
+}
+
+// shownUnknown is why the status lists the source as unknown; empty if it does not.
+func shownUnknown(c *state.Cluster, source string) string {
+	for _, s := range ptr.Deref(c.LastReport().QuorumLoss, v1alpha1.QuorumLossStatus{}).Sources {
+		if s.Name == source && s.State == v1alpha1.SourceUnknown {
+			return ptr.Deref(s.Reason, "")
+		}
+	}
+	return ""
+}
+
+// UsualStartTime is how long a Pod normally waits at most for its volume, node and image.
+const UsualStartTime = 2 * time.Minute

@@ -1,0 +1,97 @@
+package quorumloss
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// NoSourceProposed reports whether the sources are known, and none is proposed.
+func NoSourceProposed(loss state.QuorumLoss) bool { return len(loss.Sources) > 0 && loss.Source == "" }
+
+// DescribePlan describes what the recovery does, in full sentences.
+func DescribePlan(c *state.Cluster, loss state.QuorumLoss) []string {
+	plan := append(sparePlan(c, loss),
+		"All member Pods are stopped. No volume is deleted or changed: all PVCs are kept.")
+	if loss.Uninspected {
+		plan = append(plan, "The volumes are not checked yet. They are then compared with each other and with the "+
+			"cluster's archives. Unless the best source is one of these volumes, you are asked again.")
+	}
+	hasData := func(s state.DataSource) bool { return s.Revision > 0 }
+	if loss.Source != state.EmptySource && (len(loss.Survivors) > 0 || slices.ContainsFunc(loss.Sources, hasData)) {
+		plan = append(plan, "The source's data is copied to a new volume, under a new cluster ID and new member IDs.",
+			"The revision is raised by 1,000,000,000 and all earlier revisions are compacted, so that every watcher notices.",
+			"One member starts on the new volume.")
+		if c.Replicas() > 1 {
+			plan[len(plan)-1] += fmt.Sprintf(" Others then join until there are %d.", c.Replicas())
+		}
+	} else {
+		plan = append(plan, fmt.Sprintf("If you approve the source %q, %s without data.", state.EmptySource,
+			"a cluster of "+state.Count(c.Replicas(), "member")+" starts"))
+		plan = append(plan, openAliases(c)...)
+	}
+	switch {
+	case c.TLS != nil && c.TLS.Managed:
+		plan = append(plan, "New CAs are created: clients must reload the client Secret.")
+	case c.TLS != nil:
+		plan = append(plan, "The certificates are issued externally and do not change: replace their CA at the issuer to "+
+			"lock out old clients.")
+	}
+	return plan
+}
+
+// openAliases warns about Services that the operator cannot close while an empty cluster forms.
+func openAliases(c *state.Cluster) []string {
+	var names []string
+	for _, a := range c.Aliases {
+		if a.Foreign && a.Switch == "" {
+			names = append(names, a.Name)
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return []string{"Writes through these Services can be lost until the new cluster is Ready, because the operator did " +
+		"not create them and cannot close them: " + state.Abbreviate(names) + ". Stop their clients first."}
+}
+
+// WhatIsGivenUp says in a phrase what a recovery from the source gives up.
+func WhatIsGivenUp(loss state.QuorumLoss, s state.DataSource) string {
+	switch ahead := loss.Ahead(s); {
+	case s.Name == state.EmptySource:
+		return "everything"
+	case s.State == v1alpha1.SourceContradicted, s.State == v1alpha1.SourceDisputed:
+		return "any key may be missing or wrong"
+	case ahead != nil:
+		return fmt.Sprintf("%s that %s has", state.Count(int(ahead.Revision-s.Revision), "revision"), ahead.Name)
+	case s.Revision == 0: // an earlier release recorded none
+		return "any writes that only the missing members had"
+	default:
+		return fmt.Sprintf("any writes after revision %d", s.Revision)
+	}
+}
+
+// MayBeLost says which data a recovery cannot bring back.
+func MayBeLost(loss state.QuorumLoss) string {
+	s := loss.ChosenSource()
+	switch {
+	case loss.Uninspected:
+		return "writes that were acknowledged after the volumes were copied. If the members were stopped before the " +
+			"copy, nothing is lost."
+	case NoSourceProposed(loss):
+		return "it depends on the source that you choose."
+	case s == nil:
+		return "everything: the cluster starts empty. If you have a backup elsewhere, restore it instead."
+	}
+	text := WhatIsGivenUp(loss, *s) + "."
+	if unread := loss.Named(v1alpha1.SourceUnknown, v1alpha1.SourceDamaged); len(unread) > 0 {
+		text += " Later writes may be in " + state.Abbreviate(unread) + ", which could not be read."
+	}
+	if s.Leased > 0 && !loss.DropLeasedKeys {
+		text += " A lock can return to a former holder, unless spec.recovery.leasedKeys is Drop (" +
+			state.Count(s.Leased, "key") + " with a lease)."
+	}
+	return text
+}

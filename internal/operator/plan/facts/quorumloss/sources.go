@@ -1,0 +1,145 @@
+package quorumloss
+
+import (
+	"cmp"
+	"slices"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/versions"
+)
+
+// candidate is a source together with what its inspection found.
+type candidate struct {
+	state.DataSource
+	report   state.DataReport
+	verified bool
+}
+
+func newCandidate(name string, cluster uint64, r state.DataReport) candidate {
+	s := state.DataSource{
+		Name: name, ClusterID: cluster,
+		Reason: state.Truncate(state.Lasting(cmp.Or(r.Unknown, r.Problem, r.Incomplete)), state.MaxMessage),
+	}
+	switch {
+	case r.Unknown != "":
+		s.State = v1alpha1.SourceUnknown
+	case r.Problem != "":
+		s.State = v1alpha1.SourceDamaged
+	case r.Empty:
+		s.State = v1alpha1.SourceEmpty
+	default:
+		s.State, s.Content, s.Lineage, s.Time = v1alpha1.SourceGood, r.Content(), r.Lineage, r.Time.UTC()
+		s.Revision, s.Keys, s.Leased = r.Revision, r.Keys, r.Leased
+	}
+	return candidate{DataSource: s, report: r}
+}
+
+func unknownCandidate(name, why string) candidate {
+	return newCandidate(name, 0, state.DataReport{Unknown: why})
+}
+
+func volumeCandidate(s state.Survivor, cluster uint64, r state.DataReport) candidate {
+	found := newCandidate(s.Name, cluster, r)
+	found.Volume = &s
+	return found
+}
+
+func newSurvivor(c *state.Cluster, m state.Member, r state.DataReport) state.Survivor {
+	return state.Survivor{
+		Name: m.Name, MemberID: m.ID, Volume: m.Volume.Name, VolumeUID: m.Volume.UID,
+		PersistentVolume: m.Volume.PersistentVolume,
+		Version:          member.ClusterFor(c, state.NewCluster).SalvageVersion(m.Volume),
+		LastTerm:         r.LastTerm, LastIndex: r.LastIndex, Commit: r.Commit, Rebound: m.Rebound(),
+		Unstartable: r.Incomplete != "" || health.CrashesOnBadData(m) || m.Wiped(),
+	}
+}
+
+// unattachableCandidates are the members' volumes that exist, but that no Pod can read.
+func unattachableCandidates(c *state.Cluster) []candidate {
+	var found []candidate
+	for _, m := range c.Members {
+		if health.WhyLongWithoutNode(c, m) != "" {
+			found = append(found, unknownCandidate(m.Volume.Name, "no node can attach the volume"))
+		}
+	}
+	return found
+}
+
+const needsVolumes = "it was not read, because only a cluster with volumes can start from existing data"
+
+// retainedCandidates inspects the PVCs that belong to no member. Those of former members are a last resort.
+func (e *Examination) retainedCandidates(c *state.Cluster, lastResort bool) []candidate {
+	var found []candidate
+	for _, v := range c.Retained {
+		switch {
+		case v.Retired && !lastResort:
+		case c.Ephemeral():
+			found = append(found, unknownCandidate(v.Name, needsVolumes))
+		default:
+			if r, known := e.readSource(c, VolumeTarget(c, v.Name, v, "")); known {
+				found = append(found, retainedCandidate(c, v, r))
+			}
+		}
+	}
+	return found
+}
+
+func retainedCandidate(c *state.Cluster, v state.Volume, r state.DataReport) candidate {
+	if v.Version == "" && r.Minor != "" && r.Minor != state.Minor(versions.ForNewCluster(c)) {
+		v.Version = releases.Of(r.Minor) // the data decides, not the operator's current default
+		if v.Version == "" || c.Object.Spec.Version != nil || versions.PinsDigest(c) {
+			return unknownCandidate(v.Name, "its data needs a release of etcd "+r.Minor+" in spec.version")
+		}
+	}
+	cluster := cmp.Or(r.ClusterID, v.ClusterID)
+	if slices.Contains(c.Latch.Launched, v.MemberID) {
+		cluster = cmp.Or(cluster, c.Latch.ClusterID)
+	}
+	for _, i := range c.Inspections { // a database does not name its cluster, but another log may name its member
+		if i.Report != nil && slices.Contains(i.Report.Voters, v.MemberID) {
+			cluster = cmp.Or(cluster, i.Report.ClusterID)
+		}
+	}
+	former := state.Member{Name: v.Name, ID: cmp.Or(r.MemberID, v.MemberID), Volume: &v}
+	return volumeCandidate(newSurvivor(c, former, r), cluster, r)
+}
+
+// archiveCandidates inspects the archives. They come last, so that they can be compared at the volumes' revisions.
+func (e *Examination) archiveCandidates(c *state.Cluster) []candidate {
+	var found []candidate
+	for _, a := range c.ArchiveSources {
+		if c.Ephemeral() {
+			found = append(found, unknownCandidate(state.ArchivePrefix+a.Name, needsVolumes))
+		} else if r, known := e.readSource(c, archiveTarget(c, a)); known {
+			archive := newCandidate(state.ArchivePrefix+a.Name, r.ClusterID, r)
+			archive.Archive = &a.Location
+			found = append(found, archive)
+		}
+	}
+	expected := []string{c.LastReport().Archive}
+	if spec := c.Object.Spec.Restore; spec.StartsIfEmpty() {
+		expected = append(expected, ptr.Deref(spec.From.ArchiveName, ""))
+	}
+	for _, name := range slices.Compact(expected) {
+		if name != "" && c.Archives[name] == "" {
+			found = append(found, unknownCandidate(state.ArchivePrefix+name, "the EtcdArchive does not exist"))
+		}
+	}
+	return found
+}
+
+// withNamedBackup keeps the plan from proposing an empty start while spec.restore names a backup.
+func withNamedBackup(c *state.Cluster, found []candidate) []candidate {
+	if !c.Formed() || !c.WantsRestore() || slices.ContainsFunc(found, func(f candidate) bool { return !f.report.Empty }) {
+		return found
+	}
+	return append(found, unknownCandidate(state.RestoreArchive,
+		"to restore its backup, set spec.restore.replaces to "+metadata.FormatID(c.Latch.ClusterID)))
+}

@@ -1,0 +1,59 @@
+// Package restores says how far a restore has come, which decides whether the running cluster is still repaired.
+package restores
+
+import (
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// Pending reports whether a restore is going to replace a formed cluster, but does not have its data yet. Until
+// it does, that cluster is repaired and reported like any other. Only two things wait, because they cannot be undone
+// and the restore makes them pointless: a change of etcd's minor version, and a recovery from a quorum loss.
+func Pending(c *state.Cluster) bool {
+	switch r := c.Underway(); {
+	case !c.Formed():
+		return false
+	case r != nil:
+		return r.FetchesData() && !r.Seeded()
+	default:
+		return c.Restore != nil && !c.Restored() && HasConsent(c)
+	}
+}
+
+// HasConsent reports whether spec.restore.replaces names this cluster.
+func HasConsent(c *state.Cluster) bool {
+	return ptr.Deref(c.Restore.Asked.Replaces, "") == metadata.FormatID(c.Latch.ClusterID)
+}
+
+// StopsMembers reports whether a restore has its data, and so is stopping the members or has stopped them.
+func StopsMembers(c *state.Cluster) bool {
+	r := c.Underway()
+	return r.FetchesData() && r.Seeded()
+}
+
+// firstStartTime is how long the first member of a restore or takeover may take to start before the cluster counts
+// as down.
+const firstStartTime = time.Minute
+
+// FirstStart describes a cluster whose latch has just switched to restored or copied data that is not served yet. The
+// reason is empty for any other cluster.
+func FirstStart(c *state.Cluster) (reason, message string) {
+	if c.Latch == nil || c.Etcd.Serving || c.Now.Sub(c.Latch.Since) >= firstStartTime {
+		return "", ""
+	}
+	for _, r := range c.Recoveries {
+		switch {
+		case !r.FetchesData() || r.Finished || !r.Switched(c.Latch):
+		case r.Kind() == state.KindTakeover:
+			return v1alpha1.ReasonTakingOver, "the first member is starting with the source's data"
+		default:
+			return v1alpha1.ReasonRestoring, "the first member is starting with the restored data"
+		}
+	}
+	return "", ""
+}

@@ -1,0 +1,77 @@
+package sizing
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
+)
+
+const (
+	// HighPercent is the share of the quota in use at which volumes are expanded. The file must also shrink below it
+	// before a NOSPACE alarm is disarmed.
+	HighPercent = 80
+	// fullAgain is how long after an expansion a crash on a full volume is still attributed to the old size. A crashed
+	// container is restarted within 5 minutes.
+	fullAgain = 10 * time.Minute
+)
+
+// fullMark is how etcd's log reports a full volume (the text of ENOSPC).
+const fullMark = "no space left on device"
+
+// SmallestVolumeSize is the volume size in bytes that determines the default quota of all members: the actual size of
+// the smallest volume. A quota that runs ahead of an expansion would let the database fill the volume.
+func SmallestVolumeSize(c *state.Cluster) int64 {
+	smallest := int64(0)
+	for _, m := range c.Members {
+		if m.Volume == nil || m.Volume.Request == 0 || m.Volume.Rebound() {
+			continue
+		}
+		if usable := m.Volume.Usable(); smallest == 0 || usable < smallest {
+			smallest = usable
+		}
+	}
+	if smallest == 0 {
+		return volumes.SpecSize(c)
+	}
+	return smallest
+}
+
+// CommonVolumeSize is the size that all volumes should have, not counting growth that is due now.
+func CommonVolumeSize(c *state.Cluster) int64 {
+	wanted := volumes.LargestSize(c)
+	if health.DependsOnRebound(c) { // their data has to fit on the volume that it is copied to
+		for _, m := range health.ReboundVoters(c) {
+			wanted = max(wanted, m.Volume.Usable())
+		}
+	}
+	return wanted
+}
+
+// StoppedByFullVolume reports whether the member does not run because its volume is full.
+func StoppedByFullVolume(m state.Member) bool {
+	if m.Pod == nil || m.Probe.Answered || m.Pod.Running || m.Pod.LastExit == nil || m.Volume == nil {
+		return false
+	}
+	since := m.Volume.Growth.At
+	return strings.Contains(m.Pod.LastExit.Message, fullMark) &&
+		(since.IsZero() || m.Pod.LastExit.At.After(since.Add(fullAgain)))
+}
+
+// VolumesGrowing reports whether volumes are smaller than desired. The quota is raised once they have grown.
+func VolumesGrowing(c *state.Cluster) bool {
+	return slices.ContainsFunc(volumes.InUse(c), state.Volume.Growing)
+}
+
+// RoomBesideLog is what a database file may take of a volume, in bytes: the rest is for the write-ahead log, and as
+// much for what a defragmentation or a snapshot writes.
+func RoomBesideLog(volumeSize int64) int64 { return volumeSize - 2*member.LogRoom(volumeSize) }
+
+// StorageBytes is the total space for each member's data.
+func StorageBytes(c *state.Cluster) int64 {
+	return member.StorageBytes(c.Object, SmallestVolumeSize(c))
+}

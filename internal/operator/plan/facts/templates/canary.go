@@ -1,0 +1,101 @@
+package templates
+
+import (
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/restores"
+	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
+)
+
+// ProvenBy is what the proven template becomes if the member stays healthy.
+func ProvenBy(c *state.Cluster, m state.Member) string {
+	return member.Prove(c.Latch.Template, member.SpecTemplate(c), Difference(c, m, c.Version()),
+		volumes.ClassMismatch(c, m.Volume) == "")
+}
+
+// TryingSpec reports whether the member is a canary whose result is open. One whose node has no room for a resize is
+// not, because it may wait for days.
+func TryingSpec(c *state.Cluster, m state.Member) bool {
+	return c.Latch.Canaries.Has(m.Name) &&
+		(m.Health != state.Healthy || ProvenBy(c, m) != c.Latch.Template && !m.Pod.Resize.Harmless)
+}
+
+// OtherCanary names another member that is trying the spec; empty if there is none.
+func OtherCanary(c *state.Cluster, m state.Member) string {
+	for _, other := range c.Members {
+		if other.Name != m.Name && TryingSpec(c, other) {
+			return other.Name
+		}
+	}
+	return ""
+}
+
+// UrgentWork names what goes before the rollout of an unproven template; empty if nothing does.
+func UrgentWork(c *state.Cluster) string {
+	switch {
+	case c.Hibernated():
+		return "the hibernation"
+	case restores.Pending(c):
+		return "the restore"
+	case c.Underway() != nil, len(c.Inspections) > 0, !c.Formed():
+		return "the recovery"
+	case health.LacksFormerVoter(c):
+		return "the replacement of a member"
+	}
+	for _, m := range c.Voters() {
+		if health.ReplacementRequested(c, m) || health.WhyLost(c, m) != "" ||
+			health.WhyEndangered(c, m) != "" && health.IsReplaceable(c, m) {
+			return "the replacement of " + m.Name
+		}
+		if health.InSurgeSlot(c, m) && !c.Latch.Canaries.Has(m.Name) {
+			return "the replacement of a member"
+		}
+	}
+	return ""
+}
+
+// RolloutRetryAt is when the rollout may try the spec again. It is false after the third failure, when the user must
+// ask.
+func RolloutRetryAt(canaries state.Canaries) (time.Time, bool) {
+	if canaries.Failures == 0 {
+		return time.Time{}, true
+	}
+	return state.Backoff{At: canaries.Since, Count: canaries.Failures}.Ends(time.Minute), canaries.Failures < 3
+}
+
+// SpecValid reports whether members can be created from the spec.
+func SpecValid(c *state.Cluster) bool { return len(member.Validate(c.Object, c.Version())) == 0 }
+
+// RolloutHeld reports whether the spec is unproven, and no further member may try it now.
+func RolloutHeld(c *state.Cluster) bool {
+	if c.Latch == nil || c.Latch.Canaries.Spec == "" {
+		return false
+	}
+	at, retried := RolloutRetryAt(c.Latch.Canaries)
+	return !retried || len(c.Latch.Canaries.Members) == 0 && c.Now.Before(at) || UrgentWork(c) != ""
+}
+
+// RolloutTarget returns the cluster with the spec that a rollout brings the member to.
+func RolloutTarget(c *state.Cluster, m state.Member) *state.Cluster {
+	if RolloutHeld(c) {
+		return member.ClusterFor(c, m.Name)
+	}
+	return c
+}
+
+// refusalLag is how long the status may still show a refusal of the template that was tried before.
+const refusalLag = 10 * time.Second
+
+// PodRefusal returns why Kubernetes refuses to create Pods; nil if it does not. Only the status remembers that.
+func PodRefusal(c *state.Cluster) *reasons.Problem {
+	for _, wait := range c.LastReport().Waits {
+		if reasons.RefusesPod(wait) && c.Now.Sub(c.Latch.Canaries.Since) >= refusalLag {
+			return new(reasons.OfWait(wait))
+		}
+	}
+	return nil
+}

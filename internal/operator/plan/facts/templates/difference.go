@@ -1,0 +1,68 @@
+// Package templates compares a member's Pod with the spec, and says whether the member may try a template that is not
+// proven yet.
+package templates
+
+import (
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/sizing"
+	"github.com/quorate/quorate/internal/operator/plan/facts/versions"
+)
+
+// DesiredTemplate is what the member's Pod would record if it were created now. A Pod of a release that did not record
+// the size of the volumes is as good as one that does, as long as its quota is the one that follows from it.
+func DesiredTemplate(c *state.Cluster, m state.Member) string {
+	size := sizing.SmallestVolumeSize(c)
+	if m.Pod == nil {
+		return member.AppliedOn(c.Object, versions.ForStoppedMember(c, m), size)
+	}
+	if member.RecordedVolumeSize(m.Pod.Applied) == 0 &&
+		(m.Pod.Quota == 0 || m.Pod.Quota == member.QuotaBackendBytes(c.Object, size)) {
+		size = 0
+	}
+	return withEquivalentValues(c, m, member.AppliedOn(c.Object, versions.ForStoppedMember(c, m), size))
+}
+
+// withEquivalentValues is the desired template, with the values that the Pod effectively has already written as in its
+// own record.
+func withEquivalentValues(c *state.Cluster, m state.Member, desired string) string {
+	desired = member.KeepImage(c.Object, desired, m.Pod.Applied)
+	return member.KeepSizes(c.Object, desired, *m.Pod, sizing.SmallestVolumeSize(c))
+}
+
+// Difference is what it takes to bring the member's Pod to this version and to the spec.
+func Difference(c *state.Cluster, m state.Member, version string) state.Difference {
+	return cachedDifference(c, state.Comparison{Pod: m.Pod, Version: version}, func() state.Difference {
+		if member.AsApplied(c.Object, version, m.Pod.Applied) {
+			return state.Difference{}
+		}
+		return member.Compare(m.Pod.Applied, withEquivalentValues(c, m, member.Applied(c.Object, version)))
+	})
+}
+
+// EditDifference is what it takes to bring the member's Pod to the spec, at the version that it has.
+func EditDifference(c *state.Cluster, m state.Member) state.Difference {
+	return cachedDifference(c, state.Comparison{Pod: m.Pod, OnlyEdits: true}, func() state.Difference {
+		return member.Edited(c.Object, m.Pod.Version, m.Pod.Applied)
+	})
+}
+
+// PodOutdated reports whether the Pod was created from a different template than it would be now, ignoring labels.
+func PodOutdated(c *state.Cluster, m state.Member) bool {
+	d := member.Compare(m.Pod.Applied, DesiredTemplate(member.ClusterFor(c, m.Name), m))
+	d.Metadata = false
+	return !d.None()
+}
+
+// cachedDifference calls compare once per key and decision. Several rules ask the same question, and comparing records
+// takes most of a decision's time.
+func cachedDifference(c *state.Cluster, key state.Comparison, compare func() state.Difference) state.Difference {
+	d, cached := c.Differences[key]
+	if !cached {
+		d = compare()
+	}
+	if c.Differences != nil {
+		c.Differences[key] = d
+	}
+	return d
+}

@@ -1,0 +1,65 @@
+// Package traffic says which members should get no clients, because they are stopping or slow.
+package traffic
+
+import (
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// A member is drained before it stops: it gives up the leadership, leaves the Services, and only then does etcd close
+// its connections. The Pod's preStop hook provides the time (state.Pod.Drains), also for an eviction.
+
+// AboutToStop reports whether the kubelet has been asked to stop the member's etcd, and it should get no new clients.
+// Services fall back to terminating Pods when no other is ready. A connection to a Pod whose network is
+// being removed gets no answer, and gRPC waits 20 s for one. A single member that restarts in place keeps its address.
+func AboutToStop(c *state.Cluster, m state.Member) bool {
+	return m.Pod != nil && m.Pod.Drains && (m.Pod.Terminating || m.Outlived() && c.VoterCount() > 1)
+}
+
+// OutOfServices reports whether the operator keeps new clients from the member's Pod.
+func OutOfServices(m state.Member) bool { return m.Pod != nil && (m.Avoided || m.Pod.Withdrawn) }
+
+// StoppedForRemoval reports whether that has happened.
+func StoppedForRemoval(m state.Member) bool {
+	return !m.Learner && m.Retiring() && (m.Pod == nil || m.Pod.Terminating)
+}
+
+// StillDraining reports whether such a member's etcd may still be serving its last requests and watches.
+func StillDraining(c *state.Cluster, m state.Member) bool {
+	return c.VoterCount() > c.Replicas() && StoppedForRemoval(m) && m.Pod != nil && m.Pod.Drains && m.Pod.Running &&
+		c.Now.Before(m.Pod.GraceEnds) && VoterPodEnding(c) && !m.ShutDown
+}
+
+// VoterPodEnding reports whether a voter's Pod is terminating on a node with a working kubelet. The PDB stays raised
+// until then. Lowering it immediately could allow an eviction before the disruption controller notices the missing Pod.
+func VoterPodEnding(c *state.Cluster) bool {
+	return slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
+		if m.Pod == nil || !m.Pod.Terminating {
+			return false
+		}
+		n, known := c.Nodes[m.Pod.Node]
+		return !known || n.Ready
+	})
+}
+
+// MaxAvoided is how many voters may be out of the Services.
+//
+// Invariant: they are no majority, also after a scale-down. So every quorum includes a member that clients can reach.
+func MaxAvoided(c *state.Cluster) int {
+	return quorum.Majority(min(c.VoterCount(), c.Replicas())) - 1
+}
+
+// FirstBackoff is the first wait of a member's backoffs. The next ones are 4, 16 and 24 hours, so each disrupts a
+// member at most four times on the first day, and once a day after that.
+const FirstBackoff = time.Hour
+
+// WithinBudget reports whether the member, which has a Pod, may be disrupted again for the purpose of the backoff.
+func WithinBudget(c *state.Cluster, m state.Member, b state.Backoff) bool {
+	return b.Allows(c.Now, FirstBackoff, string(m.Pod.UID))
+}
+
+// BackoffEnd is when that will be, for a message.
+func BackoffEnd(b state.Backoff) string { return b.Ends(FirstBackoff).UTC().Format(time.RFC3339) }

@@ -1,0 +1,187 @@
+package versions
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/restores"
+)
+
+// Refusal says why the wanted version does not reach the members, and what an administrator must change.
+func Refusal(wanted, why string, next reasons.Action) *reasons.Problem {
+	return new(reasons.Wait(v1alpha1.ReasonVersionRefused, "version "+wanted+" is refused: "+why).About(wanted).
+		Suggest(next))
+}
+
+// postponement says what an upgrade waits for.
+func postponement(format string, args ...any) *reasons.Problem {
+	return new(reasons.Wait(v1alpha1.ReasonUpgrading, fmt.Sprintf(format, args...)))
+}
+
+// awaitEtcd reports a wait for something that etcd does by itself.
+func awaitEtcd(reason, format string, args ...any) *reasons.Problem {
+	p := reasons.Wait(reason, fmt.Sprintf(format, args...))
+	p.AwaitsEtcd = true
+	return &p
+}
+
+// RevertForSnapshots is the version for a member that is already upgraded. It is reverted if another member, which
+// joined since or whose record was lost, must save a snapshot, because a downgrade to 3.5 needs all members at 3.6.
+// That is possible because etcd's cluster version has not followed the upgrade (RevertRefusal).
+func RevertForSnapshots(c *state.Cluster, wanted string) (string, *reasons.Problem) {
+	name := MemberWithOldLog(c)
+	if name == "" || c.Etcd.ClusterVersion != SnapshotMinor || c.DowngradeTarget() != "" {
+		return wanted, nil
+	}
+	back := LowestRunning(c)
+	if state.Minor(back) != SnapshotMinor {
+		back = wanted
+	}
+	return back, postponement("the upgrade to %s is waiting for %s to save a snapshot, which requires all members to "+
+		"run etcd %s", wanted, name, SnapshotMinor)
+}
+
+// UpgradeRefusal says why no member may be upgraded to the desired minor version now; nil if one may. etcd itself would
+// allow anything and then break: skipping a minor version misses the migration of the membership between its stores.
+func UpgradeRefusal(c *state.Cluster) *reasons.Problem {
+	wanted, current := c.Version(), c.Etcd.ClusterVersion
+	switch {
+	case current == "":
+		return awaitEtcd(v1alpha1.ReasonUpgrading, "the upgrade to %s is waiting for etcd to report its cluster version",
+			wanted)
+	case c.DowngradeTarget() != "":
+		return postponement("the upgrade to %s is waiting for etcd's downgrade to %s to be canceled", wanted,
+			c.DowngradeTarget())
+	case clusterVersionLags(c):
+		return awaitEtcd(v1alpha1.ReasonUpgrading, "the upgrade to %s is waiting for etcd's cluster version %s to catch up "+
+			"with its members", wanted, current)
+	case NextMinor(current+".0") != state.Minor(wanted) && current != state.Minor(wanted):
+		return Refusal(wanted, fmt.Sprintf("the cluster is at etcd %s, and minor versions cannot be skipped", current),
+			reasons.UpgradeToMinorFirst.With(NextMinor(current+".0")))
+	case missingMinPatch(wanted) != "":
+		return Refusal(wanted, fmt.Sprintf("upgrading to a release before %s is not supported", missingMinPatch(wanted)),
+			reasons.UseThatReleaseOrLater)
+	}
+	for _, m := range c.Members {
+		if minPatch := missingMinPatch(m.Probe.Version); m.Probe.Answered && minPatch != "" {
+			return Refusal(wanted, fmt.Sprintf("%s runs %s, and only %s or later can be upgraded", m.Name, m.Probe.Version,
+				minPatch), reasons.UseThatReleaseFirst)
+		}
+	}
+	if why := WhyMinorMustWait(c); why != "" {
+		return postponement("the upgrade to %s is waiting: %s", wanted, why)
+	}
+	if name := MemberWithOldLog(c); name != "" {
+		return postponement("the upgrade to %s is waiting for %s to save a snapshot", wanted, name)
+	}
+	return nil
+}
+
+// clusterVersionLags reports whether all members have a later minor than the cluster version, which is about to follow
+// them.
+func clusterVersionLags(c *state.Cluster) bool {
+	return !slices.ContainsFunc(c.Members, func(m state.Member) bool {
+		return !state.Older(c.Etcd.ClusterVersion, state.Minor(OfMember(m)))
+	})
+}
+
+// WhyMinorMustWait says what has to be over before a member changes its minor. None of it is a reason to refuse the
+// version: it may be the upgrade's own restart, and a problem that needs an administrator is reported by its own rule.
+func WhyMinorMustWait(c *state.Cluster) string {
+	switch {
+	case restores.Pending(c):
+		return "a restore is about to replace the cluster"
+	case c.Learner() != nil:
+		return c.Learner().Name + " must be promoted or removed first"
+	case len(c.Etcd.Alarms) > 0:
+		return fmt.Sprintf("etcd has raised the alarm %s", c.Etcd.Alarms[0].Type)
+	case c.VoterCount() != c.Replicas():
+		return state.SizeMismatch(c)
+	case !c.AllVotersHealthy():
+		return c.UnhealthyVoters()
+	case slices.ContainsFunc(c.Members, c.ExceedsSnapshotCount):
+		return "the members must restart with a lower snapshot count, so that they save raft snapshots"
+	case len(c.Etcd.ListsDiffer) > 0:
+		return "the member list of " + strings.Join(c.Etcd.ListsDiffer, " and ") + " differs from the cluster's"
+	default:
+		return ""
+	}
+}
+
+// RevertRefusal says why a member may not go back one minor version now. Replacing the binary is enough until etcd's
+// cluster version has followed the upgrade, which happens once no member runs the old version. After that, etcd must
+// lower it first.
+func RevertRefusal(c *state.Cluster, has string) *reasons.Problem {
+	wanted, current := c.Version(), c.Etcd.ClusterVersion
+	waits := func(format string, args ...any) *reasons.Problem {
+		return awaitEtcd(v1alpha1.ReasonDowngrading, "the downgrade to "+wanted+" is waiting "+format, args...)
+	}
+	switch {
+	case current == "":
+		return waits("for etcd to report its cluster version")
+	case NextMinor(wanted) != state.Minor(has):
+		return skipRefusal(wanted, has)
+	case current != state.Minor(wanted) && c.DowngradeTarget() == "" && DowngradeRefusal(c) != nil:
+		return DowngradeRefusal(c)
+	case current != state.Minor(wanted):
+		return waits("for etcd to lower its cluster version from %s", current)
+	case !downgradeBegun(c):
+		return waits("for etcd's cluster version to catch up with its members at %s", state.Minor(has))
+	case state.Older(wanted, SnapshotMinor) && LogsSaved(c):
+		return waits("for the record of saved snapshots to be cleared")
+	case unconvertedMembers(c) != "":
+		return waits("for the data of %s to be converted", unconvertedMembers(c))
+	default:
+		return nil
+	}
+}
+
+func skipRefusal(wanted, has string) *reasons.Problem {
+	return Refusal(wanted, fmt.Sprintf("the cluster runs %s, and can be downgraded by only one minor version", has),
+		reasons.UseLaterRelease)
+}
+
+// DowngradeRefusal says why etcd's downgrade cannot be enabled now; nil when it can.
+func DowngradeRefusal(c *state.Cluster) *reasons.Problem {
+	wanted := c.Version()
+	if minPatch := missingMinPatch(wanted); minPatch != "" {
+		return Refusal(wanted, fmt.Sprintf("downgrading to a release before %s is not supported", minPatch),
+			reasons.UseThatReleaseOrLater)
+	}
+	why := WhyMinorMustWait(c)
+	for _, m := range c.Members {
+		if has := OfMember(m); state.Older(NextMinor(wanted)+".999999", has) { // an upgrade was interrupted
+			return skipRefusal(wanted, has)
+		}
+		if why == "" && state.Minor(OfMember(m)) != c.Etcd.ClusterVersion {
+			why = fmt.Sprintf("%s runs etcd %s, but the cluster version is %s", m.Name,
+				OfMember(m), c.Etcd.ClusterVersion)
+		}
+	}
+	if why == "" {
+		return nil
+	}
+	return new(reasons.Wait(v1alpha1.ReasonDowngrading, "the downgrade to "+wanted+" is waiting: "+why))
+}
+
+// unconvertedMembers names members whose data cannot be opened by the wanted minor yet.
+func unconvertedMembers(c *state.Cluster) string {
+	var names []string
+	for _, m := range c.Members {
+		if m.Probe.Answered && state.Older(state.Minor(c.Version())+".999999", m.Probe.StorageVersion) {
+			names = append(names, m.Name)
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+// downgradeBegun reports whether a member has the wanted minor already, or that etcd is enabled to go there.
+func downgradeBegun(c *state.Cluster) bool {
+	return c.DowngradeTarget() == state.Minor(c.Version()) || slices.ContainsFunc(c.Members, func(m state.Member) bool {
+		return state.Minor(OfMember(m)) == state.Minor(c.Version())
+	})
+}

@@ -1,0 +1,165 @@
+// Package versions says which etcd version a member starts with, and why an upgrade or downgrade must wait.
+package versions
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/version"
+
+	"github.com/quorate/quorate/internal/cluster/releases"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+)
+
+// ForStoppedMember is the etcd version that a stopped member starts with: the cluster's, unless its data is from a
+// different minor version. Such a change must pass the upgrade checks, and never happens by recreating a Pod. Only a
+// change that was reverted before the cluster settled on it needs no check. Within its data's minor version, the member
+// gets the release that the cluster settled on, because the last one may be why it is down.
+func ForStoppedMember(c *state.Cluster, m state.Member) string {
+	if !c.Formed() {
+		return ForBootstrap(c)
+	}
+	wanted, last := c.Version(), recordedVersion(m)
+	if last == "" {
+		last = LowestRunning(c)
+	}
+	if last == "" || state.Minor(last) == state.Minor(wanted) || mayRevertTo(c, last) {
+		return wanted
+	}
+	if settled := c.Latch.Version; state.Minor(settled) == state.Minor(last) {
+		return settled
+	}
+	return last
+}
+
+// Until a quorum has been seen, all members run one minor version, which the latch records. Each version writes data
+// that others may reject ("invalid downgrade", or a log that etcd 3.7 cannot read), and nothing shows yet what the
+// members agreed on. A change of the minor version applies immediately if it is certain that no member has run, so that
+// a nonexistent version can be corrected. Otherwise it applies after the cluster has formed, like any other.
+
+// ForBootstrap is what members start with until a quorum was seen.
+func ForBootstrap(c *state.Cluster) string {
+	wanted, ran := ForNewCluster(c), versionThatRan(c)
+	if ran == "" || state.Minor(ran) == state.Minor(wanted) {
+		return wanted
+	}
+	return ran
+}
+
+// ForNewCluster is the version that a bootstrap, a restore or a recovery should use.
+func ForNewCluster(c *state.Cluster) string {
+	return member.ClusterFor(c, state.NewCluster).Version()
+}
+
+// versionThatRan is the latest one that a member may have run; empty while surely none ran.
+func versionThatRan(c *state.Cluster) string {
+	latest := ""
+	if c.Latch != nil && (c.Etcd.Listed || c.Etcd.Serving) {
+		latest = c.Latch.Version
+	}
+	for _, m := range c.Members {
+		v := OfMember(m)
+		if v == "" && c.Latch != nil {
+			v = c.Latch.Version
+		}
+		if !health.NeverRan(c, m) && (latest == "" || state.Older(latest, v)) {
+			latest = v
+		}
+	}
+	return latest
+}
+
+// mayRevertTo reports whether a member with this version may return to the desired one, which the cluster had settled
+// on. The latch records a version once the cluster version has followed it. When going one minor version down, etcd's
+// cluster version was therefore never higher; if that were wrong, etcd would refuse to start
+// (server/etcdserver/version/downgrade.go, MustDetectDowngrade). When going one up, a downgrade is being reverted, and
+// etcd can read what the lower version wrote.
+func mayRevertTo(c *state.Cluster, last string) bool {
+	wanted, known := state.Minor(c.Version()), c.Etcd.ClusterVersion
+	switch {
+	case state.Minor(c.Latch.Version) != wanted:
+		return false
+	case NextMinor(last) == wanted:
+		return MemberWithOldLog(c) == ""
+	default:
+		return NextMinor(c.Version()) == state.Minor(last) && (known == wanted || known == "")
+	}
+}
+
+// etcd 3.7 before 3.7.4 cannot read what etcd 3.5 wrote to a member's log: running 3.5.35, 3.6.16 and 3.7.3 in sequence
+// ends in "panic: unmarshal should never fail". Those entries are dropped once the member saves a snapshot at 3.6,
+// which it does after spec.etcd.snapshotCount entries or when the cluster version is lowered (etcd
+// server/etcdserver/apply/backend.go, ClusterVersionSet). So before an upgrade to 3.7, a downgrade to 3.5 is enabled
+// until all members have converted their data, and is then canceled. A downgrade that was enabled in order to run 3.5
+// proves nothing, because members may have written at 3.5 after converting their data.
+const (
+	strictMinor   = "3.7" // cannot read log entries that are older than SnapshotMinor
+	SnapshotMinor = "3.6"
+)
+
+// MemberWithOldLog names a member whose log the wanted version may not be able to read; empty when there is none.
+func MemberWithOldLog(c *state.Cluster) string {
+	// Ask for the whole minor version, because any of its patch releases can follow without another check.
+	affected := releases.UnreadableOldLog.Affects(state.Minor(c.Version()))
+	if !affected || c.Latch.LogSince != "" && !state.Older(c.Latch.LogSince, SnapshotMinor) {
+		return ""
+	}
+	for _, m := range c.Members {
+		if !slices.Contains(c.Latch.Snapshots, m.ID) && state.Older(OfMember(m), strictMinor) {
+			return m.Name
+		}
+	}
+	return ""
+}
+
+// LogsSaved reports whether members save snapshots, or have, and that none has written at the lower minor since.
+func LogsSaved(c *state.Cluster) bool { return c.Latch.Saving || len(c.Latch.Snapshots) > 0 }
+
+// recordedVersion is the version that last ran on the member's data, or was about to; empty when it never had any.
+func recordedVersion(m state.Member) string {
+	switch {
+	case m.Volume != nil:
+		return m.Volume.Version
+	case m.Pod != nil:
+		return m.Pod.Version
+	default:
+		return ""
+	}
+}
+
+// OfMember is what the member's Pod runs, or is started with; without a Pod, what its volume records.
+func OfMember(m state.Member) string {
+	if m.Pod != nil {
+		return m.Pod.Version
+	}
+	return recordedVersion(m)
+}
+
+// LowestRunning is the lowest version that a member of the cluster runs: what a joiner gets.
+func LowestRunning(c *state.Cluster) string {
+	lowest := ""
+	for _, m := range c.Members {
+		if v := OfMember(m); v != "" && (lowest == "" || state.Older(v, lowest)) {
+			lowest = v
+		}
+	}
+	return lowest
+}
+
+// NextMinor is the minor after a version's: "3.7" after "3.6.16"; empty for what is no version.
+func NextMinor(v string) string {
+	parsed, err := version.ParseGeneric(v)
+	if err != nil {
+		return ""
+	}
+	return version.MajorMinor(parsed.Major(), parsed.Minor()+1).String()
+}
+
+// missingMinPatch is the oldest release of its minor that may be upgraded, when the version is older than that.
+func missingMinPatch(v string) string { return releases.With(releases.Refuse).FixFor(v) }
+
+// PinsDigest reports whether the spec names one image, whatever the version.
+func PinsDigest(c *state.Cluster) bool {
+	return c.Object.Spec.Image != nil && c.Object.Spec.Image.Digest != nil
+}

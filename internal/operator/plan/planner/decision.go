@@ -1,0 +1,75 @@
+package planner
+
+import (
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// Decision is what to do now, and what the operator is waiting for.
+type Decision struct {
+	// Ensures are harmless and done in order before Step.
+	Ensures []steps.Step
+	// Step is the one action that affects membership or availability; nil if there is none.
+	Step steps.Step
+	// Activity is the reason (a constant of the API) under which Step or the first blocker is reported.
+	Activity string
+	// Reason is one sentence that says why Step is done; empty without a step.
+	Reason string
+	// Rule is the rule that proposed Step; empty without a step.
+	Rule string
+	// Rules are the rules that contributed an ensure, the Step or a problem, in their order.
+	Rules []string
+	// Problems are what the rules and checks report, in their order.
+	Problems reasons.Problems
+	// Wake is when to reconcile again even without an event. Zero relies on events and the slow poll.
+	Wake time.Duration
+	Signals
+}
+
+// Signals are what rules tell the status and the executor besides steps and problems.
+type Signals struct {
+	// ClientsMustLoad identifies what clients must load before a rotation continues; empty if no rotation is waiting for
+	// them.
+	ClientsMustLoad string
+	// ClientsDeadline is when the rotation continues without them.
+	ClientsDeadline time.Time
+	// Hibernated is the status message of a cluster that is fully hibernated, with no Pods left; empty otherwise.
+	Hibernated string
+	// NeedsLinks means that the decision is provisional: it assumes that the followers are connected to each other, and
+	// has to be made again with Member.Links.
+	NeedsLinks bool
+	// NeedsDryRun means that the decision is provisional: it assumes that Kubernetes accepts these writes, and has to be
+	// made again with Source.Rejected.
+	NeedsDryRun *DryRun
+	// AwaitsEtcd means that the operator is waiting for something that etcd does by itself, and that no event signals.
+	AwaitsEtcd bool
+}
+
+// DryRun lists what a takeover is going to create.
+type DryRun struct {
+	// Slices and Services are the aliases that get one, and Routes stands in for the members' addresses.
+	Slices, Services []state.Alias
+	Routes           state.Routes
+	// First is the first member, which comes with the Services for clients and the PDB; nil to leave those out.
+	First *steps.Launch
+}
+
+// Reporter takes the warnings and notes of a check.
+type Reporter func(reasons.Problem)
+
+// Proposes reports whether the decision contains exactly this step.
+func (d Decision) Proposes(step steps.Step) bool {
+	same := func(s steps.Step) bool { return reflect.DeepEqual(s, step) }
+	return same(d.Step) || slices.ContainsFunc(d.Ensures, same)
+}
+
+// StartsMember reports whether the member gets its Pod now.
+func (d Decision) StartsMember(m state.Member) bool {
+	s, is := d.Step.(steps.StartMembers)
+	return is && slices.ContainsFunc(s.Members, func(l steps.Launch) bool { return l.Incarnation.MemberID == m.ID })
+}

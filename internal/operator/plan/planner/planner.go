@@ -1,0 +1,201 @@
+// Package planner is what a rule can do: propose a step, ensure a harmless one, report a problem, and forbid classes of
+// steps to later rules. It also defines the Decision that results.
+package planner
+
+import (
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// Class is a set of kinds of steps that a rule can forbid.
+type Class = reasons.Class
+
+const (
+	// Membership: add, promote or remove a member, and transfer leadership for that.
+	Membership Class = 1 << iota
+	// Creation: start members that do not run.
+	Creation
+	// Revival: create the Pod of a voter that has none, or whose containers have terminated permanently.
+	Revival
+	// Cleanup: delete what is no longer needed.
+	Cleanup
+	// CARotation: continue the rotation of a CA.
+	CARotation
+	// Leadership: transfer leadership away from a member that may be stopped.
+	Leadership
+)
+
+// Everything is the union of all classes.
+const Everything = Membership | Creation | Revival | Cleanup | CARotation | Leadership
+
+// Planner is one pass over the rules. Rules read the cluster from it, and add to the decision through its methods.
+type Planner struct {
+	// Cluster is a copy of the observation. Its latch also has what an ensure of this decision is about to record.
+	Cluster *state.Cluster
+	// StoredLatch is the latch as it was observed.
+	StoredLatch *state.Latch
+	// Signals become part of the decision.
+	Signals Signals
+	// PDB is the rules' input to the PodDisruptionBudget, which is computed after them and applied before the step.
+	PDB PDBNeeds
+	// FenceAttended means that the takeover's own rule has ended the evaluation, and so enforces spec.adopt.maxPause.
+	FenceAttended bool
+
+	d         Decision
+	rule      string // the rule being evaluated
+	forbidden Class
+	ended     bool
+	// excused is the latest time until which a rule waits on purpose, such as the end of spec.repair.after.
+	excused time.Time
+	// background are the decisions of InBackground.
+	background []Decision
+}
+
+// PDBNeeds say how the PodDisruptionBudget must differ from the majority of the voters.
+type PDBNeeds struct {
+	// ProtectAll makes it protect all voters, because one is about to be stopped or removed.
+	ProtectAll bool
+	// Promoting makes it protect the majority of one more voter, because a learner is about to be promoted.
+	Promoting bool
+	// Remove removes it, because the user asked for all members to be stopped.
+	Remove bool
+}
+
+// New begins a pass. It leaves the observation unchanged.
+func New(c *state.Cluster) *Planner {
+	considered := *c
+	considered.Differences = map[state.Comparison]state.Difference{}
+	return &Planner{Cluster: &considered, StoredLatch: c.Latch}
+}
+
+// Evaluate runs a rule, and attributes what it adds to the name.
+func (w *Planner) Evaluate(name string, rule func(*Planner)) {
+	w.rule = name
+	rule(w)
+}
+
+// RunCheck runs a function that only reports. It gets no planner, so it can neither propose a step nor forbid one.
+func (w *Planner) RunCheck(check func(*state.Cluster, Reporter)) {
+	check(w.Cluster, func(p reasons.Problem) { w.d.Problems = append(w.d.Problems, p) })
+}
+
+// Decision returns the result of the pass.
+func (w *Planner) Decision() Decision {
+	if again := w.Cluster.Etcd.ListenAgain; again > 0 {
+		w.WakeAfter(again)
+	}
+	if blockers := w.Blockers(); w.d.Step == nil && len(blockers) > 0 {
+		w.d.Activity = blockers[0].Reason
+	}
+	w.d.Signals = w.Signals
+	return w.d
+}
+
+// Propose sets the decision's step, unless an earlier rule has set one or has forbidden its class.
+func (w *Planner) Propose(c Class, s steps.Step, activity, reason string) {
+	if w.d.Step != nil || w.forbidden&c != 0 {
+		return
+	}
+	w.d.Step, w.d.Activity, w.d.Reason, w.d.Rule = s, activity, reason, w.rule
+	w.RecordRule()
+}
+
+// Step returns the step that has been proposed so far; nil if there is none.
+func (w *Planner) Step() steps.Step { return w.d.Step }
+
+// Activity returns the reason under which that step is reported.
+func (w *Planner) Activity() string { return w.d.Activity }
+
+// WithdrawStep takes that step back, so that the rule can propose one that overtakes it.
+func (w *Planner) WithdrawStep() { w.d.Step = nil }
+
+// Report adds a problem to the decision, and forbids what it blocks to later rules.
+func (w *Planner) Report(p reasons.Problem) {
+	w.d.Problems = append(w.d.Problems, p)
+	w.Forbid(p.Blocks)
+	w.RecordRule()
+}
+
+// Forbid forbids classes of steps to later rules. Call it only if another rule reports why.
+func (w *Planner) Forbid(classes Class) { w.forbidden |= classes }
+
+// Forbids reports whether an earlier rule has forbidden any of the classes.
+func (w *Planner) Forbids(classes Class) bool { return w.forbidden&classes != 0 }
+
+// Blockers returns what the rules so far wait for.
+func (w *Planner) Blockers() reasons.Problems { return w.d.Problems.Blockers() }
+
+// HasNotes reports whether a note has been reported.
+func (w *Planner) HasNotes() bool { return len(w.d.Problems.Notes()) > 0 }
+
+// WaitsFor reports whether a blocker with this reason has been reported.
+func (w *Planner) WaitsFor(reason string) bool { return w.Blockers().Find(reason) != nil }
+
+// Idle reports whether the rules so far have nothing to do and nothing to wait for.
+func (w *Planner) Idle() bool { return w.d.Step == nil && len(w.Blockers()) == 0 }
+
+// Ensure adds a harmless step, which runs before the decision's step and which no rule can forbid.
+func (w *Planner) Ensure(s steps.Step) {
+	w.d.Ensures = append(w.d.Ensures, s)
+	w.RecordRule()
+}
+
+// ReplaceEnsure is ensure, but replaces earlier ensures of the same type.
+func (w *Planner) ReplaceEnsure(s steps.Step) {
+	w.d.Ensures = slices.DeleteFunc(w.d.Ensures, sameType(s))
+	w.Ensure(s)
+}
+
+// HasEnsure reports whether the decision has an ensure of the same type as s.
+func (w *Planner) HasEnsure(s steps.Step) bool { return slices.ContainsFunc(w.d.Ensures, sameType(s)) }
+
+func sameType(s steps.Step) func(steps.Step) bool {
+	return func(other steps.Step) bool { return reflect.TypeOf(other) == reflect.TypeOf(s) }
+}
+
+// RecordRule records that the current rule contributed to the decision.
+func (w *Planner) RecordRule() {
+	if n := len(w.d.Rules); n == 0 || w.d.Rules[n-1] != w.rule {
+		w.d.Rules = append(w.d.Rules, w.rule)
+	}
+}
+
+// WakeAfter requests another reconcile after d at the latest.
+func (w *Planner) WakeAfter(d time.Duration) {
+	if w.d.Wake == 0 || d < w.d.Wake {
+		w.d.Wake = d
+	}
+}
+
+// WaitUntil says that a rule will act by itself at that time.
+func (w *Planner) WaitUntil(t time.Time) {
+	w.WakeAfter(t.Sub(w.Cluster.Now))
+	w.ExcuseUntil(t)
+}
+
+// ExcuseUntil says that a lack of progress until that time is no stall.
+func (w *Planner) ExcuseUntil(t time.Time) {
+	if t.After(w.excused) {
+		w.excused = t
+	}
+}
+
+// ExcusedUntil returns the latest such time.
+func (w *Planner) ExcusedUntil() time.Time { return w.excused }
+
+// PollInterval is how often a rule checks on something that no event signals, such as a learner that catches up.
+const PollInterval = 500 * time.Millisecond
+
+// End skips all later rules, except those that always run.
+func (w *Planner) End() { w.ended = true }
+
+// HasEnded reports whether a rule has called End.
+func (w *Planner) HasEnded() bool { return w.ended }
+
+// Frozen reports whether a rule has called End and forbidden everything.
+func (w *Planner) Frozen() bool { return w.ended && w.forbidden == Everything }

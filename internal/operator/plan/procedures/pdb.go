@@ -1,0 +1,92 @@
+package procedures
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/traffic"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+)
+
+// MinAvailable is the majority of the voters; of one more while a learner is about to be promoted; and all of them
+// while a voter is about to be removed or restarted, until its Pod, which the PDB may still count, is gone. So it is
+// while an alarm says that the data of one differs.
+func MinAvailable(w *planner.Planner) int {
+	c := w.Cluster
+	voters := c.VoterCount()
+	for _, f := range c.Etcd.Unmanaged {
+		if !f.Learner {
+			voters++
+		}
+	}
+	leaving := 0
+	for _, p := range c.Leftovers.Pods {
+		if p.Voter {
+			leaving++
+		}
+	}
+	switch {
+	case leaving > 0:
+		return voters + leaving
+	case w.PDB.ProtectAll, traffic.VoterPodEnding(c) && c.PDB != nil && c.PDB.MinAvailable == voters:
+		return voters
+	case w.PDB.Promoting:
+		return ProtectedMajority(voters + 1)
+	case teachesLearner(c):
+		return 1
+	case voters > 1 && c.DataDiffers():
+		return voters // an evicted member may not restart alongside different data, and could no longer be compared
+	default:
+		return ProtectedMajority(voters)
+	}
+}
+
+// ProtectedMajority is the majority that a PDB protects; a single member gets no PDB, which would block drains forever.
+func ProtectedMajority(voters int) int {
+	if voters <= 1 {
+		return 0
+	}
+	return quorum.Majority(voters)
+}
+
+// PDBProtects reports whether the disruption controller has seen the PDB with this minimum and that no eviction it
+// granted is still pending.
+func PDBProtects(c *state.Cluster, minAvailable int) bool {
+	if minAvailable == 0 {
+		return true
+	}
+	d := c.PDB
+	return d != nil && d.Observed && d.MinAvailable == minAvailable
+}
+
+// PDBObservedText describes the condition after which no eviction can interfere.
+func PDBObservedText(minAvailable int) string {
+	return fmt.Sprintf("Kubernetes has observed minAvailable %d in the PodDisruptionBudget", minAvailable)
+}
+
+// drainPatience is how long a learner that runs may keep the single voter, from which it learns, from being evicted.
+const drainPatience = 10 * time.Minute
+
+// teachesLearner reports whether a learner is getting its data from the only voter. A single member normally has no
+// PDB, but an eviction would needlessly stop both. This is time-limited, so that a stuck learner does not block a
+// drain.
+func teachesLearner(c *state.Cluster) bool {
+	l := c.Learner()
+	return l != nil && c.VoterCount() == 1 && l.Pod != nil && l.Pod.Running && l.Pod.RunningFor < drainPatience
+}
+
+// PDBLeadTime is how long the PDB protects the majority of one voter more while a new learner starts, so that its
+// promotion need not wait for the disruption controller. Most are in sync by then; no drain waits for the others.
+const PDBLeadTime = 15 * time.Second
+
+// Promotable reports whether the learner in the Pod is labeled as a voter and may become one at any moment, even
+// through a call whose response was lost. etcd does not promote one that is down, so that must not block a drain
+// forever.
+func Promotable(c *state.Cluster, p *state.Pod) bool {
+	if p == nil || !p.Voter {
+		return false
+	}
+	return p.Running || p.Ready || p.LastExit != nil && c.Now.Sub(p.LastExit.At) < time.Minute
+}

@@ -1,0 +1,193 @@
+// Package procedures has the sequences that several rules share, such as restarting or removing a member and
+// transferring leadership. Each checks its own invariants, and proposes its next step or reports what it waits for.
+package procedures
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/drift"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/leadership"
+	"github.com/quorate/quorate/internal/operator/plan/facts/remedy"
+	"github.com/quorate/quorate/internal/operator/plan/facts/sizing"
+	"github.com/quorate/quorate/internal/operator/plan/facts/templates"
+	"github.com/quorate/quorate/internal/operator/plan/facts/trust"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// RestartMember stops a voter, which is then started again on its volume by another rule. Invariant: a proven-healthy
+// majority stays without it (of a single member nothing can); no other member is stopped or is about to be; the data is
+// on the volume; the others will accept it.
+func RestartMember(w *planner.Planner, m state.Member, activity, why string) {
+	if !MayInterrupt(w, m, activity, why) {
+		return
+	}
+	step := steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: why}
+	version, _ := drift.TargetVersion(member.ClusterFor(w.Cluster, m.Name), m)
+	if m.Volume != nil && m.Volume.Version != version {
+		step.Volume, step.Version = m.Volume.Name, version
+	}
+	w.Propose(planner.Membership, step, activity, why)
+}
+
+// MayInterrupt reports whether a voter may be stopped now to start again: it is permitted, announced to Kubernetes, and
+// the member does not lead. What is missing is proposed or waited for.
+func MayInterrupt(w *planner.Planner, m state.Member, activity, why string) bool {
+	c := w.Cluster
+	if !MayStop(w, m, quorum.Stop, activity, why) {
+		return false
+	}
+	recorded := drift.TemplateNeed(templates.RolloutTarget(c, m), m).Treatment == drift.Untouched ||
+		MakeCanary(w, m, activity)
+	if missing := AwaitLinks(w, m.ID, activity); missing != "" {
+		w.Report(reasons.Wait(activity, m.Name+" will be restarted because "+why).Of(m.Name).Then("First, " + missing))
+		return false
+	}
+	w.PDB.ProtectAll = true
+	if voters := c.VoterCount(); voters > 1 && !PDBProtects(c, voters) {
+		w.Report(reasons.Wait(activity, m.Name+" will be restarted because "+why).Of(m.Name).
+			Then("This continues once " + PDBObservedText(voters)).Blocking(planner.Membership))
+		return false
+	}
+	if leadership.CanTransfer(c, m) {
+		TransferLeadership(w, m, activity, "restarted")
+		return false
+	}
+	return recorded
+}
+
+// stopVerbs are what becomes of a member that may be stopped, by the kind of the change.
+var stopVerbs = map[quorum.Kind]string{quorum.Stop: "restarted", quorum.Remove: "replaced"}
+
+// MayStop reports whether the operator may stop a member voluntarily: all others are healthy, ready and not about to
+// stop. A later rule may have to do what it waits for, such as adding or removing another member, so it forbids
+// nothing.
+func MayStop(w *planner.Planner, m state.Member, kind quorum.Kind, activity, why string) bool {
+	c := w.Cluster
+	if m.Pod != nil && m.Pod.Terminating || w.Forbids(planner.Membership) {
+		return false
+	}
+	wait := func(first string) bool {
+		w.Report(reasons.Wait(activity, fmt.Sprintf("%s will be %s because %s", m.Name, stopVerbs[kind], why)).
+			Of(m.Name).Then(first))
+		return false
+	}
+	if kind == quorum.Stop {
+		if problem := remedy.WhyWouldNotReturn(c, m); problem != "" {
+			if do := remedy.ReplacementAdvice(c, m); do != reasons.NoAction {
+				w.Report(reasons.MemberNotStarting.With(m.Name + " cannot be restarted: " + problem).Do(do))
+			}
+			return wait("It would not start again: " + problem)
+		}
+	}
+	if w.WaitsFor(reasons.HashesDiffer.Reason) {
+		return wait("It would not start next to a peer with different data")
+	}
+	if c.VoterCount() < c.Replicas() && !sizing.QuotaReached(c) && !trust.RejectsJoiners(c, m) {
+		return wait("A voter must be added first")
+	}
+	for _, other := range c.Voters() {
+		if other.ID != m.ID && !takesClients(other) {
+			prepareNextStop(w, m, activity, stopVerbs[kind])
+			return wait(other.Name + " must be healthy and ready first")
+		}
+	}
+	if verdict := health.ProjectQuorum(c, kind, m.ID); !verdict.Allowed && c.VoterCount() > 1 {
+		return wait("This must wait: " + verdict.Reason)
+	}
+	if name := memberRejectingReturn(c, m); name != "" {
+		return wait(name + " would not accept it, because it trusts only a CA that no longer has valid certificates")
+	}
+	return true
+}
+
+func takesClients(m state.Member) bool {
+	return m.Health == state.Healthy && m.Pod != nil && m.Pod.Ready && !m.Pod.Terminating && !m.Pod.Withdrawn
+}
+
+// AwaitsClients reports whether a rollout must wait before it stops the member, because another one has not been ready
+// for spec.minReadySeconds. Services and clients learn late that a member is back, so a faster rollout can cut a client
+// off from all members although etcd keeps its quorum. Stopping a member that serves no clients never waits for this.
+func AwaitsClients(w *planner.Planner, m state.Member, kind quorum.Kind, n drift.Need) bool {
+	c := w.Cluster
+	var newest *state.Member
+	for _, voter := range c.Voters() {
+		if voter.Health != state.Healthy || !voter.Pod.Ready {
+			return false // MayStop decides
+		}
+		if voter.ID != m.ID && (newest == nil || servingSince(voter).After(servingSince(*newest))) {
+			newest = &voter
+		}
+	}
+	if newest == nil || w.Forbids(planner.Membership) {
+		return false
+	}
+	until := servingSince(*newest).Add(c.MinReady())
+	if !until.After(c.Now) {
+		return false
+	}
+	w.WaitUntil(until)
+	w.PDB.ProtectAll = w.PDB.ProtectAll || c.MinReady() <= PDBLeadTime // a longer wait must not block drains
+	w.Report(reasons.Wait(n.Activity, fmt.Sprintf("%s will be %s because %s", m.Name, stopVerbs[kind], n.Why)).Of(m.Name).
+		Then(fmt.Sprintf("First, clients get %s to reconnect to %s (spec.minReadySeconds)", c.MinReady(), newest.Name)))
+	return true
+}
+
+// prepareNextStop does what it can while the previously restarted member, which is serving again, becomes ready for
+// clients. It raises the PDB for the next stop, so that the disruption controller has seen it in time, and transfers
+// leadership. A member that takes longer may be evicted, so that it does not block a drain.
+func prepareNextStop(w *planner.Planner, m state.Member, activity, fate string) {
+	c, left := w.Cluster, PDBLeadTime
+	for _, other := range c.Voters() {
+		switch {
+		case other.ID == m.ID:
+		case other.Health != state.Healthy:
+			return
+		case !other.Pod.Ready:
+			left = min(left, PDBLeadTime-other.Pod.RunningFor)
+		}
+	}
+	if left <= 0 {
+		return
+	}
+	w.PDB.ProtectAll = true
+	w.WakeAfter(left)
+	if leadership.CanTransfer(c, m) {
+		TransferLeadership(w, m, activity, fate)
+	}
+}
+
+// servingSince is when a ready member last began to take clients.
+func servingSince(m state.Member) time.Time {
+	return slices.MaxFunc([]time.Time{m.Pod.ReadySince, m.Defragmentation.Ended}, time.Time.Compare)
+}
+
+// RestartOnRecord deletes the Pod of a member that may be interrupted, and records that in an annotation of its PVC.
+func RestartOnRecord(w *planner.Planner, m state.Member, n drift.Need, annotation string) {
+	record := steps.RestartRecord{Volume: m.Volume.Name, Annotation: annotation}
+	w.Propose(planner.Membership, steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: n.Why, Record: record},
+		n.Activity, n.Why)
+}
+
+// acceptsRestarted reports whether the process in the Pod accepts the peer certificate of a member that starts now.
+func acceptsRestarted(c *state.Cluster, p state.Pod) bool {
+	return c.TLS == nil ||
+		trust.TrustsIssuer(c.TLS, p, state.PeerCertificate) && !trust.ExpiredForGood(c, state.PeerCertificate)
+}
+
+// memberRejectingReturn names another member that would not accept this one once it has started again.
+func memberRejectingReturn(c *state.Cluster, m state.Member) string {
+	for _, other := range c.Members {
+		if other.ID != m.ID && other.Pod != nil && !acceptsRestarted(c, *other.Pod) {
+			return other.Name
+		}
+	}
+	return ""
+}

@@ -1,0 +1,51 @@
+package seeding
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
+	"github.com/quorate/quorate/internal/operator/plan/facts/restores"
+	"github.com/quorate/quorate/internal/operator/plan/facts/versions"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// BeginRecovery records the approved plan.
+func BeginRecovery(w *planner.Planner, loss state.QuorumLoss, confirmed []string) {
+	c := w.Cluster
+	// Until the spare volumes exist, the members keep running, because they still serve stale reads.
+	if need, missing := quorumloss.SpareVolumesNeeded(c, loss); missing && loss.InsteadOf == "" {
+		p := reasons.NoFreeVolume.With("the recovery needs " + need).Do(reasons.NoFreeVolume.Action).Within(0)
+		w.Report(p.ShownAs(v1alpha1.ReasonQuorumLost, p.Message))
+		return
+	}
+	version, size := versions.ForNewCluster(c), 1
+	switch s := loss.ChosenSource(); {
+	case s == nil:
+		size = c.Replicas()
+	case s.Volume != nil:
+		version = s.Volume.Version
+	}
+	// Listing a survivor in confirmMissing must not allow its Pod to be treated as stopped.
+	confirmed = slices.DeleteFunc(slices.Clone(confirmed), func(name string) bool {
+		return !slices.ContainsFunc(loss.Missing, func(m state.Missing) bool { return m.Name == name })
+	})
+	slices.Sort(confirmed)
+	loss.DropLeasedKeys = c.Object.Spec.Recovery.DropsLeasedKeys()
+	w.Propose(planner.Creation, steps.BeginRecovery{Loss: loss, Confirmed: confirmed, Size: size, Version: version},
+		v1alpha1.ReasonRecovering, state.KindQuorumLoss.Traits().Words.Asked)
+}
+
+// PlanReseedStep plans a step of a restore or recovery. While a restore is pending, that happens in the background.
+// Otherwise no later rule acts.
+func PlanReseedStep(w *planner.Planner, plan func(*planner.Planner)) {
+	if restores.Pending(w.Cluster) {
+		w.InBackground(plan)
+		return
+	}
+	plan(w)
+	w.End()
+}

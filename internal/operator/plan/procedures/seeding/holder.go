@@ -1,0 +1,92 @@
+package seeding
+
+import (
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// HoldVolume keeps a holder next to the Pod that fills the volume of r. Nothing waits for it: without one, the first
+// member only starts later.
+func HoldVolume(w *planner.Planner, r *state.Recovery) {
+	c, h, node := w.Cluster, w.Cluster.Holder, ""
+	if needsHolder(r) && r.Salvage != nil && !r.Salvage.Terminating {
+		node = r.Salvage.Node
+	}
+	switch {
+	case h == nil && node != "" && nodes.TakesPods(c, node):
+		w.Ensure(steps.HoldVolume{Volume: r.Volume.Name, Node: node, Lock: needsLock(c, r)})
+	case h == nil:
+	case !needsHolder(r) || !h.Holds(r.Volume) || node != "" && node != h.Node:
+		DeleteHolder(w)
+	}
+}
+
+// HandOverVolume deletes the holder once the first member no longer needs it, which also releases its lock.
+// Invariant: a new volume stays attached from the copy to the first member.
+func HandOverVolume(w *planner.Planner) {
+	if w.Cluster.Holder == nil {
+		return
+	}
+	if left := handoverEnd(w.Cluster).Sub(w.Cluster.Now); left > 0 {
+		w.WakeAfter(left)
+		return
+	}
+	DeleteHolder(w)
+}
+
+// DeleteHolder deletes the holder, if there is one.
+func DeleteHolder(w *planner.Planner) {
+	if h := w.Cluster.Holder; h != nil && !h.Terminating {
+		w.Ensure(steps.DeleteHelper{Name: h.Pod, UID: h.UID})
+	}
+}
+
+// needsHolder reports whether r, which may be nil, is filling a volume that a member will start on.
+func needsHolder(r *state.Recovery) bool {
+	return r != nil && r.HasVolume() && (r.Kind() != state.KindTakeover || r.Takeover.Trial != nil)
+}
+
+// needsLock reports whether the holder locks the database. Pods in a sandbox, such as gVisor or Kata, may not see each
+// other's locks.
+func needsLock(c *state.Cluster, r *state.Recovery) bool {
+	return r.Kind() == state.KindTakeover && member.PodTemplateSpec(c.Object).RuntimeClassName == nil
+}
+
+// StartsBehindLock reports whether the first member's Pod may start although the source still serves open streams:
+// every member of the source is stopping, and the new etcd will wait for the holder's lock.
+// Invariant: no new member serves while an old one answers.
+func StartsBehindLock(c *state.Cluster) bool {
+	source, h := TakeoverSource(c), c.Holder
+	stopping := len(source.Stopping) > 0 && len(source.Stopping) == len(source.Answering)
+	locked := h != nil && h.Locked && nodes.TakesPods(c, h.Node)
+	return stopping && locked && len(source.Unproven) == 0
+}
+
+// handoverEnd is when the holder is deleted after the switch. That is at once if the member has mounted the volume, or
+// cannot join the holder, which may be what is in its way. Otherwise it is after nodes.FirstNodeTime, for the same
+// reason.
+func handoverEnd(c *state.Cluster) time.Time {
+	for _, m := range c.Members {
+		switch p := m.Pod; {
+		case !c.Holder.Holds(m.Volume):
+		case p == nil:
+			return c.Latch.Since.Add(nodes.FirstNodeTime)
+		case p.Running, p.Node == "" && p.Waiting != "", p.Node != "" && p.Node != c.Holder.Node:
+			return c.Now
+		default:
+			return p.AwaitedSince().Add(nodes.FirstNodeTime)
+		}
+	}
+	return c.Now
+}
+
+// TakeoverSource returns what is known about the source. Without an observation, nothing is proven and nothing is
+// silent.
+func TakeoverSource(c *state.Cluster) state.Source { return ptr.Deref(c.Source, state.Source{}) }

@@ -1,0 +1,232 @@
+// Package seeding has the procedures that all reseeds share: recording one, filling the new volume with a seed Pod, and
+// keeping that volume attached until the first member runs.
+package seeding
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
+	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
+	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// SeedVolume copies the chosen data to the new cluster's volume.
+func SeedVolume(w *planner.Planner, r *state.Recovery) {
+	c := w.Cluster
+	in := records.RecoveredMember(c.Object, *r)
+	volume, words := metadata.VolumeName(c.Object.Name, in.Slot, in.MemberID), r.Words()
+	switch s := r.Salvage; {
+	case c.OperatorImage == "":
+		w.Report(reasons.Wait(words.Activity, "the operator does not know its own image").
+			Do(reasons.SetImageFlag).Blocking(planner.Everything))
+	case r.Volume != nil && r.Volume.Terminating && s != nil:
+		RestartSeedPod(w, r, "the new PVC is being deleted")
+	case r.Volume != nil && r.Volume.Terminating:
+		w.Report(reasons.Wait(words.Activity, "the new PVC is being deleted and will then be recreated").
+			Blocking(planner.Everything))
+	case !r.HasVolume() && s != nil:
+		RestartSeedPod(w, r, "the new volume was deleted")
+	case !r.HasVolume() && r.Volume != nil:
+		// Invariant: the PVC has no PersistentVolume, so it holds no data.
+		w.Propose(planner.Creation, steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, words.Activity,
+			r.Volume.Vanishing())
+	case volumes.WhyPVCOutdated(c, state.NewCluster, r.Volume) != "":
+		w.Propose(planner.Creation, steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, words.Activity,
+			volumes.WhyPVCOutdated(c, state.NewCluster, r.Volume))
+	case s == nil:
+		// Invariant: it mounts the volume of the survivor for reading, and writes to a volume that was made for it.
+		launch.SetSizes(c, state.Member{}, &in)
+		w.Propose(planner.Creation, steps.Salvage{
+			LossID: r.ID(), Volume: volume, Size: in.VolumeSize, SizeInSpec: in.SizeInSpec,
+		}, words.Activity, words.Asked)
+	case s.Report != nil && s.Report.QuorumLossID == r.ID():
+		record := steps.RecordSalvaged{Volume: volume, ClusterID: in.ClusterID, Authentication: s.Authentication}
+		if r.Kind() == state.KindTakeover {
+			record.Node = s.Node
+		}
+		w.Propose(planner.Creation, record, words.Activity, filledWith(r))
+	case s.Finished && c.Now.Before(s.Created.Add(quorumloss.HelperRetry)):
+		w.WakeAfter(s.Created.Add(quorumloss.HelperRetry).Sub(c.Now))
+		w.Report(reasons.Wait(words.Activity, seedPodFailure(r)+", and will be retried in a minute").
+			Do(fixOrGiveUp(c, r)).Blocking(planner.Everything).Brief())
+	case s.Finished:
+		RestartSeedPod(w, r, seedPodFailure(r))
+	case s.Spec != jobs.HelperSpec(jobs.SalvagePod(c, *r)):
+		RestartSeedPod(w, r, "the spec has changed")
+	default:
+		reportSeedPod(w, r)
+	}
+}
+
+// reportSeedPod says why the Pod has not brought the data yet.
+func reportSeedPod(w *planner.Planner, r *state.Recovery) {
+	switch s := r.Salvage; {
+	case s.Failure != "" && r.Kind() == state.KindTakeover:
+		reportFailedCopy(w, r)
+	case s.Refused:
+		reportRefusedRestore(w, s)
+	case s.Failure != "" && r.Kind() == state.KindRestore:
+		reportFailedRestore(w, s)
+	case s.Failure != "":
+		w.Report(reasons.Wait(v1alpha1.ReasonRecovering, seedPodFailure(r)+", and is being retried").
+			Do(fixOrGiveUp(w.Cluster, r)).Within(quorumloss.HelperRetry).Blocking(planner.Everything).Brief())
+	case r.Kind() == state.KindRestore && startsNormally(w.Cluster, r):
+		w.WakeAfter(s.Created.Add(quorumloss.UsualStartTime).Sub(w.Cluster.Now))
+		w.Report(reasons.Wait(r.Words().Activity, "Pod "+s.Pod+" is about to "+r.Words().Fill).About(s.Pod).
+			Blocking(planner.Everything))
+	default:
+		awaitSeedPod(w, r)
+	}
+}
+
+// startsNormally reports whether the Pod is new, and neither it nor its PVC shows a problem.
+func startsNormally(c *state.Cluster, r *state.Recovery) bool {
+	if v := r.Volume; v != nil && v.Problem() != nil && v.Problem().Cause != reasons.VolumeNotProvisioned {
+		return false
+	}
+	return !hasKnownProblem(r.Salvage) && c.Now.Before(r.Salvage.Created.Add(quorumloss.UsualStartTime))
+}
+
+// filledWith says what is on the new volume.
+func filledWith(r *state.Recovery) string {
+	switch report, source := r.Salvage.Report, r.Loss.ChosenSource(); {
+	case source != nil && source.Volume != nil:
+		return fmt.Sprintf("%d keys were copied from %s (%s)", report.Digest.Keys, source.Name, source.Checked)
+	case report.Empty:
+		return "the archive holds no backup, so the cluster starts empty, as spec.restore.ifEmpty asks"
+	case report.State != "":
+		return fmt.Sprintf("%d keys were restored from the backup: the state of %s", report.Digest.Keys, report.State)
+	default:
+		return fmt.Sprintf("%d keys were copied, at revision %d", report.Digest.Keys, report.Digest.Revision)
+	}
+}
+
+// reportRefusedRestore requires action at once. The refusal contains its own advice, so it is never shortened.
+func reportRefusedRestore(w *planner.Planner, s *state.Salvage) {
+	w.Report(reasons.RestoreRefused.With("the restore was refused, and no data has been changed: " +
+		strings.TrimRight(s.Failure, ". ")).Suggest(reasons.RetryAfterOutsideFix.With(w.Cluster.Object.Namespace, s.Pod)).
+		Blocking(planner.Everything))
+}
+
+// reportFailedRestore reports the error of the last attempt in full. The kubelet retries, with a backoff of up to five
+// minutes.
+func reportFailedRestore(w *planner.Planner, s *state.Salvage) {
+	p := reasons.RestoreFailed.With(s.Failure).
+		Do(reasons.RetryRestore.With(reasons.RestoreFailed.Action, w.Cluster.Object.Namespace, s.Pod))
+	w.Report(p.ShownAs(v1alpha1.ReasonRestoring, p.Message).Blocking(planner.Everything))
+}
+
+// reportFailedCopy reports why a running etcd could not be copied. A refusal contains its own advice.
+func reportFailedCopy(w *planner.Planner, r *state.Recovery) {
+	s := r.Salvage
+	failure, retry := strings.TrimRight(s.Failure, ". "), reasons.RetryCopy.With(RepeatTrialCommand(w.Cluster, r))
+	switch {
+	case r.Takeover.Trial != nil:
+		w.Report(reasons.Wait(v1alpha1.ReasonTakingOver,
+			"the copy failed, and is retried until spec.adopt.maxPause is over: "+failure).Suggest(w.Cluster.GiveUp(r)).
+			Blocking(planner.Everything))
+	case s.Refused:
+		w.Report(reasons.TakeoverRefused.With(TakeoverRefusedPrefix + failure).Suggest(retry).Blocking(planner.Everything))
+	default:
+		w.Report(reasons.SourceUnreachable.With("the source is unchanged, and the trial copy failed: " + failure).
+			Do(reasons.CheckPathToSource.With(s.Pod, retry)).Blocking(planner.Everything).Brief())
+	}
+}
+
+// awaitSeedPod says what the salvage Pod is waiting for, and what an administrator can do.
+func awaitSeedPod(w *planner.Planner, r *state.Recovery) {
+	s, words := r.Salvage, r.Words()
+	cannot := "Pod " + s.Pod + " cannot " + words.Fill + " yet: "
+	about := reasons.Wait(words.Activity, "Pod "+s.Pod+" is about to "+words.Fill).About(s.Pod).
+		Blocking(planner.Everything)
+	why, do := cannot+state.Truncate(s.Waiting, state.MaxQuoted), fixOrGiveUp(w.Cluster, r)
+	if s.Problem != nil {
+		why = cannot + s.Problem.Message
+	}
+	switch v := r.Volume; {
+	case v != nil && v.NoneFree && v.Problem() != nil:
+		w.Report(v.Problem().Within(0).ShownAs(words.Activity, cannot+v.Problem().Message).Blocking(planner.Everything))
+		return
+	case v != nil && v.Problem() != nil && (s.Waiting == "" || v.ClassMissing || v.ActualStorageClass == ""):
+		why, do = cannot+v.Problem().Message, v.Problem().Advice()
+	case s.Waiting == "":
+		w.Report(about)
+		return
+	case v != nil && strings.Contains(s.Waiting, "volume") && strings.HasPrefix(s.Waiting, "Unschedulable"):
+		do = reasons.DeleteUnattachablePVC.With(v.Name)
+	case hasKnownProblem(s): // status.waits lists it
+		w.Report(reasons.Wait(words.Activity, why).Suggest(s.Problem.Advice()).Blocking(planner.Everything))
+		return
+	case r.Kind() == state.KindTakeover && s.Uncreated:
+		w.Report(about)
+		w.Report(reasons.MemberNotStarting.With(why).Do(do))
+		return
+	}
+	w.Report(reasons.Wait(words.Activity, why).Suggest(do).Blocking(planner.Everything))
+	w.Report(reasons.MemberNotStarting.With(why).Do(do)) // it may never start
+}
+
+// hasKnownProblem reports whether the Pod's problem has a fix of its own.
+func hasKnownProblem(s *state.Salvage) bool {
+	return s.Problem != nil && s.Problem.Cause != reasons.PodNotStarting
+}
+
+// fixOrGiveUp is the advice for a Pod whose problem has no known fix. Giving up can cost the data that the Pod would
+// bring, so it never comes first or alone.
+func fixOrGiveUp(c *state.Cluster, r *state.Recovery) reasons.Action {
+	return reasons.FixWhatPodShows.With(c.Object.Namespace, r.Salvage.Pod).And(c.GiveUp(r))
+}
+
+// seedPodFailure says why a Pod that its kubelet does not start again has not brought the data.
+func seedPodFailure(r *state.Recovery) string {
+	return "Pod " + r.Salvage.Pod + " failed to " + r.Words().Fill + " (" +
+		state.Truncate(r.Salvage.Waiting, state.MaxQuoted) + ")"
+}
+
+// RestartSeedPod deletes the salvage Pod, which can be restarted at any time.
+func RestartSeedPod(w *planner.Planner, r *state.Recovery, why string) {
+	if !r.Salvage.Terminating {
+		w.Ensure(steps.DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
+	}
+	w.Report(reasons.Wait(r.Words().Activity, "the "+r.Words().Name+" is restarting because "+why).
+		Blocking(planner.Everything))
+}
+
+// CancelReseed rolls back a restore or recovery that the spec no longer asks for. Invariant: the latch still belongs
+// to the old cluster, and the volume was created for this record, so it only holds a copy of the source.
+func CancelReseed(w *planner.Planner, r *state.Recovery) {
+	activity, why := r.Words().Activity, r.Words().Edited
+	if r.Salvage != nil && !r.Salvage.Terminating {
+		w.Ensure(steps.DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
+	}
+	switch {
+	case r.Volume != nil && !r.Volume.Terminating:
+		w.Propose(planner.Creation, steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, activity, why)
+	case r.Volume != nil, r.Salvage != nil:
+		w.Report(reasons.Wait(activity, "the "+r.Words().Name+" is being canceled because "+why).Blocking(planner.Everything))
+	default:
+		w.Propose(planner.Creation, steps.GiveUpRestore{Record: r.Object, UID: r.UID}, activity, why)
+	}
+}
+
+// TakeoverRefusedPrefix introduces the reason why a takeover is refused.
+const TakeoverRefusedPrefix = "the source is unchanged, and the takeover cannot begin: "
+
+// RepeatTrialCommand is the command that starts another trial copy.
+func RepeatTrialCommand(c *state.Cluster, r *state.Recovery) string {
+	return fmt.Sprintf("kubectl -n %s delete pod %s", c.Object.Namespace, jobs.SalvageName(c.Object.Name, r.ID()))
+}
+
+// HasOutdatedAuthentication reports whether spec.access has changed since the data was put on the new volume.
+func HasOutdatedAuthentication(c *state.Cluster, r *state.Recovery) bool {
+	return r.Seeded() && r.Volume.Authentication != jobs.InitialAuthentication(c)
+}

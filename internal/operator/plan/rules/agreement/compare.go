@@ -1,0 +1,88 @@
+package agreement
+
+import (
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/plan/procedures"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// comparisonPoll is how often a comparison is checked on that waits for other voters.
+const comparisonPoll = 5 * time.Second
+
+// maxKeptVolumes is the budget of repairs for different data. After that many, the cause is probably a client.
+const maxKeptVolumes = 2
+
+// CompareData acts on the hashes of members that started without etcd's initial corruption check, or whose comparison
+// is due for another reason.
+func CompareData(w *planner.Planner) {
+	c := w.Cluster
+	switch hashed, passed := procedures.HashedVoters(c), procedures.PassedComparison(c); {
+	case c.DataDiffers():
+		// The comparison is not repeated after an alarm, which an administrator may disarm to accept the data.
+		procedures.RecordCompared(w, c.Voters())
+	case len(hashed) > 1 && c.Agreeing() < len(hashed):
+		settleDifference(w, soleDissenter(c, hashed))
+	case len(hashed) == 0 && c.DifferenceReported() && c.VoterCount() > 1: // until new hashes disprove it
+		reportDifference(w)
+		w.WakeAfter(comparisonPoll)
+	case len(c.Uncompared()) == 0 && !c.Etcd.ComparisonDue && !c.Etcd.Sampling:
+	case len(passed) > 0:
+		procedures.RecordCompared(w, passed)
+	case c.Etcd.ComparisonErr != "":
+		w.Report(reasons.Note(v1alpha1.ReasonAsSpecified,
+			"the members' data could not be compared: "+c.Etcd.ComparisonErr).Then("This will be retried"))
+		w.WakeAfter(comparisonPoll)
+	default:
+		w.WakeAfter(comparisonPoll)
+	}
+}
+
+// settleDifference raises the corruption alarm, as etcd's own checks do, and HandleAlarms acts on that. The alarm
+// stops all writes. So members that were already serving only get it if the operator can repair them by itself.
+func settleDifference(w *planner.Planner, dissenter uint64) {
+	c := w.Cluster
+	m := c.MemberByID(dissenter)
+	kept := slices.DeleteFunc(slices.Clone(c.Leftovers.Volumes), func(v state.Volume) bool { return !v.Diverged })
+	repairs := m != nil &&
+		(health.ReplacementRequested(c, *m) || health.IsReplaceable(c, *m) && !c.Ephemeral() && len(kept) < maxKeptVolumes)
+	if !repairs && len(c.Uncompared()) == 0 {
+		reportDifference(w)
+		return
+	}
+	w.Propose(planner.Cleanup, steps.RaiseCorrupt{Member: dissenter}, v1alpha1.ReasonAlarm,
+		"the members have different data at the same revision")
+	w.Forbid(planner.Membership | planner.Cleanup)
+}
+
+func reportDifference(w *planner.Planner) {
+	w.Report(reasons.HashesDiffer.Problem().Do(reasons.RemoveCorruptMember.With(w.Cluster.HashCommand())).Blocking())
+}
+
+// HoldChangesOnDifference holds the planned changes until an administrator has decided whose data is correct.
+func HoldChangesOnDifference(w *planner.Planner) {
+	if w.WaitsFor(reasons.HashesDiffer.Reason) {
+		w.Forbid(planner.Membership | planner.Cleanup)
+		w.RecordRule()
+	}
+}
+
+// soleDissenter returns the ID of the only member whose data differs from a majority's, or 0. Invariant: the operator
+// calls a member corrupt only if a majority of the voters agree on other data, and it has no revision that they lack:
+// it may hold the only copy of acknowledged writes.
+func soleDissenter(c *state.Cluster, hashed []state.Member) uint64 {
+	dissenters := slices.DeleteFunc(slices.Clone(hashed), c.HoldsSame)
+	if len(dissenters) != 1 {
+		return 0
+	}
+	if slices.ContainsFunc(hashed, func(m state.Member) bool { return m.Hash.Revision < dissenters[0].Hash.Revision }) {
+		return 0
+	}
+	return dissenters[0].ID
+}

@@ -1,0 +1,98 @@
+// Package authentication reports how etcd's authentication differs from the spec. Package controllers/access changes
+// it.
+package authentication
+
+import (
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/releases"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/versions"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+)
+
+// AwaitSpec keeps an otherwise idle cluster from being Ready until authentication matches the spec. It only
+// reports: package access changes etcd's users, and no step waits for that.
+func AwaitSpec(w *planner.Planner) {
+	c := w.Cluster
+	if failure := c.Authentication.Failure; failure != "" {
+		w.Report(reasons.UsersNotWritten.With(failure))
+	}
+	reportBypass(w)
+	p := authenticationProblem(c)
+	if p.Cause != nil {
+		w.Report(p)
+	}
+	if p.Message == "" || !w.Idle() || !c.Etcd.Serving {
+		return
+	}
+	w.Report(p.Blocking())
+	known := c.Authentication.Problem
+	if known.Message != "" && known.Action == reasons.NoAction {
+		w.ExcuseUntil(c.Now) // it waits for a CA rotation, which has its own deadlines
+	}
+}
+
+// authenticationProblem says how authentication differs from the spec. It is zero if it does not.
+func authenticationProblem(c *state.Cluster) reasons.Problem {
+	switch a, wanted := c.Authentication, permissions.WantsAuthentication(c.Object); {
+	case a.Problem.Message != "":
+		return a.Problem
+	case c.Etcd.ClientsLockedOut:
+		return lockoutProblem(c)
+	case a.Enabled && a.ClusterID != metadata.FormatID(c.Etcd.ClusterID):
+		return reasons.Wait(v1alpha1.ReasonAuthChanging, "the users are being created in the new cluster")
+	case wanted && !a.Enabled:
+		return reasons.Wait(v1alpha1.ReasonAuthChanging, "authentication is being enabled")
+	case !wanted && a.Enabled:
+		return reasons.Wait(v1alpha1.ReasonAuthChanging, "authentication is being disabled")
+	default:
+		return reasons.Problem{}
+	}
+}
+
+// lockoutProblem reports authentication that was enabled by hand, and the ways to let clients in again.
+func lockoutProblem(c *state.Cluster) reasons.Problem {
+	name, pod := c.Object.Name, metadata.MemberName(c.Object.Name, 0)
+	if len(c.Members) > 0 {
+		pod = c.Members[0].Name
+	}
+	return reasons.AuthEnabledManually.About(certs.CertificateSecretName(name, state.ClientCertificate)).
+		Do(reasons.ManageAuthentication.With(c.Object.Namespace, pod))
+}
+
+// reportBypass asks for an upgrade while authentication relies on an etcd release with a known bypass.
+func reportBypass(w *planner.Planner) {
+	c := w.Cluster
+	if !permissions.WantsAuthentication(c.Object) && !c.Authentication.Enabled {
+		return
+	}
+	if cause := bypassIn(c, c.Version()); cause != nil {
+		fixed := releases.Of(state.Minor(c.Version()))
+		w.Report(cause.About(c.Version()).Do(reasons.UpgradeToPatch.With(fixed, c.Object.Namespace, c.Object.Name)))
+		return
+	}
+	for _, m := range c.Members {
+		for _, release := range []string{m.Probe.Version, versions.OfMember(m)} {
+			if cause := bypassIn(c, release); cause != nil {
+				w.Report(cause.About(release).Do(reasons.AwaitUpgrade.With(c.Version())))
+				return
+			}
+		}
+	}
+}
+
+// bypassIn returns how the cluster's users could get around their permissions in the release, or nil.
+func bypassIn(c *state.Cluster, release string) *reasons.Cause {
+	switch {
+	case permissions.BypassAmong(release) != nil:
+		return reasons.PermissionsNotEnforced
+	case c.Authentication.HasRestrictedUsers && len(releases.With(releases.WarnTenants).In(release)) > 0:
+		return reasons.PrefixNotEnforced
+	default:
+		return nil
+	}
+}

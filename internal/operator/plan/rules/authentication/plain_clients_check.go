@@ -1,0 +1,21 @@
+package authentication
+
+import (
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+)
+
+// CheckPlainClients warns while clients need neither a certificate nor a password.
+func CheckPlainClients(c *state.Cluster, report planner.Reporter) {
+	if !c.Etcd.AuthenticationOff || !member.OpenToPlainClients(c) {
+		return
+	}
+	do := reasons.NoAction
+	if !metadata.AcceptsPlainClients(c.Object) {
+		do = reasons.AwaitHTTPClosed
+	}
+	report(reasons.PlainTextOpen.Problem().Do(do))
+}

@@ -1,0 +1,198 @@
+// Package bootstrap brings a new cluster to its first quorum, and rebuilds a lost latch.
+package bootstrap
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
+	"github.com/quorate/quorate/internal/operator/plan/facts/versions"
+	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/plan/procedures"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// FormCluster brings a cluster to its first quorum, all members at once. The latch, created exclusively before the
+// first Pod, fixes size and identity; once it says formed, this rule never acts again.
+func FormCluster(w *planner.Planner) {
+	c := w.Cluster
+	switch {
+	case c.Latch == nil && len(c.Members) > 0:
+		restoreLatch(w)
+	case c.Latch == nil && len(c.Leftovers.Pods)+len(volumes.Unretired(c.Leftovers.Volumes)) > 0:
+		w.Report(reasons.Wait(v1alpha1.ReasonResuming,
+			"the bootstrap ConfigMap is missing, and no member can start from what remains").Do(withoutPVCs(c)).
+			Blocking(planner.Everything))
+	case c.Latch == nil && c.LastReport().Served:
+		// Invariant: an EtcdCluster that has ever served starts empty only if an administrator decides so. A recreated
+		// EtcdCluster has no status.
+		w.Report(reasons.Wait(v1alpha1.ReasonResuming, "this cluster has run before, but neither its PVCs nor ConfigMap "+
+			metadata.LatchName(c.Object.Name)+" can be found").Do(withoutAnything(c)).Blocking(planner.Everything))
+	case c.Latch == nil && c.Object.Spec.Restore != nil:
+		w.Propose(planner.Creation, steps.CreateLatch{Size: c.Replicas(), Version: c.Version()}, v1alpha1.ReasonBootstrapping,
+			"the data of spec.restore needs a cluster to be restored into")
+	case c.Latch == nil:
+		w.Propose(planner.Creation, steps.CreateLatch{Size: c.Replicas(), Version: c.Version()}, v1alpha1.ReasonBootstrapping,
+			"this cluster is new")
+	case c.Latch.Formed:
+		return
+	default:
+		startFirstMembers(w)
+	}
+	w.End()
+}
+
+// startFirstMembers starts the members of the latch and watches them become quorate.
+func startFirstMembers(w *planner.Planner) {
+	c := w.Cluster
+	recordBootstrapVersion(w)
+	clearEarlierGenerations(w)
+	reportDeferredVersion(w)
+	if formedNow(c) {
+		w.Ensure(steps.FormLatch{})
+	} else if why := bootstrapFailed(c); why != "" && bootstrapPausing(c) {
+		w.Report(reasons.Wait(v1alpha1.ReasonBootstrapping, fmt.Sprintf("%s before the cluster formed: the bootstrap "+
+			"will be retried %s after the last attempt", why, bootstrapPause(c.Latch.Generation))).Blocking(planner.Creation))
+		w.WakeAfter(bootstrapPause(c.Latch.Generation) - c.Now.Sub(c.Latch.Since))
+		return
+	} else if why != "" {
+		w.Propose(planner.Creation,
+			steps.RestartBootstrap{Generation: c.Latch.Generation + 1, Size: c.Replicas(), Version: c.Version()},
+			v1alpha1.ReasonBootstrapping, why+" before the cluster formed")
+		return
+	}
+	if c.PeerService == nil {
+		w.Report(reasons.Wait(v1alpha1.ReasonBootstrapping, "the peer Service does not exist yet").Blocking(planner.Creation))
+		return
+	}
+	var launches []steps.Launch
+	for _, m := range c.Members {
+		switch {
+		case m.Pod != nil:
+			procedures.FixStoppedPod(w, m, v1alpha1.ReasonBootstrapping)
+		case c.SlotHeld(m.Slot):
+		case launch.WhyCannotStart(c, m) != "":
+			w.Report(reasons.Wait(v1alpha1.ReasonBootstrapping, m.Name+" cannot start: "+launch.WhyCannotStart(c, m)).Of(m.Name))
+		default:
+			launches = append(launches, launch.Prepare(c, m))
+		}
+	}
+	if len(launches) > 0 {
+		w.Propose(planner.Creation, steps.StartMembers{Members: launches}, v1alpha1.ReasonBootstrapping,
+			"the cluster is starting with etcd "+versions.ForBootstrap(c))
+	}
+	waitForMembers(w)
+}
+
+// bootstrapPause is the delay before a bootstrap is retried. It grows with each failure, up to five minutes, because
+// the cause may persist.
+func bootstrapPause(generation int64) time.Duration {
+	return min(time.Duration(generation-1)*10*time.Second, 5*time.Minute)
+}
+
+// bootstrapPausing reports whether the pause is not over. A generation from the future was recorded by another clock:
+// no pause.
+func bootstrapPausing(c *state.Cluster) bool {
+	elapsed := c.Now.Sub(c.Latch.Since)
+	return elapsed >= 0 && elapsed < bootstrapPause(c.Latch.Generation)
+}
+
+// formedNow reports whether a majority of the bootstrap is sealed and serves: no acknowledged write can be lost any
+// more by a member that starts empty.
+func formedNow(c *state.Cluster) bool {
+	sealed := 0
+	for _, m := range c.Members {
+		if m.Sealed() && m.Listed {
+			sealed++
+		}
+	}
+	return c.Etcd.Listed && c.Etcd.Serving && sealed >= quorum.Majority(c.Latch.Size)
+}
+
+// bootstrapFailed says why this generation can never form: so many members lost their data, or their volume's content,
+// after they ran (or may have) that the rest is not a majority. None may start empty under its ID, so the generation is
+// abandoned. Invariant: the latch does not say formed, so the client Services never existed and no write was
+// acknowledged; RestartBootstrap checks that again by writing the latch at the resourceVersion that it saw. While a
+// majority remains, it may have formed unobserved, so it continues and the lost members are replaced afterward. An
+// volumes.WhyPVCOutdated counts as lost.
+func bootstrapFailed(c *state.Cluster) string {
+	var gone, waiting []string
+	for _, m := range c.Members {
+		switch {
+		case m.Launched && health.DataMissing(c, m) || m.Wiped():
+			gone = append(gone, m.Name)
+		case volumes.WhyPVCOutdated(c, m.Name, m.Volume) != "":
+			waiting = append(waiting, m.Name)
+		}
+	}
+	switch {
+	case len(c.Members)-len(gone)-len(waiting) >= quorum.Majority(c.Latch.Size):
+		return ""
+	case len(waiting) > 0:
+		return "spec.storage changed while the PVCs of " + state.Abbreviate(waiting) + " were pending"
+	default:
+		return "the data of " + state.Abbreviate(gone) + " was lost"
+	}
+}
+
+// clearEarlierGenerations deletes what a failed bootstrap left. Invariant: an earlier generation exists only together
+// with the latch of a later one, which replaced it while no quorum had ever been seen.
+func clearEarlierGenerations(w *planner.Planner) {
+	c := w.Cluster
+	for _, p := range c.Leftovers.Pods {
+		if p.Generation < c.Latch.Generation && !p.Terminating {
+			w.Propose(planner.Creation, steps.DeletePod{Name: p.Name, UID: p.UID, Why: "it belongs to a failed bootstrap"},
+				v1alpha1.ReasonBootstrapping, "it belongs to a failed bootstrap")
+		}
+	}
+	for _, v := range c.Leftovers.Volumes {
+		if v.Generation < c.Latch.Generation && !v.Rebound() && !v.Terminating && !c.SlotHeld(v.Slot) {
+			w.Propose(planner.Creation, steps.DeleteVolume{Name: v.Name, UID: v.UID}, v1alpha1.ReasonBootstrapping,
+				"it belongs to a failed bootstrap")
+		}
+	}
+}
+
+func waitForMembers(w *planner.Planner) {
+	var waiting []state.Member
+	for _, m := range w.Cluster.Members {
+		if !m.Sealed() || m.Health == state.Unhealthy {
+			m.Reason = cmp.Or(m.Reason, "has not started yet")
+			waiting = append(waiting, m)
+		}
+	}
+	w.Report(reasons.Wait(v1alpha1.ReasonBootstrapping,
+		"the members are starting for the first time: "+state.Summarize(waiting)))
+}
+
+// recordBootstrapVersion keeps the latch's record of it. Nothing is started before it says the minor.
+func recordBootstrapVersion(w *planner.Planner) {
+	switch v, recorded := versions.ForBootstrap(w.Cluster), w.Cluster.Latch.Version; {
+	case recorded == v:
+	case state.Minor(recorded) == state.Minor(v):
+		w.Ensure(steps.RecordVersion{Version: v})
+	default:
+		w.Propose(planner.Creation, steps.SwitchVersion{Version: v}, v1alpha1.ReasonBootstrapping,
+			"no member has run etcd "+recorded+" yet")
+	}
+}
+
+// reportDeferredVersion says why the desired version is not applied to the members yet.
+func reportDeferredVersion(w *planner.Planner) {
+	wanted, has := w.Cluster.Version(), versions.ForBootstrap(w.Cluster)
+	if wanted == has || len(member.Validate(w.Cluster.Object, wanted)) > 0 {
+		return // nothing is deferred, or the spec is invalid
+	}
+	w.Report(reasons.Wait(v1alpha1.ReasonBootstrapping,
+		"etcd "+wanted+" will be used once the cluster has formed with "+has).
+		Suggest(reasons.TryReleaseIfNotStarting.With(has, state.Minor(has))))
+}

@@ -1,0 +1,93 @@
+package bootstrap
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/remedy"
+	"github.com/quorate/quorate/internal/operator/plan/facts/trust"
+	"github.com/quorate/quorate/internal/operator/plan/facts/versions"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// restoreLatch recreates a lost latch from what the incarnations record, so that existing data is resumed and never
+// bootstrapped over. Any member that ran, or joined later, proves that the cluster had formed.
+func restoreLatch(w *planner.Planner) {
+	c := w.Cluster
+	origins := map[health.Origin]bool{}
+	// Etcd's cluster version was never raised above the lowest.
+	formed, version := false, cmp.Or(versions.LowestRunning(c), c.Version())
+	for _, m := range c.Members {
+		o := health.OriginOf(m)
+		origins[o] = true
+		latch := latchOf(c, o, version)
+		formed = formed || m.RecordedStarted() || !slices.ContainsFunc(
+			records.LatchMembers(asBootstrapped(c), latch),
+			func(in state.Incarnation) bool { return in.MemberID == m.ID })
+	}
+	if len(origins) > 1 {
+		w.Report(reasons.Wait(v1alpha1.ReasonWrongClusterID, "found data from several clusters: "+remedy.ListByBootstrap(c)).
+			Do(reasons.ChooseOneCluster.With(metadata.LatchName(c.Object.Name), remedy.RemoveClusterLabel)).
+			Blocking(planner.Everything))
+		return
+	}
+	for o := range origins {
+		latch := latchOf(c, o, version)
+		latch.Formed, latch.LogSince = formed, "" // nothing records with which version it began
+		for _, in := range records.LatchMembers(asBootstrapped(c), latch) {
+			latch.Launched = append(latch.Launched, in.MemberID)
+		}
+		for _, m := range c.Members {
+			if !slices.Contains(latch.Launched, m.ID) {
+				latch.Launched = append(latch.Launched, m.ID)
+			}
+		}
+		w.Propose(planner.Creation, steps.RestoreLatch{Latch: latch}, v1alpha1.ReasonResuming,
+			"this cluster has existing data")
+	}
+}
+
+func latchOf(c *state.Cluster, o health.Origin, version string) state.Latch {
+	return records.NewLatchWith(asBootstrapped(c), o.Generation, o.Token, o.Size, version, bootstrappedWithTLS(c, o))
+}
+
+// asBootstrapped is the EtcdCluster in the namespace of its bootstrap, from which etcd derived the IDs in the data.
+func asBootstrapped(c *state.Cluster) *v1alpha1.EtcdCluster {
+	obj := c.Object.DeepCopy()
+	obj.Namespace = cmp.Or(c.CopiedFrom(), obj.Namespace)
+	return obj
+}
+
+// bootstrappedWithTLS reports whether the bootstrap used https, for a latch that was lost. The members' URLs may have
+// changed since then, but the cluster ID that was derived from them has not.
+func bootstrappedWithTLS(c *state.Cluster, o health.Origin) bool {
+	plainID := records.NewLatchWith(c.Object, o.Generation, o.Token, o.Size, c.Version(), false).ClusterID
+	return metadata.SpeaksTLS(c.Object) && !slices.ContainsFunc(c.Members, func(m state.Member) bool {
+		return health.OriginOf(m) == o && (slices.ContainsFunc(trust.RecordedPeerURLs(m), state.PlainURL) ||
+			m.Volume != nil && m.Volume.ClusterID == plainID || m.Pod != nil && m.Pod.ClusterID == plainID)
+	})
+}
+
+// withoutPVCs is the advice for when Pods or volumes exist, but neither the latch nor a usable PVC does.
+func withoutPVCs(c *state.Cluster) reasons.Action {
+	return reasons.RelabelOrRecreate.With(metadata.LabelCluster, c.Object.Name)
+}
+
+// withoutAnything is the advice for when nothing remains of a cluster that has run before.
+func withoutAnything(c *state.Cluster) reasons.Action {
+	outcome := "start empty"
+	if c.Object.Spec.Restore != nil {
+		outcome = "run spec.restore"
+	}
+	if c.Object.Spec.Adopt != nil {
+		outcome = "run spec.adopt again"
+	}
+	return reasons.RestorePVCsOrRecreate.With(metadata.LabelCluster, c.Object.Name, outcome)
+}

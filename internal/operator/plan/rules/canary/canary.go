@@ -1,0 +1,253 @@
+// Package canary records the last Pod template that worked, and chooses the members that try a new one.
+package canary
+
+import (
+	"reflect"
+	"slices"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
+	"github.com/quorate/quorate/internal/operator/plan/facts/restores"
+	"github.com/quorate/quorate/internal/operator/plan/facts/templates"
+	"github.com/quorate/quorate/internal/operator/plan/facts/versions"
+	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/plan/procedures"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// RecordProvenTemplate keeps the record of the last template that worked, and of the canaries that get the spec's
+// instead. It changes no Pod. Later rules see the updated record, and recreate a stopped Pod that has the wrong
+// template.
+//
+// Invariant: an unproven template stops at most one member that could run, and none that the cluster needs.
+func RecordProvenTemplate(w *planner.Planner) {
+	c, stored := w.Cluster, w.StoredLatch
+	if stored == nil {
+		return
+	}
+	if stored.Template == "" {
+		recordFirstTemplate(w)
+		return
+	}
+	c.Latch = new(*stored)
+	if member.Unproven(c) && !proveTemplate(w) {
+		chooseCanaries(w)
+	} else {
+		c.Latch.Canaries = state.Canaries{}
+	}
+	if !reflect.DeepEqual(c.Latch, stored) {
+		procedures.SaveCanaries(w)
+	}
+}
+
+// recordFirstTemplate takes the template of the healthy member that has run longest. In a cluster of an earlier
+// release, a member may be trying another one already.
+func recordFirstTemplate(w *planner.Planner) {
+	c := w.Cluster
+	working := c.MembersWith(func(m state.Member) bool { return runsWell(m) && templateOf(c, m) != "" })
+	if !c.Formed() || len(working) == 0 {
+		return
+	}
+	oldest := slices.MinFunc(working, func(a, b state.Member) int {
+		return a.Pod.RunningSince.Compare(b.Pod.RunningSince)
+	})
+	record := steps.RecordTemplate{Template: templateOf(c, oldest)}
+	if record.Template != member.SpecTemplate(c) {
+		trying := func(m state.Member) bool { return m.Pod == nil || templateOf(c, m) != record.Template }
+		record.Canaries = state.Canaries{Spec: specHash(c), Members: state.Names(c.MembersWith(trying)), Since: c.Now}
+	}
+	w.Ensure(record)
+}
+
+// templateOf returns the template that a member with a Pod has.
+func templateOf(c *state.Cluster, m state.Member) string {
+	class := c.Object.Spec.Storage.StorageClassName
+	if volumes.ClassMismatch(c, m.Volume) != "" {
+		class = &m.Volume.ActualStorageClass
+	}
+	return member.Template(m.Pod.Applied, class)
+}
+
+// specHash identifies an attempt to roll out the spec. A requested restart begins a new one.
+func specHash(c *state.Cluster) string {
+	return member.TemplateHash(member.SpecTemplate(c) + ptr.Deref(c.Object.Spec.RestartedAt, ""))
+}
+
+// proveTemplate adds to the proven template what members have been healthy with for spec.minReadySeconds. It reports
+// whether all of the spec is proven now.
+func proveTemplate(w *planner.Planner) bool {
+	c := w.Cluster
+	for _, m := range c.MembersWith(runsWell) {
+		since := m.Pod.ReadySince
+		if canaries := c.Latch.Canaries; canaries.Has(m.Name) && canaries.Since.After(since) {
+			since = canaries.Since // a resize does not interrupt its readiness
+		}
+		switch at, proven := since.Add(c.MinReady()), templates.ProvenBy(c, m); {
+		case proven == c.Latch.Template:
+		case at.After(c.Now):
+			w.WaitUntil(at)
+		default:
+			c.Latch.Template = proven
+		}
+	}
+	return !member.Unproven(c)
+}
+
+// chooseCanaries decides who gets the spec, other than the voter that a rollout chooses (procedures.MakeCanary).
+func chooseCanaries(w *planner.Planner) {
+	c, canaries := w.Cluster, &w.Cluster.Latch.Canaries
+	if hash := specHash(c); canaries.Spec != hash {
+		*canaries = state.Canaries{Spec: hash, Members: canaries.Members, Rescued: canaries.Rescued, Since: c.Now}
+	}
+	withSpec, withProven := startFailures(c)
+	switch {
+	case len(withSpec) > 0:
+		withdrawCanaries(w, withSpec)
+	case c.Hibernated():
+		setCanaries(w, nil, false)
+	case len(withProven) > 0 && templates.SpecValid(c):
+		rescueWithSpec(w, withProven)
+	case restoresOtherMinor(c):
+		setCanaries(w, append(slices.Clone(canaries.Members), state.NewCluster), true)
+	case templates.RolloutHeld(c) && !canaries.Rescued:
+		setCanaries(w, state.Names(c.MembersWith(func(m state.Member) bool {
+			return m.Pod != nil && templates.TryingSpec(c, m)
+		})), false)
+	case !templates.RolloutHeld(c) && startingCanary(c) != "":
+		setCanaries(w, []string{startingCanary(c)}, false)
+	}
+}
+
+// startingCanary names a member that tries the spec with the Pod that it is about to get: a learner, or a voter while
+// the nodes have no room for a resize in place. It is empty if there is none.
+func startingCanary(c *state.Cluster) string {
+	noRoom := slices.ContainsFunc(c.Pods(), func(p state.Pod) bool { return p.Resize.Harmless })
+	for _, m := range c.Members {
+		if m.Pod == nil && (m.Learner || noRoom && !otherVoterDown(c, m.Name)) && templates.OtherCanary(c, m) == "" {
+			return m.Name
+		}
+	}
+	return ""
+}
+
+// restoresOtherMinor reports whether a restore has yet to try another minor version, which its backup may need.
+func restoresOtherMinor(c *state.Cluster) bool {
+	return restores.Pending(c) && c.Latch.Canaries.Failure == nil && templates.SpecValid(c) &&
+		templates.OtherCanary(c, state.Member{}) == "" && state.Minor(c.Version()) != state.Minor(versions.ForNewCluster(c))
+}
+
+func setCanaries(w *planner.Planner, members []string, rescued bool) {
+	if canaries := &w.Cluster.Latch.Canaries; !slices.Equal(canaries.Members, members) {
+		canaries.Members, canaries.Rescued, canaries.Since = members, rescued && len(members) > 0, w.Cluster.Now
+	}
+}
+
+// withdrawCanaries returns those that fail to the proven template, if the cluster cannot do without them. Otherwise the
+// rollout stays stalled, and continues as soon as the cause is fixed.
+func withdrawCanaries(w *planner.Planner, failures []startFailure) {
+	c, canaries := w.Cluster, &w.Cluster.Latch.Canaries
+	remaining := slices.Clone(canaries.Members)
+	for _, f := range failures {
+		if !mustWithdraw(w, f) {
+			continue
+		}
+		remaining = slices.DeleteFunc(remaining, func(name string) bool { return name == f.name })
+		canaries.Failure = &reasons.Waits(c.Now, []reasons.Problem{f.problem.Within(0)}, nil)[0]
+	}
+	if len(remaining) < len(canaries.Members) && !canaries.Rescued {
+		canaries.Failures++
+	}
+	setCanaries(w, remaining, canaries.Rescued)
+}
+
+func mustWithdraw(w *planner.Planner, f startFailure) bool {
+	switch c := w.Cluster; {
+	case c.Latch.Canaries.Rescued:
+		return hadItsTurn(w, f)
+	case templates.UrgentWork(c) != "", otherVoterDown(c, f.name), f.ownData:
+		return true
+	case f.problem.Reason == reasons.PolicyViolated.Reason: // dry runs detect the fix, so no member has to stay down
+		return true
+	default:
+		return f.holdsQuorum && (!f.slow || hadItsTurn(w, f))
+	}
+}
+
+// rescueWithSpec gives the spec to all that cannot run with the proven template either, so that an edit can end an
+// outage. If the spec has failed too, the two take turns, because the cause of either failure may go away.
+func rescueWithSpec(w *planner.Planner, failures []startFailure) {
+	canaries := w.Cluster.Latch.Canaries
+	members := slices.Clone(canaries.Members)
+	for _, f := range failures {
+		mayHelp := f.problem.Reason != reasons.Unschedulable.Reason || podSettingsEdited(w.Cluster)
+		if canaries.Failure == nil && mayHelp || !f.ownData && hadItsTurn(w, f) {
+			members = append(members, f.name)
+		}
+	}
+	setCanaries(w, members, true)
+}
+
+// hadItsTurn reports whether a template has failed for long enough to try the other one.
+func hadItsTurn(w *planner.Planner, f startFailure) bool {
+	turn := quorumloss.UsualStartTime
+	if f.slow {
+		turn = slowStart
+	}
+	left := turn - min(w.Cluster.Now.Sub(w.Cluster.Latch.Canaries.Since), w.Cluster.Now.Sub(f.created))
+	if left > 0 {
+		w.WakeAfter(left)
+	}
+	return left <= 0
+}
+
+// ReportHeldRollout says why the members keep the proven template, and keeps the failure of the spec in the status.
+func ReportHeldRollout(w *planner.Planner) {
+	c := w.Cluster
+	if !templates.RolloutHeld(c) || !templates.SpecValid(c) {
+		return
+	}
+	canaries := c.Latch.Canaries
+	p := reasons.Wait(v1alpha1.ReasonRollingOut,
+		"the rollout is on hold, and members start with the last template that worked")
+	switch at, retried := templates.RolloutRetryAt(canaries); {
+	case !retried:
+		p = p.Do(reasons.RetryRollout.With(c.Object.Name, c.Object.Namespace))
+	case templates.UrgentWork(c) != "":
+		p = p.Then("It continues after " + templates.UrgentWork(c))
+	default:
+		w.WaitUntil(at)
+		p = p.Then("The spec will be tried again after " + at.UTC().Format(time.RFC3339))
+	}
+	if canaries.Failure != nil && len(canaries.Members) == 0 {
+		w.Report(reasons.OfWait(*canaries.Failure))
+	}
+	w.Report(p)
+}
+
+// runsWell reports whether the member serves clients with everything that its Pod records.
+func runsWell(m state.Member) bool {
+	return m.Health == state.Healthy && m.Pod.Ready && m.Pod.Resize.Pending == ""
+}
+
+// otherVoterDown reports whether a voter with another name does not run.
+func otherVoterDown(c *state.Cluster, name string) bool {
+	return slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
+		return m.Name != name && m.Health == state.Unhealthy && (!m.Probe.Answered || !c.Etcd.Serving)
+	})
+}
+
+// CrashAdvice is the action for a canary that keeps crashing; NoAction for any other problem.
+func CrashAdvice(c *state.Cluster, m state.Member, p reasons.Problem) reasons.Action {
+	if p.Reason != reasons.CrashLoop.Reason || p.Cause == reasons.FlagRejected ||
+		!member.Unproven(c) || !c.Latch.Canaries.Has(m.Name) || c.Latch.Canaries.Rescued {
+		return reasons.NoAction
+	}
+	return reasons.CorrectTemplate.And(p.Advice())
+}

@@ -1,0 +1,185 @@
+package canary
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/drift"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
+	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
+	"github.com/quorate/quorate/internal/operator/plan/facts/templates"
+	"github.com/quorate/quorate/internal/operator/plan/facts/versions"
+)
+
+// slowStart is how long an autoscaler may take to add a node, or a cloud to attach a disk.
+const slowStart = 10 * time.Minute
+
+// startFailure is a Pod that cannot run, possibly because of its template.
+type startFailure struct {
+	// name is the member's, or state.NewCluster.
+	name    string
+	problem reasons.Problem
+	// created is when the Pod was; zero if Kubernetes refuses it.
+	created time.Time
+	// slow means that the Pod may only need more time.
+	slow bool
+	// ownData means that etcd blames the member's data.
+	ownData bool
+	// holdsQuorum means that the other voters are no majority.
+	holdsQuorum bool
+}
+
+// startFailures returns those of the canaries, and those of all others.
+func startFailures(c *state.Cluster) (withSpec, withProven []startFailure) {
+	add := func(f *startFailure) {
+		switch {
+		case f == nil:
+		case c.Latch.Canaries.Has(f.name):
+			withSpec = append(withSpec, *f)
+		case !slices.ContainsFunc(withProven, func(known startFailure) bool { return known.name == f.name }):
+			withProven = append(withProven, *f)
+		}
+	}
+	for _, m := range c.Members {
+		add(memberFailure(c, m))
+	}
+	add(helperFailure(c))
+	return withSpec, withProven
+}
+
+// memberFailure returns why the member cannot run with the template that it should have; nil if it may.
+func memberFailure(c *state.Cluster, m state.Member) *startFailure {
+	if m.Health != state.Unhealthy || noTemplateHelps(c, m) {
+		return nil
+	}
+	var f *startFailure
+	switch p := m.Pod; {
+	case p == nil && launch.WhyCannotStart(c, m) == "":
+		f = refusedPod(c)
+	case p != nil && !p.Terminating && !awaitsTemplate(c, m):
+		f = podFailure(c, m)
+	}
+	if f == nil || c.Latch.Canaries.Has(m.Name) && cannotGoBack(c, m) {
+		return nil
+	}
+	f.name, f.ownData, f.holdsQuorum = m.Name, health.CrashesOnBadData(m), !m.Learner && c.VoterCount() <= 2
+	if !c.Formed() {
+		f.name = state.NewCluster
+	}
+	return f
+}
+
+// cannotGoBack reports whether the proven template would be even worse for a canary that crashes: it has less of the
+// memory that ran out, or the only member may have converted its data to a later minor version.
+func cannotGoBack(c *state.Cluster, m state.Member) bool {
+	if m.Pod == nil || m.Pod.LastExit == nil || health.ExitedGracefully(*m.Pod.LastExit) {
+		return false
+	}
+	proven := member.AsProven(c)
+	had, has := memoryLimitOf(proven), memoryLimitOf(c)
+	return m.Pod.LastExit.OOMKilled && c.Latch.Canaries.Rescued && had > 0 && (has == 0 || has > had) ||
+		c.VoterCount() == 1 && !m.Learner && versions.NextMinor(proven.Version()) == state.Minor(m.Pod.Version)
+}
+
+func memoryLimitOf(c *state.Cluster) int64 {
+	limits := member.ContainerResources(member.PodTemplateSpec(c.Object).Resources).Limits
+	return limits.Memory().Value()
+}
+
+// podSettingsEdited reports whether the spec differs from the proven template in more than etcd's image and options.
+func podSettingsEdited(c *state.Cluster) bool {
+	proven := member.AsProven(c).Object
+	return !equality.Semantic.DeepEqual(member.PodTemplateSpec(proven), member.PodTemplateSpec(c.Object)) ||
+		!equality.Semantic.DeepEqual(proven.Spec.Storage, c.Object.Spec.Storage)
+}
+
+// noTemplateHelps reports whether the member is down because of its node or its volume.
+func noTemplateHelps(c *state.Cluster, m state.Member) bool {
+	if p := m.Pod; p != nil {
+		if n, known := c.Nodes[cmp.Or(p.Node, p.Pinned)]; known && !n.Ready {
+			return true
+		}
+		if v := m.Volume; p.Node == "" && v != nil && v.PV != nil && v.PV.Searched && !c.Attachable(v, "") {
+			return true
+		}
+	}
+	return m.Wiped() || m.Rebound() || health.LossOfStorage(c, m).Why != ""
+}
+
+// awaitsTemplate reports whether the Pod is about to be recreated, so that its failure shows nothing.
+func awaitsTemplate(c *state.Cluster, m state.Member) bool {
+	if !c.Latch.Canaries.Has(m.Name) || c.Latch.Canaries.Rescued || c.Ephemeral() || m.Pod.Running {
+		return false
+	}
+	return templates.PodOutdated(c, m) || drift.StuckAfterPatch(c, m)
+}
+
+// podFailure returns what Kubernetes reports about the member's Pod. One crash, as after a reboot, is no failure.
+func podFailure(c *state.Cluster, m state.Member) *startFailure {
+	p, problem := m.Pod, c.Problem(m)
+	if earlier := c.Lingering(m); problem != nil && problem.Vague && len(earlier) > 0 {
+		problem = &earlier[0]
+	}
+	if problem != nil && problem.Reason == reasons.CrashLoop.Reason && p.Restarts < 2 {
+		problem = nil
+	}
+	if problem != nil {
+		problem = new(problem.Do(CrashAdvice(c, m, *problem)))
+	}
+	silent := !p.Running && p.LastExit == nil || p.Running && p.RunningFor > quorumloss.UsualStartTime && !p.Served &&
+		!health.IsLoading(c, m) && !m.Probe.Answered && c.Etcd.Serving
+	return failureOf(c, problem, p.Created, silent, m.Name+" "+m.Reason)
+}
+
+// failureOf judges any Pod. One that shows no cause fails once it has not started in the usual time.
+func failureOf(c *state.Cluster, p *reasons.Problem, created time.Time, unstarted bool, why string) *startFailure {
+	switch {
+	case p != nil && !p.Vague && p.Cause != reasons.VolumeNotProvisioned:
+		return &startFailure{problem: *p, created: created, slow: p.Reason == reasons.Unschedulable.Reason}
+	case unstarted && c.Now.Sub(created) >= quorumloss.UsualStartTime:
+		return &startFailure{problem: reasons.PodNotStarting.With(why), created: created, slow: true}
+	default:
+		return nil
+	}
+}
+
+// helperFailure returns why a Pod that inspects, salvages or restores data cannot do so; nil if they may.
+func helperFailure(c *state.Cluster) *startFailure {
+	var f *startFailure
+	for _, i := range c.Inspections {
+		f = cmp.Or(f, failureOf(c, i.Problem, i.Created, i.Uncreated, i.Waiting))
+	}
+	switch r := c.Underway(); {
+	case r == nil && c.Etcd.Serving, r != nil && r.Seeded():
+	case r == nil || r.Salvage == nil:
+		f = cmp.Or(f, refusedPod(c))
+	case r.Salvage.Failure != "" && !r.Salvage.Refused &&
+		(c.Latch.Canaries.Has(state.NewCluster) || !podSettingsEdited(c)):
+		// It runs, and retries. Another template would only discard the download.
+	case r.Salvage.Failure != "":
+		f = &startFailure{problem: reasons.RestoreFailed.With(r.Salvage.Failure), created: r.Salvage.Created}
+	case r.Volume != nil && r.Volume.Problem() != nil && r.Salvage.Problem == nil:
+		f = failureOf(c, r.Volume.Problem(), r.Salvage.Created, true, r.Volume.Problem().Message)
+	default:
+		f = failureOf(c, r.Salvage.Problem, r.Salvage.Created, r.Salvage.Uncreated, r.Salvage.Waiting)
+	}
+	if f != nil {
+		f.name = state.NewCluster
+	}
+	return f
+}
+
+// refusedPod is the failure of a Pod that Kubernetes refuses to create; nil if it refuses none.
+func refusedPod(c *state.Cluster) *startFailure {
+	if p := templates.PodRefusal(c); p != nil {
+		return &startFailure{problem: *p}
+	}
+	return nil
+}

@@ -1,0 +1,93 @@
+// Package deadline reports a cluster that has stopped making progress for no known reason.
+package deadline
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/remedy"
+	"github.com/quorate/quorate/internal/operator/plan/facts/restores"
+	"github.com/quorate/quorate/internal/operator/plan/facts/sizing"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+)
+
+// ReportNoProgress is the rule behind all others: a cluster that is not as specified and has stopped making progress
+// needs an administrator, even when no known cause matches. It only reports. state.Cluster.Milestones defines progress.
+func ReportNoProgress(w *planner.Planner) {
+	c := w.Cluster
+	what := unfinishedWork(w)
+	if what == "" || c.Progressed.IsZero() {
+		return
+	}
+	if left := dueTime(w).Sub(c.Now); left > 0 {
+		w.WakeAfter(left)
+		return
+	}
+	shown, do := remedy.Diagnose(c)
+	p := reasons.NoProgress.With(c.Progressed.UTC().Format(time.RFC3339) + ": " + cmp.Or(shown, what)).Do(do)
+	p.Since = c.Progressed
+	w.Report(p)
+}
+
+// unfinishedWork says what has not happened yet; empty when the cluster is as specified.
+func unfinishedWork(w *planner.Planner) string {
+	c, blockers := w.Cluster, w.Blockers()
+	unhealthy := ""
+	if !c.Hibernated() && (!c.Etcd.Serving || !c.AllVotersHealthy()) {
+		unhealthy = cmp.Or(c.UnhealthyVoters(), "etcd is not responding")
+	}
+	switch {
+	case w.WaitsFor(v1alpha1.ReasonDeleting), w.WaitsFor(v1alpha1.ReasonRolledBack):
+		return ""
+	case w.WaitsFor(v1alpha1.ReasonPaused):
+		return unhealthy // a pause may last for as long as it harms nothing
+	case len(blockers) > 0:
+		return blockers[0].Text()
+	case w.Step() != nil:
+		return "the operator keeps trying to " + w.Step().String()
+	default:
+		return unhealthy
+	}
+}
+
+// dueTime is when the lack of progress is reported. Once reported, only progress withdraws it.
+func dueTime(w *planner.Planner) time.Time {
+	c := w.Cluster
+	stalled := func(wait v1alpha1.Wait) bool { return wait.Reason == reasons.NoProgress.Reason }
+	inGrace := func(wait v1alpha1.Wait) bool {
+		return !ptr.Deref(wait.ActionRequired, false) && !reasons.Of(wait.Reason).Advisory // a warning explains no stall
+	}
+	patience := reasons.NoProgressAfter
+	switch waits := c.LastReport().Waits; {
+	case slices.ContainsFunc(waits, stalled):
+		return c.Progressed.Add(patience)
+	case seedPodRunning(c):
+		patience = reasons.NoProgressAfterCopy
+	case slices.ContainsFunc(waits, inGrace):
+		patience = reasons.NoProgressAfterGrace
+	case slowWork(c):
+		patience = reasons.NoProgressAfterSlowWork
+	}
+	// A repair that is scheduled gets a minute to show its effect.
+	return slices.MaxFunc([]time.Time{c.Progressed.Add(patience), w.ExcusedUntil().Add(time.Minute)}, time.Time.Compare)
+}
+
+// slowWork reports whether something runs that takes long on a large database, and shows no progress until it is done.
+func slowWork(c *state.Cluster) bool {
+	inspects := func(i state.Inspection) bool { return !i.Finished }
+	return slices.ContainsFunc(c.Members, func(m state.Member) bool { return health.BusyWithDatabase(c, m) }) ||
+		c.Etcd.Compaction.Running || slices.ContainsFunc(c.Inspections, inspects) || sizing.VolumesGrowing(c)
+}
+
+// seedPodRunning reports whether a restore or a recovery is filling its new volume. Its failures have their own causes.
+func seedPodRunning(c *state.Cluster) bool {
+	r := c.Underway()
+	return r != nil && r.Salvage != nil && !r.Salvage.Finished && (c.AllVotersHealthy() || !restores.Pending(c))
+}

@@ -1,0 +1,156 @@
+// Package hibernation stops all members for spec.hibernated.
+package hibernation
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/drift"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
+	"github.com/quorate/quorate/internal/operator/plan/facts/remedy"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/plan/procedures"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// StopMembers stops all members at the user's request: followers first, then the leader, which holds every acknowledged
+// write. Quorum is given up on purpose, so there is no projection. Invariant: each stopped member has its data on its
+// own volume, which is kept, so that it can restart as the same member; no membership change is in flight. Nothing is
+// repaired during hibernation, because the rules for quorum loss, replacement and missing Pods come later.
+func StopMembers(w *planner.Planner) {
+	c := w.Cluster
+	switch {
+	case !c.Hibernated():
+		return
+	case c.Etcd.Listed && c.Learner() != nil:
+		// The rule about learners promotes or removes it, and forbids all other changes meanwhile.
+		w.Report(reasons.Wait(v1alpha1.ReasonHibernating,
+			"learner "+c.Learner().Name+" will be promoted or removed before the members stop").Of(c.Learner().Name))
+		return
+	case c.Etcd.Listed && len(c.Leftovers.Pods) > 0:
+		// Its end is waited for by the rule about removals.
+	case !c.Etcd.Listed && health.MajorityReady(c):
+		w.Report(reasons.Wait(v1alpha1.ReasonHibernating, "the members will stop once the operator can read etcd's "+
+			"member list ("+state.Truncate(c.Etcd.Err, state.MaxQuoted)+")"))
+	default:
+		procedures.CancelUnwantedRemovals(w, 0)
+		stopAll(w)
+	}
+	w.End()
+}
+
+// stopAll stops one member at a time, and waits for their Pods to terminate.
+func stopAll(w *planner.Planner) {
+	c := w.Cluster
+	running, ending, hint := toStop(w)
+	if len(running) > 0 && (w.Step() != nil || w.Forbids(planner.Creation)) {
+		return // something else comes first, or a problem reported above blocks it
+	}
+	all := len(running)
+	running = slices.DeleteFunc(running, func(m state.Member) bool { return mustRun(w, m) })
+	if len(running) < all && c.Etcd.Listed {
+		return // the quorum is kept until every member can be stopped
+	}
+	w.PDB.Remove = true
+	switch {
+	case len(running) > 1 || len(running) == 1 && len(ending) == 0:
+		m := slices.MinFunc(running, func(a, b state.Member) int { return stopsBefore(c, a, b) })
+		w.Propose(planner.Creation, steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: "the cluster is hibernated"},
+			v1alpha1.ReasonHibernating, "spec.hibernated is set, and its volume is kept")
+	case len(ending) > 0:
+		w.Report(reasons.Wait(v1alpha1.ReasonHibernating, "the members are stopping: "+state.Abbreviate(ending)).
+			Suggest(hint))
+	case all == 0:
+		reportHibernated(w)
+	}
+}
+
+// mustRun reports whether the member must not be stopped now, and says why.
+func mustRun(w *planner.Planner, m state.Member) bool {
+	p := stopProblem(w.Cluster, m)
+	if p != nil {
+		w.Report(*p)
+	}
+	return p != nil
+}
+
+// toStop returns the running members, the names of the terminating Pods, and the advice for a node that is down. While
+// etcd's member list is unavailable, the Pods include those of members whose removal was recorded.
+func toStop(w *planner.Planner) (running []state.Member, ending []string, hint reasons.Action) {
+	c := w.Cluster
+	for _, m := range c.Members {
+		switch {
+		case m.Pod == nil:
+		case m.Pod.Terminating:
+			ending, hint = append(ending, m.Name+nodes.DescribeIfDown(c, m.Pod.Node)),
+				cmp.Or(hint, nodes.DeadNodeAdvice(c, m.Pod.Node))
+		default:
+			running = append(running, m)
+		}
+	}
+	for _, p := range c.Leftovers.Pods {
+		// No PVC that could ever be started names its member: it was retired, or belongs to a failed bootstrap.
+		if !p.Terminating {
+			w.Propose(planner.Creation, steps.DeletePod{Name: p.Name, UID: p.UID, Why: "the cluster is hibernated"},
+				v1alpha1.ReasonHibernating, "its member was removed")
+		}
+		ending, hint = append(ending, p.Name+nodes.DescribeIfDown(c, p.Node)), cmp.Or(hint, nodes.DeadNodeAdvice(c, p.Node))
+	}
+	return running, ending, hint
+}
+
+// stopsBefore orders the members: the leader last or, once there is none anymore, the one that applied most; else from
+// the highest slot down.
+func stopsBefore(c *state.Cluster, a, b state.Member) int {
+	if c.Etcd.Leader == 0 {
+		return cmp.Or(cmp.Compare(a.Probe.Applied, b.Probe.Applied), drift.CompareLeaderLast(c, a, b))
+	}
+	return drift.CompareLeaderLast(c, a, b)
+}
+
+// stopProblem says why the member's Pod must not be stopped now, and what to do about it: its data would be lost, or
+// it is not yet recorded that it must never start empty. It is nil if nothing blocks it.
+func stopProblem(c *state.Cluster, m state.Member) *reasons.Problem {
+	because := func(why string, do reasons.Action) *reasons.Problem {
+		return new(reasons.Wait(v1alpha1.ReasonHibernating, m.Name+" cannot be stopped because "+why).Do(do))
+	}
+	switch v := m.Volume; {
+	case v == nil:
+		return because("its PVC cannot be found", wakeAdvice(c, m))
+	case v.Terminating:
+		return because("its PVC "+v.Name+" is being deleted and would disappear with its Pod", wakeAdvice(c, m))
+	case v.Vanishing() != "":
+		return because("only its Pod holds the data: "+v.Vanishing(), wakeAdvice(c, m))
+	case v.Retired, v.Rebound():
+		return because("its PVC "+v.Name+" no longer belongs to it", wakeAdvice(c, m))
+	case c.Etcd.Listed && m.Pod.Running && !m.Sealed():
+		return because("it has just started", reasons.NoAction)
+	default:
+		return nil
+	}
+}
+
+// wakeAdvice is the advice for a member that must not be stopped. It is only replaced while the cluster is awake, and
+// not always automatically.
+func wakeAdvice(c *state.Cluster, m state.Member) reasons.Action {
+	switch why := health.WhyEndangered(c, m); {
+	case why == "" && m.Volume == nil: // it is there, but cannot be read
+		return reasons.WakeUntilReadable
+	case why != "" && health.IsReplaceable(c, m):
+		return reasons.WakeUntilReplaced
+	}
+	return reasons.WakeAndReplace.With(remedy.RequestReplacement(c, m))
+}
+
+// reportHibernated reports that all Pods have terminated, and what is deferred until the cluster wakes.
+func reportHibernated(w *planner.Planner) {
+	c := w.Cluster
+	w.Signals.Hibernated = "no Pods are running, and the volumes are kept. Remove spec.hibernated to wake the cluster"
+	if c.VoterCount() != c.Replicas() {
+		w.Signals.Hibernated += ": " + state.SizeMismatch(c)
+	}
+}

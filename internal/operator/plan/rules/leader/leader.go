@@ -1,0 +1,168 @@
+// Package leader transfers leadership away from a member that is stopping, cordoned or slow, and to the preferred one.
+package leader
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/drift"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/leadership"
+	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
+	"github.com/quorate/quorate/internal/operator/plan/facts/templates"
+	"github.com/quorate/quorate/internal/operator/plan/facts/traffic"
+	"github.com/quorate/quorate/internal/operator/plan/facts/trust"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/plan/procedures"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// MoveFromUnfit transfers leadership away from a slow member, and from a cordoned node before an eviction stops the
+// leader, because an orderly transfer needs no election timeout. This runs alongside other changes.
+func MoveFromUnfit(w *planner.Planner) {
+	c := w.Cluster
+	leader := c.MemberByID(c.Etcd.Leader)
+	if leader == nil || !c.Etcd.Listed || !c.Etcd.Serving || !leadership.CanTransfer(c, *leader) ||
+		!nodes.IsCordoned(c, *leader) && !traffic.TooSlowToLead(c, *leader) ||
+		!health.ProjectQuorum(c, quorum.None, 0).Allowed {
+		return
+	}
+	to := leadership.Successor(c, *leader, false)
+	if to == nil || !leadership.MeritOf(c, *to).FarAbove(leadership.MeritOf(c, *leader)) || !linkedForNewLeader(w) {
+		return
+	}
+	why := leader.Name + " is slow"
+	if !leader.Slowness.Outlier {
+		why = "requests are late, and the followers show no problem of their own"
+	}
+	if nodes.IsCordoned(c, *leader) && !nodes.IsCordoned(c, *to) {
+		why = "node " + leader.Pod.Node + " is cordoned"
+	}
+	w.Propose(planner.Leadership, steps.MoveLeader{From: leader.Name, To: to.Name, FromID: leader.ID, ToID: to.ID},
+		v1alpha1.ReasonMovingLeader, why)
+}
+
+// MoveFromStopping transfers leadership away from a Pod that someone has deleted or evicted, while its etcd still
+// serves. etcd would do that only after its clients have left, and then exit with their forwarded writes.
+func MoveFromStopping(w *planner.Planner) {
+	c := w.Cluster
+	leader := c.MemberByID(c.Etcd.Leader)
+	if leader == nil || !traffic.AboutToStop(c, *leader) || !c.Etcd.Listed || !leader.Probe.Answered ||
+		!health.ProjectQuorum(c, quorum.None, 0).Allowed {
+		return
+	}
+	if to := leadership.Successor(c, *leader, true); to != nil && !cutOff(w, *to) {
+		w.Propose(planner.Leadership, steps.MoveLeader{From: leader.Name, To: to.Name, FromID: leader.ID, ToID: to.ID},
+			v1alpha1.ReasonMovingLeader, leader.Name+" is stopping")
+	}
+}
+
+// MoveToPreferred transfers leadership to the preferred member, or says why that must wait. It comes last to see what
+// the other rules are about to stop, but goes before their step if that can wait. So no stalled change holds it.
+func MoveToPreferred(w *planner.Planner) {
+	c := w.Cluster
+	name := c.Object.Annotations[v1alpha1.AnnotationPreferredLeader]
+	if name == "" || !c.Etcd.Listed || c.Etcd.Leader == 0 || c.LeaderName() == name {
+		return
+	}
+	voters := state.Names(c.Voters())
+	if !slices.Contains(voters, name) {
+		w.Report(reasons.Note(v1alpha1.ReasonAsSpecified,
+			fmt.Sprintf("the annotation %s names %q, but no voter has this name", v1alpha1.AnnotationPreferredLeader, name)).
+			Suggest(reasons.ChooseOrRemove.With(strings.Join(voters, ", "))))
+		return
+	}
+	leader, to := c.MemberByID(c.Etcd.Leader), c.Voters()[slices.Index(voters, name)]
+	if leader == nil || !stepCanWait(w) {
+		return
+	}
+	if why := cmp.Or(whyCannotLead(c, *leader, to), whyLeaderStays(w, *leader)); why != "" {
+		w.Report(reasons.Note(v1alpha1.ReasonMovingLeader, name+" cannot become the leader as requested, because "+why).
+			Of(name))
+	} else if linkedForNewLeader(w) {
+		w.WithdrawStep()
+		w.Propose(planner.Leadership, steps.MoveLeader{From: leader.Name, To: name, FromID: leader.ID, ToID: to.ID},
+			v1alpha1.ReasonMovingLeader, "the preferred leader is "+name)
+	}
+}
+
+// stepCanWait reports whether the decision's step, if any, belongs to a rollout or a scale-up, or is being refused.
+func stepCanWait(w *planner.Planner) bool {
+	_, moving := w.Step().(steps.MoveLeader)
+	return !moving && (w.Step() == nil || templates.PodRefusal(w.Cluster) != nil || slices.Contains([]string{
+		v1alpha1.ReasonRollingOut, v1alpha1.ReasonUpgrading, v1alpha1.ReasonDowngrading, v1alpha1.ReasonResizing,
+		v1alpha1.ReasonRotatingCA, v1alpha1.ReasonEnablingTLS, v1alpha1.ReasonScalingUp,
+	}, w.Activity()))
+}
+
+// whyLeaderStays names the work that a requested transfer waits behind; empty if there is none. That is work that
+// chooses the leader itself, and so would undo the transfer.
+func whyLeaderStays(w *planner.Planner, leader state.Member) string {
+	busy := func(reason string) bool { return w.Activity() == reason || w.WaitsFor(reason) }
+	switch {
+	case !w.Cluster.Etcd.Serving || leader.Health != state.Healthy ||
+		!health.ProjectQuorum(w.Cluster, quorum.None, 0).Allowed:
+		return "the leader and a majority must be healthy first"
+	case w.Forbids(planner.Leadership):
+		return w.Blockers()[0].Message
+	case len(w.Cluster.Etcd.Alarms) > 0:
+		return "etcd's alarm must be resolved first"
+	case busy(v1alpha1.ReasonDefragmenting), slices.ContainsFunc(w.Cluster.Members, state.Member.AwaitsDefragmentation):
+		return "a defragmentation must finish first"
+	default:
+		return ""
+	}
+}
+
+// linkedForNewLeader reports whether every follower could follow another one. If not, it says what is missing.
+func linkedForNewLeader(w *planner.Planner) bool {
+	missing := procedures.AwaitLinks(w, w.Cluster.Etcd.Leader, v1alpha1.ReasonMovingLeader)
+	if missing != "" {
+		w.Report(reasons.Note(v1alpha1.ReasonMovingLeader,
+			"before leadership is transferred from "+w.Cluster.LeaderName()+", "+missing).Of(w.Cluster.LeaderName()))
+	}
+	return missing == ""
+}
+
+// whyCannotLead says why the voter must not take over from the leader on request; empty if it may.
+func whyCannotLead(c *state.Cluster, leader, m state.Member) string {
+	switch {
+	case m.Health != state.Healthy:
+		return "it " + m.Reason
+	case traffic.TooSlowToLead(c, m):
+		return "it is slow, or requests were while it led"
+	case !leadership.StaysInPlace(c, m) || leadership.MeritOf(c, m) <= leadership.MeritOf(c, leader):
+		return "it or its node is about to stop"
+	case stopsEvenAsLeader(c, m):
+		return "it must be restarted or replaced first: " + drift.NeedOf(c, m).Why
+	default:
+		return ""
+	}
+}
+
+// stopsEvenAsLeader reports whether the voter is the next one that a rollout stops, although the leader comes last.
+func stopsEvenAsLeader(c *state.Cluster, m state.Member) bool {
+	leading := *c
+	leading.Etcd.Leader = m.ID
+	next, _ := drift.NextToChange(&leading)
+	stalled := !c.AllVotersHealthy() || c.VoterCount() < c.Replicas()
+	return next.ID == m.ID && !stalled || trust.RejectsJoiners(c, m)
+}
+
+// cutOff reports whether a follower is known to lack a link to another one. It is for a transfer that cannot wait.
+func cutOff(w *planner.Planner, m state.Member) bool {
+	links := leadership.FollowerLinks(w.Cluster, w.Cluster.Etcd.Leader)
+	w.Signals.NeedsLinks = w.Signals.NeedsLinks || len(links) > 0 && !w.Cluster.Etcd.LinksRead
+	for _, l := range links {
+		if (l.A.ID == m.ID || l.B.ID == m.ID) && l.Down() {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,73 @@
+package objects
+
+import (
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/aliases"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+const (
+	// aliasPoll is how often an alias that belongs to someone else is checked. No event reports its deletion or its other
+	// endpoints, and clients cannot resolve the name of a deleted one until the operator has created its own Service.
+	aliasPoll = 5 * time.Second
+	// switchPoll applies instead while a takeover's clients wait for the source's endpoints to disappear.
+	switchPoll = 250 * time.Millisecond
+)
+
+// ApplyAliasEndpoints keeps the EndpointSlices that lead aliases to the members. Like the endpoints of any Service,
+// they follow the members whatever else the cluster waits for. A paused cluster neither gains nor loses one.
+func ApplyAliasEndpoints(w *planner.Planner) {
+	c := w.Cluster
+	if c.NamespaceDeleting || !c.Object.DeletionTimestamp.IsZero() {
+		return
+	}
+	paused := ptr.Deref(c.Object.Spec.Paused, false)
+	wanted := aliases.DNSProbe(c)
+	for _, a := range c.Aliases {
+		if paused && aliases.HasSlice(c, a) || !paused && needsSlice(c, a) {
+			wanted = append(wanted, routedAlias(a))
+		}
+		if a.Foreign {
+			w.WakeAfter(aliasPoll)
+		}
+		if len(a.Others) > 0 && !aliases.HasSlice(c, a) && c.Now.Sub(c.Latch.Since) < time.Minute {
+			w.WakeAfter(switchPoll)
+		}
+	}
+	if len(wanted)+len(c.AliasSlices) > 0 {
+		w.Ensure(steps.ApplyEndpointSlices{Aliases: wanted, Prune: !paused})
+	}
+}
+
+// needsSlice reports whether the alias should have an EndpointSlice now.
+func needsSlice(c *state.Cluster, a state.Alias) bool {
+	switch {
+	case !aliases.MayRoute(c, a):
+		return false
+	case !a.Foreign:
+		return a.Headless
+	case c.Hibernated():
+		return false
+	case c.RollingBack() && a.Headless && len(a.Others) > 0: // the source's members need their names to find each other
+		return false
+	// Invariant: the operator never splits the clients of a Service that leads elsewhere between two clusters.
+	case len(a.Others) > 0 && !aliases.HasSlice(c, a):
+		return false
+	default:
+		return true
+	}
+}
+
+// routedAlias is the alias as its EndpointSlice has it.
+func routedAlias(a state.Alias) state.Alias {
+	// Invariant: no Pod name leads to a member while something that removes unknown members uses these names.
+	if a.Manager.Kind != "" {
+		a.PodNames = nil
+	}
+	return a
+}

@@ -1,0 +1,50 @@
+package objects
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/plan/procedures"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// FinishDrains gives members their clients back when a rule, such as paused, has ended the evaluation before the rules
+// that normally do. It stops and starts nothing, and applies no edit of the spec.
+//
+// Invariant: a healthy member does not stay out of the Services because of a step that no longer continues.
+func FinishDrains(w *planner.Planner) {
+	c := w.Cluster
+	if !w.HasEnded() || !c.Formed() || c.NamespaceDeleting || !c.Object.DeletionTimestamp.IsZero() {
+		return
+	}
+	if slices.ContainsFunc(c.Members, state.Member.AwaitsDefragmentation) {
+		procedures.RecordCompared(w, procedures.PassedComparison(c))
+		procedures.ReadmitToServices(w, 0)
+	}
+	if w.HasEnsure(steps.ApplyServices{}) {
+		return // ApplyServicesAndRecords has done the rest
+	}
+	for _, m := range c.Members {
+		if m.Pod != nil && m.Pod.Withdrawn {
+			labelRole(w, m)
+		}
+	}
+	if c.Steered {
+		reopenServices(w)
+	}
+}
+
+// reopenServices ends the avoidance of the members that are neither slow nor being defragmented. It begins none.
+func reopenServices(w *planner.Planner) {
+	var avoid []int
+	for _, m := range w.Cluster.Members {
+		switch {
+		case m.Avoided && (m.Slowness.Outlier || m.AwaitsDefragmentation()):
+			avoid = append(avoid, m.Slot)
+		case m.Pod != nil && !m.Pod.Terminating && m.Pod.Clients != state.ClientsAllowed:
+			w.Ensure(steps.LabelForClients{Member: m.Name, PodUID: m.Pod.UID, Clients: state.ClientsAllowed})
+		}
+	}
+	w.Ensure(steps.ReopenServices{Avoid: avoid})
+}

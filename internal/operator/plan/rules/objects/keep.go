@@ -1,0 +1,131 @@
+// Package objects keeps the Services, EndpointSlices, PodDisruptionBudget, labels and records up to date. It stops no
+// member.
+package objects
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/aliases"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
+	"github.com/quorate/quorate/internal/operator/plan/facts/trust"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/plan/procedures"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// ApplyServicesAndRecords adds the ensures: Services, ownership, the records of placement, and the seals.
+func ApplyServicesAndRecords(w *planner.Planner) {
+	c := w.Cluster
+	http := c.HTTPPorts(metadata.HTTPPort(c.Object))
+	if c.Latch != nil || len(c.Members) == 0 {
+		w.Ensure(steps.ApplyServices{Clients: c.Formed(), Slots: serviceSlots(c), Aliases: ownAliases(c),
+			Prune: noMemberRelocates(c) || c.Underway().Kind() == state.KindTakeover,
+			Avoid: steerClients(w), Terminating: terminatingSlots(c), HTTPPorts: http})
+	}
+	w.Ensure(steps.ApplyNetworkPolicy{Wanted: c.Object.Spec.NetworkPolicy != nil, HTTPPorts: http})
+	w.Ensure(steps.ApplyMetadata{})
+	applyOwners(w)
+	procedures.ReleaseData(w)
+	for _, m := range c.Members {
+		if m.Volume != nil && m.Pod != nil && placementDiffers(m) {
+			w.Ensure(steps.RecordPlacement{
+				Volume: m.Volume.Name, PersistentVolume: m.Volume.PersistentVolume, Node: m.Pod.Node,
+			})
+		}
+		if record, differs := drainRecord(c, m); differs {
+			w.Ensure(record)
+		}
+		if trust.PeerURLUnrecorded(m) {
+			w.Ensure(steps.RecordPeerURL{Volume: m.Volume.Name, PeerURL: m.PeerURL})
+		}
+		if m.Pod != nil && m.Pod.Owner == "" && !m.Pod.Terminating {
+			w.Ensure(steps.Adopt{Member: m.Name, PodUID: m.Pod.UID})
+		}
+		labelRole(w, m)
+		if mayBeSealed(c, m) && !m.Sealed() {
+			w.Ensure(steps.Seal{
+				Member: m.Name, Incarnation: launch.Incarnation(c, m), PodUID: m.Pod.UID, Volume: m.VolumeName(),
+				Restarts: m.Pod.Restarts,
+			})
+		}
+	}
+}
+
+// noMemberRelocates reports whether no member is about to be replaced or relocated: its Service, whose address clients
+// know, stays meanwhile.
+func noMemberRelocates(c *state.Cluster) bool {
+	relocating := slices.ContainsFunc(c.Members, func(m state.Member) bool { return health.InSurgeSlot(c, m) })
+	return c.Formed() && c.Etcd.Listed && c.VoterCount() >= c.Replicas() && !relocating
+}
+
+// serviceSlots are the slots that clients reach by an individual name, which are the voters' slots.
+func serviceSlots(c *state.Cluster) []int {
+	if !c.Formed() {
+		return nil
+	}
+	var slots []int
+	for _, m := range c.Voters() {
+		slots = append(slots, m.Slot)
+	}
+	slices.Sort(slots)
+	return slots
+}
+
+// ownAliases are the aliases for which no one else has created a Service, once clients may connect.
+func ownAliases(c *state.Cluster) []state.Alias {
+	own := aliases.DNSProbe(c)
+	for _, a := range c.Aliases {
+		if !a.Foreign && c.Formed() {
+			own = append(own, a)
+		}
+	}
+	return own
+}
+
+// mayBeSealed reports whether the member is proven to run with its data: etcd lists its client URLs and it answers as
+// itself. A member that never ran must not be sealed: it would never start.
+func mayBeSealed(c *state.Cluster, m state.Member) bool {
+	return m.Listed && m.Started && m.Pod != nil && !m.Pod.Terminating && c.Answers(m)
+}
+
+func placementDiffers(m state.Member) bool {
+	v := m.Volume
+	if m.Pod.Node == "" || v.PersistentVolume == "" || v.Rebound() {
+		return false
+	}
+	return v.RecordedPersistentVolume == "" || v.Node != m.Pod.Node
+}
+
+// applyOwners makes the EtcdCluster the owner of the volumes and the records if reclaimPolicy is Delete. If they have
+// no owner, it keeps other tools from mistaking them for their own.
+func applyOwners(w *planner.Planner) {
+	if differ := procedures.OwnersDiffer(w.Cluster); differ && procedures.ClusterOwnsData(w.Cluster) ||
+		!differ && prunableByOtherTools(w.Cluster) {
+		w.Ensure(steps.ApplyOwners{Owned: procedures.ClusterOwnsData(w.Cluster)})
+	}
+}
+
+// prunableByOtherTools reports whether another tool may delete the latch or a volume; see metadata.InstanceLabel.
+func prunableByOtherTools(c *state.Cluster) bool {
+	return c.Latch != nil && c.Latch.Prunable ||
+		slices.ContainsFunc(procedures.AllVolumes(c), func(v state.Volume) bool { return v.Prunable })
+}
+
+// drainRecord returns what the member's PVC should record about its node, which may later be down or deleted. It
+// reports false if the PVC records that already.
+func drainRecord(c *state.Cluster, m state.Member) (steps.RecordDrain, bool) {
+	if m.Volume == nil || m.Volume.Terminating {
+		return steps.RecordDrain{}, false
+	}
+	drain, placed := m.Volume.Drain, m.Pod != nil && m.Pod.Node != ""
+	if n := c.Nodes[m.NodeName()]; n.Ready {
+		// A member that gets a new Pod at once, as in a rollout, is not worth two writes.
+		staysAway := m.Pod == nil && c.Hibernated() || m.Pod != nil && m.Pod.Waiting != ""
+		drain.Cordoned, drain.Stopped = n.Unschedulable, drain.Stopped || staysAway && m.Peer != state.PeerActive
+	}
+	drain.Stopped = drain.Stopped && !placed
+	return steps.RecordDrain{Volume: m.Volume.Name, Drain: drain}, drain != m.Volume.Drain
+}

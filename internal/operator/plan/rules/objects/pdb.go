@@ -1,0 +1,29 @@
+package objects
+
+import (
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/plan/procedures"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// ApplyPDB keeps the PodDisruptionBudget at what the voters can spare, and above it around a change of our own.
+func ApplyPDB(w *planner.Planner) {
+	c := w.Cluster
+	if !c.Object.DeletionTimestamp.IsZero() || c.Latch == nil || w.Frozen() {
+		return
+	}
+	if !c.Formed() {
+		w.Ensure(steps.ApplyDisruptionBudget{MinAvailable: procedures.ProtectedMajority(c.Latch.Size)})
+		return
+	}
+	switch {
+	case w.PDB.Remove:
+		w.Ensure(steps.ApplyDisruptionBudget{})
+	case c.Etcd.Listed:
+		w.Ensure(steps.ApplyDisruptionBudget{MinAvailable: procedures.MinAvailable(w)})
+	case c.PDB == nil && len(c.Members) > 0:
+		// The cluster is waking, or the PDB was deleted. Until etcd lists the voters, every launched member may be one.
+		w.Ensure(steps.ApplyDisruptionBudget{MinAvailable: procedures.ProtectedMajority(max(c.VoterCount(),
+			len(c.Latch.Launched)))})
+	}
+}

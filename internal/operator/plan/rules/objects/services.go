@@ -1,0 +1,151 @@
+package objects
+
+import (
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/drift"
+	"github.com/quorate/quorate/internal/operator/plan/facts/traffic"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// labelPoll is how soon Pod labels that could not be set are tried again.
+const labelPoll = time.Second
+
+// steerClients labels the Pods, and returns the slots that the Services can now leave out. A selector cannot exclude a
+// Pod, so it is the other Pods that get the label. The next Pod of an avoided member is then left out from its start.
+//
+// Invariant: no Service selects by the label before a majority of the voters is seen to have it, nor while it would
+// leave out all the others that are ready.
+func steerClients(w *planner.Planner) []int {
+	c, avoid := w.Cluster, keptFromClients(w.Cluster)
+	for _, m := range c.Members {
+		if m.Pod == nil || m.Pod.Terminating && !traffic.StillDraining(c, m) { // such a Pod stays a terminating endpoint
+			continue
+		}
+		if label := clientsLabel(c, m, avoid); label != m.Pod.Clients {
+			w.Ensure(steps.LabelForClients{Member: m.Name, PodUID: m.Pod.UID, Clients: label})
+			w.WakeAfter(labelPoll)
+		}
+	}
+	others := traffic.LeftForClients(c.Voters(), avoid)
+	labeled := slices.DeleteFunc(slices.Clone(others), func(m state.Member) bool {
+		return m.Pod.Clients != state.ClientsAllowed
+	})
+	if len(labeled) == 0 && len(others) > 0 {
+		return nil
+	}
+	var slots []int
+	for _, m := range avoid {
+		marked := m.Pod == nil || m.Pod.Terminating || m.Pod.Clients == state.ClientsClosing
+		if m.Avoided || marked && len(labeled) >= quorum.Majority(c.VoterCount()) {
+			slots = append(slots, m.Slot)
+		}
+	}
+	slices.Sort(slots)
+	return slots
+}
+
+// sharesDrain reports whether the voter is the next to be removed after one that is being stopped. It leaves the
+// Services at the same time, so that the other's clients do not move to it, and it needs no drain of its own.
+//
+// Invariant: it keeps its vote and its place in the PDB, and returns as soon as a voter that stays is unhealthy.
+func sharesDrain(c *state.Cluster, m state.Member) bool {
+	draining := func(other state.Member) bool { return traffic.StillDraining(c, other) }
+	if !c.Etcd.Listed || !m.Avoided && !slices.ContainsFunc(c.Members, draining) {
+		return false
+	}
+	running := slices.DeleteFunc(c.Voters(), traffic.StoppedForRemoval)
+	return len(running) > c.Replicas() && drift.SurplusVoter(c, running).ID == m.ID &&
+		!slices.ContainsFunc(running, func(v state.Member) bool { return v.Health != state.Healthy })
+}
+
+// clientsLabel is the label that the member's Pod should have. It is never removed, because a Service may still select
+// by it.
+func clientsLabel(c *state.Cluster, m state.Member, avoid []state.Member) state.Clients {
+	switch avoided := traffic.Includes(avoid, m); {
+	case avoided && m.Avoided && m.Pod.Clients == "":
+		return "" // no Service has ever selected this Pod
+	case avoided:
+		return state.ClientsClosing
+	case len(avoid) > 0, c.Steered, m.Pod.Clients != "":
+		return state.ClientsAllowed
+	default:
+		return ""
+	}
+}
+
+// keptFromClients returns the slow voters to avoid and, as far as they leave room, the one that is being defragmented
+// or is the next to leave.
+func keptFromClients(c *state.Cluster) []state.Member {
+	avoid := traffic.SlowVotersToAvoid(c)
+	for _, m := range c.Members {
+		if (m.AwaitsDefragmentation() || sharesDrain(c, m)) && len(avoid) < traffic.MaxAvoided(c) &&
+			!traffic.Includes(avoid, m) {
+			avoid = append(avoid, m)
+		}
+	}
+	return avoid
+}
+
+// labelRole keeps a voter's Pod in the Services and the PDB, unless it is unsafe or about to be stopped.
+func labelRole(w *planner.Planner, m state.Member) {
+	switch p := m.Pod; {
+	case p == nil:
+	case unsafeForClients(w.Cluster, m):
+		if p.Voter && !p.Withdrawn {
+			w.Ensure(steps.Withdraw{Member: m.Name, PodUID: p.UID})
+		}
+	case staysAsTerminating(w.Cluster, m):
+		if p.HasServiceLabel && p.Running {
+			w.Ensure(steps.Withdraw{Member: m.Name, PodUID: p.UID, OwnServiceOnly: true})
+		}
+	case traffic.AboutToStop(w.Cluster, m):
+		if p.Voter && !p.Withdrawn && p.Running {
+			w.Ensure(steps.Withdraw{Member: m.Name, PodUID: p.UID})
+		}
+	case p.Withdrawn, m.Listed && !m.Learner && m.Sealed() && !p.Voter:
+		w.Ensure(steps.MarkVoter{Member: m.Name, PodUID: p.UID})
+	}
+}
+
+// terminatingSlots are the slots of those members.
+func terminatingSlots(c *state.Cluster) (slots []int) {
+	for _, m := range c.Voters() {
+		if staysAsTerminating(c, m) {
+			slots = append(slots, m.Slot)
+		}
+	}
+	return slots
+}
+
+// staysAsTerminating reports whether the Services that the member shares with others keep its deleted Pod as a
+// terminating endpoint. Some proxies, such as Cilium's, reset the connections to an endpoint that is no longer listed.
+//
+// Invariant: those Services have another ready Pod, so they do not fall back to this one. Its own Service never has.
+func staysAsTerminating(c *state.Cluster, m state.Member) bool {
+	return traffic.AboutToStop(c, m) && m.Pod.Terminating &&
+		slices.ContainsFunc(c.Voters(), func(other state.Member) bool {
+			p := other.Pod
+			return p != nil && p.Voter && p.Ready && !p.Terminating && !traffic.OutOfServices(other) &&
+				!traffic.AboutToStop(c, other)
+		})
+}
+
+// unsafeForClients reports whether the member is a second leader, or could become one. It keeps its clients only while
+// it is part of a majority that has too few other members.
+//
+// Invariant: no Service leads to a member that is seen to acknowledge writes without the listed majority.
+func unsafeForClients(c *state.Cluster, m state.Member) bool {
+	if !m.HasStaleVoters() && m.RaftVoters != state.VotersSuspect {
+		return false
+	}
+	if !m.Probe.Answered && m.Pod.Ready {
+		return m.Pod.Withdrawn // only the operator may be cut off
+	}
+	return c.Etcd.Leader == 0 || m.Probe.Leader != c.Etcd.Leader ||
+		len(c.HealthyVoters()) >= quorum.Majority(c.VoterCount())
+}

@@ -1,0 +1,58 @@
+// Package placement warns when one node or zone holds a majority of the voters.
+package placement
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/drift"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/remedy"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+)
+
+// CheckCrowdedByDrain warns about a majority on one node that a restart would end. A drain leaves that behind if
+// volumes can move, and Kubernetes never moves a Pod back. It is reported during other work too, which may be stalled.
+func CheckCrowdedByDrain(c *state.Cluster, report planner.Reporter) {
+	movable := c.MembersWith(func(m state.Member) bool {
+		return slices.Contains(c.Movable, m.Name) && health.WhyEndangered(c, m) == ""
+	})
+	if len(movable) == 0 || !c.AllVotersHealthy() {
+		return
+	}
+	m := slices.MinFunc(movable, func(a, b state.Member) int { return drift.CompareLeaderLast(c, a, b) })
+	report(reasons.MajorityColocated.With("node " + c.Crowded() + " runs a majority of the members, so its failure " +
+		"would break quorum").About(c.Crowded()).
+		Do(reasons.RestartToSpread.With(c.Spare, m.Name, c.Object.Namespace, m.Name)))
+}
+
+// CheckSpread reports any other node or zone that holds a majority of the voters. The user decides what to do: a
+// relocation copies all data, and only the scheduler knows where the new member would run. While the operator is busy,
+// only status.quorum shows it.
+func CheckSpread(c *state.Cluster, report planner.Reporter) {
+	node, zone := c.Crowded(), c.CrowdedZone()
+	if node == "" && zone == "" || len(c.Movable) > 0 || !c.AllVotersHealthy() {
+		return
+	}
+	place, shares := "node "+node, func(m state.Member) bool { return m.NodeName() == node }
+	apart := "on three nodes"
+	if node == "" {
+		apart = "in three zones"
+		place, shares = "zone "+zone, func(m state.Member) bool { return c.Nodes[m.NodeName()].Zone == zone }
+	}
+	together := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return !shares(m) })
+	follower := together[len(together)-1]
+	if follower.ID == c.Etcd.Leader {
+		follower = together[0]
+	}
+	// Not a spread constraint: it would restart members whose volumes tie them to nodes that it no longer allows.
+	do := reasons.AddNodesToSpread.With(apart, c.Object.Name, follower.Name, c.Object.Namespace)
+	if c.Spare != "" {
+		do = reasons.MoveMemberToSpread.With(c.Spare, remedy.RequestReplacement(c, follower))
+	}
+	report(reasons.Note(v1alpha1.ReasonAsSpecified, strings.Join(state.Names(together),
+		" and ")+" share "+place+", so its failure would break quorum").Suggest(do))
+}

@@ -1,0 +1,65 @@
+package recovery
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// whyNoSourceProposed says what is wrong with the best source that is not empty.
+func whyNoSourceProposed(loss state.QuorumLoss) string {
+	s := loss.Sources[slices.IndexFunc(loss.Sources, func(s state.DataSource) bool {
+		return s.State != v1alpha1.SourceEmpty
+	})]
+	if s.State == v1alpha1.SourceDisputed {
+		return s.Name + " " + s.Checked
+	}
+	return s.Name + ": " + state.Truncate(cmp.Or(s.Reason, s.Checked), state.MaxQuoted)
+}
+
+func chooseAdvice(c *state.Cluster, loss state.QuorumLoss) reasons.Action {
+	do := reasons.RepairOrChooseSource
+	if slices.ContainsFunc(loss.Missing, func(m state.Missing) bool { return m.NoNode }) {
+		do = reasons.BringNodeBackOrChooseSource
+	}
+	return do.With(c.Object.Name, c.Object.Namespace)
+}
+
+// missingNames lists the voters that cannot run again.
+func missingNames(loss state.QuorumLoss) string {
+	var names []string
+	for _, s := range loss.Survivors {
+		if s.Unstartable {
+			names = append(names, s.Name)
+		}
+	}
+	for _, m := range loss.Missing {
+		names = append(names, m.Name)
+	}
+	return strings.Join(names, ", ")
+}
+
+func retainedNotice(c *state.Cluster) string {
+	var names []string
+	for _, v := range c.Retained {
+		names = append(names, v.Name)
+	}
+	return "no member starts, because an earlier cluster may have left data in PVC " + state.Abbreviate(names)
+}
+
+// planSummary continues "the plan to".
+func planSummary(loss state.QuorumLoss) string {
+	switch s := loss.ChosenSource(); {
+	case s == nil:
+		return "start empty"
+	case s.Time.IsZero():
+		return "recover from " + s.Name
+	default:
+		return "recover from " + s.Name + " as of " + s.Time.Format(time.RFC3339)
+	}
+}

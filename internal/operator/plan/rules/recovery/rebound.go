@@ -1,0 +1,104 @@
+package recovery
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
+	"github.com/quorate/quorate/internal/operator/plan/facts/restores"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// HandleReboundVolumes reports voters on rebound volumes until another rule replaces them or shows the recovery plan.
+// If a tool restored their Pods too, it stops them after consent, so that their logs can be compared.
+func HandleReboundVolumes(w *planner.Planner) {
+	c := w.Cluster
+	rebound := health.ReboundVoters(c)
+	if len(rebound) == 0 {
+		return
+	}
+	notice := health.ReboundNotice(c, state.Names(rebound))
+	switch {
+	case c.Hibernated():
+		w.Report(reasons.Wait(v1alpha1.ReasonVolumeRebound, notice).Do(reasons.WakeToInspect))
+	case !health.DependsOnRebound(c):
+		if !c.Etcd.Listed {
+			w.Report(reasons.Wait(v1alpha1.ReasonReplacingMember, notice).
+				Then("It will be replaced once the other members have a quorum"))
+		}
+	case agreedTo(c, quorumloss.UninspectedLoss(c)) && !restores.Pending(c) && !asksAgain(c):
+		w.Report(reasons.Wait(v1alpha1.ReasonRecovering,
+			"spec.recovery approves continuing from the newest log, so the members are being stopped to inspect their volumes").
+			Blocking(planner.Membership | planner.Cleanup | planner.CARotation | planner.Leadership))
+		stopRebound(w)
+	default:
+		// Once there is a plan, a later rule reports it.
+		w.Forbid(planner.Membership | planner.Cleanup | planner.CARotation | planner.Leadership)
+		if quorumloss.Examine(c).Loss == nil {
+			w.Report(reasons.Wait(v1alpha1.ReasonVolumeRebound, notice).
+				Do(reasons.ReviewReboundPlan.With(c.Object.Name, c.Object.Namespace)))
+		}
+	}
+}
+
+// stopRebound deletes the Pods on rebound volumes, which are never created again. Invariant: the user agreed to a
+// recovery from exactly these volumes, and every volume is kept.
+func stopRebound(w *planner.Planner) {
+	const why = "spec.recovery approves it, and its volume is kept"
+	for _, m := range w.Cluster.MembersWith(state.Member.Rebound) {
+		if m.Pod != nil && !m.Pod.Terminating && !quorumloss.VolumeBeingFilled(m) && m.Volume.Endangered() == "" &&
+			w.Cluster.OperatorImage != "" {
+			w.Propose(planner.Creation, steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: why}, v1alpha1.ReasonRecovering, why)
+		}
+	}
+}
+
+// asksAgain reports whether the volumes have been read, and the consent that was given before does not cover the plan.
+func asksAgain(c *state.Cluster) bool {
+	loss := quorumloss.Examine(c).Loss
+	return loss != nil && (quorumloss.NoSourceProposed(*loss) || !agreedTo(c, *loss))
+}
+
+// DeleteCopiedPods deletes the Pods of a cluster in another namespace. Those from an earlier release would join it.
+// They are not members here, so a pause does not cover them.
+// Invariant: every PVC is kept, and no Pod is deleted while a tool may be restoring files through it.
+func DeleteCopiedPods(w *planner.Planner) {
+	c := w.Cluster
+	copies := c.Leftovers.Copies
+	for _, p := range copies {
+		if !p.Terminating && !p.Initializing {
+			w.Ensure(steps.DeleteHelper{Name: p.Name, UID: p.UID})
+		}
+	}
+	if len(copies) > 0 && len(c.Pods()) == 0 && health.DependsOnRebound(c) {
+		w.Report(reasons.Wait(v1alpha1.ReasonVolumeRebound, "the Pods are copies from namespace "+copies[0].From+
+			", and are deleted once their init containers have finished").
+			Do(reasons.ReviewReboundPlan.With(c.Object.Name, c.Object.Namespace)).Blocking(planner.Everything))
+		w.End()
+	}
+}
+
+// reboundNames are the survivors on rebound volumes.
+func reboundNames(loss state.QuorumLoss) []string {
+	var list []string
+	for _, s := range loss.Survivors {
+		if s.Rebound {
+			list = append(list, s.Name)
+		}
+	}
+	return list
+}
+
+// agreedTo reports whether spec.recovery is a complete and unused consent to this loss.
+func agreedTo(c *state.Cluster, loss state.QuorumLoss) bool {
+	consent := c.Object.Spec.Recovery
+	return consent != nil && consent.QuorumLossID == loss.ID &&
+		!slices.ContainsFunc(loss.Missing, func(m state.Missing) bool {
+			return !m.Fenced && !slices.Contains(consent.ConfirmMissing, m.Name)
+		}) &&
+		!slices.ContainsFunc(c.Recoveries, func(r *state.Recovery) bool { return r.Loss.ID == loss.ID })
+}

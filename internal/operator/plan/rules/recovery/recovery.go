@@ -1,0 +1,145 @@
+// Package recovery reports a permanent loss of quorum with its plan, and begins the recovery once the user approves it.
+// Package reseed carries it out.
+package recovery
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
+	"github.com/quorate/quorate/internal/operator/plan/facts/restores"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/plan/procedures/seeding"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// HandleQuorumLoss reports, with evidence, that a majority of the voters has permanently lost its data, and begins the
+// recovery once the user approves exactly that. Invariant: without an approval that names this evidence, nothing is
+// done except reading the sources; BeginRecovery is planned again on a live observation.
+func HandleQuorumLoss(w *planner.Planner) {
+	c := w.Cluster
+	e := quorumloss.Examine(c)
+	for _, s := range e.ToInspect {
+		w.Ensure(s)
+	}
+	for _, i := range c.Inspections {
+		if !i.Terminating && (c.Etcd.Serving || i.Orphaned || slices.Contains(e.StalePods, i.Pod)) {
+			w.Ensure(steps.DeleteHelper{Name: i.Pod, UID: i.UID})
+		}
+	}
+	if e.Wake > 0 {
+		w.WakeAfter(e.Wake)
+	}
+	switch {
+	case len(e.Doubts) > 0:
+		reportDoubts(w, e.Doubts)
+	case e.Loss != nil && restores.Pending(c):
+		// Invariant: only one record at a time replaces a cluster.
+		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost,
+			"a majority has permanently lost its data ("+missingNames(*e.Loss)+"), and the restore will replace the cluster").
+			Suggest(reasons.RemoveRestoreToRecover))
+	case e.Loss != nil:
+		beginIfApproved(w, *e.Loss)
+	}
+}
+
+// HandleRetainedVolumes offers the same plan to a new cluster that finds PVCs with the names of its members.
+// Invariant: it starts without their data only if the user approves that.
+func HandleRetainedVolumes(w *planner.Planner) {
+	if w.Cluster.BesideRetained() {
+		HandleQuorumLoss(w)
+		w.End()
+	}
+}
+
+// reportDoubts says what must be known before a loss is proven: what an administrator can do about it, or else what is
+// in progress.
+func reportDoubts(w *planner.Planner, doubts reasons.Problems) {
+	asked := false
+	for _, d := range doubts {
+		if d.Action != reasons.NoAction {
+			w.Report(d)
+			asked = true
+		}
+	}
+	switch {
+	case asked:
+	case w.Cluster.BesideRetained():
+		w.Report(reasons.Wait(v1alpha1.ReasonResuming, retainedNotice(w.Cluster)+": "+doubts[0].Message))
+	case health.DependsOnRebound(w.Cluster):
+		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost, "the operator is looking for the newest log: "+doubts[0].Message))
+	default:
+		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost,
+			"the operator is checking whether a majority has permanently lost its data: "+doubts[0].Message))
+	}
+}
+
+// beginIfApproved begins the recovery if the user agrees to one of its sources, and says what is missing otherwise.
+func beginIfApproved(w *planner.Planner, offered state.QuorumLoss) {
+	c, consent := w.Cluster, w.Cluster.Object.Spec.Recovery
+	loss, agreed := quorumloss.ApprovedPlan(c, offered)
+	switch {
+	case !agreed && quorumloss.NoSourceProposed(loss):
+		reportLoss(w, loss, chooseAdvice(c, loss))
+	case consent == nil && (loss.Rebound() || !c.Formed()):
+		reportLoss(w, loss, reasons.AcceptPlan.With(c.Object.Name, c.Object.Namespace))
+	case consent == nil:
+		reportLoss(w, loss, reasons.BringBackOrApprove.With(loss.ID, unconfirmedAdvice(loss, nil)))
+	case !agreed:
+		reportLoss(w, loss, reasons.ReviewOtherLoss.With(consent.QuorumLossID, loss.ID))
+	case slices.ContainsFunc(c.Recoveries, func(r *state.Recovery) bool { return r.ID() == loss.ID }):
+		reportLoss(w, loss, reasons.ApprovalUsed)
+	case len(unconfirmedMembers(loss, consent.ConfirmMissing)) > 0:
+		rest := unconfirmedAdvice(loss, consent.ConfirmMissing).String()
+		reportLoss(w, loss, reasons.CompleteApproval.With(strings.Replace(rest, " and", "", 1)))
+	case loss.Uninspected && c.OperatorImage == "":
+		reportLoss(w, loss, reasons.SetImageFlagToInspect)
+	case loss.Uninspected: // HandleReboundVolumes stops the members first
+	default:
+		seeding.BeginRecovery(w, loss, consent.ConfirmMissing)
+	}
+}
+
+// reportLoss says what has happened, and what the user must do next.
+func reportLoss(w *planner.Planner, loss state.QuorumLoss, do reasons.Action) {
+	c := w.Cluster
+	switch {
+	case !c.Formed():
+		w.Report(reasons.RetainedData.With(retainedNotice(c)).Do(do).Blocking())
+	case loss.Rebound():
+		w.Report(reasons.Wait(v1alpha1.ReasonVolumeRebound, health.ReboundNotice(c, reboundNames(loss))).Do(do))
+	case loss.OnlyAddedByHand(): // the rule about unmanaged members has the action
+		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost, "the members are not a majority without "+missingNames(loss)).
+			Suggest(do))
+	case quorumloss.NoSourceProposed(loss):
+		w.Report(reasons.NoSource.With(whyNoSourceProposed(loss)).Do(do).Brief())
+	default:
+		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost, "a majority has permanently lost its data: "+missingNames(loss)).
+			Suggest(do))
+		w.Report(reasons.DataLost.With(missingNames(loss)).
+			Do(reasons.BringBackOrSeePlan.With(planSummary(loss), c.Object.Name, c.Object.Namespace)))
+	}
+}
+
+// unconfirmedMembers are the missing members that may still be running somewhere, and that the user has not confirmed.
+func unconfirmedMembers(loss state.QuorumLoss, confirmed []string) []string {
+	var names []string
+	for _, m := range loss.Missing {
+		if !m.Fenced && !slices.Contains(confirmed, m.Name) {
+			names = append(names, m.Name)
+		}
+	}
+	return names
+}
+
+func unconfirmedAdvice(loss state.QuorumLoss, confirmed []string) reasons.Action {
+	names := unconfirmedMembers(loss, confirmed)
+	if len(names) == 0 {
+		return reasons.NoAction
+	}
+	return reasons.ConfirmMissing.With(strings.Join(names, ", "))
+}

@@ -1,0 +1,76 @@
+package repair
+
+import (
+	"strings"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/remedy"
+)
+
+// isIsolated reports whether the member's raft is running and knows no leader, while the others serve. A member with a
+// hung disk still names its last leader. One that has just started does not answer until it finds one.
+func isIsolated(c *state.Cluster, m state.Member) bool {
+	if !c.Etcd.Serving || c.Etcd.Leader == 0 || m.Pod == nil || m.Pod.Terminating {
+		return false
+	}
+	if leader := c.MemberByID(c.Etcd.Leader); leader != nil && leader.HasStaleVoters() {
+		return false // the leader may have forgotten it
+	}
+	searching := (m.Process.Leaderless || m.Slowness.Cause == v1alpha1.SlowNetwork) && !m.Pod.Served &&
+		m.Pod.RunningFor >= 15*time.Second && m.Peer == state.PeerInactive
+	return c.Answers(m) && m.Probe.Leader == 0 || searching
+}
+
+// isolationProblem reports an isolated member. A replacement helps only if it gets another network, so it comes last.
+func isolationProblem(c *state.Cluster, m state.Member) reasons.Problem {
+	do := reasons.ReconnectMember.With(m.Pod.Node, c.Object.Namespace, m.Name)
+	if remedy.MayReplace(c, m) {
+		do = do.And(reasons.ReplaceIfUnfixable.With(remedy.RequestReplacementWithPlugin(c, m)))
+	}
+	return reasons.MemberIsolated.About(m.Name).Of(m.Name).Do(do)
+}
+
+// startAdvice is the advice for a member that does not start; empty if there is nothing to do, or if Kubernetes already
+// reports the cause.
+func startAdvice(c *state.Cluster, m state.Member) reasons.Action {
+	if m.Health == state.Healthy || m.Pod != nil && m.Pod.Terminating {
+		return reasons.NoAction
+	}
+	for _, advice := range []func(*state.Cluster, state.Member) reasons.Action{
+		unmountableAdvice, awaitedNodeAdvice, remedy.PodEventsAdvice, remedy.ReplacementAdvice,
+	} {
+		if do := advice(c, m); do != reasons.NoAction {
+			return do
+		}
+	}
+	return reasons.NoAction
+}
+
+// awaitedNodeAdvice is the advice for a Pod whose volume can only be attached to out-of-service nodes, while its member
+// cannot be replaced. As long as such a node exists it may come back, so no data counts as lost.
+func awaitedNodeAdvice(c *state.Cluster, m state.Member) reasons.Action {
+	if c.Etcd.Serving || m.Pod == nil || m.Pod.Node != "" || m.Volume == nil ||
+		m.Volume.PV == nil || len(m.Volume.PV.Hosts) == 0 {
+		return reasons.NoAction
+	}
+	for _, name := range m.Volume.PV.Hosts {
+		if !c.Nodes[name].OutOfService {
+			return reasons.NoAction
+		}
+	}
+	return reasons.BringVolumeNodeBack.With(strings.Join(m.Volume.PV.Hosts, " or "))
+}
+
+// unmountableAdvice is the advice for a Pod that cannot mount its volume, for example after a node restart, while the
+// cluster has no quorum. The volume does not count as lost until the Pod is deleted, because the Pod may still have it
+// mounted.
+func unmountableAdvice(c *state.Cluster, m state.Member) reasons.Action {
+	if c.Etcd.Listed || m.Volume == nil || m.Volume.Vanishing() == "" || m.Pod == nil ||
+		m.Pod.Waiting != "ContainerCreating" {
+		return reasons.NoAction
+	}
+	return reasons.RestorePersistentVolume.With(m.Name)
+}

@@ -1,0 +1,149 @@
+// Package repair starts voters that are down, and replaces those that are lost.
+package repair
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/remedy"
+	"github.com/quorate/quorate/internal/operator/plan/facts/sizing"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/plan/procedures"
+)
+
+// A lost voter is replaced on a new volume in the same slot: it is removed, which shuts it out of raft, and scale-up
+// fills the slot. Dead members are removed first, one at a time, before anything is added. etcd refuses to add a member
+// while one of three is down (server/etcdserver/server.go, mayAddMember), and each such removal takes the cluster
+// further from quorum loss.
+
+// ReplaceLost removes the lost voters, one at a time. Invariant: the projection shows a proven-healthy majority without
+// it (remove), the member is neither healthy nor unknown, and its data is deleted, inaccessible or corrupt. Manual
+// repair waits for a request, and a hibernated cluster waits until it wakes.
+func ReplaceLost(w *planner.Planner) {
+	c := w.Cluster
+	if c.Hibernated() || health.DependsOnRebound(c) {
+		return
+	}
+	reportEndangered(w)
+	reportCrashLoops(w)
+	waits, due := lostMembers(c)
+	for _, m := range waits {
+		awaitLoss(w, m)
+	}
+	for i, m := range due {
+		l := health.LossOf(c, m)
+		switch {
+		case c.VoterCount() == 1:
+			w.Report(reasons.Wait(reasonOf(m), m.Name+", the only member, is lost: "+l.Why).
+				Do(reasons.CopyIfResponding.With(reasons.CopyData)).Blocking(planner.Membership))
+		case !health.IsReplaceable(c, m):
+			reportLost(w, m, l)
+		case i > 0:
+			w.Report(reasons.Wait(v1alpha1.ReasonReplacingMember, fmt.Sprintf("%s will be replaced after %s: %s", m.Name,
+				due[0].Name, l.Why)).Of(m.Name).Blocking(planner.Membership))
+		default:
+			procedures.RemoveMember(w, m, v1alpha1.ReasonReplacingMember, l.Why)
+			w.Report(reasons.Wait(v1alpha1.ReasonReplacingMember, m.Name+" is being replaced: "+l.Why).
+				Of(m.Name).Blocking(planner.Membership))
+		}
+	}
+}
+
+// lostMembers returns the listed members that will count as lost unless they recover, and the voters that are lost.
+// Those that may be replaced come first, starting with one whose removal has begun.
+func lostMembers(c *state.Cluster) (waits, due []state.Member) {
+	for _, m := range c.Members {
+		switch l := health.LossOf(c, m); {
+		case !m.Listed || l.Why == "":
+		case l.Pending(c) || l.WhyUncertain(c, m) != "":
+			waits = append(waits, m)
+		case !m.Learner:
+			due = append(due, m)
+		}
+	}
+	slices.SortStableFunc(due, func(a, b state.Member) int {
+		return cmp.Or(cmp.Compare(state.OneIf(!health.IsReplaceable(c, a)), state.OneIf(!health.IsReplaceable(c, b))),
+			cmp.Compare(state.OneIf(b.Retiring()), state.OneIf(a.Retiring())))
+	})
+	return waits, due
+}
+
+// awaitLoss reports a member that may be lost, and how long the operator waits for it.
+func awaitLoss(w *planner.Planner, m state.Member) {
+	c := w.Cluster
+	l := health.LossOf(c, m)
+	what, fate := m.Name+" is down: "+l.Why, "it will be replaced"
+	if health.ReplacementRequested(c, m) {
+		what = m.Name + " " + m.Reason
+	}
+	if !health.IsReplaceable(c, m) {
+		fate = "it will be reported as lost"
+	}
+	if l.Pending(c) {
+		w.WaitUntil(l.CountsAt)
+		p := reasons.AwaitedMember.With(what).About(m.Name).
+			Then(fmt.Sprintf("Unless it recovers, %s after %s", fate, l.CountsAt.UTC().Format(time.RFC3339)))
+		p.Deadline = l.CountsAt
+		w.Report(p.Blocking())
+		return
+	}
+	w.Report(reasons.Wait(v1alpha1.ReasonMemberUnhealthy, what).Of(m.Name).
+		Then("It is not being replaced because " + l.WhyUncertain(c, m)))
+}
+
+// reportLost says how to request the replacement of a lost member.
+func reportLost(w *planner.Planner, m state.Member, l health.Loss) {
+	p := reasons.Wait(reasonOf(m), m.Name+" is lost: "+l.Why)
+	if m.Rebound() {
+		p = reasons.Wait(v1alpha1.ReasonVolumeRebound, health.ReboundNotice(w.Cluster, []string{m.Name}))
+	}
+	if w.Cluster.VoterCount() <= w.Cluster.Replicas() { // otherwise the scale-down removes the lost member
+		p.Blocks = planner.Membership
+	}
+	w.Report(p.About(m.Name).Do(reasons.ReplaceMember.With(remedy.RequestReplacement(w.Cluster, m))))
+}
+
+func reasonOf(m state.Member) string {
+	if m.Wiped() {
+		return v1alpha1.ReasonVolumeWiped
+	}
+	return v1alpha1.ReasonMemberLost
+}
+
+// reportEndangered reports healthy members whose replacement must be requested before their volumes are lost.
+func reportEndangered(w *planner.Planner) {
+	for _, m := range w.Cluster.Voters() {
+		why := health.WhyEndangered(w.Cluster, m)
+		if m.Listed && m.Health == state.Healthy && why != "" && !health.IsReplaceable(w.Cluster, m) {
+			w.Report(reasons.Wait(v1alpha1.ReasonMemberLost, m.Name+" will lose its data when its Pod stops: "+why).
+				Do(reasons.MoveMemberFirst.With(remedy.RequestReplacement(w.Cluster, m))))
+		}
+	}
+}
+
+// reportCrashLoops reports members that keep crashing for a reason that only an administrator can judge.
+func reportCrashLoops(w *planner.Planner) {
+	c := w.Cluster
+	for _, m := range c.Voters() {
+		// A full volume is reported elsewhere, with its own advice.
+		if sizing.StoppedByFullVolume(m) || !m.Listed || !health.InCrashLoop(c, m) || health.LossOf(c, m).Why != "" ||
+			c.Now.Before(m.Pod.NotReadySince.Add(member.RepairAfter(c.Object))) {
+			continue
+		}
+		unless := fmt.Sprintf("If kubectl -n %s logs %s --previous shows nothing that you can fix", c.Object.Namespace,
+			m.Name)
+		if strings.Contains(m.Pod.LastExit.Message, state.DiffersFromPeers) {
+			unless = "If the others have the same data (docs/runbooks/alarm-corrupt.md#corrupt)"
+		}
+		w.Report(reasons.Wait(v1alpha1.ReasonMemberUnhealthy, fmt.Sprintf("%s keeps crashing (last exit code %d)", m.Name,
+			m.Pod.LastExit.Code)).Do(reasons.ReplaceUnlessFixed.With(unless, remedy.RequestReplacement(c, m))))
+	}
+}

@@ -1,0 +1,154 @@
+package repair
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/drift"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
+	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
+	"github.com/quorate/quorate/internal/operator/plan/facts/templates"
+	"github.com/quorate/quorate/internal/operator/plan/facts/traffic"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/plan/procedures"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// StartMissingPods starts members that have no Pod, on their volumes. It starts several at once, because they are
+// already down.
+func StartMissingPods(w *planner.Planner) {
+	var launches []steps.Launch
+	var awaited []state.Member
+	for _, m := range w.Cluster.Voters() {
+		switch at, message := stageOf(w, m); at {
+		case starts:
+			launches = append(launches, launch.Prepare(w.Cluster, m))
+		case waits:
+			if m.Pod != nil && m.Health != state.Healthy {
+				procedures.FixStoppedPod(w, m, v1alpha1.ReasonStartingMember)
+				correctImage(w, m, v1alpha1.ReasonStartingMember)
+			}
+			m.Reason = message
+			awaited = append(awaited, m)
+		case serves, leaves:
+		}
+	}
+	if len(launches) > 0 && !removesVoterWithoutPod(w) {
+		why := "it has no Pod"
+		if len(launches) > 1 {
+			why = "they have no Pods"
+		}
+		w.Propose(planner.Revival, steps.StartMembers{Members: launches}, v1alpha1.ReasonStartingMember, why)
+	}
+	awaitMembers(w, awaited)
+}
+
+// stage is how far a voter is on its way to serving clients.
+type stage int
+
+const (
+	serves stage = iota
+	// starts: nothing is in the way of its Pod.
+	starts
+	// waits for something temporary, or for an administrator.
+	waits
+	// leaves: it is about to be removed, and not started before.
+	leaves
+)
+
+// stageOf returns the voter's stage, and what it is waiting for.
+func stageOf(w *planner.Planner, m state.Member) (stage, string) {
+	switch c, p := w.Cluster, m.Pod; {
+	case p != nil && p.Terminating:
+		return waits, m.Reason + nodes.DescribeIfDown(c, p.Node)
+	case p != nil && m.Health != state.Healthy:
+		return waits, m.Reason
+	case p != nil && !p.Ready:
+		return waits, "is healthy, but not ready for clients yet" + p.HeldUp()
+	case p != nil:
+		return serves, ""
+	case health.WhyLost(c, m) != "" && (launch.WhyCannotStart(c, m) != "" || aboutToBeRemoved(w, m)):
+		return leaves, ""
+	case c.SlotHeld(m.Slot):
+		return waits, "cannot start until the old Pod with the same name is deleted"
+	case launch.WhyCannotStart(c, m) != "":
+		return waits, "cannot start: " + launch.WhyCannotStart(c, m)
+	default:
+		return starts, ""
+	}
+}
+
+// awaitMembers says what the members are waiting for, and what an administrator can do about it.
+func awaitMembers(w *planner.Planner, members []state.Member) {
+	c := w.Cluster
+	if len(members) == 0 {
+		return
+	}
+	p := reasons.Wait(v1alpha1.ReasonStartingMember, state.Summarize(members))
+	switch {
+	case !slices.ContainsFunc(members, func(m state.Member) bool { return !traffic.SlownessExplains(m) }):
+		p.Reason = v1alpha1.ReasonMemberSlow
+	case !slices.ContainsFunc(members, func(m state.Member) bool { return !m.StoppedServing() }):
+		p.Reason = v1alpha1.ReasonMemberUnhealthy
+	}
+	for _, m := range members {
+		if isIsolated(c, m) {
+			w.Report(isolationProblem(c, m))
+		}
+		if grace := health.MaintenanceGrace(c, m); grace > 0 && c.Now.Before(m.Pod.Created.Add(grace)) {
+			w.WaitUntil(m.Pod.Created.Add(grace))
+		}
+		do := startAdvice(c, m)
+		if do != reasons.NoAction {
+			w.Report(reasons.MemberNotStarting.With(m.Name + " " + m.Reason).Of(m.Name).Do(do))
+		} else if m.Pod != nil && m.Pod.Terminating {
+			do = nodes.DeadNodeAdvice(c, m.Pod.Node)
+		}
+		if do != reasons.NoAction && p.Next == "" { // the message names the first member that has advice
+			p.Message, p.Next = m.Name+" "+m.Reason, do.String()
+		}
+	}
+	w.Report(p)
+}
+
+// aboutToBeRemoved reports whether a lost member is about to be removed, so that it need not be started. Any other is:
+// its Pod may wait for a node that is yet to come, which an autoscaler adds for a Pod that waits and for nothing else.
+func aboutToBeRemoved(w *planner.Planner, m state.Member) bool {
+	return w.Cluster.Etcd.Listed && health.IsReplaceable(w.Cluster, m) &&
+		health.ProjectQuorum(w.Cluster, quorum.Remove, m.ID).Allowed
+}
+
+// removesVoterWithoutPod reports whether scaling down is about to remove a voter that has no Pod. Creating its Pod may
+// be rejected for a long time, for example by a quota, and must not block the removal.
+func removesVoterWithoutPod(w *planner.Planner) bool {
+	c := w.Cluster
+	voters := c.Voters()
+	if !c.Etcd.Listed || len(voters) <= drift.VoterGoal(c) || w.Forbids(planner.Membership) {
+		return false
+	}
+	victim := drift.SurplusVoter(c, voters)
+	return victim.Pod == nil && health.ProjectQuorum(c, quorum.Remove, victim.ID).Allowed
+}
+
+// correctImage gives the desired image, such as one with the correct digest, to a sole voter that runs the wrong
+// release. Every other change waits for its health, which only this can restore.
+func correctImage(w *planner.Planner, m state.Member, activity string) {
+	c := member.ClusterFor(w.Cluster, m.Name)
+	if c.VoterCount() > 1 || !m.Probe.Answered || m.Outlived() || m.Pod.Terminating ||
+		state.Release(m.Probe.Version) == state.Release(m.Pod.Version) {
+		return
+	}
+	version, _ := drift.TargetVersion(c, m)
+	if state.Minor(m.Probe.Version) == state.Minor(c.Version()) {
+		version = c.Version() // the process still runs this minor version, whatever the Pod records
+	}
+	if launch.CanPatchStopped(c, m, templates.Difference(c, m, version), version) {
+		w.Propose(planner.Creation, procedures.PatchStep(c, m, version), activity,
+			"it runs a different release than spec.version asks for")
+	}
+}

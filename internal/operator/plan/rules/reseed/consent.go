@@ -1,0 +1,47 @@
+package reseed
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/plan/procedures/seeding"
+)
+
+// followConsent ends an attempt that spec.recovery no longer describes, and reports whether there is one. The record
+// for another source is created before the old one is deleted, so the members stay stopped and the evidence holds.
+// Invariant: the operator never moves on to another source by itself.
+func followConsent(w *planner.Planner, r *state.Recovery) bool {
+	c := w.Cluster
+	if i := slices.IndexFunc(c.Recoveries, c.Abandoned); i >= 0 {
+		seeding.CancelReseed(w, c.Recoveries[i])
+		return true
+	}
+	switch next, agreed := quorumloss.ApprovedPlan(c, quorumloss.CurrentPlan(c, r)); {
+	case r.Seeded(): // the copy may be all that is left of its source by now
+		return false
+	case !agreed:
+		return false
+	case next.Source != r.Loss.Source:
+		next.InsteadOf = r.To
+		seeding.BeginRecovery(w, next, r.Confirmed)
+	case c.Object.Spec.Recovery.DropsLeasedKeys() != r.Loss.DropLeasedKeys:
+		seeding.CancelReseed(w, r)
+	default:
+		return false
+	}
+	return true
+}
+
+// reportFailedRecovery requires action at once, and offers the next source.
+func reportFailedRecovery(w *planner.Planner, r *state.Recovery) {
+	c, next := w.Cluster, quorumloss.CurrentPlan(w.Cluster, r)
+	do := c.GiveUp(r)
+	if next.Source != "" {
+		do = reasons.ApproveNextSource.With(next.Source, c.Object.Name, c.Object.Namespace).And(do)
+	}
+	w.Report(reasons.SourceFailed.With(r.Loss.ChosenSource().Name + " has failed: " +
+		state.Truncate(r.Salvage.Failure, state.MaxMessage)).Do(do).Blocking(planner.Everything).Brief())
+}

@@ -1,0 +1,98 @@
+package reseed
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// confirmEvidence rereads the logs from which the newest was chosen, now that nothing can append to them. They may have
+// been read long before the approval, and a quorum may have formed and failed since without being observed, so another
+// log may be the newest now. The salvage itself compares the chosen one with the evidence. It reports
+// whether there is still something to do.
+func confirmEvidence(w *planner.Planner, r *state.Recovery) bool {
+	c := w.Cluster
+	if r.Seeded() || c.OperatorImage == "" {
+		return false
+	}
+	var waiting []string
+	stuck := false
+	for _, s := range passedOver(r.Loss) {
+		m := c.MemberByID(s.MemberID)
+		if m == nil || m.Volume == nil || m.Volume.UID != s.VolumeUID {
+			continue // its volume is gone, and its log was older than the chosen one
+		}
+		var e quorumloss.Examination
+		i, node := confirmingInspection(c, r, s), quorumloss.InspectionNode(c, *m)
+		switch {
+		case i == nil:
+			w.Ensure(steps.InspectVolume{Volume: s.Volume, VolumeUID: s.VolumeUID, Node: node, Confirms: r.To})
+		case i.Report != nil:
+			continue
+		case !i.Terminating && e.MustRepeat(c, *i, quorumloss.VolumeTarget(c, s.Name, *m.Volume, node).Spec):
+			w.Ensure(steps.DeleteHelper{Name: i.Pod, UID: i.UID})
+		case e.Wake > 0:
+			w.WakeAfter(e.Wake)
+		}
+		waiting = append(waiting, s.Volume+waitingOf(i))
+		stuck = stuck || waitingOf(i) != ""
+	}
+	if len(waiting) == 0 {
+		return false
+	}
+	p := reasons.Wait(r.Words().Activity, "these PVCs are being inspected again: "+state.Abbreviate(waiting))
+	if stuck {
+		p = p.Suggest(c.GiveUp(r))
+	}
+	w.Report(p.Blocking(planner.Everything))
+	return true
+}
+
+// passedOver are the survivors that were not chosen, and from which no recovery has failed.
+func passedOver(loss state.QuorumLoss) []state.Survivor {
+	return slices.DeleteFunc(slices.Clone(loss.Survivors), func(s state.Survivor) bool {
+		return s.MemberID == loss.Chosen || slices.Contains(loss.Named(v1alpha1.SourceFailed), s.Name)
+	})
+}
+
+// confirmingInspection is the inspection of the survivor's volume after all Pods of the lost cluster had terminated;
+// nil if there is none.
+func confirmingInspection(c *state.Cluster, r *state.Recovery, s state.Survivor) *state.Inspection {
+	at := slices.IndexFunc(c.Inspections, func(i state.Inspection) bool {
+		return i.Confirms == r.To && i.Volume == s.Volume && i.VolumeUID == s.VolumeUID
+	})
+	if at < 0 {
+		return nil
+	}
+	return &c.Inspections[at]
+}
+
+func waitingOf(i *state.Inspection) string {
+	if i == nil || i.Waiting == "" {
+		return ""
+	}
+	return " (" + state.Truncate(i.Waiting, state.MaxQuoted) + ")"
+}
+
+// otherLogs says which survivor's log no longer matches the approved evidence.
+func otherLogs(c *state.Cluster, r *state.Recovery) string {
+	for _, s := range r.Loss.Survivors {
+		i := confirmingInspection(c, r, s)
+		switch {
+		case i == nil || i.Report == nil:
+		case !i.Report.Good():
+			return fmt.Sprintf("the data of %s can no longer be read: %s", s.Name,
+				state.Truncate(cmp.Or(i.Report.Problem, i.Report.Unknown, "it is empty"), state.MaxMessage))
+		case i.Report.LastTerm != s.LastTerm || i.Report.LastIndex != s.LastIndex:
+			return fmt.Sprintf("the log of %s now ends at entry %d instead of %d", s.Name, i.Report.LastIndex, s.LastIndex)
+		}
+	}
+	return ""
+}

@@ -1,0 +1,295 @@
+// Package reseed carries out a restore or a recovery: it replaces the cluster with a new one, whose first member starts
+// on a seeded volume. It also cleans up after a takeover.
+package reseed
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
+	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
+	"github.com/quorate/quorate/internal/operator/plan/facts/remedy"
+	"github.com/quorate/quorate/internal/operator/plan/facts/versions"
+	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/plan/procedures/seeding"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// CleanUp deletes the Pods that a reseed no longer needs, and finishes the records of those that have switched.
+func CleanUp(w *planner.Planner) {
+	c := w.Cluster
+	if c.Latch == nil {
+		reportLostLatch(w)
+		return
+	}
+	for _, s := range c.GivenUp {
+		if !s.Terminating { // Invariant: it holds no data, and no cluster starts from what it writes to.
+			w.Ensure(steps.DeleteHelper{Name: s.Pod, UID: s.UID})
+		}
+	}
+	for _, r := range c.Recoveries {
+		deleteStrayPods(w, r)
+		if r.Switched(c.Latch) || isSuperseded(c, r) {
+			concludeReseed(w, r)
+		}
+	}
+}
+
+// Advance carries out a recorded recovery or restore, in this order: no Pod of the old cluster runs; the data is on a
+// new volume; the old CAs are replaced; the latch names the new cluster. A restore fetches its data first and keeps the
+// CAs. The old cluster's data does not change before the latch does, so deleting the record goes back to it.
+func Advance(w *planner.Planner) {
+	switch c, r := w.Cluster, w.Cluster.Underway(); {
+	case c.Latch == nil:
+	case r != nil:
+		seeding.HoldVolume(w, r)
+		seeding.PlanReseedStep(w, func(w *planner.Planner) { planNextStep(w, r) })
+	case c.AwaitsFirstMember(c.Takeover()) && seeding.StartsBehindLock(c):
+		// The holder keeps its lock until the source is silent.
+	default:
+		seeding.HandOverVolume(w)
+	}
+}
+
+// planNextStep plans the next step of a recovery or restore, judging only by which objects exist.
+func planNextStep(w *planner.Planner, r *state.Recovery) {
+	c := w.Cluster
+	if followConsent(w, r) {
+		return
+	}
+	if why := whyEvidenceIsStale(c, r); why != "" {
+		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost, "the recovery has stopped without losing any data: "+why).
+			Do(reasons.UndoOrCancelRecovery.With(r.Object)).Within(0).Blocking(planner.Everything))
+		return
+	}
+	switch {
+	case r.Kind() == state.KindRestore && restoreEdited(c, r):
+		seeding.CancelReseed(w, r)
+	case r.Kind() == state.KindRestore && seeding.HasOutdatedAuthentication(c, r):
+		// Invariant: restored data starts with today's authentication. Users may have got certificates since it was read.
+		seeding.CancelReseed(w, r)
+	case r.Kind() == state.KindRestore && !r.Seeded(): // nothing stops before the data is there
+		seeding.SeedVolume(w, r)
+	case stopOldCluster(w, r):
+	case confirmEvidence(w, r):
+	case quorumloss.SourceFailed(r) && r.HasVolume() && r.Salvage.Spec == jobs.HelperSpec(jobs.SalvagePod(c, *r)):
+		reportFailedRecovery(w, r)
+	case !r.Empty() && !r.Seeded():
+		seeding.SeedVolume(w, r)
+	case replaceCAs(w, r):
+	default:
+		// Invariant: no Pod of the lost cluster exists, and with data the new volume is recorded as started, so that its
+		// member can never start empty; the latch is changed at the version that was seen live.
+		why := r.Words().Filled
+		if r.Empty() {
+			why = r.Words().Asked
+		}
+		w.Propose(planner.Creation, steps.SwitchCluster{LossID: r.ID(), Empty: r.Empty()}, r.Words().Activity, why)
+	}
+}
+
+// restoreEdited reports whether the spec asks for other data now. Until the data has been read, another etcd version or
+// a corrected EtcdArchive counts too.
+func restoreEdited(c *state.Cluster, r *state.Recovery) bool {
+	spec := c.Object.Spec.Restore
+	if !r.RequestedBy(spec) || r.Restore.Asked.StartsIfEmpty() != spec.StartsIfEmpty() {
+		return true
+	}
+	// Invariant: the cluster starts with leased keys only if today's spec allows them, and without only if it says so.
+	if r.Restore.Asked.DropsLeasedKeys() != spec.DropsLeasedKeys() {
+		return true
+	}
+	archiveChanged := c.Restore != nil && !equality.Semantic.DeepEqual(c.Restore.Archive, r.Restore.Archive)
+	return !r.Seeded() && (r.Version != versions.ForNewCluster(c) || archiveChanged)
+}
+
+// deleteStrayPods deletes Pods that were started for the lost cluster after it was abandoned, because they occupy the
+// new cluster's Pod names. Invariant: the approval is recorded, and their data stays on the volumes.
+func deleteStrayPods(w *planner.Planner, r *state.Recovery) {
+	for _, p := range r.Strays {
+		if !p.Terminating {
+			w.Ensure(steps.DeleteHelper{Name: p.Name, UID: p.UID})
+		}
+		w.Report(reasons.Wait(r.Words().Activity, "Pod "+p.Name+" of the old cluster is stopping").About(p.Name))
+	}
+}
+
+// reportLostLatch stops while nothing shows which of the two clusters is current, because a bootstrap could start
+// either one empty.
+func reportLostLatch(w *planner.Planner) {
+	for _, r := range w.Cluster.Recoveries {
+		if r.Finished {
+			continue
+		}
+		advice := reasons.RecreateRecord
+		left := w.Cluster.Leftovers
+		if len(w.Cluster.Members)+len(left.Pods)+len(volumes.Unretired(left.Volumes))+len(left.Foreign) == 0 {
+			advice = reasons.RecreateRecordOrStartEmpty.With(r.Object)
+		}
+		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost,
+			"ConfigMap "+metadata.LatchName(w.Cluster.Object.Name)+" was deleted during a "+r.Words().Name).Do(advice).
+			Blocking(planner.Everything))
+		w.End()
+		return
+	}
+}
+
+// whyEvidenceIsStale says what no longer matches the evidence: a missing member is back, or the chosen volume has
+// changed. The rest of the evidence is not checked again.
+func whyEvidenceIsStale(c *state.Cluster, r *state.Recovery) string {
+	for _, gone := range r.Loss.Missing {
+		if why := whatReturned(c, gone); why != "" {
+			return why
+		}
+	}
+	if r.Seeded() {
+		return ""
+	}
+	source := r.Loss.ChosenSource()
+	if why := otherLogs(c, r); why != "" || source == nil || source.Volume == nil {
+		return why
+	}
+	switch chosen, v := source.Volume, c.VolumeByUID(source.Volume.VolumeUID); {
+	case v == nil:
+		return fmt.Sprintf("the PVC %s, whose data was chosen, is missing", chosen.Volume)
+	case v.Vanishing() != "", v.Rebound() != chosen.Rebound,
+		chosen.PersistentVolume != "" && v.PersistentVolume != chosen.PersistentVolume:
+		return fmt.Sprintf("the PVC %s, whose data was chosen, has changed", chosen.Volume)
+	}
+	return ""
+}
+
+// whatReturned says what has come back of a member that was missing; empty when nothing has.
+func whatReturned(c *state.Cluster, gone state.Missing) string {
+	m := c.MemberByID(gone.MemberID)
+	switch {
+	case m == nil:
+		return ""
+	case m.Probe.Answered && m.Probe.MemberID == m.ID && (!gone.Inspected || c.Etcd.Serving):
+		return fmt.Sprintf("%s, which was missing, is responding", m.Name)
+	case m.Volume == nil || m.Volume.Vanishing() != "":
+		return ""
+	case gone.NoNode && !m.Volume.PV.NoNode():
+		return fmt.Sprintf("a node is available again for the PVC %s of %s, which was missing", m.Volume.Name, m.Name)
+	case gone.Volume == "":
+		return fmt.Sprintf("the PVC %s of %s, which was missing, is back", m.Volume.Name, m.Name)
+	default:
+		return ""
+	}
+}
+
+// stopOldCluster stops all Pods of the lost cluster and its inspection Pods, and waits until they are deleted. A Pod
+// that cannot terminate is force-deleted, but only if its node is deleted or out of service, or the user has confirmed
+// the member.
+// Invariant: an approval is recorded, and a Pod holds no data: every volume is kept.
+func stopOldCluster(w *planner.Planner, r *state.Recovery) bool {
+	c, words, hint := w.Cluster, r.Words(), reasons.NoAction
+	var waiting []string
+	for _, p := range c.Pods() {
+		if c.Ephemeral() && !p.Finished && !p.Terminating {
+			awaitSaving(w, p)
+			return true
+		}
+		dead := nodes.KnownToBeDown(c, p.Node) || slices.Contains(r.Confirmed, p.Name)
+		if !p.Terminating || dead && !p.Forced {
+			w.Propose(planner.Creation, steps.DeletePod{Name: p.Name, UID: p.UID, Why: words.Stop, Force: p.Terminating},
+				words.Activity, words.Stop)
+		}
+		waiting, hint = append(waiting, p.Name+nodes.DescribeIfDown(c, p.Node)), cmp.Or(hint, nodes.DeadNodeAdvice(c, p.Node))
+	}
+	pods := len(waiting)
+	for _, i := range c.Inspections {
+		if pods == 0 && i.Confirms == r.To {
+			continue
+		}
+		if !i.Terminating {
+			w.Ensure(steps.DeleteHelper{Name: i.Pod, UID: i.UID})
+		}
+		waiting = append(waiting, i.Pod)
+	}
+	for _, s := range c.GivenUp {
+		waiting = append(waiting, s.Pod)
+	}
+	for _, o := range c.Leftovers.Foreign {
+		if o.Kind == "Pod" {
+			waiting = append(waiting, o.String())
+		}
+	}
+	if len(waiting) == 0 {
+		return false
+	}
+	w.Report(reasons.Wait(words.Activity, "the old cluster is stopping: "+state.Abbreviate(waiting)).Suggest(hint).
+		Blocking(planner.Everything))
+	return true
+}
+
+// replaceCAs creates new CAs, so that no member or client of the lost cluster has a valid certificate. It
+// reports whether there is still something to do.
+func replaceCAs(w *planner.Planner, r *state.Recovery) bool {
+	t := w.Cluster.TLS
+	if t == nil || !t.Managed || !r.Kind().Traits().ReplacesCAs {
+		return false
+	}
+	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
+		if a := t.CA(side); a.Recorded && a.Recovery != r.ID() {
+			w.Propose(planner.Creation, steps.SetAuthority{Side: side, Change: steps.ReplaceCA, Why: "the quorum was lost"},
+				v1alpha1.ReasonRecovering, "members and clients of the lost cluster must be locked out")
+			return true
+		}
+	}
+	return false
+}
+
+// isSuperseded reports whether a later recovery or restore has replaced the cluster that this one made.
+func isSuperseded(c *state.Cluster, r *state.Recovery) bool {
+	follows := func(later *state.Recovery) bool { return state.Lineage(later.From) == state.Lineage(r.To) }
+	return !r.Switched(c.Latch) && r != c.Underway() && slices.ContainsFunc(c.Recoveries, follows)
+}
+
+// concludeReseed cleans up after the switch. Old volumes can appear after it has finished. They count as volumes of a
+// superseded recovery until that has finished too.
+func concludeReseed(w *planner.Planner, r *state.Recovery) {
+	var keep []string
+	for _, v := range r.Former {
+		keep = append(keep, v.Name)
+	}
+	if len(keep) > 0 {
+		w.Ensure(steps.KeepFormerVolumes{Volumes: keep})
+	}
+	if r.Finished {
+		return
+	}
+	for _, i := range w.Cluster.Inspections {
+		// Any other may be examining the next loss.
+		if !i.Terminating && (i.Confirms == r.To || i.VolumeUID != "" && w.Cluster.VolumeByUID(i.VolumeUID) == nil) {
+			w.Ensure(steps.DeleteHelper{Name: i.Pod, UID: i.UID})
+		}
+	}
+	if r.Salvage != nil && !r.Salvage.Terminating {
+		w.Ensure(steps.DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
+	}
+	if len(keep) == 0 && r.Salvage == nil && w.Cluster.Etcd.Serving && w.Cluster.Formed() {
+		w.Ensure(steps.FinishRecovery{Record: r.Object})
+	}
+}
+
+// awaitSaving stops a recovery that would delete the Pod of an ephemeral member: it starts an empty cluster.
+func awaitSaving(w *planner.Planner, p state.Pod) {
+	if left := quorumloss.MayServeIn(w.Cluster, p); left > 0 {
+		w.WakeAfter(left)
+		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost, "Pod "+p.Name+" holds data and may still start").
+			Blocking(planner.Everything))
+		return
+	}
+	w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost, "Pod "+p.Name+" holds data").Do(remedy.SaveDataAdvice(w.Cluster, p)).
+		Blocking(planner.Everything))
+}

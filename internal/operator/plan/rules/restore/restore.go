@@ -1,0 +1,95 @@
+// Package restore begins what spec.restore asks for. Package reseed carries it out.
+package restore
+
+import (
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/restores"
+	"github.com/quorate/quorate/internal/operator/plan/facts/versions"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/plan/procedures/seeding"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// Begin begins what spec.restore asks for, once. Package reseed carries it out.
+// Invariant: no member of the cluster was ever launched, or the spec names the cluster whose data is replaced.
+// Invariant: a new cluster with spec.restore never bootstraps. With ifEmpty: Start it gets its first member from a
+// restore too, whose Pod writes an empty database only after the storage has answered that it holds no backup.
+func Begin(w *planner.Planner) {
+	c, want := w.Cluster, w.Cluster.Restore
+	warnOfLocks(w)
+	if c.Latch == nil || !c.WantsRestore() || c.Underway() != nil {
+		return
+	}
+	empty := c.NeverLaunched()
+	switch {
+	case want == nil && empty:
+		awaitArchive(w)
+		w.End()
+	case want == nil:
+		w.Report(reasons.Wait(v1alpha1.ReasonRestoreRefused, "the restore cannot start: "+c.RestoreProblem).
+			Suggest(c.RestoreAdvice))
+	case !empty && !restores.HasConsent(c):
+		w.Report(reasons.Wait(v1alpha1.ReasonRestoreRefused,
+			"the restore cannot start because the cluster is not new"+otherCluster(c)).
+			Do(reasons.SetRestoreReplaces.With(metadata.FormatID(c.Latch.ClusterID), lockWarning(c))))
+	case want.Asked.Replaces != nil && !restores.HasConsent(c):
+		refuseStaleRestore(w)
+		w.End()
+	default:
+		begun := *want
+		begun.ClusterID = c.Latch.ClusterID
+		begun.ID = records.RestoreID(begun)
+		seeding.PlanReseedStep(w, func(w *planner.Planner) {
+			w.Propose(planner.Creation, steps.BeginRecovery{Restore: &begun, Size: 1, Version: versions.ForNewCluster(c)},
+				v1alpha1.ReasonRestoring, state.KindRestore.Traits().Words.Asked)
+		})
+	}
+}
+
+// lockWarning returns what a restore in place does to locks, unless the spec has chosen. The operator reads no keys, so
+// only the plugin can list them.
+func lockWarning(c *state.Cluster) string {
+	if spec := c.Object.Spec.Restore; spec == nil || spec.LeasedKeys != nil || !c.Formed() {
+		return ""
+	}
+	return " (without leasedKeys: Drop, locks return to old holders)"
+}
+
+// warnOfLocks keeps the warning in the status from the start of a restore in place until spec.restore is removed.
+func warnOfLocks(w *planner.Planner) {
+	if lockWarning(w.Cluster) != "" && w.Cluster.Restored() && w.Cluster.Object.Spec.Restore.Replaces != nil {
+		w.Report(reasons.Note(v1alpha1.ReasonAsSpecified, "spec.restore.leasedKeys is not set").
+			Then("The restore therefore includes keys with a lease, which can return a lock to a former holder"))
+	}
+}
+
+// awaitArchive keeps a new cluster from starting while the source of its restore is unknown.
+func awaitArchive(w *planner.Planner) {
+	cause := reasons.RestoreRefused
+	if w.Cluster.Object.Spec.Restore.StartsIfEmpty() {
+		cause = reasons.ArchiveNotApplied
+	}
+	w.Report(cause.With("no member can start: " + w.Cluster.RestoreProblem).Suggest(w.Cluster.RestoreAdvice).
+		Blocking(planner.Everything))
+}
+
+// refuseStaleRestore stops a one-time restore that was left in the manifest from rolling back a later cluster.
+// Invariant: consent to replace one cluster is no consent to fill another with the same old data.
+func refuseStaleRestore(w *planner.Planner) {
+	c := w.Cluster
+	w.Report(reasons.Wait(v1alpha1.ReasonRestoreRefused,
+		"no member starts: this cluster is new"+otherCluster(c)+", so the data could be outdated").
+		Do(reasons.ChooseRestore.With(metadata.FormatID(c.Latch.ClusterID))).Blocking(planner.Everything))
+}
+
+// otherCluster continues a sentence if spec.restore.replaces is set. The caller knows that it does not match.
+func otherCluster(c *state.Cluster) string {
+	if id := c.Restore.Asked.Replaces; id != nil {
+		return ", and spec.restore.replaces names another cluster (" + *id + ")"
+	}
+	return ""
+}

@@ -1,0 +1,215 @@
+package scale
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/drift"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
+	"github.com/quorate/quorate/internal/operator/plan/facts/leadership"
+	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
+	"github.com/quorate/quorate/internal/operator/plan/facts/remedy"
+	"github.com/quorate/quorate/internal/operator/plan/facts/templates"
+	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/plan/procedures"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// AdvanceLearner carries a learner to its promotion, or removes it when it is no longer wanted.
+func AdvanceLearner(w *planner.Planner) {
+	c, blocked := w.Cluster, w.Forbids(planner.Membership)
+	if c.Etcd.Listed && c.PeerService == nil { // a new member would not be found, nor are its flags known
+		w.Report(reasons.Wait(v1alpha1.ReasonStartingMember, "the peer Service does not exist yet").
+			Blocking(planner.Membership))
+		return
+	}
+	countStarvedLearners(w)
+	l := c.Learner()
+	if l == nil || !c.Etcd.Listed {
+		return
+	}
+	if why := learnerUnwanted(c, *l); why != "" {
+		procedures.RemoveMember(w, *l, v1alpha1.ReasonScalingDown, why)
+		w.Report(reasons.Wait(v1alpha1.ReasonScalingDown, "learner "+l.Name+" is being removed because "+why).Of(l.Name).
+			Blocking(planner.Membership))
+		return
+	}
+	procedures.CancelUnwantedRemovals(w, 0)
+	if w.PDB.Promoting = procedures.Promotable(c, l.Pod) || justBegan(l.Pod); l.Health == state.Healthy {
+		promoteLearner(w, *l)
+	}
+	awaitLearner(w, *l)
+	switch {
+	case blocked:
+	case l.Probe.Answered:
+		w.WakeAfter(planner.PollInterval)
+	case l.Pod != nil && l.Pod.Running && l.Pod.RunningFor < time.Minute:
+		// No event signals that the leader has sent its snapshot, after which the learner may need a nudge.
+		w.WakeAfter(min(max(joinPoll, l.Pod.RunningFor/30), planner.PollInterval))
+	}
+}
+
+// joinPoll is the shortest interval at which a learner is checked until it serves. It grows to planner.PollInterval.
+const joinPoll = 100 * time.Millisecond
+
+// learnerUnwanted says why a learner is not wanted; empty when it is.
+func learnerUnwanted(c *state.Cluster, l state.Member) string {
+	if voters := c.VoterCount(); voters >= drift.VoterGoal(c) && !relocatingMemberUnhealthy(c) {
+		return fmt.Sprintf("etcd has %s already", state.Count(voters, "voter"))
+	}
+	if c.Hibernated() && l.Health != state.Healthy {
+		return "spec.hibernated is set, and it is not in sync yet"
+	}
+	if m := voterRejectingJoiners(c); m != nil && l.Health != state.Healthy {
+		return m.Name + " must restart before it can accept the learner"
+	}
+	if why := cmp.Or(volumes.ClassMismatch(member.ClusterFor(c, l.Name), l.Volume), nodes.WhyStranded(c, l)); why != "" {
+		return why
+	}
+	if health.ReplacementRequested(c, l) && l.NeverAnswered() {
+		return "its replacement was requested, and it has not joined yet"
+	}
+	if starvedOfSnapshot(c, l) && c.Latch.Learners.Targets(metadata.FormatID(l.ID)) {
+		return "the leader's snapshot never reached it"
+	}
+	if templates.NeedsNewPod(c, l) {
+		return "it is not running, and the spec has changed"
+	}
+	return health.WhyLost(c, l)
+}
+
+// snapshotPatience is how long one snapshot may be on its way without arriving. A dial to a stale address fails sooner.
+const snapshotPatience = 10 * time.Second
+
+// starvedOfSnapshot reports whether a learner, connected to the leader, has waited for its data longer than DNS can
+// explain. If its predecessor's node died, the leader can send the snapshot over an idle connection to that node, and
+// waits without a timeout (etcd rafthttp/snapshot_sender.go). Only removing the learner cancels that. It holds no data.
+func starvedOfSnapshot(c *state.Cluster, l state.Member) bool {
+	lasted := func(since time.Time, least time.Duration) bool { return !since.IsZero() && c.Now.Sub(since) >= least }
+	hangs := lasted(l.SnapshotSince, snapshotPatience) && lasted(l.Process.EmptySince, snapshotPatience)
+	return l.NeverAnswered() && l.Peer == state.PeerActive &&
+		(hangs || lasted(l.Process.EmptySince, leadership.StaleAddressTime))
+}
+
+// countStarvedLearners records a starved learner, which permits its removal, and starts over once no voter is missing.
+//
+// Invariant: at most three are replaced in a row. If the cause is a firewall, retrying never helps, and each attempt
+// costs two membership changes, a snapshot and a PVC.
+func countStarvedLearners(w *planner.Planner) {
+	const attempts = 3
+	c := w.Cluster
+	if !c.Etcd.Listed || c.Latch == nil {
+		return
+	}
+	switch l, b := c.Learner(), c.Latch.Learners; {
+	case l == nil && b.Count > 0 && c.VoterCount() >= drift.VoterGoal(c):
+		w.Ensure(steps.RecordLearners{})
+	case l != nil && starvedOfSnapshot(c, *l) && b.Count < attempts:
+		if id := metadata.FormatID(l.ID); !b.Targets(id) && b.Allows(c.Now, time.Minute, id) {
+			w.Ensure(steps.RecordLearners{Backoff: b.Next(c.Now, id)})
+		}
+	}
+}
+
+// awaitLearner says what a new member is waiting for, and what an administrator can do about it.
+func awaitLearner(w *planner.Planner, l state.Member) {
+	what, do := "is in sync and is being promoted", reasons.NoAction
+	if l.Health != state.Healthy {
+		what, do = l.Reason, cmp.Or(remedy.PodEventsAdvice(w.Cluster, l), formerVolumesAdvice(w.Cluster, l))
+	}
+	if do != reasons.NoAction {
+		w.Report(reasons.MemberNotStarting.With("learner " + l.Name + " " + what).Of(l.Name).Do(do))
+	}
+	w.Report(reasons.Wait(v1alpha1.ReasonScalingUp, "learner "+l.Name+" "+what).Suggest(do).Blocking(planner.Membership))
+}
+
+// promoteLearner makes a learner in sync a voter, after the PDB protects the larger majority.
+func promoteLearner(w *planner.Planner, l state.Member) {
+	c := w.Cluster
+	verdict := health.ProjectQuorum(c, quorum.Promote, l.ID)
+	if !verdict.Allowed {
+		w.Report(reasons.Wait(v1alpha1.ReasonScalingUp, "learner "+l.Name+" cannot be promoted yet: "+verdict.Reason).
+			Of(l.Name).Blocking(planner.Membership))
+		return
+	}
+	w.PDB.Promoting = true
+	if !procedures.PDBProtects(c, procedures.ProtectedMajority(verdict.Voters)) {
+		w.Report(reasons.Wait(v1alpha1.ReasonScalingUp, "learner "+l.Name+" will be promoted once "+
+			procedures.PDBObservedText(procedures.ProtectedMajority(verdict.Voters))).Of(l.Name).Blocking(planner.Membership))
+		return
+	}
+	w.Propose(planner.Membership, steps.Promote{Name: l.Name, ID: l.ID, PodUID: l.Pod.UID}, v1alpha1.ReasonScalingUp,
+		"it is in sync with the leader")
+}
+
+// StartLearner starts a learner that does not run, unless it is about to be removed.
+func StartLearner(w *planner.Planner) {
+	c := w.Cluster
+	l := c.Learner()
+	if l == nil || !c.Etcd.Listed || learnerUnwanted(c, *l) != "" {
+		return
+	}
+	switch {
+	case l.Pod == nil && (c.SlotHeld(l.Slot) || launch.WhyCannotStart(c, *l) != ""):
+		why := cmp.Or(launch.WhyCannotStart(c, *l), "an old Pod with the same name still exists")
+		w.Report(reasons.Wait(v1alpha1.ReasonScalingUp, "learner "+l.Name+" cannot start: "+why).Of(l.Name).
+			Blocking(planner.Membership))
+	case l.Pod == nil:
+		w.Propose(planner.Creation, steps.StartMembers{Members: []steps.Launch{launch.Prepare(c, *l)}},
+			v1alpha1.ReasonScalingUp, "learner "+l.Name+" has no Pod")
+	case procedures.FixStoppedPod(w, *l, v1alpha1.ReasonScalingUp):
+	case !l.Started && !l.Pod.Sealed && l.Pod.InitialCluster != launch.JoinerMemberList(c):
+		updateMemberList(w, *l)
+	}
+}
+
+// updateMemberList gives a learner the current member list after someone else changed the membership. One that has
+// already crashed gets a new Pod, which does not have to wait for the kubelet's back-off.
+func updateMemberList(w *planner.Planner, l state.Member) {
+	const why = "the member list has changed"
+	var step steps.Step = steps.UpdateStart{Member: l.Name, PodUID: l.Pod.UID, Start: launch.StartOptions(w.Cluster, l)}
+	if p := l.Pod; l.Volume != nil && !p.Running && !p.Terminating && p.LastExit != nil && !l.Probe.Answered {
+		step = steps.DeletePod{Name: p.Name, UID: p.UID, Why: why}
+	}
+	w.Propose(planner.Creation, step, v1alpha1.ReasonScalingUp, why)
+}
+
+// justBegan reports whether the learner in the Pod recently started, and has not crashed.
+func justBegan(p *state.Pod) bool {
+	return p != nil && p.Running && p.LastExit == nil && p.Restarts <= 1 && p.RunningFor < procedures.PDBLeadTime
+}
+
+// relocatingMemberUnhealthy reports whether a voter that must be relocated has become unhealthy. It is relocated
+// once it is healthy, or replaced once it is lost. Until then its learner is kept, instead of being removed and
+// added each time.
+func relocatingMemberUnhealthy(c *state.Cluster) bool {
+	return slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
+		return m.Listed && m.Health != state.Healthy && health.WhyLost(c, m) == "" &&
+			(health.ReplacementRequested(c, m) || health.WhyEndangered(c, m) != "" && health.IsReplaceable(c, m))
+	})
+}
+
+// formerVolumesAdvice names removed members that still hold volumes. If every node has one disk, a new member gets none
+// until their PVCs are deleted, and that deletion normally waits for the new member. Healthy voters have all of that
+// data, unless an alarm leaves it unclear whose data is correct.
+func formerVolumesAdvice(c *state.Cluster, m state.Member) reasons.Action {
+	if m.Volume == nil || m.Volume.PersistentVolume != "" || !remedy.WaitsLong(c, m.Pod) || !c.AllVotersHealthy() ||
+		len(c.Etcd.Alarms) > 0 || !reasons.LacksVolume(m.Pod.Waiting) {
+		return reasons.NoAction
+	}
+	names, _ := c.FormerVolumes(m.Volume.ActualStorageClass)
+	if len(names) == 0 || m.Volume.NoneFree { // NoneFree has its own advice
+		return reasons.NoAction
+	}
+	return reasons.FreeFormerVolumes.With(state.Abbreviate(names))
+}

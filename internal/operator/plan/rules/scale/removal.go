@@ -1,0 +1,97 @@
+package scale
+
+import (
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// FinishRemoval completes a confirmed removal: it retires the volume, then deletes the Pod. Invariant: etcd's
+// linearizable list lacks the member, so raft never lets it vote again, whatever its Pod and volume still do.
+func FinishRemoval(w *planner.Planner) {
+	c := w.Cluster
+	if !c.Etcd.Listed {
+		return
+	}
+	trimLaunched(w)
+	record := steps.RecordRetired{Diverged: c.DifferenceReported()}
+	for _, v := range c.Leftovers.Volumes {
+		if !v.Retired {
+			record.Volumes = append(record.Volumes, v.Name)
+			record.Diverged = record.Diverged || slices.Contains(c.Latch.StaleVoters, v.MemberID)
+		}
+	}
+	if len(record.Volumes) > 0 {
+		w.Propose(planner.Cleanup, record, v1alpha1.ReasonScalingDown, "etcd no longer lists the member")
+	}
+	for _, p := range c.Leftovers.Pods {
+		// The removal is enough: raft ignores the member from now on, even on an unreachable node.
+		n, exists := c.Nodes[p.Node]
+		force := exists && !n.Ready || p.Node != "" && nodes.IsDeleted(c, p.Node) || outlivesGracePeriod(c, p)
+		if !p.Terminating || force && !p.Forced {
+			w.Propose(planner.Cleanup, steps.DeletePod{Name: p.Name, UID: p.UID, Why: "etcd no longer lists its member",
+				Force: force}, v1alpha1.ReasonScalingDown, "etcd no longer lists its member")
+		}
+		removal := removalProblem(c, p)
+		if !p.Terminating || c.VoterCount() <= c.Replicas() { // the next surplus member needs neither its slot nor its node
+			removal.Blocks = planner.Membership
+		}
+		w.Report(removal)
+	}
+}
+
+// trimLaunched limits the record of launched members to those that etcd lists. Counting others could make an intact
+// majority seem lost. Invariant: the list was read after the record, a member is listed before it is recorded, and
+// nothing of a dropped member could be mistaken for a member's once the list is unavailable.
+func trimLaunched(w *planner.Planner) {
+	if !w.Cluster.Formed() {
+		return
+	}
+	removed := slices.DeleteFunc(slices.Clone(w.Cluster.Latch.Launched), w.Cluster.Remembered)
+	if len(removed) > 0 {
+		w.Ensure(steps.TrimLaunched{Removed: removed})
+	}
+}
+
+// removalProblem says what keeps the Pod of a removed member, and what an administrator can do.
+func removalProblem(c *state.Cluster, pod state.Pod) reasons.Problem {
+	p := reasons.Wait(v1alpha1.ReasonScalingDown, pod.Name+" is being removed").About(pod.Name)
+	switch {
+	case pod.Forced:
+		p.Message += ", but finalizers block the deletion of its Pod"
+		return p.Suggest(reasons.AwaitFinalizers)
+	case c.Nodes == nil:
+		return p.Suggest(reasons.ForceDeleteRemovedPod)
+	}
+	return p
+}
+
+// DeleteRetiredVolumes deletes retired volumes once the cluster is healthy without them. Invariant: the volume's record
+// says retired, which was written only after a linearizable list lacked its member.
+func DeleteRetiredVolumes(w *planner.Planner) {
+	c := w.Cluster
+	if !c.Etcd.Listed || !c.AllVotersHealthy() || c.VoterCount() != c.Replicas() {
+		return
+	}
+	for _, v := range c.Leftovers.Volumes {
+		if v.Retired && !v.Evidence && !v.Rebound() && !v.Terminating && !c.SlotHeld(v.Slot) {
+			w.Propose(planner.Cleanup, steps.DeleteVolume{Name: v.Name, UID: v.UID}, v1alpha1.ReasonScalingDown,
+				"the cluster is healthy without it")
+		}
+	}
+}
+
+// killTime is how long after the end of its grace period a Pod may take to disappear.
+const killTime = time.Minute
+
+// outlivesGracePeriod reports whether the kubelet should have stopped the Pod by now. A process that waits for a hung
+// disk ignores even SIGKILL.
+func outlivesGracePeriod(c *state.Cluster, p state.Pod) bool {
+	return p.Terminating && !p.GraceEnds.IsZero() && c.Now.Sub(p.GraceEnds) >= killTime
+}

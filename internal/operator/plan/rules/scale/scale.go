@@ -1,0 +1,131 @@
+// Package scale adds members as learners and promotes them, removes surplus voters, and cleans up after a removal. A
+// relocation is an addition and a removal.
+package scale
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/drift"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/plan/procedures"
+)
+
+// Up adds members when more voters are wanted: one at a time, each as a learner first. The rules that start and
+// promote it stand before this one (learner.go).
+func Up(w *planner.Planner) {
+	c := w.Cluster
+	if voters := c.VoterCount(); c.Etcd.Listed && voters < c.Replicas() {
+		addLearner(w, c.FreeSlot(), v1alpha1.ReasonScalingUp, state.SizeMismatch(c))
+	}
+}
+
+// AddBeforeRelocation adds one voter more than wanted when one must be relocated, which Down then removes.
+func AddBeforeRelocation(w *planner.Planner) {
+	c := w.Cluster
+	if !c.Etcd.Listed || c.VoterCount() != c.Replicas() || w.Step() != nil {
+		return
+	}
+	if relocating := drift.MembersToRelocate(c); len(relocating) > 0 {
+		m, n := relocating[0], drift.NeedOf(c, relocating[0])
+		if left := podMayFollowIn(c, m); left > 0 {
+			w.WakeAfter(left)
+			w.Report(reasons.Wait(n.Activity, m.Name+" will be replaced in a few seconds because "+n.Why).Of(m.Name))
+			return
+		}
+		addLearner(w, slotInPlaceOf(c, m), n.Activity,
+			fmt.Sprintf("%s will be replaced by a new member because %s", m.Name, n.Why))
+	}
+}
+
+// podFollows is how long after a PVC its Pod may still be deleted by the same command or script.
+const podFollows = 10 * time.Second
+
+// podMayFollowIn is how much longer to wait for that. Without its Pod the member is replaced in its own slot, which
+// copies the data once; a relocation copies it twice. A large clock skew relative to Kubernetes causes no wait.
+func podMayFollowIn(c *state.Cluster, m state.Member) time.Duration {
+	if m.Volume == nil || !m.Volume.Terminating || c.VoterCount() == 1 {
+		return 0
+	}
+	if age := c.Now.Sub(m.Volume.Deleted); age.Abs() < podFollows {
+		return podFollows - age
+	}
+	return 0
+}
+
+// slotInPlaceOf is the slot of the member that is added for a relocated one. One that leaves the surge slot goes back
+// to a slot that was left.
+func slotInPlaceOf(c *state.Cluster, m state.Member) int {
+	if slot, vacant := drift.VacantSlot(c); vacant && health.InSurgeSlot(c, m) {
+		return slot
+	}
+	return c.FreeSlot()
+}
+
+// Down removes excess voters, one at a time.
+func Down(w *planner.Planner) {
+	c := w.Cluster
+	if !c.Etcd.Listed {
+		return
+	}
+	voters := c.Voters()
+	if len(voters) <= c.Replicas() {
+		procedures.CancelUnwantedRemovals(w, 0)
+		return
+	}
+	if leaving := drift.MembersToRelocate(c); len(leaving) > 0 && !health.InSurgeSlot(c, leaving[0]) &&
+		len(voters) == drift.VoterGoal(c) {
+		procedures.CancelUnwantedRemovals(w, leaving[0].ID)
+		removeRelocated(w, leaving[0])
+		return
+	}
+	why := state.SizeMismatch(c)
+	if i := slices.IndexFunc(voters, func(m state.Member) bool { return followsOtherLeader(c, m) }); i >= 0 {
+		w.Report(reasons.Wait(v1alpha1.ReasonScalingDown, why).Then(voters[i].Name + " is not following the leader yet").
+			Blocking(planner.Membership))
+		w.WakeAfter(planner.PollInterval)
+		return
+	}
+	victim := drift.SurplusVoter(c, voters)
+	if left := drift.StartupWait(c, victim); left > 0 && mayLinger(w, victim) {
+		w.Report(reasons.Wait(v1alpha1.ReasonScalingDown, why).Then(victim.Name + " is starting").
+			Blocking(planner.Membership))
+		w.WakeAfter(left)
+		return
+	}
+	procedures.CancelUnwantedRemovals(w, victim.ID)
+	procedures.RemoveMember(w, victim, v1alpha1.ReasonScalingDown, why)
+	if w.Step() == nil && !w.WaitsFor(v1alpha1.ReasonScalingDown) {
+		w.Report(reasons.Wait(v1alpha1.ReasonScalingDown, why).Then("This is the next step"))
+	}
+}
+
+// followsOtherLeader reports whether a serving voter names a different leader than the others. It will soon either
+// learn of the new leader or stop being ready. Removing it would be wrong in the first case, and removing another in
+// the second.
+func followsOtherLeader(c *state.Cluster, m state.Member) bool {
+	known := c.Etcd.Leader != 0
+	return known && m.Pod != nil && m.Pod.Ready && !m.Pod.Terminating && c.Answers(m) && m.Probe.Leader != c.Etcd.Leader
+}
+
+// mayLinger reports whether the voter could be removed now, but that no more failures would be tolerated without it.
+func mayLinger(w *planner.Planner, m state.Member) bool {
+	without := health.ProjectQuorum(w.Cluster, quorum.Remove, m.ID)
+	return without.Allowed &&
+		without.FailureTolerance() <= health.ProjectQuorum(w.Cluster, quorum.None, 0).FailureTolerance()
+}
+
+// removeRelocated removes the voter that is being relocated, now that there is one more than desired. Invariant: all
+// others are proven healthy and ready, and none of them is leaving.
+func removeRelocated(w *planner.Planner, m state.Member) {
+	if n := drift.NeedOf(w.Cluster, m); procedures.MayStop(w, m, quorum.Remove, n.Activity, n.Why) &&
+		!procedures.AwaitsClients(w, m, quorum.Remove, n) {
+		procedures.RemoveMember(w, m, n.Activity, n.Why)
+	}
+}

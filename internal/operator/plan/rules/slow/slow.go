@@ -1,0 +1,102 @@
+// Package slow reports slow members, and restarts one whose clients keep failing.
+package slow
+
+import (
+	"fmt"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/drift"
+	"github.com/quorate/quorate/internal/operator/plan/facts/remedy"
+	"github.com/quorate/quorate/internal/operator/plan/facts/traffic"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/plan/procedures"
+)
+
+const (
+	// blipTime is the longest fault that is not worth a restart.
+	blipTime = 30 * time.Second
+	// lastEpisode is the one that asks for action at once.
+	lastEpisode = 3
+)
+
+// RestartAvoided restarts an avoided member whose clients still suffer. Clients keep their connections for days, and
+// etcd has no other way to close them. A member that a rollout restarts anyway is left to that.
+func RestartAvoided(w *planner.Planner) {
+	c := w.Cluster
+	n := drift.Need{Activity: v1alpha1.ReasonMemberSlow,
+		Why: "it is slow, and its clients must reconnect to other members"}
+	for _, m := range traffic.SlowVotersToAvoid(c) {
+		if !traffic.StrandsClients(m) || !c.Etcd.Listed || m.ID == c.Etcd.Leader || !remedy.SurvivesPodDeletion(c, m) ||
+			restartedRecently(c, m) || drift.NeedOf(c, m).Treatment != drift.Untouched {
+			continue
+		}
+		w.PDB.ProtectAll = w.PDB.ProtectAll || m.Slowness.Failing < 2*blipTime // raised early, for the disruption controller
+		if m.Slowness.Failing >= blipTime && !procedures.AwaitsClients(w, m, quorum.Stop, n) &&
+			procedures.MayInterrupt(w, m, n.Activity, n.Why) && m.Slowness.LateNow {
+			procedures.RestartOnRecord(w, m, n, metadata.AnnotationSlowRestart)
+		}
+	}
+}
+
+// ReportMembers reports each outlier, and a shared slowdown once.
+func ReportMembers(w *planner.Planner) {
+	c := w.Cluster
+	if again := c.Etcd.MeasureAgain; again > 0 {
+		w.WakeAfter(again)
+	}
+	for _, m := range c.MembersWith(state.Member.Slow) {
+		s := m.Slowness
+		p := reasons.MemberSlow.With(m.Name + " " + s.Detail).About(m.Name).Then(slowResponse(c, m)).
+			Do(remedy.SlowAdvice(c, m))
+		switch {
+		case !s.Outlier:
+			p = reasons.MemberSlow.With("the whole cluster " + s.Detail).About(c.Object.Name).Do(p.Action)
+		case s.Episodes >= lastEpisode:
+			p = p.Then(fmt.Sprintf("This has happened %d times. %s", s.Episodes, p.Next)).Within(0)
+		case s.Recovering:
+			p = reasons.MemberRecovering.With(m.Name + " was slow").About(m.Name).Then(p.Next)
+		case traffic.StrandsClients(m) && (s.Failing >= 2*blipTime || s.Failing >= blipTime && restartedRecently(c, m)):
+			p = p.Within(0) // clients are known to fail
+		case m.Pod != nil && !m.Pod.NotReadySince.IsZero() && c.Now.Sub(m.Pod.NotReadySince) >= time.Minute:
+			p = p.Within(0) // the cluster lacks a voter
+		}
+		w.Report(p.Of(m.Name))
+	}
+}
+
+// slowResponse says what the operator does about an outlier.
+func slowResponse(c *state.Cluster, m state.Member) string {
+	avoids := fmt.Sprintf("The operator keeps clients away from it until it has been normal for %.0f minutes",
+		m.Slowness.RecoveryTime().Minutes())
+	switch off := traffic.WhySlownessOnlyReported(c); {
+	case m.Avoided && ptr.Deref(c.Object.Spec.Paused, false):
+		return "It stays out of the Services until it has recovered"
+	case off != "":
+		return "The operator only reports this, because " + off
+	case m.Slowness.Recovering && !m.Avoided:
+		return "It answers on time again"
+	case m.Slowness.Recovering:
+		return "It answers on time again. " + avoids
+	case !traffic.Includes(traffic.SlowVotersToAvoid(c), m):
+		return "It still serves clients, because the other members that do are no majority"
+	case traffic.StrandsClients(m) && !remedy.SurvivesPodDeletion(c, m):
+		return avoids + ". Open connections stay, because it would not survive a restart"
+	case traffic.StrandsClients(m) && restartedRecently(c, m):
+		return avoids + ". Open connections stay, because it was already restarted, and is not restarted again before " +
+			traffic.BackoffEnd(m.Volume.SlowRestart)
+	default:
+		return avoids
+	}
+}
+
+// restartedRecently reports whether the member has used up its budget of restarts for being slow.
+func restartedRecently(c *state.Cluster, m state.Member) bool {
+	return m.Volume != nil && !traffic.WithinBudget(c, m, m.Volume.SlowRestart)
+}

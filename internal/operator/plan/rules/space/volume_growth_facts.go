@@ -1,0 +1,118 @@
+package space
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/sizing"
+	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
+)
+
+// largerVolumesAdvice is the advice for getting larger volumes. storage.size only has an effect above their current
+// size.
+func largerVolumesAdvice(c *state.Cluster) reasons.Action {
+	advice := reasons.RaiseSize
+	if present := sizing.CommonVolumeSize(c); present > volumes.SpecSize(c) {
+		advice = reasons.BeyondSize.With(advice, state.FormatBytes(present))
+	}
+	if limit := volumes.MaxSize(c); limit > 0 && limit <= sizing.CommonVolumeSize(c) {
+		advice = reasons.RaiseMaxSizeAnd.With(strings.TrimPrefix(advice.String(), "raise "))
+	}
+	return advice
+}
+
+// growth is an automatic growth that is due; without a reason there is none.
+type growth struct {
+	to   int64
+	why  string
+	full bool
+	// stuck means that volumes.MaxSize does not permit what would be needed, or that growth would not help.
+	stuck bool
+}
+
+// dueGrowth reports whether the volumes, all of which have or get the size, have to grow beyond it.
+func dueGrowth(c *state.Cluster, size int64) growth {
+	g, limit := growth{to: size}, volumes.MaxSize(c)
+	quota := func(size int64) int64 { return member.QuotaBackendBytes(c.Object, size) }
+	for _, m := range c.Members {
+		switch p := m.Probe; {
+		case m.Volume == nil:
+		case sizing.StoppedByFullVolume(m):
+			g.why, g.full, g.to = m.Name+" stopped because its volume is full", true, max(g.to, nextSize(size))
+		case p.Answered && member.DerivesQuota(c.Object) && state.Percent(p.DBSizeInUse, quota(size)) >= sizing.HighPercent:
+			g.why = fmt.Sprintf("the data fills more than %d%% of the quota", sizing.HighPercent)
+			if quota(limit) > quota(size) {
+				enough := func(size int64) bool { return state.Percent(p.DBSizeInUse, quota(size)) < sizing.HighPercent }
+				g.to = max(g.to, sizeUntil(size, limit, enough))
+			}
+		case p.Answered && !hasRoomFor(c, p.DBSize, size):
+			g.why = "the database leaves too little free space on its volume"
+			g.to = max(g.to, sizeUntil(size, limit, func(size int64) bool { return hasRoomFor(c, p.DBSize, size) }))
+		}
+	}
+	g.to = min(g.to, limit)
+	g.stuck = g.to <= size
+	return g
+}
+
+// sizeUntil is the first size, in steps, that is enough; limit at most.
+func sizeUntil(size, limit int64, enough func(int64) bool) int64 {
+	for next := size; ; {
+		if next = nextSize(next); enough(next) || next >= limit {
+			return next
+		}
+	}
+}
+
+// nextSize is the next size: 50% and at least 1 GiB more, in whole GiB. Cloud providers allow only a few changes to a
+// volume per day, so many small steps would end in waiting.
+func nextSize(size int64) int64 {
+	const gib = 1 << 30
+	return (max(size/2*3, size+gib) + gib - 1) / gib * gib
+}
+
+// expansionProgresses reports whether volumes are being expanded without errors, so that it is worth waiting.
+func expansionProgresses(c *state.Cluster) bool {
+	fails := func(v state.Volume) bool { return v.Growing() && v.Growth.Failed }
+	return sizing.VolumesGrowing(c) && !slices.ContainsFunc(volumes.InUse(c), fails)
+}
+
+// growthOverdue reports whether the status has listed a failing expansion for its whole grace period.
+func growthOverdue(c *state.Cluster) bool {
+	return slices.ContainsFunc(c.LastReport().Waits, func(w v1alpha1.Wait) bool {
+		return w.Reason == reasons.GrowthRetried.Reason && w.Since != nil &&
+			c.Now.Sub(w.Since.Time) >= reasons.GrowthRetried.GracePeriod
+	})
+}
+
+// hasRoomFor reports whether volumes of the size have room for a database file of the given size. The log counts for
+// more on small volumes, but not while members that an earlier release started are running, because an operator upgrade
+// would then restart them.
+func hasRoomFor(c *state.Cluster, file, volumeSize int64) bool {
+	if volumeSize < member.SmallestVolume && slices.ContainsFunc(c.Members, logOutgrows(c)) {
+		return file < volumeSize/5*3
+	}
+	return file < sizing.RoomBesideLog(volumeSize)
+}
+
+// logOutgrows reports whether a member's log may exceed its reserved space until it restarts, because an earlier
+// release started it.
+func logOutgrows(c *state.Cluster) func(state.Member) bool {
+	next := member.LogLimit(c.Object, sizing.SmallestVolumeSize(c))
+	return func(m state.Member) bool {
+		if m.Pod == nil || m.Pod.Terminating {
+			return false
+		}
+		own := sizing.SmallestVolumeSize(c)
+		if m.Volume != nil {
+			own = max(own, m.Volume.Usable())
+		}
+		limit := member.LogLimitOf(m.Pod.Args)
+		return limit > next && limit > member.LogRoom(member.StorageBytes(c.Object, own))
+	}
+}

@@ -1,0 +1,301 @@
+package takeover
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/aliases"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/plan/procedures/seeding"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+const (
+	// sourcePoll is how often the source is asked during a takeover. No event signals the fence or a change of users.
+	sourcePoll = time.Second
+	// drainTime is how long a stopping etcd may serve its open streams after it has begun to refuse connections: 7 s
+	// (etcd server/embed/etcd.go, Close), and a margin.
+	drainTime = 10 * time.Second
+	// unconditional is the class of steps that end a pause. No earlier rule can forbid them.
+	unconditional planner.Class = 0
+)
+
+// planTakeoverStep plans the next step of a takeover: trial copy, consent, fence and copy, and the switch once the
+// source is silent.
+func planTakeoverStep(w *planner.Planner, r *state.Recovery) {
+	c, t := w.Cluster, r.Takeover
+	if t.Trial == nil {
+		tryCopy(w, r)
+		return
+	}
+	if why := cancelReason(c, r); why != "" {
+		w.Propose(unconditional, steps.CancelTakeOver{Record: r.Object, Why: why}, v1alpha1.ReasonTakingOver, why)
+		return
+	}
+	w.WakeAfter(sourcePoll)
+	if t.Copy == nil || !r.Seeded() {
+		copyBehindFence(w, r)
+		return
+	}
+	why := r.Words().Filled
+	// Invariant: no new member serves while an old one answers.
+	if seeding.StartsBehindLock(c) {
+		why = "the source is copied, and all of its members are stopping"
+	} else if awaitSilence(w, r) {
+		return
+	}
+	w.Propose(planner.Creation, steps.SwitchCluster{LossID: r.ID()}, v1alpha1.ReasonTakingOver, why)
+}
+
+// tryCopy makes the trial copy, which only reads the source, and then waits for the consent.
+func tryCopy(w *planner.Planner, r *state.Recovery) {
+	c, source, s := w.Cluster, seeding.TakeoverSource(w.Cluster), r.Salvage
+	switch {
+	case trialOutdated(c, r):
+		seeding.CancelReseed(w, r)
+	case len(source.Conflicts) > 0:
+		refuseTakeover(w, reasons.TakeoverRefused,
+			"this cluster needs names that are already in use: "+state.Abbreviate(source.Conflicts), reasons.RenameCluster)
+	case source.Problem != "":
+		refuseTakeover(w, reasons.SourceUnreachable, source.Problem, reasons.CorrectSourceCredentials)
+	case source.Rejected != "":
+		refuseTakeover(w, reasons.TakeoverRefused, "a dry run shows that Kubernetes rejects "+source.Rejected,
+			reasons.AllowRejectedObject)
+	case s == nil && c.Source != nil && aliases.AwaitsDNSProbe(c):
+		w.Signals.NeedsDryRun = &planner.DryRun{Slices: aliases.DNSProbe(c), Services: aliases.DNSProbe(c)}
+		w.Report(reasons.Wait(v1alpha1.ReasonTrialCopy, "a DNS name is being published for the trial Pod to resolve").
+			Blocking(planner.Everything))
+	case s == nil || s.Report == nil || !r.HasVolume():
+		seeding.SeedVolume(w, r)
+	case r.Trial() == nil || s.Spec != jobs.HelperSpec(jobs.SalvagePod(c, *r)):
+		seeding.RestartSeedPod(w, r, "the spec has changed")
+	default:
+		awaitConsent(w, r, r.Trial())
+	}
+}
+
+// awaitConsent begins the takeover once everything that can be checked without a fence is in order.
+func awaitConsent(w *planner.Planner, r *state.Recovery, trial *state.Trial) {
+	c, id := w.Cluster, metadata.FormatID(trial.ClusterID)
+	if why, do := whyUnfit(c, trial.SourceReport); why != "" {
+		refuseTakeover(w, reasons.TakeoverRefused, why,
+			reasons.RetryAfterSourceFix.With(do, seeding.RepeatTrialCommand(c, r)))
+		return
+	}
+	if why, do := specAgainstTrial(c, trial); why != "" {
+		refuseTakeover(w, reasons.TakeoverRefused, why, do)
+		return
+	}
+	if why, do := podNamesRefusal(c); why != "" {
+		refuseTakeover(w, reasons.TakeoverRefused, why, do)
+		return
+	}
+	if why, do := whyUnresolvable(c, r); why != "" {
+		refuseTakeover(w, reasons.TakeoverRefused, why, do)
+		return
+	}
+	if c.Source != nil {
+		w.Signals.NeedsDryRun = switchWrites(c, r)
+	}
+	why, do := notReadyToFence(c, r)
+	switch consent := c.Object.Spec.Adopt.TakeOver; {
+	// Invariant: nothing is fenced unless the cluster that answered has the ID of the consent.
+	case consent != nil && !consentsTo(c, trial):
+		refuseTakeover(w, reasons.TakeoverRefused, fmt.Sprintf("spec.adopt.takeOver is %s, but the cluster at "+
+			"spec.adopt.endpoints has the ID %s", *consent, id), reasons.CheckSourceEndpoints)
+	case why != "":
+		refuseTakeover(w, reasons.SourceUnreachable, why, do)
+	case consent == nil:
+		askForConsent(w, trial)
+	case c.PeerService == nil || c.TLS != nil && !c.TLS.Usable():
+		w.Report(reasons.Wait(v1alpha1.ReasonTakingOver,
+			"the takeover begins once the certificates and the peer Service exist").Blocking(planner.Everything))
+	default:
+		w.Propose(planner.Creation, steps.BeginTakeOver{Record: r.Object, Trial: *trial}, v1alpha1.ReasonTakingOver,
+			"spec.adopt.takeOver approves it. If this EtcdCluster is deleted before the switch, the source stays fenced "+
+				"until you run etcdctl alarm disarm against it")
+	}
+}
+
+// askForConsent reports the trial copy, and names its warnings.
+func askForConsent(w *planner.Planner, t *state.Trial) {
+	c, pause := w.Cluster, ExpectedPause(t)
+	do := reasons.TakeOver.With(AdoptCommand(c), t.ClusterID)
+	w.Report(reasons.TakeOverReady.With(fmt.Sprintf("the trial copy of cluster %x succeeded (etcd %s, %s, %s), and "+
+		"the source is unchanged", t.ClusterID, t.Version, state.Count(len(t.Members), "member"), state.FormatBytes(t.Size))).
+		Then(fmt.Sprintf("The takeover will pause writes for about %s%s", pause, warningsInBrief(c, t))).Do(do).
+		Blocking(planner.Everything).Brief())
+}
+
+// refuseTakeover reports why the takeover cannot begin.
+func refuseTakeover(w *planner.Planner, cause *reasons.Cause, why string, do reasons.Action) {
+	w.Report(cause.With(seeding.TakeoverRefusedPrefix + why).Do(do).Blocking(planner.Everything).Brief())
+}
+
+// copyBehindFence runs the Pod that fences and copies the source, and records what it has done.
+func copyBehindFence(w *planner.Planner, r *state.Recovery) {
+	c, s := w.Cluster, r.Salvage
+	if a := seeding.TakeoverSource(c).Answer; r.Takeover.FencedAt.IsZero() && a != nil && a.Fenced {
+		w.Ensure(steps.RecordFence{Record: r.Object, At: c.Now})
+	}
+	switch {
+	case s == nil || s.Report == nil || !r.HasVolume():
+		seeding.SeedVolume(w, r)
+	// Invariant: only a copy that was taken behind the fence becomes the cluster's data, never a trial.
+	case s.Report.Source == nil || !s.Report.Source.Fenced:
+		if !s.Terminating {
+			w.Ensure(steps.DeleteHelper{Name: s.Pod, UID: s.UID})
+		}
+		w.Report(reasons.Wait(v1alpha1.ReasonTakingOver, "the trial copy is being replaced by the final copy").
+			Blocking(planner.Everything))
+	case r.Takeover.Copy == nil:
+		w.Propose(unconditional, steps.RecordFinalCopy{Record: r.Object, Copy: *s.Report.Source}, v1alpha1.ReasonTakingOver,
+			fmt.Sprintf("it is fenced at revision %d", s.Report.Source.Revision))
+	default:
+		seeding.SeedVolume(w, r)
+	}
+}
+
+// awaitSilence reports whether a member of the source may still serve clients, and says what is being waited for.
+func awaitSilence(w *planner.Planner, r *state.Recovery) bool {
+	c, source := w.Cluster, seeding.TakeoverSource(w.Cluster)
+	switch silent := source.SilentSince; {
+	case silent.IsZero():
+		askToStop(w, c.PauseDeadline(r), "The takeover is canceled if it still responds at the deadline")
+	case len(source.Unproven) == 0:
+		return false // this operator has held a watch on every member, and has seen each of them end
+	case silent.After(c.PauseDeadline(r)):
+		// Invariant: an operator that missed the end of the pause does not assume that the fence stayed.
+		longer := (silent.Sub(r.Takeover.FencedAt) + time.Hour).Truncate(time.Hour) + time.Hour
+		w.Report(reasons.TakeoverRefused.With("the source does not respond, but the operator did not see it stop before " +
+			"the deadline").Then("The copy lacks writes if the fence was lifted by hand meanwhile").
+			Do(reasons.StartSourceIfUnsure.With(patchAdopt(c, "maxPause", fmt.Sprintf(`"%.0fh"`, longer.Hours())))).
+			Blocking(planner.Everything).Brief())
+	case c.Now.Before(silent.Add(drainTime)):
+		awaitDrain(w)
+	default:
+		return false
+	}
+	return true
+}
+
+// awaitDrain waits for streams that a stopping source may still serve, and that this operator could not join.
+func awaitDrain(w *planner.Planner) {
+	w.Report(reasons.Wait(v1alpha1.ReasonTakingOver,
+		fmt.Sprintf("the source refuses connections, but may serve open ones for up to %s", drainTime)).
+		Then("The operator has restarted, and cannot watch them end").Blocking(planner.Everything))
+}
+
+// askToStop asks the user to stop the source. Its message names no member, so it does not change while they stop.
+func askToStop(w *planner.Planner, deadline time.Time, otherwise string) {
+	p := reasons.StopSource.With("the source is copied, and clients cannot write until all of its members have stopped")
+	p.Deadline = deadline
+	w.Report(p.Then(otherwise).Do(reasons.StopFencedSource.With(AdoptCommand(w.Cluster))).
+		Blocking(planner.Everything).Brief())
+}
+
+// holdFirstMember keeps the first member from serving while the source is still stopping, or has come back since
+// the switch. The member then gets no Pod, or its etcd waits for the holder's lock.
+// Invariant: no new member serves while an old one answers.
+func holdFirstMember(w *planner.Planner, r *state.Recovery) {
+	switch c := w.Cluster; {
+	case !c.AwaitsFirstMember(r):
+		return
+	case (r.Takeover.LaterWrites || seeding.TakeoverSource(c).Revision > r.Takeover.Copy.Revision) &&
+		c.Object.Spec.Adopt != nil:
+		if !r.Takeover.LaterWrites {
+			w.Ensure(steps.RecordLaterWrites{Record: r.Object})
+		}
+		w.Report(reasons.TakeoverRefused.With("no member starts: the source has come back after the switch, and has " +
+			"accepted writes that the copy lacks").Do(reasons.KeepUsingSource).Blocking(planner.Everything).Brief())
+	case seeding.StartsBehindLock(c):
+		return
+	case len(seeding.TakeoverSource(c).Answering) > 0:
+		askToStop(w, time.Time{}, "It has come back after the switch: do not disarm its alarm, or writes will be lost")
+	case len(seeding.TakeoverSource(c).Unproven) > 0 && c.Now.Sub(seeding.TakeoverSource(c).SilentSince) < drainTime:
+		awaitDrain(w) // it may have come back and been stopped again
+	default:
+		return
+	}
+	w.End()
+}
+
+// undoTakeover cleans up after a canceled takeover: the Pod and the fence, and the rest once the consent is gone. Until
+// then the record keeps the same consent from fencing the source again.
+func undoTakeover(w *planner.Planner, r *state.Recovery) {
+	t, source := r.Takeover, seeding.TakeoverSource(w.Cluster)
+	const activity, why = v1alpha1.ReasonTakingOver, "the takeover was canceled"
+	switch {
+	// Invariant: the fence is lifted only when the copy can never start, and no Pod can set it again.
+	case r.Salvage != nil:
+		stopCopy(w, r.Salvage)
+	case source.Answer != nil && (source.Answer.Fenced || !t.Lifted):
+		intact := source.Answer.Fenced && t.Copy != nil && source.Answer.Revision >= t.Copy.Revision
+		w.Propose(unconditional, steps.LiftFence{Record: r.Object, Intact: intact && !t.Lifted}, activity, why)
+	case t.Trial != nil && !t.Lifted:
+		w.WakeAfter(2 * sourcePoll)
+		w.Report(reasons.SourceStillFenced.With(fmt.Sprintf("%s (%s), but the source may still reject writes, because "+
+			"the operator cannot reach it: %s", why, t.Canceled, cmp.Or(source.Problem, source.Err))).
+			Do(reasons.SourceStillFenced.Action).Blocking(planner.Everything).Brief())
+	default:
+		discardCopy(w, r)
+	}
+}
+
+// discardCopy deletes the volume and the record of a canceled takeover, once the user has removed the consent.
+func discardCopy(w *planner.Planner, r *state.Recovery) {
+	c, t, answer := w.Cluster, r.Takeover, seeding.TakeoverSource(w.Cluster).Answer
+	const activity, why = v1alpha1.ReasonTakingOver, "the takeover was canceled"
+	present := r.Volume != nil && !r.Volume.Terminating
+	switch final := r.HasVolume() && t.Copy != nil; {
+	// Invariant: the final copy is deleted only if the source has proven that it still has the same data.
+	case final && (!t.Intact || answer == nil || answer.Revision < t.Copy.Revision):
+		keepCopy(w, r)
+	// Invariant: and only once the user has reacted, because a stop of the source may still be under way.
+	case consentsTo(c, t.Trial):
+		w.Report(reasons.TakeOverCanceled.With(why + ", and the source accepts writes again: " + t.Canceled).
+			Suggest(reviewAdvice(t.Trial)).Do(reasons.RetryTakeover.With(RetryCommand(c))).Blocking(planner.Everything).Brief())
+	case present:
+		w.Propose(unconditional, steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, activity, why)
+	case r.Volume != nil:
+		w.Report(reasons.Wait(activity, why+", and PVC "+r.Volume.Name+" is being deleted").Blocking(planner.Everything))
+	default:
+		w.Propose(unconditional, steps.GiveUpRestore{Record: r.Object, UID: r.UID}, activity,
+			"spec.adopt.takeOver was removed")
+	}
+}
+
+// keepCopy leaves it to an administrator whether the source has lost data. Its fence may have been lifted by hand.
+func keepCopy(w *planner.Planner, r *state.Recovery) {
+	w.Report(reasons.CopyKept.With("the takeover was canceled (" + r.Takeover.Canceled + ")").
+		Then("The source may have lost data, because it is down, has an older revision or had lost the fence, so PVC " +
+			r.Volume.Name + " is kept").
+		Do(reasons.CheckSourceBeforeDeletingCopy.With(r.Takeover.Copy.Revision, w.Cluster.Object.Namespace, r.Volume.Name)).
+		Blocking(planner.Everything).Brief())
+}
+
+// ReportUnattendedFence says that maxPause does not apply, because an earlier rule has ended the evaluation.
+func ReportUnattendedFence(w *planner.Planner) {
+	r, blockers := w.Cluster.Takeover(), w.Blockers()
+	if w.FenceAttended || r == nil || r.Takeover.Trial == nil || r.Takeover.Lifted || w.Cluster.Formed() ||
+		len(blockers) == 0 {
+		return
+	}
+	w.Report(reasons.SourceStillFenced.With("the source may be rejecting writes, and the operator can neither finish " +
+		"nor cancel the takeover: " + blockers[0].Text()).Do(reasons.LiftFenceManually))
+}
+
+// stopCopy deletes the Pod of a canceled takeover.
+func stopCopy(w *planner.Planner, s *state.Salvage) {
+	if !s.Terminating {
+		w.Ensure(steps.DeleteHelper{Name: s.Pod, UID: s.UID})
+	}
+	p := reasons.CopyStillRunning.About(s.Pod).Do(reasons.ForceDeleteCopyPod.With(w.Cluster.Object.Namespace, s.Pod))
+	w.Report(p.ShownAs(v1alpha1.ReasonTakingOver, p.Message).Blocking(planner.Everything))
+}

@@ -1,0 +1,233 @@
+package takeover
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/permissions"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/aliases"
+	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
+	"github.com/quorate/quorate/internal/operator/plan/procedures/seeding"
+)
+
+// originOfSpec is the part of spec.adopt that selects the source.
+func originOfSpec(spec *v1alpha1.AdoptSpec) *state.TakeoverOrigin {
+	if spec == nil {
+		return nil
+	}
+	return &state.TakeoverOrigin{Endpoints: spec.Endpoints, ClientSecret: spec.ClientSecret}
+}
+
+// consentsTo reports whether spec.adopt.takeOver names the cluster of the trial copy.
+func consentsTo(c *state.Cluster, trial *state.Trial) bool {
+	spec := c.Object.Spec.Adopt
+	if spec == nil || trial == nil {
+		return false
+	}
+	id, err := metadata.ParseID(ptr.Deref(spec.TakeOver, ""))
+	return err == nil && id == trial.ClusterID
+}
+
+// trialOutdated reports whether the trial needs another record or another volume.
+func trialOutdated(c *state.Cluster, r *state.Recovery) bool {
+	v := r.Volume
+	return !equality.Semantic.DeepEqual(originOfSpec(c.Object.Spec.Adopt), r.Restore.Adopt) || r.Version != c.Version() ||
+		v != nil && (v.Request != volumes.SpecSize(c) && v.SizeInSpec != volumes.SpecSize(c) ||
+			v.MemberID != records.RecoveredMember(c.Object, *r).MemberID ||
+			v.StorageClass != ptr.Deref(c.Object.Spec.Storage.StorageClassName, ""))
+}
+
+// whyUnfit says why a source cannot become this cluster, and what to do. Both are empty if it can.
+// Invariant: a takeover neither opens a source that has authentication, nor locks out the clients of one that has none.
+func whyUnfit(c *state.Cluster, source state.SourceReport) (why string, do reasons.Action) {
+	unset := c.Object.Spec.Access == nil || c.Object.Spec.Access.Authentication == nil
+	var hidden []string
+	for _, m := range source.Members {
+		if m.URL == "" {
+			hidden = append(hidden, m.Name)
+		}
+	}
+	switch {
+	case len(hidden) > 0:
+		return "these members of the source do not respond at a client URL of their own, so the operator could not " +
+			"tell when they have stopped: " + state.Abbreviate(hidden), reasons.CompleteSourceEndpoints
+	case source.Authentication && unset && metadata.TLSMode(c.Object) != v1alpha1.TLSSecrets:
+		return "the source has authentication enabled, but spec.access.authentication is not set",
+			reasons.EnableAuthenticationLikeSource
+	case !source.Authentication && permissions.WantsAuthentication(c.Object):
+		return "the source has no authentication, so spec.access.authentication: Enabled would lock out its clients",
+			reasons.RemoveUntilTakenOver
+	}
+	return "", reasons.NoAction
+}
+
+// specAgainstTrial says why the takeover must not begin with this spec, and what to do. Both are empty if it may.
+func specAgainstTrial(c *state.Cluster, t *state.Trial) (why string, do reasons.Action) {
+	switch copying := t.CopyTime(); {
+	case c.AsksRollBack():
+		return "spec.adopt.rollBack is set, but there is no takeover to roll back", reasons.RemoveRollBack
+	case !state.MayStop(c.MaxPause()-copying, state.StopMargin):
+		ample := fmt.Sprintf(`"%.0fs"`, state.AmplePause(copying, state.StopMargin).Seconds())
+		return fmt.Sprintf("the copy takes about %s and stopping the source %s, but spec.adopt.maxPause is %s", copying,
+			state.StopMargin, c.MaxPause()), reasons.IncreaseMaxPause.With(patchAdopt(c, "maxPause", ample))
+	}
+	why, do = unusableForClients(c, t)
+	return why, do
+}
+
+// notReadyToFence says what would make the takeover fail after the fence, although the trial copy succeeded.
+func notReadyToFence(c *state.Cluster, r *state.Recovery) (why string, do reasons.Action) {
+	source := seeding.TakeoverSource(c)
+	unreached := slices.DeleteFunc(r.SourceMembers(), func(url string) bool {
+		return slices.Contains(source.Answering, url) && !slices.Contains(source.Unproven, url)
+	})
+	switch {
+	case len(unreached) > 0:
+		return "the operator cannot reach the source at " + state.Abbreviate(unreached) + ", so it could not tell when the " +
+				"source " +
+				"has stopped",
+			reasons.CheckSourceMembers.With(seeding.RepeatTrialCommand(c, r))
+	case source.Err != "":
+		return "the operator cannot query the source, so it could not lift a fence: " + source.Err,
+			reasons.CheckSourceQuorum
+	case source.Answer != nil && len(source.Answer.Alarms) > 0:
+		return "the source has the alarm " + source.Answer.Alarms[0].Type, reasons.ResolveAtSource
+	}
+	return "", reasons.NoAction
+}
+
+// AdoptCommand is the command that consents to a takeover and stops its source.
+func AdoptCommand(c *state.Cluster) string {
+	return fmt.Sprintf("kubectl quorate adopt %s -n %s", c.Object.Name, c.Object.Namespace)
+}
+
+// RollBackCommand is the command that returns to the source.
+func RollBackCommand(c *state.Cluster) string { return AdoptCommand(c) + " --rollback" }
+
+// cancelRollBackCommand is the command that keeps the new cluster, and stops the source again.
+func cancelRollBackCommand(c *state.Cluster) string { return AdoptCommand(c) + " --cancel-rollback" }
+
+// patchAdopt is the command that sets a field of spec.adopt to a JSON value.
+func patchAdopt(c *state.Cluster, field, value string) string {
+	return fmt.Sprintf(`kubectl -n %s patch etcdclusters.quorate.dev %s --type=merge -p '{"spec":{"adopt":{"%s":%s}}}'`,
+		c.Object.Namespace, c.Object.Name, field, value)
+}
+
+// RetryCommand withdraws the consent of a canceled takeover, after which a new trial copy is made.
+func RetryCommand(c *state.Cluster) string { return patchAdopt(c, "takeOver", "null") }
+
+// switchTime is roughly what a takeover takes besides the copy: to stop the source, to start the first member, and for
+// clients to reconnect.
+const switchTime = 10 * time.Second
+
+// ExpectedPause estimates how long clients cannot write.
+func ExpectedPause(t *state.Trial) time.Duration { return (t.Took + switchTime).Round(time.Second) }
+
+// cancelReason says why a takeover that has the consent must not finish; empty if it may.
+func cancelReason(c *state.Cluster, r *state.Recovery) string {
+	switch t, s := r.Takeover, r.Salvage; {
+	case t.Canceled != "":
+		return t.Canceled
+	case !consentsTo(c, t.Trial):
+		return "spec.adopt.takeOver was removed or changed"
+	case c.AsksRollBack():
+		return "spec.adopt.rollBack was set"
+	case specChanged(c, r):
+		return "spec.adopt, spec.etcd, spec.access, spec.tls or spec.version has changed"
+	case t.Copy != nil:
+		return copyOutdated(c, r)
+	case s != nil && s.Refused && s.Report == nil:
+		return "the copy was refused: " + strings.TrimRight(s.Failure, ". ")
+	case s != nil && s.Report != nil:
+		return "" // the report is recorded first
+	case pauseOverdue(c, r):
+		return fmt.Sprintf("the copy did not finish within spec.adopt.maxPause (%s)", c.MaxPause()) + lastFailure(s)
+	}
+	return ""
+}
+
+// specChanged reports whether the spec no longer fits the takeover.
+// Invariant: the copy starts with today's authentication.
+func specChanged(c *state.Cluster, r *state.Recovery) bool {
+	why, _ := whyUnfit(c, r.Takeover.Trial.SourceReport)
+	unusable, _ := unusableForClients(c, r.Takeover.Trial)
+	return why != "" || unusable != "" ||
+		!equality.Semantic.DeepEqual(originOfSpec(c.Object.Spec.Adopt), r.Restore.Adopt) ||
+		r.Takeover.Fence != records.FenceOf(c.Object, *r) || !r.Seeded() && r.Version != c.Version() ||
+		seeding.HasOutdatedAuthentication(c, r)
+}
+
+// pauseOverdue reports whether maxPause is over. While the Pod fails or the source cannot be asked, there may be a
+// fence that the operator has not seen, so the time then counts from the Pod's creation.
+func pauseOverdue(c *state.Cluster, r *state.Recovery) bool {
+	deadline := c.PauseDeadline(r)
+	if s := r.Salvage; deadline.IsZero() && s != nil && (s.Failure != "" || seeding.TakeoverSource(c).Err != "") {
+		deadline = s.Created.Add(c.MaxPause())
+	}
+	return !deadline.IsZero() && !c.Now.Before(deadline)
+}
+
+func lastFailure(s *state.Salvage) string {
+	if s == nil || s.Failure == "" {
+		return ""
+	}
+	return ": " + strings.TrimRight(s.Failure, ". ")
+}
+
+// copyOutdated says why the final copy must not start; empty if it may.
+func copyOutdated(c *state.Cluster, r *state.Recovery) string {
+	unusable, _ := whyUnfit(c, *r.Takeover.Copy)
+	// Invariant: the last answer of the source showed the fence and the copy's revisions.
+	changed := changedSinceCopy(seeding.TakeoverSource(c), r.Takeover.Copy)
+	switch {
+	case changed != "":
+		return changed
+	case unusable != "":
+		return unusable
+	case !r.HasVolume():
+		return "the volume with the copy was deleted"
+	case len(seeding.TakeoverSource(c).Answering) > 0 && pauseOverdue(c, r):
+		return fmt.Sprintf("the source was not stopped within spec.adopt.maxPause (%s)", c.MaxPause())
+	}
+	return ""
+}
+
+func changedSinceCopy(source state.Source, copied *state.SourceReport) string {
+	switch a := source.Answer; {
+	case a != nil && len(a.Alarms) > 0: // before etcd 3.6, NOSPACE lets deletions pass the fence
+		return "the source has raised the alarm " + a.Alarms[0].Type
+	case a != nil && a.Revision < copied.Revision:
+		return "the source has come back with less data than the copy has"
+	case source.Revision > copied.Revision, a != nil && (!a.Fenced || a.Revision != copied.Revision):
+		return "someone else lifted the fence, so the copy may lack writes"
+	case a != nil && a.AuthRevision != copied.AuthRevision:
+		return "the source's users or roles changed after the copy"
+	}
+	return ""
+}
+
+// AwaitsStop reports whether the final copy is complete, so that the source can be stopped.
+func AwaitsStop(c *state.Cluster, r *state.Recovery) bool {
+	return r == c.Underway() && r.Takeover.Copy != nil && r.Seeded() && cancelReason(c, r) == ""
+}
+
+// podNamesRefusal says why a takeover must not begin with the Pod names in the spec, and what to do. Both are empty if
+// it may.
+func podNamesRefusal(c *state.Cluster) (why string, do reasons.Action) {
+	for _, a := range c.Aliases {
+		if a.Manager.Kind != "" {
+			return aliases.ManagerDanger(a), aliases.ManagerAdvice(c, a)
+		}
+	}
+	return "", reasons.NoAction
+}

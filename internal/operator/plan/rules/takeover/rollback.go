@@ -1,0 +1,151 @@
+package takeover
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/plan/procedures/seeding"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// RollBack returns to the source after the switch: the source responds with its fence, the members stop, the cluster is
+// given up, and the fence is lifted. Until it is given up, removing spec.adopt.rollBack keeps or starts the members.
+// Invariant: the source and the cluster never both accept writes. The fence is lifted only when no member has a Pod,
+// and the record says that none ever starts again.
+func RollBack(w *planner.Planner) {
+	c, r := w.Cluster, w.Cluster.Takeover()
+	switch {
+	case r == nil && c.AsksRollBack() && c.Formed():
+		refuseWithoutRecord(w)
+		return
+	case !c.RollingBack():
+		return
+	case !c.StoppedForRollBack():
+		awaitReturn(w, r)
+		return
+	}
+	defer w.End()
+	w.PDB.Remove = true
+	switch t := r.Takeover; {
+	case stopForRollBack(w):
+	case t.Resumed:
+		seeding.DeleteHolder(w)
+		w.Report(reasons.RolledBack.With(fmt.Sprint(t.Copy.Revision)).Blocking(planner.Everything))
+	default:
+		resumeSource(w, r)
+	}
+}
+
+// refuseWithoutRecord starts no member, because the lost record may have said that the source accepts writes again.
+func refuseWithoutRecord(w *planner.Planner) {
+	w.Report(reasons.TakeoverRefused.With("no member is started: spec.adopt.rollBack is set, but there is no record of " +
+		"a takeover, so the source may be accepting writes").
+		Do(reasons.DecideWithoutRecord).Blocking(planner.Everything).Brief())
+	w.End()
+}
+
+// awaitReturn leaves the members to the other rules until the source has shown that it can take over again.
+func awaitReturn(w *planner.Planner, r *state.Recovery) {
+	w.WakeAfter(sourcePoll)
+	switch a := seeding.TakeoverSource(w.Cluster).Answer; {
+	case a == nil:
+		w.Report(askToStart(w.Cluster, reasons.StartSource).Blocking())
+	case hasItsData(a, r):
+		w.Propose(unconditional, steps.RecordReturn{Record: r.Object}, v1alpha1.ReasonRollingBack,
+			"the source responds with its data")
+	default:
+		w.Report(withoutItsData(r, "no member is stopped, and clients may be writing to two clusters").Blocking())
+	}
+}
+
+// stopForRollBack stops all members at once, and reports whether one still has a Pod. Their volumes are kept.
+func stopForRollBack(w *planner.Planner) bool {
+	c := w.Cluster
+	const why = "the cluster returns to the source"
+	var waiting []string
+	hint := reasons.NoAction
+	for _, p := range c.Pods() {
+		if !p.Terminating || nodes.KnownToBeDown(c, p.Node) && !p.Forced {
+			w.Propose(unconditional, steps.DeletePod{Name: p.Name, UID: p.UID, Why: why, Force: p.Terminating},
+				v1alpha1.ReasonRollingBack, why)
+		}
+		waiting, hint = append(waiting, p.Name+nodes.DescribeIfDown(c, p.Node)), cmp.Or(hint, nodes.DeadNodeAdvice(c, p.Node))
+	}
+	for _, o := range c.Leftovers.Foreign {
+		if o.Kind == "Pod" { // it may be a member of a deleted predecessor
+			waiting = append(waiting, o.String())
+		}
+	}
+	if len(waiting) > 0 {
+		w.Report(reasons.Wait(v1alpha1.ReasonRollingBack, "the members are stopping: "+state.Abbreviate(waiting)).
+			Suggest(hint).Blocking(planner.Everything))
+	}
+	return len(waiting) > 0
+}
+
+// resumeSource gives the cluster up once its members have stopped, and lifts the fence.
+func resumeSource(w *planner.Planner, r *state.Recovery) {
+	w.WakeAfter(sourcePoll)
+	switch a := seeding.TakeoverSource(w.Cluster).Answer; {
+	case a == nil:
+		w.Report(askToStart(w.Cluster, reasons.SourceLost).Blocking(planner.Everything))
+	case r.Takeover.RolledBack:
+		w.Propose(unconditional, steps.ResumeSource{Record: r.Object}, v1alpha1.ReasonRollingBack,
+			"no member of this cluster starts again")
+	case hasItsData(a, r):
+		w.Propose(unconditional, steps.RecordRollBack{Record: r.Object}, v1alpha1.ReasonRollingBack,
+			"all members have stopped, and the source responds with its data")
+	default:
+		w.Report(withoutItsData(r, "the members stay stopped").Blocking(planner.Everything))
+	}
+}
+
+// hasItsData reports whether the source has everything up to the fence.
+// Invariant: the cluster is given up only for a source that proves with the fence that it still has its data.
+func hasItsData(a *state.SourceAnswer, r *state.Recovery) bool {
+	return a.Fenced && a.Revision >= r.Takeover.Copy.Revision
+}
+
+func askToStart(c *state.Cluster, cause *reasons.Cause) reasons.Problem {
+	source := seeding.TakeoverSource(c)
+	return cause.With(cmp.Or(source.Problem, source.Err)).
+		Do(orCancel(c, reasons.StartSourceForRollback.With(RollBackCommand(c)))).Brief()
+}
+
+// orCancel adds how to cancel the rollback, unless it is too late for that.
+func orCancel(c *state.Cluster, do reasons.Action) reasons.Action {
+	if c.Takeover().Takeover.RolledBack {
+		return do
+	}
+	return do.And(reasons.CancelRollback.With(cancelRollBackCommand(c)))
+}
+
+func withoutItsData(r *state.Recovery, meanwhile string) reasons.Problem {
+	return reasons.TakeoverRefused.With(fmt.Sprintf("%s: the source responds without the fence or without revision %d, "+
+		"so it may have lost its data", meanwhile, r.Takeover.Copy.Revision)).
+		Do(reasons.CheckSourceAfterRollback).Brief()
+}
+
+// ReportOverdueRollBack reports a rollback that keeps clients waiting, whichever rule is in its way.
+// Invariant: no cluster accepts writes for at most spec.adopt.maxPause, or the status asks for an administrator.
+func ReportOverdueRollBack(w *planner.Planner) {
+	c := w.Cluster
+	if !c.StoppedForRollBack() {
+		return
+	}
+	t := c.Takeover().Takeover
+	if t.Return == nil || t.Resumed || w.WaitsFor(v1alpha1.ReasonStartSource) ||
+		w.WaitsFor(v1alpha1.ReasonTakeOverRefused) {
+		return
+	}
+	if left := t.Return.At.Add(c.MaxPause()).Sub(c.Now); left > 0 {
+		w.WakeAfter(left)
+		return
+	}
+	w.Report(reasons.RollBackOverdue.With(c.MaxPause().String()).Do(orCancel(c, reasons.RollBackOverdue.Action)))
+}

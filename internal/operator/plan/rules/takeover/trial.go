@@ -1,0 +1,98 @@
+package takeover
+
+import (
+	"fmt"
+	"math/bits"
+	"net"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/releases"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// unusableForClients says what is certain to fail for the source's clients after the takeover, and what to do. It
+// refuses the takeover before the fence, and cancels it behind the fence.
+func unusableForClients(c *state.Cluster, t *state.Trial) (why string, do reasons.Action) {
+	if limit := member.MaxRequestBytes(c.Object); t.LargestValue >= limit {
+		enough := int64(1) << bits.Len64(uint64(t.LargestValue+requestOverhead)) //nolint:gosec // a size
+		return fmt.Sprintf("the source has a value of %d bytes, which clients could not write again, because this "+
+				"cluster accepts requests of up to %d bytes", t.LargestValue, limit),
+			reasons.MatchMaxRequestBytes.With(enough)
+	}
+	// With another CA, clients have to change anyway, and get a warning.
+	if lost, _ := uncoveredHosts(c, t); len(lost) > 0 && metadata.TLSMode(c.Object) != v1alpha1.TLSManaged {
+		return "clients would reject this cluster's server certificate, which lacks names that the source's has: " +
+			joinTruncated(lost), reasons.AddSourceNames
+	}
+	return "", reasons.NoAction
+}
+
+// requestOverhead is more than a request adds to its key and value.
+const requestOverhead = 1024
+
+// joinTruncated names enough items for someone to act on the list, within the limits of a message.
+func joinTruncated(items []string) string {
+	const most = 12
+	if len(items) > most {
+		return fmt.Sprintf("%s and %d more", strings.Join(items[:most], ", "), len(items)-most)
+	}
+	return strings.Join(items, ", ")
+}
+
+// uncoveredHosts returns the hosts that the source's certificate is valid for, and the new one is not: those that lead
+// to this cluster through an alias, and all others. Both are empty while one of the certificates is unknown.
+func uncoveredHosts(c *state.Cluster, t *state.Trial) (carried, others []string) {
+	if c.TLS == nil || !c.TLS.Certificates[state.ServerCertificate].Exists {
+		return nil, nil
+	}
+	have, reachable := c.TLS.Certificates[state.ServerCertificate].Hosts, aliasHosts(c, t)
+	for _, host := range reachable {
+		if pki.Covers(t.Hosts, host) && !pki.Covers(have, host) {
+			carried = append(carried, host)
+		}
+	}
+	for _, host := range t.Hosts {
+		counted := slices.ContainsFunc(reachable, func(h string) bool { return pki.Covers([]string{host}, h) })
+		if !counted && !pki.Covers(have, host) && host != "localhost" && !net.ParseIP(host).IsLoopback() {
+			others = append(others, host)
+		}
+	}
+	return carried, others
+}
+
+// aliasHosts returns the ways to spell each alias and Pod name: the usual ones, and those that the source is known by.
+func aliasHosts(c *state.Cluster, t *state.Trial) []string {
+	known := slices.Clone(t.Hosts)
+	for _, address := range t.Advertised {
+		known = append(known, hostOf(address))
+	}
+	return certs.AliasHosts(c.Object, known...)
+}
+
+func hostOf(address string) string {
+	u, err := url.Parse(address)
+	if err != nil {
+		return ""
+	}
+	return strings.ToLower(strings.TrimSuffix(u.Hostname(), "."))
+}
+
+// reviewAdvice is the advice after a canceled takeover whose fence let any user change users and roles.
+func reviewAdvice(t *state.Trial) reasons.Action {
+	if t == nil || !skipsPermissions(t) {
+		return reasons.NoAction
+	}
+	return reasons.ReviewSourceUsers
+}
+
+func skipsPermissions(t *state.Trial) bool {
+	return t.Authentication && releases.AlarmSkipsPermissions.Affects(t.Version)
+}

@@ -1,0 +1,169 @@
+// Package upgrade manages changes of etcd's minor version. Package rollout restarts the members for them.
+package upgrade
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/etcdlog"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/drift"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
+	"github.com/quorate/quorate/internal/operator/plan/facts/remedy"
+	"github.com/quorate/quorate/internal/operator/plan/facts/versions"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+	"github.com/quorate/quorate/internal/operator/plan/procedures"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// ReportVersionEdit says why the wanted version does not reach the members, when its minor is another than theirs.
+func ReportVersionEdit(w *planner.Planner) {
+	c := w.Cluster
+	if settleVersion(w) && c.Object.Spec.Version == nil {
+		w.End() // the recorded version is now the desired one, so no member is reverted
+		return
+	}
+	correctVersion(w)
+	reportCrashingVersion(w)
+	if !c.Etcd.Listed {
+		return
+	}
+	reportOtherReleases(w)
+	for _, m := range c.Members {
+		if m.Pod == nil {
+			continue
+		}
+		if _, refused := drift.TargetVersion(c, m); refused != nil {
+			w.Report(*refused)
+			w.Signals.AwaitsEtcd = refused.AwaitsEtcd
+			return
+		}
+	}
+}
+
+// reportOtherReleases reports healthy members that run a different release than their image should contain. Something
+// such as an admission webhook rewrites images, or an image is mislabeled.
+func reportOtherReleases(w *planner.Planner) {
+	var names []string
+	for _, m := range w.Cluster.Members {
+		if m.Health == state.Healthy && state.Release(m.Probe.Version) != state.Release(m.Pod.Version) {
+			names = append(names, fmt.Sprintf("%s runs etcd %s instead of %s", m.Name, m.Probe.Version, m.Pod.Version))
+		}
+	}
+	if len(names) > 0 {
+		w.Report(reasons.Note(v1alpha1.ReasonAsSpecified, state.Abbreviate(names)).Suggest(reasons.CheckImageRewriting))
+	}
+}
+
+// reportCrashingVersion says how to fix a member that may be crashing because of its release, when the desired version
+// is a different minor version and cannot be applied: there is no quorum, or the member has not run with its own yet.
+func reportCrashingVersion(w *planner.Planner) {
+	wanted, until := w.Cluster.Version(), "the cluster has quorum"
+	if w.Cluster.Etcd.Listed {
+		until = "all members are serving"
+	}
+	for _, m := range w.Cluster.Members {
+		if m.Pod == nil || m.Pod.Running || m.Pod.LastExit == nil || m.Pod.Restarts < health.CrashLoopRestarts {
+			continue
+		}
+		if has := versions.ForStoppedMember(w.Cluster, m); state.Minor(has) != state.Minor(wanted) {
+			w.Report(reasons.Wait(v1alpha1.ReasonVersionRefused,
+				fmt.Sprintf("%s crashes with etcd %s, and version %s is refused until %s", m.Name, has, wanted, until)).
+				Do(reasons.TryAnotherRelease.With(state.Minor(has))))
+			return
+		}
+	}
+}
+
+// settleVersion records in the latch the version that the members have settled on. A cluster without spec.version keeps
+// that version, and no member is reverted past it. The spec may already ask for another. It reports whether there was
+// something to record.
+func settleVersion(w *planner.Planner) bool {
+	c := w.Cluster
+	if !c.Formed() || !c.Etcd.Listed || !c.AllVotersHealthy() || c.Learner() != nil {
+		return false
+	}
+	version := settledVersion(c)
+	if version == "" || version == c.Latch.Version {
+		return false
+	}
+	w.Ensure(steps.RecordVersion{Version: version})
+	return true
+}
+
+// settledVersion is the version that all members run, once the cluster version has followed; of several releases of a
+// minor that is new to the cluster the wanted one, or else the newest. Empty while they change.
+func settledVersion(c *state.Cluster) string {
+	newest := ""
+	for _, m := range c.Members {
+		switch {
+		case m.Pod == nil:
+			return ""
+		case newest == "" || m.Pod.Version == newest:
+			newest = m.Pod.Version
+		case state.Minor(m.Pod.Version) != state.Minor(newest) || state.Minor(newest) == state.Minor(c.Latch.Version):
+			return ""
+		case state.Older(newest, m.Pod.Version):
+			newest = m.Pod.Version
+		}
+	}
+	if minor := state.Minor(newest); minor != state.Minor(c.Latch.Version) && minor != c.Etcd.ClusterVersion {
+		return ""
+	}
+	if slices.ContainsFunc(c.Members, func(m state.Member) bool { return m.Pod.Version == c.Version() }) {
+		return c.Version()
+	}
+	return newest
+}
+
+// tooOld reports whether the Pod's etcd exited because it is older than its data. The log may still be from the version
+// that the Pod had before (server/etcdserver/version/downgrade.go, server/storage/schema/schema.go).
+func tooOld(p state.Pod) bool {
+	if p.LastExit == nil {
+		return false
+	}
+	words, minor := p.LastExit.Message, versions.NextMinor(p.Version)
+	ofAnotherMinor := slices.ContainsFunc(strings.Split(words, "\n"), func(line string) bool {
+		ran := etcdlog.Parse(line).Get("current-server-version")
+		return ran != "" && state.Minor(ran) != state.Minor(p.Version)
+	})
+	return strings.Contains(words, "invalid downgrade") && !ofAnotherMinor ||
+		strings.Contains(words, `version "`+minor+`.0" is not supported`) ||
+		strings.Contains(words, `version \"`+minor+`.0\" is not supported`)
+}
+
+// correctVersion lets a member restart that was reverted too far, because an upgrade had completed unobserved. Its etcd
+// reports that itself.
+func correctVersion(w *planner.Planner) {
+	c := w.Cluster
+	wanted := c.Version()
+	for _, m := range c.Members {
+		p := m.Pod
+		if p == nil || p.Running || !tooOld(*p) {
+			continue
+		}
+		switch later := versions.NextMinor(p.Version); {
+		case later != state.Minor(wanted):
+			w.Report(reasons.Wait(v1alpha1.ReasonVersionRefused,
+				fmt.Sprintf("version %s is refused: the data of %s was written by etcd %s", wanted, m.Name, later)).
+				Do(reasons.UseReleaseOfMinor.With(later)))
+		case m.Volume == nil && launch.SameFlags(c, m, wanted):
+			w.Propose(planner.Creation, procedures.PatchStep(c, m, wanted), v1alpha1.ReasonStartingMember,
+				"its data is from a later minor version")
+		case m.Volume == nil:
+			advice := reasons.ReplaceMember.With(remedy.RequestReplacement(c, m))
+			if c.VoterCount() == 1 {
+				advice = reasons.CopyDataToNewCluster
+			}
+			what := fmt.Sprintf("etcd %s cannot start on the data of %s, which is from a later minor version", p.Version, m.Name)
+			w.Report(reasons.VersionTooOld.With(what).Do(advice))
+			w.Report(reasons.Wait(v1alpha1.ReasonMemberUnhealthy, what).Suggest(advice))
+		case versions.NextMinor(m.Volume.Version) == later:
+			w.Ensure(steps.RecordVolumeVersion{Volume: m.Volume.Name, Version: wanted})
+		}
+	}
+}

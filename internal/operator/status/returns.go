@@ -1,0 +1,43 @@
+package status
+
+import (
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
+)
+
+// returnTime is how long a member that was stopped gracefully may take to serve again.
+const returnTime = 2 * time.Minute
+
+// expectedBack reports whether a voter that is not serving is expected back: it has never served yet, is being
+// defragmented, or was stopped gracefully (as in a rollout or a drain) and is still within its time to restart. One
+// that is ready but does not respond is partitioned.
+func expectedBack(c *state.Cluster, d plan.Decision, m state.Member) bool {
+	p, node := m.Pod, m.NodeName()
+	n, known := c.Nodes[node]
+	switch {
+	case !m.Started && !m.RecordedStarted(), m.Defragmentation.Running:
+		return true
+	case p == nil:
+		return d.StartsMember(m)
+	case known && !n.Ready, node != "" && nodes.IsDeleted(c, node):
+		return false
+	case p.Terminating:
+		return p.NotReadySince.IsZero() || c.Now.Sub(p.NotReadySince) < returnTime
+	case p.Ready && m.Outlived():
+		return true // its kubelet has not yet acted on the new image
+	case p.Ready, m.StoppedServing(), p.Finished, p.LastExit != nil && !health.ExitedGracefully(*p.LastExit):
+		return false
+	case health.IsLoading(c, m):
+		return true
+	case p.Running:
+		return p.RunningFor < returnTime
+	case p.LastExit != nil:
+		return c.Now.Sub(p.LastExit.At) < returnTime
+	default:
+		return c.Now.Sub(p.Created) < returnTime
+	}
+}
