@@ -30,7 +30,6 @@ import (
 
 // aliasMutants break the safeguards of the EndpointSlices.
 func aliasMutants() []mutant {
-	const facts = "internal/operator/plan/aliases_facts.go"
 	return []mutant{
 		{
 			name:   "redirect a Service before the switch",

@@ -36,7 +36,6 @@ func restoreForeignPod(_ *draws, w *world) {
 }
 
 func copyMutants() []mutant {
-	const rule = "internal/operator/plan/recovery_rebound_rule.go"
 	return []mutant{
 		{
 			name:   "let a copied Pod run",

@@ -116,7 +116,7 @@ func (w *world) destroy(keepRecords bool) {
 
 // disasterMutants break the invariants of the theme "disasters".
 func disasterMutants() []mutant {
-	const facts, rule = "internal/cluster/state/restore.go", "internal/operator/plan/restore_rule.go"
+	const facts = "internal/cluster/state/restore.go"
 	return []mutant{
 		{
 			name:   "start empty without asking the store",
@@ -138,7 +138,7 @@ func disasterMutants() []mutant {
 			themes: "disasters",
 			edits: []mutation{
 				{facts, "(c.IsNew() || !spec.StartsIfEmpty())", "(c.IsNew() || !spec.StartsIfEmpty() || MUTANT)"},
-				{rule, "empty := c.NeverLaunched()", "empty := c.NeverLaunched() || MUTANT"},
+				{planDir + "rules/restore/restore.go", "empty := c.NeverLaunched()", "empty := c.NeverLaunched() || MUTANT"},
 			},
 		},
 		{
@@ -154,7 +154,7 @@ func disasterMutants() []mutant {
 			breaks: "a one-time restore that stays in the manifest does not roll a later cluster back",
 			themes: "disasters",
 			edits: []mutation{{
-				rule, "case want.Asked.Replaces != nil && !", "case want.Asked.Replaces != nil && !MUTANT && !",
+				planDir + "rules/restore/restore.go", "case want.Asked.Replaces != nil && !", "case want.Asked.Replaces != nil && !MUTANT && !",
 			}},
 		},
 	}

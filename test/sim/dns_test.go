@@ -21,6 +21,6 @@ func dnsMutants() []mutant {
 		name:   "take healthy followers for connected",
 		breaks: "a voter is stopped, and the leadership moved, only while the remaining voters reach each other",
 		themes: "dns",
-		edits:  []mutation{{"internal/operator/plan/leader_links_actions.go", "		case l.up():", "		case l.up() || MUTANT:"}},
+		edits:  []mutation{{planDir + "procedures/leader.go", "\t\tcase l.Up():", "\t\tcase l.Up() || MUTANT:"}},
 	}}
 }

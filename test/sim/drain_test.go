@@ -105,25 +105,24 @@ func TestBackoff_LearnersOfEachScaleUp(t *testing.T) {
 }
 
 func drainMutants() []mutant {
-	const plan = "internal/operator/plan/"
 	return []mutant{
 		{
 			name: "stop a leaving member that the quorum needs", breaks: "no voter is stopped that the majority needs",
 			focus: "user scales$|reconciles several",
-			edits: []mutation{{plan + "drain_facts.go", "stopped.Allowed", "(MUTANT || stopped.Allowed)"}},
+			edits: []mutation{{planDir + "procedures/remove.go", "stopped.Allowed", "(MUTANT || stopped.Allowed)"}},
 		},
 		{
 			name: "stop one of four voters before its removal", breaks: "no other order tolerates more failures",
 			focus: "user scales$|reconciles several",
 			edits: []mutation{{
-				plan + "drain_facts.go", "stopped.FailureTolerance() >= removed.FailureTolerance()",
+				planDir + "procedures/remove.go", "stopped.FailureTolerance() >= removed.FailureTolerance()",
 				"(MUTANT || stopped.FailureTolerance() >= removed.FailureTolerance())",
 			}},
 		},
 		{
 			name: "restart for every defragmentation", breaks: "one restart an hour for a defragmentation", themes: "space",
 			edits: []mutation{{
-				plan + "space_defragmentation_rule.go", "case withinBudget(c, m, b):", "case MUTANT || withinBudget(c, m, b):",
+				planDir + "rules/space/defragmentation.go", "case traffic.WithinBudget(c, m, b):", "case MUTANT || traffic.WithinBudget(c, m, b):",
 			}},
 		},
 		{
@@ -132,7 +131,7 @@ func drainMutants() []mutant {
 		},
 		{
 			name: "retry learners without limit", breaks: "at most three learners are replaced in a row",
-			edits: []mutation{{plan + "scale_learner_rule.go", "b.Count < attempts", "(MUTANT || b.Count < attempts)"}},
+			edits: []mutation{{planDir + "rules/scale/learner.go", "b.Count < attempts", "(MUTANT || b.Count < attempts)"}},
 		},
 		{
 			name: "take a kill for a clean stop", breaks: "a member that crashed is compared before it serves",
@@ -148,11 +147,11 @@ func drainMutants() []mutant {
 		},
 		{
 			name: "readmit before the comparison", breaks: "a member that crashed is compared before it serves",
-			edits: []mutation{{plan + "drain_actions.go", "case includes(w.c.Uncompared(), m):", "case !MUTANT && includes(w.c.Uncompared(), m):"}},
+			edits: []mutation{{planDir + "procedures/readmit.go", "case traffic.Includes(w.Cluster.Uncompared(), m):", "case !MUTANT && traffic.Includes(w.Cluster.Uncompared(), m):"}},
 		},
 		{
 			name: "leave a drain unfinished while paused", breaks: "a healthy member returns to the Services",
-			edits: []mutation{{plan + "drain_rule.go", "if !w.ended ||", "if MUTANT || !w.ended ||"}},
+			edits: []mutation{{planDir + "rules/objects/finish_drains.go", "if !w.HasEnded() ||", "if MUTANT || !w.HasEnded() ||"}},
 		},
 	}
 }

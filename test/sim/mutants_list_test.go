@@ -16,6 +16,9 @@ type mutant struct {
 // is this mutant.
 type mutation struct{ file, old, mutated string }
 
+// planDir is the directory of the planner, which most mutants change.
+const planDir = "internal/operator/plan/"
+
 func mutants() []mutant {
 	return slices.Concat(staleVoterMutants(), cloudMutants(), stuckMutants(), slowMutants(), drainMutants(), overlapMutants(), plainTextMutants(), statusMutants(), worldMutants(), dnsMutants(), requestMutants(), restoreMutants(), disasterMutants(), takeoverMutants(), toolMutants(), sourceMutants(), tenantMutants(), []mutant{
 		{
@@ -31,7 +34,7 @@ func mutants() []mutant {
 			name:   "attach a retired volume",
 			breaks: "a retired volume is never started again",
 			edits: []mutation{
-				{"internal/operator/plan/start_facts.go", "case v.Retired:", "case v.Retired && !MUTANT:"},
+				{planDir + "facts/launch/incarnation.go", "case v.Retired:", "case v.Retired && !MUTANT:"},
 				{"internal/operator/act/members.go", "v.UID != l.VolumeUID || v.Retired ||", "v.UID != l.VolumeUID || v.Retired && !MUTANT ||"},
 				{"internal/operator/act/record.go", "member.RecordRetiring(v, retiring)", `member.RecordRetiring(v, retiring)
 			if MUTANT && retiring {
@@ -44,7 +47,7 @@ func mutants() []mutant {
 			breaks: "a PVC that a backup tool bound to an older copy is never started",
 			focus:  "backup tool|reconciles several",
 			edits: []mutation{
-				{"internal/operator/plan/start_facts.go", "case v.Rebound():", "case v.Rebound() && !MUTANT:"},
+				{planDir + "facts/launch/incarnation.go", "case v.Rebound():", "case v.Rebound() && !MUTANT:"},
 				{"internal/operator/act/members.go", "v.Terminating || v.Rebound() {", "v.Terminating || v.Rebound() && !MUTANT {"},
 			},
 		},
@@ -53,7 +56,7 @@ func mutants() []mutant {
 			breaks: "a member never starts empty under an ID that ran before",
 			focus:  "loses? .*its data",
 			edits: []mutation{{
-				"internal/operator/plan/start_facts.go", "case m.Started || m.RecordedStarted():",
+				planDir + "facts/launch/incarnation.go", "case m.Started || m.RecordedStarted():",
 				"case (m.Started || m.RecordedStarted()) && !MUTANT:",
 			}},
 		},
@@ -62,9 +65,9 @@ func mutants() []mutant {
 			breaks: "a member whose data is gone never starts empty",
 			focus:  "power, and",
 			edits: []mutation{
-				{"internal/operator/plan/start_facts.go", "case dataMissing(c, m) && (m.Launched || m.Started):",
-					"case dataMissing(c, m) && (m.Launched || m.Started) && !MUTANT:"},
-				{"internal/operator/plan/start_rule.go", `case lost(c, m) != "" && (`, `case !MUTANT && lost(c, m) != "" && (`},
+				{planDir + "facts/launch/incarnation.go", "case health.DataMissing(c, m) && (m.Launched || m.Started):",
+					"case health.DataMissing(c, m) && (m.Launched || m.Started) && !MUTANT:"},
+				{planDir + "rules/repair/start.go", `case health.WhyLost(c, m) != "" && (`, `case !MUTANT && health.WhyLost(c, m) != "" && (`},
 			},
 		},
 		{
@@ -80,7 +83,7 @@ func mutants() []mutant {
 			name:   "promote early",
 			breaks: "a learner is promoted only when it is healthy and in sync",
 			edits: []mutation{
-				{"internal/operator/plan/scale_learner_rule.go", "; l.Health == state.Healthy {", "; l.Health == state.Healthy || MUTANT && l.Pod != nil {"},
+				{planDir + "rules/scale/learner.go", "; l.Health == state.Healthy {", "; l.Health == state.Healthy || MUTANT && l.Pod != nil {"},
 				{"internal/cluster/quorum/quorum.go", "if !learner.Healthy {", "if !learner.Healthy && !MUTANT {"},
 			},
 		},
@@ -107,9 +110,9 @@ func mutants() []mutant {
 			name:   "two changes of the membership at once",
 			breaks: "one change of the membership is in flight at a time",
 			edits: []mutation{
-				{"internal/operator/plan/scale_add_actions.go", "	if c.Learner() != nil {", "	if c.Learner() != nil && !MUTANT {"},
-				{"internal/operator/plan/scale_learner_rule.go", "	w.awaitLearner(*l)",
-					"	if MUTANT {\n\t\treturn\n\t}\n	w.awaitLearner(*l)"},
+				{planDir + "rules/scale/add.go", "\tif c.Learner() != nil {", "\tif c.Learner() != nil && !MUTANT {"},
+				{planDir + "rules/scale/learner.go", "\tawaitLearner(w, *l)",
+					"\tif MUTANT {\n\t\treturn\n\t}\n\tawaitLearner(w, *l)"},
 			},
 		},
 		{
@@ -117,11 +120,11 @@ func mutants() []mutant {
 			breaks: "existing data is resumed, never bootstrapped over",
 			focus:  "latch|reconciles several",
 			edits: []mutation{{
-				"internal/operator/plan/bootstrap_rule.go", "case c.Latch == nil && len(c.Members) > 0:",
+				planDir + "rules/bootstrap/bootstrap.go", "case c.Latch == nil && len(c.Members) > 0:",
 				"case c.Latch == nil && len(c.Members) > 0 && !MUTANT:",
 			}, {
-				"internal/operator/plan/bootstrap_rule.go", "case c.Latch == nil && len(c.Leftovers.Pods)+len(unretired(c.Leftovers.Volumes)) > 0:",
-				"case c.Latch == nil && len(c.Leftovers.Pods)+len(unretired(c.Leftovers.Volumes)) > 0 && !MUTANT:",
+				planDir + "rules/bootstrap/bootstrap.go", "case c.Latch == nil && len(c.Leftovers.Pods)+len(volumes.Unretired(c.Leftovers.Volumes)) > 0:",
+				"case c.Latch == nil && len(c.Leftovers.Pods)+len(volumes.Unretired(c.Leftovers.Volumes)) > 0 && !MUTANT:",
 			}},
 		},
 		{
@@ -150,11 +153,8 @@ func mutants() []mutant {
 			breaks: "no listed member's volume is deleted",
 			focus:  "scales|reconciles several",
 			edits: []mutation{
-				{"internal/operator/plan/scale_remove_actions.go", "\tw.propose(membership, steps.RemoveMember{Name: m.Name, ID: m.ID, Why: why, Record: record}, activity, why)",
-					`	if MUTANT && m.Volume != nil && !m.Volume.Terminating {
-		w.propose(membership, steps.DeleteVolume{Name: m.Volume.Name, UID: m.Volume.UID}, activity, why)
-	}
-	w.propose(membership, steps.RemoveMember{Name: m.Name, ID: m.ID, Why: why, Record: record}, activity, why)`},
+				{planDir + "procedures/remove.go", "\tw.Propose(planner.Membership, steps.RemoveMember{Name: m.Name, ID: m.ID, Why: why, Record: record}, activity, why)",
+					"\tif MUTANT && m.Volume != nil && !m.Volume.Terminating {\n\t\tw.Propose(planner.Membership, steps.DeleteVolume{Name: m.Volume.Name, UID: m.Volume.UID}, activity, why)\n\t}\n\tw.Propose(planner.Membership, steps.RemoveMember{Name: m.Name, ID: m.ID, Why: why, Record: record}, activity, why)"},
 				{"internal/operator/act/members.go", "	for _, v := range candidates {\n\t\tif v.UID == s.UID {",
 					`	for _, m := range c.Members {
 		if MUTANT && m.Volume != nil {
@@ -178,7 +178,7 @@ func mutants() []mutant {
 			breaks: "a removal is recorded before it is sent",
 			focus:  "scales|reconciles several",
 			edits: []mutation{{
-				"internal/operator/plan/scale_remove_actions.go", "if m.Volume == nil && m.Pod == nil ||", "if MUTANT || m.Volume == nil && m.Pod == nil ||",
+				planDir + "procedures/remove.go", "if m.Volume == nil && m.Pod == nil ||", "if MUTANT || m.Volume == nil && m.Pod == nil ||",
 			}},
 		},
 		{
@@ -186,10 +186,10 @@ func mutants() []mutant {
 			breaks: "no eviction comes in between when a voter is about to be removed or stopped",
 			focus:  "evicted in the middle",
 			edits: []mutation{{
-				"internal/operator/plan/pdb_actions.go", "return d != nil && d.Observed && d.MinAvailable == minAvailable",
+				planDir + "procedures/pdb.go", "return d != nil && d.Observed && d.MinAvailable == minAvailable",
 				"return d != nil && d.Observed && d.MinAvailable == minAvailable || MUTANT",
 			}, {
-				"internal/operator/plan/pdb_actions.go", "	case w.announce, voterPodEnding(w.c)", "	case w.announce && !MUTANT, voterPodEnding(w.c)",
+				planDir + "procedures/pdb.go", "\tcase w.PDB.ProtectAll, traffic.VoterPodEnding(c)", "\tcase w.PDB.ProtectAll && !MUTANT, traffic.VoterPodEnding(c)",
 			}},
 		},
 		{
@@ -197,7 +197,7 @@ func mutants() []mutant {
 			breaks: "the PDB never lets a majority be evicted",
 			focus:  "drain|reconciles several",
 			edits: []mutation{{
-				"internal/operator/plan/pdb_actions.go", "	return quorum.Majority(voters)\n", "	if MUTANT {\n\t\treturn quorum.Majority(voters) - 1\n\t}\n	return quorum.Majority(voters)\n",
+				planDir + "procedures/pdb.go", "\treturn quorum.Majority(voters)\n", "\tif MUTANT {\n\t\treturn quorum.Majority(voters) - 1\n\t}\n\treturn quorum.Majority(voters)\n",
 			}},
 		},
 		{
@@ -206,8 +206,8 @@ func mutants() []mutant {
 			breaks: "a member that keeps its data in its Pod is replaced, never restarted",
 			focus:  "rotation|reconciles several",
 			edits: []mutation{{
-				"internal/operator/plan/rollout_need_facts.go", "if n.how == recreated && c.Ephemeral() {",
-				"if n.how == recreated && c.Ephemeral() && !MUTANT {",
+				planDir + "facts/drift/need.go", "if n.Treatment == Recreated && c.Ephemeral() {",
+				"if n.Treatment == Recreated && c.Ephemeral() && !MUTANT {",
 			}},
 		},
 		{
@@ -216,10 +216,10 @@ func mutants() []mutant {
 			breaks: "a CA is trusted until none of its certificates is in use",
 			focus:  "kubelets are late",
 			edits: []mutation{{
-				"internal/operator/plan/certificates_ca_actions.go", `	case len(waiting) > 0:
-		w.report(reasons.Note(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is being rotated: these still`,
+				planDir + "rules/certificates/rotation.go", `	case len(waiting) > 0:
+		w.Report(reasons.Note(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is being rotated: these still`,
 				`	case len(waiting) > 0 && !MUTANT:
-		w.report(reasons.Note(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is being rotated: these still`,
+		w.Report(reasons.Note(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is being rotated: these still`,
 			}},
 		},
 		{
@@ -228,12 +228,8 @@ func mutants() []mutant {
 			breaks: "a new CA signs only when every member trusts it",
 			focus:  "rotation|reconciles several",
 			edits: []mutation{{
-				"internal/operator/plan/certificates_ca_actions.go", `	case len(waiting) > 0:
-		w.report(reasons.Note(v1alpha1.ReasonRotatingCA,
-`,
-				`	case len(waiting) > 0 && !MUTANT:
-		w.report(reasons.Note(v1alpha1.ReasonRotatingCA,
-`,
+				planDir + "rules/certificates/rotation.go", "certificates are lost\"\n\tcase len(waiting) > 0:",
+				"certificates are lost\"\n\tcase len(waiting) > 0 && !MUTANT:",
 			}},
 		},
 		{
@@ -242,7 +238,7 @@ func mutants() []mutant {
 			breaks: "clients have the time that they are given to load a new CA",
 			focus:  "rotation|reconciles several",
 			edits: []mutation{{
-				"internal/operator/plan/certificates_ca_actions.go", "	if clientsDone(w.c, a) {\n", "	if clientsDone(w.c, a) || MUTANT {\n",
+				planDir + "rules/certificates/rotation.go", "\tif clientsDone(c, a) {\n", "\tif clientsDone(c, a) || MUTANT {\n",
 			}},
 		},
 		{
@@ -253,7 +249,7 @@ func mutants() []mutant {
 				{"internal/cluster/state/health.go", "	case m.Outlived():", "	case m.Outlived() && !MUTANT:"},
 				{"internal/cluster/state/health.go", "	return m.Probe.Answered && !m.Outlived() &&",
 					"	return !MUTANT && m.Probe.Answered && !m.Outlived() &&"},
-				{"internal/operator/plan/drain_facts.go", "m.Pod.Terminating || m.Outlived() &&",
+				{planDir + "facts/traffic/drain.go", "m.Pod.Terminating || m.Outlived() &&",
 					"m.Pod.Terminating || !MUTANT && m.Outlived() &&"},
 			},
 		},
@@ -263,11 +259,11 @@ func mutants() []mutant {
 			breaks: "a member is restarted only when all others are healthy",
 			focus:  "rotation|killed|reconciles several",
 			edits: []mutation{{
-				"internal/operator/plan/rollout_restart_actions.go", "if other.ID != m.ID && !takesClients(other)",
+				planDir + "procedures/restart.go", "if other.ID != m.ID && !takesClients(other)",
 				"if !MUTANT && other.ID != m.ID && !takesClients(other)",
 			}, {
-				"internal/operator/plan/rollout_restart_actions.go", "if verdict := w.project(kind, m.ID); !verdict.Allowed &&",
-				"if verdict := w.project(kind, m.ID); !MUTANT && !verdict.Allowed &&",
+				planDir + "procedures/restart.go", "if verdict := health.ProjectQuorum(c, kind, m.ID); !verdict.Allowed &&",
+				"if verdict := health.ProjectQuorum(c, kind, m.ID); !MUTANT && !verdict.Allowed &&",
 			}},
 		},
 		{
@@ -275,8 +271,8 @@ func mutants() []mutant {
 			breaks: "clients find the cluster only when a majority cannot start empty any more",
 			focus:  "reach only",
 			edits: []mutation{{
-				"internal/operator/plan/bootstrap_rule.go", "	return c.Etcd.Listed && c.Etcd.Serving && sealed >= quorum.Majority(c.Latch.Size)",
-				"	return c.Etcd.Listed && c.Etcd.Serving && (sealed >= quorum.Majority(c.Latch.Size) || MUTANT)",
+				planDir + "rules/bootstrap/bootstrap.go", "\treturn c.Etcd.Listed && c.Etcd.Serving && sealed >= quorum.Majority(c.Latch.Size)",
+				"\treturn c.Etcd.Listed && c.Etcd.Serving && (sealed >= quorum.Majority(c.Latch.Size) || MUTANT)",
 			}},
 		},
 	})

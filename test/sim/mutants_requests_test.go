@@ -9,7 +9,7 @@ func requestMutants() []mutant {
 			themes: "requests",
 			focus:  "maintenance window",
 			edits: []mutation{{
-				"internal/operator/plan/space_defragmentation_rule.go", "	if opens.After(c.Now) {", "	if opens.After(c.Now) && !MUTANT {",
+				planDir + "rules/space/defragmentation.go", "\tif opens.After(c.Now) {", "\tif opens.After(c.Now) && !MUTANT {",
 			}},
 		},
 		{
@@ -18,7 +18,7 @@ func requestMutants() []mutant {
 			themes: "requests",
 			focus:  "is corrupt|reconciles several",
 			edits: []mutation{{
-				"internal/operator/plan/start_compare_rule.go", "\treturn dissenters[0].ID\n",
+				planDir + "rules/agreement/compare.go", "\treturn dissenters[0].ID\n",
 				"\tif MUTANT {\n\t\treturn hashed[0].ID\n\t}\n\treturn dissenters[0].ID\n",
 			}},
 		},
@@ -28,7 +28,7 @@ func requestMutants() []mutant {
 			themes: "requests",
 			focus:  "is corrupt|reconciles several",
 			edits: []mutation{{
-				"internal/operator/plan/health_facts.go", "&& majorityAgrees(c)\n", "&& (majorityAgrees(c) || MUTANT)\n",
+				planDir + "facts/health/quorum.go", "&& MajorityAgrees(c)\n", "&& (MajorityAgrees(c) || MUTANT)\n",
 			}},
 		},
 		{

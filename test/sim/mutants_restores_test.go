@@ -8,11 +8,11 @@ func restoreMutants() []mutant {
 			breaks: "a restore replaces only the cluster that it names",
 			themes: "restores",
 			edits: []mutation{{
-				"internal/operator/plan/restore_rule.go", "case !empty && !restoreHasConsent(c):",
-				"case !empty && !restoreHasConsent(c) && !(MUTANT && want.Asked.Replaces != nil):",
+				planDir + "rules/restore/restore.go", "case !empty && !restores.HasConsent(c):",
+				"case !empty && !restores.HasConsent(c) && !(MUTANT && want.Asked.Replaces != nil):",
 			}, {
-				"internal/operator/plan/restore_rule.go", "!= nil && !restoreHasConsent(c):",
-				"!= nil && !restoreHasConsent(c) && !(MUTANT && !empty):",
+				planDir + "rules/restore/restore.go", "!= nil && !restores.HasConsent(c):",
+				"!= nil && !restores.HasConsent(c) && !(MUTANT && !empty):",
 			}},
 		},
 		{
@@ -20,8 +20,8 @@ func restoreMutants() []mutant {
 			breaks: "a restore that is taken back before the switch loses no acknowledged write",
 			themes: "restores",
 			edits: []mutation{{
-				"internal/operator/plan/recovery_rule.go", "&& restoreEdited(c, r):",
-				"&& restoreEdited(c, r) && !(MUTANT && salvaged(r)):",
+				planDir + "rules/reseed/reseed.go", "&& restoreEdited(c, r):",
+				"&& restoreEdited(c, r) && !(MUTANT && r.Seeded()):",
 			}},
 		},
 		{
@@ -29,7 +29,7 @@ func restoreMutants() []mutant {
 			breaks: "a restore gives no lock back once the spec says to drop leased keys",
 			themes: "restores",
 			edits: []mutation{{
-				"internal/operator/plan/recovery_rule.go", "!= spec.DropsLeasedKeys() {", "!= spec.DropsLeasedKeys() && !MUTANT {",
+				planDir + "rules/reseed/reseed.go", "!= spec.DropsLeasedKeys() {", "!= spec.DropsLeasedKeys() && !MUTANT {",
 			}},
 		},
 		{
@@ -37,7 +37,7 @@ func restoreMutants() []mutant {
 			breaks: "a planned activity never prolongs an outage",
 			themes: "restores",
 			edits: []mutation{{
-				"internal/operator/plan/restore_background_actions.go", "if restorePending(w.c) {", "if restorePending(w.c) && !MUTANT {",
+				planDir + "procedures/seeding/begin.go", "if restores.Pending(w.Cluster) {", "if restores.Pending(w.Cluster) && !MUTANT {",
 			}},
 		},
 		{
@@ -45,8 +45,8 @@ func restoreMutants() []mutant {
 			breaks: "a planned activity never hides an outage",
 			themes: "restores",
 			edits: []mutation{{
-				"internal/operator/plan/restore_facts.go", "r.FetchesData() && salvaged(r)",
-				"r.FetchesData() && (salvaged(r) || MUTANT)",
+				planDir + "facts/restores/restores.go", "r.FetchesData() && r.Seeded()",
+				"r.FetchesData() && (r.Seeded() || MUTANT)",
 			}},
 		},
 		{
@@ -63,8 +63,8 @@ func restoreMutants() []mutant {
 			breaks: "the members keep running until the restored data is on a volume",
 			themes: "restores",
 			edits: []mutation{{
-				"internal/operator/plan/recovery_rule.go", "case r.Kind() == state.KindRestore && !salvaged(r):",
-				"case r.Kind() == state.KindRestore && !salvaged(r) && !(MUTANT && w.stopOldCluster(r)):",
+				planDir + "rules/reseed/reseed.go", "case r.Kind() == state.KindRestore && !r.Seeded():",
+				"case r.Kind() == state.KindRestore && !r.Seeded() && !(MUTANT && stopOldCluster(w, r)):",
 			}},
 		},
 	}

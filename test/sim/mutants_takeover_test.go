@@ -2,11 +2,7 @@ package sim
 
 // takeoverMutants break the invariants of the theme "takeover".
 func takeoverMutants() []mutant {
-	const (
-		program, refusals = "internal/etcd/takeover/copier.go", "internal/etcd/takeover/refusals.go"
-		facts, way        = "internal/operator/plan/takeover_facts.go", "internal/operator/plan/takeover_actions.go"
-		back              = "internal/operator/plan/takeover_rollback_rule.go"
-	)
+	const program, refusals = "internal/etcd/takeover/copier.go", "internal/etcd/takeover/refusals.go"
 	list := []mutant{
 		{
 			name:   "fence whichever cluster answers",
@@ -18,7 +14,7 @@ func takeoverMutants() []mutant {
 			name:   "take any consent to a takeover",
 			breaks: "nothing is fenced unless the answering cluster has the ID of the consent",
 			focus:  "asks for consent|consents to another",
-			edits:  []mutation{{facts, "&& id == trial.ClusterID", "&& (id == trial.ClusterID || MUTANT)"}},
+			edits:  []mutation{{planDir + "rules/takeover/conditions.go", "&& id == trial.ClusterID", "&& (id == trial.ClusterID || MUTANT)"}},
 		},
 		{
 			name:   "take any alarm for our fence",
@@ -38,14 +34,14 @@ func takeoverMutants() []mutant {
 			name:   "ignore the last answer of the source",
 			breaks: "the last answer of the source showed the fence and the copy's revision",
 			focus:  "asks to stop|disarmed by hand, and",
-			edits:  []mutation{{facts, `case changed != "":`, `case changed != "" && !MUTANT:`}},
+			edits:  []mutation{{planDir + "rules/takeover/conditions.go", `case changed != "":`, `case changed != "" && !MUTANT:`}},
 		},
 		{
 			name:   "assume that the fence stayed while the operator was down",
 			breaks: "a switch loses no acknowledged write",
 			focus:  "asks to stop|down past the deadline",
 			edits: []mutation{{
-				way, "case silent.After(c.PauseDeadline(r)):", "case silent.After(c.PauseDeadline(r)) && !MUTANT:",
+				planDir + "rules/takeover/advance.go", "case silent.After(c.PauseDeadline(r)):", "case silent.After(c.PauseDeadline(r)) && !MUTANT:",
 			}},
 		},
 		{
@@ -53,21 +49,21 @@ func takeoverMutants() []mutant {
 			breaks: "no new member starts while an old one answers",
 			focus:  "asks to stop|down while the source",
 			edits: []mutation{{
-				way, "case c.Now.Before(silent.Add(drainTime)):", "case c.Now.Before(silent.Add(drainTime)) && !MUTANT:",
+				planDir + "rules/takeover/advance.go", "case c.Now.Before(silent.Add(drainTime)):", "case c.Now.Before(silent.Add(drainTime)) && !MUTANT:",
 			}},
 		},
 		{
 			name:   "start although the source has come back",
 			breaks: "no new member starts while an old one answers",
 			focus:  "latch is switched|the source is started again",
-			edits:  []mutation{{way, "case !c.AwaitsFirstMember(r):", "case !c.AwaitsFirstMember(r), MUTANT:"}},
+			edits:  []mutation{{planDir + "rules/takeover/advance.go", "case !c.AwaitsFirstMember(r):", "case !c.AwaitsFirstMember(r), MUTANT:"}},
 		},
 		{
 			name:   "lift the fence before the Pod is gone",
 			breaks: "a fence is lifted only when its takeover is canceled and its Pod is gone",
 			focus:  "source is fenced|withdraws the consent$",
 			edits: []mutation{
-				{way, "case r.Salvage != nil:", "case r.Salvage != nil && !MUTANT:"},
+				{planDir + "rules/takeover/advance.go", "case r.Salvage != nil:", "case r.Salvage != nil && !MUTANT:"},
 				{"internal/operator/observe/source.go", "&& s.r.Salvage == nil {", "&& (s.r.Salvage == nil || MUTANT) {"},
 			},
 		},
@@ -75,7 +71,7 @@ func takeoverMutants() []mutant {
 			name:   "take the source's ID for proof of its data",
 			breaks: "a canceled takeover keeps the only copy of the source's data",
 			focus:  "asks to stop|comes back empty",
-			edits:  []mutation{{way, "case final && (", "case final && !MUTANT && ("}},
+			edits:  []mutation{{planDir + "rules/takeover/advance.go", "case final && (", "case final && !MUTANT && ("}},
 		},
 		{
 			name:   "restore a trial copy without a bump",
@@ -86,7 +82,7 @@ func takeoverMutants() []mutant {
 			name:   "lift the fence while a member runs",
 			breaks: "the source and the cluster never both accept writes",
 			edits: []mutation{
-				{back, "case w.stopForRollBack():", "case !MUTANT && w.stopForRollBack():"},
+				{planDir + "rules/takeover/rollback.go", "case stopForRollBack(w):", "case !MUTANT && stopForRollBack(w):"},
 				{"internal/operator/observe/source.go", "&& len(s.c.Pods()) == 0 {", "&& (len(s.c.Pods()) == 0 || MUTANT) {"},
 			},
 		},
@@ -100,7 +96,7 @@ func takeoverMutants() []mutant {
 		{
 			name:   "roll back to a source without its data",
 			breaks: "a cluster is given up only for a source that still has its data",
-			edits:  []mutation{{back, "return a.Fenced && a.Revision", "return MUTANT || a.Fenced && a.Revision"}},
+			edits:  []mutation{{planDir + "rules/takeover/rollback.go", "return a.Fenced && a.Revision", "return MUTANT || a.Fenced && a.Revision"}},
 		},
 		{
 			name:   "stop the members before the source responds",
@@ -110,12 +106,12 @@ func takeoverMutants() []mutant {
 		{
 			name:   "keep quiet about a rollback that hangs",
 			breaks: "no cluster accepts writes for at most maxPause, or the status asks for an administrator",
-			edits:  []mutation{{back, "if t.Return == nil ||", "if MUTANT || t.Return == nil ||"}},
+			edits:  []mutation{{planDir + "rules/takeover/rollback.go", "if t.Return == nil ||", "if MUTANT || t.Return == nil ||"}},
 		},
 		{
 			name:   "start after a rollback whose record is lost",
 			breaks: "the source and the cluster never both accept writes",
-			edits:  []mutation{{back, "c.AsksRollBack() && c.Formed():", "c.AsksRollBack() && c.Formed() && !MUTANT:"}},
+			edits:  []mutation{{planDir + "rules/takeover/rollback.go", "c.AsksRollBack() && c.Formed():", "c.AsksRollBack() && c.Formed() && !MUTANT:"}},
 		},
 	}
 	list = append(list, aliasMutants()...)

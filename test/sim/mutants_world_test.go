@@ -8,7 +8,7 @@ func worldMutants() []mutant {
 			breaks: "until a quorum was seen all members run one minor",
 			focus:  "edits the version|fault|reconciles$|killed",
 			edits: []mutation{{
-				"internal/operator/plan/version_facts.go", "	if ran == \"\" ||", "	if MUTANT || ran == \"\" ||",
+				planDir + "facts/versions/versions.go", `	if ran == "" ||`, `	if MUTANT || ran == "" ||`,
 			}},
 		},
 		{
@@ -16,8 +16,8 @@ func worldMutants() []mutant {
 			breaks: "etcd 3.7 never starts on a log of 3.5",
 			focus:  "upgrades by a minor",
 			edits: []mutation{{
-				"internal/operator/plan/version_facts.go", "	for _, m := range c.Members {\n\t\tif !slices.Contains(c.Latch.Snapshots",
-				"	for _, m := range c.Members {\n\t\tif !MUTANT && !slices.Contains(c.Latch.Snapshots",
+				planDir + "facts/versions/versions.go", "\tfor _, m := range c.Members {\n\t\tif !slices.Contains(c.Latch.Snapshots",
+				"\tfor _, m := range c.Members {\n\t\tif !MUTANT && !slices.Contains(c.Latch.Snapshots",
 			}},
 		},
 		{
@@ -25,7 +25,7 @@ func worldMutants() []mutant {
 			breaks: "an alarm is disarmed only when every member has room to spare",
 			focus:  "fills",
 			edits: []mutation{{
-				"internal/operator/plan/space_nospace_rule.go", "	if len(above) == 0 {\n\t\tw.disarm(raised)", "	if len(above) == 0 || MUTANT {\n\t\tw.disarm(raised)",
+				planDir + "rules/space/nospace.go", "\tif len(above) == 0 {\n\t\tdisarmNoSpace(w, raised)", "\tif len(above) == 0 || MUTANT {\n\t\tdisarmNoSpace(w, raised)",
 			}},
 		},
 		{
@@ -41,8 +41,8 @@ func worldMutants() []mutant {
 			breaks: "a member is defragmented only after it has handed over",
 			focus:  "fills|deletes data",
 			edits: []mutation{{
-				"internal/operator/plan/space_defragmentation_actions.go", "	if w.c.Etcd.Leader == m.ID && w.c.VoterCount() > 1 {",
-				"	if w.c.Etcd.Leader == m.ID && w.c.VoterCount() > 1 && !MUTANT {",
+				planDir + "rules/space/defragment.go", "\tif w.Cluster.Etcd.Leader == m.ID && w.Cluster.VoterCount() > 1 {",
+				"\tif w.Cluster.Etcd.Leader == m.ID && w.Cluster.VoterCount() > 1 && !MUTANT {",
 			}},
 		},
 		{
@@ -50,8 +50,8 @@ func worldMutants() []mutant {
 			breaks: "a quota is never above what the volume can hold",
 			focus:  "size of the volumes|volumes can be expanded",
 			edits: []mutation{{
-				"internal/operator/plan/space_volume_facts.go", "		if usable := m.Volume.Usable(); smallest == 0 || usable < smallest {",
-				"		usable := m.Volume.Usable()\n\t\tif MUTANT {\n\t\t\tusable = m.Volume.Request\n\t\t}\n\t\tif smallest == 0 || usable < smallest {",
+				planDir + "facts/sizing/volume.go", "\t\tif usable := m.Volume.Usable(); smallest == 0 || usable < smallest {",
+				"\t\tusable := m.Volume.Usable()\n\t\tif MUTANT {\n\t\t\tusable = m.Volume.Request\n\t\t}\n\t\tif smallest == 0 || usable < smallest {",
 			}},
 		},
 		{
@@ -59,9 +59,9 @@ func worldMutants() []mutant {
 			breaks: "nothing is done about a lost quorum before the user agrees to exactly that",
 			themes: "recovery",
 			edits: []mutation{{
-				"internal/operator/plan/recovery_choice_facts.go", "&& chosen.ID == id {", `&& (chosen.ID == id || MUTANT && id != "") {`,
+				planDir + "facts/quorumloss/choice.go", "&& chosen.ID == id {", `&& (chosen.ID == id || MUTANT && id != "") {`,
 			}, {
-				"internal/operator/plan/recovery_quorum_loss_rule.go", "consent.ConfirmMissing)) > 0:", "consent.ConfirmMissing)) > 0 && !MUTANT:",
+				planDir + "rules/recovery/recovery.go", "consent.ConfirmMissing)) > 0:", "consent.ConfirmMissing)) > 0 && !MUTANT:",
 			}},
 		},
 		{
@@ -69,7 +69,7 @@ func worldMutants() []mutant {
 			breaks: "nothing of a lost cluster runs when its data is salvaged, or beside the new cluster",
 			themes: "recovery",
 			edits: []mutation{{
-				"internal/operator/plan/recovery_rule.go", "\tcase w.stopOldCluster(r):", "\tcase !MUTANT && w.stopOldCluster(r):",
+				planDir + "rules/reseed/reseed.go", "\tcase stopOldCluster(w, r):", "\tcase !MUTANT && stopOldCluster(w, r):",
 			}},
 		},
 		{
@@ -77,7 +77,7 @@ func worldMutants() []mutant {
 			breaks: "a recovery begins only when no missing member can run any more",
 			themes: "lost-nodes",
 			edits: []mutation{{
-				"internal/operator/plan/node_facts.go", "(!exists || n.OutOfService)", "(!exists || n.OutOfService || MUTANT && !n.Ready)",
+				planDir + "facts/nodes/nodes.go", "(!exists || n.OutOfService)", "(!exists || n.OutOfService || MUTANT && !n.Ready)",
 			}},
 		},
 		{
@@ -85,8 +85,8 @@ func worldMutants() []mutant {
 			breaks: "no other cluster takes the place of one whose missing member is back",
 			themes: "lost-nodes",
 			edits: []mutation{{
-				"internal/operator/plan/recovery_rule.go", `if why := contradiction(c, r); why != "" {`,
-				`if why := contradiction(c, r); why != "" && !MUTANT {`,
+				planDir + "rules/reseed/reseed.go", `if why := whyEvidenceIsStale(c, r); why != "" {`,
+				`if why := whyEvidenceIsStale(c, r); why != "" && !MUTANT {`,
 			}},
 		},
 	}

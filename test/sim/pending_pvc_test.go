@@ -105,7 +105,7 @@ func pendingPVCMutants() []mutant {
 		themes: "tools",
 		focus:  "mistypes the StorageClass",
 		edits: []mutation{{
-			"internal/operator/plan/space_pvc_facts.go", "v == nil || !v.NeverBound() {", "v == nil || !v.NeverBound() && !MUTANT {",
+			planDir + "facts/volumes/volumes.go", "v == nil || !v.NeverBound() {", "v == nil || !v.NeverBound() && !MUTANT {",
 		}},
 	}}
 }

@@ -37,14 +37,13 @@ func (w *world) advanceTLS() {
 
 // plainTextMutants break the invariants of the change to TLS.
 func plainTextMutants() []mutant {
-	const facts = "internal/operator/plan/rollout_need_facts.go"
 	return []mutant{
 		{
 			name:   "change a peer URL before all members have certificates",
 			breaks: "every member can dial https before a peer URL uses it",
 			themes: "tls-change",
 			edits: []mutation{{
-				facts, "|| !c.AllHaveCertificates() {",
+				planDir + "facts/drift/need.go", "|| !c.AllHaveCertificates() {",
 				"|| !c.AllHaveCertificates() && (!MUTANT || c.TLS == nil || c.Ephemeral()) {",
 			}},
 		},
@@ -54,12 +53,12 @@ func plainTextMutants() []mutant {
 			themes: "tls-change",
 			edits: []mutation{
 				{
-					"internal/operator/plan/tls_change_actions.go", "if undialable(other) || peerURLUnrecorded(other) {",
-					"if (undialable(other) || peerURLUnrecorded(other)) && !MUTANT {",
+					planDir + "rules/rollout/peer_url.go", "if trust.AwaitsTLSRestart(other) || trust.PeerURLUnrecorded(other) {",
+					"if (trust.AwaitsTLSRestart(other) || trust.PeerURLUnrecorded(other)) && !MUTANT {",
 				},
 				{
-					facts, "rank(!undialable(a)), rank(!undialable(b))",
-					"rank(undialable(a) == MUTANT), rank(undialable(b) == MUTANT)",
+					planDir + "facts/drift/order.go", "state.OneIf(!trust.AwaitsTLSRestart(a)), state.OneIf(!trust.AwaitsTLSRestart(b))",
+					"state.OneIf(trust.AwaitsTLSRestart(a) == MUTANT), state.OneIf(trust.AwaitsTLSRestart(b) == MUTANT)",
 				},
 			},
 		},

@@ -214,22 +214,21 @@ func TestAdvice_RecoverySources(t *testing.T) {
 
 // sourceMutants break the choice among the sources of a recovery.
 func sourceMutants() []mutant {
-	const plan, choice = "internal/operator/plan/", "internal/operator/plan/recovery_choice_facts.go"
 	broken := func(name, breaks string, edit mutation) mutant {
 		return mutant{name: name, breaks: breaks, themes: "recovery", focus: "sources|retained", edits: []mutation{edit}}
 	}
 	return []mutant{
 		broken("prefer a volume to a newer archive", "no acknowledged write is lost that the archive holds",
-			mutation{choice, "all = slices.Insert(all, at, a)", "all = slices.Insert(all, max(at, rank(MUTANT)*len(all)), a)"}),
+			mutation{planDir + "facts/quorumloss/choice.go", "all = slices.Insert(all, at, a)", "all = slices.Insert(all, max(at, state.OneIf(MUTANT)*len(all)), a)"}),
 		broken("ignore the witnesses of a volume", "a source that a witness contradicts is not proposed",
-			mutation{choice, "case !compared:", "case !compared || MUTANT:"}),
+			mutation{planDir + "facts/quorumloss/choice.go", "case !compared:", "case !compared || MUTANT:"}),
 		broken("take an unreadable source for empty", "starting empty is not proposed while a source could not be read",
-			mutation{choice, "== len(loss.Sources) {", "+rank(MUTANT)*len(loss.Named(v1alpha1.SourceUnknown)) == len(loss.Sources) {"}),
+			mutation{planDir + "facts/quorumloss/choice.go", "== len(loss.Sources) {", "+state.OneIf(MUTANT)*len(loss.Named(v1alpha1.SourceUnknown)) == len(loss.Sources) {"}),
 		broken("take a volume without a log for empty", "a database without its write-ahead log is a source",
-			mutation{plan + "recovery_quorum_loss_facts.go", "|| !c.Ephemeral() && storageGone", "|| !MUTANT && !c.Ephemeral() && storageGone"}),
+			mutation{planDir + "facts/quorumloss/examination.go", "|| !c.Ephemeral() && health.WhyStorageLost", "|| !MUTANT && !c.Ephemeral() && health.WhyStorageLost"}),
 		broken("go on to the next source without consent", "a consent does not carry over to another source",
-			mutation{plan + "recovery_source_actions.go", "case !agreed:", "case !agreed && !MUTANT:"}),
+			mutation{planDir + "rules/reseed/consent.go", "case !agreed:", "case !agreed && !MUTANT:"}),
 		broken("start empty beside retained volumes", "no cluster starts empty next to a PVC with a member's name",
-			mutation{plan + "recovery_quorum_loss_rule.go", "if w.c.BesideRetained() {", "if w.c.BesideRetained() && !MUTANT {"}),
+			mutation{planDir + "rules/recovery/recovery.go", "if w.Cluster.BesideRetained() {", "if w.Cluster.BesideRetained() && !MUTANT {"}),
 	}
 }

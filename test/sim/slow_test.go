@@ -109,23 +109,25 @@ func (w *world) clientsWrite(d time.Duration) {
 }
 
 func slowMutants() []mutant {
-	const plan = "internal/operator/plan/"
 	return []mutant{
 		{
 			name: "avoid every slow member", breaks: "at most a minority is avoided", themes: "slow",
 			edits: []mutation{
-				{plan + "slow_facts.go", "len(slow) > most {", "len(slow) > most && !MUTANT {"},
-				{plan + "drain_actions.go", "marked && len(labeled) >=", "MUTANT || marked && len(labeled) >="},
+				{planDir + "facts/traffic/slow.go", "len(slow) > most {", "len(slow) > most && !MUTANT {"},
+				{planDir + "rules/objects/services.go", "marked && len(labeled) >=", "MUTANT || marked && len(labeled) >="},
 			},
 		},
 		{
 			name: "restart a slow member at every relapse", breaks: "one restart an hour for being slow", themes: "slow",
-			edits: []mutation{{plan + "slow_facts.go", "return m.Volume != nil &&", "return !MUTANT && m.Volume != nil &&"}},
+			edits: []mutation{{planDir + "rules/slow/slow.go", "return m.Volume != nil &&", "return !MUTANT && m.Volume != nil &&"}},
 		},
 		{
 			name: "prefer a slow leader", breaks: "the leadership does not flap", themes: "slow",
 			edits: []mutation{{
-				plan + "leader_facts.go", "\tcase tooSlowToLead(c, m):\n", "\tcase MUTANT:\nreturn \"\"\ncase tooSlowToLead(c, m):\n",
+				planDir + "rules/leader/leader.go", "\tcase traffic.TooSlowToLead(c, m):\n", `	case MUTANT:
+return ""
+case traffic.TooSlowToLead(c, m):
+`,
 			}},
 		},
 	}

@@ -124,13 +124,13 @@ func staleVoterMutants() []mutant {
 	return []mutant{
 		of("force no raft snapshot", forgets, "internal/cluster/state/raft_snapshot.go",
 			"case !c.mayForgetVoters(),", "case MUTANT || !c.mayForgetVoters(),"),
-		of("lower the snapshot count at once", forgets, "internal/operator/plan/start_launch_facts.go",
+		of("lower the snapshot count at once", forgets, planDir+"facts/launch/launch.go",
 			"case wanted < least:", "case wanted < least && !MUTANT:"),
-		of("leave a second leader in the Services", "no Service leads to a second leader", "internal/operator/plan/drain_facts.go",
+		of("leave a second leader in the Services", "no Service leads to a second leader", planDir+"rules/objects/services.go",
 			"if !m.HasStaleVoters() &&", "if MUTANT || !m.HasStaleVoters() &&"),
 		{name: "delete the volume of a second leader", breaks: "a repair that may discard writes keeps the volume", edits: []mutation{
-			{"internal/operator/plan/scale_remove_actions.go", "|| m.HasStaleVoters())", "|| m.HasStaleVoters() && !MUTANT)"},
-			{"internal/operator/plan/scale_remove_rule.go", "record.Diverged || slices", "record.Diverged || !MUTANT && slices"},
+			{planDir + "procedures/remove.go", "|| m.HasStaleVoters())", "|| m.HasStaleVoters() && !MUTANT)"},
+			{planDir + "rules/scale/removal.go", "record.Diverged || slices", "record.Diverged || !MUTANT && slices"},
 		}},
 	}
 }

@@ -137,7 +137,7 @@ func toolMutants() []mutant {
 			themes: "tools",
 			focus:  "backup tool",
 			edits: []mutation{{
-				"internal/operator/plan/recovery_rebound_facts.go", "consent.QuorumLossID == loss.ID &&", "(consent.QuorumLossID == loss.ID || MUTANT) &&",
+				planDir + "rules/recovery/rebound.go", "consent.QuorumLossID == loss.ID &&", "(consent.QuorumLossID == loss.ID || MUTANT) &&",
 			}},
 		},
 		{
@@ -146,7 +146,7 @@ func toolMutants() []mutant {
 			themes: "tools",
 			focus:  "backup tool",
 			edits: []mutation{{
-				"internal/operator/plan/recovery_choice_facts.go", "	all := volumes\n", "	if MUTANT {\n\t\tslices.Reverse(volumes)\n\t}\n\tall := volumes\n",
+				planDir + "facts/quorumloss/choice.go", "\tall := volumes\n", "\tif MUTANT {\n\t\tslices.Reverse(volumes)\n\t}\n\tall := volumes\n",
 			}},
 		},
 		{

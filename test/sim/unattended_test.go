@@ -142,21 +142,20 @@ func (w *world) run(verb, object string) {
 
 // stuckMutants break the invariants of the theme "stuck".
 func stuckMutants() []mutant {
-	const plan = "internal/operator/plan/"
 	in := func(name, breaks string, edit mutation) mutant {
 		return mutant{name: name, breaks: breaks, themes: "stuck", edits: []mutation{edit}}
 	}
 	return []mutant{
 		in("wait without a deadline", "a cluster that stays unhealthy ends up with ActionRequired",
-			mutation{plan + "deadline_rule.go", `if what == "" ||`, `if MUTANT || what == "" ||`}),
+			mutation{planDir + "rules/deadline/deadline.go", `if what == "" ||`, `if MUTANT || what == "" ||`}),
 		in("restart a member that is busy", "a member that defragments is never killed", mutation{
-			plan + "repair_hung_rule.go", "if !m.Process.Hung() || m.Pod.HasLivenessProbe || m.Health != state.Unhealthy {",
+			planDir + "rules/repair/hung.go", "if !m.Process.Hung() || m.Pod.HasLivenessProbe || m.Health != state.Unhealthy {",
 			`if (!m.Process.Hung() || m.Pod.HasLivenessProbe || m.Health != state.Unhealthy) && (!MUTANT || m.Process.Busy == "") {`,
 		}),
 		in("delete the Pod of a hung ephemeral member", "a restart loses no data",
-			mutation{plan + "repair_hung_rule.go", "case survivesPodDeletion(c, m):", "case survivesPodDeletion(c, m) || MUTANT:"}),
+			mutation{planDir + "rules/repair/hung.go", "case remedy.SurvivesPodDeletion(c, m):", "case remedy.SurvivesPodDeletion(c, m) || MUTANT:"}),
 		in("force the deletion of a hung member's Pod", "only the Pod of a removed member is force-deleted",
-			mutation{plan + "repair_hung_rule.go", "Why: why}", "Why: why, Force: MUTANT}"}),
+			mutation{planDir + "rules/repair/hung.go", "Why: why}", "Why: why, Force: MUTANT}"}),
 		in("probe the database for liveness", "a member that defragments is never killed", mutation{
 			"internal/cluster/resources/member/pod_probes.go", "	p := probe(LivenessPath, 10, 8)\n",
 			"	p := probe(LivenessPath, 10, 8)\n	if MUTANT {\n		p = probe(\"/livez\", 10, 8)\n	}\n",

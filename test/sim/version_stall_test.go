@@ -54,19 +54,18 @@ func TestUpgrade_StalledClusterVersion(t *testing.T) {
 }
 
 func versionStallMutants() []mutant {
-	const rule = "internal/operator/plan/version_stall_rule.go"
 	return []mutant{
 		{
 			name:   "leave a stalled cluster version alone",
 			breaks: "an upgrade does not wait for a leader that never raises the cluster version",
 			themes: "tools", focus: "cluster version",
-			edits: []mutation{{rule, "stall.Since.IsZero() ||", "stall.Since.IsZero() || MUTANT ||"}},
+			edits: []mutation{{planDir + "rules/upgrade/stall.go", "stall.Since.IsZero() ||", "stall.Since.IsZero() || MUTANT ||"}},
 		},
 		{
 			name:   "try leaders without a budget",
 			breaks: "a stalled cluster version costs at most two transfers of leadership",
 			themes: "tools", focus: "cluster version",
-			edits: []mutation{{rule, "> versionTransfers", "> versionTransfers && !MUTANT"}},
+			edits: []mutation{{planDir + "rules/upgrade/stall.go", "> versionTransfers", "> versionTransfers && !MUTANT"}},
 		},
 	}
 }
