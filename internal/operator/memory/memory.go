@@ -48,16 +48,6 @@ func (p *PerObject[T]) Keep(key string, value T) {
 	p.values[key] = value
 }
 
-// Change replaces the stored state of the object. It does nothing once the object is forgotten, because background work
-// may finish after that.
-func (p *PerObject[T]) Change(key string, change func(T) T) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if value, known := p.values[key]; known {
-		p.values[key] = change(value)
-	}
-}
-
 // Forget deletes the stored value for the object.
 func (p *PerObject[T]) Forget(key string) {
 	p.mu.Lock()
