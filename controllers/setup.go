@@ -163,7 +163,7 @@ func SetupWithManager(mgr ctrl.Manager, pool *etcd.Pool, credentials *etcd.Crede
 		Client: cached, Etcd: pool, Observer: observer, Expect: expect,
 		Executor: &act.Executor{
 			PromoteAs: pool.PromoteAs,
-			Client:    cached, Live: live, Anticipation: &act.Anticipation{}, Etcd: pool, Observer: observer, Expect: expect,
+			Client:    cached, Live: live, Prefetcher: &act.Prefetcher{}, Etcd: pool, Observer: observer, Expect: expect,
 			Operations: observer.Operations, NewToken: uuid.NewString, Sources: observer.Sources,
 		},
 		Events:    mgr.GetEventRecorder("quorate"),

@@ -27,8 +27,8 @@ type Executor struct {
 	Client client.Client
 	// Live reads directly from the API server.
 	Live client.Reader
-	// Anticipation speeds up the live observation. If it is nil, requests are sent one at a time.
-	Anticipation *Anticipation
+	// Prefetcher speeds up the live observation. If it is nil, requests are sent one at a time.
+	Prefetcher *Prefetcher
 	// Etcd provides clients for members.
 	Etcd etcd.Dialer
 	// PromoteAs promotes a learner as a user with a password; see etcd.Pool.PromoteAs.
@@ -172,8 +172,8 @@ func (e *Executor) permit(ctx context.Context, c *state.Cluster, step steps.Step
 // confirm observes live, plans again, and returns the live observation if the very same step results.
 func (e *Executor) confirm(ctx context.Context, c *state.Cluster, step steps.Step) (*state.Cluster, error) {
 	key := client.ObjectKeyFromObject(c.Object)
-	reader := e.Anticipation.reader(ctx, key.String(), e.Live)
-	defer func() { e.Anticipation.learn(key.String(), reader) }()
+	reader := e.Prefetcher.reader(ctx, key.String(), e.Live)
+	defer func() { e.Prefetcher.learn(key.String(), reader) }()
 	var obj v1alpha1.EtcdCluster
 	if err := reader.Get(ctx, key, &obj); err != nil {
 		return nil, fmt.Errorf("read the EtcdCluster: %w", err)

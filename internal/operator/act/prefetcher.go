@@ -11,9 +11,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/memory"
 )
 
-// Anticipation speeds up live observations by prefetching. An observation sends about twenty sequential requests to the
+// Prefetcher speeds up live observations. An observation sends about twenty sequential requests to the
 // API server, mostly the same as in the cluster's previous observation, so those are all sent at the start.
-type Anticipation struct{ questions memory.PerCluster[[]question] }
+type Prefetcher struct{ questions memory.PerCluster[[]question] }
 
 // question is a Get or a List.
 type question struct {
@@ -35,13 +35,13 @@ type reader struct {
 	asked []question
 }
 
-// reader begins an observation. Nil anticipates nothing.
-func (a *Anticipation) reader(ctx context.Context, cluster string, live client.Reader) *reader {
+// reader begins an observation. A nil Prefetcher prefetches nothing.
+func (p *Prefetcher) reader(ctx context.Context, cluster string, live client.Reader) *reader {
 	r := &reader{Reader: live, early: map[string]<-chan answer{}}
-	if a == nil {
+	if p == nil {
 		return r
 	}
-	for _, q := range a.questions.Of(cluster) {
+	for _, q := range p.questions.Of(cluster) {
 		answers := make(chan answer, 1)
 		r.early[q.text] = answers
 		go func() { answers <- q.ask(ctx, live) }()
@@ -50,15 +50,15 @@ func (a *Anticipation) reader(ctx context.Context, cluster string, live client.R
 }
 
 // learn concludes an observation, so that its requests are made again next time.
-func (a *Anticipation) learn(cluster string, r *reader) {
-	if a != nil {
-		a.questions.Keep(cluster, r.asked)
+func (p *Prefetcher) learn(cluster string, r *reader) {
+	if p != nil {
+		p.questions.Keep(cluster, r.asked)
 	}
 }
 
-func (a *Anticipation) forget(cluster string) {
-	if a != nil {
-		a.questions.Forget(cluster)
+func (p *Prefetcher) forget(cluster string) {
+	if p != nil {
+		p.questions.Forget(cluster)
 	}
 }
 

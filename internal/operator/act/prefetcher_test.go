@@ -29,15 +29,15 @@ func (d *distant) Get(ctx context.Context, key client.ObjectKey, o client.Object
 }
 
 // The reads of the last observation are sent in parallel.
-func TestAnticipation_PrefetchesConcurrently(t *testing.T) {
+func TestPrefetcher_PrefetchesConcurrently(t *testing.T) {
 	object := func(name, is string) *corev1.ConfigMap {
 		return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name}, Data: map[string]string{"is": is}}
 	}
 	server := fake.NewClientBuilder().WithObjects(object("a", "1"), object("b", "1")).Build()
-	var a Anticipation
+	var p Prefetcher
 	observe := func(live client.Reader) (found []string) {
-		r := a.reader(t.Context(), "ns/demo", live)
-		defer a.learn("ns/demo", r)
+		r := p.reader(t.Context(), "ns/demo", live)
+		defer p.learn("ns/demo", r)
 		for _, name := range []string{"a", "b"} {
 			var cm corev1.ConfigMap
 			if err := r.Get(t.Context(), client.ObjectKey{Namespace: "ns", Name: name}, &cm); err != nil {
@@ -62,19 +62,19 @@ func TestAnticipation_PrefetchesConcurrently(t *testing.T) {
 	}
 }
 
-func TestAnticipation_SecondReadIsFresh(t *testing.T) {
+func TestPrefetcher_SecondReadIsFresh(t *testing.T) {
 	key := client.ObjectKey{Namespace: "ns", Name: "a"}
 	server := fake.NewClientBuilder().WithObjects(&corev1.ConfigMap{
 		ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name},
 	}).Build()
-	var a Anticipation
-	first := a.reader(t.Context(), "ns/demo", server)
+	var p Prefetcher
+	first := p.reader(t.Context(), "ns/demo", server)
 	var cm corev1.ConfigMap
 	if err := first.Get(t.Context(), key, &cm); err != nil {
 		t.Fatal(err)
 	}
-	a.learn("ns/demo", first)
-	second := a.reader(t.Context(), "ns/demo", server)
+	p.learn("ns/demo", first)
+	second := p.reader(t.Context(), "ns/demo", server)
 	if err := second.Get(t.Context(), key, &cm); err != nil {
 		t.Fatal(err)
 	}
