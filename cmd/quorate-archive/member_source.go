@@ -29,7 +29,7 @@ func sourceFlags(flags *flag.FlagSet, job *takeover.Job) {
 			job.Copier.Consent, err = strconv.ParseUint(id, 16, 64)
 			return err
 		})
-	flags.StringVar(&job.Canary, "resolve", "", "DNS name that a trial copy looks up, to test the cluster's DNS")
+	flags.StringVar(&job.DNSProbe, "resolve", "", "DNS name that a trial copy looks up, to test the cluster's DNS")
 	flags.BoolVar(&job.Copier.Tried, "tried", false, "a trial copy of this source has passed")
 	flags.BoolVar(&job.Copier.WithoutTLS, "without-tls", false, "refuse a source that has authentication enabled")
 	flags.Int64Var(&job.Copier.Room, "volume-size", 0, "size of the member's volume in bytes")

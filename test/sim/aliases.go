@@ -105,8 +105,8 @@ func (w *world) removeOldServices() {
 	}
 }
 
-// canaryAddress leads nowhere.
-const canaryAddress = "192.0.2.1"
+// dnsProbeAddress leads nowhere.
+const dnsProbeAddress = "192.0.2.1"
 
 // checkSlice: the operator writes an EndpointSlice for someone else's Service only after the switch, and always with
 // its own addresses. It adds none to a Service that still leads to the source, and publishes no Pod name that a hook
@@ -118,7 +118,7 @@ func (w *world) checkSlice(slice *discoveryv1.EndpointSlice) {
 	hooked := exists && svc.Labels[chartLabel] == chartWithHook && len(svc.Annotations) == 0
 	sources, foreign := get[*discoveryv1.EndpointSlice](w.store, namespace, name)
 	switch {
-	case name == metadata.CanaryServiceName(clusterName) && slice.Endpoints[0].Addresses[0] == canaryAddress:
+	case name == metadata.DNSProbeServiceName(clusterName) && slice.Endpoints[0].Addresses[0] == dnsProbeAddress:
 		return
 	case w.formed != 0 && (!exists || svc.Labels[metadata.LabelCluster] == clusterName):
 	case w.takeover.taken == nil && w.copyOf(w.latch().Token) == nil:

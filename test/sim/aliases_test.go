@@ -295,7 +295,7 @@ func TestAliases_PodNamesWithoutTakeover(t *testing.T) {
 func (w *advised) rejectSlices(rejects *bool) {
 	w.obstacles.admission = func(obj client.Object) error {
 		slice, is := obj.(*discoveryv1.EndpointSlice)
-		if *rejects && is && len(slice.Endpoints) > 0 && slice.Endpoints[0].Addresses[0] != canaryAddress {
+		if *rejects && is && len(slice.Endpoints) > 0 && slice.Endpoints[0].Addresses[0] != dnsProbeAddress {
 			return apierrors.NewForbidden(discoveryv1.Resource("endpointslices"), slice.Name, errors.New("address is not allowed"))
 		}
 		return nil
@@ -342,7 +342,7 @@ func TestAliases_DNSIgnoresSlices(t *testing.T) {
 	w.followTakeover()
 	w.recovers(proof)
 	if slices.ContainsFunc(view[*corev1.Service](w.store), func(svc *corev1.Service) bool {
-		return svc.Name == metadata.CanaryServiceName(clusterName)
+		return svc.Name == metadata.DNSProbeServiceName(clusterName)
 	}) {
 		t.Error("the Service of the trial is left behind")
 	}

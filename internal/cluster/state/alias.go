@@ -23,8 +23,8 @@ type Alias struct {
 	Others []string
 	// StopOthers is the command that stops them; empty if it is not known.
 	StopOthers string
-	// Canary marks the name that is only published for the trial Pod to resolve. It is not in the spec, and leads nowhere.
-	Canary bool
+	// DNSProbe marks the name that is published only for the trial Pod to resolve. It is not in the spec.
+	DNSProbe bool
 	// Manager may change the membership through the Pod names. It is only looked up if there are any.
 	Manager MemberManager
 }

@@ -40,7 +40,7 @@ type ClientView struct {
 	Issuers []string `json:"issuers,omitempty"`
 	// Advertised are the client URLs in its member list.
 	Advertised []string `json:"advertised,omitempty"`
-	// Unresolved reports whether DNS did not know the name that the operator published for the trial; see Alias.Canary.
+	// Unresolved reports whether DNS did not know the name that the operator published for the trial; see Alias.DNSProbe.
 	Unresolved bool `json:"unresolved,omitempty"`
 	// Omitted counts the hosts and URLs that did not fit into the report.
 	Omitted int `json:"omitted,omitempty"`

@@ -23,8 +23,8 @@ type Job struct {
 	Copier Copier
 	Access etcd.SourceAccess
 	Self   Self
-	// Canary is a DNS name that is published as the aliases will be; empty if there is none to look up.
-	Canary string
+	// DNSProbe is a DNS name that is published as the aliases will be; empty if there is none to look up.
+	DNSProbe string
 }
 
 // Run copies the source, and restores it as the given job describes. A trial leaves nothing behind.
@@ -43,8 +43,8 @@ func (j Job) Run(ctx context.Context, restore salvage.Job) (state.SalvageReport,
 	if err == nil && !source.began.IsZero() {
 		report.Source.Took = time.Since(source.began)
 	}
-	if err == nil && j.Canary != "" {
-		report.Source.Unresolved = !resolves(ctx, net.DefaultResolver.LookupHost, j.Canary, dnsPatience)
+	if err == nil && j.DNSProbe != "" {
+		report.Source.Unresolved = !resolves(ctx, net.DefaultResolver.LookupHost, j.DNSProbe, dnsPatience)
 	}
 	return report, err
 }

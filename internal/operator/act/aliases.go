@@ -34,7 +34,7 @@ func applyEndpointSlices(ctx context.Context, w *writer, c *state.Cluster, s ste
 			},
 			repair: func() { seen.Endpoints, seen.Ports = d.Endpoints, d.Ports },
 		})
-		if failed = errors.Join(failed, err); !a.Canary && persists(err) {
+		if failed = errors.Join(failed, err); !a.DNSProbe && persists(err) {
 			why := ", because Kubernetes rejects its endpoints: " + state.Lasting(err.Error())
 			cutOff = append(cutOff, reasons.ClientsCutOff.With(a.Name+why).About(a.Name).Blocking())
 		}

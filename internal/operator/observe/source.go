@@ -268,7 +268,7 @@ func (s *sourceReader) readConflicts(ctx context.Context) error {
 	check("Service", metadata.ClientServiceName(name), &corev1.Service{})
 	check("Service", metadata.PeerServiceName(name), &corev1.Service{})
 	if len(certs.Aliases(s.c.Object)) > 0 {
-		check("Service", metadata.CanaryServiceName(name), &corev1.Service{})
+		check("Service", metadata.DNSProbeServiceName(name), &corev1.Service{})
 	}
 	check("PodDisruptionBudget", metadata.PDBName(name), &policyv1.PodDisruptionBudget{})
 	return failed

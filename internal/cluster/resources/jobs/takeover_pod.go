@@ -32,7 +32,8 @@ func sourceFlags(c *v1alpha1.EtcdCluster, r state.Recovery, pod string) []string
 		urls, flags = r.SourceURLs(), append(flags, "--take-over="+metadata.FormatID(trial.ClusterID), "--tried")
 	} else if len(certs.Aliases(c)) > 0 {
 		flags = append(flags,
-			fmt.Sprintf("--resolve=%s.%s.%s.svc", metadata.CanaryHost, metadata.CanaryServiceName(c.Name), c.Namespace))
+			fmt.Sprintf("--resolve=%s.%s.%s.svc",
+				metadata.DNSProbeHost, metadata.DNSProbeServiceName(c.Name), c.Namespace))
 	}
 	for _, url := range urls {
 		flags = append(flags, "--source="+url)

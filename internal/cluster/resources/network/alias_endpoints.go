@@ -28,9 +28,9 @@ func AliasSliceLabels(cluster string) labels.Set {
 // slice, so none can undo that.
 //
 // Invariant: it is in the cluster's namespace, and has only addresses of the cluster's own Pods and Services. The
-// canary has one that is reserved for documentation (RFC 5737 and RFC 3849).
+// DNS probe has one that is reserved for documentation (RFC 5737 and RFC 3849).
 func AliasSlice(c *state.Cluster, a state.Alias, routes state.Routes) *discoveryv1.EndpointSlice {
-	if a.Canary {
+	if a.DNSProbe {
 		routes = state.Routes{ClientIP: map[bool]string{false: "192.0.2.1", true: "2001:db8::1"}[usesIPv6(c)]}
 	}
 	slice := &discoveryv1.EndpointSlice{

@@ -58,8 +58,8 @@ func DNSProbe(c *state.Cluster) []state.Alias {
 		return nil
 	}
 	a := state.Alias{
-		Name: metadata.CanaryServiceName(c.Object.Name), Canary: true, Headless: true,
-		Ports: []string{metadata.ClientPortName}, PodNames: []string{metadata.CanaryHost},
+		Name: metadata.DNSProbeServiceName(c.Object.Name), DNSProbe: true, Headless: true,
+		Ports: []string{metadata.ClientPortName}, PodNames: []string{metadata.DNSProbeHost},
 	}
 	if c.Source.Rejected != "" && !HasSlice(c, a) {
 		return nil
@@ -67,7 +67,7 @@ func DNSProbe(c *state.Cluster) []state.Alias {
 	return []state.Alias{a}
 }
 
-// AwaitsDNSProbe reports whether the trial Pod would not find the canary yet.
+// AwaitsDNSProbe reports whether the trial Pod would not find the DNS probe yet.
 func AwaitsDNSProbe(c *state.Cluster) bool {
-	return len(certs.Aliases(c.Object)) > 0 && !slices.Contains(c.AliasSlices, metadata.CanaryServiceName(c.Object.Name))
+	return len(certs.Aliases(c.Object)) > 0 && !slices.Contains(c.AliasSlices, metadata.DNSProbeServiceName(c.Object.Name))
 }
