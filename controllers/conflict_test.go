@@ -78,7 +78,6 @@ func TestStatus_RevertedWhileCacheIsStale(t *testing.T) {
 }
 
 func TestWritten_TrustsCacheAgainAfterLag(t *testing.T) {
-	var w written
 	cached := &v1alpha1.EtcdCluster{}
 	cached.Name, cached.ResourceVersion, cached.UID = "demo", "7", "one"
 	wrote := cached.DeepCopy()
@@ -97,7 +96,7 @@ func TestWritten_TrustsCacheAgainAfterLag(t *testing.T) {
 		{"is behind for so long that an earlier state may have been restored", func(*v1alpha1.EtcdCluster) {}, 2 * cacheLag, "7"},
 	} {
 		t.Run("when it "+tt.what, func(t *testing.T) {
-			w.add(wrote, now)
+			w := written{wrote, now}
 			seen := cached.DeepCopy()
 			tt.change(seen)
 			if got := w.newest(seen, now.Add(tt.after)); got.ResourceVersion != tt.want {

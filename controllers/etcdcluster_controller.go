@@ -21,6 +21,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/memory"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/pages"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -55,10 +56,7 @@ type EtcdClusterReconciler struct {
 	// Conflicts backs off the reconciles of a cluster whose status write keeps conflicting.
 	Conflicts workqueue.TypedRateLimiter[reconcile.Request]
 
-	written    written
-	polls      polls
-	unreported unreported
-
+	clusters   memory.PerCluster[*clusterMemory]
 	protection protection
 }
 
@@ -100,7 +98,7 @@ func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 		}
 		return ctrl.Result{}, fmt.Errorf("read the EtcdCluster: %w", err)
 	}
-	obj = r.written.newest(obj, r.Observer.Now())
+	obj = r.memoryOf(obj).written.newest(obj, r.Observer.Now())
 	r.Metrics.meet(req.NamespacedName, r.Observer.Now())
 	unsettled, err := r.Expect.Unsettled(ctx, req.NamespacedName)
 	if err != nil {
@@ -219,9 +217,8 @@ func (r *EtcdClusterReconciler) do(ctx context.Context, c *state.Cluster, s step
 
 // next returns the delay until the next reconcile if no event arrives.
 func (r *EtcdClusterReconciler) next(c *state.Cluster, d plan.Decision, o outcome) time.Duration {
-	cluster, now := client.ObjectKeyFromObject(c.Object).String(), r.Observer.Now()
 	settling := o.settles || d.AwaitsEtcd || settles(c)
-	after := r.polls.after(cluster, c.Now, now, settling, o.done || starting(c))
+	after := r.memoryOf(c.Object).polls.after(c.Now, r.Observer.Now(), settling, o.done || starting(c))
 	if !settling && len(d.Problems.Blockers()) == 0 && c.AllVotersHealthy() {
 		after = max(after, restingPoll(r.Metrics.clusters()))
 	}
@@ -253,8 +250,6 @@ func (r *EtcdClusterReconciler) forget(ctx context.Context, req ctrl.Request) er
 	r.Executor.Forget(req.String())
 	r.Metrics.forget(req.NamespacedName)
 	r.Conflicts.Forget(req)
-	r.written.Forget(req.String())
-	r.polls.Forget(req.String())
-	r.unreported.Forget(req.String())
+	r.clusters.Forget(req.String())
 	return r.Expect.Forget(ctx, req.NamespacedName)
 }

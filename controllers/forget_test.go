@@ -1,61 +1,45 @@
 package controllers
 
 import (
-	"reflect"
-	"strings"
+	"context"
+	"crypto/tls"
 	"testing"
-	"unsafe"
+	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/operator/memory"
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/etcd"
 )
 
-// memories finds every memory.PerCluster in a struct and in what it points to, keyed by address, with its field path.
-func memories(at string, v reflect.Value, into map[unsafe.Pointer]memoryAt) {
-	if v.Kind() == reflect.Pointer {
-		v = v.Elem()
-	}
-	module := strings.TrimSuffix(reflect.TypeFor[memory.PerCluster[int]]().PkgPath(), "internal/operator/memory")
-	if v.Kind() != reflect.Struct || !strings.HasPrefix(v.Type().PkgPath(), module) {
-		return
-	}
-	if strings.HasPrefix(v.Type().Name(), "PerObject[") {
-		address := unsafe.Pointer(v.UnsafeAddr())
-		into[address] = memoryAt{at, reflect.NewAt(v.Type(), address)} // reflect cannot call methods on an unexported field
-		return
-	}
-	for i := range v.NumField() {
-		memories(at+"."+v.Type().Field(i).Name, v.Field(i), into)
-	}
-}
-
-type memoryAt struct {
-	name  string
-	value reflect.Value
-}
-
+// The observer and the executor are each checked by one thing that their Forget drops. For the metrics, see
+// TestMetrics_RemovedWithCluster.
 func TestReconcile_ForgetsDeletedCluster(t *testing.T) {
-	o := newOperator(t)
-	found := map[unsafe.Pointer]memoryAt{}
-	memories("reconciler", reflect.ValueOf(o.reconciler), found)
-	if len(found) < 9 {
-		t.Fatalf("only these memories are found: %v", found)
-	}
+	r := newOperator(t).reconciler
+	r.Executor.Operations = &etcd.Operations{Now: time.Now, Go: func(func()) {}}
 	gone, other := client.ObjectKey{Namespace: "shop", Name: "gone"}, client.ObjectKey{Namespace: "shop", Name: "other"}
-	for _, m := range found {
-		for _, key := range []client.ObjectKey{gone, other} {
-			keep := m.value.MethodByName("Keep")
-			keep.Call([]reflect.Value{reflect.ValueOf(key.String()), reflect.Zero(keep.Type().In(1))})
-		}
+	for _, key := range []client.ObjectKey{gone, other} {
+		r.memoryOf(&v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}})
+		r.Conflicts.When(ctrl.Request{NamespacedName: key})
+		r.Observer.Credentials.SetPeer(key.String(), tls.Certificate{Certificate: [][]byte{{1}}})
+		r.Executor.Operations.Start(key.String(), "compact", func(context.Context) error { return nil })
 	}
-	if _, err := o.reconciler.Reconcile(t.Context(), ctrl.Request{NamespacedName: gone}); err != nil {
+	if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: gone}); err != nil {
 		t.Fatal(err)
 	}
-	for _, m := range found {
-		if left := m.value.Elem().FieldByName("values").MapKeys(); len(left) != 1 || left[0].String() != other.String() {
-			t.Errorf("%s remembers %v, want %s alone", m.name, left, other)
+	for key, want := range map[client.ObjectKey]bool{gone: false, other: true} {
+		peer, _ := r.Observer.Credentials.Certificates(key.String())
+		for who, got := range map[string]bool{
+			"reconciler":   r.clusters.Of(key.String()) != nil,
+			"rate limiter": r.Conflicts.NumRequeues(ctrl.Request{NamespacedName: key}) > 0,
+			"observer":     len(peer.Certificate) > 0,
+			"executor":     r.Executor.Operations.Of(key.String(), "compact").Running,
+		} {
+			if got != want {
+				t.Errorf("the %s remembers %s: %t, want %t", who, key, got, want)
+			}
 		}
 	}
 }

@@ -4,43 +4,31 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/resourceversion"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/memory"
 )
 
 // cacheLag is how long the cache may lag behind a status write. After that the cache is trusted again, because the API
 // server may have been restored to an earlier state.
 const cacheLag = 10 * time.Second
 
-// written keeps each EtcdCluster as the API server returned it from the last status write, until the cache catches up.
+// written keeps the EtcdCluster as the API server returned it from the last status write, until the cache catches up.
 // A status is written only if it changed, so comparing with a stale cache would skip a status that changes back. The
 // operator waits for its other writes to reach the cache (act.Expectations); here it already has the object.
 type written struct {
-	memory.PerCluster[writtenCluster]
-}
-
-type writtenCluster struct {
 	obj *v1alpha1.EtcdCluster
 	at  time.Time
 }
 
-func (w *written) add(obj *v1alpha1.EtcdCluster, now time.Time) {
-	w.Keep(client.ObjectKeyFromObject(obj).String(), writtenCluster{obj.DeepCopy(), now})
-}
-
 // newest returns the cluster as it was last written, or the cached object once the cache has caught up.
 func (w *written) newest(cached *v1alpha1.EtcdCluster, now time.Time) *v1alpha1.EtcdCluster {
-	key := client.ObjectKeyFromObject(cached).String()
-	last := w.Of(key)
-	if last.obj == nil {
+	if w.obj == nil {
 		return cached
 	}
-	order, err := resourceversion.CompareResourceVersion(cached.ResourceVersion, last.obj.ResourceVersion)
-	if err != nil || order >= 0 || cached.UID != last.obj.UID || now.Sub(last.at) > cacheLag {
-		w.Forget(key)
+	order, err := resourceversion.CompareResourceVersion(cached.ResourceVersion, w.obj.ResourceVersion)
+	if err != nil || order >= 0 || cached.UID != w.obj.UID || now.Sub(w.at) > cacheLag {
+		*w = written{}
 		return cached
 	}
-	return last.obj.DeepCopy()
+	return w.obj.DeepCopy()
 }

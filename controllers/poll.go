@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/memory"
 )
 
 const (
@@ -37,24 +36,22 @@ func restingPoll(clusters int) time.Duration {
 }
 
 // polls schedules the reconciles that no event triggers. It remembers since when etcd has been unsettled.
-type polls struct{ memory.PerCluster[time.Time] }
+type polls struct{ since time.Time }
 
 // after returns the time until the next reconcile. While etcd settles, that is a quarter of the time since it became
 // unsettled, so a member that recovers is noticed soon, and a dead member is probed less and less often. It is never
 // shorter than this reconcile took, so that slow members leave time for other clusters. The backoff resets after a
 // step, or when a member starts.
-func (p *polls) after(cluster string, began, now time.Time, settles, news bool) time.Duration {
+func (p *polls) after(began, now time.Time, settles, news bool) time.Duration {
 	usual := poll + rand.N(poll) //nolint:gosec // jitter, not security
 	if !settles {
-		p.Forget(cluster)
+		p.since = time.Time{}
 		return usual
 	}
-	since := p.Of(cluster)
-	if since.IsZero() || news {
-		since = now
-		p.Keep(cluster, since)
+	if p.since.IsZero() || news {
+		p.since = now
 	}
-	return min(usual, max(settlingPoll, now.Sub(began), now.Sub(since)/4))
+	return min(usual, max(settlingPoll, now.Sub(began), now.Sub(p.since)/4))
 }
 
 // starting reports whether a member has just started, with or without the operator.

@@ -79,7 +79,7 @@ func TestPolls_BackOff(t *testing.T) {
 		{what: "it is unsettled again", at: 4 * time.Hour, settles: true, want: settlingPoll},
 	} {
 		now := start.Add(look.at)
-		got := p.after("default/demo", now.Add(-look.took), now, look.settles, look.news)
+		got := p.after(now.Add(-look.took), now, look.settles, look.news)
 		if look.want == usual && (got < poll || got >= 2*poll) || look.want != usual && got != look.want {
 			t.Errorf("%s: requeued after %s, want %s (0s for %s to %s)", look.what, got, look.want, poll, 2*poll)
 		}

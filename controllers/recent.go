@@ -6,10 +6,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/memory"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/status"
 )
@@ -19,26 +17,19 @@ const maxRecent = 20
 
 // unreported buffers completed steps until the status is written anyway, so that status.recent causes no extra writes.
 type unreported struct {
-	memory.PerCluster[unreportedSteps]
-}
-
-type unreportedSteps struct {
 	list []v1alpha1.Happening
 	// since is when the first of them was done.
 	since time.Time
 }
 
-func (u *unreported) add(obj *v1alpha1.EtcdCluster, done []v1alpha1.Happening, now time.Time) {
+func (u *unreported) add(done []v1alpha1.Happening, now time.Time) {
 	if len(done) == 0 {
 		return
 	}
-	key := client.ObjectKeyFromObject(obj).String()
-	steps := u.Of(key)
-	if len(steps.list) == 0 {
-		steps.since = now
+	if len(u.list) == 0 {
+		u.since = now
 	}
-	steps.list = remember(done, steps.list)
-	u.Keep(key, steps)
+	u.list = remember(done, u.list)
 }
 
 // remember prepends new entries to the history. Only the newest copy of a repeated entry is kept, so that a flapping

@@ -12,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -54,7 +53,8 @@ func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d 
 	r.linkManual(&obj.Status, report.Problems)
 	now := r.Observer.Now()
 	warnings := outsideChanges(c, d, o, now)
-	r.unreported.add(obj, append(stepsDone(d, o, now), warnings...), now)
+	unreported := &r.memoryOf(obj).unreported
+	unreported.add(append(stepsDone(d, o, now), warnings...), now)
 	if c.NamespaceDeleting {
 		return r.writeStatus(ctx, before, obj) // no event can be created any more
 	}
@@ -69,8 +69,7 @@ func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d 
 		log.FromContext(ctx).Info("Done", "step", s.String())
 		r.Events.Eventf(obj, nil, corev1.EventTypeNormal, reasonOf(s), actionOf(s), "%s", newsNote(s))
 	}
-	if c.Etcd.CutShort || o.done && len(o.problems) == 0 &&
-		now.Sub(r.unreported.Of(client.ObjectKeyFromObject(obj).String()).since) < statusLag {
+	if c.Etcd.CutShort || o.done && len(o.problems) == 0 && now.Sub(unreported.since) < statusLag {
 		return nil
 	}
 	if err := r.writeStatus(ctx, before, obj); err != nil {
@@ -121,14 +120,13 @@ func (r *EtcdClusterReconciler) writeStatus(
 	if equality.Semantic.DeepEqual(before, &obj.Status) {
 		return nil
 	}
-	key, now := client.ObjectKeyFromObject(obj).String(), r.Observer.Now()
+	mem, now := r.memoryOf(obj), r.Observer.Now()
 	past := remember(r.changes(before, obj.Status.Conditions, obj.Status.Waits, now), before.Recent)
-	obj.Status.Recent = remember(r.unreported.Of(key).list, past)
+	obj.Status.Recent = remember(mem.unreported.list, past)
 	if err := r.Client.Status().Update(ctx, obj); err != nil {
 		return fmt.Errorf("write the status: %w", err)
 	}
-	r.unreported.Forget(key)
-	r.written.add(obj, r.Observer.Now())
+	mem.unreported, mem.written = unreported{}, written{obj.DeepCopy(), r.Observer.Now()}
 	return nil
 }
 

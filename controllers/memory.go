@@ -1,0 +1,26 @@
+package controllers
+
+import (
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// clusterMemory is all that the reconciler remembers about one cluster. The reconciles of a cluster never overlap, so
+// it needs no lock.
+type clusterMemory struct {
+	written    written
+	polls      polls
+	unreported unreported
+}
+
+// memoryOf must only be called by the cluster's reconcile.
+func (r *EtcdClusterReconciler) memoryOf(obj *v1alpha1.EtcdCluster) *clusterMemory {
+	key := client.ObjectKeyFromObject(obj).String()
+	mem := r.clusters.Of(key)
+	if mem == nil {
+		mem = &clusterMemory{}
+		r.clusters.Keep(key, mem)
+	}
+	return mem
+}
