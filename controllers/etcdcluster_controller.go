@@ -60,6 +60,52 @@ type EtcdClusterReconciler struct {
 	protection protection
 }
 
+// Environment is everything outside of an EtcdClusterReconciler: Kubernetes, etcd, time and randomness. The operator
+// passes the real ones, and the simulation passes its models. No field is optional.
+type Environment struct {
+	// Client reads from the cache and writes. Live reads directly from the API server.
+	Client  client.Client
+	Live    client.Reader
+	Events  events.EventRecorder
+	Metrics *Metrics
+
+	Etcd        etcd.Dialer
+	Prober      observe.Prober
+	Sources     etcd.Sources
+	Credentials *etcd.Credentials
+	PromoteAs   func(ctx context.Context, t etcd.Target, user, password string, learner uint64) error
+
+	Now      func() time.Time
+	NewToken func() string
+	// Go runs a function in the background.
+	Go func(func())
+	// Wake triggers a reconcile of the cluster ("namespace/name").
+	Wake func(cluster string)
+}
+
+// NewEtcdClusterReconciler returns a reconciler that does not read EtcdArchives or EtcdUsers. If their CRDs are
+// installed, set Archives, or Users and Authentication, in its Observer.
+func NewEtcdClusterReconciler(env Environment, opts Options) *EtcdClusterReconciler {
+	operations := &etcd.Operations{Now: env.Now, Go: env.Go, Ended: env.Wake}
+	r := &EtcdClusterReconciler{
+		Client: env.Client, Etcd: env.Etcd, Events: env.Events, Metrics: env.Metrics, Manual: opts.Manual,
+		Expect: act.NewExpectations(env.Client, env.Live, env.Now), Conflicts: NewConflicts(),
+	}
+	r.Observer = &observe.Observer{
+		Live: env.Live, Etcd: env.Etcd, Prober: env.Prober, Sources: env.Sources, Credentials: env.Credentials,
+		Now: env.Now, Operations: operations,
+		DefaultVersion: opts.DefaultVersion, ImageRepository: opts.ImageRepository, PlatformIDs: opts.PlatformIDs,
+		OperatorImage: opts.OperatorImage, OperatorPullSecrets: opts.OperatorPullSecrets,
+		Nodes: opts.Nodes, Namespaces: opts.Namespaces,
+	}
+	r.Executor = &act.Executor{
+		Client: env.Client, Live: env.Live, Etcd: env.Etcd, PromoteAs: env.PromoteAs, Sources: env.Sources,
+		NewToken: env.NewToken, Operations: operations, Prefetcher: &act.Prefetcher{Go: env.Go},
+		Observer: r.Observer, Expect: r.Expect, Reverted: r.reportReverted,
+	}
+	return r
+}
+
 // NewConflicts returns a rate limiter for EtcdClusterReconciler.Conflicts.
 func NewConflicts() workqueue.TypedRateLimiter[reconcile.Request] {
 	return workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](conflictRetry, conflictLimit)

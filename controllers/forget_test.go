@@ -4,21 +4,19 @@ import (
 	"context"
 	"crypto/tls"
 	"testing"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/etcd"
 )
 
 // The observer and the executor are each checked by one thing that their Forget drops. For the metrics, see
 // TestMetrics_RemovedWithCluster.
 func TestReconcile_ForgetsDeletedCluster(t *testing.T) {
 	r := newOperator(t).reconciler
-	r.Executor.Operations = &etcd.Operations{Now: time.Now, Go: func(func()) {}}
+	r.Executor.Operations.Go = func(func()) {} // an operation never ends
 	gone, other := client.ObjectKey{Namespace: "shop", Name: "gone"}, client.ObjectKey{Namespace: "shop", Name: "other"}
 	for _, key := range []client.ObjectKey{gone, other} {
 		r.memoryOf(&v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}})

@@ -16,7 +16,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
-	"github.com/prometheus/client_golang/prometheus"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -30,8 +29,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/operator/act"
-	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/observe/observetest"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/test/kubetest"
 )
@@ -102,6 +100,7 @@ type recorded struct {
 	api        *kubetest.API
 	key        client.ObjectKey
 	reconciler *EtcdClusterReconciler
+	prober     observetest.Prober
 	pods       []corev1.Pod
 	claims     map[string]*corev1.PersistentVolumeClaim
 	served     map[string]string // fingerprints of the certificates that are served, by port
@@ -150,23 +149,23 @@ func newRecorded(t *testing.T, dir string) *recorded {
 	objects = append(objects, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: r.key.Namespace}})
 	r.api = kubetest.New(t, objects...)
 	clock := func() time.Time { return latest.Add(time.Minute + r.elapsed) }
-	expect := act.NewExpectations(r.api, r.api, clock)
-	observer := &observe.Observer{
-		Etcd: r, Now: clock, DefaultVersion: "3.7.3", Live: r.api, Nodes: true, Credentials: &etcd.Credentials{},
-		Handshake: func(_ context.Context, address string, _ *tls.Certificate) (string, error) {
+	env := testEnvironment(r.api, r, &operator{t: t}, clock)
+	env.Prober = &r.prober
+	r.prober = observetest.Prober{
+		Served: func(_ context.Context, address string, _ *tls.Certificate) (string, error) {
 			_, port, err := net.SplitHostPort(address)
 			return r.served[port], err
 		},
-		ReadPeers: func(context.Context, string, uint64) (etcd.PeerReading, error) { return etcd.PeerReading{}, nil },
-	}
-	r.reconciler = &EtcdClusterReconciler{
-		Client: r.api, Etcd: r, Observer: observer, Expect: expect, Events: &operator{t: t},
-		Metrics: NewMetrics(prometheus.NewRegistry()),
-		Executor: &act.Executor{
-			Client: r.api, Live: r.api, Etcd: r, Observer: observer, Expect: expect, NewToken: func() string { return "new" },
+		Peers: func(context.Context, string, uint64) (etcd.PeerReading, error) { return etcd.PeerReading{}, nil },
+		Links: func(context.Context, string, uint64) (map[uint64]bool, error) {
+			links := map[uint64]bool{}
+			for _, p := range r.pods {
+				links[idOf(p)] = true
+			}
+			return links, nil
 		},
-		Conflicts: NewConflicts(),
 	}
+	r.reconciler = NewEtcdClusterReconciler(env, Options{DefaultVersion: "3.7.3", Nodes: true})
 	return r
 }
 

@@ -17,6 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/tools/events"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -26,8 +27,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/operator/act"
-	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/observe/observetest"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/test/kubetest"
 )
@@ -58,20 +58,17 @@ func newOperator(t *testing.T, objects ...client.Object) *operator {
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "shop"}}
 	o := &operator{t: t, api: kubetest.New(t, append(objects, namespace)...), keys: map[string]string{}}
 	clock := func() time.Time { return statetest.Now }
-	expect := act.NewExpectations(o.api, o.api, clock)
-	observer := &observe.Observer{
-		Etcd: noMembers{}, Now: clock, DefaultVersion: statetest.Version, Live: o.api, Credentials: &etcd.Credentials{},
-	}
-	o.reconciler = &EtcdClusterReconciler{
-		Client: o.api, Etcd: noMembers{}, Observer: observer, Expect: expect, Events: o,
-		Metrics: NewMetrics(prometheus.NewRegistry()),
-		Executor: &act.Executor{
-			Client: o.api, Live: o.api, Etcd: noMembers{}, Observer: observer, Expect: expect,
-			NewToken: func() string { return "token" },
-		},
-		Conflicts: NewConflicts(),
-	}
+	o.reconciler = NewEtcdClusterReconciler(testEnvironment(o.api, noMembers{}, o, clock), Options{DefaultVersion: statetest.Version})
 	return o
+}
+
+// testEnvironment has no cache, and no source for a takeover. Background work runs at once, and all probes fail.
+func testEnvironment(api *kubetest.API, members etcd.Dialer, events events.EventRecorder, now func() time.Time) Environment {
+	return Environment{
+		Client: api, Live: api, Events: events, Metrics: NewMetrics(prometheus.NewRegistry()),
+		Etcd: members, Prober: observetest.Prober{}, Credentials: &etcd.Credentials{},
+		Now: now, NewToken: func() string { return "token" }, Go: func(f func()) { f() }, Wake: func(string) {},
+	}
 }
 
 // reconcile reconciles a few times, and captures all output, including what only a debugger would show.

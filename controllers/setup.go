@@ -35,13 +35,11 @@ import (
 	"github.com/quorate/quorate/controllers/etcdarchive"
 	"github.com/quorate/quorate/controllers/etcdbackup"
 	"github.com/quorate/quorate/controllers/etcduser"
-	"github.com/quorate/quorate/internal/cluster/diagnosis"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/crd"
 	"github.com/quorate/quorate/internal/operator/mountretry"
 	"github.com/quorate/quorate/internal/operator/observe"
@@ -139,39 +137,14 @@ func SetupWithManager(mgr ctrl.Manager, pool *etcd.Pool, credentials *etcd.Crede
 	}
 	live := clusterReader{mgr.GetAPIReader()}
 	cached := clusterClient{Client: ownerClient{mgr.GetClient()}, cache: clusterReader{mgr.GetCache()}}
-	observer := &observe.Observer{
-		Namespaces: opts.Namespaces,
-		Etcd:       pool, Now: time.Now, DefaultVersion: opts.DefaultVersion, Nodes: opts.Nodes, Live: live,
-		Credentials: credentials, Handshake: etcd.Served, ReadPeers: etcd.ReadPeers, OperatorImage: opts.OperatorImage,
-		PlatformIDs: opts.PlatformIDs, ImageRepository: opts.ImageRepository,
-		Liveness: etcd.ReadLiveness, LastWarning: diagnosis.LastWarning(live), ReadLinks: etcd.ReadLinks,
-		ReadLockout: pool.ReadLockout, OperatorPullSecrets: opts.OperatorPullSecrets, Sources: etcd.NewSources(pool.Wake),
-		ReadLoad: new(etcd.LoadReader).Read, Time: observe.WallClock,
-		Operations: &etcd.Operations{Now: time.Now, Go: func(f func()) { go f() }, Ended: pool.Wake},
-	}
+	r := NewEtcdClusterReconciler(Environment{
+		Client: cached, Live: live, Events: mgr.GetEventRecorder("quorate"), Metrics: NewMetrics(metrics.Registry),
+		Etcd: pool, Prober: observe.NewProber(pool), Sources: etcd.NewSources(pool.Wake), Credentials: credentials,
+		PromoteAs: pool.PromoteAs, Now: time.Now, NewToken: uuid.NewString, Go: func(f func()) { go f() }, Wake: pool.Wake,
+	}, opts)
 	if crd.Installed(mgr, "EtcdArchive") {
-		observer.Archives = cached
+		r.Observer.Archives = cached
 	}
-	users := crd.Installed(mgr, "EtcdUser")
-	if users {
-		observer.Users = func(ctx context.Context, c *v1alpha1.EtcdCluster) ([]state.User, error) {
-			return etcduser.Of(ctx, cached, c)
-		}
-	}
-	expect := act.NewExpectations(cached, live, time.Now)
-	r := &EtcdClusterReconciler{
-		Client: cached, Etcd: pool, Observer: observer, Expect: expect,
-		Executor: &act.Executor{
-			PromoteAs: pool.PromoteAs,
-			Client:    cached, Live: live, Prefetcher: &act.Prefetcher{}, Etcd: pool, Observer: observer, Expect: expect,
-			Operations: observer.Operations, NewToken: uuid.NewString, Sources: observer.Sources,
-		},
-		Events:    mgr.GetEventRecorder("quorate"),
-		Metrics:   NewMetrics(metrics.Registry),
-		Conflicts: NewConflicts(),
-		Manual:    opts.Manual,
-	}
-	r.Executor.Reverted = r.reportReverted
 	registerBuild(metrics.Registry, opts.Version)
 	if err := watchClusters(mgr, r, pool, opts); err != nil {
 		return err
@@ -179,7 +152,7 @@ func SetupWithManager(mgr ctrl.Manager, pool *etcd.Pool, credentials *etcd.Crede
 	if err := mountretry.SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the retries of mounts: %w", err)
 	}
-	if users {
+	if crd.Installed(mgr, "EtcdUser") {
 		if err := setUpUsers(mgr, r, pool, opts); err != nil {
 			return err
 		}
@@ -227,6 +200,9 @@ func setUpUsers(mgr ctrl.Manager, clusters *EtcdClusterReconciler, pool *etcd.Po
 	cached, live, credentials := clusters.Client, clusters.Observer.Live, clusters.Observer.Credentials
 	ledger := &access.Ledger{}
 	clusters.Observer.Authentication = ledger.Authentication
+	clusters.Observer.Users = func(ctx context.Context, c *v1alpha1.EtcdCluster) ([]state.User, error) {
+		return etcduser.Of(ctx, cached, c)
+	}
 	secrets := &etcduser.Reconciler{
 		Client: cached, Live: live, Ledger: ledger, Namespaces: opts.Namespaces, Now: time.Now,
 		ImageRepository: opts.ImageRepository, Metrics: etcduser.NewMetrics(metrics.Registry),

@@ -158,7 +158,7 @@ func (r *recorded) loseServicesAndAPod() {
 			r.t.Fatal(err)
 		}
 	}
-	r.reconciler.Observer.ReadPeers = func(context.Context, string, uint64) (etcd.PeerReading, error) {
+	r.prober.Peers = func(context.Context, string, uint64) (etcd.PeerReading, error) {
 		return etcd.PeerReading{}, errors.New("nobody hears of it")
 	}
 	r.api.Writes = nil

@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"context"
 	"regexp"
 	"slices"
 	"strings"
@@ -22,7 +21,6 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/test/advice"
 	"github.com/quorate/quorate/test/etcdmodel"
 	"github.com/quorate/quorate/test/kubetest"
@@ -215,27 +213,17 @@ func TestAdvice_OperatorLockedOut(t *testing.T) {
 	})
 }
 
-// readsLockout lets the operator see whether etcd's authentication is on, and whether the user client exists.
-func (w *advised) readsLockout() *permissions.Store {
-	w.admitTenants()
-	users := w.tenants.users(w.formed)
-	w.operators[0].reconciler.Observer.ReadLockout = func(_ context.Context, _ etcd.Target, user string) (etcd.Lockout, error) {
-		_, exists := users.Users[user]
-		return etcd.Lockout{Off: !users.Enabled, Locked: users.Enabled && !exists, Entries: 1}, nil
-	}
-	return users
-}
-
 func TestAdvice_AuthenticationEnabledByHand(t *testing.T) {
 	w := atRestWith(t, 1, managedTLS)
-	users := w.readsLockout()
+	w.admitTenants()
+	users := w.tenants.users(w.formed)
 	users.Users[permissions.Root], users.Enabled = []string{permissions.Root}, true
 	w.follow(advice.Follows(t, reasons.ManageAuthentication), func(string) { w.setAuthentication(true) })
 }
 
 func TestAdvice_PlainTextOpen(t *testing.T) {
 	w := atRestWith(t, 3, managedTLS, func(s *v1alpha1.EtcdClusterSpec) { s.TLS.PlainClients = new(true) })
-	w.readsLockout()
+	w.showsAuthenticationOff = true
 	rollout := advice.Follows(t, reasons.AwaitHTTPClosed)
 	w.follow(advice.Follows(t, reasons.PlainTextOpen.Action), func(string) {
 		w.edit(func(s *v1alpha1.EtcdClusterSpec) { s.TLS.PlainClients = nil })

@@ -1,13 +1,12 @@
 package sim
 
 import (
-	"context"
 	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	eventsv1 "k8s.io/api/events/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -37,9 +36,10 @@ func TestAdvice_RestoreLacksSecret(t *testing.T) {
 		_, exists := get[*corev1.Secret](w.store, namespace, "backup-key")
 		return isSalvage(p) && !exists
 	})
-	w.operators[0].reconciler.Observer.LastWarning = func(context.Context, string, types.UID) string {
-		return `FailedMount: MountVolume.SetUp failed for volume "identity" : secret "backup-key" not found`
-	}
+	must(w.store.create(&eventsv1.Event{ // the model ignores field selectors, so this is the warning of every Pod
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "failed-mount"}, Type: corev1.EventTypeWarning,
+		Reason: "FailedMount", Note: `MountVolume.SetUp failed for volume "identity" : secret "backup-key" not found`,
+	}))
 	w.neverAdvisesEmptyStart()
 	w.follow(advice.Follows(t, reasons.ObjectNotFound.Action), func(string) {
 		w.shows("Secret backup-key does not exist")

@@ -24,7 +24,8 @@ type operation struct {
 }
 
 // background runs an operator's background work up to its etcd call, which returns some ticks later. Only one of the
-// two goroutines runs at a time, so that a schedule is reproducible.
+// two goroutines runs at a time, so that a schedule is reproducible. Work without an etcd call, such as a prefetch,
+// finishes before the reconcile continues.
 func (w *world) background(op *operator) func(func()) {
 	return func(do func()) {
 		op.calls = make(chan *operation)

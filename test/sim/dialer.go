@@ -59,6 +59,15 @@ func (e *exclusive) Client(t etcd.Target) (etcd.Client, error) {
 
 func (e *exclusive) Retain(string, []string) {}
 
+// promoteAs is etcd.Pool.PromoteAs. The model does not check passwords.
+func (e *exclusive) promoteAs(ctx context.Context, t etcd.Target, _, _ string, learner uint64) error {
+	member, err := e.Client(t)
+	if err != nil {
+		return err
+	}
+	return member.Promote(ctx, learner)
+}
+
 // exclusiveClient locks reads only: changes are never concurrent, and a fault in one may let the other operator in.
 type exclusiveClient struct {
 	client etcd.Client
@@ -176,8 +185,8 @@ func (c exclusiveClient) OwnMembers(ctx context.Context) (etcd.MemberList, error
 	return late(ctx, c, false, func() (etcd.MemberList, error) { return c.client.OwnMembers(ctx) })
 }
 
-// readPeers is etcd.ReadPeers of the member at the address.
-func (w *world) readPeers(_ context.Context, address string, member uint64) (etcd.PeerReading, error) {
+// ReadPeers is etcd.ReadPeers of the member at the address.
+func (w prober) ReadPeers(_ context.Context, address string, member uint64) (etcd.PeerReading, error) {
 	uid, err := w.metricsAt(address, member)
 	if err != nil {
 		return etcd.PeerReading{}, err
@@ -185,8 +194,8 @@ func (w *world) readPeers(_ context.Context, address string, member uint64) (etc
 	return w.etcd.ReadPeers(uid)
 }
 
-// readLinks is etcd.ReadLinks of the member at the address.
-func (w *world) readLinks(_ context.Context, address string, member uint64) (map[uint64]bool, error) {
+// ReadLinks is etcd.ReadLinks of the member at the address.
+func (w prober) ReadLinks(_ context.Context, address string, member uint64) (map[uint64]bool, error) {
 	uid, err := w.metricsAt(address, member)
 	if err != nil {
 		return nil, err

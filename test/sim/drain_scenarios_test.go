@@ -141,6 +141,13 @@ func (w *world) pauseDrain() {
 	}
 }
 
+// emptyProcesses reports that a process that does not answer has received no data.
+type emptyProcesses struct{ prober }
+
+func (emptyProcesses) ReadLiveness(context.Context, string, string) etcd.Liveness {
+	return etcd.Liveness{Empty: true}
+}
+
 // starveLearners scales up while snapshots do not arrive, and gives up after 35 minutes. Invariant: the first learner
 // is replaced three times, also if the operator restarts.
 func (w *world) starveLearners() {
@@ -150,9 +157,7 @@ func (w *world) starveLearners() {
 	for minute := range 35 {
 		if minute%5 == 0 {
 			w.restart(0)
-			w.operators[0].reconciler.Observer.Liveness = func(context.Context, string, string) etcd.Liveness {
-				return etcd.Liveness{Empty: true}
-			}
+			w.operators[0].reconciler.Observer.Prober = emptyProcesses{prober{w}}
 		}
 		minutesPass(w, 1)
 		for _, m := range slices.DeleteFunc(w.truth().members, func(m voter) bool { return m.Voter }) {

@@ -161,9 +161,9 @@ func (w *world) reach(op *operator, t etcd.Target) error {
 	return nil
 }
 
-// served models etcd.Served: the fingerprint of the certificate at the address. With TLS 1.3, a client sees it even if
-// its own certificate is rejected afterwards.
-func (w *world) served(_ context.Context, address string, _ *tls.Certificate) (string, error) {
+// Handshake models etcd.Served: the fingerprint of the certificate at the address. With TLS 1.3, a client sees it
+// even if its own certificate is rejected afterwards.
+func (w prober) Handshake(_ context.Context, address string, _ *tls.Certificate) (string, error) {
 	ip, port, err := net.SplitHostPort(address)
 	if err != nil {
 		return "", fmt.Errorf("handshake with %s: %w", address, err)

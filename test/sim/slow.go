@@ -62,8 +62,8 @@ func (s *slowness) addEntry() {
 	}
 }
 
-// readLoad is etcd.ReadLoad of the member at the address.
-func (w *world) readLoad(_ context.Context, address string, member uint64) (etcd.Load, error) {
+// ReadLoad is etcd.ReadLoad of the member at the address.
+func (w prober) ReadLoad(_ context.Context, address string, member uint64) (etcd.Load, error) {
 	if w.slow == nil {
 		return etcd.Load{}, nil
 	}

@@ -17,8 +17,8 @@ type timedCall struct{ limit, took time.Duration }
 
 type timedCallKey struct{}
 
-// stopwatch is the simulation's observe.Stopwatch.
-func stopwatch(ctx context.Context, limit time.Duration, call func(context.Context) error) (time.Duration, error) {
+// Time returns the delay that the model of slow members gives the call.
+func (prober) Time(ctx context.Context, limit time.Duration, call func(context.Context) error) (time.Duration, error) {
 	timed := &timedCall{limit: cmp.Or(limit, readTimeout), took: fastTime}
 	err := call(context.WithValue(context.WithoutCancel(ctx), timedCallKey{}, timed))
 	return timed.took, err

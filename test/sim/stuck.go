@@ -86,8 +86,8 @@ func (k *kube) terminate(pod *corev1.Pod, c *container) {
 	}
 }
 
-// readLiveness is etcd.ReadLiveness of the member at the address.
-func (w *world) readLiveness(_ context.Context, address, _ string) etcd.Liveness {
+// ReadLiveness is etcd.ReadLiveness of the member at the address.
+func (w prober) ReadLiveness(_ context.Context, address, _ string) etcd.Liveness {
 	ip, _, err := net.SplitHostPort(address)
 	must(err)
 	for uid, c := range w.kube.containers {

@@ -75,13 +75,6 @@ func (w *world) addUserControllers(op *operator) {
 	op.reconciler.Observer.Users = func(ctx context.Context, obj *v1alpha1.EtcdCluster) ([]state.User, error) {
 		return etcduser.Of(ctx, c, obj)
 	}
-	op.reconciler.Executor.PromoteAs = func(ctx context.Context, t etcd.Target, _, _ string, learner uint64) error {
-		member, err := op.reconciler.Etcd.Client(t)
-		if err != nil {
-			return err
-		}
-		return member.Promote(ctx, learner)
-	}
 }
 
 // reconcileTenants runs the controllers for users, after the one for the cluster.

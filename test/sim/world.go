@@ -22,8 +22,6 @@ import (
 	"github.com/quorate/quorate/controllers/access"
 	"github.com/quorate/quorate/controllers/etcduser"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/operator/act"
-	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/pages"
 	"github.com/quorate/quorate/test/etcdmodel"
 )
@@ -66,6 +64,8 @@ type world struct {
 	obstacles  obstacles
 	dns        dns
 	slow       *slowness // nil while the members' metrics are not modeled
+	// showsAuthenticationOff lets operators see that etcd's authentication is off; see prober.ReadLockout.
+	showsAuthenticationOff bool
 	// restarts are the latest restarts that have a budget.
 	restarts map[restartPurpose]budgetedRestart
 	// outages are the periods in which no operator ran, with what must be repaired after them.
@@ -173,32 +173,15 @@ func (w *world) restart(i int) {
 		cache: newCache(w.store), credentials: &etcd.Credentials{}, pairs: map[string]operatorPair{}, own: map[ref]written{},
 	}
 	op.sources = newSourceClient(w, op)
-	c := operatorClient{world: w, op: op}
-	clock := func() time.Time { return w.now }
-	live := liveReader{w.store, op}
 	dialer := &exclusive{dialer: w.etcd.Dialer(), world: w, op: op}
-	observer := &observe.Observer{
-		Etcd: dialer, Now: clock, Time: stopwatch, DefaultVersion: defaultVersion, Nodes: true, Live: live,
-		OperatorImage: operatorImage, Credentials: op.credentials, Handshake: w.served, ReadPeers: w.readPeers,
-		Liveness:   w.readLiveness,
-		ReadLoad:   w.readLoad,
-		ReadLinks:  w.readLinks,
-		Sources:    op.sources,
-		Archives:   op.cache.view,
-		Operations: &etcd.Operations{Now: clock, Go: w.background(op), Ended: func(string) {}},
-	}
-	expect := act.NewExpectations(op.cache.view, live, clock)
-	op.reconciler = &controllers.EtcdClusterReconciler{
-		Client: c, Etcd: dialer, Observer: observer, Expect: expect,
-		Executor: &act.Executor{
-			Client: c, Live: live, Etcd: dialer, Observer: observer, Expect: expect, NewToken: w.newToken,
-			Operations: observer.Operations, Sources: op.sources,
-		},
-		Events:    eventRecorder{w},
-		Metrics:   w.metrics,
-		Conflicts: controllers.NewConflicts(),
-		Manual:    pages.Of("v0.1.0"),
-	}
+	op.reconciler = controllers.NewEtcdClusterReconciler(controllers.Environment{
+		Client: operatorClient{world: w, op: op}, Live: liveReader{w.store, op}, Events: eventRecorder{w}, Metrics: w.metrics,
+		Etcd: dialer, Prober: prober{w}, Sources: op.sources, Credentials: op.credentials, PromoteAs: dialer.promoteAs,
+		Now: func() time.Time { return w.now }, NewToken: w.newToken, Go: w.background(op), Wake: func(string) {},
+	}, controllers.Options{
+		DefaultVersion: defaultVersion, Nodes: true, OperatorImage: operatorImage, Manual: pages.Of("v0.1.0"),
+	})
+	op.reconciler.Observer.Archives = op.cache.view
 	w.addUserControllers(op)
 	w.operators[i] = op
 }

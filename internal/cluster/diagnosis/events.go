@@ -10,18 +10,16 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// LastWarning returns a function for Reader.LastWarning that lists events through the reader. An event only adds
-// detail to a message, so an error gives an empty result.
-func LastWarning(reader client.Reader) func(context.Context, string, types.UID) string {
-	return func(ctx context.Context, namespace string, object types.UID) string {
-		var list eventsv1.EventList
-		warnings := client.MatchingFields{"regarding.uid": string(object), "type": "Warning"}
-		if err := reader.List(ctx, &list, client.InNamespace(namespace), warnings); err != nil || len(list.Items) == 0 {
-			return ""
-		}
-		last := slices.MaxFunc(list.Items, func(a, b eventsv1.Event) int { return lastSeen(a).Compare(lastSeen(b)) })
-		return last.Reason + ": " + last.Note
+// LastWarning returns the latest warning event of an object. An event only adds detail to a message, so an error gives
+// an empty result.
+func (r Reader) LastWarning(ctx context.Context, namespace string, object types.UID) string {
+	var list eventsv1.EventList
+	warnings := client.MatchingFields{"regarding.uid": string(object), "type": "Warning"}
+	if err := r.Live.List(ctx, &list, client.InNamespace(namespace), warnings); err != nil || len(list.Items) == 0 {
+		return ""
 	}
+	last := slices.MaxFunc(list.Items, func(a, b eventsv1.Event) int { return lastSeen(a).Compare(lastSeen(b)) })
+	return last.Reason + ": " + last.Note
 }
 
 // lastSeen is when the event last occurred. The kubelet still writes the deprecated field.

@@ -28,14 +28,12 @@ const (
 
 // Reader diagnoses Pods.
 type Reader struct {
-	// Live reads PVCs and StorageClasses, which belong to the user and are not cached.
+	// Live reads events, PVCs and StorageClasses, which belong to others and are not cached.
 	Live client.Reader
-	// LastWarning returns the latest warning event of an object. It may be nil.
-	LastWarning func(ctx context.Context, namespace string, object types.UID) string
 }
 
 // New returns a Reader that also reads events.
-func New(live client.Reader) Reader { return Reader{Live: live, LastWarning: LastWarning(live)} }
+func New(live client.Reader) Reader { return Reader{Live: live} }
 
 // Pending returns what keeps a Pod from starting; nil if it has started, or is starting normally.
 func (r Reader) Pending(ctx context.Context, pod *corev1.Pod, now time.Time) *reasons.Problem {
@@ -66,7 +64,7 @@ func (r Reader) Pending(ctx context.Context, pod *corev1.Pod, now time.Time) *re
 // Uncreated explains a Pod of this age that has a node but no containers; nil if it may still be starting normally.
 func (r Reader) Uncreated(ctx context.Context, namespace string, pod types.UID, age time.Duration) *reasons.Problem {
 	warning := ""
-	if r.LastWarning != nil && age > usualStart {
+	if age > usualStart {
 		warning = r.LastWarning(ctx, namespace, pod)
 	}
 	p := reasons.OfUncreated(warning)

@@ -11,9 +11,14 @@ import (
 	"github.com/quorate/quorate/internal/operator/memory"
 )
 
-// Prefetcher speeds up live observations. An observation sends about twenty sequential requests to the
-// API server, mostly the same as in the cluster's previous observation, so those are all sent at the start.
-type Prefetcher struct{ questions memory.PerCluster[[]question] }
+// Prefetcher speeds up live observations. An observation sends about twenty sequential requests to the API server,
+// mostly the same as in the cluster's previous observation, so those are all sent at the start.
+type Prefetcher struct {
+	// Go runs a function in the background.
+	Go func(func())
+
+	questions memory.PerCluster[[]question]
+}
 
 // question is a Get or a List.
 type question struct {
@@ -44,7 +49,7 @@ func (p *Prefetcher) reader(ctx context.Context, cluster string, live client.Rea
 	for _, q := range p.questions.Of(cluster) {
 		answers := make(chan answer, 1)
 		r.early[q.text] = answers
-		go func() { answers <- q.ask(ctx, live) }()
+		p.Go(func() { answers <- q.ask(ctx, live) })
 	}
 	return r
 }

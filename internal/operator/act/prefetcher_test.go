@@ -34,7 +34,7 @@ func TestPrefetcher_PrefetchesConcurrently(t *testing.T) {
 		return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name}, Data: map[string]string{"is": is}}
 	}
 	server := fake.NewClientBuilder().WithObjects(object("a", "1"), object("b", "1")).Build()
-	var p Prefetcher
+	p := Prefetcher{Go: func(f func()) { go f() }}
 	observe := func(live client.Reader) (found []string) {
 		r := p.reader(t.Context(), "ns/demo", live)
 		defer p.learn("ns/demo", r)
@@ -67,7 +67,7 @@ func TestPrefetcher_SecondReadIsFresh(t *testing.T) {
 	server := fake.NewClientBuilder().WithObjects(&corev1.ConfigMap{
 		ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name},
 	}).Build()
-	var p Prefetcher
+	p := Prefetcher{Go: func(f func()) { go f() }}
 	first := p.reader(t.Context(), "ns/demo", server)
 	var cm corev1.ConfigMap
 	if err := first.Get(t.Context(), key, &cm); err != nil {

@@ -23,6 +23,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/observe/observetest"
 	"github.com/quorate/quorate/internal/operator/steps"
 	"github.com/quorate/quorate/test/kubetest"
 )
@@ -47,6 +48,7 @@ func newWorld(t *testing.T, kept *kubetest.TLS, change ...func(client.Object) cl
 	observer := &observe.Observer{
 		Etcd: noPeers{}, Now: func() time.Time { return now }, DefaultVersion: statetest.Version, Live: w.api,
 		Credentials: &etcd.Credentials{},
+		Prober:      observetest.Prober{},
 	}
 	w.operator = &Executor{
 		Client: w.api, Live: w.api, Etcd: noPeers{}, Observer: observer,

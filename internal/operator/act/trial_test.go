@@ -26,6 +26,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/observe/observetest"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/steps"
 	"github.com/quorate/quorate/test/kubetest"
@@ -90,6 +91,7 @@ func editedWorld(t *testing.T) *world {
 	peer := onlyPeer{healthyPeer{in: in}}
 	observer := &observe.Observer{
 		Etcd: peer, Now: clock, DefaultVersion: statetest.Version, Live: w.api, Credentials: &etcd.Credentials{},
+		Prober: observetest.Prober{},
 	}
 	w.operator = &Executor{
 		Client: w.api, Live: w.api, Etcd: peer, Observer: observer, Expect: NewExpectations(w.api, w.api, clock),

@@ -24,6 +24,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/operator/observe/observetest"
 	"github.com/quorate/quorate/test/kubetest"
 )
 
@@ -169,7 +170,8 @@ func (d clientsByPod) Retain(string, []string)                   {}
 
 func observerOf(clients map[string]etcd.Client) *Observer {
 	return &Observer{
-		Etcd: clientsByPod(clients), Now: time.Now, Operations: &etcd.Operations{Now: time.Now, Go: func(func()) {}},
+		Etcd: clientsByPod(clients), Prober: observetest.Prober{}, Now: time.Now,
+		Operations: &etcd.Operations{Now: time.Now, Go: func(func()) {}},
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/operator/observe/observetest"
 )
 
 // hashing answers for its own data only, and counts how often it had to read it.
@@ -44,7 +45,7 @@ type hashed struct {
 func newHashed() *hashed {
 	h := &hashed{now: statetest.Now, alarms: []etcd.Alarm{{Type: etcd.AlarmCorrupt, MemberID: 3}},
 		errors: []string{"memberID:3 alarm:CORRUPT "}}
-	h.Observer = &Observer{Now: func() time.Time { return h.now }}
+	h.Observer = &Observer{Prober: observetest.Prober{}, Now: func() time.Time { return h.now }}
 	h.Operations = &etcd.Operations{
 		Now: h.Now, Go: func(f func()) { h.begun = append(h.begun, f) }, Ended: func(string) {},
 	}

@@ -14,7 +14,7 @@ import (
 // readHelpers finds out why the kubelet has not created the containers of an inspection, restore, recovery or takeover
 // Pod. The Pod's status does not say.
 func (o *Observer) readHelpers(ctx context.Context, c *state.Cluster) {
-	reader := diagnosis.Reader{Live: o.Live, LastWarning: o.LastWarning}
+	reader := diagnosis.New(o.Live)
 	for n := range c.Inspections {
 		if i := &c.Inspections[n]; i.Uncreated && i.Problem == nil && !i.Terminating {
 			i.Problem = reader.Uncreated(ctx, c.Object.Namespace, i.UID, c.Now.Sub(i.Created))

@@ -15,9 +15,6 @@ import (
 // AddLinks completes an observation with the peers that each healthy follower is connected to. Observe leaves them
 // out, because they cost a metrics request for each member and only a few steps depend on them.
 func (o *Observer) AddLinks(ctx context.Context, c *state.Cluster) {
-	if o.ReadLinks == nil {
-		return
-	}
 	var wg sync.WaitGroup
 	for i := range c.Members {
 		m := &c.Members[i]
@@ -25,7 +22,7 @@ func (o *Observer) AddLinks(ctx context.Context, c *state.Cluster) {
 			continue
 		}
 		wg.Go(func() {
-			links, err := o.ReadLinks(ctx, net.JoinHostPort(m.Pod.IP, strconv.Itoa(metadata.MetricsPort)), m.ID)
+			links, err := o.Prober.ReadLinks(ctx, net.JoinHostPort(m.Pod.IP, strconv.Itoa(metadata.MetricsPort)), m.ID)
 			if err != nil {
 				log.FromContext(ctx).V(1).Info("Cannot read the peer connections", "member", m.Name, "cause", err.Error())
 				return

@@ -30,7 +30,7 @@ func (o *Observer) readLiveness(ctx context.Context, c *state.Cluster) {
 	before, kept := o.memoryOf(c).hangs, hangs{}
 	var wg sync.WaitGroup
 	for i := range c.Members {
-		if m := &c.Members[i]; o.Liveness != nil && suspect(c, *m) {
+		if m := &c.Members[i]; suspect(c, *m) {
 			wg.Go(func() { m.Process = o.checkProcess(ctx, c.Now, m.Pod) })
 		}
 	}
@@ -65,7 +65,8 @@ func suspect(c *state.Cluster, m state.Member) bool {
 }
 
 func (o *Observer) checkProcess(ctx context.Context, now time.Time, p *state.Pod) state.Process {
-	switch l := o.Liveness(ctx, net.JoinHostPort(p.IP, strconv.Itoa(metadata.MetricsPort)), member.LivenessPath); {
+	address := net.JoinHostPort(p.IP, strconv.Itoa(metadata.MetricsPort))
+	switch l := o.Prober.ReadLiveness(ctx, address, member.LivenessPath); {
 	case l.Hung:
 		return state.Process{HungSince: now}
 	case l.Defragmenting:

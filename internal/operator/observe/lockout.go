@@ -39,7 +39,7 @@ func (o *Observer) readLockout(ctx context.Context, c *state.Cluster) {
 	// In the other TLS modes the operator has no more access than the clients, and reports AuthRequired.
 	mode := metadata.TLSMode(c.Object)
 	issues := mode == v1alpha1.TLSManaged || mode == v1alpha1.TLSCertManager
-	if o.ReadLockout == nil || !issues && !member.OpenToPlainClients(c) ||
+	if !issues && !member.OpenToPlainClients(c) ||
 		permissions.WantsAuthentication(c.Object) || permissions.HasAuthentication(c.Object) {
 		o.memoryOf(c).lockout = lockout{}
 		return
@@ -52,7 +52,7 @@ func (o *Observer) readLockout(ctx context.Context, c *state.Cluster) {
 	if leader != nil && leader.Health == state.Healthy && c.Etcd.Serving && leader.Probe.Committed != last.index &&
 		c.Now.Sub(last.at) >= lockoutInterval {
 		last.at = c.Now
-		if found, err := o.ReadLockout(ctx, Target(c.Object, *leader.Pod), permissions.Client); err != nil {
+		if found, err := o.Prober.ReadLockout(ctx, Target(c.Object, *leader.Pod), permissions.Client); err != nil {
 			log.FromContext(ctx).V(1).Info("Cannot check whether authentication is enabled", "cause", err.Error())
 		} else {
 			last.locked, last.off, last.index = found.Locked, found.Off, leader.Probe.Committed+found.Entries

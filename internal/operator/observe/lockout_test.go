@@ -8,15 +8,16 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/operator/observe/observetest"
 )
 
 func TestReadLockout_ChecksOnlyAfterWrites(t *testing.T) {
 	index, checks, locked, now := uint64(100), 0, false, time.Now()
-	o := &Observer{ReadLockout: func(context.Context, etcd.Target, string) (etcd.Lockout, error) {
+	o := &Observer{Prober: observetest.Prober{Lockout: func(context.Context, etcd.Target, string) (etcd.Lockout, error) {
 		checks++
 		index++
 		return etcd.Lockout{Locked: locked, Entries: 1}, nil
-	}}
+	}}}
 	for _, step := range []struct {
 		what            string
 		after           time.Duration

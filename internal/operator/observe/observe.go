@@ -4,7 +4,6 @@ package observe
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"slices"
@@ -13,7 +12,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -29,6 +27,8 @@ import (
 type Observer struct {
 	// Etcd provides clients for members.
 	Etcd etcd.Dialer
+	// Prober takes all other readings of members.
+	Prober Prober
 	// Now is the clock.
 	Now func() time.Time
 	// DefaultVersion is the etcd version of a new cluster without spec.version. If empty, it depends on the image.
@@ -50,22 +50,6 @@ type Observer struct {
 	PlatformIDs bool
 	// Credentials receive the operator's certificates for the etcd clients.
 	Credentials *etcd.Credentials
-	// Handshake returns the fingerprint of the certificate that is served at an address; see etcd.Served.
-	Handshake func(ctx context.Context, address string, certificate *tls.Certificate) (string, error)
-	// ReadPeers reads the leader's view of its peers; see etcd.ReadPeers.
-	ReadPeers func(ctx context.Context, address string, member uint64) (etcd.PeerReading, error)
-	// Liveness checks a process that does not answer; see etcd.ReadLiveness. Nil leaves the check out.
-	Liveness func(ctx context.Context, address, path string) etcd.Liveness
-	// LastWarning returns the latest warning event of an object; see diagnosis.LastWarning. It may be nil.
-	LastWarning func(ctx context.Context, namespace string, object types.UID) string
-	// ReadLinks reads which peers a member is connected to; see etcd.ReadLinks. If it is nil, links are not checked.
-	ReadLinks func(ctx context.Context, address string, member uint64) (map[uint64]bool, error)
-	// Time times the requests to members; see WallClock. If it is nil, no member is ever found to be slow.
-	Time Stopwatch
-	// ReadLoad reads a member's counters; see etcd.LoadReader.
-	ReadLoad func(ctx context.Context, address string, member uint64) (etcd.Load, error)
-	// ReadLockout checks whether authentication locks a user out; see etcd.Pool.ReadLockout. It may be nil.
-	ReadLockout func(ctx context.Context, t etcd.Target, user string) (etcd.Lockout, error)
 	// Users reads the EtcdUsers that a client CA rotation must wait for. It is nil if that CRD is not installed.
 	Users func(context.Context, *v1alpha1.EtcdCluster) ([]state.User, error)
 	// Authentication returns what the controller for etcd's users last found. It is nil without that controller.
@@ -80,9 +64,6 @@ type Observer struct {
 	clusters memory.PerCluster[*clusterMemory]
 	zones    zoneCount
 }
-
-// Stopwatch is WallClock, or its counterpart for a simulated clock.
-type Stopwatch func(ctx context.Context, limit time.Duration, call func(context.Context) error) (time.Duration, error)
 
 // Observe makes one observation. It reads Kubernetes through reader, which is the cache or, before an irreversible
 // step, the API server. An error means that Kubernetes could not be read. If etcd does not respond, that is part of the

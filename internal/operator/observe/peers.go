@@ -44,7 +44,7 @@ func (o *Observer) readPeers(ctx context.Context, c *state.Cluster) {
 		return
 	}
 	begun := o.Now()
-	r, err := o.ReadPeers(ctx, net.JoinHostPort(leader.Pod.IP, fmt.Sprint(metadata.MetricsPort)), leader.ID)
+	r, err := o.Prober.ReadPeers(ctx, net.JoinHostPort(leader.Pod.IP, fmt.Sprint(metadata.MetricsPort)), leader.ID)
 	if err != nil {
 		c.Etcd.PeersErr = etcd.Reason(err)
 		return

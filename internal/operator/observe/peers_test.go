@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/operator/observe/observetest"
 )
 
 // look is one observation: its time, the leader's metrics, and the expected result for demo-1.
@@ -101,12 +102,12 @@ func TestReadPeers_SilenceNeedsTwoReadings(t *testing.T) {
 			id := statetest.Formed(3).ID(1)
 			o := &Observer{
 				Now: func() time.Time { return statetest.Now.Add(at.after) },
-				ReadPeers: func(context.Context, string, uint64) (etcd.PeerReading, error) {
+				Prober: observetest.Prober{Peers: func(context.Context, string, uint64) (etcd.PeerReading, error) {
 					return etcd.PeerReading{
 						Leadership: at.leadership, Active: map[uint64]bool{id: !at.gone}, Received: map[uint64]float64{id: at.received},
 						Sent: map[uint64]float64{id: at.sent}, Failures: map[uint64]float64{id: at.failures},
 					}, at.err
-				},
+				}},
 			}
 			for i, l := range looks {
 				at = l
@@ -209,9 +210,9 @@ func TestReadPeers_ShutDownNeedsTwoWitnesses(t *testing.T) {
 		c := statetest.Formed(5).Retire(4).Unreachable(4).Build()
 		m := &c.Members[4]
 		m.Pod.Terminating, m.Probe.Refused = true, row.refused
-		o := &Observer{Now: time.Now, ReadPeers: func(context.Context, string, uint64) (etcd.PeerReading, error) {
+		o := &Observer{Now: time.Now, Prober: observetest.Prober{Peers: func(context.Context, string, uint64) (etcd.PeerReading, error) {
 			return etcd.PeerReading{Active: map[uint64]bool{m.ID: row.active}}, nil
-		}}
+		}}}
 		if o.readPeers(t.Context(), c); m.ShutDown != row.shutDown || (m.PeerStuck > 0) != row.stuck {
 			t.Errorf("%s: shut down: %t, stuck for %s", name, m.ShutDown, m.PeerStuck)
 		}

@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/utils/ptr"
 
+	"github.com/quorate/quorate/internal/cluster/diagnosis"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -98,12 +99,12 @@ func (o *Observer) readProgress(ctx context.Context, c *state.Cluster) {
 	if c.Progressed = p.at; !p.calm.IsZero() && c.AllVotersHealthy() {
 		c.Progressed = c.Now
 	}
-	if o.LastWarning == nil || c.Now.Sub(p.at) < reasons.NoProgressAfter {
+	if c.Now.Sub(p.at) < reasons.NoProgressAfter {
 		return
 	}
 	for _, m := range c.Members {
 		if m.Pod != nil && !m.Pod.Ready {
-			m.Pod.LastWarning = o.LastWarning(ctx, c.Object.Namespace, m.Pod.UID)
+			m.Pod.LastWarning = diagnosis.New(o.Live).LastWarning(ctx, c.Object.Namespace, m.Pod.UID)
 		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/operator/observe/observetest"
 	"github.com/quorate/quorate/test/kubetest"
 )
 
@@ -191,12 +192,12 @@ func TestReadPeers_AsksLeaderAboutUnreachableMember(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			asked := ""
 			clock := func() time.Time { return statetest.Now }
-			o := &Observer{Now: clock, ReadPeers: func(_ context.Context, address string, member uint64) (etcd.PeerReading, error) {
+			o := &Observer{Now: clock, Prober: observetest.Prober{Peers: func(_ context.Context, address string, member uint64) (etcd.PeerReading, error) {
 				if asked = address; member != id(0) {
 					t.Errorf("asked for the metrics of member %x, want %x", member, id(0))
 				}
 				return etcd.PeerReading{Active: test.active}, test.err
-			}}
+			}}}
 			c := test.cluster.Build()
 			o.readPeers(t.Context(), c)
 			if want := map[bool]string{true: "10.0.0.0:2381"}[test.asked]; asked != want {

@@ -67,7 +67,7 @@ func (o *Observer) serves(ctx context.Context, ip string, peer, client *tls.Cert
 	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
 	ask := func(port int, certificate *tls.Certificate) string {
-		fingerprint, err := o.Handshake(ctx, net.JoinHostPort(ip, fmt.Sprint(port)), certificate)
+		fingerprint, err := o.Prober.Handshake(ctx, net.JoinHostPort(ip, fmt.Sprint(port)), certificate)
 		if err != nil {
 			return "" // not running, or not yet: the probe says why
 		}

@@ -18,6 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/operator/observe/observetest"
 )
 
 // processes serve certificates, by their addresses, and count how often they are asked.
@@ -85,7 +86,7 @@ func everywhere(peer, server string) map[string]string {
 
 func TestReadServed_NoHandshakesAtRest(t *testing.T) {
 	p := newProcesses(everywhere("peer-1", "server-1"))
-	o := &Observer{Handshake: p.handshake, Credentials: &etcd.Credentials{}}
+	o := &Observer{Prober: observetest.Prober{Served: p.handshake}, Credentials: &etcd.Credentials{}}
 	all := []string{
 		"10.0.0.0:2379", "10.0.0.0:2380", "10.0.0.1:2379", "10.0.0.1:2380", "10.0.0.2:2379", "10.0.0.2:2380",
 	}
@@ -114,7 +115,7 @@ func TestReadServed_NoHandshakesAtRest(t *testing.T) {
 
 func TestReadServed_PollsUntilRenewalIsServed(t *testing.T) {
 	p := newProcesses(everywhere("peer-1", "server-1"))
-	o := &Observer{Handshake: p.handshake, Credentials: &etcd.Credentials{}}
+	o := &Observer{Prober: observetest.Prober{Served: p.handshake}, Credentials: &etcd.Credentials{}}
 	p.asks(t, o, renewedTo("peer-1", "server-1"))
 
 	p.serve["10.0.0.0:2380"], p.serve["10.0.0.1:2380"] = "peer-2", "peer-2" // the kubelet of the third is late
@@ -152,7 +153,7 @@ func TestReadServed_ForgetsExitedProcess(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			o := &Observer{Handshake: p.handshake, Credentials: &etcd.Credentials{}}
+			o := &Observer{Prober: observetest.Prober{Served: p.handshake}, Credentials: &etcd.Credentials{}}
 			p.asks(t, o, renewedTo("peer-1", "server-1"))
 			c := renewedTo("peer-1", "server-1", change)
 			if asked := p.asks(t, o, c); len(asked) != 0 {
@@ -168,7 +169,7 @@ func TestReadServed_ForgetsExitedProcess(t *testing.T) {
 		})
 	}
 	t.Run("a replaced Pod", func(t *testing.T) {
-		o := &Observer{Handshake: p.handshake, Credentials: &etcd.Credentials{}}
+		o := &Observer{Prober: observetest.Prober{Served: p.handshake}, Credentials: &etcd.Credentials{}}
 		p.asks(t, o, renewedTo("peer-1", "server-1"))
 		asked := p.asks(t, o, renewedTo("peer-1", "server-1", func(b *statetest.Builder) {
 			b.Member(1, func(m *state.Member) { m.Pod.UID = "uid-another" })
@@ -178,7 +179,7 @@ func TestReadServed_ForgetsExitedProcess(t *testing.T) {
 		}
 	})
 	t.Run("a cluster that is gone", func(t *testing.T) {
-		o := &Observer{Handshake: p.handshake, Credentials: &etcd.Credentials{}}
+		o := &Observer{Prober: observetest.Prober{Served: p.handshake}, Credentials: &etcd.Credentials{}}
 		p.asks(t, o, renewedTo("peer-1", "server-1"))
 		o.Forget(statetest.Namespace + "/other")
 		if asked := p.asks(t, o, renewedTo("peer-1", "server-1")); len(asked) != 0 {
@@ -194,7 +195,7 @@ func TestReadServed_ForgetsExitedProcess(t *testing.T) {
 func TestReadServed_FailedHandshake(t *testing.T) {
 	p := newProcesses(everywhere("peer-1", "server-1"))
 	delete(p.serve, "10.0.0.1:2379") // no quorum yet: the client port is not served
-	o := &Observer{Handshake: p.handshake, Credentials: &etcd.Credentials{}}
+	o := &Observer{Prober: observetest.Prober{Served: p.handshake}, Credentials: &etcd.Credentials{}}
 	c := renewedTo("peer-1", "server-1")
 	p.asks(t, o, c)
 	if want := (state.Serves{Peer: "peer-1"}); c.Members[1].Serves != want || c.TLS.Served(c.Members[1]) {
@@ -207,7 +208,7 @@ func TestReadServed_PresentsAcceptedCertificates(t *testing.T) {
 	ca := pkitest.CA(t, "demo", statetest.Now)
 	asPeer, asClient := pkitest.Leaf(t, ca, statetest.Now), pkitest.Leaf(t, ca, statetest.Now)
 	p := newProcesses(nil)
-	o := &Observer{Handshake: p.handshake, Credentials: &etcd.Credentials{}}
+	o := &Observer{Prober: observetest.Prober{Served: p.handshake}, Credentials: &etcd.Credentials{}}
 	const cluster = statetest.Namespace + "/" + statetest.Name
 	client, err := tls.X509KeyPair(asClient.Cert, asClient.Key)
 	if err != nil {
@@ -239,7 +240,7 @@ func TestReadServed_Concurrent(t *testing.T) {
 			time.Sleep(each)
 			return "peer-1", nil
 		}
-		o := &Observer{Credentials: &etcd.Credentials{}, Handshake: slow}
+		o := &Observer{Credentials: &etcd.Credentials{}, Prober: observetest.Prober{Served: slow}}
 		start := time.Now()
 		o.readServed(t.Context(), renewedTo("peer-1", "peer-1"))
 		if took := time.Since(start); took != 2*each { // for the two ports of a member
@@ -250,7 +251,7 @@ func TestReadServed_Concurrent(t *testing.T) {
 
 func TestReadServed_SkippedWithoutTLS(t *testing.T) {
 	p := newProcesses(nil)
-	o := &Observer{Handshake: p.handshake}
+	o := &Observer{Prober: observetest.Prober{Served: p.handshake}}
 	if asked := p.asks(t, o, statetest.Formed(3).Build()); len(asked) != 0 {
 		t.Errorf("%v were asked", asked)
 	}
@@ -262,7 +263,7 @@ func TestReadServed_SkipsStartingMember(t *testing.T) {
 		c := renewedTo("peer-1", "server-1")
 		m := &c.Members[0]
 		m.Probe, m.Pod.Ready, m.Pod.RunningFor = state.Probe{}, false, age
-		addresses := p.asks(t, &Observer{Handshake: p.handshake, Credentials: &etcd.Credentials{}}, c)
+		addresses := p.asks(t, &Observer{Prober: observetest.Prober{Served: p.handshake}, Credentials: &etcd.Credentials{}}, c)
 		if slices.Contains(addresses, "10.0.0.0:2379") != asked || c.TLS.Served(*m) != asked {
 			t.Errorf("after %s: asked %v, and it serves %+v", age, addresses, m.Serves)
 		}

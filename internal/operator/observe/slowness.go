@@ -40,7 +40,7 @@ type latency struct {
 
 // readSlowness finds out which members are slow, from the reads that every observation makes.
 func (o *Observer) readSlowness(ctx context.Context, c *state.Cluster) {
-	if o.Time == nil || !c.Formed() || c.Hibernated() {
+	if !c.Formed() || c.Hibernated() {
 		o.memoryOf(c).latency = latency{}
 		return
 	}
@@ -108,7 +108,7 @@ func (o *Observer) readLoads(ctx context.Context, c *state.Cluster, members map[
 			continue
 		}
 		wg.Go(func() {
-			load, err := o.ReadLoad(ctx, net.JoinHostPort(m.Pod.IP, strconv.Itoa(metadata.MetricsPort)), m.ID)
+			load, err := o.Prober.ReadLoad(ctx, net.JoinHostPort(m.Pod.IP, strconv.Itoa(metadata.MetricsPort)), m.ID)
 			mu.Lock()
 			defer mu.Unlock()
 			if known := members[m.ID]; err == nil {

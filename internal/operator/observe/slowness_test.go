@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/operator/observe/observetest"
 )
 
 // behavior is how one member behaves for a second. Times are in milliseconds.
@@ -41,13 +42,13 @@ type latencyTest struct {
 func (s *latencyTest) run(seconds int, members behaviors) string {
 	c := statetest.Formed(3).Build()
 	began := c.Now
-	s.last, s.observer.Time, s.observer.Now = c, WallClock, func() time.Time { return c.Now }
-	s.observer.ReadLoad = func(_ context.Context, _ string, id uint64) (etcd.Load, error) {
+	s.last, s.observer.Now = c, func() time.Time { return c.Now }
+	s.observer.Prober = observetest.Prober{Load: func(_ context.Context, _ string, id uint64) (etcd.Load, error) {
 		if s.scrapes.Add(1); members[c.MemberByID(id).Slot].unreadable {
 			return etcd.Load{}, errors.New("timeout")
 		}
 		return s.loads[c.MemberByID(id).Slot], nil
-	}
+	}}
 	for end := s.seconds + seconds; s.seconds < end; s.seconds++ {
 		c.Now, c.Etcd.MeasureAgain = began.Add(time.Duration(s.seconds)*time.Second), 0
 		for i, b := range members {

@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// WallClock makes a call, cancels it after the limit unless that is zero, and returns how long it took.
-func WallClock(ctx context.Context, limit time.Duration, call func(context.Context) error) (time.Duration, error) {
+// wallClock makes a call, cancels it after the limit unless that is zero, and returns how long it took.
+func wallClock(ctx context.Context, limit time.Duration, call func(context.Context) error) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(limit, time.Hour))
 	defer cancel()
 	began := time.Now()
@@ -26,10 +26,10 @@ func (o *Observer) timeRequests(c *state.Cluster, pods []state.Pod, clients podC
 	known := o.memoryOf(c).latency
 	cutShort := known.lacksPod(pods) && c.Now.Sub(known.whole) < 2*quietGap
 	for _, p := range pods {
-		if clients[p.UID] == nil || o.Time == nil {
+		if clients[p.UID] == nil {
 			continue
 		}
-		timed := &timedClient{Client: clients[p.UID], time: o.Time, pings: known.lateWithin(c.Now, lateWindow)}
+		timed := &timedClient{Client: clients[p.UID], time: o.Prober.Time, pings: known.lateWithin(c.Now, lateWindow)}
 		if timed.pings || c.Now.Sub(known.written) < watchInterval {
 			timed.repeatBelow = heartbeat(c) / 2
 		}
@@ -64,7 +64,7 @@ func (l latency) lacksPod(pods []state.Pod) bool {
 type timedClient struct {
 	etcd.Client
 
-	time               Stopwatch
+	time               func(context.Context, time.Duration, func(context.Context) error) (time.Duration, error)
 	pings              bool
 	limit, repeatBelow time.Duration
 

@@ -3,7 +3,6 @@ package observe
 import (
 	"context"
 	"crypto/tls"
-	"errors"
 	"slices"
 	"testing"
 	"time"
@@ -21,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/operator/observe/observetest"
 	"github.com/quorate/quorate/test/kubetest"
 )
 
@@ -67,9 +67,7 @@ func tlsObserver(live client.Reader) *Observer {
 	return &Observer{
 		Etcd: clientsByPod{}, Now: func() time.Time { return statetest.Now }, DefaultVersion: statetest.Version, Live: live,
 		Credentials: &etcd.Credentials{},
-		Handshake: func(context.Context, string, *tls.Certificate) (string, error) {
-			return "", errors.New("nobody is there")
-		},
+		Prober:      observetest.Prober{},
 	}
 }
 
