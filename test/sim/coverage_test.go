@@ -2,9 +2,6 @@ package sim
 
 import (
 	"fmt"
-	"go/ast"
-	"go/parser"
-	"go/token"
 	"maps"
 	"path/filepath"
 	"slices"
@@ -12,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/test/etcdmodel"
 )
@@ -75,7 +73,7 @@ func checkCoverage(t *testing.T, seen tally) {
 		seen.count(checkStored(t, file).seen)
 	}
 	write(t, filepath.Join(moduleRoot(t), "bin", "sim", "coverage.log"), seen.String())
-	wanted := map[string][]string{"rule": plan.Rules(), "step": stepTypes(t), "fault": allFaults()}
+	wanted := map[string][]string{"rule": plan.Rules(), "step": act.Steps(), "fault": allFaults()}
 	for _, a := range allActions(newWorld(1)) {
 		wanted["action"] = append(wanted["action"], a.name)
 	}
@@ -91,35 +89,6 @@ func checkCoverage(t *testing.T, seen tally) {
 		}
 	}
 	t.Logf("bin/sim/coverage.log has the coverage of %d schedules; %d rules and steps are excused", seen.Schedules, len(unreached))
-}
-
-// stepTypes are the names of all types of steps, read from the plan's source so that none can be forgotten here.
-func stepTypes(t *testing.T) []string {
-	t.Helper()
-	files, err := filepath.Glob("../../internal/operator/steps/*.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var names []string
-	for _, file := range files {
-		parsed, err := parser.ParseFile(token.NewFileSet(), file, nil, 0)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, d := range parsed.Decls {
-			f, isFunc := d.(*ast.FuncDecl)
-			if !isFunc || f.Name.Name != "live" || f.Recv == nil || strings.HasSuffix(file, "_test.go") {
-				continue
-			}
-			if receiver, named := f.Recv.List[0].Type.(*ast.Ident); named {
-				names = append(names, receiver.Name)
-			}
-		}
-	}
-	if len(names) < 30 {
-		t.Fatalf("found only the steps %v", names)
-	}
-	return names
 }
 
 // allFaults are the faults and outcomes that must occur.

@@ -1,6 +1,6 @@
-// Package act executes the steps that the plan decides on, with one file for each kind of step. Every step is
-// idempotent. Before an irreversible step, it observes the live cluster and plans again, and proceeds only if the
-// result is exactly the same step.
+// Package act executes the steps that the plan decides on. The table in handlers.go leads from each step to its code.
+// Every step is idempotent. Before an irreversible step, it observes the live cluster and plans again, and proceeds
+// only if the result is exactly the same step.
 package act
 
 import (
@@ -12,7 +12,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/memory"
@@ -65,88 +64,6 @@ func (e *Executor) Do(ctx context.Context, c *state.Cluster, step steps.Step) er
 		c = live
 	}
 	return e.execute(ctx, c, step)
-}
-
-// execute does a step that is permitted.
-func (e *Executor) execute(ctx context.Context, c *state.Cluster, step steps.Step) error {
-	w := e.writer(c)
-	switch s := step.(type) {
-	case steps.CreateLatch, steps.RestoreLatch, steps.RestartBootstrap, steps.FormLatch, steps.RecordVersion,
-		steps.SwitchVersion, steps.RecordSnapshots, steps.TrimLaunched, steps.RecordTemplate, steps.RecordLearners,
-		steps.RecordRaftSnapshot, steps.RecordStaleVoters:
-		return e.latch(ctx, w, c, step)
-	case steps.Promote:
-		if err := changePod(ctx, w, s.Name, s.PodUID, member.SetVoter); err != nil {
-			return err
-		}
-		return e.membership(ctx, c, step)
-	case steps.RemoveMember:
-		return e.removeMember(ctx, w, c, s)
-	case steps.AddLearner, steps.UpdatePeerURL, steps.MoveLeader, steps.EnableDowngrade, steps.CancelDowngrade:
-		return e.membership(ctx, c, step)
-	case steps.RaiseCorrupt:
-		return e.raiseCorrupt(ctx, c, s)
-	case steps.DisarmAlarm:
-		return e.disarm(ctx, c, s)
-	case steps.ResizeVolumes:
-		return e.resizeVolumes(ctx, w, c, s)
-	case steps.Defragment:
-		if err := recordDefragmentation(ctx, w, c, c.MemberByID(s.ID)); err != nil {
-			return err
-		}
-		return e.defragment(ctx, c, s)
-	case steps.PadLog:
-		return e.padLog(ctx, c, s)
-	case steps.Compact:
-		return e.compact(ctx, c, s)
-	case steps.RequestCertificates:
-		return e.requestCertificates(ctx, w, c)
-	case steps.InspectVolume, steps.DeleteHelper, steps.BeginRecovery, steps.Salvage, steps.RecordSalvaged,
-		steps.SwitchCluster, steps.KeepFormerVolumes, steps.GiveUpRestore, steps.FinishRecovery, steps.HoldVolume,
-		steps.InspectArchive:
-		return e.recovery(ctx, w, c, step)
-	case steps.BeginTakeOver, steps.RecordFence, steps.RecordFinalCopy, steps.RecordLaterWrites,
-		steps.CancelTakeOver, steps.LiftFence, steps.RecordReturn, steps.RecordRollBack, steps.ResumeSource:
-		return e.takeover(ctx, w, c, step)
-	case steps.StartMembers:
-		return startMembers(ctx, w, c, s)
-	case steps.ApplyPodMetadata, steps.PatchPod, steps.ResizePod:
-		return changeInPlace(ctx, w, c, step)
-	case steps.DeletePod:
-		return deletePod(ctx, w, c, s)
-	case steps.DeleteVolume:
-		return deleteVolume(ctx, w, c, s)
-	default:
-		return keepObjects(ctx, w, c, step)
-	}
-}
-
-// keepObjects does the steps that keep Kubernetes objects as desired, and those that only record something.
-func keepObjects(ctx context.Context, w *writer, c *state.Cluster, step steps.Step) error {
-	switch s := step.(type) {
-	case steps.ApplyServices:
-		return applyServices(ctx, w, s)
-	case steps.ApplyEndpointSlices:
-		return applyEndpointSlices(ctx, w, c, s)
-	case steps.ApplyDisruptionBudget:
-		return applyPDB(ctx, w, c, s)
-	case steps.ApplyNetworkPolicy:
-		return applyNetworkPolicy(ctx, w, s)
-	case steps.ApplyMetadata:
-		return applyMetadata(ctx, w)
-	case steps.ApplyOwners:
-		return applyOwners(ctx, w, c, s)
-	case steps.SetAuthority:
-		return setCA(ctx, w, c, s)
-	case steps.PublishCertificate:
-		return publishCertificate(ctx, w, c, s)
-	case steps.PublishTrust:
-		return publishTrust(ctx, w, c, s)
-	case steps.PruneTrust:
-		return pruneTrust(ctx, w, c, s)
-	default:
-		return record(ctx, w, step)
-	}
 }
 
 // permit has Kubernetes try, without a write, the Pod that the step will need. Then it confirms the step on the live

@@ -21,6 +21,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // issuedFor is the annotation by which cert-manager names the Certificate that a Secret was issued for.
@@ -41,7 +42,8 @@ type certificateRequests struct {
 }
 
 // requestCertificates keeps the Certificate objects of cert-manager as desired.
-func (e *Executor) requestCertificates(ctx context.Context, w *writer, c *state.Cluster) error {
+func (e *Executor) requestCertificates(ctx context.Context, c *state.Cluster, _ steps.RequestCertificates) error {
+	w := e.writer(c)
 	now := certificateRequests{at: c.Now, generation: c.Object.Generation,
 		wanted: map[state.CertificateName]pki.Request{}, issued: map[state.CertificateName]string{}}
 	settled := true

@@ -17,23 +17,14 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// changeInPlace changes a running Pod.
-func changeInPlace(ctx context.Context, w *writer, c *state.Cluster, step steps.Step) error {
-	switch s := step.(type) {
-	case steps.ApplyPodMetadata:
-		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.ChangeMetadata(p, w.cluster) })
-	case steps.PatchPod:
-		return patchPod(ctx, w, member.ClusterFor(c, s.Member), s)
-	case steps.ResizePod:
-		return resizePod(ctx, w, member.ClusterFor(c, s.Member), s)
-	default:
-		return noExecutor(step)
-	}
+func applyPodMetadata(ctx context.Context, w *writer, _ *state.Cluster, s steps.ApplyPodMetadata) error {
+	return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.ChangeMetadata(p, w.cluster) })
 }
 
 // patchPod changes the image of exactly the Pod that was observed live, in the state in which it was observed. The new
 // version is recorded on the volume first, so a Pod that is created in between runs it as well.
 func patchPod(ctx context.Context, w *writer, c *state.Cluster, s steps.PatchPod) error {
+	c = member.ClusterFor(c, s.Member)
 	if s.Image != member.Image(c, s.Version) {
 		return fmt.Errorf("the image: %w", errChanged)
 	}
@@ -77,6 +68,7 @@ func changeImage(ctx context.Context, w *writer, pod *corev1.Pod, change func(*c
 // does nothing. A refusal of Kubernetes is recorded too, so that the Pod is created again instead, unless Kubernetes
 // would refuse the new Pod as well.
 func resizePod(ctx context.Context, w *writer, c *state.Cluster, s steps.ResizePod) error {
+	c = member.ClusterFor(c, s.Member)
 	pod, err := livePod(ctx, w, s.Member, s.PodUID)
 	if err != nil {
 		return err

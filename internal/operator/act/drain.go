@@ -11,34 +11,31 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// steerClients does the steps that decide which Pods get clients.
-func steerClients(ctx context.Context, w *writer, step steps.Step) error {
-	switch s := step.(type) {
-	case steps.LabelForClients:
-		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) {
-			p.Labels = metadata.Merge(p.Labels, map[string]string{metadata.LabelClients: string(s.Clients)})
-		})
-	case steps.Withdraw:
-		leave := member.Withdraw
-		if s.OwnServiceOnly {
-			leave = member.LeaveOwnService
-		}
-		return client.IgnoreNotFound(changePod(ctx, w, s.Member, s.PodUID, leave))
-	case steps.ReopenServices:
-		return reopenServices(ctx, w, s)
-	case steps.Readmit:
-		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
-			v.Annotations = metadata.WithBackoff(v.Annotations, metadata.AnnotationDefragmentationRestart, s.Backoff)
-		})
-	default:
-		return noExecutor(step)
-	}
+func labelForClients(ctx context.Context, w *writer, _ *state.Cluster, s steps.LabelForClients) error {
+	return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) {
+		p.Labels = metadata.Merge(p.Labels, map[string]string{metadata.LabelClients: string(s.Clients)})
+	})
 }
 
-func reopenServices(ctx context.Context, w *writer, s steps.ReopenServices) error {
+func withdraw(ctx context.Context, w *writer, _ *state.Cluster, s steps.Withdraw) error {
+	leave := member.Withdraw
+	if s.OwnServiceOnly {
+		leave = member.LeaveOwnService
+	}
+	return client.IgnoreNotFound(changePod(ctx, w, s.Member, s.PodUID, leave))
+}
+
+func readmit(ctx context.Context, w *writer, _ *state.Cluster, s steps.Readmit) error {
+	return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
+		v.Annotations = metadata.WithBackoff(v.Annotations, metadata.AnnotationDefragmentationRestart, s.Backoff)
+	})
+}
+
+func reopenServices(ctx context.Context, w *writer, _ *state.Cluster, s steps.ReopenServices) error {
 	var list corev1.ServiceList
 	if err := w.List(ctx, &list, client.InNamespace(w.cluster.Namespace),
 		client.MatchingLabels{metadata.LabelCluster: w.cluster.Name}); err != nil {

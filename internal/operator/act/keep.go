@@ -16,11 +16,12 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/network"
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // applyServices keeps the desired Services, and deletes Services of members and aliases that are no longer desired.
-func applyServices(ctx context.Context, w *writer, s steps.ApplyServices) error {
+func applyServices(ctx context.Context, w *writer, _ *state.Cluster, s steps.ApplyServices) error {
 	desired := []*corev1.Service{network.PeerService(w.cluster)}
 	forClients := func(svc *corev1.Service, steered bool) {
 		desired = append(desired, network.Steer(network.ServeHTTP(svc, s.HTTPPorts), steered))
@@ -146,7 +147,7 @@ func repairedService(desired, seen corev1.ServiceSpec) corev1.ServiceSpec {
 	return seen
 }
 
-func applyNetworkPolicy(ctx context.Context, w *writer, s steps.ApplyNetworkPolicy) error {
+func applyNetworkPolicy(ctx context.Context, w *writer, _ *state.Cluster, s steps.ApplyNetworkPolicy) error {
 	if !s.Wanted {
 		return errors.Join(w.removeOwn(ctx, network.NetworkPolicyName(w.cluster.Name), &networkingv1.NetworkPolicy{}),
 			w.removeOwn(ctx, network.ArchiverPolicyName(w.cluster.Name), &networkingv1.NetworkPolicy{}))

@@ -15,68 +15,34 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// latch creates the latch exclusively, or changes it at the resource version that was observed. So when two operators
-// try, one wins and the other observes again.
-func (e *Executor) latch(ctx context.Context, w *writer, c *state.Cluster, step steps.Step) error {
-	switch s := step.(type) {
-	case steps.CreateLatch:
-		l := records.NewLatch(c.Object, 1, state.Token(e.NewToken(), 1), s.Size, s.Version)
-		l.Since = c.Now
-		return createLatch(ctx, w, l)
-	case steps.RestoreLatch:
-		l := s.Latch
-		l.Since = c.Now
-		return createLatch(ctx, w, l)
-	case steps.RestartBootstrap:
-		return changeLatch(ctx, w, c, func(old *state.Latch) state.Latch {
-			token := state.Token(state.Lineage(old.Token), s.Generation)
-			l := records.NewLatch(c.Object, s.Generation, token, s.Size, s.Version)
-			l.UID, l.ResourceVersion, l.Since = old.UID, old.ResourceVersion, c.Now
-			l.Template, l.Canaries = old.Template, old.Canaries
-			return l
-		})
-	case steps.FormLatch:
-		return changeLatch(ctx, w, c, func(l *state.Latch) state.Latch { l.Formed = true; return *l })
-	case steps.RecordVersion:
-		return recordVersion(ctx, w, c, s.Version)
-	case steps.SwitchVersion:
-		return recordVersion(ctx, w, c, s.Version)
-	case steps.RecordTemplate:
-		return changeLatch(ctx, w, c, func(l *state.Latch) state.Latch {
-			l.Template, l.Canaries = s.Template, s.Canaries
-			return *l
-		})
-	case steps.TrimLaunched:
-		return changeLatch(ctx, w, c, func(l *state.Latch) state.Latch {
-			l.Launched = without(l.Launched, s.Removed)
-			return *l
-		})
-	case steps.RecordLearners:
-		return changeLatch(ctx, w, c, func(l *state.Latch) state.Latch { l.Learners = s.Backoff; return *l })
-	case steps.RecordRaftSnapshot:
-		return changeLatch(ctx, w, c, func(l *state.Latch) state.Latch { l.RaftSnapshot = s.Record; return *l })
-	case steps.RecordStaleVoters:
-		return changeLatch(ctx, w, c, func(l *state.Latch) state.Latch { l.StaleVoters = s.Members; return *l })
-	case steps.RecordSnapshots:
-		return changeLatch(ctx, w, c, func(l *state.Latch) state.Latch {
-			l.Snapshots, l.Saving = s.Members, false
-			return *l
-		})
-	default:
-		return noExecutor(step)
-	}
+func (e *Executor) beginBootstrap(ctx context.Context, c *state.Cluster, s steps.CreateLatch) error {
+	l := records.NewLatch(c.Object, 1, state.Token(e.NewToken(), 1), s.Size, s.Version)
+	l.Since = c.Now
+	return createLatch(ctx, e.writer(c), l)
+}
+
+func restoreLatch(ctx context.Context, w *writer, c *state.Cluster, s steps.RestoreLatch) error {
+	s.Latch.Since = c.Now
+	return createLatch(ctx, w, s.Latch)
+}
+
+func restartBootstrap(ctx context.Context, w *writer, c *state.Cluster, s steps.RestartBootstrap) error {
+	return changeLatch(ctx, w, c, func(old *state.Latch) state.Latch {
+		token := state.Token(state.Lineage(old.Token), s.Generation)
+		l := records.NewLatch(c.Object, s.Generation, token, s.Size, s.Version)
+		l.UID, l.ResourceVersion, l.Since = old.UID, old.ResourceVersion, c.Now
+		l.Template, l.Canaries = old.Template, old.Canaries
+		return l
+	})
 }
 
 func without(ids, others []uint64) []uint64 {
 	return slices.DeleteFunc(slices.Clone(ids), func(id uint64) bool { return slices.Contains(others, id) })
 }
 
-func recordVersion(ctx context.Context, w *writer, c *state.Cluster, version string) error {
-	return changeLatch(ctx, w, c, func(l *state.Latch) state.Latch {
-		l.Version = version
-		logSince(l, state.Minor(version))
-		return *l
-	})
+func setVersion(l *state.Latch, version string) {
+	l.Version = version
+	logSince(l, state.Minor(version))
 }
 
 // logSince records that a member's log may come to hold entries of an earlier minor.
@@ -86,6 +52,7 @@ func logSince(l *state.Latch, minor string) {
 	}
 }
 
+// createLatch creates the latch exclusively: when two operators try, one wins and the other observes again.
 func createLatch(ctx context.Context, w *writer, l state.Latch) error {
 	err := w.create(ctx, records.Latch(w.cluster, l))
 	if !apierrors.IsAlreadyExists(err) {
@@ -106,7 +73,8 @@ func createLatch(ctx context.Context, w *writer, l state.Latch) error {
 	return err
 }
 
-// changeLatch applies change to the latch as it was observed, not as the cache holds it by now, and writes that.
+// changeLatch applies change to the latch as it was observed, not as the cache holds it by now, and writes that at
+// the observed resource version: when two operators try, one wins and the other observes again.
 func changeLatch(ctx context.Context, w *writer, c *state.Cluster, change func(*state.Latch) state.Latch) error {
 	if c.Latch == nil {
 		return fmt.Errorf("the latch ConfigMap no longer exists: %w", errChanged)

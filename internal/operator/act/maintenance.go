@@ -72,6 +72,9 @@ func recordDefragmentation(ctx context.Context, w *writer, c *state.Cluster, m *
 
 func (e *Executor) defragment(ctx context.Context, c *state.Cluster, s steps.Defragment) error {
 	m := c.MemberByID(s.ID)
+	if err := recordDefragmentation(ctx, e.writer(c), c, m); err != nil {
+		return err
+	}
 	if m == nil || m.Pod == nil || m.Pod.UID != s.PodUID {
 		return fmt.Errorf("member %s: %w", s.Member, errChanged)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
@@ -18,9 +19,11 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// membership changes etcd's membership. Nothing is sent twice: when the outcome is unknown, the next observation lists
-// the members and sees it.
-func (e *Executor) membership(ctx context.Context, c *state.Cluster, step steps.Step) error {
+// membership changes etcd's membership by calling send with the member to ask. Nothing is sent twice: when the outcome
+// is unknown, the next observation lists the members and sees it.
+func (e *Executor) membership(
+	ctx context.Context, c *state.Cluster, step steps.Step, send func(asked etcd.Client) error,
+) error {
 	asked, err := e.asked(c, step)
 	if err != nil {
 		return err
@@ -28,47 +31,40 @@ func (e *Executor) membership(ctx context.Context, c *state.Cluster, step steps.
 	if err := e.sameList(ctx, c, asked); err != nil {
 		return err
 	}
-	switch s := step.(type) {
-	case steps.AddLearner:
-		err = e.addLearner(ctx, c, asked, s)
-	case steps.Promote:
-		err = e.promote(ctx, c, asked, s)
-	case steps.UpdatePeerURL:
-		err = asked.UpdatePeerURL(ctx, s.ID, s.PeerURL)
-	case steps.MoveLeader:
-		err = asked.MoveLeader(ctx, s.ToID)
-	case steps.RemoveMember:
-		err = asked.Remove(ctx, s.ID)
-	case steps.EnableDowngrade:
-		err = e.enableDowngrade(ctx, c, asked, s)
-	case steps.CancelDowngrade:
-		err = asked.CancelDowngrade(ctx)
-	default:
-		err = noExecutor(step)
-	}
-	if err != nil {
+	if err := send(asked); err != nil {
 		return e.reportRefusal(c, step, fmt.Errorf("%s: %w", step, err))
 	}
 	return nil
 }
 
+func (e *Executor) updatePeerURL(ctx context.Context, c *state.Cluster, s steps.UpdatePeerURL) error {
+	return e.membership(ctx, c, s, func(asked etcd.Client) error { return asked.UpdatePeerURL(ctx, s.ID, s.PeerURL) })
+}
+
+func (e *Executor) moveLeader(ctx context.Context, c *state.Cluster, s steps.MoveLeader) error {
+	return e.membership(ctx, c, s, func(asked etcd.Client) error { return asked.MoveLeader(ctx, s.ToID) })
+}
+
+func (e *Executor) cancelDowngrade(ctx context.Context, c *state.Cluster, s steps.CancelDowngrade) error {
+	return e.membership(ctx, c, s, func(asked etcd.Client) error { return asked.CancelDowngrade(ctx) })
+}
+
 // enableDowngrade enables etcd's downgrade. Before, it records whether members of the lower minor are going to write to
 // the logs.
-func (e *Executor) enableDowngrade(
-	ctx context.Context, c *state.Cluster, leader etcd.Client, s steps.EnableDowngrade,
-) error {
-	w := e.writer(c)
-	if state.Older(s.Target, c.Latch.LogSince) || len(c.Latch.Snapshots) > 0 || c.Latch.Saving != s.Save {
-		err := changeLatch(ctx, w, c, func(l *state.Latch) state.Latch {
-			logSince(l, s.Target)
-			l.Snapshots, l.Saving = nil, s.Save
-			return *l
-		})
-		if err != nil {
-			return err
+func (e *Executor) enableDowngrade(ctx context.Context, c *state.Cluster, s steps.EnableDowngrade) error {
+	return e.membership(ctx, c, s, func(asked etcd.Client) error {
+		if state.Older(s.Target, c.Latch.LogSince) || len(c.Latch.Snapshots) > 0 || c.Latch.Saving != s.Save {
+			err := changeLatch(ctx, e.writer(c), c, func(l *state.Latch) state.Latch {
+				logSince(l, s.Target)
+				l.Snapshots, l.Saving = nil, s.Save
+				return *l
+			})
+			if err != nil {
+				return err
+			}
 		}
-	}
-	return leader.EnableDowngrade(ctx, s.Target)
+		return asked.EnableDowngrade(ctx, s.Target)
+	})
 }
 
 // asked is the member that is asked for a change: the leader, whose view of who is connected counts. When the leader
@@ -93,9 +89,16 @@ func (e *Executor) asked(c *state.Cluster, step steps.Step) (etcd.Client, error)
 	}
 }
 
-// promote promotes a learner. If that has to go through a follower while authentication is enabled, the operator signs
-// in with root's password, because the leader does not learn whose certificate the follower saw.
-func (e *Executor) promote(ctx context.Context, c *state.Cluster, asked etcd.Client, s steps.Promote) error {
+func (e *Executor) promote(ctx context.Context, c *state.Cluster, s steps.Promote) error {
+	if err := changePod(ctx, e.writer(c), s.Name, s.PodUID, member.SetVoter); err != nil {
+		return err
+	}
+	return e.membership(ctx, c, s, func(asked etcd.Client) error { return e.sendPromotion(ctx, c, asked, s) })
+}
+
+// sendPromotion promotes a learner. If that has to go through a follower while authentication is enabled, the operator
+// signs in with root's password, because the leader does not learn whose certificate the follower saw.
+func (e *Executor) sendPromotion(ctx context.Context, c *state.Cluster, asked etcd.Client, s steps.Promote) error {
 	leader := c.MemberByID(c.Etcd.Leader)
 	if leader != nil && leader.Probe.Answered || !permissions.HasAuthentication(c.Object) {
 		return asked.Promote(ctx, s.ID)
@@ -116,17 +119,19 @@ func (e *Executor) promote(ctx context.Context, c *state.Cluster, asked etcd.Cli
 //
 // Invariant: a learner does not vote, so it costs no majority regardless of which member admits it. A removal could, so
 // the leader's refusal of a removal is final.
-func (e *Executor) addLearner(ctx context.Context, c *state.Cluster, asked etcd.Client, s steps.AddLearner) error {
-	_, err := asked.AddLearner(ctx, s.PeerURL)
-	for _, m := range healthyFollowers(c) {
-		if !errors.Is(err, etcd.ErrLater) {
-			break
+func (e *Executor) addLearner(ctx context.Context, c *state.Cluster, s steps.AddLearner) error {
+	return e.membership(ctx, c, s, func(asked etcd.Client) error {
+		_, err := asked.AddLearner(ctx, s.PeerURL)
+		for _, m := range healthyFollowers(c) {
+			if !errors.Is(err, etcd.ErrLater) {
+				break
+			}
+			if asked, err = e.connect(c, m); err == nil {
+				_, err = asked.AddLearner(ctx, s.PeerURL)
+			}
 		}
-		if asked, err = e.connect(c, m); err == nil {
-			_, err = asked.AddLearner(ctx, s.PeerURL)
-		}
-	}
-	return err
+		return err
+	})
 }
 
 func healthyFollowers(c *state.Cluster) []state.Member {

@@ -67,7 +67,9 @@ func TestRemoveMember_ChoosesEndpoint(t *testing.T) {
 			b := statetest.Formed(5).Unreachable(test.silent).Leader(0).NoPod(test.gone...)
 			c := b.Build()
 			dialer := &remembered{cluster: c}
-			err := (&Executor{Etcd: dialer}).membership(t.Context(), c, steps.RemoveMember{ID: b.ID(test.removed)})
+			e, _ := idle(t)
+			e.Etcd = dialer
+			err := e.execute(t.Context(), c, steps.RemoveMember{ID: b.ID(test.removed)})
 			if err != nil || !slices.Equal(dialer.asked, []string{test.want}) {
 				t.Errorf("the request went to %v (%v), want only %s", dialer.asked, err, test.want)
 			}
@@ -97,7 +99,7 @@ func TestTransferLeadership_WithUnmanagedMember(t *testing.T) {
 				c.Etcd.Unmanaged = append(c.Etcd.Unmanaged, state.UnmanagedMember{ID: id, Learner: true})
 			}
 			dialer := &remembered{cluster: c, foreign: row.listed}
-			err := (&Executor{Etcd: dialer}).membership(t.Context(), c, steps.MoveLeader{FromID: b.ID(0), ToID: b.ID(1)})
+			err := (&Executor{Etcd: dialer}).execute(t.Context(), c, steps.MoveLeader{FromID: b.ID(0), ToID: b.ID(1)})
 			if _, later := Later(err); !slices.Equal(dialer.asked, row.want) || (row.want == nil) != later {
 				t.Errorf("the leadership went to %v (%v), want %v", dialer.asked, err, row.want)
 			}

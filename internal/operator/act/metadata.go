@@ -11,10 +11,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // applyMetadata updates spec.InheritedMetadata on volumes, Secrets and ConfigMaps. A failure does not block the others.
-func applyMetadata(ctx context.Context, w *writer) error {
+func applyMetadata(ctx context.Context, w *writer, _ *state.Cluster, _ steps.ApplyMetadata) error {
 	var errs []error
 	for _, list := range []client.ObjectList{
 		&corev1.PersistentVolumeClaimList{}, &corev1.ConfigMapList{}, &corev1.SecretList{},

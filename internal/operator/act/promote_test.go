@@ -4,9 +4,13 @@ import (
 	"context"
 	"slices"
 	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/steps"
@@ -16,6 +20,16 @@ import (
 func (c *rememberedClient) Promote(context.Context, uint64) error {
 	c.dialer.asked = append(c.dialer.asked, "certificate")
 	return nil
+}
+
+// createPod creates the Pod that a promotion labels as a voter.
+func createPod(t *testing.T, e *Executor, c *state.Cluster, name string) {
+	t.Helper()
+	pod := &corev1.Pod{}
+	pod.Namespace, pod.Name = c.Object.Namespace, name
+	if err := e.Client.Create(t.Context(), pod); err != nil {
+		t.Fatal(err)
+	}
 }
 
 // The operator signs in as root only if authentication is enabled and it cannot reach the leader.
@@ -44,7 +58,9 @@ func TestPromote_ThroughFollowerUsesPassword(t *testing.T) {
 				return nil
 			},
 		}
-		if err := e.membership(t.Context(), c, steps.Promote{ID: b.ID(3)}); err != nil || !slices.Equal(dialer.asked, []string{test.want}) {
+		e.Live, e.Expect = e.Client, NewExpectations(e.Client, e.Client, time.Now)
+		createPod(t, e, c, "demo-3")
+		if err := e.Do(t.Context(), c, steps.Promote{Name: "demo-3", ID: b.ID(3)}); err != nil || !slices.Equal(dialer.asked, []string{test.want}) {
 			t.Errorf("%s: promoted with %v (%v), want %s", name, dialer.asked, err, test.want)
 		}
 	}

@@ -8,55 +8,56 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// record writes what a step records on volumes and Pods.
-func record(ctx context.Context, w *writer, step steps.Step) error {
-	switch s := step.(type) {
-	case steps.Seal:
-		return seal(ctx, w, s)
-	case steps.RecordPlacement:
-		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
-			member.RecordPlacement(v, s.PersistentVolume, s.Node)
-		})
-	case steps.RecordDrain:
-		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordDrain(v, s.Drain) })
-	case steps.RecordVolumeVersion:
-		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordVersion(v, s.Version) })
-	case steps.RecordPeerURL:
-		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordPeerURL(v, s.PeerURL) })
-	case steps.RecordSizeInSpec:
-		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordSizeInSpec(v, s.Size) })
-	case steps.RecordCopies:
-		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordCopies(v, s.Copies) })
-	case steps.Adopt:
-		return adopt(ctx, w, s)
-	case steps.MarkVoter:
-		return changePod(ctx, w, s.Member, s.PodUID, member.SetVoter)
-	case steps.RefreshCertificates:
-		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.SetCertificates(p, s.Revision) })
-	case steps.RecordCompared:
-		return recordCompared(ctx, w, s)
-	case steps.UpdateStart:
-		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.SetStart(p, s.Start) })
-	case steps.Retire:
-		return setRetiring(ctx, w, s, true)
-	case steps.Resume:
-		return setRetiring(ctx, w, steps.Retire{Name: s.Name, Volume: s.Volume, PodUID: s.PodUID}, false)
-	case steps.RecordSurge:
-		if s.Volume == "" {
-			return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.RecordSurge(p) })
-		}
-		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordSurge(v) })
-	case steps.RecordRetired:
-		return recordRetired(ctx, w, s)
-	default:
-		return steerClients(ctx, w, step)
-	}
+func recordPlacement(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordPlacement) error {
+	return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
+		member.RecordPlacement(v, s.PersistentVolume, s.Node)
+	})
 }
 
-func recordCompared(ctx context.Context, w *writer, s steps.RecordCompared) error {
+func recordDrain(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordDrain) error {
+	return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordDrain(v, s.Drain) })
+}
+
+func recordVolumeVersion(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordVolumeVersion) error {
+	return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordVersion(v, s.Version) })
+}
+
+func recordPeerURL(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordPeerURL) error {
+	return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordPeerURL(v, s.PeerURL) })
+}
+
+func recordSizeInSpec(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordSizeInSpec) error {
+	return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordSizeInSpec(v, s.Size) })
+}
+
+func recordCopies(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordCopies) error {
+	return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordCopies(v, s.Copies) })
+}
+
+func markVoter(ctx context.Context, w *writer, _ *state.Cluster, s steps.MarkVoter) error {
+	return changePod(ctx, w, s.Member, s.PodUID, member.SetVoter)
+}
+
+func refreshCertificates(ctx context.Context, w *writer, _ *state.Cluster, s steps.RefreshCertificates) error {
+	return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.SetCertificates(p, s.Revision) })
+}
+
+func updateStart(ctx context.Context, w *writer, _ *state.Cluster, s steps.UpdateStart) error {
+	return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.SetStart(p, s.Start) })
+}
+
+func recordSurge(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordSurge) error {
+	if s.Volume == "" {
+		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.RecordSurge(p) })
+	}
+	return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordSurge(v) })
+}
+
+func recordCompared(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordCompared) error {
 	return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) {
 		if member.RecordCompared(p, s.Container); !s.TooLarge {
 			member.EnableCheck(p)
@@ -64,15 +65,15 @@ func recordCompared(ctx context.Context, w *writer, s steps.RecordCompared) erro
 	})
 }
 
-func recordRetired(ctx context.Context, w *writer, s steps.RecordRetired) error {
-	retire := func(v *corev1.PersistentVolumeClaim) {
+func recordRetired(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordRetired) error {
+	mark := func(v *corev1.PersistentVolumeClaim) {
 		if member.RecordRetired(v); s.Diverged {
 			member.RecordEvidence(v, true)
 			metadata.SetFlag(v, metadata.AnnotationDiverged, true)
 		}
 	}
 	for _, name := range s.Volumes {
-		if err := changeVolume(ctx, w, name, retire); err != nil {
+		if err := changeVolume(ctx, w, name, mark); err != nil {
 			return err
 		}
 	}
@@ -81,7 +82,7 @@ func recordRetired(ctx context.Context, w *writer, s steps.RecordRetired) error 
 
 // seal records that the member ran, on its volume first. Every Pod that is created for it from then on is sealed from
 // the start.
-func seal(ctx context.Context, w *writer, s steps.Seal) error {
+func seal(ctx context.Context, w *writer, _ *state.Cluster, s steps.Seal) error {
 	if s.Volume == "" {
 		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) {
 			member.RecordPodStarted(p)
@@ -101,10 +102,18 @@ func seal(ctx context.Context, w *writer, s steps.Seal) error {
 }
 
 // adopt makes the EtcdCluster own the Pod, and with it the data of an ephemeral member.
-func adopt(ctx context.Context, w *writer, s steps.Adopt) error {
+func adopt(ctx context.Context, w *writer, _ *state.Cluster, s steps.Adopt) error {
 	return own(ctx, w, ownerLives, func(ctx context.Context, w *writer, owned bool) error {
 		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { metadata.SetOwner(p, w.cluster, owned) })
 	})
+}
+
+func retire(ctx context.Context, w *writer, _ *state.Cluster, s steps.Retire) error {
+	return setRetiring(ctx, w, s, true)
+}
+
+func resume(ctx context.Context, w *writer, _ *state.Cluster, s steps.Resume) error {
+	return setRetiring(ctx, w, steps.Retire{Name: s.Name, Volume: s.Volume, PodUID: s.PodUID}, false)
 }
 
 func setRetiring(ctx context.Context, w *writer, s steps.Retire, retiring bool) error {

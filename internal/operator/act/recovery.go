@@ -21,48 +21,16 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// recovery does the steps of a recovery from a lost quorum. None of them deletes or changes a volume of the lost
-// cluster, apart from marking it as kept aside.
-func (e *Executor) recovery(ctx context.Context, w *writer, c *state.Cluster, step steps.Step) error {
-	switch s := step.(type) {
-	case steps.InspectVolume:
-		pod := jobs.InspectionPod(c, s.Volume, s.VolumeUID, s.Node)
-		jobs.RecordConfirms(pod, s.Confirms)
-		return inspect(ctx, w, c, pod, s.Revisions)
-	case steps.InspectArchive:
-		return inspect(ctx, w, c, jobs.ArchiveInspectionPod(c, s.Archive), s.Revisions)
-	case steps.HoldVolume:
-		return holdVolume(ctx, w, c, s)
-	case steps.DeleteHelper:
-		pod := &corev1.Pod{}
-		pod.Namespace, pod.Name, pod.UID = w.cluster.Namespace, s.Name, s.UID
-		return w.remove(ctx, pod)
-	case steps.BeginRecovery:
-		return e.beginRecovery(ctx, w, c, s)
-	case steps.Salvage:
-		return salvage(ctx, w, c, s)
-	case steps.RecordSalvaged:
-		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
-			member.RecordStarted(v, s.ClusterID)
-			jobs.RecordAuthentication(v, s.Authentication)
-			member.RecordPlacement(v, v.Spec.VolumeName, s.Node)
-		})
-	case steps.SwitchCluster:
-		return switchCluster(ctx, w, c)
-	case steps.KeepFormerVolumes:
-		return recordRetired(ctx, w, steps.RecordRetired{Volumes: s.Volumes})
-	case steps.GiveUpRestore:
-		record := &corev1.ConfigMap{}
-		record.Namespace, record.Name, record.UID = w.cluster.Namespace, s.Record, s.UID
-		if r := c.Takeover(); r != nil && r.UID == s.UID {
-			record.ResourceVersion = r.ResourceVersion // the consent may have been recorded since
-		}
-		return w.remove(ctx, record)
-	case steps.FinishRecovery:
-		return finishRecovery(ctx, w, s)
-	default:
-		return noExecutor(step)
-	}
+var errRecordGone = fmt.Errorf("the recovery ConfigMap no longer exists: %w", errChanged)
+
+func inspectVolume(ctx context.Context, w *writer, c *state.Cluster, s steps.InspectVolume) error {
+	pod := jobs.InspectionPod(c, s.Volume, s.VolumeUID, s.Node)
+	jobs.RecordConfirms(pod, s.Confirms)
+	return inspect(ctx, w, c, pod, s.Revisions)
+}
+
+func inspectArchive(ctx context.Context, w *writer, c *state.Cluster, s steps.InspectArchive) error {
+	return inspect(ctx, w, c, jobs.ArchiveInspectionPod(c, s.Archive), s.Revisions)
 }
 
 func inspect(ctx context.Context, w *writer, c *state.Cluster, pod *corev1.Pod, revisions []int64) error {
@@ -77,28 +45,28 @@ func inspect(ctx context.Context, w *writer, c *state.Cluster, pod *corev1.Pod, 
 
 // beginRecovery records consent, plan and evidence in an object that it creates exclusively: when two operators try,
 // one wins.
-func (e *Executor) beginRecovery(ctx context.Context, w *writer, c *state.Cluster, s steps.BeginRecovery) error {
+func (e *Executor) beginRecovery(ctx context.Context, c *state.Cluster, s steps.BeginRecovery) error {
 	if c.Latch == nil {
 		return fmt.Errorf("the latch ConfigMap no longer exists: %w", errChanged)
 	}
 	// A later generation, as after any restarted bootstrap.
 	generation := c.Latch.Generation + 1
-	record, err := records.RecoveryRecord(w.cluster, state.Recovery{
+	record, err := records.RecoveryRecord(c.Object, state.Recovery{
 		Loss: s.Loss, Restore: s.Restore, Confirmed: s.Confirmed,
 		From: c.Latch.Token, To: state.Token(e.NewToken(), generation),
-		Generation: generation, Size: s.Size, Version: s.Version, PeerScheme: records.PeerScheme(w.cluster),
+		Generation: generation, Size: s.Size, Version: s.Version, PeerScheme: records.PeerScheme(c.Object),
 	})
 	if err != nil {
 		return err
 	}
-	return w.create(ctx, record)
+	return e.writer(c).create(ctx, record)
 }
 
 // salvage creates the volume of the new cluster, unless a former attempt did, and the Pod that fills it.
 func salvage(ctx context.Context, w *writer, c *state.Cluster, s steps.Salvage) error {
 	r := c.Underway()
 	if r == nil {
-		return fmt.Errorf("the recovery ConfigMap no longer exists: %w", errChanged)
+		return errRecordGone
 	}
 	if r.Volume == nil {
 		first := records.RecoveredMember(w.cluster, *r)
@@ -111,6 +79,14 @@ func salvage(ctx context.Context, w *writer, c *state.Cluster, s steps.Salvage) 
 	return createHelper(ctx, w, jobs.SalvagePod(c, *r))
 }
 
+func recordSalvaged(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordSalvaged) error {
+	return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
+		member.RecordStarted(v, s.ClusterID)
+		jobs.RecordAuthentication(v, s.Authentication)
+		member.RecordPlacement(v, v.Spec.VolumeName, s.Node)
+	})
+}
+
 // createHelper creates a Pod that is not a member.
 func createHelper(ctx context.Context, w *writer, pod *corev1.Pod) error {
 	diagnosis.New(w.live).AvoidMultiAttach(ctx, pod.Namespace, &pod.Spec)
@@ -118,6 +94,12 @@ func createHelper(ctx context.Context, w *writer, pod *corev1.Pod) error {
 		return &reasons.HelperError{Cluster: w.cluster.Name, Err: err}
 	}
 	return nil
+}
+
+func deleteHelper(ctx context.Context, w *writer, _ *state.Cluster, s steps.DeleteHelper) error {
+	pod := &corev1.Pod{}
+	pod.Namespace, pod.Name, pod.UID = w.cluster.Namespace, s.Name, s.UID
+	return w.remove(ctx, pod)
 }
 
 // holdVolume creates the holder, unless a quota or a policy refuses it. That only costs time, so it is no failure.
@@ -132,10 +114,10 @@ func holdVolume(ctx context.Context, w *writer, c *state.Cluster, s steps.HoldVo
 
 // switchCluster replaces the lost cluster's latch with the new cluster's, at the resource version that was observed
 // live. If the new cluster is empty, clients are cut off first.
-func switchCluster(ctx context.Context, w *writer, c *state.Cluster) error {
+func switchCluster(ctx context.Context, w *writer, c *state.Cluster, _ steps.SwitchCluster) error {
 	r := c.Underway()
 	if r == nil {
-		return fmt.Errorf("the recovery ConfigMap no longer exists: %w", errChanged)
+		return errRecordGone
 	}
 	if r.Empty() {
 		if err := closeClientServices(ctx, w); err != nil {
@@ -187,7 +169,20 @@ func (w *writer) keepsForClients(svc *corev1.Service) bool {
 	}
 }
 
-func finishRecovery(ctx context.Context, w *writer, s steps.FinishRecovery) error {
+func keepFormerVolumes(ctx context.Context, w *writer, c *state.Cluster, s steps.KeepFormerVolumes) error {
+	return recordRetired(ctx, w, c, steps.RecordRetired{Volumes: s.Volumes})
+}
+
+func giveUpRestore(ctx context.Context, w *writer, c *state.Cluster, s steps.GiveUpRestore) error {
+	record := &corev1.ConfigMap{}
+	record.Namespace, record.Name, record.UID = w.cluster.Namespace, s.Record, s.UID
+	if r := c.Takeover(); r != nil && r.UID == s.UID {
+		record.ResourceVersion = r.ResourceVersion // the consent may have been recorded since
+	}
+	return w.remove(ctx, record)
+}
+
+func finishRecovery(ctx context.Context, w *writer, _ *state.Cluster, s steps.FinishRecovery) error {
 	var record corev1.ConfigMap
 	if err := w.Get(ctx, clientKey(w.cluster.Namespace, s.Record), &record); err != nil {
 		return fmt.Errorf("read the recovery ConfigMap: %w", err)

@@ -326,7 +326,7 @@ func TestSwitchCluster_ClosesServicesUntilFormed(t *testing.T) {
 	}
 	e := w.operator
 	cached := closedInCache{e.Client, metadata.NoPodSelector(cluster.Name)}
-	err := switchCluster(t.Context(), &writer{Client: cached, live: e.Live, expect: e.Expect, cluster: c.Object}, c)
+	err := switchCluster(t.Context(), &writer{Client: cached, live: e.Live, expect: e.Expect, cluster: c.Object}, c, steps.SwitchCluster{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -32,13 +32,15 @@ func promoteAt(t *testing.T, seconds []int, forget bool) (err error) {
 	t.Helper()
 	b := statetest.Formed(3).Replicas(5).Learner(3).Launch(3).Run(3)
 	c := b.Build()
-	e := &Executor{Etcd: &behind{remembered{cluster: c}}, Operations: &etcd.Operations{}}
+	e, _ := idle(t)
+	e.Etcd = &behind{remembered{cluster: c}}
+	createPod(t, e, c, "demo-3")
 	for _, at := range seconds {
 		if forget {
 			e.Forget("default/demo")
 		}
 		c.Now = statetest.Now.Add(time.Duration(at) * time.Second)
-		err = e.membership(t.Context(), c, steps.Promote{Name: "demo-3", ID: b.ID(3)})
+		err = e.Do(t.Context(), c, steps.Promote{Name: "demo-3", ID: b.ID(3)})
 	}
 	return err
 }
@@ -109,7 +111,7 @@ func TestRemoveMember_RefusalIsRetriedOnLeaderOnly(t *testing.T) {
 	e := &Executor{Etcd: d, Operations: &etcd.Operations{}}
 	for at := range 20 {
 		c.Now = statetest.Now.Add(time.Duration(at) * time.Second)
-		_ = e.membership(t.Context(), c, steps.RemoveMember{Name: "demo-2", ID: b.ID(2)}) // it is refused each time
+		_ = e.execute(t.Context(), c, steps.RemoveMember{Name: "demo-2", ID: b.ID(2)}) // it is refused each time
 	}
 	if len(d.asked) != 20 || slices.ContainsFunc(d.asked, func(pod string) bool { return pod != leader }) {
 		t.Errorf("the requests went to %v, want the leader 20 times", d.asked)

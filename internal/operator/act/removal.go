@@ -6,6 +6,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -20,11 +21,11 @@ func (e *Executor) recordRemoval(ctx context.Context, c *state.Cluster, step ste
 	return s, err
 }
 
-func (e *Executor) removeMember(ctx context.Context, w *writer, c *state.Cluster, s steps.RemoveMember) error {
-	if err := e.membership(ctx, c, s); err != nil {
+func (e *Executor) removeMember(ctx context.Context, c *state.Cluster, s steps.RemoveMember) error {
+	if err := e.membership(ctx, c, s, func(asked etcd.Client) error { return asked.Remove(ctx, s.ID) }); err != nil {
 		return err
 	}
-	deleteRemovedPod(ctx, w, c, s.ID)
+	deleteRemovedPod(ctx, e.writer(c), c, s.ID)
 	return nil
 }
 
@@ -35,7 +36,7 @@ func deleteRemovedPod(ctx context.Context, w *writer, c *state.Cluster, removed 
 	m := c.MemberByID(removed)
 	var err error
 	if m.Volume != nil {
-		err = recordRetired(ctx, w, steps.RecordRetired{Volumes: []string{m.Volume.Name}})
+		err = recordRetired(ctx, w, c, steps.RecordRetired{Volumes: []string{m.Volume.Name}})
 	}
 	if err == nil && m.Pod != nil && !m.Pod.Terminating {
 		err = deletePod(ctx, w, c, steps.DeletePod{Name: m.Pod.Name, UID: m.Pod.UID, Drained: m.Avoided || !m.Pod.Voter})

@@ -16,52 +16,49 @@ import (
 // liftTimeout bounds the call that lifts a fence.
 const liftTimeout = 10 * time.Second
 
-// takeover carries out steps of which only LiftFence and ResumeSource change the source.
-func (e *Executor) takeover(ctx context.Context, w *writer, c *state.Cluster, step steps.Step) error {
-	r := c.Takeover()
-	if r == nil {
-		return fmt.Errorf("the recovery ConfigMap no longer exists: %w", errChanged)
+func beginTakeOver(ctx context.Context, w *writer, c *state.Cluster, s steps.BeginTakeOver) error {
+	return changeTakeover(ctx, w, c, func(t *state.Takeover) {
+		t.Trial, t.Fence = &s.Trial, records.FenceOf(c.Object, *c.Takeover())
+	})
+}
+
+func recordFinalCopy(ctx context.Context, w *writer, c *state.Cluster, s steps.RecordFinalCopy) error {
+	return changeTakeover(ctx, w, c, func(t *state.Takeover) {
+		t.Copy, t.FencedAt = &s.Copy, pauseStart(c, c.Takeover(), s.Copy)
+	})
+}
+
+func cancelTakeOver(ctx context.Context, w *writer, c *state.Cluster, s steps.CancelTakeOver) error {
+	if err := changeTakeover(ctx, w, c, func(t *state.Takeover) { t.Canceled = s.Why }); err != nil {
+		return err
 	}
-	t := r.Takeover
-	switch s := step.(type) {
-	case steps.BeginTakeOver:
-		t.Trial, t.Fence = &s.Trial, records.FenceOf(c.Object, *r)
-	case steps.RecordFence:
-		t.FencedAt = s.At.UTC()
-	case steps.RecordFinalCopy:
-		t.Copy, t.FencedAt = &s.Copy, pauseStart(c, r, s.Copy)
-	case steps.RecordLaterWrites:
-		t.LaterWrites = true
-	case steps.CancelTakeOver:
-		t.Canceled = s.Why
-		if err := recordTakeover(ctx, w, r, t); err != nil {
-			return err
-		}
-		return e.latch(ctx, w, c, steps.RestartBootstrap{
-			Generation: c.Latch.Generation + 1, Size: c.Replicas(), Version: c.Version(),
-		})
-	case steps.LiftFence:
-		if s.Intact && !t.Intact {
-			t.Intact = true // lifting the fence destroys the proof, so that waits for the next reconcile
-			break
-		}
-		if err := e.lift(ctx, c, r); err != nil {
-			return err
-		}
-		t.Lifted = true
-	case steps.RecordReturn:
+	return restartBootstrap(ctx, w, c, steps.RestartBootstrap{
+		Generation: c.Latch.Generation + 1, Size: c.Replicas(), Version: c.Version(),
+	})
+}
+
+func (e *Executor) liftFence(ctx context.Context, c *state.Cluster, s steps.LiftFence) error {
+	if r := c.Takeover(); r != nil && s.Intact && !r.Takeover.Intact {
+		// Lifting the fence destroys the proof, so that waits for the next reconcile.
+		return changeTakeover(ctx, e.writer(c), c, func(t *state.Takeover) { t.Intact = true })
+	}
+	if err := e.lift(ctx, c); err != nil {
+		return err
+	}
+	return changeTakeover(ctx, e.writer(c), c, func(t *state.Takeover) { t.Lifted = true })
+}
+
+func recordReturn(ctx context.Context, w *writer, c *state.Cluster, _ steps.RecordReturn) error {
+	return changeTakeover(ctx, w, c, func(t *state.Takeover) {
 		t.Return = &state.SourceReturn{At: c.Now.UTC(), Generation: c.Object.Generation}
-	case steps.RecordRollBack:
-		t.RolledBack = true
-	case steps.ResumeSource:
-		if err := e.lift(ctx, c, r); err != nil {
-			return err
-		}
-		t.Resumed = true
-	default:
-		return noExecutor(step)
+	})
+}
+
+func (e *Executor) resumeSource(ctx context.Context, c *state.Cluster, _ steps.ResumeSource) error {
+	if err := e.lift(ctx, c); err != nil {
+		return err
 	}
-	return recordTakeover(ctx, w, r, t)
+	return changeTakeover(ctx, e.writer(c), c, func(t *state.Takeover) { t.Resumed = true })
 }
 
 // pauseStart is the earliest known time of the fence. The Pod's own time comes from its node's clock, so it only counts
@@ -81,7 +78,11 @@ func pauseStart(c *state.Cluster, r *state.Recovery, copied state.SourceReport) 
 	return start.UTC()
 }
 
-func (e *Executor) lift(ctx context.Context, c *state.Cluster, r *state.Recovery) error {
+func (e *Executor) lift(ctx context.Context, c *state.Cluster) error {
+	r := c.Takeover()
+	if r == nil {
+		return errRecordGone
+	}
 	access, _, err := observe.SourceAccess(ctx, e.Live, c, r)
 	if err != nil {
 		return err
@@ -94,8 +95,14 @@ func (e *Executor) lift(ctx context.Context, c *state.Cluster, r *state.Recovery
 	return nil
 }
 
-// recordTakeover changes the record only if it is still as it was observed.
-func recordTakeover(ctx context.Context, w *writer, r *state.Recovery, t state.Takeover) error {
+// changeTakeover changes the record only if it is still as it was observed.
+func changeTakeover(ctx context.Context, w *writer, c *state.Cluster, change func(*state.Takeover)) error {
+	r := c.Takeover()
+	if r == nil {
+		return errRecordGone
+	}
+	t := r.Takeover
+	change(&t)
 	record := &corev1.ConfigMap{}
 	record.Namespace, record.Name = w.cluster.Namespace, r.Object
 	current := false

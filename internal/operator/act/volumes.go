@@ -31,7 +31,8 @@ type refusal struct {
 }
 
 // resizeVolumes changes the requested size of the PVCs. One rejection does not block the others.
-func (e *Executor) resizeVolumes(ctx context.Context, w *writer, c *state.Cluster, s steps.ResizeVolumes) error {
+func (e *Executor) resizeVolumes(ctx context.Context, c *state.Cluster, s steps.ResizeVolumes) error {
+	w := e.writer(c)
 	cluster, now := w.key().String(), e.Expect.now()
 	if last := e.refusals.Of(cluster); last.size == s.Size && now.Before(last.until) {
 		return last.err

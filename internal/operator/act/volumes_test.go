@@ -23,6 +23,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/steps"
+	"github.com/quorate/quorate/test/kubetest"
 )
 
 // refusing is an API server whose StorageClass permits no expansion.
@@ -141,7 +142,10 @@ func TestDefragment_RunsInBackground(t *testing.T) {
 	ops := &etcd.Operations{
 		Now: func() time.Time { return statetest.Now }, Go: func(f func()) { go f() }, Ended: func(c string) { woken <- c },
 	}
-	e := &Executor{Etcd: dialer{member}, Operations: ops}
+	pvc := &corev1.PersistentVolumeClaim{}
+	pvc.Namespace, pvc.Name = cluster.Object.Namespace, m.Volume.Name
+	api := kubetest.New(t, pvc)
+	e := &Executor{Client: api, Live: api, Expect: NewExpectations(api, api, time.Now), Etcd: dialer{member}, Operations: ops}
 	step := steps.Defragment{Member: m.Name, ID: m.ID, PodUID: m.Pod.UID}
 	for range 2 {
 		if err := e.defragment(t.Context(), cluster, step); err != nil {
