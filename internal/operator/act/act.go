@@ -45,9 +45,7 @@ type Executor struct {
 	// Reverted is called when a change that someone else made to a supporting object was reverted. It may be nil.
 	Reverted func(cluster *v1alpha1.EtcdCluster, message string)
 
-	refusals       memory.PerCluster[refusal]
-	requests       memory.PerCluster[certificateRequests]
-	refusedChanges refusedChanges
+	clusters memory.PerCluster[*clusterMemory]
 }
 
 // Do executes one step on the cluster as it was observed. Some errors only mean "not yet"; see Later.

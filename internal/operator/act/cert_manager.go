@@ -43,7 +43,7 @@ type certificateRequests struct {
 
 // requestCertificates keeps the Certificate objects of cert-manager as desired.
 func (e *Executor) requestCertificates(ctx context.Context, c *state.Cluster, _ steps.RequestCertificates) error {
-	w := e.writer(c)
+	w, mem := e.writer(c), e.memoryOf(c)
 	now := certificateRequests{at: c.Now, generation: c.Object.Generation,
 		wanted: map[state.CertificateName]pki.Request{}, issued: map[state.CertificateName]string{}}
 	settled := true
@@ -52,7 +52,7 @@ func (e *Executor) requestCertificates(ctx context.Context, c *state.Cluster, _ 
 		now.wanted[name], now.issued[name] = cert.Wanted, s.Fingerprint
 		settled = settled && s.Problem == ""
 	}
-	last := e.requests.Of(w.key().String())
+	last := mem.certificates
 	if held := c.Now.Sub(last.at) < requestsHold; settled && held && last.generation == now.generation &&
 		reflect.DeepEqual(last.wanted, now.wanted) && maps.Equal(last.issued, now.issued) {
 		return nil
@@ -62,7 +62,7 @@ func (e *Executor) requestCertificates(ctx context.Context, c *state.Cluster, _ 
 			return err
 		}
 	}
-	e.requests.Keep(w.key().String(), now)
+	mem.certificates = now
 	return nil
 }
 

@@ -103,12 +103,3 @@ func (e *Executor) inBackground(
 		return nil
 	})
 }
-
-// Forget drops the in-memory state of a deleted cluster ("namespace/name").
-func (e *Executor) Forget(cluster string) {
-	e.Operations.Forget(cluster)
-	e.Prefetcher.forget(cluster)
-	e.refusals.Forget(cluster)
-	e.requests.Forget(cluster)
-	e.refusedChanges.Forget(cluster)
-}

@@ -7,13 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"sigs.k8s.io/controller-runtime/pkg/client"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/operator/memory"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -21,11 +18,7 @@ import (
 // until members have been connected for 5 s or a learner is in sync.
 const reportRefusalAfter = 30 * time.Second
 
-// refusedChanges record which membership change etcd rejects, and when that began.
-type refusedChanges struct {
-	memory.PerCluster[refusedChange]
-}
-
+// refusedChange records which membership change etcd rejects, and when that began.
 type refusedChange struct {
 	step        string
 	first, last time.Time
@@ -33,14 +26,12 @@ type refusedChange struct {
 
 // lasts records a refusal, and reports whether the step has been refused for reportRefusalAfter. The count restarts
 // after a pause of that length.
-func (r *refusedChanges) lasts(cluster, step string, now time.Time) bool {
-	change := r.Of(cluster)
-	if change.step != step || now.Sub(change.last) >= reportRefusalAfter {
-		change = refusedChange{step: step, first: now}
+func (r *refusedChange) lasts(step string, now time.Time) bool {
+	if r.step != step || now.Sub(r.last) >= reportRefusalAfter {
+		r.step, r.first = step, now
 	}
-	change.last = now
-	r.Keep(cluster, change)
-	return now.Sub(change.first) >= reportRefusalAfter
+	r.last = now
+	return now.Sub(r.first) >= reportRefusalAfter
 }
 
 // refusedForNow reports whether etcd answered "later".
@@ -50,8 +41,7 @@ func refusedForNow(err error) bool {
 
 // reportRefusal converts the error to one that shows in the status, if etcd has rejected the step for a long time.
 func (e *Executor) reportRefusal(c *state.Cluster, step steps.Step, err error) error {
-	cluster := client.ObjectKeyFromObject(c.Object).String()
-	if !refusedForNow(err) || !e.refusedChanges.lasts(cluster, step.String(), c.Now) {
+	if !refusedForNow(err) || !e.memoryOf(c).refusedChange.lasts(step.String(), c.Now) {
 		return err
 	}
 	// The member that was asked is left out: it changes with the leader, and the status would be written each time.

@@ -22,9 +22,9 @@ import (
 // StorageClasses and quotas, so no event signals when one has changed.
 const refusedRetry = 5 * time.Minute
 
-// refusal is a volume size that Kubernetes refused. It is remembered, so that the operator does not ask again in every
-// reconcile.
-type refusal struct {
+// refusedSize is a volume size that Kubernetes refused. It is remembered, so that the operator does not ask again in
+// every reconcile.
+type refusedSize struct {
 	size  int64
 	until time.Time
 	err   error
@@ -32,9 +32,8 @@ type refusal struct {
 
 // resizeVolumes changes the requested size of the PVCs. One rejection does not block the others.
 func (e *Executor) resizeVolumes(ctx context.Context, c *state.Cluster, s steps.ResizeVolumes) error {
-	w := e.writer(c)
-	cluster, now := w.key().String(), e.Expect.now()
-	if last := e.refusals.Of(cluster); last.size == s.Size && now.Before(last.until) {
+	w, mem, now := e.writer(c), e.memoryOf(c), e.Expect.now()
+	if last := mem.refusedSize; last.size == s.Size && now.Before(last.until) {
 		return last.err
 	}
 	size := member.Bytes(w.cluster, s.Size)
@@ -54,7 +53,7 @@ func (e *Executor) resizeVolumes(ctx context.Context, c *state.Cluster, s steps.
 	}
 	if len(refused) > 0 {
 		// One rejection is enough to report: the PVCs have the same class and request the same size.
-		e.refusals.Keep(cluster, refusal{size: s.Size, until: now.Add(refusedRetry), err: refused[0]})
+		mem.refusedSize = refusedSize{size: s.Size, until: now.Add(refusedRetry), err: refused[0]}
 		errs = append(errs, refused[0])
 	}
 	return errors.Join(errs...)

@@ -1,0 +1,32 @@
+package act
+
+import (
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// clusterMemory is what the executor remembers about one cluster. The reconciles of a cluster never overlap, and
+// background operations do not use it, so it needs no lock.
+type clusterMemory struct {
+	refusedSize   refusedSize
+	refusedChange refusedChange
+	certificates  certificateRequests
+}
+
+func (e *Executor) memoryOf(c *state.Cluster) *clusterMemory {
+	key := client.ObjectKeyFromObject(c.Object).String()
+	mem := e.clusters.Of(key)
+	if mem == nil {
+		mem = &clusterMemory{}
+		e.clusters.Keep(key, mem)
+	}
+	return mem
+}
+
+// Forget drops the in-memory state of a deleted cluster ("namespace/name").
+func (e *Executor) Forget(cluster string) {
+	e.Operations.Forget(cluster)
+	e.Prefetcher.forget(cluster)
+	e.clusters.Forget(cluster)
+}
