@@ -40,6 +40,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
+	etcdsource "github.com/quorate/quorate/internal/etcd/source"
 	"github.com/quorate/quorate/internal/operator/crd"
 	"github.com/quorate/quorate/internal/operator/mountretry"
 	"github.com/quorate/quorate/internal/operator/observe"
@@ -139,7 +140,7 @@ func SetupWithManager(mgr ctrl.Manager, pool *etcd.Pool, credentials *etcd.Crede
 	cached := clusterClient{Client: ownerClient{mgr.GetClient()}, cache: clusterReader{mgr.GetCache()}}
 	r := NewEtcdClusterReconciler(Environment{
 		Client: cached, Live: live, Events: mgr.GetEventRecorder("quorate"), Metrics: NewMetrics(metrics.Registry),
-		Etcd: pool, Prober: observe.NewProber(pool), Sources: etcd.NewSources(pool.Wake), Credentials: credentials,
+		Etcd: pool, Prober: observe.NewProber(pool), Sources: etcdsource.NewClient(pool.Wake), Credentials: credentials,
 		PromoteAs: pool.PromoteAs, Now: time.Now, NewToken: uuid.NewString, Go: func(f func()) { go f() }, Wake: pool.Wake,
 	}, opts)
 	if crd.Installed(mgr, "EtcdArchive") {

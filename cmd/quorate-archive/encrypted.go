@@ -106,7 +106,7 @@ func (e encrypted) openWith(ctx context.Context, name string, identities ...age.
 		return object, err
 	}
 	d := &decrypted{ReadCloser: object, name: name}
-	content := bufio.NewReader(source{d})
+	content := bufio.NewReader(stored{d})
 	if begin, _ := content.Peek(4); archive.IsCompressed(begin) { // the next read returns the error
 		d.content = content // the archive began without encryption
 		return d, nil
@@ -184,10 +184,10 @@ func (d *decrypted) explain(err error) error {
 	}
 }
 
-// source is the data as read from the store.
-type source struct{ d *decrypted }
+// stored is the data as read from the store.
+type stored struct{ d *decrypted }
 
-func (s source) Read(b []byte) (int, error) {
+func (s stored) Read(b []byte) (int, error) {
 	n, err := s.d.ReadCloser.Read(b)
 	if err != nil && !errors.Is(err, io.EOF) {
 		s.d.broke = err

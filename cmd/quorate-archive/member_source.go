@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"strconv"
 
-	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/etcd/source"
 	"github.com/quorate/quorate/internal/etcd/takeover"
 )
 
@@ -40,7 +40,7 @@ func sourceFlags(flags *flag.FlagSet, job *takeover.Job) {
 func readSourceSecret(dir string) (map[string][]byte, error) {
 	secret := map[string][]byte{}
 	for _, key := range []string{
-		etcd.SourceUsername, etcd.SourcePassword, etcd.SourceCA, etcd.SourceCertificate, etcd.SourceKey,
+		source.SecretUsername, source.SecretPassword, source.SecretCA, source.SecretCertificate, source.SecretKey,
 	} {
 		var err error
 		if secret[key], err = os.ReadFile(filepath.Join(dir, key)); err != nil && !errors.Is(err, fs.ErrNotExist) {

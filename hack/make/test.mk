@@ -65,8 +65,8 @@ test-full: #- Run test-all with every supported etcd version and more random cas
 
 # The race detector slows tests down several times, so CI runs it on the packages whose goroutines share memory.
 RACE_PACKAGES := ./controllers/... ./internal/operator/act ./internal/operator/memory ./internal/operator/observe \
-	./internal/etcd ./internal/archive/... ./internal/plugin/gather ./internal/plugin/ui ./internal/plugin/undo \
-	./cmd/quorate-archive
+	./internal/etcd ./internal/etcd/source ./internal/archive/... ./internal/plugin/gather ./internal/plugin/ui \
+	./internal/plugin/undo ./cmd/quorate-archive
 
 .PHONY: race
 race: ## Run the unit tests of the concurrent packages with the race detector (needs gcc; RACE=all for every package)

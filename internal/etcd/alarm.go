@@ -10,7 +10,7 @@ import (
 
 // RaiseCorrupt implements Client.
 func (c *memberClient) RaiseCorrupt(ctx context.Context, id uint64) error {
-	ctx, cancel := c.begin(ctx, membershipTimeout)
+	ctx, cancel := c.begin(ctx, MembershipTimeout)
 	defer cancel()
 	_, err := c.status.Alarm(ctx, &etcdserverpb.AlarmRequest{
 		Action: etcdserverpb.AlarmRequest_ACTIVATE, MemberID: id, Alarm: etcdserverpb.AlarmType_CORRUPT,
@@ -23,7 +23,7 @@ func (c *memberClient) RaiseCorrupt(ctx context.Context, id uint64) error {
 
 // Disarm implements Client.
 func (c *memberClient) Disarm(ctx context.Context, a Alarm) error {
-	ctx, cancel := c.begin(ctx, membershipTimeout)
+	ctx, cancel := c.begin(ctx, MembershipTimeout)
 	defer cancel()
 	kind, known := etcdserverpb.AlarmType_value[string(a.Type)]
 	if !known || kind == int32(etcdserverpb.AlarmType_NONE) {

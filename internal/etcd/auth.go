@@ -26,7 +26,7 @@ func (p *Pool) ReadLockout(ctx context.Context, t Target, user string) (Lockout,
 	if err != nil {
 		return Lockout{}, err
 	}
-	ctx, cancel := c.begin(ctx, statusTimeout)
+	ctx, cancel := c.begin(ctx, StatusTimeout)
 	defer cancel()
 	status, err := c.etcd.AuthStatus(ctx)
 	if err != nil {

@@ -18,9 +18,11 @@ import (
 )
 
 const (
-	// A ping while a call waits; etcd closes connections that are pinged more often than every 5 s, or without a call.
-	keepaliveTime    = 10 * time.Second
-	keepaliveTimeout = 5 * time.Second
+	// KeepaliveTime is the interval of pings while a call waits. etcd closes connections that are pinged more often
+	// than every 5 s, or without a call.
+	KeepaliveTime = 10 * time.Second
+	// KeepaliveTimeout bounds the wait for the answer to a ping.
+	KeepaliveTimeout = 5 * time.Second
 	// TCP probes find a dead node also while no call waits: after tcpIdle + tcpProbes x tcpInterval, 25 s.
 	tcpIdle     = 10 * time.Second
 	tcpInterval = 5 * time.Second
@@ -29,8 +31,8 @@ const (
 	// a refused connection costs almost nothing.
 	backoffBase = 200 * time.Millisecond
 	backoffMax  = 3 * time.Second
-	// connectTimeout leaves room for two lost SYN packets (repeated after 1 s and 3 s).
-	connectTimeout = 4 * time.Second
+	// ConnectTimeout leaves room for two lost SYN packets (repeated after 1 s and 3 s).
+	ConnectTimeout = 4 * time.Second
 	// A server that accepts connections only to close them is not dialled more often than this.
 	reconnectInterval = time.Second
 	// readBuffer fits any response of an idle member. With TLS each connection keeps its buffer (grpc
@@ -44,12 +46,12 @@ const (
 // connector makes a connection, as a net.Dialer does.
 type connector func(ctx context.Context, network, address string) (net.Conn, error)
 
-// overTCP detects a dead node even while no call is pending.
-func overTCP() connector {
+// DialTCP opens a connection that detects a dead node even while no call is pending.
+func DialTCP(ctx context.Context, network, address string) (net.Conn, error) {
 	tcp := net.Dialer{KeepAliveConfig: net.KeepAliveConfig{
 		Enable: true, Idle: tcpIdle, Interval: tcpInterval, Count: tcpProbes,
 	}}
-	return tcp.DialContext
+	return tcp.DialContext(ctx, network, address)
 }
 
 // newEtcdClient returns a client with one endpoint. It does not touch the network.
@@ -66,8 +68,8 @@ func newEtcdClient(t Target, credentials *tls.Config, connect connector) (*clien
 	return clientv3.New(clientv3.Config{
 		Endpoints:            []string{scheme + t.Address},
 		TLS:                  credentials,
-		DialKeepAliveTime:    keepaliveTime,
-		DialKeepAliveTimeout: keepaliveTimeout,
+		DialKeepAliveTime:    KeepaliveTime,
+		DialKeepAliveTimeout: KeepaliveTimeout,
 		// The retry interceptor repeats any call, a membership change too, that a server answers with Canceled or
 		// DeadlineExceeded before the caller's deadline (client/v3/retry_interceptor.go, unaryClientInterceptor). One
 		// attempt means that every call is sent once; gRPC itself repeats only what no server has begun to process.
@@ -80,7 +82,7 @@ func newEtcdClient(t Target, credentials *tls.Config, connect connector) (*clien
 			grpc.WithChainUnaryInterceptor(explainConnectionError, failFast),
 			grpc.WithConnectParams(grpc.ConnectParams{
 				Backoff:           backoff.Config{BaseDelay: backoffBase, Multiplier: 1.6, Jitter: 0.2, MaxDelay: backoffMax},
-				MinConnectTimeout: connectTimeout,
+				MinConnectTimeout: ConnectTimeout,
 			}),
 			grpc.WithReadBufferSize(readBuffer),
 			// A connection that is not in use is kept: losing it is how a member's death is noticed at once.
@@ -100,7 +102,7 @@ type dialer struct {
 func (d *dialer) dial(ctx context.Context, address string) (net.Conn, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if !wait(ctx, reconnectInterval-time.Since(d.connected)) {
+	if !Sleep(ctx, reconnectInterval-time.Since(d.connected)) {
 		return nil, ctx.Err()
 	}
 	conn, err := d.connect(ctx, "tcp", address)
@@ -163,8 +165,8 @@ func watch(ctx context.Context, conn *grpc.ClientConn, missed func() bool, chang
 	}
 }
 
-// wait returns false if ctx is canceled first.
-func wait(ctx context.Context, d time.Duration) bool {
+// Sleep returns false if ctx is canceled first.
+func Sleep(ctx context.Context, d time.Duration) bool {
 	if d <= 0 {
 		return ctx.Err() == nil
 	}

@@ -23,7 +23,7 @@ type Downgrader interface {
 
 // EnableDowngrade implements Downgrader.
 func (c *memberClient) EnableDowngrade(ctx context.Context, minor string) error {
-	ctx, cancel := c.begin(ctx, membershipTimeout)
+	ctx, cancel := c.begin(ctx, MembershipTimeout)
 	defer cancel()
 	_, err := c.maintenance.Downgrade(ctx, clientv3.DowngradeEnable, minor)
 	switch {
@@ -37,7 +37,7 @@ func (c *memberClient) EnableDowngrade(ctx context.Context, minor string) error 
 
 // CancelDowngrade implements Downgrader. The server only logs failures and still returns success.
 func (c *memberClient) CancelDowngrade(ctx context.Context) error {
-	ctx, cancel := c.begin(ctx, membershipTimeout)
+	ctx, cancel := c.begin(ctx, MembershipTimeout)
 	defer cancel()
 	if _, err := c.maintenance.Downgrade(ctx, clientv3.DowngradeCancel, ""); err != nil {
 		return c.failed("cancel the downgrade", classify(err))

@@ -37,7 +37,7 @@ func Forbidden(err error) bool {
 // and nothing goes through raft (server/etcdserver/api/v3rpc/maintenance.go; server/storage/mvcc/kvstore.go,
 // hashByRev).
 func (c *memberClient) MayChange(ctx context.Context) error {
-	ctx, cancel := c.begin(ctx, statusTimeout)
+	ctx, cancel := c.begin(ctx, StatusTimeout)
 	defer cancel()
 	_, err := c.status.HashKV(ctx, &etcdserverpb.HashKVRequest{Revision: math.MaxInt64})
 	if err != nil && !errors.Is(rpctypes.Error(err), rpctypes.ErrFutureRev) {

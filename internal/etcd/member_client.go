@@ -17,18 +17,18 @@ import (
 )
 
 const (
-	// statusTimeout bounds a request that a healthy member answers from memory. A member that started without a quorum
+	// StatusTimeout bounds a request that a healthy member answers from memory. A member that started without a quorum
 	// accepts the connection and never responds.
-	statusTimeout = 2 * time.Second
-	// absentTimeout bounds a request to a member without a connection. The first such request waits for statusTimeout.
+	StatusTimeout = 2 * time.Second
+	// absentTimeout bounds a request to a member without a connection. The first such request waits for StatusTimeout.
 	// Later observations need not wait that long, because an event signals when the member is reachable again (watch).
 	absentTimeout = 100 * time.Millisecond
 	// readTimeout bounds a linearizable read. It allows for an election (1 s by default) and a retry.
 	readTimeout = 5 * time.Second
-	// membershipTimeout is longer than the 7 s after which a server gives up a proposal (5 s + two elections,
+	// MembershipTimeout is longer than the 7 s after which a server gives up a proposal (5 s + two elections,
 	// server/config ServerConfig.ReqTimeout), so that the server's own answer arrives. With an election timeout above
 	// 2.5 s it may not: what became of the call is seen in the next list then.
-	membershipTimeout = 10 * time.Second
+	MembershipTimeout = 10 * time.Second
 	// redialTimeout is longer than it takes to begin dialling; dialling itself counts to the call.
 	redialTimeout = 200 * time.Millisecond
 	// moveLeaderTimeout is the only limit of a transfer: the server waits as long as its caller (etcdserver/server.go,
@@ -109,7 +109,7 @@ func (c *memberClient) patience() time.Duration {
 	if c.absent.Load() && !c.connected() {
 		return absentTimeout
 	}
-	return statusTimeout
+	return StatusTimeout
 }
 
 // Status implements Client.
@@ -196,7 +196,7 @@ func (c *memberClient) Alarms(ctx context.Context) ([]Alarm, error) {
 
 // AddLearner implements Client.
 func (c *memberClient) AddLearner(ctx context.Context, peerURL string) (uint64, error) {
-	ctx, cancel := c.begin(ctx, membershipTimeout)
+	ctx, cancel := c.begin(ctx, MembershipTimeout)
 	defer cancel()
 	r, err := c.etcd.MemberAddAsLearner(ctx, []string{peerURL})
 	if err != nil {
@@ -207,7 +207,7 @@ func (c *memberClient) AddLearner(ctx context.Context, peerURL string) (uint64, 
 
 // Promote implements Client.
 func (c *memberClient) Promote(ctx context.Context, id uint64) error {
-	ctx, cancel := c.begin(ctx, membershipTimeout)
+	ctx, cancel := c.begin(ctx, MembershipTimeout)
 	defer cancel()
 	if _, err := c.etcd.MemberPromote(ctx, id); err != nil {
 		return c.failed(fmt.Sprintf("promote member %x", id), classify(err))
@@ -217,7 +217,7 @@ func (c *memberClient) Promote(ctx context.Context, id uint64) error {
 
 // Remove implements Client.
 func (c *memberClient) Remove(ctx context.Context, id uint64) error {
-	ctx, cancel := c.begin(ctx, membershipTimeout)
+	ctx, cancel := c.begin(ctx, MembershipTimeout)
 	defer cancel()
 	if _, err := c.etcd.MemberRemove(ctx, id); err != nil {
 		return c.failed(fmt.Sprintf("remove member %x", id), classify(err))
@@ -230,7 +230,7 @@ func (c *memberClient) Remove(ctx context.Context, id uint64) error {
 
 // UpdatePeerURL implements Client.
 func (c *memberClient) UpdatePeerURL(ctx context.Context, id uint64, peerURL string) error {
-	ctx, cancel := c.begin(ctx, membershipTimeout)
+	ctx, cancel := c.begin(ctx, MembershipTimeout)
 	defer cancel()
 	if _, err := c.etcd.MemberUpdate(ctx, id, []string{peerURL}); err != nil {
 		return c.failed(fmt.Sprintf("update member %x", id), classify(err))

@@ -92,8 +92,8 @@ func TestClient_SilentServerTimesOut(t *testing.T) {
 		if _, err := c.Status(t.Context()); !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("got error %v, want it to be %v", err, context.DeadlineExceeded)
 		}
-		if took := time.Since(start); took != statusTimeout {
-			t.Errorf("Status took %v, want %v", took, statusTimeout)
+		if took := time.Since(start); took != StatusTimeout {
+			t.Errorf("Status took %v, want %v", took, StatusTimeout)
 		}
 	})
 }
@@ -114,8 +114,8 @@ func TestClient_FullTimeoutOnlyOnceWhenUnreachable(t *testing.T) {
 		impatient, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
 		defer cancel()
 		asks(impatient)
-		if took := asks(t.Context()); took != statusTimeout {
-			t.Errorf("the first uncanceled request took %v, want %v", took, statusTimeout)
+		if took := asks(t.Context()); took != StatusTimeout {
+			t.Errorf("the first uncanceled request took %v, want %v", took, StatusTimeout)
 		}
 		if took := asks(t.Context()); took != absentTimeout {
 			t.Errorf("the next took %v, want %v", took, absentTimeout)

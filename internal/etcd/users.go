@@ -30,7 +30,7 @@ type Users struct{ client *clientv3.Client }
 
 // DialUsers creates a dedicated client. It does not connect until the first call.
 func DialUsers(t Target, credentials *tls.Config) (*Users, error) {
-	client, err := newEtcdClient(t, credentials, overTCP())
+	client, err := newEtcdClient(t, credentials, DialTCP)
 	if err != nil {
 		return nil, fmt.Errorf("etcd client of %s: %w", t.Address, err)
 	}

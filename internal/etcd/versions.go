@@ -37,7 +37,7 @@ func (c *memberClient) ClusterVersion(ctx context.Context) (string, error) {
 }
 
 func (c *memberClient) getJSON(ctx context.Context, path string, into any) error {
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, c.url+path, nil)
 	if err != nil {
@@ -78,7 +78,7 @@ func httpClient(t Target, credentials *tls.Config) (client *http.Client, url str
 
 // OwnMembers implements Versions.
 func (c *memberClient) OwnMembers(ctx context.Context) (MemberList, error) {
-	ctx, cancel := c.begin(ctx, statusTimeout)
+	ctx, cancel := c.begin(ctx, StatusTimeout)
 	defer cancel()
 	r, err := c.etcd.MemberList(ctx, clientv3.WithSerializable())
 	if err != nil {

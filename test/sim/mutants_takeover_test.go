@@ -20,7 +20,7 @@ func takeoverMutants() []mutant {
 			name:   "take any alarm for our fence",
 			breaks: "the copy contains our fence, and no other alarm",
 			focus:  "source is fenced|raises an alarm",
-			edits:  []mutation{{refusals, "case a == etcd.Fence(m.Fence):", "case a == etcd.Fence(m.Fence), MUTANT:"}},
+			edits:  []mutation{{refusals, "case a == source.Fence(m.Fence):", "case a == source.Fence(m.Fence), MUTANT:"}},
 		},
 		{
 			name:   "keep a copy whose users are outdated",

@@ -8,6 +8,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
+	etcdsource "github.com/quorate/quorate/internal/etcd/source"
 )
 
 const (
@@ -180,12 +181,12 @@ func (c connection) propose() error {
 	}
 }
 
-func (c connection) ask() (etcd.SourceAnswer, error) {
+func (c connection) ask() (etcdsource.Answer, error) {
 	if err := c.propose(); err != nil {
-		return etcd.SourceAnswer{}, err
+		return etcdsource.Answer{}, err
 	}
 	s := c.source
-	return etcd.SourceAnswer{
+	return etcdsource.Answer{
 		ClusterID: s.id, Version: "3.5.9", Revision: s.revision(), AuthRevision: s.users, Size: 1 << 20,
 		Alarms: slices.Clone(s.alarms),
 	}, nil

@@ -7,10 +7,11 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/internal/etcd"
+	etcdsource "github.com/quorate/quorate/internal/etcd/source"
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
-// sourceClient is the etcd.Sources of one operator process.
+// sourceClient is the etcdsource.Client of one operator process.
 type sourceClient struct {
 	world   *world
 	op      *operator
@@ -22,7 +23,7 @@ type sourceClient struct {
 
 // givenAnswer is an answer, and how many copies had been taken before it.
 type givenAnswer struct {
-	etcd.SourceAnswer
+	etcdsource.Answer
 	copies int
 }
 
@@ -32,7 +33,7 @@ type watchKey struct {
 }
 
 type heldWatch struct {
-	etcd.Presence
+	etcdsource.Presence
 	connection connection
 	// shown is the last revision that each source has shown. One that has lost its data keeps its ID.
 	shown map[*source]int64
@@ -44,22 +45,22 @@ func newSourceClient(w *world, op *operator) *sourceClient {
 	}
 }
 
-func (c *sourceClient) open(a etcd.SourceAccess, id uint64) (connection, error) {
+func (c *sourceClient) open(a etcdsource.Access, id uint64) (connection, error) {
 	if s := c.world.takeover.current(); s.cutOff || s.denies {
 		return connection{}, errRefused
 	}
 	conn, err := c.world.takeover.current().open(a.URLs)
 	if err == nil && id != 0 && conn.source.id != id {
-		return connection{}, fmt.Errorf("%w: its ID is %x, not %x", etcd.ErrOtherCluster, conn.source.id, id)
+		return connection{}, fmt.Errorf("%w: its ID is %x, not %x", etcdsource.ErrOtherCluster, conn.source.id, id)
 	}
 	return conn, err
 }
 
-// Ask implements etcd.Sources.
-func (c *sourceClient) Ask(_ context.Context, a etcd.SourceAccess, id uint64) (etcd.SourceAnswer, error) {
+// Ask implements etcdsource.Client.
+func (c *sourceClient) Ask(_ context.Context, a etcdsource.Access, id uint64) (etcdsource.Answer, error) {
 	conn, err := c.open(a, id)
 	if err != nil {
-		return etcd.SourceAnswer{}, err
+		return etcdsource.Answer{}, err
 	}
 	answer, err := conn.ask()
 	if err == nil {
@@ -72,8 +73,8 @@ func (c *sourceClient) Ask(_ context.Context, a etcd.SourceAccess, id uint64) (e
 	return answer, err
 }
 
-// Lift implements etcd.Sources. It is subject to the same faults as a write to the API server.
-func (c *sourceClient) Lift(_ context.Context, a etcd.SourceAccess, id, fence uint64) error {
+// Lift implements etcdsource.Client. It is subject to the same faults as a write to the API server.
+func (c *sourceClient) Lift(_ context.Context, a etcdsource.Access, id, fence uint64) error {
 	w := c.world
 	w.checkLift(fence)
 	fault, refusal := w.faultAt(c.op, fmt.Sprintf("lift the fence %x", fence))
@@ -87,7 +88,7 @@ func (c *sourceClient) Lift(_ context.Context, a etcd.SourceAccess, id, fence ui
 	}
 	if err == nil {
 		w.writes++
-		conn.source.disarm(func(a etcd.Alarm) bool { return a == etcd.Fence(fence) })
+		conn.source.disarm(func(a etcd.Alarm) bool { return a == etcdsource.Fence(fence) })
 	}
 	w.crashAfter(c.op)
 	if fault == etcdmodel.LoseReply {
@@ -96,18 +97,18 @@ func (c *sourceClient) Lift(_ context.Context, a etcd.SourceAccess, id, fence ui
 	return err
 }
 
-// Watch implements etcd.Sources.
-func (c *sourceClient) Watch(_ context.Context, _ string, a etcd.SourceAccess, id uint64) []etcd.Presence {
+// Watch implements etcdsource.Client.
+func (c *sourceClient) Watch(_ context.Context, _ string, a etcdsource.Access, id uint64) []etcdsource.Presence {
 	maps.DeleteFunc(c.watches, func(k watchKey, _ *heldWatch) bool {
 		return k.id != id || !slices.Contains(a.URLs, k.url)
 	})
 	for _, url := range a.URLs {
 		if key := (watchKey{url, id}); c.watches[key] == nil {
-			c.watches[key] = &heldWatch{Presence: etcd.Presence{URL: url}, shown: map[*source]int64{}}
+			c.watches[key] = &heldWatch{Presence: etcdsource.Presence{URL: url}, shown: map[*source]int64{}}
 		}
 	}
 	c.poll()
-	var found []etcd.Presence
+	var found []etcdsource.Presence
 	for _, url := range a.URLs {
 		watch := c.watches[watchKey{url, id}]
 		found = append(found, watch.Presence)
@@ -132,5 +133,5 @@ func (c *sourceClient) poll() {
 	}
 }
 
-// Forget implements etcd.Sources.
+// Forget implements etcdsource.Client.
 func (c *sourceClient) Forget(string) { clear(c.watches) }

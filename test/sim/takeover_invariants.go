@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/etcd"
+	etcdsource "github.com/quorate/quorate/internal/etcd/source"
 )
 
 // checkFence: nothing is fenced unless the answering cluster has the ID of a consent.
@@ -25,7 +25,7 @@ func (w *world) checkFence(s *source) {
 // after the copy showed the fence and the same revisions.
 func (w *world) checkCopy(p *program) {
 	switch c, a := p.copied, p.after; {
-	case !slices.Contains(c.Alarms, etcd.Fence(c.fence)):
+	case !slices.Contains(c.Alarms, etcdsource.Fence(c.fence)):
 		w.fail("a copy without the fence is restored without a bump")
 	case len(c.Alarms) > 1:
 		w.fail("a copy with the alarms %v is restored", c.Alarms)
@@ -130,7 +130,7 @@ func (w *world) checkTakeOver(op *operator, r *state.Recovery) {
 	case op.sources.highest[s] > c.Revision:
 		w.fail("the latch is switched to revision %d, although the source has shown %d", c.Revision, op.sources.highest[s])
 	case last.copies >= c.number && (!slices.Equal(last.Alarms, c.Alarms) || last.AuthRevision != c.AuthRevision):
-		w.fail("the latch is switched, although the source's last answer was %+v", last.SourceAnswer)
+		w.fail("the latch is switched, although the source's last answer was %+v", last.Answer)
 	case !slices.Equal(c.values, s.values):
 		w.checkLostWrites(op, r, c)
 	}

@@ -14,8 +14,8 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/salvage"
+	etcdsource "github.com/quorate/quorate/internal/etcd/source"
 	"github.com/quorate/quorate/internal/etcd/takeover"
 )
 
@@ -39,7 +39,7 @@ type program struct {
 	connection connection
 	// copied is its last download, and after the source's last answer since then.
 	copied *sourceCopy
-	after  *etcd.SourceAnswer
+	after  *etcdsource.Answer
 	// report and err are its result.
 	report state.SalvageReport
 	err    error
@@ -256,7 +256,7 @@ func (p *program) pause() error {
 }
 
 // Ask implements takeover.Source.
-func (p *program) Ask(context.Context) (etcd.SourceAnswer, error) {
+func (p *program) Ask(context.Context) (etcdsource.Answer, error) {
 	answer, err := p.connection.ask()
 	if p.after = &answer; err != nil {
 		return answer, err
@@ -272,7 +272,7 @@ func (p *program) Fence(_ context.Context, fence uint64) error {
 	w, s := p.world, p.connection.source
 	w.log("Pod %s fences cluster %x with %x at revision %d", p.pod.Name, s.id, fence, s.revision())
 	w.checkFence(s)
-	s.raise(etcd.Fence(fence))
+	s.raise(etcdsource.Fence(fence))
 	w.takeover.strayFence = w.takeover.strayFence || p.stray()
 	if p.copied != nil {
 		w.seen.faults[copiedAgain]++

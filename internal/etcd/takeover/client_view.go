@@ -10,7 +10,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/etcd/source"
 )
 
 // maxReport is the most that the source may take of a report. The kubelet keeps 4096 bytes of a termination message.
@@ -18,7 +18,7 @@ const maxReport = 3500
 
 // describeForClients adds what the operator compares with the new cluster before the fence.
 func describeForClients(
-	ctx context.Context, r *state.SourceReport, conn *etcd.SourceConn, c Copy, answer etcd.SourceAnswer,
+	ctx context.Context, r *state.SourceReport, conn *source.Conn, c Copy, answer source.Answer,
 ) {
 	r.LargestValue = c.LargestValue
 	r.Quota, _ = conn.Quota(ctx) // a proxy may hide the metrics; the status then says that the quota is unknown

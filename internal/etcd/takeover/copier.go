@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/etcd/source"
 )
 
 // attempts is how often the fenced source is copied before the Pod fails. Changes of users pass the fence.
@@ -15,7 +16,7 @@ const attempts = 3
 
 // Source is one member of the source. All calls reach the same process.
 type Source interface {
-	Ask(ctx context.Context) (etcd.SourceAnswer, error)
+	Ask(ctx context.Context) (source.Answer, error)
 	// Fence sets the fence. Setting it again changes nothing.
 	Fence(ctx context.Context, fence uint64) error
 	// Copy downloads the database, in place of any earlier copy, and describes it.
@@ -54,8 +55,8 @@ type Copier struct {
 }
 
 // Run returns the copy to restore, and the source's last answer. It can be repeated after an interruption.
-func (m Copier) Run(ctx context.Context, source Source) (Copy, etcd.SourceAnswer, error) {
-	answer, err := source.Ask(ctx)
+func (m Copier) Run(ctx context.Context, from Source) (Copy, source.Answer, error) {
+	answer, err := from.Ask(ctx)
 	if err == nil {
 		err = m.checkSource(answer)
 	}
@@ -64,7 +65,7 @@ func (m Copier) Run(ctx context.Context, source Source) (Copy, etcd.SourceAnswer
 	}
 	// Some refusals need the database, and none should come after the fence.
 	if m.Consent == 0 || !m.Tried && !answer.Fenced(m.Fence) {
-		trial, err := source.Copy(ctx)
+		trial, err := from.Copy(ctx)
 		if err == nil {
 			err = m.checkCopy(trial)
 		}
@@ -74,7 +75,7 @@ func (m Copier) Run(ctx context.Context, source Source) (Copy, etcd.SourceAnswer
 	}
 	for range attempts {
 		var c Copy
-		if c, answer, err = m.copyFenced(ctx, source); err != nil || m.complete(c, answer) {
+		if c, answer, err = m.copyFenced(ctx, from); err != nil || m.complete(c, answer) {
 			return c, answer, err
 		}
 	}
@@ -82,26 +83,26 @@ func (m Copier) Run(ctx context.Context, source Source) (Copy, etcd.SourceAnswer
 		"and do not disarm its alarm", attempts)
 }
 
-func (m Copier) copyFenced(ctx context.Context, source Source) (c Copy, after etcd.SourceAnswer, err error) {
-	if err := source.Fence(ctx, m.Fence); err != nil {
+func (m Copier) copyFenced(ctx context.Context, from Source) (c Copy, after source.Answer, err error) {
+	if err := from.Fence(ctx, m.Fence); err != nil {
 		return c, after, err
 	}
-	if c, err = source.Copy(ctx); err != nil {
+	if c, err = from.Copy(ctx); err != nil {
 		return c, after, err
 	}
 	if err := m.checkCopy(c); err != nil {
 		return c, after, err
 	}
-	if after, err = source.Ask(ctx); err != nil {
+	if after, err = from.Ask(ctx); err != nil {
 		return c, after, err
 	}
 	return c, after, m.checkAlarms(after.Alarms)
 }
 
 // complete reports whether a copy holds everything that the source has acknowledged.
-func (m Copier) complete(c Copy, after etcd.SourceAnswer) bool {
+func (m Copier) complete(c Copy, after source.Answer) bool {
 	// Invariant: the copy contains our fence, so by raft's order it contains every write before it.
-	hasFence := slices.Contains(c.Alarms, etcd.Fence(m.Fence))
+	hasFence := slices.Contains(c.Alarms, source.Fence(m.Fence))
 	// Invariant: after the copy, the source still shows the fence and the copy's revisions.
 	unchanged := after.Fenced(m.Fence) && after.Revision == c.Revision && after.AuthRevision == c.AuthRevision
 	return hasFence && unchanged
@@ -110,5 +111,5 @@ func (m Copier) complete(c Copy, after etcd.SourceAnswer) bool {
 // Exact reports whether a copy is restored with its revisions and history, and kept.
 func (m Copier) Exact(c Copy) bool {
 	// Invariant: only a fenced copy is restored without a bump. Any other would reuse revisions that clients have seen.
-	return m.Consent != 0 && slices.Contains(c.Alarms, etcd.Fence(m.Fence))
+	return m.Consent != 0 && slices.Contains(c.Alarms, source.Fence(m.Fence))
 }

@@ -10,11 +10,12 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/salvage"
+	"github.com/quorate/quorate/internal/etcd/source"
 )
 
 // script is a source that records its calls. after changes it when the calls so far are the key.
 type script struct {
-	now   etcd.SourceAnswer
+	now   source.Answer
 	file  Copy
 	calls string
 	after map[string]func(*script)
@@ -27,7 +28,7 @@ func (s *script) called(name string) {
 	}
 }
 
-func (s *script) Ask(context.Context) (etcd.SourceAnswer, error) {
+func (s *script) Ask(context.Context) (source.Answer, error) {
 	defer s.called("ask")
 	return s.now, nil
 }
@@ -35,7 +36,7 @@ func (s *script) Ask(context.Context) (etcd.SourceAnswer, error) {
 func (s *script) Fence(_ context.Context, fence uint64) error {
 	defer s.called("fence")
 	if !s.now.Fenced(fence) {
-		s.now.Alarms = append(slices.Clone(s.now.Alarms), etcd.Fence(fence))
+		s.now.Alarms = append(slices.Clone(s.now.Alarms), source.Fence(fence))
 	}
 	return nil
 }
@@ -49,13 +50,13 @@ func (s *script) Copy(context.Context) (Copy, error) {
 
 func consented() (Copier, *script) {
 	return Copier{Consent: 7, Fence: state.FenceID(1), Tried: true, Version: "3.6.17"},
-		&script{now: etcd.SourceAnswer{ClusterID: 7, Version: "3.5.9", Revision: 10, AuthRevision: 2}}
+		&script{now: source.Answer{ClusterID: 7, Version: "3.5.9", Revision: 10, AuthRevision: 2}}
 }
 
 func TestTakeover_CopiesAgainUntilComplete(t *testing.T) {
 	t.Parallel()
 	const once, twice = "ask fence copy ask", "ask fence copy ask fence copy ask"
-	ours := []etcd.Alarm{etcd.Fence(state.FenceID(1))}
+	ours := []etcd.Alarm{source.Fence(state.FenceID(1))}
 	for name, tt := range map[string]struct {
 		after map[string]func(*script)
 		want  string
@@ -95,7 +96,7 @@ func TestTakeover_RefusesAlarmAfterFence(t *testing.T) {
 func TestTakeover_TrialIsNeverExact(t *testing.T) {
 	t.Parallel()
 	m, s := consented()
-	m.Consent, s.now.Alarms = 0, []etcd.Alarm{etcd.Fence(m.Fence)}
+	m.Consent, s.now.Alarms = 0, []etcd.Alarm{source.Fence(m.Fence)}
 	if c, _, err := m.Run(t.Context(), s); err != nil || m.Exact(c) || s.calls != "ask copy" {
 		t.Errorf("the calls %q gave %+v (%v)", s.calls, c, err)
 	}
@@ -106,7 +107,7 @@ func TestTakeover_RefusesBeforeFencing(t *testing.T) {
 	for want, change := range map[string]func(*Copier, *script){
 		"its ID is 8, not 7":      func(_ *Copier, s *script) { s.now.ClusterID = 8 },
 		"upgrade it to 3.4":       func(_ *Copier, s *script) { s.now.Version = "3.3.27" },
-		"of another takeover":     func(_ *Copier, s *script) { s.now.Alarms = []etcd.Alarm{etcd.Fence(state.FenceID(2))} },
+		"of another takeover":     func(_ *Copier, s *script) { s.now.Alarms = []etcd.Alarm{source.Fence(state.FenceID(2))} },
 		"its data may be damaged": func(_ *Copier, s *script) { s.now.Alarms = []etcd.Alarm{{Type: etcd.AlarmCorrupt}} },
 		"spec.access.authentication": func(m *Copier, s *script) {
 			m.AuthenticationUnset, s.file = true, Copy{Authentication: true, Managed: true}

@@ -17,7 +17,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/etcd/source"
 )
 
 func eachMinor(t *testing.T, test func(t *testing.T, minor string)) {
@@ -69,8 +69,8 @@ func TestFence_BlocksWritesUntilLifted(t *testing.T) {
 		s.crashAndRestart()
 		fenced("after a crash")
 
-		sources := etcd.NewSources(nil)
-		if err := sources.Lift(ctx, s.access, s.id+1, fence); !errors.Is(err, etcd.ErrOtherCluster) {
+		sources := source.NewClient(nil)
+		if err := sources.Lift(ctx, s.access, s.id+1, fence); !errors.Is(err, source.ErrOtherCluster) {
 			t.Errorf("lifting the fence of another cluster gives %v", err)
 		}
 		must(t, sources.Lift(ctx, s.access, s.id, state.FenceID(2)))
@@ -107,26 +107,26 @@ func TestSourcesWatch_AnswersUntilProcessExits(t *testing.T) {
 		s, ctx := newSource(t, minor, 1, nil), patiently(t)
 		s.protect()
 		woken, member := make(chan string, 100), s.members[0]
-		sources, withoutPassword := etcd.NewSources(func(c string) { woken <- c }), etcd.SourceAccess{URLs: s.access.URLs}
+		sources, withoutPassword := source.NewClient(func(c string) { woken <- c }), source.Access{URLs: s.access.URLs}
 		defer sources.Forget("shop/demo")
 		defer sources.Forget("shop/other")
-		becomes := func(cluster string, id uint64, want etcd.Presence) {
+		becomes := func(cluster string, id uint64, want source.Presence) {
 			t.Helper()
 			want.URL = member.ClientURL
 			eventually(t, "the presence", func(ctx context.Context) error {
-				if got := sources.Watch(ctx, cluster, withoutPassword, id); !slices.Equal(got, []etcd.Presence{want}) {
+				if got := sources.Watch(ctx, cluster, withoutPassword, id); !slices.Equal(got, []source.Presence{want}) {
 					return fmt.Errorf("it is %+v, want %+v", got, want)
 				}
 				return nil
 			})
 		}
-		becomes("shop/other", s.id+1, etcd.Presence{})
+		becomes("shop/other", s.id+1, source.Presence{})
 		sources.Forget("shop/other")
-		becomes("shop/demo", s.id, etcd.Presence{Answers: true, Proven: true, Revision: 1})
+		becomes("shop/demo", s.id, source.Presence{Answers: true, Proven: true, Revision: 1})
 		lease, err := s.root.Grant(ctx, 600)
 		must(t, err)
 		revision := s.put("key", "value")
-		becomes("shop/demo", s.id, etcd.Presence{Answers: true, Proven: true, Revision: revision})
+		becomes("shop/demo", s.id, source.Presence{Answers: true, Proven: true, Revision: revision})
 
 		// A client's stream outlives the listener. It must have ended by the time the member counts as silent.
 		stream, err := etcdserverpb.NewLeaseClient(s.root.ActiveConnection()).LeaseKeepAlive(ctx)
@@ -154,16 +154,16 @@ func TestSourcesWatch_AnswersUntilProcessExits(t *testing.T) {
 		case minor != "3.4" && (!got.Stopping || !serves):
 			t.Errorf("after SIGTERM the presence is %+v, want stopping and still serving (%t)", got, serves)
 		}
-		becomes("shop/demo", s.id, etcd.Presence{Proven: true, Revision: revision})
+		becomes("shop/demo", s.id, source.Presence{Proven: true, Revision: revision})
 		if served() {
 			t.Error("the member counts as silent, but still serves a client")
 		}
 		<-member.Done()
 		must(t, member.Start())
-		becomes("shop/demo", s.id, etcd.Presence{Answers: true, Proven: true, Revision: revision})
+		becomes("shop/demo", s.id, source.Presence{Answers: true, Proven: true, Revision: revision})
 
 		must(t, member.Signal(syscall.SIGSTOP))
 		time.Sleep(time.Second) // signals are asynchronous
-		becomes("shop/other", s.id, etcd.Presence{Answers: true, Unidentified: true})
+		becomes("shop/other", s.id, source.Presence{Answers: true, Unidentified: true})
 	})
 }

@@ -15,13 +15,14 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 	"github.com/quorate/quorate/internal/etcd/salvage"
+	"github.com/quorate/quorate/internal/etcd/source"
 )
 
 // Job is a Copier with a real source and a real volume.
 type Job struct {
 	// Copier lacks Fence and AuthenticationUnset, which follow from the restore. Its Room is the size of the volume.
 	Copier Copier
-	Access etcd.SourceAccess
+	Access source.Access
 	Self   Self
 	// DNSProbe is a DNS name that is published as the aliases will be; empty if there is none to look up.
 	DNSProbe string
@@ -30,18 +31,18 @@ type Job struct {
 // Run copies the source, and restores it as the given job describes. A trial leaves nothing behind.
 func (j Job) Run(ctx context.Context, restore salvage.Job) (state.SalvageReport, error) {
 	j.Copier.Fence, j.Copier.AuthenticationUnset = state.FenceID(restore.NewMemberID), restore.Authentication.Unset
-	source := &member{self: j.Self, tried: j.Copier.Tried}
+	from := &member{self: j.Self, tried: j.Copier.Tried}
 	restore.Fill = func(ctx context.Context, near string) (salvage.Data, error) {
-		source.path = filepath.Join(near, "new.db")
-		data, err := j.fill(ctx, source)
+		from.path = filepath.Join(near, "new.db")
+		data, err := j.fill(ctx, from)
 		if err != nil {
-			_ = os.Remove(source.path) // a refused copy is not needed, and the next attempt removes it too
+			_ = os.Remove(from.path) // a refused copy is not needed, and the next attempt removes it too
 		}
 		return data, explain(err)
 	}
 	report, err := salvage.Run(ctx, restore)
-	if err == nil && !source.began.IsZero() {
-		report.Source.Took = time.Since(source.began)
+	if err == nil && !from.began.IsZero() {
+		report.Source.Took = time.Since(from.began)
 	}
 	if err == nil && j.DNSProbe != "" {
 		report.Source.Unresolved = !resolves(ctx, net.DefaultResolver.LookupHost, j.DNSProbe, dnsPatience)
@@ -49,13 +50,13 @@ func (j Job) Run(ctx context.Context, restore salvage.Job) (state.SalvageReport,
 	return report, err
 }
 
-func (j Job) fill(ctx context.Context, source *member) (salvage.Data, error) {
-	members, err := source.open(ctx, j.Access, j.Copier.Consent)
+func (j Job) fill(ctx context.Context, from *member) (salvage.Data, error) {
+	members, err := from.open(ctx, j.Access, j.Copier.Consent)
 	if err != nil {
 		return salvage.Data{}, err
 	}
-	defer source.conn.Close()
-	if err := source.conn.MaySnapshot(ctx); err != nil {
+	defer from.conn.Close()
+	if err := from.conn.MaySnapshot(ctx); err != nil {
 		return salvage.Data{}, err
 	}
 	// The operator could not tell when such a member stops, and would cancel the takeover after the pause.
@@ -66,29 +67,29 @@ func (j Job) fill(ctx context.Context, source *member) (salvage.Data, error) {
 	}
 	var unreached []int
 	if j.Copier.Consent == 0 {
-		unreached = etcd.Unreached(ctx, j.Access, source.conn.ClusterID())
+		unreached = source.Unreached(ctx, j.Access, from.conn.ClusterID())
 	}
-	if j.Copier.Room, err = room(filepath.Dir(source.path), j.Copier.Room); err != nil {
+	if j.Copier.Room, err = room(filepath.Dir(from.path), j.Copier.Room); err != nil {
 		return salvage.Data{}, err
 	}
-	c, answer, err := j.Copier.Run(ctx, source)
+	c, answer, err := j.Copier.Run(ctx, from)
 	if err != nil {
 		return salvage.Data{}, err
 	}
 	data := salvage.Data{
-		Database: source.path, Origin: salvage.Origin{Replaces: answer.ClusterID},
+		Database: from.path, Origin: salvage.Origin{Replaces: answer.ClusterID},
 		Source: &state.SourceReport{
 			ClusterID: answer.ClusterID, Version: answer.Version, Size: c.Size, Revision: c.Revision,
 			AuthRevision: c.AuthRevision, Authentication: c.Authentication, ShortestLease: c.ShortestLease,
-			Members: members, Took: time.Since(source.began), Fenced: j.Copier.Exact(c), FencedAt: source.fenced,
+			Members: members, Took: time.Since(from.began), Fenced: j.Copier.Exact(c), FencedAt: from.fenced,
 			Unreached: unreached,
 		},
 	}
 	if !data.Source.Fenced {
 		data.Bump = salvage.RevisionBump
-		describeForClients(ctx, data.Source, source.conn, c, answer)
+		describeForClients(ctx, data.Source, from.conn, c, answer)
 	}
-	data.Digest, err = datadir.Digest(source.path)
+	data.Digest, err = datadir.Digest(from.path)
 	return data, err
 }
 
@@ -107,7 +108,7 @@ func room(dir string, volume int64) (int64, error) {
 
 // member implements Source with a connection and a file.
 type member struct {
-	conn *etcd.SourceConn
+	conn *source.Conn
 	path string
 	self Self
 	// tried reports whether the keys of a copy were read already.
@@ -118,20 +119,20 @@ type member struct {
 
 // open connects to a member, at its own URL if possible: a fenced member drops out of its Service. It returns the
 // voters. A learner accepts no watches and renews no leases.
-func (m *member) open(ctx context.Context, a etcd.SourceAccess, id uint64) ([]state.SourceMember, error) {
-	conn, answer, err := etcd.OpenSource(ctx, a, id)
+func (m *member) open(ctx context.Context, a source.Access, id uint64) ([]state.SourceMember, error) {
+	conn, answer, err := source.Open(ctx, a, id)
 	if err != nil {
 		return nil, fmt.Errorf("connect to the source: %w", err)
 	}
 	m.conn = conn
 	answer.Members = slices.DeleteFunc(answer.Members, func(m etcd.Member) bool { return m.Learner })
-	a.URLs = etcd.OwnURLs(ctx, a, answer)
+	a.URLs = source.OwnURLs(ctx, a, answer)
 	var members []state.SourceMember
 	for i, voter := range answer.Members {
 		members = append(members, state.SourceMember{Name: voter.Name, URL: a.URLs[i]})
 	}
 	if !slices.Contains(a.URLs, conn.URL()) {
-		if own, _, err := etcd.OpenSource(ctx, a, answer.ClusterID); err == nil {
+		if own, _, err := source.Open(ctx, a, answer.ClusterID); err == nil {
 			conn.Close()
 			m.conn = own
 		}
@@ -140,7 +141,7 @@ func (m *member) open(ctx context.Context, a etcd.SourceAccess, id uint64) ([]st
 }
 
 // Ask implements Source.
-func (m *member) Ask(ctx context.Context) (etcd.SourceAnswer, error) { return m.conn.Ask(ctx) }
+func (m *member) Ask(ctx context.Context) (source.Answer, error) { return m.conn.Ask(ctx) }
 
 // Fence implements Source.
 func (m *member) Fence(ctx context.Context, fence uint64) error {

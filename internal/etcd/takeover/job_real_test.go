@@ -19,14 +19,14 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/salvage"
+	"github.com/quorate/quorate/internal/etcd/source"
 	"github.com/quorate/quorate/internal/etcd/takeover"
 	"github.com/quorate/quorate/test/etcdtest"
 )
 
 // writeUntilFenced writes until the fence stops it, and then sends the revisions that were acknowledged.
-func (s *source) writeUntilFenced() <-chan []int64 {
+func (s *sourceCluster) writeUntilFenced() <-chan []int64 {
 	done, ctx := make(chan []int64, 1), patiently(s.t)
 	go func() {
 		var acknowledged []int64
@@ -45,7 +45,7 @@ func (s *source) writeUntilFenced() <-chan []int64 {
 	return done
 }
 
-func (s *source) untouched(restore salvage.Job, alarms int) {
+func (s *sourceCluster) untouched(restore salvage.Job, alarms int) {
 	s.t.Helper()
 	if got := s.ask().Alarms; len(got) != alarms {
 		s.t.Errorf("the source has the alarms %v", got)
@@ -198,7 +198,7 @@ func TestTakeover_RefusalLeavesSourceUntouched(t *testing.T) {
 		}
 		signIn := func(user, password string) func(*takeover.Job) {
 			return func(j *takeover.Job) {
-				j.Access.Secret = map[string][]byte{etcd.SourceUsername: []byte(user), etcd.SourcePassword: []byte(password)}
+				j.Access.Secret = map[string][]byte{source.SecretUsername: []byte(user), source.SecretPassword: []byte(password)}
 			}
 		}
 		refuses("invalid user ID or password", 0, signIn("root", "wrong"))
@@ -238,7 +238,7 @@ func TestTakeover_NoFenceWhileMemberUnreachable(t *testing.T) {
 
 func TestSourcesAsk_ReusesTokenUntilRejected(t *testing.T) {
 	eachMinor(t, func(t *testing.T, minor string) {
-		s, sources := newSource(t, minor, 1, nil), etcd.NewSources(nil)
+		s, sources := newSource(t, minor, 1, nil), source.NewClient(nil)
 		s.protect()
 		entries := func() uint64 { // each sign-in adds one to the raft log
 			t.Helper()
@@ -270,7 +270,7 @@ func TestTrial_ReportsServerCertificate(t *testing.T) {
 	job.Copier.Consent, job.Copier.Tried = 0, false
 	report, err := job.Run(patiently(t), restore)
 	must(t, err)
-	issuer, err := pki.ParseCertificate(ca.secret[etcd.SourceCA])
+	issuer, err := pki.ParseCertificate(ca.secret[source.SecretCA])
 	must(t, err)
 	if r := report.Source; !slices.Equal(r.Hosts, []string{"127.0.0.1"}) || r.Quota != 50000000 ||
 		!slices.Equal(r.Issuers, []string{pki.Fingerprint(issuer)}) {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/etcd/source"
 	"github.com/quorate/quorate/test/etcdtest"
 )
 
@@ -24,7 +25,7 @@ func TestOwnURLs_NotAServiceOfSeveralMembers(t *testing.T) {
 	}
 	shared, single := service(t, s.members), service(t, s.members[:1])
 	for endpoint, want := range map[string]string{shared: "", single: single} {
-		got := etcd.OwnURLs(patiently(t), etcd.SourceAccess{URLs: []string{endpoint}}, answer)
+		got := source.OwnURLs(patiently(t), source.Access{URLs: []string{endpoint}}, answer)
 		if len(got) != 1 || got[0] != want {
 			t.Errorf("with the endpoint %s, the member's own URL is %q, want %q", endpoint, got, want)
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/salvage"
+	"github.com/quorate/quorate/internal/etcd/source"
 )
 
 const (
@@ -20,11 +21,11 @@ const (
 func refuse(format string, args ...any) error { return salvage.Refuse(fmt.Errorf(format, args...)) }
 
 // checkSource refuses a source for what its answer shows.
-func (m Copier) checkSource(a etcd.SourceAnswer) error {
+func (m Copier) checkSource(a source.Answer) error {
 	switch minor := state.Minor(a.Version); {
 	// Invariant: nothing is fenced unless the answering cluster has the ID of the consent.
 	case m.Consent != 0 && a.ClusterID != m.Consent:
-		return explain(fmt.Errorf("%w: its ID is %x, not %x", etcd.ErrOtherCluster, a.ClusterID, m.Consent))
+		return explain(fmt.Errorf("%w: its ID is %x, not %x", source.ErrOtherCluster, a.ClusterID, m.Consent))
 	case state.Older(minor, oldestSource):
 		return refuse("the source runs etcd %s: upgrade it to %s or newer first", a.Version, oldestSource)
 	case state.Older(state.Minor(m.Version), minor):
@@ -56,7 +57,7 @@ func (m Copier) checkCopy(c Copy) error {
 func (m Copier) checkAlarms(alarms []etcd.Alarm) error {
 	for _, a := range alarms {
 		switch {
-		case a == etcd.Fence(m.Fence):
+		case a == source.Fence(m.Fence):
 		case state.IsFence(a.MemberID):
 			return refuse("the source has the alarm %s of another takeover (ID %x), so another cluster may have replaced "+
 				"it, and its data may be outdated. Only if none has, run etcdctl alarm disarm at the source",
@@ -89,9 +90,9 @@ func explain(err error) error {
 	switch {
 	case salvage.Refused(err):
 		return err
-	case errors.Is(err, etcd.ErrOtherCluster):
+	case errors.Is(err, source.ErrOtherCluster):
 		return refuse("%w. Check spec.adopt.endpoints and spec.adopt.takeOver", err)
-	case etcd.SourceDenies(err):
+	case source.Denies(err):
 		return refuse("%w. The Secret in spec.adopt.clientSecret needs the password or client certificate of a user with "+
 			"the root role", err)
 	}

@@ -16,8 +16,8 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/salvage"
+	"github.com/quorate/quorate/internal/etcd/source"
 	"github.com/quorate/quorate/internal/etcd/takeover"
 	"github.com/quorate/quorate/test/etcdtest"
 )
@@ -69,19 +69,19 @@ func connect(t *testing.T, config clientv3.Config) (c *clientv3.Client) {
 }
 
 // source is a running etcd that the operator does not manage.
-type source struct {
+type sourceCluster struct {
 	t       *testing.T
 	members []*etcdtest.Member
 	id      uint64
-	access  etcd.SourceAccess
+	access  source.Access
 	root    *clientv3.Client
 }
 
 // newSource starts a cluster, with mutual TLS if there is a CA. Several members also advertise a shared URL at which
 // nothing listens, like a Service without ready Pods.
-func newSource(t *testing.T, minor string, size int, ca *authority, flags ...string) *source {
+func newSource(t *testing.T, minor string, size int, ca *authority, flags ...string) *sourceCluster {
 	t.Helper()
-	s, scheme, config := &source{t: t}, "http", clientv3.Config{}
+	s, scheme, config := &sourceCluster{t: t}, "http", clientv3.Config{}
 	if ca != nil {
 		scheme, flags, config.TLS = "https", append(flags, ca.flags...), ca.root
 		s.access.Secret = ca.secret
@@ -114,7 +114,7 @@ func newSource(t *testing.T, minor string, size int, ca *authority, flags ...str
 }
 
 // protect enables authentication. The user app may write below app/.
-func (s *source) protect() {
+func (s *sourceCluster) protect() {
 	s.t.Helper()
 	ctx, c := patiently(s.t), s.root
 	ok := func(_ any, err error) { must(s.t, err) }
@@ -126,28 +126,28 @@ func (s *source) protect() {
 	ok(c.UserAdd(ctx, "app", "apple"))
 	ok(c.UserGrantRole(ctx, "app", "app"))
 	ok(c.AuthEnable(ctx))
-	s.access.Secret = map[string][]byte{etcd.SourcePassword: []byte(rootPassword)}
+	s.access.Secret = map[string][]byte{source.SecretPassword: []byte(rootPassword)}
 	s.root = connect(s.t, clientv3.Config{Endpoints: c.Endpoints(), Username: "root", Password: rootPassword})
 }
 
-func (s *source) put(key, value string, options ...clientv3.OpOption) int64 {
+func (s *sourceCluster) put(key, value string, options ...clientv3.OpOption) int64 {
 	s.t.Helper()
 	r, err := s.root.Put(patiently(s.t), key, value, options...)
 	must(s.t, err)
 	return r.Header.Revision
 }
 
-func (s *source) ask() (answer etcd.SourceAnswer) {
+func (s *sourceCluster) ask() (answer source.Answer) {
 	s.t.Helper()
 	eventually(s.t, "ask the source", func(ctx context.Context) (err error) {
-		answer, err = etcd.NewSources(nil).Ask(ctx, s.access, s.id)
+		answer, err = source.NewClient(nil).Ask(ctx, s.access, s.id)
 		return err
 	})
 	return answer
 }
 
 // crashAndRestart kills the only member, and waits until it answers again.
-func (s *source) crashAndRestart() {
+func (s *sourceCluster) crashAndRestart() {
 	s.t.Helper()
 	s.members[0].Kill()
 	etcdtest.AwaitDisconnect(s.t, s.root)
@@ -155,16 +155,16 @@ func (s *source) crashAndRestart() {
 	s.ask()
 }
 
-func (s *source) fence(id uint64) {
+func (s *sourceCluster) fence(id uint64) {
 	s.t.Helper()
-	c, _, err := etcd.OpenSource(patiently(s.t), s.access, s.id)
+	c, _, err := source.Open(patiently(s.t), s.access, s.id)
 	must(s.t, err)
 	defer c.Close()
 	must(s.t, c.Fence(patiently(s.t), id))
 }
 
 // jobs returns the jobs that take over the source through its first member's URL.
-func (s *source) jobs(minor string) (takeover.Job, salvage.Job) {
+func (s *sourceCluster) jobs(minor string) (takeover.Job, salvage.Job) {
 	peer, access := freeURL(s.t, "http"), s.access
 	access.URLs = access.URLs[:1]
 	job := takeover.Job{
@@ -200,7 +200,7 @@ func newAuthority(t *testing.T) *authority {
 	a := &authority{
 		flags:  []string{"--client-cert-auth"},
 		root:   &tls.Config{RootCAs: bundle.Pool(), Certificates: []tls.Certificate{pair}},
-		secret: map[string][]byte{etcd.SourceCA: ca.Cert, etcd.SourceCertificate: root.Cert, etcd.SourceKey: root.Key},
+		secret: map[string][]byte{source.SecretCA: ca.Cert, source.SecretCertificate: root.Cert, source.SecretKey: root.Key},
 	}
 	for flag, content := range map[string][]byte{"trusted-ca-file": ca.Cert, "cert-file": server.Cert, "key-file": server.Key} {
 		path := filepath.Join(t.TempDir(), flag)

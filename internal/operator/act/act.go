@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/etcd/source"
 	"github.com/quorate/quorate/internal/operator/memory"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -33,7 +34,7 @@ type Executor struct {
 	// PromoteAs promotes a learner as a user with a password; see etcd.Pool.PromoteAs.
 	PromoteAs func(ctx context.Context, t etcd.Target, user, password string, learner uint64) error
 	// Sources lifts the fence of a canceled takeover.
-	Sources etcd.Sources
+	Sources source.Client
 	// Observer makes the live observation before an irreversible step.
 	Observer *observe.Observer
 	// Expect remembers the operator's own writes until the cache shows them.

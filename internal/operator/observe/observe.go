@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/etcd/source"
 	"github.com/quorate/quorate/internal/operator/memory"
 )
 
@@ -57,7 +58,7 @@ type Observer struct {
 	// Archives reads EtcdArchives from the cache. It is nil if that CRD is not installed.
 	Archives client.Reader
 	// Sources reaches the etcd clusters that spec.adopt names.
-	Sources etcd.Sources
+	Sources source.Client
 	// Operations track the long-running background calls.
 	Operations *etcd.Operations
 

@@ -20,7 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/etcd/source"
 )
 
 const (
@@ -48,11 +48,11 @@ type sourceMemory struct {
 
 // sourceReader makes one observation of a source.
 type sourceReader struct {
-	sources etcd.Sources
+	sources source.Client
 	live    client.Reader
 	c       *state.Cluster
 	r       *state.Recovery
-	access  etcd.SourceAccess
+	access  source.Access
 	known   *sourceMemory
 	// namespaces is Observer.Namespaces.
 	namespaces []string
@@ -119,8 +119,8 @@ func (s *sourceReader) readForNextStep(ctx context.Context) error {
 // SourceAccess returns how to reach the source of r, and a problem with its Secret, if there is one.
 func SourceAccess(
 	ctx context.Context, live client.Reader, c *state.Cluster, r *state.Recovery,
-) (a etcd.SourceAccess, problem string, err error) {
-	a = etcd.SourceAccess{URLs: r.SourceURLs(), Namespace: c.Object.Namespace}
+) (a source.Access, problem string, err error) {
+	a = source.Access{URLs: r.SourceURLs(), Namespace: c.Object.Namespace}
 	ref := r.Restore.Adopt.ClientSecret
 	if ref == nil {
 		return a, "", nil
@@ -189,7 +189,7 @@ func (s *sourceReader) ask(ctx context.Context, timeout time.Duration) {
 		Fenced: fence != 0 && answer.Fenced(fence), Revision: answer.Revision, AuthRevision: answer.AuthRevision,
 	}
 	for _, a := range answer.Alarms {
-		if fence == 0 || a != etcd.Fence(fence) {
+		if fence == 0 || a != source.Fence(fence) {
 			found.Alarms = append(found.Alarms, state.Alarm{Type: string(a.Type), ID: a.MemberID})
 		}
 	}
@@ -222,7 +222,7 @@ func (s *sourceReader) checkReturn(ctx context.Context) {
 		presences := s.sources.Watch(ctx, clusterKey(s.c), s.access, s.r.Trial().ClusterID)
 		s.sources.Forget(clusterKey(s.c))
 		s.known.checked = s.c.Now
-		s.known.returned = slices.ContainsFunc(presences, func(p etcd.Presence) bool { return p.Answers && p.Proven }) ||
+		s.known.returned = slices.ContainsFunc(presences, func(p source.Presence) bool { return p.Answers && p.Proven }) ||
 			s.hasRunningPod(ctx)
 	}
 	s.c.Source = &state.Source{Returned: s.known.returned}

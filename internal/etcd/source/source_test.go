@@ -1,8 +1,10 @@
-package etcd
+package source
 
 import (
 	"slices"
 	"testing"
+
+	"github.com/quorate/quorate/internal/etcd"
 )
 
 func TestQualified_ShortNamesUseNamespace(t *testing.T) {
@@ -21,7 +23,7 @@ func TestQualified_ShortNamesUseNamespace(t *testing.T) {
 
 func TestCandidateURLs_SkipSharedURLs(t *testing.T) {
 	t.Parallel()
-	members := []Member{
+	members := []etcd.Member{
 		{ID: 1, PeerURLs: []string{"https://old-0.peers:2380"}, ClientURLs: []string{"http://old:2379", "http://old-0:2379"}},
 		{ID: 2, PeerURLs: []string{"https://old-1.peers:2380"}, ClientURLs: []string{"http://old:2379"}},
 	}

@@ -1,4 +1,4 @@
-package etcd
+package source
 
 import (
 	"context"
@@ -6,13 +6,15 @@ import (
 	"net/url"
 	"slices"
 	"sync"
+
+	"github.com/quorate/quorate/internal/etcd"
 )
 
 // endpointConnections is so many that a Service of two members passes for one of them once in 65,536 times.
 const endpointConnections = 16
 
 // OwnURLs returns, for each member in the answer, a URL at which that member and no other responds, or "".
-func OwnURLs(ctx context.Context, a SourceAccess, answer SourceAnswer) []string {
+func OwnURLs(ctx context.Context, a Access, answer Answer) []string {
 	own := make([]string, len(answer.Members))
 	var all sync.WaitGroup
 	for i, m := range answer.Members {
@@ -31,13 +33,13 @@ func OwnURLs(ctx context.Context, a SourceAccess, answer SourceAnswer) []string 
 
 // leadsOnlyTo reports whether the member responds at the address, and no other. The user's endpoints are often a
 // Service, which chooses a member for each connection, so one response proves nothing about them.
-func leadsOnlyTo(ctx context.Context, a SourceAccess, address string, cluster, member uint64) bool {
+func leadsOnlyTo(ctx context.Context, a Access, address string, cluster, member uint64) bool {
 	connections := 1
 	if slices.Contains(a.URLs, address) {
 		connections = endpointConnections
 	}
 	for range connections {
-		c, err := dialSource(ctx, a, address, cluster, connectTimeout)
+		c, err := dial(ctx, a, address, cluster, etcd.ConnectTimeout)
 		if err != nil {
 			return false
 		}
@@ -49,12 +51,12 @@ func leadsOnlyTo(ctx context.Context, a SourceAccess, address string, cluster, m
 }
 
 // Unreached returns the indexes of the URLs at which the cluster with this ID does not respond.
-func Unreached(ctx context.Context, a SourceAccess, id uint64) []int {
+func Unreached(ctx context.Context, a Access, id uint64) []int {
 	reached := make([]bool, len(a.URLs))
 	var all sync.WaitGroup
 	for i, address := range a.URLs {
 		all.Go(func() {
-			if c, err := dialSource(ctx, a, address, id, connectTimeout); err == nil {
+			if c, err := dial(ctx, a, address, id, etcd.ConnectTimeout); err == nil {
 				c.Close()
 				reached[i] = true
 			}
@@ -72,7 +74,7 @@ func Unreached(ctx context.Context, a SourceAccess, id uint64) []int {
 
 // candidateURLs returns the URLs that may be a member's own, best first. Members also advertise the Service that they
 // share, or localhost. The host of a peer URL is always their own, but their certificate may not be valid for it.
-func candidateURLs(m Member, members []Member, endpoints []string) []string {
+func candidateURLs(m etcd.Member, members []etcd.Member, endpoints []string) []string {
 	var urls []string
 	for _, peer := range m.PeerURLs {
 		for _, client := range m.ClientURLs {
@@ -85,7 +87,7 @@ func candidateURLs(m Member, members []Member, endpoints []string) []string {
 	}
 	var candidates []string
 	for _, address := range slices.Concat(urls, m.ClientURLs, endpoints) {
-		shared := slices.ContainsFunc(members, func(other Member) bool {
+		shared := slices.ContainsFunc(members, func(other etcd.Member) bool {
 			return other.ID != m.ID && slices.Contains(other.ClientURLs, address)
 		})
 		if !shared && !slices.Contains(candidates, address) {

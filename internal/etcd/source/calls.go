@@ -1,4 +1,4 @@
-package etcd
+package source
 
 import (
 	"cmp"
@@ -15,29 +15,30 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
+	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/metrics"
 	"github.com/quorate/quorate/internal/httpclient"
 )
 
-// SourceDenies reports whether a source rejected the credentials, or requires some that were not given.
-func SourceDenies(err error) bool { return Forbidden(err) || errors.Is(err, rpctypes.ErrAuthFailed) }
+// Denies reports whether a source rejected the credentials, or requires some that were not given.
+func Denies(err error) bool { return etcd.Forbidden(err) || errors.Is(err, rpctypes.ErrAuthFailed) }
 
-// OpenSource connects to a member of the source that has a quorum, and returns its answer. With id 0 any cluster may
+// Open connects to a member of the source that has a quorum, and returns its answer. With id 0 any cluster may
 // answer. The caller closes the connection.
-func OpenSource(ctx context.Context, a SourceAccess, id uint64) (*SourceConn, SourceAnswer, error) {
-	var answer SourceAnswer
-	c, err := trySource(ctx, a, id, func(c *SourceConn) (err error) {
+func Open(ctx context.Context, a Access, id uint64) (*Conn, Answer, error) {
+	var answer Answer
+	c, err := tryEach(ctx, a, id, func(c *Conn) (err error) {
 		answer, err = c.Ask(ctx)
 		return err
 	})
 	return c, answer, err
 }
 
-// trySource dials all URLs at once, and uses the connections in the order of their responses until one succeeds.
-func trySource(ctx context.Context, a SourceAccess, id uint64, use func(*SourceConn) error) (*SourceConn, error) {
+// tryEach dials all URLs at once, and uses the connections in the order of their responses until one succeeds.
+func tryEach(ctx context.Context, a Access, id uint64, use func(*Conn) error) (*Conn, error) {
 	type dialed struct {
 		at   int
-		conn *SourceConn
+		conn *Conn
 		err  error
 	}
 	dialing, cancel := context.WithCancel(ctx)
@@ -45,7 +46,7 @@ func trySource(ctx context.Context, a SourceAccess, id uint64, use func(*SourceC
 	results := make(chan dialed)
 	for i, address := range a.URLs {
 		go func() {
-			conn, err := dialSource(dialing, a, address, id, connectTimeout)
+			conn, err := dial(dialing, a, address, id, etcd.ConnectTimeout)
 			select {
 			case results <- dialed{i, conn, err}:
 			case <-dialing.Done():
@@ -73,7 +74,7 @@ func trySource(ctx context.Context, a SourceAccess, id uint64, use func(*SourceC
 		if failed = use(d.conn); failed == nil {
 			return d.conn, nil
 		}
-		if d.conn.Close(); SourceDenies(failed) {
+		if d.conn.Close(); Denies(failed) {
 			break
 		}
 	}
@@ -81,7 +82,7 @@ func trySource(ctx context.Context, a SourceAccess, id uint64, use func(*SourceC
 }
 
 // call makes a request. If it is denied, it signs in and repeats it: the token may be missing, or have expired.
-func (c *SourceConn) call(ctx context.Context, what string, request func(context.Context) error) error {
+func (c *Conn) call(ctx context.Context, what string, request func(context.Context) error) error {
 	attempt := func() error {
 		if c.token == "" {
 			return rpctypes.Error(request(ctx))
@@ -89,7 +90,7 @@ func (c *SourceConn) call(ctx context.Context, what string, request func(context
 		return rpctypes.Error(request(metadata.AppendToOutgoingContext(ctx, rpctypes.TokenFieldNameGRPC, c.token)))
 	}
 	err := attempt()
-	if (Forbidden(err) || errors.Is(err, rpctypes.ErrAuthOldRevision)) && len(c.access.Secret[SourcePassword]) > 0 {
+	if (etcd.Forbidden(err) || errors.Is(err, rpctypes.ErrAuthOldRevision)) && len(c.access.Secret[SecretPassword]) > 0 {
 		if err = c.signIn(ctx); err == nil {
 			err = attempt()
 		}
@@ -100,10 +101,10 @@ func (c *SourceConn) call(ctx context.Context, what string, request func(context
 	return nil
 }
 
-func (c *SourceConn) signIn(ctx context.Context) error {
+func (c *Conn) signIn(ctx context.Context) error {
 	r, err := etcdserverpb.NewAuthClient(c.conn).Authenticate(ctx, &etcdserverpb.AuthenticateRequest{
-		Name:     cmp.Or(string(c.access.Secret[SourceUsername]), "root"),
-		Password: string(c.access.Secret[SourcePassword]),
+		Name:     cmp.Or(string(c.access.Secret[SecretUsername]), "root"),
+		Password: string(c.access.Secret[SecretPassword]),
 	})
 	c.token = r.GetToken()
 	c.access.tokens.keep(c)
@@ -114,10 +115,10 @@ func (c *SourceConn) signIn(ctx context.Context) error {
 }
 
 // Ask returns the state of the source. The list of alarms goes through raft, so what is read after it is current.
-func (c *SourceConn) Ask(ctx context.Context) (SourceAnswer, error) {
-	ctx, cancel := context.WithTimeout(ctx, membershipTimeout)
+func (c *Conn) Ask(ctx context.Context) (Answer, error) {
+	ctx, cancel := context.WithTimeout(ctx, etcd.MembershipTimeout)
 	defer cancel()
-	var a SourceAnswer
+	var a Answer
 	err := c.call(ctx, "read the state of etcd", func(ctx context.Context) error {
 		maintenance := etcdserverpb.NewMaintenanceClient(c.conn)
 		alarms, err := maintenance.Alarm(ctx, &etcdserverpb.AlarmRequest{Action: etcdserverpb.AlarmRequest_GET})
@@ -128,11 +129,11 @@ func (c *SourceConn) Ask(ctx context.Context) (SourceAnswer, error) {
 		if err != nil {
 			return err
 		}
-		a = SourceAnswer{
+		a = Answer{
 			ClusterID: s.Header.GetClusterId(), Version: s.Version, Revision: s.Header.GetRevision(), Size: s.DbSize,
 		}
 		for _, alarm := range alarms.Alarms {
-			a.Alarms = append(a.Alarms, Alarm{MemberID: alarm.MemberID, Type: AlarmType(alarm.Alarm.String())})
+			a.Alarms = append(a.Alarms, etcd.Alarm{MemberID: alarm.MemberID, Type: etcd.AlarmType(alarm.Alarm.String())})
 		}
 		if a.Members, err = c.members(ctx); err != nil {
 			return err
@@ -143,18 +144,18 @@ func (c *SourceConn) Ask(ctx context.Context) (SourceAnswer, error) {
 	return a, err
 }
 
-func (c *SourceConn) members(ctx context.Context) ([]Member, error) {
+func (c *Conn) members(ctx context.Context) ([]etcd.Member, error) {
 	list, err := etcdserverpb.NewClusterClient(c.conn).MemberList(ctx, &etcdserverpb.MemberListRequest{})
-	var members []Member
+	var members []etcd.Member
 	for _, m := range list.GetMembers() {
-		members = append(members, Member{
+		members = append(members, etcd.Member{
 			ID: m.ID, Name: m.Name, PeerURLs: m.PeerURLs, ClientURLs: m.ClientURLs, Learner: m.IsLearner,
 		})
 	}
 	return members, err
 }
 
-func (c *SourceConn) authRevision(ctx context.Context) (uint64, error) {
+func (c *Conn) authRevision(ctx context.Context) (uint64, error) {
 	r, err := etcdserverpb.NewAuthClient(c.conn).AuthStatus(ctx, &etcdserverpb.AuthStatusRequest{})
 	if status.Code(err) != codes.Unimplemented {
 		return r.GetAuthRevision(), err
@@ -168,8 +169,8 @@ func (c *SourceConn) authRevision(ctx context.Context) (uint64, error) {
 }
 
 // Quota returns the member's database quota in bytes. Before etcd 3.6, only a metric has it.
-func (c *SourceConn) Quota(ctx context.Context) (int64, error) {
-	ctx, cancel := context.WithTimeout(ctx, membershipTimeout)
+func (c *Conn) Quota(ctx context.Context) (int64, error) {
+	ctx, cancel := context.WithTimeout(ctx, etcd.MembershipTimeout)
 	defer cancel()
 	quota, err := c.gauge(ctx, "etcd_server_quota_backend_bytes")
 	return int64(quota), err
@@ -177,11 +178,11 @@ func (c *SourceConn) Quota(ctx context.Context) (int64, error) {
 
 var errNoMetric = errors.New("etcd has no such metric")
 
-func (c *SourceConn) gauge(ctx context.Context, name string) (float64, error) {
-	client := httpclient.New(&http.Transport{
+func (c *Conn) gauge(ctx context.Context, name string) (float64, error) {
+	web := httpclient.New(&http.Transport{
 		DialContext: c.access.dial, TLSClientConfig: c.tls, DisableKeepAlives: true,
 	})
-	body, err := metrics.Open(ctx, client, c.url.JoinPath("metrics").String())
+	body, err := metrics.Open(ctx, web, c.url.JoinPath("metrics").String())
 	if err != nil {
 		return 0, err
 	}
@@ -193,10 +194,10 @@ func (c *SourceConn) gauge(ctx context.Context, name string) (float64, error) {
 	return 0, cmp.Or(err, errNoMetric)
 }
 
-// MaySnapshot checks the permission to take a snapshot, in the same way as Client.MayChange. Older releases let any
-// client set the fence, so setting it proves nothing.
-func (c *SourceConn) MaySnapshot(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, membershipTimeout)
+// MaySnapshot checks the permission to take a snapshot, in the same way as etcd.Client.MayChange. Older releases let
+// any client set the fence, so setting it proves nothing.
+func (c *Conn) MaySnapshot(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, etcd.MembershipTimeout)
 	defer cancel()
 	err := c.call(ctx, "check the permissions", func(ctx context.Context) error {
 		_, err := etcdserverpb.NewMaintenanceClient(c.conn).HashKV(ctx, &etcdserverpb.HashKVRequest{Revision: math.MaxInt64})
@@ -209,14 +210,14 @@ func (c *SourceConn) MaySnapshot(ctx context.Context) error {
 }
 
 // Fence raises the alarm that stops all writes of keys. Raising it again changes nothing.
-func (c *SourceConn) Fence(ctx context.Context, fence uint64) error {
+func (c *Conn) Fence(ctx context.Context, fence uint64) error {
 	return c.changeFence(ctx, "set the fence", etcdserverpb.AlarmRequest_ACTIVATE, fence)
 }
 
-func (c *SourceConn) changeFence(
+func (c *Conn) changeFence(
 	ctx context.Context, what string, action etcdserverpb.AlarmRequest_AlarmAction, fence uint64,
 ) error {
-	ctx, cancel := context.WithTimeout(ctx, membershipTimeout)
+	ctx, cancel := context.WithTimeout(ctx, etcd.MembershipTimeout)
 	defer cancel()
 	return c.call(ctx, what, func(ctx context.Context) error {
 		_, err := etcdserverpb.NewMaintenanceClient(c.conn).Alarm(ctx, &etcdserverpb.AlarmRequest{
@@ -227,7 +228,7 @@ func (c *SourceConn) changeFence(
 }
 
 // Snapshot writes the member's database, followed by its SHA-256 checksum.
-func (c *SourceConn) Snapshot(ctx context.Context, to io.Writer) error {
+func (c *Conn) Snapshot(ctx context.Context, to io.Writer) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	// etcd checks permissions before it sends anything, so a repeated request writes nothing twice.

@@ -1,4 +1,4 @@
-package etcd
+package source
 
 import (
 	"context"
@@ -9,6 +9,8 @@ import (
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc/connectivity"
+
+	"github.com/quorate/quorate/internal/etcd"
 )
 
 const (
@@ -22,48 +24,48 @@ const (
 	silentPoll = 500 * time.Millisecond
 )
 
-// sources implements Sources. Only its watches keep a connection.
-type sources struct {
+// client implements Client. Only its watches keep a connection.
+type client struct {
 	wake   func(cluster string)
-	tokens sourceTokens
+	tokens tokenCache
 
 	mu      sync.Mutex
-	watches map[sourceKey]*sourceWatch
+	watches map[watchKey]*watch
 }
 
-type sourceKey struct {
+type watchKey struct {
 	cluster, url string
 	id           uint64
 }
 
-// sourceWatch follows one URL. The mutex of sources guards access and presence.
-type sourceWatch struct {
-	access   SourceAccess
+// watch follows one URL. The mutex of client guards access and presence.
+type watch struct {
+	access   Access
 	presence Presence
 	stop     context.CancelFunc
 	// tried is closed after the first attempt to connect.
 	tried chan struct{}
 }
 
-// NewSources returns the client for real sources. It calls wake when a watched URL starts or stops answering.
-func NewSources(wake func(cluster string)) Sources {
-	return &sources{wake: wake, watches: map[sourceKey]*sourceWatch{}}
+// NewClient returns the client for real sources. It calls wake when a watched URL starts or stops answering.
+func NewClient(wake func(cluster string)) Client {
+	return &client{wake: wake, watches: map[watchKey]*watch{}}
 }
 
-// Ask implements Sources.
-func (s *sources) Ask(ctx context.Context, a SourceAccess, id uint64) (SourceAnswer, error) {
-	a.tokens = &s.tokens
-	c, answer, err := OpenSource(ctx, a, id)
+// Ask implements Client.
+func (cl *client) Ask(ctx context.Context, a Access, id uint64) (Answer, error) {
+	a.tokens = &cl.tokens
+	c, answer, err := Open(ctx, a, id)
 	if err != nil {
-		return SourceAnswer{}, err
+		return Answer{}, err
 	}
 	c.Close()
 	return answer, nil
 }
 
-// Lift implements Sources.
-func (*sources) Lift(ctx context.Context, a SourceAccess, id, fence uint64) error {
-	c, err := trySource(ctx, a, id, func(c *SourceConn) error {
+// Lift implements Client.
+func (*client) Lift(ctx context.Context, a Access, id, fence uint64) error {
+	c, err := tryEach(ctx, a, id, func(c *Conn) error {
 		return c.changeFence(ctx, "lift the fence", etcdserverpb.AlarmRequest_DEACTIVATE, fence)
 	})
 	if err == nil {
@@ -72,44 +74,44 @@ func (*sources) Lift(ctx context.Context, a SourceAccess, id, fence uint64) erro
 	return err
 }
 
-// Watch implements Sources.
-func (s *sources) Watch(ctx context.Context, cluster string, a SourceAccess, id uint64) []Presence {
+// Watch implements Client.
+func (cl *client) Watch(ctx context.Context, cluster string, a Access, id uint64) []Presence {
 	var found []Presence
-	for _, w := range s.retain(cluster, a, id) {
+	for _, w := range cl.retain(cluster, a, id) {
 		select {
 		case <-w.tried:
 		case <-ctx.Done():
 		}
-		s.mu.Lock()
+		cl.mu.Lock()
 		found = append(found, w.presence)
-		s.mu.Unlock()
+		cl.mu.Unlock()
 	}
 	return found
 }
 
-// Forget implements Sources.
-func (s *sources) Forget(cluster string) { s.retain(cluster, SourceAccess{}, 0) }
+// Forget implements Client.
+func (cl *client) Forget(cluster string) { cl.retain(cluster, Access{}, 0) }
 
 // retain returns a watch for each URL, and stops the cluster's other watches.
-func (s *sources) retain(cluster string, a SourceAccess, id uint64) []*sourceWatch {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for key, w := range s.watches {
+func (cl *client) retain(cluster string, a Access, id uint64) []*watch {
+	cl.mu.Lock()
+	defer cl.mu.Unlock()
+	for key, w := range cl.watches {
 		if key.cluster == cluster && (key.id != id || !slices.Contains(a.URLs, key.url)) {
 			w.stop()
-			delete(s.watches, key)
+			delete(cl.watches, key)
 		}
 	}
-	var watches []*sourceWatch
+	var watches []*watch
 	for _, address := range a.URLs {
-		key := sourceKey{cluster, address, id}
-		w := s.watches[key]
+		key := watchKey{cluster, address, id}
+		w := cl.watches[key]
 		if w == nil {
 			ctx, stop := context.WithCancel(context.Background())
 			// A URL that was not tried yet must not count as silent.
-			w = &sourceWatch{presence: Presence{URL: address, Answers: true}, stop: stop, tried: make(chan struct{})}
-			s.watches[key] = w
-			go s.follow(ctx, key, w)
+			w = &watch{presence: Presence{URL: address, Answers: true}, stop: stop, tried: make(chan struct{})}
+			cl.watches[key] = w
+			go cl.follow(ctx, key, w)
 		}
 		w.access, watches = a, append(watches, w)
 	}
@@ -117,54 +119,54 @@ func (s *sources) retain(cluster string, a SourceAccess, id uint64) []*sourceWat
 }
 
 // follow keeps a stream open, or tries to, until ctx is canceled.
-func (s *sources) follow(ctx context.Context, key sourceKey, w *sourceWatch) {
+func (cl *client) follow(ctx context.Context, key watchKey, w *watch) {
 	tried := sync.OnceFunc(func() { close(w.tried) })
 	defer tried()
-	for delay, patience := time.Duration(0), statusTimeout; wait(ctx, delay); {
-		s.mu.Lock()
+	for delay, patience := time.Duration(0), etcd.StatusTimeout; etcd.Sleep(ctx, delay); {
+		cl.mu.Lock()
 		access := w.access
-		s.mu.Unlock()
-		c, err := dialSource(ctx, access, key.url, key.id, patience)
+		cl.mu.Unlock()
+		c, err := dial(ctx, access, key.url, key.id, patience)
 		if ctx.Err() != nil && err != nil {
 			return
 		}
 		if err != nil {
-			s.record(key, w, errors.Is(err, errUnidentified), nil)
+			cl.record(key, w, errors.Is(err, errUnidentified), nil)
 			tried()
-			delay, patience = silentPoll, statusTimeout
+			delay, patience = silentPoll, etcd.StatusTimeout
 			continue
 		}
-		s.record(key, w, true, c.first)
+		cl.record(key, w, true, c.first)
 		tried()
-		s.followStream(ctx, key, w, c)
+		cl.followStream(ctx, key, w, c)
 		delay, patience = confirmDelay, confirmTimeout
 	}
 }
 
 // followStream records what the member shows until its stream ends.
-func (s *sources) followStream(ctx context.Context, key sourceKey, w *sourceWatch, c *SourceConn) {
+func (cl *client) followStream(ctx context.Context, key watchKey, w *watch, c *Conn) {
 	streaming, ended := context.WithCancel(ctx)
 	stopping := make(chan bool, 1)
 	go func() {
 		refuses := c.awaitRefusal(streaming)
 		if refuses {
-			s.mu.Lock()
+			cl.mu.Lock()
 			w.presence.Stopping = true
-			s.mu.Unlock()
-			s.wake(key.cluster)
+			cl.mu.Unlock()
+			cl.wake(key.cluster)
 		}
 		stopping <- refuses
 	}()
-	c.hold(ctx, func(header *etcdserverpb.ResponseHeader) { s.record(key, w, true, header) })
+	c.hold(ctx, func(header *etcdserverpb.ResponseHeader) { cl.record(key, w, true, header) })
 	ended()
 	if <-stopping { // another attempt to connect would prove nothing
-		s.record(key, w, false, nil)
+		cl.record(key, w, false, nil)
 	}
 }
 
 // record updates the presence. header is nil unless the source itself responded.
-func (s *sources) record(key sourceKey, w *sourceWatch, answers bool, header *etcdserverpb.ResponseHeader) {
-	s.mu.Lock()
+func (cl *client) record(key watchKey, w *watch, answers bool, header *etcdserverpb.ResponseHeader) {
+	cl.mu.Lock()
 	old := w.presence
 	now := Presence{
 		URL: key.url, Answers: answers, Proven: old.Proven || header != nil,
@@ -172,19 +174,19 @@ func (s *sources) record(key sourceKey, w *sourceWatch, answers bool, header *et
 		Revision: max(old.Revision, header.GetRevision()),
 	}
 	w.presence = now
-	s.mu.Unlock()
+	cl.mu.Unlock()
 	if old.Revision = now.Revision; now != old {
-		s.wake(key.cluster)
+		cl.wake(key.cluster)
 	}
 }
 
 // hold passes on the member's headers until its stream ends or ctx is canceled, and then closes the connection.
-func (c *SourceConn) hold(ctx context.Context, seen func(*etcdserverpb.ResponseHeader)) {
+func (c *Conn) hold(ctx context.Context, seen func(*etcdserverpb.ResponseHeader)) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
 		defer c.Close()
-		for wait(ctx, revisionPoll) {
+		for etcd.Sleep(ctx, revisionPoll) {
 			c.requestHeader()
 		}
 	}()
@@ -199,9 +201,9 @@ func (c *SourceConn) hold(ctx context.Context, seen func(*etcdserverpb.ResponseH
 
 // awaitRefusal reports whether the server has begun to stop before ctx was canceled. A stopping etcd sends GOAWAY. A
 // proxy may do that at any time, so a new connection must fail too.
-func (c *SourceConn) awaitRefusal(ctx context.Context) bool {
+func (c *Conn) awaitRefusal(ctx context.Context) bool {
 	c.conn.WaitForStateChange(ctx, connectivity.Ready)
-	for delay := time.Duration(0); wait(ctx, delay); delay = revisionPoll {
+	for delay := time.Duration(0); etcd.Sleep(ctx, delay); delay = revisionPoll {
 		dialing, cancel := context.WithTimeout(ctx, confirmTimeout)
 		conn, err := c.access.dial(dialing, "tcp", c.url.Host)
 		cancel()

@@ -1,4 +1,4 @@
-package etcd
+package source
 
 import (
 	"crypto/sha256"
@@ -6,24 +6,24 @@ import (
 	"sync"
 )
 
-// maxSourceTokens bounds the tokens that are kept. Forgetting one only costs a sign-in.
-const maxSourceTokens = 100
+// maxTokens bounds the tokens that are kept. Forgetting one only costs a sign-in.
+const maxTokens = 100
 
-// sourceTokens keeps the tokens of sources between calls. To check a password can take a source with a CPU limit most
+// tokenCache keeps the tokens of sources between calls. To check a password can take a source with a CPU limit most
 // of a second, and it is asked every second during the pause. A nil pointer keeps nothing.
-type sourceTokens struct {
+type tokenCache struct {
 	mu   sync.Mutex
 	held map[[sha256.Size]byte]string
 }
 
 // tokenKey includes the password, so that only a caller who knows it gets the token.
-func tokenKey(c *SourceConn) [sha256.Size]byte {
+func tokenKey(c *Conn) [sha256.Size]byte {
 	secret := c.access.Secret
 	return sha256.Sum256(fmt.Appendf(nil, "%x %q %q %q", c.first.GetClusterId(), c.access.Namespace,
-		secret[SourceUsername], secret[SourcePassword]))
+		secret[SecretUsername], secret[SecretPassword]))
 }
 
-func (t *sourceTokens) of(c *SourceConn) string {
+func (t *tokenCache) of(c *Conn) string {
 	if t == nil {
 		return ""
 	}
@@ -32,13 +32,13 @@ func (t *sourceTokens) of(c *SourceConn) string {
 	return t.held[tokenKey(c)]
 }
 
-func (t *sourceTokens) keep(c *SourceConn) {
+func (t *tokenCache) keep(c *Conn) {
 	if t == nil {
 		return
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.held == nil || len(t.held) >= maxSourceTokens {
+	if t.held == nil || len(t.held) >= maxTokens {
 		t.held = map[[sha256.Size]byte]string{}
 	}
 	t.held[tokenKey(c)] = c.token

@@ -1,4 +1,4 @@
-package etcd
+package source
 
 import (
 	"context"
@@ -19,15 +19,17 @@ import (
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
+
+	"github.com/quorate/quorate/internal/etcd"
 )
 
 // errUnidentified marks a server that accepts connections and may be etcd, but does not say which cluster it is.
 var errUnidentified = errors.New("the server cannot be identified")
 
-// SourceConn is one connection to one member of a source. It never redials, so all calls reach the process that
+// Conn is one connection to one member of a source. It never redials, so all calls reach the process that
 // identified itself, even if the URL leads elsewhere by then. It is not safe for concurrent use.
-type SourceConn struct {
-	access SourceAccess
+type Conn struct {
+	access Access
 	url    *url.URL
 	tls    *tls.Config
 	conn   *grpc.ClientConn
@@ -40,16 +42,16 @@ type SourceConn struct {
 	token string
 }
 
-// dialSource connects to a URL, and checks the cluster ID unless id is 0. No password is sent. patience bounds the TCP
+// dial connects to a URL, and checks the cluster ID unless id is 0. No password is sent. patience bounds the TCP
 // connect.
-func dialSource(
-	ctx context.Context, a SourceAccess, address string, id uint64, patience time.Duration,
-) (*SourceConn, error) {
-	c, err := newSourceConn(a, address, patience)
+func dial(
+	ctx context.Context, a Access, address string, id uint64, patience time.Duration,
+) (*Conn, error) {
+	c, err := newConn(a, address, patience)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", address, err)
 	}
-	err = c.identify(ctx, patience+statusTimeout)
+	err = c.identify(ctx, patience+etcd.StatusTimeout)
 	if found := c.first.GetClusterId(); err == nil && id != 0 && found != id {
 		err = fmt.Errorf("%w: its ID is %x, not %x", ErrOtherCluster, found, id)
 	}
@@ -61,12 +63,12 @@ func dialSource(
 	return c, nil
 }
 
-func newSourceConn(a SourceAccess, address string, patience time.Duration) (*SourceConn, error) {
+func newConn(a Access, address string, patience time.Duration) (*Conn, error) {
 	u, err := url.Parse(address)
 	if err != nil || u.Port() == "" || (u.Scheme != "http" && u.Scheme != "https") {
 		return nil, errors.New("not an http or https URL with a port")
 	}
-	c, transport := &SourceConn{access: a, url: u}, insecure.NewCredentials()
+	c, transport := &Conn{access: a, url: u}, insecure.NewCredentials()
 	if u.Scheme == "https" {
 		if c.tls, err = a.tlsConfig(); err != nil {
 			return nil, err
@@ -74,7 +76,7 @@ func newSourceConn(a SourceAccess, address string, patience time.Duration) (*Sou
 		transport = credentials.NewTLS(c.tls)
 	}
 	c.conn, err = grpc.NewClient("passthrough:///"+u.Host, grpc.WithTransportCredentials(transport),
-		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: keepaliveTime, Timeout: keepaliveTimeout}),
+		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: etcd.KeepaliveTime, Timeout: etcd.KeepaliveTimeout}),
 		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) {
 			if c.dialed.Swap(true) {
 				return nil, errors.New("the connection was lost")
@@ -88,17 +90,17 @@ func newSourceConn(a SourceAccess, address string, patience time.Duration) (*Sou
 	return c, err
 }
 
-func (a SourceAccess) tlsConfig() (*tls.Config, error) {
+func (a Access) tlsConfig() (*tls.Config, error) {
 	config := &tls.Config{MinVersion: tls.VersionTLS12}
-	if ca := a.Secret[SourceCA]; len(ca) > 0 {
+	if ca := a.Secret[SecretCA]; len(ca) > 0 {
 		if config.RootCAs = x509.NewCertPool(); !config.RootCAs.AppendCertsFromPEM(ca) {
-			return nil, fmt.Errorf("%s in the Secret holds no PEM certificate", SourceCA)
+			return nil, fmt.Errorf("%s in the Secret holds no PEM certificate", SecretCA)
 		}
 	}
-	if len(a.Secret[SourceCertificate]) > 0 {
-		pair, err := tls.X509KeyPair(a.Secret[SourceCertificate], a.Secret[SourceKey])
+	if len(a.Secret[SecretCertificate]) > 0 {
+		pair, err := tls.X509KeyPair(a.Secret[SecretCertificate], a.Secret[SecretKey])
 		if err != nil {
-			return nil, fmt.Errorf("%s and %s in the Secret: %w", SourceCertificate, SourceKey, err)
+			return nil, fmt.Errorf("%s and %s in the Secret: %w", SecretCertificate, SecretKey, err)
 		}
 		config.Certificates = []tls.Certificate{pair}
 	}
@@ -106,13 +108,13 @@ func (a SourceAccess) tlsConfig() (*tls.Config, error) {
 }
 
 // dial resolves the host as a Pod in the source's namespace would.
-func (a SourceAccess) dial(ctx context.Context, network, address string) (conn net.Conn, err error) {
+func (a Access) dial(ctx context.Context, network, address string) (conn net.Conn, err error) {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
 		return nil, err
 	}
 	for _, name := range qualified(host, a.Namespace) {
-		if conn, err = overTCP()(ctx, network, net.JoinHostPort(name, port)); !errors.As(err, new(*net.DNSError)) {
+		if conn, err = etcd.DialTCP(ctx, network, net.JoinHostPort(name, port)); !errors.As(err, new(*net.DNSError)) {
 			break
 		}
 	}
@@ -132,7 +134,7 @@ func qualified(host, namespace string) []string {
 }
 
 // identify opens the watch stream, and reads its first response.
-func (c *SourceConn) identify(ctx context.Context, timeout time.Duration) error {
+func (c *Conn) identify(ctx context.Context, timeout time.Duration) error {
 	held, end := context.WithCancel(context.WithoutCancel(ctx))
 	c.endStream = end
 	ctx, cancel := context.WithTimeout(ctx, timeout)
@@ -161,7 +163,7 @@ func (c *SourceConn) identify(ctx context.Context, timeout time.Duration) error 
 
 // requestHeader makes the member send its cluster ID, member ID and revision. It does so even if it rejects the watch,
 // as a duplicate or for lack of permission, and it needs no quorum (etcd server/etcdserver/api/v3rpc/watch.go).
-func (c *SourceConn) requestHeader() {
+func (c *Conn) requestHeader() {
 	_ = c.stream.Send(&etcdserverpb.WatchRequest{ // Recv returns the cause of a failure
 		RequestUnion: &etcdserverpb.WatchRequest_CreateRequest{
 			CreateRequest: &etcdserverpb.WatchCreateRequest{Key: []byte("\x00quorate"), WatchId: 1},
@@ -170,13 +172,13 @@ func (c *SourceConn) requestHeader() {
 }
 
 // URL returns the URL that was dialed.
-func (c *SourceConn) URL() string { return c.url.String() }
+func (c *Conn) URL() string { return c.url.String() }
 
 // ClusterID returns the ID with which the member identified itself.
-func (c *SourceConn) ClusterID() uint64 { return c.first.GetClusterId() }
+func (c *Conn) ClusterID() uint64 { return c.first.GetClusterId() }
 
 // Chains returns the member's verified certificate chains, each beginning with its own certificate; nil over http.
-func (c *SourceConn) Chains() [][]*x509.Certificate {
+func (c *Conn) Chains() [][]*x509.Certificate {
 	if p, found := peer.FromContext(c.stream.Context()); found {
 		if info, secure := p.AuthInfo.(credentials.TLSInfo); secure {
 			return info.State.VerifiedChains
@@ -186,7 +188,7 @@ func (c *SourceConn) Chains() [][]*x509.Certificate {
 }
 
 // Close closes the connection.
-func (c *SourceConn) Close() {
+func (c *Conn) Close() {
 	c.endStream()
 	_ = c.conn.Close() // it fails only if it is closed already
 }
