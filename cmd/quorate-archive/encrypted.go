@@ -12,6 +12,7 @@ import (
 	"filippo.io/age"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
@@ -147,7 +148,7 @@ func keysOf(ctx context.Context, storage store.Store, name string) ([]string, er
 		switch object, err := e.openWith(ctx, name, identity); {
 		case err == nil:
 			_ = object.Close() // the rest is not wanted
-			ids = append(ids, archive.KeyIDs(fmt.Sprint(identity))...)
+			ids = append(ids, report.KeyIDs(fmt.Sprint(identity))...)
 		case !errors.Is(err, archive.ErrNoKey):
 			return nil, err
 		}

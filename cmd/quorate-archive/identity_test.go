@@ -16,6 +16,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/archive/store/storetest"
 )
@@ -45,7 +46,7 @@ func answering(t *testing.T, status int, body string) string {
 	return server.URL
 }
 
-func blamesIdentity(t *testing.T, storage store.Store, fault archive.Fault, quote string) {
+func blamesIdentity(t *testing.T, storage store.Store, fault report.Fault, quote string) {
 	t.Helper()
 	_, err := store.Destination(storage).List(t.Context(), "")
 	text := fmt.Sprint(err)
@@ -69,7 +70,7 @@ func TestIdentity_Amazon(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.identity.Endpoint = answering(t, http.StatusNotFound, "")
-	blamesIdentity(t, b, archive.FaultNoIdentity, "the node's role")
+	blamesIdentity(t, b, report.FaultNoIdentity, "the node's role")
 	if err := b.Delete(t.Context(), "log/1"); !errors.Is(err, store.ErrNoIdentity) {
 		t.Errorf("the error of a deletion is %v", err)
 	}
@@ -77,10 +78,10 @@ func TestIdentity_Amazon(t *testing.T) {
 	t.Setenv("AWS_WEB_IDENTITY_TOKEN_FILE", token)
 	t.Setenv("AWS_ROLE_ARN", "arn:aws:iam::1:role/backups")
 	b.identity.Endpoint = answering(t, http.StatusForbidden, untrusted)
-	blamesIdentity(t, b, archive.FaultNoIdentity, "role/backups: Not authorized to perform sts:AssumeRoleWithWebIdentity")
+	blamesIdentity(t, b, report.FaultNoIdentity, "role/backups: Not authorized to perform sts:AssumeRoleWithWebIdentity")
 
 	b.identity.Endpoint = answering(t, http.StatusOK, granted)
-	blamesIdentity(t, b, archive.FaultRefused, "AccessDenied for role arn:aws:iam::1:role/backups")
+	blamesIdentity(t, b, report.FaultRefused, "AccessDenied for role arn:aws:iam::1:role/backups")
 
 	s.Become(storetest.Habits{Keys: []string{"role"}})
 	write(t, b, "log/1", "it recovers without a restart")
@@ -94,7 +95,7 @@ func TestIdentity_Google(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	blamesIdentity(t, b, archive.FaultNoIdentity, denied)
+	blamesIdentity(t, b, report.FaultNoIdentity, denied)
 }
 
 // onlyTo sends no request to any host but the mock's.
@@ -128,5 +129,5 @@ func TestIdentity_Azure(t *testing.T) {
 		open: func(map[string]string) (*container.Client, error) {
 			return azureIdentityClient(server.URL+"/backups", o)
 		},
-	}}, archive.FaultNoIdentity, cause)
+	}}, report.FaultNoIdentity, cause)
 }

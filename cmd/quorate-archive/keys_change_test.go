@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/contents"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/archive/store/storetest"
 )
@@ -20,7 +21,7 @@ func (w *world) read(do func(context.Context, store.Store) error) {
 	w.drain()
 }
 
-func (w *world) report() (r archive.Report) {
+func (w *world) report() (r report.Report) {
 	w.read(func(ctx context.Context, _ store.Store) error { r = w.reporter.report(ctx, time.Time{}); return nil })
 	return r
 }
@@ -105,9 +106,9 @@ func TestKeys_Invalid(t *testing.T) {
 		w.report()
 		w.setKeys(0)
 		w.settle(31)
-		var r archive.Report
+		var r report.Report
 		go func() { r = w.reporter.report(w.t.Context(), time.Time{}) }()
-		if w.drain(); !r.Unreadable || r.Fault != archive.FaultKey {
+		if w.drain(); !r.Unreadable || r.Fault != report.FaultKey {
 			w.fail("an idle archiver without a key reports %+v", r)
 		}
 	})
@@ -132,10 +133,10 @@ func TestKeysOf_OnlyThoseThatDecrypt(t *testing.T) {
 	}
 	write(t, storage, "copy.zst", "age does not mix the two types")
 	got, err := keysOf(t.Context(), storage, "copy.zst")
-	if want := archive.KeyIDs("# a comment\n" + hybrid.String() + " \r\n"); err != nil || !slices.Equal(got, want) {
+	if want := report.KeyIDs("# a comment\n" + hybrid.String() + " \r\n"); err != nil || !slices.Equal(got, want) {
 		t.Errorf("the keys are %v, %v, want %v", got, err, want)
 	}
-	if got := archive.KeyIDs("AGE-SECRET-KEY-1"); !slices.Equal(got, []string{"c47d16d4a4e8600f"}) {
+	if got := report.KeyIDs("AGE-SECRET-KEY-1"); !slices.Equal(got, []string{"c47d16d4a4e8600f"}) {
 		t.Errorf("the stored format of an ID has changed: %v", got)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 )
 
 const (
@@ -24,15 +25,15 @@ const (
 
 // reporter serves the archiver's progress and the contents of the store.
 type reporter struct {
-	state func() archive.State
+	state func() report.State
 	// survey lists the current lineage. It reports whether to list it again soon.
-	survey func(context.Context) (found archive.Report, again bool, err error)
+	survey func(context.Context) (found report.Report, again bool, err error)
 	// changes returns a number that grows whenever the last listing is outdated.
 	changes func() int64
 
 	mu sync.Mutex
 	// found is what was last listed, in the lineage of, from asked on.
-	found archive.Report
+	found report.Report
 	of    string
 	asked time.Time
 	// changed is the result of changes at that time.
@@ -52,7 +53,7 @@ func (r *reporter) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 }
 
 // report does not wait for a store with many objects. It returns the previous result while the listing continues.
-func (r *reporter) report(ctx context.Context, after time.Time) archive.Report {
+func (r *reporter) report(ctx context.Context, after time.Time) report.Report {
 	state := r.state()
 	wait := time.NewTimer(surveyWait)
 	defer wait.Stop()
@@ -63,7 +64,7 @@ func (r *reporter) report(ctx context.Context, after time.Time) archive.Report {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	var report archive.Report
+	var report report.Report
 	if r.of == state.Lineage {
 		report = r.found
 	}

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 )
 
 // slowStore returns its report, or an error, after a delay.
@@ -18,13 +18,13 @@ type slowStore struct {
 	listings int
 }
 
-func (s *slowStore) survey(ctx context.Context) (archive.Report, bool, error) {
+func (s *slowStore) survey(ctx context.Context) (report.Report, bool, error) {
 	s.listings++
 	select {
 	case <-time.After(s.takes):
-		return archive.Report{From: time.Now()}, s.again, s.err
+		return report.Report{From: time.Now()}, s.again, s.err
 	case <-ctx.Done():
-		return archive.Report{}, false, ctx.Err()
+		return report.Report{}, false, ctx.Err()
 	}
 }
 
@@ -33,7 +33,7 @@ func TestReporter_AnswersDuringSlowListing(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		storage := &slowStore{takes: 40 * time.Second}
-		r := &reporter{changes: func() int64 { return 0 }, survey: storage.survey, state: func() archive.State { return archive.State{Lineage: "l", Revision: 7} }}
+		r := &reporter{changes: func() int64 { return 0 }, survey: storage.survey, state: func() report.State { return report.State{Lineage: "l", Revision: 7} }}
 		for asked := range 4 {
 			began := time.Now()
 			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
@@ -57,7 +57,7 @@ func TestReporter_ListsAgainWhenStorageMayHaveChanged(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		storage, lineage := &slowStore{takes: time.Second}, "l"
-		r := &reporter{changes: func() int64 { return 0 }, survey: storage.survey, state: func() archive.State { return archive.State{Lineage: lineage} }}
+		r := &reporter{changes: func() int64 { return 0 }, survey: storage.survey, state: func() report.State { return report.State{Lineage: lineage} }}
 		began := time.Now()
 		for _, step := range []struct {
 			what     string

@@ -12,6 +12,7 @@ import (
 
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/archiver"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
@@ -48,7 +49,7 @@ func snapshot(ctx context.Context, args []string) error {
 		return err
 	}
 	var failed error
-	var rivalry *archive.Rivalry
+	var rivalry *report.Rivalry
 	if *schedule && point.Name == "" {
 		found, err := archive.Rivals(ctx, storage, taken.Lineage.ID, supersedes, time.Now())
 		if err == nil {

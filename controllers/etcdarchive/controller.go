@@ -23,7 +23,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/cluster/diagnosis"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
@@ -58,7 +58,7 @@ type Reconciler struct {
 	// Manual is the base URL of the documentation that messages link to.
 	Manual pages.URL
 	// Query returns the report of the archiver at an address. It is for tests, and nil means a request over HTTP.
-	Query func(ctx context.Context, address string, after time.Time) (archive.Report, error)
+	Query func(ctx context.Context, address string, after time.Time) (report.Report, error)
 
 	// backups reports whether the EtcdBackup CRD is installed.
 	backups bool

@@ -10,7 +10,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 )
 
 const (
@@ -29,7 +29,7 @@ func (o observation) gaps(a *v1alpha1.EtcdArchive) []v1alpha1.ArchiveGap {
 	holes, locked := slices.Clone(o.report.Holes), o.report.Locked
 	if locked != nil {
 		holes = slices.Insert(holes, 0, *locked)
-		slices.SortStableFunc(holes, func(a, b archive.Hole) int { return a.To.Compare(b.To) })
+		slices.SortStableFunc(holes, func(a, b report.Hole) int { return a.To.Compare(b.To) })
 	}
 	for _, h := range holes[max(0, len(holes)-maxGaps):] {
 		g := gap(h)
@@ -54,7 +54,7 @@ func (o observation) gaps(a *v1alpha1.EtcdArchive) []v1alpha1.ArchiveGap {
 	return gaps
 }
 
-func gap(h archive.Hole) v1alpha1.ArchiveGap {
+func gap(h report.Hole) v1alpha1.ArchiveGap {
 	g := v1alpha1.ArchiveGap{
 		From: new(metav1.NewTime(h.From.Truncate(time.Second))), To: new(metav1.NewTime(h.To.Truncate(time.Second))),
 	}

@@ -8,12 +8,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 )
 
 // hole began and ended this long before now.
-func hole(from, to time.Duration, first, last int64) archive.Hole {
-	return archive.Hole{From: now.Add(-from), To: now.Add(-to), First: first, Last: last}
+func hole(from, to time.Duration, first, last int64) report.Hole {
+	return report.Hole{From: now.Add(-from), To: now.Add(-to), First: first, Last: last}
 }
 
 func TestStatus_ReportsGaps(t *testing.T) {
@@ -29,11 +29,11 @@ func TestStatus_ReportsGaps(t *testing.T) {
 	snapshots.NewestSnapshot = &v1alpha1.ArchivedState{Time: before(time.Hour), Revision: new(int64(5))}
 	open := hole(2*time.Hour, 0, 8, 9)
 	open.Open = true
-	ended := []archive.Hole{hole(2*time.Hour, time.Hour, 8, 9)}
+	ended := []report.Hole{hole(2*time.Hour, time.Hour, 8, 9)}
 	const told = "every revision is stored now. Points in time between 2026-01-31T10:00:00Z and 2026-01-31T11:00:00Z (revisions 8 to 9) cannot be restored"
 	for name, tt := range map[string]struct {
 		was              v1alpha1.EtcdArchiveStatus
-		holes            []archive.Hole
+		holes            []report.Hole
 		ready, archiving string
 		noticed          *metav1.Time
 		fresh            int
@@ -52,18 +52,18 @@ func TestStatus_ReportsGaps(t *testing.T) {
 		},
 		"a gap recorded by a former release": {was: had(nil), holes: ended, archiving: "True Archived", ready: "True Archived: " + told},
 		"an open gap": {
-			was: had(before(48 * time.Hour)), holes: []archive.Hole{open}, noticed: before(48 * time.Hour), fresh: 1,
+			was: had(before(48 * time.Hour)), holes: []report.Hole{open}, noticed: before(48 * time.Hour), fresh: 1,
 			archiving: "True Archived: Points in time since 2026-01-31T10:00:00Z (revisions 8 to 9) cannot be restored until the next full copy is stored",
 			ready:     "False RevisionsMissing: until the next full copy is stored",
 		},
 		"a gap without writes": {
-			was: known, holes: []archive.Hole{hole(2*time.Hour, time.Hour, 8, 7)}, noticed: before(0),
+			was: known, holes: []report.Hole{hole(2*time.Hour, time.Hour, 8, 7)}, noticed: before(0),
 			archiving: "True Archived: every revision is stored now", ready: "True Archived",
 		},
 		"a gap between earlier snapshots":   {was: snapshots, holes: ended, archiving: "True Archived", ready: "True Archived"},
 		"a gap at the start of the archive": {holes: ended, archiving: "True Archived", ready: "True Archived"},
 		"several": {
-			was: known, holes: []archive.Hole{hole(9*time.Hour, 8*time.Hour, 2, 3), hole(2*time.Hour, time.Hour, 8, 9)}, noticed: before(0),
+			was: known, holes: []report.Hole{hole(9*time.Hour, 8*time.Hour, 2, 3), hole(2*time.Hour, time.Hour, 8, 9)}, noticed: before(0),
 			fresh: 2, archiving: "True Archived: cannot be restored; status.gaps has 1 more", ready: "True Archived",
 		},
 	} {
@@ -93,8 +93,8 @@ func TestStatus_KeepsGapsUntilStorageIsListed(t *testing.T) {
 		Lineage: new("l"), RecoverableFrom: new(metav1.NewTime(now)), Gaps: []v1alpha1.ArchiveGap{{From: new(metav1.NewTime(now)), To: new(metav1.NewTime(now))}},
 	}
 	for _, lineage := range []string{"l", "another"} {
-		report := &archive.Report{State: archive.State{Lineage: lineage, Until: now}}
-		s := status(&v1alpha1.EtcdArchive{Status: was}, observation{now: now, cluster: &v1alpha1.EtcdCluster{}, report: report})
+		r := &report.Report{State: report.State{Lineage: lineage, Until: now}}
+		s := status(&v1alpha1.EtcdArchive{Status: was}, observation{now: now, cluster: &v1alpha1.EtcdCluster{}, report: r})
 		if len(s.Gaps) != 1 || s.RecoverableFrom == nil || *s.Lineage != "l" {
 			t.Errorf("lineage %s: the status has %d gaps of %s, and recoverableFrom %v", lineage, len(s.Gaps), *s.Lineage, s.RecoverableFrom)
 		}

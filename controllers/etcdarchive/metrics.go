@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 )
 
@@ -46,7 +46,7 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 
 // set keeps the last times if nothing new is known. They grow old, and that shows it. Snapshots is the time between two
 // snapshots; 0 if every revision is archived.
-func (m *Metrics) set(a *v1alpha1.EtcdArchive, r *archive.Report, snapshots time.Duration, now time.Time) {
+func (m *Metrics) set(a *v1alpha1.EtcdArchive, r *report.Report, snapshots time.Duration, now time.Time) {
 	ns, name := a.Namespace, a.Name
 	m.interval.WithLabelValues(ns, name).Set(cmp.Or(snapshots, jobs.ArchiveInterval(a)).Seconds())
 	m.restoreTest.WithLabelValues(ns, name).Set(cmp.Or(snapshots, jobs.RestoreTestInterval(a)).Seconds())

@@ -18,7 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/cluster/diagnosis"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
@@ -53,7 +53,7 @@ func (r *Reconciler) ask(ctx context.Context, a *v1alpha1.EtcdArchive, seen *obs
 
 // withFullVolume is the archiver's failure if a full volume has caused it, and otherwise the last Job's failure.
 func (o observation) withFullVolume() *backups.Failure {
-	if o.stopped != nil && o.stopped.Fault == archive.FaultVolumeFull {
+	if o.stopped != nil && o.stopped.Fault == report.FaultVolumeFull {
 		return o.stopped
 	}
 	return o.failed
@@ -99,7 +99,7 @@ func (r *Reconciler) askArchiver(ctx context.Context, pod *corev1.Pod, seen *obs
 	}
 	query := r.Query
 	if query == nil {
-		query = report
+		query = queryArchiver
 	}
 	got, err := query(ctx, net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(jobs.ArchiverPort)), seen.kept)
 	crash := backups.LastFailure(pod)
@@ -174,8 +174,8 @@ func RefusedPod(ctx context.Context, c client.Client, job *batchv1.Job, pods []c
 // direct connects to a Pod directly, ignoring any proxy in the environment.
 var direct = httpclient.New(&http.Transport{})
 
-// report asks an archiver. After is when the store last changed, as far as that is known.
-func report(ctx context.Context, address string, after time.Time) (r archive.Report, err error) {
+// queryArchiver asks an archiver. After is when the store last changed, as far as that is known.
+func queryArchiver(ctx context.Context, address string, after time.Time) (r report.Report, err error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	url := "http://" + address + "/report?after=" + after.UTC().Format(time.RFC3339)

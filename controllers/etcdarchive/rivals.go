@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -22,14 +22,14 @@ func (o observation) rivalry(a *v1alpha1.EtcdArchive) reasons.Problems {
 		return lastRivalry(a, id)
 	}
 	r := o.report.Rivalry
-	rivals := slices.DeleteFunc(slices.Clone(r.Rivals), func(rival archive.Rival) bool {
+	rivals := slices.DeleteFunc(slices.Clone(r.Rivals), func(rival report.Rival) bool {
 		return !rival.Active && slices.Contains(jobs.Superseded(a), rival.Lineage)
 	})
 	// After a restore, the archiver may still report on the previous cluster.
 	if len(rivals) == 0 || metadata.FormatID(r.Cluster) != id {
 		return nil
 	}
-	earlier := slices.DeleteFunc(slices.Clone(rivals), func(rival archive.Rival) bool { return !rival.Earlier })
+	earlier := slices.DeleteFunc(slices.Clone(rivals), func(rival report.Rival) bool { return !rival.Earlier })
 	if r.StartedEmpty && len(earlier) > 0 {
 		return reasons.Problems{
 			reasons.StartedEmpty.With(fmt.Sprintf("cluster %s started empty, but its backup folder holds earlier data: %s", id,
@@ -55,10 +55,10 @@ func lastRivalry(a *v1alpha1.EtcdArchive, id string) reasons.Problems {
 }
 
 // describeRivals omits the end of a history that is still being written, so that the status does not keep changing.
-func describeRivals(rivals []archive.Rival) string {
+func describeRivals(rivals []report.Rival) string {
 	var texts []string
 	for _, r := range rivals {
-		ends := "ends at " + archive.Moment{Revision: r.Revision, Time: r.Time}.String()
+		ends := "ends at " + report.Moment{Revision: r.Revision, Time: r.Time}.String()
 		if r.Active {
 			ends = "is still being written by a second archiver"
 		}
@@ -68,7 +68,7 @@ func describeRivals(rivals []archive.Rival) string {
 }
 
 // stanza is the spec.restore that brings a rival back in place. Of several, it chooses none.
-func stanza(a *v1alpha1.EtcdArchive, rivals []archive.Rival, id string) string {
+func stanza(a *v1alpha1.EtcdArchive, rivals []report.Rival, id string) string {
 	to := "lineage: ONE-OF-THESE"
 	if r := rivals[0]; len(rivals) == 1 {
 		if to = "lineage: " + r.Lineage; r.Restorable > 0 {
@@ -79,7 +79,7 @@ func stanza(a *v1alpha1.EtcdArchive, rivals []archive.Rival, id string) string {
 }
 
 // supersede is the advice to declare the rivals superseded. Earlier declarations are already recorded in the store.
-func supersede(a *v1alpha1.EtcdArchive, rivals []archive.Rival) string {
+func supersede(a *v1alpha1.EtcdArchive, rivals []report.Rival) string {
 	var lineages []string
 	first := ""
 	for _, r := range rivals {

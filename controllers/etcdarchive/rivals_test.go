@@ -9,13 +9,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 )
 
-func rivaled(clusterID string, empty bool, rivals ...archive.Rival) observation {
+func rivaled(clusterID string, empty bool, rivals ...report.Rival) observation {
 	r := reported(time.Second, "")
-	r.Rivalry = &archive.Rivalry{Cluster: 0xbeef, StartedEmpty: empty, Rivals: rivals}
+	r.Rivalry = &report.Rivalry{Cluster: 0xbeef, StartedEmpty: empty, Rivals: rivals}
 	return observation{
 		now: now, report: r, cluster: &v1alpha1.EtcdCluster{Status: v1alpha1.EtcdClusterStatus{ClusterID: &clusterID}},
 	}
@@ -32,10 +32,10 @@ func shopArchive(supersedes string) *v1alpha1.EtcdArchive {
 
 func TestStatus_OtherHistoryRequiresAction(t *testing.T) {
 	t.Parallel()
-	lost := archive.Rival{Lineage: "lost", Began: "the original data", Earlier: true, Revision: 602, Time: now}
+	lost := report.Rival{Lineage: "lost", Began: "the original data", Earlier: true, Revision: 602, Time: now}
 	holed, other := lost, lost
 	holed.Restorable, other.Lineage = 500, "other"
-	drill := archive.Rival{Lineage: "drill", Began: "began with a restore", Active: true}
+	drill := report.Rival{Lineage: "drill", Began: "began with a restore", Active: true}
 	for name, tt := range map[string]struct {
 		seen             observation
 		supersedes       string
@@ -81,7 +81,7 @@ func TestStatus_OtherHistoryRequiresAction(t *testing.T) {
 func TestStatus_EmptyStartSurvivesArchiverRestart(t *testing.T) {
 	t.Parallel()
 	a := shopArchive("")
-	a.Status = status(a, rivaled("beef", true, archive.Rival{Lineage: "lost", Earlier: true}))
+	a.Status = status(a, rivaled("beef", true, report.Rival{Lineage: "lost", Earlier: true}))
 	for id, want := range map[string]bool{"beef": true, "cafe": false} {
 		seen := rivaled(id, false)
 		seen.report = nil

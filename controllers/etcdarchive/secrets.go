@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/operator/backups"
@@ -37,7 +37,7 @@ func (r *Reconciler) readSecrets(ctx context.Context, a *v1alpha1.EtcdArchive, s
 		case err != nil:
 			return fmt.Errorf("read Secret %s: %w", name.Name, err)
 		case name == identity:
-			if seen.keyIDs = archive.KeyIDs(string(secret.Data["identity"])); len(seen.keyIDs) == 0 {
+			if seen.keyIDs = report.KeyIDs(string(secret.Data["identity"])); len(seen.keyIDs) == 0 {
 				seen.secret = new(reasons.KeyMissing.With(clause + " has no key").Do(backups.AddKey(a)))
 			}
 		}

@@ -11,7 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/window"
@@ -35,13 +35,13 @@ func (o *observation) plan(a *v1alpha1.EtcdArchive) {
 }
 
 // Outcome returns the result of a snapshot Pod: the copy that it stored or its error, and when it exited.
-func Outcome(pod *corev1.Pod) (made *archive.Made, failed string, at time.Time) {
+func Outcome(pod *corev1.Pod) (made *report.Made, failed string, at time.Time) {
 	for _, s := range append(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses...) {
 		end := s.State.Terminated
 		if end == nil {
 			continue
 		}
-		var m archive.Made
+		var m report.Made
 		if err := json.Unmarshal([]byte(end.Message), &m); err == nil && m.Lineage != "" {
 			return &m, "", end.FinishedAt.Time
 		}
@@ -55,7 +55,7 @@ func Outcome(pod *corev1.Pod) (made *archive.Made, failed string, at time.Time) 
 // snapshots finds the newest snapshot, from the Pods that took them or from the last status.
 func (o *observation) snapshots(a *v1alpha1.EtcdArchive, pods []corev1.Pod) {
 	if s := a.Status.NewestSnapshot; s != nil {
-		o.note(archive.Made{
+		o.note(report.Made{
 			Lineage: ptr.Deref(a.Status.Lineage, ""), Time: s.Time.Time, Revision: ptr.Deref(s.Revision, 0),
 			Etcd: ptr.Deref(s.Version, ""), From: ptr.Deref(a.Status.RecoverableFrom, metav1.Time{}).Time,
 			KeyIDs: s.KeyIDs,
@@ -88,7 +88,7 @@ func (o *observation) every() time.Duration {
 }
 
 // note remembers a snapshot if it is the newest. Its Pod may have failed after storing it.
-func (o *observation) note(m archive.Made, failure *backups.Failure) {
+func (o *observation) note(m report.Made, failure *backups.Failure) {
 	if o.report != nil && m.Time.Before(o.report.Until) {
 		return
 	}
@@ -96,9 +96,9 @@ func (o *observation) note(m archive.Made, failure *backups.Failure) {
 		o.unkept = cmp.Or(failure, &backups.Failure{})
 		o.unkept.Message = m.Problem
 	}
-	o.report = &archive.Report{
-		State: archive.State{Lineage: m.Lineage, Until: m.Time, Revision: m.Revision}, From: m.From, Bytes: m.Bytes,
-		Proof: &archive.Proof{Revision: m.Revision, Etcd: m.Etcd, At: m.Time}, Rivalry: m.Rivalry, Locked: m.Locked,
+	o.report = &report.Report{
+		State: report.State{Lineage: m.Lineage, Until: m.Time, Revision: m.Revision}, From: m.From, Bytes: m.Bytes,
+		Proof: &report.Proof{Revision: m.Revision, Etcd: m.Etcd, At: m.Time}, Rivalry: m.Rivalry, Locked: m.Locked,
 	}
 	o.snapshotKeyIDs = m.KeyIDs
 }

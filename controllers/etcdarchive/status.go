@@ -14,7 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -30,7 +30,7 @@ type observation struct {
 	// cluster is nil if it does not exist, or has no members yet.
 	cluster *v1alpha1.EtcdCluster
 	// report is what the archiver reports. waiting is why its Pod, or a snapshot Pod, does not run or respond.
-	report  *archive.Report
+	report  *report.Report
 	waiting *reasons.Problem
 	// stopped is the archiver's current error or, without a report, why it keeps crashing.
 	stopped *backups.Failure
@@ -152,7 +152,7 @@ func (o observation) setContents(s *v1alpha1.EtcdArchiveStatus, a *v1alpha1.Etcd
 	}
 }
 
-func otherLineages(others []archive.Other) []v1alpha1.ArchivedLineage {
+func otherLineages(others []report.Other) []v1alpha1.ArchivedLineage {
 	var list []v1alpha1.ArchivedLineage
 	for _, other := range others {
 		l := v1alpha1.ArchivedLineage{Lineage: other.Lineage, From: new(metav1.NewTime(other.From))}
@@ -241,7 +241,7 @@ func (o observation) notRunning(a *v1alpha1.EtcdArchive) verdict {
 
 // notStoring explains a failure to store, which may follow from the state of the cluster.
 func (o observation) notStoring(a *v1alpha1.EtcdArchive, f backups.Failure, clause string) verdict {
-	ofCluster := !f.Fault.Known() || f.Fault == archive.FaultNoEtcd
+	ofCluster := !f.Fault.Known() || f.Fault == report.FaultNoEtcd
 	switch {
 	case ofCluster && o.cluster == nil:
 		return noCluster(a)
@@ -256,7 +256,7 @@ func (o observation) notStoring(a *v1alpha1.EtcdArchive, f backups.Failure, clau
 const cannotTest = "the next restore test cannot run: "
 
 func (o observation) proven(a *v1alpha1.EtcdArchive) verdict {
-	var proof *archive.Proof
+	var proof *report.Proof
 	if o.report != nil {
 		proof = o.report.Proof
 	}

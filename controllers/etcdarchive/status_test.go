@@ -13,7 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -23,9 +23,9 @@ import (
 var now = time.Date(2026, 1, 31, 12, 0, 0, 0, time.UTC)
 
 // reported is the report of an archive that was complete this long ago, with a problem if one is given.
-func reported(ago time.Duration, problem string) *archive.Report {
-	return &archive.Report{
-		State: archive.State{Lineage: "l", Until: now.Add(-ago), Revision: 7, Problem: problem}, From: now.Add(-time.Hour),
+func reported(ago time.Duration, problem string) *report.Report {
+	return &report.Report{
+		State: report.State{Lineage: "l", Until: now.Add(-ago), Revision: 7, Problem: problem}, From: now.Add(-time.Hour),
 	}
 }
 
@@ -40,8 +40,8 @@ func TestStatusOfAnArchive(t *testing.T) {
 	t.Parallel()
 	serving := &v1alpha1.EtcdCluster{}
 	asleep := &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{Hibernated: new(true)}}
-	proven := func(r *archive.Report) *archive.Report {
-		r.Proof = &archive.Proof{Revision: 5, Etcd: "3.6.16", At: now.Add(-time.Hour)}
+	proven := func(r *report.Report) *report.Report {
+		r.Proof = &report.Proof{Revision: 5, Etcd: "3.6.16", At: now.Add(-time.Hour)}
 		return r
 	}
 	for name, tt := range map[string]struct {
@@ -137,7 +137,7 @@ func TestStatus_CoversOlderLineagesAfterARollback(t *testing.T) {
 		func() { r.Lineage, r.From = "old", first.Add(-time.Millisecond) },
 		func() { r.Lineage, r.From = "new", time.Time{} }, // not listed yet
 		func() {
-			r.From, r.Rivalry = now, &archive.Rivalry{Others: []archive.Other{{Lineage: "old", From: first, Until: now}}}
+			r.From, r.Rivalry = now, &report.Rivalry{Others: []report.Other{{Lineage: "old", From: first, Until: now}}}
 		},
 	} {
 		step()
@@ -166,7 +166,7 @@ func TestStatusOfAnArchiveOfSnapshots(t *testing.T) {
 	t.Parallel()
 	serving, asleep := &v1alpha1.EtcdCluster{}, &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{Hibernated: new(true)}}
 	made := func(ago time.Duration, problem string) string {
-		b, err := json.Marshal(archive.Made{
+		b, err := json.Marshal(report.Made{
 			Lineage: "l", Revision: 7, Time: now.Add(-ago), Etcd: "3.6.16", From: now.Add(-24 * time.Hour), Problem: problem,
 		})
 		if err != nil {

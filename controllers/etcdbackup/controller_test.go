@@ -18,7 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
@@ -158,7 +158,7 @@ func TestBackup_RunsOnce(t *testing.T) {
 		t.Errorf("the Job is still there: %v", err)
 	}
 	ready(t, c)
-	made, err := json.Marshal(archive.Made{Lineage: "l", Revision: 7, Time: time.Unix(1_000_000_000, 0), Size: 8192, Etcd: "3.6.16"})
+	made, err := json.Marshal(report.Made{Lineage: "l", Revision: 7, Time: time.Unix(1_000_000_000, 0), Size: 8192, Etcd: "3.6.16"})
 	if err != nil {
 		t.Fatal(err)
 	}

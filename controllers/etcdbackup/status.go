@@ -15,7 +15,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers/etcdarchive"
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/operator/backups"
 )
@@ -25,7 +25,7 @@ type observation struct {
 	// reason and missing say what the copy needs but does not exist.
 	reason, missing string
 	// made is the Job's result; nil until it is done.
-	made *archive.Made
+	made *report.Made
 	// failed is the error of its last attempt, and waiting is why its Pod is not running.
 	failed  *backups.Failure
 	waiting *reasons.Problem

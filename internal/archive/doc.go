@@ -5,6 +5,6 @@
 // renumbered.
 //
 // The prefix of a file name says what it holds: format_ is the stored format and its catalog, rebuild_ is restores,
-// restore tests and retention, report is what the operator is sent, and read answers the plugin's history and undo.
-// The package store holds the objects, and the package archiver writes them.
+// restore tests and retention, report fills in the types of package report for the operator, and read answers the
+// plugin's history and undo. The package store holds the objects, and the package archiver writes them.
 package archive

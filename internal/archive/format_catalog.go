@@ -11,6 +11,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/quorate/quorate/internal/archive/logname"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
@@ -50,7 +52,7 @@ type Catalogue struct {
 	// Bytes is the size of all objects.
 	Bytes int64
 	// Moments are the scheduled snapshots, sorted by time. No log follows them.
-	Moments []Moment
+	Moments []report.Moment
 	// Points are the named copies, oldest first.
 	Points []Named
 	// Unread are the damaged descriptions.
@@ -109,8 +111,8 @@ func (c *Catalogue) add(ctx context.Context, storage store.Store, o store.Object
 		if f.description() == o.Name {
 			c.Fulls = append(c.Fulls, f)
 		}
-	case dir == logDir:
-		if s, ok := parseSegment(o.Name); ok {
+	case dir == logname.SegmentDir:
+		if s, ok := logname.ParseSegment(o.Name); ok {
 			s.Size = o.Size
 			c.Segments = append(c.Segments, s)
 		}
@@ -129,14 +131,14 @@ func (c *Catalogue) add(ctx context.Context, storage store.Store, o store.Object
 // addMark notes an object whose name says everything.
 func (c *Catalogue) addMark(dir, name string) {
 	switch dir {
-	case headDir:
-		if revision, at, ok := parseMark(headDir, name); ok {
+	case logname.HeadDir:
+		if revision, at, ok := logname.ParseMark(logname.HeadDir, name); ok {
 			c.heads = append(c.heads, name)
 			c.reached(revision, at)
 		}
 	case momentDir:
-		if revision, at, ok := parseMark(momentDir, name); ok {
-			c.Moments = append(c.Moments, Moment{Revision: revision, Time: at})
+		if revision, at, ok := logname.ParseMark(momentDir, name); ok {
+			c.Moments = append(c.Moments, report.Moment{Revision: revision, Time: at})
 			c.reached(revision, at)
 		}
 	case writerDir:
@@ -172,11 +174,11 @@ func (c *Catalogue) nameUndescribed(objects []store.Object) {
 // sort puts everything in the order documented on the fields.
 func (c *Catalogue) sort() {
 	slices.SortStableFunc(c.Points, func(a, b Named) int { return a.Time.Compare(b.Time) })
-	slices.SortFunc(c.Moments, func(a, b Moment) int { return a.Time.Compare(b.Time) })
+	slices.SortFunc(c.Moments, func(a, b report.Moment) int { return a.Time.Compare(b.Time) })
 	slices.SortFunc(c.writers, func(a, b writer) int { return a.At.Compare(b.At) })
 	slices.SortFunc(c.heads, func(a, b string) int {
-		_, one, _ := parseMark(headDir, a)
-		_, other, _ := parseMark(headDir, b)
+		_, one, _ := logname.ParseMark(logname.HeadDir, a)
+		_, other, _ := logname.ParseMark(logname.HeadDir, b)
 		return one.Compare(other)
 	})
 	users := func(f Full) uint64 {

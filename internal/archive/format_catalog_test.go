@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/quorate/quorate/internal/archive/report"
 )
 
 // The chain must reach as far as the segments hold consecutive revisions.
@@ -57,24 +59,24 @@ func TestCatalogue_Expired(t *testing.T) {
 		},
 		Segments: []Segment{{First: 11, Last: 20}, {First: 21, Last: 30}, {First: 31, Last: 45}},
 	}
-	proof := func(i int) Proof { return Proof{Full: c.Fulls[i].Name(), Revision: c.Fulls[i].Revision} }
+	proof := func(i int) report.Proof { return report.Proof{Full: c.Fulls[i].Name(), Revision: c.Fulls[i].Revision} }
 	for name, tt := range map[string]struct {
-		proofs []Proof
+		proofs []report.Proof
 		begin  time.Time
 		kept   []string
 		want   []string
 	}{
 		"no copy is tested":                   {begin: day(9)},
-		"the window begins before every copy": {proofs: []Proof{proof(1)}, begin: day(1)},
+		"the window begins before every copy": {proofs: []report.Proof{proof(1)}, begin: day(1)},
 		"the newest tested copy before the window replaces older ones": {
-			proofs: []Proof{proof(1)}, begin: day(3),
+			proofs: []report.Proof{proof(1)}, begin: day(3),
 			want: []string{c.Fulls[0].description(), c.Fulls[0].Name(), c.Segments[0].Name()},
 		},
 		"a named copy is kept": {
-			proofs: []Proof{proof(1)}, begin: day(3), kept: []string{c.Fulls[0].Name()}, want: []string{c.Segments[0].Name()},
+			proofs: []report.Proof{proof(1)}, begin: day(3), kept: []string{c.Fulls[0].Name()}, want: []string{c.Segments[0].Name()},
 		},
 		"an untested copy replaces nothing": {
-			proofs: []Proof{proof(0), proof(3)}, begin: day(3),
+			proofs: []report.Proof{proof(0), proof(3)}, begin: day(3),
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -93,7 +95,7 @@ func TestCatalogue_Expired(t *testing.T) {
 func TestSurvey_Bytes(t *testing.T) {
 	t.Parallel()
 	storage := memoryStore{"log/a": []byte("12345"), "full/b.db.zst": []byte("123"), "lineage.json": []byte("{}")}
-	r, err := Survey(t.Context(), storage, State{})
+	r, err := Survey(t.Context(), storage, report.State{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,6 +14,7 @@ import (
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
@@ -72,7 +73,7 @@ func TestRestore_ArchiveOfEarlierRelease(t *testing.T) {
 			t.Errorf("%s restores %q, want revision %d: %s", name, p, tt.want, diff)
 		}
 	}
-	if r, err := Survey(t.Context(), store.Within(storage, f.lineage(t, storage)), State{}); err != nil || len(r.Holes) > 0 || r.Proof == nil {
+	if r, err := Survey(t.Context(), store.Within(storage, f.lineage(t, storage)), report.State{}); err != nil || len(r.Holes) > 0 || r.Proof == nil {
 		t.Errorf("Survey = %+v (%v), want a proof and no holes", r, err)
 	}
 }

@@ -7,13 +7,13 @@ import (
 	"errors"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
@@ -31,17 +31,6 @@ const (
 	// are never merged.
 	maxOlderChecks = 1000
 )
-
-// KeyIDs identifies the keys in an identity file, in order, without revealing them. It is part of a stored format.
-func KeyIDs(identities string) []string {
-	var ids []string
-	for line := range strings.Lines(identities) {
-		if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "#") {
-			ids = append(ids, sumOf([]byte("quorate key " + line))[:16])
-		}
-	}
-	return ids
-}
 
 // KeyChecks remembers which objects of a lineage are locked. It is valid as long as the keys stay the same.
 type KeyChecks map[string]bool
@@ -106,14 +95,14 @@ func (c Catalogue) unlocked() Catalogue { return c.without(c.Locked...) }
 
 // lockedRange returns the range from the first locked object until restores work without any of them; nil if no object
 // is locked. It is open if the newest state needs one.
-func (c Catalogue) lockedRange() *Hole {
+func (c Catalogue) lockedRange() *report.Hole {
 	if len(c.Locked) == 0 {
 		return nil
 	}
 	usable := c.unlocked()
 	locked := Catalogue{Fulls: c.Fulls, Segments: c.Segments}.
 		without(append(namesOf(usable.Fulls), namesOf(usable.Segments)...)...)
-	h := &Hole{}
+	h := &report.Hole{}
 	if len(locked.Fulls) > 0 {
 		h.First, h.From = locked.Fulls[0].Revision, locked.Fulls[0].Taken
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/quorate/quorate/internal/archive/logname"
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
@@ -95,7 +96,7 @@ func confirmEmpty(ctx context.Context, storage store.Store) error {
 		if _, begun := createdOf(o.Name); begun {
 			return errChanging
 		}
-		if strings.HasSuffix(o.Name, fullSuffix) || strings.HasSuffix(o.Name, logSuffix) {
+		if strings.HasSuffix(o.Name, fullSuffix) || strings.HasSuffix(o.Name, logname.SegmentSuffix) {
 			return Refuse(fmt.Errorf("the folder has backups, such as %s, but not directly in a history: check the prefix "+
 				"and the folder", o.Name))
 		}

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/quorate/quorate/internal/archive/report"
 )
 
 // The copy of revision 3 finished after revisions 4 to 7 had arrived. It must not hide them.
@@ -39,7 +41,7 @@ func TestFind_NoSnapshotFallbackInLogGap(t *testing.T) {
 	hour := func(n int) time.Time { return day(1).Add(time.Duration(n) * time.Hour) }
 	c := Catalogue{
 		Fulls:   []Full{{Revision: 10, Taken: hour(0)}, {Revision: 20, Taken: hour(6)}, {Revision: 50, Taken: hour(20)}},
-		Moments: []Moment{{Revision: 10, Time: hour(0)}, {Revision: 20, Time: hour(6)}},
+		Moments: []report.Moment{{Revision: 10, Time: hour(0)}, {Revision: 20, Time: hour(6)}},
 		// One archiver ran from the second snapshot to revision 30, and another started at revision 50.
 		Segments: []Segment{{First: 21, Last: 30, From: hour(7), Until: hour(8)}},
 	}

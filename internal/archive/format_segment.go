@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/klauspost/compress/zstd"
+
+	"github.com/quorate/quorate/internal/archive/logname"
 )
 
 // Revision is one etcd revision: all changes of a single write.
@@ -35,14 +37,7 @@ type Hash struct {
 }
 
 // Segment is a part of the log: consecutive, complete revisions.
-type Segment struct {
-	First, Last int64
-	// From and Until are the times of the first and the last revision.
-	From, Until time.Time
-	// Sum is the object's checksum, and Size its length if the store reported it.
-	Sum  string
-	Size int64
-}
+type Segment = logname.Segment
 
 // A segment is compressed as a whole, behind what is known of its times. Its content is segmentMagic, followed by
 // records. Each record is its kind, the length of what follows, and that. Numbers are variable-length integers as

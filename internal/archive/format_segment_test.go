@@ -7,6 +7,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
+
+	"github.com/quorate/quorate/internal/archive/logname"
 )
 
 // drawRevisions returns consecutive revisions with random content.
@@ -47,7 +49,7 @@ func TestSegment_RoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		want := drawRevisions(t)
 		s, content := sealed(t, want)
-		if again, ok := parseSegment(s.Name()); !ok || again != s {
+		if again, ok := logname.ParseSegment(s.Name()); !ok || again != s {
 			t.Fatalf("the name %s is read as %+v, want %+v", s.Name(), again, s)
 		}
 		var got []Revision

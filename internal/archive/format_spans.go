@@ -3,6 +3,8 @@ package archive
 import (
 	"slices"
 	"time"
+
+	"github.com/quorate/quorate/internal/archive/report"
 )
 
 // Span is a range of revisions without a gap in the log. Any point in it can be restored.
@@ -35,27 +37,14 @@ func (c Catalogue) Spans() []Span {
 	return spans
 }
 
-// Hole is a time range that cannot be restored, with the missing revisions.
-type Hole struct {
-	From  time.Time `json:"from"`
-	To    time.Time `json:"to"`
-	First int64     `json:"first,omitempty"`
-	Last  int64     `json:"last,omitempty"`
-	// Open reports whether the hole has no end yet, so that it includes the newest state.
-	Open bool `json:"open,omitempty"`
-}
-
-// Reason says which revisions are missing.
-func (h Hole) Reason() string { return missing(h.First, h.Last) }
-
 // holes lie between the spans, and after the last one when more was stored than can be restored.
-func (c Catalogue) holes(spans []Span) []Hole {
-	var holes []Hole
+func (c Catalogue) holes(spans []Span) []report.Hole {
+	var holes []report.Hole
 	var before Span
 	for i, s := range spans {
 		if i > 0 {
 			first := before.Last + 1
-			holes = append(holes, Hole{From: before.Until, To: s.From, First: first, Last: max(first, s.First-1)})
+			holes = append(holes, report.Hole{From: before.Until, To: s.From, First: first, Last: max(first, s.First-1)})
 		}
 		before = s
 	}
@@ -64,15 +53,15 @@ func (c Catalogue) holes(spans []Span) []Hole {
 		if len(spans) == 0 && len(c.Segments) > 0 {
 			from = c.Segments[0].From
 		}
-		holes = append(holes, Hole{From: from, To: at, First: before.Last + 1, Last: newest, Open: true})
+		holes = append(holes, report.Hole{From: from, To: at, First: before.Last + 1, Last: newest, Open: true})
 	} else if source := c.sourceAt(newest); len(spans) > 0 && !c.restores(newest) { // its users are lost
-		holes = append(holes, Hole{From: source.Taken, To: at, First: source.Revision, Last: newest, Open: true})
+		holes = append(holes, report.Hole{From: source.Taken, To: at, First: source.Revision, Last: newest, Open: true})
 	}
 	return holes
 }
 
 // lost returns the revisions that are in no segment although the log continues after them, from the first span on.
-func (c Catalogue) lost(spans []Span) []Hole {
+func (c Catalogue) lost(spans []Span) []report.Hole {
 	newest, at := c.newest()
 	last := Segment{Last: newest}
 	if len(spans) > 0 {
@@ -80,10 +69,10 @@ func (c Catalogue) lost(spans []Span) []Hole {
 	} else if len(c.Segments) > 0 {
 		last = c.Segments[0]
 	}
-	var lost []Hole
+	var lost []report.Hole
 	for _, s := range append(slices.Clone(c.Segments), Segment{First: newest + 1, Last: newest + 1, From: at}) {
 		if s.First > last.Last+1 {
-			lost = append(lost, Hole{From: last.Until, To: s.From, First: last.Last + 1, Last: s.First - 1})
+			lost = append(lost, report.Hole{From: last.Until, To: s.From, First: last.Last + 1, Last: s.First - 1})
 		}
 		if s.Last > last.Last {
 			last = s

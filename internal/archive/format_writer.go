@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/quorate/quorate/internal/archive/logname"
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
@@ -39,12 +40,12 @@ func markWriter(ctx context.Context, storage store.Store, silence time.Duration)
 
 // MarkComplete records in a lineage that a revision was the newest until a time.
 func MarkComplete(ctx context.Context, storage store.Store, revision int64, until time.Time) error {
-	return storage.Create(ctx, markOf(headDir, revision, until), strings.NewReader("complete\n"))
+	return storage.Create(ctx, logname.Mark(logname.HeadDir, revision, until), strings.NewReader("complete\n"))
 }
 
 // MarkSnapshot records in a lineage that a scheduled snapshot of a revision was taken.
 func MarkSnapshot(ctx context.Context, storage store.Store, revision int64, at time.Time) error {
-	return storage.Create(ctx, markOf(momentDir, revision, at), strings.NewReader("complete\n"))
+	return storage.Create(ctx, logname.Mark(momentDir, revision, at), strings.NewReader("complete\n"))
 }
 
 func (w writer) name() string {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive/query"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
@@ -69,7 +70,7 @@ func (a answer) readSpan(
 ) error {
 	chain, last := c.after(a.Span.First - 1)
 	if last < a.Span.Last {
-		return &Unavailable{What: "the log", Why: missing(last+1, last+1), othersUnknown: true}
+		return &Unavailable{What: "the log", Why: report.Missing(last+1, last+1), othersUnknown: true}
 	}
 	path := Path{
 		Full: Full{Revision: a.Span.First - 1}, Revision: a.Span.Last,

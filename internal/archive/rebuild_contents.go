@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive/contents"
+	"github.com/quorate/quorate/internal/archive/logname"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
@@ -79,7 +81,7 @@ func (c Catalogue) history() contents.History {
 	h, all := contents.History{Bytes: c.Bytes}, c
 	c = c.unlocked()
 	locked := func(revision int64) bool { return len(c.Locked) > 0 && !c.restores(revision) && all.restores(revision) }
-	c.Moments = slices.DeleteFunc(slices.Clone(c.Moments), func(m Moment) bool { return locked(m.Revision) })
+	c.Moments = slices.DeleteFunc(slices.Clone(c.Moments), func(m report.Moment) bool { return locked(m.Revision) })
 	c.Points = slices.DeleteFunc(slices.Clone(c.Points), func(n Named) bool { return locked(n.Revision) })
 	for _, m := range c.Moments {
 		h.Snapshots = append(h.Snapshots, contents.State{Time: firstSecond(m.Time), Revision: m.Revision})
@@ -150,13 +152,13 @@ func (c Catalogue) single(s Span) bool {
 			last = m.Time
 		}
 	}
-	known := slices.ContainsFunc(c.Moments, func(m Moment) bool { return m.Revision == s.First }) ||
+	known := slices.ContainsFunc(c.Moments, func(m report.Moment) bool { return m.Revision == s.First }) ||
 		slices.ContainsFunc(c.Points, func(n Named) bool { return n.Revision == s.First })
 	return known && !s.Until.After(last)
 }
 
 func (c Catalogue) snapshotsBetween(from, to time.Time) bool {
-	return slices.ContainsFunc(c.Moments, func(m Moment) bool { return m.Time.After(from) && m.Time.Before(to) })
+	return slices.ContainsFunc(c.Moments, func(m report.Moment) bool { return m.Time.After(from) && m.Time.Before(to) })
 }
 
 // behind is the end of what was stored, when revisions before it are missing; nil when all of it can be restored.
@@ -193,7 +195,7 @@ func Folders(ctx context.Context, storage store.Store) ([]string, error) {
 		return nil, err
 	}
 	known := []string{lineageName}
-	for _, dir := range []string{fullDir, logDir, headDir, proofDir, momentDir, pointDir} {
+	for _, dir := range []string{fullDir, logname.SegmentDir, logname.HeadDir, proofDir, momentDir, pointDir} {
 		known = append(known, strings.TrimSuffix(dir, "/"))
 	}
 	var folders []string

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/quorate/quorate/internal/archive/contents"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
@@ -59,7 +60,7 @@ func TestCatalogue_History(t *testing.T) {
 		"scheduled snapshots, then continuous backup": {
 			c: Catalogue{
 				Fulls: []Full{full(10, 1), full(20, 2), full(30, 5)}, Segments: []Segment{segment(31, 40, 5, 7)},
-				Moments: []Moment{{Revision: 10, Time: at(1)}, {Revision: 20, Time: at(2)}},
+				Moments: []report.Moment{{Revision: 10, Time: at(1)}, {Revision: 20, Time: at(2)}},
 			},
 			want: contents.History{
 				Newest: new(until(40, 7)), Snapshots: []contents.State{came(10, 1), came(20, 2)},

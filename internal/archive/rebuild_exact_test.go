@@ -11,6 +11,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	"github.com/quorate/quorate/internal/archive/logname"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
@@ -113,7 +115,7 @@ func (p *past) refused(t *rapid.T, err error) {
 	if !errors.As(err, &u) {
 		return
 	}
-	for _, m := range []*Moment{u.Before, u.After} {
+	for _, m := range []*report.Moment{u.Before, u.After} {
 		if m != nil && (m.Revision < p.first()-1 || m.Revision > p.last()) {
 			t.Fatalf("the refusal %q names a revision that never existed", err)
 		}
@@ -125,8 +127,8 @@ func mentionsNoLaterRevision(storage memoryStore, revision int64) bool {
 	for name := range maps.Keys(storage) {
 		_, name, _ = strings.Cut(name, "/")
 		f, isFull := parseFull(name)
-		s, isSegment := parseSegment(name)
-		r, _, isHead := parseMark(headDir, name)
+		s, isSegment := logname.ParseSegment(name)
+		r, _, isHead := logname.ParseMark(logname.HeadDir, name)
 		if isFull && f.Revision > revision || isSegment && s.Last > revision || isHead && r > revision {
 			return false
 		}

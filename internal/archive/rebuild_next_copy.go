@@ -8,24 +8,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
-// Proof records that a full copy was rebuilt from the previous copy and the log, and how it was verified. Only verified
-// copies replace older ones.
-type Proof struct {
-	// Full is the object name of the copy.
-	Full     string `json:"full"`
-	Revision int64  `json:"revision"`
-	Keys     int    `json:"keys"`
-	// Hash reports whether the data matched the hash that a majority of the members reported at compaction.
-	Hash bool `json:"hash"`
-	// Etcd is the etcd version that served the data in the restore test, or "" if there was no test.
-	Etcd string    `json:"etcd,omitempty"`
-	At   time.Time `json:"at"`
-}
-
-func (p Proof) name() string {
+func proofName(p report.Proof) string {
 	return fmt.Sprintf("%s%016d-%013d%s", proofDir, p.Revision, p.At.UnixMilli(), describeSuffix)
 }
 
@@ -43,7 +30,7 @@ type RestoreTest func(ctx context.Context, snapshot string, revision int64, keys
 // Advance builds and verifies the next full copy of a lineage from the newest copy and the log, without contacting the
 // cluster. It uses the newest revision for which the members reported a hash, or else the last revision. If nothing was
 // written since the newest copy, it verifies that copy.
-func Advance(ctx context.Context, storage store.Store, work string, test RestoreTest) (p Proof, err error) {
+func Advance(ctx context.Context, storage store.Store, work string, test RestoreTest) (p report.Proof, err error) {
 	err = AvoidDamaged(ctx, storage, func() (err error) {
 		p, err = advance(ctx, storage, work, test)
 		return err
@@ -51,27 +38,27 @@ func Advance(ctx context.Context, storage store.Store, work string, test Restore
 	return p, err
 }
 
-func advance(ctx context.Context, storage store.Store, work string, test RestoreTest) (Proof, error) {
+func advance(ctx context.Context, storage store.Store, work string, test RestoreTest) (report.Proof, error) {
 	c, err := ReadCatalogue(ctx, storage)
 	if err != nil {
-		return Proof{}, err
+		return report.Proof{}, err
 	}
 	if c, err = (KeyChecks{}).check(ctx, storage, c.Sound(), 0); err != nil {
-		return Proof{}, err
+		return report.Proof{}, err
 	}
 	newest, found := c.Base()
 	switch {
 	case !found && len(c.Locked) > 0:
-		return Proof{}, fmt.Errorf("no restore test is possible: %w", ErrNoKey)
+		return report.Proof{}, fmt.Errorf("no restore test is possible: %w", ErrNoKey)
 	case !found:
-		return Proof{}, errors.New("the archive has no full copy yet")
+		return report.Proof{}, errors.New("the archive has no full copy yet")
 	}
 	path, expected, err := c.unlocked().next(ctx, storage, newest)
 	if errors.Is(err, ErrNothingNew) {
 		return proveOnce(ctx, storage, newest, work, test)
 	}
 	if err != nil {
-		return Proof{}, err
+		return report.Proof{}, err
 	}
 	return c.storeNext(ctx, storage, path, expected, work, test)
 }
@@ -79,27 +66,27 @@ func advance(ctx context.Context, storage store.Store, work string, test Restore
 // storeNext builds the copy at the end of a path, tests it, and stores it with its proof.
 func (c Catalogue) storeNext(
 	ctx context.Context, storage store.Store, path Path, expected *Hash, work string, test RestoreTest,
-) (Proof, error) {
+) (report.Proof, error) {
 	base, out := filepath.Join(work, "full.db"), filepath.Join(work, "next.db")
 	if err := fetchFull(ctx, storage, path.Full, base, false); err != nil {
-		return Proof{}, err
+		return report.Proof{}, err
 	}
 	folded, err := fold(ctx, storage, path, base, out, expected)
 	if err != nil {
-		return Proof{}, err
+		return report.Proof{}, err
 	}
 	next, err := describe(out)
 	if err != nil {
-		return Proof{}, err
+		return report.Proof{}, err
 	}
 	if next.Sum, err = checkSum(out); err != nil {
-		return Proof{}, err
+		return report.Proof{}, err
 	}
 	if next, err = AvoidName(ctx, storage, next, out, c.Marked); err != nil {
-		return Proof{}, err
+		return report.Proof{}, err
 	}
 	next.Folded, next.Etcd, next.Taken, next.SourceTaken = true, path.Full.Etcd, path.until(), path.Full.sourceTaken()
-	p := Proof{Full: next.Name(), Revision: next.Revision, Keys: folded.Keys, Hash: folded.Proven}
+	p := report.Proof{Full: next.Name(), Revision: next.Revision, Keys: folded.Keys, Hash: folded.Proven}
 	if test != nil {
 		if p.Etcd, err = test(ctx, out, next.Revision, folded.Keys); err != nil {
 			return p, brokenCopy(next, err)
@@ -112,17 +99,19 @@ func (c Catalogue) storeNext(
 		return p, err
 	}
 	p.At = time.Now().UTC().Truncate(time.Millisecond)
-	return p, writeJSON(ctx, storage, p.name(), p)
+	return p, writeJSON(ctx, storage, proofName(p), p)
 }
 
 // proveOnce proves the newest full copy, unless that was done: it came from a member, and nothing was written since.
-func proveOnce(ctx context.Context, storage store.Store, newest Full, work string, test RestoreTest) (Proof, error) {
+func proveOnce(
+	ctx context.Context, storage store.Store, newest Full, work string, test RestoreTest,
+) (report.Proof, error) {
 	proofs, err := readProofs(ctx, storage)
 	if err != nil {
-		return Proof{}, err
+		return report.Proof{}, err
 	}
-	if test == nil || slices.ContainsFunc(proofs, func(p Proof) bool { return p.Full == newest.Name() }) {
-		return Proof{}, ErrNothingNew
+	if test == nil || slices.ContainsFunc(proofs, func(p report.Proof) bool { return p.Full == newest.Name() }) {
+		return report.Proof{}, ErrNothingNew
 	}
 	return Prove(ctx, storage, newest, work, test)
 }
@@ -161,33 +150,33 @@ func (c Catalogue) next(ctx context.Context, storage store.Store, newest Full) (
 }
 
 // Prove downloads a copy, runs a restore test on it, and records the success.
-func Prove(ctx context.Context, storage store.Store, f Full, work string, test RestoreTest) (Proof, error) {
+func Prove(ctx context.Context, storage store.Store, f Full, work string, test RestoreTest) (report.Proof, error) {
 	base := filepath.Join(work, "full.db")
 	if err := fetchFull(ctx, storage, f, base, false); err != nil {
-		return Proof{}, err
+		return report.Proof{}, err
 	}
 	whole := &folding{path: Path{Full: f, Revision: f.Revision}, base: base, chosen: newSelection(work)}
 	defer whole.chosen.seen.Close()
 	if err := whole.choose(ctx); err != nil {
-		return Proof{}, fmt.Errorf("read the copy of revision %d: %w", f.Revision, err)
+		return report.Proof{}, fmt.Errorf("read the copy of revision %d: %w", f.Revision, err)
 	}
-	p := Proof{Full: f.Name(), Revision: f.Revision, Keys: whole.chosen.keys}
+	p := report.Proof{Full: f.Name(), Revision: f.Revision, Keys: whole.chosen.keys}
 	var err error
 	if p.Etcd, err = test(ctx, base, p.Revision, p.Keys); err != nil {
 		return p, brokenCopy(f, err)
 	}
 	p.At = time.Now().UTC().Truncate(time.Millisecond)
-	return p, writeJSON(ctx, storage, p.name(), p)
+	return p, writeJSON(ctx, storage, proofName(p), p)
 }
 
-func readProofs(ctx context.Context, storage store.Store) ([]Proof, error) {
+func readProofs(ctx context.Context, storage store.Store) ([]report.Proof, error) {
 	objects, err := storage.List(ctx, proofDir)
 	if err != nil {
 		return nil, err
 	}
-	var proofs []Proof
+	var proofs []report.Proof
 	for _, o := range objects {
-		var p Proof
+		var p report.Proof
 		err := readJSON(ctx, storage, o.Name, &p)
 		if err != nil && !errors.As(err, new(*Damaged)) {
 			return nil, err

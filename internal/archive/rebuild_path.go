@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/quorate/quorate/internal/archive/report"
 )
 
 // Path describes how to rebuild a revision: from a full copy and the log after it.
@@ -85,16 +87,16 @@ type Unavailable struct {
 	// What is the requested state, and Why is the reason.
 	What, Why string
 	// Before and After are the nearest states that can be restored. Each is nil if there is none.
-	Before, After *Moment
+	Before, After *report.Moment
 
 	othersUnknown bool
 }
 
 func (u *Unavailable) Error() string {
 	text := fmt.Sprintf("%s cannot be restored: %s", u.What, u.Why)
-	var after Moment
+	var after report.Moment
 	if u.After != nil { // rounded up, so that its time can be pasted
-		after = Moment{Revision: u.After.Revision, Time: firstSecond(u.After.Time)}
+		after = report.Moment{Revision: u.After.Revision, Time: firstSecond(u.After.Time)}
 	}
 	switch {
 	case u.othersUnknown:
@@ -116,10 +118,10 @@ func (c Catalogue) unavailable(what string, first, last int64) *Unavailable {
 	newest, _ := c.newest()
 	for _, s := range c.states() {
 		if s.Last < first {
-			u.Before = &Moment{Revision: s.Last, Time: c.timeOf(s.Last)}
+			u.Before = &report.Moment{Revision: s.Last, Time: c.timeOf(s.Last)}
 		}
 		if s.First > last && u.After == nil {
-			u.After = &Moment{Revision: s.First, Time: c.timeOf(s.First)}
+			u.After = &report.Moment{Revision: s.First, Time: c.timeOf(s.First)}
 		}
 	}
 	switch {
@@ -130,18 +132,11 @@ func (c Catalogue) unavailable(what string, first, last int64) *Unavailable {
 	case u.Before == nil:
 		u.Why = "the archive begins after it"
 	case u.After == nil:
-		u.Why = missing(u.Before.Revision+1, newest)
+		u.Why = report.Missing(u.Before.Revision+1, newest)
 	default:
-		u.Why = missing(u.Before.Revision+1, u.After.Revision-1)
+		u.Why = report.Missing(u.Before.Revision+1, u.After.Revision-1)
 	}
 	return u
-}
-
-func missing(first, last int64) string {
-	if first >= last {
-		return fmt.Sprintf("revision %d is missing from the store", first)
-	}
-	return fmt.Sprintf("revisions %d to %d are missing from the store", first, last)
 }
 
 // Revisions are those from First to Last.

@@ -7,12 +7,13 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/quorate/quorate/internal/archive/logname"
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
 func TestAwaitQuiet_WaitsOnlyForRunningArchiver(t *testing.T) {
 	t.Parallel()
-	head := func(ago time.Duration) string { return markOf(headDir, 7, time.Now().Add(-ago)) }
+	head := func(ago time.Duration) string { return logname.Mark(logname.HeadDir, 7, time.Now().Add(-ago)) }
 	mark := func(ago, silence time.Duration) string { return writer{time.Now().Add(-ago), silence}.name() }
 	const second, hour = time.Second, time.Hour
 	for name, tt := range map[string]struct {
@@ -37,7 +38,7 @@ func TestAwaitQuiet_WaitsOnlyForRunningArchiver(t *testing.T) {
 			objects: func() []string { return []string{mark(hour, silence(second)), head(0)} },
 			later:   58 * second, waits: 60 * second,
 		},
-		"scheduled snapshots": {objects: func() []string { return []string{markOf(momentDir, 7, time.Now())} }},
+		"scheduled snapshots": {objects: func() []string { return []string{logname.Mark(momentDir, 7, time.Now())} }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

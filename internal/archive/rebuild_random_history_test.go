@@ -15,6 +15,7 @@ import (
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"pgregory.net/rapid"
 
+	"github.com/quorate/quorate/internal/archive/logname"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/archive/writetime"
 )
@@ -190,7 +191,7 @@ func (p *past) archive(t *rapid.T, storage store.Store) {
 	}
 	if rapid.Bool().Draw(t, "told that it is complete") {
 		at := p.at(p.last()).Time.Add(time.Minute)
-		note(storage.Create(t.Context(), markOf(headDir, p.last(), at), strings.NewReader("complete\n")))
+		note(storage.Create(t.Context(), logname.Mark(logname.HeadDir, p.last(), at), strings.NewReader("complete\n")))
 	}
 	if rapid.Bool().Draw(t, "next copy") {
 		_, err := Advance(t.Context(), storage, p.work, nil)

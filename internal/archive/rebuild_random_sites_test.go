@@ -9,6 +9,8 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/quorate/quorate/internal/archive/logname"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
@@ -120,7 +122,7 @@ func (w *sites) pass() {
 	w.running[w.now] = map[*site]int64{}
 	for _, s := range w.where(isBackedUp) {
 		w.running[w.now][s], s.dismissed = s.revision(), false
-		w.must(w.storage.Create(w.t.Context(), s.lineage+"/"+markOf(headDir, s.revision(), w.now), strings.NewReader("x")))
+		w.must(w.storage.Create(w.t.Context(), s.lineage+"/"+logname.Mark(logname.HeadDir, s.revision(), w.now), strings.NewReader("x")))
 	}
 	w.now = w.now.Add(time.Second)
 }
@@ -174,7 +176,7 @@ func (w *sites) recover(lost *site) *site {
 func (w *sites) dismiss(own, other *site) {
 	r, err := Rivals(w.t.Context(), w.storage, own.lineage, nil, w.now)
 	w.must(err)
-	isOther := func(r Rival) bool { return r.Lineage == other.lineage }
+	isOther := func(r report.Rival) bool { return r.Lineage == other.lineage }
 	if !slices.ContainsFunc(r.Rivals, isOther) {
 		return // the status does not suggest it
 	}

@@ -112,3 +112,5 @@ func (t Target) stale(h history, all []history) error {
 		"to %q", t.asked(), ran, how, labels(newest, all),
 		strconv.FormatUint(t.Cluster, 16)))
 }
+
+func timeText(t time.Time) string { return t.UTC().Format(time.RFC3339) }

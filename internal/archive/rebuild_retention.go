@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/quorate/quorate/internal/archive/logname"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
@@ -37,7 +39,7 @@ func Expire(ctx context.Context, storage store.Store, now time.Time, window time
 // expired are the objects that no moment from begin on needs, in the order in which they can be deleted. The state at
 // begin is rebuilt from the newest full copy before it. Invariant: that copy is proven, so that nothing is deleted
 // before what replaces it is known to work. Copies with a name stay.
-func (c Catalogue) expired(proofs []Proof, begin time.Time) []string {
+func (c Catalogue) expired(proofs []report.Proof, begin time.Time) []string {
 	kept, first := c.spared(), c.firstNeeded(proofs, begin)
 	var names []string
 	for _, f := range c.Fulls {
@@ -52,12 +54,12 @@ func (c Catalogue) expired(proofs []Proof, begin time.Time) []string {
 	}
 	for _, p := range proofs {
 		if p.Revision < first.Revision && !slices.Contains(kept, p.Full) {
-			names = append(names, p.name())
+			names = append(names, proofName(p))
 		}
 	}
 	for _, m := range c.Moments {
 		if m.Revision < first.Revision {
-			names = append(names, markOf(momentDir, m.Revision, m.Time))
+			names = append(names, logname.Mark(momentDir, m.Revision, m.Time))
 		}
 	}
 	for _, name := range c.Marked {
@@ -93,14 +95,14 @@ func (c Catalogue) spared() []string {
 
 // firstNeeded is the newest proven copy before a time that a restore would use. A locked copy counts only in a history
 // that ended before that time and has no other, which would otherwise never shrink.
-func (c Catalogue) firstNeeded(proofs []Proof, begin time.Time) (first Full) {
+func (c Catalogue) firstNeeded(proofs []report.Proof, begin time.Time) (first Full) {
 	if len(c.unlocked().Fulls) > 0 || c.lastWritten().After(begin) {
 		c = c.unlocked()
 	}
 	for _, f := range c.Sound().Fulls {
 		source := c.sourceAt(f.Revision)
 		current := !f.predates(source) && f.Authentication >= source.Authentication // unknown without a description
-		proven := slices.ContainsFunc(proofs, func(p Proof) bool { return p.Full == f.Name() })
+		proven := slices.ContainsFunc(proofs, func(p report.Proof) bool { return p.Full == f.Name() })
 		if proven && current && !f.Taken.IsZero() && !f.Taken.After(begin) {
 			first = f
 		}

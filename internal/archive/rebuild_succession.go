@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
@@ -151,5 +152,5 @@ func (h history) began(all []history) string {
 // label describes a history in one phrase.
 func (h history) label(all []history) string {
 	revision, at := h.newest()
-	return fmt.Sprintf("%s ends at %s (%s)", h.ID, Moment{Revision: revision, Time: at}, h.began(all))
+	return fmt.Sprintf("%s ends at %s (%s)", h.ID, report.Moment{Revision: revision, Time: at}, h.began(all))
 }

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
@@ -54,7 +55,7 @@ type Point struct {
 
 // String describes the state for users.
 func (p Point) String() string {
-	state := Moment{Revision: p.Path.Revision, Time: p.Time}
+	state := report.Moment{Revision: p.Path.Revision, Time: p.Time}
 	switch {
 	case p.Path.Snapshot:
 		return state.String() + ", the last snapshot before the requested time"

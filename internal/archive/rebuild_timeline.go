@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
@@ -53,11 +54,11 @@ func (l timeline) find(ctx context.Context) (Point, error) {
 }
 
 // newestBy is the last revision that is known to have been written by the time. Revision 0 stands for nothing.
-func (l timeline) newestBy(ctx context.Context) (Moment, error) {
-	var newest Moment
+func (l timeline) newestBy(ctx context.Context) (report.Moment, error) {
+	var newest report.Moment
 	note := func(revision int64, at time.Time) {
 		if !at.IsZero() && !at.After(l.t) && revision >= newest.Revision {
-			newest = Moment{Revision: revision, Time: at}
+			newest = report.Moment{Revision: revision, Time: at}
 		}
 	}
 	for _, f := range l.Fulls {
@@ -139,7 +140,7 @@ func (l timeline) isNewest(ctx context.Context, revision int64) (came bool, err 
 func (l timeline) completeAt(revision int64) bool {
 	has := func(r int64, at time.Time) bool { return r == revision && !at.Before(l.t) }
 	return has(l.HeadRevision, l.Head) ||
-		slices.ContainsFunc(l.Moments, func(m Moment) bool { return has(m.Revision, m.Time) }) ||
+		slices.ContainsFunc(l.Moments, func(m report.Moment) bool { return has(m.Revision, m.Time) }) ||
 		slices.ContainsFunc(l.Segments, func(s Segment) bool { return has(s.Last, s.Until) })
 }
 
@@ -147,7 +148,7 @@ func (l timeline) completeAt(revision int64) bool {
 // not if an archiver ran before the next copy, because its log would be more accurate.
 func (l timeline) snapshotStands(revision int64) bool {
 	taken := func(revision int64) bool {
-		return slices.ContainsFunc(l.Moments, func(m Moment) bool { return m.Revision == revision })
+		return slices.ContainsFunc(l.Moments, func(m report.Moment) bool { return m.Revision == revision })
 	}
 	next := slices.IndexFunc(l.Fulls, func(f Full) bool { return f.Taken.After(l.t) })
 	return taken(revision) && (next < 0 || taken(l.Fulls[next].Revision))
@@ -159,7 +160,7 @@ func (l timeline) unsure(revision int64, in Stretch) error {
 		What: "the state at " + timeText(l.t),
 		Why:  fmt.Sprintf("the times of revisions %d to %d were not recorded", revision+1, in.Last),
 		// Both can be restored by their numbers.
-		Before: &Moment{Revision: revision, Time: in.After}, After: &Moment{Revision: in.Last, Time: in.By},
+		Before: &report.Moment{Revision: revision, Time: in.After}, After: &report.Moment{Revision: in.Last, Time: in.By},
 	}
 }
 
@@ -169,10 +170,10 @@ func (l timeline) outside() error {
 	spans := l.Spans()
 	for _, s := range spans {
 		if !s.Until.After(l.t) {
-			u.Before = &Moment{Revision: s.Last, Time: s.Until}
+			u.Before = &report.Moment{Revision: s.Last, Time: s.Until}
 		}
 		if s.From.After(l.t) && u.After == nil {
-			u.After = &Moment{Revision: s.First, Time: s.From}
+			u.After = &report.Moment{Revision: s.First, Time: s.From}
 		}
 	}
 	newest, _ := l.newest()
@@ -182,9 +183,9 @@ func (l timeline) outside() error {
 	case u.Before == nil:
 		u.Why = "the archive begins after it"
 	case u.After != nil:
-		u.Why = missing(u.Before.Revision+1, u.After.Revision-1)
+		u.Why = report.Missing(u.Before.Revision+1, u.After.Revision-1)
 	case newest > u.Before.Revision:
-		u.Why = missing(u.Before.Revision+1, newest)
+		u.Why = report.Missing(u.Before.Revision+1, newest)
 	default:
 		u.Why = "the archive ends before it"
 	}

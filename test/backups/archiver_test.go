@@ -19,6 +19,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/test/advice"
@@ -273,14 +274,14 @@ func (w *world) annotate(text string) {
 func TestArchiver_StartedEmpty(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.startedEmpty, w.rivals = true, []archive.Rival{{Lineage: "lost", Earlier: true}}
+	w.startedEmpty, w.rivals = true, []report.Rival{{Lineage: "lost", Earlier: true}}
 	follow(w, advice.Follows(t, reasons.RestoreEarlierHistory), etcdArchive, w.annotate)
 }
 
 func TestArchiver_SeveralHistories(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.rivals = []archive.Rival{{Lineage: "drill", Active: true}}
+	w.rivals = []report.Rival{{Lineage: "drill", Active: true}}
 	follow(w, advice.Follows(t, reasons.CompareHistories), etcdArchive, func(text string) {
 		w.between(`(delete the other EtcdArchive)`, text)
 		w.rivals[0].Active = false

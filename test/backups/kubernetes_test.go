@@ -22,6 +22,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
@@ -183,7 +184,7 @@ func (w *world) runProgram(pod *corev1.Pod) corev1.PodStatus {
 		if pod.Name != archiverPod {
 			w.storeCopy()
 		}
-		made, err := json.Marshal(archive.Made{
+		made, err := json.Marshal(report.Made{
 			Lineage: "l", Revision: 7, Time: w.now, From: w.now, Etcd: "3.6.16", KeyIDs: w.keyIDs(), Locked: w.locked(),
 		})
 		w.must(err)
@@ -223,12 +224,12 @@ func (w *world) errorOf(pod *corev1.Pod) error {
 }
 
 // query is the archiver's report.
-func (w *world) query(context.Context, string, time.Time) (archive.Report, error) {
+func (w *world) query(context.Context, string, time.Time) (report.Report, error) {
 	pod := &corev1.Pod{ObjectMeta: named(archiverPod)}
 	if !w.has(pod) || w.isolated || w.killed(pod) {
-		return archive.Report{}, errors.New("query the archiver: no response")
+		return report.Report{}, errors.New("query the archiver: no response")
 	}
-	var r archive.Report
+	var r report.Report
 	if err := w.errorOf(pod); err != nil {
 		r.Problem, r.Fault, r.Blocked = err.Error(), archive.FaultOf(err), true
 	} else if !w.hangs {
@@ -236,14 +237,14 @@ func (w *world) query(context.Context, string, time.Time) (archive.Report, error
 	}
 	if r.Until = w.stored; !r.Until.IsZero() {
 		command := strings.Join(pod.Spec.Containers[0].Command, " ")
-		w.rivals = slices.DeleteFunc(w.rivals, func(rival archive.Rival) bool {
+		w.rivals = slices.DeleteFunc(w.rivals, func(rival report.Rival) bool {
 			return !rival.Active && strings.Contains(command, "--supersedes="+rival.Lineage)
 		})
 		r.Lineage, r.From = "l", pod.CreationTimestamp.Time
 		if r.Locked = w.locked(); len(w.copies) == 0 || r.NeedsKey() {
 			w.storeCopy()
 		}
-		r.Rivalry = &archive.Rivalry{Cluster: w.clusterID, Rivals: w.rivals, StartedEmpty: w.startedEmpty}
+		r.Rivalry = &report.Rivalry{Cluster: w.clusterID, Rivals: w.rivals, StartedEmpty: w.startedEmpty}
 	}
 	return r, nil
 }

@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/test/advice"
@@ -42,15 +42,15 @@ func (w *world) keyIDs() []string {
 	if w.has(s); !w.has(a) || a.Spec.Encryption == nil {
 		return nil
 	}
-	return archive.KeyIDs(string(s.Data["identity"]))
+	return report.KeyIDs(string(s.Data["identity"]))
 }
 
 func (w *world) storeCopy() { w.copies = append(w.copies, encryptedCopy{w.now, w.keyIDs()}) }
 
-func (w *world) locked() (h *archive.Hole) {
+func (w *world) locked() (h *report.Hole) {
 	for i, c := range w.copies {
 		if len(c.keys) > 0 && !sets.New(c.keys...).HasAny(w.keyIDs()...) {
-			h = &archive.Hole{From: w.copies[0].at, To: c.at, First: 1, Last: 7, Open: i == len(w.copies)-1}
+			h = &report.Hole{From: w.copies[0].at, To: c.at, First: 1, Last: 7, Open: i == len(w.copies)-1}
 		}
 	}
 	return h

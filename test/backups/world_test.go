@@ -27,7 +27,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers/etcdarchive"
 	"github.com/quorate/quorate/controllers/etcdbackup"
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/test/advice"
 )
 
@@ -245,6 +245,6 @@ type surroundings struct {
 	etcdDown, isolated bool
 	// clusterID is the ID of the cluster, and rivals are the other histories in the archive's folder.
 	clusterID    uint64
-	rivals       []archive.Rival
+	rivals       []report.Rival
 	startedEmpty bool
 }

@@ -16,6 +16,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/archive/writetime"
 	"github.com/quorate/quorate/internal/etcd/metrics"
@@ -99,7 +100,7 @@ type Archiver struct {
 	refused sync.Map
 
 	mu       sync.Mutex
-	state    archive.State
+	state    report.State
 	problems [tasks]problem
 }
 
@@ -251,7 +252,7 @@ func (a *Archiver) resumeFrom(ctx context.Context, storage store.Store) error {
 func (a *Archiver) stored(name string) {
 	a.note(uploading, nil) // whatever failed before is retried first
 	a.noteUpload(name)
-	a.report(func(s *archive.State) { s.NoteStored(name) })
+	a.report(func(s *report.State) { s.NoteStored(name) })
 }
 
 // database is the path of a database copy while it is being taken.

@@ -12,6 +12,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
@@ -57,7 +58,7 @@ func (a *Archiver) enqueueCopy(ctx context.Context, f archive.Full, path string)
 	a.outbox.wake()
 	if a.last.Number > 0 {
 		a.Log.Warn("the archive has a gap", "after", a.last.Number, "until", f.Revision)
-		a.report(func(s *archive.State) { s.Gaps++ })
+		a.report(func(s *report.State) { s.Gaps++ })
 	}
 	a.full, a.due = f, ""
 	a.note(copying, nil)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
@@ -48,7 +49,7 @@ func (a *Archiver) noteUpload(name string) {
 }
 
 // surveyWithKeys lists the lineage, and asks for a full copy if the current keys cannot decrypt its newest state.
-func (a *Archiver) surveyWithKeys(ctx context.Context, stored archive.State) (archive.Report, error) {
+func (a *Archiver) surveyWithKeys(ctx context.Context, stored report.State) (report.Report, error) {
 	k := &a.keys
 	if version := a.keyVersion(); k.checks == nil || k.version != version || k.lineage != stored.Lineage {
 		k.checks, k.version, k.lineage = archive.KeyChecks{}, version, stored.Lineage

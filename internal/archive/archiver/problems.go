@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 )
 
 // interruption is how long the watch may be down before archiving counts as blocked. A restart of a member or an
@@ -42,7 +43,7 @@ func (a *Archiver) note(t task, err error) {
 }
 
 // State returns the current progress. It is safe for concurrent use.
-func (a *Archiver) State() archive.State {
+func (a *Archiver) State() report.State {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	s := a.state
@@ -56,7 +57,7 @@ func (a *Archiver) State() archive.State {
 	return s
 }
 
-func (a *Archiver) report(change func(*archive.State)) {
+func (a *Archiver) report(change func(*report.State)) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	change(&a.state)

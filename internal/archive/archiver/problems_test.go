@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
@@ -45,13 +46,13 @@ func TestOutbox_HeadWaitsForTheLog(t *testing.T) {
 	a.lineage.ID = "l"
 	must(a.pending().Create(ctx, "log/segment", bytes.NewReader(nil)))
 	must(archive.MarkComplete(ctx, a.pending(), 7, time.Now()))
-	upload := func() archive.State {
+	upload := func() report.State {
 		_, err := a.outbox.empty(ctx)
 		a.outbox.tried(err)
 		a.note(watching, nil)
 		return a.State()
 	}
-	if s := upload(); s.Revision != 0 || !s.Blocked || s.Fault != archive.FaultVolumeFull {
+	if s := upload(); s.Revision != 0 || !s.Blocked || s.Fault != report.FaultVolumeFull {
 		t.Errorf("on a full volume, the state is %+v", s)
 	}
 	volume.expanded = true
@@ -67,7 +68,7 @@ func TestState_BlockedOnceTheWatchStaysDown(t *testing.T) {
 		t.Error("a brief interruption blocks the archiver")
 	}
 	a.problems[watching].since = time.Now().Add(-2 * interruption)
-	if a.note(watching, archive.ErrNoEtcd); !a.State().Blocked || a.State().Fault != archive.FaultNoEtcd {
+	if a.note(watching, archive.ErrNoEtcd); !a.State().Blocked || a.State().Fault != report.FaultNoEtcd {
 		t.Errorf("after a minute, the state is %+v", a.State())
 	}
 }

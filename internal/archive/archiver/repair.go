@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 )
 
 // repairTime bounds one attempt to refetch revisions that the store has lost.
@@ -19,8 +20,8 @@ const repairPause = 5 * time.Minute
 
 // repairs pass what the store has lost from the listing code to the archiving code.
 type repairs struct {
-	former archive.Report // what the listing before said
-	wanted chan archive.Report
+	former report.Report // what the listing before said
+	wanted chan report.Report
 	due    chan dueCopy
 	// began is when the last repair did.
 	began time.Time
@@ -36,13 +37,13 @@ type dueCopy struct {
 }
 
 func newRepairs() *repairs {
-	return &repairs{wanted: make(chan archive.Report, 1), due: make(chan dueCopy), hopeless: map[int64]bool{}}
+	return &repairs{wanted: make(chan report.Report, 1), due: make(chan dueCopy), hopeless: map[int64]bool{}}
 }
 
 // Survey lists the current lineage. Missing revisions are archived again once two listings agree, because a single
 // listing can lag behind the uploads of some storage products. The result again asks for another call soon. Survey
 // is not safe for concurrent use.
-func (a *Archiver) Survey(ctx context.Context) (r archive.Report, again bool, err error) {
+func (a *Archiver) Survey(ctx context.Context) (r report.Report, again bool, err error) {
 	stored := a.State()
 	r, err = a.surveyWithKeys(ctx, stored)
 	if err != nil {
@@ -57,12 +58,12 @@ func (a *Archiver) Survey(ctx context.Context) (r archive.Report, again bool, er
 	}
 	former := a.repairs.former
 	if a.repairs.former = r; former.Lineage != r.Lineage {
-		former = archive.Report{}
+		former = report.Report{}
 	}
 	found := len(r.Holes) + len(r.Lost)
 	r.Holes, r.Lost = inBoth(r.Holes, former.Holes), inBoth(r.Lost, former.Lost)
 	r.Undescribed = r.Undescribed && former.Undescribed
-	open := slices.ContainsFunc(r.Holes, func(h archive.Hole) bool { return h.Open })
+	open := slices.ContainsFunc(r.Holes, func(h report.Hole) bool { return h.Open })
 	if len(r.Lost) > 0 || r.Undescribed || open {
 		select {
 		case a.repairs.wanted <- r:
@@ -73,9 +74,9 @@ func (a *Archiver) Survey(ctx context.Context) (r archive.Report, again bool, er
 }
 
 // inBoth returns the holes that two listings show. An open hole grows between listings.
-func inBoth(now, before []archive.Hole) []archive.Hole {
-	return slices.DeleteFunc(slices.Clone(now), func(h archive.Hole) bool {
-		return !slices.ContainsFunc(before, func(b archive.Hole) bool { return b.First == h.First && b.Open == h.Open })
+func inBoth(now, before []report.Hole) []report.Hole {
+	return slices.DeleteFunc(slices.Clone(now), func(h report.Hole) bool {
+		return !slices.ContainsFunc(before, func(b report.Hole) bool { return b.First == h.First && b.Open == h.Open })
 	})
 }
 
@@ -83,7 +84,7 @@ func inBoth(now, before []archive.Hole) []archive.Hole {
 // newest state cannot be restored otherwise.
 func (a *Archiver) repairAlways(ctx context.Context, lineage archive.Lineage) {
 	for {
-		var r archive.Report
+		var r report.Report
 		select {
 		case <-ctx.Done():
 			return
@@ -98,7 +99,7 @@ func (a *Archiver) repairAlways(ctx context.Context, lineage archive.Lineage) {
 				a.Log.Warn("cannot rewrite the description of the history", "error", err)
 			}
 		}
-		open := slices.IndexFunc(r.Holes, func(h archive.Hole) bool { return h.Open })
+		open := slices.IndexFunc(r.Holes, func(h report.Hole) bool { return h.Open })
 		if closed := a.fillAll(ctx, lineage, r.Lost); open < 0 || closed >= r.Holes[open].First {
 			continue
 		}
@@ -110,7 +111,7 @@ func (a *Archiver) repairAlways(ctx context.Context, lineage archive.Lineage) {
 }
 
 // fillAll returns the first revision of those that it could fill and that no other hole follows; 0 when there is none.
-func (a *Archiver) fillAll(ctx context.Context, lineage archive.Lineage, lost []archive.Hole) (closed int64) {
+func (a *Archiver) fillAll(ctx context.Context, lineage archive.Lineage, lost []report.Hole) (closed int64) {
 	for _, h := range lost {
 		if a.repairs.hopeless[h.First] {
 			closed = 0
@@ -131,7 +132,7 @@ func (a *Archiver) fillAll(ctx context.Context, lineage archive.Lineage, lost []
 }
 
 // fill watches a range of revisions again, and stores it. Its write times are bounded by the adjacent revisions.
-func (a *Archiver) fill(ctx context.Context, lineage archive.Lineage, h archive.Hole) error {
+func (a *Archiver) fill(ctx context.Context, lineage archive.Lineage, h report.Hole) error {
 	if h.Last-h.First > maxBehind {
 		return fmt.Errorf("%w: too many revisions to fetch with a watch", errGap)
 	}

@@ -18,6 +18,7 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/test/etcdtest"
 )
@@ -104,7 +105,7 @@ func TestFind_TimeBetweenSnapshots(t *testing.T) {
 	if _, err := archive.Find(t.Context(), storage, archive.Target{Time: first.Time.Add(-time.Second)}); err == nil {
 		t.Error("a time before the first snapshot is found")
 	}
-	report, err := archive.Survey(t.Context(), store.Within(storage, first.Lineage.ID), archive.State{})
+	report, err := archive.Survey(t.Context(), store.Within(storage, first.Lineage.ID), report.State{})
 	if err != nil || !report.Until.Equal(third.Time) || report.Proof == nil || report.Proof.Revision != third.Full.Revision {
 		t.Errorf("the report is %+v (%v), want one that ends at %s", report, err, third.Time)
 	}
@@ -158,7 +159,7 @@ func TestExpire_KeepsNamedPoint(t *testing.T) {
 	if _, err := archive.Find(t.Context(), storage, archive.Target{Name: "before"}); err == nil || !strings.Contains(err.Error(), "before-upgrade") {
 		t.Errorf("an unknown name: got error %v, want it to list the existing name", err)
 	}
-	report, err := archive.Survey(t.Context(), inside, archive.State{})
+	report, err := archive.Survey(t.Context(), inside, report.State{})
 	if err != nil || len(report.Holes) != 0 || !report.From.After(point.Time) {
 		t.Errorf("the report is %+v (%v), want one that begins after the point", report, err)
 	}

@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/cluster/diagnosis"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
@@ -25,7 +25,7 @@ import (
 // Failure is an error of the backup program.
 type Failure struct {
 	Message string
-	Fault   archive.Fault
+	Fault   report.Fault
 	// At is when the program exited; zero if it still runs.
 	At time.Time
 	// Pod is where it ran. It may be nil.
@@ -45,7 +45,7 @@ func LastFailure(pod *corev1.Pod) *Failure {
 		}
 		return &Failure{
 			Message: cmp.Or(lines, fmt.Sprint("it exited with code ", end.ExitCode)),
-			Fault:   archive.Fault(end.ExitCode), At: end.FinishedAt.Time, Pod: pod,
+			Fault:   report.Fault(end.ExitCode), At: end.FinishedAt.Time, Pod: pod,
 		}
 	}
 	return nil
@@ -72,7 +72,7 @@ type Destination struct {
 // ReadDestination reads the size of the archive's PVC if the failure needs it. The failure may be nil.
 func ReadDestination(ctx context.Context, live client.Reader, a *v1alpha1.EtcdArchive, f *Failure) Destination {
 	d, pvc := Destination{Archive: a}, &corev1.PersistentVolumeClaim{}
-	if f != nil && f.Fault == archive.FaultVolumeFull && d.claim() != "" &&
+	if f != nil && f.Fault == report.FaultVolumeFull && d.claim() != "" &&
 		live.Get(ctx, client.ObjectKey{Namespace: a.Namespace, Name: d.claim()}, pvc) == nil {
 		d.Size = cmp.Or(pvc.Status.Capacity[corev1.ResourceStorage], pvc.Spec.Resources.Requests[corev1.ResourceStorage])
 	}
@@ -95,20 +95,20 @@ func (d Destination) Problem(reason string, f Failure) reasons.Problem {
 		return diagnosis.WithOrigin(*p, d.Archive.Spec.ClusterName)
 	}
 	switch f.Fault {
-	case archive.FaultVolumeFull: // the error has the random name of a temporary file
+	case report.FaultVolumeFull: // the error has the random name of a temporary file
 		return cause.With("PVC " + d.claim() + " is full").About(d.claim()).Do(d.expansion()).Within(0)
-	case archive.FaultNotWritable:
+	case report.FaultNotWritable:
 		return cause.With(fmt.Sprintf("PVC %s is not writable for %s", d.claim(), userOf(f.Pod))).About(d.claim()).
 			Do(reasons.MakeBackupVolumeWritable.With(d.Archive.Spec.ClusterName)).Within(0)
-	case archive.FaultRefused, archive.FaultNoIdentity:
+	case report.FaultRefused, report.FaultNoIdentity:
 		return cause.With(quote).Do(d.correctAccess(f.Pod))
-	case archive.FaultKey:
+	case report.FaultKey:
 		return cause.With(quote).Do(AddKey(d.Archive))
-	case archive.FaultUnreachable:
+	case report.FaultUnreachable:
 		return cause.With(quote).Do(reasons.MakeStorageReachable)
-	case archive.FaultNoEtcd:
+	case report.FaultNoEtcd:
 		return cause.With(quote).Do(reasons.AllowBackupPodToCluster.With(d.Archive.Spec.ClusterName))
-	case archive.FaultNodeFull:
+	case report.FaultNodeFull:
 		return cause.With("the disk of the Pod's node is full").Do(reasons.FreeNodeDisk)
 	default:
 		return cause.With(quote)

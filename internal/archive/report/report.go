@@ -1,0 +1,153 @@
+// Package report is what the backup Pods report to the operator, as JSON or as an exit code. It is all that the
+// operator needs of an archive. Package archive fills the reports in.
+package report
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/quorate/quorate/internal/archive/logname"
+)
+
+// State is the progress that an archiver reports.
+type State struct {
+	Lineage string `json:"lineage,omitempty"`
+	// Until is the time up to which all writes can be restored from the store, and Revision is the last of them.
+	Until    time.Time `json:"until,omitzero"`
+	Revision int64     `json:"revision,omitempty"`
+	// Gaps is the number of gaps that began while this archiver was running.
+	Gaps int `json:"gaps,omitempty"`
+	// Problem is the archiver's current error, or "". Fault is its cause.
+	Problem string `json:"problem,omitempty"`
+	Fault   Fault  `json:"fault,omitempty"`
+	// Blocked reports whether that error keeps new writes from being stored.
+	Blocked bool `json:"blocked,omitempty"`
+}
+
+// NoteStored advances the state when an object has been uploaded. Its name begins with the lineage.
+func (s *State) NoteStored(name string) {
+	lineage, name, _ := strings.Cut(name, "/")
+	if s.Lineage != lineage {
+		*s = State{Lineage: lineage, Gaps: s.Gaps}
+	}
+	if segment, ok := logname.ParseSegment(name); ok && segment.Last > s.Revision {
+		s.Revision, s.Until = segment.Last, segment.Until
+	}
+	if revision, at, ok := logname.ParseMark(logname.HeadDir, name); ok && at.After(s.Until) {
+		s.Revision, s.Until = revision, at
+	}
+}
+
+// Report is what an archiver reports to the operator.
+type Report struct {
+	State
+	// Rivalry is nil until the folder has been listed.
+	Rivalry *Rivalry `json:"rivalry,omitempty"`
+	// From is the earliest time in the lineage that can be restored.
+	From time.Time `json:"from,omitzero"`
+	// Holes are the later time ranges that cannot be restored.
+	Holes []Hole `json:"holes,omitempty"`
+	// Locked is the time range with backups that the current keys cannot decrypt; nil if there are none.
+	Locked *Hole `json:"locked,omitempty"`
+	// Unreadable reports whether the archiver keeps failing to read what it stores. Problem says why.
+	Unreadable bool `json:"unreadable,omitempty"`
+	// Bytes is the size of the lineage in the store.
+	Bytes int64 `json:"bytes,omitempty"`
+	// Proof is the newest verification, or nil before the first.
+	Proof *Proof `json:"proof,omitempty"`
+	// Lost are revisions that no segment has, between others that are there.
+	Lost []Hole `json:"-"`
+	// Marked are names of objects that a reader found damaged.
+	Marked []string `json:"-"`
+	// Undescribed means that the lineage's own description is missing.
+	Undescribed bool `json:"-"`
+}
+
+// NeedsKey reports whether the newest state cannot be restored with the current keys.
+func (r Report) NeedsKey() bool { return r.Locked != nil && r.Locked.Open }
+
+// Made is the result of an on-demand or scheduled copy, as reported to the operator.
+type Made struct {
+	Lineage  string    `json:"lineage"`
+	Revision int64     `json:"revision"`
+	Time     time.Time `json:"time"`
+	// Size is the database size in bytes.
+	Size int64 `json:"size"`
+	// Etcd is the etcd version that served the newest copy in its restore test.
+	Etcd string `json:"etcd"`
+	// From is the earliest time in the lineage that can be restored.
+	From time.Time `json:"from"`
+	// Bytes is the size of the lineage in the store.
+	Bytes int64 `json:"bytes"`
+	// KeyIDs identify the keys that decrypt the copy, and Locked is as in Report.
+	KeyIDs []string `json:"keyIDs,omitempty"`
+	Locked *Hole    `json:"locked,omitempty"`
+	// Rivalry is set for scheduled snapshots.
+	Rivalry *Rivalry `json:"rivalry,omitempty"`
+	// Problem is an error that occurred after the copy was stored.
+	Problem string `json:"problem,omitempty"`
+}
+
+// Hole is a time range that cannot be restored, with the missing revisions.
+type Hole struct {
+	From  time.Time `json:"from"`
+	To    time.Time `json:"to"`
+	First int64     `json:"first,omitempty"`
+	Last  int64     `json:"last,omitempty"`
+	// Open reports whether the hole has no end yet, so that it includes the newest state.
+	Open bool `json:"open,omitempty"`
+}
+
+// Reason says which revisions are missing.
+func (h Hole) Reason() string { return Missing(h.First, h.Last) }
+
+// Missing says that the store lacks these revisions.
+func Missing(first, last int64) string {
+	if first >= last {
+		return fmt.Sprintf("revision %d is missing from the store", first)
+	}
+	return fmt.Sprintf("revisions %d to %d are missing from the store", first, last)
+}
+
+// Proof records that a full copy was rebuilt from the previous copy and the log, and how it was verified. Only verified
+// copies replace older ones.
+type Proof struct {
+	// Full is the object name of the copy.
+	Full     string `json:"full"`
+	Revision int64  `json:"revision"`
+	Keys     int    `json:"keys"`
+	// Hash reports whether the data matched the hash that a majority of the members reported at compaction.
+	Hash bool `json:"hash"`
+	// Etcd is the etcd version that served the data in the restore test, or "" if there was no test.
+	Etcd string    `json:"etcd,omitempty"`
+	At   time.Time `json:"at"`
+}
+
+// Moment records the newest revision at a point in time. A scheduled snapshot represents all times until the next.
+type Moment struct {
+	Revision int64
+	Time     time.Time // zero when it is not known
+}
+
+// String formats the revision and the time so that either can be pasted into a restore.
+func (m Moment) String() string {
+	if m.Time.IsZero() {
+		return fmt.Sprintf("revision %d", m.Revision)
+	}
+	return fmt.Sprintf("revision %d of %s", m.Revision, m.Time.UTC().Format(time.RFC3339))
+}
+
+// KeyIDs identifies the keys in an identity file, in order, without revealing them. It is part of a stored format.
+func KeyIDs(identities string) []string {
+	var ids []string
+	for line := range strings.Lines(identities) {
+		if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "#") {
+			sum := sha256.Sum256([]byte("quorate key " + line))
+			ids = append(ids, hex.EncodeToString(sum[:8]))
+		}
+	}
+	return ids
+}
