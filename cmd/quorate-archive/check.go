@@ -21,7 +21,7 @@ const (
 
 // check prints what a restore of the target would find.
 func (p place) check(ctx context.Context, target archive.Target) error {
-	storage, err := p.open()
+	storage, err := p.Open()
 	if err != nil {
 		return err
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
+	"github.com/quorate/quorate/cmd/quorate-archive/internal/driver"
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
@@ -111,14 +112,11 @@ func (p *process) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 func (p *process) bucket() store.Store {
-	return &bucket{name: "backups", client: &current[*minio.Client]{
-		read: func() map[string]string { return map[string]string{"key": "test"} },
-		open: func(map[string]string) (*minio.Client, error) {
-			return minio.New(strings.TrimPrefix(p.w.s3.URL, "http://"), &minio.Options{
-				Creds: credentials.NewStaticV4("test", "test", ""), Region: "local", Transport: p, MaxRetries: 1,
-			})
-		},
-	}}
+	client, err := minio.New(strings.TrimPrefix(p.w.s3.URL, "http://"), &minio.Options{
+		Creds: credentials.NewStaticV4("test", "test", ""), Region: "local", Transport: p, MaxRetries: 1,
+	})
+	p.w.must(err)
+	return driver.S3WithClient(client, "backups")
 }
 
 // ledger records what was stored and deleted. It decides what a restore owes without the archive's code.

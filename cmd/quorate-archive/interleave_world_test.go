@@ -19,6 +19,7 @@ import (
 	"filippo.io/age"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 
+	"github.com/quorate/quorate/cmd/quorate-archive/internal/driver"
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/archiver"
 	"github.com/quorate/quorate/internal/archive/store"
@@ -163,9 +164,9 @@ func (w *world) start(name string, program func(ctx context.Context, storage sto
 		p.storage = p.bucket()
 	}
 	w.must(err)
-	var storage store.Store = unencrypted{p}
+	var storage store.Store = driver.Unencrypted{Store: p}
 	if w.secret != "" {
-		storage, err = encrypt(p, w.secret)
+		storage, err = driver.Encrypt(p, w.secret)
 		w.must(err)
 	}
 	w.running[name], w.excused[name] = p, false

@@ -50,7 +50,7 @@ func keep(ctx context.Context, args []string) error {
 	if err := fs.Parse(args); err != nil {
 		return fmt.Errorf("flags: %w", err)
 	}
-	storage, err := at.open()
+	storage, err := at.Open()
 	if err != nil {
 		return err
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/quorate/quorate/internal/archive/contents"
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
-	"github.com/quorate/quorate/internal/archive/store/storetest"
 )
 
 // read runs a function with the storage and the current keys, while no time passes.
@@ -121,22 +120,4 @@ func TestKeys_AddedToPlainArchive(t *testing.T) {
 		w.setKeys(w.newKey())
 		w.mustRestoreNewest()
 	})
-}
-
-// The operator derives the same IDs from the Secret.
-func TestKeysOf_OnlyThoseThatDecrypt(t *testing.T) {
-	t.Parallel()
-	classic, hybrid := identities(t)
-	storage, err := encrypt(openBucket(t, storetest.NewS3(t, storetest.Habits{})), identityFile(t, classic, hybrid))
-	if err != nil {
-		t.Fatal(err)
-	}
-	write(t, storage, "copy.zst", "age does not mix the two types")
-	got, err := keysOf(t.Context(), storage, "copy.zst")
-	if want := report.KeyIDs("# a comment\n" + hybrid.String() + " \r\n"); err != nil || !slices.Equal(got, want) {
-		t.Errorf("the keys are %v, %v, want %v", got, err, want)
-	}
-	if got := report.KeyIDs("AGE-SECRET-KEY-1"); !slices.Equal(got, []string{"c47d16d4a4e8600f"}) {
-		t.Errorf("the stored format of an ID has changed: %v", got)
-	}
 }

@@ -35,7 +35,7 @@ func list(ctx context.Context, args []string) error {
 		return fmt.Errorf("-o %s is not supported: use text or json", *format)
 	}
 	found, err := at.contents(ctx)
-	if errors.As(err, new(nothingStored)) && at.folder != "" && *format == "text" {
+	if errors.As(err, new(nothingStored)) && at.Folder != "" && *format == "text" {
 		fmt.Println(err) // scripts look at places where nothing was stored yet
 		return nil
 	}
@@ -45,7 +45,7 @@ func list(ctx context.Context, args []string) error {
 	if *format == "json" {
 		return json.NewEncoder(os.Stdout).Encode(found)
 	}
-	fmt.Print(view.Contents(found, at.folder, time.Now()))
+	fmt.Print(view.Contents(found, at.Folder, time.Now()))
 	for _, c := range found.Choices() {
 		fmt.Printf("%sTo write it to a snapshot file:\n\n  %s\n", view.Choice(c, time.Now()), at.restoreCommand(c))
 	}
@@ -53,10 +53,10 @@ func list(ctx context.Context, args []string) error {
 }
 
 func (p place) contents(ctx context.Context) (contents.Archive, error) {
-	if p.folder == "" {
+	if p.Folder == "" {
 		return contents.Archive{}, p.elsewhere(ctx)
 	}
-	storage, err := p.open()
+	storage, err := p.Open()
 	if err != nil {
 		return contents.Archive{}, err
 	}
@@ -74,9 +74,9 @@ func (n nothingStored) Error() string { return string(n) }
 
 // elsewhere lists the archives in the store when the folder contains none.
 func (p place) elsewhere(ctx context.Context) error {
-	asked := p.folder
-	p.folder = ""
-	storage, err := p.storage()
+	asked := p.Folder
+	p.Folder = ""
+	storage, err := p.OpenFiles()
 	if err != nil {
 		return err
 	}
@@ -102,14 +102,14 @@ func (p place) elsewhere(ctx context.Context) error {
 
 // restoreCommand restores a choice without Kubernetes.
 func (p place) restoreCommand(c contents.Choice) string {
-	destination, err := json.Marshal(p.destination)
+	destination, err := json.Marshal(p.Destination)
 	if err != nil {
 		panic(err) // it came as JSON
 	}
 	command := fmt.Sprintf("quorate-archive restore --destination=%s --folder=%s",
-		"'"+strings.ReplaceAll(string(destination), "'", `'\''`)+"'", p.folder)
-	if p.identity != "" {
-		command += " --identity=" + p.identity
+		"'"+strings.ReplaceAll(string(destination), "'", `'\''`)+"'", p.Folder)
+	if p.Identity != "" {
+		command += " --identity=" + p.Identity
 	}
 	if c.Lineage != "" {
 		command += " --lineage=" + c.Lineage

@@ -95,7 +95,7 @@ func hasRoom(dir string, most int64) bool {
 
 // fillFromSnapshot does the same with a snapshot file. It may have to be unpacked twice: a volume has no room for that.
 func fillFromSnapshot(ctx context.Context, at place, snapshot, work string) (salvage.Data, error) {
-	storage, err := at.storage()
+	storage, err := at.OpenFiles()
 	if err != nil {
 		return salvage.Data{}, err
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/cmd/quorate-archive/internal/driver"
 	"github.com/quorate/quorate/internal/archive/store/storetest"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -36,13 +37,13 @@ func TestFill_StartsEmptyOnlyIfStorageConfirmsNoHistory(t *testing.T) {
 			if tt.object != "" {
 				s.Put(tt.object, []byte("garbage"))
 			}
-			to := bucketOf(s)
+			to := s.Destination()
 			if tt.bucket != "" {
 				to.Bucket = tt.bucket
 			}
-			at := place{
-				destination: v1alpha1.ArchiveDestination{S3: &to}, folder: "shop/demo", credentials: string(keysOfS3(t, "test")),
-			}
+			at := place{driver.Place{
+				Destination: v1alpha1.ArchiveDestination{S3: &to}, Folder: "shop/demo", Credentials: storetest.S3Secret(t, "test"),
+			}}
 			o := fillOptions{startIfEmpty: !tt.waits}
 			_, err := o.fill(t.Context(), at, t.TempDir(), t.TempDir(), 0)
 			if err == nil || o.startsEmpty(err) != tt.starts {
@@ -58,9 +59,9 @@ func TestFill_StartsEmptyOnlyIfStorageConfirmsNoHistory(t *testing.T) {
 func TestFill_WebPageIsNoEmptyArchive(t *testing.T) {
 	t.Parallel()
 	to := v1alpha1.S3Destination{
-		Bucket: "backups", Region: new("local"), Endpoint: new(answering(t, http.StatusOK, "<html><body>Log in</body></html>")),
+		Bucket: "backups", Region: new("local"), Endpoint: new(storetest.Answering(t, http.StatusOK, "<html><body>Log in</body></html>")),
 	}
-	at := place{destination: v1alpha1.ArchiveDestination{S3: &to}, folder: "shop/demo", credentials: string(keysOfS3(t, "test"))}
+	at := place{driver.Place{Destination: v1alpha1.ArchiveDestination{S3: &to}, Folder: "shop/demo", Credentials: storetest.S3Secret(t, "test")}}
 	o := fillOptions{startIfEmpty: true}
 	if _, err := o.fill(t.Context(), at, t.TempDir(), t.TempDir(), 0); !strings.Contains(fmt.Sprint(err), "check its endpoint") {
 		t.Errorf("the error is %v", err)

@@ -39,7 +39,7 @@ func (o *fillOptions) flags(fs *flag.FlagSet) {
 
 // fill writes the requested database.
 func (o *fillOptions) fill(ctx context.Context, at place, near, work string, quota int64) (salvage.Data, error) {
-	storage, err := at.open()
+	storage, err := at.Open()
 	if err != nil {
 		return salvage.Data{}, err
 	}

@@ -60,7 +60,7 @@ func (i *inspection) report(ctx context.Context, at place) state.DataReport {
 }
 
 func (i *inspection) try(ctx context.Context, at place) (r state.DataReport, err error) {
-	storage, err := at.open()
+	storage, err := at.Open()
 	if err != nil {
 		return r, err
 	}

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/cmd/quorate-archive/internal/driver"
 	"github.com/quorate/quorate/internal/archive/store/storetest"
 )
 
@@ -19,8 +20,8 @@ func TestInspection_EmptyOnlyAfterSuccessfulListing(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			to := bucketOf(storetest.NewS3(t, tt.habits))
-			at := place{destination: v1alpha1.ArchiveDestination{S3: &to}, folder: "shop/demo", credentials: string(keysOfS3(t, "test"))}
+			to := storetest.NewS3(t, tt.habits).Destination()
+			at := place{driver.Place{Destination: v1alpha1.ArchiveDestination{S3: &to}, Folder: "shop/demo", Credentials: storetest.S3Secret(t, "test")}}
 			r := (&inspection{work: t.TempDir()}).report(t.Context(), at)
 			if r.Empty != tt.empty || (r.Unknown == "") != tt.empty || r.Problem != "" {
 				t.Errorf("the report is %+v", r)

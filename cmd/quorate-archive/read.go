@@ -28,7 +28,7 @@ func read(ctx context.Context, args []string) error {
 		<-ctx.Done()
 		return nil
 	}
-	storage, err := at.open()
+	storage, err := at.Open()
 	if err != nil {
 		return err
 	}

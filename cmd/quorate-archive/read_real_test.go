@@ -11,13 +11,16 @@ import (
 	"testing"
 	"time"
 
+	"filippo.io/age"
 	"github.com/google/go-cmp/cmp"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/cmd/quorate-archive/internal/driver"
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/archiver"
 	"github.com/quorate/quorate/internal/archive/query"
 	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/archive/store/storetest"
 	"github.com/quorate/quorate/test/etcdtest"
 )
 
@@ -33,8 +36,10 @@ func TestRead_EncryptedArchiveMatchesEtcd(t *testing.T) {
 	client := server.Client()
 	directory, err := store.NewDirectory(t.TempDir())
 	must(err)
-	identity, _ := identities(t)
-	storage, err := encrypt(directory, identityFile(t, identity))
+	identity, err := age.GenerateX25519Identity()
+	must(err)
+	secret := storetest.Secret(t, map[string]string{"identity": identity.String()})
+	storage, err := driver.Encrypt(directory, filepath.Join(secret, "identity"))
 	must(err)
 	a, err := archiver.New(archiver.Options{
 		Client: client, Metrics: []string{server.URL() + "/metrics"}, Store: storage, Work: t.TempDir(),
@@ -73,7 +78,7 @@ func TestRead_EncryptedArchiveMatchesEtcd(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("the keys (-etcd +archive):\n%s", diff)
 	}
-	if err := archive.Answer(t.Context(), unencrypted{directory}, q, t.TempDir(), &answer); err == nil || !strings.Contains(err.Error(), "encrypted") {
+	if err := archive.Answer(t.Context(), driver.Unencrypted{Store: directory}, q, t.TempDir(), &answer); err == nil || !strings.Contains(err.Error(), "encrypted") {
 		t.Errorf("without the identity: got %v, want a refusal", err)
 	}
 }

@@ -21,7 +21,7 @@ func restore(ctx context.Context, args []string) error {
 	if err := fs.Parse(args); err != nil {
 		return fmt.Errorf("flags: %w", err)
 	}
-	storage, err := at.open()
+	storage, err := at.Open()
 	if err != nil {
 		return err
 	}

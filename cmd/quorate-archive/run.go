@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/quorate/quorate/cmd/quorate-archive/internal/driver"
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/archiver"
 	"github.com/quorate/quorate/internal/archive/store"
@@ -38,7 +39,7 @@ func run(ctx context.Context, args []string) error {
 	if err := fs.Parse(args); err != nil {
 		return fmt.Errorf("flags: %w", err)
 	}
-	storage, err := at.open()
+	storage, err := at.Open()
 	if err != nil {
 		return err
 	}
@@ -61,7 +62,7 @@ func run(ctx context.Context, args []string) error {
 }
 
 func newArchiver(o archiver.Options, storage store.Store) (*archiver.Archiver, *reporter, error) {
-	o.Store, o.KeyVersion = archive.Remember(storage), keyVersion(storage)
+	o.Store, o.KeyVersion = archive.Remember(storage), driver.KeyVersion(storage)
 	a, err := archiver.New(o)
 	if err != nil {
 		return nil, nil, err

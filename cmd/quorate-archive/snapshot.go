@@ -10,6 +10,7 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/cmd/quorate-archive/internal/driver"
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/archiver"
 	"github.com/quorate/quorate/internal/archive/report"
@@ -35,7 +36,7 @@ func snapshot(ctx context.Context, args []string) error {
 	if err := fs.Parse(args); err != nil {
 		return fmt.Errorf("flags: %w", err)
 	}
-	opened, err := at.open()
+	opened, err := at.Open()
 	if err != nil {
 		return err
 	}
@@ -61,7 +62,7 @@ func snapshot(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	if made.KeyIDs, err = keysOf(ctx, opened, taken.Lineage.ID+"/"+taken.Full.Name()); err != nil {
+	if made.KeyIDs, err = driver.KeysOf(ctx, opened, taken.Lineage.ID+"/"+taken.Full.Name()); err != nil {
 		return err
 	}
 	made.Rivalry = rivalry

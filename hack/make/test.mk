@@ -66,7 +66,7 @@ test-full: #- Run test-all with every supported etcd version and more random cas
 # The race detector slows tests down several times, so CI runs it on the packages whose goroutines share memory.
 RACE_PACKAGES := ./controllers/... ./internal/operator/act ./internal/operator/memory ./internal/operator/observe \
 	./internal/etcd ./internal/etcd/source ./internal/archive/... ./internal/plugin/gather ./internal/plugin/ui \
-	./internal/plugin/undo ./cmd/quorate-archive
+	./internal/plugin/undo ./cmd/quorate-archive/...
 
 .PHONY: race
 race: ## Run the unit tests of the concurrent packages with the race detector (needs gcc; RACE=all for every package)
@@ -77,7 +77,7 @@ race: ## Run the unit tests of the concurrent packages with the race detector (n
 .PHONY: test-azure
 test-azure: $(AZURE_SERVER) #- Test backups to Azure Blob Storage against Azurite (installs Node.js if it is missing)
 	QUORATE_AZURE_SERVER=$(AZURE_SERVER) $(TESTCOUNT) -out bin/counts/azure.json -- \
-		-tags=integration,azure -count=1 -run '^TestAzure$$' ./cmd/quorate-archive
+		-tags=integration,azure -count=1 -run '^TestAzure$$' ./cmd/quorate-archive/internal/driver
 
 .PHONY: test-interleavings
 test-interleavings: #- Run the backup programs against each other in 10,000 random orders (ARGS=-seeds=N for fewer)

@@ -1,6 +1,6 @@
 //go:build integration
 
-package main
+package driver
 
 import (
 	"net"
@@ -68,8 +68,8 @@ func (r refusals) explained(t *testing.T) {
 			for key, value := range tt.environment {
 				t.Setenv(key, value)
 			}
-			p := place{destination: tt.at, folder: "shop/demo"}
-			storage, err := p.open()
+			p := Place{Destination: tt.at, Folder: "shop/demo"}
+			storage, err := p.Open()
 			if err == nil {
 				err = storage.Create(t.Context(), "log/1", strings.NewReader("x"))
 			}

@@ -1,4 +1,4 @@
-package main
+package driver
 
 import (
 	"bytes"
@@ -69,6 +69,14 @@ func openS3(d v1alpha1.S3Destination, secret keys) (*bucket, error) {
 }
 
 // newClient takes the keys of a Secret, or else the identity of the Pod.
+// S3WithClient returns a bucket that is reached through the given client, such as one with a test's transport.
+func S3WithClient(client *minio.Client, name string) store.Store {
+	return &bucket{name: name, client: &current[*minio.Client]{
+		read: func() map[string]string { return nil },
+		open: func(map[string]string) (*minio.Client, error) { return client, nil },
+	}}
+}
+
 func (b *bucket) newClient(u *url.URL, region string, values map[string]string) (*minio.Client, error) {
 	transport, err := minio.DefaultTransport(u.Scheme == "https")
 	if err != nil {

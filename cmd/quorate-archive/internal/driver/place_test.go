@@ -1,4 +1,4 @@
-package main
+package driver
 
 import (
 	"errors"
@@ -17,19 +17,19 @@ import (
 // archiveIn opens the archive shop/demo below a prefix.
 func archiveIn(t *testing.T, s *storetest.S3, prefix string) store.Store {
 	t.Helper()
-	storage, err := placeIn(t, s, prefix).open()
+	storage, err := placeIn(t, s, prefix).Open()
 	if err != nil {
 		t.Fatal(err)
 	}
 	return storage
 }
 
-func placeIn(t *testing.T, s *storetest.S3, prefix string) *place {
+func placeIn(t *testing.T, s *storetest.S3, prefix string) *Place {
 	t.Helper()
-	d := bucketOf(s)
+	d := s.Destination()
 	d.Prefix = &prefix
-	return &place{
-		destination: v1alpha1.ArchiveDestination{S3: &d}, folder: "shop/demo", credentials: string(keysOfS3(t, "test")),
+	return &Place{
+		Destination: v1alpha1.ArchiveDestination{S3: &d}, Folder: "shop/demo", Credentials: storetest.S3Secret(t, "test"),
 	}
 }
 
@@ -118,7 +118,7 @@ func TestPrefix_SnapshotPathIsRelativeOrAbsolute(t *testing.T) {
 	s := storetest.NewS3(t, storetest.Habits{})
 	s.Put("etcd/old.db", []byte("old"))
 	for _, path := range []string{"old.db", "/old.db", "etcd/old.db", "/etcd//old.db"} {
-		storage, err := placeIn(t, s, "etcd/").storage()
+		storage, err := placeIn(t, s, "etcd/").OpenFiles()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -131,7 +131,7 @@ func TestPrefix_SnapshotPathIsRelativeOrAbsolute(t *testing.T) {
 			t.Errorf("%s has %q, %v", path, content, err)
 		}
 	}
-	storage, err := placeIn(t, s, "etcd").storage()
+	storage, err := placeIn(t, s, "etcd").OpenFiles()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,6 +1,6 @@
 //go:build integration && azure
 
-package main
+package driver
 
 import (
 	"encoding/base64"

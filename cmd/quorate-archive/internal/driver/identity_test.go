@@ -1,4 +1,4 @@
-package main
+package driver
 
 import (
 	"errors"
@@ -34,16 +34,7 @@ func asServiceAccount(t *testing.T) string {
 	}
 	t.Setenv("HOME", t.TempDir())
 	t.Setenv("QUORATE_SERVICE_ACCOUNT", "archive")
-	return filepath.Join(string(secretFiles(t, map[string]string{"token": "token"})), "token")
-}
-
-func answering(t *testing.T, status int, body string) string {
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		w.WriteHeader(status)
-		fmt.Fprint(w, body)
-	}))
-	t.Cleanup(server.Close)
-	return server.URL
+	return filepath.Join(storetest.Secret(t, map[string]string{"token": "token"}), "token")
 }
 
 func blamesIdentity(t *testing.T, storage store.Store, fault report.Fault, quote string) {
@@ -65,11 +56,11 @@ func TestIdentity_Amazon(t *testing.T) {
 			`</Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>`
 	)
 	token, s := asServiceAccount(t), storetest.NewS3(t, storetest.Habits{AllowedPrefix: "other/"})
-	b, err := openS3(bucketOf(s), "") // it sends no request
+	b, err := openS3(s.Destination(), "") // it sends no request
 	if err != nil {
 		t.Fatal(err)
 	}
-	b.identity.Endpoint = answering(t, http.StatusNotFound, "")
+	b.identity.Endpoint = storetest.Answering(t, http.StatusNotFound, "")
 	blamesIdentity(t, b, report.FaultNoIdentity, "the node's role")
 	if err := b.Delete(t.Context(), "log/1"); !errors.Is(err, store.ErrNoIdentity) {
 		t.Errorf("the error of a deletion is %v", err)
@@ -77,10 +68,10 @@ func TestIdentity_Amazon(t *testing.T) {
 
 	t.Setenv("AWS_WEB_IDENTITY_TOKEN_FILE", token)
 	t.Setenv("AWS_ROLE_ARN", "arn:aws:iam::1:role/backups")
-	b.identity.Endpoint = answering(t, http.StatusForbidden, untrusted)
+	b.identity.Endpoint = storetest.Answering(t, http.StatusForbidden, untrusted)
 	blamesIdentity(t, b, report.FaultNoIdentity, "role/backups: Not authorized to perform sts:AssumeRoleWithWebIdentity")
 
-	b.identity.Endpoint = answering(t, http.StatusOK, granted)
+	b.identity.Endpoint = storetest.Answering(t, http.StatusOK, granted)
 	blamesIdentity(t, b, report.FaultRefused, "AccessDenied for role arn:aws:iam::1:role/backups")
 
 	s.Become(storetest.Habits{Keys: []string{"role"}})
@@ -90,8 +81,8 @@ func TestIdentity_Amazon(t *testing.T) {
 func TestIdentity_Google(t *testing.T) {
 	asServiceAccount(t)
 	const denied = "Permission 'iam.serviceAccounts.getAccessToken' denied"
-	t.Setenv("GCE_METADATA_HOST", strings.TrimPrefix(answering(t, http.StatusForbidden, denied), "http://"))
-	b, err := openGCS(v1alpha1.GCSDestination{Bucket: "backups", Endpoint: new(answering(t, http.StatusOK, "{}"))})
+	t.Setenv("GCE_METADATA_HOST", strings.TrimPrefix(storetest.Answering(t, http.StatusForbidden, denied), "http://"))
+	b, err := openGCS(v1alpha1.GCSDestination{Bucket: "backups", Endpoint: new(storetest.Answering(t, http.StatusOK, "{}"))})
 	if err != nil {
 		t.Fatal(err)
 	}

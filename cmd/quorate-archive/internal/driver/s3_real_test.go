@@ -1,6 +1,6 @@
 //go:build integration
 
-package main
+package driver
 
 import (
 	"slices"
@@ -66,8 +66,8 @@ func TestPrefix_LegacyOnFileBackedStore(t *testing.T) {
 	write(t, b, "etcd//shop/demo/first/log/1", "one")
 	for _, prefix := range []string{"etcd/", "etcd"} {
 		d.Prefix = &prefix
-		p := place{destination: v1alpha1.ArchiveDestination{S3: &d}, folder: "shop/demo"}
-		storage, err := p.open()
+		p := Place{Destination: v1alpha1.ArchiveDestination{S3: &d}, Folder: "shop/demo"}
+		storage, err := p.Open()
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,4 +1,4 @@
-package main
+package driver
 
 import (
 	"bytes"
@@ -17,30 +17,9 @@ import (
 	"github.com/quorate/quorate/internal/archive/store/storetest"
 )
 
-// secretFiles is a mounted Secret.
-func secretFiles(t *testing.T, values map[string]string) keys {
-	t.Helper()
-	dir := t.TempDir()
-	for name, value := range values {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(value), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	return keys(dir)
-}
-
-func keysOfS3(t *testing.T, id string) keys {
-	t.Helper()
-	return secretFiles(t, map[string]string{"AWS_ACCESS_KEY_ID": id, "AWS_SECRET_ACCESS_KEY": "secret\n"})
-}
-
-func bucketOf(s *storetest.S3) v1alpha1.S3Destination {
-	return v1alpha1.S3Destination{Bucket: "backups", Endpoint: &s.URL, Region: new("us-east-1")}
-}
-
 func openBucket(t *testing.T, s *storetest.S3) *bucket {
 	t.Helper()
-	b, err := openS3(bucketOf(s), keysOfS3(t, "test"))
+	b, err := openS3(s.Destination(), keys(storetest.S3Secret(t, "test")))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -124,8 +103,8 @@ func TestS3_ReadsObjectNotYetListed(t *testing.T) {
 func TestS3_ReloadsCredentials(t *testing.T) {
 	t.Parallel()
 	s := storetest.NewS3(t, storetest.Habits{Keys: []string{"right"}})
-	secret := keysOfS3(t, "wrong")
-	b, err := openS3(bucketOf(s), secret)
+	secret := keys(storetest.S3Secret(t, "wrong"))
+	b, err := openS3(s.Destination(), secret)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -152,7 +131,7 @@ func TestS3_CredentialsFromEnvironment(t *testing.T) {
 	s := storetest.NewS3(t, storetest.Habits{Keys: []string{"mine"}})
 	t.Setenv("AWS_ACCESS_KEY_ID", "mine\n")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "secret\n")
-	b, err := openS3(bucketOf(s), "")
+	b, err := openS3(s.Destination(), "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -165,11 +144,11 @@ func TestS3_CredentialsFromEnvironment(t *testing.T) {
 func TestS3_ErrorMentionsIgnoredEndpointPath(t *testing.T) {
 	t.Parallel()
 	s := storetest.NewS3(t, storetest.Habits{})
-	d := bucketOf(s)
+	d := s.Destination()
 	d.Endpoint = new(s.URL + "/any/path/")
 	for bucket, want := range map[string]string{"backups": "", "missing": "the path /any/path of s3.endpoint is ignored"} {
 		d.Bucket = bucket
-		b, err := openS3(d, keysOfS3(t, "test"))
+		b, err := openS3(d, keys(storetest.S3Secret(t, "test")))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -189,7 +168,7 @@ func TestS3_AmazonInterfaceEndpoints(t *testing.T) {
 		"https://bucket.vpce-1a2b-3c4d.s3.eu-central-1.vpce.amazonaws.com": "backups.bucket.vpce-1a2b-3c4d.s3.eu-central-1.vpce.amazonaws.com",
 	} {
 		d := v1alpha1.S3Destination{Bucket: "backups", Region: new("eu-central-1"), Endpoint: &endpoint}
-		b, err := openS3(d, keysOfS3(t, "test"))
+		b, err := openS3(d, keys(storetest.S3Secret(t, "test")))
 		if err != nil {
 			t.Fatal(err)
 		}

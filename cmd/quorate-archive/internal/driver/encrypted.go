@@ -1,4 +1,4 @@
-package main
+package driver
 
 import (
 	"bufio"
@@ -25,7 +25,8 @@ type encrypted struct {
 	identities *current[[]age.Identity]
 }
 
-func encrypt(storage store.Store, path string) (store.Store, error) {
+// Encrypt encrypts a store with the age identities in a file, which is read again when it changes.
+func Encrypt(storage store.Store, path string) (store.Store, error) {
 	if _, err := os.Stat(path); err != nil {
 		return nil, fmt.Errorf("%w: %w", archive.ErrInvalidKey, err)
 	}
@@ -125,16 +126,16 @@ func (e encrypted) openWith(ctx context.Context, name string, identities ...age.
 	return nil, errors.Join(err, object.Close())
 }
 
-// keyVersion returns the function for archiver.Options.KeyVersion.
-func keyVersion(storage store.Store) func() int {
+// KeyVersion returns the function for archiver.Options.KeyVersion.
+func KeyVersion(storage store.Store) func() int {
 	if e, is := storage.(encrypted); is {
 		return e.identities.version
 	}
 	return nil
 }
 
-// keysOf returns the IDs of the current keys that decrypt an object; none if the store is not encrypted.
-func keysOf(ctx context.Context, storage store.Store, name string) ([]string, error) {
+// KeysOf returns the IDs of the current keys that decrypt an object; none if the store is not encrypted.
+func KeysOf(ctx context.Context, storage store.Store, name string) ([]string, error) {
 	e, is := storage.(encrypted)
 	if !is {
 		return nil, nil
@@ -196,10 +197,11 @@ func (s stored) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// unencrypted is a store that is read without an identity.
-type unencrypted struct{ store.Store }
+// Unencrypted is a store that is read without an identity.
+type Unencrypted struct{ store.Store }
 
-func (u unencrypted) Open(ctx context.Context, name string) (io.ReadCloser, error) {
+// Open refuses an object that is encrypted.
+func (u Unencrypted) Open(ctx context.Context, name string) (io.ReadCloser, error) {
 	object, err := u.Store.Open(ctx, name)
 	if err != nil || !hidden(name) {
 		return object, err

@@ -1,4 +1,4 @@
-package main
+package driver
 
 import (
 	"net/http"
@@ -33,7 +33,7 @@ func storesAt(t *testing.T, endpoint string) map[string]store.Store {
 		"Azure": {Azure: &v1alpha1.AzureDestination{Account: "account", Container: "backups", Endpoint: &endpoint}},
 	} {
 		var err error
-		if stores[name], _, err = (&place{destination: d}).whole(); err != nil {
+		if stores[name], _, err = (&Place{Destination: d}).whole(); err != nil {
 			t.Fatal(name, err)
 		}
 	}

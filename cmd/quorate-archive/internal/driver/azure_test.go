@@ -1,4 +1,4 @@
-package main
+package driver
 
 import (
 	"errors"
@@ -13,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/archive/store/storetest"
 )
 
 func TestAzureNeedsCredentials(t *testing.T) {
@@ -63,7 +64,7 @@ func TestAzure_ListSkipsDirectories(t *testing.T) {
 	t.Parallel()
 	const entry = "<Blob><Name>%s</Name><Properties><Content-Length>%d</Content-Length><ResourceType>%s</ResourceType>" +
 		"</Properties></Blob>"
-	secret := secretFiles(t, map[string]string{"AZURE_STORAGE_SAS_TOKEN": "sig=x"})
+	secret := keys(storetest.Secret(t, map[string]string{"AZURE_STORAGE_SAS_TOKEN": "sig=x"}))
 	c := azureAnswers(t, secret, func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/xml")
 		_, _ = fmt.Fprintf(w, "<EnumerationResults><Blobs>%s%s%s</Blobs><NextMarker/></EnumerationResults>",
@@ -78,7 +79,7 @@ func TestAzure_ListSkipsDirectories(t *testing.T) {
 
 func TestAzure_ReloadsSASToken(t *testing.T) {
 	t.Parallel()
-	secret := secretFiles(t, map[string]string{"AZURE_STORAGE_SAS_TOKEN": "sig=old"})
+	secret := keys(storetest.Secret(t, map[string]string{"AZURE_STORAGE_SAS_TOKEN": "sig=old"}))
 	c := azureAnswers(t, secret, func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Query().Get("sig") != "new" {
 			refusesAzure(w, http.StatusForbidden, "AuthenticationFailed")
@@ -99,7 +100,7 @@ func TestAzure_ReloadsSASToken(t *testing.T) {
 
 func TestAzure_UndeletableAndArchivedBlobs(t *testing.T) {
 	t.Parallel()
-	secret := secretFiles(t, map[string]string{"AZURE_STORAGE_SAS_TOKEN": "sig=x"})
+	secret := keys(storetest.Secret(t, map[string]string{"AZURE_STORAGE_SAS_TOKEN": "sig=x"}))
 	for code, status := range map[string]int{
 		"AuthorizationPermissionMismatch": http.StatusForbidden, "BlobImmutableDueToPolicy": http.StatusConflict,
 		"BlobImmutableDueToLegalHold": http.StatusConflict, "SnapshotsPresent": http.StatusConflict,

@@ -1,4 +1,4 @@
-package main
+package driver
 
 import (
 	"context"
@@ -7,11 +7,13 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"filippo.io/age"
 
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/archive/store/storetest"
 )
@@ -59,14 +61,14 @@ func TestEncrypt_ReadableWithEachIdentity(t *testing.T) {
 	for name, path := range map[string]string{
 		"classic": identityFile(t, classic), "hybrid": identityFile(t, hybrid), "both": both,
 	} {
-		storage, err := encrypt(plain, path)
+		storage, err := Encrypt(plain, path)
 		if err != nil {
 			t.Fatal(err)
 		}
 		object := "log/" + name + ".log.zst"
 		write(t, storage, object, "the secret of a tenant")
 		for _, identity := range []string{path, both} {
-			reader, err := encrypt(plain, identity)
+			reader, err := Encrypt(plain, identity)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -85,11 +87,11 @@ func TestEncrypt_ReadErrors(t *testing.T) {
 	classic, hybrid := identities(t)
 	s := storetest.NewS3(t, storetest.Habits{})
 	plain := openBucket(t, s)
-	storage, err := encrypt(plain, identityFile(t, classic))
+	storage, err := Encrypt(plain, identityFile(t, classic))
 	if err != nil {
 		t.Fatal(err)
 	}
-	other, err := encrypt(plain, identityFile(t, hybrid))
+	other, err := Encrypt(plain, identityFile(t, hybrid))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -109,13 +111,13 @@ func TestEncrypt_ReadErrors(t *testing.T) {
 	}{
 		{storage, "right.zst", "", false},
 		{storage, "plain.zst", "", false},
-		{unencrypted{plain}, "plain.zst", "", false},
+		{Unencrypted{plain}, "plain.zst", "", false},
 		{storage, "changed.zst", "read changed.zst: its content is no longer readable", true},
 		{storage, "cut.zst", "read cut.zst: its content is no longer readable", true},
 		{storage, "beginning.zst", "read beginning.zst: its content is no longer readable", true},
 		{storage, "empty.zst", "read empty.zst: its content is no longer readable", true},
 		{other, "right.zst", "right.zst was encrypted for a different identity", false},
-		{unencrypted{plain}, "right.zst", "the archive is encrypted: set encryption.identitySecret", false},
+		{Unencrypted{plain}, "right.zst", "the archive is encrypted: set encryption.identitySecret", false},
 	} {
 		_, err := readAll(t.Context(), row.from, row.name)
 		reported := (err == nil) == (row.want == "") && strings.Contains(fmt.Sprint(err), row.want)
@@ -136,7 +138,7 @@ func TestEncrypt_ReloadsIdentity(t *testing.T) {
 	classic, hybrid := identities(t)
 	plain := openBucket(t, storetest.NewS3(t, storetest.Habits{}))
 	path := identityFile(t, classic)
-	storage, err := encrypt(plain, path)
+	storage, err := Encrypt(plain, path)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -144,7 +146,7 @@ func TestEncrypt_ReloadsIdentity(t *testing.T) {
 		t.Fatal(err)
 	}
 	write(t, storage, "log/1.log.zst", "one")
-	later, err := encrypt(plain, identityFile(t, hybrid))
+	later, err := Encrypt(plain, identityFile(t, hybrid))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -156,5 +158,23 @@ func TestEncrypt_ReloadsIdentity(t *testing.T) {
 	}
 	if err := storage.Create(t.Context(), "log/2.log.zst", strings.NewReader("two")); err == nil {
 		t.Error("without an identity something was written")
+	}
+}
+
+// The operator derives the same IDs from the Secret.
+func TestKeysOf_OnlyThoseThatDecrypt(t *testing.T) {
+	t.Parallel()
+	classic, hybrid := identities(t)
+	storage, err := Encrypt(openBucket(t, storetest.NewS3(t, storetest.Habits{})), identityFile(t, classic, hybrid))
+	if err != nil {
+		t.Fatal(err)
+	}
+	write(t, storage, "copy.zst", "age does not mix the two types")
+	got, err := KeysOf(t.Context(), storage, "copy.zst")
+	if want := report.KeyIDs("# a comment\n" + hybrid.String() + " \r\n"); err != nil || !slices.Equal(got, want) {
+		t.Errorf("the keys are %v, %v, want %v", got, err, want)
+	}
+	if got := report.KeyIDs("AGE-SECRET-KEY-1"); !slices.Equal(got, []string{"c47d16d4a4e8600f"}) {
+		t.Errorf("the stored format of an ID has changed: %v", got)
 	}
 }
