@@ -26,7 +26,7 @@ func TestRemember_ReadsDescriptionOnce(t *testing.T) {
 	}}
 	storage := Remember(counted)
 	for range 3 {
-		c, err := ReadCatalogue(t.Context(), storage)
+		c, err := ReadCatalog(t.Context(), storage)
 		if err != nil || len(c.Fulls) != 1 || c.Fulls[0].Revision != 1 {
 			t.Fatalf("the copies are %+v (%v), want one of revision 1", c.Fulls, err)
 		}

@@ -39,8 +39,8 @@ type Full struct {
 	Origin salvage.Origin `json:"origin,omitzero"`
 }
 
-// Catalogue lists the contents of a lineage, based on object names. Unreadable objects are omitted.
-type Catalogue struct {
+// Catalog lists the contents of a lineage, based on object names. Unreadable objects are omitted.
+type Catalog struct {
 	// Fulls are sorted by revision, and then from oldest to newest.
 	Fulls []Full
 	// Segments are sorted by their first revision. They can overlap.
@@ -75,8 +75,8 @@ type Catalogue struct {
 }
 
 // listOnce builds a catalog from a single listing, which can be inconsistent.
-func listOnce(ctx context.Context, storage store.Store) (Catalogue, error) {
-	c := Catalogue{undescribed: true}
+func listOnce(ctx context.Context, storage store.Store) (Catalog, error) {
+	c := Catalog{undescribed: true}
 	objects, err := storage.List(ctx, "")
 	if err != nil {
 		return c, err
@@ -98,7 +98,7 @@ func listOnce(ctx context.Context, storage store.Store) (Catalogue, error) {
 }
 
 // add notes an object. The error is Damaged when only that one cannot be read.
-func (c *Catalogue) add(ctx context.Context, storage store.Store, o store.Object) error {
+func (c *Catalog) add(ctx context.Context, storage store.Store, o store.Object) error {
 	dir, _, _ := strings.Cut(o.Name, "/")
 	switch dir += "/"; {
 	case o.Name == lineageName:
@@ -129,7 +129,7 @@ func (c *Catalogue) add(ctx context.Context, storage store.Store, o store.Object
 }
 
 // addMark notes an object whose name says everything.
-func (c *Catalogue) addMark(dir, name string) {
+func (c *Catalog) addMark(dir, name string) {
 	switch dir {
 	case logname.HeadDir:
 		if revision, at, ok := logname.ParseMark(logname.HeadDir, name); ok {
@@ -154,7 +154,7 @@ func (c *Catalogue) addMark(dir, name string) {
 
 // nameUndescribed drops descriptions whose copy is missing, and adds copies whose description is missing. A copy is
 // self-describing, and its name identifies it.
-func (c *Catalogue) nameUndescribed(objects []store.Object) {
+func (c *Catalog) nameUndescribed(objects []store.Object) {
 	var copies []Full
 	for _, o := range objects {
 		f, ok := parseFull(o.Name)
@@ -172,7 +172,7 @@ func (c *Catalogue) nameUndescribed(objects []store.Object) {
 }
 
 // sort puts everything in the order documented on the fields.
-func (c *Catalogue) sort() {
+func (c *Catalog) sort() {
 	slices.SortStableFunc(c.Points, func(a, b Named) int { return a.Time.Compare(b.Time) })
 	slices.SortFunc(c.Moments, func(a, b report.Moment) int { return a.Time.Compare(b.Time) })
 	slices.SortFunc(c.writers, func(a, b writer) int { return a.At.Compare(b.At) })
@@ -197,14 +197,14 @@ func (c *Catalogue) sort() {
 	})
 }
 
-func (c *Catalogue) reached(revision int64, at time.Time) {
+func (c *Catalog) reached(revision int64, at time.Time) {
 	if at.After(c.Head) {
 		c.Head, c.HeadRevision = at, revision
 	}
 }
 
 // without returns the catalog as if some objects did not exist.
-func (c Catalogue) without(objects ...string) Catalogue {
+func (c Catalog) without(objects ...string) Catalog {
 	if len(objects) == 0 {
 		return c
 	}
@@ -216,10 +216,10 @@ func (c Catalogue) without(objects ...string) Catalogue {
 
 // Sound returns the catalog without the objects that a reader found damaged. A restore still tries those objects,
 // because they may have been replaced.
-func (c Catalogue) Sound() Catalogue { return c.without(c.Marked...) }
+func (c Catalog) Sound() Catalog { return c.without(c.Marked...) }
 
 // newest returns the last revision in any object name, and the latest time at which anything was known.
-func (c Catalogue) newest() (revision int64, at time.Time) {
+func (c Catalog) newest() (revision int64, at time.Time) {
 	revision, at = c.HeadRevision, c.Head
 	note := func(r int64, t time.Time) {
 		revision = max(revision, r)

@@ -12,10 +12,10 @@ import (
 )
 
 // The chain must reach as far as the segments hold consecutive revisions.
-func TestCatalogue_SegmentChain(t *testing.T) {
+func TestCatalog_SegmentChain(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		var c Catalogue
+		var c Catalog
 		held := map[int64]bool{}
 		for range rapid.IntRange(0, 12).Draw(t, "segments") {
 			first := rapid.Int64Range(2, 40).Draw(t, "first")
@@ -50,9 +50,9 @@ func TestCatalogue_SegmentChain(t *testing.T) {
 func day(n int) time.Time { return time.Date(2026, 1, n, 0, 0, 0, 0, time.UTC) }
 
 // Nothing is deleted until its replacement has passed a restore test.
-func TestCatalogue_Expired(t *testing.T) {
+func TestCatalog_Expired(t *testing.T) {
 	t.Parallel()
-	c := Catalogue{
+	c := Catalog{
 		Fulls: []Full{
 			{Revision: 10, Sum: "a", Taken: day(1)}, {Revision: 20, Sum: "b", Taken: day(2)},
 			{Revision: 30, Sum: "c", Taken: day(3)}, {Revision: 40, Sum: "d", Taken: day(4)},

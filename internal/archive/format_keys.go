@@ -66,14 +66,14 @@ func tryOpen(ctx context.Context, storage store.Store, name string) error {
 }
 
 // CheckCopies returns the catalog with its locked full copies noted.
-func (c Catalogue) CheckCopies(ctx context.Context, storage store.Store) (_ Catalogue, err error) {
+func (c Catalog) CheckCopies(ctx context.Context, storage store.Store) (_ Catalog, err error) {
 	c.Locked, err = KeyChecks{}.locked(ctx, storage, namesOf(c.Fulls))
 	return c, err
 }
 
 // check returns the catalog with its locked objects noted. It checks all copies, the log that the newest state needs,
 // and a number of older segments.
-func (k KeyChecks) check(ctx context.Context, storage store.Store, c Catalogue, older int) (_ Catalogue, err error) {
+func (k KeyChecks) check(ctx context.Context, storage store.Store, c Catalog, older int) (_ Catalog, err error) {
 	listed := sets.New(namesOf(c.Segments)...).Insert(namesOf(c.Fulls)...)
 	maps.DeleteFunc(k, func(name string, _ bool) bool { return !listed.Has(name) })
 	c.Locked, err = k.locked(ctx, storage, namesOf(c.Fulls))
@@ -91,16 +91,16 @@ func (k KeyChecks) check(ctx context.Context, storage store.Store, c Catalogue, 
 }
 
 // unlocked returns the catalog without the objects that need another key.
-func (c Catalogue) unlocked() Catalogue { return c.without(c.Locked...) }
+func (c Catalog) unlocked() Catalog { return c.without(c.Locked...) }
 
 // lockedRange returns the range from the first locked object until restores work without any of them; nil if no object
 // is locked. It is open if the newest state needs one.
-func (c Catalogue) lockedRange() *report.Hole {
+func (c Catalog) lockedRange() *report.Hole {
 	if len(c.Locked) == 0 {
 		return nil
 	}
 	usable := c.unlocked()
-	locked := Catalogue{Fulls: c.Fulls, Segments: c.Segments}.
+	locked := Catalog{Fulls: c.Fulls, Segments: c.Segments}.
 		without(append(namesOf(usable.Fulls), namesOf(usable.Segments)...)...)
 	h := &report.Hole{}
 	if len(locked.Fulls) > 0 {

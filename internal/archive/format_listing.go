@@ -19,14 +19,14 @@ const maxListings = 30
 // errChanging is a temporary error: a reader lost against the programs that change the archive.
 var errChanging = errors.New("the archive changed while it was read, so try again")
 
-// ReadCatalogue lists the objects of a lineage.
+// ReadCatalog lists the objects of a lineage.
 //
 // A listing takes many requests. It can pass the place of a merged segment or a new copy just before that is stored,
 // and reach the objects that it replaces just after they are deleted. It would then show an older state as the newest.
 // Invariant: a listing is used only if it agrees with the one before it.
-func ReadCatalogue(ctx context.Context, storage store.Store) (Catalogue, error) {
+func ReadCatalog(ctx context.Context, storage store.Store) (Catalog, error) {
 	storage = Remember(storage)
-	var before Catalogue
+	var before Catalog
 	for i := range maxListings {
 		c, err := listOnce(ctx, storage)
 		if err != nil || i > 0 && c.agreesWith(before) {
@@ -34,11 +34,11 @@ func ReadCatalogue(ctx context.Context, storage store.Store) (Catalogue, error) 
 		}
 		before = c
 	}
-	return Catalogue{}, errChanging
+	return Catalog{}, errChanging
 }
 
 // agreesWith reports whether a catalog has the same states as an earlier one, except that the log may have grown.
-func (c Catalogue) agreesWith(before Catalogue) bool {
+func (c Catalog) agreesWith(before Catalog) bool {
 	log, earlier := c.logged(), before.logged()
 	if n := len(log) - 1; n >= 0 && len(log) == len(earlier) {
 		log[n].Last = min(log[n].Last, earlier[n].Last)
@@ -47,7 +47,7 @@ func (c Catalogue) agreesWith(before Catalogue) bool {
 		len(c.Points) == len(before.Points) && c.restores(c.highest()) == before.restores(before.highest())
 }
 
-func (c Catalogue) restores(revision int64) bool {
+func (c Catalog) restores(revision int64) bool {
 	_, err := c.To(revision)
 	return err == nil
 }
@@ -62,7 +62,7 @@ func namesOf[T interface{ Name() string }](objects []T) []string {
 
 // readAround repeats a read without each object that turns out to be unusable. If one has vanished, it lists the
 // lineage again, because the keeper stores a replacement before it deletes anything.
-func (c Catalogue) readAround(ctx context.Context, storage store.Store, read func(Catalogue) error) error {
+func (c Catalog) readAround(ctx context.Context, storage store.Store, read func(Catalog) error) error {
 	var avoided []string
 	var cause *Damaged
 	for {
@@ -78,7 +78,7 @@ func (c Catalogue) readAround(ctx context.Context, storage store.Store, read fun
 			cause = d
 		}
 		if errors.Is(d, fs.ErrNotExist) {
-			if c, err = ReadCatalogue(ctx, storage); err != nil {
+			if c, err = ReadCatalog(ctx, storage); err != nil {
 				return err
 			}
 		}

@@ -14,7 +14,7 @@ func TestFind_TimeDuringSlowCopy(t *testing.T) {
 	t.Parallel()
 	minute := func(n int) time.Time { return day(1).Add(time.Duration(n) * time.Minute) }
 	storage := memoryStore{}
-	c := Catalogue{Fulls: []Full{{Revision: 1, Taken: minute(0)}, {Revision: 3, Taken: minute(7)}}}
+	c := Catalog{Fulls: []Full{{Revision: 1, Taken: minute(0)}, {Revision: 3, Taken: minute(7)}}}
 	for first := int64(2); first < 8; first += 2 {
 		var open []Revision
 		for n := first; n < first+2; n++ {
@@ -27,7 +27,7 @@ func TestFind_TimeDuringSlowCopy(t *testing.T) {
 		c.Segments = append(c.Segments, s)
 	}
 	for at, from := range map[int]int64{2: 1, 5: 3, 6: 3, 7: 3} {
-		p, err := history{Catalogue: c, storage: storage}.find(t.Context(), Target{Time: minute(at)})
+		p, err := history{Catalog: c, storage: storage}.find(t.Context(), Target{Time: minute(at)})
 		path := p.Path
 		if err != nil || path.Revision != int64(at) || path.Full.Revision != from {
 			t.Errorf("minute %d: got revision %d (%v) from the copy of revision %d, want the copy of %d", at, path.Revision, err,
@@ -39,13 +39,13 @@ func TestFind_TimeDuringSlowCopy(t *testing.T) {
 func TestFind_NoSnapshotFallbackInLogGap(t *testing.T) {
 	t.Parallel()
 	hour := func(n int) time.Time { return day(1).Add(time.Duration(n) * time.Hour) }
-	c := Catalogue{
+	c := Catalog{
 		Fulls:   []Full{{Revision: 10, Taken: hour(0)}, {Revision: 20, Taken: hour(6)}, {Revision: 50, Taken: hour(20)}},
 		Moments: []report.Moment{{Revision: 10, Time: hour(0)}, {Revision: 20, Time: hour(6)}},
 		// One archiver ran from the second snapshot to revision 30, and another started at revision 50.
 		Segments: []Segment{{First: 21, Last: 30, From: hour(7), Until: hour(8)}},
 	}
-	h := history{Catalogue: c, storage: memoryStore{}}
+	h := history{Catalog: c, storage: memoryStore{}}
 	p, err := h.find(t.Context(), Target{Time: hour(3)})
 	path, at := p.Path, p.Time
 	if err != nil || path.Revision != 10 || !path.Snapshot || !at.Equal(hour(0)) {

@@ -51,7 +51,7 @@ func Recall(ctx context.Context, storage store.Store, wanted Named) (*Taken, err
 		return nil, err
 	}
 	for _, l := range lineages {
-		c, err := ReadCatalogue(ctx, store.Within(storage, l.ID))
+		c, err := ReadCatalog(ctx, store.Within(storage, l.ID))
 		if err != nil {
 			return nil, err
 		}
@@ -66,7 +66,7 @@ func Recall(ctx context.Context, storage store.Store, wanted Named) (*Taken, err
 
 // Release removes the owner's named copies whose IDs are not listed as kept, so that retention applies to them again.
 func Release(ctx context.Context, storage store.Store, owner string, kept []string, now time.Time) error {
-	c, err := ReadCatalogue(ctx, storage)
+	c, err := ReadCatalog(ctx, storage)
 	if err != nil {
 		return err
 	}
@@ -84,12 +84,12 @@ func Release(ctx context.Context, storage store.Store, owner string, kept []stri
 }
 
 // full is the place of a copy among all, by its name; -1 when it is not there.
-func (c Catalogue) full(name string) int {
+func (c Catalog) full(name string) int {
 	return slices.IndexFunc(c.Fulls, func(f Full) bool { return f.Name() == name })
 }
 
 // named is the path to the newest point with a name.
-func (c Catalogue) named(name string) (Path, time.Time, error) {
+func (c Catalog) named(name string) (Path, time.Time, error) {
 	for _, d := range c.Unread {
 		if strings.HasPrefix(d.Object, pointDir+name+"/") {
 			return Path{}, time.Time{}, fmt.Errorf("the revision of backup %s is unknown: %w. Specify a revision or a time",

@@ -25,7 +25,7 @@ func Merge(ctx context.Context, storage store.Store, before time.Time) (merged i
 }
 
 func mergeAll(ctx context.Context, storage store.Store, before time.Time) (merged int, err error) {
-	c, err := ReadCatalogue(ctx, storage)
+	c, err := ReadCatalog(ctx, storage)
 	if err != nil {
 		return 0, err
 	}
@@ -39,7 +39,7 @@ func mergeAll(ctx context.Context, storage store.Store, before time.Time) (merge
 				return merged, err
 			}
 			if len(locked) > 0 {
-				groups = append(groups, Catalogue{Segments: groups[0]}.without(locked...).mergeable(before)...)
+				groups = append(groups, Catalog{Segments: groups[0]}.without(locked...).mergeable(before)...)
 			}
 		case err != nil:
 			return merged, err
@@ -51,7 +51,7 @@ func mergeAll(ctx context.Context, storage store.Store, before time.Time) (merge
 }
 
 // mergeable are groups of segments that follow one another.
-func (c Catalogue) mergeable(before time.Time) [][]Segment {
+func (c Catalog) mergeable(before time.Time) [][]Segment {
 	var groups [][]Segment
 	var group []Segment
 	size := int64(0)
@@ -114,7 +114,7 @@ func merge(ctx context.Context, storage store.Store, group []Segment) error {
 // now. It passes on none if they have expired or cannot be read.
 func ReadSegmentOrMerged(ctx context.Context, storage store.Store, s Segment, each func(Revision) error) error {
 	wanted := Path{Full: Full{Revision: s.First - 1}, Revision: s.Last}
-	return Catalogue{Segments: []Segment{s}}.readAround(ctx, storage, func(c Catalogue) error {
+	return Catalog{Segments: []Segment{s}}.readAround(ctx, storage, func(c Catalog) error {
 		for _, holder := range c.Segments {
 			if holder.First <= s.First && s.Last <= holder.Last {
 				return ReadSegment(ctx, storage, holder, Visitor{Revision: wanted.within(0, each)})

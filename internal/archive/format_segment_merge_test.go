@@ -34,7 +34,7 @@ func TestMergeAndExpire_DeletionForbidden(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	c, err := ReadCatalogue(t.Context(), storage)
+	c, err := ReadCatalog(t.Context(), storage)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,13 +51,13 @@ func TestMerge_ReadersThatListedBefore(t *testing.T) {
 		s, content := sealed(t, []Revision{{Number: int64(n), After: day(n), Time: day(n), Events: []Event{{Record: []byte("x")}}}})
 		storage[s.Name()] = content
 	}
-	c, unread := ReadCatalogue(t.Context(), storage)
+	c, unread := ReadCatalog(t.Context(), storage)
 	first := storage[c.Segments[0].Name()]
 	if merged, err := Merge(t.Context(), storage, day(9)); merged != 3 {
 		t.Fatal(merged, unread, err)
 	}
 	storage[c.Segments[0].Name()] = first // the readers lose the race halfway
-	h := history{Lineage: Lineage{ID: "l"}, Catalogue: c, storage: storage}
+	h := history{Lineage: Lineage{ID: "l"}, Catalog: c, storage: storage}
 	if p, err := h.at(t.Context(), day(3).Add(time.Hour)); err != nil || p.Path.Revision != 3 {
 		t.Errorf("a restore by time finds %v, %v", p, err)
 	}

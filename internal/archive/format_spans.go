@@ -15,7 +15,7 @@ type Span struct {
 }
 
 // Spans returns the ranges that can be restored, in order.
-func (c Catalogue) Spans() []Span {
+func (c Catalog) Spans() []Span {
 	var spans []Span
 	for _, f := range c.Fulls {
 		if n := len(spans); n > 0 && f.Revision <= spans[n-1].Last {
@@ -38,7 +38,7 @@ func (c Catalogue) Spans() []Span {
 }
 
 // holes lie between the spans, and after the last one when more was stored than can be restored.
-func (c Catalogue) holes(spans []Span) []report.Hole {
+func (c Catalog) holes(spans []Span) []report.Hole {
 	var holes []report.Hole
 	var before Span
 	for i, s := range spans {
@@ -61,7 +61,7 @@ func (c Catalogue) holes(spans []Span) []report.Hole {
 }
 
 // lost returns the revisions that are in no segment although the log continues after them, from the first span on.
-func (c Catalogue) lost(spans []Span) []report.Hole {
+func (c Catalog) lost(spans []Span) []report.Hole {
 	newest, at := c.newest()
 	last := Segment{Last: newest}
 	if len(spans) > 0 {

@@ -64,7 +64,7 @@ func parseWriter(name string) (writer, bool) {
 func silence(interval time.Duration) time.Duration { return HeadInterval + interval + 10*time.Second }
 
 // activeUntil returns the time until which the lineage's archiver counts as running, unless it stores more.
-func (c Catalogue) activeUntil() time.Time {
+func (c Catalog) activeUntil() time.Time {
 	last := c.lastWritten()
 	if n := len(c.writers); n > 0 && !c.writers[n-1].At.Before(last) {
 		last = c.writers[n-1].At
@@ -89,7 +89,7 @@ func supersedesName(lineage string, written time.Time) string {
 }
 
 // noteSupersedes reads such a name. Other names are ignored.
-func (c *Catalogue) noteSupersedes(name string) {
+func (c *Catalog) noteSupersedes(name string) {
 	var ms int64
 	lineage, at, _ := strings.Cut(strings.TrimPrefix(name, supersedesDir), "/")
 	_, err := fmt.Sscanf(at, "%d", &ms)

@@ -90,6 +90,6 @@ func (a answer) find(ctx context.Context) error {
 		return Refuse(fmt.Errorf("the state at %s is not known exactly. The nearest is %s: use --revision %d",
 			timeText(a.Time), p, p.Path.Revision))
 	}
-	h := history{Lineage: p.Lineage, Catalogue: p.held}
+	h := history{Lineage: p.Lineage, Catalog: p.held}
 	return a.to.Send(query.Message{Found: &query.Found{History: a.identify(h), Revision: p.Path.Revision}})
 }

@@ -24,7 +24,7 @@ func (a answer) log() error {
 }
 
 // logged returns the revisions that are in a segment.
-func (c Catalogue) logged() []query.Span {
+func (c Catalog) logged() []query.Span {
 	var spans []query.Span
 	for _, s := range c.Segments {
 		if n := len(spans) - 1; n >= 0 && s.First <= spans[n].Last+1 {
@@ -37,7 +37,7 @@ func (c Catalogue) logged() []query.Span {
 }
 
 // writtenBefore returns the last revision that the names of objects show to be older than a time, or 0.
-func (c Catalogue) writtenBefore(t time.Time) (revision int64) {
+func (c Catalog) writtenBefore(t time.Time) (revision int64) {
 	for _, s := range c.Segments {
 		if s.Until.Before(t) {
 			revision = max(revision, s.Last)
@@ -57,7 +57,7 @@ func (a answer) readLog(ctx context.Context, send func(r Revision, unsure []Stre
 	if err != nil {
 		return err
 	}
-	return h.readAround(ctx, h.storage, func(c Catalogue) error {
+	return h.readAround(ctx, h.storage, func(c Catalog) error {
 		return a.readSpan(ctx, h.storage, c.Sound(), func(r Revision, unsure []Stretch) error {
 			a.Span.First = r.Number + 1 // another attempt sends nothing twice
 			return send(r, unsure)
@@ -66,7 +66,7 @@ func (a answer) readLog(ctx context.Context, send func(r Revision, unsure []Stre
 }
 
 func (a answer) readSpan(
-	ctx context.Context, storage store.Store, c Catalogue, send func(Revision, []Stretch) error,
+	ctx context.Context, storage store.Store, c Catalog, send func(Revision, []Stretch) error,
 ) error {
 	chain, last := c.after(a.Span.First - 1)
 	if last < a.Span.Last {

@@ -31,12 +31,12 @@ func Contents(ctx context.Context, storage store.Store) (contents.Archive, error
 	defer cancel()
 	for i, l := range slices.Backward(lineages) { // the newest get the budget first
 		h, within := &a.Histories[i], store.Within(storage, l.ID)
-		c, err := ReadCatalogue(ctx, within)
+		c, err := ReadCatalog(ctx, within)
 		if err == nil {
 			c, err = c.CheckCopies(ctx, within)
 		}
 		if err == nil {
-			read = slices.Insert(read, 0, history{Lineage: l, Catalogue: c})
+			read = slices.Insert(read, 0, history{Lineage: l, Catalog: c})
 			untimed, unchecked := c.untimed(limited, within)
 			*h = c.history()
 			h.Problem = cmp.Or(c.unlocked().tryNewest(ctx, within), c.describeLocked())
@@ -67,7 +67,7 @@ func relate(listed []contents.History, read []history) {
 }
 
 // describeLocked says what is left out for lack of a key; empty if nothing is.
-func (c Catalogue) describeLocked() string {
+func (c Catalog) describeLocked() string {
 	h := c.lockedRange()
 	if h == nil {
 		return ""
@@ -77,7 +77,7 @@ func (c Catalogue) describeLocked() string {
 }
 
 // history is what can be restored from a lineage with the reader's keys.
-func (c Catalogue) history() contents.History {
+func (c Catalog) history() contents.History {
 	h, all := contents.History{Bytes: c.Bytes}, c
 	c = c.unlocked()
 	locked := func(revision int64) bool { return len(c.Locked) > 0 && !c.restores(revision) && all.restores(revision) }
@@ -120,7 +120,7 @@ func (c Catalogue) history() contents.History {
 
 // tryNewest starts reading the newest full copy, and says what prevents that; empty if nothing does. A user who lacks
 // the identity of an encrypted archive finds out here, and not during a restore.
-func (c Catalogue) tryNewest(ctx context.Context, storage store.Store) string {
+func (c Catalog) tryNewest(ctx context.Context, storage store.Store) string {
 	if len(c.Fulls) == 0 {
 		return ""
 	}
@@ -142,7 +142,7 @@ func (c Catalogue) tryNewest(ctx context.Context, storage store.Store) string {
 }
 
 // single reports whether a span is only the copy of a snapshot by schedule, or of a backup.
-func (c Catalogue) single(s Span) bool {
+func (c Catalog) single(s Span) bool {
 	if s.First != s.Last {
 		return false
 	}
@@ -157,12 +157,12 @@ func (c Catalogue) single(s Span) bool {
 	return known && !s.Until.After(last)
 }
 
-func (c Catalogue) snapshotsBetween(from, to time.Time) bool {
+func (c Catalog) snapshotsBetween(from, to time.Time) bool {
 	return slices.ContainsFunc(c.Moments, func(m report.Moment) bool { return m.Time.After(from) && m.Time.Before(to) })
 }
 
 // behind is the end of what was stored, when revisions before it are missing; nil when all of it can be restored.
-func (c Catalogue) behind(spans []Span) *contents.State {
+func (c Catalog) behind(spans []Span) *contents.State {
 	newest, at := c.newest()
 	if len(spans) == 0 || newest <= spans[len(spans)-1].Last {
 		return nil

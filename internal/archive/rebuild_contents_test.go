@@ -27,18 +27,18 @@ func until(revision int64, hour int) contents.State {
 	return contents.State{Revision: revision, Time: day(1).Add(time.Duration(hour) * time.Hour)}
 }
 
-func TestCatalogue_History(t *testing.T) {
+func TestCatalog_History(t *testing.T) {
 	t.Parallel()
 	segment := func(first, last int64, from, until int) Segment {
 		return Segment{First: first, Last: last, From: at(from), Until: at(until)}
 	}
 	full := func(revision int64, hour int) Full { return Full{Revision: revision, Taken: at(hour), Size: 4096} }
 	for name, tt := range map[string]struct {
-		c    Catalogue
+		c    Catalog
 		want contents.History
 	}{
 		"continuous backup with a hole": {
-			c: Catalogue{
+			c: Catalog{
 				Fulls: []Full{full(10, 1), full(30, 5)}, Segments: []Segment{segment(11, 20, 1, 3), segment(31, 40, 5, 7)},
 			},
 			want: contents.History{
@@ -50,7 +50,7 @@ func TestCatalogue_History(t *testing.T) {
 			},
 		},
 		"a part of the log is missing, and no copy follows": {
-			c: Catalogue{Fulls: []Full{full(10, 1)}, Segments: []Segment{segment(11, 20, 1, 3), segment(25, 90, 4, 9)}},
+			c: Catalog{Fulls: []Full{full(10, 1)}, Segments: []Segment{segment(11, 20, 1, 3), segment(25, 90, 4, 9)}},
 			want: contents.History{
 				Newest:    new(until(20, 3)),
 				Stretches: []contents.Stretch{{From: came(10, 1), To: until(20, 3)}},
@@ -58,7 +58,7 @@ func TestCatalogue_History(t *testing.T) {
 			},
 		},
 		"scheduled snapshots, then continuous backup": {
-			c: Catalogue{
+			c: Catalog{
 				Fulls: []Full{full(10, 1), full(20, 2), full(30, 5)}, Segments: []Segment{segment(31, 40, 5, 7)},
 				Moments: []report.Moment{{Revision: 10, Time: at(1)}, {Revision: 20, Time: at(2)}},
 			},
@@ -68,7 +68,7 @@ func TestCatalogue_History(t *testing.T) {
 			},
 		},
 		"a backup that is older than the rest, and one whose copy is gone": {
-			c: Catalogue{
+			c: Catalog{
 				Fulls: []Full{full(10, 1), full(30, 5)}, Segments: []Segment{segment(31, 40, 5, 7)},
 				Points: []Named{
 					{Name: "before-upgrade", Full: full(10, 1).Name(), Revision: 10, Time: at(1)},
@@ -140,7 +140,7 @@ func TestContents_UnreadableHistoryHidesNoOther(t *testing.T) {
 
 func TestTryNewest_ReportsObstacles(t *testing.T) {
 	t.Parallel()
-	c := Catalogue{Fulls: []Full{{Revision: 10}}}
+	c := Catalog{Fulls: []Full{{Revision: 10}}}
 	for want, files := range map[string]map[string][]byte{
 		"It is encrypted: a restore needs its identity": {c.Fulls[0].Name(): []byte("age-encryption.org/v1\n-> X25519")},
 		"Its newest full copy cannot be read":           nil,

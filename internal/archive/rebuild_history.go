@@ -13,7 +13,7 @@ import (
 // history is a lineage with what it holds.
 type history struct {
 	Lineage
-	Catalogue
+	Catalog
 	storage store.Store
 }
 
@@ -25,7 +25,7 @@ func histories(ctx context.Context, storage store.Store) ([]history, error) {
 	var all []history
 	for _, l := range lineages {
 		h := history{Lineage: l, storage: store.Within(storage, l.ID)}
-		if h.Catalogue, err = ReadCatalogue(ctx, h.storage); err != nil {
+		if h.Catalog, err = ReadCatalog(ctx, h.storage); err != nil {
 			return nil, err
 		}
 		all = append(all, h)

@@ -39,7 +39,7 @@ func Advance(ctx context.Context, storage store.Store, work string, test Restore
 }
 
 func advance(ctx context.Context, storage store.Store, work string, test RestoreTest) (report.Proof, error) {
-	c, err := ReadCatalogue(ctx, storage)
+	c, err := ReadCatalog(ctx, storage)
 	if err != nil {
 		return report.Proof{}, err
 	}
@@ -64,7 +64,7 @@ func advance(ctx context.Context, storage store.Store, work string, test Restore
 }
 
 // storeNext builds the copy at the end of a path, tests it, and stores it with its proof.
-func (c Catalogue) storeNext(
+func (c Catalog) storeNext(
 	ctx context.Context, storage store.Store, path Path, expected *Hash, work string, test RestoreTest,
 ) (report.Proof, error) {
 	base, out := filepath.Join(work, "full.db"), filepath.Join(work, "next.db")
@@ -125,7 +125,7 @@ func (w Path) until() time.Time {
 }
 
 // next is the path to the next full copy, and the hash that it has to have.
-func (c Catalogue) next(ctx context.Context, storage store.Store, newest Full) (Path, *Hash, error) {
+func (c Catalog) next(ctx context.Context, storage store.Store, newest Full) (Path, *Hash, error) {
 	chain, last := c.after(newest.Revision)
 	if last == newest.Revision {
 		return Path{}, nil, ErrNothingNew

@@ -20,7 +20,7 @@ type Path struct {
 
 // To finds a path to a revision, starting from the newest earlier full copy that the log connects to it. Failing that,
 // a later copy may have the revision in its history. If there is no path, the error is Unavailable.
-func (c Catalogue) To(revision int64) (Path, error) {
+func (c Catalog) To(revision int64) (Path, error) {
 	source, outdated := c.sourceAt(revision), false
 	for _, f := range slices.Backward(c.Fulls) {
 		if f.Revision > revision {
@@ -61,7 +61,7 @@ func (f Full) holds(revision int64) bool { return f.first() <= revision && revis
 
 // after is the chain of segments that continues from a revision without a gap, and the last revision that it reaches.
 // Of several that continue, the one that reaches furthest is taken.
-func (c Catalogue) after(revision int64) (chain []Segment, last int64) {
+func (c Catalog) after(revision int64) (chain []Segment, last int64) {
 	last = revision
 	var best *Segment
 	for i := range c.Segments {
@@ -113,7 +113,7 @@ func (u *Unavailable) Error() string {
 }
 
 // unavailable names the neighbours of a stretch of revisions that cannot be restored.
-func (c Catalogue) unavailable(what string, first, last int64) *Unavailable {
+func (c Catalog) unavailable(what string, first, last int64) *Unavailable {
 	u := &Unavailable{What: what}
 	newest, _ := c.newest()
 	for _, s := range c.states() {
@@ -143,7 +143,7 @@ func (c Catalogue) unavailable(what string, first, last int64) *Unavailable {
 type Revisions struct{ First, Last int64 }
 
 // states are the stretches of revisions each of which can be restored, in their order.
-func (c Catalogue) states() []Revisions {
+func (c Catalog) states() []Revisions {
 	var all []Revisions
 	for _, f := range c.Fulls {
 		_, last := c.after(f.Revision)
@@ -162,7 +162,7 @@ func (c Catalogue) states() []Revisions {
 }
 
 // timeOf returns when a revision was written, according to the object names; zero if they do not show it.
-func (c Catalogue) timeOf(revision int64) time.Time {
+func (c Catalog) timeOf(revision int64) time.Time {
 	for _, s := range c.Segments {
 		switch revision {
 		case s.Last:

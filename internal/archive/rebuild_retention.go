@@ -14,7 +14,7 @@ import (
 
 // Expire deletes the objects that neither the retention window nor a named backup needs, and returns their number.
 func Expire(ctx context.Context, storage store.Store, now time.Time, window time.Duration) (int, error) {
-	c, err := ReadCatalogue(ctx, storage)
+	c, err := ReadCatalog(ctx, storage)
 	if err != nil {
 		return 0, err
 	}
@@ -39,7 +39,7 @@ func Expire(ctx context.Context, storage store.Store, now time.Time, window time
 // expired are the objects that no moment from begin on needs, in the order in which they can be deleted. The state at
 // begin is rebuilt from the newest full copy before it. Invariant: that copy is proven, so that nothing is deleted
 // before what replaces it is known to work. Copies with a name stay.
-func (c Catalogue) expired(proofs []report.Proof, begin time.Time) []string {
+func (c Catalog) expired(proofs []report.Proof, begin time.Time) []string {
 	kept, first := c.spared(), c.firstNeeded(proofs, begin)
 	var names []string
 	for _, f := range c.Fulls {
@@ -71,7 +71,7 @@ func (c Catalogue) expired(proofs []report.Proof, begin time.Time) []string {
 }
 
 // outdatedMarks are all heads and marks of archivers except the newest of each.
-func (c Catalogue) outdatedMarks() []string {
+func (c Catalog) outdatedMarks() []string {
 	names := slices.Clone(c.heads[:max(0, len(c.heads)-1)])
 	for _, w := range c.writers[:max(0, len(c.writers)-1)] {
 		names = append(names, w.name())
@@ -80,7 +80,7 @@ func (c Catalogue) outdatedMarks() []string {
 }
 
 // spared are the names of the copies that retention leaves.
-func (c Catalogue) spared() []string {
+func (c Catalog) spared() []string {
 	var names []string
 	for _, n := range c.Points {
 		names = append(names, n.Full)
@@ -95,7 +95,7 @@ func (c Catalogue) spared() []string {
 
 // firstNeeded is the newest proven copy before a time that a restore would use. A locked copy counts only in a history
 // that ended before that time and has no other, which would otherwise never shrink.
-func (c Catalogue) firstNeeded(proofs []report.Proof, begin time.Time) (first Full) {
+func (c Catalog) firstNeeded(proofs []report.Proof, begin time.Time) (first Full) {
 	if len(c.unlocked().Fulls) > 0 || c.lastWritten().After(begin) {
 		c = c.unlocked()
 	}

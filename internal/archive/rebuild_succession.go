@@ -70,12 +70,12 @@ func (h history) dismissed(all []history) bool {
 	})
 }
 
-func (c Catalogue) highest() int64 {
+func (c Catalog) highest() int64 {
 	revision, _ := c.newest()
 	return revision
 }
 
-func (c Catalogue) lastWritten() time.Time {
+func (c Catalog) lastWritten() time.Time {
 	_, at := c.newest()
 	return at
 }

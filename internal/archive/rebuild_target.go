@@ -50,7 +50,7 @@ type Point struct {
 	Highest int64
 
 	// held is what the lineage holds, for another path when an object of this one is damaged.
-	held Catalogue
+	held Catalog
 }
 
 // String describes the state for users.
@@ -100,7 +100,7 @@ func findIn(ctx context.Context, all []history, t Target) (Point, error) {
 		highest, _ := other.newest()
 		p.Highest = max(p.Highest, highest, other.ParentRevision)
 	}
-	p.Lineage, p.held = h.Lineage, h.Catalogue
+	p.Lineage, p.held = h.Lineage, h.Catalog
 	return p, nil
 }
 
@@ -162,7 +162,7 @@ func (p Point) CheckKeys(ctx context.Context, storage store.Store) error {
 // tryPaths tries another path if an object turns out to be unusable. Every path produces the same state.
 func (p Point) tryPaths(ctx context.Context, storage store.Store, try func(Path) error) error {
 	tried := false
-	return p.held.readAround(ctx, storage, func(c Catalogue) error {
+	return p.held.readAround(ctx, storage, func(c Catalog) error {
 		if !tried {
 			tried = true
 			return try(p.Path)

@@ -14,8 +14,8 @@ import (
 // at finds the last revision that had been written by a time. Where the archive does not know it for sure, it refuses,
 // and names the states next to that time.
 func (h history) at(ctx context.Context, t time.Time) (p Point, err error) {
-	err = h.readAround(ctx, h.storage, func(c Catalogue) (err error) {
-		p, err = timeline{Catalogue: c, named: slices.Concat(h.Segments, c.Segments), storage: h.storage, t: t}.find(ctx)
+	err = h.readAround(ctx, h.storage, func(c Catalog) (err error) {
+		p, err = timeline{Catalog: c, named: slices.Concat(h.Segments, c.Segments), storage: h.storage, t: t}.find(ctx)
 		return err
 	})
 	return p, err
@@ -23,7 +23,7 @@ func (h history) at(ctx context.Context, t time.Time) (p Point, err error) {
 
 // timeline looks for a time in a lineage.
 type timeline struct {
-	Catalogue
+	Catalog
 	// named are all segments, including damaged ones, whose names still show what was written by when.
 	named   []Segment
 	storage store.Store

@@ -22,7 +22,7 @@ const (
 // untimed returns the stretches whose times a restore refuses, in order. It reads the start of each segment, newest
 // first, until the context expires. Unchecked is the end of the newest segment that was not read; zero if all were.
 // It also notes the segments that are locked.
-func (c *Catalogue) untimed(ctx context.Context, storage store.Store) (all []Stretch, unchecked time.Time) {
+func (c *Catalog) untimed(ctx context.Context, storage store.Store) (all []Stretch, unchecked time.Time) {
 	var mu sync.Mutex
 	var group sync.WaitGroup
 	readers := make(chan struct{}, untimedReaders)

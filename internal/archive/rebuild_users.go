@@ -10,7 +10,7 @@ import (
 
 // sourceAt returns the copy that determines what no watch reports at a revision: users, roles and etcd's version. It is
 // the newest copy that came from etcd or, after that has expired, one that was built from it.
-func (c Catalogue) sourceAt(revision int64) (source Full) {
+func (c Catalog) sourceAt(revision int64) (source Full) {
 	for _, f := range c.described {
 		if f.Revision <= revision && (!f.Folded || f.Authentication > source.Authentication) {
 			source = f
@@ -40,7 +40,7 @@ func (f Full) predates(source Full) bool {
 }
 
 // Base returns the newest copy that is not locked and has the newest users.
-func (c Catalogue) Base() (Full, bool) {
+func (c Catalog) Base() (Full, bool) {
 	source := c.sourceAt(c.highest())
 	for _, f := range slices.Backward(c.unlocked().Fulls) {
 		if !f.predates(source) {

@@ -16,7 +16,7 @@ func TestTo_UsersAndVersionOfNewestCopyFromEtcd(t *testing.T) {
 		"etcd was downgraded": {Revision: 2, Authentication: 2, Etcd: "3.6.0", Size: 1, Taken: day(2)},
 	} {
 		copies := []Full{first, source, built}
-		c := Catalogue{Fulls: copies, described: copies, Segments: []Segment{{First: 2, Last: 4}}}
+		c := Catalog{Fulls: copies, described: copies, Segments: []Segment{{First: 2, Last: 4}}}
 		if path, err := c.To(4); err != nil || path.Full != source {
 			t.Errorf("%s: a restore starts from %+v, %v", name, path.Full, err)
 		}
@@ -29,7 +29,7 @@ func TestTo_UsersAndVersionOfNewestCopyFromEtcd(t *testing.T) {
 func TestTo_CopyWithUsersIsLost(t *testing.T) {
 	t.Parallel()
 	first, lost := Full{Revision: 1, Authentication: 2, Size: 1}, Full{Revision: 2, Authentication: 4, Size: 1}
-	c := Catalogue{Fulls: []Full{first}, described: []Full{first, lost}, Segments: []Segment{{First: 2, Last: 4}}}
+	c := Catalog{Fulls: []Full{first}, described: []Full{first, lost}, Segments: []Segment{{First: 2, Last: 4}}}
 	if _, err := c.To(4); !Refused(err) || !strings.Contains(err.Error(), "remove "+lost.description()) {
 		t.Errorf("the error is %v", err)
 	}

@@ -59,7 +59,7 @@ func Survey(ctx context.Context, storage store.Store, stored report.State) (repo
 
 // Survey is like the function of that name, but opens no object that was checked before.
 func (k KeyChecks) Survey(ctx context.Context, storage store.Store, stored report.State) (report.Report, error) {
-	c, err := ReadCatalogue(ctx, storage)
+	c, err := ReadCatalog(ctx, storage)
 	if err != nil {
 		return report.Report{}, err
 	}

@@ -212,7 +212,7 @@ func (a *Archiver) resume(ctx context.Context) error {
 }
 
 func (a *Archiver) resumeFrom(ctx context.Context, storage store.Store) error {
-	c, err := archive.ReadCatalogue(ctx, storage)
+	c, err := archive.ReadCatalog(ctx, storage)
 	if err != nil {
 		return err
 	}

@@ -35,14 +35,14 @@ func (f *flaky) Create(ctx context.Context, name string, content io.Reader) erro
 	return f.Store.Create(ctx, name, content)
 }
 
-func catalogueOf(t *testing.T, storage store.Store) (archive.Lineage, archive.Catalogue) {
+func catalogOf(t *testing.T, storage store.Store) (archive.Lineage, archive.Catalog) {
 	t.Helper()
 	lineages, err := archive.Lineages(t.Context(), storage)
 	if err != nil || len(lineages) == 0 {
 		t.Fatalf("got lineages %v, %v", lineages, err)
 	}
 	newest := lineages[len(lineages)-1]
-	c, err := archive.ReadCatalogue(t.Context(), store.Within(storage, newest.ID))
+	c, err := archive.ReadCatalog(t.Context(), store.Within(storage, newest.ID))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,15 +61,15 @@ func TestArchiver_Resume(t *testing.T) {
 	a, end := archived(t, source, storage)
 	reaches(t, a, work(t, c, random, 50))
 	end()
-	first, _ := catalogueOf(t, storage)
+	first, _ := catalogOf(t, storage)
 	work(t, c, random, 50) // while no archiver runs
 	a, end = archived(t, source, storage)
 	reaches(t, a, work(t, c, random, 50))
 	end()
-	lineage, catalogue := catalogueOf(t, storage)
-	if spans := catalogue.Spans(); len(spans) != 1 || len(catalogue.Fulls) != 1 || lineage.ID != first.ID {
+	lineage, catalog := catalogOf(t, storage)
+	if spans := catalog.Spans(); len(spans) != 1 || len(catalog.Fulls) != 1 || lineage.ID != first.ID {
 		t.Errorf("got spans %+v from %d full copies of lineage %s, want one of %s", spans,
-			len(catalogue.Fulls), lineage.ID, first.ID)
+			len(catalog.Fulls), lineage.ID, first.ID)
 	}
 
 	// Once etcd has compacted the missing revisions, a new full copy is taken and the gap is reported.
@@ -83,11 +83,11 @@ func TestArchiver_Resume(t *testing.T) {
 		t.Errorf("the archiver reports %d gaps, want 1", a.State().Gaps)
 	}
 	end()
-	lineage, catalogue = catalogueOf(t, storage)
-	if spans := catalogue.Spans(); len(spans) != 2 || lineage.ID != first.ID {
+	lineage, catalog = catalogOf(t, storage)
+	if spans := catalog.Spans(); len(spans) != 2 || lineage.ID != first.ID {
 		t.Errorf("got spans %+v of lineage %s, want two of %s", spans, lineage.ID, first.ID)
 	}
-	if _, err := catalogue.To(last - 10); !errors.As(err, new(*archive.Unavailable)) {
+	if _, err := catalog.To(last - 10); !errors.As(err, new(*archive.Unavailable)) {
 		t.Errorf("a revision in the gap: got error %v, want Unavailable", err)
 	}
 }
@@ -133,7 +133,7 @@ func TestArchiver_FullCopyAfterAuthChange(t *testing.T) {
 	a, end = archived(t, source, storage) // it reads the members' metrics when it starts
 	reaches(t, a, work(t, c, rand.New(rand.NewPCG(4, 4)), 20))
 	etcdtest.Until(t, "another copy is stored", func() bool {
-		_, c := catalogueOf(t, storage)
+		_, c := catalogOf(t, storage)
 		return len(c.Fulls) > 1 && c.Fulls[1].Size > 0
 	})
 	end()
@@ -141,8 +141,8 @@ func TestArchiver_FullCopyAfterAuthChange(t *testing.T) {
 	if r, err := again.Client().RoleList(t.Context()); err != nil || !slicesEqual(r.Roles, "reader") {
 		t.Errorf("the restored cluster has the roles %v (%v), want reader", r.Roles, err)
 	}
-	if _, catalogue := catalogueOf(t, storage); len(catalogue.Fulls) != 2 {
-		t.Errorf("there are %d full copies, want 2: one more since the role was added", len(catalogue.Fulls))
+	if _, catalog := catalogOf(t, storage); len(catalog.Fulls) != 2 {
+		t.Errorf("there are %d full copies, want 2: one more since the role was added", len(catalog.Fulls))
 	}
 }
 
@@ -199,8 +199,8 @@ func TestArchiver_TwoAtOnce(t *testing.T) {
 	}
 	end()
 	endOther()
-	if lineage, catalogue := catalogueOf(t, storage); len(catalogue.Spans()) != 1 || lineage.Parent != "" {
-		t.Errorf("got spans %+v of lineage %+v, want one span and no parent lineage", catalogue.Spans(), lineage)
+	if lineage, catalog := catalogOf(t, storage); len(catalog.Spans()) != 1 || lineage.Parent != "" {
+		t.Errorf("got spans %+v of lineage %+v, want one span and no parent lineage", catalog.Spans(), lineage)
 	}
 	for revision, want := range truth {
 		again, _ := restored(t, "3.6", storage, archive.Target{Revision: revision})
@@ -223,12 +223,12 @@ func TestArchiver_NewLineageAfterRollback(t *testing.T) {
 	last := work(t, source.Client(), random, 50)
 	reaches(t, a, last)
 	end()
-	first, _ := catalogueOf(t, storage)
+	first, _ := catalogOf(t, storage)
 	again, _ := restored(t, "3.6", storage, archive.Target{Revision: last - 20})
 	a, end = archived(t, again, storage)
 	reaches(t, a, puts(t, again.Client(), 15)) // past the revision that is asked for below
 	end()
-	second, _ := catalogueOf(t, storage)
+	second, _ := catalogOf(t, storage)
 	if second.Parent != first.ID || second.ParentRevision != last {
 		t.Errorf("the new lineage is %+v, want one that names %s and revision %d", second, first.ID, last)
 	}
@@ -246,9 +246,9 @@ func hashStored(t *testing.T, c *clientv3.Client, a *Archiver, storage store.Sto
 	for end := time.Now().Add(long); time.Now().Before(end); {
 		last := puts(t, c, 1)
 		reaches(t, a, last)
-		_, catalogue := catalogueOf(t, storage)
+		_, catalog := catalogOf(t, storage)
 		found := false
-		for _, s := range catalogue.Segments {
+		for _, s := range catalog.Segments {
 			if err := archive.ReadSegment(t.Context(), store.Within(storage, a.State().Lineage), s, archive.Visitor{
 				Hash: func(h archive.Hash) { found = found || h.Revision == compacted },
 			}); err != nil {
@@ -283,7 +283,7 @@ func TestAdvance_VerifiedByMemberHash(t *testing.T) {
 					t.Fatal(err)
 				}
 				last := hashStored(t, c, a, storage, compacted)
-				lineage, _ := catalogueOf(t, storage)
+				lineage, _ := catalogOf(t, storage)
 				p, err := archive.Advance(t.Context(), store.Within(storage, lineage.ID), t.TempDir(), nil)
 				if err != nil || !p.Hash || p.Revision >= last {
 					t.Fatalf("got copy %+v (%v), want it verified by a hash", p, err)

@@ -82,7 +82,7 @@ func (d largeDatabase) restoresAll(copies int) *clientv3.Client {
 	d.t.Helper()
 	reaches(d.t, d.Archiver, puts(d.t, d.etcd, 1))
 	etcdtest.Until(d.t, "the copies are stored", func() bool {
-		_, c := catalogueOf(d.t, d.storage)
+		_, c := catalogOf(d.t, d.storage)
 		return len(c.Fulls) == copies && c.Fulls[copies-1].Size > 0
 	})
 	if s := d.State(); s.Gaps != 0 || s.Blocked {

@@ -79,8 +79,8 @@ func TestArchiver_RepairsLostObjects(t *testing.T) {
 			if diff := cmp.Diff(everything(t, c, last), stateAt(t, "3.6", storage, archive.Target{})); diff != "" {
 				t.Errorf("the newest state differs: %s", diff)
 			}
-			if _, catalogue := catalogueOf(t, storage); strings.Contains(name, "still has") && len(catalogue.Fulls) != 1 {
-				t.Errorf("there are %d full copies: etcd was asked for more than what is missing", len(catalogue.Fulls))
+			if _, catalog := catalogOf(t, storage); strings.Contains(name, "still has") && len(catalog.Fulls) != 1 {
+				t.Errorf("there are %d full copies: etcd was asked for more than what is missing", len(catalog.Fulls))
 			}
 		})
 	}
@@ -94,7 +94,7 @@ func becomesWhole(t *testing.T, a *Archiver, storage store.Store) {
 			t.Fatal(err)
 		}
 		_, lineageErr := storage.Open(t.Context(), a.State().Lineage+"/lineage.json")
-		c, err := archive.ReadCatalogue(t.Context(), store.Within(storage, a.State().Lineage))
+		c, err := archive.ReadCatalog(t.Context(), store.Within(storage, a.State().Lineage))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -117,8 +117,8 @@ func TestArchiver_ReplacesDamagedCopy(t *testing.T) {
 	}
 	a, _ := archived(t, source, storage)
 	reaches(t, a, last)
-	lineage, catalogue := catalogueOf(t, storage)
-	cut(t, filepath.Join(dir, lineage.ID, catalogue.Fulls[0].Name()))
+	lineage, catalog := catalogOf(t, storage)
+	cut(t, filepath.Join(dir, lineage.ID, catalog.Fulls[0].Name()))
 	if _, err := archive.Advance(t.Context(), store.Within(storage, lineage.ID), t.TempDir(), restoreTest(t, "3.6")); err == nil {
 		t.Error("the damage was not noticed")
 	}
@@ -199,7 +199,7 @@ func TestArchiver_StaleListing(t *testing.T) {
 		time.Sleep(100 * time.Millisecond)
 	}
 	end()
-	if _, catalogue := catalogueOf(t, storage); len(catalogue.Fulls) > 2 {
-		t.Errorf("there are %d full copies, want the first and at most one more", len(catalogue.Fulls))
+	if _, catalog := catalogOf(t, storage); len(catalog.Fulls) > 2 {
+		t.Errorf("there are %d full copies, want the first and at most one more", len(catalog.Fulls))
 	}
 }

@@ -111,14 +111,14 @@ func TestFind_TimeBetweenSnapshots(t *testing.T) {
 	}
 
 	// An archiver continues from the last snapshot.
-	_, catalogue := catalogueOf(t, storage)
-	snapshots := len(catalogue.Fulls)
+	_, catalog := catalogOf(t, storage)
+	snapshots := len(catalog.Fulls)
 	a, end := archived(t, source, storage)
 	reaches(t, a, puts(t, c, 20))
 	end()
-	lineage, catalogue := catalogueOf(t, storage)
-	if lineage.ID != first.Lineage.ID || len(catalogue.Fulls) != snapshots {
-		t.Errorf("the archiver wrote lineage %s with %d copies, want %s with %d", lineage.ID, len(catalogue.Fulls),
+	lineage, catalog := catalogOf(t, storage)
+	if lineage.ID != first.Lineage.ID || len(catalog.Fulls) != snapshots {
+		t.Errorf("the archiver wrote lineage %s with %d copies, want %s with %d", lineage.ID, len(catalog.Fulls),
 			first.Lineage.ID, snapshots)
 	}
 }
@@ -150,8 +150,8 @@ func TestExpire_KeepsNamedPoint(t *testing.T) {
 	if _, err := archive.Expire(t.Context(), inside, later, time.Hour); err != nil {
 		t.Fatal(err)
 	}
-	if _, catalogue := catalogueOf(t, storage); len(catalogue.Fulls) != 2 || len(catalogue.Segments) > 1 {
-		t.Errorf("objects older than the retention window remain: %+v", catalogue)
+	if _, catalog := catalogOf(t, storage); len(catalog.Fulls) != 2 || len(catalog.Segments) > 1 {
+		t.Errorf("objects older than the retention window remain: %+v", catalog)
 	}
 	if diff := cmp.Diff(want, stateAt(t, minor, storage, archive.Target{Name: "before-upgrade"})); diff != "" {
 		t.Error(diff)
@@ -165,8 +165,8 @@ func TestExpire_KeepsNamedPoint(t *testing.T) {
 	}
 
 	names := func() (all []string) {
-		_, catalogue := catalogueOf(t, storage)
-		for _, n := range catalogue.Points {
+		_, catalog := catalogOf(t, storage)
+		for _, n := range catalog.Points {
 			all = append(all, n.Name)
 		}
 		return all
@@ -192,7 +192,7 @@ func TestExpire_KeepsNamedPoint(t *testing.T) {
 	if _, err := archive.Expire(t.Context(), inside, later, time.Hour); err != nil {
 		t.Fatal(err)
 	}
-	if _, catalogue := catalogueOf(t, storage); slices.ContainsFunc(catalogue.Fulls, func(f archive.Full) bool { return f == point.Full }) {
+	if _, catalog := catalogOf(t, storage); slices.ContainsFunc(catalog.Fulls, func(f archive.Full) bool { return f == point.Full }) {
 		t.Error("the copy of a released point was not deleted")
 	}
 }
