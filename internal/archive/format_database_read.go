@@ -12,18 +12,6 @@ import (
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
-// Buckets and keys of etcd's database (etcd server/storage/schema).
-const (
-	keyBucket        = "key"
-	metaBucket       = "meta"
-	leaseBucket      = "lease"
-	alarmBucket      = "alarm"
-	authBucket       = "auth"
-	authEnabledKey   = "authEnabled"
-	scheduledCompact = "scheduledCompactRev"
-	finishedCompact  = "finishedCompactRev"
-)
-
 // A record's key is its revision and the number of the event in it, 8 bytes each with a separator between; a deletion's
 // has a mark behind (etcd server/storage/mvcc/revision.go).
 const (
@@ -66,7 +54,7 @@ func RevisionsAfter(path string, after int64, each func(Revision) error) error {
 			}
 			return each(r)
 		}
-		cursor := tx.Bucket([]byte(keyBucket)).Cursor()
+		cursor := tx.Bucket([]byte(datadir.KeyBucket)).Cursor()
 		for key, value := cursor.Seek(recordKey(after+1, 0, false)); key != nil; key, value = cursor.Next() {
 			if number := datadir.RevisionOf(key); number != r.Number {
 				if err := flush(); err != nil {
@@ -100,7 +88,7 @@ func RevisionIn(path string, number int64) (Revision, error) {
 
 // Mismatches counts the events that a database records differently, or lacks although they are not compacted.
 func (r Revision) Mismatches(tx *bolt.Tx, compacted int64) int {
-	keys, count := tx.Bucket([]byte(keyBucket)), 0
+	keys, count := tx.Bucket([]byte(datadir.KeyBucket)), 0
 	for i, e := range r.Events {
 		record := keys.Get(recordKey(r.Number, i, e.Deleted))
 		if gone := record == nil && r.Number <= compacted; !gone && !bytes.Equal(record, e.Record) {

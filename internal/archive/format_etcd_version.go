@@ -17,7 +17,7 @@ import (
 // (server/storage/schema/schema.go, Validate; server/etcdserver/version/downgrade.go, MustDetectDowngrade). etcdutl
 // leaves both in what it restores.
 var versionKeys = []struct{ bucket, key string }{ //nolint:gochecknoglobals // a constant
-	{metaBucket, "storageVersion"}, {"cluster", "clusterVersion"},
+	{datadir.MetaBucket, "storageVersion"}, {datadir.ClusterBucket, datadir.ClusterVersionKey},
 }
 
 // NeededMinor returns the oldest etcd minor version that can use a database, such as 3.7, or "" if it is not recorded.

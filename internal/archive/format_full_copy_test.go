@@ -9,6 +9,7 @@ import (
 	"testing/iotest"
 
 	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
 // cutOff is a store whose connection breaks while an object is read.
@@ -31,7 +32,7 @@ func smallCopy(t *testing.T) (memoryStore, Full) {
 		t.Fatal(err)
 	}
 	defer d.discard()
-	err = errors.Join(d.bucket(keyBucket), d.bucket(metaBucket), d.put(keyBucket, recordKey(7, 0, false), make([]byte, 99)))
+	err = errors.Join(d.bucket(datadir.KeyBucket), d.bucket(datadir.MetaBucket), d.put(datadir.KeyBucket, recordKey(7, 0, false), make([]byte, 99)))
 	if err = errors.Join(err, d.finish()); err != nil {
 		t.Fatal(err)
 	}

@@ -79,7 +79,7 @@ func (e *excerpt) read(ctx context.Context, storage store.Store, dir string, to 
 		return err
 	}
 	return datadir.ViewAll(base, func(tx *bolt.Tx) error {
-		e.takeFull(tx.Bucket([]byte(keyBucket)).Cursor())
+		e.takeFull(tx.Bucket([]byte(datadir.KeyBucket)).Cursor())
 		return e.send(ctx, to)
 	})
 }

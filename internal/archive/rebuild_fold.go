@@ -180,7 +180,7 @@ func (f *folding) takeLast(events []loggedEvent) error {
 		}
 	}
 	for _, e := range slices.Backward(last) { // a database is written fastest in the order of its keys
-		if err := f.out.put(keyBucket, recordKey(e.revision, e.number, false), e.Record); err != nil {
+		if err := f.out.put(datadir.KeyBucket, recordKey(e.revision, e.number, false), e.Record); err != nil {
 			return err
 		}
 	}
@@ -207,7 +207,7 @@ func (f *folding) chooses(key, record []byte) bool {
 // choose marks the live records of the full copy: the last record of each key that the log does not change.
 func (f *folding) choose(context.Context) error {
 	return datadir.ViewAll(f.base, func(tx *bolt.Tx) error {
-		cursor := tx.Bucket([]byte(keyBucket)).Cursor()
+		cursor := tx.Bucket([]byte(datadir.KeyBucket)).Cursor()
 		for key, record := cursor.Last(); key != nil; key, record = cursor.Prev() {
 			if datadir.RevisionOf(key) <= f.path.Revision && f.chooses(key, record) {
 				f.live += int64(len(record))
@@ -249,8 +249,8 @@ func (f *folding) join(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for _, name := range []string{scheduledCompact, finishedCompact} {
-		if err := f.out.put(metaBucket, []byte(name), recordKey(f.path.Revision, 0, false)); err != nil {
+	for _, name := range []string{datadir.ScheduledCompact, datadir.FinishedCompact} {
+		if err := f.out.put(datadir.MetaBucket, []byte(name), recordKey(f.path.Revision, 0, false)); err != nil {
 			return err
 		}
 	}
@@ -269,11 +269,11 @@ func (f *folding) addBase() error {
 				return err
 			}
 			switch string(name) {
-			case keyBucket:
+			case datadir.KeyBucket:
 				return f.addRecords(bucket)
-			case alarmBucket:
+			case datadir.AlarmBucket:
 				return nil
-			case leaseBucket:
+			case datadir.LeaseBucket:
 				if f.path.Full.Folded {
 					return nil // those in use are there
 				}
@@ -296,7 +296,7 @@ func (f *folding) addRecords(bucket *bolt.Bucket) error {
 		if !chosen {
 			continue
 		}
-		if err := f.out.put(keyBucket, key, record); err != nil {
+		if err := f.out.put(datadir.KeyBucket, key, record); err != nil {
 			return err
 		}
 	}
@@ -324,12 +324,12 @@ func (f *folding) writeLeases() error {
 	return datadir.View(f.base, func(tx *bolt.Tx) error {
 		for id := range f.chosen.leases {
 			key := binary.BigEndian.AppendUint64(nil, uint64(id)) //nolint:gosec // as etcd encodes it
-			record := tx.Bucket([]byte(leaseBucket)).Get(key)
+			record := tx.Bucket([]byte(datadir.LeaseBucket)).Get(key)
 			// A full copy that was folded before the log had the TTL holds only the substitute.
 			if record == nil || bytes.Equal(record, leaseRecord(id, lostLease)) {
 				record = leaseRecord(id, cmp.Or(f.leases[id], lostLease))
 			}
-			if err := f.out.put(leaseBucket, key, record); err != nil {
+			if err := f.out.put(datadir.LeaseBucket, key, record); err != nil {
 				return err
 			}
 		}
@@ -345,7 +345,7 @@ type hasher struct {
 
 func newHasher(of Hash) *hasher {
 	h := &hasher{Hash32: crc32.New(crc32.MakeTable(crc32.Castagnoli)), of: of}
-	_, _ = h.Write([]byte(keyBucket)) // a hash returns no error
+	_, _ = h.Write([]byte(datadir.KeyBucket)) // a hash returns no error
 	return h
 }
 

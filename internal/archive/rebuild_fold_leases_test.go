@@ -21,14 +21,14 @@ func TestWriteLeases_LateTTLReplacesOnlyPlaceholder(t *testing.T) {
 		d, err := newDatabase(path)
 		must(err)
 		t.Cleanup(d.discard)
-		must(d.bucket(leaseBucket))
+		must(d.bucket(datadir.LeaseBucket))
 		return d
 	}
 	key := func(id byte) []byte { return []byte{0, 0, 0, 0, 0, 0, 0, id} }
 	from, to := filepath.Join(t.TempDir(), "base"), filepath.Join(t.TempDir(), "out")
 	base := create(from)
-	must(base.put(leaseBucket, key(1), leaseRecord(1, lostLease)))
-	must(base.put(leaseBucket, key(2), leaseRecord(2, 90)))
+	must(base.put(datadir.LeaseBucket, key(1), leaseRecord(1, lostLease)))
+	must(base.put(datadir.LeaseBucket, key(2), leaseRecord(2, 90)))
 	must(base.finish())
 	f := &folding{base: from, out: create(to), leases: map[int64]int64{1: 3600, 2: 3600}}
 	f.chosen.leases = map[int64]bool{1: true, 2: true, 3: true}
@@ -37,7 +37,7 @@ func TestWriteLeases_LateTTLReplacesOnlyPlaceholder(t *testing.T) {
 
 	must(datadir.View(to, func(tx *bolt.Tx) error {
 		for id, want := range map[byte]uint64{1: 3600, 2: 90, 3: lostLease} {
-			if _, got := field(tx.Bucket([]byte(leaseBucket)).Get(key(id)), leaseTTLField); got != want {
+			if _, got := field(tx.Bucket([]byte(datadir.LeaseBucket)).Get(key(id)), leaseTTLField); got != want {
 				t.Errorf("lease %d has a TTL of %d s, want %d s", id, got, want)
 			}
 		}

@@ -66,7 +66,7 @@ func (h written) copyOf(t rapid.TB, path string, compacted, revision int64) Full
 		t.Fatal(err)
 	}
 	defer d.discard()
-	for _, name := range []string{alarmBucket, authBucket, keyBucket, leaseBucket, metaBucket} {
+	for _, name := range []string{datadir.AlarmBucket, datadir.AuthBucket, datadir.KeyBucket, datadir.LeaseBucket, datadir.MetaBucket} {
 		if err := d.bucket(name); err != nil {
 			t.Fatal(err)
 		}
@@ -77,12 +77,12 @@ func (h written) copyOf(t rapid.TB, path string, compacted, revision int64) Full
 			if r.Number <= compacted && !lived {
 				continue
 			}
-			if err := d.put(keyBucket, recordKey(r.Number, n, e.Deleted), e.Record); err != nil {
+			if err := d.put(datadir.KeyBucket, recordKey(r.Number, n, e.Deleted), e.Record); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
-	if err := d.put(metaBucket, []byte(finishedCompact), recordKey(compacted, 0, false)); err != nil {
+	if err := d.put(datadir.MetaBucket, []byte(datadir.FinishedCompact), recordKey(compacted, 0, false)); err != nil {
 		t.Fatal(err)
 	}
 	if err := d.finish(); err != nil {
@@ -99,7 +99,7 @@ func (h written) copyOf(t rapid.TB, path string, compacted, revision int64) Full
 func stateIn(t rapid.TB, path string) map[string]string {
 	state := map[string]string{}
 	err := datadir.View(path, func(tx *bolt.Tx) error {
-		return tx.Bucket([]byte(keyBucket)).ForEach(func(_, record []byte) error {
+		return tx.Bucket([]byte(datadir.KeyBucket)).ForEach(func(_, record []byte) error {
 			key := string(keyOf(record))
 			if _, twice := state[key]; twice {
 				t.Errorf("%s is there twice", key)
@@ -175,7 +175,7 @@ func leasesIn(t *testing.T, path string) map[int64]bool {
 	t.Helper()
 	known := map[int64]bool{}
 	err := datadir.View(path, func(tx *bolt.Tx) error {
-		return tx.Bucket([]byte(leaseBucket)).ForEach(func(id, _ []byte) error {
+		return tx.Bucket([]byte(datadir.LeaseBucket)).ForEach(func(id, _ []byte) error {
 			known[int64(binary.BigEndian.Uint64(id))] = true //nolint:gosec // as etcd encodes it
 			return nil
 		})

@@ -67,11 +67,11 @@ func (f *folding) openBase(name string) *database {
 
 // removeDead leaves of the full copy only what lives, and no alarms.
 func (f *folding) removeDead(whole *database) error {
-	if err := whole.clear(alarmBucket); err != nil {
+	if err := whole.clear(datadir.AlarmBucket); err != nil {
 		return err
 	}
 	if f.path.Full.Folded { // those in use are added
-		if err := whole.clear(leaseBucket); err != nil {
+		if err := whole.clear(datadir.LeaseBucket); err != nil {
 			return err
 		}
 	}
@@ -79,14 +79,14 @@ func (f *folding) removeDead(whole *database) error {
 		return nil
 	}
 	var dead [][]byte
-	cursor := whole.tx.Bucket([]byte(keyBucket)).Cursor()
+	cursor := whole.tx.Bucket([]byte(datadir.KeyBucket)).Cursor()
 	for key, _ := cursor.First(); key != nil; key, _ = cursor.Next() {
 		if datadir.RevisionOf(key) > f.path.Revision || !f.chosen.next() {
 			dead = append(dead, slices.Clone(key))
 		}
 	}
 	for _, key := range dead {
-		if err := whole.delete(keyBucket, key); err != nil {
+		if err := whole.delete(datadir.KeyBucket, key); err != nil {
 			return err
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/archive/logname"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/archive/writetime"
+	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
 // past is a cluster's history, revision by revision. Restores are compared with it.
@@ -124,7 +125,7 @@ func (p *past) copyAt(t *rapid.T, revision, compacted int64) (Full, string) {
 			t.Fatal(err)
 		}
 	}
-	for _, bucket := range []string{keyBucket, metaBucket, leaseBucket} {
+	for _, bucket := range []string{datadir.KeyBucket, datadir.MetaBucket, datadir.LeaseBucket} {
 		note(d.bucket(bucket))
 	}
 	kept := p.state(compacted)
@@ -132,13 +133,13 @@ func (p *past) copyAt(t *rapid.T, revision, compacted int64) (Full, string) {
 		for i, e := range r.Events {
 			live := kept[string(keyOf(e.Record))] == string(e.Record) && !e.Deleted
 			if r.Number <= revision && (r.Number > compacted || live) {
-				note(d.put(keyBucket, recordKey(r.Number, i, e.Deleted), e.Record))
+				note(d.put(datadir.KeyBucket, recordKey(r.Number, i, e.Deleted), e.Record))
 			}
 		}
 	}
 	mark := binary.BigEndian.AppendUint64(nil, uint64(compacted))
-	for _, name := range []string{scheduledCompact, finishedCompact} {
-		note(d.put(metaBucket, []byte(name), append(mark, recordKey(0, 0, false)[8:]...)))
+	for _, name := range []string{datadir.ScheduledCompact, datadir.FinishedCompact} {
+		note(d.put(datadir.MetaBucket, []byte(name), append(mark, recordKey(0, 0, false)[8:]...)))
 	}
 	note(d.finish())
 	f, err := describe(path)

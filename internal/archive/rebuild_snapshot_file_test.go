@@ -18,6 +18,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
 // lastRevision is the revision of the test databases.
@@ -32,7 +33,7 @@ func snapshotOf(t *testing.T, record func(revision int64) int64) []byte {
 	}
 	defer d.discard()
 	path := d.file.Path()
-	for _, bucket := range []string{keyBucket, metaBucket} {
+	for _, bucket := range []string{datadir.KeyBucket, datadir.MetaBucket} {
 		if err := d.bucket(bucket); err != nil {
 			t.Fatal(err)
 		}
@@ -45,7 +46,7 @@ func snapshotOf(t *testing.T, record func(revision int64) int64) []byte {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := d.put(keyBucket, recordKey(r, 0, false), kv); err != nil {
+		if err := d.put(datadir.KeyBucket, recordKey(r, 0, false), kv); err != nil {
 			t.Fatal(err)
 		}
 	}

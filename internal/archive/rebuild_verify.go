@@ -11,6 +11,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
+	"github.com/quorate/quorate/internal/etcd/datadir"
 	"github.com/quorate/quorate/internal/etcd/localetcd"
 )
 
@@ -53,11 +54,11 @@ func admitAll(path string) error {
 		return fmt.Errorf("open the restored database: %w", err)
 	}
 	err = db.Update(func(tx *bolt.Tx) error {
-		auth := tx.Bucket([]byte(authBucket))
-		if auth == nil || auth.Get([]byte(authEnabledKey)) == nil {
+		auth := tx.Bucket([]byte(datadir.AuthBucket))
+		if auth == nil || auth.Get([]byte(datadir.AuthEnabledKey)) == nil {
 			return nil
 		}
-		return auth.Put([]byte(authEnabledKey), []byte{0})
+		return auth.Put([]byte(datadir.AuthEnabledKey), []byte{0})
 	})
 	if err = errors.Join(err, db.Close()); err != nil {
 		return fmt.Errorf("disable authentication for the restore test: %w", err)

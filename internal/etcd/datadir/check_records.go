@@ -37,7 +37,7 @@ func viewHistory(path string, read func(*history) error) error {
 		if h.Revisions, err = ReadRevisions(tx); err != nil {
 			return damaged("%v", err)
 		}
-		h.tx, h.records, h.horizon = tx, tx.Bucket([]byte(keyBucket)), h.Current
+		h.tx, h.records, h.horizon = tx, tx.Bucket([]byte(KeyBucket)), h.Current
 		if err := h.index(); err != nil {
 			return err
 		}
@@ -129,10 +129,10 @@ func (h *history) eachLive(each func(keyValue)) {
 
 // checkOtherRecords checks leases, users and roles, whose first field repeats their key.
 func checkOtherRecords(tx *bolt.Tx) error {
-	for _, name := range []string{leaseBucket, userBucket, roleBucket} {
+	for _, name := range []string{LeaseBucket, userBucket, roleBucket} {
 		err := eachIn(tx, name, func(key, record []byte) error {
 			m, ok := parseMessage(record)
-			if name == leaseBucket {
+			if name == LeaseBucket {
 				m.bytes[1] = binary.BigEndian.AppendUint64(nil, m.numbers[1])
 			}
 			if !ok || !bytes.Equal(key, m.bytes[1]) {

@@ -19,20 +19,21 @@ import (
 // main and sub revision of 8 bytes each with a separator between, and a mark for a deletion
 // (server/storage/mvcc/revision.go).
 const (
-	keyBucket          = "key"
+	KeyBucket          = "key"
 	membersBucket      = "members"
-	metaBucket         = "meta"
-	authBucket         = "auth"
+	MetaBucket         = "meta"
+	AuthBucket         = "auth"
 	userBucket         = "authUsers"
 	roleBucket         = "authRoles"
-	alarmBucket        = "alarm"
-	clusterBucket      = "cluster"
-	clusterVersionKey  = "clusterVersion"
+	AlarmBucket        = "alarm"
+	LeaseBucket        = "lease"
+	ClusterBucket      = "cluster"
+	ClusterVersionKey  = "clusterVersion"
 	termKey            = "term"
-	authEnabledKey     = "authEnabled"
+	AuthEnabledKey     = "authEnabled"
 	authRevisionKey    = "authRevision"
-	scheduledCompact   = "scheduledCompactRev"
-	finishedCompact    = "finishedCompactRev"
+	ScheduledCompact   = "scheduledCompactRev"
+	FinishedCompact    = "finishedCompactRev"
 	consistentIndexKey = "consistent_index"
 	indexBytes         = 8
 	recordBytes        = 17
@@ -56,7 +57,7 @@ func readDatabase(path string) (databaseContent, error) {
 			return damaged("%v", err)
 		}
 		content.applied, content.term = readNumber(tx, consistentIndexKey), readNumber(tx, termKey)
-		content.minor = state.Minor(string(get(tx, clusterBucket, []byte(clusterVersionKey))))
+		content.minor = state.Minor(string(get(tx, ClusterBucket, []byte(ClusterVersionKey))))
 		return eachIn(tx, membersBucket, func(_, record []byte) error {
 			var m member
 			if err := json.Unmarshal(record, &m); err != nil {
@@ -79,7 +80,7 @@ func AppliedIndex(path string) (index uint64, err error) {
 }
 
 func readNumber(tx *bolt.Tx, key string) uint64 {
-	if b := get(tx, metaBucket, []byte(key)); len(b) == indexBytes {
+	if b := get(tx, MetaBucket, []byte(key)); len(b) == indexBytes {
 		return binary.BigEndian.Uint64(b)
 	}
 	return 0

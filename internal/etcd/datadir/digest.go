@@ -65,9 +65,9 @@ func readLive(path string, each func(revision, record []byte) error) error {
 	seen := NewKeyTable(filepath.Dir(path))
 	defer seen.Close()
 	err := ViewAll(path, func(tx *bolt.Tx) error {
-		bucket := tx.Bucket([]byte(keyBucket))
+		bucket := tx.Bucket([]byte(KeyBucket))
 		if bucket == nil {
-			return fmt.Errorf("there is no bucket %q", keyBucket)
+			return fmt.Errorf("there is no bucket %q", KeyBucket)
 		}
 		cursor := bucket.Cursor()
 		for revision, record := cursor.Last(); revision != nil; revision, record = cursor.Prev() {

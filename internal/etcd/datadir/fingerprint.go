@@ -101,7 +101,7 @@ func Fingerprint(path string, at ...int64) (result state.Fingerprint, err error)
 		}
 		f := NewFingerprinter(filepath.Dir(path), r.Compacted, r.Current, at)
 		defer f.Close()
-		cursor := tx.Bucket([]byte(keyBucket)).Cursor()
+		cursor := tx.Bucket([]byte(KeyBucket)).Cursor()
 		for revision, record := cursor.Last(); revision != nil; revision, record = cursor.Prev() {
 			f.Add(revision, record)
 		}

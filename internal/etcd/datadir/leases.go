@@ -13,8 +13,6 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-const leaseBucket = "lease"
-
 // RevokeLeases deletes all leases of a database, and their keys in one more revision, as etcd would.
 // Invariant: no other key changes. The digest of the rest comes from the pass that checks the digest of the whole.
 func RevokeLeases(path string, whole state.DataDigest) (rest state.DataDigest, err error) {
@@ -40,7 +38,7 @@ func RevokeLeases(path string, whole state.DataDigest) (rest state.DataDigest, e
 			whole.Hash)
 	}
 	err = Change(path, func(tx *bolt.Tx) error {
-		return errors.Join(addDeletions(tx.Bucket([]byte(keyBucket)), leased), clearLeases(tx))
+		return errors.Join(addDeletions(tx.Bucket([]byte(KeyBucket)), leased), clearLeases(tx))
 	})
 	if err != nil {
 		return rest, fmt.Errorf("drop the keys with a lease: %w", err)
@@ -66,9 +64,9 @@ func addDeletions(bucket *bolt.Bucket, keys [][]byte) error {
 }
 
 func clearLeases(tx *bolt.Tx) error {
-	if err := tx.DeleteBucket([]byte(leaseBucket)); err != nil && !errors.Is(err, berrors.ErrBucketNotFound) {
+	if err := tx.DeleteBucket([]byte(LeaseBucket)); err != nil && !errors.Is(err, berrors.ErrBucketNotFound) {
 		return err
 	}
-	_, err := tx.CreateBucket([]byte(leaseBucket))
+	_, err := tx.CreateBucket([]byte(LeaseBucket))
 	return err
 }

@@ -138,6 +138,6 @@ func RaiseIndex(dir string, index uint64) error {
 
 func setAppliedIndex(dir string, index uint64) error {
 	return Change(Database(dir), func(tx *bolt.Tx) error {
-		return tx.Bucket([]byte(metaBucket)).Put([]byte(consistentIndexKey), binary.BigEndian.AppendUint64(nil, index))
+		return tx.Bucket([]byte(MetaBucket)).Put([]byte(consistentIndexKey), binary.BigEndian.AppendUint64(nil, index))
 	})
 }

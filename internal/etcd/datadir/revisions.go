@@ -18,14 +18,14 @@ type Revisions struct {
 // ReadRevisions reads them from a database.
 func ReadRevisions(tx *bolt.Tx) (Revisions, error) {
 	var r Revisions
-	meta, keys := tx.Bucket([]byte(metaBucket)), tx.Bucket([]byte(keyBucket))
+	meta, keys := tx.Bucket([]byte(MetaBucket)), tx.Bucket([]byte(KeyBucket))
 	if meta == nil || keys == nil {
 		return r, errors.New("it is not an etcd database")
 	}
-	r.Compacted = max(RevisionOf(meta.Get([]byte(scheduledCompact))), RevisionOf(meta.Get([]byte(finishedCompact))))
+	r.Compacted = max(RevisionOf(meta.Get([]byte(ScheduledCompact))), RevisionOf(meta.Get([]byte(FinishedCompact))))
 	last, _ := keys.Cursor().Last()
 	r.Current = max(1, RevisionOf(last), r.Compacted)
-	if auth := tx.Bucket([]byte(authBucket)); auth != nil {
+	if auth := tx.Bucket([]byte(AuthBucket)); auth != nil {
 		if b := auth.Get([]byte(authRevisionKey)); len(b) == 8 {
 			r.Authentication = binary.BigEndian.Uint64(b)
 		}

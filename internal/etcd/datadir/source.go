@@ -94,10 +94,10 @@ func completeNewDatabase(path string) error {
 		if tx.Size() > int64(fewPages*tx.DB().Info().PageSize) || readNumber(tx, consistentIndexKey) > 0 {
 			return nil
 		}
-		if _, err := tx.CreateBucketIfNotExists([]byte(metaBucket)); err != nil {
+		if _, err := tx.CreateBucketIfNotExists([]byte(MetaBucket)); err != nil {
 			return err
 		}
-		_, err := tx.CreateBucketIfNotExists([]byte(keyBucket))
+		_, err := tx.CreateBucketIfNotExists([]byte(KeyBucket))
 		return err
 	})
 }

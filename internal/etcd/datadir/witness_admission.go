@@ -28,9 +28,9 @@ type admission struct {
 }
 
 func newAdmission(h *history) admission {
-	alarms := h.tx.Bucket([]byte(alarmBucket))
+	alarms := h.tx.Bucket([]byte(AlarmBucket))
 	return admission{
-		tx: h.tx, authenticated: bytes.Equal(get(h.tx, authBucket, []byte(authEnabledKey)), []byte{1}),
+		tx: h.tx, authenticated: bytes.Equal(get(h.tx, AuthBucket, []byte(AuthEnabledKey)), []byte{1}),
 		authRevision: h.Authentication, unknown: alarms != nil && alarms.Stats().KeyN > 0, changedLeases: map[int64]bool{},
 	}
 }
@@ -47,7 +47,7 @@ func (a *admission) stepBack(r *pb.InternalRaftRequest) bool {
 }
 
 func (a *admission) hasLease(id int64) bool {
-	return get(a.tx, leaseBucket, binary.BigEndian.AppendUint64(nil, uint64(id))) != nil
+	return get(a.tx, LeaseBucket, binary.BigEndian.AppendUint64(nil, uint64(id))) != nil
 }
 
 // admits reports whether a request was certainly carried out.
