@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
+	etcdsource "github.com/quorate/quorate/internal/etcd/source"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/memory"
 	"github.com/quorate/quorate/internal/operator/observe"
@@ -71,7 +72,7 @@ type Environment struct {
 
 	Etcd        etcd.Dialer
 	Prober      observe.Prober
-	Sources     etcd.Sources
+	Sources     etcdsource.Client
 	Credentials *etcd.Credentials
 	PromoteAs   func(ctx context.Context, t etcd.Target, user, password string, learner uint64) error
 
