@@ -49,5 +49,5 @@ func (c clusterClient) List(ctx context.Context, list client.ObjectList, opts ..
 			opts = append(slices.Clip(opts), client.MatchingFields{clusterIndex: name})
 		}
 	}
-	return c.Client.List(ctx, list, opts...) //nolint:wrapcheck // pass the client's error through
+	return c.Client.List(ctx, list, opts...)
 }

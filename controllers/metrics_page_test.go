@@ -69,7 +69,7 @@ func TestPageOfMetrics_MatchesRegistry(t *testing.T) {
 		t.Fatalf("%s has no table", page)
 	}
 	if *updatePages {
-		if err := os.WriteFile(page, []byte(before+head+strings.Join(want, "")+"\n"+after), 0o644); err != nil { //nolint:gosec // a page
+		if err := os.WriteFile(page, []byte(before+head+strings.Join(want, "")+"\n"+after), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		return

@@ -32,7 +32,7 @@ const (
 // restingPoll is the interval for a healthy cluster, given the total number of clusters.
 func restingPoll(clusters int) time.Duration {
 	least := min(poll+time.Duration(max(0, clusters-fewClusters))*restingShare, restingLimit)
-	return least + rand.N(least) //nolint:gosec // jitter, not security
+	return least + rand.N(least)
 }
 
 // polls schedules the reconciles that no event triggers. It remembers since when etcd has been unsettled.
@@ -43,7 +43,7 @@ type polls struct{ since time.Time }
 // shorter than this reconcile took, so that slow members leave time for other clusters. The backoff resets after a
 // step, or when a member starts.
 func (p *polls) after(began, now time.Time, settles, news bool) time.Duration {
-	usual := poll + rand.N(poll) //nolint:gosec // jitter, not security
+	usual := poll + rand.N(poll)
 	if !settles {
 		p.since = time.Time{}
 		return usual

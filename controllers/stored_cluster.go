@@ -34,11 +34,11 @@ func (r clusterReader) Get(
 ) error {
 	cluster, is := obj.(*v1alpha1.EtcdCluster)
 	if !is {
-		return r.Reader.Get(ctx, key, obj, opts...) //nolint:wrapcheck // pass the reader's error through
+		return r.Reader.Get(ctx, key, obj, opts...)
 	}
 	stored := storedCluster()
 	if err := r.Reader.Get(ctx, key, stored, opts...); err != nil {
-		return err //nolint:wrapcheck // pass the reader's error through
+		return err
 	}
 	return decodeCluster(stored, cluster)
 }
@@ -55,7 +55,7 @@ func (c clusterClient) Get(
 	if _, is := obj.(*v1alpha1.EtcdCluster); is {
 		return c.cache.Get(ctx, key, obj, opts...)
 	}
-	return c.Client.Get(ctx, key, obj, opts...) //nolint:wrapcheck // pass the client's error through
+	return c.Client.Get(ctx, key, obj, opts...)
 }
 
 // unreadableError reports an EtcdCluster whose spec cannot be decoded.
@@ -92,7 +92,7 @@ func decodeInto(content map[string]any, c *v1alpha1.EtcdCluster) error {
 		return fmt.Errorf("encode what is stored: %w", err)
 	}
 	*c = v1alpha1.EtcdCluster{}
-	return json.Unmarshal(b, c) //nolint:wrapcheck // it names the field
+	return json.Unmarshal(b, c)
 }
 
 // lastingStatus returns the part of a status that is not recomputed from each observation.

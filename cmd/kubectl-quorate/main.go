@@ -58,7 +58,7 @@ func main() {
 // silenceLibraries keeps their logs off the terminal. They log what is no error of this program, such as a port forward
 // to a Pod that terminates, and return the errors that matter.
 func silenceLibraries() {
-	utilruntime.ErrorHandlers = nil //nolint:reassign // that is what the variable is for
+	utilruntime.ErrorHandlers = nil
 	klog.SetLogger(logr.Discard())
 	ctrllog.SetLogger(logr.Discard())
 	grpclog.SetLoggerV2(grpclog.NewLoggerV2(io.Discard, io.Discard, io.Discard))

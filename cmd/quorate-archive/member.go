@@ -90,7 +90,7 @@ func hasRoom(dir string, most int64) bool {
 	if syscall.Statfs(dir, &fs) != nil {
 		return false
 	}
-	return fs.Bavail*uint64(fs.Bsize)/2 >= uint64(most) //nolint:gosec // no size is negative
+	return fs.Bavail*uint64(fs.Bsize)/2 >= uint64(most)
 }
 
 // fillFromSnapshot does the same with a snapshot file. It may have to be unpacked twice: a volume has no room for that.

@@ -23,5 +23,5 @@ type progressingObject struct{ io.ReadCloser }
 
 func (p progressingObject) Read(b []byte) (int, error) {
 	datadir.NoteProgress()
-	return p.ReadCloser.Read(b) //nolint:wrapcheck // callers compare it with io.EOF
+	return p.ReadCloser.Read(b)
 }

@@ -87,7 +87,7 @@ func (r reloadingTLS) ClientHandshake(
 	if err != nil {
 		return nil, nil, err
 	}
-	return credentials.NewTLS(config).ClientHandshake(ctx, authority, conn) //nolint:wrapcheck // gRPC inspects it
+	return credentials.NewTLS(config).ClientHandshake(ctx, authority, conn)
 }
 
 func (r reloadingTLS) Clone() credentials.TransportCredentials {

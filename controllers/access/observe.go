@@ -122,7 +122,7 @@ func ClusterSecret(
 	}
 	owner := metav1.GetControllerOf(s)
 	if s.Labels[metadata.LabelCluster] != c.Name || owner != nil && owner.UID != c.UID {
-		return nil, nil //nolint:nilnil // no Secret is an answer
+		return nil, nil
 	}
 	return s, nil
 }

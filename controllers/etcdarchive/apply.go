@@ -41,7 +41,7 @@ func (r *Reconciler) apply(ctx context.Context, a *v1alpha1.EtcdArchive, desired
 	case !Left(present, a.Name):
 		return &foreignError{object: desired, owner: metav1.GetControllerOf(present)}
 	default:
-		if err := r.mayAdopt(ctx, a); err != nil {
+		if err := r.mayTakeOwnership(ctx, a); err != nil {
 			return err
 		}
 	}
@@ -104,7 +104,7 @@ func (r *Reconciler) present(ctx context.Context, desired client.Object) (metav1
 		return nil, fmt.Errorf("read %s: %w", desired.GetName(), err)
 	}
 	if len(list.Items) == 0 {
-		return nil, nil //nolint:nilnil // there is none, and nothing is wrong
+		return nil, nil
 	}
 	return &list.Items[0], nil
 }
@@ -117,8 +117,9 @@ func Left(present metav1.Object, archive string) bool {
 		labels[metadata.ManagedByLabel] == metadata.ManagedBy
 }
 
-// mayAdopt returns an error unless the EtcdArchive still exists. Kubernetes deletes an object whose owner is gone.
-func (r *Reconciler) mayAdopt(ctx context.Context, a *v1alpha1.EtcdArchive) error {
+// mayTakeOwnership returns an error unless the EtcdArchive still exists. Kubernetes deletes an object whose owner is
+// gone.
+func (r *Reconciler) mayTakeOwnership(ctx context.Context, a *v1alpha1.EtcdArchive) error {
 	live := &v1alpha1.EtcdArchive{}
 	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(a), live); err != nil {
 		return fmt.Errorf("read the EtcdArchive: %w", err)

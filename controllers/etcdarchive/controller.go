@@ -218,7 +218,7 @@ func (r *Reconciler) template(ctx context.Context, a *v1alpha1.EtcdArchive, seen
 	settings, faults := backups.Choose(c, recorded, podsBroken(a))
 	if len(faults) > 0 {
 		seen.refused = new(reasons.NotApplied.With(strings.Join(faults, "; ")).Do(reasons.CorrectClusterField.With(c.Name)))
-		return nil, nil //nolint:nilnil // the observation says why
+		return nil, nil
 	}
 	seen.held = !settings.Equal(backups.SettingsOf(c))
 	return &state.Cluster{

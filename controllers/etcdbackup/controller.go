@@ -213,7 +213,7 @@ func (r *Reconciler) clear(ctx context.Context, b *v1alpha1.EtcdBackup) error {
 	job := &batchv1.Job{}
 	err := r.Client.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: jobs.BackupJobName(b.Name)}, job)
 	if err != nil {
-		return client.IgnoreNotFound(err) //nolint:wrapcheck // the cache has no other answer
+		return client.IgnoreNotFound(err)
 	}
 	return r.end(ctx, job, metav1.IsControlledBy(job, b))
 }

@@ -25,7 +25,7 @@ import (
 
 const namespace = "shop"
 
-var key = client.ObjectKey{Namespace: namespace, Name: "before-upgrade"} //nolint:gochecknoglobals // a constant
+var key = client.ObjectKey{Namespace: namespace, Name: "before-upgrade"}
 
 // kubernetes holds an EtcdBackup and other objects.
 func kubernetes(t *testing.T, objects ...client.Object) client.Client {

@@ -38,7 +38,7 @@ func (r *Reconciler) clientCA(ctx context.Context, c *v1alpha1.EtcdCluster) (*cl
 	}
 	known, err := certs.ReadCA(recorded)
 	if err != nil {
-		return nil, nil //nolint:nilerr,nilnil // it is damaged, which the cluster's own status reports
+		return nil, nil //nolint:nilerr // it is damaged, which the cluster's own status reports
 	}
 	bundle, err := known.Bundle()
 	if err != nil {
@@ -51,7 +51,7 @@ func (r *Reconciler) clientCA(ctx context.Context, c *v1alpha1.EtcdCluster) (*cl
 	if published != nil {
 		_, _, trusted, err := certs.CertificateIn(published)
 		if err == nil && trusted.Hash() != bundle.Hash() {
-			return nil, nil //nolint:nilnil // the cluster publishes it next
+			return nil, nil
 		}
 	}
 	signedBy, err := pki.ParseBundle(known.Signer.Cert)
@@ -61,7 +61,7 @@ func (r *Reconciler) clientCA(ctx context.Context, c *v1alpha1.EtcdCluster) (*cl
 	a := &clientCA{signer: known.Signer, signedBy: signedBy, bundle: bundle}
 	if certs.HasSource(c) {
 		if published == nil {
-			return nil, nil //nolint:nilnil // the cluster publishes it next
+			return nil, nil
 		}
 		a.shared, err = r.sharesCA(ctx, c, a, published.Data[corev1.TLSCertKey])
 	}

@@ -24,7 +24,7 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-var start = time.Date(2026, time.December, 22, 15, 0, 0, 0, time.UTC) //nolint:gochecknoglobals // a constant
+var start = time.Date(2026, time.December, 22, 15, 0, 0, 0, time.UTC)
 
 // world is a Kubernetes with the cluster shop/demo, and one EtcdUser.
 type world struct {

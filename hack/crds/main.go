@@ -43,7 +43,7 @@ func run(files []string) error {
 			return err
 		}
 	}
-	if err := os.WriteFile(historyFile, []byte(history), 0o644); err != nil { //nolint:gosec // public
+	if err := os.WriteFile(historyFile, []byte(history), 0o644); err != nil {
 		return fmt.Errorf("write the schema revisions: %w", err)
 	}
 	return writeValuesSchema(specs)
@@ -51,7 +51,7 @@ func run(files []string) error {
 
 // rewrite changes a CRD in place. It adds the schema of its spec to specs, and a new revision to history.
 func rewrite(file string, specs map[string]schema, history *string) error {
-	content, err := os.ReadFile(file) //nolint:gosec // the Makefile names the files
+	content, err := os.ReadFile(file)
 	if err != nil {
 		return fmt.Errorf("read a CRD: %w", err)
 	}
@@ -70,7 +70,7 @@ func rewrite(file string, specs map[string]schema, history *string) error {
 	if content, err = yaml.Marshal(crd); err != nil {
 		return fmt.Errorf("encode %s: %w", file, err)
 	}
-	if err := os.WriteFile(file, append([]byte("---\n"), content...), 0o644); err != nil { //nolint:gosec // public
+	if err := os.WriteFile(file, append([]byte("---\n"), content...), 0o644); err != nil {
 		return fmt.Errorf("write a CRD: %w", err)
 	}
 	return nil

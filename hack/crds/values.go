@@ -50,7 +50,7 @@ func writeJSON(file string, content schema) error {
 	if err != nil {
 		return fmt.Errorf("encode %s: %w", file, err)
 	}
-	if err := os.WriteFile(file, append(encoded, '\n'), 0o644); err != nil { //nolint:gosec // public
+	if err := os.WriteFile(file, append(encoded, '\n'), 0o644); err != nil {
 		return fmt.Errorf("write a file of the chart: %w", err)
 	}
 	return nil

@@ -48,7 +48,7 @@ func run() error {
 	if err != nil {
 		return err
 	}
-	if err := os.WriteFile(page, render(specs), 0o644); err != nil { //nolint:gosec // public documentation
+	if err := os.WriteFile(page, render(specs), 0o644); err != nil {
 		return fmt.Errorf("write the page: %w", err)
 	}
 	return nil

@@ -43,7 +43,7 @@ func compare(since string) (changes, error) {
 		if err != nil {
 			return all, fmt.Errorf("run it at the top of the repository: %w", err)
 		}
-		former, err := exec.Command("git", "show", since+":"+file).Output() //nolint:gosec // a release that the caller names
+		former, err := exec.Command("git", "show", since+":"+file).Output()
 		if err != nil {
 			return all, fmt.Errorf("read %s of %s: %w", file, since, err)
 		}

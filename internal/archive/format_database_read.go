@@ -22,8 +22,8 @@ const (
 )
 
 func recordKey(revision int64, event int, deleted bool) []byte {
-	b := binary.BigEndian.AppendUint64(make([]byte, 0, tombstoneBytes), uint64(revision)) //nolint:gosec // never negative
-	b = binary.BigEndian.AppendUint64(append(b, separator), uint64(event))                //nolint:gosec // as above
+	b := binary.BigEndian.AppendUint64(make([]byte, 0, tombstoneBytes), uint64(revision))
+	b = binary.BigEndian.AppendUint64(append(b, separator), uint64(event))
 	if deleted {
 		b = append(b, tombstoneMark)
 	}

@@ -16,7 +16,7 @@ import (
 // versionKeys are where etcd writes which minor its data needs. From 3.6 on it does not start when its own is older
 // (server/storage/schema/schema.go, Validate; server/etcdserver/version/downgrade.go, MustDetectDowngrade). etcdutl
 // leaves both in what it restores.
-var versionKeys = []struct{ bucket, key string }{ //nolint:gochecknoglobals // a constant
+var versionKeys = []struct{ bucket, key string }{
 	{datadir.MetaBucket, "storageVersion"}, {datadir.ClusterBucket, datadir.ClusterVersionKey},
 }
 

@@ -53,7 +53,7 @@ func save(from io.ReadCloser, path string) error {
 
 // create creates a file with the same mode as etcd's files, so that no other user can read the keys.
 func create(path string) (*os.File, error) {
-	return os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600) //nolint:wrapcheck // it names the path
+	return os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600)
 }
 
 // checkSum compares a snapshot with the sum at its end, and returns it as names have it.
@@ -147,7 +147,7 @@ func (s *source) Read(b []byte) (int, error) {
 	if err != nil && !errors.Is(err, io.EOF) {
 		s.err = err
 	}
-	return n, err //nolint:wrapcheck // a reader's error is io.EOF itself
+	return n, err
 }
 
 // unpackFull writes a compressed snapshot to a file, and compares it with the sum at its end.

@@ -44,7 +44,7 @@ func Keep(ctx context.Context, storage store.Store, n Named) error {
 // Recall returns the existing named copy with this name and ID, or nil.
 func Recall(ctx context.Context, storage store.Store, wanted Named) (*Taken, error) {
 	if wanted.ID == "" {
-		return nil, nil //nolint:nilnil // there is none
+		return nil, nil
 	}
 	lineages, err := Lineages(ctx, storage)
 	if err != nil {
@@ -61,7 +61,7 @@ func Recall(ctx context.Context, storage store.Store, wanted Named) (*Taken, err
 			}
 		}
 	}
-	return nil, nil //nolint:nilnil // as above
+	return nil, nil
 }
 
 // Release removes the owner's named copies whose IDs are not listed as kept, so that retention applies to them again.

@@ -40,7 +40,7 @@ func keyOf(record []byte) []byte {
 // LeaseOf is the lease in a record; 0 when there is none.
 func LeaseOf(record []byte) int64 {
 	_, lease := field(record, keyLeaseField)
-	return int64(lease) //nolint:gosec // leases are signed, and encoded like this
+	return int64(lease)
 }
 
 // field looks up a field without decoding the others, because the value can be large.
@@ -70,7 +70,7 @@ func field(record []byte, wanted protowire.Number) ([]byte, uint64) {
 // leaseRecord is a lease as etcd stores it, with its whole time before it.
 func leaseRecord(id, seconds int64) []byte {
 	b := protowire.AppendTag(nil, leaseIDField, protowire.VarintType)
-	b = protowire.AppendVarint(b, uint64(id)) //nolint:gosec // signed numbers are encoded like this
+	b = protowire.AppendVarint(b, uint64(id))
 	b = protowire.AppendTag(b, leaseTTLField, protowire.VarintType)
-	return protowire.AppendVarint(b, uint64(seconds)) //nolint:gosec // as above
+	return protowire.AppendVarint(b, uint64(seconds))
 }

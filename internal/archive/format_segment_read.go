@@ -108,7 +108,7 @@ func (d *segmentDecoder) record() error {
 	if err != nil || length > maxSegment {
 		return errors.New("a record has no length")
 	}
-	b, err := readBytes(d.in, int64(length)) //nolint:gosec // it was compared above
+	b, err := readBytes(d.in, int64(length))
 	if err != nil {
 		return fmt.Errorf("it ends after %d of the %d bytes of a record: %w", len(b), length, err)
 	}
@@ -120,7 +120,7 @@ func (d *segmentDecoder) record() error {
 			d.visitor.Lease(id, seconds)
 		}
 	case recordHash:
-		h := Hash{Revision: f.number(), Compacted: f.number(), Sum: uint32(f.length())} //nolint:gosec // as it was written
+		h := Hash{Revision: f.number(), Compacted: f.number(), Sum: uint32(f.length())}
 		if d.visitor.Hash != nil && f.err == nil {
 			d.visitor.Hash(h)
 		}
@@ -143,11 +143,11 @@ func readBytes(from io.Reader, length int64) ([]byte, error) {
 	if length <= 1<<16 {
 		b := make([]byte, length)
 		n, err := io.ReadFull(from, b)
-		return b[:n], err //nolint:wrapcheck // the caller says what was read
+		return b[:n], err
 	}
 	var b bytes.Buffer
 	_, err := io.CopyN(&b, from, length)
-	return b.Bytes(), err //nolint:wrapcheck // as above
+	return b.Bytes(), err
 }
 
 func (d *segmentDecoder) revision(f *fields) error {

@@ -33,7 +33,7 @@ func timesFrame(unsure []Stretch) ([]byte, error) {
 		return nil, fmt.Errorf("encode the times of a segment: %w", err)
 	}
 	head := binary.LittleEndian.AppendUint32(nil, timesMagic)
-	head = binary.LittleEndian.AppendUint32(head, uint32(len(content))) //nolint:gosec // a few stretches
+	head = binary.LittleEndian.AppendUint32(head, uint32(len(content)))
 	return append(head, content...), nil
 }
 

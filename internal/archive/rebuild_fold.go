@@ -323,7 +323,7 @@ func (f *folding) hashLog(ctx context.Context) error {
 func (f *folding) writeLeases() error {
 	return datadir.View(f.base, func(tx *bolt.Tx) error {
 		for id := range f.chosen.leases {
-			key := binary.BigEndian.AppendUint64(nil, uint64(id)) //nolint:gosec // as etcd encodes it
+			key := binary.BigEndian.AppendUint64(nil, uint64(id))
 			record := tx.Bucket([]byte(datadir.LeaseBucket)).Get(key)
 			// A full copy that was folded before the log had the TTL holds only the substitute.
 			if record == nil || bytes.Equal(record, leaseRecord(id, lostLease)) {

@@ -176,7 +176,7 @@ func leasesIn(t *testing.T, path string) map[int64]bool {
 	known := map[int64]bool{}
 	err := datadir.View(path, func(tx *bolt.Tx) error {
 		return tx.Bucket([]byte(datadir.LeaseBucket)).ForEach(func(id, _ []byte) error {
-			known[int64(binary.BigEndian.Uint64(id))] = true //nolint:gosec // as etcd encodes it
+			known[int64(binary.BigEndian.Uint64(id))] = true
 			return nil
 		})
 	})

@@ -82,7 +82,7 @@ func (c *Credentials) Config(cluster string) *tls.Config {
 			held, err := c.of(cluster)
 			return &held.certificate, err
 		},
-		InsecureSkipVerify: true, //nolint:gosec // VerifyConnection verifies, with the CAs of the time
+		InsecureSkipVerify: true,
 		VerifyConnection: func(conn tls.ConnectionState) error {
 			held, err := c.of(cluster)
 			if err != nil {
@@ -115,7 +115,7 @@ func verify(conn tls.ConnectionState, roots *x509.CertPool) error {
 func Served(ctx context.Context, address string, certificate *tls.Certificate) (string, error) {
 	dialer := tls.Dialer{Config: &tls.Config{
 		MinVersion:         tls.VersionTLS12,
-		InsecureSkipVerify: true, //nolint:gosec // nothing is sent and nothing is believed but the fingerprint
+		InsecureSkipVerify: true,
 		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
 			return certificate, nil
 		},

@@ -19,7 +19,6 @@ import (
 // userTimeout bounds one call about users. Each goes through raft, and some hash a password first.
 const userTimeout = 5 * time.Second
 
-//nolint:gochecknoglobals // a table, never changed
 var permissionTypes = map[v1alpha1.KeyAccess]authpb.Permission_Type{
 	v1alpha1.AccessRead: authpb.Permission_READ, v1alpha1.AccessWrite: authpb.Permission_WRITE,
 	v1alpha1.AccessReadWrite: authpb.Permission_READWRITE,

@@ -59,7 +59,7 @@ func describeMachine(ctx context.Context, e *framework.Environment) (machine, er
 			return err
 		},
 	} {
-		content, err := os.ReadFile(file) //nolint:gosec // one of the above
+		content, err := os.ReadFile(file)
 		if err == nil {
 			err = read(string(content))
 		}

@@ -48,7 +48,7 @@ func judgeHandover(events watch.Interface) string {
 			delete(pods, pod.UID)
 		}
 		component := pod.Labels[metadata.ComponentLabel]
-		if r := jobs.ParseSalvage(pod).Report; component == metadata.ComponentSalvage && r != nil &&
+		if r := jobs.ParseSeedPod(pod).Report; component == metadata.ComponentSalvage && r != nil &&
 			(r.Source == nil || r.Source.Fenced) {
 			filled = dataPVC(pod)
 		}

@@ -94,7 +94,6 @@ func (w *world) runBlock(block manual.Block) {
 	}
 	kubectl := fmt.Sprintf(`kubectl() { if [ "$1" = quorate ]; then shift; %s -n %s "$@"; else command %s "$@"; fi; }`+"\n",
 		w.plugin(), w.namespace, strings.Join(argv, " "))
-	//nolint:gosec // the commands are those of our own pages
 	bash := exec.CommandContext(w.ctx, "bash", "-euo", "pipefail", "-c", kubectl+block.Text)
 	bash.Dir = w.t.TempDir()
 	w.locally("finding etcdctl for the plugin", func() {

@@ -32,8 +32,8 @@ func TestRecovery_ResumesAfterOperatorKill(t *testing.T) {
 	c.lose(missing...)
 	loss := c.lossOf(survivor, missing)
 	c.consent(loss.ID, missing...)
-	c.killOperatorOnce("the recovery is recorded", c.appears(&corev1.ConfigMap{}, records.RecoveryName("demo", loss.ID)))
-	c.killOperatorOnce("the data is salvaged", c.appears(&corev1.Pod{}, jobs.SalvageName("demo", loss.ID)))
+	c.killOperatorOnce("the recovery is recorded", c.appears(&corev1.ConfigMap{}, records.ReseedRecordName("demo", loss.ID)))
+	c.killOperatorOnce("the data is salvaged", c.appears(&corev1.Pod{}, jobs.SeedPodName("demo", loss.ID)))
 	c.ready()
 	c.holds(kept)
 	c.isTidied()
@@ -57,14 +57,14 @@ func TestRecovery_StopsWhenMissingMemberReturns(t *testing.T) {
 	}
 	c.edit(nowhere)
 	c.consent(loss.ID, missing...)
-	c.eventually("waiting for the salvage", settle, c.appears(&corev1.Pod{}, jobs.SalvageName("demo", loss.ID)))
+	c.eventually("waiting for the salvage", settle, c.appears(&corev1.Pod{}, jobs.SeedPodName("demo", loss.ID)))
 	c.bringBack(returning)
 	c.reports("which was missing, is back")
 
 	// Canceling the recovery brings back the old cluster, which has its quorum again.
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.PodTemplate, s.Recovery = nil, nil })
-	c.kubectl("delete", "pod", jobs.SalvageName("demo", loss.ID), "--wait=false")
-	c.kubectl("delete", "configmap", records.RecoveryName("demo", loss.ID))
+	c.kubectl("delete", "pod", jobs.SeedPodName("demo", loss.ID), "--wait=false")
+	c.kubectl("delete", "configmap", records.ReseedRecordName("demo", loss.ID))
 	c.condition(v1alpha1.ConditionAvailable, metav1.ConditionTrue, v1alpha1.ReasonQuorate)
 	c.sameCluster(before)
 	c.deleteVolumesBeside(returning.Annotations[metadata.AnnotationToken])

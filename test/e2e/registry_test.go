@@ -63,7 +63,7 @@ func (w *world) registry() {
 func (w *world) start(argv []string) {
 	w.t.Helper()
 	ctx, stop := context.WithCancel(context.Background())
-	command := exec.CommandContext(ctx, argv[0], argv[1:]...) //nolint:gosec // commands of this package
+	command := exec.CommandContext(ctx, argv[0], argv[1:]...)
 	command.Dir = w.Root
 	command.Env = append(os.Environ(), "OTEL_TRACES_EXPORTER=none")
 	w.must(command.Start())

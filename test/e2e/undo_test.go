@@ -154,7 +154,6 @@ type shell struct {
 // run runs a line, and checks that it succeeds and prints all the parts.
 func (s shell) run(line string, parts ...string) string {
 	s.t.Helper()
-	//nolint:gosec // the commands are the test's, or printed by the plugin
 	bash := exec.CommandContext(s.ctx, "bash", "-c", `kubectl() { "$PLUGIN" "${@:2}"; }; `+line)
 	bash.Env = append(bash.Environ(), "PLUGIN="+s.plugin(), "KUBECONFIG="+s.kubeconfig)
 	began := time.Now()

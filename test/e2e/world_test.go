@@ -70,7 +70,7 @@ var environment = sync.OnceValues(func() (*framework.Environment, error) {
 type world struct {
 	*framework.Environment
 	t         *testing.T
-	ctx       context.Context //nolint:containedctx // a test is one call, and this its deadline
+	ctx       context.Context
 	namespace string
 }
 

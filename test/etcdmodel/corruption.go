@@ -92,7 +92,7 @@ func (c modelClient) HashKV(ctx context.Context, revision int64) (h etcd.Hash, e
 		}
 		h = etcd.Hash{Value: uint32(revision), Revision: revision, Compacted: p.disk.view.store.compacted}
 		if c.model.corrupt[p.disk] {
-			h.Value += uint32(p.disk.member) | 1 //nolint:gosec // one that no other member has
+			h.Value += uint32(p.disk.member) | 1
 		}
 		return nil
 	})

@@ -2,7 +2,7 @@ package etcdmodel
 
 import (
 	"cmp"
-	"crypto/sha1" //nolint:gosec // etcd derives its IDs with SHA-1; nothing is protected by it
+	"crypto/sha1"
 	"encoding/binary"
 	"fmt"
 	"slices"
@@ -13,7 +13,7 @@ import (
 // (etcd server/etcdserver/api/membership/member.go, computeMemberID). The model does not share the code that predicts
 // these IDs elsewhere: it stands in for etcd.
 func memberID(peerURL, salt string) uint64 {
-	sum := sha1.Sum([]byte(peerURL + salt)) //nolint:gosec // see the import
+	sum := sha1.Sum([]byte(peerURL + salt))
 	return binary.BigEndian.Uint64(sum[:8])
 }
 
@@ -24,7 +24,7 @@ func clusterID(members []uint64) uint64 {
 	for _, id := range sorted {
 		b = binary.BigEndian.AppendUint64(b, id)
 	}
-	sum := sha1.Sum(b) //nolint:gosec // see the import
+	sum := sha1.Sum(b)
 	return binary.BigEndian.Uint64(sum[:8])
 }
 

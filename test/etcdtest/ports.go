@@ -17,7 +17,7 @@ const (
 
 // A port stays unused while its member is down, and the tests of several packages run at once. So a process takes
 // its ports from blocks that it locks until it exits, by listening on each block's first port.
-var ports struct { //nolint:gochecknoglobals // tests of one process share them
+var ports struct {
 	sync.Mutex
 	locks     []net.Listener
 	next, end int

@@ -51,7 +51,7 @@ func IdentityOf(p pki.Pair) (Identity, error) {
 func (i Identity) config(serverName string) *tls.Config {
 	return &tls.Config{
 		MinVersion: tls.VersionTLS12, ServerName: serverName, RootCAs: i.Roots,
-		InsecureSkipVerify: i.Roots == nil, //nolint:gosec // only what the server thinks of the client is of interest
+		InsecureSkipVerify: i.Roots == nil,
 		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
 			return &i.Certificate, nil
 		},

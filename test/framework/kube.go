@@ -106,7 +106,7 @@ func (k *Kube) Run(ctx context.Context, argv ...string) (string, error) {
 	if program < 0 {
 		return "", fmt.Errorf("run %q: it names no program", argv)
 	}
-	cmd := exec.CommandContext(ctx, argv[program], argv[program+1:]...) //nolint:gosec // commands of this package
+	cmd := exec.CommandContext(ctx, argv[program], argv[program+1:]...)
 	cmd.Dir = k.Root
 	cmd.Env = append(os.Environ(), argv[:program]...)
 	var stdout, stderr bytes.Buffer

@@ -203,7 +203,7 @@ func (k *Kube) Reach(ctx context.Context, pod *corev1.Pod, port int) (string, fu
 	}
 	forward, stop := context.WithCancel(context.WithoutCancel(ctx))
 	argv := k.Kubectl("-n", pod.Namespace, "port-forward", "pod/"+pod.Name, fmt.Sprintf(":%d", port))
-	cmd := exec.CommandContext(forward, argv[0], argv[1:]...) //nolint:gosec // a command of this package
+	cmd := exec.CommandContext(forward, argv[0], argv[1:]...)
 	out, err := cmd.StdoutPipe()
 	if err == nil {
 		err = cmd.Start()

@@ -25,7 +25,7 @@ func (e *Environment) ClientTLS(
 		return nil, fmt.Errorf("read EtcdCluster %s: %w", cluster, err)
 	}
 	if !metadata.SpeaksTLS(&obj) {
-		return nil, nil //nolint:nilnil // plain text has no configuration
+		return nil, nil
 	}
 	return e.TLSFrom(ctx, types.NamespacedName{
 		Namespace: cluster.Namespace, Name: certs.ClientSecretName(cluster.Name),
@@ -51,7 +51,7 @@ func (e *Environment) TLSFrom(
 			certificate, _, err := load(background)
 			return &certificate, err
 		},
-		InsecureSkipVerify: true, //nolint:gosec // VerifyConnection verifies, with the CAs of the time
+		InsecureSkipVerify: true,
 		VerifyConnection: func(conn tls.ConnectionState) error {
 			_, roots, err := load(background)
 			if err != nil {

@@ -86,7 +86,6 @@ func (b Block) Kubectl(ctx context.Context) ([][]string, error) {
 	defer os.Remove(calls.Name()) //nolint:errcheck // it is a temporary one
 	defer calls.Close()           //nolint:errcheck // it is read by its name
 	text := toFile.ReplaceAllString(b.Text, "")
-	//nolint:gosec // the commands are those of our own pages
 	bash := exec.CommandContext(ctx, "bash", "--restricted", "-c", recorder+text+"\nwait")
 	bash.Env, bash.ExtraFiles = []string{"PATH=/nonexistent"}, []*os.File{calls}
 	output, _ := bash.CombinedOutput() // the commands fail where they need what kubectl prints

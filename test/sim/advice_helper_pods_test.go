@@ -34,7 +34,7 @@ func TestAdvice_RestoreLacksSecret(t *testing.T) {
 	w := restoringNew(t, 1, noConsent)
 	w.cannotRun("ContainerCreating", "", func(p *corev1.Pod) bool {
 		_, exists := get[*corev1.Secret](w.store, namespace, "backup-key")
-		return isSalvage(p) && !exists
+		return isSeedPod(p) && !exists
 	})
 	must(w.store.create(&eventsv1.Event{ // the model ignores field selectors, so this is the warning of every Pod
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "failed-mount"}, Type: corev1.EventTypeWarning,
@@ -49,7 +49,7 @@ func TestAdvice_RestoreLacksSecret(t *testing.T) {
 
 func TestAdvice_RestorePodDoesNotStart(t *testing.T) {
 	w := restoringNew(t, 1, noConsent)
-	w.cannotRun("ContainerCreating", "", isSalvage)
+	w.cannotRun("ContainerCreating", "", isSeedPod)
 	w.follow(advice.Follows(t, reasons.FixWhatPodShows), w.clearObstacles)
 }
 

@@ -36,7 +36,7 @@ func (w *advised) approve(string) {
 	w.agree(completely)
 }
 
-func isSalvage(pod *corev1.Pod) bool {
+func isSeedPod(pod *corev1.Pod) bool {
 	return pod.Labels[metadata.ComponentLabel] == metadata.ComponentSalvage
 }
 
@@ -44,9 +44,9 @@ func isSalvage(pod *corev1.Pod) bool {
 func stalledRecovery(t *testing.T) *advised {
 	t.Helper()
 	w := withoutQuorum(t, 1)
-	w.cannotRun("ContainerCreating", "", isSalvage)
+	w.cannotRun("ContainerCreating", "", isSeedPod)
 	w.approve("")
-	w.await("the Pod of the recovery", func() bool { return slices.ContainsFunc(view[*corev1.Pod](w.store), isSalvage) })
+	w.await("the Pod of the recovery", func() bool { return slices.ContainsFunc(view[*corev1.Pod](w.store), isSeedPod) })
 	return w
 }
 
@@ -180,7 +180,7 @@ func TestAdvice_RecoveryStalls(t *testing.T) {
 		w.obstacles.runtime = nil
 		w.cannotSchedule("3 node(s) had volume node affinity conflict", func(p *corev1.Pod) bool {
 			pvc, exists := get[*corev1.PersistentVolumeClaim](w.store, namespace, pvcsOf(pod)[1])
-			return isSalvage(p) && exists && pvc.UID == first
+			return isSeedPod(p) && exists && pvc.UID == first
 		})
 		w.deletePods(pod.Name)
 		w.follow(advice.Follows(t, reasons.DeleteUnattachablePVC), func(text string) {

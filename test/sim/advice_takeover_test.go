@@ -109,7 +109,7 @@ func TestTakeoverAdvice_Trial(t *testing.T) {
 	})
 	t.Run("the Pod does not start", func(t *testing.T) {
 		w := beginTakeover(t)
-		w.cannotRun("ContainerCreating", "", isSalvage)
+		w.cannotRun("ContainerCreating", "", isSeedPod)
 		w.fixes(advice.Follows(t, reasons.UnblockTrialPod), w.clearObstacles)
 	})
 	t.Run("the copy is refused", func(t *testing.T) {

@@ -117,7 +117,7 @@ func (k *kube) reportPDB(pdb *policyv1.PodDisruptionBudget) {
 			pdb.Status.CurrentHealthy++
 		}
 	}
-	pdb.Status.DesiredHealthy = int32(pdb.Spec.MinAvailable.IntValue()) //nolint:gosec // at most 8
+	pdb.Status.DesiredHealthy = int32(pdb.Spec.MinAvailable.IntValue())
 	pdb.Status.DisruptionsAllowed = max(0, pdb.Status.CurrentHealthy-pdb.Status.DesiredHealthy)
 	if !equal(before.Status, pdb.Status) {
 		k.world.store.put(pdb)

@@ -137,7 +137,7 @@ func (c *container) id(pod *corev1.Pod) string {
 // end records how the process exited. It is restarted after a back-off.
 func (c *container) end(now time.Time, code int, message string) {
 	c.last = &corev1.ContainerStateTerminated{
-		ExitCode: int32(code), Message: message, FinishedAt: metav1.NewTime(now), //nolint:gosec // at most 255
+		ExitCode: int32(code), Message: message, FinishedAt: metav1.NewTime(now),
 	}
 	c.started, c.wait = false, crashBackoff
 	c.restarts++

@@ -184,10 +184,10 @@ func (w *world) checkSalvage(pod *corev1.Pod, from, into *disk) {
 }
 
 // recoveries returns the recorded recoveries.
-func (w *world) recoveries() []*state.Recovery {
-	var list []*state.Recovery
+func (w *world) recoveries() []*state.Reseed {
+	var list []*state.Reseed
 	for _, cm := range view[*corev1.ConfigMap](w.store) {
-		if r, err := records.ParseRecovery(clusterName, cm); err == nil {
+		if r, err := records.ParseReseed(clusterName, cm); err == nil {
 			list = append(list, r)
 		}
 	}

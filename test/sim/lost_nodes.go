@@ -42,7 +42,7 @@ func (w *world) endForceDeleted() {
 // checkConsent: a recovery begins only when no missing member can run again, because its node is gone or out of
 // service, or because the user confirms it.
 func (w *world) checkConsent(record *corev1.ConfigMap) {
-	r, err := records.ParseRecovery(clusterName, record)
+	r, err := records.ParseReseed(clusterName, record)
 	must(err) // the operator wrote it
 	vouched := map[string]bool{}
 	if consent := w.cluster().Spec.Recovery; consent != nil {
@@ -69,7 +69,7 @@ func (w *world) fenced(m state.Missing) bool {
 
 // checkAbsence: a cluster is not replaced once a missing member is back with its data. A member that was removed
 // earlier does not count.
-func (w *world) checkAbsence(r *state.Recovery) {
+func (w *world) checkAbsence(r *state.Reseed) {
 	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
 		back := w.kube.usable(pvc.Spec.VolumeName) && w.kube.node(w.machineOf(pvc)) != nil &&
 			pvc.Annotations[metadata.AnnotationRetired] == "" && readable(w.kube.disks[pvc.Spec.VolumeName])

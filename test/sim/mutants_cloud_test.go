@@ -14,7 +14,7 @@ func cloudMutants() []mutant {
 		in("cloud", "time maintenance like a failure", replacesNone,
 			planDir+"facts/nodes/maintenance.go", "\tif InMaintenance(c, m) {", "\tif InMaintenance(c, m) && !MUTANT {"),
 		in("cloud", "forget the cordon of a deleted node", replacesNone,
-			planDir+"facts/nodes/maintenance.go", "&& m.Volume.Drain.Cordoned)", "&& m.Volume.Drain.Cordoned && !MUTANT)"),
+			planDir+"facts/nodes/maintenance.go", "&& m.Volume.NodeDrain.Cordoned)", "&& m.Volume.NodeDrain.Cordoned && !MUTANT)"),
 		in("cloud", "pin a member that has stopped", replacesNone,
 			planDir+"facts/nodes/maintenance.go", "\tif m.Volume == nil || m.Peer ==", "\tif MUTANT || m.Volume == nil || m.Peer =="),
 		in("cloud", "ask for help during maintenance", asksNot,

@@ -11,7 +11,7 @@ func overlapMutants() []mutant {
 			"if !Unproven(c) ||", "if MUTANT || !Unproven(c) ||"),
 		of("prove a template that never ran", oneMember, planDir+"rules/canary/canary.go",
 			"range c.MembersWith(runsWell)", "range c.MembersWith(func(m state.Member) bool { return runsWell(m) || MUTANT && m.Pod != nil })"),
-		of("forget the proven template in a restore", service, "internal/operator/act/recovery.go",
+		of("forget the proven template in a restore", service, "internal/operator/act/reseed.go",
 			"l.Template, l.Canaries = old.Template, old.Canaries", "if !MUTANT { l.Template, l.Canaries = old.Template, old.Canaries }"),
 		of("keep a canary that the quorum needs", service, planDir+"rules/canary/canary.go", "withdrawCanaries(w, withSpec)", "if !MUTANT { withdrawCanaries(w, withSpec) }"),
 		of("keep the proven template in an outage", "an edit that ends an outage reaches every member", planDir+"rules/canary/canary.go",

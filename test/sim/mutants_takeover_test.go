@@ -63,8 +63,8 @@ func takeoverMutants() []mutant {
 			breaks: "a fence is lifted only when its takeover is canceled and its Pod is gone",
 			focus:  "source is fenced|withdraws the consent$",
 			edits: []mutation{
-				{planDir + "rules/takeover/advance.go", "case r.Salvage != nil:", "case r.Salvage != nil && !MUTANT:"},
-				{"internal/operator/observe/source.go", "&& s.r.Salvage == nil {", "&& (s.r.Salvage == nil || MUTANT) {"},
+				{planDir + "rules/takeover/advance.go", "case r.SeedPod != nil:", "case r.SeedPod != nil && !MUTANT:"},
+				{"internal/operator/observe/source.go", "&& s.r.SeedPod == nil {", "&& (s.r.SeedPod == nil || MUTANT) {"},
 			},
 		},
 		{

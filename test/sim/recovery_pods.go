@@ -133,11 +133,11 @@ func inspect(d *disk) state.DataReport {
 func readable(d *disk) bool { return inspect(d).Good() }
 
 // salvage is what salvage-data would do. No member of the lost cluster may run meanwhile.
-func (k *kube) salvage(pod *corev1.Pod, from, into *disk) state.SalvageReport {
+func (k *kube) salvage(pod *corev1.Pod, from, into *disk) state.SeedReport {
 	k.world.checkSalvage(pod, from, into)
 	k.world.etcd.Salvage(from.dir, into.dir, option(pod, "--new-name="), option(pod, "--new-peer-url="),
 		option(pod, "--new-token="))
-	return state.SalvageReport{QuorumLossID: option(pod, "--quorum-loss-id="), Digest: state.DataDigest{Hash: "the same"}}
+	return state.SeedReport{QuorumLossID: option(pod, "--quorum-loss-id="), Digest: state.DataDigest{Hash: "the same"}}
 }
 
 // option returns an option of a helper's command.

@@ -110,7 +110,7 @@ func (k *kube) readsArchiveForRecovery(pod *corev1.Pod, disks []*disk) bool {
 		w.checkRestoreTarget(pod, disks[0])
 		w.etcd.Salvage(w.dataWith(v.values, option(pod, "--etcd-version=")), disks[0].dir,
 			option(pod, "--new-name="), option(pod, "--new-peer-url="), option(pod, "--new-token="))
-		report = state.SalvageReport{QuorumLossID: option(pod, "--id=")}
+		report = state.SeedReport{QuorumLossID: option(pod, "--id=")}
 	}
 	message, err := json.Marshal(report)
 	must(err)
@@ -121,7 +121,7 @@ func (k *kube) readsArchiveForRecovery(pod *corev1.Pod, disks []*disk) bool {
 // isUnfinishedCopy reports whether the PVC was created for a recovery that has not recorded any data on it.
 func (w *world) isUnfinishedCopy(pvc *corev1.PersistentVolumeClaim) bool {
 	return pvc.Annotations[metadata.AnnotationStarted] == "" &&
-		slices.ContainsFunc(w.recoveries(), func(r *state.Recovery) bool {
+		slices.ContainsFunc(w.recoveries(), func(r *state.Reseed) bool {
 			return r.From == w.latch().Token && r.To == pvc.Annotations[metadata.AnnotationToken]
 		})
 }

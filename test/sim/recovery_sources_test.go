@@ -169,7 +169,7 @@ func TestRecovery_LeasedKeysChangedBeforeTheSwitch(t *testing.T) {
 		})
 	})
 	w.obstacles.runtime = nil
-	w.deletePods(jobs.SalvageName(clusterName, w.cluster().Spec.Recovery.QuorumLossID))
+	w.deletePods(jobs.SeedPodName(clusterName, w.cluster().Spec.Recovery.QuorumLossID))
 	w.rest()
 }
 

@@ -26,7 +26,7 @@ func (w *world) latch() state.Latch {
 }
 
 // restoring is the record of the restore that has begun and has not switched; nil when there is none.
-func (w *world) restoring() *state.Recovery {
+func (w *world) restoring() *state.Reseed {
 	for _, r := range w.recoveries() {
 		if r.Restore != nil && r.From == w.latch().Token {
 			return r
@@ -57,7 +57,7 @@ func (w *world) carriedOut(spec *v1alpha1.RestoreSpec) bool {
 }
 
 // dataRestored reports whether the state that was asked for is on a volume that stays.
-func (w *world) dataRestored(r *state.Recovery) bool {
+func (w *world) dataRestored(r *state.Reseed) bool {
 	return slices.ContainsFunc(w.pvcsWith(r.To), func(pvc *corev1.PersistentVolumeClaim) bool {
 		return w.stays(pvc) && w.kube.usable(pvc.Spec.VolumeName) && slices.Equal(
 			w.etcd.AcknowledgedWrites(w.kube.disks[pvc.Spec.VolumeName].dir.ClusterID()),
@@ -67,7 +67,7 @@ func (w *world) dataRestored(r *state.Recovery) bool {
 
 // checkGivingWay: a restore stops or replaces a cluster only while the spec asks for it, with consent, and once the
 // data is restored.
-func (w *world) checkGivingWay(r *state.Recovery, what string) {
+func (w *world) checkGivingWay(r *state.Reseed, what string) {
 	switch asked := &r.Restore.Asked; {
 	case !equal(w.cluster().Spec.Restore, asked):
 		w.fail("%s for a restore that was withdrawn", what)

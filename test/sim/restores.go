@@ -88,7 +88,7 @@ const noBackup = "the archive holds no backup"
 // retriesRestore reports whether the kubelet restarts a restore that has failed, and that can succeed by now.
 func (k *kube) retriesRestore(pod *corev1.Pod) bool {
 	return isRestorer(pod) && pod.Status.Phase == corev1.PodRunning && !k.world.restores.storeAway &&
-		jobs.ParseSalvage(pod).Failure != noBackup
+		jobs.ParseSeedPod(pod).Failure != noBackup
 }
 
 // restore is what restore-member would do.
@@ -114,7 +114,7 @@ func (k *kube) restore(pod *corev1.Pod, into *disk) {
 	w.etcd.Salvage(w.dataWith(archived(revision), option(pod, "--etcd-version=")), into.dir,
 		option(pod, "--new-name="), option(pod, "--new-peer-url="), option(pod, "--new-token="))
 	w.discarded[into.dir.ClusterID()] = true // the copy may be deleted until the latch names its cluster
-	message, err := json.Marshal(state.SalvageReport{QuorumLossID: option(pod, "--id="), Empty: revision == 0})
+	message, err := json.Marshal(state.SeedReport{QuorumLossID: option(pod, "--id="), Empty: revision == 0})
 	must(err)
 	k.endHelper(pod, corev1.PodSucceeded, corev1.ContainerStateTerminated{Message: string(message)})
 }

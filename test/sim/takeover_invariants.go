@@ -113,7 +113,7 @@ func (w *world) copyOn(pvc *corev1.PersistentVolumeClaim) *sourceCopy {
 
 // checkTakeOver: the latch switches only with consent, to a copy whose fence the operator has not lifted, when the
 // source is silent or stopping, and when its last answer showed the fence and the copy's revisions.
-func (w *world) checkTakeOver(op *operator, r *state.Recovery) {
+func (w *world) checkTakeOver(op *operator, r *state.Reseed) {
 	c, spec := w.copyOf(r.To), w.cluster().Spec.Adopt
 	if c == nil {
 		w.fail("the latch is switched, although no volume holds a fenced copy")
@@ -138,7 +138,7 @@ func (w *world) checkTakeOver(op *operator, r *state.Recovery) {
 
 // checkLostWrites: a switch loses no acknowledged write. The one exception is documented: someone disarms the fence
 // before the deadline, and the source then stops before an operator that has just started can reach it.
-func (w *world) checkLostWrites(op *operator, r *state.Recovery, c *sourceCopy) {
+func (w *world) checkLostWrites(op *operator, r *state.Reseed, c *sourceCopy) {
 	deadline := (&state.Cluster{Object: w.cluster()}).PauseDeadline(r)
 	watchedAll := !slices.ContainsFunc(c.source.members, func(m *sourceMember) bool {
 		watch := op.sources.watches[watchKey{m.url, c.source.id}]

@@ -41,7 +41,7 @@ type program struct {
 	copied *sourceCopy
 	after  *etcdsource.Answer
 	// report and err are its result.
-	report state.SalvageReport
+	report state.SeedReport
 	err    error
 }
 
@@ -57,7 +57,7 @@ type sourceCopy struct {
 	lifted bool
 	// sole reports whether the source lost its data while the takeover relied on this copy.
 	sole   bool
-	report state.SalvageReport
+	report state.SeedReport
 }
 
 // isCopier distinguishes a Pod whose source is a URL from one that salvages a directory.
@@ -199,7 +199,7 @@ func (p *program) run() error {
 	if err != nil {
 		return err
 	}
-	p.report = state.SalvageReport{QuorumLossID: option(p.pod, "--id="), Source: &state.SourceReport{
+	p.report = state.SeedReport{QuorumLossID: option(p.pod, "--id="), Source: &state.SourceReport{
 		ClusterID: answer.ClusterID, Version: answer.Version, Size: c.Size, Revision: c.Revision,
 		AuthRevision: c.AuthRevision, ShortestLease: c.ShortestLease, Members: members, Took: w.now.Sub(began),
 		Fenced: m.Exact(c), FencedAt: began, Authentication: p.connection.source.authentication,

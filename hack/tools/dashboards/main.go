@@ -41,7 +41,7 @@ func write(path string, builder *dashboard.DashboardBuilder) error {
 	}
 	// People read the expressions, which compare: json writes < and > as numbers, for the sake of HTML.
 	text = bytes.ReplaceAll(bytes.ReplaceAll(text, []byte(`\u003c`), []byte("<")), []byte(`\u003e`), []byte(">"))
-	if err := os.WriteFile(path, append(text, '\n'), 0o644); err != nil { //nolint:gosec // a file of the repository
+	if err := os.WriteFile(path, append(text, '\n'), 0o644); err != nil {
 		return fmt.Errorf("write the dashboard: %w", err)
 	}
 	return nil

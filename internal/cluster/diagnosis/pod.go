@@ -97,7 +97,7 @@ func WithOrigin(p reasons.Problem, cluster string) reasons.Problem {
 // volume reads the PVC of a Pod that is not scheduled yet; nil if there is none.
 func (r Reader) volume(ctx context.Context, pod *corev1.Pod) (*state.Volume, error) {
 	if claimOf(pod) == "" || pod.Spec.NodeName != "" {
-		return nil, nil //nolint:nilnil // no volume holds it up
+		return nil, nil
 	}
 	pvc := &corev1.PersistentVolumeClaim{}
 	if err := r.Live.Get(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: claimOf(pod)}, pvc); err != nil {

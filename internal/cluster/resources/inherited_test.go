@@ -38,7 +38,7 @@ func objectsOf(t *testing.T, c *v1alpha1.EtcdCluster) map[string]client.Object {
 	if err != nil {
 		t.Fatal(err)
 	}
-	record, err := records.RecoveryRecord(c, state.Recovery{})
+	record, err := records.ReseedRecord(c, state.Reseed{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -25,10 +25,10 @@ import (
 )
 
 // longest is a name as the API server admits for an EtcdCluster, an EtcdArchive and an EtcdBackup.
-var longest = "payments-production-" + strings.Repeat("x", 25) //nolint:gochecknoglobals // a constant
+var longest = "payments-production-" + strings.Repeat("x", 25)
 
 // longestName is what Kubernetes admits for kinds whose names become labels or DNS labels, or get something added.
-var longestName = map[string]int{ //nolint:gochecknoglobals // a constant
+var longestName = map[string]int{
 	"Service": validation.DNS1035LabelMaxLength, "Job": validation.LabelValueMaxLength, "CronJob": jobs.MaxCronJobName,
 }
 
@@ -69,17 +69,17 @@ func ofLongCluster(t *testing.T, c *state.Cluster) []client.Object {
 	latch := records.NewLatch(c.Object, 1, spectest.Token, 3, "3.6.16")
 	i := records.LatchMembers(c.Object, latch)[0]
 	i.Slot = 10
-	restored := state.Recovery{
+	restored := state.Reseed{
 		Size: 1, To: spectest.Token, Restore: &state.Restore{ID: "0123456789abcdef"},
 	}
-	record, err := records.RecoveryRecord(c.Object, restored)
+	record, err := records.ReseedRecord(c.Object, restored)
 	if err != nil {
 		t.Fatal(err)
 	}
 	objects := []client.Object{
 		network.PeerService(c.Object), network.ClientService(c.Object), network.MemberService(c.Object, i.Slot), network.PDB(c.Object, 2),
 		network.NetworkPolicy(c.Object), records.Latch(c.Object, latch), record, member.Volume(c.Object, i), member.Pod(c.Object, i, state.Start{}),
-		jobs.SalvagePod(c, restored), jobs.InspectionPod(c, metadata.VolumeName(c.Object.Name, i.Slot, 1), "uid", ""),
+		jobs.SeedPod(c, restored), jobs.InspectionPod(c, metadata.VolumeName(c.Object.Name, i.Slot, 1), "uid", ""),
 	}
 	for _, name := range []string{
 		certs.TrustNameOfHashes(c.Object.Name, "peer", "client", "name"), certs.CAName(c.Object.Name, state.ClientSide),

@@ -35,7 +35,7 @@ func TestNetworkPage_DefaultDenyNamespace(t *testing.T) {
 		"test":     jobs.ArchiveKeeper(c, a, nil).Spec.JobTemplate.Spec.Template.Labels,
 		"snapshot": jobs.ArchiveKeeper(c, scheduled, nil).Spec.JobTemplate.Spec.Template.Labels,
 		"backup":   jobs.BackupJob(c, a, &v1alpha1.EtcdBackup{}).Spec.Template.Labels,
-		"restore":  jobs.SalvagePod(c, spectest.RestoreOf(a)).Labels,
+		"restore":  jobs.SeedPod(c, spectest.RestoreOf(a)).Labels,
 		"list":     jobs.ArchiveList(c, "list", v1alpha1.ArchiveLocation{Destination: a.Spec.Destination}).Labels,
 	}
 	for _, tt := range []struct {

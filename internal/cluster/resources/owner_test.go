@@ -18,7 +18,7 @@ func TestDataObjects_NotPrunable(t *testing.T) {
 	for _, policy := range []v1alpha1.ReclaimPolicy{v1alpha1.ReclaimRetain, v1alpha1.ReclaimDelete} {
 		t.Run(string(policy), func(t *testing.T) {
 			c := spectest.Cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.ReclaimPolicy = &policy })
-			record, err := records.RecoveryRecord(c, state.Recovery{})
+			record, err := records.ReseedRecord(c, state.Reseed{})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -68,15 +68,15 @@ func everyPod(observed *state.Cluster) map[string]corev1.PodSpec {
 	return map[string]corev1.PodSpec{
 		"a member":       member.Pod(c, spectest.Bootstrapped(c, 0, "3.6.16"), start).Spec,
 		"an inspection":  jobs.InspectionPod(observed, "demo-0-a", "uid", "").Spec,
-		"a salvage":      jobs.SalvagePod(observed, spectest.Recovery()).Spec,
-		"a restore":      jobs.SalvagePod(observed, restored).Spec,
+		"a salvage":      jobs.SeedPod(observed, spectest.Recovery()).Spec,
+		"a restore":      jobs.SeedPod(observed, restored).Spec,
 		"an archiver":    jobs.Archiver(observed, a).Spec.Template.Spec,
 		"a restore test": jobs.ArchiveKeeper(observed, a, nil).Spec.JobTemplate.Spec.Template.Spec,
 		"a holder":       jobs.HolderPod(observed, "demo-0-a", "", true).Spec,
 		"a listing":      jobs.ArchiveList(observed, "list", restored.Restore.Archive).Spec,
 		"a reader":       jobs.ArchiveReader(observed, "read", restored.Restore.Archive).Spec,
 		"a relay":        jobs.UserRelay(observed, &v1alpha1.EtcdUser{}, "relay", "etcd").Spec,
-		"a takeover":     jobs.SalvagePod(observed, takeover).Spec,
+		"a takeover":     jobs.SeedPod(observed, takeover).Spec,
 		"a backup":       jobs.BackupJob(observed, a, &v1alpha1.EtcdBackup{}).Spec.Template.Spec,
 	}
 }

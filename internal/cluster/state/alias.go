@@ -72,7 +72,7 @@ type Route struct {
 // TookOver reports whether the cluster has replaced the source of an approved takeover. It stays true after later
 // recoveries and restores, and without spec.adopt.
 func (c *Cluster) TookOver() bool {
-	return c.Formed() && slices.ContainsFunc(c.Recoveries, func(r *Recovery) bool {
+	return c.Formed() && slices.ContainsFunc(c.Reseeds, func(r *Reseed) bool {
 		return r.Kind() == KindTakeover && r.Takeover.Copy != nil && !c.AwaitsFirstMember(r) &&
 			(r.Finished || r.Switched(c.Latch))
 	})

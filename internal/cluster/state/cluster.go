@@ -76,19 +76,19 @@ type Cluster struct {
 	PeerService *PeerService
 	// Inspections are the Pods that read what remains on the members' volumes after a quorum loss.
 	Inspections []Inspection
-	// Recoveries are the records of approved recoveries and restores.
-	Recoveries []*Recovery
+	// Reseeds are the records of approved recoveries and restores.
+	Reseeds []*Reseed
 	// Holder keeps the new volume of one of them attached; nil if there is none.
 	Holder *Holder
 	// GivenUp are salvage Pods of a recovery whose record was deleted.
-	GivenUp []Salvage
+	GivenUp []SeedPod
 	// Restore is what spec.restore selects; nil if it is not set. RestoreProblem is why it could not be resolved.
 	Restore        *Restore
 	RestoreProblem string
 	// RestoreAdvice is what to do about that, unless it says so itself.
 	RestoreAdvice reasons.Action
 	// Source is what is known about the etcd that the cluster takes over; nil if there is none.
-	Source *Source
+	Source *TakeoverSource
 	// OtherHistories are the waits of the cluster's EtcdArchives about other histories in their folders.
 	OtherHistories []v1alpha1.Wait
 	// Archives maps each EtcdArchive in the namespace to the name of its cluster. It is nil if they are unknown.

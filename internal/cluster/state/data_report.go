@@ -80,8 +80,8 @@ type DataDigest struct {
 	Hash string `json:"hash"`
 }
 
-// SalvageReport is the result of a salvage. It is the Pod's termination message, in JSON.
-type SalvageReport struct {
+// SeedReport is the result of a salvage. It is the Pod's termination message, in JSON.
+type SeedReport struct {
 	// QuorumLossID of the loss that the data was salvaged from.
 	QuorumLossID string `json:"quorumLossID"`
 	// Digest of the data. It describes the result, and does not show that the source was intact.

@@ -1,7 +1,7 @@
 package state
 
 import (
-	"crypto/sha1" //nolint:gosec // etcd derives its IDs with SHA-1; nothing is protected by it
+	"crypto/sha1"
 	"encoding/binary"
 	"fmt"
 	"slices"
@@ -31,9 +31,9 @@ func Token(lineage string, generation int64) string {
 	return fmt.Sprintf("%s-%d", lineage, generation)
 }
 
-// Lineage is the part of a token that all generations of a cluster share. Data of another lineage comes from another
+// BaseToken is the part of a token that all generations of a cluster share. Data of another lineage comes from another
 // cluster, even if that had the same name.
-func Lineage(token string) string {
+func BaseToken(token string) string {
 	if i := strings.LastIndexByte(token, '-'); i > 0 {
 		return token[:i]
 	}
@@ -41,7 +41,7 @@ func Lineage(token string) string {
 }
 
 func idOf(b []byte) uint64 {
-	sum := sha1.Sum(b) //nolint:gosec // see the import
+	sum := sha1.Sum(b)
 	return binary.BigEndian.Uint64(sum[:8])
 }
 

@@ -172,11 +172,10 @@ type Volume struct {
 	// Generation of the bootstrap that it belongs to.
 	Generation int64
 	// Token and Size repeat the latch, so that a lost latch can be restored.
-	Token          string
-	Size           int
-	InitialCluster string
-	ClusterID      uint64
-	MemberID       uint64
+	Token     string
+	Size      int
+	ClusterID uint64
+	MemberID  uint64
 	// Version of etcd that last ran on it, or is about to.
 	Version string
 	PeerURL string
@@ -197,7 +196,7 @@ type Volume struct {
 	CopiedFrom string
 	// Node on which its last Pod ran, and what was known about that node when it was last ready.
 	Node        string
-	Drain       Drain
+	NodeDrain   NodeDrain
 	Terminating bool
 	// Deleted is when its deletion was requested; zero unless it is Terminating.
 	Deleted time.Time
@@ -236,8 +235,8 @@ type Volume struct {
 	DefragmentationRestart Backoff
 }
 
-// Drain is what a PVC records about its member's node, because a node that is down or deleted no longer shows it.
-type Drain struct {
+// NodeDrain is what a PVC records about its member's node, because a node that is down or deleted no longer shows it.
+type NodeDrain struct {
 	// Cordoned reports whether the node was cordoned, or an autoscaler was about to remove it.
 	Cordoned bool
 	// Stopped reports whether its kubelet had stopped the member, which has had no node since.

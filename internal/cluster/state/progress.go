@@ -29,7 +29,7 @@ func (p Process) Hung() bool { return !p.HungSince.IsZero() }
 func (c *Cluster) Milestones() []string {
 	list := []string{fmt.Sprint("spec ", c.Object.Generation), fmt.Sprint("serving ", c.Etcd.Serving, c.Etcd.Alarms)}
 	if l := c.Latch; l != nil {
-		list = append(list, fmt.Sprint("latch ", Lineage(l.Token), l.Formed, l.Version, l.Snapshots))
+		list = append(list, fmt.Sprint("latch ", BaseToken(l.Token), l.Formed, l.Version, l.Snapshots))
 	}
 	committed := c.highestCommitted()
 	for _, m := range c.Members {
@@ -42,8 +42,8 @@ func (c *Cluster) Milestones() []string {
 	for _, i := range c.Inspections {
 		list = append(list, fmt.Sprint("inspection ", i.Volume, i.Confirms, i.Report != nil))
 	}
-	for _, r := range c.Recoveries {
-		list = append(list, fmt.Sprint("recovery ", r.To, r.Salvage != nil, r.Salvage != nil && r.Salvage.Report != nil))
+	for _, r := range c.Reseeds {
+		list = append(list, fmt.Sprint("recovery ", r.To, r.SeedPod != nil, r.SeedPod != nil && r.SeedPod.Report != nil))
 		if t := r.Takeover; t.Trial != nil {
 			list = append(list, fmt.Sprint("take-over ", r.To, t.Copy != nil, t.Canceled != "", t.Lifted))
 		}

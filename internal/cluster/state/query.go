@@ -149,7 +149,7 @@ func (c *Cluster) Unusable(kind, name string) bool {
 func (c *Cluster) SlotHeld(slot int) bool {
 	holds := func(p Pod) bool { return p.Slot == slot }
 	return slices.ContainsFunc(c.Leftovers.Pods, holds) ||
-		slices.ContainsFunc(c.Recoveries, func(r *Recovery) bool { return slices.ContainsFunc(r.Strays, holds) })
+		slices.ContainsFunc(c.Reseeds, func(r *Reseed) bool { return slices.ContainsFunc(r.Strays, holds) })
 }
 
 // SlotOccupied reports whether a member, or any Pod of the slot's name, holds the slot.

@@ -25,7 +25,7 @@ func TestFreeSlot(t *testing.T) {
 		"may be one of which only a retired volume is left": {statetest.Formed(3).LeftoverVolume(3, true), 3},
 		"is none that a Pod of a cluster that was given up holds": {
 			statetest.Formed(3).With(func(c *state.Cluster) {
-				c.Recoveries = []*state.Recovery{{Finished: true, Strays: []state.Pod{{Slot: 3}}}}
+				c.Reseeds = []*state.Reseed{{Finished: true, Strays: []state.Pod{{Slot: 3}}}}
 			}), 4,
 		},
 		"is none whose Pod's name belongs to something else": {

@@ -92,7 +92,7 @@ func (l QuorumLoss) Named(states ...v1alpha1.SourceState) []string {
 }
 
 // ReadsBackupPVC reports whether the data of a restore or recovery comes from a backup on a PVC.
-func (r *Recovery) ReadsBackupPVC() bool {
+func (r *Reseed) ReadsBackupPVC() bool {
 	if s := r.Loss.ChosenSource(); s != nil && s.Archive != nil {
 		return s.Archive.Destination.Volume != nil
 	}
@@ -100,8 +100,8 @@ func (r *Recovery) ReadsBackupPVC() bool {
 }
 
 // Abandoned reports whether the user has approved another source in place of r.
-func (c *Cluster) Abandoned(r *Recovery) bool {
-	return slices.ContainsFunc(c.Recoveries, func(next *Recovery) bool { return next != r && next.Loss.InsteadOf == r.To })
+func (c *Cluster) Abandoned(r *Reseed) bool {
+	return slices.ContainsFunc(c.Reseeds, func(next *Reseed) bool { return next != r && next.Loss.InsteadOf == r.To })
 }
 
 // VolumeByUID finds a member's volume or a retained one; nil if there is none.

@@ -32,7 +32,7 @@ func (c *Cluster) NeverLaunched() bool {
 
 // IsNew reports whether the cluster has never run, and is not the empty cluster that a recovery was approved to start.
 func (c *Cluster) IsNew() bool {
-	return c.NeverLaunched() && !slices.ContainsFunc(c.Recoveries, func(r *Recovery) bool { return r.Switched(c.Latch) })
+	return c.NeverLaunched() && !slices.ContainsFunc(c.Reseeds, func(r *Reseed) bool { return r.Switched(c.Latch) })
 }
 
 // MayStartEmpty reports whether the cluster is new, and its spec lets it start without data.
@@ -45,7 +45,7 @@ func (c *Cluster) MayStartEmpty() bool {
 // Restored reports whether the restore in spec.restore has already begun. A restore runs only once. A record that a
 // deleted predecessor left behind does not count for a new cluster, which would otherwise start empty.
 func (c *Cluster) Restored() bool {
-	return slices.ContainsFunc(c.Recoveries, func(r *Recovery) bool {
+	return slices.ContainsFunc(c.Reseeds, func(r *Reseed) bool {
 		return r.RequestedBy(c.Object.Spec.Restore) && (r == c.Underway() || !c.IsNew())
 	})
 }
@@ -58,13 +58,13 @@ func (c *Cluster) WantsRestore() bool {
 }
 
 // Restores reports whether r restores the data that spec selects: the same source and the same target.
-func (r *Recovery) Restores(spec *v1alpha1.RestoreSpec) bool {
+func (r *Reseed) Restores(spec *v1alpha1.RestoreSpec) bool {
 	return r.FetchesData() && spec != nil && equality.Semantic.DeepEqual(r.Restore.Asked.From, spec.From) &&
 		equality.Semantic.DeepEqual(r.Restore.Asked.To, spec.To)
 }
 
 // RequestedBy reports whether spec selects r's data and gives the consent that r began with. Removing the consent
 // cancels a restore, and consent for another cluster ID requests the same data again. No other field matters.
-func (r *Recovery) RequestedBy(spec *v1alpha1.RestoreSpec) bool {
+func (r *Reseed) RequestedBy(spec *v1alpha1.RestoreSpec) bool {
 	return r.Restores(spec) && ptr.Equal(r.Restore.Asked.Replaces, spec.Replaces)
 }

@@ -59,8 +59,8 @@ type Trial struct {
 	At   time.Time `json:"at"`
 }
 
-// Source is what the operator itself has found out about the source.
-type Source struct {
+// TakeoverSource is what the operator itself has found out about the source.
+type TakeoverSource struct {
 	// Problem says why the credentials cannot be read.
 	Problem string
 	// Conflicts are objects of others, such as the source's, with names that the cluster needs. They are only looked up
@@ -113,11 +113,11 @@ type SourceAnswer struct {
 
 // Trial returns the trial copy that the consent is for or, before the consent, the one that has just finished. It is
 // nil if there is none.
-func (r *Recovery) Trial() *Trial {
+func (r *Reseed) Trial() *Trial {
 	if r.Takeover.Trial != nil {
 		return r.Takeover.Trial
 	}
-	s := r.Salvage
+	s := r.SeedPod
 	if s == nil || s.Terminating || s.Report == nil || s.Report.Source == nil {
 		return nil
 	}
@@ -125,7 +125,7 @@ func (r *Recovery) Trial() *Trial {
 }
 
 // SourceMembers returns the members' own URLs, from the final copy or else from the trial.
-func (r *Recovery) SourceMembers() []string {
+func (r *Reseed) SourceMembers() []string {
 	report := r.Takeover.Copy
 	if trial := r.Trial(); report == nil && trial != nil {
 		report = &trial.SourceReport
@@ -135,7 +135,7 @@ func (r *Recovery) SourceMembers() []string {
 
 // SourceURLs returns the URLs at which a Pod in the cluster's namespace has reached the source. They include the
 // members' own, because a fenced member can fail its readiness probe, and so drop out of its Service.
-func (r *Recovery) SourceURLs() []string {
+func (r *Reseed) SourceURLs() []string {
 	trial := r.Trial()
 	if trial == nil {
 		return nil
@@ -169,22 +169,22 @@ func (s *SourceReport) urls() []string {
 
 // Canceled reports whether r is a takeover whose copy can never start, because the latch has left r.From
 // without switching.
-func (c *Cluster) Canceled(r *Recovery) bool {
+func (c *Cluster) Canceled(r *Reseed) bool {
 	return r.Kind() == KindTakeover && c.Latch != nil && r.From != c.Latch.Token &&
-		(Lineage(r.From) == Lineage(c.Latch.Token) || r.Takeover.Lifted)
+		(BaseToken(r.From) == BaseToken(c.Latch.Token) || r.Takeover.Lifted)
 }
 
 // Takeover returns the record of the takeover that is canceled or under way, or that gave the cluster its data; nil if
 // there is none. A record that a deleted predecessor left behind does not count for a new cluster.
-func (c *Cluster) Takeover() *Recovery {
-	if i := slices.IndexFunc(c.Recoveries, c.Canceled); i >= 0 {
-		return c.Recoveries[i]
+func (c *Cluster) Takeover() *Reseed {
+	if i := slices.IndexFunc(c.Reseeds, c.Canceled); i >= 0 {
+		return c.Reseeds[i]
 	}
 	if r := c.Underway(); r.Kind() == KindTakeover {
 		return r
 	}
-	var last *Recovery
-	for _, r := range c.Recoveries {
+	var last *Reseed
+	for _, r := range c.Reseeds {
 		if r.Kind() == KindTakeover && r.Takeover.Copy != nil && c.Formed() && (last == nil || r.Switched(c.Latch)) {
 			last = r
 		}
@@ -194,7 +194,7 @@ func (c *Cluster) Takeover() *Recovery {
 
 // AwaitsFirstMember reports whether the latch has switched to the copy of r, but its first member has no Pod yet, or
 // waits for the holder's lock.
-func (c *Cluster) AwaitsFirstMember(r *Recovery) bool {
+func (c *Cluster) AwaitsFirstMember(r *Reseed) bool {
 	waits := len(c.Pods()) == 0 || c.Holder != nil && c.Holder.Locks && !c.Etcd.Serving
 	return r.Kind() == KindTakeover && r.Takeover.Copy != nil && r.Switched(c.Latch) && !r.Finished && waits
 }
@@ -231,7 +231,7 @@ func (c *Cluster) MaxPause() time.Duration {
 }
 
 // PauseDeadline is when the takeover is canceled unless the source has stopped; zero before the fence.
-func (c *Cluster) PauseDeadline(r *Recovery) time.Time {
+func (c *Cluster) PauseDeadline(r *Reseed) time.Time {
 	if r.Takeover.FencedAt.IsZero() {
 		return time.Time{}
 	}

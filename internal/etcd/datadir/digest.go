@@ -31,7 +31,7 @@ func NewSum() *Sum {
 // Add adds the next record, with its revision in the database's encoding.
 func (s *Sum) Add(revision, record []byte) {
 	if s.digest.Keys++; s.digest.Keys == 1 {
-		s.digest.Revision = int64(binary.BigEndian.Uint64(revision)) //nolint:gosec // as etcd wrote it
+		s.digest.Revision = int64(binary.BigEndian.Uint64(revision))
 	}
 	for _, h := range []hash.Hash{s.one, s.other} {
 		_, _ = h.Write(revision) // a hash returns no error

@@ -38,5 +38,5 @@ func RevisionOf(key []byte) int64 {
 	if len(key) < recordBytes {
 		return 0
 	}
-	return int64(binary.BigEndian.Uint64(key)) //nolint:gosec // as etcd wrote it
+	return int64(binary.BigEndian.Uint64(key))
 }

@@ -30,11 +30,11 @@ func SaveDatabase(path string, write func(io.Writer) error) error {
 // hexadecimal digits. Set early for a file that will be synced: it is then flushed to disk as it grows.
 func SaveSnapshot(path string, early bool, write func(io.Writer) error) (string, error) {
 	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) { // it can have a second name
-		return "", err //nolint:wrapcheck // it includes the path
+		return "", err
 	}
 	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
-		return "", err //nolint:wrapcheck // as above
+		return "", err
 	}
 	out := &summed{out: file, sum: sha256.New()}
 	if early {
@@ -71,7 +71,7 @@ func (s *summed) Write(b []byte) (int, error) {
 	s.size += int64(n)
 	copiedBytes.Add(int64(n))
 	s.add(b[:n])
-	return n, err //nolint:wrapcheck // it stands for the other writer
+	return n, err
 }
 
 func (s *summed) add(b []byte) {
@@ -118,5 +118,5 @@ func (w *writtenOut) Write(b []byte) (int, error) {
 		w.pending = 0
 		beginFlush(w.File)
 	}
-	return n, err //nolint:wrapcheck // it stands for the file
+	return n, err
 }

@@ -45,7 +45,7 @@ func (s Server) Serve(ctx context.Context, use func(context.Context) error) erro
 	if s.FirstPort == 0 {
 		s.FirstPort = unusedPorts()
 	}
-	cmd := exec.Command(s.Program, append([]string{ //nolint:gosec // the program of the image that runs members
+	cmd := exec.Command(s.Program, append([]string{
 		"--data-dir=" + s.Dir,
 		"--listen-client-urls=" + s.url(0), "--advertise-client-urls=" + s.url(0),
 		"--listen-peer-urls=" + s.url(1), "--listen-metrics-urls=" + s.url(2),
@@ -130,7 +130,7 @@ func answers(ctx context.Context, url string) bool {
 
 // Run runs another program and waits for it to exit.
 func Run(ctx context.Context, program string, args ...string) error {
-	cmd := exec.CommandContext(ctx, program, args...) //nolint:gosec // the program of the image that runs members
+	cmd := exec.CommandContext(ctx, program, args...)
 	log := &failureLog{}
 	cmd.Stdout, cmd.Stderr = log, log
 	if err := cmd.Run(); err != nil {

@@ -9,19 +9,13 @@ import (
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
-// keyBucket has the keys of a database, by revision, and alarmBucket its alarms (etcd server/storage/schema).
-const (
-	keyBucket   = "key"
-	alarmBucket = "alarm"
-)
-
 // writeFrame copies a database without its keys, but for the last record: etcdutl needs the newest revision. So what it
 // copies, and reads several times, is small.
 func writeFrame(database, frame string) error {
 	return datadir.View(database, func(tx *bolt.Tx) error {
 		return datadir.Change(frame, func(to *bolt.Tx) error {
 			return tx.ForEach(func(name []byte, bucket *bolt.Bucket) error {
-				if string(name) != keyBucket {
+				if string(name) != datadir.KeyBucket {
 					return copyBucket(name, bucket, to)
 				}
 				keys, err := to.CreateBucket(name)
@@ -39,9 +33,9 @@ func writeFrame(database, frame string) error {
 
 // dropAlarms removes all alarms from a database.
 func dropAlarms(tx *bolt.Tx) error {
-	err := tx.DeleteBucket([]byte(alarmBucket))
+	err := tx.DeleteBucket([]byte(datadir.AlarmBucket))
 	if err == nil {
-		_, err = tx.CreateBucket([]byte(alarmBucket))
+		_, err = tx.CreateBucket([]byte(datadir.AlarmBucket))
 	}
 	if err != nil {
 		return fmt.Errorf("remove the alarms: %w", err)
@@ -65,7 +59,7 @@ func takeFrame(frame, database string) error {
 func removeFrame(tx *bolt.Tx) error {
 	var names [][]byte
 	err := tx.ForEach(func(name []byte, _ *bolt.Bucket) error {
-		if string(name) != keyBucket {
+		if string(name) != datadir.KeyBucket {
 			names = append(names, slices.Clone(name))
 		}
 		return nil

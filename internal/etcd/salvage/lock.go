@@ -45,7 +45,7 @@ func tryLock(target string) (*os.File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open it: %w", err)
 	}
-	if err := syscall.Flock(int(file.Fd()), syscall.LOCK_SH|syscall.LOCK_NB); err != nil { //nolint:gosec // a descriptor
+	if err := syscall.Flock(int(file.Fd()), syscall.LOCK_SH|syscall.LOCK_NB); err != nil {
 		return nil, errors.Join(err, file.Close())
 	}
 	return file, nil

@@ -15,7 +15,7 @@ import (
 // marker records that a job is complete, so that a restarted Pod reports the same result. Its JSON is a stored format.
 // A manual salvage has none: it does the work or fails.
 type marker struct {
-	state.SalvageReport
+	state.SeedReport
 	// Input identifies what the job was asked to read. Earlier releases did not record it.
 	Input string `json:"input,omitempty"`
 }
@@ -30,7 +30,7 @@ func (j Job) input() string {
 
 // finished returns the report of an earlier attempt, if it had the same input and its output is still there.
 // Invariant: a marked target is never replaced, because a member may have run on it.
-func (j Job) finished() (report state.SalvageReport, done bool, err error) {
+func (j Job) finished() (report state.SeedReport, done bool, err error) {
 	content, err := os.ReadFile(j.mark())
 	if j.byHand() || errors.Is(err, fs.ErrNotExist) {
 		return report, false, nil
@@ -51,18 +51,18 @@ func (j Job) finished() (report state.SalvageReport, done bool, err error) {
 	if err != nil {
 		return report, false, Refuse(fmt.Errorf("check the result of an earlier attempt in %s: %w", j.Target, err))
 	}
-	return m.SalvageReport, true, nil
+	return m.SeedReport, true, nil
 }
 
 // finish renames the synced directory to the target, and writes the mark last.
-func (j Job) finish(half string, report state.SalvageReport) error {
+func (j Job) finish(half string, report state.SeedReport) error {
 	if err := os.Rename(half, j.Target); err != nil {
 		return fmt.Errorf("move the data into place: %w", err)
 	}
 	if j.byHand() {
 		return syncFile(filepath.Dir(j.Target))
 	}
-	content, err := json.Marshal(marker{SalvageReport: report, Input: j.input()})
+	content, err := json.Marshal(marker{SeedReport: report, Input: j.input()})
 	if err != nil {
 		return fmt.Errorf("encode the report: %w", err)
 	}

@@ -74,7 +74,7 @@ func (j Job) restoreWithPending(ctx context.Context, source *datadir.Source, dir
 // dropReplayAlarm removes that alarm from a database, where it is a key (etcd server/storage/schema/alarm.go).
 func dropReplayAlarm(tx *bolt.Tx) error {
 	key, err := proto.Marshal(&pb.AlarmMember{MemberID: replayAlarmID, Alarm: pb.AlarmType_CORRUPT})
-	if alarms := tx.Bucket([]byte(alarmBucket)); err == nil && alarms != nil {
+	if alarms := tx.Bucket([]byte(datadir.AlarmBucket)); err == nil && alarms != nil {
 		return alarms.Delete(key)
 	}
 	return err

@@ -76,7 +76,7 @@ type Data struct {
 
 // Run carries out the job and returns its report. It can be interrupted at any point: it starts over until it has
 // finished once, and then returns the same report.
-func Run(ctx context.Context, job Job) (state.SalvageReport, error) {
+func Run(ctx context.Context, job Job) (state.SeedReport, error) {
 	switch {
 	case job.Fill != nil: // it may have to wait for its source
 		return job.run(ctx)
@@ -85,13 +85,13 @@ func Run(ctx context.Context, job Job) (state.SalvageReport, error) {
 	}
 	attempts, err := beginAttempt(job.Work)
 	if err != nil {
-		return state.SalvageReport{}, err
+		return state.SeedReport{}, err
 	}
 	report, err := WithProgress(ctx, job.run)
 	return report, attempts.end(err)
 }
 
-func (j Job) run(ctx context.Context) (state.SalvageReport, error) {
+func (j Job) run(ctx context.Context) (state.SeedReport, error) {
 	report, done, err := j.finished()
 	if done || err != nil {
 		return report, err
@@ -114,15 +114,15 @@ func (j Job) run(ctx context.Context) (state.SalvageReport, error) {
 }
 
 // build writes and syncs the new data directory.
-func (j Job) build(ctx context.Context, dir string) (state.SalvageReport, error) {
+func (j Job) build(ctx context.Context, dir string) (state.SeedReport, error) {
 	data, err := j.prepare(ctx)
 	if err == nil {
 		err = j.restore(ctx, data, dir)
 	}
 	if err != nil {
-		return state.SalvageReport{}, err
+		return state.SeedReport{}, err
 	}
-	report := state.SalvageReport{
+	report := state.SeedReport{
 		QuorumLossID: j.QuorumLossID, Digest: data.Digest, State: data.State, Empty: data.Empty, Source: data.Source,
 		Incomplete: data.inspected.Incomplete,
 	}

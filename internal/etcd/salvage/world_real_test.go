@@ -192,7 +192,7 @@ func (w *world) job(name string) salvage.Job {
 	}
 }
 
-func (w *world) salvage(job salvage.Job) state.SalvageReport {
+func (w *world) salvage(job salvage.Job) state.SeedReport {
 	w.t.Helper()
 	report, err := salvage.Run(w.ctx(), job)
 	w.must(err)

@@ -127,7 +127,7 @@ func TestAbridge_ReportFitsTerminationMessage(t *testing.T) {
 	r := &state.SourceReport{}
 	r.Hosts, r.Advertised = slices.Repeat([]string{strings.Repeat("h", 80)}, 100), []string{"http://old:2379"}
 	abridge(r)
-	encoded, err := json.Marshal(state.SalvageReport{QuorumLossID: "41bfdbf7dc941c69", Source: r})
+	encoded, err := json.Marshal(state.SeedReport{QuorumLossID: "41bfdbf7dc941c69", Source: r})
 	if err != nil || len(encoded) > 4096 || len(r.Hosts)+r.Omitted != 100 || len(r.Advertised) != 1 {
 		t.Errorf("%d bytes, %d hosts and %d omitted (%v)", len(encoded), len(r.Hosts), r.Omitted, err)
 	}

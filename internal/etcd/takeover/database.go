@@ -15,13 +15,6 @@ import (
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
-// Buckets of the database (etcd server/storage/schema; the same from 3.4 to 3.7).
-const (
-	keyBucket   = "key"
-	leaseBucket = "lease"
-	alarmBucket = "alarm"
-)
-
 // encryptedPrefix begins a value that kube-apiserver encrypts at rest.
 const encryptedPrefix = "k8s:enc:"
 
@@ -43,10 +36,10 @@ func inspect(path string, self Self, withKeys bool) (Copy, error) {
 		}
 		c.Revision, c.AuthRevision, c.Size = revisions.Current, revisions.Authentication, tx.Size()
 		c.Authentication, c.Managed = salvage.ReadAuthentication(tx)
-		if err := each(tx, alarmBucket, c.addAlarm); err != nil {
+		if err := each(tx, datadir.AlarmBucket, c.addAlarm); err != nil {
 			return err
 		}
-		if err := each(tx, leaseBucket, c.addLease); err != nil || !withKeys {
+		if err := each(tx, datadir.LeaseBucket, c.addLease); err != nil || !withKeys {
 			return err
 		}
 		return c.readKeys(tx, self)
@@ -61,7 +54,7 @@ func inspect(path string, self Self, withKeys bool) (Copy, error) {
 func (c *Copy) readKeys(tx *bolt.Tx, self Self) error {
 	var largest []byte
 	suffix := []byte("/pods/" + self.Pod)
-	err := each(tx, keyBucket, func(_, record []byte) error {
+	err := each(tx, datadir.KeyBucket, func(_, record []byte) error {
 		if len(record) > len(largest) {
 			largest = record
 		}

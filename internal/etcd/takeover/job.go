@@ -29,7 +29,7 @@ type Job struct {
 }
 
 // Run copies the source, and restores it as the given job describes. A trial leaves nothing behind.
-func (j Job) Run(ctx context.Context, restore salvage.Job) (state.SalvageReport, error) {
+func (j Job) Run(ctx context.Context, restore salvage.Job) (state.SeedReport, error) {
 	j.Copier.Fence, j.Copier.AuthenticationUnset = state.FenceID(restore.NewMemberID), restore.Authentication.Unset
 	from := &member{self: j.Self, tried: j.Copier.Tried}
 	restore.Fill = func(ctx context.Context, near string) (salvage.Data, error) {
@@ -99,7 +99,7 @@ func room(dir string, volume int64) (int64, error) {
 	if err := syscall.Statfs(dir, &fs); err != nil {
 		return 0, fmt.Errorf("read the free space of %s: %w", dir, err)
 	}
-	free := max(1, int64(fs.Bavail*uint64(fs.Bsize))) //nolint:gosec // no size is negative; 0 would mean no limit
+	free := max(1, int64(fs.Bavail*uint64(fs.Bsize)))
 	if volume > 0 {
 		return min(free, volume), nil
 	}

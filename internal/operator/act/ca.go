@@ -104,7 +104,7 @@ func (w *writer) ownSecret(ctx context.Context, name string) (*corev1.Secret, er
 	err := w.live.Get(ctx, clientKey(w.cluster.Namespace, name), &seen)
 	switch owner := metav1.GetControllerOf(&seen); {
 	case apierrors.IsNotFound(err):
-		return nil, nil //nolint:nilnil // no Secret is an answer
+		return nil, nil
 	case err != nil:
 		return nil, fmt.Errorf("read Secret %s: %w", name, err)
 	case seen.Labels[metadata.LabelCluster] != w.cluster.Name, owner != nil && owner.UID != w.cluster.UID:
@@ -121,7 +121,7 @@ func (w *writer) putSecret(ctx context.Context, seen, desired *corev1.Secret) er
 	if seen == nil {
 		return w.create(ctx, desired)
 	}
-	if err := w.mayAdopt(ctx, seen); err != nil {
+	if err := w.mayTakeOwnership(ctx, seen); err != nil {
 		return err
 	}
 	if seen.Type != desired.Type {

@@ -104,7 +104,7 @@ func changeRequest(ctx context.Context, w *writer, seen, desired *unstructured.U
 		equality.Semantic.DeepDerivative(desired.Object["spec"], seen.Object["spec"]) {
 		return nil
 	}
-	if err := w.mayAdopt(ctx, seen); err != nil {
+	if err := w.mayTakeOwnership(ctx, seen); err != nil {
 		return err
 	}
 	before := seen.DeepCopy()

@@ -181,7 +181,7 @@ func read(ctx context.Context, reader client.Reader, key expectationKey) (client
 	}
 	switch err := reader.Get(ctx, key.name, obj); {
 	case apierrors.IsNotFound(err):
-		return nil, nil //nolint:nilnil // no object is an answer
+		return nil, nil
 	case err != nil:
 		return nil, fmt.Errorf("read %s %s: %w", key.kind.Elem().Name(), key.name.Name, err)
 	default:

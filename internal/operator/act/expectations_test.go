@@ -21,7 +21,7 @@ func (v *view) Get(_ context.Context, key client.ObjectKey, into client.Object, 
 	if v.pod == nil {
 		return apierrors.NewNotFound(corev1.Resource("pods"), key.Name)
 	}
-	v.pod.DeepCopyInto(into.(*corev1.Pod)) //nolint:forcetypeassert // only Pods are read
+	v.pod.DeepCopyInto(into.(*corev1.Pod))
 	return nil
 }
 

@@ -49,7 +49,7 @@ var handlers = []handler{
 
 	// What those Pods and PVCs record.
 	on[steps.Seal](seal),
-	on[steps.Adopt](adopt),
+	on[steps.Adopt](setPodOwner),
 	on[steps.MarkVoter](markVoter),
 	on[steps.UpdateStart](updateStart),
 	on[steps.Retire](retire),

@@ -28,7 +28,7 @@ func restoreLatch(ctx context.Context, w *writer, c *state.Cluster, s steps.Rest
 
 func restartBootstrap(ctx context.Context, w *writer, c *state.Cluster, s steps.RestartBootstrap) error {
 	return changeLatch(ctx, w, c, func(old *state.Latch) state.Latch {
-		token := state.Token(state.Lineage(old.Token), s.Generation)
+		token := state.Token(state.BaseToken(old.Token), s.Generation)
 		l := records.NewLatch(c.Object, s.Generation, token, s.Size, s.Version)
 		l.UID, l.ResourceVersion, l.Since = old.UID, old.ResourceVersion, c.Now
 		l.Template, l.Canaries = old.Template, old.Canaries

@@ -173,7 +173,7 @@ func usable(ctx context.Context, w *writer, l steps.Launch) error {
 	if state.SecureURL(v.PeerURL) && state.PlainURL(l.Incarnation.PeerURL) {
 		return fmt.Errorf("the peer URL that PVC %s records: %w", l.Volume, errChanged)
 	}
-	if state.Lineage(latch.Token) != state.Lineage(v.Token) {
+	if state.BaseToken(latch.Token) != state.BaseToken(v.Token) {
 		return fmt.Errorf("PVC %s belongs to a cluster that was replaced: %w", v.Name, errChanged)
 	}
 	return nil
@@ -260,7 +260,7 @@ func podVersion(c *state.Cluster, uid types.UID) string {
 // deleteVolume deletes exactly the retired volume that was observed live, in the state in which it was observed.
 func deleteVolume(ctx context.Context, w *writer, c *state.Cluster, s steps.DeleteVolume) error {
 	candidates := slices.Clone(c.Leftovers.Volumes)
-	for _, r := range c.Recoveries {
+	for _, r := range c.Reseeds {
 		if r.Volume != nil && (r == c.Underway() || c.Abandoned(r)) {
 			candidates = append(candidates, *r.Volume) // it holds a copy on which no member has run
 		}

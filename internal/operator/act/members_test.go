@@ -111,7 +111,7 @@ func (w *world) requireStarted(want []string) {
 func TestStartMembers_ReportsUnlabeledPVC(t *testing.T) {
 	w := launchedWorld(t)
 	c := w.observe()
-	step := plan.Next(c).Step.(steps.StartMembers) //nolint:forcetypeassert // the test above requires it
+	step := plan.Next(c).Step.(steps.StartMembers)
 	pvc := member.Volume(c.Object, step.Members[0].Incarnation)
 	pvc.Labels = nil
 	w.create(pvc)

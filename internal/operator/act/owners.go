@@ -48,7 +48,7 @@ func own(
 // untilDone tries several times, because no later reconcile would do it for an EtcdCluster that is gone.
 func untilDone(ctx context.Context, do func() error) error {
 	again := func(error) bool { return ctx.Err() == nil }
-	return retry.OnError(retry.DefaultBackoff, again, do) //nolint:wrapcheck // it is that of do
+	return retry.OnError(retry.DefaultBackoff, again, do)
 }
 
 // uncached is a writer that reads from the API server, because the cache does not show yet what was just written.
@@ -66,7 +66,7 @@ type uncachedClient struct {
 func (c uncachedClient) Get(
 	ctx context.Context, key client.ObjectKey, into client.Object, o ...client.GetOption,
 ) error {
-	return c.live.Get(ctx, key, into, o...) //nolint:wrapcheck // it stands for the client
+	return c.live.Get(ctx, key, into, o...)
 }
 
 // setOwners changes the objects in sequence. A failure does not block the others.
@@ -112,7 +112,7 @@ func recordsOf(c *state.Cluster) []*corev1.ConfigMap {
 	if c.Latch != nil {
 		add(metadata.LatchName(c.Object.Name), c.Latch.UID)
 	}
-	for _, r := range c.Recoveries {
+	for _, r := range c.Reseeds {
 		add(r.Object, r.UID)
 	}
 	return all
@@ -131,11 +131,11 @@ func mayOwn(ctx context.Context, w *writer) error {
 	return nil
 }
 
-// mayAdopt returns an error unless an object that is about to be written has an owner already, or the EtcdCluster still
-// exists. Because of a reference to an owner that is gone, Kubernetes would delete the object. That is how an operator
-// could destroy the CAs of a successor, if it has not seen yet that the EtcdCluster was deleted with --cascade=orphan
-// and created again.
-func (w *writer) mayAdopt(ctx context.Context, seen client.Object) error {
+// mayTakeOwnership returns an error unless an object that is about to be written has an owner already, or the
+// EtcdCluster still exists. Because of a reference to an owner that is gone, Kubernetes would delete the object. That
+// is how an operator could destroy the CAs of a successor, if it has not seen yet that the EtcdCluster was deleted with
+// --cascade=orphan and created again.
+func (w *writer) mayTakeOwnership(ctx context.Context, seen client.Object) error {
 	if metav1.GetControllerOf(seen) != nil {
 		return nil
 	}

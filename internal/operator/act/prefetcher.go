@@ -81,7 +81,7 @@ func (r *reader) Get(ctx context.Context, key client.ObjectKey, into client.Obje
 func (r *reader) List(ctx context.Context, into client.ObjectList, options ...client.ListOption) error {
 	o := (&client.ListOptions{}).ApplyOptions(options)
 	if o.Limit > 0 || o.Continue != "" {
-		return r.Reader.List(ctx, into, options...) //nolint:wrapcheck // the next page depends on this one
+		return r.Reader.List(ctx, into, options...)
 	}
 	empty := maker(into)
 	return r.answer(ctx, into, question{
@@ -111,7 +111,7 @@ func (r *reader) answer(ctx context.Context, into runtime.Object, q question) er
 // maker makes objects of the same type. It does not keep the object itself, which may hold secrets.
 func maker[T runtime.Object](like T) func() T {
 	t := reflect.TypeOf(like).Elem()
-	return func() T { return reflect.New(t).Interface().(T) } //nolint:forcetypeassert // it is of this type
+	return func() T { return reflect.New(t).Interface().(T) }
 }
 
 func copyInto(into, from runtime.Object) {

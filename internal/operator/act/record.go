@@ -19,7 +19,7 @@ func recordPlacement(ctx context.Context, w *writer, _ *state.Cluster, s steps.R
 }
 
 func recordDrain(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordDrain) error {
-	return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordDrain(v, s.Drain) })
+	return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordDrain(v, s.NodeDrain) })
 }
 
 func recordVolumeVersion(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordVolumeVersion) error {
@@ -101,8 +101,8 @@ func seal(ctx context.Context, w *writer, _ *state.Cluster, s steps.Seal) error 
 	return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.Seal(p, s.Incarnation, s.Restarts) })
 }
 
-// adopt makes the EtcdCluster own the Pod, and with it the data of an ephemeral member.
-func adopt(ctx context.Context, w *writer, _ *state.Cluster, s steps.Adopt) error {
+// setPodOwner makes the EtcdCluster own the Pod, and with it the data of an ephemeral member.
+func setPodOwner(ctx context.Context, w *writer, _ *state.Cluster, s steps.Adopt) error {
 	return own(ctx, w, ownerLives, func(ctx context.Context, w *writer, owned bool) error {
 		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { metadata.SetOwner(p, w.cluster, owned) })
 	})

@@ -63,13 +63,13 @@ func (e *Executor) resumeSource(ctx context.Context, c *state.Cluster, _ steps.R
 
 // pauseStart is the earliest known time of the fence. The Pod's own time comes from its node's clock, so it only counts
 // if it is plausible.
-func pauseStart(c *state.Cluster, r *state.Recovery, copied state.SourceReport) time.Time {
+func pauseStart(c *state.Cluster, r *state.Reseed, copied state.SourceReport) time.Time {
 	start := r.Takeover.FencedAt
 	if start.IsZero() {
 		start = c.Now
 	}
 	byPod := copied.FencedAt
-	if s := r.Salvage; s != nil && byPod.Before(s.Created) {
+	if s := r.SeedPod; s != nil && byPod.Before(s.Created) {
 		byPod = s.Created
 	}
 	if byPod.Before(start) {

@@ -224,8 +224,8 @@ func TestRecordCopy(t *testing.T) {
 func TestDeleteVolume_RestoreVolumeOnlyBeforeSwitch(t *testing.T) {
 	for name, switched := range map[string]bool{"before": false, "after": true} {
 		t.Run(name, func(t *testing.T) {
-			cluster := statetest.Formed(3).Restoring(&state.Restore{ID: "1"}).Salvaged().Build()
-			r := cluster.Recoveries[0]
+			cluster := statetest.Formed(3).Restoring(&state.Restore{ID: "1"}).Seeded().Build()
+			r := cluster.Reseeds[0]
 			pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{
 				Namespace: cluster.Object.Namespace, Name: r.Volume.Name, UID: r.Volume.UID,
 			}}

@@ -145,7 +145,7 @@ func (w *writer) apply(ctx context.Context, k kept) error {
 		return fmt.Errorf("read %s: %w", describe(desired), err)
 	case metav1.GetControllerOf(seen) == nil && seen.GetLabels()[metadata.LabelCluster] == w.cluster.Name:
 		// A predecessor was deleted with --cascade=orphan and left it. Applying makes it this cluster's.
-		if err := w.mayAdopt(ctx, seen); err != nil {
+		if err := w.mayTakeOwnership(ctx, seen); err != nil {
 			return err
 		}
 	case !metav1.IsControlledBy(seen, w.cluster):

@@ -42,7 +42,7 @@ func Refusal(ctx context.Context, c client.Client, of client.Object, template co
 	case code == http.StatusConflict, code == http.StatusTooManyRequests, code >= http.StatusInternalServerError:
 		return nil // it is not about the Pod
 	default:
-		return err //nolint:wrapcheck // the status quotes it
+		return err
 	}
 }
 

@@ -262,7 +262,7 @@ func (n nodes) Get(_ context.Context, key client.ObjectKey, into client.Object, 
 	case !found:
 		return apierrors.NewNotFound(schema.GroupResource{Resource: "nodes"}, key.Name)
 	}
-	node.DeepCopyInto(into.(*corev1.Node)) //nolint:forcetypeassert // the test reads nothing else
+	node.DeepCopyInto(into.(*corev1.Node))
 	return nil
 }
 

@@ -34,8 +34,8 @@ func awaitedVolumes(c *state.Cluster, because func(string) bool) []*state.Volume
 			volumes = append(volumes, m.Volume)
 		}
 	}
-	if r := c.Underway(); r != nil && r.Salvage != nil && r.Volume != nil &&
-		because(r.Salvage.Waiting) && r.Salvage.Node == "" {
+	if r := c.Underway(); r != nil && r.SeedPod != nil && r.Volume != nil &&
+		because(r.SeedPod.Waiting) && r.SeedPod.Node == "" {
 		volumes = append(volumes, r.Volume)
 	}
 	return volumes

@@ -20,11 +20,11 @@ func (o *Observer) readHelpers(ctx context.Context, c *state.Cluster) {
 			i.Problem = reader.Uncreated(ctx, c.Object.Namespace, i.UID, c.Now.Sub(i.Created))
 		}
 	}
-	if r := c.Underway(); r != nil && r.Salvage != nil {
-		if s := r.Salvage; s.Uncreated && s.Problem == nil && !s.Terminating {
+	if r := c.Underway(); r != nil && r.SeedPod != nil {
+		if s := r.SeedPod; s.Uncreated && s.Problem == nil && !s.Terminating {
 			s.Problem = reader.Uncreated(ctx, c.Object.Namespace, s.UID, c.Now.Sub(s.Created))
 		}
-		if s := r.Salvage; s.Problem != nil && r.ReadsBackupPVC() {
+		if s := r.SeedPod; s.Problem != nil && r.ReadsBackupPVC() {
 			pod := &corev1.Pod{}
 			if o.Live.Get(ctx, client.ObjectKey{Namespace: c.Object.Namespace, Name: s.Pod}, pod) == nil {
 				s.Problem = cmp.Or(reader.BackupVolumeInUse(ctx, pod), s.Problem)

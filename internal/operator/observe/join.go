@@ -29,7 +29,7 @@ func join(c *state.Cluster, o objects, a answers) {
 	case c.Etcd.Listed:
 		membersOfList(c, a.list)
 	default:
-		membersOfData(c, o, generations{state.Lineage(c.Latch.Token): c.Latch.Generation})
+		membersOfData(c, o, generations{state.BaseToken(c.Latch.Token): c.Latch.Generation})
 		c.Etcd.Unmanaged = addedByHand(c, a.ownLists)
 	}
 	attach(c, o)
@@ -107,7 +107,7 @@ type generations map[string]int64
 func membersOfData(c *state.Cluster, o objects, counts generations) {
 	seen := map[uint64]bool{}
 	add := func(slot int, id uint64, token string, generation int64) {
-		if !seen[id] && counts[state.Lineage(token)] == generation {
+		if !seen[id] && counts[state.BaseToken(token)] == generation {
 			seen[id] = true
 			c.Members = append(c.Members, state.Member{Slot: slot, Name: metadata.MemberName(c.Object.Name, slot), ID: id})
 		}
@@ -129,7 +129,7 @@ func membersOfData(c *state.Cluster, o objects, counts generations) {
 func newestGenerations(o objects) generations {
 	newest := generations{}
 	see := func(token string, generation int64) {
-		newest[state.Lineage(token)] = max(newest[state.Lineage(token)], generation)
+		newest[state.BaseToken(token)] = max(newest[state.BaseToken(token)], generation)
 	}
 	for _, v := range o.volumes {
 		if !v.Retired {
@@ -153,14 +153,14 @@ func ofLineage(c *state.Cluster, o objects) objects {
 	var own objects
 	for _, v := range o.volumes {
 		switch {
-		case state.Lineage(v.Token) == state.Lineage(c.Latch.Token):
+		case state.BaseToken(v.Token) == state.BaseToken(c.Latch.Token):
 			own.volumes = append(own.volumes, v)
 		case !v.Retired:
 			foreign(c, "PersistentVolumeClaim", v.Name, errOtherPVC)
 		}
 	}
 	for _, p := range o.pods {
-		if state.Lineage(p.Token) == state.Lineage(c.Latch.Token) {
+		if state.BaseToken(p.Token) == state.BaseToken(c.Latch.Token) {
 			own.pods = append(own.pods, p)
 		} else {
 			foreign(c, "Pod", p.Name, errOtherPod)

@@ -54,8 +54,8 @@ func nodesOf(c *state.Cluster) []string {
 	for _, p := range c.Leftovers.Pods {
 		names = append(names, p.Node)
 	}
-	if r := c.Underway(); r != nil && r.Salvage != nil {
-		names = append(names, r.Salvage.Node)
+	if r := c.Underway(); r != nil && r.SeedPod != nil {
+		names = append(names, r.SeedPod.Node)
 	}
 	if c.Holder != nil {
 		names = append(names, c.Holder.Node)

@@ -149,7 +149,7 @@ type objects struct {
 	pods    []state.Pod
 	volumes []state.Volume
 	// salvages by the name of the Pod.
-	salvages map[string]state.Salvage
+	salvages map[string]state.SeedPod
 }
 
 // removed reports whether the Pod is terminating because its member was removed. Its etcd must not be asked for its

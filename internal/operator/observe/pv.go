@@ -81,11 +81,11 @@ func boundPV(ctx context.Context, reader client.Reader, v *state.Volume) (*corev
 	err := reader.Get(ctx, client.ObjectKey{Name: v.PersistentVolume}, &pv)
 	switch ref := pv.Spec.ClaimRef; {
 	case apierrors.IsNotFound(err):
-		return nil, nil //nolint:nilnil // no volume is an answer
+		return nil, nil
 	case err != nil:
 		return nil, fmt.Errorf("read PersistentVolume %s: %w", v.PersistentVolume, err)
 	case ref != nil && ref.UID != "" && ref.UID != v.UID:
-		return nil, nil //nolint:nilnil // it is another one of the name
+		return nil, nil
 	}
 	return &pv, nil
 }

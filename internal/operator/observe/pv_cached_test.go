@@ -26,7 +26,7 @@ func (d disks) Get(_ context.Context, key client.ObjectKey, into client.Object, 
 		return apierrors.NewNotFound(schema.GroupResource{Resource: "persistentvolumes"}, key.Name)
 	}
 	pv := corev1.PersistentVolume{Spec: corev1.PersistentVolumeSpec{ClaimRef: &corev1.ObjectReference{UID: pvc}}}
-	pv.DeepCopyInto(into.(*corev1.PersistentVolume)) //nolint:forcetypeassert // the test reads nothing else
+	pv.DeepCopyInto(into.(*corev1.PersistentVolume))
 	return nil
 }
 

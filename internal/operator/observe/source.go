@@ -51,7 +51,7 @@ type sourceReader struct {
 	sources source.Client
 	live    client.Reader
 	c       *state.Cluster
-	r       *state.Recovery
+	r       *state.Reseed
 	access  source.Access
 	known   *sourceMemory
 	// namespaces is Observer.Namespaces.
@@ -98,7 +98,7 @@ func (o *Observer) forgetSource(cluster string, known *sourceMemory) {
 func (s *sourceReader) readForNextStep(ctx context.Context) error {
 	switch t, spec := s.r.Takeover, s.c.Object.Spec.Adopt; {
 	case s.c.Canceled(s.r):
-		if t.Trial != nil && s.r.Salvage == nil {
+		if t.Trial != nil && s.r.SeedPod == nil {
 			s.ask(ctx, askTimeout)
 		}
 	case t.Trial == nil:
@@ -110,7 +110,7 @@ func (s *sourceReader) readForNextStep(ctx context.Context) error {
 		return s.readConflicts(ctx)
 	case t.Copy != nil && s.r.Volume != nil && s.r.Volume.Started:
 		s.askBehindFence(ctx)
-	case t.FencedAt.IsZero() && s.r.Salvage != nil && s.r.Salvage.Report == nil:
+	case t.FencedAt.IsZero() && s.r.SeedPod != nil && s.r.SeedPod.Report == nil:
 		s.ask(ctx, askTimeout)
 	}
 	return nil
@@ -118,7 +118,7 @@ func (s *sourceReader) readForNextStep(ctx context.Context) error {
 
 // SourceAccess returns how to reach the source of r, and a problem with its Secret, if there is one.
 func SourceAccess(
-	ctx context.Context, live client.Reader, c *state.Cluster, r *state.Recovery,
+	ctx context.Context, live client.Reader, c *state.Cluster, r *state.Reseed,
 ) (a source.Access, problem string, err error) {
 	a = source.Access{URLs: r.SourceURLs(), Namespace: c.Object.Namespace}
 	ref := r.Restore.Adopt.ClientSecret
@@ -149,7 +149,7 @@ func (s *sourceReader) readCredentials(ctx context.Context) {
 	if err != nil {
 		problem = state.Lasting(err.Error())
 	}
-	s.access, s.c.Source = access, &state.Source{Problem: problem}
+	s.access, s.c.Source = access, &state.TakeoverSource{Problem: problem}
 }
 
 // watch holds a watch on every URL of the source, and reports which are still open.
@@ -225,7 +225,7 @@ func (s *sourceReader) checkReturn(ctx context.Context) {
 		s.known.returned = slices.ContainsFunc(presences, func(p source.Presence) bool { return p.Answers && p.Proven }) ||
 			s.hasRunningPod(ctx)
 	}
-	s.c.Source = &state.Source{Returned: s.known.returned}
+	s.c.Source = &state.TakeoverSource{Returned: s.known.returned}
 }
 
 // hasRunningPod finds a source that cannot be asked, because its Pod names lead to the members.

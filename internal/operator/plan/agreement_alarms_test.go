@@ -105,7 +105,7 @@ func TestAgreement_CorruptAlarm_NamedMember(t *testing.T) {
 		},
 		"the user must decide if a recovery copied all data from that member": {
 			cluster: without(hashed(right, right)).With(func(c *state.Cluster) {
-				c.Recoveries = []*state.Recovery{{Loss: state.QuorumLoss{Chosen: three().ID(1)}, To: c.Latch.Token, Finished: true}}
+				c.Reseeds = []*state.Reseed{{Loss: state.QuorumLoss{Chosen: three().ID(1)}, To: c.Latch.Token, Finished: true}}
 			}),
 			blocked: []string{"Alarm about CORRUPT", "ScalingUp: 3 | 2"},
 		},
@@ -216,7 +216,7 @@ func TestAgreement_CorruptAlarm_UnnamedMember(t *testing.T) {
 		},
 		"agreement proves nothing if a recovery copied all data from one member": {
 			cluster: hashed(right, right, right).With(func(c *state.Cluster) {
-				c.Recoveries = []*state.Recovery{{Loss: state.QuorumLoss{Chosen: 7}, To: c.Latch.Token, Finished: true}}
+				c.Reseeds = []*state.Reseed{{Loss: state.QuorumLoss{Chosen: 7}, To: c.Latch.Token, Finished: true}}
 			}),
 			blocked: []string{"Alarm about CORRUPT"},
 		},

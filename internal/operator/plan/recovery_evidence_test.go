@@ -145,7 +145,7 @@ func TestRecovery_QuorumLoss_DamagedDataDoesNotCount(t *testing.T) {
 					c.Inspections[i].Report = &state.DataReport{Problem: "crc mismatch"}
 				}
 			}))
-			if loss.Chosen != test.cluster.ID(2) || len(loss.Missing) != test.missing || loss.Missing[0].Fenced {
+			if loss.Chosen != test.cluster.ID(2) || len(loss.Missing) != test.missing || loss.Missing[0].NodeDown {
 				t.Errorf("the loss is %+v, want demo-2 chosen and %d missing, to be given up by name", loss, test.missing)
 			}
 		})

@@ -122,7 +122,7 @@ func TestRecovery_QuorumLoss_InspectsVolumesFirst(t *testing.T) {
 			blocked: []string{"QuorumLost: demo-0", "QuorumLost"},
 		},
 		"a pending inspection is waited for": {
-			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report, i.At, i.Waiting = nil, time.Time{}, "unschedulable" }),
+			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report, i.Ended, i.Waiting = nil, time.Time{}, "unschedulable" }),
 			absent:  []steps.Step{steps.InspectVolume{}, steps.DeleteHelper{}},
 			blocked: []string{"QuorumLost: demo-0-", "QuorumLost", "StartingMember: demo-0"},
 		},
@@ -175,7 +175,7 @@ func TestRecovery_Inspection_DeletedWhenUseless(t *testing.T) {
 			ensures: deleted, blocked: []string{"QuorumLost: demo-0-", "QuorumLost", "StartingMember: demo-0"},
 		},
 		"when the member was started since": {
-			cluster: lostQuorum().Report(func(i *state.Inspection) { i.At = statetest.Now.Add(-2 * time.Hour) }),
+			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Ended = statetest.Now.Add(-2 * time.Hour) }),
 			ensures: deleted, blocked: []string{"QuorumLost: demo-0-", "QuorumLost", "StartingMember: demo-0"},
 		},
 		"when etcd serves": {cluster: statetest.Formed(3).Inspect(0, 1, 9), ensures: deleted},
@@ -223,7 +223,7 @@ func TestRecovery_QuorumLoss_Consent(t *testing.T) {
 		},
 		"acts only once": {
 			cluster: lostQuorum().Consent(loss.ID, "demo-1", "demo-2").Recover(loss).
-				Recovery(func(r *state.Recovery) { r.From = "another" }),
+				Reseed(func(r *state.Reseed) { r.From = "another" }),
 			blocked: []string{"QuorumLost", "QuorumLost", "StartingMember: demo-0"},
 		},
 		"to start empty when nothing is left": {
@@ -293,8 +293,8 @@ func TestRecovery_QuorumLoss_Evidence(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			loss := lossOf(t, gone().With(func(c *state.Cluster) { c.Nodes = test.nodes }))
 			for i, want := range test.fenced {
-				if m := loss.Missing[i]; m.Fenced != want {
-					t.Errorf("%s on %s is fenced: %t, want %t", m.Name, m.Node, m.Fenced, want)
+				if m := loss.Missing[i]; m.NodeDown != want {
+					t.Errorf("%s on %s is fenced: %t, want %t", m.Name, m.Node, m.NodeDown, want)
 				}
 			}
 		})
@@ -302,7 +302,7 @@ func TestRecovery_QuorumLoss_Evidence(t *testing.T) {
 	unreadable := statetest.Formed(5).Lose(2, 3, 4).Inspect(0, 4, 120).Inspect(1, 5, 90).
 		Report(func(i *state.Inspection) { i.Report = &state.DataReport{Problem: "crc mismatch"} })
 	loss := lossOf(t, unreadable)
-	if loss.Chosen != unreadable.ID(0) || len(loss.Missing) != 4 || loss.Missing[0].Fenced ||
+	if loss.Chosen != unreadable.ID(0) || len(loss.Missing) != 4 || loss.Missing[0].NodeDown ||
 		loss.Missing[0].Why != "its data cannot be read: crc mismatch" {
 		t.Errorf("the loss is %+v, want the member whose data cannot be read among the missing, to be confirmed", loss)
 	}

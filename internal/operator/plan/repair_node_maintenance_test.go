@@ -27,7 +27,9 @@ func lastNode(n state.Node) func(*state.Cluster) {
 	return func(c *state.Cluster) { c.Nodes["node-1"] = n }
 }
 
-func recorded(d state.Drain) func(*state.Member) { return func(m *state.Member) { m.Volume.Drain = d } }
+func recorded(d state.NodeDrain) func(*state.Member) {
+	return func(m *state.Member) { m.Volume.NodeDrain = d }
+}
 
 func TestRepair_Maintenance_MemberIsAwaited(t *testing.T) {
 	off := func(d time.Duration, n state.Node) *statetest.Builder {
@@ -37,7 +39,7 @@ func TestRepair_Maintenance_MemberIsAwaited(t *testing.T) {
 	deleted := func(d time.Duration) *statetest.Builder {
 		return evictedFor(d).With(func(c *state.Cluster) { delete(c.Nodes, "node-1") })
 	}
-	cordoned, wasCordoned := state.Node{Unschedulable: true}, recorded(state.Drain{Cordoned: true})
+	cordoned, wasCordoned := state.Node{Unschedulable: true}, recorded(state.NodeDrain{Cordoned: true})
 	impatient := func(s *v1alpha1.EtcdClusterSpec) {
 		s.Repair = &v1alpha1.RepairSpec{After: &metav1.Duration{Duration: 5 * time.Minute}}
 	}
@@ -70,7 +72,7 @@ func TestRepair_Maintenance_NoPinAfterConfirmedStop(t *testing.T) {
 	if step := plan.Next(movable().Build()).Step; step != nil {
 		t.Errorf("the step is %v, although node-2 can attach the volume", step)
 	}
-	for drain, want := range map[state.Drain]string{{}: "node-1", {Cordoned: true}: "node-1", {Stopped: true}: ""} {
+	for drain, want := range map[state.NodeDrain]string{{}: "node-1", {Cordoned: true}: "node-1", {Stopped: true}: ""} {
 		step, starts := plan.Next(movable().NoPod(1).Member(1, recorded(drain)).Build()).Step.(steps.StartMembers)
 		if !starts || step.Members[0].Start.Node != want {
 			t.Errorf("with the record %+v, the step is %+v, want a Pod pinned to %q", drain, step, want)
@@ -79,29 +81,29 @@ func TestRepair_Maintenance_NoPinAfterConfirmedStop(t *testing.T) {
 }
 
 func TestRepair_Maintenance_Record(t *testing.T) {
-	both := state.Drain{Cordoned: true, Stopped: true}
+	both := state.NodeDrain{Cordoned: true, Stopped: true}
 	asleep := func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = new(true) }
 	running := func(cordoned ...int) *statetest.Builder { return statetest.Formed(3).With(onNodes(3, cordoned...)) }
 	for name, row := range map[string]struct {
 		cluster *statetest.Builder
-		want    state.Drain
+		want    state.NodeDrain
 	}{
-		"nothing at rest":               {running(), state.Drain{}},
-		"nothing during a restart":      {running().NoPod(1), state.Drain{}},
-		"a cordon":                      {running(1), state.Drain{Cordoned: true}},
+		"nothing at rest":               {running(), state.NodeDrain{}},
+		"nothing during a restart":      {running().NoPod(1), state.NodeDrain{}},
+		"a cordon":                      {running(1), state.NodeDrain{Cordoned: true}},
 		"an eviction":                   {evictedFor(0, "node-1").With(onNodes(3, 1)), both},
-		"a stop for hibernation":        {evictedFor(0).Spec(asleep).NoPod(1), state.Drain{Stopped: true}},
+		"a stop for hibernation":        {evictedFor(0).Spec(asleep).NoPod(1), state.NodeDrain{Stopped: true}},
 		"a node that is down keeps it":  {evictedFor(0).Member(1, recorded(both)).With(lastNode(state.Node{})), both},
-		"a node that is down adds none": {evictedFor(0).With(lastNode(state.Node{Unschedulable: true})), state.Drain{}},
-		"the member's return clears it": {running().Member(1, recorded(both)), state.Drain{}},
+		"a node that is down adds none": {evictedFor(0).With(lastNode(state.Node{Unschedulable: true})), state.NodeDrain{}},
+		"the member's return clears it": {running().Member(1, recorded(both)), state.NodeDrain{}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := row.cluster.Build()
 			volume := c.Members[1].Volume
-			got := volume.Drain
+			got := volume.NodeDrain
 			for _, ensure := range plan.Next(c).Ensures {
 				if record, is := ensure.(steps.RecordDrain); is && record.Volume == volume.Name {
-					got = record.Drain
+					got = record.NodeDrain
 				}
 			}
 			if got != row.want {

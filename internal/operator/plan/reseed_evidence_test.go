@@ -34,7 +34,7 @@ func TestReseed_ConfirmsNewestLog(t *testing.T) {
 		return s
 	}
 	old := lost().Build().Inspections
-	volume := begun().Salvaged().Build().Recoveries[0].Volume.Name
+	volume := begun().Seeded().Build().Reseeds[0].Volume.Name
 	scenarios{
 		"inspections made while etcd ran are discarded": {
 			cluster: begun().NoPod(0, 1),
@@ -48,9 +48,9 @@ func TestReseed_ConfirmsNewestLog(t *testing.T) {
 			ensures: []steps.Step{again(1)}, blocked: []string{"Recovering: " + old[1].Volume},
 		},
 		"a pending inspection is waited for": {
-			cluster: confirmed(func(i *state.Inspection) { i.Report, i.At, i.Waiting = nil, time.Time{}, "unschedulable" }),
+			cluster: confirmed(func(i *state.Inspection) { i.Report, i.Ended, i.Waiting = nil, time.Time{}, "unschedulable" }),
 			absent:  []steps.Step{steps.InspectVolume{}, steps.DeleteHelper{}},
-			blocked: []string{"Recovering: " + old[1].Volume + " | unschedulable | spec.recovery | ConfigMap | " + records.RecoveryName(statetest.Name, loss.ID)},
+			blocked: []string{"Recovering: " + old[1].Volume + " | unschedulable | spec.recovery | ConfigMap | " + records.ReseedRecordName(statetest.Name, loss.ID)},
 		},
 		"an evicted inspection is recreated": {
 			cluster: confirmed(func(i *state.Inspection) { i.Report, i.Finished = nil, true }),
@@ -65,13 +65,13 @@ func TestReseed_ConfirmsNewestLog(t *testing.T) {
 			blocked: []string{"QuorumLost with action: demo-1"},
 		},
 		"unchanged logs let the salvage start": {
-			cluster: confirmed(func(*state.Inspection) {}), step: steps.Salvage{LossID: loss.ID, Volume: volume},
+			cluster: confirmed(func(*state.Inspection) {}), step: steps.Salvage{ReseedID: loss.ID, Volume: volume},
 		},
 		"the salvage also starts if the volume of an older log is gone": {
-			cluster: confirmed(func(*state.Inspection) {}).NoVolume(1), step: steps.Salvage{LossID: loss.ID, Volume: volume},
+			cluster: confirmed(func(*state.Inspection) {}).NoVolume(1), step: steps.Salvage{ReseedID: loss.ID, Volume: volume},
 		},
 		"inspections that confirmed an earlier consent do not count: a member may have run since": {
-			cluster: confirmed(func(*state.Inspection) {}).Recovery(func(r *state.Recovery) { r.To = "other-3" }),
+			cluster: confirmed(func(*state.Inspection) {}).Reseed(func(r *state.Reseed) { r.To = "other-3" }),
 			ensures: []steps.Step{steps.DeleteHelper{Name: old[0].Pod, UID: old[0].UID}},
 			blocked: []string{"Recovering: demo-0-459d40b101f9d5c9-inspect"},
 		},

@@ -30,10 +30,10 @@ func holderChange(d plan.Decision) string {
 
 func TestReseed_Holder_FollowsTheCopy(t *testing.T) {
 	on := func(m takeoverCase, n state.Node) takeoverCase {
-		return m.and(func(c *state.Cluster, _ *state.Recovery) { c.Nodes = map[string]state.Node{"node-7": n} })
+		return m.and(func(c *state.Cluster, _ *state.Reseed) { c.Nodes = map[string]state.Node{"node-7": n} })
 	}
 	heldOn := func(m takeoverCase, node string) takeoverCase {
-		return m.and(func(c *state.Cluster, r *state.Recovery) {
+		return m.and(func(c *state.Cluster, r *state.Reseed) {
 			c.Holder = &state.Holder{Pod: holderPod, Volume: r.Volume.Name, Node: node}
 		})
 	}
@@ -54,7 +54,7 @@ func TestReseed_Holder_FollowsTheCopy(t *testing.T) {
 		"it makes way for another Pod":     {heldOn(fenced(), "node-6"), "deleted"},
 		"it ends with a canceled takeover": {heldOn(canceled(), "node-7"), "deleted"},
 		"it does not keep a deleted PVC": {
-			heldOn(fenced(), "node-7").and(func(_ *state.Cluster, r *state.Recovery) { r.Volume.Terminating = true }), "deleted",
+			heldOn(fenced(), "node-7").and(func(_ *state.Cluster, r *state.Reseed) { r.Volume.Terminating = true }), "deleted",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -18,18 +18,18 @@ func TestReseed_SeedPod_VolumeSize(t *testing.T) {
 	fenced := func() *statetest.Builder {
 		return grown().Recover(loss).NoPod(0).With(func(c *state.Cluster) { c.Inspections = nil })
 	}
-	r := fenced().Salvaged().Build().Recoveries[0]
-	small := func(r *state.Recovery) {
+	r := fenced().Seeded().Build().Reseeds[0]
+	small := func(r *state.Reseed) {
 		r.Volume.Started, r.Volume.Request, r.Volume.Capacity = false, 8*gib, 8*gib
 		r.Volume.PersistentVolume = "pv-new"
-		r.Salvage = &state.Salvage{Pod: "p", UID: "u", Spec: jobs.HelperSpec(jobs.SalvagePod(grown().Build(), *r))}
+		r.SeedPod = &state.SeedPod{HelperPod: state.HelperPod{Pod: "p", UID: "u", Spec: jobs.HelperSpec(jobs.SeedPod(grown().Build(), *r))}}
 	}
 	scenarios{
 		"the new volume is as large as the survivor's has grown": {
-			cluster: fenced(), step: steps.Salvage{LossID: loss.ID, Volume: r.Volume.Name, Size: 40 * gib, SizeInSpec: 8 * gib},
+			cluster: fenced(), step: steps.Salvage{ReseedID: loss.ID, Volume: r.Volume.Name, Size: 40 * gib, SizeInSpec: 8 * gib},
 		},
 		"a smaller new volume is expanded": {
-			cluster: fenced().Salvaged().Recovery(small),
+			cluster: fenced().Seeded().Reseed(small),
 			ensures: []steps.Step{steps.ResizeVolumes{
 				Size: 40 * gib, SizeInSpec: 8 * gib, Why: "all volumes must have the same size",
 				PVCs: []steps.PVC{{Name: r.Volume.Name, UID: r.Volume.UID, Request: 8 * gib}},
@@ -54,15 +54,15 @@ func TestReseed_SeedPod_RunsVersionOfData(t *testing.T) {
 func TestReseed_SeedPod_VolumeNeverProvisioned(t *testing.T) {
 	b := lostQuorum()
 	loss := lossOf(t, b)
-	b.Recover(loss).NoPod(0).Salvaged().With(func(c *state.Cluster) { c.Inspections = nil }).Recovery(func(r *state.Recovery) {
+	b.Recover(loss).NoPod(0).Seeded().With(func(c *state.Cluster) { c.Inspections = nil }).Reseed(func(r *state.Reseed) {
 		r.Volume.Started, r.Volume.ActualStorageClass = false, "gone"
-		r.Salvage = &state.Salvage{Pod: "p", UID: "u", Spec: jobs.HelperSpec(jobs.SalvagePod(lostQuorum().Build(), *r))}
+		r.SeedPod = &state.SeedPod{HelperPod: state.HelperPod{Pod: "p", UID: "u", Spec: jobs.HelperSpec(jobs.SeedPod(lostQuorum().Build(), *r))}}
 	})
-	name := b.Build().Recoveries[0].Volume.Name
+	name := b.Build().Reseeds[0].Volume.Name
 	scenarios{"with the storage class that it waits for": {
 		cluster: b, blocked: []string{"Recovering: " + name},
 	}}.run(t)
-	b.Recovery(func(r *state.Recovery) { r.Volume.Terminating = true })
+	b.Reseed(func(r *state.Reseed) { r.Volume.Terminating = true })
 	scenarios{"its Pod does not block its deletion": {
 		cluster: b, ensures: []steps.Step{steps.DeleteHelper{Name: "p", UID: "u"}},
 		blocked: []string{"Recovering"},
@@ -70,7 +70,7 @@ func TestReseed_SeedPod_VolumeNeverProvisioned(t *testing.T) {
 }
 
 func TestReseed_SeedPod_AbandonedPodIsDeleted(t *testing.T) {
-	given := func(c *state.Cluster) { c.GivenUp = []state.Salvage{{Pod: "p", UID: "u"}} }
+	given := func(c *state.Cluster) { c.GivenUp = []state.SeedPod{{HelperPod: state.HelperPod{Pod: "p", UID: "u"}}} }
 	gone := steps.DeleteHelper{Name: "p", UID: "u"}
 	loss := lossOf(t, lostQuorum())
 	scenarios{
@@ -90,16 +90,15 @@ func TestReseed_HelperPod_RecreatedAfterFailure(t *testing.T) {
 	loss := lossOf(t, lostQuorum())
 	failed := func(ago time.Duration) *statetest.Builder {
 		return lostQuorum().Report(func(i *state.Inspection) {
-			i.Report, i.At, i.Finished, i.Waiting, i.Created = nil, time.Time{}, true, "Evicted", statetest.Now.Add(-ago)
+			i.Report, i.Ended, i.Finished, i.Waiting, i.Created = nil, time.Time{}, true, "Evicted", statetest.Now.Add(-ago)
 		})
 	}
 	salvaging := func(ago time.Duration) *statetest.Builder {
 		b := lostQuorum().Recover(loss, "demo-1", "demo-2").NoPod(0).With(func(c *state.Cluster) { c.Inspections = nil })
-		return b.Salvaged().Recovery(func(r *state.Recovery) {
+		return b.Seeded().Reseed(func(r *state.Reseed) {
 			r.Volume.Started = false
-			r.Salvage = &state.Salvage{
-				Pod: "p", UID: "u", Finished: true, Waiting: "Evicted", Created: statetest.Now.Add(-ago),
-				Spec: jobs.HelperSpec(jobs.SalvagePod(b.Build(), *r)),
+			r.SeedPod = &state.SeedPod{
+				HelperPod: state.HelperPod{Pod: "p", UID: "u", Finished: true, Waiting: "Evicted", Created: statetest.Now.Add(-ago), Spec: jobs.HelperSpec(jobs.SeedPod(b.Build(), *r))},
 			}
 		})
 	}

@@ -20,15 +20,15 @@ func TestReseed_Steps(t *testing.T) {
 	fenced := func() *statetest.Builder {
 		return begun().NoPod(0).With(func(c *state.Cluster) { c.Inspections = nil })
 	}
-	volume := fenced().Salvaged().Build().Recoveries[0].Volume.Name
-	pod := jobs.SalvageName(statetest.Name, loss.ID)
-	spec := jobs.HelperSpec(jobs.SalvagePod(begun().Build(), *begun().Build().Recoveries[0]))
-	salvage := func(report *state.SalvageReport) func(*state.Recovery) {
-		return func(r *state.Recovery) {
-			r.Volume.Started, r.Salvage = false, &state.Salvage{Pod: pod, UID: "uid-salvage", Report: report, Spec: spec, Waiting: "it pulls"}
+	volume := fenced().Seeded().Build().Reseeds[0].Volume.Name
+	pod := jobs.SeedPodName(statetest.Name, loss.ID)
+	spec := jobs.HelperSpec(jobs.SeedPod(begun().Build(), *begun().Build().Reseeds[0]))
+	salvage := func(report *state.SeedReport) func(*state.Reseed) {
+		return func(r *state.Reseed) {
+			r.Volume.Started, r.SeedPod = false, &state.SeedPod{HelperPod: state.HelperPod{Pod: pod, UID: "uid-salvage", Spec: spec, Waiting: "it pulls"}, Report: report}
 		}
 	}
-	done := &state.SalvageReport{QuorumLossID: loss.ID, Digest: state.DataDigest{Keys: 5}}
+	done := &state.SeedReport{QuorumLossID: loss.ID, Digest: state.DataDigest{Keys: 5}}
 	inspection := jobs.InspectionName(lostQuorum().Build().Members[0].Volume.Name)
 	scenarios{
 		"first the Pods of the lost cluster are deleted": {
@@ -45,55 +45,55 @@ func TestReseed_Steps(t *testing.T) {
 			blocked: []string{"Recovering: demo-0"},
 		},
 		"then the data is salvaged": {
-			cluster: fenced(), step: steps.Salvage{LossID: loss.ID, Volume: volume},
+			cluster: fenced(), step: steps.Salvage{ReseedID: loss.ID, Volume: volume},
 		},
 		"the salvage reuses the volume left by a crashed operator": {
-			cluster: fenced().Salvaged().Recovery(func(r *state.Recovery) { r.Volume.Started = false }),
-			step:    steps.Salvage{LossID: loss.ID, Volume: volume},
+			cluster: fenced().Seeded().Reseed(func(r *state.Reseed) { r.Volume.Started = false }),
+			step:    steps.Salvage{ReseedID: loss.ID, Volume: volume},
 		},
 		"the salvage Pod is waited for": {
-			cluster: fenced().Salvaged().Recovery(salvage(nil)), blocked: []string{"Recovering: demo-recovery-9b6bca8fbcbcd3b1-salvage | StorageClass"},
+			cluster: fenced().Seeded().Reseed(salvage(nil)), blocked: []string{"Recovering: demo-recovery-9b6bca8fbcbcd3b1-salvage | StorageClass"},
 		},
 		"the salvage Pod is recreated if its image was corrected": {
-			cluster: fenced().Salvaged().Recovery(salvage(nil)).Spec(func(s *v1alpha1.EtcdClusterSpec) {
+			cluster: fenced().Seeded().Reseed(salvage(nil)).Spec(func(s *v1alpha1.EtcdClusterSpec) {
 				s.Image = &v1alpha1.ImageSpec{Repository: new("mirror.example/etcd")}
 			}),
 			ensures: []steps.Step{steps.DeleteHelper{Name: pod, UID: "uid-salvage"}},
 			blocked: []string{"Recovering"},
 		},
 		"a report for another loss is ignored": {
-			cluster: fenced().Salvaged().Recovery(salvage(&state.SalvageReport{QuorumLossID: "other"})),
+			cluster: fenced().Seeded().Reseed(salvage(&state.SeedReport{QuorumLossID: "other"})),
 			blocked: []string{"Recovering: demo-recovery-9b6bca8fbcbcd3b1-salvage | StorageClass"},
 		},
 		"the salvage is recorded, so that the member never starts empty": {
-			cluster: fenced().Salvaged().Recovery(salvage(done)),
-			step: steps.RecordSalvaged{Volume: volume, ClusterID: records.RecoveredMember(
-				begun().Build().Object, *begun().Build().Recoveries[0]).ClusterID},
+			cluster: fenced().Seeded().Reseed(salvage(done)),
+			step: steps.RecordSalvaged{Volume: volume, ClusterID: records.SeededMember(
+				begun().Build().Object, *begun().Build().Reseeds[0]).ClusterID},
 		},
 		"a new volume that was lost is recreated": {
-			cluster: fenced().Salvaged().Recovery(salvage(done)).Recovery(func(r *state.Recovery) { r.Volume = nil }),
+			cluster: fenced().Seeded().Reseed(salvage(done)).Reseed(func(r *state.Reseed) { r.Volume = nil }),
 			ensures: []steps.Step{steps.DeleteHelper{Name: pod, UID: "uid-salvage"}},
 			blocked: []string{"Recovering"},
 		},
 		"a new PVC that has lost its PersistentVolume is recreated": {
-			cluster: fenced().Salvaged().Recovery(func(r *state.Recovery) { r.Volume.PVGone, r.Salvage = true, nil }),
-			step:    steps.DeleteVolume{Name: volume, UID: fenced().Salvaged().Build().Recoveries[0].Volume.UID},
+			cluster: fenced().Seeded().Reseed(func(r *state.Reseed) { r.Volume.PVGone, r.SeedPod = true, nil }),
+			step:    steps.DeleteVolume{Name: volume, UID: fenced().Seeded().Build().Reseeds[0].Volume.UID},
 		},
 		"a new volume that is being deleted is recreated, although it holds the data": {
-			cluster: fenced().Salvaged().Recovery(func(r *state.Recovery) { r.Volume.Terminating = true }),
+			cluster: fenced().Seeded().Reseed(func(r *state.Reseed) { r.Volume.Terminating = true }),
 			blocked: []string{"Recovering"},
 		},
 		"then the new cluster takes the lost one's place": {
-			cluster: fenced().Salvaged(), step: steps.SwitchCluster{LossID: loss.ID},
+			cluster: fenced().Seeded(), step: steps.SwitchCluster{ReseedID: loss.ID},
 		},
 		"at once when there is nothing to salvage": {
-			cluster: statetest.Formed(3).Lose(0, 1, 2).Recover(empty), step: steps.SwitchCluster{LossID: empty.ID, Empty: true},
+			cluster: statetest.Formed(3).Lose(0, 1, 2).Recover(empty), step: steps.SwitchCluster{ReseedID: empty.ID, Empty: true},
 		},
 		"whatever spec.recovery says by then": {
-			cluster: fenced().Salvaged().Consent("0123456789abcdef"), step: steps.SwitchCluster{LossID: loss.ID},
+			cluster: fenced().Seeded().Consent("0123456789abcdef"), step: steps.SwitchCluster{ReseedID: loss.ID},
 		},
 		"unless it is paused": {
-			cluster: fenced().Salvaged().With(pause), blocked: []string{"Paused: spec.paused"},
+			cluster: fenced().Seeded().With(pause), blocked: []string{"Paused: spec.paused"},
 		},
 	}.run(t)
 }
@@ -135,7 +135,7 @@ func TestReseed_Stops(t *testing.T) {
 			blocked: []string{"QuorumLost with action: ConfigMap | demo-latch"},
 		},
 		"when only its record is left, as after a user tried to start over": {
-			cluster: statetest.Fresh().With(func(c *state.Cluster) { c.Recoveries = recovering(lostQuorum()).Build().Recoveries }),
+			cluster: statetest.Fresh().With(func(c *state.Cluster) { c.Reseeds = recovering(lostQuorum()).Build().Reseeds }),
 			blocked: []string{"QuorumLost with action: ConfigMap | demo-latch"},
 		},
 	}.run(t)
@@ -143,63 +143,63 @@ func TestReseed_Stops(t *testing.T) {
 
 func TestReseed_Finish(t *testing.T) {
 	loss := lossOf(t, lostQuorum())
-	recovered := func(change func(*state.Recovery)) *statetest.Builder {
-		return statetest.Formed(1).Replicas(1).Recover(loss).Recovery(func(r *state.Recovery) {
+	recovered := func(change func(*state.Reseed)) *statetest.Builder {
+		return statetest.Formed(1).Replicas(1).Recover(loss).Reseed(func(r *state.Reseed) {
 			r.From, r.To = "lost-1", statetest.Token
 			change(r)
 		})
 	}
 	reading := func(volume types.UID) func(*state.Cluster) {
 		return func(c *state.Cluster) {
-			c.Inspections = []state.Inspection{{Pod: "p", UID: "u", VolumeUID: volume}}
+			c.Inspections = []state.Inspection{{HelperPod: state.HelperPod{Pod: "p", UID: "u"}, VolumeUID: volume}}
 		}
 	}
-	finish := steps.FinishRecovery{Record: records.RecoveryName(statetest.Name, loss.ID)}
+	finish := steps.FinishRecovery{Record: records.ReseedRecordName(statetest.Name, loss.ID)}
 	scenarios{
 		"by marking what is kept": {
-			cluster: recovered(func(r *state.Recovery) { r.Former = []state.Volume{{Name: "demo-0-1"}, {Name: "demo-1-2"}} }),
+			cluster: recovered(func(r *state.Reseed) { r.Former = []state.Volume{{Name: "demo-0-1"}, {Name: "demo-1-2"}} }),
 			ensures: []steps.Step{steps.KeepFormerVolumes{Volumes: []string{"demo-0-1", "demo-1-2"}}},
 			absent:  []steps.Step{steps.FinishRecovery{}},
 		},
 		"by deleting the Pod that salvaged": {
-			cluster: recovered(func(r *state.Recovery) { r.Salvage = &state.Salvage{Pod: "p", UID: "u"} }),
+			cluster: recovered(func(r *state.Reseed) { r.SeedPod = &state.SeedPod{HelperPod: state.HelperPod{Pod: "p", UID: "u"}} }),
 			ensures: []steps.Step{steps.DeleteHelper{Name: "p", UID: "u"}}, absent: []steps.Step{steps.FinishRecovery{}},
 		},
 		"by deleting what was started for the lost cluster all the same": {
-			cluster: recovered(func(r *state.Recovery) { r.Strays = []state.Pod{{Name: "p", UID: "u"}} }),
+			cluster: recovered(func(r *state.Reseed) { r.Strays = []state.Pod{{Name: "p", UID: "u"}} }),
 			ensures: []steps.Step{steps.DeleteHelper{Name: "p", UID: "u"}}, blocked: []string{"Recovering about p"},
 		},
 		"also when it was recorded to be over": {
-			cluster: recovered(func(r *state.Recovery) {
+			cluster: recovered(func(r *state.Reseed) {
 				r.Finished, r.Strays = true, []state.Pod{{Name: "p", UID: "u", Terminating: true}}
 			}),
 			absent: []steps.Step{steps.DeleteHelper{}}, blocked: []string{"Recovering about p"},
 		},
 		"by deleting the Pods that read the former volumes": {
-			cluster: recovered(func(*state.Recovery) {}).NotServing().With(reading("another")), blocked: []string{"QuorumLost"},
+			cluster: recovered(func(*state.Reseed) {}).NotServing().With(reading("another")), blocked: []string{"QuorumLost"},
 			ensures: []steps.Step{steps.DeleteHelper{Name: "p", UID: "u"}}, absent: []steps.Step{steps.FinishRecovery{}},
 		},
 		"but not those that examine the next loss": {
-			cluster: recovered(func(*state.Recovery) {}).NotServing().
+			cluster: recovered(func(*state.Reseed) {}).NotServing().
 				With(func(c *state.Cluster) { reading(c.Members[0].Volume.UID)(c) }), blocked: []string{"QuorumLost"},
 			absent: []steps.Step{steps.FinishRecovery{}, steps.DeleteHelper{}},
 		},
-		"by recording that it is finished": {cluster: recovered(func(*state.Recovery) {}), ensures: []steps.Step{finish}},
+		"by recording that it is finished": {cluster: recovered(func(*state.Reseed) {}), ensures: []steps.Step{finish}},
 		"also of an empty cluster whose bootstrap had to start again": {
-			cluster: recovered(func(r *state.Recovery) {
-				r.To = state.Token(state.Lineage(statetest.Token), 7)
+			cluster: recovered(func(r *state.Reseed) {
+				r.To = state.Token(state.BaseToken(statetest.Token), 7)
 			}), ensures: []steps.Step{finish},
 		},
 		"also when a later one has replaced its cluster": {
-			cluster: recovered(func(r *state.Recovery) { r.To = "between-2" }).With(func(c *state.Cluster) {
-				c.Recoveries = append(c.Recoveries, &state.Recovery{
+			cluster: recovered(func(r *state.Reseed) { r.To = "between-2" }).With(func(c *state.Cluster) {
+				c.Reseeds = append(c.Reseeds, &state.Reseed{
 					From: "between-2", To: statetest.Token, Finished: true, Former: []state.Volume{{Name: "demo-0-1"}},
 				})
 			}),
 			ensures: []steps.Step{finish, steps.KeepFormerVolumes{Volumes: []string{"demo-0-1"}}},
 		},
 		"once": {
-			cluster: recovered(func(r *state.Recovery) { r.Finished = true }), absent: []steps.Step{steps.FinishRecovery{}},
+			cluster: recovered(func(r *state.Reseed) { r.Finished = true }), absent: []steps.Step{steps.FinishRecovery{}},
 		},
 	}.run(t)
 }
@@ -208,7 +208,7 @@ func TestReseed_ReplacesCAs(t *testing.T) {
 	with := func() *statetest.Builder { return statetest.Formed(3).TLS().Lose(1, 2).Inspect(0, 4, 120) }
 	loss := lossOf(t, with())
 	fenced := func() *statetest.Builder {
-		return with().Recover(loss).Salvaged().NoPod(0).With(func(c *state.Cluster) { c.Inspections = nil })
+		return with().Recover(loss).Seeded().NoPod(0).With(func(c *state.Cluster) { c.Inspections = nil })
 	}
 	made := func(a *state.CAState) { a.Recovery = loss.ID }
 	replace := func(side state.Side) steps.Step {
@@ -217,7 +217,7 @@ func TestReseed_ReplacesCAs(t *testing.T) {
 	scenarios{
 		"the peers' first":   {cluster: fenced(), step: replace(state.PeerSide)},
 		"then the clients'":  {cluster: fenced().Record(state.PeerSide, made), step: replace(state.ClientSide)},
-		"and then it starts": {cluster: fenced().Record(state.PeerSide, made).Record(state.ClientSide, made), step: steps.SwitchCluster{LossID: loss.ID}},
+		"and then it starts": {cluster: fenced().Record(state.PeerSide, made).Record(state.ClientSide, made), step: steps.SwitchCluster{ReseedID: loss.ID}},
 	}.run(t)
 }
 

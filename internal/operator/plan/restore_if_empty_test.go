@@ -34,12 +34,12 @@ func withoutArchive(b *statetest.Builder) *statetest.Builder {
 }
 
 func TestRestore_IfEmptyStart(t *testing.T) {
-	fresh, record := startsIfEmpty(statetest.Bootstrap(3)), newRestoring().Build().Recoveries[0]
+	fresh, record := startsIfEmpty(statetest.Bootstrap(3)), newRestoring().Build().Reseeds[0]
 	startOver := steps.GiveUpRestore{Record: record.Object, UID: record.UID}
 	scenarios{
 		"a new cluster asks the archive first": {cluster: fresh, step: begins(fresh), absent: []steps.Step{steps.StartMembers{}}},
 		"also if a deleted predecessor has left the record of the same restore": {
-			cluster: newRestoring().Recovery(func(r *state.Recovery) { r.From, r.Finished = "a former token", true }),
+			cluster: newRestoring().Reseed(func(r *state.Reseed) { r.From, r.Finished = "a former token", true }),
 			step:    begins(fresh),
 		},
 		"a cluster with data is left alone": {cluster: startsIfEmpty(statetest.Formed(3))},
@@ -82,11 +82,12 @@ func TestRestore_ArchiveAppliedAfterCluster(t *testing.T) {
 // A refused restore requires action at once, and its message is not shortened.
 func TestRestore_RefusalRequiresAction(t *testing.T) {
 	refusal := "several histories match: " + strings.Repeat("lineage 20261225-191638-9769a604 has 602 keys; ", 30) + "choose one"
-	c := newRestoring().Salvaged().Build()
-	r := c.Recoveries[0]
+	c := newRestoring().Seeded().Build()
+	r := c.Reseeds[0]
 	r.Volume.Started = false
-	r.Salvage = &state.Salvage{
-		Pod: "restore", Spec: jobs.HelperSpec(jobs.SalvagePod(c, *r)), Failure: refusal, Refused: true,
+	r.SeedPod = &state.SeedPod{
+		HelperPod: state.HelperPod{Pod: "restore", Spec: jobs.HelperSpec(jobs.SeedPod(c, *r))},
+		Failure:   refusal, Refused: true,
 	}
 	got := actionRequired(c, 0)
 	if got.Status != metav1.ConditionTrue || got.Reason != v1alpha1.ReasonRestoreRefused ||

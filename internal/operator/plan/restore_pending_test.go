@@ -25,15 +25,15 @@ func restoreRequested(b *statetest.Builder) *statetest.Builder {
 // restoreBegun has the record of a restore, and nothing else of it yet.
 func restoreBegun(b *statetest.Builder) *statetest.Builder {
 	b = restoreRequested(b)
-	return b.Restoring(begins(b).Restore).Recovery(func(r *state.Recovery) { r.Version = b.Build().Version() })
+	return b.Restoring(begins(b).Restore).Reseed(func(r *state.Reseed) { r.Version = b.Build().Version() })
 }
 
 // restoreFailing has a restore whose Pod cannot reach the object storage.
 func restoreFailing(b *statetest.Builder) *statetest.Builder {
-	b = restoreBegun(b).Salvaged()
-	return b.Recovery(func(r *state.Recovery) {
+	b = restoreBegun(b).Seeded()
+	return b.Reseed(func(r *state.Reseed) {
 		r.Volume.Started = false
-		r.Salvage = &state.Salvage{Pod: "p", Failure: storeDown, Spec: jobs.HelperSpec(jobs.SalvagePod(b.Build(), *r))}
+		r.SeedPod = &state.SeedPod{HelperPod: state.HelperPod{Pod: "p", Spec: jobs.HelperSpec(jobs.SeedPod(b.Build(), *r))}, Failure: storeDown}
 	})
 }
 

@@ -36,7 +36,7 @@ func TestRestore(t *testing.T) {
 	id := new(metadata.FormatID(statetest.Formed(3).Build().Latch.ClusterID))
 	consented, fresh := asks(statetest.Formed(3), id), asks(statetest.Bootstrap(3), nil)
 	again := func(b *statetest.Builder) *statetest.Builder {
-		return b.Restoring(begins(b).Restore).Recovery(func(r *state.Recovery) { r.From, r.Finished = "a former token", true })
+		return b.Restoring(begins(b).Restore).Reseed(func(r *state.Reseed) { r.From, r.Finished = "a former token", true })
 	}
 	unknown := func(b *statetest.Builder) *statetest.Builder {
 		return asks(b, nil).With(func(c *state.Cluster) { c.Restore, c.RestoreProblem = nil, "there is no such archive" })
@@ -93,61 +93,61 @@ func TestRestore_NothingStopsBeforeDataIsReady(t *testing.T) {
 		return b.Restoring(begins(b).Restore)
 	}
 	restore := begins(asks(statetest.Formed(3), id)).Restore
-	volume := begun().Salvaged().Build().Recoveries[0].Volume.Name
+	volume := begun().Seeded().Build().Reseeds[0].Volume.Name
 	scenarios{
 		"first the data is brought onto a new volume": {
-			cluster: begun(), step: steps.Salvage{LossID: restore.ID, Volume: volume}, absent: []steps.Step{steps.DeletePod{}},
+			cluster: begun(), step: steps.Salvage{ReseedID: restore.ID, Volume: volume}, absent: []steps.Step{steps.DeletePod{}},
 		},
 		"a changed target starts it over": {
 			cluster: begun().With(func(c *state.Cluster) { c.Object.Spec.Restore.To = &v1alpha1.RestoreTarget{Revision: new(int64(7))} }),
-			step:    steps.GiveUpRestore{Record: begun().Build().Recoveries[0].Object, UID: begun().Build().Recoveries[0].UID},
+			step:    steps.GiveUpRestore{Record: begun().Build().Reseeds[0].Object, UID: begun().Build().Reseeds[0].UID},
 		},
 		"dropping leased keys starts it over, even if the data is ready": {
-			cluster: begun().Salvaged().With(func(c *state.Cluster) { c.Object.Spec.Restore.LeasedKeys = new(v1alpha1.LeasedKeysDrop) }),
-			step:    steps.DeleteVolume{Name: volume, UID: begun().Salvaged().Build().Recoveries[0].Volume.UID},
+			cluster: begun().Seeded().With(func(c *state.Cluster) { c.Object.Spec.Restore.LeasedKeys = new(v1alpha1.LeasedKeysDrop) }),
+			step:    steps.DeleteVolume{Name: volume, UID: begun().Seeded().Build().Reseeds[0].Volume.UID},
 		},
 		"without a choice about leased keys it continues, with a warning": {
 			cluster: begun().With(func(c *state.Cluster) { c.Object.Spec.Restore.LeasedKeys = nil }),
 			pending: []string{"AsSpecified: leasedKeys"},
-			step:    steps.Salvage{LossID: restore.ID, Volume: volume},
+			step:    steps.Salvage{ReseedID: restore.ID, Volume: volume},
 		},
 		"removing the consent cancels it": {
 			cluster: begun().With(func(c *state.Cluster) { c.Object.Spec.Restore.Replaces = nil }),
-			step:    steps.GiveUpRestore{Record: begun().Build().Recoveries[0].Object, UID: begun().Build().Recoveries[0].UID},
+			step:    steps.GiveUpRestore{Record: begun().Build().Reseeds[0].Object, UID: begun().Build().Reseeds[0].UID},
 		},
 		"a changed version starts it over": {
 			cluster: begun().With(func(c *state.Cluster) { c.Object.Spec.Version = new("3.7.4") }),
-			step:    steps.GiveUpRestore{Record: begun().Build().Recoveries[0].Object, UID: begun().Build().Recoveries[0].UID},
+			step:    steps.GiveUpRestore{Record: begun().Build().Reseeds[0].Object, UID: begun().Build().Reseeds[0].UID},
 		},
 		"it can be withdrawn even after the members have stopped": {
-			cluster: begun().Salvaged().NoPod(0, 1, 2).With(func(c *state.Cluster) { c.Object.Spec.Restore = nil }),
-			step:    steps.DeleteVolume{Name: volume, UID: begun().Salvaged().Build().Recoveries[0].Volume.UID},
+			cluster: begun().Seeded().NoPod(0, 1, 2).With(func(c *state.Cluster) { c.Object.Spec.Restore = nil }),
+			step:    steps.DeleteVolume{Name: volume, UID: begun().Seeded().Build().Reseeds[0].Volume.UID},
 		},
 		"going back to a finished former restore cancels it": {
 			cluster: begun().With(func(c *state.Cluster) {
-				former := *c.Recoveries[0]
+				former := *c.Reseeds[0]
 				former.From, former.Finished = "a former token", true
 				asked := v1alpha1.RestoreSpec{From: v1alpha1.RestoreSource{ArchiveName: new("former")}}
 				former.Restore = &state.Restore{Asked: asked}
-				c.Recoveries, c.Object.Spec.Restore = append(c.Recoveries, &former), &asked
+				c.Reseeds, c.Object.Spec.Restore = append(c.Reseeds, &former), &asked
 			}),
-			step: steps.GiveUpRestore{Record: begun().Build().Recoveries[0].Object, UID: begun().Build().Recoveries[0].UID},
+			step: steps.GiveUpRestore{Record: begun().Build().Reseeds[0].Object, UID: begun().Build().Reseeds[0].UID},
 		},
 		"it cannot be withdrawn after the switch: the volume is the cluster's data then": {
-			cluster: begun().Salvaged().Recovery(func(r *state.Recovery) { r.From, r.Finished = "a former token", true }).
+			cluster: begun().Seeded().Reseed(func(r *state.Reseed) { r.From, r.Finished = "a former token", true }).
 				With(func(c *state.Cluster) { c.Object.Spec.Restore = nil }),
 		},
 		"a PVC that has lost its PersistentVolume stops no member, and is replaced": {
-			cluster: begun().Salvaged().Recovery(func(r *state.Recovery) { r.Volume.PVGone, r.Salvage = true, nil }),
-			step:    steps.DeleteVolume{Name: volume, UID: begun().Salvaged().Build().Recoveries[0].Volume.UID},
+			cluster: begun().Seeded().Reseed(func(r *state.Reseed) { r.Volume.PVGone, r.SeedPod = true, nil }),
+			step:    steps.DeleteVolume{Name: volume, UID: begun().Seeded().Build().Reseeds[0].Volume.UID},
 			absent:  []steps.Step{steps.DeletePod{}},
 		},
 		"then the members stop": {
-			cluster: begun().Salvaged(), step: steps.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the restore replaces its data, and its volume is kept"},
+			cluster: begun().Seeded(), step: steps.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the restore replaces its data, and its volume is kept"},
 			blocked: []string{"Restoring: demo-0, demo-1, demo-2"},
 		},
 		"then the new cluster takes their place, with the same certificates": {
-			cluster: begun().Salvaged().TLS().NoPod(0, 1, 2), step: steps.SwitchCluster{LossID: restore.ID},
+			cluster: begun().Seeded().TLS().NoPod(0, 1, 2), step: steps.SwitchCluster{ReseedID: restore.ID},
 			absent: []steps.Step{steps.SetAuthority{}},
 		},
 	}.run(t)
@@ -157,7 +157,7 @@ func TestRestore_NoQuorumLostWhileMemberStarts(t *testing.T) {
 	for since, want := range map[time.Duration]string{time.Second: v1alpha1.ReasonRestoring, time.Hour: v1alpha1.ReasonQuorumLost} {
 		b := asks(statetest.Formed(1), nil)
 		c := b.Restoring(begins(b).Restore).NoPod(0).Build()
-		c.Recoveries[0].From, c.Recoveries[0].To, c.Latch.Since = "a former token", c.Latch.Token, c.Now.Add(-since)
+		c.Reseeds[0].From, c.Reseeds[0].To, c.Latch.Since = "a former token", c.Latch.Token, c.Now.Add(-since)
 		c.Etcd.Serving = false
 		if blocked := plan.Next(c).Problems.Blockers(); len(blocked) == 0 || blocked[0].Reason != want {
 			t.Errorf("%s after the switch it waits for %+v, want %s", since, blocked, want)
@@ -168,7 +168,7 @@ func TestRestore_NoQuorumLostWhileMemberStarts(t *testing.T) {
 func TestRestore_CancelAdviceWarnsOfEmptyStart(t *testing.T) {
 	for b, warns := range map[*statetest.Builder]bool{asks(statetest.Bootstrap(3), nil): true, asks(statetest.Formed(3), nil): false} {
 		c := b.Restoring(begins(b).Restore).Build()
-		if advice := c.GiveUp(c.Recoveries[0]); strings.Contains(advice.String(), "starts empty") != warns {
+		if advice := c.GiveUp(c.Reseeds[0]); strings.Contains(advice.String(), "starts empty") != warns {
 			t.Errorf("formed: %t, and the advice is %q", c.Formed(), advice)
 		}
 	}

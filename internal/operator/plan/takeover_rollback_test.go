@@ -12,20 +12,20 @@ import (
 )
 
 func (m takeoverCase) answers(answer *state.SourceAnswer) takeoverCase {
-	return m.and(func(c *state.Cluster, _ *state.Recovery) {
-		c.Source = &state.Source{Answer: answer, Err: "connection refused"}
+	return m.and(func(c *state.Cluster, _ *state.Reseed) {
+		c.Source = &state.TakeoverSource{Answer: answer, Err: "connection refused"}
 	})
 }
 
 // returned means that the source has proven its data for the current spec.
 func (m takeoverCase) returned() takeoverCase {
-	return m.and(func(c *state.Cluster, r *state.Recovery) {
+	return m.and(func(c *state.Cluster, r *state.Reseed) {
 		r.Takeover.Return = &state.SourceReturn{At: c.Now, Generation: c.Object.Generation}
 	})
 }
 
 func (m takeoverCase) withoutPods() takeoverCase {
-	return m.and(func(c *state.Cluster, _ *state.Recovery) {
+	return m.and(func(c *state.Cluster, _ *state.Reseed) {
 		for i := range c.Members {
 			c.Members[i].Pod = nil
 		}
@@ -36,15 +36,15 @@ func TestTakeover_RollBack(t *testing.T) {
 	asked := func(answer *state.SourceAnswer) takeoverCase { return tookOver().rollBack(true).answers(answer) }
 	stopped := func(answer *state.SourceAnswer) takeoverCase { return asked(answer).returned().withoutPods() }
 	givenUp := func(resumed bool) takeoverCase {
-		return stopped(&state.SourceAnswer{Revision: 41}).rollBack(false).and(func(_ *state.Cluster, r *state.Recovery) {
+		return stopped(&state.SourceAnswer{Revision: 41}).rollBack(false).and(func(_ *state.Cluster, r *state.Reseed) {
 			r.Takeover.RolledBack, r.Takeover.Resumed = true, resumed
 		})
 	}
 	intact, empty := &state.SourceAnswer{Fenced: true, Revision: 40}, &state.SourceAnswer{Revision: 99}
 	record, first := tookOver().record().Object, tookOver().Build().Members[0].Pod
 	stop := steps.DeletePod{Name: first.Name, UID: first.UID, Why: "the cluster returns to the source"}
-	askedAgain := asked(nil).returned().and(func(c *state.Cluster, _ *state.Recovery) { c.Object.Generation += 2 })
-	unrecorded := stopped(nil).and(func(c *state.Cluster, _ *state.Recovery) { c.Recoveries = nil })
+	askedAgain := asked(nil).returned().and(func(c *state.Cluster, _ *state.Reseed) { c.Object.Generation += 2 })
+	unrecorded := stopped(nil).and(func(c *state.Cluster, _ *state.Reseed) { c.Reseeds = nil })
 	for name, tt := range map[string]struct {
 		cluster *state.Cluster
 		step    steps.Step
@@ -72,7 +72,7 @@ func TestTakeover_RollBack(t *testing.T) {
 }
 
 func TestTakeover_RecordFollowsReclaimPolicy(t *testing.T) {
-	c := tookOver().and(func(c *state.Cluster, r *state.Recovery) {
+	c := tookOver().and(func(c *state.Cluster, r *state.Reseed) {
 		r.Owner = statetest.UID
 		for i := range c.Members {
 			c.Members[i].Volume.Owner = ""

@@ -27,15 +27,15 @@ const (
 // takeoverCase is a new cluster at some stage of taking over a source.
 type takeoverCase struct{ *statetest.Builder }
 
-func (m takeoverCase) and(change func(*state.Cluster, *state.Recovery)) takeoverCase {
-	m.With(func(c *state.Cluster) { change(c, c.Recoveries[0]) })
+func (m takeoverCase) and(change func(*state.Cluster, *state.Reseed)) takeoverCase {
+	m.With(func(c *state.Cluster) { change(c, c.Reseeds[0]) })
 	return m
 }
 
-func (m takeoverCase) record() *state.Recovery { return m.Build().Recoveries[0] }
+func (m takeoverCase) record() *state.Reseed { return m.Build().Reseeds[0] }
 
 func (m takeoverCase) after(d time.Duration) takeoverCase {
-	return m.and(func(c *state.Cluster, _ *state.Recovery) { c.Now = c.Now.Add(d) })
+	return m.and(func(c *state.Cluster, _ *state.Reseed) { c.Now = c.Now.Add(d) })
 }
 
 func adopting(b *statetest.Builder) *statetest.Builder {
@@ -61,87 +61,87 @@ func sourceReport(fenced bool) *state.SourceReport {
 
 // running has a restore Pod that was created from the current spec.
 func (m takeoverCase) running() takeoverCase {
-	return m.and(func(c *state.Cluster, r *state.Recovery) {
-		pod := jobs.SalvagePod(c, *r)
-		r.Salvage = &state.Salvage{Pod: pod.Name, UID: "uid-pod", Spec: jobs.HelperSpec(pod), Created: c.Now, Node: "node-7"}
+	return m.and(func(c *state.Cluster, r *state.Reseed) {
+		pod := jobs.SeedPod(c, *r)
+		r.SeedPod = &state.SeedPod{HelperPod: state.HelperPod{Pod: pod.Name, UID: "uid-pod", Spec: jobs.HelperSpec(pod), Created: c.Now}, Node: "node-7"}
 	})
 }
 
 func (m takeoverCase) reports(source *state.SourceReport) takeoverCase {
-	return m.running().and(func(_ *state.Cluster, r *state.Recovery) {
-		r.Salvage.Finished, r.Salvage.Report = true, &state.SalvageReport{QuorumLossID: r.ID(), Source: source}
+	return m.running().and(func(_ *state.Cluster, r *state.Reseed) {
+		r.SeedPod.Finished, r.SeedPod.Report = true, &state.SeedReport{QuorumLossID: r.ID(), Source: source}
 	})
 }
 
 func (m takeoverCase) fails(refused bool, message string) takeoverCase {
-	return m.running().and(func(_ *state.Cluster, r *state.Recovery) { r.Salvage.Refused, r.Salvage.Failure = refused, message })
+	return m.running().and(func(_ *state.Cluster, r *state.Reseed) { r.SeedPod.Refused, r.SeedPod.Failure = refused, message })
 }
 
 func (m takeoverCase) consent(id *string) takeoverCase {
-	return m.and(func(c *state.Cluster, _ *state.Recovery) { c.Object.Spec.Adopt.TakeOver = id })
+	return m.and(func(c *state.Cluster, _ *state.Reseed) { c.Object.Spec.Adopt.TakeOver = id })
 }
 
-func (m takeoverCase) source(change func(*state.Source)) takeoverCase {
-	return m.and(func(c *state.Cluster, _ *state.Recovery) { change(c.Source) })
+func (m takeoverCase) source(change func(*state.TakeoverSource)) takeoverCase {
+	return m.and(func(c *state.Cluster, _ *state.Reseed) { change(c.Source) })
 }
 
 // silent means that the operator has just seen the last watch end.
 func (m takeoverCase) silent() takeoverCase {
-	return m.and(func(c *state.Cluster, _ *state.Recovery) { c.Source.Answering, c.Source.SilentSince = nil, c.Now })
+	return m.and(func(c *state.Cluster, _ *state.Reseed) { c.Source.Answering, c.Source.SilentSince = nil, c.Now })
 }
 
 func (m takeoverCase) unwitnessed() takeoverCase {
-	return m.silent().source(func(s *state.Source) { s.Unproven, s.Answer, s.Revision = []string{oldMember}, nil, 0 })
+	return m.silent().source(func(s *state.TakeoverSource) { s.Unproven, s.Answer, s.Revision = []string{oldMember}, nil, 0 })
 }
 
 func trying(b *statetest.Builder) takeoverCase {
-	return takeoverCase{adopting(b).Restoring(takeoverRequest()).Salvaged()}.and(func(c *state.Cluster, r *state.Recovery) {
+	return takeoverCase{adopting(b).Restoring(takeoverRequest()).Seeded()}.and(func(c *state.Cluster, r *state.Reseed) {
 		r.Volume.Started, r.Volume.Request = false, new(member.StorageSize(c.Object)).Value()
-		c.Source = &state.Source{Answering: []string{oldService, oldMember}, Answer: &state.SourceAnswer{}}
+		c.Source = &state.TakeoverSource{Answering: []string{oldService, oldMember}, Answer: &state.SourceAnswer{}}
 	})
 }
 
 func tried() takeoverCase { return trying(statetest.Bootstrap(3)).reports(sourceReport(false)) }
 
 func consented() takeoverCase {
-	return tried().consent(new("abc")).and(func(c *state.Cluster, r *state.Recovery) {
+	return tried().consent(new("abc")).and(func(c *state.Cluster, r *state.Reseed) {
 		r.Takeover.Trial, r.Takeover.Fence = r.Trial(), records.FenceOf(c.Object, *r)
 	})
 }
 
 func fenced() takeoverCase {
-	return consented().running().and(func(c *state.Cluster, r *state.Recovery) {
+	return consented().running().and(func(c *state.Cluster, r *state.Reseed) {
 		r.Takeover.FencedAt = c.Now
 		c.Source.Revision, c.Source.Answer = 40, &state.SourceAnswer{Fenced: true, Revision: 40, AuthRevision: 7}
 	})
 }
 
 func copied() takeoverCase {
-	return fenced().reports(sourceReport(true)).and(func(_ *state.Cluster, r *state.Recovery) {
+	return fenced().reports(sourceReport(true)).and(func(_ *state.Cluster, r *state.Reseed) {
 		r.Takeover.Copy, r.Volume.Started = sourceReport(true), true
 	})
 }
 
 func canceled() takeoverCase {
-	return copied().and(func(c *state.Cluster, r *state.Recovery) {
-		r.Takeover.Canceled, r.Salvage = "it took too long", nil
-		c.Latch.Token = state.Token(state.Lineage(c.Latch.Token), 2)
+	return copied().and(func(c *state.Cluster, r *state.Reseed) {
+		r.Takeover.Canceled, r.SeedPod = "it took too long", nil
+		c.Latch.Token = state.Token(state.BaseToken(c.Latch.Token), 2)
 	})
 }
 
 func lifted() takeoverCase {
-	return canceled().and(func(c *state.Cluster, r *state.Recovery) {
+	return canceled().and(func(c *state.Cluster, r *state.Reseed) {
 		r.Takeover.Lifted, r.Takeover.Intact, c.Source.Answer.Fenced = true, true, false
 	})
 }
 
 func switchedOver() takeoverCase {
-	return copied().silent().and(func(c *state.Cluster, r *state.Recovery) {
-		latch, member := records.RecoveredLatch(c.Object, *r), records.RecoveredMember(c.Object, *r)
+	return copied().silent().and(func(c *state.Cluster, r *state.Reseed) {
+		latch, member := records.ReseededLatch(c.Object, *r), records.SeededMember(c.Object, *r)
 		latch.Since, r.Volume.Node, r.Volume.Version = c.Now, "node-7", statetest.Version
 		c.Latch, c.Nodes["node-7"] = &latch, state.Node{Ready: true}
 		c.Members = []state.Member{{Name: "demo-0", ID: member.MemberID, Volume: r.Volume, Launched: true}}
-		r.Volume, r.Salvage = nil, nil
+		r.Volume, r.SeedPod = nil, nil
 	})
 }
 
@@ -149,7 +149,7 @@ func switchedOver() takeoverCase {
 func tookOver() takeoverCase {
 	done := copied().record()
 	return takeoverCase{adopting(statetest.Formed(3)).Restoring(takeoverRequest())}.consent(new("abc")).
-		and(func(c *state.Cluster, r *state.Recovery) {
+		and(func(c *state.Cluster, r *state.Reseed) {
 			r.From, r.To, r.Finished, r.Takeover = "former-1", c.Latch.Token, true, done.Takeover
 		})
 }
@@ -163,18 +163,18 @@ func TestTakeover_TrialCopy(t *testing.T) {
 		},
 		"the trial also runs with consent from the start": {
 			cluster: trying(statetest.Bootstrap(3)).consent(new("abc")).Builder,
-			step:    steps.Salvage{LossID: r.ID(), Volume: r.Volume.Name},
+			step:    steps.Salvage{ReseedID: r.ID(), Volume: r.Volume.Name},
 		},
 		"a successful trial asks for consent": {
 			cluster: tried().Builder,
 			blocked: []string{"TakeOverReady with action: abc | 3.5.9 | 1 | 100Mi"},
 		},
 		"a larger volume needs another trial": {
-			cluster: tried().and(func(_ *state.Cluster, r *state.Recovery) { r.Volume.Request /= 2 }).Builder,
+			cluster: tried().and(func(_ *state.Cluster, r *state.Reseed) { r.Volume.Request /= 2 }).Builder,
 			step:    steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID},
 		},
 		"other endpoints need another trial": {
-			cluster: tried().and(func(c *state.Cluster, _ *state.Recovery) { c.Object.Spec.Adopt.Endpoints = []string{oldMember} }).Builder,
+			cluster: tried().and(func(c *state.Cluster, _ *state.Reseed) { c.Object.Spec.Adopt.Endpoints = []string{oldMember} }).Builder,
 			step:    steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID},
 		},
 		"the consent begins the takeover": {
@@ -201,13 +201,13 @@ func TestTakeover_RefusalLeavesSourceAlone(t *testing.T) {
 		"the consent is for another cluster": refused(tried().consent(new("abd")), "takeOver | abd | spec.adopt.endpoints | abc"),
 		"the trial is refused":               refused(ready().fails(true, "the password is wrong"), "the password is wrong"),
 		"the trial fails":                    refused(ready().fails(false, "no such host"), "no such host"),
-		"a name is in use":                   refused(ready().source(func(s *state.Source) { s.Conflicts = []string{"Pod demo-0"} }), "Pod demo-0"),
-		"a Secret is missing":                refused(ready().source(func(s *state.Source) { s.Problem = "Secret old does not exist" }), "Secret old does not exist"),
-		"the source has an alarm":            refused(ready().source(func(s *state.Source) { s.Answer.Alarms = []state.Alarm{{Type: "NOSPACE"}} }), "NOSPACE"),
-		"the source does not answer":         refused(ready().source(func(s *state.Source) { s.Answer, s.Err = nil, "timed out" }), ""),
-		"a member does not answer":           refused(ready().source(func(s *state.Source) { s.Answering = []string{oldService} }), oldMember),
-		"a member has no URL": refused(ready().and(func(_ *state.Cluster, r *state.Recovery) {
-			r.Salvage.Report.Source.Members[0].URL = ""
+		"a name is in use":                   refused(ready().source(func(s *state.TakeoverSource) { s.Conflicts = []string{"Pod demo-0"} }), "Pod demo-0"),
+		"a Secret is missing":                refused(ready().source(func(s *state.TakeoverSource) { s.Problem = "Secret old does not exist" }), "Secret old does not exist"),
+		"the source has an alarm":            refused(ready().source(func(s *state.TakeoverSource) { s.Answer.Alarms = []state.Alarm{{Type: "NOSPACE"}} }), "NOSPACE"),
+		"the source does not answer":         refused(ready().source(func(s *state.TakeoverSource) { s.Answer, s.Err = nil, "timed out" }), ""),
+		"a member does not answer":           refused(ready().source(func(s *state.TakeoverSource) { s.Answering = []string{oldService} }), oldMember),
+		"a member has no URL": refused(ready().and(func(_ *state.Cluster, r *state.Reseed) {
+			r.SeedPod.Report.Source.Members[0].URL = ""
 		}), "old-0"),
 		"only the source has authentication": refused(secured(nil, true), "spec.access.authentication"),
 		"only the spec has authentication":   refused(secured(new(v1alpha1.AuthenticationEnabled), false), ""),
@@ -216,7 +216,7 @@ func TestTakeover_RefusalLeavesSourceAlone(t *testing.T) {
 
 func TestTakeover_PodGetsOnlyRecordedConsent(t *testing.T) {
 	fences := func(m takeoverCase) bool {
-		return slices.Contains(jobs.SalvagePod(m.Build(), *m.record()).Spec.Containers[0].Command, "--take-over=abc")
+		return slices.Contains(jobs.SeedPod(m.Build(), *m.record()).Spec.Containers[0].Command, "--take-over=abc")
 	}
 	if fences(tried().consent(new("abc"))) || !fences(consented()) {
 		t.Error("--take-over does not follow the record")
@@ -225,14 +225,14 @@ func TestTakeover_PodGetsOnlyRecordedConsent(t *testing.T) {
 
 func TestTakeover_FenceCopySwitch(t *testing.T) {
 	r := copied().record()
-	member, switchTo := records.RecoveredMember(copied().Build().Object, *r), steps.SwitchCluster{LossID: r.ID()}
+	member, switchTo := records.SeededMember(copied().Build().Object, *r), steps.SwitchCluster{ReseedID: r.ID()}
 	scenarios{
 		"the trial is never taken for the data": {
-			cluster: consented().Builder, ensures: []steps.Step{steps.DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID}},
+			cluster: consented().Builder, ensures: []steps.Step{steps.DeleteHelper{Name: r.SeedPod.Pod, UID: r.SeedPod.UID}},
 			blocked: []string{"TakingOver"},
 		},
 		"the pause begins when the fence is seen": {
-			cluster: fenced().and(func(_ *state.Cluster, r *state.Recovery) { r.Takeover.FencedAt = time.Time{} }).Builder,
+			cluster: fenced().and(func(_ *state.Cluster, r *state.Reseed) { r.Takeover.FencedAt = time.Time{} }).Builder,
 			ensures: []steps.Step{steps.RecordFence{Record: r.Object, At: statetest.Now}},
 			blocked: []string{"TakingOver: StorageClass"}, wake: time.Second,
 		},
@@ -241,7 +241,7 @@ func TestTakeover_FenceCopySwitch(t *testing.T) {
 			step:    steps.RecordFinalCopy{Record: r.Object, Copy: *sourceReport(true)},
 		},
 		"the volume and node of the copy are recorded": {
-			cluster: copied().and(func(_ *state.Cluster, r *state.Recovery) { r.Volume.Started = false }).Builder,
+			cluster: copied().and(func(_ *state.Cluster, r *state.Reseed) { r.Volume.Started = false }).Builder,
 			step:    steps.RecordSalvaged{Volume: r.Volume.Name, ClusterID: member.ClusterID, Node: "node-7"},
 		},
 		"nothing starts while the source answers": {cluster: copied().Builder, blocked: []string{"StopSource with action"}},
@@ -265,16 +265,16 @@ func TestTakeover_FenceCopySwitch(t *testing.T) {
 			step: switchTo,
 		},
 		"writes that the source accepted later block the first member": {
-			cluster: switchedOver().source(func(s *state.Source) { s.Revision++ }).Builder,
+			cluster: switchedOver().source(func(s *state.TakeoverSource) { s.Revision++ }).Builder,
 			ensures: []steps.Step{steps.RecordLaterWrites{Record: r.Object}},
 			blocked: []string{"TakeOverRefused with action"},
 		},
 		"later writes still block after a restart of the operator": {
-			cluster: switchedOver().unwitnessed().and(func(_ *state.Cluster, r *state.Recovery) { r.Takeover.LaterWrites = true }).Builder,
+			cluster: switchedOver().unwitnessed().and(func(_ *state.Cluster, r *state.Reseed) { r.Takeover.LaterWrites = true }).Builder,
 			blocked: []string{"TakeOverRefused with action"},
 		},
 		"a source that is back blocks the first member": {
-			cluster: switchedOver().source(func(s *state.Source) { s.Answering = []string{oldMember} }).Builder,
+			cluster: switchedOver().source(func(s *state.TakeoverSource) { s.Answering = []string{oldMember} }).Builder,
 			blocked: []string{"StopSource with action"},
 		},
 	}.run(t)
@@ -300,25 +300,25 @@ func TestTakeover_Cancel(t *testing.T) {
 		"the source was not stopped within":   copied().after(90 * time.Second),
 		"the copy was refused: it is too big": fenced().fails(true, "it is too big"),
 		"takeOver was removed":                copied().silent().consent(nil),
-		"someone else lifted the fence":       copied().silent().source(func(s *state.Source) { s.Answer.Fenced = false }),
-		"the copy may lack writes":            copied().silent().source(func(s *state.Source) { s.Revision++ }),
-		"users or roles changed":              copied().silent().source(func(s *state.Source) { s.Answer.AuthRevision++ }),
-		"the volume with the copy was deleted": copied().silent().and(func(_ *state.Cluster, r *state.Recovery) {
+		"someone else lifted the fence":       copied().silent().source(func(s *state.TakeoverSource) { s.Answer.Fenced = false }),
+		"the copy may lack writes":            copied().silent().source(func(s *state.TakeoverSource) { s.Revision++ }),
+		"users or roles changed":              copied().silent().source(func(s *state.TakeoverSource) { s.Answer.AuthRevision++ }),
+		"the volume with the copy was deleted": copied().silent().and(func(_ *state.Cluster, r *state.Reseed) {
 			r.Volume.Terminating = true
 		}),
-		"with the copy was deleted": copied().silent().and(func(_ *state.Cluster, r *state.Recovery) {
+		"with the copy was deleted": copied().silent().and(func(_ *state.Cluster, r *state.Reseed) {
 			r.Volume.PVGone = true
 		}),
-		"spec.access, spec.tls or spec.version has changed": copied().silent().and(func(_ *state.Cluster, r *state.Recovery) {
+		"spec.access, spec.tls or spec.version has changed": copied().silent().and(func(_ *state.Cluster, r *state.Reseed) {
 			r.Volume.Authentication = "AllRights"
 		}),
-		"spec.etcd":                copied().silent().and(func(_ *state.Cluster, r *state.Recovery) { r.Takeover.Trial.LargestValue = 2 << 20 }),
+		"spec.etcd":                copied().silent().and(func(_ *state.Cluster, r *state.Reseed) { r.Takeover.Trial.LargestValue = 2 << 20 }),
 		"rollBack was set":         copied().silent().rollBack(true),
-		"spec.tls or":              copied().silent().and(func(_ *state.Cluster, r *state.Recovery) { r.Takeover.Fence++ }),
-		"with less data":           copied().source(func(s *state.Source) { s.Answer = &state.SourceAnswer{Revision: 1} }),
-		"raised the alarm NOSPACE": copied().silent().source(func(s *state.Source) { s.Answer.Alarms = []state.Alarm{{Type: "NOSPACE"}} }),
-		"did not finish within":    consented().running().source(func(s *state.Source) { s.Answer, s.Err = nil, "timed out" }).after(time.Hour),
-		"for an earlier reason": copied().silent().and(func(_ *state.Cluster, r *state.Recovery) {
+		"spec.tls or":              copied().silent().and(func(_ *state.Cluster, r *state.Reseed) { r.Takeover.Fence++ }),
+		"with less data":           copied().source(func(s *state.TakeoverSource) { s.Answer = &state.SourceAnswer{Revision: 1} }),
+		"raised the alarm NOSPACE": copied().silent().source(func(s *state.TakeoverSource) { s.Answer.Alarms = []state.Alarm{{Type: "NOSPACE"}} }),
+		"did not finish within":    consented().running().source(func(s *state.TakeoverSource) { s.Answer, s.Err = nil, "timed out" }).after(time.Hour),
+		"for an earlier reason": copied().silent().and(func(_ *state.Cluster, r *state.Reseed) {
 			r.Takeover.Canceled = "for an earlier reason"
 		}),
 	} {
@@ -331,38 +331,38 @@ func TestTakeover_Cancel(t *testing.T) {
 
 func TestTakeover_UndoOrder(t *testing.T) {
 	r := copied().record()
-	discarded := func() takeoverCase { return lifted().and(func(_ *state.Cluster, r *state.Recovery) { r.Volume = nil }) }
+	discarded := func() takeoverCase { return lifted().and(func(_ *state.Cluster, r *state.Reseed) { r.Volume = nil }) }
 	scenarios{
 		"the Pod is deleted first": {
 			cluster: canceled().running().Builder, blocked: []string{"TakingOver as SourceStillFenced with action"},
-			ensures: []steps.Step{steps.DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID}},
+			ensures: []steps.Step{steps.DeleteHelper{Name: r.SeedPod.Pod, UID: r.SeedPod.UID}},
 		},
 		"then the fence is lifted": {cluster: canceled().Builder, step: steps.LiftFence{Record: r.Object, Intact: true}},
 		"a source without the fence may have lost its data, whatever its revision": {
-			cluster: canceled().source(func(s *state.Source) { s.Answer.Fenced, s.Answer.Revision = false, 99 }).Builder,
+			cluster: canceled().source(func(s *state.TakeoverSource) { s.Answer.Fenced, s.Answer.Revision = false, 99 }).Builder,
 			step:    steps.LiftFence{Record: r.Object},
 		},
 		"the copy of such a source is kept, even without the consent": {
-			cluster: lifted().consent(nil).and(func(_ *state.Cluster, r *state.Recovery) { r.Takeover.Intact = false }).Builder,
+			cluster: lifted().consent(nil).and(func(_ *state.Cluster, r *state.Reseed) { r.Takeover.Intact = false }).Builder,
 			blocked: []string{"TakeOverCanceled with action: " + r.Volume.Name},
 		},
 		"the copy is kept while the source is down": {
-			cluster: canceled().source(func(s *state.Source) { s.Answer, s.Err = nil, "no route" }).Builder,
+			cluster: canceled().source(func(s *state.TakeoverSource) { s.Answer, s.Err = nil, "no route" }).Builder,
 			blocked: []string{"SourceStillFenced with action: no route"},
 		},
 		"no empty cluster starts while the source is down": {
-			cluster: canceled().source(func(s *state.Source) { s.Answer = nil }).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Adopt = nil }),
+			cluster: canceled().source(func(s *state.TakeoverSource) { s.Answer = nil }).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Adopt = nil }),
 			blocked: []string{"SourceStillFenced with action"},
 		},
 		"the copy outlasts a stop of the source that is still under way": {
 			cluster: lifted().Builder, blocked: []string{"TakeOverCanceled with action"},
 		},
 		"the copy outlasts a source that is down": {
-			cluster: lifted().consent(nil).source(func(s *state.Source) { s.Answer = nil }).Builder,
+			cluster: lifted().consent(nil).source(func(s *state.TakeoverSource) { s.Answer = nil }).Builder,
 			blocked: []string{"TakeOverCanceled with action"},
 		},
 		"the copy outlasts a source that has come back empty": {
-			cluster: lifted().consent(nil).source(func(s *state.Source) { s.Answer.Revision = 1 }).Builder,
+			cluster: lifted().consent(nil).source(func(s *state.TakeoverSource) { s.Answer.Revision = 1 }).Builder,
 			blocked: []string{"TakeOverCanceled with action"},
 		},
 		"the copy is deleted when the consent is removed": {cluster: lifted().consent(nil).Builder, step: steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}},
@@ -370,7 +370,7 @@ func TestTakeover_UndoOrder(t *testing.T) {
 			cluster: discarded().Builder, blocked: []string{"TakeOverCanceled with action"},
 		},
 		"a fence that reappears is lifted again": {
-			cluster: discarded().source(func(s *state.Source) { s.Answer.Fenced = true }).Builder,
+			cluster: discarded().source(func(s *state.TakeoverSource) { s.Answer.Fenced = true }).Builder,
 			step:    steps.LiftFence{Record: r.Object},
 		},
 		"removing the consent starts over": {
@@ -391,7 +391,7 @@ func TestTakeover_PausedReportsFence(t *testing.T) {
 func TestTakeover_NeverChangesClusterWithData(t *testing.T) {
 	for want, b := range map[string]*statetest.Builder{
 		"":                tookOver().Builder,
-		"SourceRunning":   tookOver().With(func(c *state.Cluster) { c.Source = &state.Source{Returned: true} }),
+		"SourceRunning":   tookOver().With(func(c *state.Cluster) { c.Source = &state.TakeoverSource{Returned: true} }),
 		"TakeOverRefused": adopting(statetest.Formed(3)),
 	} {
 		d, got := plan.Next(b.Build()), ""

@@ -17,7 +17,7 @@ import (
 )
 
 func (m takeoverCase) found(change func(*state.SourceReport)) takeoverCase {
-	return m.and(func(_ *state.Cluster, r *state.Recovery) { change(r.Salvage.Report.Source) })
+	return m.and(func(_ *state.Cluster, r *state.Reseed) { change(r.SeedPod.Report.Source) })
 }
 
 func (m takeoverCase) spec(change func(*v1alpha1.EtcdClusterSpec)) takeoverCase {
@@ -41,14 +41,14 @@ func triedOverTLS(mode v1alpha1.TLSMode, before, after string) takeoverCase {
 		b.From(mode)
 	}
 	b.With(func(c *state.Cluster) { c.Latch.InitialCluster = b.List(0, 1, 2) })
-	return trying(b).consent(new("abc")).and(func(c *state.Cluster, r *state.Recovery) {
+	return trying(b).consent(new("abc")).and(func(c *state.Cluster, r *state.Reseed) {
 		c.Object.Spec.Adopt.Endpoints = []string{"https://old:2379"}
 		r.Restore.Adopt.Endpoints = c.Object.Spec.Adopt.Endpoints
-	}).reports(sourceReport(false)).and(func(c *state.Cluster, r *state.Recovery) {
+	}).reports(sourceReport(false)).and(func(c *state.Cluster, r *state.Reseed) {
 		hosts := func(list string) []string { return strings.Fields(strings.ReplaceAll(list, "NS", c.Object.Namespace)) }
 		server := c.TLS.Certificates[state.ServerCertificate]
-		server.Hosts, r.Salvage.Report.Source.Hosts = hosts(after), hosts(before)
-		c.TLS.Certificates[state.ServerCertificate], r.Salvage.Report.Source.Issuers = server, c.TLS.Client.Signer.Certificates
+		server.Hosts, r.SeedPod.Report.Source.Hosts = hosts(after), hosts(before)
+		c.TLS.Certificates[state.ServerCertificate], r.SeedPod.Report.Source.Issuers = server, c.TLS.Client.Signer.Certificates
 	})
 }
 
@@ -121,20 +121,20 @@ func TestTakeover_TrialWarnings(t *testing.T) {
 		},
 		"clients use http": {trying(statetest.Bootstrap(3).TLS()).reports(sourceReport(false)), "OtherScheme", "plainClients"},
 		"a tool manages the Services": {
-			tried().source(func(s *state.Source) { s.Services = release("Service a", "Service b") }),
+			tried().source(func(s *state.TakeoverSource) { s.Services = release("Service a", "Service b") }),
 			"ManagedService", "Service a, Service b (Helm release shop)",
 		},
 		"the release owns the StorageClass": {
-			tried().source(func(s *state.Source) { s.Needs = release("StorageClass localpv") }), "OwnedBySource", "localpv",
+			tried().source(func(s *state.TakeoverSource) { s.Needs = release("StorageClass localpv") }), "OwnedBySource", "localpv",
 		},
 		"a policy allows only the source": {
-			tried().source(func(s *state.Source) { s.Policies.Egress = []string{"web/etcd"} }), "EgressPolicy", "web/etcd",
+			tried().source(func(s *state.TakeoverSource) { s.Policies.Egress = []string{"web/etcd"} }), "EgressPolicy", "web/etcd",
 		},
 		"a policy isolates the members": {
-			tried().source(func(s *state.Source) { s.Policies.Ingress = []string{"deny"} }), "IngressPolicy", "deny",
+			tried().source(func(s *state.TakeoverSource) { s.Policies.Ingress = []string{"deny"} }), "IngressPolicy", "deny",
 		},
 		"the policies cannot be read": {
-			tried().source(func(s *state.Source) { s.Policies.Unknown = "timeout" }), "NotCompared", "timeout",
+			tried().source(func(s *state.TakeoverSource) { s.Policies.Unknown = "timeout" }), "NotCompared", "timeout",
 		},
 		"names were omitted": {found(func(r *state.SourceReport) { r.Omitted = 7 }), "NotCompared", "7"},
 	} {
@@ -150,7 +150,7 @@ func TestTakeover_TrialTriesTheSwitch(t *testing.T) {
 	aliased := func(m takeoverCase, headless bool) takeoverCase {
 		return m.spec(func(s *v1alpha1.EtcdClusterSpec) {
 			s.ClientService = &v1alpha1.ClientServiceSpec{Aliases: []string{"old"}}
-		}).and(func(c *state.Cluster, _ *state.Recovery) {
+		}).and(func(c *state.Cluster, _ *state.Reseed) {
 			c.Aliases = []state.Alias{{Name: "old", Foreign: true, Headless: headless, Ports: []string{"client"}}}
 		})
 	}
@@ -166,7 +166,7 @@ func TestTakeover_TrialTriesTheSwitch(t *testing.T) {
 			cluster: ready(false, true).Builder, step: steps.BeginTakeOver{Record: r.Object, Trial: *r.Trial()},
 		},
 		"a write is rejected": {
-			cluster: ready(true, false).source(func(s *state.Source) { s.Rejected = "Service demo-client: no" }).Builder,
+			cluster: ready(true, false).source(func(s *state.TakeoverSource) { s.Rejected = "Service demo-client: no" }).Builder,
 			blocked: []string{"TakeOverRefused: demo-client"},
 		},
 	}.run(t)
@@ -186,7 +186,7 @@ func TestTakeover_OnlyReachedEndpointsAreDialed(t *testing.T) {
 }
 
 func TestTakeover_AdviceQuotesOwner(t *testing.T) {
-	d := plan.Next(tried().and(func(c *state.Cluster, _ *state.Recovery) {
+	d := plan.Next(tried().and(func(c *state.Cluster, _ *state.Reseed) {
 		c.Aliases = []state.Alias{{Name: "old", Manager: state.MemberManager{Kind: state.ManagerOperator, Owner: "etcd", Name: "a;b"}}}
 	}).Build())
 	if got := d.Problems.Blockers()[0].Advice(); !strings.Contains(got.String(), "delete 'etcd/a;b' --cascade") {

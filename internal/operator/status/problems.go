@@ -154,8 +154,8 @@ func helperProblems(c *state.Cluster) []*reasons.Problem {
 	for _, i := range c.Inspections {
 		all = append(all, i.Problem)
 	}
-	if r := c.Underway(); r != nil && r.Salvage != nil && (r.Volume == nil || !r.Volume.NoneFree) {
-		all = append(all, r.Salvage.Problem)
+	if r := c.Underway(); r != nil && r.SeedPod != nil && (r.Volume == nil || !r.Volume.NoneFree) {
+		all = append(all, r.SeedPod.Problem)
 	}
 	return all
 }

@@ -47,7 +47,7 @@ func quorumLossStatus(c *state.Cluster) *v1alpha1.QuorumLossStatus {
 	for _, missing := range loss.Missing {
 		s.Missing = append(s.Missing, v1alpha1.MissingStatus{
 			Name: missing.Name, MemberID: metadata.FormatID(missing.MemberID), Node: nilWhenEmpty(missing.Node),
-			Fenced: ptr.To(missing.Fenced), Reason: state.Truncate(missing.Why, maxLossText),
+			Fenced: ptr.To(missing.NodeDown), Reason: state.Truncate(missing.Why, maxLossText),
 		})
 	}
 	return s
@@ -78,4 +78,4 @@ func sourceStatuses(loss state.QuorumLoss) []v1alpha1.RecoverySource {
 }
 
 // indexNumber converts a raft term or index. They are unsigned, but no cluster lives long enough to overflow an int64.
-func indexNumber(n uint64) *int64 { return ptr.To(int64(n)) } //nolint:gosec // see above
+func indexNumber(n uint64) *int64 { return ptr.To(int64(n)) }

@@ -49,7 +49,7 @@ func takeoverStatus(c *state.Cluster, problems reasons.Problems) *v1alpha1.TakeO
 
 // showsCopy reports whether the status shows the final copy. Scripts stop the source when it does, so a canceled
 // takeover never does.
-func showsCopy(c *state.Cluster, r *state.Recovery) bool {
+func showsCopy(c *state.Cluster, r *state.Reseed) bool {
 	return r != c.Underway() && !c.Canceled(r) || takeover.AwaitsStop(c, r)
 }
 

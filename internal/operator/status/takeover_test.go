@@ -15,7 +15,7 @@ func TestStatus_StartAfterTakeover(t *testing.T) {
 		time.Second: v1alpha1.ReasonTakingOver, time.Minute: v1alpha1.ReasonQuorumLost,
 	} {
 		c := statetest.Formed(1).NoPod(0).Unlisted().Restoring(&state.Restore{Adopt: &state.TakeoverOrigin{}}).Build()
-		r := c.Recoveries[0]
+		r := c.Reseeds[0]
 		r.From, r.To, r.Takeover.Copy = "former-1", c.Latch.Token, &state.SourceReport{}
 		c.Latch.Since = c.Now.Add(-since)
 		if got := available(c); got.Reason != want {

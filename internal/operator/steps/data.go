@@ -139,8 +139,8 @@ type (
 	}
 	// Salvage creates the volume of the new cluster, and the Pod that copies the chosen survivor's data to it.
 	Salvage struct {
-		LossID string
-		Volume string
+		ReseedID string
+		Volume   string
 		// Size of the volume, and what it records as state.Volume.SizeInSpec, in bytes; 0 stands for what the spec says.
 		Size       int64
 		SizeInSpec int64
@@ -155,8 +155,8 @@ type (
 	}
 	// SwitchCluster replaces the lost cluster with the new one by switching the latch.
 	SwitchCluster struct {
-		LossID string
-		Empty  bool
+		ReseedID string
+		Empty    bool
 	}
 	// KeepFormerVolumes marks the volumes of the lost cluster as retired: they are kept, and never started again.
 	KeepFormerVolumes struct{ Volumes []string }
@@ -172,7 +172,7 @@ type (
 func (s InspectVolume) String() string { return "inspect PVC " + s.Volume }
 func (s DeleteHelper) String() string  { return "delete Pod " + s.Name }
 func (s BeginRecovery) String() string {
-	return (&state.Recovery{Restore: s.Restore}).Words().Begin
+	return (&state.Reseed{Restore: s.Restore}).Words().Begin
 }
 func (s Salvage) String() string { return "copy the data to the new PVC " + s.Volume }
 func (s RecordSalvaged) String() string {

@@ -57,8 +57,8 @@ type (
 	}
 	// RecordDrain records on a volume whether its node is cordoned, and whether its member has stopped there.
 	RecordDrain struct {
-		Volume string
-		Drain  state.Drain
+		Volume    string
+		NodeDrain state.NodeDrain
 	}
 	// RecordPlacement writes the volume's PersistentVolume and the node of its Pod into its record.
 	RecordPlacement struct {

@@ -120,8 +120,8 @@ func install(_ context.Context, args []string) (err error) {
 	if err != nil {
 		return fmt.Errorf("read the program: %w", err)
 	}
-	defer func() { _ = in.Close() }()                                           // it was only read
-	out, err := os.OpenFile(args[0], os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o755) //nolint:gosec // a program
+	defer func() { _ = in.Close() }() // it was only read
+	out, err := os.OpenFile(args[0], os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o755)
 	if err != nil {
 		return fmt.Errorf("write the program: %w", err)
 	}

@@ -36,7 +36,7 @@ func (r oneByte) Read(b []byte) (int, error) {
 	if len(b) > 1 {
 		b = b[:1]
 	}
-	return r.Reader.Read(b) //nolint:wrapcheck // as the reader gave it
+	return r.Reader.Read(b)
 }
 
 // IgnoreEnd returns nil for io.EOF.

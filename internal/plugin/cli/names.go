@@ -189,7 +189,7 @@ func (r resolver) resolveCluster(ctx context.Context, args []string) ([]string, 
 	case r.takes(argMember) && len(args) == 1:
 		return append(args, member), nil
 	case flag != nil && !flag.Changed:
-		return args, flag.Value.Set(member) //nolint:wrapcheck // a string cannot be refused
+		return args, flag.Value.Set(member)
 	default: // never widen a command from a member to its cluster
 		return nil, fmt.Errorf("%s is a member, but a cluster is expected here: specify %s", member, cluster)
 	}

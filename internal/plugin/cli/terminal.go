@@ -12,7 +12,7 @@ import (
 
 // Terminal is the file behind the output when that is a terminal; else nil.
 func (p *Plugin) Terminal() *os.File {
-	if file, ok := p.Out.(*os.File); ok && term.IsTerminal(int(file.Fd())) { //nolint:gosec // a small number
+	if file, ok := p.Out.(*os.File); ok && term.IsTerminal(int(file.Fd())) {
 		return file
 	}
 	return nil
@@ -21,7 +21,7 @@ func (p *Plugin) Terminal() *os.File {
 // Width is the terminal width. It is 0 without a terminal, because a program reading the output may need whole lines.
 func (p *Plugin) Width() int {
 	if file := p.Terminal(); file != nil {
-		if width, _, err := term.GetSize(int(file.Fd())); err == nil { //nolint:gosec // a small number
+		if width, _, err := term.GetSize(int(file.Fd())); err == nil {
 			return width
 		}
 	}

@@ -131,7 +131,7 @@ func served(ctx context.Context, address string, credentials Credentials) time.T
 	if err != nil {
 		return time.Time{}
 	}
-	config.InsecureSkipVerify = true //nolint:gosec // nothing is sent and nothing is believed but the date
+	config.InsecureSkipVerify = true
 	dialer := tls.Dialer{Config: config}
 	conn, err := dialer.DialContext(ctx, "tcp", address)
 	if err != nil {

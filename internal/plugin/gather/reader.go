@@ -100,7 +100,7 @@ const tolerated = 3 * time.Second
 func (c clock) RoundTrip(req *http.Request) (*http.Response, error) {
 	resp, err := c.next.RoundTrip(req)
 	if err != nil {
-		return resp, err //nolint:wrapcheck // as the transport gave it
+		return resp, err
 	}
 	if serverTime, err := http.ParseTime(resp.Header.Get("Date")); err == nil {
 		offset := time.Until(serverTime)

@@ -24,7 +24,7 @@ func AwaitStart(ctx context.Context, p *cli.Plugin, pod *corev1.Pod) error {
 	said := ""
 	err := wait.PollUntilContextCancel(ctx, cli.PollInterval, true, func(ctx context.Context) (bool, error) {
 		if err := p.Source.Client.Get(ctx, client.ObjectKeyFromObject(pod), pod); err != nil {
-			return false, err //nolint:wrapcheck // it is wrapped below
+			return false, err
 		}
 		return pod.Status.Phase != corev1.PodPending, ReportDelay(ctx, p, pod, &said)
 	})

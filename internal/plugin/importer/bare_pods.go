@@ -32,7 +32,7 @@ func FromPods(pods []corev1.Pod, services []corev1.Service, pvcs []corev1.Persis
 	set.Name = commonName(pods)
 	metav1.SetMetaDataAnnotation(&set.ObjectMeta, barePods, strings.Join(names, " "))
 	set.Spec = appsv1.StatefulSetSpec{
-		Replicas: new(int32(len(pods))), //nolint:gosec // a few
+		Replicas: new(int32(len(pods))),
 		Selector: &metav1.LabelSelector{MatchLabels: shared},
 		Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: shared}, Spec: first.Spec},
 	}

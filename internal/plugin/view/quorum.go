@@ -40,7 +40,7 @@ func quorumOf(k Known, obj *v1alpha1.EtcdCluster, members []Member) Quorum {
 			q.Healthy++
 		}
 	}
-	q.Required = int32(quorum.Majority(int(q.Voters))) //nolint:gosec // at most 16
+	q.Required = int32(quorum.Majority(int(q.Voters)))
 	q.Tolerance = max(0, q.Healthy-q.Required)
 	return q
 }

@@ -61,7 +61,7 @@ func finalCopy(e watch.Event) *state.SourceReport {
 	if !ok || p.Labels[metadata.ComponentLabel] != metadata.ComponentSalvage {
 		return nil
 	}
-	if r := jobs.ParseSalvage(p).Report; r != nil && r.Source != nil && r.Source.Fenced {
+	if r := jobs.ParseSeedPod(p).Report; r != nil && r.Source != nil && r.Source.Fenced {
 		return r.Source
 	}
 	return nil

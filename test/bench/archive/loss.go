@@ -53,7 +53,7 @@ func (b *bench) loseEverything(ctx context.Context) (time.Duration, error) {
 		return 0, err
 	}
 	// Long enough for an archiver that stores nothing to exceed the gate's limit.
-	writing := 3*b.interval + rand.N(b.interval) //nolint:gosec // it chooses a moment
+	writing := 3*b.interval + rand.N(b.interval)
 	count := int(writing.Seconds() * lossRate)
 	_, acknowledged, err := w.write(ctx, count, lossRate, workers, func(i int) (string, string) {
 		return fmt.Sprintf("key/%08d", i), object(i)

@@ -59,7 +59,7 @@ func size(ctx context.Context, b *bench) ([]line, error) {
 
 // object is a value like those that Kubernetes writes: much of it is the same each time, and some of it random.
 func object(i int) string {
-	random := rand.New(rand.NewPCG(uint64(i), 0)) //nolint:gosec // it makes values, not keys
+	random := rand.New(rand.NewPCG(uint64(i), 0))
 	at := time.Unix(1_800_000_000+int64(i)/sizeRate, 0).UTC().Format(time.RFC3339)
 	id := func() string { return fmt.Sprintf("%016x%016x", random.Uint64(), random.Uint64()) }
 	return fmt.Sprintf(`{"kind":"Pod","apiVersion":"v1","metadata":{"name":"web-%04d","namespace":"shop","uid":"%s",`+

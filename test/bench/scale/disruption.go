@@ -34,7 +34,7 @@ func (d disruption) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resul
 	}
 	now := policyv1.PodDisruptionBudgetStatus{
 		ObservedGeneration: pdb.Generation,
-		DesiredHealthy:     int32(pdb.Spec.MinAvailable.IntValue()), //nolint:gosec // at most 8
+		DesiredHealthy:     int32(pdb.Spec.MinAvailable.IntValue()),
 	}
 	for i := range pods.Items {
 		if !selector.Matches(labels.Set(pods.Items[i].Labels)) {

@@ -241,7 +241,7 @@ func (w *world) kill(pod *corev1.Pod) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.member.kill()
-	noticed := rand.N(relistPeriod) //nolint:gosec // any will do
+	noticed := rand.N(relistPeriod)
 	time.AfterFunc(noticed, func() { w.changed <- event.GenericEvent{Object: pod} })
 }
 

@@ -203,7 +203,7 @@ func (m measurement) await(ctx context.Context, condition string) error {
 	err := wait.PollUntilContextCancel(ctx, lookPeriod, true, func(ctx context.Context) (bool, error) {
 		var list v1alpha1.EtcdClusterList
 		if err := m.world.client.List(ctx, &list, client.UnsafeDisableDeepCopy); err != nil {
-			return false, err //nolint:wrapcheck // it is wrapped below
+			return false, err
 		}
 		for i := range list.Items {
 			if conditions := list.Items[i].Status.Conditions; !meta.IsStatusConditionTrue(conditions, condition) {
@@ -261,7 +261,7 @@ func (m measurement) kill(ctx context.Context, first int) ([]time.Duration, erro
 func (m measurement) killOne(ctx context.Context, cluster client.ObjectKey) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	slot := rand.N(3) //nolint:gosec // any will do
+	slot := rand.N(3)
 	var pod corev1.Pod
 	name := metadata.MemberName(cluster.Name, slot)
 	if err := m.world.client.Get(ctx, client.ObjectKey{Namespace: cluster.Namespace, Name: name}, &pod); err != nil {

@@ -69,7 +69,7 @@ func (m *fakeMember) listen(address string, handler http.Handler, side state.Sid
 	if err != nil {
 		return fmt.Errorf("listen for %s: %w", m.config.Name, err)
 	}
-	server := &http.Server{ //nolint:gosec // only the operator under test speaks to it
+	server := &http.Server{
 		Handler:   handler,
 		ErrorLog:  log.New(io.Discard, "", 0), // connections that end are what is tried here
 		Protocols: new(http.Protocols),

@@ -52,7 +52,7 @@ func startOperator(program, dir string, kubeconfig []byte, flags []string) (*ope
 	if err != nil {
 		return nil, fmt.Errorf("prepare the operator: %w", err)
 	}
-	o.cmd = exec.Command(program, append([]string{ //nolint:gosec // the program that is to be measured
+	o.cmd = exec.Command(program, append([]string{
 		"--metrics-bind-address=" + o.metrics, "--metrics-secure=false", "--health-probe-bind-address=0",
 		"--pprof-bind-address=" + o.profiles, "--image=quorate.dev/quorate:bench",
 	}, flags...)...)

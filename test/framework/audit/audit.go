@@ -103,7 +103,7 @@ func Requests(log, user string, from, to time.Time) ([]Request, error) {
 }
 
 func readFile(name, user string, from, to time.Time) ([]Request, error) {
-	file, err := os.Open(name) //nolint:gosec // the log that the caller names
+	file, err := os.Open(name)
 	if err != nil {
 		return nil, err
 	}

@@ -20,7 +20,7 @@ func (s *Source) Import(ctx context.Context, plugin, cluster string) (string, er
 // Adopt runs `kubectl quorate adopt` and returns everything that it printed.
 func (s *Source) Adopt(ctx context.Context, plugin, cluster string, flags ...string) (string, error) {
 	argv := append(s.pluginCommand(plugin, "adopt", cluster, "--yes"), flags...)
-	output, err := exec.CommandContext(ctx, argv[0], argv[1:]...).CombinedOutput() //nolint:gosec // our plugin
+	output, err := exec.CommandContext(ctx, argv[0], argv[1:]...).CombinedOutput()
 	if err != nil {
 		return string(output), fmt.Errorf("kubectl quorate adopt: %w\n%s", err, output)
 	}

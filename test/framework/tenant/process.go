@@ -37,7 +37,7 @@ func startProcess(name, log, dir string, stdout *os.File, argv []string) (*proce
 		path = filepath.Join(dir, path)
 	}
 	p := &process{name: name, log: log, done: make(chan struct{})}
-	p.cmd = exec.Command(path, argv[1:]...) //nolint:gosec // a command of this package
+	p.cmd = exec.Command(path, argv[1:]...)
 	p.cmd.Dir, p.cmd.Stdout, p.cmd.Stderr = dir, output, output
 	if stdout != nil {
 		p.cmd.Stdout = stdout

@@ -49,5 +49,5 @@ type carried struct {
 func (c carried) Read(b []byte) (int, error) {
 	n, err := c.content.Read(b[:min(len(b), linkChunk)])
 	time.Sleep(time.Until(c.link.reserve(n)))
-	return n, err //nolint:wrapcheck // a reader's error is io.EOF itself
+	return n, err
 }

@@ -2,7 +2,7 @@ package storetest
 
 import (
 	"bytes"
-	"crypto/md5" //nolint:gosec // as S3 names what it holds
+	"crypto/md5"
 	"encoding/hex"
 	"encoding/xml"
 	"fmt"
@@ -258,7 +258,7 @@ func (s *S3) list(w http.ResponseWriter, r *http.Request) {
 }
 
 func tag(content []byte) string {
-	sum := md5.Sum(content) //nolint:gosec // as above
+	sum := md5.Sum(content)
 	return `"` + hex.EncodeToString(sum[:]) + `"`
 }
 

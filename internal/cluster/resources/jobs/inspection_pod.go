@@ -113,24 +113,19 @@ func RecordConfirms(pod *corev1.Pod, token string) {
 
 // ParseInspection decodes a Pod that reads a volume or an archive.
 func ParseInspection(pod *corev1.Pod) state.Inspection {
+	var report state.DataReport
+	helper, succeeded, _ := parseHelper(pod, &report)
 	i := state.Inspection{
-		Pod: pod.Name, UID: pod.UID, VolumeUID: types.UID(pod.Annotations[annotationVolumeUID]),
-		Terminating: pod.DeletionTimestamp != nil, Waiting: member.PodWaiting(pod), Spec: HelperSpec(pod),
-		Created: pod.CreationTimestamp.Time, Finished: member.IsFinished(pod), Confirms: pod.Annotations[annotationConfirms],
-		Problem: problemOf(pod),
+		HelperPod: helper, VolumeUID: types.UID(pod.Annotations[annotationVolumeUID]),
+		Confirms: pod.Annotations[annotationConfirms], Revisions: hashedRevisions(pod),
+	}
+	if succeeded {
+		i.Report = &report
 	}
 	for _, v := range pod.Spec.Volumes {
 		if v.Name == sourceVolume && v.PersistentVolumeClaim != nil {
 			i.Volume = v.PersistentVolumeClaim.ClaimName
 		}
-	}
-	i.Revisions = hashedRevisions(pod)
-	var report state.DataReport
-	at, waiting := result(pod, &report)
-	if at != nil {
-		i.At, i.Report = at.Time, &report
-	} else if waiting.text != "" {
-		i.Waiting, i.Uncreated = waiting.text, waiting.uncreated
 	}
 	return i
 }

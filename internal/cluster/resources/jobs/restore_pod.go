@@ -18,11 +18,11 @@ import (
 )
 
 // restorePod brings a backup, or the data of a running etcd, onto the volume of the new cluster's first member, as
-// SalvagePod does with the data of a survivor.
-func restorePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
+// SeedPod does with the data of a survivor.
+func restorePod(observed *state.Cluster, r state.Reseed) *corev1.Pod {
 	c := observed.Object
-	restore, first := r.Restore, records.RecoveredMember(c, r)
-	pod := helperPod(observed, SalvageName(c.Name, r.ID()), metadata.ComponentSalvage, "")
+	restore, first := r.Restore, records.SeededMember(c, r)
+	pod := helperPod(observed, SeedPodName(c.Name, r.ID()), metadata.ComponentSalvage, "")
 	program := toolsPath + ArchiveProgram
 	pod.Spec.Volumes = []corev1.Volume{
 		pvcVolume(member.DataVolume, metadata.VolumeName(c.Name, first.Slot, first.MemberID)),
@@ -64,7 +64,7 @@ func restorePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
 }
 
 // originFlags returns the flags that say where the data comes from.
-func originFlags(c *v1alpha1.EtcdCluster, r state.Recovery, pod string) []string {
+func originFlags(c *v1alpha1.EtcdCluster, r state.Reseed, pod string) []string {
 	if r.Kind() == state.KindTakeover {
 		return sourceFlags(c, r, pod)
 	}

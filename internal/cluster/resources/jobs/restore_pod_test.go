@@ -33,7 +33,7 @@ func TestRestorePods_PlacedLikeMembers(t *testing.T) {
 	}
 	c, a := spectest.Observed(spectest.Cluster(onPool())), spectest.Archive()
 	member := member.Pod(c.Object, spectest.Bootstrapped(c.Object, 0, "3.6.17"), state.Start{})
-	restore, test := SalvagePod(c, spectest.RestoreOf(a)), ArchiveKeeper(c, a, nil).Spec.JobTemplate.Spec.Template
+	restore, test := SeedPod(c, spectest.RestoreOf(a)), ArchiveKeeper(c, a, nil).Spec.JobTemplate.Spec.Template
 	for name, pod := range map[string]corev1.PodSpec{"the restore": restore.Spec, "the restore test": test.Spec} {
 		if diff := cmp.Diff(placement(member.Spec), placement(pod)); diff != "" {
 			t.Errorf("%s is not placed like a member:\n%s", name, diff)
@@ -82,7 +82,7 @@ func TestRestorePod_AuthenticationUnsetFlag(t *testing.T) {
 		"Enabled":           {&v1alpha1.AccessSpec{Authentication: new(v1alpha1.AuthenticationEnabled)}, false},
 	} {
 		c := spectest.Observed(spectest.Cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Access = tt.access }))
-		command := SalvagePod(c, spectest.RestoreOf(spectest.Archive())).Spec.Containers[0].Command
+		command := SeedPod(c, spectest.RestoreOf(spectest.Archive())).Spec.Containers[0].Command
 		if slices.Contains(command, "--authentication-unset") != tt.asks {
 			t.Errorf("%s: the command is %v", name, command)
 		}

@@ -22,7 +22,7 @@ const (
 
 // sourceFlags make a restore Pod copy a running etcd.
 // Invariant: the Pod can set the fence only once the consent is on record, and only at the cluster of the trial copy.
-func sourceFlags(c *v1alpha1.EtcdCluster, r state.Recovery, pod string) []string {
+func sourceFlags(c *v1alpha1.EtcdCluster, r state.Reseed, pod string) []string {
 	urls := r.Restore.Adopt.Endpoints
 	flags := []string{
 		"--pod=" + c.Namespace + "/" + pod, "--owner-uid=" + string(c.UID),

@@ -65,7 +65,7 @@ func Edited(c *v1alpha1.EtcdCluster, version, applied string) state.Difference {
 func decode(applied string) (appliedSpec, error) {
 	var s appliedSpec
 	err := json.Unmarshal([]byte(applied), &s)
-	return s, err //nolint:wrapcheck // nobody reads it
+	return s, err
 }
 
 func (s appliedSpec) metadata() v1alpha1.PodMetadata {

@@ -86,7 +86,6 @@ func ParseVolume(cluster string, pvc *corev1.PersistentVolumeClaim) (state.Volum
 		Generation:               r.Positive(metadata.AnnotationGeneration),
 		Token:                    r.Text(metadata.AnnotationToken),
 		Size:                     int(r.Positive(metadata.AnnotationSize)),
-		InitialCluster:           r.Values[metadata.AnnotationInitialCluster],
 		MemberID:                 r.ID(metadata.AnnotationMemberID),
 		Version:                  r.Text(metadata.AnnotationVersion),
 		PeerURL:                  r.Text(metadata.AnnotationPeerURL),
@@ -111,7 +110,9 @@ func ParseVolume(cluster string, pvc *corev1.PersistentVolumeClaim) (state.Volum
 	if v.Terminating {
 		v.Deleted = pvc.DeletionTimestamp.Time
 	}
-	v.Drain = state.Drain{Cordoned: r.Flag(metadata.AnnotationCordoned), Stopped: r.Flag(metadata.AnnotationStopped)}
+	v.NodeDrain = state.NodeDrain{
+		Cordoned: r.Flag(metadata.AnnotationCordoned), Stopped: r.Flag(metadata.AnnotationStopped),
+	}
 	readSize(pvc, &v)
 	v.SlowRestart = metadata.BackoffIn(pvc.Annotations, metadata.AnnotationSlowRestart)
 	v.DefragmentationRestart = metadata.BackoffIn(pvc.Annotations, metadata.AnnotationDefragmentationRestart)
@@ -164,7 +165,7 @@ func RecordPlacement(pvc *corev1.PersistentVolumeClaim, pvName, node string) {
 }
 
 // RecordDrain records what was known about the member's node while that was ready.
-func RecordDrain(pvc *corev1.PersistentVolumeClaim, d state.Drain) {
+func RecordDrain(pvc *corev1.PersistentVolumeClaim, d state.NodeDrain) {
 	metadata.SetFlag(pvc, metadata.AnnotationCordoned, d.Cordoned)
 	metadata.SetFlag(pvc, metadata.AnnotationStopped, d.Stopped)
 }

@@ -36,7 +36,7 @@ func TestVolumeRoundTrip(t *testing.T) {
 	i := spectest.Bootstrapped(c, 1, "3.6.16")
 	fresh := state.Volume{
 		Name: metadata.VolumeName("demo", 1, i.MemberID), UID: "uid", ResourceVersion: "7", Owner: spectest.UID, Slot: 1,
-		Generation: 1, Token: spectest.Token, Size: 3, InitialCluster: i.BootstrapList, ClusterID: i.ClusterID,
+		Generation: 1, Token: spectest.Token, Size: 3, ClusterID: i.ClusterID,
 		MemberID: i.MemberID, Version: "3.6.16", PeerURL: i.PeerURL, Request: 8 << 30,
 		SizeInSpec: 8 << 30,
 	}
@@ -208,10 +208,10 @@ func TestRecordDrain_RoundTrip(t *testing.T) {
 	pvc := Volume(c, state.Incarnation{
 		MemberID: 1, Generation: 1, Token: "token", Size: 1, Version: "3.6.17", PeerURL: metadata.PeerURL(c, 0),
 	})
-	for _, want := range []state.Drain{{Cordoned: true}, {Stopped: true}, {}} {
+	for _, want := range []state.NodeDrain{{Cordoned: true}, {Stopped: true}, {}} {
 		RecordDrain(pvc, want)
-		if v, err := ParseVolume(c.Name, pvc); err != nil || v.Drain != want {
-			t.Errorf("read %+v (%v), want %+v", v.Drain, err, want)
+		if v, err := ParseVolume(c.Name, pvc); err != nil || v.NodeDrain != want {
+			t.Errorf("read %+v (%v), want %+v", v.NodeDrain, err, want)
 		}
 		_, cordoned := pvc.Annotations["quorate.dev/cordoned"]
 		if _, stopped := pvc.Annotations["quorate.dev/stopped"]; cordoned != want.Cordoned || stopped != want.Stopped {

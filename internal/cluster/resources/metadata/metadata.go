@@ -91,7 +91,7 @@ const (
 	AnnotationAuthentication      = "quorate.dev/authentication"
 	AnnotationSealedAfter         = "quorate.dev/sealed-after"
 	AnnotationRetiring            = "quorate.dev/retiring"
-	// AnnotationCordoned and AnnotationStopped on a PVC describe the node in AnnotationNode; see state.Drain.
+	// AnnotationCordoned and AnnotationStopped on a PVC describe the node in AnnotationNode; see state.NodeDrain.
 	AnnotationCordoned = "quorate.dev/cordoned"
 	AnnotationStopped  = "quorate.dev/stopped"
 	// AnnotationCountHeld on a Pod means that it has another snapshot-count than the spec asked for.

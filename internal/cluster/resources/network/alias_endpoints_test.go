@@ -36,7 +36,7 @@ func TestPodNames_InServerCertificate(t *testing.T) {
 func TestParseAlias_ClientPorts(t *testing.T) {
 	c := spectest.Observed(withAliases("old"))
 	c.Latch = &state.Latch{Formed: true}
-	c.Recoveries = []*state.Recovery{{
+	c.Reseeds = []*state.Reseed{{
 		Restore:  &state.Restore{Adopt: &state.TakeoverOrigin{Endpoints: []string{"http://old:4001"}}},
 		Takeover: state.Takeover{Copy: &state.SourceReport{}},
 	}}

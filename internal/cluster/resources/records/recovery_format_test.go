@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// releasedRecord reads a ConfigMap that RecoveryRecord wrote at commit 5fff3e9.
+// releasedRecord reads a ConfigMap that ReseedRecord wrote at commit 5fff3e9.
 func releasedRecord(t *testing.T, kind string) *corev1.ConfigMap {
 	t.Helper()
 	text, err := os.ReadFile("testdata/record-of-" + kind + "-5fff3e9.yaml")
@@ -32,11 +32,11 @@ func releasedRecord(t *testing.T, kind string) *corev1.ConfigMap {
 func TestRecoveryRecord_ReleasedFormat(t *testing.T) {
 	for _, kind := range []string{"recovery", "restore"} {
 		released := releasedRecord(t, kind)
-		r, err := records.ParseRecovery("demo", released)
+		r, err := records.ParseReseed("demo", released)
 		if err != nil {
 			t.Fatal(err)
 		}
-		written, err := records.RecoveryRecord(spectest.Cluster(), *r)
+		written, err := records.ReseedRecord(spectest.Cluster(), *r)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -48,7 +48,7 @@ func TestRecoveryRecord_ReleasedFormat(t *testing.T) {
 
 func TestParseRecovery_ReleasedRestoreRecord(t *testing.T) {
 	released := releasedRecord(t, "restore")
-	r, err := records.ParseRecovery("demo", released)
+	r, err := records.ParseReseed("demo", released)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,7 +60,7 @@ func TestParseRecovery_ReleasedRestoreRecord(t *testing.T) {
 		t.Errorf("the record is read as %+v with the restore %+v", r, r.Restore)
 	}
 	released.Data[records.KeyLoss] = strings.Replace(released.Data[records.KeyLoss], "before-upgrade", "other", 1)
-	if _, err := records.ParseRecovery("demo", released); err == nil {
+	if _, err := records.ParseReseed("demo", released); err == nil {
 		t.Error("a record whose target was edited is accepted")
 	}
 }

@@ -25,12 +25,12 @@ func TestRecoveryRecord_WithSources(t *testing.T) {
 		},
 	}, "archive/vault")
 	c := spectest.Cluster()
-	record, err := records.RecoveryRecord(c, state.Recovery{Loss: loss, From: "old-1", To: "new-2", Generation: 2, Size: 1, Version: "3.6.16"})
+	record, err := records.ReseedRecord(c, state.Reseed{Loss: loss, From: "old-1", To: "new-2", Generation: 2, Size: 1, Version: "3.6.16"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	spectest.Golden(t, "record-with-sources", record)
-	if r, err := records.ParseRecovery(c.Name, record); err != nil || r.Empty() || !reflect.DeepEqual(r.Loss, loss) {
+	if r, err := records.ParseReseed(c.Name, record); err != nil || r.Empty() || !reflect.DeepEqual(r.Loss, loss) {
 		t.Errorf("the record is read as %+v (%v), want %+v", r, err, loss)
 	}
 }

@@ -15,7 +15,7 @@ import (
 
 func TestRecoveryRecord_RoundTrip(t *testing.T) {
 	want := spectest.Recovery()
-	cm, err := records.RecoveryRecord(spectest.Cluster(), want)
+	cm, err := records.ReseedRecord(spectest.Cluster(), want)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -23,7 +23,7 @@ func TestRecoveryRecord_RoundTrip(t *testing.T) {
 		t.Errorf("it is immutable %v, owned by %v; want it immutable and unowned, like the volumes", cm.Immutable, cm.OwnerReferences)
 	}
 	records.RecordFinished(cm)
-	got, err := records.ParseRecovery("demo", cm)
+	got, err := records.ParseReseed("demo", cm)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,14 +34,14 @@ func TestRecoveryRecord_RoundTrip(t *testing.T) {
 	for name, damage := range map[string]func(){
 		"the evidence was edited": func() { cm.Data[records.KeyLoss] = strings.Replace(cm.Data[records.KeyLoss], "120", "121", 1) },
 		"a token is missing":      func() { delete(cm.Data, records.KeyTo) },
-		"it has another name":     func() { cm.Name = records.RecoveryName("demo", "0123456789abcdef") },
+		"it has another name":     func() { cm.Name = records.ReseedRecordName("demo", "0123456789abcdef") },
 		"the evidence is no JSON": func() { cm.Data[records.KeyLoss] = "?" },
 	} {
-		cm, err = records.RecoveryRecord(spectest.Cluster(), spectest.Recovery())
+		cm, err = records.ReseedRecord(spectest.Cluster(), spectest.Recovery())
 		if err != nil {
 			t.Fatal(err)
 		}
-		if damage(); func() error { _, err := records.ParseRecovery("demo", cm); return err }() == nil {
+		if damage(); func() error { _, err := records.ParseReseed("demo", cm); return err }() == nil {
 			t.Errorf("it is read although %s", name)
 		}
 	}
@@ -66,7 +66,7 @@ func TestLossID_DependsOnEvidence(t *testing.T) {
 		t.Errorf("of 8 losses the IDs are %v", ids)
 	}
 	same := spectest.Recovery().Loss
-	same.Missing[0].Fenced, same.Missing[0].Node = true, "node-1"
+	same.Missing[0].NodeDown, same.Missing[0].Node = true, "node-1"
 	if records.LossID(same) != spectest.Recovery().Loss.ID {
 		t.Error("fencing a missing member changes the loss ID")
 	}
@@ -74,29 +74,29 @@ func TestLossID_DependsOnEvidence(t *testing.T) {
 
 func TestRecoveredLatch(t *testing.T) {
 	r := spectest.Recovery()
-	l := records.RecoveredLatch(spectest.Cluster(), r)
-	if !l.Formed || l.Generation != 2 || l.Token != "lineage-2" || !slices.Equal(l.Launched, []uint64{records.RecoveredMember(spectest.Cluster(), r).MemberID}) {
+	l := records.ReseededLatch(spectest.Cluster(), r)
+	if !l.Formed || l.Generation != 2 || l.Token != "lineage-2" || !slices.Equal(l.Launched, []uint64{records.SeededMember(spectest.Cluster(), r).MemberID}) {
 		t.Errorf("with data it is %+v, want it formed, with one member", l)
 	}
 	r.Loss.Chosen, r.Loss.Survivors, r.Size = 0, nil, 3
-	if l := records.RecoveredLatch(spectest.Cluster(), r); l.Formed || l.Size != 3 || len(l.Launched) > 0 {
+	if l := records.ReseededLatch(spectest.Cluster(), r); l.Formed || l.Size != 3 || len(l.Launched) > 0 {
 		t.Errorf("without data it is %+v, want one that has yet to form", l)
 	}
 }
 
 func TestRecoveredMember_UnchangedByEnablingTLS(t *testing.T) {
 	plain := spectest.Cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.TLS = &v1alpha1.TLSSpec{Mode: new(v1alpha1.TLSDisabled)} })
-	r := state.Recovery{From: "a-1", To: "b-2", Generation: 2, Size: 1, Version: "3.6.16", PeerScheme: records.PeerScheme(plain)}
+	r := state.Reseed{From: "a-1", To: "b-2", Generation: 2, Size: 1, Version: "3.6.16", PeerScheme: records.PeerScheme(plain)}
 	r.Loss.ID = records.LossID(r.Loss)
-	cm, err := records.RecoveryRecord(plain, r)
+	cm, err := records.ReseedRecord(plain, r)
 	if err != nil {
 		t.Fatal(err)
 	}
-	stored, err := records.ParseRecovery("demo", cm)
+	stored, err := records.ParseReseed("demo", cm)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if before, after := records.RecoveredMember(plain, r), records.RecoveredMember(spectest.Cluster(), *stored); before != after {
+	if before, after := records.SeededMember(plain, r), records.SeededMember(spectest.Cluster(), *stored); before != after {
 		t.Errorf("the new member was %+v, and is now %+v", before, after)
 	}
 }

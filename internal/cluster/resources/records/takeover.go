@@ -15,8 +15,8 @@ import (
 const AnnotationTakeover = "quorate.dev/take-over"
 
 // FenceOf returns the ID of the alarm with which a restore Pod of the current spec fences its source.
-func FenceOf(c *v1alpha1.EtcdCluster, r state.Recovery) uint64 {
-	return state.FenceID(RecoveredMember(c, r).MemberID)
+func FenceOf(c *v1alpha1.EtcdCluster, r state.Reseed) uint64 {
+	return state.FenceID(SeededMember(c, r).MemberID)
 }
 
 // ParseTakeover decodes the progress that a recovery ConfigMap records. It is zero before the consent.

@@ -40,11 +40,11 @@ func TestTakeoverRecord_RoundTrip(t *testing.T) {
 
 func roundTrip(t *testing.T, stored *corev1.ConfigMap) state.Takeover {
 	t.Helper()
-	r, err := records.ParseRecovery("demo", stored)
+	r, err := records.ParseReseed("demo", stored)
 	if err != nil {
 		t.Fatal(err)
 	}
-	written, err := records.RecoveryRecord(spectest.Cluster(), *r)
+	written, err := records.ReseedRecord(spectest.Cluster(), *r)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -63,7 +63,7 @@ func TestTakeoverRecord_DamagedIsRefused(t *testing.T) {
 	for _, damaged := range []string{"", "{}", `{"trial":`} {
 		cm := storedTakeOver(t, "record-of-take-over")
 		cm.Annotations[records.AnnotationTakeover] = damaged
-		if _, err := records.ParseRecovery("demo", cm); err == nil {
+		if _, err := records.ParseReseed("demo", cm); err == nil {
 			t.Errorf("%q is accepted", damaged)
 		}
 	}

@@ -115,7 +115,7 @@ func Observed(c *v1alpha1.EtcdCluster) *state.Cluster {
 }
 
 // Recovery is the record of a recovery in which demo-0 survived and demo-1 is missing.
-func Recovery() state.Recovery {
+func Recovery() state.Reseed {
 	loss := state.QuorumLoss{
 		ClusterID: 0xc, Chosen: 0xa,
 		Survivors: []state.Survivor{{Name: "demo-0", MemberID: 0xa, Volume: "demo-0-a", VolumeUID: "u", Version: "3.6.16",
@@ -123,7 +123,7 @@ func Recovery() state.Recovery {
 		Missing: []state.Missing{{Name: "demo-1", MemberID: 0xb, Why: "its volume is gone"}},
 	}
 	loss.ID = records.LossID(loss)
-	return state.Recovery{
+	return state.Reseed{
 		Loss: loss, Confirmed: []string{"demo-1"}, From: Token, To: "lineage-2", Generation: 2, Size: 1, Version: "3.6.16",
 	}
 }
@@ -145,8 +145,8 @@ func Archive() *v1alpha1.EtcdArchive {
 }
 
 // RestoreOf is the record of a restore of the latest state of an archive.
-func RestoreOf(a *v1alpha1.EtcdArchive) state.Recovery {
-	return state.Recovery{
+func RestoreOf(a *v1alpha1.EtcdArchive) state.Reseed {
+	return state.Reseed{
 		Restore: &state.Restore{ID: "1a", Archive: v1alpha1.ArchiveLocation{
 			Destination: a.Spec.Destination, Folder: a.Namespace + "/" + a.Name,
 		}},

@@ -49,8 +49,9 @@ func (b *Builder) Inspect(slot int, term, index uint64) *Builder {
 		node = m.Pod.Node
 	}
 	b.c.Inspections = append(b.c.Inspections, state.Inspection{
-		Pod: pod, UID: types.UID("uid-" + pod), Volume: m.Volume.Name, VolumeUID: m.Volume.UID, At: Now, Report: &r,
-		Spec: jobs.HelperSpec(jobs.InspectionPod(b.c, m.Volume.Name, m.Volume.UID, node)),
+		HelperPod: state.HelperPod{Pod: pod, UID: types.UID("uid-" + pod), Ended: Now,
+			Spec: jobs.HelperSpec(jobs.InspectionPod(b.c, m.Volume.Name, m.Volume.UID, node))},
+		Volume: m.Volume.Name, VolumeUID: m.Volume.UID, Report: &r,
 	})
 	return b
 }
@@ -62,7 +63,8 @@ func (b *Builder) Archive(name string, r state.DataReport) *Builder {
 	r.ClusterID = cmp.Or(r.ClusterID, b.c.Latch.ClusterID)
 	b.c.ArchiveSources = append(b.c.ArchiveSources, a)
 	b.c.Inspections = append(b.c.Inspections, state.Inspection{
-		Pod: pod.Name, UID: types.UID("uid-" + pod.Name), At: Now, Report: &r, Spec: jobs.HelperSpec(pod),
+		HelperPod: state.HelperPod{Pod: pod.Name, UID: types.UID("uid-" + pod.Name), Ended: Now, Spec: jobs.HelperSpec(pod)},
+		Report:    &r,
 	})
 	return b
 }
@@ -85,8 +87,8 @@ func (b *Builder) Recover(loss state.QuorumLoss, confirmed ...string) *Builder {
 	if loss.ChosenSource() == nil {
 		size = int(*b.c.Object.Spec.Replicas)
 	}
-	b.c.Recoveries = append(b.c.Recoveries, &state.Recovery{
-		UID: "uid-recovery", ResourceVersion: "1", Object: records.RecoveryName(Name, loss.ID), Loss: loss,
+	b.c.Reseeds = append(b.c.Reseeds, &state.Reseed{
+		UID: "uid-recovery", ResourceVersion: "1", Object: records.ReseedRecordName(Name, loss.ID), Loss: loss,
 		Confirmed: confirmed, From: b.c.Latch.Token, To: NewToken, Generation: b.c.Latch.Generation + 1, Size: size,
 		Version: Version,
 	})
@@ -95,21 +97,21 @@ func (b *Builder) Recover(loss state.QuorumLoss, confirmed ...string) *Builder {
 
 // Restoring records a restore that has begun.
 func (b *Builder) Restoring(restore *state.Restore) *Builder {
-	return b.Recover(state.QuorumLoss{}).Recovery(func(r *state.Recovery) {
-		r.Object, r.Restore, r.Size = records.RecoveryName(Name, restore.ID), restore, 1
+	return b.Recover(state.QuorumLoss{}).Reseed(func(r *state.Reseed) {
+		r.Object, r.Restore, r.Size = records.ReseedRecordName(Name, restore.ID), restore, 1
 	})
 }
 
-// Recovery changes the most recent recovery record.
-func (b *Builder) Recovery(change func(*state.Recovery)) *Builder {
-	change(b.c.Recoveries[len(b.c.Recoveries)-1])
+// Reseed changes the most recent recovery record.
+func (b *Builder) Reseed(change func(*state.Reseed)) *Builder {
+	change(b.c.Reseeds[len(b.c.Reseeds)-1])
 	return b
 }
 
-// Salvaged records that the lost cluster's data was copied to the new cluster's volume.
-func (b *Builder) Salvaged() *Builder {
-	return b.Recovery(func(r *state.Recovery) {
-		in := records.RecoveredMember(b.c.Object, *r)
+// Seeded records that the lost cluster's data was copied to the new cluster's volume.
+func (b *Builder) Seeded() *Builder {
+	return b.Reseed(func(r *state.Reseed) {
+		in := records.SeededMember(b.c.Object, *r)
 		r.Volume = &state.Volume{
 			Name: metadata.VolumeName(Name, in.Slot, in.MemberID), UID: "uid-new-volume", Slot: in.Slot, Token: in.Token,
 			Generation: in.Generation, MemberID: in.MemberID, Started: true,

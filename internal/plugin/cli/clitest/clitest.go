@@ -62,7 +62,7 @@ type Buffer struct {
 func (b *Buffer) Write(text []byte) (int, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.Text.Write(text) //nolint:wrapcheck // a buffer takes all
+	return b.Text.Write(text)
 }
 
 func (b *Buffer) String() string {

@@ -41,7 +41,7 @@ func (o restoreOptions) target(now time.Time) (*v1alpha1.RestoreTarget, error) {
 		to.Lineage = &o.lineage
 	}
 	if to == (v1alpha1.RestoreTarget{}) {
-		return nil, nil //nolint:nilnil // no target is a target
+		return nil, nil
 	}
 	return &to, nil
 }

@@ -138,7 +138,7 @@ func run(ctx context.Context, p *cli.Plugin, a *access.Connection, command []str
 	if len(command) > 1 && command[0] == access.Etcdctl && command[1] == "endpoint" {
 		fmt.Fprintln(p.Err, a.Legend())
 	}
-	run := exec.CommandContext(ctx, command[0], command[1:]...) //nolint:gosec // the user's command
+	run := exec.CommandContext(ctx, command[0], command[1:]...)
 	run.WaitDelay, run.Cancel = killDelay, func() error {
 		time.AfterFunc(terminateDelay, func() { _ = run.Process.Signal(syscall.SIGTERM) }) // it may have exited
 		// This error keeps the command's own exit code.

@@ -64,7 +64,7 @@ func unpack(t *testing.T, path string) string {
 			t.Fatal(err)
 		}
 		text.WriteString(header.Name + "\n")
-		if _, err := io.Copy(&text, files); err != nil { //nolint:gosec // a small file of our own
+		if _, err := io.Copy(&text, files); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -65,7 +65,7 @@ func (r reporter) list(ctx context.Context, list client.ObjectList, options ...c
 		}
 		part, err := yaml.Marshal(item)
 		text.WriteString("---\n" + string(part))
-		return err //nolint:wrapcheck // named by addOr
+		return err
 	})
 	if text.Len() > 0 || err != nil {
 		r.bundle.addOr(name, []byte(text.String()), err)

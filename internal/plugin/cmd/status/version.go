@@ -71,6 +71,6 @@ func farApart(plugin, operator string) bool {
 	if errA != nil || errB != nil || untagged.MatchString(plugin) || untagged.MatchString(operator) {
 		return false
 	}
-	minors := int(a.Minor()) - int(b.Minor()) //nolint:gosec // small numbers
+	minors := int(a.Minor()) - int(b.Minor())
 	return a.Major() != b.Major() || minors > 1 || minors < -1
 }

@@ -11,7 +11,7 @@ import (
 // An out-of-service taint says that the node has failed after all.
 func InMaintenance(c *state.Cluster, m state.Member) bool {
 	n := c.Nodes[m.NodeName()]
-	return !n.OutOfService && (n.Unschedulable || m.Volume != nil && m.Volume.Drain.Cordoned)
+	return !n.OutOfService && (n.Unschedulable || m.Volume != nil && m.Volume.NodeDrain.Cordoned)
 }
 
 // Patience is how long the member may wait for a node before it counts as lost.
@@ -29,5 +29,5 @@ func StopConfirmed(m state.Member) bool {
 	if m.Volume == nil || m.Peer == state.PeerActive || m.Pod != nil && m.Pod.Node != "" {
 		return false
 	}
-	return m.Volume.Drain.Stopped || m.Pod != nil && m.Pod.Pinned == ""
+	return m.Volume.NodeDrain.Stopped || m.Pod != nil && m.Pod.Pinned == ""
 }

@@ -110,7 +110,7 @@ func firstNode(c *state.Cluster, m state.Member) string {
 	case c.Holder.Holds(m.Volume):
 		node = c.Holder.Node
 	case r != nil && r.Switched(c.Latch) && !r.Finished && c.Now.Sub(c.Latch.Since) < FirstNodeTime &&
-		m.ID == records.RecoveredMember(c.Object, *r).MemberID:
+		m.ID == records.SeededMember(c.Object, *r).MemberID:
 		node = m.Volume.Node
 	}
 	if !TakesPods(c, node) {

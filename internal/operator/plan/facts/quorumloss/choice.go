@@ -144,18 +144,18 @@ func ApprovedPlan(c *state.Cluster, loss state.QuorumLoss) (state.QuorumLoss, bo
 }
 
 // SourceFailed reports whether the Pod of a recovery has given up on its source.
-func SourceFailed(r *state.Recovery) bool {
-	return r.Kind() == state.KindQuorumLoss && !r.Seeded() && r.Salvage != nil && r.Salvage.Refused
+func SourceFailed(r *state.Reseed) bool {
+	return r.Kind() == state.KindQuorumLoss && !r.Seeded() && r.SeedPod != nil && r.SeedPod.Refused
 }
 
 // CurrentPlan is the plan of a recovery that has begun or, after its final failure, the one with the next source.
-func CurrentPlan(c *state.Cluster, r *state.Recovery) state.QuorumLoss {
+func CurrentPlan(c *state.Cluster, r *state.Reseed) state.QuorumLoss {
 	loss := r.Loss
 	if !SourceFailed(r) || len(loss.Sources) == 0 {
 		return loss
 	}
 	loss.Sources = slices.Clone(loss.Sources)
 	failed := loss.ChosenSource()
-	failed.State, failed.Reason = v1alpha1.SourceFailed, state.Truncate(r.Salvage.Failure, state.MaxMessage)
+	failed.State, failed.Reason = v1alpha1.SourceFailed, state.Truncate(r.SeedPod.Failure, state.MaxMessage)
 	return records.WithSource(loss, proposedSource(c, loss))
 }

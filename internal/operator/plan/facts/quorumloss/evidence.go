@@ -175,7 +175,7 @@ func missingVoter(c *state.Cluster, id uint64, name string, reports map[uint64]s
 	}
 	entry.Why = cmp.Or(entry.Why, withoutTrace(c))
 	// The user confirms by name each member whose data exists but is unusable, because its log may be the newest.
-	entry.Fenced = nodes.KnownToBeDown(c, entry.Node) && (!inspected || r.Empty)
+	entry.NodeDown = nodes.KnownToBeDown(c, entry.Node) && (!inspected || r.Empty)
 	return entry
 }
 

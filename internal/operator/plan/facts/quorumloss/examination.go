@@ -223,7 +223,8 @@ func MayServeIn(c *state.Cluster, p state.Pod) time.Duration {
 // have done something.
 func ranAfterInspection(m state.Member, i state.Inspection) bool {
 	p := m.Pod
-	return p != nil && p.Running && p.RunningFor >= health.StartingGrace && !i.At.IsZero() && p.RunningSince.After(i.At)
+	return p != nil && p.Running && p.RunningFor >= health.StartingGrace && !i.Ended.IsZero() &&
+		p.RunningSince.After(i.Ended)
 }
 
 // InspectionNode is where the volume is in use, or may be: a volume is attached to one node at a time.

@@ -145,7 +145,7 @@ func (e *Examination) MustRepeat(c *state.Cluster, i state.Inspection, spec stri
 	case r == nil:
 		return i.Finished && e.timeHasCome(c, i.Created.Add(HelperRetry))
 	default:
-		return r.Unknown != "" && e.timeHasCome(c, i.At.Add(HelperRetry))
+		return r.Unknown != "" && e.timeHasCome(c, i.Ended.Add(HelperRetry))
 	}
 }
 

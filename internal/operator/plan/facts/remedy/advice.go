@@ -127,7 +127,7 @@ func FreeQuotaAdvice(c *state.Cluster) reasons.Action {
 	}
 	var names []string
 	for _, v := range c.Leftovers.Volumes {
-		if v.Retired && !v.Rebound() && !v.Terminating && state.Lineage(v.Token) == state.Lineage(c.Latch.Token) {
+		if v.Retired && !v.Rebound() && !v.Terminating && state.BaseToken(v.Token) == state.BaseToken(c.Latch.Token) {
 			names = append(names, v.Name)
 		}
 	}

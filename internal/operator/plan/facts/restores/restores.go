@@ -46,7 +46,7 @@ func FirstStart(c *state.Cluster) (reason, message string) {
 	if c.Latch == nil || c.Etcd.Serving || c.Now.Sub(c.Latch.Since) >= firstStartTime {
 		return "", ""
 	}
-	for _, r := range c.Recoveries {
+	for _, r := range c.Reseeds {
 		switch {
 		case !r.FetchesData() || r.Finished || !r.Switched(c.Latch):
 		case r.Kind() == state.KindTakeover:

@@ -14,10 +14,10 @@ import (
 
 // HoldVolume keeps a holder next to the Pod that fills the volume of r. Nothing waits for it: without one, the first
 // member only starts later.
-func HoldVolume(w *planner.Planner, r *state.Recovery) {
+func HoldVolume(w *planner.Planner, r *state.Reseed) {
 	c, h, node := w.Cluster, w.Cluster.Holder, ""
-	if needsHolder(r) && r.Salvage != nil && !r.Salvage.Terminating {
-		node = r.Salvage.Node
+	if needsHolder(r) && r.SeedPod != nil && !r.SeedPod.Terminating {
+		node = r.SeedPod.Node
 	}
 	switch {
 	case h == nil && node != "" && nodes.TakesPods(c, node):
@@ -49,13 +49,13 @@ func DeleteHolder(w *planner.Planner) {
 }
 
 // needsHolder reports whether r, which may be nil, is filling a volume that a member will start on.
-func needsHolder(r *state.Recovery) bool {
+func needsHolder(r *state.Reseed) bool {
 	return r != nil && r.HasVolume() && (r.Kind() != state.KindTakeover || r.Takeover.Trial != nil)
 }
 
 // needsLock reports whether the holder locks the database. Pods in a sandbox, such as gVisor or Kata, may not see each
 // other's locks.
-func needsLock(c *state.Cluster, r *state.Recovery) bool {
+func needsLock(c *state.Cluster, r *state.Reseed) bool {
 	return r.Kind() == state.KindTakeover && member.PodTemplateSpec(c.Object).RuntimeClassName == nil
 }
 
@@ -89,4 +89,6 @@ func handoverEnd(c *state.Cluster) time.Time {
 
 // TakeoverSource returns what is known about the source. Without an observation, nothing is proven and nothing is
 // silent.
-func TakeoverSource(c *state.Cluster) state.Source { return ptr.Deref(c.Source, state.Source{}) }
+func TakeoverSource(c *state.Cluster) state.TakeoverSource {
+	return ptr.Deref(c.Source, state.TakeoverSource{})
+}

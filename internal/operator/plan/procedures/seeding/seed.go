@@ -20,11 +20,11 @@ import (
 )
 
 // SeedVolume copies the chosen data to the new cluster's volume.
-func SeedVolume(w *planner.Planner, r *state.Recovery) {
+func SeedVolume(w *planner.Planner, r *state.Reseed) {
 	c := w.Cluster
-	in := records.RecoveredMember(c.Object, *r)
+	in := records.SeededMember(c.Object, *r)
 	volume, words := metadata.VolumeName(c.Object.Name, in.Slot, in.MemberID), r.Words()
-	switch s := r.Salvage; {
+	switch s := r.SeedPod; {
 	case c.OperatorImage == "":
 		w.Report(reasons.Wait(words.Activity, "the operator does not know its own image").
 			Do(reasons.SetImageFlag).Blocking(planner.Everything))
@@ -46,7 +46,7 @@ func SeedVolume(w *planner.Planner, r *state.Recovery) {
 		// Invariant: it mounts the volume of the survivor for reading, and writes to a volume that was made for it.
 		launch.SetSizes(c, state.Member{}, &in)
 		w.Propose(planner.Creation, steps.Salvage{
-			LossID: r.ID(), Volume: volume, Size: in.VolumeSize, SizeInSpec: in.SizeInSpec,
+			ReseedID: r.ID(), Volume: volume, Size: in.VolumeSize, SizeInSpec: in.SizeInSpec,
 		}, words.Activity, words.Asked)
 	case s.Report != nil && s.Report.QuorumLossID == r.ID():
 		record := steps.RecordSalvaged{Volume: volume, ClusterID: in.ClusterID, Authentication: s.Authentication}
@@ -60,7 +60,7 @@ func SeedVolume(w *planner.Planner, r *state.Recovery) {
 			Do(fixOrGiveUp(c, r)).Blocking(planner.Everything).Brief())
 	case s.Finished:
 		RestartSeedPod(w, r, seedPodFailure(r))
-	case s.Spec != jobs.HelperSpec(jobs.SalvagePod(c, *r)):
+	case s.Spec != jobs.HelperSpec(jobs.SeedPod(c, *r)):
 		RestartSeedPod(w, r, "the spec has changed")
 	default:
 		reportSeedPod(w, r)
@@ -68,8 +68,8 @@ func SeedVolume(w *planner.Planner, r *state.Recovery) {
 }
 
 // reportSeedPod says why the Pod has not brought the data yet.
-func reportSeedPod(w *planner.Planner, r *state.Recovery) {
-	switch s := r.Salvage; {
+func reportSeedPod(w *planner.Planner, r *state.Reseed) {
+	switch s := r.SeedPod; {
 	case s.Failure != "" && r.Kind() == state.KindTakeover:
 		reportFailedCopy(w, r)
 	case s.Refused:
@@ -89,16 +89,16 @@ func reportSeedPod(w *planner.Planner, r *state.Recovery) {
 }
 
 // startsNormally reports whether the Pod is new, and neither it nor its PVC shows a problem.
-func startsNormally(c *state.Cluster, r *state.Recovery) bool {
+func startsNormally(c *state.Cluster, r *state.Reseed) bool {
 	if v := r.Volume; v != nil && v.Problem() != nil && v.Problem().Cause != reasons.VolumeNotProvisioned {
 		return false
 	}
-	return !hasKnownProblem(r.Salvage) && c.Now.Before(r.Salvage.Created.Add(quorumloss.UsualStartTime))
+	return !hasKnownProblem(r.SeedPod) && c.Now.Before(r.SeedPod.Created.Add(quorumloss.UsualStartTime))
 }
 
 // filledWith says what is on the new volume.
-func filledWith(r *state.Recovery) string {
-	switch report, source := r.Salvage.Report, r.Loss.ChosenSource(); {
+func filledWith(r *state.Reseed) string {
+	switch report, source := r.SeedPod.Report, r.Loss.ChosenSource(); {
 	case source != nil && source.Volume != nil:
 		return fmt.Sprintf("%d keys were copied from %s (%s)", report.Digest.Keys, source.Name, source.Checked)
 	case report.Empty:
@@ -111,7 +111,7 @@ func filledWith(r *state.Recovery) string {
 }
 
 // reportRefusedRestore requires action at once. The refusal contains its own advice, so it is never shortened.
-func reportRefusedRestore(w *planner.Planner, s *state.Salvage) {
+func reportRefusedRestore(w *planner.Planner, s *state.SeedPod) {
 	w.Report(reasons.RestoreRefused.With("the restore was refused, and no data has been changed: " +
 		strings.TrimRight(s.Failure, ". ")).Suggest(reasons.RetryAfterOutsideFix.With(w.Cluster.Object.Namespace, s.Pod)).
 		Blocking(planner.Everything))
@@ -119,15 +119,15 @@ func reportRefusedRestore(w *planner.Planner, s *state.Salvage) {
 
 // reportFailedRestore reports the error of the last attempt in full. The kubelet retries, with a backoff of up to five
 // minutes.
-func reportFailedRestore(w *planner.Planner, s *state.Salvage) {
+func reportFailedRestore(w *planner.Planner, s *state.SeedPod) {
 	p := reasons.RestoreFailed.With(s.Failure).
 		Do(reasons.RetryRestore.With(reasons.RestoreFailed.Action, w.Cluster.Object.Namespace, s.Pod))
 	w.Report(p.ShownAs(v1alpha1.ReasonRestoring, p.Message).Blocking(planner.Everything))
 }
 
 // reportFailedCopy reports why a running etcd could not be copied. A refusal contains its own advice.
-func reportFailedCopy(w *planner.Planner, r *state.Recovery) {
-	s := r.Salvage
+func reportFailedCopy(w *planner.Planner, r *state.Reseed) {
+	s := r.SeedPod
 	failure, retry := strings.TrimRight(s.Failure, ". "), reasons.RetryCopy.With(RepeatTrialCommand(w.Cluster, r))
 	switch {
 	case r.Takeover.Trial != nil:
@@ -143,8 +143,8 @@ func reportFailedCopy(w *planner.Planner, r *state.Recovery) {
 }
 
 // awaitSeedPod says what the salvage Pod is waiting for, and what an administrator can do.
-func awaitSeedPod(w *planner.Planner, r *state.Recovery) {
-	s, words := r.Salvage, r.Words()
+func awaitSeedPod(w *planner.Planner, r *state.Reseed) {
+	s, words := r.SeedPod, r.Words()
 	cannot := "Pod " + s.Pod + " cannot " + words.Fill + " yet: "
 	about := reasons.Wait(words.Activity, "Pod "+s.Pod+" is about to "+words.Fill).About(s.Pod).
 		Blocking(planner.Everything)
@@ -176,26 +176,26 @@ func awaitSeedPod(w *planner.Planner, r *state.Recovery) {
 }
 
 // hasKnownProblem reports whether the Pod's problem has a fix of its own.
-func hasKnownProblem(s *state.Salvage) bool {
+func hasKnownProblem(s *state.SeedPod) bool {
 	return s.Problem != nil && s.Problem.Cause != reasons.PodNotStarting
 }
 
 // fixOrGiveUp is the advice for a Pod whose problem has no known fix. Giving up can cost the data that the Pod would
 // bring, so it never comes first or alone.
-func fixOrGiveUp(c *state.Cluster, r *state.Recovery) reasons.Action {
-	return reasons.FixWhatPodShows.With(c.Object.Namespace, r.Salvage.Pod).And(c.GiveUp(r))
+func fixOrGiveUp(c *state.Cluster, r *state.Reseed) reasons.Action {
+	return reasons.FixWhatPodShows.With(c.Object.Namespace, r.SeedPod.Pod).And(c.GiveUp(r))
 }
 
 // seedPodFailure says why a Pod that its kubelet does not start again has not brought the data.
-func seedPodFailure(r *state.Recovery) string {
-	return "Pod " + r.Salvage.Pod + " failed to " + r.Words().Fill + " (" +
-		state.Truncate(r.Salvage.Waiting, state.MaxQuoted) + ")"
+func seedPodFailure(r *state.Reseed) string {
+	return "Pod " + r.SeedPod.Pod + " failed to " + r.Words().Fill + " (" +
+		state.Truncate(r.SeedPod.Waiting, state.MaxQuoted) + ")"
 }
 
 // RestartSeedPod deletes the salvage Pod, which can be restarted at any time.
-func RestartSeedPod(w *planner.Planner, r *state.Recovery, why string) {
-	if !r.Salvage.Terminating {
-		w.Ensure(steps.DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
+func RestartSeedPod(w *planner.Planner, r *state.Reseed, why string) {
+	if !r.SeedPod.Terminating {
+		w.Ensure(steps.DeleteHelper{Name: r.SeedPod.Pod, UID: r.SeedPod.UID})
 	}
 	w.Report(reasons.Wait(r.Words().Activity, "the "+r.Words().Name+" is restarting because "+why).
 		Blocking(planner.Everything))
@@ -203,15 +203,15 @@ func RestartSeedPod(w *planner.Planner, r *state.Recovery, why string) {
 
 // CancelReseed rolls back a restore or recovery that the spec no longer asks for. Invariant: the latch still belongs
 // to the old cluster, and the volume was created for this record, so it only holds a copy of the source.
-func CancelReseed(w *planner.Planner, r *state.Recovery) {
+func CancelReseed(w *planner.Planner, r *state.Reseed) {
 	activity, why := r.Words().Activity, r.Words().Edited
-	if r.Salvage != nil && !r.Salvage.Terminating {
-		w.Ensure(steps.DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
+	if r.SeedPod != nil && !r.SeedPod.Terminating {
+		w.Ensure(steps.DeleteHelper{Name: r.SeedPod.Pod, UID: r.SeedPod.UID})
 	}
 	switch {
 	case r.Volume != nil && !r.Volume.Terminating:
 		w.Propose(planner.Creation, steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, activity, why)
-	case r.Volume != nil, r.Salvage != nil:
+	case r.Volume != nil, r.SeedPod != nil:
 		w.Report(reasons.Wait(activity, "the "+r.Words().Name+" is being canceled because "+why).Blocking(planner.Everything))
 	default:
 		w.Propose(planner.Creation, steps.GiveUpRestore{Record: r.Object, UID: r.UID}, activity, why)
@@ -222,11 +222,11 @@ func CancelReseed(w *planner.Planner, r *state.Recovery) {
 const TakeoverRefusedPrefix = "the source is unchanged, and the takeover cannot begin: "
 
 // RepeatTrialCommand is the command that starts another trial copy.
-func RepeatTrialCommand(c *state.Cluster, r *state.Recovery) string {
-	return fmt.Sprintf("kubectl -n %s delete pod %s", c.Object.Namespace, jobs.SalvageName(c.Object.Name, r.ID()))
+func RepeatTrialCommand(c *state.Cluster, r *state.Reseed) string {
+	return fmt.Sprintf("kubectl -n %s delete pod %s", c.Object.Namespace, jobs.SeedPodName(c.Object.Name, r.ID()))
 }
 
 // HasOutdatedAuthentication reports whether spec.access has changed since the data was put on the new volume.
-func HasOutdatedAuthentication(c *state.Cluster, r *state.Recovery) bool {
+func HasOutdatedAuthentication(c *state.Cluster, r *state.Reseed) bool {
 	return r.Seeded() && r.Volume.Authentication != jobs.InitialAuthentication(c)
 }

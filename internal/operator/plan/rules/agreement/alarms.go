@@ -84,7 +84,7 @@ func handleCorruption(w *planner.Planner, a state.Alarm) {
 // recoveredWith reports whether the alarm is, or may be, about the data that this cluster was recovered from. All other
 // members copied their data from that member, so their agreement proves nothing.
 func recoveredWith(c *state.Cluster, a state.Alarm) bool {
-	return slices.ContainsFunc(c.Recoveries, func(r *state.Recovery) bool {
+	return slices.ContainsFunc(c.Reseeds, func(r *state.Reseed) bool {
 		return r.Loss.Chosen != 0 && (r.Loss.Chosen == a.ID || a.ID == 0 && c.Agreeing() == c.VoterCount())
 	})
 }

@@ -158,17 +158,17 @@ func helperFailure(c *state.Cluster) *startFailure {
 	}
 	switch r := c.Underway(); {
 	case r == nil && c.Etcd.Serving, r != nil && r.Seeded():
-	case r == nil || r.Salvage == nil:
+	case r == nil || r.SeedPod == nil:
 		f = cmp.Or(f, refusedPod(c))
-	case r.Salvage.Failure != "" && !r.Salvage.Refused &&
+	case r.SeedPod.Failure != "" && !r.SeedPod.Refused &&
 		(c.Latch.Canaries.Has(state.NewCluster) || !podSettingsEdited(c)):
 		// It runs, and retries. Another template would only discard the download.
-	case r.Salvage.Failure != "":
-		f = &startFailure{problem: reasons.RestoreFailed.With(r.Salvage.Failure), created: r.Salvage.Created}
-	case r.Volume != nil && r.Volume.Problem() != nil && r.Salvage.Problem == nil:
-		f = failureOf(c, r.Volume.Problem(), r.Salvage.Created, true, r.Volume.Problem().Message)
+	case r.SeedPod.Failure != "":
+		f = &startFailure{problem: reasons.RestoreFailed.With(r.SeedPod.Failure), created: r.SeedPod.Created}
+	case r.Volume != nil && r.Volume.Problem() != nil && r.SeedPod.Problem == nil:
+		f = failureOf(c, r.Volume.Problem(), r.SeedPod.Created, true, r.Volume.Problem().Message)
 	default:
-		f = failureOf(c, r.Salvage.Problem, r.Salvage.Created, r.Salvage.Uncreated, r.Salvage.Waiting)
+		f = failureOf(c, r.SeedPod.Problem, r.SeedPod.Created, r.SeedPod.Uncreated, r.SeedPod.Waiting)
 	}
 	if f != nil {
 		f.name = state.NewCluster

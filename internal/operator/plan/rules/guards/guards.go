@@ -259,9 +259,9 @@ func volumeNames(c *state.Cluster) []string {
 func anotherLatch(c *state.Cluster) reasons.Action {
 	name := metadata.LatchName(c.Object.Name)
 	unreadable := func(o state.ForeignObject) bool { return o.Kind == "ConfigMap" && o.Name == name && o.Problem != "" }
-	unfinished := func(r *state.Recovery) bool { return !r.Finished }
+	unfinished := func(r *state.Reseed) bool { return !r.Finished }
 	if !slices.ContainsFunc(c.Leftovers.Foreign, unreadable) || len(c.Members) == 0 ||
-		slices.ContainsFunc(c.Recoveries, unfinished) {
+		slices.ContainsFunc(c.Reseeds, unfinished) {
 		return reasons.NoAction
 	}
 	return reasons.DeleteOnlyLatch.With(name, remedy.ListByBootstrap(c))

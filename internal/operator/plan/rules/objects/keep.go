@@ -120,12 +120,12 @@ func drainRecord(c *state.Cluster, m state.Member) (steps.RecordDrain, bool) {
 	if m.Volume == nil || m.Volume.Terminating {
 		return steps.RecordDrain{}, false
 	}
-	drain, placed := m.Volume.Drain, m.Pod != nil && m.Pod.Node != ""
+	drain, placed := m.Volume.NodeDrain, m.Pod != nil && m.Pod.Node != ""
 	if n := c.Nodes[m.NodeName()]; n.Ready {
 		// A member that gets a new Pod at once, as in a rollout, is not worth two writes.
 		staysAway := m.Pod == nil && c.Hibernated() || m.Pod != nil && m.Pod.Waiting != ""
 		drain.Cordoned, drain.Stopped = n.Unschedulable, drain.Stopped || staysAway && m.Peer != state.PeerActive
 	}
 	drain.Stopped = drain.Stopped && !placed
-	return steps.RecordDrain{Volume: m.Volume.Name, Drain: drain}, drain != m.Volume.Drain
+	return steps.RecordDrain{Volume: m.Volume.Name, NodeDrain: drain}, drain != m.Volume.NodeDrain
 }

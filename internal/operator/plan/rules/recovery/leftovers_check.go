@@ -14,7 +14,7 @@ import (
 // CheckGivenUpWrites says how to get the writes that the last recovery left behind, until spec.recovery is removed.
 func CheckGivenUpWrites(c *state.Cluster, report planner.Reporter) {
 	consent := c.Object.Spec.Recovery
-	for _, r := range c.Recoveries {
+	for _, r := range c.Reseeds {
 		if consent == nil || consent.QuorumLossID != r.Loss.ID || !r.Switched(c.Latch) {
 			continue
 		}

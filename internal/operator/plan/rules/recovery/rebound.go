@@ -98,7 +98,7 @@ func agreedTo(c *state.Cluster, loss state.QuorumLoss) bool {
 	consent := c.Object.Spec.Recovery
 	return consent != nil && consent.QuorumLossID == loss.ID &&
 		!slices.ContainsFunc(loss.Missing, func(m state.Missing) bool {
-			return !m.Fenced && !slices.Contains(consent.ConfirmMissing, m.Name)
+			return !m.NodeDown && !slices.Contains(consent.ConfirmMissing, m.Name)
 		}) &&
-		!slices.ContainsFunc(c.Recoveries, func(r *state.Recovery) bool { return r.Loss.ID == loss.ID })
+		!slices.ContainsFunc(c.Reseeds, func(r *state.Reseed) bool { return r.Loss.ID == loss.ID })
 }

@@ -91,7 +91,7 @@ func beginIfApproved(w *planner.Planner, offered state.QuorumLoss) {
 		reportLoss(w, loss, reasons.BringBackOrApprove.With(loss.ID, unconfirmedAdvice(loss, nil)))
 	case !agreed:
 		reportLoss(w, loss, reasons.ReviewOtherLoss.With(consent.QuorumLossID, loss.ID))
-	case slices.ContainsFunc(c.Recoveries, func(r *state.Recovery) bool { return r.ID() == loss.ID }):
+	case slices.ContainsFunc(c.Reseeds, func(r *state.Reseed) bool { return r.ID() == loss.ID }):
 		reportLoss(w, loss, reasons.ApprovalUsed)
 	case len(unconfirmedMembers(loss, consent.ConfirmMissing)) > 0:
 		rest := unconfirmedAdvice(loss, consent.ConfirmMissing).String()
@@ -129,7 +129,7 @@ func reportLoss(w *planner.Planner, loss state.QuorumLoss, do reasons.Action) {
 func unconfirmedMembers(loss state.QuorumLoss, confirmed []string) []string {
 	var names []string
 	for _, m := range loss.Missing {
-		if !m.Fenced && !slices.Contains(confirmed, m.Name) {
+		if !m.NodeDown && !slices.Contains(confirmed, m.Name) {
 			names = append(names, m.Name)
 		}
 	}

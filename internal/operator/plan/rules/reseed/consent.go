@@ -13,10 +13,10 @@ import (
 // followConsent ends an attempt that spec.recovery no longer describes, and reports whether there is one. The record
 // for another source is created before the old one is deleted, so the members stay stopped and the evidence holds.
 // Invariant: the operator never moves on to another source by itself.
-func followConsent(w *planner.Planner, r *state.Recovery) bool {
+func followConsent(w *planner.Planner, r *state.Reseed) bool {
 	c := w.Cluster
-	if i := slices.IndexFunc(c.Recoveries, c.Abandoned); i >= 0 {
-		seeding.CancelReseed(w, c.Recoveries[i])
+	if i := slices.IndexFunc(c.Reseeds, c.Abandoned); i >= 0 {
+		seeding.CancelReseed(w, c.Reseeds[i])
 		return true
 	}
 	switch next, agreed := quorumloss.ApprovedPlan(c, quorumloss.CurrentPlan(c, r)); {
@@ -36,12 +36,12 @@ func followConsent(w *planner.Planner, r *state.Recovery) bool {
 }
 
 // reportFailedRecovery requires action at once, and offers the next source.
-func reportFailedRecovery(w *planner.Planner, r *state.Recovery) {
+func reportFailedRecovery(w *planner.Planner, r *state.Reseed) {
 	c, next := w.Cluster, quorumloss.CurrentPlan(w.Cluster, r)
 	do := c.GiveUp(r)
 	if next.Source != "" {
 		do = reasons.ApproveNextSource.With(next.Source, c.Object.Name, c.Object.Namespace).And(do)
 	}
 	w.Report(reasons.SourceFailed.With(r.Loss.ChosenSource().Name + " has failed: " +
-		state.Truncate(r.Salvage.Failure, state.MaxMessage)).Do(do).Blocking(planner.Everything).Brief())
+		state.Truncate(r.SeedPod.Failure, state.MaxMessage)).Do(do).Blocking(planner.Everything).Brief())
 }

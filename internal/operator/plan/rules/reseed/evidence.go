@@ -17,7 +17,7 @@ import (
 // been read long before the approval, and a quorum may have formed and failed since without being observed, so another
 // log may be the newest now. The salvage itself compares the chosen one with the evidence. It reports
 // whether there is still something to do.
-func confirmEvidence(w *planner.Planner, r *state.Recovery) bool {
+func confirmEvidence(w *planner.Planner, r *state.Reseed) bool {
 	c := w.Cluster
 	if r.Seeded() || c.OperatorImage == "" {
 		return false
@@ -64,7 +64,7 @@ func passedOver(loss state.QuorumLoss) []state.Survivor {
 
 // confirmingInspection is the inspection of the survivor's volume after all Pods of the lost cluster had terminated;
 // nil if there is none.
-func confirmingInspection(c *state.Cluster, r *state.Recovery, s state.Survivor) *state.Inspection {
+func confirmingInspection(c *state.Cluster, r *state.Reseed, s state.Survivor) *state.Inspection {
 	at := slices.IndexFunc(c.Inspections, func(i state.Inspection) bool {
 		return i.Confirms == r.To && i.Volume == s.Volume && i.VolumeUID == s.VolumeUID
 	})
@@ -82,7 +82,7 @@ func waitingOf(i *state.Inspection) string {
 }
 
 // otherLogs says which survivor's log no longer matches the approved evidence.
-func otherLogs(c *state.Cluster, r *state.Recovery) string {
+func otherLogs(c *state.Cluster, r *state.Reseed) string {
 	for _, s := range r.Loss.Survivors {
 		i := confirmingInspection(c, r, s)
 		switch {

@@ -36,7 +36,7 @@ func CleanUp(w *planner.Planner) {
 			w.Ensure(steps.DeleteHelper{Name: s.Pod, UID: s.UID})
 		}
 	}
-	for _, r := range c.Recoveries {
+	for _, r := range c.Reseeds {
 		deleteStrayPods(w, r)
 		if r.Switched(c.Latch) || isSuperseded(c, r) {
 			concludeReseed(w, r)
@@ -61,7 +61,7 @@ func Advance(w *planner.Planner) {
 }
 
 // planNextStep plans the next step of a recovery or restore, judging only by which objects exist.
-func planNextStep(w *planner.Planner, r *state.Recovery) {
+func planNextStep(w *planner.Planner, r *state.Reseed) {
 	c := w.Cluster
 	if followConsent(w, r) {
 		return
@@ -81,7 +81,7 @@ func planNextStep(w *planner.Planner, r *state.Recovery) {
 		seeding.SeedVolume(w, r)
 	case stopOldCluster(w, r):
 	case confirmEvidence(w, r):
-	case quorumloss.SourceFailed(r) && r.HasVolume() && r.Salvage.Spec == jobs.HelperSpec(jobs.SalvagePod(c, *r)):
+	case quorumloss.SourceFailed(r) && r.HasVolume() && r.SeedPod.Spec == jobs.HelperSpec(jobs.SeedPod(c, *r)):
 		reportFailedRecovery(w, r)
 	case !r.Empty() && !r.Seeded():
 		seeding.SeedVolume(w, r)
@@ -93,13 +93,13 @@ func planNextStep(w *planner.Planner, r *state.Recovery) {
 		if r.Empty() {
 			why = r.Words().Asked
 		}
-		w.Propose(planner.Creation, steps.SwitchCluster{LossID: r.ID(), Empty: r.Empty()}, r.Words().Activity, why)
+		w.Propose(planner.Creation, steps.SwitchCluster{ReseedID: r.ID(), Empty: r.Empty()}, r.Words().Activity, why)
 	}
 }
 
 // restoreEdited reports whether the spec asks for other data now. Until the data has been read, another etcd version or
 // a corrected EtcdArchive counts too.
-func restoreEdited(c *state.Cluster, r *state.Recovery) bool {
+func restoreEdited(c *state.Cluster, r *state.Reseed) bool {
 	spec := c.Object.Spec.Restore
 	if !r.RequestedBy(spec) || r.Restore.Asked.StartsIfEmpty() != spec.StartsIfEmpty() {
 		return true
@@ -114,7 +114,7 @@ func restoreEdited(c *state.Cluster, r *state.Recovery) bool {
 
 // deleteStrayPods deletes Pods that were started for the lost cluster after it was abandoned, because they occupy the
 // new cluster's Pod names. Invariant: the approval is recorded, and their data stays on the volumes.
-func deleteStrayPods(w *planner.Planner, r *state.Recovery) {
+func deleteStrayPods(w *planner.Planner, r *state.Reseed) {
 	for _, p := range r.Strays {
 		if !p.Terminating {
 			w.Ensure(steps.DeleteHelper{Name: p.Name, UID: p.UID})
@@ -126,7 +126,7 @@ func deleteStrayPods(w *planner.Planner, r *state.Recovery) {
 // reportLostLatch stops while nothing shows which of the two clusters is current, because a bootstrap could start
 // either one empty.
 func reportLostLatch(w *planner.Planner) {
-	for _, r := range w.Cluster.Recoveries {
+	for _, r := range w.Cluster.Reseeds {
 		if r.Finished {
 			continue
 		}
@@ -145,7 +145,7 @@ func reportLostLatch(w *planner.Planner) {
 
 // whyEvidenceIsStale says what no longer matches the evidence: a missing member is back, or the chosen volume has
 // changed. The rest of the evidence is not checked again.
-func whyEvidenceIsStale(c *state.Cluster, r *state.Recovery) string {
+func whyEvidenceIsStale(c *state.Cluster, r *state.Reseed) string {
 	for _, gone := range r.Loss.Missing {
 		if why := whatReturned(c, gone); why != "" {
 			return why
@@ -191,7 +191,7 @@ func whatReturned(c *state.Cluster, gone state.Missing) string {
 // that cannot terminate is force-deleted, but only if its node is deleted or out of service, or the user has confirmed
 // the member.
 // Invariant: an approval is recorded, and a Pod holds no data: every volume is kept.
-func stopOldCluster(w *planner.Planner, r *state.Recovery) bool {
+func stopOldCluster(w *planner.Planner, r *state.Reseed) bool {
 	c, words, hint := w.Cluster, r.Words(), reasons.NoAction
 	var waiting []string
 	for _, p := range c.Pods() {
@@ -234,7 +234,7 @@ func stopOldCluster(w *planner.Planner, r *state.Recovery) bool {
 
 // replaceCAs creates new CAs, so that no member or client of the lost cluster has a valid certificate. It
 // reports whether there is still something to do.
-func replaceCAs(w *planner.Planner, r *state.Recovery) bool {
+func replaceCAs(w *planner.Planner, r *state.Reseed) bool {
 	t := w.Cluster.TLS
 	if t == nil || !t.Managed || !r.Kind().Traits().ReplacesCAs {
 		return false
@@ -250,14 +250,14 @@ func replaceCAs(w *planner.Planner, r *state.Recovery) bool {
 }
 
 // isSuperseded reports whether a later recovery or restore has replaced the cluster that this one made.
-func isSuperseded(c *state.Cluster, r *state.Recovery) bool {
-	follows := func(later *state.Recovery) bool { return state.Lineage(later.From) == state.Lineage(r.To) }
-	return !r.Switched(c.Latch) && r != c.Underway() && slices.ContainsFunc(c.Recoveries, follows)
+func isSuperseded(c *state.Cluster, r *state.Reseed) bool {
+	follows := func(later *state.Reseed) bool { return state.BaseToken(later.From) == state.BaseToken(r.To) }
+	return !r.Switched(c.Latch) && r != c.Underway() && slices.ContainsFunc(c.Reseeds, follows)
 }
 
 // concludeReseed cleans up after the switch. Old volumes can appear after it has finished. They count as volumes of a
 // superseded recovery until that has finished too.
-func concludeReseed(w *planner.Planner, r *state.Recovery) {
+func concludeReseed(w *planner.Planner, r *state.Reseed) {
 	var keep []string
 	for _, v := range r.Former {
 		keep = append(keep, v.Name)
@@ -274,10 +274,10 @@ func concludeReseed(w *planner.Planner, r *state.Recovery) {
 			w.Ensure(steps.DeleteHelper{Name: i.Pod, UID: i.UID})
 		}
 	}
-	if r.Salvage != nil && !r.Salvage.Terminating {
-		w.Ensure(steps.DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
+	if r.SeedPod != nil && !r.SeedPod.Terminating {
+		w.Ensure(steps.DeleteHelper{Name: r.SeedPod.Pod, UID: r.SeedPod.UID})
 	}
-	if len(keep) == 0 && r.Salvage == nil && w.Cluster.Etcd.Serving && w.Cluster.Formed() {
+	if len(keep) == 0 && r.SeedPod == nil && w.Cluster.Etcd.Serving && w.Cluster.Formed() {
 		w.Ensure(steps.FinishRecovery{Record: r.Object})
 	}
 }

@@ -28,7 +28,7 @@ const (
 
 // planTakeoverStep plans the next step of a takeover: trial copy, consent, fence and copy, and the switch once the
 // source is silent.
-func planTakeoverStep(w *planner.Planner, r *state.Recovery) {
+func planTakeoverStep(w *planner.Planner, r *state.Reseed) {
 	c, t := w.Cluster, r.Takeover
 	if t.Trial == nil {
 		tryCopy(w, r)
@@ -50,12 +50,12 @@ func planTakeoverStep(w *planner.Planner, r *state.Recovery) {
 	} else if awaitSilence(w, r) {
 		return
 	}
-	w.Propose(planner.Creation, steps.SwitchCluster{LossID: r.ID()}, v1alpha1.ReasonTakingOver, why)
+	w.Propose(planner.Creation, steps.SwitchCluster{ReseedID: r.ID()}, v1alpha1.ReasonTakingOver, why)
 }
 
 // tryCopy makes the trial copy, which only reads the source, and then waits for the consent.
-func tryCopy(w *planner.Planner, r *state.Recovery) {
-	c, source, s := w.Cluster, seeding.TakeoverSource(w.Cluster), r.Salvage
+func tryCopy(w *planner.Planner, r *state.Reseed) {
+	c, source, s := w.Cluster, seeding.TakeoverSource(w.Cluster), r.SeedPod
 	switch {
 	case trialOutdated(c, r):
 		seeding.CancelReseed(w, r)
@@ -73,7 +73,7 @@ func tryCopy(w *planner.Planner, r *state.Recovery) {
 			Blocking(planner.Everything))
 	case s == nil || s.Report == nil || !r.HasVolume():
 		seeding.SeedVolume(w, r)
-	case r.Trial() == nil || s.Spec != jobs.HelperSpec(jobs.SalvagePod(c, *r)):
+	case r.Trial() == nil || s.Spec != jobs.HelperSpec(jobs.SeedPod(c, *r)):
 		seeding.RestartSeedPod(w, r, "the spec has changed")
 	default:
 		awaitConsent(w, r, r.Trial())
@@ -81,7 +81,7 @@ func tryCopy(w *planner.Planner, r *state.Recovery) {
 }
 
 // awaitConsent begins the takeover once everything that can be checked without a fence is in order.
-func awaitConsent(w *planner.Planner, r *state.Recovery, trial *state.Trial) {
+func awaitConsent(w *planner.Planner, r *state.Reseed, trial *state.Trial) {
 	c, id := w.Cluster, metadata.FormatID(trial.ClusterID)
 	if why, do := whyUnfit(c, trial.SourceReport); why != "" {
 		refuseTakeover(w, reasons.TakeoverRefused, why,
@@ -139,8 +139,8 @@ func refuseTakeover(w *planner.Planner, cause *reasons.Cause, why string, do rea
 }
 
 // copyBehindFence runs the Pod that fences and copies the source, and records what it has done.
-func copyBehindFence(w *planner.Planner, r *state.Recovery) {
-	c, s := w.Cluster, r.Salvage
+func copyBehindFence(w *planner.Planner, r *state.Reseed) {
+	c, s := w.Cluster, r.SeedPod
 	if a := seeding.TakeoverSource(c).Answer; r.Takeover.FencedAt.IsZero() && a != nil && a.Fenced {
 		w.Ensure(steps.RecordFence{Record: r.Object, At: c.Now})
 	}
@@ -163,7 +163,7 @@ func copyBehindFence(w *planner.Planner, r *state.Recovery) {
 }
 
 // awaitSilence reports whether a member of the source may still serve clients, and says what is being waited for.
-func awaitSilence(w *planner.Planner, r *state.Recovery) bool {
+func awaitSilence(w *planner.Planner, r *state.Reseed) bool {
 	c, source := w.Cluster, seeding.TakeoverSource(w.Cluster)
 	switch silent := source.SilentSince; {
 	case silent.IsZero():
@@ -203,7 +203,7 @@ func askToStop(w *planner.Planner, deadline time.Time, otherwise string) {
 // holdFirstMember keeps the first member from serving while the source is still stopping, or has come back since
 // the switch. The member then gets no Pod, or its etcd waits for the holder's lock.
 // Invariant: no new member serves while an old one answers.
-func holdFirstMember(w *planner.Planner, r *state.Recovery) {
+func holdFirstMember(w *planner.Planner, r *state.Reseed) {
 	switch c := w.Cluster; {
 	case !c.AwaitsFirstMember(r):
 		return
@@ -228,13 +228,13 @@ func holdFirstMember(w *planner.Planner, r *state.Recovery) {
 
 // undoTakeover cleans up after a canceled takeover: the Pod and the fence, and the rest once the consent is gone. Until
 // then the record keeps the same consent from fencing the source again.
-func undoTakeover(w *planner.Planner, r *state.Recovery) {
+func undoTakeover(w *planner.Planner, r *state.Reseed) {
 	t, source := r.Takeover, seeding.TakeoverSource(w.Cluster)
 	const activity, why = v1alpha1.ReasonTakingOver, "the takeover was canceled"
 	switch {
 	// Invariant: the fence is lifted only when the copy can never start, and no Pod can set it again.
-	case r.Salvage != nil:
-		stopCopy(w, r.Salvage)
+	case r.SeedPod != nil:
+		stopCopy(w, r.SeedPod)
 	case source.Answer != nil && (source.Answer.Fenced || !t.Lifted):
 		intact := source.Answer.Fenced && t.Copy != nil && source.Answer.Revision >= t.Copy.Revision
 		w.Propose(unconditional, steps.LiftFence{Record: r.Object, Intact: intact && !t.Lifted}, activity, why)
@@ -249,7 +249,7 @@ func undoTakeover(w *planner.Planner, r *state.Recovery) {
 }
 
 // discardCopy deletes the volume and the record of a canceled takeover, once the user has removed the consent.
-func discardCopy(w *planner.Planner, r *state.Recovery) {
+func discardCopy(w *planner.Planner, r *state.Reseed) {
 	c, t, answer := w.Cluster, r.Takeover, seeding.TakeoverSource(w.Cluster).Answer
 	const activity, why = v1alpha1.ReasonTakingOver, "the takeover was canceled"
 	present := r.Volume != nil && !r.Volume.Terminating
@@ -272,7 +272,7 @@ func discardCopy(w *planner.Planner, r *state.Recovery) {
 }
 
 // keepCopy leaves it to an administrator whether the source has lost data. Its fence may have been lifted by hand.
-func keepCopy(w *planner.Planner, r *state.Recovery) {
+func keepCopy(w *planner.Planner, r *state.Reseed) {
 	w.Report(reasons.CopyKept.With("the takeover was canceled (" + r.Takeover.Canceled + ")").
 		Then("The source may have lost data, because it is down, has an older revision or had lost the fence, so PVC " +
 			r.Volume.Name + " is kept").
@@ -292,7 +292,7 @@ func ReportUnattendedFence(w *planner.Planner) {
 }
 
 // stopCopy deletes the Pod of a canceled takeover.
-func stopCopy(w *planner.Planner, s *state.Salvage) {
+func stopCopy(w *planner.Planner, s *state.SeedPod) {
 	if !s.Terminating {
 		w.Ensure(steps.DeleteHelper{Name: s.Pod, UID: s.UID})
 	}

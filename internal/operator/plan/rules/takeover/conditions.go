@@ -39,11 +39,11 @@ func consentsTo(c *state.Cluster, trial *state.Trial) bool {
 }
 
 // trialOutdated reports whether the trial needs another record or another volume.
-func trialOutdated(c *state.Cluster, r *state.Recovery) bool {
+func trialOutdated(c *state.Cluster, r *state.Reseed) bool {
 	v := r.Volume
 	return !equality.Semantic.DeepEqual(originOfSpec(c.Object.Spec.Adopt), r.Restore.Adopt) || r.Version != c.Version() ||
 		v != nil && (v.Request != volumes.SpecSize(c) && v.SizeInSpec != volumes.SpecSize(c) ||
-			v.MemberID != records.RecoveredMember(c.Object, *r).MemberID ||
+			v.MemberID != records.SeededMember(c.Object, *r).MemberID ||
 			v.StorageClass != ptr.Deref(c.Object.Spec.Storage.StorageClassName, ""))
 }
 
@@ -86,7 +86,7 @@ func specAgainstTrial(c *state.Cluster, t *state.Trial) (why string, do reasons.
 }
 
 // notReadyToFence says what would make the takeover fail after the fence, although the trial copy succeeded.
-func notReadyToFence(c *state.Cluster, r *state.Recovery) (why string, do reasons.Action) {
+func notReadyToFence(c *state.Cluster, r *state.Reseed) (why string, do reasons.Action) {
 	source := seeding.TakeoverSource(c)
 	unreached := slices.DeleteFunc(r.SourceMembers(), func(url string) bool {
 		return slices.Contains(source.Answering, url) && !slices.Contains(source.Unproven, url)
@@ -134,8 +134,8 @@ const switchTime = 10 * time.Second
 func ExpectedPause(t *state.Trial) time.Duration { return (t.Took + switchTime).Round(time.Second) }
 
 // cancelReason says why a takeover that has the consent must not finish; empty if it may.
-func cancelReason(c *state.Cluster, r *state.Recovery) string {
-	switch t, s := r.Takeover, r.Salvage; {
+func cancelReason(c *state.Cluster, r *state.Reseed) string {
+	switch t, s := r.Takeover, r.SeedPod; {
 	case t.Canceled != "":
 		return t.Canceled
 	case !consentsTo(c, t.Trial):
@@ -158,7 +158,7 @@ func cancelReason(c *state.Cluster, r *state.Recovery) string {
 
 // specChanged reports whether the spec no longer fits the takeover.
 // Invariant: the copy starts with today's authentication.
-func specChanged(c *state.Cluster, r *state.Recovery) bool {
+func specChanged(c *state.Cluster, r *state.Reseed) bool {
 	why, _ := whyUnfit(c, r.Takeover.Trial.SourceReport)
 	unusable, _ := unusableForClients(c, r.Takeover.Trial)
 	return why != "" || unusable != "" ||
@@ -169,15 +169,15 @@ func specChanged(c *state.Cluster, r *state.Recovery) bool {
 
 // pauseOverdue reports whether maxPause is over. While the Pod fails or the source cannot be asked, there may be a
 // fence that the operator has not seen, so the time then counts from the Pod's creation.
-func pauseOverdue(c *state.Cluster, r *state.Recovery) bool {
+func pauseOverdue(c *state.Cluster, r *state.Reseed) bool {
 	deadline := c.PauseDeadline(r)
-	if s := r.Salvage; deadline.IsZero() && s != nil && (s.Failure != "" || seeding.TakeoverSource(c).Err != "") {
+	if s := r.SeedPod; deadline.IsZero() && s != nil && (s.Failure != "" || seeding.TakeoverSource(c).Err != "") {
 		deadline = s.Created.Add(c.MaxPause())
 	}
 	return !deadline.IsZero() && !c.Now.Before(deadline)
 }
 
-func lastFailure(s *state.Salvage) string {
+func lastFailure(s *state.SeedPod) string {
 	if s == nil || s.Failure == "" {
 		return ""
 	}
@@ -185,7 +185,7 @@ func lastFailure(s *state.Salvage) string {
 }
 
 // copyOutdated says why the final copy must not start; empty if it may.
-func copyOutdated(c *state.Cluster, r *state.Recovery) string {
+func copyOutdated(c *state.Cluster, r *state.Reseed) string {
 	unusable, _ := whyUnfit(c, *r.Takeover.Copy)
 	// Invariant: the last answer of the source showed the fence and the copy's revisions.
 	changed := changedSinceCopy(seeding.TakeoverSource(c), r.Takeover.Copy)
@@ -202,7 +202,7 @@ func copyOutdated(c *state.Cluster, r *state.Recovery) string {
 	return ""
 }
 
-func changedSinceCopy(source state.Source, copied *state.SourceReport) string {
+func changedSinceCopy(source state.TakeoverSource, copied *state.SourceReport) string {
 	switch a := source.Answer; {
 	case a != nil && len(a.Alarms) > 0: // before etcd 3.6, NOSPACE lets deletions pass the fence
 		return "the source has raised the alarm " + a.Alarms[0].Type
@@ -217,7 +217,7 @@ func changedSinceCopy(source state.Source, copied *state.SourceReport) string {
 }
 
 // AwaitsStop reports whether the final copy is complete, so that the source can be stopped.
-func AwaitsStop(c *state.Cluster, r *state.Recovery) bool {
+func AwaitsStop(c *state.Cluster, r *state.Reseed) bool {
 	return r == c.Underway() && r.Takeover.Copy != nil && r.Seeded() && cancelReason(c, r) == ""
 }
 

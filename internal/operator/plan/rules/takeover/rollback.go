@@ -50,7 +50,7 @@ func refuseWithoutRecord(w *planner.Planner) {
 }
 
 // awaitReturn leaves the members to the other rules until the source has shown that it can take over again.
-func awaitReturn(w *planner.Planner, r *state.Recovery) {
+func awaitReturn(w *planner.Planner, r *state.Reseed) {
 	w.WakeAfter(sourcePoll)
 	switch a := seeding.TakeoverSource(w.Cluster).Answer; {
 	case a == nil:
@@ -89,7 +89,7 @@ func stopForRollBack(w *planner.Planner) bool {
 }
 
 // resumeSource gives the cluster up once its members have stopped, and lifts the fence.
-func resumeSource(w *planner.Planner, r *state.Recovery) {
+func resumeSource(w *planner.Planner, r *state.Reseed) {
 	w.WakeAfter(sourcePoll)
 	switch a := seeding.TakeoverSource(w.Cluster).Answer; {
 	case a == nil:
@@ -107,7 +107,7 @@ func resumeSource(w *planner.Planner, r *state.Recovery) {
 
 // hasItsData reports whether the source has everything up to the fence.
 // Invariant: the cluster is given up only for a source that proves with the fence that it still has its data.
-func hasItsData(a *state.SourceAnswer, r *state.Recovery) bool {
+func hasItsData(a *state.SourceAnswer, r *state.Reseed) bool {
 	return a.Fenced && a.Revision >= r.Takeover.Copy.Revision
 }
 
@@ -125,7 +125,7 @@ func orCancel(c *state.Cluster, do reasons.Action) reasons.Action {
 	return do.And(reasons.CancelRollback.With(cancelRollBackCommand(c)))
 }
 
-func withoutItsData(r *state.Recovery, meanwhile string) reasons.Problem {
+func withoutItsData(r *state.Reseed, meanwhile string) reasons.Problem {
 	return reasons.TakeoverRefused.With(fmt.Sprintf("%s: the source responds without the fence or without revision %d, "+
 		"so it may have lost its data", meanwhile, r.Takeover.Copy.Revision)).
 		Do(reasons.CheckSourceAfterRollback).Brief()

@@ -12,9 +12,9 @@ import (
 
 // switchWrites lists what the operator creates once the source has stopped. The trial Pod's address stands in for a
 // member's, because admission may judge a slice by the network of its addresses, as OpenShift does.
-func switchWrites(c *state.Cluster, r *state.Recovery) *planner.DryRun {
+func switchWrites(c *state.Cluster, r *state.Reseed) *planner.DryRun {
 	d := &planner.DryRun{}
-	if s := r.Salvage; s.IP != "" {
+	if s := r.SeedPod; s.IP != "" {
 		d.Routes = state.Routes{ClientIP: s.IP, Members: []state.Route{
 			{Pod: s.Pod, PodUID: s.UID, Node: s.Node, PodIP: s.IP, ServiceIP: s.IP},
 		}}
@@ -28,19 +28,19 @@ func switchWrites(c *state.Cluster, r *state.Recovery) *planner.DryRun {
 		}
 	}
 	if c.TLS == nil || c.TLS.Usable() {
-		after, first := *c, records.RecoveredMember(c.Object, *r)
+		after, first := *c, records.SeededMember(c.Object, *r)
 		m := state.Member{
 			Name: metadata.MemberName(c.Object.Name, first.Slot), Slot: first.Slot, ID: first.MemberID,
 			Volume: r.Volume, Launched: true, Started: true,
 		}
-		after.Latch, after.Members = new(records.RecoveredLatch(c.Object, *r)), []state.Member{m}
+		after.Latch, after.Members = new(records.ReseededLatch(c.Object, *r)), []state.Member{m}
 		d.First = new(launch.Prepare(&after, m))
 	}
 	return d
 }
 
 // whyUnresolvable says which names would stop resolving at the switch, and what to do. Both are empty if none would.
-func whyUnresolvable(c *state.Cluster, r *state.Recovery) (why string, do reasons.Action) {
+func whyUnresolvable(c *state.Cluster, r *state.Reseed) (why string, do reasons.Action) {
 	var headless []string
 	for _, a := range c.Aliases {
 		if a.Headless {

@@ -22,7 +22,7 @@ import (
 // refuses the takeover before the fence, and cancels it behind the fence.
 func unusableForClients(c *state.Cluster, t *state.Trial) (why string, do reasons.Action) {
 	if limit := member.MaxRequestBytes(c.Object); t.LargestValue >= limit {
-		enough := int64(1) << bits.Len64(uint64(t.LargestValue+requestOverhead)) //nolint:gosec // a size
+		enough := int64(1) << bits.Len64(uint64(t.LargestValue+requestOverhead))
 		return fmt.Sprintf("the source has a value of %d bytes, which clients could not write again, because this "+
 				"cluster accepts requests of up to %d bytes", t.LargestValue, limit),
 			reasons.MatchMaxRequestBytes.With(enough)

@@ -34,11 +34,11 @@ func TestJoin_RecoveryVolumes(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			c := &state.Cluster{Object: &v1alpha1.EtcdCluster{}, Latch: test.latch, Recoveries: []*state.Recovery{
+			c := &state.Cluster{Object: &v1alpha1.EtcdCluster{}, Latch: test.latch, Reseeds: []*state.Reseed{
 				{From: "lost-1", To: "new-2", Loss: state.QuorumLoss{ID: "1"}},
 			}}
 			join(c, objects{volumes: volumes}, answers{})
-			r := c.Recoveries[0]
+			r := c.Reseeds[0]
 			got := ""
 			if r.Volume != nil {
 				got = r.Volume.Name
@@ -55,10 +55,10 @@ func TestJoin_RecoveryVolumes(t *testing.T) {
 func TestJoin_VolumesOfSecondRecovery(t *testing.T) {
 	for name, first := range map[string]int{"recorded first": 1, "recorded last": 0} {
 		t.Run(name, func(t *testing.T) {
-			second := &state.Recovery{From: "b-2", To: "c-3"}
-			recoveries := []*state.Recovery{second, second}
-			recoveries[1-first] = &state.Recovery{From: "a-1", To: "b-2", Finished: true}
-			c := &state.Cluster{Object: &v1alpha1.EtcdCluster{}, Latch: &state.Latch{Token: "c-3", Formed: true}, Recoveries: recoveries}
+			second := &state.Reseed{From: "b-2", To: "c-3"}
+			recoveries := []*state.Reseed{second, second}
+			recoveries[1-first] = &state.Reseed{From: "a-1", To: "b-2", Finished: true}
+			c := &state.Cluster{Object: &v1alpha1.EtcdCluster{}, Latch: &state.Latch{Token: "c-3", Formed: true}, Reseeds: recoveries}
 			join(c, objects{volumes: []state.Volume{{Name: "lost", Token: "b-2"}}}, answers{})
 			if len(second.Former) != 1 {
 				t.Errorf("its former volumes are %v, want the lost one", second.Former)
@@ -81,10 +81,10 @@ func TestJoin_PodsOfLostClusterAreStrays(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := &state.Cluster{
 				Object: &v1alpha1.EtcdCluster{}, Latch: &state.Latch{Token: test.latch, Formed: true},
-				Recoveries: []*state.Recovery{{From: "lost-1", To: "new-2"}},
+				Reseeds: []*state.Reseed{{From: "lost-1", To: "new-2"}},
 			}
 			join(c, objects{pods: []state.Pod{{Name: "demo-0", Token: "lost-1", Volume: test.volume}}}, answers{})
-			if strays := c.Recoveries[0].Strays; len(strays) != test.strays || len(c.Leftovers.Foreign) != test.foreign {
+			if strays := c.Reseeds[0].Strays; len(strays) != test.strays || len(c.Leftovers.Foreign) != test.foreign {
 				t.Errorf("strays %v, foreign %v; want %d, %d", strays, c.Leftovers.Foreign, test.strays, test.foreign)
 			}
 		})
@@ -121,13 +121,13 @@ func TestTakeHelper_InspectionPodOwner(t *testing.T) {
 }
 
 func TestJoin_SalvagePodWithoutRecoveryIsGivenUp(t *testing.T) {
-	name := jobs.SalvageName("", "1")
-	c := &state.Cluster{Object: &v1alpha1.EtcdCluster{}, Latch: &state.Latch{Token: "lost-1"}, Recoveries: []*state.Recovery{
+	name := jobs.SeedPodName("", "1")
+	c := &state.Cluster{Object: &v1alpha1.EtcdCluster{}, Latch: &state.Latch{Token: "lost-1"}, Reseeds: []*state.Reseed{
 		{From: "lost-1", To: "new-2", Loss: state.QuorumLoss{ID: "1"}},
 	}}
-	join(c, objects{salvages: map[string]state.Salvage{name: {Pod: name}, "other": {Pod: "other"}}}, answers{})
-	if c.Recoveries[0].Salvage == nil || c.Recoveries[0].Salvage.Pod != name {
-		t.Errorf("the salvage of the recovery is %v, want %s", c.Recoveries[0].Salvage, name)
+	join(c, objects{salvages: map[string]state.SeedPod{name: {HelperPod: state.HelperPod{Pod: name}}, "other": {HelperPod: state.HelperPod{Pod: "other"}}}}, answers{})
+	if c.Reseeds[0].SeedPod == nil || c.Reseeds[0].SeedPod.Pod != name {
+		t.Errorf("the salvage of the recovery is %v, want %s", c.Reseeds[0].SeedPod, name)
 	}
 	if len(c.GivenUp) != 1 || c.GivenUp[0].Pod != "other" {
 		t.Errorf("given up %v, want the other Pod", c.GivenUp)

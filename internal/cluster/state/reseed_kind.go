@@ -5,13 +5,13 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
-// RecoveryKind says where the data of a new cluster comes from. All kinds share one record, one new volume and one
+// ReseedKind says where the data of a new cluster comes from. All kinds share one record, one new volume and one
 // switch of the latch.
-type RecoveryKind int
+type ReseedKind int
 
 const (
-	// KindNone is the kind of a nil Recovery.
-	KindNone RecoveryKind = iota
+	// KindNone is the kind of a nil Reseed.
+	KindNone ReseedKind = iota
 	// KindQuorumLoss starts from the volume or archive that the user approved, or empty.
 	KindQuorumLoss
 	// KindRestore starts from a backup.
@@ -21,7 +21,7 @@ const (
 )
 
 // Kind derives the kind from the stored record.
-func (r *Recovery) Kind() RecoveryKind {
+func (r *Reseed) Kind() ReseedKind {
 	switch {
 	case r == nil:
 		return KindNone
@@ -36,7 +36,7 @@ func (r *Recovery) Kind() RecoveryKind {
 
 // Traits are what differs between the kinds.
 type Traits struct {
-	// FetchesData means that the data comes from outside the cluster, as Recovery.Restore describes, and that nothing
+	// FetchesData means that the data comes from outside the cluster, as Reseed.Restore describes, and that nothing
 	// stops before it has arrived. Otherwise the members stop first, because their volumes are read.
 	FetchesData bool
 	// ReplacesCAs means that members and clients of the old cluster are locked out. Otherwise clients keep working.
@@ -56,7 +56,7 @@ type Words struct {
 	Edited string
 }
 
-var traits = map[RecoveryKind]Traits{
+var traits = map[ReseedKind]Traits{
 	KindQuorumLoss: {ReplacesCAs: true, Words: Words{
 		Activity: v1alpha1.ReasonRecovering, Name: "recovery", Begin: "begin the recovery from quorum loss",
 		Fill: "salvage the data", Filled: "the salvaged data is ready",
@@ -83,13 +83,13 @@ var TrialWords = Words{
 }
 
 // Traits returns the traits of the kind.
-func (k RecoveryKind) Traits() Traits { return traits[k] }
+func (k ReseedKind) Traits() Traits { return traits[k] }
 
 // FetchesData reports whether r is a restore or a takeover; see Traits.
-func (r *Recovery) FetchesData() bool { return r.Kind().Traits().FetchesData }
+func (r *Reseed) FetchesData() bool { return r.Kind().Traits().FetchesData }
 
 // Words returns the wording that fits r.
-func (r *Recovery) Words() Words {
+func (r *Reseed) Words() Words {
 	if r.Kind() == KindTakeover && r.Takeover.Trial == nil {
 		return TrialWords
 	}
@@ -97,7 +97,7 @@ func (r *Recovery) Words() Words {
 }
 
 // GiveUp returns the instructions for canceling r.
-func (c *Cluster) GiveUp(r *Recovery) reasons.Action {
+func (c *Cluster) GiveUp(r *Reseed) reasons.Action {
 	switch kind := r.Kind(); {
 	case kind == KindTakeover && r.Takeover.Trial != nil:
 		return reasons.CancelTakeover

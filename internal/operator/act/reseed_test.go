@@ -134,7 +134,7 @@ func (w *lostWorld) kubelet(lossID string) {
 				Voters: w.latch.Launched, Fingerprint: state.Fingerprint{Revision: 60},
 			}
 		case metadata.ComponentSalvage:
-			report = state.SalvageReport{QuorumLossID: lossID, Digest: state.DataDigest{Keys: 9}}
+			report = state.SeedReport{QuorumLossID: lossID, Digest: state.DataDigest{Keys: 9}}
 		default:
 			continue
 		}
@@ -309,7 +309,7 @@ func TestSwitchCluster_ClosesServicesUntilFormed(t *testing.T) {
 	copied.Name, copied.OwnerReferences, orphaned.OwnerReferences = "balancer", nil, nil
 	w.create(network.PeerService(cluster), network.ClientService(cluster), orphaned, copied)
 	c := w.observe()
-	c.Recoveries = []*state.Recovery{{
+	c.Reseeds = []*state.Reseed{{
 		Loss: state.QuorumLoss{ID: "lost"}, From: c.Latch.Token, To: "token-2", Generation: 2, Size: 3, Version: statetest.Version,
 	}}
 	reached := func() (names []string) {

@@ -41,9 +41,9 @@ func takeHelper(c *state.Cluster, pod *corev1.Pod, found *objects) bool {
 		slices.SortFunc(c.Inspections, func(a, b state.Inspection) int { return cmp.Compare(a.Pod, b.Pod) })
 	default:
 		if found.salvages == nil {
-			found.salvages = map[string]state.Salvage{}
+			found.salvages = map[string]state.SeedPod{}
 		}
-		found.salvages[pod.Name] = jobs.ParseSalvage(pod)
+		found.salvages[pod.Name] = jobs.ParseSeedPod(pod)
 	}
 	return true
 }
@@ -59,7 +59,7 @@ func readRecoveries(ctx context.Context, reader client.Reader, c *state.Cluster,
 	}
 	for i := range configMaps.Items {
 		cm := &configMaps.Items[i]
-		r, err := records.ParseRecovery(c.Object.Name, cm)
+		r, err := records.ParseReseed(c.Object.Name, cm)
 		owner := controllerOf(cm)
 		switch {
 		case err != nil:
@@ -67,10 +67,10 @@ func readRecoveries(ctx context.Context, reader client.Reader, c *state.Cluster,
 		case owner != "" && owner != c.Object.UID, cm.DeletionTimestamp != nil:
 			foreign(c, "ConfigMap", cm.Name, nil)
 		default:
-			c.Recoveries = append(c.Recoveries, r)
+			c.Reseeds = append(c.Reseeds, r)
 		}
 	}
-	slices.SortFunc(c.Recoveries, func(a, b *state.Recovery) int { return cmp.Compare(a.Object, b.Object) })
+	slices.SortFunc(c.Reseeds, func(a, b *state.Reseed) int { return cmp.Compare(a.Object, b.Object) })
 	return nil
 }
 
@@ -80,27 +80,27 @@ func recovered(c *state.Cluster, o objects) objects {
 	if c.Latch == nil {
 		return o // it is not known which of them is the cluster
 	}
-	for _, r := range c.Recoveries {
-		name := jobs.SalvageName(c.Object.Name, r.ID())
+	for _, r := range c.Reseeds {
+		name := jobs.SeedPodName(c.Object.Name, r.ID())
 		if s, found := o.salvages[name]; found {
-			r.Salvage = &s
+			r.SeedPod = &s
 			delete(o.salvages, name)
 		}
 		rest := objects{salvages: o.salvages}
 		for _, p := range o.pods {
-			if p.Volume != "" && r.Switched(c.Latch) && state.Lineage(p.Token) == state.Lineage(r.From) {
+			if p.Volume != "" && r.Switched(c.Latch) && state.BaseToken(p.Token) == state.BaseToken(r.From) {
 				r.Strays = append(r.Strays, p)
 			} else {
 				rest.pods = append(rest.pods, p)
 			}
 		}
 		for _, v := range o.volumes {
-			switch lineage := state.Lineage(v.Token); {
-			case lineage == state.Lineage(c.Latch.Token):
+			switch lineage := state.BaseToken(v.Token); {
+			case lineage == state.BaseToken(c.Latch.Token):
 				rest.volumes = append(rest.volumes, v)
-			case lineage == state.Lineage(r.To) && !r.Finished:
+			case lineage == state.BaseToken(r.To) && !r.Finished:
 				r.Volume = &v
-			case lineage == state.Lineage(r.From) && !v.Retired:
+			case lineage == state.BaseToken(r.From) && !v.Retired:
 				r.Former = append(r.Former, v)
 			default:
 				rest.volumes = append(rest.volumes, v)

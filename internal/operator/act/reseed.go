@@ -51,7 +51,7 @@ func (e *Executor) beginRecovery(ctx context.Context, c *state.Cluster, s steps.
 	}
 	// A later generation, as after any restarted bootstrap.
 	generation := c.Latch.Generation + 1
-	record, err := records.RecoveryRecord(c.Object, state.Recovery{
+	record, err := records.ReseedRecord(c.Object, state.Reseed{
 		Loss: s.Loss, Restore: s.Restore, Confirmed: s.Confirmed,
 		From: c.Latch.Token, To: state.Token(e.NewToken(), generation),
 		Generation: generation, Size: s.Size, Version: s.Version, PeerScheme: records.PeerScheme(c.Object),
@@ -69,14 +69,14 @@ func salvage(ctx context.Context, w *writer, c *state.Cluster, s steps.Salvage) 
 		return errRecordGone
 	}
 	if r.Volume == nil {
-		first := records.RecoveredMember(w.cluster, *r)
+		first := records.SeededMember(w.cluster, *r)
 		first.VolumeSize, first.SizeInSpec = s.Size, s.SizeInSpec
 		volume := member.Volume(member.ClusterFor(c, state.NewCluster).Object, first)
 		if err := w.create(ctx, volume); err != nil && !apierrors.IsAlreadyExists(err) {
 			return err
 		}
 	}
-	return createHelper(ctx, w, jobs.SalvagePod(c, *r))
+	return createHelper(ctx, w, jobs.SeedPod(c, *r))
 }
 
 func recordSalvaged(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordSalvaged) error {
@@ -125,7 +125,7 @@ func switchCluster(ctx context.Context, w *writer, c *state.Cluster, _ steps.Swi
 		}
 	}
 	return changeLatch(ctx, w, c, func(old *state.Latch) state.Latch {
-		l := records.RecoveredLatch(w.cluster, *r)
+		l := records.ReseededLatch(w.cluster, *r)
 		l.UID, l.ResourceVersion, l.Since = old.UID, old.ResourceVersion, c.Now
 		l.Template, l.Canaries = old.Template, old.Canaries
 		l.Canaries.Members, l.Canaries.Rescued = nil, false

@@ -18,7 +18,7 @@ import (
 
 func TestHelperPods(t *testing.T) {
 	spectest.Golden(t, "inspection", InspectionPod(spectest.Observed(spectest.Cluster()), "demo-0-a", "uid-claim", "node-1"))
-	spectest.Golden(t, "salvage", SalvagePod(spectest.Observed(spectest.Cluster()), spectest.Recovery()))
+	spectest.Golden(t, "salvage", SeedPod(spectest.Observed(spectest.Cluster()), spectest.Recovery()))
 }
 
 func TestHelperPods_MetadataOfPodTemplate(t *testing.T) {
@@ -78,7 +78,7 @@ func TestSalvagePod_EphemeralStorage(t *testing.T) {
 	c.Spec.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{Resources: &corev1.ResourceRequirements{
 		Requests: disk, Limits: disk,
 	}}}
-	r := SalvagePod(spectest.Observed(c), spectest.Recovery()).Spec.Containers[0].Resources
+	r := SeedPod(spectest.Observed(c), spectest.Recovery()).Spec.Containers[0].Resources
 	if r.Requests.StorageEphemeral().String() != "8Gi" || r.Limits.StorageEphemeral().String() != "8Gi" {
 		t.Errorf("it has %+v, want 8Gi of its node's disk", r)
 	}
@@ -119,7 +119,7 @@ func TestParseInspection(t *testing.T) {
 			pod.Status.ContainerStatuses = []corev1.ContainerStatus{test.status}
 			i := ParseInspection(pod)
 			if i.Volume != "demo-0-a" || i.VolumeUID != "uid-claim" || !strings.HasPrefix(i.Waiting, test.waiting) ||
-				(i.Waiting == "") != (test.waiting == "") || !cmp.Equal(i.Report, test.report) || (i.Report != nil) != i.At.Equal(at.Time) {
+				(i.Waiting == "") != (test.waiting == "") || !cmp.Equal(i.Report, test.report) || (i.Report != nil) != i.Ended.Equal(at.Time) {
 				t.Errorf("it is read as %+v, report %+v", i, i.Report)
 			}
 		})
@@ -137,7 +137,7 @@ func TestHelperPods_EvictedCountsAsFinished(t *testing.T) {
 	if !i.Finished || i.Report != nil || i.Waiting != "Evicted" || !i.Created.Equal(created.Time) {
 		t.Errorf("the inspection is read as %+v", i)
 	}
-	s := ParseSalvage(evict(SalvagePod(spectest.Observed(spectest.Cluster()), spectest.Recovery())))
+	s := ParseSeedPod(evict(SeedPod(spectest.Observed(spectest.Cluster()), spectest.Recovery())))
 	if !s.Finished || s.Report != nil || s.Waiting != "Evicted" || !s.Created.Equal(created.Time) {
 		t.Errorf("the salvage is read as %+v", s)
 	}

@@ -36,15 +36,15 @@ const (
 	annotationConfirms = "quorate.dev/confirms"
 )
 
-// SalvageName returns the name of the Pod that copies a lost cluster's data to the new cluster's volume.
-func SalvageName(cluster, lossID string) string {
-	return records.RecoveryName(cluster, lossID) + "-salvage"
+// SeedPodName returns the name of the Pod that copies a lost cluster's data to the new cluster's volume.
+func SeedPodName(cluster, lossID string) string {
+	return records.ReseedRecordName(cluster, lossID) + "-salvage"
 }
 
-// SalvagePod copies the chosen survivor's data to the volume of the new cluster's first member. An isolated etcd, of
+// SeedPod copies the chosen survivor's data to the volume of the new cluster's first member. An isolated etcd, of
 // the version that wrote the data, starts alone on a copy of it, and etcdutl restores the result under the new
 // identity. The operator's binary, copied alongside them, runs both. The old volume is mounted read-only.
-func SalvagePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
+func SeedPod(observed *state.Cluster, r state.Reseed) *corev1.Pod {
 	observed = member.ClusterFor(observed, state.NewCluster)
 	c := observed.Object
 	if r.FetchesData() {
@@ -55,8 +55,8 @@ func SalvagePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
 		r.Restore = restoreOf(r.Loss, *source)
 		return restorePod(observed, r)
 	}
-	chosen, first := *source.Volume, records.RecoveredMember(c, r)
-	pod := helperPod(observed, SalvageName(c.Name, r.ID()), metadata.ComponentSalvage, "")
+	chosen, first := *source.Volume, records.SeededMember(c, r)
+	pod := helperPod(observed, SeedPodName(c.Name, r.ID()), metadata.ComponentSalvage, "")
 	program := toolsPath + OperatorProgram
 	pod.Spec.Volumes = []corev1.Volume{
 		pvcVolume(sourceVolume, chosen.Volume),
@@ -118,26 +118,19 @@ func restoreOf(loss state.QuorumLoss, source state.DataSource) *state.Restore {
 	return &state.Restore{ID: loss.ID, ClusterID: loss.ClusterID, Asked: asked, Archive: *source.Archive}
 }
 
-// ParseSalvage decodes the Pod that salvages data.
-func ParseSalvage(pod *corev1.Pod) state.Salvage {
-	s := state.Salvage{
-		Pod: pod.Name, UID: pod.UID, Terminating: pod.DeletionTimestamp != nil, Waiting: member.PodWaiting(pod),
-		Spec: HelperSpec(pod), Created: pod.CreationTimestamp.Time, Finished: member.IsFinished(pod),
-		Problem: problemOf(pod),
-		Node:    pod.Spec.NodeName, IP: pod.Status.PodIP,
+// ParseSeedPod decodes the Pod that salvages data.
+func ParseSeedPod(pod *corev1.Pod) state.SeedPod {
+	var report state.SeedReport
+	helper, succeeded, failed := parseHelper(pod, &report)
+	s := state.SeedPod{HelperPod: helper, Node: pod.Spec.NodeName, IP: pod.Status.PodIP}
+	if succeeded {
+		s.Report = &report
 	}
 	for _, container := range pod.Spec.Containers {
 		s.Authentication = cmp.Or(s.Authentication, authenticationIn(container.Command))
 	}
-	var report state.SalvageReport
-	at, waiting := result(pod, &report)
-	if at != nil {
-		s.Report, s.Ended = &report, at.Time
-	} else if waiting.text != "" {
-		s.Waiting, s.Uncreated = waiting.text, waiting.uncreated
-	}
-	if waiting.exit != nil {
-		s.Failure = state.Lasting(strings.Join(strings.Fields(waiting.exit.Message), " "))
+	if failed != nil {
+		s.Failure = state.Lasting(strings.Join(strings.Fields(failed.Message), " "))
 		s.Refused = slices.ContainsFunc(pod.Status.ContainerStatuses, func(status corev1.ContainerStatus) bool {
 			exit := member.LastExit(&status)
 			return exit != nil && exit.Code == state.ExitRefused
@@ -147,6 +140,22 @@ func ParseSalvage(pod *corev1.Pod) state.Salvage {
 		s.Problem = nil // the error says more, and does not depend on the container's current state
 	}
 	return s
+}
+
+// parseHelper reads what all helper Pods have in common, and decodes the report of one that has succeeded. It also
+// returns how the program of one that failed has exited.
+func parseHelper(pod *corev1.Pod, report any) (h state.HelperPod, succeeded bool, failed *state.Exit) {
+	h = state.HelperPod{
+		Pod: pod.Name, UID: pod.UID, Terminating: pod.DeletionTimestamp != nil, Waiting: member.PodWaiting(pod),
+		Spec: HelperSpec(pod), Created: pod.CreationTimestamp.Time, Finished: member.IsFinished(pod), Problem: problemOf(pod),
+	}
+	at, waiting := result(pod, report)
+	if at != nil {
+		h.Ended = at.Time
+	} else if waiting.text != "" {
+		h.Waiting, h.Uncreated = waiting.text, waiting.uncreated
+	}
+	return h, at != nil, waiting.exit
 }
 
 func problemOf(pod *corev1.Pod) *reasons.Problem {

@@ -32,8 +32,8 @@ const (
 // AnnotationFinished on a recovery ConfigMap means that the new cluster is serving.
 const AnnotationFinished = "quorate.dev/finished"
 
-// RecoveryName is the name of the ConfigMap that records the recovery from a loss.
-func RecoveryName(cluster, lossID string) string { return cluster + "-recovery-" + lossID }
+// ReseedRecordName is the name of the ConfigMap that records the recovery from a loss.
+func ReseedRecordName(cluster, lossID string) string { return cluster + "-recovery-" + lossID }
 
 // LossID identifies a plan by the cluster, the evidence (which data survives, how recent it is, and what is missing)
 // and the source.
@@ -90,7 +90,7 @@ type storedCause struct {
 	Restore *state.Restore `json:"restore,omitempty"`
 }
 
-func causeOf(r state.Recovery) storedCause {
+func causeOf(r state.Reseed) storedCause {
 	if r.Restore == nil {
 		return storedCause{QuorumLoss: r.Loss}
 	}
@@ -98,7 +98,7 @@ func causeOf(r state.Recovery) storedCause {
 }
 
 // decode sets either r.Loss or r.Restore, and reports whether the stored ID matches the content.
-func (s storedCause) decode(r *state.Recovery) bool {
+func (s storedCause) decode(r *state.Reseed) bool {
 	if s.Restore == nil {
 		r.Loss = s.QuorumLoss
 		return s.ID == LossID(r.Loss)
@@ -108,8 +108,8 @@ func (s storedCause) decode(r *state.Recovery) bool {
 	return s.ID == RestoreID(*r.Restore)
 }
 
-// RecoveryRecord returns the immutable ConfigMap that records a recovery or a restore.
-func RecoveryRecord(c *v1alpha1.EtcdCluster, r state.Recovery) (*corev1.ConfigMap, error) {
+// ReseedRecord returns the immutable ConfigMap that records a recovery or a restore.
+func ReseedRecord(c *v1alpha1.EtcdCluster, r state.Reseed) (*corev1.ConfigMap, error) {
 	loss, err := json.MarshalIndent(causeOf(r), "", "  ")
 	if err != nil {
 		return nil, fmt.Errorf("encode the evidence: %w", err)
@@ -121,7 +121,7 @@ func RecoveryRecord(c *v1alpha1.EtcdCluster, r state.Recovery) (*corev1.ConfigMa
 	cm := &corev1.ConfigMap{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: c.Namespace, Name: RecoveryName(c.Name, r.ID()),
+			Namespace: c.Namespace, Name: ReseedRecordName(c.Name, r.ID()),
 			Labels: metadata.ObjectLabels(c.Name, metadata.ComponentRecovery),
 		},
 		Immutable: new(true),
@@ -143,10 +143,10 @@ func RecoveryRecord(c *v1alpha1.EtcdCluster, r state.Recovery) (*corev1.ConfigMa
 	return cm, nil
 }
 
-// ParseRecovery decodes the record of a recovery.
-func ParseRecovery(cluster string, cm *corev1.ConfigMap) (*state.Recovery, error) {
+// ParseReseed decodes the record of a recovery.
+func ParseReseed(cluster string, cm *corev1.ConfigMap) (*state.Reseed, error) {
 	r := metadata.Decoder{Values: cm.Data}
-	out := &state.Recovery{
+	out := &state.Reseed{
 		UID: cm.UID, ResourceVersion: cm.ResourceVersion, Object: cm.Name, Owner: metadata.OwnerOf(cm),
 		From: r.Text(recoveryFrom), To: r.Text(KeyTo), Generation: r.Positive(recoveryGeneration),
 		Size: int(r.Positive(recoverySize)), Version: r.Text(recoveryVersion), PeerScheme: cm.Data[recoveryPeerScheme],
@@ -158,7 +158,7 @@ func ParseRecovery(cluster string, cm *corev1.ConfigMap) (*state.Recovery, error
 			r.Fail(key, "cannot be parsed")
 		}
 	}
-	if r.Err == nil && (!cause.decode(out) || cm.Name != RecoveryName(cluster, out.ID())) {
+	if r.Err == nil && (!cause.decode(out) || cm.Name != ReseedRecordName(cluster, out.ID())) {
 		r.Fail(KeyLoss, "does not match the name")
 	}
 	if r.Err != nil {
@@ -177,9 +177,9 @@ func RecordFinished(cm *corev1.ConfigMap) { metadata.SetFlag(cm, AnnotationFinis
 // PeerScheme is the Recovery.PeerScheme of a recovery that begins now.
 func PeerScheme(c *v1alpha1.EtcdCluster) string { return strings.TrimSuffix(metadata.Scheme(c), "://") }
 
-// RecoveredLatch returns the bootstrap record of the cluster that replaces the lost one. If it has data, it counts as
+// ReseededLatch returns the bootstrap record of the cluster that replaces the lost one. If it has data, it counts as
 // formed: its members must never start empty.
-func RecoveredLatch(c *v1alpha1.EtcdCluster, r state.Recovery) state.Latch {
+func ReseededLatch(c *v1alpha1.EtcdCluster, r state.Reseed) state.Latch {
 	tls := cmp.Or(r.PeerScheme, PeerScheme(c))+"://" == metadata.TLSScheme
 	l := NewLatchWith(c, r.Generation, r.To, r.Size, r.Version, tls)
 	if r.Empty() {
@@ -192,7 +192,7 @@ func RecoveredLatch(c *v1alpha1.EtcdCluster, r state.Recovery) state.Latch {
 	return l
 }
 
-// RecoveredMember is the member whose volume the data is salvaged onto.
-func RecoveredMember(c *v1alpha1.EtcdCluster, r state.Recovery) state.Incarnation {
-	return LatchMembers(c, RecoveredLatch(c, r))[0]
+// SeededMember is the member whose volume the data is salvaged onto.
+func SeededMember(c *v1alpha1.EtcdCluster, r state.Reseed) state.Incarnation {
+	return LatchMembers(c, ReseededLatch(c, r))[0]
 }

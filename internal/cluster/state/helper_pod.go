@@ -1,0 +1,62 @@
+package state
+
+import (
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
+)
+
+// HelperPod is what is known about any Pod that works on a cluster's data, and reports a result.
+type HelperPod struct {
+	Pod         string
+	UID         types.UID
+	Terminating bool
+	// Created is when Kubernetes accepted it. Finished reports whether its containers have terminated and will not be
+	// restarted.
+	Created  time.Time
+	Finished bool
+	// Ended is when it succeeded; zero until then.
+	Ended time.Time
+	// Spec identifies the spec that the Pod was created from.
+	Spec string
+	// Waiting is why it has not succeeded yet, as Kubernetes or the last attempt reports it.
+	Waiting string
+	// Uncreated means that the kubelet has not created its containers yet, and does not say why.
+	Uncreated bool
+	// Problem is the same as Pod.Problem.
+	Problem *reasons.Problem
+}
+
+// Inspection is a Pod that reads, or has read, the data on a volume or in an archive.
+type Inspection struct {
+	HelperPod
+	Volume    string
+	VolumeUID types.UID
+	// Confirms is the token of the new cluster (Reseed.To) if the inspection ran after all Pods of the lost cluster had
+	// stopped; empty otherwise.
+	Confirms string
+	// Revisions are those at which it was asked for additional hashes.
+	Revisions []int64
+	// Report is what it read; nil until it has succeeded.
+	Report *DataReport
+	// Orphaned reports whether no EtcdCluster owns it. It would then outlive the EtcdCluster, and keep its volume from
+	// being deleted.
+	Orphaned bool
+}
+
+// SeedPod is the Pod that fills the volume of a Reseed.
+type SeedPod struct {
+	HelperPod
+	// Authentication is the jobs.InitialAuthentication that it gives the database.
+	Authentication string
+	// Report is what it has done; nil until it has succeeded.
+	Report *SeedReport
+	// Node is where it runs, and IP its address.
+	Node, IP string
+	// Failure is the error of the last attempt. It stays set while the next attempt runs.
+	Failure string
+	// Refused reports whether that attempt exited with ExitRefused.
+	Refused bool
+}

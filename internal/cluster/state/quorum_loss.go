@@ -1,0 +1,96 @@
+package state
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
+)
+
+// QuorumLoss is the proof that a majority of the voters has permanently lost its data, and what remains to recover
+// from.
+type QuorumLoss struct {
+	// ID is a hash of ClusterID, the evidence and the source, so that approving one plan does not approve another.
+	ID        string `json:"id"`
+	ClusterID uint64 `json:"clusterID"`
+	// Survivors are the members that still have their data, in the order of their slots.
+	Survivors []Survivor `json:"survivors,omitempty"`
+	// Missing are the voters whose data is gone or cannot be read.
+	Missing []Missing `json:"missing"`
+	// Chosen is the ID of the survivor whose data is used; 0 if the source is no survivor.
+	Chosen uint64 `json:"chosen,omitempty"`
+	// Sources are all places that may hold data, best first, and Source is the name of the one that is used. It is empty
+	// if none is proposed. Earlier releases recorded neither.
+	Sources []DataSource `json:"sources,omitempty"`
+	Source  string       `json:"source,omitempty"`
+	// AnyVolume means that the user approved the best of the rebound volumes before they could be read.
+	AnyVolume bool `json:"anyVolume,omitempty"`
+	// DropLeasedKeys is spec.recovery.leasedKeys at the time of the consent.
+	DropLeasedKeys bool `json:"dropLeasedKeys,omitempty"`
+	// InsteadOf is the Reseed.To of an attempt with another source, which this one ends.
+	InsteadOf string `json:"insteadOf,omitempty"`
+	// Uninspected means that the members still run on rebound volumes, so the newest log is not known yet. No recovery
+	// begins from such a loss.
+	Uninspected bool `json:"-"`
+}
+
+// Survivor is a member that still has its data.
+type Survivor struct {
+	Name     string `json:"name"`
+	MemberID uint64 `json:"memberID"`
+	// Volume is its PVC, and PersistentVolume is what the PVC is bound to.
+	Volume           string    `json:"volume"`
+	VolumeUID        types.UID `json:"volumeUID"`
+	PersistentVolume string    `json:"persistentVolume,omitempty"`
+	// Version of etcd that can read it.
+	Version   string `json:"version"`
+	LastTerm  uint64 `json:"lastTerm"`
+	LastIndex uint64 `json:"lastIndex"`
+	Commit    uint64 `json:"commit"`
+	// Rebound reports whether the data came back on another PersistentVolume.
+	Rebound bool `json:"rebound,omitempty"`
+	// Unstartable means that the data can be salvaged, but its member cannot run on it.
+	Unstartable bool `json:"unstartable,omitempty"`
+}
+
+// Missing is a voter that has lost its data.
+type Missing struct {
+	// Name of the member, or its ID when the name is not known.
+	Name     string `json:"name"`
+	MemberID uint64 `json:"memberID"`
+	// Node on which it last ran; empty when that is not known.
+	Node string `json:"node,omitempty"`
+	// NodeDown reports whether the node no longer exists or is out of service, so that the member cannot run there.
+	NodeDown bool `json:"fenced,omitempty"`
+	// Volume is a PVC that exists but is unusable. It is empty if there is none, or if only the PVC remains and its volume
+	// may come back.
+	Volume string `json:"volume,omitempty"`
+	// NoNode reports whether the volume exists, but no node to which it can be attached.
+	NoNode bool `json:"noNode,omitempty"`
+	// Inspected means that an inspection found the volume unusable. Its etcd may respond all the same.
+	Inspected bool `json:"inspected,omitempty"`
+	// Why its data counts as lost, as a part of a sentence.
+	Why string `json:"why"`
+}
+
+// Rebound reports whether the data of any survivor came back on another PersistentVolume.
+func (l QuorumLoss) Rebound() bool {
+	return slices.ContainsFunc(l.Survivors, func(s Survivor) bool { return s.Rebound })
+}
+
+// ChosenSurvivor is the survivor whose data is used; nil if no data remains.
+func (l QuorumLoss) ChosenSurvivor() *Survivor {
+	i := slices.IndexFunc(l.Survivors, func(s Survivor) bool { return s.MemberID == l.Chosen })
+	if i < 0 {
+		return nil
+	}
+	return &l.Survivors[i]
+}
+
+// OnlyAddedByHand reports whether all missing voters were added by hand, so that the cluster's own members have their
+// data.
+func (l QuorumLoss) OnlyAddedByHand() bool {
+	own := func(m Missing) bool { return m.Why != reasons.AddedByHand }
+	return len(l.Missing) > 0 && !slices.ContainsFunc(l.Missing, own)
+}

@@ -1,0 +1,76 @@
+package state
+
+import "k8s.io/apimachinery/pkg/types"
+
+// Reseed is the one mechanism behind a restore, a recovery and a takeover: a Pod seeds a new volume with data, and the
+// latch switches to a new cluster that starts on it. Its stored record and its steps are named after the recovery.
+type Reseed struct {
+	// UID and ResourceVersion of the object that holds the record.
+	UID             types.UID
+	ResourceVersion string
+	Object          string
+	// Owner is the EtcdCluster that the record is deleted with; empty if it is kept.
+	Owner types.UID
+	// Loss is the quorum loss that the user agreed to recover from. It is zero for a restore.
+	Loss QuorumLoss
+	// Restore is the backup that the new cluster starts from. It is nil for a recovery from a quorum loss.
+	Restore *Restore
+	// Confirmed are the missing members that the user has confirmed will never come back.
+	Confirmed []string
+	// From is the token of the lost cluster, and To is the token of the cluster that replaces it.
+	From, To string
+	// Generation and Size of the new cluster's bootstrap; Version of its etcd.
+	Generation int64
+	Size       int
+	Version    string
+	// PeerScheme is "http" or "https" for the new cluster's peer URLs. Its IDs derive from them, so a later edit of
+	// spec.tls.mode must not change them. It is empty in records of earlier releases, which follow the spec.
+	PeerScheme string
+	// Finished reports whether the new cluster serves.
+	Finished bool
+	// Takeover is the progress of a restore that takes over a running etcd.
+	Takeover Takeover
+
+	// Volume of the new cluster, which is seeded with the data; nil when there is none yet.
+	Volume *Volume
+	// SeedPod is the Pod that does it; nil when there is none.
+	SeedPod *SeedPod
+	// Former are the lost cluster's volumes that are not yet marked as kept, after the latch has switched to the new
+	// cluster.
+	Former []Volume
+	// Strays are Pods on the lost cluster's volumes. An operator that had not seen the recovery yet started them.
+	Strays []Pod
+}
+
+// Empty reports whether the new cluster starts without data.
+func (r *Reseed) Empty() bool { return r.Kind() == KindQuorumLoss && r.Loss.ChosenSource() == nil }
+
+// ID identifies the quorum loss or the restore.
+func (r *Reseed) ID() string {
+	if r.FetchesData() {
+		return r.Restore.ID
+	}
+	return r.Loss.ID
+}
+
+// HasVolume reports whether the new cluster has a volume that a Pod can use: its PVC is not being deleted, and has not
+// lost its PersistentVolume.
+func (r *Reseed) HasVolume() bool { return r.Volume != nil && r.Volume.Vanishing() == "" }
+
+// Seeded reports whether the data is on the new volume and recorded there.
+// Invariant: nothing stops or switches for data on a volume that no member can start on.
+func (r *Reseed) Seeded() bool { return r.HasVolume() && r.Volume.Started }
+
+// Switched reports whether the latch belongs to the new cluster. Generations are not compared, because the bootstrap of
+// an empty cluster may have been restarted.
+func (r *Reseed) Switched(l *Latch) bool { return l != nil && BaseToken(l.Token) == BaseToken(r.To) }
+
+// Underway is the reseed whose new cluster has not replaced the lost one yet; nil if there is none.
+func (c *Cluster) Underway() *Reseed {
+	for _, r := range c.Reseeds {
+		if c.Latch != nil && r.From == c.Latch.Token && !c.Abandoned(r) {
+			return r
+		}
+	}
+	return nil
+}
