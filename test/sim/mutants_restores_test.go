@@ -54,7 +54,7 @@ func restoreMutants() []mutant {
 			breaks: "the members keep running until the restored data is on a volume",
 			themes: "restores,volumes",
 			edits: []mutation{{
-				"internal/cluster/state/recovery.go", `r.Volume.Vanishing() == ""`,
+				"internal/cluster/state/reseed.go", `r.Volume.Vanishing() == ""`,
 				`(r.Volume.Vanishing() == "" || MUTANT && !r.Volume.Terminating)`,
 			}},
 		},

@@ -115,7 +115,7 @@ func mutatedSources(t *testing.T) map[string]string {
 				sources[path] = string(b)
 			}
 			if n := strings.Count(sources[path], e.old); n != 1 {
-				t.Fatalf("mutant %q no longer applies: %s contains %d times, instead of once:\n%s", m.name, e.file, n, e.old)
+				t.Errorf("mutant %q no longer applies: %s contains %d times, instead of once:\n%s", m.name, e.file, n, e.old)
 			}
 			mutated := strings.ReplaceAll(e.mutated, "MUTANT", fmt.Sprintf("mutant(%q)", m.name))
 			sources[path] = strings.Replace(sources[path], e.old, mutated, 1)
@@ -123,6 +123,9 @@ func mutatedSources(t *testing.T) map[string]string {
 			name := filepath.Join(filepath.Dir(path), "mutant_switch.go")
 			sources[name] = switchSource(sources[path])
 		}
+	}
+	if t.Failed() {
+		t.FailNow()
 	}
 	return sources
 }
