@@ -23,12 +23,11 @@ func (w *world) recordStatus(obj client.Object) {
 	fmt.Fprintf(w.statuses, "%s %s %s\n", kindOf(obj), obj.GetName(), transitionTime.ReplaceAll(status, nil))
 }
 
-// eventRecorder appends events to the world's statuses, if that is set. It leaves out ChangeReverted, so that the
-// record can be compared with that of a commit whose simulation does not emit this event.
+// eventRecorder appends events to the world's statuses, if that is set.
 type eventRecorder struct{ world *world }
 
 func (r eventRecorder) Eventf(_, _ runtime.Object, kind, reason, action, note string, args ...any) {
-	if r.world.statuses != nil && reason != "ChangeReverted" {
+	if r.world.statuses != nil {
 		fmt.Fprintf(r.world.statuses, "Event %s %s %s %q\n", kind, reason, action, fmt.Sprintf(note, args...))
 	}
 }
