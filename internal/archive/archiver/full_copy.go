@@ -6,10 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
 
 	bolt "go.etcd.io/bbolt"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/grpc"
 
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/report"
@@ -79,6 +81,15 @@ func (a *Archiver) copyTo(ctx context.Context, path string, revision int64) (arc
 	return f, a.compare(ctx, path, f)
 }
 
+// oneMember fails if its member is down. By default, etcd's client waits for it, and after a scale-down forever.
+type oneMember struct{ pb.MaintenanceClient }
+
+func (m oneMember) Snapshot(
+	ctx context.Context, r *pb.SnapshotRequest, options ...grpc.CallOption,
+) (pb.Maintenance_SnapshotClient, error) {
+	return m.MaintenanceClient.Snapshot(ctx, r, append(slices.Clip(options), grpc.WaitForReady(false))...)
+}
+
 func (a *Archiver) copyNow(
 	ctx context.Context, storage store.Store, path string, revision int64, avoided []string,
 ) (archive.Full, error) {
@@ -87,7 +98,7 @@ func (a *Archiver) copyNow(
 		return archive.Full{}, fmt.Errorf("take a snapshot: %w", err)
 	}
 	defer func() { _ = conn.Close() }() // it was only read
-	member := clientv3.NewMaintenanceFromMaintenanceClient(pb.NewMaintenanceClient(conn), a.Client)
+	member := clientv3.NewMaintenanceFromMaintenanceClient(oneMember{pb.NewMaintenanceClient(conn)}, a.Client)
 	f, err := archive.TakeFull(ctx, a.Client, member, path)
 	if err != nil {
 		return f, err

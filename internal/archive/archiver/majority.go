@@ -51,7 +51,7 @@ func (a *Archiver) confirm(ctx context.Context, h *pb.ResponseHeader) error {
 		a.confirmed.Store(from, time.Now().Add(confirmTime))
 	default:
 		a.refused.Store(from, true)
-		return fmt.Errorf("member %x may have stale voters: %w", from.member, errMinority)
+		return fmt.Errorf("member %x has stopped, or may have stale voters: %w", from.member, errMinority)
 	}
 	return nil
 }
@@ -92,8 +92,19 @@ func (a *Archiver) findMajority(ctx context.Context, member uint64) (found, agre
 			return true, false, heard
 		}
 	}
-	found = a.metricsShowOneLeader(ctx)
+	found = !contradicted(views, member) && a.metricsShowOneLeader(ctx)
 	return found, found, heard
+}
+
+// contradicted reports whether the member answered, and another one names a different leader. Metrics cannot show that.
+func contradicted(views map[uint64]view, member uint64) bool {
+	own, heard := views[member]
+	for _, v := range views {
+		if heard && v.leader.member != 0 && v.leader.member != own.leader.member {
+			return true
+		}
+	}
+	return false
 }
 
 // hasMajority reports whether most voters share a view's leader and term. It counts member IDs, because several

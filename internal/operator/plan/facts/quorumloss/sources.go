@@ -93,8 +93,9 @@ func (e *Examination) retainedCandidates(c *state.Cluster, lastResort bool) []ca
 
 func retainedCandidate(c *state.Cluster, v state.Volume, r state.DataReport) candidate {
 	if v.Version == "" && r.Minor != "" && r.Minor != state.Minor(versions.ForNewCluster(c)) {
-		v.Version = releases.Of(r.Minor) // the data decides, not the operator's current default
-		if v.Version == "" || c.Object.Spec.Version != nil || versions.PinsDigest(c) {
+		v.Version = releases.Of(r.Minor)                                                     // the data decides, not the operator's current default
+		anyRelease := member.DefaultVersion(c.Object, c.ImageRepository) == releases.Default // unlike with a mirror
+		if v.Version == "" || c.Object.Spec.Version != nil || !anyRelease {
 			return unknownCandidate(v.Name, "its data needs a release of etcd "+r.Minor+" in spec.version")
 		}
 	}

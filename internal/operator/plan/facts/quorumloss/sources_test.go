@@ -20,6 +20,7 @@ func TestRetainedCandidate_KeepsMinorOfItsData(t *testing.T) {
 		"data of an earlier default": {spec{}, "3.6", releases.Etcd36},
 		"unsupported data":           {spec{}, "3.4", ""},
 		"another version is pinned":  {spec{Version: new(releases.Etcd37)}, "3.6", ""},
+		"a mirror may lack it":       {spec{Image: &v1alpha1.ImageSpec{Repository: new("mirror.example/etcd")}}, "3.6", ""},
 		"another image is pinned":    {spec{Image: &v1alpha1.ImageSpec{Digest: new("sha256:1")}}, "3.6", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
