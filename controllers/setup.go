@@ -169,7 +169,7 @@ func watchClusters(mgr ctrl.Manager, r *EtcdClusterReconciler, pool *etcd.Pool, 
 	}
 	byLabel := handler.EnqueueRequestsFromMapFunc(clusterOfLabel)
 	b := ctrl.NewControllerManagedBy(mgr).
-		For(storedCluster(), builder.WithPredicates(specOrAcknowledgement())).
+		For(storedCluster(), builder.WithPredicates(specOrRequestChanged())).
 		WithOptions(controller.Options{
 			MaxConcurrentReconciles: opts.Workers, ReconciliationTimeout: reconcileTimeout, LogConstructor: logFor(mgr),
 			RateLimiter: rateLimiter(),
@@ -233,9 +233,9 @@ func setUpArchives(mgr ctrl.Manager, cached client.Client, live client.Reader, o
 	})
 }
 
-// specOrAcknowledgement keeps only updates that change the spec, or an annotation that the operator reads.
-func specOrAcknowledgement() predicate.Predicate {
-	said := predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
+// specOrRequestChanged keeps only updates that change the spec, or an annotation that requests an action.
+func specOrRequestChanged() predicate.Predicate {
+	requested := predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, after := e.ObjectOld.GetAnnotations(), e.ObjectNew.GetAnnotations()
 		for _, name := range []string{
 			v1alpha1.AnnotationClientsLoaded, v1alpha1.AnnotationReplaceMember, v1alpha1.AnnotationPreferredLeader,
@@ -247,7 +247,7 @@ func specOrAcknowledgement() predicate.Predicate {
 		}
 		return false
 	}}
-	return predicate.Or[client.Object](predicate.GenerationChangedPredicate{}, said)
+	return predicate.Or[client.Object](predicate.GenerationChangedPredicate{}, requested)
 }
 
 // logFor adds the cluster's name to every log line, once.

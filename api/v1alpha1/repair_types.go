@@ -37,7 +37,7 @@ type RepairSpec struct {
 	SlowMembers *SlowMemberPolicy `json:"slowMembers,omitempty"`
 }
 
-// Annotations on an EtcdCluster that request a one-time action.
+// Annotations on an EtcdCluster that request an action.
 const (
 	// AnnotationReplaceMember requests the replacement of a member. Its value is an ID from status.members. If the
 	// member is healthy, its replacement is added first.

@@ -82,7 +82,7 @@ func checkCoverage(t *testing.T, seen tally) {
 			name = kind + " " + name
 			switch reason, excused := unreached[name]; {
 			case seen.Reached[name] == 0 && !excused:
-				t.Errorf("%q never happened: find a schedule for testdata/coverage with -sim.reach, or say why none can", name)
+				t.Errorf("%q never happened: find a schedule for testdata/coverage with -sim.reach, or list it in unreached", name)
 			case seen.Reached[name] > 0 && excused:
 				t.Errorf("%q happened, although it is listed as unreached (%s): take it off the list", name, reason)
 			}

@@ -122,7 +122,7 @@ func drainMutants() []mutant {
 		{
 			name: "restart for every defragmentation", breaks: "one restart an hour for a defragmentation", themes: "space",
 			edits: []mutation{{
-				planDir + "rules/space/defragmentation.go", "case traffic.WithinBudget(c, m, b):", "case MUTANT || traffic.WithinBudget(c, m, b):",
+				planDir + "rules/space/defragment_at_rest.go", "case traffic.WithinBudget(c, m, b):", "case MUTANT || traffic.WithinBudget(c, m, b):",
 			}},
 		},
 		{

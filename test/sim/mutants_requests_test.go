@@ -9,7 +9,7 @@ func requestMutants() []mutant {
 			themes: "requests",
 			focus:  "maintenance window",
 			edits: []mutation{{
-				planDir + "rules/space/defragmentation.go", "\tif opens.After(c.Now) {", "\tif opens.After(c.Now) && !MUTANT {",
+				planDir + "rules/space/defragment_at_rest.go", "\tif opens.After(c.Now) {", "\tif opens.After(c.Now) && !MUTANT {",
 			}},
 		},
 		{

@@ -41,7 +41,7 @@ func worldMutants() []mutant {
 			breaks: "a member is defragmented only after it has handed over",
 			focus:  "fills|deletes data",
 			edits: []mutation{{
-				planDir + "rules/space/defragment.go", "\tif w.Cluster.Etcd.Leader == m.ID && w.Cluster.VoterCount() > 1 {",
+				planDir + "rules/space/defragment_member.go", "\tif w.Cluster.Etcd.Leader == m.ID && w.Cluster.VoterCount() > 1 {",
 				"\tif w.Cluster.Etcd.Leader == m.ID && w.Cluster.VoterCount() > 1 && !MUTANT {",
 			}},
 		},

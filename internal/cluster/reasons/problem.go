@@ -57,7 +57,7 @@ const (
 	KindNote
 )
 
-// Class is a set of classes of steps, which package plan defines.
+// Class is a set of classes of steps, which package planner defines.
 type Class int
 
 // Wait returns a blocker. It requires action if its reason does, or once it is given one with Do.

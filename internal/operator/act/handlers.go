@@ -86,7 +86,7 @@ var handlers = []handler{
 	on[steps.PublishTrust](publishTrust),
 	on[steps.PruneTrust](pruneTrust),
 
-	// Recovery. No step deletes or changes a volume of the lost cluster, apart from marking it as kept aside.
+	// Reseeds: restore, recovery and takeover. No step deletes or changes an old volume, apart from marking it as kept.
 	on[steps.InspectVolume](inspectVolume),
 	on[steps.InspectArchive](inspectArchive),
 	on[steps.HoldVolume](holdVolume),

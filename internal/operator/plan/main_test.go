@@ -15,6 +15,8 @@ func TestMain(m *testing.M) {
 			fmt.Fprintln(os.Stderr, err)
 			code = 1
 		}
+	} else if *update {
+		fmt.Fprintln(os.Stderr, "no golden file was written, because a test failed")
 	}
 	os.Exit(code)
 }

@@ -8,7 +8,7 @@
 //	facts/*     what is true of the cluster, if several features need it
 //
 // The tests are here, because they test the order of the rules too. They are named after the packages: those of
-// rules/scale are TestScale_* in scale_*_test.go. To add a rule or a check, see docs/develop/adding.md.
+// rules/scale are TestScale_* in scale_*_test.go. "Adding a feature" in the manual has an example.
 package plan
 
 import (
@@ -62,7 +62,8 @@ func Next(c *state.Cluster) Decision {
 // rules are evaluated in order, and the order is the policy. A rule that waits forbids classes of steps to later rules
 // but does not end the evaluation, so that a member that is down can always be restarted. Creating a Pod, which
 // Kubernetes may reject for a long time, comes after steps that need no admission, and a learner's Pod comes after the
-// voters' Pods.
+// voters' Pods. A few rules anticipate a later one, such as repair.StartMissingPods, which leaves a voter down that
+// scale.Down is about to remove.
 var rules = []entry{
 	// May this cluster be touched at all?
 	rule(guards.Deleting),                 // Kubernetes collects what it owns

@@ -16,7 +16,8 @@ import (
 type Class = reasons.Class
 
 const (
-	// Membership: add, promote or remove a member, and transfer leadership for that.
+	// Membership: any voluntary change to a running member or to etcd. That is adding, promoting, removing, restarting,
+	// resizing or defragmenting a member, transferring leadership for that, compaction, and downgrades.
 	Membership Class = 1 << iota
 	// Creation: start members that do not run.
 	Creation
@@ -26,7 +27,7 @@ const (
 	Cleanup
 	// CARotation: continue the rotation of a CA.
 	CARotation
-	// Leadership: transfer leadership away from a member that may be stopped.
+	// Leadership: transfer leadership for its own sake, such as away from a slow member.
 	Leadership
 )
 
@@ -96,12 +97,13 @@ func (w *Planner) Decision() Decision {
 	return w.d
 }
 
-// Propose sets the decision's step, unless an earlier rule has set one or has forbidden its class.
-func (w *Planner) Propose(c Class, s steps.Step, activity, reason string) {
+// Propose sets the decision's step, unless an earlier rule has set one or has forbidden its class. The activity
+// is the condition reason, such as ScalingUp, and why is a sentence for the event.
+func (w *Planner) Propose(c Class, s steps.Step, activity, why string) {
 	if w.d.Step != nil || w.forbidden&c != 0 {
 		return
 	}
-	w.d.Step, w.d.Activity, w.d.Reason, w.d.Rule = s, activity, reason, w.rule
+	w.d.Step, w.d.Activity, w.d.Reason, w.d.Rule = s, activity, why, w.rule
 	w.RecordRule()
 }
 
@@ -145,7 +147,7 @@ func (w *Planner) Ensure(s steps.Step) {
 	w.RecordRule()
 }
 
-// ReplaceEnsure is ensure, but replaces earlier ensures of the same type.
+// ReplaceEnsure is Ensure, but replaces earlier ensures of the same type.
 func (w *Planner) ReplaceEnsure(s steps.Step) {
 	w.d.Ensures = slices.DeleteFunc(w.d.Ensures, sameType(s))
 	w.Ensure(s)

@@ -33,8 +33,8 @@ func NextToChange(c *state.Cluster) (next state.Member, changing []state.Member)
 }
 
 // CompareRestartOrder orders members for a change: unhealthy ones first, then those that would reject a restarted peer
-// or cannot be dialed, then those that must be replaced, then the canary, then from the highest slot down, with the
-// leader last.
+// or cannot be dialed, then slow ones whose clients fail, then those that must be replaced, then the canary, then from
+// the highest slot down, with the leader last.
 func CompareRestartOrder(c *state.Cluster, a, b state.Member) int {
 	return cmp.Or(
 		cmp.Compare(state.OneIf(a.Health == state.Healthy), state.OneIf(b.Health == state.Healthy)),

@@ -22,7 +22,7 @@ func AboutToStop(c *state.Cluster, m state.Member) bool {
 // OutOfServices reports whether the operator keeps new clients from the member's Pod.
 func OutOfServices(m state.Member) bool { return m.Pod != nil && (m.Avoided || m.Pod.Withdrawn) }
 
-// StoppedForRemoval reports whether that has happened.
+// StoppedForRemoval reports whether a retiring voter's Pod is terminating or gone.
 func StoppedForRemoval(m state.Member) bool {
 	return !m.Learner && m.Retiring() && (m.Pod == nil || m.Pod.Terminating)
 }

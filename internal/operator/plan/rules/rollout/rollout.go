@@ -15,8 +15,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/procedures"
 )
 
-// ChangeMembers changes one member at a time: unhealthy ones first, then the followers, then the leader, and finally
-// the one in the surge slot. Another rule removes surplus voters first.
+// ChangeMembers changes one member at a time, in the order of drift.NextToChange. Another rule removes surplus voters
+// first.
 func ChangeMembers(w *planner.Planner) {
 	c := w.Cluster
 	if !c.Etcd.Listed {

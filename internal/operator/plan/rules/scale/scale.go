@@ -68,7 +68,8 @@ func slotInPlaceOf(c *state.Cluster, m state.Member) int {
 	return c.FreeSlot()
 }
 
-// Down removes excess voters, one at a time.
+// Down removes excess voters, one at a time. That also finishes a relocation, and withdraws the record of a removal
+// that is no longer wanted. repair.StartMissingPods relies on it to remove a surplus voter that has no Pod.
 func Down(w *planner.Planner) {
 	c := w.Cluster
 	if !c.Etcd.Listed {
