@@ -42,10 +42,11 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/rules/upgrade"
 )
 
-// Decision and DryRun are the results of planning.
 type (
+	// Decision is the result of planning.
 	Decision = planner.Decision
-	DryRun   = planner.DryRun
+	// DryRun is a check that the planner needs before it can decide.
+	DryRun = planner.DryRun
 )
 
 // Next returns the decision for the cluster. It depends only on the observation.

@@ -68,7 +68,6 @@ func openS3(d v1alpha1.S3Destination, secret keys) (*bucket, error) {
 	return b, err
 }
 
-// newClient takes the keys of a Secret, or else the identity of the Pod.
 // S3WithClient returns a bucket that is reached through the given client, such as one with a test's transport.
 func S3WithClient(client *minio.Client, name string) store.Store {
 	return &bucket{name: name, client: &current[*minio.Client]{
@@ -77,6 +76,7 @@ func S3WithClient(client *minio.Client, name string) store.Store {
 	}}
 }
 
+// newClient takes the keys of a Secret, or else the identity of the Pod.
 func (b *bucket) newClient(u *url.URL, region string, values map[string]string) (*minio.Client, error) {
 	transport, err := minio.DefaultTransport(u.Scheme == "https")
 	if err != nil {

@@ -16,18 +16,18 @@ import (
 type Class = reasons.Class
 
 const (
-	// Membership: any voluntary change to a running member or to etcd. That is adding, promoting, removing, restarting,
+	// Membership is any voluntary change to a running member or to etcd: adding, promoting, removing, restarting,
 	// resizing or defragmenting a member, transferring leadership for that, compaction, and downgrades.
 	Membership Class = 1 << iota
-	// Creation: start members that do not run.
+	// Creation starts members that do not run.
 	Creation
-	// Revival: create the Pod of a voter that has none, or whose containers have terminated permanently.
+	// Revival creates the Pod of a voter that has none, or whose containers have terminated permanently.
 	Revival
-	// Cleanup: delete what is no longer needed.
+	// Cleanup deletes what is no longer needed.
 	Cleanup
-	// CARotation: continue the rotation of a CA.
+	// CARotation continues the rotation of a CA.
 	CARotation
-	// Leadership: transfer leadership for its own sake, such as away from a slow member.
+	// Leadership transfers leadership for its own sake, such as away from a slow member.
 	Leadership
 )
 

@@ -23,13 +23,13 @@ import (
 type treatment int
 
 const (
-	// Untouched: nothing has to change.
+	// Untouched means that nothing has to change.
 	Untouched treatment = iota
-	// Patched: its container is restarted with another image, in its Pod.
+	// Patched means that its container is restarted with another image, in its Pod.
 	Patched
-	// Recreated: its Pod is recreated on its volume.
+	// Recreated means that its Pod is recreated on its volume.
 	Recreated
-	// Relocated: a new member takes its place; see relocation.go.
+	// Relocated means that a new member takes its place; see relocation.go.
 	Relocated
 )
 

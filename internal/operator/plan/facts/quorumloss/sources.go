@@ -93,7 +93,8 @@ func (e *Examination) retainedCandidates(c *state.Cluster, lastResort bool) []ca
 
 func retainedCandidate(c *state.Cluster, v state.Volume, r state.DataReport) candidate {
 	if v.Version == "" && r.Minor != "" && r.Minor != state.Minor(versions.ForNewCluster(c)) {
-		v.Version = releases.Of(r.Minor)                                                     // the data decides, not the operator's current default
+		// The data decides, not the operator's current default.
+		v.Version = releases.Of(r.Minor)
 		anyRelease := member.DefaultVersion(c.Object, c.ImageRepository) == releases.Default // unlike with a mirror
 		if v.Version == "" || c.Object.Spec.Version != nil || !anyRelease {
 			return unknownCandidate(v.Name, "its data needs a release of etcd "+r.Minor+" in spec.version")

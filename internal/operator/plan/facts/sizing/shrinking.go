@@ -19,6 +19,7 @@ const (
 // Fit is what is known of whether the data fits on volumes of the size in the spec.
 type Fit int
 
+// The answers.
 const (
 	dataUnknown Fit = iota
 	DataFits
