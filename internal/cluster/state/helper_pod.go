@@ -17,6 +17,8 @@ type HelperPod struct {
 	// restarted.
 	Created  time.Time
 	Finished bool
+	// Evicted means that its kubelet has stopped it, usually for using too much ephemeral storage.
+	Evicted bool
 	// Ended is when it succeeded; zero until then.
 	Ended time.Time
 	// Spec identifies the spec that the Pod was created from.

@@ -19,6 +19,8 @@ type Canaries struct {
 	Members []string `json:"members,omitempty"`
 	// Rescued means that they were chosen because they cannot run with the proven template.
 	Rescued bool `json:"rescued,omitempty"`
+	// InOutage means that the spec was edited while the cluster did not serve, and that it has not served since.
+	InOutage bool `json:"inOutage,omitempty"`
 	// Since is when the spec or the canaries last changed.
 	Since time.Time `json:"since"`
 	// Failure is why a canary last returned to the proven template; nil if none has.

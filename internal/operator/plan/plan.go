@@ -104,6 +104,7 @@ var rules = []entry{
 	rule(agreement.HandleStaleVoters),    // a leader with other voters may be why no majority is healthy
 	rule(guards.NoMajority),              // a majority may come back: no change of the membership until then
 	rule(certificates.RestartUntrusting), // they accept no connections until they restart
+	rule(canary.ReportOutageEdit),        // no rollout runs without a majority
 
 	// What endangers data or writes, before what is merely wanted.
 	rule(agreement.CompareData),       // etcd's own check was skipped, to start sooner

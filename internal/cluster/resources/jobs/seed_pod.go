@@ -150,9 +150,13 @@ func parseHelper(pod *corev1.Pod, report any) (h state.HelperPod, succeeded bool
 		Spec: HelperSpec(pod), Created: pod.CreationTimestamp.Time, Finished: member.IsFinished(pod), Problem: problemOf(pod),
 	}
 	at, waiting := result(pod, report)
-	if at != nil {
+	switch {
+	case at != nil:
 		h.Ended = at.Time
-	} else if waiting.text != "" {
+	case pod.Status.Reason == "Evicted": // the exit code only shows that it was stopped
+		h.Evicted = true
+		return h, false, nil
+	case waiting.text != "":
 		h.Waiting, h.Uncreated = waiting.text, waiting.uncreated
 	}
 	return h, at != nil, waiting.exit

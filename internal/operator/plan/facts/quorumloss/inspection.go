@@ -123,6 +123,10 @@ func (e *Examination) readSource(c *state.Cluster, t InspectionTarget) (state.Da
 		return *i.Report, true
 	case !t.patient && e.whyStalled(c, *i) != "":
 		return state.DataReport{Unknown: e.whyStalled(c, *i)}, true
+	case i.Evicted:
+		e.addDoubtWithAdvice(reasons.RaiseEphemeralStorage, "%s cannot be inspected (%s)", t.what,
+			state.Truncate(i.Waiting, state.MaxQuoted))
+		return state.DataReport{}, false
 	default:
 		waiting := state.Truncate(i.Waiting, state.MaxQuoted)
 		progress = "is being inspected (" + cmp.Or(waiting, "Pod "+i.Pod+" is running") + ")"

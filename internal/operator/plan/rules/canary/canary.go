@@ -105,6 +105,10 @@ func chooseCanaries(w *planner.Planner) {
 	c, canaries := w.Cluster, &w.Cluster.Latch.Canaries
 	if hash := specHash(c); canaries.Spec != hash {
 		*canaries = state.Canaries{Spec: hash, Members: canaries.Members, Rescued: canaries.Rescued, Since: c.Now}
+		canaries.InOutage = inOutage(c)
+	}
+	if canaries.InOutage && c.Etcd.Serving {
+		endOutage(w)
 	}
 	withSpec, withProven := startFailures(c)
 	switch {
@@ -112,6 +116,8 @@ func chooseCanaries(w *planner.Planner) {
 		withdrawCanaries(w, withSpec)
 	case c.Hibernated():
 		setCanaries(w, nil, false)
+	case len(awaitingOutageEdit(c)) > 0:
+		setCanaries(w, slices.Concat(canaries.Members, awaitingOutageEdit(c)), true)
 	case len(withProven) > 0 && templates.SpecValid(c):
 		rescueWithSpec(w, withProven)
 	case restoresOtherMinor(c):

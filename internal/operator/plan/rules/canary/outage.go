@@ -1,0 +1,64 @@
+package canary
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/remedy"
+	"github.com/quorate/quorate/internal/operator/plan/facts/templates"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
+)
+
+// When nothing serves, the proven template protects no service. So an edit that is made during an outage is tried,
+// whatever the cause of the outage is. An edit from before may be that cause, and is not spread.
+
+// inOutage reports whether the cluster is down, and not only unreachable for the operator or stopped on request.
+func inOutage(c *state.Cluster) bool {
+	return c.Formed() && !c.Etcd.Serving && !c.Hibernated() && !health.MajorityReady(c)
+}
+
+// awaitingOutageEdit names those that have yet to become canaries for such an edit. Once it has failed, only
+// rescueWithSpec tries it again. A seed Pod that is working keeps its template, and with it its download.
+func awaitingOutageEdit(c *state.Cluster) []string {
+	canaries := c.Latch.Canaries
+	if !canaries.InOutage || canaries.Failure != nil || !inOutage(c) || !templates.SpecValid(c) {
+		return nil
+	}
+	names := state.Names(c.MembersWith(func(m state.Member) bool {
+		return m.Health == state.Unhealthy && !noTemplateHelps(c, m)
+	}))
+	if r := c.Underway(); r == nil || !r.Seeded() && (r.SeedPod == nil || r.SeedPod.Finished && r.SeedPod.Report == nil) {
+		names = append(names, state.NewCluster)
+	}
+	return slices.DeleteFunc(names, canaries.Has)
+}
+
+// endOutage leaves the members that did not get the edit to a normal rollout.
+func endOutage(w *planner.Planner) {
+	c := w.Cluster
+	c.Latch.Canaries.InOutage = false
+	setCanaries(w, state.Names(c.MembersWith(func(m state.Member) bool {
+		return c.Latch.Canaries.Has(m.Name) && m.Pod != nil && !templates.PodOutdated(c, m)
+	})), c.Latch.Canaries.Rescued)
+}
+
+// ReportOutageEdit says how members that run without a quorum get an edit. The operator restarts no running member
+// then, because an election may be about to succeed.
+func ReportOutageEdit(w *planner.Planner) {
+	c := w.Cluster
+	stopped := func(m state.Member) bool { return m.Pod == nil || !m.Pod.Running || m.Pod.Terminating }
+	if !inOutage(c) || !c.Latch.Canaries.InOutage || c.VoterCount() < len(c.Latch.Launched) ||
+		slices.ContainsFunc(c.Members, stopped) {
+		return
+	}
+	for _, m := range c.Members {
+		if c.Latch.Canaries.Has(m.Name) && templates.PodOutdated(c, m) && remedy.SurvivesPodDeletion(c, m) {
+			w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost, m.Name+" gets the edited spec only with a new Pod").
+				Do(reasons.RestartPod.With(c.Object.Namespace, m.Name)))
+			return
+		}
+	}
+}
