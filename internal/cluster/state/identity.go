@@ -118,6 +118,8 @@ type Start struct {
 	Template string
 	// VolumeCheckImage is the operator's image, if the volume must first be checked for another member's data.
 	VolumeCheckImage string
+	// CheckOnlyClassless drops that check if the new PVC gets a StorageClass, and so cannot bind the volumes in question.
+	CheckOnlyClassless bool
 	// Node pins the Pod to a node; empty leaves it to the scheduler.
 	Node string
 	// ImageRepository is the operator's own; see Cluster.ImageRepository.

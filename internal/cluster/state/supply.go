@@ -16,6 +16,9 @@ import (
 type Supply struct {
 	// Static reports whether the class has no provisioner, so that only existing PersistentVolumes can be bound.
 	Static bool
+	// Classless means that the default StorageClass is not known, and that these volumes have no class. A PVC can bind
+	// them only if there is no default.
+	Classless bool
 	// Available can be bound now. Released were last used by a cluster of this name, and still hold its data.
 	Available, Released []UnboundPV
 }

@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -128,6 +129,9 @@ func startMember(ctx context.Context, w *writer, l steps.Launch) (created bool, 
 			return false, ownedByOther(ctx, w, err, &corev1.PersistentVolumeClaim{}, l.Volume)
 		}
 		created = true
+		if l.Start.CheckOnlyClassless && ptr.Deref(volume.Spec.StorageClassName, "") != "" {
+			l.Start.VolumeCheckImage = ""
+		}
 	default:
 		if err := usable(ctx, w, l); err != nil {
 			return true, err

@@ -53,7 +53,7 @@ func (o *Observer) readSupply(
 	if err != nil {
 		return state.Supply{}, err
 	}
-	s := state.Supply{Static: static}
+	s := state.Supply{Static: static, Classless: len(unbound) > 0 && unbound[0].Spec.StorageClassName == ""}
 	for _, pv := range unbound {
 		u := state.UnboundPV{Name: pv.Name, Capacity: pv.Spec.Capacity.Storage().Value(), PV: state.PV{Path: pathOf(pv)}}
 		switch {

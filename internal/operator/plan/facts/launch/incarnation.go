@@ -108,7 +108,7 @@ func StartOptions(c *state.Cluster, m state.Member) state.Start {
 		s.InitialCluster = JoinerMemberList(c)
 	}
 	if !s.Sealed && c.MayReuseVolumes() {
-		s.VolumeCheckImage = c.OperatorImage
+		s.VolumeCheckImage, s.CheckOnlyClassless = c.OperatorImage, len(c.Supplies) == 1 && c.Supplies[""].Classless
 	}
 	return s
 }
