@@ -263,6 +263,8 @@ type Node struct {
 	// NotReadySince is when the node stopped being ready, or when this operator first saw that, whichever is later. It is
 	// zero if the node is ready or the time is unknown.
 	NotReadySince time.Time
+	// ReadySince is when it last became ready; zero if it is not ready.
+	ReadySince time.Time
 	// OutOfService reports whether the node has the taint node.kubernetes.io/out-of-service, with which an administrator
 	// confirms that nothing runs there anymore.
 	OutOfService bool

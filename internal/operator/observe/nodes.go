@@ -76,7 +76,9 @@ func NodeState(node *corev1.Node) state.Node {
 	for _, cond := range node.Status.Conditions {
 		if cond.Type == corev1.NodeReady {
 			n.Ready = cond.Status == corev1.ConditionTrue
-			if !n.Ready {
+			if n.Ready {
+				n.ReadySince = cond.LastTransitionTime.Time
+			} else {
 				n.NotReadySince = cond.LastTransitionTime.Time
 			}
 		}

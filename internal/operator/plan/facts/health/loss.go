@@ -254,6 +254,9 @@ func lossByDeadNode(c *state.Cluster, m state.Member) Loss {
 		return Loss{}
 	}
 	since := n.NotReadySince
+	if reliable := nodes.ReadinessReliableSince(c); !n.OutOfService && reliable.After(since) {
+		since = reliable
+	}
 	if m.Pod != nil && m.Pod.Node == "" && !n.OutOfService && m.Pod.AwaitedSince().After(since) {
 		since = m.Pod.AwaitedSince() // time spent hibernated does not count
 	}

@@ -118,3 +118,18 @@ func firstNode(c *state.Cluster, m state.Member) string {
 	}
 	return node
 }
+
+// ReadinessReliableSince is since when a node that is not ready can be blamed: since another one has been ready. After
+// an outage of the API server, all nodes are marked as not ready, although their members keep serving.
+func ReadinessReliableSince(c *state.Cluster) time.Time {
+	if !c.Etcd.Serving {
+		return time.Time{}
+	}
+	since := c.Now.Truncate(time.Minute).Add(time.Minute) // in steps, because the status shows it
+	for _, n := range c.Nodes {
+		if n.Ready && n.ReadySince.Before(since) {
+			since = n.ReadySince
+		}
+	}
+	return since
+}
