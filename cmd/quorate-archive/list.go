@@ -49,6 +49,9 @@ func list(ctx context.Context, args []string) error {
 	for _, c := range found.Choices() {
 		fmt.Printf("%sTo write it to a snapshot file:\n\n  %s\n", view.Choice(c, time.Now()), at.restoreCommand(c))
 	}
+	if found.Locked() {
+		return errors.New("the archive cannot be decrypted: pass a file that has its key with --identity FILE")
+	}
 	return nil
 }
 

@@ -40,6 +40,7 @@ func Contents(ctx context.Context, storage store.Store) (contents.Archive, error
 			untimed, unchecked := c.untimed(limited, within)
 			*h = c.history()
 			h.Problem = cmp.Or(c.unlocked().tryNewest(ctx, within), c.describeLocked())
+			h.Locked = h.Problem == encrypted || c.lockedRange() != nil && c.lockedRange().Open
 			splitStretches(h, untimed)
 			h.Unchecked = unchecked.Truncate(time.Second)
 		} else {
@@ -72,8 +73,8 @@ func (c Catalog) describeLocked() string {
 	if h == nil {
 		return ""
 	}
-	return fmt.Sprintf("Backups from %s to %s are encrypted with a missing key, and are not listed. To restore them, add "+
-		"that key to the Secret in encryption.identitySecret, on its own line", timeText(h.From), timeText(h.To))
+	return fmt.Sprintf("Backups from %s to %s are encrypted with a missing key, and are not listed. An identity can hold "+
+		"several keys, each on its own line", timeText(h.From), timeText(h.To))
 }
 
 // history is what can be restored from a lineage with the reader's keys.
@@ -118,6 +119,8 @@ func (c Catalog) history() contents.History {
 	return h
 }
 
+const encrypted = "It is encrypted: a restore needs its identity"
+
 // tryNewest starts reading the newest full copy, and says what prevents that; empty if nothing does. A user who lacks
 // the identity of an encrypted archive finds out here, and not during a restore.
 func (c Catalog) tryNewest(ctx context.Context, storage store.Store) string {
@@ -135,7 +138,7 @@ func (c Catalog) tryNewest(ctx context.Context, storage store.Store) string {
 	case err != nil:
 		return "Its newest full copy cannot be read: " + err.Error()
 	case string(head) == ageMagic:
-		return "It is encrypted: a restore needs its identity (encryption.identitySecret)"
+		return encrypted
 	default:
 		return ""
 	}

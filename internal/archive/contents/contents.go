@@ -2,7 +2,10 @@
 // storage library, so that the kubectl plugin can use it.
 package contents
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Archive is the content of one archive. All times are whole, restorable seconds, so they can be pasted into a command.
 type Archive struct {
@@ -39,6 +42,8 @@ type History struct {
 	Snapshots []State `json:"snapshots,omitempty"`
 	// Backups are the named backups.
 	Backups []Backup `json:"backups,omitempty"`
+	// Locked reports whether the newest state is encrypted with a key that the reader does not have.
+	Locked bool `json:"locked,omitempty"`
 	// Problem is a sentence that says what prevents a restore, or "".
 	Problem string `json:"problem,omitempty"`
 }
@@ -94,6 +99,11 @@ func (a Archive) Candidates() []History {
 		}
 	}
 	return could
+}
+
+// Locked reports whether a missing key hides what could be the newest state.
+func (a Archive) Locked() bool {
+	return slices.ContainsFunc(a.Candidates(), func(h History) bool { return h.Locked })
 }
 
 // Choice is a way to restore the newest state of one history.

@@ -40,6 +40,8 @@ func outcome(a contents.Archive, now time.Time) string {
 	switch choices, n := a.Choices(), len(a.Candidates()); {
 	case len(a.Histories) == 0:
 		return "Nothing is stored here yet."
+	case a.Locked():
+		return "The latest state is encrypted, and cannot be read without its key."
 	case len(choices) == 0:
 		return "Nothing can be restored: there is no full backup."
 	case n == 1:

@@ -101,7 +101,7 @@ func listArchive(ctx context.Context, p *cli.Plugin, o archiveOptions, name stri
 		return errors.New("this operator version supports only text output: remove -o json")
 	case o.output == "json" || len(found.Histories) == 0:
 		fmt.Fprintln(p.Out, strings.TrimSpace(output))
-		return nil
+		return missingKey(found, a, o)
 	}
 	fmt.Fprint(p.Out, view.Contents(found, a.at.Folder, p.Source.Now()))
 	for _, c := range found.Choices() {
@@ -110,7 +110,22 @@ func listArchive(ctx context.Context, p *cli.Plugin, o archiveOptions, name stri
 			return err
 		}
 	}
-	return nil
+	return missingKey(found, a, o)
+}
+
+// missingKey says how to supply the key of an archive that cannot be decrypted. It is nil for any other.
+func missingKey(found contents.Archive, a wantedArchive, o archiveOptions) error {
+	const cannot = "the archive cannot be decrypted: "
+	switch {
+	case !found.Locked():
+		return nil
+	case a.at.Encryption != nil:
+		return fmt.Errorf(cannot+"add its key to the Secret %s, on its own line", a.at.Encryption.IdentitySecret.Name)
+	case o.destination != "":
+		return errors.New(cannot + "name the Secret that has its key with --identity-secret NAME")
+	default:
+		return errors.New(cannot + "name the Secret that has its key in encryption.identitySecret")
+	}
 }
 
 // wanted resolves the archive from its name, a manifest or a storage location.

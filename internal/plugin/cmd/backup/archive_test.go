@@ -272,6 +272,16 @@ func TestListArchive_ReportsMissingPrerequisite(t *testing.T) {
 	}
 }
 
+func TestListArchive_FailsWithoutTheKey(t *testing.T) {
+	const locked = `{"histories": [{"lineage": "first", "locked": true}]}`
+	p, _, said := emptied(t, locked, keys())
+	o := archiveOptions{destination: `{"s3": {"bucket": "backups"}}`, folder: "shop/demo", output: "text"}
+	err := listArchive(t.Context(), p, o, "")
+	if !strings.Contains(fmt.Sprint(err), "--identity-secret NAME") || strings.Contains(said.String(), "no full backup") {
+		t.Errorf("the error is %v; said:\n%s", err, said)
+	}
+}
+
 func TestListArchive_InterruptLeavesNoPod(t *testing.T) {
 	p, n, _ := emptied(t, "", keys())
 	ctx, interrupt := context.WithCancel(t.Context())
