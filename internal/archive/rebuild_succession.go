@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
-// restoreBump is half of what a restore adds to the highest revision ever seen. A cluster that starts empty does not
+// restoreBump is half of what a first restore adds at least. A cluster that starts empty does not
 // reach it while its predecessor is still of interest.
 const restoreBump = salvage.RevisionBump / 2
 
@@ -45,6 +45,8 @@ func (h history) succeeds(earlier history) bool {
 		return true
 	case origin.Recovered:
 		return false
+	case origin.Lineage != "" && earlier.Cluster != h.Cluster: // its revisions follow the clock
+		return h.begins() > earlier.highest()
 	default:
 		return h.begins() > earlier.highest()+restoreBump
 	}

@@ -10,6 +10,20 @@ const (
 	indexBump = 1_000_000_000
 )
 
+// revisionRate is more revisions per second than etcd can write, and keeps revisions exact in JSON for centuries.
+const revisionRate = 1_000_000
+
+// revisionBump is by how much the new cluster's revision is raised above that of its data. It must be above any that an
+// earlier cluster has given out, also one that was restored from the same backup and has left no trace. So it follows
+// the clock, unless that is behind the highest known revision.
+func revisionBump(revision, fallback int64, now time.Time) int64 {
+	byClock := (now.Unix()-indexEpoch)*revisionRate - revision
+	if known := fallback - RevisionBump; byClock > known+revisionRate {
+		return byClock
+	}
+	return fallback
+}
+
 // firstIndex is the raft index at which the new cluster begins. It must be above any that an earlier cluster has
 // reached. A password client's token ends with a raft index, and etcd does not answer until it has applied that index
 // (server/auth/simple_token.go, isValidSimpleToken). Only then does it reject the token, which makes the client

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"time"
 
+	bolt "go.etcd.io/bbolt"
+
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 	"github.com/quorate/quorate/internal/etcd/localetcd"
@@ -57,7 +59,13 @@ func (j Job) restoreFrame(ctx context.Context, frame string, data Data, to strin
 		"--initial-cluster-token=" + j.NewToken,
 	}
 	if data.Bump > 0 {
-		args = append(args, "--bump-revision="+strconv.FormatInt(data.Bump, 10), "--mark-compacted")
+		var has datadir.Revisions
+		err := datadir.View(frame, func(tx *bolt.Tx) (err error) { has, err = datadir.ReadRevisions(tx); return err })
+		if err != nil {
+			return err
+		}
+		bump := revisionBump(has.Current, data.Bump, time.Now())
+		args = append(args, "--bump-revision="+strconv.FormatInt(bump, 10), "--mark-compacted")
 	}
 	if j.byHand() {
 		return localetcd.Run(ctx, j.Etcdutl, args...)

@@ -15,8 +15,8 @@ import (
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
-// RevisionBump is added to the highest known revision of the old cluster, so that no revision that a client has seen is
-// reused, even if its write was lost. It is etcd's recommendation, and covers a week at 1,500 writes per second.
+// RevisionBump is added to the highest known revision of the old cluster if the node's clock is wrong; see
+// revisionBump. It is etcd's recommendation, and covers a week at 1,500 writes per second.
 const RevisionBump = 1_000_000_000
 
 // Job describes the data to salvage and the identity of the new cluster.
@@ -55,7 +55,7 @@ type Job struct {
 type Data struct {
 	// Database is the path of the database file. The job consumes the file.
 	Database string
-	// Bump is the amount by which the revision is increased.
+	// Bump is RevisionBump, plus how far the highest known revision is above that of the data. 0 keeps the revision.
 	Bump int64
 	// Digest summarizes the keys that the database must contain.
 	Digest state.DataDigest

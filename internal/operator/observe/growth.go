@@ -29,8 +29,8 @@ type revisionMark struct {
 }
 
 // historyGrows reports whether the member's database is nearly full and no one compacts it. A client may, as
-// kube-apiserver does. If half of all revisions are still there, that is certain. After a restore, which skips a
-// billion revisions, or after an earlier compaction, it shows only over time.
+// kube-apiserver does. If half of all revisions are still there, that is certain. After a restore, which skips
+// many revisions, or after an earlier compaction, it shows only over time.
 func (o *Observer) historyGrows(ctx context.Context, c *state.Cluster, client etcd.Client, m state.Member) bool {
 	if c.AutoCompaction() != nil || !m.Uses(state.HistoryAlertPercent) {
 		o.memoryOf(c).mark = revisionMark{}
