@@ -212,6 +212,21 @@ type EtcdArchiveStatus struct {
 	// +optional
 	Lineage *string `json:"lineage,omitempty"`
 
+	// clusterID is the status.clusterID of the cluster that the newest backup was taken from. After a restore or a
+	// recovery, the archive is not Ready until it has a backup of the new cluster.
+	// +optional
+	// +kubebuilder:validation:MaxLength=16
+	ClusterID *string `json:"clusterID,omitempty"`
+
+	// storedRevision is the last revision in storage. It is set only while the cluster is not Available.
+	// +optional
+	StoredRevision *int64 `json:"storedRevision,omitempty"`
+
+	// receivedRevision is the last revision that the archiver has received, if it has not stored that yet. It is set
+	// only while the cluster is not Available.
+	// +optional
+	ReceivedRevision *int64 `json:"receivedRevision,omitempty"`
+
 	// recoverableFrom is the earliest point in time that can be restored, from this lineage or one of otherLineages.
 	// +optional
 	RecoverableFrom *metav1.Time `json:"recoverableFrom,omitempty"`

@@ -677,6 +677,21 @@ func (in *EtcdArchiveStatus) DeepCopyInto(out *EtcdArchiveStatus) {
 		*out = new(string)
 		**out = **in
 	}
+	if in.ClusterID != nil {
+		in, out := &in.ClusterID, &out.ClusterID
+		*out = new(string)
+		**out = **in
+	}
+	if in.StoredRevision != nil {
+		in, out := &in.StoredRevision, &out.StoredRevision
+		*out = new(int64)
+		**out = **in
+	}
+	if in.ReceivedRevision != nil {
+		in, out := &in.ReceivedRevision, &out.ReceivedRevision
+		*out = new(int64)
+		**out = **in
+	}
 	if in.RecoverableFrom != nil {
 		in, out := &in.RecoverableFrom, &out.RecoverableFrom
 		*out = (*in).DeepCopy()

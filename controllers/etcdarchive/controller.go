@@ -203,7 +203,9 @@ func (r *Reconciler) run(ctx context.Context, a *v1alpha1.EtcdArchive, seen *obs
 	case a.Status.NewestSnapshot == nil:
 		return r.snapshotNow(ctx, jobs.FirstSnapshot(a, keeper))
 	case occasion != "":
-		return r.snapshotNow(ctx, jobs.KeySnapshot(a, keeper, occasion))
+		return r.snapshotNow(ctx, jobs.ExtraSnapshot(a, keeper, "key", occasion))
+	case seen.replacement(&a.Status) != "" && seen.clusterIsAvailable():
+		return r.snapshotNow(ctx, jobs.ExtraSnapshot(a, keeper, "new", seen.replacement(&a.Status)))
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package etcdarchive
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -71,8 +72,9 @@ func TestStatus_OtherHistoryRequiresAction(t *testing.T) {
 			if action.Reason != tt.reason || !strings.Contains(action.Message, tt.contains) {
 				t.Errorf("ActionRequired is %+v, want %s with %q", action, tt.reason, tt.contains)
 			}
-			if !meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionReady) {
-				t.Errorf("the archive is not Ready: %+v", s.Conditions)
+			current := fmt.Sprintf("%x", tt.seen.report.Rivalry.Cluster) == *tt.seen.cluster.Status.ClusterID
+			if meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionReady) != current {
+				t.Errorf("Ready should be %t: %+v", current, s.Conditions)
 			}
 		})
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/backups"
 )
@@ -104,6 +105,7 @@ func status(a *v1alpha1.EtcdArchive, o observation) v1alpha1.EtcdArchiveStatus {
 	s := *a.Status.DeepCopy()
 	s.ObservedGeneration = &a.Generation
 	o.setContents(&s, a)
+	o.setLastRevisions(&s)
 	var archiving, proven verdict
 	if a.Spec.Snapshots == nil {
 		archiving, proven = o.archiving(a, s.Gaps), o.proven(a)
@@ -111,6 +113,10 @@ func status(a *v1alpha1.EtcdArchive, o observation) v1alpha1.EtcdArchiveStatus {
 		archiving, proven, s.NewestSnapshot = o.snapshotting(a), o.provenSnapshot(a), o.newest()
 	}
 	ready := o.ready(a, archiving, proven, s.Gaps)
+	if ready.status == metav1.ConditionTrue && o.replacement(&s) != "" {
+		// Invariant: it is not Ready while a restore would bring back the data from before a rollback or recovery.
+		ready = starting("the cluster was restored or recovered, and the first backup of its new data is being stored")
+	}
 	problems := append(reasons.Problems{ready.Problem, proven.Problem}, o.olderLocked(a, s.Gaps)...)
 	if p := o.restoreTestProblem; p != nil {
 		problems = append(problems, backups.Leading(p.Reason, cannotTest, *p))
@@ -143,13 +149,40 @@ func (o observation) setContents(s *v1alpha1.EtcdArchiveStatus, a *v1alpha1.Etcd
 	}
 	s.Lineage, s.Gaps, s.NewestSnapshot = &r.Lineage, o.gaps(a), nil
 	if r.Rivalry != nil {
-		s.OtherLineages = otherLineages(r.Rivalry.Others)
+		s.OtherLineages, s.ClusterID = otherLineages(r.Rivalry.Others), new(metadata.FormatID(r.Rivalry.Cluster))
 	}
 	// Rounded up, so that a restore accepts it.
 	s.RecoverableFrom = new(metav1.NewTime(r.From.Add(time.Second - 1).Truncate(time.Second)))
 	if len(s.OtherLineages) > 0 && s.OtherLineages[0].From.Before(s.RecoverableFrom) {
 		s.RecoverableFrom = s.OtherLineages[0].From
 	}
+}
+
+// setLastRevisions tells a recovery what the archive has. While the cluster serves, that would change all the time.
+func (o observation) setLastRevisions(s *v1alpha1.EtcdArchiveStatus) {
+	switch r := o.report; {
+	case o.cluster == nil || o.clusterIsAvailable():
+		s.StoredRevision, s.ReceivedRevision = nil, nil
+	case r != nil && r.Revision > 0:
+		s.StoredRevision, s.ReceivedRevision = new(r.Revision), nil
+		if r.Received > r.Revision {
+			s.ReceivedRevision = new(r.Received)
+		}
+	default:
+		s.ReceivedRevision = nil // an archiver that is gone holds nothing
+	}
+}
+
+func (o observation) clusterIsAvailable() bool {
+	return meta.IsStatusConditionTrue(o.cluster.Status.Conditions, v1alpha1.ConditionAvailable)
+}
+
+// replacement returns the ID of the cluster if it has replaced the one in the newest backup; empty otherwise.
+func (o observation) replacement(s *v1alpha1.EtcdArchiveStatus) string {
+	if o.cluster == nil || s.ClusterID == nil || ptr.Equal(s.ClusterID, o.cluster.Status.ClusterID) {
+		return ""
+	}
+	return ptr.Deref(o.cluster.Status.ClusterID, "")
 }
 
 func otherLineages(others []report.Other) []v1alpha1.ArchivedLineage {

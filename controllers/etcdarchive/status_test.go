@@ -246,3 +246,27 @@ func is(t *testing.T, s v1alpha1.EtcdArchiveStatus, kind, want string) {
 		t.Errorf("%s is %s: %s, want %s", kind, got, c.Message, want)
 	}
 }
+
+func TestStatus_NotReadyUntilTheNewClusterIsBackedUp(t *testing.T) {
+	t.Parallel()
+	r, c := reported(0, ""), &v1alpha1.EtcdCluster{Status: v1alpha1.EtcdClusterStatus{ClusterID: new("b")}}
+	a, seen := &v1alpha1.EtcdArchive{}, observation{now: now, cluster: c, report: r}
+	r.Rivalry = &report.Rivalry{Cluster: 0xa}
+	is(t, status(a, seen), v1alpha1.ConditionReady, "False Starting: the first backup of its new data")
+	r.Rivalry.Cluster = 0xb
+	is(t, status(a, seen), v1alpha1.ConditionReady, "True Archived")
+}
+
+func TestStatus_HasLastRevisionsOnlyDuringAnOutage(t *testing.T) {
+	t.Parallel()
+	a, seen := &v1alpha1.EtcdArchive{}, observation{now: now, cluster: &v1alpha1.EtcdCluster{}, report: reported(0, "")}
+	seen.report.Received = 9
+	a.Status = status(a, seen)
+	if stored, received := ptr.Deref(a.Status.StoredRevision, 0), ptr.Deref(a.Status.ReceivedRevision, 0); stored != 7 || received != 9 {
+		t.Errorf("it has stored %d and received %d, want 7 and 9", stored, received)
+	}
+	seen.cluster.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue}}
+	if s := status(a, seen); s.StoredRevision != nil || s.ReceivedRevision != nil {
+		t.Errorf("the status of a serving cluster's archive is %+v", s)
+	}
+}

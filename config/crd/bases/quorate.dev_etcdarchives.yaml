@@ -450,6 +450,12 @@ spec:
               observedGeneration: -1
             description: status is the most recently observed state of the archive.
             properties:
+              clusterID:
+                description: |-
+                  clusterID is the status.clusterID of the cluster that the newest backup was taken from. After a restore or a
+                  recovery, the archive is not Ready until it has a backup of the new cluster.
+                maxLength: 16
+                type: string
               conditions:
                 description: conditions are ActionRequired, Ready, Archiving and Proven.
                 items:
@@ -620,11 +626,22 @@ spec:
                 maxItems: 6
                 type: array
                 x-kubernetes-list-type: atomic
+              receivedRevision:
+                description: |-
+                  receivedRevision is the last revision that the archiver has received, if it has not stored that yet. It is set
+                  only while the cluster is not Available.
+                format: int64
+                type: integer
               recoverableFrom:
                 description: recoverableFrom is the earliest point in time that can
                   be restored, from this lineage or one of otherLineages.
                 format: date-time
                 type: string
+              storedRevision:
+                description: storedRevision is the last revision in storage. It is
+                  set only while the cluster is not Available.
+                format: int64
+                type: integer
               waits:
                 description: waits lists current problems, starting with those that
                   need manual action. ActionRequired summarizes them.
@@ -690,7 +707,7 @@ spec:
             type: object
         required:
         - spec
-        title: EtcdArchive, schema revision 2
+        title: EtcdArchive, schema revision 3
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must be a DNS-1035 label (lower-case letters, digits

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/report"
 )
 
 // segmentBytes is the uncompressed size at which a segment is closed early.
@@ -29,6 +30,7 @@ func (a *Archiver) write(ctx context.Context, r archive.Revision) (err error) {
 		return err
 	}
 	a.last = r
+	a.report(func(s *report.State) { s.Received = r.Number })
 	if a.open.Size() >= segmentBytes {
 		return a.seal(ctx)
 	}

@@ -18,6 +18,8 @@ type State struct {
 	// Until is the time up to which all writes can be restored from the store, and Revision is the last of them.
 	Until    time.Time `json:"until,omitzero"`
 	Revision int64     `json:"revision,omitempty"`
+	// Received is the last revision that the archiver has, whether or not it is stored.
+	Received int64 `json:"received,omitempty"`
 	// Gaps is the number of gaps that began while this archiver was running.
 	Gaps int `json:"gaps,omitempty"`
 	// Problem is the archiver's current error, or "". Fault is its cause.

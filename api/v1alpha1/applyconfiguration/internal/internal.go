@@ -357,6 +357,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.EtcdArchiveStatus
   map:
     fields:
+    - name: clusterID
+      type:
+        scalar: string
     - name: conditions
       type:
         list:
@@ -386,9 +389,15 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: com.github.quorate.quorate.api.v1alpha1.ArchivedLineage
           elementRelationship: atomic
+    - name: receivedRevision
+      type:
+        scalar: numeric
     - name: recoverableFrom
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: storedRevision
+      type:
+        scalar: numeric
     - name: waits
       type:
         list:

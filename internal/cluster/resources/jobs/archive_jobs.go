@@ -89,11 +89,11 @@ func FirstSnapshot(a *v1alpha1.EtcdArchive, keeper *batchv1.CronJob) *batchv1.Jo
 	return job
 }
 
-// KeySnapshot returns a Job like the first snapshot's, for after a change of the encryption keys. It has the same name
-// for the same occasion.
-func KeySnapshot(a *v1alpha1.EtcdArchive, keeper *batchv1.CronJob, occasion string) *batchv1.Job {
+// ExtraSnapshot returns a Job like the first snapshot's, for after a change of the encryption keys or of the cluster.
+// It has the same name for the same occasion.
+func ExtraSnapshot(a *v1alpha1.EtcdArchive, keeper *batchv1.CronJob, kind, occasion string) *batchv1.Job {
 	job := FirstSnapshot(a, keeper)
-	job.Name = a.Name + "-key-" + metadata.ShortHash(occasion)[:8]
+	job.Name = a.Name + "-" + kind + "-" + metadata.ShortHash(occasion)[:8]
 	return job
 }
 

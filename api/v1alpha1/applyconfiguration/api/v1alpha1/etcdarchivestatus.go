@@ -20,6 +20,14 @@ type EtcdArchiveStatusApplyConfiguration struct {
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
 	// lineage identifies the current revision history. Each lineage has its own folder in storage.
 	Lineage *string `json:"lineage,omitempty"`
+	// clusterID is the status.clusterID of the cluster that the newest backup was taken from. After a restore or a
+	// recovery, the archive is not Ready until it has a backup of the new cluster.
+	ClusterID *string `json:"clusterID,omitempty"`
+	// storedRevision is the last revision in storage. It is set only while the cluster is not Available.
+	StoredRevision *int64 `json:"storedRevision,omitempty"`
+	// receivedRevision is the last revision that the archiver has received, if it has not stored that yet. It is set
+	// only while the cluster is not Available.
+	ReceivedRevision *int64 `json:"receivedRevision,omitempty"`
 	// recoverableFrom is the earliest point in time that can be restored, from this lineage or one of otherLineages.
 	RecoverableFrom *metav1.Time `json:"recoverableFrom,omitempty"`
 	// otherLineages lists the other revision histories that can be restored, such as the one before a rollback, oldest
@@ -76,6 +84,30 @@ func (b *EtcdArchiveStatusApplyConfiguration) WithObservedGeneration(value int64
 // If called multiple times, the Lineage field is set to the value of the last call.
 func (b *EtcdArchiveStatusApplyConfiguration) WithLineage(value string) *EtcdArchiveStatusApplyConfiguration {
 	b.Lineage = &value
+	return b
+}
+
+// WithClusterID sets the ClusterID field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ClusterID field is set to the value of the last call.
+func (b *EtcdArchiveStatusApplyConfiguration) WithClusterID(value string) *EtcdArchiveStatusApplyConfiguration {
+	b.ClusterID = &value
+	return b
+}
+
+// WithStoredRevision sets the StoredRevision field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the StoredRevision field is set to the value of the last call.
+func (b *EtcdArchiveStatusApplyConfiguration) WithStoredRevision(value int64) *EtcdArchiveStatusApplyConfiguration {
+	b.StoredRevision = &value
+	return b
+}
+
+// WithReceivedRevision sets the ReceivedRevision field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ReceivedRevision field is set to the value of the last call.
+func (b *EtcdArchiveStatusApplyConfiguration) WithReceivedRevision(value int64) *EtcdArchiveStatusApplyConfiguration {
+	b.ReceivedRevision = &value
 	return b
 }
 
