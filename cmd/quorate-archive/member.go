@@ -36,9 +36,8 @@ func restoreMember(ctx context.Context, args []string) error {
 	if err := fs.Parse(args); err != nil {
 		return fmt.Errorf("flags: %w", err)
 	}
-	usable := func(database string) error { return errors.Join(starts(database, *version), fits(database, *quota)) }
 	if inspect.wanted {
-		inspect.target, inspect.work, inspect.usable = o.target, job.Work, usable
+		inspect.target, inspect.work = o.target, job.Work
 		return inspect.run(ctx, at)
 	}
 	run := salvage.Run
@@ -59,9 +58,12 @@ func restoreMember(ctx context.Context, args []string) error {
 		if err != nil {
 			return data, err
 		}
-		return data, usable(data.Database)
+		return data, errors.Join(starts(data.Database, *version), o.fits(data.Database, *quota))
 	}
 	report, err := run(ctx, job)
+	if size, is := errors.AsType[outgrown](err); is {
+		return salvage.WriteReport(state.SeedReport{Outgrown: int64(size)})
+	}
 	if err != nil {
 		return err
 	}
@@ -109,21 +111,13 @@ func fillFromSnapshot(ctx context.Context, at place, snapshot, work string) (sal
 	})
 }
 
-// firstSchema is the first minor version that checks which version its data requires. The previous one starts on any
-// data, but could not be upgraded afterward.
-const firstSchema = "3.6"
-
 // starts refuses a database on which the release would crash, or the next minor after an upgrade.
 func starts(database, version string) error {
 	needed, err := archive.NeededMinor(database)
 	if err != nil {
 		return err
 	}
-	minor := state.Minor(version)
-	if state.Older(minor, firstSchema) {
-		minor = firstSchema
-	}
-	if state.Older(minor, needed) {
+	if !state.StartsOn(version, needed) {
 		return salvage.Refuse(fmt.Errorf("the data needs etcd %s or newer, but the cluster would run etcd %s: set "+
 			"spec.version to a release of %s", needed, version, needed))
 	}
@@ -131,14 +125,17 @@ func starts(database, version string) error {
 }
 
 // fits checks the database against the member's quota, above which etcd would accept no writes.
-func fits(database string, quota int64) error {
+func (o *fillOptions) fits(database string, quota int64) error {
 	info, err := os.Stat(database)
 	if err != nil {
 		return fmt.Errorf("inspect the database: %w", err)
 	}
+	if err := o.needsLargerVolume(info.Size(), quota); err != nil {
+		return err
+	}
 	if quota > 0 && info.Size() >= quota {
 		return salvage.Refuse(fmt.Errorf("the database has %d bytes, but the quota of the cluster is %d: increase "+
-			"spec.storage.size or spec.etcd.quotaBackendBytes", info.Size(), quota))
+			"spec.storage.size, spec.storage.maxSize or spec.etcd.quotaBackendBytes", info.Size(), quota))
 	}
 	return nil
 }

@@ -21,12 +21,28 @@ type fillOptions struct {
 	target archive.Target
 	// startIfEmpty means that no one asked for this restore now: the manifest restores whenever its cluster is new.
 	startIfEmpty bool
+	// maxQuota is the quota on the largest volume that the operator may give the member.
+	maxQuota int64
+}
+
+// outgrown is the size of a database that needs a larger volume.
+type outgrown int64
+
+func (o outgrown) Error() string { return fmt.Sprintf("the database has %d bytes", int64(o)) }
+
+// needsLargerVolume returns outgrown if the database exceeds the quota, and a larger volume would raise that.
+func (o *fillOptions) needsLargerVolume(size, quota int64) error {
+	if size >= quota && o.maxQuota > quota {
+		return outgrown(size)
+	}
+	return nil
 }
 
 func (o *fillOptions) flags(fs *flag.FlagSet) {
 	o.target.Flags(fs)
 	fs.BoolVar(&o.startIfEmpty, "start-if-empty", false,
 		"wait until no archiver writes to the folder, and start without data if it holds no history")
+	fs.Int64Var(&o.maxQuota, "max-quota", 0, "report the size of a database above --quota, unless that is this large")
 	id := func(into *uint64) func(string) error {
 		return func(s string) (err error) {
 			*into, err = strconv.ParseUint(s, 16, 64)
@@ -59,6 +75,9 @@ func (o *fillOptions) fillFrom(
 		began := time.Now()
 		point, err := archive.Find(ctx, storage, o.target)
 		if err != nil {
+			return data, err
+		}
+		if err := o.needsLargerVolume(point.Path.Full.Size, quota); err != nil { // before the download
 			return data, err
 		}
 		if size := point.Path.Full.Size; size == 0 || !hasRoom(near, max(size, quota)) {

@@ -25,8 +25,6 @@ type inspection struct {
 	revisions []int64
 	target    archive.Target
 	work      string
-	// usable is what a restore demands of the database.
-	usable func(database string) error
 }
 
 func (i *inspection) flags(fs *flag.FlagSet) {
@@ -79,8 +77,5 @@ func (i *inspection) try(ctx context.Context, at place) (r state.DataReport, err
 	if r, err = archive.Inspect(ctx, storage, point, i.work, database, i.revisions...); err != nil {
 		return r, err
 	}
-	if err = i.usable(database); salvage.Refused(err) {
-		err = archive.Refuse(err)
-	}
-	return r, err
+	return r, salvage.Describe(database, &r)
 }

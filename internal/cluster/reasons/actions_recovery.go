@@ -49,7 +49,9 @@ var (
 	SaveSnapshotWhileOutvoted = action("Do not restart the members. While one still answers, save a snapshot: kubectl " +
 		"quorate backup %[1]s. Then continue from the members' own data, without the added voters: kubectl quorate recover " +
 		"%[1]s")
-	MakeVolumeReadable    = action("Fix that, and keep the PVC: it is inspected again every minute")
+	MakeVolumeReadable = action("Fix that, and keep the PVC: it is inspected again every minute")
+	MakeRoomForSource  = action("Make room: kubectl -n %s patch etcdclusters.quorate.dev %s --type=merge -p " +
+		`'{"spec":{%s}}'`)
 	RaiseEphemeralStorage = action("Raise the ephemeral-storage limit in spec.helperPods.resources, or free the " +
 		"node's disk")
 	RepairOrChooseSource = action("Keep all PVCs. Repair a source, or choose one yourself: kubectl quorate recover " +

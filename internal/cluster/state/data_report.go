@@ -34,12 +34,25 @@ type DataReport struct {
 	Names map[uint64]string `json:"names,omitempty"`
 	// Minor is the cluster version that the database records, such as 3.6; empty if it records none.
 	Minor string `json:"minor,omitempty"`
+	// Size is that of the database file, in bytes.
+	Size int64 `json:"size,omitempty"`
+	// Descent is zero unless the data's cluster has replaced another.
+	Descent Descent `json:"descent,omitzero"`
 	// Lineage is set for an archive.
 	Lineage string `json:"lineage,omitempty"`
 	// Time is when the cluster had this state. Only an archive knows it.
 	Time time.Time `json:"time,omitzero"`
 	// Fingerprint describes the keys that a recovery from this source starts with.
 	Fingerprint
+}
+
+// Descent says which cluster a restore or recovery has replaced.
+type Descent struct {
+	Replaces uint64 `json:"replaces"`
+	// At is zero if the time is not known.
+	At time.Time `json:"at,omitzero"`
+	// Recovered means that the new cluster continued that cluster's data. Otherwise it was rolled back or discarded.
+	Recovered bool `json:"recovered,omitempty"`
 }
 
 // Good reports whether a cluster can start from the data. It does not mean that a witness confirms it.
@@ -94,6 +107,9 @@ type SeedReport struct {
 	State string `json:"state,omitempty"`
 	// Empty reports whether the archive held no backup, so that the database is new.
 	Empty bool `json:"empty,omitempty"`
+	// Outgrown is the size of a backup's database, in bytes, if it needs a larger volume. Nothing was restored then, and
+	// no other field is set.
+	Outgrown int64 `json:"outgrown,omitempty"`
 	// Source describes the running etcd that the data was copied from, if any.
 	Source *SourceReport `json:"source,omitempty"`
 }

@@ -32,6 +32,15 @@ type DataSource struct {
 	Leased   int       `json:"leased,omitempty"`
 	Content  string    `json:"content,omitempty"`
 	Time     time.Time `json:"time,omitzero"`
+	// Size and Minor are, too. They decide whether the new cluster can take the data, which is no fault of the source.
+	Size  int64  `json:"size,omitempty"`
+	Minor string `json:"minor,omitempty"`
+	// EndedBy names the rollback or recovery that replaced its cluster; empty for the latest history.
+	EndedBy string `json:"endedBy,omitempty"`
+	// Buffered is the last revision that an archive's archiver has received but not stored; 0 if it has stored all.
+	Buffered int64 `json:"buffered,omitempty"`
+	// Continued means that only recoveries lead from its cluster to the lost one, so that none of its data was discarded.
+	Continued bool `json:"continued,omitempty"`
 	// Volume is set for a volume, whether or not it belongs to a member.
 	Volume *Survivor `json:"volume,omitempty"`
 	// Archive and Lineage are set for an archive.
@@ -49,6 +58,8 @@ type ArchiveSource struct {
 	// Name is that of the EtcdArchive, or RestoreArchive.
 	Name     string
 	Location v1alpha1.ArchiveLocation
+	// Stored and Received are the last revisions that its archiver reports during an outage; 0 if they are not known.
+	Stored, Received int64
 }
 
 // RestoreArchive names the archive in spec.restore.from.archive. No EtcdArchive's name has a dot.

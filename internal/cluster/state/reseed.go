@@ -61,6 +61,14 @@ func (r *Reseed) HasVolume() bool { return r.Volume != nil && r.Volume.Vanishing
 // Invariant: nothing stops or switches for data on a volume that no member can start on.
 func (r *Reseed) Seeded() bool { return r.HasVolume() && r.Volume.Started }
 
+// Outgrown is the size of the database if the seed Pod has found that it needs a larger volume, and otherwise 0.
+func (r *Reseed) Outgrown() int64 {
+	if r.SeedPod == nil || r.SeedPod.Report == nil {
+		return 0
+	}
+	return r.SeedPod.Report.Outgrown
+}
+
 // Switched reports whether the latch belongs to the new cluster. Generations are not compared, because the bootstrap of
 // an empty cluster may have been restarted.
 func (r *Reseed) Switched(l *Latch) bool { return l != nil && BaseToken(l.Token) == BaseToken(r.To) }

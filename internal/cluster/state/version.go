@@ -21,3 +21,12 @@ func Older(a, b string) bool {
 	vb, errB := version.ParseGeneric(b)
 	return errA == nil && errB == nil && va.LessThan(vb)
 }
+
+// firstSchema is the first minor version that checks which version its data requires. The previous one starts on any
+// data, but could not be upgraded afterward.
+const firstSchema = "3.6"
+
+// StartsOn reports whether a release, and the next minor after an upgrade, can start on a backup of that minor version.
+func StartsOn(version, needed string) bool {
+	return !Older(Minor(version), needed) || !Older(firstSchema, needed)
+}

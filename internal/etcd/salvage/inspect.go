@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 
+	bolt "go.etcd.io/bbolt"
+
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
@@ -70,5 +72,16 @@ func (j Job) examine(ctx context.Context, source *datadir.Source, at []int64) (s
 	if confirmedAfter > 0 {
 		r.Logged = r.Revision - confirmedAfter
 	}
-	return r, nil
+	return r, Describe(source.Copy, &r)
+}
+
+// Describe adds the size of a database to its report, and the origin if that is about the report's cluster.
+func Describe(database string, r *state.DataReport) error {
+	return datadir.View(database, func(tx *bolt.Tx) error {
+		r.Size = tx.Size()
+		if o := ReadOrigin(tx); o.Replaces != 0 && o.Cluster == r.ClusterID {
+			r.Descent = state.Descent{Replaces: o.Replaces, At: o.At, Recovered: o.Recovered}
+		}
+		return nil
+	})
 }

@@ -68,7 +68,9 @@ func salvage(ctx context.Context, w *writer, c *state.Cluster, s steps.Salvage) 
 	if r == nil {
 		return errRecordGone
 	}
+	seeded := *r
 	if r.Volume == nil {
+		seeded.Volume = &state.Volume{Request: s.Size}
 		first := records.SeededMember(w.cluster, *r)
 		first.VolumeSize, first.SizeInSpec = s.Size, s.SizeInSpec
 		volume := member.Volume(member.ClusterFor(c, state.NewCluster).Object, first)
@@ -76,7 +78,7 @@ func salvage(ctx context.Context, w *writer, c *state.Cluster, s steps.Salvage) 
 			return err
 		}
 	}
-	return createHelper(ctx, w, jobs.SeedPod(c, *r))
+	return createHelper(ctx, w, jobs.SeedPod(c, seeded))
 }
 
 func recordSalvaged(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordSalvaged) error {

@@ -36,7 +36,10 @@ func (o *Observer) readArchives(ctx context.Context, c *state.Cluster) error {
 	for _, a := range list.Items {
 		c.Archives[a.Name] = a.Spec.ClusterName
 		if a.Spec.ClusterName == c.Object.Name || a.Name == ptr.Deref(restored.ArchiveName, "") {
-			addArchiveSource(c, state.ArchiveSource{Name: a.Name, Location: locationOf(&a)})
+			addArchiveSource(c, state.ArchiveSource{
+				Name: a.Name, Location: locationOf(&a),
+				Stored: ptr.Deref(a.Status.StoredRevision, 0), Received: ptr.Deref(a.Status.ReceivedRevision, 0),
+			})
 		}
 		for _, w := range a.Status.Waits {
 			if a.Spec.ClusterName == c.Object.Name && reasons.OfHistories(w) {

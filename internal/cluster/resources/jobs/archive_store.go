@@ -3,9 +3,11 @@ package jobs
 import (
 	"cmp"
 	"encoding/json"
+	"path"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
@@ -141,4 +143,18 @@ func secretVolume(name, secret string) corev1.Volume {
 	return corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
 		SecretName: secret, DefaultMode: new(member.ReadableByGroup),
 	}}}
+}
+
+// DescribeLocation names the folder of an archive as its storage's own tools would.
+func DescribeLocation(at v1alpha1.ArchiveLocation) string {
+	switch d := at.Destination; {
+	case d.S3 != nil:
+		return "s3://" + path.Join(d.S3.Bucket, ptr.Deref(d.S3.Prefix, ""), at.Folder)
+	case d.GCS != nil:
+		return "gs://" + path.Join(d.GCS.Bucket, ptr.Deref(d.GCS.Prefix, ""), at.Folder)
+	case d.Azure != nil:
+		return "the Azure account " + path.Join(d.Azure.Account, d.Azure.Container, ptr.Deref(d.Azure.Prefix, ""), at.Folder)
+	default:
+		return "the folder " + at.Folder + " of PVC " + ptr.Deref(d.Volume, v1alpha1.VolumeDestination{}).ClaimName
+	}
 }

@@ -52,12 +52,13 @@ func ArchiveInspectionPod(observed *state.Cluster, a state.ArchiveSource) *corev
 	command := append([]string{
 		ArchiveProgram, "restore-member", "--inspect", "--work=" + workPath,
 		"--cluster-id=" + metadata.FormatID(observed.Latch.ClusterID),
-		"--etcd-version=" + observed.Version(),
-		"--quota=" + strconv.FormatInt(member.QuotaBackendBytes(c, member.QuotaSize(c, state.Incarnation{})), 10),
 	}, archivePlace(a.Location.Destination, a.Location.Folder)...)
 	pod.Spec.Volumes = []corev1.Volume{emptyDir(workVolume)}
 	pod.Spec.Containers = []corev1.Container{helper(c, helperContainer, observed.OperatorImage, command,
 		corev1.VolumeMount{Name: workVolume, MountPath: workPath})}
+	if a.Stored > 0 { // it is another inspection once the archiver has stored more
+		metadata.SetAnnotation(pod, annotationStored, strconv.FormatInt(a.Stored, 10))
+	}
 	reachStore(pod.Labels, &pod.Spec, a.Location)
 	joinArchive(pod, c, a.Location)
 	placeLikeMember(&pod.Spec, c)

@@ -32,18 +32,22 @@ func restorePod(observed *state.Cluster, r state.Reseed) *corev1.Pod {
 	pod.Spec.InitContainers = []corev1.Container{helper(c, "install", observed.OperatorImage,
 		[]string{OperatorProgram, "install", program, ArchiveProgram},
 		corev1.VolumeMount{Name: toolsVolume, MountPath: toolsPath})}
+	quota, most := quotas(c, r)
 	command := append([]string{program, "restore-member"}, originFlags(c, r, pod.Name)...)
 	command = append(command,
 		"--id="+r.ID(),
 		"--work="+workPath,
 		"--target="+member.DataDir,
 		"--etcd-version="+first.Version,
-		"--quota="+strconv.FormatInt(member.QuotaBackendBytes(c, member.QuotaSize(c, first)), 10),
+		"--quota="+strconv.FormatInt(quota, 10),
 		"--new-name="+metadata.MemberName(c.Name, first.Slot),
 		"--new-peer-url="+first.PeerURL,
 		"--new-token="+first.Token,
 		"--new-member-id="+metadata.FormatID(first.MemberID),
 	)
+	if most > quota {
+		command = append(command, "--max-quota="+strconv.FormatInt(most, 10))
+	}
 	command = append(command, restorePolicy(c, restore.Asked)...)
 	container := helper(c, helperContainer, member.Image(observed, first.Version), command,
 		corev1.VolumeMount{Name: member.DataVolume, MountPath: member.MountPath},
@@ -61,6 +65,21 @@ func restorePod(observed *state.Cluster, r state.Reseed) *corev1.Pod {
 	DemandLikeMember(pod, c) // no member runs alongside it
 	recordSpec(pod)
 	return pod
+}
+
+// quotas returns the quota on the new volume, and on the largest that it may grow to. A takeover's does not grow.
+func quotas(c *v1alpha1.EtcdCluster, r state.Reseed) (now, most int64) {
+	size := member.QuotaSize(c, state.Incarnation{})
+	if r.Kind() == state.KindTakeover {
+		return member.QuotaBackendBytes(c, size), 0
+	}
+	if r.Volume != nil {
+		size = max(size, r.Volume.Request)
+	}
+	if limit := c.Spec.Storage.MaxSize; limit != nil {
+		most = member.QuotaBackendBytes(c, limit.Value())
+	}
+	return member.QuotaBackendBytes(c, size), most
 }
 
 // originFlags returns the flags that say where the data comes from.

@@ -34,6 +34,8 @@ const (
 	annotationVolumeUID = "quorate.dev/volume-uid"
 	// annotationConfirms on an inspection is the token of the cluster that replaces the lost one.
 	annotationConfirms = "quorate.dev/confirms"
+	// annotationStored on an inspection is the last revision that the archive was known to have.
+	annotationStored = "quorate.dev/stored-revision"
 )
 
 // SeedPodName returns the name of the Pod that copies a lost cluster's data to the new cluster's volume.

@@ -22,9 +22,16 @@ func rankSources(c *state.Cluster, found []candidate) []state.DataSource {
 		}
 	}
 	crossCheck(found)
+	traceDescent(c, found)
 	var sources []state.DataSource
 	for _, f := range bestFirst(c, found) {
-		if f.Revision > 0 && f.ClusterID != c.Latch.ClusterID && (c.Formed() || severalHistories(found)) {
+		if why, _ := Obstacle(c, &f.DataSource); why != "" {
+			f.Reason = reasons.Join("it "+why, f.Reason)
+		}
+		switch {
+		case f.EndedBy != "":
+			f.Reason = reasons.Join("it holds the data from before "+f.EndedBy, f.Reason)
+		case f.Revision > 0 && f.ClusterID != c.Latch.ClusterID && (c.Formed() || severalHistories(found)):
 			f.Reason = reasons.Join(fmt.Sprintf("it holds the data of another etcd cluster (%x)", f.ClusterID), f.Reason)
 		}
 		sources = append(sources, f.DataSource)
@@ -35,7 +42,7 @@ func rankSources(c *state.Cluster, found []candidate) []state.DataSource {
 func severalHistories(found []candidate) bool {
 	clusters := map[uint64]bool{}
 	for _, f := range found {
-		if f.Revision > 0 {
+		if f.Revision > 0 && f.EndedBy == "" {
 			clusters[f.ClusterID] = true
 		}
 	}
@@ -104,6 +111,7 @@ func compareStanding(c *state.Cluster, a, b candidate) int {
 		state.OneIf(a.Choosable())-state.OneIf(b.Choosable()),
 		state.OneIf(b.State == v1alpha1.SourceContradicted)-state.OneIf(a.State == v1alpha1.SourceContradicted),
 		state.OneIf(a.ClusterID == c.Latch.ClusterID)-state.OneIf(b.ClusterID == c.Latch.ClusterID),
+		cmp.Compare(b.successors, a.successors),
 		cmp.Compare(a.ClusterID, b.ClusterID),
 	)
 }
@@ -117,15 +125,19 @@ func compareLogs(a, b state.DataReport) int {
 func isVoterInOwnLog(r state.DataReport) bool { return slices.Contains(r.Voters, r.MemberID) }
 
 // proposedSource is the name of the best source; empty if the user must choose.
-// Invariant: no source is proposed that a witness speaks against, or that may be of the wrong cluster.
+// Invariant: no source is proposed that a witness speaks against, that may be of the wrong cluster, or that
+// a rollback has discarded.
 // Invariant: starting empty is proposed only if every source was read completely, and is empty.
 func proposedSource(c *state.Cluster, loss state.QuorumLoss) string {
 	if len(loss.Named(v1alpha1.SourceEmpty)) == len(loss.Sources) {
 		return state.EmptySource
 	}
 	best := loss.Sources[slices.IndexFunc(loss.Sources, state.DataSource.Choosable)]
-	rival := func(s state.DataSource) bool { return s.Revision > 0 && s.ClusterID != best.ClusterID }
-	own := best.ClusterID == loss.ClusterID || !c.Formed() && !slices.ContainsFunc(loss.Sources, rival)
+	rival := func(s state.DataSource) bool {
+		return s.Revision > 0 && s.ClusterID != best.ClusterID && s.EndedBy == ""
+	}
+	own := best.ClusterID == loss.ClusterID || best.Continued ||
+		!c.Formed() && best.EndedBy == "" && !slices.ContainsFunc(loss.Sources, rival)
 	if best.State == v1alpha1.SourceGood && own {
 		return best.Name
 	}
@@ -143,19 +155,37 @@ func ApprovedPlan(c *state.Cluster, loss state.QuorumLoss) (state.QuorumLoss, bo
 	return loss, loss.Uninspected && loss.ID == id
 }
 
-// SourceFailed reports whether the Pod of a recovery has given up on its source.
-func SourceFailed(r *state.Reseed) bool {
-	return r.Kind() == state.KindQuorumLoss && !r.Seeded() && r.SeedPod != nil && r.SeedPod.Refused
+// SourceFailure says why a recovery cannot use its source: its Pod has given up, or the chosen volume is lost. It is
+// empty for any other reseed.
+func SourceFailure(c *state.Cluster, r *state.Reseed) string {
+	switch {
+	case SourceLost(c, r):
+		return "its PVC " + r.Loss.ChosenSource().Volume.Volume + " or its PersistentVolume was deleted"
+	case r.Kind() == state.KindQuorumLoss && !r.Seeded() && r.SeedPod != nil && r.SeedPod.Refused:
+		return state.Truncate(r.SeedPod.Failure, state.MaxMessage)
+	default:
+		return ""
+	}
+}
+
+// SourceLost reports whether the volume that a recovery was to copy is gone.
+func SourceLost(c *state.Cluster, r *state.Reseed) bool {
+	s := r.Loss.ChosenSource()
+	if r.Seeded() || len(r.Loss.Sources) == 0 || s == nil || s.Volume == nil {
+		return false
+	}
+	v := c.VolumeByUID(s.Volume.VolumeUID)
+	return v == nil || v.Vanishing() != ""
 }
 
 // CurrentPlan is the plan of a recovery that has begun or, after its final failure, the one with the next source.
 func CurrentPlan(c *state.Cluster, r *state.Reseed) state.QuorumLoss {
 	loss := r.Loss
-	if !SourceFailed(r) || len(loss.Sources) == 0 {
+	if SourceFailure(c, r) == "" || len(loss.Sources) == 0 {
 		return loss
 	}
 	loss.Sources = slices.Clone(loss.Sources)
 	failed := loss.ChosenSource()
-	failed.State, failed.Reason = v1alpha1.SourceFailed, state.Truncate(r.SeedPod.Failure, state.MaxMessage)
+	failed.State, failed.Reason = v1alpha1.SourceFailed, SourceFailure(c, r)
 	return records.WithSource(loss, proposedSource(c, loss))
 }

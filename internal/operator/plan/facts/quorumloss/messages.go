@@ -22,7 +22,7 @@ func DescribePlan(c *state.Cluster, loss state.QuorumLoss) []string {
 	hasData := func(s state.DataSource) bool { return s.Revision > 0 }
 	if loss.Source != state.EmptySource && (len(loss.Survivors) > 0 || slices.ContainsFunc(loss.Sources, hasData)) {
 		plan = append(plan, "The source's data is copied to a new volume, under a new cluster ID and new member IDs.",
-			"The revision is raised by 1,000,000,000 and all earlier revisions are compacted, so that every watcher notices.",
+			"The revision is raised above all earlier ones, and those are compacted, so that every watcher notices.",
 			"One member starts on the new volume.")
 		if c.Replicas() > 1 {
 			plan[len(plan)-1] += fmt.Sprintf(" Others then join until there are %d.", c.Replicas())
@@ -64,6 +64,8 @@ func WhatIsGivenUp(loss state.QuorumLoss, s state.DataSource) string {
 		return "everything"
 	case s.State == v1alpha1.SourceContradicted, s.State == v1alpha1.SourceDisputed:
 		return "any key may be missing or wrong"
+	case s.EndedBy != "" && ahead == nil:
+		return fmt.Sprintf("any writes after revision %d, and all since %s", s.Revision, s.EndedBy)
 	case ahead != nil:
 		return fmt.Sprintf("%s that %s has", state.Count(int(ahead.Revision-s.Revision), "revision"), ahead.Name)
 	case s.Revision == 0: // an earlier release recorded none
@@ -88,6 +90,12 @@ func MayBeLost(loss state.QuorumLoss) string {
 	text := WhatIsGivenUp(loss, *s) + "."
 	if unread := loss.Named(v1alpha1.SourceUnknown, v1alpha1.SourceDamaged); len(unread) > 0 {
 		text += " Later writes may be in " + state.Abbreviate(unread) + ", which could not be read."
+	}
+	for _, a := range loss.Sources {
+		if a.Buffered > s.Revision {
+			text += fmt.Sprintf(" The archiver of %s still holds writes up to revision %d that it cannot upload: repair its "+
+				"storage before you approve.", a.Name, a.Buffered)
+		}
 	}
 	if s.Leased > 0 && !loss.DropLeasedKeys {
 		text += " A lock can return to a former holder, unless spec.recovery.leasedKeys is Drop (" +

@@ -20,6 +20,8 @@ type candidate struct {
 	state.DataSource
 	report   state.DataReport
 	verified bool
+	// successors is how many clusters are known to have followed its own.
+	successors int
 }
 
 func newCandidate(name string, cluster uint64, r state.DataReport) candidate {
@@ -36,7 +38,7 @@ func newCandidate(name string, cluster uint64, r state.DataReport) candidate {
 		s.State = v1alpha1.SourceEmpty
 	default:
 		s.State, s.Content, s.Lineage, s.Time = v1alpha1.SourceGood, r.Content(), r.Lineage, r.Time.UTC()
-		s.Revision, s.Keys, s.Leased = r.Revision, r.Keys, r.Leased
+		s.Revision, s.Keys, s.Leased, s.Size, s.Minor = r.Revision, r.Keys, r.Leased, r.Size, r.Minor
 	}
 	return candidate{DataSource: s, report: r}
 }
@@ -122,6 +124,9 @@ func (e *Examination) archiveCandidates(c *state.Cluster) []candidate {
 		} else if r, known := e.readSource(c, archiveTarget(c, a)); known {
 			archive := newCandidate(state.ArchivePrefix+a.Name, r.ClusterID, r)
 			archive.Archive = &a.Location
+			if a.Received > max(a.Stored, r.Revision) {
+				archive.Buffered = a.Received
+			}
 			found = append(found, archive)
 		}
 	}

@@ -51,6 +51,8 @@ func FirstStart(c *state.Cluster) (reason, message string) {
 		case !r.FetchesData() || r.Finished || !r.Switched(c.Latch):
 		case r.Kind() == state.KindTakeover:
 			return v1alpha1.ReasonTakingOver, "the first member is starting with the source's data"
+		case r.Restore.Asked.StartsIfEmpty(): // there may have been no backup
+			return v1alpha1.ReasonRestoring, "the first member is starting"
 		default:
 			return v1alpha1.ReasonRestoring, "the first member is starting with the restored data"
 		}

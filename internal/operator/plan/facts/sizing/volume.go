@@ -75,3 +75,32 @@ func RoomBesideLog(volumeSize int64) int64 { return volumeSize - 2*member.LogRoo
 func StorageBytes(c *state.Cluster) int64 {
 	return member.StorageBytes(c.Object, SmallestVolumeSize(c))
 }
+
+// SizeUntil is the first size, in steps, that is enough; limit at most.
+func SizeUntil(size, limit int64, enough func(int64) bool) int64 {
+	for next := size; ; {
+		if next = NextSize(next); enough(next) || next >= limit {
+			return next
+		}
+	}
+}
+
+// NextSize is the next size: 50% and at least 1 GiB more, in whole GiB. Cloud providers allow only a few changes to a
+// volume per day, so many small steps would end in waiting.
+func NextSize(size int64) int64 {
+	const gib = 1 << 30
+	return (max(size/2*3, size+gib) + gib - 1) / gib * gib
+}
+
+// ForData is the size of a new cluster's volume for a database of that many bytes. It grows up to storage.maxSize.
+func ForData(c *state.Cluster, bytes int64) int64 {
+	size, limit := CommonVolumeSize(c), volumes.MaxSize(c)
+	enough := func(size int64) bool {
+		quota := member.QuotaBackendBytes(c.Object, size)
+		return bytes < RoomBesideLog(size) && (!member.DerivesQuota(c.Object) || state.Percent(bytes, quota) < HighPercent)
+	}
+	if bytes == 0 || limit <= size || enough(size) {
+		return size
+	}
+	return min(SizeUntil(size, limit, enough), limit)
+}

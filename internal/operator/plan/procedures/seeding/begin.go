@@ -13,9 +13,21 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
+// ReportObstacle reports a limit in the spec that keeps the plan's source from being used, and whether there is one.
+func ReportObstacle(w *planner.Planner, loss state.QuorumLoss) bool {
+	why, do := quorumloss.Obstacle(w.Cluster, loss.ChosenSource())
+	if why != "" {
+		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost, "the recovery cannot begin: "+loss.Source+" "+why).Do(do).Within(0))
+	}
+	return why != ""
+}
+
 // BeginRecovery records the approved plan.
 func BeginRecovery(w *planner.Planner, loss state.QuorumLoss, confirmed []string) {
 	c := w.Cluster
+	if ReportObstacle(w, loss) {
+		return
+	}
 	// Until the spare volumes exist, the members keep running, because they still serve stale reads.
 	if need, missing := quorumloss.SpareVolumesNeeded(c, loss); missing && loss.InsteadOf == "" {
 		p := reasons.NoFreeVolume.With("the recovery needs " + need).Do(reasons.NoFreeVolume.Action).Within(0)

@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
 	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
+	"github.com/quorate/quorate/internal/operator/plan/facts/sizing"
 	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 	"github.com/quorate/quorate/internal/operator/steps"
@@ -45,6 +46,9 @@ func SeedVolume(w *planner.Planner, r *state.Reseed) {
 	case s == nil:
 		// Invariant: it mounts the volume of the survivor for reading, and writes to a volume that was made for it.
 		launch.SetSizes(c, state.Member{}, &in)
+		if source := r.Loss.ChosenSource(); source != nil && sizing.ForData(c, source.Size) > sizing.CommonVolumeSize(c) {
+			in.VolumeSize, in.SizeInSpec = sizing.ForData(c, source.Size), sizing.LargestInSpec(c)
+		}
 		w.Propose(planner.Creation, steps.Salvage{
 			ReseedID: r.ID(), Volume: volume, Size: in.VolumeSize, SizeInSpec: in.SizeInSpec,
 		}, words.Activity, words.Asked)
@@ -54,6 +58,20 @@ func SeedVolume(w *planner.Planner, r *state.Reseed) {
 			record.Node = s.Node
 		}
 		w.Propose(planner.Creation, record, words.Activity, filledWith(r))
+	default:
+		followSeedPod(w, r)
+	}
+}
+
+// followSeedPod waits for a Pod that has not brought the data, or replaces it.
+func followSeedPod(w *planner.Planner, r *state.Reseed) {
+	c, words := w.Cluster, r.Words()
+	switch s := r.SeedPod; {
+	case r.Outgrown() > 0 && s.Spec != jobs.HelperSpec(jobs.SeedPod(c, *r)):
+		RestartSeedPod(w, r, "its volume is being expanded")
+	case r.Outgrown() > 0: // space.GrowVolumes does that
+		w.Report(reasons.Wait(words.Activity, "the new volume must be expanded for a database of "+
+			state.FormatBytes(r.Outgrown())).Blocking(planner.Everything))
 	case s.Finished && c.Now.Before(s.Created.Add(quorumloss.HelperRetry)):
 		w.WakeAfter(s.Created.Add(quorumloss.HelperRetry).Sub(c.Now))
 		w.Report(reasons.Wait(words.Activity, seedPodFailure(r)+", and will be retried in a minute").
@@ -102,12 +120,31 @@ func filledWith(r *state.Reseed) string {
 	case source != nil && source.Volume != nil:
 		return fmt.Sprintf("%d keys were copied from %s (%s)", report.Digest.Keys, source.Name, source.Checked)
 	case report.Empty:
-		return "the archive holds no backup, so the cluster starts empty, as spec.restore.ifEmpty asks"
+		return foundNothing(r)
 	case report.State != "":
 		return fmt.Sprintf("%d keys were restored from the backup: the state of %s", report.Digest.Keys, report.State)
 	default:
 		return fmt.Sprintf("%d keys were copied, at revision %d", report.Digest.Keys, report.Digest.Revision)
 	}
+}
+
+// WhySwitch says with which data the new cluster starts.
+func WhySwitch(r *state.Reseed) string {
+	switch s := r.SeedPod; {
+	case r.Empty():
+		return r.Words().Asked
+	case s != nil && s.Report != nil && s.Report.Empty:
+		return foundNothing(r)
+	case r.Restore != nil && r.Restore.Asked.StartsIfEmpty() && (s == nil || s.Report == nil):
+		return "the new volume is ready"
+	default:
+		return r.Words().Filled
+	}
+}
+
+func foundNothing(r *state.Reseed) string {
+	return "no backup was found in " + jobs.DescribeLocation(r.Restore.Archive) +
+		", so the cluster starts empty, as spec.restore.ifEmpty asks"
 }
 
 // reportRefusedRestore requires action at once. The refusal contains its own advice, so it is never shortened.

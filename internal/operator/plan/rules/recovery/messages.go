@@ -16,6 +16,11 @@ func whyNoSourceProposed(loss state.QuorumLoss) string {
 	s := loss.Sources[slices.IndexFunc(loss.Sources, func(s state.DataSource) bool {
 		return s.State != v1alpha1.SourceEmpty
 	})]
+	if unknown := slices.IndexFunc(loss.Sources, func(s state.DataSource) bool {
+		return s.State == v1alpha1.SourceUnknown
+	}); unknown >= 0 && s.EndedBy != "" {
+		s = loss.Sources[unknown] // it may hold the latest history
+	}
 	if s.State == v1alpha1.SourceDisputed {
 		return s.Name + " " + s.Checked
 	}

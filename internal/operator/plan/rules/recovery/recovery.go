@@ -83,6 +83,7 @@ func beginIfApproved(w *planner.Planner, offered state.QuorumLoss) {
 	c, consent := w.Cluster, w.Cluster.Object.Spec.Recovery
 	loss, agreed := quorumloss.ApprovedPlan(c, offered)
 	switch {
+	case seeding.ReportObstacle(w, loss):
 	case !agreed && quorumloss.NoSourceProposed(loss):
 		reportLoss(w, loss, chooseAdvice(c, loss))
 	case consent == nil && (loss.Rebound() || !c.Formed()):

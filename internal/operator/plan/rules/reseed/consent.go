@@ -43,5 +43,5 @@ func reportFailedRecovery(w *planner.Planner, r *state.Reseed) {
 		do = reasons.ApproveNextSource.With(next.Source, c.Object.Name, c.Object.Namespace).And(do)
 	}
 	w.Report(reasons.SourceFailed.With(r.Loss.ChosenSource().Name + " has failed: " +
-		state.Truncate(r.SeedPod.Failure, state.MaxMessage)).Do(do).Blocking(planner.Everything).Brief())
+		quorumloss.SourceFailure(c, r)).Do(do).Blocking(planner.Everything).Brief())
 }

@@ -72,6 +72,8 @@ func planNextStep(w *planner.Planner, r *state.Reseed) {
 		return
 	}
 	switch {
+	case quorumloss.SourceLost(c, r):
+		reportFailedRecovery(w, r)
 	case r.Kind() == state.KindRestore && restoreEdited(c, r):
 		seeding.CancelReseed(w, r)
 	case r.Kind() == state.KindRestore && seeding.HasOutdatedAuthentication(c, r):
@@ -81,7 +83,7 @@ func planNextStep(w *planner.Planner, r *state.Reseed) {
 		seeding.SeedVolume(w, r)
 	case stopOldCluster(w, r):
 	case confirmEvidence(w, r):
-	case quorumloss.SourceFailed(r) && r.HasVolume() && r.SeedPod.Spec == jobs.HelperSpec(jobs.SeedPod(c, *r)):
+	case quorumloss.SourceFailure(c, r) != "" && r.HasVolume() && r.SeedPod.Spec == jobs.HelperSpec(jobs.SeedPod(c, *r)):
 		reportFailedRecovery(w, r)
 	case !r.Empty() && !r.Seeded():
 		seeding.SeedVolume(w, r)
@@ -89,11 +91,8 @@ func planNextStep(w *planner.Planner, r *state.Reseed) {
 	default:
 		// Invariant: no Pod of the lost cluster exists, and with data the new volume is recorded as started, so that its
 		// member can never start empty; the latch is changed at the version that was seen live.
-		why := r.Words().Filled
-		if r.Empty() {
-			why = r.Words().Asked
-		}
-		w.Propose(planner.Creation, steps.SwitchCluster{ReseedID: r.ID(), Empty: r.Empty()}, r.Words().Activity, why)
+		w.Propose(planner.Creation, steps.SwitchCluster{ReseedID: r.ID(), Empty: r.Empty()}, r.Words().Activity,
+			seeding.WhySwitch(r))
 	}
 }
 
@@ -151,7 +150,7 @@ func whyEvidenceIsStale(c *state.Cluster, r *state.Reseed) string {
 			return why
 		}
 	}
-	if r.Seeded() {
+	if r.Seeded() || quorumloss.SourceLost(c, r) {
 		return ""
 	}
 	source := r.Loss.ChosenSource()

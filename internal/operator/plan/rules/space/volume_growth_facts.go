@@ -43,37 +43,24 @@ func dueGrowth(c *state.Cluster, size int64) growth {
 		switch p := m.Probe; {
 		case m.Volume == nil:
 		case sizing.StoppedByFullVolume(m):
-			g.why, g.full, g.to = m.Name+" stopped because its volume is full", true, max(g.to, nextSize(size))
+			g.why, g.full, g.to = m.Name+" stopped because its volume is full", true, max(g.to, sizing.NextSize(size))
 		case p.Answered && member.DerivesQuota(c.Object) && state.Percent(p.DBSizeInUse, quota(size)) >= sizing.HighPercent:
 			g.why = fmt.Sprintf("the data fills more than %d%% of the quota", sizing.HighPercent)
 			if quota(limit) > quota(size) {
 				enough := func(size int64) bool { return state.Percent(p.DBSizeInUse, quota(size)) < sizing.HighPercent }
-				g.to = max(g.to, sizeUntil(size, limit, enough))
+				g.to = max(g.to, sizing.SizeUntil(size, limit, enough))
 			}
 		case p.Answered && !hasRoomFor(c, p.DBSize, size):
 			g.why = "the database leaves too little free space on its volume"
-			g.to = max(g.to, sizeUntil(size, limit, func(size int64) bool { return hasRoomFor(c, p.DBSize, size) }))
+			g.to = max(g.to, sizing.SizeUntil(size, limit, func(size int64) bool { return hasRoomFor(c, p.DBSize, size) }))
 		}
+	}
+	if r := c.Underway(); r != nil && r.Outgrown() > 0 {
+		g.why, g.to = "the backup needs a larger volume", max(g.to, sizing.ForData(c, r.Outgrown()))
 	}
 	g.to = min(g.to, limit)
 	g.stuck = g.to <= size
 	return g
-}
-
-// sizeUntil is the first size, in steps, that is enough; limit at most.
-func sizeUntil(size, limit int64, enough func(int64) bool) int64 {
-	for next := size; ; {
-		if next = nextSize(next); enough(next) || next >= limit {
-			return next
-		}
-	}
-}
-
-// nextSize is the next size: 50% and at least 1 GiB more, in whole GiB. Cloud providers allow only a few changes to a
-// volume per day, so many small steps would end in waiting.
-func nextSize(size int64) int64 {
-	const gib = 1 << 30
-	return (max(size/2*3, size+gib) + gib - 1) / gib * gib
 }
 
 // expansionProgresses reports whether volumes are being expanded without errors, so that it is worth waiting.

@@ -1,0 +1,67 @@
+package quorumloss
+
+import (
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/resources/records"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// successor is the cluster that has replaced another.
+type successor struct {
+	state.Descent
+	id uint64
+}
+
+// successorsOf returns the known successors, by the ID of the cluster that each replaced. The data of a successor
+// records that, and so outlasts a deleted namespace. The operator's records outlast that data.
+func successorsOf(c *state.Cluster, found []candidate) map[uint64]successor {
+	all := map[uint64]successor{}
+	for _, f := range found {
+		if d := f.report.Descent; d.Replaces != 0 {
+			all[d.Replaces] = successor{d, f.ClusterID}
+		}
+	}
+	for _, r := range c.Reseeds {
+		replaced := r.Loss.ClusterID
+		if r.FetchesData() {
+			replaced = r.Restore.ClusterID
+		}
+		if r.Finished || r.Switched(c.Latch) {
+			d := state.Descent{At: all[replaced].At, Recovered: !r.FetchesData() && !r.Empty()}
+			all[replaced] = successor{d, records.ReseededLatch(c.Object, *r).ClusterID}
+		}
+	}
+	delete(all, c.Latch.ClusterID) // an attempt to replace it was canceled
+	return all
+}
+
+// traceDescent labels the sources of clusters that were replaced.
+func traceDescent(c *state.Cluster, found []candidate) {
+	all := successorsOf(c, found)
+	for i := range found {
+		f := &found[i]
+		first, ended := all[f.ClusterID]
+		if !ended || f.Revision == 0 {
+			continue
+		}
+		f.EndedBy = describeEnd(first.Descent)
+		last, recovered := f.ClusterID, true
+		for next, known := first, true; known && f.successors < len(all); next, known = all[next.id] {
+			last, recovered = next.id, recovered && next.Recovered
+			f.successors++
+		}
+		f.Continued = recovered && last == c.Latch.ClusterID
+	}
+}
+
+func describeEnd(d state.Descent) string {
+	kind := "rollback"
+	if d.Recovered {
+		kind = "recovery"
+	}
+	if d.At.IsZero() {
+		return "an earlier " + kind
+	}
+	return "the " + kind + " of " + d.At.UTC().Format(time.RFC3339)
+}
