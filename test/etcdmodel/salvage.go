@@ -8,6 +8,8 @@ type LogReport struct {
 	// Voters at the end of the log, and the Names of all members.
 	Voters []uint64
 	Names  map[uint64]string
+	// InUse is the size of the data, in bytes.
+	InUse int64
 }
 
 // Inspect reads the log, committed or not; false when there is none.
@@ -19,6 +21,7 @@ func (d *DataDir) Inspect() (LogReport, bool) {
 	r := LogReport{
 		ClusterID: d.disk.cluster, MemberID: d.disk.member, Term: d.disk.term, Commit: uint64(d.disk.commit),
 		LastTerm: d.disk.lastTerm(), LastIndex: uint64(len(d.disk.log)), Names: map[uint64]string{},
+		InUse: view.store.inUse(),
 	}
 	for _, m := range view.members {
 		if !m.learner {

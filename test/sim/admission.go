@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -46,10 +47,23 @@ func (w *world) refusePods(how, member string) {
 	w.admission.refusal, w.admission.member = how, member
 }
 
-// admit is what admission does with a Pod that is about to be created, also in a dry run.
+// defaultStorageClass is nil if there is none.
+func (w *world) defaultStorageClass() *string {
+	for _, class := range view[*storagev1.StorageClass](w.store) {
+		if class.Annotations["storageclass.kubernetes.io/is-default-class"] == "true" {
+			return new(class.Name)
+		}
+	}
+	return nil
+}
+
+// admit is what admission does with an object that is about to be created, also in a dry run.
 func (w *world) admit(obj client.Object) error {
 	if err := meets(w.obstacles.admission, obj); err != nil {
 		return err
+	}
+	if pvc, isPVC := obj.(*corev1.PersistentVolumeClaim); isPVC && pvc.Spec.StorageClassName == nil {
+		pvc.Spec.StorageClassName = w.defaultStorageClass()
 	}
 	pod, isPod := obj.(*corev1.Pod)
 	if !isPod {

@@ -27,12 +27,14 @@ type losses struct {
 	agreed, recovered map[string]bool
 	// vault is what the cluster's EtcdArchive holds, if it has one.
 	vault vault
+	// descents are the origins that restores and recoveries have written, by the ID of the new cluster.
+	descents map[uint64]state.Descent
 }
 
 func newLosses() losses {
 	return losses{
 		kept: map[types.UID]bool{}, lost: map[uint64]truth{}, gone: map[string]*corev1.PersistentVolume{},
-		agreed: map[string]bool{}, recovered: map[string]bool{},
+		agreed: map[string]bool{}, recovered: map[string]bool{}, descents: map[uint64]state.Descent{},
 	}
 }
 

@@ -15,7 +15,7 @@ func overlapMutants() []mutant {
 			"l.Template, l.Canaries = old.Template, old.Canaries", "if !MUTANT { l.Template, l.Canaries = old.Template, old.Canaries }"),
 		of("keep a canary that the quorum needs", service, planDir+"rules/canary/canary.go", "withdrawCanaries(w, withSpec)", "if !MUTANT { withdrawCanaries(w, withSpec) }"),
 		of("keep the proven template in an outage", "an edit that ends an outage reaches every member", planDir+"rules/canary/canary.go",
-			"rescueWithSpec(w, withProven)", "if !MUTANT { rescueWithSpec(w, withProven) }"),
+			"; !slices.Equal(canaries.Members, members) {", "; !slices.Equal(canaries.Members, members) && !(MUTANT && rescued) {"),
 		of("put a rollout before a replacement", urgent, planDir+"facts/templates/canary.go",
 			"func UrgentWork(c *state.Cluster) string {", `func UrgentWork(c *state.Cluster) string {
 if MUTANT { return "" }`),

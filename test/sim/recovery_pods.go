@@ -77,7 +77,7 @@ func (k *kube) runHelper(pod *corev1.Pod) {
 		k.restore(pod, disks[0])
 		return
 	}
-	var report any = inspect(disks[0])
+	var report any = k.world.withDescent(inspect(disks[0]))
 	if pod.Labels[metadata.ComponentLabel] == metadata.ComponentSalvage {
 		if why := otherLog(pod, disks[0]); why != "" {
 			k.endHelper(pod, corev1.PodRunning, corev1.ContainerStateTerminated{ExitCode: state.ExitRefused, Message: why})
@@ -126,7 +126,7 @@ func inspect(d *disk) state.DataReport {
 	}
 	return d.flaw.apply(d, state.DataReport{
 		ClusterID: r.ClusterID, MemberID: r.MemberID, Term: r.Term, Commit: r.Commit, LastTerm: r.LastTerm,
-		LastIndex: r.LastIndex, Voters: r.Voters, Names: r.Names,
+		LastIndex: r.LastIndex, Voters: r.Voters, Names: r.Names, Size: r.InUse,
 	})
 }
 
@@ -137,6 +137,7 @@ func (k *kube) salvage(pod *corev1.Pod, from, into *disk) state.SeedReport {
 	k.world.checkSalvage(pod, from, into)
 	k.world.etcd.Salvage(from.dir, into.dir, option(pod, "--new-name="), option(pod, "--new-peer-url="),
 		option(pod, "--new-token="))
+	k.world.recordDescent(into, true)
 	return state.SeedReport{QuorumLossID: option(pod, "--quorum-loss-id="), Digest: state.DataDigest{Hash: "the same"}}
 }
 

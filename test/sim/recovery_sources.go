@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"hash/crc32"
 	"slices"
+	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -63,7 +64,9 @@ const vaultName = "vault"
 type vault struct {
 	cluster uint64
 	values  []string
-	away    bool
+	// size is that of the database, in bytes.
+	size int64
+	away bool
 }
 
 func (v vault) inspect() state.DataReport {
@@ -73,7 +76,7 @@ func (v vault) inspect() state.DataReport {
 	case len(v.values) == 0:
 		return state.DataReport{Empty: true}
 	default:
-		return state.DataReport{ClusterID: v.cluster, Lineage: "lineage", Fingerprint: fingerprintOf(v.values)}
+		return state.DataReport{ClusterID: v.cluster, Lineage: "lineage", Size: v.size, Fingerprint: fingerprintOf(v.values)}
 	}
 }
 
@@ -86,6 +89,11 @@ func (w *world) archiveAll() {
 		}))
 	}
 	w.losses.vault = vault{cluster: w.formed, values: w.etcd.AcknowledgedWrites(w.formed)}
+	for _, d := range w.kube.disks {
+		if r, _ := d.dir.Inspect(); r.ClusterID == w.formed {
+			w.losses.vault.size = max(w.losses.vault.size, r.InUse)
+		}
+	}
 	for _, op := range w.operators {
 		op.cache.sync() // it was created long before any disaster
 	}
@@ -100,22 +108,57 @@ func (k *kube) readsArchiveForRecovery(pod *corev1.Pod, disks []*disk) bool {
 	var report any
 	switch {
 	case len(disks) == 0:
-		report = v.inspect()
+		report = w.withDescent(v.inspect())
 	case option(pod, "--lineage=") == "":
 		return false
 	case v.away:
 		k.endHelper(pod, corev1.PodRunning, corev1.ContainerStateTerminated{ExitCode: 1, Message: storeError})
 		return true
+	case k.exceedsQuota(pod, v.size):
+		return true
 	default:
 		w.checkRestoreTarget(pod, disks[0])
 		w.etcd.Salvage(w.dataWith(v.values, option(pod, "--etcd-version=")), disks[0].dir,
 			option(pod, "--new-name="), option(pod, "--new-peer-url="), option(pod, "--new-token="))
+		w.recordDescent(disks[0], true)
 		report = state.SeedReport{QuorumLossID: option(pod, "--id=")}
 	}
 	message, err := json.Marshal(report)
 	must(err)
 	k.endHelper(pod, corev1.PodSucceeded, corev1.ContainerStateTerminated{Message: string(message)})
 	return true
+}
+
+// exceedsQuota ends the Pod as restore-member does if a database of that size does not fit, and reports whether it did.
+func (k *kube) exceedsQuota(pod *corev1.Pod, size int64) bool {
+	quota, err := strconv.ParseInt(option(pod, "--quota="), 10, 64)
+	must(err)
+	switch {
+	case size < quota:
+		return false
+	case option(pod, "--max-quota=") == "":
+		k.endHelper(pod, corev1.PodRunning, corev1.ContainerStateTerminated{ExitCode: state.ExitRefused, Message: tooLarge})
+	default:
+		message, err := json.Marshal(state.SeedReport{Outgrown: size})
+		must(err)
+		k.endHelper(pod, corev1.PodSucceeded, corev1.ContainerStateTerminated{Message: string(message)})
+	}
+	return true
+}
+
+// tooLarge is what restore-member refuses a database with that no allowed volume has room for.
+const tooLarge = "the database exceeds the quota of the cluster"
+
+// recordDescent writes the origin into the data of a new cluster.
+func (w *world) recordDescent(into *disk, recovered bool) {
+	if w.formed != 0 {
+		w.losses.descents[into.dir.ClusterID()] = state.Descent{Replaces: w.formed, At: w.now, Recovered: recovered}
+	}
+}
+
+func (w *world) withDescent(r state.DataReport) state.DataReport {
+	r.Descent = w.losses.descents[r.ClusterID]
+	return r
 }
 
 // isUnfinishedCopy reports whether the PVC was created for a recovery that has not recorded any data on it.

@@ -101,12 +101,13 @@ func (w *world) checkHolds(acknowledged []string) {
 
 // retainVolumes leaves what a user has after binding the PersistentVolumes of a deleted namespace again: PVCs without
 // labels or annotations. It then creates the same EtcdCluster, and returns the acknowledged writes.
-func (w *world) retainVolumes() []string {
+// Of earlier clusters, only the PVCs in keep remain.
+func (w *world) retainVolumes(keep ...string) []string {
 	put(w)
 	w.tick()
 	old, acknowledged := w.cluster(), w.etcd.AcknowledgedWrites(w.formed)
 	for _, pvc := range all[*corev1.PersistentVolumeClaim](w.store) {
-		if pvc.Annotations[metadata.AnnotationRetired] != "" {
+		if pvc.Annotations[metadata.AnnotationRetired] != "" && !slices.Contains(keep, pvc.Name) {
 			delete(w.losses.kept, pvc.UID)
 			deleteNamed(w, "PersistentVolumeClaim", pvc.Name)
 			continue
@@ -180,6 +181,17 @@ func TestAdvice_RecoverySources(t *testing.T) {
 		w.approve("")
 		w.follow(advice.Follows(t, reasons.ApproveNextSource), w.approve)
 		w.checkHolds(acknowledged)
+	})
+	t.Run("the chosen volume is lost", func(t *testing.T) {
+		w := atRestWith(t, 5)
+		w.loseQuorum(2)
+		w.cannotRun("ContainerCreating", "", isSeedPod)
+		w.approve("")
+		w.await("the Pod of the recovery", func() bool { return slices.ContainsFunc(view[*corev1.Pod](w.store), isSeedPod) })
+		chosen := w.recoveries()[0].Loss.ChosenSource().Volume.Volume
+		w.detach(existing[*corev1.PersistentVolumeClaim](w, chosen))
+		w.obstacles.runtime = nil
+		w.follow(advice.Follows(t, reasons.ApproveNextSource), w.approve)
 	})
 	t.Run("an older one is chosen", func(t *testing.T) {
 		w := atRestWith(t, 1)

@@ -33,6 +33,8 @@ type restores struct {
 	hadData bool
 	// latest is the revision that a restore without a target gets; 0 while the archive holds no backup.
 	latest int64
+	// size is that of the archived database, in bytes.
+	size int64
 }
 
 func newRestores() restores {
@@ -110,9 +112,13 @@ func (k *kube) restore(pod *corev1.Pod, into *disk) {
 		k.endHelper(pod, corev1.PodRunning, corev1.ContainerStateTerminated{ExitCode: state.ExitRefused, Message: noBackup})
 		return
 	}
+	if k.exceedsQuota(pod, w.restores.size) {
+		return
+	}
 	w.checkRestoreTarget(pod, into)
 	w.etcd.Salvage(w.dataWith(archived(revision), option(pod, "--etcd-version=")), into.dir,
 		option(pod, "--new-name="), option(pod, "--new-peer-url="), option(pod, "--new-token="))
+	w.recordDescent(into, false)
 	w.discarded[into.dir.ClusterID()] = true // the copy may be deleted until the latch names its cluster
 	message, err := json.Marshal(state.SeedReport{QuorumLossID: option(pod, "--id="), Empty: revision == 0})
 	must(err)
