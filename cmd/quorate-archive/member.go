@@ -130,8 +130,8 @@ func (o *fillOptions) fits(database string, quota int64) error {
 	if err != nil {
 		return fmt.Errorf("inspect the database: %w", err)
 	}
-	if err := o.needsLargerVolume(info.Size(), quota); err != nil {
-		return err
+	if info.Size() >= quota && o.maxQuota > quota {
+		return outgrown(info.Size())
 	}
 	if quota > 0 && info.Size() >= quota {
 		return salvage.Refuse(fmt.Errorf("the database has %d bytes, but the quota of the cluster is %d: increase "+

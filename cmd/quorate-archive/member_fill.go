@@ -30,14 +30,6 @@ type outgrown int64
 
 func (o outgrown) Error() string { return fmt.Sprintf("the database has %d bytes", int64(o)) }
 
-// needsLargerVolume returns outgrown if the database exceeds the quota, and a larger volume would raise that.
-func (o *fillOptions) needsLargerVolume(size, quota int64) error {
-	if size >= quota && o.maxQuota > quota {
-		return outgrown(size)
-	}
-	return nil
-}
-
 func (o *fillOptions) flags(fs *flag.FlagSet) {
 	o.target.Flags(fs)
 	fs.BoolVar(&o.startIfEmpty, "start-if-empty", false,
@@ -75,9 +67,6 @@ func (o *fillOptions) fillFrom(
 		began := time.Now()
 		point, err := archive.Find(ctx, storage, o.target)
 		if err != nil {
-			return data, err
-		}
-		if err := o.needsLargerVolume(point.Path.Full.Size, quota); err != nil { // before the download
 			return data, err
 		}
 		if size := point.Path.Full.Size; size == 0 || !hasRoom(near, max(size, quota)) {

@@ -115,7 +115,7 @@ func status(a *v1alpha1.EtcdArchive, o observation) v1alpha1.EtcdArchiveStatus {
 	ready := o.ready(a, archiving, proven, s.Gaps)
 	if ready.status == metav1.ConditionTrue && o.replacement(&s) != "" {
 		// Invariant: it is not Ready while a restore would bring back the data from before a rollback or recovery.
-		ready = starting("the cluster was restored or recovered, and the first backup of its new data is being stored")
+		ready = starting("the cluster was restored or recovered, and its new data has not been backed up yet")
 	}
 	problems := append(reasons.Problems{ready.Problem, proven.Problem}, o.olderLocked(a, s.Gaps)...)
 	if p := o.restoreTestProblem; p != nil {
@@ -149,7 +149,10 @@ func (o observation) setContents(s *v1alpha1.EtcdArchiveStatus, a *v1alpha1.Etcd
 	}
 	s.Lineage, s.Gaps, s.NewestSnapshot = &r.Lineage, o.gaps(a), nil
 	if r.Rivalry != nil {
-		s.OtherLineages, s.ClusterID = otherLineages(r.Rivalry.Others), new(metadata.FormatID(r.Rivalry.Cluster))
+		s.OtherLineages, s.ClusterID = otherLineages(r.Rivalry.Others), nil
+		if id := r.Rivalry.Cluster; id != 0 { // it is not known if the lineage's record is damaged
+			s.ClusterID = new(metadata.FormatID(id))
+		}
 	}
 	// Rounded up, so that a restore accepts it.
 	s.RecoverableFrom = new(metav1.NewTime(r.From.Add(time.Second - 1).Truncate(time.Second)))

@@ -252,7 +252,9 @@ func TestStatus_NotReadyUntilTheNewClusterIsBackedUp(t *testing.T) {
 	r, c := reported(0, ""), &v1alpha1.EtcdCluster{Status: v1alpha1.EtcdClusterStatus{ClusterID: new("b")}}
 	a, seen := &v1alpha1.EtcdArchive{}, observation{now: now, cluster: c, report: r}
 	r.Rivalry = &report.Rivalry{Cluster: 0xa}
-	is(t, status(a, seen), v1alpha1.ConditionReady, "False Starting: the first backup of its new data")
+	is(t, status(a, seen), v1alpha1.ConditionReady, "False Starting: its new data has not been backed up")
+	r.Rivalry.Cluster = 0
+	is(t, status(a, seen), v1alpha1.ConditionReady, "True Archived")
 	r.Rivalry.Cluster = 0xb
 	is(t, status(a, seen), v1alpha1.ConditionReady, "True Archived")
 }

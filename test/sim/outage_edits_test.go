@@ -112,6 +112,20 @@ func TestOutage_EarlierEditIsNotSpread(t *testing.T) {
 	w.awaitService()
 }
 
+func TestOutage_HibernationIsNone(t *testing.T) {
+	w := atRestWith(t, 3)
+	w.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = new(true) })
+	w.wait(5 * time.Minute)
+	w.edit(limitingScratch("1Mi"), func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = nil })
+	w.awaitService()
+	edited := slices.DeleteFunc(w.podsWithoutHelpers(), func(p *corev1.Pod) bool {
+		return resourcesOf(p).Limits.StorageEphemeral().IsZero()
+	})
+	if len(edited) > 1 {
+		t.Errorf("%d members woke with an unproven template", len(edited))
+	}
+}
+
 func TestOutage_FailedEditFallsBack(t *testing.T) {
 	w := atRestWith(t, 3)
 	w.cannotRun("ContainerCreating", "", func(*corev1.Pod) bool { return true })

@@ -111,6 +111,19 @@ func TestRecovery_ProposesTheLatestHistory(t *testing.T) {
 		w.loseQuorum(0)
 		w.approveProposals(acknowledged)
 	})
+	t.Run("but not an earlier one while an archive is unreachable", func(t *testing.T) {
+		w := atRestWith(t, 3)
+		w.archiveAll()
+		w.loseQuorum(1)
+		w.approve("")
+		w.rest()
+		w.archiveAll()
+		w.losses.vault.away = true
+		w.loseQuorum(0)
+		if w.awaitPlan(); w.cluster().Status.QuorumLoss.Source != nil {
+			t.Errorf("%s is proposed", *w.cluster().Status.QuorumLoss.Source)
+		}
+	})
 	t.Run("but not one that a rollback has discarded", func(t *testing.T) {
 		w := atRestWith(t, 1)
 		put(w.world)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -20,6 +21,8 @@ type LastReport struct {
 	Version string
 	// Ready is the condition. While it is true, there is no progress to wait for.
 	Ready bool
+	// Down means that it was not Available, and not because it was hibernated. An edit that follows is tried at once.
+	Down bool
 	// Current means that the status describes the current generation of the spec.
 	Current bool
 	// Waits keep causes that Kubernetes shows only at times, such as an OOM kill or a refused Pod, and when their grace
@@ -44,6 +47,9 @@ func (c *Cluster) LastReport() LastReport {
 		Members:    s.Members,
 		Archive:    ptr.Deref(s.Archive, ""),
 		QuorumLoss: s.QuorumLoss,
+	}
+	if available := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionAvailable); available != nil {
+		last.Down = available.Status == metav1.ConditionFalse && available.Reason != v1alpha1.ReasonHibernated
 	}
 	if last.Served {
 		last.Version = ptr.Deref(s.Version, "")

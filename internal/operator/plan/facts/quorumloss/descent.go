@@ -28,7 +28,9 @@ func successorsOf(c *state.Cluster, found []candidate) map[uint64]successor {
 			replaced = r.Restore.ClusterID
 		}
 		if r.Finished || r.Switched(c.Latch) {
-			d := state.Descent{At: all[replaced].At, Recovered: !r.FetchesData() && !r.Empty()}
+			source := r.Loss.ChosenSource()
+			continued := !r.FetchesData() && source != nil && source.ClusterID == replaced
+			d := state.Descent{At: all[replaced].At, Recovered: continued}
 			all[replaced] = successor{d, records.ReseededLatch(c.Object, *r).ClusterID}
 		}
 	}

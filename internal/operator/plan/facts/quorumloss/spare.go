@@ -3,8 +3,11 @@ package quorumloss
 import (
 	"fmt"
 
+	"k8s.io/apimachinery/pkg/api/resource"
+
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/sizing"
 )
 
 // SpareVolumesNeeded describes the hand-made volumes without which the recovered cluster cannot serve, and reports
@@ -15,6 +18,9 @@ func SpareVolumesNeeded(c *state.Cluster, loss state.QuorumLoss) (need string, m
 	class, size := c.NewVolumeClass(), member.StorageSize(c.Object)
 	if !c.Supplies[class].Static {
 		return "", false
+	}
+	if larger := sizing.ForSource(c, loss.ChosenSource()); larger > 0 {
+		size = *resource.NewQuantity(larger, resource.BinarySI)
 	}
 	count, where := 1, ""
 	var nodes []string

@@ -1,6 +1,8 @@
 package sizing
 
 import (
+	"k8s.io/utils/ptr"
+
 	"slices"
 	"strings"
 	"time"
@@ -99,8 +101,25 @@ func ForData(c *state.Cluster, bytes int64) int64 {
 		quota := member.QuotaBackendBytes(c.Object, size)
 		return bytes < RoomBesideLog(size) && (!member.DerivesQuota(c.Object) || state.Percent(bytes, quota) < HighPercent)
 	}
-	if bytes == 0 || limit <= size || enough(size) {
+	fits := bytes < member.QuotaBackendBytes(c.Object, size) && (member.DerivesQuota(c.Object) || enough(size))
+	if bytes == 0 || limit <= size || fits {
 		return size
 	}
 	return min(SizeUntil(size, limit, enough), limit)
+}
+
+// ForSource is the size of the volume for a recovery; 0 if the usual size will do. A volume's data needs no larger one
+// than it is on.
+func ForSource(c *state.Cluster, s *state.DataSource) int64 {
+	if s == nil {
+		return 0
+	}
+	size := ForData(c, s.Size)
+	if s.Volume != nil {
+		size = min(size, ptr.Deref(c.VolumeByUID(s.Volume.VolumeUID), state.Volume{}).Request)
+	}
+	if size <= CommonVolumeSize(c) {
+		return 0
+	}
+	return size
 }

@@ -46,8 +46,8 @@ func SeedVolume(w *planner.Planner, r *state.Reseed) {
 	case s == nil:
 		// Invariant: it mounts the volume of the survivor for reading, and writes to a volume that was made for it.
 		launch.SetSizes(c, state.Member{}, &in)
-		if source := r.Loss.ChosenSource(); source != nil && sizing.ForData(c, source.Size) > sizing.CommonVolumeSize(c) {
-			in.VolumeSize, in.SizeInSpec = sizing.ForData(c, source.Size), sizing.LargestInSpec(c)
+		if size := sizing.ForSource(c, r.Loss.ChosenSource()); size > 0 {
+			in.VolumeSize, in.SizeInSpec = size, sizing.LargestInSpec(c)
 		}
 		w.Propose(planner.Creation, steps.Salvage{
 			ReseedID: r.ID(), Volume: volume, Size: in.VolumeSize, SizeInSpec: in.SizeInSpec,

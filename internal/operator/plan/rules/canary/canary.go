@@ -104,8 +104,9 @@ func proveTemplate(w *planner.Planner) bool {
 func chooseCanaries(w *planner.Planner) {
 	c, canaries := w.Cluster, &w.Cluster.Latch.Canaries
 	if hash := specHash(c); canaries.Spec != hash {
-		*canaries = state.Canaries{Spec: hash, Members: canaries.Members, Rescued: canaries.Rescued, Since: c.Now}
-		canaries.InOutage = inOutage(c)
+		*canaries = state.Canaries{
+			Spec: hash, Members: canaries.Members, Rescued: canaries.Rescued, Since: c.Now, InOutage: editedInOutage(c),
+		}
 	}
 	if canaries.InOutage && c.Etcd.Serving {
 		endOutage(w)

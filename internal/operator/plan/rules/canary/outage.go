@@ -20,6 +20,13 @@ func inOutage(c *state.Cluster) bool {
 	return c.Formed() && !c.Etcd.Serving && !c.Hibernated() && !health.MajorityReady(c)
 }
 
+// editedInOutage reports whether the edit that has just appeared followed an outage. It is false if the spec still has
+// an earlier edit that has failed while the cluster served.
+func editedInOutage(c *state.Cluster) bool {
+	earlier := c.Latch.Canaries
+	return inOutage(c) && c.LastReport().Down && (earlier.Failure == nil || earlier.InOutage)
+}
+
 // awaitingOutageEdit names those that have yet to become canaries for such an edit. Once it has failed, only
 // rescueWithSpec tries it again. A seed Pod that is working keeps its template, and with it its download.
 func awaitingOutageEdit(c *state.Cluster) []string {
