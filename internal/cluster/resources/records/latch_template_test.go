@@ -33,6 +33,11 @@ func TestLatch_TemplateFormat(t *testing.T) {
 		t.Errorf("the template gives the spec %+v", s)
 	}
 
+	stored.Data["canaries"] = `{"spec":"1f","inOutage":true,"since":"2026-01-01T00:00:00Z"}`
+	if l, err := ParseLatch(stored); err != nil || !l.Canaries.InOutage || !cmp.Equal(stored.Data, Latch(c, l).Data) {
+		t.Errorf("an edit during an outage gives %+v and %v", l.Canaries, err)
+	}
+
 	stored.Data["proven-template"] = "{"
 	if l, err := ParseLatch(stored); err != nil || l.Template != "" || l.Canaries.Spec != "" {
 		t.Errorf("an unreadable template gives %+v and %v, want a latch without one", l, err)
