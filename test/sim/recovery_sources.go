@@ -64,7 +64,7 @@ const vaultName = "vault"
 type vault struct {
 	cluster uint64
 	values  []string
-	// size is that of the database, in bytes.
+	// size is the size of the database, in bytes.
 	size int64
 	away bool
 }

@@ -33,7 +33,7 @@ type restores struct {
 	hadData bool
 	// latest is the revision that a restore without a target gets; 0 while the archive holds no backup.
 	latest int64
-	// size is that of the archived database, in bytes.
+	// size is the size of the archived database, in bytes.
 	size int64
 }
 

@@ -34,7 +34,7 @@ type DataReport struct {
 	Names map[uint64]string `json:"names,omitempty"`
 	// Minor is the cluster version that the database records, such as 3.6; empty if it records none.
 	Minor string `json:"minor,omitempty"`
-	// Size is that of the database file, in bytes.
+	// Size is the size of the database file, in bytes.
 	Size int64 `json:"size,omitempty"`
 	// Descent is zero unless the data's cluster has replaced another.
 	Descent Descent `json:"descent,omitzero"`

@@ -13,7 +13,7 @@ const (
 // revisionRate is more revisions per second than etcd can write, and keeps revisions exact in JSON for centuries.
 const revisionRate = 1_000_000
 
-// revisionBump is by how much the new cluster's revision is raised above that of its data. It must be above any that an
+// revisionBump is what a restore adds to the revision of its data. The result must be above any revision that an
 // earlier cluster has given out, also one that was restored from the same backup and has left no trace. So it follows
 // the clock, unless that is behind the highest known revision.
 func revisionBump(revision, fallback int64, now time.Time) int64 {

@@ -55,7 +55,7 @@ type Job struct {
 type Data struct {
 	// Database is the path of the database file. The job consumes the file.
 	Database string
-	// Bump is RevisionBump, plus how far the highest known revision is above that of the data. 0 keeps the revision.
+	// Bump is RevisionBump, plus how far the highest known revision is ahead of the data. 0 keeps the revision.
 	Bump int64
 	// Digest summarizes the keys that the database must contain.
 	Digest state.DataDigest

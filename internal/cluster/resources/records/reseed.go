@@ -174,7 +174,7 @@ func ParseReseed(cluster string, cm *corev1.ConfigMap) (*state.Reseed, error) {
 // RecordFinished records that the new cluster serves.
 func RecordFinished(cm *corev1.ConfigMap) { metadata.SetFlag(cm, AnnotationFinished, true) }
 
-// PeerScheme is the Recovery.PeerScheme of a recovery that begins now.
+// PeerScheme is the Reseed.PeerScheme of a recovery that begins now.
 func PeerScheme(c *v1alpha1.EtcdCluster) string { return strings.TrimSuffix(metadata.Scheme(c), "://") }
 
 // ReseededLatch returns the bootstrap record of the cluster that replaces the lost one. If it has data, it counts as

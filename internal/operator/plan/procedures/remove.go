@@ -82,7 +82,7 @@ func drainAndRemove(w *planner.Planner, m state.Member, activity, why string) {
 	}
 }
 
-// needsMemberList reports whether a learner has yet to compare the member list in its Pod with etcd's. It crashes if
+// needsMemberList reports whether a learner has not yet compared the member list in its Pod with etcd's. It crashes if
 // they differ (etcd server/etcdserver/api/membership, ValidateClusterAndAssignIDs). It holds no data yet, so it is
 // removed before a voter is, and added again in the slot that has become free.
 func needsMemberList(l state.Member) bool {

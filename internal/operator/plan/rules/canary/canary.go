@@ -144,7 +144,7 @@ func startingCanary(c *state.Cluster) string {
 	return ""
 }
 
-// restoresOtherMinor reports whether a restore has yet to try another minor version, which its backup may need.
+// restoresOtherMinor reports whether a restore has not yet tried another minor version, which its backup may need.
 func restoresOtherMinor(c *state.Cluster) bool {
 	return restores.Pending(c) && c.Latch.Canaries.Failure == nil && templates.SpecValid(c) &&
 		templates.OtherCanary(c, state.Member{}) == "" && state.Minor(c.Version()) != state.Minor(versions.ForNewCluster(c))

@@ -27,7 +27,7 @@ func editedInOutage(c *state.Cluster) bool {
 	return inOutage(c) && c.LastReport().Down && (earlier.Failure == nil || earlier.InOutage)
 }
 
-// awaitingOutageEdit names those that have yet to become canaries for such an edit. Once it has failed, only
+// awaitingOutageEdit names those that are not yet canaries for such an edit. Once it has failed, only
 // rescueWithSpec tries it again. A seed Pod that is working keeps its template, and with it its download.
 func awaitingOutageEdit(c *state.Cluster) []string {
 	canaries := c.Latch.Canaries

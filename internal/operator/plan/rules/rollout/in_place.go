@@ -98,7 +98,7 @@ func wantsResize(c *state.Cluster, m state.Member) bool {
 	return d.Resources && len(d.Recreate) == 0 && !templates.ResizeRefused(c, m, d)
 }
 
-// resizePending reports whether the member's node has yet to change its CPU and memory.
+// resizePending reports whether the member's node has not yet changed its CPU and memory.
 func resizePending(m state.Member) bool {
 	return m.Pod != nil && m.Pod.Resize.Pending != "" && !m.Pod.Resize.Infeasible
 }
