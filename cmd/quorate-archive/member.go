@@ -58,7 +58,7 @@ func restoreMember(ctx context.Context, args []string) error {
 		if err != nil {
 			return data, err
 		}
-		return data, errors.Join(starts(data.Database, *version), o.fits(data.Database, *quota))
+		return data, o.usable(data.Database, *version, *quota)
 	}
 	report, err := run(ctx, job)
 	if size, is := errors.AsType[outgrown](err); is {
@@ -109,6 +109,14 @@ func fillFromSnapshot(ctx context.Context, at place, snapshot, work string) (sal
 		}
 		return data, err
 	})
+}
+
+// usable checks the version first, so that no volume is expanded for a database that is refused anyway.
+func (o *fillOptions) usable(database, version string, quota int64) error {
+	if err := starts(database, version); err != nil {
+		return err
+	}
+	return o.fits(database, quota)
 }
 
 // starts refuses a database on which the release would crash, or the next minor after an upgrade.

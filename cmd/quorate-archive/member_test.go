@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -30,6 +31,25 @@ func TestStarts_RefusesDataOfNewerEtcd(t *testing.T) {
 				t.Errorf("etcd %q on it gives the error %v, want %q", tt.version, err, tt.want)
 			}
 		})
+	}
+}
+
+func TestUsable_AsksForALargerVolumeOnlyIfThatHelps(t *testing.T) {
+	t.Parallel()
+	db := database(t, filepath.Join(t.TempDir(), "db"), "3.7.0", "3.7.0")
+	for name, tt := range map[string]struct {
+		version  string
+		maxQuota int64
+		grows    bool
+	}{
+		"the volume may grow":        {"3.7.5", 1 << 30, true},
+		"the volume may not grow":    {"3.7.5", 0, false},
+		"the version is refused too": {"3.6.18", 1 << 30, false},
+	} {
+		err := (&fillOptions{maxQuota: tt.maxQuota}).usable(db, tt.version, 1)
+		if _, grows := errors.AsType[outgrown](err); err == nil || grows != tt.grows {
+			t.Errorf("%s: the error is %v", name, err)
+		}
 	}
 }
 

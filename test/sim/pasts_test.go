@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/yaml"
 
@@ -146,6 +147,26 @@ func TestRestore_GrowsTheVolumeForTheBackup(t *testing.T) {
 		if size := pvc.Status.Capacity.Storage(); size.Value() < 5*gib {
 			t.Errorf("PVC %s has %s, whose quota is too small", pvc.Name, size)
 		}
+	}
+}
+
+func TestRestore_RequiresActionIfTheVolumeCannotGrow(t *testing.T) {
+	for name, tt := range map[string]struct {
+		limit      string
+		expandable bool
+		shows      string
+	}{
+		"the class forbids it": {"16Gi", false, "allowVolumeExpansion"},
+		"maxSize is too small": {"3Gi", true, tooLarge},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := restoringNew(t, 2, noConsent, sized("2Gi"), growingTo(tt.limit))
+			w.restores.size, w.space.expandable = 2*gib, tt.expandable
+			w.await("ActionRequired", func() bool {
+				return meta.IsStatusConditionTrue(w.cluster().Status.Conditions, v1alpha1.ConditionActionRequired)
+			})
+			w.shows(tt.shows)
+		})
 	}
 }
 
