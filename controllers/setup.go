@@ -223,7 +223,7 @@ func setUpArchives(mgr ctrl.Manager, cached client.Client, live client.Reader, o
 	if err := etcdarchive.SetupWithManager(mgr, &etcdarchive.Reconciler{
 		Client: cached, Live: live, Image: opts.OperatorImage, EtcdRepository: opts.ImageRepository,
 		PlatformIDs: opts.PlatformIDs, Metrics: etcdarchive.NewMetrics(metrics.Registry), Now: time.Now,
-		Manual: opts.Manual,
+		Manual: opts.Manual, DefaultVersion: opts.DefaultVersion,
 	}, storedCluster()); err != nil {
 		return err
 	}

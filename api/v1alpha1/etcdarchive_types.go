@@ -280,6 +280,10 @@ type ArchivedState struct {
 	// +optional
 	Version *string `json:"version,omitempty"`
 
+	// sizeBytes is the size of the database in the snapshot.
+	// +optional
+	SizeBytes *int64 `json:"sizeBytes,omitempty"`
+
 	// keyIDs are hashes of the encryption keys that decrypt the snapshot. If the Secret has none of them, the archive
 	// is not Ready until a new snapshot is stored.
 	// +optional

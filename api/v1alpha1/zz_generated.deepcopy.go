@@ -327,6 +327,11 @@ func (in *ArchivedState) DeepCopyInto(out *ArchivedState) {
 		*out = new(string)
 		**out = **in
 	}
+	if in.SizeBytes != nil {
+		in, out := &in.SizeBytes, &out.SizeBytes
+		*out = new(int64)
+		**out = **in
+	}
 	if in.KeyIDs != nil {
 		in, out := &in.KeyIDs, &out.KeyIDs
 		*out = make([]string, len(*in))

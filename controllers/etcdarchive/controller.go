@@ -3,6 +3,7 @@
 package etcdarchive
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,6 +28,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/diagnosis"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/crd"
@@ -53,6 +55,8 @@ type Reconciler struct {
 	Image          string
 	EtcdRepository string
 	PlatformIDs    bool
+	// DefaultVersion is the etcd release of a new cluster without spec.version. If empty, it depends on the image.
+	DefaultVersion string
 	Metrics        *Metrics
 	Now            func() time.Time
 	// Manual is the base URL of the documentation that messages link to.
@@ -162,7 +166,7 @@ func (r *Reconciler) observe(ctx context.Context, a *v1alpha1.EtcdArchive, seen 
 	}
 	// If the cluster was deleted, or has not started yet, the archiver stays as it is and waits.
 	if err == nil && len(c.Status.Endpoints) > 0 && r.Image != "" {
-		seen.cluster = c
+		seen.cluster, seen.defaultVersion = c, cmp.Or(r.DefaultVersion, member.DefaultVersion(c, r.EtcdRepository))
 		if err := r.run(ctx, a, seen); err != nil {
 			if seen.refused = notApplied(err, a); seen.refused == nil {
 				return err

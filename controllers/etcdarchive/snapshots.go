@@ -58,7 +58,7 @@ func (o *observation) snapshots(a *v1alpha1.EtcdArchive, pods []corev1.Pod) {
 		o.note(report.Made{
 			Lineage: ptr.Deref(a.Status.Lineage, ""), Time: s.Time.Time, Revision: ptr.Deref(s.Revision, 0),
 			Etcd: ptr.Deref(s.Version, ""), From: ptr.Deref(a.Status.RecoverableFrom, metav1.Time{}).Time,
-			KeyIDs: s.KeyIDs,
+			KeyIDs: s.KeyIDs, Size: ptr.Deref(s.SizeBytes, 0),
 		}, nil)
 	}
 	for _, pod := range ofComponent(pods, jobs.ComponentArchiveSnapshot) {
@@ -99,6 +99,7 @@ func (o *observation) note(m report.Made, failure *backups.Failure) {
 	o.report = &report.Report{
 		State: report.State{Lineage: m.Lineage, Until: m.Time, Revision: m.Revision}, From: m.From, Bytes: m.Bytes,
 		Proof: &report.Proof{Revision: m.Revision, Etcd: m.Etcd, At: m.Time}, Rivalry: m.Rivalry, Locked: m.Locked,
+		Size: m.Size,
 	}
 	o.snapshotKeyIDs = m.KeyIDs
 }
@@ -107,10 +108,14 @@ func (o *observation) newest() *v1alpha1.ArchivedState {
 	if o.report == nil {
 		return nil
 	}
-	return &v1alpha1.ArchivedState{
+	s := &v1alpha1.ArchivedState{
 		Time: new(metav1.NewTime(o.report.Until.Truncate(time.Second))), Revision: &o.report.Revision,
 		Version: &o.report.Proof.Etcd, KeyIDs: o.snapshotKeyIDs,
 	}
+	if o.report.Size > 0 {
+		s.SizeBytes = &o.report.Size
+	}
+	return s
 }
 
 // snapshotting says whether the due snapshots were taken.

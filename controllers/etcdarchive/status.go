@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/backups"
+	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
 )
 
 // late is how long after its interval an archiver may have stored nothing. It stores at least a head every minute.
@@ -30,6 +31,8 @@ type observation struct {
 	now time.Time
 	// cluster is nil if it does not exist, or has no members yet.
 	cluster *v1alpha1.EtcdCluster
+	// defaultVersion is the etcd release of a new cluster without spec.version.
+	defaultVersion string
 	// report is what the archiver reports. waiting is why its Pod, or a snapshot Pod, does not run or respond.
 	report  *report.Report
 	waiting *reasons.Problem
@@ -111,6 +114,9 @@ func status(a *v1alpha1.EtcdArchive, o observation) v1alpha1.EtcdArchiveStatus {
 		archiving, proven = o.archiving(a, s.Gaps), o.proven(a)
 	} else {
 		archiving, proven, s.NewestSnapshot = o.snapshotting(a), o.provenSnapshot(a), o.newest()
+	}
+	if p := o.restoreRefusal(); p != nil && proven.status != metav1.ConditionFalse {
+		proven = no(*p)
 	}
 	ready := o.ready(a, archiving, proven, s.Gaps)
 	if ready.status == metav1.ConditionTrue && o.replacement(&s) != "" {
@@ -310,6 +316,25 @@ func (o observation) proven(a *v1alpha1.EtcdArchive) verdict {
 		return yes(v1alpha1.ReasonRehearsed,
 			fmt.Sprintf("revision %d passed a restore test with etcd %s%s", proof.Revision, proof.Etcd, next))
 	}
+}
+
+// restoreRefusal says why a new cluster with today's manifest could not take the newest backup; nil if it could. The
+// restore test does not show that: it has no quota, and runs the members' release.
+func (o observation) restoreRefusal() *reasons.Problem {
+	if o.cluster == nil || o.report == nil || o.cluster.Spec.Storage.Ephemeral != nil {
+		return nil
+	}
+	backup := state.DataSource{Size: o.report.Size, Archive: &v1alpha1.ArchiveLocation{}}
+	if o.cluster.Spec.Version == nil { // otherwise the members get that release, and the restore test with them
+		backup.Minor = state.Minor(ptr.Deref(o.cluster.Status.Version, ""))
+	}
+	manifest := &v1alpha1.EtcdCluster{ObjectMeta: o.cluster.ObjectMeta, Spec: o.cluster.Spec}
+	why, do := quorumloss.Obstacle(&state.Cluster{Object: manifest, DefaultVersion: o.defaultVersion}, &backup)
+	if why == "" {
+		return nil
+	}
+	return new(reasons.Of(v1alpha1.ReasonRehearsalFailed).With("a restore with today's manifest of EtcdCluster " +
+		o.cluster.Name + " would be refused: the newest backup " + why).Do(do))
 }
 
 // again adds to the action how to run the archive's CronJob, whose next run may be a day away.

@@ -10,8 +10,8 @@ MUTANTS ?= $(LIES)
 LIES ?=
 ## FAULTS: The faults that chaos WHAT=unhealed injects, such as "process-frozen node-gone" (default: all)
 FAULTS ?=
-## DISASTERS: How many times chaos loses a majority for good (default 6, one of each kind)
-DISASTERS ?= 6
+## DISASTERS: How many times chaos loses a majority for good (default 7, one of each kind)
+DISASTERS ?= 7
 ## DATA: The size of the database in chaos WHAT=large (default 2Gi)
 DATA ?= 2Gi
 

@@ -74,6 +74,9 @@ func (k KeyChecks) Survey(ctx context.Context, storage store.Store, stored repor
 		last := spans[len(spans)-1]
 		r.From, r.Until, r.Revision = spans[0].From, last.Until, last.Last
 	}
+	if base, found := c.Base(); found {
+		r.Size = base.Size
+	}
 	proofs, err := readProofs(ctx, storage)
 	proofs = slices.DeleteFunc(proofs, func(p report.Proof) bool { return k[p.Full] })
 	if err != nil || len(proofs) == 0 {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"path/filepath"
+	"slices"
 	"sync"
 
 	"github.com/quorate/quorate/test/chaos/disaster"
@@ -14,18 +15,20 @@ import (
 // sitesAtOnce is how many clusters suffer disasters at the same time.
 const sitesAtOnce = 3
 
-// disasters causes that many disasters. Each cluster suffers every kind once, in an order that its seed decides.
+// perSite is how many disasters one cluster suffers. The next one gets the kinds that are left.
+const perSite = 4
+
+// disasters causes that many disasters, of every kind in turn, in an order that the seed decides.
 func (r *runner) disasters(ctx context.Context, seed uint64, count int) error {
 	if count == 0 {
 		return errors.New("-disasters must be at least 1")
 	}
 	var running sync.WaitGroup
 	places, failures := make(chan struct{}, sitesAtOnce), make([]error, count)
-	for done := 0; done < count; seed++ {
-		kinds, own, failure := disaster.Kinds(), seed, &failures[done]
-		rand.New(rand.NewPCG(seed, 1)).Shuffle(len(kinds), func(i, j int) { kinds[i], kinds[j] = kinds[j], kinds[i] })
-		kinds = kinds[:min(len(kinds), count-done)]
-		done += len(kinds)
+	all := disaster.Kinds()
+	rand.New(rand.NewPCG(seed, 1)).Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
+	for i, kinds := range slices.Collect(slices.Chunk(slices.Repeat(all, count)[:count], perSite)) {
+		own, failure := seed+uint64(i), &failures[i]
 		places <- struct{}{}
 		running.Go(func() {
 			*failure = r.runDisasters(ctx, fmt.Sprint("disasters-", own), own, kinds...)

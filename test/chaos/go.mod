@@ -5,6 +5,7 @@ go 1.26.0
 replace github.com/quorate/quorate => ../..
 
 require (
+	filippo.io/age v1.3.2
 	github.com/anishathalye/porcupine v1.1.0
 	github.com/quorate/quorate v0.0.0
 	go.etcd.io/etcd/api/v3 v3.7.5
@@ -19,6 +20,7 @@ require (
 )
 
 require (
+	filippo.io/hpke v0.4.0 // indirect
 	github.com/VividCortex/ewma v1.2.0 // indirect
 	github.com/beorn7/perks v1.0.1 // indirect
 	github.com/bgentry/speakeasy v0.2.0 // indirect

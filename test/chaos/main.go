@@ -30,7 +30,7 @@ import (
 var (
 	seed   = flag.Uint64("seed", rand.Uint64N(1e6), "seed of the first scenario; each further one takes the next")
 	length = flag.Duration("for", 10*time.Minute, "about how long to run; a scenario always runs to its end")
-	count  = flag.Uint("disasters", 6, "how many disasters to cause")
+	count  = flag.Uint("disasters", 7, "how many disasters to cause")
 	output = flag.String("dir", "bin/chaos", "directory for histories, pictures and logs")
 )
 

@@ -22,7 +22,8 @@ var (
 	replayFlag = flag.String("sim.replay", "", "the file that TestRegressions replays, with its trace")
 	updateFlag = flag.Bool("sim.update", false, "rewrite stored schedules that no longer fit, or no longer catch their mutant")
 
-	statusesFlag = flag.String("sim.statuses", "", "the directory in which TestStatuses records statuses and events")
+	disastersFlag = flag.Uint64("sim.disasters", 0, "how many disasters TestRecovery_AfterAPast draws (default 15, or 100 with -sim.gate)")
+	statusesFlag  = flag.String("sim.statuses", "", "the directory in which TestStatuses records statuses and events")
 )
 
 func TestMain(m *testing.M) {

@@ -1,7 +1,9 @@
 package sim
 
 import (
+	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -14,6 +16,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/test/advice"
+	"github.com/quorate/quorate/test/etcdmodel"
 )
 
 // awaitService approves any recovery, and waits until the cluster serves.
@@ -181,5 +184,121 @@ func TestBootstrap_IgnoresVolumeWithoutClass(t *testing.T) {
 		if slices.ContainsFunc(p.Spec.InitContainers, func(c corev1.Container) bool { return c.Image == operatorImage }) {
 			t.Errorf("Pod %s needs the operator's image", p.Name)
 		}
+	}
+}
+
+// cure is an edit, and how a kubelet recognizes a Pod that has it.
+type cure struct {
+	edit specEdit
+	has  podTest
+	// membersOnly means that no other Pod gets it.
+	membersOnly bool
+}
+
+func cures() map[string]cure {
+	return map[string]cure{
+		"memory": {edit: limitedTo("4Gi"), has: func(p *corev1.Pod) bool { return resourcesOf(p).Limits.Memory().Value() == 4*gib }},
+		"ServiceAccount": {
+			edit: inPod(func(p *v1alpha1.PodSpec) { p.ServiceAccountName = new("etcd") }),
+			has:  func(p *corev1.Pod) bool { return p.Spec.ServiceAccountName == "etcd" },
+		},
+		"securityContext": {
+			edit: inPod(func(p *v1alpha1.PodSpec) { p.SecurityContext = &corev1.PodSecurityContext{RunAsUser: new(int64(4711))} }),
+			has:  func(p *corev1.Pod) bool { return equal(p.Spec.SecurityContext.RunAsUser, new(int64(4711))) },
+		},
+		"toleration": {
+			edit: inPod(func(p *v1alpha1.PodSpec) { p.Tolerations = []corev1.Toleration{{Key: "pool", Operator: "Exists"}} }),
+			has: func(p *corev1.Pod) bool {
+				return slices.ContainsFunc(p.Spec.Tolerations, func(t corev1.Toleration) bool { return t.Key == "pool" })
+			},
+		},
+		"pull Secret": {
+			edit: func(s *v1alpha1.EtcdClusterSpec) {
+				s.Image = &v1alpha1.ImageSpec{PullSecrets: []v1alpha1.PullSecret{{Name: "registry"}}}
+			},
+			has: func(p *corev1.Pod) bool { return len(p.Spec.ImagePullSecrets) > 0 },
+		},
+		"flag": {edit: withFlags("grpc-keepalive-timeout=30s"), has: hasFlag("grpc-keepalive-timeout=30s"), membersOnly: true},
+	}
+}
+
+// symptoms are the ways in which a Pod can fail. Each is applied to the Pods that the test selects.
+var symptoms = map[string]func(*advised, podTest){
+	"rejected":      func(w *advised, sick podTest) { w.refuseIf(sick, againstRule) },
+	"over quota":    func(w *advised, sick podTest) { w.refuseIf(sick, overQuota) },
+	"not started":   func(w *advised, sick podTest) { w.cannotRun("ContainerCreating", "", sick) },
+	"misconfigured": func(w *advised, sick podTest) { w.cannotRun("CreateContainerConfigError", "no such user", sick) },
+	"killed": func(w *advised, sick podTest) {
+		w.crashIf(sick, oomKill)
+		w.endHelpers(sick, "", oomKill)
+	},
+	"evicted": func(w *advised, sick podTest) {
+		w.crashIf(sick, corev1.ContainerStateTerminated{ExitCode: 137})
+		w.endHelpers(sick, "Evicted", corev1.ContainerStateTerminated{ExitCode: 137, Reason: "Error"})
+	},
+	"failing": func(w *advised, sick podTest) {
+		exit := corev1.ContainerStateTerminated{ExitCode: 1, Reason: "Error", Message: "permission denied"}
+		w.crashIf(sick, exit)
+		w.endHelpers(sick, "", exit)
+	},
+}
+
+// endHelpers ends the Pods that are not members before they have done their work.
+func (w *advised) endHelpers(sick podTest, reason string, exit corev1.ContainerStateTerminated) {
+	w.cannotRun("ContainerCreating", "", func(p *corev1.Pod) bool { return isHelper(p) && sick(p) && p.Status.Phase != corev1.PodFailed })
+	w.always(func() {
+		for _, p := range all[*corev1.Pod](w.store) {
+			if isHelper(p) && sick(p) && p.Status.Phase != corev1.PodFailed {
+				p.Status.Reason = reason
+				w.kube.endHelper(p, corev1.PodFailed, exit)
+			}
+		}
+	})
+}
+
+// outageStages begin an outage that lasts for as long as the Pods of one kind fail.
+var outageStages = map[string]struct {
+	needs podTest
+	begin func(*advised)
+}{
+	"members":     {func(p *corev1.Pod) bool { return !isHelper(p) }, func(w *advised) { w.deletePods("demo-0", "demo-1", "demo-2") }},
+	"inspections": {func(p *corev1.Pod) bool { return isHelper(p) && !isSeedPod(p) && !isHolder(p) }, func(w *advised) { w.loseQuorum(1) }},
+	"salvage":     {isSeedPod, func(w *advised) { w.loseQuorum(1); w.approve("") }},
+	"restore":     {isSeedPod, func(w *advised) { w.loseQuorum(0); w.askRestore(2, withConsent) }},
+}
+
+// TestOutage_EveryPair plays every pair of an outage and an edit that cures it. Without -sim.gate, it plays a sample.
+func TestOutage_EveryPair(t *testing.T) {
+	n := 0
+	for _, stage := range slices.Sorted(maps.Keys(outageStages)) {
+		for _, symptom := range slices.Sorted(maps.Keys(symptoms)) {
+			for _, edit := range slices.Sorted(maps.Keys(cures())) {
+				s, c := outageStages[stage], cures()[edit]
+				if n++; c.membersOnly && stage != "members" || !*gateFlag && n%11 != 0 {
+					continue
+				}
+				t.Run(stage+"/"+symptom+"/"+edit, func(t *testing.T) {
+					w := atRestWith(t, 3)
+					symptoms[symptom](w, func(p *corev1.Pod) bool { return s.needs(p) && !c.has(p) })
+					s.begin(w)
+					if w.wait(3 * time.Minute); w.truth().quorate {
+						t.Fatal("the outage has ended without the edit")
+					}
+					w.edit(c.edit)
+					w.awaitService()
+					w.rest()
+				})
+			}
+		}
+	}
+}
+
+func TestBootstrap_RepeatsLostRequest(t *testing.T) {
+	w := emptyWorld(t, 3)
+	w.faults = append(w.faults, fault{in: 3, at: "create PersistentVolumeClaim", what: etcdmodel.DropRequest})
+	w.apply(3)
+	w.rest()
+	if i := slices.IndexFunc(w.trace, func(line string) bool { return strings.Contains(line, "plans to remove") }); i >= 0 {
+		t.Error("a member was replaced: " + w.trace[i])
 	}
 }

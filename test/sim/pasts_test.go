@@ -1,70 +1,130 @@
 package sim
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/advice"
 )
 
-// pasts are what a cluster may have been through before a disaster. Each leaves it at rest with that many members.
-var pasts = map[string]func(t *testing.T, replicas int32) *advised{
-	"growth": grown,
-	"scaling": func(t *testing.T, replicas int32) *advised {
-		t.Helper()
-		w := atRestWith(t, map[int32]int32{1: 3, 3: 5, 5: 1}[replicas])
-		w.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Replicas = &replicas })
-		w.rest()
-		return w
-	},
-	"an upgrade": func(t *testing.T, replicas int32) *advised {
-		t.Helper()
-		w := atRestWith(t, replicas, release("3.6.14"))
-		w.edit(release("3.7.2"))
-		w.rest()
-		return w
-	},
-	"a rollback": func(t *testing.T, replicas int32) *advised {
-		t.Helper()
-		w := atRestWith(t, replicas)
-		w.rollBack()
-		return w
-	},
-	"a recovery": func(t *testing.T, replicas int32) *advised {
-		t.Helper()
-		w := atRestWith(t, replicas)
-		w.approveProposals(w.strike(onlyArchive))
-		w.rest()
-		return w
-	},
+const disasterAfterPast = "a cluster with a past suffers a disaster"
+
+// pastScenarios create their own cluster, so they belong to no theme.
+func pastScenarios(w *world) []action {
+	return []action{{disasterAfterPast, 0, noCluster, func(r *draws) { sufferAfterPast(r, w) }}}
 }
 
-// grown has more data than fits on a volume of storage.size.
-func grown(t *testing.T, replicas int32) *advised {
-	t.Helper()
-	w := atRestWith(t, replicas, sized("2Gi"), growingTo("16Gi"), compacting("1h"))
-	w.overwrite(1, 700*mib)
-	w.await("larger volumes", func() bool {
+// pasts are what a cluster may have been through before a disaster.
+var pasts = map[string]func(*draws, *world){
+	"growth": func(_ *draws, w *world) { w.grow() },
+	"scaling": func(r *draws, w *world) {
+		scale(w, pick(r, "to", slices.DeleteFunc([]int32{1, 3, 5}, func(n int32) bool { return n == *w.cluster().Spec.Replicas })))
+	},
+	"an upgrade": func(_ *draws, w *world) {
+		w.editVersion(map[string]string{"3.5": "3.6.14", "3.6": "3.7.2", "3.7": "3.7.3"}[state.Minor(w.latch().Version)])
+	},
+	"a rollback": func(_ *draws, w *world) {
+		w.askRestore(int64(len(w.restores.done)+1), withConsent)
+		w.comeToRest()
+		w.takeRestoreBack()
+	},
+	"a recovery": sufferDisaster,
+}
+
+// sufferAfterPast creates a cluster, and lets it go through up to three events and a disaster.
+func sufferAfterPast(r *draws, w *world) {
+	create(w, pick(r, "replicas", []int32{1, 3, 5}), false, release(pick(r, "version", []string{"3.5.35", "3.6.14"})),
+		sized("2Gi"), growingTo("16Gi"), compacting("1h"))
+	for range number(r, "events", 1, 3) {
+		w.comeToRest()
+		if past := pasts[pick(r, "past", slices.Sorted(maps.Keys(pasts)))]; !w.failed() {
+			past(r, w)
+		}
+	}
+	if w.comeToRest(); !w.failed() {
+		sufferDisaster(r, w)
+	}
+	if w.comeToRest(); !w.failed() {
+		w.checkRestoresAtRest()
+	}
+}
+
+const (
+	retained = "only the PersistentVolumes are retained"
+	// unsaved follows a recovery whose cluster has not been backed up.
+	unsaved = "all volumes are lost again before the next backup"
+)
+
+// sufferDisaster draws a disaster and the kind of backup, and follows the status.
+func sufferDisaster(r *draws, w *world) {
+	last := w.losses.descents[w.formed]
+	what := pick(r, "disaster", slices.DeleteFunc(append([]string{retained, unsaved}, sourceDisasters...), func(what string) bool {
+		return what == oneTorn && *w.cluster().Spec.Replicas == 1 || // a witness must be left
+			what == unsaved && (!last.Recovered || last.Replaces != w.losses.vault.cluster)
+	}))
+	switch what {
+	case retained:
+		recoverRetained(w, w.retiredPVCs(flip(r, "with those of earlier clusters"))...)
+	case unsaved:
+		w.loseQuorum(0)
+		w.approveProposals(w.losses.vault.values)
+	default:
+		w.approveProposals(w.strikeWith(what, pick(r, "backup", []string{continuous, scheduled})))
+	}
+}
+
+// retiredPVCs names all retired PVCs, or none.
+func (w *world) retiredPVCs(wanted bool) (names []string) {
+	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
+		if wanted && pvc.Annotations[metadata.AnnotationRetired] != "" {
+			names = append(names, pvc.Name)
+		}
+	}
+	return names
+}
+
+// comeToRest waits until the cluster is Ready for its spec, and writes to it.
+func (w *world) comeToRest() {
+	w.within(2*time.Hour, "Ready", func() { w.step(0) }, func() bool {
+		c := w.cluster()
+		ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady)
+		return ready != nil && ready.ObservedGeneration == c.Generation && asSpecified(w)
+	})
+	w.steps(2)
+}
+
+// grow writes more data than fits on a volume of storage.size.
+func (w *world) grow() {
+	quotaGrew := func() bool {
 		return slices.ContainsFunc(w.servingPods(), func(p *corev1.Pod) bool {
 			_, quota, _, _ := w.etcd.Space(string(p.UID))
 			return quota > gib
 		})
-	})
-	w.rest()
-	w.overwrite(1, 850*mib)
-	w.rest()
-	return w
+	}
+	if quotaGrew() {
+		return
+	}
+	w.fill(700 * mib)
+	w.within(2*time.Hour, "larger volumes", func() { w.step(0) }, quotaGrew)
+	w.comeToRest()
+	w.fill(850 * mib)
 }
 
 func (w *advised) rollBack() {
@@ -75,19 +135,19 @@ func (w *advised) rollBack() {
 }
 
 func TestRecovery_AfterAPast(t *testing.T) {
-	for i, name := range slices.Sorted(maps.Keys(pasts)) {
-		for j, what := range sourceDisasters {
-			replicas := []int32{1, 3, 5}[(i+j)%3]
-			if what == oneTorn {
-				replicas = 3 // a witness must be left
+	count := *disastersFlag
+	if count == 0 {
+		count = map[bool]uint64{false: 15, true: 100}[*gateFlag]
+	}
+	for n := range count {
+		seed := max(1, *seedFlag) + n
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			if p := play(t, seed, func(p *player) { p.perform(entry{action: disasterAfterPast}) }); p.failed() {
+				t.Errorf("%s\n%s\n%s", p.failures[0], p.recorded(), strings.Join(p.trace[max(0, len(p.trace)-25):], "\n"))
+			} else if len(p.skipped) > 0 {
+				t.Error(p.skipped)
 			}
-			t.Run(fmt.Sprintf("%s/%d/%s", name, replicas, what), func(t *testing.T) {
-				w := pasts[name](t, replicas)
-				w.approveProposals(w.strike(what))
-				w.rest()
-				w.checkRestoresAtRest()
-			})
-		}
+		})
 	}
 }
 
@@ -182,4 +242,62 @@ func TestAdvice_SourceDoesNotFit(t *testing.T) {
 		w.edit(func(s *v1alpha1.EtcdClusterSpec) { must(yaml.UnmarshalStrict([]byte(patch), s)) })
 		w.approveProposals(acknowledged)
 	})
+}
+
+func TestRecovery_TriesTheQuotaFirst(t *testing.T) {
+	w := withoutQuorum(t, 1)
+	survivor := w.podsWithoutHelpers()[0]
+	w.obstacles.admission = func(obj client.Object) error {
+		if _, is := obj.(*corev1.PersistentVolumeClaim); !is {
+			return nil
+		}
+		return apierrors.NewForbidden(corev1.Resource("persistentvolumeclaims"), obj.GetName(), errors.New("exceeded quota: "+
+			"disks, requested: persistentvolumeclaims=1, used: persistentvolumeclaims=3, limited: persistentvolumeclaims=3"))
+	}
+	w.approve("")
+	w.steps(5)
+	asked := meta.FindStatusCondition(w.cluster().Status.Conditions, v1alpha1.ConditionActionRequired)
+	if asked.Reason != reasons.QuotaExceeded.Reason {
+		t.Errorf("ActionRequired is %s: %s", asked.Reason, asked.Message)
+	}
+	if w.wait(5 * time.Minute); w.pod(survivor.Name).UID != survivor.UID || len(w.recoveries()) > 0 {
+		t.Error("the survivor was stopped")
+	}
+	w.obstacles.admission = nil
+	w.rest()
+}
+
+func TestAdvice_EphemeralClusterHasAnArchive(t *testing.T) {
+	w := atRestWith(t, 1, inMemory)
+	w.archiveAll()
+	w.steps(2)
+	w.dataLost = true
+	w.deletePods("demo-0")
+	w.follow(advice.Follows(t, reasons.RestoreIntoVolumes), func(string) {
+		w.shows("kubectl quorate restore demo-restored --archive vault -n " + namespace)
+		w.agreeTo(state.EmptySource, completely)
+	})
+}
+
+// pastMutants break what a disaster after a past relies on.
+func pastMutants() []mutant {
+	const facts = planDir + "facts/"
+	return []mutant{
+		{
+			name: "size a recovered volume for the spec", breaks: "a recovery has room for the data, up to storage.maxSize",
+			edits: []mutation{{facts + "quorumloss/obstacle.go", "size := max(sizing.CommonVolumeSize(c), volumes.MaxSize(c))",
+				"size := max(sizing.CommonVolumeSize(c), volumes.MaxSize(c)*int64(state.OneIf(!MUTANT)))"}},
+		},
+		{
+			name: "take an earlier history for another cluster", breaks: "the latest history is proposed",
+			edits: []mutation{{facts + "quorumloss/descent.go", "if !ended || f.Revision == 0 {", "if !ended || f.Revision == 0 || MUTANT {"}},
+		},
+		{
+			name: "prefer an earlier history", breaks: "histories are ordered by descent",
+			edits: []mutation{
+				{facts + "quorumloss/choice.go", "cmp.Compare(b.successors, a.successors),", "cmp.Compare(b.successors, a.successors)*(1-2*state.OneIf(MUTANT)),"},
+				{facts + "quorumloss/choice.go", "if best.State == v1alpha1.SourceGood && own {", "if best.State == v1alpha1.SourceGood && (own || MUTANT) {"},
+			},
+		},
+	}
 }

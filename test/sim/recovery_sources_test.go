@@ -35,20 +35,29 @@ func leaveSources(r *draws, w *world) {
 	w.approveProposals(acknowledged)
 }
 
+// The kinds of backup. A scheduled snapshot lacks the last writes.
+const continuous, scheduled = "continuous", "scheduled"
+
 // strike causes one of the sourceDisasters, and returns the acknowledged writes.
-func (w *world) strike(what string) []string {
+func (w *world) strike(what string) []string { return w.strikeWith(what, continuous) }
+
+// strikeWith returns only the writes that an intact source holds.
+func (w *world) strikeWith(what, backup string) []string {
 	w.snapshot()
 	w.archiveAll()
 	put(w)
 	w.tick()
 	w.tick()
-	if what != noWAL {
+	if what != noWAL && backup == continuous {
 		w.archiveAll()
 	}
 	if what != volumesBehind {
 		w.snapshot()
 	}
 	before, acknowledged := w.truth(), w.etcd.AcknowledgedWrites(w.formed)
+	if backup == scheduled && what != noWAL && what != oneTorn {
+		acknowledged = w.losses.vault.values
+	}
 	if w.losses.vault.away = what == archiveAway; what == onlyArchive || what == archiveAway {
 		w.loseQuorum(0)
 		return acknowledged
@@ -79,6 +88,8 @@ func (w *world) approveProposals(acknowledged []string) {
 			w.checkHolds(acknowledged)
 			return
 		case loss == nil:
+		case loss.Source == nil && w.hasAnonymousVolume():
+			w.agreeTo(loss.Sources[0].Name, completely) // the user must choose, and takes the best
 		case loss.Source == nil:
 			w.losses.vault.away = false
 		case !w.losses.agreed[loss.ID] &&
@@ -87,6 +98,13 @@ func (w *world) approveProposals(acknowledged []string) {
 		}
 	}
 	w.fail("following the status does not end the recovery: %s", describeStatus(w.cluster()))
+}
+
+// hasAnonymousVolume reports whether a PVC has lost both its annotations and its log, which name its cluster.
+func (w *world) hasAnonymousVolume() bool {
+	return slices.ContainsFunc(view[*corev1.PersistentVolumeClaim](w.store), func(pvc *corev1.PersistentVolumeClaim) bool {
+		return len(pvc.Annotations) == 0 && w.kube.disks[pvc.Spec.VolumeName].flaw == withoutWAL
+	})
 }
 
 func (w *world) checkHolds(acknowledged []string) {
@@ -108,8 +126,7 @@ func (w *world) retainVolumes(keep ...string) []string {
 	old, acknowledged := w.cluster(), w.etcd.AcknowledgedWrites(w.formed)
 	for _, pvc := range all[*corev1.PersistentVolumeClaim](w.store) {
 		if pvc.Annotations[metadata.AnnotationRetired] != "" && !slices.Contains(keep, pvc.Name) {
-			delete(w.losses.kept, pvc.UID)
-			deleteNamed(w, "PersistentVolumeClaim", pvc.Name)
+			w.deleteKept(pvc)
 			continue
 		}
 		pvc.Labels, pvc.Annotations, pvc.OwnerReferences = nil, nil, nil
@@ -125,14 +142,21 @@ func (w *world) retainVolumes(keep ...string) []string {
 	return acknowledged
 }
 
-func recoverRetained(_ *draws, w *world) {
+// deleteKept has the user delete a PVC that the operator must keep.
+func (w *world) deleteKept(pvc *corev1.PersistentVolumeClaim) {
+	delete(w.losses.kept, pvc.UID)
+	delete(w.restores.kept, pvc.UID)
+	deleteNamed(w, "PersistentVolumeClaim", pvc.Name)
+}
+
+func recoverRetained(w *world, keep ...string) {
 	if w.losses.vault.cluster != 0 {
 		w.archiveAll()
 	}
-	w.approveProposals(w.retainVolumes())
+	w.approveProposals(w.retainVolumes(keep...))
 	for _, pvc := range all[*corev1.PersistentVolumeClaim](w.store) {
 		if len(pvc.Labels) == 0 { // as the recipe ends
-			deleteNamed(w, "PersistentVolumeClaim", pvc.Name)
+			w.deleteKept(pvc)
 		}
 	}
 }

@@ -33,7 +33,7 @@ func recoveryActions(w *world) []action {
 		}},
 		{"a missing member comes back", 4, durable | sameUsers, func(*draws) { w.comeBack() }},
 		{"a disaster leaves several sources", 6, durable | sameUsers | noRestores, atRest(w, leaveSources)},
-		{"only the PersistentVolumes are retained", 2, durable | sameUsers | noRestores, atRest(w, recoverRetained)},
+		{retained, 2, durable | sameUsers | noRestores, atRest(w, func(_ *draws, w *world) { recoverRetained(w) })},
 		{"the user agrees to a recovery", 4, durable | sameUsers, func(r *draws) { drawConsent(r, w) }},
 	}
 }

@@ -58,7 +58,7 @@ func themes() []theme {
 
 // allActions is the table of all actions.
 func allActions(w *world) []action {
-	list := slices.Concat(setupActions(w), drainScenarios(w), staleVoterScenarios(w))
+	list := slices.Concat(setupActions(w), drainScenarios(w), staleVoterScenarios(w), pastScenarios(w))
 	for _, t := range themes() {
 		list = append(list, t.actions(w)...)
 	}

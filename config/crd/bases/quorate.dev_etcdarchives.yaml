@@ -580,6 +580,10 @@ spec:
                     description: revision is the etcd revision of the snapshot.
                     format: int64
                     type: integer
+                  sizeBytes:
+                    description: sizeBytes is the size of the database in the snapshot.
+                    format: int64
+                    type: integer
                   time:
                     description: time is when the snapshot was taken.
                     format: date-time
@@ -707,7 +711,7 @@ spec:
             type: object
         required:
         - spec
-        title: EtcdArchive, schema revision 3
+        title: EtcdArchive, schema revision 4
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must be a DNS-1035 label (lower-case letters, digits

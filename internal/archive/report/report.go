@@ -58,6 +58,8 @@ type Report struct {
 	Unreadable bool `json:"unreadable,omitempty"`
 	// Bytes is the size of the lineage in the store.
 	Bytes int64 `json:"bytes,omitempty"`
+	// Size is the size of the database in the newest full copy.
+	Size int64 `json:"size,omitempty"`
 	// Proof is the newest verification, or nil before the first.
 	Proof *Proof `json:"proof,omitempty"`
 	// Lost are revisions that no segment has, between others that are there.

@@ -58,6 +58,9 @@ var (
 		"%s -n %s")
 	BringNodeBackOrChooseSource = action("Bring such a node back, or choose a source yourself: kubectl quorate recover " +
 		"%s -n %s")
+	RestoreIntoVolumes = action("Restore the backup into a cluster with volumes: kubectl quorate restore %[1]s " +
+		"--archive %[2]s -n %[3]s. Then delete this cluster, or let it start empty: kubectl quorate recover %[4]s -n %[3]s " +
+		"--source empty")
 	ApproveNextSource  = action("Review the plan for the next source, %s: kubectl quorate recover %s -n %s")
 	FetchGivenUpWrites = action("To get them, restore that source into a second cluster " +
 		"(docs/runbooks/quorum-lost.md#get-writes-that-were-given-up), then remove spec.recovery")

@@ -125,7 +125,7 @@ func startMember(ctx context.Context, w *writer, l steps.Launch) (created bool, 
 	case l.Volume == "":
 	case l.First:
 		volume := member.Volume(member.WithTemplate(w.cluster, l.Start.Template), l.Incarnation)
-		if err := w.create(ctx, volume); err != nil {
+		if err := createTwice(ctx, w, volume); err != nil {
 			return false, ownedByOther(ctx, w, err, &corev1.PersistentVolumeClaim{}, l.Volume)
 		}
 		created = true
@@ -147,6 +147,17 @@ func startMember(ctx context.Context, w *writer, l steps.Launch) (created bool, 
 		return created, ownedByOther(ctx, w, err, &corev1.Pod{}, metadata.MemberName(w.cluster.Name, l.Incarnation.Slot))
 	}
 	return true, nil
+}
+
+// createTwice repeats a request that got no response. If it never arrived, the missing object would count as lost data.
+// The first error is kept, because that request may still take effect.
+func createTwice(ctx context.Context, w *writer, obj client.Object) error {
+	began := w.expect.now()
+	err := w.create(ctx, obj)
+	if err != nil && !errors.As(err, new(apierrors.APIStatus)) && !w.silent(began, err) && w.create(ctx, obj) == nil {
+		return nil
+	}
+	return err
 }
 
 // launchedPod is the Pod that starts the member.

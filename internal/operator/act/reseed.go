@@ -3,6 +3,7 @@ package act
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -10,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/diagnosis"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
@@ -18,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -49,6 +52,9 @@ func (e *Executor) beginRecovery(ctx context.Context, c *state.Cluster, s steps.
 	if c.Latch == nil {
 		return fmt.Errorf("the latch ConfigMap no longer exists: %w", errChanged)
 	}
+	if err := e.tryNewVolume(ctx, c, s); err != nil {
+		return err
+	}
 	// A later generation, as after any restarted bootstrap.
 	generation := c.Latch.Generation + 1
 	record, err := records.ReseedRecord(c.Object, state.Reseed{
@@ -60,6 +66,23 @@ func (e *Executor) beginRecovery(ctx context.Context, c *state.Cluster, s steps.
 		return err
 	}
 	return e.writer(c).create(ctx, record)
+}
+
+// tryNewVolume checks with a dry run that Kubernetes accepts the first PVC of a recovery.
+// Invariant: no survivor is stopped for a PVC that is known to be rejected. A restore stops nothing before it has its
+// data, and for a second source the survivors have stopped already.
+func (e *Executor) tryNewVolume(ctx context.Context, c *state.Cluster, s steps.BeginRecovery) error {
+	if s.Restore != nil || s.Loss.InsteadOf != "" || c.Ephemeral() {
+		return nil
+	}
+	first := launch.Seeded(c, state.Reseed{Loss: s.Loss, To: state.Token("trial", 1), Size: s.Size, Version: s.Version})
+	err := e.Client.Create(ctx, member.Volume(member.ClusterFor(c, state.NewCluster).Object, first), client.DryRunAll)
+	if !persists(err) || strings.Contains(err.Error(), "does not support dry run") {
+		return nil
+	}
+	p := reasons.OfError(err).Within(0)
+	return &RefusedError{Step: s, Problems: reasons.Problems{p.ShownAs(v1alpha1.ReasonQuorumLost,
+		"the recovery cannot begin, because Kubernetes rejects its new PVC: "+p.Message, "No member has been stopped")}}
 }
 
 // salvage creates the volume of the new cluster, unless a former attempt did, and the Pod that fills it.

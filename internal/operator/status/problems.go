@@ -56,10 +56,15 @@ func waits(c *state.Cluster, d plan.Decision, problems reasons.Problems) reasons
 	outage := outageProblem(c)
 	// A possible cause is reported no later than the outage, whose own advice is only general.
 	inTime := func(p reasons.Problem) reasons.Problem {
-		if outage == nil {
+		switch {
+		case p.Reason == v1alpha1.ReasonActionFailed && p.Cause != reasons.Failed &&
+			available(c).Reason == v1alpha1.ReasonQuorumLost:
+			return p.Within(0) // clients are failing, and a quota or policy keeps it that way
+		case outage != nil:
+			return p.Within(outage.Cause.GracePeriod)
+		default:
 			return duringMaintenance(c, p)
 		}
-		return p.Within(outage.Cause.GracePeriod)
 	}
 	all, awaited := problems.Warnings(), reasons.Problems{}
 	for i, p := range all {
@@ -72,7 +77,7 @@ func waits(c *state.Cluster, d plan.Decision, problems reasons.Problems) reasons
 		case p.Cause == reasons.AwaitedMember:
 			awaited = append(awaited, p)
 		case p.Cause == reasons.VolumeQuotaExceeded:
-			all = append(all, inTime(p.Do(remedy.FreeQuotaAdvice(c))))
+			all = append(all, inTime(p.Then(remedy.FormerVolumesInQuota(c)).Do(remedy.FreeQuotaAdvice(c))))
 		case p.Reason == v1alpha1.ReasonActionFailed:
 			all = append(all, inTime(p))
 		default:

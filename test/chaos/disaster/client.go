@@ -80,7 +80,7 @@ func work(ctx context.Context, s *site) error {
 // read is linearizable, so it also proves that the member's log has every acknowledged write.
 func (s *site) read(ctx context.Context, member string) (keys map[string]string, revision int64, err error) {
 	err = s.call(ctx, member, func(ctx context.Context, etcd *clientv3.Client) error {
-		got, err := etcd.Get(ctx, "", clientv3.WithPrefix())
+		got, err := etcd.Get(ctx, "/", clientv3.WithPrefix())
 		if err != nil {
 			return err
 		}
@@ -90,6 +90,7 @@ func (s *site) read(ctx context.Context, member string) (keys map[string]string,
 		}
 		return nil
 	})
+	s.revision = max(s.revision, revision)
 	return keys, revision, err
 }
 

@@ -22,29 +22,46 @@ import (
 // step is a part of a disaster.
 type step func(context.Context, *site) error
 
+func sequence(steps ...step) step {
+	return func(ctx context.Context, s *site) (err error) {
+		for i := 0; i < len(steps) && err == nil; i++ {
+			err = steps[i](ctx, s)
+		}
+		return err
+	}
+}
+
 // Kind is a way to lose the quorum for good.
 type Kind struct {
-	Name  string
-	steps []step
+	Name string
+	// needsPeers means that it takes more than one member.
+	needsPeers bool
+	steps      []step
 }
 
 // Kinds returns all disasters. In each, only the right source has all the writes that must be kept.
 func Kinds() []Kind {
 	return []Kind{
 		LaggingSurvivor(),
-		{"majority lost", []step{unarchived(work, replicated, crash(first, second)), destroy(first, second)}},
-		{"all volumes lost", []step{work, archived, crash(all...), destroy(all...)}},
-		{"old volumes back", []step{backUp, work, archived, crash(all...), putBack, rebind}},
-		{"one copy altered", []step{mark, unarchived(work, replicated, crash(all...)), alter, rebind}},
-		{"logs lost", []step{unarchived(work, replicated, stop(all...)), removeLogs}},
+		{"majority lost", true, []step{unarchived(work, replicated, crash(majority)), destroy(majority)}},
+		{"all volumes lost", false, []step{work, archived, crash(all), destroy(all)}},
+		lostEarly(),
+		{"old volumes back", false, []step{backUp, work, archived, crash(all), putBack, rebind}},
+		{"one copy altered", true, []step{mark, unarchived(work, replicated, crash(all)), alter, rebind}},
+		{"logs lost", false, []step{unarchived(work, replicated, stop(all)), removeLogs}},
 	}
 }
 
 // LaggingSurvivor exposes an operator that overlooks the archive.
 func LaggingSurvivor() Kind {
-	return Kind{"lagging survivor", []step{
-		stop(third), work, archived, compact, crash(first, second), destroy(first, second),
+	return Kind{"lagging survivor", true, []step{
+		stop(minority), work, archived, compact, crash(majority), destroy(majority),
 	}}
+}
+
+// lostEarly leaves only the backup that the archive had when it was Ready, and a client that has seen later revisions.
+func lostEarly() Kind {
+	return Kind{"lost early", false, []step{unarchived(work, crash(all)), destroy(all)}}
 }
 
 // pause keeps the operator from repairing one member before the next is lost, and notes where the members are.
@@ -58,8 +75,8 @@ func pause(ctx context.Context, s *site) error {
 		path, failed := s.VolumePath(ctx, &pod)
 		s.pods[pod.Name], s.paths[pod.Name], err = &pod, filepath.Join(path, "data"), errors.Join(err, failed)
 	}
-	if err != nil || !slices.Equal(slices.Sorted(maps.Keys(s.pods)), all) {
-		return errors.Join(fmt.Errorf("find the volumes of %v", all), err)
+	if err != nil || !slices.Equal(slices.Sorted(maps.Keys(s.pods)), s.names()) {
+		return errors.Join(fmt.Errorf("find the volumes of %v", s.names()), err)
 	}
 	return s.await(ctx, func(c *v1alpha1.EtcdCluster) string {
 		return framework.HasCondition(c, v1alpha1.ConditionProgressing, metav1.ConditionFalse, v1alpha1.ReasonPaused)
@@ -73,8 +90,8 @@ func resume(ctx context.Context, s *site) error {
 // replicated makes sure that every volume has all writes so far.
 func replicated(ctx context.Context, s *site) error {
 	s.held = len(s.record)
-	return each(all, func(member string) (err error) {
-		_, s.revision, err = s.read(ctx, member)
+	return each(s.names(), func(member string) error {
+		_, _, err := s.read(ctx, member)
 		return err
 	})
 }
@@ -89,15 +106,16 @@ func each(members []string, do func(member string) error) error {
 }
 
 // stop shuts members down cleanly.
-func stop(members ...string) step {
+func stop(some group) step {
 	return func(ctx context.Context, s *site) error {
-		return s.kubectl(ctx, append([]string{"delete", "pod"}, members...)...)
+		return s.kubectl(ctx, append([]string{"delete", "pod"}, some(s.names())...)...)
 	}
 }
 
 // crash stops members instantly while the client writes. They are frozen first, so that no kubelet restarts them.
-func crash(members ...string) step {
+func crash(some group) step {
 	return func(ctx context.Context, s *site) error {
+		members := some(s.names())
 		return errors.Join(s.underLoad(ctx, func() error {
 			return each(members, func(member string) error {
 				_, err := framework.Freeze(s.pods[member], "etcd")
@@ -118,18 +136,18 @@ func (s *site) onClaims(ctx context.Context, members []string, verb string, args
 	})
 }
 
-func destroy(members ...string) step {
-	return func(ctx context.Context, s *site) error { return s.onClaims(ctx, members, "delete") }
+func destroy(some group) step {
+	return func(ctx context.Context, s *site) error { return s.onClaims(ctx, some(s.names()), "delete") }
 }
 
 // rebind makes the PVCs look as they do after a backup tool has restored them to other PersistentVolumes.
 func rebind(ctx context.Context, s *site) error {
-	return s.onClaims(ctx, all, "annotate", "--overwrite", metadata.AnnotationVolumeName+"=the-original")
+	return s.onClaims(ctx, s.names(), "annotate", "--overwrite", metadata.AnnotationVolumeName+"=the-original")
 }
 
 // backUp takes a snapshot of each volume, at different revisions.
 func backUp(ctx context.Context, s *site) error {
-	return each(all, func(member string) error {
+	return each(s.names(), func(member string) error {
 		etcd, err := framework.Freeze(s.pods[member], "etcd")
 		if err != nil {
 			return err
@@ -140,7 +158,7 @@ func backUp(ctx context.Context, s *site) error {
 }
 
 func putBack(_ context.Context, s *site) error {
-	return each(all, func(member string) error {
+	return each(s.names(), func(member string) error {
 		return errors.Join(os.RemoveAll(s.paths[member]), os.Rename(s.paths[member]+".old", s.paths[member]))
 	})
 }
@@ -160,5 +178,5 @@ func alter(_ context.Context, s *site) error {
 }
 
 func removeLogs(_ context.Context, s *site) error {
-	return each(all, func(member string) error { return os.RemoveAll(filepath.Join(s.paths[member], "member", "wal")) })
+	return each(s.names(), func(member string) error { return os.RemoveAll(filepath.Join(s.paths[member], "member", "wal")) })
 }

@@ -19,15 +19,17 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
+const vault = "vault"
+
 const manifests = `---
 {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: store},
- spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}
+ spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 4Gi}}}}
 ---
 {apiVersion: quorate.dev/v1alpha1, kind: EtcdCluster, metadata: {name: %[1]s},
- spec: {replicas: 3, version: %[2]q, storage: {size: 512Mi}}}
+ spec: {replicas: %[3]d, version: %[2]q, storage: {size: 150Mi, maxSize: 2Gi}}}
 ---
 {apiVersion: quorate.dev/v1alpha1, kind: EtcdArchive, metadata: {name: vault},
- spec: {clusterName: %[1]s, interval: 1s, destination: {volume: {claimName: store}}}}
+ spec: {clusterName: %[1]s, %[4]s, encryption: {identitySecret: {name: keys}}, destination: {volume: {claimName: store}}}}
 `
 
 func (s *site) kubectl(ctx context.Context, args ...string) error {
@@ -35,10 +37,12 @@ func (s *site) kubectl(ctx context.Context, args ...string) error {
 	return err
 }
 
-func (s *site) create(ctx context.Context, version string) error {
+func (s *site) create(ctx context.Context) error {
+	mode := map[bool]string{true: `snapshots: {schedule: "0 0 29 2 *"}`, false: "interval: 1s"}[s.snapshots]
+	text := fmt.Appendf(nil, manifests, s.key.Name, versions[s.minor], s.replicas, mode)
 	file, err := filepath.Abs(filepath.Join(s.dir, "manifests.yaml"))
-	if err := errors.Join(err, os.WriteFile(file, fmt.Appendf(nil, manifests, s.key.Name, version), 0o644),
-		s.CreateNamespace(ctx, s.key.Namespace), s.kubectl(ctx, "create", "--filename", file)); err != nil {
+	if err := errors.Join(err, os.WriteFile(file, text, 0o644),
+		s.CreateNamespace(ctx, s.key.Namespace), addKey(ctx, s), s.kubectl(ctx, "create", "--filename", file)); err != nil {
 		return err
 	}
 	return s.await(ctx, framework.Ready)

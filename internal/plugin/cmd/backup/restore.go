@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/releases"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/plugin/cli"
 )
 
@@ -135,6 +137,10 @@ func restored(
 		c.Spec.DeletionProtection = nil // the copy is often a drill
 		c.Spec.Adopt = nil
 		c.Spec.Version = cmp.Or(c.Spec.Version, runningRelease(model)) // the default may have changed since
+		if c.Spec.Storage.Ephemeral != nil {
+			c.Spec.Storage = volumesFor(model)
+			fmt.Fprintf(p.Err, "Only volumes can be restored, so %s does not get the ephemeral storage of %s.\n", name, archived)
+		}
 		if s := c.Spec.ClientService; s != nil && dropAddresses(s) {
 			fmt.Fprintf(p.Err, "The node port, labels and annotations of %s's Service could attract its clients, so %s gets "+
 				"a plain ClusterIP Service. To expose it, set spec.clientService afterward.\n", archived, name)
@@ -143,6 +149,15 @@ func restored(
 	c.Spec.Restore = &v1alpha1.RestoreSpec{From: v1alpha1.RestoreSource{ArchiveName: &o.archive}, LeasedKeys: o.leasedKeys}
 	c.Spec.Restore.To, err = o.target(p.Source.Now())
 	return c, err
+}
+
+// volumesFor returns volumes with room for whatever an ephemeral cluster can hold.
+func volumesFor(c *v1alpha1.EtcdCluster) v1alpha1.StorageSpec {
+	standard := member.StorageSize(&v1alpha1.EtcdCluster{})
+	if size := member.QuotaBackendBytes(c, standard.Value()) / 2 * 5; size > standard.Value() {
+		return v1alpha1.StorageSpec{Size: resource.NewQuantity(size, resource.BinarySI)}
+	}
+	return v1alpha1.StorageSpec{}
 }
 
 // runningRelease returns the cluster's etcd version, or nil if spec.version would not accept it.

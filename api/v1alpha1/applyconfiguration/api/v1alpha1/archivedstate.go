@@ -17,6 +17,8 @@ type ArchivedStateApplyConfiguration struct {
 	Revision *int64 `json:"revision,omitempty"`
 	// version is the etcd version with which the snapshot was tested.
 	Version *string `json:"version,omitempty"`
+	// sizeBytes is the size of the database in the snapshot.
+	SizeBytes *int64 `json:"sizeBytes,omitempty"`
 	// keyIDs are hashes of the encryption keys that decrypt the snapshot. If the Secret has none of them, the archive
 	// is not Ready until a new snapshot is stored.
 	KeyIDs []string `json:"keyIDs,omitempty"`
@@ -49,6 +51,14 @@ func (b *ArchivedStateApplyConfiguration) WithRevision(value int64) *ArchivedSta
 // If called multiple times, the Version field is set to the value of the last call.
 func (b *ArchivedStateApplyConfiguration) WithVersion(value string) *ArchivedStateApplyConfiguration {
 	b.Version = &value
+	return b
+}
+
+// WithSizeBytes sets the SizeBytes field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the SizeBytes field is set to the value of the last call.
+func (b *ArchivedStateApplyConfiguration) WithSizeBytes(value int64) *ArchivedStateApplyConfiguration {
+	b.SizeBytes = &value
 	return b
 }
 

@@ -153,3 +153,13 @@ func WhyCannotStart(c *state.Cluster, m state.Member) string {
 		return ""
 	}
 }
+
+// Seeded is the first member of the cluster that a reseed creates, with a volume that is sized for its data.
+func Seeded(c *state.Cluster, r state.Reseed) state.Incarnation {
+	in := records.SeededMember(c.Object, r)
+	SetSizes(c, state.Member{}, &in)
+	if size := sizing.ForSource(c, r.Loss.ChosenSource()); size > 0 {
+		in.VolumeSize, in.SizeInSpec = size, sizing.LargestInSpec(c)
+	}
+	return in
+}

@@ -136,7 +136,7 @@ func proposedSource(c *state.Cluster, loss state.QuorumLoss) string {
 	rival := func(s state.DataSource) bool {
 		return s.Revision > 0 && s.ClusterID != best.ClusterID && s.EndedBy == ""
 	}
-	own := best.ClusterID == loss.ClusterID || best.Continued && !mayHaveLaterHistory(loss) ||
+	own := best.ClusterID == loss.ClusterID || best.Continued && !mayHaveLaterHistory(loss, best) ||
 		!c.Formed() && best.EndedBy == "" && !slices.ContainsFunc(loss.Sources, rival)
 	if best.State == v1alpha1.SourceGood && own {
 		return best.Name
@@ -145,8 +145,11 @@ func proposedSource(c *state.Cluster, loss state.QuorumLoss) string {
 }
 
 // mayHaveLaterHistory reports whether a source that cannot be used now may be of a later cluster than the best one.
-func mayHaveLaterHistory(loss state.QuorumLoss) bool {
-	return len(loss.Named(v1alpha1.SourceGood, v1alpha1.SourceEmpty)) < len(loss.Sources)
+func mayHaveLaterHistory(loss state.QuorumLoss, best state.DataSource) bool {
+	return slices.ContainsFunc(loss.Sources, func(s state.DataSource) bool {
+		return s.State != v1alpha1.SourceGood && s.State != v1alpha1.SourceEmpty && s.ClusterID != best.ClusterID &&
+			s.EndedBy == ""
+	})
 }
 
 // ApprovedPlan returns the plan whose ID is in spec.recovery, and whether there is one.

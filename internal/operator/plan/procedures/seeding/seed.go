@@ -10,11 +10,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
 	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
-	"github.com/quorate/quorate/internal/operator/plan/facts/sizing"
 	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 	"github.com/quorate/quorate/internal/operator/steps"
@@ -23,7 +21,7 @@ import (
 // SeedVolume copies the chosen data to the new cluster's volume.
 func SeedVolume(w *planner.Planner, r *state.Reseed) {
 	c := w.Cluster
-	in := records.SeededMember(c.Object, *r)
+	in := launch.Seeded(c, *r)
 	volume, words := metadata.VolumeName(c.Object.Name, in.Slot, in.MemberID), r.Words()
 	switch s := r.SeedPod; {
 	case c.OperatorImage == "":
@@ -45,10 +43,6 @@ func SeedVolume(w *planner.Planner, r *state.Reseed) {
 			volumes.WhyPVCOutdated(c, state.NewCluster, r.Volume))
 	case s == nil:
 		// Invariant: it mounts the volume of the survivor for reading, and writes to a volume that was made for it.
-		launch.SetSizes(c, state.Member{}, &in)
-		if size := sizing.ForSource(c, r.Loss.ChosenSource()); size > 0 {
-			in.VolumeSize, in.SizeInSpec = size, sizing.LargestInSpec(c)
-		}
 		w.Propose(planner.Creation, steps.Salvage{
 			ReseedID: r.ID(), Volume: volume, Size: in.VolumeSize, SizeInSpec: in.SizeInSpec,
 		}, words.Activity, words.Asked)

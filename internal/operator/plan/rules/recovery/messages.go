@@ -27,7 +27,15 @@ func whyNoSourceProposed(loss state.QuorumLoss) string {
 	return s.Name + ": " + state.Truncate(cmp.Or(s.Reason, s.Checked), state.MaxQuoted)
 }
 
+// maxName is the length of the longest name that the CRD allows.
+const maxName = 45
+
 func chooseAdvice(c *state.Cluster, loss state.QuorumLoss) reasons.Action {
+	if c.Ephemeral() && len(c.ArchiveSources) > 0 {
+		const suffix = "-restored"
+		name := c.Object.Name[:min(len(c.Object.Name), maxName-len(suffix))] + suffix
+		return reasons.RestoreIntoVolumes.With(name, c.ArchiveSources[0].Name, c.Object.Namespace, c.Object.Name)
+	}
 	do := reasons.RepairOrChooseSource
 	if slices.ContainsFunc(loss.Missing, func(m state.Missing) bool { return m.NoNode }) {
 		do = reasons.BringNodeBackOrChooseSource
