@@ -14,7 +14,8 @@ import (
 func TestExplain_ClientErrors(t *testing.T) {
 	for err, want := range map[error]string{
 		rpctypes.ErrGRPCTimeout: "may have been applied", rpctypes.ErrGRPCTimeoutDueToLeaderFail: "may have been applied",
-		rpctypes.ErrGRPCNoLeader: "election", rpctypes.ErrGRPCLeaderChanged: "election", raft.ErrProposalDropped: "election",
+		rpctypes.ErrGRPCNoLeader: "election", rpctypes.ErrGRPCLeaderChanged: "election",
+		raft.ErrProposalDropped: "was not applied", raft.ErrStopped: "Retry",
 		rpctypes.ErrGRPCRequestTooLarge: "max-request-bytes", rpctypes.ErrGRPCTooManyOps: "max-txn-ops",
 		rpctypes.ErrGRPCNoSpace: "alarm-nospace", rpctypes.ErrGRPCCorrupt: "alarm-corrupt",
 		rpctypes.ErrGRPCCompacted: "list again", rpctypes.ErrGRPCFutureRev: "list again",
@@ -29,6 +30,31 @@ func TestExplain_ClientErrors(t *testing.T) {
 			text, err := explain(printed, 80)
 			if err != nil || !strings.Contains(strings.Join(strings.Fields(text), " "), want) || strings.Count(text, "\n") > 10 {
 				t.Errorf("%s: want a short answer with %q (%v):\n%s", printed, want, err, text)
+			}
+		}
+	}
+}
+
+// No library that we import exports these errors. They are from net/http, etcd's embed/serve.go, gRPC and the v2
+// client.
+func TestExplain_HTTPClientErrors(t *testing.T) {
+	const (
+		commonName = "CommonName of client sending a request against gateway will be ignored and not used as expected"
+		v2Client   = "client: response is invalid json. The endpoint is probably not valid etcd cluster endpoint"
+	)
+	for _, c := range []struct{ printed, want string }{
+		{"404 page not found", "gateway is off"},
+		{commonName, "withCommonName: false"},
+		{v2Client, "v2 API"},
+		{"415 Unsupported Media Type", "status.httpEndpoints"},
+		{`invalid gRPC request content-type "application/json"`, "status.httpEndpoints"},
+	} {
+		logLine := "ERROR: request to https://demo-client:2379/v3/kv/range failed: " + c.printed + "\n"
+		for _, printed := range []string{c.printed, logLine} {
+			text, err := explain(printed, 80)
+			words := strings.Join(strings.Fields(text), " ")
+			if err != nil || !strings.Contains(words, c.want) || strings.Count(text, "\n") > 10 {
+				t.Errorf("%s: want a short answer with %q (%v):\n%s", printed, c.want, err, text)
 			}
 		}
 	}
