@@ -61,7 +61,8 @@ func TestProductionSample_FollowsTheManual(t *testing.T) {
 
 func (r *reader) changeSettings() {
 	r.edits = append(r.edits, "Namespace: storage", "Namespace: "+r.namespace, "web", r.namespace)
-	r.follow("operate/connect.md", "Give access", "Try the access")
+	r.follow("operate/connect.md", "Give access", "Connect with a certificate", "Try the access",
+		"Connect with a password")
 	r.follow("operate/users.md", "")
 	r.follow("operate/tls.md", "")
 	r.follow("operate/network.md", "")

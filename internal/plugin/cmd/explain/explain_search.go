@@ -10,8 +10,8 @@ import (
 // synonyms lead from words that are in no heading, or in a misleading one, to the topic that explains them.
 var synonyms = map[string]string{
 	"etcdcluster": "concepts", "etcdarchive": "backup/continuous-backup", "etcdbackup": "backup/on-demand-backup",
-	"etcduser": "connect/give-access", "lineage": "restore/several-histories", "rehearsal": "backup/continuous-backup",
-	"rpo": "backup/continuous-backup", "pitr": "restore/choose-a-point-in-time",
+	"etcduser": "connect/connect-with-a-certificate", "lineage": "restore/several-lineages",
+	"rehearsal": "backup/continuous-backup", "rpo": "backup/continuous-backup", "pitr": "restore/choose-a-point-in-time",
 	"rollback": "restore/roll-back-a-running-cluster",
 	"scale":    "change", "replicas": "change",
 	"resize": "space/expand-volumes", "defrag": "space/defragmentation", "auth": "users",

@@ -68,7 +68,7 @@ func TestExplain_CommonSymptoms(t *testing.T) {
 func TestExplain_OrdinaryWords(t *testing.T) {
 	for word, want := range map[string]string{
 		"backups": "Back up a cluster", "scale": "replicas", "scaling": "replicas", "password": "rotation",
-		"lineage": "Several histories", "rehearsal": "restore test", "EtcdArchive": "Continuous backup",
+		"lineage": "Several lineages", "rehearsal": "restore test", "EtcdArchive": "Continuous backup",
 		"log level": "log-level", "availability zone": "topology", "LoadBalancer": "clientService", "Argo CD": "argocd-cm",
 		"bad certificate": "rejected-connections",
 		"nodePort":        "30000 to 32767", "spec.storage.size": "Default: 8Gi", "sidecar": "explain network/service-meshes",
