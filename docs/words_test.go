@@ -16,7 +16,9 @@ import (
 var retired = map[string]*regexp.Regexp{
 	"take over":    anyOf(`adopt(?:s|ed|ing|ion)?`, `(?:the|a|canceled|earlier) move`),
 	"restore test": anyOf(`rehears\w+`, `keeper`),
-	"history":      anyOf(`lineages?`),
+	"member name":  anyOf(`slots?`),
+	"other data":   anyOf(`witness(?:es)?`),
+	"recover":      anyOf(`salvag\w+`),
 	"permissions":  anyOf(`rights`),
 	"relocate":     anyOf(`mov(?:es?|ing) (?:an? |the )?members?`, `members? (?:\w+ )?move[sd]?`),
 	"transfer":     anyOf(`mov(?:es?|ing) (?:the )?leader\w*`, `leader\w* (?:is )?move[sd]`),
