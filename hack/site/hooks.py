@@ -20,6 +20,7 @@ log = logging.getLogger("mkdocs.hooks")
 
 INDEX = "README.md"
 TROUBLESHOOTING = "troubleshoot.md"
+DEVELOP = "develop/README.md"
 API_REFERENCE = "reference/spec.md"
 MERMAID = "assets/mermaid.min.js"
 # The most lines of a page that only points a released URL to its new place.
@@ -47,10 +48,19 @@ def on_config(config):
 
 
 def navigation(docs):
-    """Returns a section for each row of the index's table. The runbooks follow the troubleshooting page."""
+    """Returns a section for each row of the index's table.
+
+    The runbooks follow the troubleshooting page, and the pages for developers follow their own index.
+    """
     rows = re.findall(r"(?m)^\| (.+?) \|(.*)", (docs / INDEX).read_text())
-    runbooks = [p for p in PAGE_LINK.findall((docs / TROUBLESHOOTING).read_text()) if p.startswith("runbooks/")]
-    sections = [(title, PAGE_LINK.findall(cell) + (runbooks if TROUBLESHOOTING in cell else [])) for title, cell in rows]
+    listed = {
+        TROUBLESHOOTING: [p for p in PAGE_LINK.findall((docs / TROUBLESHOOTING).read_text()) if p.startswith("runbooks/")],
+        DEVELOP: [f"develop/{p}" for p in PAGE_LINK.findall((docs / DEVELOP).read_text())],
+    }
+    sections = [
+        (title, PAGE_LINK.findall(cell) + [p for index in listed if index in cell for p in listed[index]])
+        for title, cell in rows
+    ]
     nav, seen = [{"Home": INDEX}], {INDEX}
     for title, pages in sections:
         if unseen := [page for page in dict.fromkeys(pages) if page not in seen]:

@@ -17,8 +17,9 @@ REPOSITORY = {
     "config/sample.yaml": "kind: Sample\n",
     "docs/README.md": "# Manual\n\nThe pitch.\n\n## Contents\n\n| Task | Pages |\n| --- | --- |\n"
     "| Operate | [Back up](operate/backup.md#storage), [API](reference/spec.md) |\n"
-    "| Troubleshoot | [Symptoms](troubleshoot.md) |\n| Develop | [Design](develop/design/a.md) |\n",
+    "| Troubleshoot | [Symptoms](troubleshoot.md) |\n| Develop | [Overview](develop/README.md) |\n",
     "docs/reference/spec.md": "# API\n\n## EtcdUser\n\n* `secrets[].name` (string, **required**): The name.\n",
+    "docs/develop/README.md": "# Overview\n\n[Design](design/a.md)\n",
     "docs/develop/design/a.md": "# Design\n",
     "docs/troubleshoot.md": "# Troubleshooting\n\n[Slow](runbooks/slow.md)\n",
     "docs/runbooks/slow.md": "# etcd is slow\n",
@@ -43,7 +44,8 @@ class SiteTest(unittest.TestCase):
     def test_navigation_comes_from_the_index_and_leaves_out_stubs(self):
         site = self.build()
         entries = re.findall(r'href="([^"#]+)" class="md-nav__link', (site / "index.html").read_text())
-        self.assertEqual(entries, [".", "operate/backup/", "reference/spec/", "troubleshoot/", "runbooks/slow/", "develop/design/a/"])
+        self.assertEqual(entries, [".", "operate/backup/", "reference/spec/", "troubleshoot/", "runbooks/slow/",
+                                   "develop/", "develop/design/a/"])
         self.assertNotIn("<table", (site / "index.html").read_text())
         self.assertTrue((site / "operate/old/index.html").exists())
         search = (site / "search/search_index.json").read_text()
