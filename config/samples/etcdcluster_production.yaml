@@ -34,7 +34,8 @@ spec:
     maxSize: 10Gi # volumes grow automatically, for a database of up to 4Gi
     reclaimPolicy: Retain
   etcd:
-    httpPort: 2382 # faster, and members finish their requests before they stop. HTTP clients such as Patroni use this port
+    # HTTP clients such as Patroni use this port, once you enable the gateway: docs/operate/connect.md#the-json-gateway
+    httpPort: 2382 # faster, and members finish their requests before they stop
     autoCompaction: # remove this if a kube-apiserver uses the cluster
       mode: Periodic
       retention: 1h
