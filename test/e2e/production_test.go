@@ -61,7 +61,8 @@ func TestProductionSample_FollowsTheManual(t *testing.T) {
 
 func (r *reader) changeSettings() {
 	r.edits = append(r.edits, "Namespace: storage", "Namespace: "+r.namespace, "web", r.namespace)
-	r.follow("operate/connect.md", "Give access", "Try the access")
+	r.follow("operate/connect.md", "Give access", "Connect with a certificate", "Try the access",
+		"Connect with a password")
 	r.follow("operate/users.md", "")
 	r.follow("operate/tls.md", "")
 	r.follow("operate/network.md", "")
@@ -74,7 +75,7 @@ func (r *reader) runDrill(c *cluster) {
 	time.Sleep(11 * time.Second) // a restore may lose the default interval plus one second
 	before := c.incarnations()
 	r.answerRecover("drill")
-	r.follow("operate/disaster.md", "Restore a copy", "Destroy and recover the copy", "Clean up")
+	r.follow("operate/drill.md", "Restore a copy", "Destroy and recover the copy", "Clean up")
 	c.remade(before, false, false)
 	r.archived("demo")
 	r.eventually("waiting until nothing of the drill is left", settle, func(context.Context) string {
