@@ -11,6 +11,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/tools/events"
 	"k8s.io/client-go/util/workqueue"
+	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -192,6 +193,8 @@ type outcome struct {
 	news []steps.Step
 	// settles is true when the live check rejected something, possibly only for a moment.
 	settles bool
+	// early is true when the observation predates the effects of a new spec, so that it cannot show Ready.
+	early bool
 	// later is the delay before retrying what was not possible yet; zero if there is nothing to retry.
 	later time.Duration
 	// problems are what prevented an ensure or the step.
@@ -206,6 +209,7 @@ type outcome struct {
 func (r *EtcdClusterReconciler) act(ctx context.Context, c *state.Cluster, d plan.Decision) outcome {
 	var o outcome
 	open := false
+	r.Executor.Keeper(c).Begin(c.Object)
 	for _, s := range d.Ensures {
 		share, cancel := shareOf(ctx)
 		done := r.do(share, c, s, &o)
@@ -219,7 +223,24 @@ func (r *EtcdClusterReconciler) act(ctx context.Context, c *state.Cluster, d pla
 	if _, starts := d.Step.(steps.StartMembers); d.Step != nil && (!starts || !open) {
 		o.done = r.do(ctx, c, d.Step, &o)
 	}
+	if o.early = r.seesEditFirst(c, o); o.early {
+		o.later = soonest(o.later, unsettledPoll)
+	}
 	return o
+}
+
+// maxEarly is how many reconciles in a row may keep a new spec from being reported as Ready.
+const maxEarly = 10
+
+// seesEditFirst reports whether the spec has no status yet, and this reconcile has only begun to apply it.
+func (r *EtcdClusterReconciler) seesEditFirst(c *state.Cluster, o outcome) bool {
+	mem := r.memoryOf(c.Object)
+	if ptr.Deref(c.Object.Status.ObservedGeneration, 0) == c.Object.Generation {
+		mem.early = 0
+		return false
+	}
+	mem.early++
+	return mem.early <= maxEarly && (o.later > 0 || r.Expect.Pending(client.ObjectKeyFromObject(c.Object)))
 }
 
 // shareOf gives an ensure half of the remaining time, excluding the time reserved for the step. So an ensure that waits

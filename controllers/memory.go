@@ -12,6 +12,8 @@ type clusterMemory struct {
 	written    written
 	polls      polls
 	unreported unreported
+	// early counts the reconciles since the spec was edited, until it has a status.
+	early int
 }
 
 // memoryOf must only be called by the cluster's reconcile.

@@ -7,7 +7,6 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -30,11 +29,6 @@ func (c ownerClient) Patch(
 	ctx context.Context, obj client.Object, patch client.Patch, opts ...client.PatchOption,
 ) error {
 	return withoutWaiting(obj, func() error { return c.Client.Patch(ctx, obj, patch, opts...) })
-}
-
-// Apply implements client.Client.
-func (c ownerClient) Apply(ctx context.Context, obj runtime.ApplyConfiguration, opts ...client.ApplyOption) error {
-	return withoutWaiting(obj, func() error { return c.Client.Apply(ctx, obj, opts...) })
 }
 
 // withoutWaiting retries the write without blockOwnerDeletion if the API server does not know the owner's kind yet.

@@ -41,11 +41,7 @@ const statusLag = time.Second
 func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d plan.Decision, o outcome) error {
 	obj := c.Object.DeepCopy()
 	before := obj.Status.DeepCopy()
-	outside := o.problems
-	if r.Observer.Nodes { // an operator that is restricted to namespaces reads no cluster-scoped objects
-		outside = slices.Concat(outside, r.protection.problems(ctx, r.Observer.Live, c))
-	}
-	report := status.Of(c, d, outside)
+	report := status.Of(c, d, slices.Concat(o.problems, r.surroundings(ctx, c)))
 	obj.Status = report.Status
 	if !c.Etcd.CutShort {
 		r.Metrics.observe(c, report)
@@ -69,7 +65,9 @@ func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d 
 		log.FromContext(ctx).Info("Done", "step", s.String())
 		r.Events.Eventf(obj, nil, corev1.EventTypeNormal, reasonOf(s), actionOf(s), "%s", newsNote(s))
 	}
-	if c.Etcd.CutShort || o.done && len(o.problems) == 0 && now.Sub(unreported.since) < statusLag {
+	// Invariant: Ready for a generation rests on an observation from after the writes that it has caused.
+	premature := o.early && meta.IsStatusConditionTrue(obj.Status.Conditions, v1alpha1.ConditionReady)
+	if c.Etcd.CutShort || premature || o.done && len(o.problems) == 0 && now.Sub(unreported.since) < statusLag {
 		return nil
 	}
 	if err := r.writeStatus(ctx, before, obj); err != nil {
@@ -79,6 +77,18 @@ func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d 
 		r.reportTransition(ctx, obj, meta.FindStatusCondition(before.Conditions, cond.Type), cond)
 	}
 	return nil
+}
+
+// surroundings are the problems that come from other people's objects, which no rule acts on.
+func (r *EtcdClusterReconciler) surroundings(ctx context.Context, c *state.Cluster) reasons.Problems {
+	found := otherBudgets(ctx, r.Client, c)
+	if overridden := r.Executor.Keeper(c).Overridden(); overridden != "" {
+		found = append(found, reasons.Note(v1alpha1.ReasonAsSpecified, overridden))
+	}
+	if r.Observer.Nodes { // an operator that is restricted to namespaces reads no cluster-scoped objects
+		found = append(found, r.protection.problems(ctx, r.Observer.Live, c)...)
+	}
+	return found
 }
 
 const (

@@ -44,6 +44,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/crd"
 	"github.com/quorate/quorate/internal/operator/mountretry"
 	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/owned"
 	"github.com/quorate/quorate/internal/operator/pages"
 )
 
@@ -98,16 +99,17 @@ func CacheOptions(namespaces []string) cache.Options {
 		Label:     ownObjects(),
 		Transform: cache.TransformStripManagedFields(),
 	}
-	ofArchives := cache.ByObject{Label: having(jobs.LabelArchive), Transform: cache.TransformStripManagedFields()}
+	kept := cache.ByObject{Label: ownObjects(), Transform: owned.TrimManagedFields}
+	ofArchives := cache.ByObject{Label: having(jobs.LabelArchive), Transform: kept.Transform}
 	// Kubernetes copies the cluster's label to the slices of all its Services, so that would select thousands.
 	ownSlices := cache.ByObject{
-		Label: labels.Set{discoveryv1.LabelManagedBy: network.SliceManager}.AsSelector(), Transform: own.Transform,
+		Label: labels.Set{discoveryv1.LabelManagedBy: network.SliceManager}.AsSelector(), Transform: kept.Transform,
 	}
 	all := cache.TransformStripManagedFields()
 	opts := cache.Options{DefaultTransform: all, ByObject: map[client.Object]cache.ByObject{
-		&corev1.Pod{}: own, &corev1.PersistentVolumeClaim{}: own, &corev1.Service{}: own, &corev1.ConfigMap{}: own,
-		&corev1.Secret{}:                own,
-		&policyv1.PodDisruptionBudget{}: own, &networkingv1.NetworkPolicy{}: own, &corev1.Node{}: {Transform: stripNode},
+		&corev1.Pod{}: own, &corev1.PersistentVolumeClaim{}: own, &corev1.Service{}: kept, &corev1.ConfigMap{}: own,
+		&policyv1.PodDisruptionBudget{}: {Transform: kept.Transform}, // all, because another one blocks evictions
+		&corev1.Secret{}:                own, &networkingv1.NetworkPolicy{}: kept, &corev1.Node{}: {Transform: stripNode},
 		&corev1.PersistentVolume{}: {Transform: stripPV}, &discoveryv1.EndpointSlice{}: ownSlices,
 		&appsv1.Deployment{}: ofArchives, &batchv1.CronJob{}: ofArchives, &batchv1.Job{}: ofArchives,
 	}}

@@ -83,8 +83,8 @@ type EtcdClusterSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self in [0, 1, 3, 5, 7]",message="replicas must be 1, 3, 5 or 7: an even number of members tolerates no more failures than the odd number below it, and more than 7 make every write slower"
 	Replicas *int32 `json:"replicas,omitempty"`
 
-	// version is the etcd version, as MAJOR.MINOR.PATCH without a leading "v". If unset, the cluster stays on the
-	// version that was the operator's default when the cluster was created.
+	// version is the etcd version, as MAJOR.MINOR.PATCH without a leading "v". If unset, a new cluster gets the
+	// operator's default, and an existing one stays on the version that it runs.
 	// +optional
 	// +kubebuilder:validation:MaxLength=64
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[0-9]+[.][0-9]+[.][0-9]+$')",message="version must be a full etcd release number without a leading 'v', in the form MAJOR.MINOR.PATCH"

@@ -40,6 +40,7 @@ func restoreMember(ctx context.Context, args []string) error {
 		inspect.target, inspect.work = o.target, job.Work
 		return inspect.run(ctx, at)
 	}
+	job.Version = *version
 	run := salvage.Run
 	if len(source.Access.URLs) > 0 {
 		source.Copier.Version, source.Copier.Quota = *version, *quota

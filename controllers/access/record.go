@@ -5,6 +5,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/permissions"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
@@ -64,7 +65,7 @@ func (o observation) recordFor(users []permissions.User) jobs.RootUser {
 			cas = append(cas, w.CAs...)
 		}
 		removed := slices.DeleteFunc(o.store.Unwanted(users), permissions.IsPasswordUser)
-		if !record.Managed || len(o.tenants(users))+len(removed) > 0 {
+		if !record.Managed || len(o.tenants(users)) > 0 || len(removed) > 0 && !o.inheritsRecord() {
 			cas = append(cas, o.signers()...)
 		}
 		record.TenantCAs = slices.Clone(record.TenantCAs)
@@ -77,6 +78,12 @@ func (o observation) recordFor(users []permissions.User) jobs.RootUser {
 	}
 	record.Managed = true
 	return record
+}
+
+// inheritsRecord reports whether the record comes with data from an earlier EtcdCluster. It then names the CAs of that
+// cluster's users. The operator's own CAs of today have signed for a user only if it names them, too.
+func (o observation) inheritsRecord() bool {
+	return o.secret != nil && o.secret.CreationTimestamp.Before(&o.cluster.CreationTimestamp) && !certs.HasSource(o.cluster)
 }
 
 // newcomers are the etcd names of the EtcdUsers that have never had a certificate.

@@ -2,13 +2,15 @@ package etcdarchive
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 
 	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -16,28 +18,19 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/operator/backups"
+	"github.com/quorate/quorate/internal/operator/owned"
 )
 
-// apply writes an object if it differs from what was applied last. It takes over an object that a former EtcdArchive
-// has left.
+// apply creates an object or keeps it as desired. It takes over an object that a former EtcdArchive has left.
 func (r *Reconciler) apply(ctx context.Context, a *v1alpha1.EtcdArchive, desired client.Object) error {
-	hash, err := json.Marshal(desired)
-	if err != nil {
-		return fmt.Errorf("encode %s: %w", desired.GetName(), err)
-	}
-	jobs.SetDesired(desired, string(hash))
+	owned.Record(desired)
 	present, err := r.present(ctx, desired)
 	switch {
 	case err != nil:
 		return err
 	case present == nil:
+		return r.Client.Create(ctx, desired.DeepCopyObject().(client.Object))
 	case metav1.IsControlledBy(present, a):
-		if jobs.SameDesired(present, desired) {
-			return nil
-		}
-		if err := r.try(ctx, desired); err != nil {
-			return err
-		}
 	case !Left(present, a.Name):
 		return &foreignError{object: desired, owner: metav1.GetControllerOf(present)}
 	default:
@@ -45,11 +38,21 @@ func (r *Reconciler) apply(ctx context.Context, a *v1alpha1.EtcdArchive, desired
 			return err
 		}
 	}
-	//nolint:staticcheck // the typed apply wants generated configurations of all that a Pod has
-	if err := r.Client.Patch(ctx, desired, client.Apply, fieldOwner, client.ForceOwnership); err != nil {
-		return fmt.Errorf("apply %s: %w", desired.GetName(), err)
+	_, err = r.keeperOf(a).Keep(present, desired, func(live, wanted client.Object) error {
+		if err := r.try(ctx, desired); err != nil {
+			return err
+		}
+		return r.Client.Patch(ctx, wanted, owned.Patch(live))
+	})
+	return err
+}
+
+func (r *Reconciler) keeperOf(a *v1alpha1.EtcdArchive) *owned.Keeper {
+	key := client.ObjectKeyFromObject(a).String()
+	if r.keepers.Of(key) == nil {
+		r.keepers.Keep(key, &owned.Keeper{})
 	}
-	return nil
+	return r.keepers.Of(key)
 }
 
 // try returns an error if the object is an archiver whose new Pod the API server would reject.
@@ -85,28 +88,26 @@ func notApplied(err error, a *v1alpha1.EtcdArchive) *reasons.Problem {
 
 // present is the existing object with the name of the desired one; nil if there is no such object. The cache only has
 // objects with the label of archives. So the API server is asked as well before an object is made.
-func (r *Reconciler) present(ctx context.Context, desired client.Object) (metav1.Object, error) {
-	cached, _ := desired.DeepCopyObject().(client.Object)
+func (r *Reconciler) present(ctx context.Context, desired client.Object) (client.Object, error) {
+	var cached client.Object = &batchv1.CronJob{}
+	var list client.ObjectList = &batchv1.CronJobList{}
+	if _, is := desired.(*appsv1.Deployment); is {
+		cached, list = &appsv1.Deployment{}, &appsv1.DeploymentList{}
+	}
 	err := r.Client.Get(ctx, client.ObjectKeyFromObject(desired), cached)
-	if err == nil {
-		return cached, nil
+	if apierrors.IsNotFound(err) {
+		cached = nil
+		err = errors.Join(r.Live.List(ctx, list, client.InNamespace(desired.GetNamespace()),
+			client.MatchingFields{metav1.ObjectNameField: desired.GetName()}),
+			meta.EachListItem(list, func(item runtime.Object) error {
+				cached, _ = item.(client.Object)
+				return nil
+			}))
 	}
-	if !apierrors.IsNotFound(err) {
-		return nil, fmt.Errorf("read %s: %w", desired.GetName(), err)
-	}
-	var list metav1.PartialObjectMetadataList
-	kind := desired.GetObjectKind().GroupVersionKind()
-	kind.Kind += "List"
-	list.SetGroupVersionKind(kind)
-	err = r.Live.List(ctx, &list, client.InNamespace(desired.GetNamespace()),
-		client.MatchingFields{metav1.ObjectNameField: desired.GetName()})
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", desired.GetName(), err)
 	}
-	if len(list.Items) == 0 {
-		return nil, nil
-	}
-	return &list.Items[0], nil
+	return cached, nil
 }
 
 // Left reports whether an object was created for the archive of this name but has no owner. Either the owner was

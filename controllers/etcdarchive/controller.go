@@ -32,6 +32,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/crd"
+	"github.com/quorate/quorate/internal/operator/memory"
+	"github.com/quorate/quorate/internal/operator/owned"
 	"github.com/quorate/quorate/internal/operator/pages"
 )
 
@@ -42,7 +44,6 @@ const (
 	startingPoll = 2 * time.Second
 	// maxMessage bounds the messages of conditions, in bytes. Kubernetes takes 32768.
 	maxMessage = 2400
-	fieldOwner = client.FieldOwner("quorate")
 )
 
 // Reconciler reconciles EtcdArchives.
@@ -66,6 +67,7 @@ type Reconciler struct {
 
 	// backups reports whether the EtcdBackup CRD is installed.
 	backups bool
+	keepers memory.PerObject[*owned.Keeper]
 }
 
 // Installed reports whether the API server knows one of the operator's kinds.
@@ -112,7 +114,7 @@ func (r *Reconciler) archivesOf(ctx context.Context, cluster client.Object) []re
 // +kubebuilder:rbac:groups=quorate.dev,resources=etcdarchives/finalizers,verbs=update
 // +kubebuilder:rbac:groups=apps,resources=deployments,verbs=list;watch;create;patch;delete
 // +kubebuilder:rbac:groups=batch,resources=cronjobs,verbs=list;watch;create;patch;delete
-// +kubebuilder:rbac:groups=batch,resources=jobs,verbs=list;watch;create
+// +kubebuilder:rbac:groups=batch,resources=jobs,verbs=list;watch;create;delete
 
 // Reconcile runs an archiver for the cluster, and reports its progress.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
@@ -120,6 +122,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if err := r.Client.Get(ctx, req.NamespacedName, a); err != nil {
 		if apierrors.IsNotFound(err) {
 			r.Metrics.forget(req.NamespacedName)
+			r.keepers.Forget(req.String())
 			return ctrl.Result{}, nil
 		}
 		return ctrl.Result{}, fmt.Errorf("read the EtcdArchive: %w", err)
@@ -127,10 +130,22 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if !a.DeletionTimestamp.IsZero() {
 		return ctrl.Result{}, nil // Kubernetes collects what it owns; the store stays as it is
 	}
+	switch next, err := r.reconcile(ctx, a); {
+	case apierrors.IsConflict(err), apierrors.IsAlreadyExists(err): // the cache is behind
+		return ctrl.Result{RequeueAfter: time.Second}, nil
+	case err != nil:
+		return ctrl.Result{}, err
+	default:
+		return ctrl.Result{RequeueAfter: next}, nil
+	}
+}
+
+// reconcile returns when to poll next.
+func (r *Reconciler) reconcile(ctx context.Context, a *v1alpha1.EtcdArchive) (time.Duration, error) {
 	seen := observation{now: r.Now()}
 	seen.plan(a)
 	if err := r.observe(ctx, a, &seen); err != nil {
-		return ctrl.Result{}, err
+		return 0, err
 	}
 	before := a.Status.DeepCopy()
 	a.Status = status(a, seen)
@@ -141,10 +156,13 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	r.Metrics.set(a, seen.report, seen.every(), seen.now)
 	if !equality.Semantic.DeepEqual(*before, a.Status) {
 		if err := r.Client.Status().Update(ctx, a); err != nil {
-			return ctrl.Result{}, fmt.Errorf("write the status: %w", err)
+			return 0, fmt.Errorf("write the status: %w", err)
 		}
 	}
-	return ctrl.Result{RequeueAfter: nextPoll(a, seen.now)}, nil
+	if seen.trial != nil && seen.refused == nil {
+		return startingPoll, r.clearTrials(ctx, seen)
+	}
+	return nextPoll(a, seen.now), errors.Join(r.clearJobs(ctx, a, seen), r.clearTrials(ctx, seen))
 }
 
 func nextPoll(a *v1alpha1.EtcdArchive, now time.Time) time.Duration {
@@ -159,6 +177,10 @@ func (r *Reconciler) observe(ctx context.Context, a *v1alpha1.EtcdArchive, seen 
 	if err := r.readSecrets(ctx, a, seen); err != nil {
 		return err
 	}
+	if err := r.readPods(ctx, a, seen); err != nil {
+		return err
+	}
+	r.keeperOf(a).Begin(a)
 	c := &v1alpha1.EtcdCluster{}
 	err := r.Client.Get(ctx, types.NamespacedName{Namespace: a.Namespace, Name: a.Spec.ClusterName}, c)
 	if err != nil && !apierrors.IsNotFound(err) {
@@ -173,6 +195,7 @@ func (r *Reconciler) observe(ctx context.Context, a *v1alpha1.EtcdArchive, seen 
 			}
 		}
 	}
+	seen.overridden = r.keeperOf(a).Overridden()
 	return r.ask(ctx, a, seen)
 }
 
@@ -192,9 +215,13 @@ func (r *Reconciler) run(ctx context.Context, a *v1alpha1.EtcdArchive, seen *obs
 	keeper := jobs.ArchiveKeeper(cluster, a, kept)
 	backups.SettingsOf(cluster.Object).Record(keeper)
 	diagnosis.New(r.Live).AvoidMultiAttach(ctx, a.Namespace, &keeper.Spec.JobTemplate.Spec.Template.Spec)
-	err = r.apply(ctx, a, keeper)
+	if err = r.apply(ctx, a, keeper); err == nil {
+		seen.keeper = keeper
+	}
 	if a.Spec.Snapshots == nil { // a problem with one of them does not block the other
-		return errors.Join(r.apply(ctx, a, jobs.Archiver(cluster, a)), err)
+		archiver := jobs.Archiver(cluster, a)
+		seen.archiverSpec = jobs.HelperSpec(&archiver.Spec.Template)
+		return errors.Join(r.apply(ctx, a, archiver), err)
 	}
 	if err != nil {
 		return err
@@ -226,10 +253,22 @@ func (r *Reconciler) template(ctx context.Context, a *v1alpha1.EtcdArchive, seen
 		seen.refused = new(reasons.NotApplied.With(strings.Join(faults, "; ")).Do(reasons.CorrectClusterField.With(c.Name)))
 		return nil, nil
 	}
+	with := func(s backups.Settings) *state.Cluster {
+		return &state.Cluster{
+			Object: s.In(c), OperatorImage: r.Image, ImageRepository: r.EtcdRepository, PlatformIDs: r.PlatformIDs,
+		}
+	}
+	if recorded != nil && !podsBroken(a) && !equality.Semantic.DeepEqual(recorded.HelperPods, settings.HelperPods) {
+		works, err := r.tryHelperPods(ctx, a, seen, jobs.ArchiveTrial(with(*recorded), a), jobs.ArchiveTrial(with(settings), a))
+		if err != nil {
+			return nil, err
+		}
+		if !works {
+			settings.HelperPods = recorded.HelperPods
+		}
+	}
 	seen.held = !settings.Equal(backups.SettingsOf(c))
-	return &state.Cluster{
-		Object: settings.In(c), OperatorImage: r.Image, ImageRepository: r.EtcdRepository, PlatformIDs: r.PlatformIDs,
-	}, nil
+	return with(settings), nil
 }
 
 // podsBroken reports whether a change of the archive's Pods would interrupt nothing.
@@ -270,18 +309,6 @@ func (r *Reconciler) endArchiver(ctx context.Context, a *v1alpha1.EtcdArchive) e
 	}
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("delete the archiver: %w", err)
-	}
-	return nil
-}
-
-// snapshotNow starts a Job once.
-func (r *Reconciler) snapshotNow(ctx context.Context, job *batchv1.Job) error {
-	err := r.Client.Get(ctx, client.ObjectKeyFromObject(job), &batchv1.Job{})
-	if apierrors.IsNotFound(err) {
-		err = r.Client.Create(ctx, job)
-	}
-	if err != nil && !apierrors.IsAlreadyExists(err) {
-		return fmt.Errorf("start a snapshot: %w", err)
 	}
 	return nil
 }

@@ -33,19 +33,26 @@ const (
 	recentCrash = 10 * time.Minute
 )
 
-// ask observes the archive's Pods: what they report, or why they do not run.
-func (r *Reconciler) ask(ctx context.Context, a *v1alpha1.EtcdArchive, seen *observation) (err error) {
+// readPods reads the archive's Pods, and the Jobs that they belong to.
+func (r *Reconciler) readPods(ctx context.Context, a *v1alpha1.EtcdArchive, seen *observation) (err error) {
 	var pods corev1.PodList
 	if err := r.Live.List(ctx, &pods, client.InNamespace(a.Namespace), client.MatchingLabels{
 		jobs.LabelArchive: a.Name,
 	}); err != nil {
 		return fmt.Errorf("list the archive's Pods: %w", err)
 	}
+	seen.pods = pods.Items
+	seen.jobs, err = r.readJobs(ctx, a, pods.Items)
+	return err
+}
+
+// ask observes the archive's Pods: what they report, or why they do not run.
+func (r *Reconciler) ask(ctx context.Context, a *v1alpha1.EtcdArchive, seen *observation) (err error) {
 	if a.Spec.Snapshots != nil {
-		seen.snapshots(a, pods.Items)
-		seen.waiting, err = r.heldUpJob(ctx, a, jobs.ComponentArchiveSnapshot, pods.Items, seen.now)
+		seen.snapshots(a, seen.pods)
+		seen.waiting = r.heldUpJob(ctx, a, jobs.ComponentArchiveSnapshot, seen)
 	} else {
-		err = r.askContinuous(ctx, a, pods.Items, seen)
+		err = r.askContinuous(ctx, a, seen.pods, seen)
 	}
 	seen.size = backups.ReadDestination(ctx, r.Live, a, seen.withFullVolume()).Size
 	return err
@@ -69,6 +76,7 @@ func (r *Reconciler) askContinuous(
 	for _, pod := range archivers {
 		if seen.report == nil {
 			r.askArchiver(ctx, pod, seen)
+			seen.restarting = seen.archiverSpec != "" && jobs.HelperSpec(pod) != seen.archiverSpec
 		}
 	}
 	if len(archivers) == 0 {
@@ -76,8 +84,8 @@ func (r *Reconciler) askContinuous(
 			return err
 		}
 	}
-	seen.restoreTestProblem, err = r.heldUpJob(ctx, a, jobs.ComponentArchiveKeeper, pods, seen.now)
-	return err
+	seen.restoreTestProblem = r.heldUpJob(ctx, a, jobs.ComponentArchiveKeeper, seen)
+	return nil
 }
 
 // ofComponent selects Pods that are not being deleted.
@@ -141,24 +149,20 @@ func (r *Reconciler) refusedArchiver(ctx context.Context, a *v1alpha1.EtcdArchiv
 
 // heldUpJob says why the Pod of one of the archive's Jobs is not created or does not start; nil if nothing is wrong.
 func (r *Reconciler) heldUpJob(
-	ctx context.Context, a *v1alpha1.EtcdArchive, component string, pods []corev1.Pod, now time.Time,
-) (*reasons.Problem, error) {
-	for _, pod := range ofComponent(pods, component) {
-		if p := diagnosis.New(r.Live).Pending(ctx, pod, now); p != nil {
-			return p, nil
+	ctx context.Context, a *v1alpha1.EtcdArchive, component string, seen *observation,
+) *reasons.Problem {
+	for _, pod := range ofComponent(seen.pods, component) {
+		if p := diagnosis.New(r.Live).Pending(ctx, pod, seen.now); p != nil {
+			return p
 		}
 	}
-	var list batchv1.JobList
-	if err := r.Client.List(ctx, &list, client.InNamespace(a.Namespace), client.MatchingLabels{
-		jobs.LabelArchive: a.Name, metadata.ComponentLabel: component,
-	}); err != nil {
-		return nil, fmt.Errorf("list the archive's Jobs: %w", err)
-	}
 	var refusal error
-	for i := 0; i < len(list.Items) && refusal == nil; i++ {
-		refusal = backups.RefusedPod(ctx, r.Client, &list.Items[i], pods)
+	for _, j := range seen.jobs {
+		if refusal == nil && j.Labels[metadata.ComponentLabel] == component {
+			refusal = backups.RefusedPod(ctx, r.Client, j.Job, seen.pods)
+		}
 	}
-	return backups.OfRefusal(refusal, a.Spec.ClusterName), nil
+	return backups.OfRefusal(refusal, a.Spec.ClusterName)
 }
 
 // RefusedPod returns why Kubernetes rejects the Pod of a Job that has none, or "".

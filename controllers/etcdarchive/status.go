@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/robfig/cron/v3"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -33,6 +34,16 @@ type observation struct {
 	cluster *v1alpha1.EtcdCluster
 	// defaultVersion is the etcd release of a new cluster without spec.version.
 	defaultVersion string
+	pods           []corev1.Pod
+	jobs           []backups.Job
+	// keeper is the CronJob as it was applied, and trial the Pod that tries new settings. Either may be nil.
+	keeper *batchv1.CronJob
+	trial  *corev1.Pod
+	// archiverSpec identifies the archiver's template, and restarting reports whether its Pod still has another one.
+	archiverSpec string
+	restarting   bool
+	// overridden names the values that admission does not let the operator set.
+	overridden string
 	// report is what the archiver reports. waiting is why its Pod, or a snapshot Pod, does not run or respond.
 	report  *report.Report
 	waiting *reasons.Problem
@@ -220,9 +231,14 @@ func (o observation) ready(a *v1alpha1.EtcdArchive, archiving, proven verdict, g
 		return proven
 	case len(gaps) > 0 && open(gaps[len(gaps)-1]):
 		return no(reasons.Note(v1alpha1.ReasonRevisionsMissing, describeMissing(gaps)))
+	case o.restarting:
+		return starting("the archiver is restarting with new settings")
+	case o.held && o.trial != nil:
+		archiving.Message += ". Backup Pods keep their previous settings until Pod " + o.trial.Name + " has tried the new ones"
 	case o.held:
 		archiving.Message += ". Backup Pods keep their previous settings until the EtcdCluster is Ready with its new spec"
 	}
+	archiving.Message = reasons.Join(archiving.Message, o.overridden)
 	return archiving
 }
 

@@ -121,28 +121,36 @@ func (r *Reconciler) observe(ctx context.Context, b *v1alpha1.EtcdBackup) (seen 
 	begun := err == nil
 	if begun && !metav1.IsControlledBy(job, b) {
 		seen.waiting = new(reasons.BackupSlow.With("the Job of a previous EtcdBackup with this name is being deleted"))
-		return seen, r.end(ctx, job, etcdarchive.Left(job, b.Spec.ArchiveName)) // what it copies is an older state
+		if !etcdarchive.Left(job, b.Spec.ArchiveName) {
+			return seen, nil
+		}
+		return seen, backups.Job{Job: job}.Delete(ctx, r.Client) // what it copies is an older state
 	}
 	a, c, err := r.source(ctx, b, &seen)
 	if err != nil {
 		return seen, err
 	}
+	if seen.reason == "" {
+		if seen.wanted, err = r.jobFor(ctx, b, a, c); err != nil {
+			return seen, err
+		}
+	}
 	switch {
 	case begun:
 		err = r.ask(ctx, b, a, job, &seen)
-	case seen.reason == "":
-		err = r.start(ctx, b, a, c, &seen)
+	case seen.wanted != nil:
+		err = r.start(ctx, &seen)
 	}
 	return seen, err
 }
 
-// start creates the Job, with the settings that the archive's own Pods have.
-func (r *Reconciler) start(
-	ctx context.Context, b *v1alpha1.EtcdBackup, a *v1alpha1.EtcdArchive, c *v1alpha1.EtcdCluster, seen *observation,
-) error {
+// jobFor returns the Job, with the settings that the archive's own Pods have.
+func (r *Reconciler) jobFor(
+	ctx context.Context, b *v1alpha1.EtcdBackup, a *v1alpha1.EtcdArchive, c *v1alpha1.EtcdCluster,
+) (*batchv1.Job, error) {
 	settings, err := backups.ReadSettings(ctx, r.Client, a)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if settings != nil {
 		c = settings.In(c)
@@ -150,11 +158,16 @@ func (r *Reconciler) start(
 	cluster := &state.Cluster{
 		Object: c, OperatorImage: r.Image, ImageRepository: r.EtcdRepository, PlatformIDs: r.PlatformIDs,
 	}
-	job := jobs.BackupJob(cluster, a, b)
+	return jobs.BackupJob(cluster, a, b), nil
+}
+
+// start creates the Job.
+func (r *Reconciler) start(ctx context.Context, seen *observation) error {
+	job := seen.wanted
 	diagnosis.New(r.Live).AvoidMultiAttach(ctx, job.Namespace, &job.Spec.Template.Spec)
 	switch err := r.Client.Create(ctx, job); {
 	case apierrors.IsForbidden(err), apierrors.IsInvalid(err):
-		seen.waiting = backups.OfRefusal(err, c.Name)
+		seen.waiting = backups.OfRefusal(err, job.Labels[jobs.LabelArchived])
 	case client.IgnoreAlreadyExists(err) != nil:
 		return fmt.Errorf("start the Job: %w", err)
 	}
@@ -194,7 +207,8 @@ func (r *Reconciler) ask(
 	}); err != nil {
 		return fmt.Errorf("list the Pods of the Job: %w", err)
 	}
-	seen.read(pods.Items, job)
+	j := backups.JobOf(job, pods.Items)
+	seen.read(pods.Items, j)
 	seen.waiting = backups.OfRefusal(backups.RefusedPod(ctx, r.Client, job, pods.Items), job.Labels[jobs.LabelArchived])
 	for i := range pods.Items {
 		seen.waiting = cmp.Or(seen.waiting, diagnosis.New(r.Live).Pending(ctx, &pods.Items[i], r.now()))
@@ -202,30 +216,19 @@ func (r *Reconciler) ask(
 	if a != nil {
 		seen.destination = backups.ReadDestination(ctx, r.Live, a, seen.failed)
 	}
-	if seen.unreported {
-		return r.clear(ctx, b) // another Pod finds in the store what this one has made
+	// Without a report, another Pod finds in the store what this one has made.
+	if seen.unreported || seen.made == nil && !seen.gaveUp && seen.wanted != nil && j.Outdated(seen.wanted.Spec.Template) {
+		return j.Delete(ctx, r.Client)
 	}
-	return nil
+	return j.EndFailedPods(ctx, r.Client)
 }
 
 // clear deletes the Job with its Pods, if it exists.
 func (r *Reconciler) clear(ctx context.Context, b *v1alpha1.EtcdBackup) error {
 	job := &batchv1.Job{}
 	err := r.Client.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: jobs.BackupJobName(b.Name)}, job)
-	if err != nil {
+	if err != nil || !metav1.IsControlledBy(job, b) {
 		return client.IgnoreNotFound(err)
 	}
-	return r.end(ctx, job, metav1.IsControlledBy(job, b))
-}
-
-// end deletes a Job with its Pods if it is ours.
-func (r *Reconciler) end(ctx context.Context, job *batchv1.Job, ours bool) error {
-	if !ours || !job.DeletionTimestamp.IsZero() {
-		return nil
-	}
-	err := r.Client.Delete(ctx, job, client.PropagationPolicy(metav1.DeletePropagationBackground))
-	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("delete the Job %s: %w", job.Name, err)
-	}
-	return nil
+	return backups.Job{Job: job}.Delete(ctx, r.Client)
 }

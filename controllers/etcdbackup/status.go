@@ -3,7 +3,6 @@ package etcdbackup
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -24,6 +23,8 @@ import (
 type observation struct {
 	// reason and missing say what the copy needs but does not exist.
 	reason, missing string
+	// wanted is the Job that the specs ask for; nil if something is missing.
+	wanted *batchv1.Job
 	// made is the Job's result; nil until it is done.
 	made *report.Made
 	// failed is the error of its last attempt, and waiting is why its Pod is not running.
@@ -57,18 +58,13 @@ func missing(
 }
 
 // read records the results of a Job's Pods, and the outcome of the Job.
-func (o *observation) read(pods []corev1.Pod, job *batchv1.Job) {
+func (o *observation) read(pods []corev1.Pod, job backups.Job) {
 	for i := range pods {
 		made, _, _ := etcdarchive.Outcome(&pods[i])
 		o.made, o.failed = cmp.Or(made, o.made), backups.Later(o.failed, backups.LastFailure(&pods[i]))
 	}
-	ended := func(kind batchv1.JobConditionType) bool {
-		return slices.ContainsFunc(job.Status.Conditions, func(c batchv1.JobCondition) bool {
-			return c.Type == kind && c.Status == corev1.ConditionTrue
-		})
-	}
-	o.gaveUp = o.made == nil && ended(batchv1.JobFailed)
-	o.unreported = o.made == nil && ended(batchv1.JobComplete)
+	o.gaveUp = o.made == nil && job.Is(batchv1.JobFailed)
+	o.unreported = o.made == nil && job.Is(batchv1.JobComplete)
 }
 
 // status builds the user-visible status.

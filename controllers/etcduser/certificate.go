@@ -120,6 +120,17 @@ func (o observation) renewAt(u *v1alpha1.EtcdUser, c *x509.Certificate) time.Tim
 	return at
 }
 
+// keptLifetime returns a sentence for the status if a longer lifetime waits for the next renewal.
+func (o observation) keptLifetime(u *v1alpha1.EtcdUser, c *x509.Certificate) string {
+	wanted := request(u, o.cluster).Lifetime
+	if certs.HasSource(o.cluster) || pki.HasLifetime(c.NotBefore, c.NotAfter, wanted) ||
+		!slices.ContainsFunc(o.clientCA.signedBy.Certificates(), func(ca *x509.Certificate) bool { return c.NotAfter.Before(ca.NotAfter) }) {
+		return ""
+	}
+	return "The longer lifetime applies from the next renewal. To renew now, set the annotation " +
+		v1alpha1.AnnotationRenewCertificates + " to the current time"
+}
+
 // ignoredRenewal returns a sentence to append to the status if the user's renewal annotation has no effect.
 func ignoredRenewal(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) string {
 	const ignored = ". The annotation " + v1alpha1.AnnotationRenewCertificates + " is ignored"

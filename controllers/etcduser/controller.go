@@ -19,8 +19,10 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers/access"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/operator/memory"
+	"github.com/quorate/quorate/internal/operator/owned"
 )
 
 const (
@@ -51,9 +53,10 @@ type Reconciler struct {
 
 	woken  chan event.GenericEvent
 	shares shares
-	// orders and backoffs are kept by the key of the user.
+	// orders, backoffs and keepers are kept by the key of the user.
 	orders   memory.PerObject[*order]
 	backoffs memory.PerObject[backoff]
+	keepers  memory.PerObject[*owned.Keeper]
 }
 
 // +kubebuilder:rbac:groups=quorate.dev,resources=etcdusers,verbs=list;watch
@@ -75,13 +78,20 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if err != nil || !u.DeletionTimestamp.IsZero() { // Kubernetes deletes its Secrets
 		r.Metrics.forget(req.NamespacedName)
 		r.backoffs.Forget(req.String())
+		r.keepers.Forget(req.String())
 		return ctrl.Result{}, r.closeOrder(ctx, req.String())
 	}
 	seen, err := r.observe(ctx, u)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
+	seen.keeper = cmp.Or(r.keepers.Of(req.String()), &owned.Keeper{})
+	r.keepers.Keep(req.String(), seen.keeper)
+	seen.keeper.Begin(u)
 	d := r.settle(ctx, u, &seen)
+	if overridden := seen.keeper.Overridden(); overridden != "" && d.ready.Status == metav1.ConditionTrue {
+		d = d.notReady(reasons.Wait(v1alpha1.ReasonSecretNotWritten, overridden).Do(reasons.ExcludeSecretFromTool))
+	}
 	switch err := r.report(ctx, u, d, seen); {
 	case apierrors.IsConflict(err): // the cache is behind
 		return ctrl.Result{RequeueAfter: soon}, nil

@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/operator/owned"
 )
 
 // errUnconfirmed says that the cache shows work to do, which is decided only from the live Secrets.
@@ -35,6 +36,7 @@ type observation struct {
 	// with the cache, so do not modify them.
 	wanted  []v1alpha1.UserSecret
 	secrets map[string]*corev1.Secret
+	keeper  *owned.Keeper
 	// confirmed reports whether the wanted Secrets were read live. taken then says why a name is not available.
 	confirmed bool
 	taken     map[string]error
@@ -98,6 +100,7 @@ func decide(u *v1alpha1.EtcdUser, seen observation) (decision, error) {
 		return decision{}, fmt.Errorf("read the certificate: %w", err)
 	}
 	d := given(u, seen.cluster)
+	d.ready.Message = reasons.Join(d.ready.Message, seen.keptLifetime(u, certificate))
 	d.again = max(soon, seen.renewAt(u, certificate).Sub(seen.now))
 	if problem != nil && certs.HasSource(seen.cluster) { // the operator replaces a CA of its own by itself
 		d = d.notReady(*problem)

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
@@ -22,6 +21,8 @@ const maxDeletions = 8
 type change struct {
 	// has is nil if the Secret does not exist, or is not the user's.
 	has, wanted *corev1.Secret
+	// render returns what is wanted of the Secret as it is after a write.
+	render func(*corev1.Secret) *corev1.Secret
 	// half reports whether the Secret holds the certificate without its key, or the key without the certificate.
 	half bool
 	// taken says why the name is not available.
@@ -33,9 +34,10 @@ func (o observation) changes(u *v1alpha1.EtcdUser, values map[v1alpha1.UserValue
 	var list []change
 	for _, spec := range o.wanted {
 		has := o.secrets[spec.Name]
-		if wanted := render(u, spec, has, values); !equality.Semantic.DeepEqual(has, wanted) {
+		if wanted := render(u, spec, has, values); has == nil || o.keeper.Needs(has, wanted) {
 			half := (keyOf(spec, v1alpha1.ValueCertificate) == "") != (keyOf(spec, v1alpha1.ValuePrivateKey) == "")
-			list = append(list, change{has: has, wanted: wanted, half: half, taken: o.taken[spec.Name]})
+			list = append(list, change{has: has, wanted: wanted, half: half, taken: o.taken[spec.Name],
+				render: func(has *corev1.Secret) *corev1.Secret { return render(u, spec, has, values) }})
 		}
 	}
 	return list

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -102,6 +103,10 @@ func (w *world) mirrorImage(pod *corev1.Pod) {
 
 // admitChange is what admission does with a change of an object.
 func (w *world) admitChange(obj client.Object) error {
+	switch obj.(type) {
+	case *discoveryv1.EndpointSlice, *corev1.Service:
+		return meets(w.obstacles.admission, obj)
+	}
 	pod, isPod := obj.(*corev1.Pod)
 	live, exists := get[*corev1.Pod](w.store, obj.GetNamespace(), obj.GetName())
 	if !isPod || !exists || live.Spec.Containers[0].Image == pod.Spec.Containers[0].Image {

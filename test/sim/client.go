@@ -2,7 +2,6 @@ package sim
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 
@@ -11,7 +10,6 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/test/etcdmodel"
@@ -45,6 +43,17 @@ func (c operatorClient) List(ctx context.Context, into client.ObjectList, o ...c
 	return err
 }
 
+// callName is how schedules name a write. For a supporting object, they do not distinguish its creation from a change.
+func callName(verb string, obj client.Object) string {
+	switch obj.(type) {
+	case *corev1.Service, *policyv1.PodDisruptionBudget, *networkingv1.NetworkPolicy, *discoveryv1.EndpointSlice:
+		if verb != "delete" {
+			return "apply"
+		}
+	}
+	return verb
+}
+
 // write performs one write of the operator, subject to the faults.
 func (c operatorClient) write(verb string, obj client.Object, do func() error) error {
 	if pod, isPod := obj.(*corev1.Pod); isPod && verb == "create" {
@@ -56,7 +65,7 @@ func (c operatorClient) write(verb string, obj client.Object, do func() error) e
 		c.world.fail("%s %s %s is sent by an operator whose cache does not show its own write of %s", verb, kindOf(obj),
 			obj.GetName(), c.op.blind)
 	}
-	fault, refusal := c.world.faultAt(c.op, verb+" "+kindOf(obj)+" "+obj.GetName())
+	fault, refusal := c.world.faultAt(c.op, callName(verb, obj)+" "+kindOf(obj)+" "+obj.GetName())
 	switch {
 	case refusal != "":
 		return refuse(refusal, obj)
@@ -151,51 +160,6 @@ func (c operatorClient) Delete(_ context.Context, obj client.Object, opts ...cli
 		}
 		return c.world.store.remove(refOf(obj), o.Preconditions, force)
 	})
-}
-
-// Apply models server-side apply: the spec, labels and annotations are replaced by the applied ones.
-func (c operatorClient) Apply(_ context.Context, config runtime.ApplyConfiguration, _ ...client.ApplyOption) error {
-	data, err := json.Marshal(config)
-	if err != nil {
-		return fmt.Errorf("encode the apply configuration: %w", err)
-	}
-	var typed struct {
-		Kind string `json:"kind"`
-	}
-	if err := json.Unmarshal(data, &typed); err != nil {
-		return fmt.Errorf("decode the kind: %w", err)
-	}
-	var obj client.Object = &corev1.Service{}
-	switch typed.Kind {
-	case "PodDisruptionBudget":
-		obj = &policyv1.PodDisruptionBudget{}
-	case "EndpointSlice":
-		obj = &discoveryv1.EndpointSlice{}
-	case "NetworkPolicy":
-		obj = &networkingv1.NetworkPolicy{}
-	}
-	if err := json.Unmarshal(data, obj); err != nil {
-		return fmt.Errorf("decode the apply configuration: %w", err)
-	}
-	err = c.write("apply", obj, func() error {
-		if _, is := obj.(*discoveryv1.EndpointSlice); is {
-			if err := c.world.admit(obj); err != nil {
-				return err
-			}
-		}
-		if c.world.store.objects[refOf(obj)] == nil {
-			return c.world.store.create(obj)
-		}
-		return c.world.store.update(obj, false)
-	})
-	if into, ok := config.(interface{ SetUnstructuredContent(map[string]any) }); ok && err == nil {
-		content, err := encode(obj)
-		if err != nil {
-			return err
-		}
-		into.SetUnstructuredContent(content)
-	}
-	return err
 }
 
 // refusals are the API server's errors after which nothing was written.

@@ -38,6 +38,12 @@ func Outlives(c *x509.Certificate, r Request) bool {
 	return c.NotAfter.Sub(c.NotBefore) > r.Lifetime+min(r.Lifetime, Backdate)+time.Second
 }
 
+// HasLifetime reports whether a certificate with this validity was issued for that lifetime.
+func HasLifetime(notBefore, notAfter time.Time, lifetime time.Duration) bool {
+	backdated := notAfter.Sub(notBefore) - lifetime
+	return backdated >= -time.Second && backdated <= Backdate+time.Second
+}
+
 // Lacks lists, separated by "; ", what an externally issued certificate is missing to satisfy the request. It returns
 // "" if the certificate is usable. Names are matched as TLS clients match them, including wildcards; a wildcard in the
 // request matches only itself. A certificate with no extended key usages, or with "any", allows every usage. Extra

@@ -6,6 +6,8 @@ var (
 	DeleteAllPods          = action("delete all member Pods at once: they restart on their volumes with a new CA")
 	DeleteOrRenameSecret   = action("Delete or rename it")
 	RestoreCAs             = action("Restore them, or %s")
+	RenewNow               = action("To apply it now, run: kubectl quorate certificates renew %s -n %s")
+	RotateNow              = action("To apply it now, set spec.tls.caRotation to a new value")
 	FixRenewal             = action("Fix its renewal: %s")
 	ReplaceCertificate     = action("Put a new certificate in its source, Secret %s")
 	ReissueCertificates    = action("To make cert-manager reissue the others, delete the Secrets %s")

@@ -10,6 +10,7 @@ var (
 	CheckImageRewriting     = action("Check what is rewriting the images, such as an admission webhook")
 	TryAnotherRelease       = action("Set spec.version to another release of %s")
 	UseReleaseOfMinor       = action("Set spec.version to a release of %s")
+	SetVersion              = action("To change that, set spec.version to %s")
 	CopyDataToNewCluster    = action("Copy the data into a new cluster (docs/operate/copy-data.md)")
 
 	UpgradeToPatch = action("Upgrade to %[1]s or later: kubectl -n %[2]s patch etcdclusters.quorate.dev %[3]s " +

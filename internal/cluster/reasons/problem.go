@@ -43,6 +43,8 @@ type Problem struct {
 	Vague bool
 	// AwaitsEtcd means that etcd is about to resolve it, and that no event will signal that.
 	AwaitsEtcd bool
+	// Resting means that a note does not make the cluster Progressing.
+	Resting bool
 }
 
 // Kind says which conditions show a problem.
@@ -129,6 +131,12 @@ func (p Problem) ShownAs(reason string, sentences ...string) Problem {
 	return p
 }
 
+// AtRest marks a note about something that the operator is not working on.
+func (p Problem) AtRest() Problem {
+	p.Resting = true
+	return p
+}
+
 // Brief leaves a long action to status.waits and ActionRequired.
 func (p Problem) Brief() Problem { return p.ShownAs(p.Reason, p.Message, p.Next) }
 
@@ -203,6 +211,15 @@ type AdvisedError struct {
 
 func (e *AdvisedError) Error() string { return Join(e.Err.Error(), e.Advice.text) }
 func (e *AdvisedError) Unwrap() error { return e.Err }
+
+// KnownError is an error whose problem is known.
+type KnownError struct {
+	Err     error
+	Problem Problem
+}
+
+func (e *KnownError) Error() string { return e.Err.Error() }
+func (e *KnownError) Unwrap() error { return e.Err }
 
 // WaitOn is Wait for an error. The advice of an AdvisedError, which wrapping leaves at the end, comes next.
 func WaitOn(reason string, err error) Problem {

@@ -34,6 +34,9 @@ var refusals = []refusal{
 
 // OfError classifies a failed request. An unrecognized error may be temporary, so it gets a long grace time.
 func OfError(err error) Problem {
+	if known, is := errors.AsType[*KnownError](err); is {
+		return known.Problem
+	}
 	if helper, is := errors.AsType[*HelperError](err); is {
 		return *ForHelper(new(OfError(helper.Err)), helper.Cluster)
 	}

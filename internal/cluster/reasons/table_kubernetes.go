@@ -168,4 +168,5 @@ var (
 		Message: "a request from the operator failed: %s",
 		Action:  action("Check that the API server, its admission webhooks and the etcd members respond"),
 	})
+	FieldImmutable = Failed.after(0).variant("Kubernetes cannot change %s", NoAction)
 )

@@ -2,6 +2,7 @@ package salvage
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	bolt "go.etcd.io/bbolt"
+	"k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd/datadir"
@@ -29,7 +31,7 @@ func (j Job) restore(ctx context.Context, data Data, to string) error {
 	if data.Source != nil {
 		drop = dropAlarms
 	}
-	if err := datadir.Change(frame, drop); err != nil {
+	if err := datadir.Change(frame, func(tx *bolt.Tx) error { return errors.Join(drop(tx), j.skipMinors(tx)) }); err != nil {
 		return err
 	}
 	if err := j.restoreFrame(ctx, frame, data, to); err != nil {
@@ -45,6 +47,21 @@ func (j Job) restore(ctx context.Context, data Data, to string) error {
 		return fmt.Errorf("remove temporary files: %w", err)
 	}
 	return nil
+}
+
+// skipMinors raises the cluster version of old data to the minor before the new cluster's. etcd only ever raises it by
+// one, so the cluster would keep the old one, and no member could join (etcdserver/version/monitor.go).
+func (j Job) skipMinors(tx *bolt.Tx) error {
+	bucket, key := tx.Bucket([]byte(datadir.ClusterBucket)), []byte(datadir.ClusterVersionKey)
+	release, err := version.ParseGeneric(j.Version)
+	if bucket == nil || err != nil {
+		return nil
+	}
+	previous := fmt.Sprintf("%d.%d.0", release.Major(), release.Minor()-1)
+	if !state.Older(string(bucket.Get(key)), previous) {
+		return nil
+	}
+	return bucket.Put(key, []byte(previous))
 }
 
 // restoreFrame runs etcdutl. Unless the job is manual, it also sets the authentication and the first raft index.

@@ -4,6 +4,9 @@ package salvage_test
 
 import (
 	"context"
+	"errors"
+	"io"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -123,4 +126,38 @@ func TestSalvage_DropsLeasedKeys(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestSalvage_DataTwoMinorsOlder(t *testing.T) {
+	old, w := newWorld(t, "3.5"), newWorld(t, "3.7")
+	old.start("a")
+	keys := old.write("a", 3)
+	reaches := func(w *world, name, minor string) {
+		for ctx := w.ctx(); ; time.Sleep(100 * time.Millisecond) {
+			request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+strings.TrimPrefix(w.address(name), "http://")+"/version", http.NoBody)
+			w.must(err)
+			response, err := http.DefaultClient.Do(request)
+			if err != nil {
+				t.Fatalf("the cluster version has not become %s: %v", minor, err)
+			}
+			body, err := io.ReadAll(response.Body)
+			if w.must(errors.Join(err, response.Body.Close())); strings.Contains(string(body), `"etcdcluster":"`+minor) {
+				return
+			}
+		}
+	}
+	reaches(old, "a", "3.5")
+	old.write("a", 1)
+	old.Kill("a")
+	job := old.job("a")
+	job.Version, job.NewPeerURL = "3.7.5", w.Member("new").PeerURL
+	job.NewMemberID = state.BootstrapMemberID(job.NewPeerURL, job.NewToken)
+	old.salvage(job)
+	w.run("new", job.Target)
+	reaches(w, "new", "3.7")
+	got, err := w.Client("new").Get(w.ctx(), keys[0])
+	if w.must(err); got.Count != 1 {
+		t.Errorf("%s is missing", keys[0])
+	}
+	w.learn("b", "new")
 }

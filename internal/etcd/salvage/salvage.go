@@ -45,6 +45,8 @@ type Job struct {
 	Authentication Authentication
 	// DropLeasedKeys revokes all leases in the data, so that no former holder of a lock gets it back.
 	DropLeasedKeys bool
+	// Version is the etcd release of the new cluster. It may be empty if that is the one that wrote the data.
+	Version string
 	// Etcd and Etcdutl are the paths of the binaries.
 	Etcd, Etcdutl string
 	// FirstPort is the first of three loopback ports, for etcd's clients, peers and metrics.

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	discoveryv1 "k8s.io/api/discovery/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -24,16 +23,9 @@ func applyEndpointSlices(ctx context.Context, w *writer, c *state.Cluster, s ste
 	var failed error
 	var cutOff reasons.Problems
 	for _, a := range s.Aliases {
-		d, seen := network.AliasSlice(c, a, c.Routes), &discoveryv1.EndpointSlice{}
+		d := network.AliasSlice(c, a, c.Routes)
 		names = append(names, d.Name)
-		err := w.apply(ctx, kept{
-			desired: d, seen: seen,
-			same: func() bool {
-				return equality.Semantic.DeepEqual(d.Endpoints, seen.Endpoints) &&
-					equality.Semantic.DeepEqual(d.Ports, seen.Ports)
-			},
-			repair: func() { seen.Endpoints, seen.Ports = d.Endpoints, d.Ports },
-		})
+		err := w.apply(ctx, d)
 		if failed = errors.Join(failed, err); !a.DNSProbe && persists(err) {
 			why := ", because Kubernetes rejects its endpoints: " + state.Lasting(err.Error())
 			cutOff = append(cutOff, reasons.ClientsCutOff.With(a.Name+why).About(a.Name).Blocking())

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -21,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/owned"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -77,6 +77,7 @@ func requestCertificate(ctx context.Context, w *writer, c *state.Cluster, name s
 	case meta.IsNoMatchError(err):
 		return errNoCertManager
 	case apierrors.IsNotFound(err):
+		owned.Record(desired)
 		err := w.Create(ctx, desired)
 		if apierrors.IsNotFound(err) {
 			return errNoCertManager // its kinds were removed while the operator ran, whose client remembers them
@@ -92,31 +93,15 @@ func requestCertificate(ctx context.Context, w *writer, c *state.Cluster, name s
 		return belongsToOther(describe(desired))
 	}
 	cert.Wanted.Lifetime = certs.IssuedLifetime(cert, seen, c.Now)
-	if err := changeRequest(ctx, w, seen, certs.CertManagerCertificate(w.cluster, name, cert.Wanted)); err != nil {
-		return err
-	}
-	return ownIssued(ctx, w, seen)
-}
-
-// changeRequest writes only what differs: cert-manager fills in defaults.
-func changeRequest(ctx context.Context, w *writer, seen, desired *unstructured.Unstructured) error {
-	if metav1.IsControlledBy(seen, w.cluster) && sameNames(desired, seen) && metadata.Inherits(seen, w.cluster) &&
-		equality.Semantic.DeepDerivative(desired.Object["spec"], seen.Object["spec"]) {
-		return nil
-	}
+	desired = certs.CertManagerCertificate(w.cluster, name, cert.Wanted)
+	owned.Record(desired)
 	if err := w.mayTakeOwnership(ctx, seen); err != nil {
 		return err
 	}
-	before := seen.DeepCopy()
-	seen.Object["spec"] = desired.Object["spec"]
-	seen.SetOwnerReferences(desired.GetOwnerReferences())
-	metadata.Inherit(seen, w.cluster)
-	seen.SetLabels(metadata.Merge(seen.GetLabels(), desired.GetLabels()))
-	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
-	if err := w.Patch(ctx, seen, patch); err != nil {
-		return fmt.Errorf("change %s: %w", describe(desired), err)
+	if _, err := w.keeper.Keep(seen, desired, w.store(ctx)); err != nil {
+		return err
 	}
-	return nil
+	return ownIssued(ctx, w, seen)
 }
 
 // ownIssued has Kubernetes delete what cert-manager issued together with the Certificate, and so with the cluster.
@@ -126,12 +111,12 @@ func ownIssued(ctx context.Context, w *writer, certificate *unstructured.Unstruc
 	name, _, _ := unstructured.NestedString(certificate.Object, "spec", "secretName")
 	s := &corev1.Secret{}
 	err := w.Get(ctx, clientKey(w.cluster.Namespace, name), s)
-	switch owned := func(o metav1.OwnerReference) bool { return o.UID == certificate.GetUID() }; {
+	switch isOwner := func(o metav1.OwnerReference) bool { return o.UID == certificate.GetUID() }; {
 	case apierrors.IsNotFound(err):
 		return nil // it is not issued yet
 	case err != nil:
 		return fmt.Errorf("read Secret %s: %w", name, err)
-	case s.Annotations[issuedFor] != certificate.GetName(), slices.ContainsFunc(s.OwnerReferences, owned):
+	case s.Annotations[issuedFor] != certificate.GetName(), slices.ContainsFunc(s.OwnerReferences, isOwner):
 		return nil
 	}
 	s.OwnerReferences = append(s.OwnerReferences, metav1.OwnerReference{
@@ -139,16 +124,4 @@ func ownIssued(ctx context.Context, w *writer, certificate *unstructured.Unstruc
 		UID: certificate.GetUID(),
 	})
 	return w.update(ctx, s)
-}
-
-// sameNames compares the lists of names. DeepDerivative would ignore a list that is wanted empty.
-func sameNames(desired, seen *unstructured.Unstructured) bool {
-	for _, field := range []string{"dnsNames", "ipAddresses", "usages"} {
-		want, _, _ := unstructured.NestedStringSlice(desired.Object, "spec", field)
-		has, _, _ := unstructured.NestedStringSlice(seen.Object, "spec", field)
-		if !slices.Equal(want, has) {
-			return false
-		}
-	}
-	return true
 }

@@ -9,11 +9,11 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/owned"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -48,7 +48,7 @@ func patchPod(ctx context.Context, w *writer, c *state.Cluster, s steps.PatchPod
 func changeImage(ctx context.Context, w *writer, pod *corev1.Pod, change func(*corev1.Pod)) error {
 	before := pod.DeepCopy()
 	change(pod)
-	if err := w.Patch(ctx, pod, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); err != nil {
+	if err := w.Patch(ctx, pod, owned.Patch(before)); err != nil {
 		return fmt.Errorf("change the image of Pod %s: %w", pod.Name, err)
 	}
 	w.expect.Wrote(w.key(), pod)
@@ -57,7 +57,7 @@ func changeImage(ctx context.Context, w *writer, pod *corev1.Pod, change func(*c
 	}
 	before = pod.DeepCopy() // as the API server answered: the cache does not show it yet
 	member.ForgetPatchedContainer(pod)
-	if err := w.Patch(ctx, pod, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); err != nil {
+	if err := w.Patch(ctx, pod, owned.Patch(before)); err != nil {
 		return fmt.Errorf("change Pod %s, whose image a webhook left unchanged: %w", pod.Name, err)
 	}
 	w.expect.Wrote(w.key(), pod)
@@ -79,7 +79,7 @@ func resizePod(ctx context.Context, w *writer, c *state.Cluster, s steps.ResizeP
 	}
 	before := pod.DeepCopy()
 	member.ChangeResources(pod, c.Object)
-	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
+	patch := owned.Patch(before)
 	err = w.SubResource("resize").Patch(ctx, pod, patch)
 	switch {
 	case refusedForGood(err), err != nil && refusesPod(err) && acceptsNewPod(ctx, w, c, s.Member, ""):
@@ -96,7 +96,7 @@ func resizePod(ctx context.Context, w *writer, c *state.Cluster, s steps.ResizeP
 	w.expect.Wrote(w.key(), pod)
 	before = pod.DeepCopy()
 	member.RecordResources(pod, c.Object)
-	if err := w.Patch(ctx, pod, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); err != nil {
+	if err := w.Patch(ctx, pod, owned.Patch(before)); err != nil {
 		return fmt.Errorf("record the resources of Pod %s: %w", s.Member, err)
 	}
 	w.expect.Wrote(w.key(), pod)

@@ -3,7 +3,6 @@ package act
 import (
 	"errors"
 	"fmt"
-	"reflect"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -105,13 +104,6 @@ func Later(err error) (after time.Duration, later bool) {
 // NamespaceGone reports whether the namespace is being deleted, so that nothing can be created in it.
 func NamespaceGone(err error) bool {
 	return errors.Is(err, errNamespaceGone) || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause)
-}
-
-func kindOf(obj client.Object) string {
-	if k := obj.GetObjectKind().GroupVersionKind().Kind; k != "" {
-		return k
-	}
-	return reflect.TypeOf(obj).Elem().Name()
 }
 
 func notLeader(name string) error {

@@ -114,6 +114,13 @@ func (e *Expectations) Unsettled(ctx context.Context, cluster client.ObjectKey) 
 	return "", nil
 }
 
+// Pending reports whether the cluster has a write that Unsettled has not seen in the cache yet.
+func (e *Expectations) Pending(cluster client.ObjectKey) bool {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return len(e.pending[cluster]) > 0
+}
+
 // settle drops an expectation, unless a later write has taken its place.
 func (e *Expectations) settle(cluster client.ObjectKey, key expectationKey, x expectation) {
 	e.mu.Lock()

@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/owned"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -228,7 +229,7 @@ func ownedByOther(ctx context.Context, w *writer, err error, seen client.Object,
 	}
 	if seen.GetLabels()[metadata.LabelCluster] != w.cluster.Name {
 		return conflictError(fmt.Sprintf("%s %s is missing the label %s=%s: restore it if the object belongs to this "+
-			"cluster, otherwise delete or rename it", kindOf(seen), name, metadata.LabelCluster, w.cluster.Name))
+			"cluster, otherwise delete or rename it", owned.KindOf(seen), name, metadata.LabelCluster, w.cluster.Name))
 	}
 	return err
 }

@@ -4,6 +4,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/owned"
 )
 
 // clusterMemory is what the executor remembers about one cluster. The reconciles of a cluster never overlap, and
@@ -12,7 +13,11 @@ type clusterMemory struct {
 	refusedSize   refusedSize
 	refusedChange refusedChange
 	certificates  certificateRequests
+	keeper        owned.Keeper
 }
+
+// Keeper keeps the cluster's objects.
+func (e *Executor) Keeper(c *state.Cluster) *owned.Keeper { return &e.memoryOf(c).keeper }
 
 func (e *Executor) memoryOf(c *state.Cluster) *clusterMemory {
 	key := client.ObjectKeyFromObject(c.Object).String()

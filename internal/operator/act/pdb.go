@@ -6,7 +6,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/quorum"
@@ -20,20 +19,14 @@ import (
 
 // applyPDB creates, updates or deletes the PDB.
 func applyPDB(ctx context.Context, w *writer, c *state.Cluster, s steps.ApplyDisruptionBudget) error {
-	seen := &policyv1.PodDisruptionBudget{}
 	if s.MinAvailable == 0 {
-		return w.removeOwn(ctx, metadata.PDBName(w.cluster.Name), seen)
+		return w.removeOwn(ctx, metadata.PDBName(w.cluster.Name), &policyv1.PodDisruptionBudget{})
 	}
 	minAvailable, err := w.minAvailable(ctx, c, s.MinAvailable)
 	if err != nil {
 		return err
 	}
-	d := network.PDB(w.cluster, minAvailable)
-	return w.apply(ctx, kept{
-		desired: d, seen: seen,
-		same:   func() bool { return equality.Semantic.DeepEqual(d.Spec, seen.Spec) },
-		repair: func() { seen.Spec = *d.Spec.DeepCopy() },
-	})
+	return w.apply(ctx, network.PDB(w.cluster, minAvailable))
 }
 
 // minAvailable is what was planned. A PDB that is created or lowered is at least a majority of the voters' Pods, read

@@ -36,10 +36,13 @@ type Failure struct {
 func LastFailure(pod *corev1.Pod) *Failure {
 	for _, s := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 		end := cmp.Or(s.State.Terminated, s.LastTerminationState.Terminated)
-		if end == nil || end.ExitCode == 0 || pod.DeletionTimestamp != nil {
+		if end == nil || end.ExitCode == 0 || pod.DeletionTimestamp != nil || isSidecar(pod, s.Name) {
 			continue
 		}
-		lines := strings.TrimSpace(cmp.Or(pod.Status.Message, end.Message)) // the first explains an eviction
+		lines := strings.TrimSpace(end.Message)
+		if pod.Status.Message != "" && pod.Spec.ActiveDeadlineSeconds == nil { // it explains an eviction
+			lines = strings.TrimSpace(pod.Status.Message)
+		}
 		if i := strings.LastIndex(lines, errorPrefix); i >= 0 {
 			lines = lines[i+len(errorPrefix):]
 		}
@@ -49,6 +52,12 @@ func LastFailure(pod *corev1.Pod) *Failure {
 		}
 	}
 	return nil
+}
+
+// isSidecar reports whether the container was injected to run next to the operator's, whose work it does not decide.
+func isSidecar(pod *corev1.Pod, name string) bool {
+	own := ownState(pod)
+	return name != jobs.ArchiveContainer && (own.Running != nil || own.Terminated != nil)
 }
 
 // errorPrefix separates the program's error from the log lines before it.

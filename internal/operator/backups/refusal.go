@@ -33,17 +33,20 @@ func RefusedPod(ctx context.Context, c client.Client, job *batchv1.Job, pods []c
 func Refusal(ctx context.Context, c client.Client, of client.Object, template corev1.PodTemplateSpec) error {
 	pod := &corev1.Pod{ObjectMeta: *template.ObjectMeta.DeepCopy(), Spec: *template.Spec.DeepCopy()}
 	pod.Namespace, pod.Name = of.GetNamespace(), of.GetName() // a random name would change the status each time
-	var answer apierrors.APIStatus
-	err := c.Create(ctx, pod, client.DryRunAll)
-	if !errors.As(err, &answer) || strings.Contains(err.Error(), "does not support dry run") {
-		return nil
-	}
-	switch code := answer.Status().Code; {
-	case code == http.StatusConflict, code == http.StatusTooManyRequests, code >= http.StatusInternalServerError:
-		return nil // it is not about the Pod
-	default:
+	if err := c.Create(ctx, pod, client.DryRunAll); Rejects(err) {
 		return err
 	}
+	return nil
+}
+
+// Rejects reports whether an error is the API server's judgment of the object that was to be created.
+func Rejects(err error) bool {
+	var answer apierrors.APIStatus
+	if !errors.As(err, &answer) || strings.Contains(err.Error(), "does not support dry run") {
+		return false
+	}
+	code := answer.Status().Code
+	return code != http.StatusConflict && code != http.StatusTooManyRequests && code < http.StatusInternalServerError
 }
 
 // OfRefusal explains an object that the API server rejects, as for a member's Pod. It returns nil for nil.

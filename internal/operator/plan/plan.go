@@ -168,7 +168,11 @@ var rules = []entry{
 	always(authentication.AwaitSpec),
 	always(slow.ReportMembers),
 	always(deadline.ReportNoProgress), // sees everything that the cluster waits for
-	hint(upgrade.CheckFixedBugs),      // it can last for months, so it must not displace any other note
+
+	// What can last for months, and so must not displace any other note.
+	hint(upgrade.CheckFixedBugs),
+	hint(settings.CheckKeptVersion),
+	hint(settings.CheckKeptLifetimes),
 }
 
 // entry is a rule or a check in the list.

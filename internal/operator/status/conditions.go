@@ -176,7 +176,9 @@ func quorumUnknown(c *state.Cluster) bool {
 func progressing(d plan.Decision, problems reasons.Problems) metav1.Condition {
 	cond := metav1.Condition{Type: v1alpha1.ConditionProgressing, Status: metav1.ConditionTrue}
 	blockers, notes := problems.Blockers(), problems.Notes()
-	inProgress := slices.IndexFunc(notes, func(p reasons.Problem) bool { return p.Reason != v1alpha1.ReasonAsSpecified })
+	inProgress := slices.IndexFunc(notes, func(p reasons.Problem) bool {
+		return p.Reason != v1alpha1.ReasonAsSpecified && !p.Resting
+	})
 	var sentences []string
 	switch {
 	case len(blockers) > 0:

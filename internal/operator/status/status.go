@@ -36,7 +36,8 @@ func Of(c *state.Cluster, d plan.Decision, outside reasons.Problems) Report {
 	setAccess(&s, c.Authentication)
 	s.QuorumLoss = quorumLossStatus(c)
 
-	reported := slices.Concat(outside.Blockers(), lingeringBlockers(c, d.Problems), d.Problems, outside.Warnings())
+	reported := slices.Concat(outside.Blockers(), lingeringBlockers(c, d.Problems), d.Problems, outside.Warnings(),
+		outside.Notes())
 	problems := explainMissingQuorum(c, reported)
 	s.Waits = reasons.Waits(c.Now, waits(c, d, problems), c.Object.Status.Waits)
 	s.TakeOver = takeoverStatus(c, problems)

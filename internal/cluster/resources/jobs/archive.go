@@ -2,6 +2,7 @@
 package jobs
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -38,6 +39,8 @@ const (
 	ComponentArchiveKeeper = "archive-keeper"
 	// ComponentArchiveSnapshot takes scheduled snapshots and verifies them.
 	ComponentArchiveSnapshot = "archive-snapshot"
+	// ComponentArchiveTrial shows that a Pod starts with new settings.
+	ComponentArchiveTrial = "archive-trial"
 	// ComponentBackup takes the backup for an EtcdBackup.
 	ComponentBackup = "backup"
 
@@ -100,6 +103,7 @@ func Archiver(observed *state.Cluster, a *v1alpha1.EtcdArchive) *appsv1.Deployme
 	pod.Spec.Containers[0].Ports = []corev1.ContainerPort{
 		{Name: "report", ContainerPort: ArchiverPort, Protocol: corev1.ProtocolTCP},
 	}
+	recordSpec(&pod, pod.Spec)
 	deployment := &appsv1.Deployment{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "apps/v1", Kind: "Deployment"},
 		ObjectMeta: archiveMetadata(a, ArchiverName(a.Name), ComponentArchiver),
@@ -112,6 +116,20 @@ func Archiver(observed *state.Cluster, a *v1alpha1.EtcdArchive) *appsv1.Deployme
 	}
 	metadata.Inherit(deployment, c)
 	return deployment
+}
+
+// ArchiveTrial returns a Pod like the archiver's that only prints its version. It mounts no volume, so that it can run
+// next to the archiver. Other settings give it another name.
+func ArchiveTrial(observed *state.Cluster, a *v1alpha1.EtcdArchive) *corev1.Pod {
+	template := Archiver(observed, a).Spec.Template
+	pod := &corev1.Pod{
+		ObjectMeta: archiveMetadata(a, a.Name+"-trial-"+HelperSpec(&template)[:8], ComponentArchiveTrial), Spec: template.Spec,
+	}
+	pod.Labels, pod.Annotations = metadata.Merge(template.Labels, pod.Labels), template.Annotations
+	delete(pod.Labels, LabelBackupVolume)
+	pod.Spec.RestartPolicy, pod.Spec.Volumes = corev1.RestartPolicyNever, nil
+	pod.Spec.Containers[0].Command, pod.Spec.Containers[0].VolumeMounts = []string{ArchiveProgram, "--version"}, nil
+	return pod
 }
 
 // deadNodeSeconds is how long an archiver stays on a node that does not answer, as the operator does
@@ -210,6 +228,8 @@ func archivePod(
 	reachStore(labels, &pod.Spec, v1alpha1.ArchiveLocation{
 		Destination: a.Spec.Destination, ServiceAccountName: a.Spec.ServiceAccountName, Encryption: a.Spec.Encryption,
 	})
+	// An empty name would not clear a template's: the API server copies it back from the deprecated serviceAccount.
+	pod.Spec.ServiceAccountName = cmp.Or(pod.Spec.ServiceAccountName, "default")
 	if a.Spec.Destination.Volume != nil {
 		pod.Spec.Affinity = besideArchive(a)
 	}
@@ -230,14 +250,4 @@ func besideArchive(a *v1alpha1.EtcdArchive) *corev1.Affinity {
 			},
 		}},
 	}}
-}
-
-// SetDesired records a hash of the desired state on an object, so that it is not reapplied on every reconcile.
-func SetDesired(obj metav1.Object, content string) {
-	metadata.SetAnnotation(obj, metadata.AnnotationDesired, metadata.ShortHash(content))
-}
-
-// SameDesired reports whether both objects record the same desired state.
-func SameDesired(a, b metav1.Object) bool {
-	return a.GetAnnotations()[metadata.AnnotationDesired] == b.GetAnnotations()[metadata.AnnotationDesired]
 }

@@ -79,11 +79,16 @@ func ArchiveKeeper(observed *state.Cluster, a *v1alpha1.EtcdArchive, kept []stri
 
 // FirstSnapshot returns a Job like the keeper's that runs immediately.
 func FirstSnapshot(a *v1alpha1.EtcdArchive, keeper *batchv1.CronJob) *batchv1.Job {
+	return RunNow(a, keeper, FirstSnapshotName(a.Name))
+}
+
+// RunNow returns such a Job with any name.
+func RunNow(a *v1alpha1.EtcdArchive, keeper *batchv1.CronJob, name string) *batchv1.Job {
 	job := &batchv1.Job{
-		ObjectMeta: archiveMetadata(a, FirstSnapshotName(a.Name), ComponentArchiveSnapshot),
+		ObjectMeta: archiveMetadata(a, name, ""),
 		Spec:       *keeper.Spec.JobTemplate.Spec.DeepCopy(),
 	}
-	job.Labels, job.Annotations = keeper.Labels, keeper.Annotations
+	job.Labels, job.Annotations = keeper.Labels, keeper.Spec.JobTemplate.Annotations
 	job.Spec.BackoffLimit = new(int32(backupAttempts))
 	job.Spec.TTLSecondsAfterFinished = new(int32(firstSnapshotKept.Seconds()))
 	return job
@@ -92,9 +97,7 @@ func FirstSnapshot(a *v1alpha1.EtcdArchive, keeper *batchv1.CronJob) *batchv1.Jo
 // ExtraSnapshot returns a Job like the first snapshot's, for after a change of the encryption keys or of the cluster.
 // It has the same name for the same occasion.
 func ExtraSnapshot(a *v1alpha1.EtcdArchive, keeper *batchv1.CronJob, kind, occasion string) *batchv1.Job {
-	job := FirstSnapshot(a, keeper)
-	job.Name = a.Name + "-" + kind + "-" + metadata.ShortHash(occasion)[:8]
-	return job
+	return RunNow(a, keeper, a.Name+"-"+kind+"-"+metadata.ShortHash(occasion)[:8])
 }
 
 // BackupJob returns the Job that takes the backup for an EtcdBackup.
@@ -148,5 +151,6 @@ func restoreTestPod(
 	case !repelsPods(c): // otherwise the members might keep a Pod with their label off every node
 		pod.Labels[metadata.LabelCluster] = c.Name
 	}
+	recordSpec(&pod, pod.Spec)
 	return pod
 }

@@ -40,7 +40,7 @@ func InspectionPod(c *state.Cluster, volume string, uid types.UID, node string) 
 	inspect.ImagePullPolicy = member.PullPolicy(c.Object.Spec.Image)
 	pod.Spec.Containers = []corev1.Container{inspect}
 	setResources(&pod.Spec, c.Object, withMembersDisk(c.Object, alongsideMember(c.Object)))
-	recordSpec(pod)
+	recordSpec(pod, pod.Spec)
 	return pod
 }
 
@@ -63,7 +63,7 @@ func ArchiveInspectionPod(observed *state.Cluster, a state.ArchiveSource) *corev
 	joinArchive(pod, c, a.Location)
 	placeLikeMember(&pod.Spec, c)
 	setResources(&pod.Spec, c, withMembersDisk(c, alongsideMember(c)))
-	recordSpec(pod)
+	recordSpec(pod, pod.Spec)
 	return pod
 }
 

@@ -63,7 +63,7 @@ func restorePod(observed *state.Cluster, r state.Reseed) *corev1.Pod {
 	}
 	placeLikeMember(&pod.Spec, c)
 	DemandLikeMember(pod, c) // no member runs alongside it
-	recordSpec(pod)
+	recordSpec(pod, pod.Spec)
 	return pod
 }
 

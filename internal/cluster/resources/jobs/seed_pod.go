@@ -92,7 +92,7 @@ func SeedPod(observed *state.Cluster, r state.Reseed) *corev1.Pod {
 	pod.Spec.Containers = []corev1.Container{salvage}
 	placeLikeMember(&pod.Spec, c)
 	DemandLikeMember(pod, c) // no member runs alongside it
-	recordSpec(pod)
+	recordSpec(pod, pod.Spec)
 	return pod
 }
 
@@ -214,17 +214,17 @@ func result(pod *corev1.Pod, into any) (at *metav1.Time, waiting helperWait) {
 
 // recordSpec records what the Pod was built from, once the Pod is otherwise complete. The API server fills in defaults,
 // so the spec itself cannot be compared.
-func recordSpec(pod *corev1.Pod) {
-	made, err := json.Marshal([]any{pod.Spec, pod.Labels, pod.Annotations})
+func recordSpec(pod metav1.Object, spec corev1.PodSpec) {
+	made, err := json.Marshal([]any{spec, pod.GetLabels(), pod.GetAnnotations()})
 	if err != nil {
 		panic(err) // a Pod's spec can always be encoded
 	}
 	metadata.SetAnnotation(pod, metadata.AnnotationApplied, metadata.ShortHash(string(made)))
 }
 
-// HelperSpec identifies the spec that an inspection or salvage Pod was created from. If it differs from the current
+// HelperSpec identifies the spec that a helper Pod or its template was created from. If it differs from the current
 // one, the image or the placement may have been fixed since.
-func HelperSpec(pod *corev1.Pod) string { return pod.Annotations[metadata.AnnotationApplied] }
+func HelperSpec(pod metav1.Object) string { return pod.GetAnnotations()[metadata.AnnotationApplied] }
 
 func pvcVolume(name, pvc string) corev1.Volume {
 	return corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{

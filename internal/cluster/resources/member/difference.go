@@ -111,6 +111,11 @@ func resizable(from, to corev1.ResourceRequirements) bool {
 		equality.Semantic.DeepEqual(from.Claims, to.Claims) && qosOf(from) == qosOf(to)
 }
 
+// AsksForMore reports whether the first container of the second Pod requests more of something.
+func AsksForMore(from, to *corev1.Pod) bool {
+	return asksForMore(from.Spec.Containers[0].Resources, to.Spec.Containers[0].Resources)
+}
+
 // asksForMore reports whether the second requests more of something. A limit without a request counts as both.
 func asksForMore(from, to corev1.ResourceRequirements) bool {
 	former := requested(from)

@@ -128,13 +128,17 @@ func PodMetadata(c *v1alpha1.EtcdCluster, i state.Incarnation) metav1.ObjectMeta
 func ownDefaults(c *v1alpha1.EtcdCluster) map[string]string {
 	// Where kubectl exec and logs go when no container is named, wherever an injector puts its own.
 	annotations := map[string]string{"kubectl.kubernetes.io/default-container": EtcdContainer}
-	// The cluster-autoscaler never removes a node that has Pods of a controller it does not know. It respects the
-	// PodDisruptionBudget, which a single member does not have. The data of ephemeral members would be deleted with their
-	// Pods.
-	if ptr.Deref(c.Spec.Replicas, 0) != 1 && c.Spec.Storage.Ephemeral == nil {
+	if safeToEvict(c) {
 		annotations[AnnotationSafeToEvict] = "true"
 	}
 	return annotations
+}
+
+// safeToEvict lets the cluster-autoscaler remove the members' nodes, although it does not know their controller. It
+// respects the PodDisruptionBudget, which a single member does not have. The data of ephemeral members would be deleted
+// with their Pods.
+func safeToEvict(c *v1alpha1.EtcdCluster) bool {
+	return ptr.Deref(c.Spec.Replicas, 0) != 1 && c.Spec.Storage.Ephemeral == nil
 }
 
 // PodTemplateSpec is a copy of the Pod fields that the spec gives; zero where it gives none.

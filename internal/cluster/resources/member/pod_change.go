@@ -1,10 +1,12 @@
 package member
 
 import (
+	"maps"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -44,6 +46,31 @@ func ChangeMetadata(pod *corev1.Pod, c *v1alpha1.EtcdCluster) {
 	pod.Annotations = metadata.ApplyEdits(pod.Annotations, a.metadata().Annotations, b.metadata().Annotations)
 	pod.Annotations = metadata.Merge(ownDefaults(c), pod.Annotations)
 	metadata.SetAnnotation(pod, metadata.AnnotationApplied, withMetadata(applied, desired))
+}
+
+// RestoreMetadata gives a Pod the labels and annotations back that it records, and lets safe-to-evict follow the
+// cluster's size. It replaces the Pod's maps, and changes neither.
+func RestoreMetadata(pod metav1.Object, c *v1alpha1.EtcdCluster) {
+	applied, err := decode(pod.GetAnnotations()[metadata.AnnotationApplied])
+	if err != nil {
+		return
+	}
+	annotations := metadata.Merge(pod.GetAnnotations(), nil)
+	switch value, has := annotations[AnnotationSafeToEvict]; {
+	case !has && safeToEvict(c):
+		annotations[AnnotationSafeToEvict] = "true"
+	case value == "true" && !safeToEvict(c):
+		delete(annotations, AnnotationSafeToEvict)
+	}
+	pod.SetLabels(metadata.ApplyEdits(pod.GetLabels(), nil, applied.metadata().Labels))
+	pod.SetAnnotations(metadata.ApplyEdits(annotations, nil, applied.metadata().Annotations))
+}
+
+// MetadataDrifted reports whether RestoreMetadata would change the Pod.
+func MetadataDrifted(pod *corev1.Pod, c *v1alpha1.EtcdCluster) bool {
+	m := metav1.ObjectMeta{Labels: pod.Labels, Annotations: pod.Annotations}
+	RestoreMetadata(&m, c)
+	return !maps.Equal(m.Labels, pod.Labels) || !maps.Equal(m.Annotations, pod.Annotations)
 }
 
 // ChangeImage sets the version's image on the running Pod and records the current container. The new image is running

@@ -139,7 +139,7 @@ const (
 	AnnotationImageRefused = "quorate.dev/image-refused"
 	// AnnotationInherited lists the keys that an object inherited from spec.InheritedMetadata; see Inherit.
 	AnnotationInherited = "quorate.dev/inherited"
-	// AnnotationDesired is a hash of what the operator last applied to a Service or PodDisruptionBudget.
+	// AnnotationDesired records which fields of an object the operator has set; see owned.Record.
 	AnnotationDesired = "quorate.dev/desired"
 )
 

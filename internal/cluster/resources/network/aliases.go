@@ -54,7 +54,8 @@ func ParseAlias(c *state.Cluster, svc *corev1.Service) state.Alias {
 			a.PodNames = append(a.PodNames, pod)
 		}
 	}
-	a.Headless = isHeadless(svc) || !a.Foreign && len(a.PodNames) > 0
+	// After a takeover, the operator's alias may stand in for a headless Service of the source.
+	a.Headless = isHeadless(svc) && (a.Foreign || c.Takeover() != nil) || !a.Foreign && len(a.PodNames) > 0
 	if a.Foreign && svc.DeletionTimestamp == nil && !leadsToMembers(c.Object, svc) {
 		a.Switch = switchCommand(c.Object, svc)
 	}

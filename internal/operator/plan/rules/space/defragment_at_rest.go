@@ -52,7 +52,7 @@ func DefragmentAtRest(w *planner.Planner) {
 	if c.VoterCount() == 1 && !ptr.Deref(o.SingleMember, false) {
 		w.Report(reasons.Note(v1alpha1.ReasonDefragmenting, state.JoinNames(fragmented)+" has a lot of unused space in its "+
 			"database file, but defragmenting the only member causes downtime").
-			Suggest(reasons.AllowSingleMemberDefragmentation))
+			Suggest(reasons.AllowSingleMemberDefragmentation).AtRest())
 		return
 	}
 	opens, known := windowOpens(c)
@@ -62,7 +62,7 @@ func DefragmentAtRest(w *planner.Planner) {
 	if opens.After(c.Now) {
 		w.WakeAfter(opens.Sub(c.Now))
 		w.Report(reasons.Note(v1alpha1.ReasonDefragmenting, state.JoinNames(fragmented)+" will be defragmented when the "+
-			"maintenance window opens, at "+opens.UTC().Format(time.RFC3339)))
+			"maintenance window opens, at "+opens.UTC().Format(time.RFC3339)).AtRest())
 		return
 	}
 	defragmentNext(w, fragmented)
@@ -85,7 +85,7 @@ func dueForDefragmentation(w *planner.Planner) (due []state.Member) {
 			due = append(due, m)
 		default:
 			w.Report(reasons.Note(v1alpha1.ReasonDefragmenting, m.Name+" has a lot of unused space despite its last "+
-				"defragmentation, and the next one waits until "+traffic.BackoffEnd(b)).Of(m.Name))
+				"defragmentation, and the next one waits until "+traffic.BackoffEnd(b)).Of(m.Name).AtRest())
 		}
 	}
 	return due
@@ -106,7 +106,7 @@ func recordDefragmentationCopies(w *planner.Planner) {
 		if left := m.Copies().Left; left > 0 && !w.Cluster.DataDiffers() {
 			w.Report(reasons.Note(v1alpha1.ReasonDefragmenting,
 				"up to "+state.FormatBytes(left)+" of the volume of "+m.Name+" is used by files left over from a defragmentation").
-				Of(m.Name).Suggest(reasons.MoveToNewVolume.With(remedy.RequestReplacement(w.Cluster, m))))
+				Of(m.Name).Suggest(reasons.MoveToNewVolume.With(remedy.RequestReplacement(w.Cluster, m))).AtRest())
 		}
 	}
 }
@@ -130,7 +130,7 @@ func defragmentNext(w *planner.Planner, fragmented []state.Member) {
 		case roomAfterCopy(m) < 0:
 			w.Report(reasons.Note(v1alpha1.ReasonDefragmenting,
 				m.Name+" cannot be defragmented because its volume has no space for a copy of the data").Of(m.Name).
-				Suggest(reasons.MakeRoom.With(largerVolumesAdvice(c))))
+				Suggest(reasons.MakeRoom.With(largerVolumesAdvice(c))).AtRest())
 		default:
 			ready = append(ready, m)
 		}

@@ -66,7 +66,7 @@ func automaticGrowth(w *planner.Planner, size int64) growth {
 	case due.stuck && due.full:
 		reportFullVolumes(w, reasons.RaiseReachedMaxSize)
 	case due.stuck:
-		w.Report(reasons.Note(v1alpha1.ReasonVolumeGrowing, due.why).Suggest(reasons.RaiseMaxSizeOrDelete))
+		w.Report(reasons.Note(v1alpha1.ReasonVolumeGrowing, due.why).Suggest(reasons.RaiseMaxSizeOrDelete).AtRest())
 	default:
 		return due
 	}
@@ -151,7 +151,7 @@ func reportShrinking(w *planner.Planner) {
 	has, wanted := sizing.CommonVolumeSize(c), volumes.SpecSize(c)
 	larger := func() reasons.Problem {
 		return reasons.Note(v1alpha1.ReasonMovingMember,
-			"the volumes are "+state.FormatBytes(has)+" and storage.size asks for "+state.FormatBytes(wanted))
+			"the volumes are "+state.FormatBytes(has)+" and storage.size asks for "+state.FormatBytes(wanted)).AtRest()
 	}
 	switch oversized := sizing.HasOversizedVolumes(c); {
 	case !oversized && has > wanted:
