@@ -4,10 +4,10 @@ import (
 	"errors"
 	"flag"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"strconv"
 
+	"github.com/quorate/quorate/cmd/quorate-archive/internal/driver"
 	"github.com/quorate/quorate/internal/etcd/source"
 	"github.com/quorate/quorate/internal/etcd/takeover"
 )
@@ -43,7 +43,7 @@ func readSourceSecret(dir string) (map[string][]byte, error) {
 		source.SecretUsername, source.SecretPassword, source.SecretCA, source.SecretCertificate, source.SecretKey,
 	} {
 		var err error
-		if secret[key], err = os.ReadFile(filepath.Join(dir, key)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if secret[key], err = driver.ReadFile(filepath.Join(dir, key)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return nil, err
 		}
 	}

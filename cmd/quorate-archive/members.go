@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -9,7 +10,6 @@ import (
 	"fmt"
 	"net"
 	"net/url"
-	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -22,6 +22,7 @@ import (
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/credentials"
 
+	"github.com/quorate/quorate/cmd/quorate-archive/internal/driver"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
@@ -95,7 +96,7 @@ func (r reloadingTLS) Clone() credentials.TransportCredentials {
 }
 
 func clientTLS(dir string) (*tls.Config, error) {
-	pem, err := os.ReadFile(filepath.Join(dir, "ca.crt"))
+	pem, err := driver.ReadFile(filepath.Join(dir, "ca.crt"))
 	if err != nil {
 		return nil, fmt.Errorf("read the CA of the cluster: %w", err)
 	}
@@ -106,7 +107,9 @@ func clientTLS(dir string) (*tls.Config, error) {
 	return &tls.Config{RootCAs: pool, MinVersion: tls.VersionTLS12, GetClientCertificate: func(
 		*tls.CertificateRequestInfo,
 	) (*tls.Certificate, error) {
-		pair, err := tls.LoadX509KeyPair(filepath.Join(dir, "tls.crt"), filepath.Join(dir, "tls.key"))
-		return &pair, err
+		certificate, certificateErr := driver.ReadFile(filepath.Join(dir, "tls.crt"))
+		key, keyErr := driver.ReadFile(filepath.Join(dir, "tls.key"))
+		pair, err := tls.X509KeyPair(certificate, key)
+		return &pair, cmp.Or(certificateErr, keyErr, err)
 	}}, nil
 }

@@ -21,8 +21,8 @@ import (
 // is never recorded in the store, because the key can come back.
 var ErrNoKey = Refuse(errors.New("an encryption key is missing"))
 
-// ErrInvalidKey means that the Secret has no usable key, so that nothing can be read or written.
-var ErrInvalidKey = errors.New("the Secret with the identity of the archive is invalid")
+// ErrInvalidKey means that the identity file has no usable key, so that nothing can be read or written.
+var ErrInvalidKey = errors.New("the age identity of the archive is invalid")
 
 const (
 	// keyReaders is how many objects are opened at the same time.

@@ -32,7 +32,7 @@ type azureContainer struct {
 func openAzure(d v1alpha1.AzureDestination, secret keys) (*azureContainer, error) {
 	endpoint := cmp.Or(ptr.Deref(d.Endpoint, ""), "https://"+d.Account+".blob.core.windows.net")
 	c := &azureContainer{name: d.Container, account: d.Account, client: &current[*container.Client]{
-		read: func() map[string]string { return secret.read("AZURE_STORAGE_KEY", "AZURE_STORAGE_SAS_TOKEN") },
+		read: func() (map[string]string, error) { return secret.read("AZURE_STORAGE_KEY", "AZURE_STORAGE_SAS_TOKEN") },
 		open: func(values map[string]string) (*container.Client, error) {
 			client, err := azureClient(d.Account, strings.TrimSuffix(endpoint, "/")+"/"+d.Container, values)
 			if err != nil {
@@ -64,8 +64,8 @@ func azureClient(account, address string, values map[string]string) (*container.
 func azureIdentityClient(address string, o azidentity.WorkloadIdentityCredentialOptions) (*container.Client, error) {
 	identity, err := azidentity.NewWorkloadIdentityCredential(&o)
 	if err != nil {
-		return nil, noIdentity(fmt.Errorf("there is neither a Secret with AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN, "+
-			"nor an identity in the Pod: %w", err))
+		return nil, noIdentity(fmt.Errorf("neither AZURE_STORAGE_KEY nor AZURE_STORAGE_SAS_TOKEN is set, and there "+
+			"is no workload identity: %w", err))
 	}
 	return container.NewClient(address, identity, &container.ClientOptions{ClientOptions: o.ClientOptions})
 }

@@ -23,7 +23,7 @@ func TestAzureNeedsCredentials(t *testing.T) {
 		t.Setenv(key, "")
 	}
 	_, err := openAzure(v1alpha1.AzureDestination{Account: "shop", Container: "backups"}, "")
-	if err == nil || !strings.Contains(err.Error(), "there is neither a Secret with AZURE_STORAGE_KEY") {
+	if err == nil || !strings.Contains(err.Error(), "neither AZURE_STORAGE_KEY nor AZURE_STORAGE_SAS_TOKEN is set") {
 		t.Errorf("the error is %v", err)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 
 	"filippo.io/age"
@@ -27,13 +26,13 @@ type encrypted struct {
 
 // Encrypt encrypts a store with the age identities in a file, which is read again when it changes.
 func Encrypt(storage store.Store, path string) (store.Store, error) {
-	if _, err := os.Stat(path); err != nil {
-		return nil, fmt.Errorf("%w: %w", archive.ErrInvalidKey, err)
-	}
 	e := encrypted{Store: storage, identities: &current[[]age.Identity]{
-		read: func() map[string]string {
-			content, _ := os.ReadFile(path) // without content there is no identity
-			return map[string]string{path: string(content)}
+		read: func() (map[string]string, error) {
+			content, err := ReadFile(path)
+			if err != nil {
+				return nil, fmt.Errorf("%w: %w", archive.ErrInvalidKey, err)
+			}
+			return map[string]string{path: string(content)}, nil
 		},
 		open: func(values map[string]string) ([]age.Identity, error) { return parseIdentities(values[path]) },
 	}}
@@ -118,8 +117,9 @@ func (e encrypted) openWith(ctx context.Context, name string, identities ...age.
 		return d, nil
 	}
 	if _, is := errors.AsType[*age.NoIdentityMatchError](err); is {
-		err = fmt.Errorf("%w: %s was encrypted for a different identity. Add that identity to the Secret in "+
-			"encryption.identitySecret, on its own line, and keep the others", archive.ErrNoKey, name)
+		err = fmt.Errorf("%w: %s was encrypted for a different identity. Add that identity to "+
+			"encryption.identitySecret (without the operator: to the file in --identity), on its own line, and keep the "+
+			"others", archive.ErrNoKey, name)
 	} else {
 		err = d.explain(err)
 	}

@@ -37,9 +37,12 @@ const googleKey = "GOOGLE_APPLICATION_CREDENTIALS"
 
 func openGCS(d v1alpha1.GCSDestination) (*googleBucket, error) {
 	b := &googleBucket{name: d.Bucket, client: &current[*storage.ObjectsService]{
-		read: func() map[string]string {
-			content, _ := os.ReadFile(os.Getenv(googleKey)) // googleClient reports any problem with it
-			return map[string]string{googleKey: string(content)}
+		read: func() (map[string]string, error) {
+			content, err := ReadFile(os.Getenv(googleKey))
+			if errors.Is(err, errTooLarge) { // googleClient reports other problems, but reads without a limit
+				return nil, fmt.Errorf("%s: %w", googleKey, err)
+			}
+			return map[string]string{googleKey: string(content)}, nil
 		},
 		open: func(map[string]string) (*storage.ObjectsService, error) { return googleClient(d) },
 	}}

@@ -34,8 +34,8 @@ func rejected(code, objects string) error {
 		return fmt.Errorf("%w the credentials of ServiceAccount %s (%s): check that %s", store.ErrRefused, account, code,
 			needs)
 	}
-	return fmt.Errorf("%w the credentials (%s): check the Secret, and that %s. A corrected Secret is used without a "+
-		"restart", store.ErrRefused, code, needs)
+	return fmt.Errorf("%w the credentials (%s): check that they are correct, and that %s. A corrected Secret or file "+
+		"is used without a restart", store.ErrRefused, code, needs)
 }
 
 // amazonIdentity remembers the last error of Amazon's provider. The client drops it and continues anonymously, which a

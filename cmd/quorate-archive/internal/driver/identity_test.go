@@ -116,7 +116,7 @@ func TestIdentity_Azure(t *testing.T) {
 	}
 	o.Transport, o.Cloud.ActiveDirectoryAuthorityHost = onlyTo{server}, server.URL
 	blamesIdentity(t, &azureContainer{client: &current[*container.Client]{
-		read: func() map[string]string { return nil },
+		read: func() (map[string]string, error) { return nil, nil },
 		open: func(map[string]string) (*container.Client, error) {
 			return azureIdentityClient(server.URL+"/backups", o)
 		},

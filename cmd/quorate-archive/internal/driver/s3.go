@@ -12,7 +12,6 @@ import (
 	"io/fs"
 	"net/http"
 	"net/url"
-	"os"
 	"strings"
 	"sync/atomic"
 
@@ -53,12 +52,15 @@ func openS3(d v1alpha1.S3Destination, secret keys) (*bucket, error) {
 	}
 	b := &bucket{name: d.Bucket, unused: strings.Trim(u.Path, "/")}
 	b.client = &current[*minio.Client]{
-		read: func() map[string]string {
-			values := secret.read("AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY", "AWS_SECRET_ACCESS_KEY", "AWS_SECRET_KEY",
+		read: func() (map[string]string, error) {
+			values, err := secret.read("AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY", "AWS_SECRET_ACCESS_KEY", "AWS_SECRET_KEY",
 				"AWS_SESSION_TOKEN")
-			ca, _ := os.ReadFile(caPath) // trust reports any problem with it
+			if err != nil {
+				return nil, err
+			}
+			ca, _ := ReadFile(caPath) // trust reports any problem with it
 			values[caPath] = string(ca)
-			return values
+			return values, nil
 		},
 		open: func(values map[string]string) (*minio.Client, error) {
 			return b.newClient(u, ptr.Deref(d.Region, ""), values)
@@ -71,7 +73,7 @@ func openS3(d v1alpha1.S3Destination, secret keys) (*bucket, error) {
 // S3WithClient returns a bucket that is reached through the given client, such as one with a test's transport.
 func S3WithClient(client *minio.Client, name string) store.Store {
 	return &bucket{name: name, client: &current[*minio.Client]{
-		read: func() map[string]string { return nil },
+		read: func() (map[string]string, error) { return nil, nil },
 		open: func(map[string]string) (*minio.Client, error) { return client, nil },
 	}}
 }
@@ -89,8 +91,8 @@ func (b *bucket) newClient(u *url.URL, region string, values map[string]string) 
 	id := cmp.Or(values["AWS_ACCESS_KEY_ID"], values["AWS_ACCESS_KEY"])
 	key := cmp.Or(values["AWS_SECRET_ACCESS_KEY"], values["AWS_SECRET_KEY"])
 	if (id == "") != (key == "") {
-		return nil, errors.New("the Secret with the keys of the store has only one of AWS_ACCESS_KEY_ID and " +
-			"AWS_SECRET_ACCESS_KEY: both are needed")
+		return nil, errors.New("the credentials have only one of AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY: " +
+			"both are needed")
 	}
 	identity := credentials.NewStaticV4(id, key, values["AWS_SESSION_TOKEN"])
 	if b.identity.failed.Store(nil); id == "" {
@@ -109,7 +111,7 @@ func (b *bucket) newClient(u *url.URL, region string, values map[string]string) 
 
 // trust adds the destination's CA to the CAs of the image.
 func trust(transport *http.Transport) error {
-	pem, err := os.ReadFile(caPath)
+	pem, err := ReadFile(caPath)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
