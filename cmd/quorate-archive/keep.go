@@ -41,16 +41,10 @@ func (k *keeper) flags(fs *flag.FlagSet) {
 }
 
 // keep makes and proves the next full copies, and deletes what has expired.
-func keep(ctx context.Context, args []string) error {
-	var at place
+func keep(ctx context.Context, fs *commandLine) error {
 	var k keeper
-	fs := flag.NewFlagSet("quorate-archive keep", flag.ContinueOnError)
-	at.flags(fs)
-	k.flags(fs)
-	if err := fs.Parse(args); err != nil {
-		return fmt.Errorf("flags: %w", err)
-	}
-	storage, err := at.Open()
+	k.flags(fs.FlagSet)
+	storage, err := fs.open()
 	if err != nil {
 		return err
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"os"
 	"path"
@@ -17,16 +16,14 @@ import (
 )
 
 // list prints what can be restored, and how.
-func list(ctx context.Context, args []string) error {
-	var at place
-	fs := flag.NewFlagSet("quorate-archive list", flag.ContinueOnError)
-	at.flags(fs)
+func list(ctx context.Context, fs *commandLine) error {
 	format := fs.String("o", "text", "output format: text or json")
 	var target archive.Target
-	target.Flags(fs)
+	target.Flags(fs.FlagSet)
 	checks := fs.Bool("check", false, "only print, as JSON, whether the state that the other flags select can be restored")
-	if err := fs.Parse(args); err != nil {
-		return fmt.Errorf("flags: %w", err)
+	at, err := fs.parse()
+	if err != nil {
+		return err
 	}
 	if *checks {
 		return at.check(ctx, target)

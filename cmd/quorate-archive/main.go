@@ -5,38 +5,46 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
+	"flag"
 	"fmt"
+	"io"
 	"os"
 	"os/signal"
+	"runtime/debug"
 	"slices"
 	"syscall"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
+// version is set when a release is built.
+var version string
+
 // command is one thing that the program does.
 type command struct {
-	does string
-	run  func(ctx context.Context, args []string) error
+	name, does string
+	run        func(context.Context, *commandLine) error
 }
 
-func commands() map[string]command {
-	return map[string]command{
-		"run":            {"back up a cluster continuously until terminated", run},
-		"keep":           {"build and test the next full copy, and delete expired objects", keep},
-		"snapshot":       {"take one snapshot of a cluster and test it", snapshot},
-		"list":           {"list what can be restored", list},
-		"read":           {"stream keys or their changes to the kubectl plugin", read},
-		"restore-member": {"write the data directory of a new cluster's first member", restoreMember},
-		"restore":        {"write the state of a revision or time to a snapshot file", restore},
+func commands() []command {
+	return []command{
+		{"run", "back up a cluster continuously until terminated", run},
+		{"snapshot", "take one snapshot of a cluster and test it", snapshot},
+		{"keep", "build and test the next full copy, and delete expired objects", keep},
+		{"list", "list what can be restored", list},
+		{"read", "stream keys or their changes to the kubectl plugin", read},
+		{"restore", "write the state of a revision or time to a snapshot file", restore},
+		{"restore-member", "write the data directory of a new cluster's first member", restoreMember},
 	}
 }
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
-	if err := do(ctx, os.Args[1:]); err != nil {
+	if err := do(ctx, os.Args[1:], os.Stdout); err != nil {
 		fmt.Fprintln(os.Stderr, "quorate-archive:", err)
 		os.Exit(exitCode(os.Args[1:], err))
 	}
@@ -56,15 +64,69 @@ func exitCode(args []string, err error) int {
 	return salvage.Fail(err)
 }
 
-func do(ctx context.Context, args []string) error {
-	if len(args) > 0 {
-		if c, known := commands()[args[0]]; known {
-			return c.run(ctx, args[1:])
+// do runs a command, or prints the help or the version to out.
+func do(ctx context.Context, args []string, out io.Writer) error {
+	if len(args) == 0 {
+		return errors.New("no command\n\n" + usage())
+	}
+	for _, c := range commands() {
+		if c.name == args[0] {
+			return c.execute(ctx, args[1:], out)
 		}
 	}
-	text := "usage: quorate-archive COMMAND --destination=... --folder=NAMESPACE/NAME"
-	for _, name := range []string{"run", "snapshot", "keep", "list", "read", "restore", "restore-member"} {
-		text += fmt.Sprintf("\n  %-15s %s", name, commands()[name].does)
+	switch args[0] {
+	case "--help", "-help", "-h", "help":
+		fmt.Fprintln(out, usage())
+	case "--version", "-version":
+		build, _ := debug.ReadBuildInfo() // go build always records it
+		fmt.Fprintln(out, "quorate-archive version", cmp.Or(version, build.Main.Version))
+	default:
+		return fmt.Errorf("unknown command %q\n\n%s", args[0], usage())
 	}
-	return fmt.Errorf("%s", text)
+	return nil
+}
+
+func usage() string {
+	text := "Usage: quorate-archive COMMAND --destination=JSON --folder=NAMESPACE/NAME [flags]\n\nCommands:\n"
+	for _, c := range commands() {
+		text += fmt.Sprintf("  %-15s %s\n", c.name, c.does)
+	}
+	return text + "\nquorate-archive COMMAND --help lists a command's flags, and --version prints the version."
+}
+
+func (c command) execute(ctx context.Context, args []string, out io.Writer) error {
+	fs := &commandLine{FlagSet: flag.NewFlagSet("quorate-archive "+c.name, flag.ContinueOnError), args: args}
+	fs.SetOutput(io.Discard) // main prints the error
+	if err := c.run(ctx, fs); !errors.Is(err, flag.ErrHelp) {
+		return err
+	}
+	fmt.Fprintf(out, "%s: %s\n\nUsage: %[1]s [flags]\n\nFlags:\n", fs.Name(), c.does)
+	fs.SetOutput(out)
+	fs.PrintDefaults()
+	return nil
+}
+
+// commandLine holds a command's arguments. The command defines its own flags, and then calls parse or open.
+type commandLine struct {
+	*flag.FlagSet
+	args []string
+}
+
+// parse parses the arguments, and returns the location of the archive.
+func (fs *commandLine) parse() (at place, err error) {
+	at.flags(fs.FlagSet)
+	if err := fs.Parse(fs.args); err != nil {
+		// The plugin recognizes an unknown flag by the text of this error.
+		return at, fmt.Errorf("%w (see %s --help)", err, fs.Name())
+	}
+	return at, nil
+}
+
+// open parses the arguments, and opens the archive.
+func (fs *commandLine) open() (store.Store, error) {
+	at, err := fs.parse()
+	if err != nil {
+		return nil, err
+	}
+	return at.Open()
 }

@@ -18,23 +18,21 @@ import (
 )
 
 // restoreMember makes the data directory with which a cluster begins. It is checked before the operator uses it.
-func restoreMember(ctx context.Context, args []string) error {
-	var at place
+func restoreMember(ctx context.Context, fs *commandLine) error {
 	var o fillOptions
 	var inspect inspection
 	var source takeover.Job
 	job := salvage.Job{Etcd: "etcd", Etcdutl: "etcdutl", FirstPort: 2379}
-	fs := flag.NewFlagSet("quorate-archive restore-member", flag.ContinueOnError)
-	at.flags(fs)
-	o.flags(fs)
-	sourceFlags(fs, &source)
-	jobFlags(fs, &job)
-	inspect.flags(fs)
-	version := fs.String("etcd-version", "", "etcd version that will run on the data")
+	o.flags(fs.FlagSet)
+	sourceFlags(fs.FlagSet, &source)
+	jobFlags(fs.FlagSet, &job)
+	inspect.flags(fs.FlagSet)
+	etcdVersion := fs.String("etcd-version", "", "etcd version that will run on the data")
 	snapshot := fs.String("snapshot", "", "path of a snapshot file, to restore instead of an archive")
 	quota := fs.Int64("quota", 0, "the member's database quota in bytes")
-	if err := fs.Parse(args); err != nil {
-		return fmt.Errorf("flags: %w", err)
+	at, err := fs.parse()
+	if err != nil {
+		return err
 	}
 	if inspect.wanted {
 		inspect.target, inspect.work = o.target, job.Work
@@ -42,7 +40,7 @@ func restoreMember(ctx context.Context, args []string) error {
 	}
 	run := salvage.Run
 	if len(source.Access.URLs) > 0 {
-		source.Copier.Version, source.Copier.Quota = *version, *quota
+		source.Copier.Version, source.Copier.Quota = *etcdVersion, *quota
 		run = source.Run // it brings its own Fill
 	}
 	job.Fill = func(ctx context.Context, near string) (data salvage.Data, err error) {
@@ -58,7 +56,7 @@ func restoreMember(ctx context.Context, args []string) error {
 		if err != nil {
 			return data, err
 		}
-		return data, o.usable(data.Database, *version, *quota)
+		return data, o.usable(data.Database, *etcdVersion, *quota)
 	}
 	report, err := run(ctx, job)
 	if size, is := errors.AsType[outgrown](err); is {

@@ -3,8 +3,6 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"flag"
-	"fmt"
 	"os"
 
 	"github.com/quorate/quorate/internal/archive"
@@ -13,16 +11,14 @@ import (
 
 // read answers a request of kubectl quorate history or undo. The plugin runs it with exec, and never as a container's
 // command, whose output would put values in the Pod's log.
-func read(ctx context.Context, args []string) error {
-	var at place
+func read(ctx context.Context, fs *commandLine) error {
 	var q query.Request
-	fs := flag.NewFlagSet("quorate-archive read", flag.ContinueOnError)
-	at.flags(fs)
 	fs.Func("query", "the request, as JSON", func(s string) error { return json.Unmarshal([]byte(s), &q) })
 	work := fs.String("work", os.TempDir(), "working directory with space for a copy of the database")
 	wait := fs.Bool("wait", false, "do nothing until terminated, to keep a Pod running")
-	if err := fs.Parse(args); err != nil {
-		return fmt.Errorf("flags: %w", err)
+	at, err := fs.parse()
+	if err != nil {
+		return err
 	}
 	if *wait {
 		<-ctx.Done()

@@ -21,13 +21,10 @@ import (
 const endTime = 5 * time.Second
 
 // run archives until the context is canceled, and reports its progress over HTTP.
-func run(ctx context.Context, args []string) error {
-	var at place
+func run(ctx context.Context, fs *commandLine) error {
 	o := archiver.Options{MetricsOf: metricsOf, Log: slog.New(slog.NewTextHandler(os.Stderr, nil))}
-	fs := flag.NewFlagSet("quorate-archive run", flag.ContinueOnError)
-	at.flags(fs)
 	var to members
-	to.flags(fs)
+	to.flags(fs.FlagSet)
 	metrics := fs.String("metrics", "", "URLs of the members' metrics, comma-separated")
 	member := fs.String("member-endpoint", "", "client URL of any member, with "+metadata.AnyMember+" for its name. The "+
 		"archiver then follows the member list, and --metrics has the same form")
@@ -35,11 +32,8 @@ func run(ctx context.Context, args []string) error {
 	fs.StringVar(&o.Work, "work", os.TempDir(), "directory for data that is not uploaded yet")
 	fs.Int64Var(&o.Buffer, "buffer", 1<<30, "maximum bytes to buffer while the store is unreachable")
 	fs.DurationVar(&o.Interval, "interval", 10*time.Second, "how often new writes are uploaded")
-	supersedesFlag(fs, &o.Supersedes)
-	if err := fs.Parse(args); err != nil {
-		return fmt.Errorf("flags: %w", err)
-	}
-	storage, err := at.Open()
+	supersedesFlag(fs.FlagSet, &o.Supersedes)
+	storage, err := fs.open()
 	if err != nil {
 		return err
 	}

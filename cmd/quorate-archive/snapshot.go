@@ -3,8 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"flag"
-	"fmt"
 	"log/slog"
 	"time"
 
@@ -19,24 +17,18 @@ import (
 )
 
 // snapshot stores a copy of a cluster, runs a restore test on it, names it if a name is given, and reports the result.
-func snapshot(ctx context.Context, args []string) error {
-	var at place
+func snapshot(ctx context.Context, fs *commandLine) error {
 	var to members
 	var k keeper
 	var point archive.Named
-	fs := flag.NewFlagSet("quorate-archive snapshot", flag.ContinueOnError)
-	at.flags(fs)
-	to.flags(fs)
-	k.flags(fs)
+	to.flags(fs.FlagSet)
+	k.flags(fs.FlagSet)
 	fs.StringVar(&point.Name, "name", "", "name of the backup; named backups do not expire")
 	fs.StringVar(&point.ID, "id", "", "UID of the EtcdBackup, to distinguish backups of the same name")
 	schedule := fs.Bool("schedule", false, "take a scheduled snapshot (no archiver runs), and delete expired objects")
 	var supersedes []string
-	supersedesFlag(fs, &supersedes)
-	if err := fs.Parse(args); err != nil {
-		return fmt.Errorf("flags: %w", err)
-	}
-	opened, err := at.Open()
+	supersedesFlag(fs.FlagSet, &supersedes)
+	opened, err := fs.open()
 	if err != nil {
 		return err
 	}
