@@ -107,9 +107,6 @@ func View(path string, read func(*bolt.Tx) error) error { return view(path, 0, r
 // ViewAll is View for callers that read the whole database.
 func ViewAll(path string, read func(*bolt.Tx) error) error { return view(path, ReadAhead, read) }
 
-// ReadAhead makes bbolt prefetch the file sequentially, as etcd does. Reading page by page is several times slower.
-const ReadAhead = syscall.MAP_POPULATE
-
 func view(path string, mapping int, read func(*bolt.Tx) error) error {
 	return open(path, bolt.Options{ReadOnly: true, MmapFlags: mapping}, func(db *bolt.DB) error { return db.View(read) })
 }

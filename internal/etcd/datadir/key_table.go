@@ -102,7 +102,7 @@ func mapScratch(dir string, size int) []byte {
 		return nil
 	}
 	defer func() { _ = file.Close() }() // the mapping keeps it
-	if os.Remove(file.Name()) != nil || syscall.Fallocate(int(file.Fd()), 0, 0, int64(size)) != nil {
+	if os.Remove(file.Name()) != nil || reserve(file, size) != nil {
 		return nil
 	}
 	mapping, _ := syscall.Mmap(int(file.Fd()), 0, size, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED)

@@ -11,7 +11,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"syscall"
 )
 
 // pageBytes divide the size of each database.
@@ -104,13 +103,6 @@ type writtenOut struct {
 
 // flushBytes is how much is written between two flushes.
 const flushBytes = 8 << 20
-
-// rangeWrite begins to write what has changed, and does not wait for it (linux/fs.h, SYNC_FILE_RANGE_WRITE).
-const rangeWrite = 2
-
-func beginFlush(file *os.File) {
-	_ = syscall.SyncFileRange(int(file.Fd()), 0, 0, rangeWrite) // without it there is more to sync
-}
 
 func (w *writtenOut) Write(b []byte) (int, error) {
 	n, err := w.File.Write(b)
