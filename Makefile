@@ -1,7 +1,7 @@
 # Build, test and deploy Quorate. `make help` lists the targets, which are in hack/make by topic.
 
 # The flags are not in .SHELLFLAGS, because make 3.81, which macOS ships, ignores that variable.
-SHELL := /bin/bash -euo pipefail
+SHELL := $(if $(SUDO_UID),hack/make/sudo-shell.sh,/bin/bash) -euo pipefail
 .DELETE_ON_ERROR:
 .DEFAULT_GOAL := help
 
