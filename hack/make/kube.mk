@@ -16,6 +16,7 @@ BINARIES_MIRROR ?=
 QUICK ?=
 ## TIMEOUT_SCALE: Multiplies the timeouts of the local Kubernetes, deploy and demo, such as 5 on a slow machine (default 1)
 TIMEOUT_SCALE ?=
+## CHECK_FIREWALL: "no" lets demo start although the host's firewall seems to drop the nodes' packets
 export KUBERNETES BINARIES BINARIES_MIRROR TIMEOUT_SCALE
 
 # A number of seconds times TIMEOUT_SCALE, as a duration. It accepts the same values as hack/kube.

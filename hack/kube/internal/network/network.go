@@ -26,7 +26,7 @@ const (
 )
 
 // Network is what connects the host and the nodes: a bridge in a namespace of its own, out of reach of the host's
-// firewall rules and forwarding settings.
+// forwarding rules and settings. The host's input rules apply to what the nodes send to the control plane.
 type Network struct {
 	Layout layout.Layout
 	Ranges Ranges
