@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/contents"
 	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/etcd"
 )
 
 const (
@@ -48,10 +49,8 @@ func checkTarget(ctx context.Context, storage store.Store, target archive.Target
 		case unavailable == nil, unavailable.After != nil, time.Since(target.Time) > uploadDelay:
 			return contents.Check{Refusal: err.Error()}, nil
 		}
-		select {
-		case <-ctx.Done():
+		if !etcd.Sleep(ctx, checkAgain) {
 			return contents.Check{}, ctx.Err()
-		case <-time.After(checkAgain):
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/report"
+	"github.com/quorate/quorate/internal/etcd"
 )
 
 const (
@@ -77,13 +78,8 @@ func (r *reporter) report(ctx context.Context, after time.Time) report.Report {
 
 // refreshAlways keeps repairs going while no operator asks for reports.
 func (r *reporter) refreshAlways(ctx context.Context) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(refreshInterval):
-			r.refresh(ctx, r.state().Lineage, time.Time{})
-		}
+	for etcd.Sleep(ctx, refreshInterval) {
+		r.refresh(ctx, r.state().Lineage, time.Time{})
 	}
 }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/archive/writetime"
+	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/metrics"
 )
 
@@ -135,7 +136,7 @@ func (a *Archiver) Run(ctx context.Context) error {
 		err := errors.Join(a.follow(ctx), a.seal(storing))
 		if ctx.Err() == nil {
 			a.judge(err)
-			sleep(ctx, retryWatch)
+			etcd.Sleep(ctx, retryWatch)
 		}
 	}
 	err := errors.Join(a.reportComplete(storing), a.signOff(storing)) // records when the watch stopped

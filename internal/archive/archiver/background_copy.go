@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/etcd"
 )
 
 // retryCopy is how long after a full copy has failed the next one is taken.
@@ -45,7 +46,7 @@ func (a *Archiver) startCopy(ctx context.Context) {
 		f, err := a.copyInBackground(ctx, last, avoided, storage)
 		if err != nil && !errors.Is(err, errOther) && ctx.Err() == nil {
 			a.note(copying, err)
-			sleep(ctx, retryCopy)
+			etcd.Sleep(ctx, retryCopy)
 		}
 		done <- copied{f, err}
 	}()
@@ -81,7 +82,7 @@ func (a *Archiver) uploadCopy(ctx context.Context, storage store.Store, f archiv
 		}
 		if ctx.Err() == nil {
 			a.note(uploadingCopy, err)
-			sleep(ctx, wait)
+			etcd.Sleep(ctx, wait)
 		}
 	}
 	return ctx.Err()

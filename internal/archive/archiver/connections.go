@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/etcd"
 )
 
 // repeatInterval is the first pause between the requests of askAll. Later ones are longer.
@@ -47,7 +48,7 @@ func askAll[T any](
 				}
 			})
 		}
-		sleep(ctx, pause)
+		etcd.Sleep(ctx, pause)
 	}
 	group.Wait()
 	return done

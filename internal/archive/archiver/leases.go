@@ -12,6 +12,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/etcd"
 )
 
 const (
@@ -88,7 +89,7 @@ func (l *leases) ask(ctx context.Context, lease int64, limit time.Duration) (int
 func (l *leases) retryAlways(ctx context.Context) {
 	for ctx.Err() == nil {
 		if !l.retry(ctx) {
-			sleep(ctx, leaseWait)
+			etcd.Sleep(ctx, leaseWait)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/etcd"
 )
 
 // retryStore is how long after a refusal the store is tried again, at least and at most.
@@ -40,7 +41,7 @@ func (o *outbox) run(ctx context.Context) {
 		}
 		switch o.tried(err); {
 		case err != nil:
-			sleep(ctx, wait)
+			etcd.Sleep(ctx, wait)
 			wait = min(2*wait, retryStoreMax)
 		case !left:
 			wait = retryStore
@@ -104,15 +105,5 @@ func (o *outbox) wake() {
 	select {
 	case o.added <- struct{}{}:
 	default:
-	}
-}
-
-// sleep waits, but returns early if the context is canceled.
-func sleep(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-ctx.Done():
 	}
 }

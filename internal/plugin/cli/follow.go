@@ -13,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plugin/gather"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
@@ -79,10 +80,7 @@ func (p *Plugin) follow(ctx context.Context, c *v1alpha1.EtcdCluster, since time
 		case known.Time.Sub(called) > w.patience:
 			return Stuck(seen)
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(PollInterval):
-		}
+		etcd.Sleep(ctx, PollInterval)
 	}
 }
 

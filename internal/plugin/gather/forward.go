@@ -17,6 +17,7 @@ import (
 	"k8s.io/streaming/pkg/httpstream"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/httpclient"
 )
 
@@ -69,10 +70,8 @@ func (s *Reader) Keep(ctx context.Context, pod *corev1.Pod, port int) (string, e
 				<-forward.Ended()
 				forward.Close()
 			}
-			select {
-			case <-ctx.Done():
+			if !etcd.Sleep(ctx, pause) {
 				return
-			case <-time.After(pause):
 			}
 			var now corev1.Pod
 			if err := s.Client.Get(ctx, client.ObjectKeyFromObject(pod), &now); err != nil {

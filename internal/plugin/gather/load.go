@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/metrics"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
@@ -88,10 +89,7 @@ func (s *Reader) scrapeTwice(
 			return before, after, err
 		}
 	}
-	select {
-	case <-ctx.Done():
-	case <-time.After(time.Until(before.at.Add(max(span, shortestSpan)))):
-	}
+	etcd.Sleep(ctx, time.Until(before.at.Add(max(span, shortestSpan))))
 	after, err = s.scrape(ctx, pod)
 	return before, after, err
 }

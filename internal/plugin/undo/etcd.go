@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/quorate/quorate/internal/archive/query"
+	"github.com/quorate/quorate/internal/etcd"
 )
 
 const (
@@ -58,12 +59,8 @@ func call[Request, Response any](
 }
 
 func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(d):
-		return nil
-	}
+	etcd.Sleep(ctx, d)
+	return ctx.Err()
 }
 
 func isTemporary(err error) bool {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/diagnosis"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/helperpod"
 )
@@ -90,10 +91,8 @@ func awaitEnd(ctx context.Context, p *cli.Plugin, pod *corev1.Pod) (worked bool,
 		if err := helperpod.ReportDelay(ctx, p, pod, &said); err != nil {
 			return false, err
 		}
-		select {
-		case <-ctx.Done():
+		if !etcd.Sleep(ctx, cli.PollInterval) {
 			return false, cutShort(ctx, said)
-		case <-time.After(cli.PollInterval):
 		}
 	}
 }

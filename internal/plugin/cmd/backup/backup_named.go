@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
@@ -58,11 +58,9 @@ func backupInArchive(ctx context.Context, p *cli.Plugin, cluster, name, archive 
 			action := meta.FindStatusCondition(backup.Status.Conditions, v1alpha1.ConditionActionRequired)
 			return fmt.Errorf("the backup continues after manual action: %s", cli.Sentence(action.Message))
 		}
-		select {
-		case <-ctx.Done():
+		if !etcd.Sleep(ctx, cli.PollInterval) {
 			return fmt.Errorf("interrupted; the backup continues: kubectl get etcdbackups.quorate.dev %s -n %s", name,
 				p.Namespace)
-		case <-time.After(cli.PollInterval):
 		}
 	}
 }

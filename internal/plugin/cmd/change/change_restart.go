@@ -16,6 +16,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
@@ -126,10 +127,7 @@ func evict(ctx context.Context, p *cli.Plugin, o cli.ChangeOptions, pod *corev1.
 				"%s\n", view.Clock(now), pod.Name, view.Local(why, now))
 			said = why
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(cli.RefreshInterval):
-		}
+		etcd.Sleep(ctx, cli.RefreshInterval)
 	}
 }
 

@@ -5,12 +5,12 @@ import (
 	"context"
 	"fmt"
 	"sync"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/gather"
 )
@@ -36,10 +36,7 @@ func (l *logReader) goOn(ctx context.Context) error {
 				l.sayOnce(ctx, said, pod.Name, l.followPod(ctx, &pod))
 			})
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(cli.RefreshInterval):
-		}
+		etcd.Sleep(ctx, cli.RefreshInterval)
 	}
 	return nil // Ctrl-C is the normal way to stop --follow
 }

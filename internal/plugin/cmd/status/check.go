@@ -16,6 +16,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/gather"
 )
@@ -93,10 +94,7 @@ func check(ctx context.Context, p *cli.Plugin, limit time.Duration) error {
 			fmt.Fprintln(p.Err, "waiting: "+open)
 			said = open
 		}
-		select {
-		case <-waiting.Done():
-		case <-time.After(cli.RefreshInterval):
-		}
+		etcd.Sleep(waiting, cli.RefreshInterval)
 	}
 }
 

@@ -7,11 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/yaml"
 
+	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/gather"
 	"github.com/quorate/quorate/internal/plugin/view"
@@ -78,10 +78,8 @@ func showStatus(ctx context.Context, p *cli.Plugin, o statusOptions, name string
 			return healthStatus(overview)
 		}
 		screen.Draw(text)
-		select {
-		case <-ctx.Done():
+		if !etcd.Sleep(ctx, cli.RefreshInterval) {
 			return nil
-		case <-time.After(cli.RefreshInterval):
 		}
 	}
 }

@@ -18,6 +18,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
@@ -175,10 +176,7 @@ func wakeOnChange(ctx context.Context, p *cli.Plugin, key client.ObjectKey, chan
 			}
 			release()
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(cli.PollInterval):
-		}
+		etcd.Sleep(ctx, cli.PollInterval)
 	}
 }
 
