@@ -1,6 +1,7 @@
 package gather
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -51,21 +52,13 @@ func FromMembers[T any](pods []corev1.Pod, read func(*corev1.Pod) (T, error)) ([
 			if errors.Is(err, context.DeadlineExceeded) {
 				err = fmt.Errorf("%s did not answer in time", pod.Name)
 			}
-			if failed = errors.Join(failed, err); err == nil {
+			if failed = cmp.Or(failed, err); err == nil { // the errors mostly say the same
 				results = append(results, result)
 			}
 		})
 	}
 	all.Wait()
-	return results, first(failed)
-}
-
-// first keeps one of many errors: they mostly say the same.
-func first(err error) error {
-	if many, ok := err.(interface{ Unwrap() []error }); ok && len(many.Unwrap()) > 0 {
-		return first(many.Unwrap()[0])
-	}
-	return err
+	return results, failed
 }
 
 func running(pod *corev1.Pod) bool {
@@ -116,7 +109,7 @@ func (s *Reader) member(ctx context.Context, pod *corev1.Pod) (*Forward, error) 
 	forward, err := s.Forward(kept, pod, metadata.MetricsPort, metadata.ClientPort)
 	if !stop() || err != nil {
 		cancel()
-		return nil, errors.Join(err, ctx.Err())
+		return nil, cmp.Or(ctx.Err(), err)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -11,21 +11,15 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/tools/remotecommand"
 	"k8s.io/client-go/util/exec"
-	"k8s.io/streaming/pkg/httpstream"
 )
 
 // Exec runs a command in a container, and returns its exit status.
 func (s *Reader) Exec(
 	ctx context.Context, pod *corev1.Pod, container string, command []string, in io.Reader, out, errOut io.Writer,
 ) (int, error) {
-	core, err := s.Core()
-	if err != nil {
-		return 0, err
-	}
-	url := core.Post().Resource("pods").Namespace(pod.Namespace).Name(pod.Name).SubResource("exec").
-		VersionedParams(&corev1.PodExecOptions{
-			Container: container, Command: command, Stdin: in != nil, Stdout: true, Stderr: true,
-		}, scheme.ParameterCodec).URL()
+	url := s.subresource(pod, "exec").VersionedParams(&corev1.PodExecOptions{
+		Container: container, Command: command, Stdin: in != nil, Stdout: true, Stderr: true,
+	}, scheme.ParameterCodec).URL()
 	older, err := remotecommand.NewSPDYExecutor(s.Config, http.MethodPost, url)
 	if err != nil {
 		return 0, fmt.Errorf("reach Pod %s: %w", pod.Name, err)
@@ -34,9 +28,7 @@ func (s *Reader) Exec(
 	if err != nil {
 		return 0, fmt.Errorf("reach Pod %s: %w", pod.Name, err)
 	}
-	executor, err := remotecommand.NewFallbackExecutor(newer, older, func(err error) bool {
-		return httpstream.IsUpgradeFailure(err) || httpstream.IsHTTPSProxyError(err)
-	})
+	executor, err := remotecommand.NewFallbackExecutor(newer, older, needsSPDY)
 	if err != nil {
 		return 0, fmt.Errorf("reach Pod %s: %w", pod.Name, err)
 	}

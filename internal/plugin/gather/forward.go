@@ -10,7 +10,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/portforward"
 	"k8s.io/client-go/transport/spdy"
@@ -125,11 +124,7 @@ func (s *Reader) forward(ctx context.Context, pod *corev1.Pod, wanted []string) 
 
 // dialer speaks as kubectl does: by WebSockets, or by SPDY where a proxy or an older Kubernetes has none.
 func (s *Reader) dialer(pod *corev1.Pod) (httpstream.Dialer, error) {
-	core, err := s.Core()
-	if err != nil {
-		return nil, err
-	}
-	url := core.Post().Resource("pods").Namespace(pod.Namespace).Name(pod.Name).SubResource("portforward").URL()
+	url := s.subresource(pod, "portforward").URL()
 	transport, upgrader, err := spdy.RoundTripperFor(s.Config)
 	if err != nil {
 		return nil, fmt.Errorf("SPDY: %w", err)
@@ -139,19 +134,15 @@ func (s *Reader) dialer(pod *corev1.Pod) (httpstream.Dialer, error) {
 	if err != nil {
 		return nil, fmt.Errorf("WebSockets: %w", err)
 	}
-	return portforward.NewFallbackDialerForStreaming(newer, older, func(err error) bool {
-		return httpstream.IsUpgradeFailure(err) || httpstream.IsHTTPSProxyError(err)
-	}), nil
+	return portforward.NewFallbackDialerForStreaming(newer, older, needsSPDY), nil
 }
 
-// Core returns a REST client for core API subresources such as port forwards and logs.
-func (s *Reader) Core() (*rest.RESTClient, error) {
-	config := rest.CopyConfig(s.Config)
-	config.APIPath, config.GroupVersion = "/api", &corev1.SchemeGroupVersion
-	config.NegotiatedSerializer = scheme.Codecs.WithoutConversion()
-	core, err := rest.RESTClientFor(config)
-	if err != nil {
-		return nil, fmt.Errorf("connect to Kubernetes: %w", err)
-	}
-	return core, nil
+// subresource begins a request to run a command in a Pod, or to forward its ports.
+func (s *Reader) subresource(pod *corev1.Pod, name string) *rest.Request {
+	return s.Core.RESTClient().Post().Resource("pods").Namespace(pod.Namespace).Name(pod.Name).SubResource(name)
+}
+
+// needsSPDY reports whether a proxy or an older Kubernetes has refused WebSockets.
+func needsSPDY(err error) bool {
+	return httpstream.IsUpgradeFailure(err) || httpstream.IsHTTPSProxyError(err)
 }

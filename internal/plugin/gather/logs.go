@@ -6,37 +6,22 @@ import (
 	"io"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/client-go/kubernetes/scheme"
 
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
-// Log reads the last lines of a container's log, or of the container that ran before it.
-func (s *Reader) Log(
-	ctx context.Context, pod *corev1.Pod, container string, previous bool, lines int64,
-) ([]byte, error) {
-	core, err := s.Core()
+// Log reads a container's log.
+func (s *Reader) Log(ctx context.Context, pod *corev1.Pod, options *corev1.PodLogOptions) ([]byte, error) {
+	text, err := s.Core.Pods(pod.Namespace).GetLogs(pod.Name, options).DoRaw(ctx)
 	if err != nil {
-		return nil, err
-	}
-	text, err := core.Get().Namespace(pod.Namespace).Resource("pods").Name(pod.Name).SubResource("log").
-		VersionedParams(&corev1.PodLogOptions{
-			Container: container, Previous: previous, Timestamps: true, TailLines: &lines,
-		}, scheme.ParameterCodec).DoRaw(ctx)
-	if err != nil {
-		return nil, fmt.Errorf("read the log of %s in Pod %s: %w", container, pod.Name, err)
+		return nil, fmt.Errorf("read the log of %s in Pod %s: %w", options.Container, pod.Name, err)
 	}
 	return text, nil
 }
 
 // LogStream streams a container's log. With Follow, it stops when the container exits or the context is canceled.
 func (s *Reader) LogStream(ctx context.Context, pod *corev1.Pod, options *corev1.PodLogOptions) (io.ReadCloser, error) {
-	core, err := s.Core()
-	if err != nil {
-		return nil, err
-	}
-	stream, err := core.Get().Namespace(pod.Namespace).Resource("pods").Name(pod.Name).SubResource("log").
-		VersionedParams(options, scheme.ParameterCodec).Stream(ctx)
+	stream, err := s.Core.Pods(pod.Namespace).GetLogs(pod.Name, options).Stream(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("read the log of %s in Pod %s: %w", options.Container, pod.Name, err)
 	}

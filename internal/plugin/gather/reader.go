@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
+	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -24,6 +25,8 @@ import (
 type Reader struct {
 	Client client.WithWatch
 	Config *rest.Config
+	// Core is for what Client cannot do: logs, exec, port forwards and raw paths.
+	Core *corev1client.CoreV1Client
 
 	offset atomic.Int64 // of the clock of Kubernetes, in nanoseconds
 	mu     sync.Mutex
@@ -54,6 +57,9 @@ func NewReader(config *rest.Config) (*Reader, error) {
 		}
 	}
 	var err error
+	if s.Core, err = corev1client.NewForConfig(s.Config); err != nil {
+		return nil, fmt.Errorf("connect to Kubernetes: %w", err)
+	}
 	if s.Client, err = client.NewWithWatch(s.Config, client.Options{Scheme: scheme, Mapper: mapper(scheme)}); err != nil {
 		return nil, fmt.Errorf("connect to Kubernetes: %w", err)
 	}
@@ -110,6 +116,11 @@ func (c clock) RoundTrip(req *http.Request) (*http.Response, error) {
 		c.source.offset.Store(int64(offset))
 	}
 	return resp, nil
+}
+
+// Raw reads a path of the API server, such as /version.
+func (s *Reader) Raw(ctx context.Context, path string) ([]byte, error) {
+	return s.Core.RESTClient().Get().AbsPath(path).DoRaw(ctx)
 }
 
 // Cluster reads one EtcdCluster.

@@ -95,11 +95,7 @@ func operatorImage(ctx context.Context, p *cli.Plugin) (string, error) {
 
 // platformChoosesIDs reports whether this is OpenShift, which assigns user IDs to Pods.
 func platformChoosesIDs(ctx context.Context, p *cli.Plugin) bool {
-	core, err := p.Source.Core()
-	if err != nil {
-		return false
-	}
-	_, err = core.Get().AbsPath("/apis/security.openshift.io").DoRaw(ctx)
+	_, err := p.Source.Raw(ctx, "/apis/security.openshift.io")
 	return err == nil
 }
 

@@ -10,7 +10,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/rand"
-	"k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/diagnosis"
@@ -44,8 +43,8 @@ func askInPod(
 	if err != nil {
 		return "", err
 	}
-	text, err := podOutput(ctx, p, pod)
-	switch {
+	log, err := p.Source.Log(ctx, pod, &corev1.PodLogOptions{Container: jobs.ArchiveContainer})
+	switch text := string(log); {
 	case worked:
 		return text, err
 	case err != nil || strings.TrimSpace(text) == "": // it may never have started
@@ -95,18 +94,4 @@ func awaitEnd(ctx context.Context, p *cli.Plugin, pod *corev1.Pod) (worked bool,
 			return false, cutShort(ctx, said)
 		}
 	}
-}
-
-// podOutput returns everything that the Pod has printed.
-func podOutput(ctx context.Context, p *cli.Plugin, pod *corev1.Pod) (string, error) {
-	core, err := p.Source.Core()
-	if err != nil {
-		return "", err
-	}
-	text, err := core.Get().Namespace(pod.Namespace).Resource("pods").Name(pod.Name).SubResource("log").
-		VersionedParams(&corev1.PodLogOptions{Container: jobs.ArchiveContainer}, scheme.ParameterCodec).DoRaw(ctx)
-	if err != nil {
-		return "", fmt.Errorf("read the Pod's output: %w", err)
-	}
-	return string(text), nil
 }

@@ -114,7 +114,9 @@ func (r reporter) log(ctx context.Context, pod *corev1.Pod, container string, pr
 	if previous {
 		name = fmt.Sprintf("logs/%s/%s.previous.log", pod.Name, container)
 	}
-	text, err := r.Source.Log(ctx, pod, container, previous, maxLines)
+	text, err := r.Source.Log(ctx, pod, &corev1.PodLogOptions{
+		Container: container, Previous: previous, Timestamps: true, TailLines: new(int64(maxLines)),
+	})
 	r.bundle.addOr(name, text, err)
 }
 

@@ -114,11 +114,7 @@ func checks(ctx context.Context, p *cli.Plugin) (lines string, worst verdict, op
 
 func checkVersion(ctx context.Context, p *cli.Plugin) (verdict, string) {
 	var version struct{ GitVersion, Minor string }
-	core, err := p.Source.Core()
-	if err != nil {
-		return bad, err.Error()
-	}
-	text, err := core.Get().AbsPath("/version").DoRaw(ctx)
+	text, err := p.Source.Raw(ctx, "/version")
 	if err != nil || json.Unmarshal(text, &version) != nil {
 		return bad, fmt.Sprintf("cannot read the Kubernetes version: %v", err)
 	}
@@ -174,11 +170,7 @@ func checkNodes(ctx context.Context, p *cli.Plugin) (verdict, string) {
 }
 
 func checkKinds(ctx context.Context, p *cli.Plugin) (verdict, string) {
-	core, err := p.Source.Core()
-	if err != nil {
-		return bad, err.Error()
-	}
-	if _, err := core.Get().AbsPath("/apis/" + v1alpha1.GroupVersion.String()).DoRaw(ctx); err != nil {
+	if _, err := p.Source.Raw(ctx, "/apis/"+v1alpha1.GroupVersion.String()); err != nil {
 		return awaited, "the CRDs are not installed yet"
 	}
 	return good, "the CRDs are installed"
