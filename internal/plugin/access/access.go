@@ -55,19 +55,43 @@ type Member struct {
 	address string
 }
 
+// AnyMember asks for one member that answers, preferably a follower.
+const AnyMember = "*"
+
 // Reach forwards a port to each member that answers, or only to the named one, until the context is canceled. The
 // caller must close the result to delete the certificate files.
 func Reach(ctx context.Context, p *cli.Plugin, name, member string) (*Connection, error) {
 	if err := p.Connect(); err != nil {
 		return nil, err
 	}
-	a, err := open(ctx, p, p.Key(name), member, func() (gather.Credentials, error) {
+	a, err := open(ctx, p, p.Key(name), strings.TrimSuffix(member, AnyMember), func() (gather.Credentials, error) {
 		return p.Source.Credentials(ctx, p.Key(name))
 	})
-	if err == nil {
-		a.Hint = noPermissionsHint(a.Cluster, os.Getenv)
+	if err != nil {
+		return nil, err
 	}
-	return a, err
+	if member == AnyMember {
+		a.Members = a.Members[:1]
+	}
+	a.Hint = noPermissionsHint(a.Cluster, os.Getenv)
+	return a, nil
+}
+
+// WithClient calls use with a client of the members that Reach selects.
+func WithClient(
+	ctx context.Context, p *cli.Plugin, name, member string, use func(*clientv3.Client, []Member) error,
+) error {
+	a, err := Reach(ctx, p, name, member)
+	if err != nil {
+		return err
+	}
+	defer a.Close()
+	client, err := a.Client()
+	if err != nil {
+		return err
+	}
+	defer func() { _ = client.Close() }() // every request has ended
+	return use(client, a.Members)
 }
 
 // noPermissionsHint says how to get access if the client Secret grants none and the environment names no etcd user.

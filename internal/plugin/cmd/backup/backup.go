@@ -2,12 +2,14 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
 	"time"
 
 	"github.com/spf13/cobra"
+	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/plugin/access"
 	"github.com/quorate/quorate/internal/plugin/cli"
@@ -48,22 +50,18 @@ func saveBackup(ctx context.Context, p *cli.Plugin, name, member, to string) err
 	if _, err := os.Stat(to); err == nil {
 		return fmt.Errorf("%s already exists: choose another name", to)
 	}
-	a, err := access.Reach(ctx, p, name, member)
-	if err != nil {
-		return err
+	save := func(etcd *clientv3.Client, from []access.Member) error {
+		return download(ctx, p, etcd, from[0].Pod.Name, to)
 	}
-	defer a.Close()
-	a.Members = a.Members[:1]
-	etcd, err := a.Client()
-	if err != nil {
-		return err
-	}
-	defer func() { _ = etcd.Close() }() // everything was read
+	return access.WithClient(ctx, p, name, cmp.Or(member, access.AnyMember), save)
+}
+
+func download(ctx context.Context, p *cli.Plugin, etcd clientv3.Maintenance, member, to string) error {
 	began := time.Now()
-	fmt.Fprintf(p.Err, "Downloading a snapshot from %s\n", a.Members[0].Pod.Name)
+	fmt.Fprintf(p.Err, "Downloading a snapshot from %s\n", member)
 	snapshot, err := etcd.SnapshotWithVersion(ctx)
 	if err != nil {
-		return fmt.Errorf("ask %s for a snapshot: %w", a.Members[0].Pod.Name, access.ExplainAuth(err))
+		return fmt.Errorf("ask %s for a snapshot: %w", member, access.ExplainAuth(err))
 	}
 	part := to + ".part"
 	size, sum, err := saveSnapshot(snapshot.Snapshot, part)

@@ -42,16 +42,12 @@ func compact(ctx context.Context, p *cli.Plugin, o compactOptions, name string) 
 	if o.keep < 1 {
 		return errors.New("--keep must be at least 1, because the latest revision holds the current values")
 	}
-	a, err := access.Reach(ctx, p, name, "")
-	if err != nil {
-		return err
-	}
-	defer a.Close()
-	etcd, err := a.Client()
-	if err != nil {
-		return err
-	}
-	defer func() { _ = etcd.Close() }() // the compaction has been answered
+	return access.WithClient(ctx, p, name, "", func(etcd *clientv3.Client, _ []access.Member) error {
+		return compactWith(ctx, p, o, name, etcd)
+	})
+}
+
+func compactWith(ctx context.Context, p *cli.Plugin, o compactOptions, name string, etcd clientv3.KV) error {
 	revision, err := compactionRevision(ctx, etcd, o.keep)
 	if err != nil {
 		return err
@@ -69,7 +65,7 @@ func compact(ctx context.Context, p *cli.Plugin, o compactOptions, name string) 
 		return fmt.Errorf("compact to revision %d: %w", revision, access.ExplainAuth(err))
 	}
 	fmt.Fprintf(p.Out, "%s is compacted to revision %d. To see what the operator does next: kubectl quorate status %s "+
-		"-n %s\n", name, revision, name, a.Cluster.Namespace)
+		"-n %s\n", name, revision, name, p.Namespace)
 	return nil
 }
 

@@ -39,7 +39,7 @@ func NewCtlCommand(p *cli.Plugin) *cobra.Command {
 		Args: cobra.MinimumNArgs(2), ValidArgsFunction: p.CompleteClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if args[1] == snapshot && memberName == "" {
-				memberName = anyMember
+				memberName = access.AnyMember
 			}
 			if _, err := exec.LookPath(access.Etcdctl); err != nil || inPod {
 				return ctlInPod(cmd.Context(), p, args[0], memberName, args[1:])
@@ -111,19 +111,13 @@ func printVariables(ctx context.Context, p *cli.Plugin, a *access.Connection) er
 	return nil
 }
 
-// anyMember asks for one member, whichever.
-const anyMember = "*"
-
 // with runs a command that finds the members by its environment.
 func with(ctx context.Context, p *cli.Plugin, cluster, memberName string, command []string) error {
-	a, err := access.Reach(ctx, p, cluster, strings.TrimSuffix(memberName, anyMember))
+	a, err := access.Reach(ctx, p, cluster, memberName)
 	if err != nil {
 		return err
 	}
 	defer a.Close()
-	if memberName == anyMember {
-		a.Members = a.Members[:1]
-	}
 	return run(ctx, p, a, command)
 }
 

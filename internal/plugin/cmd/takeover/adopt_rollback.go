@@ -147,24 +147,17 @@ func (a *adopter) checkVolumes(ctx context.Context) error {
 const revisionTime = 10 * time.Second
 
 // revision returns the cluster's current revision, or 0 if it cannot be read.
-func (a *adopter) revision(ctx context.Context) int64 {
+func (a *adopter) revision(ctx context.Context) (revision int64) {
 	ctx, cancel := context.WithTimeout(ctx, revisionTime)
 	defer cancel()
-	reached, err := access.Reach(ctx, a.Plugin, a.cluster.Name, "")
-	if err != nil {
-		return 0
-	}
-	defer reached.Close()
-	etcd, err := reached.Client()
-	if err != nil {
-		return 0
-	}
-	defer func() { _ = etcd.Close() }() // it has only read
-	answer, err := etcd.Get(ctx, "\x00", clientv3.WithCountOnly())
-	if err != nil {
-		return 0
-	}
-	return answer.Header.Revision
+	_ = access.WithClient(ctx, a.Plugin, a.cluster.Name, "", func(etcd *clientv3.Client, _ []access.Member) error {
+		answer, err := etcd.Get(ctx, "\x00", clientv3.WithCountOnly())
+		if err == nil {
+			revision = answer.Header.Revision
+		}
+		return err
+	})
+	return revision
 }
 
 // rollBackSummary describes the rollback that the user is about to approve.

@@ -2,6 +2,7 @@
 package top
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -111,7 +112,8 @@ func hidesWarnings(pod corev1.Pod) bool {
 func topData(ctx context.Context, p *cli.Plugin, c view.Cluster, o topOptions, from view.Member) error {
 	ctx, cancel := context.WithTimeout(ctx, dataTime)
 	defer cancel()
-	return withMember(ctx, p, c.Name, from.Name, func(etcd *clientv3.Client) error {
+	member := cmp.Or(from.Name, access.AnyMember)
+	return access.WithClient(ctx, p, c.Name, member, func(etcd *clientv3.Client, _ []access.Member) error {
 		groups, o, whole, err := fewGroupsOf(ctx, etcd, o)
 		if err != nil {
 			return err
@@ -143,22 +145,6 @@ func quickest(c view.Cluster, reads map[string]time.Duration) view.Member {
 		}
 	}
 	return best
-}
-
-// withMember calls use with a client of one member.
-func withMember(ctx context.Context, p *cli.Plugin, cluster, member string, use func(*clientv3.Client) error) error {
-	a, err := access.Reach(ctx, p, cluster, member)
-	if err != nil {
-		return err
-	}
-	defer a.Close()
-	a.Members = a.Members[:1]
-	etcd, err := a.Client()
-	if err != nil {
-		return err
-	}
-	defer func() { _ = etcd.Close() }() // everything was read
-	return use(etcd)
 }
 
 // writeLeases counts the leases. etcd lists them only for a user with the root role.

@@ -16,6 +16,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/quorate/quorate/internal/plugin/access"
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/gather"
 	"github.com/quorate/quorate/internal/plugin/view"
@@ -56,7 +57,8 @@ func timeRead(ctx context.Context, p *cli.Plugin, cluster, member string) time.D
 	ctx, cancel := context.WithTimeout(ctx, probeTime)
 	defer cancel()
 	var took time.Duration
-	_ = withMember(ctx, p, cluster, member, func(etcd *clientv3.Client) error { // the table shows that it failed
+	// The table shows that it failed.
+	_ = access.WithClient(ctx, p, cluster, member, func(etcd *clientv3.Client, _ []access.Member) error {
 		if _, err := etcd.MemberList(ctx, clientv3.WithSerializable()); err != nil { // so that connecting does not count
 			return err
 		}
