@@ -1,10 +1,7 @@
 package archive
 
 import (
-	"bytes"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
@@ -16,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/datadir"
+	"github.com/quorate/quorate/internal/etcd/datadir/checksum"
 )
 
 // TakeFull saves a snapshot of etcd to a file. What it holds is read from the file: etcd can have written more between
@@ -63,25 +61,11 @@ func checkSum(path string) (string, error) {
 		return "", fmt.Errorf("check a snapshot: %w", err)
 	}
 	defer func() { _ = f.Close() }() // it was only read
-	info, err := f.Stat()
-	if err != nil {
+	sum := checksum.New()
+	if _, err := io.Copy(sum, f); err != nil {
 		return "", fmt.Errorf("check a snapshot: %w", err)
 	}
-	size := info.Size() - sha256.Size
-	if size <= 0 || size%512 != 0 {
-		return "", errors.New("the snapshot is incomplete: its checksum is missing")
-	}
-	sum, end := sha256.New(), make([]byte, sha256.Size)
-	if _, err := io.CopyN(sum, f, size); err != nil {
-		return "", fmt.Errorf("check a snapshot: %w", err)
-	}
-	if _, err := io.ReadFull(f, end); err != nil {
-		return "", fmt.Errorf("check a snapshot: %w", err)
-	}
-	if got := sum.Sum(nil); !bytes.Equal(got, end) {
-		return "", errors.New("the snapshot is damaged: its checksum does not match")
-	}
-	return hex.EncodeToString(end[:sha256.Size/2]), nil
+	return sum.Verify()
 }
 
 // PushFull stores a full copy, and then its description, without which the copy is not recognized.

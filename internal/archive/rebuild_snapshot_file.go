@@ -12,6 +12,7 @@ import (
 
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/datadir"
+	"github.com/quorate/quorate/internal/etcd/datadir/checksum"
 )
 
 // SnapshotFile describes an etcd snapshot file from any source.
@@ -69,8 +70,7 @@ func checkSnapshot(path string) (revision int64, copied bool, err error) {
 		return 0, false, fmt.Errorf("inspect the file: %w", err)
 	}
 	size := info.Size()
-	const unit = 512 // of a database's pages
-	switch size % unit {
+	switch size % checksum.PageBytes {
 	case sha256.Size:
 		if _, err := checkSum(path); err != nil {
 			return 0, false, fmt.Errorf("%w. %s", err, copyAgain)

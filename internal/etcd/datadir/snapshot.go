@@ -1,20 +1,16 @@
 package datadir
 
 import (
-	"bytes"
 	"cmp"
 	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
-	"hash"
 	"io"
 	"io/fs"
 	"os"
-)
 
-// pageBytes divide the size of each database.
-const pageBytes = 512
+	"github.com/quorate/quorate/internal/etcd/datadir/checksum"
+)
 
 // SaveDatabase saves the database of the snapshot that write produces. It verifies the checksum and flushes the file
 // while the snapshot arrives, so that little is left to do afterward.
@@ -35,14 +31,14 @@ func SaveSnapshot(path string, early bool, write func(io.Writer) error) (string,
 	if err != nil {
 		return "", err
 	}
-	out := &summed{out: file, sum: sha256.New()}
+	out, sum := io.Writer(file), checksum.New()
 	if early {
-		out.out = &writtenOut{File: file}
+		out = &writtenOut{File: file}
 	}
-	if err = cmp.Or(write(out), file.Close()); err != nil {
+	if err = cmp.Or(write(io.MultiWriter(out, sum, copyProgress{})), file.Close()); err != nil {
 		return "", err
 	}
-	return out.check()
+	return sum.Verify()
 }
 
 // RemoveSum strips the checksum from a snapshot, leaving its database.
@@ -57,42 +53,12 @@ func RemoveSum(path string) error {
 	return nil
 }
 
-// summed passes a snapshot on, and sums it up meanwhile: its last bytes are the sum of all before them.
-type summed struct {
-	out  io.Writer
-	sum  hash.Hash
-	size int64
-	end  []byte // what may be the sum
-}
+// copyProgress counts the bytes of a snapshot as progress.
+type copyProgress struct{}
 
-func (s *summed) Write(b []byte) (int, error) {
-	n, err := s.out.Write(b)
-	s.size += int64(n)
-	copiedBytes.Add(int64(n))
-	s.add(b[:n])
-	return n, err
-}
-
-func (s *summed) add(b []byte) {
-	if len(b) < sha256.Size {
-		b = append(s.end, b...)
-		s.end = nil
-	}
-	_, _ = s.sum.Write(s.end) // a hash returns no error
-	rest := max(0, len(b)-sha256.Size)
-	_, _ = s.sum.Write(b[:rest])
-	s.end = append(s.end[:0], b[rest:]...)
-}
-
-// check compares the sum with that at the end, and returns it as names have it.
-func (s *summed) check() (string, error) {
-	if size := s.size - sha256.Size; size <= 0 || size%pageBytes != 0 {
-		return "", errors.New("the snapshot is incomplete: its checksum is missing")
-	}
-	if !bytes.Equal(s.sum.Sum(nil), s.end) {
-		return "", errors.New("the snapshot is damaged: its checksum does not match")
-	}
-	return hex.EncodeToString(s.end[:sha256.Size/2]), nil
+func (copyProgress) Write(b []byte) (int, error) {
+	copiedBytes.Add(int64(len(b)))
+	return len(b), nil
 }
 
 // writtenOut is a file that is flushed to disk as it grows, so that the final sync waits only for the remainder.

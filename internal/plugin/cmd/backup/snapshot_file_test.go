@@ -9,10 +9,12 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
+
+	"github.com/quorate/quorate/internal/etcd/datadir/checksum"
 )
 
 func TestSaveSnapshot_VerifiesChecksum(t *testing.T) {
-	database := bytes.Repeat([]byte("etcd"), 3*page/4)
+	database := bytes.Repeat([]byte("etcd"), 3*checksum.PageBytes/4)
 	sum := sha256.Sum256(database)
 	whole := append(bytes.Clone(database), sum[:]...)
 	damaged := bytes.Clone(whole)
