@@ -27,13 +27,9 @@ func (a answer) log() error {
 func (c Catalog) logged() []query.Span {
 	var spans []query.Span
 	for _, s := range c.Segments {
-		if n := len(spans) - 1; n >= 0 && s.First <= spans[n].Last+1 {
-			spans[n].Last = max(spans[n].Last, s.Last)
-		} else {
-			spans = append(spans, query.Span{First: s.First, Last: s.Last})
-		}
+		spans = append(spans, query.Span{First: s.First, Last: s.Last})
 	}
-	return spans
+	return query.Merge(spans)
 }
 
 // writtenBefore returns the last revision that the names of objects show to be older than a time, or 0.

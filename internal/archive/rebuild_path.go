@@ -1,11 +1,11 @@
 package archive
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/quorate/quorate/internal/archive/query"
 	"github.com/quorate/quorate/internal/archive/report"
 )
 
@@ -143,22 +143,13 @@ func (c Catalog) unavailable(what string, first, last int64) *Unavailable {
 type Revisions struct{ First, Last int64 }
 
 // states are the stretches of revisions each of which can be restored, in their order.
-func (c Catalog) states() []Revisions {
-	var all []Revisions
+func (c Catalog) states() []query.Span {
+	var all []query.Span
 	for _, f := range c.Fulls {
 		_, last := c.after(f.Revision)
-		all = append(all, Revisions{First: f.first(), Last: last})
+		all = append(all, query.Span{First: f.first(), Last: last})
 	}
-	slices.SortFunc(all, func(a, b Revisions) int { return cmp.Compare(a.First, b.First) })
-	var joined []Revisions
-	for _, s := range all {
-		if n := len(joined) - 1; n >= 0 && s.First <= joined[n].Last+1 {
-			joined[n].Last = max(joined[n].Last, s.Last)
-			continue
-		}
-		joined = append(joined, s)
-	}
-	return joined
+	return query.Merge(all)
 }
 
 // timeOf returns when a revision was written, according to the object names; zero if they do not show it.

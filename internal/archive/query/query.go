@@ -4,6 +4,8 @@ package query
 
 import (
 	"bytes"
+	"cmp"
+	"slices"
 	"time"
 )
 
@@ -55,6 +57,19 @@ func (r Range) Contains(key []byte) bool {
 type Span struct {
 	First int64 `json:"first"`
 	Last  int64 `json:"last"`
+}
+
+// Merge sorts the spans in place, and returns them with those joined that touch or overlap.
+func Merge(spans []Span) (merged []Span) {
+	slices.SortFunc(spans, func(a, b Span) int { return cmp.Compare(a.First, b.First) })
+	for _, s := range spans {
+		if n := len(merged) - 1; n >= 0 && s.First-1 <= merged[n].Last {
+			merged[n].Last = max(merged[n].Last, s.Last)
+		} else {
+			merged = append(merged, s)
+		}
+	}
+	return merged
 }
 
 // History identifies the history that an answer is about.

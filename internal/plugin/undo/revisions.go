@@ -33,17 +33,7 @@ func ParseRevisions(text string) (Revisions, error) {
 }
 
 // merged sorts the spans, and joins those that touch.
-func (r Revisions) merged() (all Revisions) {
-	slices.SortFunc(r, func(a, b query.Span) int { return cmp.Compare(a.First, b.First) })
-	for _, s := range r {
-		if n := len(all) - 1; n >= 0 && s.First-1 <= all[n].Last {
-			all[n].Last = max(all[n].Last, s.Last)
-		} else {
-			all = append(all, s)
-		}
-	}
-	return all
-}
+func (r Revisions) merged() Revisions { return query.Merge(r) }
 
 // String is what ParseRevisions reads.
 func (r Revisions) String() string {
