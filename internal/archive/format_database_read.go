@@ -15,7 +15,6 @@ import (
 // A record's key is its revision and the number of the event in it, 8 bytes each with a separator between; a deletion's
 // has a mark behind (etcd server/storage/mvcc/revision.go).
 const (
-	recordBytes    = 17
 	tombstoneBytes = 18
 	separator      = '_'
 	tombstoneMark  = 't'

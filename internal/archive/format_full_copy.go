@@ -99,11 +99,11 @@ func fetchFull(ctx context.Context, storage store.Store, f Full, path string, ea
 	if err != nil {
 		return damaged(f.Name(), err)
 	}
-	from := &source{Reader: object}
+	from := &store.Tracked{Reader: object}
 	defer func() { _ = object.Close() }() // what was read is checked below
 	sum, err := unpackFull(from, path, early)
-	if from.err != nil {
-		return damaged(f.Name(), fmt.Errorf("read %s: %w", f.Name(), from.err))
+	if from.Err != nil {
+		return damaged(f.Name(), fmt.Errorf("read %s: %w", f.Name(), from.Err))
 	}
 	if file := new(os.PathError); errors.As(err, &file) {
 		return fmt.Errorf("download %s: %w", f.Name(), err)
@@ -118,20 +118,6 @@ func fetchFull(ctx context.Context, storage store.Store, f Full, path string, ea
 		return &Damaged{Object: f.Name(), Err: err}
 	}
 	return nil
-}
-
-// source remembers the error of a store, which is not the fault of what is read.
-type source struct {
-	io.Reader
-	err error
-}
-
-func (s *source) Read(b []byte) (int, error) {
-	n, err := s.Reader.Read(b)
-	if err != nil && !errors.Is(err, io.EOF) {
-		s.err = err
-	}
-	return n, err
 }
 
 // unpackFull writes a compressed snapshot to a file, and compares it with the sum at its end.

@@ -2,6 +2,7 @@ package archive
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -74,11 +75,7 @@ func merge(ctx context.Context, storage store.Store, group []Segment) error {
 		return err
 	}
 	var failed error
-	note := func(err error) {
-		if failed == nil {
-			failed = err
-		}
-	}
+	note := func(err error) { failed = cmp.Or(failed, err) }
 	for _, s := range group {
 		if err := ReadSegment(ctx, storage, s, Visitor{
 			Revision: w.AddRevision,
@@ -90,10 +87,7 @@ func merge(ctx context.Context, storage store.Store, group []Segment) error {
 		}
 	}
 	whole, content, err := w.Seal()
-	if err == nil {
-		err = failed
-	}
-	if err != nil {
+	if err = cmp.Or(err, failed); err != nil {
 		return err
 	}
 	if err := storage.Create(ctx, whole.Name(), bytes.NewReader(content)); err != nil {

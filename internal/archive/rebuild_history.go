@@ -80,8 +80,7 @@ func livingAt(all []history, t time.Time) []history {
 // withRevision are the histories that have or had a revision; the last one where none did.
 func withRevision(all []history, revision int64) []history {
 	had := slices.DeleteFunc(slices.Clone(all), func(h history) bool {
-		highest, _ := h.newest()
-		return revision > highest || revision < h.begins()
+		return revision > h.highest() || revision < h.begins()
 	})
 	if len(had) == 0 {
 		return all[len(all)-1:]

@@ -86,9 +86,7 @@ func (c Catalog) spared() []string {
 		names = append(names, n.Full)
 	}
 	if slices.ContainsFunc(c.Unread, func(d *Damaged) bool { return strings.HasPrefix(d.Object, pointDir) }) {
-		for _, f := range c.Fulls { // any of them may be the one with that name
-			names = append(names, f.Name())
-		}
+		names = append(names, namesOf(c.Fulls)...) // any of them may be the one with that name
 	}
 	return names
 }

@@ -97,8 +97,7 @@ func findIn(ctx context.Context, all []history, t Target) (Point, error) {
 		return Point{}, err
 	}
 	for _, other := range all {
-		highest, _ := other.newest()
-		p.Highest = max(p.Highest, highest, other.ParentRevision)
+		p.Highest = max(p.Highest, other.highest(), other.ParentRevision)
 	}
 	p.Lineage, p.held = h.Lineage, h.Catalog
 	return p, nil

@@ -2,7 +2,6 @@ package archive
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -49,18 +48,14 @@ func (p Programs) RestoreTest(work string) RestoreTest {
 // admitAll disables authentication in a database that only a restore test uses, because the test has no password or
 // certificate.
 func admitAll(path string) error {
-	db, err := bolt.Open(path, 0o600, nil)
-	if err != nil {
-		return fmt.Errorf("open the restored database: %w", err)
-	}
-	err = db.Update(func(tx *bolt.Tx) error {
+	err := datadir.Change(path, func(tx *bolt.Tx) error {
 		auth := tx.Bucket([]byte(datadir.AuthBucket))
 		if auth == nil || auth.Get([]byte(datadir.AuthEnabledKey)) == nil {
 			return nil
 		}
 		return auth.Put([]byte(datadir.AuthEnabledKey), []byte{0})
 	})
-	if err = errors.Join(err, db.Close()); err != nil {
+	if err != nil {
 		return fmt.Errorf("disable authentication for the restore test: %w", err)
 	}
 	return nil

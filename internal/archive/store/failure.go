@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"errors"
 	"io"
 )
 
@@ -43,4 +44,19 @@ func (d destination) List(ctx context.Context, prefix string) ([]Object, error) 
 // Delete implements Store.
 func (d destination) Delete(ctx context.Context, name string) error {
 	return failure(d.store.Delete(ctx, name))
+}
+
+// Tracked reads an object, and remembers if that failed. A decoder's error alone does not tell a broken connection from
+// damaged data.
+type Tracked struct {
+	Reader io.Reader
+	Err    error
+}
+
+func (t *Tracked) Read(b []byte) (int, error) {
+	n, err := t.Reader.Read(b)
+	if err != nil && !errors.Is(err, io.EOF) {
+		t.Err = err
+	}
+	return n, err
 }

@@ -106,8 +106,8 @@ func (e encrypted) openWith(ctx context.Context, name string, identities ...age.
 	if err != nil || !hidden(name) {
 		return object, err
 	}
-	d := &decrypted{ReadCloser: object, name: name}
-	content := bufio.NewReader(stored{d})
+	d := &decrypted{Closer: object, name: name, stored: store.Tracked{Reader: object}}
+	content := bufio.NewReader(&d.stored)
 	if begin, _ := content.Peek(4); archive.IsCompressed(begin) { // the next read returns the error
 		d.content = content // the archive began without encryption
 		return d, nil
@@ -163,11 +163,10 @@ func KeysOf(ctx context.Context, storage store.Store, name string) ([]string, er
 
 // decrypted is the content of an object. It distinguishes a failed download from data that was altered.
 type decrypted struct {
-	io.ReadCloser
+	io.Closer
 	name    string
+	stored  store.Tracked
 	content io.Reader
-	// broke is the error that reading from the store failed with.
-	broke error
 }
 
 func (d *decrypted) Read(b []byte) (int, error) {
@@ -179,22 +178,11 @@ func (d *decrypted) explain(err error) error {
 	switch {
 	case err == nil, errors.Is(err, io.EOF) && d.content != nil:
 		return err
-	case d.broke != nil:
-		return fmt.Errorf("read %s: %w", d.name, d.broke)
+	case d.stored.Err != nil:
+		return fmt.Errorf("read %s: %w", d.name, d.stored.Err)
 	default:
 		return fmt.Errorf("read %s: %w: %w", d.name, store.ErrUnreadable, err)
 	}
-}
-
-// stored is the data as read from the store.
-type stored struct{ d *decrypted }
-
-func (s stored) Read(b []byte) (int, error) {
-	n, err := s.d.ReadCloser.Read(b)
-	if err != nil && !errors.Is(err, io.EOF) {
-		s.d.broke = err
-	}
-	return n, err
 }
 
 // Unencrypted is a store that is read without an identity.
