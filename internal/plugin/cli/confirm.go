@@ -33,10 +33,7 @@ type oneByte struct{ io.Reader }
 
 // Read implements io.Reader.
 func (r oneByte) Read(b []byte) (int, error) {
-	if len(b) > 1 {
-		b = b[:1]
-	}
-	return r.Reader.Read(b)
+	return r.Reader.Read(b[:min(len(b), 1)])
 }
 
 // IgnoreEnd returns nil for io.EOF.

@@ -1,6 +1,7 @@
 package undo
 
 import (
+	"cmp"
 	"errors"
 	"iter"
 )
@@ -64,8 +65,5 @@ func join[T any](left, right *cursor[T], compare func(a, b *T) int, each func(le
 			right.advance()
 		}
 	}
-	if left.err != nil {
-		return left.err
-	}
-	return right.err
+	return cmp.Or(left.err, right.err)
 }

@@ -128,12 +128,7 @@ func (c Cluster) ArchiveWaits() bool {
 
 // urgency ranks a cluster for sorting. Lower is more urgent.
 func (c Cluster) urgency() int {
-	place := len(order)
-	for i, s := range order {
-		if s == c.State {
-			place = i
-		}
-	}
+	place := slices.Index(order, c.State)
 	if c.Act {
 		return place - len(order) - 1
 	}

@@ -182,11 +182,9 @@ func writeMissing(b *strings.Builder, missing []Gap, now time.Time, width int) {
 func (o Overview) Text(width int) string {
 	var b strings.Builder
 	b.WriteString(o.Summary + "\n")
-	if len(o.Clusters) > 0 {
-		b.WriteString("\n")
-	}
 	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	if len(o.Clusters) > 0 {
+		b.WriteString("\n")
 		fmt.Fprintln(table, "  NAMESPACE\tNAME\tSTATE\tHEALTHY\tETCD\tSINCE\tMESSAGE")
 	}
 	for _, c := range o.Clusters {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
@@ -124,7 +123,7 @@ func createRestored(ctx context.Context, p *cli.Plugin, o restoreOptions, c *v1a
 func restored(
 	ctx context.Context, p *cli.Plugin, o restoreOptions, name, archived string,
 ) (*v1alpha1.EtcdCluster, error) {
-	c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: p.Namespace, Name: name}}
+	c := p.NewCluster(name)
 	model, err := p.Source.Cluster(ctx, p.Key(archived))
 	if client.IgnoreNotFound(err) != nil {
 		return nil, err

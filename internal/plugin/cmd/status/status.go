@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -44,10 +45,8 @@ func NewStatusCommand(p *cli.Plugin) *cobra.Command {
 }
 
 func showStatus(ctx context.Context, p *cli.Plugin, o statusOptions, name string) error {
-	text := func(o view.Overview, one bool) (string, error) { return asText(o, one, p.Width()), nil }
-	show := map[string]func(view.Overview, bool) (string, error){"text": text, "json": asJSON, "yaml": asYAML}[o.output]
 	switch {
-	case show == nil:
+	case !slices.Contains([]string{"text", "json", "yaml"}, o.output):
 		return fmt.Errorf("unknown output format %q: choose text, json or yaml", o.output)
 	case o.all && name != "":
 		return errors.New("specify a cluster or --all-namespaces, not both")
@@ -69,7 +68,7 @@ func showStatus(ctx context.Context, p *cli.Plugin, o statusOptions, name string
 		if err != nil {
 			return err
 		}
-		text, err := show(overview, scope.Name != "")
+		text, err := render(overview, scope.Name != "", o.output, p.Width())
 		if err != nil {
 			return err
 		}
@@ -104,33 +103,22 @@ func healthStatus(o view.Overview) error {
 	return nil
 }
 
-func asText(o view.Overview, one bool, width int) string {
+// render shows a cluster alone if one was asked for, so that scripts need not dig for it.
+func render(o view.Overview, one bool, format string, width int) (string, error) {
+	var shown any = o
 	if one {
-		return o.Clusters[0].Text(o.Time, width)
+		shown = o.Clusters[0]
 	}
-	return o.Text(width)
-}
-
-// shown is one cluster alone when one was asked for, so that scripts need not dig for it.
-func shown(o view.Overview, one bool) any {
-	if one {
-		return o.Clusters[0]
+	switch {
+	case format == "json":
+		text, err := json.MarshalIndent(shown, "", "  ")
+		return string(text) + "\n", err
+	case format == "yaml":
+		text, err := yaml.Marshal(shown)
+		return string(text), err
+	case one:
+		return o.Clusters[0].Text(o.Time, width), nil
+	default:
+		return o.Text(width), nil
 	}
-	return o
-}
-
-func asJSON(o view.Overview, one bool) (string, error) {
-	text, err := json.MarshalIndent(shown(o, one), "", "  ")
-	if err != nil {
-		return "", fmt.Errorf("write JSON: %w", err)
-	}
-	return string(text) + "\n", nil
-}
-
-func asYAML(o view.Overview, one bool) (string, error) {
-	text, err := yaml.Marshal(shown(o, one))
-	if err != nil {
-		return "", fmt.Errorf("write YAML: %w", err)
-	}
-	return string(text), nil
 }
