@@ -13,6 +13,7 @@ import (
 	"os/signal"
 	"runtime/debug"
 	"slices"
+	"strconv"
 	"syscall"
 
 	"github.com/quorate/quorate/internal/archive"
@@ -129,4 +130,12 @@ func (fs *commandLine) open() (store.Store, error) {
 		return nil, err
 	}
 	return at.Open()
+}
+
+// hexID parses a flag that is the ID of a member or a cluster.
+func hexID(into *uint64) func(string) error {
+	return func(s string) (err error) {
+		*into, err = strconv.ParseUint(s, 16, 64)
+		return err
+	}
 }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strconv"
 	"syscall"
 
 	"github.com/quorate/quorate/internal/archive"
@@ -77,10 +76,7 @@ func jobFlags(fs *flag.FlagSet, job *salvage.Job) {
 	fs.StringVar(&job.NewPeerURL, "new-peer-url", "", "peer URL of the member")
 	fs.StringVar(&job.NewToken, "new-token", "", "token of the cluster")
 	fs.BoolVar(&job.DropLeasedKeys, "drop-leased-keys", false, "restore no lease, and no key that has one")
-	fs.Func("new-member-id", "member ID in hexadecimal", func(s string) (err error) {
-		job.NewMemberID, err = strconv.ParseUint(s, 16, 64)
-		return err
-	})
+	fs.Func("new-member-id", "member ID in hexadecimal", hexID(&job.NewMemberID))
 }
 
 // hasRoom reports whether a directory has room for the full copy and the new database at the same time. Neither is

@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strconv"
 	"time"
 
 	"github.com/quorate/quorate/internal/archive"
@@ -35,14 +34,8 @@ func (o *fillOptions) flags(fs *flag.FlagSet) {
 	fs.BoolVar(&o.startIfEmpty, "start-if-empty", false,
 		"wait until no archiver writes to the folder, and start without data if it holds no history")
 	fs.Int64Var(&o.maxQuota, "max-quota", 0, "report the size of a database above --quota, unless that is this large")
-	id := func(into *uint64) func(string) error {
-		return func(s string) (err error) {
-			*into, err = strconv.ParseUint(s, 16, 64)
-			return err
-		}
-	}
-	fs.Func("cluster-id", "status.clusterID of the EtcdCluster that asks for the restore", id(&o.target.Cluster))
-	fs.Func("replaces", "spec.restore.replaces of that EtcdCluster", id(&o.target.Replaces))
+	fs.Func("cluster-id", "status.clusterID of the EtcdCluster that asks for the restore", hexID(&o.target.Cluster))
+	fs.Func("replaces", "spec.restore.replaces of that EtcdCluster", hexID(&o.target.Replaces))
 }
 
 // fill writes the requested database.

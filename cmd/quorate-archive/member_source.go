@@ -5,7 +5,6 @@ import (
 	"flag"
 	"io/fs"
 	"path/filepath"
-	"strconv"
 
 	"github.com/quorate/quorate/cmd/quorate-archive/internal/driver"
 	"github.com/quorate/quorate/internal/etcd/source"
@@ -25,10 +24,7 @@ func sourceFlags(flags *flag.FlagSet, job *takeover.Job) {
 			return err
 		})
 	flags.Func("take-over", "cluster ID of the source in hexadecimal, as consent to fence it (default: a trial copy)",
-		func(id string) (err error) {
-			job.Copier.Consent, err = strconv.ParseUint(id, 16, 64)
-			return err
-		})
+		hexID(&job.Copier.Consent))
 	flags.StringVar(&job.DNSProbe, "resolve", "", "DNS name that a trial copy looks up, to test the cluster's DNS")
 	flags.BoolVar(&job.Copier.Tried, "tried", false, "a trial copy of this source has passed")
 	flags.BoolVar(&job.Copier.WithoutTLS, "without-tls", false, "refuse a source that has authentication enabled")
