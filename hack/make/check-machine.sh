@@ -20,8 +20,8 @@ check_go() {
 	[ -z "${SUDO_UID:-}" ] || remedy+=('If you have it, keep sudo from replacing your PATH: sudo env "PATH=$PATH" make demo')
 	has go || refuse "Go is not on the PATH." "${remedy[@]}"
 	# Since 1.21, Go downloads the version that a module needs. Debian 12 packages 1.19.
-	case $(go version) in
-	*" go1.1"[0-9][.\ ]* | *" go1.20"[.\ ]*) refuse "The Go in $(command -v go) is too old." "${remedy[@]}" ;;
+	case $(go env GOVERSION) in
+	go1.1[0-9] | go1.1[0-9].* | go1.20 | go1.20.*) refuse "The Go in $(command -v go) is too old." "${remedy[@]}" ;;
 	esac
 }
 
@@ -101,7 +101,7 @@ test)
 	;;
 kubernetes)
 	[ "$system" = Linux ] || refuse "The local Kubernetes needs Linux." "$instead"
-	[ "$(id -u)" = 0 ] || refuse "The local Kubernetes needs root: sudo make demo" "$instead"
+	[ "$(id -u)" = 0 ] || refuse "The local Kubernetes needs Linux and root: sudo make demo" "$instead"
 	has apt-get || { has containerd && has runc; } ||
 		refuse "The local Kubernetes needs containerd and runc, or apt-get to install them." "$instead"
 	! has unshare || unshare --mount --net true 2>/dev/null ||

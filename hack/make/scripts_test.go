@@ -36,7 +36,7 @@ type files map[string]string
 func checkMachine(t *testing.T, changed files, env ...string) (string, error) {
 	t.Helper()
 	dir, all := t.TempDir(), files{
-		"go": "echo go version go1.26.8 linux/amd64", "uname": "echo Linux", "id": "echo 0", "apt-get": "", "unshare": "",
+		"go": "echo go1.26.8", "uname": "echo Linux", "id": "echo 0", "apt-get": "", "unshare": "",
 		"stat": "echo ext2/ext3", "firewall-cmd": "exit 252", "iptables": "echo -P INPUT ACCEPT", "ip6tables": "", "nft": "",
 	}
 	maps.Copy(all, changed)
@@ -65,7 +65,7 @@ func TestCheckMachine(t *testing.T) {
 		insert    = `sudo nft insert rule inet filter first iifname '"quorate*"' accept`
 		firewalld = "case $1 in --get-default-zone) echo public;; --zone=trusted) echo "
 	)
-	drops, oldGo := prints("-P INPUT DROP"), files{"go": "echo go version go1.19.8 linux/amd64"}
+	drops, oldGo := prints("-P INPUT DROP"), files{"go": "echo go1.19.8"}
 	for name, tt := range map[string]struct {
 		files        files
 		env, refusal string
