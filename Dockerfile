@@ -18,7 +18,7 @@ RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache
     CGO_ENABLED=0 GOOS=$TARGETOS GOARCH=$TARGETARCH \
     go build -trimpath -ldflags "-s -w -X main.version=$VERSION" -o /quorate . && \
     CGO_ENABLED=0 GOOS=$TARGETOS GOARCH=$TARGETARCH \
-    go build -trimpath -ldflags "-s -w" -o /quorate-archive ./cmd/quorate-archive
+    go build -trimpath -ldflags "-s -w -X main.version=$VERSION" -o /quorate-archive ./cmd/quorate-archive
 
 FROM scratch
 LABEL org.opencontainers.image.title="quorate" \

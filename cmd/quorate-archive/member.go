@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strconv"
 	"syscall"
 
 	"github.com/quorate/quorate/internal/archive"
@@ -18,32 +17,30 @@ import (
 )
 
 // restoreMember makes the data directory with which a cluster begins. It is checked before the operator uses it.
-func restoreMember(ctx context.Context, args []string) error {
-	var at place
+func restoreMember(ctx context.Context, fs *commandLine) error {
 	var o fillOptions
 	var inspect inspection
 	var source takeover.Job
 	job := salvage.Job{Etcd: "etcd", Etcdutl: "etcdutl", FirstPort: 2379}
-	fs := flag.NewFlagSet("quorate-archive restore-member", flag.ContinueOnError)
-	at.flags(fs)
-	o.flags(fs)
-	sourceFlags(fs, &source)
-	jobFlags(fs, &job)
-	inspect.flags(fs)
-	version := fs.String("etcd-version", "", "etcd version that will run on the data")
+	o.flags(fs.FlagSet)
+	sourceFlags(fs.FlagSet, &source)
+	jobFlags(fs.FlagSet, &job)
+	inspect.flags(fs.FlagSet)
+	etcdVersion := fs.String("etcd-version", "", "etcd version that will run on the data")
 	snapshot := fs.String("snapshot", "", "path of a snapshot file, to restore instead of an archive")
 	quota := fs.Int64("quota", 0, "the member's database quota in bytes")
-	if err := fs.Parse(args); err != nil {
-		return fmt.Errorf("flags: %w", err)
+	at, err := fs.parse()
+	if err != nil {
+		return err
 	}
 	if inspect.wanted {
 		inspect.target, inspect.work = o.target, job.Work
 		return inspect.run(ctx, at)
 	}
-	job.Version = *version
+	job.Version = version
 	run := salvage.Run
 	if len(source.Access.URLs) > 0 {
-		source.Copier.Version, source.Copier.Quota = *version, *quota
+		source.Copier.Version, source.Copier.Quota = *etcdVersion, *quota
 		run = source.Run // it brings its own Fill
 	}
 	job.Fill = func(ctx context.Context, near string) (data salvage.Data, err error) {
@@ -59,7 +56,7 @@ func restoreMember(ctx context.Context, args []string) error {
 		if err != nil {
 			return data, err
 		}
-		return data, o.usable(data.Database, *version, *quota)
+		return data, o.usable(data.Database, *etcdVersion, *quota)
 	}
 	report, err := run(ctx, job)
 	if size, is := errors.AsType[outgrown](err); is {
@@ -80,10 +77,7 @@ func jobFlags(fs *flag.FlagSet, job *salvage.Job) {
 	fs.StringVar(&job.NewPeerURL, "new-peer-url", "", "peer URL of the member")
 	fs.StringVar(&job.NewToken, "new-token", "", "token of the cluster")
 	fs.BoolVar(&job.DropLeasedKeys, "drop-leased-keys", false, "restore no lease, and no key that has one")
-	fs.Func("new-member-id", "member ID in hexadecimal", func(s string) (err error) {
-		job.NewMemberID, err = strconv.ParseUint(s, 16, 64)
-		return err
-	})
+	fs.Func("new-member-id", "member ID in hexadecimal", hexID(&job.NewMemberID))
 }
 
 // hasRoom reports whether a directory has room for the full copy and the new database at the same time. Neither is

@@ -10,7 +10,7 @@ TESTCOUNT := go run ./hack/testcount
 
 .PHONY: unit
 unit: ## Run the tests that need neither root nor Kubernetes
-	$(TESTCOUNT) -out bin/counts/unit.json -module . -module hack/kube -module hack/release -module test/chaos -- -short $(ARGS) ./...
+	$(TESTCOUNT) -out bin/counts/unit.json -module . $(if $(filter Linux,$(shell uname)),-module hack/kube) -module hack/release -module test/chaos -- -short $(ARGS) ./...
 
 # Downloads run in the background. Compilations run one at a time, so that none repeats the work of another.
 .PHONY: test-programs

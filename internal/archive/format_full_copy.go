@@ -1,10 +1,7 @@
 package archive
 
 import (
-	"bytes"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
@@ -16,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/datadir"
+	"github.com/quorate/quorate/internal/etcd/datadir/checksum"
 )
 
 // TakeFull saves a snapshot of etcd to a file. What it holds is read from the file: etcd can have written more between
@@ -63,25 +61,11 @@ func checkSum(path string) (string, error) {
 		return "", fmt.Errorf("check a snapshot: %w", err)
 	}
 	defer func() { _ = f.Close() }() // it was only read
-	info, err := f.Stat()
-	if err != nil {
+	sum := checksum.New()
+	if _, err := io.Copy(sum, f); err != nil {
 		return "", fmt.Errorf("check a snapshot: %w", err)
 	}
-	size := info.Size() - sha256.Size
-	if size <= 0 || size%512 != 0 {
-		return "", errors.New("the snapshot is incomplete: its checksum is missing")
-	}
-	sum, end := sha256.New(), make([]byte, sha256.Size)
-	if _, err := io.CopyN(sum, f, size); err != nil {
-		return "", fmt.Errorf("check a snapshot: %w", err)
-	}
-	if _, err := io.ReadFull(f, end); err != nil {
-		return "", fmt.Errorf("check a snapshot: %w", err)
-	}
-	if got := sum.Sum(nil); !bytes.Equal(got, end) {
-		return "", errors.New("the snapshot is damaged: its checksum does not match")
-	}
-	return hex.EncodeToString(end[:sha256.Size/2]), nil
+	return sum.Verify()
 }
 
 // PushFull stores a full copy, and then its description, without which the copy is not recognized.
@@ -115,11 +99,11 @@ func fetchFull(ctx context.Context, storage store.Store, f Full, path string, ea
 	if err != nil {
 		return damaged(f.Name(), err)
 	}
-	from := &source{Reader: object}
+	from := &store.Tracked{Reader: object}
 	defer func() { _ = object.Close() }() // what was read is checked below
 	sum, err := unpackFull(from, path, early)
-	if from.err != nil {
-		return damaged(f.Name(), fmt.Errorf("read %s: %w", f.Name(), from.err))
+	if from.Err != nil {
+		return damaged(f.Name(), fmt.Errorf("read %s: %w", f.Name(), from.Err))
 	}
 	if file := new(os.PathError); errors.As(err, &file) {
 		return fmt.Errorf("download %s: %w", f.Name(), err)
@@ -134,20 +118,6 @@ func fetchFull(ctx context.Context, storage store.Store, f Full, path string, ea
 		return &Damaged{Object: f.Name(), Err: err}
 	}
 	return nil
-}
-
-// source remembers the error of a store, which is not the fault of what is read.
-type source struct {
-	io.Reader
-	err error
-}
-
-func (s *source) Read(b []byte) (int, error) {
-	n, err := s.Reader.Read(b)
-	if err != nil && !errors.Is(err, io.EOF) {
-		s.err = err
-	}
-	return n, err
 }
 
 // unpackFull writes a compressed snapshot to a file, and compares it with the sum at its end.

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 
 	"filippo.io/age"
@@ -27,13 +26,13 @@ type encrypted struct {
 
 // Encrypt encrypts a store with the age identities in a file, which is read again when it changes.
 func Encrypt(storage store.Store, path string) (store.Store, error) {
-	if _, err := os.Stat(path); err != nil {
-		return nil, fmt.Errorf("%w: %w", archive.ErrInvalidKey, err)
-	}
 	e := encrypted{Store: storage, identities: &current[[]age.Identity]{
-		read: func() map[string]string {
-			content, _ := os.ReadFile(path) // without content there is no identity
-			return map[string]string{path: string(content)}
+		read: func() (map[string]string, error) {
+			content, err := ReadFile(path)
+			if err != nil {
+				return nil, fmt.Errorf("%w: %w", archive.ErrInvalidKey, err)
+			}
+			return map[string]string{path: string(content)}, nil
 		},
 		open: func(values map[string]string) ([]age.Identity, error) { return parseIdentities(values[path]) },
 	}}
@@ -107,8 +106,8 @@ func (e encrypted) openWith(ctx context.Context, name string, identities ...age.
 	if err != nil || !hidden(name) {
 		return object, err
 	}
-	d := &decrypted{ReadCloser: object, name: name}
-	content := bufio.NewReader(stored{d})
+	d := &decrypted{Closer: object, name: name, stored: store.Tracked{Reader: object}}
+	content := bufio.NewReader(&d.stored)
 	if begin, _ := content.Peek(4); archive.IsCompressed(begin) { // the next read returns the error
 		d.content = content // the archive began without encryption
 		return d, nil
@@ -118,8 +117,9 @@ func (e encrypted) openWith(ctx context.Context, name string, identities ...age.
 		return d, nil
 	}
 	if _, is := errors.AsType[*age.NoIdentityMatchError](err); is {
-		err = fmt.Errorf("%w: %s was encrypted for a different identity. Add that identity to the Secret in "+
-			"encryption.identitySecret, on its own line, and keep the others", archive.ErrNoKey, name)
+		err = fmt.Errorf("%w: %s was encrypted for a different identity. Add that identity to "+
+			"encryption.identitySecret (without the operator: to the file in --identity), on its own line, and keep the "+
+			"others", archive.ErrNoKey, name)
 	} else {
 		err = d.explain(err)
 	}
@@ -163,11 +163,10 @@ func KeysOf(ctx context.Context, storage store.Store, name string) ([]string, er
 
 // decrypted is the content of an object. It distinguishes a failed download from data that was altered.
 type decrypted struct {
-	io.ReadCloser
+	io.Closer
 	name    string
+	stored  store.Tracked
 	content io.Reader
-	// broke is the error that reading from the store failed with.
-	broke error
 }
 
 func (d *decrypted) Read(b []byte) (int, error) {
@@ -179,22 +178,11 @@ func (d *decrypted) explain(err error) error {
 	switch {
 	case err == nil, errors.Is(err, io.EOF) && d.content != nil:
 		return err
-	case d.broke != nil:
-		return fmt.Errorf("read %s: %w", d.name, d.broke)
+	case d.stored.Err != nil:
+		return fmt.Errorf("read %s: %w", d.name, d.stored.Err)
 	default:
 		return fmt.Errorf("read %s: %w: %w", d.name, store.ErrUnreadable, err)
 	}
-}
-
-// stored is the data as read from the store.
-type stored struct{ d *decrypted }
-
-func (s stored) Read(b []byte) (int, error) {
-	n, err := s.d.ReadCloser.Read(b)
-	if err != nil && !errors.Is(err, io.EOF) {
-		s.d.broke = err
-	}
-	return n, err
 }
 
 // Unencrypted is a store that is read without an identity.

@@ -126,7 +126,7 @@ func createRestored(ctx context.Context, p *cli.Plugin, o restoreOptions, c *v1a
 func restored(
 	ctx context.Context, p *cli.Plugin, o restoreOptions, name, archived string,
 ) (*v1alpha1.EtcdCluster, error) {
-	c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: p.Namespace, Name: name}}
+	c := p.NewCluster(name)
 	model, err := p.Source.Cluster(ctx, p.Key(archived))
 	if client.IgnoreNotFound(err) != nil {
 		return nil, err

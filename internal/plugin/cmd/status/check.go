@@ -16,6 +16,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/gather"
 )
@@ -93,10 +94,7 @@ func check(ctx context.Context, p *cli.Plugin, limit time.Duration) error {
 			fmt.Fprintln(p.Err, "waiting: "+open)
 			said = open
 		}
-		select {
-		case <-waiting.Done():
-		case <-time.After(cli.RefreshInterval):
-		}
+		etcd.Sleep(waiting, cli.RefreshInterval)
 	}
 }
 
@@ -116,11 +114,7 @@ func checks(ctx context.Context, p *cli.Plugin) (lines string, worst verdict, op
 
 func checkVersion(ctx context.Context, p *cli.Plugin) (verdict, string) {
 	var version struct{ GitVersion, Minor string }
-	core, err := p.Source.Core()
-	if err != nil {
-		return bad, err.Error()
-	}
-	text, err := core.Get().AbsPath("/version").DoRaw(ctx)
+	text, err := p.Source.Raw(ctx, "/version")
 	if err != nil || json.Unmarshal(text, &version) != nil {
 		return bad, fmt.Sprintf("cannot read the Kubernetes version: %v", err)
 	}
@@ -176,11 +170,7 @@ func checkNodes(ctx context.Context, p *cli.Plugin) (verdict, string) {
 }
 
 func checkKinds(ctx context.Context, p *cli.Plugin) (verdict, string) {
-	core, err := p.Source.Core()
-	if err != nil {
-		return bad, err.Error()
-	}
-	if _, err := core.Get().AbsPath("/apis/" + v1alpha1.GroupVersion.String()).DoRaw(ctx); err != nil {
+	if _, err := p.Source.Raw(ctx, "/apis/"+v1alpha1.GroupVersion.String()); err != nil {
 		return awaited, "the CRDs are not installed yet"
 	}
 	return good, "the CRDs are installed"
