@@ -2,14 +2,13 @@ package controllers
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"slices"
 	"strings"
 	"testing"
 
+	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
@@ -21,13 +20,13 @@ func TestBootstrap_WaitsForNetworkPolicy(t *testing.T) {
 	obj := statetest.Fresh().Build().Object.DeepCopy()
 	obj.Namespace, obj.Name, obj.Spec.NetworkPolicy = "shop", "demo", &v1alpha1.NetworkPolicySpec{}
 	o := newOperator(t, obj)
-	o.reconciler.Executor.Client = interceptor.NewClient(o.api, interceptor.Funcs{Apply: func(
-		ctx context.Context, c client.WithWatch, obj runtime.ApplyConfiguration, opts ...client.ApplyOption,
+	o.reconciler.Executor.Client = interceptor.NewClient(o.api, interceptor.Funcs{Create: func(
+		ctx context.Context, c client.WithWatch, obj client.Object, opts ...client.CreateOption,
 	) error {
-		if text, err := json.Marshal(obj); err != nil || strings.Contains(string(text), `"kind":"NetworkPolicy"`) {
-			return errors.Join(err, errors.New("invalid CIDR address: 10.0.0.5"))
+		if _, is := obj.(*networkingv1.NetworkPolicy); is {
+			return errors.New("invalid CIDR address: 10.0.0.5")
 		}
-		return c.Apply(ctx, obj, opts...)
+		return c.Create(ctx, obj, opts...)
 	}})
 	started := func() bool {
 		return slices.ContainsFunc(o.api.Writes, func(w string) bool { return strings.HasPrefix(w, "create Pod ") })

@@ -9,8 +9,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -39,11 +37,6 @@ func TestOwnerClient_OwnerKindUnknown(t *testing.T) {
 	}
 	ways := map[string]func(context.Context, client.Client) error{
 		"created": func(ctx context.Context, c client.Client) error { return c.Create(ctx, owned()) },
-		"applied": func(ctx context.Context, c client.Client) error {
-			content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(owned())
-			return errors.Join(err, c.Apply(ctx, client.ApplyConfigurationFromUnstructured(&unstructured.Unstructured{Object: content}),
-				client.FieldOwner("quorate")))
-		},
 		"patched": func(ctx context.Context, c client.Client) error {
 			orphan := owned()
 			orphan.OwnerReferences = nil

@@ -52,7 +52,7 @@ func (r *Reconciler) ask(ctx context.Context, a *v1alpha1.EtcdArchive, seen *obs
 		seen.snapshots(a, seen.pods)
 		seen.waiting = r.heldUpJob(ctx, a, jobs.ComponentArchiveSnapshot, seen)
 	} else {
-		err = r.askContinuous(ctx, a, seen.pods, seen)
+		err = r.askContinuous(ctx, a, seen)
 	}
 	seen.size = backups.ReadDestination(ctx, r.Live, a, seen.withFullVolume()).Size
 	return err
@@ -66,13 +66,11 @@ func (o observation) withFullVolume() *backups.Failure {
 	return o.failed
 }
 
-func (r *Reconciler) askContinuous(
-	ctx context.Context, a *v1alpha1.EtcdArchive, pods []corev1.Pod, seen *observation,
-) (err error) {
-	for _, pod := range ofComponent(pods, jobs.ComponentArchiveKeeper) {
+func (r *Reconciler) askContinuous(ctx context.Context, a *v1alpha1.EtcdArchive, seen *observation) (err error) {
+	for _, pod := range ofComponent(seen.pods, jobs.ComponentArchiveKeeper) {
 		seen.recordRestoreTest(*pod)
 	}
-	archivers := ofComponent(pods, jobs.ComponentArchiver)
+	archivers := ofComponent(seen.pods, jobs.ComponentArchiver)
 	for _, pod := range archivers {
 		if seen.report == nil {
 			r.askArchiver(ctx, pod, seen)

@@ -70,8 +70,9 @@ func TestRefusals_ReportWhyNoPodIsCreated(t *testing.T) {
 					return row.answer
 				},
 			}).Build()}
-			var seen observation
-			if err := r.askContinuous(t.Context(), a, row.pods, &seen); err != nil {
+			found, err := r.readJobs(t.Context(), a, row.pods)
+			seen := observation{pods: row.pods, jobs: found}
+			if err := errors.Join(err, r.askContinuous(t.Context(), a, &seen)); err != nil {
 				t.Fatal(err)
 			}
 			for want, got := range map[*string]*reasons.Problem{&row.waiting: seen.waiting, &row.restoreTestProblem: seen.restoreTestProblem} {

@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
@@ -270,5 +271,29 @@ func TestStatus_HasLastRevisionsOnlyDuringAnOutage(t *testing.T) {
 	seen.cluster.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue}}
 	if s := status(a, seen); s.StoredRevision != nil || s.ReceivedRevision != nil {
 		t.Errorf("the status of a serving cluster's archive is %+v", s)
+	}
+}
+
+func TestProven_CoversWhatARestoreChecks(t *testing.T) {
+	t.Parallel()
+	small := new(resource.MustParse("1Gi"))
+	for name, tt := range map[string]struct {
+		spec    v1alpha1.EtcdClusterSpec
+		running string
+		want    string
+	}{
+		"it fits":                  {running: "3.6.18"},
+		"it exceeds the quota":     {v1alpha1.EtcdClusterSpec{Storage: v1alpha1.StorageSpec{Size: small}}, "3.6.18", "Make room: kubectl"},
+		"the volumes may grow":     {v1alpha1.EtcdClusterSpec{Storage: v1alpha1.StorageSpec{Size: small, MaxSize: new(resource.MustParse("8Gi"))}}, "3.6.18", ""},
+		"the default is too old":   {running: "3.7.5", want: "a release of 3.7"},
+		"the manifest has version": {v1alpha1.EtcdClusterSpec{Version: new("3.7.5")}, "3.7.5", ""},
+	} {
+		c := &v1alpha1.EtcdCluster{Spec: tt.spec, Status: v1alpha1.EtcdClusterStatus{Version: &tt.running}}
+		o := observation{cluster: c, defaultVersion: "3.6.18", report: &report.Report{Size: 1 << 30, Proof: &report.Proof{}}}
+		s := status(&v1alpha1.EtcdArchive{}, o)
+		proven, asked := meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionProven), meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionActionRequired)
+		if proven != (tt.want == "") || !strings.Contains(asked.Message, tt.want) {
+			t.Errorf("%s: Proven is %t, and ActionRequired says: %s", name, proven, asked.Message)
+		}
 	}
 }

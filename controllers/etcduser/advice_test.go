@@ -112,7 +112,12 @@ func TestAdvice_ToolChangesSecret(t *testing.T) {
 		s.Data["ca.crt"] = []byte("theirs")
 		return nil
 	}
-	o.follow(advice.Follows(t, reasons.ExcludeSecretFromTool), func() { o.admit = rejecting("") })
+	o.follow(advice.Follows(t, reasons.ExcludeSecretFromTool), func() {
+		o.admit = rejecting("")
+		if err := o.r.Client.Delete(t.Context(), o.secret("dns-etcd")); err != nil {
+			t.Fatal(err)
+		}
+	})
 }
 
 func TestAdvice_ClusterHasNoCA(t *testing.T) {

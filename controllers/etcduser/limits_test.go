@@ -138,10 +138,11 @@ func TestSecret_MutatingPolicy(t *testing.T) {
 	o := newWorld(t, kubetest.Cluster(v1alpha1.TLSManaged, permitting("web")), user("web", "dns")).run()
 	o.admit = func(s *corev1.Secret) error { s.Labels[metadata.ManagedByLabel] = "policy"; return nil }
 	o.flood(5 * time.Minute)
-	if o.written > 14 {
+	if o.written > 1 {
 		t.Errorf("%d writes in five minutes", o.written)
 	}
-	o.says(v1alpha1.ConditionActionRequired, "True SecretNotWritten: something keeps changing Secret dns-etcd")
+	o.says(v1alpha1.ConditionActionRequired, "True SecretNotWritten: an admission policy or webhook overrides "+
+		"metadata.labels.app.kubernetes.io/managed-by on Secret dns-etcd")
 	before := o.pair()
 	o.now = o.now.Add(300 * day)
 	if o.pass(); string(o.pair().Cert) == string(before.Cert) {

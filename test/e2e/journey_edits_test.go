@@ -143,7 +143,8 @@ func (s *site) unseen(ctx context.Context) string {
 		if err := s.Client.Get(ctx, client.ObjectKey{Namespace: s.namespace, Name: obj.GetName()}, live); err != nil {
 			return err.Error()
 		}
-		if why := edits.WhyNotReady(live, slices.Contains(s.walk.Unready, obj.GetName())); why != "" {
+		cannot := slices.Contains(s.walk.Unready, obj.GetName()) || s.walk.RevertOnly && s.level == 2
+		if why := edits.WhyNotReady(live, cannot); why != "" {
 			return why
 		}
 	}

@@ -43,6 +43,7 @@ var identities = []struct {
 	{regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f-]{27}`), "UID"},
 	{regexp.MustCompile(`-[0-9a-f]{8,16}\b`), "-ID"},
 	{regexp.MustCompile(`(clusterIPs?|addresses)(\.\d)?=[0-9a-f]+[.:].*`), "$1=IP"},
+	{regexp.MustCompile(`kube-api-access-\w+`), "kube-api-access"},
 	{regexp.MustCompile(`schedule=\d+ \d+-23`), "schedule="},
 }
 

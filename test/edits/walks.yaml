@@ -9,6 +9,7 @@
     c.replicas: 1
     c.minReadySeconds: 0
     c.storage.size: 2Gi
+    c.version: 3.7.5
     c.access.users: [{namespaces: [NS], allRights: true}]
     u.clusterName: c
     u.allRights: true
@@ -79,7 +80,6 @@
     c.tls.clientGrace: [1h, 0s]
     c.tls.extraSANs: [[san1.example.com], [192.0.2.7]]
     c.tls.minVersion: [TLS1.3, TLS1.2]
-    c.tls.plainClients: [false, true]
     u.certificate.algorithm: [RSA, ECDSA]
     u.certificate.encoding: [Traditional, PKCS8]
     u.certificate.withCommonName: [false, true]
@@ -132,8 +132,9 @@
     aazure.snapshots.timeZone: [Asia/Tokyo, Europe/Berlin]
 
 - name: volumes
-  base: {c.replicas: 1, c.minReadySeconds: 0, c.storage.size: 1Gi, c.tls.mode: Disabled}
+  base: {c.replicas: 1, c.minReadySeconds: 0, c.storage.size: 1Gi}
   fields:
+    c.tls.plainClients: [true, false]
     c.clientService.ipFamilies: [[FAMILY], null]
     c.clientService.type: [NodePort, NodePort]
     c.clientService.nodePort: [PORT, null]
@@ -143,7 +144,7 @@
 - name: unscheduled
   # No node has this label, so the member's image and classes need not work.
   unready: [c]
-  base: {c.replicas: 1, c.version: 3.6.18, c.storage.ephemeral: {}, c.tls.mode: Disabled, c.podTemplate.spec.nodeSelector: {"no": node}}
+  base: {c.replicas: 1, c.version: 3.6.18, c.storage.ephemeral.medium: Disk, c.tls.mode: Disabled, c.podTemplate.spec.nodeSelector: {"no": node}}
   fields:
     c.image.digest:
       - sha256:1111111111111111111111111111111111111111111111111111111111111111
@@ -155,7 +156,7 @@
     c.storage.ephemeral.sizeLimit: [3Gi, 4Gi]
 
 - name: stopped
-  # A new cluster with either field creates no member, so only the way back is compared.
+  # A new cluster with either field creates no member, so only the way back is compared. It does not wake while paused.
   revertOnly: true
   base: {c.replicas: 1, c.minReadySeconds: 0, c.storage.size: 1Gi, c.tls.mode: Disabled}
   fields:

@@ -61,7 +61,7 @@ func New(t testing.TB, objects ...client.Object) *API {
 		Build()
 	a := &API{}
 	a.WithWatch = interceptor.NewClient(behind, interceptor.Funcs{
-		Create: a.create, Update: a.update, Patch: a.patch, Delete: a.remove, Apply: a.apply, SubResourcePatch: a.resize,
+		Create: a.create, Update: a.update, Patch: a.patch, Delete: a.remove, SubResourcePatch: a.resize,
 	})
 	return a
 }
@@ -133,16 +133,6 @@ func (a *API) resize(
 		return fmt.Errorf("subresource %s", subresource)
 	}
 	return a.write(ctx, writing, "resize", obj, func() error { return behind.Patch(ctx, obj, patch) })
-}
-
-func (a *API) apply(
-	ctx context.Context, behind client.WithWatch, obj runtime.ApplyConfiguration, opts ...client.ApplyOption,
-) error {
-	applied, ok := obj.(client.Object)
-	if !ok {
-		return fmt.Errorf("%T is not an object", obj)
-	}
-	return a.write(ctx, behind, "apply", applied, func() error { return behind.Apply(ctx, obj, opts...) })
 }
 
 func (a *API) remove(

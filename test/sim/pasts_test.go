@@ -139,8 +139,11 @@ func TestRecovery_AfterAPast(t *testing.T) {
 	if count == 0 {
 		count = map[bool]uint64{false: 15, true: 100}[*gateFlag]
 	}
+	seeds := []uint64{102, 526} // among retained volumes, the link between two clusters is lost
 	for n := range count {
-		seed := max(1, *seedFlag) + n
+		seeds = append(seeds, max(1, *seedFlag)+n)
+	}
+	for _, seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			if p := play(t, seed, func(p *player) { p.perform(entry{action: disasterAfterPast}) }); p.failed() {
 				t.Errorf("%s\n%s\n%s", p.failures[0], p.recorded(), strings.Join(p.trace[max(0, len(p.trace)-25):], "\n"))

@@ -88,7 +88,7 @@ func (w *world) approveProposals(acknowledged []string) {
 			w.checkHolds(acknowledged)
 			return
 		case loss == nil:
-		case loss.Source == nil && w.hasAnonymousVolume():
+		case loss.Source == nil && w.hasBrokenDescent():
 			w.agreeTo(loss.Sources[0].Name, completely) // the user must choose, and takes the best
 		case loss.Source == nil:
 			w.losses.vault.away = false
@@ -100,10 +100,12 @@ func (w *world) approveProposals(acknowledged []string) {
 	w.fail("following the status does not end the recovery: %s", describeStatus(w.cluster()))
 }
 
-// hasAnonymousVolume reports whether a PVC has lost both its annotations and its log, which name its cluster.
-func (w *world) hasAnonymousVolume() bool {
+// hasBrokenDescent reports whether a retained PVC has lost its data or its log, which show how its cluster relates to the
+// others.
+func (w *world) hasBrokenDescent() bool {
 	return slices.ContainsFunc(view[*corev1.PersistentVolumeClaim](w.store), func(pvc *corev1.PersistentVolumeClaim) bool {
-		return len(pvc.Annotations) == 0 && w.kube.disks[pvc.Spec.VolumeName].flaw == withoutWAL
+		d := w.kube.disks[pvc.Spec.VolumeName]
+		return len(pvc.Annotations) == 0 && (d.lost || d.flaw == withoutWAL)
 	})
 }
 

@@ -4344,8 +4344,8 @@ spec:
                     in self.cipherSuites)'
               version:
                 description: |-
-                  version is the etcd version, as MAJOR.MINOR.PATCH without a leading "v". If unset, the cluster stays on the
-                  version that was the operator's default when the cluster was created.
+                  version is the etcd version, as MAJOR.MINOR.PATCH without a leading "v". If unset, a new cluster gets the
+                  operator's default, and an existing one stays on the version that it runs.
                 example: MAJOR.MINOR.PATCH
                 maxLength: 64
                 oneOf:

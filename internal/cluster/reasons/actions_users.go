@@ -15,7 +15,8 @@ var (
 	RequestCertificateElsewhere = action("Request a client certificate from that CA's administrator")
 	DedicateIssuer              = action("Give the cluster a dedicated Issuer with a self-signed CA")
 	RenameSecret                = action("Delete it, or choose another name in spec.secrets")
-	ExcludeSecretFromTool       = action("Exclude the Secret from the tool or admission policy that changes it")
+	ExcludeSecretFromTool       = action("Exclude the Secret from the tool or admission policy that changes it. If this " +
+		"message stays, delete the Secret, and the operator creates it again")
 	ShortenUserName             = action("Create an EtcdUser with a shorter name")
 	RecreateUserForCluster      = action("Recreate it for the correct cluster, or %s")
 	EnableAuthenticationOrAllow = action("Set its spec.access.authentication to Enabled, or %s")

@@ -64,8 +64,7 @@ func (k *Keeper) Keep(live, desired client.Object, write Write) (reverted bool, 
 		return false, err
 	}
 	k.remember(live, result{version(now), k.results[describe(live)].residue})
-	unedited := live.GetAnnotations()[metadata.AnnotationDesired] == record
-	return unedited && now.GetResourceVersion() != live.GetResourceVersion(), nil
+	return !edited(live, desired) && now.GetResourceVersion() != live.GetResourceVersion(), nil
 }
 
 // Change writes what want makes of the live object, if that is needed, and returns the object as it is now. The function

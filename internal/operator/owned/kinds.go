@@ -16,6 +16,7 @@ var exclusive = map[string][][]string{
 	"EndpointSlice":       {{"endpoints"}, {"ports"}},
 	"PodDisruptionBudget": {{"spec"}},
 	"NetworkPolicy":       {{"spec"}},
+	"Certificate":         {{"spec", "dnsNames"}, {"spec", "ipAddresses"}},
 	"Deployment":          {{"spec", "paused"}, {"spec", "strategy"}},
 }
 

@@ -18,24 +18,28 @@ import (
 // tree is an object as JSON.
 type tree = map[string]any
 
+const recordKey = "metadata.annotations." + metadata.AnnotationDesired
+
 // merge returns the live object with the desired fields, and without those that the operator no longer sets. A list is
 // one field, whose items may have more than is desired, such as defaults.
 func merge(live, desired client.Object) client.Object {
 	content, wanted := treeOf(live), settable(desired)
-	edited := live.GetAnnotations()[metadata.AnnotationDesired] != desired.GetAnnotations()[metadata.AnnotationDesired]
 	for _, shape := range formerShapes(live) {
 		prune(content, shape, wanted)
 	}
 	for _, path := range exclusive[KindOf(desired)] {
 		unstructured.RemoveNestedField(content, path...)
 	}
-	set(content, wanted, edited)
+	set(content, wanted, edited(live, desired))
 	merged, _ := reflect.New(reflect.TypeOf(live).Elem()).Interface().(client.Object)
 	must(runtime.DefaultUnstructuredConverter.FromUnstructured(content, merged))
 	if metav1.GetControllerOf(merged) == nil {
 		merged.SetOwnerReferences(append(merged.GetOwnerReferences(), desired.GetOwnerReferences()...))
 	}
 	adjust(merged, live)
+	if !edited(live, desired) && slices.Equal(compare(live, merged).keys, []string{recordKey}) {
+		return live // the record of an earlier release is not worth a write
+	}
 	return merged
 }
 
@@ -52,15 +56,15 @@ func prune(content, shape, wanted tree) {
 	}
 }
 
-// set copies the wanted values. After an edit it replaces every list, because an item may have lost a field.
-func set(content, wanted tree, edited bool) {
+// set copies the wanted values. After an edit it must replace every list, because an item may have lost a field.
+func set(content, wanted tree, replace bool) {
 	for key, value := range wanted {
 		inner, nested := value.(tree)
 		has, exists := content[key].(tree)
 		switch {
 		case nested && exists:
-			set(has, inner, edited)
-		case edited || len(lacking("", content[key], value)) > 0:
+			set(has, inner, replace)
+		case replace || len(lacking("", content[key], value)) > 0:
 			content[key] = value
 		}
 	}

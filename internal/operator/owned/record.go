@@ -17,8 +17,13 @@ const manager = "quorate"
 // Record notes on a desired object which fields it sets, as "HASH JSON". The JSON has its shape, with 0 for each value
 // and list. That is how a later write knows what to remove.
 func Record(desired client.Object) {
-	content := settable(desired)
-	metadata.SetAnnotation(desired, metadata.AnnotationDesired, hashOf(content)+" "+encode(shapeOf(content)))
+	metadata.SetAnnotation(desired, metadata.AnnotationDesired, hashOf(desired)+" "+encode(shapeOf(settable(desired))))
+}
+
+// edited reports whether the live object was written for another desired one. Earlier releases recorded only the hash.
+func edited(live, desired client.Object) bool {
+	hash, _, _ := strings.Cut(live.GetAnnotations()[metadata.AnnotationDesired], " ")
+	return !strings.HasPrefix(desired.GetAnnotations()[metadata.AnnotationDesired], hash+" ")
 }
 
 func shapeOf(value any) any {

@@ -58,8 +58,8 @@ func waits(c *state.Cluster, d plan.Decision, problems reasons.Problems) reasons
 	inTime := func(p reasons.Problem) reasons.Problem {
 		switch {
 		case p.Reason == v1alpha1.ReasonActionFailed && p.Cause != reasons.Failed &&
-			available(c).Reason == v1alpha1.ReasonQuorumLost:
-			return p.Within(0) // clients are failing, and a quota or policy keeps it that way
+			available(c).Reason == v1alpha1.ReasonQuorumLost && (outage == nil || len(quorumloss.Examine(c).ToInspect) > 0):
+			return p.Within(0) // clients are failing, and a quota or policy holds up the recovery
 		case outage != nil:
 			return p.Within(outage.Cause.GracePeriod)
 		default:

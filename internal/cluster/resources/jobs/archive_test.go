@@ -35,6 +35,7 @@ func TestArchivePods_EvictionAndEphemeralStorage(t *testing.T) {
 		"a backup may finish":       {BackupJob(c, spectest.Archive(), &v1alpha1.EtcdBackup{}).Spec.Template, kept},
 	} {
 		t.Run(name, func(t *testing.T) {
+			delete(row.pod.Annotations, metadata.AnnotationApplied)
 			if diff := cmp.Diff(row.annotations, row.pod.Annotations); diff != "" {
 				t.Errorf("annotations (-want +got):\n%s", diff)
 			}

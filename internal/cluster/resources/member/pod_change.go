@@ -57,7 +57,7 @@ func RestoreMetadata(pod metav1.Object, c *v1alpha1.EtcdCluster) {
 	}
 	annotations := metadata.Merge(pod.GetAnnotations(), nil)
 	switch value, has := annotations[AnnotationSafeToEvict]; {
-	case !has && safeToEvict(c):
+	case !has && safeToEvict(c) && pod.GetLabels()[metadata.LabelMemberService] != "": // older Pods never had either
 		annotations[AnnotationSafeToEvict] = "true"
 	case value == "true" && !safeToEvict(c):
 		delete(annotations, AnnotationSafeToEvict)

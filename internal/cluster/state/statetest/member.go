@@ -152,7 +152,7 @@ func (b *Builder) RunVersion(version string, slots ...int) *Builder {
 
 // SettledOn makes all members run the version, and the latch record it.
 func (b *Builder) SettledOn(version string) *Builder {
-	b.c.Latch.Version = version
+	b.c.Latch.Version, b.c.DefaultVersion = version, version
 	for _, m := range b.c.Members {
 		b.RunVersion(version, m.Slot)
 	}

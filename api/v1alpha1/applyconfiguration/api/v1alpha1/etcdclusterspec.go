@@ -10,8 +10,8 @@ type EtcdClusterSpecApplyConfiguration struct {
 	// replicas is the number of voting members: 1, 3, 5 or 7. Defaults to 3. A new cluster bootstraps at this size;
 	// scaling adds or removes one member at a time. To stop all members, set hibernated.
 	Replicas *int32 `json:"replicas,omitempty"`
-	// version is the etcd version, as MAJOR.MINOR.PATCH without a leading "v". If unset, the cluster stays on the
-	// version that was the operator's default when the cluster was created.
+	// version is the etcd version, as MAJOR.MINOR.PATCH without a leading "v". If unset, a new cluster gets the
+	// operator's default, and an existing one stays on the version that it runs.
 	Version *string `json:"version,omitempty"`
 	// image configures the etcd container image.
 	Image *ImageSpecApplyConfiguration `json:"image,omitempty"`

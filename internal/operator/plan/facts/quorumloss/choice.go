@@ -112,6 +112,7 @@ func compareStanding(c *state.Cluster, a, b candidate) int {
 		state.OneIf(b.State == v1alpha1.SourceContradicted)-state.OneIf(a.State == v1alpha1.SourceContradicted),
 		state.OneIf(a.ClusterID == c.Latch.ClusterID)-state.OneIf(b.ClusterID == c.Latch.ClusterID),
 		cmp.Compare(b.successors, a.successors),
+		a.began.Compare(b.began), // the data that linked them may be lost
 		cmp.Compare(a.ClusterID, b.ClusterID),
 	)
 }

@@ -38,11 +38,16 @@ func successorsOf(c *state.Cluster, found []candidate) map[uint64]successor {
 	return all
 }
 
-// traceDescent labels the sources of clusters that were replaced.
+// traceDescent dates the sources' clusters, and labels those that were replaced.
 func traceDescent(c *state.Cluster, found []candidate) {
 	all := successorsOf(c, found)
 	for i := range found {
 		f := &found[i]
+		for _, other := range found {
+			if at := other.report.Descent.At; other.ClusterID == f.ClusterID && at.After(f.began) {
+				f.began = at
+			}
+		}
 		first, ended := all[f.ClusterID]
 		if !ended || f.Revision == 0 {
 			continue

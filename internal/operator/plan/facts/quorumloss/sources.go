@@ -3,6 +3,7 @@ package quorumloss
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"k8s.io/utils/ptr"
 
@@ -22,6 +23,8 @@ type candidate struct {
 	verified bool
 	// successors is how many clusters are known to have followed its own.
 	successors int
+	// began is when a restore or recovery created its cluster; zero if none did.
+	began time.Time
 }
 
 func newCandidate(name string, cluster uint64, r state.DataReport) candidate {
