@@ -288,3 +288,30 @@ func TestArchiver_SeveralHistories(t *testing.T) {
 		w.annotate(text)
 	})
 }
+
+func TestArchiver_KeepsRunningThroughBadHelperPods(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t).archiving()
+	request := func(memory string) (got string, uid types.UID) {
+		edit(w, cluster(), func(c *v1alpha1.EtcdCluster) {
+			c.Spec.HelperPods = &v1alpha1.HelperPods{Resources: &corev1.ResourceRequirements{
+				Requests: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse(memory)},
+			}}
+		})
+		w.run(5)
+		pod := &corev1.Pod{ObjectMeta: named(archiverPod)}
+		w.has(pod)
+		return pod.Spec.Containers[0].Resources.Requests.Memory().String(), pod.UID
+	}
+	before := &corev1.Pod{ObjectMeta: named(archiverPod)}
+	w.has(before)
+	if got, uid := request("512Gi"); uid != before.UID || got == "512Gi" {
+		t.Errorf("the archiver was replaced with one that requests %s", got)
+	}
+	if ready := w.condition(v1alpha1.ConditionReady); ready.Reason != v1alpha1.ReasonNotApplied || !strings.Contains(ready.Message, "memory") {
+		t.Errorf("Ready is %+v", ready)
+	}
+	if got, _ := request("512Mi"); got != "512Mi" || w.condition(v1alpha1.ConditionReady).Status != metav1.ConditionTrue {
+		t.Errorf("after the correction, the archiver requests %s, and Ready is %+v", got, w.condition(v1alpha1.ConditionReady))
+	}
+}

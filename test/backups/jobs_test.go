@@ -66,13 +66,13 @@ func TestSnapshots_VolumeFull(t *testing.T) {
 	})
 }
 
-func TestSnapshots_Suspended(t *testing.T) {
+func TestSnapshots_NotStarted(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.schedule("@hourly")
-	edit(w.archiving(), keeper(), func(c *batchv1.CronJob) { c.Spec.Suspend = new(true) })
+	w.archiving().cronStopped = true
 	follow(w, advice.Follows(t, reasons.CheckCronJob), etcdArchive, func(text string) {
-		edit(w, keeper(), func(c *batchv1.CronJob) { c.Spec.Suspend = new(false) })
+		w.cronStopped = false
 		w.tryAgain(text)
 	})
 }

@@ -47,7 +47,7 @@ func (w *world) runKubernetes() {
 		edit(w, claim, func(c *corev1.PersistentVolumeClaim) { c.Spec.VolumeName = "volume" })
 	}
 	w.runDeployment()
-	if c := keeper(); w.has(c) && !*c.Spec.Suspend && c.Spec.TimeZone != nil { // tests start restore tests themselves
+	if c := keeper(); w.has(c) && !*c.Spec.Suspend && !w.cronStopped && c.Spec.TimeZone != nil { // tests start restore tests themselves
 		if s, err := cron.ParseStandard(c.Spec.Schedule); err == nil && !s.Next(w.now.Add(-tick)).After(w.now) {
 			w.runCronJob()
 		}
@@ -56,6 +56,11 @@ func (w *world) runKubernetes() {
 	w.must(w.List(w.t.Context(), &all))
 	for i := range all.Items {
 		w.runJob(&all.Items[i])
+	}
+	var trials corev1.PodList
+	w.must(w.List(w.t.Context(), &trials, client.MatchingLabels{metadata.ComponentLabel: jobs.ComponentArchiveTrial}))
+	for i := range trials.Items {
+		w.runPod(&trials.Items[i])
 	}
 }
 
@@ -85,7 +90,8 @@ func (w *world) runDeployment() {
 	d, pod := archiver(), &corev1.Pod{ObjectMeta: named(archiverPod)}
 	ours := w.has(d) && len(d.Spec.Template.Spec.Containers) > 0 && ptr.Deref(d.Spec.Replicas, 1) > 0
 	exists := w.has(pod)
-	if pod.Spec.NodeName = ""; exists && (!ours || !equality.Semantic.DeepEqual(pod.Spec, d.Spec.Template.Spec)) {
+	if pod.Spec.NodeName = ""; exists && (!ours || !equality.Semantic.DeepEqual(pod.Spec, d.Spec.Template.Spec) ||
+		!equality.Semantic.DeepEqual(pod.Annotations, d.Spec.Template.Annotations)) {
 		w.remove(pod)
 		exists = false
 	}
@@ -105,7 +111,7 @@ func (w *world) runDeployment() {
 // createPod returns nil if the Pod is not admitted.
 func (w *world) createPod(name string, template corev1.PodTemplateSpec, owners []metav1.OwnerReference) *corev1.Pod {
 	pod := &corev1.Pod{ObjectMeta: named(name), Spec: template.Spec}
-	pod.Labels, pod.OwnerReferences = template.Labels, owners
+	pod.Labels, pod.Annotations, pod.OwnerReferences = template.Labels, template.Annotations, owners
 	if w.Create(w.t.Context(), pod) != nil {
 		return nil
 	}
@@ -161,6 +167,8 @@ func (w *world) runPod(pod *corev1.Pod) {
 		status.Conditions = unschedulable("pod has unbound immediate PersistentVolumeClaims")
 	case pod.Spec.NodeSelector["pool"] == "typo":
 		status.Conditions = unschedulable("3 node(s) didn't match Pod's node affinity/selector")
+	case pod.Spec.Containers[0].Resources.Requests.Memory().Value() > 64<<30:
+		status.Conditions = unschedulable("3 Insufficient memory")
 	case w.nodeFull && w.mustJoin(pod), w.noRetry && len(pod.Status.Conditions) > 0 && pod.Labels["retry"] == "":
 		status.Conditions = unschedulable("1 Insufficient cpu, 2 node(s) didn't match pod affinity rules. preemption: no")
 	default:

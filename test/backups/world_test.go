@@ -243,6 +243,8 @@ type surroundings struct {
 	hangs bool
 	// etcdDown means that the cluster has no quorum, and isolated that the operator cannot reach the archiver.
 	etcdDown, isolated bool
+	// cronStopped means that kube-controller-manager starts no scheduled Job.
+	cronStopped bool
 	// clusterID is the ID of the cluster, and rivals are the other histories in the archive's folder.
 	clusterID    uint64
 	rivals       []report.Rival

@@ -30,7 +30,7 @@ var (
 	CompareHistories = action("Compare them with kubectl quorate archive list %s -n %s. If this cluster has the data " +
 		"that counts, %s")
 	CheckCronJob = action(
-		"Check that the archive's CronJob is not suspended, and that its last Job has finished")
+		"Check the events of the archive's CronJob, and that its last Job has finished")
 	RecreateBackupPVC = action("Create that StorageClass, or delete the unbound PVC %s and create it again with a class " +
 		"from kubectl get storageclass")
 	MakeBackupVolumeWritable = action("Make that user the owner of the volume's root directory, or set runAsUser in " +

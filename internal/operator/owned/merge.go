@@ -32,7 +32,11 @@ func merge(live, desired client.Object) client.Object {
 	}
 	set(content, wanted, edited(live, desired))
 	merged, _ := reflect.New(reflect.TypeOf(live).Elem()).Interface().(client.Object)
-	must(runtime.DefaultUnstructuredConverter.FromUnstructured(content, merged))
+	if u, is := merged.(runtime.Unstructured); is {
+		u.SetUnstructuredContent(content)
+	} else {
+		must(runtime.DefaultUnstructuredConverter.FromUnstructured(content, merged))
+	}
 	if metav1.GetControllerOf(merged) == nil {
 		merged.SetOwnerReferences(append(merged.GetOwnerReferences(), desired.GetOwnerReferences()...))
 	}

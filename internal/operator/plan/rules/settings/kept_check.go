@@ -32,7 +32,10 @@ func CheckKeptLifetimes(c *state.Cluster, report planner.Reporter) {
 			"spec.tls."+field+" applies from the next "+when+", at "+at.UTC().Format(time.RFC3339)).Suggest(do))
 	}
 	a := c.TLS.CA(state.ClientSide)
-	if ca := a.Signer; a.Recorded && a.Next == nil && !pki.HasLifetime(ca.NotBefore, ca.NotAfter, certs.CALifetime(c.Object)) {
+	if !a.Recorded || a.Next != nil || a.Previous != nil {
+		return
+	}
+	if ca := a.Signer; !pki.HasLifetime(ca.NotBefore, ca.NotAfter, certs.CALifetime(c.Object)) {
 		note("caLifetime", "rotation", ca.RenewAt, reasons.RotateNow)
 	}
 	cert := c.TLS.Certificates[state.ClientCertificate]
