@@ -120,6 +120,7 @@ func NewConflicts() workqueue.TypedRateLimiter[reconcile.Request] {
 // +kubebuilder:rbac:groups="",resources=pods/resize,verbs=patch
 // +kubebuilder:rbac:groups="",resources=persistentvolumeclaims,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups="",resources=services,verbs=get;list;watch;create;patch;delete
+// +kubebuilder:rbac:groups="",resources=resourcequotas,verbs=list;watch
 // +kubebuilder:rbac:groups="",resources=configmaps,verbs=get;list;watch;create;update;patch;delete
 // +kubebuilder:rbac:groups="",resources=secrets,verbs=get;list;watch;create;update;delete
 // +kubebuilder:rbac:groups=networking.k8s.io,resources=networkpolicies,verbs=get;list;watch;create;patch;delete
@@ -211,6 +212,9 @@ func (r *EtcdClusterReconciler) act(ctx context.Context, c *state.Cluster, d pla
 	open := false
 	r.Executor.Keeper(c).Begin(c.Object)
 	for _, s := range d.Ensures {
+		if optional, is := s.(steps.ApplyPeerAddresses); is && len(optional.Slots) > 0 && o.err != nil {
+			continue // they would take the time or the addresses that a required object lacks
+		}
 		share, cancel := shareOf(ctx)
 		done := r.do(share, c, s, &o)
 		cancel()

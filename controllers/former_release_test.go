@@ -67,14 +67,15 @@ func TestFormerRelease_ClustersAreLeftUnchanged(t *testing.T) {
 	}
 }
 
-// requireOnlyRecords fails if anything but the status was written, except for newer PVC annotations and the label that
-// is removed from PVCs and the latch.
+// requireOnlyRecords fails if anything but the status was written, except for newer PVC annotations, the label that
+// is removed from PVCs and the latch, and the new Services for stable peer addresses.
 func (r *recorded) requireOnlyRecords() {
 	r.t.Helper()
 	for _, kind := range []string{"Pod", "PersistentVolumeClaim", "Secret", "PodDisruptionBudget", "ConfigMap", "Service"} {
 		for _, wrote := range r.api.Writes {
 			unlabelled := kind == "PersistentVolumeClaim" || strings.HasSuffix(wrote, "-latch")
-			if strings.Contains(wrote, " "+kind+" ") && !unlabelled {
+			added := strings.HasPrefix(wrote, "create Service ") && strings.HasSuffix(wrote, "-peer")
+			if strings.Contains(wrote, " "+kind+" ") && !unlabelled && !added {
 				r.t.Errorf("unexpected write: %s", wrote)
 			}
 		}

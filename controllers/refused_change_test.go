@@ -101,6 +101,8 @@ func TestStatus_PersistentEtcdRefusalIsWrittenOnce(t *testing.T) {
 			r.reconcile(3)
 			r.scale(row.replicas)
 			r.reconcile(5)
+			r.elapsed += 2 * time.Second // a member that is removed leaves the Services first
+			r.reconcile(2)
 			said, writes := r.aMinute()
 			if strings.Contains(said[20][1], "rejects") || said[59] != [2]string{row.want, row.want} || writes != 1 {
 				t.Errorf("after 20 s the status says %q, after a minute %q, want %q; it was written %d times, want once",

@@ -59,7 +59,7 @@ func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d 
 	}
 	if o.done {
 		log.FromContext(ctx).Info("Done", "step", d.Step.String(), "reason", d.Reason, "rule", d.Rule)
-		r.Events.Eventf(obj, nil, corev1.EventTypeNormal, d.Activity, actionOf(d.Step), "%s", status.DescribeStep(d))
+		r.Events.Eventf(obj, nil, corev1.EventTypeNormal, d.Activity, actionOf(d.Step), "%s", status.DescribeDone(d))
 	}
 	for _, s := range o.news {
 		log.FromContext(ctx).Info("Done", "step", s.String())
@@ -84,6 +84,9 @@ func (r *EtcdClusterReconciler) surroundings(ctx context.Context, c *state.Clust
 	found := otherBudgets(ctx, r.Client, c)
 	if overridden := r.Executor.Keeper(c).Overridden(); overridden != "" {
 		found = append(found, reasons.Note(v1alpha1.ReasonAsSpecified, overridden))
+	}
+	if why := r.Executor.WhyNoPeerAddresses(c); why != "" {
+		found = append(found, reasons.Note(v1alpha1.ReasonAsSpecified, state.WithoutPeerAddresses(why)))
 	}
 	if r.Observer.Nodes { // an operator that is restricted to namespaces reads no cluster-scoped objects
 		found = append(found, r.protection.problems(ctx, r.Observer.Live, c)...)
@@ -142,16 +145,13 @@ func (r *EtcdClusterReconciler) writeStatus(
 
 // newsworthy reports whether an ensure deserves an event. Issuing the first certificates of a cluster does not.
 func newsworthy(c *state.Cluster, s steps.Step) bool {
-	if c.Latch == nil {
-		return false
-	}
 	switch s := s.(type) {
 	case steps.ResizeVolumes:
 		return true
 	case steps.PublishCertificate:
-		return s.Renew
+		return s.Renew && c.Formed()
 	case steps.SetAuthority:
-		return true
+		return c.Formed()
 	default:
 		return false
 	}
@@ -168,7 +168,7 @@ func reasonOf(s steps.Step) string {
 	}
 }
 
-func newsNote(s steps.Step) string { return state.Truncate(s.String(), status.MaxNote) }
+func newsNote(s steps.Step) string { return state.Truncate(steps.Done(s), status.MaxNote) }
 
 // reportTransition emits an event if a condition changed in a way that deserves one.
 func (r *EtcdClusterReconciler) reportTransition(

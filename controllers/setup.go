@@ -145,6 +145,7 @@ func SetupWithManager(mgr ctrl.Manager, pool *etcd.Pool, credentials *etcd.Crede
 		Etcd: pool, Prober: observe.NewProber(pool), Sources: etcdsource.NewClient(pool.Wake), Credentials: credentials,
 		PromoteAs: pool.PromoteAs, Now: time.Now, NewToken: uuid.NewString, Go: func(f func()) { go f() }, Wake: pool.Wake,
 	}, opts)
+	r.Observer.QuotasForbidden = observe.QuotasForbidden(context.Background(), live, opts.Namespaces)
 	if crd.Installed(mgr, "EtcdArchive") {
 		r.Observer.Archives = cached
 	}

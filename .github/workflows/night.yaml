@@ -28,7 +28,7 @@ jobs:
           - make e2e KUBERNETES=1.34
           - make e2e KUBERNETES=1.31
           - make e2e IP_FAMILY=ipv6
-          - make --keep-going e2e-kubeadm e2e-traefik e2e-vault
+          - make --keep-going e2e-kubeadm e2e-traefik e2e-vault e2e-node
           - make e2e-patroni
           - make e2e-sources
           - make e2e-upgrade

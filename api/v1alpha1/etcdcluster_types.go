@@ -27,6 +27,7 @@ import (
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:printcolumn:name="Action",type=string,JSONPath=`.status.conditions[?(@.type=="ActionRequired")].reason`
 // +kubebuilder:printcolumn:name="Status",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Progressing")].message`
+// +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 45 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="metadata.name must be a DNS-1035 label (lower-case letters, digits and '-', starting with a letter) of at most 45 characters: member Pods and Services are named after it"
 type EtcdCluster struct {
 	metav1.TypeMeta `json:",inline"`
@@ -151,6 +152,12 @@ type EtcdClusterSpec struct {
 	// +optional
 	ClientService *ClientServiceSpec `json:"clientService,omitempty"`
 
+	// peerAddresses says what the members' peer names resolve to. With Stable, each also has the address of a Service,
+	// so that no DNS cache delays a join or a restart. That takes one Service for each member and a spare one. PodsOnly
+	// creates none. Defaults to Stable. Changing it restarts no member.
+	// +optional
+	PeerAddresses *PeerAddresses `json:"peerAddresses,omitempty"`
+
 	// repair configures the replacement of lost members. By default they are replaced after 5 minutes.
 	// +optional
 	Repair *RepairSpec `json:"repair,omitempty"`
@@ -189,6 +196,17 @@ type EtcdClusterSpec struct {
 	// +optional
 	DeletionProtection *bool `json:"deletionProtection,omitempty"`
 }
+
+// PeerAddresses determines what the members' peer names resolve to.
+// +kubebuilder:validation:Enum=Stable;PodsOnly
+type PeerAddresses string
+
+const (
+	// PeerAddressesStable adds an address that outlasts the Pod.
+	PeerAddressesStable PeerAddresses = "Stable"
+	// PeerAddressesPodsOnly leaves only the Pod's address.
+	PeerAddressesPodsOnly PeerAddresses = "PodsOnly"
+)
 
 // ImageSpec configures the etcd container image. The tag is always "v" followed by the version.
 type ImageSpec struct {

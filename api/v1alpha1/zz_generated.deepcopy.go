@@ -7,7 +7,7 @@ package v1alpha1
 import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1"
+	v1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
@@ -986,6 +986,11 @@ func (in *EtcdClusterSpec) DeepCopyInto(out *EtcdClusterSpec) {
 		in, out := &in.ClientService, &out.ClientService
 		*out = new(ClientServiceSpec)
 		(*in).DeepCopyInto(*out)
+	}
+	if in.PeerAddresses != nil {
+		in, out := &in.PeerAddresses, &out.PeerAddresses
+		*out = new(PeerAddresses)
+		**out = **in
 	}
 	if in.Repair != nil {
 		in, out := &in.Repair, &out.Repair

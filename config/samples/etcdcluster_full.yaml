@@ -139,6 +139,7 @@ spec:
     mode: Automatic # Manual reports lost members only
     after: 5m # how long to wait for a NotReady node
     slowMembers: Avoid # Report leaves leadership and clients with a slow member
+  peerAddresses: Stable # PodsOnly saves a Service for each member, but joins wait for the DNS cache
   hibernated: false # true stops the Pods and keeps the volumes
   deletionProtection: false # true makes Kubernetes reject the deletion of this object
   paused: false # true stops all changes; the status is still reported

@@ -194,6 +194,11 @@ e2e-traefik: $(TRAEFIK) kube-policies deploy #- Run Traefik with read access to 
 	QUORATE_TRAEFIK=$(TRAEFIK) $(TESTCOUNT) -v -out bin/counts/e2e-traefik.json -- \
 		-tags=e2e,traefik -count=1 -run=^TestTraefik $(ARGS) ./test/e2e
 
+.PHONY: e2e-node
+e2e-node: $(ETCD3_LIBRARY) kube-policies deploy #- Scale down under the Node.js client etcd3 (installs Node.js if it is missing)
+	QUORATE_ETCD3=$(ETCD3_LIBRARY) $(TESTCOUNT) -v -out bin/counts/e2e-node.json -- \
+		-tags=e2e,node -count=1 -run=^TestNodeClient $(ARGS) ./test/e2e
+
 .PHONY: e2e-argocd
 e2e-argocd: $(ARGOCD) $(ARGOCD_CRDS) $(S3_SERVER) kube-policies deploy #- Recover a deleted namespace under the real Argo CD (installs it with micromamba)
 	QUORATE_ARGOCD=$(ARGOCD) QUORATE_ARGOCD_CRDS=$(ARGOCD_CRDS) QUORATE_S3_SERVER=$(S3_SERVER) $(TESTCOUNT) -v \

@@ -32,6 +32,8 @@ ARGOCD_2 := $(QUORATE_CACHE)/tools/argocd-2.12.3/bin/argocd
 ARGOCD_CRDS := $(QUORATE_CACHE)/tools/argocd-crds-$(ARGOCD_VERSION).yaml
 GRAFANA_VERSION := $(shell sed -n 's|.*"@grafana/data": "\(.*\)".*|\1|p' hack/tools/grafana/package.json)
 GRAFANA_LIBRARY := $(QUORATE_CACHE)/tools/grafana-$(GRAFANA_VERSION)/node_modules
+ETCD3_VERSION := $(shell sed -n 's/.*"etcd3": "\(.*\)".*/\1/p' hack/tools/etcd3/package.json)
+ETCD3_LIBRARY := $(QUORATE_CACHE)/tools/etcd3-$(ETCD3_VERSION)/node_modules
 VAULT_VERSION := 2.0.1
 VAULT := $(QUORATE_CACHE)/tools/vault-$(VAULT_VERSION)/bin/vault
 KUBEADM_VERSION := 1.34.3
@@ -92,6 +94,9 @@ endef
 
 $(AZURE_SERVER):
 	$(call npm_tool,azurite,$(AZURE_VERSION))
+
+$(ETCD3_LIBRARY):
+	$(call npm_tool,etcd3,$(ETCD3_VERSION))
 
 $(GRAFANA_LIBRARY):
 	$(call npm_tool,grafana,$(GRAFANA_VERSION))

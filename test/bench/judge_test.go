@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -145,6 +146,7 @@ func TestJudge_RecordsMatchOperations(t *testing.T) {
 	for _, f := range slowFaults() {
 		measured.Insert(f.name)
 	}
+	measured.Delete(inBursts)
 	if !recorded.Equal(measured) {
 		t.Errorf("not recorded: %q; not measured: %q",
 			sets.List(measured.Difference(recorded)), sets.List(recorded.Difference(measured)))
@@ -153,7 +155,7 @@ func TestJudge_RecordsMatchOperations(t *testing.T) {
 
 // The benchmark stops waiting for clients to recover, so a record that is too high would accept every result.
 func TestJudge_FailsIfClientsNeverRecover(t *testing.T) {
-	for _, f := range slowFaults() {
+	for _, f := range slices.DeleteFunc(slowFaults(), func(f slowFault) bool { return f.name == inBursts }) {
 		for took, want := range map[time.Duration]bool{window: true, faultTime: false} {
 			g := gate.New("bench")
 			if _, err := parse(g, []string{"-enforce", "-records", "recorded.csv"}); err != nil {

@@ -50,6 +50,7 @@ const (
 	partWrongMTU  = "wrong-mtu"
 	partIsolated  = "isolated"
 	partStarved   = "starved-node"
+	partBursts    = "starved-in-bursts"
 	partLossyLink = "lossy-link"
 	partThrottled = "throttled-cpu"
 	partRestart   = "restart"
@@ -66,7 +67,7 @@ func parts() []string {
 	return []string{
 		partIssue, partCreate, partScale, partVolume, partKill, partLeader, partAllPods, partWake, partRestart,
 		partUpgrade, partRepair, partSlowDisk, partHungDisk, partOnOffDisk, partWrongMTU, partIsolated, partLossyLink,
-		partStarved, partThrottled, partThroughput, partPlanned, partRest,
+		partStarved, partBursts, partThrottled, partThroughput, partPlanned, partRest,
 	}
 }
 

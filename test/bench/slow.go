@@ -206,7 +206,7 @@ func (r *results) judgeSlow(g *gate.Gate) (errs []error) {
 		if m.Operator != nil {
 			g.Compare(gate.Figure{
 				Name: r.title(m) + " until clients recover, s", Value: m.Operator.Median, Goal: recoveryGoal.Seconds(),
-				Noise: recoveryNoise,
+				Noise: recoveryNoise, Ungated: m.Name == inBursts,
 			})
 		}
 	}

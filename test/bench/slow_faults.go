@@ -18,8 +18,11 @@ type slowFault struct {
 	follower   bool
 }
 
+// inBursts also delays the healthy members and the clients, so its figure is reported and not gated.
+const inBursts = "node starved in bursts, leader"
+
 func slowFaults() []slowFault {
-	faults := []slowFault{{partThrottled, "throttled CPU, leader", false}}
+	faults := []slowFault{{partThrottled, "throttled CPU, leader", false}, {partBursts, inBursts, false}}
 	for _, f := range [][2]string{
 		{partSlowDisk, "slow disk"}, {partHungDisk, "hung disk"}, {partOnOffDisk, "on-and-off disk"},
 		{partWrongMTU, "wrong MTU"}, {partIsolated, "isolated"}, {partLossyLink, "lossy link"},
@@ -51,7 +54,9 @@ func (f slowFault) cause(ctx context.Context, s *stage, pod *corev1.Pod) (framew
 	case partLossyLink:
 		return e.LossyLink(ctx, pod.Namespace, pod.Name, lostPercent)
 	case partStarved:
-		return e.StarveNode(ctx, pod.Spec.NodeName)
+		return e.StarveNode(ctx, pod.Spec.NodeName, 20*time.Millisecond)
+	case partBursts:
+		return e.StarveNode(ctx, pod.Spec.NodeName, 100*time.Millisecond)
 	default:
 		return e.ThrottleCPU(ctx, pod.Namespace, pod.Name, millicores)
 	}

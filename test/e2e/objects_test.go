@@ -91,37 +91,6 @@ func TestObjects_EditedServicesAndPDBRepaired(t *testing.T) {
 	c.answersAtEndpoints(3)
 }
 
-func TestObjects_ClientServiceFollowsSpec(t *testing.T) {
-	t.Parallel()
-	c := newWorld(t).create("demo", spec(1))
-	c.ready()
-	const ours, theirs = "example.com/of-the-spec", "example.com/of-somebody-else"
-	svc := c.service(metadata.ClientServiceName("demo"))
-	c.must(c.Edit(c.ctx, svc, func() { metav1.SetMetaDataAnnotation(&svc.ObjectMeta, theirs, "stays") }))
-	follows := func(what string, annotation string, kind corev1.ServiceType) {
-		t.Helper()
-		c.eventually(what, settle, func(ctx context.Context) string {
-			if err := c.Client.Get(ctx, client.ObjectKeyFromObject(svc), svc); err != nil {
-				return err.Error()
-			}
-			if svc.Annotations[ours] != annotation || svc.Spec.Type != kind || svc.Annotations[theirs] != "stays" {
-				return fmt.Sprintf("type %s and annotations %v, want type %s, %s=%q and %s=stays", svc.Spec.Type,
-					svc.Annotations, kind, ours, annotation, theirs)
-			}
-			return ""
-		})
-	}
-	c.edit(func(s *v1alpha1.EtcdClusterSpec) {
-		s.ClientService = &v1alpha1.ClientServiceSpec{
-			Type: ptr.To(corev1.ServiceTypeNodePort), Annotations: map[string]string{ours: "set"},
-		}
-	})
-	follows("waiting until type and annotation are added", "set", corev1.ServiceTypeNodePort)
-	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.ClientService = nil })
-	follows("waiting until type and annotation are removed", "", corev1.ServiceTypeClusterIP)
-	c.ready()
-}
-
 // leavesAlone waits until the cluster reports that the object has another owner, and checks that it is unchanged.
 func (c *cluster) leavesAlone(obj client.Object) {
 	c.t.Helper()

@@ -54,6 +54,29 @@ func TestOperatorUpgrade_FromReleasedCommit(t *testing.T) {
 	clusters[0].repairs(func(member string) { secured.lose(member) })
 	clusters[0].getsNewPods()
 	app.isLimitedTo("/app/")
+	operator.goesBack(clusters)
+}
+
+// goesBack returns to the released operator as docs/operate/upgrade.md says, after one of the clusters has recovered.
+func (r *install) goesBack(clusters []*inherited) {
+	r.t.Helper()
+	for _, c := range clusters {
+		c.ready()
+		c.pods, c.writing = c.incarnations(), c.write()
+	}
+	r.kubectl("--namespace="+framework.OperatorNamespace, "set", "image", "deployment/"+framework.OperatorDeployment,
+		"*=quorate.dev/quorate:released")
+	r.runs("quorate.dev/quorate:released")
+	for _, c := range clusters {
+		c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.DeletionProtection = nil })
+		c.ready()
+		c.untouched(c.pods, "")
+		c.noWriteFailed(c.writing.nothingLost(), "while the operator went back")
+	}
+	clusters[1].scale(3)
+	clusters[1].ready()
+	clusters[1].holds(clusters[1].written)
+	clusters[0].repairs(func(member string) { clusters[0].lose(member) })
 }
 
 // installReleased replaces whatever is installed, so that a retry also starts from the release. The released CRDs are

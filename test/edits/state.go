@@ -73,10 +73,11 @@ func nameOf(obj unstructured.Unstructured) string {
 	return obj.GetName()
 }
 
-// contentOf is nil for the objects that Kubernetes derives, or that only last for one run.
+// contentOf is nil for the objects that Kubernetes derives, that only last for one run, or that a scale-down leaves.
 func contentOf(obj unstructured.Unstructured) any {
 	labels := obj.GetLabels()
-	if labels["job-name"] != "" || strings.HasSuffix(labels["endpointslice.kubernetes.io/managed-by"], "k8s.io") {
+	if labels["job-name"] != "" || strings.HasSuffix(labels["endpointslice.kubernetes.io/managed-by"], "k8s.io") ||
+		labels["app.kubernetes.io/component"] == "former-member-service" {
 		return nil
 	}
 	content, meta := maps.Clone(obj.Object), obj.Object["metadata"].(map[string]any)

@@ -116,6 +116,7 @@
   fields:
     c.access.clientSecret: [NoRights, AllRights]
     c.access.users: [[{namespaces: [NS], prefixes: [/b/]}], [{namespaces: [NS, other], allRights: true}]]
+    c.peerAddresses: [Stable, PodsOnly]
     c.replicas: [3, 1]
     u.allRights: [false, true]
     u.permissions: [[{prefix: /b/, access: ReadWrite}], null]

@@ -41,14 +41,14 @@ func OnAndOff(ctx context.Context, on, period time.Duration, cause func() (Undo,
 }
 
 // StarveNode gives all Pods of a node a quarter of a core, and a busy neighbor with the CPU weight of four cores. The
-// nodes share one machine, so without that quota the neighbor would starve them all. The quota's period is 20 ms: with
-// the default of 100 ms, the neighbor's bursts on every CPU can double the p99 latency of healthy nodes.
-func (e *Environment) StarveNode(ctx context.Context, node string) (Undo, error) {
+// nodes share one machine, so without that quota the neighbor would starve them all. The longer the quota's period,
+// the harder the fault. At 100 ms, the neighbor's bursts on every CPU can also double the p99 latency of healthy nodes.
+func (e *Environment) StarveNode(ctx context.Context, node string, every time.Duration) (Undo, error) {
 	root, quota, none, weight, heavy := "/sys/fs/cgroup/cpu", "cpu.cfs_quota_us", "-1", "cpu.shares", "4096"
-	period, short := "cpu.cfs_period_us", "20000"
+	period, length := "cpu.cfs_period_us", fmt.Sprint(every.Microseconds())
 	if _, err := os.Stat(root); err != nil { // version 2
 		root, quota, none, weight, heavy = "/sys/fs/cgroup", "cpu.max", "max", "cpu.weight", "157"
-		period, short = "cpu.max", "max 20000"
+		period, length = "cpu.max", "max "+length
 	}
 	pods := filepath.Join(root, filepath.Base(e.Dir()), node, "pods")
 	neighbors := filepath.Join(pods, "kubepods", "burstable", "neighbor")
@@ -63,7 +63,8 @@ func (e *Environment) StarveNode(ctx context.Context, node string) (Undo, error)
 		exited.Wait()
 		return errors.Join(write(pods, quota, none), os.Remove(neighbors))
 	})
-	err := errors.Join(write(neighbors, weight, heavy), write(pods, period, short), write(pods, quota, "5000"))
+	err := errors.Join(write(neighbors, weight, heavy), write(pods, period, length),
+		write(pods, quota, fmt.Sprint(every.Microseconds()/4)))
 	for i := 0; i < runtime.NumCPU() && err == nil; i++ { // or etcd would find an idle CPU
 		loop := exec.CommandContext(running, "taskset", "--cpu-list", strconv.Itoa(i), "sh", "-c", "while :; do :; done")
 		if err = loop.Start(); err == nil {

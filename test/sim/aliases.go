@@ -120,6 +120,7 @@ func (w *world) checkSlice(slice *discoveryv1.EndpointSlice) {
 	switch {
 	case name == metadata.DNSProbeServiceName(clusterName) && slice.Endpoints[0].Addresses[0] == dnsProbeAddress:
 		return
+	case name == metadata.PeerServiceName(clusterName):
 	case w.formed != 0 && (!exists || svc.Labels[metadata.LabelCluster] == clusterName):
 	case w.takeover.taken == nil && w.copyOf(w.latch().Token) == nil:
 		w.fail("Service %s is redirected before the switch", name)

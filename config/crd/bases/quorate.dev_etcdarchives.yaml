@@ -45,6 +45,9 @@ spec:
       name: Status
       priority: 1
       type: string
+    - jsonPath: .status.conditions[?(@.type=="Ready")].reason
+      name: Reason
+      type: string
     name: v1alpha1
     schema:
       openAPIV3Schema:
@@ -711,7 +714,7 @@ spec:
             type: object
         required:
         - spec
-        title: EtcdArchive, schema revision 4
+        title: EtcdArchive, schema revision 5
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must be a DNS-1035 label (lower-case letters, digits

@@ -47,6 +47,9 @@ spec:
       name: Status
       priority: 1
       type: string
+    - jsonPath: .status.conditions[?(@.type=="Ready")].reason
+      name: Reason
+      type: string
     name: v1alpha1
     schema:
       openAPIV3Schema:
@@ -1443,6 +1446,16 @@ spec:
                   paused stops the operator from changing or repairing the cluster. etcd keeps running, and the status is still
                   updated.
                 type: boolean
+              peerAddresses:
+                description: |-
+                  peerAddresses says what the members' peer names resolve to. With Stable, each also has the address of a Service,
+                  so that no DNS cache delays a join or a restart. That takes one Service for each member and a spare one. PodsOnly
+                  creates none. Defaults to Stable. Changing it restarts no member.
+                enum:
+                - Stable
+                - PodsOnly
+                - ""
+                type: string
               podTemplate:
                 description: podTemplate sets resources, scheduling, labels and the
                   other supported fields of the member Pods.
@@ -5210,7 +5223,7 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
             type: object
-        title: EtcdCluster, schema revision 11
+        title: EtcdCluster, schema revision 12
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must be a DNS-1035 label (lower-case letters, digits

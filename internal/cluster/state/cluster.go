@@ -54,6 +54,11 @@ type Cluster struct {
 	Zones int
 	// MemberServices are the slots that have a member Service, so clients may know their names.
 	MemberServices []int
+	// PeerAddresses are the addresses of the slots' Services for peers.
+	PeerAddresses map[int]string
+	// ServiceQuotas are the limits of the namespace that every Service counts against, unless QuotasUnknown.
+	ServiceQuotas []Quota
+	QuotasUnknown bool
 	// Steered reports whether any Service selects Pods by their label for clients, and AvoidedSlots are the slots whose
 	// member Services do.
 	Steered      bool
@@ -111,6 +116,12 @@ type Cluster struct {
 	Progressed time.Time
 	// Differences caches comparisons during one decision; nil outside of a decision.
 	Differences map[Comparison]Difference `json:"-"`
+}
+
+// Quota is one limit of a ResourceQuota.
+type Quota struct {
+	Name       string
+	Used, Hard int64
 }
 
 // Etcd is what etcd reported about the cluster as a whole.
@@ -396,3 +407,8 @@ func (c *Cluster) Hibernated() bool {
 // Formed reports whether a quorum was ever seen. From then on there may be acknowledged data, so nothing is
 // bootstrapped again.
 func (c *Cluster) Formed() bool { return c.Latch != nil && c.Latch.Formed }
+
+// WithoutPeerAddresses is the note about a cluster that cannot have stable peer addresses.
+func WithoutPeerAddresses(why string) string {
+	return "members have no stable peer addresses, so joins and restarts may wait for the DNS cache: " + why
+}

@@ -40,6 +40,8 @@ type Pod struct {
 	// Withdrawn because its etcd is about to be stopped.
 	Voter     bool
 	Withdrawn bool
+	// WithdrawnAt is when that was done, if it was done because its member is about to be removed.
+	WithdrawnAt time.Time
 	// HasServiceLabel reports whether it has the label by which its own Service tells it from a terminating Pod.
 	HasServiceLabel bool
 	// Drains reports whether its etcd keeps running for a few seconds after it is asked to stop. Pods from earlier

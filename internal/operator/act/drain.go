@@ -21,10 +21,13 @@ func labelForClients(ctx context.Context, w *writer, _ *state.Cluster, s steps.L
 	})
 }
 
-func withdraw(ctx context.Context, w *writer, _ *state.Cluster, s steps.Withdraw) error {
+func withdraw(ctx context.Context, w *writer, c *state.Cluster, s steps.Withdraw) error {
 	leave := member.Withdraw
-	if s.OwnServiceOnly {
+	switch {
+	case s.OwnServiceOnly:
 		leave = member.LeaveOwnService
+	case s.ForRemoval:
+		leave = func(p *corev1.Pod) { member.WithdrawForRemoval(p, c.Now) }
 	}
 	return client.IgnoreNotFound(changePod(ctx, w, s.Member, s.PodUID, leave))
 }

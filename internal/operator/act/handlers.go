@@ -72,6 +72,7 @@ var handlers = []handler{
 
 	// Supporting objects.
 	on[steps.ApplyServices](applyServices),
+	onExecutor[steps.ApplyPeerAddresses]((*Executor).applyPeerAddresses),
 	on[steps.ApplyEndpointSlices](applyEndpointSlices),
 	on[steps.ApplyDisruptionBudget](applyPDB),
 	on[steps.ApplyNetworkPolicy](applyNetworkPolicy),

@@ -19,7 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// applyServices keeps the desired Services, and deletes Services of members and aliases that are no longer desired.
+// applyServices keeps the desired Services. It closes those of former members, and deletes those of former aliases.
 func applyServices(ctx context.Context, w *writer, _ *state.Cluster, s steps.ApplyServices) error {
 	desired := []*corev1.Service{network.PeerService(w.cluster)}
 	forClients := func(svc *corev1.Service, steered bool) {
@@ -40,7 +40,34 @@ func applyServices(ctx context.Context, w *writer, _ *state.Cluster, s steps.App
 	if err != nil || !s.Prune {
 		return err
 	}
-	return pruneServices(ctx, w, desired)
+	return w.eachOtherService(ctx, desired, func(svc *corev1.Service) error {
+		slot, ofMember := metadata.ParseSlot(w.cluster.Name, svc.Name)
+		switch {
+		case ofMember:
+			return w.apply(ctx, network.ServeHTTP(network.FormerMemberService(w.cluster, slot), s.HTTPPorts))
+		case svc.Labels[metadata.ComponentLabel] == metadata.ComponentAliasService:
+			return w.remove(ctx, svc)
+		}
+		return nil
+	})
+}
+
+// eachOtherService calls do for the cluster's Services that are neither desired nor being deleted.
+func (w *writer) eachOtherService(ctx context.Context, desired []*corev1.Service, do func(*corev1.Service) error) error {
+	var list corev1.ServiceList
+	if err := w.List(ctx, &list, client.InNamespace(w.cluster.Namespace),
+		client.MatchingLabels{metadata.LabelCluster: w.cluster.Name}, client.UnsafeDisableDeepCopy); err != nil {
+		return fmt.Errorf("list the Services: %w", err)
+	}
+	var failed error
+	for i := range list.Items {
+		svc := &list.Items[i]
+		wanted := slices.ContainsFunc(desired, func(d *corev1.Service) bool { return d.Name == svc.Name })
+		if !wanted && metav1.IsControlledBy(svc, w.cluster) && svc.DeletionTimestamp == nil {
+			failed = errors.Join(failed, do(svc))
+		}
+	}
+	return failed
 }
 
 // applyAlias leaves a Service alone that someone else, such as Helm, has created since the observation.
@@ -59,29 +86,6 @@ func applyAlias(ctx context.Context, w *writer, alias *corev1.Service) error {
 	default:
 		return w.apply(ctx, alias)
 	}
-}
-
-func pruneServices(ctx context.Context, w *writer, desired []*corev1.Service) error {
-	var list corev1.ServiceList
-	if err := w.List(ctx, &list, client.InNamespace(w.cluster.Namespace),
-		client.MatchingLabels{metadata.LabelCluster: w.cluster.Name}); err != nil {
-		return fmt.Errorf("list the Services: %w", err)
-	}
-	for i := range list.Items {
-		svc := &list.Items[i]
-		wanted := slices.ContainsFunc(desired, func(d *corev1.Service) bool { return d.Name == svc.Name })
-		if wanted || !metav1.IsControlledBy(svc, w.cluster) || svc.DeletionTimestamp != nil {
-			continue
-		}
-		kind := svc.Labels[metadata.ComponentLabel]
-		if kind != metadata.ComponentMemberService && kind != metadata.ComponentAliasService {
-			continue
-		}
-		if err := w.remove(ctx, svc); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // applyEach applies every Service, even if one fails: a client Service that the user's edits made invalid must not keep

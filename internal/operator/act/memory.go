@@ -14,6 +14,7 @@ type clusterMemory struct {
 	refusedChange refusedChange
 	certificates  certificateRequests
 	keeper        owned.Keeper
+	addresses     failedAddresses
 }
 
 // Keeper keeps the cluster's objects.

@@ -39,7 +39,8 @@ func deleteRemovedPod(ctx context.Context, w *writer, c *state.Cluster, removed 
 		err = recordRetired(ctx, w, c, steps.RecordRetired{Volumes: []string{m.Volume.Name}})
 	}
 	if err == nil && m.Pod != nil && !m.Pod.Terminating {
-		err = deletePod(ctx, w, c, steps.DeletePod{Name: m.Pod.Name, UID: m.Pod.UID, Drained: m.Avoided || !m.Pod.Voter})
+		drained := m.Avoided || m.Pod.Withdrawn || !m.Pod.Voter
+		err = deletePod(ctx, w, c, steps.DeletePod{Name: m.Pod.Name, UID: m.Pod.UID, Drained: drained})
 	}
 	if err != nil {
 		log.FromContext(ctx).V(1).Info("Postponed the cleanup of a removed member", "member", m.Name, "cause", err.Error())

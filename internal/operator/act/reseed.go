@@ -184,7 +184,8 @@ func closeClientServices(ctx context.Context, w *writer) error {
 // and so opens it again. A user's own copy has another name.
 func (w *writer) keepsForClients(svc *corev1.Service) bool {
 	switch {
-	case svc.Name == metadata.PeerServiceName(w.cluster.Name):
+	case svc.Name == metadata.PeerServiceName(w.cluster.Name),
+		svc.Labels[metadata.ComponentLabel] == metadata.ComponentPeerAddress:
 		return false
 	case metav1.GetControllerOf(svc) != nil:
 		return metav1.IsControlledBy(svc, w.cluster)

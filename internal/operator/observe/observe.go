@@ -39,6 +39,8 @@ type Observer struct {
 	// Nodes reports whether the operator has permission to read nodes, PersistentVolumes and StorageClasses. Without it,
 	// the operator cannot take their failures into account.
 	Nodes bool
+	// QuotasForbidden reports whether the operator lacks the permission to read ResourceQuotas.
+	QuotasForbidden bool
 	// Namespaces are those in which the operator has permissions; empty means all.
 	Namespaces []string
 	// ImageRepository is the default repository of the etcd image. Empty means the official one.
@@ -187,10 +189,7 @@ func (o *Observer) read(ctx context.Context, reader client.Reader, c *state.Clus
 	if err := readRecoveries(ctx, reader, c, in); err != nil {
 		return found, err
 	}
-	if err := readPeerService(ctx, reader, c); err != nil {
-		return found, err
-	}
-	if err := readMemberServices(ctx, reader, c); err != nil {
+	if err := errors.Join(readServices(ctx, reader, c, in), o.readServiceQuotas(ctx, reader, c)); err != nil {
 		return found, err
 	}
 	// The cache lists in random order, the API server by name. Equal observations must give equal decisions.
@@ -265,20 +264,6 @@ func readLatch(ctx context.Context, reader client.Reader, c *state.Cluster) erro
 	default:
 		c.Latch = &latch
 	}
-	return nil
-}
-
-func readPeerService(ctx context.Context, reader client.Reader, c *state.Cluster) error {
-	var svc corev1.Service
-	err := get(ctx, reader, c, metadata.PeerServiceName(c.Object.Name), &svc)
-	if apierrors.IsNotFound(err) {
-		return nil
-	}
-	if err != nil {
-		return fmt.Errorf("read the peer Service: %w", err)
-	}
-	families := svc.Spec.IPFamilies
-	c.PeerService = &state.PeerService{IPv6: len(families) > 0 && families[0] == corev1.IPv6Protocol}
 	return nil
 }
 

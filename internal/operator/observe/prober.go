@@ -57,5 +57,5 @@ func (*networkProber) ReadLiveness(ctx context.Context, address, path string) et
 func (*networkProber) Time(
 	ctx context.Context, limit time.Duration, call func(context.Context) error,
 ) (time.Duration, error) {
-	return wallClock(ctx, limit, call)
+	return ownClock(ctx, limit, call)
 }

@@ -10,8 +10,6 @@ import (
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -159,30 +157,5 @@ func findHosts(pv *corev1.PersistentVolume, nodes []corev1.Node, into *state.PV)
 		into.Hosts = append(into.Hosts, nodes[i].Name)
 	}
 	slices.Sort(into.Hosts)
-	return nil
-}
-
-// readMemberServices finds the slots that have a member Service, and the Services that leave slow members out.
-func readMemberServices(ctx context.Context, reader client.Reader, c *state.Cluster) error {
-	var services corev1.ServiceList
-	err := reader.List(ctx, &services, client.InNamespace(c.Object.Namespace), client.MatchingLabels{
-		metadata.LabelCluster: c.Object.Name,
-	}, client.UnsafeDisableDeepCopy)
-	if err != nil {
-		return fmt.Errorf("list the Services: %w", err)
-	}
-	for i := range services.Items {
-		svc := &services.Items[i]
-		c.Steered = c.Steered || network.Steered(svc)
-		slot, ok := metadata.ParseSlot(c.Object.Name, svc.Name)
-		if !ok || svc.Labels[metadata.ComponentLabel] != metadata.ComponentMemberService || svc.DeletionTimestamp != nil {
-			continue
-		}
-		if c.MemberServices = append(c.MemberServices, slot); network.Steered(svc) {
-			c.AvoidedSlots = append(c.AvoidedSlots, slot)
-		}
-	}
-	slices.Sort(c.AvoidedSlots)
-	slices.Sort(c.MemberServices)
 	return nil
 }

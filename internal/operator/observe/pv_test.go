@@ -142,13 +142,15 @@ func (n nodesUnreadable) Get(context.Context, client.ObjectKey, client.Object, .
 	return n.err
 }
 
-func TestReadMemberServices(t *testing.T) {
+func TestReadServices(t *testing.T) {
 	c := statetest.Formed(3).Build()
 	other := network.MemberService(c.Object, 7)
 	other.Labels[metadata.LabelCluster] = "other"
 	api := kubetest.New(t, network.MemberService(c.Object, 4), network.MemberService(c.Object, 0),
-		network.ClientService(c.Object), network.PeerService(c.Object), other)
-	if err := readMemberServices(t.Context(), api, c); err != nil {
+		network.ClientService(c.Object), network.PeerService(c.Object), other,
+		network.FormerMemberService(c.Object, 5), network.PeerAddressService(c.Object, 6, nil))
+	own := []client.ListOption{client.MatchingLabels{metadata.LabelCluster: c.Object.Name}}
+	if err := readServices(t.Context(), api, c, own); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff([]int{0, 4}, c.MemberServices); diff != "" {

@@ -27,10 +27,9 @@ const (
 type latency struct {
 	members map[uint64]memberLatency
 	// shared is the verdict while reads through a majority are late.
-	shared state.Slowness
-	// suspect is the leader that became state.Slowness.Suspected at the time suspected.
-	leader, suspect uint64
-	suspected       time.Time
+	shared    state.Slowness
+	leader    uint64
+	suspicion suspicion
 	// revision was first seen at the time written. The metrics were last read at the time measured.
 	revision          int64
 	written, measured time.Time

@@ -15,6 +15,8 @@ const (
 	slowFsync = 50 * time.Millisecond
 	// slowPing is a mean delay beyond the member's distance. One retransmission in eight requests causes it.
 	slowPing = 25 * time.Millisecond
+	// enoughPings show that a follower answers promptly while reads through it are late.
+	enoughPings = 2
 	// A member often reaches its CPU limit if it uses throttledPercent of it. With busyMillicores, it is not just waiting.
 	throttledPercent = 75
 	busyMillicores   = 500
@@ -65,6 +67,13 @@ func (m memberLatency) pingDelay() (mean, worst time.Duration) {
 	return sum/max(n, 1) - best, worst
 }
 
+func (m memberLatency) pingsWhileLate() (n int) {
+	for _, r := range m.reads {
+		n += state.OneIf(r.late && r.ping > 0)
+	}
+	return n
+}
+
 // cause returns the most likely reason why the member is slow, and the evidence. A lack of CPU comes before the disk,
 // because it also stretches the times that etcd measures.
 func (l *latency) cause(m state.Member) (v1alpha1.SlowCause, string) {
@@ -95,11 +104,13 @@ func (l *latency) cause(m state.Member) (v1alpha1.SlowCause, string) {
 	}
 }
 
-// followersAreFine reports whether the cluster would probably be fast under another leader.
+// followersAreFine reports whether the cluster would probably be fast under another leader. Their pings do not involve
+// the leader, so prompt ones also show that the delay is not the operator's own.
 func (l *latency) followersAreFine(c *state.Cluster) bool {
 	return len(l.members) > 2 && !slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
 		cause, _ := l.cause(m)
-		return m.ID != l.leader && !m.Avoided && (!m.Probe.Answered || cause != v1alpha1.SlowUnknown)
+		return m.ID != l.leader && !m.Avoided &&
+			(!m.Probe.Answered || cause != v1alpha1.SlowUnknown || l.members[m.ID].pingsWhileLate() < enoughPings)
 	})
 }
 

@@ -3,6 +3,7 @@ package observe
 import (
 	"cmp"
 	"context"
+	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -11,13 +12,27 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// wallClock makes a call, cancels it after the limit unless that is zero, and returns how long it took.
-func wallClock(ctx context.Context, limit time.Duration, call func(context.Context) error) (time.Duration, error) {
+// tick is the step in which ownClock counts.
+const tick = 10 * time.Millisecond
+
+// ownClock makes a call, cancels it after the limit unless that is zero, and returns how long the operator waited for
+// the answer. A tick that comes late counts no more than a punctual one: meanwhile the operator was throttled or had
+// other work, and could not have seen the answer.
+func ownClock(ctx context.Context, limit time.Duration, call func(context.Context) error) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(limit, time.Hour))
 	defer cancel()
-	began := time.Now()
-	err := call(ctx)
-	return time.Since(began), err
+	answer := make(chan error)
+	go func() { answer <- call(ctx) }()
+	for waited := time.Duration(0); ; {
+		began := time.Now()
+		select {
+		case err := <-answer:
+			return waited + min(time.Since(began), tick), err
+		case <-time.After(tick):
+			waited += min(time.Since(began), tick+tick/5) // timers are never quite punctual
+			runtime.Gosched()                             // an answer waits in the same queue
+		}
+	}
 }
 
 // timeRequests makes the clients time their requests, and returns a function that adds the times to the answers. Two
@@ -33,7 +48,7 @@ func (o *Observer) timeRequests(c *state.Cluster, pods []state.Pod, clients podC
 		if timed.pings || c.Now.Sub(known.written) < watchInterval {
 			timed.repeatBelow = heartbeat(c) / 2
 		}
-		blamed := known.leader != p.MemberID && (p.Clients == state.ClientsClosing || known.suspect == p.MemberID)
+		blamed := known.leader != p.MemberID && (p.Clients == state.ClientsClosing || known.suspicion.holds(p.MemberID))
 		if cutShort || blamed && c.Now.Sub(known.members[p.MemberID].firstLate) < urgentTime {
 			timed.limit = 4 * heartbeat(c)
 		}

@@ -135,8 +135,8 @@ func (l *latency) judgeMember(c *state.Cluster, m state.Member) memberLatency {
 	switch {
 	case v.LateNow && late >= slowShare:
 		l.markOutlier(c.Now, m, v)
-		if known.lastSlow = c.Now; l.suspect == m.ID {
-			l.suspect = 0
+		if known.lastSlow = c.Now; l.suspicion.member == m.ID {
+			l.suspicion = suspicion{}
 		}
 	case v.Outlier && !v.Recovering && (m.Health != state.Healthy || late >= slowShare && c.Now.Equal(known.lastLate)):
 		known.lastSlow = c.Now // it is down, or the others wait for it
@@ -160,20 +160,32 @@ func (l *latency) markOutlier(now time.Time, m state.Member, v *state.Slowness) 
 	}
 }
 
+// suspicion is of a leader; see state.Slowness.Suspected. It is remembered for an hour, in which no other member is
+// suspected. It ends with its symptom, unless the symptom came back when the member led again.
+type suspicion struct {
+	member          uint64
+	since           time.Time
+	ended, relapsed bool
+}
+
+func (s suspicion) holds(id uint64) bool { return s.member == id && !s.ended }
+
 // judgeMajority handles late reads through most members. If the followers have no problem of their own, the leader may
-// be the cause. A suspicion that is not confirmed is not repeated during the same slowdown, nor within an hour.
+// be the cause. A suspicion that is not confirmed is not repeated during the same slowdown.
 func (l *latency) judgeMajority(c *state.Cluster) {
 	lateFor := func(share time.Duration) bool {
 		return l.majority(func(m memberLatency) bool { return m.lateTime() >= share && !m.verdict.Outlier })
 	}
+	s := &l.suspicion
+	s.ended = s.ended || !s.relapsed && !l.lateWithin(c.Now, quietGap)
 	switch {
-	case l.suspect != 0 && c.Now.Sub(l.suspected) >= time.Hour:
-		l.suspect = 0
+	case s.member != 0 && c.Now.Sub(s.since) >= time.Hour:
+		*s = suspicion{}
 	case !lateFor(suspectShare):
 		l.shared = state.Slowness{}
 	case l.shared.Cause != "":
-	case l.suspect == 0 && l.followersAreFine(c):
-		l.suspect, l.suspected = l.leader, c.Now
+	case (s.member == 0 || s.member == l.leader && s.ended) && l.followersAreFine(c):
+		*s = suspicion{member: l.leader, since: c.Now, relapsed: s.member != 0}
 	case lateFor(sharedShare):
 		l.shared = l.explainShared(c)
 	}
@@ -186,7 +198,7 @@ func (l *latency) slowness(now time.Time, id uint64) state.Slowness {
 	switch {
 	case !v.Outlier && isVoter:
 		v = l.shared
-		v.Suspected = id == l.suspect
+		v.Suspected = l.suspicion.holds(id)
 	case now.Sub(m.lastLate) < quietGap && !v.Recovering && m.figures.unused < quietGap:
 		v.Failing = m.lastLate.Sub(m.firstLate)
 	}

@@ -140,7 +140,7 @@ func (o *Observer) hasSymptom(ctx context.Context, c *state.Cluster, m *state.Me
 	if err != nil {
 		return false
 	}
-	_, err = wallClock(ctx, promptTime, func(ctx context.Context) error { _, err := client.Alarms(ctx); return err })
+	_, err = ownClock(ctx, promptTime, func(ctx context.Context) error { _, err := client.Alarms(ctx); return err })
 	if err != nil {
 		return false
 	}
@@ -148,7 +148,7 @@ func (o *Observer) hasSymptom(ctx context.Context, c *state.Cluster, m *state.Me
 		status, err := client.Status(ctx)
 		return err == nil && status.Leader == m.ID && status.Term == m.Probe.Term && m.Probe.Term <= leaderTerm(c)
 	}
-	_, err = wallClock(ctx, unansweredTime, client.Read)
+	_, err = ownClock(ctx, unansweredTime, client.Read)
 	return errors.Is(err, context.DeadlineExceeded)
 }
 

@@ -55,7 +55,7 @@ func TestDeadline_NoProgress_RequiresAction(t *testing.T) {
 		"a finalizer":               {statetest.Formed(3).Terminate(2).Member(2, held), time.Hour, "example.com/hold", "patch pod demo-2"},
 		"slow work":                 {defragmenting(), 14 * time.Minute, "", ""},
 		"slow work that never ends": {defragmenting(), 15 * time.Minute, "demo-1 | defragmenting", ""},
-		"a step that never works":   {statetest.Formed(3).NoPod(1), time.Hour, "slot 1", ""},
+		"a step that never works":   {statetest.Formed(3).NoPod(1), time.Hour, "start demo-1", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := row.cluster.Build()

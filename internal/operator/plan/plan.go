@@ -76,6 +76,7 @@ var rules = []entry{
 	rule(guards.InvalidSpec),              // no member is created from it
 	rule(guards.TLSModeChanged),           // there is no way back to plain text
 	rule(objects.ApplyServicesAndRecords), // harmless, and the seals must never wait
+	rule(objects.ApplyPeerAddresses),      // before anyone asks for a peer's name
 	rule(takeover.RollBack),               // no member runs once the source can take over again
 	rule(space.GrowVolumes),               // a full volume may be what everything else waits for
 
@@ -173,6 +174,7 @@ var rules = []entry{
 	hint(upgrade.CheckFixedBugs),
 	hint(settings.CheckKeptVersion),
 	hint(settings.CheckKeptLifetimes),
+	hint(objects.CheckPeerAddresses),
 }
 
 // entry is a rule or a check in the list.

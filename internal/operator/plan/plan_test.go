@@ -49,7 +49,7 @@ func (s scenarios) run(t *testing.T) {
 	t.Helper()
 	for name, row := range s {
 		t.Run(name, func(t *testing.T) {
-			d := nextWithoutPatchNote(row.cluster.Build())
+			d := nextWithoutPatchNote(pastWithdrawal(row.cluster.Build()))
 			if diff := cmp.Diff(row.step, begun(d.Step)); diff != "" {
 				t.Errorf("step (-want +got):\n%s", diff)
 			}
@@ -109,6 +109,7 @@ func launchOf(size, slot int) steps.Launch {
 	latch := records.NewLatch(statetest.Fresh().Build().Object, 1, statetest.Token, size, statetest.Version)
 	in := records.LatchMembers(statetest.Fresh().Build().Object, latch)[slot]
 	return steps.Launch{
+		Name:        metadata.MemberName(statetest.Name, slot),
 		Incarnation: in,
 		Start:       state.Start{InitialCluster: latch.InitialCluster, Voter: true},
 		Volume:      metadata.VolumeName(statetest.Name, slot, in.MemberID),
@@ -149,7 +150,7 @@ func joining(size, slot int, slots ...int) steps.Launch {
 	l := launchOf(size, 0)
 	id := statetest.Formed(size).Learner(slot).ID(slot)
 	l.Incarnation.Slot, l.Incarnation.MemberID, l.Incarnation.BootstrapList = slot, id, ""
-	l.Incarnation.PeerURL = statetest.PeerURL(slot)
+	l.Name, l.Incarnation.PeerURL = metadata.MemberName(statetest.Name, slot), statetest.PeerURL(slot)
 	l.Start = state.Start{InitialCluster: statetest.List(slots...), Existing: true}
 	l.Volume = metadata.VolumeName(statetest.Name, slot, id)
 	return l

@@ -68,8 +68,9 @@ var (
 	}
 	// moves are steps that no random cluster reaches: it would have to be one voter short of a relocation or scale-down, or
 	// its leader wait for a hung machine. The tables and the simulation cover them.
-	moves   = []steps.Step{steps.RecordSurge{}, steps.Retire{}}
+	moves   = []steps.Step{steps.RecordSurge{}, steps.Retire{}, steps.Withdraw{}}
 	ensures = []steps.Step{
+		steps.ApplyPeerAddresses{},
 		steps.ApplyServices{}, steps.ApplyDisruptionBudget{}, steps.ApplyOwners{}, steps.Seal{}, steps.RecordPlacement{},
 		steps.RecordDrain{},
 		steps.FormLatch{}, steps.RecordVersion{}, steps.TrimLaunched{}, steps.RecordTemplate{}, steps.RecordSizeInSpec{}, steps.MarkVoter{}, steps.ApplyNetworkPolicy{},

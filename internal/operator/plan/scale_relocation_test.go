@@ -154,6 +154,7 @@ func surgeLaunch(slot int) steps.Launch {
 	b := outdated(statetest.Ephemeral(3).Learner(slot).TLS())
 	c := b.Build()
 	return steps.Launch{
+		Name: metadata.MemberName(statetest.Name, slot),
 		Incarnation: state.Incarnation{
 			Slot: slot, Generation: c.Latch.Generation, Token: c.Latch.Token, Size: 3, ClusterID: c.Latch.ClusterID,
 			MemberID: b.ID(slot), PeerURL: metadata.PeerURL(c.Object, slot), Version: statetest.Version, Surge: true,

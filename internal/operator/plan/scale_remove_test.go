@@ -94,7 +94,7 @@ func TestScale_Down_ChoosesVoter(t *testing.T) {
 	}
 	for name, row := range rows {
 		t.Run(name, func(t *testing.T) {
-			if diff := cmp.Diff(row.step, begun(plan.Next(row.cluster.Build()).Step)); diff != "" {
+			if diff := cmp.Diff(row.step, begun(plan.Next(pastWithdrawal(row.cluster.Build())).Step)); diff != "" {
 				t.Errorf("step (-want +got):\n%s", diff)
 			}
 		})
@@ -367,7 +367,7 @@ func TestScale_Drain_BeforeRemoval(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if d := plan.Next(row.cluster.Build()); reflect.TypeOf(d.Step) != reflect.TypeOf(row.want) {
+			if d := plan.Next(pastWithdrawal(row.cluster.Build())); reflect.TypeOf(d.Step) != reflect.TypeOf(row.want) {
 				t.Errorf("the step is %#v, want a %T: %v", d.Step, row.want, d.Problems)
 			}
 		})

@@ -6,6 +6,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 const (
@@ -39,11 +40,15 @@ func joinMessages(sentences []string, problems reasons.Problems) string {
 	return reasons.Join(sentences...)
 }
 
-// DescribeStep describes the step, and adds its reason unless the step already includes it.
-func DescribeStep(d plan.Decision) string {
-	step := d.Step.String()
-	if d.Reason == "" || strings.Contains(step, d.Reason) {
+// DescribeStep describes the next step, and adds its reason unless the step already includes it.
+func DescribeStep(d plan.Decision) string { return withReason(d.Step.String(), d.Reason) }
+
+// DescribeDone does the same in the past tense, for the step's event.
+func DescribeDone(d plan.Decision) string { return withReason(steps.Done(d.Step), d.Reason) }
+
+func withReason(step, reason string) string {
+	if reason == "" || strings.Contains(step, reason) {
 		return state.Truncate(step, MaxNote)
 	}
-	return state.Truncate(step+": "+d.Reason, MaxNote)
+	return state.Truncate(step+": "+reason, MaxNote)
 }

@@ -181,7 +181,7 @@ func TestConditions(t *testing.T) {
 			}},
 		"a member whose Pod is being recreated is not a problem": {
 			statetest.Formed(3).NoPod(1), nil, conditions{
-				"False StartingMember: it has no Pod", quorate, "True StartingMember: start the member in slot 1: it has no Pod",
+				"False StartingMember: it has no Pod", quorate, "True StartingMember: start demo-1: it has no Pod",
 				"False AllMembersHealthy: demo-1 has no Pod",
 			}},
 		"a restart that takes too long is a problem": {

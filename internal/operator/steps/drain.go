@@ -20,6 +20,8 @@ type (
 		PodUID types.UID
 		// OwnServiceOnly leaves it in the Services that it shares with other members.
 		OwnServiceOnly bool
+		// ForRemoval means that its etcd keeps running and voting until the member is removed.
+		ForRemoval bool
 	}
 	// ReopenServices changes only the selectors of existing Services, so that they leave out no other slots than these.
 	ReopenServices struct{ Avoid []int }

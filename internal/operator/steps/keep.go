@@ -10,7 +10,7 @@ import (
 
 type (
 	// ApplyServices reconciles the Services: always the peer Service, and with Clients also the client Service and one for
-	// each slot and alias. With Prune, the Services of other slots and aliases are deleted.
+	// each slot and alias. With Prune, the Services of other aliases are deleted, and those of other slots are closed.
 	ApplyServices struct {
 		Clients bool
 		Slots   []int
@@ -21,6 +21,11 @@ type (
 		// Terminating are the slots whose own Services wait for their next Pod.
 		Terminating []int
 		// HTTPPorts are those that the spec or any Pod has only for HTTP.
+		HTTPPorts []int32
+	}
+	// ApplyPeerAddresses gives the peer names of these slots a stable address, and takes it from the others.
+	ApplyPeerAddresses struct {
+		Slots     []int
 		HTTPPorts []int32
 	}
 	// ApplyEndpointSlices reconciles the EndpointSlices of these aliases. With Prune, the others are deleted.
@@ -74,6 +79,7 @@ type (
 )
 
 func (s ApplyServices) String() string         { return "reconcile the Services" }
+func (s ApplyPeerAddresses) String() string    { return "reconcile the stable peer addresses" }
 func (s ApplyEndpointSlices) String() string   { return "reconcile the EndpointSlices of the aliases" }
 func (s ApplyDisruptionBudget) String() string { return "reconcile the PodDisruptionBudget" }
 func (s ApplyNetworkPolicy) String() string    { return "reconcile the NetworkPolicy" }
@@ -86,6 +92,7 @@ func (s RecordDrain) String() string           { return "record the state of the
 func (s MarkVoter) String() string             { return "label " + s.Member + " as a voter" }
 
 func (ApplyServices) live() bool         { return false }
+func (ApplyPeerAddresses) live() bool    { return false }
 func (ApplyEndpointSlices) live() bool   { return false }
 func (ApplyDisruptionBudget) live() bool { return false }
 func (ApplyNetworkPolicy) live() bool    { return false }

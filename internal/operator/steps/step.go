@@ -5,7 +5,6 @@ package steps
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -102,6 +101,7 @@ type (
 
 // Launch is a member to start.
 type Launch struct {
+	Name        string
 	Incarnation state.Incarnation
 	Start       state.Start
 	// Volume is the PVC's name, empty with ephemeral storage. VolumeUID is its UID, empty if it does not exist.
@@ -117,12 +117,9 @@ type Launch struct {
 func (s StartMembers) String() string {
 	names := make([]string, 0, len(s.Members))
 	for _, m := range s.Members {
-		names = append(names, strconv.Itoa(m.Incarnation.Slot))
+		names = append(names, m.Name)
 	}
-	if len(names) == 1 {
-		return "start the member in slot " + names[0]
-	}
-	return "start the members in slots " + strings.Join(names, ", ")
+	return "start " + strings.Join(names, ", ")
 }
 func (s UpdateStart) String() string { return "give " + s.Member + " the current member list" }
 func (s DeletePod) String() string   { return "delete Pod " + s.Name }

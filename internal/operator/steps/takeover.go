@@ -42,7 +42,7 @@ type (
 	ResumeSource struct{ Record string }
 )
 
-func (BeginTakeOver) String() string   { return "stop all writes to the source and copy it" }
+func (BeginTakeOver) String() string   { return "stop all writes to the source, to copy it" }
 func (RecordFence) String() string     { return "record that the source is fenced" }
 func (RecordFinalCopy) String() string { return "record that the source is copied" }
 func (RecordLaterWrites) String() string {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -190,8 +191,11 @@ func (answers) MemberRemove(ctx context.Context, r *pb.MemberRemoveRequest) (*pb
 	return &pb.MemberRemoveResponse{Header: header}, nil
 }
 
-// MoveLeader is needed because a busy machine makes some leaders look slow.
+// transfers counts the requests to move a leader. No member here is slower than its peers, so there must be none.
+var transfers atomic.Int64
+
 func (answers) MoveLeader(ctx context.Context, r *pb.MoveLeaderRequest) (*pb.MoveLeaderResponse, error) {
+	transfers.Add(1)
 	_, header, err := ask(ctx, func(ctx context.Context, c etcd.Client) (struct{}, error) {
 		return struct{}{}, c.MoveLeader(ctx, r.TargetID)
 	})

@@ -51,7 +51,7 @@ func (b *bench) measure(ctx context.Context, clusters int) (r result, err error)
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	server, err := integration.StartAPIServer(func(plane *envtest.ControlPlane) {
-		// Each cluster has four Services with addresses.
+		// Each cluster has eight Services with addresses.
 		plane.GetAPIServer().Configure().Set("service-cluster-ip-range", "10.64.0.0/12")
 		// Nobody here takes off the finalizers that it puts on claims.
 		plane.GetAPIServer().Configure().Append("disable-admission-plugins", "StorageObjectInUseProtection")

@@ -41,6 +41,7 @@ func (b *bench) judge(results []result) {
 	for _, r := range results {
 		b.gate.Limit(fmt.Sprintf("%d clusters: writes to Kubernetes at rest", r.clusters), r.resting.writes, 0)
 	}
+	b.gate.Limit("transfers of leadership in healthy clusters", float64(transfers.Load()), 0)
 	r := results[len(results)-1]
 	name := fmt.Sprintf("%d clusters: ", r.clusters)
 	if b.tls {

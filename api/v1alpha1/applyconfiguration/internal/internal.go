@@ -529,6 +529,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: paused
       type:
         scalar: boolean
+    - name: peerAddresses
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.PeerAddresses
     - name: podTemplate
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.PodTemplate
@@ -989,6 +992,8 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: io.k8s.api.networking.v1.NetworkPolicyPeer
           elementRelationship: atomic
+- name: com.github.quorate.quorate.api.v1alpha1.PeerAddresses
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.Permission
   map:
     fields:

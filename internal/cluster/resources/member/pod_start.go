@@ -57,6 +57,7 @@ func sealed(pod *corev1.Pod) bool {
 
 // SetVoter labels the Pod as a voter's, which the PodDisruptionBudget and the client Service select.
 func SetVoter(pod *corev1.Pod) {
+	delete(pod.Annotations, metadata.AnnotationWithdrawn)
 	pod.SetLabels(metadata.Merge(pod.GetLabels(), map[string]string{metadata.LabelRole: metadata.RoleVoter}))
 }
 

@@ -1,6 +1,8 @@
 package member
 
 import (
+	"time"
+
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
@@ -30,6 +32,9 @@ func lifecycle(c *v1alpha1.EtcdCluster) *corev1.Lifecycle {
 func readDrain(pod *corev1.Pod, p *state.Pod) {
 	role, container := pod.Labels[metadata.LabelRole], etcdContainer(pod)
 	p.Withdrawn = role == metadata.RoleStopping
+	if p.Withdrawn {
+		p.WithdrawnAt, _ = time.Parse(time.RFC3339Nano, pod.Annotations[metadata.AnnotationWithdrawn])
+	}
 	p.Voter = role == metadata.RoleVoter || p.Withdrawn
 	p.HasServiceLabel = pod.Labels[metadata.LabelMemberService] != ""
 	p.Clients = state.Clients(pod.Labels[metadata.LabelClients])
@@ -40,6 +45,12 @@ func readDrain(pod *corev1.Pod, p *state.Pod) {
 // Withdraw takes a voter's Pod out of the Services for clients, and out of the PodDisruptionBudget. SetVoter undoes it.
 func Withdraw(pod *corev1.Pod) {
 	pod.SetLabels(metadata.Merge(pod.GetLabels(), map[string]string{metadata.LabelRole: metadata.RoleStopping}))
+}
+
+// WithdrawForRemoval is Withdraw, and records the time.
+func WithdrawForRemoval(pod *corev1.Pod, now time.Time) {
+	Withdraw(pod)
+	metadata.SetAnnotation(pod, metadata.AnnotationWithdrawn, now.UTC().Format(time.RFC3339Nano))
 }
 
 // LeaveOwnService takes a terminating Pod out of its member's Service, together with network.AwaitNextPod.

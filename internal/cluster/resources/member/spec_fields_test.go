@@ -127,6 +127,7 @@ var everySpecField = []specEdits{
 		"maintenance.compactOnNoSpace": "true", "maintenance.keepRevisions": "5000",
 		"recovery.quorumLossID": "fedcba9876543210", "recovery.confirmMissing": "[demo-1]", "recovery.leasedKeys": "Drop",
 	}},
+	{elsewhere: "the Services for peers", to: map[string]string{"peerAddresses": "PodsOnly"}},
 	{elsewhere: "the deletion of the cluster", to: map[string]string{"deletionProtection": "true"}},
 	{elsewhere: "the restore Pod", from: "restore: {from: {archiveName: a}}", to: map[string]string{
 		"restore.from.archiveName": "b", "restore.ifEmpty": "Start", "restore.replaces": "abc", "restore.leasedKeys": "Drop",

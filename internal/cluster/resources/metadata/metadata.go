@@ -56,6 +56,10 @@ const (
 	ComponentCertificate   = "certificate"
 	ComponentTrust         = "trust"
 	ComponentNetworkPolicy = "network-policy"
+	// ComponentFormerService marks the Service of a slot that has lost its member. It refuses connections.
+	ComponentFormerService = "former-member-service"
+	// ComponentPeerAddress marks the Services and the EndpointSlice that give peer names a stable address.
+	ComponentPeerAddress = "peer-address"
 	// ComponentInspection and ComponentSalvage mark Pods that read the members' volumes after a quorum loss, and
 	// ComponentRecovery marks the recovery ConfigMaps.
 	ComponentInspection = "inspection"
@@ -94,6 +98,8 @@ const (
 	// AnnotationCordoned and AnnotationStopped on a PVC describe the node in AnnotationNode; see state.NodeDrain.
 	AnnotationCordoned = "quorate.dev/cordoned"
 	AnnotationStopped  = "quorate.dev/stopped"
+	// AnnotationWithdrawn on a Pod is when it was taken out of the Services because its member is about to be removed.
+	AnnotationWithdrawn = "quorate.dev/withdrawn"
 	// AnnotationCountHeld on a Pod means that it has another snapshot-count than the spec asked for.
 	AnnotationCountHeld = "quorate.dev/snapshot-count-held"
 	// AnnotationUnused on a Pod means that etcd had never run on its volume when the Pod was created.

@@ -82,6 +82,9 @@ func ClientServiceName(cluster string) string { return cluster + "-client" }
 // (k8s.io/endpointslice/util, ShouldSetHostname).
 func MemberServiceName(cluster string, slot int) string { return MemberName(cluster, slot) }
 
+// PeerAddressName is the name of the Service whose address is published under a slot's PeerHost.
+func PeerAddressName(cluster string, slot int) string { return MemberName(cluster, slot) + "-peer" }
+
 // PDBName is the name of the PodDisruptionBudget.
 func PDBName(cluster string) string { return cluster }
 

@@ -19,9 +19,12 @@ import (
 // SliceManager marks the operator's EndpointSlices, so that Kubernetes' own controllers leave them alone.
 const SliceManager = "quorate.dev"
 
-// AliasSliceLabels selects the EndpointSlices of a cluster.
+// AliasSliceLabels selects the EndpointSlices of a cluster's aliases.
 func AliasSliceLabels(cluster string) labels.Set {
-	return labels.Set{metadata.LabelCluster: cluster, discoveryv1.LabelManagedBy: SliceManager}
+	return labels.Set{
+		metadata.LabelCluster: cluster, discoveryv1.LabelManagedBy: SliceManager,
+		metadata.ComponentLabel: metadata.ComponentAliasService,
+	}
 }
 
 // AliasSlice leads a Service to the members, whatever its selector is. No tool that deploys the Service knows the
@@ -33,18 +36,8 @@ func AliasSlice(c *state.Cluster, a state.Alias, routes state.Routes) *discovery
 	if a.DNSProbe {
 		routes = state.Routes{ClientIP: map[bool]string{false: "192.0.2.1", true: "2001:db8::1"}[usesIPv6(c)]}
 	}
-	slice := &discoveryv1.EndpointSlice{
-		TypeMeta: metav1.TypeMeta{APIVersion: discoveryv1.SchemeGroupVersion.String(), Kind: "EndpointSlice"},
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: c.Object.Namespace, Name: c.Object.Name + "." + a.Name,
-			Labels: metadata.ObjectLabels(c.Object.Name, metadata.ComponentAliasService),
-		},
-		AddressType: discoveryv1.AddressTypeIPv4,
-		Endpoints:   podEndpoints(c.Object, routes, a.PodNames),
-	}
-	metadata.Inherit(slice, c.Object)
-	metadata.SetOwner(slice, c.Object, true)
-	slice.Labels[discoveryv1.LabelManagedBy], slice.Labels[discoveryv1.LabelServiceName] = SliceManager, a.Name
+	slice := endpointSlice(c.Object, c.Object.Name+"."+a.Name, metadata.ComponentAliasService, a.Name)
+	slice.Endpoints = podEndpoints(c.Object, routes, a.PodNames)
 	if a.Headless {
 		slice.Labels[corev1.IsHeadlessService] = ""
 		slice.Endpoints = serviceEndpoints(routes, a.PodNames)
@@ -57,6 +50,18 @@ func AliasSlice(c *state.Cluster, a state.Alias, routes state.Routes) *discovery
 			Name: &name, Port: new(int32(metadata.ClientPort)), Protocol: new(corev1.ProtocolTCP),
 		})
 	}
+	return slice
+}
+
+func endpointSlice(c *v1alpha1.EtcdCluster, name, component, service string) *discoveryv1.EndpointSlice {
+	slice := &discoveryv1.EndpointSlice{
+		TypeMeta:    metav1.TypeMeta{APIVersion: discoveryv1.SchemeGroupVersion.String(), Kind: "EndpointSlice"},
+		ObjectMeta:  metav1.ObjectMeta{Namespace: c.Namespace, Name: name, Labels: metadata.ObjectLabels(c.Name, component)},
+		AddressType: discoveryv1.AddressTypeIPv4,
+	}
+	metadata.Inherit(slice, c)
+	metadata.SetOwner(slice, c, true)
+	slice.Labels[discoveryv1.LabelManagedBy], slice.Labels[discoveryv1.LabelServiceName] = SliceManager, service
 	return slice
 }
 

@@ -77,6 +77,14 @@ func MemberService(c *v1alpha1.EtcdCluster, slot int) *corev1.Service {
 	return svc
 }
 
+// FormerMemberService keeps the address of a slot that has lost its member, and refuses connections to it. Packets to
+// the address of a deleted Service are dropped, so a client that still knows it would wait for minutes.
+func FormerMemberService(c *v1alpha1.EtcdCluster, slot int) *corev1.Service {
+	svc := MemberService(c, slot)
+	svc.Labels[metadata.ComponentLabel], svc.Spec.Selector = metadata.ComponentFormerService, metadata.NoPodSelector(c.Name)
+	return svc
+}
+
 // ServeHTTP adds the ports of etcd's HTTP API to a Service for clients. Each leads to the Pods that have such a port,
 // whatever its number there. So clients keep their port until the last member has changed.
 func ServeHTTP(svc *corev1.Service, ports []int32) *corev1.Service {

@@ -44,6 +44,8 @@ type Planner struct {
 	Signals Signals
 	// PDB is the rules' input to the PodDisruptionBudget, which is computed after them and applied before the step.
 	PDB PDBNeeds
+	// Removing is the ID of the member whose removal is due, and which therefore stays out of the Services.
+	Removing uint64
 	// FenceAttended means that the takeover's own rule has ended the evaluation, and so enforces spec.adopt.maxPause.
 	FenceAttended bool
 

@@ -66,6 +66,10 @@ func RemoveMember(w *planner.Planner, m state.Member, activity, why string) {
 func drainAndRemove(w *planner.Planner, m state.Member, activity, why string) {
 	record, drains := retireStep(w.Cluster, m), stopsBeforeRemoval(w.Cluster, m)
 	waiting := reasons.Wait(activity, m.Name+" will be removed because "+why).Of(m.Name).Blocking(planner.Membership)
+	lag := traffic.RemainingLag(w.Cluster, m)
+	if !w.Forbids(planner.Membership) {
+		w.Removing = m.ID
+	}
 	switch {
 	case (drains || m.PeerStuck > 0) && record != (steps.Retire{}):
 		w.Propose(planner.Membership, record, activity, why)
@@ -73,6 +77,11 @@ func drainAndRemove(w *planner.Planner, m state.Member, activity, why string) {
 		w.Propose(planner.Membership, steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: why}, activity, why)
 	case traffic.StillDraining(w.Cluster, m):
 		w.WaitUntil(m.Pod.GraceEnds)
+		w.Report(waiting.Then("First, its clients move to the other members"))
+	case traffic.MayLeaveServices(w.Cluster, m) && !traffic.OutOfServices(m):
+		w.Propose(planner.Membership, steps.Withdraw{Member: m.Name, PodUID: m.Pod.UID, ForRemoval: true}, activity, why)
+	case lag > 0:
+		w.WaitUntil(w.Cluster.Now.Add(lag))
 		w.Report(waiting.Then("First, its clients move to the other members"))
 	case m.PeerStuck > 0:
 		w.Report(waiting.Then(fmt.Sprintf("This continues once the leader's connection to it times out, in at most %s",

@@ -2,6 +2,10 @@
 
 package v1alpha1
 
+import (
+	apiv1alpha1 "github.com/quorate/quorate/api/v1alpha1"
+)
+
 // EtcdClusterSpecApplyConfiguration represents a declarative configuration of the EtcdClusterSpec type for use
 // with apply.
 //
@@ -43,6 +47,10 @@ type EtcdClusterSpecApplyConfiguration struct {
 	MinReadySeconds *int32 `json:"minReadySeconds,omitempty"`
 	// clientService configures the Service NAME-client, which clients connect to.
 	ClientService *ClientServiceSpecApplyConfiguration `json:"clientService,omitempty"`
+	// peerAddresses says what the members' peer names resolve to. With Stable, each also has the address of a Service,
+	// so that no DNS cache delays a join or a restart. That takes one Service for each member and a spare one. PodsOnly
+	// creates none. Defaults to Stable. Changing it restarts no member.
+	PeerAddresses *apiv1alpha1.PeerAddresses `json:"peerAddresses,omitempty"`
 	// repair configures the replacement of lost members. By default they are replaced after 5 minutes.
 	Repair *RepairSpecApplyConfiguration `json:"repair,omitempty"`
 	// maintenance configures defragmentation and the response to a NOSPACE alarm.
@@ -182,6 +190,14 @@ func (b *EtcdClusterSpecApplyConfiguration) WithMinReadySeconds(value int32) *Et
 // If called multiple times, the ClientService field is set to the value of the last call.
 func (b *EtcdClusterSpecApplyConfiguration) WithClientService(value *ClientServiceSpecApplyConfiguration) *EtcdClusterSpecApplyConfiguration {
 	b.ClientService = value
+	return b
+}
+
+// WithPeerAddresses sets the PeerAddresses field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the PeerAddresses field is set to the value of the last call.
+func (b *EtcdClusterSpecApplyConfiguration) WithPeerAddresses(value apiv1alpha1.PeerAddresses) *EtcdClusterSpecApplyConfiguration {
+	b.PeerAddresses = &value
 	return b
 }
 

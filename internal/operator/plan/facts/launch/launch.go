@@ -14,7 +14,9 @@ import (
 // Prepare prepares the start of a member that has no Pod.
 func Prepare(c *state.Cluster, m state.Member) steps.Launch {
 	from := member.ClusterFor(c, m.Name)
-	l := steps.Launch{Incarnation: Incarnation(from, m), Start: StartOptions(c, m), First: health.DataMissing(c, m)}
+	l := steps.Launch{
+		Name: m.Name, Incarnation: Incarnation(from, m), Start: StartOptions(c, m), First: health.DataMissing(c, m),
+	}
 	if from != c {
 		l.Start.Template = c.Latch.Template
 	}

@@ -22,6 +22,34 @@ func AboutToStop(c *state.Cluster, m state.Member) bool {
 // OutOfServices reports whether the operator keeps new clients from the member's Pod.
 func OutOfServices(m state.Member) bool { return m.Pod != nil && (m.Avoided || m.Pod.Withdrawn) }
 
+// OthersTakeClients reports whether the Services have a ready voter besides the member, which is not about to stop.
+func OthersTakeClients(c *state.Cluster, m state.Member) bool {
+	return slices.ContainsFunc(c.Voters(), func(other state.Member) bool {
+		p := other.Pod
+		return other.ID != m.ID && p != nil && p.Voter && p.Ready && !p.Terminating && !OutOfServices(other) &&
+			!AboutToStop(c, other)
+	})
+}
+
+// MayLeaveServices reports whether the cluster's clients can do without the voter, which still serves them.
+func MayLeaveServices(c *state.Cluster, m state.Member) bool {
+	return !m.Learner && c.AllVotersHealthy() && m.Pod.Ready && m.Pod.Voter && !m.Pod.Terminating && OthersTakeClients(c, m)
+}
+
+// proxyLag is the time that proxies and load balancers get to notice that a member has left the Services.
+const proxyLag = 2 * time.Second
+
+// WithdrawnForRemoval reports whether the member has left the Services because it is to be removed while it runs.
+func WithdrawnForRemoval(m state.Member) bool { return m.Pod != nil && !m.Pod.WithdrawnAt.IsZero() }
+
+// RemainingLag is how long such a member may still get new connections. A large clock skew causes no wait.
+func RemainingLag(c *state.Cluster, m state.Member) time.Duration {
+	if !WithdrawnForRemoval(m) || !MayLeaveServices(c, m) {
+		return 0
+	}
+	return proxyLag - c.Now.Sub(m.Pod.WithdrawnAt).Abs()
+}
+
 // StoppedForRemoval reports whether a retiring voter's Pod is terminating or gone.
 func StoppedForRemoval(m state.Member) bool {
 	return !m.Learner && m.Retiring() && (m.Pod == nil || m.Pod.Terminating)

@@ -4,33 +4,33 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/traffic"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 	"github.com/quorate/quorate/internal/operator/plan/procedures"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// FinishDrains gives members their clients back when a rule, such as paused, has ended the evaluation before the rules
-// that normally do. It stops and starts nothing, and applies no edit of the spec.
+// FinishDrains gives members their clients back when their removal is no longer due, or when a rule, such as paused,
+// has ended the evaluation before the rules that normally do. It stops and starts nothing, and applies no edit of the
+// spec.
 //
 // Invariant: a healthy member does not stay out of the Services because of a step that no longer continues.
 func FinishDrains(w *planner.Planner) {
 	c := w.Cluster
-	if !w.HasEnded() || !c.Formed() || c.NamespaceDeleting || !c.Object.DeletionTimestamp.IsZero() {
+	if !c.Formed() || c.NamespaceDeleting || !c.Object.DeletionTimestamp.IsZero() {
 		return
 	}
-	if slices.ContainsFunc(c.Members, state.Member.AwaitsDefragmentation) {
-		procedures.RecordCompared(w, procedures.PassedComparison(c))
-		procedures.ReadmitToServices(w, 0)
-	}
-	if w.HasEnsure(steps.ApplyServices{}) {
-		return // ApplyServicesAndRecords has done the rest
-	}
+	skipped := w.HasEnded() && !w.HasEnsure(steps.ApplyServices{}) // ApplyServicesAndRecords has not run
 	for _, m := range c.Members {
-		if m.Pod != nil && m.Pod.Withdrawn {
+		if m.Pod != nil && m.Pod.Withdrawn && m.ID != w.Removing && (skipped || traffic.WithdrawnForRemoval(m)) {
 			labelRole(w, m)
 		}
 	}
-	if c.Steered {
+	if w.HasEnded() && slices.ContainsFunc(c.Members, state.Member.AwaitsDefragmentation) {
+		procedures.RecordCompared(w, procedures.PassedComparison(c))
+		procedures.ReadmitToServices(w, 0)
+	}
+	if skipped && c.Steered {
 		reopenServices(w)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/aliases"
 	"github.com/quorate/quorate/internal/operator/plan/facts/health"
 	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
+	"github.com/quorate/quorate/internal/operator/plan/facts/traffic"
 	"github.com/quorate/quorate/internal/operator/plan/facts/trust"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 	"github.com/quorate/quorate/internal/operator/plan/procedures"
@@ -44,7 +45,9 @@ func ApplyServicesAndRecords(w *planner.Planner) {
 		if m.Pod != nil && m.Pod.Owner == "" && !m.Pod.Terminating {
 			w.Ensure(steps.Adopt{Member: m.Name, PodUID: m.Pod.UID})
 		}
-		labelRole(w, m)
+		if !traffic.WithdrawnForRemoval(m) { // FinishDrains knows whether the removal is still due
+			labelRole(w, m)
+		}
 		if mayBeSealed(c, m) && !m.Sealed() {
 			w.Ensure(steps.Seal{
 				Member: m.Name, Incarnation: launch.Incarnation(c, m), PodUID: m.Pod.UID, Volume: m.VolumeName(),

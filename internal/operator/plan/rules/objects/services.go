@@ -127,12 +127,7 @@ func terminatingSlots(c *state.Cluster) (slots []int) {
 //
 // Invariant: those Services have another ready Pod, so they do not fall back to this one. Its own Service never has.
 func staysAsTerminating(c *state.Cluster, m state.Member) bool {
-	return traffic.AboutToStop(c, m) && m.Pod.Terminating &&
-		slices.ContainsFunc(c.Voters(), func(other state.Member) bool {
-			p := other.Pod
-			return p != nil && p.Voter && p.Ready && !p.Terminating && !traffic.OutOfServices(other) &&
-				!traffic.AboutToStop(c, other)
-		})
+	return traffic.AboutToStop(c, m) && m.Pod.Terminating && traffic.OthersTakeClients(c, m)
 }
 
 // unsafeForClients reports whether the member is a second leader, or could become one. It keeps its clients only while

@@ -1,0 +1,19 @@
+package steps
+
+import "strings"
+
+// irregular are the verbs of steps whose past tense does not simply add "d" or "ed".
+var irregular = map[string]string{
+	"begin": "began", "bootstrap": "bootstrapped", "copy": "copied", "drop": "dropped", "give": "gave", "keep": "kept",
+	"make": "made", "rebuild": "rebuilt", "retry": "retried", "stop": "stopped", "take": "took", "transfer": "transferred",
+}
+
+// Done describes a step that has been executed, for an event. The description of every step begins with its only verb.
+func Done(s Step) string {
+	verb, rest, _ := strings.Cut(s.String(), " ")
+	past, is := irregular[verb]
+	if !is {
+		past = strings.TrimSuffix(verb, "e") + "ed"
+	}
+	return strings.ToUpper(past[:1]) + past[1:] + " " + rest
+}

@@ -1,0 +1,18 @@
+package steps
+
+import "testing"
+
+func TestDone(t *testing.T) {
+	for want, step := range map[string]Step{
+		"Deleted Pod demo-1":                        DeletePod{Name: "demo-1"},
+		"Started demo-0, demo-1":                    StartMembers{Members: []Launch{{Name: "demo-0"}, {Name: "demo-1"}}},
+		"Transferred leadership from demo-0 to two": MoveLeader{From: "demo-0", To: "two"},
+		"Took demo-2 out of the Services":           Withdraw{Member: "demo-2"},
+		"Began the recovery from quorum loss":       BeginRecovery{},
+		"Canceled the takeover":                     CancelTakeOver{},
+	} {
+		if got := Done(step); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
