@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -59,7 +60,8 @@ func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d 
 	}
 	if o.done {
 		log.FromContext(ctx).Info("Done", "step", d.Step.String(), "reason", d.Reason, "rule", d.Rule)
-		r.Events.Eventf(obj, nil, corev1.EventTypeNormal, d.Activity, actionOf(d.Step), "%s", status.DescribeDone(d))
+		r.Events.Eventf(obj, relatedTo(obj, d.Step), corev1.EventTypeNormal, d.Activity, actionOf(d.Step), "%s",
+			status.DescribeDone(d))
 	}
 	for _, s := range o.news {
 		log.FromContext(ctx).Info("Done", "step", s.String())
@@ -230,6 +232,14 @@ func actionOf(s steps.Step) string {
 	default:
 		return stepName(s)
 	}
+}
+
+// relatedTo returns the Pod of a removed member. Without it, two removals in quick succession would be one event.
+func relatedTo(obj *v1alpha1.EtcdCluster, s steps.Step) runtime.Object {
+	if removal, is := s.(steps.RemoveMember); is {
+		return &corev1.ObjectReference{APIVersion: "v1", Kind: "Pod", Namespace: obj.Namespace, Name: removal.Name}
+	}
+	return nil
 }
 
 // stepName is the name of the step's type.

@@ -37,7 +37,8 @@ func TestJourney_OrdinaryDayLooksOrdinary(t *testing.T) {
 		}
 	}
 	t.Log(strings.Join(notes, "\n"))
-	if why := lacking(strings.Join(notes, "\n"), []string{"Started demo-0, demo-1, demo-2", "Removed member demo-"}); why != "" {
+	want := []string{"Started demo-0, demo-1, demo-2", "Removed member demo-3", "Removed member demo-4"}
+	if why := lacking(strings.Join(notes, "\n"), want); why != "" {
 		t.Error(why)
 	}
 	for line := range strings.Lines(w.OperatorLog(w.ctx, w.namespace, 10_000)) {

@@ -102,3 +102,11 @@ func (c *cluster) leavesAlone(obj client.Object) {
 		c.broken("%T %s was taken over: %v", obj, obj.GetName(), obj)
 	}
 }
+
+func TestObjects_SecondPDBIsNamed(t *testing.T) {
+	t.Parallel()
+	c := newWorld(t).create("demo", spec(3, volumeSize("2Gi")))
+	c.ready()
+	c.kubectl("create", "poddisruptionbudget", "platform", "--selector="+metadata.LabelCluster, "--min-available=1")
+	c.notes("platform")
+}

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"slices"
 	"strings"
 	"syscall"
@@ -97,7 +96,7 @@ func TestPeerAddresses_YieldToQuota(t *testing.T) {
 			"spec: {hard: {services: '%d'}}}", w.namespace, services))
 	}
 	quota(5)
-	c := w.create("demo", spec(3))
+	c := w.create("demo", spec(3, volumeSize("2Gi"))) // which gives no other note
 	c.ready()
 	c.hasPeerAddresses(0)
 	c.notes("ResourceQuota few")
@@ -122,7 +121,7 @@ func TestPeerAddresses_SliceRefused(t *testing.T) {
 	})
 	w.applyText(fmt.Sprintf(restrictedEndpoints, w.namespace, "never-granted"))
 	time.Sleep(3 * time.Second) // no status says when the API server enforces a policy
-	c := w.create("demo", spec(3))
+	c := w.create("demo", spec(3, volumeSize("2Gi")))
 	c.ready()
 	c.notes("the address is not allowed")
 	c.hasPeerAddresses(0)
@@ -151,12 +150,11 @@ func (c *cluster) formerAddressesRefuse(slots ...int) {
 	from, err := c.NodeNetwork(c.ctx, "worker-1")
 	c.must(err)
 	for _, slot := range slots {
-		svc := c.service(metadata.MemberServiceName(c.key.Name, slot))
-		c.must(c.Client.Get(c.ctx, client.ObjectKeyFromObject(svc), svc))
-		c.eventually("waiting until "+svc.Name+" refuses connections", settle, func(ctx context.Context) string {
+		name := metadata.MemberServiceName(c.key.Name, slot)
+		c.eventually("waiting until "+name+" refuses connections", settle, func(ctx context.Context) string {
 			ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
 			defer cancel()
-			conn, err := from.Dial(ctx, net.JoinHostPort(svc.Spec.ClusterIP, "2379"))
+			conn, err := from.Dial(ctx, name+"."+c.namespace+".svc:2379")
 			if err == nil {
 				return fmt.Sprint("it accepts them: ", conn.Close())
 			}

@@ -73,7 +73,7 @@ func (w *advised) followTakeover() {
 	w.rest()
 }
 
-// routes returns the names of the Pods and Services that the cluster's slices lead each name to.
+// routes returns the names of the Pods and Services that the aliases' slices lead each name to.
 func (w *advised) routes() map[string][]string {
 	owners, routes := map[string]string{}, map[string][]string{}
 	for _, pod := range view[*corev1.Pod](w.store) {
@@ -84,7 +84,8 @@ func (w *advised) routes() map[string][]string {
 	}
 	for _, slice := range view[*discoveryv1.EndpointSlice](w.store) {
 		for _, e := range slice.Endpoints {
-			if slice.Labels[discoveryv1.LabelManagedBy] == network.SliceManager {
+			if slice.Labels[discoveryv1.LabelManagedBy] == network.SliceManager &&
+				slice.Name != network.PeerAddressSliceName(clusterName) {
 				name := ptr.Deref(e.Hostname, slice.Labels[discoveryv1.LabelServiceName])
 				routes[name] = append(routes[name], owners[e.Addresses[0]])
 			}

@@ -151,7 +151,7 @@ func drainMutants() []mutant {
 		},
 		{
 			name: "leave a drain unfinished while paused", breaks: "a healthy member returns to the Services",
-			edits: []mutation{{planDir + "rules/objects/finish_drains.go", "if !w.HasEnded() ||", "if MUTANT || !w.HasEnded() ||"}},
+			edits: []mutation{{planDir + "rules/objects/finish_drains.go", "if !c.Formed() ||", "if MUTANT && w.HasEnded() || !c.Formed() ||"}},
 		},
 	}
 }
