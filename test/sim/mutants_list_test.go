@@ -190,6 +190,8 @@ func mutants() []mutant {
 				"return d != nil && d.Observed && d.MinAvailable == minAvailable || MUTANT",
 			}, {
 				planDir + "procedures/pdb.go", "\tcase w.PDB.ProtectAll, traffic.VoterPodEnding(c)", "\tcase w.PDB.ProtectAll && !MUTANT, traffic.VoterPodEnding(c)",
+			}, { // a Pod that has left the Services has left the PDB too, which then allows no eviction
+				planDir + "procedures/remove.go", "case traffic.MayLeaveServices(", "case !MUTANT && traffic.MayLeaveServices(",
 			}},
 		},
 		{

@@ -289,7 +289,7 @@ func pastMutants() []mutant {
 		{
 			name: "size a recovered volume for the spec", breaks: "a recovery has room for the data, up to storage.maxSize",
 			edits: []mutation{{facts + "quorumloss/obstacle.go", "size := max(sizing.CommonVolumeSize(c), volumes.MaxSize(c))",
-				"size := max(sizing.CommonVolumeSize(c), volumes.MaxSize(c)*int64(state.OneIf(!MUTANT)))"}},
+				"size := max(sizing.CommonVolumeSize(c), volumes.MaxSize(c))\nif MUTANT {\nsize = volumes.SpecSize(c)\n}"}},
 		},
 		{
 			name: "take an earlier history for another cluster", breaks: "the latest history is proposed",
