@@ -212,9 +212,6 @@ func (r *EtcdClusterReconciler) act(ctx context.Context, c *state.Cluster, d pla
 	open := false
 	r.Executor.Keeper(c).Begin(c.Object)
 	for _, s := range d.Ensures {
-		if optional, is := s.(steps.ApplyPeerAddresses); is && len(optional.Slots) > 0 && o.err != nil {
-			continue // they would take the time or the addresses that a required object lacks
-		}
 		share, cancel := shareOf(ctx)
 		done := r.do(share, c, s, &o)
 		cancel()

@@ -71,11 +71,14 @@ func TestFormerRelease_ClustersAreLeftUnchanged(t *testing.T) {
 // is removed from PVCs and the latch, and the new Services for stable peer addresses.
 func (r *recorded) requireOnlyRecords() {
 	r.t.Helper()
+	widened := false
 	for _, kind := range []string{"Pod", "PersistentVolumeClaim", "Secret", "PodDisruptionBudget", "ConfigMap", "Service"} {
 		for _, wrote := range r.api.Writes {
 			unlabelled := kind == "PersistentVolumeClaim" || strings.HasSuffix(wrote, "-latch")
 			added := strings.HasPrefix(wrote, "create Service ") && strings.HasSuffix(wrote, "-peer")
-			if strings.Contains(wrote, " "+kind+" ") && !unlabelled && !added {
+			if kind == "PodDisruptionBudget" && !widened && strings.HasPrefix(wrote, "patch "+kind) {
+				widened = true // once, so that it also selects a voter that is leaving
+			} else if strings.Contains(wrote, " "+kind+" ") && !unlabelled && !added {
 				r.t.Errorf("unexpected write: %s", wrote)
 			}
 		}

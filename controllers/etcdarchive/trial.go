@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -13,6 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/backups"
 )
 
@@ -29,7 +31,10 @@ func (r *Reconciler) tryHelperPods(
 	case i < 0:
 		err := client.IgnoreAlreadyExists(r.Client.Create(ctx, wanted.DeepCopy()))
 		if !backups.Rejects(err) {
-			return false, err
+			if err != nil { // it must not keep the status and the other objects from being updated
+				seen.refused = new(reasons.NotApplied.With(state.Lasting(err.Error())))
+			}
+			return false, nil
 		}
 		if reasons.OfError(err).Cause == reasons.QuotaExceeded && !member.AsksForMore(working, wanted) {
 			return true, nil // the quota still counts the Pod that it replaces
@@ -40,16 +45,22 @@ func (r *Reconciler) tryHelperPods(
 	case backups.LastFailure(trials[i]) != nil:
 		seen.refused = new(seen.explain(a, v1alpha1.ReasonNotApplied, "Pod "+wanted.Name+" failed with them: ",
 			*backups.LastFailure(trials[i])))
+	case trials[i].Status.Phase == corev1.PodFailed: // the kubelet has rejected it
+		seen.refused = new(reasons.NotApplied.With("Pod " + wanted.Name + " failed with them: " + trials[i].Status.Message))
 	default:
 		seen.refused = diagnosis.New(r.Live).Pending(ctx, trials[i], seen.now)
 	}
 	return false, nil
 }
 
-// clearTrials deletes the trial Pods that are not wanted any more.
+// trialRetry is how long a failed trial is reported before it is repeated, because the node may have been the cause.
+const trialRetry = 10 * time.Minute
+
+// clearTrials deletes the trial Pods that are not wanted any more, or are to be repeated.
 func (r *Reconciler) clearTrials(ctx context.Context, seen observation) error {
 	for _, pod := range ofComponent(seen.pods, jobs.ComponentArchiveTrial) {
-		if seen.trial != nil && seen.trial.Name == pod.Name {
+		repeat := pod.Status.Phase == corev1.PodFailed && seen.now.Sub(pod.CreationTimestamp.Time) > trialRetry
+		if seen.trial != nil && seen.trial.Name == pod.Name && !repeat {
 			continue
 		}
 		if err := r.Client.Delete(ctx, pod, client.Preconditions{UID: &pod.UID}); client.IgnoreNotFound(err) != nil {

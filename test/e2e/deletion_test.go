@@ -158,3 +158,20 @@ func TestScaleDown_RetiredVolumesNeverStartAgain(t *testing.T) {
 		}
 	}
 }
+
+// The data still has the former user, but no certificate from the new CAs belongs to it.
+func TestDeletion_RecreatedWithoutAuthentication(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	c := w.create("demo", spec(1, permits(w.namespace), authentication(v1alpha1.AuthenticationEnabled)))
+	c.ready()
+	w.createUser("app", c, may(v1alpha1.AccessReadWrite, "/app/"))
+	w.application("app", c).isLimitedTo("/app/")
+	written := c.fill()
+	c.delete()
+	w.kubectl("delete", "etcduser", "app")
+	c.onlyLeft(map[string]int{"PersistentVolumeClaim": 1, "ConfigMap": 1})
+	c.createAgain(spec(1))
+	c.ready()
+	c.holds(written)
+}

@@ -5,6 +5,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // checkEviction: whenever the PDB lets Kubernetes evict a Pod, a majority remains. The operator cannot know what the
@@ -13,7 +16,12 @@ func (w *world) checkEviction(pod *corev1.Pod) {
 	state, _ := w.etcd.State(string(pod.UID))
 	t := w.truth()
 	leaving, listed := t.find(state.MemberID)
-	if !t.quorate || w.formed == 0 || !w.hasPDB(pod) || !listed || !leaving.Voter || !leaving.Healthy || !w.reported(t) {
+	// A Pod that runs on as a voter must not escape the PDB by a label.
+	asVoter := pod.DeepCopy()
+	if pod.Annotations[metadata.AnnotationWithdrawn] != "" {
+		member.SetVoter(asVoter)
+	}
+	if !t.quorate || w.formed == 0 || !w.hasPDB(asVoter) || !listed || !leaving.Voter || !leaving.Healthy || !w.reported(t) {
 		return
 	}
 	after := t.stopped(state.MemberID)

@@ -190,8 +190,15 @@ func mutants() []mutant {
 				"return d != nil && d.Observed && d.MinAvailable == minAvailable || MUTANT",
 			}, {
 				planDir + "procedures/pdb.go", "\tcase w.PDB.ProtectAll, traffic.VoterPodEnding(c)", "\tcase w.PDB.ProtectAll && !MUTANT, traffic.VoterPodEnding(c)",
-			}, { // a Pod that has left the Services has left the PDB too, which then allows no eviction
-				planDir + "procedures/remove.go", "case traffic.MayLeaveServices(", "case !MUTANT && traffic.MayLeaveServices(",
+			}},
+		},
+		{
+			name:   "take a leaving voter out of the PDB",
+			breaks: "no eviction comes in between when a voter is about to be removed or stopped",
+			focus:  "evicted in the middle",
+			edits: []mutation{{
+				"internal/cluster/resources/member/pod_stop.go", "\tmetadata.SetAnnotation(pod, metadata.AnnotationWithdrawn,",
+				"if MUTANT {\nWithdraw(pod)\n}\nmetadata.SetAnnotation(pod, metadata.AnnotationWithdrawn,",
 			}},
 		},
 		{

@@ -112,6 +112,8 @@ type Cluster struct {
 	Authentication Authentication
 	// PDB is the PodDisruptionBudget; nil when there is none.
 	PDB *PDB
+	// KeptInServices is a Pod whose withdrawal from the Services Kubernetes has refused.
+	KeptInServices types.UID
 	// Progressed is when the cluster last reached a milestone, was Ready, or had a known cause that requires action.
 	Progressed time.Time
 	// Differences caches comparisons during one decision; nil outside of a decision.
@@ -294,6 +296,8 @@ type PeerService struct {
 
 // PDB is the PodDisruptionBudget as Kubernetes reports it.
 type PDB struct {
+	// VotersOnly means that it would not cover a Pod that has left the Services for its removal.
+	VotersOnly bool
 	// MinAvailable that its spec asks for.
 	MinAvailable int
 	// Observed reports whether the disruption controller has seen this spec and none of the evictions that it granted is

@@ -121,6 +121,7 @@ func (e *Executor) confirm(ctx context.Context, c *state.Cluster, step steps.Ste
 // Decide plans the next step. If that step depends on the connections between followers or on a dry run, it adds them
 // to the observation and plans again. Only a decision from here may be executed.
 func (e *Executor) Decide(ctx context.Context, c *state.Cluster) plan.Decision {
+	c.KeptInServices = e.memoryOf(c).keptInServices
 	d := plan.Next(c)
 	switch {
 	case d.NeedsLinks:

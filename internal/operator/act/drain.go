@@ -21,7 +21,8 @@ func labelForClients(ctx context.Context, w *writer, _ *state.Cluster, s steps.L
 	})
 }
 
-func withdraw(ctx context.Context, w *writer, c *state.Cluster, s steps.Withdraw) error {
+// withdraw remembers a refusal, so that a policy which forbids changes to an old Pod does not block its removal.
+func (e *Executor) withdraw(ctx context.Context, c *state.Cluster, s steps.Withdraw) error {
 	leave := member.Withdraw
 	switch {
 	case s.OwnServiceOnly:
@@ -29,7 +30,11 @@ func withdraw(ctx context.Context, w *writer, c *state.Cluster, s steps.Withdraw
 	case s.ForRemoval:
 		leave = func(p *corev1.Pod) { member.WithdrawForRemoval(p, c.Now) }
 	}
-	return client.IgnoreNotFound(changePod(ctx, w, s.Member, s.PodUID, leave))
+	err := changePod(ctx, e.writer(c), s.Member, s.PodUID, leave)
+	if s.ForRemoval && persists(err) {
+		e.memoryOf(c).keptInServices = s.PodUID
+	}
+	return client.IgnoreNotFound(err)
 }
 
 func readmit(ctx context.Context, w *writer, _ *state.Cluster, s steps.Readmit) error {

@@ -66,12 +66,12 @@ var handlers = []handler{
 
 	// Which Pods get clients.
 	on[steps.LabelForClients](labelForClients),
-	on[steps.Withdraw](withdraw),
+	onExecutor[steps.Withdraw]((*Executor).withdraw),
 	on[steps.ReopenServices](reopenServices),
 	on[steps.Readmit](readmit),
 
 	// Supporting objects.
-	on[steps.ApplyServices](applyServices),
+	onExecutor[steps.ApplyServices]((*Executor).applyServices),
 	onExecutor[steps.ApplyPeerAddresses]((*Executor).applyPeerAddresses),
 	on[steps.ApplyEndpointSlices](applyEndpointSlices),
 	on[steps.ApplyDisruptionBudget](applyPDB),

@@ -19,6 +19,12 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
+// applyServices remembers the result, because the optional Services must yield to these.
+func (e *Executor) applyServices(ctx context.Context, c *state.Cluster, s steps.ApplyServices) error {
+	e.memoryOf(c).services = applyServices(ctx, e.writer(c), c, s)
+	return e.memoryOf(c).services
+}
+
 // applyServices keeps the desired Services. It closes those of former members, and deletes those of former aliases.
 func applyServices(ctx context.Context, w *writer, _ *state.Cluster, s steps.ApplyServices) error {
 	desired := []*corev1.Service{network.PeerService(w.cluster)}

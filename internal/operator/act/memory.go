@@ -1,6 +1,7 @@
 package act
 
 import (
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -15,6 +16,10 @@ type clusterMemory struct {
 	certificates  certificateRequests
 	keeper        owned.Keeper
 	addresses     failedAddresses
+	// services is how the last reconcile of the required Services ended.
+	services error
+	// keptInServices is state.Cluster.KeptInServices.
+	keptInServices types.UID
 }
 
 // Keeper keeps the cluster's objects.

@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/quorum"
@@ -41,8 +42,9 @@ func (w *writer) minAvailable(ctx context.Context, c *state.Cluster, planned int
 		return planned, nil
 	}
 	var pods corev1.PodList
+	covered, _ := metav1.LabelSelectorAsSelector(network.ProtectedPods(w.cluster.Name)) // a cluster's name is a valid value
 	if err := w.live.List(ctx, &pods, client.InNamespace(w.cluster.Namespace),
-		client.MatchingLabels(metadata.VoterSelector(w.cluster.Name))); err != nil {
+		client.MatchingLabelsSelector{Selector: covered}); err != nil {
 		return 0, fmt.Errorf("list the Pods: %w", err)
 	}
 	evictable := 0

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -34,57 +35,65 @@ func (e *Executor) WhyNoPeerAddresses(c *state.Cluster) string { return e.memory
 
 // applyPeerAddresses never fails the reconcile, because members work without these objects.
 func (e *Executor) applyPeerAddresses(ctx context.Context, c *state.Cluster, s steps.ApplyPeerAddresses) error {
-	failed := &e.memoryOf(c).addresses
-	waits := c.Now.Before(failed.retry) && failed.generation == c.Object.Generation
-	if waits && !failed.refused {
+	mem := e.memoryOf(c)
+	fail := func(err error, refused bool, wait time.Duration) {
+		mem.addresses = failedAddresses{state.Lasting(err.Error()), refused, c.Object.Generation, c.Now.Add(wait)}
+	}
+	if len(s.Slots) > 0 && mem.services != nil && strings.Contains(mem.services.Error(), "range is full") {
+		fail(errors.New("the Service range has no address left for a required Service"), true, afterRefusal)
+	}
+	waits := c.Now.Before(mem.addresses.retry) && mem.addresses.generation == c.Object.Generation
+	switch {
+	case waits && mem.addresses.refused:
+		s.Slots = nil
+	case waits && len(s.Slots) > 0:
 		return nil
 	}
-	if waits {
-		s.Slots = nil
-	}
-	err := keepPeerAddresses(ctx, e.writer(c), c, s)
-	if _, later := Later(err); later {
+	ofServices, ofSlice := keepPeerAddresses(ctx, e.writer(c), c, s, mem.services == nil)
+	err := errors.Join(ofSlice, ofServices)
+	switch _, later := Later(err); {
+	case later:
 		return err
-	}
-	switch refused := persists(err) || errors.Is(err, ErrConflict); {
-	case err != nil && refused && len(s.Slots) > 0:
-		*failed = failedAddresses{state.Lasting(err.Error()), true, c.Object.Generation, c.Now.Add(afterRefusal)}
+	case waits:
+	case persists(ofSlice) && !webhookDown(ofSlice):
+		fail(ofSlice, true, afterRefusal)
 	case err != nil:
-		*failed = failedAddresses{state.Lasting(err.Error()), false, c.Object.Generation, c.Now.Add(afterFailure)}
-	case !waits:
-		*failed = failedAddresses{}
+		fail(err, false, afterFailure)
+	default:
+		mem.addresses = failedAddresses{}
 	}
 	return nil
 }
 
 // keepPeerAddresses publishes an address only while its Service exists: it creates Services before it changes the
-// slice, and deletes them afterward.
-func keepPeerAddresses(ctx context.Context, w *writer, c *state.Cluster, s steps.ApplyPeerAddresses) error {
+// slice, and deletes them afterward. After one failure it writes no other Service, because each may wait for a webhook.
+func keepPeerAddresses(
+	ctx context.Context, w *writer, c *state.Cluster, s steps.ApplyPeerAddresses, writes bool,
+) (ofServices, ofSlice error) {
 	var desired []*corev1.Service
 	addresses := map[int]string{}
 	for _, slot := range s.Slots {
 		svc := network.PeerAddressService(w.cluster, slot, s.HTTPPorts)
-		if err := w.apply(ctx, svc); err != nil {
-			return err
+		if writes && ofServices == nil {
+			ofServices = w.apply(ctx, svc)
 		}
 		if address := cmp.Or(svc.Spec.ClusterIP, c.PeerAddresses[slot]); address != "" {
 			addresses[slot] = address
 		}
 		desired = append(desired, svc)
 	}
-	var err error
 	if len(addresses) > 0 {
-		err = w.apply(ctx, network.PeerAddressSlice(w.cluster, addresses))
+		ofSlice = w.apply(ctx, network.PeerAddressSlice(w.cluster, addresses))
 	} else {
-		err = w.removeOwn(ctx, network.PeerAddressSliceName(w.cluster.Name), &discoveryv1.EndpointSlice{})
+		ofSlice = w.removeOwn(ctx, network.PeerAddressSliceName(w.cluster.Name), &discoveryv1.EndpointSlice{})
 	}
-	if err != nil {
-		return err
+	if ofSlice != nil || ofServices != nil {
+		return ofServices, ofSlice
 	}
 	return w.eachOtherService(ctx, desired, func(svc *corev1.Service) error {
 		if svc.Labels[metadata.ComponentLabel] != metadata.ComponentPeerAddress {
 			return nil
 		}
 		return w.remove(ctx, svc)
-	})
+	}), nil
 }

@@ -11,12 +11,14 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
@@ -284,6 +286,7 @@ func readPDB(ctx context.Context, reader client.Reader, c *state.Cluster) error 
 		b.MinAvailable = pdb.Spec.MinAvailable.IntValue()
 	}
 	b.Observed = PDBObserved(&pdb)
+	b.VotersOnly = !equality.Semantic.DeepEqual(pdb.Spec.Selector, network.ProtectedPods(c.Object.Name))
 	c.PDB = b
 	return nil
 }

@@ -245,7 +245,8 @@ func (m Member) with(k Known, obj *v1alpha1.EtcdCluster, pod *corev1.Pod) Member
 		m.Node = cmp.Or(pod.Spec.NodeName, m.Node)
 		m.Zone = pod.Labels[corev1.LabelTopologyZone]
 		// Only the operator puts it back, and the status does not show this if the operator is down.
-		if pod.Labels[metadata.LabelRole] == metadata.RoleStopping && m.Message == "" {
+		if role := pod.Labels[metadata.LabelRole]; m.Message == "" &&
+			(role == metadata.RoleStopping || role == metadata.RoleLeaving) {
 			m.Message = "is out of the Services until the operator has seen its restart"
 		}
 		for _, st := range pod.Status.ContainerStatuses {

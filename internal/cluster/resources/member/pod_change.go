@@ -63,7 +63,8 @@ func RestoreMetadata(pod metav1.Object, c *v1alpha1.EtcdCluster) {
 		delete(annotations, AnnotationSafeToEvict)
 	}
 	pod.SetLabels(metadata.ApplyEdits(pod.GetLabels(), nil, applied.metadata().Labels))
-	pod.SetAnnotations(metadata.ApplyEdits(annotations, nil, applied.metadata().Annotations))
+	// An annotation with another value stays: a mesh may have rewritten it at the Pod's creation, as Istio does.
+	pod.SetAnnotations(metadata.Merge(metadata.ApplyEdits(annotations, nil, applied.metadata().Annotations), annotations))
 }
 
 // MetadataDrifted reports whether RestoreMetadata would change the Pod.

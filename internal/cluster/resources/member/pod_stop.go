@@ -31,8 +31,8 @@ func lifecycle(c *v1alpha1.EtcdCluster) *corev1.Lifecycle {
 // readDrain reads whether the Pod gets clients, and whether they can leave before it stops.
 func readDrain(pod *corev1.Pod, p *state.Pod) {
 	role, container := pod.Labels[metadata.LabelRole], etcdContainer(pod)
-	p.Withdrawn = role == metadata.RoleStopping
-	if p.Withdrawn {
+	p.Withdrawn = role == metadata.RoleStopping || role == metadata.RoleLeaving
+	if role == metadata.RoleLeaving {
 		p.WithdrawnAt, _ = time.Parse(time.RFC3339Nano, pod.Annotations[metadata.AnnotationWithdrawn])
 	}
 	p.Voter = role == metadata.RoleVoter || p.Withdrawn
@@ -47,9 +47,10 @@ func Withdraw(pod *corev1.Pod) {
 	pod.SetLabels(metadata.Merge(pod.GetLabels(), map[string]string{metadata.LabelRole: metadata.RoleStopping}))
 }
 
-// WithdrawForRemoval is Withdraw, and records the time.
+// WithdrawForRemoval takes a voter's Pod out of those Services only, and records the time.
+// Invariant: the PodDisruptionBudget covers a Pod for as long as the quorum may need its vote.
 func WithdrawForRemoval(pod *corev1.Pod, now time.Time) {
-	Withdraw(pod)
+	pod.SetLabels(metadata.Merge(pod.GetLabels(), map[string]string{metadata.LabelRole: metadata.RoleLeaving}))
 	metadata.SetAnnotation(pod, metadata.AnnotationWithdrawn, now.UTC().Format(time.RFC3339Nano))
 }
 

@@ -20,12 +20,13 @@ const (
 	LabelCluster = "quorate.dev/cluster"
 	// LabelMember holds the member's name on its Pod, its PVCs and its Service.
 	LabelMember = "quorate.dev/member"
-	// LabelRole is on Pods only. The Services for clients and the PodDisruptionBudget select RoleVoter. RoleStopping is a
-	// voter whose etcd is about to be stopped.
+	// LabelRole is on Pods only. The Services for clients select RoleVoter, and the PodDisruptionBudget also RoleLeaving,
+	// a voter that runs until it is removed. RoleStopping is a voter whose etcd is about to be stopped.
 	LabelRole    = "quorate.dev/role"
 	RoleVoter    = "voter"
 	RoleLearner  = "learner"
 	RoleStopping = "stopping"
+	RoleLeaving  = "leaving"
 	// LabelClients holds a state.Clients, on the Pods that existed while a member was avoided.
 	LabelClients = "quorate.dev/clients"
 	// LabelMemberService is "true" on a member's Pod until that is deleted; see network.AwaitNextPod.

@@ -22,11 +22,18 @@ func PDB(c *v1alpha1.EtcdCluster, minAvailable int) *policyv1.PodDisruptionBudge
 		},
 		Spec: policyv1.PodDisruptionBudgetSpec{
 			MinAvailable:               new(intstr.FromInt32(int32(minAvailable))),
-			Selector:                   &metav1.LabelSelector{MatchLabels: metadata.VoterSelector(c.Name)},
+			Selector:                   ProtectedPods(c.Name),
 			UnhealthyPodEvictionPolicy: new(policyv1.IfHealthyBudget),
 		},
 	}
 	metadata.Inherit(pdb, c)
 	metadata.SetOwner(pdb, c, true)
 	return pdb
+}
+
+// ProtectedPods selects the Pods that the PDB covers.
+func ProtectedPods(cluster string) *metav1.LabelSelector {
+	return &metav1.LabelSelector{MatchLabels: metadata.Selector(cluster), MatchExpressions: []metav1.LabelSelectorRequirement{{
+		Key: metadata.LabelRole, Operator: metav1.LabelSelectorOpIn, Values: []string{metadata.RoleVoter, metadata.RoleLeaving},
+	}}}
 }

@@ -31,9 +31,11 @@ func OthersTakeClients(c *state.Cluster, m state.Member) bool {
 	})
 }
 
-// MayLeaveServices reports whether the cluster's clients can do without the voter, which still serves them.
+// MayLeaveServices reports whether the cluster's clients can do without the voter, which still serves them, and the PDB
+// would still cover it.
 func MayLeaveServices(c *state.Cluster, m state.Member) bool {
-	return !m.Learner && c.AllVotersHealthy() && m.Pod.Ready && m.Pod.Voter && !m.Pod.Terminating && OthersTakeClients(c, m)
+	return !m.Learner && c.AllVotersHealthy() && m.Pod.Ready && m.Pod.Voter && !m.Pod.Terminating &&
+		m.Pod.UID != c.KeptInServices && c.PDB != nil && !c.PDB.VotersOnly && OthersTakeClients(c, m)
 }
 
 // proxyLag is the time that proxies and load balancers get to notice that a member has left the Services.
