@@ -26,13 +26,15 @@ func otherBudgets(ctx context.Context, cached client.Reader, c *state.Cluster) r
 	var pods corev1.PodList
 	here := client.InNamespace(c.Object.Namespace)
 	if c.PDB == nil || cached.List(ctx, &budgets, here, client.MatchingLabelsSelector{Selector: ofOthers}) != nil ||
-		len(budgets.Items) == 0 || cached.List(ctx, &pods, here, client.MatchingLabels(metadata.Selector(c.Object.Name))) != nil {
+		len(budgets.Items) == 0 ||
+		cached.List(ctx, &pods, here, client.MatchingLabels(metadata.Selector(c.Object.Name))) != nil {
 		return nil
 	}
 	var names []string
 	for _, b := range budgets.Items {
 		selector, err := metav1.LabelSelectorAsSelector(b.Spec.Selector)
-		if err == nil && slices.ContainsFunc(pods.Items, func(p corev1.Pod) bool { return selector.Matches(labels.Set(p.Labels)) }) {
+		selected := func(p corev1.Pod) bool { return selector.Matches(labels.Set(p.Labels)) }
+		if err == nil && slices.ContainsFunc(pods.Items, selected) {
 			names = append(names, b.Name)
 		}
 	}
@@ -40,7 +42,7 @@ func otherBudgets(ctx context.Context, cached client.Reader, c *state.Cluster) r
 		return nil
 	}
 	name := slices.Min(names)
-	return reasons.Problems{reasons.Note(v1alpha1.ReasonAsSpecified, "PodDisruptionBudget "+name+" also selects the members, "+
-		"so Kubernetes evicts none of them, and node drains are stuck").
+	return reasons.Problems{reasons.Note(v1alpha1.ReasonAsSpecified, "PodDisruptionBudget "+
+		name+" also selects the members, so Kubernetes evicts none of them, and node drains are stuck").
 		Suggest(reasons.RemoveOtherBudget.With(c.Object.Namespace, name))}
 }

@@ -83,7 +83,8 @@ func (o observation) recordFor(users []permissions.User) jobs.RootUser {
 // inheritsRecord reports whether the record comes with data from an earlier EtcdCluster. It then names the CAs of that
 // cluster's users. The operator's own CAs of today have signed for a user only if it names them, too.
 func (o observation) inheritsRecord() bool {
-	return o.secret != nil && o.secret.CreationTimestamp.Before(&o.cluster.CreationTimestamp) && !certs.HasSource(o.cluster)
+	return o.secret != nil && o.secret.CreationTimestamp.Before(&o.cluster.CreationTimestamp) &&
+		!certs.HasSource(o.cluster)
 }
 
 // newcomers are the etcd names of the EtcdUsers that have never had a certificate.

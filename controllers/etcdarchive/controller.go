@@ -259,11 +259,7 @@ func (r *Reconciler) template(ctx context.Context, a *v1alpha1.EtcdArchive, seen
 		}
 	}
 	if recorded != nil && !podsBroken(a) && !equality.Semantic.DeepEqual(recorded.HelperPods, settings.HelperPods) {
-		works, err := r.tryHelperPods(ctx, a, seen, jobs.ArchiveTrial(with(*recorded), a), jobs.ArchiveTrial(with(settings), a))
-		if err != nil {
-			return nil, err
-		}
-		if !works {
+		if !r.tryHelperPods(ctx, a, seen, jobs.ArchiveTrial(with(*recorded), a), jobs.ArchiveTrial(with(settings), a)) {
 			settings.HelperPods = recorded.HelperPods
 		}
 	}

@@ -234,7 +234,8 @@ func (o observation) ready(a *v1alpha1.EtcdArchive, archiving, proven verdict, g
 	case o.restarting:
 		return starting("the archiver is restarting with new settings")
 	case o.held && o.trial != nil:
-		archiving.Message += ". Backup Pods keep their previous settings until Pod " + o.trial.Name + " has tried the new ones"
+		archiving.Message += ". Backup Pods keep their previous settings until Pod " + o.trial.Name +
+			" has tried the new ones"
 	case o.held:
 		archiving.Message += ". Backup Pods keep their previous settings until the EtcdCluster is Ready with its new spec"
 	}

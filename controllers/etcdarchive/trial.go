@@ -23,7 +23,7 @@ import (
 // Invariant: a working archiver is not stopped for settings with which no Pod starts.
 func (r *Reconciler) tryHelperPods(
 	ctx context.Context, a *v1alpha1.EtcdArchive, seen *observation, working, wanted *corev1.Pod,
-) (bool, error) {
+) bool {
 	seen.trial = wanted
 	trials := ofComponent(seen.pods, jobs.ComponentArchiveTrial)
 	i := slices.IndexFunc(trials, func(pod *corev1.Pod) bool { return pod.Name == wanted.Name })
@@ -34,14 +34,14 @@ func (r *Reconciler) tryHelperPods(
 			if err != nil { // it must not keep the status and the other objects from being updated
 				seen.refused = new(reasons.NotApplied.With(state.Lasting(err.Error())))
 			}
-			return false, nil
+			return false
 		}
 		if reasons.OfError(err).Cause == reasons.QuotaExceeded && !member.AsksForMore(working, wanted) {
-			return true, nil // the quota still counts the Pod that it replaces
+			return true // the quota still counts the Pod that it replaces
 		}
 		seen.refused = backups.OfRefusal(err, seen.cluster.Name)
 	case backups.Succeeded(trials[i]):
-		return true, nil
+		return true
 	case backups.LastFailure(trials[i]) != nil:
 		seen.refused = new(seen.explain(a, v1alpha1.ReasonNotApplied, "Pod "+wanted.Name+" failed with them: ",
 			*backups.LastFailure(trials[i])))
@@ -50,7 +50,7 @@ func (r *Reconciler) tryHelperPods(
 	default:
 		seen.refused = diagnosis.New(r.Live).Pending(ctx, trials[i], seen.now)
 	}
-	return false, nil
+	return false
 }
 
 // trialRetry is how long a failed trial is reported before it is repeated, because the node may have been the cause.

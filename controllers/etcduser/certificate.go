@@ -124,7 +124,9 @@ func (o observation) renewAt(u *v1alpha1.EtcdUser, c *x509.Certificate) time.Tim
 func (o observation) keptLifetime(u *v1alpha1.EtcdUser, c *x509.Certificate) string {
 	wanted := request(u, o.cluster).Lifetime
 	if certs.HasSource(o.cluster) || pki.HasLifetime(c.NotBefore, c.NotAfter, wanted) ||
-		!slices.ContainsFunc(o.clientCA.signedBy.Certificates(), func(ca *x509.Certificate) bool { return c.NotAfter.Before(ca.NotAfter) }) {
+		!slices.ContainsFunc(o.clientCA.signedBy.Certificates(), func(ca *x509.Certificate) bool {
+			return c.NotAfter.Before(ca.NotAfter)
+		}) {
 		return ""
 	}
 	return "The longer lifetime applies from the next renewal. To renew now, set the annotation " +

@@ -26,7 +26,8 @@ var ownedKinds = [][2]string{
 
 // records are the values that say where an object came from or ended up, and what its owner has been through.
 var records = regexp.MustCompile(strings.Join([]string{
-	`annotations\.(quorate\.dev/|deployment\.|pv\.|volume\.)`, `pod-template-hash`, `nodeName=`, `volumeName=`, `targetRef`,
+	`annotations\.(quorate\.dev/|deployment\.|pv\.|volume\.)`, `pod-template-hash`, `nodeName=`,
+	`volumeName=`, `targetRef`,
 	`[nN]odePort=`, `labels\.topology\.kubernetes\.io`, `\.zone=`, `\.hints\.`,
 	// Whether a member was bootstrapped or has joined, and which others it knew then.
 	`initial-cluster`, `INITIAL_CLUSTER`, `podAntiAffinity`,
@@ -153,7 +154,8 @@ func (s State) add(line, namespace string) {
 
 // Has reports whether there is such an object.
 func (s State) Has(object string) bool {
-	return slices.ContainsFunc(slices.Collect(maps.Keys(s)), func(line string) bool { return strings.HasPrefix(line, object+" ") })
+	describes := func(line string) bool { return strings.HasPrefix(line, object+" ") }
+	return slices.ContainsFunc(slices.Collect(maps.Keys(s)), describes)
 }
 
 // Differences lists what is extra (+) or missing (-); empty if the states are equal.

@@ -53,14 +53,16 @@ func (w Walk) Manifest(level int) []*unstructured.Unstructured {
 		if values[path] == nil {
 			continue
 		}
-		if err := unstructured.SetNestedField(objects[name].Object, values[path], strings.Split("spec."+field, ".")...); err != nil {
+		keys := strings.Split("spec."+field, ".")
+		if err := unstructured.SetNestedField(objects[name].Object, values[path], keys...); err != nil {
 			panic(err) // a path in walks.yaml leads through a value
 		}
 	}
 	return slices.Collect(maps.Values(objects))
 }
 
-// WhyNotReady is empty if the resource is Ready for its spec. If it cannot become Ready, a status for its spec is enough.
+// WhyNotReady is empty if the resource is Ready for its spec. If it cannot become Ready, a status for its spec is
+// enough.
 func WhyNotReady(obj *unstructured.Unstructured, cannot bool) string {
 	conditions, _, _ := unstructured.NestedSlice(obj.Object, "status", "conditions")
 	for _, entry := range conditions {

@@ -72,7 +72,7 @@ func exceptions(t *testing.T) (fields []string) {
 	t.Helper()
 	_, section, _ := strings.Cut(string(read(t, "../../docs/operate/gitops.md")), "## What a revert does not undo")
 	section, _, _ = strings.Cut(section, "\n## ")
-	for _, row := range regexp.MustCompile("(?m)^\\| (Etcd\\w+) \\| ([^|]+)").FindAllStringSubmatch(section, -1) {
+	for _, row := range regexp.MustCompile(`(?m)^\| (Etcd\w+) \| ([^|]+)`).FindAllStringSubmatch(section, -1) {
 		for _, field := range regexp.MustCompile("`([\\w.]+)`").FindAllStringSubmatch(row[2], -1) {
 			fields = append(fields, row[1]+"."+field[1])
 		}

@@ -21,7 +21,8 @@ func (w *world) checkEviction(pod *corev1.Pod) {
 	if pod.Annotations[metadata.AnnotationWithdrawn] != "" {
 		member.SetVoter(asVoter)
 	}
-	if !t.quorate || w.formed == 0 || !w.hasPDB(asVoter) || !listed || !leaving.Voter || !leaving.Healthy || !w.reported(t) {
+	if !t.quorate || w.formed == 0 || !w.hasPDB(asVoter) || !listed || !leaving.Voter || !leaving.Healthy ||
+		!w.reported(t) {
 		return
 	}
 	after := t.stopped(state.MemberID)

@@ -197,8 +197,7 @@ func mutants() []mutant {
 			breaks: "no eviction comes in between when a voter is about to be removed or stopped",
 			focus:  "evicted in the middle",
 			edits: []mutation{{
-				"internal/cluster/resources/member/pod_stop.go", "\tmetadata.SetAnnotation(pod, metadata.AnnotationWithdrawn,",
-				"if MUTANT {\nWithdraw(pod)\n}\nmetadata.SetAnnotation(pod, metadata.AnnotationWithdrawn,",
+				"internal/cluster/resources/network/pdb.go", "metadata.RoleLeaving}", "metadata.RoleLeaving}\nif MUTANT {\nroles = roles[:1]\n}",
 			}},
 		},
 		{

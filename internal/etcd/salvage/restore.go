@@ -31,7 +31,8 @@ func (j Job) restore(ctx context.Context, data Data, to string) error {
 	if data.Source != nil {
 		drop = dropAlarms
 	}
-	if err := datadir.Change(frame, func(tx *bolt.Tx) error { return errors.Join(drop(tx), j.skipMinors(tx)) }); err != nil {
+	prepare := func(tx *bolt.Tx) error { return errors.Join(drop(tx), j.skipMinors(tx)) }
+	if err := datadir.Change(frame, prepare); err != nil {
 		return err
 	}
 	if err := j.restoreFrame(ctx, frame, data, to); err != nil {
@@ -53,8 +54,8 @@ func (j Job) restore(ctx context.Context, data Data, to string) error {
 // one, so the cluster would keep the old one, and no member could join (etcdserver/version/monitor.go).
 func (j Job) skipMinors(tx *bolt.Tx) error {
 	bucket, key := tx.Bucket([]byte(datadir.ClusterBucket)), []byte(datadir.ClusterVersionKey)
-	release, err := version.ParseGeneric(j.Version)
-	if bucket == nil || err != nil {
+	release, _ := version.ParseGeneric(j.Version) // a manual restore has none
+	if bucket == nil || release == nil {
 		return nil
 	}
 	previous := fmt.Sprintf("%d.%d.0", release.Major(), release.Minor()-1)

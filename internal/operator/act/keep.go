@@ -59,7 +59,9 @@ func applyServices(ctx context.Context, w *writer, _ *state.Cluster, s steps.App
 }
 
 // eachOtherService calls do for the cluster's Services that are neither desired nor being deleted.
-func (w *writer) eachOtherService(ctx context.Context, desired []*corev1.Service, do func(*corev1.Service) error) error {
+func (w *writer) eachOtherService(
+	ctx context.Context, desired []*corev1.Service, do func(*corev1.Service) error,
+) error {
 	var list corev1.ServiceList
 	if err := w.List(ctx, &list, client.InNamespace(w.cluster.Namespace),
 		client.MatchingLabels{metadata.LabelCluster: w.cluster.Name}, client.UnsafeDisableDeepCopy); err != nil {

@@ -16,8 +16,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// applyMetadata updates spec.InheritedMetadata on volumes, Secrets and ConfigMaps, and reverts changes to the metadata of
-// the members' Pods. A failure does not block the others.
+// applyMetadata updates spec.InheritedMetadata on volumes, Secrets and ConfigMaps, and reverts changes to the metadata
+// of the members' Pods. A failure does not block the others.
 func applyMetadata(ctx context.Context, w *writer, _ *state.Cluster, _ steps.ApplyMetadata) error {
 	var errs []error
 	for _, list := range []client.ObjectList{

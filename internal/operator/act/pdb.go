@@ -42,7 +42,7 @@ func (w *writer) minAvailable(ctx context.Context, c *state.Cluster, planned int
 		return planned, nil
 	}
 	var pods corev1.PodList
-	covered, _ := metav1.LabelSelectorAsSelector(network.ProtectedPods(w.cluster.Name)) // a cluster's name is a valid value
+	covered, _ := metav1.LabelSelectorAsSelector(network.ProtectedPods(w.cluster.Name)) // it is always valid
 	if err := w.live.List(ctx, &pods, client.InNamespace(w.cluster.Namespace),
 		client.MatchingLabelsSelector{Selector: covered}); err != nil {
 		return 0, fmt.Errorf("list the Pods: %w", err)

@@ -1,5 +1,5 @@
-// Package owned keeps the objects that the operator owns as the manifests ask. It compares with the live object, changes
-// only the operator's own fields, and does not repeat a write that admission overrides.
+// Package owned keeps the objects that the operator owns as the manifests ask. It compares with the live object,
+// changes only the operator's own fields, and does not repeat a write that admission overrides.
 package owned
 
 import (
@@ -67,8 +67,8 @@ func (k *Keeper) Keep(live, desired client.Object, write Write) (reverted bool, 
 	return !edited(live, desired) && now.GetResourceVersion() != live.GetResourceVersion(), nil
 }
 
-// Change writes what want makes of the live object, if that is needed, and returns the object as it is now. The function
-// want must not modify its argument.
+// Change writes what want makes of the live object, if that is needed, and returns the object as it is now. The
+// function want must not modify its argument.
 func (k *Keeper) Change(
 	live client.Object, want func(client.Object) client.Object, write Write,
 ) (client.Object, error) {
@@ -137,7 +137,8 @@ func (k *Keeper) Overridden() string {
 }
 
 // immutable matches how the API server's validation words it (pkg/apis/core/validation).
-var immutable = regexp.MustCompile(`(spec\.[\w.]+)\S*: Invalid value: .*?(?:field is immutable|may not change once set)`)
+var immutable = regexp.MustCompile(
+	`(spec\.[\w.]+)\S*: Invalid value: .*?(?:field is immutable|may not change once set)`)
 
 func explain(obj client.Object, err error) error {
 	found := immutable.FindStringSubmatch(err.Error())

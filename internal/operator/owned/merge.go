@@ -156,7 +156,9 @@ func settable(desired client.Object) tree {
 }
 
 func withoutSystemFields(content tree) tree {
-	maps.DeleteFunc(content, func(key string, _ any) bool { return key == "apiVersion" || key == "kind" || key == "status" })
+	for _, key := range []string{"apiVersion", "kind", "status"} {
+		delete(content, key)
+	}
 	meta, _ := content["metadata"].(tree)
 	maps.DeleteFunc(meta, func(key string, _ any) bool { return key != "labels" && key != "annotations" })
 	return content

@@ -123,7 +123,8 @@ func Archiver(observed *state.Cluster, a *v1alpha1.EtcdArchive) *appsv1.Deployme
 func ArchiveTrial(observed *state.Cluster, a *v1alpha1.EtcdArchive) *corev1.Pod {
 	template := Archiver(observed, a).Spec.Template
 	pod := &corev1.Pod{
-		ObjectMeta: archiveMetadata(a, a.Name+"-trial-"+HelperSpec(&template)[:8], ComponentArchiveTrial), Spec: template.Spec,
+		ObjectMeta: archiveMetadata(a, a.Name+"-trial-"+HelperSpec(&template)[:8], ComponentArchiveTrial),
+		Spec:       template.Spec,
 	}
 	pod.Labels, pod.Annotations = metadata.Merge(template.Labels, pod.Labels), template.Annotations
 	delete(pod.Labels, LabelBackupVolume)

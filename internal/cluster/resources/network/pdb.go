@@ -33,7 +33,11 @@ func PDB(c *v1alpha1.EtcdCluster, minAvailable int) *policyv1.PodDisruptionBudge
 
 // ProtectedPods selects the Pods that the PDB covers.
 func ProtectedPods(cluster string) *metav1.LabelSelector {
-	return &metav1.LabelSelector{MatchLabels: metadata.Selector(cluster), MatchExpressions: []metav1.LabelSelectorRequirement{{
-		Key: metadata.LabelRole, Operator: metav1.LabelSelectorOpIn, Values: []string{metadata.RoleVoter, metadata.RoleLeaving},
-	}}}
+	roles := []string{metadata.RoleVoter, metadata.RoleLeaving}
+	return &metav1.LabelSelector{
+		MatchLabels: metadata.Selector(cluster),
+		MatchExpressions: []metav1.LabelSelectorRequirement{
+			{Key: metadata.LabelRole, Operator: metav1.LabelSelectorOpIn, Values: roles},
+		},
+	}
 }

@@ -39,7 +39,8 @@ func PeerAddressService(c *v1alpha1.EtcdCluster, slot int, httpPorts []int32) *c
 // PeerAddressSlice publishes the addresses of those Services, which are given by slot, in the headless peer Service.
 // Only DNS reads it, so it has no ports.
 func PeerAddressSlice(c *v1alpha1.EtcdCluster, addresses map[int]string) *discoveryv1.EndpointSlice {
-	slice := endpointSlice(c, PeerAddressSliceName(c.Name), metadata.ComponentPeerAddress, metadata.PeerServiceName(c.Name))
+	slice := endpointSlice(c, PeerAddressSliceName(c.Name), metadata.ComponentPeerAddress,
+		metadata.PeerServiceName(c.Name))
 	slice.Labels[corev1.IsHeadlessService] = ""
 	for _, slot := range slices.Sorted(maps.Keys(addresses)) {
 		e := endpoint(addresses[slot])

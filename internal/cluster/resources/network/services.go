@@ -81,7 +81,8 @@ func MemberService(c *v1alpha1.EtcdCluster, slot int) *corev1.Service {
 // the address of a deleted Service are dropped, so a client that still knows it would wait for minutes.
 func FormerMemberService(c *v1alpha1.EtcdCluster, slot int) *corev1.Service {
 	svc := MemberService(c, slot)
-	svc.Labels[metadata.ComponentLabel], svc.Spec.Selector = metadata.ComponentFormerService, metadata.NoPodSelector(c.Name)
+	svc.Labels[metadata.ComponentLabel] = metadata.ComponentFormerService
+	svc.Spec.Selector = metadata.NoPodSelector(c.Name)
 	return svc
 }
 

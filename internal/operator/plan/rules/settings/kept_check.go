@@ -39,7 +39,8 @@ func CheckKeptLifetimes(c *state.Cluster, report planner.Reporter) {
 		note("caLifetime", "rotation", ca.RenewAt, reasons.RotateNow)
 	}
 	cert := c.TLS.Certificates[state.ClientCertificate]
-	if cert.Exists && cert.NotAfter.Before(a.Signer.NotAfter) && !pki.HasLifetime(cert.NotBefore, cert.NotAfter, cert.Wanted.Lifetime) {
+	if cert.Exists && cert.NotAfter.Before(a.Signer.NotAfter) &&
+		!pki.HasLifetime(cert.NotBefore, cert.NotAfter, cert.Wanted.Lifetime) {
 		note("certificateLifetime", "renewal", cert.RenewAt, reasons.RenewNow.With(c.Object.Name, c.Object.Namespace))
 	}
 }
