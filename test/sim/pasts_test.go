@@ -124,7 +124,7 @@ func (w *world) grow() {
 	w.fill(700 * mib)
 	w.within(2*time.Hour, "larger volumes", func() { w.step(0) }, quotaGrew)
 	w.comeToRest()
-	w.fill(300 * mib) // with the first value, that is more than the quota of 2Gi allows
+	w.fill(130 * mib) // with the first value, that is more than the quota of 2Gi allows
 }
 
 func (w *advised) rollBack() {

@@ -10,6 +10,11 @@ var irregular = map[string]string{
 
 // Done describes a step that has been executed, for an event. The description of every step begins with its only verb.
 func Done(s Step) string {
+	switch s.(type) {
+	case Salvage, InspectVolume, InspectArchive, HoldVolume, SwitchCluster, BeginTakeOver, LiftFence, ResumeSource,
+		Defragment, Compact, PadLog, ResizeVolumes, ResizePod, PatchPod:
+		return "Began to " + s.String() // a Pod, the kubelet or a background call does the rest
+	}
 	verb, rest, _ := strings.Cut(s.String(), " ")
 	past, is := irregular[verb]
 	if !is {

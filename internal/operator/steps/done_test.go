@@ -9,6 +9,7 @@ func TestDone(t *testing.T) {
 		"Transferred leadership from demo-0 to two": MoveLeader{From: "demo-0", To: "two"},
 		"Took demo-2 out of the Services":           Withdraw{Member: "demo-2"},
 		"Began the recovery from quorum loss":       BeginRecovery{},
+		"Began to defragment demo-1":                Defragment{Member: "demo-1"},
 		"Canceled the takeover":                     CancelTakeOver{},
 	} {
 		if got := Done(step); got != want {

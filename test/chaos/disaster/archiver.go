@@ -32,14 +32,15 @@ func (s *site) archiver(ctx context.Context) (*corev1.Pod, error) {
 	return &pods.Items[0], nil
 }
 
-// protected waits until the archive is Ready, as the manual asks after a restore or recovery, and nothing more. Only the
-// event since the last backup has changed the data, so the archive must then have all writes.
+// protected waits until the archive is Ready, as the manual asks after a restore or recovery, and nothing more. Only
+// the event since the last backup has changed the data, so the archive must then have all writes.
 func protected(ctx context.Context, s *site) error {
 	s.held = len(s.record)
 	return cluster.Retry(ctx, stepLimit, func(ctx context.Context) error {
 		a, err := s.archive(ctx)
 		if err == nil && !meta.IsStatusConditionTrue(a.Status.Conditions, v1alpha1.ConditionReady) {
-			return fmt.Errorf("the archive is not Ready: %v", meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionReady))
+			return fmt.Errorf("the archive is not Ready: %v",
+				meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionReady))
 		}
 		return err
 	})
@@ -57,7 +58,8 @@ func archived(ctx context.Context, s *site) error {
 	}
 	_, _, err := s.read(ctx, first)
 	if s.snapshots && err == nil {
-		err = s.kubectl(ctx, "create", "job", fmt.Sprint("snapshot-", s.revision), "--from=cronjob/"+jobs.ArchiveKeeperName(vault))
+		err = s.kubectl(ctx, "create", "job", fmt.Sprint("snapshot-", s.revision),
+			"--from=cronjob/"+jobs.ArchiveKeeperName(vault))
 	}
 	if err != nil {
 		return err

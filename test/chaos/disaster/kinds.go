@@ -178,5 +178,7 @@ func alter(_ context.Context, s *site) error {
 }
 
 func removeLogs(_ context.Context, s *site) error {
-	return each(s.names(), func(member string) error { return os.RemoveAll(filepath.Join(s.paths[member], "member", "wal")) })
+	return each(s.names(), func(member string) error {
+		return os.RemoveAll(filepath.Join(s.paths[member], "member", "wal"))
+	})
 }

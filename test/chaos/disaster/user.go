@@ -29,7 +29,8 @@ const manifests = `---
  spec: {replicas: %[3]d, version: %[2]q, storage: {size: 150Mi, maxSize: 2Gi}}}
 ---
 {apiVersion: quorate.dev/v1alpha1, kind: EtcdArchive, metadata: {name: vault},
- spec: {clusterName: %[1]s, %[4]s, encryption: {identitySecret: {name: keys}}, destination: {volume: {claimName: store}}}}
+ spec: {clusterName: %[1]s, %[4]s, encryption: {identitySecret: {name: keys}},
+	destination: {volume: {claimName: store}}}}
 `
 
 func (s *site) kubectl(ctx context.Context, args ...string) error {

@@ -110,15 +110,19 @@ func startsNormally(c *state.Cluster, r *state.Reseed) bool {
 
 // filledWith says what is on the new volume.
 func filledWith(r *state.Reseed) string {
+	keys := fmt.Sprintf("%d keys were", r.SeedPod.Report.Digest.Keys)
+	if r.SeedPod.Report.Digest.Keys == 1 {
+		keys = "1 key was"
+	}
 	switch report, source := r.SeedPod.Report, r.Loss.ChosenSource(); {
 	case source != nil && source.Volume != nil:
-		return fmt.Sprintf("%d keys were copied from %s (%s)", report.Digest.Keys, source.Name, source.Checked)
+		return fmt.Sprintf("%s copied from %s (%s)", keys, source.Name, source.Checked)
 	case report.Empty:
 		return foundNothing(r)
 	case report.State != "":
-		return fmt.Sprintf("%d keys were restored from the backup: the state of %s", report.Digest.Keys, report.State)
+		return fmt.Sprintf("%s restored from the backup: the state of %s", keys, report.State)
 	default:
-		return fmt.Sprintf("%d keys were copied, at revision %d", report.Digest.Keys, report.Digest.Revision)
+		return fmt.Sprintf("%s copied, at revision %d", keys, report.Digest.Revision)
 	}
 }
 
