@@ -137,8 +137,11 @@ func TestSalvage_DataTwoMinorsOlder(t *testing.T) {
 			request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+strings.TrimPrefix(w.address(name), "http://")+"/version", http.NoBody)
 			w.must(err)
 			response, err := http.DefaultClient.Do(request)
-			if err != nil {
+			if ctx.Err() != nil {
 				t.Fatalf("the cluster version has not become %s: %v", minor, err)
+			}
+			if err != nil {
+				continue // it does not listen yet
 			}
 			body, err := io.ReadAll(response.Body)
 			if w.must(errors.Join(err, response.Body.Close())); strings.Contains(string(body), `"etcdcluster":"`+minor) {

@@ -19,10 +19,15 @@ metadata:
 spec:
   minAvailable: 2
   selector:
+    matchExpressions:
+    - key: quorate.dev/role
+      operator: In
+      values:
+      - voter
+      - leaving
     matchLabels:
       app.kubernetes.io/component: member
       quorate.dev/cluster: demo
-      quorate.dev/role: voter
   unhealthyPodEvictionPolicy: IfHealthyBudget
 status:
   currentHealthy: 0
