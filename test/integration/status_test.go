@@ -100,7 +100,7 @@ func TestPrintColumns(t *testing.T) {
 			order = append(order, column.Name)
 		}
 	}
-	wantOrder := []string{"Name", "Ready", "Replicas", "Quorum", "Leader", "Version", "Age", "Action"}
+	wantOrder := []string{"Name", "Ready", "Replicas", "Quorum", "Leader", "Version", "Age", "Action", "Reason"}
 	if diff := cmp.Diff(wantOrder, order); diff != "" {
 		t.Errorf("columns without -o wide (-want +got):\n%s", diff)
 	}
@@ -110,7 +110,7 @@ func TestPrintColumns(t *testing.T) {
 	delete(got, "Age")
 	want := map[string]any{
 		"Name": "demo", "Ready": "False", "Replicas": float64(3), "Quorum": "2/3", "Leader": "demo-1",
-		"Version": "3.6.16", "Status": "Waits for demo-2", "Action": "ImageNotFound",
+		"Version": "3.6.16", "Status": "Waits for demo-2", "Action": "ImageNotFound", "Reason": "MemberUnhealthy",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("cells (-want +got):\n%s", diff)
