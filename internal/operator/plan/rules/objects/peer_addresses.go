@@ -36,10 +36,10 @@ func CheckPeerAddresses(c *state.Cluster, report planner.Reporter) {
 }
 
 // peerSlots are the slots that have or will have a member, and the one that a relocation would use. A single member
-// has no peers.
+// gets none, not even while it is relocated: DNS would keep their addresses when they are deleted a moment later.
 func peerSlots(c *state.Cluster) []int {
 	off := ptr.Deref(c.Object.Spec.PeerAddresses, "") == v1alpha1.PeerAddressesPodsOnly
-	if off || c.Replicas() == 1 && len(c.Members) <= 1 {
+	if off || c.Replicas() == 1 && (len(c.Members) <= 1 || len(c.PeerAddresses) == 0) {
 		return nil
 	}
 	var slots []int
