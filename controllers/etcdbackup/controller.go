@@ -104,11 +104,16 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		cond.Message = r.Manual.Explain(cond.Reason, "", cond.Message, maxMessage)
 	}
 	if !equality.Semantic.DeepEqual(*before, b.Status) {
-		if err := r.Client.Status().Update(ctx, b); err != nil {
-			return ctrl.Result{}, fmt.Errorf("write the status: %w", err)
-		}
+		err = r.Client.Status().Update(ctx, b)
 	}
-	return ctrl.Result{RequeueAfter: poll}, nil
+	switch {
+	case apierrors.IsConflict(err): // the cache is behind
+		return ctrl.Result{RequeueAfter: time.Second}, nil
+	case err != nil:
+		return ctrl.Result{}, fmt.Errorf("write the status: %w", err)
+	default:
+		return ctrl.Result{RequeueAfter: poll}, nil
+	}
 }
 
 // observe finds out how far the copy is, and begins it once everything exists that it needs.
