@@ -56,7 +56,7 @@ func (r *Reconciler) tryHelperPods(
 // trialRetry is how long a failed trial is reported before it is repeated, because the node may have been the cause.
 const trialRetry = 10 * time.Minute
 
-// clearTrials deletes the trial Pods that are not wanted any more, or are to be repeated.
+// clearTrials deletes the trial Pods that are no longer needed, and failed ones that are due for a retry.
 func (r *Reconciler) clearTrials(ctx context.Context, seen observation) error {
 	for _, pod := range ofComponent(seen.pods, jobs.ComponentArchiveTrial) {
 		repeat := pod.Status.Phase == corev1.PodFailed && seen.now.Sub(pod.CreationTimestamp.Time) > trialRetry

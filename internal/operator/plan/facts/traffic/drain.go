@@ -41,7 +41,7 @@ func MayLeaveServices(c *state.Cluster, m state.Member) bool {
 // proxyLag is the time that proxies and load balancers get to notice that a member has left the Services.
 const proxyLag = 2 * time.Second
 
-// WithdrawnForRemoval reports whether the member has left the Services because it is to be removed while it runs.
+// WithdrawnForRemoval reports whether the member has left the Services because it will be removed while it runs.
 func WithdrawnForRemoval(m state.Member) bool { return m.Pod != nil && !m.Pod.WithdrawnAt.IsZero() }
 
 // RemainingLag is how long such a member may still get new connections. A large clock skew causes no wait.
