@@ -34,6 +34,7 @@ jobs:
           - make e2e-upgrade
           - make --keep-going test-grafana test-argocd e2e-argocd
           - make chaos FOR=4h
+          - make chaos-life
           - make chaos-unhealed
           - make chaos-compare
           - make chaos-large

@@ -1,7 +1,7 @@
 ##@ Chaos tests
 
-## FOR: Roughly how long chaos runs, such as 8h (default 10m)
-FOR ?= 10m
+## FOR: Roughly how long chaos runs, such as 8h (default 10m, and 90m for WHAT=life)
+FOR ?= $(if $(filter chaos-life,$@),90m,10m)
 ## SEED: The seed of the first chaos plan, to repeat a run (default: random)
 SEED ?=
 ## MUTANTS: "no" makes chaos skip the operators with deliberate bugs
@@ -26,6 +26,10 @@ chaos-default: kube-up deploy bin/quorate-chaos
 .PHONY: chaos-short
 chaos-short: kube-up deploy #- Run a short chaos test with a fixed plan, as CI does
 	$(TESTCOUNT) -v -out bin/counts/chaos-short.json -module test/chaos -- -tags=e2e -count=1 -timeout 20m -run=^TestShortScenario .
+
+.PHONY: chaos-life
+chaos-life: kube-up deploy bin/quorate-chaos #- Run one cluster under faults for a long time, and check that the operator leaks nothing (FOR, SEED)
+	bin/quorate-chaos -for $(FOR) $(if $(SEED),-seed $(SEED)) life
 
 .PHONY: chaos-takeover chaos-move
 chaos-move: chaos-takeover

@@ -1,6 +1,7 @@
 // Command chaos checks that etcd under Quorate loses no acknowledged write. docs/develop/chaos.md explains it.
 //
 //	chaos [flags] run                full scenarios, with faults that are drawn from a seed
+//	chaos [flags] life               one cluster and one operator process, for as long as -for says
 //	chaos [flags] move               a scenario that begins with the takeover of a hand-written StatefulSet
 //	chaos [flags] disasters          majorities that are lost for good, and recovered as the status says
 //	chaos [flags] large SIZE         a scenario with a database of that size, such as 2Gi
@@ -53,6 +54,8 @@ func command(ctx context.Context, name string, args []string) error {
 		return r.judgeAgain(args)
 	case name == "run" && len(args) == 0:
 		do = func() error { return r.run(ctx, *seed, *length) }
+	case name == "life" && len(args) == 0:
+		do = func() error { return r.inRounds(ctx, [][]scenario.Plan{{scenario.Life(*seed, *length)}}) }
 	case name == "move" && len(args) == 0:
 		do = func() error { return r.inRounds(ctx, [][]scenario.Plan{{scenario.Takeover(*seed)}}) }
 	case name == "disasters":
@@ -72,7 +75,7 @@ func command(ctx context.Context, name string, args []string) error {
 	case name == "sample" && len(args) == 0:
 		do = func() error { return r.inRounds(ctx, [][]scenario.Plan{{scenario.Sample()}}) }
 	default:
-		return errors.New("usage: chaos [flags] run | move | disasters | large SIZE | mutants [NAME]... | " +
+		return errors.New("usage: chaos [flags] run | life | move | disasters | large SIZE | mutants [NAME]... | " +
 			"unhealed [NAME]... | compare | sample | judge DIR [DIR]")
 	}
 	if err := r.connect(ctx); err != nil {

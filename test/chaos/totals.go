@@ -43,6 +43,7 @@ func (t *totals) add(h *history.History, v *judge.Verdict) {
 	t.LongestUntrue = max(t.LongestUntrue, v.LongestUntrue)
 	t.Restores = append(t.Restores, v.Restores...)
 	t.Outcomes = append(t.Outcomes, v.Outcomes...)
+	t.Usages = append(t.Usages, v.Usages...)
 	if len(v.Findings) > 0 {
 		t.failed = append(t.failed, h.Name)
 	}
@@ -88,6 +89,9 @@ func (t *totals) report(out io.Writer) error {
 	}
 	for _, outcome := range t.Outcomes {
 		fmt.Fprintln(out, outcome)
+	}
+	for _, usage := range t.Usages {
+		fmt.Fprintln(out, usage)
 	}
 	if err := t.failure(); err != nil {
 		return err

@@ -4,18 +4,16 @@ package e2e
 
 import (
 	"context"
-	"crypto/tls"
 	"fmt"
-	"io"
 	"net/http"
 	"strings"
 	"testing"
 	"time"
 
-	authenticationv1 "k8s.io/api/authentication/v1"
 	corev1 "k8s.io/api/core/v1"
-	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/test/framework"
 )
 
 // Ports of the operator, as its Deployment names them.
@@ -30,7 +28,7 @@ func (w *world) fetch(url, token string) (code int, body string) {
 	w.t.Helper()
 	w.eventually("getting "+url, time.Minute, func(ctx context.Context) string {
 		var err error
-		if code, body, err = tryFetch(ctx, url, token); err != nil {
+		if code, body, err = framework.Fetch(ctx, url, token); err != nil {
 			return err.Error()
 		}
 		return ""
@@ -38,48 +36,20 @@ func (w *world) fetch(url, token string) (code int, body string) {
 	return code, body
 }
 
-func tryFetch(ctx context.Context, url, token string) (int, string, error) {
-	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
-	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
-		return 0, "", err
-	}
-	if token != "" {
-		request.Header.Set("Authorization", "Bearer "+token)
-	}
-	c := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
-	response, err := c.Do(request)
-	if err != nil {
-		return 0, "", err
-	}
-	defer func() { _ = response.Body.Close() }()
-	body, err := io.ReadAll(response.Body)
-	return response.StatusCode, string(body), err
-}
-
 // token returns the token of a new service account.
 func (w *world) token(account string) string {
 	w.t.Helper()
-	accounts := w.Clientset.CoreV1().ServiceAccounts(w.namespace)
-	_, err := accounts.Create(w.ctx, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: account}}, metav1.CreateOptions{})
+	token, err := w.Token(w.ctx, w.namespace, account)
 	w.must(err)
-	request, err := accounts.CreateToken(w.ctx, account, &authenticationv1.TokenRequest{}, metav1.CreateOptions{})
-	w.must(err)
-	return request.Status.Token
+	return token
 }
 
 // metricsReader is the token of a new service account that may read the metrics.
 func (w *world) metricsReader(account string) string {
 	w.t.Helper()
-	binding := &rbacv1.ClusterRoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: w.namespace},
-		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "quorate-metrics-reader"},
-		Subjects:   []rbacv1.Subject{{Kind: "ServiceAccount", Name: account, Namespace: w.namespace}},
-	}
-	w.must(w.Client.Create(w.ctx, binding))
-	w.t.Cleanup(func() { _ = w.Client.Delete(context.Background(), binding) })
-	return w.token(account)
+	token, err := w.MetricsToken(w.ctx, w.namespace, account)
+	w.must(err)
+	return token
 }
 
 // lacksSeries returns a message if the metrics lack the text, or "".

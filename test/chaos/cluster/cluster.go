@@ -42,6 +42,8 @@ type Cluster struct {
 	looks   []history.Look
 	acts    []history.Act
 	crashes []history.Act
+	// voters are by the UID of the Pod.
+	voters map[string]raftVoters
 }
 
 // Objects are what the API server last said. Nobody may change them.
@@ -50,14 +52,16 @@ type Objects struct {
 	// Pods of members, by name.
 	Pods corev1.PodList
 	// Source has the Pods of the etcd that the cluster takes over, if any.
-	Source  corev1.PodList
-	secrets corev1.SecretList
-	lease   coordinationv1.Lease
+	Source       corev1.PodList
+	OperatorNode string
+	secrets      corev1.SecretList
+	lease        coordinationv1.Lease
 }
 
 // New starts the clock of a scenario.
 func New(env *framework.Environment, namespace string) *Cluster {
 	c := &Cluster{Environment: env, Namespace: namespace, Epoch: time.Now(), looks: []history.Look{{}}}
+	c.voters = map[string]raftVoters{}
 	c.objects.Store(&Objects{})
 	return c
 }
@@ -87,10 +91,13 @@ func (c *Cluster) readObjects(ctx context.Context) {
 		client.IgnoreNotFound(c.Client.Get(ctx,
 			client.ObjectKey{Namespace: framework.OperatorNamespace, Name: metadata.OperatorLease}, &o.lease)),
 	)
-	if err == nil {
+	operators, errOperators := c.OperatorPods(ctx) // a container's last exit stays in its status for a later read
+	for _, pod := range operators {
+		o.OperatorNode = pod.Spec.NodeName
+	}
+	if err == nil && errOperators == nil {
 		c.objects.Store(o)
 	}
-	operators, _ := c.OperatorPods(ctx) // a container's last exit stays in its status, so a later read finds it
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, crash := range framework.Crashes(operators) {

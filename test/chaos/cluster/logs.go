@@ -28,7 +28,9 @@ func (c *Cluster) followLogs(ctx context.Context, dir string) error {
 			for _, file := range files {
 				var lines []byte
 				lines, read[file] = linesFrom(file, read[file])
-				pod := strings.Split(filepath.Base(filepath.Dir(filepath.Dir(file))), "_")[1]
+				names := strings.Split(filepath.Base(filepath.Dir(filepath.Dir(file))), "_")
+				pod, uid := names[1], names[2]
+				c.noteVoters(uid, lines)
 				if namespace == framework.OperatorNamespace {
 					pod = "operator"
 					c.noteActs(lines)

@@ -21,6 +21,10 @@ const (
 	Busy
 	// Permanent says that no one heals it. Its length is the deadline for the operator to repair it or name an action.
 	Permanent
+	// StopsOperator says that the operator's process may exit.
+	StopsOperator
+	// WholeNode says that it hits all Pods on the target's node, which may include the operator.
+	WholeNode
 )
 
 // Kind is a way to go wrong.
@@ -38,9 +42,9 @@ var (
 	EtcdKilled   = Kind{"etcd killed", Member | Instant, (*scene).killEtcd}
 	EtcdPaused   = Kind{"etcd paused", Member, (*scene).pauseEtcd}
 	PeersCut     = Kind{"cut from peers", Member | Machine, (*scene).cutFromPeers}
-	Blackout     = Kind{"power loss of all", Machine, (*scene).blackoutAll}
+	Blackout     = Kind{"power loss of all", Machine | StopsOperator, (*scene).blackoutAll}
 	VolumeWiped  = Kind{"volume wiped", Member | Machine | Destroys | Instant, (*scene).wipeVolume}
-	BetweenSteps = Kind{"operator killed", Control | Busy, (*scene).killOperatorAfterSteps}
+	BetweenSteps = Kind{"operator killed", Control | Busy | StopsOperator, (*scene).killOperatorAfterSteps}
 	// Amnesia is beyond the budget for harm, so that no plan draws it.
 	Amnesia = Kind{"all volumes wiped", Member | Machine | Destroys | Instant, (*scene).wipeAllVolumes}
 )
@@ -52,22 +56,22 @@ func Kinds() []Kind {
 		EtcdPaused,
 		{"Pod deleted", Member | Instant, (*scene).deletePod},
 		{"node drained", Member | Machine, (*scene).drainNode},
-		{"node cut off", Member | Machine, (*scene).partitionNode},
+		{"node cut off", Member | Machine | WholeNode, (*scene).partitionNode},
 		PeersCut,
 		{"two members cut", Member | Machine, (*scene).cutPair},
-		{"lossy link", Member | Machine, (*scene).losePackets},
-		{"slow link", Member | Machine, (*scene).slowLink},
+		{"lossy link", Member | Machine | WholeNode, (*scene).losePackets},
+		{"slow link", Member | Machine | WholeNode, (*scene).slowLink},
 		{"disk hangs", Member | Machine, (*scene).freezeVolume},
 		{"volume full", Member | Machine, (*scene).fillVolume},
-		{"power loss", Member | Machine, (*scene).blackoutOne},
+		{"power loss", Member | Machine | WholeNode, (*scene).blackoutOne},
 		Blackout,
 		VolumeWiped,
 		{"volume damaged", Member | Machine | Destroys | Instant, (*scene).damageVolume},
 		{"volume lost", Member | Machine | Destroys | Instant, (*scene).loseVolume},
 		BetweenSteps,
-		{"operator absent", Control, (*scene).removeOperator},
+		{"operator absent", Control | StopsOperator, (*scene).removeOperator},
 		{"operator cut off", Control | Machine, (*scene).cutOperator},
 		{"two operators", Control | Busy, (*scene).addOperator},
-		{"API server killed", Control, (*scene).killAPIServer},
+		{"API server killed", Control | StopsOperator, (*scene).killAPIServer},
 	}
 }

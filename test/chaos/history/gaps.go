@@ -26,7 +26,9 @@ func (h *History) Gaps() []Span {
 			gaps, last = append(gaps, Span{last, moment}), moment
 		}
 	}
-	return gaps
+	return slices.DeleteFunc(gaps, func(gap Span) bool {
+		return slices.ContainsFunc(h.Steps, func(s Step) bool { return s.Idle && s.Overlaps(gap) })
+	})
 }
 
 // LongestGap is the longest gap that touches a span.

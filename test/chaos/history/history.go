@@ -19,6 +19,10 @@ type History struct {
 	Acts     []Act
 	// Crashes are the panics and crashes of the operator.
 	Crashes []Act
+	// WrongVoters are the times at which raft on a member did not count the listed voters.
+	WrongVoters []Act `json:",omitempty"`
+	// Usages are read after each step of a long life.
+	Usages []Usage `json:",omitempty"`
 	// Unfinished says why the scenario did not reach its end.
 	Unfinished string
 }
@@ -81,6 +85,16 @@ type Step struct {
 	Name string
 	// StopsAll says that the user asked for a time without members.
 	StopsAll bool
+	// Idle says that the clients sent nothing.
+	Idle bool `json:",omitempty"`
+}
+
+// Usage is what the operator used while so many members served.
+type Usage struct {
+	At      time.Duration
+	Members int
+	// Heap and Resident are in bytes. Started is the Unix time at which the process started.
+	Goroutines, Heap, Resident, Started float64
 }
 
 // Fault is something that was made to go wrong.

@@ -26,6 +26,8 @@ const (
 	Untrue     Kind = "UNTRUE"     // a condition contradicted etcd for too long
 	Stuck      Kind = "STUCK"      // a fault was neither repaired nor reported with an action that works
 	Crash      Kind = "CRASH"      // the operator panicked or crashed
+	Voters     Kind = "VOTERS"     // raft on a member did not count the listed voters
+	Leak       Kind = "LEAK"       // the operator's memory or goroutines grew
 	Unfinished Kind = "UNFINISHED" // the scenario did not reach its end
 )
 
@@ -53,6 +55,8 @@ type Verdict struct {
 	Restores      []Loss
 	// Outcomes are those of the faults that no one healed.
 	Outcomes []Outcome
+	// Usages describe what the operator used during a long life.
+	Usages []string
 
 	chapters []*chapter
 }
@@ -100,6 +104,10 @@ func Judge(h *history.History) *Verdict {
 	v.checkConditions(h)
 	v.checkQuorum(h)
 	v.checkUnhealed(h)
+	v.checkUsage(h)
+	for _, wrong := range h.WrongVoters {
+		v.find(Voters, wrong.At, "%s", wrong.What)
+	}
 	for _, crash := range h.Crashes {
 		v.find(Crash, crash.At, "%s", crash.What)
 	}

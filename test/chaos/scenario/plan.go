@@ -17,12 +17,22 @@ type Plan struct {
 	// Seed decides what the clients ask.
 	Seed  uint64
 	Steps []Step
+	// next draws the later steps of a Life.
+	next func(now time.Duration) []Step
 	// pace is the mean pause between two calls of a client, if it is not the usual one.
 	pace time.Duration
 	// preloaded says that the database is filled before the clients begin.
 	preloaded bool
 	// attachable gives the members and the archive volumes that move between nodes.
 	attachable bool
+}
+
+// after returns the steps that follow those that have ended by that time; none at the end.
+func (p Plan) after(now time.Duration) []Step {
+	if p.next == nil {
+		return nil
+	}
+	return p.next(now)
 }
 
 func (p Plan) storageClass() string {
@@ -40,7 +50,7 @@ func (p Plan) String() string {
 		for _, f := range step.Faults {
 			faults = append(faults, f.String())
 		}
-		fmt.Fprintf(&b, "  %-16s %s\n", step.Name, strings.Join(faults, "; "))
+		fmt.Fprintf(&b, "  %-26s %s\n", step.title(), strings.Join(faults, "; "))
 	}
 	return b.String()
 }
@@ -56,19 +66,26 @@ const (
 // Draw plans a whole scenario, in which each step meets a fault and each kind of fault happens once.
 func Draw(seed uint64) Plan {
 	random := rand.New(rand.NewPCG(seed, 0))
-	steps := fullScenario()
-	for !deal(random, steps) {
-		steps = fullScenario()
+	once := interleave(random, []Step{upgrade(etcd36), upgrade(etcd37)}, []Step{addUser()})
+	steps := slices.Concat([]Step{createWithArchive()}, drawOperations(random, 0, once...), []Step{restore()})
+	steps = withFaults(random, fault.Kinds(), steps)
+	return Plan{Name: fmt.Sprint("seed-", seed), Seed: seed, Steps: steps, attachable: seed%2 == 1}
+}
+
+// withFaults spreads one fault of each kind over the steps, which must have room for them.
+func withFaults(random *rand.Rand, kinds []fault.Kind, plain []Step) []Step {
+	steps := slices.Clone(plain)
+	for !deal(random, kinds, steps) {
+		steps = slices.Clone(plain)
 	}
 	for _, step := range steps {
 		schedule(random, step.Faults)
 	}
-	return Plan{Name: fmt.Sprint("seed-", seed), Seed: seed, Steps: steps, attachable: seed%2 == 1}
+	return steps
 }
 
 // deal gives each kind to a step, and reports whether all found one and no step stayed empty.
-func deal(random *rand.Rand, steps []Step) bool {
-	kinds := fault.Kinds()
+func deal(random *rand.Rand, kinds []fault.Kind, steps []Step) bool {
 	for _, k := range random.Perm(len(kinds)) {
 		order := random.Perm(len(steps))
 		i := slices.IndexFunc(order, func(i int) bool { return steps[i].takes(kinds[k]) })

@@ -82,9 +82,11 @@ func (s *scenario) allSteps(ctx context.Context) error {
 		return err
 	}
 	s.say("namespace %s, at %s", s.Namespace, s.Epoch.UTC().Format("15:04:05.0 MST"))
-	for _, step := range s.plan.Steps {
-		if err := s.take(ctx, step); err != nil {
-			return fmt.Errorf("step %q: %w", step.Name, err)
+	for steps := s.plan.Steps; len(steps) > 0; steps = s.plan.after(s.Now()) {
+		for _, step := range steps {
+			if err := s.take(ctx, step); err != nil {
+				return fmt.Errorf("step %q: %w", step.Name, err)
+			}
 		}
 	}
 	if len(s.Acts()) == 0 {

@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/chaos/fault"
 	"github.com/quorate/quorate/test/chaos/history"
+	"github.com/quorate/quorate/test/chaos/traffic"
 )
 
 // Releases of etcd that the local Kubernetes has.
@@ -25,6 +26,7 @@ type Step struct {
 	Name   string
 	Faults []fault.Fault
 
+	load traffic.Load
 	// prepare runs once, before the step and its faults.
 	prepare action
 	// begin asks for the step. With a delay, the faults come first.
@@ -46,22 +48,12 @@ func (s Step) with(faults ...fault.Fault) Step {
 	return s
 }
 
-func fullScenario() []Step {
-	return []Step{
-		createWithArchive(),
-		{Name: "3 to 5", begin: edit(`{"replicas": 5}`)},
-		upgrade(etcd36),
-		upgrade(etcd37),
-		{Name: "edit", done: (*scenario).allRestarted, begin: edit(`{"storage": {"size": "768Mi"},
-			"etcd": {"snapshotCount": 500}, "podTemplate": {"spec": {"resources": {"requests": {"memory": "128Mi"}}}}}`)},
-		{Name: "rotate CAs", begin: edit(`{"tls": {"caRotation": "once"}}`), done: (*scenario).rotated},
-		{Name: "replace", begin: (*scenario).replace, done: (*scenario).replaced},
-		{Name: "users", begin: (*scenario).createUser, meanwhile: (*scenario).becomeUser},
-		{Name: "5 to 3", begin: edit(`{"replicas": 3}`)},
-		{Name: "hibernate", begin: edit(`{"hibernated": true}`), spared: fault.Member, stopsAll: true},
-		{Name: "wake", begin: edit(`{"hibernated": false}`), stopsAll: true},
-		restore(),
+// title names the step and its load.
+func (s Step) title() string {
+	if s.load == traffic.Steady {
+		return s.Name
 	}
+	return fmt.Sprintf("%s (%s)", s.Name, s.load)
 }
 
 func createWithArchive() Step {

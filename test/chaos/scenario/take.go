@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/test/chaos/cluster"
 	"github.com/quorate/quorate/test/chaos/fault"
 	"github.com/quorate/quorate/test/chaos/history"
+	"github.com/quorate/quorate/test/chaos/traffic"
 	"github.com/quorate/quorate/test/framework"
 )
 
@@ -22,26 +23,58 @@ const (
 	stepLimit = 6 * time.Minute
 	// UnattendedLimit is how long Pods without an operator get to become a whole cluster again.
 	UnattendedLimit = 30 * time.Second
+	// logTime is how long a line may take to reach a log file and be read.
+	logTime = 10 * time.Second
 	// calmTime passes after the faults, so that no look from before them ends the step.
 	calmTime = 2 * time.Second
 )
 
 // take does one step with its faults, and waits until the cluster is whole.
 func (s *scenario) take(ctx context.Context, step Step) error {
+	if s.traffic != nil {
+		s.traffic.SetLoad(step.load)
+	}
 	if step.prepare != nil {
 		if err := step.prepare(s, ctx); err != nil {
 			return err
 		}
 	}
-	s.say("%s", step.Name)
+	s.say("%s", step.title())
 	s.before = s.Look()
-	record := history.Step{Name: step.Name, StopsAll: step.stopsAll, Span: history.Span{From: s.Now()}}
+	record := history.Step{Name: step.Name, StopsAll: step.stopsAll, Idle: step.load == traffic.Idle}
+	record.From = s.Now()
 	err := s.disturb(ctx, step)
 	if err == nil {
 		err = s.awaitEnd(ctx, step)
 	}
 	record.To = s.Now()
 	s.history.Steps = append(s.history.Steps, record)
+	if err != nil || step.early || s.unattended {
+		return err
+	}
+	return s.inspect(ctx)
+}
+
+// inspect records what clients cannot see, while the cluster is at rest.
+func (s *scenario) inspect(ctx context.Context) error {
+	err := cluster.Retry(ctx, logTime, func(context.Context) error { return s.CheckRaftVoters(s.Look()) })
+	if err != nil && ctx.Err() == nil {
+		s.history.WrongVoters = append(s.history.WrongVoters, history.Act{At: s.Now(), What: err.Error()})
+		s.say("  %v", err)
+	}
+	if s.plan.next == nil {
+		return nil
+	}
+	return s.retry(ctx, (*scenario).readUsage)
+}
+
+func (s *scenario) readUsage(ctx context.Context) error {
+	u, err := s.OperatorUsage(ctx)
+	if err == nil {
+		s.history.Usages = append(s.history.Usages, u)
+		s.say("  operator: %.0f goroutines, %.1f MiB of heap, %.0f MiB resident", u.Goroutines, u.Heap/(1<<20),
+			u.Resident/(1<<20))
+	}
 	return err
 }
 

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -38,6 +39,9 @@ type Traffic struct {
 	ids     identity.Provider
 	stop    context.CancelFunc
 	running sync.WaitGroup
+
+	idle      atomic.Bool
+	largeLeft atomic.Int64
 
 	mu      sync.Mutex
 	chapter history.Chapter

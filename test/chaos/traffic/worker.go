@@ -34,6 +34,9 @@ func (w *worker) work(ctx context.Context) {
 	w.changed = map[string]int64{}
 	turn, failed := w.client, false
 	for cluster.Sleep(ctx, time.Duration(w.random.Int64N(int64(2*w.traffic.pace)))) {
+		if w.traffic.idle.Load() {
+			continue
+		}
 		var err error
 		switch w.etcd, err = w.traffic.voter(turn); {
 		case err != nil:
@@ -66,7 +69,7 @@ func (w *worker) draw() clientv3.Op {
 	case roll < 35:
 		return clientv3.OpGet(Prefix, clientv3.WithPrefix(), clientv3.WithRev(w.revision))
 	case roll < 70:
-		return clientv3.OpPut(key, w.unique())
+		return clientv3.OpPut(key, w.value())
 	case roll < 80:
 		return clientv3.OpDelete(key)
 	case roll < 85:
