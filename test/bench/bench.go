@@ -76,7 +76,7 @@ func (r *results) measureParts(ctx context.Context, e *framework.Environment, o 
 	for _, part := range []struct {
 		name    string
 		measure func(context.Context, *framework.Environment, options, *results) error
-	}{{partThroughput, throughputTurns}, {partPlanned, plannedTurns}} {
+	}{{partThroughput, throughputTurns}, {partPlanned, plannedTurns}, {partDNSCache, cacheTurns}} {
 		if !o.wants(part.name) {
 			continue
 		}

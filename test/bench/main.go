@@ -60,6 +60,7 @@ const (
 
 	partThroughput = "throughput"
 	partPlanned    = "planned"
+	partDNSCache   = "dns-cache"
 )
 
 // parts are all of them.
@@ -67,7 +68,7 @@ func parts() []string {
 	return []string{
 		partIssue, partCreate, partScale, partVolume, partKill, partLeader, partAllPods, partWake, partRestart,
 		partUpgrade, partRepair, partSlowDisk, partHungDisk, partOnOffDisk, partWrongMTU, partIsolated, partLossyLink,
-		partStarved, partBursts, partThrottled, partThroughput, partPlanned, partRest,
+		partStarved, partBursts, partThrottled, partThroughput, partPlanned, partDNSCache, partRest,
 	}
 }
 

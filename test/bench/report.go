@@ -36,6 +36,7 @@ type results struct {
 	// Throughput has the kind of port in place of a size.
 	Throughput []measurement    `json:"throughput,omitempty"`
 	Planned    []*plannedResult `json:"planned,omitempty"`
+	Caches     []cacheResult    `json:"dnsCaches,omitempty"`
 
 	root string
 }
@@ -61,6 +62,7 @@ func (r *results) print(out io.Writer) error {
 	r.printClients(line)
 	r.printThroughput(line)
 	r.printPlanned(line)
+	r.printCaches(line)
 	return t.Flush()
 }
 
