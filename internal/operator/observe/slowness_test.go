@@ -168,6 +168,27 @@ func TestReadSlowness_RelapseIsAvoidedForLonger(t *testing.T) {
 	}
 }
 
+func TestReadSlowness_SuspicionEndsWithItsSymptom(t *testing.T) {
+	s, late := &latencyTest{}, behaviors{{read: 900}, {read: 900}, {read: 900}}
+	for _, step := range []struct {
+		when    string
+		seconds int
+		members behaviors
+		want    string
+	}{
+		{"while reads are late", 10, late, "0 suspected"},
+		{"soon after they are prompt again", 20, behaviors{}, ""},
+		{"a minute later", 60, behaviors{}, ""},
+		{"in a relapse under the same leader", 10, late, "0 suspected"},
+		{"for most of the next hour", 3500, behaviors{}, "0 suspected"},
+		{"after that hour", 100, behaviors{}, ""},
+	} {
+		if got := s.run(step.seconds, step.members); got != step.want {
+			t.Fatalf("%s: got %q, want %q", step.when, got, step.want)
+		}
+	}
+}
+
 func TestReadSlowness_IdleClusterCostsNothing(t *testing.T) {
 	s := &latencyTest{idle: true}
 	if s.run(600, behaviors{}); s.scrapes.Load() != 0 || s.last.Etcd.MeasureAgain != 0 || s.last.Etcd.Written {

@@ -176,14 +176,14 @@ func (l *latency) judgeMajority(c *state.Cluster) {
 	lateFor := func(share time.Duration) bool {
 		return l.majority(func(m memberLatency) bool { return m.lateTime() >= share && !m.verdict.Outlier })
 	}
-	s := &l.suspicion
-	s.ended = s.ended || !s.relapsed && !l.lateWithin(c.Now, quietGap)
+	s, quiet := &l.suspicion, !l.lateWithin(c.Now, quietGap)
+	s.ended = s.ended || !s.relapsed && quiet
 	switch {
 	case s.member != 0 && c.Now.Sub(s.since) >= time.Hour:
 		*s = suspicion{}
 	case !lateFor(suspectShare):
 		l.shared = state.Slowness{}
-	case l.shared.Cause != "":
+	case l.shared.Cause != "", quiet:
 	case (s.member == 0 || s.member == l.leader && s.ended) && l.followersAreFine(c):
 		*s = suspicion{member: l.leader, since: c.Now, relapsed: s.member != 0}
 	case lateFor(sharedShare):
