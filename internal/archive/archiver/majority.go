@@ -92,8 +92,11 @@ func (a *Archiver) findMajority(ctx context.Context, member uint64) (found, agre
 			return true, false, heard
 		}
 	}
-	found = !contradicted(views, member) && a.metricsShowOneLeader(ctx)
-	return found, found, heard
+	if contradicted(views, member) {
+		return false, false, heard
+	}
+	found, agrees = a.metricsShowOneLeader(ctx, member)
+	return found, agrees, heard
 }
 
 // contradicted reports whether the member answered, and another one names a different leader. Metrics cannot show that.
@@ -120,10 +123,11 @@ func hasMajority(views map[uint64]view, v view) bool {
 }
 
 // metricsShowOneLeader reports whether one voter leads, and a majority has a leader. Metrics do not name the leader,
-// but they also reach the members that are left out of the Services.
-func (a *Archiver) metricsShowOneLeader(ctx context.Context) bool {
+// but they also reach the members that are left out of the Services. The member agrees only if its own metrics
+// count, because it could be a second leader.
+func (a *Archiver) metricsShowOneLeader(ctx context.Context, member uint64) (found, agrees bool) {
 	if a.MetricsOf == nil {
-		return false
+		return false, false
 	}
 	var voters []*pb.Member
 	askAll(ctx, a.Client, confirmTime, readVoters, func(_ uint64, list []*pb.Member) bool { voters = list; return true })
@@ -134,10 +138,14 @@ func (a *Archiver) metricsShowOneLeader(ctx context.Context) bool {
 			m, _ := a.hashes.read.marks(ctx, a.MetricsOf(voter)) // an unreachable member counts as neither
 			leaders.Add(m.isLeader)
 			led.Add(m.hasLeader)
+			if voter.ID == member {
+				agrees = m.hasLeader == 1
+			}
 		})
 	}
 	group.Wait()
-	return leaders.Load() == 1 && int(led.Load()) >= quorum.Majority(len(voters))
+	found = leaders.Load() == 1 && int(led.Load()) >= quorum.Majority(len(voters))
+	return found, found && agrees
 }
 
 func readVoters(ctx context.Context, conn *grpc.ClientConn) (member uint64, voters []*pb.Member, err error) {

@@ -236,6 +236,13 @@ func testStaleVoters(t *testing.T, stepsDown bool) {
 
 	c.electWithoutA(stepsDown)
 	time.Sleep(5 * confirmTime) // all Services still lead to a
+	unreadable, nowhere := c.options("a"), "http://"+etcdtest.UnusedAddress(t)
+	unreadable.MetricsOf = func(m *pb.Member) string {
+		return strings.Replace(m.ClientURLs[0], c.Member("a").ClientURL, nowhere, 1) + "/metrics"
+	}
+	if _, err := Take(t.Context(), unreadable, false); err == nil {
+		t.Fatal("a was backed up because the metrics of the others show a leader")
+	}
 	c.route("b", "a", "b", "c")
 	c.nextWatch.Store(c.Client("a"))
 	for range 3 {
