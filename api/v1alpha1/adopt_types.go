@@ -25,7 +25,7 @@ type AdoptSpec struct {
 	// +optional
 	ClientSecret *AdoptSecret `json:"clientSecret,omitempty"`
 
-	// takeOver is your consent to stop all writes to the source and copy its data. Set it to status.takeOver.sourceID.
+	// takeOver is your approval to stop all writes to the source and copy its data. Set it to status.takeOver.sourceID.
 	// While it is unset, the source is only read, for a trial copy. Removing it before the switch cancels the takeover.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
@@ -104,7 +104,7 @@ type TakeOverStatus struct {
 	CopyTime *metav1.Duration `json:"copyTime,omitempty"`
 
 	// warnings say what may fail for clients during or after the takeover. They do not block it, so read them before you
-	// consent. They are removed once the takeover has a result.
+	// approval. They are removed once the takeover has a result.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16
@@ -116,7 +116,7 @@ type TakeOverStatus struct {
 	ShortestLease *metav1.Duration `json:"shortestLease,omitempty"`
 
 	// fenceID is the member ID that the fence, a CORRUPT alarm, names, in hexadecimal. It is set once the takeover has
-	// your consent.
+	// your approval.
 	// +optional
 	FenceID *string `json:"fenceID,omitempty"`
 

@@ -32,7 +32,7 @@ func (o outgrown) Error() string { return fmt.Sprintf("the database has %d bytes
 func (o *fillOptions) flags(fs *flag.FlagSet) {
 	o.target.Flags(fs)
 	fs.BoolVar(&o.startIfEmpty, "start-if-empty", false,
-		"wait until no archiver writes to the folder, and start without data if it holds no history")
+		"wait until no archiver writes to the folder, and start without data if it holds no lineage")
 	fs.Int64Var(&o.maxQuota, "max-quota", 0, "report the size of a database above --quota, unless that is this large")
 	fs.Func("cluster-id", "status.clusterID of the EtcdCluster that asks for the restore", hexID(&o.target.Cluster))
 	fs.Func("replaces", "spec.restore.replaces of that EtcdCluster", hexID(&o.target.Replaces))
@@ -73,7 +73,7 @@ func (o *fillOptions) fillFrom(
 }
 
 // startsEmpty reports whether the error of fill means that the cluster starts without data.
-// Invariant: the spec asks for that, and the store has answered that the folder holds no history.
+// Invariant: the spec asks for that, and the store has answered that the folder holds no lineage.
 func (o *fillOptions) startsEmpty(err error) bool {
 	return o.startIfEmpty && errors.Is(err, archive.ErrEmpty)
 }

@@ -23,7 +23,7 @@ func sourceFlags(flags *flag.FlagSet, job *takeover.Job) {
 			job.Access.Secret, err = readSourceSecret(dir)
 			return err
 		})
-	flags.Func("take-over", "cluster ID of the source in hexadecimal, as consent to fence it (default: a trial copy)",
+	flags.Func("take-over", "cluster ID of the source in hexadecimal, as approval to fence it (default: a trial copy)",
 		hexID(&job.Copier.Consent))
 	flags.StringVar(&job.DNSProbe, "resolve", "", "DNS name that a trial copy looks up, to test the cluster's DNS")
 	flags.BoolVar(&job.Copier.Tried, "tried", false, "a trial copy of this source has passed")

@@ -65,7 +65,7 @@ func newArchiver(o archiver.Options, storage store.Store) (*archiver.Archiver, *
 }
 
 func supersedesFlag(fs *flag.FlagSet, lineages *[]string) {
-	fs.Func("supersedes", "lineages that this cluster's history supersedes, comma-separated", func(s string) error {
+	fs.Func("supersedes", "lineages that this cluster supersedes, comma-separated", func(s string) error {
 		*lineages = strings.Split(s, ",")
 		return nil
 	})

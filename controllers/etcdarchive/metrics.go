@@ -35,7 +35,7 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 		gaps: gauge("gaps", "Number of time ranges in the archive that cannot be restored."),
 		newGaps: gauge("new_gaps",
 			"Number of gaps that are still open or were found in the last 24 hours."),
-		stored:      gauge("stored_bytes", "Size of the archive's current history in the store, in bytes."),
+		stored:      gauge("stored_bytes", "Size of the archive's current lineage in the store, in bytes."),
 		interval:    gauge("interval_seconds", "Interval at which new writes are uploaded, in seconds."),
 		restoreTest: gauge("rehearsal_interval_seconds", "Interval between restore tests, in seconds."),
 		info:        gauge("info", "Always 1, with the name of the archived cluster as a label.", "cluster"),

@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
-// rivalry returns the problem if the folder holds another history that a restore of the newest state could mean.
+// rivalry returns the problem if the folder holds another lineage that a restore of the newest state could mean.
 func (o observation) rivalry(a *v1alpha1.EtcdArchive) reasons.Problems {
 	if o.cluster == nil || o.cluster.Status.ClusterID == nil {
 		return nil
@@ -38,7 +38,7 @@ func (o observation) rivalry(a *v1alpha1.EtcdArchive) reasons.Problems {
 		}
 	}
 	return reasons.Problems{
-		reasons.SeveralHistories.With(fmt.Sprintf("the backup folder of cluster %s also holds another history, so a "+
+		reasons.SeveralHistories.With(fmt.Sprintf("the backup folder of cluster %s also holds another lineage, so a "+
 			"restore of the newest state would be refused: %s", id, describeRivals(rivals))).About(id).
 			Do(reasons.CompareHistories.With(a.Name, a.Namespace, supersede(a, rivals))),
 	}

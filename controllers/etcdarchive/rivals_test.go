@@ -54,7 +54,7 @@ func TestStatus_OtherHistoryRequiresAction(t *testing.T) {
 		"the stanza stops before a hole": {
 			seen: rivaled("beef", true, holed), reason: "StartedEmpty", contains: "{lineage: lost, revision: 500}",
 		},
-		"with several histories, none is chosen": {
+		"with several lineages, none is chosen": {
 			seen: rivaled("beef", true, lost, other), reason: "StartedEmpty", contains: "{lineage: ONE-OF-THESE}",
 		},
 		"the empty start was confirmed":            {seen: rivaled("beef", true, lost), supersedes: "x, lost", reason: "None"},

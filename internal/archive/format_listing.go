@@ -97,7 +97,7 @@ func confirmEmpty(ctx context.Context, storage store.Store) error {
 			return errChanging
 		}
 		if strings.HasSuffix(o.Name, fullSuffix) || strings.HasSuffix(o.Name, logname.SegmentSuffix) {
-			return Refuse(fmt.Errorf("the folder has backups, such as %s, but not directly in a history: check the prefix "+
+			return Refuse(fmt.Errorf("the folder has backups, such as %s, but not directly in a lineage: check the prefix "+
 				"and the folder", o.Name))
 		}
 	}

@@ -68,7 +68,7 @@ func (a answer) selected() (history, error) {
 	if h, found := a.own(); found {
 		return h, nil
 	}
-	return history{}, Refuse(errors.New("the archive has no history of this cluster yet. Choose another with --lineage: " +
+	return history{}, Refuse(errors.New("the archive has no lineage of this cluster yet. Choose another with --lineage: " +
 		labels(a.all, a.all)))
 }
 

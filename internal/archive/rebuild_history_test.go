@@ -42,7 +42,7 @@ func TestChoose_History(t *testing.T) {
 		"a time before the disaster":                        {[]history{lost, empty}, Target{Time: day(2).Add(-time.Hour)}, "lost"},
 		"a time after it":                                   {[]history{lost, empty}, Target{Time: day(2).Add(time.Minute)}, "empty"},
 		"a revision that only one had":                      {[]history{lost, empty}, Target{Revision: 300}, "lost"},
-		"a revision that both had":                          {[]history{lost, empty}, Target{Revision: 30}, "several histories"},
+		"a revision that both had":                          {[]history{lost, empty}, Target{Revision: 30}, "several lineages"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

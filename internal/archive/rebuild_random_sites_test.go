@@ -172,7 +172,7 @@ func (w *sites) recover(lost *site) *site {
 	return s
 }
 
-// dismiss has the owner of a cluster declare another history superseded.
+// dismiss has the owner of a cluster declare another lineage superseded.
 func (w *sites) dismiss(own, other *site) {
 	r, err := Rivals(w.t.Context(), w.storage, own.lineage, nil, w.now)
 	w.must(err)

@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
-// ErrEmpty means that the store responded, and that the folder holds no history at all.
+// ErrEmpty means that the store responded, and that the folder holds no lineage at all.
 var ErrEmpty = Refuse(errors.New("there is no archive at this location"))
 
 // Refuse marks an error that retrying does not fix.
@@ -49,13 +49,13 @@ func labels(some, all []history) string {
 	return listed(texts, "; ")
 }
 
-// ambiguous is the refusal of a target that matches several histories.
+// ambiguous is the refusal of a target that matches several lineages.
 func (t Target) ambiguous(could, all []history) error {
 	how := "with --lineage"
 	if t.Cluster != 0 {
 		how = "in spec.restore.to.lineage (in place of ifEmpty, if that is set)"
 	}
-	return Refuse(fmt.Errorf("several histories match, so choose one %s: %s", how, labels(could, all)))
+	return Refuse(fmt.Errorf("several lineages match, so choose one %s: %s", how, labels(could, all)))
 }
 
 // asked identifies a one-time restore within its lineage. It is "" for the newest state, which is never stale. It is

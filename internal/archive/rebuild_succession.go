@@ -101,7 +101,7 @@ func (h history) origin() salvage.Origin {
 	return salvage.Origin{}
 }
 
-// restoredUntracedAfter reports whether h began after another history with data that an earlier release restored,
+// restoredUntracedAfter reports whether h began after another lineage with data that an earlier release restored,
 // without recording from where.
 func (h history) restoredUntracedAfter(earlier history) bool {
 	return h.origin().Cluster == 0 && h.Cluster != earlier.Cluster && h.Created.After(earlier.Created) &&

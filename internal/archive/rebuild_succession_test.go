@@ -67,7 +67,7 @@ func (w *sites) askTime() string {
 	at := rapid.SampledFrom(slices.SortedFunc(maps.Keys(w.running), time.Time.Compare)).Draw(w.t, "time")
 	p, err := Find(w.t.Context(), w.storage, Target{Time: at})
 	if err != nil {
-		if !Refused(err) || len(w.running[at]) == 1 && !strings.Contains(err.Error(), "several histories") {
+		if !Refused(err) || len(w.running[at]) == 1 && !strings.Contains(err.Error(), "several lineages") {
 			w.t.Fatalf("the time %s is refused: %v", at, err)
 		}
 		return "time refused"

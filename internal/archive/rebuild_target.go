@@ -27,7 +27,7 @@ type Target struct {
 
 // Flags defines the command-line flags that set the target.
 func (t *Target) Flags(fs *flag.FlagSet) {
-	fs.StringVar(&t.Lineage, "lineage", "", "history to restore from, if several match")
+	fs.StringVar(&t.Lineage, "lineage", "", "lineage to restore from, if several match")
 	fs.Int64Var(&t.Revision, "revision", 0, "revision to restore (default: the newest)")
 	fs.StringVar(&t.Name, "backup", "", "name of the EtcdBackup to restore")
 	fs.Func("time", "point in time to restore, such as 2026-01-31T12:00:00Z", func(s string) (err error) {

@@ -53,5 +53,5 @@ func (c Catalog) Base() (Full, bool) {
 // formerUsers is the reason for refusing a state whose keys could be restored, but only with earlier users.
 func formerUsers(source Full) string {
 	return fmt.Sprintf("its users and roles are only in the full copy of revision %d, which is unusable. To restore it "+
-		"with the earlier users and roles, remove %s from the history's folder", source.Revision, source.description())
+		"with the earlier users and roles, remove %s from the lineage's folder", source.Revision, source.description())
 }

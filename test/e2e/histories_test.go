@@ -39,7 +39,7 @@ func TestHistories_EmptyClusterReportedAndRestoredOnce(t *testing.T) {
 	c.ready()
 	empty := w.lineage("demo")
 	t.Log(w.pluginSays(plugin, []string{"status", "demo"}, "started empty", original))
-	t.Log(w.pluginSays(plugin, []string{"archive", "list"}, "2 histories could hold your data",
+	t.Log(w.pluginSays(plugin, []string{"archive", "list"}, "2 lineages could hold your data",
 		"Lineage "+original+": the original data", "Lineage "+empty+": started EMPTY"))
 	stanza := regexp.MustCompile(`\{from:.*replaces: "\w+"\}`).FindString(c.waitSays("started empty").advice)
 	w.must(yaml.UnmarshalStrict([]byte(stanza), &manifest.Restore))
@@ -110,8 +110,8 @@ func TestHistories_DrillNeverBecomesLatest(t *testing.T) {
 	}
 
 	check := w.create("check", newest)
-	t.Log(check.waitSays("several histories", own+" ends at", "with a restore of "+own).message)
-	_, command, _ := strings.Cut(production.waitSays("another history").advice, "run kubectl -n "+w.namespace)
+	t.Log(check.waitSays("several lineages", own+" ends at", "with a restore of "+own).message)
+	_, command, _ := strings.Cut(production.waitSays("another lineage").advice, "run kubectl -n "+w.namespace)
 	w.kubectl(strings.Fields(command)...)
 	w.pluginSays(plugin, []string{"archive", "list", "demo"}, "(superseded)")
 	production.condition(v1alpha1.ConditionActionRequired, metav1.ConditionFalse, v1alpha1.ReasonNone)

@@ -245,7 +245,7 @@ spec:
                     type: boolean
                   takeOver:
                     description: |-
-                      takeOver is your consent to stop all writes to the source and copy its data. Set it to status.takeOver.sourceID.
+                      takeOver is your approval to stop all writes to the source and copy its data. Set it to status.takeOver.sourceID.
                       While it is unset, the source is only read, for a trial copy. Removing it before the switch cancels the takeover.
                     maxLength: 16
                     type: string
@@ -4977,7 +4977,7 @@ spec:
                   fenceID:
                     description: |-
                       fenceID is the member ID that the fence, a CORRUPT alarm, names, in hexadecimal. It is set once the takeover has
-                      your consent.
+                      your approval.
                     type: string
                   fenceTime:
                     description: fenceTime is when the source stopped accepting writes.
@@ -5033,7 +5033,7 @@ spec:
                   warnings:
                     description: |-
                       warnings say what may fail for clients during or after the takeover. They do not block it, so read them before you
-                      consent. They are removed once the takeover has a result.
+                      approval. They are removed once the takeover has a result.
                     items:
                       description: TakeOverWarning is a difference between the source
                         and this cluster that clients may notice.

@@ -114,7 +114,7 @@ func (a *Archiver) askAlways(ctx context.Context) {
 // begin starts a lineage, whose parent is known already.
 func (a *Archiver) begin(ctx context.Context, cluster uint64) error {
 	a.lineage = archive.NewLineage(cluster, a.lineage.Parent, a.lineage.ParentRevision)
-	a.Log.Info("starting a new history", "lineage", a.lineage.ID, "parent", a.lineage.Parent)
+	a.Log.Info("starting a new lineage", "lineage", a.lineage.ID, "parent", a.lineage.Parent)
 	return a.describe(ctx, a.lineage)
 }
 

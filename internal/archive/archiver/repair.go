@@ -96,7 +96,7 @@ func (a *Archiver) repairAlways(ctx context.Context, lineage archive.Lineage) {
 		a.repairs.began = time.Now()
 		if r.Undescribed {
 			if err := a.describe(ctx, lineage); err != nil {
-				a.Log.Warn("cannot rewrite the description of the history", "error", err)
+				a.Log.Warn("cannot rewrite the description of the lineage", "error", err)
 			}
 		}
 		open := slices.IndexFunc(r.Holes, func(h report.Hole) bool { return h.Open })

@@ -40,7 +40,7 @@ func TestArchiver_RepairsLostObjects(t *testing.T) {
 		"a segment that etcd still has":      {lost: first("log/")},
 		"a segment that etcd has compacted":  {lost: first("log/"), compacted: true},
 		"the only full copy":                 {lost: first("full/")},
-		"the description of the history":     {lost: first("lineage.json")},
+		"the description of the lineage":     {lost: first("lineage.json")},
 		"everything, as in an emptied store": {lost: all},
 	} {
 		t.Run(name, func(t *testing.T) {

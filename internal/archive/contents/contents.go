@@ -26,7 +26,7 @@ type History struct {
 	Began string `json:"began,omitempty"`
 	// Active reports whether an archiver is writing to this history.
 	Active bool `json:"active,omitempty"`
-	// Replaced reports whether another history superseded this one, so that its newest state is outdated.
+	// Replaced reports whether another lineage superseded this one, so that its newest state is outdated.
 	Replaced bool `json:"replaced,omitempty"`
 	// Newest is the state that a restore without a target selects. It is nil if there is no full copy.
 	Newest *State `json:"newest,omitempty"`

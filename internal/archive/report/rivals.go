@@ -14,7 +14,7 @@ type Rivalry struct {
 	Others []Other `json:"others,omitempty"`
 }
 
-// Other is the time range of another history in the same folder. Until is zero while it is being written.
+// Other is the time range of another lineage in the same folder. Until is zero while it is being written.
 type Other struct {
 	Lineage string    `json:"lineage"`
 	From    time.Time `json:"from"`

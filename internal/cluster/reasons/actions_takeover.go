@@ -47,7 +47,7 @@ var (
 	KeepUsingSource = action("Keep using the source, and take it over with an EtcdCluster of another name. To discard " +
 		"those writes instead, stop the source and remove spec.adopt")
 	RetryTakeover = action(
-		"If you changed its Service, change it back. To try again, run %s, and consent again")
+		"If you changed its Service, change it back. To try again, run %s, and approve it again")
 	CheckSourceBeforeDeletingCopy = action("Check the source's data. If it is incomplete, rescue the copy, which has " +
 		"revision %d. Only if it is complete, run kubectl -n %s delete pvc %s")
 	LiftFenceManually = action("Resolve that. Or remove spec.adopt.takeOver, and then run etcdctl alarm disarm against " +

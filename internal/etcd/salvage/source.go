@@ -44,7 +44,7 @@ func (j Job) checkConsent(r state.DataReport) error {
 		return fmt.Errorf("the data belongs to member %x of cluster %x, expected %x of %x",
 			r.MemberID, r.ClusterID, j.MemberID, j.ClusterID)
 	case r.LastTerm != j.LastTerm || r.LastIndex != j.LastIndex:
-		return fmt.Errorf("the log ends with term %d, index %d, but the consent was for term %d, index %d",
+		return fmt.Errorf("the log ends with term %d, index %d, but the approval was for term %d, index %d",
 			r.LastTerm, r.LastIndex, j.LastTerm, j.LastIndex)
 	}
 	return nil
@@ -68,7 +68,7 @@ func (j Job) takeInspected(ctx context.Context, source *datadir.Source) (Data, e
 	})
 	if found := data.inspected.Content(); err == nil && found != j.Expect {
 		err = Refuse(fmt.Errorf("the data changed after its inspection: its revision, keys and hash are %s, but the "+
-			"consent was for %s", found, j.Expect))
+			"approval was for %s", found, j.Expect))
 	}
 	return data, err
 }

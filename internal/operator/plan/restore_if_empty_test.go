@@ -81,7 +81,7 @@ func TestRestore_ArchiveAppliedAfterCluster(t *testing.T) {
 
 // A refused restore requires action at once, and its message is not shortened.
 func TestRestore_RefusalRequiresAction(t *testing.T) {
-	refusal := "several histories match: " + strings.Repeat("lineage 20261225-191638-9769a604 has 602 keys; ", 30) + "choose one"
+	refusal := "several lineages match: " + strings.Repeat("lineage 20261225-191638-9769a604 has 602 keys; ", 30) + "choose one"
 	c := newRestoring().Seeded().Build()
 	r := c.Reseeds[0]
 	r.Volume.Started = false

@@ -173,7 +173,7 @@ func TestArchive_HolesAndOtherHistories(t *testing.T) {
 	r := back("/app/", before)
 	second.refuses(r, "--lineage", lineages[0].ID, lineages[1].ID)
 	second.compact(second.fill("/app/", int(after), 1, "not archived"))
-	second.refuses(back("/app/", after), "another history", "--lineage "+lineages[0].ID)
+	second.refuses(back("/app/", after), "another lineage", "--lineage "+lineages[0].ID)
 	r.To.Lineage, r.DeleteNew = lineages[0].ID, true
 	second.apply(second.plan(r))
 	second.holds("/app/", map[string]held{"/app/a": {"first cluster", 0}})

@@ -49,7 +49,7 @@ func (c *Cluster) resolve(ctx context.Context, keys query.Range, t Target) (Stat
 	has, err := c.hasRevision(ctx, keys, t.Revision)
 	switch {
 	case errors.Is(err, rpctypes.ErrFutureRev):
-		return State{}, fmt.Errorf("the cluster is only at revision %d. If revision %d belongs to another history of the "+
+		return State{}, fmt.Errorf("the cluster is only at revision %d. If revision %d belongs to another lineage of the "+
 			"archive, choose it with --lineage", now.GetRevision(), t.Revision)
 	case has || err != nil:
 		return State{Revision: t.Revision}, err
@@ -84,7 +84,7 @@ func (c *Cluster) resolveInArchive(ctx context.Context, keys query.Range, t Targ
 	case err != nil:
 		return State{}, err
 	case !found.Own && t.Lineage == "":
-		return State{}, fmt.Errorf("that state is in another history than the running cluster's: %s. To use it, add "+
+		return State{}, fmt.Errorf("that state is in another lineage than the running cluster's: %s. To use it, add "+
 			"--lineage %s", Escape([]byte(found.Label)), reasons.ShellQuote(found.Lineage))
 	case found.Own:
 		if has, err := c.hasRevision(ctx, keys, found.Revision); has || err != nil {

@@ -35,7 +35,7 @@ func Contents(a contents.Archive, name string, now time.Time) string {
 	return b.String()
 }
 
-// outcome names the latest state, unless several histories could hold it.
+// outcome names the latest state, unless several lineages could hold it.
 func outcome(a contents.Archive, now time.Time) string {
 	switch choices, n := a.Choices(), len(a.Candidates()); {
 	case len(a.Histories) == 0:
@@ -47,7 +47,7 @@ func outcome(a contents.Archive, now time.Time) string {
 	case n == 1:
 		return newest(choices[0].History, now)
 	default:
-		return fmt.Sprintf("%d histories could hold your data, and none supersedes the others. A restore must name one.", n)
+		return fmt.Sprintf("%d lineages could hold your data, and none supersedes the others. A restore must name one.", n)
 	}
 }
 

@@ -40,7 +40,7 @@ Lineage 20260106-120000-bbbbbbbb, 2.0 MiB (being written)
   any time     2026-01-09T12:00:00Z to 2026-01-10T12:00:00Z  revisions 600 to 700
   by revision  2026-01-10T12:00:00Z to 2026-01-12T12:00:00Z  revisions 701 to 900: write times are unknown
 
-2 histories could hold your data, and none supersedes the others. A restore must name one.
+2 lineages could hold your data, and none supersedes the others. A restore must name one.
 `
 	if diff := cmp.Diff(want, Contents(a, "shop/demo", stored(0, 12).Time.Add(3*time.Hour))); diff != "" {
 		t.Error(diff)
@@ -91,7 +91,7 @@ Lineage a, 0 B
 Lineage b, 0 B
   It cannot be read: EOF
 
-2 histories could hold your data, and none supersedes the others. A restore must name one.
+2 lineages could hold your data, and none supersedes the others. A restore must name one.
 `
 	const choice = "\nLineage a: the original data.\n" +
 		"The latest state that can be restored is revision 20, from 2026-01-02T12:00:00Z (2 d ago).\n"

@@ -38,7 +38,7 @@ func archiveListCommand(p *cli.Plugin) *cobra.Command {
 		Use:   "list [ARCHIVE]",
 		Short: "List the restore points in an archive",
 		Long: "List the backups and points in time that can be restored from an archive, and print the command or\n" +
-			"manifest that restores the latest one. If several histories could hold it, print one for each.\n\n" +
+			"manifest that restores the latest one. If several lineages could hold it, print one for each.\n\n" +
 			"If only the storage is left, pass the EtcdArchive manifest with -f or the location with\n" +
 			"--destination. A temporary Pod with the operator's image then reads the storage. Nothing else is\n" +
 			"changed.",

@@ -218,7 +218,7 @@ func TestListArchive_FromObjectStorageAlone(t *testing.T) {
 			if err := listArchive(t.Context(), p, tt.options, ""); err != nil {
 				t.Fatalf("%v; said:\n%s", err, said)
 			}
-			for _, part := range append(tt.back, "2 histories could hold your data",
+			for _, part := range append(tt.back, "2 lineages could hold your data",
 				"Lineage first: the original data.\nThe latest state is revision 10,",
 				"Lineage second: started EMPTY.\nThe latest state is revision 20,") {
 				if !strings.Contains(said.String(), part) {

@@ -36,7 +36,7 @@ func NewAdoptCommand(p *cli.Plugin) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "adopt CLUSTER",
 		Short: "Take over a running etcd with a cluster that has spec.adopt",
-		Long: "Wait for the trial copy, show the expected pause, and ask for your consent. Once the data is copied,\n" +
+		Long: "Wait for the trial copy, show the expected pause, and ask for your approval. Once the data is copied,\n" +
 			"stop the source's StatefulSet, with your own permissions. The operator leads its Services to the new cluster.\n" +
 			"If the takeover is canceled, start the source again. You can interrupt this command and rerun it at any time.\n\n" +
 			"With --rollback, return to the source. After the switch, the new cluster serves until the source responds\n" +

@@ -17,7 +17,7 @@ type AdoptSpecApplyConfiguration struct {
 	// clientSecret holds the credentials for the source. If the source has authentication enabled, they must belong to
 	// a user with the root role.
 	ClientSecret *AdoptSecretApplyConfiguration `json:"clientSecret,omitempty"`
-	// takeOver is your consent to stop all writes to the source and copy its data. Set it to status.takeOver.sourceID.
+	// takeOver is your approval to stop all writes to the source and copy its data. Set it to status.takeOver.sourceID.
 	// While it is unset, the source is only read, for a trial copy. Removing it before the switch cancels the takeover.
 	TakeOver *string `json:"takeOver,omitempty"`
 	// maxPause is how long the source may reject writes. If it has not been copied and stopped by then, the takeover is

@@ -29,13 +29,13 @@ type TakeOverStatusApplyConfiguration struct {
 	// copyTime estimates the time from the fence until the source can be stopped. It must fit into spec.adopt.maxPause.
 	CopyTime *v1.Duration `json:"copyTime,omitempty"`
 	// warnings say what may fail for clients during or after the takeover. They do not block it, so read them before you
-	// consent. They are removed once the takeover has a result.
+	// approval. They are removed once the takeover has a result.
 	Warnings []TakeOverWarningApplyConfiguration `json:"warnings,omitempty"`
 	// shortestLease is the shortest TTL among the source's leases. A client gives up its lease if it reaches no member
 	// for that long. Unset if there are no leases.
 	ShortestLease *v1.Duration `json:"shortestLease,omitempty"`
 	// fenceID is the member ID that the fence, a CORRUPT alarm, names, in hexadecimal. It is set once the takeover has
-	// your consent.
+	// your approval.
 	FenceID *string `json:"fenceID,omitempty"`
 	// fenceTime is when the source stopped accepting writes.
 	FenceTime *v1.Time `json:"fenceTime,omitempty"`
