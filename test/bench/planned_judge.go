@@ -14,9 +14,11 @@ const (
 	// longestPause is etcd's election timeout, and gRPC's first backoff. A planned operation must cost neither.
 	longestPause = 1.0
 	// removalPause allows for the second in which etcd answers nothing after its own removal
-	// (server/etcdserver/server.go, stopWithDelay). removalFailures is that member's share of the 240 requests.
-	removalPause    = 1.5
-	removalFailures = 60
+	// (server/etcdserver/server.go, stopWithDelay).
+	removalPause = 1.5
+	// removalFailures are the writes on the open connections to a member whose raft stops, which takes about 100 ms. Six
+	// clients have at most one each, and start two writes in that time. A replacement removes two members.
+	removalFailures = 6 * 2 * 2
 	// examplePause allows for one attempt that reaches its deadline.
 	examplePause = 1.5
 	// returnGoal is for clients of the Service after a full stop, from the return of the quorum.
@@ -60,7 +62,7 @@ func (p *plannedResult) judge(g *gate.Gate, name string) {
 		ofRuns(p, func(c cost) float64 { return c.Example.Pause }).Median, examplePause)
 	g.Limit(name+"failed operations of the example", ofRuns(p, func(c cost) int { return c.Example.Failed }).Max, 0)
 	g.Limit(name+"lost watches and sessions", ofRuns(p, func(c cost) int { return c.LostWatches + c.LostSessions }).Max, 0)
-	g.Limit(name+"median failed requests, including transfers", // an election fails about twice as many
+	g.Limit(name+"median failed requests, including transfers", // an election fails about 120
 		ofRuns(p, func(c cost) int { return c.FailedReads + c.FailedWrites + c.Refused + c.Dropped }).Median, removalFailures)
 	if p.Port == portSeparate { // with a shared port, etcd fails the requests in flight when it stops
 		g.Limit(name+"median failed requests",
