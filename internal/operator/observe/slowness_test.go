@@ -34,6 +34,7 @@ type latencyTest struct {
 	last     *state.Cluster
 	loads    [3]etcd.Load
 	seconds  int
+	leader   int
 	idle     bool
 	scrapes  atomic.Int32
 }
@@ -42,6 +43,7 @@ type latencyTest struct {
 func (s *latencyTest) run(seconds int, members behaviors) string {
 	c := statetest.Formed(3).Build()
 	began := c.Now
+	c.Etcd.Leader = c.Members[s.leader].ID
 	s.last, s.observer.Now = c, func() time.Time { return c.Now }
 	s.observer.Prober = observetest.Prober{Load: func(_ context.Context, _ string, id uint64) (etcd.Load, error) {
 		if s.scrapes.Add(1); members[c.MemberByID(id).Slot].unreadable {
@@ -189,6 +191,33 @@ func TestReadSlowness_SuspicionEndsWithItsSymptom(t *testing.T) {
 	}
 }
 
+// The first observation after a transfer still waits for the starved member, here for six seconds.
+func TestReadSlowness_FirstReadUnderNewLeader(t *testing.T) {
+	late := behavior{read: 900}
+	for want, first := range map[string]behaviors{"0 Unknown": {late}, "0 suspected": {late, late, late}} {
+		s := &latencyTest{}
+		s.run(10, behaviors{late, late, late})
+		s.leader = 1
+		s.run(1, first)
+		s.seconds += 5
+		if got := s.run(3, behaviors{late}); got != want {
+			t.Errorf("after %+v: got %q, want %q", first, got, want)
+		}
+	}
+}
+
+func TestTimedClient_PingsAfterTheFirstLateRead(t *testing.T) {
+	for took, want := range map[time.Duration]bool{time.Millisecond: false, time.Second: true} {
+		c := &timedClient{Client: struct{ etcd.Client }{}, patience: 400 * time.Millisecond}
+		c.time = func(context.Context, time.Duration, func(context.Context) error) (time.Duration, error) {
+			return took, nil
+		}
+		if err := c.Read(t.Context()); err != nil || (c.ping > 0) != want {
+			t.Errorf("after a read of %s, the ping took %s (%v)", took, c.ping, err)
+		}
+	}
+}
+
 func TestReadSlowness_IdleClusterCostsNothing(t *testing.T) {
 	s := &latencyTest{idle: true}
 	if s.run(600, behaviors{}); s.scrapes.Load() != 0 || s.last.Etcd.MeasureAgain != 0 || s.last.Etcd.Written {
@@ -199,7 +228,7 @@ func TestReadSlowness_IdleClusterCostsNothing(t *testing.T) {
 // A commit to a slow disk holds the lock. The status waits for it, and the read that follows always finds it free.
 func TestTimedClient_CountsTheWaitOfTheStatus(t *testing.T) {
 	next := time.Second
-	c := &timedClient{Client: struct{ etcd.Client }{}, repeatBelow: 50 * time.Millisecond}
+	c := &timedClient{Client: struct{ etcd.Client }{}, repeatBelow: 50 * time.Millisecond, patience: time.Minute}
 	c.time = func(context.Context, time.Duration, func(context.Context) error) (time.Duration, error) {
 		defer func() { next = time.Millisecond }()
 		return next, nil

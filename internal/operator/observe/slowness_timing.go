@@ -45,12 +45,13 @@ func (o *Observer) timeRequests(c *state.Cluster, pods []state.Pod, clients podC
 			continue
 		}
 		timed := &timedClient{Client: clients[p.UID], time: o.Prober.Time, pings: known.lateWithin(c.Now, lateWindow)}
+		timed.patience = 4 * heartbeat(c)
 		if timed.pings || c.Now.Sub(known.written) < watchInterval {
 			timed.repeatBelow = heartbeat(c) / 2
 		}
 		blamed := known.leader != p.MemberID && (p.Clients == state.ClientsClosing || known.suspicion.holds(p.MemberID))
 		if cutShort || blamed && c.Now.Sub(known.members[p.MemberID].firstLate) < urgentTime {
-			timed.limit = 4 * heartbeat(c)
+			timed.limit = timed.patience
 		}
 		clients[p.UID] = timed
 	}
@@ -82,6 +83,8 @@ type timedClient struct {
 	time               func(context.Context, time.Duration, func(context.Context) error) (time.Duration, error)
 	pings              bool
 	limit, repeatBelow time.Duration
+	// patience is how long an urgent observation waits for one request.
+	patience time.Duration
 
 	reads              int
 	status, read, ping time.Duration
@@ -94,12 +97,7 @@ func (c *timedClient) Status(ctx context.Context) (s etcd.Status, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	if c.pings {
-		pinging.Go(func() {
-			ping := func(ctx context.Context) error { _, err := c.OwnMembers(ctx); return err }
-			if took, err := c.time(ctx, c.limit, ping); err == nil {
-				c.ping = took
-			}
-		})
+		pinging.Go(func() { c.sendPing(ctx, c.limit) })
 	}
 	status := func(ctx context.Context) (err error) { s, err = c.Client.Status(ctx); return err }
 	if c.status, err = c.time(ctx, c.limit, status); err != nil {
@@ -107,6 +105,13 @@ func (c *timedClient) Status(ctx context.Context) (s etcd.Status, err error) {
 	}
 	pinging.Wait()
 	return s, err
+}
+
+func (c *timedClient) sendPing(ctx context.Context, limit time.Duration) {
+	ping := func(ctx context.Context) error { _, err := c.OwnMembers(ctx); return err }
+	if took, err := c.time(ctx, limit, ping); err == nil {
+		c.ping = took
+	}
 }
 
 // Members implements etcd.Client.
@@ -123,6 +128,9 @@ func (c *timedClient) Read(ctx context.Context) error {
 	for {
 		took, err := c.time(ctx, c.limit, c.Client.Read)
 		if c.read, c.reads = max(c.read, took), c.reads+1; err != nil || c.reads >= 3 || took >= c.repeatBelow {
+			if !c.pings && c.read >= c.patience { // under a slow leader, the next observation may be many seconds away
+				c.sendPing(ctx, c.patience)
+			}
 			return err
 		}
 	}

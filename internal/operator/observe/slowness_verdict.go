@@ -113,12 +113,11 @@ func (l *latency) judge(c *state.Cluster) {
 	for _, m := range c.Voters() {
 		known, r := l.members[m.ID], l.readOf(c, m)
 		known.figures.ownReads += float64(m.Probe.Reads)
-		if known.add(r); replaced { // any read may have waited for the former leader
-			for i := range known.reads {
-				known.reads[i].late = false
-			}
-		}
+		known.add(r)
 		l.members[m.ID] = known
+	}
+	if replaced {
+		l.forgetLateReads()
 	}
 	for _, m := range c.Voters() {
 		l.members[m.ID] = l.judgeMember(c, m)
@@ -126,11 +125,24 @@ func (l *latency) judge(c *state.Cluster) {
 	l.judgeMajority(c)
 }
 
+// forgetLateReads follows a change of the leader, for which any read may have waited. The latest reads have not, if a
+// majority of them was prompt.
+func (l *latency) forgetLateReads() {
+	kept := state.OneIf(l.majority(func(m memberLatency) bool { return m.latest().took > 0 && !m.latest().late }))
+	for _, m := range l.members {
+		for i := range len(m.reads) - kept {
+			m.reads[i].late = false
+		}
+	}
+}
+
+func (m memberLatency) latest() readResult { return m.reads[len(m.reads)-1] }
+
 func (l *latency) judgeMember(c *state.Cluster, m state.Member) memberLatency {
 	known := l.members[m.ID]
 	v, late, calm := &known.verdict, known.lateTime(), c.Now.Sub(known.lastSlow)
-	v.LateNow = known.reads[len(known.reads)-1].late && l.majority(func(other memberLatency) bool {
-		return 3*other.lateTime() < late && other.reads[len(other.reads)-1].alive
+	v.LateNow = known.latest().late && l.majority(func(other memberLatency) bool {
+		return 3*other.lateTime() < late && other.latest().alive
 	})
 	switch {
 	case v.LateNow && late >= slowShare:
