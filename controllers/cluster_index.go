@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -19,6 +21,7 @@ const clusterIndex = "cluster"
 func indexed() []client.Object {
 	return []client.Object{
 		&corev1.Pod{}, &corev1.PersistentVolumeClaim{}, &corev1.Service{}, &corev1.ConfigMap{}, &corev1.Secret{},
+		&discoveryv1.EndpointSlice{}, &policyv1.PodDisruptionBudget{},
 	}
 }
 
@@ -35,17 +38,18 @@ func clusterNamed(obj client.Object) []string {
 	return []string{obj.GetLabels()[metadata.LabelCluster]}
 }
 
-// List uses the index when it is asked for the objects of one cluster. The label selector still applies.
+// List uses the index when it is asked for the objects of one cluster, or of none. The label selector still applies.
 func (c clusterClient) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
 	switch list.(type) {
 	case *corev1.PodList, *corev1.PersistentVolumeClaimList, *corev1.ServiceList, *corev1.ConfigMapList,
-		*corev1.SecretList:
+		*corev1.SecretList, *discoveryv1.EndpointSliceList, *policyv1.PodDisruptionBudgetList:
 		var asked client.ListOptions
 		asked.ApplyOptions(opts)
 		if asked.LabelSelector == nil || asked.FieldSelector != nil {
 			break
 		}
-		if name, one := asked.LabelSelector.RequiresExactMatch(metadata.LabelCluster); one {
+		name, one := asked.LabelSelector.RequiresExactMatch(metadata.LabelCluster)
+		if one || asked.LabelSelector.String() == ofOthers.String() {
 			opts = append(slices.Clip(opts), client.MatchingFields{clusterIndex: name})
 		}
 	}

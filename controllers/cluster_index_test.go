@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
@@ -15,7 +17,7 @@ import (
 
 // The fake client refuses to select by a field that has no index.
 func TestClusterClient_ListsByIndex(t *testing.T) {
-	builder := fake.NewClientBuilder()
+	builder := fake.NewClientBuilder().WithObjects(&policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Name: "all"}})
 	for _, kind := range indexed() {
 		builder = builder.WithIndex(kind, clusterIndex, clusterNamed)
 	}
@@ -35,12 +37,17 @@ func TestClusterClient_ListsByIndex(t *testing.T) {
 	}})}
 	for _, list := range []client.ObjectList{
 		&corev1.PodList{}, &corev1.PersistentVolumeClaimList{}, &corev1.ServiceList{}, &corev1.ConfigMapList{},
-		&corev1.SecretList{},
+		&corev1.SecretList{}, &discoveryv1.EndpointSliceList{},
 	} {
 		of := client.MatchingLabels{metadata.LabelCluster: "demo", "app": "etcd"}
 		if err := c.List(t.Context(), list, client.InNamespace("ns"), of); err != nil || !byIndex {
 			t.Errorf("%T is listed by the index: %t, %v", list, byIndex, err)
 		}
+	}
+	var budgets policyv1.PodDisruptionBudgetList
+	if err := c.List(t.Context(), &budgets, client.MatchingLabelsSelector{Selector: ofOthers}); err != nil ||
+		!byIndex || len(budgets.Items) != 1 {
+		t.Errorf("the PDBs of no cluster are listed by the index: %t, %v, %v", byIndex, budgets.Items, err)
 	}
 	var pods corev1.PodList
 	if err := c.List(t.Context(), &pods, client.MatchingLabels{metadata.LabelCluster: "demo"}); err != nil ||

@@ -53,8 +53,8 @@ func (k *Keeper) Begin(owner client.Object) {
 // Keep makes the live object as desired, which must have been passed to Record. It reports whether that has reverted
 // someone else's change.
 func (k *Keeper) Keep(live, desired client.Object, write Write) (reverted bool, err error) {
-	record := desired.GetAnnotations()[metadata.AnnotationDesired]
-	version := func(o client.Object) string { return fmt.Sprint(o.GetUID(), " ", o.GetResourceVersion(), " ", record) }
+	hash, _, _ := strings.Cut(desired.GetAnnotations()[metadata.AnnotationDesired], " ")
+	version := func(o client.Object) string { return fmt.Sprint(o.GetUID(), " ", o.GetResourceVersion(), " ", hash) }
 	if r := k.results[describe(live)]; r.version == version(live) {
 		k.note(live, r.residue)
 		return false, nil
