@@ -39,7 +39,7 @@ func (e *Executor) applyPeerAddresses(ctx context.Context, c *state.Cluster, s s
 	fail := func(err error, refused bool, wait time.Duration) {
 		mem.addresses = failedAddresses{state.Lasting(err.Error()), refused, c.Object.Generation, c.Now.Add(wait)}
 	}
-	if len(s.Slots) > 0 && mem.services != nil && strings.Contains(mem.services.Error(), "range is full") {
+	if len(s.Slots) > 0 && mem.services != nil && strings.Contains(mem.services.Error(), "allocate a serviceIP") {
 		fail(errors.New("the Service range has no address left for a required Service"), true, afterRefusal)
 	}
 	waits := c.Now.Before(mem.addresses.retry) && mem.addresses.generation == c.Object.Generation

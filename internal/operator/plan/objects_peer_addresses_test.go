@@ -33,6 +33,10 @@ func TestObjects_PeerAddresses(t *testing.T) {
 				s.ClientService = &v1alpha1.ClientServiceSpec{Aliases: []string{"demo-3-peer"}}
 			}),
 		},
+		"the quotas cannot be read": {
+			ensures: slots(), pending: []string{"AsSpecified: ResourceQuotas"},
+			cluster: statetest.Formed(3).With(func(c *state.Cluster) { c.QuotasUnknown = true }),
+		},
 		"they leave half of a quota":     {cluster: quota(6, 20, false), ensures: slots(0, 1, 2, 3)},
 		"they would leave less":          {cluster: quota(7, 20, false), ensures: slots(), pending: tight},
 		"they stay while a quarter does": {cluster: quota(15, 20, true), ensures: slots(0, 1, 2, 3)},
