@@ -206,6 +206,29 @@ func TestReadSlowness_FirstReadUnderNewLeader(t *testing.T) {
 	}
 }
 
+func TestReadSlowness_RareReadsBlameNoMember(t *testing.T) {
+	late := behavior{read: 900}
+	for _, row := range []struct {
+		members      behaviors
+		reads, every int
+		want         string
+	}{
+		{behaviors{late}, 5, 39, ""},
+		{behaviors{late, late, late}, 2, 18, ""},
+		{behaviors{late}, 2, 10, ""},
+		{behaviors{late}, 3, 10, "0 Unknown"},
+	} {
+		s, got := &latencyTest{}, ""
+		for range row.reads {
+			got = s.run(1, row.members)
+			s.seconds += row.every - 1
+		}
+		if got != row.want {
+			t.Errorf("%d late reads, %d s apart: got %q, want %q", row.reads, row.every, got, row.want)
+		}
+	}
+}
+
 func TestTimedClient_PingsAfterTheFirstLateRead(t *testing.T) {
 	for took, want := range map[time.Duration]bool{time.Millisecond: false, time.Second: true} {
 		c := &timedClient{Client: struct{ etcd.Client }{}, patience: 400 * time.Millisecond}

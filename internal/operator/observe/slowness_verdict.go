@@ -21,6 +21,9 @@ const (
 	// Late reads are unrelated if quietGap lies between them, or calmGap for an outlier.
 	quietGap = 15 * time.Second
 	calmGap  = time.Minute
+	// It takes so many related late reads to find an outlier or to suspect a leader. A busy operator reads rarely, and
+	// knows nothing about the time in between.
+	outlierReads, suspectReads = 3, 2
 	// relapseTime is how long episodes are remembered.
 	relapseTime = 6 * time.Hour
 )
@@ -39,6 +42,7 @@ type memberLatency struct {
 	figures figures
 	// firstLate and lastLate enclose the latest related late reads.
 	firstLate, lastLate time.Time
+	related             int
 	// verdict keeps its Episodes when it ends. lastSlow is when the member last deserved it.
 	verdict  state.Slowness
 	lastSlow time.Time
@@ -78,9 +82,9 @@ func (m *memberLatency) add(r readResult) {
 	}
 	if r.late {
 		if gap := r.at.Sub(m.lastLate); gap > calmGap || gap > quietGap && !m.verdict.Outlier {
-			m.firstLate = r.at
+			m.firstLate, m.related = r.at, 0
 		}
-		m.lastLate = r.at
+		m.lastLate, m.related = r.at, m.related+1
 	}
 }
 
@@ -145,7 +149,7 @@ func (l *latency) judgeMember(c *state.Cluster, m state.Member) memberLatency {
 		return 3*other.lateTime() < late && other.latest().alive
 	})
 	switch {
-	case v.LateNow && late >= slowShare:
+	case v.LateNow && late >= slowShare && (v.Outlier || known.related >= outlierReads):
 		l.markOutlier(c.Now, m, v)
 		if known.lastSlow = c.Now; l.suspicion.member == m.ID {
 			l.suspicion = suspicion{}
@@ -196,7 +200,8 @@ func (l *latency) judgeMajority(c *state.Cluster) {
 	case !lateFor(suspectShare):
 		l.shared = state.Slowness{}
 	case l.shared.Cause != "", quiet:
-	case (s.member == 0 || s.member == l.leader && s.ended) && l.followersAreFine(c):
+	case (s.member == 0 || s.member == l.leader && s.ended) && l.followersAreFine(c) &&
+		l.majority(func(m memberLatency) bool { return m.related >= suspectReads }):
 		*s = suspicion{member: l.leader, since: c.Now, relapsed: s.member != 0}
 	case lateFor(sharedShare):
 		l.shared = l.explainShared(c)
