@@ -53,3 +53,20 @@ func TestPeerAddresses_YieldOnlyToFullServiceRange(t *testing.T) {
 		}
 	}
 }
+
+func TestPeerAddresses_RetryAtOnceOnlyAfterProgress(t *testing.T) {
+	for failing, want := range map[int]int{1: 0, 3: 4} {
+		r, creates := newRecorded(t, filepath.Join("testdata", "release-2026-11")), 0
+		r.api.Before = func(_ context.Context, _ client.WithWatch, verb string, obj client.Object) error {
+			if _, is := obj.(*corev1.Service); is && verb == "create" {
+				if creates++; creates == failing {
+					return context.DeadlineExceeded
+				}
+			}
+			return nil
+		}
+		if r.reconcile(3); r.services("-peer") != want {
+			t.Errorf("after a timeout of request %d, there are %d peer addresses, want %d", failing, r.services("-peer"), want)
+		}
+	}
+}

@@ -28,6 +28,14 @@ type failedAddresses struct {
 	refused    bool
 	generation int64
 	retry      time.Time
+	// existing is how many addresses there were before the attempt.
+	existing int
+}
+
+// waits reports whether the next attempt must wait. One that failed halfway, as with a slow API server, continues.
+func (f failedAddresses) waits(c *state.Cluster) bool {
+	return c.Now.Before(f.retry) && f.generation == c.Object.Generation &&
+		(f.refused || len(c.PeerAddresses) <= f.existing)
 }
 
 // WhyNoPeerAddresses returns the error that keeps the cluster from having stable peer addresses; empty if none does.
@@ -37,12 +45,14 @@ func (e *Executor) WhyNoPeerAddresses(c *state.Cluster) string { return e.memory
 func (e *Executor) applyPeerAddresses(ctx context.Context, c *state.Cluster, s steps.ApplyPeerAddresses) error {
 	mem := e.memoryOf(c)
 	fail := func(err error, refused bool, wait time.Duration) {
-		mem.addresses = failedAddresses{state.Lasting(err.Error()), refused, c.Object.Generation, c.Now.Add(wait)}
+		mem.addresses = failedAddresses{
+			state.Lasting(err.Error()), refused, c.Object.Generation, c.Now.Add(wait), len(c.PeerAddresses),
+		}
 	}
 	if len(s.Slots) > 0 && mem.services != nil && strings.Contains(mem.services.Error(), "allocate a serviceIP") {
 		fail(errors.New("the Service range has no address left for a required Service"), true, afterRefusal)
 	}
-	waits := c.Now.Before(mem.addresses.retry) && mem.addresses.generation == c.Object.Generation
+	waits := mem.addresses.waits(c)
 	switch {
 	case waits && mem.addresses.refused:
 		s.Slots = nil
