@@ -48,16 +48,17 @@ func main() {
 
 func command(ctx context.Context, name string, args []string) error {
 	r := &runner{dir: *output, out: os.Stdout}
+	plans := map[string]scenario.Plan{
+		"life": scenario.Life(*seed, *length), "move": scenario.Takeover(*seed), "sample": scenario.Sample(),
+	}
 	var do func() error
 	switch {
 	case name == "judge" && len(args) > 0:
 		return r.judgeAgain(args)
 	case name == "run" && len(args) == 0:
 		do = func() error { return r.run(ctx, *seed, *length) }
-	case name == "life" && len(args) == 0:
-		do = func() error { return r.inRounds(ctx, [][]scenario.Plan{{scenario.Life(*seed, *length)}}) }
-	case name == "move" && len(args) == 0:
-		do = func() error { return r.inRounds(ctx, [][]scenario.Plan{{scenario.Takeover(*seed)}}) }
+	case plans[name].Name != "" && len(args) == 0:
+		do = func() error { return r.inRounds(ctx, [][]scenario.Plan{{plans[name]}}) }
 	case name == "disasters":
 		do = func() error { return r.disasters(ctx, *seed, int(*count)) }
 	case name == "large" && len(args) == 1:
@@ -72,8 +73,6 @@ func command(ctx context.Context, name string, args []string) error {
 		do = func() error { return r.unhealed(ctx, args) }
 	case name == "compare" && len(args) == 0:
 		do = func() error { return r.compare(ctx) }
-	case name == "sample" && len(args) == 0:
-		do = func() error { return r.inRounds(ctx, [][]scenario.Plan{{scenario.Sample()}}) }
 	default:
 		return errors.New("usage: chaos [flags] run | life | move | disasters | large SIZE | mutants [NAME]... | " +
 			"unhealed [NAME]... | compare | sample | judge DIR [DIR]")
