@@ -40,7 +40,7 @@ func steerClients(w *planner.Planner) []int {
 	}
 	var slots []int
 	for _, m := range avoid {
-		marked := m.Pod == nil || m.Pod.Terminating || m.Pod.Clients == state.ClientsClosing
+		marked := m.Pod == nil || m.Pod.Terminating || m.Pod.Clients == state.ClientsClosing || neverHadClients(m)
 		if m.Avoided || marked && len(labeled) >= quorum.Majority(c.VoterCount()) {
 			slots = append(slots, m.Slot)
 		}
@@ -67,8 +67,8 @@ func sharesDrain(c *state.Cluster, m state.Member) bool {
 // by it.
 func clientsLabel(c *state.Cluster, m state.Member, avoid []state.Member) state.Clients {
 	switch avoided := traffic.Includes(avoid, m); {
-	case avoided && m.Avoided && m.Pod.Clients == "":
-		return "" // no Service has ever selected this Pod
+	case avoided && neverHadClients(m):
+		return ""
 	case avoided:
 		return state.ClientsClosing
 	case len(avoid) > 0, c.Steered, m.Pod.Clients != "":
@@ -76,6 +76,11 @@ func clientsLabel(c *state.Cluster, m state.Member, avoid []state.Member) state.
 	default:
 		return ""
 	}
+}
+
+// neverHadClients reports whether no Service has led to the member's process, and a steered one will not.
+func neverHadClients(m state.Member) bool {
+	return m.Pod.Clients == "" && (m.Avoided || !m.Pod.Ready && !m.Pod.Served)
 }
 
 // keptFromClients returns the slow voters to avoid and, as far as they leave room, the one that is being defragmented
