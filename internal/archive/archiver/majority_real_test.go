@@ -236,13 +236,7 @@ func testStaleVoters(t *testing.T, stepsDown bool) {
 
 	c.electWithoutA(stepsDown)
 	time.Sleep(5 * confirmTime) // all Services still lead to a
-	unreadable, nowhere := c.options("a"), "http://"+etcdtest.UnusedAddress(t)
-	unreadable.MetricsOf = func(m *pb.Member) string {
-		return strings.Replace(m.ClientURLs[0], c.Member("a").ClientURL, nowhere, 1) + "/metrics"
-	}
-	if _, err := Take(t.Context(), unreadable, false); err == nil {
-		t.Fatal("a was backed up because the metrics of the others show a leader")
-	}
+	c.wantNoAgreementWithoutMetrics("a", s.Header.MemberId)
 	c.route("b", "a", "b", "c")
 	c.nextWatch.Store(c.Client("a"))
 	for range 3 {
@@ -253,6 +247,21 @@ func testStaleVoters(t *testing.T, stepsDown bool) {
 		}
 	}
 	c.wantDataOf("b")
+}
+
+// wantNoAgreementWithoutMetrics checks that the other members' metrics do not vouch for one whose own are unreadable.
+func (c *trio) wantNoAgreementWithoutMetrics(name string, id uint64) {
+	o, nowhere := c.options(name), "http://"+etcdtest.UnusedAddress(c.t)
+	o.MetricsOf = func(m *pb.Member) string {
+		return strings.Replace(m.ClientURLs[0], c.Member(name).ClientURL, nowhere, 1) + "/metrics"
+	}
+	a, err := New(o)
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	if _, agrees, _ := a.findMajority(c.t.Context(), id); agrees {
+		c.t.Fatalf("%s counts as part of the majority, because the metrics of the others show a leader", name)
+	}
 }
 
 func TestArchiver_OneMemberInServices(t *testing.T) {
