@@ -6,6 +6,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -38,4 +39,29 @@ func TestLeader_PreferredLeader(t *testing.T) {
 			cluster: prefer(three(), "demo-2").With(node(state.Node{})), pending: []string{"MovingLeader of demo-2"},
 		},
 	}.run(t)
+}
+
+func TestLeader_NeverMovesInACircle(t *testing.T) {
+	slowFollowers := func(voters int) *statetest.Builder {
+		b := statetest.Formed(voters).With(onNodes(voters)).PDB(voters)
+		for slot := 1; slot < voters; slot++ {
+			b.Member(slot, slowDisk).Member(slot, func(m *state.Member) { m.Slowness.Recovering = true })
+		}
+		return b
+	}
+	for name, b := range map[string]*statetest.Builder{
+		"of three":         slowFollowers(3).Outdate(0),
+		"of five":          slowFollowers(5).Outdate(0),
+		"and is preferred": slowFollowers(3).Outdate(0).With(annotated(v1alpha1.AnnotationPreferredLeader, "demo-0")),
+	} {
+		t.Run("the member to restart is the only fast one "+name, func(t *testing.T) {
+			if got, want := plan.Next(b.Build()).Step, moveLeader(b, 0, 1); got != want {
+				t.Fatalf("got the step %v, want %v", got, want)
+			}
+			next := plan.Next(b.Leader(1).Build()).Step
+			if restart, _ := next.(steps.DeletePod); restart.Name != "demo-0" {
+				t.Errorf("after the transfer, got the step %v, want the restart of demo-0", next)
+			}
+		})
+	}
 }

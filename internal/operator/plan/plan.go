@@ -15,6 +15,7 @@ import (
 	"path"
 	"reflect"
 	"runtime"
+	"time"
 
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
@@ -40,6 +41,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/rules/space"
 	"github.com/quorate/quorate/internal/operator/plan/rules/takeover"
 	"github.com/quorate/quorate/internal/operator/plan/rules/upgrade"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 type (
@@ -50,8 +52,34 @@ type (
 )
 
 // Next returns the decision for the cluster. It depends only on the observation.
+//
+// Invariant: leadership never moves in a circle. A member that must give it up, such as for a restart, does not get it
+// back for being the better leader.
 func Next(c *state.Cluster) Decision {
+	d := decide(c, 0)
+	if movesLeaderForever(*c, d) {
+		return decide(c, planner.Leadership)
+	}
+	return d
+}
+
+// movesLeaderForever reports whether the decision transfers leadership, and each new leader would have to pass it on.
+func movesLeaderForever(c state.Cluster, d Decision) bool {
+	c.Etcd.VersionStall.Since = time.Time{} // each leader gets its own time
+	for range len(c.Members) + 1 {
+		move, moves := d.Step.(steps.MoveLeader)
+		if !moves {
+			return false
+		}
+		c.Etcd.Leader = move.ToID
+		d = decide(&c, 0)
+	}
+	return true
+}
+
+func decide(c *state.Cluster, forbidden planner.Class) Decision {
 	w := planner.New(c)
+	w.Forbid(forbidden)
 	for _, r := range rules {
 		if r.always || !w.HasEnded() {
 			w.Evaluate(r.name, r.evaluate)

@@ -109,8 +109,10 @@ func whyLeaderStays(w *planner.Planner, leader state.Member) string {
 	case !w.Cluster.Etcd.Serving || leader.Health != state.Healthy ||
 		!health.ProjectQuorum(w.Cluster, quorum.None, 0).Allowed:
 		return "the leader and a majority must be healthy first"
-	case w.Forbids(planner.Leadership):
+	case w.Forbids(planner.Leadership) && len(w.Blockers()) > 0:
 		return w.Blockers()[0].Message
+	case w.Forbids(planner.Leadership):
+		return "the current change must finish first"
 	case len(w.Cluster.Etcd.Alarms) > 0:
 		return "etcd's alarm must be resolved first"
 	case busy(v1alpha1.ReasonDefragmenting), slices.ContainsFunc(w.Cluster.Members, state.Member.AwaitsDefragmentation):
