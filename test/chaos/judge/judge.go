@@ -27,6 +27,7 @@ const (
 	Stuck      Kind = "STUCK"      // a fault was neither repaired nor reported with an action that works
 	Crash      Kind = "CRASH"      // the operator panicked or crashed
 	Voters     Kind = "VOTERS"     // raft on a member did not count the listed voters
+	Loop       Kind = "LOOP"       // the operator kept repeating a step
 	Leak       Kind = "LEAK"       // the operator's memory or goroutines grew
 	Unfinished Kind = "UNFINISHED" // the scenario did not reach its end
 )
@@ -105,6 +106,7 @@ func Judge(h *history.History) *Verdict {
 	v.checkQuorum(h)
 	v.checkUnhealed(h)
 	v.checkUsage(h)
+	v.checkLoops(h)
 	for _, wrong := range h.WrongVoters {
 		v.find(Voters, wrong.At, "%s", wrong.What)
 	}
