@@ -139,3 +139,21 @@ func TestSlow_RelapseWithinTheBudgetAsksForAction(t *testing.T) {
 		t.Errorf("its clients fail, and no one is asked: %s", describeStatus(w.cluster()))
 	}
 }
+
+func TestSlow_RolloutAfterAllFollowersWereSlow(t *testing.T) {
+	w := measured(t, 3)
+	leader := w.pod(w.leader())
+	for _, pod := range w.voterPods() {
+		if pod.Name != leader.Name {
+			w.slowDisk(pod.Name)
+			w.clientsWrite(30 * time.Second)
+			clear(w.slow.disks)
+			w.clientsWrite(45 * time.Second)
+		}
+	}
+	w.edit(func(s *v1alpha1.EtcdClusterSpec) { s.RestartedAt = new("now") })
+	w.clientsWrite(2 * time.Minute)
+	if w.pod(leader.Name).UID == leader.UID || w.leader() != leader.Name {
+		t.Errorf("%s must restart and then lead again\n%s", leader.Name, describeStatus(w.cluster()))
+	}
+}

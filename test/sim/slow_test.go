@@ -128,7 +128,7 @@ func slowMutants() []mutant {
 return ""
 case traffic.TooSlowToLead(c, m):
 `,
-			}},
+			}, {planDir + "plan.go", "if movesLeaderForever(*c, d) {", "if !MUTANT && movesLeaderForever(*c, d) {"}},
 		},
 	}
 }
