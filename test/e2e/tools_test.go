@@ -154,21 +154,22 @@ func TestTools_AutoCompactionResolvesFullQuota(t *testing.T) {
 	kept := c.fill()
 	etcd, err := c.members.Client(c.ctx, "demo-0")
 	c.must(err)
-	overwrite := func(times int) {
-		for range times {
-			if _, err = etcd.Put(c.ctx, "/status", strings.Repeat("x", mebibyte/2)); err != nil {
+	// Each commit rewrites a leaf of several values. With larger ones, the freed pages alone could fill the quota.
+	overwrite := func(mebibytes int) {
+		for range 8 * mebibytes {
+			if _, err = etcd.Put(c.ctx, "/status", strings.Repeat("x", mebibyte/8)); err != nil {
 				return
 			}
 		}
 	}
-	overwrite(48)
+	overwrite(24)
 	c.must(err)
 	obj := c.condition(v1alpha1.ConditionActionRequired, metav1.ConditionTrue, "HistoryGrowing")
 	if why := framework.Ready(obj); why != "" {
 		t.Errorf("the warning makes the cluster not Ready: %s", why)
 	}
 	c.eventually("writing until a defragmentation no longer helps", settle, func(context.Context) string {
-		overwrite(100)
+		overwrite(50)
 		return framework.Mentions(c.get(), v1alpha1.ConditionDegraded, "Set etcd.autoCompaction")
 	})
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) {
