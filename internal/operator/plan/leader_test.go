@@ -2,6 +2,7 @@ package plan_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -49,6 +50,13 @@ func TestLeader_NeverMovesInACircle(t *testing.T) {
 		}
 		return b
 	}
+	wantRestart := func(t *testing.T, b *statetest.Builder) {
+		t.Helper()
+		next := plan.Next(b.Build()).Step
+		if restart, _ := next.(steps.DeletePod); restart.Name != "demo-0" {
+			t.Errorf("after the transfer, got the step %v, want the restart of demo-0", next)
+		}
+	}
 	for name, b := range map[string]*statetest.Builder{
 		"of three":         slowFollowers(3).Outdate(0),
 		"of five":          slowFollowers(5).Outdate(0),
@@ -58,10 +66,26 @@ func TestLeader_NeverMovesInACircle(t *testing.T) {
 			if got, want := plan.Next(b.Build()).Step, moveLeader(b, 0, 1); got != want {
 				t.Fatalf("got the step %v, want %v", got, want)
 			}
-			next := plan.Next(b.Leader(1).Build()).Step
-			if restart, _ := next.(steps.DeletePod); restart.Name != "demo-0" {
-				t.Errorf("after the transfer, got the step %v, want the restart of demo-0", next)
-			}
+			wantRestart(t, b.Leader(1))
 		})
+	}
+	t.Run("the links of the new leader are not read", func(t *testing.T) {
+		b := linked(slowFollowers(3).Outdate(0).Leader(1), unreadable, disconnected, time.Minute)
+		wantRestart(t, b.Member(0, func(m *state.Member) { m.Links = map[uint64]bool{b.ID(2): true} }))
+	})
+}
+
+func TestLeader_AcceptingJoinersOutweighsSpeed(t *testing.T) {
+	onlyOneAccepts := func(voters int) *statetest.Builder {
+		return outcast(formed(voters)).Replicas(3).Load(1).Member(1, slowDisk)
+	}
+	joining := onlyOneAccepts(2).Leader(1).Learner(2)
+	if step, moves := plan.Next(joining.Build()).Step.(steps.MoveLeader); moves {
+		t.Errorf("got the step %v, after which the learner would be removed", step)
+	}
+	vanishing := func(m *state.Member) { m.Volume.Terminating = true }
+	b := onlyOneAccepts(3).Member(0, vanishing).Member(2, vanishing)
+	if got, want := plan.Next(b.Build()).Step, moveLeader(b, 0, 1); got != want {
+		t.Errorf("got the step %v, want %v", got, want)
 	}
 }

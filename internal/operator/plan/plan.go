@@ -66,6 +66,7 @@ func Next(c *state.Cluster) Decision {
 // movesLeaderForever reports whether the decision transfers leadership, and each new leader would have to pass it on.
 func movesLeaderForever(c state.Cluster, d Decision) bool {
 	c.Etcd.VersionStall.Since = time.Time{} // each leader gets its own time
+	c.Etcd.LinksRead = false                // only the current followers were asked
 	for range len(c.Members) + 1 {
 		move, moves := d.Step.(steps.MoveLeader)
 		if !moves {

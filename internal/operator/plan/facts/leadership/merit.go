@@ -48,11 +48,13 @@ func (m Merit) FarAbove(other Merit) bool { return m&^isPreferred > other&^isPre
 // Invariant: a leader that is not leaving only gives way to a voter with more merit that is there to stay. So
 // leadership never moves back and forth.
 func Successor(c *state.Cluster, leader state.Member, leaving bool) *state.Member {
+	// No member can join under a leader that rejects it, and redundancy comes before speed.
+	rejects := func(m state.Member) int { return state.OneIf(trust.RejectsJoiners(c, m)) }
 	candidates := slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
 		if m.ID == leader.ID || m.Health != state.Healthy {
 			return true
 		}
-		better := MeritOf(c, m) > MeritOf(c, leader) && !traffic.TooSlowToLead(c, m)
+		better := MeritOf(c, m) > MeritOf(c, leader) && !traffic.TooSlowToLead(c, m) && rejects(m) <= rejects(leader)
 		// A rollout may be stuck, so a slow leader does not wait for one.
 		restarts := drift.NeedOf(c, m).Treatment != drift.Untouched && !traffic.TooSlowToLead(c, leader)
 		return !leaving && (!better || restarts || !StaysInPlace(c, m))
@@ -63,6 +65,7 @@ func Successor(c *state.Cluster, leader state.Member, leaving bool) *state.Membe
 	return new(slices.MaxFunc(candidates, func(a, b state.Member) int {
 		return cmp.Or(
 			cmp.Compare(state.OneIf(b.Retiring()), state.OneIf(a.Retiring())),
+			cmp.Compare(rejects(b), rejects(a)),
 			cmp.Compare(state.OneIf(traffic.TooSlowToLead(c, b)), state.OneIf(traffic.TooSlowToLead(c, a))),
 			cmp.Compare(state.OneIf(leavesLater(c, b)), state.OneIf(leavesLater(c, a))),
 			cmp.Compare(drift.NeedOf(c, b).Treatment, drift.NeedOf(c, a).Treatment),
