@@ -19,8 +19,8 @@ import (
 )
 
 var (
-	// elsewhere matches commands that need more than a plain cluster and kubectl.
-	elsewhere = regexp.MustCompile(`etcdarchive|tenant|(?m:^etcd(ctl|utl)? )|> */`)
+	// elsewhere matches commands that need more than a plain cluster and kubectl, such as an earlier block's variable.
+	elsewhere = regexp.MustCompile(`etcdarchive|tenant|(?m:^etcd(ctl|utl)? )|> */|:\?\}`)
 	// mayLogIn matches the commands that can reach etcd, and so depend on its authentication.
 	mayLogIn = regexp.MustCompile(`^kubectl (exec|quorate) .*(demo|--user)`)
 	// editsKubernetes matches the plugin's commands that never log in to the cluster's etcd.
