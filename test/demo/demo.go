@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/klog/v2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/test/framework"
@@ -56,6 +58,7 @@ func run(ctx context.Context, skipSetup bool) error {
 		return err
 	}
 	defer func() { _ = log.Close() }()
+	klog.SetSlogLogger(slog.New(slog.NewTextHandler(log, nil))) // client-go logs each timeout, although it is retried
 	d := &demo{screen: &screen{out: os.Stdout}, env: env, log: log, patience: patience}
 	d.members = env.Members(clusterKey)
 	defer d.members.Close()

@@ -28,7 +28,8 @@ func (d *demo) deleteKeys(ctx context.Context) error {
 	if _, err := d.command(ctx, "apply", "-f", "test/demo/backup.yaml"); err != nil {
 		return err
 	}
-	if _, err := d.command(ctx, "wait", "etcdarchive/"+archive, "--for=condition=Ready", "--timeout=5m"); err != nil {
+	timeout := fmt.Sprintf("--timeout=%.0fm", d.patience.Minutes()+2) // the step times out first, with a diagnosis
+	if _, err := d.command(ctx, "wait", "etcdarchive/"+archive, "--for=condition=Ready", timeout); err != nil {
 		return err
 	}
 	now, err := d.clock(ctx)
