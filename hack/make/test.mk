@@ -31,7 +31,7 @@ test-programs:
 # The empty --etcd compiles only the control plane's etcd 3.6.
 PRODUCT_PACKAGES := . ./api/... ./cmd/... ./controllers/... ./docs ./internal/... ./test/advice ./test/backups
 SERVER_PACKAGES := ./internal/etcd/salvage ./test/integration
-NEED_MORE_PROGRAMS := Chart|Kustomize|CRDRollback|^TestOperator_|^TestDocs_|DamagedDirectories/etcd_3\.[57]
+NEED_MORE_PROGRAMS := Chart|Kustomize|CRDRollback|^TestOperator_|^TestDocs_|TwoMinorsOlder|DamagedDirectories/etcd_3\.[57]
 
 .PHONY: test test-default test_product test_servers
 test: test-$(or $(WHAT),default) ## Run the product's unit tests, the API against a real kube-apiserver, and recovery against real etcd
@@ -48,7 +48,7 @@ test_product:
 	$(TESTCOUNT) -out bin/counts/test/product.json -- -p $$(($$(nproc) + 1)) -timeout 45m $(ARGS) $(PRODUCT_PACKAGES)
 
 test_servers:
-	QUORATE_KUBERNETES=$$(readlink bin/kubernetes) $(TESTCOUNT) -out bin/counts/test/servers.json -- \
+	QUORATE_ONLY_ETCD=3.6 QUORATE_KUBERNETES=$$(readlink bin/kubernetes) $(TESTCOUNT) -out bin/counts/test/servers.json -- \
 		-tags=integration '-skip=$(NEED_MORE_PROGRAMS)' -parallel 4 -timeout 45m $(ARGS) $(SERVER_PACKAGES)
 
 .PHONY: test-all
