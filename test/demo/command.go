@@ -25,12 +25,20 @@ func (d *demo) kubectl(ctx context.Context, args ...string) (string, error) {
 	return out, err
 }
 
+// asRoot returns a command for the local Kubernetes as the user who started the demo must type it.
+func asRoot(command string) string {
+	if os.Getenv("SUDO_UID") != "" {
+		return "sudo " + command
+	}
+	return command
+}
+
 // suggestions are commands to paste in the checkout.
 func (d *demo) suggestions() string {
 	kubectl := strings.Join(d.env.Kubectl(), " ")
 	lines := []string{`export PATH="$PWD/bin:$PATH"`}
 	if d.env.Provider == framework.Local {
-		lines[0] += " KUBECONFIG=" + d.env.Kubeconfig()
+		lines, kubectl = nil, asRoot(kubectl)
 	}
 	return indent(append(lines,
 		kubectl+" quorate ui -n "+namespace,
@@ -41,7 +49,7 @@ func (d *demo) suggestions() string {
 func (d *demo) cleanup() string {
 	const title = "\nTo clean up:\n"
 	if d.env.Provider == framework.Local {
-		return title + indent([]string{"make kube-down"})
+		return title + indent([]string{asRoot("make kube-down")})
 	}
 	var lines []string
 	if d.ownsNamespace {

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/internal/archive/contents"
+	"github.com/quorate/quorate/test/framework"
 )
 
 func TestReport_FailsOnALostWrite(t *testing.T) {
@@ -58,6 +59,16 @@ func TestMissingImage_AllowsARetry(t *testing.T) {
 		}
 		if err := missingImage([]corev1.Pod{pod}, now.Add(-time.Second)); (err != nil) != test.fatal {
 			t.Errorf("%+v: got %v", test, err)
+		}
+	}
+}
+
+func TestSuggestions_UseSudoIfTheDemoDid(t *testing.T) {
+	d := &demo{env: &framework.Environment{Kube: &framework.Kube{Provider: framework.Local}}}
+	for uid, want := range map[string]int{"1000": 3, "": 0} {
+		t.Setenv("SUDO_UID", uid)
+		if text := d.suggestions() + d.cleanup(); strings.Count(text, " sudo ") != want {
+			t.Errorf("SUDO_UID=%s: want %d commands with sudo, got:\n%s", uid, want, text)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -66,6 +67,14 @@ func (e *environment) kubectlCommand() *cobra.Command {
 			kubectl := nodes.Artifacts.Kubernetes("kubectl")
 			// Not appended: kubectl would use the first of two values, which may name a real cluster.
 			if err := os.Setenv("KUBECONFIG", c.Layout.Kubeconfig()); err != nil {
+				return err
+			}
+			// The plugin is built next to this program, and sudo replaces the caller's PATH.
+			self, err := os.Executable()
+			if err != nil {
+				return err
+			}
+			if err := os.Setenv("PATH", os.Getenv("PATH")+":"+filepath.Dir(self)); err != nil {
 				return err
 			}
 			return fmt.Errorf("run %s: %w", kubectl, unix.Exec(kubectl, append([]string{"kubectl"}, args...), os.Environ()))

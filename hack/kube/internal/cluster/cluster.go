@@ -26,7 +26,7 @@ type Cluster struct {
 // New returns the cluster of this machine. Managing it needs root.
 func New(l layout.Layout, report *progress.Reporter) (*Cluster, error) {
 	if os.Geteuid() != 0 {
-		return nil, errors.New("root is needed: it makes namespaces, mounts and cgroups")
+		return nil, errors.New("the local Kubernetes needs root: run the command again with sudo")
 	}
 	cgroups, err := cgroup.Detect()
 	if err != nil {
