@@ -50,7 +50,7 @@ func (o *Observer) readSlowness(ctx context.Context, c *state.Cluster) {
 			o.readLoads(ctx, c, l.members)
 			l.measured = c.Now
 		}
-		l.judge(c)
+		l.judge(c, o.Now())
 	}
 	o.memoryOf(c).latency = l
 	l.describe(c, o.Now())

@@ -37,6 +37,8 @@ type latencyTest struct {
 	leader   int
 	idle     bool
 	scrapes  atomic.Int32
+	// lasts is the duration of an observation.
+	lasts time.Duration
 }
 
 // run observes for that long, and describes the verdicts.
@@ -44,7 +46,7 @@ func (s *latencyTest) run(seconds int, members behaviors) string {
 	c := statetest.Formed(3).Build()
 	began := c.Now
 	c.Etcd.Leader = c.Members[s.leader].ID
-	s.last, s.observer.Now = c, func() time.Time { return c.Now }
+	s.last, s.observer.Now = c, func() time.Time { return c.Now.Add(s.lasts) }
 	s.observer.Prober = observetest.Prober{Load: func(_ context.Context, _ string, id uint64) (etcd.Load, error) {
 		if s.scrapes.Add(1); members[c.MemberByID(id).Slot].unreadable {
 			return etcd.Load{}, errors.New("timeout")
@@ -226,6 +228,20 @@ func TestReadSlowness_RareReadsBlameNoMember(t *testing.T) {
 		if got != row.want {
 			t.Errorf("%d late reads, %d s apart: got %q, want %q", row.reads, row.every, got, row.want)
 		}
+	}
+}
+
+func TestReadSlowness_OneLongReadInEachBurst(t *testing.T) {
+	s, late, got := &latencyTest{}, behavior{read: 5000}, ""
+	s.run(10, behaviors{})
+	for range 2 {
+		s.lasts = 11 * time.Second
+		s.run(1, behaviors{late, late, late})
+		s.lasts, s.seconds = 0, s.seconds+11
+		got = s.run(8, behaviors{})
+	}
+	if want := "0 suspected"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

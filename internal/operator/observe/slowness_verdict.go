@@ -73,7 +73,9 @@ func (l *latency) readOf(c *state.Cluster, m state.Member) readResult {
 	return r
 }
 
-func (m *memberLatency) add(r readResult) {
+// add records the read of an observation that lasted so long. Under a slow leader, a single one can last as long as a
+// burst of the fault, and that time is no gap between late reads.
+func (m *memberLatency) add(r readResult, lasted time.Duration) {
 	m.reads = append(slices.DeleteFunc(slices.Clone(m.reads), func(old readResult) bool {
 		return r.at.Sub(old.at) > lateWindow
 	}), r)
@@ -84,7 +86,7 @@ func (m *memberLatency) add(r readResult) {
 		if gap := r.at.Sub(m.lastLate); gap > calmGap || gap > quietGap && !m.verdict.Outlier {
 			m.firstLate, m.related = r.at, 0
 		}
-		m.lastLate, m.related = r.at, m.related+1
+		m.lastLate, m.related = r.at.Add(min(lasted, quietGap)), m.related+1
 	}
 }
 
@@ -111,13 +113,13 @@ func (l *latency) majority(holds func(memberLatency) bool) bool {
 }
 
 // judge adds the observation, and renews the verdicts.
-func (l *latency) judge(c *state.Cluster) {
+func (l *latency) judge(c *state.Cluster, now time.Time) {
 	replaced := c.Etcd.Leader != 0 && c.Etcd.Leader != l.leader
 	l.leader = cmp.Or(c.Etcd.Leader, l.leader)
 	for _, m := range c.Voters() {
 		known, r := l.members[m.ID], l.readOf(c, m)
 		known.figures.ownReads += float64(m.Probe.Reads)
-		known.add(r)
+		known.add(r, now.Sub(c.Now))
 		l.members[m.ID] = known
 	}
 	if replaced {
@@ -154,7 +156,7 @@ func (l *latency) judgeMember(c *state.Cluster, m state.Member) memberLatency {
 		if known.lastSlow = c.Now; l.suspicion.member == m.ID {
 			l.suspicion = suspicion{}
 		}
-	case v.Outlier && !v.Recovering && (m.Health != state.Healthy || late >= slowShare && c.Now.Equal(known.lastLate)):
+	case v.Outlier && !v.Recovering && (m.Health != state.Healthy || late >= slowShare && known.latest().late):
 		known.lastSlow = c.Now // it is down, or the others wait for it
 	case calm >= relapseTime:
 		*v = state.Slowness{}
