@@ -89,3 +89,14 @@ func TestLeader_AcceptingJoinersOutweighsSpeed(t *testing.T) {
 		t.Errorf("got the step %v, want %v", got, want)
 	}
 }
+
+func TestLeader_SuccessorHasTheOldestAddress(t *testing.T) {
+	for age, to := range map[time.Duration]int{20 * time.Second: 2, 2 * time.Minute: 1} {
+		b := statetest.Formed(3).With(onNodes(3)).PDB(3).Outdate(0).
+			Member(1, func(m *state.Member) { m.Pod.RunningFor = age }).
+			Member(2, func(m *state.Member) { m.Pod.RunningFor = age + 15*time.Second })
+		if got, want := plan.Next(b.Build()).Step, moveLeader(b, 0, to); got != want {
+			t.Errorf("after %s, got the step %v, want %v", age, got, want)
+		}
+	}
+}

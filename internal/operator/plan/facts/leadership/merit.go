@@ -71,6 +71,8 @@ func Successor(c *state.Cluster, leader state.Member, leaving bool) *state.Membe
 			cmp.Compare(drift.NeedOf(c, b).Treatment, drift.NeedOf(c, a).Treatment),
 			cmp.Compare(MeritOf(c, a), MeritOf(c, b)),
 			cmp.Compare(state.OneIf(a.Pod.Ready), state.OneIf(b.Pod.Ready)),
+			// Followers dial a new leader to renew leases, and each attempt at its former address takes 2 s.
+			cmp.Compare(min(a.Pod.RunningFor, StaleAddressTime), min(b.Pod.RunningFor, StaleAddressTime)),
 			cmp.Compare(a.Probe.Applied, b.Probe.Applied),
 			cmp.Compare(b.Slot, a.Slot),
 		)
