@@ -32,7 +32,7 @@ func TestRealEtcd_CorruptAlarmMemberID(t *testing.T) {
 				w.start(name, false, "a", "b", "c")
 			}
 			etcdtest.Until(t, "a write succeeds", func() bool { return w.put("a", "truth") == nil })
-			etcdtest.Until(t, "b has written its database", func() bool { return w.commit("b") == nil && falsified(t, w, "b", "truth") })
+			etcdtest.Until(t, "b answers", func() bool { return w.commit("b") == nil })
 			id := memberID(t, w, "b")
 			want := etcd.Alarm{Type: etcd.AlarmCorrupt, MemberID: id}
 			if minor == "3.5" {
@@ -40,9 +40,13 @@ func TestRealEtcd_CorruptAlarmMemberID(t *testing.T) {
 			}
 			var compacted time.Time
 			etcdtest.Until(t, "an alarm is raised", func() bool {
-				// The leader checks a compaction only once, and ignores a member that has not finished it by then.
-				if time.Since(compacted) > 5*time.Second && w.put("a", "filler") == nil && compact(w) == nil {
-					compacted = time.Now()
+				// Both are repeated. A commit that is under way can write an intact copy of the page. And the leader
+				// checks a compaction only once, and ignores a member that has not finished it by then.
+				if time.Since(compacted) > 5*time.Second && w.commit("b") == nil {
+					falsify(t, w, "b", "truth")
+					if w.put("a", "filler") == nil && compact(w) == nil {
+						compacted = time.Now()
+					}
 				}
 				alarms, err := w.client("a").Alarms(t.Context())
 				if err == nil && len(alarms) > 0 && alarms[0] != want {
@@ -57,8 +61,8 @@ func TestRealEtcd_CorruptAlarmMemberID(t *testing.T) {
 	}
 }
 
-// falsified corrupts the text in a running member's database file, and reports whether it was there.
-func falsified(t *testing.T, w *realWorld, name, text string) bool {
+// falsify corrupts the text in a running member's database file.
+func falsify(t *testing.T, w *realWorld, name, text string) {
 	t.Helper()
 	path := filepath.Join(w.cluster.Dir, name, "member", "snap", "db")
 	content, err := os.ReadFile(path)
@@ -78,7 +82,6 @@ func falsified(t *testing.T, w *realWorld, name, text string) bool {
 			}
 		}
 	}
-	return !bytes.Equal(content, changed)
 }
 
 func memberID(t *testing.T, w *realWorld, name string) uint64 {
