@@ -66,7 +66,7 @@ func (r *results) measureParts(ctx context.Context, e *framework.Environment, o 
 		r.Issuing = &costs
 	}
 	if o.wants(partCreate) || len(o.plan(sizeSmall)) > 0 {
-		if err := takeTurns(ctx, e, o, r); err != nil {
+		if err := withEarlyWriteback(kernelVM, func() error { return takeTurns(ctx, e, o, r) }); err != nil {
 			return err
 		}
 	}
