@@ -56,8 +56,7 @@ type Leadership struct {
 // PeerReading is the leader's view of its traffic with its peers.
 type PeerReading struct {
 	Leadership Leadership
-	// Active are the peers that the leader considers connected. An inactive peer is reliably disconnected, but an active
-	// one may be too.
+	// Active are the peers that the leader considers connected. It can be wrong in both directions.
 	Active map[uint64]bool
 	// Received counts the bytes from each peer since the process started. A follower responds to every heartbeat.
 	Received map[uint64]float64

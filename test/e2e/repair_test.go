@@ -52,13 +52,9 @@ func (c *cluster) relocatedFirst(ids map[string]uint64, victims ...string) {
 	}
 }
 
-func TestAnnotations_ReplaceHealthyMemberAndPreferLeader(t *testing.T) {
-	t.Parallel()
-	c := newWorld(t).create("demo", spec(3))
-	c.ready()
-	ids := c.ids()
-	w := c.write()
-	preferred := c.follower()
+// preferLeader makes a member the preferred leader, and waits until it leads.
+func (c *cluster) preferLeader(preferred string) {
+	c.t.Helper()
 	c.annotate(v1alpha1.AnnotationPreferredLeader, preferred)
 	c.await("waiting until "+preferred+" leads", func(obj *v1alpha1.EtcdCluster) string {
 		if got := ptr.Deref(obj.Status.Leader, ""); got != preferred {
@@ -66,6 +62,16 @@ func TestAnnotations_ReplaceHealthyMemberAndPreferLeader(t *testing.T) {
 		}
 		return ""
 	})
+}
+
+func TestAnnotations_ReplaceHealthyMemberAndPreferLeader(t *testing.T) {
+	t.Parallel()
+	c := newWorld(t).create("demo", spec(3))
+	c.ready()
+	ids := c.ids()
+	w := c.write()
+	preferred := c.follower()
+	c.preferLeader(preferred)
 	fewest := c.fewestVoters()
 	c.annotate(v1alpha1.AnnotationReplaceMember, metadata.FormatID(ids[preferred]))
 	c.onlyReplaced(ids, preferred)

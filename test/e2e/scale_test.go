@@ -3,7 +3,9 @@
 package e2e
 
 import (
+	"context"
 	"fmt"
+	"net"
 	"strings"
 	"testing"
 	"time"
@@ -12,6 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/test/framework"
 )
 
@@ -22,6 +25,34 @@ const tolerable = 10 * time.Second
 func TestScale_SevenToOneAndBackInOneEditEach(t *testing.T) {
 	t.Parallel()
 	growAndShrink(t, 7, 1, 7)
+}
+
+// An ephemeral member still runs when it is removed, so etcd checks the connections to the others.
+func TestScale_DownWhileLeaderCountsWorkingPeerAsDisconnected(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.localOnly()
+	c := w.create("demo", v1alpha1.EtcdClusterSpec{Storage: v1alpha1.StorageSpec{Ephemeral: &v1alpha1.EphemeralStorage{}}})
+	c.ready()
+	c.preferLeader("demo-0")
+	ids, leader, peer := c.ids(), c.pod("demo-0").Status.PodIP, c.pod("demo-1")
+	undo, err := c.BlockDialing(c.ctx, c.namespace, peer.Name, leader)
+	c.must(err)
+	t.Cleanup(func() { _ = undo() }) // the rule goes with the Pod
+	c.must(framework.KillEtcd(peer))
+	c.restarted(peer)
+	c.ready()
+	c.eventually("waiting until demo-0 counts demo-1 as disconnected", settle, func(ctx context.Context) string {
+		links, err := etcd.ReadLinks(ctx, net.JoinHostPort(leader, "2381"), ids["demo-0"])
+		if err != nil || links[ids[peer.Name]] {
+			return fmt.Sprintf("it reports the peers %v (%v)", links, err)
+		}
+		return ""
+	})
+	writer := c.write()
+	c.scale(1)
+	c.ready()
+	writer.nothingLost()
 }
 
 // unschedulable keeps new Pods Pending; those that run are left alone.

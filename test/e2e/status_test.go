@@ -4,7 +4,9 @@ package e2e
 
 import (
 	"context"
+	"maps"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -107,9 +109,11 @@ func TestStatus_MemberRemovedByHandCausesWarning(t *testing.T) {
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()
 	ids, victim := c.ids(), c.follower()
-	// etcd rejects a removal until its peers have been connected for five seconds.
+	// A member rejects a removal until it has counted its peers as connected for five seconds, which one may never do.
+	others, attempt := slices.DeleteFunc(slices.Sorted(maps.Keys(ids)), func(m string) bool { return m == victim }), 0
 	c.eventually("removing "+victim, settle, func(ctx context.Context) string {
-		etcd, err := c.members.Client(ctx, c.leader())
+		attempt++
+		etcd, err := c.members.Client(ctx, others[attempt%len(others)])
 		if err == nil {
 			_, err = etcd.MemberRemove(ctx, ids[victim])
 		}

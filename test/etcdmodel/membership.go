@@ -139,7 +139,7 @@ func (m *Model) mayRemove(p *process, id uint64) error {
 	if started < rest/2+1 {
 		return errNotEnoughStarted
 	}
-	if id != p.disk.member && p.activeSince(id).IsZero() {
+	if id != p.disk.member && !p.reportsActive(id) {
 		return nil
 	}
 	if m.connectedVoters(p)-1 < 1+(view.voters()-1)/2 {
@@ -164,7 +164,7 @@ func (m *Model) connectedVoters(p *process) int {
 		if member.learner {
 			continue
 		}
-		if since := p.activeSince(member.id); member.id == p.disk.member || !since.IsZero() && since.Before(before) {
+		if member.id == p.disk.member || p.reportsActive(member.id) && p.activeSince(member.id).Before(before) {
 			n++
 		}
 	}

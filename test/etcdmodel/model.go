@@ -42,6 +42,7 @@ type Model struct {
 
 	monitorsToHang int
 	hungMonitors   []*process
+	misreported    [2]*process // the first counts the second as disconnected
 }
 
 // ModelOptions set the pace of a Model.

@@ -21,6 +21,10 @@ func (m *Model) Separate(a, b string, separated bool) {
 	m.reconnect()
 }
 
+// Misreport has the process in the first Pod count the one in the second as disconnected, although raft messages pass
+// (rafthttp.peerStatus). That lasts until either ends, or until the next call.
+func (m *Model) Misreport(by, peer string) { m.misreported = [2]*process{m.pods[by], m.pods[peer]} }
+
 // Unreachable disconnects the operator from the Pod, or reconnects it. Put is not affected.
 func (m *Model) Unreachable(podUID string, unreachable bool) { m.unreachable[podUID] = unreachable }
 
@@ -81,6 +85,13 @@ func (p *process) activeSince(id uint64) time.Time {
 		}
 	}
 	return time.Time{}
+}
+
+// reportsActive reports whether the process counts a member as connected.
+func (p *process) reportsActive(id uint64) bool {
+	return slices.ContainsFunc(p.active, func(c connection) bool {
+		return c.peer.disk.member == id && p.model.misreported != [2]*process{p, c.peer}
+	})
 }
 
 // at returns the process that answers at a peer URL when a Pod asks.
@@ -159,7 +170,8 @@ func (m *Model) ReadPeers(podUID string) (etcd.PeerReading, error) {
 		if !c.cut.IsZero() {
 			heard = c.cut
 		}
-		r.Active[c.peer.disk.member], r.Received[c.peer.disk.member] = true, heard.Sub(c.since).Seconds()
+		id := c.peer.disk.member
+		r.Active[id], r.Received[id] = p.reportsActive(id), heard.Sub(c.since).Seconds()
 	}
 	return r, nil
 }
@@ -172,7 +184,7 @@ func (m *Model) ReadLinks(podUID string) (map[uint64]bool, error) {
 	}
 	links := map[uint64]bool{}
 	for _, c := range p.active {
-		links[c.peer.disk.member] = true
+		links[c.peer.disk.member] = p.reportsActive(c.peer.disk.member)
 	}
 	return links, nil
 }

@@ -102,6 +102,11 @@ func (e *Environment) BlockPort(ctx context.Context, namespace, name string, por
 		fmt.Sprintf("input ip saddr %s tcp sport %d", from, port))
 }
 
+// BlockDialing keeps an address from opening connections to the Pod's peer port. The Pod can still connect to it.
+func (e *Environment) BlockDialing(ctx context.Context, namespace, name, from string) (Undo, error) {
+	return e.drop(ctx, namespace, name, "dialing", fmt.Sprintf("input ip saddr %s tcp dport 2380 tcp flags syn", from))
+}
+
 // HangSnapshots silences each connection on which the Pod sends a POST request to a peer in plain text, as if its
 // node had died. Raft's streams are GET requests, and keep working.
 func (e *Environment) HangSnapshots(ctx context.Context, namespace, name string) (Undo, error) {

@@ -13,6 +13,12 @@ func dnsActions(w *world) []action {
 		{"the user prefers one of the first members as leader", 5, always, func(r *draws) {
 			w.annotate(v1alpha1.AnnotationPreferredLeader, fmt.Sprintf("%s-%d", clusterName, number(r, "slot", 0, 2)))
 		}},
+		{"a member counts a working peer as disconnected", 5, always, func(r *draws) {
+			pod, peer := anyPod(r, w), w.podNamed(fmt.Sprintf("%s-%d", clusterName, number(r, "peer", 0, 2)))
+			if pod != nil && peer != nil {
+				w.etcd.Misreport(string(pod.UID), string(peer.UID))
+			}
+		}},
 	}
 }
 
@@ -22,5 +28,10 @@ func dnsMutants() []mutant {
 		breaks: "a voter is stopped, and the leadership moved, only while the remaining voters reach each other",
 		themes: "dns",
 		edits:  []mutation{{planDir + "procedures/leader.go", "\t\tcase l.Up():", "\t\tcase l.Up() || MUTANT:"}},
+	}, {
+		name:   "ask only the leader for a removal",
+		breaks: "a removal does not wait for a leader that counts a working peer as disconnected",
+		themes: "dns", focus: "working peer|scales",
+		edits: []mutation{{"internal/operator/act/removal.go", "if !refusedForNow(answer)", "if MUTANT || !refusedForNow(answer)"}},
 	}}
 }

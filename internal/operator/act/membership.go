@@ -112,26 +112,36 @@ func (e *Executor) sendPromotion(ctx context.Context, c *state.Cluster, asked et
 	return e.PromoteAs(ctx, follower, permissions.Root, jobs.ReadRootUser(&secret).Password, s.ID)
 }
 
-// addLearner also asks the other voters if the first one refuses. Each judges by its own connections, and can consider
-// a member lost that is back: a request to the member's previous Pod that fails late counts against the new connection
-// until that connection closes (server/etcdserver/api/rafthttp, peerStatus). After a member was killed, leaders refused
-// for minutes.
+// addLearner asks the followers if the leader refuses.
 //
-// Invariant: a learner does not vote, so it costs no majority regardless of which member admits it. A removal could, so
-// the leader's refusal of a removal is final.
+// Invariant: a learner does not vote, so it costs no majority regardless of which member admits it.
 func (e *Executor) addLearner(ctx context.Context, c *state.Cluster, s steps.AddLearner) error {
-	return e.membership(ctx, c, s, func(asked etcd.Client) error {
+	add := func(asked etcd.Client) error {
 		_, err := asked.AddLearner(ctx, s.PeerURL)
-		for _, m := range healthyFollowers(c) {
-			if !errors.Is(err, etcd.ErrLater) {
-				break
-			}
-			if asked, err = e.connect(c, m); err == nil {
-				_, err = asked.AddLearner(ctx, s.PeerURL)
-			}
-		}
 		return err
+	}
+	return e.membership(ctx, c, s, func(asked etcd.Client) error {
+		return e.askOthers(c, add(asked), healthyFollowers(c), add)
 	})
+}
+
+// askOthers sends a change to one member after another, for as long as the answer is "later". Each judges by its own
+// connections, and can count a working peer as disconnected: a request that fails after the peer has connected counts
+// against it until it connects again (server/etcdserver/api/rafthttp, peerStatus).
+func (e *Executor) askOthers(
+	c *state.Cluster, answer error, others []state.Member, send func(etcd.Client) error,
+) error {
+	for _, m := range others {
+		if !errors.Is(answer, etcd.ErrLater) {
+			break
+		}
+		asked, err := e.connect(c, m)
+		if err != nil {
+			return err
+		}
+		answer = send(asked)
+	}
+	return answer
 }
 
 func healthyFollowers(c *state.Cluster) []state.Member {

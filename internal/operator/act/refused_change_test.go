@@ -4,12 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"testing"
 	"time"
 
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/observe/observetest"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -100,21 +101,44 @@ func (c forgetfulClient) AddLearner(context.Context, string) (uint64, error) {
 
 func (c forgetfulClient) Remove(context.Context, uint64) error {
 	c.d.asked = append(c.d.asked, c.pod)
-	return fmt.Errorf("%w: etcdserver: unhealthy cluster", etcd.ErrLater)
+	if c.pod == c.d.wrong {
+		return fmt.Errorf("%w: etcdserver: unhealthy cluster", etcd.ErrLater)
+	}
+	return nil
 }
 
-func TestRemoveMember_RefusalIsRetriedOnLeaderOnly(t *testing.T) {
-	b := statetest.Formed(3).Replicas(1)
-	c := b.Build()
-	leader := string(c.MemberByID(c.Etcd.Leader).Pod.UID)
-	d := &forgetful{remembered: remembered{cluster: c}}
-	e := &Executor{Etcd: d, Operations: &etcd.Operations{}}
-	for at := range 20 {
-		c.Now = statetest.Now.Add(time.Duration(at) * time.Second)
-		_ = e.execute(t.Context(), c, steps.RemoveMember{Name: "demo-2", ID: b.ID(2)}) // it is refused each time
-	}
-	if len(d.asked) != 20 || slices.ContainsFunc(d.asked, func(pod string) bool { return pod != leader }) {
-		t.Errorf("the requests went to %v, want the leader 20 times", d.asked)
+func TestRemoveMember_LastingRefusalGoesToConnectedFollower(t *testing.T) {
+	for name, row := range map[string]struct {
+		seconds   int
+		connected bool // whether demo-1 reports a connection to demo-2, which leaves
+		metrics   error
+		lastAsked int
+	}{
+		"a short refusal is retried on the leader":          {seconds: 29, connected: true},
+		"a lasting refusal goes to the follower that stays": {seconds: 30, connected: true, lastAsked: 1},
+		"a follower that would skip its check is not asked": {seconds: 60},
+		"a follower without metrics is not asked":           {seconds: 60, connected: true, metrics: errors.New("timeout")},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b := statetest.Formed(3).Replicas(1)
+			c := b.Build()
+			d := &forgetful{remembered: remembered{cluster: c}, wrong: string(c.Members[0].Pod.UID)}
+			e, _ := idle(t)
+			e.Etcd, e.Observer = d, &observe.Observer{Prober: observetest.Prober{
+				Links: func(_ context.Context, _ string, id uint64) (map[uint64]bool, error) {
+					return map[uint64]bool{b.ID(0): true, b.ID(2): id == b.ID(1) && row.connected}, row.metrics
+				},
+			}}
+			var err error
+			for at := range row.seconds + 1 {
+				c.Now = statetest.Now.Add(time.Duration(at) * time.Second)
+				err = e.execute(t.Context(), c, steps.RemoveMember{Name: "demo-2", ID: b.ID(2)})
+			}
+			last, want := d.asked[len(d.asked)-1], string(c.Members[row.lastAsked].Pod.UID)
+			if last != want || (err == nil) != (row.lastAsked != 0) {
+				t.Errorf("the last request went to %s and returned %v, want it to go to %s", last, err, want)
+			}
+		})
 	}
 }
 

@@ -2,6 +2,7 @@ package act
 
 import (
 	"context"
+	"slices"
 
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -22,11 +23,32 @@ func (e *Executor) recordRemoval(ctx context.Context, c *state.Cluster, step ste
 }
 
 func (e *Executor) removeMember(ctx context.Context, c *state.Cluster, s steps.RemoveMember) error {
-	if err := e.membership(ctx, c, s, func(asked etcd.Client) error { return asked.Remove(ctx, s.ID) }); err != nil {
+	send := func(asked etcd.Client) error { return e.sendRemoval(ctx, c, asked, s) }
+	if err := e.membership(ctx, c, s, send); err != nil {
 		return err
 	}
 	deleteRemovedPod(ctx, e.writer(c), c, s.ID)
 	return nil
+}
+
+// sendRemoval asks the followers if the leader keeps refusing a removal.
+//
+// Invariant: the live observation has proven a healthy majority without the member. The follower also makes the
+// leader's check, that it has been connected to such a majority for 5 s. etcd skips that if it counts the leaving
+// member as disconnected (server/etcdserver/server.go, mayRemoveMember), so a follower that does is not asked.
+func (e *Executor) sendRemoval(ctx context.Context, c *state.Cluster, asked etcd.Client, s steps.RemoveMember) error {
+	answer := asked.Remove(ctx, s.ID)
+	if !refusedForNow(answer) || !e.memoryOf(c).refusedChange.lasts(s.String(), c.Now) {
+		return answer
+	}
+	e.Observer.AddLinks(ctx, c)
+	connected := slices.DeleteFunc(healthyFollowers(c), func(m state.Member) bool { return !m.Links[s.ID] })
+	return e.askOthers(c, answer, connected, func(follower etcd.Client) error {
+		if err := e.sameList(ctx, c, follower); err != nil {
+			return err
+		}
+		return follower.Remove(ctx, s.ID)
+	})
 }
 
 // deleteRemovedPod retires the volume of a member that was just removed, then deletes its Pod. Invariant: etcd has

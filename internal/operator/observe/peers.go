@@ -192,10 +192,10 @@ type verdict struct {
 	stuck time.Duration
 }
 
-// judgeSilence decides which peers the leader hears from. If the leader reports a connection as lost, it is. If the
-// leader reports a connection, the peer is silent only if nothing has arrived from it during the window up to this
-// reading, within one leadership (peers respond only to a leader). A peer that is not proven to be silent counts as
-// active.
+// judgeSilence decides which peers the leader hears from. A connection that the leader reports as lost counts as lost.
+// If that report is wrong, the traffic keeps the peer stuck, so it is not removed. If the leader reports a connection,
+// the peer is silent only if nothing has arrived from it during the window up to this reading, within one leadership
+// (peers respond only to a leader). A peer that is not proven to be silent counts as active.
 func judgeSilence(last heard, suspects []uint64, now reading) (verdicts map[uint64]verdict, kept heard) {
 	verdicts, kept = map[uint64]verdict{}, heard{}
 	for _, id := range suspects {

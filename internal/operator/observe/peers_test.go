@@ -73,6 +73,10 @@ func TestReadPeers_SilenceNeedsTwoReadings(t *testing.T) {
 			{after: second, leadership: etcd.Leadership{Changes: 2}, want: active, again: second},
 		},
 		"the leader reports the connection as lost": {{gone: true, want: inactive, again: second, stuck: 30 * second}},
+		"traffic on a connection that is reported as lost keeps the removal waiting": {
+			{gone: true, want: inactive, again: second, stuck: 30 * second},
+			{after: time.Minute, gone: true, received: 1, want: inactive, again: second, stuck: 30 * second},
+		},
 		"silence counts from when the connection is restored": {
 			{want: active, again: second}, {after: half, gone: true, want: inactive, again: second, stuck: 30 * second},
 			{after: second, want: active, again: second},
