@@ -59,7 +59,8 @@ func (w *world) giveUp(status string) bool {
 			w.rejoin(w.losses.nodes[gone])
 		}
 		return gone >= 0
-	case asked("choose one yourself"):
+	case asked("choose one yourself"),
+		asked("archive/spec.restore: it holds the data of another etcd cluster") && asked("choose a source yourself"):
 		sources, before := w.cluster().Status.QuorumLoss.Sources, w.store.version
 		w.agreeTo(sources[slices.IndexFunc(sources, func(s v1alpha1.RecoverySource) bool { return s.ID != nil })].Name, completely)
 		return w.store.version != before
