@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -31,8 +32,13 @@ func smallLog(s *v1alpha1.EtcdClusterSpec) {
 	s.Etcd.ExtraArgs = []v1alpha1.ExtraArg{{Name: "max-wals", Value: "1"}}
 }
 
+// sharedDisk keeps a test that fills volumes from running next to one that measures write pauses on the same disk.
+var sharedDisk sync.Mutex
+
 func TestSpace_VolumeGrowthResolvesFullQuota(t *testing.T) {
 	t.Parallel()
+	sharedDisk.Lock()
+	defer sharedDisk.Unlock()
 	c := newWorld(t).create("demo", spec(3, volumeSize("512Mi"), smallLog, func(s *v1alpha1.EtcdClusterSpec) {
 		s.Storage.MaxSize = ptr.To(resource.MustParse("1Gi"))
 	}))
@@ -54,8 +60,11 @@ func TestSpace_VolumeGrowthResolvesFullQuota(t *testing.T) {
 
 func TestSpace_DefragmentsLeaderLast(t *testing.T) {
 	t.Parallel()
+	sharedDisk.Lock()
+	defer sharedDisk.Unlock()
 	c := newWorld(t).create("demo", spec(3, defragmentsEarly))
 	c.ready()
+	c.putAll(60)
 	w := c.write()
 	log := c.members.Log(c.ctx, append(framework.RoleChanges, defragments)...)
 	c.t.Cleanup(log.Stop)
@@ -76,10 +85,9 @@ func defragmentsEarly(s *v1alpha1.EtcdClusterSpec) {
 	}}
 }
 
-// fragment writes and deletes 60 MiB, and waits until the operator has defragmented all three members.
+// fragment deletes what putAll wrote, and waits until the operator has defragmented all three members.
 func (c *cluster) fragment() {
 	c.t.Helper()
-	c.putAll(60)
 	c.deleteFiller()
 	c.eventually("waiting until every member is defragmented", settle, func(context.Context) string {
 		statuses := c.statuses()
