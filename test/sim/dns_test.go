@@ -16,6 +16,7 @@ func dnsActions(w *world) []action {
 		{"a member counts a working peer as disconnected", 5, always, func(r *draws) {
 			pod, peer := anyPod(r, w), w.podNamed(fmt.Sprintf("%s-%d", clusterName, number(r, "peer", 0, 2)))
 			if pod != nil && peer != nil {
+				w.log("%s counts %s as disconnected", pod.Name, peer.Name)
 				w.etcd.Misreport(string(pod.UID), string(peer.UID))
 			}
 		}},
