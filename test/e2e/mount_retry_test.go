@@ -5,9 +5,13 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -48,21 +52,37 @@ func TestKubelet_RetriesMountWithoutBackoff(t *testing.T) {
 	w.localOnly()
 	w.namedVolume("data")
 	w.applyText(fmt.Sprintf(podWithPVC, "other", "app") + fmt.Sprintf(podWithPVC, "ours", metadata.LabelCluster))
-	w.eventually("waiting until the mount has failed", settle, func(context.Context) string {
-		if w.kubectl("get", "events", "-o=name", "--field-selector=reason=FailedMount,involvedObject.name=ours") == "" {
-			return "there is no such event"
-		}
-		return ""
-	})
-	w.kubectl("annotate", "pvc", "data", "volume.kubernetes.io/selected-node=worker-1")
-	w.kubectl("wait", "pods", "--all", "--for=jsonpath={.status.phase}=Succeeded", "--timeout=2m")
-	took := func(name string) time.Duration {
-		pod := (&cluster{world: w}).pod(name)
-		return pod.Status.ContainerStatuses[0].State.Terminated.StartedAt.Sub(pod.Status.StartTime.Time)
-	}
 	const backoff = 10 * time.Second
-	ours, other := took("ours"), took("other")
-	if t.Logf("a cluster's Pod started after %s, and another Pod after %s", ours, other); ours >= backoff || other < backoff {
+	ours, other := w.mountInterval("ours"), w.mountInterval("other")
+	t.Logf("the kubelet retried a cluster's Pod after %s, and another Pod after %s", ours, other)
+	if ours >= backoff || other < backoff {
 		t.Errorf("want only the other Pod to wait for the kubelet's backoff of %s", backoff)
 	}
+	w.kubectl("annotate", "pvc", "data", "volume.kubernetes.io/selected-node=worker-1")
+	w.kubectl("wait", "pods", "--all", "--for=jsonpath={.status.phase}=Succeeded", "--timeout=2m")
+}
+
+// mountInterval waits until a Pod's mount has failed twice, and returns the mean time between the kubelet's attempts.
+func (w *world) mountInterval(pod string) (interval time.Duration) {
+	w.t.Helper()
+	failures := client.MatchingFields{"reason": "FailedMount", "involvedObject.name": pod}
+	w.eventually("waiting until the mount of "+pod+" has failed twice", settle, func(ctx context.Context) string {
+		var events corev1.EventList
+		if err := w.Client.List(ctx, &events, client.InNamespace(w.namespace), failures); err != nil {
+			return err.Error()
+		}
+		var attempts int32
+		var times []time.Time
+		for _, e := range events.Items {
+			attempts += e.Count
+			times = append(times, e.FirstTimestamp.Time, e.LastTimestamp.Time)
+		}
+		if attempts < 2 {
+			return fmt.Sprintf("%d attempts have failed", attempts)
+		}
+		slices.SortFunc(times, time.Time.Compare)
+		interval = times[len(times)-1].Sub(times[0]) / time.Duration(attempts-1)
+		return ""
+	})
+	return interval
 }
