@@ -366,6 +366,12 @@ type EtcdUserStatus struct {
 	// +optional
 	CertificateRenewal *metav1.Time `json:"certificateRenewal,omitempty"`
 
+	// previousCertificateExpires is when the certificate that the last renewal replaced expires, or an older one that
+	// was still valid then. A program that reads its certificate only at startup must restart between that renewal and
+	// this time.
+	// +optional
+	PreviousCertificateExpires *metav1.Time `json:"previousCertificateExpires,omitempty"`
+
 	// issuer identifies the CAs in the Secrets, in the format of the EtcdCluster's status.tls.clientsMustLoad. A CA
 	// rotation uses it to check that the Secrets are up to date.
 	// +optional

@@ -206,6 +206,16 @@ type TLSStatus struct {
 	// +optional
 	CertificatesIssued *metav1.Time `json:"certificatesIssued,omitempty"`
 
+	// clientCertificateExpires is when the certificate in the client Secret expires.
+	// +optional
+	ClientCertificateExpires *metav1.Time `json:"clientCertificateExpires,omitempty"`
+
+	// previousClientCertificateExpires is when the client certificate that the last renewal replaced expires, or an
+	// older one that was still valid then. A program that reads the client Secret only at startup must restart between
+	// that renewal and this time.
+	// +optional
+	PreviousClientCertificateExpires *metav1.Time `json:"previousClientCertificateExpires,omitempty"`
+
 	// clientsMustLoad is set while a CA rotation waits for clients to reload the client Secret. Once they all have, set
 	// the annotation quorate.dev/clients-loaded on the EtcdCluster to this value to continue immediately.
 	// +optional

@@ -1392,6 +1392,10 @@ func (in *EtcdUserStatus) DeepCopyInto(out *EtcdUserStatus) {
 		in, out := &in.CertificateRenewal, &out.CertificateRenewal
 		*out = (*in).DeepCopy()
 	}
+	if in.PreviousCertificateExpires != nil {
+		in, out := &in.PreviousCertificateExpires, &out.PreviousCertificateExpires
+		*out = (*in).DeepCopy()
+	}
 	if in.Issuer != nil {
 		in, out := &in.Issuer, &out.Issuer
 		*out = new(UserIssuer)
@@ -2516,6 +2520,14 @@ func (in *TLSStatus) DeepCopyInto(out *TLSStatus) {
 	}
 	if in.CertificatesIssued != nil {
 		in, out := &in.CertificatesIssued, &out.CertificatesIssued
+		*out = (*in).DeepCopy()
+	}
+	if in.ClientCertificateExpires != nil {
+		in, out := &in.ClientCertificateExpires, &out.ClientCertificateExpires
+		*out = (*in).DeepCopy()
+	}
+	if in.PreviousClientCertificateExpires != nil {
+		in, out := &in.PreviousClientCertificateExpires, &out.PreviousClientCertificateExpires
 		*out = (*in).DeepCopy()
 	}
 	if in.ClientsMustLoad != nil {

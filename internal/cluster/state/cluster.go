@@ -22,6 +22,8 @@ import (
 type Cluster struct {
 	// Now is the time of the observation.
 	Now time.Time
+	// ClockSkew is how far Now is ahead of the API server's clock. It is zero unless the difference is large.
+	ClockSkew time.Duration
 	// Object is the EtcdCluster as the user wrote it.
 	Object *v1alpha1.EtcdCluster
 	// NamespaceDeleting reports whether the namespace is being deleted, which means that nothing can be created in it. It
