@@ -150,10 +150,12 @@ type Etcd struct {
 	Leader uint64
 	// Alarms are the active alarms.
 	Alarms []Alarm
-	// Hashing reports whether the members' data is being hashed because of a corruption alarm; see Member.Hash.
+	// Hashing reports whether the operator is having the members hash their data; see Member.Hash.
 	Hashing bool
 	// ComparisonDue reports whether running members must be compared, and Sampling whether that is being decided.
 	ComparisonDue, Sampling bool
+	// DifferenceSuspected reports whether the comparison is due because the members' writes or hashes have differed.
+	DifferenceSuspected bool
 	// ComparisonErr is why the last attempt to hash the members of Cluster.ToCompare failed; empty if it did not.
 	ComparisonErr string
 	// History is only queried while the quota is reached and the spec allows a compaction.

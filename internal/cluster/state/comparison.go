@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
 // stragglerTime is how long a comparison waits for voters that are still starting, so that one round covers them all.
@@ -19,6 +20,22 @@ const comparedSize = 2 << 30
 // TooLargeToCompare reports whether hashing the member's data would pause its writes for too long.
 func (m Member) TooLargeToCompare() bool {
 	return m.Health == Healthy && m.Probe.DBSizeInUse > comparedSize
+}
+
+// dailyComparedSize is what a member hashes within a second even from a disk with 3,000 IOPS: bbolt reads the pages
+// of 4 KiB one by one.
+const dailyComparedSize = 8 << 20
+
+// ComparesDaily reports whether the members are hashed although nothing suggests a difference. That is for a bug which
+// can leave their revisions equal, if a client repeats the transaction on each member. etcd compares the hashes itself
+// at each compaction.
+func (c *Cluster) ComparesDaily() bool {
+	if e := c.Object.Spec.Etcd; e != nil && e.AutoCompaction != nil {
+		return false
+	}
+	affected := func(m Member) bool { return releases.RejectedTransaction.Affects(m.Probe.Version) }
+	large := func(m Member) bool { return m.Probe.DBSizeInUse > dailyComparedSize }
+	return slices.ContainsFunc(c.Voters(), affected) && !slices.ContainsFunc(c.Voters(), large)
 }
 
 // AwaitsDefragmentation reports whether the member was stopped for that, and has not been readmitted.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/releases"
+	"github.com/quorate/quorate/internal/cluster/window"
 )
 
 const (
@@ -136,4 +137,14 @@ func (m Member) Copies() Copies {
 		left += m.Volume.Copies.Begun
 	}
 	return Copies{Left: left}
+}
+
+// WindowOpens is when the maintenance window is next open: now, unless the spec sets one. An invalid window is reported
+// elsewhere.
+func (c *Cluster) WindowOpens() (opens time.Time, known bool) {
+	win, err := window.Parse(c.Maintenance().Window, c.Now)
+	if err != nil {
+		return time.Time{}, false
+	}
+	return win.Opens(c.Now), true
 }

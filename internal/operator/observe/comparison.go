@@ -63,6 +63,7 @@ var errCompactedMeanwhile = errors.New("the history was compacted during the com
 // computed in the background, which wakes the reconciler when it is done.
 func (o *Observer) readComparison(c *state.Cluster) {
 	mem, members := o.memoryOf(c), c.ToCompare()
+	c.Etcd.Hashing = c.Etcd.Hashing || operation(o.Operations.Of(clusterKey(c), comparisonKey), c.Now).Running
 	if len(members) == 0 {
 		if mem.schedule.dueSince.IsZero() || c.DataDiffers() {
 			mem.compared.set(nil)
@@ -100,9 +101,10 @@ func (o *Observer) beginComparison(c *state.Cluster, members []state.Member) {
 		return // the planner asks for another reconcile
 	}
 	containers := containersOf(members)
+	leader := slices.IndexFunc(members, func(m state.Member) bool { return m.ID == c.Etcd.Leader })
 	mem.compared.set(&dataHashes{})
 	o.Operations.Start(cluster, comparisonKey, func(ctx context.Context) error {
-		hashes, err := hashInTurn(ctx, compared)
+		hashes, err := hashInTurn(ctx, compared, leader)
 		if err == nil {
 			mem.compared.change(func(dataHashes) dataHashes { return dataHashes{containers, hashes} })
 		}
@@ -138,20 +140,22 @@ func comparisonRetry(c *state.Cluster, dueSince time.Time) time.Duration {
 	return max(retry, hashRetry)
 }
 
-// hashInTurn hashes one member at a time, because a member applies no writes while it hashes. It hashes up to the
-// highest revision, because a member that has lost its last writes agrees with the others at the lowest.
-func hashInTurn(ctx context.Context, members []comparedMember) ([]state.Hash, error) {
-	highest := highestRevision(members)
-	var hashes []state.Hash
-	for _, m := range members {
-		h, err := m.hashUpTo(ctx, highest)
+// hashInTurn hashes one member at a time, because a member applies no writes while it hashes. The one at the index
+// last comes last. It hashes up to the highest revision, because a member that has lost its last writes agrees with the
+// others at the lowest.
+func hashInTurn(ctx context.Context, members []comparedMember, last int) ([]state.Hash, error) {
+	highest, first := highestRevision(members), (last+1)%len(members)
+	hashes := make([]state.Hash, len(members))
+	for n := range members {
+		i := (first + n) % len(members)
+		h, err := members[i].hashUpTo(ctx, highest)
 		if err != nil {
 			return nil, fmt.Errorf("hash the data: %w", err)
 		}
-		if len(hashes) > 0 && h.Compacted != hashes[0].Compacted {
+		hashes[i] = state.Hash{Value: h.Value, Revision: h.Revision, Compacted: h.Compacted}
+		if h.Compacted != hashes[first].Compacted {
 			return nil, errCompactedMeanwhile
 		}
-		hashes = append(hashes, state.Hash{Value: h.Value, Revision: h.Revision, Compacted: h.Compacted})
 	}
 	return hashes, nil
 }

@@ -13,8 +13,10 @@ const (
 	// sampleKey names the background operation that compares one revision, and sampleInterval is how often it may run.
 	sampleKey      = "compare a revision"
 	sampleInterval = 15 * time.Second
-	// hashInterval is how often the data of members that seem to agree is hashed. It leaves an hour of a day for retries.
+	// hashInterval is how often the data of members that seem to agree is hashed; see Cluster.ComparesDaily.
 	hashInterval = 23 * time.Hour
+	// turnLength is how long a turn may start attempts, which allows three.
+	turnLength = 3 * hashRetry
 	// restartSlack is how long the operator may be down without missing a cluster's turn.
 	restartSlack = 10 * time.Minute
 )
@@ -25,6 +27,8 @@ type comparisonSchedule struct {
 	turn, revision int64
 	// dueSince is zero unless a comparison is due, or has found a difference.
 	dueSince time.Time
+	// suspected is false if the comparison is only due for its turn.
+	suspected bool
 	// sampleDiffers is set by the background operation.
 	sampleDiffers shared[bool]
 }
@@ -35,38 +39,48 @@ func turnAt(c *state.Cluster, t time.Time) int64 {
 	return int64((t.Sub(c.Object.CreationTimestamp.Time) + offset) / hashInterval)
 }
 
-// scheduleComparison sets Etcd.ComparisonDue: once a day, and as soon as the members' revisions differ.
+// scheduleComparison sets Etcd.ComparisonDue: as soon as the members' revisions differ, and for the daily turn.
 func (o *Observer) scheduleComparison(ctx context.Context, c *state.Cluster) {
 	s, healthy := &o.memoryOf(c).schedule, c.HealthyVoters()
 	if len(healthy) < 2 || !c.Etcd.Serving || c.DataDiffers() {
 		return
 	}
 	if s.revision == 0 {
-		s.turn, s.revision = turnAt(c, c.Now.Add(-restartSlack)), 1
+		s.turn, s.revision = turnAt(c, c.Now.Add(-restartSlack)), healthy[0].Probe.Revision
 	}
-	if s.dueSince.IsZero() && (c.DifferenceReported() || o.sampleDiffers(c, healthy) || o.takeTurn(ctx, c, healthy[0])) {
-		s.dueSince = c.Now
-		s.sampleDiffers.set(nil)
-		o.memoryOf(c).compared.set(nil)
+	if !s.suspected && c.Now.Sub(s.dueSince) >= turnLength && !o.hasOrAwaitsHashes(c) {
+		s.dueSince = time.Time{}
 	}
-	c.Etcd.ComparisonDue = !s.dueSince.IsZero()
+	if s.dueSince.IsZero() {
+		s.suspected = c.DifferenceReported() || o.sampleDiffers(c, healthy)
+		if s.suspected || o.takeTurn(ctx, c, healthy[0]) {
+			s.dueSince = c.Now
+			s.sampleDiffers.set(nil)
+			o.memoryOf(c).compared.set(nil)
+		}
+	}
+	c.Etcd.ComparisonDue, c.Etcd.DifferenceSuspected = !s.dueSince.IsZero(), s.suspected
 }
 
-// takeTurn reports whether the daily comparison is due. A large database is spared if it gets compacted,
-// because etcd then compares the hashes itself, without pausing writes.
+func (o *Observer) hasOrAwaitsHashes(c *state.Cluster) bool {
+	return o.Operations.Of(clusterKey(c), comparisonKey).Running || len(o.memoryOf(c).compared.get().hashes) > 0
+}
+
+// takeTurn reports whether the daily comparison is due. It is not if a client has compacted since the last turn,
+// because etcd has then compared the hashes itself.
 func (o *Observer) takeTurn(ctx context.Context, c *state.Cluster, m state.Member) bool {
 	s, turn := &o.memoryOf(c).schedule, turnAt(c, c.Now)
-	if turn == s.turn || !c.AllVotersHealthy() {
+	if turn == s.turn || !c.ComparesDaily() || !c.AllVotersHealthy() {
+		return false
+	}
+	if opens, known := c.WindowOpens(); !known || opens.After(c.Now) {
 		return false
 	}
 	since := s.revision
 	s.turn, s.revision = turn, m.Probe.Revision
 	client, err := o.Etcd.Client(Target(c.Object, *m.Pod))
-	if err != nil || !m.TooLargeToCompare() {
+	if err != nil {
 		return true
-	}
-	if e := c.Object.Spec.Etcd; e != nil && e.AutoCompaction != nil {
-		return false
 	}
 	compacted, err := client.Compacted(ctx, since+1)
 	return err != nil || !compacted

@@ -59,7 +59,7 @@ func hashRealMembers(t *testing.T, c *etcdtest.Cluster) (got dataHashes) {
 			members = append(members, comparedMember{client, status.Revision})
 		}
 		var err error
-		got.hashes, err = hashInTurn(t.Context(), members)
+		got.hashes, err = hashInTurn(t.Context(), members, 0)
 		return err == nil
 	})
 	return got

@@ -80,7 +80,7 @@ func TestHashInTurn_DiffersOnlyForLostWrites(t *testing.T) {
 		"it cannot catch up":          {other: replica{revision: 7, readErr: context.DeadlineExceeded}, err: context.DeadlineExceeded},
 		"it was compacted meanwhile":  {other: replica{revision: 9, compacted: 4}, err: errCompactedMeanwhile},
 	} {
-		got, err := hashInTurn(t.Context(), []comparedMember{{&replica{revision: 9}, 9}, {&row.other, row.other.revision}})
+		got, err := hashInTurn(t.Context(), []comparedMember{{&replica{revision: 9}, 9}, {&row.other, row.other.revision}}, 0)
 		if !errors.Is(err, row.err) || (dataHashes{hashes: got}).agree() == row.differs {
 			t.Errorf("%s: got %v and the error %v, want a difference: %t, and %v", name, got, err, row.differs, row.err)
 		}

@@ -23,6 +23,7 @@ type behavior struct {
 	// A hung member answers only pings, and a dead one nothing. One without a leader or without entries fails reads.
 	hung, dead, noLeader, noEntries bool
 	busy, unreadable, starting      bool
+	hashing                         bool
 }
 
 // behaviors are those of three members, of which the first one leads.
@@ -76,6 +77,7 @@ func (s *latencyTest) run(seconds int, members behaviors) string {
 
 func (s *latencyTest) advance(c *state.Cluster, m *state.Member, b behavior) {
 	ms := func(n int) time.Duration { return time.Duration(max(n, 1)) * time.Millisecond }
+	c.Etcd.Hashing = c.Etcd.Hashing || b.hashing
 	m.Pod.Served, m.Pod.CPULimit = !b.starting, b.limit
 	m.Probe.ReadTime, m.Probe.PingTime, m.Probe.Stalled = ms(b.read), ms(b.jitter*(s.seconds%2)), b.noEntries
 	if !s.idle {
@@ -117,6 +119,7 @@ func TestReadSlowness_Verdicts(t *testing.T) {
 		"a member that is down is not slow":  {behaviors{1: {dead: true}}, 300, ""},
 		"nor is one that starts":             {behaviors{1: {hung: true, starting: true}}, 300, ""},
 		"nor one that defragments":           {behaviors{1: {hung: true, busy: true}}, 300, ""},
+		"nor a leader that hashes for us":    {behaviors{{hung: true, hashing: true}}, 300, ""},
 		"healthy followers wait for someone": {behaviors{lossy, waits, waits}, 10, "0 suspected"},
 		"two slow disks are no outliers":     {behaviors{waits, disk, disk}, 60, "all Disk"},
 		"all nodes are short of CPU":         {behaviors{lossy, lossy, lossy}, 60, "all Network"},

@@ -54,12 +54,12 @@ func heartbeat(c *state.Cluster) time.Duration {
 
 // readOf judges the read through a member. It is late if it takes one and a half heartbeats longer than the member's
 // fastest, of which two heartbeats count as distance. A member that starts, stops, defragments or installs a snapshot
-// is not judged, nor is one that waits for an election.
+// is not judged, nor is one that waits for an election, nor any while the operator has them hash their data.
 func (l *latency) readOf(c *state.Cluster, m state.Member) readResult {
 	p, known := m.Probe, l.members[m.ID]
 	r := readResult{at: c.Now, took: p.ReadTime, ping: p.PingTime, alive: p.Alive()}
 	if m.Pod == nil || !m.Pod.Served || m.Pod.Terminating || m.Defragmentation.Running || m.Process.Busy != "" ||
-		known.figures.load.Busy || !c.Etcd.Serving && c.Etcd.Leader == 0 && !p.Late {
+		known.figures.load.Busy || c.Etcd.Hashing || !c.Etcd.Serving && c.Etcd.Leader == 0 && !p.Late {
 		return r
 	}
 	distance := 2 * heartbeat(c)

@@ -86,3 +86,13 @@ func TestAgreement_CompareData_FailureIsReported(t *testing.T) {
 		pending: []string{"AsSpecified: input/output error"},
 	}}.run(t)
 }
+
+func TestAgreement_CompareData_ReadyEndsBeforeTheHashesAreKnown(t *testing.T) {
+	due := func(suspected bool) *statetest.Builder {
+		return statetest.Formed(3).With(func(c *state.Cluster) { c.Etcd.ComparisonDue, c.Etcd.DifferenceSuspected = true, suspected })
+	}
+	scenarios{
+		"a revision differs":      {cluster: due(true), blocked: []string{"Alarm about CORRUPT"}},
+		"but not in a daily turn": {cluster: due(false)},
+	}.run(t)
+}

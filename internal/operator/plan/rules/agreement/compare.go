@@ -32,6 +32,10 @@ func CompareData(w *planner.Planner) {
 	case len(hashed) == 0 && c.DifferenceReported() && c.VoterCount() > 1: // until new hashes disprove it
 		reportDifference(w)
 		w.WakeAfter(comparisonPoll)
+	case len(hashed) == 0 && c.Etcd.DifferenceSuspected: // hashing a large database can take minutes
+		w.Report(reasons.Wait(v1alpha1.ReasonAlarm, "the members have different writes at the same revision").
+			About(reasons.Corruption).Then("The operator is comparing their data" + lastFailure(c)))
+		w.WakeAfter(comparisonPoll)
 	case len(c.Uncompared()) == 0 && !c.Etcd.ComparisonDue && !c.Etcd.Sampling:
 	case len(passed) > 0:
 		procedures.RecordCompared(w, passed)
@@ -42,6 +46,13 @@ func CompareData(w *planner.Planner) {
 	default:
 		w.WakeAfter(comparisonPoll)
 	}
+}
+
+func lastFailure(c *state.Cluster) string {
+	if c.Etcd.ComparisonErr == "" {
+		return ""
+	}
+	return " (the last attempt failed: " + state.Truncate(c.Etcd.ComparisonErr, state.MaxQuoted) + ")"
 }
 
 // settleDifference raises the corruption alarm, as etcd's own checks do, and HandleAlarms acts on that. The alarm

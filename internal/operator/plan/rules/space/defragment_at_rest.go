@@ -55,7 +55,7 @@ func DefragmentAtRest(w *planner.Planner) {
 			Suggest(reasons.AllowSingleMemberDefragmentation).AtRest())
 		return
 	}
-	opens, known := windowOpens(c)
+	opens, known := c.WindowOpens()
 	if !known {
 		return
 	}

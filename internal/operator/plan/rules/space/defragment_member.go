@@ -6,7 +6,6 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/cluster/window"
 	"github.com/quorate/quorate/internal/operator/plan/facts/leadership"
 	"github.com/quorate/quorate/internal/operator/plan/facts/traffic"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
@@ -45,16 +44,6 @@ func roomAfterCopy(m state.Member) int64 {
 		database = max(database, m.Quota())
 	}
 	return m.Volume.Capacity - database - left - m.Probe.DBSizeInUse - member.LogRoom(m.Volume.Capacity)
-}
-
-// windowOpens is when the maintenance window is next open: now, unless the spec sets one. An invalid window is reported
-// elsewhere.
-func windowOpens(c *state.Cluster) (opens time.Time, known bool) {
-	win, err := window.Parse(c.Maintenance().Window, c.Now)
-	if err != nil {
-		return time.Time{}, false
-	}
-	return win.Opens(c.Now), true
 }
 
 // operationRetry is after how long a failed defragmentation or compaction is tried again, and after how long a
