@@ -25,6 +25,7 @@ jobs:
           - make browser
           - make demo
           - make kube-build KUBERNETES=1.34 BINARIES=source
+          - make e2e TEST_ETCD=3.6
           - make e2e KUBERNETES=1.34
           - make e2e KUBERNETES=1.31
           - make e2e IP_FAMILY=ipv6

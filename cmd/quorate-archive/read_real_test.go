@@ -22,6 +22,7 @@ import (
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/archive/store/storetest"
 	"github.com/quorate/quorate/test/etcdtest"
+	"github.com/quorate/quorate/test/scope"
 )
 
 func TestRead_EncryptedArchiveMatchesEtcd(t *testing.T) {
@@ -32,7 +33,7 @@ func TestRead_EncryptedArchiveMatchesEtcd(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	server := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
+	server := etcdtest.Start(t, scope.EtcdMinor(), filepath.Join(t.TempDir(), "data"))
 	client := server.Client()
 	directory, err := store.NewDirectory(t.TempDir())
 	must(err)

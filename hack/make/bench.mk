@@ -13,7 +13,7 @@ bench-default: kube-up deploy
 bench-archive: kube-build $(S3_SERVER) #- Measure the cost of continuous backup, how much it can lose and how long a restore or an undo takes
 	go build -o bin/quorate-archive ./cmd/quorate-archive
 	$(call benchmark,bench/archive) -archive bin/quorate-archive -s3 $(S3_SERVER) \
-		-etcd "$$(ls -d $(QUORATE_CACHE)/etcd-v3.6.* | tail -1)" $(ARGS)
+		-etcd "$$(ls -d $(QUORATE_CACHE)/etcd-v$(TESTED_ETCD)-* | tail -1)" $(ARGS)
 
 .PHONY: bench-takeover bench-adopt
 bench-adopt: bench-takeover

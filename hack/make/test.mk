@@ -5,6 +5,13 @@ PART ?=
 ## RACE: "all" makes race test every package
 RACE ?=
 ## SEQUENCES: How many sequences conformance runs for each etcd version (default 20)
+## TEST_ETCD: The minor version of etcd that tests and benchmarks run, such as 3.6 (default: the operator's default)
+TEST_ETCD ?=
+export TEST_ETCD
+# The release that it stands for, as in test/scope.
+release_named = $(shell sed -n 's/^.$(1) *= "*\([^"]*\)"*$$/\1/p' internal/cluster/releases/releases.go)
+TESTED_ETCD = $(or $(call release_named,$(if $(TEST_ETCD),Etcd$(subst .,,$(TEST_ETCD)),$(call release_named,Default))), \
+	$(error TEST_ETCD is "$(TEST_ETCD)": set it to a minor version that Quorate runs, such as 3.6))
 
 TESTCOUNT := go run ./hack/testcount
 
@@ -28,17 +35,16 @@ test-programs:
 
 # make test needs no program that make demo does not, and uses Go's test cache. That cache does not see what a child
 # process reads, so the tests that run Helm, make or the compiler are left to test-all.
-# The empty --etcd compiles only the control plane's etcd 3.6.
 PRODUCT_PACKAGES := . ./api/... ./cmd/... ./controllers/... ./docs ./internal/... ./test/advice ./test/backups
 SERVER_PACKAGES := ./internal/etcd/salvage ./test/integration
-NEED_MORE_PROGRAMS := Chart|Kustomize|CRDRollback|^TestOperator_|^TestDocs_|TwoMinorsOlder|DamagedDirectories/etcd_3\.[57]
+NEED_MORE_PROGRAMS := Chart|Kustomize|CRDRollback|^TestOperator_|^TestDocs_|TwoMinorsOlder|DamagedDirectories/etcd_3\.5
 
 .PHONY: test test-default test_product test_servers
 test: test-$(or $(WHAT),default) ## Run the product's unit tests, the API against a real kube-apiserver, and recovery against real etcd
 test-default:
 	@hack/make/check-machine.sh test
 	@$(MAKE) --silent bin/kube
-	@bin/kube servers --quick --etcd= --kubernetes=$(KUBERNETES) bin/kubernetes
+	@bin/kube servers --quick --etcd=default,$(TESTED_ETCD) --kubernetes=$(KUBERNETES) bin/kubernetes
 	@$(COMPILE) "the operator's packages" ./api/... ./controllers/... ./internal/...
 	@rm -rf bin/counts/test; failed=0; \
 	$(MAKE) --silent --keep-going --jobs=2 test_servers test_product || failed=1; \
@@ -48,7 +54,7 @@ test_product:
 	$(TESTCOUNT) -out bin/counts/test/product.json -- -p $$(($$(nproc) + 1)) -timeout 45m $(ARGS) $(PRODUCT_PACKAGES)
 
 test_servers:
-	QUORATE_ONLY_ETCD=3.6 QUORATE_KUBERNETES=$$(readlink bin/kubernetes) $(TESTCOUNT) -out bin/counts/test/servers.json -- \
+	QUORATE_ONLY_ETCD=3.6,3.7,$(TEST_ETCD) QUORATE_KUBERNETES=$$(readlink bin/kubernetes) $(TESTCOUNT) -out bin/counts/test/servers.json -- \
 		-tags=integration '-skip=$(NEED_MORE_PROGRAMS)' -parallel 4 -timeout 45m $(ARGS) $(SERVER_PACKAGES)
 
 .PHONY: test-all
@@ -102,12 +108,12 @@ conformance: kube-build ## Compare the etcd model with real servers on random se
 	QUORATE_TEST_FULL=yes QUORATE_CONFORMANCE=$(or $(SEQUENCES),20) $(TESTCOUNT) -v -- -tags=integration -count=1 -timeout 60m \
 		-run TestTheModelAnswersLikeEtcd -parallel 6 ./test/etcdmodel $(ARGS)
 
-# The last -run wins, so one in ARGS can select any end-to-end test.
+# TestAgreement has the bugs of etcd 3.6. The last -run wins, so one in ARGS can select any end-to-end test.
 .PHONY: e2e e2e-default
 e2e: e2e-$(or $(WHAT),default) ## Run the journeys, the end-to-end tests of what users rely on most, as CI does
 e2e-default: $(S3_SERVER) kube-policies deploy
 	QUORATE_S3_SERVER=$(S3_SERVER) $(TESTCOUNT) -v -out bin/counts/e2e.json -- \
-		-tags=e2e -count=1 -timeout 30m -run=^TestJourney $(ARGS) ./test/e2e/...
+		-tags=e2e -count=1 -timeout 30m '-run=^TestJourney|^TestAgreement' $(ARGS) ./test/e2e/...
 
 # Clients of etcd's JSON gateway, from Debian.
 .PHONY: gateway-clients

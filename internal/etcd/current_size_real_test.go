@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/test/etcdtest"
+	"github.com/quorate/quorate/test/scope"
 )
 
 // keys are written so many times each. Their format takes a number.
@@ -55,7 +56,7 @@ func TestCurrentSize_TellsKeysFromHistory(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			server := etcdtest.Start(t, "3.6", t.TempDir(), "--backend-batch-limit=10")
+			server := etcdtest.Start(t, scope.EtcdMinor(), t.TempDir(), "--backend-batch-limit=10")
 			writer := server.Client()
 			for _, k := range tt.written {
 				k.write(t, writer)

@@ -10,12 +10,13 @@ import (
 
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/test/etcdtest"
+	"github.com/quorate/quorate/test/scope"
 	"github.com/quorate/quorate/test/verdict"
 )
 
 // A failed read makes the status report a healthy member as hung.
 func TestClient_ReadsSurviveRealLeadershipTransfers(t *testing.T) {
-	c, pool := etcdtest.NewCluster(t, "3.6"), etcd.NewPool(etcd.PoolOptions{})
+	c, pool := etcdtest.NewCluster(t, scope.EtcdMinor()), etcd.NewPool(etcd.PoolOptions{})
 	defer pool.Close()
 	names := []string{"a", "b", "c"}
 	c.Bootstrap(names...)

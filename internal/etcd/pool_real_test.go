@@ -8,10 +8,11 @@ import (
 
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/test/etcdtest"
+	"github.com/quorate/quorate/test/scope"
 )
 
 func TestPool_ReportsRealCrashAndRestart(t *testing.T) {
-	c, pool := etcdtest.NewCluster(t, "3.6"), etcd.NewPool(etcd.PoolOptions{})
+	c, pool := etcdtest.NewCluster(t, scope.EtcdMinor()), etcd.NewPool(etcd.PoolOptions{})
 	defer pool.Close()
 	reported := func(what string) {
 		t.Helper()

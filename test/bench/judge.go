@@ -44,6 +44,7 @@ func (r *results) judge(g *gate.Gate) error {
 	errs := r.judgeSlow(g)
 	r.judgeThroughput(g)
 	r.judgePlanned(g)
+	r.judgeCold(g)
 	r.judgeCaches(g)
 	for _, m := range r.Measurements {
 		name := r.title(m)

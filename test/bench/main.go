@@ -32,6 +32,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/bench/gate"
+	"github.com/quorate/quorate/test/scope"
 )
 
 // What can be measured.
@@ -60,6 +61,7 @@ const (
 
 	partThroughput = "throughput"
 	partPlanned    = "planned"
+	partCold       = "cold"
 	partDNSCache   = "dns-cache"
 )
 
@@ -68,7 +70,7 @@ func parts() []string {
 	return []string{
 		partIssue, partCreate, partScale, partVolume, partKill, partLeader, partAllPods, partWake, partRestart,
 		partUpgrade, partRepair, partSlowDisk, partHungDisk, partOnOffDisk, partWrongMTU, partIsolated, partLossyLink,
-		partStarved, partBursts, partThrottled, partThroughput, partPlanned, partDNSCache, partRest,
+		partStarved, partBursts, partThrottled, partThroughput, partPlanned, partCold, partDNSCache, partRest,
 	}
 }
 
@@ -126,7 +128,7 @@ func parse(g *gate.Gate, args []string) (options, error) {
 	fs.DurationVar(&o.timeout, "timeout", 3*time.Minute, "how long one operation may take before it fails")
 	only := fs.String("only", strings.Join(parts(), ","), "comma-separated parts to measure")
 	fs.BoolVar(&o.tls, "tls", true, "run the clusters with TLS; false runs the baseline and the operator in plain text")
-	fs.StringVar(&o.version, "version", releases.Etcd36, "etcd version, of 3.6 or 3.7")
+	fs.StringVar(&o.version, "version", scope.Etcd(), "etcd version, of 3.6 or 3.7; upgrades always start from 3.6")
 	fs.StringVar(&o.upgradeTo, "upgrade-to", releases.Etcd37, "etcd version to upgrade to")
 	size := fs.String("size", "1Gi", "size of each volume; at least "+largeVolume+" is used for the large database")
 	fs.DurationVar(&o.rest, "rest", 5*time.Minute, "how long clusters at rest are watched")
@@ -136,7 +138,7 @@ func parse(g *gate.Gate, args []string) (options, error) {
 	fs.BoolVar(&o.blockMetrics, "block-metrics", false, "keep the operator from port 2381 while a member is slow")
 	ports := fs.String("ports", portSeparate+","+portShared, "kinds of HTTP port, for throughput and planned")
 	planned := fs.String("planned", strings.Join(plannedNames(), ","), "comma-separated operations of the part planned")
-	fs.IntVar(&o.fragmented, "fragmented", 300, "megabytes in the database that the part planned defragments")
+	fs.IntVar(&o.fragmented, "fragmented", 300, "megabytes in the database of the part cold, and of a planned defragmentation")
 	fs.StringVar(&o.json, "json", "bin/bench.json", "file for the results, below the checkout's top directory")
 	if err := g.Parse(fs, args); err != nil {
 		return o, err
@@ -188,7 +190,7 @@ func (o options) check() (err error) {
 	case o.single < 0 || o.triple < 0 || o.single+o.triple == 0:
 		err = fmt.Errorf("-single is %d and -triple %d: at least one cluster is needed", o.single, o.triple)
 	case o.wants(partUpgrade):
-		err = checkUpgrade(o.version, o.upgradeTo)
+		err = checkUpgrade(o.upgradeTo)
 	}
 	return err
 }

@@ -194,7 +194,6 @@ func TestParseFlags_Invalid(t *testing.T) {
 		"-repeats=0":                     "-repeats",
 		"-version=" + releases.Etcd35:    "-version",
 		"-version=3.6":                   "-version",
-		"-version=" + releases.Etcd37:    "-upgrade-to",
 		"-upgrade-to=" + releases.Etcd36: "-upgrade-to",
 		"-upgrade-to=3.7":                "-upgrade-to",
 		"-size=50Mi":                     "-size",

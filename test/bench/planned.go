@@ -37,7 +37,7 @@ type plannedResult struct {
 
 // plannedTurns repeats the planned operations on one cluster, and those that cannot be repeated on new ones.
 func plannedTurns(ctx context.Context, e *framework.Environment, o options, r *results) (err error) {
-	if _, err := e.Run(ctx, "go", "build", "-o", exampleProgram, "./docs/examples/client"); err != nil {
+	if err := buildExample(ctx, e); err != nil {
 		return err
 	}
 	for _, port := range o.ports {
@@ -61,11 +61,16 @@ func plannedTurns(ctx context.Context, e *framework.Environment, o options, r *r
 		plan := append(slices.Repeat(repeated, runs), once...)
 		for turn := 1; turn <= runs && len(plan) > 0 && ctx.Err() == nil; turn, plan = turn+1, once {
 			say("planned operations with a %s port, cluster %d", port, turn)
-			taken, errLive := live(ctx, e, o.withRoomFor(o.fragmented), sizeSmall, false, plan)
+			taken, errLive := liveWithUpgrade(ctx, e, o.withRoomFor(o.fragmented), sizeSmall, false, plan)
 			err = errors.Join(err, errLive, failures(taken))
 		}
 	}
 	return errors.Join(err, ctx.Err())
+}
+
+func buildExample(ctx context.Context, e *framework.Environment) error {
+	_, err := e.Run(ctx, "go", "build", "-o", exampleProgram, "./docs/examples/client")
+	return err
 }
 
 // underApplications runs the operation, and adds what it cost to the result.

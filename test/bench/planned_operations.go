@@ -36,10 +36,10 @@ func plannedOperations() []planned {
 		{name: "eviction", run: (*stage).evictLeader},
 		{name: "pod-deletion", run: (*stage).deleteLeaderPod},
 		{name: "restart", run: (*stage).restartAll},
-		{name: "upgrade", run: (*stage).upgradeAll, once: true},
+		{name: partUpgrade, run: (*stage).upgradeAll, once: true},
 		{name: "all-pods-deleted", run: (*stage).deleteEveryPod, fullStop: true},
 		{name: "hibernation", run: (*stage).hibernateBriefly, fullStop: true},
-		{name: "defragmentation", prepare: (*stage).fragment, run: (*stage).defragmentAll, once: true},
+		{name: defragmentation, prepare: (*stage).fragment, run: (*stage).defragmentAll, once: true},
 	}
 }
 
@@ -169,6 +169,13 @@ const defragmentationMode = `{"spec":{"maintenance":{"defragmentation":{"mode":%
 
 // fragment fills the database, and frees two thirds of it.
 func (s *stage) fragment(ctx context.Context) error {
+	if err := s.fill(ctx); err != nil {
+		return err
+	}
+	return s.freeSpace(ctx)
+}
+
+func (s *stage) fill(ctx context.Context) error {
 	leader, _, err := s.observer.leader(ctx)
 	if err = errors.Join(err, s.patch(defragmentationMode, v1alpha1.DefragmentationDisabled)(ctx)); err != nil {
 		return err
@@ -176,12 +183,16 @@ func (s *stage) fragment(ctx context.Context) error {
 	value := make([]byte, largeValue)
 	_, _ = rand.Read(value) // never fails
 	const writesPerMB = 10  // etcd keeps the last 5,000 writes in memory, so large ones would use it up
-	err = writeAll(ctx, leader.conn, s.options.fragmented*writesPerMB, 16, func(n int) (puts []clientv3.Op) {
+	return writeAll(ctx, leader.conn, s.options.fragmented*writesPerMB, 16, func(n int) (puts []clientv3.Op) {
 		for i := range valuesPerWrite / writesPerMB {
 			puts = append(puts, clientv3.OpPut(fmt.Sprintf("/fragment/%t/%d/%d", n%3 == 0, n, i), string(value)))
 		}
 		return puts
 	})
+}
+
+func (s *stage) freeSpace(ctx context.Context) error {
+	leader, _, err := s.observer.leader(ctx)
 	if err != nil {
 		return err
 	}

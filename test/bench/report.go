@@ -37,6 +37,7 @@ type results struct {
 	Throughput []measurement    `json:"throughput,omitempty"`
 	Planned    []*plannedResult `json:"planned,omitempty"`
 	Caches     []cacheResult    `json:"dnsCaches,omitempty"`
+	Cold       []coldResult     `json:"cold,omitempty"`
 
 	root string
 }
@@ -62,6 +63,7 @@ func (r *results) print(out io.Writer) error {
 	r.printClients(line)
 	r.printThroughput(line)
 	r.printPlanned(line)
+	r.printCold(line)
 	r.printCaches(line)
 	return t.Flush()
 }
@@ -107,7 +109,7 @@ func (r *results) versions() string {
 	if r.UpgradedTo == "" {
 		return r.EtcdVersion
 	}
-	return r.EtcdVersion + ", upgraded to " + r.UpgradedTo + ","
+	return r.EtcdVersion + ", with upgrades from 3.6 to " + r.UpgradedTo + ","
 }
 
 // transport is how everybody speaks to everybody.

@@ -4,10 +4,14 @@ import (
 	"context"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/cluster/releases"
+	"github.com/quorate/quorate/test/framework"
 )
 
 // upgrade measures an upgrade of all members in their Pods.
@@ -39,10 +43,29 @@ func (s *byHand) upgrade(ctx context.Context, version string) error {
 }
 
 // checkUpgrade refuses what etcd or baseline.yaml cannot do.
-func checkUpgrade(from, to string) error {
-	if !strings.HasPrefix(from, "3.6.") || !regexp.MustCompile(`^3\.7\.\d+$`).MatchString(to) {
-		return fmt.Errorf("-version is %q and -upgrade-to %q: upgrades are measured from a release of 3.6 to one of 3.7; "+
-			"set both, or leave %s out of -only", from, to, partUpgrade)
+func checkUpgrade(to string) error {
+	if !regexp.MustCompile(`^3\.7\.\d+$`).MatchString(to) {
+		return fmt.Errorf("-upgrade-to is %q: give a full release of 3.7, or leave %s out of -only", to, partUpgrade)
 	}
 	return nil
+}
+
+// liveWithUpgrade is live for a plan that may have an upgrade. That gets its own cluster of etcd 3.6, so that all other
+// operations run on the chosen version.
+func liveWithUpgrade(
+	ctx context.Context, e *framework.Environment, o options, size string, hand bool, plan []operation,
+) ([]sample, error) {
+	i := slices.IndexFunc(plan, func(op operation) bool { return op.name == upgradeDone || op.name == partUpgrade })
+	if i < 0 {
+		return live(ctx, e, o, size, hand, plan)
+	}
+	taken, err := live(ctx, e, o, size, hand, slices.Concat(plan[:i], plan[i+1:]))
+	if err != nil {
+		return taken, err
+	}
+	if !strings.HasPrefix(o.version, "3.6.") {
+		o.version = releases.Etcd36
+	}
+	upgrade, err := live(ctx, e, o, size, hand, plan[i:i+1])
+	return append(taken, slices.DeleteFunc(upgrade, func(l sample) bool { return l.operation == createVoters })...), err
 }

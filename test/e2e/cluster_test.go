@@ -18,9 +18,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
+	"github.com/quorate/quorate/test/scope"
 	"github.com/quorate/quorate/test/verdict"
 )
 
@@ -57,7 +57,7 @@ func version(v string) func(*v1alpha1.EtcdClusterSpec) {
 	return func(s *v1alpha1.EtcdClusterSpec) { s.Version = &v }
 }
 
-// unpinned leaves the version to the operator. Without it, a test that names none runs etcd 3.6.
+// unpinned leaves the version to the operator. Without it, a test that names none runs scope.Etcd.
 func unpinned(s *v1alpha1.EtcdClusterSpec) { s.Version = new("") }
 
 // create creates an EtcdCluster without waiting.
@@ -78,7 +78,7 @@ func (c *cluster) createAgain(s v1alpha1.EtcdClusterSpec) {
 	}
 	switch {
 	case s.Version == nil:
-		s.Version = new(releases.Etcd36)
+		s.Version = new(scope.Etcd())
 	case *s.Version == "":
 		s.Version = nil
 	}

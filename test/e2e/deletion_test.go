@@ -17,8 +17,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/test/scope"
 )
 
 // left lists the objects of the cluster that exist, by kind.
@@ -74,7 +74,7 @@ func TestDeletion_RecreatedClusterResumesOrStartsEmpty(t *testing.T) {
 			c.delete()
 			c.eventually("recreating the cluster immediately", settle, func(ctx context.Context) string {
 				err := c.Client.Create(ctx, &v1alpha1.EtcdCluster{
-					ObjectMeta: metav1.ObjectMeta{Namespace: c.key.Namespace, Name: c.key.Name}, Spec: spec(3, version(releases.Etcd36), reclaim(policy)),
+					ObjectMeta: metav1.ObjectMeta{Namespace: c.key.Namespace, Name: c.key.Name}, Spec: spec(3, version(scope.Etcd()), reclaim(policy)),
 				})
 				if err != nil {
 					return err.Error()

@@ -115,7 +115,7 @@ func TestRecovery_OlderSourceOnRequest(t *testing.T) {
 
 func TestRecovery_RetainedVolumesByTheManual(t *testing.T) {
 	t.Parallel()
-	c := newWorld(t).create("demo", spec(3))
+	c := newWorld(t).create("demo", spec(3, version(releases.Etcd36))) // not the default
 	c.ready()
 	kept := c.fill()
 	for _, name := range c.others("") {

@@ -11,8 +11,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/test/framework"
+	"github.com/quorate/quorate/test/scope"
 )
 
 func TestImage_UnavailableReportedUntilEdited(t *testing.T) {
@@ -30,10 +30,10 @@ func TestImage_UnavailableReportedUntilEdited(t *testing.T) {
 		},
 		"a version without an image": {
 			bad: func(s *v1alpha1.EtcdClusterSpec) {
-				s.Version = ptr.To("3.6.99")
+				s.Version = ptr.To(scope.EtcdMinor() + ".99")
 				s.Image = &v1alpha1.ImageSpec{PullPolicy: ptr.To(corev1.PullNever)}
 			},
-			good:    version(releases.Etcd36),
+			good:    version(scope.Etcd()),
 			message: "pullPolicy is Never",
 		},
 	}

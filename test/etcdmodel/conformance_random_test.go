@@ -31,7 +31,7 @@ func TestTheModelAnswersLikeEtcd(t *testing.T) {
 	if n, err := strconv.Atoi(os.Getenv(sequencesVariable)); err == nil {
 		sequences = n
 	}
-	for _, minor := range scope.EtcdMinors() {
+	for _, minor := range scope.EtcdMinors("3.6") {
 		for seed := range uint64(sequences) {
 			t.Run(fmt.Sprintf("etcd %s, sequence %d", minor, seed), func(t *testing.T) {
 				t.Parallel()

@@ -21,7 +21,7 @@ import (
 
 func TestRealEtcd_Authentication(t *testing.T) {
 	t.Parallel()
-	for _, minor := range scope.EtcdMinors() {
+	for _, minor := range scope.EtcdMinors("3.6") {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			t.Parallel()
 			runAuthentication(t, newGuardedWorld(t, minor))

@@ -16,7 +16,7 @@ import (
 func forEachMinor(t *testing.T, test func(t *testing.T, minor string)) {
 	t.Helper()
 	t.Parallel()
-	for _, minor := range scope.EtcdMinors() {
+	for _, minor := range scope.EtcdMinors("3.6") {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			t.Parallel()
 			test(t, minor)

@@ -18,7 +18,7 @@ import (
 
 func TestRealEtcd_Scenario(t *testing.T) {
 	t.Parallel()
-	for _, minor := range scope.EtcdMinors() {
+	for _, minor := range scope.EtcdMinors("3.6") {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			t.Parallel()
 			runScenario(t, func(t *testing.T) world { return newRealWorld(t, minor) })
@@ -28,7 +28,7 @@ func TestRealEtcd_Scenario(t *testing.T) {
 
 func TestRealEtcd_QuotaExceeded(t *testing.T) {
 	t.Parallel()
-	for _, minor := range scope.EtcdMinors() {
+	for _, minor := range scope.EtcdMinors("3.6") {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			t.Parallel()
 			w := newRealWorld(t, minor)

@@ -17,7 +17,7 @@ import (
 func Programs(t *testing.T, minor string) string {
 	t.Helper()
 	// Without this check, the test would pass on a developer's machine and fail on a new one.
-	if only := os.Getenv("QUORATE_ONLY_ETCD"); only != "" && minor != only {
+	if only := os.Getenv("QUORATE_ONLY_ETCD"); only != "" && !slices.Contains(strings.Split(only, ","), minor) {
 		t.Fatalf("make test does not build etcd %s: add this test to NEED_MORE_PROGRAMS in hack/make/test.mk", minor)
 	}
 	cache := os.Getenv("QUORATE_CACHE")

@@ -26,6 +26,11 @@ type Undo func() error
 // SlowDisk limits the Pod's volume to a number of write operations per second. The fault belongs to the PVC: it
 // survives a restart of the Pod, but not a replacement that gets another PVC.
 func (e *Environment) SlowDisk(ctx context.Context, namespace, name string, iops int) (Undo, error) {
+	return e.limitDisk(ctx, namespace, name, "write", iops)
+}
+
+// limitDisk limits the operations of one kind: read or write.
+func (e *Environment) limitDisk(ctx context.Context, namespace, name, kind string, iops int) (Undo, error) {
 	key, first := client.ObjectKey{Namespace: namespace, Name: name}, &corev1.Pod{}
 	if err := e.Client.Get(ctx, key, first); err != nil {
 		return nil, fmt.Errorf("slow the disk of %s: %w", key, err)
@@ -47,7 +52,7 @@ func (e *Environment) SlowDisk(ctx context.Context, namespace, name string, iops
 		if on {
 			limit = iops
 		}
-		return limitWrites(groups.of(pod), strings.TrimSpace(device), limit)
+		return limitOperations(groups.of(pod), strings.TrimSpace(device), kind, limit)
 	})
 }
 
@@ -60,17 +65,17 @@ func claimName(pod *corev1.Pod) string {
 	return ""
 }
 
-// limitWrites sets the limit in each cgroup, because version 1 does not inherit it. A limit of 0 removes it.
-func limitWrites(groups []string, device string, iops int) error {
+// limitOperations sets the limit in each cgroup, because version 1 does not inherit it. A limit of 0 removes it.
+func limitOperations(groups []string, device, kind string, iops int) error {
 	if len(groups) == 0 && iops > 0 {
 		return errors.New("the Pod has no cgroup on this machine")
 	}
 	var failures error
 	for _, dir := range groups {
-		file, rule := filepath.Join(dir, "blkio.throttle.write_iops_device"), fmt.Sprintf("%s %d", device, iops)
+		file, rule := filepath.Join(dir, "blkio.throttle."+kind+"_iops_device"), fmt.Sprintf("%s %d", device, iops)
 		if _, err := os.Stat(file); err != nil {
 			file = filepath.Join(dir, "io.max")
-			rule = strings.Replace(fmt.Sprintf("%s wiops=%d", device, iops), "=0", "=max", 1)
+			rule = strings.Replace(fmt.Sprintf("%s %ciops=%d", device, kind[0], iops), "=0", "=max", 1)
 		}
 		// Writing the same limit again would reset the kernel's accounting.
 		if now, err := os.ReadFile(file); err == nil && strings.Contains(string(now), device+" ") != (iops > 0) {

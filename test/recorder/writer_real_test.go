@@ -12,6 +12,7 @@ import (
 
 	"github.com/quorate/quorate/test/etcdtest"
 	"github.com/quorate/quorate/test/recorder"
+	"github.com/quorate/quorate/test/scope"
 )
 
 func stored(t *testing.T, c *clientv3.Client) (values map[string]string, revisions map[string]int64) {
@@ -43,7 +44,7 @@ func TestWriter_RecordsAnOutage(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c := etcdtest.NewCluster(t, "3.6")
+			c := etcdtest.NewCluster(t, scope.EtcdMinor())
 			c.Bootstrap("a")
 			client := c.Client("a")
 			o.Prefix, o.ValueSuffix = "/test/", "=value"
@@ -91,7 +92,7 @@ func checkSequence(t *testing.T, r recorder.Record, o recorder.Options) {
 
 func TestWriter_FindsALostWrite(t *testing.T) {
 	t.Parallel()
-	client := etcdtest.Start(t, "3.6", t.TempDir()).Client()
+	client := etcdtest.Start(t, scope.EtcdMinor(), t.TempDir()).Client()
 	w := recorder.Start(t.Context(), recorder.Through(client), recorder.Options{Prefix: "/"})
 	awaitMore(t, w, 5)
 	r := w.Finish()

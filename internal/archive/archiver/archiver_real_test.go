@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/test/etcdtest"
+	"github.com/quorate/quorate/test/scope"
 )
 
 // flaky is a store whose writes can be made to fail.
@@ -52,7 +53,7 @@ func catalogOf(t *testing.T, storage store.Store) (archive.Lineage, archive.Cata
 func TestArchiver_Resume(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(2, 2))
-	source := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
+	source := etcdtest.Start(t, scope.EtcdMinor(), filepath.Join(t.TempDir(), "data"))
 	c := source.Client()
 	storage, err := store.NewDirectory(t.TempDir())
 	if err != nil {
@@ -150,7 +151,7 @@ func slicesEqual(got []string, want ...string) bool { return cmp.Equal(got, want
 
 func TestArchiver_StoreOutage(t *testing.T) {
 	t.Parallel()
-	source := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
+	source := etcdtest.Start(t, scope.EtcdMinor(), filepath.Join(t.TempDir(), "data"))
 	c, random := source.Client(), rand.New(rand.NewPCG(5, 5))
 	dir, err := store.NewDirectory(t.TempDir())
 	if err != nil {
@@ -181,7 +182,7 @@ func TestArchiver_StoreOutage(t *testing.T) {
 func TestArchiver_TwoAtOnce(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(8, 8))
-	source := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
+	source := etcdtest.Start(t, scope.EtcdMinor(), filepath.Join(t.TempDir(), "data"))
 	c := source.Client()
 	storage, err := store.NewDirectory(t.TempDir())
 	if err != nil {
@@ -203,7 +204,7 @@ func TestArchiver_TwoAtOnce(t *testing.T) {
 		t.Errorf("got spans %+v of lineage %+v, want one span and no parent lineage", catalog.Spans(), lineage)
 	}
 	for revision, want := range truth {
-		again, _ := restored(t, "3.6", storage, archive.Target{Revision: revision})
+		again, _ := restored(t, scope.EtcdMinor(), storage, archive.Target{Revision: revision})
 		if diff := cmp.Diff(want, everything(t, again.Client(), 0)); diff != "" {
 			t.Errorf("revision %d: %s", revision, diff)
 		}
@@ -213,7 +214,7 @@ func TestArchiver_TwoAtOnce(t *testing.T) {
 func TestArchiver_NewLineageAfterRollback(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(6, 6))
-	source := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
+	source := etcdtest.Start(t, scope.EtcdMinor(), filepath.Join(t.TempDir(), "data"))
 	storage, err := store.NewDirectory(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
@@ -224,7 +225,7 @@ func TestArchiver_NewLineageAfterRollback(t *testing.T) {
 	reaches(t, a, last)
 	end()
 	first, _ := catalogOf(t, storage)
-	again, _ := restored(t, "3.6", storage, archive.Target{Revision: last - 20})
+	again, _ := restored(t, scope.EtcdMinor(), storage, archive.Target{Revision: last - 20})
 	a, end = archived(t, again, storage)
 	reaches(t, a, puts(t, again.Client(), 15)) // past the revision that is asked for below
 	end()

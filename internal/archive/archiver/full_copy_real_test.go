@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/test/etcdtest"
+	"github.com/quorate/quorate/test/scope"
 )
 
 // slowCopies is a store in which the upload of a full copy lasts until the test lets it succeed or fail.
@@ -54,7 +55,7 @@ type largeDatabase struct {
 
 func archivedLargeDatabase(t *testing.T) largeDatabase {
 	t.Helper()
-	source := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
+	source := etcdtest.Start(t, scope.EtcdMinor(), filepath.Join(t.TempDir(), "data"))
 	dir, err := store.NewDirectory(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
@@ -88,7 +89,7 @@ func (d largeDatabase) restoresAll(copies int) *clientv3.Client {
 	if s := d.State(); s.Gaps != 0 || s.Blocked {
 		d.t.Errorf("the archiver reports %+v", s)
 	}
-	again, _ := restored(d.t, "3.6", d.storage, archive.Target{})
+	again, _ := restored(d.t, scope.EtcdMinor(), d.storage, archive.Target{})
 	if !cmp.Equal(everything(d.t, d.etcd, 0), everything(d.t, again.Client(), 0)) {
 		d.t.Error("the restored keys differ")
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 	"github.com/quorate/quorate/test/etcdtest"
+	"github.com/quorate/quorate/test/scope"
 )
 
 func TestInspect_ArchiveConfirmsVolumesBeforeAndAfterIt(t *testing.T) {
@@ -22,9 +23,9 @@ func TestInspect_ArchiveConfirmsVolumesBeforeAndAfterIt(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	programs := etcdtest.Programs(t, "3.6")
+	programs := etcdtest.Programs(t, scope.EtcdMinor())
 	job := salvage.Job{Source: filepath.Join(t.TempDir(), "data"), Etcd: programs + "/etcd", Etcdutl: programs + "/etcdutl"}
-	server := etcdtest.Start(t, "3.6", job.Source)
+	server := etcdtest.Start(t, scope.EtcdMinor(), job.Source)
 	c, random := server.Client(), rand.New(rand.NewPCG(1, 2))
 	storage, err := store.NewDirectory(t.TempDir())
 	must(err)

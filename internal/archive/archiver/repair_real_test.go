@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/test/etcdtest"
+	"github.com/quorate/quorate/test/scope"
 )
 
 // TestArchiver_RepairsLostObjects deletes objects while an archiver runs.
@@ -45,7 +46,7 @@ func TestArchiver_RepairsLostObjects(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			source := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
+			source := etcdtest.Start(t, scope.EtcdMinor(), filepath.Join(t.TempDir(), "data"))
 			c := source.Client()
 			storage, err := store.NewDirectory(t.TempDir())
 			if err != nil {
@@ -76,7 +77,7 @@ func TestArchiver_RepairsLostObjects(t *testing.T) {
 				}
 			}
 			becomesWhole(t, a, storage)
-			if diff := cmp.Diff(everything(t, c, last), stateAt(t, "3.6", storage, archive.Target{})); diff != "" {
+			if diff := cmp.Diff(everything(t, c, last), stateAt(t, scope.EtcdMinor(), storage, archive.Target{})); diff != "" {
 				t.Errorf("the newest state differs: %s", diff)
 			}
 			if _, catalog := catalogOf(t, storage); strings.Contains(name, "still has") && len(catalog.Fulls) != 1 {
@@ -108,7 +109,7 @@ func becomesWhole(t *testing.T, a *Archiver, storage store.Store) {
 // The cluster is idle, so no write gives the next copy a different name.
 func TestArchiver_ReplacesDamagedCopy(t *testing.T) {
 	t.Parallel()
-	source := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
+	source := etcdtest.Start(t, scope.EtcdMinor(), filepath.Join(t.TempDir(), "data"))
 	last := puts(t, source.Client(), 20)
 	dir := t.TempDir()
 	storage, err := store.NewDirectory(dir)
@@ -119,11 +120,11 @@ func TestArchiver_ReplacesDamagedCopy(t *testing.T) {
 	reaches(t, a, last)
 	lineage, catalog := catalogOf(t, storage)
 	cut(t, filepath.Join(dir, lineage.ID, catalog.Fulls[0].Name()))
-	if _, err := archive.Advance(t.Context(), store.Within(storage, lineage.ID), t.TempDir(), restoreTest(t, "3.6")); err == nil {
+	if _, err := archive.Advance(t.Context(), store.Within(storage, lineage.ID), t.TempDir(), restoreTest(t, scope.EtcdMinor())); err == nil {
 		t.Error("the damage was not noticed")
 	}
 	becomesWhole(t, a, storage)
-	if diff := cmp.Diff(everything(t, source.Client(), last), stateAt(t, "3.6", storage, archive.Target{})); diff != "" {
+	if diff := cmp.Diff(everything(t, source.Client(), last), stateAt(t, scope.EtcdMinor(), storage, archive.Target{})); diff != "" {
 		t.Errorf("the newest state differs: %s", diff)
 	}
 }
@@ -131,7 +132,7 @@ func TestArchiver_ReplacesDamagedCopy(t *testing.T) {
 // A time at which no archiver ran is refused, but its revisions can be restored.
 func TestFind_TimeWithoutArchiver(t *testing.T) {
 	t.Parallel()
-	source := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
+	source := etcdtest.Start(t, scope.EtcdMinor(), filepath.Join(t.TempDir(), "data"))
 	c := source.Client()
 	storage, err := store.NewDirectory(t.TempDir())
 	if err != nil {
@@ -158,7 +159,7 @@ func TestFind_TimeWithoutArchiver(t *testing.T) {
 		t.Errorf("the refusal is %v, want one that names the revisions %d and %d", err, before, during)
 	}
 	for _, revision := range []int64{before, during - 3} {
-		if diff := cmp.Diff(everything(t, c, revision), stateAt(t, "3.6", storage, archive.Target{Revision: revision})); diff != "" {
+		if diff := cmp.Diff(everything(t, c, revision), stateAt(t, scope.EtcdMinor(), storage, archive.Target{Revision: revision})); diff != "" {
 			t.Errorf("revision %d differs: %s", revision, diff)
 		}
 	}
@@ -184,7 +185,7 @@ func (late) List(context.Context, string) ([]store.Object, error) { return nil, 
 // Stored objects never appear in the listing. That may cost at most one extra full copy.
 func TestArchiver_StaleListing(t *testing.T) {
 	t.Parallel()
-	source := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
+	source := etcdtest.Start(t, scope.EtcdMinor(), filepath.Join(t.TempDir(), "data"))
 	storage, err := store.NewDirectory(t.TempDir())
 	if err != nil {
 		t.Fatal(err)

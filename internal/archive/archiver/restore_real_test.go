@@ -174,7 +174,7 @@ func TestRestore_AnyRevision(t *testing.T) {
 // Each restore and recovery raises the revision, and etcdutl does that with a record that has no key.
 func TestRestore_OfRestoredCluster(t *testing.T) {
 	t.Parallel()
-	const minor = "3.6"
+	minor := scope.EtcdMinor()
 	must := func(err error) {
 		t.Helper()
 		if err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/test/etcdtest"
+	"github.com/quorate/quorate/test/scope"
 )
 
 // Each archiver resumes its own lineage.
@@ -21,7 +22,7 @@ func TestArchiver_SharedFolder(t *testing.T) {
 	}
 	var servers []*etcdtest.Server
 	for range 2 {
-		servers = append(servers, etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data")))
+		servers = append(servers, etcdtest.Start(t, scope.EtcdMinor(), filepath.Join(t.TempDir(), "data")))
 	}
 	previous := ""
 	for restart := range 4 {

@@ -21,6 +21,7 @@ import (
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/test/etcdtest"
+	"github.com/quorate/quorate/test/scope"
 )
 
 // taken stores a full copy of a server and runs a restore test on it.
@@ -71,7 +72,7 @@ func puts(t *testing.T, c *clientv3.Client, n int) (revision int64) {
 
 func TestFind_TimeBetweenSnapshots(t *testing.T) {
 	t.Parallel()
-	const minor = "3.6"
+	minor := scope.EtcdMinor()
 	source := etcdtest.Start(t, minor, filepath.Join(t.TempDir(), "data"))
 	c := source.Client()
 	storage, err := store.NewDirectory(t.TempDir())
@@ -199,7 +200,7 @@ func TestExpire_KeepsNamedPoint(t *testing.T) {
 
 func TestProve_AuthenticationEnabled(t *testing.T) {
 	t.Parallel()
-	const minor, user = "3.6", "root"
+	minor, user := scope.EtcdMinor(), "root"
 	c := etcdtest.Start(t, minor, filepath.Join(t.TempDir(), "data")).Client()
 	ctx := t.Context()
 	if _, err := c.UserAdd(ctx, user, "secret"); err != nil {

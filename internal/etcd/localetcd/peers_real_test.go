@@ -14,6 +14,7 @@ import (
 
 	"github.com/quorate/quorate/internal/etcd/localetcd"
 	"github.com/quorate/quorate/test/etcdtest"
+	"github.com/quorate/quorate/test/scope"
 )
 
 func TestServe_ReachesNoPeer(t *testing.T) {
@@ -25,7 +26,7 @@ func TestServe_ReachesNoPeer(t *testing.T) {
 	port := etcdtest.Ports(t, 3)
 	own, other := fmt.Sprint("http://127.0.0.1:", port+1), fmt.Sprint("http://0.0.0.0:", peer.Listener.Addr().(*net.TCPAddr).Port)
 	s := localetcd.Server{
-		Program: filepath.Join(etcdtest.Programs(t, "3.6"), "etcd"), Dir: t.TempDir(), FirstPort: port,
+		Program: filepath.Join(etcdtest.Programs(t, scope.EtcdMinor()), "etcd"), Dir: t.TempDir(), FirstPort: port,
 		Flags: []string{
 			"--name=a", "--initial-advertise-peer-urls=" + own, "--initial-cluster=a=" + own + ",b=" + other,
 			"--initial-cluster-state=existing",

@@ -56,7 +56,7 @@ func TestSalvage_AppliesCurrentAuthentication(t *testing.T) {
 
 // The operator had enabled authentication, but the spec no longer does.
 func TestSalvage_DisablesManagedAuthentication(t *testing.T) {
-	w := newWorld(t, "3.6")
+	w := newWorld(t, scope.EtcdMinor())
 	w.start("a")
 	keys := w.write("a", 3)
 	w.addRoot("root", "quorate:root")

@@ -17,7 +17,7 @@ import (
 )
 
 func TestInspect_ReportsDamage(t *testing.T) {
-	w := newWorld(t, "3.6")
+	w := newWorld(t, scope.EtcdMinor())
 	w.start("a")
 	w.write("a", 200)
 	w.commit("a")
@@ -90,7 +90,7 @@ func TestSalvage_DatabaseWithoutLog(t *testing.T) {
 
 // The log has several files, of which the oldest were purged, and the database lacks the last writes.
 func TestSalvage_PurgedLog(t *testing.T) {
-	w := newWorld(t, "3.6")
+	w := newWorld(t, scope.EtcdMinor())
 	w.voters = 1
 	w.Start("a", w.InitialCluster("a"), "--unsafe-no-fsync", "--snapshot-count=20")
 	for c, i := w.Client("a"), 0; i < 130; i++ {
@@ -115,7 +115,7 @@ func TestSalvage_PurgedLog(t *testing.T) {
 }
 
 func TestSalvage_MarkerIsBoundToInputAndOutput(t *testing.T) {
-	w := newWorld(t, "3.6")
+	w := newWorld(t, scope.EtcdMinor())
 	w.start("a")
 	keys := w.write("a", 3)
 	w.Kill("a")
@@ -149,7 +149,7 @@ func TestSalvage_MarkerIsBoundToInputAndOutput(t *testing.T) {
 }
 
 func TestManualSalvage_WorksOrFails(t *testing.T) {
-	w := newWorld(t, "3.6")
+	w := newWorld(t, scope.EtcdMinor())
 	w.start("a")
 	w.write("a", 3)
 	w.learn("b", "a")
@@ -182,7 +182,7 @@ func TestManualSalvage_WorksOrFails(t *testing.T) {
 }
 
 func TestSalvage_RejectedTransactionStaysRejected(t *testing.T) {
-	w := newWorld(t, "3.6")
+	w := newWorld(t, scope.EtcdMinor())
 	w.voters = 1
 	w.Start("a", w.InitialCluster("a"), "--backend-batch-interval=1h")
 	keys := w.write("a", 1)
@@ -207,7 +207,7 @@ wait
 `
 
 func TestInspect_NoLeaseExpiresDuringReplay(t *testing.T) {
-	w := newWorld(t, "3.6")
+	w := newWorld(t, scope.EtcdMinor())
 	w.start("a")
 	c := w.Client("a")
 	lease, err := c.Grant(w.ctx(), 2)
@@ -232,7 +232,7 @@ wait
 `
 
 func TestSalvage_FailsUnlessTheWholeLogIsSaved(t *testing.T) {
-	w := newWorld(t, "3.6")
+	w := newWorld(t, scope.EtcdMinor())
 	w.voters = 1
 	w.Start("a", w.InitialCluster("a"), "--backend-batch-interval=1h")
 	keys := append(w.write("a", 1), "last")
@@ -252,7 +252,7 @@ func TestSalvage_FailsUnlessTheWholeLogIsSaved(t *testing.T) {
 }
 
 func TestSalvage_KeepsAnotherMembersDataOnAReusedVolume(t *testing.T) {
-	w := newWorld(t, "3.6")
+	w := newWorld(t, scope.EtcdMinor())
 	w.start("a")
 	w.write("a", 3)
 	w.Kill("a")

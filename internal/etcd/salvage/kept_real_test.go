@@ -38,7 +38,7 @@ func TestSalvage_OldRevisionsAreCompacted(t *testing.T) {
 
 func TestSalvage_KeepsLeasesAndUsers(t *testing.T) {
 	const hour = 3600
-	w := newWorld(t, "3.6")
+	w := newWorld(t, scope.EtcdMinor())
 	w.start("a")
 	ctx, c := w.ctx(), w.Client("a")
 	lease, err := c.Grant(ctx, hour)

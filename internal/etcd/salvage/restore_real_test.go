@@ -79,7 +79,7 @@ func TestBlank_StartsEmptyJoinableCluster(t *testing.T) {
 }
 
 func TestSalvage_NeverDisablesAuthenticationByDefault(t *testing.T) {
-	w := newWorld(t, "3.6")
+	w := newWorld(t, scope.EtcdMinor())
 	w.start("a")
 	keys := w.write("a", 3)
 	w.addRoot("root", "quorate:root")

@@ -100,7 +100,7 @@ func TestSalvage_Learner(t *testing.T) {
 }
 
 func TestSalvage_RestartsAfterInterruption(t *testing.T) {
-	w := newWorld(t, "3.6")
+	w := newWorld(t, scope.EtcdMinor())
 	w.start("a", "b", "c")
 	acked := w.write("a", 10)
 	w.Kill("a", "b", "c")
@@ -114,7 +114,7 @@ func TestSalvage_RestartsAfterInterruption(t *testing.T) {
 }
 
 func TestSalvage_RefusesLogWithoutConsent(t *testing.T) {
-	w := newWorld(t, "3.6")
+	w := newWorld(t, scope.EtcdMinor())
 	w.start("a", "b", "c")
 	w.write("a", 10)
 	w.Kill("a", "b", "c")

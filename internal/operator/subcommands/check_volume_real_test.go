@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 	"github.com/quorate/quorate/test/etcdtest"
+	"github.com/quorate/quorate/test/scope"
 )
 
 func TestCheckVolume_AcceptsOnlyEmptyOrOwnData(t *testing.T) {
@@ -27,7 +28,7 @@ func TestCheckVolume_AcceptsOnlyEmptyOrOwnData(t *testing.T) {
 			t.Errorf("%s: got %v, want refused: %t", what, err, refused)
 		}
 	}
-	server := etcdtest.Start(t, "3.6", live)
+	server := etcdtest.Start(t, scope.EtcdMinor(), live)
 	etcd := server.Client()
 	put, err := etcd.Put(t.Context(), "key", "value")
 	must(err)

@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/archive/query"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/test/etcdtest"
+	"github.com/quorate/quorate/test/scope"
 )
 
 func newStore(t *testing.T) store.Store {
@@ -70,7 +71,7 @@ func (w *world) archiving(t *testing.T, storage store.Store, writes func()) {
 func TestArchive_MatchesEtcd(t *testing.T) {
 	t.Parallel()
 	storage := newStore(t)
-	w := newWorld(t, "3.6").readFrom(t, storage)
+	w := newWorld(t, scope.EtcdMinor()).readFrom(t, storage)
 	lease := w.grant()
 	write := func(round string) {
 		w.fill("/app/", 2*firstPage, firstPage, round)
@@ -113,7 +114,7 @@ func TestArchive_MatchesEtcd(t *testing.T) {
 func TestArchive_Times(t *testing.T) {
 	t.Parallel()
 	storage := newStore(t)
-	w := newWorld(t, "3.6").readFrom(t, storage)
+	w := newWorld(t, scope.EtcdMinor()).readFrom(t, storage)
 	at := func(t time.Time) Request { return Request{Keys: under("/app/"), To: Target{Time: t}} }
 	tooEarly := time.Now().Add(-time.Hour)
 	var good, bad int64
@@ -154,7 +155,7 @@ func TestArchive_Times(t *testing.T) {
 func TestArchive_HolesAndOtherHistories(t *testing.T) {
 	t.Parallel()
 	storage := newStore(t)
-	w := newWorld(t, "3.6").readFrom(t, storage)
+	w := newWorld(t, scope.EtcdMinor()).readFrom(t, storage)
 	var before int64
 	w.archiving(t, storage, func() { before = w.put("/app/a", "first cluster") })
 	lost := w.put("/app/a", "never archived")
@@ -166,7 +167,7 @@ func TestArchive_HolesAndOtherHistories(t *testing.T) {
 		t.Errorf("the history hides the hole: %q", lines(entries))
 	}
 
-	second := newWorld(t, "3.6").readFrom(t, storage)
+	second := newWorld(t, scope.EtcdMinor()).readFrom(t, storage)
 	second.archiving(t, storage, func() { second.compact(second.fill("/app/", int(before), 1, "second cluster")) })
 	lineages, err := archive.Lineages(t.Context(), storage)
 	w.must(err)
@@ -184,7 +185,7 @@ func TestArchive_HolesAndOtherHistories(t *testing.T) {
 
 func TestArchive_BadAnswerIsNoPlan(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, "3.6")
+	w := newWorld(t, scope.EtcdMinor())
 	w.compact(w.fill("/app/", 3, 1, "v"))
 	key := func(name string) query.Message { return query.Message{Key: &query.Key{Key: []byte(name)}} }
 	for want, answer := range map[string][]query.Message{
@@ -212,7 +213,7 @@ func TestArchive_BadAnswerIsNoPlan(t *testing.T) {
 func TestArchive_Revert(t *testing.T) {
 	t.Parallel()
 	storage := newStore(t)
-	w := newWorld(t, "3.6").readFrom(t, storage)
+	w := newWorld(t, scope.EtcdMinor()).readFrom(t, storage)
 	var first, last int64
 	w.archiving(t, storage, func() {
 		w.fill("/app/", 30, 30, "old")

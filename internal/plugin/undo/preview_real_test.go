@@ -16,6 +16,8 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
+
+	"github.com/quorate/quorate/test/scope"
 )
 
 // previews returns a plan whose preview has all the parts.
@@ -34,7 +36,7 @@ func (w *world) previews(r Request, parts ...string) *Plan {
 
 func TestPreview_HidesNothing(t *testing.T) {
 	t.Parallel()
-	shared := newWorld(t, "3.6")
+	shared := newWorld(t, scope.EtcdMinor())
 
 	t.Run("a reset lists later writes and neighbors", func(t *testing.T) {
 		w := shared.in(t)

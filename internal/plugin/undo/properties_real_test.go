@@ -13,6 +13,8 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"pgregory.net/rapid"
+
+	"github.com/quorate/quorate/test/scope"
 )
 
 // fewOperations makes a few keys need several transactions.
@@ -122,7 +124,7 @@ func TestUndo_EndsAsItWasAndCanBeUndone(t *testing.T) {
 }
 
 func TestUndo_InterruptedAnywhereAndRunAgain(t *testing.T) {
-	check(t, "3.6", func(a *accident) {
+	check(t, scope.EtcdMinor(), func(a *accident) {
 		var left atomic.Int64
 		left.Store(rapid.Int64Range(0, 12).Draw(a.draw, "requests before the interrupt"))
 		lastArrives := rapid.Bool().Draw(a.draw, "the last request arrives")

@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/quorate/quorate/internal/archive/query"
+	"github.com/quorate/quorate/test/scope"
 )
 
 func revert(prefix string, first, last int64) Request {
@@ -20,7 +21,7 @@ func revert(prefix string, first, last int64) Request {
 // The model is a second store that gets every write except for those of the mistake. A revert must end just like it.
 func TestRevert_DiscardsNoOtherWrite(t *testing.T) {
 	t.Parallel()
-	shared := newWorld(t, "3.6", fewOperations)
+	shared := newWorld(t, scope.EtcdMinor(), fewOperations)
 	leases := []clientv3.LeaseID{0, 0, 0, 0, shared.grant(), shared.grant()}
 	keys := rapid.SampledFrom([]string{"/a/1", "/a/2", "/a/3", "/a/4", "/a/5", "/a/\xff", "/a0"})
 	rapid.Check(t, func(t *rapid.T) {

@@ -9,11 +9,13 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/test/scope"
 )
 
 func TestSuggestions_FirstRepairsTheWholeAccident(t *testing.T) {
 	t.Parallel()
-	etcd := newWorld(t, "3.6")
+	etcd := newWorld(t, scope.EtcdMinor())
 	// For each of 20 keys: o overwrites it, d deletes it, r renames it, and n overwrites it and adds a new one.
 	for name, accident := range map[string]string{
 		"sync": "oooooooooooooooddddd", "turns": "odododododododododod", "renames": "rrrrrrrrrr",

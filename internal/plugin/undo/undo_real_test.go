@@ -16,11 +16,12 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/quorate/quorate/internal/archive/query"
+	"github.com/quorate/quorate/test/scope"
 )
 
 func TestUndo_Cases(t *testing.T) {
 	t.Parallel()
-	shared := newWorld(t, "3.6", "--max-request-bytes=65536")
+	shared := newWorld(t, scope.EtcdMinor(), "--max-request-bytes=65536")
 
 	t.Run("live leases are kept, and expired ones are counted", func(t *testing.T) {
 		w := shared.in(t)
@@ -128,7 +129,7 @@ func (w *world) compactAfterFirstPage(revision int64) {
 
 func TestUndo_ValuesLargerThanAResponse(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, "3.6")
+	w := newWorld(t, scope.EtcdMinor())
 	// The small values make the pages grow, until one is too large.
 	w.fill("/a", firstPage, firstPage, "v")
 	const large = maxResponse>>20 + 2
@@ -146,7 +147,7 @@ func TestUndo_ValuesLargerThanAResponse(t *testing.T) {
 
 func TestUndo_TenantStaysInItsPrefix(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, "3.6", "--bcrypt-cost=4")
+	w := newWorld(t, scope.EtcdMinor(), "--bcrypt-cost=4")
 	lease := w.grant()
 	w.put("/mine/leased", "1", clientv3.WithLease(lease))
 	revision := w.do(clientv3.OpPut("/mine/a", "2"), clientv3.OpPut("/other/a", "secret"))

@@ -12,15 +12,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/framework/source"
+	"github.com/quorate/quorate/test/scope"
 )
 
 const (
 	clusterName = "demo"
-	sourceImage = member.DefaultImageRepository + ":v" + releases.Etcd36
 )
 
 // result is one move.
@@ -42,7 +41,7 @@ func measure(ctx context.Context, env *framework.Environment, o options) (r resu
 		return r, err
 	}
 	defer func() { err = errors.Join(err, removeNamespace(ctx, env, namespace)) }()
-	s, err := source.Bitnami(ctx, env, namespace, sourceImage, o.members)
+	s, err := source.Bitnami(ctx, env, namespace, member.DefaultImageRepository+":v"+scope.Etcd(), o.members)
 	if err != nil {
 		return r, err
 	}

@@ -12,8 +12,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
-	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/test/framework"
+	"github.com/quorate/quorate/test/scope"
 )
 
 // world is a namespace with a cluster of three members.
@@ -73,7 +73,7 @@ func (w *world) createVolume(ctx context.Context, name string) error {
 
 func (w *world) createCluster(ctx context.Context) error {
 	err := w.create(ctx, `{apiVersion: quorate.dev/v1alpha1, kind: EtcdCluster, metadata: {name: demo},
-  spec: {replicas: 3, version: %q, storage: {size: %s}}}`, releases.Etcd36, w.volumeSize())
+  spec: {replicas: 3, version: %q, storage: {size: %s}}}`, scope.Etcd(), w.volumeSize())
 	if err != nil {
 		return err
 	}

@@ -20,9 +20,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/integration"
+	"github.com/quorate/quorate/test/scope"
 )
 
 const (
@@ -185,7 +185,7 @@ func (m measurement) create(ctx context.Context) error {
 		c := &v1alpha1.EtcdCluster{
 			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: key(n).Name},
 			Spec: v1alpha1.EtcdClusterSpec{
-				Replicas: new(int32(3)), Version: new(releases.Etcd36), TLS: &v1alpha1.TLSSpec{Mode: &mode},
+				Replicas: new(int32(3)), Version: new(scope.Etcd()), TLS: &v1alpha1.TLSSpec{Mode: &mode},
 			},
 		}
 		if err := m.world.client.Create(ctx, c); err != nil {

@@ -19,10 +19,10 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
-	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/bench/gate"
+	"github.com/quorate/quorate/test/scope"
 )
 
 const (
@@ -80,7 +80,7 @@ func (m measurement) createTenants(ctx context.Context) error {
 	objects := []client.Object{&v1alpha1.EtcdCluster{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: key(0).Name},
 		Spec: v1alpha1.EtcdClusterSpec{
-			Version: new(releases.Etcd36),
+			Version: new(scope.Etcd()),
 			Access:  &v1alpha1.AccessSpec{Users: []v1alpha1.UserAccess{{Namespaces: namespaces, AllRights: new(true)}}},
 		},
 	}}

@@ -19,7 +19,7 @@ const (
 	KubeRouterVersion  = "v2.1.0"
 	// DefaultEtcdVersion is what the operator gives new clusters.
 	DefaultEtcdVersion = "3.7.5"
-	// baseEtcdVersion is always compiled: the control plane and most tests run on it.
+	// baseEtcdVersion is always compiled: the control plane runs on it.
 	baseEtcdVersion = "3.6.18"
 )
 
