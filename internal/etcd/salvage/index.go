@@ -10,14 +10,19 @@ const (
 	indexBump = 1_000_000_000
 )
 
-// revisionRate is more revisions per second than etcd can write, and keeps revisions exact in JSON for centuries.
-const revisionRate = 1_000_000
+// Restored revisions have 14 digits until 2072. Lua's cjson, through which APISIX sends them, rounds longer numbers.
+const (
+	// revisionBase keeps them above those that earlier releases, at a million per second, give until April 2027.
+	revisionBase = 70_000_000_000_000
+	// revisionRate only has to exceed a cluster's average revisions per second since it was restored.
+	revisionRate = 20_000
+)
 
 // revisionBump is what a restore adds to the revision of its data. The result must be above any revision that an
 // earlier cluster has given out, also one that was restored from the same backup and has left no trace. So it follows
 // the clock, unless that is behind the highest known revision.
 func revisionBump(revision, fallback int64, now time.Time) int64 {
-	byClock := (now.Unix()-indexEpoch)*revisionRate - revision
+	byClock := revisionBase + (now.Unix()-indexEpoch)*revisionRate - revision
 	if known := fallback - RevisionBump; byClock > known+revisionRate {
 		return byClock
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
-// RevisionBump is added to the highest known revision of the old cluster if the node's clock is wrong; see
+// RevisionBump is added to the highest known revision of the old cluster if that is ahead of the clock; see
 // revisionBump. It is etcd's recommendation, and covers a week at 1,500 writes per second.
 const RevisionBump = 1_000_000_000
 
