@@ -23,7 +23,7 @@ func TestChoose_History(t *testing.T) {
 	restored := began("restored", 3, 5000+2*restoreBump, 5100+2*restoreBump)
 	from := func(source history) history {
 		h := began("restored", 3, 5000+2*restoreBump, 5100+2*restoreBump)
-		h.Fulls[0].Origin = salvage.Origin{Cluster: 7, Lineage: source.ID, At: day(3)}
+		h.Fulls[0].Origin = salvage.Origin{Cluster: 7, Lineage: source.ID, Asked: "lineage " + source.ID, At: day(3)}
 		return h
 	}
 	for name, tt := range map[string]struct {

@@ -87,7 +87,7 @@ func (w *sites) archivedWrites() (all []int) {
 // start adds a running cluster.
 func (w *sites) start(revision int64, writes []int, origin salvage.Origin) *site {
 	s := &site{id: uint64(len(w.all) + 1), running: true, first: revision, has: [][]int{writes}, origin: origin}
-	if origin != (salvage.Origin{}) {
+	if !origin.At.IsZero() {
 		s.origin.Cluster = s.id
 	}
 	w.all = append(w.all, s)

@@ -19,7 +19,7 @@ func candidates(all []history) []history {
 	var left []history
 	for i, h := range all {
 		succeeded := slices.ContainsFunc(all[i+1:], func(later history) bool {
-			return later.succeeds(h) && !later.ignores(h, all)
+			return later.succeeds(h, all) && !later.ignores(h, all)
 		})
 		if h.highest() > 0 && !succeeded && !h.dismissed(all) {
 			left = append(left, h)
@@ -31,24 +31,27 @@ func candidates(all []history) []history {
 	return left
 }
 
-// succeeds reports whether h took over from an earlier history. One that began with a restore takes over from all
-// that had stopped, and its revisions start far above theirs. One that began empty, as when a cluster is recreated
-// after a disaster, takes over from none that has data. A recovery takes over only from the cluster that it recovered.
-func (h history) succeeds(earlier history) bool {
-	origin := h.origin()
-	switch {
+// succeeds reports whether h took over from an earlier history. Every restore raises the revision above all earlier
+// ones, whatever its data is, so only the origin shows that.
+// Invariant: data is superseded only by a cluster that replaced its own, or by a restore that could have chosen it.
+func (h history) succeeds(earlier history, all []history) bool {
+	switch origin := h.origin(); {
 	case h.highest() == 0, earlier.outlived(h):
 		return false
 	case earlier.highest() <= 1: // no key was ever written
 		return true
+	case origin.Cluster == 0: // etcd bootstrapped it, or it was restored before origins were recorded
+		return h.begins() > earlier.highest()+restoreBump
 	case origin.Replaces != 0 && origin.Replaces == earlier.Cluster:
 		return true
-	case origin.Recovered:
+	case earlier.origin().Cluster == origin.Cluster: // its volumes were reverted
 		return false
-	case origin.Lineage != "" && earlier.Cluster != h.Cluster: // its revisions follow the clock
-		return h.begins() > earlier.highest()
-	default:
-		return h.begins() > earlier.highest()+restoreBump
+	case h.continuesImportAfter(earlier, all):
+		return false
+	case origin.Supersedes != nil:
+		return earlier.highest() <= origin.Supersedes[earlier.ID]
+	default: // without that record, only a restore with a target can have passed over other lineages of this folder
+		return origin.Lineage == earlier.ID || origin.Asked != "" && h.root(all).ID != h.ID
 	}
 }
 
@@ -108,14 +111,28 @@ func (h history) restoredUntracedAfter(earlier history) bool {
 		h.begins() > earlier.highest()+restoreBump
 }
 
-// ignores reports whether the data of h goes back to a cluster that started empty after an earlier history with data.
-// Restoring that data says nothing about the earlier history.
-func (h history) ignores(earlier history, all []history) bool {
+// root follows the restores within the folder back to the history with which the data of h first appeared in it.
+func (h history) root(all []history) history {
 	for _, source := range slices.Backward(all) {
 		if source.ID == h.origin().Lineage && source.Created.Before(h.Created) {
 			h = source
 		}
 	}
+	return h
+}
+
+// continuesImportAfter reports whether h restores a history that came from a file or another folder after an earlier
+// one. Rolling that data back says nothing about the earlier history.
+func (h history) continuesImportAfter(earlier history, all []history) bool {
+	root := h.root(all)
+	return root.ID != h.ID && root.origin().Cluster != 0 && !root.origin().Recovered &&
+		earlier.Created.Before(root.Created)
+}
+
+// ignores reports whether the data of h goes back to a cluster that started empty after an earlier history with data.
+// Restoring that data says nothing about the earlier history.
+func (h history) ignores(earlier history, all []history) bool {
+	h = h.root(all)
 	return earlier.highest() > 1 && earlier.Created.Before(h.Created) && h.startedEmpty(all)
 }
 
@@ -140,6 +157,8 @@ func (h history) began(all []history) string {
 		return "began at " + at + " when its cluster was rolled back"
 	case origin.Recovered:
 		return "began at " + at + " with a recovery from quorum loss"
+	case origin.Lineage != "" && h.root(all).ID == h.ID:
+		return fmt.Sprintf("began at %s with a restore of %s, not in this folder", at, origin.Lineage)
 	case origin.Lineage != "":
 		return fmt.Sprintf("began at %s with a restore of %s", at, origin.Lineage)
 	case h.begins() >= restoreBump:

@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"reflect"
 	"strings"
 	"testing"
 
@@ -17,7 +18,7 @@ func TestTo_UsersAndVersionOfNewestCopyFromEtcd(t *testing.T) {
 	} {
 		copies := []Full{first, source, built}
 		c := Catalog{Fulls: copies, described: copies, Segments: []Segment{{First: 2, Last: 4}}}
-		if path, err := c.To(4); err != nil || path.Full != source {
+		if path, err := c.To(4); err != nil || !reflect.DeepEqual(path.Full, source) {
 			t.Errorf("%s: a restore starts from %+v, %v", name, path.Full, err)
 		}
 		if names := c.expired([]report.Proof{{Full: built.Name(), Revision: 3}}, day(9)); len(names) > 0 {

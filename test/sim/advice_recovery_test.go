@@ -249,6 +249,21 @@ func (w *advised) editRestore(edit func(*v1alpha1.RestoreSpec)) {
 	})
 }
 
+func TestAdvice_RestoresOtherData(t *testing.T) {
+	w := restoringNew(t, 2, noConsent)
+	w.rest()
+	must(w.store.create(&v1alpha1.EtcdArchive{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "own"}, Spec: v1alpha1.EtcdArchiveSpec{ClusterName: clusterName},
+	}))
+	w.follow(advice.Follows(t, reasons.RestoreFromOwnArchive), func(text string) {
+		w.editRestore(func(r *v1alpha1.RestoreSpec) {
+			from := v1alpha1.RestoreSource{ArchiveName: new(w.named(text, "Once EtcdArchive "))}
+			*r = v1alpha1.RestoreSpec{From: from, IfEmpty: new(v1alpha1.IfEmptyStart)}
+		})
+	})
+	w.checkHolds(archived(2))
+}
+
 func TestAdvice_RestoreRefused(t *testing.T) {
 	t.Run("without consent", func(t *testing.T) {
 		w := atRestWith(t, 1)

@@ -29,6 +29,8 @@ var (
 		"you meant to start empty, %s")
 	CompareHistories = action("Compare them with kubectl quorate archive list %s -n %s. If this cluster has the data " +
 		"that counts, %s")
+	RestoreFromOwnArchive = action("Once EtcdArchive %s is Ready, set spec.restore in your manifest to " +
+		"{from: {archiveName: %s}, ifEmpty: Start}, which leaves the current data alone")
 	CheckCronJob = action(
 		"Check the events of the archive's CronJob, and that its last Job has finished")
 	RecreateBackupPVC = action("Create that StorageClass, or delete the unbound PVC %s and create it again with a class " +

@@ -79,6 +79,12 @@ var ArchiveMissing = row(Cause{
 	Reason: "ArchiveMissing", Advisory: true, GracePeriod: applied, Runbook: "archive-late",
 })
 
+// RestoresOtherData is a warning of an EtcdCluster whose manifest would not restore the cluster's own backups.
+var RestoresOtherData = row(Cause{
+	Reason: "RestoresOtherData", Advisory: true, GracePeriod: applied,
+	Message: "after a disaster, spec.restore would bring back %s instead of this cluster's backups",
+})
+
 // OfBackups reports whether a cluster's wait is about its backups, and so blocks no change.
 func OfBackups(w v1alpha1.Wait) bool { return OfHistories(w) || w.Reason == ArchiveMissing.Reason }
 

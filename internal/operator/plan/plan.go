@@ -184,6 +184,7 @@ var rules = []entry{
 	hint(settings.CheckIneffective),
 	hint(settings.CheckLogLevel),
 	hint(space.CheckMemoryRoom),
+	check(restore.CheckSource),
 	check(objects.CheckForeignAliases),
 	check(authentication.CheckPlainClients),
 

@@ -1,11 +1,13 @@
 package plan_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -170,6 +172,43 @@ func TestRestore_CancelAdviceWarnsOfEmptyStart(t *testing.T) {
 		c := b.Restoring(begins(b).Restore).Build()
 		if advice := c.GiveUp(c.Reseeds[0]); strings.Contains(advice.String(), "starts empty") != warns {
 			t.Errorf("formed: %t, and the advice is %q", c.Formed(), advice)
+		}
+	}
+}
+
+func TestRestore_WarnsOfOtherSource(t *testing.T) {
+	at := func(folder, endpoint string) *v1alpha1.ArchiveLocation {
+		return &v1alpha1.ArchiveLocation{Folder: folder, Destination: v1alpha1.ArchiveDestination{
+			S3: &v1alpha1.S3Destination{Bucket: "backups", Endpoint: &endpoint},
+		}}
+	}
+	type source = v1alpha1.RestoreSource
+	file, reader := source{Snapshot: &v1alpha1.SnapshotLocation{Path: "old.db"}}, at("default/own", "here")
+	reader.ServiceAccountName = new("reader")
+	for name, tt := range map[string]struct {
+		from     source
+		replaces *string
+		archived string
+		warns    bool
+	}{
+		"its own archive":                 {source{ArchiveName: new("own")}, nil, "demo", false},
+		"its own folder, as another user": {source{Archive: reader}, nil, "demo", false},
+		"another archive":                 {source{ArchiveName: new("other")}, nil, "demo", true},
+		"another folder":                  {source{Archive: at("shop/own", "here")}, nil, "demo", true},
+		"another site's bucket":           {source{Archive: at("default/own", "there")}, nil, "demo", true},
+		"a file":                          {file, nil, "demo", true},
+		"a restore that cannot run again": {file, new("1234"), "demo", false},
+		"a cluster without backups":       {file, nil, "another", false},
+	} {
+		b := asks(statetest.Formed(3), tt.replaces).With(func(c *state.Cluster) {
+			c.Object.Spec.Restore.From, c.Restore.Asked.From = tt.from, tt.from
+			c.Archives = map[string]string{"own": tt.archived}
+			c.ArchiveSources = []state.ArchiveSource{{Name: "own", Location: *at("default/own", "here")}}
+		})
+		c := b.Restoring(begins(b).Restore).Reseed(func(r *state.Reseed) { r.From, r.Finished = "a former token", true }).Build()
+		problems := plan.Next(c).Problems
+		if slices.ContainsFunc(problems, func(p reasons.Problem) bool { return p.Cause == reasons.RestoresOtherData }) != tt.warns {
+			t.Errorf("%s: the problems are %v, want a warning: %t", name, problems, tt.warns)
 		}
 	}
 }

@@ -1,0 +1,139 @@
+package archive
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/quorate/quorate/internal/etcd/salvage"
+)
+
+// beginning is a way in which a history can begin after another.
+type beginning struct {
+	// origin is the stored record without the cluster and the time, or "" if there is none. In it, $ID, $CLUSTER and
+	// $END describe the previous history.
+	origin string
+	// bump is how far above the previous history the revisions begin. With 0, they begin anew.
+	bump       int64
+	supersedes bool
+}
+
+const clockBump = 1e12
+
+var beginnings = map[string]beginning{
+	"bootstrap":                    {},
+	"empty start by ifEmpty":       {origin: `{}`},
+	"takeover":                     {origin: `{"replaces":99}`},
+	"recovery":                     {`{"replaces":$CLUSTER,"recovered":true}`, clockBump, true},
+	"recovery of another cluster":  {`{"replaces":99,"recovered":true}`, clockBump, false},
+	"file":                         {`{}`, clockBump, false},
+	"file in place":                {`{"replaces":$CLUSTER}`, clockBump, true},
+	"file over another cluster":    {`{"replaces":99}`, clockBump, false},
+	"newest state":                 {`{"lineage":"$ID","supersedes":{"$ID":$END}}`, clockBump, true},
+	"older lineage":                {`{"lineage":"1","asked":"revision 5","supersedes":{"$ID":$END}}`, clockBump, true},
+	"another folder":               {`{"lineage":"x","supersedes":{"x":$END}}`, clockBump, false},
+	"another folder in place":      {`{"lineage":"x","replaces":$CLUSTER,"supersedes":{"x":5}}`, clockBump, true},
+	"lagging copy of the folder":   {`{"lineage":"$ID","supersedes":{"$ID":5}}`, clockBump, false},
+	"copy that lacks a lineage":    {`{"lineage":"1","asked":"revision 5","supersedes":{"1":100}}`, clockBump, false},
+	"99d21290: newest state":       {`{"lineage":"$ID"}`, clockBump, true},
+	"99d21290: older lineage":      {`{"lineage":"1","asked":"revision 5"}`, clockBump, true},
+	"99d21290: another folder":     {`{"lineage":"x"}`, clockBump, false},
+	"99d21290: point elsewhere":    {`{"lineage":"x","asked":"revision 5"}`, clockBump, false},
+	"99d21290: old copy of folder": {`{"lineage":"1"}`, clockBump, false},
+	"3c7c93cb: newest state":       {`{"lineage":"$ID"}`, salvage.RevisionBump, true},
+	"3c7c93cb: another folder":     {`{"lineage":"x"}`, salvage.RevisionBump, false},
+	"a415592: any restore":         {"", salvage.RevisionBump, true},
+}
+
+// folderOf returns histories named 1, 2 and so on, each of which stopped before the next began.
+func folderOf(t *testing.T, names ...string) (all []history) {
+	t.Helper()
+	var previous history
+	for i, name := range names {
+		b, known := beginnings[name]
+		if !known {
+			t.Fatalf("no beginning is named %q", name)
+		}
+		h := history{Lineage: Lineage{ID: fmt.Sprint(i + 1), Cluster: uint64(i + 1), Created: day(i + 1)}}
+		f := Full{Revision: 100, Size: 1, Taken: h.Created}
+		if b.bump > 0 {
+			f.Revision = previous.highest() + b.bump
+		}
+		if f.Compacted = f.Revision; b.origin != "" {
+			f.Origin = salvage.Origin{Cluster: h.Cluster, At: h.Created}
+			record := strings.NewReplacer("$ID", previous.ID, "$CLUSTER", fmt.Sprint(previous.Cluster),
+				"$END", fmt.Sprint(previous.highest())).Replace(b.origin)
+			if err := json.Unmarshal([]byte(record), &f.Origin); err != nil {
+				t.Fatal(err)
+			}
+		}
+		h.Fulls = []Full{f}
+		all, previous = append(all, h), h
+	}
+	return all
+}
+
+func isSuperseded(id string, all []history) bool {
+	return !slices.ContainsFunc(candidates(all), func(h history) bool { return h.ID == id })
+}
+
+func TestCandidates_AllPairsOfOrigins(t *testing.T) {
+	t.Parallel()
+	for earlier := range beginnings {
+		for later, b := range beginnings {
+			for circumstance, tt := range map[string]struct {
+				change func(earlier, later *history)
+				want   bool
+			}{
+				"has stopped":               {func(_, _ *history) {}, b.supersedes},
+				"is still written":          {func(e, _ *history) { e.Head, e.HeadRevision = day(9), e.highest() }, false},
+				"never had a key":           {func(e, _ *history) { e.Fulls[0].Revision, e.Fulls[0].Compacted = 1, 0 }, true},
+				"is the last with a backup": {func(_, l *history) { l.Fulls = nil }, false},
+			} {
+				all := folderOf(t, "bootstrap", earlier, later)
+				tt.change(&all[1], &all[2])
+				if got := isSuperseded("2", all); got != tt.want {
+					t.Errorf("%q after %q, which %s: superseded is %t, want %t", later, earlier, circumstance, got, tt.want)
+				}
+			}
+		}
+	}
+}
+
+func TestCandidates_RevertedVolumesSupersedeNothing(t *testing.T) {
+	t.Parallel()
+	for name := range beginnings {
+		all := folderOf(t, "bootstrap", name)
+		reverted := all[1]
+		reverted.ID, reverted.Created = "3", day(3)
+		if isSuperseded("2", append(all, reverted)) {
+			t.Errorf("%s: the history from before the revert is superseded", name)
+		}
+	}
+}
+
+func TestPointOrigin_SupersedesWhatTheRestoreChoseFrom(t *testing.T) {
+	t.Parallel()
+	for _, rival := range []string{"bootstrap", "file", "another folder"} {
+		// Rolling the rival back leaves the original data on offer.
+		for lineage, want := range map[string]string{"1": "3", "2": "1, 3"} {
+			all, target := folderOf(t, "bootstrap", rival, "file"), Target{Lineage: lineage}
+			p, err := findIn(t.Context(), all[:2], target)
+			if err != nil {
+				t.Fatal(err)
+			}
+			origin := p.Origin(target, day(3))
+			if want := map[string]int64{"1": 100, "2": all[1].highest()}; !maps.Equal(origin.Supersedes, want) {
+				t.Errorf("%s: the origin supersedes %v, want %v", rival, origin.Supersedes, want)
+			}
+			origin.Cluster = 3
+			all[2].Fulls[0].Origin = origin
+			if got := idsOf(candidates(all)); got != want {
+				t.Errorf("%s: after a restore of %s, the candidates are %s, want %s", rival, lineage, got, want)
+			}
+		}
+	}
+}
