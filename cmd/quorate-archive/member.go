@@ -37,7 +37,7 @@ func restoreMember(ctx context.Context, fs *commandLine) error {
 		inspect.target, inspect.work = o.target, job.Work
 		return inspect.run(ctx, at)
 	}
-	job.Version = version
+	job.Version = *etcdVersion
 	run := salvage.Run
 	if len(source.Access.URLs) > 0 {
 		source.Copier.Version, source.Copier.Quota = *etcdVersion, *quota

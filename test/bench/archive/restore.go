@@ -154,7 +154,7 @@ func (w *world) beginFromStore() (time.Duration, error) {
 	began := time.Now()
 	p, err := start(w.programs.archive, append(credentials(), "PATH="+w.programs.etcd), "restore-member", storeArgument,
 		"--folder="+folder, "--work="+filepath.Join(dir, "work"), "--target="+filepath.Join(dir, "data"), "--new-name=m",
-		"--new-peer-url=http://"+peerAddress, "--new-token=restored", "--etcd-version=3.99.0")
+		"--new-peer-url=http://"+peerAddress, "--new-token=restored")
 	if err != nil {
 		return 0, err
 	}
