@@ -29,6 +29,7 @@ func restoreMember(ctx context.Context, fs *commandLine) error {
 	etcdVersion := fs.String("etcd-version", "", "etcd version that will run on the data")
 	snapshot := fs.String("snapshot", "", "path of a snapshot file, to restore instead of an archive")
 	quota := fs.Int64("quota", 0, "the member's database quota in bytes")
+	readMinor := fs.Bool("read-minor", false, "only report the etcd minor version of the backup")
 	at, err := fs.parse()
 	if err != nil {
 		return err
@@ -36,6 +37,9 @@ func restoreMember(ctx context.Context, fs *commandLine) error {
 	if inspect.wanted {
 		inspect.target, inspect.work = o.target, job.Work
 		return inspect.run(ctx, at)
+	}
+	if *readMinor {
+		return o.reportMinor(ctx, at, *snapshot, job.Work)
 	}
 	job.Version = *etcdVersion
 	run := salvage.Run

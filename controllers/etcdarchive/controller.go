@@ -189,6 +189,7 @@ func (r *Reconciler) observe(ctx context.Context, a *v1alpha1.EtcdArchive, seen 
 	// If the cluster was deleted, or has not started yet, the archiver stays as it is and waits.
 	if err == nil && len(c.Status.Endpoints) > 0 && r.Image != "" {
 		seen.cluster, seen.defaultVersion = c, cmp.Or(r.DefaultVersion, member.DefaultVersion(c, r.EtcdRepository))
+		seen.etcdRepository = r.EtcdRepository
 		if err := r.run(ctx, a, seen); err != nil {
 			if seen.refused = notApplied(err, a); seen.refused == nil {
 				return err

@@ -34,6 +34,8 @@ type observation struct {
 	cluster *v1alpha1.EtcdCluster
 	// defaultVersion is the etcd release of a new cluster without spec.version.
 	defaultVersion string
+	// etcdRepository is the operator's default for spec.image.repository.
+	etcdRepository string
 	pods           []corev1.Pod
 	jobs           []backups.Job
 	// keeper is the CronJob as it was applied, and trial the Pod that tries new settings. Either may be nil.
@@ -346,7 +348,8 @@ func (o observation) restoreRefusal() *reasons.Problem {
 		backup.Minor = state.Minor(ptr.Deref(o.cluster.Status.Version, ""))
 	}
 	manifest := &v1alpha1.EtcdCluster{ObjectMeta: o.cluster.ObjectMeta, Spec: o.cluster.Spec}
-	why, do := quorumloss.Obstacle(&state.Cluster{Object: manifest, DefaultVersion: o.defaultVersion}, &backup)
+	recreated := &state.Cluster{Object: manifest, DefaultVersion: o.defaultVersion, ImageRepository: o.etcdRepository}
+	why, do := quorumloss.Obstacle(recreated, &backup)
 	if why == "" {
 		return nil
 	}

@@ -285,7 +285,8 @@ func TestProven_CoversWhatARestoreChecks(t *testing.T) {
 		"it fits":                  {running: "3.6.18"},
 		"it exceeds the quota":     {v1alpha1.EtcdClusterSpec{Storage: v1alpha1.StorageSpec{Size: small}}, "3.6.18", "Make room: kubectl"},
 		"the volumes may grow":     {v1alpha1.EtcdClusterSpec{Storage: v1alpha1.StorageSpec{Size: small, MaxSize: new(resource.MustParse("8Gi"))}}, "3.6.18", ""},
-		"the default is too old":   {running: "3.7.5", want: "a release of 3.7"},
+		"the backup decides":       {running: "3.7.5"},
+		"a mirror may lack it":     {v1alpha1.EtcdClusterSpec{Image: &v1alpha1.ImageSpec{Repository: new("mirror.example/etcd")}}, "3.7.5", "a release of 3.7"},
 		"the manifest has version": {v1alpha1.EtcdClusterSpec{Version: new("3.7.5")}, "3.7.5", ""},
 	} {
 		c := &v1alpha1.EtcdCluster{Spec: tt.spec, Status: v1alpha1.EtcdClusterStatus{Version: &tt.running}}

@@ -9,6 +9,7 @@ import (
 	bolt "go.etcd.io/bbolt"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
@@ -36,6 +37,23 @@ func NeededMinor(path string) (string, error) {
 		return nil
 	})
 	return needed, err
+}
+
+// Minor returns the etcd minor version that the point's data ran with, or "" if that is not recorded. An upgrade causes
+// no new full copy, so only the restore tests since then, which use the members' release, show it.
+func (p Point) Minor(ctx context.Context, storage store.Store) (string, error) {
+	proofs, err := readProofs(ctx, store.Within(storage, p.Lineage.ID))
+	if err != nil {
+		return "", fmt.Errorf("read the results of restore tests: %w", err)
+	}
+	release, since := p.Path.Full.Etcd, p.Path.Full.sourceTaken()
+	for _, proof := range proofs {
+		if proof.Etcd != "" && proof.Revision <= p.Path.Revision && proof.At.After(since) &&
+			!state.Older(proof.Etcd, p.Path.Full.Etcd) {
+			release, since = proof.Etcd, proof.At
+		}
+	}
+	return state.Minor(release), nil
 }
 
 // releaseTime is how long one member may take to report its version before the next one is asked.

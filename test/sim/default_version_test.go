@@ -1,7 +1,10 @@
 package sim
 
 import (
+	"strings"
 	"testing"
+
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/releases"
@@ -58,4 +61,53 @@ func TestDefaultVersion_ExistingClusterStays(t *testing.T) {
 			w.restsOn(releases.Etcd36)
 		})
 	}
+}
+
+func TestDefaultVersion_RestoreFollowsData(t *testing.T) {
+	mirror := func(s *v1alpha1.EtcdClusterSpec) {
+		s.Image = &v1alpha1.ImageSpec{Repository: new("mirror.example/etcd")}
+	}
+	newFlag := inEtcd(func(o *v1alpha1.EtcdOptions) {
+		o.ExtraArgs = []v1alpha1.ExtraArg{{Name: "log-format", Value: "json"}}
+	})
+	for name, tt := range map[string]struct {
+		minor, operators string
+		edit             specEdit
+		want             string
+	}{
+		"older than the default":         {"3.6", "", withoutVersion, releases.Etcd36},
+		"newer than the default":         {"3.7", "3.6.16", withoutVersion, releases.Etcd37},
+		"the operator's patch release":   {"3.6", "3.6.16", withoutVersion, "3.6.16"},
+		"not recorded":                   {"", "", withoutVersion, releases.Default},
+		"not supported":                  {"3.4", "", withoutVersion, releases.Default},
+		"too old for a flag in the spec": {"3.5", "", newFlag, releases.Default},
+		"the spec has a version":         {"3.6", "", release(releases.Etcd37), releases.Etcd37},
+		"a mirror may lack the release":  {"3.5", "", mirror, releases.FirstDefault},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := restoringNew(t, 2, noConsent, withoutVersion, tt.edit)
+			w.restores.minor, w.operators[0].reconciler.Observer.DefaultVersion = tt.minor, tt.operators
+			for range 60 {
+				w.steps(1)
+				for _, pod := range view[*corev1.Pod](w.store) {
+					if image := pod.Spec.Containers[0].Image; image != operatorImage && !strings.HasSuffix(image, tt.want) {
+						t.Fatalf("Pod %s needs the image %s, want only etcd %s", pod.Name, image, tt.want)
+					}
+				}
+			}
+			w.restsOn(tt.want)
+			w.checkHolds(archived(2))
+		})
+	}
+}
+
+func TestDefaultVersion_SpecOverridesBackup(t *testing.T) {
+	w := restoringNew(t, 2, noConsent, withoutVersion)
+	w.useShippedDefault()
+	w.restores.minor = "3.5"
+	if !w.workUntil(func() bool { return w.restoring() != nil && w.restoring().Version == releases.Etcd35 }) {
+		t.Fatal("the restore does not record the version of its backup")
+	}
+	w.edit(release(releases.Etcd37))
+	w.restsOn(releases.Etcd37)
 }

@@ -35,6 +35,8 @@ type restores struct {
 	latest int64
 	// size is the size of the archived database, in bytes.
 	size int64
+	// minor is the etcd minor version that the archive records, if any.
+	minor string
 }
 
 func newRestores() restores {
@@ -71,6 +73,10 @@ func (w *world) dataWith(values []string, version string) *etcdmodel.DataDir {
 
 func isRestorer(pod *corev1.Pod) bool {
 	return isHelper(pod) && option(pod, "--folder=") != "" && option(pod, "--id=") != ""
+}
+
+func readsMinor(pod *corev1.Pod) bool {
+	return slices.Contains(pod.Spec.Containers[0].Command, "--read-minor")
 }
 
 // wanted is the revision that a restore has to bring.
@@ -110,6 +116,12 @@ func (k *kube) restore(pod *corev1.Pod, into *disk) {
 	}
 	if revision == 0 && !slices.Contains(pod.Spec.Containers[0].Command, "--start-if-empty") {
 		k.endHelper(pod, corev1.PodRunning, corev1.ContainerStateTerminated{ExitCode: state.ExitRefused, Message: noBackup})
+		return
+	}
+	if readsMinor(pod) {
+		message, err := json.Marshal(state.SeedReport{Minor: &w.restores.minor})
+		must(err)
+		k.endHelper(pod, corev1.PodSucceeded, corev1.ContainerStateTerminated{Message: string(message)})
 		return
 	}
 	if k.exceedsQuota(pod, w.restores.size) {

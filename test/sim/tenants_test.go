@@ -189,7 +189,8 @@ func (w *world) setAuthentication(on bool) {
 // switchDuringRestore switches authentication once a restore has started to read its data. Meanwhile, the controller for
 // the cluster is slow, and only gets to run once.
 func (w *world) switchDuringRestore() {
-	w.workUntil(func() bool { return slices.ContainsFunc(view[*corev1.Pod](w.store), isRestorer) })
+	readsData := func(pod *corev1.Pod) bool { return isRestorer(pod) && !readsMinor(pod) }
+	w.workUntil(func() bool { return slices.ContainsFunc(view[*corev1.Pod](w.store), readsData) })
 	w.setAuthentication(!permissions.WantsAuthentication(w.cluster()))
 	for round := range 6 {
 		w.operators[0].cache.sync()

@@ -96,6 +96,11 @@ var known = Bugs{
 		Response: Document,
 	},
 	{
+		Effect: "a keys-only read returns lease 0 for keys that have a lease",
+		Source: "etcd-io/etcd#22209", FixedIn: Fixes{"3.7": Unfixed},
+		Response: Document,
+	},
+	{
 		Effect: "compacted watchers stay queued when many watchers lag",
 		Source: "etcd-io/etcd#22295", FixedIn: Fixes{"3.6": Unfixed, "3.7": Unfixed},
 		Response: Document,

@@ -110,6 +110,8 @@ type SeedReport struct {
 	// Outgrown is the size of a backup's database, in bytes, if it needs a larger volume. Nothing was restored then, and
 	// no other field is set.
 	Outgrown int64 `json:"outgrown,omitempty"`
+	// Minor is the only field of a Pod that just read the minor version of a backup. It is "" if none is recorded.
+	Minor *string `json:"minor,omitempty"`
 	// Source describes the running etcd that the data was copied from, if any.
 	Source *SourceReport `json:"source,omitempty"`
 }

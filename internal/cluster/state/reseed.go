@@ -23,6 +23,8 @@ type Reseed struct {
 	Generation int64
 	Size       int
 	Version    string
+	// VersionFromData reports whether Version was chosen after the backup's minor version had been read.
+	VersionFromData bool
 	// PeerScheme is "http" or "https" for the new cluster's peer URLs. Its IDs derive from them, so a later edit of
 	// spec.tls.mode must not change them. It is empty in records of earlier releases, which follow the spec.
 	PeerScheme string

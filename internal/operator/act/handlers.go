@@ -94,6 +94,7 @@ var handlers = []handler{
 	on[steps.DeleteHelper](deleteHelper),
 	onExecutor[steps.BeginRecovery]((*Executor).beginRecovery),
 	on[steps.Salvage](salvage),
+	on[steps.ChooseRestoreVersion](chooseRestoreVersion),
 	on[steps.RecordSalvaged](recordSalvaged),
 	on[steps.SwitchCluster](switchCluster),
 	on[steps.KeepFormerVolumes](keepFormerVolumes),

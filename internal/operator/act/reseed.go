@@ -104,8 +104,21 @@ func salvage(ctx context.Context, w *writer, c *state.Cluster, s steps.Salvage) 
 	return createHelper(ctx, w, jobs.SeedPod(c, seeded))
 }
 
-func recordSalvaged(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordSalvaged) error {
+func chooseRestoreVersion(ctx context.Context, w *writer, c *state.Cluster, s steps.ChooseRestoreVersion) error {
+	r := c.Underway()
+	if r == nil {
+		return errRecordGone
+	}
+	record := &corev1.ConfigMap{}
+	record.Namespace, record.Name = w.cluster.Namespace, r.Object
+	return w.change(ctx, record, r.UID, func() { records.RecordDataVersion(record, s.Version) })
+}
+
+func recordSalvaged(ctx context.Context, w *writer, c *state.Cluster, s steps.RecordSalvaged) error {
 	return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
+		if r := c.Underway(); r != nil {
+			member.RecordVersion(v, r.Version) // it may have been chosen after the PVC was created
+		}
 		member.RecordStarted(v, s.ClusterID)
 		jobs.RecordAuthentication(v, s.Authentication)
 		member.RecordPlacement(v, v.Spec.VolumeName, s.Node)

@@ -145,6 +145,8 @@ type (
 		Size       int64
 		SizeInSpec int64
 	}
+	// ChooseRestoreVersion records the etcd release that suits the backup of the restore that is underway.
+	ChooseRestoreVersion struct{ Version string }
 	// RecordSalvaged records on the new cluster's volume that it holds the data and must never be started empty. It is
 	// confirmed live, because a cache may show the report of an old Pod next to a recreated PVC.
 	RecordSalvaged struct {
@@ -207,3 +209,6 @@ func (HoldVolume) live() bool       { return false }
 
 func (s InspectArchive) String() string { return "inspect the archive " + s.Archive.Name }
 func (InspectArchive) live() bool       { return false }
+
+func (s ChooseRestoreVersion) String() string { return "select etcd " + s.Version }
+func (ChooseRestoreVersion) live() bool       { return true }

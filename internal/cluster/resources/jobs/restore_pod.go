@@ -19,7 +19,7 @@ import (
 
 // restorePod brings a backup, or the data of a running etcd, onto the volume of the new cluster's first member, as
 // SeedPod does with the data of a survivor.
-func restorePod(observed *state.Cluster, r state.Reseed) *corev1.Pod {
+func restorePod(observed *state.Cluster, r state.Reseed, readsMinor bool) *corev1.Pod {
 	c := observed.Object
 	restore, first := r.Restore, records.SeededMember(c, r)
 	pod := helperPod(observed, SeedPodName(c.Name, r.ID()), metadata.ComponentSalvage, "")
@@ -55,6 +55,9 @@ func restorePod(observed *state.Cluster, r state.Reseed) *corev1.Pod {
 		corev1.VolumeMount{Name: workVolume, MountPath: workPath})
 	container.ImagePullPolicy = member.PullPolicy(c.Spec.Image)
 	pod.Spec.Containers = []corev1.Container{container}
+	if readsMinor {
+		readMinorOnly(&pod.Spec)
+	}
 	if r.Kind() == state.KindTakeover {
 		reachSource(&pod.Spec, restore.Adopt)
 	} else {
@@ -65,6 +68,16 @@ func restorePod(observed *state.Cluster, r state.Reseed) *corev1.Pod {
 	DemandLikeMember(pod, c) // no member runs alongside it
 	recordSpec(pod, pod.Spec)
 	return pod
+}
+
+// readMinorOnly makes a restore Pod report the minor version of its backup. It runs in the operator's image, because
+// the platform may admit or provide only the etcd image of that version.
+func readMinorOnly(pod *corev1.PodSpec) {
+	install, main := pod.InitContainers[0], &pod.Containers[0]
+	main.Image, main.ImagePullPolicy = install.Image, install.ImagePullPolicy
+	main.Command[0] = ArchiveProgram
+	main.Command = append(main.Command, "--read-minor")
+	pod.InitContainers = nil
 }
 
 // quotas returns the quota on the new volume, and on the largest that it may grow to. A takeover's does not grow.

@@ -50,12 +50,12 @@ func SeedPod(observed *state.Cluster, r state.Reseed) *corev1.Pod {
 	observed = member.ClusterFor(observed, state.NewCluster)
 	c := observed.Object
 	if r.FetchesData() {
-		return restorePod(observed, r)
+		return restorePod(observed, r, member.AwaitsDataVersion(observed, r))
 	}
 	source := r.Loss.ChosenSource()
 	if source.Archive != nil {
 		r.Restore = restoreOf(r.Loss, *source)
-		return restorePod(observed, r)
+		return restorePod(observed, r, false)
 	}
 	chosen, first := *source.Volume, records.SeededMember(c, r)
 	pod := helperPod(observed, SeedPodName(c.Name, r.ID()), metadata.ComponentSalvage, "")

@@ -5,6 +5,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/releases"
+	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // DefaultVersion returns the release for a new cluster without spec.version, given the operator's image repository.
@@ -18,4 +19,16 @@ func DefaultVersion(c *v1alpha1.EtcdCluster, repository string) string {
 		return releases.Default
 	}
 	return releases.FirstDefault
+}
+
+// VersionFollowsData reports whether a backup decides the minor version of the cluster that starts from it: the cluster
+// has no version yet, from its spec or from having run, and its image has every release.
+func VersionFollowsData(c *state.Cluster) bool {
+	hasRun := c.Formed() || c.Latch != nil && c.Latch.Template != ""
+	return c.Object.Spec.Version == nil && !hasRun && DefaultVersion(c.Object, c.ImageRepository) == releases.Default
+}
+
+// AwaitsDataVersion reports whether a restore has yet to read the minor version of its backup.
+func AwaitsDataVersion(c *state.Cluster, r state.Reseed) bool {
+	return r.Kind() == state.KindRestore && !r.VersionFromData && VersionFollowsData(c)
 }

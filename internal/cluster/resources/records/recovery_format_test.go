@@ -64,3 +64,14 @@ func TestParseRecovery_ReleasedRestoreRecord(t *testing.T) {
 		t.Error("a record whose target was edited is accepted")
 	}
 }
+
+func TestParseReseed_DataVersion(t *testing.T) {
+	cm := releasedRecord(t, "restore")
+	if r, err := records.ParseReseed("demo", cm); err != nil || r.VersionFromData {
+		t.Fatalf("a released record is read as %+v (%v)", r, err)
+	}
+	cm.Annotations = map[string]string{"quorate.dev/version": "3.5.37"}
+	if r, err := records.ParseReseed("demo", cm); err != nil || !r.VersionFromData || r.Version != "3.5.37" {
+		t.Errorf("with the annotation, it is read as %+v (%v)", r, err)
+	}
+}

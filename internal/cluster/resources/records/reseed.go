@@ -152,6 +152,9 @@ func ParseReseed(cluster string, cm *corev1.ConfigMap) (*state.Reseed, error) {
 		Size: int(r.Positive(recoverySize)), Version: r.Text(recoveryVersion), PeerScheme: cm.Data[recoveryPeerScheme],
 		Finished: cm.Annotations[AnnotationFinished] == metadata.True,
 	}
+	if version := cm.Annotations[metadata.AnnotationVersion]; version != "" {
+		out.Version, out.VersionFromData = version, true
+	}
 	var cause storedCause
 	for key, into := range map[string]any{KeyLoss: &cause, recoveryConfirmed: &out.Confirmed} {
 		if err := json.Unmarshal([]byte(cm.Data[key]), into); err != nil {
@@ -169,6 +172,11 @@ func ParseReseed(cluster string, cm *corev1.ConfigMap) (*state.Reseed, error) {
 		return nil, err
 	}
 	return out, nil
+}
+
+// RecordDataVersion records the release that a restore has chosen for its backup. The record's data is immutable.
+func RecordDataVersion(cm *corev1.ConfigMap, version string) {
+	metadata.SetAnnotation(cm, metadata.AnnotationVersion, version)
 }
 
 // RecordFinished records that the new cluster serves.

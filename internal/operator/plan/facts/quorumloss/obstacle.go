@@ -18,7 +18,7 @@ func Obstacle(c *state.Cluster, s *state.DataSource) (why string, do reasons.Act
 	if s == nil || s.Size == 0 {
 		return "", reasons.NoAction
 	}
-	if s.Archive != nil && !state.StartsOn(versions.ForNewCluster(c), s.Minor) {
+	if s.Archive != nil && !state.StartsOn(versions.ForBackup(c, s.Minor), s.Minor) {
 		return "needs etcd " + s.Minor, reasons.UseReleaseOfMinor.With(s.Minor)
 	}
 	size := max(sizing.CommonVolumeSize(c), volumes.MaxSize(c))

@@ -52,6 +52,16 @@ func ForNewCluster(c *state.Cluster) string {
 	return member.ClusterFor(c, state.NewCluster).Version()
 }
 
+// ForBackup is like ForNewCluster, for a cluster that starts from a backup of this minor version. The backup does not
+// decide if its version is unknown or unsupported, or lacks a flag that the spec sets.
+func ForBackup(c *state.Cluster, minor string) string {
+	usual, release := ForNewCluster(c), releases.Of(minor)
+	if !member.VersionFollowsData(c) || minor == state.Minor(usual) || len(member.Validate(c.Object, release)) > 0 {
+		return usual
+	}
+	return release
+}
+
 // versionThatRan is the latest one that a member may have run; empty while surely none ran.
 func versionThatRan(c *state.Cluster) string {
 	latest := ""

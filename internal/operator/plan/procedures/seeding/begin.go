@@ -40,6 +40,8 @@ func BeginRecovery(w *planner.Planner, loss state.QuorumLoss, confirmed []string
 		size = c.Replicas()
 	case s.Volume != nil:
 		version = s.Volume.Version
+	default:
+		version = versions.ForBackup(c, s.Minor)
 	}
 	// Listing a survivor in confirmMissing must not allow its Pod to be treated as stopped.
 	confirmed = slices.DeleteFunc(slices.Clone(confirmed), func(name string) bool {

@@ -9,10 +9,12 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
 	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
+	"github.com/quorate/quorate/internal/operator/plan/facts/versions"
 	"github.com/quorate/quorate/internal/operator/plan/facts/volumes"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 	"github.com/quorate/quorate/internal/operator/steps"
@@ -61,6 +63,8 @@ func SeedVolume(w *planner.Planner, r *state.Reseed) {
 func followSeedPod(w *planner.Planner, r *state.Reseed) {
 	c, words := w.Cluster, r.Words()
 	switch s := r.SeedPod; {
+	case s.Report != nil && s.Report.Minor != nil:
+		chooseVersion(w, r, *s.Report.Minor)
 	case r.Outgrown() > 0 && s.Spec != jobs.HelperSpec(jobs.SeedPod(c, *r)):
 		RestartSeedPod(w, r, "its volume is being expanded")
 	case r.Outgrown() > 0: // space.GrowVolumes does that
@@ -77,6 +81,20 @@ func followSeedPod(w *planner.Planner, r *state.Reseed) {
 	default:
 		reportSeedPod(w, r)
 	}
+}
+
+// chooseVersion records the release for a backup of this minor version, and then makes way for the Pod that restores.
+func chooseVersion(w *planner.Planner, r *state.Reseed, minor string) {
+	if !member.AwaitsDataVersion(w.Cluster, *r) {
+		RestartSeedPod(w, r, "etcd "+r.Version+" was selected")
+		return
+	}
+	why := "no backup names a version"
+	if minor != "" {
+		why = "the backup is from etcd " + minor
+	}
+	w.Propose(planner.Creation, steps.ChooseRestoreVersion{Version: versions.ForBackup(w.Cluster, minor)},
+		r.Words().Activity, "spec.version is not set, and "+why)
 }
 
 // reportSeedPod says why the Pod has not brought the data yet.

@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
@@ -108,7 +109,8 @@ func restoreEdited(c *state.Cluster, r *state.Reseed) bool {
 		return true
 	}
 	archiveChanged := c.Restore != nil && !equality.Semantic.DeepEqual(c.Restore.Archive, r.Restore.Archive)
-	return !r.Seeded() && (r.Version != versions.ForNewCluster(c) || archiveChanged)
+	versionChanged := r.Version != versions.ForNewCluster(c) && (!r.VersionFromData || !member.VersionFollowsData(c))
+	return !r.Seeded() && (versionChanged || archiveChanged)
 }
 
 // deleteStrayPods deletes Pods that were started for the lost cluster after it was abandoned, because they occupy the
