@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
@@ -42,6 +43,36 @@ func TestRestore_SnapshotFileAfterPathIsCorrected(t *testing.T) {
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Restore = from("saved/old.db") })
 	c.ready()
 	c.holds(kept)
+}
+
+func TestRestore_VersionOfOldData(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	old := w.create("demo", spec(1, version(releases.Etcd35), withTLS(mode(v1alpha1.TLSDisabled))))
+	old.ready()
+	kept, volume := old.fill(), w.archiveVolume()
+	old.saveSnapshot(volume.Volume.ClaimName, "saved/old.db")
+	w.archive("demo", volume, nil)
+	w.archived("demo")
+
+	file := v1alpha1.RestoreSource{Snapshot: &v1alpha1.SnapshotLocation{Destination: volume, Path: "saved/old.db"}}
+	for name, tt := range map[string]struct {
+		from        v1alpha1.RestoreSource
+		replicas    int32
+		asked, want string
+	}{
+		"archive": {v1alpha1.RestoreSource{ArchiveName: new("demo")}, 1, "", releases.Etcd35},
+		"file":    {file, 1, "", releases.Etcd35},
+		"skipped": {file, 3, releases.Etcd37, releases.Etcd37}, // members join only if the cluster version was raised
+	} {
+		c := w.create(name, spec(tt.replicas, version(tt.asked), func(s *v1alpha1.EtcdClusterSpec) {
+			s.Restore = &v1alpha1.RestoreSpec{From: tt.from}
+		}))
+		if got := *c.ready().Status.Version; got != tt.want {
+			t.Errorf("%s runs etcd %s, want %s", name, got, tt.want)
+		}
+		c.holds(kept)
+	}
 }
 
 // Removing a restore that cannot run leaves an empty cluster.
