@@ -111,6 +111,8 @@ func flags(o *options) *flag.FlagSet {
 			releases.FirstDefault+" with a mirrored, pinned or preloaded image")
 	fs.Func("etcd-image-repository", "etcd image, without a tag, for clusters without spec.image.repository; running "+
 		"members keep their image; defaults to "+member.DefaultImageRepository, setRepository(&o.ImageRepository))
+	fs.Func("default-peer-addresses", "Stable or PodsOnly, for clusters without spec.peerAddresses; defaults to Stable",
+		setPeerAddresses(&o.DefaultPeerAddresses))
 	fs.BoolVar(&o.Nodes, "nodes", true,
 		"read Nodes, PersistentVolumes and StorageClasses to detect and repair node failures; requires a ClusterRole")
 	fs.StringVar(&o.OperatorImage, "image", "",
@@ -136,6 +138,16 @@ func setRepository(into *string) func(string) error {
 			return errors.New("it must be an image name without tag and digest, such as registry.example/etcd")
 		}
 		*into = name
+		return nil
+	}
+}
+
+func setPeerAddresses(into *v1alpha1.PeerAddresses) func(string) error {
+	return func(value string) error {
+		*into = v1alpha1.PeerAddresses(value)
+		if *into != v1alpha1.PeerAddressesStable && *into != v1alpha1.PeerAddressesPodsOnly {
+			return errors.New("it must be Stable or PodsOnly")
+		}
 		return nil
 	}
 }

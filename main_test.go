@@ -212,3 +212,12 @@ func TestOwnImage_SkipsOpenShiftPullSecret(t *testing.T) {
 		t.Errorf("got the image %q and the Secrets %v (%v), want private/quorate and registry", image, secrets, err)
 	}
 }
+
+func TestParse_DefaultPeerAddresses(t *testing.T) {
+	for value, accepted := range map[string]bool{"Stable": true, "PodsOnly": true, "podsonly": false, "": false} {
+		o, err := parse([]string{"--default-peer-addresses=" + value})
+		if (err == nil) != accepted || accepted && string(o.DefaultPeerAddresses) != value {
+			t.Errorf("%q gives %q and %v, want accepted: %t", value, o.DefaultPeerAddresses, err, accepted)
+		}
+	}
+}

@@ -28,11 +28,14 @@ func (r *recorded) services(suffix string) (n int) {
 	return n
 }
 
-// The errors are those of Kubernetes' pkg/registry/core/service/storage/alloc.go.
-func TestPeerAddresses_YieldOnlyToFullServiceRange(t *testing.T) {
+// The errors are those of Kubernetes' pkg/registry/core/service/storage/alloc.go, and of its quota admission.
+func TestPeerAddresses_YieldOnlyIfThatMakesRoom(t *testing.T) {
 	for message, want := range map[string]struct{ clients, peers int }{
 		`failed to allocate a serviceIP for Service "demo-client": range is full`: {1, 0},
 		"failed to allocate a nodePort: range is full":                            {0, 4},
+
+		"exceeded quota: few, requested: services=1, used: services=8, limited: services=8":                               {1, 0},
+		"exceeded quota: few, requested: services.nodeports=1, used: services.nodeports=0, limited: services.nodeports=0": {0, 4},
 	} {
 		r := newRecorded(t, filepath.Join("testdata", "release-2026-11"))
 		r.reconcile(3)

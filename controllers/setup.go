@@ -68,6 +68,8 @@ type Options struct {
 	DefaultVersion string
 	// ImageRepository is the etcd image for clusters that specify no repository; empty means the official image.
 	ImageRepository string
+	// DefaultPeerAddresses applies to clusters without spec.peerAddresses; empty means Stable.
+	DefaultPeerAddresses v1alpha1.PeerAddresses
 	// Nodes lets the operator read nodes, so that it can handle node failures.
 	Nodes bool
 	// OperatorImage is the image of this operator; empty when it is not known.

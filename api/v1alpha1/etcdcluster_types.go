@@ -154,7 +154,7 @@ type EtcdClusterSpec struct {
 
 	// peerAddresses says what the members' peer names resolve to. With Stable, each also has the address of a Service,
 	// so that no DNS cache delays a join or a restart. That takes one Service for each member and a spare one. PodsOnly
-	// creates none. Defaults to Stable. Changing it restarts no member.
+	// creates none. Defaults to Stable, unless a quota or an operator flag prevents it. Changing it restarts no member.
 	// +optional
 	PeerAddresses *PeerAddresses `json:"peerAddresses,omitempty"`
 

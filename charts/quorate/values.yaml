@@ -20,6 +20,10 @@ imagePullSecrets: []
 etcdImage:
   repository: ""
 
+# Stable or PodsOnly, for clusters without spec.peerAddresses. Defaults to Stable, which takes a Service for each member
+# and a spare one. Changing it restarts no member.
+defaultPeerAddresses: ""
+
 # Restricts the operator and its RBAC permissions to these namespaces, which must exist. Empty means all namespaces. A
 # restricted operator cannot read nodes, so it cannot detect node failures.
 namespaces: []

@@ -95,12 +95,12 @@ func TestPeerAddresses_YieldToQuota(t *testing.T) {
 		w.applyText(fmt.Sprintf("{apiVersion: v1, kind: ResourceQuota, metadata: {name: few, namespace: %s}, "+
 			"spec: {hard: {services: '%d'}}}", w.namespace, services))
 	}
-	quota(5)
+	quota(40)
 	c := w.create("demo", spec(3, volumeSize("2Gi"))) // which gives no other note
 	c.ready()
 	c.hasPeerAddresses(0)
 	c.notes("ResourceQuota few")
-	quota(40)
+	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.PeerAddresses = new(v1alpha1.PeerAddressesStable) })
 	c.hasPeerAddresses(4)
 	writing := c.write()
 	quota(7) // what five members require

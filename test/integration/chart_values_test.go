@@ -199,6 +199,7 @@ func TestChartValues_Invalid(t *testing.T) {
 		"resource.limits.memory=1Gi":              "a misspelt name",
 		"image.name=registry.example/quorate":     "a name that image does not have",
 		"image.repository=registry.example/q:v1":  "a repository with a tag",
+		"defaultPeerAddresses=None":               "an unknown value",
 		"namespaces=shop":                         "a string instead of a list",
 		"etcdImage.repository=https://r.example/": "an address",
 

@@ -58,6 +58,9 @@ quorate.args are the flags derived from the values, as a YAML list.
 {{- with .Values.etcdImage.repository }}
 {{- $args = append $args (printf "--etcd-image-repository=%s" .) }}
 {{- end }}
+{{- with .Values.defaultPeerAddresses }}
+{{- $args = append $args (printf "--default-peer-addresses=%s" .) }}
+{{- end }}
 {{- $tls := default (dict) (.Values.metrics).tls }}
 {{- with $tls.minVersion }}
 {{- $args = append $args (printf "--tls-min-version=%s" .) }}

@@ -1450,7 +1450,7 @@ spec:
                 description: |-
                   peerAddresses says what the members' peer names resolve to. With Stable, each also has the address of a Service,
                   so that no DNS cache delays a join or a restart. That takes one Service for each member and a spare one. PodsOnly
-                  creates none. Defaults to Stable. Changing it restarts no member.
+                  creates none. Defaults to Stable, unless a quota or an operator flag prevents it. Changing it restarts no member.
                 enum:
                 - Stable
                 - PodsOnly

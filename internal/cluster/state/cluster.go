@@ -58,8 +58,10 @@ type Cluster struct {
 	MemberServices []int
 	// PeerAddresses are the addresses of the slots' Services for peers.
 	PeerAddresses map[int]string
-	// ServiceQuotas are the limits of the namespace that every Service counts against, unless QuotasUnknown.
-	ServiceQuotas []Quota
+	// DefaultPeerAddresses applies without spec.peerAddresses; empty means Stable.
+	DefaultPeerAddresses v1alpha1.PeerAddresses
+	// ServiceQuotas name the ResourceQuotas that every Service counts against, unless QuotasUnknown.
+	ServiceQuotas []string
 	QuotasUnknown bool
 	// Steered reports whether any Service selects Pods by their label for clients, and AvoidedSlots are the slots whose
 	// member Services do.
@@ -120,12 +122,6 @@ type Cluster struct {
 	Progressed time.Time
 	// Differences caches comparisons during one decision; nil outside of a decision.
 	Differences map[Comparison]Difference `json:"-"`
-}
-
-// Quota is one limit of a ResourceQuota.
-type Quota struct {
-	Name       string
-	Used, Hard int64
 }
 
 // Etcd is what etcd reported about the cluster as a whole.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"strings"
+	"regexp"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -21,6 +21,10 @@ const (
 	afterFailure = time.Minute
 	afterRefusal = time.Hour
 )
+
+// noRoomForService matches the refusals that deleting another Service resolves (pkg/registry/core/service/storage, and
+// the ResourceQuota admission plugin).
+var noRoomForService = regexp.MustCompile(`allocate a serviceIP|exceeded quota: .* limited: \S*services=`)
 
 // failedAddresses is why the stable peer addresses could not be kept. After a refusal, they are removed.
 type failedAddresses struct {
@@ -49,8 +53,8 @@ func (e *Executor) applyPeerAddresses(ctx context.Context, c *state.Cluster, s s
 			state.Lasting(err.Error()), refused, c.Object.Generation, c.Now.Add(wait), len(c.PeerAddresses),
 		}
 	}
-	if len(s.Slots) > 0 && mem.services != nil && strings.Contains(mem.services.Error(), "allocate a serviceIP") {
-		fail(errors.New("the Service range has no address left for a required Service"), true, afterRefusal)
+	if len(s.Slots) > 0 && mem.services != nil && noRoomForService.MatchString(mem.services.Error()) {
+		fail(errors.New("the Service range or a ResourceQuota has no room for a required Service"), true, afterRefusal)
 	}
 	waits := mem.addresses.waits(c)
 	switch {

@@ -41,6 +41,8 @@ type Observer struct {
 	// Nodes reports whether the operator has permission to read nodes, PersistentVolumes and StorageClasses. Without it,
 	// the operator cannot take their failures into account.
 	Nodes bool
+	// DefaultPeerAddresses applies to clusters without spec.peerAddresses; empty means Stable.
+	DefaultPeerAddresses v1alpha1.PeerAddresses
 	// QuotasForbidden reports whether the operator lacks the permission to read ResourceQuotas.
 	QuotasForbidden bool
 	// Namespaces are those in which the operator has permissions; empty means all.
@@ -77,7 +79,7 @@ func (o *Observer) Observe(
 	ctx context.Context, reader client.Reader, obj *v1alpha1.EtcdCluster,
 ) (*state.Cluster, error) {
 	c := &state.Cluster{
-		Now: o.Now(), Object: obj, OperatorImage: o.OperatorImage,
+		Now: o.Now(), Object: obj, OperatorImage: o.OperatorImage, DefaultPeerAddresses: o.DefaultPeerAddresses,
 		PlatformIDs: o.PlatformIDs, ImageRepository: o.ImageRepository, OperatorPullSecrets: o.OperatorPullSecrets,
 		DefaultVersion: cmp.Or(o.DefaultVersion, member.DefaultVersion(obj, o.ImageRepository)),
 	}

@@ -68,13 +68,11 @@ func (o *Observer) readServiceQuotas(ctx context.Context, reader client.Reader, 
 		return fmt.Errorf("list the ResourceQuotas: %w", err)
 	}
 	for _, q := range quotas.Items {
-		for _, name := range countedPerService {
-			if hard, limited := q.Spec.Hard[name]; limited {
-				used := q.Status.Used[name]
-				c.ServiceQuotas = append(c.ServiceQuotas, state.Quota{Name: q.Name, Used: used.Value(), Hard: hard.Value()})
-			}
+		limited := func(name corev1.ResourceName) bool { _, has := q.Spec.Hard[name]; return has }
+		if slices.ContainsFunc(countedPerService, limited) {
+			c.ServiceQuotas = append(c.ServiceQuotas, q.Name)
 		}
 	}
-	slices.SortStableFunc(c.ServiceQuotas, func(a, b state.Quota) int { return cmp.Compare(a.Name, b.Name) })
+	slices.Sort(c.ServiceQuotas)
 	return nil
 }

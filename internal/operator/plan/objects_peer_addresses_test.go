@@ -11,17 +11,15 @@ import (
 
 func TestObjects_PeerAddresses(t *testing.T) {
 	slots := func(slots ...int) []steps.Step { return []steps.Step{steps.ApplyPeerAddresses{Slots: slots}} }
-	quota := func(used, hard int64, exist bool) *statetest.Builder {
-		return statetest.Formed(3).With(func(c *state.Cluster) {
-			if c.ServiceQuotas = []state.Quota{{Name: "few", Used: used, Hard: hard}}; exist {
-				c.PeerAddresses = map[int]string{0: "a", 1: "b", 2: "c", 3: "d"}
-			}
-		})
+	quota := func(c *state.Cluster) { c.ServiceQuotas = []string{"few"} }
+	flag := func(value v1alpha1.PeerAddresses) *statetest.Builder {
+		return statetest.Formed(3).With(func(c *state.Cluster) { c.DefaultPeerAddresses = value })
 	}
+	stable := func(c *state.Cluster) { c.Object.Spec.PeerAddresses = new(v1alpha1.PeerAddressesStable) }
 	spec := func(change func(*v1alpha1.EtcdClusterSpec)) *statetest.Builder {
 		return statetest.Formed(3).With(func(c *state.Cluster) { change(&c.Object.Spec) })
 	}
-	tight := []string{"AsSpecified: ResourceQuota few"}
+	limited := []string{"AsSpecified: ResourceQuota few"}
 	scenarios{
 		"one for each member and a spare": {cluster: statetest.Formed(3), ensures: slots(0, 1, 2, 3)},
 		"a single member has no peers":    {cluster: statetest.Formed(1), ensures: slots()},
@@ -37,9 +35,10 @@ func TestObjects_PeerAddresses(t *testing.T) {
 			ensures: slots(), pending: []string{"AsSpecified: ResourceQuotas"},
 			cluster: statetest.Formed(3).With(func(c *state.Cluster) { c.QuotasUnknown = true }),
 		},
-		"they leave half of a quota":     {cluster: quota(6, 20, false), ensures: slots(0, 1, 2, 3)},
-		"they would leave less":          {cluster: quota(7, 20, false), ensures: slots(), pending: tight},
-		"they stay while a quarter does": {cluster: quota(15, 20, true), ensures: slots(0, 1, 2, 3)},
-		"they give the quota back":       {cluster: quota(16, 20, true), ensures: slots(), pending: tight},
+		"they take none of a quota":   {cluster: statetest.Formed(3).With(quota), ensures: slots(), pending: limited},
+		"not for the flag either":     {cluster: flag(v1alpha1.PeerAddressesStable).With(quota), ensures: slots(), pending: limited},
+		"unless the spec asks":        {cluster: statetest.Formed(3).With(quota).With(stable), ensures: slots(0, 1, 2, 3)},
+		"the flag turns them off":     {cluster: flag(v1alpha1.PeerAddressesPodsOnly).With(quota), ensures: slots()},
+		"the spec overrides the flag": {cluster: flag(v1alpha1.PeerAddressesPodsOnly).With(stable), ensures: slots(0, 1, 2, 3)},
 	}.run(t)
 }

@@ -8,6 +8,7 @@ imagePullSecrets:
   - name: registry-login
 etcdImage:
   repository: registry.example:5000/etcd
+defaultPeerAddresses: PodsOnly
 replicas: 17
 crds:
   enabled: false

@@ -49,7 +49,7 @@ type EtcdClusterSpecApplyConfiguration struct {
 	ClientService *ClientServiceSpecApplyConfiguration `json:"clientService,omitempty"`
 	// peerAddresses says what the members' peer names resolve to. With Stable, each also has the address of a Service,
 	// so that no DNS cache delays a join or a restart. That takes one Service for each member and a spare one. PodsOnly
-	// creates none. Defaults to Stable. Changing it restarts no member.
+	// creates none. Defaults to Stable, unless a quota or an operator flag prevents it. Changing it restarts no member.
 	PeerAddresses *apiv1alpha1.PeerAddresses `json:"peerAddresses,omitempty"`
 	// repair configures the replacement of lost members. By default they are replaced after 5 minutes.
 	Repair *RepairSpecApplyConfiguration `json:"repair,omitempty"`

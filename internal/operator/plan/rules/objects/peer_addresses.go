@@ -38,7 +38,7 @@ func CheckPeerAddresses(c *state.Cluster, report planner.Reporter) {
 // peerSlots are the slots that have or will have a member, and the one that a relocation would use. A single member
 // gets none, not even while it is relocated: DNS would keep their addresses when they are deleted a moment later.
 func peerSlots(c *state.Cluster) []int {
-	off := ptr.Deref(c.Object.Spec.PeerAddresses, "") == v1alpha1.PeerAddressesPodsOnly
+	off := ptr.Deref(c.Object.Spec.PeerAddresses, c.DefaultPeerAddresses) == v1alpha1.PeerAddressesPodsOnly
 	if off || c.Replicas() == 1 && (len(c.Members) <= 1 || len(c.PeerAddresses) == 0) {
 		return nil
 	}
@@ -54,24 +54,23 @@ func peerSlots(c *state.Cluster) []int {
 	return slots
 }
 
-// whyNoPeerAddresses says what these Services would take from something that is required; empty if nothing.
-//
-// Invariant: they leave a quarter of every quota free. They begin only if they leave half, so they do not come and go.
+// whyNoPeerAddresses says what these Services would take from something that is required; empty if nothing. No one can
+// tell how much of a quota the next installation needs, so they take none of it unless the spec asks for them.
 func whyNoPeerAddresses(c *state.Cluster, slots []int) string {
-	if len(slots) > 0 && c.QuotasUnknown {
-		return "the operator had no permission to list ResourceQuotas when it started"
-	}
-	missing, quarters := int64(0), int64(2+state.OneIf(len(c.PeerAddresses) > 0))
 	for _, slot := range slots {
 		if name := metadata.PeerAddressName(c.Object.Name, slot); slices.Contains(certs.Aliases(c.Object), name) {
 			return "the alias " + name + " has the name of one of their Services"
 		}
-		missing += int64(state.OneIf(c.PeerAddresses[slot] == ""))
 	}
-	for _, q := range c.ServiceQuotas {
-		if len(slots) > 0 && 4*(q.Used+missing) > quarters*q.Hard {
-			return "with their Services, more than half of ResourceQuota " + q.Name + " would be used"
-		}
+	switch {
+	case len(slots) == 0, c.Object.Spec.PeerAddresses != nil:
+		return ""
+	case c.QuotasUnknown:
+		return "the operator had no permission to list ResourceQuotas when it started"
+	case len(c.ServiceQuotas) > 0:
+		return "their Services would count against ResourceQuota " + state.Abbreviate(c.ServiceQuotas) +
+			", and spec.peerAddresses is not set to Stable"
+	default:
+		return ""
 	}
-	return ""
 }
