@@ -129,11 +129,28 @@ func TestOutage_HibernationIsNone(t *testing.T) {
 	}
 }
 
+func TestOutage_RestartIsNone(t *testing.T) {
+	w := atRestWith(t, 3)
+	w.cannotRun("ContainerCreating", "", func(*corev1.Pod) bool { return true })
+	w.deletePods("demo-0", "demo-1", "demo-2")
+	w.steps(30)
+	w.edit(limitingScratch("1Mi"))
+	w.steps(30)
+	for _, p := range w.podsWithoutHelpers() {
+		if !resourcesOf(p).Limits.StorageEphemeral().IsZero() {
+			t.Errorf("%s restarts with an unproven template", p.Name)
+		}
+	}
+	w.shows("members start with the last template that worked")
+	w.obstacles.runtime = nil
+	w.awaitService()
+}
+
 func TestOutage_FailedEditFallsBack(t *testing.T) {
 	w := atRestWith(t, 3)
 	w.cannotRun("ContainerCreating", "", func(*corev1.Pod) bool { return true })
 	w.deletePods("demo-0", "demo-1", "demo-2")
-	w.wait(time.Minute)
+	w.wait(3 * time.Minute)
 	w.edit(limitingScratch("1Mi"))
 	w.wait(time.Minute)
 	w.obstacles.runtime = nil

@@ -21,7 +21,7 @@ type LastReport struct {
 	Version string
 	// Ready is the condition. While it is true, there is no progress to wait for.
 	Ready bool
-	// Down means that it was not Available, and not because it was hibernated. An edit that follows is tried at once.
+	// Down means that it was not Available, and not because it was hibernated. An edit that follows may be its fix.
 	Down bool
 	// Current means that the status describes the current generation of the spec.
 	Current bool

@@ -111,6 +111,21 @@ func TestCanary_Chosen(t *testing.T) {
 		return b.Unlisted()
 	}
 	deferred := func(m *state.Member) { m.Pod.Resize = state.Resize{Pending: "Deferred", Harmless: true} }
+	// editedInOutage has Pods of these ages that have not started. For 0 it has none.
+	editedInOutage := func(ago time.Duration, ages ...time.Duration) *statetest.Builder {
+		b := withCanaries(3, memoryOf("1Gi"), memoryOf("4Gi"))
+		for slot, age := range ages {
+			b.Crash(slot).Member(slot, func(m *state.Member) {
+				p, created := m.Pod, statetest.Now.Add(-age)
+				p.Problem, p.LastExit, p.Restarts, p.Created, p.NotReadySince = nil, nil, 0, created, created
+			})
+			if age == 0 {
+				b.NoPod(slot)
+			}
+		}
+		return b.Unlisted().With(func(c *state.Cluster) { c.Latch.Canaries.InOutage, c.Latch.Canaries.Since = true, c.Now.Add(-ago) })
+	}
+	const everyone = "demo-0 demo-1 demo-2 " + state.NewCluster
 	small, large, oom := memoryOf("1Gi"), memoryOf("4Gi"), reasons.OutOfMemory
 	for name, c := range map[string]struct {
 		cluster *statetest.Builder
@@ -123,6 +138,12 @@ func TestCanary_Chosen(t *testing.T) {
 		"less is":                                      {all(withCanaries(3, large, small, 0, 1, 2), oom, time.Hour), ""},
 		"the only member is not downgraded":            {all(withCanaries(1, at("3.6.16"), at("3.7.3"), 0).RunVersion("3.7.3", 0), oom, time.Hour), "demo-0"},
 		"but gets its former patch release":            {all(withCanaries(1, at("3.6.16"), at("3.6.71"), 0).RunVersion("3.6.71", 0), oom, time.Hour), ""},
+
+		"a restart is not an outage":           {editedInOutage(0, 0, time.Second, 119*time.Second), ""},
+		"even if one member was down before":   {editedInOutage(0, 0, time.Second, time.Hour), "demo-2"},
+		"until a majority has had its time":    {editedInOutage(0, 0, 2*time.Minute, time.Hour), everyone},
+		"or has failed":                        {all(editedInOutage(0), reasons.NoRoom, time.Second), everyone},
+		"or the edit has waited for that long": {editedInOutage(2*time.Minute, 0, time.Second, time.Second), everyone},
 	} {
 		t.Run(name, func(t *testing.T) {
 			observed := c.cluster.Build()

@@ -117,7 +117,7 @@ func chooseCanaries(w *planner.Planner) {
 		withdrawCanaries(w, withSpec)
 	case c.Hibernated():
 		setCanaries(w, nil, false)
-	case len(awaitingOutageEdit(c)) > 0:
+	case len(awaitingOutageEdit(c)) > 0 && !mayBeRestarting(c):
 		setCanaries(w, slices.Concat(canaries.Members, awaitingOutageEdit(c)), true)
 	case len(withProven) > 0 && templates.SpecValid(c):
 		rescueWithSpec(w, withProven)

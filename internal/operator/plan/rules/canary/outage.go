@@ -2,18 +2,22 @@ package canary
 
 import (
 	"slices"
+	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
 	"github.com/quorate/quorate/internal/operator/plan/facts/remedy"
 	"github.com/quorate/quorate/internal/operator/plan/facts/templates"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
 // When nothing serves, the proven template protects no service. So an edit that is made during an outage is tried,
-// whatever the cause of the outage is. An edit from before may be that cause, and is not spread.
+// whatever the cause of the outage is. An edit from before may be that cause, and is not spread. Neither is
+// any edit while the members may only be restarting.
 
 // inOutage reports whether the cluster is down, and not only unreachable for the operator or stopped on request.
 func inOutage(c *state.Cluster) bool {
@@ -43,6 +47,21 @@ func awaitingOutageEdit(c *state.Cluster) []string {
 	return slices.DeleteFunc(names, canaries.Has)
 }
 
+// mayBeRestarting reports whether a majority may still start with the proven template: it has neither failed nor had
+// its usual time. The age of the edit bounds that, because Pods that keep being recreated never get old. A recovery or
+// restore is no restart.
+func mayBeRestarting(c *state.Cluster) bool {
+	recent := func(t time.Time) bool { return c.Now.Sub(t) < quorumloss.UsualStartTime }
+	starting := c.MembersWith(func(m state.Member) bool {
+		return !m.Learner && !noTemplateHelps(c, m) && memberFailure(c, m) == nil &&
+			(m.Pod == nil || m.Pod.Ready || recent(m.Pod.Created) || recent(m.Pod.NotReadySince))
+	})
+	recovering := slices.ContainsFunc(c.Reseeds, func(r *state.Reseed) bool {
+		return r == c.Underway() || r.Switched(c.Latch) && !r.Finished
+	})
+	return !recovering && recent(c.Latch.Canaries.Since) && len(starting) >= quorum.Majority(c.VoterCount())
+}
+
 // endOutage leaves the members that did not get the edit to a normal rollout.
 func endOutage(w *planner.Planner) {
 	c := w.Cluster
@@ -52,10 +71,16 @@ func endOutage(w *planner.Planner) {
 	})), c.Latch.Canaries.Rescued)
 }
 
-// ReportOutageEdit says how members that run without a quorum get an edit. The operator restarts no running member
-// then, because an election may be about to succeed.
+// ReportOutageEdit says why an edit waits, and how members that run without a quorum get it. The operator restarts no
+// running member then, because an election may be about to succeed.
 func ReportOutageEdit(w *planner.Planner) {
 	c := w.Cluster
+	if inOutage(c) && len(awaitingOutageEdit(c)) > 0 && mayBeRestarting(c) {
+		at := c.Latch.Canaries.Since.Add(quorumloss.UsualStartTime)
+		w.WakeAfter(at.Sub(c.Now))
+		w.Report(reasons.Wait(v1alpha1.ReasonRollingOut, "members start with the last template that worked, and get the "+
+			"edited spec if that fails, or by "+at.UTC().Format(time.RFC3339)))
+	}
 	stopped := func(m state.Member) bool { return m.Pod == nil || !m.Pod.Running || m.Pod.Terminating }
 	if !inOutage(c) || !c.Latch.Canaries.InOutage || c.VoterCount() < len(c.Latch.Launched) ||
 		slices.ContainsFunc(c.Members, stopped) {
