@@ -39,7 +39,7 @@ func (r *Reconciler) apply(ctx context.Context, a *v1alpha1.EtcdArchive, desired
 		}
 	}
 	_, err = r.keeperOf(a).Keep(present, desired, func(live, wanted client.Object) error {
-		if err := r.try(ctx, desired); err != nil {
+		if err := r.try(ctx, wanted); err != nil {
 			return err
 		}
 		return r.Client.Patch(ctx, wanted, owned.Patch(live))

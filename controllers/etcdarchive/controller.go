@@ -180,7 +180,7 @@ func (r *Reconciler) observe(ctx context.Context, a *v1alpha1.EtcdArchive, seen 
 	if err := r.readPods(ctx, a, seen); err != nil {
 		return err
 	}
-	r.keeperOf(a).Begin(a)
+	r.keeperOf(a).Begin(a, seen.now)
 	c := &v1alpha1.EtcdCluster{}
 	err := r.Client.Get(ctx, types.NamespacedName{Namespace: a.Namespace, Name: a.Spec.ClusterName}, c)
 	if err != nil && !apierrors.IsNotFound(err) {

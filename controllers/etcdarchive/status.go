@@ -44,7 +44,7 @@ type observation struct {
 	// archiverSpec identifies the archiver's template, and restarting reports whether its Pod still has another one.
 	archiverSpec string
 	restarting   bool
-	// overridden names the values that admission does not let the operator set.
+	// overridden names the values that admission or another owner does not let the operator set.
 	overridden string
 	// report is what the archiver reports. waiting is why its Pod, or a snapshot Pod, does not run or respond.
 	report  *report.Report

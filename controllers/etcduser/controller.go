@@ -87,7 +87,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	seen.keeper = cmp.Or(r.keepers.Of(req.String()), &owned.Keeper{})
 	r.keepers.Keep(req.String(), seen.keeper)
-	seen.keeper.Begin(u)
+	seen.keeper.Begin(u, seen.now)
 	d := r.settle(ctx, u, &seen)
 	if overridden := seen.keeper.Overridden(); overridden != "" && d.ready.Status == metav1.ConditionTrue {
 		d = d.notReady(reasons.Wait(v1alpha1.ReasonSecretNotWritten, overridden).Do(reasons.ExcludeSecretFromTool))

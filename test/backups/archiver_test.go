@@ -9,8 +9,10 @@ import (
 	"syscall"
 	"testing"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -313,5 +315,32 @@ func TestArchiver_KeepsRunningThroughBadHelperPods(t *testing.T) {
 	}
 	if got, _ := request("512Mi"); got != "512Mi" || w.condition(v1alpha1.ConditionReady).Status != metav1.ConditionTrue {
 		t.Errorf("after the correction, the archiver requests %s, and Ready is %+v", got, w.condition(v1alpha1.ConditionReady))
+	}
+}
+
+func TestArchiver_GivesWayToAnotherOwner(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		change  func(*corev1.PodSpec)
+		reverts int
+	}{
+		"volumes": {func(p *corev1.PodSpec) { p.Volumes = append(p.Volumes, corev1.Volume{Name: "company-ca"}) }, 0},
+		"image":   {func(p *corev1.PodSpec) { p.Containers[0].Image = "mirror.example/quorate:dev" }, 3},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w, reverts := newWorld(t).archiving(), 0
+			for ; reverts < 10; reverts++ {
+				theirs, now := &appsv1.Deployment{ObjectMeta: named("demo-archiver")}, &appsv1.Deployment{ObjectMeta: named("demo-archiver")}
+				edit(w, theirs, func(d *appsv1.Deployment) { tt.change(&d.Spec.Template.Spec) })
+				if w.run(3); w.has(now) && equality.Semantic.DeepEqual(now.Spec, theirs.Spec) {
+					break
+				}
+			}
+			ready := w.archiving().condition(v1alpha1.ConditionReady).Message
+			if reverts != tt.reverts || strings.Contains(ready, name+" on Deployment demo-archiver") != (reverts > 0) {
+				t.Errorf("after %d reverts (want %d), the status says: %s", reverts, tt.reverts, ready)
+			}
+		})
 	}
 }

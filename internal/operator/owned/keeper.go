@@ -1,5 +1,6 @@
 // Package owned keeps the objects that the operator owns as the manifests ask. It compares with the live object,
-// changes only the operator's own fields, and does not repeat a write that admission overrides.
+// changes only the operator's own fields, and gives way to admission and to other owners. The architecture page
+// says why it does not use server-side apply.
 package owned
 
 import (
@@ -9,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -22,8 +24,30 @@ import (
 type Keeper struct {
 	owner   string
 	results map[string]result
-	// overridden are the objects that have been found overridden since Begin, by the key.
-	overridden map[string][]string
+	writes  map[fieldID]writes
+	// now is the time of Begin. Since then, admission was found to override some fields, and others were conceded.
+	now                  time.Time
+	overridden, conceded findings
+}
+
+// findings are fields that are not as desired, and the objects that have them.
+type findings struct{ keys, objects []string }
+
+func (f *findings) add(obj client.Object, keys ...string) {
+	if len(keys) > 0 {
+		f.keys, f.objects = append(f.keys, keys...), append(f.objects, describe(obj))
+	}
+}
+
+// sentence fills in the fields and the objects; it is empty if there are none.
+func (f *findings) sentence(format string) string {
+	if len(f.keys) == 0 {
+		return ""
+	}
+	list := func(names []string) string {
+		return state.Abbreviate(slices.Compact(slices.Sorted(slices.Values(names))))
+	}
+	return fmt.Sprintf(format, list(f.keys), list(f.objects))
 }
 
 // result is how an object was left.
@@ -43,11 +67,12 @@ func Patch(live client.Object) client.Patch {
 }
 
 // Begin starts a reconcile of the owner. After an edit of its spec, everything is tried again.
-func (k *Keeper) Begin(owner client.Object) {
-	if now := fmt.Sprint(owner.GetUID(), " ", owner.GetGeneration()); now != k.owner {
-		k.owner, k.results = now, nil
+func (k *Keeper) Begin(owner client.Object, now time.Time) {
+	if version := fmt.Sprint(owner.GetUID(), " ", owner.GetGeneration()); version != k.owner {
+		k.owner, k.results, k.writes = version, nil, nil
 	}
-	k.overridden = nil
+	maps.DeleteFunc(k.writes, func(_ fieldID, w writes) bool { return now.Sub(w.contested) > forgetAfter })
+	k.now, k.overridden, k.conceded = now, findings{}, findings{}
 }
 
 // Keep makes the live object as desired, which must have been passed to Record. It reports whether that has reverted
@@ -56,14 +81,16 @@ func (k *Keeper) Keep(live, desired client.Object, write Write) (reverted bool, 
 	hash, _, _ := strings.Cut(desired.GetAnnotations()[metadata.AnnotationDesired], " ")
 	version := func(o client.Object) string { return fmt.Sprint(o.GetUID(), " ", o.GetResourceVersion(), " ", hash) }
 	if r := k.results[describe(live)]; r.version == version(live) {
-		k.note(live, r.residue)
+		k.overridden.add(live, r.residue.keys...)
 		return false, nil
 	}
 	now, err := k.Change(live, func(o client.Object) client.Object { return merge(o, desired) }, write)
 	if err != nil {
 		return false, err
 	}
-	k.remember(live, result{version(now), k.results[describe(live)].residue})
+	if !slices.Contains(k.conceded.objects, describe(live)) { // which also depends on the time
+		k.remember(live, result{version(now), k.results[describe(live)].residue})
+	}
 	return !edited(live, desired) && now.GetResourceVersion() != live.GetResourceVersion(), nil
 }
 
@@ -72,14 +99,16 @@ func (k *Keeper) Keep(live, desired client.Object, write Write) (reverted bool, 
 func (k *Keeper) Change(
 	live client.Object, want func(client.Object) client.Object, write Write,
 ) (client.Object, error) {
-	wanted := want(live)
+	wanted := k.concede(live, want(live))
 	if !k.Needs(live, wanted) {
 		return live, nil
 	}
+	request, _ := wanted.DeepCopyObject().(client.Object)
 	if err := write(live, wanted); err != nil {
 		return nil, explain(live, err)
 	}
-	k.Wrote(wanted, want(wanted))
+	k.Wrote(wanted, k.concede(wanted, want(wanted)))
+	k.countWrites(live, request, wanted)
 	return wanted, nil
 }
 
@@ -91,7 +120,7 @@ func (k *Keeper) Needs(live, wanted client.Object) bool {
 		delete(k.results, describe(live))
 		return false
 	case d.hash == k.results[describe(live)].residue.hash:
-		k.note(live, d)
+		k.overridden.add(live, d.keys...)
 		return false
 	default:
 		return true
@@ -103,7 +132,7 @@ func (k *Keeper) Wrote(response, wanted client.Object) {
 	delete(k.results, describe(response))
 	if d := compare(response, wanted); len(d.keys) > 0 {
 		k.remember(response, result{residue: d})
-		k.note(response, d)
+		k.overridden.add(response, d.keys...)
 	}
 }
 
@@ -114,26 +143,11 @@ func (k *Keeper) remember(obj client.Object, r result) {
 	k.results[describe(obj)] = r
 }
 
-func (k *Keeper) note(obj client.Object, residue difference) {
-	for _, key := range residue.keys {
-		if k.overridden == nil {
-			k.overridden = map[string][]string{}
-		}
-		if !slices.Contains(k.overridden[key], describe(obj)) {
-			k.overridden[key] = append(k.overridden[key], describe(obj))
-		}
-	}
-}
-
-// Overridden names the values that admission does not let the operator set; empty if there are none.
+// Overridden names the values that admission or another owner does not let the operator set; empty if there are none.
 func (k *Keeper) Overridden() string {
-	if len(k.overridden) == 0 {
-		return ""
-	}
-	keys := slices.Sorted(maps.Keys(k.overridden))
-	objects := slices.Compact(slices.Sorted(slices.Values(slices.Concat(slices.Collect(maps.Values(k.overridden))...))))
-	return fmt.Sprintf("an admission policy or webhook overrides %s on %s, so the operator no longer sets that",
-		state.Abbreviate(keys), state.Abbreviate(objects))
+	return reasons.Join(
+		k.overridden.sentence("an admission policy or webhook overrides %s on %s, so the operator no longer sets that"),
+		k.conceded.sentence("someone else keeps changing %s on %s, so the operator has stopped reverting that"))
 }
 
 // immutable matches how the API server's validation words it (pkg/apis/core/validation).

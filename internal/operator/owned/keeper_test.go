@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	appsv1 "k8s.io/api/apps/v1"
@@ -75,9 +76,24 @@ spec: {type: LoadBalancer, loadBalancerSourceRanges: [192.0.2.0/24]}`
 			"spec: {type: LoadBalancer}", "spec: {type: LoadBalancer, loadBalancerSourceRanges: [a]}",
 			"spec: {type: ClusterIP}", "spec: {type: ClusterIP}",
 		},
-		"additions to the selector and the ports are reverted": {
-			"spec: {selector: {a: x}, ports: [{port: 1}]}", "spec: {selector: {a: x, b: x}, ports: [{port: 1}, {port: 2}]}",
-			"spec: {selector: {a: x}, ports: [{port: 1}]}", "spec: {selector: {a: x}, ports: [{port: 1}]}",
+		"an addition to the selector is reverted": {
+			"spec: {selector: {a: x}}", "spec: {selector: {a: x, b: x}}", "spec: {selector: {a: x}}", "spec: {selector: {a: x}}",
+		},
+		"additions to the ports outlast an edit": {
+			"spec: {ports: [{name: a, port: 1}]}", "spec: {ports: [{name: theirs, port: 2}, {name: a, port: 1, appProtocol: grpc}]}",
+			"spec: {ports: [{name: a, port: 3}]}", "spec: {ports: [{name: theirs, port: 2}, {name: a, port: 3, appProtocol: grpc}]}",
+		},
+		"a former port is removed with its additions": {
+			"spec: {ports: [{name: a, port: 1}, {name: b, port: 2}]}", "spec: {ports: [{name: a, port: 1}, {name: b, port: 2, nodePort: 30001}]}",
+			"spec: {ports: [{name: a, port: 1}]}", "spec: {ports: [{name: a, port: 1}]}",
+		},
+		"a renamed port is not duplicated": {
+			"spec: {ports: [{name: a, port: 1}]}", "spec: {ports: [{name: tcp-a, port: 1}]}",
+			"spec: {ports: [{name: a, port: 1}]}", "spec: {ports: [{name: a, port: 1}]}",
+		},
+		"node ports go with the type": {
+			"spec: {type: NodePort, ports: [{port: 1}]}", "spec: {type: NodePort, ports: [{port: 1, nodePort: 30001}]}",
+			"spec: {type: ClusterIP, ports: [{port: 1}]}", "spec: {type: ClusterIP, ports: [{port: 1}]}",
 		},
 		"an allocated node port stays": {
 			"spec: {ports: [{port: 1}]}", "spec: {ports: [{port: 1, nodePort: 30001}]}",
@@ -126,7 +142,7 @@ func TestKeep_StopsWritingWhatAdmissionOverrides(t *testing.T) {
 		desired := parse[corev1.Service](t, "metadata: {name: demo, labels: {team: shop, tier: data}}")
 		Record(desired)
 		live.SetResourceVersion(live.GetResourceVersion() + "1") // as if its status had changed
-		k.Begin(owner)
+		k.Begin(owner, time.Time{})
 		_, err := k.Keep(live, desired, func(_, wanted client.Object) error {
 			writes, live = writes+1, wanted
 			wanted.GetLabels()["team"] = "platform"

@@ -2,6 +2,7 @@ package owned
 
 import (
 	"slices"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -20,11 +21,18 @@ var exclusive = map[string][][]string{
 	"Deployment":          {{"spec", "paused"}, {"spec", "strategy"}},
 }
 
+func isExclusive(obj client.Object, path string) bool {
+	return slices.ContainsFunc(exclusive[KindOf(obj)], func(field []string) bool {
+		return strings.HasPrefix(path, strings.Join(field, "."))
+	})
+}
+
 // adjust applies the exceptions that single kinds need.
-func adjust(merged, live client.Object) {
+func adjust(merged, live, desired client.Object) {
 	switch live := live.(type) {
 	case *corev1.Service:
 		adjustService(&merged.(*corev1.Service).Spec, live.Spec)
+		adjustPorts(&merged.(*corev1.Service).Spec, desired.(*corev1.Service).Spec.Ports)
 	case *appsv1.Deployment:
 		if ptr.Deref(live.Spec.Replicas, 1) == 0 { // a runbook stops the archiver like this, and the status says so
 			merged.(*appsv1.Deployment).Spec.Replicas = live.Spec.Replicas
@@ -49,5 +57,19 @@ func adjustService(s *corev1.ServiceSpec, live corev1.ServiceSpec) {
 	}
 	if ptr.Deref(s.IPFamilyPolicy, "") == corev1.IPFamilyPolicySingleStack {
 		s.IPFamilies, s.ClusterIPs = s.IPFamilies[:min(1, len(s.IPFamilies))], s.ClusterIPs[:min(1, len(s.ClusterIPs))]
+	}
+}
+
+// adjustPorts removes what the API server would reject next to the desired ports, such as one of them that was renamed.
+func adjustPorts(s *corev1.ServiceSpec, desired []corev1.ServicePort) {
+	s.Ports = slices.DeleteFunc(s.Ports, func(p corev1.ServicePort) bool {
+		return slices.ContainsFunc(desired, func(d corev1.ServicePort) bool {
+			return p.Name != d.Name && (p.Name == "" || p.Port == d.Port && p.Protocol == d.Protocol)
+		})
+	})
+	if s.Type == corev1.ServiceTypeClusterIP {
+		for i := range s.Ports {
+			s.Ports[i].NodePort = 0
+		}
 	}
 }

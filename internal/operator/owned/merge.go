@@ -15,57 +15,54 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
-// tree is an object as JSON.
+// tree is an object as JSON, after indexLists.
 type tree = map[string]any
 
 const recordKey = "metadata.annotations." + metadata.AnnotationDesired
 
-// merge returns the live object with the desired fields, and without those that the operator no longer sets. A list is
-// one field, whose items may have more than is desired, such as defaults.
+// merge returns the live object with the desired fields, and without those that the operator no longer sets. A list
+// without a key is one field, whose items may have more than is desired, such as defaults.
 func merge(live, desired client.Object) client.Object {
 	content, wanted := treeOf(live), settable(desired)
-	for _, shape := range formerShapes(live) {
-		prune(content, shape, wanted)
+	if edited(live, desired) || recorded(live) == nil {
+		prune(content, formerShape(live), wanted)
 	}
 	for _, path := range exclusive[KindOf(desired)] {
 		unstructured.RemoveNestedField(content, path...)
 	}
 	set(content, wanted, edited(live, desired))
-	merged, _ := reflect.New(reflect.TypeOf(live).Elem()).Interface().(client.Object)
-	if u, is := merged.(runtime.Unstructured); is {
-		u.SetUnstructuredContent(content)
-	} else {
-		must(runtime.DefaultUnstructuredConverter.FromUnstructured(content, merged))
-	}
+	merged := objectOf(content, live)
 	if metav1.GetControllerOf(merged) == nil {
 		merged.SetOwnerReferences(append(merged.GetOwnerReferences(), desired.GetOwnerReferences()...))
 	}
-	adjust(merged, live)
+	adjust(merged, live, desired)
 	if !edited(live, desired) && slices.Equal(compare(live, merged).keys, []string{recordKey}) {
 		return live // the record of an earlier release is not worth a write
 	}
 	return merged
 }
 
-// prune removes the fields of the shape that are not wanted.
+// prune removes the fields of the shape that are not wanted, and a keyed list whose items the shape does not name.
 func prune(content, shape, wanted tree) {
 	for key, part := range shape {
 		inner, nested := part.(tree)
 		has, _ := content[key].(tree)
 		stays, _ := wanted[key].(tree)
 		prune(has, inner, stays)
-		if wanted[key] == nil && (!nested || len(has) == 0) {
+		if wanted[key] == nil && (!nested || len(has) == 0 || isItem(key)) || !nested && isList(has) {
 			delete(content, key)
 		}
 	}
 }
 
-// set copies the wanted values. After an edit it must replace every list, because an item may have lost a field.
+// set copies the wanted values. After an edit it replaces lists without a key, because an item may have lost a field.
 func set(content, wanted tree, replace bool) {
 	for key, value := range wanted {
 		inner, nested := value.(tree)
 		has, exists := content[key].(tree)
 		switch {
+		case key == orderKey:
+			content[key] = mergeOrder(content, wanted)
 		case nested && exists:
 			set(has, inner, replace)
 		case replace || len(lacking("", content[key], value)) > 0:
@@ -82,6 +79,7 @@ func lacking(path string, has, wanted any) (keys []string) {
 		for _, key := range slices.Sorted(maps.Keys(wanted)) {
 			keys = append(keys, lacking(join(path, key), content[key], wanted[key])...)
 		}
+	case order:
 	case []any:
 		items, _ := has.([]any)
 		if len(items) != len(wanted) {
@@ -99,8 +97,8 @@ func lacking(path string, has, wanted any) (keys []string) {
 }
 
 func join(path, key string) string {
-	if path == "" {
-		return key
+	if path == "" || isItem(key) {
+		return path + key
 	}
 	return path + "." + key
 }
@@ -114,38 +112,61 @@ type difference struct {
 func compare(live, wanted client.Object) difference {
 	var d difference
 	values := []any{live.GetUID()}
-	var walk func(path string, has, wants any)
-	walk = func(path string, has, wants any) {
-		content, nested := has.(tree)
-		inner, alsoNested := wants.(tree)
-		switch {
-		case reflect.DeepEqual(has, wants):
-		case nested || alsoNested:
-			both := tree{}
-			maps.Copy(both, content)
-			maps.Copy(both, inner)
-			for _, key := range slices.Sorted(maps.Keys(both)) {
-				walk(join(path, key), content[key], inner[key])
-			}
-			if len(both) == 0 { // an empty selector is not the same as none
-				d.keys = append(d.keys, path)
-			}
-		case len(lacking(path, has, wants)) > 0:
-			d.keys, values = append(d.keys, lacking(path, has, wants)...), append(values, has, wants)
-		default:
-			d.keys, values = append(d.keys, path), append(values, has, wants)
+	resolve("", treeOf(live), treeOf(wanted), func(path string, has, wants any) any {
+		keys := lacking(path, has, wants)
+		if len(keys) == 0 || isItem(path) {
+			keys = []string{path}
 		}
-	}
-	walk("", treeOf(live), treeOf(wanted))
+		d.keys, values = append(d.keys, keys...), append(values, has, wants)
+		return wants
+	})
 	d.hash = hashOf([]any{d.keys, values})
 	return d
+}
+
+// resolve calls choose for each field that differs, and returns the content with the chosen values. Nil is no value.
+func resolve(path string, has, wants any, choose func(path string, has, wants any) any) any {
+	if reflect.DeepEqual(has, wants) {
+		return wants
+	}
+	content, _ := has.(tree)
+	inner, _ := wants.(tree)
+	both := tree{}
+	maps.Copy(both, content)
+	maps.Copy(both, inner)
+	if len(both) == 0 || isItem(path) && (has == nil || wants == nil) { // an empty selector is not the same as none
+		return choose(path, has, wants)
+	}
+	for _, key := range slices.Sorted(maps.Keys(both)) {
+		if key == orderKey {
+			both[key] = mergeOrder(content, inner)
+		} else if both[key] = resolve(join(path, key), content[key], inner[key], choose); both[key] == nil {
+			delete(both, key)
+		}
+	}
+	if len(both) == 0 && (has == nil || wants == nil) {
+		return nil
+	}
+	return both
 }
 
 // treeOf returns a copy of the object's content.
 func treeOf(obj client.Object) tree {
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(obj.DeepCopyObject())
 	must(err)
-	return content
+	return indexLists(content)
+}
+
+// objectOf returns an object with this content, and with the type of another.
+func objectOf(content any, like client.Object) client.Object {
+	plain, _ := restoreLists(content).(tree)
+	obj, _ := reflect.New(reflect.TypeOf(like).Elem()).Interface().(client.Object)
+	if u, is := obj.(runtime.Unstructured); is {
+		u.SetUnstructuredContent(plain)
+	} else {
+		must(runtime.DefaultUnstructuredConverter.FromUnstructured(plain, obj))
+	}
+	return obj
 }
 
 // settable is the part of a desired object that is merged.

@@ -1,0 +1,105 @@
+package owned
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// contest is a Service that someone else changes, too.
+type contest struct {
+	Keeper
+	t             *testing.T
+	clock         time.Time
+	manifest      corev1.ConfigMap
+	live, desired *corev1.Service
+}
+
+func newContest(t *testing.T) *contest {
+	t.Helper()
+	c := &contest{t: t, desired: parse[corev1.Service](t,
+		"{metadata: {name: demo, labels: {team: a, tier: a}}, spec: {selector: {a: x}, ports: [{name: a, port: 1}, {name: b, port: 2}]}}")}
+	c.live = c.desired.DeepCopy()
+	Record(c.live)
+	return c
+}
+
+// play makes the change before each of ten reconciles, and checks how many of them write.
+func (c *contest) play(every time.Duration, change func(*corev1.Service), want int) {
+	c.t.Helper()
+	got := 0
+	for range 10 {
+		change(c.live)
+		c.live.ResourceVersion = hashOf([]any{c.live.Labels, c.live.Annotations, c.live.Spec})
+		c.clock = c.clock.Add(every)
+		desired := c.desired.DeepCopy()
+		Record(desired)
+		c.Begin(&c.manifest, c.clock)
+		if _, err := c.Keep(c.live, desired, func(_, wanted client.Object) error {
+			got, c.live = got+1, wanted.(*corev1.Service)
+			c.live.ResourceVersion = "written"
+			return nil
+		}); err != nil {
+			c.t.Fatal(err)
+		}
+	}
+	if got != want {
+		c.t.Fatalf("%d writes, want %d; the status would say %q", got, want, c.Overridden())
+	}
+}
+
+func relabel(s *corev1.Service) { s.Labels["team"] = "theirs" }
+
+func leaveAlone(*corev1.Service) {}
+
+func TestKeep_ConcedesAfterThreeReverts(t *testing.T) {
+	for key, change := range map[string]func(*corev1.Service){
+		"metadata.labels.team": relabel,
+		"spec.ports[a].port":   func(s *corev1.Service) { s.Spec.Ports[0].Port = 9 },
+		"spec.ports[b]":        func(s *corev1.Service) { s.Spec.Ports = s.Spec.Ports[:1] },
+		recordKey:              func(s *corev1.Service) { s.Annotations = nil },
+	} {
+		t.Run(key, func(t *testing.T) {
+			c := newContest(t)
+			c.play(time.Second, change, 3)
+			c.play(12*time.Hour, change, 0)
+			delete(c.live.Labels, "tier") // which is still reverted, and nothing else with it
+			c.play(time.Second, leaveAlone, 1)
+			if said := c.Overridden(); !strings.Contains(said, " "+key+" on Service demo") || strings.Contains(said, "admission") {
+				t.Errorf("the status would say %q", said)
+			}
+			c.manifest.Generation++
+			if c.play(time.Second, leaveAlone, 1); c.Overridden() != "" {
+				t.Errorf("after an edit, the status would say %q", c.Overridden())
+			}
+		})
+	}
+}
+
+func TestKeep_NoConflict(t *testing.T) {
+	t.Run("occasional changes do not add up", func(t *testing.T) { newContest(t).play(25*time.Hour, relabel, 10) })
+	t.Run("nor do the operator's own", func(t *testing.T) {
+		c := newContest(t)
+		c.play(time.Second, func(*corev1.Service) { c.desired.Labels["team"] = fmt.Sprint(c.clock.Second() % 2) }, 10)
+	})
+	t.Run("a new value is tried", func(t *testing.T) {
+		c := newContest(t)
+		c.play(time.Second, relabel, 3)
+		c.desired.Labels["team"] = "b"
+		c.play(time.Second, relabel, 3)
+	})
+}
+
+func TestKeep_ExclusiveFieldIsOnlyPaused(t *testing.T) {
+	c, narrow := newContest(t), func(s *corev1.Service) { s.Spec.Selector["b"] = "x" }
+	c.play(time.Second, narrow, 3)
+	c.play(time.Minute, narrow, 2)
+	narrow(c.live)
+	if c.play(time.Minute, leaveAlone, 1); len(c.live.Spec.Selector) != 1 || c.Overridden() != "" {
+		t.Errorf("the selector is %v, and the status would say %q", c.live.Spec.Selector, c.Overridden())
+	}
+}
