@@ -5073,6 +5073,11 @@ spec:
                       in use was issued. It is set only in mode Managed.
                     format: date-time
                     type: string
+                  clientCertificateExpires:
+                    description: clientCertificateExpires is when the certificate
+                      in the client Secret expires.
+                    format: date-time
+                    type: string
                   clientSecret:
                     description: |-
                       clientSecret is the Secret with ca.crt, tls.crt and tls.key for clients. If you copy it to another namespace,
@@ -5082,6 +5087,13 @@ spec:
                     description: |-
                       clientsMustLoad is set while a CA rotation waits for clients to reload the client Secret. Once they all have, set
                       the annotation quorate.dev/clients-loaded on the EtcdCluster to this value to continue immediately.
+                    type: string
+                  previousClientCertificateExpires:
+                    description: |-
+                      previousClientCertificateExpires is when the client certificate that the last renewal replaced expires, or an
+                      older one that was still valid then. A program that reads the client Secret only at startup must restart between
+                      that renewal and this time.
+                    format: date-time
                     type: string
                 type: object
               users:
@@ -5223,7 +5235,7 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
             type: object
-        title: EtcdCluster, schema revision 12
+        title: EtcdCluster, schema revision 13
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must be a DNS-1035 label (lower-case letters, digits

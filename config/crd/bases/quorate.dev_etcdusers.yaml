@@ -518,6 +518,13 @@ spec:
                 maxItems: 256
                 type: array
                 x-kubernetes-list-type: atomic
+              previousCertificateExpires:
+                description: |-
+                  previousCertificateExpires is when the certificate that the last renewal replaced expires, or an older one that
+                  was still valid then. A program that reads its certificate only at startup must restart between that renewal and
+                  this time.
+                format: date-time
+                type: string
               previousPasswordExpires:
                 description: previousPasswordExpires is when the password before the
                   last rotation stops working. It is set during an overlap.
@@ -596,7 +603,7 @@ spec:
             type: object
         required:
         - spec
-        title: EtcdUser, schema revision 4
+        title: EtcdUser, schema revision 5
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must have lower-case letters, digits and ''-'' only,

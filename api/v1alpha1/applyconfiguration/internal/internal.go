@@ -773,6 +773,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: com.github.quorate.quorate.api.v1alpha1.Permission
           elementRelationship: atomic
+    - name: previousCertificateExpires
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: previousPasswordExpires
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
@@ -1429,12 +1432,18 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: certificatesIssued
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: clientCertificateExpires
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: clientSecret
       type:
         scalar: string
     - name: clientsMustLoad
       type:
         scalar: string
+    - name: previousClientCertificateExpires
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: com.github.quorate.quorate.api.v1alpha1.TLSVersion
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.TakeOverResult

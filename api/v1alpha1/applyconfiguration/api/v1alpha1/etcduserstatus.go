@@ -42,6 +42,10 @@ type EtcdUserStatusApplyConfiguration struct {
 	CertificateExpires *metav1.Time `json:"certificateExpires,omitempty"`
 	// certificateRenewal is when that certificate is due for renewal.
 	CertificateRenewal *metav1.Time `json:"certificateRenewal,omitempty"`
+	// previousCertificateExpires is when the certificate that the last renewal replaced expires, or an older one that
+	// was still valid then. A program that reads its certificate only at startup must restart between that renewal and
+	// this time.
+	PreviousCertificateExpires *metav1.Time `json:"previousCertificateExpires,omitempty"`
 	// issuer identifies the CAs in the Secrets, in the format of the EtcdCluster's status.tls.clientsMustLoad. A CA
 	// rotation uses it to check that the Secrets are up to date.
 	Issuer *UserIssuerApplyConfiguration `json:"issuer,omitempty"`
@@ -171,6 +175,14 @@ func (b *EtcdUserStatusApplyConfiguration) WithCertificateExpires(value metav1.T
 // If called multiple times, the CertificateRenewal field is set to the value of the last call.
 func (b *EtcdUserStatusApplyConfiguration) WithCertificateRenewal(value metav1.Time) *EtcdUserStatusApplyConfiguration {
 	b.CertificateRenewal = &value
+	return b
+}
+
+// WithPreviousCertificateExpires sets the PreviousCertificateExpires field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the PreviousCertificateExpires field is set to the value of the last call.
+func (b *EtcdUserStatusApplyConfiguration) WithPreviousCertificateExpires(value metav1.Time) *EtcdUserStatusApplyConfiguration {
+	b.PreviousCertificateExpires = &value
 	return b
 }
 

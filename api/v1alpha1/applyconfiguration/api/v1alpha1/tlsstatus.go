@@ -18,6 +18,12 @@ type TLSStatusApplyConfiguration struct {
 	CertificatesExpire *v1.Time `json:"certificatesExpire,omitempty"`
 	// certificatesIssued is when the oldest certificate in use was issued. It is set only in mode Managed.
 	CertificatesIssued *v1.Time `json:"certificatesIssued,omitempty"`
+	// clientCertificateExpires is when the certificate in the client Secret expires.
+	ClientCertificateExpires *v1.Time `json:"clientCertificateExpires,omitempty"`
+	// previousClientCertificateExpires is when the client certificate that the last renewal replaced expires, or an
+	// older one that was still valid then. A program that reads the client Secret only at startup must restart between
+	// that renewal and this time.
+	PreviousClientCertificateExpires *v1.Time `json:"previousClientCertificateExpires,omitempty"`
 	// clientsMustLoad is set while a CA rotation waits for clients to reload the client Secret. Once they all have, set
 	// the annotation quorate.dev/clients-loaded on the EtcdCluster to this value to continue immediately.
 	ClientsMustLoad *string `json:"clientsMustLoad,omitempty"`
@@ -50,6 +56,22 @@ func (b *TLSStatusApplyConfiguration) WithCertificatesExpire(value v1.Time) *TLS
 // If called multiple times, the CertificatesIssued field is set to the value of the last call.
 func (b *TLSStatusApplyConfiguration) WithCertificatesIssued(value v1.Time) *TLSStatusApplyConfiguration {
 	b.CertificatesIssued = &value
+	return b
+}
+
+// WithClientCertificateExpires sets the ClientCertificateExpires field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ClientCertificateExpires field is set to the value of the last call.
+func (b *TLSStatusApplyConfiguration) WithClientCertificateExpires(value v1.Time) *TLSStatusApplyConfiguration {
+	b.ClientCertificateExpires = &value
+	return b
+}
+
+// WithPreviousClientCertificateExpires sets the PreviousClientCertificateExpires field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the PreviousClientCertificateExpires field is set to the value of the last call.
+func (b *TLSStatusApplyConfiguration) WithPreviousClientCertificateExpires(value v1.Time) *TLSStatusApplyConfiguration {
+	b.PreviousClientCertificateExpires = &value
 	return b
 }
 
