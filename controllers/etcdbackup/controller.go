@@ -31,6 +31,9 @@ import (
 const (
 	// poll is how often the operator checks on what an EtcdBackup is waiting for.
 	poll = 10 * time.Second
+	// startLimit is how long after its creation an attempt may start. A later state is not the one that was asked for.
+	// The Job's own deadline cannot do this: it would also end a large copy that started in time.
+	startLimit = 30 * time.Minute
 	// maxMessage bounds the message of a condition, in bytes.
 	maxMessage = 2400
 )
@@ -48,7 +51,7 @@ type Reconciler struct {
 	// Manual is the base URL of the documentation that messages link to.
 	Manual  pages.URL
 	Metrics *Metrics
-	// Now may be nil.
+	// Now should be the API server's clock, which dates the creation. It may be nil.
 	Now func() time.Time
 }
 
@@ -88,9 +91,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	r.Metrics.set(req.NamespacedName, b.Status.Conditions) // a status write triggers another reconcile
 	is := ptr.Deref(meta.FindStatusCondition(b.Status.Conditions, v1alpha1.ConditionReady), metav1.Condition{})
 	switch {
-	case !b.DeletionTimestamp.IsZero(), is.Reason == v1alpha1.ReasonNothingStored: // the logs of its Pods may help
+	case !b.DeletionTimestamp.IsZero():
 		return ctrl.Result{}, nil
-	case is.Status == metav1.ConditionTrue:
+	case is.Status == metav1.ConditionTrue, is.Reason == v1alpha1.ReasonNothingStored:
 		return ctrl.Result{}, r.clear(ctx, b)
 	}
 	seen, err := r.observe(ctx, b)
@@ -124,6 +127,9 @@ func (r *Reconciler) observe(ctx context.Context, b *v1alpha1.EtcdBackup) (seen 
 		return seen, fmt.Errorf("read the Job: %w", err)
 	}
 	begun := err == nil
+	if deadline := b.CreationTimestamp.Add(startLimit); r.now().After(deadline) {
+		seen.expired, seen.gaveUp = deadline, true // unless an attempt has started in time
+	}
 	if begun && !metav1.IsControlledBy(job, b) {
 		seen.waiting = new(reasons.BackupSlow.With("the Job of a previous EtcdBackup with this name is being deleted"))
 		if !etcdarchive.Left(job, b.Spec.ArchiveName) {
@@ -143,7 +149,7 @@ func (r *Reconciler) observe(ctx context.Context, b *v1alpha1.EtcdBackup) (seen 
 	switch {
 	case begun:
 		err = r.ask(ctx, b, a, job, &seen)
-	case seen.wanted != nil:
+	case seen.wanted != nil && !seen.gaveUp:
 		err = r.start(ctx, &seen)
 	}
 	return seen, err
@@ -228,11 +234,11 @@ func (r *Reconciler) ask(
 	return j.EndFailedPods(ctx, r.Client)
 }
 
-// clear deletes the Job with its Pods, if it exists.
+// clear deletes the Job with its Pods. A failed Job stays, because it starts no more Pods and their logs may help.
 func (r *Reconciler) clear(ctx context.Context, b *v1alpha1.EtcdBackup) error {
 	job := &batchv1.Job{}
 	err := r.Client.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: jobs.BackupJobName(b.Name)}, job)
-	if err != nil || !metav1.IsControlledBy(job, b) {
+	if err != nil || !metav1.IsControlledBy(job, b) || (backups.Job{Job: job}).Is(batchv1.JobFailed) {
 		return client.IgnoreNotFound(err)
 	}
 	return backups.Job{Job: job}.Delete(ctx, r.Client)

@@ -38,7 +38,7 @@ func kubernetes(t *testing.T, objects ...client.Object) client.Client {
 		t.Fatal(err)
 	}
 	objects = append(objects, &v1alpha1.EtcdBackup{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: key.Name, UID: "backup"},
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: key.Name, UID: "backup", CreationTimestamp: metav1.Now()},
 		Spec:       v1alpha1.EtcdBackupSpec{ArchiveName: "demo"},
 	})
 	return fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).

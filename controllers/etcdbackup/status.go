@@ -34,6 +34,10 @@ type observation struct {
 	destination backups.Destination
 	// gaveUp reports whether there will be no other attempt, and unreported whether the Job succeeded but its Pod is gone.
 	gaveUp, unreported bool
+	// expired is when the time for starting an attempt ended; zero until then.
+	expired time.Time
+	// late is the result of an attempt that started after that, because no operator ran to prevent it.
+	late *report.Made
 }
 
 // missing says what a copy needs but does not exist; empty if everything does.
@@ -61,9 +65,12 @@ func missing(
 func (o *observation) read(pods []corev1.Pod, job backups.Job) {
 	for i := range pods {
 		made, _, _ := etcdarchive.Outcome(&pods[i])
+		if made != nil && !o.expired.IsZero() && made.Time.After(o.expired) && backups.StartedAfter(&pods[i], o.expired) {
+			o.late, made = made, nil
+		}
 		o.made, o.failed = cmp.Or(made, o.made), backups.Later(o.failed, backups.LastFailure(&pods[i]))
 	}
-	o.gaveUp = o.made == nil && job.Is(batchv1.JobFailed)
+	o.gaveUp = o.made == nil && (job.Is(batchv1.JobFailed) || !o.expired.IsZero() && !job.Running())
 	o.unreported = o.made == nil && job.Is(batchv1.JobComplete)
 }
 
@@ -113,13 +120,20 @@ func (o observation) problem(b *v1alpha1.EtcdBackup) reasons.Problem {
 	}
 }
 
-// finalFailure says why all attempts have failed.
+// finalFailure says why there is no backup.
 func (o observation) finalFailure() reasons.Problem {
 	const clause = "the backup failed and will not be retried: "
-	p := reasons.NothingStored.With(cmp.Or(o.missing, "all attempts have failed, and their Pods were deleted"))
-	if o.missing == "" && o.failed != nil {
-		last := o.destination.Problem(v1alpha1.ReasonNothingStored, *o.failed)
-		p.Message = last.Text() // with the action for its cause, if that is known
+	p := reasons.NothingStored.With("no attempt has reported a result in time")
+	switch {
+	case o.late != nil:
+		p.Message = "it started more than 30 minutes late, so its copy has the state of " +
+			o.late.Time.UTC().Format(time.RFC3339)
+	case o.missing != "":
+		p.Message = o.missing
+	case o.failed != nil: // with the action for its cause, if that is known
+		p.Message = o.destination.Problem(v1alpha1.ReasonNothingStored, *o.failed).Text()
+	case o.waiting != nil:
+		p.Message = "it could not start within 30 minutes: " + o.waiting.Text()
 	}
 	p.Message, p.Action = clause+p.Message, reasons.NothingStored.Action
 	return p

@@ -79,7 +79,7 @@ func (w *world) runCluster() {
 	}
 	c.Status.ClusterID = new(metadata.FormatID(w.clusterID))
 	c.Status.Conditions = []metav1.Condition{
-		{Type: v1alpha1.ConditionAvailable, Status: available},
+		{Type: v1alpha1.ConditionAvailable, Status: available, Reason: w.downReason},
 		{Type: v1alpha1.ConditionReady, Status: ready, ObservedGeneration: c.Generation},
 	}
 	w.must(w.Update(w.t.Context(), c))
@@ -180,7 +180,10 @@ func (w *world) runPod(pod *corev1.Pod) {
 }
 
 func (w *world) runProgram(pod *corev1.Pod) corev1.PodStatus {
-	end := &corev1.ContainerStateTerminated{FinishedAt: metav1.NewTime(w.now)}
+	end := &corev1.ContainerStateTerminated{StartedAt: metav1.NewTime(w.now), FinishedAt: metav1.NewTime(w.now)}
+	if was := pod.Status.ContainerStatuses; len(was) > 0 && was[0].State.Running != nil {
+		end.StartedAt = was[0].State.Running.StartedAt
+	}
 	container := corev1.ContainerStatus{Name: jobs.ArchiveContainer}
 	status := corev1.PodStatus{Phase: corev1.PodFailed, PodIP: "192.0.2.1"}
 	switch err := w.errorOf(pod); {
@@ -204,7 +207,7 @@ func (w *world) runProgram(pod *corev1.Pod) corev1.PodStatus {
 	case w.killed(pod):
 		status.Phase, container.LastTerminationState.Terminated = corev1.PodRunning, end
 	default:
-		status.Phase = corev1.PodRunning
+		status.Phase, container.State.Running = corev1.PodRunning, &corev1.ContainerStateRunning{StartedAt: end.StartedAt}
 	}
 	status.ContainerStatuses = []corev1.ContainerStatus{container}
 	return status
@@ -220,7 +223,7 @@ func (w *world) errorOf(pod *corev1.Pod) error {
 	claim := pvc("")
 	w.has(claim)
 	switch {
-	case w.etcdDown:
+	case w.etcdDown && pod.Labels[metadata.ComponentLabel] != jobs.ComponentArchiveKeeper: // that reads only the store
 		return archive.ErrNoEtcd
 	case w.used > claim.Spec.Resources.Requests.Storage().Value():
 		return &store.Failure{Err: fmt.Errorf("write .unfinished-%d: %w", w.now.Unix(), syscall.ENOSPC)}

@@ -176,12 +176,18 @@ func (w *world) run(rounds int) {
 	for range rounds {
 		w.now = w.now.Add(tick)
 		w.runKubernetes()
-		request := ctrl.Request{NamespacedName: client.ObjectKey{Namespace: namespace, Name: "demo"}}
-		_, err := w.archives.Reconcile(w.t.Context(), request)
-		w.must(err)
-		_, err = w.backups.Reconcile(w.t.Context(), request)
-		w.must(err)
+		w.reconcile()
 	}
+}
+
+// reconcile runs each controller once.
+func (w *world) reconcile() {
+	w.t.Helper()
+	request := ctrl.Request{NamespacedName: client.ObjectKey{Namespace: namespace, Name: "demo"}}
+	_, err := w.archives.Reconcile(w.t.Context(), request)
+	w.must(err)
+	_, err = w.backups.Reconcile(w.t.Context(), request)
+	w.must(err)
 }
 
 // archiving runs the world until the archive works.
@@ -243,6 +249,8 @@ type surroundings struct {
 	hangs bool
 	// etcdDown means that the cluster has no quorum, and isolated that the operator cannot reach the archiver.
 	etcdDown, isolated bool
+	// downReason is the reason of the cluster's Available condition.
+	downReason string
 	// cronStopped means that kube-controller-manager starts no scheduled Job.
 	cronStopped bool
 	// clusterID is the ID of the cluster, and rivals are the other histories in the archive's folder.

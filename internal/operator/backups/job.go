@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -91,6 +92,12 @@ func (j Job) Delete(ctx context.Context, c client.Writer) error {
 func Succeeded(pod *corev1.Pod) bool {
 	end := ownState(pod).Terminated
 	return end != nil && end.ExitCode == 0
+}
+
+// StartedAfter reports whether the operator's container in the Pod has exited, and had started after that time.
+func StartedAfter(pod *corev1.Pod, at time.Time) bool {
+	end := ownState(pod).Terminated
+	return end != nil && end.StartedAt.After(at)
 }
 
 func ownState(pod *corev1.Pod) corev1.ContainerState {
