@@ -36,6 +36,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/salvage"
+	"github.com/quorate/quorate/internal/operator/clock"
 	"github.com/quorate/quorate/internal/operator/pages"
 	"github.com/quorate/quorate/internal/operator/serving"
 	"github.com/quorate/quorate/internal/operator/subcommands"
@@ -166,6 +167,8 @@ func run(ctx context.Context, args []string) error {
 	if err != nil {
 		return fmt.Errorf("find the Kubernetes API: %w", err)
 	}
+	apiClock := &clock.API{}
+	config.Wrap(apiClock.Wrap)
 	if err := awaitAPI(ctx, config); err != nil {
 		return err
 	}
@@ -182,7 +185,7 @@ func run(ctx context.Context, args []string) error {
 	if o.PlatformIDs, err = choosesIDs(ctx, config); err != nil {
 		return err
 	}
-	o.Version = version
+	o.Version, o.APITime = version, apiClock.Now
 	credentials := &etcd.Credentials{}
 	pool := etcd.NewPool(etcd.PoolOptions{Credentials: credentials.Config})
 	defer pool.Close()

@@ -95,7 +95,7 @@ func NewEtcdClusterReconciler(env Environment, opts Options) *EtcdClusterReconci
 	}
 	r.Observer = &observe.Observer{
 		Live: env.Live, Etcd: env.Etcd, Prober: env.Prober, Sources: env.Sources, Credentials: env.Credentials,
-		Now: env.Now, Operations: operations,
+		Now: env.Now, APITime: opts.APITime, Operations: operations,
 		DefaultVersion: opts.DefaultVersion, ImageRepository: opts.ImageRepository, PlatformIDs: opts.PlatformIDs,
 		OperatorImage: opts.OperatorImage, OperatorPullSecrets: opts.OperatorPullSecrets,
 		Nodes: opts.Nodes, Namespaces: opts.Namespaces, DefaultPeerAddresses: opts.DefaultPeerAddresses,

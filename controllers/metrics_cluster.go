@@ -61,6 +61,8 @@ var (
 		"Unix time at which a certificate chain or a CA (peer-ca, client-ca) expires.", "certificate")
 	certificateRenewal = clusterGauge("certificate_renewal_timestamp_seconds",
 		"Unix time at which a certificate or CA is due for renewal, after two thirds of its lifetime.", "certificate")
+	previousExpiry = clusterGauge("previous_client_certificate_expiry_timestamp_seconds",
+		"Unix time by which clients must have reloaded the client Secret after its last renewal.")
 )
 
 // gauge is a metric of a cluster, or of something in it.
@@ -127,6 +129,9 @@ func measure(c *state.Cluster, report status.Report) measures {
 	for certificate, of := range status.Lifetimes(c.TLS) {
 		m.set(certificateExpiry, float64(of.End.Unix()), certificate)
 		m.set(certificateRenewal, float64(of.Renewal.Unix()), certificate)
+	}
+	if tls := report.Status.TLS; tls != nil && tls.PreviousClientCertificateExpires != nil {
+		m.set(previousExpiry, float64(tls.PreviousClientCertificateExpires.Unix()))
 	}
 	for _, s := range report.Status.Members {
 		m.set(memberInfo, 1, s.Name, ptr.Deref(s.Node, ""), ptr.Deref(s.Version, ""), ptr.Deref(s.Volume, ""))

@@ -17,6 +17,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/status"
@@ -78,7 +79,17 @@ func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d 
 	for _, cond := range obj.Status.Conditions {
 		r.reportTransition(ctx, obj, meta.FindStatusCondition(before.Conditions, cond.Type), cond)
 	}
+	r.reportReplacedCertificate(obj, before.TLS)
 	return nil
+}
+
+// reportReplacedCertificate emits an event if the client Secret has another certificate than in the last status.
+func (r *EtcdClusterReconciler) reportReplacedCertificate(obj *v1alpha1.EtcdCluster, was *v1alpha1.TLSStatus) {
+	is := obj.Status.TLS
+	if was != nil && is != nil && certs.Replaced(was.ClientCertificateExpires, is.ClientCertificateExpires) {
+		r.Events.Eventf(obj, nil, corev1.EventTypeNormal, certs.ReasonReplaced, "Renew", "%s",
+			certs.ReplacedNote(is.PreviousClientCertificateExpires))
+	}
 }
 
 // surroundings are the problems that come from other people's objects, which no rule acts on.

@@ -86,6 +86,8 @@ type Options struct {
 	Namespaces []string
 	// Manual is the base URL of the documentation that messages link to.
 	Manual pages.URL
+	// APITime is the API server's clock. It may be nil.
+	APITime func() time.Time
 }
 
 // rateLimiter backs off failed reconciles by a few poll intervals at most. The default of about 15 minutes would
@@ -212,6 +214,7 @@ func setUpUsers(mgr ctrl.Manager, clusters *EtcdClusterReconciler, pool *etcd.Po
 	secrets := &etcduser.Reconciler{
 		Client: cached, Live: live, Ledger: ledger, Namespaces: opts.Namespaces, Now: time.Now,
 		ImageRepository: opts.ImageRepository, Metrics: etcduser.NewMetrics(metrics.Registry),
+		APITime: opts.APITime, Events: clusters.Events,
 	}
 	if err := etcduser.SetupWithManager(mgr, secrets, storedCluster()); err != nil {
 		return err
@@ -235,6 +238,7 @@ func setUpArchives(mgr ctrl.Manager, cached client.Client, live client.Reader, o
 	return etcdbackup.SetupWithManager(mgr, &etcdbackup.Reconciler{
 		Client: cached, Live: live, Image: opts.OperatorImage, EtcdRepository: opts.ImageRepository,
 		PlatformIDs: opts.PlatformIDs, Manual: opts.Manual, Metrics: etcdbackup.NewMetrics(metrics.Registry),
+		Now: opts.APITime,
 	})
 }
 

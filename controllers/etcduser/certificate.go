@@ -59,6 +59,9 @@ func (o observation) pair(u *v1alpha1.EtcdUser) (pair pki.Pair, problem *reasons
 		}
 	}
 	switch {
+	case o.clockSkewed && !certs.HasSource(o.cluster):
+		problem = new(noCertificate("no certificate is issued while the operator's clock differs from the API server's").
+			Suggest(reasons.ClockSkew.Action))
 	case !o.confirmed:
 		return pair, nil, errUnconfirmed
 	case len(o.clientCA.signer.Key) > 0:

@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/tools/events"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
@@ -21,6 +22,7 @@ import (
 	"github.com/quorate/quorate/controllers/access"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/operator/clock"
 	"github.com/quorate/quorate/internal/operator/memory"
 	"github.com/quorate/quorate/internal/operator/owned"
 )
@@ -44,11 +46,14 @@ type Reconciler struct {
 	// Namespaces are the namespaces that the operator watches. Empty means all.
 	Namespaces []string
 	Now        func() time.Time
+	// APITime is the API server's clock. It may be nil.
+	APITime func() time.Time
 	// Ledger records which users have been set up in etcd.
 	Ledger *access.Ledger
 	// ImageRepository is the etcd image of clusters that specify no repository; empty means the official image.
 	ImageRepository string
-	// Metrics may be nil.
+	// Events and Metrics may be nil.
+	Events  events.EventRecorder
 	Metrics *Metrics
 
 	woken  chan event.GenericEvent
@@ -152,6 +157,7 @@ func (r *Reconciler) act(ctx context.Context, u *v1alpha1.EtcdUser, seen *observ
 // observe reads what a decision needs, all from caches.
 func (r *Reconciler) observe(ctx context.Context, u *v1alpha1.EtcdUser) (observation, error) {
 	seen := observation{now: r.Now(), wanted: certs.UserSecrets(u), secrets: map[string]*corev1.Secret{}}
+	seen.clockSkewed = clock.Skew(seen.now, r.APITime) != 0
 	var list corev1.SecretList
 	if err := r.Secrets.List(ctx, &list, client.InNamespace(u.Namespace), client.UnsafeDisableDeepCopy); err != nil {
 		return seen, fmt.Errorf("list the Secrets of EtcdUsers: %w", err)

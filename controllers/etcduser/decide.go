@@ -28,6 +28,8 @@ var errUnconfirmed = errors.New("the Secrets have not been read from the API ser
 // observation is what is known of an EtcdUser.
 type observation struct {
 	now time.Time
+	// clockSkewed reports whether the API server's clock is far from now.
+	clockSkewed bool
 	// cluster is nil if it does not exist, or is being deleted.
 	cluster *v1alpha1.EtcdCluster
 	// clientCA is nil until the cluster has published its client CA.
@@ -105,7 +107,7 @@ func decide(u *v1alpha1.EtcdUser, seen observation) (decision, error) {
 	if problem != nil && certs.HasSource(seen.cluster) { // the operator replaces a CA of its own by itself
 		d = d.notReady(*problem)
 	}
-	if problem != nil || seen.grant.Kept {
+	if problem != nil || seen.grant.Kept || seen.clockSkewed {
 		d.again = retry
 	}
 	d.certificate, d.issuer = certificate, seen.clientCA.id(pair)

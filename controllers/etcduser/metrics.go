@@ -16,7 +16,7 @@ import (
 // Metrics are the metrics of all EtcdUsers. A user's series are removed when it is deleted. A nil Metrics records
 // nothing.
 type Metrics struct {
-	info, condition, notReady, expiry, renewal *prometheus.Desc
+	info, condition, notReady, expiry, renewal, previous *prometheus.Desc
 	// series holds each user's []prometheus.Metric. They are replaced together, so that a scrape never sees a gap and
 	// the cost does not grow with the number of users.
 	series sync.Map
@@ -35,6 +35,8 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 		expiry: gauge("certificate_expiry_timestamp_seconds",
 			"Unix time at which the first certificate in the user's Secrets expires."),
 		renewal: gauge("certificate_renewal_timestamp_seconds", "Unix time at which that certificate is due for renewal."),
+		previous: gauge("previous_certificate_expiry_timestamp_seconds",
+			"Unix time by which the application must have reloaded its certificate after the last renewal."),
 	}
 	registry.MustRegister(m)
 	return m
@@ -42,7 +44,7 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 
 // Describe implements prometheus.Collector.
 func (m *Metrics) Describe(out chan<- *prometheus.Desc) {
-	for _, desc := range []*prometheus.Desc{m.info, m.condition, m.notReady, m.expiry, m.renewal} {
+	for _, desc := range []*prometheus.Desc{m.info, m.condition, m.notReady, m.expiry, m.renewal, m.previous} {
 		out <- desc
 	}
 }
@@ -76,6 +78,9 @@ func (m *Metrics) set(u *v1alpha1.EtcdUser) {
 	}
 	if at := u.Status.CertificateExpires; at != nil {
 		add(m.expiry, float64(at.Unix()))
+	}
+	if at := u.Status.PreviousCertificateExpires; at != nil {
+		add(m.previous, float64(at.Unix()))
 	}
 	// No renewal is due while the cluster is hibernated.
 	ready := meta.FindStatusCondition(u.Status.Conditions, v1alpha1.ConditionReady)

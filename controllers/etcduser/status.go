@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -18,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/permissions"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -55,7 +57,7 @@ func outcome(d decision, err error, b backoff) decision {
 	}
 }
 
-// report writes the status if it has changed.
+// report updates the status and the metrics.
 func (r *Reconciler) report(ctx context.Context, u *v1alpha1.EtcdUser, d decision, seen observation) error {
 	defer r.Metrics.set(u) // even if the status cannot be written
 	if d.ready.Reason == "" && len(u.Status.Conditions) == 0 {
@@ -76,6 +78,8 @@ func (r *Reconciler) report(ctx context.Context, u *v1alpha1.EtcdUser, d decisio
 	if first := seen.firstToExpire(); first != nil && (d.certificate != nil || seen.confirmed) {
 		s.CertificateExpires = new(metav1.NewTime(first.NotAfter))
 		s.CertificateRenewal = new(metav1.NewTime(pki.RenewAt(first).Truncate(time.Second)))
+		s.PreviousCertificateExpires = certs.ReloadDeadline(
+			s.PreviousCertificateExpires, before.CertificateExpires, s.CertificateExpires, seen.now)
 	}
 	if d.certificate != nil { // all Secrets are written
 		setPassword(s, *seen.grant)
@@ -85,11 +89,21 @@ func (r *Reconciler) report(ctx context.Context, u *v1alpha1.EtcdUser, d decisio
 		s.AllRights, s.Permissions = &has.All, has.Permissions()
 		s.Permissions = s.Permissions[:min(len(s.Permissions), maxPermissions)]
 	}
-	if equality.Semantic.DeepEqual(*before, *s) {
+	return r.writeStatus(ctx, before, u)
+}
+
+// writeStatus writes the status if it has changed, and emits an event if it shows another certificate.
+func (r *Reconciler) writeStatus(ctx context.Context, before *v1alpha1.EtcdUserStatus, u *v1alpha1.EtcdUser) error {
+	s := u.Status.DeepCopy() // an older CRD drops the fields that it does not know
+	if equality.Semantic.DeepEqual(before, s) {
 		return nil
 	}
 	if err := r.Client.Status().Update(ctx, u); err != nil {
 		return fmt.Errorf("write the status: %w", err)
+	}
+	if r.Events != nil && certs.Replaced(before.CertificateExpires, s.CertificateExpires) {
+		r.Events.Eventf(u, nil, corev1.EventTypeNormal, certs.ReasonReplaced, "Renew", "%s",
+			certs.ReplacedNote(s.PreviousCertificateExpires))
 	}
 	return nil
 }

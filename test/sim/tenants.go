@@ -65,6 +65,7 @@ func (w *world) addUserControllers(op *operator) {
 	c, live, ledger := op.reconciler.Client, op.reconciler.Observer.Live, &access.Ledger{}
 	op.secrets = &etcduser.Reconciler{
 		Client: c, Secrets: reader(w.store.objects), Live: live, Ledger: ledger, Now: op.reconciler.Observer.Now,
+		APITime: op.reconciler.Observer.APITime, Events: op.reconciler.Events,
 	}
 	op.access = &access.Reconciler{
 		Client: c, Live: live, Ledger: ledger, WakeCluster: func(string) {},

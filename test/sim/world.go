@@ -112,6 +112,8 @@ type world struct {
 	seen       *coverage
 	// statuses holds every status and event that the operators wrote; nil unless they are recorded.
 	statuses *strings.Builder
+	// skew is how far the operators' clock is ahead of the members', and apiSkew the same for the API server's responses.
+	skew, apiSkew time.Duration
 }
 
 // operator is one operator process. What it holds in memory is lost in a crash.
@@ -177,9 +179,11 @@ func (w *world) restart(i int) {
 	op.reconciler = controllers.NewEtcdClusterReconciler(controllers.Environment{
 		Client: operatorClient{world: w, op: op}, Live: liveReader{w.store, op}, Events: eventRecorder{w}, Metrics: w.metrics,
 		Etcd: dialer, Prober: prober{w}, Sources: op.sources, Credentials: op.credentials, PromoteAs: dialer.promoteAs,
-		Now: func() time.Time { return w.now }, NewToken: w.newToken, Go: w.background(op), Wake: func(string) {},
+		Now: func() time.Time { return w.now.Add(w.skew) }, NewToken: w.newToken, Go: w.background(op),
+		Wake: func(string) {},
 	}, controllers.Options{
 		DefaultVersion: defaultVersion, Nodes: true, OperatorImage: operatorImage, Manual: pages.Of("v0.1.0"),
+		APITime: func() time.Time { return w.now.Add(w.apiSkew) },
 	})
 	op.reconciler.Observer.Archives = op.cache.view
 	w.addUserControllers(op)

@@ -25,6 +25,11 @@ var (
 		Reason: "RecentOOMKill", Advisory: true, Runbook: "pod",
 		Message: "%s within the last hour, and that is likely to happen again",
 	})
+	ClockSkew = row(Cause{
+		Reason: "ClockSkew", Runbook: "certificates",
+		Message: "the operator's clock is %s the API server's, so it issues no certificates, and repairs may be late",
+		Action:  action("Correct the clock of the operator's node or of the control plane, whichever is wrong"),
+	})
 	CertificateExpiring = row(Cause{
 		Reason: "CertificateExpiring", Runbook: "certificates",
 		Message: "the certificate in Secret %s, or a CA in its chain, is about to expire, and new connections will fail",

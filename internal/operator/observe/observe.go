@@ -23,6 +23,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/source"
+	"github.com/quorate/quorate/internal/operator/clock"
 	"github.com/quorate/quorate/internal/operator/memory"
 )
 
@@ -34,6 +35,8 @@ type Observer struct {
 	Prober Prober
 	// Now is the clock.
 	Now func() time.Time
+	// APITime is the API server's clock. It may be nil.
+	APITime func() time.Time
 	// DefaultVersion is the etcd version of a new cluster without spec.version. If empty, it depends on the image.
 	DefaultVersion string
 	// Live reads directly from the API server.
@@ -83,6 +86,7 @@ func (o *Observer) Observe(
 		PlatformIDs: o.PlatformIDs, ImageRepository: o.ImageRepository, OperatorPullSecrets: o.OperatorPullSecrets,
 		DefaultVersion: cmp.Or(o.DefaultVersion, member.DefaultVersion(obj, o.ImageRepository)),
 	}
+	c.ClockSkew = clock.Skew(c.Now, o.APITime)
 	objects, err := o.read(ctx, reader, c)
 	if err != nil {
 		return nil, err

@@ -95,6 +95,8 @@ func decide(c *state.Cluster, forbidden planner.Class) Decision {
 // voters' Pods. A few rules anticipate a later one, such as repair.StartMissingPods, which leaves a voter down that
 // scale.Down is about to remove.
 var rules = []entry{
+	check(certificates.CheckClock), // first, because it can cause any other problem
+
 	// May this cluster be touched at all?
 	rule(guards.Deleting),                 // Kubernetes collects what it owns
 	rule(recovery.DeleteCopiedPods),       // they endanger the cluster in another namespace

@@ -26,9 +26,17 @@ func setTLS(s *v1alpha1.EtcdClusterStatus, c *state.Cluster, d plan.Decision) {
 		meta.RemoveStatusCondition(&s.Conditions, v1alpha1.ConditionCertificatesValid)
 		return
 	}
+	was := ptr.Deref(s.TLS, v1alpha1.TLSStatus{})
+	expires := was.ClientCertificateExpires // clients keep their certificate if its Secret is lost
+	if cert := c.TLS.Certificates[state.ClientCertificate]; cert.Exists {
+		expires = new(metav1.NewTime(cert.NotAfter))
+	}
 	s.TLS = &v1alpha1.TLSStatus{
-		ClientSecret:    ptr.To(certs.ClientSecretName(c.Object.Name)),
-		ClientsMustLoad: nilWhenEmpty(d.ClientsMustLoad),
+		ClientSecret:             ptr.To(certs.ClientSecretName(c.Object.Name)),
+		ClientsMustLoad:          nilWhenEmpty(d.ClientsMustLoad),
+		ClientCertificateExpires: expires,
+		PreviousClientCertificateExpires: certs.ReloadDeadline(
+			was.PreviousClientCertificateExpires, was.ClientCertificateExpires, expires, c.Now),
 	}
 	if at := firstExpiry(c.TLS); !at.IsZero() {
 		s.TLS.CertificatesExpire = ptr.To(metav1.NewTime(at))
@@ -92,6 +100,10 @@ func Lifetimes(t *state.TLS) map[string]Lifetime {
 
 func certificatesValid(c *state.Cluster, problems reasons.Problems) metav1.Condition {
 	cond := metav1.Condition{Type: v1alpha1.ConditionCertificatesValid, Status: metav1.ConditionFalse}
+	if p := problems.Warnings().Find(reasons.ClockSkew.Reason); p != nil {
+		cond.Status, cond.Reason, cond.Message = metav1.ConditionUnknown, p.Reason, p.Text()
+		return cond
+	}
 	if expired := expiredCertificates(c); len(expired) > 0 {
 		cond.Reason = v1alpha1.ReasonCertificateExpired
 		cond.Message = "expired, so new connections fail until they are replaced: " + strings.Join(expired, ", ")
@@ -104,7 +116,7 @@ func certificatesValid(c *state.Cluster, problems reasons.Problems) metav1.Condi
 	if early := notValidYet(c); len(early) > 0 {
 		cond.Reason = v1alpha1.ReasonCertificateProblem
 		cond.Message = "not valid yet, because the clock of the operator or of the issuer is or was wrong: " +
-			strings.Join(early, ", ") + ". Correct the clock, then delete these Secrets so that the operator recreates them"
+			strings.Join(early, ", ") + ". Correct the clock. The operator then reissues its own certificates"
 		return cond
 	}
 	if missing := missingCertificates(c.TLS); len(missing) > 0 {

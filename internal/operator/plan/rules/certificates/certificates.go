@@ -16,6 +16,7 @@ import (
 )
 
 // Reconcile reconciles the CAs, the certificates that they sign, and the members' CA bundle.
+// While the clock is in doubt, it issues nothing and changes no CA, because the members could reject the result.
 func Reconcile(w *planner.Planner) {
 	if w.Cluster.TLS == nil {
 		return
@@ -23,8 +24,10 @@ func Reconcile(w *planner.Planner) {
 	if metadata.TLSMode(w.Cluster.Object) == v1alpha1.TLSCertManager {
 		w.Ensure(steps.RequestCertificates{})
 	}
-	rotateCA(w, state.PeerSide)
-	rotateCA(w, state.ClientSide)
+	if w.Cluster.ClockSkew == 0 {
+		rotateCA(w, state.PeerSide)
+		rotateCA(w, state.ClientSide)
+	}
 	asked := renewalAsked(w)
 	for _, name := range state.CertificateNames() {
 		reconcileCertificate(w, name, asked)
@@ -95,6 +98,7 @@ func outOfDate(
 	}
 	why := ""
 	switch {
+	case w.Cluster.ClockSkew != 0:
 	case cert.Problem != "":
 		why = "its Secret " + cert.Problem
 	case !cert.Exists:
@@ -105,8 +109,7 @@ func outOfDate(
 		why = "two thirds of its lifetime have passed"
 	case cert.Issued.Add(time.Second).Before(asked): // what was issued since is not renewed again
 		why = "renewal was requested"
-	case w.Cluster.Now.Before(cert.NotBefore) && !w.Cluster.Now.Before(a.Signer.NotBefore) &&
-		w.Cluster.Now.Add(cert.Wanted.Lifetime).After(cert.RenewAt): // otherwise the operator's clock is far behind
+	case w.Cluster.Now.Before(cert.NotBefore) && !w.Cluster.Now.Before(a.Signer.NotBefore):
 		why = "it is not valid yet: the clock was ahead when it was issued"
 	case cert.Differs != "":
 		why = cert.Differs
