@@ -165,13 +165,16 @@ spec:
             description: 'Recent writes cannot be restored. For the cause, run: kubectl -n {{ $labels.namespace }} describe etcdarchive {{ $labels.name }}'
             runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/archive-late.md#quoratearchiveoverdue
         - alert: QuorateArchiveUnproven
+          # A hibernated cluster takes no snapshots, so only a failed test counts.
           expr: |-
             max by (namespace, name) (
               time() - quorate_archive_proven_until_timestamp_seconds > 2 * quorate_archive_rehearsal_interval_seconds + 3600
-                or quorate_archive_condition{condition="Proven", status="False"}
                 or quorate_archive_condition{condition="Proven", status="Unknown"}
                   and quorate_archive_condition{condition="Proven", status="Unknown"} offset 2d
-            )
+            ) unless on (namespace, name) (
+              quorate_archive_info * on (namespace, cluster) group_left ()
+                label_replace(quorate_cluster_hibernated == 1, "cluster", "$1", "name", "(.*)")
+            ) or max by (namespace, name) (quorate_archive_condition{condition="Proven", status="False"})
           for: 10m
           labels: {severity: warning}
           annotations:

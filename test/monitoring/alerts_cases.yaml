@@ -314,6 +314,21 @@ tests:
             exp_annotations: {summary: 'Restore tests of EtcdArchive shop/failed are failing or overdue'}
           - exp_labels: {severity: warning, namespace: shop, name: old}
             exp_annotations: {summary: 'Restore tests of EtcdArchive shop/old are failing or overdue'}
+  - name: 'archives of a hibernated cluster: an old proof is expected, but a failed test is not'
+    interval: 1m
+    input_series:
+      - {series: 'quorate_cluster_hibernated{namespace="shop",name="demo"}', values: '1x300'}
+      - {series: 'quorate_archive_info{namespace="shop",name="old",cluster="demo"}', values: '1x300'}
+      - {series: 'quorate_archive_rehearsal_interval_seconds{namespace="shop",name="old"}', values: '3600x300'}
+      - {series: 'quorate_archive_proven_until_timestamp_seconds{namespace="shop",name="old"}', values: '0x300'}
+      - {series: 'quorate_archive_info{namespace="shop",name="failed",cluster="demo"}', values: '1x300'}
+      - {series: 'quorate_archive_condition{namespace="shop",name="failed",condition="Proven",status="False"}', values: '1x300'}
+    alert_rule_test:
+      - eval_time: 4h
+        alertname: QuorateArchiveUnproven
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, name: failed}
+            exp_annotations: {summary: 'Restore tests of EtcdArchive shop/failed are failing or overdue'}
   - name: 'archives: one lacks moments for some time, one has an old gap, and one lacks nothing'
     interval: 1m
     input_series:

@@ -14,10 +14,7 @@ import (
 // TestAlerts_Promtool runs the cases with promtool, which make test-all unpacks and names in QUORATE_PROMTOOL.
 func TestAlerts_Promtool(t *testing.T) {
 	t.Parallel()
-	promtool := os.Getenv("QUORATE_PROMTOOL")
-	if promtool == "" {
-		t.Fatal("QUORATE_PROMTOOL is not set: run make test-all")
-	}
+	promtool := promtool(t)
 	rules := alerts(t)
 	for _, group := range rules.Groups {
 		for i := range group.Rules { // the cases compare all annotations, and these two would only be repeated there

@@ -6,6 +6,7 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
@@ -57,7 +58,7 @@ func ArchiveKeeper(observed *state.Cluster, a *v1alpha1.EtcdArchive, kept []stri
 		Spec: batchv1.CronJobSpec{
 			Schedule:                   schedule,
 			TimeZone:                   zone,
-			Suspend:                    new(a.Spec.Snapshots != nil && ptr.Deref(c.Spec.Hibernated, false)),
+			Suspend:                    new(a.Spec.Snapshots != nil && hibernatedOrWaking(c)),
 			ConcurrencyPolicy:          batchv1.ForbidConcurrent,
 			SuccessfulJobsHistoryLimit: new(int32(1)),
 			FailedJobsHistoryLimit:     new(int32(1)),
@@ -75,6 +76,14 @@ func ArchiveKeeper(observed *state.Cluster, a *v1alpha1.EtcdArchive, kept []stri
 	}
 	metadata.Inherit(job, c)
 	return job
+}
+
+// hibernatedOrWaking reports whether the members are stopped on request, or still starting after that. A resumed
+// CronJob makes up for a missed run at once, and would use up its attempts before they serve.
+func hibernatedOrWaking(c *v1alpha1.EtcdCluster) bool {
+	available := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionAvailable)
+	return ptr.Deref(c.Spec.Hibernated, false) ||
+		available != nil && (available.Reason == v1alpha1.ReasonHibernated || available.Reason == v1alpha1.ReasonWaking)
 }
 
 // FirstSnapshot returns a Job like the keeper's that runs immediately.
