@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/contents"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd"
@@ -46,7 +47,7 @@ func checkTarget(ctx context.Context, storage store.Store, target archive.Target
 			return contents.Check{State: point.String(), Lineage: point.Lineage.ID, Revision: point.Path.Revision}, nil
 		case !archive.Refused(err):
 			return contents.Check{}, err
-		case unavailable == nil, unavailable.After != nil, time.Since(target.Time) > uploadDelay:
+		case unavailable == nil, unavailable.After != nil, clock.Now(ctx).Sub(target.Time) > uploadDelay:
 			return contents.Check{Refusal: err.Error()}, nil
 		}
 		if !etcd.Sleep(ctx, checkAgain) {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
@@ -73,7 +74,7 @@ func (k *keeper) keep(ctx context.Context, storage store.Store) error {
 }
 
 func (k *keeper) lineage(ctx context.Context, storage store.Store) error {
-	merged, err := archive.Merge(ctx, storage, time.Now().Add(-time.Hour))
+	merged, err := archive.Merge(ctx, storage, clock.Now(ctx).Add(-time.Hour))
 	if err != nil {
 		return err
 	}
@@ -85,11 +86,11 @@ func (k *keeper) lineage(ctx context.Context, storage store.Store) error {
 		return untested
 	}
 	if k.owner != "" {
-		if err := archive.Release(ctx, storage, k.owner, k.kept, time.Now()); err != nil {
+		if err := archive.Release(ctx, storage, k.owner, k.kept, clock.Now(ctx)); err != nil {
 			return err
 		}
 	}
-	expired, err := archive.Expire(ctx, storage, time.Now(), k.window)
+	expired, err := archive.Expire(ctx, storage, clock.Now(ctx), k.window)
 	if err = cmp.Or(err, untested); err != nil {
 		return err
 	}

@@ -8,9 +8,9 @@ import (
 	"os"
 	"path"
 	"strings"
-	"time"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/contents"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
@@ -42,9 +42,9 @@ func list(ctx context.Context, fs *commandLine) error {
 	if *format == "json" {
 		return json.NewEncoder(os.Stdout).Encode(found)
 	}
-	fmt.Print(view.Contents(found, at.Folder, time.Now()))
+	fmt.Print(view.Contents(found, at.Folder, clock.Now(ctx)))
 	for _, c := range found.Choices() {
-		fmt.Printf("%sTo write it to a snapshot file:\n\n  %s\n", view.Choice(c, time.Now()), at.restoreCommand(c))
+		fmt.Printf("%sTo write it to a snapshot file:\n\n  %s\n", view.Choice(c, clock.Now(ctx)), at.restoreCommand(c))
 	}
 	if found.Locked() {
 		return errors.New("the archive cannot be decrypted: pass a file that has its key with --identity FILE")

@@ -8,9 +8,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"time"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
@@ -57,7 +57,7 @@ func (o *fillOptions) fillFrom(
 		}
 	}
 	return salvage.WithProgress(ctx, func(ctx context.Context) (data salvage.Data, err error) {
-		began := time.Now()
+		began := clock.Now(ctx)
 		point, err := archive.Find(ctx, storage, o.target)
 		if err != nil {
 			return data, err

@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/cmd/quorate-archive/internal/driver"
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/archiver"
+	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/salvage"
@@ -44,7 +44,7 @@ func snapshot(ctx context.Context, fs *commandLine) error {
 	var failed error
 	var rivalry *report.Rivalry
 	if *schedule && point.Name == "" {
-		found, err := archive.Rivals(ctx, storage, taken.Lineage.ID, supersedes, time.Now())
+		found, err := archive.Rivals(ctx, storage, taken.Lineage.ID, supersedes, clock.Now(ctx))
 		if err == nil {
 			rivalry = &found
 		}

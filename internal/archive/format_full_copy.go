@@ -11,6 +11,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 	"github.com/quorate/quorate/internal/etcd/datadir/checksum"
@@ -33,7 +34,7 @@ func TakeFull(ctx context.Context, client *clientv3.Client, from clientv3.Mainte
 	if f.Sum, err = checkSum(path); err != nil {
 		return f, err
 	}
-	f.Taken, f.Etcd = time.Now().UTC().Truncate(time.Millisecond), snapshot.Version
+	f.Taken, f.Etcd = clock.Now(ctx).UTC().Truncate(time.Millisecond), snapshot.Version
 	if f.Etcd == "" { // etcd 3.5 does not record it
 		f.Etcd, err = releaseOf(ctx, client)
 	}

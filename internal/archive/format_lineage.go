@@ -28,10 +28,10 @@ type Lineage struct {
 }
 
 // NewLineage returns a lineage that begins now, after the given revision of its parent.
-func NewLineage(cluster uint64, parent string, revision int64) Lineage {
+func NewLineage(cluster uint64, parent string, revision int64, now time.Time) Lineage {
 	id := make([]byte, 4)
 	_, _ = rand.Read(id) // it returns no error
-	now := time.Now().UTC().Truncate(time.Millisecond)
+	now = now.UTC().Truncate(time.Millisecond)
 	return Lineage{
 		ID: now.Format(lineageTime) + "-" + hex.EncodeToString(id), Created: now, Cluster: cluster,
 		Parent: parent, ParentRevision: revision,

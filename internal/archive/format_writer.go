@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/logname"
 	"github.com/quorate/quorate/internal/archive/store"
 )
@@ -34,7 +35,7 @@ func MarkStopped(ctx context.Context, storage store.Store) error { return markWr
 
 func markWriter(ctx context.Context, storage store.Store, silence time.Duration) error {
 	// Names have milliseconds. Rounding up keeps the mark after everything that was recorded before it.
-	w := writer{At: time.Now().Add(time.Millisecond), Silence: silence}
+	w := writer{At: clock.Now(ctx).Add(time.Millisecond), Silence: silence}
 	return storage.Create(ctx, w.name(), strings.NewReader("writer\n"))
 }
 

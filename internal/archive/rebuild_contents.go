@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/contents"
 	"github.com/quorate/quorate/internal/archive/logname"
 	"github.com/quorate/quorate/internal/archive/report"
@@ -50,7 +51,7 @@ func Contents(ctx context.Context, storage store.Store) (contents.Archive, error
 		h.Lineage, h.Begun, h.ClusterID = l.ID, l.Created, strconv.FormatUint(l.Cluster, 16)
 		a.Bytes += h.Bytes
 	}
-	relate(a.Histories, read)
+	relate(a.Histories, read, clock.Now(ctx))
 	if len(problems) > 0 && len(problems) == len(lineages) {
 		return a, errors.Join(problems...)
 	}
@@ -58,12 +59,12 @@ func Contents(ctx context.Context, storage store.Store) (contents.Archive, error
 }
 
 // relate adds to each readable history how it stands to the others.
-func relate(listed []contents.History, read []history) {
+func relate(listed []contents.History, read []history, now time.Time) {
 	newest := candidates(read)
 	for _, h := range read {
 		to := &listed[slices.IndexFunc(listed, func(l contents.History) bool { return l.Lineage == h.ID })]
 		to.Replaced = !slices.ContainsFunc(newest, func(n history) bool { return n.ID == h.ID })
-		to.Began, to.Active = h.began(read), time.Now().Before(h.activeUntil())
+		to.Began, to.Active = h.began(read), now.Before(h.activeUntil())
 	}
 }
 

@@ -29,7 +29,7 @@ func TestRestore_ExactOrRefused(t *testing.T) {
 		seen.histories++
 		p := drawPast(t, work, 2, day(1))
 		storage := memoryStore{}
-		id := NewLineage(1, "", 0).ID
+		id := NewLineage(1, "", 0, time.Now()).ID
 		lineage := store.Within(storage, id)
 		if err := writeJSON(t.Context(), lineage, lineageName, Lineage{ID: id, Created: day(1)}); err != nil {
 			t.Fatal(err)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 )
@@ -98,7 +99,7 @@ func (c Catalog) storeNext(
 	if err := fetchFull(ctx, storage, next, base, false); err != nil { // older ones are deleted on the word of this proof
 		return p, err
 	}
-	p.At = time.Now().UTC().Truncate(time.Millisecond)
+	p.At = clock.Now(ctx).UTC().Truncate(time.Millisecond)
 	return p, writeJSON(ctx, storage, proofName(p), p)
 }
 
@@ -165,7 +166,7 @@ func Prove(ctx context.Context, storage store.Store, f Full, work string, test R
 	if p.Etcd, err = test(ctx, base, p.Revision, p.Keys); err != nil {
 		return p, brokenCopy(f, err)
 	}
-	p.At = time.Now().UTC().Truncate(time.Millisecond)
+	p.At = clock.Now(ctx).UTC().Truncate(time.Millisecond)
 	return p, writeJSON(ctx, storage, proofName(p), p)
 }
 

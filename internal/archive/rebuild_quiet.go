@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
@@ -39,7 +40,7 @@ func AwaitQuiet(ctx context.Context, storage store.Store) error {
 		}
 		until := newest[0].activeUntil()
 		switch {
-		case !time.Now().Before(until):
+		case !clock.Now(ctx).Before(until):
 			return nil
 		case first.IsZero():
 			first = until
@@ -47,7 +48,7 @@ func AwaitQuiet(ctx context.Context, storage store.Store) error {
 			return &StillWritten{Lineage: newest[0].Lineage}
 		}
 		select {
-		case <-time.After(min(quietPoll, time.Until(until))):
+		case <-time.After(min(quietPoll, until.Sub(clock.Now(ctx)))):
 		case <-ctx.Done():
 			return fmt.Errorf("wait for the previous archiver to stop: %w", ctx.Err())
 		}

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/datadir"
@@ -73,7 +74,7 @@ func (p Point) String() string {
 
 // Find resolves a target, and reads as little of the archive as possible.
 func Find(ctx context.Context, storage store.Store, t Target) (Point, error) {
-	if t.Time.After(time.Now()) {
+	if t.Time.After(clock.Now(ctx)) {
 		return Point{}, Refuse(fmt.Errorf("the time %s is in the future", timeText(t.Time)))
 	}
 	all, err := histories(ctx, storage)

@@ -15,7 +15,7 @@ func TestContents_OfferedTimesCanBeRestored(t *testing.T) {
 	work, offered, untimed := workplace(t), 0, 0
 	rapid.Check(t, func(t *rapid.T) {
 		storage := memoryStore{}
-		drawPast(t, work, 2, day(1)).archive(t, store.Within(storage, NewLineage(1, "", 0).ID))
+		drawPast(t, work, 2, day(1)).archive(t, store.Within(storage, NewLineage(1, "", 0, time.Now()).ID))
 		listed, err := Contents(t.Context(), storage)
 		if err != nil || !listed.Histories[0].Unchecked.IsZero() {
 			t.Fatalf("the listing is %+v, %v", listed, err)

@@ -147,5 +147,7 @@ func (a *Archiver) readLast(ctx context.Context, each func(archive.Revision) err
 
 // extract records the revisions in a copy that follow the last archived revision.
 func (a *Archiver) extract(ctx context.Context, path string) error {
-	return archive.RevisionsAfter(path, a.last.Number, func(r archive.Revision) error { return a.write(ctx, a.dated(r)) })
+	return archive.RevisionsAfter(path, a.last.Number, func(r archive.Revision) error {
+		return a.write(ctx, a.dated(ctx, r))
+	})
 }

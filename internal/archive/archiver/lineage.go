@@ -11,6 +11,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/archive/writetime"
 )
@@ -59,7 +60,7 @@ func (a *Archiver) meet(ctx context.Context) (revision int64, err error) {
 func (a *Archiver) ask(ctx context.Context) (writetime.Reading, error) {
 	brief, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	began := time.Now()
+	began := clock.Now(ctx)
 	r, err := a.Client.Get(brief, "\x00", clientv3.WithCountOnly())
 	if errors.Is(err, context.DeadlineExceeded) {
 		err = archive.ErrNoEtcd
@@ -67,7 +68,7 @@ func (a *Archiver) ask(ctx context.Context) (writetime.Reading, error) {
 	if err != nil {
 		return writetime.Reading{}, fmt.Errorf("ask etcd for its revision: %w", err)
 	}
-	now := writetime.Reading{Cluster: r.Header.ClusterId, Revision: r.Header.Revision, Began: began, Ended: time.Now()}
+	now := writetime.Reading{Cluster: r.Header.ClusterId, Revision: r.Header.Revision, Began: began, Ended: clock.Now(ctx)}
 	return now, a.confirm(ctx, r.Header)
 }
 
@@ -77,12 +78,13 @@ func (a *Archiver) askMajority(ctx context.Context) (writetime.Reading, error) {
 	if !errors.Is(err, errMinority) && !errors.Is(err, archive.ErrNoEtcd) {
 		return now, err
 	}
-	began := time.Now()
+	began := clock.Now(ctx)
 	conn, h, failure := a.dialMajority(ctx)
 	if failure != nil {
 		return now, err
 	}
-	return writetime.Reading{Cluster: h.ClusterId, Revision: h.Revision, Began: began, Ended: time.Now()}, conn.Close()
+	now = writetime.Reading{Cluster: h.ClusterId, Revision: h.Revision, Began: began, Ended: clock.Now(ctx)}
+	return now, conn.Close()
 }
 
 // askAlways sends a request every second, even while one is pending, because the next member may respond.
@@ -113,7 +115,7 @@ func (a *Archiver) askAlways(ctx context.Context) {
 
 // begin starts a lineage, whose parent is known already.
 func (a *Archiver) begin(ctx context.Context, cluster uint64) error {
-	a.lineage = archive.NewLineage(cluster, a.lineage.Parent, a.lineage.ParentRevision)
+	a.lineage = archive.NewLineage(cluster, a.lineage.Parent, a.lineage.ParentRevision, clock.Now(ctx))
 	a.Log.Info("starting a new lineage", "lineage", a.lineage.ID, "parent", a.lineage.Parent)
 	return a.describe(ctx, a.lineage)
 }

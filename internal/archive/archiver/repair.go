@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/report"
 )
 
@@ -49,7 +50,7 @@ func (a *Archiver) Survey(ctx context.Context) (r report.Report, again bool, err
 	if err != nil {
 		return r, false, err
 	}
-	rivalry, err := archive.Rivals(ctx, a.Store, stored.Lineage, a.Supersedes, time.Now())
+	rivalry, err := archive.Rivals(ctx, a.Store, stored.Lineage, a.Supersedes, clock.Now(ctx))
 	if err != nil {
 		return r, false, err
 	}

@@ -14,6 +14,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/clock"
 )
 
 // progressInterval is how often etcd is asked whether it has sent everything.
@@ -135,7 +136,7 @@ func (a *Archiver) take(ctx context.Context, f *follower, r *etcdserverpb.WatchR
 	}
 	for _, revision := range revisions {
 		*reported = time.Now()
-		if err := a.write(ctx, a.dated(revision)); err != nil {
+		if err := a.write(ctx, a.dated(ctx, revision)); err != nil {
 			return err
 		}
 	}
@@ -148,8 +149,8 @@ func (a *Archiver) take(ctx context.Context, f *follower, r *etcdserverpb.WatchR
 }
 
 // dated returns the revision that just arrived, with the bounds on when it was written.
-func (a *Archiver) dated(r archive.Revision) archive.Revision {
-	r.After, r.Time = a.witness.Written(r.Number, time.Now())
+func (a *Archiver) dated(ctx context.Context, r archive.Revision) archive.Revision {
+	r.After, r.Time = a.witness.Written(r.Number, clock.Now(ctx))
 	r.Time = steady(r.Time, a.last.Time)
 	return r
 }
