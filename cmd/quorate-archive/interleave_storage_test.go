@@ -81,11 +81,11 @@ func (p *process) Open(ctx context.Context, name string) (io.ReadCloser, error) 
 	return p.storage.Open(ctx, name)
 }
 
-func (p *process) List(ctx context.Context, prefix string) ([]store.Object, error) {
+func (p *process) List(ctx context.Context, prefix string, skip store.Skip) ([]store.Object, error) {
 	if err := p.await(ctx, "list "+prefix); err != nil {
 		return nil, err
 	}
-	return p.storage.List(ctx, prefix)
+	return p.storage.List(ctx, prefix, skip)
 }
 
 func (p *process) Delete(ctx context.Context, name string) error {

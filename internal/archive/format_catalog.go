@@ -77,7 +77,7 @@ type Catalog struct {
 // listOnce builds a catalog from a single listing, which can be inconsistent.
 func listOnce(ctx context.Context, storage store.Store) (Catalog, error) {
 	c := Catalog{undescribed: true}
-	objects, err := storage.List(ctx, "")
+	objects, err := storage.List(ctx, "", nil)
 	if err != nil {
 		return c, err
 	}

@@ -46,7 +46,7 @@ func WriteLineage(ctx context.Context, storage store.Store, l Lineage) error {
 // Lineages returns the lineages in the store, oldest first. If the description of one is missing or damaged, its
 // cluster ID is unknown and Created is derived from the folder name.
 func Lineages(ctx context.Context, storage store.Store) ([]Lineage, error) {
-	objects, err := storage.List(ctx, "")
+	objects, err := storage.List(ctx, "", nil)
 	if err != nil {
 		return nil, err
 	}

@@ -88,7 +88,7 @@ func (c Catalog) readAround(ctx context.Context, storage store.Store, read func(
 // confirmEmpty returns an error unless a folder in which no history was found really has no backups. A cluster may
 // start without data on that word.
 func confirmEmpty(ctx context.Context, storage store.Store) error {
-	objects, err := storage.List(ctx, "")
+	objects, err := storage.List(ctx, "", nil)
 	if err != nil {
 		return err
 	}

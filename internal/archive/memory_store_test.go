@@ -31,10 +31,10 @@ func (m memoryStore) Open(_ context.Context, name string) (io.ReadCloser, error)
 	return io.NopCloser(bytes.NewReader(b)), nil
 }
 
-func (m memoryStore) List(_ context.Context, prefix string) ([]store.Object, error) {
+func (m memoryStore) List(_ context.Context, prefix string, skip store.Skip) ([]store.Object, error) {
 	var found []store.Object
 	for _, name := range slices.Sorted(maps.Keys(m)) {
-		if strings.HasPrefix(name, prefix) {
+		if strings.HasPrefix(name, prefix) && (skip == nil || skip(name) == "") {
 			found = append(found, store.Object{Name: name, Size: int64(len(m[name]))})
 		}
 	}

@@ -31,7 +31,7 @@ func (a answer) state(ctx context.Context, work string) error {
 	}
 	defer func() { _ = os.RemoveAll(dir) }() // it only takes room
 	return p.tryPaths(ctx, h.storage, func(path Path) error {
-		full, err := h.storage.List(ctx, path.Full.Name())
+		full, err := h.storage.List(ctx, path.Full.Name(), nil)
 		if err != nil {
 			return err
 		}

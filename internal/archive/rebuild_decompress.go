@@ -189,7 +189,7 @@ func isMissing(err error) bool {
 // whereElse suggests what the user may have meant by a name that is not a file. Without a suggestion, it returns the
 // error unchanged.
 func whereElse(ctx context.Context, storage store.Store, name string, err error) error {
-	below, listErr := storage.List(ctx, name+"/")
+	below, listErr := storage.List(ctx, name+"/", nil)
 	if listErr != nil {
 		return err
 	}
@@ -207,7 +207,7 @@ func whereElse(ctx context.Context, storage store.Store, name string, err error)
 		return fmt.Errorf("it is a folder. Specify a file in it, such as %s", below[len(below)-1].Name)
 	}
 	for _, rest, found := strings.Cut(name, "/"); found; _, rest, found = strings.Cut(rest, "/") {
-		if same, listErr := storage.List(ctx, rest); listErr == nil && len(same) > 0 && same[0].Name == rest {
+		if same, listErr := storage.List(ctx, rest, nil); listErr == nil && len(same) > 0 && same[0].Name == rest {
 			return fmt.Errorf("there is no such file. The path is relative to the store's prefix: use %s", rest)
 		}
 	}

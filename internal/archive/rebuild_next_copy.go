@@ -171,7 +171,7 @@ func Prove(ctx context.Context, storage store.Store, f Full, work string, test R
 }
 
 func readProofs(ctx context.Context, storage store.Store) ([]report.Proof, error) {
-	objects, err := storage.List(ctx, proofDir)
+	objects, err := storage.List(ctx, proofDir, nil)
 	if err != nil {
 		return nil, err
 	}

@@ -133,7 +133,7 @@ func TestArchiver_WatchContinuesDuringFirstCopy(t *testing.T) {
 			t.Fatal(err)
 		}
 		etcdtest.Until(t, "the write is buffered", func() bool {
-			objects, _ := d.outbox.local.List(t.Context(), "") // an error counts as no segment
+			objects, _ := d.outbox.local.List(t.Context(), "", nil) // an error counts as no segment
 			return strings.Count(fmt.Sprint(objects), "/log/") >= segments
 		})
 	}

@@ -55,7 +55,7 @@ func (o *outbox) run(ctx context.Context) {
 
 // empty stores all that is there now, and reports whether there was anything.
 func (o *outbox) empty(ctx context.Context) (bool, error) {
-	objects, err := o.local.List(ctx, "")
+	objects, err := o.local.List(ctx, "", nil)
 	if err != nil {
 		return false, err
 	}
@@ -92,7 +92,7 @@ func uploadOrder(a, b store.Object) int {
 type outboxSize struct{ total, fullCopy int64 }
 
 func (o *outbox) size(ctx context.Context) (size outboxSize) {
-	objects, _ := o.local.List(ctx, "") // if listing fails, writing fails too and reports the error
+	objects, _ := o.local.List(ctx, "", nil) // if listing fails, writing fails too and reports the error
 	for _, object := range objects {
 		if size.total += object.Size; archive.IsFullCopy(object.Name) {
 			size.fullCopy = max(size.fullCopy, object.Size)

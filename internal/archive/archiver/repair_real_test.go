@@ -58,7 +58,7 @@ func TestArchiver_RepairsLostObjects(t *testing.T) {
 				last = puts(t, c, 20)
 				reaches(t, a, last)
 			}
-			objects, err := storage.List(t.Context(), "")
+			objects, err := storage.List(t.Context(), "", nil)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -180,7 +180,7 @@ func cut(t *testing.T, path string) {
 // late is a store whose listing is always stale.
 type late struct{ store.Store }
 
-func (late) List(context.Context, string) ([]store.Object, error) { return nil, nil }
+func (late) List(context.Context, string, store.Skip) ([]store.Object, error) { return nil, nil }
 
 // Stored objects never appear in the listing. That may cost at most one extra full copy.
 func TestArchiver_StaleListing(t *testing.T) {

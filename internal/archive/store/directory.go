@@ -87,7 +87,7 @@ func (d *Directory) Open(_ context.Context, name string) (io.ReadCloser, error) 
 }
 
 // List walks the directory that the prefix names.
-func (d *Directory) List(_ context.Context, prefix string) ([]Object, error) {
+func (d *Directory) List(_ context.Context, prefix string, skip Skip) ([]Object, error) {
 	found, err := d.walk(path.Join(".", path.Dir(prefix+"x")), prefix)
 	if err == nil {
 		_, err = os.Stat(d.root) // a volume that is gone is not an empty one
@@ -96,7 +96,7 @@ func (d *Directory) List(_ context.Context, prefix string) ([]Object, error) {
 		return nil, fmt.Errorf("list the archive: %w", err)
 	}
 	slices.SortFunc(found, func(a, b Object) int { return strings.Compare(a.Name, b.Name) })
-	return found, nil
+	return slices.DeleteFunc(found, func(o Object) bool { return skip != nil && skip(o.Name) != "" }), nil
 }
 
 // walk returns the objects below a folder. Invariant: an entry that is deleted meanwhile hides no other entry.

@@ -29,7 +29,7 @@ func TestDirectory_ImplementsStore(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(root, "a/head", ".unfinished-3"), []byte("thr"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if objects, err := d.List(t.Context(), "a/head/"); err != nil || len(objects) != 1 {
+	if objects, err := d.List(t.Context(), "a/head/", nil); err != nil || len(objects) != 1 {
 		t.Errorf("an unfinished file is listed: %v %v", objects, err)
 	}
 }
@@ -54,7 +54,7 @@ func TestDirectory_ListsCompletelyDuringDeletions(t *testing.T) {
 		}
 	})
 	for left := files; left > 1 && !t.Failed(); {
-		objects, err := d.List(t.Context(), "")
+		objects, err := d.List(t.Context(), "", nil)
 		if left = len(objects); !slices.Contains(objects, store.Object{Name: "log/stays"}) {
 			t.Errorf("a listing of %d objects lacks the one that stays: %v", left, err)
 		}
@@ -63,7 +63,7 @@ func TestDirectory_ListsCompletelyDuringDeletions(t *testing.T) {
 	if err := os.RemoveAll(root); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := d.List(t.Context(), ""); err == nil {
+	if _, err := d.List(t.Context(), "", nil); err == nil {
 		t.Error("a directory that is gone counts as empty")
 	}
 }

@@ -36,8 +36,8 @@ func (d destination) Open(ctx context.Context, name string) (io.ReadCloser, erro
 }
 
 // List implements Store.
-func (d destination) List(ctx context.Context, prefix string) ([]Object, error) {
-	objects, err := d.store.List(ctx, prefix)
+func (d destination) List(ctx context.Context, prefix string, skip Skip) ([]Object, error) {
+	objects, err := d.store.List(ctx, prefix, skip)
 	return objects, failure(err)
 }
 

@@ -39,10 +39,10 @@ func (p *places) findUsed(ctx context.Context) ([]Store, error) {
 	}
 	used, home := []Store{p.first}, map[string]Store{}
 	for _, place := range p.others {
-		objects, err := place.List(ctx, "")
+		objects, err := place.List(ctx, "", nil)
 		if errors.Is(err, ErrRefused) {
 			// The credentials may be for the first place alone, and some stores refuse the name of another one.
-			_, err = p.first.List(ctx, "")
+			_, err = p.first.List(ctx, "", nil)
 		}
 		if err != nil {
 			return nil, err
@@ -55,7 +55,7 @@ func (p *places) findUsed(ctx context.Context) ([]Store, error) {
 		}
 	}
 	if len(used) > 1 {
-		objects, err := p.first.List(ctx, "")
+		objects, err := p.first.List(ctx, "", nil)
 		if err != nil {
 			return nil, err
 		}
@@ -96,14 +96,14 @@ func (p *places) Open(ctx context.Context, name string) (io.ReadCloser, error) {
 	return nil, err
 }
 
-func (p *places) List(ctx context.Context, prefix string) ([]Object, error) {
+func (p *places) List(ctx context.Context, prefix string, skip Skip) ([]Object, error) {
 	used, err := p.findUsed(ctx)
 	if err != nil {
 		return nil, err
 	}
 	var found []Object
 	for _, place := range used {
-		objects, err := place.List(ctx, prefix)
+		objects, err := place.List(ctx, prefix, skip)
 		if err != nil {
 			return nil, err
 		}

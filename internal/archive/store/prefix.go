@@ -27,8 +27,15 @@ func (p part) Open(ctx context.Context, name string) (io.ReadCloser, error) {
 	return p.whole.Open(ctx, p.prefix+name)
 }
 
-func (p part) List(ctx context.Context, prefix string) ([]Object, error) {
-	objects, err := p.whole.List(ctx, p.prefix+prefix)
+func (p part) List(ctx context.Context, prefix string, skip Skip) ([]Object, error) {
+	objects, err := p.whole.List(ctx, p.prefix+prefix, func(name string) string {
+		if skip != nil {
+			if next := skip(strings.TrimPrefix(name, p.prefix)); next != "" {
+				return p.prefix + next
+			}
+		}
+		return ""
+	})
 	var found []Object
 	for _, o := range objects {
 		// Storage consoles represent a folder as an object whose name ends with a slash.

@@ -110,7 +110,7 @@ func (c *azureContainer) Open(ctx context.Context, name string) (io.ReadCloser, 
 }
 
 // List requests 5,000 names at a time. With a hierarchical namespace they include directories.
-func (c *azureContainer) List(ctx context.Context, prefix string) ([]store.Object, error) {
+func (c *azureContainer) List(ctx context.Context, prefix string, skip store.Skip) ([]store.Object, error) {
 	client, err := c.client.get()
 	if err != nil {
 		return nil, err
@@ -123,7 +123,7 @@ func (c *azureContainer) List(ctx context.Context, prefix string) ([]store.Objec
 			return nil, c.explain(err)
 		}
 		for _, b := range page.Segment.BlobItems {
-			if ptr.Deref(b.Properties.ResourceType, "") != "directory" {
+			if ptr.Deref(b.Properties.ResourceType, "") != "directory" && (skip == nil || skip(*b.Name) == "") {
 				found = append(found, store.Object{Name: *b.Name, Size: ptr.Deref(b.Properties.ContentLength, 0)})
 			}
 		}

@@ -71,7 +71,7 @@ func TestAzure_ListSkipsDirectories(t *testing.T) {
 			fmt.Sprintf(entry, "point", 0, "directory"), fmt.Sprintf(entry, "point/before", 0, "directory"),
 			fmt.Sprintf(entry, "point/before/1.json", 7, "file"))
 	})
-	got, err := c.List(t.Context(), "")
+	got, err := c.List(t.Context(), "", nil)
 	if want := []store.Object{{Name: "point/before/1.json", Size: 7}}; err != nil || !slices.Equal(got, want) {
 		t.Errorf("the listing has %v, %v, want %v", got, err, want)
 	}

@@ -118,27 +118,41 @@ func (b *googleBucket) Open(ctx context.Context, name string) (io.ReadCloser, er
 }
 
 // List requests 1,000 names at a time.
-func (b *googleBucket) List(ctx context.Context, prefix string) ([]store.Object, error) {
+func (b *googleBucket) List(ctx context.Context, prefix string, skip store.Skip) ([]store.Object, error) {
 	objects, err := b.client.get()
 	if err != nil {
 		return nil, err
 	}
-	var found []store.Object
+	l := store.Listing{Skip: skip}
+	for err == nil && l.More() {
+		err = listPages(objects.List(b.name).Prefix(prefix).Context(ctx), &l)
+	}
+	if err != nil {
+		return nil, b.explain(err)
+	}
+	return l.Objects, nil
+}
+
+func listPages(call *storage.ObjectsListCall, l *store.Listing) error {
+	if l.From != "" {
+		call.StartOffset(l.From)
+	}
 	for token := ""; ; {
 		var page *storage.Objects
 		err := again(func() (err error) {
-			page, err = objects.List(b.name).Prefix(prefix).PageToken(token).Context(ctx).
-				Fields("nextPageToken", "items(name,size)").Do()
+			page, err = call.PageToken(token).Fields("nextPageToken", "items(name,size)").Do()
 			return err
 		})
 		if err != nil {
-			return nil, b.explain(err)
+			return err
 		}
 		for _, o := range page.Items {
-			found = append(found, store.Object{Name: o.Name, Size: int64(o.Size)})
+			if !l.Add(store.Object{Name: o.Name, Size: int64(o.Size)}) {
+				return nil
+			}
 		}
 		if token = page.NextPageToken; token == "" {
-			return found, nil
+			return nil
 		}
 	}
 }

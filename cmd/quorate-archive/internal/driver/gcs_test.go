@@ -45,14 +45,14 @@ func TestGCS_ReloadsKey(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := b.List(t.Context(), ""); !errors.Is(err, store.ErrRefused) {
+	if _, err := b.List(t.Context(), "", nil); !errors.Is(err, store.ErrRefused) {
 		t.Errorf("with the former key the error is %v", err)
 	}
 	renewed := append(bytes.ReplaceAll(key, []byte("archive@test"), []byte("renewed@test")), '\r', '\n')
 	if err := os.WriteFile(path, renewed, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := b.List(t.Context(), ""); err != nil {
+	if _, err := b.List(t.Context(), "", nil); err != nil {
 		t.Errorf("with the new key: %v", err)
 	}
 	if err := b.Delete(t.Context(), "log/1"); !errors.Is(err, store.ErrKept) {

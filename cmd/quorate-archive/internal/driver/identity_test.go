@@ -39,7 +39,7 @@ func asServiceAccount(t *testing.T) string {
 
 func blamesIdentity(t *testing.T, storage store.Store, fault report.Fault, quote string) {
 	t.Helper()
-	_, err := store.Destination(storage).List(t.Context(), "")
+	_, err := store.Destination(storage).List(t.Context(), "", nil)
 	text := fmt.Sprint(err)
 	if t.Log(text); archive.FaultOf(err) != fault || !strings.Contains(text, quote) ||
 		!strings.Contains(text, "ServiceAccount archive") || strings.Contains(text, "Secret") || strings.Contains(text, "Trace ID") {

@@ -35,7 +35,7 @@ func placeIn(t *testing.T, s *storetest.S3, prefix string) *Place {
 
 func names(t *testing.T, storage store.Store) []string {
 	t.Helper()
-	objects, err := storage.List(t.Context(), "")
+	objects, err := storage.List(t.Context(), "", nil)
 	if err != nil {
 		t.Fatal(err)
 	}

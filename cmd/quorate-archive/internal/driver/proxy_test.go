@@ -59,7 +59,7 @@ func TestStores_UseTheProxy(t *testing.T) {
 	useProxy(t, proxy.URL, "")
 	for name, storage := range storesAt(t, "http://store.invalid") {
 		asked.Store("")
-		if _, err := storage.List(t.Context(), ""); asked.Load() != "store.invalid" {
+		if _, err := storage.List(t.Context(), "", nil); asked.Load() != "store.invalid" {
 			t.Errorf("%s: the proxy was asked for %q, and the listing ended with %v", name, asked.Load(), err)
 		}
 	}
@@ -75,7 +75,7 @@ func TestStores_FollowNoRedirect(t *testing.T) {
 	server := httptest.NewServer(http.RedirectHandler(other.URL, http.StatusFound))
 	t.Cleanup(server.Close)
 	for name, storage := range storesAt(t, server.URL) {
-		if _, err := storage.List(t.Context(), ""); followed.Swap(false) || err == nil {
+		if _, err := storage.List(t.Context(), "", nil); followed.Swap(false) || err == nil {
 			t.Errorf("%s followed the redirect, or took it for a listing: %v", name, err)
 		}
 	}

@@ -196,21 +196,25 @@ func (b *bucket) Open(ctx context.Context, name string) (io.ReadCloser, error) {
 }
 
 // List requests 1,000 names at a time.
-func (b *bucket) List(ctx context.Context, prefix string) ([]store.Object, error) {
+func (b *bucket) List(ctx context.Context, prefix string, skip store.Skip) ([]store.Object, error) {
 	client, err := b.client.get()
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	var found []store.Object
-	for o := range client.ListObjects(ctx, b.name, minio.ListObjectsOptions{Prefix: prefix, Recursive: true}) {
-		if o.Err != nil {
-			return nil, b.explain(o.Err)
+	l := store.Listing{Skip: skip}
+	for l.More() {
+		before := l.From[:max(0, len(l.From)-1)] // S3 leaves out the name that it starts after
+		options := minio.ListObjectsOptions{Prefix: prefix, Recursive: true, StartAfter: before}
+		for o := range client.ListObjectsIter(ctx, b.name, options) {
+			if o.Err != nil {
+				return nil, b.explain(o.Err)
+			}
+			if !l.Add(store.Object{Name: o.Key, Size: o.Size}) {
+				break
+			}
 		}
-		found = append(found, store.Object{Name: o.Key, Size: o.Size})
 	}
-	return found, b.explain(ctx.Err()) // between two pages, the client ends a canceled listing without an error
+	return l.Objects, b.explain(ctx.Err()) // between two pages, the client ends a canceled listing without an error
 }
 
 // Delete removes an object.

@@ -88,7 +88,7 @@ func TestS3_ReadsObjectNotYetListed(t *testing.T) {
 	b := openBucket(t, s)
 	write(t, b, "log/1", "one")
 	write(t, b, "log/1", "other")
-	if objects, err := b.List(t.Context(), ""); err != nil || len(objects) > 0 {
+	if objects, err := b.List(t.Context(), "", nil); err != nil || len(objects) > 0 {
 		t.Errorf("the listing has %v, %v", objects, err)
 	}
 	object, err := b.Open(t.Context(), "log/1")
@@ -108,21 +108,21 @@ func TestS3_ReloadsCredentials(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := b.List(t.Context(), ""); !errors.Is(err, store.ErrRefused) {
+	if _, err := b.List(t.Context(), "", nil); !errors.Is(err, store.ErrRefused) {
 		t.Errorf("with wrong keys the error is %v", err)
 	}
 	for _, id := range []string{"right", " right\r\n"} {
 		if err := os.WriteFile(filepath.Join(string(secret), "AWS_ACCESS_KEY_ID"), []byte(id), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := b.List(t.Context(), ""); err != nil {
+		if _, err := b.List(t.Context(), "", nil); err != nil {
 			t.Errorf("with the key %q: %v", id, err)
 		}
 	}
 	if err := os.Remove(filepath.Join(string(secret), "AWS_SECRET_ACCESS_KEY")); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := b.List(t.Context(), ""); err == nil || !strings.Contains(err.Error(), "both are needed") {
+	if _, err := b.List(t.Context(), "", nil); err == nil || !strings.Contains(err.Error(), "both are needed") {
 		t.Errorf("with half of the keys the error is %v", err)
 	}
 }
@@ -135,7 +135,7 @@ func TestS3_CredentialsFromEnvironment(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := b.List(t.Context(), ""); err != nil {
+	if _, err := b.List(t.Context(), "", nil); err != nil {
 		t.Error(err)
 	}
 }
@@ -152,7 +152,7 @@ func TestS3_ErrorMentionsIgnoredEndpointPath(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := b.List(t.Context(), ""); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+		if _, err := b.List(t.Context(), "", nil); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: the error is %v, want %q", bucket, err, want)
 		}
 	}

@@ -80,7 +80,7 @@ func (r refusals) explained(t *testing.T) {
 				return
 			}
 			for what, ask := range map[string]func(store.Store) error{
-				"listing": func(s store.Store) error { _, err := s.List(t.Context(), ""); return err },
+				"listing": func(s store.Store) error { _, err := s.List(t.Context(), "", nil); return err },
 				"reading": func(s store.Store) error { _, err := s.Open(t.Context(), "log/1"); return err },
 			} {
 				if err := ask(storage); err == nil || !strings.Contains(err.Error(), tt.want) {

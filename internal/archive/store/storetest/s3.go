@@ -242,10 +242,11 @@ func (s *S3) list(w http.ResponseWriter, r *http.Request) {
 	if most == 0 {
 		most = 1000
 	}
+	after := max(query.Get("start-after"), query.Get("continuation-token"))
 	for _, name := range s.names() {
 		o := s.objects[name]
 		late := !s.habits.Late.IsZero() && o.written.After(s.habits.Late)
-		if !strings.HasPrefix(name, query.Get("prefix")) || name <= query.Get("continuation-token") || late {
+		if !strings.HasPrefix(name, query.Get("prefix")) || name <= after || late {
 			continue
 		}
 		if page.IsTruncated = len(page.Contents) == most; page.IsTruncated {

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"crypto/rand"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"strings"
@@ -40,7 +41,7 @@ func KeepsPromises(t *testing.T, storage store.Store, part int) {
 		for prefix, want := range map[string][]store.Object{
 			"": all, "log/": all[2:], "lo": all[2:], "full/1-": all[:1], "proof/": nil,
 		} {
-			got, err := storage.List(t.Context(), prefix)
+			got, err := storage.List(t.Context(), prefix, nil)
 			if diff := cmp.Diff(want, got); diff != "" || err != nil {
 				t.Errorf("below %q: %s %v", prefix, diff, err)
 			}
@@ -56,6 +57,7 @@ func KeepsPromises(t *testing.T, storage store.Store, part int) {
 		}
 	})
 	t.Run("what breaks off is not there", func(t *testing.T) { breaksOff(t, storage, large) })
+	t.Run("a listing skips", func(t *testing.T) { skips(t, store.Within(storage, "many")) })
 	t.Run("of two writers one wins", func(t *testing.T) { twoWriters(t, storage) })
 	t.Run("what is deleted is gone", func(t *testing.T) {
 		if err := errors.Join(storage.Delete(t.Context(), "log/1"), storage.Delete(t.Context(), "log/1")); err != nil {
@@ -127,5 +129,22 @@ func twoWriters(t *testing.T, storage store.Store) {
 	got := string(read(t, storage, "log/3"))
 	if got != strings.Repeat("a", 1000) && got != strings.Repeat("b", 1000) {
 		t.Errorf("the object is of neither writer: %q", got)
+	}
+}
+
+// skips leaves out a range of names that includes the end of a page.
+func skips(t *testing.T, storage store.Store) {
+	t.Helper()
+	for i := range store.PageSize + 13 {
+		create(t, storage, fmt.Sprintf("%04d", i), nil)
+	}
+	got, err := storage.List(t.Context(), "", func(name string) string {
+		if name > "0000" && name < "1011" {
+			return "1011"
+		}
+		return ""
+	})
+	if diff := cmp.Diff([]store.Object{{Name: "0000"}, {Name: "1011"}, {Name: "1012"}}, got); diff != "" || err != nil {
+		t.Error(diff, err)
 	}
 }
