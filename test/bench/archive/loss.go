@@ -86,9 +86,10 @@ func (b *bench) loseEverything(ctx context.Context) (time.Duration, error) {
 var keysReport = regexp.MustCompile(`has the (\d+) keys of revision (\d+)`)
 
 // restoreTo writes the newest state of the archive to a snapshot, as people do.
-func (w *world) restoreTo(path string) (revision int64, keys int, err error) {
-	p, err := start(w.programs.archive, credentials(), "restore", storeArgument, "--folder="+folder, "--work="+w.dir,
-		"--out="+path)
+func (w *world) restoreTo(path string, flags ...string) (revision int64, keys int, err error) {
+	p, err := start(w.programs.archive, credentials(), append([]string{
+		"restore", storeArgument, "--folder=" + folder, "--work=" + w.dir, "--out=" + path,
+	}, flags...)...)
 	if err != nil {
 		return 0, 0, err
 	}

@@ -37,7 +37,7 @@ type line struct{ what, figure, beside string }
 
 func parts() []part {
 	return []part{
-		{"loss", loss}, {"load", load}, {"size", size}, {"restore", restore}, {"restored", restored},
+		{"loss", loss}, {"load", load}, {"size", size}, {"restore", restore}, {"restored", restored}, {"late", late},
 		{"copy", fullCopy}, {"undo", undoKeys}, {"undo-read", undoRead}, {"undo-memory", undoMemory},
 	}
 }
@@ -74,7 +74,7 @@ func run(ctx context.Context, g *gate.Gate, args []string) error {
 	fs.StringVar(&b.programs.s3, "s3", "", "program of the S3 server")
 	fs.StringVar(&b.programs.archive, "archive", "", "program of the archive")
 	fs.DurationVar(&b.interval, "interval", 10*time.Second, "how often the archive stores")
-	fs.IntVar(&b.rounds, "rounds", 3, "how often loss, load, restore, undo and undo-read are measured")
+	fs.IntVar(&b.rounds, "rounds", 3, "how often loss, load, restore, late, undo and undo-read are measured")
 	data := fs.String("data", "1Gi", "size of the database that is restored or copied")
 	fs.IntVar(&b.changes, "changes", 1_000_000, "revisions in the log that is restored")
 	fs.IntVar(&b.rate, "rate", 3000, "how many of them are written a second at most")

@@ -62,10 +62,15 @@ type stored struct {
 	written time.Time
 }
 
+// NewS3Handler returns a store that the caller serves.
+func NewS3Handler(habits Habits) *S3 {
+	return &S3{habits: habits, objects: map[string]stored{}, uploads: map[string]map[int][]byte{}}
+}
+
 // NewS3 runs a store until the test ends.
 func NewS3(t *testing.T, habits Habits) *S3 {
 	t.Helper()
-	s := &S3{habits: habits, objects: map[string]stored{}, uploads: map[string]map[int][]byte{}}
+	s := NewS3Handler(habits)
 	server := httptest.NewServer(s)
 	t.Cleanup(server.Close)
 	s.URL = server.URL
