@@ -21,6 +21,7 @@ jobs:
           - make conformance
           - make test-full BINARIES=source
           - make test-interleavings
+          - make test-year
           - make test-sequences
           - make browser
           - make demo

@@ -23,6 +23,8 @@ type keeper struct {
 	owner  string
 	kept   []string
 	log    io.Writer
+	// tested means that this run has already tested the newest copy.
+	tested bool
 	// test returns the restore test for a working directory.
 	test func(work string) archive.RestoreTest
 }
@@ -53,13 +55,13 @@ func keep(ctx context.Context, fs *commandLine) error {
 }
 
 func (k *keeper) keep(ctx context.Context, storage store.Store) error {
-	lineages, err := archive.Lineages(ctx, storage)
+	lineages, err := archive.PlanUpkeep(ctx, storage, k.window)
 	if err != nil {
 		return err
 	}
 	var failed, locked []error
 	for _, l := range lineages {
-		if err := k.lineage(ctx, store.Within(storage, l.ID)); errors.Is(err, archive.ErrNoKey) {
+		if err := k.lineage(ctx, store.Within(storage, l.ID), l); errors.Is(err, archive.ErrNoKey) {
 			fmt.Fprintf(k.log, "lineage %s: %v\n", l.ID, err)
 			locked = append(locked, err)
 		} else if err != nil {
@@ -73,12 +75,13 @@ func (k *keeper) keep(ctx context.Context, storage store.Store) error {
 	return errors.Join(failed...)
 }
 
-func (k *keeper) lineage(ctx context.Context, storage store.Store) error {
+func (k *keeper) lineage(ctx context.Context, storage store.Store, u archive.Upkeep) error {
 	merged, err := archive.Merge(ctx, storage, clock.Now(ctx).Add(-time.Hour))
-	if err != nil {
+	denied := errors.Is(err, store.ErrKept)
+	if err != nil && !denied {
 		return err
 	}
-	proof, untested := archive.Advance(ctx, storage, k.work, k.test(k.work))
+	proof, untested := archive.Advance(ctx, storage, k.work, k.test(k.work), u.Current && !k.tested)
 	if errors.Is(untested, archive.ErrNothingNew) {
 		untested = nil
 	}
@@ -90,7 +93,11 @@ func (k *keeper) lineage(ctx context.Context, storage store.Store) error {
 			return err
 		}
 	}
-	expired, err := archive.Expire(ctx, storage, clock.Now(ctx), k.window)
+	expired, err := archive.Expire(ctx, storage, clock.Now(ctx), u.Window)
+	if errors.Is(err, store.ErrKept) || err == nil && denied {
+		fmt.Fprintln(k.log, store.ErrKept)
+		err = archive.Summarize(ctx, storage)
+	}
 	if err = cmp.Or(err, untested); err != nil {
 		return err
 	}

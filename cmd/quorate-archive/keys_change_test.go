@@ -87,7 +87,7 @@ func TestKeys_RetentionAfterLoss(t *testing.T) {
 		locked := slices.Collect(maps.Keys(w.ledger.objects))
 		w.setKeys(w.newKey())
 		w.settle(20)
-		for _, want := range []int{len(locked), 0} { // after two and after four hours
+		for _, want := range []int{len(locked), len(locked), 0} { // the new copy is first tested after two hours
 			w.writeSegments(2)
 			w.skip(2 * time.Hour)
 			w.startKeeper()

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/etcd"
 )
@@ -73,6 +74,7 @@ func (r *reporter) report(ctx context.Context, after time.Time) report.Report {
 		state.Problem, state.Fault = r.failed.Error(), archive.FaultOf(r.failed)
 	}
 	report.State, report.Unreadable = state, r.failures > 1 && state.Problem != ""
+	report.Clock = clock.Now(ctx)
 	return report
 }
 

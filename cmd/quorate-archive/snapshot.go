@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -48,6 +49,7 @@ func snapshot(ctx context.Context, fs *commandLine) error {
 		if err == nil {
 			rivalry = &found
 		}
+		k.tested = true
 		failed = errors.Join(err, k.keep(ctx, storage))
 	}
 	made, err := taken.Report(ctx, storage, failed)
@@ -70,20 +72,32 @@ func take(
 		return nil, err
 	}
 	defer func() { _ = client.Close() }() // the process is exiting
-	taken, err := archiver.Take(ctx, archiver.Options{
-		Client: client, MetricsOf: metricsOf,
-		Store: storage, Work: k.work, Log: slog.New(slog.NewTextHandler(k.log, nil)),
-	}, schedule)
-	if err != nil {
-		return nil, err
+	o := archiver.Options{
+		Client: client, MetricsOf: metricsOf, Store: storage, Work: k.work, Log: slog.New(slog.NewTextHandler(k.log, nil)),
 	}
-	storage = store.Within(storage, taken.Lineage.ID)
-	if _, err := archive.Prove(ctx, storage, taken.Full, k.work, k.test(k.work)); err != nil {
+	taken, err := k.takeAndProve(ctx, o, schedule)
+	if errors.As(err, new(*archive.Damaged)) { // an idle cluster's copy is reused until it is marked
+		fmt.Fprintln(k.log, err)
+		taken, err = k.takeAndProve(ctx, o, schedule)
+	}
+	if err != nil {
 		return nil, err
 	}
 	if point.Name != "" {
 		point.Full, point.Revision, point.Time = taken.Full.Name(), taken.Full.Revision, taken.Time
-		err = archive.Keep(ctx, storage, point)
+		err = archive.Keep(ctx, store.Within(storage, taken.Lineage.ID), point)
 	}
 	return &taken, err
+}
+
+func (k *keeper) takeAndProve(ctx context.Context, o archiver.Options, schedule bool) (archive.Taken, error) {
+	taken, err := archiver.Take(ctx, o, schedule)
+	if err != nil {
+		return taken, err
+	}
+	storage := store.Within(o.Store, taken.Lineage.ID)
+	return taken, archive.AvoidDamaged(ctx, storage, func() error {
+		_, err := archive.Prove(ctx, storage, taken.Full, k.work, k.test(k.work))
+		return err
+	})
 }

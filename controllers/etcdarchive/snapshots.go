@@ -99,7 +99,7 @@ func (o *observation) note(m report.Made, failure *backups.Failure) {
 	o.report = &report.Report{
 		State: report.State{Lineage: m.Lineage, Until: m.Time, Revision: m.Revision}, From: m.From, Bytes: m.Bytes,
 		Proof: &report.Proof{Revision: m.Revision, Etcd: m.Etcd, At: m.Time}, Rivalry: m.Rivalry, Locked: m.Locked,
-		Size: m.Size,
+		Size: m.Size, Storage: m.Storage,
 	}
 	o.snapshotKeyIDs = m.KeyIDs
 }

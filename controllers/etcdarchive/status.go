@@ -87,7 +87,7 @@ func (o *observation) recordRestoreTest(pod corev1.Pod) {
 			o.passed = end.FinishedAt.Time
 		}
 	}
-	// With nothing new to test, a success stores no proof.
+	// The report may not have its proof yet.
 	if o.failed = backups.Later(o.failed, backups.LastFailure(&pod)); o.failed != nil && o.passed.After(o.failed.At) {
 		o.failed = nil
 	}
@@ -144,6 +144,9 @@ func status(a *v1alpha1.EtcdArchive, o observation) v1alpha1.EtcdArchiveStatus {
 		problems[i].Message = state.Lasting(problems[i].Message)
 	}
 	s.Waits = reasons.Waits(o.now, append(problems, o.rivalry(a)...), s.Waits)
+	for _, finding := range o.findings() {
+		ready.Message = reasons.Join(ready.Message, finding)
+	}
 	action := reasons.ActionRequired(s.Waits)
 	action.ObservedGeneration = a.Generation
 	for _, c := range []metav1.Condition{
@@ -267,7 +270,7 @@ func (o observation) archiving(a *v1alpha1.EtcdArchive, gaps []v1alpha1.ArchiveG
 		return yes(v1alpha1.ReasonArchived, "the cluster is hibernated, and nothing is written to it")
 	case r == nil:
 		return o.notRunning(a)
-	case !r.Blocked && o.now.Sub(r.Until) <= late+jobs.ArchiveInterval(a):
+	case !r.Blocked && cmp.Or(r.Clock, o.now).Sub(r.Until) <= late+jobs.ArchiveInterval(a):
 		return yes(v1alpha1.ReasonArchived, describeGaps(gaps))
 	case o.stopped != nil:
 		return o.notStoring(a, *o.stopped, "new writes are not being backed up: ")
@@ -331,6 +334,9 @@ func (o observation) proven(a *v1alpha1.EtcdArchive) verdict {
 			"no backups expire, because the last restore test failed: ", *o.failed)))
 	case proof == nil:
 		return verdict{metav1.ConditionUnknown, reasons.Note(v1alpha1.ReasonNotRehearsed, "no restore test has run yet"+next)}
+	case a.Spec.Snapshots == nil && o.now.Sub(proof.At) > 2*jobs.RestoreTestInterval(a)+time.Hour:
+		return verdict{metav1.ConditionUnknown,
+			reasons.Note(v1alpha1.ReasonNotRehearsed, "no restore test has passed since "+timeText(proof.At)+next)}
 	default:
 		return yes(v1alpha1.ReasonRehearsed,
 			fmt.Sprintf("revision %d passed a restore test with etcd %s%s", proof.Revision, proof.Etcd, next))

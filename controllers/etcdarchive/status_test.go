@@ -45,10 +45,26 @@ func TestStatusOfAnArchive(t *testing.T) {
 		r.Proof = &report.Proof{Revision: 5, Etcd: "3.6.16", At: now.Add(-time.Hour)}
 		return r
 	}
+	with := func(change func(*report.Report)) observation {
+		r := proven(reported(0, ""))
+		change(r)
+		return observation{cluster: serving, report: r}
+	}
 	for name, tt := range map[string]struct {
 		seen          observation
 		ready, proven string
 	}{
+		"the proof is old": {
+			with(func(r *report.Report) { r.Proof.At = now.Add(-50 * time.Hour) }), "True Archived", "Unknown NotRehearsed: since 2026-01-29",
+		},
+		"deletes are denied": {with(func(r *report.Report) { r.DeniesDeletes = true }), "True Archived: denies deletes", "True Rehearsed"},
+		"a damaged copy was replaced": {
+			with(func(r *report.Report) { r.Damaged, r.LastDamaged = 1, "full/a" }), "True Archived: full/a", "True Rehearsed",
+		},
+		"the archiver's clock is behind": {
+			with(func(r *report.Report) { r.Clock, r.Until = now.Add(-5*time.Minute), now.Add(-5*time.Minute) }),
+			"True Archived: 5m0s behind", "True Rehearsed",
+		},
 		"no cluster": {observation{}, "False NoCluster: EtcdCluster demo does not exist", "Unknown NotRehearsed"},
 		"the archiver starts": {
 			observation{cluster: serving}, "False Starting: is starting", "Unknown NotRehearsed",

@@ -89,6 +89,11 @@ test-azure: $(AZURE_SERVER) #- Test backups to Azure Blob Storage against Azurit
 test-interleavings: #- Run the backup programs against each other in 10,000 random orders (ARGS=-seeds=N for fewer)
 	GOGC=400 go test ./cmd/quorate-archive -count=1 -timeout 5h -run '^TestInterleavings$$' -seeds=10000 $(ARGS)
 
+.PHONY: test-year
+test-year: bin/kube #- Live through 400 days of backups with real etcd (ARGS=-year-seed=N for another year)
+	bin/kube servers --quick --etcd= --kubernetes=$(KUBERNETES) bin/kubernetes
+	go test ./cmd/quorate-archive -tags=integration -v -count=1 -timeout 5h -run '^TestYear$$' -days=400 -window=30 $(ARGS)
+
 .PHONY: test-sequences
 test-sequences: bin/kube #- Play 1,000 random sequences of the operator's actions against real etcd (ARGS=-seeds=N for fewer)
 	bin/kube servers --quick --etcd=newest --kubernetes=$(KUBERNETES) bin/kubernetes

@@ -11,6 +11,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/logname"
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
@@ -72,15 +73,15 @@ type Catalog struct {
 	supersedes map[string]time.Time
 	// undescribed means that the lineage's own description is missing.
 	undescribed bool
+	// proofs are the names of the records of restore tests.
+	proofs []string
+	// deniesDeletes means that the store refused the last deletion.
+	deniesDeletes bool
 }
 
-// listOnce builds a catalog from a single listing, which can be inconsistent.
-func listOnce(ctx context.Context, storage store.Store) (Catalog, error) {
+// newCatalog builds a catalog from a single listing, which can be inconsistent.
+func newCatalog(ctx context.Context, storage store.Store, objects []store.Object) (Catalog, error) {
 	c := Catalog{undescribed: true}
-	objects, err := storage.List(ctx, "", nil)
-	if err != nil {
-		return c, err
-	}
 	for _, o := range objects {
 		if c.Bytes += o.Size; o.Size == 0 && strings.HasSuffix(o.Name, packedSuffix) {
 			c.Marked = append(c.Marked, o.Name) // its name still shows what it contained
@@ -94,6 +95,7 @@ func listOnce(ctx context.Context, storage store.Store) (Catalog, error) {
 	}
 	c.nameUndescribed(objects)
 	c.sort()
+	sortByDate(c.writers, func(w writer) time.Time { return w.At }, clock.Now(ctx))
 	return c, nil
 }
 
@@ -145,6 +147,10 @@ func (c *Catalog) addMark(dir, name string) {
 		if w, ok := parseWriter(name); ok {
 			c.writers = append(c.writers, w)
 		}
+	case proofDir:
+		c.proofs = append(c.proofs, name)
+	case deniedDir:
+		c.addDenied(name)
 	case supersedesDir:
 		c.noteSupersedes(name)
 	case damagedDir:
@@ -175,12 +181,7 @@ func (c *Catalog) nameUndescribed(objects []store.Object) {
 func (c *Catalog) sort() {
 	slices.SortStableFunc(c.Points, func(a, b Named) int { return a.Time.Compare(b.Time) })
 	slices.SortFunc(c.Moments, func(a, b report.Moment) int { return a.Time.Compare(b.Time) })
-	slices.SortFunc(c.writers, func(a, b writer) int { return a.At.Compare(b.At) })
-	slices.SortFunc(c.heads, func(a, b string) int {
-		_, one, _ := logname.ParseMark(logname.HeadDir, a)
-		_, other, _ := logname.ParseMark(logname.HeadDir, b)
-		return one.Compare(other)
-	})
+	slices.Sort(c.heads)
 	users := func(f Full) uint64 {
 		if f.Size == 0 { // its description may be on its way, so it is tried first
 			return math.MaxUint64
@@ -197,8 +198,21 @@ func (c *Catalog) sort() {
 	})
 }
 
+// isFuture reports whether a stored date shows that a clock is wrong, or was.
+func isFuture(date, now time.Time) bool { return date.Sub(now) > ClockStep }
+
+// sortByDate puts the newest last. Dates in the future come first, so that they do not hide what was stored later.
+func sortByDate[T any](all []T, date func(T) time.Time, now time.Time) {
+	slices.SortStableFunc(all, func(a, b T) int {
+		if isFuture(date(a), now) != isFuture(date(b), now) {
+			a, b = b, a
+		}
+		return date(a).Compare(date(b))
+	})
+}
+
 func (c *Catalog) reached(revision int64, at time.Time) {
-	if at.After(c.Head) {
+	if cmp.Or(cmp.Compare(revision, c.HeadRevision), at.Compare(c.Head)) > 0 {
 		c.Head, c.HeadRevision = at, revision
 	}
 }
@@ -218,26 +232,33 @@ func (c Catalog) without(objects ...string) Catalog {
 // because they may have been replaced.
 func (c Catalog) Sound() Catalog { return c.without(c.Marked...) }
 
-// newest returns the last revision in any object name, and the latest time at which anything was known.
+// newest returns the last revision in any object name, and the latest time at which it was known. The times of earlier
+// revisions do not count, because a clock may have been ahead then.
 func (c Catalog) newest() (revision int64, at time.Time) {
-	revision, at = c.HeadRevision, c.Head
-	note := func(r int64, t time.Time) {
-		revision = max(revision, r)
-		if t.After(at) {
-			at = t
-		}
-	}
 	for _, f := range c.Fulls {
-		note(f.Revision, f.Taken)
+		c.reached(f.Revision, f.Taken)
 	}
 	for _, s := range c.Segments {
-		note(s.Last, s.Until)
+		c.reached(s.Last, s.Until)
 	}
 	for _, n := range c.Points {
-		note(n.Revision, n.Time)
+		c.reached(n.Revision, n.Time)
 	}
 	for _, m := range c.Moments {
-		note(m.Revision, m.Time)
+		c.reached(m.Revision, m.Time)
 	}
-	return revision, at
+	return c.HeadRevision, c.Head
+}
+
+// NotInFuture replaces a date from a clock that was ahead by the latest one in the log that can be right.
+func (c Catalog) NotInFuture(date, now time.Time) time.Time {
+	for _, s := range slices.Backward(c.Segments) {
+		if isFuture(date, now) {
+			date = s.Until
+		}
+	}
+	if isFuture(date, now) {
+		return time.Unix(0, 0) // the zero time would mean that the next write's time is exact
+	}
+	return date
 }

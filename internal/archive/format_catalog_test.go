@@ -85,7 +85,7 @@ func TestCatalog_Expired(t *testing.T) {
 			for _, name := range tt.kept {
 				c.Points = append(c.Points, Named{Full: name})
 			}
-			if got := c.expired(tt.proofs, tt.begin); !slices.Equal(got, tt.want) {
+			if got := c.expired(tt.proofs, tt.begin, day(30)); !slices.Equal(got, tt.want) {
 				t.Errorf("%v would be deleted, want %v", got, tt.want)
 			}
 		})

@@ -42,7 +42,7 @@ func NeededMinor(path string) (string, error) {
 // Minor returns the etcd minor version that the point's data ran with, or "" if that is not recorded. An upgrade causes
 // no new full copy, so only the restore tests since then, which use the members' release, show it.
 func (p Point) Minor(ctx context.Context, storage store.Store) (string, error) {
-	proofs, err := readProofs(ctx, store.Within(storage, p.Lineage.ID))
+	proofs, err := p.held.readProofs(ctx, store.Within(storage, p.Lineage.ID))
 	if err != nil {
 		return "", fmt.Errorf("read the results of restore tests: %w", err)
 	}

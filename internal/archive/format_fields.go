@@ -49,6 +49,8 @@ func (f *fields) bytes() []byte {
 	return b
 }
 
+func (f *fields) event() Event { return Event{Deleted: f.byte() == 1, Record: f.bytes()} }
+
 // skip advances past what was read. A count that is not positive means that nothing was read.
 func (f *fields) skip(used int) {
 	if used <= 0 {

@@ -57,7 +57,7 @@ func (k KeyChecks) locked(ctx context.Context, storage store.Store, names []stri
 }
 
 func tryOpen(ctx context.Context, storage store.Store, name string) error {
-	object, err := storage.Open(ctx, name)
+	object, err := openObject(ctx, storage, name)
 	if err != nil {
 		return damaged(name, err)
 	}

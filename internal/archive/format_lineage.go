@@ -46,10 +46,14 @@ func WriteLineage(ctx context.Context, storage store.Store, l Lineage) error {
 // Lineages returns the lineages in the store, oldest first. If the description of one is missing or damaged, its
 // cluster ID is unknown and Created is derived from the folder name.
 func Lineages(ctx context.Context, storage store.Store) ([]Lineage, error) {
-	objects, err := storage.List(ctx, "", nil)
+	objects, err := storage.List(ctx, "", skipSummarized())
 	if err != nil {
 		return nil, err
 	}
+	return lineagesIn(ctx, storage, objects)
+}
+
+func lineagesIn(ctx context.Context, storage store.Store, objects []store.Object) ([]Lineage, error) {
 	found := map[string]Lineage{}
 	for _, o := range objects {
 		id, name, _ := strings.Cut(o.Name, "/")

@@ -19,22 +19,32 @@ const maxListings = 30
 // errChanging is a temporary error: a reader lost against the programs that change the archive.
 var errChanging = errors.New("the archive changed while it was read, so try again")
 
-// ReadCatalog lists the objects of a lineage.
+// ReadCatalog lists the objects of a lineage, including those behind the summaries that are avoided.
+func ReadCatalog(ctx context.Context, storage store.Store, avoided ...string) (Catalog, error) {
+	storage = Remember(storage)
+	return listUntilAgreed(nil, Catalog.agreesWith, func() (Catalog, error) {
+		objects, err := storage.List(ctx, "", skipSummarized(avoided...))
+		if err != nil {
+			return Catalog{}, err
+		}
+		return newCatalog(ctx, storage, objects)
+	})
+}
+
+// listUntilAgreed repeats a listing. Before is the caller's previous one, or nil.
 //
 // A listing takes many requests. It can pass the place of a merged segment or a new copy just before that is stored,
 // and reach the objects that it replaces just after they are deleted. It would then show an older state as the newest.
 // Invariant: a listing is used only if it agrees with the one before it.
-func ReadCatalog(ctx context.Context, storage store.Store) (Catalog, error) {
-	storage = Remember(storage)
-	var before Catalog
-	for i := range maxListings {
-		c, err := listOnce(ctx, storage)
-		if err != nil || i > 0 && c.agreesWith(before) {
-			return c, err
+func listUntilAgreed[T any](before *T, agree func(now, before T) bool, list func() (T, error)) (none T, _ error) {
+	for range maxListings {
+		now, err := list()
+		if err != nil || before != nil && agree(now, *before) {
+			return now, err
 		}
-		before = c
+		before = &now
 	}
-	return Catalog{}, errChanging
+	return none, errChanging
 }
 
 // agreesWith reports whether a catalog has the same states as an earlier one, except that the log may have grown.
@@ -74,11 +84,11 @@ func (c Catalog) readAround(ctx context.Context, storage store.Store, read func(
 		if !is || slices.Contains(avoided, d.Object) {
 			return err
 		}
-		if avoided = append(avoided, d.Object); cause == nil || !errors.Is(cause, ErrNoKey) {
+		if avoided = append(avoided, d.Object); !isSummary(d.Object) && (cause == nil || !errors.Is(cause, ErrNoKey)) {
 			cause = d
 		}
 		if errors.Is(d, fs.ErrNotExist) {
-			if c, err = ReadCatalog(ctx, storage); err != nil {
+			if c, err = ReadCatalog(ctx, storage, avoided...); err != nil {
 				return err
 			}
 		}

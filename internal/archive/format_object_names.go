@@ -18,6 +18,9 @@ const (
 	supersedesDir = "supersedes/"
 	// damagedDir contains a marker for each object that a reader found damaged, named after that object.
 	damagedDir = "damaged/"
+	// deniedDir contains deniedName and the summaries. It sorts after damagedDir, and before what they summarize.
+	deniedDir  = "denied/"
+	deniedName = deniedDir + "deletes"
 
 	packedSuffix   = ".zst"
 	fullSuffix     = ".db.zst"

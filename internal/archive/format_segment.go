@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/klauspost/compress/zstd"
@@ -27,6 +28,14 @@ type Event struct {
 	Deleted bool
 	// Record is the key and its value, encoded as in etcd's database. For a deletion it contains only the key.
 	Record []byte
+}
+
+func (e Event) appendTo(b []byte) []byte {
+	deleted := byte(0)
+	if e.Deleted {
+		deleted = 1
+	}
+	return append(binary.AppendUvarint(append(b, deleted), uint64(len(e.Record))), e.Record...)
 }
 
 // Hash is the data hash that a majority of the members reported at compaction. It covers the remaining records below
@@ -121,11 +130,7 @@ func (w *SegmentWriter) AddRevision(r Revision) error {
 	}
 	b := binary.AppendVarint(binary.AppendVarint(nil, r.Number), r.Time.UnixMilli())
 	for _, e := range r.Events {
-		deleted := byte(0)
-		if e.Deleted {
-			deleted = 1
-		}
-		b = append(binary.AppendUvarint(append(b, deleted), uint64(len(e.Record))), e.Record...)
+		b = e.appendTo(b)
 	}
 	if w.revisions == 0 {
 		w.segment.First, w.segment.From = r.Number, r.Time
@@ -148,7 +153,7 @@ func (w *SegmentWriter) Seal() (Segment, []byte, error) {
 	if err != nil {
 		return Segment{}, nil, err
 	}
-	content = append(content, w.content.Bytes()...)
+	content = slices.Insert(w.content.Bytes(), 0, content...)
 	w.segment.Sum = sumOf(content)
 	return w.segment, content, nil
 }

@@ -15,7 +15,7 @@ import (
 const mergedBytes = 16 << 20
 
 // Merge combines the segments that ended before a time into a few large ones, so that listing the archive stays cheap.
-// The small segments are deleted after the large one has been read back.
+// The small segments are deleted after the large one has been read back. The error is store.ErrKept if they cannot be.
 func Merge(ctx context.Context, storage store.Store, before time.Time) (merged int, err error) {
 	err = AvoidDamaged(ctx, storage, func() error {
 		n, err := mergeAll(ctx, storage, before)
@@ -27,13 +27,14 @@ func Merge(ctx context.Context, storage store.Store, before time.Time) (merged i
 
 func mergeAll(ctx context.Context, storage store.Store, before time.Time) (merged int, err error) {
 	c, err := ReadCatalog(ctx, storage)
+	if err == nil && c.deniesDeletes {
+		err = storage.Delete(ctx, deniedName) // while that fails, merging would only store everything twice
+	}
 	if err != nil {
 		return 0, err
 	}
 	for groups := c.Sound().mergeable(before); len(groups) > 0; groups = groups[1:] {
 		switch err := merge(ctx, storage, groups[0]); {
-		case errors.Is(err, store.ErrKept):
-			return merged, nil // the small ones cannot be deleted, so merging gains nothing
 		case errors.Is(err, ErrNoKey): // locked segments stay as they are until they expire
 			locked, err := KeyChecks{}.locked(ctx, storage, namesOf(groups[0]))
 			if err != nil {
@@ -57,16 +58,23 @@ func (c Catalog) mergeable(before time.Time) [][]Segment {
 	var group []Segment
 	size := int64(0)
 	for _, s := range c.Segments {
-		follows := len(group) > 0 && s.First == group[len(group)-1].Last+1
+		follows := len(group) > 0 && c.continues(group[len(group)-1], s)
 		if !follows || size+s.Size > mergedBytes {
 			groups, group, size = append(groups, group), nil, 0
 		}
-		if s.Size < mergedBytes/2 && s.Until.Before(before) {
+		if s.Size < mergedBytes/2 && s.Until.Before(before) && !isSummary(s.Name()) {
 			group, size = append(group, s), size+s.Size
 		}
 	}
 	groups = append(groups, group)
 	return slices.DeleteFunc(groups, func(g []Segment) bool { return len(g) < 2 })
+}
+
+// continues reports whether two segments can become one. The log is split at each full copy, so that each part expires
+// with its copy, and where the clock went back, so that the names show that.
+func (c Catalog) continues(s, next Segment) bool {
+	return s.Last > 0 && next.First == s.Last+1 && !isFuture(s.Until, next.From) &&
+		!slices.ContainsFunc(c.Fulls, func(f Full) bool { return s.Last <= f.Revision && f.Revision < next.Last })
 }
 
 func merge(ctx context.Context, storage store.Store, group []Segment) error {
@@ -76,15 +84,15 @@ func merge(ctx context.Context, storage store.Store, group []Segment) error {
 	}
 	var failed error
 	note := func(err error) { failed = cmp.Or(failed, err) }
-	for _, s := range group {
-		if err := ReadSegment(ctx, storage, s, Visitor{
-			Revision: w.AddRevision,
-			Lease:    func(id, seconds int64) { note(w.AddLease(id, seconds)) },
-			Hash:     func(h Hash) { note(w.AddHash(h)) },
-			Times:    func(unsure []Stretch) { w.unsure = append(w.unsure, unsure...) },
-		}); err != nil {
-			return err
-		}
+	v := Visitor{
+		Revision: w.AddRevision,
+		Lease:    func(id, seconds int64) { note(w.AddLease(id, seconds)) },
+		Hash:     func(h Hash) { note(w.AddHash(h)) },
+		Times:    func(unsure []Stretch) { w.unsure = append(w.unsure, unsure...) },
+	}
+	w.content.Grow(int(segmentBytes(group))) // a buffer that grows is copied each time
+	if err := readSegments(ctx, storage, group, func(int) Visitor { return v }); err != nil {
+		return err
 	}
 	whole, content, err := w.Seal()
 	if err = cmp.Or(err, failed); err != nil {
@@ -93,6 +101,7 @@ func merge(ctx context.Context, storage store.Store, group []Segment) error {
 	if err := storage.Create(ctx, whole.Name(), bytes.NewReader(content)); err != nil {
 		return err
 	}
+	whole.Size = int64(len(content))
 	if err := ReadSegment(ctx, storage, whole, Visitor{}); err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package archive
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -27,7 +28,10 @@ func TestMergeAndExpire_DeletionForbidden(t *testing.T) {
 		storage.memoryStore[s.Name()] = content
 	}
 	for range 2 {
-		if _, err := Merge(t.Context(), storage, day(2)); err != nil {
+		if _, err := Merge(t.Context(), storage, day(2)); !errors.Is(err, store.ErrKept) {
+			t.Fatal(err)
+		}
+		if err := Summarize(t.Context(), storage); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := Expire(t.Context(), storage, day(9), time.Hour); err != nil {

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync"
 
 	"github.com/klauspost/compress/zstd"
 
@@ -23,6 +24,7 @@ type Visitor struct {
 	Lease    func(id, seconds int64)
 	Hash     func(Hash)
 	Times    func([]Stretch)
+	End      func() error
 }
 
 // ReadSegment checks a segment's sum, then hands its content over. Nothing of a segment that is not what its name says
@@ -38,7 +40,7 @@ func ReadSegment(ctx context.Context, storage store.Store, s Segment, v Visitor)
 // fetchSegment brings a segment into memory, and checks its sum.
 func fetchSegment(ctx context.Context, storage store.Store, s Segment) ([]byte, error) {
 	name := s.Name()
-	object, err := storage.Open(ctx, name)
+	object, err := openObject(ctx, storage, name)
 	if err != nil {
 		return nil, damaged(name, err)
 	}
@@ -58,8 +60,17 @@ func visitSegment(content []byte, s Segment, v Visitor) error {
 	if err := decodeSegment(content, s, v); err != nil {
 		return fmt.Errorf("%s: %w", s.Name(), err)
 	}
+	if v.End != nil {
+		return v.End()
+	}
 	return nil
 }
+
+// decoders are reused, because a new one costs more than decoding a small segment.
+var decoders = sync.Pool{New: func() any {
+	zip, _ := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(maxSegment)) // both are valid
+	return zip
+}}
 
 func decodeSegment(content []byte, s Segment, v Visitor) error {
 	if v.Times != nil {
@@ -69,13 +80,13 @@ func decodeSegment(content []byte, s Segment, v Visitor) error {
 		}
 		v.Times(unsure)
 	}
-	zip, err := zstd.NewReader(bytes.NewReader(content), zstd.WithDecoderConcurrency(1),
-		zstd.WithDecoderMaxMemory(maxSegment))
-	if err != nil {
+	zip := decoders.Get().(*zstd.Decoder)
+	defer decoders.Put(zip)
+	if err := zip.Reset(bytes.NewReader(content)); err != nil {
 		return fmt.Errorf("it is not a segment: %w", err)
 	}
-	defer zip.Close()
-	d := segmentDecoder{in: bufio.NewReaderSize(zip, 1<<16), segment: s, visitor: v}
+	defer func() { _ = zip.Reset(nil) }() // it only releases the content
+	d := segmentDecoder{in: bufio.NewReader(zip), segment: s, visitor: v}
 	magic := make([]byte, len(segmentMagic))
 	if _, err := io.ReadFull(d.in, magic); err != nil || string(magic) != segmentMagic {
 		return errors.New("it is not a segment, or a newer release wrote it")
@@ -153,8 +164,7 @@ func readBytes(from io.Reader, length int64) ([]byte, error) {
 func (d *segmentDecoder) revision(f *fields) error {
 	r := Revision{Number: f.number(), Time: f.time()}
 	for len(f.rest) > 0 && f.err == nil {
-		deleted := f.byte() == 1
-		r.Events = append(r.Events, Event{Deleted: deleted, Record: f.bytes()})
+		r.Events = append(r.Events, f.event())
 	}
 	if want := d.segment.First + d.revisions; f.err == nil && r.Number != want {
 		return fmt.Errorf("found revision %d, expected revision %d", r.Number, want)

@@ -76,12 +76,15 @@ func (c Catalog) activeUntil() time.Time {
 	if n := len(c.Moments); n > 0 && !c.Moments[n-1].Time.Before(last.Truncate(time.Millisecond)) {
 		return time.Time{} // no archiver runs between scheduled snapshots
 	}
-	const defaultInterval = 10 * time.Second // earlier releases leave no mark
-	longest := silence(defaultInterval)
+	return last.Add(c.longestSilence())
+}
+
+func (c Catalog) longestSilence() time.Duration {
 	if n := len(c.writers); n > 0 && c.writers[n-1].Silence > 0 {
-		longest = c.writers[n-1].Silence
+		return c.writers[n-1].Silence
 	}
-	return last.Add(longest)
+	const defaultInterval = 10 * time.Second // earlier releases leave no mark
+	return silence(defaultInterval)
 }
 
 // supersedesName names the record that an administrator declared a lineage superseded, as it was last written then.

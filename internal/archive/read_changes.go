@@ -72,22 +72,13 @@ func (a answer) readSpan(
 		Full: Full{Revision: a.Span.First - 1}, Revision: a.Span.Last,
 		Segments: slices.DeleteFunc(chain, func(s Segment) bool { return s.First > a.Span.Last }),
 	}
-	early, stop := readAhead(ctx, meter(storage, segmentBytes(path.Segments), a.to), path.Segments)
-	defer stop()
-	for i, s := range path.Segments {
+	return readSegments(ctx, meter(storage, segmentBytes(path.Segments), a.to), path.Segments, func(i int) Visitor {
 		var unsure []Stretch
-		content, err := early.next(ctx)
-		if err == nil {
-			err = visitSegment(content, s, Visitor{
-				Times:    func(stretches []Stretch) { unsure = stretches },
-				Revision: path.within(i, func(r Revision) error { return send(r, unsure) }),
-			})
+		return Visitor{
+			Times:    func(stretches []Stretch) { unsure = stretches },
+			Revision: path.within(i, func(r Revision) error { return send(r, unsure) }),
 		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
+	})
 }
 
 func writeOf(r Revision, e Event) query.Key {

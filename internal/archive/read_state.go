@@ -74,7 +74,7 @@ func (e *excerpt) read(ctx context.Context, storage store.Store, dir string, to 
 	base := filepath.Join(dir, "full.db")
 	err = whileFetching(ctx,
 		func(ctx context.Context) error { return fetchFull(ctx, storage, e.path.Full, base, false) },
-		func(ctx context.Context) error { return e.path.readBackward(ctx, storage, nil, e.takeLog) })
+		func(ctx context.Context) error { return e.path.readBackward(ctx, storage, dir, nil, e.takeLog) })
 	if err != nil {
 		return err
 	}

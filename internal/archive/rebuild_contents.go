@@ -194,7 +194,7 @@ func lastSecond(s Span) time.Time {
 // Folders returns the folders of all archives in a store. Folders below an unspecified prefix have more than two path
 // elements.
 func Folders(ctx context.Context, storage store.Store) ([]string, error) {
-	objects, err := storage.List(ctx, "", nil)
+	objects, err := storage.List(ctx, "", skipSummarized())
 	if err != nil {
 		return nil, err
 	}

@@ -40,6 +40,8 @@ type folding struct {
 	// expected is the hash that the members reported, and hasher computes it.
 	expected *Hash
 	hasher   *hasher
+	// fresh rules out reusing the full copy's file, whose free pages would keep the values that were overwritten.
+	fresh bool
 	// amounts of the records, in bytes: of the log those that are chosen, and of the full copy both.
 	logged, live, dead int64
 	deadCount          int
@@ -54,10 +56,9 @@ type Folded struct {
 	Digest state.DataDigest
 }
 
-// fold writes the state of a path to a new snapshot file. If a hash is given, it is the hash at this revision. The full
-// copy's file is consumed, because it can become the new file.
-func fold(ctx context.Context, storage store.Store, path Path, base, out string, expected *Hash) (Folded, error) {
-	f := &folding{storage: storage, path: path, base: base, expected: expected}
+// fold writes the state of a path to a new snapshot file. The full copy's file is consumed, because it can become the
+// new file.
+func (f *folding) fold(ctx context.Context, out string) (Folded, error) {
 	return f.run(ctx, out, func(context.Context) error { return nil })
 }
 
@@ -127,48 +128,10 @@ func whileFetching(ctx context.Context, fetch, work func(context.Context) error)
 	return context.Cause(ctx) // the first error: the other only reports being stopped
 }
 
-// loggedEvent is an event of the log, with its place.
-type loggedEvent struct {
-	Event
-	revision int64
-	number   int
-}
-
 // chooseLog takes the last record of each key that the log has, unless it was deleted.
 func (f *folding) chooseLog(ctx context.Context) error {
 	lease := func(id, seconds int64) { f.leases[id] = max(f.leases[id], seconds) }
-	return f.path.readBackward(ctx, f.storage, lease, f.takeLast)
-}
-
-// readBackward passes on the events of each segment, from the newest segment to the oldest.
-func (p Path) readBackward(
-	ctx context.Context, storage store.Store, lease func(id, seconds int64), each func([]loggedEvent) error,
-) error {
-	newestFirst := slices.Clone(p.Segments)
-	slices.Reverse(newestFirst)
-	early, stop := readAhead(ctx, storage, newestFirst)
-	defer stop()
-	for i, s := range slices.Backward(p.Segments) {
-		var events []loggedEvent
-		v := Visitor{Lease: lease}
-		v.Revision = p.within(i, func(r Revision) error {
-			for n, e := range r.Events {
-				events = append(events, loggedEvent{Event: e, revision: r.Number, number: n})
-			}
-			return nil
-		})
-		content, err := early.next(ctx)
-		if err == nil {
-			err = visitSegment(content, s, v)
-		}
-		if err != nil {
-			return err
-		}
-		if err := each(events); err != nil {
-			return err
-		}
-	}
-	return nil
+	return f.path.readBackward(ctx, f.storage, filepath.Dir(f.base), lease, f.takeLast)
 }
 
 func (f *folding) takeLast(events []loggedEvent) error {
@@ -305,18 +268,14 @@ func (f *folding) addRecords(bucket *bolt.Bucket) error {
 
 // hashLog hashes all records of the log, including superseded ones.
 func (f *folding) hashLog(ctx context.Context) error {
-	for i, s := range f.path.Segments {
-		err := ReadSegment(ctx, f.storage, s, Visitor{Revision: f.path.within(i, func(r Revision) error {
+	return readSegments(ctx, f.storage, f.path.Segments, func(i int) Visitor {
+		return Visitor{Revision: f.path.within(i, func(r Revision) error {
 			for n, e := range r.Events {
 				f.hasher.add(recordKey(r.Number, n, e.Deleted), e.Record, f.chosen.next())
 			}
 			return nil
-		})})
-		if err != nil {
-			return err
-		}
-	}
-	return nil
+		})}
+	})
 }
 
 // writeLeases records the leases of all keys. Without its lease, a key would never expire.

@@ -132,7 +132,7 @@ func TestFold_AnyRevisionSinceCompaction(t *testing.T) {
 			path := Path{Full: f, Revision: revision}
 			path.Segments = slices.DeleteFunc(slices.Clone(log), func(s Segment) bool { return s.First > revision })
 			h.copyOf(t, base, f.Compacted, taken) // fold consumed the previous file
-			folded, err := fold(t.Context(), storage, path, base, out, nil)
+			folded, err := (&folding{storage: storage, path: path, base: base}).fold(t.Context(), out)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -144,7 +144,7 @@ func TestFold_AnyRevisionSinceCompaction(t *testing.T) {
 				t.Errorf("revision %d became %+v with %d keys (%v)", revision, has, folded.Keys, err)
 			}
 		}
-		if _, err := fold(t.Context(), storage, Path{Full: f, Revision: f.Compacted - 1}, base, out, nil); err == nil {
+		if _, err := (&folding{storage: storage, path: Path{Full: f, Revision: f.Compacted - 1}, base: base}).fold(t.Context(), out); err == nil {
 			t.Errorf("revision %d was restored, although the copy has compacted it", f.Compacted-1)
 		}
 	})
@@ -201,7 +201,7 @@ func TestFold_ReusesMostlyLiveCopy(t *testing.T) {
 		if revision > f.Revision {
 			path.Segments = []Segment{s}
 		}
-		if _, err := fold(t.Context(), storage, path, base, out, nil); err != nil {
+		if _, err := (&folding{storage: storage, path: path, base: base}).fold(t.Context(), out); err != nil {
 			t.Fatal(err)
 		}
 		before, errBefore := os.Stat(base)

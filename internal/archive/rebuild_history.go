@@ -18,14 +18,36 @@ type history struct {
 }
 
 func histories(ctx context.Context, storage store.Store) ([]history, error) {
-	lineages, err := Lineages(ctx, storage)
+	return historiesSince(ctx, storage, nil)
+}
+
+// historiesSince needs only one listing of the folder if that agrees with the previous result.
+func historiesSince(ctx context.Context, storage store.Store, before *[]history) ([]history, error) {
+	storage = Remember(storage)
+	agree := func(now, before []history) bool {
+		return slices.EqualFunc(now, before, func(a, b history) bool { return a.ID == b.ID && a.agreesWith(b.Catalog) })
+	}
+	return listUntilAgreed(before, agree, func() ([]history, error) { return listHistories(ctx, storage) })
+}
+
+func listHistories(ctx context.Context, storage store.Store) ([]history, error) {
+	objects, err := storage.List(ctx, "", skipSummarized())
+	if err != nil {
+		return nil, err
+	}
+	within := map[string][]store.Object{}
+	for _, o := range objects {
+		id, name, _ := strings.Cut(o.Name, "/")
+		within[id] = append(within[id], store.Object{Name: name, Size: o.Size})
+	}
+	lineages, err := lineagesIn(ctx, storage, objects)
 	if err != nil {
 		return nil, err
 	}
 	var all []history
 	for _, l := range lineages {
 		h := history{Lineage: l, storage: store.Within(storage, l.ID)}
-		if h.Catalog, err = ReadCatalog(ctx, h.storage); err != nil {
+		if h.Catalog, err = newCatalog(ctx, h.storage, within[l.ID]); err != nil {
 			return nil, err
 		}
 		all = append(all, h)

@@ -21,7 +21,7 @@ const (
 // amend makes the new database of the full copy itself, with what the log gave. That is less work where most of the
 // copy lives; where it does not, a new file is smaller. Where members gave a hash, all has to be read anyway.
 func (f *folding) amend() (done bool, err error) {
-	if f.hasher != nil || f.logged > f.live || f.dead > f.live/wasteful || f.deadCount > fewDead {
+	if f.fresh || f.hasher != nil || f.logged > f.live || f.dead > f.live/wasteful || f.deadCount > fewDead {
 		return false, nil
 	}
 	path := f.out.path

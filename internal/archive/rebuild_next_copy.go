@@ -30,19 +30,27 @@ type RestoreTest func(ctx context.Context, snapshot string, revision int64, keys
 
 // Advance builds and verifies the next full copy of a lineage from the newest copy and the log, without contacting the
 // cluster. It uses the newest revision for which the members reported a hash, or else the last revision. If nothing was
-// written since the newest copy, it verifies that copy.
-func Advance(ctx context.Context, storage store.Store, work string, test RestoreTest) (p report.Proof, err error) {
+// written since the newest copy, it verifies that copy, but one that has passed before only if again is set.
+func Advance(
+	ctx context.Context, storage store.Store, work string, test RestoreTest, again bool,
+) (p report.Proof, err error) {
 	err = AvoidDamaged(ctx, storage, func() (err error) {
-		p, err = advance(ctx, storage, work, test)
+		p, err = advance(ctx, storage, work, test, again)
 		return err
 	})
 	return p, err
 }
 
-func advance(ctx context.Context, storage store.Store, work string, test RestoreTest) (report.Proof, error) {
+func advance(
+	ctx context.Context, storage store.Store, work string, test RestoreTest, again bool,
+) (report.Proof, error) {
 	c, err := ReadCatalog(ctx, storage)
 	if err != nil {
 		return report.Proof{}, err
+	}
+	if last := c.highest(); again && c.restores(last) && !c.Sound().restores(last) {
+		return report.Proof{}, fmt.Errorf("the newest state cannot be restored until the archiver has replaced what is "+
+			"damaged: %s", listed(slices.DeleteFunc(c.Marked, isSummary), ", "))
 	}
 	if c, err = (KeyChecks{}).check(ctx, storage, c.Sound(), 0); err != nil {
 		return report.Proof{}, err
@@ -55,10 +63,12 @@ func advance(ctx context.Context, storage store.Store, work string, test Restore
 		return report.Proof{}, errors.New("the archive has no full copy yet")
 	}
 	path, expected, err := c.unlocked().next(ctx, storage, newest)
-	if errors.Is(err, ErrNothingNew) {
-		return proveOnce(ctx, storage, newest, work, test)
-	}
-	if err != nil {
+	switch {
+	case errors.Is(err, ErrNothingNew) && again:
+		return Prove(ctx, storage, newest, work, test)
+	case errors.Is(err, ErrNothingNew):
+		return c.proveOnce(ctx, storage, newest, work, test)
+	case err != nil:
 		return report.Proof{}, err
 	}
 	return c.storeNext(ctx, storage, path, expected, work, test)
@@ -72,7 +82,7 @@ func (c Catalog) storeNext(
 	if err := fetchFull(ctx, storage, path.Full, base, false); err != nil {
 		return report.Proof{}, err
 	}
-	folded, err := fold(ctx, storage, path, base, out, expected)
+	folded, err := (&folding{storage: storage, path: path, base: base, expected: expected, fresh: true}).fold(ctx, out)
 	if err != nil {
 		return report.Proof{}, err
 	}
@@ -104,10 +114,10 @@ func (c Catalog) storeNext(
 }
 
 // proveOnce proves the newest full copy, unless that was done: it came from a member, and nothing was written since.
-func proveOnce(
+func (c Catalog) proveOnce(
 	ctx context.Context, storage store.Store, newest Full, work string, test RestoreTest,
 ) (report.Proof, error) {
-	proofs, err := readProofs(ctx, storage)
+	proofs, err := c.readProofs(ctx, storage)
 	if err != nil {
 		return report.Proof{}, err
 	}
@@ -170,15 +180,12 @@ func Prove(ctx context.Context, storage store.Store, f Full, work string, test R
 	return p, writeJSON(ctx, storage, proofName(p), p)
 }
 
-func readProofs(ctx context.Context, storage store.Store) ([]report.Proof, error) {
-	objects, err := storage.List(ctx, proofDir, nil)
-	if err != nil {
-		return nil, err
-	}
+// readProofs returns the newest proof last.
+func (c Catalog) readProofs(ctx context.Context, storage store.Store) ([]report.Proof, error) {
 	var proofs []report.Proof
-	for _, o := range objects {
+	for _, name := range c.proofs {
 		var p report.Proof
-		err := readJSON(ctx, storage, o.Name, &p)
+		err := readJSON(ctx, storage, name, &p)
 		if err != nil && !errors.As(err, new(*Damaged)) {
 			return nil, err
 		}
@@ -186,5 +193,6 @@ func readProofs(ctx context.Context, storage store.Store) ([]report.Proof, error
 			proofs = append(proofs, p)
 		}
 	}
+	sortByDate(proofs, func(p report.Proof) time.Time { return p.At }, clock.Now(ctx))
 	return proofs, nil
 }

@@ -3,38 +3,50 @@ package archive
 import (
 	"context"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
-// readersAhead is how many segments are brought at the same time: a store far away takes its time for each.
-const readersAhead = 4
+const (
+	// ParallelReads is how many segments are downloaded at the same time, because each request takes its time. At 15 ms
+	// for each, that stays below the 5,500 reads a second that S3 allows for a prefix.
+	ParallelReads = 64
+	// aheadBytes bounds the downloaded segments that wait in memory, where they are still compressed.
+	aheadBytes = 16 << 20
+)
 
 // ahead are the contents of segments, which are read before they are asked for.
 type ahead struct {
 	coming chan chan fetched
+	room   *semaphore.Weighted
 }
 
 // fetched is the content of a segment, or why there is none.
 type fetched struct {
 	content []byte
 	err     error
+	weight  int64
 }
 
 // readAhead begins to read segments. They are asked for in this order. Stop gives up what is left.
 func readAhead(ctx context.Context, storage store.Store, segments []Segment) (_ ahead, stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
-	a := ahead{coming: make(chan chan fetched, readersAhead-1)}
+	a := ahead{coming: make(chan chan fetched, ParallelReads-1), room: semaphore.NewWeighted(aheadBytes)}
 	go func() {
 		defer close(a.coming)
 		for _, s := range segments {
-			one := make(chan fetched, 1)
+			one, weight := make(chan fetched, 1), min(s.Size, aheadBytes)
+			if a.room.Acquire(ctx, weight) != nil {
+				return
+			}
 			select {
 			case <-ctx.Done():
 				return
 			case a.coming <- one:
 				go func() {
 					content, err := fetchSegment(ctx, storage, s)
-					one <- fetched{content, err}
+					one <- fetched{content, err, weight}
 				}()
 			}
 		}
@@ -52,6 +64,23 @@ func (a ahead) next(ctx context.Context) ([]byte, error) {
 			return nil, context.Canceled
 		}
 		f := <-one
+		a.room.Release(f.weight)
 		return f.content, f.err
 	}
+}
+
+// readSegments is like ReadSegment for many, in order. It asks for the visitor of each by its index.
+func readSegments(ctx context.Context, storage store.Store, segments []Segment, visitor func(int) Visitor) error {
+	early, stop := readAhead(ctx, storage, segments)
+	defer stop()
+	for i, s := range segments {
+		content, err := early.next(ctx)
+		if err == nil {
+			err = visitSegment(content, s, visitor(i))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -28,7 +28,8 @@ func (s *StillWritten) Error() string {
 // shut down cleanly, and otherwise when it has been silent for longer than a running one is. If it stores something in
 // the meantime, the error is StillWritten. With several candidates it does not wait, because Find refuses them anyway.
 func AwaitQuiet(ctx context.Context, storage store.Store) error {
-	var first time.Time
+	var before *history
+	began := time.Now()
 	for {
 		all, err := histories(ctx, storage)
 		if err != nil {
@@ -38,19 +39,26 @@ func AwaitQuiet(ctx context.Context, storage store.Store) error {
 		if len(newest) != 1 {
 			return nil
 		}
-		until := newest[0].activeUntil()
-		switch {
-		case !clock.Now(ctx).Before(until):
-			return nil
-		case first.IsZero():
-			first = until
-		case until.After(first):
-			return &StillWritten{Lineage: newest[0].Lineage}
+		h := newest[0]
+		// The archiver's clock may have been ahead, so one silence on this timer is enough.
+		left := min(h.activeUntil().Sub(clock.Now(ctx)), h.longestSilence()-time.Since(began))
+		if before != nil && h.grewSince(*before) && clock.Now(ctx).Before(h.activeUntil()) {
+			return &StillWritten{Lineage: h.Lineage}
 		}
+		if left <= 0 {
+			return nil
+		}
+		before = &h
 		select {
-		case <-time.After(min(quietPoll, until.Sub(clock.Now(ctx)))):
+		case <-time.After(min(quietPoll, left)):
 		case <-ctx.Done():
 			return fmt.Errorf("wait for the previous archiver to stop: %w", ctx.Err())
 		}
 	}
+}
+
+// grewSince reports whether an archiver has stored something, whatever its date.
+func (h history) grewSince(before history) bool {
+	return h.activeUntil().After(before.activeUntil()) || h.highest() > before.highest() ||
+		len(h.heads) > len(before.heads)
 }

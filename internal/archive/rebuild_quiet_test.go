@@ -38,6 +38,11 @@ func TestAwaitQuiet_WaitsOnlyForRunningArchiver(t *testing.T) {
 			objects: func() []string { return []string{mark(hour, silence(second)), head(0)} },
 			later:   58 * second, waits: 60 * second,
 		},
+		"its clock was ahead": {objects: func() []string { return []string{head(-8 * hour), mark(second, 0)} }, waits: 80 * second},
+		"its clock was ahead, and it runs": {
+			objects: func() []string { return []string{head(-8 * hour), mark(-8*hour, 0), mark(second, silence(second))} },
+			later:   58 * second, waits: 60 * second,
+		},
 		"scheduled snapshots": {objects: func() []string { return []string{logname.Mark(momentDir, 7, time.Now())} }},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -2,45 +2,103 @@ package archive
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/logname"
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
-// Expire deletes the objects that neither the retention window nor a named backup needs, and returns their number.
-func Expire(ctx context.Context, storage store.Store, now time.Time, window time.Duration) (int, error) {
-	c, err := ReadCatalog(ctx, storage)
+// Upkeep says how to maintain a lineage.
+type Upkeep struct {
+	Lineage
+	// Current means that no other lineage has superseded it, so that its newest copy is tested in each run.
+	Current bool
+	// Window is how far back it must stay restorable.
+	Window time.Duration
+}
+
+// PlanUpkeep returns the upkeep of each lineage in a folder, oldest first.
+func PlanUpkeep(ctx context.Context, storage store.Store, window time.Duration) ([]Upkeep, error) {
+	all, err := histories(ctx, storage)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
-	if c, err = c.CheckCopies(ctx, storage); err != nil {
-		return 0, err
-	}
-	proofs, err := readProofs(ctx, storage)
-	if err != nil {
-		return 0, err
-	}
-	names := c.expired(proofs, now.Add(-window))
-	for i, name := range names {
-		if err := storage.Delete(ctx, name); errors.Is(err, store.ErrKept) {
-			return i, nil
-		} else if err != nil {
-			return i, err
+	var tests []time.Time
+	for _, h := range all {
+		proofs, err := h.readProofs(ctx, h.storage)
+		if err != nil {
+			return nil, err
+		}
+		for _, p := range proofs {
+			tests = append(tests, p.At)
 		}
 	}
-	return len(names), nil
+	window += unusualPause(tests, clock.Now(ctx), window)
+	var plan []Upkeep
+	for _, h := range all {
+		current := slices.ContainsFunc(candidates(all), func(c history) bool { return c.ID == h.ID })
+		plan = append(plan, Upkeep{Lineage: h.Lineage, Current: current, Window: window})
+	}
+	return plan, nil
+}
+
+// unusualPause returns by how much the longest pause between restore tests in the window exceeds all others, and a day.
+// Invariant: that time does not count for retention, because a clock that jumps ahead looks the same.
+func unusualPause(tests []time.Time, now time.Time, window time.Duration) time.Duration {
+	longest, usual, next := 24*time.Hour, 24*time.Hour, now
+	slices.SortFunc(tests, time.Time.Compare)
+	for _, at := range slices.Backward(tests) {
+		if pause := next.Sub(at); pause > 0 && now.Sub(next) < window {
+			longest, usual, next = max(longest, pause), max(usual, min(longest, pause)), at
+		}
+	}
+	return longest - usual
+}
+
+// Expire deletes the objects that neither the retention window nor a named backup needs, and returns their number. It
+// stops with store.ErrKept at the first one that the store keeps.
+func Expire(ctx context.Context, storage store.Store, now time.Time, window time.Duration) (int, error) {
+	deleted, err := expireListed(ctx, storage, now, window)
+	if !slices.ContainsFunc(deleted, isSummary) {
+		return len(deleted), err
+	}
+	summarized, err := expireListed(ctx, storage, now, window)
+	return len(deleted) + len(summarized), err
+}
+
+func expireListed(ctx context.Context, storage store.Store, now time.Time, window time.Duration) ([]string, error) {
+	c, err := ReadCatalog(ctx, storage)
+	if err != nil {
+		return nil, err
+	}
+	if c, err = c.CheckCopies(ctx, storage); err != nil {
+		return nil, err
+	}
+	proofs, err := c.readProofs(ctx, storage)
+	if err != nil {
+		return nil, err
+	}
+	names := c.expired(proofs, now.Add(-window), now)
+	for i, name := range names {
+		if isSummary(name) {
+			name = deniedDir + name
+		}
+		if err := storage.Delete(ctx, name); err != nil {
+			return names[:i], err
+		}
+	}
+	return names, nil
 }
 
 // expired are the objects that no moment from begin on needs, in the order in which they can be deleted. The state at
 // begin is rebuilt from the newest full copy before it. Invariant: that copy is proven, so that nothing is deleted
 // before what replaces it is known to work. Copies with a name stay.
-func (c Catalog) expired(proofs []report.Proof, begin time.Time) []string {
-	kept, first := c.spared(), c.firstNeeded(proofs, begin)
+func (c Catalog) expired(proofs []report.Proof, begin, now time.Time) []string {
+	kept, first := c.spared(), c.firstNeeded(proofs, begin, now)
 	var names []string
 	for _, f := range c.Fulls {
 		if f.Revision < first.Revision && !slices.Contains(kept, f.Name()) {
@@ -53,12 +111,13 @@ func (c Catalog) expired(proofs []report.Proof, begin time.Time) []string {
 		}
 	}
 	for _, p := range proofs {
-		if p.Revision < first.Revision && !slices.Contains(kept, p.Full) {
+		if p.Revision < first.Revision && !slices.Contains(kept, p.Full) || isRepeated(p, proofs, begin) {
 			names = append(names, proofName(p))
 		}
 	}
-	for _, m := range c.Moments {
-		if m.Revision < first.Revision {
+	for i, m := range c.Moments {
+		later := c.Moments[i+1:]
+		if m.Revision < first.Revision || len(later) > 0 && later[0].Revision == m.Revision && later[0].Time.Before(begin) {
 			names = append(names, logname.Mark(momentDir, m.Revision, m.Time))
 		}
 	}
@@ -68,6 +127,13 @@ func (c Catalog) expired(proofs []report.Proof, begin time.Time) []string {
 		}
 	}
 	return append(names, c.outdatedMarks()...)
+}
+
+// isRepeated reports whether the same copy passed another test by a time.
+func isRepeated(p report.Proof, proofs []report.Proof, by time.Time) bool {
+	return slices.ContainsFunc(proofs, func(later report.Proof) bool {
+		return later.Full == p.Full && later.At.After(p.At) && !later.At.After(by)
+	})
 }
 
 // outdatedMarks are all heads and marks of archivers except the newest of each.
@@ -93,15 +159,23 @@ func (c Catalog) spared() []string {
 
 // firstNeeded is the newest proven copy before a time that a restore would use. A locked copy counts only in a history
 // that ended before that time and has no other, which would otherwise never shrink.
-func (c Catalog) firstNeeded(proofs []report.Proof, begin time.Time) (first Full) {
+// Invariant: the date of one copy, from a clock that was behind, expires nothing. Its proof and all earlier copies
+// must be that old too.
+func (c Catalog) firstNeeded(proofs []report.Proof, begin, now time.Time) (first Full) {
 	if len(c.unlocked().Fulls) > 0 || c.lastWritten().After(begin) {
 		c = c.unlocked()
 	}
+	var taken time.Time
 	for _, f := range c.Sound().Fulls {
+		if f.Taken.After(taken) && !isFuture(f.Taken, now) {
+			taken = f.Taken
+		}
 		source := c.sourceAt(f.Revision)
 		current := !f.predates(source) && f.Authentication >= source.Authentication // unknown without a description
-		proven := slices.ContainsFunc(proofs, func(p report.Proof) bool { return p.Full == f.Name() })
-		if proven && current && !f.Taken.IsZero() && !f.Taken.After(begin) {
+		proven := slices.ContainsFunc(proofs, func(p report.Proof) bool {
+			return !p.At.After(begin) && p.Full == f.Name()
+		})
+		if proven && current && !f.Taken.IsZero() && !taken.After(begin) {
 			first = f
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 )
@@ -81,15 +82,16 @@ func (l timeline) newestBy(ctx context.Context) (report.Moment, error) {
 	if last < 0 {
 		return newest, nil
 	}
-	s := l.Segments[last]
+	s, now := l.Segments[last], clock.Now(ctx)
+	isLater := func(at time.Time) bool { return at.After(l.t) && !isFuture(at, now) } // a future date is known to be wrong
 	for _, before := range l.Segments[:last] {
-		if before.Until.After(l.t) && before.Until.Sub(s.From) >= ClockStep {
+		if before.Last < s.First && isLater(before.Until) && before.Until.Sub(s.From) >= ClockStep {
 			return newest, clockWentBack(l.t, before.First, s.First)
 		}
 	}
 	later := Revision{}
 	err := ReadSegment(ctx, l.storage, s, Visitor{Revision: func(r Revision) error {
-		if r.Time.After(l.t) && later.Number == 0 {
+		if isLater(r.Time) && later.Number == 0 {
 			later = r
 		}
 		if later.Number > 0 && !r.Time.After(l.t) && later.Time.Sub(r.Time) >= ClockStep {

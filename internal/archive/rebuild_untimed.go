@@ -63,7 +63,7 @@ func readTimes(ctx context.Context, storage store.Store, s Segment) ([]Stretch, 
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	object, err := storage.Open(ctx, s.Name())
+	object, err := openObject(ctx, storage, s.Name())
 	if err != nil {
 		return nil, err
 	}

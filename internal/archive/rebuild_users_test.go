@@ -21,7 +21,7 @@ func TestTo_UsersAndVersionOfNewestCopyFromEtcd(t *testing.T) {
 		if path, err := c.To(4); err != nil || !reflect.DeepEqual(path.Full, source) {
 			t.Errorf("%s: a restore starts from %+v, %v", name, path.Full, err)
 		}
-		if names := c.expired([]report.Proof{{Full: built.Name(), Revision: 3}}, day(9)); len(names) > 0 {
+		if names := c.expired([]report.Proof{{Full: built.Name(), Revision: 3}}, day(9), day(30)); len(names) > 0 {
 			t.Errorf("%s: an outdated copy replaces %v", name, names)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/logname"
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
@@ -40,7 +41,7 @@ func (t Taken) Report(ctx context.Context, storage store.Store, failed error) (r
 	}
 	m := report.Made{
 		Lineage: t.Lineage.ID, Revision: t.Full.Revision, Time: t.Time, Size: t.Full.Size, From: survey.From,
-		Bytes: survey.Bytes, Locked: survey.Locked,
+		Bytes: survey.Bytes, Locked: survey.Locked, Storage: survey.Storage,
 	}
 	if survey.Proof != nil {
 		m.Etcd = survey.Proof.Etcd
@@ -54,16 +55,44 @@ func (t Taken) Report(ctx context.Context, storage store.Store, failed error) (r
 
 // Survey reports the contents of a lineage. It checks for everything that an archiver knows it has stored, if any.
 func Survey(ctx context.Context, storage store.Store, stored report.State) (report.Report, error) {
-	return KeyChecks{}.Survey(ctx, storage, stored)
-}
-
-// Survey is like the function of that name, but opens no object that was checked before.
-func (k KeyChecks) Survey(ctx context.Context, storage store.Store, stored report.State) (report.Report, error) {
 	c, err := ReadCatalog(ctx, storage)
 	if err != nil {
 		return report.Report{}, err
 	}
-	if c, err = k.check(ctx, storage, c.Sound(), maxOlderChecks); err != nil {
+	return history{Catalog: c, storage: storage}.survey(ctx, KeyChecks{}, stored)
+}
+
+// Surveyor surveys a folder repeatedly, with one listing each time unless a copy or a gap has appeared.
+type Surveyor struct {
+	Checks KeyChecks
+	last   *[]history
+}
+
+// Survey combines the function of that name with Rivals.
+func (s *Surveyor) Survey(
+	ctx context.Context, folder store.Store, stored report.State, supersedes []string,
+) (report.Report, error) {
+	all, err := historiesSince(ctx, folder, s.last)
+	if err != nil {
+		return report.Report{}, err
+	}
+	s.last = &all
+	own := history{Catalog: Catalog{undescribed: true}} // if all its objects are gone
+	if i := slices.IndexFunc(all, func(h history) bool { return h.ID == stored.Lineage }); i >= 0 {
+		own = all[i]
+	}
+	r, err := own.survey(ctx, s.Checks, stored)
+	if err != nil || r.From.IsZero() {
+		return r, err
+	}
+	rivalry, err := rivalsIn(ctx, all, stored.Lineage, supersedes, clock.Now(ctx))
+	r.Rivalry = &rivalry
+	return r, err
+}
+
+func (h history) survey(ctx context.Context, k KeyChecks, stored report.State) (report.Report, error) {
+	c, err := k.check(ctx, h.storage, h.Sound(), maxOlderChecks)
+	if err != nil {
 		return report.Report{}, err
 	}
 	c.reached(stored.Revision, stored.Until)
@@ -77,14 +106,17 @@ func (k KeyChecks) Survey(ctx context.Context, storage store.Store, stored repor
 	if base, found := c.Base(); found {
 		r.Size = base.Size
 	}
-	proofs, err := readProofs(ctx, storage)
-	proofs = slices.DeleteFunc(proofs, func(p report.Proof) bool { return k[p.Full] })
-	if err != nil || len(proofs) == 0 {
-		return r, err
+	r.DeniesDeletes = c.deniesDeletes
+	if damaged := slices.DeleteFunc(slices.Clone(c.Marked), isSummary); len(damaged) > 0 {
+		r.Damaged, r.LastDamaged = len(damaged), damaged[len(damaged)-1]
 	}
-	newest := slices.MaxFunc(proofs, func(a, b report.Proof) int { return a.At.Compare(b.At) })
-	r.Proof = &newest
-	return r, nil
+	proofs, err := c.readProofs(ctx, h.storage)
+	for _, p := range proofs {
+		if !k[p.Full] && !slices.Contains(c.Marked, p.Full) {
+			r.Proof = &p
+		}
+	}
+	return r, err
 }
 
 // spared leaves out the copies before the window that are there only because they have a name.

@@ -16,9 +16,18 @@ func Rivals(
 	ctx context.Context, storage store.Store, lineage string, supersedes []string, now time.Time,
 ) (report.Rivalry, error) {
 	all, err := histories(ctx, storage)
-	own := slices.IndexFunc(all, func(h history) bool { return h.ID == lineage })
-	if err != nil || own < 0 || len(all[own].Fulls) == 0 { // without a copy, it supersedes nothing yet
+	if err != nil {
 		return report.Rivalry{}, err
+	}
+	return rivalsIn(ctx, all, lineage, supersedes, now)
+}
+
+func rivalsIn(
+	ctx context.Context, all []history, lineage string, supersedes []string, now time.Time,
+) (report.Rivalry, error) {
+	own := slices.IndexFunc(all, func(h history) bool { return h.ID == lineage })
+	if own < 0 || len(all[own].Fulls) == 0 { // without a copy, it supersedes nothing yet
+		return report.Rivalry{}, nil
 	}
 	r := report.Rivalry{Cluster: all[own].Cluster, StartedEmpty: all[own].startedEmpty(all)}
 	for _, h := range candidates(all) {

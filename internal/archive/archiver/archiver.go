@@ -16,6 +16,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/archive/writetime"
@@ -88,6 +89,7 @@ type Archiver struct {
 	open    *archive.SegmentWriter
 	begun   time.Time // when the open segment was
 	witness *writetime.Witness
+	jumps   writetime.Jumps
 	leases  *leases
 	hash    *archive.Hash // goes into the log with the next revision
 	hashes  *hashes
@@ -246,6 +248,7 @@ func (a *Archiver) resumeFrom(ctx context.Context, storage store.Store) error {
 	if since := c.Head; c.HeadRevision == a.last.Number && since.After(a.last.Time) {
 		a.last.Time = since
 	}
+	a.last.Time = c.NotInFuture(a.last.Time, clock.Now(ctx))
 	return nil
 }
 

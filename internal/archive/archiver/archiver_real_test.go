@@ -285,7 +285,7 @@ func TestAdvance_VerifiedByMemberHash(t *testing.T) {
 				}
 				last := hashStored(t, c, a, storage, compacted)
 				lineage, _ := catalogOf(t, storage)
-				p, err := archive.Advance(t.Context(), store.Within(storage, lineage.ID), t.TempDir(), nil)
+				p, err := archive.Advance(t.Context(), store.Within(storage, lineage.ID), t.TempDir(), nil, false)
 				if err != nil || !p.Hash || p.Revision >= last {
 					t.Fatalf("got copy %+v (%v), want it verified by a hash", p, err)
 				}

@@ -7,17 +7,16 @@ import (
 
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/report"
-	"github.com/quorate/quorate/internal/archive/store"
 )
 
 const dueToKey = "the newest backups are encrypted with a key that is missing"
 
 // keyState is what an archiver knows about the keys that its backups need.
 type keyState struct {
-	// checks are valid for a lineage and a version of the keys. Only Survey uses them.
-	checks  archive.KeyChecks
-	lineage string
-	version int
+	// The checks of the surveyor are valid for a lineage and a version of the keys. Only Survey uses them.
+	surveyor archive.Surveyor
+	lineage  string
+	version  int
 	// locked passes the version with which a survey could not decrypt the newest state on to the watch.
 	locked chan int
 	// copiedFor is the version for which the watch last requested a copy, at the time copiedAt.
@@ -51,10 +50,10 @@ func (a *Archiver) noteUpload(name string) {
 // surveyWithKeys lists the lineage, and asks for a full copy if the current keys cannot decrypt its newest state.
 func (a *Archiver) surveyWithKeys(ctx context.Context, stored report.State) (report.Report, error) {
 	k := &a.keys
-	if version := a.keyVersion(); k.checks == nil || k.version != version || k.lineage != stored.Lineage {
-		k.checks, k.version, k.lineage = archive.KeyChecks{}, version, stored.Lineage
+	if version := a.keyVersion(); k.surveyor.Checks == nil || k.version != version || k.lineage != stored.Lineage {
+		k.surveyor.Checks, k.version, k.lineage = archive.KeyChecks{}, version, stored.Lineage
 	}
-	r, err := k.checks.Survey(ctx, store.Within(a.Store, stored.Lineage), stored)
+	r, err := k.surveyor.Survey(ctx, a.Store, stored, a.Supersedes)
 	if err == nil && r.NeedsKey() {
 		select {
 		case k.locked <- k.version:

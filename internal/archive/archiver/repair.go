@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive"
-	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/report"
 )
 
@@ -49,13 +48,6 @@ func (a *Archiver) Survey(ctx context.Context) (r report.Report, again bool, err
 	r, err = a.surveyWithKeys(ctx, stored)
 	if err != nil {
 		return r, false, err
-	}
-	rivalry, err := archive.Rivals(ctx, a.Store, stored.Lineage, a.Supersedes, clock.Now(ctx))
-	if err != nil {
-		return r, false, err
-	}
-	if !r.From.IsZero() {
-		r.Rivalry = &rivalry
 	}
 	former := a.repairs.former
 	if a.repairs.former = r; former.Lineage != r.Lineage {

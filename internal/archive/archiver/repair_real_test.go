@@ -120,7 +120,7 @@ func TestArchiver_ReplacesDamagedCopy(t *testing.T) {
 	reaches(t, a, last)
 	lineage, catalog := catalogOf(t, storage)
 	cut(t, filepath.Join(dir, lineage.ID, catalog.Fulls[0].Name()))
-	if _, err := archive.Advance(t.Context(), store.Within(storage, lineage.ID), t.TempDir(), restoreTest(t, scope.EtcdMinor())); err == nil {
+	if _, err := archive.Advance(t.Context(), store.Within(storage, lineage.ID), t.TempDir(), restoreTest(t, scope.EtcdMinor()), false); err == nil {
 		t.Error("the damage was not noticed")
 	}
 	becomesWhole(t, a, storage)

@@ -224,7 +224,7 @@ func TestProve_AuthenticationEnabled(t *testing.T) {
 	taken(t, rooted, minor, storage, true)
 }
 
-func TestAdvance_IdleClusterTestedOnce(t *testing.T) {
+func TestAdvance_IdleCluster(t *testing.T) {
 	t.Parallel()
 	const minor = "3.7"
 	c := etcdtest.Start(t, minor, filepath.Join(t.TempDir(), "data")).Client()
@@ -238,12 +238,15 @@ func TestAdvance_IdleClusterTestedOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	inside := store.Within(storage, got.Lineage.ID)
-	p, err := archive.Advance(t.Context(), inside, t.TempDir(), restoreTest(t, minor))
+	p, err := archive.Advance(t.Context(), inside, t.TempDir(), restoreTest(t, minor), false)
 	if err != nil || p.Full != got.Full.Name() || p.Revision != last || !strings.HasPrefix(p.Etcd, minor) {
 		t.Errorf("got proof %+v (%v), want the copy of revision %d in etcd %s", p, err, last, minor)
 	}
-	if _, err := archive.Advance(t.Context(), inside, t.TempDir(), restoreTest(t, minor)); !errors.Is(err, archive.ErrNothingNew) {
+	if _, err := archive.Advance(t.Context(), inside, t.TempDir(), restoreTest(t, minor), false); !errors.Is(err, archive.ErrNothingNew) {
 		t.Errorf("second Advance: got error %v, want ErrNothingNew", err)
+	}
+	if again, err := archive.Advance(t.Context(), inside, t.TempDir(), restoreTest(t, minor), true); err != nil || !again.At.After(p.At) {
+		t.Errorf("a repeated test gives the proof %+v (%v), want a newer one", again, err)
 	}
 }
 

@@ -151,6 +151,9 @@ func (a *Archiver) take(ctx context.Context, f *follower, r *etcdserverpb.WatchR
 // dated returns the revision that just arrived, with the bounds on when it was written.
 func (a *Archiver) dated(ctx context.Context, r archive.Revision) archive.Revision {
 	r.After, r.Time = a.witness.Written(r.Number, clock.Now(ctx))
+	if a.jumps.Forward(clock.Now(ctx), time.Now()) >= archive.ClockStep {
+		r.After = a.last.Time.Round(0) // a time that the clock skipped may be before earlier writes, or after this one
+	}
 	r.Time = steady(r.Time, a.last.Time)
 	return r
 }

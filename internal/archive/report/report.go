@@ -38,14 +38,26 @@ func (s *State) NoteStored(name string) {
 	if segment, ok := logname.ParseSegment(name); ok && segment.Last > s.Revision {
 		s.Revision, s.Until = segment.Last, segment.Until
 	}
-	if revision, at, ok := logname.ParseMark(logname.HeadDir, name); ok && at.After(s.Until) {
+	if revision, at, ok := logname.ParseMark(logname.HeadDir, name); ok && revision >= s.Revision {
 		s.Revision, s.Until = revision, at
 	}
+}
+
+// Storage is what restore tests have found out about the storage.
+type Storage struct {
+	// DeniesDeletes reports whether it refused the last deletion.
+	DeniesDeletes bool `json:"deniesDeletes,omitempty"`
+	// Damaged is the number of damaged objects that have not expired, and LastDamaged is the name of one.
+	Damaged     int    `json:"damaged,omitempty"`
+	LastDamaged string `json:"lastDamaged,omitempty"`
 }
 
 // Report is what an archiver reports to the operator.
 type Report struct {
 	State
+	Storage
+	// Clock is the archiver's time. Earlier releases do not report it.
+	Clock time.Time `json:"clock,omitzero"`
 	// Rivalry is nil until the folder has been listed.
 	Rivalry *Rivalry `json:"rivalry,omitempty"`
 	// From is the earliest time in the lineage that can be restored.
@@ -75,6 +87,7 @@ func (r Report) NeedsKey() bool { return r.Locked != nil && r.Locked.Open }
 
 // Made is the result of an on-demand or scheduled copy, as reported to the operator.
 type Made struct {
+	Storage
 	Lineage  string    `json:"lineage"`
 	Revision int64     `json:"revision"`
 	Time     time.Time `json:"time"`

@@ -89,3 +89,15 @@ func (w *Witness) Complete() time.Time {
 	defer w.mu.Unlock()
 	return w.since
 }
+
+// Jumps detects that a clock was set, by comparing it with a monotonic one.
+type Jumps struct{ date, monotonic time.Time }
+
+// Forward returns how far the clock was set forward since the last call.
+func (j *Jumps) Forward(date, monotonic time.Time) (jump time.Duration) {
+	if !j.date.IsZero() {
+		jump = date.Sub(j.date) - monotonic.Sub(j.monotonic)
+	}
+	j.date, j.monotonic = date.Round(0), monotonic
+	return jump
+}

@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/net/http/httpproxy"
 
+	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/httpclient"
 )
 
@@ -29,6 +30,6 @@ func storeProxy() func(*http.Request) (*url.URL, error) {
 // storeClient connects to the storage, or to the service that issues its tokens.
 func storeClient() *http.Client {
 	transport := http.DefaultTransport.(*http.Transport).Clone()
-	transport.Proxy = storeProxy()
+	transport.Proxy, transport.MaxIdleConnsPerHost = storeProxy(), archive.ParallelReads
 	return httpclient.New(transport)
 }

@@ -20,6 +20,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
@@ -84,7 +85,7 @@ func (b *bucket) newClient(u *url.URL, region string, values map[string]string) 
 	if err != nil {
 		return nil, fmt.Errorf("prepare connections to the store: %w", err)
 	}
-	transport.Proxy = storeProxy()
+	transport.Proxy, transport.MaxIdleConnsPerHost = storeProxy(), archive.ParallelReads
 	if err := trust(transport); err != nil {
 		return nil, err
 	}
@@ -136,6 +137,9 @@ func (b *bucket) Create(ctx context.Context, name string, content io.Reader) err
 		return err
 	}
 	var first bytes.Buffer
+	if known, is := content.(*bytes.Reader); is {
+		first.Grow(min(known.Len(), partBytes) + bytes.MinRead) // a buffer that grows is copied each time
+	}
 	size := int64(-1) // of a multipart upload
 	if _, err := io.CopyN(&first, content, partBytes); errors.Is(err, io.EOF) {
 		size = int64(first.Len())

@@ -1,0 +1,34 @@
+package etcdarchive
+
+import (
+	"fmt"
+	"time"
+)
+
+// maxSkew is the difference between two clocks from which it is reported. It allows for a slow reconcile.
+const maxSkew = 2 * time.Minute
+
+// findings are what users should know, although backups continue.
+func (o observation) findings() (all []string) {
+	r := o.report
+	if r == nil {
+		return nil
+	}
+	if r.DeniesDeletes {
+		all = append(all, "The storage denies deletes, so backups do not expire. Allow deletes, or remove old objects "+
+			"yourself")
+	}
+	if r.Damaged > 0 {
+		all = append(all, fmt.Sprintf("Restore tests found damage in %d of the stored objects, including %s", r.Damaged,
+			r.LastDamaged))
+	}
+	if skew := r.Clock.Sub(o.now); !r.Clock.IsZero() && skew.Abs() > maxSkew {
+		direction := "ahead of"
+		if skew < 0 {
+			direction = "behind"
+		}
+		all = append(all, fmt.Sprintf("The archiver's clock is %s %s the operator's, and it dates all writes. Correct the "+
+			"clocks of their nodes, and restore this period by revision", skew.Abs().Round(time.Minute), direction))
+	}
+	return all
+}

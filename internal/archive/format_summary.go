@@ -1,0 +1,127 @@
+package archive
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"io/fs"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/quorate/quorate/internal/archive/logname"
+	"github.com/quorate/quorate/internal/archive/store"
+)
+
+// In a store that denies deletes, segments and heads pile up. A summary is a name that stands for a range of them, so
+// that a listing can jump over it. A summary of segments is named like their merged segment. To a reader it is a
+// segment that has vanished, so the reader lists again, and gets the real ones.
+// Invariant: a summary hides nothing from a reader that needs it.
+const (
+	// summarySum takes the place of the checksum, and is followed by the size of the segments.
+	summarySum = "summary"
+	// headsUntil separates the first summarized head from the first one that is not.
+	headsUntil = "-until-"
+)
+
+func isSummary(name string) bool {
+	return strings.HasPrefix(name, logname.SegmentDir) && strings.Contains(name, summarySum) ||
+		strings.HasPrefix(name, logname.HeadDir) && strings.Contains(name, headsUntil)
+}
+
+// openObject opens a copy or a segment.
+func openObject(ctx context.Context, storage store.Store, name string) (io.ReadCloser, error) {
+	if isSummary(name) {
+		return nil, fs.ErrNotExist
+	}
+	return storage.Open(ctx, name)
+}
+
+// Summarize records that the store denies deletes, and summarizes what the newest state does not need.
+func Summarize(ctx context.Context, storage store.Store) error {
+	c, err := ReadCatalog(ctx, storage)
+	if err != nil {
+		return err
+	}
+	names := []string{deniedName}
+	if heads := slices.DeleteFunc(slices.Clone(c.heads), isSummary); len(heads) > 1 {
+		names = append(names, deniedDir+heads[0]+headsUntil+strings.TrimPrefix(heads[len(heads)-1], logname.HeadDir))
+	}
+	for _, s := range c.Sound().summaries() {
+		names = append(names, deniedDir+s.Name())
+	}
+	for _, name := range names {
+		if err := storage.Create(ctx, name, strings.NewReader("denied\n")); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// summaries returns one for each unbroken run of segments before the newest copy. The last segment stays in the
+// listing, because an archiver resumes with it.
+func (c Catalog) summaries() (all []Segment) {
+	base, _ := c.Base()
+	segments := slices.DeleteFunc(slices.Clone(c.Segments), func(s Segment) bool { return isSummary(s.Name()) })
+	var run Segment
+	for i, s := range segments {
+		if s.First > run.Last && (!c.continues(run, s) || i == len(segments)-1) {
+			if run.Sum = fmt.Sprint(summarySum, run.Size); run.Last > 0 && run.Last <= base.Revision {
+				all = append(all, run)
+			}
+			run = Segment{First: s.First, From: s.From}
+		}
+		if run.Size += s.Size; s.Last > run.Last {
+			run.Last, run.Until = s.Last, s.Until
+		}
+	}
+	return all
+}
+
+// addDenied notes an object in deniedDir.
+func (c *Catalog) addDenied(name string) {
+	c.deniesDeletes = c.deniesDeletes || name == deniedName
+	name = strings.TrimPrefix(name, deniedDir)
+	if s, ok := logname.ParseSegment(name); ok {
+		s.Size, _ = strconv.ParseInt(strings.TrimPrefix(s.Sum, summarySum), 10, 64) // it is only reported
+		c.Segments, c.Bytes = append(c.Segments, s), c.Bytes+s.Size
+	} else if isSummary(name) {
+		c.heads = append(c.heads, name)
+	}
+}
+
+// nameRange has the names from one up to another, which is excluded.
+type nameRange struct{ from, to string }
+
+func summarizedBy(lineage, summary string) nameRange {
+	if s, ok := logname.ParseSegment(summary); ok {
+		const begin = "%s" + logname.SegmentDir + "%016d"
+		return nameRange{fmt.Sprintf(begin, lineage, s.First), fmt.Sprintf(begin, lineage, s.Last+1)}
+	}
+	from, to, _ := strings.Cut(summary, headsUntil)
+	return nameRange{lineage + from, lineage + logname.HeadDir + to}
+}
+
+// skipSummarized is for one listing of a lineage or a folder. It ignores the summaries that are avoided or marked.
+func skipSummarized(avoided ...string) store.Skip {
+	var ranges []nameRange
+	return func(name string) string {
+		if lineage, object, is := strings.Cut(name, damagedDir); is {
+			avoided = append(slices.Clip(avoided), lineage+object)
+		}
+		lineage, summary, _ := strings.Cut(name, deniedDir)
+		if isSummary(summary) && !slices.Contains(avoided, lineage+summary) {
+			if r, n := summarizedBy(lineage, summary), len(ranges)-1; n >= 0 && ranges[n].to == r.from {
+				ranges[n].to = r.to
+			} else {
+				ranges = append(ranges, r)
+			}
+		}
+		for _, r := range ranges {
+			if r.from <= name && name < r.to {
+				return r.to
+			}
+		}
+		return ""
+	}
+}

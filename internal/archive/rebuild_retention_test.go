@@ -1,0 +1,70 @@
+package archive
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/internal/archive/logname"
+	"github.com/quorate/quorate/internal/archive/report"
+)
+
+func TestUnusualPause(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		tests     []int
+		now, want int
+	}{
+		"no test yet":                   {now: 5},
+		"daily tests":                   {tests: []int{1, 2, 3}, now: 4},
+		"weekly tests":                  {tests: []int{1, 8, 15}, now: 22},
+		"the clock has jumped":          {tests: []int{1, 2, 3}, now: 104, want: 100},
+		"it stays wrong":                {tests: []int{1, 2, 3, 104, 105}, now: 106, want: 100},
+		"it was corrected":              {tests: []int{1, 2, 3, 104}, now: 4},
+		"the pause has left the window": {tests: []int{1, 100, 110, 120}, now: 130},
+	} {
+		var tests []time.Time
+		for _, n := range tt.tests {
+			tests = append(tests, day(n))
+		}
+		if got := unusualPause(tests, day(tt.now), 720*time.Hour); got != time.Duration(tt.want)*24*time.Hour {
+			t.Errorf("%s: got %s, want %d days", name, got, tt.want)
+		}
+	}
+}
+
+func TestCatalog_FirstNeededWithWrongDates(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		taken, tested []int
+		want          int64
+	}{
+		"the archiver was behind": {[]int{1, -300}, []int{1, 15}, 1},
+		"both clocks were behind": {[]int{1, 12, -300}, []int{1, 12, -300}, 1},
+		"both were ahead":         {[]int{1, 300, 3}, []int{1, 300, 3}, 3},
+	} {
+		var c Catalog
+		var proofs []report.Proof
+		for i, n := range tt.taken {
+			c.Fulls = append(c.Fulls, Full{Revision: int64(i + 1), Taken: day(n)})
+			proofs = append(proofs, report.Proof{Full: c.Fulls[i].Name(), At: day(tt.tested[i])})
+		}
+		if got := c.firstNeeded(proofs, day(10), day(20)); got.Revision != tt.want {
+			t.Errorf("%s: the oldest copy that stays is number %d, want %d", name, got.Revision, tt.want)
+		}
+	}
+}
+
+func TestCatalog_IdleMarksExpire(t *testing.T) {
+	t.Parallel()
+	c := Catalog{Fulls: []Full{{Revision: 7, Taken: day(1)}}}
+	var proofs []report.Proof
+	for _, n := range []int{1, 2, 4} {
+		c.Moments = append(c.Moments, report.Moment{Revision: 7, Time: day(n)})
+		proofs = append(proofs, report.Proof{Full: c.Fulls[0].Name(), Revision: 7, At: day(n)})
+	}
+	want := []string{proofName(proofs[0]), logname.Mark(momentDir, 7, day(1))}
+	if got := c.expired(proofs, day(3), day(5)); !slices.Equal(got, want) {
+		t.Errorf("%v would be deleted, want %v", got, want)
+	}
+}
