@@ -65,7 +65,7 @@ type Catalog struct {
 
 	// described are the descriptions of all copies, usable or not, in the order of Fulls.
 	described []Full
-	// heads are names of which only the newest is needed.
+	// heads are their names, by revision and time.
 	heads []string
 	// writers are the marks of archivers, oldest first. Only the newest is needed.
 	writers []writer

@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/klauspost/compress/zstd"
@@ -78,14 +79,16 @@ type SegmentWriter struct {
 	unsure []Stretch
 }
 
+// encoders are reused, because a new one allocates megabytes.
+var encoders = sync.Pool{New: func() any {
+	zip, _ := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<20)) // both are valid
+	return zip
+}}
+
 // NewSegmentWriter begins a segment.
 func NewSegmentWriter() (*SegmentWriter, error) {
-	w := &SegmentWriter{leases: map[int64]bool{}}
-	zip, err := zstd.NewWriter(&w.content, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<20))
-	if err != nil {
-		return nil, fmt.Errorf("compress a segment: %w", err)
-	}
-	w.zip = zip
+	w := &SegmentWriter{leases: map[int64]bool{}, zip: encoders.Get().(*zstd.Encoder)}
+	w.zip.Reset(&w.content)
 	return w, w.write([]byte(segmentMagic))
 }
 
@@ -149,6 +152,9 @@ func (w *SegmentWriter) Seal() (Segment, []byte, error) {
 	if err := w.zip.Close(); err != nil {
 		return Segment{}, nil, fmt.Errorf("compress a segment: %w", err)
 	}
+	w.zip.Reset(nil)
+	encoders.Put(w.zip)
+	w.zip = nil
 	content, err := timesFrame(w.unsure)
 	if err != nil {
 		return Segment{}, nil, err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/logname"
+	"github.com/quorate/quorate/internal/archive/query"
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 )
@@ -37,7 +38,7 @@ func PlanUpkeep(ctx context.Context, storage store.Store, window time.Duration) 
 			tests = append(tests, p.At)
 		}
 	}
-	window += unusualPause(tests, clock.Now(ctx), window)
+	window += unusualPauses(tests, clock.Now(ctx), window)
 	var plan []Upkeep
 	for _, h := range all {
 		current := slices.ContainsFunc(candidates(all), func(c history) bool { return c.ID == h.ID })
@@ -46,17 +47,30 @@ func PlanUpkeep(ctx context.Context, storage store.Store, window time.Duration) 
 	return plan, nil
 }
 
-// unusualPause returns by how much the longest pause between restore tests in the window exceeds all others, and a day.
-// Invariant: that time does not count for retention, because a clock that jumps ahead looks the same.
-func unusualPause(tests []time.Time, now time.Time, window time.Duration) time.Duration {
-	longest, usual, next := 24*time.Hour, 24*time.Hour, now
+// unusualPauses returns the length of the pauses between restore tests in the window that their schedule does not
+// explain. Invariant: that time does not count for retention, because a clock that jumps ahead looks the same.
+func unusualPauses(tests []time.Time, now time.Time, window time.Duration) (total time.Duration) {
+	const longDay, longWeekend = 30 * time.Hour, 80 * time.Hour
+	var pauses []time.Duration
 	slices.SortFunc(tests, time.Time.Compare)
 	for _, at := range slices.Backward(tests) {
-		if pause := next.Sub(at); pause > 0 && now.Sub(next) < window {
-			longest, usual, next = max(longest, pause), max(usual, min(longest, pause)), at
+		if at.Before(now) {
+			pauses, now = append(pauses, now.Sub(at)), at
 		}
 	}
-	return longest - usual
+	usual := max(longDay, min(longWeekend, window/2))
+	if len(pauses) > 1 {
+		median := slices.Sorted(slices.Values(pauses))[(len(pauses)-1)/2]
+		usual = max(usual, 2*median)
+	}
+	for _, pause := range pauses {
+		if pause <= usual {
+			window -= pause
+		} else if window > 0 {
+			total += pause
+		}
+	}
+	return total
 }
 
 // Expire deletes the objects that neither the retention window nor a named backup needs, and returns their number. It
@@ -111,7 +125,7 @@ func (c Catalog) expired(proofs []report.Proof, begin, now time.Time) []string {
 		}
 	}
 	for _, p := range proofs {
-		if p.Revision < first.Revision && !slices.Contains(kept, p.Full) || isRepeated(p, proofs, begin) {
+		if p.Revision < first.Revision && !slices.Contains(kept, p.Full) || isOutdated(p, proofs, begin, now) {
 			names = append(names, proofName(p))
 		}
 	}
@@ -126,19 +140,28 @@ func (c Catalog) expired(proofs []report.Proof, begin, now time.Time) []string {
 			names = append(names, damagedDir+name)
 		}
 	}
-	return append(names, c.outdatedMarks()...)
+	return append(names, c.outdatedMarks(first.Revision)...)
 }
 
-// isRepeated reports whether the same copy passed another test by a time.
-func isRepeated(p report.Proof, proofs []report.Proof, by time.Time) bool {
-	return slices.ContainsFunc(proofs, func(later report.Proof) bool {
+// isOutdated reports whether a proof has a wrong date, or the same copy passed another test by a time.
+func isOutdated(p report.Proof, proofs []report.Proof, by, now time.Time) bool {
+	return isFuture(p.At, now) || slices.ContainsFunc(proofs, func(later report.Proof) bool {
 		return later.Full == p.Full && later.At.After(p.At) && !later.At.After(by)
 	})
 }
 
-// outdatedMarks are all heads and marks of archivers except the newest of each.
-func (c Catalog) outdatedMarks() []string {
-	names := slices.Clone(c.heads[:max(0, len(c.heads)-1)])
+// outdatedMarks are all heads and marks of archivers except the newest of each. The head before a gap stays too, from
+// the first revision on, because nothing else shows how long its revision was the newest.
+func (c Catalog) outdatedMarks(first int64) (names []string) {
+	logged := c.logged()
+	for i, name := range c.heads[:max(0, len(c.heads)-1)] {
+		revision, _, isHead := logname.ParseMark(logname.HeadDir, name)
+		next, _, _ := logname.ParseMark(logname.HeadDir, c.heads[i+1])
+		continues := func(s query.Span) bool { return s.First <= revision+1 && revision+1 <= s.Last }
+		if !isHead || revision == next || revision < first || slices.ContainsFunc(logged, continues) {
+			names = append(names, name)
+		}
+	}
 	for _, w := range c.writers[:max(0, len(c.writers)-1)] {
 		names = append(names, w.name())
 	}

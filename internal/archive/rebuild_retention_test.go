@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/archive/report"
 )
 
-func TestUnusualPause(t *testing.T) {
+func TestUnusualPauses(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		tests     []int
@@ -18,8 +18,10 @@ func TestUnusualPause(t *testing.T) {
 		"no test yet":                   {now: 5},
 		"daily tests":                   {tests: []int{1, 2, 3}, now: 4},
 		"weekly tests":                  {tests: []int{1, 8, 15}, now: 22},
-		"the clock has jumped":          {tests: []int{1, 2, 3}, now: 104, want: 100},
-		"it stays wrong":                {tests: []int{1, 2, 3, 104, 105}, now: 106, want: 100},
+		"the clock has jumped":          {tests: []int{1, 2, 3}, now: 104, want: 101},
+		"it stays wrong":                {tests: []int{1, 2, 3, 104, 105}, now: 106, want: 101},
+		"it has jumped twice":           {tests: []int{1, 2, 3, 100}, now: 110, want: 107},
+		"no tests at weekends":          {tests: []int{1, 2, 5, 6}, now: 7},
 		"it was corrected":              {tests: []int{1, 2, 3, 104}, now: 4},
 		"the pause has left the window": {tests: []int{1, 100, 110, 120}, now: 130},
 	} {
@@ -27,7 +29,7 @@ func TestUnusualPause(t *testing.T) {
 		for _, n := range tt.tests {
 			tests = append(tests, day(n))
 		}
-		if got := unusualPause(tests, day(tt.now), 720*time.Hour); got != time.Duration(tt.want)*24*time.Hour {
+		if got := unusualPauses(tests, day(tt.now), 720*time.Hour); got != time.Duration(tt.want)*24*time.Hour {
 			t.Errorf("%s: got %s, want %d days", name, got, tt.want)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive/clock"
+	"github.com/quorate/quorate/internal/archive/logname"
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 )
@@ -141,7 +142,11 @@ func (l timeline) isNewest(ctx context.Context, revision int64) (came bool, err 
 // completeAt reports whether a revision was still the newest at the time, or later.
 func (l timeline) completeAt(revision int64) bool {
 	has := func(r int64, at time.Time) bool { return r == revision && !at.Before(l.t) }
-	return has(l.HeadRevision, l.Head) ||
+	isHead := func(name string) bool {
+		r, at, ok := logname.ParseMark(logname.HeadDir, name)
+		return ok && has(r, at) && !at.After(l.lastWritten()) // otherwise its clock was ahead
+	}
+	return has(l.HeadRevision, l.Head) || slices.ContainsFunc(l.heads, isHead) ||
 		slices.ContainsFunc(l.Moments, func(m report.Moment) bool { return has(m.Revision, m.Time) }) ||
 		slices.ContainsFunc(l.Segments, func(s Segment) bool { return has(s.Last, s.Until) })
 }

@@ -86,14 +86,17 @@ func (a *Archiver) repairAlways(ctx context.Context, lineage archive.Lineage) {
 		if r.Lineage != lineage.ID || time.Since(a.repairs.began) < repairPause {
 			continue
 		}
-		a.repairs.began = time.Now()
 		if r.Undescribed {
 			if err := a.describe(ctx, lineage); err != nil {
 				a.Log.Warn("cannot rewrite the description of the lineage", "error", err)
 			}
 		}
 		open := slices.IndexFunc(r.Holes, func(h report.Hole) bool { return h.Open })
-		if closed := a.fillAll(ctx, lineage, r.Lost); open < 0 || closed >= r.Holes[open].First {
+		closed := a.fillAll(ctx, lineage, r.Lost)
+		if open >= 0 || closed > 0 { // an old gap that cannot be filled must not delay the next repair
+			a.repairs.began = time.Now()
+		}
+		if open < 0 || closed >= r.Holes[open].First {
 			continue
 		}
 		select {
