@@ -26,9 +26,8 @@ import (
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/test/etcdtest"
+	"github.com/quorate/quorate/test/scope"
 )
-
-const yearMinor = "3.6"
 
 // year is a real etcd with its archive, and the client's record of what was written.
 type year struct {
@@ -69,11 +68,11 @@ type pastState struct {
 }
 
 func newYear(t *testing.T, random *rand.Rand) *year {
-	dir := etcdtest.Programs(t, yearMinor)
+	dir := etcdtest.Programs(t, scope.EtcdMinor())
 	y := &year{
 		t: t, random: random, bucket: &countingBucket{objects: map[string][]byte{}}, work: t.TempDir(),
 		programs: archive.Programs{Etcd: dir + "/etcd", Etcdutl: dir + "/etcdutl", FirstPort: etcdtest.Ports(t, 3)},
-		server:   etcdtest.Start(t, yearMinor, filepath.Join(t.TempDir(), "data")),
+		server:   etcdtest.Start(t, scope.EtcdMinor(), filepath.Join(t.TempDir(), "data")),
 		keys:     map[string]uint32{}, backups: map[string]pastState{},
 		overwritten: map[string]int{}, secretsIn: map[string][]string{},
 	}
@@ -234,7 +233,7 @@ func (y *year) backUp(name string) {
 // replaceCluster continues with a cluster that is restored from the archive.
 func (y *year) replaceCluster() {
 	y.must(y.restoreNewest())
-	y.server = etcdtest.Restore(y.t, yearMinor, y.restoredFile(), "--bump-revision=1000000000", "--mark-compacted")
+	y.server = etcdtest.Restore(y.t, scope.EtcdMinor(), y.restoredFile(), "--bump-revision=1000000000", "--mark-compacted")
 	y.client, y.lineage, y.secret = y.server.Client(), "", "" // the last state of a lineage is kept
 	y.write("restored", fmt.Sprint(y.day), time.Time{})
 }

@@ -91,7 +91,7 @@ test-interleavings: #- Run the backup programs against each other in 10,000 rand
 
 .PHONY: test-year
 test-year: bin/kube #- Live through 400 days of backups with real etcd (ARGS=-year-seed=N for another year)
-	bin/kube servers --quick --etcd= --kubernetes=$(KUBERNETES) bin/kubernetes
+	bin/kube servers --quick --etcd=newest --kubernetes=$(KUBERNETES) bin/kubernetes
 	go test ./cmd/quorate-archive -tags=integration -v -count=1 -timeout 5h -run '^TestYear$$' -days=400 -window=30 $(ARGS)
 
 .PHONY: test-sequences
