@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"sync"
 
 	"github.com/klauspost/compress/zstd"
 
@@ -30,11 +29,7 @@ type Visitor struct {
 // ReadSegment checks a segment's sum, then hands its content over. Nothing of a segment that is not what its name says
 // reaches the visitor, except what comes before the place where that shows.
 func ReadSegment(ctx context.Context, storage store.Store, s Segment, v Visitor) error {
-	content, err := fetchSegment(ctx, storage, s)
-	if err != nil {
-		return err
-	}
-	return visitSegment(content, s, v)
+	return readSegments(ctx, storage, []Segment{s}, func(int) Visitor { return v })
 }
 
 // fetchSegment brings a segment into memory, and checks its sum.
@@ -56,8 +51,8 @@ func fetchSegment(ctx context.Context, storage store.Store, s Segment) ([]byte, 
 	return b.Bytes(), nil
 }
 
-func visitSegment(content []byte, s Segment, v Visitor) error {
-	if err := decodeSegment(content, s, v); err != nil {
+func visitSegment(zip *zstd.Decoder, content []byte, s Segment, v Visitor) error {
+	if err := decodeSegment(zip, content, s, v); err != nil {
 		return fmt.Errorf("%s: %w", s.Name(), err)
 	}
 	if v.End != nil {
@@ -66,13 +61,13 @@ func visitSegment(content []byte, s Segment, v Visitor) error {
 	return nil
 }
 
-// decoders are reused, because a new one costs more than decoding a small segment.
-var decoders = sync.Pool{New: func() any {
+// newDecoder returns a decoder for any number of segments. Creating one costs more than decoding a small segment.
+func newDecoder() *zstd.Decoder {
 	zip, _ := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(maxSegment)) // both are valid
 	return zip
-}}
+}
 
-func decodeSegment(content []byte, s Segment, v Visitor) error {
+func decodeSegment(zip *zstd.Decoder, content []byte, s Segment, v Visitor) error {
 	if v.Times != nil {
 		unsure, err := timesOf(content, s)
 		if err != nil {
@@ -80,12 +75,9 @@ func decodeSegment(content []byte, s Segment, v Visitor) error {
 		}
 		v.Times(unsure)
 	}
-	zip := decoders.Get().(*zstd.Decoder)
-	defer decoders.Put(zip)
 	if err := zip.Reset(bytes.NewReader(content)); err != nil {
 		return fmt.Errorf("it is not a segment: %w", err)
 	}
-	defer func() { _ = zip.Reset(nil) }() // it only releases the content
 	d := segmentDecoder{in: bufio.NewReader(zip), segment: s, visitor: v}
 	magic := make([]byte, len(segmentMagic))
 	if _, err := io.ReadFull(d.in, magic); err != nil || string(magic) != segmentMagic {

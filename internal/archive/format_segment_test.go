@@ -53,7 +53,7 @@ func TestSegment_RoundTrip(t *testing.T) {
 			t.Fatalf("the name %s is read as %+v, want %+v", s.Name(), again, s)
 		}
 		var got []Revision
-		if err := decodeSegment(content, s, Visitor{Revision: func(r Revision) error {
+		if err := decodeSegment(newDecoder(), content, s, Visitor{Revision: func(r Revision) error {
 			got = append(got, r)
 			return nil
 		}}); err != nil {
@@ -102,7 +102,7 @@ func FuzzDecodeSegment(f *testing.F) {
 	f.Add(content)
 	f.Fuzz(func(t *testing.T, content []byte) {
 		revisions := 0
-		err := decodeSegment(content, s, Visitor{Revision: func(Revision) error {
+		err := decodeSegment(newDecoder(), content, s, Visitor{Revision: func(Revision) error {
 			revisions++
 			return nil
 		}})

@@ -73,10 +73,12 @@ func (a ahead) next(ctx context.Context) ([]byte, error) {
 func readSegments(ctx context.Context, storage store.Store, segments []Segment, visitor func(int) Visitor) error {
 	early, stop := readAhead(ctx, storage, segments)
 	defer stop()
+	zip := newDecoder()
+	defer zip.Close()
 	for i, s := range segments {
 		content, err := early.next(ctx)
 		if err == nil {
-			err = visitSegment(content, s, visitor(i))
+			err = visitSegment(zip, content, s, visitor(i))
 		}
 		if err != nil {
 			return err
