@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -8,6 +9,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/quorate/quorate/internal/archive/logname"
 	"github.com/quorate/quorate/internal/archive/store"
@@ -43,10 +46,7 @@ func Summarize(ctx context.Context, storage store.Store) error {
 	if err != nil {
 		return err
 	}
-	names := []string{deniedName}
-	if heads := slices.DeleteFunc(slices.Clone(c.heads), isSummary); len(heads) > 1 {
-		names = append(names, deniedDir+heads[0]+headsUntil+strings.TrimPrefix(heads[len(heads)-1], logname.HeadDir))
-	}
+	names := append([]string{deniedName}, c.headSummaries()...)
 	for _, s := range c.Sound().summaries() {
 		names = append(names, deniedDir+s.Name())
 	}
@@ -56,6 +56,20 @@ func Summarize(ctx context.Context, storage store.Store) error {
 		}
 	}
 	return nil
+}
+
+// headSummaries returns an object name for each run of heads that retention would delete.
+func (c Catalog) headSummaries() (names []string) {
+	c.heads = slices.DeleteFunc(slices.Clone(c.heads), isSummary)
+	outdated, from := sets.New(c.outdatedMarks(0)...), ""
+	for _, head := range c.heads {
+		if outdated.Has(head) {
+			from = cmp.Or(from, head)
+		} else if from != "" {
+			names, from = append(names, deniedDir+from+headsUntil+strings.TrimPrefix(head, logname.HeadDir)), ""
+		}
+	}
+	return names
 }
 
 // summaries returns one for each unbroken run of segments before the newest copy. The last segment stays in the

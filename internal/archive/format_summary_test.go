@@ -35,10 +35,11 @@ func TestSummarize_Format(t *testing.T) {
 	storage, before := summarized(t)
 	got := slices.DeleteFunc(slices.Sorted(maps.Keys(storage)), func(name string) bool { return !strings.HasPrefix(name, "denied/") })
 	want := []string{
-		"denied/deletes", "denied/head/0000000000000002-1767312000000-until-0000000000000007-1767744000000",
+		"denied/deletes", "denied/head/0000000000000002-1767312000000-until-0000000000000004-1767484800000",
+		"denied/head/0000000000000006-1767657600000-until-0000000000000007-1767744000000",
 		fmt.Sprintf("denied/log/0000000000000002-0000000000000003-1767312000000-1767398400000-summary%d.log.zst", segmentBytes(before.Segments[:2])),
 	}
-	if len(got) != 5 || !slices.Equal(got[:3], want) {
+	if len(got) != 6 || !slices.Equal(got[:4], want) {
 		t.Errorf("got %v, want %v and one more on each side of the gap", got, want)
 	}
 }
@@ -47,7 +48,7 @@ func TestSummarize_HidesNothing(t *testing.T) {
 	t.Parallel()
 	storage, before := summarized(t)
 	c, err := ReadCatalog(t.Context(), storage)
-	if err != nil || len(c.Segments) != 4 || len(c.heads) != 2 || !slices.Equal(c.Spans(), before.Spans()) {
+	if err != nil || len(c.Segments) != 4 || len(c.heads) != 4 || !slices.Equal(c.Spans(), before.Spans()) {
 		t.Fatalf("the catalog is %+v (%v), want fewer names and the spans %v", c, err, before.Spans())
 	}
 	if p, err := (history{Catalog: c, storage: storage}).at(t.Context(), day(2).Add(time.Hour)); err != nil || p.Path.Revision != 2 {

@@ -70,3 +70,20 @@ func TestCatalog_IdleMarksExpire(t *testing.T) {
 		t.Errorf("%v would be deleted, want %v", got, want)
 	}
 }
+
+func TestCatalog_HeadBeforeGap(t *testing.T) {
+	t.Parallel()
+	c := Catalog{Fulls: []Full{{Revision: 5, Taken: day(1)}, {Revision: 9, Taken: day(6)}}}
+	for _, h := range [][2]int{{5, 2}, {5, 4}, {9, 7}} {
+		c.addMark(logname.HeadDir, logname.Mark(logname.HeadDir, int64(h[0]), day(h[1])))
+	}
+	if got := c.outdatedMarks(5); !slices.Equal(got, c.heads[:1]) {
+		t.Errorf("%v would be deleted, want only the first head", got)
+	}
+	c.Fulls = append(c.Fulls, Full{Revision: 12, Taken: day(-300)}) // a later wrong clock does not matter
+	for n, want := range map[int]bool{3: true, 5: false} {
+		if got := (timeline{Catalog: c, t: day(n)}).completeAt(5); got != want {
+			t.Errorf("revision 5 is known to be the newest on day %d: %t", n, got)
+		}
+	}
+}

@@ -142,9 +142,10 @@ func (l timeline) isNewest(ctx context.Context, revision int64) (came bool, err 
 // completeAt reports whether a revision was still the newest at the time, or later.
 func (l timeline) completeAt(revision int64) bool {
 	has := func(r int64, at time.Time) bool { return r == revision && !at.Before(l.t) }
+	next := slices.IndexFunc(l.Fulls, func(f Full) bool { return f.Revision > revision })
 	isHead := func(name string) bool {
 		r, at, ok := logname.ParseMark(logname.HeadDir, name)
-		return ok && has(r, at) && !at.After(l.lastWritten()) // otherwise its clock was ahead
+		return ok && has(r, at) && next >= 0 && at.Before(l.Fulls[next].Taken) // otherwise its clock was ahead
 	}
 	return has(l.HeadRevision, l.Head) || slices.ContainsFunc(l.heads, isHead) ||
 		slices.ContainsFunc(l.Moments, func(m report.Moment) bool { return has(m.Revision, m.Time) }) ||
