@@ -12,7 +12,7 @@ const (
 	maxWrites = 3
 	// forgetAfter keeps occasional changes by hand from adding up to a conflict.
 	forgetAfter = 24 * time.Hour
-	// exclusivePause is how long an exclusive field is left to another owner. These protect the quorum and the clients,
+	// exclusivePause is how long an exclusive field is left to another owner. These decide whom clients reach,
 	// so they must not stay wrong after the other owner has stopped.
 	exclusivePause = 5 * time.Minute
 )
@@ -31,13 +31,15 @@ type writes struct {
 }
 
 // concede returns the wanted object with the live values of the fields that someone else keeps changing.
+// Invariant: what protects the quorum from evictions, or the members from other Pods, is never conceded.
 func (k *Keeper) concede(live, wanted client.Object) client.Object {
+	protects := KindOf(live) == "PodDisruptionBudget" || KindOf(live) == "NetworkPolicy"
 	conceded := false
 	content := resolve("", treeOf(live), treeOf(wanted), func(path string, has, wants any) any {
 		id := fieldID{live.GetUID(), describe(live), path}
 		w := k.writes[id]
 		if w.count < maxWrites || w.valueHash != hashOf(wants) ||
-			isExclusive(live, path) && k.now.Sub(w.last) >= exclusivePause {
+			isExclusive(live, path) && (protects || k.now.Sub(w.last) >= exclusivePause) {
 			return wants
 		}
 		w.contested, conceded = k.now, true

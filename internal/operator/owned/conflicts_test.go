@@ -7,6 +7,8 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -101,5 +103,25 @@ func TestKeep_ExclusiveFieldIsOnlyPaused(t *testing.T) {
 	narrow(c.live)
 	if c.play(time.Minute, leaveAlone, 1); len(c.live.Spec.Selector) != 1 || c.Overridden() != "" {
 		t.Errorf("the selector is %v, and the status would say %q", c.live.Spec.Selector, c.Overridden())
+	}
+}
+
+func TestKeep_ProtectionIsNeverConceded(t *testing.T) {
+	for desired, weakened := range map[client.Object]client.Object{
+		parse[policyv1.PodDisruptionBudget](t, "{spec: {minAvailable: 2}}"):      parse[policyv1.PodDisruptionBudget](t, "{spec: {minAvailable: 0}}"),
+		parse[networkingv1.NetworkPolicy](t, "{spec: {policyTypes: [Ingress]}}"): parse[networkingv1.NetworkPolicy](t, "{spec: {policyTypes: [Egress]}}"),
+	} {
+		Record(desired)
+		weakened.SetAnnotations(desired.GetAnnotations())
+		keeper, reverts := Keeper{}, 0
+		for i := range 10 {
+			weakened.SetResourceVersion(strings.Repeat("1", i))
+			if _, err := keeper.Keep(weakened, desired, func(_, _ client.Object) error { reverts++; return nil }); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if reverts != 10 {
+			t.Errorf("%d of 10 changes to a %s were reverted", reverts, KindOf(desired))
+		}
 	}
 }
