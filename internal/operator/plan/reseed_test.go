@@ -2,6 +2,7 @@ package plan_test
 
 import (
 	"testing"
+	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -215,7 +216,10 @@ func TestReseed_ReplacesCAs(t *testing.T) {
 		return steps.SetAuthority{Side: side, Change: steps.ReplaceCA, Why: "the quorum was lost"}
 	}
 	scenarios{
-		"the peers' first":   {cluster: fenced(), step: replace(state.PeerSide)},
+		"the peers' first": {cluster: fenced(), step: replace(state.PeerSide)},
+		"not with a wrong clock": {
+			cluster: fenced().With(func(c *state.Cluster) { c.ClockSkew = 8 * time.Hour }), blocked: []string{"Recovering: clock"},
+		},
 		"then the clients'":  {cluster: fenced().Record(state.PeerSide, made), step: replace(state.ClientSide)},
 		"and then it starts": {cluster: fenced().Record(state.PeerSide, made).Record(state.ClientSide, made), step: steps.SwitchCluster{ReseedID: loss.ID}},
 	}.run(t)

@@ -16,7 +16,7 @@ import (
 )
 
 // Reconcile reconciles the CAs, the certificates that they sign, and the members' CA bundle.
-// While the clock is in doubt, it issues nothing and changes no CA, because the members could reject the result.
+// While the clock is in doubt, it issues nothing and rotates no CA, because the members could reject the result.
 func Reconcile(w *planner.Planner) {
 	if w.Cluster.TLS == nil {
 		return
@@ -24,10 +24,8 @@ func Reconcile(w *planner.Planner) {
 	if metadata.TLSMode(w.Cluster.Object) == v1alpha1.TLSCertManager {
 		w.Ensure(steps.RequestCertificates{})
 	}
-	if w.Cluster.ClockSkew == 0 {
-		rotateCA(w, state.PeerSide)
-		rotateCA(w, state.ClientSide)
-	}
+	rotateCA(w, state.PeerSide)
+	rotateCA(w, state.ClientSide)
 	asked := renewalAsked(w)
 	for _, name := range state.CertificateNames() {
 		reconcileCertificate(w, name, asked)

@@ -26,6 +26,7 @@ func rotateCA(w *planner.Planner, side state.Side) {
 	switch {
 	case !a.Recorded || noPodTrustsCA(c, side):
 		establishCA(w, side, a)
+	case c.ClockSkew != 0:
 	case a.Next != nil:
 		introduceNextCA(w, side, a)
 	case a.Previous != nil && !urgent:
@@ -83,6 +84,7 @@ func establishCA(w *planner.Planner, side state.Side, a state.CAState) {
 		}
 	}
 	switch {
+	case c.ClockSkew != 0 && t.Managed:
 	case known > 0:
 		w.Ensure(steps.SetAuthority{Side: side, Change: change, Why: why})
 	case trusting == 0 && len(unreadablePods(c)) > 0:

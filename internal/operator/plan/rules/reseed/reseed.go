@@ -242,6 +242,11 @@ func replaceCAs(w *planner.Planner, r *state.Reseed) bool {
 	}
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
 		if a := t.CA(side); a.Recorded && a.Recovery != r.ID() {
+			if w.Cluster.ClockSkew != 0 { // a CA that is not valid yet would never be replaced
+				w.Report(reasons.Wait(v1alpha1.ReasonRecovering, "the new CAs are created once the clock is corrected").
+					Blocking(planner.Everything))
+				return true
+			}
 			w.Propose(planner.Creation, steps.SetAuthority{Side: side, Change: steps.ReplaceCA, Why: "the quorum was lost"},
 				v1alpha1.ReasonRecovering, "members and clients of the lost cluster must be locked out")
 			return true
