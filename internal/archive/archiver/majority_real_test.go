@@ -24,7 +24,6 @@ import (
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/etcdtest"
-	"github.com/quorate/quorate/test/scope"
 )
 
 // trio has the members a, b and c, behind Services with these names and a Service "client".
@@ -46,7 +45,7 @@ func newTrio(t *testing.T) *trio {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := &trio{Cluster: etcdtest.NewCluster(t, scope.EtcdMinor()), t: t, storage: storage}
+	c := &trio{Cluster: etcdtest.NewCluster(t, "3.6"), t: t, storage: storage} // only 3.6 can get stale voters
 	for _, name := range []string{"a", "b", "c"} {
 		c.Member(name).Flags = []string{"--unsafe-no-fsync", "--strict-reconfig-check=false"}
 	}
@@ -196,7 +195,7 @@ func (c *trio) wantDataOf(member string) {
 	if lineages, err := archive.Lineages(c.t.Context(), c.storage); len(lineages) != 1 {
 		c.t.Fatalf("got lineages %+v (%v), want one", lineages, err)
 	}
-	again, _ := restored(c.t, scope.EtcdMinor(), c.storage, archive.Target{})
+	again, _ := restored(c.t, "3.6", c.storage, archive.Target{})
 	if diff := cmp.Diff(everything(c.t, c.Client(member), 0), everything(c.t, again.Client(), 0)); diff != "" {
 		c.t.Error(diff)
 	}
