@@ -79,7 +79,7 @@ func (t Target) asked() string {
 func (p Point) Origin(t Target, now time.Time) salvage.Origin {
 	return salvage.Origin{
 		At: now.UTC(), Replaces: t.Replaces, Lineage: p.Lineage.ID, Revision: p.Path.Revision, Asked: t.asked(),
-		Supersedes: p.candidates,
+		Supersedes: p.known,
 	}
 }
 

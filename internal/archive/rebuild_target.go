@@ -52,8 +52,8 @@ type Point struct {
 
 	// held is what the lineage holds, for another path when an object of this one is damaged.
 	held Catalog
-	// candidates has the last revision of each lineage that was not superseded when the point was chosen.
-	candidates map[string]int64
+	// known has the last revision of each lineage in the folder when the point was chosen.
+	known map[string]int64
 }
 
 // String describes the state for users.
@@ -102,9 +102,9 @@ func findIn(ctx context.Context, all []history, t Target) (Point, error) {
 	for _, other := range all {
 		p.Highest = max(p.Highest, other.highest(), other.ParentRevision)
 	}
-	p.Lineage, p.held, p.candidates = h.Lineage, h.Catalog, map[string]int64{}
-	for _, other := range candidates(all) {
-		p.candidates[other.ID] = other.highest()
+	p.Lineage, p.held, p.known = h.Lineage, h.Catalog, map[string]int64{}
+	for _, other := range all {
+		p.known[other.ID] = other.highest()
 	}
 	return p, nil
 }

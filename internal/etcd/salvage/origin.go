@@ -35,8 +35,8 @@ type Origin struct {
 	Revision int64  `json:"revision,omitempty"`
 	// Asked is the recovery target of that restore, or "" for the newest state.
 	Asked string `json:"asked,omitempty"`
-	// Supersedes has the last revision of each lineage that could have been the newest in the folder that was restored
-	// from. Earlier releases do not record it.
+	// Supersedes has the last revision of each lineage in the folder that was restored from. Earlier releases
+	// do not record it.
 	Supersedes map[string]int64 `json:"supersedes,omitempty"`
 }
 
