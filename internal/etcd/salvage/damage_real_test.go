@@ -182,7 +182,7 @@ func TestManualSalvage_WorksOrFails(t *testing.T) {
 }
 
 func TestSalvage_RejectedTransactionStaysRejected(t *testing.T) {
-	w := newWorld(t, scope.EtcdMinor())
+	w := newWorld(t, "3.6") // 3.7 does not have the bug
 	w.voters = 1
 	w.Start("a", w.InitialCluster("a"), "--backend-batch-interval=1h")
 	keys := w.write("a", 1)
