@@ -27,8 +27,8 @@ func Merge(ctx context.Context, storage store.Store, before time.Time) (merged i
 
 func mergeAll(ctx context.Context, storage store.Store, before time.Time) (merged int, err error) {
 	c, err := ReadCatalog(ctx, storage)
-	if err == nil && c.deniesDeletes {
-		err = storage.Delete(ctx, deniedName) // while that fails, merging would only store everything twice
+	if err == nil {
+		c, err = c.deleteSummaries(ctx, storage) // while that fails, merging would only store everything twice
 	}
 	if err != nil {
 		return 0, err
@@ -74,7 +74,7 @@ func (c Catalog) mergeable(before time.Time) [][]Segment {
 // with its copy, and where the clock went back, so that the names show that.
 func (c Catalog) continues(s, next Segment) bool {
 	return s.Last > 0 && next.First == s.Last+1 && !isFuture(s.Until, next.From) &&
-		!slices.ContainsFunc(c.Fulls, func(f Full) bool { return s.Last <= f.Revision && f.Revision < next.Last })
+		!slices.ContainsFunc(c.Fulls, func(f Full) bool { return s.First <= f.Revision && f.Revision < next.Last })
 }
 
 func merge(ctx context.Context, storage store.Store, group []Segment) error {

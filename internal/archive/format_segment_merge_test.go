@@ -76,3 +76,12 @@ func TestMerge_ReadersThatListedBefore(t *testing.T) {
 		t.Errorf("the archiver reads %v, %v from its last segment", read, err)
 	}
 }
+
+// With autoCompaction, each copy is built at the last compaction, which lies in a segment that was just merged.
+func TestMerge_SegmentWithACopyStopsGrowing(t *testing.T) {
+	t.Parallel()
+	c := Catalog{Fulls: []Full{{Revision: 22}}, Segments: []Segment{{First: 2, Last: 23}, {First: 24, Last: 24}, {First: 25, Last: 25}}}
+	if groups := c.mergeable(day(9)); len(groups) != 1 || groups[0][0].First != 24 {
+		t.Errorf("got the groups %v, so yesterday's values would never expire", groups)
+	}
+}

@@ -58,6 +58,25 @@ func Summarize(ctx context.Context, storage store.Store) error {
 	return nil
 }
 
+// deleteSummaries undoes Summarize if the store accepts deletes again, and returns the catalog with the real objects.
+func (c Catalog) deleteSummaries(ctx context.Context, storage store.Store) (Catalog, error) {
+	if !c.deniesDeletes {
+		return c, nil
+	}
+	for _, name := range slices.Concat(namesOf(c.Segments), c.heads) {
+		if !isSummary(name) {
+			continue
+		}
+		if err := storage.Delete(ctx, deniedDir+name); err != nil {
+			return c, err
+		}
+	}
+	if err := storage.Delete(ctx, deniedName); err != nil {
+		return c, err
+	}
+	return ReadCatalog(ctx, storage)
+}
+
 // headSummaries returns an object name for each run of heads that retention would delete.
 func (c Catalog) headSummaries() (names []string) {
 	c.heads = slices.DeleteFunc(slices.Clone(c.heads), isSummary)

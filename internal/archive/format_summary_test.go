@@ -66,3 +66,16 @@ func TestSummarize_HidesNothing(t *testing.T) {
 		t.Errorf("after a restore test has read the old log (%v), the report has %+v", err, r.Storage)
 	}
 }
+
+func TestMerge_DeletesSummariesOnceItCan(t *testing.T) {
+	t.Parallel()
+	storage, _ := summarized(t)
+	if merged, err := Merge(t.Context(), storage, day(9)); err != nil || merged != 2 {
+		t.Errorf("merged %d segments (%v), want the two behind the first summary", merged, err)
+	}
+	for name := range storage {
+		if strings.HasPrefix(name, deniedDir) {
+			t.Errorf("%s is left", name)
+		}
+	}
+}

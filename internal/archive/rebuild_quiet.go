@@ -29,8 +29,9 @@ func (s *StillWritten) Error() string {
 // the meantime, the error is StillWritten. With several candidates it does not wait, because Find refuses them anyway.
 func AwaitQuiet(ctx context.Context, storage store.Store) error {
 	var before *history
-	began := time.Now()
+	var began time.Time
 	for {
+		listed := time.Now()
 		all, err := histories(ctx, storage)
 		if err != nil {
 			return err
@@ -40,8 +41,11 @@ func AwaitQuiet(ctx context.Context, storage store.Store) error {
 			return nil
 		}
 		h := newest[0]
-		// The archiver's clock may have been ahead, so one silence on this timer is enough.
-		left := min(h.activeUntil().Sub(clock.Now(ctx)), h.longestSilence()-time.Since(began))
+		if before == nil {
+			began, listed = time.Now(), time.Now()
+		}
+		// The archiver's clock may have been ahead, so one silence between two listings is enough.
+		left := min(h.activeUntil().Sub(clock.Now(ctx)), h.longestSilence()-listed.Sub(began))
 		if before != nil && h.grewSince(*before) && clock.Now(ctx).Before(h.activeUntil()) {
 			return &StillWritten{Lineage: h.Lineage}
 		}

@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"testing"
@@ -68,6 +69,26 @@ func TestAwaitQuiet_WaitsOnlyForRunningArchiver(t *testing.T) {
 			})
 		})
 	}
+}
+
+// slowlyListed has an archiver that stores a head during each listing.
+type slowlyListed struct{ store.Store }
+
+func (s slowlyListed) List(ctx context.Context, prefix string, skip store.Skip) ([]store.Object, error) {
+	time.Sleep(2 * time.Minute)
+	if err := s.Create(ctx, "19990101-000000-a/"+logname.Mark(logname.HeadDir, 7, time.Now()), strings.NewReader("x")); err != nil {
+		return nil, err
+	}
+	return s.Store.List(ctx, prefix, skip)
+}
+
+func TestAwaitQuiet_SlowListingIsNoSilence(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		if err := AwaitQuiet(t.Context(), slowlyListed{stored(t, nil)}); !errors.As(err, new(*StillWritten)) {
+			t.Errorf("got the error %v, although the archiver is running", err)
+		}
+	})
 }
 
 func TestFind_EmptyOnlyWithoutHistory(t *testing.T) {

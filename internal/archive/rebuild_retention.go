@@ -59,8 +59,8 @@ func unusualPauses(tests []time.Time, now time.Time, window time.Duration) (tota
 		}
 	}
 	usual := max(longDay, min(longWeekend, window/2))
-	if len(pauses) > 1 {
-		median := slices.Sorted(slices.Values(pauses))[(len(pauses)-1)/2]
+	if recent := pauses[:min(len(pauses), 5)]; len(recent) > 1 { // the schedule may have changed
+		median := slices.Sorted(slices.Values(recent))[(len(recent)-1)/2]
 		usual = max(usual, 2*median)
 	}
 	for _, pause := range pauses {
@@ -125,7 +125,7 @@ func (c Catalog) expired(proofs []report.Proof, begin, now time.Time) []string {
 		}
 	}
 	for _, p := range proofs {
-		if p.Revision < first.Revision && !slices.Contains(kept, p.Full) || isOutdated(p, proofs, begin, now) {
+		if p.Revision < first.Revision && !slices.Contains(kept, p.Full) || isOutdated(p, proofs, begin) {
 			names = append(names, proofName(p))
 		}
 	}
@@ -143,9 +143,9 @@ func (c Catalog) expired(proofs []report.Proof, begin, now time.Time) []string {
 	return append(names, c.outdatedMarks(first.Revision)...)
 }
 
-// isOutdated reports whether a proof has a wrong date, or the same copy passed another test by a time.
-func isOutdated(p report.Proof, proofs []report.Proof, by, now time.Time) bool {
-	return isFuture(p.At, now) || slices.ContainsFunc(proofs, func(later report.Proof) bool {
+// isOutdated reports whether the same copy passed another test by a time.
+func isOutdated(p report.Proof, proofs []report.Proof, by time.Time) bool {
+	return slices.ContainsFunc(proofs, func(later report.Proof) bool {
 		return later.Full == p.Full && later.At.After(p.At) && !later.At.After(by)
 	})
 }

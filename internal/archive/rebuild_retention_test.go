@@ -18,6 +18,7 @@ func TestUnusualPauses(t *testing.T) {
 		"no test yet":                   {now: 5},
 		"daily tests":                   {tests: []int{1, 2, 3}, now: 4},
 		"weekly tests":                  {tests: []int{1, 8, 15}, now: 22},
+		"the schedule became weekly":    {tests: []int{1, 2, 3, 4, 5, 6, 7, 14, 21}, now: 28},
 		"the clock has jumped":          {tests: []int{1, 2, 3}, now: 104, want: 101},
 		"it stays wrong":                {tests: []int{1, 2, 3, 104, 105}, now: 106, want: 101},
 		"it has jumped twice":           {tests: []int{1, 2, 3, 100}, now: 110, want: 107},
@@ -68,6 +69,9 @@ func TestCatalog_IdleMarksExpire(t *testing.T) {
 	want := []string{proofName(proofs[0]), logname.Mark(momentDir, 7, day(1))}
 	if got := c.expired(proofs, day(3), day(5)); !slices.Equal(got, want) {
 		t.Errorf("%v would be deleted, want %v", got, want)
+	}
+	if got := c.expired(proofs, day(-302), day(-300)); len(got) > 0 {
+		t.Errorf("a clock that is behind would delete %v", got)
 	}
 }
 
