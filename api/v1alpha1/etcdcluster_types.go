@@ -85,7 +85,7 @@ type EtcdClusterSpec struct {
 	Replicas *int32 `json:"replicas,omitempty"`
 
 	// version is the etcd version, as MAJOR.MINOR.PATCH without a leading "v". If unset, a new cluster gets the
-	// operator's default, and an existing one stays on the version that it runs.
+	// operator's default, a restored one its backup's minor version, and an existing one stays on its version.
 	// +optional
 	// +kubebuilder:validation:MaxLength=64
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[0-9]+[.][0-9]+[.][0-9]+$')",message="version must be a full etcd release number without a leading 'v', in the form MAJOR.MINOR.PATCH"

@@ -7,8 +7,8 @@ import (
 
 // MaintenanceSpec configures defragmentation and the response to a NOSPACE alarm.
 type MaintenanceSpec struct {
-	// window restricts defragmentation to a maintenance window. If unset, it can run at any time. A NOSPACE alarm is
-	// always handled immediately.
+	// window restricts defragmentation and the daily hash check to a maintenance window. If unset, they can run at any
+	// time. A NOSPACE alarm is always handled immediately.
 	// +optional
 	Window *MaintenanceWindow `json:"window,omitempty"`
 

@@ -1101,8 +1101,8 @@ spec:
                     type: integer
                   window:
                     description: |-
-                      window restricts defragmentation to a maintenance window. If unset, it can run at any time. A NOSPACE alarm is
-                      always handled immediately.
+                      window restricts defragmentation and the daily hash check to a maintenance window. If unset, they can run at any
+                      time. A NOSPACE alarm is always handled immediately.
                     properties:
                       duration:
                         description: duration is the length of the window, from 1m
@@ -4358,7 +4358,7 @@ spec:
               version:
                 description: |-
                   version is the etcd version, as MAJOR.MINOR.PATCH without a leading "v". If unset, a new cluster gets the
-                  operator's default, and an existing one stays on the version that it runs.
+                  operator's default, a restored one its backup's minor version, and an existing one stays on its version.
                 example: MAJOR.MINOR.PATCH
                 maxLength: 64
                 oneOf:

@@ -15,7 +15,7 @@ type EtcdClusterSpecApplyConfiguration struct {
 	// scaling adds or removes one member at a time. To stop all members, set hibernated.
 	Replicas *int32 `json:"replicas,omitempty"`
 	// version is the etcd version, as MAJOR.MINOR.PATCH without a leading "v". If unset, a new cluster gets the
-	// operator's default, and an existing one stays on the version that it runs.
+	// operator's default, a restored one its backup's minor version, and an existing one stays on its version.
 	Version *string `json:"version,omitempty"`
 	// image configures the etcd container image.
 	Image *ImageSpecApplyConfiguration `json:"image,omitempty"`

@@ -7,8 +7,8 @@ package v1alpha1
 //
 // MaintenanceSpec configures defragmentation and the response to a NOSPACE alarm.
 type MaintenanceSpecApplyConfiguration struct {
-	// window restricts defragmentation to a maintenance window. If unset, it can run at any time. A NOSPACE alarm is
-	// always handled immediately.
+	// window restricts defragmentation and the daily hash check to a maintenance window. If unset, they can run at any
+	// time. A NOSPACE alarm is always handled immediately.
 	Window *MaintenanceWindowApplyConfiguration `json:"window,omitempty"`
 	// defragmentation reclaims the space that deleted and compacted data leaves in the database files. Enabled by
 	// default.
