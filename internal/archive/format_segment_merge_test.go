@@ -85,3 +85,15 @@ func TestMerge_SegmentWithACopyStopsGrowing(t *testing.T) {
 		t.Errorf("got the groups %v, so yesterday's values would never expire", groups)
 	}
 }
+
+// A segment that spans copies would keep its oldest values until its newest ones expire.
+func TestMergeable_EndsAtEachCopy(t *testing.T) {
+	t.Parallel()
+	c := Catalog{
+		Fulls:    []Full{{Revision: 1}, {Revision: 5}},
+		Segments: []Segment{{First: 2, Last: 3}, {First: 4, Last: 5}, {First: 6, Last: 7}, {First: 8, Last: 9}},
+	}
+	if got := c.mergeable(day(1)); len(got) != 2 || !slices.Equal(got[0], c.Segments[:2]) {
+		t.Errorf("the groups are %v, want one after each copy", got)
+	}
+}
