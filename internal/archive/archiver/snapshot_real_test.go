@@ -93,7 +93,7 @@ func TestFind_TimeBetweenSnapshots(t *testing.T) {
 	}
 	second := taken(t, c, minor, storage, true)
 	third := taken(t, c, minor, storage, true)
-	if second.Lineage.ID != first.Lineage.ID || third.Full != second.Full || !third.Time.After(second.Time) {
+	if second.Lineage.ID != first.Lineage.ID || !cmp.Equal(third.Full, second.Full) || !third.Time.After(second.Time) {
 		t.Errorf("got copies %+v, %+v and %+v, want one lineage, and the same state in the last two", first, second, third)
 	}
 	if diff := cmp.Diff(want, stateAt(t, minor, storage, archive.Target{Time: between})); diff != "" {
@@ -193,7 +193,7 @@ func TestExpire_KeepsNamedPoint(t *testing.T) {
 	if _, err := archive.Expire(t.Context(), inside, later, time.Hour); err != nil {
 		t.Fatal(err)
 	}
-	if _, catalog := catalogOf(t, storage); slices.ContainsFunc(catalog.Fulls, func(f archive.Full) bool { return f == point.Full }) {
+	if _, catalog := catalogOf(t, storage); slices.ContainsFunc(catalog.Fulls, func(f archive.Full) bool { return f.Name() == point.Full.Name() }) {
 		t.Error("the copy of a released point was not deleted")
 	}
 }
