@@ -118,13 +118,11 @@ func (y *year) checkReport(testBegan time.Time) {
 	}
 }
 
-// grace is how many days after the window an object may still exist.
-const grace = 4
-
 var secrets = regexp.MustCompile(`secret-\d{4}`)
 
 // checkExpiry searches the stored bytes, including the free pages of databases, for overwritten values.
 func (y *year) checkExpiry() {
+	const grace = 4 // days
 	if y.deniesDeletes || y.keeperClock != 0 {
 		return
 	}
@@ -152,14 +150,9 @@ func (y *year) checkExpiry() {
 	}
 }
 
-// checkCosts has limits that do not depend on the archive's age.
+// checkCosts has the same limits on every day.
 func (y *year) checkCosts() {
 	pages := max(*yearSegments, 1440)/1000 + 3 // one day's objects, and two jumps
-	for _, day := range y.allowedAgain {
-		if day >= y.day-*yearWindow-grace {
-			pages++ // one more jump, over the log of that period
-		}
-	}
 	for program, c := range y.costs {
 		if c.HeapMiB > 70 {
 			y.fail("%s needs %d MiB", program, c.HeapMiB)

@@ -83,8 +83,6 @@ func (y *year) live() {
 	y.bucket.change(func() { y.bucket.deniesDeletes = y.deniesDeletes })
 	if y.deniesDeletes {
 		y.lastDenied = y.day
-	} else if y.lastDenied > 0 && y.lastDenied == y.day-1 {
-		y.allowedAgain = append(y.allowedAgain, y.day)
 	}
 	if y.restored {
 		y.replaceCluster()

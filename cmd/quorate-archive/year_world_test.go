@@ -45,9 +45,7 @@ type year struct {
 	// offset turns the system's time into the true time of the test.
 	offset          atomic.Int64
 	day, lastDenied int
-	// allowedAgain are the days after each period without deletes.
-	allowedAgain []int
-	costs        map[string]cost
+	costs           map[string]cost
 
 	revision int64
 	// keys has the checksums of the current values, and states some of the earlier ones.
