@@ -83,15 +83,24 @@ func (l timeline) newestBy(ctx context.Context) (report.Moment, error) {
 	if last < 0 {
 		return newest, nil
 	}
-	s, now := l.Segments[last], clock.Now(ctx)
+	err := l.readTimes(ctx, last, note)
+	if errors.Is(err, ErrNoKey) && l.Segments[last].Last <= newest.Revision {
+		return newest, nil // its name says enough, and a later copy may have the state
+	}
+	return newest, err
+}
+
+// readTimes passes on the times in the segment at an index. It fails if the clock has shown the wanted time twice.
+func (l timeline) readTimes(ctx context.Context, index int, note func(revision int64, at time.Time)) error {
+	s, now := l.Segments[index], clock.Now(ctx)
 	isLater := func(at time.Time) bool { return at.After(l.t) && !isFuture(at, now) } // a future date is known to be wrong
-	for _, before := range l.Segments[:last] {
+	for _, before := range l.Segments[:index] {
 		if before.Last < s.First && isLater(before.Until) && before.Until.Sub(s.From) >= ClockStep {
-			return newest, clockWentBack(l.t, before.First, s.First)
+			return clockWentBack(l.t, before.First, s.First)
 		}
 	}
 	later := Revision{}
-	err := ReadSegment(ctx, l.storage, s, Visitor{Revision: func(r Revision) error {
+	return ReadSegment(ctx, l.storage, s, Visitor{Revision: func(r Revision) error {
 		if isLater(r.Time) && later.Number == 0 {
 			later = r
 		}
@@ -101,10 +110,6 @@ func (l timeline) newestBy(ctx context.Context) (report.Moment, error) {
 		note(r.Number, r.Time)
 		return nil
 	}})
-	if errors.Is(err, ErrNoKey) && s.Last <= newest.Revision {
-		return newest, nil // its name says enough, and a later copy may have the state
-	}
-	return newest, err
 }
 
 // errNotInLog means that the log lacks the following revision, so its time is unknown.

@@ -138,7 +138,7 @@ func parse(g *gate.Gate, args []string) (options, error) {
 	fs.BoolVar(&o.blockMetrics, "block-metrics", false, "keep the operator from port 2381 while a member is slow")
 	ports := fs.String("ports", portSeparate+","+portShared, "kinds of HTTP port, for throughput and planned")
 	planned := fs.String("planned", strings.Join(plannedNames(), ","), "comma-separated operations of the part planned")
-	fs.IntVar(&o.fragmented, "fragmented", 300, "megabytes in the database of the part cold, and of a planned defragmentation")
+	fs.IntVar(&o.fragmented, "fragmented", 300, "megabytes in the database of the parts cold and planned")
 	fs.StringVar(&o.json, "json", "bin/bench.json", "file for the results, below the checkout's top directory")
 	if err := g.Parse(fs, args); err != nil {
 		return o, err
