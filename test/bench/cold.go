@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"golang.org/x/sync/errgroup"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -37,7 +38,7 @@ func coldJobs() []planned {
 		{name: noJob, prepare: (*stage).fill, run: (*stage).stayIdle},
 		{name: "raft snapshot", run: (*stage).padLog},
 		{name: "scheduled snapshot", run: archiveWith("scheduled", `snapshots: {schedule: "0 3 1 1 *"}`)},
-		{name: "full copy and restore test", run: archiveWith("continuous", "interval: 10s")},
+		{name: "full copy", run: archiveWith("continuous", "interval: 10s")},
 		{name: defragmentation, prepare: (*stage).freeSpace, run: (*stage).defragmentAll},
 	}
 }
@@ -86,16 +87,21 @@ func (s *stage) stayIdle(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// padLog adds entries as the operator does for etcd 3.6, and enough for any default snapshot-count.
+// padLog adds entries as etcd.PadLog does, and enough for any default snapshot-count.
 func (s *stage) padLog(ctx context.Context) error {
-	leader, _, err := s.observer.leader(ctx)
-	for n := 0; n < 10_000 && err == nil; n++ {
-		_, err = leader.conn.maintenance.AlarmList(ctx)
+	members, err := s.observer.members(ctx)
+	if err != nil {
+		return err
 	}
-	return err
+	var requests errgroup.Group
+	requests.SetLimit(32 * len(members))
+	for n := range 10_000 {
+		requests.Go(func() error { _, err := members[n%len(members)].conn.maintenance.AlarmList(ctx); return err })
+	}
+	return requests.Wait()
 }
 
-// archiveWith creates an EtcdArchive, and waits until its first copy has passed the restore test.
+// archiveWith creates an EtcdArchive, and waits until its first copy is stored.
 func archiveWith(name, setting string) func(*stage, context.Context) error {
 	return func(s *stage, ctx context.Context) error {
 		err := errors.Join(
@@ -105,7 +111,7 @@ func archiveWith(name, setting string) func(*stage, context.Context) error {
   spec: {clusterName: %s, %s, destination: {volume: {claimName: %[1]s}}}}`, name, clusterName, setting))
 		if err == nil {
 			_, err = s.env.Run(ctx, s.env.Kubectl("--namespace="+s.observer.namespace, "wait", "etcdarchive/"+name,
-				"--for=condition=Proven", "--timeout="+s.options.timeout.String())...)
+				"--for=condition=Ready", "--timeout="+s.options.timeout.String())...)
 		}
 		return err
 	}

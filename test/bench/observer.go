@@ -131,7 +131,10 @@ func (o *observer) list(ctx context.Context) ([]corev1.Pod, error) {
 	if err := o.pods.List(ctx, &pods, client.InNamespace(o.namespace)); err != nil {
 		return nil, fmt.Errorf("list Pods: %w", err)
 	}
-	return pods.Items, nil
+	return slices.DeleteFunc(pods.Items, func(p corev1.Pod) bool {
+		_, isMember := metadata.ParseSlot(clusterName, p.Name)
+		return !isMember
+	}), nil
 }
 
 // cluster is the EtcdCluster as the cache has it. The baseline has none.
