@@ -125,7 +125,7 @@ func (c Catalog) expired(proofs []report.Proof, begin, now time.Time) []string {
 		}
 	}
 	for _, p := range proofs {
-		if p.Revision < first.Revision && !slices.Contains(kept, p.Full) || isOutdated(p, proofs, begin) {
+		if p.Revision < first.Revision && !slices.Contains(kept, p.Full) || isOutdated(p, proofs, begin, now) {
 			names = append(names, proofName(p))
 		}
 	}
@@ -143,9 +143,10 @@ func (c Catalog) expired(proofs []report.Proof, begin, now time.Time) []string {
 	return append(names, c.outdatedMarks(first.Revision)...)
 }
 
-// isOutdated reports whether the same copy passed another test by a time.
-func isOutdated(p report.Proof, proofs []report.Proof, by time.Time) bool {
-	return slices.ContainsFunc(proofs, func(later report.Proof) bool {
+// isOutdated reports whether a proof has a wrong date, or the same copy passed another test by a time.
+// Invariant: no proof from the future stays. If the clock jumped there again, it would look like a regular test.
+func isOutdated(p report.Proof, proofs []report.Proof, by, now time.Time) bool {
+	return isFuture(p.At, now) || slices.ContainsFunc(proofs, func(later report.Proof) bool {
 		return later.Full == p.Full && later.At.After(p.At) && !later.At.After(by)
 	})
 }

@@ -70,8 +70,8 @@ func TestCatalog_IdleMarksExpire(t *testing.T) {
 	if got := c.expired(proofs, day(3), day(5)); !slices.Equal(got, want) {
 		t.Errorf("%v would be deleted, want %v", got, want)
 	}
-	if got := c.expired(proofs, day(-302), day(-300)); len(got) > 0 {
-		t.Errorf("a clock that is behind would delete %v", got)
+	if got := c.expired(proofs, day(0), day(3)); !slices.Equal(got, []string{proofName(proofs[2])}) {
+		t.Errorf("%v would be deleted, want the proof from the future", got)
 	}
 }
 
