@@ -16,7 +16,7 @@ type beginning struct {
 	// origin is the stored record without the cluster and the time, or "" if there is none. In it, $ID, $CLUSTER and
 	// $END describe the previous history.
 	origin string
-	// bump is how far above the previous history the revisions begin. With 0, they begin anew.
+	// bump is how far above the previous history the revisions begin. With 0, they start over.
 	bump       int64
 	supersedes bool
 }

@@ -28,7 +28,7 @@ func VersionFollowsData(c *state.Cluster) bool {
 	return c.Object.Spec.Version == nil && !hasRun && DefaultVersion(c.Object, c.ImageRepository) == releases.Default
 }
 
-// AwaitsDataVersion reports whether a restore has yet to read the minor version of its backup.
+// AwaitsDataVersion reports whether a restore still needs to read the minor version of its backup.
 func AwaitsDataVersion(c *state.Cluster, r state.Reseed) bool {
 	return r.Kind() == state.KindRestore && !r.VersionFromData && VersionFollowsData(c)
 }
