@@ -14,7 +14,7 @@ var (
 			"authentication"),
 	})
 	AliasNotSwitched = row(Cause{
-		Reason: v1alpha1.ReasonAliasNotSwitched, Advisory: true, GracePeriod: applied, Runbook: "stuck-change",
+		Reason: v1alpha1.ReasonAliasNotSwitched, Advisory: true, GracePeriod: applied, Runbook: "conflicts",
 		Message: "Service %s is listed in spec.clientService.aliases, but the operator did not create it and it does not " +
 			"lead to this cluster, so its clients do not see this cluster's data",
 	})

@@ -47,10 +47,10 @@ var (
 	_ = row(Cause{Reason: v1alpha1.ReasonMemberLost, NeedsAction: true, Degrades: true, Runbook: "member-lost"})
 	_ = row(Cause{Reason: v1alpha1.ReasonVolumeWiped, NeedsAction: true, Degrades: true, Runbook: "member-lost"})
 	_ = row(Cause{Reason: v1alpha1.ReasonVolumeRebound, NeedsAction: true, Degrades: true, Runbook: "quorum-lost"})
-	_ = row(Cause{Reason: v1alpha1.ReasonWrongClusterID, NeedsAction: true, Degrades: true, Runbook: "stuck-change"})
+	_ = row(Cause{Reason: v1alpha1.ReasonWrongClusterID, NeedsAction: true, Degrades: true, Runbook: "conflicts"})
 
 	UnmanagedMember = row(Cause{
-		Reason: v1alpha1.ReasonUnmanagedMember, NeedsAction: true, Runbook: "stuck-change",
+		Reason: v1alpha1.ReasonUnmanagedMember, NeedsAction: true, Runbook: "conflicts",
 		Action: action("Check the peer URLs with etcdctl member list, and remove only members that were added by hand"),
 	})
 )
@@ -93,7 +93,7 @@ var (
 		Action: NotApplied.Action,
 	})
 	OwnershipConflict = row(Cause{
-		Reason: v1alpha1.ReasonOwnershipConflict, NeedsAction: true, GracePeriod: applied, Runbook: "stuck-change",
+		Reason: v1alpha1.ReasonOwnershipConflict, NeedsAction: true, GracePeriod: applied, Runbook: "conflicts",
 		Action: action("Find out what owns the conflicting object, then rename or delete that object, or use another name"),
 	})
 	_             = row(Cause{Reason: v1alpha1.ReasonVersionRefused, NeedsAction: true, Runbook: "stuck-change"})
@@ -104,13 +104,13 @@ var (
 		Action:  action("Correct spec.image or spec.version"),
 	})
 	RestoreRefused = row(Cause{
-		Reason: v1alpha1.ReasonRestoreRefused, NeedsAction: true, Runbook: "stuck-change",
+		Reason: v1alpha1.ReasonRestoreRefused, NeedsAction: true, Runbook: "restore-pending",
 		Action: action("Correct spec.restore, or remove it"),
 	})
 	// ArchiveNotApplied is RestoreRefused for a new cluster whose EtcdArchive may be next in the same set of manifests.
 	ArchiveNotApplied = RestoreRefused.after(applied)
 	RestoreFailed     = row(Cause{
-		Reason: "RestoreFailed", GracePeriod: applied, Runbook: "stuck-change",
+		Reason: "RestoreFailed", GracePeriod: applied, Runbook: "restore-pending",
 		Message: "no data has been changed, because the last attempt to restore the backup failed: %s",
 		Action: action("Check the object storage, its credentials, and that NetworkPolicies let the Pod reach it and " +
 			"DNS, or correct spec.restore. If you remove spec.restore, a new cluster starts empty"),
@@ -128,7 +128,7 @@ var (
 		Message: "the certificate in Secret %s, or a CA in its chain, has expired, so new connections fail",
 		Action:  CertificateProblem.Action,
 	})
-	_                 = row(Cause{Reason: v1alpha1.ReasonAuthRequired, NeedsAction: true, Runbook: "stuck-change"})
+	_                 = row(Cause{Reason: v1alpha1.ReasonAuthRequired, NeedsAction: true, Runbook: "conflicts"})
 	ClientsMustReload = row(Cause{
 		Reason: "ClientsMustReload", Runbook: "certificates",
 		Message: "the client CA is being replaced, and clients that do not reload Secret %s will lose access",

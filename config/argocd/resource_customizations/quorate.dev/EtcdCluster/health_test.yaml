@@ -25,7 +25,7 @@ tests:
   inputPath: testdata/paused.yaml
 - healthStatus:
     status: Degraded
-    message: 'nothing is restored, and no member is started: there is no EtcdArchive missing in this namespace. Create it, or set spec.restore.from.archive to the location of the backup; see https://github.com/quorate/quorate/blob/main/docs/runbooks/stuck-change.md#restorerefused'
+    message: 'nothing is restored, and no member is started: there is no EtcdArchive missing in this namespace. Create it, or set spec.restore.from.archive to the location of the backup; see https://github.com/quorate/quorate/blob/main/docs/runbooks/restore-pending.md#restorerefused'
   inputPath: testdata/restore_refused.yaml
 - healthStatus:
     status: Degraded

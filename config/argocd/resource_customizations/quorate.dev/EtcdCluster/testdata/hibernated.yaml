@@ -94,7 +94,7 @@ status:
   - message: 'publish the operator certificate: there is none'
     reason: CertificateRenewing
     time: '2026-12-21T08:06:58Z'
-  - message: 'Progressing is True: nothing is restored, and no member is started: there is no EtcdArchive missing in this namespace. Create it, or set spec.restore.from.archive to the location of the backup; see https://github.com/quorate/quorate/blob/main/docs/runbooks/stuck-change.md#restorerefused'
+  - message: 'Progressing is True: nothing is restored, and no member is started: there is no EtcdArchive missing in this namespace. Create it, or set spec.restore.from.archive to the location of the backup; see https://github.com/quorate/quorate/blob/main/docs/runbooks/restore-pending.md#restorerefused'
     reason: RestoreRefused
     time: '2026-12-21T08:06:58Z'
   - message: 'bootstrap 1 members of etcd 3.6.16: a new cluster of 1 members starts with etcd 3.6.16'
