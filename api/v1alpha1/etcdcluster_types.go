@@ -66,6 +66,7 @@ const DefaultMinReadySeconds = 10
 // +kubebuilder:validation:XValidation:rule="!has(self.etcd) || !has(self.etcd.quotaBackendBytes) || !has(self.storage.ephemeral) || !has(self.storage.ephemeral.sizeLimit) || !isQuantity(string(self.etcd.quotaBackendBytes)) || !isQuantity(string(self.storage.ephemeral.sizeLimit)) || quantity(string(self.etcd.quotaBackendBytes)).compareTo(quantity(string(self.storage.ephemeral.sizeLimit))) <= 0",fieldPath=".etcd.quotaBackendBytes",message="quotaBackendBytes must not be above storage.ephemeral.sizeLimit: the kubelet would evict the member before etcd stops accepting writes"
 // +kubebuilder:validation:XValidation:rule="!(has(self.tls) && has(self.tls.mode) && self.tls.mode == 'Disabled') || (has(oldSelf.tls) && has(oldSelf.tls.mode) && oldSelf.tls.mode == 'Disabled')",fieldPath=".tls.mode",message="tls.mode cannot be changed to Disabled, because members that use TLS cannot go back to plain text: to serve clients without certificates, set tls.plainClients: true, or else create a new cluster and copy the data: https://github.com/quorate/quorate/blob/main/docs/operate/copy-data.md"
 // +kubebuilder:validation:XValidation:rule="!has(oldSelf.version) || has(self.version) || !has(self.image) || !has(self.image.digest)",fieldPath=".version",message="version cannot be removed while image.digest pins an image of it: remove image.digest as well, or keep both"
+// +kubebuilder:validation:XValidation:rule="!has(self.image) || !has(self.image.tag) || (has(self.version) && self.version in self.image.tag.findAll('[0-9]+[.][0-9]+[.][0-9]+'))",fieldPath=".image.tag",message="image.tag must contain spec.version: set and change both together, or use image.digest instead for an image whose tag names no release"
 // +kubebuilder:validation:XValidation:rule="!has(self.hibernated) || !self.hibernated || !has(self.storage.ephemeral)",fieldPath=".hibernated",message="a cluster with ephemeral storage cannot be hibernated, because its data would be deleted with its Pods: keep it running, or copy the data into a cluster with volumes"
 // +kubebuilder:validation:XValidation:rule="!has(self.restore) || !has(self.storage.ephemeral)",fieldPath=".restore",message="a cluster with ephemeral storage cannot be restored: use persistent volumes"
 // +kubebuilder:validation:XValidation:rule="!has(self.adopt) || !has(self.storage.ephemeral)",fieldPath=".adopt",message="a cluster with ephemeral storage cannot take over another one: use persistent volumes"
@@ -208,7 +209,7 @@ const (
 	PeerAddressesPodsOnly PeerAddresses = "PodsOnly"
 )
 
-// ImageSpec configures the etcd container image. The tag is always "v" followed by the version.
+// ImageSpec configures the etcd container image.
 type ImageSpec struct {
 	// repository is the image name without a tag or digest. Defaults to the operator's setting, normally
 	// gcr.io/etcd-development/etcd. Like the official image, it must have etcd, etcdctl and etcdutl (for recovery) in
@@ -216,8 +217,15 @@ type ImageSpec struct {
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=255
-	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]([-a-z0-9._:/]*[a-z0-9])?$') && !self.matches('.*:[^/]*$')",message="repository must be an image name without tag and digest, such as gcr.io/etcd-development/etcd"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]([-a-z0-9._:/]*[a-z0-9])?$') && !self.matches('.*:[^/]*$')",message="repository must be an image name without tag and digest, such as gcr.io/etcd-development/etcd: set those in image.tag and image.digest"
 	Repository *string `json:"repository,omitempty"`
+
+	// tag is the image tag. It must contain the version, so an upgrade changes both. Defaults to "v" and the version.
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=128
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[A-Za-z0-9_][-A-Za-z0-9_.]*$')",message="tag must consist of letters, digits, '_', '.' and '-': set a digest in image.digest"
+	Tag *string `json:"tag,omitempty"`
 
 	// digest pins the image, as "sha256:<64 hex digits>". It must match the version.
 	// +optional

@@ -1517,6 +1517,11 @@ func (in *ImageSpec) DeepCopyInto(out *ImageSpec) {
 		*out = new(string)
 		**out = **in
 	}
+	if in.Tag != nil {
+		in, out := &in.Tag, &out.Tag
+		*out = new(string)
+		**out = **in
+	}
 	if in.Digest != nil {
 		in, out := &in.Digest, &out.Digest
 		*out = new(string)

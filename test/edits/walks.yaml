@@ -151,6 +151,7 @@
       - sha256:1111111111111111111111111111111111111111111111111111111111111111
       - sha256:2222222222222222222222222222222222222222222222222222222222222222
     c.image.repository: [one.example/etcd, two.example/etcd]
+    c.image.tag: [3.6.18-0, 3.6.18-1]
     c.podTemplate.spec.priorityClassName: [NS, null]
     c.podTemplate.spec.runtimeClassName: [NS, null]
     c.podTemplate.spec.schedulerName: [one, two]

@@ -43,6 +43,8 @@ func refusedChanges() []changeCase {
 
 func acceptedChanges() []changeCase {
 	return []changeCase{
+		{name: "the version with the tag",
+			from: `{version: 3.6.16, image: {tag: 3.6.16-0}}`, to: `{version: 3.6.18, image: {tag: v3.6.18-fips}}`},
 		{name: "the version with the digest",
 			from: `{version: 3.6.16, image: {digest: "` + someDigest + `"}}`, to: `{}`},
 		{name: "the same volume in another unit", from: `{storage: {size: 1Gi}}`, to: `{storage: {size: 1024Mi}}`},

@@ -25,6 +25,7 @@ const (
 	wantLabels     = "labels of quorate.dev and app.kubernetes.io are reserved for the operator"
 	wantNotes      = "annotations of quorate.dev are reserved for the operator"
 	wantImageName  = "repository must be an image name without tag and digest"
+	wantTag        = "image.tag must contain spec.version"
 	wantDigest     = "digest must be 'sha256:' and 64 lower-case hexadecimal digits"
 )
 
@@ -139,6 +140,9 @@ func refusedSpecs() []specCase {
 			"spec.podTemplate.spec.resources.limits.example.com/gpu"},
 		{"an image with a tag", `{image: {repository: "gcr.io/etcd-development/etcd:v3.6.16"}}`, wantImageName},
 		{"an image with a digest", `{image: {repository: "gcr.io/etcd@sha256:0"}}`, wantImageName},
+		{"a tag without a version", `{image: {tag: 3.6.16-0}}`, wantTag},
+		{"a tag of another version", `{version: 3.6.16, image: {tag: 3.6.160-0}}`, wantTag},
+		{"a tag with a digest", `{version: 3.6.16, image: {tag: "3.6.16@sha256:0"}}`, "tag must consist of letters"},
 		{"a digest that is too short", `{image: {digest: "sha256:abc"}}`, "64 lower-case hexadecimal digits"},
 		{"a digest of another kind", `{image: {digest: "sha512:` + strings.Repeat("0", 64) + `"}}`, wantDigest},
 		{"a consent without quorumLossID", `{recovery: {confirmMissing: [demo-1]}}`, "quorumLossID"},

@@ -1002,10 +1002,20 @@ spec:
                     maxLength: 255
                     type: string
                     x-kubernetes-validations:
-                    - message: repository must be an image name without tag and digest,
-                        such as gcr.io/etcd-development/etcd
+                    - message: 'repository must be an image name without tag and digest,
+                        such as gcr.io/etcd-development/etcd: set those in image.tag
+                        and image.digest'
                       rule: self == '' || (self.matches('^[a-z0-9]([-a-z0-9._:/]*[a-z0-9])?$')
                         && !self.matches('.*:[^/]*$'))
+                  tag:
+                    description: tag is the image tag. It must contain the version,
+                      so an upgrade changes both. Defaults to "v" and the version.
+                    maxLength: 128
+                    type: string
+                    x-kubernetes-validations:
+                    - message: 'tag must consist of letters, digits, ''_'', ''.''
+                        and ''-'': set a digest in image.digest'
+                      rule: self == '' || (self.matches('^[A-Za-z0-9_][-A-Za-z0-9_.]*$'))
                 type: object
               inheritedMetadata:
                 description: |-
@@ -4418,6 +4428,12 @@ spec:
               rule: '!(has(oldSelf.version) && oldSelf.version != '''') || (has(self.version)
                 && self.version != '''') || !has(self.image) || !(has(self.image.digest)
                 && self.image.digest != '''')'
+            - fieldPath: .image.tag
+              message: 'image.tag must contain spec.version: set and change both together,
+                or use image.digest instead for an image whose tag names no release'
+              rule: '!has(self.image) || !(has(self.image.tag) && self.image.tag !=
+                '''') || ((has(self.version) && self.version != '''') && self.version
+                in self.image.tag.findAll(''[0-9]+[.][0-9]+[.][0-9]+''))'
             - fieldPath: .hibernated
               message: 'a cluster with ephemeral storage cannot be hibernated, because
                 its data would be deleted with its Pods: keep it running, or copy
@@ -5235,7 +5251,7 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
             type: object
-        title: EtcdCluster, schema revision 13
+        title: EtcdCluster, schema revision 14
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must be a DNS-1035 label (lower-case letters, digits

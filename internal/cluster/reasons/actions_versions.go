@@ -15,7 +15,7 @@ var (
 
 	UpgradeToPatch = action("Upgrade to %[1]s or later: kubectl -n %[2]s patch etcdclusters.quorate.dev %[3]s " +
 		`--type=merge -p '{"spec":{"version":"%[1]s"}}'`)
-	UpgradeWithDigest   = action("Set spec.version to %s, and spec.image.digest to the digest of that release")
+	UpgradeWithDigest   = action("Set spec.version to %s, and spec.image.digest or tag to match that release")
 	RevertVersionOrCopy = action(
 		"Set spec.version back, or copy the data into a new cluster (docs/operate/copy-data.md)")
 )

@@ -866,6 +866,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: repository
       type:
         scalar: string
+    - name: tag
+      type:
+        scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.InheritedMetadata
   map:
     fields:

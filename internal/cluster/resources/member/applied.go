@@ -53,8 +53,8 @@ func AsApplied(c *v1alpha1.EtcdCluster, version, applied string) bool {
 	return applied == AppliedOn(c, version, RecordedVolumeSize(applied))
 }
 
-// KeepImage returns the desired rendering of Applied with the Pod's current image. If the spec pins the digest of
-// another version's image, no other image is known for the Pod's own version.
+// KeepImage returns the desired rendering of Applied with the Pod's current image. If the spec pins another
+// version's image, no other image is known for the Pod's own version.
 func KeepImage(c *v1alpha1.EtcdCluster, desired, applied string) string {
 	now, err := decode(applied)
 	then, _ := decode(desired)
@@ -109,12 +109,9 @@ func applied(c *v1alpha1.EtcdCluster, version string, volumeSize int64) string {
 		template.Spec = orNil(spec.PodTemplate.Spec)
 	}
 	template.Metadata = orNil(&given)
-	if pinsAnother(c, version) {
-		spec.Image.Digest = nil
-	}
 	return encode(appliedSpec{
 		Version:     version,
-		Image:       orNil(spec.Image),
+		Image:       orNil(new(imageSpecFor(c, version))),
 		Etcd:        orNil(spec.Etcd),
 		PodTemplate: orNil(&template),
 		Ephemeral:   spec.Storage.Ephemeral,

@@ -94,7 +94,7 @@ func (s appliedSpec) reference() v1alpha1.ImageSpec {
 	if s.Image == nil {
 		return v1alpha1.ImageSpec{}
 	}
-	return v1alpha1.ImageSpec{Repository: s.Image.Repository, Digest: s.Image.Digest}
+	return v1alpha1.ImageSpec{Repository: s.Image.Repository, Tag: s.Image.Tag, Digest: s.Image.Digest}
 }
 
 func (s appliedSpec) pulling() v1alpha1.ImageSpec {
@@ -193,8 +193,8 @@ func withResources(applied, desired string) string {
 func withImage(applied, desired string) string {
 	return blend(applied, desired, func(s *appliedSpec, from appliedSpec) {
 		s.Version = from.Version
-		image := s.pulling()
-		image.Repository, image.Digest = from.reference().Repository, from.reference().Digest
+		image := from.reference()
+		image.PullPolicy, image.PullSecrets = s.pulling().PullPolicy, s.pulling().PullSecrets
 		s.Image = orNil(&image)
 	})
 }

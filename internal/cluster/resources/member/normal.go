@@ -20,6 +20,7 @@ func (s appliedSpec) normal() appliedSpec {
 	if s.Image != nil {
 		image := *s.Image
 		unset(&image.Repository, DefaultImageRepository)
+		unset(&image.Tag, "v"+s.Version)
 		unset(&image.PullPolicy, corev1.PullIfNotPresent)
 		s.Image = &image
 	}

@@ -20,6 +20,7 @@ import (
 // askingForNothing are the values equivalent to unset, for each field from which Pods are rendered.
 var askingForNothing = map[string][]string{
 	"image.repository":                           {`"gcr.io/etcd-development/etcd"`},
+	"image.tag":                                  {`"v3.6.16"`},
 	"image.digest":                               nil,
 	"image.pullPolicy":                           {`"IfNotPresent"`},
 	"image.pullSecrets":                          {`[]`},

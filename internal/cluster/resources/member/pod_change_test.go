@@ -200,3 +200,32 @@ func TestImage_RepositoryPrecedence(t *testing.T) {
 		})
 	}
 }
+
+func TestImage_Tag(t *testing.T) {
+	tagged := func(version, tag string) *v1alpha1.EtcdCluster {
+		c := spectest.Cluster()
+		c.Spec.Version, c.Spec.Image = &version, &v1alpha1.ImageSpec{Repository: new("etcd"), Tag: &tag}
+		return c
+	}
+	before, rebuilt, upgraded := tagged("3.6.16", "3.6.16-r5"), tagged("3.6.16", "3.6.16-r6"), tagged("3.7.5", "3.7.5-r0")
+	has := Applied(before, "3.6.16")
+	proven := Prove(Template(has, nil), Template(Applied(rebuilt, "3.6.16"), nil), state.Difference{Resources: true}, true)
+	for name, tc := range map[string]struct {
+		cluster *v1alpha1.EtcdCluster
+		want    string
+	}{
+		"the spec's version":                 {before, "etcd:3.6.16-r5"},
+		"never the image of another version": {upgraded, "etcd:3.6.16-r0"},
+		"the proven template keeps its tag":  {WithTemplate(upgraded, proven), "etcd:3.6.16-r6"},
+	} {
+		if got := imageOf(tc.cluster, "", "3.6.16"); got != tc.want {
+			t.Errorf("%s: the image is %s, want %s", name, got, tc.want)
+		}
+	}
+	if d := Compare(has, Applied(rebuilt, "3.6.16")); !d.Image || len(d.Recreate) > 0 {
+		t.Errorf("another build of the release does not change in place: %+v", d)
+	}
+	if d := Compare(has, KeepImage(upgraded, Applied(upgraded, "3.6.16"), has)); !d.None() {
+		t.Errorf("an upgrade that waits reaches a member through its tag: %+v", d)
+	}
+}

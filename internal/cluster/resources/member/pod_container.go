@@ -2,6 +2,7 @@ package member
 
 import (
 	"cmp"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -54,33 +55,44 @@ func container(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) 
 	}
 }
 
-// Image is the image of an etcd version: with the digest in the spec if that is of this version.
+// Image is the image of an etcd version: with the tag and digest in the spec if they are of this version.
 func Image(c *state.Cluster, version string) string {
 	return imageOf(c.Object, c.ImageRepository, version)
 }
 
 // imageOf prefers the repository in the spec, then the operator's default, and then the official one.
 func imageOf(c *v1alpha1.EtcdCluster, operators, version string) string {
-	repository, digest := cmp.Or(operators, DefaultImageRepository), ""
-	if spec := c.Spec.Image; spec != nil {
-		repository = ptr.Deref(spec.Repository, repository)
-		if !pinsAnother(c, version) {
-			digest = ptr.Deref(spec.Digest, digest)
-		}
-	}
-	image := repository + ":v" + version
-	if digest != "" {
-		image += "@" + digest
+	spec := imageSpecFor(c, version)
+	image := ptr.Deref(spec.Repository, cmp.Or(operators, DefaultImageRepository)) + ":" + ptr.Deref(spec.Tag, "v"+version)
+	if spec.Digest != nil {
+		image += "@" + *spec.Digest
 	}
 	return image
 }
 
-// pinsAnother reports whether the digest in the spec belongs to another version's image. Editing both is one change: an
-// upgrade that is rejected or waiting must not reach a member through the digest alone.
+// imageSpecFor returns spec.image as it applies to a version. Another version than the spec's has no known digest, and
+// presumably a tag of the same form.
+func imageSpecFor(c *v1alpha1.EtcdCluster, version string) v1alpha1.ImageSpec {
+	spec := ptr.Deref(c.Spec.Image, v1alpha1.ImageSpec{})
+	if pinsAnother(c, version) {
+		spec.Digest = nil
+		if spec.Tag != nil {
+			spec.Tag = new(strings.ReplaceAll(*spec.Tag, *c.Spec.Version, version))
+		}
+	}
+	return spec
+}
+
+// PinsImage reports whether the spec has a tag or a digest, which must change along with the version.
+func PinsImage(c *v1alpha1.EtcdCluster) bool {
+	return c.Spec.Image != nil && (c.Spec.Image.Tag != nil || c.Spec.Image.Digest != nil)
+}
+
+// pinsAnother reports whether the spec pins another version's image. Editing both is one change: an upgrade that is
+// rejected or waiting must not reach a member through the tag or digest alone.
 func pinsAnother(c *v1alpha1.EtcdCluster, version string) bool {
-	pinned := c.Spec.Image != nil && c.Spec.Image.Digest != nil
 	wanted := ptr.Deref(c.Spec.Version, "")
-	return pinned && wanted != "" && wanted != version
+	return PinsImage(c) && wanted != "" && wanted != version
 }
 
 // PullPolicy returns the image pull policy that the spec asks for, or the default.

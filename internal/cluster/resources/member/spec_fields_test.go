@@ -66,7 +66,7 @@ var everySpecField = []specEdits{
 		"podTemplate.spec.terminationGracePeriodSeconds": "90",
 	}},
 	{from: "{version: 3.6.0, image: {pullSecrets: [{name: a}]}}", to: map[string]string{
-		"image.digest": "sha256:" + strings.Repeat("a", 64), "image.pullSecrets.name": "b",
+		"image.digest": "sha256:" + strings.Repeat("a", 64), "image.tag": "3.6.0-0", "image.pullSecrets.name": "b",
 	}},
 	{from: "storage: {ephemeral: {sizeLimit: 1Gi}}", to: map[string]string{
 		"storage.ephemeral.medium": "Memory", "storage.ephemeral.sizeLimit": "2Gi",

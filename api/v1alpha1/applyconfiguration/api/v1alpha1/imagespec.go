@@ -9,12 +9,14 @@ import (
 // ImageSpecApplyConfiguration represents a declarative configuration of the ImageSpec type for use
 // with apply.
 //
-// ImageSpec configures the etcd container image. The tag is always "v" followed by the version.
+// ImageSpec configures the etcd container image.
 type ImageSpecApplyConfiguration struct {
 	// repository is the image name without a tag or digest. Defaults to the operator's setting, normally
 	// gcr.io/etcd-development/etcd. Like the official image, it must have etcd, etcdctl and etcdutl (for recovery) in
 	// its PATH.
 	Repository *string `json:"repository,omitempty"`
+	// tag is the image tag. It must contain the version, so an upgrade changes both. Defaults to "v" and the version.
+	Tag *string `json:"tag,omitempty"`
 	// digest pins the image, as "sha256:<64 hex digits>". It must match the version.
 	Digest *string `json:"digest,omitempty"`
 	// pullPolicy is the image pull policy. Defaults to IfNotPresent.
@@ -34,6 +36,14 @@ func ImageSpec() *ImageSpecApplyConfiguration {
 // If called multiple times, the Repository field is set to the value of the last call.
 func (b *ImageSpecApplyConfiguration) WithRepository(value string) *ImageSpecApplyConfiguration {
 	b.Repository = &value
+	return b
+}
+
+// WithTag sets the Tag field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Tag field is set to the value of the last call.
+func (b *ImageSpecApplyConfiguration) WithTag(value string) *ImageSpecApplyConfiguration {
+	b.Tag = &value
 	return b
 }
 

@@ -168,8 +168,3 @@ func NextMinor(v string) string {
 
 // missingMinPatch is the oldest release of its minor that may be upgraded, when the version is older than that.
 func missingMinPatch(v string) string { return releases.With(releases.Refuse).FixFor(v) }
-
-// PinsDigest reports whether the spec names one image, whatever the version.
-func PinsDigest(c *state.Cluster) bool {
-	return c.Object.Spec.Image != nil && c.Object.Spec.Image.Digest != nil
-}

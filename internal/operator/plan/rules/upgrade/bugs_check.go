@@ -6,8 +6,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/releases"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/plan/facts/versions"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
@@ -20,7 +20,7 @@ func CheckFixedBugs(c *state.Cluster, report planner.Reporter) {
 	}
 	fixed := releases.Of(state.Minor(c.Version()))
 	edit := reasons.UpgradeToPatch.With(fixed, c.Object.Namespace, c.Object.Name)
-	if versions.PinsDigest(c) {
+	if member.PinsImage(c.Object) {
 		edit = reasons.UpgradeWithDigest.With(fixed)
 	}
 	message := fmt.Sprintf("in etcd %s, %s", c.Version(), bugs[0].Effect) // the same edit fixes the others
