@@ -22,6 +22,8 @@ type ArchiveDestination struct {
 }
 
 // S3Destination is an S3 bucket.
+//
+// +kubebuilder:validation:XValidation:rule="!has(self.kmsKeyID) || has(self.serverSideEncryption) && self.serverSideEncryption == 'aws:kms'",fieldPath=".kmsKeyID",message="kmsKeyID needs serverSideEncryption: aws:kms"
 type S3Destination struct {
 	// bucket is the name of the bucket.
 	// +required
@@ -54,7 +56,29 @@ type S3Destination struct {
 	// rotated without a restart. If unset, the workload identity of serviceAccountName is used.
 	// +optional
 	CredentialsSecret *SecretName `json:"credentialsSecret,omitempty"`
+
+	// serverSideEncryption is the header x-amz-server-side-encryption of every upload, for a bucket policy that requires
+	// it: AES256 or aws:kms. If unset, the bucket's default encryption applies. A restore does not need it.
+	// +optional
+	ServerSideEncryption *ServerSideEncryption `json:"serverSideEncryption,omitempty"`
+
+	// kmsKeyID is the ID or ARN of the key for aws:kms. If unset, the storage chooses the key.
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=2048
+	KMSKeyID *string `json:"kmsKeyID,omitempty"`
 }
+
+// ServerSideEncryption is how S3 encrypts the objects that it stores.
+// +kubebuilder:validation:Enum=AES256;"aws:kms"
+type ServerSideEncryption string
+
+const (
+	// ServerSideEncryptionAES256 uses keys that S3 manages (SSE-S3).
+	ServerSideEncryptionAES256 ServerSideEncryption = "AES256"
+	// ServerSideEncryptionKMS uses a key of a key management service (SSE-KMS).
+	ServerSideEncryptionKMS ServerSideEncryption = "aws:kms"
+)
 
 // GCSDestination is a Google Cloud Storage bucket.
 type GCSDestination struct {

@@ -35,6 +35,12 @@ type EtcdClusterStatus struct {
 	// +optional
 	ClusterID *string `json:"clusterID,omitempty"`
 
+	// origin says where the cluster's first data came from, and when: an empty start, a restore, a recovery or a
+	// takeover. It changes with clusterID. The wording is not meant for programs.
+	// +optional
+	// +kubebuilder:validation:MaxLength=2048
+	Origin *string `json:"origin,omitempty"`
+
 	// version is the lowest etcd version among the members or, before any has started, the initial version.
 	// +optional
 	Version *string `json:"version,omitempty"`

@@ -174,8 +174,9 @@ type SecretsTLS struct {
 	Peer string `json:"peer,omitempty"`
 
 	// server is the Secret with the server certificate. It must allow server and client authentication and be valid for
-	// the names in status.endpoints, *.NAME-peers.NAMESPACE.svc, localhost and 127.0.0.1. Any client certificate that
-	// chains to its ca.crt grants access.
+	// the names in status.endpoints, *.NAME-peers.NAMESPACE.svc, localhost and 127.0.0.1. Also include the name of one
+	// more member, which joins during a replacement, such as NAME-3.NAMESPACE.svc for three replicas. Any client
+	// certificate that chains to its ca.crt grants access.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253

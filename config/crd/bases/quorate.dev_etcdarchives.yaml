@@ -255,6 +255,11 @@ spec:
                         - message: endpoint must be a URL that starts with https://
                             or http://
                           rule: self == '' || self.startsWith('https://') || self.startsWith('http://')
+                      kmsKeyID:
+                        description: kmsKeyID is the ID or ARN of the key for aws:kms.
+                          If unset, the storage chooses the key.
+                        maxLength: 2048
+                        type: string
                       prefix:
                         description: prefix is the path within the bucket. Leading
                           and trailing slashes are ignored.
@@ -264,9 +269,24 @@ spec:
                         description: region is the region of the bucket.
                         maxLength: 64
                         type: string
+                      serverSideEncryption:
+                        description: |-
+                          serverSideEncryption is the header x-amz-server-side-encryption of every upload, for a bucket policy that requires
+                          it: AES256 or aws:kms. If unset, the bucket's default encryption applies. A restore does not need it.
+                        enum:
+                        - AES256
+                        - aws:kms
+                        - ""
+                        type: string
                     required:
                     - bucket
                     type: object
+                    x-kubernetes-validations:
+                    - fieldPath: .kmsKeyID
+                      message: 'kmsKeyID needs serverSideEncryption: aws:kms'
+                      rule: '!(has(self.kmsKeyID) && self.kmsKeyID != '''') || (has(self.serverSideEncryption)
+                        && self.serverSideEncryption != '''') && self.serverSideEncryption
+                        == ''aws:kms'''
                   volume:
                     description: volume is a PersistentVolumeClaim (PVC). It has to
                       outlive the cluster, so prefer a separate storage system.
@@ -714,7 +734,7 @@ spec:
             type: object
         required:
         - spec
-        title: EtcdArchive, schema revision 5
+        title: EtcdArchive, schema revision 6
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must be a DNS-1035 label (lower-case letters, digits

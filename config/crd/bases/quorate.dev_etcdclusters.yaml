@@ -3482,6 +3482,12 @@ spec:
                                         with https:// or http://
                                       rule: self == '' || self.startsWith('https://')
                                         || self.startsWith('http://')
+                                  kmsKeyID:
+                                    description: kmsKeyID is the ID or ARN of the
+                                      key for aws:kms. If unset, the storage chooses
+                                      the key.
+                                    maxLength: 2048
+                                    type: string
                                   prefix:
                                     description: prefix is the path within the bucket.
                                       Leading and trailing slashes are ignored.
@@ -3491,9 +3497,24 @@ spec:
                                     description: region is the region of the bucket.
                                     maxLength: 64
                                     type: string
+                                  serverSideEncryption:
+                                    description: |-
+                                      serverSideEncryption is the header x-amz-server-side-encryption of every upload, for a bucket policy that requires
+                                      it: AES256 or aws:kms. If unset, the bucket's default encryption applies. A restore does not need it.
+                                    enum:
+                                    - AES256
+                                    - aws:kms
+                                    - ""
+                                    type: string
                                 required:
                                 - bucket
                                 type: object
+                                x-kubernetes-validations:
+                                - fieldPath: .kmsKeyID
+                                  message: 'kmsKeyID needs serverSideEncryption: aws:kms'
+                                  rule: '!(has(self.kmsKeyID) && self.kmsKeyID !=
+                                    '''') || (has(self.serverSideEncryption) && self.serverSideEncryption
+                                    != '''') && self.serverSideEncryption == ''aws:kms'''
                               volume:
                                 description: volume is a PersistentVolumeClaim (PVC).
                                   It has to outlive the cluster, so prefer a separate
@@ -3756,6 +3777,12 @@ spec:
                                         with https:// or http://
                                       rule: self == '' || self.startsWith('https://')
                                         || self.startsWith('http://')
+                                  kmsKeyID:
+                                    description: kmsKeyID is the ID or ARN of the
+                                      key for aws:kms. If unset, the storage chooses
+                                      the key.
+                                    maxLength: 2048
+                                    type: string
                                   prefix:
                                     description: prefix is the path within the bucket.
                                       Leading and trailing slashes are ignored.
@@ -3765,9 +3792,24 @@ spec:
                                     description: region is the region of the bucket.
                                     maxLength: 64
                                     type: string
+                                  serverSideEncryption:
+                                    description: |-
+                                      serverSideEncryption is the header x-amz-server-side-encryption of every upload, for a bucket policy that requires
+                                      it: AES256 or aws:kms. If unset, the bucket's default encryption applies. A restore does not need it.
+                                    enum:
+                                    - AES256
+                                    - aws:kms
+                                    - ""
+                                    type: string
                                 required:
                                 - bucket
                                 type: object
+                                x-kubernetes-validations:
+                                - fieldPath: .kmsKeyID
+                                  message: 'kmsKeyID needs serverSideEncryption: aws:kms'
+                                  rule: '!(has(self.kmsKeyID) && self.kmsKeyID !=
+                                    '''') || (has(self.serverSideEncryption) && self.serverSideEncryption
+                                    != '''') && self.serverSideEncryption == ''aws:kms'''
                               volume:
                                 description: volume is a PersistentVolumeClaim (PVC).
                                   It has to outlive the cluster, so prefer a separate
@@ -4289,8 +4331,9 @@ spec:
                       server:
                         description: |-
                           server is the Secret with the server certificate. It must allow server and client authentication and be valid for
-                          the names in status.endpoints, *.NAME-peers.NAMESPACE.svc, localhost and 127.0.0.1. Any client certificate that
-                          chains to its ca.crt grants access.
+                          the names in status.endpoints, *.NAME-peers.NAMESPACE.svc, localhost and 127.0.0.1. Also include the name of one
+                          more member, which joins during a replacement, such as NAME-3.NAMESPACE.svc for three replicas. Any client
+                          certificate that chains to its ca.crt grants access.
                         maxLength: 253
                         minLength: 1
                         type: string
@@ -4666,6 +4709,12 @@ spec:
                   status reflects.
                 format: int64
                 type: integer
+              origin:
+                description: |-
+                  origin says where the cluster's first data came from, and when: an empty start, a restore, a recovery or a
+                  takeover. It changes with clusterID. The wording is not meant for programs.
+                maxLength: 2048
+                type: string
               quorum:
                 description: quorum reports how many more members can fail before
                   the cluster loses quorum.
@@ -5251,7 +5300,7 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
             type: object
-        title: EtcdCluster, schema revision 14
+        title: EtcdCluster, schema revision 15
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must be a DNS-1035 label (lower-case letters, digits

@@ -607,6 +607,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: observedGeneration
       type:
         scalar: numeric
+    - name: origin
+      type:
+        scalar: string
     - name: quorum
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.QuorumStatus
@@ -1286,12 +1289,18 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: endpoint
       type:
         scalar: string
+    - name: kmsKeyID
+      type:
+        scalar: string
     - name: prefix
       type:
         scalar: string
     - name: region
       type:
         scalar: string
+    - name: serverSideEncryption
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.ServerSideEncryption
 - name: com.github.quorate.quorate.api.v1alpha1.SecretName
   map:
     fields:
@@ -1310,6 +1319,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: server
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.ServerSideEncryption
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.SlowCause
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.SlowMemberPolicy

@@ -24,6 +24,9 @@ type EtcdClusterStatusApplyConfiguration struct {
 	Selector *string `json:"selector,omitempty"`
 	// clusterID is etcd's cluster ID in hexadecimal. It does not change once the cluster has formed.
 	ClusterID *string `json:"clusterID,omitempty"`
+	// origin says where the cluster's first data came from, and when: an empty start, a restore, a recovery or a
+	// takeover. It changes with clusterID. The wording is not meant for programs.
+	Origin *string `json:"origin,omitempty"`
 	// version is the lowest etcd version among the members or, before any has started, the initial version.
 	Version *string `json:"version,omitempty"`
 	// leader is the name of the current leader. Unset if there is none.
@@ -113,6 +116,14 @@ func (b *EtcdClusterStatusApplyConfiguration) WithSelector(value string) *EtcdCl
 // If called multiple times, the ClusterID field is set to the value of the last call.
 func (b *EtcdClusterStatusApplyConfiguration) WithClusterID(value string) *EtcdClusterStatusApplyConfiguration {
 	b.ClusterID = &value
+	return b
+}
+
+// WithOrigin sets the Origin field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Origin field is set to the value of the last call.
+func (b *EtcdClusterStatusApplyConfiguration) WithOrigin(value string) *EtcdClusterStatusApplyConfiguration {
+	b.Origin = &value
 	return b
 }
 

@@ -2,6 +2,10 @@
 
 package v1alpha1
 
+import (
+	apiv1alpha1 "github.com/quorate/quorate/api/v1alpha1"
+)
+
 // S3DestinationApplyConfiguration represents a declarative configuration of the S3Destination type for use
 // with apply.
 //
@@ -20,6 +24,11 @@ type S3DestinationApplyConfiguration struct {
 	// credentialsSecret references a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. They can be
 	// rotated without a restart. If unset, the workload identity of serviceAccountName is used.
 	CredentialsSecret *SecretNameApplyConfiguration `json:"credentialsSecret,omitempty"`
+	// serverSideEncryption is the header x-amz-server-side-encryption of every upload, for a bucket policy that requires
+	// it: AES256 or aws:kms. If unset, the bucket's default encryption applies. A restore does not need it.
+	ServerSideEncryption *apiv1alpha1.ServerSideEncryption `json:"serverSideEncryption,omitempty"`
+	// kmsKeyID is the ID or ARN of the key for aws:kms. If unset, the storage chooses the key.
+	KMSKeyID *string `json:"kmsKeyID,omitempty"`
 }
 
 // S3DestinationApplyConfiguration constructs a declarative configuration of the S3Destination type for use with
@@ -73,5 +82,21 @@ func (b *S3DestinationApplyConfiguration) WithCASecret(value *SecretNameApplyCon
 // If called multiple times, the CredentialsSecret field is set to the value of the last call.
 func (b *S3DestinationApplyConfiguration) WithCredentialsSecret(value *SecretNameApplyConfiguration) *S3DestinationApplyConfiguration {
 	b.CredentialsSecret = value
+	return b
+}
+
+// WithServerSideEncryption sets the ServerSideEncryption field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ServerSideEncryption field is set to the value of the last call.
+func (b *S3DestinationApplyConfiguration) WithServerSideEncryption(value apiv1alpha1.ServerSideEncryption) *S3DestinationApplyConfiguration {
+	b.ServerSideEncryption = &value
+	return b
+}
+
+// WithKMSKeyID sets the KMSKeyID field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the KMSKeyID field is set to the value of the last call.
+func (b *S3DestinationApplyConfiguration) WithKMSKeyID(value string) *S3DestinationApplyConfiguration {
+	b.KMSKeyID = &value
 	return b
 }
