@@ -16,15 +16,17 @@ COPY controllers/ controllers/
 COPY internal/ internal/
 RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache/go-build \
     CGO_ENABLED=0 GOOS=$TARGETOS GOARCH=$TARGETARCH \
-    go build -trimpath -ldflags "-s -w -X main.version=$VERSION" -o /quorate . && \
+    go build -trimpath -ldflags "-s -w -X main.version=$VERSION" -o /image/quorate . && \
     CGO_ENABLED=0 GOOS=$TARGETOS GOARCH=$TARGETARCH \
-    go build -trimpath -ldflags "-s -w -X main.version=$VERSION" -o /quorate-archive ./cmd/quorate-archive
+    go build -trimpath -ldflags "-s -w -X main.version=$VERSION" -o /image/quorate-archive ./cmd/quorate-archive
+RUN install -d -m 1777 /image/tmp && \
+    install -D -m 644 /etc/ssl/certs/ca-certificates.crt /image/etc/ssl/certs/ca-certificates.crt
 
 FROM scratch
 LABEL org.opencontainers.image.title="quorate" \
       org.opencontainers.image.description="An operator for etcd on Kubernetes" \
       org.opencontainers.image.licenses="Apache-2.0"
-COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/ca-certificates.crt
-COPY --from=build /quorate /quorate-archive /
+# The same files as in the image of make pack. /tmp keeps its mode only if its parent is copied.
+COPY --from=build /image/ /
 USER 65532:65532
 ENTRYPOINT ["/quorate"]

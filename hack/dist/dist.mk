@@ -103,19 +103,32 @@ publish: release-version release-registry bin/release $(if $(SIGN),$(COSIGN)) ##
 		--charts $(CHARTS) --out $(WORK)/published
 	$(if $(SIGN),xargs $(COSIGN) sign --yes $(signer) < $(WORK)/published)
 	@printf '%s\n' 'Install it with Helm, or with $(DIST_DIR)/quorate.yaml:' \
-		'  helm upgrade --install quorate oci://$(CHARTS)/quorate --version $(CHART_VERSION) --namespace quorate-system --create-namespace'
+		'  helm upgrade --install quorate $(DIST_DIR)/quorate-$(CHART_VERSION).tgz --namespace quorate-system --create-namespace'
 
 NODE_ARCHITECTURES = $(shell $(KUBECTL) get nodes --selector kubernetes.io/os=linux --output 'jsonpath={..nodeInfo.architecture}')
 empty :=
 
-# It needs neither Helm nor Kustomize. The tag names the architectures, so that publish can still use the plain one.
+# It needs neither Helm nor Kustomize.
 .PHONY: quickstart
-quickstart: release-version release-registry bin/release ## Push the image for your nodes only, install it, and install the plugin (PROVIDER=current REGISTRY=registry.example/team)
+quickstart: release-version $(if $(REGISTRY),release-registry bin/release) ## Build the image for your nodes only, and install it and the plugin (PROVIDER=current; except on kind, REGISTRY=registry.example/team)
 	@[ '$(PROVIDER)' = current ] || { echo "Add PROVIDER=current to install on the cluster of your kubeconfig." >&2; exit 1; }
+ifeq ($(REGISTRY),)
+	@[[ "$$($(KUBECTL) config current-context)" = kind-* ]] || { \
+		echo "The current context is not a kind cluster, so add a registry, as in REGISTRY=registry.example/team" >&2; exit 1; }
+	$(KUBECTL) get nodes
+	$(MAKE) --no-print-directory --jobs=1 load deploy IMG=quorate.dev/quorate:$(VERSION) ARCH=$(firstword $(NODE_ARCHITECTURES))
+else
 	bin/release check $(REGISTRY)/quorate
 	$(MAKE) --no-print-directory quickstart-operator ARCHITECTURES='$(sort $(NODE_ARCHITECTURES))' WORK=bin/quickstart
+endif
+	$(MAKE) --no-print-directory install-plugin
+
+# A bare go install lacks GO_FLAGS, so it would compile the operator's packages again.
+.PHONY: install-plugin
+install-plugin: #- Install the kubectl plugin in Go's bin directory
 	go install $(LINK_FLAGS) ./cmd/kubectl-quorate
 
+# The tag names the architectures, so that publish can still use the plain one.
 .PHONY: quickstart-operator
 quickstart-operator:
 	@[ -n '$(ARCHITECTURES)' ] || { echo "kubectl found no Linux nodes: check your kubeconfig with kubectl get nodes" >&2; exit 1; }

@@ -32,9 +32,38 @@ func TestMakePublish_ChartRepository(t *testing.T) {
 		if !strings.Contains(beforeBuild, "/quorate "+charts+"/quorate "+charts+"/etcd-cluster\n") {
 			t.Errorf("%s: %s is not checked before the build:\n%s", variables, charts, output)
 		}
-		if !strings.Contains(output, "--charts "+charts+" ") || !strings.Contains(output, "oci://"+charts+"/quorate ") {
+		if !strings.Contains(output, "--charts "+charts+" ") {
 			t.Errorf("%s: the chart does not go to %s:\n%s", variables, charts, output)
 		}
+		if !strings.Contains(output, "helm upgrade --install quorate dist/quorate-0.2.0.tgz ") {
+			t.Errorf("%s: the Helm command depends on the registry's scheme and login:\n%s", variables, output)
+		}
+	}
+}
+
+// kubectl is a fake, and the steps that compile and install are a dry run.
+func TestMakeQuickstart_WithoutRegistry(t *testing.T) {
+	for name, tt := range map[string]struct {
+		context, nodes, want string
+		builds               bool
+	}{
+		"kind": {"kind-dev", "echo arm64 arm64", `(?s)--ref quorate.dev/quorate:v0.2.0 --arch arm64 .*kube load ` +
+			`.*deploy.*go install`, true},
+		"kind is stopped": {"kind-dev", "echo refused >&2; exit 1", "refused", false},
+		"another cluster": {"production", "echo amd64", "not a kind cluster.*REGISTRY=", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := t.TempDir()
+			write(t, dir+"/kubectl", "case $1 in config) echo "+tt.context+";; get) "+tt.nodes+";; esac")
+			// A dry run still executes recursive lines, and deploy's would overwrite bin/deploy.yaml.
+			write(t, dir+"/make", `exec make --dry-run --old-file=deploy "$@"`)
+			output, err := runMake(t, "quickstart", "PROVIDER=current", "REGISTRY=", "VERSION=v0.2.0",
+				"KUBECTL=sh "+dir+"/kubectl", "MAKE=sh "+dir+"/make")
+			if (err == nil) != tt.builds || strings.Contains(output, "go build") != tt.builds ||
+				!regexp.MustCompile(tt.want).MatchString(output) {
+				t.Errorf("got error %v, want %s and builds=%t:\n%s", err, tt.want, tt.builds, output)
+			}
+		})
 	}
 }
 
