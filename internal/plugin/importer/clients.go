@@ -290,9 +290,11 @@ func (t *translation) clientCertificate() (certificate, key reference) {
 		t.comment(field, "This is the certificate of etcdctl in the source's Pods. Its common name needs the root role.")
 		return certificate, key
 	}
-	if name := t.RootClientSecret(); slices.Contains(t.SecretKeys[name], corev1.TLSCertKey) {
-		t.comment(field, "This is the certificate in Secret %s. Its common name needs the root role.", name)
-		return reference{true, name, corev1.TLSCertKey}, reference{true, name, corev1.TLSPrivateKeyKey}
+	for _, name := range t.ClientSecrets() {
+		if slices.Contains(t.SecretKeys[name], corev1.TLSCertKey) {
+			t.comment(field, "This is the certificate in Secret %s. Its common name needs the root role.", name)
+			return reference{true, name, corev1.TLSCertKey}, reference{true, name, corev1.TLSPrivateKeyKey}
+		}
 	}
 	certificate, _ = t.file(t.config.text("cert-file"))
 	key, _ = t.file(t.config.text("key-file"))
@@ -301,8 +303,11 @@ func (t *translation) clientCertificate() (certificate, key reference) {
 	return certificate, key
 }
 
-// RootClientSecret is the name under which kamaji-etcd's chart stores root's certificate. No Pod of it mounts that.
-func (s Source) RootClientSecret() string { return s.StatefulSet.Name + "-root-client-certs" }
+// ClientSecrets are the names under which kamaji-etcd's chart stores root's certificate, without and with cert-manager.
+// No member mounts that.
+func (s Source) ClientSecrets() []string {
+	return []string{s.StatefulSet.Name + "-root-client-certs", s.StatefulSet.Name + "-client-certs"}
+}
 
 // variable returns an environment variable of etcd's container.
 func (t *translation) variable(name string) string {

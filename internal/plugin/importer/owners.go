@@ -3,7 +3,6 @@ package importer
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	nodev1 "k8s.io/api/node/v1"
 	schedulingv1 "k8s.io/api/scheduling/v1"
@@ -58,25 +57,9 @@ func (t *translation) owners() {
 				"copy under another name, and use that here.", object, tool)
 		}
 	}
-	if secrets := t.credentialSecrets(); len(secrets) > 0 {
-		t.warn("Removing the source may delete the Secrets with its CA, certificates or root password: %s. First copy "+
-			"those that clients or the new cluster need.", strings.Join(secrets, ", "))
+	// A list would look complete, but the Pods do not show which Secret has the CA's key.
+	if t.cluster.Spec.Adopt.ClientSecret != nil {
+		t.warn("Removing the source may delete every Secret that was installed with it, also those that its Pods do " +
+			"not mount. First copy the passwords, certificates and CA keys that clients or the new cluster need.")
 	}
-}
-
-// credentialSecrets are the source's Secrets that clients may read too.
-func (t *translation) credentialSecrets() []string {
-	password, _ := t.password()
-	ca, _ := t.file(t.config.text("trusted-ca-file"))
-	var names []string
-	for _, ref := range []reference{password, ca} {
-		if ref.secret {
-			names = append(names, ref.name)
-		}
-	}
-	if _, exists := t.SecretKeys[t.RootClientSecret()]; exists {
-		names = append(names, t.RootClientSecret())
-	}
-	slices.Sort(names)
-	return slices.Compact(names)
 }

@@ -32,6 +32,9 @@ func TestTranslate_PrefersClientCertificate(t *testing.T) {
 		`secret etcd-root-client-certs -o jsonpath='{.data.tls\.key}'`: func(s Source) {
 			s.SecretKeys["etcd-root-client-certs"] = []string{"tls.crt", "tls.key"}
 		},
+		`secret etcd-client-certs -o jsonpath='{.data.tls\.key}'`: func(s Source) {
+			s.SecretKeys["etcd-client-certs"] = []string{"ca.crt", "tls.crt", "tls.key"}
+		},
 		`secret etcd-pki -o jsonpath='{.data.root-key\.pem}'`: func(s Source) {
 			setEnv(s, "ETCDCTL_CERT", "/etc/etcd/pki/root.pem")
 			setEnv(s, "ETCDCTL_KEY", "/etc/etcd/pki/root-key.pem")

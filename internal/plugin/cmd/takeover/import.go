@@ -120,7 +120,7 @@ func readManagers(ctx context.Context, p *cli.Plugin, s *importer.Source) {
 func readAround(ctx context.Context, p *cli.Plugin, s *importer.Source) {
 	s.SecretKeys, s.Managers = map[string][]string{}, map[string]string{}
 	_, names := importer.References(s.StatefulSet)
-	for _, name := range append(names, s.RootClientSecret()) {
+	for _, name := range append(names, s.ClientSecrets()...) {
 		var secret corev1.Secret
 		if optional(p, p.Source.Client.Get(ctx, p.Key(name), &secret)) {
 			s.SecretKeys[name] = slices.Sorted(maps.Keys(secret.Data))
