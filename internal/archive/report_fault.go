@@ -23,7 +23,7 @@ func FaultOf(err error) report.Fault {
 		return report.FaultKey
 	case errors.Is(err, store.ErrNoIdentity):
 		return report.FaultNoIdentity
-	case errors.Is(err, store.ErrRefused):
+	case errors.Is(err, store.ErrCredentials):
 		return report.FaultRefused
 	case ofStore:
 		return faultOfStore(failure)

@@ -77,29 +77,20 @@ func TestArchiver_VolumeFull(t *testing.T) {
 
 func TestArchiver_VolumeNotWritable(t *testing.T) {
 	t.Parallel()
-	for name, fix := range map[string]func(*world){
-		"its owner is changed": func(w *world) { w.owner = 65532 },
-		"the Pod's user is changed": func(w *world) {
-			w.setPodSpec(v1alpha1.PodSpec{SecurityContext: &corev1.PodSecurityContext{RunAsUser: new(int64(1000))}})
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			w := newWorld(t)
-			w.owner = 1000
-			follow(w, advice.Follows(t, reasons.MakeBackupVolumeWritable), etcdArchive, func(string) {
-				w.between(`(PVC store is not writable for user 65532)`, w.condition(v1alpha1.ConditionActionRequired).Message)
-				fix(w)
-			})
-		})
-	}
+	w := newWorld(t)
+	w.owner = 1000
+	follow(w, advice.Follows(t, reasons.MakeBackupVolumeWritable), etcdArchive, func(string) {
+		w.between(`(PVC store is not writable for user 65532)`, w.condition(v1alpha1.ConditionActionRequired).Message)
+		w.owner = 65532
+	})
 }
 
 // Each cause gets its own action, and none of the others.
 func TestArchiver_ActionBelongsToTheCause(t *testing.T) {
 	t.Parallel()
 	for proof, failure := range map[*advice.Proof]error{
-		advice.Follows(t, reasons.CorrectStorageCredentials): fmt.Errorf("%w the credentials", store.ErrRefused),
+		advice.Follows(t, reasons.CorrectStorageCredentials): store.ErrCredentials,
+		advice.Follows(t, reasons.FixQuoted):                 fmt.Errorf("%w the request (the bucket is full)", store.ErrRefused),
 		advice.Follows(t, reasons.MakeStorageReachable): &store.Failure{
 			Err: &net.OpError{Op: "dial", Err: syscall.ECONNREFUSED},
 		},

@@ -112,7 +112,7 @@ func TestKey_SecretDeleted(t *testing.T) {
 
 func TestWorkloadIdentity_Fails(t *testing.T) {
 	t.Parallel()
-	for _, failure := range []error{store.ErrNoIdentity, store.ErrRefused} {
+	for _, failure := range []error{store.ErrNoIdentity, store.ErrCredentials} {
 		w := newWorld(t)
 		edit(w, etcdArchive(), func(a *v1alpha1.EtcdArchive) {
 			a.Spec.ServiceAccountName = new("backups")

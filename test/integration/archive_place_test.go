@@ -25,6 +25,8 @@ func archiveChanges() []changeCase {
 		{"another endpoint", azure,
 			`{azure: {account: shop, container: backups, endpoint: "https://shop.blob.core.chinacloudapi.cn"}}`, ""},
 		{"no store", s3, `{}`, wantOneStore},
+		{"a KMS key", s3, `{s3: {bucket: backups, serverSideEncryption: "aws:kms", kmsKeyID: etcd}}`, ""},
+		{"a KMS key alone", s3, `{s3: {bucket: backups, kmsKeyID: etcd}}`, "kmsKeyID needs serverSideEncryption"},
 		{"two stores", s3, `{s3: {bucket: backups}, gcs: {bucket: backups}}`, wantOneStore},
 		{"another kind of store", s3, gcs, wantSamePlace},
 		{"another bucket", s3, `{s3: {bucket: others}}`, wantSamePlace},

@@ -10,7 +10,7 @@ const (
 	FaultVolumeFull Fault = 20
 	// FaultNotWritable means that the destination volume is read-only, or belongs to another user.
 	FaultNotWritable Fault = 21
-	// FaultRefused means that the object storage rejects the credentials or the name of the bucket.
+	// FaultRefused means that the object storage rejects the credentials.
 	FaultRefused Fault = 22
 	// FaultUnreachable means that no connection to the object storage can be established.
 	FaultUnreachable Fault = 23

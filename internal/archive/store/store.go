@@ -5,6 +5,7 @@ package store
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 )
 
@@ -27,9 +28,12 @@ type Store interface {
 // nothing expires.
 var ErrKept = errors.New("the store does not allow deletion")
 
-// ErrRefused means that the store rejected a request because of the credentials or the name. Retrying does not help
-// until an administrator changes something.
+// ErrRefused means that the store rejected a request for its credentials, a policy, a quota or a name. Retrying does
+// not help until an administrator changes something.
 var ErrRefused = errors.New("the store rejected")
+
+// ErrCredentials is the ErrRefused for credentials that the store does not accept for any request.
+var ErrCredentials = fmt.Errorf("%w the credentials", ErrRefused)
 
 // ErrNoIdentity means that the cloud provider gave the Pod no credentials for its ServiceAccount.
 var ErrNoIdentity = errors.New("the workload identity got no credentials")

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/Azure/azure-sdk-for-go/sdk/azcore"
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/runtime"
 	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
 	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/blob"
 	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/bloberror"
@@ -163,16 +164,29 @@ func (c *azureContainer) explain(err error) error {
 			"EtcdArchive", c.name, c.account)
 	case errors.As(err, &noToken):
 		return noIdentity(azureCause(noToken))
-	case errors.As(err, &answer) &&
-		(answer.StatusCode == http.StatusForbidden || answer.StatusCode == http.StatusUnauthorized):
-		return rejected(answer.ErrorCode, "blobs of container "+c.name)
-	case errors.As(err, &answer) && answer.StatusCode == http.StatusBadRequest:
-		return fmt.Errorf("%w the request (%s)", store.ErrRefused, answer.ErrorCode)
 	case errors.As(err, &answer):
-		return fmt.Errorf("the store returned %d %s", answer.StatusCode, answer.ErrorCode) // the whole is a page long
+		return quoteAzure(answer)
 	case errors.As(err, &request):
 		return fmt.Errorf("the store cannot be reached: %w", request.Err) // its URL can have a signature in it
 	default:
 		return fmt.Errorf("the request to the store failed: %w", err)
+	}
+}
+
+// quoteAzure keeps the first line of the message. The whole error is a page long, and differs at every attempt.
+func quoteAzure(answer *azcore.ResponseError) error {
+	var body struct{ Message string }
+	quote := answer.ErrorCode
+	if runtime.UnmarshalAsXML(answer.RawResponse, &body) == nil && body.Message != "" {
+		line, _, _ := strings.Cut(body.Message, "\n")
+		quote += ": " + line
+	}
+	switch status := answer.StatusCode; {
+	case status == http.StatusUnauthorized, bloberror.HasCode(answer, bloberror.AuthenticationFailed):
+		return rejected(quote)
+	case status == http.StatusForbidden, status == http.StatusBadRequest:
+		return denied(quote)
+	default:
+		return fmt.Errorf("the store returned %d %s", status, quote)
 	}
 }

@@ -199,10 +199,10 @@ func (b *googleBucket) explain(err error) error {
 		return cmp.Or(errors.Unwrap(err), err) // without the URL of the storage, which was not asked
 	case answers(err, http.StatusNotFound):
 		return fmt.Errorf("there is no bucket %s: create it, or specify another one in a new EtcdArchive", b.name)
-	case answers(err, http.StatusBadRequest):
-		return fmt.Errorf("%w the request: %w", store.ErrRefused, err)
-	case answers(err, http.StatusUnauthorized), answers(err, http.StatusForbidden), errors.As(err, &noToken):
-		return rejected(err.Error(), "objects of bucket "+b.name)
+	case answers(err, http.StatusBadRequest), answers(err, http.StatusForbidden):
+		return denied(err.Error())
+	case answers(err, http.StatusUnauthorized), errors.As(err, &noToken):
+		return rejected(err.Error())
 	default:
 		return fmt.Errorf("the request to the store failed: %w", err)
 	}

@@ -27,15 +27,20 @@ func noIdentity(cause error) error {
 	return fmt.Errorf("no credentials are set, and %w: %w", store.ErrNoIdentity, cause)
 }
 
-// rejected explains credentials that the storage does not accept for some objects, by where they came from.
-func rejected(code, objects string) error {
-	needs := "they may list, read, write and delete " + objects
+// rejected quotes the answer to credentials that the storage does not accept, and says where they came from.
+func rejected(answer string) error {
 	if account := serviceAccount(); account != "" {
-		return fmt.Errorf("%w the credentials of ServiceAccount %s (%s): check that %s", store.ErrRefused, account, code,
-			needs)
+		return fmt.Errorf("%w of ServiceAccount %s (%s)", store.ErrCredentials, account, answer)
 	}
-	return fmt.Errorf("%w the credentials (%s): check that they are correct, and that %s. A corrected Secret or file "+
-		"is used without a restart", store.ErrRefused, code, needs)
+	return fmt.Errorf("%w (%s). A corrected Secret or file is used without a restart", store.ErrCredentials, answer)
+}
+
+// denied quotes the answer to a request that a permission, a policy or a quota forbids. Only the storage knows which.
+func denied(answer string) error {
+	if account := serviceAccount(); account != "" {
+		return fmt.Errorf("%w the request of ServiceAccount %s (%s)", store.ErrRefused, account, answer)
+	}
+	return fmt.Errorf("%w the request (%s)", store.ErrRefused, answer)
 }
 
 // amazonIdentity remembers the last error of Amazon's provider. The client drops it and continues anonymously, which a

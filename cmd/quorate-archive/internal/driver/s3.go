@@ -17,6 +17,7 @@ import (
 
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
+	"github.com/minio/minio-go/v7/pkg/encrypt"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -42,6 +43,8 @@ type bucket struct {
 	identity amazonIdentity
 	// unused is the path of the endpoint. Former releases admitted one, and left it out as well.
 	unused string
+	// encryption is what uploads ask for; nil for the bucket's default.
+	encryption encrypt.ServerSide
 	// unconditional means that the store rejects conditional writes.
 	unconditional atomic.Bool
 }
@@ -52,6 +55,15 @@ func openS3(d v1alpha1.S3Destination, secret keys) (*bucket, error) {
 		return nil, fmt.Errorf("the endpoint of the store: %w", err)
 	}
 	b := &bucket{name: d.Bucket, unused: strings.Trim(u.Path, "/")}
+	switch ptr.Deref(d.ServerSideEncryption, "") {
+	case "":
+	case v1alpha1.ServerSideEncryptionAES256:
+		b.encryption = encrypt.NewSSE()
+	case v1alpha1.ServerSideEncryptionKMS:
+		b.encryption, _ = encrypt.NewSSEKMS(ptr.Deref(d.KMSKeyID, ""), nil) // only a context can be invalid
+	default:
+		return nil, fmt.Errorf("serverSideEncryption is %q: use AES256 or aws:kms", *d.ServerSideEncryption)
+	}
 	b.client = &current[*minio.Client]{
 		read: func() (map[string]string, error) {
 			values, err := secret.read("AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY", "AWS_SECRET_ACCESS_KEY", "AWS_SECRET_KEY",
@@ -147,7 +159,7 @@ func (b *bucket) Create(ctx context.Context, name string, content io.Reader) err
 		return fmt.Errorf("read the data to upload: %w", err)
 	}
 	if size >= 0 && !b.unconditional.Load() {
-		options := uploadOptions()
+		options := b.uploadOptions()
 		options.SetMatchETagExcept("*")
 		_, err := client.PutObject(ctx, b.name, name, bytes.NewReader(first.Bytes()), size, options)
 		switch answer := minio.ToErrorResponse(err); {
@@ -165,13 +177,15 @@ func (b *bucket) Create(ctx context.Context, name string, content io.Reader) err
 	if _, err := client.StatObject(ctx, b.name, name, minio.StatObjectOptions{}); err == nil {
 		return nil // it is there
 	}
-	_, err = client.PutObject(ctx, b.name, name, io.MultiReader(&first, content), size, uploadOptions())
+	_, err = client.PutObject(ctx, b.name, name, io.MultiReader(&first, content), size, b.uploadOptions())
 	return b.explain(err)
 }
 
 // uploadOptions use a checksum that all stores support, and that stores with object locks require.
-func uploadOptions() minio.PutObjectOptions {
-	return minio.PutObjectOptions{SendContentMd5: true, PartSize: partBytes, ContentType: anyContent}
+func (b *bucket) uploadOptions() minio.PutObjectOptions {
+	return minio.PutObjectOptions{
+		SendContentMd5: true, PartSize: partBytes, ContentType: anyContent, ServerSideEncryption: b.encryption,
+	}
 }
 
 // Open reads an object.
@@ -260,16 +274,19 @@ func (b *bucket) explain(err error) error {
 }
 
 func (b *bucket) advise(err error) error {
-	switch r := minio.ToErrorResponse(err); {
+	r, role := minio.ToErrorResponse(err), ""
+	if serviceAccount() != "" {
+		role = " for " + amazonRole()
+	}
+	switch answer := r.Code + role + ": " + r.Error(); {
 	case r.Code == minio.NoSuchBucket:
 		return fmt.Errorf("there is no bucket %s: create it, or specify another one in a new EtcdArchive", b.name)
-	case r.Code == minio.AccessDenied, unknownKeys(r.Code):
-		if serviceAccount() != "" {
-			r.Code += " for " + amazonRole()
-		}
-		return cmp.Or(b.identity.failure(), rejected(r.Code, "objects of bucket "+b.name))
+	case unknownKeys(r.Code):
+		return cmp.Or(b.identity.failure(), rejected(answer))
+	case r.Code == minio.AccessDenied:
+		return cmp.Or(b.identity.failure(), denied(answer))
 	case r.StatusCode == http.StatusBadRequest:
-		return fmt.Errorf("%w the request: %w", store.ErrRefused, err)
+		return denied(answer)
 	default:
 		return fmt.Errorf("the request to the store failed: %w", err)
 	}
