@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -50,6 +51,7 @@ func listHistories(ctx context.Context, storage store.Store) ([]history, error) 
 		if h.Catalog, err = newCatalog(ctx, h.storage, within[l.ID]); err != nil {
 			return nil, err
 		}
+		h.Cluster = cmp.Or(h.Cluster, h.origin().Cluster) // a lifecycle rule expires the description first
 		all = append(all, h)
 	}
 	return all, nil

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
@@ -135,5 +136,31 @@ func TestPointOrigin_SupersedesWhatTheRestoreChoseFrom(t *testing.T) {
 				t.Errorf("%s: after a restore of %s, the candidates are %s, want %s", rival, lineage, got, want)
 			}
 		}
+	}
+}
+
+func TestRivals_SourceTurnsOutToHaveMore(t *testing.T) {
+	t.Parallel()
+	all := folderOf(t, "bootstrap", "lagging copy of the folder")
+	all[1].Fulls[0].Origin.Revision = 5
+	r, err := rivalsIn(t.Context(), all, "2", nil, day(9))
+	if err != nil || len(r.Rivals) != 1 || !strings.HasSuffix(r.Rivals[0].Began, "after revision 5") {
+		t.Errorf("got %+v (%v), want the source with the revision at which the cluster left it", r.Rivals, err)
+	}
+}
+
+func TestCandidates_DescriptionsExpired(t *testing.T) {
+	t.Parallel()
+	storage, last := memoryStore{}, ""
+	for _, h := range folderOf(t, "file", "recovery", "recovery") {
+		f := h.Fulls[0]
+		f.Sum, last = "a", h.Created.Format(lineageTime)+"-a"
+		storage[last+"/"+f.Name()] = []byte("a copy")
+		if err := writeJSON(t.Context(), store.Within(storage, last), f.description(), f); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if all, err := histories(t.Context(), storage); err != nil || idsOf(candidates(all)) != last {
+		t.Errorf("the candidates are %s (%v), want only %s", idsOf(candidates(all)), err, last)
 	}
 }

@@ -160,7 +160,7 @@ func (h history) began(all []history) string {
 	case origin.Lineage != "" && h.root(all).ID == h.ID:
 		return fmt.Sprintf("began at %s with a restore of %s, not in this folder", at, origin.Lineage)
 	case origin.Lineage != "":
-		return fmt.Sprintf("began at %s with a restore of %s", at, origin.Lineage)
+		return fmt.Sprintf("began at %s with a restore of %s at revision %d", at, origin.Lineage, origin.Revision)
 	case h.begins() >= restoreBump:
 		return "began at " + at + " with restored data"
 	case h.startedEmpty(all):

@@ -2,6 +2,7 @@ package archive
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -42,6 +43,9 @@ func rivalsIn(
 		default:
 			rival := report.Rival{
 				Lineage: h.ID, Began: h.began(all), Earlier: h.Created.Before(all[own].Created), Active: active,
+			}
+			if origin := all[own].origin(); origin.Lineage == h.ID && origin.Revision < h.highest() {
+				rival.Began += fmt.Sprintf("; this cluster lacks its writes after revision %d", origin.Revision)
 			}
 			rival.Revision, rival.Time = h.newest()
 			if spans := h.Spans(); h.behind(spans) != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/archive/writetime"
+	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
 // own returns the last lineage of the archived cluster, because another cluster may write to the same folder. If there
@@ -38,7 +39,8 @@ func (a *Archiver) meet(ctx context.Context) (revision int64, err error) {
 	if err != nil {
 		return 0, err
 	}
-	known := len(a.last.Events) > 0 // so the watch shows whether it is the same history
+	// Only a watch shows whether it is the same history. A restored cluster is too far ahead for one.
+	known := len(a.last.Events) > 0 && now.Revision-a.last.Number < salvage.RevisionBump
 	switch {
 	case a.lineage.ID == "":
 		err = a.begin(ctx, now.Cluster)

@@ -124,7 +124,7 @@ func work(t *testing.T, c *clientv3.Client, random *rand.Rand, writes int) int64
 }
 
 // restored runs a server on a state of the archive.
-func restored(t *testing.T, minor string, storage store.Store, target archive.Target) (*etcdtest.Server, archive.Point) {
+func restored(t *testing.T, minor string, storage store.Store, target archive.Target, flags ...string) (*etcdtest.Server, archive.Point) {
 	t.Helper()
 	p, err := archive.Find(t.Context(), storage, target)
 	if err != nil {
@@ -134,7 +134,7 @@ func restored(t *testing.T, minor string, storage store.Store, target archive.Ta
 	if _, err := archive.Build(t.Context(), storage, p, t.TempDir(), out); err != nil {
 		t.Fatal(err)
 	}
-	return etcdtest.Restore(t, minor, out), p
+	return etcdtest.Restore(t, minor, out, flags...), p
 }
 
 func TestRestore_AnyRevision(t *testing.T) {

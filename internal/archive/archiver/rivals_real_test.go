@@ -51,3 +51,25 @@ func TestArchiver_SharedFolder(t *testing.T) {
 		t.Errorf("Rivals of the second cluster = %+v (%v), want StartedEmpty with the first as rival", r, err)
 	}
 }
+
+func TestArchiver_RestoredClusterLeavesUndescribedLineage(t *testing.T) {
+	t.Parallel()
+	storage, err := store.NewDirectory(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := etcdtest.Start(t, scope.EtcdMinor(), filepath.Join(t.TempDir(), "data"))
+	a, end := archived(t, server, storage)
+	reaches(t, a, puts(t, server.Client(), 5))
+	reaches(t, a, puts(t, server.Client(), 5))
+	end()
+	former := a.State().Lineage
+	if err := storage.Delete(t.Context(), former+"/lineage.json"); err != nil {
+		t.Fatal(err)
+	}
+	server, _ = restored(t, scope.EtcdMinor(), storage, archive.Target{}, "--bump-revision=1000000000", "--mark-compacted")
+	a, _ = archived(t, server, storage)
+	if reaches(t, a, puts(t, server.Client(), 5)); a.State().Lineage == former {
+		t.Error("the restored cluster continues the former one's lineage")
+	}
+}
