@@ -16,6 +16,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/releases"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/plugin/cli"
 )
@@ -139,6 +140,11 @@ func restored(
 		if c.Spec.Storage.Ephemeral != nil {
 			c.Spec.Storage = volumesFor(model)
 			fmt.Fprintf(p.Err, "Only volumes can be restored, so %s does not get the ephemeral storage of %s.\n", name, archived)
+		}
+		if t := c.Spec.TLS; t != nil && t.Secrets != nil {
+			t.Mode, t.Secrets = nil, nil
+			fmt.Fprintf(p.Err, "Your certificates are for the name %s, so the operator issues those of %s, and its clients "+
+				"need Secret %s. You can change spec.tls.mode afterward.\n", archived, name, certs.ClientSecretName(name))
 		}
 		if s := c.Spec.ClientService; s != nil && dropAddresses(s) {
 			fmt.Fprintf(p.Err, "The node port, labels and annotations of %s's Service could attract its clients, so %s gets "+

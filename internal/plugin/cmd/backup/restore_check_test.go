@@ -144,3 +144,19 @@ func TestRestorePatch_LeavesNothingOfAnEarlierRestore(t *testing.T) {
 		t.Errorf("got %s and %v, want %s", patch, err, want)
 	}
 }
+
+func TestRestore_CopyTakesNoCertificateOfTheOriginal(t *testing.T) {
+	original := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo"}}
+	want := &v1alpha1.TLSSpec{MinVersion: new(v1alpha1.TLSVersion13)}
+	original.Spec.TLS = &v1alpha1.TLSSpec{
+		MinVersion: want.MinVersion, Mode: new(v1alpha1.TLSSecrets), Secrets: &v1alpha1.SecretsTLS{Peer: "p", Server: "s", Client: "c"},
+	}
+	p, _, said := emptied(t, "", original)
+	c, err := restored(t.Context(), p, restoreOptions{archive: "demo"}, "copy", "demo")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !reflect.DeepEqual(c.Spec.TLS, want) || !strings.Contains(said.String(), "copy-client-tls") {
+		t.Errorf("the copy has %+v; said: %s", c.Spec.TLS, said)
+	}
+}
