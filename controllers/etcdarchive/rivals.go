@@ -84,7 +84,7 @@ func supersede(a *v1alpha1.EtcdArchive, rivals []report.Rival) string {
 	first := ""
 	for _, r := range rivals {
 		if lineages = append(lineages, r.Lineage); r.Active {
-			first = "delete the other EtcdArchive or give it another prefix, then "
+			first = "delete the other EtcdArchive, then "
 		}
 	}
 	return fmt.Sprintf("%srun kubectl -n %s annotate --overwrite etcdarchive %s %s=%s", first, a.Namespace, a.Name,

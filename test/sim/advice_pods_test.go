@@ -273,25 +273,13 @@ func TestAdvice_OneMemberKeepsCrashing(t *testing.T) {
 }
 
 func TestAdvice_VolumeNotWritable(t *testing.T) {
-	for name, fix := range map[string]func(*advised) func(string){
-		"the owner is changed": func(w *advised) func(string) { return w.clearObstacles },
-		"etcd runs as root": func(w *advised) func(string) {
-			return w.editing(inPod(func(p *v1alpha1.PodSpec) {
-				p.SecurityContext = &corev1.PodSecurityContext{RunAsUser: new(int64(0)), RunAsNonRoot: new(false)}
-			}))
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			w := newCluster(t)
-			w.exits(fatal("cannot access data directory: mkdir /var/lib/etcd/data: permission denied"),
-				func(p *corev1.Pod) bool { return *p.Spec.SecurityContext.RunAsUser != 0 })
-			proof, began := advice.Follows(t, reasons.VolumeNotWritable.Action), w.now
-			if w.asks(proof); w.now.Sub(began) > 15*time.Second {
-				t.Errorf("it took %s to name the volume", w.now.Sub(began))
-			}
-			w.follow(proof, fix(w))
-		})
+	w := newCluster(t)
+	w.exits(fatal("cannot access data directory: mkdir /var/lib/etcd/data: permission denied"), every)
+	proof, began := advice.Follows(t, reasons.VolumeNotWritable.Action), w.now
+	if w.asks(proof); w.now.Sub(began) > 15*time.Second {
+		t.Errorf("it took %s to name the volume", w.now.Sub(began))
 	}
+	w.follow(proof, w.clearObstacles)
 }
 
 func TestAdvice_ContainerCannotBeCreated(t *testing.T) {

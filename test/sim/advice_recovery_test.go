@@ -275,6 +275,18 @@ func TestAdvice_RestoreRefused(t *testing.T) {
 			w.editRestore(func(r *v1alpha1.RestoreSpec) { r.Replaces = new(w.named(text, "replaces to ")) })
 		})
 	})
+	t.Run("with a consent that is left in an automatic restore", func(t *testing.T) {
+		w := atRestWith(t, 1)
+		id := *w.cluster().Status.ClusterID
+		w.askRestore(1, wrongConsent)
+		w.editRestore(func(r *v1alpha1.RestoreSpec) { r.IfEmpty = new(v1alpha1.IfEmptyStart) })
+		w.follow(advice.Follows(t, reasons.RemoveStaleReplaces), func(string) {
+			w.editRestore(func(r *v1alpha1.RestoreSpec) { r.Replaces, r.To = nil, nil })
+		})
+		if s := w.cluster().Status; *s.ClusterID != id || s.Origin == nil || !strings.HasPrefix(*s.Origin, "started empty") {
+			t.Errorf("the status does not show the original cluster: %+v", s)
+		}
+	})
 	t.Run("with the consent for an earlier cluster", func(t *testing.T) {
 		w := restoringNew(t, 1, wrongConsent)
 		w.restores.latest = newestRevision

@@ -4,7 +4,7 @@ package reasons
 var (
 	CorrectClusterField       = action("Correct that field of EtcdCluster %s, whose settings backup Pods use")
 	RetryJob                  = action("%s. To try again now: kubectl -n %s create job %s-$RANDOM --from=cronjob/%s")
-	CorrectStorageCredentials = action("Correct the credentials in the destination's Secret, or grant them that access")
+	CorrectStorageCredentials = action("Correct the credentials in the destination's Secret")
 	CreateArchiveToRestore    = action("Create it, or set spec.restore.from.archive to the location of the backup")
 	CorrectInitialRestore     = action("If spec.restore is wrong, correct it. Without it, the cluster starts empty")
 	CorrectOrCancelRestore    = action("Correct spec.restore, or remove it to cancel the restore")
@@ -35,8 +35,8 @@ var (
 		"Check the events of the archive's CronJob, and that its last Job has finished")
 	RecreateBackupPVC = action("Create that StorageClass, or delete the unbound PVC %s and create it again with a class " +
 		"from kubectl get storageclass")
-	MakeBackupVolumeWritable = action("Make that user the owner of the volume's root directory, or set runAsUser in " +
-		"spec.podTemplate.spec.securityContext of EtcdCluster %s to its owner")
+	MakeBackupVolumeWritable = action("Make that user the owner of the backups with chown -R at the volume's node or " +
+		"server, and check that it is not read-only")
 	MakeStorageReachable = action("Make the object storage reachable from the Pod, or correct the endpoint or caSecret " +
 		"in spec.destination")
 	AllowBackupPodToCluster = action("Allow the Pod to reach DNS and port 2379 of EtcdCluster %s, for example in " +
@@ -49,6 +49,8 @@ var (
 		"deleted it on purpose, run kubectl -n %s annotate --overwrite etcdclusters.quorate.dev %s %s=%s")
 	SetRestoreReplaces = action("To replace its data and keep the volumes, set spec.restore.replaces to %s%s, or else " +
 		"remove spec.restore")
+	RemoveStaleReplaces = action(`To keep its data, remove only "replaces" and any "to" from spec.restore. To replace ` +
+		"it, set replaces to %s%s")
 	ChooseRestore = action(`Remove "replaces" and "to" for the latest state, set "replaces" to %s to repeat that ` +
 		"restore, or else remove spec.restore to start empty")
 	RetryRestore = action("%s. The restore is retried every few minutes; to retry at once, run kubectl -n %s delete pod " +

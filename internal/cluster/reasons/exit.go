@@ -78,3 +78,9 @@ func userOf(pod *corev1.Pod) string {
 	}
 	return "the Pod's user"
 }
+
+// StoppedByReboot reports whether the container was running when its node stopped. containerd makes up this exit when
+// it starts and finds the process gone. The exit may be nil.
+func StoppedByReboot(exit *corev1.ContainerStateTerminated) bool {
+	return exit != nil && exit.ExitCode == 255 && exit.Reason == "Unknown"
+}

@@ -92,6 +92,9 @@ func ofExit(pod *corev1.Pod, s corev1.ContainerStatus) *Problem {
 
 // ofCrash reports a container that keeps crashing, and quotes its last error.
 func ofCrash(pod *corev1.Pod, container string, exit *corev1.ContainerStateTerminated) *Problem {
+	if StoppedByReboot(exit) {
+		return nil
+	}
 	if exit != nil && container == etcdContainer && flagError.MatchString(lastError(exit.Message)) {
 		return since(notReadySince(pod), FlagRejected.With(lastError(exit.Message)))
 	}

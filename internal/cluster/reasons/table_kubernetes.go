@@ -87,7 +87,7 @@ var (
 		action("Set spec.storage.storageClassName"))
 	VolumeNotProvisioned = row(Cause{
 		Reason: "VolumeNotProvisioned", GracePeriod: cloud, Runbook: "pod",
-		Message: "no volume was provisioned for PVC %s",
+		Message: "PVC %s is waiting for its volume",
 		Action:  action("Check the events of the PVC with kubectl describe pvc"),
 	})
 	NoFreeVolume = row(Cause{
@@ -101,8 +101,8 @@ var (
 	VolumeNotWritable = row(Cause{
 		Reason: "VolumeNotWritable", Runbook: "pod",
 		Message: "the volume is not writable for %s",
-		Action: action("Make that user the owner of the volume's root directory, or set " +
-			"spec.podTemplate.spec.securityContext to a user that can write there, such as {runAsUser: 0, runAsNonRoot: false}"),
+		Action: action("Make that user the owner of the whole volume with chown -R at its node or server. If you " +
+			"changed runAsUser, you can set it back instead"),
 	})
 	VolumeNotExpanded = row(Cause{
 		Reason: "VolumeNotExpanded", GracePeriod: 5 * time.Minute, Runbook: "alarm-nospace",

@@ -320,6 +320,8 @@ type Latch struct {
 	Generation int64
 	// Since is when this generation began.
 	Since time.Time
+	// Origin says where its first data came from, for the status. It is empty if that is unknown.
+	Origin string
 	// Token is etcd's --initial-cluster-token, unique to this generation.
 	Token string
 	// Size is the number of members that bootstrap starts.

@@ -46,7 +46,7 @@ func TestAssessMember(t *testing.T) {
 		},
 		"whose volume is not provisioned names its PVC": {
 			healthy().Crash(1).Member(1, unbound("fast", false)), state.Unhealthy,
-			"is not running: no volume was provisioned for PVC demo-1-30f2dc217cfdb1fb",
+			"is not running: PVC demo-1-30f2dc217cfdb1fb is waiting for its volume",
 		},
 		"whose class does not exist says so": {
 			healthy().Crash(1).Member(1, unbound("fsat", true)), state.Unhealthy, "is not running: StorageClass fsat does not exist",
@@ -66,7 +66,7 @@ func TestAssessMember(t *testing.T) {
 			healthy().Crash(1).Member(1, func(m *state.Member) {
 				m.Pod.Waiting, m.Pod.Node, m.Volume.PersistentVolume, m.Volume.ActualStorageClass = "", "", "", "fast"
 			}), state.Unhealthy,
-			"is not running: no volume was provisioned for PVC demo-1-30f2dc217cfdb1fb",
+			"is not running: PVC demo-1-30f2dc217cfdb1fb is waiting for its volume",
 		},
 		"that was restarted and does not answer reports its exit code, not the restart count": {
 			healthy().Crash(1).Member(1, func(m *state.Member) { m.Pod.Running, m.Pod.Waiting, m.Pod.Restarts = true, "", 7 }),

@@ -215,6 +215,12 @@ func (t *TLS) Served(m Member) bool {
 		m.Serves.Server == t.Certificates[ServerCertificate].Fingerprint
 }
 
+// ServesFormer reports whether the member was seen to serve another certificate than the one that is published.
+func (t *TLS) ServesFormer(m Member) bool {
+	return m.Serves.Peer != "" && m.Serves.Peer != t.Certificates[PeerCertificate].Fingerprint ||
+		m.Serves.Server != "" && m.Serves.Server != t.Certificates[ServerCertificate].Fingerprint
+}
+
 // PodTrusts reports whether the process of a Pod trusts the CA on the side. A trust that is unknown trusts nothing.
 func (t *TLS) PodTrusts(p Pod, side Side, ca CA) bool {
 	trusted := t.Trusts[p.Trust].Of(side)

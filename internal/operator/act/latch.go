@@ -12,12 +12,13 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/restores"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 func (e *Executor) beginBootstrap(ctx context.Context, c *state.Cluster, s steps.CreateLatch) error {
 	l := records.NewLatch(c.Object, 1, state.Token(e.NewToken(), 1), s.Size, s.Version)
-	l.Since = c.Now
+	l.Since, l.Origin = c.Now, restores.DescribeOrigin(nil, c.Now)
 	return createLatch(ctx, e.writer(c), l)
 }
 
@@ -31,6 +32,7 @@ func restartBootstrap(ctx context.Context, w *writer, c *state.Cluster, s steps.
 		token := state.Token(state.BaseToken(old.Token), s.Generation)
 		l := records.NewLatch(c.Object, s.Generation, token, s.Size, s.Version)
 		l.UID, l.ResourceVersion, l.Since = old.UID, old.ResourceVersion, c.Now
+		l.Origin = restores.DescribeOrigin(nil, c.Now)
 		l.Template, l.Canaries = old.Template, old.Canaries
 		return l
 	})

@@ -21,6 +21,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
+	"github.com/quorate/quorate/internal/operator/plan/facts/restores"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -165,6 +166,7 @@ func switchCluster(ctx context.Context, w *writer, c *state.Cluster, _ steps.Swi
 	return changeLatch(ctx, w, c, func(old *state.Latch) state.Latch {
 		l := records.ReseededLatch(w.cluster, *r)
 		l.UID, l.ResourceVersion, l.Since = old.UID, old.ResourceVersion, c.Now
+		l.Origin = restores.DescribeOrigin(r, c.Now)
 		l.Template, l.Canaries = old.Template, old.Canaries
 		l.Canaries.Members, l.Canaries.Rescued = nil, false
 		return l

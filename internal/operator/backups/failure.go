@@ -36,7 +36,8 @@ type Failure struct {
 func LastFailure(pod *corev1.Pod) *Failure {
 	for _, s := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 		end := cmp.Or(s.State.Terminated, s.LastTerminationState.Terminated)
-		if end == nil || end.ExitCode == 0 || pod.DeletionTimestamp != nil || isSidecar(pod, s.Name) {
+		if end == nil || end.ExitCode == 0 || pod.DeletionTimestamp != nil || isSidecar(pod, s.Name) ||
+			reasons.StoppedByReboot(end) && pod.Status.Phase != corev1.PodFailed {
 			continue
 		}
 		lines := strings.TrimSpace(end.Message)
@@ -108,7 +109,7 @@ func (d Destination) Problem(reason string, f Failure) reasons.Problem {
 		return cause.With("PVC " + d.claim() + " is full").About(d.claim()).Do(d.expansion()).Within(0)
 	case report.FaultNotWritable:
 		return cause.With(fmt.Sprintf("PVC %s is not writable for %s", d.claim(), userOf(f.Pod))).About(d.claim()).
-			Do(reasons.MakeBackupVolumeWritable.With(d.Archive.Spec.ClusterName)).Within(0)
+			Do(reasons.MakeBackupVolumeWritable).Within(0)
 	case report.FaultRefused, report.FaultNoIdentity:
 		return cause.With(quote).Do(d.correctAccess(f.Pod))
 	case report.FaultKey:

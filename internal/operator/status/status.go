@@ -66,7 +66,7 @@ func setCluster(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
 	s.Selector = ptr.To(metadata.Selector(c.Object.Name).String())
 	s.Version = ptr.To(version(c))
 	if c.Latch != nil {
-		s.ClusterID = ptr.To(metadata.FormatID(c.Latch.ClusterID))
+		s.ClusterID, s.Origin = ptr.To(metadata.FormatID(c.Latch.ClusterID)), origin(c)
 	}
 	served := len(c.Object.Status.Endpoints) > 0
 	if c.Latch == nil && len(c.Members) == 0 && !served || c.Latch != nil && (c.Etcd.Listed || !c.Formed()) {
@@ -75,6 +75,19 @@ func setCluster(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
 	s.Leader, s.Archive = nilWhenEmpty(c.LeaderName()), lastArchive(c)
 	s.Members = members(c)
 	quorumStatus(s, c)
+}
+
+// origin is unset before the cluster has formed, because a restore may still replace it. A latch that was rebuilt from
+// the volumes does not know it, so the last report stays.
+func origin(c *state.Cluster) *string {
+	switch last := c.Object.Status; {
+	case !c.Formed():
+		return nil
+	case c.Latch.Origin == "" && ptr.Deref(last.ClusterID, "") == metadata.FormatID(c.Latch.ClusterID):
+		return last.Origin
+	default:
+		return nilWhenEmpty(state.Truncate(c.Latch.Origin, 2000))
+	}
 }
 
 // setAccess sets the status fields for authentication and users.

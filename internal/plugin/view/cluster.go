@@ -85,6 +85,8 @@ type Cluster struct {
 	Since *time.Time `json:"since,omitempty"`
 	Until *time.Time `json:"until,omitempty"`
 
+	// Origin says where the first data came from.
+	Origin string `json:"origin,omitempty"`
 	// Notes are reminders of settings that are easy to forget, such as spec.paused.
 	Notes    []string    `json:"notes,omitempty"`
 	Quorum   Quorum      `json:"quorum"`
@@ -159,7 +161,7 @@ func (o Overview) Health() int {
 
 func viewOf(k Known, obj *v1alpha1.EtcdCluster) Cluster {
 	c := Cluster{Namespace: obj.Namespace, Name: obj.Name, Missing: k.Unread}
-	c.Version = ptr.Deref(obj.Status.Version, "")
+	c.Version, c.Origin = ptr.Deref(obj.Status.Version, ""), ptr.Deref(obj.Status.Origin, "")
 	c.Members = members(k, obj)
 	c.Quorum = quorumOf(k, obj, c.Members)
 	c.setHeadline(k, obj)

@@ -147,10 +147,13 @@ func (m Member) row(now time.Time) []string {
 	}
 }
 
-// writePast writes what can be restored and what happened recently.
+// writePast writes where the data came from, what can be restored, and what happened recently.
 func (c Cluster) writePast(b *strings.Builder, now time.Time, width int) {
-	if len(c.Archives)+len(c.Recent) > 0 {
+	if len(c.Archives)+len(c.Recent) > 0 || c.Origin != "" {
 		b.WriteString("\n")
+	}
+	if c.Origin != "" {
+		fold(b, "origin    ", c.Origin, now, width)
 	}
 	for _, a := range c.Archives {
 		text := a.Name + ": " + a.Message

@@ -28,6 +28,7 @@ const (
 	latchLaunched       = "launched"
 	latchLearners       = "retried-learner"
 	latchSince          = "since"
+	latchOrigin         = "origin"
 	latchFormed         = "formed"
 	latchLogSince       = "log-since"
 	latchSnapshots      = "snapshots"
@@ -118,6 +119,9 @@ func Latch(c *v1alpha1.EtcdCluster, l state.Latch) *corev1.ConfigMap {
 		},
 	}
 	cm.Data = metadata.WithBackoff(cm.Data, latchLearners, l.Learners)
+	if l.Origin != "" {
+		cm.Data[latchOrigin] = l.Origin
+	}
 	encodeRaft(l, cm.Data)
 	encodeTemplate(l, cm.Data)
 	metadata.Inherit(cm, c)
@@ -146,6 +150,7 @@ func ParseLatch(cm *corev1.ConfigMap) (state.Latch, error) {
 		Learners:        metadata.BackoffIn(cm.Data, latchLearners),
 		Formed:          r.Flag(latchFormed),
 		Since:           r.Time(latchSince),
+		Origin:          cm.Data[latchOrigin],
 	}
 	decodeRaft(&r, &l)
 	decodeTemplate(cm.Data, &l)

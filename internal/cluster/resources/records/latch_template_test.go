@@ -65,3 +65,16 @@ func TestLatch_RaftFormat(t *testing.T) {
 		t.Errorf("an unreadable record gives %+v and %v, want a latch without one", l, err)
 	}
 }
+
+func TestLatch_OriginFormat(t *testing.T) {
+	c := &v1alpha1.EtcdCluster{}
+	c.Namespace, c.Name = "shop", "demo"
+	stored := Latch(c, NewLatch(c, 1, "token-1", 3, "3.6.16"))
+	if _, written := stored.Data["origin"]; written {
+		t.Error("an unknown origin is written")
+	}
+	stored.Data["origin"] = "any text"
+	if l, err := ParseLatch(stored); err != nil || l.Origin != "any text" || !cmp.Equal(stored.Data, Latch(c, l).Data) {
+		t.Errorf("the origin is %q (%v), or is not written back", l.Origin, err)
+	}
+}

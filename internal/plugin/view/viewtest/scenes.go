@@ -93,8 +93,10 @@ var Scenes = map[string]Scene{
 		})
 	}},
 	"recommendation": {State: view.Serving, Change: func(_ *view.Known, c *v1alpha1.EtcdCluster) {
+		c.Status.Origin = new("restored at 2026-01-02T10:05:00Z from s3://backups/shop/demo: revision 52 of " +
+			"2026-01-02T09:58:12Z, the newest in the archive")
 		set(c, v1alpha1.ConditionProgressing, "False", v1alpha1.ReasonAsSpecified,
-			"demo-0 and demo-1 share node node-a, so its failure would break quorum. To move one, for example to node "+
+			"demo-0, demo-1 share node node-a, so its failure would break quorum. To move one, for example to node "+
 				"node-b, run kubectl -n shop annotate --overwrite etcdclusters.quorate.dev demo "+
 				"quorate.dev/replace-member=8e9e05c521646941")
 	}},

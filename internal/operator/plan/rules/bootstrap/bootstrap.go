@@ -171,7 +171,7 @@ func waitForMembers(w *planner.Planner) {
 		}
 	}
 	w.Report(reasons.Wait(v1alpha1.ReasonBootstrapping,
-		"the members are starting for the first time: "+state.Summarize(waiting)))
+		"the members are starting for the first time: "+cmp.Or(state.Summarize(waiting), "a quorum is not confirmed yet")))
 }
 
 // recordBootstrapVersion keeps the latch's record of it. Nothing is started before it says the minor.

@@ -199,8 +199,10 @@ func refreshPods(w *planner.Planner) {
 			w.Ensure(steps.RefreshCertificates{Member: m.Name, PodUID: m.Pod.UID, Revision: revision})
 		}
 		if m.Pod.Ready && !t.Served(m) && !state.PlainURL(m.Pod.PeerURL) {
-			waiting = append(waiting, m.Name)
 			reached = reached || m.Probe.Answered
+			if t.ServesFormer(m) {
+				waiting = append(waiting, m.Name)
+			}
 		}
 	}
 	if len(waiting) > 0 {

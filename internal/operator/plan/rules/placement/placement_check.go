@@ -3,7 +3,6 @@ package placement
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -53,6 +52,6 @@ func CheckSpread(c *state.Cluster, report planner.Reporter) {
 	if c.Spare != "" {
 		do = reasons.MoveMemberToSpread.With(c.Spare, remedy.RequestReplacement(c, follower))
 	}
-	report(reasons.Note(v1alpha1.ReasonAsSpecified, strings.Join(state.Names(together),
-		" and ")+" share "+place+", so its failure would break quorum").Suggest(do))
+	report(reasons.Note(v1alpha1.ReasonAsSpecified,
+		state.JoinNames(together)+" share "+place+", so its failure would break quorum").Suggest(do))
 }

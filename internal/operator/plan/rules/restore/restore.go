@@ -35,7 +35,7 @@ func Begin(w *planner.Planner) {
 	case !empty && !restores.HasConsent(c):
 		w.Report(reasons.Wait(v1alpha1.ReasonRestoreRefused,
 			"the restore cannot start because the cluster is not new"+otherCluster(c)).
-			Do(reasons.SetRestoreReplaces.With(metadata.FormatID(c.Latch.ClusterID), lockWarning(c))))
+			Do(consentAdvice(want.Asked).With(metadata.FormatID(c.Latch.ClusterID), lockWarning(c))))
 	case want.Asked.Replaces != nil && !restores.HasConsent(c):
 		refuseStaleRestore(w)
 		w.End()
@@ -48,6 +48,15 @@ func Begin(w *planner.Planner) {
 				v1alpha1.ReasonRestoring, state.KindRestore.Traits().Words.Asked)
 		})
 	}
+}
+
+// consentAdvice keeps an automatic restore in the spec. Applying a manifest does not remove the consent that a patch
+// has added to it.
+func consentAdvice(spec v1alpha1.RestoreSpec) reasons.Action {
+	if spec.Replaces = nil; spec.StartsIfEmpty() {
+		return reasons.RemoveStaleReplaces
+	}
+	return reasons.SetRestoreReplaces
 }
 
 // lockWarning returns what a restore in place does to locks, unless the spec has chosen. The operator reads no keys, so
