@@ -23,12 +23,21 @@ func (h *History) Gaps() []Span {
 	for _, c := range h.Chapters {
 		last := c.From
 		for _, moment := range append(c.Acknowledgements(), c.To) {
-			gaps, last = append(gaps, Span{last, moment}), moment
+			gaps, last = append(gaps, h.withoutIdleTime(Span{last, moment})...), moment
 		}
 	}
-	return slices.DeleteFunc(gaps, func(gap Span) bool {
-		return slices.ContainsFunc(h.Steps, func(s Step) bool { return s.Idle && s.Overlaps(gap) })
-	})
+	return gaps
+}
+
+// withoutIdleTime returns the parts of a span in which clients sent requests.
+func (h *History) withoutIdleTime(span Span) []Span {
+	var parts []Span
+	for _, idle := range h.Idle {
+		if idle.Overlaps(span) {
+			parts, span.From = append(parts, Span{span.From, idle.From}), idle.To
+		}
+	}
+	return slices.DeleteFunc(append(parts, span), func(part Span) bool { return part.Length() <= 0 })
 }
 
 // LongestGap is the longest gap that touches a span.

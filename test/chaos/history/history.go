@@ -17,6 +17,8 @@ type History struct {
 	Faults   []Fault
 	Looks    []Look
 	Acts     []Act
+	// Idle are the times in which the clients sent nothing, in order.
+	Idle []Span `json:",omitempty"`
 	// Crashes are the panics and crashes of the operator.
 	Crashes []Act
 	// WrongVoters are the times at which raft on a member did not count the listed voters.
@@ -85,8 +87,6 @@ type Step struct {
 	Name string
 	// StopsAll says that the user asked for a time without members.
 	StopsAll bool
-	// Idle says that the clients sent nothing.
-	Idle bool `json:",omitempty"`
 }
 
 // Usage is what the operator used while so many members served.

@@ -34,6 +34,10 @@ func (s *scenario) take(ctx context.Context, step Step) error {
 	if s.traffic != nil {
 		s.traffic.SetLoad(step.load)
 	}
+	if step.load == traffic.Idle {
+		from := s.Now()
+		defer func() { s.history.Idle = append(s.history.Idle, history.Span{From: from, To: s.Now()}) }()
+	}
 	if step.prepare != nil {
 		if err := step.prepare(s, ctx); err != nil {
 			return err
@@ -41,7 +45,7 @@ func (s *scenario) take(ctx context.Context, step Step) error {
 	}
 	s.say("%s", step.title())
 	s.before = s.Look()
-	record := history.Step{Name: step.Name, StopsAll: step.stopsAll, Idle: step.load == traffic.Idle}
+	record := history.Step{Name: step.Name, StopsAll: step.stopsAll}
 	record.From = s.Now()
 	err := s.disturb(ctx, step)
 	if err == nil {
