@@ -35,13 +35,18 @@ jobs:
           - make e2e-sources
           - make e2e-upgrade
           - make --keep-going test-grafana test-argocd e2e-argocd
-          - make chaos FOR=4h
+          - make chaos FOR=3h # a takeover, the disasters and the mutants follow
           - make chaos-life
           - make chaos-unhealed
           - make chaos-compare
           - make chaos-large
           - make chaos-disasters DISASTERS=36
-          - make bench ARGS=-enforce
+          # Each of these must fit the timeout twice, because the gate repeats a part to confirm a time.
+          - make bench ARGS="-enforce -only=operations -sizes=small"
+          - make bench ARGS="-enforce -only=operations -sizes=large"
+          - make bench ARGS="-enforce -only=faults"
+          - make bench ARGS="-enforce -only=planned,throughput"
+          - make bench ARGS="-enforce -only=cold,dns-cache,rest,issue"
           - make bench-archive ARGS=-enforce
           - make bench-recovery ARGS=-enforce
           - make bench-takeover ARGS=-enforce
@@ -57,7 +62,7 @@ jobs:
           artifact: test-${{ strategy.job-index }}
   e2e:
     runs-on: ubuntu-24.04
-    timeout-minutes: 150
+    timeout-minutes: 240 # the builds, go test's own timeout of 150 minutes, and then retries and the quiet tests
     strategy:
       fail-fast: false
       matrix:

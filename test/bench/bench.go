@@ -13,12 +13,13 @@ import (
 	"github.com/go-logr/logr"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/quorate/quorate/test/bench/gate"
 	"github.com/quorate/quorate/test/framework"
 )
 
-// measure runs all that the options want. Whatever happens, no namespace of it is left. After an error, the
-// results have what was measured before it, and are nil only if nothing was started.
-func measure(ctx context.Context, o options) (*results, error) {
+// measure runs all that the options want. Whatever happens, no namespace of it is left. The results are nil only
+// if nothing was started.
+func measure(ctx context.Context, g *gate.Gate, o options) (*results, error) {
 	log.SetLogger(logr.Discard()) // of the watches; their callers report failures
 	kube, err := framework.NewKube()
 	if err != nil {
@@ -45,7 +46,7 @@ func measure(ctx context.Context, o options) (*results, error) {
 	r := &results{
 		Started: time.Now().UTC(), root: kube.Root, EtcdVersion: o.version, VolumeSize: o.size.String(), TLS: o.tls,
 	}
-	if o.wants(partUpgrade) {
+	if o.wants(partUpgrade, partPlanned) {
 		r.UpgradedTo = o.upgradeTo
 	}
 	if r.Machine, err = describeMachine(ctx, e); err != nil {
@@ -54,45 +55,7 @@ func measure(ctx context.Context, o options) (*results, error) {
 	if large := o.sized(sizeLarge); slices.Contains(o.sizes, sizeLarge) {
 		r.LargeVolumeSize = large.size.String()
 	}
-	return r, r.measureParts(ctx, e, o)
-}
-
-func (r *results) measureParts(ctx context.Context, e *framework.Environment, o options) error {
-	if o.wants(partIssue) {
-		costs, err := measureIssue(o)
-		if err != nil {
-			return fmt.Errorf("issue certificates: %w", err)
-		}
-		r.Issuing = &costs
-	}
-	if o.wants(partCreate) || len(o.plan(sizeSmall)) > 0 {
-		if err := withEarlyWriteback(kernelVM, func() error { return takeTurns(ctx, e, o, r) }); err != nil {
-			return err
-		}
-	}
-	if err := slowTurns(ctx, e, o, r); err != nil {
-		return err
-	}
-	for _, part := range []struct {
-		name    string
-		measure func(context.Context, *framework.Environment, options, *results) error
-	}{{partThroughput, throughputTurns}, {partPlanned, plannedTurns}, {partCold, coldTurns}, {partDNSCache, cacheTurns}} {
-		if !o.wants(part.name) {
-			continue
-		}
-		if err := part.measure(ctx, e, o, r); err != nil {
-			return err
-		}
-	}
-	if o.wants(partRest) {
-		say("%d clusters of one member and %d of three are created, and watched at rest for %s", o.single, o.triple, o.rest)
-		atRest, err := measureRest(ctx, e, o)
-		if err != nil {
-			return fmt.Errorf("clusters at rest: %w", err)
-		}
-		r.Rest = &atRest
-	}
-	return nil
+	return r, r.measureParts(ctx, g, e, o.selectedParts())
 }
 
 // lock keeps a second benchmark away: it would disturb the first one, and take its namespaces for leftovers.

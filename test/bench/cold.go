@@ -49,12 +49,8 @@ func coldTurns(ctx context.Context, e *framework.Environment, o options, r *resu
 	}
 	var plan []operation
 	for _, job := range coldJobs() {
-		if job.prepare != nil {
-			prepare := func(s *stage, ctx context.Context, _ *sample) error { return job.prepare(s, ctx) }
-			plan = append(plan, operation{name: "setup for " + job.name, from: 3, run: prepare})
-		}
 		run := func(s *stage, ctx context.Context, _ *sample) error { return s.onColdDisks(ctx, job, r) }
-		plan = append(plan, operation{name: job.name, from: 3, run: run})
+		plan = append(plan, job.withSetup(run)...)
 	}
 	return withEarlyWriteback(kernelVM, func() error {
 		taken, err := live(ctx, e, o.withRoomFor(o.fragmented), sizeSmall, false, plan)
@@ -75,7 +71,7 @@ func (s *stage) onColdDisks(ctx context.Context, job planned, r *results) (err e
 		defer func() { err = errors.Join(err, undo()) }()
 	}
 	result := plannedResult{Port: portShared}
-	if err := s.underApplications(ctx, planned{name: job.name, run: job.run}, &result); err != nil {
+	if err := s.underApplications(ctx, job, &result); err != nil {
 		return err
 	}
 	r.Cold = append(r.Cold, coldResult{job.name, result.Runs[0]})
@@ -133,8 +129,9 @@ func (r *results) judgeCold(g *gate.Gate) {
 		if c.Name == defragmentation {
 			transfers = 1
 		}
-		g.Limit(name+"added pause, s", c.Cost.Pause-r.Cold[0].Cost.Pause, maxAddedPause)
+		g.LimitTime(name+"added pause, s", c.Cost.Pause-r.Cold[0].Cost.Pause, maxAddedPause)
 		g.Limit(name+"failed requests", float64(c.Cost.FailedReads+c.Cost.FailedWrites), 0)
+		g.Limit(name+"lost watches and sessions", float64(c.Cost.LostWatches+c.Cost.LostSessions), 0)
 		g.Limit(name+"leader changes", float64(c.Cost.LeaderChanges), transfers)
 	}
 }

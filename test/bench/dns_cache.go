@@ -24,6 +24,8 @@ const (
 type cacheResult struct {
 	Short measurement `json:"short"`
 	Long  measurement `json:"long"`
+	// FailedWrites are those of the operator's worst run on each route, with either cache.
+	FailedWrites float64 `json:"failedWrites"`
 }
 
 func cachePlan() []operation {
@@ -74,25 +76,35 @@ func (r *results) compareCaches(short, long []sample) {
 		var c cacheResult
 		c.Short, _ = group{sizeSmall, short}.operation(name)
 		c.Long, _ = group{sizeSmall, long}.operation(name)
+		for _, w := range (group{sizeSmall, slices.Concat(short, long)}).written(name, []string{writesFailed}) {
+			if w.Operator != nil {
+				c.FailedWrites += w.Operator.Max
+			}
+		}
 		if c.Short.Operator != nil && c.Long.Operator != nil {
 			r.Caches = append(r.Caches, c)
 		}
 	}
 }
 
-// judgeCaches gates nothing, because chance decides whether a member meets one of etcd's timeouts.
+// judgeCaches limits each time to its goal plus the noise of etcd's timeouts. That is far less than one wait for the
+// long cache, and needs no record, because both sides are from this run.
 func (r *results) judgeCaches(g *gate.Gate) {
 	for _, c := range r.Caches {
-		compare := func(with string, other *summary, goal float64) {
-			g.Compare(gate.Figure{
-				Name:  fmt.Sprintf("%s with a DNS cache of %s s, against %s, s", c.Long.Name, longCache, with),
-				Value: c.Long.Operator.Median, Baseline: other.Median, Goal: goal, Ungated: true,
-			})
+		compare := func(with string, other *summary, goal float64, limited bool) {
+			name := fmt.Sprintf("%s with a DNS cache of %s s, against %s, s", c.Long.Name, longCache, with)
+			took := c.Long.Operator.Median
+			g.Compare(gate.Figure{Name: name, Value: took, Baseline: other.Median, Goal: goal, Ungated: true})
+			if limited {
+				g.LimitTime(name, took, goal*other.Median+noise(c.Long.Name))
+			}
 		}
-		compare("the short cache", c.Short.Operator, shortCacheGoal)
+		compare("the short cache", c.Short.Operator, shortCacheGoal, true)
 		if c.Long.Baseline != nil {
-			compare("the baseline", c.Long.Baseline, statefulSetGoal)
+			// A new StatefulSet waits for the cache only by chance, and is otherwise as fast as the operator.
+			compare("the baseline", c.Long.Baseline, statefulSetGoal, c.Long.Name != createVoters)
 		}
+		g.Limit(c.Long.Name+" with either DNS cache: failed writes", c.FailedWrites, 0)
 	}
 }
 

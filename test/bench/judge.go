@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/quorate/quorate/test/bench/gate"
 )
@@ -62,7 +63,11 @@ func (r *results) judge(g *gate.Gate) error {
 		}
 	}
 	for _, w := range r.Writing {
-		if w.Limit != nil && w.Operator != nil {
+		switch {
+		case w.Limit == nil || w.Operator == nil:
+		case strings.HasSuffix(w.Name, longestGap):
+			g.LimitTime(r.title(w), w.Operator.Max, *w.Limit)
+		default:
 			g.Limit(r.title(w), w.Operator.Max, *w.Limit)
 		}
 	}

@@ -194,3 +194,26 @@ func TestJudge_PlannedOperations(t *testing.T) {
 		}
 	}
 }
+
+func TestJudge_DNSCaches(t *testing.T) {
+	for name, tc := range map[string]struct {
+		operation                     string
+		short, long, baseline, failed float64
+		passes                        bool
+	}{
+		"both new members meet etcd's timeout": {scaleUp, 6.3, 18.8, 68, 0, true},
+		"one waits for the cache":              {scaleUp, 13, 43, 68, 0, false},
+		"as slow as the StatefulSet":           {scaleUp, 68, 68, 68, 0, false},
+		"a write fails":                        {scaleUp, 13, 13, 68, 1, false},
+		"a new StatefulSet is lucky":           {createVoters, 2.9, 4, 3.2, 0, true},
+		"a new cluster waits for the cache":    {createVoters, 3.3, 33, 33, 0, false},
+	} {
+		long := slices.Concat(runs(false, tc.operation, sizeSmall, tc.long), runs(true, tc.operation, sizeSmall, tc.baseline))
+		long[0].writing = map[string]float64{tc.operation + writesFailed: tc.failed}
+		r := &results{}
+		r.compareCaches(runs(false, tc.operation, sizeSmall, tc.short), long)
+		if passed, output := enforced(t, r); passed != tc.passes {
+			t.Errorf("%s: passed is %t: %s", name, passed, output)
+		}
+	}
+}

@@ -2,7 +2,8 @@
 // volumes and certificates in a StatefulSet that is operated by hand. The two alternate in one run, have the same data
 // and the same writing clients, and are observed by the same code, through etcd.
 //
-//	make bench                                        all of it, with Kubernetes and operator brought up before
+//	make bench                                        the short form, with Kubernetes and operator brought up before
+//	make bench ARGS="-only all"                       every part, with all its repeats
 //	go run ./test/bench -repeats 2 -only create       on a Kubernetes with the operator that is up
 //	go run ./test/bench -sizes small -only leader     one operation, without the database of 500 MB
 //	go run ./test/bench -tls=false                    both sides in plain text
@@ -12,6 +13,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -65,15 +67,6 @@ const (
 	partDNSCache   = "dns-cache"
 )
 
-// parts are all of them.
-func parts() []string {
-	return []string{
-		partIssue, partCreate, partScale, partVolume, partKill, partLeader, partAllPods, partWake, partRestart,
-		partUpgrade, partRepair, partSlowDisk, partHungDisk, partOnOffDisk, partWrongMTU, partIsolated, partLossyLink,
-		partStarved, partBursts, partThrottled, partThroughput, partPlanned, partCold, partDNSCache, partRest,
-	}
-}
-
 type options struct {
 	repeats int
 	parts   []string
@@ -111,11 +104,11 @@ func run(ctx context.Context, g *gate.Gate, args []string) error {
 	if err != nil {
 		return err
 	}
-	r, err := measure(ctx, o)
+	r, err := measure(ctx, g, o)
 	if r == nil {
 		return err
 	}
-	return errors.Join(err, r.judge(g), r.print(os.Stdout), r.write(o.json))
+	return errors.Join(err, r.print(os.Stdout), r.write(o.json))
 }
 
 func parse(g *gate.Gate, args []string) (options, error) {
@@ -126,7 +119,8 @@ func parse(g *gate.Gate, args []string) (options, error) {
 	fs.IntVar(&o.rounds, "rounds", 0,
 		"how often each operation except create, upgrade and repair runs on one cluster (default 1 to 3, by its length)")
 	fs.DurationVar(&o.timeout, "timeout", 3*time.Minute, "how long one operation may take before it fails")
-	only := fs.String("only", strings.Join(parts(), ","), "comma-separated parts to measure")
+	only := fs.String("only", "", "comma-separated parts to measure: all, operations, faults, "+
+		strings.Join(parts(), ", ")+"\n(default: the short form, with one repeat, round, size and port; all with -record)")
 	fs.BoolVar(&o.tls, "tls", true, "run the clusters with TLS; false runs the baseline and the operator in plain text")
 	fs.StringVar(&o.version, "version", scope.Etcd(), "etcd version, of 3.6 or 3.7; upgrades always start from 3.6")
 	fs.StringVar(&o.upgradeTo, "upgrade-to", releases.Etcd37, "etcd version to upgrade to")
@@ -143,7 +137,12 @@ func parse(g *gate.Gate, args []string) (options, error) {
 	if err := g.Parse(fs, args); err != nil {
 		return o, err
 	}
-	o.parts, o.sizes = strings.Split(*only, ","), strings.Split(*chosen, ",")
+	if *only == "" && !g.Recording() { // one sample is too little for a record
+		if err := useShortForm(fs); err != nil {
+			return o, err
+		}
+	}
+	o.parts, o.sizes = expandGroups(cmp.Or(*only, "all")), strings.Split(*chosen, ",")
 	o.ports, o.planned = strings.Split(*ports, ","), strings.Split(*planned, ",")
 	var err error
 	if o.size, err = resource.ParseQuantity(*size); err != nil {
@@ -189,7 +188,7 @@ func (o options) check() (err error) {
 		err = fmt.Errorf("-rest is %s: give a positive duration, or leave %s out of -only", o.rest, partRest)
 	case o.single < 0 || o.triple < 0 || o.single+o.triple == 0:
 		err = fmt.Errorf("-single is %d and -triple %d: at least one cluster is needed", o.single, o.triple)
-	case o.wants(partUpgrade):
+	case o.wants(partUpgrade, partPlanned):
 		err = checkUpgrade(o.upgradeTo)
 	}
 	return err

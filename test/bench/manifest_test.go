@@ -213,7 +213,7 @@ func TestParseFlags_Invalid(t *testing.T) {
 	if _, err := parseFlags([]string{"-version=" + releases.Etcd37, "-only=create"}); err != nil {
 		t.Errorf("3.7 without an upgrade: %v", err)
 	}
-	o, err := parseFlags(nil)
+	o, err := parseFlags([]string{"-only=all"})
 	if err != nil || o.repeats != 5 || o.rest.Minutes() != 5 || o.single+o.triple != 20 || !o.tls {
 		t.Errorf("defaults are %+v, %v; want 5 repeats, 5 min and 20 clusters, with TLS", o, err)
 	}

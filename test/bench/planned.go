@@ -48,12 +48,13 @@ func plannedTurns(ctx context.Context, e *framework.Environment, o options, r *r
 			}
 			result := &plannedResult{Name: p.name, Port: port, removes: p.reconfigures}
 			r.Planned = append(r.Planned, result)
-			op := operation{name: p.name, from: 3, reconfigures: p.reconfigures,
-				run: func(s *stage, ctx context.Context, _ *sample) error { return s.underApplications(ctx, p, result) }}
+			ops := p.withSetup(func(s *stage, ctx context.Context, _ *sample) error {
+				return s.underApplications(ctx, p, result)
+			})
 			if p.once {
-				once = append(once, op)
+				once = append(once, ops...)
 			} else {
-				repeated = append(repeated, op)
+				repeated = append(repeated, ops...)
 			}
 		}
 		o.port = port
@@ -75,11 +76,6 @@ func buildExample(ctx context.Context, e *framework.Environment) error {
 
 // underApplications runs the operation, and adds what it cost to the result.
 func (s *stage) underApplications(ctx context.Context, p planned, result *plannedResult) error {
-	if p.prepare != nil {
-		if err := p.prepare(s, ctx); err != nil {
-			return err
-		}
-	}
 	sending, stop := context.WithCancel(ctx)
 	defer stop()
 	all, err := s.startApplications(sending)

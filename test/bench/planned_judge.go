@@ -56,9 +56,9 @@ func (p *plannedResult) judge(g *gate.Gate, name string) {
 	}
 	paused := ofRuns(p, func(c cost) float64 { return c.Pause }).Median
 	g.Compare(gate.Figure{Name: name + "median pause, s", Value: paused, Goal: goal, Ungated: true})
-	g.Limit(name+"median pause, s", paused, longest)
+	g.LimitTime(name+"median pause, s", paused, longest)
 	g.Limit(name+"median leader changes", ofRuns(p, func(c cost) int { return c.LeaderChanges }).Median, 1)
-	g.Limit(name+"median pause of the example, s",
+	g.LimitTime(name+"median pause of the example, s",
 		ofRuns(p, func(c cost) float64 { return c.Example.Pause }).Median, examplePause)
 	g.Limit(name+"failed operations of the example", ofRuns(p, func(c cost) int { return c.Example.Failed }).Max, 0)
 	g.Limit(name+"lost watches and sessions", ofRuns(p, func(c cost) int { return c.LostWatches + c.LostSessions }).Max, 0)

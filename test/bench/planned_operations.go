@@ -22,6 +22,8 @@ type planned struct {
 	name string
 	// prepare runs before the applications start. It may be nil.
 	prepare func(*stage, context.Context) error
+	// addedVoters is how many prepare adds to the usual three.
+	addedVoters int
 	// run returns when the operation is done or, for a full stop, as soon as the quorum is back.
 	run                    func(*stage, context.Context) error
 	reconfigures, fullStop bool
@@ -31,7 +33,7 @@ type planned struct {
 
 func plannedOperations() []planned {
 	return []planned{
-		{name: "scale-down", prepare: (*stage).growToFive, run: (*stage).shrinkToThree, reconfigures: true},
+		{name: "scale-down", prepare: (*stage).growToFive, addedVoters: 2, run: (*stage).shrinkToThree, reconfigures: true},
 		{name: "replacement", run: (*stage).replaceLeader, reconfigures: true},
 		{name: "eviction", run: (*stage).evictLeader},
 		{name: "pod-deletion", run: (*stage).deleteLeaderPod},
@@ -41,6 +43,16 @@ func plannedOperations() []planned {
 		{name: "hibernation", run: (*stage).hibernateBriefly, fullStop: true},
 		{name: defragmentation, prepare: (*stage).fragment, run: (*stage).defragmentAll, once: true},
 	}
+}
+
+// withSetup returns the measuring operation, after one for prepare, so that each has the whole timeout.
+func (p planned) withSetup(measure func(*stage, context.Context, *sample) error) []operation {
+	measured := operation{name: p.name, from: 3 + p.addedVoters, reconfigures: p.reconfigures, run: measure}
+	if p.prepare == nil {
+		return []operation{measured}
+	}
+	prepare := func(s *stage, ctx context.Context, _ *sample) error { return p.prepare(s, ctx) }
+	return []operation{{name: "setup for " + p.name, from: 3, run: prepare}, measured}
 }
 
 func plannedNames() (names []string) {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -38,8 +39,23 @@ type results struct {
 	Planned    []*plannedResult `json:"planned,omitempty"`
 	Caches     []cacheResult    `json:"dnsCaches,omitempty"`
 	Cold       []coldResult     `json:"cold,omitempty"`
+	// Repeats are the second runs of parts whose times had to be confirmed.
+	Repeats []results `json:"repeats,omitempty"`
 
 	root string
+}
+
+// add includes the results of a part.
+func (r *results) add(part results) {
+	r.Measurements = append(r.Measurements, part.Measurements...)
+	r.Writing = append(r.Writing, part.Writing...)
+	r.Slow = append(r.Slow, part.Slow...)
+	r.Recovery = append(r.Recovery, part.Recovery...)
+	r.Throughput = append(r.Throughput, part.Throughput...)
+	r.Planned = append(r.Planned, part.Planned...)
+	r.Caches = append(r.Caches, part.Caches...)
+	r.Cold = append(r.Cold, part.Cold...)
+	r.Issuing, r.Rest = cmp.Or(part.Issuing, r.Issuing), cmp.Or(part.Rest, r.Rest)
 }
 
 func (r *results) print(out io.Writer) error {
@@ -52,6 +68,15 @@ func (r *results) print(out io.Writer) error {
 	if r.LargeVolumeSize != "" {
 		line("the large database has %d MB, on volumes of %s", largeBytes/1_000_000, r.LargeVolumeSize)
 	}
+	r.printTables(line)
+	for _, repeated := range r.Repeats {
+		line("\nThe second run of a part:")
+		repeated.printTables(line)
+	}
+	return t.Flush()
+}
+
+func (r *results) printTables(line func(string, ...any)) {
 	if r.Issuing != nil {
 		r.Issuing.print(line)
 	}
@@ -65,7 +90,6 @@ func (r *results) print(out io.Writer) error {
 	r.printPlanned(line)
 	r.printCold(line)
 	r.printCaches(line)
-	return t.Flush()
 }
 
 func printFigures(line func(string, ...any), title string, figures []measurement) {

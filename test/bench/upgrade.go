@@ -45,7 +45,7 @@ func (s *byHand) upgrade(ctx context.Context, version string) error {
 // checkUpgrade refuses what etcd or baseline.yaml cannot do.
 func checkUpgrade(to string) error {
 	if !regexp.MustCompile(`^3\.7\.\d+$`).MatchString(to) {
-		return fmt.Errorf("-upgrade-to is %q: give a full release of 3.7, or leave %s out of -only", to, partUpgrade)
+		return fmt.Errorf("-upgrade-to is %q: give a full release of 3.7", to)
 	}
 	return nil
 }

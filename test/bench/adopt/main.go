@@ -72,6 +72,10 @@ func run(ctx context.Context, g *gate.Gate, args []string) error {
 	if err := env.RequireOperator(ctx); err != nil {
 		return err
 	}
+	return g.Part(ctx, "takeover", func() error { return measureMoves(ctx, g, env, o) })
+}
+
+func measureMoves(ctx context.Context, g *gate.Gate, env *framework.Environment, o options) error {
 	var moves []result
 	for i := range o.repeats {
 		r, err := measure(ctx, env, o)

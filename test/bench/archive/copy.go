@@ -51,7 +51,7 @@ func fullCopy(ctx context.Context, b *bench) ([]line, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w\n%s", err, archiver.Log())
 	}
-	b.gate.Limit("seconds that the store was behind during a full copy", c.behind.Seconds(), 2*b.interval.Seconds())
+	b.gate.LimitTime("seconds that the store was behind during a full copy", c.behind.Seconds(), 2*b.interval.Seconds())
 	return []line{
 		{fmt.Sprintf("store behind during a full copy of %s at 20 MB/s (%.0f s)", megabytes(b.data), c.took.Seconds()),
 			fmt.Sprintf("%.1f s", c.behind.Seconds()), "interval " + b.interval.String()},

@@ -55,7 +55,7 @@ func late(ctx context.Context, b *bench) ([]line, error) {
 	if err != nil {
 		return nil, err
 	}
-	b.gate.Limit("restore before the daily merge, s", took.Seconds(), 10)
+	b.gate.LimitTime("restore before the daily merge, s", took.Seconds(), 10)
 	return []line{{
 		fmt.Sprintf("restore of a small database and %d segments, at %s for each request", segmentsOfDay, requestTime),
 		fmt.Sprintf("%.1f s", took.Seconds()), fmt.Sprintf("%d requests", requests.Load()/int64(b.rounds)),

@@ -13,6 +13,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"log"
@@ -101,19 +102,20 @@ func run(ctx context.Context, g *gate.Gate, args []string) error {
 
 func (b *bench) measure(ctx context.Context, chosen []string) error {
 	var table []line
+	var errs []error
 	for _, p := range parts() {
 		if !slices.Contains(chosen, p.name) {
 			continue
 		}
-		lines, err := p.measure(ctx, b)
-		if err != nil {
-			return fmt.Errorf("%s: %w", p.name, err)
-		}
-		table = append(table, lines...)
+		errs = append(errs, b.gate.Part(ctx, p.name, func() error {
+			lines, err := p.measure(ctx, b)
+			table = append(table, lines...)
+			return err
+		}))
 	}
 	fmt.Println("| | measured | beside |\n| --- | --- | --- |")
 	for _, l := range table {
 		fmt.Printf("| %s | %s | %s |\n", l.what, l.figure, l.beside)
 	}
-	return nil
+	return errors.Join(errs...)
 }

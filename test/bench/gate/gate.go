@@ -1,5 +1,6 @@
 // Package gate decides whether a benchmark passed, by the same rules for all of them. Goals are only printed. With
-// -enforce, a run fails if it exceeds a fixed limit, or is clearly worse than the recorded run.
+// -enforce, a run fails if it exceeds a fixed limit, or is clearly worse than the recorded run. Part confirms a bad time
+// by measuring it again.
 package gate
 
 import (
@@ -26,7 +27,7 @@ type Figure struct {
 	Goal float64
 	// Noise is how much chance alone can add to the value.
 	Noise float64
-	// Ungated means that chance can hide a regression, so the figure has no record and is only printed with its goal.
+	// Ungated means that chance can hide a regression, so the figure has no record. LimitTime can still bound it.
 	Ungated bool
 }
 
@@ -55,10 +56,30 @@ type Gate struct {
 	path            string
 	records         records
 
+	findings
+	// unconfirmed describes the problems that only one of a part's two runs had.
+	unconfirmed []string
+}
+
+// findings are the results of a run or of a part.
+type findings struct {
 	figures []Figure
-	// limits counts the calls of Limit, and exceeded describes those that failed.
-	limits   int
-	exceeded []string
+	counts  []limit
+	times   []limit
+}
+
+// limit is a result with a fixed maximum.
+type limit struct {
+	name        string
+	value, most float64
+}
+
+// problem is empty if the limit holds.
+func (l limit) problem() string {
+	if l.value > l.most {
+		return fmt.Sprintf("%s: %.4g, limit %.4g", l.name, l.value, l.most)
+	}
+	return ""
 }
 
 // New returns the gate of a benchmark. Its name selects the records.
@@ -93,10 +114,15 @@ func (g *Gate) Parse(fs *flag.FlagSet, args []string) (err error) {
 // Compare adds a figure, which is compared with its goal and its record.
 func (g *Gate) Compare(f Figure) { g.figures = append(g.figures, f) }
 
-// Limit adds a result that must never be larger than most, on any machine.
+// Limit adds a count or size that must never be larger than most, on any machine. No second run excuses it.
 func (g *Gate) Limit(name string, value, most float64) {
-	g.limits++
-	if value > most {
-		g.exceeded = append(g.exceeded, fmt.Sprintf("%s: %.4g, limit %g", name, value, most))
-	}
+	g.counts = append(g.counts, limit{name, value, most})
 }
+
+// LimitTime is Limit for a time, which one stall of the machine can exceed.
+func (g *Gate) LimitTime(name string, value, most float64) {
+	g.times = append(g.times, limit{name, value, most})
+}
+
+// Recording reports whether this run replaces records.
+func (g *Gate) Recording() bool { return g.record }

@@ -12,22 +12,26 @@ import (
 // tally sums up the figures.
 type tally struct {
 	goals, met, compared, unrecorded int
-	regressions                      []string
 }
 
 // Finish prints the figures, the problems and then the verdict, and reports whether the run passed. An error of the
 // benchmark, such as a lost write, fails it even without -enforce.
 func (g *Gate) Finish(out io.Writer, err error) bool {
 	t := g.printFigures(out)
-	if err == nil && g.enforce && g.limits+t.compared+t.unrecorded == 0 {
+	limits := slices.Concat(g.counts, g.times)
+	exceeded, regressions := problemsOf(limits, limit.problem), problemsOf(g.figures, g.regression)
+	if err == nil && g.enforce && len(limits)+t.compared+t.unrecorded == 0 {
 		err = errors.New("the selected parts have nothing to enforce")
 	}
-	problems := slices.Concat(g.exceeded, t.regressions)
+	for _, problem := range g.unconfirmed {
+		fmt.Fprintln(out, "in only one of two runs:", problem)
+	}
+	problems := slices.Concat(exceeded, regressions)
 	for _, problem := range problems {
 		fmt.Fprintln(out, "problem:", problem)
 	}
 	// -record without -enforce accepts a regression, but never an exceeded limit.
-	failed := err != nil || g.enforce && len(problems) > 0 || g.record && len(g.exceeded) > 0
+	failed := err != nil || g.enforce && len(problems) > 0 || g.record && len(exceeded) > 0
 	if g.record && !failed {
 		err = g.save(out)
 	}
@@ -46,7 +50,7 @@ func (g *Gate) Finish(out io.Writer, err error) bool {
 		verdict = "WOULD FAIL with -enforce"
 	}
 	fmt.Fprintf(out, "%s: %s: %d of %d limits exceeded, %d of %d figures regressed, %d not recorded; %d of %d goals met\n",
-		g.benchmark, verdict, len(g.exceeded), g.limits, len(t.regressions), t.compared, t.unrecorded, t.met, t.goals)
+		g.benchmark, verdict, len(exceeded), len(limits), len(regressions), t.compared, t.unrecorded, t.met, t.goals)
 	return !failed
 }
 
@@ -60,6 +64,9 @@ func (g *Gate) printFigures(out io.Writer) tally {
 		comparison := "-\t-\tnot gated"
 		switch r, recorded := g.records[key{g.benchmark, f.Name}]; {
 		case f.Ungated:
+			if i := slices.IndexFunc(g.times, func(l limit) bool { return l.name == f.Name }); i >= 0 {
+				comparison = fmt.Sprintf("-\t%.3g\tjudged as a limit", g.times[i].most)
+			}
 		case recorded:
 			comparison = t.compare(f, r)
 		default:
@@ -95,10 +102,27 @@ func (t *tally) compare(f Figure, r record) string {
 	result, limit, recorded := "ok", f.limit(r), withRatio(r.value, r.baseline)
 	if f.Value > limit {
 		result = "REGRESSED"
-		t.regressions = append(t.regressions,
-			fmt.Sprintf("%s: %s, recorded %s, limit %.3g", f.Name, withRatio(f.Value, f.Baseline), recorded, limit))
 	}
 	return fmt.Sprintf("%s\t%.3g\t%s", recorded, limit, result)
+}
+
+// regression is empty unless the figure is clearly worse than its record.
+func (g *Gate) regression(f Figure) string {
+	r, recorded := g.records[key{g.benchmark, f.Name}]
+	if f.Ungated || !recorded || f.Value <= f.limit(r) {
+		return ""
+	}
+	return fmt.Sprintf("%s: %s, recorded %s, limit %.3g",
+		f.Name, withRatio(f.Value, f.Baseline), withRatio(r.value, r.baseline), f.limit(r))
+}
+
+func problemsOf[T any](results []T, problem func(T) string) (problems []string) {
+	for _, result := range results {
+		if text := problem(result); text != "" {
+			problems = append(problems, text)
+		}
+	}
+	return problems
 }
 
 func withRatio(value, baseline float64) string {

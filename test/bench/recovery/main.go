@@ -30,15 +30,19 @@ const (
 
 func main() { gate.Main("bench-recovery", run) }
 
-func run(ctx context.Context, g *gate.Gate, args []string) (err error) {
+func run(ctx context.Context, g *gate.Gate, args []string) error {
 	data := resource.QuantityValue{Quantity: resource.MustParse("2Gi")}
 	fs := flag.NewFlagSet("bench-recovery", flag.ContinueOnError)
 	fs.Var(&data, "data", "size of the database")
-	timeout := fs.Duration("timeout", time.Hour, "time limit for the whole run")
+	timeout := fs.Duration("timeout", time.Hour, "time limit for measuring both recoveries")
 	if err := g.Parse(fs, args); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, *timeout)
+	return g.Part(ctx, "recovery", func() error { return measureRecoveries(ctx, g, data.Quantity, *timeout) })
+}
+
+func measureRecoveries(ctx context.Context, g *gate.Gate, data resource.Quantity, timeout time.Duration) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	w, err := newWorld(ctx, data.Value())
 	if err != nil {
