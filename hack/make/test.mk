@@ -1,5 +1,7 @@
 ##@ Tests
 
+## PACKAGES: What coverage tests and measures, such as "./internal/archive ./cmd/quorate-archive" (default: the product)
+PACKAGES ?= $(PRODUCT_PACKAGES)
 ## PART: The part of e2e-full to run, such as 1/3 (default: all)
 PART ?=
 ## RACE: "all" makes race test every package
@@ -69,6 +71,15 @@ test-all: test-programs #- Also run the simulation, all tests with real servers 
 test-full: #- Run test-all with every supported etcd version and more random cases, as the nightly CI does
 	QUORATE_TEST_FULL=yes $(MAKE) --no-print-directory test-all
 
+# A statement counts if a test of any of the packages reaches it, because the planner's tests are not next to its rules.
+.PHONY: coverage
+coverage: #- Show the statement coverage of PACKAGES; after make test WHAT=all, ARGS=-tags=integration adds real etcd
+	@mkdir -p bin
+	go test -coverpkg=$$(echo $(PACKAGES) | tr ' ' ,) -coverprofile=bin/coverage.out -timeout 45m $(ARGS) $(PACKAGES)
+	go tool cover -html=bin/coverage.out -o bin/coverage.html
+	@go tool cover -func=bin/coverage.out | awk '$$NF == "0.0%" || $$1 == "total:"'
+	@echo "Listed are the functions that no test reaches. bin/coverage.html shows every statement."
+
 # The race detector slows tests down several times, so CI runs it on the packages whose goroutines share memory.
 RACE_PACKAGES := ./controllers/... ./internal/operator/act ./internal/operator/memory ./internal/operator/observe \
 	./internal/etcd ./internal/etcd/source ./internal/archive/... ./internal/plugin/gather ./internal/plugin/ui \
@@ -133,6 +144,8 @@ e2e-flux: kube-policies deploy #- Test waiting, pruning and deletion protection 
 # Serial tests stop nodes or the operator, and mostly wait. They run on a second local Kubernetes, at the same time as
 # the parallel tests. With PROVIDER=current, or with tests named in ARGS, everything runs on one Kubernetes.
 E2E_GROUPS = $(if $(filter current,$(PROVIDER))$(findstring -run,$(ARGS)),all,serial parallel)
+# Tests that load would disturb follow when both groups have ended. They belong to the first part.
+E2E_QUIET = $(if $(filter all,$(E2E_GROUPS))$(filter-out 1/%,$(PART)),,quiet)
 E2E_COUNTS = bin/counts/e2e-full$(subst /,-of-,$(addprefix -,$(PART)))
 E2E_USAGE := bin/e2e-rights
 E2E_RELEASE := bin/e2e-dist
@@ -150,12 +163,13 @@ e2e-programs: bin/kube $(KUSTOMIZE) $(S3_SERVER) $(GCS_SERVER) $(HELM) $(PROMETH
 # The first part also runs the Azure and Flux tests.
 .PHONY: e2e-full
 e2e-full: $(if $(filter-out 1/%,$(PART)),,test-azure e2e-flux) gateway-clients e2e-programs kube-policies deploy ## Run all end-to-end tests, or one PART, and compare the operator's permissions with those it used
-	rm -rf $(E2E_COUNTS)-{all,serial,parallel}.json $(if $(E2E_IS_WHOLE),$(E2E_USAGE))
+	rm -rf $(E2E_COUNTS)-{all,serial,parallel,quiet}.json $(if $(E2E_IS_WHOLE),$(E2E_USAGE))
 	$(if $(filter serial,$(E2E_GROUPS)),$(MAKE) --no-print-directory kube-policies deploy QUORATE_KUBE_DIR=$(SERIAL_KUBE_DIR))
 	@failed=0; \
 	$(MAKE) --no-print-directory --keep-going --jobs=2 $(E2E_GROUPS:%=e2e-group-%) || failed=1; \
+	$(if $(E2E_QUIET),$(MAKE) --no-print-directory e2e-group-quiet || failed=1;) \
 	$(if $(E2E_IS_WHOLE),$(MAKE) --silent e2e-permissions || failed=1;) \
-	$(TESTCOUNT) -sum $(E2E_GROUPS:%=$(E2E_COUNTS)-%.json); exit $$failed
+	$(TESTCOUNT) -sum $(patsubst %,$(E2E_COUNTS)-%.json,$(E2E_GROUPS) $(E2E_QUIET)); exit $$failed
 
 # After a failure, the second Kubernetes is kept so that you can inspect it. make kube-down removes both.
 on_second_kube = QUORATE_KUBE_DIR=$(SERIAL_KUBE_DIR) KUBECONFIG=$(SERIAL_KUBE_DIR)/kubeconfig
@@ -165,7 +179,7 @@ e2e-group-%:
 		QUORATE_E2E_USAGE=$(if $(filter current,$(PROVIDER)),,$(CURDIR)/$(E2E_USAGE)) \
 		QUORATE_S3_SERVER=$(S3_SERVER) QUORATE_GCS_SERVER=$(GCS_SERVER) QUORATE_HELM=$(HELM) QUORATE_PROMETHEUS=$(PROMETHEUS) \
 		QUORATE_REGISTRY=$(REGISTRY_SERVER) QUORATE_ETCD_34=$(ETCD_34) QUORATE_RELEASE=$(CURDIR)/$(E2E_RELEASE) \
-		$(TESTCOUNT) -v -out $(E2E_COUNTS)-$*.json -- -tags=e2e -count=1 -timeout 150m $(ARGS) ./test/e2e/...
+		$(TESTCOUNT) -v -lock bin/e2e.lock -out $(E2E_COUNTS)-$*.json -- -tags=e2e -count=1 -timeout 150m $(ARGS) ./test/e2e/...
 	$(if $(filter serial,$*),$(on_group_kube) bin/kube down)
 
 .PHONY: e2e-permissions

@@ -2,10 +2,13 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"strings"
+	"syscall"
 )
 
 // mostAgain is how many failures may be a coincidence. When there are more, none is run again.
@@ -36,8 +39,7 @@ func runAgain(ctx context.Context, o options, failures []failure, out io.Writer)
 			continue
 		}
 		_, _ = fmt.Fprintf(out, "\n--- timed out, retrying alone: %s\n", f)
-		second := test(f.module, f.arguments(o.args), o.stream, out)
-		if c := second.total(); c.verdict() == nil {
+		if c := f.retry(ctx, o, out); c.verdict() == nil {
 			total = total.plus(c)
 			flaky = append(flaky, f)
 		} else {
@@ -45,6 +47,34 @@ func runAgain(ctx context.Context, o options, failures []failure, out io.Writer)
 		}
 	}
 	return total, flaky
+}
+
+func (f failure) retry(ctx context.Context, o options, out io.Writer) counts {
+	unlock, err := lock(o.lock, syscall.LOCK_EX)
+	if err == nil {
+		defer unlock()
+		err = ctx.Err()
+	}
+	if err != nil {
+		_, _ = fmt.Fprintln(out, "cannot retry:", err)
+		return f.counts
+	}
+	return test(f.module, f.arguments(o.args), o.stream, out).total()
+}
+
+// lock waits for a shared or exclusive lock on a file. Without a path, it does nothing.
+func lock(path string, how int) (unlock func(), err error) {
+	if path == "" {
+		return func() {}, nil
+	}
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
+	if err != nil {
+		return nil, fmt.Errorf("open the lock: %w", err)
+	}
+	if err := syscall.Flock(int(file.Fd()), how); err != nil {
+		return nil, errors.Join(fmt.Errorf("lock %s: %w", path, err), file.Close())
+	}
+	return func() { _ = file.Close() }, nil
 }
 
 // arguments are those of the first go test, with this package instead of all.

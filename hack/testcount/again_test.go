@@ -63,6 +63,32 @@ func TestBad(t *testing.T) {
 			runs:  map[string]int{"TestBad": 2},
 		},
 		{
+			name: "two long pauses the first time",
+			tests: `
+func TestBad(t *testing.T) {
+	if firstTime("bad") {
+		verdict.TooSlow(t, "paused 11s")
+		verdict.TooSlow(t, "paused 12s")
+	}
+	t.Log("nothing is lost")
+}`,
+			last:  "1 passed, 0 failed",
+			flaky: []string{"paused 11s", "paused 12s"},
+			runs:  map[string]int{"TestBad": 2},
+		},
+		{
+			name: "an error after a long pause",
+			tests: `
+func TestBad(t *testing.T) {
+	if firstTime("bad") {
+		verdict.TooSlow(t, "paused")
+		t.Error("want 1")
+	}
+}`,
+			last: "0 passed, 1 failed",
+			runs: map[string]int{"TestBad": 1},
+		},
+		{
 			name: "a timeout each time",
 			tests: `
 func TestBad(t *testing.T) { verdict.TimedOut(t, "slow") }`,
@@ -270,6 +296,26 @@ func TestFlaky(t *testing.T) { if firstTime("flaky") { verdict.TimedOut(t, "slow
 	}
 }
 
+func TestRetry_ExcludesOtherRuns(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "lock")
+	out, err := runModule(t, `
+func canLock(how int) bool {
+	f, _ := os.Open("`+path+`")
+	defer f.Close()
+	return syscall.Flock(int(f.Fd()), how|syscall.LOCK_NB) == nil
+}
+func TestSlow(t *testing.T) {
+	first := firstTime("slow")
+	if canLock(syscall.LOCK_EX) { t.Error("another run can retry next to this test") }
+	if canLock(syscall.LOCK_SH) != first { t.Error("other tests must run next to the first attempt only") }
+	if first { verdict.TimedOut(t, "slow") }
+}`, "-lock", path)
+	if err != nil || !strings.Contains(out, "FLAKY") {
+		t.Errorf("want a pass on retry, got %v:\n%s", err, out)
+	}
+}
+
 func manyFailures(n int) string {
 	var tests strings.Builder
 	for i := range n {
@@ -279,7 +325,7 @@ func manyFailures(n int) string {
 }
 
 // runModule runs testcount on a module of one package with these tests, and returns all that it prints.
-func runModule(t *testing.T, tests string) (string, error) {
+func runModule(t *testing.T, tests string, flags ...string) (string, error) {
 	t.Helper()
 	dir := t.TempDir()
 	marks, err := os.ReadFile("../../test/verdict/verdict.go")
@@ -289,7 +335,7 @@ func runModule(t *testing.T, tests string) (string, error) {
 	for name, content := range map[string]string{
 		"verdict/verdict.go": string(marks),
 		"go.mod":             "module example.com/tests\n\ngo 1.26\n",
-		"a_test.go": "package tests\n\nimport (\n\t\"os\"\n\t\"testing\"\n\t\"time\"\n\t\"example.com/tests/verdict\"\n)\n\nvar _, _ = time.Now, verdict.Mark\n" + firstTime +
+		"a_test.go": "package tests\n\nimport (\n\t\"os\"\n\t\"syscall\"\n\t\"testing\"\n\t\"time\"\n\t\"example.com/tests/verdict\"\n)\n\nvar _, _, _ = syscall.Flock, time.Now, verdict.Mark\n" + firstTime +
 			tests,
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {
@@ -297,6 +343,6 @@ func runModule(t *testing.T, tests string) (string, error) {
 		}
 	}
 	var out strings.Builder
-	err = run([]string{"-v", "-module", dir, "--", "-vet=off", "-timeout=5s", "-run=.", "./..."}, &out)
+	err = run(append(flags, "-v", "-module", dir, "--", "-vet=off", "-timeout=5s", "-run=.", "./..."), &out)
 	return out.String(), err
 }

@@ -1,7 +1,7 @@
 // Command testcount runs `go test` in one or more modules. It prints failures in full, one line for each other package,
 // and a summary line with the test counts:
 //
-//	testcount [-v] [-out FILE] [-first PACKAGE] [-module DIR]... -- [flags of go test] PACKAGES
+//	testcount [-v] [-out FILE] [-first PACKAGE] [-lock FILE] [-module DIR]... -- [flags of go test] PACKAGES
 //	testcount -sum FILE...
 //
 // -out lists the slowest tests, and writes the summary and the duration of every test to a file. -sum adds up the
@@ -12,7 +12,8 @@
 //
 // A test whose only failure is marked as a timeout (package test/verdict) is retried once, alone, after all others.
 // If it passes then, it counts as passed, and the closing lines list it as FLAKY with the start of its first output.
-// A test is retried with all its subtests, and only if every failed subtest timed out.
+// A test is retried with all its subtests, and only if every failed subtest timed out. Retries also wait for the other
+// testcount commands that have the same -lock.
 //
 // Every other failure is final: a wrong result, a broken promise, a data race, a panic, the -timeout of go test, and a
 // failure of the package outside its tests. Nothing is retried if more than ten tests failed.
@@ -30,6 +31,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 )
 
 func main() {
@@ -44,6 +46,7 @@ type options struct {
 	modules []string
 	first   string
 	out     string
+	lock    string
 	stream  bool
 	sum     bool
 	args    []string
@@ -56,6 +59,7 @@ func parse(args []string) (options, error) {
 	flags.BoolVar(&o.sum, "sum", false, "add up the files that are named")
 	flags.StringVar(&o.out, "out", "", "file to write the counts to")
 	flags.StringVar(&o.first, "first", "", "package of the first module to start before the others")
+	flags.StringVar(&o.lock, "lock", "", "file shared with other runs, whose tests must end before a retry")
 	flags.Func("module", "directory of a module to test; may be repeated (default the working directory)",
 		func(dir string) error {
 			o.modules = append(o.modules, dir)
@@ -93,6 +97,10 @@ func run(args []string, stdout io.Writer) error {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
+	unlock, err := lock(o.lock, syscall.LOCK_SH)
+	if err != nil {
+		return err
+	}
 	var total counts
 	var failures []failure
 	var durations []duration
@@ -102,6 +110,7 @@ func run(args []string, stdout io.Writer) error {
 		failures = append(failures, r.failures...)
 		durations = append(durations, r.durations...)
 	}
+	unlock()
 	failed, flaky := runAgain(ctx, o, failures, stdout)
 	result := outcome{counts: total.plus(failed), Durations: slowestFirst(durations)}
 	for _, f := range flaky {

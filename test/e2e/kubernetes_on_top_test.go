@@ -25,7 +25,7 @@ import (
 	"github.com/quorate/quorate/test/verdict"
 )
 
-// The test measures gaps, so it does not run in parallel.
+// The test measures gaps, so it is one of the quietTests.
 
 func TestKubernetesOnTop_MissesNothingUnderFaults(t *testing.T) {
 	w := newWorld(t)
@@ -160,7 +160,7 @@ func (k *onTop) fault(name string, act func(), accepted ...string) {
 	before := k.incarnations()
 	r := k.measure(name, act)
 	if max(r.unready, r.unwritten) > tolerable {
-		k.t.Errorf("%s: the API server was not ready for %s and wrote nothing for %s, want at most %s",
+		verdict.TooSlow(k.t, "%s: the API server was not ready for %s and wrote nothing for %s, want at most %s",
 			name, r.unready, r.unwritten, tolerable)
 	}
 	for cache, starts := range k.watchCacheStarts() {

@@ -46,7 +46,7 @@ spec:
 `
 
 // A test cannot time the Node authorizer's race, but a PVC that is not bound yet fails the same call in the kubelet.
-// The test compares times, so it runs alone.
+// The test compares times, so it is one of the quietTests.
 func TestKubelet_RetriesMountWithoutBackoff(t *testing.T) {
 	w := newWorld(t)
 	w.localOnly()

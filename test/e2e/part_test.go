@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/test/framework/parts"
@@ -16,20 +15,23 @@ import (
 const (
 	// partVariable selects a part of the tests, as in 2/3.
 	partVariable = "QUORATE_E2E_PART"
-	// groupVariable selects only the "serial" or only the "parallel" tests. A serial test stops nodes or the operator,
-	// so make e2e-full gives that group a Kubernetes of its own, and runs both groups at the same time.
+	// groupVariable selects only the "parallel", "serial" or "quiet" tests.
 	groupVariable = "QUORATE_E2E_GROUP"
 )
+
+// quietTests measure something that load on the machine changes. make e2e-full runs them after all others.
+var quietTests = []string{
+	"TestKubelet_RetriesMountWithoutBackoff",
+	"TestKubernetesOnTop_MissesNothingUnderFaults",
+	"TestOperator_WritesNothingAtRest",
+	"TestRollout_DNSCacheCutsNoMemberOff",
+}
 
 // selectTests sets -run to the part and the group that the environment asks for. An explicit -run wins.
 func selectTests() error {
 	part, err := parts.Parse(os.Getenv(partVariable))
 	if err != nil || valueOf("test.run") != "" {
 		return err
-	}
-	group := os.Getenv(groupVariable)
-	if !slices.Contains([]string{"", "serial", "parallel"}, group) {
-		return fmt.Errorf("%s is %q: set it to serial or parallel", groupVariable, group)
 	}
 	tests, err := listTests("^Test")
 	if err != nil {
@@ -39,9 +41,11 @@ func selectTests() error {
 	if err != nil {
 		return err
 	}
-	set("test.run", parts.Pattern(slices.DeleteFunc(tests, func(test string) bool {
-		return !part.Has(test) || group != "" && slices.Contains(serial, test) != (group == "serial")
-	})))
+	selected, err := parts.Suite{All: tests, Serial: serial, Quiet: quietTests}.Select(part, os.Getenv(groupVariable))
+	if err != nil {
+		return err
+	}
+	set("test.run", parts.Pattern(selected))
 	return nil
 }
 

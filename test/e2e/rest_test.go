@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/test/framework/audit"
 )
 
-// It does not run in parallel, because a member that is slow on a busy machine causes a legitimate status write.
+// It is one of the quietTests, because a member that is slow on a busy machine causes a legitimate status write.
 func TestOperator_WritesNothingAtRest(t *testing.T) {
 	const rest = time.Minute
 	w := newWorld(t)

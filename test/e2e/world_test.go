@@ -10,6 +10,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"runtime"
 	"strconv"
 	"strings"
 	"sync"
@@ -25,12 +26,12 @@ import (
 	"github.com/quorate/quorate/test/verdict"
 )
 
-const (
-	// parallel is how many tests run at a time. They mostly wait, so it exceeds the number of cores.
-	parallel = 4
-	// limit is the timeout of one test. The slowest take 13 minutes on two busy cores.
-	limit = 20 * time.Minute
-)
+// limit is the timeout of one test. The slowest take 13 minutes on two busy cores.
+const limit = 20 * time.Minute
+
+// parallelism is how many tests run at a time. They often wait, so it exceeds the number of CPUs. It is capped because
+// all tests share one disk and three kubelets.
+func parallelism() int { return min(runtime.GOMAXPROCS(0)+2, 8) }
 
 func TestMain(m *testing.M) {
 	flag.Parse()
@@ -45,7 +46,7 @@ func TestMain(m *testing.M) {
 	given := false
 	flag.Visit(func(f *flag.Flag) { given = given || f.Name == "test.parallel" })
 	if !given {
-		set("test.parallel", strconv.Itoa(parallel))
+		set("test.parallel", strconv.Itoa(parallelism()))
 	}
 	code := runAndCheckForCrashes(m)
 	os.Exit(max(code, checkPermissions(start)))

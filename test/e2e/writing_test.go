@@ -79,7 +79,7 @@ func (w *world) noWriteFailed(r framework.Record, during string) {
 func (w *writing) gapAtMost(d time.Duration) {
 	w.t.Helper()
 	if r := w.writer.Record(); r.LongestGap > d {
-		w.t.Errorf("no write was acknowledged for %s, want at most %s; last failure: %v", r.LongestGap, d, r.LastFailure)
+		verdict.TooSlow(w.t, "no write was acknowledged for %s, want at most %s; last failure: %v", r.LongestGap, d, r.LastFailure)
 	}
 }
 

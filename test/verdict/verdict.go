@@ -38,6 +38,20 @@ func TimedOut(t testing.TB, format string, args ...any) {
 	t.Fatalf(format, args...)
 }
 
+// TooSlow fails the test like a timeout, because something took longer than its limit. It does so only when the test
+// has ended, so that a retry cannot hide what the remaining checks find, such as a lost write.
+func TooSlow(t testing.TB, format string, args ...any) {
+	t.Helper()
+	t.Cleanup(func() {
+		t.Helper()
+		if t.Failed() {
+			Diagnose(t, format, args...)
+		} else {
+			t.Errorf(TimeoutMark+format, args...)
+		}
+	})
+}
+
 // Fatal stops the test with an error, and marks the failure if the error is a timeout and nothing else.
 func Fatal(t testing.TB, err error) {
 	t.Helper()

@@ -1,4 +1,4 @@
-// Package parts splits a long test run: into parts for several machines, and into serial and parallel tests.
+// Package parts splits a long test run: into parts for several machines, and into groups by what a test needs.
 package parts
 
 import (
