@@ -97,3 +97,36 @@ func TestMergeable_EndsAtEachCopy(t *testing.T) {
 		t.Errorf("the groups are %v, want one after each copy", got)
 	}
 }
+
+// Without its TTL, a restored lease would expire after a minute, with its keys.
+func TestMerge_KeepsLeasesAndHashes(t *testing.T) {
+	t.Parallel()
+	storage := memoryStore{}
+	hashes := []Hash{{Revision: 2, Compacted: 1, Sum: 1 << 31}, {Revision: 3, Compacted: 2, Sum: 5}}
+	for i, ttl := range []int64{0, 3600} { // the archiver learns the TTL late
+		w, err := NewSegmentWriter()
+		if err != nil {
+			t.Fatal(err)
+		}
+		revision := Revision{Number: hashes[i].Revision, Time: day(1), Events: []Event{{Record: []byte("x")}}}
+		added := errors.Join(w.AddLease(7, ttl), w.AddRevision(revision), w.AddHash(hashes[i]))
+		s, content, err := w.Seal()
+		if err := errors.Join(added, err); err != nil {
+			t.Fatal(err)
+		}
+		storage[s.Name()] = content
+	}
+	_, errMerge := Merge(t.Context(), storage, day(2))
+	c, err := ReadCatalog(t.Context(), storage)
+	if err := errors.Join(errMerge, err); err != nil || len(c.Segments) != 1 {
+		t.Fatalf("the segments are %v (%v), want one", c.Segments, err)
+	}
+	var got []Hash
+	ttls := map[int64]int64{}
+	err = ReadSegment(t.Context(), storage, c.Segments[0], Visitor{
+		Lease: func(id, seconds int64) { ttls[id] = seconds }, Hash: func(h Hash) { got = append(got, h) },
+	})
+	if err != nil || ttls[7] != 3600 || !slices.Equal(got, hashes) {
+		t.Errorf("the merged segment has the TTLs %v and the hashes %v (%v)", ttls, got, err)
+	}
+}

@@ -2,6 +2,9 @@ package archive
 
 import (
 	"bytes"
+	"encoding/binary"
+	"errors"
+	"strings"
 	"testing"
 	"time"
 
@@ -110,4 +113,29 @@ func FuzzDecodeSegment(f *testing.F) {
 			t.Errorf("%d revisions came out of a segment of 1", revisions)
 		}
 	})
+}
+
+// A checksum covers neither the object's name nor what a newer release means.
+func TestReadSegment_WrongDespiteChecksum(t *testing.T) {
+	t.Parallel()
+	for want, change := range map[string]func(*SegmentWriter) error{
+		"expected revision 4":       func(w *SegmentWriter) error { w.segment.First, w.segment.Last = 4, 4; return nil },
+		"its name says 2":           func(w *SegmentWriter) error { w.segment.Last++; return nil },
+		"a newer release wrote it":  func(w *SegmentWriter) error { return w.record('?', nil) },
+		"data after its end marker": func(w *SegmentWriter) error { return w.record(recordEnd, binary.AppendVarint(nil, 1)) },
+	} {
+		w, err := NewSegmentWriter()
+		if err != nil {
+			t.Fatal(err)
+		}
+		added := errors.Join(w.AddRevision(Revision{Number: 5, After: day(1), Time: day(1)}), change(w))
+		s, content, err := w.Seal()
+		if err := errors.Join(added, err); err != nil {
+			t.Fatal(err)
+		}
+		err = ReadSegment(t.Context(), memoryStore{s.Name(): content}, s, Visitor{})
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want an error with %q", err, want)
+		}
+	}
 }

@@ -4,10 +4,12 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -270,5 +272,32 @@ func TestRebuild_MemberDatabaseHasNoChecksum(t *testing.T) {
 	storage[s.Name()] = content
 	if _, err := rebuild(t.Context(), storage, path, base, out, datadir.NewSum()); !errors.As(err, &damage) || damage.Object != f.Name() {
 		t.Errorf("a copy that is gone gives the error %v", err)
+	}
+}
+
+func TestFold_RefusesLogThatDiffersFromMembers(t *testing.T) {
+	t.Parallel()
+	h := written{revisions: []Revision{{Number: 2}, {Number: 3}}}
+	members := crc32.New(crc32.MakeTable(crc32.Castagnoli)) // as in etcd's server/storage/mvcc/hash.go
+	members.Write([]byte(datadir.KeyBucket))
+	for i := range h.revisions {
+		r := &h.revisions[i]
+		r.change(t, map[string]string{}, "key", 0, false)
+		members.Write(append(recordKey(r.Number, 0, false), r.Events[0].Record...))
+	}
+	for key, same := range map[string]bool{"key": true, "kez": false} {
+		logged := Revision{Number: 3}
+		logged.change(t, map[string]string{}, key, 0, false)
+		s, content := sealed(t, []Revision{logged})
+		base := filepath.Join(t.TempDir(), "full.db")
+		f := folding{
+			storage: memoryStore{s.Name(): content}, base: base,
+			path:     Path{Full: h.copyOf(t, base, 1, 2), Segments: []Segment{s}, Revision: 3},
+			expected: &Hash{Revision: 3, Compacted: 1, Sum: members.Sum32()},
+		}
+		folded, err := f.fold(t.Context(), base+".out")
+		if refused := err != nil && strings.Contains(err.Error(), "differs"); folded.Proven != same || refused == same {
+			t.Errorf("with %s in the log: got %+v, %v", key, folded, err)
+		}
 	}
 }

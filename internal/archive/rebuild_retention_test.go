@@ -91,3 +91,15 @@ func TestCatalog_HeadBeforeGap(t *testing.T) {
 		}
 	}
 }
+
+func TestCatalog_UnreadableNameSparesEveryCopy(t *testing.T) {
+	t.Parallel()
+	c := Catalog{Fulls: []Full{{Revision: 5, Taken: day(1)}, {Revision: 9, Taken: day(2)}}}
+	proofs := []report.Proof{{Full: c.Fulls[1].Name(), Revision: 9, At: day(2)}}
+	for object, expires := range map[string]bool{Named{Name: "before-upgrade", ID: "1"}.object(): false, "other": true} {
+		c.Unread = []*Damaged{{Object: object}}
+		if got := c.expired(proofs, day(5), day(6)); slices.Contains(got, c.Fulls[0].Name()) != expires {
+			t.Errorf("while %s is unreadable, %v would be deleted", object, got)
+		}
+	}
+}

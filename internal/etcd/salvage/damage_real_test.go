@@ -175,6 +175,13 @@ func TestManualSalvage_WorksOrFails(t *testing.T) {
 	fails("use that as the source", older, newer)
 	fails("contradicted by "+newer, changed, newer)
 	fails("not independent", changed, changed+"/")
+	fails("it has no etcd data", newer, older+"-misspelled")
+	stranger := newWorld(t, scope.EtcdMinor())
+	stranger.start("c")
+	stranger.write("c", 6)
+	stranger.commit("c")
+	stranger.Kill("c")
+	fails("another cluster", newer, filepath.Join(stranger.Dir, "c"))
 	job.Source = newer
 	if r := w.salvage(job); r.Digest.Keys != 6 {
 		t.Errorf("the second salvage reports %+v, want 6 keys", r)

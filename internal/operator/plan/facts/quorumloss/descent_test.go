@@ -1,0 +1,52 @@
+package quorumloss
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+)
+
+func TestProposedSource_FollowsDescent(t *testing.T) {
+	const first, second, current = 1, 2, 3
+	good := func(name string, cluster uint64, revision int64, d state.Descent) candidate {
+		r := state.DataReport{Descent: d}
+		r.Revision = revision
+		return newCandidate(name, cluster, r)
+	}
+	// A source without data of the cluster can still show where that came from.
+	trace := func(name string, cluster uint64, d state.Descent) candidate {
+		return newCandidate(name, cluster, state.DataReport{Empty: true, Descent: d})
+	}
+	recovered := func(from uint64) state.Descent { return state.Descent{Replaces: from, Recovered: true} }
+	rolledBack := func(from uint64) state.Descent { return state.Descent{Replaces: from} }
+	old := good("old", first, 900, state.Descent{})
+	for name, row := range map[string]struct {
+		sources []candidate
+		// recreated means that the cluster has not formed, as after its namespace was deleted.
+		recreated bool
+		want      string
+	}{
+		"descent beats revisions":        {sources: []candidate{old, good("new", second, 5, rolledBack(first))}, recreated: true, want: "new"},
+		"two unrelated clusters":         {sources: []candidate{old, good("new", second, 5, state.Descent{})}, recreated: true},
+		"another cluster":                {sources: []candidate{old}},
+		"data that a recovery continued": {sources: []candidate{old, trace("a", current, recovered(first))}, want: "old"},
+		"data that a rollback discarded": {sources: []candidate{old, trace("a", current, rolledBack(first))}},
+		"a rollback, then a recovery":    {sources: []candidate{old, trace("a", second, rolledBack(first)), trace("b", current, recovered(second))}},
+		"an unread source may be later":  {sources: []candidate{old, trace("a", current, recovered(first)), unknownCandidate("b", "timeout")}},
+		"records that form a cycle":      {sources: []candidate{good("a", first, 9, recovered(second)), good("b", second, 9, recovered(first))}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := statetest.Formed(3).Build()
+			c.Latch.ClusterID, c.Latch.Formed = current, !row.recreated
+			for range 2 {
+				loss := state.QuorumLoss{ClusterID: current, Sources: rankSources(c, slices.Clone(row.sources))}
+				if got := proposedSource(c, loss); got != row.want {
+					t.Errorf("proposed %q, want %q, of %+v", got, row.want, loss.Sources)
+				}
+				slices.Reverse(row.sources)
+			}
+		})
+	}
+}
