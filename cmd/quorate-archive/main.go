@@ -18,6 +18,7 @@ import (
 
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
@@ -58,6 +59,9 @@ func exitCode(args []string, err error) int {
 		return cmp.Or(int(archive.FaultOf(err)), 1)
 	case len(args) == 0 || args[0] != "restore-member":
 		return 1
+	}
+	if t, refused := archive.Fallback(err); refused > 0 {
+		err = fmt.Errorf(`%w%s{"lineage":%q,"revision":%d}`, err, state.FallbackMark, t.Lineage, t.Revision)
 	}
 	if archive.Refused(err) {
 		err = salvage.Refuse(err)

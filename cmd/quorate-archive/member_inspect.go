@@ -68,13 +68,9 @@ func (i *inspection) try(ctx context.Context, at place) (r state.DataReport, err
 		return r, err
 	}
 	storage = archive.Remember(progressing{storage})
-	point, err := archive.FindForRecovery(ctx, storage, i.target)
-	if err != nil {
-		return r, err
-	}
 	database := filepath.Join(i.work, "new.db")
 	defer func() { _ = os.Remove(database) }() // it only takes room
-	if r, err = archive.Inspect(ctx, storage, point, i.work, database, i.revisions...); err != nil {
+	if r, err = archive.InspectNewest(ctx, storage, i.target, i.work, database, i.revisions...); err != nil {
 		return r, err
 	}
 	return r, salvage.Describe(database, &r)

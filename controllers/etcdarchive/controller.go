@@ -186,10 +186,11 @@ func (r *Reconciler) observe(ctx context.Context, a *v1alpha1.EtcdArchive, seen 
 	if err != nil && !apierrors.IsNotFound(err) {
 		return fmt.Errorf("read the EtcdCluster: %w", err)
 	}
+	seen.clusterExists = err == nil
 	// If the cluster was deleted, or has not started yet, the archiver stays as it is and waits.
 	if err == nil && len(c.Status.Endpoints) > 0 && r.Image != "" {
 		seen.cluster, seen.defaultVersion = c, cmp.Or(r.DefaultVersion, member.DefaultVersion(c, r.EtcdRepository))
-		seen.etcdRepository = r.EtcdRepository
+		seen.etcdRepository, seen.buffer = r.EtcdRepository, r.readBuffer(ctx, a, *seen)
 		if err := r.run(ctx, a, seen); err != nil {
 			if seen.refused = notApplied(err, a); seen.refused == nil {
 				return err
@@ -218,6 +219,9 @@ func (r *Reconciler) run(ctx context.Context, a *v1alpha1.EtcdArchive, seen *obs
 	diagnosis.New(r.Live).AvoidMultiAttach(ctx, a.Namespace, &keeper.Spec.JobTemplate.Spec.Template.Spec)
 	if err = r.apply(ctx, a, keeper); err == nil {
 		seen.keeper = keeper
+	}
+	if seen.buffer != nil {
+		return err
 	}
 	if a.Spec.Snapshots == nil { // a problem with one of them does not block the other
 		archiver := jobs.Archiver(cluster, a)

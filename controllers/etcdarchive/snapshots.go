@@ -125,7 +125,7 @@ func (o *observation) snapshotting(a *v1alpha1.EtcdArchive) verdict {
 		return no(reasons.Of(v1alpha1.ReasonBadSchedule).With("spec.snapshots is invalid, so the previous settings stay " +
 			"in effect: " + o.badSchedule))
 	case o.cluster == nil:
-		return noCluster(a)
+		return o.noCluster(a)
 	case o.hibernated() && r == nil:
 		return no(reasons.Note(v1alpha1.ReasonStarting, "there is no snapshot, and the cluster is hibernated: the first "+
 			"one is taken when it wakes up"))

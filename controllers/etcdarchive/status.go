@@ -31,7 +31,9 @@ const late = 2 * time.Minute
 type observation struct {
 	now time.Time
 	// cluster is nil if it does not exist, or has no members yet.
-	cluster *v1alpha1.EtcdCluster
+	cluster       *v1alpha1.EtcdCluster
+	clusterExists bool
+	buffer        *buffer
 	// defaultVersion is the etcd release of a new cluster without spec.version.
 	defaultVersion string
 	// etcdRepository is the operator's default for spec.image.repository.
@@ -136,7 +138,8 @@ func status(a *v1alpha1.EtcdArchive, o observation) v1alpha1.EtcdArchiveStatus {
 		// Invariant: it is not Ready while a restore would bring back the data from before a rollback or recovery.
 		ready = starting("the cluster was restored or recovered, and its new data has not been backed up yet")
 	}
-	problems := append(reasons.Problems{ready.Problem, proven.Problem}, o.olderLocked(a, s.Gaps)...)
+	problems := slices.Concat(o.buffer.problems(archiving), reasons.Problems{ready.Problem, proven.Problem},
+		o.olderLocked(a, s.Gaps))
 	if p := o.restoreTestProblem; p != nil {
 		problems = append(problems, backups.Leading(p.Reason, cannotTest, *p))
 	}
@@ -195,6 +198,9 @@ func (o observation) setLastRevisions(s *v1alpha1.EtcdArchiveStatus) {
 		}
 	default:
 		s.ReceivedRevision = nil // an archiver that is gone holds nothing
+	}
+	if o.buffer != nil {
+		s.ReceivedRevision = &o.buffer.received
 	}
 }
 
@@ -256,9 +262,13 @@ func (o observation) hibernated() bool {
 	return o.cluster != nil && ptr.Deref(o.cluster.Spec.Hibernated, false)
 }
 
-func noCluster(a *v1alpha1.EtcdArchive) verdict {
+func (o observation) noCluster(a *v1alpha1.EtcdArchive) verdict {
+	if o.clusterExists {
+		return no(reasons.NoCluster.With("EtcdCluster " + a.Spec.ClusterName + " has not started").
+			Do(reasons.ClusterUnavailable.Action))
+	}
 	return no(reasons.Of(v1alpha1.ReasonNoCluster).With(fmt.Sprintf(
-		"EtcdCluster %s does not exist or has not started. Existing backups stay in the store", a.Spec.ClusterName)))
+		"EtcdCluster %s does not exist. Existing backups stay in the store", a.Spec.ClusterName)))
 }
 
 // archiving says whether new writes reach the store.
@@ -293,7 +303,7 @@ func (o observation) notRunning(a *v1alpha1.EtcdArchive) verdict {
 	const reason, clause = v1alpha1.ReasonArchiverNotRunning, "nothing is being backed up, because the archiver "
 	switch p := cmp.Or(o.refused, o.waiting); {
 	case o.cluster == nil:
-		return noCluster(a)
+		return o.noCluster(a)
 	case o.stopped != nil:
 		return no(o.explain(a, reason, clause+"keeps crashing: ", *o.stopped))
 	case p != nil:
@@ -308,7 +318,7 @@ func (o observation) notStoring(a *v1alpha1.EtcdArchive, f backups.Failure, clau
 	ofCluster := !f.Fault.Known() || f.Fault == report.FaultNoEtcd
 	switch {
 	case ofCluster && o.cluster == nil:
-		return noCluster(a)
+		return o.noCluster(a)
 	case ofCluster && meta.IsStatusConditionFalse(o.cluster.Status.Conditions, v1alpha1.ConditionAvailable):
 		return no(reasons.ClusterUnavailable.With(fmt.Sprintf("nothing is backed up, because EtcdCluster %s is not "+
 			"available: %s", a.Spec.ClusterName, f.Message)))

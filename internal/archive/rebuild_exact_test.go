@@ -42,6 +42,7 @@ func TestRestore_ExactOrRefused(t *testing.T) {
 		for range 3 {
 			p.ask(t, storage, &seen)
 		}
+		p.inspect(t, storage)
 	})
 	t.Logf("%d histories, %d damaged objects, %d exact restores, %d refusals, %d that reported where the archive ends",
 		seen.histories, seen.damages, seen.restores, seen.refusals, seen.ends)
@@ -91,6 +92,27 @@ func (p *past) ask(t *rapid.T, storage memoryStore, seen *figures) {
 		t.Fatalf("the state of revision %d differs: %s", want, diff)
 	}
 	seen.restores++
+}
+
+// inspect checks that a recovery is offered the last revision that a restore accepts, and is told what that lacks.
+func (p *past) inspect(t *rapid.T, storage memoryStore) {
+	out := filepath.Join(p.work, "out.db")
+	restores := func(revision int64) bool {
+		point, err := Find(t.Context(), storage, Target{Revision: revision})
+		if err == nil {
+			_, err = BuildDatabase(t.Context(), storage, point, p.work, out)
+		}
+		return err == nil
+	}
+	r, err := InspectNewest(t.Context(), storage, Target{}, p.work, out)
+	for revision := max(r.Revision+1, p.first()); revision <= p.last(); revision++ {
+		if restores(revision) {
+			t.Fatalf("revision %d can be restored, but the inspection offers %d (%v)", revision, r.Revision, err)
+		}
+	}
+	if err == nil && (!restores(r.Revision) || !mentionsNoLaterRevision(storage, max(r.Revision, r.Reached))) {
+		t.Fatalf("the inspection offers too much, or hides a loss: %+v", r)
+	}
 }
 
 // buildEither builds a snapshot, or a member's database whose digest it checks.

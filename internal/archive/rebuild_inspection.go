@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd/datadir"
+	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
 // FindForRecovery returns the highest revision that the archive has of the target's cluster, even if the cluster was
@@ -27,6 +28,23 @@ func FindForRecovery(ctx context.Context, storage store.Store, t Target) (Point,
 		return Find(ctx, storage, t)
 	}
 	return findIn(ctx, all, own)
+}
+
+// InspectNewest inspects the state that FindForRecovery selects. If objects are missing or damaged, it inspects the
+// last state before them, and reports what that lacks.
+func InspectNewest(
+	ctx context.Context, storage store.Store, t Target, work, out string, at ...int64,
+) (report state.DataReport, err error) {
+	point, err := FindForRecovery(ctx, storage, t)
+	if err == nil {
+		report, err = Inspect(ctx, storage, point, work, out, at...)
+	}
+	if earlier, refused := Fallback(err); refused > 0 {
+		why := state.Truncate(err.Error(), salvage.MaxReason)
+		report, err = InspectNewest(ctx, storage, earlier, work, out, at...)
+		report.Incomplete, report.Reached = why, refused
+	}
+	return report, err
 }
 
 // Inspect is like BuildDatabase, and describes the result so that it can be compared with volumes. The fingerprint

@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -90,6 +91,26 @@ type Unavailable struct {
 	Before, After *report.Moment
 
 	othersUnknown bool
+	// lineage is where the state was looked for, and asked is its revision.
+	lineage string
+	asked   int64
+}
+
+// inLineage records in which lineage the error occurred.
+func inLineage(id string, err error) error {
+	if u, is := errors.AsType[*Unavailable](err); is {
+		u.lineage = id
+	}
+	return err
+}
+
+// Fallback returns the last state before the one that the error refuses, and the refused revision. That is 0 if there
+// is no such state.
+func Fallback(err error) (t Target, refused int64) {
+	if u, is := errors.AsType[*Unavailable](err); is && u.Before != nil {
+		return Target{Lineage: u.lineage, Revision: u.Before.Revision}, u.asked
+	}
+	return t, 0
 }
 
 func (u *Unavailable) Error() string {
@@ -114,7 +135,7 @@ func (u *Unavailable) Error() string {
 
 // unavailable names the neighbours of a stretch of revisions that cannot be restored.
 func (c Catalog) unavailable(what string, first, last int64) *Unavailable {
-	u := &Unavailable{What: what}
+	u := &Unavailable{What: what, asked: last}
 	newest, _ := c.newest()
 	for _, s := range c.states() {
 		if s.Last < first {

@@ -97,7 +97,7 @@ func findIn(ctx context.Context, all []history, t Target) (Point, error) {
 	}
 	p, err := h.find(ctx, t)
 	if err != nil {
-		return Point{}, err
+		return Point{}, inLineage(h.ID, err)
 	}
 	for _, other := range all {
 		p.Highest = max(p.Highest, other.highest(), other.ParentRevision)
@@ -179,7 +179,7 @@ func (p Point) tryPaths(ctx context.Context, storage store.Store, try func(Path)
 		case p.Newest && c.highest() > p.Path.Revision && c.restores(c.highest()):
 			return errChanging // it has expired, and is no longer the newest
 		default:
-			return err
+			return inLineage(p.Lineage.ID, err)
 		}
 	})
 }

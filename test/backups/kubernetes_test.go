@@ -16,6 +16,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -78,9 +79,12 @@ func (w *world) runCluster() {
 		ready = metav1.ConditionFalse
 	}
 	c.Status.ClusterID = new(metadata.FormatID(w.clusterID))
-	c.Status.Conditions = []metav1.Condition{
+	for _, condition := range []metav1.Condition{
 		{Type: v1alpha1.ConditionAvailable, Status: available, Reason: w.downReason},
 		{Type: v1alpha1.ConditionReady, Status: ready, ObservedGeneration: c.Generation},
+	} {
+		condition.LastTransitionTime = metav1.NewTime(w.now)
+		meta.SetStatusCondition(&c.Status.Conditions, condition)
 	}
 	w.must(w.Update(w.t.Context(), c))
 }
@@ -101,7 +105,7 @@ func (w *world) runDeployment() {
 			w.must(w.Status().Update(w.t.Context(), d))
 			return
 		}
-		w.archivers, w.stored = w.archivers+1, time.Time{}
+		w.archivers, w.stored, w.received = w.archivers+1, time.Time{}, 0
 	}
 	if ours {
 		w.runPod(pod)
@@ -241,6 +245,10 @@ func (w *world) query(context.Context, string, time.Time) (report.Report, error)
 		return report.Report{}, errors.New("query the archiver: no response")
 	}
 	var r report.Report
+	if w.failure == nil {
+		w.uploaded = max(w.uploaded, w.received)
+	}
+	r.Revision, r.Received = w.uploaded, w.received
 	if err := w.errorOf(pod); err != nil {
 		r.Problem, r.Fault, r.Blocked = err.Error(), archive.FaultOf(err), true
 	} else if !w.hangs {

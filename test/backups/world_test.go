@@ -49,6 +49,8 @@ type world struct {
 	// archivers counts the archiver Pods that were created, and stored is when one last stored something.
 	archivers int
 	stored    time.Time
+	// uploaded is the last revision in the store, and received the last that the current archiver Pod has.
+	uploaded, received int64
 }
 
 func named(name string) metav1.ObjectMeta {

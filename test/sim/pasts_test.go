@@ -75,7 +75,7 @@ const (
 // sufferDisaster draws a disaster and the kind of backup, and follows the status.
 func sufferDisaster(r *draws, w *world) {
 	last := w.losses.descents[w.formed]
-	what := pick(r, "disaster", slices.DeleteFunc(append([]string{retained, unsaved}, sourceDisasters...), func(what string) bool {
+	what := pick(r, "disaster", slices.DeleteFunc(slices.Concat([]string{retained, unsaved}, sourceDisasters, partialDisasters), func(what string) bool {
 		return what == oneTorn && *w.cluster().Spec.Replicas == 1 || // a witness must be left
 			what == unsaved && (!last.Recovered || last.Replaces != w.losses.vault.cluster)
 	}))
@@ -85,6 +85,16 @@ func sufferDisaster(r *draws, w *world) {
 	case unsaved:
 		w.loseQuorum(0)
 		w.approveProposals(w.losses.vault.values)
+	case volumesFull:
+		w.recoverFromFullVolumes(pick(r, "expansion", failedExpansions))
+	case archiveHole:
+		w.approveProposals(w.loseAllAndASegment())
+	case uploadsFailed:
+		w.approveProposals(w.loseAllWithBuffer())
+	case namespaceAndHole:
+		w.restoreUpToHole()
+	case pvcsDeleted:
+		w.approveProposals(w.deleteAllPVCs())
 	default:
 		w.approveProposals(w.strikeWith(what, pick(r, "backup", []string{continuous, scheduled})))
 	}
@@ -139,11 +149,8 @@ func TestRecovery_AfterAPast(t *testing.T) {
 	if count == 0 {
 		count = map[bool]uint64{false: 15, true: 100}[*gateFlag]
 	}
-	seeds := []uint64{102, 526} // among retained volumes, the link between two clusters is lost
 	for n := range count {
-		seeds = append(seeds, max(1, *seedFlag)+n)
-	}
-	for _, seed := range seeds {
+		seed := max(1, *seedFlag) + n
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			if p := play(t, seed, func(p *player) { p.perform(entry{action: disasterAfterPast}) }); p.failed() {
 				t.Errorf("%s\n%s\n%s", p.failures[0], p.recorded(), strings.Join(p.trace[max(0, len(p.trace)-25):], "\n"))

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"encoding/json"
+	"fmt"
 	"hash/crc32"
 	"slices"
 	"strconv"
@@ -67,7 +68,17 @@ type vault struct {
 	// size is the size of the database, in bytes.
 	size int64
 	away bool
+	// beyondHole is how many more revisions it has after a missing segment.
+	beyondHole int64
+	// buffered are all values that the archiver has received, if it could not upload the last ones.
+	buffered []string
 }
+
+// revision is the last one that can be restored.
+func (v vault) revision() int64 { return int64(len(v.values) + 1) }
+
+// segmentMissing is why an archive cannot be restored to its end.
+const segmentMissing = "the newest revision cannot be restored: a segment is missing"
 
 func (v vault) inspect() state.DataReport {
 	switch {
@@ -75,9 +86,12 @@ func (v vault) inspect() state.DataReport {
 		return state.DataReport{Unknown: storeError}
 	case len(v.values) == 0:
 		return state.DataReport{Empty: true}
-	default:
-		return state.DataReport{ClusterID: v.cluster, Lineage: "lineage", Size: v.size, Fingerprint: fingerprintOf(v.values)}
 	}
+	r := state.DataReport{ClusterID: v.cluster, Lineage: "lineage", Size: v.size, Fingerprint: fingerprintOf(v.values)}
+	if v.beyondHole > 0 {
+		r.Incomplete, r.Reached = segmentMissing, v.revision()+v.beyondHole
+	}
+	return r
 }
 
 // archiveAll gives the cluster an EtcdArchive that holds every acknowledged write so far.
@@ -109,10 +123,13 @@ func (k *kube) readsArchiveForRecovery(pod *corev1.Pod, disks []*disk) bool {
 	switch {
 	case len(disks) == 0:
 		report = w.withDescent(v.inspect())
-	case option(pod, "--lineage=") == "":
+	case option(pod, "--lineage=") == "", w.restoring() != nil:
 		return false
 	case v.away:
 		k.endHelper(pod, corev1.PodRunning, corev1.ContainerStateTerminated{ExitCode: 1, Message: storeError})
+		return true
+	case v.beyondHole > 0 && option(pod, "--revision=") != strconv.FormatInt(v.revision(), 10):
+		k.refuseBeyond(pod, v.revision())
 		return true
 	case k.exceedsQuota(pod, v.size):
 		return true
@@ -127,6 +144,14 @@ func (k *kube) readsArchiveForRecovery(pod *corev1.Pod, disks []*disk) bool {
 	must(err)
 	k.endHelper(pod, corev1.PodSucceeded, corev1.ContainerStateTerminated{Message: string(message)})
 	return true
+}
+
+// refuseBeyond ends the Pod as restore-member does if the segment after this revision is missing.
+func (k *kube) refuseBeyond(pod *corev1.Pod, revision int64) {
+	k.endHelper(pod, corev1.PodRunning, corev1.ContainerStateTerminated{
+		ExitCode: state.ExitRefused,
+		Message:  segmentMissing + state.FallbackMark + fmt.Sprintf(`{"lineage":"lineage","revision":%d}`, revision),
+	})
 }
 
 // exceedsQuota ends the Pod as restore-member does if a database of that size does not fit, and reports whether it did.

@@ -79,7 +79,7 @@ func (w *world) strikeWith(what, backup string) []string {
 // approveProposals follows the status until another cluster serves, and checks that it has these writes.
 func (w *world) approveProposals(acknowledged []string) {
 	lost := w.formed
-	for range 400 {
+	for range 800 {
 		w.step(0)
 		switch loss := w.cluster().Status.QuorumLoss; {
 		case w.failed():
@@ -87,13 +87,14 @@ func (w *world) approveProposals(acknowledged []string) {
 		case w.formed != lost && w.formed != 0:
 			w.checkHolds(acknowledged)
 			return
+		case w.followPrintedFix():
 		case loss == nil:
 		case loss.Source == nil && w.hasBrokenDescent():
 			w.agreeTo(loss.Sources[0].Name, completely) // the user must choose, and takes the best
 		case loss.Source == nil:
 			w.losses.vault.away = false
-		case !w.losses.agreed[loss.ID] &&
-			meta.IsStatusConditionTrue(w.cluster().Status.Conditions, v1alpha1.ConditionActionRequired):
+		case !w.losses.agreed[loss.ID] && says(w.requiredAction(), "kubectl quorate recover "+clusterName):
+			w.checkPlanIsReadable(loss)
 			w.agree(completely)
 		}
 	}

@@ -33,6 +33,8 @@ type restores struct {
 	hadData bool
 	// latest is the revision that a restore without a target gets; 0 while the archive holds no backup.
 	latest int64
+	// holeAfter is the last revision before a missing segment; 0 if none is missing.
+	holeAfter int64
 	// size is the size of the archived database, in bytes.
 	size int64
 	// minor is the etcd minor version that the archive records, if any.
@@ -96,7 +98,7 @@ const noBackup = "the archive holds no backup"
 // retriesRestore reports whether the kubelet restarts a restore that has failed, and that can succeed by now.
 func (k *kube) retriesRestore(pod *corev1.Pod) bool {
 	return isRestorer(pod) && pod.Status.Phase == corev1.PodRunning && !k.world.restores.storeAway &&
-		jobs.ParseSeedPod(pod).Failure != noBackup
+		!slices.Contains([]string{noBackup, segmentMissing}, jobs.ParseSeedPod(pod).Failure)
 }
 
 // restore is what restore-member would do.
@@ -116,6 +118,10 @@ func (k *kube) restore(pod *corev1.Pod, into *disk) {
 	}
 	if revision == 0 && !slices.Contains(pod.Spec.Containers[0].Command, "--start-if-empty") {
 		k.endHelper(pod, corev1.PodRunning, corev1.ContainerStateTerminated{ExitCode: state.ExitRefused, Message: noBackup})
+		return
+	}
+	if last := w.restores.holeAfter; last > 0 && revision > last {
+		k.refuseBeyond(pod, last)
 		return
 	}
 	if readsMinor(pod) {

@@ -9,6 +9,7 @@ var (
 	CorrectInitialRestore     = action("If spec.restore is wrong, correct it. Without it, the cluster starts empty")
 	CorrectOrCancelRestore    = action("Correct spec.restore, or remove it to cancel the restore")
 	RetryAfterOutsideFix      = action("After a fix outside the spec, retry with kubectl -n %s delete pod %s")
+	RestoreFallback           = action("Or restore the earlier state, and give up the writes after it: %s")
 	FixQuoted                 = action("Fix the error that the message quotes; the Pod's log has the details")
 
 	AddFormerKey = action("Put the former key back into the entry identity of Secret %s, on its own line, and keep any " +
@@ -21,6 +22,11 @@ var (
 	RunBesideBackupVolume = action("Let the Pod run on node %s, or wait until Pod %s has finished")
 	FreeBackupVolume      = action("Let the Pod run on node %s. Or free the volume, which pauses backups until you " +
 		"scale back to 1: kubectl -n %s scale deployment %s --replicas=0")
+	KeepArchiver = action("Keep this Pod, and repair the storage for its current settings: edits of the spec apply only " +
+		"after the upload")
+	UpdateMountedSecret = action("It reads new credentials from Secret %s")
+	GiveUpBuffer        = action("To give up these writes: kubectl -n %s delete pod %s")
+
 	RetryScheduling   = action("To make it try now: kubectl -n %s label --overwrite pod %s retry=$RANDOM")
 	ResumeArchiver    = action("Start it again: kubectl -n %s scale deployment %s --replicas=1")
 	AllowArchiverPort = action(

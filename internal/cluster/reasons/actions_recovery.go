@@ -61,6 +61,8 @@ var (
 	RestoreIntoVolumes = action("Restore the backup into a cluster with volumes: kubectl quorate restore %[1]s " +
 		"--archive %[2]s -n %[3]s. Then delete this cluster, or let it start empty: kubectl quorate recover %[4]s -n %[3]s " +
 		"--source empty")
+	UploadBeforeRecovery = action("Keep its Pod, and follow the advice of kubectl -n %[1]s describe etcdarchive %[2]s. " +
+		"To recover without those writes: kubectl quorate recover %[3]s -n %[1]s")
 	ApproveNextSource  = action("Review the plan for the next source, %s: kubectl quorate recover %s -n %s")
 	FetchGivenUpWrites = action("To get them, restore that source into a second cluster " +
 		"(docs/runbooks/quorum-lost.md#get-writes-that-were-given-up), then remove spec.recovery")
@@ -69,7 +71,7 @@ var (
 	BringBackOrApprove = action("Bring one of them back, or approve the plan in status.quorumLoss with " +
 		"spec.recovery.quorumLossID: %s%s")
 	ReviewOtherLoss = action("spec.recovery.quorumLossID is %s, but this loss is %s: review status.quorumLoss before " +
-		"you approve it")
+		"you approve it, or run kubectl quorate recover %s -n %s")
 	ConfirmMissing = action(
 		", and list in spec.recovery.confirmMissing the members that must never run again: %s")
 	ReviewReboundPlan = action("Keep the PVCs, and once they have been inspected, review the plan: kubectl quorate " +

@@ -34,6 +34,8 @@ var (
 	RevertSizeOrReplace = action("Set %s back to %s, or replace the members one at a time to get larger volumes " +
 		"(kubectl quorate replace). Only if the storage driver can expand volumes, set allowVolumeExpansion: true in the " +
 		"StorageClass")
+	RecoverToNewVolumes = action("If the volumes cannot be expanded, recover the data to new, larger ones: kubectl " +
+		"quorate recover %s -n %s")
 	ReplaceToCancelExpansion = action("Kubernetes before 1.32 cannot cancel an expansion. Replace the members one at a " +
 		"time (%s), or set %s back to %s and add storage capacity")
 	RaiseEphemeralLimit = action(

@@ -15,6 +15,7 @@ var (
 	})
 	DataLost      = QuorumLost.after(0).variant("a majority of the members has permanently lost its data: %s", NoAction)
 	NoSource      = QuorumLost.after(0).variant("the quorum is lost, and no source is safe to propose: %s", NoAction)
+	VolumesFull   = QuorumLost.after(0).variant("the quorum is lost, and full volumes were not expanded: %s", NoAction)
 	SourceFailed  = QuorumLost.after(0).variant("the recovery from %s", NoAction)
 	RetainedData  = row(Cause{Reason: "RetainedData", NeedsAction: true, Runbook: "quorum-lost"})
 	AwaitedMember = row(Cause{Reason: v1alpha1.ReasonMemberUnhealthy, Runbook: "member-lost"}).after(never)
@@ -24,6 +25,8 @@ var (
 		Message: "the operator cannot reach the members: %s",
 		Action:  action("Check the NetworkPolicies and the network between the namespaces, and do not delete anything"),
 	})
+	WritesBuffered = QuorumLost.after(0).variant(
+		"the quorum is lost, and the archiver of %s has newer writes that it has not uploaded", NoAction)
 	ReadsTimeOut = row(Cause{
 		Reason: v1alpha1.ReasonOverloaded, GracePeriod: applied, Runbook: "slow",
 		Message: "reads time out, so the requests of clients probably do too: %s",

@@ -17,8 +17,10 @@ type DataReport struct {
 	// Unknown says why the data could not be judged. Another inspection may succeed.
 	Unknown string `json:"unknown,omitempty"`
 	// Incomplete says what is wrong with the write-ahead log of data that can be salvaged. Its last writes may be
-	// missing, and its member must not start on it.
+	// missing, and its member must not start on it. For an archive, it says why Reached cannot be restored.
 	Incomplete string `json:"incomplete,omitempty"`
+	// Reached is the last revision of an archive that can be restored only up to an earlier one; else 0.
+	Reached int64 `json:"reached,omitempty"`
 	// ClusterID and MemberID of the member that wrote the log. They are 0 for a database without a log.
 	ClusterID uint64 `json:"clusterID,omitempty"`
 	MemberID  uint64 `json:"memberID,omitempty"`
@@ -118,3 +120,7 @@ type SeedReport struct {
 
 // ExitRefused is the exit code of a salvage or restore that cannot succeed until an administrator acts.
 const ExitRefused = reasons.ExitRefused
+
+// FallbackMark can follow the error in the termination message of a refused restore. The rest is SeedPod.Fallback, in
+// JSON.
+const FallbackMark = "\nfallback: "

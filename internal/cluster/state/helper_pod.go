@@ -5,6 +5,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
@@ -61,4 +62,6 @@ type SeedPod struct {
 	Failure string
 	// Refused reports whether that attempt exited with ExitRefused.
 	Refused bool
+	// Fallback is the last state that can be restored before the refused one; nil if none is known.
+	Fallback *v1alpha1.RestoreTarget
 }

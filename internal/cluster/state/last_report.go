@@ -28,7 +28,7 @@ type LastReport struct {
 	// Waits keep causes that Kubernetes shows only at times, such as an OOM kill or a refused Pod, and when their grace
 	// periods began.
 	Waits []v1alpha1.Wait
-	// Members tell a restarted operator why a member is avoided as slow.
+	// Members tell a restarted operator why a member is avoided as slow, and name those of which nothing is left.
 	Members []v1alpha1.MemberStatus
 	// Archive is the cluster's EtcdArchive. A recovery lists it as an unknown source if it no longer exists.
 	Archive string

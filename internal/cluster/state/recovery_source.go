@@ -39,6 +39,8 @@ type DataSource struct {
 	EndedBy string `json:"endedBy,omitempty"`
 	// Buffered is the last revision that an archive's archiver has received but not stored; 0 if it has stored all.
 	Buffered int64 `json:"buffered,omitempty"`
+	// Reached is that of its DataReport.
+	Reached int64 `json:"reached,omitempty"`
 	// Continued means that only recoveries lead from its cluster to the lost one, so that none of its data was discarded.
 	Continued bool `json:"continued,omitempty"`
 	// Volume is set for a volume, whether or not it belongs to a member.
@@ -89,6 +91,17 @@ func (l QuorumLoss) Ahead(s DataSource) *DataSource {
 		}
 	}
 	return ahead
+}
+
+// Buffering is an archive whose archiver holds writes that the chosen source lacks; nil if there is none.
+func (l QuorumLoss) Buffering() *DataSource {
+	chosen := l.ChosenSource()
+	for i, s := range l.Sources {
+		if s.Buffered > 0 && (chosen == nil || s.Buffered > chosen.Revision) {
+			return &l.Sources[i]
+		}
+	}
+	return nil
 }
 
 // Named returns the names of the sources that are in one of these states.

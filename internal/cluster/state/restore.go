@@ -57,6 +57,11 @@ func (c *Cluster) WantsRestore() bool {
 	return spec != nil && !c.Restored() && (c.IsNew() || !spec.StartsIfEmpty())
 }
 
+// SelectsByRevision reports whether a restore asks for the newest state or a revision, and not for a time or a backup.
+func SelectsByRevision(spec *v1alpha1.RestoreSpec) bool {
+	return spec != nil && (spec.To == nil || spec.To.Time == nil && spec.To.BackupName == nil)
+}
+
 // Restores reports whether r restores the data that spec selects: the same source and the same target.
 func (r *Reseed) Restores(spec *v1alpha1.RestoreSpec) bool {
 	return r.FetchesData() && spec != nil && equality.Semantic.DeepEqual(r.Restore.Asked.From, spec.From) &&

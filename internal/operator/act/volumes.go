@@ -15,6 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/sizing"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -27,6 +28,7 @@ const refusedRetry = 5 * time.Minute
 type refusedSize struct {
 	size  int64
 	until time.Time
+	pvc   steps.PVC
 	err   error
 }
 
@@ -34,10 +36,11 @@ type refusedSize struct {
 func (e *Executor) resizeVolumes(ctx context.Context, c *state.Cluster, s steps.ResizeVolumes) error {
 	w, mem, now := e.writer(c), e.memoryOf(c), e.Expect.now()
 	if last := mem.refusedSize; last.size == s.Size && now.Before(last.until) {
-		return last.err
+		return growthRefused(c, s, last.pvc, last.err)
 	}
 	size := member.Bytes(w.cluster, s.Size)
-	var errs, refused []error
+	var errs []error
+	var refused []refusedSize
 	for _, target := range s.PVCs {
 		pvc := &corev1.PersistentVolumeClaim{}
 		pvc.Namespace, pvc.Name = w.cluster.Namespace, target.Name
@@ -46,15 +49,15 @@ func (e *Executor) resizeVolumes(ctx context.Context, c *state.Cluster, s steps.
 			member.RecordSizeInSpec(pvc, s.SizeInSpec)
 		})
 		if apierrors.IsForbidden(err) || apierrors.IsInvalid(err) {
-			refused = append(refused, growthRefused(w.cluster, s, target, err))
+			refused = append(refused, refusedSize{size: s.Size, until: now.Add(refusedRetry), pvc: target, err: err})
 		} else {
 			errs = append(errs, err)
 		}
 	}
 	if len(refused) > 0 {
 		// One rejection is enough to report: the PVCs have the same class and request the same size.
-		mem.refusedSize = refusedSize{size: s.Size, until: now.Add(refusedRetry), err: refused[0]}
-		errs = append(errs, refused[0])
+		mem.refusedSize = refused[0]
+		errs = append(errs, growthRefused(c, s, refused[0].pvc, refused[0].err))
 	}
 	return errors.Join(errs...)
 }
@@ -72,10 +75,10 @@ func lastExit(c *state.Cluster, target string, now time.Time) time.Time {
 }
 
 // growthRefused says what Kubernetes rejected, and what an administrator can do.
-func growthRefused(c *v1alpha1.EtcdCluster, s steps.ResizeVolumes, target steps.PVC, cause error) error {
+func growthRefused(c *state.Cluster, s steps.ResizeVolumes, target steps.PVC, cause error) error {
 	was, wanted := resource.NewQuantity(target.Request, resource.BinarySI), resource.NewQuantity(s.Size, resource.BinarySI)
 	field := "storage.size"
-	if inSpec := member.StorageSize(c); c.Spec.Storage.MaxSize != nil && s.Size != inSpec.Value() {
+	if inSpec := member.StorageSize(c.Object); c.Object.Spec.Storage.MaxSize != nil && s.Size != inSpec.Value() {
 		field = "storage.maxSize" // the volumes grow by themselves
 	}
 	// Without a resizer, an allowed expansion neither happens nor can be taken back.
@@ -89,6 +92,10 @@ func growthRefused(c *v1alpha1.EtcdCluster, s steps.ResizeVolumes, target steps.
 		advice = reasons.RevertSizeOrRaiseQuota.With(field, was)
 	case strings.Contains(cause.Error(), "usage per PersistentVolumeClaim"):
 		advice = reasons.RevertSizeOrChangeLimitRange.With(field, was)
+	case sizing.DownOnFullVolumes(c) && sizing.CommonVolumeSize(c) <= target.Request: // a new volume would be no larger
+		advice = reasons.SetSize.With("storage.size", wanted)
+	case sizing.DownOnFullVolumes(c):
+		advice = reasons.RecoverToNewVolumes.With(c.Object.Name, c.Object.Namespace)
 	}
 	about := fmt.Sprintf("%s to %s: %s", was, wanted, reasonOf(cause))
 	return &RefusedError{Step: s, Problems: reasons.Problems{reasons.GrowthRefused.With(about).Do(advice).Blocking()}}

@@ -113,6 +113,8 @@ func whyNoQuorum(c *state.Cluster) string {
 	case loss.Rebound():
 		return "the data came back on other PersistentVolumes, and the cluster needs a recovery to use it: " +
 			"status.quorumLoss shows the plan"
+	case len(loss.Missing) == 0:
+		return "no majority can start on the volumes as they are: status.quorumLoss shows how to recover their data"
 	case loss.OnlyAddedByHand():
 		return "voters that were added by hand keep the members from being a majority: status.quorumLoss shows how to " +
 			"recover with their data"

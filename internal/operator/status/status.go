@@ -73,7 +73,7 @@ func setCluster(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
 		setMembership(s, c)
 	}
 	s.Leader, s.Archive = nilWhenEmpty(c.LeaderName()), lastArchive(c)
-	s.Members = members(c)
+	s.Members = withVanished(c, members(c))
 	quorumStatus(s, c)
 }
 
@@ -198,6 +198,24 @@ func members(c *state.Cluster) []v1alpha1.MemberStatus {
 			}
 		}
 		list = append(list, st)
+	}
+	return list
+}
+
+// withVanished keeps the members of which nothing is left, until etcd lists its members again. Nothing else records
+// their names, by which the user confirms a recovery.
+func withVanished(c *state.Cluster, list []v1alpha1.MemberStatus) []v1alpha1.MemberStatus {
+	if !c.Formed() || c.Etcd.Listed {
+		return list
+	}
+	for _, was := range c.Object.Status.Members {
+		id, err := metadata.ParseID(ptr.Deref(was.ID, ""))
+		if err == nil && slices.Contains(c.Latch.Launched, id) && !slices.Contains(state.Names(c.Members), was.Name) {
+			list = append(list, v1alpha1.MemberStatus{
+				Name: was.Name, ID: was.ID, Role: was.Role, Health: v1alpha1.HealthUnhealthy,
+				Message: new("its data was not found"),
+			})
+		}
 	}
 	return list
 }

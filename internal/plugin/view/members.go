@@ -141,6 +141,9 @@ func members(k Known, obj *v1alpha1.EtcdCluster) []Member {
 		if leaves(k, obj, m.Volume, pod) {
 			m.Role = RoleLeaving
 		}
+		if st.Role == v1alpha1.RoleVoter && obj.Status.Leader == nil && m.Volume == "" && m.Version == "" && pod == nil {
+			m.Role = RoleLost
+		}
 		if silent {
 			m.judgeByPod(pod)
 		}

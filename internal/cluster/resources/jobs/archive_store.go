@@ -109,6 +109,16 @@ func CredentialsSecret(d v1alpha1.ArchiveDestination) *v1alpha1.SecretName {
 	}
 }
 
+// MountedCredentials returns the name of the Secret from which a Pod reads the store's credentials, or "".
+func MountedCredentials(pod *corev1.PodSpec) string {
+	for _, v := range pod.Volumes {
+		if v.Name == credentialsVolume && v.Secret != nil {
+			return v.Secret.SecretName
+		}
+	}
+	return ""
+}
+
 // BackupPVC returns the name of the backup PVC that a Pod mounts, or "".
 func BackupPVC(pod *corev1.PodSpec) string {
 	for _, v := range pod.Volumes {

@@ -2,6 +2,8 @@ package jobs
 
 import (
 	"cmp"
+	"encoding/json"
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -11,6 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
@@ -155,4 +158,16 @@ func restoreTarget(restore state.Restore) []string {
 		flags = append(flags, "--replaces="+replaces)
 	}
 	return append(flags, "--cluster-id="+metadata.FormatID(restore.ClusterID))
+}
+
+// RetargetCommand returns the command that points a refused restore at another state. Beside ifEmpty, a target needs
+// the consent for this cluster ID. That also keeps it from applying to a later cluster.
+func RetargetCommand(c *v1alpha1.EtcdCluster, clusterID string, to v1alpha1.RestoreTarget) string {
+	target, err := json.Marshal(to)
+	if err != nil {
+		panic(err) // it has only strings and a number
+	}
+	patch := fmt.Sprintf(`{"spec":{"restore":{"replaces":%q,"to":%s}}}`, clusterID, target)
+	return fmt.Sprintf("kubectl -n %s patch etcdclusters.quorate.dev %s --type=merge -p %s", c.Namespace, c.Name,
+		reasons.ShellQuote(patch))
 }

@@ -109,10 +109,13 @@ func contentFlags(loss state.QuorumLoss) []string {
 }
 
 // restoreOf describes a recovery from an archive as a restore. It names no revision, so that it includes what the
-// archiver has uploaded since the inspection.
+// archiver has uploaded since the inspection, unless the archive cannot be restored to its end.
 func restoreOf(loss state.QuorumLoss, source state.DataSource) *state.Restore {
 	asked := v1alpha1.RestoreSpec{
 		To: &v1alpha1.RestoreTarget{Lineage: &source.Lineage}, Replaces: new(metadata.FormatID(loss.ClusterID)),
+	}
+	if source.Reached > 0 {
+		asked.To.Revision = &source.Revision
 	}
 	if loss.DropLeasedKeys {
 		asked.LeasedKeys = new(v1alpha1.LeasedKeysDrop)
@@ -132,7 +135,11 @@ func ParseSeedPod(pod *corev1.Pod) state.SeedPod {
 		s.Authentication = cmp.Or(s.Authentication, authenticationIn(container.Command))
 	}
 	if failed != nil {
-		s.Failure = state.Lasting(strings.Join(strings.Fields(failed.Message), " "))
+		message, fallback, _ := strings.Cut(failed.Message, state.FallbackMark)
+		s.Failure = state.Lasting(strings.Join(strings.Fields(message), " "))
+		if to := new(v1alpha1.RestoreTarget); json.Unmarshal([]byte(fallback), to) == nil {
+			s.Fallback = to
+		}
 		s.Refused = slices.ContainsFunc(pod.Status.ContainerStatuses, func(status corev1.ContainerStatus) bool {
 			exit := member.LastExit(&status)
 			return exit != nil && exit.Code == state.ExitRefused

@@ -20,7 +20,7 @@ func TestRecoveryRecord_WithSources(t *testing.T) {
 			{Name: "demo-0", State: v1alpha1.SourceFailed, Reason: "it failed", ClusterID: 7, Revision: 6, Volume: &survivor},
 			{
 				Name: "archive/vault", State: v1alpha1.SourceGood, Checked: "not checked", ClusterID: 7, Revision: 5, Keys: 4, Leased: 1,
-				Content: "5-4-00000001", Time: time.Unix(1e9, 0).UTC(), Lineage: "one", Archive: &v1alpha1.ArchiveLocation{Folder: "shop/vault"},
+				Reached: 8, Content: "5-4-00000001", Time: time.Unix(1e9, 0).UTC(), Lineage: "one", Archive: &v1alpha1.ArchiveLocation{Folder: "shop/vault"},
 			},
 		},
 	}, "archive/vault")

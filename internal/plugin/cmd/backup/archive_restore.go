@@ -3,20 +3,37 @@ package backup
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive/contents"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/plugin/cli"
 )
 
 // printRestoreCommand prints how to restore a choice: a command if the EtcdArchive exists, otherwise a manifest.
 func printRestoreCommand(ctx context.Context, p *cli.Plugin, a wantedArchive, choice contents.Choice) error {
+	var to v1alpha1.RestoreTarget
+	if choice.Lineage != "" {
+		to.Lineage = &choice.Lineage
+	}
+	if choice.Revision > 0 {
+		to.Revision = &choice.Revision
+	}
 	if a.name == "" {
-		return printManifest(ctx, p, a, choice)
+		return printManifest(ctx, p, a, to)
+	}
+	if c, err := p.Source.Cluster(ctx, p.Key(a.cluster.Name)); err == nil && awaitsTarget(c, a.name) &&
+		to != (v1alpha1.RestoreTarget{}) {
+		fmt.Fprintf(p.Out, "To restore it into %s, which has no data yet:\n\n  %s\n", c.Name,
+			jobs.RetargetCommand(c, *c.Status.ClusterID, to))
+		return nil
 	}
 	command := fmt.Sprintf("kubectl quorate restore %s -n %s --archive %s", freeName(ctx, p, a.cluster.Name), p.Namespace,
 		a.name)
@@ -30,16 +47,16 @@ func printRestoreCommand(ctx context.Context, p *cli.Plugin, a wantedArchive, ch
 	return nil
 }
 
+// awaitsTarget reports whether the cluster has never served, because its restore from the archive was refused.
+func awaitsTarget(c *v1alpha1.EtcdCluster, archive string) bool {
+	refused := func(w v1alpha1.Wait) bool { return w.Reason == v1alpha1.ReasonRestoreRefused }
+	return len(c.Status.Endpoints) == 0 && c.Status.ClusterID != nil && slices.ContainsFunc(c.Status.Waits, refused) &&
+		state.SelectsByRevision(c.Spec.Restore) && ptr.Deref(c.Spec.Restore.From.ArchiveName, "") == archive
+}
+
 // printManifest prints the user's EtcdCluster, in which only spec.restore is changed.
-func printManifest(ctx context.Context, p *cli.Plugin, a wantedArchive, choice contents.Choice) error {
+func printManifest(ctx context.Context, p *cli.Plugin, a wantedArchive, to v1alpha1.RestoreTarget) error {
 	c := a.cluster.DeepCopy()
-	var to v1alpha1.RestoreTarget
-	if choice.Lineage != "" {
-		to.Lineage = &choice.Lineage
-	}
-	if choice.Revision > 0 {
-		to.Revision = &choice.Revision
-	}
 	c.Spec.Restore = &v1alpha1.RestoreSpec{From: v1alpha1.RestoreSource{Archive: &a.at}}
 	if to != (v1alpha1.RestoreTarget{}) {
 		c.Spec.Restore.To = &to

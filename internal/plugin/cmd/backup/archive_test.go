@@ -177,6 +177,9 @@ func TestListArchive_FromObjectStorageAlone(t *testing.T) {
 	if err := yaml.Unmarshal([]byte(strings.Split(archiveManifest, "---")[1]), here); err != nil {
 		t.Fatal(err)
 	}
+	refused := clitest.Demo()
+	refused.Spec.Restore = &v1alpha1.RestoreSpec{From: v1alpha1.RestoreSource{ArchiveName: &here.Name}}
+	refused.Status = v1alpha1.EtcdClusterStatus{ClusterID: new("beef"), Waits: []v1alpha1.Wait{{Reason: v1alpha1.ReasonRestoreRefused}}}
 	const destination = `{"s3": {"bucket": "backups", "credentialsSecret": {"name": "s3"}}}`
 	for name, tt := range map[string]struct {
 		options archiveOptions
@@ -206,6 +209,10 @@ func TestListArchive_FromObjectStorageAlone(t *testing.T) {
 		"by its EtcdArchive, whose cluster is gone": {
 			objects: []client.Object{here},
 			back:    []string{"kubectl quorate restore demo -n shop --archive demo-archive --lineage second\n"},
+		},
+		"by its EtcdArchive, whose cluster's restore was refused": {
+			objects: []client.Object{here, refused},
+			back:    []string{`demo --type=merge -p '{"spec":{"restore":{"replaces":"beef","to":{"lineage":"second"}}}}'`},
 		},
 		"by its EtcdArchive, whose cluster is there": {
 			objects: []client.Object{here, clitest.Demo()},

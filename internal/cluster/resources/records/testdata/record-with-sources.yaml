@@ -50,6 +50,7 @@ data:
           "leased": 1,
           "content": "5-4-00000001",
           "time": "2001-09-09T01:46:40Z",
+          "reached": 8,
           "archive": {
             "folder": "shop/vault"
           },

@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -192,6 +194,11 @@ func memberNames(c *state.Cluster) map[uint64]string {
 	names := map[uint64]string{}
 	for _, in := range records.LatchMembers(c.Object, *c.Latch) {
 		names[in.MemberID] = metadata.MemberName(c.Object.Name, in.Slot)
+	}
+	for _, m := range c.LastReport().Members {
+		if id, err := metadata.ParseID(ptr.Deref(m.ID, "")); err == nil {
+			names[id] = m.Name
+		}
 	}
 	for _, m := range c.Members {
 		names[m.ID] = m.Name

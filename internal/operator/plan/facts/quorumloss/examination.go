@@ -15,6 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
 	"github.com/quorate/quorate/internal/operator/plan/facts/remedy"
 	"github.com/quorate/quorate/internal/operator/plan/facts/restores"
+	"github.com/quorate/quorate/internal/operator/plan/facts/sizing"
 )
 
 // Examine determines whether so many voters have lost their data that the rest is not a majority. The number of voters
@@ -87,7 +88,7 @@ func remainingMembers(c *state.Cluster) (left []state.Member, suspected bool) {
 	}
 	unwiped := slices.DeleteFunc(slices.Clone(left), func(m state.Member) bool { return m.Wiped() })
 	usable := slices.DeleteFunc(slices.Clone(unwiped), func(m state.Member) bool {
-		return health.CrashesOnBadData(m) || m.Rebound()
+		return health.CrashesOnBadData(m) || m.Rebound() || sizing.NeedsNewVolume(c, m)
 	})
 	if slices.ContainsFunc(usable, func(m state.Member) bool { return m.Pod != nil && m.Pod.Ready }) {
 		usable = unwiped // members that were just ready are probably only electing a leader

@@ -59,6 +59,12 @@ func openAliases(c *state.Cluster) []string {
 
 // WhatIsGivenUp says in a phrase what a recovery from the source gives up.
 func WhatIsGivenUp(loss state.QuorumLoss, s state.DataSource) string {
+	var written int64
+	for _, other := range loss.Sources {
+		if other.ClusterID == s.ClusterID {
+			written = max(written, other.Reached, other.Buffered)
+		}
+	}
 	switch ahead := loss.Ahead(s); {
 	case s.Name == state.EmptySource:
 		return "everything"
@@ -68,6 +74,8 @@ func WhatIsGivenUp(loss state.QuorumLoss, s state.DataSource) string {
 		return fmt.Sprintf("any writes after revision %d, and all since %s", s.Revision, s.EndedBy)
 	case ahead != nil:
 		return fmt.Sprintf("%s that %s has", state.Count(int(ahead.Revision-s.Revision), "revision"), ahead.Name)
+	case written > s.Revision:
+		return fmt.Sprintf("revisions %d to %d, and any later writes", s.Revision+1, written)
 	case s.Revision == 0: // an earlier release recorded none
 		return "any writes that only the missing members had"
 	default:
@@ -77,25 +85,23 @@ func WhatIsGivenUp(loss state.QuorumLoss, s state.DataSource) string {
 
 // MayBeLost says which data a recovery cannot bring back.
 func MayBeLost(loss state.QuorumLoss) string {
-	s := loss.ChosenSource()
+	s, buffered := loss.ChosenSource(), ""
+	if a := loss.Buffering(); a != nil {
+		buffered = fmt.Sprintf(" The archiver of %s still holds writes up to revision %d that it has not uploaded: keep "+
+			"its Pod, and repair its storage before you approve.", a.Name, a.Buffered)
+	}
 	switch {
 	case loss.Uninspected:
 		return "writes that were acknowledged after the volumes were copied. If the members were stopped before the " +
 			"copy, nothing is lost."
 	case NoSourceProposed(loss):
-		return "it depends on the source that you choose."
+		return "it depends on the source that you choose." + buffered
 	case s == nil:
-		return "everything: the cluster starts empty. If you have a backup elsewhere, restore it instead."
+		return "everything: the cluster starts empty. If you have a backup elsewhere, restore it instead." + buffered
 	}
-	text := WhatIsGivenUp(loss, *s) + "."
+	text := WhatIsGivenUp(loss, *s) + "." + buffered
 	if unread := loss.Named(v1alpha1.SourceUnknown, v1alpha1.SourceDamaged); len(unread) > 0 {
 		text += " Later writes may be in " + state.Abbreviate(unread) + ", which could not be read."
-	}
-	for _, a := range loss.Sources {
-		if a.Buffered > s.Revision {
-			text += fmt.Sprintf(" The archiver of %s still holds writes up to revision %d that it cannot upload: repair its "+
-				"storage before you approve.", a.Name, a.Buffered)
-		}
 	}
 	if s.Leased > 0 && !loss.DropLeasedKeys {
 		text += " A lock can return to a former holder, unless spec.recovery.leasedKeys is Drop (" +

@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/sizing"
 	"github.com/quorate/quorate/internal/operator/plan/facts/versions"
 )
 
@@ -62,7 +63,7 @@ func newSurvivor(c *state.Cluster, m state.Member, r state.DataReport) state.Sur
 		PersistentVolume: m.Volume.PersistentVolume,
 		Version:          member.ClusterFor(c, state.NewCluster).SalvageVersion(m.Volume),
 		LastTerm:         r.LastTerm, LastIndex: r.LastIndex, Commit: r.Commit, Rebound: m.Rebound(),
-		Unstartable: r.Incomplete != "" || health.CrashesOnBadData(m) || m.Wiped(),
+		Unstartable: r.Incomplete != "" || health.CrashesOnBadData(m) || m.Wiped() || sizing.NeedsNewVolume(c, m),
 	}
 }
 
@@ -126,7 +127,7 @@ func (e *Examination) archiveCandidates(c *state.Cluster) []candidate {
 			found = append(found, unknownCandidate(state.ArchivePrefix+a.Name, needsVolumes))
 		} else if r, known := e.readSource(c, archiveTarget(c, a)); known {
 			archive := newCandidate(state.ArchivePrefix+a.Name, r.ClusterID, r)
-			archive.Archive = &a.Location
+			archive.Archive, archive.Reached = &a.Location, r.Reached
 			if a.Received > max(a.Stored, r.Revision) {
 				archive.Buffered = a.Received
 			}

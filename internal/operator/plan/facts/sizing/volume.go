@@ -7,6 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/health"
@@ -62,6 +65,27 @@ func StoppedByFullVolume(m state.Member) bool {
 	since := m.Volume.Growth.At
 	return strings.Contains(m.Pod.LastExit.Message, fullMark) &&
 		(since.IsZero() || m.Pod.LastExit.At.After(since.Add(fullAgain)))
+}
+
+// CrashesOnFullVolume is like StoppedByFullVolume, but also holds while the kubelet tries the container again.
+func CrashesOnFullVolume(m state.Member) bool {
+	p := m.Pod
+	return p != nil && m.Volume != nil && !p.Ready && p.LastExit != nil && strings.Contains(p.LastExit.Message, fullMark) &&
+		(!p.Running || p.RunningFor < health.StartingGrace)
+}
+
+// DownOnFullVolumes reports whether the members that have room are no majority, so that none can be replaced.
+func DownOnFullVolumes(c *state.Cluster) bool {
+	full := len(c.MembersWith(CrashesOnFullVolume))
+	return full > 0 && c.Formed() && !c.Etcd.Serving && len(c.Members)-full < quorum.Majority(len(c.Latch.Launched))
+}
+
+// NeedsNewVolume reports whether the member's volume is full, its expansion has failed, and a new one would be larger.
+func NeedsNewVolume(c *state.Cluster, m state.Member) bool {
+	return CrashesOnFullVolume(m) && m.Volume.Capacity < CommonVolumeSize(c) &&
+		slices.ContainsFunc(c.LastReport().Waits, func(w v1alpha1.Wait) bool {
+			return reasons.Due(w) && (w.Reason == reasons.GrowthRefused.Reason || w.Reason == reasons.VolumeNotExpanded.Reason)
+		})
 }
 
 // VolumesGrowing reports whether volumes are smaller than desired. The quota is raised once they have grown.

@@ -165,9 +165,14 @@ func foundNothing(r *state.Reseed) string {
 
 // reportRefusedRestore requires action at once. The refusal contains its own advice, so it is never shortened.
 func reportRefusedRestore(w *planner.Planner, s *state.SeedPod) {
+	c := w.Cluster
+	do := reasons.RetryAfterOutsideFix.With(c.Object.Namespace, s.Pod)
+	if s.Fallback != nil && !c.Etcd.Serving && state.SelectsByRevision(c.Object.Spec.Restore) {
+		do = do.And(reasons.RestoreFallback.With(
+			jobs.RetargetCommand(c.Object, metadata.FormatID(c.Latch.ClusterID), *s.Fallback)))
+	}
 	w.Report(reasons.RestoreRefused.With("the restore was refused, and no data has been changed: " +
-		strings.TrimRight(s.Failure, ". ")).Suggest(reasons.RetryAfterOutsideFix.With(w.Cluster.Object.Namespace, s.Pod)).
-		Blocking(planner.Everything))
+		strings.TrimRight(s.Failure, ". ")).Suggest(do).Blocking(planner.Everything))
 }
 
 // reportFailedRestore reports the error of the last attempt in full. The kubelet retries, with a backoff of up to five

@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/health"
 	"github.com/quorate/quorate/internal/operator/plan/facts/quorumloss"
 	"github.com/quorate/quorate/internal/operator/plan/facts/restores"
+	"github.com/quorate/quorate/internal/operator/plan/facts/sizing"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 	"github.com/quorate/quorate/internal/operator/plan/procedures/seeding"
 	"github.com/quorate/quorate/internal/operator/steps"
@@ -91,7 +92,7 @@ func beginIfApproved(w *planner.Planner, offered state.QuorumLoss) {
 	case consent == nil:
 		reportLoss(w, loss, reasons.BringBackOrApprove.With(loss.ID, unconfirmedAdvice(loss, nil)))
 	case !agreed:
-		reportLoss(w, loss, reasons.ReviewOtherLoss.With(consent.QuorumLossID, loss.ID))
+		reportLoss(w, loss, reasons.ReviewOtherLoss.With(consent.QuorumLossID, loss.ID, c.Object.Name, c.Object.Namespace))
 	case slices.ContainsFunc(c.Reseeds, func(r *state.Reseed) bool { return r.ID() == loss.ID }):
 		reportLoss(w, loss, reasons.ApprovalUsed)
 	case len(unconfirmedMembers(loss, consent.ConfirmMissing)) > 0:
@@ -108,6 +109,10 @@ func beginIfApproved(w *planner.Planner, offered state.QuorumLoss) {
 // reportLoss says what has happened, and what the user must do next.
 func reportLoss(w *planner.Planner, loss state.QuorumLoss, do reasons.Action) {
 	c := w.Cluster
+	if s := loss.Buffering(); s != nil {
+		w.Report(reasons.WritesBuffered.With(s.Name).Do(reasons.UploadBeforeRecovery.With(c.Object.Namespace,
+			strings.TrimPrefix(s.Name, state.ArchivePrefix), c.Object.Name)))
+	}
 	switch {
 	case !c.Formed():
 		w.Report(reasons.RetainedData.With(retainedNotice(c)).Do(do).Blocking())
@@ -118,6 +123,10 @@ func reportLoss(w *planner.Planner, loss state.QuorumLoss, do reasons.Action) {
 			Suggest(do))
 	case quorumloss.NoSourceProposed(loss):
 		w.Report(reasons.NoSource.With(whyNoSourceProposed(loss)).Do(do).Brief())
+	case sizing.DownOnFullVolumes(c):
+		p := reasons.VolumesFull.With(missingNames(loss))
+		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost, p.Message).Suggest(do))
+		w.Report(p.Do(reasons.RecoverToNewVolumes.With(c.Object.Name, c.Object.Namespace)))
 	default:
 		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost, "a majority has permanently lost its data: "+missingNames(loss)).
 			Suggest(do))

@@ -36,7 +36,7 @@ func GrowVolumes(w *planner.Planner) {
 	for _, v := range volumes.InUse(c) {
 		// Kubernetes only changes the request of a bound PVC, and only lowers it while it stays above the capacity.
 		asks := v.Request < step.Size || v.Request > step.Size && v.Capacity < step.Size
-		if asks && v.Capacity > 0 {
+		if asks && v.Capacity > 0 && !leftBehind(c, v) {
 			step.PVCs = append(step.PVCs, steps.PVC{Name: v.Name, UID: v.UID, Request: v.Request})
 		}
 	}
@@ -48,6 +48,11 @@ func GrowVolumes(w *planner.Planner) {
 	reportGrowth(w)
 	reportMissingResizer(w)
 	reportShrinking(w)
+}
+
+// leftBehind reports whether a recovery is replacing the volume's cluster, so that its size no longer matters.
+func leftBehind(c *state.Cluster, v state.Volume) bool {
+	return c.Underway().Kind() == state.KindQuorumLoss && v.Token != c.Underway().To
 }
 
 // automaticGrowth is the growth that is due. There is none while volumes are still being expanded. Growth that is

@@ -55,9 +55,13 @@ func reportMissingResizer(w *planner.Planner) {
 		return m.Volume != nil && !m.Volume.Terminating && awaitsResizer(*m.Volume)
 	})
 	takenUp := func(v state.Volume) bool { return v.Growing() && !awaitsResizer(v) }
-	if len(waiting) == 0 || c.Hibernated() || slices.ContainsFunc(volumes.InUse(c), takenUp) {
+	if len(waiting) == 0 || c.Hibernated() || leftBehind(c, *waiting[0].Volume) ||
+		slices.ContainsFunc(volumes.InUse(c), takenUp) {
 		return
 	}
-	w.Report(reasons.VolumeNotExpanded.With(state.JoinNames(waiting)).
-		Do(reasons.VolumeNotExpanded.Action.With(remedy.RequestReplacement(c, waiting[0]))))
+	do := reasons.VolumeNotExpanded.Action.With(remedy.RequestReplacement(c, waiting[0]))
+	if sizing.DownOnFullVolumes(c) {
+		do = reasons.RecoverToNewVolumes.With(c.Object.Name, c.Object.Namespace)
+	}
+	w.Report(reasons.VolumeNotExpanded.With(state.JoinNames(waiting)).Do(do))
 }
