@@ -121,6 +121,19 @@ func TestDecide_AuthenticationStaysOnWhileTenantCertificatesAreValid(t *testing.
 	}
 }
 
+func TestDecide_RenewedCAStillAcceptsTenants(t *testing.T) {
+	t.Parallel()
+	o := world(user("web.a", "/web/"))
+	o.clientCA.Signer.Identities = []string{"key"}
+	o.settled()
+	o.cluster.Spec.Access.Authentication, o.users = nil, nil
+	o.settled()
+	o.clientCA.Signer.Certificates, o.trusted = []string{"renewed"}, []string{"renewed"}
+	if d := o.settled(); !o.store.Enabled || !strings.Contains(d.problem.Message, "withdrawn users' certificates") {
+		t.Errorf("enabled is %t, and the status says %v", o.store.Enabled, d.problem)
+	}
+}
+
 func TestDecide_LeavesManualAuthenticationAlone(t *testing.T) {
 	t.Parallel()
 	o := world(user("admin.a"))

@@ -60,7 +60,7 @@ func (o observation) againstOff(users []permissions.User, record jobs.RootUser) 
 			abbreviate(tenants)).Do(reasons.DeleteTenants)
 	case !o.accepts(record.TenantCAs):
 		return reasons.Problem{}
-	case !overlap(record.TenantCAs, ptr.Deref(o.clientCA.Next, o.clientCA.Signer).Certificates):
+	case !overlap(record.TenantCAs, recordedAs(ptr.Deref(o.clientCA.Next, o.clientCA.Signer))):
 		return reasons.Wait(v1alpha1.ReasonAuthChanging, stays+" until the rotation of the client CA has finished")
 	}
 	do := reasons.RotateCAs
@@ -90,7 +90,15 @@ func (o observation) tenants(users []permissions.User) []string {
 
 // signers are the client CAs that have signed certificates. The next CA of a rotation has not.
 func (o observation) signers() []string {
-	return slices.Concat(ptr.Deref(o.clientCA.Previous, state.CA{}).Certificates, o.clientCA.Signer.Certificates)
+	return slices.Concat(recordedAs(ptr.Deref(o.clientCA.Previous, state.CA{})), recordedAs(o.clientCA.Signer))
+}
+
+// recordedAs identifies a CA in the record. An external one may be renewed with its key, which revokes no certificate.
+func recordedAs(ca state.CA) []string {
+	if ca.Key {
+		return ca.Certificates
+	}
+	return slices.Concat(ca.Certificates, ca.Identities)
 }
 
 // accepts reports whether a member trusts one of the CAs, or would after a restart.

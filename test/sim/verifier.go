@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"bytes"
 	"crypto/x509"
 	"sync"
 	"time"
@@ -90,11 +91,14 @@ func (v *verifier) judge(trust string, l leaf, now time.Time) verdict {
 	return verdict{}
 }
 
-// common reports whether two bundles share a CA that is valid.
+// common reports whether two bundles share a CA that is valid in both. A CA is a name and a key (RFC 5280, 6.1.1).
 func (v *verifier) common(a, b string, now time.Time) bool {
 	for _, ca := range v.bundle(a).Certificates() {
-		if now.Before(ca.NotAfter) && v.bundle(b).Contains(pki.NewBundle(ca)) {
-			return true
+		for _, other := range v.bundle(b).Certificates() {
+			if now.Before(ca.NotAfter) && now.Before(other.NotAfter) && bytes.Equal(ca.RawSubject, other.RawSubject) &&
+				bytes.Equal(ca.RawSubjectPublicKeyInfo, other.RawSubjectPublicKeyInfo) {
+				return true
+			}
 		}
 	}
 	return false

@@ -156,3 +156,25 @@ func (r refusal) Error() string {
 }
 
 func (r refusal) Unwrap() error { return r.err }
+
+// Identities returns a hash of each CA's subject, key and extensions, which a renewal does not change. Until they
+// expire, CA certificates with the same identity verify the same certificates.
+func (b Bundle) Identities() []string {
+	var list []string
+	for _, c := range b.certs {
+		parts := [][]byte{c.RawSubject, c.RawSubjectPublicKeyInfo}
+		for _, e := range c.Extensions {
+			parts = append(parts, slices.Concat([]byte(e.Id.String()), e.Value))
+		}
+		slices.SortFunc(parts, bytes.Compare)
+		sum := sha256.Sum256(slices.Concat(parts...))
+		list = append(list, hex.EncodeToString(sum[:]))
+	}
+	slices.Sort(list)
+	return slices.Compact(list)
+}
+
+// Unexpired returns the CAs that have not expired.
+func (b Bundle) Unexpired(now time.Time) Bundle {
+	return Bundle{slices.DeleteFunc(b.Certificates(), func(c *x509.Certificate) bool { return !now.Before(c.NotAfter) })}
+}

@@ -11,6 +11,7 @@ var (
 	FixRenewal             = action("Fix its renewal: %s")
 	ReplaceCertificate     = action("Put a new certificate in its source, Secret %s")
 	ReissueCertificates    = action("To make cert-manager reissue the others, delete the Secrets %s")
+	UpdateSources          = action("Put the new ca.crt, and a certificate that it verifies, in the Secrets %s")
 	CorrectTimestamp       = action("Set it to a value such as %s, or remove it")
 	RestoreCASecret        = action("Restore the Secret, or %s")
 	ChangeTLSMode          = action("Set another tls.mode, and tls.plainClients: true if clients need http")

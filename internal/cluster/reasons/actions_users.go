@@ -24,7 +24,7 @@ var (
 	UpgradeClusterForUser       = action("Set spec.version of EtcdCluster %s to %s or later")
 	DisableAuthentication       = action("Run etcdctl auth disable --user=root:PASSWORD")
 	GrantRootRole               = action("To give it access, grant the role root to the user %q")
-	GiveIssuerNewCA             = action("Give the client certificate issuer a new CA" + orKeepAuth)
+	GiveIssuerNewCA             = action("Give the client certificate issuer a new CA key" + orKeepAuth)
 
 	GiveGatewayClientsPasswords = action("Give its clients an EtcdUser with a password and withCommonName: false, then " +
 		"set spec.access.gatewayClientsHavePasswords: true")

@@ -104,10 +104,17 @@ type CA struct {
 	// ID is a hash of its certificates, whose fingerprints are Certificates.
 	ID           string
 	Certificates []string
+	// Identities stay the same when its certificates are renewed with their keys; see pki.Bundle.Identities.
+	Identities []string
 	// NotBefore and NotAfter are those of the certificate that expires last. RenewAt is two thirds into that period.
 	NotBefore, RenewAt, NotAfter time.Time
 	// Key reports whether the operator holds its private key.
 	Key bool
+}
+
+// SameAs reports whether both are one CA, whose certificates may have been renewed with their keys.
+func (ca CA) SameAs(other CA) bool {
+	return ca.ID == other.ID || len(ca.Identities) > 0 && slices.Equal(ca.Identities, other.Identities)
 }
 
 // Certificate is one that is published for use, in a Secret.
@@ -167,6 +174,8 @@ type ExternalCertificate struct {
 type Trust struct {
 	// Peer and Client are the fingerprints of the CA certificates of each side.
 	Peer, Client []string
+	// Identities are those of the certificates that have not expired.
+	Identities map[Side][]string
 	// ResourceVersion of the ConfigMap, and when it was created.
 	ResourceVersion string
 	Created         time.Time
@@ -223,10 +232,18 @@ func (t *TLS) ServesFormer(m Member) bool {
 
 // PodTrusts reports whether the process of a Pod trusts the CA on the side. A trust that is unknown trusts nothing.
 func (t *TLS) PodTrusts(p Pod, side Side, ca CA) bool {
-	trusted := t.Trusts[p.Trust].Of(side)
-	return len(ca.Certificates) > 0 && !slices.ContainsFunc(ca.Certificates, func(fingerprint string) bool {
-		return !slices.Contains(trusted, fingerprint)
-	})
+	hasAll := func(has, wanted []string) bool {
+		return len(wanted) > 0 && !slices.ContainsFunc(wanted, func(id string) bool { return !slices.Contains(has, id) })
+	}
+	trust := t.Trusts[p.Trust]
+	return hasAll(trust.Of(side), ca.Certificates) || hasAll(trust.Identities[side], ca.Identities)
+}
+
+// IsSigner reports whether the CA is the side's signer, or a renewal of it that all members and clients accept already.
+func (c *Cluster) IsSigner(side Side, ca CA) bool {
+	signer := c.TLS.CA(side).Signer
+	return ca.ID == signer.ID || ca.SameAs(signer) && c.Now.Before(signer.NotAfter) &&
+		!slices.ContainsFunc(c.Pods(), func(p Pod) bool { return !c.TLS.PodTrusts(p, side, ca) })
 }
 
 // Knows reports whether the operator knows what the process of a Pod trusts.
@@ -247,7 +264,7 @@ func (t *TLS) Remade(p Pod) bool { return t != nil && t.Trusts[p.Trust].Created.
 func (c *Cluster) CanIssue(name CertificateName) bool {
 	signer := c.TLS.CA(name.Side()).Signer
 	if source := c.TLS.Certificates[name].External; source != nil {
-		return source.Problem == "" && source.CA.ID == signer.ID
+		return source.Problem == "" && c.IsSigner(name.Side(), source.CA)
 	}
 	return signer.Key && c.Now.Before(signer.NotAfter)
 }

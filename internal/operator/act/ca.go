@@ -181,6 +181,12 @@ func rotated(
 		return now, fmt.Errorf("the %s CA: %w", s.Side, errChanged)
 	}
 	switch s.Change {
+	case steps.RenewCA:
+		now.Signer, err = generateCA(ctx, w, c, s.Side)
+		if read, _ := pki.ParseBundle(now.Signer.Cert); err == nil && !c.IsSigner(s.Side, certs.CAOf(read)) {
+			err = fmt.Errorf("the source of the %s CA: %w", s.Side, errChanged)
+		}
+		return now, err
 	case steps.BeginRotation:
 		now.Next, err = generateCA(ctx, w, c, s.Side)
 		now.Rotation = certs.CARotation(w.cluster)

@@ -101,7 +101,7 @@ func renewed(
 	if err != nil {
 		return pair, err
 	}
-	if bundle.Hash() != c.TLS.CA(name.Side()).Signer.ID {
+	if !c.IsSigner(name.Side(), certs.CAOf(bundle)) {
 		return pair, fmt.Errorf("the source of the %s certificate: %w", name, errChanged)
 	}
 	return pair, nil

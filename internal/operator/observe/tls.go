@@ -161,6 +161,7 @@ func readTrusts(ctx context.Context, reader client.Reader, c *state.Cluster, t *
 		case err != nil:
 			t.Damaged[cm.Name] = cm.ResourceVersion
 		default:
+			trust.Identities = certs.TrustedIdentities(c.Object.Name, cm, c.Now)
 			t.Trusts[cm.Name] = trust
 		}
 	}

@@ -126,9 +126,9 @@ func certificatesValid(c *state.Cluster, problems reasons.Problems) metav1.Condi
 	}
 	cond.Status, cond.Reason = metav1.ConditionTrue, v1alpha1.ReasonCertificatesValid
 	cond.Message = "all certificates are valid"
-	if side := inRotation(c); side != "" {
+	if change := describeCAChange(c); change != "" {
 		// Between two steps of a rotation the operator waits for nothing, so nothing else would mention it.
-		cond.Reason, cond.Message = v1alpha1.ReasonRotatingCA, "the "+string(side)+" CA is being replaced"
+		cond.Reason, cond.Message = v1alpha1.ReasonRotatingCA, change
 	}
 	return withRenewals(cond, problems.Notes())
 }
@@ -147,14 +147,15 @@ func withRenewals(cond metav1.Condition, notes reasons.Problems) metav1.Conditio
 	return cond
 }
 
-// inRotation returns the side whose CA is being replaced, until no member trusts the old CA; empty without a rotation.
-func inRotation(c *state.Cluster) state.Side {
-	outdated := func(p state.Pod) bool { return p.HasCertificates() && c.TLS.Outdated(p) }
+// describeCAChange describes a rotation or a renewal, until no member trusts the old CA; empty without one.
+func describeCAChange(c *state.Cluster) string {
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
-		a := c.TLS.CA(side)
-		if a.Next != nil || a.Previous != nil || slices.ContainsFunc(c.Pods(), outdated) {
-			return side
+		if a := c.TLS.CA(side); a.Next != nil || a.Previous != nil {
+			return "the " + string(side) + " CA is being replaced"
 		}
+	}
+	if slices.ContainsFunc(c.Pods(), func(p state.Pod) bool { return p.HasCertificates() && c.TLS.Outdated(p) }) {
+		return "members must restart to load the current CA bundle"
 	}
 	return ""
 }

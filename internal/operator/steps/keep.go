@@ -142,6 +142,8 @@ const (
 	RestoreCA CAChange = "restore"
 	// SupplantCA does the same for a record that is intact but that no member trusts.
 	SupplantCA CAChange = "rebuild"
+	// RenewCA replaces the certificates of an external signer with ones that have the same keys.
+	RenewCA CAChange = "renew"
 	// BeginRotation adds the next CA, which is trusted from then on.
 	BeginRotation CAChange = "start rotating"
 	// SwitchCA makes the next CA the signer.

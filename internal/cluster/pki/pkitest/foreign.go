@@ -62,3 +62,18 @@ func Sign(t testing.TB, ca pki.Pair, template *x509.Certificate) pki.Pair {
 		Key:  pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: keyDER}),
 	}
 }
+
+// Renewed returns a self-signed CA with the same key and an edited certificate.
+func Renewed(t testing.TB, ca pki.Pair, edit func(*x509.Certificate)) pki.Pair {
+	t.Helper()
+	old, err := tls.X509KeyPair(ca.Cert, ca.Key)
+	if err != nil {
+		t.Fatalf("read the CA: %v", err)
+	}
+	edit(old.Leaf)
+	der, err := x509.CreateCertificate(rand.Reader, old.Leaf, old.Leaf, old.Leaf.PublicKey, old.PrivateKey)
+	if err != nil {
+		t.Fatalf("renew the CA: %v", err)
+	}
+	return pki.Pair{Cert: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), Key: ca.Key}
+}

@@ -3,6 +3,7 @@ package certs
 import (
 	"errors"
 	"fmt"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -74,4 +75,15 @@ func WantedTrust(c *v1alpha1.EtcdCluster, peer, client state.CAState, anyPeerNam
 		return ""
 	}
 	return TrustNameOfHashes(c.Name, peer.Bundle, client.Bundle, DemandedName(c, anyPeerName))
+}
+
+// TrustedIdentities returns those of the unexpired CAs in a ConfigMap created by Trust; none if it is damaged.
+func TrustedIdentities(cluster string, cm *corev1.ConfigMap, now time.Time) map[state.Side][]string {
+	peer, client, err := ReadTrust(cluster, cm)
+	if err != nil {
+		return nil
+	}
+	return map[state.Side][]string{
+		state.PeerSide: peer.Unexpired(now).Identities(), state.ClientSide: client.Unexpired(now).Identities(),
+	}
 }

@@ -92,7 +92,7 @@ func outOfDate(
 	w *planner.Planner, name state.CertificateName, cert state.Certificate, a state.CAState, asked time.Time,
 ) string {
 	if cert.External != nil {
-		return externalHasNew(w, name, cert, a)
+		return externalHasNew(w, name, cert)
 	}
 	why := ""
 	switch {
@@ -124,11 +124,11 @@ func outOfDate(
 
 // externalHasNew says why a certificate should be copied from its external Secret. One from a new CA must wait until
 // that CA is trusted everywhere, and the peer certificate until no member requires a different common name.
-func externalHasNew(w *planner.Planner, name state.CertificateName, cert state.Certificate, a state.CAState) string {
+func externalHasNew(w *planner.Planner, name state.CertificateName, cert state.Certificate) string {
 	switch source := cert.External; {
 	case source.Problem != "":
 		w.Report(reasons.Wait(v1alpha1.ReasonCertificateProblem, source.Problem).Then(fallbackText(w, cert)))
-	case source.Fingerprint == cert.Fingerprint, source.CA.ID != a.Signer.ID:
+	case source.Fingerprint == cert.Fingerprint, !w.Cluster.CanIssue(name):
 	case name == state.PeerCertificate && mayRejectCommonName(w.Cluster, cert, source.CommonName):
 	default:
 		return "its source " + source.Secret + " has a new certificate"

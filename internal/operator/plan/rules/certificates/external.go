@@ -1,12 +1,15 @@
 package certificates
 
 import (
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/planner"
 )
 
 // If the operator does not issue the certificates, they are copied from Secrets that cert-manager or the user owns.
@@ -44,11 +47,37 @@ func secretWithOtherCA(t *state.TLS, side state.Side) string {
 	return ""
 }
 
-// reissueAdvice says how to make cert-manager reissue the certificates that are still from the old CA. By itself it
-// does so only when they are due (cert-manager#2478).
-func reissueAdvice(c *state.Cluster, a state.CAState) reasons.Action {
-	if metadata.TLSMode(c.Object) != v1alpha1.TLSCertManager {
-		return reasons.NoAction
+// canIssueAll reports whether all certificates of the side can be renewed without a rotation.
+func canIssueAll(c *state.Cluster, side state.Side) bool {
+	return !slices.ContainsFunc(state.CertificateNames(), func(name state.CertificateName) bool {
+		return name.Side() == side && !c.CanIssue(name)
+	})
+}
+
+// reportMixedCAs reports external Secrets that disagree on the side's CA. Nothing waits if it was only renewed.
+func reportMixedCAs(w *planner.Planner, side state.Side) {
+	c := w.Cluster
+	name, a := secretWithOtherCA(c.TLS, side), c.TLS.CA(side)
+	mixed := reasons.Wait(v1alpha1.ReasonCertificateProblem,
+		"Secret "+name+" has a different ca.crt than the other Secrets")
+	switch {
+	case name == "":
+	case canIssueAll(c, side):
+		w.Report(reasons.Note(v1alpha1.ReasonAsSpecified, "members will load the renewed CA certificate once all Secrets "+
+			"have it. Theirs expires at "+a.Signer.NotAfter.UTC().Format(time.RFC3339)).Suggest(reissueAdvice(c, side)))
+	case metadata.TLSMode(c.Object) == v1alpha1.TLSCertManager: // it reissues them in the end
+		w.Report(mixed.Suggest(reissueAdvice(c, side)))
+	default:
+		w.Report(mixed.Do(reissueAdvice(c, side)))
+	}
+}
+
+// reissueAdvice names the Secrets that still have the old CA. By itself, cert-manager reissues them only when they are
+// due (cert-manager#2478).
+func reissueAdvice(c *state.Cluster, side state.Side) reasons.Action {
+	a, do := c.TLS.CA(side), reasons.UpdateSources
+	if metadata.TLSMode(c.Object) == v1alpha1.TLSCertManager {
+		do = reasons.ReissueCertificates
 	}
 	var former []string
 	for _, name := range state.CertificateNames() {
@@ -59,7 +88,7 @@ func reissueAdvice(c *state.Cluster, a state.CAState) reasons.Action {
 	if len(former) == 0 {
 		return reasons.NoAction
 	}
-	return reasons.ReissueCertificates.With(strings.Join(former, ", "))
+	return do.With(strings.Join(slices.Compact(former), ", "))
 }
 
 // lostForGood reports whether there is no accepted certificate, and no way to get one back.

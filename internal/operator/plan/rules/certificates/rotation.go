@@ -19,10 +19,7 @@ func rotateCA(w *planner.Planner, side state.Side) {
 	c := w.Cluster
 	a := c.TLS.CA(side)
 	why, urgent := rotationDue(c, side, a)
-	if name := secretWithOtherCA(c.TLS, side); name != "" {
-		w.Report(reasons.Wait(v1alpha1.ReasonCertificateProblem,
-			"Secret "+name+" has a different ca.crt than the other Secrets").Suggest(reissueAdvice(c, a)))
-	}
+	reportMixedCAs(w, side)
 	switch {
 	case !a.Recorded || noPodTrustsCA(c, side):
 		establishCA(w, side, a)
@@ -31,6 +28,9 @@ func rotateCA(w *planner.Planner, side state.Side) {
 		introduceNextCA(w, side, a)
 	case a.Previous != nil && !urgent:
 		dropPrevious(w, side, a)
+	case why != "" && !c.TLS.Managed && canIssueAll(c, side):
+		// Members still restart once, because the certificate that they have loaded will expire.
+		w.Ensure(steps.SetAuthority{Side: side, Change: steps.RenewCA, Why: "its source was renewed with the same key"})
 	case why != "":
 		// The old CA stays trusted if its replacement cannot sign, or is about to expire.
 		w.Ensure(steps.SetAuthority{Side: side, Change: steps.BeginRotation, Why: why})
