@@ -12,6 +12,9 @@ commonAnnotations: {}
 
 # global.imageRegistry, global.imagePullSecrets and global.storageClass apply unless cluster.spec sets those fields.
 
+# Keys that a parent chart reads from this chart's values, and that would be refused as Bitnami's or as misspelled.
+parentValues: []
+
 # The etcd that this chart replaces. A new cluster does not start empty while that StatefulSet or its PVCs exist.
 previous:
   # Defaults to the cluster's name and to RELEASE-etcd, as in Bitnami's chart.

@@ -3,6 +3,7 @@ package integration
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -37,7 +38,8 @@ func run(t *testing.T, program string, args ...string) (string, error) {
 	command.Dir, command.Stdout, command.Stderr = root, &stdout, &stderr
 	command.Env = append(os.Environ(), "HELM_CACHE_HOME="+t.TempDir(), "HELM_CONFIG_HOME="+t.TempDir())
 	if err = command.Run(); err != nil {
-		t.Logf("%s %s: %v\n%s", program, strings.Join(args, " "), err, stderr.String())
+		err = fmt.Errorf("%w\n%s", err, &stderr)
+		t.Logf("%s %s: %v", program, strings.Join(args, " "), err)
 	}
 	return stdout.String(), err
 }

@@ -143,3 +143,30 @@ cluster:
 		t.Error(err)
 	}
 }
+
+func TestClusterChart_IgnoredValues(t *testing.T) {
+	parent := parentChart(t)
+	template := func(args ...string) (string, error) {
+		return helm(t, append([]string{"template", "shop", parent}, args...)...)
+	}
+	const ignored = "--set=etcd.autoCompactionMode=revision,etcd.nodeSelector.a=b,etcd.replicas=5,etcd.archive.a=b,etcd.clsuter.a=b"
+	_, refusal := template(ignored)
+	upgraded, err := template(ignored, "--is-upgrade")
+	if refusal == nil || err != nil {
+		t.Fatalf("the installation ends with %v and the upgrade with %v, want only the first refused", refusal, err)
+	}
+	for _, want := range []string{
+		"autoCompactionMode: use cluster.spec.etcd.autoCompaction", "nodeSelector: use cluster.spec.podTemplate.spec.nodeSelector",
+		"replicas: use cluster.spec.replicas", "archive: use archives", "clsuter: use cluster",
+	} {
+		if !strings.Contains(refusal.Error(), want) || !strings.Contains(upgraded, want) {
+			t.Errorf("%q is missing from the refusal or the warning:\n%v\n%s", want, refusal, upgraded)
+		}
+	}
+	if _, err := template("--set=etcd.replicaCount=5", "--is-upgrade"); err == nil {
+		t.Error("an upgrade accepts a value that no installed release can have")
+	}
+	if _, err := template("--set=etcd.prefix=/a,etcd.name=a,etcd.user=root,etcd.pdb=null,etcd.service.port=1,etcd.parentValues={service}"); err != nil {
+		t.Errorf("the parent's own values are refused: %v", err)
+	}
+}

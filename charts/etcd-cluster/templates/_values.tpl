@@ -40,16 +40,3 @@ value: any value. types: its part of types.json.
 {{- end }}
 {{- toJson $out }}
 {{- end }}
-
-{{- /*
-etcd-cluster.refuseLeftovers fails for values that would be ignored although they say what the cluster should be.
-*/ -}}
-{{- define "etcd-cluster.refuseLeftovers" }}
-{{- range $key, $instead := dict "replicaCount" "cluster.spec.replicas" "persistence" "cluster.spec.storage"
-  "auth" "cluster.spec.access and cluster.spec.tls" "image" "cluster.spec.image and cluster.spec.version"
-  "resources" "cluster.spec.podTemplate.spec.resources" "disasterRecovery" "archives" "spec" "cluster.spec" }}
-{{- if hasKey $.Values $key }}
-{{- fail (printf "the chart etcd-cluster has no value %s: remove it, and use %s" $key $instead) }}
-{{- end }}
-{{- end }}
-{{- end }}

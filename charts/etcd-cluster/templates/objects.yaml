@@ -1,6 +1,8 @@
 {{- $cluster := include "etcd-cluster.fullname" . }}
-{{- include "etcd-cluster.refuseLeftovers" . }}
 {{- $values := deepCopy .Values.cluster }}
+{{- with include "etcd-cluster.checkValues" . }}
+{{- $_ := set $values "annotations" (merge (dict "quorate.dev/ignored-values" .) ($values.annotations | default dict)) }}
+{{- end }}
 {{- with include "etcd-cluster.previousVolumes" . }}
 {{- $_ := set $values "annotations" (merge (dict) ($values.annotations | default dict) (dict "quorate.dev/previous-volumes" .)) }}
 {{- end }}

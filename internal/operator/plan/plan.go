@@ -204,6 +204,7 @@ var rules = []entry{
 
 	// What can last for months, and so must not displace any other note.
 	hint(upgrade.CheckFixedBugs),
+	hint(settings.CheckIgnoredValues),
 	hint(settings.CheckKeptVersion),
 	hint(settings.CheckKeptLifetimes),
 	hint(objects.CheckPeerAddresses),

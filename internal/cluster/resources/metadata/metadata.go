@@ -31,6 +31,8 @@ const (
 	LabelClients = "quorate.dev/clients"
 	// LabelMemberService is "true" on a member's Pod until that is deleted; see network.AwaitNextPod.
 	LabelMemberService = "quorate.dev/member-service"
+	// LabelHelper is "true" on the Pods that inherit the members' labels without being members.
+	LabelHelper = "quorate.dev/helper"
 
 	NameLabel = "app.kubernetes.io/name"
 	// InstanceLabel is never set on objects that hold data or keys. When Argo CD tracks by this label, it treats an
@@ -144,6 +146,8 @@ const (
 	AnnotationResizeRefused = "quorate.dev/resize-refused"
 	// AnnotationImageRefused is the image that a Pod cannot get in place because of admission, but a new Pod can.
 	AnnotationImageRefused = "quorate.dev/image-refused"
+	// AnnotationIgnoredValues, on an EtcdCluster, is the cluster chart's warning about values that have no effect.
+	AnnotationIgnoredValues = "quorate.dev/ignored-values"
 	// AnnotationInherited lists the keys that an object inherited from spec.InheritedMetadata; see Inherit.
 	AnnotationInherited = "quorate.dev/inherited"
 	// AnnotationDesired records which fields of an object the operator has set; see owned.Record.

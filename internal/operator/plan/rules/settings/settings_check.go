@@ -2,6 +2,7 @@
 package settings
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -77,4 +78,11 @@ func CheckPullSecrets(c *state.Cluster, report planner.Reporter) {
 	report(reasons.Note(v1alpha1.ReasonAsSpecified, "backups and recovery run the operator's image, which the "+
 		"operator pulls with Secret "+c.OperatorPullSecrets[0]+", but this cluster has no pull Secret").
 		Suggest(reasons.CopyPullSecret.With(c.Object.Namespace)))
+}
+
+// CheckIgnoredValues repeats the warning of the cluster chart, because Helm does not print the notes of a dependency.
+func CheckIgnoredValues(c *state.Cluster, report planner.Reporter) {
+	if words := strings.Fields(c.Object.Annotations[metadata.AnnotationIgnoredValues]); len(words) > 0 {
+		report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("%.1000s", strings.Join(words, " "))))
+	}
 }
