@@ -18,6 +18,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/test/advice"
 )
 
@@ -492,4 +493,36 @@ func TestAdvice_MajorityOnOneNodeWithMovableVolumes(t *testing.T) {
 	if q := w.cluster().Status.Quorum; q.MajorityNode != nil {
 		t.Errorf("node %s still holds a majority", *q.MajorityNode)
 	}
+}
+
+func TestAdvice_SeparationRequiredLater(t *testing.T) {
+	w := emptyWorld(t, 2)
+	w.apply(3)
+	w.rest()
+	w.joinNode()
+	w.spreads()
+	w.edit(inPod(func(p *v1alpha1.PodSpec) {
+		p.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{
+			{TopologyKey: corev1.LabelHostname, MaxSkew: 1, WhenUnsatisfiable: corev1.DoNotSchedule},
+		}
+	}))
+	constrained := func(name string) bool { return len(w.pod(name).Spec.TopologySpreadConstraints) > 0 }
+	w.follow(advice.Follows(t, reasons.SeparateMember), func(text string) {
+		if slices.ContainsFunc([]string{"demo-0", "demo-1", "demo-2"}, constrained) {
+			t.Error("the rollout began while two volumes share a node")
+		}
+		w.replace(w.named(text, "replace demo "))
+	})
+	if w.rest(); !constrained("demo-0") {
+		t.Error("the rollout did not continue")
+	}
+}
+
+func TestIgnoredChartValues_AreNoted(t *testing.T) {
+	w := atRestWith(t, 1, func(s *v1alpha1.EtcdClusterSpec) { s.Version = new(releases.Default) })
+	modify(w, "demo", func(c *v1alpha1.EtcdCluster) {
+		metav1.SetMetaDataAnnotation(&c.ObjectMeta, "quorate.dev/ignored-values", "not read:\n  pdb")
+	})
+	w.rest()
+	w.shows("not read: pdb")
 }

@@ -21,6 +21,9 @@ type PV struct {
 	// Excluded reports whether there are Hosts, but spec.podTemplate (NodeSelector, required node affinity) allows none of
 	// them. A new Pod could not be scheduled.
 	Excluded bool
+	// Colocated reports whether an unproven template allows some Hosts, but its anti-affinity or spread constraints rule
+	// them out because of the other members. A new Pod could not be scheduled.
+	Colocated bool
 }
 
 // NoNode reports whether no node exists to which it can be attached.

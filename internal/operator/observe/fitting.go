@@ -1,6 +1,8 @@
 package observe
 
 import (
+	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -8,8 +10,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	scheduling "k8s.io/component-helpers/scheduling/corev1"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -60,4 +65,58 @@ func excluded(c *v1alpha1.EtcdCluster, nodes []corev1.Node, hosts []string) bool
 		}
 	}
 	return true
+}
+
+// findColocated plays through the rollout of an unproven template that requires the members to run apart. In turn, each
+// voter stays on its node, moves to another that can attach its volume, or is marked as Colocated.
+func (o *Observer) findColocated(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+	if !member.Unproven(c) || len(member.Separation(c.Object)) == 0 {
+		return nil
+	}
+	nodes, err := o.listNodes(ctx, reader, c)
+	if err != nil {
+		return err
+	}
+	nodes = slices.DeleteFunc(nodes, func(n corev1.Node) bool {
+		return c.Nodes[n.Name].Repels || excluded(c.Object, []corev1.Node{n}, []string{n.Name})
+	})
+	slices.SortFunc(nodes, func(a, b corev1.Node) int { return strings.Compare(a.Name, b.Name) })
+	voters := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return m.Volume == nil || m.Volume.PV == nil })
+	placed := map[string]int32{}
+	for _, m := range voters {
+		placed[m.NodeName()]++
+	}
+	for _, m := range slices.Backward(voters) {
+		hosts, err := admitting(ctx, reader, c, &m, nodes)
+		if err != nil {
+			return err
+		}
+		admitted, node := len(hosts) > 0, m.NodeName()
+		placed[node]--
+		for _, rule := range member.Separation(c.Object) {
+			hosts = slices.DeleteFunc(hosts, violates(rule, nodes, placed))
+		}
+		if len(hosts) > 0 && !slices.ContainsFunc(hosts, func(n corev1.Node) bool { return n.Name == node }) {
+			node = hosts[0].Name
+		}
+		if m.Volume.PV.Colocated = admitted && len(hosts) == 0; !m.Volume.PV.Colocated {
+			placed[node]++
+		}
+	}
+	return nil
+}
+
+// violates returns a test for whether one more member on a node would break the rule, given how many each node has
+// (kube-scheduler, podtopologyspread/filtering.go).
+func violates(rule corev1.TopologySpreadConstraint, nodes []corev1.Node, has map[string]int32) func(corev1.Node) bool {
+	inDomain, fewest := map[string]int32{}, int32(0)
+	for _, n := range nodes {
+		if domain, labeled := n.Labels[rule.TopologyKey]; labeled {
+			inDomain[domain] += has[n.Name]
+		}
+	}
+	if len(inDomain) >= max(1, int(ptr.Deref(rule.MinDomains, 1))) {
+		fewest = slices.Min(slices.Collect(maps.Values(inDomain)))
+	}
+	return func(n corev1.Node) bool { return inDomain[n.Labels[rule.TopologyKey]]+1-fewest > rule.MaxSkew }
 }

@@ -226,6 +226,7 @@ func archivePod(
 	pod.Spec.Volumes = volumes
 	setResources(&pod.Spec, c, archiveResources(c))
 	labels := metadata.Merge(member.UserMetadata(c).Labels, archiveLabels(a, component))
+	labels[metadata.LabelHelper] = "true"
 	reachStore(labels, &pod.Spec, v1alpha1.ArchiveLocation{
 		Destination: a.Spec.Destination, ServiceAccountName: a.Spec.ServiceAccountName, Encryption: a.Spec.Encryption,
 	})

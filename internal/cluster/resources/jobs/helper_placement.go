@@ -34,7 +34,8 @@ func placeArchiver(pod *corev1.PodSpec, c *v1alpha1.EtcdCluster, a *v1alpha1.Etc
 	setNodeAffinity(pod, nodes)
 }
 
-// repelsPods reports whether the members have a required anti-affinity. It also applies to the Pods that it selects.
+// repelsPods reports whether the members have a required anti-affinity. In the member Pods of earlier releases, it
+// does not exempt helper Pods.
 func repelsPods(c *v1alpha1.EtcdCluster) bool {
 	anti := ptr.Deref(member.PodTemplateSpec(c).Affinity, corev1.Affinity{}).PodAntiAffinity
 	return anti != nil && len(anti.RequiredDuringSchedulingIgnoredDuringExecution) > 0

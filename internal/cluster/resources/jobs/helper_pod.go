@@ -46,6 +46,7 @@ func helperPod(observed *state.Cluster, name, component, node string) *corev1.Po
 			RuntimeClassName:             template.RuntimeClassName,
 		},
 	}
+	pod.Labels[metadata.LabelHelper] = "true"
 	if node == "" {
 		pod.Spec.NodeSelector = member.NodeSelector(template)
 	}

@@ -76,6 +76,7 @@ func Pod(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) *corev
 	if start.VolumeCheckImage != "" {
 		pod.Spec.InitContainers = []corev1.Container{volumeCheck(pod, i, start.VolumeCheckImage)}
 	}
+	exemptHelpers(pod)
 	confineToNamespace(pod)
 	return pod
 }

@@ -6,6 +6,7 @@ metadata:
     app.kubernetes.io/managed-by: quorate
     app.kubernetes.io/name: etcd
     quorate.dev/backup-storage: "true"
+    quorate.dev/helper: "true"
   name: list-1
   namespace: shop
 spec:

@@ -2,13 +2,14 @@ apiVersion: v1
 kind: Pod
 metadata:
   annotations:
-    quorate.dev/applied: 0baa2318bebb22bc
+    quorate.dev/applied: bfa90cd7453726b2
     quorate.dev/volume-uid: uid-claim
   labels:
     app.kubernetes.io/component: inspection
     app.kubernetes.io/managed-by: quorate
     app.kubernetes.io/name: etcd
     quorate.dev/cluster: demo
+    quorate.dev/helper: "true"
   name: demo-0-a-inspect
   namespace: shop
   ownerReferences:

@@ -2,12 +2,13 @@ apiVersion: v1
 kind: Pod
 metadata:
   annotations:
-    quorate.dev/applied: bf66fef985bc63ba
+    quorate.dev/applied: 7543eca2b22f1ee0
   labels:
     app.kubernetes.io/component: salvage
     app.kubernetes.io/managed-by: quorate
     app.kubernetes.io/name: etcd
     quorate.dev/cluster: demo
+    quorate.dev/helper: "true"
   name: demo-recovery-1ba808eb6dfd71e3-salvage
   namespace: shop
   ownerReferences:

@@ -76,7 +76,22 @@ func RolloutHeld(c *state.Cluster) bool {
 		return false
 	}
 	at, retried := RolloutRetryAt(c.Latch.Canaries)
-	return !retried || len(c.Latch.Canaries.Members) == 0 && c.Now.Before(at) || UrgentWork(c) != ""
+	return !retried || len(c.Latch.Canaries.Members) == 0 && c.Now.Before(at) || UrgentWork(c) != "" ||
+		ColocatedVoter(c) != ""
+}
+
+// ColocatedVoter names a voter that the rollout would stop for good, because the spec requires it to run apart from the
+// others and its volume cannot follow; empty if there is none. No other member may prove such a template either, or the
+// voter would get it at its next restart. It is not relocated automatically, because that could only finish with a node
+// or zone to spare for the extra member.
+func ColocatedVoter(c *state.Cluster) string {
+	for _, m := range c.Members {
+		if v := m.Volume; v != nil && v.PV != nil && v.PV.Colocated && volumes.ClassMismatch(c, v) == "" &&
+			len(member.Compare(c.Latch.Template, member.SpecTemplate(c)).Recreate) > 0 {
+			return m.Name
+		}
+	}
+	return ""
 }
 
 // RolloutTarget returns the cluster with the spec that a rollout brings the member to.

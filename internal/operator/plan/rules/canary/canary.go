@@ -178,7 +178,7 @@ func mustWithdraw(w *planner.Planner, f startFailure) bool {
 	switch c := w.Cluster; {
 	case c.Latch.Canaries.Rescued:
 		return hadItsTurn(w, f)
-	case templates.UrgentWork(c) != "", otherVoterDown(c, f.name), f.ownData:
+	case templates.UrgentWork(c) != "", templates.ColocatedVoter(c) != "", otherVoterDown(c, f.name), f.ownData:
 		return true
 	case f.problem.Reason == reasons.PolicyViolated.Reason: // dry runs detect the fix, so no member has to stay down
 		return true
@@ -220,7 +220,7 @@ func ReportHeldRollout(w *planner.Planner) {
 	if !templates.RolloutHeld(c) || !templates.SpecValid(c) {
 		return
 	}
-	canaries := c.Latch.Canaries
+	canaries, colocated := c.Latch.Canaries, templates.ColocatedVoter(c)
 	p := reasons.Wait(v1alpha1.ReasonRollingOut,
 		"the rollout is on hold, and members start with the last template that worked")
 	switch at, retried := templates.RolloutRetryAt(canaries); {
@@ -228,6 +228,9 @@ func ReportHeldRollout(w *planner.Planner) {
 		p = p.Do(reasons.RetryRollout.With(c.Object.Name, c.Object.Namespace))
 	case templates.UrgentWork(c) != "":
 		p = p.Then("It continues after " + templates.UrgentWork(c))
+	case colocated != "":
+		p = p.Then(colocated + " could not restart: the required anti-affinity or spread constraints allow no node that " +
+			"can attach its volume").Do(reasons.SeparateMember.With(c.Object.Name, colocated, c.Object.Namespace))
 	default:
 		w.WaitUntil(at)
 		p = p.Then("The spec will be tried again after " + at.UTC().Format(time.RFC3339))

@@ -1,0 +1,78 @@
+package observe
+
+import (
+	"errors"
+	"slices"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/test/kubetest"
+)
+
+func TestFindColocated(t *testing.T) {
+	anti := func(cluster string) string {
+		return "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: " +
+			"[{topologyKey: zone, labelSelector: {matchLabels: {quorate.dev/cluster: " + cluster + "}}}]}}"
+	}
+	spread := func(more string) string {
+		return "topologySpreadConstraints: [{topologyKey: zone, maxSkew: 1, " + more + "}]"
+	}
+	const hard = "whenUnsatisfiable: DoNotSchedule"
+	// Each letter is a node in a zone of its own.
+	for name, tc := range map[string]struct {
+		spec, members, nodes string
+		movable, proven      bool
+		want                 []int
+	}{
+		"already apart":               {spec: anti("demo"), members: "abc", nodes: "abc"},
+		"two volumes in one zone":     {spec: anti("demo"), members: "aab", nodes: "abc", want: []int{1}},
+		"volumes that can follow":     {spec: anti("demo"), members: "aaa", nodes: "abc", movable: true},
+		"room for only one to move":   {spec: anti("demo"), members: "aaa", nodes: "ab", movable: true, want: []int{1}},
+		"a rule about other Pods":     {spec: anti("other"), members: "aaa", nodes: "abc"},
+		"no edit":                     {spec: anti("demo"), members: "aaa", nodes: "abc", proven: true},
+		"all are relocated anyway":    {spec: anti("demo") + "\nnodeSelector: {zone: b}", members: "aaa", nodes: "abc"},
+		"a skew that is allowed":      {spec: spread(hard), members: "aab", nodes: "ab"},
+		"an empty zone":               {spec: spread(hard), members: "aab", nodes: "abc", want: []int{1}},
+		"fewer zones than minDomains": {spec: spread(hard + ", minDomains: 3"), members: "aab", nodes: "ab", want: []int{1}},
+		"spreading is only preferred": {spec: spread("whenUnsatisfiable: ScheduleAnyway"), members: "aaa", nodes: "abc"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b := statetest.Formed(3)
+			c := b.Build()
+			c.Latch.Template, c.Object.Spec.PodTemplate = member.SpecTemplate(c), &v1alpha1.PodTemplate{}
+			if err := yaml.UnmarshalStrict([]byte(tc.spec), &c.Object.Spec.PodTemplate.Spec); err != nil {
+				t.Fatal(err)
+			}
+			if tc.proven {
+				c.Latch.Template = member.SpecTemplate(c)
+			}
+			var objects []client.Object
+			for _, n := range tc.nodes {
+				objects = append(objects, nodeIn(string(n), string(n), corev1.ConditionTrue))
+			}
+			for slot, n := range tc.members {
+				pv := disk(b, slot, string(n))
+				if tc.movable {
+					pv.Spec.NodeAffinity = nil
+				}
+				objects, c.Members[slot].Pod.Node = append(objects, pv), string(n)
+			}
+			api := kubetest.New(t, objects...)
+			o := &Observer{Live: api}
+			if err := errors.Join(o.readNodes(t.Context(), api, c), o.readPlaces(t.Context(), api, c)); err != nil {
+				t.Fatal(err)
+			}
+			for _, m := range c.Members {
+				if got := m.Volume.PV.Colocated; got != slices.Contains(tc.want, m.Slot) {
+					t.Errorf("%s: colocated is %t, want that only for the slots %v", m.Name, got, tc.want)
+				}
+			}
+		})
+	}
+}
