@@ -14,6 +14,7 @@ import (
 	"slices"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -106,6 +107,13 @@ func (w *world) idle(int) {
 	w.reconcile(finished)
 	w.awaitVersion(w.minor)
 	w.reconcile(finished)
+	// etcd reports a version up to 100 ms before it is in the database file. Hash commits first (mvcc/kvstore.go).
+	for _, m := range w.voters() {
+		w.await(m.Name+" has committed its database", func(ctx context.Context) error {
+			_, err := m.maintenance().Hash(ctx, &etcdserverpb.HashRequest{})
+			return err
+		})
+	}
 }
 
 func (w *world) write(n, size int) (revision int64) {
