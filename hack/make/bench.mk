@@ -29,6 +29,10 @@ bench-recovery: kube-up deploy #- Measure a recovery of 2 GiB from a volume and 
 bench-scale: kube-build build #- Measure one operator with 10, 100 and 1000 clusters, on simulated nodes
 	$(call benchmark,bench/scale) $(ARGS)
 
+.PHONY: bench-fleet
+bench-fleet: kube-build build #- Take 20 and 200 clusters with archives and users through a bad day, among 1000 simulated nodes
+	$(call benchmark,bench/scale) -day -clusters 20,200 -nodes 1000 $(ARGS)
+
 .PHONY: bench-users
 bench-users: kube-build build #- Measure how much one broken tenant delays 1000 other EtcdUsers
 	$(call benchmark,bench/scale) -users 1000 $(ARGS)

@@ -20,8 +20,8 @@ import (
 // readyPoll is how often a member that does not serve yet looks whether it does: etcd lets its callers wait.
 const readyPoll = 20 * time.Millisecond
 
-// answers are what the members of all clusters answer over gRPC, as far as an operator asks while no version changes
-// and no quota is reached. They say of anything else that it is not implemented.
+// answers are what the members of all clusters answer over gRPC, as far as an operator asks while no minor version
+// changes and no quota is reached. They say of anything else that it is not implemented.
 type answers struct {
 	pb.UnimplementedMaintenanceServer
 	pb.UnimplementedClusterServer
@@ -62,6 +62,7 @@ func ask[T any](
 		return answer, nil, status.Error(codes.Internal, err.Error())
 	}
 	answer, err = question(ctx, client)
+	e.restless = time.Now().Add(settled) // the request may have begun an election or a snapshot
 	s, _ := e.model.State(m.config.PodUID)
 	return answer, &pb.ResponseHeader{ClusterId: s.ClusterID, MemberId: s.MemberID}, inWords(err)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net"
+	"net/http"
 	"strconv"
 	"strings"
 	"sync"
@@ -29,14 +30,29 @@ const probePeriod = 200 * time.Millisecond
 // relistPeriod is how often a kubelet looks at its containers (pkg/kubelet/kubelet.go, genericPlegRelistPeriod).
 const relistPeriod = time.Second
 
-// container is the etcd container of a Pod.
+// container is the etcd or the archiver of a Pod.
 type container struct {
-	ip string
+	ip   string
+	wire wire
 
 	mu       sync.Mutex
 	member   *fakeMember // nil while it does not run
 	since    metav1.Time
 	restarts int32
+	image    string
+	archiver *http.Server
+}
+
+func (c *container) stop() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.member != nil {
+		c.member.kill()
+		c.member = nil
+	}
+	if c.archiver != nil {
+		_ = c.archiver.Close() // the other side may have closed a connection already
+	}
 }
 
 // kubelets schedule Pods, give them volumes and addresses, and run their members.
@@ -49,11 +65,14 @@ func (k kubelets) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result,
 	switch {
 	case err != nil:
 		return ctrl.Result{}, client.IgnoreNotFound(err)
+	case k.fault.Load().silences(&pod):
 	case pod.DeletionTimestamp != nil:
-		k.end(&pod)
-		err = k.client.Delete(ctx, &pod, client.GracePeriodSeconds(0))
+		k.container(&pod).stop()
+		err = k.client.Delete(ctx, &pod, client.GracePeriodSeconds(0), client.Preconditions{UID: &pod.UID})
 	case pod.Spec.NodeName == "":
 		err = k.schedule(ctx, &pod)
+	case isArchiver(&pod):
+		err = k.runArchiver(ctx, &pod)
 	default:
 		var ready bool
 		if ready, err = k.run(ctx, &pod); !ready && err == nil {
@@ -68,12 +87,12 @@ func (k kubelets) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result,
 
 // schedule gives the Pod a node, other than those of the members beside it, and its claim a volume.
 func (k kubelets) schedule(ctx context.Context, pod *corev1.Pod) error {
-	if err := k.provision(ctx, pod); err != nil {
-		return err
+	if !isArchiver(pod) {
+		if err := k.provision(ctx, pod); err != nil {
+			return err
+		}
 	}
-	cluster := pod.Labels[metadata.LabelCluster]
-	slot, _ := metadata.ParseSlot(cluster, pod.Name)
-	node := nodeName((numberOf(cluster) + slot) % k.nodes)
+	node := nodeName(placeOf(pod) % k.nodes)
 	binding := &corev1.Binding{Target: corev1.ObjectReference{Kind: "Node", Name: node}}
 	if err := k.client.SubResource("binding").Create(ctx, pod, binding); err != nil {
 		return fmt.Errorf("bind Pod %s: %w", pod.Name, err)
@@ -100,7 +119,7 @@ func (k kubelets) provision(ctx context.Context, pod *corev1.Pod) error {
 		volume := &corev1.PersistentVolume{
 			ObjectMeta: metav1.ObjectMeta{Name: "pv-" + string(pvc.UID)},
 			Spec: corev1.PersistentVolumeSpec{
-				Capacity: size, AccessModes: pvc.Spec.AccessModes,
+				Capacity: size, AccessModes: pvc.Spec.AccessModes, NodeAffinity: inZoneOf(placeOf(pod)),
 				ClaimRef: &corev1.ObjectReference{Namespace: pvc.Namespace, Name: pvc.Name, UID: pvc.UID},
 				PersistentVolumeSource: corev1.PersistentVolumeSource{CSI: &corev1.CSIPersistentVolumeSource{
 					Driver: "simulated.quorate.dev", VolumeHandle: string(pvc.UID),
@@ -132,16 +151,22 @@ func (k kubelets) run(ctx context.Context, pod *corev1.Pod) (ready bool, err err
 	c := k.container(pod)
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if c.member != nil && c.image != pod.Spec.Containers[0].Image {
+		c.member.kill()
+		c.member = nil
+		c.restarts++
+	}
 	if c.member == nil {
+		c.image = pod.Spec.Containers[0].Image
 		config := k.process(pod, c.ip)
 		e := k.ensemble(pod.Namespace + "/" + pod.Labels[metadata.LabelCluster])
-		if c.member, err = startMember(e, config, c.ip, k.api, k.certificates(pod)); err != nil {
+		if c.member, err = startMember(e, config, c.ip, k.api, k.certificates(pod), &c.wire); err != nil {
 			return false, err
 		}
 		c.since = metav1.Now()
 	}
 	s := c.member.ensemble.state(string(pod.UID))
-	ready = s.Ready && !s.Learner && s.Leader != 0
+	ready = s.Running && s.Ready && !s.Learner && s.Leader != 0
 	before := pod.DeepCopy()
 	report(pod, c, s.Running, ready)
 	if equality.Semantic.DeepEqual(before.Status, pod.Status) {
@@ -222,16 +247,6 @@ func report(pod *corev1.Pod, c *container, running, ready bool) {
 	pod.Status.Conditions = append(pod.Status.Conditions, corev1.PodCondition{
 		Type: corev1.PodReady, Status: is, LastTransitionTime: metav1.Now(),
 	})
-}
-
-func (k kubelets) end(pod *corev1.Pod) {
-	c := k.container(pod)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.member != nil {
-		c.member.kill()
-		c.member = nil
-	}
 }
 
 // kill ends the member in the Pod. Its kubelet notices when it next looks at its containers, and leaves it to revive to

@@ -5,6 +5,7 @@
 //	make bench-scale
 //	make bench-scale ARGS="-clusters 100 -tls"
 //
+// With -day, as in make bench-fleet, it instead takes clusters with archives and users through a series of faults.
 // With -users, as in make bench-users, it instead measures how much one broken tenant delays the other EtcdUsers.
 //
 // The operator, kube-apiserver and its etcd are real. Nodes and members are simulated: each member listens on etcd's
@@ -15,6 +16,7 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -38,6 +40,8 @@ type bench struct {
 	kills   int
 	users   int
 	profile bool
+	day     bool
+	nodes   int
 }
 
 func main() { gate.Main("bench-scale", run) }
@@ -54,6 +58,8 @@ func run(ctx context.Context, g *gate.Gate, args []string) error {
 	fs.IntVar(&b.kills, "kills", 20, "how many members are killed, at most one of each second cluster")
 	fs.IntVar(&b.users, "users", 0, "measure this many EtcdUsers of one cluster next to a broken tenant instead")
 	fs.BoolVar(&b.profile, "profile", false, "store profiles of the operator's processor time and memory")
+	fs.BoolVar(&b.day, "day", false, "measure a bad day instead")
+	fs.IntVar(&b.nodes, "nodes", 0, "how many nodes there are (default: one for ten clusters)")
 	if err := g.Parse(fs, args); err != nil {
 		return err
 	}
@@ -71,8 +77,17 @@ func run(ctx context.Context, g *gate.Gate, args []string) error {
 		_, err := b.measure(ctx, 1)
 		return err
 	}
+	if b.day {
+		return b.measureEach(ctx, *clusters, printDays, b.judgeDays)
+	}
+	return b.measureEach(ctx, *clusters, printTable, b.judge)
+}
+
+func (b *bench) measureEach(
+	ctx context.Context, sizes string, show func(io.Writer, []result), judge func([]result),
+) error {
 	var results []result
-	for size := range strings.SplitSeq(*clusters, ",") {
+	for size := range strings.SplitSeq(sizes, ",") {
 		n, err := strconv.Atoi(size)
 		if err != nil || n < 1 {
 			return fmt.Errorf("-clusters: %q is no number of clusters", size)
@@ -83,8 +98,8 @@ func run(ctx context.Context, g *gate.Gate, args []string) error {
 		}
 		results = append(results, r)
 		fmt.Println()
-		printTable(os.Stdout, results)
+		show(os.Stdout, results)
 	}
-	b.judge(results)
+	judge(results)
 	return nil
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -53,8 +54,9 @@ func (b *bench) measure(ctx context.Context, clusters int) (r result, err error)
 	server, err := integration.StartAPIServer(func(plane *envtest.ControlPlane) {
 		// Each cluster has eight Services with addresses.
 		plane.GetAPIServer().Configure().Set("service-cluster-ip-range", "10.64.0.0/12")
-		// Nobody here takes off the finalizers that it puts on claims.
-		plane.GetAPIServer().Configure().Append("disable-admission-plugins", "StorageObjectInUseProtection")
+		// Nobody here takes off the finalizers and taints that they put on PVCs and nodes.
+		plane.GetAPIServer().Configure().Append("disable-admission-plugins", "StorageObjectInUseProtection",
+			"TaintNodesByCondition")
 		plane.Etcd.Configure().Set("unsafe-no-fsync", "true")
 	})
 	if err != nil {
@@ -62,7 +64,7 @@ func (b *bench) measure(ctx context.Context, clusters int) (r result, err error)
 	}
 	defer func() { stop(); err = errors.Join(err, server.Stop()) }()
 	m := measurement{bench: b, clusters: clusters}
-	if m.world, err = startWorld(ctx, server.Config, 3*clusters); err != nil {
+	if m.world, err = startWorld(ctx, server.Config, cmp.Or(b.nodes, 3*clusters/podsOfNode)); err != nil {
 		return r, err
 	}
 	defer m.world.end()
@@ -70,7 +72,10 @@ func (b *bench) measure(ctx context.Context, clusters int) (r result, err error)
 	if err != nil {
 		return r, err
 	}
-	if m.operator, err = startOperator(b.program, b.dir, kubeconfig, b.flags); err != nil {
+	if b.day {
+		return m.badDay(ctx, server.Config, kubeconfig)
+	}
+	if m.operator, err = startOperator(b.program, b.dir, "operator.log", kubeconfig, b.flags); err != nil {
 		return r, err
 	}
 	defer func() { err = errors.Join(err, m.operator.end()) }()

@@ -23,6 +23,7 @@ type fakeMember struct {
 	ensemble *ensemble
 	config   etcdmodel.ProcessConfig
 	servers  []*http.Server
+	wire     *wire
 }
 
 // memberKey is how a request finds the member that it reached.
@@ -33,9 +34,9 @@ type certificates func(side state.Side) (*tls.Certificate, error)
 
 // startMember starts a process and listens for it. Its ports are etcd's own, as in a Pod.
 func startMember(
-	e *ensemble, config etcdmodel.ProcessConfig, ip string, api http.Handler, certs certificates,
+	e *ensemble, config etcdmodel.ProcessConfig, ip string, api http.Handler, certs certificates, w *wire,
 ) (*fakeMember, error) {
-	m := &fakeMember{ensemble: e, config: config}
+	m := &fakeMember{ensemble: e, config: config, wire: w}
 	e.change(func(model *etcdmodel.Model) { model.Start(config) })
 	listeners := []struct {
 		port    int
@@ -65,7 +66,7 @@ func startMember(
 }
 
 func (m *fakeMember) listen(address string, handler http.Handler, side state.Side, certs certificates) error {
-	listener, err := net.Listen("tcp", address)
+	listener, err := m.wire.listen(address)
 	if err != nil {
 		return fmt.Errorf("listen for %s: %w", m.config.Name, err)
 	}
@@ -118,6 +119,10 @@ func withRaftStatus(api http.Handler) http.Handler {
 		}
 		_, _ = io.WriteString(w, `{"raft.status":{"progress":{`+strings.Join(progress, ",")+`}}}`) // the reader may have gone
 	})
+	mux.HandleFunc("/version", func(w http.ResponseWriter, r *http.Request) {
+		v, _, _ := ask(r.Context(), func(ctx context.Context, c etcd.Client) (string, error) { return c.ClusterVersion(ctx) })
+		_, _ = fmt.Fprintf(w, `{"etcdcluster":"%s.0"}`, v) // the reader may have gone
+	})
 	return mux
 }
 
@@ -148,6 +153,10 @@ func (m *fakeMember) serveMetrics(w http.ResponseWriter, r *http.Request) {
 	fmt.Fprintln(&b, "# TYPE etcd_network_peer_received_bytes_total counter")
 	for peer, received := range reading.Received {
 		fmt.Fprintf(&b, "etcd_network_peer_received_bytes_total{From=\"%x\"} %g\n", peer, received)
+	}
+	fmt.Fprintln(&b, "# TYPE etcd_network_peer_sent_failures_total counter")
+	for peer, failures := range reading.Failures {
+		fmt.Fprintf(&b, "etcd_network_peer_sent_failures_total{To=\"%x\"} %g\n", peer, failures)
 	}
 	_, _ = io.WriteString(w, b.String()) // the reader may have gone
 }

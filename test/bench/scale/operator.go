@@ -37,12 +37,12 @@ type operator struct {
 }
 
 // startOperator starts the program for the API server of the kubeconfig, and waits until it serves its metrics.
-func startOperator(program, dir string, kubeconfig []byte, flags []string) (*operator, error) {
+func startOperator(program, dir, log string, kubeconfig []byte, flags []string) (*operator, error) {
 	o := &operator{ended: make(chan error, 1)}
 	path := filepath.Join(dir, "kubeconfig")
 	err := os.WriteFile(path, kubeconfig, 0o600)
 	if err == nil {
-		o.log, err = os.Create(filepath.Join(dir, "operator.log"))
+		o.log, err = os.Create(filepath.Join(dir, log))
 	}
 	for _, address := range []*string{&o.metrics, &o.profiles} {
 		if err == nil {
@@ -97,7 +97,9 @@ type reading struct {
 	at  time.Time
 	cpu time.Duration
 	// memory that it has for itself, in bytes: pages of files are the kernel's, which takes them back when it wants.
-	memory int64
+	memory, peak int64
+	// observed counts the clusters that it has checked.
+	observed int
 	// reconciles of EtcdClusters; requests to the API server, and how many of them were to write.
 	reconciles, requests, writes float64
 }
@@ -115,9 +117,15 @@ func (o *operator) read(ctx context.Context) (reading, error) {
 	user, errUser := strconv.Atoi(fields[11])
 	system, errSystem := strconv.Atoi(fields[12])
 	r.cpu = time.Duration(user+system) * time.Second / ticks
-	_, after, _ := strings.Cut(string(status), "RssAnon:")
-	kilobytes, errMemory := strconv.ParseInt(strings.Fields(after + " ?")[0], 10, 64)
-	r.memory = kilobytes << 10
+	errs := []error{errUser, errSystem}
+	size := func(field string) int64 {
+		_, after, _ := strings.Cut(string(status), field)
+		kilobytes, err := strconv.ParseInt(strings.Fields(after + " ?")[0], 10, 64)
+		errs = append(errs, err)
+		return kilobytes << 10
+	}
+	r.memory, r.peak = size("RssAnon:"), size("VmHWM:")-size("RssFile:")
+	r.observed = len(families["quorate_cluster_observed_timestamp_seconds"].GetMetric())
 	for _, m := range families["controller_runtime_reconcile_total"].GetMetric() {
 		if label(m, "controller") == "etcdcluster" {
 			r.reconciles += m.GetCounter().GetValue()
@@ -129,7 +137,7 @@ func (o *operator) read(ctx context.Context) (reading, error) {
 			r.writes += m.GetCounter().GetValue()
 		}
 	}
-	return r, errors.Join(errUser, errSystem, errMemory)
+	return r, errors.Join(errs...)
 }
 
 func label(m *dto.Metric, name string) string {
@@ -146,6 +154,10 @@ func (o *operator) scrape(ctx context.Context) (map[string]*dto.MetricFamily, er
 	if err != nil {
 		return nil, err
 	}
+	return parseMetrics(body)
+}
+
+func parseMetrics(body []byte) (map[string]*dto.MetricFamily, error) {
 	parser := expfmt.NewTextParser(model.UTF8Validation)
 	families, err := parser.TextToMetricFamilies(bytes.NewReader(body))
 	if err != nil {

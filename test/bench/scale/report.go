@@ -19,6 +19,8 @@ type result struct {
 	created, resting, disturbed used
 	memory                      int64
 	noticed, noticedBeside      []time.Duration
+	// day is the only result of a bad day.
+	day dayResult
 }
 
 // used is what the operator took and did between two readings.

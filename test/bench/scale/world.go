@@ -7,11 +7,12 @@ import (
 	"fmt"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
@@ -22,6 +23,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -49,6 +51,7 @@ type world struct {
 	api    http.Handler
 	// changed are Pods whose members have ended, or are to be started again.
 	changed chan event.GenericEvent
+	fault   atomic.Pointer[fault]
 
 	mu         sync.Mutex
 	ensembles  map[string]*ensemble
@@ -57,7 +60,7 @@ type world struct {
 }
 
 // startWorld runs it until the context ends.
-func startWorld(ctx context.Context, config *rest.Config, members int) (*world, error) {
+func startWorld(ctx context.Context, config *rest.Config, nodes int) (*world, error) {
 	scheme := runtime.NewScheme()
 	if err := errors.Join(clientgoscheme.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
 		return nil, fmt.Errorf("register kinds: %w", err)
@@ -71,10 +74,11 @@ func startWorld(ctx context.Context, config *rest.Config, members int) (*world, 
 		return nil, fmt.Errorf("set up the nodes: %w", err)
 	}
 	w := &world{
-		client: mgr.GetClient(), nodes: max(3, members/podsOfNode), api: newAPI(),
+		client: mgr.GetClient(), nodes: max(1, nodes/zones) * zones, api: newAPI(),
 		changed: make(chan event.GenericEvent), ensembles: map[string]*ensemble{}, disks: map[string]*etcdmodel.DataDir{},
 		containers: map[types.UID]*container{},
 	}
+	w.fault.Store(&fault{})
 	if err := w.join(ctx, mgr); err != nil {
 		return nil, err
 	}
@@ -87,7 +91,7 @@ func startWorld(ctx context.Context, config *rest.Config, members int) (*world, 
 		return nil, fmt.Errorf("fill the caches of the nodes: %w", ctx.Err())
 	}
 	go w.passTime(ctx)
-	return w, w.addNodes(ctx)
+	return w, inParallel(w.nodes, func(n int) error { return w.client.Create(ctx, newNode(n)) })
 }
 
 // end stops all members, so that others can have their addresses.
@@ -95,11 +99,7 @@ func (w *world) end() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, c := range w.containers {
-		c.mu.Lock()
-		if c.member != nil {
-			c.member.kill()
-		}
-		c.mu.Unlock()
+		c.stop()
 	}
 }
 
@@ -123,7 +123,9 @@ func (w *world) join(ctx context.Context, mgr ctrl.Manager) error {
 	}
 	pdbs := ctrl.NewControllerManagedBy(mgr).Named("disruption").For(&policyv1.PodDisruptionBudget{}).
 		WithOptions(options).Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(pdbOf))
-	if err := errors.Join(pods.Complete(kubelets{w}), pdbs.Complete(disruption{w.client})); err != nil {
+	archivers := ctrl.NewControllerManagedBy(mgr).For(&appsv1.Deployment{}).Owns(&corev1.Pod{}).WithOptions(options)
+	if err := errors.Join(pods.Complete(kubelets{w}), pdbs.Complete(disruption{w.client}),
+		archivers.Complete(reconcile.AsReconciler(w.client, deployments{w.client}))); err != nil {
 		return fmt.Errorf("set up the controllers of the nodes: %w", err)
 	}
 	return nil
@@ -162,25 +164,6 @@ func (w *world) ensemble(key string) *ensemble {
 		w.ensembles[key] = newEnsemble(key)
 	}
 	return w.ensembles[key]
-}
-
-func nodeName(n int) string { return fmt.Sprintf("node-%03d", n) }
-
-func (w *world) addNodes(ctx context.Context) error {
-	for n := range w.nodes {
-		node := &corev1.Node{
-			ObjectMeta: metav1.ObjectMeta{Name: nodeName(n), Labels: map[string]string{
-				corev1.LabelHostname: nodeName(n), corev1.LabelOSStable: string(corev1.Linux),
-			}},
-			Status: corev1.NodeStatus{Conditions: []corev1.NodeCondition{{
-				Type: corev1.NodeReady, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now(),
-			}}},
-		}
-		if err := w.client.Create(ctx, node); err != nil {
-			return fmt.Errorf("create node %s: %w", node.Name, err)
-		}
-	}
-	return nil
 }
 
 // certificates are those that the kubelets bring to a member; nil when its cluster speaks plain text.
