@@ -85,6 +85,8 @@ monitoring:
   # Scrape the members of all clusters: etcd_*.
   members:
     enabled: false
+    # For example, to drop half of the series: docs/operate/monitoring.md#many-clusters
+    metricRelabelings: []
   alerts:
     enabled: false
   # Creates a ConfigMap for each dashboard, labeled for Grafana's sidecar.

@@ -7,6 +7,9 @@
 {{- $_ := set $object.metadata "labels" $monitoring.labels }}
 {{- range $endpoint := concat (default (list) $object.spec.endpoints) (default (list) $object.spec.podMetricsEndpoints) }}
 {{- $_ := set $endpoint "interval" $monitoring.interval }}
+{{- with (get $monitoring $what).metricRelabelings }}
+{{- $_ := set $endpoint "metricRelabelings" . }}
+{{- end }}
 {{- end }}
 {{- include "quorate.object" (merge (dict "object" $object) $place) }}
 {{- end }}

@@ -102,8 +102,8 @@ func traffic(b *dashboard.DashboardBuilder) *dashboard.DashboardBuilder {
 			"Proposals that are waiting for a majority, and the rate of failed ones.",
 			query{fmt.Sprintf("sum by (member) (etcd_server_proposals_pending{%s})", this), "{{member}}, pending"},
 			query{byMember("etcd_server_proposals_failed_total"), "{{member}}, failed/s"})).
-		WithPanel(lines("Requests", perSecond, "Completed gRPC requests by method.",
-			query{fmt.Sprintf("sum by (grpc_method) (rate(grpc_server_handled_total{%s}[$__rate_interval]))", this),
+		WithPanel(lines("Requests", perSecond, "gRPC requests and new streams by method.",
+			query{fmt.Sprintf("sum by (grpc_method) (rate(grpc_server_started_total{%s}[$__rate_interval]))", this),
 				"{{grpc_method}}"})).
 		WithPanel(lines("Slow applies", perSecond, "Requests that took more than 100 ms to apply.",
 			query{byMember("etcd_server_slow_apply_total"), "{{member}}"})).

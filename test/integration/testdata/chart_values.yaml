@@ -61,6 +61,7 @@ monitoring:
   operator:
     enabled: true
   members:
+    metricRelabelings: [{action: drop, sourceLabels: [__name__], regex: grpc_server_handled_total}]
     enabled: true
   alerts:
     enabled: true
