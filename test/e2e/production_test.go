@@ -6,6 +6,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -13,30 +14,19 @@ import (
 	"filippo.io/age"
 	corev1 "k8s.io/api/core/v1"
 	schedulingv1 "k8s.io/api/scheduling/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/manual"
 )
 
 func TestProductionSample_FollowsTheManual(t *testing.T) {
 	t.Parallel()
-	store, server := newWorld(t), s3Server()
-	store.localOnly()
-	bucket := store.serve(server)
-	store.kubectl("wait", "--for=condition=Ready", "pod/"+server.name, "--timeout=3m")
-
-	r := newReader(t)
-	c := r.applyProductionSample(*bucket.S3.Endpoint)
-	identity, err := age.GenerateX25519Identity()
-	r.must(err)
-	r.secret("s3", server.credentials)
-	r.secret("backup-key", map[string]string{"identity": identity.String()})
-	r.kubectl("wait", "--for=condition=Ready", "--timeout=5m",
-		"etcdclusters.quorate.dev/demo", "etcdarchive/demo", "etcduser/checkout")
-
+	r, c := startProductionSample(t)
 	zones := map[string]bool{}
 	for _, member := range c.ready().Status.Members {
 		var node corev1.Node
@@ -53,10 +43,58 @@ func TestProductionSample_FollowsTheManual(t *testing.T) {
 	r.surviveDisaster(c)
 	c.holds(written)
 	r.userIs("checkout", "True", v1alpha1.ReasonAccessGiven)
-	err = r.Client.Delete(r.ctx, c.get(), client.DryRunAll)
+	err := r.Client.Delete(r.ctx, c.get(), client.DryRunAll)
 	if err == nil || !strings.Contains(err.Error(), "deletionProtection") {
 		t.Errorf("deleting the cluster returned %v, want a refusal that names deletionProtection", err)
 	}
+}
+
+func startProductionSample(t *testing.T) (*reader, *cluster) {
+	store, server := newWorld(t), s3Server()
+	store.localOnly()
+	bucket := store.serve(server)
+	store.kubectl("wait", "--for=condition=Ready", "pod/"+server.name, "--timeout=3m")
+
+	r := newReader(t)
+	c := r.applyProductionSample(*bucket.S3.Endpoint)
+	identity, err := age.GenerateX25519Identity()
+	r.must(err)
+	r.secret("s3", server.credentials)
+	r.secret("backup-key", map[string]string{"identity": identity.String()})
+	r.kubectl("wait", "--for=condition=Ready", "--timeout=5m",
+		"etcdclusters.quorate.dev/demo", "etcdarchive/demo", "etcduser/checkout")
+	return r, c
+}
+
+// Each local node is a zone. The test stops one, so it does not run in parallel.
+func TestProductionSample_ZoneOutageKeepsTheVolume(t *testing.T) {
+	r, c := startProductionSample(t)
+	r.kubectl("patch", "etcdclusters.quorate.dev/demo", "--type=merge", "-p", `{"spec": {"repair": {"after": "10s"}}}`)
+	c.ready()
+	ids, written, victim := c.ids(), c.fill(), c.follower()
+	node := c.nodeOf(victim)
+	r.awayFromOperator(node)
+	outage := func() (end func()) {
+		end = r.fail(node)
+		c.condition(v1alpha1.ConditionActionRequired, metav1.ConditionTrue, v1alpha1.ReasonMemberLost)
+		t.Log(meta.FindStatusCondition(c.get().Status.Conditions, v1alpha1.ConditionActionRequired).Message)
+		return end
+	}
+	bringBack := outage()
+	c.remain(ids, 30*time.Second)
+	bringBack()
+	c.ready()
+	c.sameMembers(ids)
+	c.holds(written)
+
+	bringBack = outage()
+	r.kubectl("annotate", "etcdclusters.quorate.dev/demo", v1alpha1.AnnotationReplaceMember+"="+strconv.FormatUint(ids[victim], 16))
+	c.await("waiting until the scheduler finds no node either", func(obj *v1alpha1.EtcdCluster) string {
+		return framework.Mentions(obj, v1alpha1.ConditionProgressing, "topology spread")
+	})
+	bringBack()
+	c.onlyReplaced(ids, victim)
+	c.holds(written)
 }
 
 func (r *reader) changeSettings() {

@@ -12,7 +12,7 @@ func cloudMutants() []mutant {
 	}
 	return []mutant{
 		in("cloud", "time maintenance like a failure", replacesNone,
-			planDir+"facts/nodes/maintenance.go", "\tif InMaintenance(c, m) {", "\tif InMaintenance(c, m) && !MUTANT {"),
+			planDir+"facts/nodes/maintenance.go", "|| InMaintenance(c, m) {", "|| InMaintenance(c, m) && !MUTANT {"),
 		in("cloud", "forget the cordon of a deleted node", replacesNone,
 			planDir+"facts/nodes/maintenance.go", "&& m.Volume.NodeDrain.Cordoned)", "&& m.Volume.NodeDrain.Cordoned && !MUTANT)"),
 		in("cloud", "pin a member that has stopped", replacesNone,

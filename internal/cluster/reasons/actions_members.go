@@ -60,6 +60,8 @@ var (
 		"their data): kubectl -n %s delete pvc %s")
 	ConnectPeers = action("Check DNS, and allow TCP port 2380 between their Pods and nodes. To see the errors, run " +
 		"kubectl -n %s logs %s")
+	MakeRoomOrReplace = action("Bring its node back, or add a node or a PersistentVolume for a new member. To replace " +
+		"it anyway, for example so that an autoscaler adds a node, run %s")
 	TaintDeadNode = action("If node %s is permanently down, taint it with " +
 		"node.kubernetes.io/out-of-service=nodeshutdown:NoExecute")
 	MakeRoomToResize = action("Lower podTemplate.spec.resources.requests, add a larger node, or change spec.restartedAt " +

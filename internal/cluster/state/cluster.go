@@ -46,6 +46,8 @@ type Cluster struct {
 	Nodes map[string]Node
 	// GoneSince is when the operator first saw that a node on which a member ran no longer exists, by the node's name.
 	GoneSince map[string]time.Time
+	// NoRoom reports whether a new member could not be scheduled. It is only looked up while a voter lacks its node.
+	NoRoom bool
 	// Spare is a node that could run a member and has none. It is only looked up when another node is Crowded.
 	Spare string
 	// Movable are the members on the Crowded node whose volumes can be attached to Spare.

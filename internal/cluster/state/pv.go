@@ -11,7 +11,7 @@ type PV struct {
 	// Path is the directory of a local volume on its node.
 	Path string
 	// Searched reports whether Hosts were looked up. That happens if the member is unhealthy, its node was deleted, or the
-	// spec restricts the nodes.
+	// spec excludes its node.
 	Searched bool
 	// Hosts are the existing nodes to which it can be attached, by name.
 	Hosts []string

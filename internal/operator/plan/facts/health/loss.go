@@ -30,6 +30,8 @@ type Loss struct {
 	Why string
 	// CountsAt is when it counts; zero at once.
 	CountsAt time.Time
+	// Kept means that the member is not replaced, because its volume may return and its replacement could not run.
+	Kept bool
 	// certain means that it is a loss whether the member's process runs or not.
 	certain bool
 	// unconfirmed means that nothing authoritative confirms that the process has stopped.
@@ -49,6 +51,8 @@ func (l Loss) WhyUncertain(c *state.Cluster, m state.Member) string {
 	case l.unconfirmed && m.Peer == state.PeerUnknown:
 		return "it may still be running, and the leader cannot confirm that it is down" +
 			strings.TrimSuffix(": "+state.Truncate(c.Etcd.PeersErr, state.MaxQuoted), ": ")
+	case l.Kept:
+		return "its volume may return, and a new member could not be scheduled on any node"
 	default:
 		return ""
 	}
@@ -233,8 +237,16 @@ func lossByMissingNode(c *state.Cluster, m state.Member) Loss {
 	case p == nil || p.Node != "":
 		return Loss{} // a new Pod is created first, once the old one is deleted
 	default:
-		return Loss{Why: m.Volume.Endangered(), CountsAt: awaitedSince(c, m).Add(nodes.Patience(c, m))}
+		return Loss{Why: m.Volume.Endangered(), CountsAt: awaitedSince(c, m).Add(nodes.Patience(c, m)), Kept: isKept(c, m)}
 	}
+}
+
+// isKept reports whether removing a voter that lacks its node would gain nothing. An out-of-service taint gives up a
+// local volume, but says nothing about one that other nodes of the zone can attach.
+// Invariant: no volume that may return is given up for a replacement that cannot start.
+func isKept(c *state.Cluster, m state.Member) bool {
+	return c.NoRoom && m.Volume != nil && m.Started && !m.Learner && !m.Volume.Retired && IsReplaceable(c, m) &&
+		c.VoterCount() <= c.Replicas() && (!c.Nodes[m.NodeName()].OutOfService || m.Volume.PV != nil && m.Volume.PV.Zonal)
 }
 
 // awaitedSince is when the member's Pod began waiting for a node that does not exist.
@@ -254,13 +266,13 @@ func lossByDeadNode(c *state.Cluster, m state.Member) Loss {
 		return Loss{}
 	}
 	since := n.NotReadySince
-	if reliable := nodes.ReadinessReliableSince(c); !n.OutOfService && reliable.After(since) {
+	if reliable := nodes.ReadinessReliableSince(c, n.Zone); !n.OutOfService && reliable.After(since) {
 		since = reliable
 	}
 	if m.Pod != nil && m.Pod.Node == "" && !n.OutOfService && m.Pod.AwaitedSince().After(since) {
 		since = m.Pod.AwaitedSince() // time spent hibernated does not count
 	}
-	l := Loss{CountsAt: since.Add(nodes.Patience(c, m)), unconfirmed: !n.OutOfService}
+	l := Loss{CountsAt: since.Add(nodes.Patience(c, m)), unconfirmed: !n.OutOfService, Kept: isKept(c, m)}
 	switch {
 	case c.Ephemeral():
 		l.Why = "its data is on node " + name + ", which is not ready"

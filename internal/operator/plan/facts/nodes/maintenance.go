@@ -17,10 +17,23 @@ func InMaintenance(c *state.Cluster, m state.Member) bool {
 // Patience is how long the member may wait for a node before it counts as lost.
 // Invariant: ordinary maintenance replaces no member.
 func Patience(c *state.Cluster, m state.Member) time.Duration {
-	if InMaintenance(c, m) {
+	if ZoneIsDown(c, m) || InMaintenance(c, m) {
 		return member.RepairAfterMaintenance(c.Object)
 	}
 	return member.RepairAfter(c.Object)
+}
+
+// ZoneIsDown reports whether the member's zone has several nodes, of which none is ready. Zones come back, and every
+// cluster would otherwise copy its data at the same time, and end with a majority in one zone.
+func ZoneIsDown(c *state.Cluster, m state.Member) bool {
+	own, count := c.Nodes[m.NodeName()], 0
+	for _, n := range c.Nodes {
+		if n.Zone == own.Zone && n.Ready {
+			return false
+		}
+		count += state.OneIf(n.Zone == own.Zone)
+	}
+	return own.Zone != "" && !own.OutOfService && count > 1
 }
 
 // StopConfirmed reports whether the member is known not to run on its last node. A Pod that is not pinned was created

@@ -119,15 +119,20 @@ func firstNode(c *state.Cluster, m state.Member) string {
 	return node
 }
 
-// ReadinessReliableSince is since when a node that is not ready can be blamed: since another one has been ready. After
-// an outage of the API server, all nodes are marked as not ready, although their members keep serving.
-func ReadinessReliableSince(c *state.Cluster) time.Time {
+// ReadinessReliableSince is since when a node that is not ready can be blamed: since another one has been ready, in its
+// zone if there is one. After an outage of the API server, all nodes are marked as not ready, although their members
+// keep serving. And the nodes of a zone come back one by one.
+func ReadinessReliableSince(c *state.Cluster, zone string) time.Time {
 	if !c.Etcd.Serving {
 		return time.Time{}
 	}
 	since := c.Now.Truncate(time.Minute).Add(time.Minute) // in steps, because the status shows it
+	zoneIsUp := false
 	for _, n := range c.Nodes {
-		if n.Ready && n.ReadySince.Before(since) {
+		zoneIsUp = zoneIsUp || n.Ready && n.Zone == zone
+	}
+	for _, n := range c.Nodes {
+		if n.Ready && (n.Zone == zone || !zoneIsUp) && n.ReadySince.Before(since) {
 			since = n.ReadySince
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/health"
+	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
 	"github.com/quorate/quorate/internal/operator/plan/facts/remedy"
 	"github.com/quorate/quorate/internal/operator/plan/facts/sizing"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
@@ -87,16 +88,26 @@ func awaitLoss(w *planner.Planner, m state.Member) {
 	if !health.IsReplaceable(c, m) {
 		fate = "it will be reported as lost"
 	}
-	if l.Pending(c) {
+	if nodes.ZoneIsDown(c, m) {
+		what += ". All of zone " + c.Nodes[m.NodeName()].Zone + " is down"
+	}
+	p := reasons.AwaitedMember.With(what).About(m.Name)
+	notReplaced := "It is not being replaced because " + l.WhyUncertain(c, m)
+	switch {
+	case l.Pending(c) && l.Kept:
 		w.WaitUntil(l.CountsAt)
-		p := reasons.AwaitedMember.With(what).About(m.Name).
-			Then(fmt.Sprintf("Unless it recovers, %s after %s", fate, l.CountsAt.UTC().Format(time.RFC3339)))
+		w.Report(p.Then(notReplaced).Blocking())
+	case l.Pending(c):
+		w.WaitUntil(l.CountsAt)
+		p = p.Then(fmt.Sprintf("Unless it recovers, %s after %s", fate, l.CountsAt.UTC().Format(time.RFC3339)))
 		p.Deadline = l.CountsAt
 		w.Report(p.Blocking())
-		return
+	case l.Kept && m.Peer != state.PeerActive:
+		w.Report(reasons.Wait(v1alpha1.ReasonMemberLost, what).About(m.Name).Then(notReplaced).
+			Do(reasons.MakeRoomOrReplace.With(remedy.RequestReplacement(c, m))))
+	default:
+		w.Report(reasons.Wait(v1alpha1.ReasonMemberUnhealthy, what).Of(m.Name).Then(notReplaced))
 	}
-	w.Report(reasons.Wait(v1alpha1.ReasonMemberUnhealthy, what).Of(m.Name).
-		Then("It is not being replaced because " + l.WhyUncertain(c, m)))
 }
 
 // reportLost says how to request the replacement of a lost member.

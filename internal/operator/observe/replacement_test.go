@@ -1,0 +1,67 @@
+package observe
+
+import (
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/yaml"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+)
+
+func nodeInZone(name, zone string, ready corev1.ConditionStatus) *corev1.Node {
+	return &corev1.Node{
+		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{"host": name, "zone": zone}},
+		Status:     corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: ready}}},
+	}
+}
+
+// The members run in the zones a, b and c, and the node in c is down.
+func TestReadReplacementRoom(t *testing.T) {
+	const (
+		spread = "topologySpreadConstraints: [{topologyKey: zone, maxSkew: 1, whenUnsatisfiable: "
+		apart  = "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: host, "
+		ours   = apart + "labelSelector: {matchLabels: {quorate.dev/cluster: demo}}}]}}"
+	)
+	for name, row := range map[string]struct {
+		spec, spareIn, class string
+		room                 bool
+	}{
+		"by default, members share a node": {room: true},
+		"a soft spread":                    {spec: spread + "ScheduleAnyway}]", room: true},
+		"the dead zone counts":             {spec: spread + "DoNotSchedule}]", spareIn: "a"},
+		"unless taints are honored":        {spec: spread + "DoNotSchedule, nodeTaintsPolicy: Honor}]", room: true},
+		"but three zones are required":     {spec: spread + "DoNotSchedule, nodeTaintsPolicy: Honor, minDomains: 3}]"},
+		"the zone has another node":        {spec: spread + "DoNotSchedule, minDomains: 3}]", spareIn: "c", room: true},
+		"anti-affinity":                    {spec: ours},
+		"anti-affinity and a free node":    {spec: ours, spareIn: "a", room: true},
+		"anti-affinity to other Pods":      {spec: apart + "labelSelector: {matchLabels: {app: db}}}]}}", room: true},
+		"no free PersistentVolume":         {class: "static", spareIn: "c"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := statetest.Formed(3).Crash(2).Build()
+			c.Object.Spec.Storage.StorageClassName, c.Latch.Template = &row.class, ""
+			c.Members[2].Volume.PV = &state.PV{Searched: true}
+			if err := yaml.UnmarshalStrict([]byte("spec: {"+row.spec+"}"), &c.Object.Spec.PodTemplate); err != nil {
+				t.Fatal(err)
+			}
+			b := fake.NewClientBuilder().WithObjects(nodeInZone(c.Members[0].NodeName(), "a", "True"),
+				nodeInZone(c.Members[1].NodeName(), "b", "True"), nodeInZone(c.Members[2].NodeName(), "c", "Unknown"),
+				&storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: "static"}, Provisioner: "kubernetes.io/no-provisioner"})
+			if row.spareIn != "" {
+				b.WithObjects(nodeInZone("spare", row.spareIn, "True"))
+			}
+			o := &Observer{Live: b.Build()}
+			if err := o.readNodes(t.Context(), o.Live, c); err != nil {
+				t.Fatal(err)
+			}
+			if err := o.readReplacementRoom(t.Context(), o.Live, c); err != nil || c.NoRoom == row.room {
+				t.Errorf("there is room: %t (%v), want %t", !c.NoRoom, err, row.room)
+			}
+		})
+	}
+}

@@ -1,0 +1,68 @@
+package plan_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+func downFor(d time.Duration) *statetest.Builder {
+	return evictedFor(d, "node-1").With(lastNode(state.Node{Zone: "a", NotReadySince: statetest.Now.Add(-d)}))
+}
+
+func withoutRoom(c *state.Cluster) { c.NoRoom = true }
+
+func TestRepair_RemovalMustGainSomething(t *testing.T) {
+	neighbor := func(readyFor time.Duration) func(*state.Cluster) {
+		return func(c *state.Cluster) {
+			c.Nodes["neighbor"] = state.Node{Zone: "a", Ready: readyFor > 0, ReadySince: statetest.Now.Add(-readyFor)}
+		}
+	}
+	kept := func() *statetest.Builder { return downFor(time.Hour).With(withoutRoom) }
+	tainted := lastNode(state.Node{OutOfService: true, NotReadySince: statetest.Now.Add(-time.Hour)})
+	local := func(m *state.Member) { m.Volume.PV.Zonal = false }
+	requested := func(c *state.Cluster) {
+		c.Object.Annotations = map[string]string{v1alpha1.AnnotationReplaceMember: metadata.FormatID(c.Members[1].ID)}
+	}
+	for name, row := range map[string]struct {
+		cluster *statetest.Builder
+		removed bool
+	}{
+		"one node of a zone gets 5 minutes":   {downFor(5 * time.Minute).With(neighbor(time.Hour)), true},
+		"so does the only node of a zone":     {downFor(5 * time.Minute), true},
+		"a whole zone gets 29 minutes":        {downFor(29 * time.Minute).With(neighbor(0)), false},
+		"but not 30":                          {downFor(30 * time.Minute).With(neighbor(0)), true},
+		"or a request":                        {downFor(2 * time.Minute).With(neighbor(0)).With(requested), true},
+		"the zone's first node is just back":  {downFor(time.Hour).With(neighbor(4 * time.Minute)), false},
+		"the zone is back without this node":  {downFor(time.Hour).With(neighbor(5 * time.Minute)), true},
+		"no room":                             {kept(), false},
+		"no room, and a local volume":         {kept().Member(1, local), false},
+		"no room, and the zone has no nodes":  {evictedFor(time.Hour).With(withoutRoom), false},
+		"a zonal volume outlives its node":    {kept().With(tainted), false},
+		"a local volume was given up":         {kept().With(tainted).Member(1, local), true},
+		"no room, but a request":              {kept().With(requested), true},
+		"no room, and the volume was deleted": {kept().Member(1, func(m *state.Member) { m.Volume.PV.Gone = true }), true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			step := plan.Next(row.cluster.Build()).Step
+			if _, removes := step.(steps.RemoveMember); removes != row.removed {
+				t.Errorf("the step is %v, want a removal: %t", step, row.removed)
+			}
+		})
+	}
+}
+
+func TestRepair_KeptMemberAsksForActionAfterItsTime(t *testing.T) {
+	for down, want := range map[time.Duration]bool{time.Minute: false, 5 * time.Minute: true} {
+		problems := plan.Next(downFor(down).With(withoutRoom).Build()).Problems
+		if p := problems.Find(v1alpha1.ReasonMemberLost); (p != nil) != want {
+			t.Errorf("after %s, the problems are %v, want MemberLost: %t", down, problems, want)
+		}
+	}
+}
