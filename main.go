@@ -40,11 +40,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/pages"
 	"github.com/quorate/quorate/internal/operator/serving"
 	"github.com/quorate/quorate/internal/operator/subcommands"
+	"github.com/quorate/quorate/internal/operator/wiring"
 )
-
-// defaultWorkers is high, because each worker may wait 5 s for an unresponsive cluster. With 8 workers, a hundred such
-// clusters delayed the repair of all others for minutes.
-const defaultWorkers = 32
 
 // garbage is how much garbage may accumulate before a collection, as a percentage of the live heap. Go's default of 100
 // would take a third more memory, because most of the heap is long-lived Kubernetes data about the clusters.
@@ -118,7 +115,7 @@ func flags(o *options) *flag.FlagSet {
 		"read Nodes, PersistentVolumes and StorageClasses to detect and repair node failures; requires a ClusterRole")
 	fs.StringVar(&o.OperatorImage, "image", "",
 		"the operator's image, used to inspect volumes after quorum loss; defaults to the image of its own Pod")
-	fs.IntVar(&o.Workers, "workers", defaultWorkers, "number of clusters to reconcile concurrently")
+	fs.IntVar(&o.Workers, "workers", wiring.Workers, "number of clusters to reconcile concurrently")
 	fs.StringVar((*string)(&o.Manual), "docs-url", string(pages.Of(cmp.Or(revision, version))),
 		"base URL for documentation links in messages; if empty, messages use repository paths")
 	o.metricsTLS.BindFlags(fs)

@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -31,7 +32,8 @@ func indexByCluster(ctx context.Context, indexer client.FieldIndexer) error {
 			return fmt.Errorf("index %T by cluster: %w", kind, err)
 		}
 	}
-	return nil
+	return errors.Join(indexer.IndexField(ctx, &corev1.Pod{}, nodeIndex, nodeNamed),
+		indexer.IndexField(ctx, &corev1.PersistentVolumeClaim{}, nodeIndex, nodeNamed))
 }
 
 func clusterNamed(obj client.Object) []string {

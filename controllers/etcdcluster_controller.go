@@ -28,6 +28,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/pages"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/steps"
+	"github.com/quorate/quorate/internal/operator/wiring"
 )
 
 const (
@@ -40,7 +41,7 @@ const (
 	// failedRetry is the delay before retrying a request that Kubernetes or etcd rejected.
 	failedRetry = 5 * time.Second
 	// again is the shortest delay for a requeue.
-	again = time.Millisecond
+	again = wiring.AtOnce
 )
 
 // EtcdClusterReconciler reconciles EtcdClusters.
@@ -95,7 +96,7 @@ func NewEtcdClusterReconciler(env Environment, opts Options) *EtcdClusterReconci
 	}
 	r.Observer = &observe.Observer{
 		Live: env.Live, Etcd: env.Etcd, Prober: env.Prober, Sources: env.Sources, Credentials: env.Credentials,
-		Now: env.Now, APITime: opts.APITime, Operations: operations,
+		Now: env.Now, APITime: opts.APITime, Operations: operations, Cache: env.Client,
 		DefaultVersion: opts.DefaultVersion, ImageRepository: opts.ImageRepository, PlatformIDs: opts.PlatformIDs,
 		OperatorImage: opts.OperatorImage, OperatorPullSecrets: opts.OperatorPullSecrets,
 		Nodes: opts.Nodes, Namespaces: opts.Namespaces, DefaultPeerAddresses: opts.DefaultPeerAddresses,

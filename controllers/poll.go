@@ -17,8 +17,8 @@ const (
 	// busyShare is what each cluster adds to that interval.
 	busyShare = 120 * time.Millisecond
 	// restingShare is what each cluster beyond fewClusters adds to the interval of idle clusters, which limits the total
-	// to between 8 and 10 reconciles per second. The interval never exceeds restingLimit.
-	fewClusters  = 150
+	// to between 8 and 14 reconciles per second. The interval never exceeds restingLimit.
+	fewClusters  = 200
 	restingShare = 80 * time.Millisecond
 	restingLimit = 2 * time.Minute
 	// connectedTime is how long connections to members stay open between reconciles. A lost connection shows

@@ -88,7 +88,7 @@ func TestPolls_BackOff(t *testing.T) {
 
 func TestRestingPoll_GrowsWithClusterCount(t *testing.T) {
 	for clusters, least := range map[int]time.Duration{
-		0: poll, 1: poll, 150: poll, 1000: 78 * time.Second, 100_000: 2 * time.Minute,
+		0: poll, 1: poll, 200: poll, 1000: 74 * time.Second, 100_000: 2 * time.Minute,
 	} {
 		if got := restingPoll(clusters); got < least || got >= 2*least {
 			t.Errorf("with %d clusters the interval is %s, want %s to %s", clusters, got, least, 2*least)

@@ -17,12 +17,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/selection"
-	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
@@ -46,6 +44,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/owned"
 	"github.com/quorate/quorate/internal/operator/pages"
+	"github.com/quorate/quorate/internal/operator/wiring"
 )
 
 const (
@@ -90,12 +89,6 @@ type Options struct {
 	APITime func() time.Time
 }
 
-// rateLimiter backs off failed reconciles by a few poll intervals at most. The default of about 15 minutes would
-// outlast the cause of the failure, and delay everything that is due in the meantime.
-func rateLimiter() workqueue.TypedRateLimiter[reconcile.Request] {
-	return workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](5*time.Millisecond, 2*poll)
-}
-
 // CacheOptions limits the cache to the operator's own objects in the given namespaces, or in all namespaces if none is
 // given. For nodes, it keeps only the fields that the Observer reads.
 func CacheOptions(namespaces []string) cache.Options {
@@ -117,13 +110,7 @@ func CacheOptions(namespaces []string) cache.Options {
 		&corev1.PersistentVolume{}: {Transform: stripPV}, &discoveryv1.EndpointSlice{}: ownSlices,
 		&appsv1.Deployment{}: ofArchives, &batchv1.CronJob{}: ofArchives, &batchv1.Job{}: ofArchives,
 	}}
-	for _, ns := range namespaces {
-		if opts.DefaultNamespaces == nil {
-			opts.DefaultNamespaces = map[string]cache.Config{}
-		}
-		opts.DefaultNamespaces[ns] = cache.Config{}
-	}
-	return opts
+	return wiring.InNamespaces(opts, namespaces)
 }
 
 // ownObjects uses the same label as the lists of a cluster's objects, so that the cache and the API server agree.
@@ -175,12 +162,12 @@ func watchClusters(mgr ctrl.Manager, r *EtcdClusterReconciler, pool *etcd.Pool, 
 		return fmt.Errorf("watch the connections to etcd: %w", err)
 	}
 	byLabel := handler.EnqueueRequestsFromMapFunc(clusterOfLabel)
+	options := wiring.Options()
+	options.MaxConcurrentReconciles, options.ReconciliationTimeout = opts.Workers, reconcileTimeout
+	options.LogConstructor = logFor(mgr)
 	b := ctrl.NewControllerManagedBy(mgr).
 		For(storedCluster(), builder.WithPredicates(specOrRequestChanged())).
-		WithOptions(controller.Options{
-			MaxConcurrentReconciles: opts.Workers, ReconciliationTimeout: reconcileTimeout, LogConstructor: logFor(mgr),
-			RateLimiter: rateLimiter(),
-		}).
+		WithOptions(options).
 		WatchesRawSource(source.Channel(changes.out, &handler.EnqueueRequestForObject{}))
 	b = b.Watches(&corev1.Pod{}, podEvents(), builder.WithPredicates(notedBy(r.Observer), untilGone())).
 		Watches(&policyv1.PodDisruptionBudget{}, byLabel, builder.WithPredicates(pdbChanged())).
@@ -228,10 +215,14 @@ func setUpUsers(mgr ctrl.Manager, clusters *EtcdClusterReconciler, pool *etcd.Po
 
 // setUpArchives registers the controllers for archives and backups.
 func setUpArchives(mgr ctrl.Manager, cached client.Client, live client.Reader, opts Options) error {
+	idle, err := wiring.AddCache(mgr, archiveCacheOptions(), opts.Namespaces)
+	if err != nil {
+		return err
+	}
 	if err := etcdarchive.SetupWithManager(mgr, &etcdarchive.Reconciler{
 		Client: cached, Live: live, Image: opts.OperatorImage, EtcdRepository: opts.ImageRepository,
 		PlatformIDs: opts.PlatformIDs, Metrics: etcdarchive.NewMetrics(metrics.Registry), Now: time.Now,
-		Manual: opts.Manual, DefaultVersion: opts.DefaultVersion,
+		Manual: opts.Manual, DefaultVersion: opts.DefaultVersion, Cache: idle,
 	}, storedCluster()); err != nil {
 		return err
 	}

@@ -4,7 +4,9 @@ import (
 	"context"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
@@ -44,34 +46,33 @@ func stripPV(obj any) (any, error) {
 	}, nil
 }
 
+// nodeIndex finds the Pods and PVCs of a node in the cache. When a zone fails, hundreds of nodes change at once.
+const nodeIndex = "node"
+
+// nodeNamed returns the node of a Pod, or the one on which the last Pod of a PVC ran.
+func nodeNamed(obj client.Object) []string {
+	if pod, is := obj.(*corev1.Pod); is {
+		return []string{pod.Spec.NodeName}
+	}
+	return []string{obj.GetAnnotations()[metadata.AnnotationNode]}
+}
+
 // clustersOnNode finds the clusters that have a Pod on the node, or a volume whose last Pod ran there.
 func clustersOnNode(reader client.Reader) handler.MapFunc {
-	return func(ctx context.Context, node client.Object) []reconcile.Request {
-		var requests []reconcile.Request
-		var pods corev1.PodList
-		if err := reader.List(ctx, &pods); err != nil {
-			return nil
-		}
-		for i := range pods.Items {
-			if pods.Items[i].Spec.NodeName == node.GetName() {
-				requests = append(requests, clusterOfLabel(ctx, &pods.Items[i])...)
-			}
-		}
-		var pvcs corev1.PersistentVolumeClaimList
-		if err := reader.List(ctx, &pvcs); err != nil {
-			return requests
-		}
-		for i := range pvcs.Items {
-			if pvcs.Items[i].Annotations[metadata.AnnotationNode] == node.GetName() {
-				requests = append(requests, clusterOfLabel(ctx, &pvcs.Items[i])...)
-			}
+	return func(ctx context.Context, node client.Object) (requests []reconcile.Request) {
+		for _, list := range []client.ObjectList{&corev1.PodList{}, &corev1.PersistentVolumeClaimList{}} {
+			_ = reader.List(ctx, list, client.MatchingFields{nodeIndex: node.GetName()}) // otherwise the poll finds out
+			_ = meta.EachListItem(list, func(item runtime.Object) error {
+				requests = append(requests, clusterOfLabel(ctx, item.(client.Object))...)
+				return nil
+			})
 		}
 		return requests
 	}
 }
 
 // nodeChanged filters out irrelevant node updates, and the nodes that exist at startup. Every cluster is reconciled at
-// startup anyway, and finding the members of each node takes 20 s with 500 nodes and 900 members.
+// startup anyway.
 func nodeChanged() predicate.Predicate {
 	return predicate.Funcs{
 		CreateFunc: func(e event.CreateEvent) bool { return !e.IsInInitialList },

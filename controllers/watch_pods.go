@@ -4,15 +4,14 @@ import (
 	"context"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/wiring"
 )
 
 // podEvents enqueues the cluster of a changed Pod: immediately, or within statusLag if the Pod is not running yet. The
@@ -20,10 +19,11 @@ import (
 func podEvents() handler.EventHandler {
 	atOnce := handler.EnqueueRequestsFromMapFunc(clusterOfLabel)
 	return handler.Funcs{
-		CreateFunc: atOnce.Create, DeleteFunc: atOnce.Delete,
-		UpdateFunc: func(
-			ctx context.Context, e event.UpdateEvent, queue workqueue.TypedRateLimitingInterface[reconcile.Request],
-		) {
+		CreateFunc: atOnce.Create,
+		DeleteFunc: func(ctx context.Context, e event.DeleteEvent, queue wiring.Queue) {
+			wiring.AddUrgent(queue, clusterOfLabel(ctx, e.Object)...) // a voter is down until its Pod is recreated
+		},
+		UpdateFunc: func(ctx context.Context, e event.UpdateEvent, queue wiring.Queue) {
 			pod, ok := e.ObjectNew.(*corev1.Pod)
 			if !ok || pod.Status.Phase != corev1.PodPending || pod.DeletionTimestamp != nil {
 				atOnce.Update(ctx, e, queue)

@@ -10,7 +10,6 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
@@ -21,13 +20,11 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/wiring"
 )
 
 // ByCluster is the cache index of EtcdUsers by cluster. ClusterKeys returns its values.
 const ByCluster = "cluster"
-
-// workers is enough for a few clusters that do not answer.
-const workers = 8
 
 // SetupWithManager registers the reconciler with the manager. The argument cluster is the type with which EtcdClusters
 // are watched.
@@ -43,7 +40,7 @@ func SetupWithManager(mgr ctrl.Manager, r *Reconciler, cluster client.Object) er
 		For(cluster, builder.WithPredicates(changed)).
 		Watches(&v1alpha1.EtcdUser{}, handler.EnqueueRequestsFromMapFunc(clusterOfUser), builder.WithPredicates(changed)).
 		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(clusterOfSecret)).
-		WithOptions(controller.Options{MaxConcurrentReconciles: workers}).
+		WithOptions(wiring.Options()).
 		Complete(r)
 	if err != nil {
 		return fmt.Errorf("set up the controller of etcd's users: %w", err)

@@ -35,6 +35,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/memory"
 	"github.com/quorate/quorate/internal/operator/owned"
 	"github.com/quorate/quorate/internal/operator/pages"
+	"github.com/quorate/quorate/internal/operator/wiring"
 )
 
 const (
@@ -49,8 +50,10 @@ const (
 // Reconciler reconciles EtcdArchives.
 type Reconciler struct {
 	Client client.Client
-	// Live reads Pods of archives, which are not cached.
+	// Live reads directly from the API server.
 	Live client.Reader
+	// Cache has the Pods of archives, the names and versions of Secrets, and the access modes of PVCs. It may be nil.
+	Cache client.Reader
 	// Image is the operator's image. EtcdRepository is the default repository of the etcd image. PlatformIDs lets the
 	// platform assign the user IDs of Pods.
 	Image          string
@@ -68,6 +71,7 @@ type Reconciler struct {
 	// backups reports whether the EtcdBackup CRD is installed.
 	backups bool
 	keepers memory.PerObject[*owned.Keeper]
+	keys    memory.PerObject[secretKeys]
 }
 
 // Installed reports whether the API server knows one of the operator's kinds.
@@ -87,6 +91,7 @@ func SetupWithManager(mgr ctrl.Manager, r *Reconciler, cluster client.Object) er
 		Owns(&appsv1.Deployment{}).
 		Owns(&batchv1.CronJob{}).
 		Watches(cluster, handler.EnqueueRequestsFromMapFunc(r.archivesOf)).
+		WithOptions(wiring.Options()).
 		Complete(r)
 	if err != nil {
 		return fmt.Errorf("set up the controller of EtcdArchives: %w", err)
@@ -97,13 +102,13 @@ func SetupWithManager(mgr ctrl.Manager, r *Reconciler, cluster client.Object) er
 // archivesOf finds the archives of a cluster whose members or certificates may have changed.
 func (r *Reconciler) archivesOf(ctx context.Context, cluster client.Object) []reconcile.Request {
 	var list v1alpha1.EtcdArchiveList
-	if err := r.Client.List(ctx, &list, client.InNamespace(cluster.GetNamespace())); err != nil {
+	if r.Client.List(ctx, &list, client.InNamespace(cluster.GetNamespace()), client.UnsafeDisableDeepCopy) != nil {
 		return nil // the poll finds out
 	}
 	var requests []reconcile.Request
-	for _, a := range list.Items {
-		if a.Spec.ClusterName == cluster.GetName() {
-			requests = append(requests, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(&a)})
+	for i := range list.Items {
+		if a := &list.Items[i]; a.Spec.ClusterName == cluster.GetName() {
+			requests = append(requests, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(a)})
 		}
 	}
 	return requests
@@ -123,6 +128,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		if apierrors.IsNotFound(err) {
 			r.Metrics.forget(req.NamespacedName)
 			r.keepers.Forget(req.String())
+			r.keys.Forget(req.String())
 			return ctrl.Result{}, nil
 		}
 		return ctrl.Result{}, fmt.Errorf("read the EtcdArchive: %w", err)
@@ -173,11 +179,20 @@ func nextPoll(a *v1alpha1.EtcdArchive, now time.Time) time.Duration {
 	return poll
 }
 
+// reader returns the cache while the archive is Ready with its current spec, and the API server otherwise.
+func (r *Reconciler) reader(a *v1alpha1.EtcdArchive) client.Reader {
+	ready := meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionReady)
+	if r.Cache == nil || ready == nil || ready.Status != metav1.ConditionTrue || ready.ObservedGeneration != a.Generation {
+		return r.Live
+	}
+	return r.Cache
+}
+
 func (r *Reconciler) observe(ctx context.Context, a *v1alpha1.EtcdArchive, seen *observation) error {
 	if err := r.readSecrets(ctx, a, seen); err != nil {
 		return err
 	}
-	if err := r.readPods(ctx, a, seen); err != nil {
+	if err := r.readPods(ctx, r.reader(a), a, seen); err != nil {
 		return err
 	}
 	r.keeperOf(a).Begin(a, seen.now)
@@ -216,7 +231,7 @@ func (r *Reconciler) run(ctx context.Context, a *v1alpha1.EtcdArchive, seen *obs
 	}
 	keeper := jobs.ArchiveKeeper(cluster, a, kept)
 	backups.SettingsOf(cluster.Object).Record(keeper)
-	diagnosis.New(r.Live).AvoidMultiAttach(ctx, a.Namespace, &keeper.Spec.JobTemplate.Spec.Template.Spec)
+	diagnosis.New(r.reader(a)).AvoidMultiAttach(ctx, a.Namespace, &keeper.Spec.JobTemplate.Spec.Template.Spec)
 	if err = r.apply(ctx, a, keeper); err == nil {
 		seen.keeper = keeper
 	}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"slices"
 	"strconv"
 	"time"
 
@@ -33,16 +34,23 @@ const (
 	recentCrash = 10 * time.Minute
 )
 
-// readPods reads the archive's Pods, and the Jobs that they belong to.
-func (r *Reconciler) readPods(ctx context.Context, a *v1alpha1.EtcdArchive, seen *observation) (err error) {
+// readPods reads the archive's Pods, and the Jobs that they belong to. The Pods are read live unless all Jobs have
+// finished, because a Job may be deleted if its Pod does not run.
+func (r *Reconciler) readPods(
+	ctx context.Context, reader client.Reader, a *v1alpha1.EtcdArchive, seen *observation,
+) (err error) {
 	var pods corev1.PodList
-	if err := r.Live.List(ctx, &pods, client.InNamespace(a.Namespace), client.MatchingLabels{
+	if err := reader.List(ctx, &pods, client.InNamespace(a.Namespace), client.MatchingLabels{
 		jobs.LabelArchive: a.Name,
 	}); err != nil {
 		return fmt.Errorf("list the archive's Pods: %w", err)
 	}
 	seen.pods = pods.Items
 	seen.jobs, err = r.readJobs(ctx, a, pods.Items)
+	unfinished := func(j backups.Job) bool { return !j.Is(batchv1.JobComplete) && !j.Is(batchv1.JobFailed) }
+	if reader == r.Cache && reader != r.Live && slices.ContainsFunc(seen.jobs, unfinished) {
+		return r.readPods(ctx, r.Live, a, seen)
+	}
 	return err
 }
 

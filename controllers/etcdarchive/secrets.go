@@ -7,6 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -29,20 +30,46 @@ func (r *Reconciler) readSecrets(ctx context.Context, a *v1alpha1.EtcdArchive, s
 		if name == nil {
 			continue
 		}
-		secret, clause := &corev1.Secret{}, "nothing can be restored, because Secret "+name.Name
-		switch err := r.Live.Get(ctx, client.ObjectKey{Namespace: a.Namespace, Name: name.Name}, secret); {
+		clause := "nothing can be restored, because Secret " + name.Name
+		switch ids, err := r.readSecret(ctx, a, name.Name, name == identity); {
 		case apierrors.IsNotFound(err):
 			seen.secret = new(reasons.ObjectNotFound.About(name.Name).Do(reasons.RecreateBackupSecret.With(name.Name)))
 			seen.secret.Message = clause + " does not exist"
 		case err != nil:
 			return fmt.Errorf("read Secret %s: %w", name.Name, err)
 		case name == identity:
-			if seen.keyIDs = report.KeyIDs(string(secret.Data["identity"])); len(seen.keyIDs) == 0 {
+			if seen.keyIDs = ids; len(ids) == 0 {
 				seen.secret = new(reasons.KeyMissing.With(clause + " has no key").Do(backups.AddKey(a)))
 			}
 		}
 	}
 	return nil
+}
+
+// secretKeys identifies the encryption keys in one version of a Secret.
+type secretKeys struct {
+	version string
+	ids     []string
+}
+
+// readSecret checks that a Secret exists, and identifies its keys if asked to. It reads the Secret itself only if the
+// cache lacks it, or shows that the keys may have changed.
+func (r *Reconciler) readSecret(
+	ctx context.Context, a *v1alpha1.EtcdArchive, name string, withKeys bool,
+) (keyIDs []string, err error) {
+	key, archive := client.ObjectKey{Namespace: a.Namespace, Name: name}, client.ObjectKeyFromObject(a).String()
+	cached := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}}
+	known := r.keys.Of(archive)
+	if r.Cache != nil && r.Cache.Get(ctx, key, cached) == nil && (!withKeys || cached.ResourceVersion == known.version) {
+		return known.ids, nil
+	}
+	secret := &corev1.Secret{}
+	if err := r.Live.Get(ctx, key, secret); err != nil || !withKeys {
+		return nil, err
+	}
+	keyIDs = report.KeyIDs(string(secret.Data["identity"]))
+	r.keys.Keep(archive, secretKeys{secret.ResourceVersion, keyIDs})
+	return keyIDs, nil
 }
 
 // lacksAll reports whether the Secret has keys, but none of those that decrypt a snapshot.

@@ -26,6 +26,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/crd"
 	"github.com/quorate/quorate/internal/operator/pages"
+	"github.com/quorate/quorate/internal/operator/wiring"
 )
 
 const (
@@ -67,7 +68,8 @@ func SetupWithManager(mgr ctrl.Manager, r *Reconciler) error {
 	if !crd.Installed(mgr, "EtcdBackup") || !crd.Installed(mgr, "EtcdArchive") {
 		return nil
 	}
-	if err := ctrl.NewControllerManagedBy(mgr).For(&v1alpha1.EtcdBackup{}).Owns(&batchv1.Job{}).Complete(r); err != nil {
+	b := ctrl.NewControllerManagedBy(mgr).For(&v1alpha1.EtcdBackup{}).Owns(&batchv1.Job{}).WithOptions(wiring.Options())
+	if err := b.Complete(r); err != nil {
 		return fmt.Errorf("set up the controller of EtcdBackups: %w", err)
 	}
 	return nil

@@ -75,7 +75,6 @@ const (
 	// namespaceWorkers write the Secrets of a thousand users in seconds when a CA is rotated, and leave the API server
 	// to others. No namespace gets more, so workers remain for the others while its requests hang, as on a dead webhook.
 	namespaceWorkers = 4
-	workers          = 2 * namespaceWorkers
 	// stalled is how long all workers of a namespace may be busy before its other users are postponed.
 	stalled = 500 * time.Millisecond
 )

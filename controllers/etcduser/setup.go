@@ -12,7 +12,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
@@ -24,60 +23,36 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/wiring"
 )
 
 // SetupWithManager registers the reconciler with the manager. The argument cluster is the type with which EtcdClusters
 // are watched.
 func SetupWithManager(mgr ctrl.Manager, r *Reconciler, cluster client.Object) error {
-	secrets, err := newSecrets(mgr, r.Namespaces)
+	secrets, err := wiring.AddCache(mgr, cache.Options{
+		DefaultLabelSelector: labels.SelectorFromSet(ownLabels()), DefaultTransform: cache.TransformStripManagedFields(),
+	}, r.Namespaces)
 	if err != nil {
 		return err
 	}
 	r.Secrets, r.woken = secrets, make(chan event.GenericEvent)
 	owner := handler.TypedEnqueueRequestForOwner[*corev1.Secret](
 		mgr.GetScheme(), mgr.GetRESTMapper(), &v1alpha1.EtcdUser{}, handler.OnlyControllerOwner())
+	options := wiring.Options()
+	options.ReconciliationTimeout = retry
+	options.RateLimiter = workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](soon, retry)
 	err = ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.EtcdUser{}, builder.WithPredicates(matters())).
-		WatchesRawSource(source.Kind(secrets.Cache, &corev1.Secret{}, owner)).
+		WatchesRawSource(source.Kind(secrets, &corev1.Secret{}, owner)).
 		WatchesRawSource(source.Channel(r.woken, &handler.EnqueueRequestForObject{})).
 		Watches(cluster, handler.EnqueueRequestsFromMapFunc(r.usersOfCluster), builder.WithPredicates(matters())).
 		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(r.usersOfCA)).
-		WithOptions(controller.Options{
-			MaxConcurrentReconciles: workers, ReconciliationTimeout: retry,
-			RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](soon, retry),
-		}).
+		WithOptions(options).
 		Complete(r)
 	if err != nil {
 		return fmt.Errorf("set up the controller of EtcdUsers: %w", err)
 	}
 	return nil
-}
-
-// secretCache has the Secrets of EtcdUsers. The manager starts it before the controllers.
-type secretCache struct{ cache.Cache }
-
-// GetCache lets the manager recognize this runnable as a cache.
-func (s secretCache) GetCache() cache.Cache { return s.Cache }
-
-func newSecrets(mgr ctrl.Manager, namespaces []string) (secretCache, error) {
-	opts := cache.Options{
-		HTTPClient: mgr.GetHTTPClient(), Scheme: mgr.GetScheme(), Mapper: mgr.GetRESTMapper(),
-		DefaultLabelSelector: labels.SelectorFromSet(ownLabels()), DefaultTransform: cache.TransformStripManagedFields(),
-	}
-	for _, ns := range namespaces {
-		if opts.DefaultNamespaces == nil {
-			opts.DefaultNamespaces = map[string]cache.Config{}
-		}
-		opts.DefaultNamespaces[ns] = cache.Config{}
-	}
-	secrets, err := cache.New(mgr.GetConfig(), opts)
-	if err != nil {
-		return secretCache{}, fmt.Errorf("cache the Secrets of EtcdUsers: %w", err)
-	}
-	if err := mgr.Add(secretCache{secrets}); err != nil {
-		return secretCache{}, fmt.Errorf("cache the Secrets of EtcdUsers: %w", err)
-	}
-	return secretCache{secrets}, nil
 }
 
 // matters keeps only the changes of an EtcdUser or EtcdCluster that users depend on. A cluster's status changes with

@@ -21,6 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/operator/wiring"
 )
 
 const (
@@ -38,7 +39,8 @@ func SetupWithManager(mgr ctrl.Manager) error {
 			q.AddAfter(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(pod)}, firstDelay)
 		}
 	}
-	return ctrl.NewControllerManagedBy(mgr).Named("mountretry").Watches(&corev1.Pod{}, handler.Funcs{
+	b := ctrl.NewControllerManagedBy(mgr).Named("mountretry").WithOptions(wiring.Options())
+	return b.Watches(&corev1.Pod{}, handler.Funcs{
 		CreateFunc: func(_ context.Context, e event.CreateEvent, q queue) {
 			if !e.IsInInitialList {
 				enqueue(e.Object, q)

@@ -28,7 +28,8 @@ func (o *Observer) readArchives(ctx context.Context, c *state.Cluster) error {
 		return nil
 	}
 	var list v1alpha1.EtcdArchiveList
-	if err := o.Archives.List(ctx, &list, client.InNamespace(c.Object.Namespace)); err != nil {
+	err := o.Archives.List(ctx, &list, client.InNamespace(c.Object.Namespace), client.UnsafeDisableDeepCopy)
+	if err != nil {
 		return fmt.Errorf("list the EtcdArchives: %w", err)
 	}
 	slices.SortFunc(list.Items, func(a, b v1alpha1.EtcdArchive) int { return strings.Compare(a.Name, b.Name) })
@@ -37,13 +38,13 @@ func (o *Observer) readArchives(ctx context.Context, c *state.Cluster) error {
 		c.Archives[a.Name] = a.Spec.ClusterName
 		if a.Spec.ClusterName == c.Object.Name || a.Name == ptr.Deref(restored.ArchiveName, "") {
 			addArchiveSource(c, state.ArchiveSource{
-				Name: a.Name, Location: locationOf(&a),
+				Name: a.Name, Location: locationOf(a.DeepCopy()),
 				Stored: ptr.Deref(a.Status.StoredRevision, 0), Received: ptr.Deref(a.Status.ReceivedRevision, 0),
 			})
 		}
 		for _, w := range a.Status.Waits {
 			if a.Spec.ClusterName == c.Object.Name && reasons.OfHistories(w) {
-				c.OtherHistories = append(c.OtherHistories, w)
+				c.OtherHistories = append(c.OtherHistories, *w.DeepCopy())
 			}
 		}
 	}

@@ -1,89 +1,34 @@
 package observe
 
 import (
-	"context"
-	"errors"
-	"fmt"
-	"strconv"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
-	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
 
-// manyNodes is an API server that paginates its nodes, each with a list of images; or a cache, which does not support
-// pagination (sigs.k8s.io/controller-runtime pkg/cache/internal, CacheReader.List).
-type manyNodes struct {
-	client.Reader
-	nodes  int
-	cached bool
-	pages  *[]int
-}
-
-func (m manyNodes) List(_ context.Context, into client.ObjectList, opts ...client.ListOption) error {
-	var o client.ListOptions
-	o.ApplyOptions(opts)
-	if m.cached && o.Continue != "" {
-		return errors.New("continue list option is not supported by the cache")
+func TestListNodes_OnlyOwnNodesAreLive(t *testing.T) {
+	c := statetest.Formed(3).Build()
+	added, deleted, cordoned := c.Members[0].Pod.Node, c.Members[1].Pod.Node, c.Members[2].Pod.Node
+	node := func(name string, unschedulable bool) *corev1.Node {
+		return &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: corev1.NodeSpec{Unschedulable: unschedulable}}
 	}
-	first, _ := strconv.Atoi(o.Continue) // empty for the first page
-	end := m.nodes
-	if o.Limit > 0 {
-		end = min(end, first+int(o.Limit))
+	live := fake.NewFakeClient(node(added, false), node(cordoned, true), node("only-live", false))
+	o := &Observer{Live: live, Cache: fake.NewFakeClient(node(deleted, false), node(cordoned, false), node("other", false))}
+	if err := o.readNodes(t.Context(), live, c); err != nil {
+		t.Fatal(err)
 	}
-	list, ok := into.(*corev1.NodeList)
-	if !ok {
-		return fmt.Errorf("it lists %T", into)
+	nodes, err := o.listNodes(t.Context(), live, c)
+	listed, want := sets.New[string](), sets.New(added, cordoned, "other")
+	for _, n := range nodes {
+		listed.Insert(n.Name)
 	}
-	for i := first; i < end; i++ {
-		node := corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("node-", i)}}
-		node.Status.Images = []corev1.ContainerImage{{Names: []string{"image"}}}
-		list.Items = append(list.Items, node)
-	}
-	if end < m.nodes {
-		list.Continue = strconv.Itoa(end)
-	}
-	if m.cached {
-		list.Continue = "continue-not-supported"
-	}
-	*m.pages = append(*m.pages, len(list.Items))
-	return nil
-}
-
-func TestListNodes_Paginates(t *testing.T) {
-	for name, row := range map[string]struct {
-		live bool
-		want string
-	}{
-		"from the API server": {live: true, want: "[250 250 100]"},
-		"not from a cache, which would return only the first page": {want: "[600]"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			var pages []int
-			reader := manyNodes{nodes: 600, cached: !row.live, pages: &pages}
-			o := &Observer{}
-			if row.live {
-				o.Live = reader
-			}
-			c := statetest.Formed(3).With(func(c *state.Cluster) { c.Nodes = map[string]state.Node{} }).Build()
-			nodes, err := o.listNodes(t.Context(), reader, c)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if len(nodes) != 600 || len(c.Nodes) != 600 {
-				t.Errorf("%d nodes are listed and %d known, want 600", len(nodes), len(c.Nodes))
-			}
-			if got := fmt.Sprint(pages); got != row.want {
-				t.Errorf("read in pages of %s, want %s", got, row.want)
-			}
-			if nodes[0].Status.Images != nil {
-				t.Errorf("images are kept: %v", nodes[0].Status.Images)
-			}
-		})
+	if err != nil || !listed.Equal(want) || !sets.KeySet(c.Nodes).Equal(want) || !c.Nodes[cordoned].Unschedulable {
+		t.Errorf("listed %v and known %v (%v), want %v with %s cordoned", listed, c.Nodes, err, want, cordoned)
 	}
 }
 

@@ -41,6 +41,8 @@ type Observer struct {
 	DefaultVersion string
 	// Live reads directly from the API server.
 	Live client.Reader
+	// Cache serves the lists of all nodes and PersistentVolumes, which are too large to read live. It may be nil.
+	Cache client.Reader
 	// Nodes reports whether the operator has permission to read nodes, PersistentVolumes and StorageClasses. Without it,
 	// the operator cannot take their failures into account.
 	Nodes bool

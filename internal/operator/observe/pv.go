@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -14,7 +15,7 @@ import (
 )
 
 // readPVs reads the PersistentVolumes of the members and of a recovery. It also finds the nodes to which a volume can
-// be attached, if its member is not healthy, its node is gone, or the spec limits the nodes.
+// be attached, if its member is not healthy, its node is gone, or the spec excludes its node.
 func (o *Observer) readPVs(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	if r := c.Underway(); r != nil && r.Volume != nil && r.Volume.PersistentVolume != "" {
 		if _, err := o.readPV(ctx, reader, r.Volume); err != nil {
@@ -31,7 +32,7 @@ func (o *Observer) readPVs(ctx context.Context, reader client.Reader, c *state.C
 		if err != nil {
 			return err
 		}
-		if pv == nil || m.Health == state.Healthy && !onMissingNode(c, m) && !limitsNodes(c.Object) {
+		if pv == nil || m.Health == state.Healthy && !onMissingNode(c, m) && o.mayStay(ctx, reader, c, m) {
 			continue
 		}
 		if nodes == nil {
@@ -47,6 +48,16 @@ func (o *Observer) readPVs(ctx context.Context, reader client.Reader, c *state.C
 		m.Volume.PV.Excluded = excluded(c.Object, nodes, m.Volume.PV.Hosts)
 	}
 	return nil
+}
+
+// mayStay reports whether the spec is known to admit the member's node.
+func (o *Observer) mayStay(ctx context.Context, reader client.Reader, c *state.Cluster, m *state.Member) bool {
+	var node corev1.Node
+	if !limitsNodes(c.Object) {
+		return true
+	}
+	return cmp.Or(o.Cache, reader).Get(ctx, client.ObjectKey{Name: m.NodeName()}, &node) == nil &&
+		!excluded(c.Object, []corev1.Node{node}, []string{node.Name})
 }
 
 func onMissingNode(c *state.Cluster, m *state.Member) bool {
@@ -88,40 +99,35 @@ func boundPV(ctx context.Context, reader client.Reader, v *state.Volume) (*corev
 	return &pv, nil
 }
 
-// nodePage is how many nodes are read live at once. Each comes with a long list of images.
-const nodePage = 250
-
-// listNodes lists all nodes that can run etcd, and adds them to those that are known. It keeps the time at which a node
-// was first seen not ready.
+// listNodes lists all nodes that can run etcd, and adds them to those that are known. They must not be changed.
+// Invariant: the cache never overrides what was read about a member's own node, not even whether it exists.
 func (o *Observer) listNodes(ctx context.Context, reader client.Reader, c *state.Cluster) ([]corev1.Node, error) {
-	var nodes []corev1.Node
-	tolerated := tolerations(c)
-	opts := client.ListOptions{}
-	live := reader == o.Live // a cache returns everything at once, without pagination
-	if live {
-		opts.Limit = nodePage
+	var list corev1.NodeList
+	if err := cmp.Or(o.Cache, reader).List(ctx, &list, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list the nodes: %w", err)
 	}
-	for {
-		var list corev1.NodeList
-		if err := reader.List(ctx, &list, &opts); err != nil {
-			return nil, fmt.Errorf("list the nodes: %w", err)
-		}
-		for i := range list.Items {
-			node := SlimNode(&list.Items[i])
-			if !runsLinux(node) {
-				continue
+	nodes, tolerated := list.Items, tolerations(c)
+	for _, own := range nodesOf(c) {
+		at := slices.IndexFunc(nodes, func(n corev1.Node) bool { return n.Name == own })
+		switch _, exists := c.Nodes[own]; {
+		case !exists && at >= 0:
+			nodes = slices.Delete(nodes, at, at+1)
+		case exists && at < 0:
+			var node corev1.Node
+			if err := reader.Get(ctx, client.ObjectKey{Name: own}, &node); err == nil {
+				nodes = append(nodes, node)
+			} else if !apierrors.IsNotFound(err) {
+				return nil, fmt.Errorf("read node %s: %w", own, err)
 			}
-			n := nodeFor(node, tolerated)
-			if seen := c.Nodes[node.Name].NotReadySince; !n.Ready && !seen.IsZero() {
-				n.NotReadySince = seen
-			}
-			c.Nodes[node.Name] = n
-			nodes = append(nodes, *node)
-		}
-		if opts.Continue = list.Continue; !live || opts.Continue == "" {
-			return nodes, nil
 		}
 	}
+	nodes = slices.DeleteFunc(nodes, func(n corev1.Node) bool { return !runsLinux(&n) })
+	for i := range nodes {
+		if _, known := c.Nodes[nodes[i].Name]; !known {
+			c.Nodes[nodes[i].Name] = nodeFor(&nodes[i], tolerated)
+		}
+	}
+	return nodes, nil
 }
 
 // zonal reports whether the volume's affinity names no single host. A storage driver may do that with a label of its

@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -45,7 +46,7 @@ func (o *Observer) readSupplies(ctx context.Context, reader client.Reader, c *st
 func (o *Observer) readSupply(
 	ctx context.Context, reader client.Reader, c *state.Cluster, class string,
 ) (state.Supply, error) {
-	unbound, static, err := diagnosis.Reader{Live: o.Live}.UnboundPVs(ctx, reader, class)
+	unbound, static, err := diagnosis.Reader{Live: o.Live}.UnboundPVs(ctx, cmp.Or(o.Cache, reader), class)
 	var nodes []corev1.Node
 	if static && len(unbound) > 0 {
 		nodes, err = o.listNodes(ctx, reader, c)
