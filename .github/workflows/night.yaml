@@ -51,6 +51,7 @@ jobs:
           - make bench-recovery ARGS=-enforce
           - make bench-takeover ARGS=-enforce
           - make --keep-going bench-scale bench-users ARGS=-enforce
+          - make bench-fleet ARGS=-enforce
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:

@@ -3,6 +3,7 @@ package observe
 import (
 	"context"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -67,10 +68,11 @@ func excluded(c *v1alpha1.EtcdCluster, nodes []corev1.Node, hosts []string) bool
 	return true
 }
 
-// findColocated plays through the rollout of an unproven template that requires the members to run apart. In turn, each
+// findColocated plays through the rollout of an unproven template with new rules to keep members apart. In turn, each
 // voter stays on its node, moves to another that can attach its volume, or is marked as Colocated.
 func (o *Observer) findColocated(ctx context.Context, reader client.Reader, c *state.Cluster) error {
-	if !member.Unproven(c) || len(member.Separation(c.Object)) == 0 {
+	rules := member.Separation(c.Object)
+	if len(rules) == 0 || !member.Unproven(c) || reflect.DeepEqual(rules, member.Separation(member.AsProven(c).Object)) {
 		return nil
 	}
 	nodes, err := o.listNodes(ctx, reader, c)
@@ -93,7 +95,7 @@ func (o *Observer) findColocated(ctx context.Context, reader client.Reader, c *s
 		}
 		admitted, node := len(hosts) > 0, m.NodeName()
 		placed[node]--
-		for _, rule := range member.Separation(c.Object) {
+		for _, rule := range rules {
 			hosts = slices.DeleteFunc(hosts, violates(rule, nodes, placed))
 		}
 		if len(hosts) > 0 && !slices.ContainsFunc(hosts, func(n corev1.Node) bool { return n.Name == node }) {

@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"errors"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -114,7 +115,8 @@ func TestReadRoom(t *testing.T) {
 				objects = append(objects, disk(row.cluster, 1, row.zone))
 			}
 			api := kubetest.New(t, objects...)
-			if err := (&Observer{Live: api}).readRoom(t.Context(), api, c); err != nil {
+			o := &Observer{Live: api}
+			if err := errors.Join(o.readNodes(t.Context(), api, c), o.readRoom(t.Context(), api, c)); err != nil {
 				t.Fatal(err)
 			}
 			if got := c.Members[1].Pod.Resize.Room; got != row.want {

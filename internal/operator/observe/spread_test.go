@@ -52,7 +52,8 @@ func TestReadSpare_VotersShareANode(t *testing.T) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			c, api := test.cluster.Build(), kubetest.New(t, node("node-0", corev1.ConditionTrue), test.other)
-			if err := (&Observer{Live: api}).readSpare(t.Context(), api, c); err != nil {
+			o := &Observer{Live: api}
+			if err := errors.Join(o.readNodes(t.Context(), api, c), o.readSpare(t.Context(), api, c)); err != nil {
 				t.Fatal(err)
 			}
 			if c.Spare != test.want {

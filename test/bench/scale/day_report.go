@@ -57,7 +57,7 @@ func (b *bench) judgeDays(results []result) {
 			b.gate.Limit(name+"lists of all Nodes or PersistentVolumes", p.lists, 0)
 		}
 		if p.limit > 0 {
-			b.gate.Limit(name+"a status is wrong, s", p.took.Seconds(), p.limit.Seconds())
+			b.gate.LimitTime(name+"a status is wrong, s", p.took.Seconds(), p.limit.Seconds())
 		}
 		if len(p.recreated) > 0 {
 			b.gate.Compare(gate.Figure{
