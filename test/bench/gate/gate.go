@@ -1,6 +1,6 @@
 // Package gate decides whether a benchmark passed, by the same rules for all of them. Goals are only printed. With
-// -enforce, a run fails if it exceeds a fixed limit, or is clearly worse than the recorded run. Part confirms a bad time
-// by measuring it again.
+// -enforce, a run fails if it exceeds a fixed limit, or is clearly worse than the recorded run. Part confirms a bad
+// time by measuring it again.
 package gate
 
 import (
