@@ -31,7 +31,21 @@ import (
 const maxRedial = 2 * time.Second
 
 // members are the members of the archived cluster, and how to reach them.
-type members struct{ endpoints, certificates string }
+type members struct {
+	endpoints, certificates string
+	// serverName is what their certificate must be valid for; empty for the host of each endpoint.
+	serverName string
+}
+
+// firstMemberHost returns the host of member 0 for the URL of a client Service, and otherwise "". All members serve one
+// certificate. A user's own must have that name, but need not have the client Service's.
+func firstMemberHost(endpoint string) string {
+	service, domain, _ := strings.Cut(strings.TrimPrefix(endpoint, metadata.TLSScheme), ".")
+	if cluster, is := strings.CutSuffix(service, metadata.ClientServiceName("")); is {
+		return metadata.MemberServiceName(cluster, 0) + "." + domain
+	}
+	return ""
+}
 
 func (m *members) flags(fs *flag.FlagSet) {
 	fs.StringVar(&m.endpoints, "endpoints", "", "client URLs of all members, comma-separated")
@@ -55,7 +69,7 @@ func (m *members) connect() (*clientv3.Client, error) {
 			return nil, err
 		}
 		config.DialOptions = append(config.DialOptions,
-			grpc.WithTransportCredentials(reloadingTLS{credentials.NewTLS(first), m.certificates}))
+			grpc.WithTransportCredentials(reloadingTLS{credentials.NewTLS(first), m.certificates, m.serverName}))
 	}
 	client, err := clientv3.New(config)
 	if err != nil {
@@ -78,7 +92,7 @@ func metricsOf(m *pb.Member) string {
 // archiver runs.
 type reloadingTLS struct {
 	credentials.TransportCredentials
-	dir string
+	dir, serverName string
 }
 
 func (r reloadingTLS) ClientHandshake(
@@ -88,11 +102,11 @@ func (r reloadingTLS) ClientHandshake(
 	if err != nil {
 		return nil, nil, err
 	}
-	return credentials.NewTLS(config).ClientHandshake(ctx, authority, conn)
+	return credentials.NewTLS(config).ClientHandshake(ctx, cmp.Or(r.serverName, authority), conn)
 }
 
 func (r reloadingTLS) Clone() credentials.TransportCredentials {
-	return reloadingTLS{r.TransportCredentials.Clone(), r.dir}
+	return reloadingTLS{r.TransportCredentials.Clone(), r.dir, r.serverName}
 }
 
 func clientTLS(dir string) (*tls.Config, error) {

@@ -30,6 +30,7 @@ func serveWithNewCA(t *testing.T, address, dir string) (server *grpc.Server, lis
 	check(err)
 	pair, err := pki.Issue(ca, pki.Request{
 		CommonName: "root", IPs: []string{"127.0.0.1"}, Server: true, Client: true, Lifetime: time.Hour,
+		DNSNames: []string{"demo-0.shop.svc"},
 	}, time.Now())
 	check(err)
 	for name, content := range map[string][]byte{"ca.crt": ca.Cert, "tls.crt": pair.Cert, "tls.key": pair.Key} {
@@ -79,5 +80,25 @@ func TestConnect_FollowsCARotation(t *testing.T) {
 	serveWithNewCA(t, address, t.TempDir())
 	if call(time.Second) == nil {
 		t.Error("a server of an unknown CA is trusted")
+	}
+}
+
+func TestConnect_VerifiesFirstMembersName(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	_, address := serveWithNewCA(t, "127.0.0.1:0", dir)
+	for cluster, trusted := range map[string]bool{"demo": true, "other": false} {
+		name := firstMemberHost("https://" + cluster + "-client.shop.svc:2379")
+		client, err := (&members{endpoints: "https://" + address, certificates: dir, serverName: name}).connect()
+		if err != nil {
+			t.Fatal(err)
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		_, err = grpc_health_v1.NewHealthClient(client.ActiveConnection()).
+			Check(ctx, &grpc_health_v1.HealthCheckRequest{}, grpc.WaitForReady(trusted))
+		if cancel(); (err == nil) != trusted {
+			t.Errorf("as %s, the error is %v", name, err)
+		}
+		_ = client.Close()
 	}
 }

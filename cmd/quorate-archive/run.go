@@ -37,6 +37,9 @@ func run(ctx context.Context, fs *commandLine) error {
 	if err != nil {
 		return err
 	}
+	if *member != "" {
+		to.serverName = firstMemberHost(to.endpoints)
+	}
 	if o.Client, err = to.connect(); err != nil {
 		return err
 	}
