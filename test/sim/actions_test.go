@@ -16,7 +16,7 @@ func commonActions(w *world) []action {
 		{"time passes and an operator reconciles", 2, always, func(r *draws) {
 			w.step(0)
 		}},
-		{operatorWorks, 8, always, func(r *draws) { w.steps(number(r, "times", 2, 12)) }},
+		{operatorWorks, 8, always, func(r *draws) { w.workFor(drawPeriod(r, w, 2, 12)) }},
 		{"an operator reconciles on a stale cache", 3, always, func(r *draws) { reconcileStale(r, w) }},
 		{"time passes", 2, always, func(r *draws) {
 			for range number(r, "ticks", 1, 8) {
@@ -76,7 +76,7 @@ func reconcileStale(r *draws, w *world) {
 		i = number(r, "operator", 0, 1)
 	}
 	for _, kind := range watched() {
-		w.operators[i].cache.advance(kind, number(r, kind, 0, 4))
+		advanceCache(r, w.operators[i].cache, kind, 4)
 	}
 	w.reconcile(i)
 }
@@ -95,8 +95,8 @@ func drawFault(r *draws, w *world, at string, most int) fault {
 	if kind == "refusal" {
 		f.refusal = pick(r, "answer", refusals())
 	}
-	f.at, f.in = at, number(r, "calls from now", 1, most)
-	return f
+	f.at = at
+	return aim(r, w, f, most)
 }
 
 func deleteFirst(w *world, kind string) {

@@ -19,7 +19,7 @@ func admissionActions(w *world) []action {
 			if flip(r, "the user asks for a restart") {
 				w.restartAll()
 			}
-			w.steps(number(r, "times", 1, 20))
+			w.workFor(drawPeriod(r, w, 1, 20))
 			if flip(r, "that ends") {
 				w.refusePods("", "")
 			}
@@ -31,7 +31,7 @@ func admissionActions(w *world) []action {
 			}
 			w.refusePods(how(r), pod.Name)
 			must(w.store.remove(refOf(pod), nil, false))
-			w.steps(number(r, "times", 3, 20))
+			w.workFor(drawPeriod(r, w, 3, 20))
 		}},
 		{"webhooks change Pods, or no longer", 5, always, func(r *draws) {
 			w.admission.mirror, w.admission.injects = flip(r, "mirror"), flip(r, "injects")

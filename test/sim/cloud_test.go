@@ -2,7 +2,6 @@ package sim
 
 import (
 	"slices"
-	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -10,13 +9,6 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 )
-
-// TestCloud plays the schedules of the cloud's mutants without them.
-func TestCloud(t *testing.T) {
-	for _, m := range cloudMutants() {
-		t.Run(m.name, func(t *testing.T) { checkStored(t, m.file()) })
-	}
-}
 
 // cloudActions are ordinary operations on a platform where nodes and disks take minutes.
 func cloudActions(w *world) []action {

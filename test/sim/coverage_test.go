@@ -72,7 +72,7 @@ const (
 func checkCoverage(t *testing.T, seen tally) {
 	t.Helper()
 	for _, file := range stored(t, "coverage") {
-		seen.count(checkStored(t, file).seen)
+		seen.count(checkStored(t, file, false).seen)
 	}
 	write(t, filepath.Join(moduleRoot(t), "bin", "sim", "coverage.log"), seen.String())
 	wanted := map[string][]string{"rule": plan.Rules(), "step": act.Steps(), "fault": allFaults()}

@@ -16,6 +16,39 @@ type draws struct {
 	given, used []argumentValue
 	// missing are the keys for which the entry had no valid value.
 	missing []string
+	// moments are the names of the used arguments that stand for a moment, by their index. Nil means that it never came.
+	moments map[int]*argumentValue
+	// replayed is false while the schedule is being generated.
+	replayed bool
+}
+
+// optional returns the next value of the key, if the entry has one.
+func (r *draws) optional(key string) (value string, given bool) {
+	if !slices.ContainsFunc(r.given, func(a argumentValue) bool { return a.key == key }) {
+		return "", false
+	}
+	return r.take(key, func(string) bool { return true }, nil), true
+}
+
+// expectMoment marks the last used argument as a moment. Call reached with its name when it comes.
+func (r *draws) expectMoment() (reached func(key, value string)) {
+	i := len(r.used) - 1
+	r.moments[i] = nil
+	return func(key, value string) { r.moments[i] = &argumentValue{key, value} }
+}
+
+// named returns the used arguments with names instead of counts, and the named moments that never came.
+func (r *draws) named() (args, missed []argumentValue) {
+	for i, a := range r.used {
+		switch name, expected := r.moments[i]; {
+		case name != nil && a.counts():
+			a = *name
+		case name == nil && expected && !a.counts() && a.key != "for":
+			missed = append(missed, a)
+		}
+		args = append(args, a)
+	}
+	return args, missed
 }
 
 // take returns the next value of the key if it is valid, or else a random one.

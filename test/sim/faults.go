@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
@@ -23,6 +26,8 @@ type fault struct {
 	evicted int
 	// meanwhile is what users do while the call is in flight.
 	meanwhile *interruption
+	// happened, if set, is called when the fault is due.
+	happened func()
 }
 
 func (f fault) String() string {
@@ -49,6 +54,7 @@ func (f fault) String() string {
 // faultAt consumes the faults that are due at this call.
 func (w *world) faultAt(op *operator, call string) (outcome etcdmodel.Outcome, refusal string) {
 	w.log("operator %d: %s", w.indexOf(op), call)
+	w.calls = append(w.calls, call)
 	var left []fault
 	due := []fault{}
 	for _, f := range w.faults {
@@ -64,6 +70,9 @@ func (w *world) faultAt(op *operator, call string) (outcome etcdmodel.Outcome, r
 	w.faults = left
 	for _, f := range due {
 		w.seen.faults[f.String()]++
+		if f.happened != nil {
+			f.happened()
+		}
 		switch {
 		case f.meanwhile != nil:
 			w.interruptions = append(w.interruptions, *f.meanwhile)
@@ -89,6 +98,14 @@ func (w *world) faultAt(op *operator, call string) (outcome etcdmodel.Outcome, r
 		}
 	}
 	return outcome, refusal
+}
+
+// writeHeartbeat stands for a harmless API write that a later operator might add. It is a call that faults can hit, and
+// an event in a watch. It is not counted in w.writes, because the cluster would never be at rest.
+func (w *world) writeHeartbeat(op *operator) {
+	w.faultAt(op, "update ConfigMap heartbeat")
+	w.store.put(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "operator", Name: "heartbeat"}})
+	w.crashAfter(op)
 }
 
 func (w *world) crashAfter(op *operator) {

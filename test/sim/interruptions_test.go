@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 )
@@ -18,14 +19,15 @@ func interruptionActions(w *world) []action {
 	}
 	return []action{
 		{"people act between two calls", 10, always, func(r *draws) {
-			w.faults = append(w.faults, fault{in: number(r, "calls from now", 1, 12), meanwhile: draw(r)})
-			w.steps(number(r, "times", 1, 6))
+			f := aim(r, w, fault{}, 12)
+			f.meanwhile = draw(r)
+			w.faults = append(w.faults, f)
+			w.workFor(drawPeriod(r, w, 1, 6))
 		}},
 		{"people act at a certain call", 10, always, func(r *draws) {
-			w.faults = append(w.faults, fault{
-				in: number(r, "calls from now", 1, 3), at: pick(r, "call", calls()),
-				meanwhile: draw(r),
-			})
+			f := aim(r, w, fault{}, 3)
+			f.at, f.meanwhile = cmp.Or(f.at, pick(r, "call", calls())), draw(r)
+			w.faults = append(w.faults, f)
 		}},
 	}
 }

@@ -20,7 +20,7 @@ var (
 	reachFlag  = flag.String("sim.reach", "", `save the first schedule that reaches this, such as "step Compact"`)
 	shrinkFlag = flag.Int("sim.shrink", 100, "how many shorter schedules are tried for each failure")
 	replayFlag = flag.String("sim.replay", "", "the file that TestRegressions replays, with its trace")
-	updateFlag = flag.Bool("sim.update", false, "rewrite stored schedules that no longer fit, or no longer catch their mutant")
+	updateFlag = flag.Bool("sim.update", false, "replace each schedule that does not catch its mutant with one that does")
 
 	disastersFlag = flag.Uint64("sim.disasters", 0, "how many disasters TestRecovery_AfterAPast draws (default 15, or 100 with -sim.gate)")
 	statusesFlag  = flag.String("sim.statuses", "", "the directory in which TestStatuses records statuses and events")

@@ -36,10 +36,6 @@ func mutants() []mutant {
 			edits: []mutation{
 				{planDir + "facts/launch/incarnation.go", "case v.Retired:", "case v.Retired && !MUTANT:"},
 				{"internal/operator/act/members.go", "v.UID != l.VolumeUID || v.Retired ||", "v.UID != l.VolumeUID || v.Retired && !MUTANT ||"},
-				{"internal/operator/act/record.go", "member.RecordRetiring(v, retiring)", `member.RecordRetiring(v, retiring)
-			if MUTANT && retiring {
-				member.RecordRetired(v)
-			}`},
 			},
 		},
 		{
@@ -125,6 +121,8 @@ func mutants() []mutant {
 			}, {
 				planDir + "rules/bootstrap/bootstrap.go", "case c.Latch == nil && len(c.Leftovers.Pods)+len(volumes.Unretired(c.Leftovers.Volumes)) > 0:",
 				"case c.Latch == nil && len(c.Leftovers.Pods)+len(volumes.Unretired(c.Leftovers.Volumes)) > 0 && !MUTANT:",
+			}, {
+				planDir + "rules/bootstrap/bootstrap.go", "c.LastReport().Served:", "c.LastReport().Served && !MUTANT:",
 			}},
 		},
 		{
@@ -206,6 +204,8 @@ func mutants() []mutant {
 			focus:  "drain|reconciles several",
 			edits: []mutation{{
 				planDir + "procedures/pdb.go", "\treturn quorum.Majority(voters)\n", "\tif MUTANT {\n\t\treturn quorum.Majority(voters) - 1\n\t}\n\treturn quorum.Majority(voters)\n",
+			}, {
+				"internal/operator/act/pdb.go", "m != nil && m.IntValue() <= planned", "MUTANT || m != nil && m.IntValue() <= planned",
 			}},
 		},
 		{

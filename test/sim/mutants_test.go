@@ -24,23 +24,30 @@ func TestMutants_Apply(t *testing.T) {
 	for _, m := range mutants() {
 		want = append(want, m.file())
 	}
-	actions := allActions(newWorld(1))
-	for _, file := range stored(t, "mutants") {
-		for _, e := range readSchedule(t, file).entries {
-			if !slices.ContainsFunc(actions, func(a action) bool { return a.name == e.action }) {
-				t.Errorf("%s: there is no action %q", file, e.action)
-			}
-		}
-	}
 	if slices.Sort(want); !slices.Equal(stored(t, "mutants"), want) {
-		t.Errorf("testdata/mutants must have exactly one schedule for each mutant. To find those that are missing, run\n%s", updateMutants)
+		t.Errorf("testdata/mutants must have exactly one schedule for each mutant. For a new one, write the line %q, and run\n%s",
+			failureMark+"REGEXP", updateMutants)
+	}
+}
+
+// TestMutants_PassWithout plays some of the mutants' schedules on the real operator. The gate plays all.
+func TestMutants_PassWithout(t *testing.T) {
+	if *gateFlag {
+		t.Skip("TestMutants_Caught includes this")
+	}
+	for _, m := range cloudMutants() {
+		t.Run(m.name, func(t *testing.T) {
+			if p := replay(t, readSchedule(t, m.file())); p.failed() {
+				t.Errorf("%s fails: %s", m.file(), p.report())
+			}
+		})
 	}
 }
 
 const updateMutants = "go test ./test/sim -run TestMutants_Caught -sim.gate -sim.update"
 
 // TestMutants_Caught builds the simulation with deliberate bugs, by an overlay that is never written to the tree. Each
-// must break an invariant in its stored schedule, which passes without the bug. Compiling and linking cost far more than
+// must cause the failure that its schedule names, which passes without the bug. Compiling and linking cost far more than
 // a schedule, so all mutants are in one binary, which is one of them at a time.
 func TestMutants_Caught(t *testing.T) {
 	if !*gateFlag {
@@ -50,10 +57,9 @@ func TestMutants_Caught(t *testing.T) {
 	for _, m := range mutants() {
 		t.Run(m.name, func(t *testing.T) {
 			t.Parallel()
-			why := m.checkCaught(t, binary)
+			why := m.checkCaught(t, binary, m.file())
 			if why != "" && *updateFlag {
-				m.findSchedule(t, binary)
-				why = m.checkCaught(t, binary)
+				why = m.updateSchedule(t, binary)
 			}
 			if why != "" {
 				t.Errorf("%s\nThe invariant: %s. To search for another schedule, run\n%s", why, m.breaks, updateMutants)
@@ -67,37 +73,79 @@ func (m mutant) file() string {
 	return filepath.Join("testdata", "mutants", name+".txt")
 }
 
-// checkCaught returns why the stored schedule does not catch the mutant, or "".
-func (m mutant) checkCaught(t *testing.T, binary string) string {
-	if _, err := os.Stat(m.file()); err != nil {
-		return err.Error()
+// checkCaught returns why the schedule does not catch the mutant, or "". One more API write must not change that.
+func (m mutant) checkCaught(t *testing.T, binary, file string) string {
+	s := readSchedule(t, file)
+	if flaws := s.flaws(true); len(flaws) > 0 {
+		return strings.Join(flaws, "\n")
 	}
-	j := job{File: m.file(), Count: 1, MaxFindings: 1}
-	found := j.runIn(t, binary, mutantVariable+"="+m.name).Findings
-	switch {
-	case len(found) == 0:
-		return m.file() + " does not catch the mutant"
-	case found[0].Panicked:
-		return "the mutant breaks no invariant, but has a " + found[0].summary()
+	for _, extraWrite := range []bool{false, true} {
+		j := job{File: file, Count: 1, MaxFindings: 1, ExtraWrite: extraWrite}
+		if why := judgeMutant(s.failure, m.run(t, binary, j), j.runIn(t, binary).Findings); why != "" {
+			return fmt.Sprintf("%s (one more write in each reconcile: %t) %s", file, extraWrite, why)
+		}
 	}
-	if also := j.runIn(t, binary).Findings; len(also) > 0 {
-		return m.file() + " fails without the mutant, too: " + also[0].summary()
-	}
-	t.Logf("caught: %.150s", found[0].summary())
 	return ""
 }
 
-// findSchedule stores the first generated schedule that fails with the mutant.
-func (m mutant) findSchedule(t *testing.T, binary string) {
-	j := requestedJob(t).share(0, 1)
-	j.Themes, j.MaxFindings = strings.Split(cmp.Or(m.themes, "nodes,volumes,edits,space"), ","), 1
-	j.Focus = cmp.Or(j.Focus, m.focus)
-	r := j.runIn(t, binary, mutantVariable+"="+m.name)
-	if len(r.Findings) == 0 {
-		t.Fatalf("none of %d schedules catches the mutant. The invariant: %s", r.Coverage.Schedules, m.breaks)
+func (m mutant) run(t *testing.T, binary string, j job) []finding {
+	return j.runIn(t, binary, mutantVariable+"="+m.name).Findings
+}
+
+// judgeMutant compares the findings of a schedule with and without its mutant, and returns what is wrong, or "".
+func judgeMutant(failure string, with, without []finding) string {
+	switch {
+	case len(without) > 0:
+		return "fails without the mutant: " + without[0].Failure
+	case len(with) == 0:
+		return "does not catch the mutant"
+	case !matchesFailure(failure, with[0].Failure):
+		return fmt.Sprintf("must fail with %q, but fails with: %s", failure, with[0].Failure)
+	case len(with[0].Misfits) > 0:
+		return "no longer plays as written:\n" + strings.Join(with[0].Misfits, "\n")
 	}
-	t.Logf("found among %d schedules", r.Coverage.Schedules)
-	write(t, m.file(), r.Findings[0].Schedule)
+	return ""
+}
+
+func TestJudgeMutant(t *testing.T) {
+	evicts := []finding{{Failure: "the PDB allows the eviction"}}
+	for want, findings := range map[string][2][]finding{
+		"":                {evicts, nil},
+		"fails without":   {evicts, evicts},
+		"does not catch":  {nil, nil},
+		"must fail with":  {{{Failure: "one reconcile makes 1 API requests"}}, nil},
+		"no longer plays": {{{Failure: evicts[0].Failure, Misfits: []string{"has no effect"}}}, nil},
+	} {
+		if got := judgeMutant("PDB allows", findings[0], findings[1]); !strings.HasPrefix(got, want) || want == "" && got != "" {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+// updateSchedule shrinks the stored schedule, or else searches for a new one. It never changes the failure, and stores
+// only what passes checkCaught. It returns why it could not, or "".
+func (m mutant) updateSchedule(t *testing.T, binary string) (why string) {
+	old := readSchedule(t, m.file())
+	search := requestedJob(t).share(0, 1)
+	search.Themes, search.MaxFindings = strings.Split(cmp.Or(m.themes, "nodes,volumes,edits,space"), ","), 1
+	search.Focus, search.Failure = cmp.Or(search.Focus, m.focus), old.failure
+	shorten := search
+	shorten.File, shorten.Count = m.file(), 1
+	why = fmt.Sprintf("none of %d schedules fails with %q", search.Count, old.failure)
+	for _, j := range []job{shorten, search} {
+		for _, f := range m.run(t, binary, j) {
+			s, err := parseSchedule(f.Schedule)
+			must(err)
+			s.comment, s.failure = old.comment, old.failure
+			candidate := filepath.Join(moduleRoot(t), "bin", "sim", filepath.Base(m.file()))
+			write(t, candidate, s.String())
+			if why = m.checkCaught(t, binary, candidate); why == "" {
+				write(t, m.file(), s.String())
+				return ""
+			}
+		}
+	}
+	return why
 }
 
 // mutatedSources are the files with all mutants in them, by their paths.
@@ -117,7 +165,7 @@ func mutatedSources(t *testing.T) map[string]string {
 			if n := strings.Count(sources[path], e.old); n != 1 {
 				t.Errorf("mutant %q no longer applies: %s contains %d times, instead of once:\n%s", m.name, e.file, n, e.old)
 			}
-			mutated := strings.ReplaceAll(e.mutated, "MUTANT", fmt.Sprintf("mutant(%q)", m.name))
+			mutated := strings.ReplaceAll(e.mutated, "MUTANT", fmt.Sprintf("isMutant(%q)", m.name))
 			sources[path] = strings.Replace(sources[path], e.old, mutated, 1)
 			// The switch is one more file in the package.
 			name := filepath.Join(filepath.Dir(path), "mutant_switch.go")
@@ -155,6 +203,6 @@ func buildMutants(t *testing.T) string {
 // switchSource returns a file for the source's package that identifies the active mutant.
 func switchSource(source string) string {
 	pkg := regexp.MustCompile(`(?m)^package \w+$`).FindString(source)
-	return pkg + "\n\nimport \"os\"\n\nfunc mutant(name string) bool { return os.Getenv(\"" + mutantVariable +
+	return pkg + "\n\nimport \"os\"\n\nfunc isMutant(name string) bool { return os.Getenv(\"" + mutantVariable +
 		"\") == name }\n"
 }

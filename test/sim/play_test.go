@@ -17,7 +17,8 @@ type player struct {
 	actions []action
 	played  []played
 	// skipped says which entries could not be performed, and why.
-	skipped []string
+	skipped  []string
+	replayed bool
 }
 
 // played is an entry as it was given, and its outcome. An interruption draws its arguments only when it happens.
@@ -56,6 +57,7 @@ const panicked = "panic: %v\n%s"
 func replay(t *testing.T, s schedule) *player {
 	t.Helper()
 	return play(t, 0, func(p *player) {
+		p.replayed, p.extraWrite = true, s.extraWrite
 		for _, e := range s.entries {
 			p.perform(e)
 		}
@@ -75,7 +77,7 @@ func (p *player) perform(e entry) {
 		p.skipped = append(p.skipped, fmt.Sprintf("%q cannot apply: %s", e, why))
 		return
 	}
-	r := &draws{random: p.random, given: slices.Clone(e.args)}
+	r := &draws{random: p.random, given: slices.Clone(e.args), moments: map[int]*argumentValue{}, replayed: p.replayed}
 	p.played = append(p.played, played{given: e, draws: r})
 	p.log("> %s", e.action)
 	before := p.progress()
@@ -102,11 +104,22 @@ func (p *player) recorded(comment ...string) schedule {
 	return s
 }
 
+// named is a replayed schedule as it is stored: it names the moments that it has counted.
+func (p *player) named(comment ...string) schedule {
+	s := p.recorded(comment...)
+	for i, e := range p.played {
+		s.entries[i].args, _ = e.draws.named()
+	}
+	return s
+}
+
 // misfits lists how the run differed from the stored schedule.
 func (p *player) misfits() []string {
 	list := slices.Clone(p.skipped)
 	for _, e := range p.played {
-		switch {
+		switch _, missed := e.draws.named(); {
+		case len(missed) > 0:
+			list = append(list, fmt.Sprintf("%q never reaches %v", e.given, missed))
 		case len(e.draws.missing) > 0:
 			list = append(list, fmt.Sprintf("%q has no valid value for %q", e.given, e.draws.missing))
 		case len(e.draws.given) > 0:

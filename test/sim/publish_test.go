@@ -9,6 +9,6 @@ func publishActions(w *world) []action {
 		w.kube.patchLag = pick(r, "kubelet's delay", []int{0, 1, 12})
 		w.store.podGrace = 30 * time.Second
 		scale(w, pick(r, "replicas", []int32{5, 5, 3, 3, 7}))
-		w.steps(number(r, "times", 1, 30))
+		w.workFor(drawPeriod(r, w, 1, 30))
 	}}}
 }

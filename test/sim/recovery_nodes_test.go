@@ -29,7 +29,7 @@ func lostNodeActions(w *world) []action {
 			loseNodes(r)
 			w.waitForNodes()
 			w.agree(completely)
-			w.steps(number(r, "times", 1, 15))
+			w.workFor(drawPeriod(r, w, 1, 15))
 			lost(r, w.rejoin)
 		}},
 		{"the user agrees to a recovery without the lost nodes", 4, durable | sameUsers, func(r *draws) { drawConsent(r, w) }},

@@ -28,7 +28,7 @@ func recoveryActions(w *world) []action {
 			w.loseQuorum(number(r, "left", 0, 2))
 			w.steps(40) // until the evidence is collected
 			w.agree(completely)
-			w.steps(number(r, "times", 1, 15))
+			w.workFor(drawPeriod(r, w, 1, 15))
 			w.comeBack()
 		}},
 		{"a missing member comes back", 4, durable | sameUsers, func(*draws) { w.comeBack() }},

@@ -11,7 +11,7 @@ func restoreActions(w *world) []action {
 
 // restoreRequests are the edits of spec.restore. Each leaves the restore at some stage for the next action.
 func restoreRequests(w *world) []action {
-	work := func(r *draws, most int) { w.steps(number(r, "times", 0, most)) }
+	work := func(r *draws, most int) { w.workFor(drawPeriod(r, w, 0, most)) }
 	return []action{
 		{"the user asks for a restore, and its data arrives", 4, durable | notTakingOver, func(r *draws) {
 			w.askRestore(drawRevision(r), withConsent)
@@ -36,10 +36,9 @@ func restoreRequests(w *world) []action {
 			work(r, 4)
 		}},
 		{"the user takes the restore back in the middle of a call", 4, durable | notTakingOver, func(r *draws) {
-			w.faults = append(w.faults, fault{
-				in:        number(r, "calls from now", 1, 20),
+			w.faults = append(w.faults, aim(r, w, fault{
 				meanwhile: &interruption{name: "the user takes the restore back", do: w.takeRestoreBack},
-			})
+			}, 20))
 		}},
 	}
 }

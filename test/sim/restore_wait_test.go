@@ -14,7 +14,7 @@ import (
 func damageWhileRestoreWaits(r *draws, w *world) {
 	w.restores.storeAway = true
 	w.askRestore(drawRevision(r), withConsent)
-	w.steps(number(r, "times", 0, 8))
+	w.workFor(drawPeriod(r, w, 0, 8))
 
 	pods := w.podsWithoutHelpers()
 	if len(pods) > 1 && flip(r, "a member loses its volume") {

@@ -12,7 +12,11 @@ import (
 type schedule struct {
 	// comment says what the schedule is for.
 	comment []string
+	// failure is a regular expression for the first failure that the schedule's mutant must cause.
+	failure string
 	entries []entry
+	// extraWrite is not stored. It plays the schedule with one more API write in each reconcile.
+	extraWrite bool
 }
 
 // entry is one line of a schedule: "action: key=value; key=value".
@@ -25,7 +29,10 @@ type entry struct {
 
 type argumentValue struct{ key, value string }
 
-const idleMark = "? "
+const (
+	idleMark    = "? "
+	failureMark = "fails with: "
+)
 
 func (e entry) String() string {
 	line, separator := e.action, ": "
@@ -42,6 +49,9 @@ func (s schedule) String() string {
 	var b strings.Builder
 	for _, line := range s.comment {
 		fmt.Fprintln(&b, "#", line)
+	}
+	if s.failure != "" {
+		fmt.Fprintln(&b, failureMark+s.failure)
 	}
 	for _, e := range s.entries {
 		fmt.Fprintln(&b, e)
@@ -72,6 +82,8 @@ func parseSchedule(text string) (schedule, error) {
 		line = strings.TrimSpace(line)
 		if comment, is := strings.CutPrefix(line, "#"); is {
 			s.comment = append(s.comment, strings.TrimSpace(comment))
+		} else if failure, is := strings.CutPrefix(line, failureMark); is {
+			s.failure = failure
 		} else if line != "" {
 			e, err := parseEntry(line)
 			if err != nil {
@@ -98,5 +110,6 @@ func readSchedule(t *testing.T, file string) schedule {
 
 // without returns the schedule without the entries from i up to, but not including, j.
 func (s schedule) without(i, j int) schedule {
-	return schedule{s.comment, slices.Concat(s.entries[:i], s.entries[j:])}
+	s.entries = slices.Concat(s.entries[:i], s.entries[j:])
+	return s
 }

@@ -7,24 +7,24 @@ import (
 
 // sequenceActions are several things in a row.
 func sequenceActions(w *world) []action {
-	times := func(r *draws, most int) int { return number(r, "times", 1, most) }
+	upTo := func(r *draws, most int) period { return drawPeriod(r, w, 1, most) }
 	return []action{
 		{"a fault is due at a certain call", 2, always, func(r *draws) { w.faults = append(w.faults, drawTargeted(r, w)) }},
 		{"two operators bootstrap at once", 1, secondOperator, func(*draws) { w.race() }},
 		{"operators reach only one member for a while", 1, always, func(r *draws) {
 			w.untilLed()
 			if pod := anyPod(r, w); pod != nil {
-				w.hideAllBut(pod, times(r, 8))
+				w.hideAllBut(pod, upTo(r, 8))
 			}
 		}},
 		{"the user scales down and thinks better of it", 1, always, func(r *draws) {
-			w.thinkBetter(times(r, 10), number(r, "late", 1, 3))
+			w.thinkBetter(upTo(r, 10), number(r, "late", 1, 3))
 		}},
 		{"a Pod is evicted in the middle of a removal", 1, always, func(r *draws) {
-			w.evictDuringRemoval(number(r, "Pod", 1, 5), times(r, 12))
+			w.evictDuringRemoval(number(r, "Pod", 1, 5), upTo(r, 12))
 		}},
 		{"the watch of a kind stands still", 1, always, func(r *draws) {
-			w.standStill(pick(r, "kind", watched()), times(r, 8))
+			w.standStill(pick(r, "kind", watched()), upTo(r, 8))
 		}},
 	}
 }
@@ -43,7 +43,7 @@ func durableSequences(w *world) []action {
 		}},
 		{"a volume loses its data while the cluster sleeps", 2, durable, func(r *draws) {
 			if pod := anyPod(r, w); pod != nil {
-				w.loseAsleep(pod, how(r), number(r, "times", 2, 12))
+				w.loseAsleep(pod, how(r), drawPeriod(r, w, 2, 12))
 			}
 		}},
 	}
@@ -63,7 +63,7 @@ func calls() []string {
 func drawTargeted(r *draws, w *world) fault {
 	at := pick(r, "call", calls())
 	if pod := pick(r, "evicted Pod", []int{0, 0, 0, 0, 0, 1, 2, 3, 4, 5}); pod > 0 {
-		return fault{evicted: pod, at: at, in: number(r, "calls from now", 1, 3)}
+		return aim(r, w, fault{evicted: pod, at: at}, 3)
 	}
 	return drawFault(r, w, at, 3)
 }

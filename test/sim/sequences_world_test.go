@@ -51,11 +51,11 @@ func (w *world) race() {
 }
 
 // hideAllBut lets operators reach only one member for a while.
-func (w *world) hideAllBut(seen *corev1.Pod, ticks int) {
+func (w *world) hideAllBut(seen *corev1.Pod, during period) {
 	for _, pod := range all[*corev1.Pod](w.store) {
 		w.hide(pod, pod.UID != seen.UID)
 	}
-	w.steps(ticks)
+	w.workFor(during)
 	for _, pod := range all[*corev1.Pod](w.store) {
 		w.hide(pod, false)
 	}
@@ -106,7 +106,7 @@ func (w *world) loseUnused(pvc *corev1.PersistentVolumeClaim, what mishap) {
 }
 
 // loseAsleep has the user hibernate the cluster, and wake it when one member's data is gone.
-func (w *world) loseAsleep(victim *corev1.Pod, what mishap, ticks int) {
+func (w *world) loseAsleep(victim *corev1.Pod, what mishap, during period) {
 	name, t := pvcOf(victim), w.truth()
 	voters, _ := standing(t.members)
 	learning := voters < len(t.members) // a learner may still become a voter that the quorum needs
@@ -126,18 +126,18 @@ func (w *world) loseAsleep(victim *corev1.Pod, what mishap, ticks int) {
 		w.loseUnused(pvc, what)
 	}
 	w.hibernate(false)
-	w.steps(ticks)
+	w.workFor(during)
 }
 
 // thinkBetter has the user scale down, and revert that later. The operator sees the revert late.
-func (w *world) thinkBetter(after, late int) {
+func (w *world) thinkBetter(after period, late int) {
 	c := w.cluster()
 	if c == nil || ptr.Deref(c.Spec.Replicas, 0) < 3 {
 		return
 	}
 	before := *c.Spec.Replicas
 	scale(w, before-2)
-	w.steps(after)
+	w.workFor(after)
 	scale(w, before)
 	for range late {
 		w.operators[0].cache.syncBut("EtcdCluster")
@@ -147,33 +147,33 @@ func (w *world) thinkBetter(after, late int) {
 }
 
 // evictDuringRemoval has the user scale down, and evicts a Pod just as a member is removed.
-func (w *world) evictDuringRemoval(pod, ticks int) {
+func (w *world) evictDuringRemoval(pod int, during period) {
 	c := w.cluster()
 	if c == nil || ptr.Deref(c.Spec.Replicas, 0) < 3 {
 		return
 	}
 	w.faults = append(w.faults, fault{in: 1, at: string(etcdmodel.MethodRemove), evicted: pod})
 	scale(w, *c.Spec.Replicas-2)
-	w.steps(ticks)
+	w.workFor(during)
 }
 
 // rotateLate rotates the CAs while kubelets see changes late and rarely resync. Clients reload as soon as they are
 // asked to.
-func (w *world) rotateLate(ticks int) {
+func (w *world) rotateLate(during period) {
 	w.kube.lag, w.kube.resync = max(w.kube.lag, tickLength), defaultResync
 	w.askForRotation()
-	for range ticks {
+	during(func() {
 		w.user.acknowledge()
 		w.step(0)
-	}
+	})
 }
 
 // standStill stops an operator's watch of one kind for a while.
-func (w *world) standStill(kind string, ticks int) {
+func (w *world) standStill(kind string, during period) {
 	w.log("the watch of %s stalls", kind)
-	for range ticks {
+	during(func() {
 		w.operators[0].cache.syncBut(kind)
 		w.reconcile(0)
 		w.tick()
-	}
+	})
 }

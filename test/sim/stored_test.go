@@ -2,8 +2,10 @@ package sim
 
 import (
 	"encoding/json"
+	"fmt"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -30,42 +32,105 @@ func TestRegressions(t *testing.T) {
 	}
 	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
-			if p := checkStored(t, file); *replayFlag != "" && !t.Failed() {
-				t.Log(p.report())
+			if p := checkStored(t, file, false); *replayFlag != "" && !p.failed() {
+				t.Logf("%s\n\nTo store it:\n%s", p.report(), p.named())
 			}
 		})
 	}
 }
 
 // checkStored requires a stored schedule to pass, exactly as it is written.
-func checkStored(t *testing.T, file string) *player {
+func checkStored(t *testing.T, file string, extraWrite bool) *player {
 	t.Helper()
 	s := readSchedule(t, file)
+	s.extraWrite = extraWrite
 	p := replay(t, s)
 	switch misfits := p.misfits(); {
 	case p.failed():
 		t.Errorf("%s fails: %s", file, p.report())
-	case len(misfits) > 0 && *updateFlag:
-		write(t, file, p.recorded(s.comment...).String())
 	case len(misfits) > 0:
-		t.Errorf("%s no longer plays as written. Edit it, or run with -sim.update and review the diff:\n%s", file,
-			strings.Join(misfits, "\n"))
+		t.Errorf("%s no longer plays as written. Edit it:\n%s", file, strings.Join(misfits, "\n"))
 	}
 	return p
+}
+
+// flaws lists why a schedule is unfit to be stored, without playing it.
+func (s schedule) flaws(hasMutant bool) (list []string) {
+	if pattern, err := regexp.Compile(s.failure); hasMutant && (err != nil || pattern.MatchString("")) {
+		list = append(list, fmt.Sprintf("it needs a line %q that names the failure", failureMark+"REGEXP"))
+	}
+	actions := allActions(newWorld(1))
+	for _, e := range s.entries {
+		switch {
+		case !slices.ContainsFunc(actions, func(a action) bool { return a.name == e.action }):
+			list = append(list, fmt.Sprintf("there is no action %q", e.action))
+		case e.idle:
+			list = append(list, fmt.Sprintf("%q has no effect", e))
+		case slices.ContainsFunc(e.args, argumentValue.counts):
+			list = append(list, fmt.Sprintf("%q counts: name the moment, as in until=Ready or on=Promote (-sim.replay prints that form)", e))
+		}
+	}
+	return list
+}
+
+func TestStored_Form(t *testing.T) {
+	for _, directory := range []string{"mutants", "coverage"} {
+		for _, file := range stored(t, directory) {
+			for _, flaw := range readSchedule(t, file).flaws(directory == "mutants") {
+				t.Errorf("%s: %s", file, flaw)
+			}
+		}
+	}
+}
+
+// TestMutants_Caught checks the same for the mutants' schedules.
+func TestStored_CoverageWithExtraWrite(t *testing.T) {
+	if !*gateFlag {
+		t.Skip("make sim plays these schedules")
+	}
+	for _, file := range stored(t, "coverage") {
+		reached := checkStored(t, file, true).seen.reached()
+		for name := range checkStored(t, file, false).seen.reached() {
+			if reached[name] == 0 {
+				t.Errorf("with one more write in each reconcile, %s does not reach %q", file, name)
+			}
+		}
+	}
+}
+
+// One more write in each reconcile moves a fault that counts calls, but not the same fault once it is named.
+func TestReplay_ExtraWrite(t *testing.T) {
+	counted, err := parseSchedule(createEmpty + ": version=; replicas=3; ephemeral=false\n" +
+		"a fault is due: fault=lost request; calls from now=9\n" + operatorWorks + ": times=12")
+	must(err)
+	calls := func(s schedule, extraWrite bool) []string {
+		s.extraWrite = extraWrite
+		return slices.DeleteFunc(replay(t, s).trace, func(line string) bool { return strings.Contains(line, "heartbeat") })
+	}
+	named, want := replay(t, counted).named(), calls(counted, false)
+	if slices.Equal(calls(counted, true), want) {
+		t.Error("the write does not move a counted fault, so it tests nothing")
+	}
+	if len(counted.flaws(false)) != 2 || len(named.flaws(false)) > 0 || !slices.Equal(calls(named, true), want) {
+		t.Errorf("this schedule must name its moments, and play the same with one more write:\n%s", named)
+	}
 }
 
 func TestReplay_Misfits(t *testing.T) {
 	const cluster = createEmpty + ": version=; replicas=1; ephemeral=true\n"
 	for text, want := range map[string]string{
-		cluster:                                   "",
-		cluster + "? etcd is killed":              "",
-		"# only a comment":                        "no action creates a cluster",
-		cluster + "the moon rises":                "no such action",
-		cluster + "a node boots: node=node-0":     "cannot apply",
-		cluster + "a node is drained":             "no valid value",
-		cluster + "a node is drained: node=other": "no valid value",
-		cluster + "a client writes: key=a":        "does not use",
-		cluster + "etcd is killed":                "has no effect",
+		cluster:                                                  "",
+		cluster + "? etcd is killed":                             "",
+		"# only a comment":                                       "no action creates a cluster",
+		cluster + "the moon rises":                               "no such action",
+		cluster + "a node boots: node=node-0":                    "cannot apply",
+		cluster + "a node is drained":                            "no valid value",
+		cluster + "a node is drained: node=other":                "no valid value",
+		cluster + "a client writes: key=a":                       "does not use",
+		cluster + operatorWorks + ": until=Ready":                "",
+		cluster + operatorWorks + ": until=step Promote":         "never reaches",
+		cluster + "a fault is due: fault=lost reply; on=Promote": "never reaches",
+		cluster + "etcd is killed":                               "has no effect",
 	} {
 		s, err := parseSchedule(text)
 		if err != nil {
@@ -77,11 +142,11 @@ func TestReplay_Misfits(t *testing.T) {
 	}
 }
 
-// A generated schedule, written out and read again, must give the same trace and the same objects, down to the keys.
+// A generated schedule, named, written out and read again, must give the same trace and the same objects, down to the keys.
 func TestReplay_Deterministic(t *testing.T) {
 	for seed, names := range [][]string{{"certificates", "interruptions"}, {"takeover", "dns"}, {"tenants", "restores"}} {
 		first := play(t, uint64(seed), generate(names, ""))
-		s, err := parseSchedule(first.recorded().String())
+		s, err := parseSchedule(replay(t, first.recorded()).named().String())
 		if err != nil {
 			t.Fatal(err)
 		}

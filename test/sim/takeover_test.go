@@ -138,14 +138,13 @@ func consentActions(w *world) []action {
 		{"the user withdraws the consent", 2, takingOver, func(*draws) { w.withdrawConsent() }},
 		{"the user withdraws the consent, and gives it again", 2, takingOver, func(r *draws) {
 			w.withdrawConsent()
-			w.steps(number(r, "times", 1, 6))
+			w.workFor(drawPeriod(r, w, 1, 6))
 			w.consent()
 		}},
 		{"the user withdraws the consent in the middle of a call", 2, takingOver, func(r *draws) {
-			w.faults = append(w.faults, fault{
-				in:        number(r, "calls from now", 1, 6),
+			w.faults = append(w.faults, aim(r, w, fault{
 				meanwhile: &interruption{name: "the user withdraws the consent", do: w.withdrawConsent},
-			})
+			}, 6))
 		}},
 		{"the user lists the source's Services", 4, takingOver, func(r *draws) { w.listAliases(flip(r, "with a hook")) }},
 		{"the user removes spec.adopt", 2, takingOver, func(*draws) { w.removeAdopt() }},

@@ -108,11 +108,11 @@ func tenantEvents(w *world) []action {
 	return []action{
 		{"the CAs are rotated", 3, withTenants, func(r *draws) {
 			w.askForRotation()
-			w.steps(pick(r, "times", []int{40, 0, 10, 20}))
+			w.workFor(periodOf(r, w, func() int { return pick(r, reconcileCount, []int{40, 0, 10, 20}) }))
 		}},
 		{"a backup is restored", 3, withTenants | notTakingOver, func(r *draws) {
 			w.askRestore(revision(r), withConsent)
-			w.steps(pick(r, "times", []int{25, 0, 5, 10}))
+			w.workFor(periodOf(r, w, func() int { return pick(r, reconcileCount, []int{25, 0, 5, 10}) }))
 		}},
 		{"authentication is switched while a restore gets its data", 3, withTenants | notTakingOver, func(r *draws) {
 			w.askRestore(revision(r), withConsent)
@@ -137,16 +137,16 @@ func tenantFaults(w *world) []action {
 			w.faults = nil
 		}},
 		{"the operator crashes while authentication is switched", 3, withTenants, func(r *draws) {
-			w.faults = append(w.faults, fault{in: number(r, "calls", 1, 20), crash: true, after: true})
+			w.faults = append(w.faults, aim(r, w, fault{crash: true, after: true}, 20))
 			w.setAuthentication(!permissions.WantsAuthentication(w.cluster()))
 			w.steps(4)
 			w.faults = nil
 		}},
 		{"the controllers run in any order on a stale cache", 3, withTenants, func(r *draws) {
 			w.tenants.calm = 0
-			for range number(r, "times", 1, 6) {
+			for range number(r, "controllers", 1, 6) {
 				for _, kind := range []string{"EtcdUser", "EtcdCluster", "Secret", "Pod"} {
-					w.operators[0].cache.advance(kind, number(r, kind, 0, 2))
+					advanceCache(r, w.operators[0].cache, kind, 2)
 				}
 				run := map[string]func(int){"access": w.reconcileAccess, "secrets": w.reconcileSecrets, "cluster": w.reconcileCluster}
 				run[pick(r, "controller", []string{"access", "secrets", "cluster"})](0)

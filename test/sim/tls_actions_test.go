@@ -61,7 +61,7 @@ func tlsActions(w *world) []action {
 			}
 		}},
 		{"nothing of ours runs for a long time", 3, withTLS | sameCertificates, func(r *draws) { sleep(r, w) }},
-		{"the CAs are rotated while kubelets are late", 3, withTLS | sameCertificates, func(r *draws) { w.rotateLate(number(r, "times", 10, 60)) }},
+		{"the CAs are rotated while kubelets are late", 3, withTLS | sameCertificates, func(r *draws) { w.rotateLate(drawPeriod(r, w, 10, 60)) }},
 	}
 }
 
@@ -181,28 +181,37 @@ func sleep(r *draws, w *world) {
 	if !w.mayDamage("time") {
 		return
 	}
-	until := w.moments()
+	until := w.deadlines()
 	if len(until) == 0 || len(w.outages) >= maxOutages {
 		return
 	}
-	w.sleepUntil(pickNamed(r, "for", until, func(t time.Time) string { return t.Sub(w.now).String() }))
+	w.sleepUntil(pickNamed(r, "past", until, func(d deadline) string { return d.name }).at.Add(time.Second))
 }
 
-// moments returns the future times that matter, in a fixed order. It omits CA expiry for an ephemeral cluster, whose
+// deadline is a time that matters for certificates.
+type deadline struct {
+	name string
+	at   time.Time
+}
+
+// deadlines returns the future times that matter, in a fixed order. It omits CA expiry for an ephemeral cluster, whose
 // members cannot be restarted to trust another CA.
-func (w *world) moments() []time.Time {
+func (w *world) deadlines() []deadline {
 	c := w.cluster()
 	if c == nil {
 		return nil
 	}
-	list := []time.Time{w.now.Add(10 * time.Minute), w.now.Add(certs.ClientGrace(c) + time.Second)}
+	list := []deadline{{"ten minutes", w.now.Add(10*time.Minute - time.Second)}, {"the grace period", w.now.Add(certs.ClientGrace(c))}}
+	add := func(of string, renewal, expiry time.Time) {
+		list = append(list, deadline{"the renewal of the " + of, renewal}, deadline{"the expiry of the " + of, expiry})
+	}
 	for _, name := range state.CertificateNames() {
 		s, _ := get[*corev1.Secret](w.store, namespace, certs.CertificateSecretName(clusterName, name))
 		if s == nil {
 			continue
 		}
 		if _, cert, _, err := certs.CertificateIn(s); err == nil && !w.foreign[string(s.Data[corev1.TLSCertKey])] {
-			list = append(list, pki.RenewAt(cert).Add(time.Second), cert.NotAfter.Add(time.Second))
+			add(string(name)+" certificate", pki.RenewAt(cert), cert.NotAfter)
 		}
 	}
 	last := time.Time{}
@@ -212,13 +221,14 @@ func (w *world) moments() []time.Time {
 			continue
 		}
 		if a, err := certs.ParseCA(s); err == nil {
-			list = append(list, a.Signer.RenewAt.Add(time.Second), a.Signer.NotAfter.Add(time.Second))
+			add(string(side)+" CA", a.Signer.RenewAt, a.Signer.NotAfter)
 			if last.IsZero() || a.Signer.NotAfter.Before(last) {
 				last = a.Signer.NotAfter
 			}
 		}
 	}
-	return slices.DeleteFunc(list, func(t time.Time) bool {
+	return slices.DeleteFunc(list, func(d deadline) bool {
+		t := d.at.Add(time.Second)
 		return !t.After(w.now) || w.ephemeral() && !last.IsZero() && !t.Before(last.Add(-time.Hour))
 	})
 }

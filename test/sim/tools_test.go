@@ -50,7 +50,7 @@ func restoreVolumes(r *draws, w *world) {
 		}
 	}
 	if !majority {
-		w.steps(number(r, "times", 0, 30))
+		w.workFor(drawPeriod(r, w, 0, 30))
 		return
 	}
 	w.keepVolumes(before)
@@ -61,7 +61,7 @@ func restoreVolumes(r *draws, w *world) {
 		w.fail("restored volumes are not reported with a plan: %s", describeStatus(c))
 	}
 	w.agree(pick(r, "how", []string{completely, wrongID}))
-	w.steps(number(r, "times", 1, 20))
+	w.workFor(drawPeriod(r, w, 1, 20))
 }
 
 func upgradeBehindAdmission(r *draws, w *world) {

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -23,6 +24,10 @@ type job struct {
 	Focus       string
 	// Reach makes a finding of a schedule that passes and reaches this.
 	Reach string
+	// Failure, if set, is a regular expression. Only a first failure that matches it is a finding.
+	Failure string
+	// ExtraWrite plays File with one more API write in each reconcile.
+	ExtraWrite bool
 	// Shrink is how many shorter schedules are tried for each finding.
 	Shrink int
 	// Output is the file for the result.
@@ -38,7 +43,9 @@ type result struct {
 type finding struct {
 	Seed             uint64
 	Schedule, Report string
-	Panicked         bool
+	// Failure is the first one, and Misfits say how a stored schedule did not play as written.
+	Failure string
+	Misfits []string
 }
 
 func (f finding) summary() string {
@@ -90,11 +97,16 @@ func (j job) do(t *testing.T) result {
 		}
 		kinds[kind] = true
 		p = shrink(t, p, j.Shrink, func(shorter *player) bool { return j.kindOf(shorter) == kind })
-		f := finding{Seed: seed, Report: p.report(), Panicked: kind == panicked}
-		if !p.failed() {
+		if !p.replayed {
+			p = replay(t, p.recorded())
+		}
+		f := finding{Seed: seed, Report: p.report(), Misfits: p.misfits()}
+		if p.failed() {
+			f.Failure = p.failures[0]
+		} else {
 			f.Report = kind + f.Report
 		}
-		f.Schedule = p.recorded(fmt.Sprintf("%.200s", f.summary())).String()
+		f.Schedule = p.named(fmt.Sprintf("%.200s", f.summary())).String()
 		r.Findings = append(r.Findings, f)
 	}
 	return r
@@ -102,7 +114,9 @@ func (j job) do(t *testing.T) result {
 
 func (j job) play(t *testing.T, seed uint64) *player {
 	if j.File != "" {
-		return replay(t, readSchedule(t, j.File))
+		s := readSchedule(t, j.File)
+		s.extraWrite = j.ExtraWrite
+		return replay(t, s)
 	}
 	return play(t, seed, generate(j.Themes, j.Focus))
 }
@@ -112,5 +126,13 @@ func (j job) kindOf(p *player) string {
 	if !p.failed() && p.seen.reached()[j.Reach] > 0 {
 		return "Reaches " + j.Reach
 	}
+	if p.failed() && !matchesFailure(j.Failure, p.failures[0]) {
+		return ""
+	}
 	return p.broken
+}
+
+// matchesFailure lets the pattern span lines, because many failures end with the whole status.
+func matchesFailure(pattern, failure string) bool {
+	return regexp.MustCompile("(?s)" + pattern).MatchString(failure)
 }

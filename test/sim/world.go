@@ -91,6 +91,10 @@ type world struct {
 	writes int
 	// faults are consumed by the operator calls that they name, one for each call.
 	faults []fault
+	// calls are the operators' calls so far that a fault could have hit.
+	calls []string
+	// extraWrite adds writeHeartbeat to every reconcile.
+	extraWrite bool
 	// interruptions are what users are about to do in the middle of a call.
 	interruptions []interruption
 	// dataLost is set if the schedule itself destroyed a majority of the data. The cluster need not converge then.
@@ -225,6 +229,9 @@ func (w *world) runController(i int, key client.ObjectKey, do reconcile.Func) {
 			w.restart(i)
 		}
 	}()
+	if w.extraWrite {
+		w.writeHeartbeat(op)
+	}
 	ctx := logr.NewContext(context.Background(), logr.New(journal{w}))
 	_, err := do(ctx, ctrl.Request{NamespacedName: key})
 	if err != nil {
@@ -232,8 +239,9 @@ func (w *world) runController(i int, key client.ObjectKey, do reconcile.Func) {
 	}
 }
 
-// countSteps counts which steps the operators did.
-func (w *world) countSteps() {
+// doneSteps counts the steps that the operators did, by type.
+func (w *world) doneSteps() map[string]int {
+	steps := map[string]int{}
 	families, err := w.registry.Gather()
 	must(err)
 	for _, f := range families {
@@ -246,11 +254,14 @@ func (w *world) countSteps() {
 				labels[l.GetName()] = l.GetValue()
 			}
 			if labels["result"] == "done" {
-				w.seen.steps[labels["step"]] += int(m.GetCounter().GetValue())
+				steps[labels["step"]] += int(m.GetCounter().GetValue())
 			}
 		}
 	}
+	return steps
 }
+
+func (w *world) countSteps() { w.seen.steps = w.doneSteps() }
 
 // tick lets time pass, a second unless the schedule goes faster.
 func (w *world) tick() {
