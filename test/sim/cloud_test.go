@@ -19,6 +19,8 @@ func cloudActions(w *world) []action {
 		{"new members wait for their nodes and disks", 1, ordinary, atRest(w, growSlowly)},
 		{"a resize is retried", 1, ordinary, atRest(w, retryResize)},
 		{"a backup is restored onto a slow disk", 1, ordinary | noRestores, atRest(w, restoreSlowly)},
+		// It has no weight, because it needs one member on each node.
+		{"a node is down for 20 minutes", 0, ordinary, atRest(w, loseNodeForAWhile)},
 		// It has no weight, because it needs a takeover that nothing has disturbed.
 		{"the source is taken over onto a slow disk", 0, takingOver, func(r *draws) { takeOverSlowly(r, w) }},
 	}
@@ -126,6 +128,37 @@ func upgradeNode(r *draws, w *world) {
 	if how == surgeAfter {
 		k.deleteNode(node)
 		k.uncordon(node)
+	}
+}
+
+// loseNodeForAWhile fails a node in a way that makes it better to wait than to replace its member.
+func loseNodeForAWhile(r *draws, w *world) {
+	k, members := w.kube, w.truth().members
+	down := []string{pickPod(r, w.podsWithoutHelpers()).Spec.NodeName}
+	if pick(r, "with", []string{"its zone", "no room elsewhere"}) == "its zone" {
+		w.joinNode()
+		down = append(down, k.nodes[len(k.nodes)-1])
+	}
+	for _, name := range k.nodes {
+		if node := k.node(name); slices.Contains(down, name) {
+			node.Labels[corev1.LabelTopologyZone] = "down"
+			w.store.put(node)
+			k.powerOff(name)
+		} else {
+			k.cordon(name, len(down) == 1)
+		}
+	}
+	w.pace = 15 * time.Second
+	for end := w.now.Add(20 * time.Minute); !w.failed() && w.now.Before(end); {
+		w.step(0)
+	}
+	if w.pace = tickLength; slices.ContainsFunc(members, func(m voter) bool { return !w.truth().lists(m.ID) }) {
+		w.fail("a member was removed although its volume was about to return")
+	}
+	for _, name := range k.nodes {
+		if k.cordon(name, false); slices.Contains(down, name) {
+			k.powerOn(name)
+		}
 	}
 }
 

@@ -3,6 +3,7 @@ package observe
 import (
 	"context"
 	"maps"
+	"math"
 	"reflect"
 	"slices"
 	"strings"
@@ -120,5 +121,9 @@ func violates(rule corev1.TopologySpreadConstraint, nodes []corev1.Node, has map
 	if len(inDomain) >= max(1, int(ptr.Deref(rule.MinDomains, 1))) {
 		fewest = slices.Min(slices.Collect(maps.Values(inDomain)))
 	}
-	return func(n corev1.Node) bool { return inDomain[n.Labels[rule.TopologyKey]]+1-fewest > rule.MaxSkew }
+	return func(n corev1.Node) bool {
+		domain, labeled := n.Labels[rule.TopologyKey]
+		antiAffinity := ptr.Deref(rule.MinDomains, 1) == math.MaxInt32
+		return !labeled && !antiAffinity || inDomain[domain]+1-fewest > rule.MaxSkew
+	}
 }

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
 
@@ -23,12 +24,17 @@ func TestListNodes_OnlyOwnNodesAreLive(t *testing.T) {
 		t.Fatal(err)
 	}
 	nodes, err := o.listNodes(t.Context(), live, c)
-	listed, want := sets.New[string](), sets.New(added, cordoned, "other")
+	listed, want := sets.New[string](), sets.New(cordoned, "other")
 	for _, n := range nodes {
 		listed.Insert(n.Name)
 	}
-	if err != nil || !listed.Equal(want) || !sets.KeySet(c.Nodes).Equal(want) || !c.Nodes[cordoned].Unschedulable {
+	if err != nil || !listed.Equal(want) || !sets.KeySet(c.Nodes).Delete(added).Equal(want) || !c.Nodes[cordoned].Unschedulable {
 		t.Errorf("listed %v and known %v (%v), want %v with %s cordoned", listed, c.Nodes, err, want, cordoned)
+	}
+	m := &c.Members[0]
+	m.Volume.PV = &state.PV{}
+	if err := findMemberHosts(t.Context(), live, &corev1.PersistentVolume{}, nil, m); err != nil || m.Volume.PV.NoNode() {
+		t.Errorf("a volume has no node because the cache lacks it (%v)", err)
 	}
 }
 

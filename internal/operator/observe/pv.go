@@ -40,7 +40,7 @@ func (o *Observer) readPVs(ctx context.Context, reader client.Reader, c *state.C
 				return err
 			}
 		}
-		if err := findHosts(pv, nodes, m.Volume.PV); err != nil {
+		if err := findMemberHosts(ctx, reader, pv, nodes, m); err != nil {
 			return fmt.Errorf("PersistentVolume %s of PVC %s: %w", pv.Name, m.Volume.Name, err)
 		}
 		m.Volume.PV.Path = pathOf(pv)
@@ -48,6 +48,21 @@ func (o *Observer) readPVs(ctx context.Context, reader client.Reader, c *state.C
 		m.Volume.PV.Excluded = excluded(c.Object, nodes, m.Volume.PV.Hosts)
 	}
 	return nil
+}
+
+// findMemberHosts finds the hosts of a member's volume.
+// Invariant: the cached list alone never decides that its own node can no longer attach it.
+func findMemberHosts(
+	ctx context.Context, reader client.Reader, pv *corev1.PersistentVolume, nodes []corev1.Node, m *state.Member,
+) error {
+	if err := findHosts(pv, nodes, m.Volume.PV); err != nil || !m.Volume.PV.NoNode() || m.NodeName() == "" {
+		return err
+	}
+	var own corev1.Node
+	if err := reader.Get(ctx, client.ObjectKey{Name: m.NodeName()}, &own); err != nil {
+		return client.IgnoreNotFound(err)
+	}
+	return findHosts(pv, []corev1.Node{own}, m.Volume.PV)
 }
 
 // mayStay reports whether the spec is known to admit the member's node.
@@ -100,28 +115,17 @@ func boundPV(ctx context.Context, reader client.Reader, v *state.Volume) (*corev
 }
 
 // listNodes lists all nodes that can run etcd, and adds them to those that are known. They must not be changed.
-// Invariant: the cache never overrides what was read about a member's own node, not even whether it exists.
+// The list comes from the cache, so it does not override what was read about a member's own node.
 func (o *Observer) listNodes(ctx context.Context, reader client.Reader, c *state.Cluster) ([]corev1.Node, error) {
 	var list corev1.NodeList
 	if err := cmp.Or(o.Cache, reader).List(ctx, &list, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list the nodes: %w", err)
 	}
-	nodes, tolerated := list.Items, tolerations(c)
-	for _, own := range nodesOf(c) {
-		at := slices.IndexFunc(nodes, func(n corev1.Node) bool { return n.Name == own })
-		switch _, exists := c.Nodes[own]; {
-		case !exists && at >= 0:
-			nodes = slices.Delete(nodes, at, at+1)
-		case exists && at < 0:
-			var node corev1.Node
-			if err := reader.Get(ctx, client.ObjectKey{Name: own}, &node); err == nil {
-				nodes = append(nodes, node)
-			} else if !apierrors.IsNotFound(err) {
-				return nil, fmt.Errorf("read node %s: %w", own, err)
-			}
-		}
-	}
-	nodes = slices.DeleteFunc(nodes, func(n corev1.Node) bool { return !runsLinux(&n) })
+	deleted := slices.DeleteFunc(nodesOf(c), func(name string) bool { _, exists := c.Nodes[name]; return exists })
+	nodes := slices.DeleteFunc(list.Items, func(n corev1.Node) bool {
+		return !runsLinux(&n) || slices.Contains(deleted, n.Name)
+	})
+	tolerated := tolerations(c)
 	for i := range nodes {
 		if _, known := c.Nodes[nodes[i].Name]; !known {
 			c.Nodes[nodes[i].Name] = nodeFor(&nodes[i], tolerated)

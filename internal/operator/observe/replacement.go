@@ -18,7 +18,7 @@ import (
 // other applications' Pods, so it may find room where there is none.
 func (o *Observer) readReplacementRoom(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	if !c.Etcd.Listed || !slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
-		return m.Health == state.Unhealthy && m.Volume != nil && m.NodeName() != "" && !c.Nodes[m.NodeName()].Ready
+		return m.Health == state.Unhealthy && m.NodeName() != "" && !c.Nodes[m.NodeName()].Ready
 	}) {
 		return nil
 	}
@@ -41,7 +41,9 @@ func (o *Observer) hasRoom(ctx context.Context, reader client.Reader, c *state.C
 	}
 	var names []string
 	for _, n := range keepingSpread(c, nodes, open) {
-		names = append(names, n.Name)
+		if has(n, member.Requests(c.Object)) {
+			names = append(names, n.Name)
+		}
 	}
 	local := func(m state.Member) bool {
 		return m.Volume != nil && m.Volume.PV != nil && m.Volume.PV.Searched && !m.Volume.PV.Zonal
@@ -49,11 +51,12 @@ func (o *Observer) hasRoom(ctx context.Context, reader client.Reader, c *state.C
 	if len(names) == 0 || !slices.ContainsFunc(c.Members, local) {
 		return len(names) > 0, nil
 	}
-	supply, err := o.readSupply(ctx, reader, c, c.NewVolumeClass())
+	supply, err := o.readSupply(ctx, reader, c, ptr.Deref(c.Object.Spec.Storage.StorageClassName, ""))
 	if apierrors.IsForbidden(err) { // the role of an earlier release has no StorageClasses
 		return true, nil
 	}
-	return !supply.Static || supply.Fitting(0, names...) > 0, err
+	size := member.StorageSize(c.Object)
+	return !supply.Static || supply.Fitting(size.Value(), names...) > 0, err
 }
 
 // keepingSpread returns the open nodes on which one more member would keep the required distance from the others.

@@ -5,6 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/yaml"
@@ -16,7 +17,10 @@ import (
 func nodeInZone(name, zone string, ready corev1.ConditionStatus) *corev1.Node {
 	return &corev1.Node{
 		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{"host": name, "zone": zone}},
-		Status:     corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: ready}}},
+		Status: corev1.NodeStatus{
+			Conditions:  []corev1.NodeCondition{{Type: corev1.NodeReady, Status: ready}},
+			Allocatable: corev1.ResourceList{"cpu": resource.MustParse("4"), "memory": resource.MustParse("4Gi")},
+		},
 	}
 }
 
@@ -37,6 +41,8 @@ func TestReadReplacementRoom(t *testing.T) {
 		"unless taints are honored":        {spec: spread + "DoNotSchedule, nodeTaintsPolicy: Honor}]", room: true},
 		"but three zones are required":     {spec: spread + "DoNotSchedule, nodeTaintsPolicy: Honor, minDomains: 3}]"},
 		"the zone has another node":        {spec: spread + "DoNotSchedule, minDomains: 3}]", spareIn: "c", room: true},
+		"the nodes are too small":          {spec: "resources: {requests: {cpu: 8}}"},
+		"no node has the label":            {spec: "topologySpreadConstraints: [{topologyKey: rack, maxSkew: 1, whenUnsatisfiable: DoNotSchedule}]"},
 		"anti-affinity":                    {spec: ours},
 		"anti-affinity and a free node":    {spec: ours, spareIn: "a", room: true},
 		"anti-affinity to other Pods":      {spec: apart + "labelSelector: {matchLabels: {app: db}}}]}}", room: true},

@@ -27,6 +27,9 @@ func TestRepair_RemovalMustGainSomething(t *testing.T) {
 	kept := func() *statetest.Builder { return downFor(time.Hour).With(withoutRoom) }
 	tainted := lastNode(state.Node{OutOfService: true, NotReadySince: statetest.Now.Add(-time.Hour)})
 	local := func(m *state.Member) { m.Volume.PV.Zonal = false }
+	full := func(c *state.Cluster) {
+		c.Etcd.Alarms = []state.Alarm{{Type: "NOSPACE", Member: "demo-0", ID: c.Members[0].ID}}
+	}
 	requested := func(c *state.Cluster) {
 		c.Object.Annotations = map[string]string{v1alpha1.AnnotationReplaceMember: metadata.FormatID(c.Members[1].ID)}
 	}
@@ -46,6 +49,8 @@ func TestRepair_RemovalMustGainSomething(t *testing.T) {
 		"no room, and the zone has no nodes":  {evictedFor(time.Hour).With(withoutRoom), false},
 		"a zonal volume outlives its node":    {kept().With(tainted), false},
 		"a local volume was given up":         {kept().With(tainted).Member(1, local), true},
+		"no room, but writes fail":            {kept().With(full), true},
+		"a whole zone, but writes fail":       {downFor(5 * time.Minute).With(neighbor(0)).With(full), true},
 		"no room, but a request":              {kept().With(requested), true},
 		"no room, and the volume was deleted": {kept().Member(1, func(m *state.Member) { m.Volume.PV.Gone = true }), true},
 	} {

@@ -77,10 +77,12 @@ func run(ctx context.Context, g *gate.Gate, args []string) error {
 		_, err := b.measure(ctx, 1)
 		return err
 	}
-	if b.day {
-		return b.measureEach(ctx, *clusters, printDays, b.judgeDays)
-	}
-	return b.measureEach(ctx, *clusters, printTable, b.judge)
+	return g.Part(ctx, "scale", func() error {
+		if b.day {
+			return b.measureEach(ctx, *clusters, printDays, b.judgeDays)
+		}
+		return b.measureEach(ctx, *clusters, printTable, b.judge)
+	})
 }
 
 func (b *bench) measureEach(

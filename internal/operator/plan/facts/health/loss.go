@@ -241,12 +241,13 @@ func lossByMissingNode(c *state.Cluster, m state.Member) Loss {
 	}
 }
 
-// isKept reports whether removing a voter that lacks its node would gain nothing. An out-of-service taint gives up a
-// local volume, but says nothing about one that other nodes of the zone can attach.
+// isKept reports whether removing a voter that lacks its node would gain nothing. An alarm can only be cleared without
+// it. An out-of-service taint gives up a local volume, but not one that other nodes of the zone can attach.
 // Invariant: no volume that may return is given up for a replacement that cannot start.
 func isKept(c *state.Cluster, m state.Member) bool {
-	return c.NoRoom && m.Volume != nil && m.Started && !m.Learner && !m.Volume.Retired && IsReplaceable(c, m) &&
-		c.VoterCount() <= c.Replicas() && (!c.Nodes[m.NodeName()].OutOfService || m.Volume.PV != nil && m.Volume.PV.Zonal)
+	v := m.Volume
+	mayReturn := v != nil && !v.Retired && (!c.Nodes[m.NodeName()].OutOfService || v.PV != nil && v.PV.Zonal)
+	return c.NoRoom && mayReturn && m.Started && !m.Learner && c.VoterCount() <= c.Replicas() && len(c.Etcd.Alarms) == 0
 }
 
 // awaitedSince is when the member's Pod began waiting for a node that does not exist.
