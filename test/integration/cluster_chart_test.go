@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
@@ -144,29 +146,52 @@ cluster:
 	}
 }
 
+// lookupFlags let helm template read the namespace, which gets the ConfigMap that kube-controller-manager would add.
+func lookupFlags(t *testing.T, namespace string) []string {
+	t.Helper()
+	kubeconfig, err := server.Kubeconfig()
+	if err == nil {
+		err = server.Client.Create(t.Context(), &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "kube-root-ca.crt"}})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return []string{"--dry-run=server", "--take-ownership", "--kubeconfig=" + writeFile(t, filepath.Join(t.TempDir(), "kubeconfig"), string(kubeconfig))}
+}
+
 func TestClusterChart_IgnoredValues(t *testing.T) {
-	parent := parentChart(t)
+	parent, namespace := parentChart(t), newNamespace(t)
 	template := func(args ...string) (string, error) {
-		return helm(t, append([]string{"template", "shop", parent}, args...)...)
+		return helm(t, append([]string{"template", "shop", parent, "--namespace=" + namespace}, args...)...)
 	}
 	const ignored = "--set=etcd.autoCompactionMode=revision,etcd.nodeSelector.a=b,etcd.replicas=5,etcd.archive.a=b,etcd.clsuter.a=b"
-	_, refusal := template(ignored)
-	upgraded, err := template(ignored, "--is-upgrade")
+	withLookup := append(lookupFlags(t, namespace), ignored)
+	_, refusal := template(withLookup...)
+	warned, err := template(ignored)
 	if refusal == nil || err != nil {
-		t.Fatalf("the installation ends with %v and the upgrade with %v, want only the first refused", refusal, err)
+		t.Fatalf("the installation ends with %v and without lookup with %v, want only the first refused", refusal, err)
 	}
 	for _, want := range []string{
 		"autoCompactionMode: use cluster.spec.etcd.autoCompaction", "nodeSelector: use cluster.spec.podTemplate.spec.nodeSelector",
 		"replicas: use cluster.spec.replicas", "archive: use archives", "clsuter: use cluster",
 	} {
-		if !strings.Contains(refusal.Error(), want) || !strings.Contains(upgraded, want) {
-			t.Errorf("%q is missing from the refusal or the warning:\n%v\n%s", want, refusal, upgraded)
+		if !strings.Contains(refusal.Error(), want) || !strings.Contains(warned, want) {
+			t.Errorf("%q is missing from the refusal or the warning:\n%v\n%s", want, refusal, warned)
 		}
+	}
+	for _, object := range objectsIn(t, parent, warned) {
+		if err := server.Client.Create(t.Context(), object); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, err := template(withLookup...); err != nil {
+		t.Errorf("an installed cluster is refused: %v", err)
 	}
 	if _, err := template("--set=etcd.replicaCount=5", "--is-upgrade"); err == nil {
 		t.Error("an upgrade accepts a value that no installed release can have")
 	}
-	if _, err := template("--set=etcd.prefix=/a,etcd.name=a,etcd.user=root,etcd.pdb=null,etcd.service.port=1,etcd.parentValues={service}"); err != nil {
-		t.Errorf("the parent's own values are refused: %v", err)
+	if text, err := template("--set=etcd.prefix=/a,etcd.name=a,etcd.user=root,etcd.pdb=null,etcd.service.port=1,etcd.parentValues={service}"); err != nil ||
+		strings.Contains(text, "ignored-values") {
+		t.Errorf("the parent's own values are refused or reported: %v", err)
 	}
 }

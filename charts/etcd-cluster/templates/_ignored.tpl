@@ -39,9 +39,9 @@ etcd-cluster.typos is a regular expression for a name in any case, with one lett
 {{- end }}
 
 {{- /*
-etcd-cluster.checkValues fails if values are ignored. For an installed cluster it returns a warning instead, except for
-values that every version of the chart has refused. An upgrade that adds the cluster to a release counts as an
-installation, if lookup works: it then finds the ConfigMap that every namespace has.
+etcd-cluster.checkValues returns a warning if values are ignored. It fails instead for values that every version of the
+chart has refused, and for a cluster that is known to be new. That needs lookup, which finds the ConfigMap of every
+namespace if it works. Argo CD and helm template have no lookup, and render every upgrade as an installation.
 */ -}}
 {{- define "etcd-cluster.checkValues" }}
 {{- with include "etcd-cluster.ignored" . | fromJson }}
@@ -50,10 +50,9 @@ installation, if lookup works: it then finds the ConfigMap that every namespace 
 {{-   $text = printf "%s\n  %s: %s." $text $key $advice }}
 {{- end }}
 {{- $text = print $text "\nRemove them, or set them to null. If a parent chart reads one itself, list it in parentValues" }}
-{{- $installed := and $.Release.IsUpgrade (or
-  (lookup "quorate.dev/v1alpha1" "EtcdCluster" $.Release.Namespace (include "etcd-cluster.fullname" $))
-  (not (lookup "v1" "ConfigMap" $.Release.Namespace "kube-root-ca.crt"))) }}
-{{- if or (not $installed) (pick . "auth" "disasterRecovery" "image" "persistence" "replicaCount" "resources" "spec") }}
+{{- $new := and (lookup "v1" "ConfigMap" $.Release.Namespace "kube-root-ca.crt")
+  (not (lookup "quorate.dev/v1alpha1" "EtcdCluster" $.Release.Namespace (include "etcd-cluster.fullname" $))) }}
+{{- if or $new (pick . "auth" "disasterRecovery" "image" "persistence" "replicaCount" "resources" "spec") }}
 {{-   fail $text }}
 {{- end }}
 {{- $text }}
