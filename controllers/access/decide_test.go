@@ -1,6 +1,7 @@
 package access
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -160,5 +161,21 @@ func TestDecide_DisablingDoesNotReadmitRemovedUser(t *testing.T) {
 	o.cluster.Spec.Access = nil
 	if d := o.settled(); !o.store.Enabled || !strings.Contains(d.problem.Action.String(), "caRotation") {
 		t.Errorf("enabled is %t, and the status says %v", o.store.Enabled, d.problem)
+	}
+}
+
+func TestRecordFor_LargeBundleOfExternalCAs(t *testing.T) {
+	t.Parallel()
+	o := world(user("web.a", "/web/"))
+	o.settled()
+	o.record.TenantCAs = []string{"retired"}
+	for i := range 40 {
+		ca := &o.clientCA.Signer
+		ca.Certificates, ca.Identities = append(ca.Certificates, fmt.Sprint("ca", i)), append(ca.Identities, fmt.Sprint("key", i))
+	}
+	for range 2 {
+		if o.settled(); !slices.Equal(o.record.TenantCAs, o.signers()) {
+			t.Fatalf("the record has %v, want %v", o.record.TenantCAs, o.signers())
+		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
-// keptCAs bounds the record of the tenants' CAs. Members trust two or three at a time.
+// keptCAs is the size above which the record of the tenants' CAs drops the oldest that are no longer in use.
 const keptCAs = 64
 
 // title is how the status and the record name an EtcdUser.
@@ -74,10 +74,17 @@ func (o observation) recordFor(users []permissions.User) jobs.RootUser {
 				record.TenantCAs = append(record.TenantCAs, ca)
 			}
 		}
-		record.TenantCAs = record.TenantCAs[max(0, len(record.TenantCAs)-keptCAs):]
+		record.TenantCAs = trimCAs(record.TenantCAs, slices.Concat(cas, o.signers(), o.trusted))
 	}
 	record.Managed = true
 	return record
+}
+
+func trimCAs(recorded, inUse []string) []string {
+	oldest := slices.Clone(recorded[:max(0, len(recorded)-keptCAs)])
+	return slices.DeleteFunc(recorded, func(ca string) bool {
+		return slices.Contains(oldest, ca) && !slices.Contains(inUse, ca)
+	})
 }
 
 // inheritsRecord reports whether the record comes with data from an earlier EtcdCluster. It then names the CAs of that
