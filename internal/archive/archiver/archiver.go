@@ -130,6 +130,7 @@ func New(o Options) (*Archiver, error) {
 // Run archives until the context is canceled, and then uploads what is left.
 func (a *Archiver) Run(ctx context.Context) error {
 	defer a.cancelCopy() // the next archiver takes it again
+	a.report(func(s *report.State) { s.Received = a.outbox.lastRevision(ctx) })
 	storing, stop := context.WithCancel(context.WithoutCancel(ctx))
 	var group sync.WaitGroup
 	group.Go(func() { a.outbox.run(storing) })

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/logname"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd"
 )
@@ -99,6 +100,18 @@ func (o *outbox) size(ctx context.Context) (size outboxSize) {
 		}
 	}
 	return size
+}
+
+// lastRevision is where the waiting segments of the newest lineage end; 0 if there are none.
+func (o *outbox) lastRevision(ctx context.Context) (last int64) {
+	objects, _ := o.local.List(ctx, "", nil) // if listing fails, uploading fails too and reports the error
+	for _, object := range objects {
+		_, name, _ := strings.Cut(object.Name, "/")
+		if segment, ok := logname.ParseSegment(name); ok {
+			last = segment.Last
+		}
+	}
+	return last
 }
 
 func (o *outbox) wake() {

@@ -72,3 +72,26 @@ func TestState_BlockedOnceTheWatchStaysDown(t *testing.T) {
 		t.Errorf("after a minute, the state is %+v", a.State())
 	}
 }
+
+func TestRun_ReportsTheOutboxOfAFormerProcess(t *testing.T) {
+	t.Parallel()
+	directory, err := store.NewDirectory(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	a, err := New(Options{Store: &nearlyFull{Store: directory}, Work: t.TempDir(), Log: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	segment := archive.Segment{First: 8, Last: 9, From: time.Now(), Until: time.Now(), Sum: "a"}
+	for _, name := range []string{"lineage.json", segment.Name()} { // the store takes only the first
+		if err := a.outbox.local.Create(t.Context(), "l/"+name, bytes.NewReader(nil)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	stopped, stop := context.WithCancel(t.Context())
+	stop()
+	if err, s := a.Run(stopped), a.State(); err == nil || s.Lineage != "l" || s.Received != 9 || s.Revision != 0 {
+		t.Errorf("it ends with %v, and the state is %+v", err, s)
+	}
+}

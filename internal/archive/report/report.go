@@ -32,9 +32,10 @@ type State struct {
 // NoteStored advances the state when an object has been uploaded. Its name begins with the lineage.
 func (s *State) NoteStored(name string) {
 	lineage, name, _ := strings.Cut(name, "/")
-	if s.Lineage != lineage {
-		*s = State{Lineage: lineage, Gaps: s.Gaps}
+	if s.Lineage != "" && s.Lineage != lineage { // the first upload keeps Received
+		*s = State{Gaps: s.Gaps}
 	}
+	s.Lineage = lineage
 	if segment, ok := logname.ParseSegment(name); ok && segment.Last > s.Revision {
 		s.Revision, s.Until = segment.Last, segment.Until
 	}
