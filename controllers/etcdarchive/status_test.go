@@ -314,3 +314,13 @@ func TestProven_CoversWhatARestoreChecks(t *testing.T) {
 		}
 	}
 }
+
+func TestNotStoring_RefusalIsNotBlamedOnTheCluster(t *testing.T) {
+	t.Parallel()
+	o := observation{cluster: &v1alpha1.EtcdCluster{}}
+	o.cluster.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse}}
+	got := o.notStoring(&v1alpha1.EtcdArchive{}, backups.Failure{Fault: report.FaultDenied, Message: "over quota"}, "")
+	if got.Reason != v1alpha1.ReasonNotStored || got.Message != "over quota" {
+		t.Errorf("the reason is %s: %s", got.Reason, got.Message)
+	}
+}

@@ -25,6 +25,8 @@ func FaultOf(err error) report.Fault {
 		return report.FaultNoIdentity
 	case errors.Is(err, store.ErrCredentials):
 		return report.FaultRefused
+	case errors.Is(err, store.ErrRefused):
+		return report.FaultDenied
 	case ofStore:
 		return faultOfStore(failure)
 	case errors.Is(err, ErrNoEtcd):

@@ -112,14 +112,18 @@ func TestKey_SecretDeleted(t *testing.T) {
 
 func TestWorkloadIdentity_Fails(t *testing.T) {
 	t.Parallel()
-	for _, failure := range []error{store.ErrNoIdentity, store.ErrCredentials} {
+	for failure, proof := range map[error]*advice.Proof{
+		store.ErrNoIdentity:  advice.Follows(t, reasons.CorrectWorkloadIdentity),
+		store.ErrCredentials: advice.Follows(t, reasons.CorrectWorkloadIdentity),
+		store.ErrRefused:     advice.Follows(t, reasons.CheckIdentityPermissions),
+	} {
 		w := newWorld(t)
 		edit(w, etcdArchive(), func(a *v1alpha1.EtcdArchive) {
 			a.Spec.ServiceAccountName = new("backups")
 			a.Spec.Destination = v1alpha1.ArchiveDestination{S3: &v1alpha1.S3Destination{Bucket: "backups"}}
 		})
 		w.failure = failure
-		follow(w, advice.Follows(t, reasons.CorrectWorkloadIdentity), etcdArchive, func(text string) {
+		follow(w, proof, etcdArchive, func(text string) {
 			w.between(`(ServiceAccount backups )`, text)
 			w.failure = nil
 		})

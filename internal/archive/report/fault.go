@@ -22,7 +22,9 @@ const (
 	FaultKey Fault = 26
 	// FaultNoIdentity means that the cloud provider gave the Pod no credentials.
 	FaultNoIdentity Fault = 27
+	// FaultDenied means that the object storage rejects a request, for example for a policy or a quota.
+	FaultDenied Fault = 28
 )
 
 // Known reports whether the value is one of the faults.
-func (f Fault) Known() bool { return f >= FaultVolumeFull && f <= FaultNoIdentity }
+func (f Fault) Known() bool { return f >= FaultVolumeFull && f <= FaultDenied }

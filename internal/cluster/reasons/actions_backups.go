@@ -11,6 +11,7 @@ var (
 	RetryAfterOutsideFix      = action("After a fix outside the spec, retry with kubectl -n %s delete pod %s")
 	RestoreFallback           = action("Or restore the earlier state, and give up the writes after it: %s")
 	FixQuoted                 = action("Fix the error that the message quotes; the Pod's log has the details")
+	CheckIdentityPermissions  = action("If access is denied, check which cloud permissions ServiceAccount %s has")
 
 	AddFormerKey = action("Put the former key back into the entry identity of Secret %s, on its own line, and keep any " +
 		"new key")

@@ -110,8 +110,8 @@ func (d Destination) Problem(reason string, f Failure) reasons.Problem {
 	case report.FaultNotWritable:
 		return cause.With(fmt.Sprintf("PVC %s is not writable for %s", d.claim(), userOf(f.Pod))).About(d.claim()).
 			Do(reasons.MakeBackupVolumeWritable).Within(0)
-	case report.FaultRefused, report.FaultNoIdentity:
-		return cause.With(quote).Do(d.correctAccess(f.Pod))
+	case report.FaultRefused, report.FaultNoIdentity, report.FaultDenied:
+		return cause.With(quote).Do(d.correctAccess(f))
 	case report.FaultKey:
 		return cause.With(quote).Do(AddKey(d.Archive))
 	case report.FaultUnreachable:
@@ -125,14 +125,21 @@ func (d Destination) Problem(reason string, f Failure) reasons.Problem {
 	}
 }
 
-// correctAccess names the Secret or the ServiceAccount, whichever the credentials come from.
-func (d Destination) correctAccess(pod *corev1.Pod) reasons.Action {
+// correctAccess names the Secret or the ServiceAccount, whichever the credentials come from. A denied request may have
+// nothing to do with them.
+func (d Destination) correctAccess(f Failure) reasons.Action {
 	a := d.Archive
-	if !jobs.UsesWorkloadIdentity(a.Spec.Destination) {
+	account := ptr.Deref(a.Spec.ServiceAccountName, ptr.Deref(f.Pod, corev1.Pod{}).Spec.ServiceAccountName)
+	switch identity := jobs.UsesWorkloadIdentity(a.Spec.Destination); {
+	case f.Fault == report.FaultDenied && identity:
+		return reasons.FixQuoted.And(reasons.CheckIdentityPermissions.With(cmp.Or(account, "default")))
+	case f.Fault == report.FaultDenied:
+		return reasons.FixQuoted
+	case identity:
+		return reasons.CorrectWorkloadIdentity.With(cmp.Or(account, "default"), a.Namespace, a.Name)
+	default:
 		return reasons.CorrectStorageCredentials
 	}
-	account := ptr.Deref(a.Spec.ServiceAccountName, ptr.Deref(pod, corev1.Pod{}).Spec.ServiceAccountName)
-	return reasons.CorrectWorkloadIdentity.With(cmp.Or(account, "default"), a.Namespace, a.Name)
 }
 
 // AddKey is the action for backups that need a key that the archive does not have.

@@ -72,7 +72,7 @@ func TestIdentity_Amazon(t *testing.T) {
 	blamesIdentity(t, b, report.FaultNoIdentity, "role/backups: Not authorized to perform sts:AssumeRoleWithWebIdentity")
 
 	b.identity.Endpoint = storetest.Answering(t, http.StatusOK, granted)
-	blamesIdentity(t, b, 0, "AccessDenied for role arn:aws:iam::1:role/backups")
+	blamesIdentity(t, b, report.FaultDenied, "AccessDenied for role arn:aws:iam::1:role/backups")
 
 	s.Become(storetest.Habits{Keys: []string{"role"}})
 	write(t, b, "log/1", "it recovers without a restart")
