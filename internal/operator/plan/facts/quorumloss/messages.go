@@ -3,8 +3,10 @@ package quorumloss
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -39,7 +41,20 @@ func DescribePlan(c *state.Cluster, loss state.QuorumLoss) []string {
 		plan = append(plan, "The certificates are issued externally and do not change: replace their CA at the issuer to "+
 			"lock out old clients.")
 	}
-	return plan
+	return append(plan, inspectAgain(c, loss)...)
+}
+
+// inspectAgain says how to include the revisions after a hole in an archive. The operator cannot notice its repair.
+func inspectAgain(c *state.Cluster, loss state.QuorumLoss) []string {
+	for _, s := range loss.Sources {
+		if s.Reached > s.Revision && c.Underway() == nil {
+			name := strings.TrimPrefix(s.Name, state.ArchivePrefix)
+			return []string{fmt.Sprintf("The archive %s is usable only up to revision %d. If you repair it, inspect it again "+
+				"before you approve: kubectl -n %s delete pod %s", name, s.Revision, c.Object.Namespace,
+				jobs.ArchiveInspectionName(c.Object.Name, name))}
+		}
+	}
+	return nil
 }
 
 // openAliases warns about Services that the operator cannot close while an empty cluster forms.

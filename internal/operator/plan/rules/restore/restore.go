@@ -2,6 +2,8 @@
 package restore
 
 import (
+	"k8s.io/utils/ptr"
+
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -20,6 +22,7 @@ import (
 // restore too, whose Pod writes an empty database only after the storage has answered that it holds no backup.
 func Begin(w *planner.Planner) {
 	c, want := w.Cluster, w.Cluster.Restore
+	warnOfLeftoverConsent(w)
 	warnOfLocks(w)
 	if c.Latch == nil || !c.WantsRestore() || c.Underway() != nil {
 		return
@@ -66,6 +69,16 @@ func lockWarning(c *state.Cluster) string {
 		return ""
 	}
 	return " (without leasedKeys: Drop, locks return to old holders)"
+}
+
+// warnOfLeftoverConsent says how to get the automatic restore back after a one-time restore.
+func warnOfLeftoverConsent(w *planner.Planner) {
+	c, spec := w.Cluster, w.Cluster.Object.Spec.Restore
+	if spec != nil && spec.Replaces != nil && ptr.Deref(spec.IfEmpty, "") == v1alpha1.IfEmptyStart &&
+		c.Restored() && c.Underway() == nil {
+		w.Report(reasons.Note(v1alpha1.ReasonAsSpecified,
+			`ifEmpty: Start has no effect until you remove "replaces" and any "to" from spec.restore, which keeps the data`))
+	}
 }
 
 // warnOfLocks keeps the warning in the status from the start of a restore in place until spec.restore is removed.
