@@ -7,6 +7,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -105,4 +106,31 @@ func TestCARenewal_ExpiresBeforeMembersRestart(t *testing.T) {
 	w.sleepUntil(w.now.Add(24 * time.Hour))
 	w.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = nil })
 	i.awaitCA()
+}
+
+func TestCARenewal_ClientsMustReload(t *testing.T) {
+	w, i := issuedBy(t, v1alpha1.TLSSecrets)
+	w.edit(func(s *v1alpha1.EtcdClusterSpec) { s.TLS.ClientGrace = &metav1.Duration{Duration: time.Hour} })
+	i.issue()
+	w.rest()
+	expiry := certs.CAOf(pkitest.Bundle(t, i.CAs[state.ClientSide])).NotAfter.UTC().Format(time.RFC3339)
+	renew := func() {
+		i.CAs[state.ClientSide] = pkitest.Renewed(t, i.CAs[state.ClientSide], extendByAYear)
+		i.issue(state.ServerCertificate, state.ClientCertificate)
+		if i.awaitCA(); !says(w.requiredAction(), expiry) || w.cluster().Status.TLS.ClientsMustLoad == nil {
+			t.Fatalf("clients are not asked to reload before %s:\n%s", expiry, describeStatus(w.cluster()))
+		}
+	}
+	renew()
+	w.sleepUntil(w.now.Add(time.Hour))
+	if w.rest(); w.requiredAction() != "" {
+		t.Errorf("action is required after the grace period: %s", w.requiredAction())
+	}
+	w.shows("lose access at " + expiry)
+
+	renew() // a client may still have the first certificate
+	w.annotate(v1alpha1.AnnotationClientsLoaded, *w.cluster().Status.TLS.ClientsMustLoad)
+	if w.rest(); says(describeStatus(w.cluster()), "lose access") {
+		t.Errorf("the confirmation is ignored:\n%s", describeStatus(w.cluster()))
+	}
 }

@@ -82,6 +82,8 @@ type CAState struct {
 	Bundle string
 	// Since is when the current phase of a rotation began.
 	Since time.Time
+	// ReloadBy is when the signer expires for those who loaded it before its renewal; zero if it was not renewed.
+	ReloadBy time.Time
 	// Rotation is the value of spec.tls.caRotation for which the CA was last rotated.
 	Rotation string
 	// Recovery is the ID of the quorum loss after which it was created from scratch; empty if there was none.

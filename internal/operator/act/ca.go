@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -182,7 +183,8 @@ func rotated(
 	}
 	switch s.Change {
 	case steps.RenewCA:
-		now.Signer, err = generateCA(ctx, w, c, s.Side)
+		renewed, err := generateCA(ctx, w, c, s.Side)
+		now.Renew(renewed, c.Now)
 		if read, _ := pki.ParseBundle(now.Signer.Cert); err == nil && !c.IsSigner(s.Side, certs.CAOf(read)) {
 			err = fmt.Errorf("the source of the %s CA: %w", s.Side, errChanged)
 		}
@@ -199,7 +201,7 @@ func rotated(
 		now.Previous = now.Previous.With(former)
 		now.Signer, now.Next = now.Next, pki.Pair{}
 	case steps.FinishRotation:
-		now.Previous = pki.Bundle{}
+		now.Previous, now.ReloadBy = pki.Bundle{}, time.Time{}
 	default:
 		return now, fmt.Errorf("%w (%q)", noExecutor(s), s.Change)
 	}

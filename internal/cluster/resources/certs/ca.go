@@ -22,6 +22,7 @@ const (
 	keyNextCert     = "next.crt"
 	keyNextKey      = "next.key"
 	keyPreviousCert = "previous.crt"
+	keyReloadBy     = "reload-by"
 )
 
 // Annotations on CA Secrets.
@@ -48,6 +49,19 @@ type StoredCA struct {
 	Rotation     string
 	// Recovery is the ID of the quorum loss after which the CA was recreated, or empty.
 	Recovery string
+	// ReloadBy is when the signer expires for those who loaded it before its renewal; zero if it was not renewed.
+	ReloadBy time.Time
+}
+
+// Renew replaces the signer with one that has the same keys. It does not postpone a deadline that is still ahead.
+func (a *StoredCA) Renew(signer pki.Pair, now time.Time) {
+	former, _ := pki.ParseBundle(a.Signer.Cert) // ReadCA has checked it
+	for _, cert := range former.Unexpired(now).Certificates() {
+		if !a.ReloadBy.After(now) || cert.NotAfter.Before(a.ReloadBy) {
+			a.ReloadBy = cert.NotAfter
+		}
+	}
+	a.Signer = signer
 }
 
 // Bundle returns all CAs that this side trusts.
@@ -81,6 +95,9 @@ func CASecret(c *v1alpha1.EtcdCluster, side state.Side, a StoredCA) (*corev1.Sec
 		s.Annotations[annotationRecovery] = a.Recovery
 	}
 	s.Data = map[string][]byte{keyCA: bundle.PEM()}
+	if !a.ReloadBy.IsZero() {
+		s.Data[keyReloadBy] = []byte(a.ReloadBy.UTC().Format(time.RFC3339))
+	}
 	for key, value := range map[string][]byte{
 		corev1.TLSCertKey: a.Signer.Cert, corev1.TLSPrivateKeyKey: a.Signer.Key,
 		keyNextCert: a.Next.Cert, keyNextKey: a.Next.Key, keyPreviousCert: a.Previous.PEM(),
@@ -105,6 +122,7 @@ func ReadCA(s *corev1.Secret) (StoredCA, error) {
 		return a, fmt.Errorf("annotation %s is not a valid timestamp", AnnotationSince)
 	}
 	a.Since = since
+	a.ReloadBy, _ = time.Parse(time.RFC3339, string(s.Data[keyReloadBy])) // the CA is usable without it
 	if len(a.Next.Cert) == 0 && len(a.Next.Key) > 0 {
 		return a, fmt.Errorf("key %s is missing", keyNextCert)
 	}
@@ -157,7 +175,7 @@ func ParseCA(s *corev1.Secret) (state.CAState, error) {
 	if err != nil {
 		return state.CAState{}, err
 	}
-	out.Signer = signer
+	out.Signer, out.ReloadBy = signer, a.ReloadBy
 	if len(a.Next.Cert) > 0 {
 		next, err := caState(a.Next)
 		if err != nil {

@@ -36,7 +36,7 @@ type Signals struct {
 	// ClientsMustLoad identifies what clients must load before a rotation continues; empty if no rotation is waiting for
 	// them.
 	ClientsMustLoad string
-	// ClientsDeadline is when the rotation continues without them.
+	// ClientsDeadline is when the rotation continues without them, or when a renewed CA expires for them.
 	ClientsDeadline time.Time
 	// Hibernated is the status message of a cluster that is fully hibernated, with no Pods left; empty otherwise.
 	Hibernated string

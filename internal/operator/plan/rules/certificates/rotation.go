@@ -35,6 +35,26 @@ func rotateCA(w *planner.Planner, side state.Side) {
 		// The old CA stays trusted if its replacement cannot sign, or is about to expire.
 		w.Ensure(steps.SetAuthority{Side: side, Change: steps.BeginRotation, Why: why})
 		w.Report(reasons.Note(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is being rotated: %s", side, why)))
+	case side == state.ClientSide && !a.ReloadBy.IsZero():
+		reportRenewedCA(w, a)
+	}
+}
+
+// reportRenewedCA asks for clients to reload a CA that was renewed with its key. Nothing waits for them. As in a
+// rotation, action is required only during the grace period, because many clients reload by themselves.
+func reportRenewedCA(w *planner.Planner, a state.CAState) {
+	c := w.Cluster
+	cert, load := c.TLS.Certificates[state.ClientCertificate], clientsLoad(c)
+	switch left := a.Since.Add(certs.ClientGrace(c.Object)).Sub(c.Now); {
+	case cert.Bundle != a.Bundle, c.Object.Annotations[v1alpha1.AnnotationClientsLoaded] == load:
+	case len(usersBehind(c, a)) > 0 && c.Now.Before(a.Since.Add(time.Minute)):
+		w.WakeAfter(usersPoll)
+	case left > 0:
+		w.Signals.ClientsMustLoad, w.Signals.ClientsDeadline = load, a.ReloadBy
+		w.WakeAfter(left)
+	case c.Now.Before(a.ReloadBy):
+		w.Report(reasons.Note(v1alpha1.ReasonAsSpecified, "the client CA was renewed, and clients that have not "+
+			"reloaded it lose access at "+a.ReloadBy.UTC().Format(time.RFC3339)))
 	}
 }
 
