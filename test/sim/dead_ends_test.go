@@ -230,6 +230,19 @@ func TestAdvice_ArchiverHasNewerWrites(t *testing.T) {
 	})
 }
 
+func TestRecovery_UnreadableArchiveNamesItsBuffer(t *testing.T) {
+	w := atRestWith(t, 1)
+	w.loseAllWithBuffer()
+	w.losses.vault.away = true
+	w.awaitPlan()
+	for range 90 { // it is inspected again after a minute
+		w.step(0)
+		if reason := *w.cluster().Status.QuorumLoss.Sources[0].Reason; strings.Count(reason, "archiver") != 1 {
+			t.Fatalf("the note on the archive is: %s", reason)
+		}
+	}
+}
+
 func TestAdvice_AutomaticRestoreMeetsAHole(t *testing.T) {
 	w := atRestWith(t, 1)
 	readable := w.reapplyWithHole()

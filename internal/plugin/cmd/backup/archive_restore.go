@@ -29,10 +29,12 @@ func printRestoreCommand(ctx context.Context, p *cli.Plugin, a wantedArchive, ch
 	if a.name == "" {
 		return printManifest(ctx, p, a, to)
 	}
-	if c, err := p.Source.Cluster(ctx, p.Key(a.cluster.Name)); err == nil && awaitsTarget(c, a.name) &&
-		to != (v1alpha1.RestoreTarget{}) {
-		fmt.Fprintf(p.Out, "To restore it into %s, which has no data yet:\n\n  %s\n", c.Name,
-			jobs.RetargetCommand(c, *c.Status.ClusterID, to))
+	if c, err := p.Source.Cluster(ctx, p.Key(a.cluster.Name)); err == nil && awaitsTarget(c, a.name) {
+		what, command := "To restore this state instead", jobs.RetargetCommand(c, *c.Status.ClusterID, to)
+		if to == (v1alpha1.RestoreTarget{}) { // a listing does not show a damaged object
+			what, command = "To see why, and what to do", "kubectl quorate status "+c.Name+" -n "+c.Namespace
+		}
+		fmt.Fprintf(p.Out, "The restore of %s was refused. %s:\n\n  %s\n", c.Name, what, command)
 		return nil
 	}
 	command := fmt.Sprintf("kubectl quorate restore %s -n %s --archive %s", freeName(ctx, p, a.cluster.Name), p.Namespace,

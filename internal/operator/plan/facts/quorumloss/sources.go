@@ -3,11 +3,13 @@ package quorumloss
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
@@ -119,6 +121,8 @@ func retainedCandidate(c *state.Cluster, v state.Volume, r state.DataReport) can
 	return volumeCandidate(newSurvivor(c, former, r), cluster, r)
 }
 
+const notUploaded = "its archiver holds writes that are not uploaded yet, so keep that Pod"
+
 // archiveCandidates inspects the archives. They come last, so that they can be compared at the volumes' revisions.
 func (e *Examination) archiveCandidates(c *state.Cluster) []candidate {
 	var found []candidate
@@ -130,6 +134,8 @@ func (e *Examination) archiveCandidates(c *state.Cluster) []candidate {
 			archive.Archive, archive.Reached = &a.Location, r.Reached
 			if a.Received > max(a.Stored, r.Revision) {
 				archive.Buffered = a.Received
+				// During a retry, the reason is the one from the status.
+				archive.Reason = reasons.Join(notUploaded, strings.TrimPrefix(archive.Reason, notUploaded+". "))
 			}
 			found = append(found, archive)
 		}

@@ -70,8 +70,8 @@ func StoppedByFullVolume(m state.Member) bool {
 // CrashesOnFullVolume is like StoppedByFullVolume, but also holds while the kubelet tries the container again.
 func CrashesOnFullVolume(m state.Member) bool {
 	p := m.Pod
-	return p != nil && m.Volume != nil && !p.Ready && p.LastExit != nil && strings.Contains(p.LastExit.Message, fullMark) &&
-		(!p.Running || p.RunningFor < health.StartingGrace)
+	return p != nil && m.Volume != nil && !p.Ready && p.LastExit != nil &&
+		strings.Contains(p.LastExit.Message, fullMark) && (!p.Running || p.RunningFor < health.StartingGrace)
 }
 
 // DownOnFullVolumes reports whether the members that have room are no majority, so that none can be replaced.
