@@ -12,7 +12,7 @@ import (
 )
 
 var (
-	gateFlag   = flag.Bool("sim.gate", false, "play all fixed and long schedules, check their coverage, and run the mutants")
+	gateFlag   = flag.Bool("sim.gate", false, "play all fixed and stored schedules, check their coverage, and run the mutants")
 	forFlag    = flag.Duration("sim.for", 0, "play new schedules for this long instead of the fixed ones")
 	seedFlag   = flag.Uint64("sim.seed", 0, "the seed of the first schedule (default 1, or random with -sim.for)")
 	themesFlag = flag.String("sim.themes", "", "the themes of every schedule, separated by commas (default: random)")

@@ -30,20 +30,6 @@ func TestMutants_Apply(t *testing.T) {
 	}
 }
 
-// TestMutants_PassWithout plays some of the mutants' schedules on the real operator. The gate plays all.
-func TestMutants_PassWithout(t *testing.T) {
-	if *gateFlag {
-		t.Skip("TestMutants_Caught includes this")
-	}
-	for _, m := range cloudMutants() {
-		t.Run(m.name, func(t *testing.T) {
-			if p := replay(t, readSchedule(t, m.file())); p.failed() {
-				t.Errorf("%s fails: %s", m.file(), p.report())
-			}
-		})
-	}
-}
-
 const updateMutants = "go test ./test/sim -run TestMutants_Caught -sim.gate -sim.update"
 
 // TestMutants_Caught builds the simulation with deliberate bugs, by an overlay that is never written to the tree. Each

@@ -19,7 +19,7 @@ func TestStatuses(t *testing.T) {
 	record := func(name string, run func(*testing.T) *player) {
 		t.Run(name, func(t *testing.T) { write(t, filepath.Join(*statusesFlag, name), run(t).statuses.String()) })
 	}
-	for _, directory := range []string{"regressions", "long-regressions", "coverage"} {
+	for _, directory := range []string{"mutants", "coverage"} {
 		for _, file := range stored(t, directory) {
 			record(directory+"-"+filepath.Base(file), func(t *testing.T) *player { return replay(t, readSchedule(t, file)) })
 		}

@@ -20,20 +20,22 @@ func stored(t *testing.T, directory string) []string {
 	return files
 }
 
-// TestRegressions replays the schedules that once failed, or the file that -sim.replay names. Only the gate replays the
-// long ones.
+// TestRegressions plays some of the mutants' schedules on the real operator, or the file that -sim.replay names.
 func TestRegressions(t *testing.T) {
-	files := stored(t, "regressions")
-	if *gateFlag {
-		files = append(files, stored(t, "long-regressions")...)
+	switch {
+	case *replayFlag != "":
+		if p := checkStored(t, *replayFlag, false); !p.failed() {
+			t.Logf("%s\n\nTo store it:\n%s", p.report(), p.named())
+		}
+		return
+	case *gateFlag:
+		t.Skip("TestMutants_Caught plays them all")
 	}
-	if *replayFlag != "" {
-		files = []string{*replayFlag}
-	}
-	for _, file := range files {
-		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
-			if p := checkStored(t, file, false); *replayFlag != "" && !p.failed() {
-				t.Logf("%s\n\nTo store it:\n%s", p.report(), p.named())
+	for _, m := range slices.Concat(regressionMutants(), falseAlarmMutants(), cloudMutants()) {
+		t.Run(m.name, func(t *testing.T) {
+			// Misfits are expected here: some moments only come with the mutant.
+			if p := replay(t, readSchedule(t, m.file())); p.failed() {
+				t.Errorf("%s fails: %s", m.file(), p.report())
 			}
 		})
 	}
@@ -74,11 +76,13 @@ func (s schedule) flaws(hasMutant bool) (list []string) {
 }
 
 func TestStored_Form(t *testing.T) {
-	for _, directory := range []string{"mutants", "coverage"} {
-		for _, file := range stored(t, directory) {
-			for _, flaw := range readSchedule(t, file).flaws(directory == "mutants") {
-				t.Errorf("%s: %s", file, flaw)
-			}
+	for _, file := range stored(t, "*") {
+		directory := filepath.Base(filepath.Dir(file))
+		if directory != "mutants" && directory != "coverage" {
+			t.Errorf("no test plays %s: store it in testdata/mutants, with a mutant that undoes its fix", file)
+		}
+		for _, flaw := range readSchedule(t, file).flaws(directory == "mutants") {
+			t.Errorf("%s: %s", file, flaw)
 		}
 	}
 }

@@ -27,7 +27,7 @@ func TestSupplantCA_OnlyIfNoPodTrustsIt(t *testing.T) {
 	trusting := func(trust string) *world {
 		return newWorld(t, kept).create(podOf(kept.Cluster, 0, trust), pvc.DeepCopy(), records.Latch(kept.Cluster, latch))
 	}
-	outdated := trusting(former.Name).create(former)
+	outdated := trusting(former.Name).create(former.DeepCopy())
 	seen := outdated.observe()
 	supplant := steps.SetAuthority{
 		Side: state.PeerSide, Change: steps.SupplantCA, Why: "no member trusts the recorded CA",
@@ -36,7 +36,7 @@ func TestSupplantCA_OnlyIfNoPodTrustsIt(t *testing.T) {
 		t.Fatalf("the plan is %v, want %v", d.Ensures, supplant)
 	}
 
-	current := trusting(kept.Trust().Name)
+	current := trusting(kept.Trust().Name).create(former) // so that only the live confirmation prevents the step
 	before := current.secret(peerCA)
 	if err := current.operator.Do(t.Context(), seen, supplant); err == nil {
 		t.Error("an outdated plan was carried out")

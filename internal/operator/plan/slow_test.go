@@ -136,6 +136,9 @@ func TestSlow_Services(t *testing.T) {
 		"one of three at most":                      {avoiding(statetest.Formed(3), 2).Member(1, slowDisk), []int{2}, 0},
 		"two of five":                               {twoOfFive(), []int{1, 2}, 0},
 		"both stay out while a third is down":       {twoOfFive().Crash(3), []int{1, 2}, 0},
+		"one that recovers before it is avoided stays in": {
+			statetest.Formed(3).Member(1, slowDisk).Member(1, func(m *state.Member) { m.Slowness.Recovering = true }), nil, 0,
+		},
 		"one that has recovered makes room": {
 			avoiding(statetest.Formed(3), 2).Member(1, slowDisk).Member(2, func(m *state.Member) { m.Slowness.Recovering = true }),
 			nil, 2,
