@@ -14,7 +14,9 @@ func (e *environment) apiserverCommand() *cobra.Command {
 	}
 	command.AddCommand(
 		e.apiserverAction("kill", "End the apiserver at once; Pods go on", "has ended", (*cluster.Cluster).KillAPIServer),
-		e.apiserverAction("start", "Start an apiserver that was killed", "is ready", (*cluster.Cluster).StartAPIServer),
+		e.apiserverAction("kill-all", "Kill the whole control plane, including its etcd",
+			"has ended with the whole control plane", (*cluster.Cluster).KillControlPlane),
+		e.apiserverAction("start", "Start what was killed", "is ready", (*cluster.Cluster).StartAPIServer),
 	)
 	return command
 }

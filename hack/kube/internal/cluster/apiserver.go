@@ -3,12 +3,21 @@ package cluster
 import "github.com/quorate/quorate/hack/kube/internal/controlplane"
 
 // KillAPIServer ends the apiserver at once, if it runs.
-func (c *Cluster) KillAPIServer() error {
+func (c *Cluster) KillAPIServer() error { return c.kill(controlplane.APIServer) }
+
+// KillControlPlane ends all processes of the control plane. Its data stays.
+func (c *Cluster) KillControlPlane() error { return c.kill(controlplane.Processes()...) }
+
+func (c *Cluster) kill(names ...string) error {
 	if _, err := c.running(); err != nil {
 		return err
 	}
-	if record, running := c.processes().Find(controlplane.APIServer); running {
-		return record.Kill(endTimeout)
+	for _, name := range names {
+		if record, running := c.processes().Find(name); running {
+			if err := record.Kill(endTimeout); err != nil {
+				return err
+			}
+		}
 	}
 	return nil
 }
