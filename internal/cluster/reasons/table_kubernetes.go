@@ -101,8 +101,8 @@ var (
 	VolumeNotWritable = row(Cause{
 		Reason: "VolumeNotWritable", Runbook: "pod",
 		Message: "the volume is not writable for %s",
-		Action: action("Make that user the owner of the whole volume with chown -R at its node or server. If you " +
-			"changed runAsUser, you can set it back instead"),
+		Action: action("If you changed runAsUser, set it back. Otherwise, make that user the owner of the whole volume " +
+			"with chown -R at its node or server"),
 	})
 	VolumeNotExpanded = row(Cause{
 		Reason: "VolumeNotExpanded", GracePeriod: 5 * time.Minute, Runbook: "alarm-nospace",
