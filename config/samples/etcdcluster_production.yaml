@@ -36,7 +36,7 @@ spec:
   etcd:
     # HTTP clients such as Patroni use this port, once you enable the gateway: docs/operate/connect.md#the-json-gateway
     httpPort: 2382 # faster, and members finish their requests before they stop
-    autoCompaction: # remove this if a kube-apiserver uses the cluster
+    autoCompaction: # remove this for a kube-apiserver that compacts; Kamaji's do not
       mode: Periodic
       retention: 1h
   podTemplate:

@@ -3,6 +3,8 @@
 package e2e
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -74,7 +76,7 @@ func (w *world) followRecipe(r recipe) *recipeRun {
 
 func (m *recipeRun) host(name string) string { return name + "." + m.namespace + ".svc.cluster.local" }
 
-// certificates creates the Secret of kamaji-etcd's installation hook, and returns the settings of root's client.
+// certificates creates the source's Secret, and returns the settings of root's client.
 func (m *recipeRun) certificates() *tls.Config {
 	m.t.Helper()
 	ca := pkitest.CA(m.t, "source", time.Now())
@@ -132,6 +134,7 @@ func (m *recipeRun) block(section, comment string) string {
 	return strings.NewReplacer(
 		"etcdclusters.operator.etcd.io", "configmaps", "etcdclusters.etcd-operator.cozystack.io", "configmaps",
 		"etcdmembers.etcd-operator.cozystack.io", "configmaps", "quorate adopt", "quorate adopt --yes",
+		"datastores.kamaji.clastix.io", "datastores.example.com", `"$datastore"`, `"$datastore" -n "$ns"`,
 	).Replace(text)
 }
 
@@ -182,10 +185,10 @@ func (m *recipeRun) startClients() {
 	m.discovers(m.pods[0] + "." + m.headless)
 }
 
-// takeOver runs the block that all recipes share.
+// takeOver runs the recipe's own block, or else the shared one.
 func (m *recipeRun) takeOver() {
 	m.t.Helper()
-	commands := m.block("Recipes for charts and operators", "Take over")
+	commands := cmp.Or(m.block(m.section, "Take over"), m.block("Recipes for charts and operators", "Take over"))
 	if m.hook { // isRefused has created the cluster
 		_, commands, _ = strings.Cut(commands, "apply -f etcd.yaml\n")
 	}
@@ -261,10 +264,29 @@ func (m *recipeRun) removeBy(remove func()) {
 			m.t.Errorf("Service %s has the address %s", name, svc.Spec.ClusterIP)
 		}
 	}
-	if m.tls { // the stand-in for Kamaji's DataStore must outlast the release
-		m.kubectl("get", "configmap", "client-settings")
+	if m.tls {
+		m.dataStoreKeepsKeys()
 	}
 	m.leadsToMembers()
+}
+
+// dataStoreKeepsKeys checks that Kamaji could still sign certificates with the source's CA, and sign in as root.
+func (m *recipeRun) dataStoreKeepsKeys() {
+	m.t.Helper()
+	read := func(field string) []byte {
+		ref := "{.spec.tlsConfig." + field + ".secretReference"
+		name, key, _ := strings.Cut(m.kubectl("get", "datastores.example.com/default", "-o", "jsonpath="+ref+".name} "+ref+".keyPath}"), " ")
+		var secret corev1.Secret
+		m.must(m.Client.Get(m.ctx, client.ObjectKey{Namespace: m.namespace, Name: name}, &secret))
+		return secret.Data[key]
+	}
+	if !bytes.Equal(read("certificateAuthority.certificate"), m.ca.Cert) || !bytes.Equal(read("certificateAuthority.privateKey"), m.ca.Key) {
+		m.t.Error("the DataStore no longer has the source's CA")
+	}
+	root, err := tls.X509KeyPair(read("clientCertificate.certificate"), read("clientCertificate.privateKey"))
+	if m.must(err); root.Leaf.Subject.CommonName != "root" {
+		m.t.Errorf("the DataStore signs in as %s", root.Leaf.Subject.CommonName)
+	}
 }
 
 // report logs one row for each way to address etcd. The pause is the longest from before the takeover until now.

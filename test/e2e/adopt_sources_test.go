@@ -48,7 +48,7 @@ func recipes() map[string]recipe {
 			pods: []string{"apisix-etcd-0"}, hook: true,
 		},
 		"Kamaji": {
-			section: "kamaji-etcd", helm: "QUORATE_HELM", chart: "kamaji-etcd", values: "values.yaml", release: "kamaji-etcd",
+			section: "kamaji-etcd", helm: "QUORATE_HELM", chart: "kamaji", values: "values.yaml", release: "kamaji",
 			name: "kamaji-etcd", front: "kamaji-etcd-client", headless: "kamaji-etcd", install: helmInstall, upgrade: helmUpgrade,
 			pods: []string{"kamaji-etcd-0", "kamaji-etcd-1", "kamaji-etcd-2"}, tls: true,
 		},
@@ -89,6 +89,10 @@ func TestSources_RecipesKeepEveryAddress(t *testing.T) {
 // prepare installs the source, and runs the recipe's first block.
 func (m *recipeRun) prepare() {
 	m.t.Helper()
+	if m.tls {
+		_, err := m.Run(m.ctx, m.Tool("addon", "cert-manager")...)
+		m.must(err)
+	}
 	m.run(m.install)
 	m.serve()
 	if m.hook {

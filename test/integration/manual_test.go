@@ -19,7 +19,7 @@ import (
 )
 
 // ofOthers are third-party kinds, and kinds that are not API objects.
-var ofOthers = []string{"Certificate", "Issuer", "Kustomization", "ClusterConfiguration", "Application", "AppProject"}
+var ofOthers = []string{"Certificate", "Issuer", "Kustomization", "ClusterConfiguration", "Application", "AppProject", "DataStore"}
 
 func TestDocs_ManifestsAreAccepted(t *testing.T) {
 	t.Parallel()

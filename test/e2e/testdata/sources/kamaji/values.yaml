@@ -1,4 +1,4 @@
 # A value that has nothing to do with etcd.
 note: ""
-datastore: {annotations: {}}
+kamaji-etcd: {deploy: true}
 image: gcr.io/etcd-development/etcd:v3.6.18

@@ -4,13 +4,24 @@
 {{- range until 3 }}
 {{-   $peers = append $peers (printf "kamaji-etcd-%d=https://kamaji-etcd-%d.%s:2380" . . $domain) }}
 {{- end }}
-# It stands in for the DataStore.
+{{- if index .Values "kamaji-etcd" "deploy" }}
+{{- $issued := (lookup "v1" "Secret" .Release.Namespace "kamaji-etcd-certs").data }}
+# As in the real chart, the CA belongs to the release, and no Pod mounts it.
 apiVersion: v1
-kind: ConfigMap
+kind: Secret
+metadata: {name: kamaji-etcd-ca}
+data: {tls.crt: {{ index $issued "ca.crt" }}, tls.key: {{ index $issued "ca.key" }}}
+---
+apiVersion: example.com/v1
+kind: DataStore
 metadata:
-  name: client-settings
-  annotations: {{ toJson (merge (dict "note" .Values.note) .Values.datastore.annotations) }}
-data: {endpoints: "kamaji-etcd-0.{{ $domain }}:2379"}
+  name: default
+  annotations: {note: {{ quote .Values.note }}}
+spec:
+  tlsConfig:
+    certificateAuthority:
+      certificate: {secretReference: {name: kamaji-etcd-ca, keyPath: tls.crt}}
+      privateKey: {secretReference: {name: kamaji-etcd-ca, keyPath: tls.key}}
 ---
 apiVersion: v1
 kind: Service
@@ -72,16 +83,4 @@ spec:
   volumeClaimTemplates:
     - metadata: {name: data}
       spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 2Gi}}}
----
-# The real hook deletes the Secrets with the CA and root's certificate. This one fails the uninstallation instead.
-apiVersion: batch/v1
-kind: Job
-metadata:
-  name: kamaji-etcd-etcd-teardown
-  annotations: {helm.sh/hook: pre-delete}
-spec:
-  backoffLimit: 0
-  template:
-    spec:
-      restartPolicy: Never
-      containers: [{name: hook, image: {{ .Values.image | quote }}, command: [kubectl]}]
+{{- end }}
