@@ -170,6 +170,29 @@ func TestAdvice_DeadNodeHoldsUpHibernation(t *testing.T) {
 	})
 }
 
+func TestAdvice_NoRoomForReplacement(t *testing.T) {
+	for name, fix := range map[string]func(w *advised, node, text string){
+		"the node returns": func(w *advised, node, _ string) { w.kube.powerOn(node) },
+		"a node is added":  func(w *advised, _, _ string) { w.joinNode() },
+		"an autoscaler waits for a Pod": func(w *advised, _, text string) {
+			w.replaceAs(text)
+			if w.wait(3 * time.Minute); w.pod("demo-2").Spec.NodeName == "" {
+				w.joinNode()
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := atRestWith(t, 3)
+			dead := w.pod("demo-2").Spec.NodeName
+			for _, node := range w.kube.nodes {
+				w.kube.cordon(node, node != dead)
+			}
+			w.kube.powerOff(dead)
+			w.follow(advice.Follows(t, reasons.MakeRoomOrReplace), func(text string) { fix(w, dead, text) })
+		})
+	}
+}
+
 func TestAdvice_VolumeOnNodeOutOfService(t *testing.T) {
 	w := atRestWith(t, 1)
 	node := w.pod("demo-0").Spec.NodeName
