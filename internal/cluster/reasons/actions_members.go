@@ -77,6 +77,7 @@ var (
 		"move the member, cordon that node and run %s")
 	AddNodesToSpread = action("Add nodes, or uncordon them, until members can run %s, and then move one with " +
 		"kubectl quorate replace %s %s -n %s")
-	SeparateMember = action("Remove that rule until the members are spread. Or, if the previous spec.podTemplate allows " +
-		"a free node, relocate the member: kubectl quorate replace %s %s -n %s")
+	SeparateMember = action("Check that the nodes have the rule's topologyKey, or remove it until the members are " +
+		"spread. Or, if the previous spec.podTemplate allows a free node, " +
+		"relocate the member: kubectl quorate replace %s %s -n %s")
 )

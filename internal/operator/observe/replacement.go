@@ -51,7 +51,7 @@ func (o *Observer) hasRoom(ctx context.Context, reader client.Reader, c *state.C
 	if len(names) == 0 || !slices.ContainsFunc(c.Members, local) {
 		return len(names) > 0, nil
 	}
-	supply, err := o.readSupply(ctx, reader, c, ptr.Deref(c.Object.Spec.Storage.StorageClassName, ""))
+	supply, err := o.readSupply(ctx, reader, c, c.NewVolumeClass())
 	if apierrors.IsForbidden(err) { // the role of an earlier release has no StorageClasses
 		return true, nil
 	}

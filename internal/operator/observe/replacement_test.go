@@ -50,7 +50,7 @@ func TestReadReplacementRoom(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := statetest.Formed(3).Crash(2).Build()
-			c.Object.Spec.Storage.StorageClassName, c.Latch.Template = &row.class, ""
+			c.Members[0].Volume.ActualStorageClass, c.Latch.Template = row.class, ""
 			c.Members[2].Volume.PV = &state.PV{Searched: true}
 			if err := yaml.UnmarshalStrict([]byte("spec: {"+row.spec+"}"), &c.Object.Spec.PodTemplate); err != nil {
 				t.Fatal(err)

@@ -203,6 +203,7 @@ var rules = []entry{
 	always(deadline.ReportNoProgress), // sees everything that the cluster waits for
 
 	// What can last for months, and so must not displace any other note.
+	hint(certificates.CheckRenewedCA),
 	hint(upgrade.CheckFixedBugs),
 	hint(settings.CheckIgnoredValues),
 	hint(settings.CheckKeptVersion),

@@ -39,7 +39,7 @@ func notes(obj *v1alpha1.EtcdCluster) []string {
 		}
 	}
 	if tls := obj.Status.TLS; tls != nil && ptr.Deref(tls.ClientsMustLoad, "") != "" {
-		list = append(list, fmt.Sprintf("CA rotation in progress: all clients must reload Secret %s",
+		list = append(list, fmt.Sprintf("The client CA has changed: all clients must reload Secret %s",
 			ptr.Deref(tls.ClientSecret, "")))
 	}
 	return append(list, TakeoverNotes(obj)...)

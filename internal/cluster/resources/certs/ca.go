@@ -54,10 +54,15 @@ type StoredCA struct {
 }
 
 // Renew replaces the signer with one that has the same keys. It does not postpone a deadline that is still ahead.
+// Removing a certificate from the bundle sets none.
 func (a *StoredCA) Renew(signer pki.Pair, now time.Time) {
 	former, _ := pki.ParseBundle(a.Signer.Cert) // ReadCA has checked it
+	renewed, _ := pki.ParseBundle(signer.Cert)
+	if !a.ReloadBy.After(now) {
+		a.ReloadBy = time.Time{}
+	}
 	for _, cert := range former.Unexpired(now).Certificates() {
-		if !a.ReloadBy.After(now) || cert.NotAfter.Before(a.ReloadBy) {
+		if !former.Contains(renewed) && (a.ReloadBy.IsZero() || cert.NotAfter.Before(a.ReloadBy)) {
 			a.ReloadBy = cert.NotAfter
 		}
 	}

@@ -52,9 +52,19 @@ func reportRenewedCA(w *planner.Planner, a state.CAState) {
 	case left > 0:
 		w.Signals.ClientsMustLoad, w.Signals.ClientsDeadline = load, a.ReloadBy
 		w.WakeAfter(left)
-	case c.Now.Before(a.ReloadBy):
-		w.Report(reasons.Note(v1alpha1.ReasonAsSpecified, "the client CA was renewed, and clients that have not "+
-			"reloaded it lose access at "+a.ReloadBy.UTC().Format(time.RFC3339)))
+	}
+}
+
+// CheckRenewedCA keeps the deadline visible after that grace period.
+func CheckRenewedCA(c *state.Cluster, report planner.Reporter) {
+	if c.TLS == nil {
+		return
+	}
+	at, annotation := c.TLS.CA(state.ClientSide).ReloadBy, v1alpha1.AnnotationClientsLoaded
+	if c.Now.Before(at) && c.Object.Annotations[annotation] != clientsLoad(c) {
+		report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the client CA was renewed, and clients that have not "+
+			"reloaded it lose access at %s. The annotation %s=%s confirms that all have", at.UTC().Format(time.RFC3339),
+			annotation, clientsLoad(c))))
 	}
 }
 
