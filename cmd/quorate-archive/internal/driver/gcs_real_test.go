@@ -63,7 +63,7 @@ func TestGCS_ErrorsAreExplained(t *testing.T) {
 		"another bucket": {at: v1alpha1.ArchiveDestination{GCS: &elsewhere}, want: "there is no bucket missing"},
 		"an account without permissions": {
 			at:   v1alpha1.ArchiveDestination{GCS: &v1alpha1.GCSDestination{Bucket: "backups", Endpoint: &strict.URL}},
-			want: "the store rejected the credentials",
+			want: "the store rejected the request (googleapi: ",
 		},
 		"an invalid service account key": {
 			at:          v1alpha1.ArchiveDestination{GCS: &d},
