@@ -4,6 +4,8 @@ package e2e
 
 import (
 	"encoding/json"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -14,7 +16,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/docs"
 	"github.com/quorate/quorate/test/manual"
 )
 
@@ -35,7 +36,7 @@ func TestFailBack_StepsOfTheManual(t *testing.T) {
 		second.namespace + `}, spec: {archiveName: demo}}`)
 	second.kubectl("wait", "etcdbackups.quorate.dev/fail-back", "--for=condition=Ready", "--timeout=5m")
 
-	first.runBlock(failBackCommands(first.world, folder))
+	first.failBackFrom(folder)
 	first.originSays("restored at", folder.Folder+": revision")
 	if diff := cmp.Diff(manifest, first.ready().Spec.Restore); diff != "" {
 		t.Errorf("spec.restore (-manifest +now):\n%s", diff)
@@ -64,19 +65,28 @@ func (r *gitFolder) failOverTo(site *world) (*cluster, v1alpha1.ArchiveLocation)
 	return c, at
 }
 
-// failBackCommands are those of the manual, with this location in place of its example.
-func failBackCommands(w *world, at v1alpha1.ArchiveLocation) manual.Block {
-	w.t.Helper()
-	const page = "operate/disaster.md"
-	text, err := docs.Pages.ReadFile(page)
-	w.must(err)
+// failBackFrom applies and reverts the manual's edit, with this location in place of its example.
+func (r *gitFolder) failBackFrom(at v1alpha1.ArchiveLocation) {
+	r.t.Helper()
+	section, err := manual.Section("operate/disaster.md", "Fail back")
+	r.must(err)
 	location, err := json.Marshal(at)
-	w.must(err)
-	found := regexp.MustCompile("(?s)## Fail back.*?```sh\nfrom=[^\n]*(.*?)```").FindSubmatch(text)
-	if found == nil {
-		w.t.Fatal(page + " has no commands for a fail-back")
+	r.must(err)
+	text := strings.Replace(manual.Fenced(section, "diff")[0], "3f9a2c71d5e80b46", "'"+*r.get().Status.ClusterID+"'", 1)
+	diff, err := manual.ParseDiff(regexp.MustCompile(`\{folder: .*`).ReplaceAllLiteralString(text, string(location)))
+	r.must(err)
+	own, err := json.Marshal(r.get().Spec)
+	r.must(err)
+	manifest := "apiVersion: quorate.dev/v1alpha1\nkind: EtcdCluster\nmetadata: {name: demo}\nspec: " + string(own)
+	edited, err := diff.Edit(manifest)
+	r.must(err)
+	file := filepath.Join(r.t.TempDir(), "cluster.yaml")
+	for _, content := range []string{manifest, edited, manifest} {
+		r.must(os.WriteFile(file, []byte(content), 0o600))
+		r.kubectl("apply", "-f", file)
+		r.kubectl("wait", "-f", file, "--for=condition=Ready", "--timeout=5m")
 	}
-	return manual.Block{Page: page, Text: "from='" + string(location) + "'" + string(found[1])}
+	r.kubectl("wait", "etcdarchive/demo", "--for=condition=Ready", "--timeout=5m")
 }
 
 func (c *cluster) originSays(words ...string) {
