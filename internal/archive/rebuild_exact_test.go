@@ -94,7 +94,7 @@ func (p *past) ask(t *rapid.T, storage memoryStore, seen *figures) {
 	seen.restores++
 }
 
-// inspect checks that a recovery is offered the last revision that a restore accepts, and is told what that lacks.
+// inspect checks that a recovery is offered the last revision that a restore accepts, and reports what it lacks.
 func (p *past) inspect(t *rapid.T, storage memoryStore) {
 	out := filepath.Join(p.work, "out.db")
 	restores := func(revision int64) bool {

@@ -106,7 +106,7 @@ func regressionMutants() []mutant {
 		},
 		{
 			name: "start a member of the lost cluster on a stale cache", themes: "recovery",
-			breaks: "nothing of a lost cluster runs beside the new one",
+			breaks: "nothing of a lost cluster runs next to the new one",
 			edits:  []mutation{{"internal/operator/act/members.go", "!= state.BaseToken(v.Token)", "!= state.BaseToken(v.Token) && !MUTANT"}},
 		},
 		{

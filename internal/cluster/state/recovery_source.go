@@ -39,7 +39,7 @@ type DataSource struct {
 	EndedBy string `json:"endedBy,omitempty"`
 	// Buffered is the last revision that an archive's archiver has received but not stored; 0 if it has stored all.
 	Buffered int64 `json:"buffered,omitempty"`
-	// Reached is that of its DataReport.
+	// Reached is the last revision of an archive that can be restored only up to an earlier one; otherwise 0.
 	Reached int64 `json:"reached,omitempty"`
 	// Continued means that only recoveries lead from its cluster to the lost one, so that none of its data was discarded.
 	Continued bool `json:"continued,omitempty"`

@@ -160,7 +160,7 @@ func restoreTarget(restore state.Restore) []string {
 	return append(flags, "--cluster-id="+metadata.FormatID(restore.ClusterID))
 }
 
-// RetargetCommand returns the command that points a refused restore at another state. Beside ifEmpty, a target needs
+// RetargetCommand returns the command that points a refused restore at another state. With ifEmpty, a target needs
 // the consent for this cluster ID. That also keeps it from applying to a later cluster.
 func RetargetCommand(c *v1alpha1.EtcdCluster, clusterID string, to v1alpha1.RestoreTarget) string {
 	target, err := json.Marshal(to)
