@@ -43,6 +43,7 @@ linters:
           list-mode: lax
           files:
             - "**/internal/operator/plan/**"
+            - "**/internal/operator/slowness/**"
             - "**/internal/operator/steps/**"
             - "**/internal/operator/status/**"
             - "**/internal/cluster/quorum/**"
@@ -218,10 +219,10 @@ linters:
     rules:
       - path-except: ^api/
         linters: [kubeapilinter]
-      - path-except: ^internal/(operator/(plan|status|steps)|cluster/(quorum|state|resources|reasons|permissions)|plugin/(view|importer))/
+      - path-except: ^internal/(operator/(plan|slowness|status|steps)|cluster/(quorum|state|resources|reasons|permissions)|plugin/(view|importer))/
         linters: [forbidigo]
         text: decisions are pure
-      - path-except: ^internal/(operator/(plan|observe)|cluster/state)/
+      - path-except: ^internal/(operator/(plan|observe|slowness)|cluster/state)/
         linters: [forbidigo]
         text: LastReport
       - path: (_test|/last_report)\.go$
@@ -232,7 +233,7 @@ linters:
         linters: [staticcheck]
         text: "SA1019: .*DashboardBuilder is deprecated"
       # Tests may read golden files.
-      - path: ^internal/(operator/(plan|status|steps)|cluster/(quorum|state|resources|reasons|permissions)|plugin/(view|importer))/.*_test\.go$
+      - path: ^internal/(operator/(plan|slowness|status|steps)|cluster/(quorum|state|resources|reasons|permissions)|plugin/(view|importer))/.*_test\.go$
         linters: [depguard, forbidigo]
       - path: ^internal/cluster/resources/spectest/
         linters: [depguard]

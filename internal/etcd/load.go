@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/quorate/quorate/internal/cluster/usage"
 	"github.com/quorate/quorate/internal/etcd/metrics"
 )
 
@@ -29,48 +30,22 @@ var (
 	})
 )
 
-// Load is one reading of a member's counters. Only the difference between two readings of one process means anything.
-type Load struct {
-	// At is when the reading began.
-	At time.Time
-	// Process is the start time of the process.
-	Process float64
-	// Fsyncs of the write-ahead log.
-	Fsyncs Timings
-	// Requests counts the calls for keys, leases, watches, locks and elections. Open counts those that have not ended.
-	Requests, Open float64
-	// Received and Sent are the bytes from and to its peers.
-	Received, Sent float64
-	// CPU is the CPU time that the process has used.
-	CPU time.Duration
-	// Busy reports whether a defragmentation or a snapshot is running.
-	Busy bool
-}
-
-// Timings are the number of operations, and the seconds that they took together.
-type Timings struct{ Count, Seconds float64 }
-
-// MeanSince returns the mean time of the operations after an earlier reading; zero if there were none.
-func (t Timings) MeanSince(before Timings) time.Duration {
-	return time.Duration(float64(time.Second) * (t.Seconds - before.Seconds) / max(t.Count-before.Count, 1))
-}
-
 // ReadLoad reads the metrics at the address, which must belong to the member.
-func ReadLoad(ctx context.Context, address string, member uint64) (Load, error) {
+func ReadLoad(ctx context.Context, address string, member uint64) (usage.Load, error) {
 	ctx, cancel := context.WithTimeout(ctx, loadTimeout)
 	defer cancel()
 	began := time.Now()
 	s, err := metrics.ReadSamples(ctx, "http://"+address+"/metrics", loadMetrics...)
 	if err != nil {
-		return Load{}, err
+		return usage.Load{}, err
 	}
 	if s.By(serverIDMetric, "server_id")[strconv.FormatUint(member, 16)] == 0 {
-		return Load{}, fmt.Errorf("metrics at %s: %w", address, errNotTheMember)
+		return usage.Load{}, fmt.Errorf("metrics at %s: %w", address, errNotTheMember)
 	}
-	l := Load{
+	l := usage.Load{
 		At: began, Process: s.Sum(processMetric), CPU: time.Duration(float64(time.Second) * s.Sum(cpuMetric)),
 		Received: s.Sum(receivedMetric), Sent: s.Sum(sentMetric),
-		Fsyncs: Timings{Count: s.Sum(fsyncMetric + "_count"), Seconds: s.Sum(fsyncMetric + "_sum")},
+		Fsyncs: usage.Timings{Count: s.Sum(fsyncMetric + "_count"), Seconds: s.Sum(fsyncMetric + "_sum")},
 		Busy:   slices.ContainsFunc(busyMetrics, func(name string) bool { return s.Sum(name) > 0 }),
 	}
 	started, handled := s.By(startedMetric, "grpc_service"), s.By(handledMetric, "grpc_service")

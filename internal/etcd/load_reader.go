@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"sync"
 	"time"
+
+	"github.com/quorate/quorate/internal/cluster/usage"
 )
 
 const (
@@ -26,12 +28,12 @@ type LoadReader struct {
 }
 
 type loadResult struct {
-	load Load
+	load usage.Load
 	err  error
 }
 
 // Read is ReadLoad, but a request that takes long continues in the background, and a later call returns its result.
-func (r *LoadReader) Read(ctx context.Context, address string, member uint64) (Load, error) {
+func (r *LoadReader) Read(ctx context.Context, address string, member uint64) (usage.Load, error) {
 	key := fmt.Sprint(member, "@", address)
 	request, pending := r.requests.LoadOrStore(key, make(chan loadResult, 1))
 	results, _ := request.(chan loadResult)
@@ -47,6 +49,6 @@ func (r *LoadReader) Read(ctx context.Context, address string, member uint64) (L
 		r.requests.Delete(key)
 		return result.load, result.err
 	case <-time.After(loadPatience):
-		return Load{}, errLoadPending
+		return usage.Load{}, errLoadPending
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"reflect"
 	"testing"
 	"time"
+
+	"github.com/quorate/quorate/internal/cluster/usage"
 )
 
 func TestReadLoad(t *testing.T) {
@@ -29,8 +31,8 @@ process_start_time_seconds 1.7e+09
 	}))
 	defer server.Close()
 	address := server.Listener.Addr().String()
-	want := Load{
-		Process: 1.7e9, Fsyncs: Timings{3, 1.5}, Requests: 9, Open: 3,
+	want := usage.Load{
+		Process: 1.7e9, Fsyncs: usage.Timings{Count: 3, Seconds: 1.5}, Requests: 9, Open: 3,
 		CPU: 2500 * time.Millisecond, Busy: true, Received: 2,
 	}
 	got, err := ReadLoad(t.Context(), address, 0xa1)
@@ -51,7 +53,7 @@ func TestLoadReader_CollectsLateAnswer(t *testing.T) {
 	defer server.Close()
 	defer close(answers)
 	var reader LoadReader
-	read := func() (Load, error) { return reader.Read(t.Context(), server.Listener.Addr().String(), 1) }
+	read := func() (usage.Load, error) { return reader.Read(t.Context(), server.Listener.Addr().String(), 1) }
 	load, err := read()
 	if !errors.Is(err, errLoadPending) {
 		t.Fatalf("before the answer: %v", err)

@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/usage"
 	"github.com/quorate/quorate/internal/etcd"
 )
 
@@ -45,7 +46,7 @@ type slowness struct {
 }
 
 type counters struct {
-	etcd.Load
+	usage.Load
 
 	entries int
 }
@@ -63,16 +64,16 @@ func (s *slowness) addEntry() {
 }
 
 // ReadLoad is etcd.ReadLoad of the member at the address.
-func (w prober) ReadLoad(_ context.Context, address string, member uint64) (etcd.Load, error) {
+func (w prober) ReadLoad(_ context.Context, address string, member uint64) (usage.Load, error) {
 	if w.slow == nil {
-		return etcd.Load{}, nil
+		return usage.Load{}, nil
 	}
 	if w.slow.blocked {
-		return etcd.Load{}, errors.New("port 2381 is blocked")
+		return usage.Load{}, errors.New("port 2381 is blocked")
 	}
 	uid, err := w.metricsAt(address, member)
 	if err != nil || w.slow.counters[uid] == nil {
-		return etcd.Load{}, err
+		return usage.Load{}, err
 	}
 	load := w.slow.counters[uid].Load
 	load.At = w.now
@@ -92,11 +93,11 @@ func (w *world) tickSlowness() {
 	for _, p := range w.runningPods() {
 		uid := string(p.pod.UID)
 		if w.slow.counters[uid] == nil {
-			w.slow.counters[uid], w.slow.transfers = &counters{Load: etcd.Load{Process: float64(w.now.Unix())}}, nil
+			w.slow.counters[uid], w.slow.transfers = &counters{Load: usage.Load{Process: float64(w.now.Unix())}}, nil
 		}
 		c := w.slow.counters[uid]
 		if w.writesNow(p.pod) {
-			c.Fsyncs = etcd.Timings{Count: c.Fsyncs.Count + 1, Seconds: c.Fsyncs.Seconds + w.fsyncTime(p.pod).Seconds()}
+			c.Fsyncs = usage.Timings{Count: c.Fsyncs.Count + 1, Seconds: c.Fsyncs.Seconds + w.fsyncTime(p.pod).Seconds()}
 		}
 		if c.entries, c.Open = w.puts+w.slow.entries, 0; p.c.routed && !w.slow.unused {
 			c.Open = 1

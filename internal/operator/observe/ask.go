@@ -75,7 +75,7 @@ func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) 
 		a.askOwnLists(ctx, pods, clients)
 	}
 	if a.etcd.Serving {
-		if o.memoryOf(c).latency.needsEntry(c.Now) {
+		if o.memoryOf(c).latency.NeedsEntry(c.Now) {
 			_, _ = clients[speaker].Alarms(ctx) // an entry that changes nothing; without it, the reads only prove less
 		}
 		a.askVoters(ctx, pods, clients, speaker)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/memory"
+	"github.com/quorate/quorate/internal/operator/slowness"
 )
 
 // clusterMemory is all that the observer remembers about one cluster. The reconciles of a cluster never overlap, so a
@@ -19,7 +20,7 @@ type clusterMemory struct {
 	sightings sightings
 	hangs     hangs
 	progress  progress
-	latency   latency
+	latency   slowness.History
 	lockout   lockout
 	mark      revisionMark
 	fill      fill

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"time"
 
+	"github.com/quorate/quorate/internal/cluster/usage"
 	"github.com/quorate/quorate/internal/etcd"
 )
 
@@ -17,7 +18,7 @@ type Prober interface {
 	// ReadLinks reads which peers a member is connected to.
 	ReadLinks(ctx context.Context, address string, member uint64) (map[uint64]bool, error)
 	// ReadLoad reads a member's counters.
-	ReadLoad(ctx context.Context, address string, member uint64) (etcd.Load, error)
+	ReadLoad(ctx context.Context, address string, member uint64) (usage.Load, error)
 	// ReadLiveness checks a process that does not answer.
 	ReadLiveness(ctx context.Context, address, path string) etcd.Liveness
 	// ReadLockout checks whether authentication locks a user out.
@@ -46,7 +47,7 @@ func (*networkProber) ReadLinks(ctx context.Context, address string, member uint
 	return etcd.ReadLinks(ctx, address, member)
 }
 
-func (p *networkProber) ReadLoad(ctx context.Context, address string, member uint64) (etcd.Load, error) {
+func (p *networkProber) ReadLoad(ctx context.Context, address string, member uint64) (usage.Load, error) {
 	return p.loads.Read(ctx, address, member)
 }
 

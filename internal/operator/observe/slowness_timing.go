@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"context"
 	"runtime"
-	"slices"
 	"sync"
 	"time"
 
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/operator/slowness"
 )
 
 // tick is the step in which ownClock counts.
@@ -35,25 +35,14 @@ func ownClock(ctx context.Context, limit time.Duration, call func(context.Contex
 	}
 }
 
-// timeRequests makes the clients time their requests, and returns a function that adds the times to the answers. Two
-// steps are urgent, and must not wait for a slow member: moving its clients, and recreating another member's Pod.
+// timeRequests makes the clients time their requests, and returns a function that adds the times to the answers.
 func (o *Observer) timeRequests(c *state.Cluster, pods []state.Pod, clients podClients) func(*answers) {
-	known := o.memoryOf(c).latency
-	cutShort := known.lacksPod(pods) && c.Now.Sub(known.whole) < 2*quietGap
+	history := &o.memoryOf(c).latency
+	cutShort := history.MustCutShort(c.Now, pods)
 	for _, p := range pods {
-		if clients[p.UID] == nil {
-			continue
+		if client := clients[p.UID]; client != nil {
+			clients[p.UID] = &timedClient{Client: client, Timing: history.ChooseTiming(c, p, cutShort), time: o.Prober.Time}
 		}
-		timed := &timedClient{Client: clients[p.UID], time: o.Prober.Time, pings: known.lateWithin(c.Now, lateWindow)}
-		timed.patience = 4 * heartbeat(c)
-		if timed.pings || c.Now.Sub(known.written) < watchInterval {
-			timed.repeatBelow = heartbeat(c) / 2
-		}
-		blamed := known.leader != p.MemberID && (p.Clients == state.ClientsClosing || known.suspicion.holds(p.MemberID))
-		if cutShort || blamed && c.Now.Sub(known.members[p.MemberID].firstLate) < urgentTime {
-			timed.limit = timed.patience
-		}
-		clients[p.UID] = timed
 	}
 	return func(a *answers) {
 		a.etcd.CutShort = cutShort && (!a.etcd.Serving || !a.etcd.Listed)
@@ -66,25 +55,11 @@ func (o *Observer) timeRequests(c *state.Cluster, pods []state.Pod, clients podC
 	}
 }
 
-// lacksPod reports whether a voter has lost its Pod while another one is slow, so that a quorum may include that one.
-func (l latency) lacksPod(pods []state.Pod) bool {
-	slow, lacks := false, false
-	for id, m := range l.members {
-		slow = slow || m.verdict.Outlier
-		lacks = lacks || !m.verdict.Outlier &&
-			!slices.ContainsFunc(pods, func(p state.Pod) bool { return p.MemberID == id && !p.Terminating })
-	}
-	return slow && lacks
-}
-
 type timedClient struct {
 	etcd.Client
+	slowness.Timing
 
-	time               func(context.Context, time.Duration, func(context.Context) error) (time.Duration, error)
-	pings              bool
-	limit, repeatBelow time.Duration
-	// patience is how long an urgent observation waits for one request.
-	patience time.Duration
+	time func(context.Context, time.Duration, func(context.Context) error) (time.Duration, error)
 
 	reads              int
 	status, read, ping time.Duration
@@ -96,11 +71,11 @@ func (c *timedClient) Status(ctx context.Context) (s etcd.Status, err error) {
 	var pinging sync.WaitGroup
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	if c.pings {
-		pinging.Go(func() { c.sendPing(ctx, c.limit) })
+	if c.Pings {
+		pinging.Go(func() { c.sendPing(ctx, c.Limit) })
 	}
 	status := func(ctx context.Context) (err error) { s, err = c.Client.Status(ctx); return err }
-	if c.status, err = c.time(ctx, c.limit, status); err != nil {
+	if c.status, err = c.time(ctx, c.Limit, status); err != nil {
 		cancel()
 	}
 	pinging.Wait()
@@ -116,20 +91,20 @@ func (c *timedClient) sendPing(ctx context.Context, limit time.Duration) {
 
 // Members implements etcd.Client.
 func (c *timedClient) Members(ctx context.Context) (l etcd.MemberList, err error) {
-	_, err = c.time(ctx, c.limit, func(ctx context.Context) (err error) { l, err = c.Client.Members(ctx); return err })
+	_, err = c.time(ctx, c.Limit, func(ctx context.Context) (err error) { l, err = c.Client.Members(ctx); return err })
 	return l, err
 }
 
 // Read implements etcd.Client. A lossy link delays only some requests, so it keeps the slowest of up to three.
 func (c *timedClient) Read(ctx context.Context) error {
-	if c.repeatBelow > 0 {
+	if c.RepeatBelow > 0 {
 		c.read = c.status // it has waited for the database's lock in this read's place
 	}
 	for {
-		took, err := c.time(ctx, c.limit, c.Client.Read)
-		if c.read, c.reads = max(c.read, took), c.reads+1; err != nil || c.reads >= 3 || took >= c.repeatBelow {
-			if !c.pings && c.read >= c.patience { // under a slow leader, the next observation may be many seconds away
-				c.sendPing(ctx, c.patience)
+		took, err := c.time(ctx, c.Limit, c.Client.Read)
+		if c.read, c.reads = max(c.read, took), c.reads+1; err != nil || c.reads >= 3 || took >= c.RepeatBelow {
+			if !c.Pings && c.read >= c.Patience { // under a slow leader, the next observation may be many seconds away
+				c.sendPing(ctx, c.Patience)
 			}
 			return err
 		}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/quorate/quorate/internal/cluster/usage"
 	"github.com/quorate/quorate/internal/etcd"
 )
 
@@ -17,7 +18,7 @@ type Prober struct {
 	Served  func(ctx context.Context, address string, certificate *tls.Certificate) (string, error)
 	Peers   func(ctx context.Context, address string, member uint64) (etcd.PeerReading, error)
 	Links   func(ctx context.Context, address string, member uint64) (map[uint64]bool, error)
-	Load    func(ctx context.Context, address string, member uint64) (etcd.Load, error)
+	Load    func(ctx context.Context, address string, member uint64) (usage.Load, error)
 	Lockout func(ctx context.Context, t etcd.Target, user string) (etcd.Lockout, error)
 }
 
@@ -46,9 +47,9 @@ func (p Prober) ReadLinks(ctx context.Context, address string, member uint64) (m
 }
 
 // ReadLoad implements observe.Prober.
-func (p Prober) ReadLoad(ctx context.Context, address string, member uint64) (etcd.Load, error) {
+func (p Prober) ReadLoad(ctx context.Context, address string, member uint64) (usage.Load, error) {
 	if p.Load == nil {
-		return etcd.Load{}, errNoAnswer
+		return usage.Load{}, errNoAnswer
 	}
 	return p.Load(ctx, address, member)
 }

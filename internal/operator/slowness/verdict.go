@@ -1,4 +1,4 @@
-package observe
+package slowness
 
 import (
 	"cmp"
@@ -21,8 +21,8 @@ const (
 	// Late reads are unrelated if quietGap lies between them, or calmGap for an outlier.
 	quietGap = 15 * time.Second
 	calmGap  = time.Minute
-	// It takes so many related late reads to find an outlier or to suspect a leader. A busy operator reads rarely, and
-	// knows nothing about the time in between.
+	// The number of related late reads needed to find an outlier or to suspect a leader. A busy operator reads rarely,
+	// and knows nothing about the time in between.
 	outlierReads, suspectReads = 3, 2
 	// relapseTime is how long episodes are remembered.
 	relapseTime = 6 * time.Hour
@@ -35,47 +35,47 @@ type readResult struct {
 	late, alive bool
 }
 
-// memberLatency is what the operator remembers of one member.
-type memberLatency struct {
+// memberHistory is what the operator remembers of one member.
+type memberHistory struct {
 	// reads are those within lateWindow.
 	reads   []readResult
 	figures figures
 	// firstLate and lastLate enclose the latest related late reads.
 	firstLate, lastLate time.Time
-	related             int
-	// verdict keeps its Episodes when it ends. lastSlow is when the member last deserved it.
+	relatedReads        int
+	// verdict keeps its Episodes when it ends. lastSlow is when the member was last found slow.
 	verdict  state.Slowness
 	lastSlow time.Time
 }
 
-func heartbeat(c *state.Cluster) time.Duration {
+func heartbeatInterval(c *state.Cluster) time.Duration {
 	return max(member.HeartbeatInterval(c.Object), 100*time.Millisecond)
 }
 
-// readOf judges the read through a member. It is late if it takes one and a half heartbeats longer than the member's
+// judgeRead decides whether a read was late. It is if it takes one and a half heartbeats longer than the member's
 // fastest, of which two heartbeats count as distance. A member that starts, stops, defragments or installs a snapshot
 // is not judged, nor is one that waits for an election, nor any while the operator has them hash their data.
-func (l *latency) readOf(c *state.Cluster, m state.Member) readResult {
-	p, known := m.Probe, l.members[m.ID]
+func (h *History) judgeRead(c *state.Cluster, m state.Member) readResult {
+	p, known := m.Probe, h.members[m.ID]
 	r := readResult{at: c.Now, took: p.ReadTime, ping: p.PingTime, alive: p.Alive()}
 	if m.Pod == nil || !m.Pod.Served || m.Pod.Terminating || m.Defragmentation.Running || m.Process.Busy != "" ||
 		known.figures.load.Busy || c.Etcd.Hashing || !c.Etcd.Serving && c.Etcd.Leader == 0 && !p.Late {
 		return r
 	}
-	distance := 2 * heartbeat(c)
+	distance := 2 * heartbeatInterval(c)
 	for _, before := range known.reads {
 		distance = min(distance, cmp.Or(before.took, distance))
 	}
 	failed := p.Late || p.Stalled || p.Answered && (c.Etcd.ReadLate || p.Leader == 0)
-	if r.late = failed || max(r.took, r.ping) >= distance+3*heartbeat(c)/2; l.slowestDisk(c.Etcd.Leader) {
+	if r.late = failed || max(r.took, r.ping) >= distance+3*heartbeatInterval(c)/2; h.hasSlowestDisk(c.Etcd.Leader) {
 		r.late = m.ID == c.Etcd.Leader // all members wait for the leader's disk
 	}
 	return r
 }
 
-// add records the read of an observation that lasted so long. Under a slow leader, a single one can last as long as a
+// addRead records the read of an observation. Under a slow leader, a single observation can last as long as a
 // burst of the fault, and that time is no gap between late reads.
-func (m *memberLatency) add(r readResult, lasted time.Duration) {
+func (m *memberHistory) addRead(r readResult, lasted time.Duration) {
 	m.reads = append(slices.DeleteFunc(slices.Clone(m.reads), func(old readResult) bool {
 		return r.at.Sub(old.at) > lateWindow
 	}), r)
@@ -84,15 +84,15 @@ func (m *memberLatency) add(r readResult, lasted time.Duration) {
 	}
 	if r.late {
 		if gap := r.at.Sub(m.lastLate); gap > calmGap || gap > quietGap && !m.verdict.Outlier {
-			m.firstLate, m.related = r.at, 0
+			m.firstLate, m.relatedReads = r.at, 0
 		}
-		m.lastLate, m.related = r.at.Add(min(lasted, quietGap)), m.related+1
+		m.lastLate, m.relatedReads = r.at.Add(min(lasted, quietGap)), m.relatedReads+1
 	}
 }
 
 // lateTime adds up the time from each late read to the next read. It is zero unless the member showed signs of life
 // meanwhile: one that is down, or that only the operator cannot reach, is not slow.
-func (m memberLatency) lateTime() time.Duration {
+func (m memberHistory) lateTime() time.Duration {
 	total, signs := time.Duration(0), 0
 	for i, r := range m.reads {
 		if r.late {
@@ -108,55 +108,57 @@ func (m memberLatency) lateTime() time.Duration {
 	return total
 }
 
-func (l *latency) majority(holds func(memberLatency) bool) bool {
-	return l.count(holds) >= quorum.Majority(len(l.members))
+func (h *History) holdsForMajority(holds func(memberHistory) bool) bool {
+	return h.countMembers(holds) >= quorum.Majority(len(h.members))
 }
 
-// judge adds the observation, and renews the verdicts.
-func (l *latency) judge(c *state.Cluster, now time.Time) {
-	replaced := c.Etcd.Leader != 0 && c.Etcd.Leader != l.leader
-	l.leader = cmp.Or(c.Etcd.Leader, l.leader)
+// Judge adds the reads of an observation that ended at now, and updates the verdicts.
+func (h *History) Judge(c *state.Cluster, now time.Time) {
+	replaced := c.Etcd.Leader != 0 && c.Etcd.Leader != h.leader
+	h.leader = cmp.Or(c.Etcd.Leader, h.leader)
 	for _, m := range c.Voters() {
-		known, r := l.members[m.ID], l.readOf(c, m)
+		known, r := h.members[m.ID], h.judgeRead(c, m)
 		known.figures.ownReads += float64(m.Probe.Reads)
-		known.add(r, now.Sub(c.Now))
-		l.members[m.ID] = known
+		known.addRead(r, now.Sub(c.Now))
+		h.members[m.ID] = known
 	}
 	if replaced {
-		l.forgetLateReads()
+		h.forgetLateReads()
 	}
 	for _, m := range c.Voters() {
-		l.members[m.ID] = l.judgeMember(c, m)
+		h.members[m.ID] = h.judgeMember(c, m)
 	}
-	l.judgeMajority(c)
+	h.judgeMajority(c)
 }
 
-// forgetLateReads follows a change of the leader, for which any read may have waited. The latest reads have not, if a
-// majority of them was prompt.
-func (l *latency) forgetLateReads() {
-	kept := state.OneIf(l.majority(func(m memberLatency) bool { return m.latest().took > 0 && !m.latest().late }))
-	for _, m := range l.members {
+// forgetLateReads runs after a leader change, because any read may have waited for the former leader. It keeps the
+// latest reads if a majority of them was prompt.
+func (h *History) forgetLateReads() {
+	kept := state.OneIf(h.holdsForMajority(func(m memberHistory) bool {
+		return m.latestRead().took > 0 && !m.latestRead().late
+	}))
+	for _, m := range h.members {
 		for i := range len(m.reads) - kept {
 			m.reads[i].late = false
 		}
 	}
 }
 
-func (m memberLatency) latest() readResult { return m.reads[len(m.reads)-1] }
+func (m memberHistory) latestRead() readResult { return m.reads[len(m.reads)-1] }
 
-func (l *latency) judgeMember(c *state.Cluster, m state.Member) memberLatency {
-	known := l.members[m.ID]
+func (h *History) judgeMember(c *state.Cluster, m state.Member) memberHistory {
+	known := h.members[m.ID]
 	v, late, calm := &known.verdict, known.lateTime(), c.Now.Sub(known.lastSlow)
-	v.LateNow = known.latest().late && l.majority(func(other memberLatency) bool {
-		return 3*other.lateTime() < late && other.latest().alive
+	v.LateNow = known.latestRead().late && h.holdsForMajority(func(other memberHistory) bool {
+		return 3*other.lateTime() < late && other.latestRead().alive
 	})
 	switch {
-	case v.LateNow && late >= slowShare && (v.Outlier || known.related >= outlierReads):
-		l.markOutlier(c.Now, m, v)
-		if known.lastSlow = c.Now; l.suspicion.member == m.ID {
-			l.suspicion = suspicion{}
+	case v.LateNow && late >= slowShare && (v.Outlier || known.relatedReads >= outlierReads):
+		h.markOutlier(c.Now, m, v)
+		if known.lastSlow = c.Now; h.suspicion.member == m.ID {
+			h.suspicion = suspicion{}
 		}
-	case v.Outlier && !v.Recovering && (m.Health != state.Healthy || late >= slowShare && known.latest().late):
+	case v.Outlier && !v.Recovering && (m.Health != state.Healthy || late >= slowShare && known.latestRead().late):
 		known.lastSlow = c.Now // it is down, or the others wait for it
 	case calm >= relapseTime:
 		*v = state.Slowness{}
@@ -168,17 +170,17 @@ func (l *latency) judgeMember(c *state.Cluster, m state.Member) memberLatency {
 }
 
 // markOutlier begins or continues an episode. Its first figures may be from before the fault, so it corrects the cause.
-func (l *latency) markOutlier(now time.Time, m state.Member, v *state.Slowness) {
+func (h *History) markOutlier(now time.Time, m state.Member, v *state.Slowness) {
 	if !v.Outlier || v.Recovering {
 		v.Cause, v.Outlier, v.Episodes = "", true, v.Episodes+1
 	}
-	open := v.Cause == v1alpha1.SlowUnknown || m.Pod.Clients != "" && now.Sub(l.members[m.ID].firstLate) < lateWindow
-	if cause, evidence := l.cause(m); v.Cause == "" || open && cause != v.Cause && cause != v1alpha1.SlowUnknown {
-		v.Cause, v.Detail = cause, l.members[m.ID].symptom()+". It "+evidence
+	open := v.Cause == v1alpha1.SlowUnknown || m.Pod.Clients != "" && now.Sub(h.members[m.ID].firstLate) < lateWindow
+	if cause, evidence := h.findCause(m); v.Cause == "" || open && cause != v.Cause && cause != v1alpha1.SlowUnknown {
+		v.Cause, v.Detail = cause, h.members[m.ID].describeSymptom()+". It "+evidence
 	}
 }
 
-// suspicion is of a leader; see state.Slowness.Suspected. It is remembered for an hour, in which no other member is
+// suspicion records a suspected leader; see state.Slowness.Suspected. For an hour, no other member is
 // suspected. It ends with its symptom, unless the symptom came back when the member led again.
 type suspicion struct {
 	member          uint64
@@ -186,39 +188,39 @@ type suspicion struct {
 	ended, relapsed bool
 }
 
-func (s suspicion) holds(id uint64) bool { return s.member == id && !s.ended }
+func (s suspicion) appliesTo(id uint64) bool { return s.member == id && !s.ended }
 
 // judgeMajority handles late reads through most members. If the followers have no problem of their own, the leader may
 // be the cause. A suspicion that is not confirmed is not repeated during the same slowdown.
-func (l *latency) judgeMajority(c *state.Cluster) {
+func (h *History) judgeMajority(c *state.Cluster) {
 	lateFor := func(share time.Duration) bool {
-		return l.majority(func(m memberLatency) bool { return m.lateTime() >= share && !m.verdict.Outlier })
+		return h.holdsForMajority(func(m memberHistory) bool { return m.lateTime() >= share && !m.verdict.Outlier })
 	}
-	s, quiet := &l.suspicion, !l.lateWithin(c.Now, quietGap)
+	s, quiet := &h.suspicion, !h.hadLateReadWithin(c.Now, quietGap)
 	s.ended = s.ended || !s.relapsed && quiet
 	switch {
 	case s.member != 0 && c.Now.Sub(s.since) >= time.Hour:
 		*s = suspicion{}
 	case !lateFor(suspectShare):
-		l.shared = state.Slowness{}
-	case l.shared.Cause != "", quiet:
-	case (s.member == 0 || s.member == l.leader && s.ended) && l.followersAreFine(c) &&
-		l.majority(func(m memberLatency) bool { return m.related >= suspectReads }):
-		*s = suspicion{member: l.leader, since: c.Now, relapsed: s.member != 0}
+		h.shared = state.Slowness{}
+	case h.shared.Cause != "", quiet:
+	case (s.member == 0 || s.member == h.leader && s.ended) && h.followersAreFine(c) &&
+		h.holdsForMajority(func(m memberHistory) bool { return m.relatedReads >= suspectReads }):
+		*s = suspicion{member: h.leader, since: c.Now, relapsed: s.member != 0}
 	case lateFor(sharedShare):
-		l.shared = l.explainShared(c)
+		h.shared = h.explainSharedSlowness(c)
 	}
 }
 
-// slowness is the verdict on a member.
-func (l *latency) slowness(now time.Time, id uint64) state.Slowness {
-	m, isVoter := l.members[id]
+// verdictOn returns an outlier's own verdict, and the shared verdict for any other voter.
+func (h *History) verdictOn(now time.Time, id uint64) state.Slowness {
+	m, isVoter := h.members[id]
 	v := m.verdict
 	switch {
 	case !v.Outlier && isVoter:
-		v = l.shared
-		v.Suspected = l.suspicion.holds(id)
-	case now.Sub(m.lastLate) < quietGap && !v.Recovering && m.figures.unused < quietGap:
+		v = h.shared
+		v.Suspected = h.suspicion.appliesTo(id)
+	case now.Sub(m.lastLate) < quietGap && !v.Recovering && m.figures.withoutClients < quietGap:
 		v.Failing = m.lastLate.Sub(m.firstLate)
 	}
 	return v
