@@ -159,7 +159,7 @@ func TestAdvice_NoRoomToDefragment(t *testing.T) {
 		w := tight(t, growingTo("8Gi"))
 		w.fillQuota(1600 * mib)
 		w.compactByHand()
-		w.follow(advice.Follows(t, reasons.RaiseMaxSizeAnd), w.editing(growingTo("16Gi"), sized("16Gi")))
+		w.follow(advice.Follows(t, reasons.RaiseMaxSizeAndSize), w.editing(growingTo("16Gi"), sized("16Gi")))
 	})
 	t.Run("at rest", func(t *testing.T) {
 		w := tight(t, compacting("1h"), defragmentingOnlyMember)

@@ -16,7 +16,6 @@ var (
 	RemoveRestoreToRecover     = action("To recover from the remaining volumes instead, remove spec.restore")
 	BringBackOrSeePlan         = action("Bring one of them back, or see the plan to %s: kubectl quorate recover %s -n %s")
 	ApprovalUsed               = action("This approval has already been used, and applies only once")
-	CompleteApproval           = action("To complete the approval%s")
 	WakeToInspect              = action("Remove spec.hibernated so that the operator can check it")
 	RecreateRecordOrStartEmpty = action("Recreate it as it was, or, to start an empty cluster, delete the ConfigMap %s")
 	DeleteUnattachablePVC      = action("If no node can attach both volumes, delete the PVC %s, which will be recreated")
@@ -74,6 +73,8 @@ var (
 		"you approve it, or run kubectl quorate recover %s -n %s")
 	ConfirmMissing = action(
 		", and list in spec.recovery.confirmMissing the members that must never run again: %s")
+	CompleteApproval = action(
+		"To complete the approval, list in spec.recovery.confirmMissing the members that must never run again: %s")
 	ReviewReboundPlan = action("Keep the PVCs, and once they have been inspected, review the plan: kubectl quorate " +
 		"recover %s -n %s")
 	UndoOrCancelRecovery = action("Undo that change without deleting any PVC, or cancel the recovery: remove " +

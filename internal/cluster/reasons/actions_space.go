@@ -27,7 +27,7 @@ var (
 	ShrinkOrRaise                    = action("Delete data, compact and defragment, or raise %s")
 	RaiseSize                        = action("raise storage.size")
 	BeyondSize                       = action("%s to more than %s")
-	RaiseMaxSizeAnd                  = action("raise storage.maxSize and %s")
+	RaiseMaxSizeAndSize              = action("raise storage.maxSize and storage.size")
 	LetVolumesGrow                   = action("%s, or set storage.maxSize to let volumes grow automatically")
 	RaiseReachedMaxSize              = action("raise storage.maxSize, which the volumes have reached")
 

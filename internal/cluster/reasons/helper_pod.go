@@ -1,10 +1,6 @@
 package reasons
 
-import (
-	"strings"
-
-	"k8s.io/apimachinery/pkg/api/resource"
-)
+import "k8s.io/apimachinery/pkg/api/resource"
 
 // ForHelper adapts a problem, which may be nil, to a Pod of the cluster that is not a member. The causes are the same,
 // but spec.helperPods fixes some of them, where a member's action would name spec.podTemplate.
@@ -22,16 +18,17 @@ func ForHelper(p *Problem, cluster string) *Problem {
 		}
 	case PolicyViolated:
 		adapted.Action = MakeHelperPodsComply.With(cluster)
-	case NoRoom, NodeOutOfMemory:
+	case NoRoom:
+		adapted.Action = SetHelperRequests.With(cluster)
+	case NodeOutOfMemory:
+		adapted.Message = "the Pod was OOM-killed because its node ran out of memory"
 		adapted.Action = SetHelperRequests.With(cluster)
 	case OutOfMemory:
+		adapted.Message = "the Pod was OOM-killed at its memory limit of " + p.Subject
 		if limit, err := resource.ParseQuantity(p.Subject); err == nil {
 			limit.Add(limit)
 			adapted.Action = RaiseHelperMemory.With(cluster, limit.String())
 		}
-	}
-	if rest, found := strings.CutPrefix(p.Message, "etcd was OOM-killed"); found {
-		adapted.Message = "the Pod was OOM-killed" + rest
 	}
 	return &adapted
 }

@@ -101,7 +101,8 @@ func Words() []string {
 // Corruption is the subject of the problems that an alarm about corrupt data causes.
 const Corruption = "CORRUPT"
 
-// AddedByHand is why a voter is missing from a recovery, if the operator did not add it.
+// AddedByHand is why a voter is missing from a recovery, if the operator did not add it. Do not reword it: it is a
+// stored value, which the operator and the plugin compare.
 const AddedByHand = "it was added by hand"
 
 // Page returns the runbook for a condition, such as docs/runbooks/member-lost.md#memberlost, or "" if it has none.

@@ -214,15 +214,24 @@ type UnmanagedMember struct {
 	Learner  bool
 }
 
-// String is the member's ID and peer URLs, in the form that ParseUnmanaged reads.
+// String describes the member in a message.
 func (m UnmanagedMember) String() string {
 	return fmt.Sprintf("%x at %s", m.ID, strings.Join(m.PeerURLs, ","))
 }
 
-// ParseUnmanaged reads a list of voters that are separated by "; ". It skips what it cannot read.
-func ParseUnmanaged(list string) []UnmanagedMember {
+// EncodeUnmanaged returns the subject of an UnmanagedMember wait. It is a stored format, so it does not use String.
+func EncodeUnmanaged(voters []UnmanagedMember) string {
+	entries := make([]string, len(voters))
+	for i, m := range voters {
+		entries[i] = strconv.FormatUint(m.ID, 16) + " at " + strings.Join(m.PeerURLs, ",")
+	}
+	return strings.Join(entries, "; ")
+}
+
+// DecodeUnmanaged reverses EncodeUnmanaged. It skips entries that it cannot read.
+func DecodeUnmanaged(subject string) []UnmanagedMember {
 	var members []UnmanagedMember
-	for text := range strings.SplitSeq(list, "; ") {
+	for text := range strings.SplitSeq(subject, "; ") {
 		hex, urls, _ := strings.Cut(text, " at ")
 		if id, err := strconv.ParseUint(hex, 16, 64); err == nil {
 			members = append(members, UnmanagedMember{ID: id, PeerURLs: strings.Split(urls, ",")})

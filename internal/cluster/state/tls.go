@@ -72,6 +72,8 @@ type CAState struct {
 	Exists, Recorded bool
 	// Problem says what is wrong with a Secret that exists but cannot be read.
 	Problem string
+	// Foreign means that the Secret has another controller, and Terminating that it is being deleted. Both are a Problem.
+	Foreign, Terminating bool
 	// Signer signs the certificates in use.
 	Signer CA
 	// Next will replace the signer; nil if no rotation is in progress.
@@ -126,6 +128,8 @@ type Certificate struct {
 	// Exists reports whether it can be read. Problem says why it cannot, or that it belongs to something else.
 	Exists  bool
 	Problem string
+	// Foreign means that the Secret has another controller.
+	Foreign bool
 	// Fingerprint of the certificate, and its common name.
 	Fingerprint, CommonName string
 	// Hosts are its DNS names and IP addresses.

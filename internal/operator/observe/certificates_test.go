@@ -95,6 +95,9 @@ func TestCertificate_States(t *testing.T) {
 			kept := kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSManaged), statetest.Now)
 			got := observedTLS(t, kept.Cluster, kept.Objects(tc.change(t, kept)))
 			cert := got.Certificates[state.ServerCertificate]
+			if cert.Foreign != (tc.problem == certs.BelongsToOther) {
+				t.Errorf("foreign %t", cert.Foreign)
+			}
 			if cert.Exists != tc.exists || !strings.Contains(cert.Problem, tc.problem) || !strings.Contains(cert.Differs, tc.differs) ||
 				(cert.Problem == "") != (tc.problem == "") || (cert.Differs == "") != (tc.differs == "") {
 				t.Errorf("exists %t, problem %q, differs %q", cert.Exists, cert.Problem, cert.Differs)

@@ -29,7 +29,7 @@ func (o *Observer) remember(c *state.Cluster, secrets secretsByName) {
 			continue
 		}
 		last, known := o.LastPublished(c, name)
-		if !known || cert.Problem == certs.BelongsToOther {
+		if !known || cert.Foreign {
 			continue
 		}
 		parsed, err := pki.ParsePair(last)

@@ -126,7 +126,10 @@ func observeCA(c *state.Cluster, secrets secretsByName, side state.Side) state.C
 	a, err := certs.ParseCA(s)
 	switch {
 	case unreliable(c, s) != "":
-		return state.CAState{Exists: true, Problem: unreliable(c, s)}
+		return state.CAState{
+			Exists: true, Problem: unreliable(c, s),
+			Foreign: hasOtherController(c, s), Terminating: s.DeletionTimestamp != nil,
+		}
 	case err != nil:
 		return state.CAState{Exists: true, Problem: err.Error()}
 	}
@@ -136,14 +139,19 @@ func observeCA(c *state.Cluster, secrets secretsByName, side state.Side) state.C
 // unreliable says why the object cannot be relied on: another object controls it, or it is being deleted. It is empty
 // otherwise. An object without a controller was left by a predecessor, and is fine.
 func unreliable(c *state.Cluster, obj client.Object) string {
-	switch owner := metav1.GetControllerOf(obj); {
-	case owner != nil && owner.UID != c.Object.UID:
+	switch {
+	case hasOtherController(c, obj):
 		return certs.BelongsToOther
 	case obj.GetDeletionTimestamp() != nil:
 		return certs.BeingDeleted
 	default:
 		return ""
 	}
+}
+
+func hasOtherController(c *state.Cluster, obj client.Object) bool {
+	owner := metav1.GetControllerOf(obj)
+	return owner != nil && owner.UID != c.Object.UID
 }
 
 func readTrusts(ctx context.Context, reader client.Reader, c *state.Cluster, t *state.TLS) error {
@@ -184,7 +192,7 @@ func certificate(
 	pair, cert, bundle, err := certs.CertificateIn(s)
 	switch {
 	case unreliable(c, s) != "":
-		out.Problem = unreliable(c, s)
+		out.Problem, out.Foreign = unreliable(c, s), hasOtherController(c, s)
 		return out
 	case err != nil:
 		out.Problem = err.Error()

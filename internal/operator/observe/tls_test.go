@@ -172,6 +172,9 @@ func TestTLS_CAStates(t *testing.T) {
 			kept := kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSManaged), statetest.Now)
 			got := observedTLS(t, kept.Cluster, kept.Objects(tc.change))
 			a := got.Peer
+			if a.Foreign != (tc.problem == certs.BelongsToOther) || a.Terminating != (tc.problem == certs.BeingDeleted) {
+				t.Errorf("foreign %t, terminating %t", a.Foreign, a.Terminating)
+			}
 			if a.Exists != tc.exists || a.Recorded != tc.recorded || a.Signer.Key != tc.key || a.Problem != tc.problem {
 				t.Errorf("exists %t, recorded %t, key %t, problem %q", a.Exists, a.Recorded, a.Signer.Key, a.Problem)
 			}

@@ -37,7 +37,7 @@ func (a *answers) askOwnLists(ctx context.Context, pods []state.Pod, clients map
 // member that restarts without a quorum answers nothing, so then those that the status reports still count.
 func addedByHand(c *state.Cluster, ownLists []etcd.Member) []state.UnmanagedMember {
 	if w := c.Reported(v1alpha1.ReasonUnmanagedMember); len(ownLists) == 0 && w != nil {
-		return state.ParseUnmanaged(ptr.Deref(w.Subject, ""))
+		return state.DecodeUnmanaged(ptr.Deref(w.Subject, ""))
 	}
 	known := slices.Clone(c.Latch.Launched)
 	for _, in := range records.LatchMembers(c.Object, *c.Latch) {

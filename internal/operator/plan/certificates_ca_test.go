@@ -76,14 +76,18 @@ func TestCertificates_CA_Create(t *testing.T) {
 			blocked: []string{"CertificateProblem: demo-peer-ca", "RotatingCA of demo-2: demo-0, demo-1"},
 		},
 		"not while a Secret of that name has another owner": {
-			cluster: bootstrap().DamageCA(state.PeerSide, certs.BelongsToOther), absent: noChange,
+			cluster: bootstrap().DamageCA(state.PeerSide, certs.BelongsToOther).
+				Record(state.PeerSide, func(a *state.CAState) { a.Foreign = true }),
+			absent: noChange,
 			blocked: []string{
 				"OwnershipConflict with action: demo-peer-ca", "Bootstrapping of demo-0", "Bootstrapping of demo-1",
 				"Bootstrapping of demo-2", "Bootstrapping: demo-0",
 			},
 		},
 		"not while its Secret is being deleted, which needs no user action": {
-			cluster: bootstrap().DamageCA(state.PeerSide, certs.BeingDeleted), absent: noChange,
+			cluster: bootstrap().DamageCA(state.PeerSide, certs.BeingDeleted).
+				Record(state.PeerSide, func(a *state.CAState) { a.Terminating = true }),
+			absent: noChange,
 			blocked: []string{
 				"CertificateProblem with action: demo-peer-ca", "Bootstrapping of demo-0", "Bootstrapping of demo-1",
 				"Bootstrapping of demo-2", "Bootstrapping: demo-0",

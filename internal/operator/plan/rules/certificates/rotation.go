@@ -74,12 +74,12 @@ func CheckRenewedCA(c *state.Cluster, report planner.Reporter) {
 func establishCA(w *planner.Planner, side state.Side, a state.CAState) {
 	c := w.Cluster
 	t, name := c.TLS, certs.CAName(c.Object.Name, side)
-	switch a.Problem {
-	case certs.BelongsToOther:
+	switch {
+	case a.Foreign:
 		w.Report(reasons.Wait(v1alpha1.ReasonOwnershipConflict, "Secret "+name+" "+a.Problem).
 			Do(reasons.DeleteOrRenameSecret).Blocking(planner.Creation | planner.Revival))
 		return
-	case certs.BeingDeleted:
+	case a.Terminating:
 		w.Report(reasons.Wait(v1alpha1.ReasonCertificateProblem, "Secret "+name+" "+a.Problem).
 			Blocking(planner.Creation | planner.Revival))
 		return

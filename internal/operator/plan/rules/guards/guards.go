@@ -180,8 +180,8 @@ func UnmanagedMember(w *planner.Planner) {
 	if !c.Etcd.Listed && !c.Etcd.Serving {
 		// The subject lets a later observation know them, when no member answers any more.
 		w.Report(reasons.Wait(v1alpha1.ReasonUnmanagedMember, "voters that were added by hand count toward the quorum, "+
-			"which etcd has lost: "+state.Abbreviate(list)).About(strings.Join(list, "; ")).Do(health.OutvotedAdvice(c)).Brief().
-			Blocking(planner.Membership | planner.Cleanup))
+			"which etcd has lost: "+state.Abbreviate(list)).About(state.EncodeUnmanaged(c.Etcd.Unmanaged)).
+			Do(health.OutvotedAdvice(c)).Brief().Blocking(planner.Membership | planner.Cleanup))
 		return
 	}
 	w.Report(reasons.Wait(v1alpha1.ReasonUnmanagedMember,

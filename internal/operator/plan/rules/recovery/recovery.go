@@ -90,14 +90,14 @@ func beginIfApproved(w *planner.Planner, offered state.QuorumLoss) {
 	case consent == nil && (loss.Rebound() || !c.Formed()):
 		reportLoss(w, loss, reasons.AcceptPlan.With(c.Object.Name, c.Object.Namespace))
 	case consent == nil:
-		reportLoss(w, loss, reasons.BringBackOrApprove.With(loss.ID, unconfirmedAdvice(loss, nil)))
+		reportLoss(w, loss, reasons.BringBackOrApprove.With(loss.ID, unconfirmedAdvice(loss)))
 	case !agreed:
 		reportLoss(w, loss, reasons.ReviewOtherLoss.With(consent.QuorumLossID, loss.ID, c.Object.Name, c.Object.Namespace))
 	case slices.ContainsFunc(c.Reseeds, func(r *state.Reseed) bool { return r.ID() == loss.ID }):
 		reportLoss(w, loss, reasons.ApprovalUsed)
 	case len(unconfirmedMembers(loss, consent.ConfirmMissing)) > 0:
-		rest := unconfirmedAdvice(loss, consent.ConfirmMissing).String()
-		reportLoss(w, loss, reasons.CompleteApproval.With(strings.Replace(rest, " and", "", 1)))
+		names := unconfirmedMembers(loss, consent.ConfirmMissing)
+		reportLoss(w, loss, reasons.CompleteApproval.With(strings.Join(names, ", ")))
 	case loss.Uninspected && c.OperatorImage == "":
 		reportLoss(w, loss, reasons.SetImageFlagToInspect)
 	case loss.Uninspected: // HandleReboundVolumes stops the members first
@@ -146,8 +146,8 @@ func unconfirmedMembers(loss state.QuorumLoss, confirmed []string) []string {
 	return names
 }
 
-func unconfirmedAdvice(loss state.QuorumLoss, confirmed []string) reasons.Action {
-	names := unconfirmedMembers(loss, confirmed)
+func unconfirmedAdvice(loss state.QuorumLoss) reasons.Action {
+	names := unconfirmedMembers(loss, nil)
 	if len(names) == 0 {
 		return reasons.NoAction
 	}

@@ -3,7 +3,6 @@ package space
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -17,11 +16,11 @@ import (
 // size.
 func largerVolumesAdvice(c *state.Cluster) reasons.Action {
 	advice := reasons.RaiseSize
+	if limit := volumes.MaxSize(c); limit > 0 && limit <= sizing.CommonVolumeSize(c) {
+		advice = reasons.RaiseMaxSizeAndSize
+	}
 	if present := sizing.CommonVolumeSize(c); present > volumes.SpecSize(c) {
 		advice = reasons.BeyondSize.With(advice, state.FormatBytes(present))
-	}
-	if limit := volumes.MaxSize(c); limit > 0 && limit <= sizing.CommonVolumeSize(c) {
-		advice = reasons.RaiseMaxSizeAnd.With(strings.TrimPrefix(advice.String(), "raise "))
 	}
 	return advice
 }
