@@ -51,7 +51,7 @@ func ParseAlarm(problem string) (a Alarm, is bool) {
 	for _, word := range strings.Fields(problem) {
 		switch field, value, _ := strings.Cut(word, ":"); field {
 		case "memberID":
-			a.ID, _ = strconv.ParseUint(value, 10, 64) // 0 stands for a member that is not known
+			a.ID, _ = strconv.ParseUint(value, 10, 64) // 0 means an unknown member
 		case "alarm":
 			a.Type = value
 		}

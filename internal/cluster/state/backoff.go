@@ -5,7 +5,7 @@ import "time"
 const (
 	// longestBackoff limits the wait between two attempts.
 	longestBackoff = 24 * time.Hour
-	// backoffMemory is after how long without an attempt the next one counts as the first again.
+	// backoffMemory is the time without an attempt after which the count starts over.
 	backoffMemory = 3 * longestBackoff
 )
 
@@ -51,7 +51,7 @@ func (b Backoff) Next(now time.Time, target string) Backoff {
 	return next
 }
 
-// Longest returns the record with the longest wait, for an attempt that did harm or no good.
+// Longest returns the record with the longest wait, for an attempt that was harmful or did not help.
 func (b Backoff) Longest(first time.Duration) Backoff {
 	for b.Ends(first).Sub(b.At) < longestBackoff {
 		b.Count++

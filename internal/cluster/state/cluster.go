@@ -4,14 +4,12 @@
 package state
 
 import (
-	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -52,7 +50,8 @@ type Cluster struct {
 	Spare string
 	// Movable are the members on the Crowded node whose volumes can be attached to Spare.
 	Movable []string
-	// Supplies are by StorageClass. They are only read while a new volume is needed, or etcd does not serve.
+	// Supplies say where new volumes come from, by StorageClass. They are only read while a new volume is needed, or etcd
+	// does not serve.
 	Supplies map[string]Supply
 	// Zones is the number of zones that the nodes have. It is only counted while there is a MajorityZone.
 	Zones int
@@ -72,7 +71,7 @@ type Cluster struct {
 	// Aliases are the names in spec.clientService.aliases. They are only read once the cluster has formed, and before the
 	// consent to a takeover.
 	Aliases []Alias
-	// AliasSlices are the Services for which the cluster has an EndpointSlice, and Routes is where those can lead.
+	// AliasSlices are the Services for which the cluster has an EndpointSlice. Routes are their possible endpoints.
 	AliasSlices []string
 	Routes      Routes
 	// PreviousVolumes are the PVCs that v1alpha1.AnnotationPreviousVolumes names. They are only looked up while the
@@ -89,14 +88,14 @@ type Cluster struct {
 	Inspections []Inspection
 	// Reseeds are the records of approved recoveries and restores.
 	Reseeds []*Reseed
-	// Holder keeps the new volume of one of them attached; nil if there is none.
+	// Holder is the Pod that keeps a reseed's new volume attached; nil if there is none.
 	Holder *Holder
 	// GivenUp are salvage Pods of a recovery whose record was deleted.
 	GivenUp []SeedPod
 	// Restore is what spec.restore selects; nil if it is not set. RestoreProblem is why it could not be resolved.
 	Restore        *Restore
 	RestoreProblem string
-	// RestoreAdvice is what to do about that, unless it says so itself.
+	// RestoreAdvice is the fix for RestoreProblem, unless that message already includes one.
 	RestoreAdvice reasons.Action
 	// Source is what is known about the etcd that the cluster takes over; nil if there is none.
 	Source *TakeoverSource
@@ -201,7 +200,7 @@ type Etcd struct {
 
 // VersionStall is a cluster version that stays undecided although all members are healthy.
 type VersionStall struct {
-	// Since is when that began under the current leader; zero if it is not so now.
+	// Since is when the stall began under the current leader; zero if there is no stall now.
 	Since time.Time
 	// Leaders are the members that have led meanwhile, in that order.
 	Leaders []uint64
@@ -240,65 +239,6 @@ func DecodeUnmanaged(subject string) []UnmanagedMember {
 	return members
 }
 
-// Leftovers are objects that belong to no member.
-type Leftovers struct {
-	// Pods of removed members and of earlier generations.
-	Pods []Pod
-	// Volumes that are retired or from an earlier generation. They are never started again.
-	Volumes []Volume
-	// Foreign are objects that carry the cluster's label or name but belong to something else, such as a predecessor with
-	// the same name that is being deleted. The operator never uses them, and waits until they are deleted.
-	Foreign []ForeignObject
-	// Copies are the foreign Pods that belong to the members of a cluster in another namespace.
-	Copies []CopiedPod
-}
-
-// CopiedPod is a member's Pod that a tool has restored into another namespace.
-type CopiedPod struct {
-	Name string
-	UID  types.UID
-	// From is the original's namespace.
-	From        string
-	Terminating bool
-	// Initializing reports whether an init container has yet to finish. Velero restores files meanwhile.
-	Initializing bool
-}
-
-// ForeignObject carries the cluster's label or name, but is not used by it.
-type ForeignObject struct {
-	Kind string
-	Name string
-	// Problem says what is wrong with one of the cluster's own objects; empty if the object belongs to something else.
-	Problem string
-}
-
-func (o ForeignObject) String() string {
-	if o.Problem == "" {
-		return o.Kind + " " + o.Name
-	}
-	return o.Kind + " " + o.Name + " (" + o.Problem + ")"
-}
-
-// Node is the part of a Kubernetes node that the planner needs.
-type Node struct {
-	// Zone is its label topology.kubernetes.io/zone.
-	Zone  string
-	Ready bool
-	// NotReadySince is when the node stopped being ready, or when this operator first saw that, whichever is later. It is
-	// zero if the node is ready or the time is unknown.
-	NotReadySince time.Time
-	// ReadySince is when it last became ready; zero if it is not ready.
-	ReadySince time.Time
-	// OutOfService reports whether the node has the taint node.kubernetes.io/out-of-service, with which an administrator
-	// confirms that nothing runs there anymore.
-	OutOfService bool
-	// Unschedulable reports whether the node is cordoned, or an autoscaler is about to remove it.
-	Unschedulable bool
-	// Repels reports whether it has a taint that the members do not tolerate, other than those that Kubernetes sets and
-	// removes by itself (node.kubernetes.io/...).
-	Repels bool
-}
-
 // PeerService is the part of the headless peer Service that the planner needs.
 type PeerService struct {
 	// IPv6 reports whether its first IP family is IPv6, in which case members listen on [::].
@@ -315,115 +255,6 @@ type PDB struct {
 	// pending.
 	Observed bool
 }
-
-// Latch records the bootstrap. It is created exclusively before the first Pod and lives as long as the volumes.
-type Latch struct {
-	// UID and ResourceVersion of the object that holds it.
-	UID             types.UID
-	ResourceVersion string
-	// Owner is the UID of the EtcdCluster that owns it; empty with reclaimPolicy Retain.
-	Owner types.UID
-	// Prunable reports whether a tool such as Argo CD may mistake it for one of its own objects and delete it.
-	Prunable bool
-	// Terminating reports whether the object is being deleted.
-	Terminating bool
-	// Generation counts bootstraps: 1, and one more for each that failed before a quorum was ever seen.
-	Generation int64
-	// Since is when this generation began.
-	Since time.Time
-	// Origin says where its first data came from, for the status. It is empty if that is unknown.
-	Origin string
-	// Token is etcd's --initial-cluster-token, unique to this generation.
-	Token string
-	// Size is the number of members that bootstrap starts.
-	Size int
-	// Version is the etcd version that was chosen when the latch was created, or that the members last settled on.
-	Version string
-	// Template is the last one with which a member was healthy for spec.minReadySeconds; see member.Template. It is empty
-	// until a member is healthy. Canaries is zero unless the spec asks for another.
-	Template string
-	Canaries Canaries
-	// LogSince is the earliest minor version, such as "3.6", whose entries may be in the members' logs; empty if unknown.
-	LogSince string
-	// Snapshots are the members that have saved a snapshot since then, so their logs hold no entries from an earlier minor
-	// version.
-	Snapshots []uint64
-	// Saving reports whether etcd's downgrade was enabled only to force snapshots, and no member has been given the lower
-	// minor version since.
-	Saving bool
-	// RaftSnapshot is zero unless a member runs an etcd that can forget its voters.
-	RaftSnapshot RaftSnapshot
-	// StaleVoters are the members that were seen to have forgotten a membership change.
-	StaleVoters []uint64
-	// InitialCluster is etcd's --initial-cluster of this generation.
-	InitialCluster string
-	// Launched are the members whose volume (or Pod, when ephemeral) was created or may have been. Each ID is written here
-	// before the creation. If such a volume is missing, the member has lost its data and must not start empty.
-	Launched []uint64
-	// Learners records the learners that were removed because their data never arrived, until no voter is missing.
-	Learners Backoff
-	// Formed reports whether a quorum of sealed members was ever seen. From then on nothing is bootstrapped again.
-	Formed bool
-	// ClusterID that etcd derives from InitialCluster and Token.
-	ClusterID uint64
-}
-
-// ReclaimPolicy is the policy that the spec asks for, or its default.
-func (c *Cluster) ReclaimPolicy() v1alpha1.ReclaimPolicy {
-	s := c.Object.Spec.Storage
-	if s.Ephemeral != nil {
-		return v1alpha1.ReclaimDelete
-	}
-	return ptr.Deref(s.ReclaimPolicy, v1alpha1.ReclaimRetain)
-}
-
-// Ephemeral reports whether the members keep their data in their Pods.
-func (c *Cluster) Ephemeral() bool { return c.Object.Spec.Storage.Ephemeral != nil }
-
-// Replicas is the number of voters that the spec asks for.
-func (c *Cluster) Replicas() int {
-	return int(ptr.Deref(c.Object.Spec.Replicas, 3))
-}
-
-// MinReady is how long the other voters must have been ready before a rollout stops one.
-func (c *Cluster) MinReady() time.Duration {
-	return time.Duration(ptr.Deref(c.Object.Spec.MinReadySeconds, v1alpha1.DefaultMinReadySeconds)) * time.Second
-}
-
-// Version is the etcd version that the cluster should run: the one in the spec, or else the one chosen at its creation.
-func (c *Cluster) Version() string {
-	switch {
-	case ptr.Deref(c.Object.Spec.Version, "") != "":
-		return *c.Object.Spec.Version
-	case c.Latch != nil && c.Latch.Version != "":
-		return c.Latch.Version
-	default:
-		return cmp.Or(c.formerVersion(), c.DefaultVersion)
-	}
-}
-
-// formerVersion is what a cluster that has lost its latch ran; empty for a new cluster.
-func (c *Cluster) formerVersion() string {
-	if served := c.LastReport().Version; served != "" {
-		return served
-	}
-	for _, m := range c.Members {
-		if m.Volume != nil && m.Volume.Version != "" {
-			return m.Volume.Version
-		}
-	}
-	return ""
-}
-
-// Hibernated reports whether the members should be stopped, with their data kept. A bootstrap finishes first. Ephemeral
-// clusters are never stopped, because their data would be deleted with the Pods.
-func (c *Cluster) Hibernated() bool {
-	return ptr.Deref(c.Object.Spec.Hibernated, false) && c.Formed() && !c.Ephemeral() || c.StoppedForRollBack()
-}
-
-// Formed reports whether a quorum was ever seen. From then on there may be acknowledged data, so nothing is
-// bootstrapped again.
-func (c *Cluster) Formed() bool { return c.Latch != nil && c.Latch.Formed }
 
 // WithoutPeerAddresses is the note about a cluster that cannot have stable peer addresses.
 func WithoutPeerAddresses(why string) string {

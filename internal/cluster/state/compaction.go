@@ -20,7 +20,7 @@ const (
 )
 
 // AlmostFullPercent is how much of its quota any database may use before that requires action. The warning stays until
-// the use is below roomAgainPercent, so that it does not come and go.
+// the usage is below roomAgainPercent, so that it does not flap.
 const (
 	AlmostFullPercent = 80
 	roomAgainPercent  = 75
@@ -71,7 +71,7 @@ func (c *Cluster) retainedRevisions() int64 {
 	return 1
 }
 
-// retentionOf is a number of revisions or a duration, for comparison with another of the same mode.
+// retentionOf returns a number of revisions or a duration. Only retentions of the same mode are comparable.
 func retentionOf(retention string) int64 {
 	if d, err := time.ParseDuration(retention); err == nil {
 		return int64(d)

@@ -38,7 +38,7 @@ func (c *Cluster) ComparesDaily() bool {
 	return slices.ContainsFunc(c.Voters(), affected) && !slices.ContainsFunc(c.Voters(), large)
 }
 
-// AwaitsDefragmentation reports whether the member was stopped for that, and has not been readmitted.
+// AwaitsDefragmentation reports whether the member was stopped for a defragmentation, and may not have clients yet.
 func (m Member) AwaitsDefragmentation() bool {
 	if m.Volume == nil || m.Volume.DefragmentationRestart.Target == "" {
 		return false

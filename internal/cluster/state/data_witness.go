@@ -15,7 +15,7 @@ const OwnLog = "its write-ahead log"
 type DataCheck struct {
 	// Witnesses confirm all or some of the revisions.
 	Witnesses []string
-	// Verified reports whether together they confirm every key, and nothing speaks against the source.
+	// Verified reports whether together they confirm every key, and nothing contradicts the source.
 	Verified bool
 	// UncheckedFrom and UncheckedTo are the first and last revision that no witness covers, or 0.
 	UncheckedFrom, UncheckedTo int64
@@ -111,8 +111,8 @@ func overwrote(a, b DataReport, at int64) bool {
 	return at > b.Committed() && (a.Lineage != "" || a.LastTerm > b.LastTerm)
 }
 
-// support counts what speaks for a against b: the sources that side with it, and checksums over all of its keys, which
-// an archive and a complete log have and a database lacks.
+// support counts the evidence for a against b: the sources that agree with a, and checksums over all of its keys. An
+// archive and a complete log have such checksums, but a database does not.
 func (w witnesses) support(a, b DataReport) int {
 	n := 0
 	if a.Lineage != "" || a.Revision-a.Logged <= 1 {

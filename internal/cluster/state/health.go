@@ -192,8 +192,8 @@ func (m *Member) Wiped() bool {
 	})
 }
 
-// serious drops the errors that do not stop a member from serving. Every member reports every raised alarm, whichever
-// member it is about.
+// serious drops the errors that do not stop a member from serving. Every member reports all active alarms, including
+// those about other members.
 func (c *Cluster) serious(m Member) []string {
 	var list []string
 	for _, e := range m.Probe.Errors {

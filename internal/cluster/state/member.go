@@ -42,8 +42,8 @@ type Member struct {
 	// etcd closes the connection under a lock when the member is removed, and all writes wait for that (rafthttp,
 	// Transport.RemovePeer).
 	PeerStuck time.Duration
-	// SnapshotSince is since when the leader's current attempt to send a learner its data has lasted, at least. It is
-	// zero if there is none.
+	// SnapshotSince is when the operator first saw the leader's current attempt to send this learner a snapshot. It is
+	// zero if there is no such attempt.
 	SnapshotSince time.Time
 	// ShutDown reports whether an etcd that is being stopped for its removal has left both its clients and raft. The
 	// kubelet reports its exit up to 2 s later.
@@ -229,8 +229,8 @@ type Volume struct {
 	Growth Growth
 	// Copies records the temporary files of defragmentations; see Member.Copies.
 	Copies Copies
-	// SlowRestart records the restarts for being slow, and DefragmentationRestart the defragmentations. The second has a
-	// target from a restart until the member may have clients again.
+	// SlowRestart records the restarts for being slow, and DefragmentationRestart the defragmentations. The latter's
+	// Target is set from the restart until the member may have clients again.
 	SlowRestart            Backoff
 	DefragmentationRestart Backoff
 }

@@ -27,7 +27,7 @@ type Hash struct {
 	Compacted int64
 }
 
-// Agreeing is the size of the largest group of voters with equal hashes, without those that an alarm calls corrupt.
+// Agreeing returns the size of the largest group of voters with equal hashes, ignoring those with a corruption alarm.
 func (c *Cluster) Agreeing() int {
 	_, voters := c.largestGroup()
 	return voters

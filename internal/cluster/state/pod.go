@@ -40,9 +40,9 @@ type Pod struct {
 	// Withdrawn because its etcd is about to be stopped.
 	Voter     bool
 	Withdrawn bool
-	// WithdrawnAt is when that was done, if it was done because its member is about to be removed.
+	// WithdrawnAt is when the Pod was withdrawn. It is only set if its member is about to be removed.
 	WithdrawnAt time.Time
-	// HasServiceLabel reports whether it has the label by which its own Service tells it from a terminating Pod.
+	// HasServiceLabel reports whether it has the label by which its own Service distinguishes it from a terminating Pod.
 	HasServiceLabel bool
 	// Drains reports whether its etcd keeps running for a few seconds after it is asked to stop. Pods from earlier
 	// releases do not.
@@ -57,7 +57,7 @@ type Pod struct {
 	Started  bool
 	Retiring bool
 	Surge    bool
-	// Defragmentations is such a record, too; see Member.Defragmentations.
+	// Defragmentations is recorded here only with ephemeral storage; see Member.Defragmentations.
 	Defragmentations Backoff
 	// Unused reports whether no etcd had run on its volume when the Pod was created.
 	Unused bool
@@ -120,8 +120,8 @@ type Pod struct {
 	Ready       bool
 	// Served reports whether the running container has been ready at some time.
 	Served bool
-	// Beside is what, other than etcd, keeps the Pod from being ready, such as an injected sidecar, as Kubernetes reports
-	// it. It is empty if nothing does.
+	// Beside is what keeps the Pod from being ready apart from etcd, such as an injected sidecar. It is empty if
+	// Kubernetes reports nothing.
 	Beside string
 	// NotReadySince is when the Pod stopped being ready, or when this operator first saw that, whichever is later. It is
 	// zero if the Pod is ready or the time is unknown.
@@ -182,7 +182,7 @@ type OOMKill struct {
 	Memory reasons.Memory
 }
 
-// HeldUp returns Beside in parentheses, to append to a sentence.
+// HeldUp returns ReadinessBlocker in parentheses, to append to a sentence.
 func (p *Pod) HeldUp() string {
 	if p.Beside == "" {
 		return ""

@@ -59,7 +59,7 @@ func (m *Member) mayStillHave(w v1alpha1.Wait) bool {
 	switch p := m.Pod; {
 	case p != nil && p.Problem != nil && !p.Problem.Vague:
 		return false
-	case reasons.AboutImage(w.Reason): // a new Pod does not bring the image
+	case reasons.AboutImage(w.Reason): // recreating the Pod does not fix an image pull
 		return p == nil || !p.Running && reasons.MayBeAbout(w, p.Image)
 	case p == nil, p.Terminating, p.Finished, p.Problem != nil, p.LastExit == nil:
 		return false

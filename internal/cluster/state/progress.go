@@ -23,7 +23,7 @@ func (p Process) Hung() bool { return !p.HungSince.IsZero() }
 
 // Milestones names each state that the cluster and its parts are in. Reaching one for the first time is progress.
 //
-// Steps are no measure: an operator that recreates a crashing Pod every minute completes steps and gets nowhere. So a
+// Completed steps do not measure progress: an operator could recreate a crashing Pod every minute forever. So a
 // milestone leaves out whatever changes in such a loop: Pod UIDs, restart counts, and the IDs of members that never
 // became healthy voters.
 func (c *Cluster) Milestones() []string {
@@ -51,13 +51,13 @@ func (c *Cluster) Milestones() []string {
 	return list
 }
 
-// longestLag is the number of bits in a lag that no member survives: the leader sends a snapshot long before.
+// longestLag is the base-2 logarithm of a lag that no member reaches, because the leader sends a snapshot first.
 const longestLag = 32
 
 func (m Member) milestones(committed uint64) []string {
 	var list []string
 	reached := func(what ...any) { list = append(list, fmt.Sprintln(m.Name, what)) }
-	for worse := range m.Health + 1 { // getting worse is no progress
+	for worse := range m.Health + 1 { // include the worse states, so that falling back to one is not progress
 		reached("health", m.Learner, worse, m.Process.Busy)
 	}
 	if p := m.Pod; p != nil {
@@ -72,7 +72,7 @@ func (m Member) milestones(committed uint64) []string {
 		reached("defragmented", m.Defragmentation.Err == "" && !m.Defragmentation.Ended.IsZero())
 	case m.Probe.Answered && m.Probe.Applied < committed:
 		for worse := bits.Len64(committed - m.Probe.Applied); worse <= longestLag; worse++ {
-			reached("lag", worse) // each halving is a milestone, and no doubling
+			reached("lag", worse) // halving the lag reaches a new milestone, but doubling it does not
 		}
 	}
 	return list

@@ -28,7 +28,7 @@ type QuorumLoss struct {
 	AnyVolume bool `json:"anyVolume,omitempty"`
 	// DropLeasedKeys is spec.recovery.leasedKeys at the time of the consent.
 	DropLeasedKeys bool `json:"dropLeasedKeys,omitempty"`
-	// InsteadOf is the Reseed.To of an attempt with another source, which this one ends.
+	// InsteadOf is the Reseed.To of an attempt with another source, which this recovery cancels.
 	InsteadOf string `json:"insteadOf,omitempty"`
 	// Uninspected means that the members still run on rebound volumes, so the newest log is not known yet. No recovery
 	// begins from such a loss.

@@ -73,7 +73,7 @@ func (c *Cluster) SnapshotTask() SnapshotTask {
 	switch {
 	case !unsaved && c.AllVotersHealthy():
 		t.Record = RaftSnapshot{Voters: t.Record.Voters, Count: c.highestSnapshotCount(), FirstSaved: true}
-	case !unsaved, t.Record.FirstSaved && c.Learner() != nil: // its promotion needs another
+	case !unsaved, t.Record.FirstSaved && c.Learner() != nil: // the promotion will need a new snapshot
 	case t.Record.Count > maxPadding:
 		c.forceLargeSnapshot(&t)
 	default:
@@ -184,7 +184,7 @@ func (c *Cluster) padLog(t *SnapshotTask) {
 }
 
 // forceLargeSnapshot lowers the cluster version instead of adding up to a million entries. No member can join
-// meanwhile, so only the first snapshot goes before a change of the size.
+// meanwhile, so only the first snapshot takes priority over scaling.
 func (c *Cluster) forceLargeSnapshot(t *SnapshotTask) {
 	r, enabled := &t.Record, c.DowngradeTarget() != ""
 	otherMinor := func(m Member) bool { return !releases.StaleVoters.Affects(m.Pod.Version) }

@@ -17,7 +17,7 @@ const ArchivePrefix = "archive/"
 
 // DataSource is a volume or an archive from which a recovery could start. Its JSON is part of a stored format.
 type DataSource struct {
-	// Name is that of v1alpha1.RecoverySource.
+	// Name is the source's name in v1alpha1.RecoverySource.
 	Name  string               `json:"name"`
 	State v1alpha1.SourceState `json:"state"`
 	// Reason says why it cannot be used, or what else the user should know.
@@ -32,7 +32,7 @@ type DataSource struct {
 	Leased   int       `json:"leased,omitempty"`
 	Content  string    `json:"content,omitempty"`
 	Time     time.Time `json:"time,omitzero"`
-	// Size and Minor are, too. They decide whether the new cluster can take the data, which is no fault of the source.
+	// Size and Minor also come from the DataReport. They decide whether the new cluster can hold and open the data.
 	Size  int64  `json:"size,omitempty"`
 	Minor string `json:"minor,omitempty"`
 	// EndedBy names the rollback or recovery that replaced its cluster; empty for the latest history.

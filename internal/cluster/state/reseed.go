@@ -35,7 +35,7 @@ type Reseed struct {
 
 	// Volume of the new cluster, which is seeded with the data; nil when there is none yet.
 	Volume *Volume
-	// SeedPod is the Pod that does it; nil when there is none.
+	// SeedPod is the Pod that seeds Volume; nil when there is none.
 	SeedPod *SeedPod
 	// Former are the lost cluster's volumes that are not yet marked as kept, after the latch has switched to the new
 	// cluster.

@@ -9,10 +9,11 @@ import (
 // Slowness says that reads through a member are late or fail. It is separate from Health, and takes no part in quorum
 // arithmetic. The zero value means that the member is not known to be slow.
 type Slowness struct {
-	// Cause and Detail only explain. Detail follows the member's name in a sentence, and keeps its first figures.
+	// Cause and Detail are for the status. Detail follows the member's name in a sentence, and keeps the figures that
+	// were first measured.
 	Cause  v1alpha1.SlowCause
 	Detail string
-	// Outlier means that a majority of the voters is far better off, so that clients gain by avoiding this member.
+	// Outlier means that a majority of the voters is much faster, so that clients benefit from avoiding this member.
 	Outlier bool
 	// Episodes counts how often it has recently become an outlier.
 	Episodes int32
@@ -20,7 +21,7 @@ type Slowness struct {
 	Recovering bool
 	// Failing is how long an outlier has kept clients waiting; zero if that has ended, or if it has no clients.
 	Failing time.Duration
-	// LateNow means that it did so in this observation, too.
+	// LateNow means that it also kept clients waiting in this observation.
 	LateNow bool
 	// Suspected means that it led while reads through healthy followers were late. Another leader shows whether it was
 	// the cause. Until then, it does not count as slow.

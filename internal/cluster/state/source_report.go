@@ -53,11 +53,11 @@ type SourceMember struct {
 	URL string `json:"url,omitempty"`
 }
 
-// fenceMark is the upper half of every fence's ID. It tells a fence from the alarm of a member that was removed.
+// fenceMark is the upper half of every fence's ID. It distinguishes a fence from the alarm of a removed member.
 const fenceMark = 0xfe9ce000
 
-// FenceID is the ID in whose name a source is fenced. Its lower half comes from the new cluster's ID, which follows
-// from the first member.
+// FenceID is the member ID of the alarm that fences a source. Its lower half comes from the new cluster's ID, which is
+// derived from the first member's.
 func FenceID(newMemberID uint64) uint64 {
 	return fenceMark<<32 | BootstrapClusterID([]uint64{newMemberID})&(1<<32-1)
 }

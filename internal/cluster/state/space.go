@@ -120,7 +120,7 @@ func (c *Cluster) Fragmented(m Member) bool {
 // Copies are the temporary files that remain on a volume when the member is killed during a defragmentation. etcd 3.7
 // never deletes them; other minor versions do on startup (server/etcdserver/api/snap/snapshotter.go, cleanupSnapdir).
 type Copies struct {
-	// Left is the most that they occupy, in bytes.
+	// Left is an upper bound on their total size, in bytes.
 	Left int64
 	// Begun is the size of the copy that a defragmentation has begun in Container, and may not have finished.
 	Begun     int64

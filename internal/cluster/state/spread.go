@@ -33,8 +33,8 @@ func (c *Cluster) CrowdedZone() string {
 	return c.MajorityZone()
 }
 
-// majorityIn is the place of a majority of the voters. Fewer than three voters always have one, and the members of a
-// hibernated cluster run nowhere, so neither is reported.
+// majorityIn returns the node or zone that holds a majority of the voters. It is empty for fewer than three voters,
+// which cannot be spread, and for a hibernated cluster.
 func (c *Cluster) majorityIn(placeOf func(Member) string) string {
 	voters := c.Voters()
 	if len(voters) < spreadOver || c.Hibernated() {

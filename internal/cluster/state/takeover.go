@@ -48,7 +48,8 @@ type Takeover struct {
 // SourceReturn allows the members to be stopped for a rollback.
 type SourceReturn struct {
 	At time.Time `json:"at"`
-	// Generation is the spec's. A rollback that is canceled and requested again needs a new proof.
+	// Generation is the EtcdCluster's metadata.generation. A rollback that is canceled and requested again needs a new
+	// proof.
 	Generation int64 `json:"generation"`
 }
 
@@ -63,7 +64,7 @@ type Trial struct {
 type TakeoverSource struct {
 	// Problem says why the credentials cannot be read.
 	Problem string
-	// Conflicts are objects of others, such as the source's, with names that the cluster needs. They are only looked up
+	// Conflicts are foreign objects, such as the source's, with names that the cluster needs. They are only looked up
 	// before the consent.
 	Conflicts []string
 	// Services are the aliases that a tool manages, and Needs the objects in the spec that one of those tools manages

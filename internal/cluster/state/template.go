@@ -11,7 +11,7 @@ import (
 // data, and the members of a bootstrap.
 const NewCluster = "new cluster"
 
-// Canaries records who gets the spec's template while it is not proven. Everyone else gets Latch.Template.
+// Canaries records which members get the spec's template while it is not proven. The others get Latch.Template.
 type Canaries struct {
 	// Spec is a hash of the template that is being tried.
 	Spec string `json:"spec"`

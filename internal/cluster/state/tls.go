@@ -236,7 +236,7 @@ func (t *TLS) ServesFormer(m Member) bool {
 		m.Serves.Server != "" && m.Serves.Server != t.Certificates[ServerCertificate].Fingerprint
 }
 
-// PodTrusts reports whether the process of a Pod trusts the CA on the side. A trust that is unknown trusts nothing.
+// PodTrusts reports whether the Pod's etcd trusts the CA on the side. It is false if the Pod's CA bundle is unknown.
 func (t *TLS) PodTrusts(p Pod, side Side, ca CA) bool {
 	hasAll := func(has, wanted []string) bool {
 		return len(wanted) > 0 && !slices.ContainsFunc(wanted, func(id string) bool { return !slices.Contains(has, id) })

@@ -57,7 +57,7 @@ func setCA(ctx context.Context, w *writer, c *state.Cluster, s steps.SetAuthorit
 	return w.putSecret(ctx, seen, desired)
 }
 
-// created is the first CA. Invariant: no certificate from another CA is published. Anything that relies on such a
+// created generates a CA. Invariant: no certificate from another CA is published. Anything that relies on such a
 // certificate would be cut off.
 func created(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.StoredCA, error) {
 	for _, name := range state.CertificateNames() {

@@ -51,7 +51,7 @@ func (o *Observer) readArchives(ctx context.Context, c *state.Cluster) error {
 	return nil
 }
 
-// addArchiveSource lists each folder once, or it would count as its own witness.
+// addArchiveSource lists each folder only once, so that an archive is never verified against itself.
 func addArchiveSource(c *state.Cluster, a state.ArchiveSource) {
 	c.ArchiveSources = append(slices.DeleteFunc(c.ArchiveSources, func(other state.ArchiveSource) bool {
 		return other.Location.Folder == a.Location.Folder &&

@@ -26,7 +26,7 @@ func (o *Observer) readClasses(ctx context.Context, c *state.Cluster) {
 	}
 }
 
-// awaitedVolumes are the volumes of member, restore and recovery Pods that wait for a node for such a reason.
+// awaitedVolumes returns the volumes of unscheduled member, restore and recovery Pods whose waiting reason matches.
 func awaitedVolumes(c *state.Cluster, because func(string) bool) []*state.Volume {
 	var volumes []*state.Volume
 	for _, m := range c.Members {

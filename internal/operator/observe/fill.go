@@ -22,8 +22,8 @@ type level struct {
 	share float64
 }
 
-// fill measures the growth of a database between its last two record levels. A database that shrinks and grows with
-// each compaction sets no new records, so it gets no forecast.
+// fill measures the growth of a database between its last two peaks. A database that shrinks and grows with each
+// compaction reaches no new peak, so it gets no forecast.
 type fill struct{ from, to, seen level }
 
 // after adds a reading.
@@ -33,7 +33,7 @@ func (f fill) after(now level) fill {
 	case f.to.at.IsZero(), now.share < f.to.share && now.share < low:
 		f = fill{to: now}
 	case now.share < f.to.share+step:
-	case now.share >= f.seen.share+step && f.seen.share >= f.to.share: // the calm before a burst does not count
+	case now.share >= f.seen.share+step && f.seen.share >= f.to.share: // ignore the idle time before a burst
 		f.from, f.to = f.seen, now
 	default:
 		f.from, f.to = f.to, now

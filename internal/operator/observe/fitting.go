@@ -69,8 +69,8 @@ func excluded(c *v1alpha1.EtcdCluster, nodes []corev1.Node, hosts []string) bool
 	return true
 }
 
-// findColocated plays through the rollout of an unproven template with new rules to keep members apart. In turn, each
-// voter stays on its node, moves to another that can attach its volume, or is marked as Colocated.
+// findColocated simulates the rollout of an unproven template with new rules to keep members apart. In turn, each voter
+// stays on its node, moves to another that can attach its volume, or is marked as Colocated.
 func (o *Observer) findColocated(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	rules := member.Separation(c.Object)
 	if len(rules) == 0 || !member.Unproven(c) || reflect.DeepEqual(rules, member.Separation(member.AsProven(c).Object)) {

@@ -10,27 +10,27 @@ import (
 )
 
 const (
-	// compactionLag is how long a client that compacts may take to reach a revision. kube-apiserver takes 10 minutes.
+	// compactionLag is how old a revision may get before a client compacts it. kube-apiserver takes 10 minutes.
 	compactionLag = 30 * time.Minute
 	// longestCompactionLag allows for a daily job.
 	longestCompactionLag = 48 * time.Hour
 )
 
-// revisionMark is a revision of a nearly full database that no compaction is known to have reached.
+// revisionMark is a revision that the operator tracks to find out whether anyone compacts a nearly full database.
 type revisionMark struct {
 	cluster  uint64
 	revision int64
 	// set is when the revision was the latest, and checked is when the database was last seen.
 	set, checked time.Time
-	// lag is how long a compaction may take to reach it.
+	// lag is how long to wait for the revision to be compacted before warning.
 	lag time.Duration
-	// missed reports whether none did in that time.
+	// missed reports whether the revision was still not compacted after lag.
 	missed bool
 }
 
-// historyGrows reports whether the member's database is nearly full and no one compacts it. A client may, as
-// kube-apiserver does. If half of all revisions are still there, that is certain. After a restore, which skips
-// many revisions, or after an earlier compaction, it shows only over time.
+// historyGrows reports whether the member's database is nearly full and no client, such as kube-apiserver, compacts it.
+// That is certain if half of all revisions are still readable. After a restore, which skips many revisions, or after an
+// earlier compaction, it shows only over time.
 func (o *Observer) historyGrows(ctx context.Context, c *state.Cluster, client etcd.Client, m state.Member) bool {
 	if c.AutoCompaction() != nil || !m.Uses(state.HistoryAlertPercent) {
 		o.memoryOf(c).mark = revisionMark{}
@@ -53,8 +53,8 @@ func (o *Observer) historyGrows(ctx context.Context, c *state.Cluster, client et
 	return !compacted
 }
 
-// current is the mark to check now. It starts again for other data, and after hibernation or a long outage, in which
-// no client could compact. Restarting the operator withdraws no warning.
+// current returns the mark to check now. It starts over for a new cluster ID, and after hibernation or a long outage,
+// in which no client could compact. A warning in the status survives a restart of the operator.
 func (r revisionMark) current(c *state.Cluster, p state.Probe) revisionMark {
 	if r.cluster != p.ClusterID || c.Now.Sub(r.checked) > compactionLag {
 		r = revisionMark{
@@ -67,7 +67,7 @@ func (r revisionMark) current(c *state.Cluster, p state.Probe) revisionMark {
 }
 
 // reached moves the mark forward after a compaction. A client that was late gets more time, so that the warning does
-// not come and go with each of its runs.
+// not flap with each of its runs.
 func (r revisionMark) reached(now time.Time, revision int64) revisionMark {
 	if r.missed {
 		r.lag = min(max(r.lag, 2*now.Sub(r.set)), longestCompactionLag)

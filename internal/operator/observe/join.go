@@ -81,7 +81,7 @@ func membersOfLatch(c *state.Cluster, list []etcd.Member) {
 	}
 }
 
-// membersOfList takes the members that etcd lists, by their peer URLs. A name proves nothing.
+// membersOfList adds the members that etcd lists. It identifies them by peer URL, because any member can have any name.
 func membersOfList(c *state.Cluster, list []etcd.Member) {
 	for _, l := range list {
 		slot, ok := -1, false
@@ -100,7 +100,7 @@ func membersOfList(c *state.Cluster, list []etcd.Member) {
 	}
 }
 
-// generations maps a lineage to the one of its generations that counts.
+// generations maps each lineage to its current generation.
 type generations map[string]int64
 
 // membersOfData takes the incarnations of these generations whose data exists and is not retired.

@@ -12,8 +12,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// suspectAfter is how long a Pod must have been unready before its process is checked. A normal start is over sooner,
-// and pays nothing for the check.
+// suspectAfter is how long a Pod must have been unready before its process is checked. A normal start takes less time,
+// so the check does not delay it.
 const suspectAfter = 10 * time.Second
 
 // outage is one period in which a container is not ready.

@@ -38,7 +38,7 @@ func (a *answers) askHistory(ctx context.Context, c *state.Cluster, client etcd.
 	}
 }
 
-// recallOperations adds what is remembered of the long calls in the background.
+// recallOperations adds the state of the compactions and defragmentations that run in the background.
 func (o *Observer) recallOperations(c *state.Cluster) {
 	c.Etcd.Compaction = operation(o.Operations.Of(clusterKey(c), CompactionKey), c.Now)
 	for i := range c.Members {

@@ -11,9 +11,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// readNamespace finds out whether the namespace is being deleted. It reads live, because namespaces are not watched.
-// It does not ask while the cluster is complete. Nor does it for one member of several whose Pod is gone, which then
-// comes back sooner: the deletion of a namespace lets Pods end in their own time.
+// readNamespace finds out whether the namespace is being deleted. It reads live, because namespaces are not watched. It
+// skips the read while the cluster is complete, and also if only one of several Pods is missing, so that the Pod is
+// recreated sooner. Deleting a namespace would show as terminating Pods first.
 func (o *Observer) readNamespace(ctx context.Context, c *state.Cluster) error {
 	if !incomplete(c) {
 		return nil
@@ -22,7 +22,7 @@ func (o *Observer) readNamespace(ctx context.Context, c *state.Cluster) error {
 	err := o.Live.Get(ctx, client.ObjectKey{Name: c.Object.Namespace}, &ns)
 	switch {
 	case apierrors.IsNotFound(err):
-		return nil // it was deleted, and the EtcdCluster with it: its event comes
+		return nil // the EtcdCluster was deleted with it, which triggers another reconcile
 	case err != nil:
 		return fmt.Errorf("read the namespace: %w", err)
 	}

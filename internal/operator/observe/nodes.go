@@ -90,13 +90,13 @@ func NodeState(node *corev1.Node) state.Node {
 	return n
 }
 
-// aboutToGo are the taints of autoscalers on nodes that they are about to drain and remove. Karpenter does not cordon
-// them at all (the second one is of its releases before 1.0).
+// aboutToGo returns the taints that autoscalers put on nodes before draining and removing them. Karpenter does not
+// cordon such nodes. It used the second taint before version 1.0.
 func aboutToGo() []string {
 	return []string{"karpenter.sh/disrupted", "karpenter.sh/disruption", "ToBeDeletedByClusterAutoscaler"}
 }
 
-// runsLinux reports whether etcd can run on the node, which may have Windows.
+// runsLinux reports whether the node runs Linux. Members cannot run on Windows nodes.
 func runsLinux(node *corev1.Node) bool {
 	system := node.Labels[corev1.LabelOSStable]
 	return system == "" || system == string(corev1.Linux)

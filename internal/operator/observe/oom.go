@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// oomMemory is how long an OOM kill is reported, unless the member gets other memory.
+// oomMemory is how long an OOM kill is reported, unless the member's memory settings change.
 const oomMemory = time.Hour
 
 // oomKills remembers OOM kills. A Pod forgets one when its container exits again, and does not record which limit was

@@ -18,20 +18,20 @@ const silenceWindow = time.Second
 // A leader keeps writing to a hung machine until the connection's buffer is full, and gives up 5 seconds later. The
 // second of its two connections then does the same (etcd server/etcdserver/api/rafthttp/stream.go).
 const (
-	// stuckTime is how long that takes at most, but for a leader that has next to nothing to send.
+	// stuckTime is the longest that both take to time out, unless the leader has almost nothing to send.
 	stuckTime = 30 * time.Second
-	// stuckAgain is how often it is asked meanwhile whether it has given them up.
+	// stuckAgain is how often to check whether the leader has closed the connections.
 	stuckAgain = time.Second
-	// connections are those that it has to each peer.
+	// connections is the number of streams from the leader to each peer.
 	connections = 2
-	// idleTime is how long two full buffers last, and idleBytes is what fills none: Linux gives each 46 KiB or more.
+	// idleTime is how long two blocked connections take to time out. idleBytes is too little traffic to block one,
+	// because Linux gives each a buffer of 46 KiB or more.
 	idleTime  = 10 * time.Second
 	idleBytes = 16 << 10
 )
 
-// readPeers asks the leader from which members it hears, when a listed member does not answer. So a member that runs,
-// but that the operator cannot reach, is not taken for dead. It needs the members' health to be assessed, and assesses
-// it again.
+// readPeers asks the leader for its active peers when a listed member does not answer, so that a running member that
+// the operator cannot reach is not considered dead. It must run after Assess, and calls Assess again.
 func (o *Observer) readPeers(ctx context.Context, c *state.Cluster) {
 	suspects := silent(c)
 	if !c.Formed() || !c.Etcd.Listed || c.Etcd.Leader == 0 || len(suspects) == 0 {
@@ -75,7 +75,7 @@ type snapshot struct {
 	number     int
 }
 
-// followSnapshot says since when the leader has been seen sending one and the same snapshot to the learner.
+// followSnapshot records when the leader was first seen sending its current snapshot to the learner.
 func (o *Observer) followSnapshot(c *state.Cluster, r etcd.PeerReading) {
 	l, mem := c.Learner(), o.memoryOf(c)
 	if l == nil || r.Snapshots[l.ID] == 0 {
@@ -96,7 +96,7 @@ func shuttingDown(m state.Member) bool {
 	return m.Retiring() && m.Pod != nil && m.Pod.Terminating && m.Probe.Refused
 }
 
-// silent are the listed members that do not answer, but for those that Kubernetes knows not to run.
+// silent returns the listed members that do not answer, except those that are known to be stopped or have just joined.
 func silent(c *state.Cluster) []uint64 {
 	var ids []uint64
 	for _, m := range c.Members {
@@ -113,8 +113,8 @@ func justJoined(m state.Member) bool {
 	return m.Learner && m.Pod != nil && m.Pod.Running && stillStarting(m)
 }
 
-// rests reports whether no process of the member runs: it never had one, or a kubelet says so that can be relied on. To
-// ask the leader, too, would only make the member wait for its Pod.
+// rests reports whether the member never had a process, or the kubelet of a ready node reports none. Asking the leader
+// as well would only delay the member's new Pod.
 func rests(c *state.Cluster, m state.Member) bool {
 	node := ""
 	switch {
@@ -131,8 +131,7 @@ func rests(c *state.Cluster, m state.Member) bool {
 	return neverPlaced || c.Nodes[node].Ready
 }
 
-// window is long enough for several heartbeats, by the interval in the spec and by those that the running members were
-// given.
+// window returns a time that covers several heartbeats, at the longest interval in the spec or in any Pod's flags.
 func window(c *state.Cluster) time.Duration {
 	heartbeat := member.HeartbeatInterval(c.Object)
 	for _, p := range c.Pods() {
@@ -154,7 +153,7 @@ type hearing struct {
 	connected  bool
 	received   float64
 	since      time.Time
-	// sent and failures are what the leader had sent to the peer then, and failed to.
+	// sent and failures are the leader's counters of bytes sent to the peer and of failed sends, at that time.
 	sent, failures float64
 }
 
@@ -170,7 +169,7 @@ func (h hearing) continues(now hearing) bool {
 	return h.leadership == now.leadership && h.connected == now.connected && h.received <= now.received
 }
 
-// stuck is for how long at most the leader can still wait for a connection to a peer that was silent for so long.
+// stuck returns how much longer, at most, the leader can block on its connections to a silent peer.
 func (h hearing) stuck(now hearing, silence time.Duration) time.Duration {
 	gaveUp := now.failures-h.failures >= connections
 	idle := silence >= idleTime && now.sent-h.sent < idleBytes
@@ -187,7 +186,7 @@ type heard map[uint64]hearing
 // verdict on a peer.
 type verdict struct {
 	peer state.Peer
-	// again is after what time another reading can prove more; zero when none can.
+	// again is the time until another reading could change the verdict; zero if there is no need for one.
 	again time.Duration
 	stuck time.Duration
 }

@@ -23,7 +23,8 @@ type progress struct {
 	reached map[string]bool
 	// background are the reasons that status.waits listed while it was Ready. They do not explain why it no longer is.
 	background []string
-	// processes are those that ran when a voter stopped being healthy, and calm is since when the cluster is Ready again.
+	// processes identifies the containers that ran when a voter became unhealthy. readySince is when the cluster became
+	// Ready again.
 	processes string
 	calm      time.Time
 }
@@ -57,8 +58,8 @@ func (p progress) whileReady(c *state.Cluster, resting bool) progress {
 	return ready
 }
 
-// after adds an observation. The clock stands still while the status names a known cause and asks for action, so that
-// the fix has the full time to take effect.
+// after updates the progress. The timeout does not run while the status names a known cause and asks for action, so
+// that the fix has the full time to take effect.
 func (p progress) after(c *state.Cluster) progress {
 	last := c.LastReport()
 	resting := ptr.Deref(c.Object.Spec.Paused, false) && c.Etcd.Serving && c.AllVotersHealthy() // maybe not Ready

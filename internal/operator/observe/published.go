@@ -47,7 +47,7 @@ func (o *Observer) LastPublished(c *state.Cluster, name state.CertificateName) (
 	return pair, known
 }
 
-// with is the map with one more entry. It is a copy, because others may be reading the map.
+// with returns a copy of the map with the entry set. Other goroutines may be reading the original.
 func with[M ~map[K]V, K comparable, V any](m M, key K, value V) M {
 	more := maps.Clone(m)
 	if more == nil {

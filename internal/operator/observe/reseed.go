@@ -18,8 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// takeHelper takes the Pod if it is a helper's, which reads or salvages the data that a lost quorum left. It reports
-// whether it is one.
+// takeHelper records an inspection, seed or holder Pod, and reports whether the Pod is a helper Pod.
 func takeHelper(c *state.Cluster, pod *corev1.Pod, found *objects) bool {
 	component := pod.Labels[metadata.ComponentLabel]
 	if component == jobs.ComponentArchiveKeeper {
@@ -30,7 +29,7 @@ func takeHelper(c *state.Cluster, pod *corev1.Pod, found *objects) bool {
 		return false
 	}
 	switch owner := controllerOf(pod); {
-	case owner != "" && owner != c.Object.UID: // an orphan was left by a predecessor, as the volumes were
+	case owner != "" && owner != c.Object.UID: // a Pod without an owner is inherited, like the volumes
 		foreign(c, "Pod", pod.Name, nil)
 	case component == metadata.ComponentHolder:
 		c.Holder = new(jobs.ParseHolder(pod))
@@ -78,7 +77,7 @@ func readRecoveries(ctx context.Context, reader client.Reader, c *state.Cluster,
 // one's place, that is the volume of the new one. After that, it is the volumes of the lost one, and Pods on them.
 func recovered(c *state.Cluster, o objects) objects {
 	if c.Latch == nil {
-		return o // it is not known which of them is the cluster
+		return o // without the latch, the current lineage is unknown
 	}
 	for _, r := range c.Reseeds {
 		name := jobs.SeedPodName(c.Object.Name, r.ID())

@@ -48,8 +48,8 @@ func (o *Observer) readRestore(ctx context.Context, c *state.Cluster) error {
 	return err
 }
 
-// readBackup finds out where the copy of an EtcdBackup is, or why there is none. One that is gone may still be in the
-// store, which knows it by name.
+// readBackup returns why the requested EtcdBackup cannot be restored, if it cannot. A deleted EtcdBackup is accepted,
+// because its data may still be in object storage under its name.
 func (o *Observer) readBackup(ctx context.Context, namespace string, want *state.Restore) (problem string, err error) {
 	if want.Asked.To == nil || want.Asked.To.BackupName == nil {
 		return "", nil
@@ -68,6 +68,6 @@ func (o *Observer) readBackup(ctx context.Context, namespace string, want *state
 	case !meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionReady):
 		return fmt.Sprintf("the EtcdBackup %s is not in object storage: its status shows why", name), nil
 	}
-	// Its lineage must not decide: after a disaster, an EtcdBackup from Git stores new data under the old name.
+	// Ignore its lineage: after a disaster, an EtcdBackup that is reapplied from Git stores new data under the old name.
 	return "", nil
 }

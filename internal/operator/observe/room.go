@@ -41,7 +41,7 @@ func asksForMore(c *state.Cluster, p *state.Pod) bool {
 	return member.Edited(c.Object, p.Version, p.Applied).More
 }
 
-// admitting are the nodes that could run the member: they accept new Pods, the spec admits them, and the member's
+// admitting returns the nodes that could run the member: they accept new Pods, the spec admits them, and the member's
 // volume can be attached there.
 func admitting(
 	ctx context.Context, reader client.Reader, c *state.Cluster, m *state.Member, nodes []corev1.Node,
@@ -72,7 +72,7 @@ func admitting(
 	}), nil
 }
 
-// has reports whether the node is large enough. It compares with what the node has for all Pods together.
+// has reports whether the node's allocatable resources cover the requests. It ignores what other Pods use.
 func has(n corev1.Node, wanted corev1.ResourceList) bool {
 	for name, quantity := range wanted {
 		if allocatable := n.Status.Allocatable[name]; allocatable.Cmp(quantity) < 0 {

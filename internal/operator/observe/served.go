@@ -61,8 +61,8 @@ func stillStarting(m state.Member) bool {
 	return !m.Probe.Answered && !m.Pod.Ready && m.Pod.RunningFor.Abs() < suspectAfter
 }
 
-// serves asks a process for its certificates. It shows one that the process accepts, because etcd would log a complaint
-// about any other.
+// serves returns the fingerprints of a member's certificates. It presents client certificates that the member accepts,
+// because etcd logs a warning for each rejected connection.
 func (o *Observer) serves(ctx context.Context, ip string, peer, client *tls.Certificate) state.Serves {
 	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 	defer cancel()

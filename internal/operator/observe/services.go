@@ -44,12 +44,13 @@ func readServices(ctx context.Context, reader client.Reader, c *state.Cluster, i
 	return nil
 }
 
-// countedPerService are the resources of a quota that a Service with a selector takes one of.
+// countedPerService are the ResourceQuota resources that each Service with a selector counts against.
 var countedPerService = []corev1.ResourceName{
 	corev1.ResourceServices, "count/services", "count/endpoints", "count/endpointslices.discovery.k8s.io",
 }
 
-// QuotasForbidden asks the API server, because a cache that may not list them would never answer.
+// QuotasForbidden reports whether the operator lacks permission to list ResourceQuotas. It asks the API server, because
+// a cache without that permission would block forever.
 func QuotasForbidden(ctx context.Context, live client.Reader, namespaces []string) bool {
 	if len(namespaces) == 0 {
 		namespaces = []string{metav1.NamespaceAll}

@@ -8,20 +8,19 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// sight is something that was seen. With a time, it is a Pod or node that has not been ready since then, by the clock
-// of its kubelet or a controller. Without a time, it is a Pod that exists or a node that does not.
+// sight identifies a state of a Pod or node. If since is set, the object has been unready since then, by the clock of
+// its kubelet or a controller. Otherwise the key stands for a Pod that exists or a node that does not.
 type sight struct {
 	pod   types.UID
 	node  string
 	since int64
-	// ready makes it a ready Pod whose container started at that time.
+	// ready means that the Pod is ready instead, and that since is when its container started.
 	ready bool
 }
 
-// sightings are when this operator first saw each sight. How long something has not been ready must not depend on
-// differences between clocks, on a clock that is set, or on a machine that was suspended: a member would be given up
-// too early. So plans compare times of this process, which have a monotonic reading. Times that were read from
-// Kubernetes have none.
+// sightings are when this operator first saw each state. Clock skew, a clock change or a suspended machine must not
+// lengthen the time that something has been unready, or a member would be replaced too early. So plans compare this
+// process's times, which are monotonic, unlike the timestamps from Kubernetes.
 type sightings map[sight]time.Time
 
 // apply replaces the Kubernetes timestamps at which Pods and nodes became unready with the times at which the operator

@@ -13,8 +13,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// readManagers finds the tools that manage the source's Services, and what else of theirs the cluster needs. It only
-// serves warnings, so an object that cannot be read, such as a StorageClass in namespaced mode, counts as unmanaged.
+// readManagers finds the tools that manage the source's Services, and which of their other objects the cluster needs.
+// This is only for warnings, so an unreadable object, such as a StorageClass in namespaced mode, counts as unmanaged.
 func (s *sourceReader) readManagers(ctx context.Context) {
 	found, namespace := s.c.Source, s.c.Object.Namespace
 	managerOf := func(namespace, name string, into client.Object) string {

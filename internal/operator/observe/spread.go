@@ -17,7 +17,7 @@ import (
 // the voters.
 func (o *Observer) readSpare(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	if c.Crowded() == "" || member.OwnAntiAffinity(c.Object) {
-		return nil // the scheduler would not keep a new member from the others, or not as we do
+		return nil // with the user's own anti-affinity, a new member might not be scheduled on the spare node
 	}
 	nodes, err := o.listNodes(ctx, reader, c)
 	if err != nil {

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// promptTime is the limit for a request that shows that a member works, and unansweredTime for one that shows that it
-	// gets no answer. etcd repeats a read's request to the leader every 500 ms.
+	// promptTime is the time within which a working member responds. After unansweredTime, a read counts as unanswered by
+	// the leader. etcd repeats a read's request to the leader every 500 ms.
 	promptTime     = 500 * time.Millisecond
 	unansweredTime = 3 * time.Second
 	// A symptom counts once it was seen in symptomChecks observations in a row, and for symptomTime.
@@ -108,7 +108,7 @@ func (a *answers) leadsMinority(leader uint64) bool {
 	return followers[leader] < majority && (a.raftVoters[leader] == state.VotersStale || most >= majority)
 }
 
-// readSymptoms finds the stale voters that no leader's raft shows.
+// readSymptoms detects stale voters from a member's behavior, where a leader's raft status cannot show them.
 func (o *Observer) readSymptoms(ctx context.Context, c *state.Cluster) {
 	mem, kept := o.memoryOf(c), votersChecks{}
 	for i := range c.Members {

@@ -67,7 +67,7 @@ func setTrust(c *state.Cluster) {
 // package.
 type secretsByName map[string]*corev1.Secret
 
-// own is nil also for a Secret that is unreliable. That is reported elsewhere, and its content is not used.
+// own returns the named Secret; nil if it is missing, foreign or being deleted. Those problems are reported elsewhere.
 func (s secretsByName) own(c *state.Cluster, name string) *corev1.Secret {
 	if found := s[name]; found != nil && unreliable(c, found) == "" {
 		return found
@@ -89,8 +89,7 @@ func (o *Observer) readSecrets(ctx context.Context, reader client.Reader, c *sta
 		if found[name] != nil {
 			continue
 		}
-		// Without the label it is not in the cache, so every observation reads it live. The slow poll makes that often
-		// enough.
+		// A Secret without the label is not cached, so every observation reads it live. The idle poll picks up changes.
 		var s corev1.Secret
 		err := get(ctx, o.Live, c, name, &s)
 		if err != nil && !apierrors.IsNotFound(err) {

@@ -12,7 +12,7 @@ type manualPage struct {
 	parts []manualPart
 }
 
-// manualPart is a heading with what stands below it, up to the next heading of any level.
+// manualPart is a heading and its text, up to the next heading of any level.
 type manualPart struct {
 	level       int
 	title, text string
@@ -79,7 +79,7 @@ func (p manualPage) at(place string, width int) string {
 	return ""
 }
 
-// below is a part with all parts that belong to it.
+// below returns the text of section i, including its subsections.
 func (p manualPage) below(i int) string {
 	text := p.parts[i].text
 	for _, part := range p.parts[i+1:] {

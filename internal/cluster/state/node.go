@@ -1,0 +1,23 @@
+package state
+
+import "time"
+
+// Node is the part of a Kubernetes node that the planner needs.
+type Node struct {
+	// Zone is its label topology.kubernetes.io/zone.
+	Zone  string
+	Ready bool
+	// NotReadySince is when the node stopped being ready, or when this operator first saw that, whichever is later. It is
+	// zero if the node is ready or the time is unknown.
+	NotReadySince time.Time
+	// ReadySince is when it last became ready; zero if it is not ready.
+	ReadySince time.Time
+	// OutOfService reports whether the node has the taint node.kubernetes.io/out-of-service, with which an administrator
+	// confirms that nothing runs there anymore.
+	OutOfService bool
+	// Unschedulable reports whether the node is cordoned, or an autoscaler is about to remove it.
+	Unschedulable bool
+	// Repels reports whether it has a taint that the members do not tolerate, other than those that Kubernetes sets and
+	// removes by itself (node.kubernetes.io/...).
+	Repels bool
+}

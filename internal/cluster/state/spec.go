@@ -1,0 +1,63 @@
+package state
+
+import (
+	"cmp"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// ReclaimPolicy is the policy that the spec asks for, or its default.
+func (c *Cluster) ReclaimPolicy() v1alpha1.ReclaimPolicy {
+	s := c.Object.Spec.Storage
+	if s.Ephemeral != nil {
+		return v1alpha1.ReclaimDelete
+	}
+	return ptr.Deref(s.ReclaimPolicy, v1alpha1.ReclaimRetain)
+}
+
+// Ephemeral reports whether the members keep their data in their Pods.
+func (c *Cluster) Ephemeral() bool { return c.Object.Spec.Storage.Ephemeral != nil }
+
+// Replicas is the number of voters that the spec asks for.
+func (c *Cluster) Replicas() int {
+	return int(ptr.Deref(c.Object.Spec.Replicas, 3))
+}
+
+// MinReady is how long the other voters must have been ready before a rollout stops one.
+func (c *Cluster) MinReady() time.Duration {
+	return time.Duration(ptr.Deref(c.Object.Spec.MinReadySeconds, v1alpha1.DefaultMinReadySeconds)) * time.Second
+}
+
+// Version is the etcd version that the cluster should run: the one in the spec, or else the one chosen at its creation.
+func (c *Cluster) Version() string {
+	switch {
+	case ptr.Deref(c.Object.Spec.Version, "") != "":
+		return *c.Object.Spec.Version
+	case c.Latch != nil && c.Latch.Version != "":
+		return c.Latch.Version
+	default:
+		return cmp.Or(c.formerVersion(), c.DefaultVersion)
+	}
+}
+
+// formerVersion is what a cluster that has lost its latch ran; empty for a new cluster.
+func (c *Cluster) formerVersion() string {
+	if served := c.LastReport().Version; served != "" {
+		return served
+	}
+	for _, m := range c.Members {
+		if m.Volume != nil && m.Volume.Version != "" {
+			return m.Volume.Version
+		}
+	}
+	return ""
+}
+
+// Hibernated reports whether the members should be stopped, with their data kept. A bootstrap finishes first. Ephemeral
+// clusters are never stopped, because their data would be deleted with the Pods.
+func (c *Cluster) Hibernated() bool {
+	return ptr.Deref(c.Object.Spec.Hibernated, false) && c.Formed() && !c.Ephemeral() || c.StoppedForRollBack()
+}
