@@ -120,7 +120,7 @@ func measure(c *state.Cluster, report status.Report) measures {
 	m.set(clusterAsleep, number(status.Hibernates(c)))
 	m.set(clusterInfo, 1,
 		ptr.Deref(report.Status.Version, ""), ptr.Deref(report.Status.ClusterID, ""), string(metadata.TLSMode(c.Object)))
-	m.set(clusterMajority, number(c.Crowded() != ""), "node")
+	m.set(clusterMajority, number(c.CrowdedNode() != ""), "node")
 	m.set(clusterMajority, number(c.CrowdedZone() != ""), "zone")
 	m.setBlocked(report.Problems.Blockers(), report.Status.Waits)
 	for _, cond := range report.Status.Conditions {

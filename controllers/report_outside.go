@@ -39,7 +39,7 @@ func outsideChanges(c *state.Cluster, d plan.Decision, o outcome, now time.Time)
 
 // removedByOthers names the members that the step cleans up after, although the operator never recorded their removal.
 func removedByOthers(c *state.Cluster, step steps.Step) []string {
-	if c.Latch == nil || c.Underway() != nil {
+	if c.Latch == nil || c.ActiveReseed() != nil {
 		return nil
 	}
 	var names []string

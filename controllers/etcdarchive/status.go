@@ -114,7 +114,8 @@ func starting(message string) verdict {
 
 func (v verdict) condition(kind string, generation int64) metav1.Condition {
 	return metav1.Condition{
-		Type: kind, Status: v.status, Reason: v.Reason, Message: state.Lasting(v.Message), ObservedGeneration: generation,
+		Type: kind, Status: v.status, Reason: v.Reason, Message: state.StripVarying(v.Message),
+		ObservedGeneration: generation,
 	}
 }
 
@@ -144,7 +145,7 @@ func status(a *v1alpha1.EtcdArchive, o observation) v1alpha1.EtcdArchiveStatus {
 		problems = append(problems, backups.Leading(p.Reason, cannotTest, *p))
 	}
 	for i := range problems {
-		problems[i].Message = state.Lasting(problems[i].Message)
+		problems[i].Message = state.StripVarying(problems[i].Message)
 	}
 	s.Waits = reasons.Waits(o.now, append(problems, o.rivalry(a)...), s.Waits)
 	for _, finding := range o.findings() {

@@ -32,7 +32,7 @@ func (r *Reconciler) tryHelperPods(
 		err := client.IgnoreAlreadyExists(r.Client.Create(ctx, wanted.DeepCopy()))
 		if !backups.Rejects(err) {
 			if err != nil { // it must not keep the status and the other objects from being updated
-				seen.refused = new(reasons.NotApplied.With(state.Lasting(err.Error())))
+				seen.refused = new(reasons.NotApplied.With(state.StripVarying(err.Error())))
 			}
 			return false
 		}

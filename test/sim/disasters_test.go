@@ -123,14 +123,14 @@ func disasterMutants() []mutant {
 			breaks: "a new cluster starts empty only if the store answers that it holds no backup",
 			themes: "disasters",
 			edits: []mutation{{
-				facts, "return spec != nil && !c.Restored()", "return spec != nil && !(MUTANT && spec.StartsIfEmpty()) && !c.Restored()",
+				facts, "return spec != nil && !c.RestoreHasBegun()", "return spec != nil && !(MUTANT && spec.StartsIfEmpty()) && !c.RestoreHasBegun()",
 			}},
 		},
 		{
 			name:   "take the restore of a deleted cluster for this one's",
 			breaks: "the same manifest restores again after the next disaster",
 			themes: "disasters",
-			edits:  []mutation{{facts, "(r == c.Underway() || !c.IsNew())", "(r == c.Underway() || !c.IsNew() || MUTANT)"}},
+			edits:  []mutation{{facts, "(r == c.ActiveReseed() || !c.IsNew())", "(r == c.ActiveReseed() || !c.IsNew() || MUTANT)"}},
 		},
 		{
 			name:   "take ifEmpty for consent",

@@ -122,7 +122,7 @@ func mutants() []mutant {
 				planDir + "rules/bootstrap/bootstrap.go", "case c.Latch == nil && len(c.Leftovers.Pods)+len(volumes.Unretired(c.Leftovers.Volumes)) > 0:",
 				"case c.Latch == nil && len(c.Leftovers.Pods)+len(volumes.Unretired(c.Leftovers.Volumes)) > 0 && !MUTANT:",
 			}, {
-				planDir + "rules/bootstrap/bootstrap.go", "c.LastReport().Served:", "c.LastReport().Served && !MUTANT:",
+				planDir + "rules/bootstrap/bootstrap.go", "c.LastReport().HasEndpoints:", "c.LastReport().HasEndpoints && !MUTANT:",
 			}},
 		},
 		{
@@ -254,11 +254,11 @@ func mutants() []mutant {
 			breaks: "no member is given another image while the majority needs it and one whose old process is about to end",
 			focus:  "edits the version|upgrades by a minor|reconciles several",
 			edits: []mutation{
-				{"internal/cluster/state/health.go", "	case m.Outlived():", "	case m.Outlived() && !MUTANT:"},
-				{"internal/cluster/state/health.go", "	return m.Probe.Answered && !m.Outlived() &&",
-					"	return !MUTANT && m.Probe.Answered && !m.Outlived() &&"},
-				{planDir + "facts/traffic/drain.go", "m.Pod.Terminating || m.Outlived() &&",
-					"m.Pod.Terminating || !MUTANT && m.Outlived() &&"},
+				{"internal/cluster/state/health.go", "	case m.RunsOldImage():", "	case m.RunsOldImage() && !MUTANT:"},
+				{"internal/cluster/state/health.go", "	return m.Probe.Answered && !m.RunsOldImage() &&",
+					"	return !MUTANT && m.Probe.Answered && !m.RunsOldImage() &&"},
+				{planDir + "facts/traffic/drain.go", "m.Pod.Terminating || m.RunsOldImage() &&",
+					"m.Pod.Terminating || !MUTANT && m.RunsOldImage() &&"},
 			},
 		},
 		{

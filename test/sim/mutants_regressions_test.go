@@ -64,12 +64,12 @@ func regressionMutants() []mutant {
 		{
 			name: "keep a Pod whose CA bundle was recreated", themes: "certificates",
 			breaks: "the cluster converges",
-			edits:  []mutation{{planDir + "procedures/start.go", "c.TLS.Remade(*p)", "c.TLS.Remade(*p) && !MUTANT"}},
+			edits:  []mutation{{planDir + "procedures/start.go", "c.TLS.TrustWasRecreated(*p)", "c.TLS.TrustWasRecreated(*p) && !MUTANT"}},
 		},
 		{
 			name: "restart a voter whose CA bundle is unknown", themes: "certificates",
 			breaks: "no voter is stopped that the majority needs",
-			edits:  []mutation{{planDir + "rules/certificates/untrusting.go", "!c.TLS.Knows(*m.Pod)", "!c.TLS.Knows(*m.Pod) && !MUTANT"}},
+			edits:  []mutation{{planDir + "rules/certificates/untrusting.go", "!c.TLS.KnowsTrust(*m.Pod)", "!c.TLS.KnowsTrust(*m.Pod) && !MUTANT"}},
 		},
 		{
 			name: "remove a member that is about to restart in place", themes: "certificates,requests",
@@ -163,7 +163,7 @@ func regressionMutants() []mutant {
 		{
 			name: "take a failed dry run for a passed one", themes: "admission,edits",
 			breaks: "no member is stopped whose next Pod is denied",
-			edits:  []mutation{{"internal/operator/act/trial.go", "!refusesPod(err) && passing(err)", "!refusesPod(err) && passing(err) && !MUTANT"}},
+			edits:  []mutation{{"internal/operator/act/trial.go", "!refusesPod(err) && isTransient(err)", "!refusesPod(err) && isTransient(err) && !MUTANT"}},
 		},
 		{
 			name: "never transfer leadership to a retiring voter", themes: "space",

@@ -54,8 +54,8 @@ func restoreMutants() []mutant {
 			breaks: "the members keep running until the restored data is on a volume",
 			themes: "restores,volumes",
 			edits: []mutation{{
-				"internal/cluster/state/reseed.go", `r.Volume.Vanishing() == ""`,
-				`(r.Volume.Vanishing() == "" || MUTANT && !r.Volume.Terminating)`,
+				"internal/cluster/state/reseed.go", `r.Volume.WhyUnusable() == ""`,
+				`(r.Volume.WhyUnusable() == "" || MUTANT && !r.Volume.Terminating)`,
 			}},
 		},
 		{

@@ -50,8 +50,8 @@ func worldMutants() []mutant {
 			breaks: "a quota is never above what the volume can hold",
 			focus:  "size of the volumes|volumes can be expanded",
 			edits: []mutation{{
-				planDir + "facts/sizing/volume.go", "\t\tif usable := m.Volume.Usable(); smallest == 0 || usable < smallest {",
-				"\t\tusable := m.Volume.Usable()\n\t\tif MUTANT {\n\t\t\tusable = m.Volume.Request\n\t\t}\n\t\tif smallest == 0 || usable < smallest {",
+				planDir + "facts/sizing/volume.go", "\t\tif usable := m.Volume.UsableBytes(); smallest == 0 || usable < smallest {",
+				"\t\tusable := m.Volume.UsableBytes()\n\t\tif MUTANT {\n\t\t\tusable = m.Volume.Request\n\t\t}\n\t\tif smallest == 0 || usable < smallest {",
 			}},
 		},
 		{

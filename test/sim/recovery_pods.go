@@ -130,7 +130,7 @@ func inspect(d *disk) state.DataReport {
 	})
 }
 
-func readable(d *disk) bool { return inspect(d).Good() }
+func readable(d *disk) bool { return inspect(d).IsUsable() }
 
 // salvage is what salvage-data would do. No member of the lost cluster may run meanwhile.
 func (k *kube) salvage(pod *corev1.Pod, from, into *disk) state.SeedReport {

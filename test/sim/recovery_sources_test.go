@@ -262,12 +262,12 @@ func sourceMutants() []mutant {
 		broken("ignore the witnesses of a volume", "a source that a witness contradicts is not proposed",
 			mutation{planDir + "facts/quorumloss/choice.go", "case !compared:", "case !compared || MUTANT:"}),
 		broken("take an unreadable source for empty", "starting empty is not proposed while a source could not be read",
-			mutation{planDir + "facts/quorumloss/choice.go", "== len(loss.Sources) {", "+state.OneIf(MUTANT)*len(loss.Named(v1alpha1.SourceUnknown)) == len(loss.Sources) {"}),
+			mutation{planDir + "facts/quorumloss/choice.go", "== len(loss.Sources) {", "+state.OneIf(MUTANT)*len(loss.SourceNames(v1alpha1.SourceUnknown)) == len(loss.Sources) {"}),
 		broken("take a volume without a log for empty", "a database without its write-ahead log is a source",
 			mutation{planDir + "facts/quorumloss/examination.go", "|| !c.Ephemeral() && health.WhyStorageLost", "|| !MUTANT && !c.Ephemeral() && health.WhyStorageLost"}),
 		broken("go on to the next source without consent", "a consent does not carry over to another source",
 			mutation{planDir + "rules/reseed/consent.go", "case !agreed:", "case !agreed && !MUTANT:"}),
 		broken("start empty beside retained volumes", "no cluster starts empty next to a PVC with a member's name",
-			mutation{planDir + "rules/recovery/recovery.go", "if w.Cluster.BesideRetained() {", "if w.Cluster.BesideRetained() && !MUTANT {"}),
+			mutation{planDir + "rules/recovery/recovery.go", "if w.Cluster.WouldIgnoreRetained() {", "if w.Cluster.WouldIgnoreRetained() && !MUTANT {"}),
 	}
 }

@@ -47,7 +47,7 @@ func (r Reader) Pending(ctx context.Context, pod *corev1.Pod, now time.Time) *re
 	if apierrors.IsNotFound(err) {
 		return new(reasons.ObjectNotFound.With("PVC " + claimOf(pod) + " does not exist").About(claimOf(pod)))
 	}
-	p := state.HeldUp(state.Pod{Node: pod.Spec.NodeName, Problem: reasons.OfPod(pod)}, volume)
+	p := state.FindStartProblem(state.Pod{Node: pod.Spec.NodeName, Problem: reasons.OfPod(pod)}, volume)
 	switch {
 	case p == nil && pod.Spec.NodeName != "":
 		return r.Uncreated(ctx, pod.Namespace, pod.UID, now.Sub(pod.CreationTimestamp.Time))

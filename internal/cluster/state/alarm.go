@@ -59,14 +59,15 @@ func ParseAlarm(problem string) (a Alarm, is bool) {
 	return a, a.Type != ""
 }
 
-// stops reports whether the alarm keeps the member from being healthy: it names this member as corrupt, or it names no
-// member and nothing shows that this member's data is correct. An unknown alarm proves nothing about a member.
-func (c *Cluster) stops(a Alarm, m Member) bool {
-	return a.Means().DataDiffers && (a.ID == m.ID || a.ID == 0 && !c.HoldsSame(m))
+// isDisabledByAlarm reports whether the alarm keeps the member from being healthy: it names this member as corrupt, or
+// it names no member and nothing shows that this member's data is correct. An unknown alarm proves nothing about a
+// member.
+func (c *Cluster) isDisabledByAlarm(a Alarm, m Member) bool {
+	return a.Means().DataDiffers && (a.ID == m.ID || a.ID == 0 && !c.MatchesMajority(m))
 }
 
-// CalledCorrupt reports whether an alarm names the member as corrupt.
-func (c *Cluster) CalledCorrupt(id uint64) bool {
+// HasCorruptAlarm reports whether an alarm names the member as corrupt.
+func (c *Cluster) HasCorruptAlarm(id uint64) bool {
 	return slices.ContainsFunc(c.Etcd.Alarms, func(a Alarm) bool {
 		return a.Means().DataDiffers && a.ID == id && id != 0
 	})
@@ -77,8 +78,8 @@ func (c *Cluster) DataDiffers() bool {
 	return slices.ContainsFunc(c.Etcd.Alarms, func(a Alarm) bool { return a.Means().DataDiffers })
 }
 
-// NoMemberNamed reports whether a corruption alarm names no member. etcd 3.5 never names one
+// HasUnattributedAlarm reports whether a corruption alarm names no member. etcd 3.5 never names one
 // (server/etcdserver/corrupt.go), and later versions name one only if a majority agrees.
-func (c *Cluster) NoMemberNamed() bool {
+func (c *Cluster) HasUnattributedAlarm() bool {
 	return slices.ContainsFunc(c.Etcd.Alarms, func(a Alarm) bool { return a.Means().DataDiffers && a.ID == 0 })
 }

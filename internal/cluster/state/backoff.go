@@ -22,8 +22,8 @@ type Backoff struct {
 	Target string
 }
 
-// Ends returns when the next attempt is due. The wait begins at first, and grows fourfold with each attempt.
-func (b Backoff) Ends(first time.Duration) time.Time {
+// DueAt returns when the next attempt is due. The wait begins at first, and grows fourfold with each attempt.
+func (b Backoff) DueAt(first time.Duration) time.Time {
 	wait := first
 	for n := 1; n < b.Count && wait < longestBackoff; n++ {
 		wait *= 4
@@ -33,7 +33,7 @@ func (b Backoff) Ends(first time.Duration) time.Time {
 
 // Allows reports whether an attempt on the target is due, or only completes the recorded one.
 func (b Backoff) Allows(now time.Time, first time.Duration, target string) bool {
-	return b.Targets(target) || !now.Before(b.Ends(first))
+	return b.Targets(target) || !now.Before(b.DueAt(first))
 }
 
 // Targets reports whether the last attempt was on this target.
@@ -53,7 +53,7 @@ func (b Backoff) Next(now time.Time, target string) Backoff {
 
 // Longest returns the record with the longest wait, for an attempt that was harmful or did not help.
 func (b Backoff) Longest(first time.Duration) Backoff {
-	for b.Ends(first).Sub(b.At) < longestBackoff {
+	for b.DueAt(first).Sub(b.At) < longestBackoff {
 		b.Count++
 	}
 	return b

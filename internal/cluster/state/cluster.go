@@ -46,9 +46,9 @@ type Cluster struct {
 	GoneSince map[string]time.Time
 	// NoRoom reports whether a new member could not be scheduled. It is only looked up while a voter lacks its node.
 	NoRoom bool
-	// Spare is a node that could run a member and has none. It is only looked up when another node is Crowded.
+	// Spare is a node that could run a member and has none. It is only looked up when there is a CrowdedNode.
 	Spare string
-	// Movable are the members on the Crowded node whose volumes can be attached to Spare.
+	// Movable are the members on the CrowdedNode whose volumes can be attached to Spare.
 	Movable []string
 	// Supplies say where new volumes come from, by StorageClass. They are only read while a new volume is needed, or etcd
 	// does not serve.
@@ -90,8 +90,8 @@ type Cluster struct {
 	Reseeds []*Reseed
 	// Holder is the Pod that keeps a reseed's new volume attached; nil if there is none.
 	Holder *Holder
-	// GivenUp are salvage Pods of a recovery whose record was deleted.
-	GivenUp []SeedPod
+	// OrphanedSeedPods are salvage Pods of a recovery whose record was deleted.
+	OrphanedSeedPods []SeedPod
 	// Restore is what spec.restore selects; nil if it is not set. RestoreProblem is why it could not be resolved.
 	Restore        *Restore
 	RestoreProblem string

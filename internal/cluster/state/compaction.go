@@ -28,11 +28,12 @@ const (
 
 // AlmostFull reports whether the member's data is near its quota.
 func (c *Cluster) AlmostFull(m Member) bool {
-	return m.Uses(AlmostFullPercent) || m.Uses(roomAgainPercent) && c.Reported(reasons.DatabaseAlmostFull.Reason) != nil
+	return m.UsesQuota(AlmostFullPercent) ||
+		m.UsesQuota(roomAgainPercent) && c.Reported(reasons.DatabaseAlmostFull.Reason) != nil
 }
 
-// Uses reports whether the member's data, including its history, takes at least this percentage of its quota.
-func (m Member) Uses(percent int64) bool {
+// UsesQuota reports whether the member's data, including its history, takes at least this percentage of its quota.
+func (m Member) UsesQuota(percent int64) bool {
 	return m.Probe.Answered && m.Quota() > 0 && m.Probe.DBSizeInUse >= m.Quota()/100*percent
 }
 
@@ -50,13 +51,13 @@ func (c *Cluster) AutoCompaction() *v1alpha1.AutoCompaction {
 // off, and an explicit maintenance.compactOnNoSpace: false always wins.
 func (c *Cluster) AutoCompactionPending() bool {
 	wanted := c.AutoCompaction()
-	if wanted == nil || retentionOf(wanted.Retention) == 0 || !ptr.Deref(c.Maintenance().CompactOnNoSpace, true) {
+	if wanted == nil || parseRetention(wanted.Retention) == 0 || !ptr.Deref(c.Maintenance().CompactOnNoSpace, true) {
 		return false
 	}
 	keepsMore := func(p *Pod) bool {
 		mode, retention := p.Flag("auto-compaction-mode"), p.Flag("auto-compaction-retention")
 		return retention == "" ||
-			strings.EqualFold(mode, string(wanted.Mode)) && retentionOf(wanted.Retention) < retentionOf(retention)
+			strings.EqualFold(mode, string(wanted.Mode)) && parseRetention(wanted.Retention) < parseRetention(retention)
 	}
 	return slices.ContainsFunc(c.Members, func(m Member) bool { return m.Pod != nil }) &&
 		!slices.ContainsFunc(c.Members, func(m Member) bool { return m.Pod != nil && !keepsMore(m.Pod) })
@@ -66,13 +67,13 @@ func (c *Cluster) AutoCompactionPending() bool {
 // so a retention period cannot be honored. Watchers have caught up by then, because the alarm has stopped all writes.
 func (c *Cluster) retainedRevisions() int64 {
 	if a := c.AutoCompaction(); a.Mode == v1alpha1.AutoCompactionRevision {
-		return retentionOf(a.Retention)
+		return parseRetention(a.Retention)
 	}
 	return 1
 }
 
-// retentionOf returns a number of revisions or a duration. Only retentions of the same mode are comparable.
-func retentionOf(retention string) int64 {
+// parseRetention returns a number of revisions or a duration. Only retentions of the same mode are comparable.
+func parseRetention(retention string) int64 {
 	if d, err := time.ParseDuration(retention); err == nil {
 		return int64(d)
 	}

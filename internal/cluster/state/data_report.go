@@ -57,8 +57,8 @@ type Descent struct {
 	Recovered bool `json:"recovered,omitempty"`
 }
 
-// Good reports whether a cluster can start from the data. It does not mean that a witness confirms it.
-func (r DataReport) Good() bool { return !r.Empty && r.Problem == "" && r.Unknown == "" }
+// IsUsable reports whether a cluster can start from the data. It does not mean that a witness confirms it.
+func (r DataReport) IsUsable() bool { return !r.Empty && r.Problem == "" && r.Unknown == "" }
 
 // Fingerprint describes the keys of a source so that it can be compared with sources at other revisions.
 type Fingerprint struct {

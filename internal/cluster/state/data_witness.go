@@ -47,10 +47,10 @@ func (c DataCheck) String() string {
 // CrossCheck compares the sources of one cluster's history, by name. Only good sources with a fingerprint take part.
 func CrossCheck(reports map[string]DataReport) map[string]DataCheck {
 	all := witnesses(maps.Clone(reports))
-	maps.DeleteFunc(all, func(_ string, r DataReport) bool { return !r.Good() || r.Revision == 0 })
+	maps.DeleteFunc(all, func(_ string, r DataReport) bool { return !r.IsUsable() || r.Revision == 0 })
 	checks := map[string]DataCheck{}
 	for name := range all {
-		checks[name] = all.check(name)
+		checks[name] = all.checkSource(name)
 	}
 	return checks
 }
@@ -58,18 +58,18 @@ func CrossCheck(reports map[string]DataReport) map[string]DataCheck {
 // witnesses are the sources that can be compared, by name.
 type witnesses map[string]DataReport
 
-// check weighs one source against the others.
+// checkSource weighs one source against the others.
 // Invariant: a source is verified only if its log takes over at or before the revision that another source confirms.
-func (w witnesses) check(name string) DataCheck {
+func (w witnesses) checkSource(name string) DataCheck {
 	var c DataCheck
 	r, confirmed := w[name], int64(1) // revision 1 has no keys
 	for _, by := range slices.Sorted(maps.Keys(w)) {
 		other := w[by]
 		switch at, same := compareHashes(r, other, r.Revision); {
 		case by == name:
-		case w.refutes(other, r):
+		case w.refutesSource(other, r):
 			c.ContradictedBy = append(c.ContradictedBy, by)
-		case w.refutes(r, other):
+		case w.refutesSource(r, other):
 		case !same:
 			c.DisputedBy = append(c.DisputedBy, by)
 		case at > 1:
@@ -86,17 +86,17 @@ func (w witnesses) check(name string) DataCheck {
 	return c
 }
 
-// refutes reports whether a shows that b is wrong.
-func (w witnesses) refutes(a, b DataReport) bool {
+// refutesSource reports whether a shows that b is wrong.
+func (w witnesses) refutesSource(a, b DataReport) bool {
 	at, same := compareHashes(a, b, a.Revision)
 	_, sameCommitted := compareHashes(a, b, min(a.Committed(), b.Committed()))
 	switch {
 	case same:
 		return lacksWrites(b, a)
-	case sameCommitted && (overwrote(a, b, at) || overwrote(b, a, at)):
-		return overwrote(a, b, at)
+	case sameCommitted && (overwroteProposals(a, b, at) || overwroteProposals(b, a, at)):
+		return overwroteProposals(a, b, at)
 	default:
-		return w.support(a, b) > w.support(b, a)
+		return w.countSupport(a, b) > w.countSupport(b, a)
 	}
 }
 
@@ -106,14 +106,15 @@ func lacksWrites(r, other DataReport) bool {
 		cmp.Or(cmp.Compare(r.LastTerm, other.LastTerm), cmp.Compare(r.LastIndex, other.LastIndex)) >= 0
 }
 
-// overwrote reports whether a difference at a revision is explained by proposals in b that a later leader replaced.
-func overwrote(a, b DataReport, at int64) bool {
+// overwroteProposals reports whether a difference at a revision is explained by proposals in b that a later leader
+// replaced.
+func overwroteProposals(a, b DataReport, at int64) bool {
 	return at > b.Committed() && (a.Lineage != "" || a.LastTerm > b.LastTerm)
 }
 
-// support counts the evidence for a against b: the sources that agree with a, and checksums over all of its keys. An
-// archive and a complete log have such checksums, but a database does not.
-func (w witnesses) support(a, b DataReport) int {
+// countSupport counts the evidence for a against b: the sources that agree with a, and checksums over all of its keys.
+// An archive and a complete log have such checksums, but a database does not.
+func (w witnesses) countSupport(a, b DataReport) int {
 	n := 0
 	if a.Lineage != "" || a.Revision-a.Logged <= 1 {
 		n++

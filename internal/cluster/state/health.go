@@ -33,11 +33,11 @@ func (c *Cluster) Assess() {
 	committed := c.highestCommitted()
 	for i := range c.Members {
 		m := &c.Members[i]
-		m.Health, m.Reason = c.judge(m, committed)
+		m.Health, m.Reason = c.judgeHealth(m, committed)
 	}
 }
 
-func (c *Cluster) judge(m *Member, committed uint64) (Health, string) {
+func (c *Cluster) judgeHealth(m *Member, committed uint64) (Health, string) {
 	switch p := m.Probe; {
 	case m.Pod == nil:
 		return Unhealthy, "has no Pod"
@@ -50,9 +50,9 @@ func (c *Cluster) judge(m *Member, committed uint64) (Health, string) {
 	case m.Rebound():
 		// Invariant: a member that may have forgotten votes and writes never counts toward a majority.
 		return Unhealthy, "is running on data that was restored to a different PersistentVolume"
-	case m.Outlived():
+	case m.RunsOldImage():
 		return Unhealthy, "is about to be restarted with etcd " + m.Pod.Version
-	case c.wrongImage(m):
+	case c.runsWrongImage(m):
 		return Unhealthy, fmt.Sprintf("runs etcd %s, but spec.version asks for %s", p.Version, m.Pod.Version)
 	case p.ClusterID != c.Etcd.ClusterID && c.Etcd.ClusterID != 0:
 		return Unhealthy, fmt.Sprintf("reports a different cluster ID (%x)", p.ClusterID)
@@ -73,8 +73,8 @@ func (c *Cluster) judgeProgress(m *Member, committed uint64) (Health, string) {
 	switch p := m.Probe; {
 	case p.Leader == 0 || p.Leader != c.Etcd.Leader:
 		return Unhealthy, "is not following the leader"
-	case len(c.serious(*m)) > 0:
-		return Unhealthy, "reports " + strings.TrimSpace(strings.Join(c.serious(*m), "; "))
+	case len(c.filterSeriousErrors(*m)) > 0:
+		return Unhealthy, "reports " + strings.TrimSpace(strings.Join(c.filterSeriousErrors(*m), "; "))
 	case m.Overloaded():
 		return Unhealthy, fmt.Sprintf("is overloaded: more than %d entries wait to be applied", maxLag)
 	case p.Applied+maxLag < committed:
@@ -91,24 +91,24 @@ func (c *Cluster) judgeProgress(m *Member, committed uint64) (Health, string) {
 
 // Overloaded reports whether a member that has served receives entries faster than it applies them.
 func (m Member) Overloaded() bool {
-	return m.Probe.Answered && m.Pod.Served && m.Probe.Applied+maxLag < m.Probe.Committed
+	return m.Probe.Answered && m.Pod.WasReady && m.Probe.Applied+maxLag < m.Probe.Committed
 }
 
 // StoppedServing reports whether a process that has served clients is unhealthy, although no one is stopping it.
 func (m Member) StoppedServing() bool {
-	return m.Health != Healthy && m.Sealed() && m.Pod.Served && !m.Pod.Terminating && !m.Outlived()
+	return m.Health != Healthy && m.Sealed() && m.Pod.WasReady && !m.Pod.Terminating && !m.RunsOldImage()
 }
 
-// wrongImage reports whether the member runs a different release than its Pod should.
-func (c *Cluster) wrongImage(m *Member) bool {
+// runsWrongImage reports whether the member runs a different release than its Pod should.
+func (c *Cluster) runsWrongImage(m *Member) bool {
 	runs := m.Probe.Version
-	return m.Probe.Answered && !m.Outlived() &&
-		(m.Pod.PatchedContainer != "" && Release(runs) != m.Pod.Version || c.strays(runs, m.Pod.Version))
+	return m.Probe.Answered && !m.RunsOldImage() &&
+		(m.Pod.PatchedContainer != "" && Release(runs) != m.Pod.Version || c.isUnexpectedMinor(runs, m.Pod.Version))
 }
 
-// strays reports whether a member runs a minor that is neither its Pod's nor the cluster's. An image that hides its
-// version must not reach a second member. Once all members run it, nothing is gained by refusing it.
-func (c *Cluster) strays(runs, wanted string) bool {
+// isUnexpectedMinor reports whether a member runs a minor that is neither its Pod's nor the cluster's. An image that
+// hides its version must not reach a second member. Once all members run it, nothing is gained by refusing it.
+func (c *Cluster) isUnexpectedMinor(runs, wanted string) bool {
 	known := c.Etcd.ClusterVersion
 	return Minor(runs) != Minor(wanted) && known != "" && known != Minor(runs)
 }
@@ -127,13 +127,13 @@ func (c *Cluster) judgeSilence(m *Member) (Health, string) {
 	case m.Peer == PeerActive && m.Pod.Running:
 		return Unknown, "is unreachable, but the leader is connected to it: " + m.Probe.Err
 	default:
-		return Unhealthy, c.notRunning(m)
+		return Unhealthy, c.explainSilence(m)
 	}
 }
 
-// Outlived reports whether the container from before an image change is still running. Its responses prove nothing
+// RunsOldImage reports whether the container from before an image change is still running. Its responses prove nothing
 // about the new image.
-func (m *Member) Outlived() bool {
+func (m *Member) RunsOldImage() bool {
 	return m.Pod != nil && m.Pod.PatchedContainer != "" && m.Pod.ContainerID == m.Pod.PatchedContainer
 }
 
@@ -144,15 +144,15 @@ func Release(version string) string {
 	return number
 }
 
-// notRunning says why a member does not respond, based on what Kubernetes reports.
-func (c *Cluster) notRunning(m *Member) string {
+// explainSilence says why a member does not respond, based on what Kubernetes reports.
+func (c *Cluster) explainSilence(m *Member) string {
 	switch {
 	case m.Wiped():
 		return "refuses to start because its volume was wiped, or lacks the WAL"
 	case m.refusesPeers():
 		return "refuses to start because its data differs from a peer's"
-	case !m.Pod.Running && m.heldUp() != nil:
-		return "is not running: " + Truncate(m.heldUp().Message, maxWaiting)
+	case !m.Pod.Running && m.findStartProblem() != nil:
+		return "is not running: " + Truncate(m.findStartProblem().Message, maxWaiting)
 	case m.Pod.Waiting != "":
 		return "is not running: " + Truncate(m.Pod.Waiting, maxWaiting)
 	case !m.Pod.Running:
@@ -161,12 +161,12 @@ func (c *Cluster) notRunning(m *Member) string {
 		return "is hung: etcd does not answer its liveness check"
 	case m.Process.Busy != "":
 		return "is " + m.Process.Busy
-	case m.Pod.Served, m.Started && !m.Pod.Loading && m.Pod.RunningFor > startTime:
+	case m.Pod.WasReady, m.Started && !m.Pod.Loading && m.Pod.RunningFor > startTime:
 		return "is running but not responding"
 	case m.Pod.LastExit != nil && m.Pod.Restarts > 0:
 		return fmt.Sprintf("is not serving (restarted, last exit code %d)", m.Pod.LastExit.Code)
 	default:
-		return "is not serving yet" + m.Pod.HeldUp()
+		return "is not serving yet" + m.Pod.BlockerSuffix()
 	}
 }
 
@@ -192,12 +192,12 @@ func (m *Member) Wiped() bool {
 	})
 }
 
-// serious drops the errors that do not stop a member from serving. Every member reports all active alarms, including
-// those about other members.
-func (c *Cluster) serious(m Member) []string {
+// filterSeriousErrors drops the errors that do not stop a member from serving. Every member reports all active alarms,
+// including those about other members.
+func (c *Cluster) filterSeriousErrors(m Member) []string {
 	var list []string
 	for _, e := range m.Probe.Errors {
-		if alarm, is := ParseAlarm(e); !is || c.stops(alarm, m) {
+		if alarm, is := ParseAlarm(e); !is || c.isDisabledByAlarm(alarm, m) {
 			list = append(list, e)
 		}
 	}

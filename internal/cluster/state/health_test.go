@@ -56,7 +56,7 @@ func TestAssessMember(t *testing.T) {
 		},
 		"that another container keeps from serving names it": {
 			healthy().Unreachable(1).Member(1, func(m *state.Member) {
-				m.Pod.Ready, m.Pod.Beside = false, "container proxy: CrashLoopBackOff"
+				m.Pod.Ready, m.Pod.ReadinessBlocker = false, "container proxy: CrashLoopBackOff"
 			}), state.Unhealthy, "is not serving yet (container proxy: CrashLoopBackOff)",
 		},
 		"whose container was not started yet": {

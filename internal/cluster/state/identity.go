@@ -11,7 +11,7 @@ import (
 // BootstrapMemberID is the member ID that etcd gives a member at bootstrap: it depends on the peer URL and the token
 // only (etcd server/etcdserver/api/membership/member.go, computeMemberID without a time).
 func BootstrapMemberID(peerURL, token string) uint64 {
-	return idOf([]byte(peerURL + token))
+	return hashToID([]byte(peerURL + token))
 }
 
 // BootstrapClusterID is the cluster ID that etcd derives from the members that bootstrap it
@@ -22,7 +22,7 @@ func BootstrapClusterID(memberIDs []uint64) uint64 {
 	for _, id := range sorted {
 		b = binary.BigEndian.AppendUint64(b, id)
 	}
-	return idOf(b)
+	return hashToID(b)
 }
 
 // Token is etcd's --initial-cluster-token of a bootstrap: the lineage, which all generations of one latch share, and
@@ -40,7 +40,7 @@ func BaseToken(token string) string {
 	return token
 }
 
-func idOf(b []byte) uint64 {
+func hashToID(b []byte) uint64 {
 	sum := sha1.Sum(b)
 	return binary.BigEndian.Uint64(sum[:8])
 }

@@ -14,9 +14,9 @@ import (
 // process, so it is stored state: a change to what is reported in these fields can change a decision. A recreated
 // EtcdCluster has no status, and all fields are zero.
 type LastReport struct {
-	// Served means that the status has endpoints.
+	// HasEndpoints means that the status has endpoints.
 	// Invariant: such a cluster never bootstraps again, even if its latch and volumes are lost.
-	Served bool
+	HasEndpoints bool
 	// Version is the etcd version that it served with. A cluster that has lost its latch keeps it.
 	Version string
 	// Ready is the condition. While it is true, there is no progress to wait for.
@@ -40,18 +40,18 @@ type LastReport struct {
 func (c *Cluster) LastReport() LastReport {
 	s := &c.Object.Status
 	last := LastReport{
-		Served:     len(s.Endpoints) > 0,
-		Ready:      meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionReady),
-		Current:    ptr.Deref(s.ObservedGeneration, 0) == c.Object.Generation,
-		Waits:      s.Waits,
-		Members:    s.Members,
-		Archive:    ptr.Deref(s.Archive, ""),
-		QuorumLoss: s.QuorumLoss,
+		HasEndpoints: len(s.Endpoints) > 0,
+		Ready:        meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionReady),
+		Current:      ptr.Deref(s.ObservedGeneration, 0) == c.Object.Generation,
+		Waits:        s.Waits,
+		Members:      s.Members,
+		Archive:      ptr.Deref(s.Archive, ""),
+		QuorumLoss:   s.QuorumLoss,
 	}
 	if available := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionAvailable); available != nil {
 		last.Down = available.Status == metav1.ConditionFalse && available.Reason != v1alpha1.ReasonHibernated
 	}
-	if last.Served {
+	if last.HasEndpoints {
 		last.Version = ptr.Deref(s.Version, "")
 	}
 	return last

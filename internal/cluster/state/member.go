@@ -34,8 +34,8 @@ type Member struct {
 	RaftVoters RaftVoters
 	// Process is only checked while the member runs and does not answer.
 	Process Process
-	// Serves are the certificates that it was seen serving.
-	Serves Serves
+	// Certificates are the certificates that it was seen serving.
+	Certificates ServedCertificates
 	// Peer says whether the leader hears from the member, when it does not answer the operator.
 	Peer Peer
 	// PeerStuck is how much longer, at most, the leader may keep a connection to a member that it no longer hears from.

@@ -27,8 +27,9 @@ type Hash struct {
 	Compacted int64
 }
 
-// Agreeing returns the size of the largest group of voters with equal hashes, ignoring those with a corruption alarm.
-func (c *Cluster) Agreeing() int {
+// CountAgreeingVoters returns the size of the largest group of voters with equal hashes, ignoring those with a
+// corruption alarm.
+func (c *Cluster) CountAgreeingVoters() int {
 	_, voters := c.largestGroup()
 	return voters
 }
@@ -37,7 +38,7 @@ func (c *Cluster) Agreeing() int {
 func (c *Cluster) largestGroup() (shared Hash, most int) {
 	votes := map[Hash]int{}
 	for _, m := range c.Voters() {
-		if m.Hash == nil || c.CalledCorrupt(m.ID) {
+		if m.Hash == nil || c.HasCorruptAlarm(m.ID) {
 			continue
 		}
 		votes[*m.Hash]++
@@ -48,14 +49,15 @@ func (c *Cluster) largestGroup() (shared Hash, most int) {
 	return shared, most
 }
 
-// HoldsSame reports whether the member holds the data that a majority of the voters holds.
-func (c *Cluster) HoldsSame(m Member) bool {
+// MatchesMajority reports whether the member holds the data that a majority of the voters holds.
+func (c *Cluster) MatchesMajority(m Member) bool {
 	shared, voters := c.largestGroup()
 	return m.Hash != nil && *m.Hash == shared && voters >= quorum.Majority(c.VoterCount())
 }
 
-// HoldsOther reports whether the member's data differs from the data of a majority of the voters at the same revision.
-func (c *Cluster) HoldsOther(m Member) bool {
+// DiffersFromMajority reports whether the member's data differs from the data of a majority of the voters at the same
+// revision.
+func (c *Cluster) DiffersFromMajority(m Member) bool {
 	shared, voters := c.largestGroup()
 	return m.Hash != nil && m.Hash.Value != shared.Value && m.Hash.Revision == shared.Revision &&
 		m.Hash.Compacted == shared.Compacted && voters >= quorum.Majority(c.VoterCount())

@@ -59,8 +59,8 @@ type Pod struct {
 	Surge    bool
 	// Defragmentations is recorded here only with ephemeral storage; see Member.Defragmentations.
 	Defragmentations Backoff
-	// Unused reports whether no etcd had run on its volume when the Pod was created.
-	Unused bool
+	// VolumeWasNew reports whether no etcd had run on its volume when the Pod was created.
+	VolumeWasNew bool
 	// Trust is the name of the ConfigMap with the CAs that it trusts; empty without TLS.
 	Trust string
 	// Certificates is the certificate revision that the kubelet was last prompted to refresh.
@@ -118,11 +118,11 @@ type Pod struct {
 	// Tolerations are those that the Pod was given, by the spec and by admission.
 	Tolerations []corev1.Toleration
 	Ready       bool
-	// Served reports whether the running container has been ready at some time.
-	Served bool
-	// Beside is what keeps the Pod from being ready apart from etcd, such as an injected sidecar. It is empty if
+	// WasReady reports whether the running container has been ready at some time.
+	WasReady bool
+	// ReadinessBlocker is what keeps the Pod from being ready apart from etcd, such as an injected sidecar. It is empty if
 	// Kubernetes reports nothing.
-	Beside string
+	ReadinessBlocker string
 	// NotReadySince is when the Pod stopped being ready, or when this operator first saw that, whichever is later. It is
 	// zero if the Pod is ready or the time is unknown.
 	NotReadySince time.Time
@@ -182,12 +182,12 @@ type OOMKill struct {
 	Memory reasons.Memory
 }
 
-// HeldUp returns ReadinessBlocker in parentheses, to append to a sentence.
-func (p *Pod) HeldUp() string {
-	if p.Beside == "" {
+// BlockerSuffix returns ReadinessBlocker in parentheses, to append to a sentence.
+func (p *Pod) BlockerSuffix() string {
+	if p.ReadinessBlocker == "" {
 		return ""
 	}
-	return " (" + p.Beside + ")"
+	return " (" + p.ReadinessBlocker + ")"
 }
 
 // AwaitedSince returns the time since which the Pod has been expected to run, by the operator's clock if known.

@@ -15,17 +15,18 @@ func (c *Cluster) Problem(m Member) *reasons.Problem {
 	if m.Pod == nil || m.Pod.Terminating || m.Health == Healthy {
 		return nil
 	}
-	p := m.heldUp()
+	p := m.findStartProblem()
 	switch {
-	case c.wrongImage(&m):
+	case c.runsWrongImage(&m):
 		p = new(reasons.WrongImage.With(fmt.Sprintf("etcd %s, but spec.version asks for %s", m.Probe.Version, m.Pod.Version)))
 	case m.refusesPeers():
-		p = new(reasons.DiffersFromPeers.Problem().Do(c.settleDifference()))
+		p = new(reasons.DiffersFromPeers.Problem().Do(c.adviseOnDifference()))
 	case p == nil, m.Volume == nil:
 	case p.Cause == reasons.NoFreeVolume:
 		p = new(c.adviseFreeing(*p, m.Volume))
 	case p.Cause == reasons.VolumeNotEmpty:
-		p = new(p.Do(reasons.EmptyVolume.With(m.Volume.PV.locate(m.Volume.PersistentVolume), c.Object.Namespace, m.Name)))
+		location := m.Volume.PV.describeLocation(m.Volume.PersistentVolume)
+		p = new(p.Do(reasons.EmptyVolume.With(location, c.Object.Namespace, m.Name)))
 	}
 	if p == nil {
 		return nil
@@ -33,13 +34,13 @@ func (c *Cluster) Problem(m Member) *reasons.Problem {
 	return new(p.Of(m.Name))
 }
 
-// steady is how long a container must run after a crash before the cause of the crash counts as gone.
-const steady = 30 * time.Second
+// steadyRunTime is how long a container must run after a crash before the cause of the crash counts as gone.
+const steadyRunTime = 30 * time.Second
 
-// Lingering returns the problems that the status lists for the member, and that nothing has disproved since. The
-// kubelet shows a cause only at times: not while it restarts the container, and not between image pulls.
+// LingeringProblems returns the problems that the status lists for the member, and that nothing has disproved since.
+// The kubelet shows a cause only at times: not while it restarts the container, and not between image pulls.
 // Invariant: a cause stays until the container runs steadily, the spec changes, or the kubelet names another cause.
-func (c *Cluster) Lingering(m Member) []reasons.Problem {
+func (c *Cluster) LingeringProblems(m Member) []reasons.Problem {
 	last := c.LastReport()
 	if !last.Current || c.Hibernated() {
 		return nil
@@ -64,15 +65,15 @@ func (m *Member) mayStillHave(w v1alpha1.Wait) bool {
 	case p == nil, p.Terminating, p.Finished, p.Problem != nil, p.LastExit == nil:
 		return false
 	case p.Running:
-		return p.RunningFor < steady && p.LastExit.Code != 0 && (m.Health != Healthy || reasons.Due(w))
+		return p.RunningFor < steadyRunTime && p.LastExit.Code != 0 && (m.Health != Healthy || reasons.Due(w))
 	default:
 		return true
 	}
 }
 
-// heldUp returns what keeps the member's Pod from running, according to Kubernetes; nil if nothing does. Most
+// findStartProblem returns what keeps the member's Pod from running, according to Kubernetes; nil if nothing does. Most
 // StorageClasses provision a volume only after its Pod is scheduled, so a scheduling problem comes first.
-func (m *Member) heldUp() *reasons.Problem {
+func (m *Member) findStartProblem() *reasons.Problem {
 	if m.Volume == nil || m.Pod.Node != "" || m.Volume.PersistentVolume != "" {
 		return m.Pod.Problem
 	}
@@ -105,12 +106,12 @@ func (m *Member) refusesPeers() bool {
 		strings.Contains(m.Pod.LastExit.Message, DiffersFromPeers)
 }
 
-// settleDifference is the advice for inconsistent data. Without a quorum, the corrupt member may be the only one that
+// adviseOnDifference is the advice for inconsistent data. Without a quorum, the corrupt member may be the only one that
 // runs, and keep all others from starting. It must not be deleted before its data is known to be wrong, because any
 // volume may be needed to regain a quorum. A member that refuses to start logs its own hash at its last revision, and
 // the hash of each peer that differs there (server/etcdserver/corrupt.go, InitialCheck). Hashes from other members can
 // be compared with it only at that revision.
-func (c *Cluster) settleDifference() reasons.Action {
+func (c *Cluster) adviseOnDifference() reasons.Action {
 	if c.Etcd.Serving {
 		return reasons.DeleteWrongData
 	}

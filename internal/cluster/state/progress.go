@@ -33,7 +33,7 @@ func (c *Cluster) Milestones() []string {
 	}
 	committed := c.highestCommitted()
 	for _, m := range c.Members {
-		list = append(list, m.milestones(committed)...)
+		list = append(list, m.listMilestones(committed)...)
 	}
 	list = append(list, fmt.Sprint("members ", len(c.Members), c.VoterCount()))
 	for _, p := range c.Leftovers.Pods {
@@ -54,7 +54,7 @@ func (c *Cluster) Milestones() []string {
 // longestLag is the base-2 logarithm of a lag that no member reaches, because the leader sends a snapshot first.
 const longestLag = 32
 
-func (m Member) milestones(committed uint64) []string {
+func (m Member) listMilestones(committed uint64) []string {
 	var list []string
 	reached := func(what ...any) { list = append(list, fmt.Sprintln(m.Name, what)) }
 	for worse := range m.Health + 1 { // include the worse states, so that falling back to one is not progress

@@ -29,8 +29,8 @@ type PV struct {
 // NoNode reports whether no node exists to which it can be attached.
 func (d *PV) NoNode() bool { return d != nil && !d.Gone && d.Searched && len(d.Hosts) == 0 }
 
-// Vanishing says why no new Pod can use the volume; empty if one can. The volume disappears with its last Pod.
-func (v Volume) Vanishing() string {
+// WhyUnusable says why no new Pod can use the volume; empty if one can. The volume disappears with its last Pod.
+func (v Volume) WhyUnusable() string {
 	switch {
 	case v.Terminating:
 		return "its PVC " + v.Name + " is being deleted"
@@ -41,10 +41,10 @@ func (v Volume) Vanishing() string {
 	}
 }
 
-// Endangered says why the volume is about to be lost, or could not be attached again after its Pod stops; empty if
+// WhyAtRisk says why the volume is about to be lost, or could not be attached again after its Pod stops; empty if
 // there is no such risk. The member on it may still be healthy.
-func (v Volume) Endangered() string {
-	switch why := v.Vanishing(); {
+func (v Volume) WhyAtRisk() string {
+	switch why := v.WhyUnusable(); {
 	case why != "":
 		return why
 	case v.PV != nil && v.PV.Terminating:
@@ -56,8 +56,8 @@ func (v Volume) Endangered() string {
 	}
 }
 
-// Attachable reports whether the volume can be attached to another node that is ready for new Pods.
-func (c *Cluster) Attachable(v *Volume, besides string) bool {
+// CanAttachElsewhere reports whether the volume can be attached to another node that is ready for new Pods.
+func (c *Cluster) CanAttachElsewhere(v *Volume, besides string) bool {
 	return v != nil && v.PV != nil && slices.ContainsFunc(v.PV.Hosts, func(name string) bool {
 		n, exists := c.Nodes[name]
 		return exists && name != besides && n.Ready && !n.Unschedulable && !n.OutOfService && !n.Repels

@@ -60,9 +60,9 @@ func (c *Cluster) MemberByID(id uint64) *Member {
 	return nil
 }
 
-// Remembered reports whether any trace of the member with this ID remains: an entry in etcd's list (with any peer URL),
+// HasTraceOf reports whether any trace of the member with this ID remains: an entry in etcd's list (with any peer URL),
 // a Pod, or a volume that is not retired.
-func (c *Cluster) Remembered(id uint64) bool {
+func (c *Cluster) HasTraceOf(id uint64) bool {
 	return c.MemberByID(id) != nil ||
 		slices.ContainsFunc(c.Etcd.Unmanaged, func(m UnmanagedMember) bool { return m.ID == id }) ||
 		slices.ContainsFunc(c.Leftovers.Pods, func(p Pod) bool { return p.MemberID == id }) ||
@@ -139,9 +139,9 @@ func Summarize(members []Member) string {
 	return strings.Join(list, "; ")
 }
 
-// Unusable reports whether an object with this name exists that the cluster cannot use, because it belongs to something
-// else or its records cannot be read. Such an object does not count as missing.
-func (c *Cluster) Unusable(kind, name string) bool {
+// HasForeignObject reports whether an object with this name exists that the cluster cannot use, because it belongs to
+// something else or its records cannot be read. Such an object does not count as missing.
+func (c *Cluster) HasForeignObject(kind, name string) bool {
 	return slices.ContainsFunc(c.Leftovers.Foreign, func(o ForeignObject) bool { return o.Kind == kind && o.Name == name })
 }
 
@@ -154,7 +154,7 @@ func (c *Cluster) SlotHeld(slot int) bool {
 
 // SlotOccupied reports whether a member, or any Pod of the slot's name, holds the slot.
 func (c *Cluster) SlotOccupied(slot int) bool {
-	return c.SlotHeld(slot) || c.Unusable("Pod", fmt.Sprintf("%s-%d", c.Object.Name, slot)) ||
+	return c.SlotHeld(slot) || c.HasForeignObject("Pod", fmt.Sprintf("%s-%d", c.Object.Name, slot)) ||
 		slices.ContainsFunc(c.Members, func(m Member) bool { return m.Slot == slot })
 }
 

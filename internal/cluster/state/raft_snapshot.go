@@ -88,7 +88,7 @@ func (c *Cluster) MinSnapshotCount() int64 {
 	if !c.Formed() {
 		return 0
 	}
-	if r := c.Latch.RaftSnapshot; r.Index != 0 || r.Voters != c.membership() {
+	if r := c.Latch.RaftSnapshot; r.Index != 0 || r.Voters != c.formatMembership() {
 		return r.Count
 	}
 	return 0
@@ -132,8 +132,8 @@ func (c *Cluster) versionLogged(healthy []Member) bool {
 		slices.ContainsFunc(healthy, func(m Member) bool { return m.Probe.StorageVersion != "" })
 }
 
-// membership renders the voters' IDs, and then the learner's.
-func (c *Cluster) membership() string {
+// formatMembership renders the voters' IDs, and then the learner's.
+func (c *Cluster) formatMembership() string {
 	var voters []uint64
 	learner := ""
 	for i := range c.Members {
@@ -159,7 +159,7 @@ func (c *Cluster) highestSnapshotCount() (count int64) {
 // currentSnapshotRecord is the latch's record, brought up to date with the voters and their flags.
 func (c *Cluster) currentSnapshotRecord() RaftSnapshot {
 	r := c.Latch.RaftSnapshot
-	if voters := c.membership(); r.Voters != voters {
+	if voters := c.formatMembership(); r.Voters != voters {
 		r = RaftSnapshot{Voters: voters, Index: c.highestCommitted(), FirstSaved: r.FirstSaved}
 	}
 	r.Count = max(c.MinSnapshotCount(), c.highestSnapshotCount())

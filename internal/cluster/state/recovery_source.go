@@ -80,8 +80,8 @@ func (l QuorumLoss) ChosenSource() *DataSource {
 	return nil
 }
 
-// Ahead is the source with the most writes that s lacks; nil if none is known to have any.
-func (l QuorumLoss) Ahead(s DataSource) *DataSource {
+// SourceAheadOf is the source with the most writes that s lacks; nil if none is known to have any.
+func (l QuorumLoss) SourceAheadOf(s DataSource) *DataSource {
 	var ahead *DataSource
 	highest := s.Revision
 	for i, other := range l.Sources {
@@ -93,8 +93,8 @@ func (l QuorumLoss) Ahead(s DataSource) *DataSource {
 	return ahead
 }
 
-// Buffering is an archive whose archiver holds writes that the chosen source lacks; nil if there is none.
-func (l QuorumLoss) Buffering() *DataSource {
+// BufferingArchive is an archive whose archiver holds writes that the chosen source lacks; nil if there is none.
+func (l QuorumLoss) BufferingArchive() *DataSource {
 	chosen := l.ChosenSource()
 	for i, s := range l.Sources {
 		if s.Buffered > 0 && (chosen == nil || s.Buffered > chosen.Revision) {
@@ -104,8 +104,8 @@ func (l QuorumLoss) Buffering() *DataSource {
 	return nil
 }
 
-// Named returns the names of the sources that are in one of these states.
-func (l QuorumLoss) Named(states ...v1alpha1.SourceState) []string {
+// SourceNames returns the names of the sources that are in one of these states.
+func (l QuorumLoss) SourceNames(states ...v1alpha1.SourceState) []string {
 	var names []string
 	for _, s := range l.Sources {
 		if slices.Contains(states, s.State) {
@@ -123,8 +123,8 @@ func (r *Reseed) ReadsBackupPVC() bool {
 	return r.Restore != nil && r.Restore.Archive.Destination.Volume != nil
 }
 
-// Abandoned reports whether the user has approved another source in place of r.
-func (c *Cluster) Abandoned(r *Reseed) bool {
+// IsReseedAbandoned reports whether the user has approved another source in place of r.
+func (c *Cluster) IsReseedAbandoned(r *Reseed) bool {
 	return slices.ContainsFunc(c.Reseeds, func(next *Reseed) bool { return next != r && next.Loss.InsteadOf == r.To })
 }
 
@@ -150,5 +150,8 @@ func (c *Cluster) SalvageVersion(v *Volume) string {
 	return c.Version()
 }
 
-// BesideRetained reports whether a new cluster would start without the data that a PVC with a member's name may hold.
-func (c *Cluster) BesideRetained() bool { return len(c.Retained) > 0 && c.IsNew() && c.MayStartEmpty() }
+// WouldIgnoreRetained reports whether a new cluster would start without the data that a PVC with a member's name may
+// hold.
+func (c *Cluster) WouldIgnoreRetained() bool {
+	return len(c.Retained) > 0 && c.IsNew() && c.MayStartEmpty()
+}

@@ -57,7 +57,7 @@ func (r *Reseed) ID() string {
 
 // HasVolume reports whether the new cluster has a volume that a Pod can use: its PVC is not being deleted, and has not
 // lost its PersistentVolume.
-func (r *Reseed) HasVolume() bool { return r.Volume != nil && r.Volume.Vanishing() == "" }
+func (r *Reseed) HasVolume() bool { return r.Volume != nil && r.Volume.WhyUnusable() == "" }
 
 // Seeded reports whether the data is on the new volume and recorded there.
 // Invariant: nothing stops or switches for data on a volume that no member can start on.
@@ -75,10 +75,10 @@ func (r *Reseed) Outgrown() int64 {
 // an empty cluster may have been restarted.
 func (r *Reseed) Switched(l *Latch) bool { return l != nil && BaseToken(l.Token) == BaseToken(r.To) }
 
-// Underway is the reseed whose new cluster has not replaced the lost one yet; nil if there is none.
-func (c *Cluster) Underway() *Reseed {
+// ActiveReseed is the reseed whose new cluster has not replaced the lost one yet; nil if there is none.
+func (c *Cluster) ActiveReseed() *Reseed {
 	for _, r := range c.Reseeds {
-		if c.Latch != nil && r.From == c.Latch.Token && !c.Abandoned(r) {
+		if c.Latch != nil && r.From == c.Latch.Token && !c.IsReseedAbandoned(r) {
 			return r
 		}
 	}

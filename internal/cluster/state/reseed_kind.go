@@ -96,8 +96,8 @@ func (r *Reseed) Words() Words {
 	return r.Kind().Traits().Words
 }
 
-// GiveUp returns the instructions for canceling r.
-func (c *Cluster) GiveUp(r *Reseed) reasons.Action {
+// CancelAdvice returns the instructions for canceling r.
+func (c *Cluster) CancelAdvice(r *Reseed) reasons.Action {
 	switch kind := r.Kind(); {
 	case kind == KindTakeover && r.Takeover.Trial != nil:
 		return reasons.CancelTakeover

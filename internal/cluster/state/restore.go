@@ -38,15 +38,15 @@ func (c *Cluster) IsNew() bool {
 // MayStartEmpty reports whether the cluster is new, and its spec lets it start without data.
 func (c *Cluster) MayStartEmpty() bool {
 	spec := c.Object.Spec
-	return (c.Latch == nil && len(c.Members) == 0 || c.IsNew() && c.Underway() == nil) &&
+	return (c.Latch == nil && len(c.Members) == 0 || c.IsNew() && c.ActiveReseed() == nil) &&
 		spec.Adopt == nil && (spec.Restore == nil || spec.Restore.StartsIfEmpty())
 }
 
-// Restored reports whether the restore in spec.restore has already begun. A restore runs only once. A record that a
-// deleted predecessor left behind does not count for a new cluster, which would otherwise start empty.
-func (c *Cluster) Restored() bool {
+// RestoreHasBegun reports whether the restore in spec.restore has already begun. A restore runs only once. A record
+// that a deleted predecessor left behind does not count for a new cluster, which would otherwise start empty.
+func (c *Cluster) RestoreHasBegun() bool {
 	return slices.ContainsFunc(c.Reseeds, func(r *Reseed) bool {
-		return r.RequestedBy(c.Object.Spec.Restore) && (r == c.Underway() || !c.IsNew())
+		return r.RequestedBy(c.Object.Spec.Restore) && (r == c.ActiveReseed() || !c.IsNew())
 	})
 }
 
@@ -54,7 +54,7 @@ func (c *Cluster) Restored() bool {
 // Invariant: ifEmpty: Start asks for nothing once the cluster may have data.
 func (c *Cluster) WantsRestore() bool {
 	spec := c.Object.Spec.Restore
-	return spec != nil && !c.Restored() && (c.IsNew() || !spec.StartsIfEmpty())
+	return spec != nil && !c.RestoreHasBegun() && (c.IsNew() || !spec.StartsIfEmpty())
 }
 
 // SelectsByRevision reports whether a restore asks for the newest state or a revision, and not for a time or a backup.

@@ -60,9 +60,9 @@ type Growth struct {
 // Growing reports whether the PVC requests more than its volume's capacity.
 func (v Volume) Growing() bool { return v.Capacity > 0 && v.Capacity < v.Request }
 
-// Usable is the size that the member can rely on, in bytes: the request or, during an expansion, the current capacity.
-// A volume that was provisioned larger than requested counts as the requested size.
-func (v Volume) Usable() int64 {
+// UsableBytes is the size that the member can rely on, in bytes: the request or, during an expansion, the current
+// capacity. A volume that was provisioned larger than requested counts as the requested size.
+func (v Volume) UsableBytes() int64 {
 	if v.Growing() {
 		return v.Capacity
 	}
@@ -106,15 +106,15 @@ func (m Member) Quota() int64 {
 	}
 }
 
-// Unused are the bytes of the member's database file that hold no data.
-func (m Member) Unused() int64 { return max(0, m.Probe.DBSize-m.Probe.DBSizeInUse) }
+// UnusedBytes are the bytes of the member's database file that hold no data.
+func (m Member) UnusedBytes() int64 { return max(0, m.Probe.DBSize-m.Probe.DBSizeInUse) }
 
 // Fragmented reports whether the member's unused space passes both thresholds for a defragmentation.
 func (c *Cluster) Fragmented(m Member) bool {
 	o := ptr.Deref(c.Maintenance().Defragmentation, v1alpha1.Defragmentation{})
 	least := ptr.Deref(o.MinUnused, *resource.NewQuantity(defaultMinUnused, resource.BinarySI))
-	return m.Probe.Answered && m.Unused() > least.Value() &&
-		100*m.Unused() >= m.Probe.DBSize*int64(ptr.Deref(o.UnusedPercent, defaultUnusedPercent))
+	return m.Probe.Answered && m.UnusedBytes() > least.Value() &&
+		100*m.UnusedBytes() >= m.Probe.DBSize*int64(ptr.Deref(o.UnusedPercent, defaultUnusedPercent))
 }
 
 // Copies are the temporary files that remain on a volume when the member is killed during a defragmentation. etcd 3.7

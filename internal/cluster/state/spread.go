@@ -17,8 +17,8 @@ func (m Member) NodeName() string {
 	}
 }
 
-// Crowded is the node that holds a majority of the voters; empty if none does.
-func (c *Cluster) Crowded() string { return c.majorityIn(Member.NodeName) }
+// CrowdedNode is the node that holds a majority of the voters; empty if none does.
+func (c *Cluster) CrowdedNode() string { return c.majorityIn(Member.NodeName) }
 
 // MajorityZone is the zone that holds a majority of the voters; empty if none does.
 func (c *Cluster) MajorityZone() string {

@@ -30,8 +30,9 @@ type UnboundPV struct {
 	PV
 }
 
-// Fitting counts the available volumes of at least this size. If nodes are given, one of them must be able to use it.
-func (s Supply) Fitting(size int64, nodes ...string) int {
+// CountFitting counts the available volumes of at least this size. If nodes are given, one of them must be able to use
+// it.
+func (s Supply) CountFitting(size int64, nodes ...string) int {
 	count := 0
 	for _, pv := range s.Available {
 		usable := func(node string) bool { return slices.Contains(pv.Hosts, node) }
@@ -63,8 +64,8 @@ func (c *Cluster) MayReuseVolumes() bool {
 	return false
 }
 
-// locate names a PersistentVolume, and says where its files are if it is local.
-func (d *PV) locate(name string) string {
+// describeLocation names a PersistentVolume, and says where its files are if it is local.
+func (d *PV) describeLocation(name string) string {
 	if d == nil || d.Path == "" || len(d.Hosts) != 1 {
 		return "PersistentVolume " + name
 	}
@@ -75,7 +76,7 @@ func (d *PV) locate(name string) string {
 // all data, because otherwise that volume may hold the last good copy.
 func (c *Cluster) adviseFreeing(p reasons.Problem, v *Volume) reasons.Problem {
 	released := slices.DeleteFunc(slices.Clone(c.Supplies[v.ActualStorageClass].Released), func(pv UnboundPV) bool {
-		return pv.Capacity < v.Request || !c.Attachable(&Volume{PV: &pv.PV}, "")
+		return pv.Capacity < v.Request || !c.CanAttachElsewhere(&Volume{PV: &pv.PV}, "")
 	})
 	if len(released) > 0 {
 		p.Message += ", and PersistentVolume " + released[0].Name + " is Released"
@@ -84,7 +85,8 @@ func (c *Cluster) adviseFreeing(p reasons.Problem, v *Volume) reasons.Problem {
 	case !c.Etcd.Serving || !c.AllVotersHealthy() || len(c.Etcd.Alarms) > 0:
 		return p
 	case len(released) > 0:
-		return p.Do(reasons.ReuseReleasedVolume.With(released[0].locate(released[0].Name), released[0].Name)).Within(0)
+		pv := released[0]
+		return p.Do(reasons.ReuseReleasedVolume.With(pv.describeLocation(pv.Name), pv.Name)).Within(0)
 	case len(removed) > 0:
 		return p.Do(reasons.FreeFormerVolumes.With(strings.Join(removed, ", "))).Within(0)
 	case len(kept) > 0:

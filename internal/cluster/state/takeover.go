@@ -131,7 +131,7 @@ func (r *Reseed) SourceMembers() []string {
 	if trial := r.Trial(); report == nil && trial != nil {
 		report = &trial.SourceReport
 	}
-	return report.urls()
+	return report.listURLs()
 }
 
 // SourceURLs returns the URLs at which a Pod in the cluster's namespace has reached the source. They include the
@@ -147,7 +147,7 @@ func (r *Reseed) SourceURLs() []string {
 			urls = append(urls, url)
 		}
 	}
-	for _, url := range append(trial.urls(), r.SourceMembers()...) {
+	for _, url := range append(trial.listURLs(), r.SourceMembers()...) {
 		if !slices.Contains(urls, url) {
 			urls = append(urls, url)
 		}
@@ -155,7 +155,7 @@ func (r *Reseed) SourceURLs() []string {
 	return urls
 }
 
-func (s *SourceReport) urls() []string {
+func (s *SourceReport) listURLs() []string {
 	if s == nil {
 		return nil
 	}
@@ -168,9 +168,9 @@ func (s *SourceReport) urls() []string {
 	return urls
 }
 
-// Canceled reports whether r is a takeover whose copy can never start, because the latch has left r.From
+// IsTakeoverCanceled reports whether r is a takeover whose copy can never start, because the latch has left r.From
 // without switching.
-func (c *Cluster) Canceled(r *Reseed) bool {
+func (c *Cluster) IsTakeoverCanceled(r *Reseed) bool {
 	return r.Kind() == KindTakeover && c.Latch != nil && r.From != c.Latch.Token &&
 		(BaseToken(r.From) == BaseToken(c.Latch.Token) || r.Takeover.Lifted)
 }
@@ -178,10 +178,10 @@ func (c *Cluster) Canceled(r *Reseed) bool {
 // Takeover returns the record of the takeover that is canceled or under way, or that gave the cluster its data; nil if
 // there is none. A record that a deleted predecessor left behind does not count for a new cluster.
 func (c *Cluster) Takeover() *Reseed {
-	if i := slices.IndexFunc(c.Reseeds, c.Canceled); i >= 0 {
+	if i := slices.IndexFunc(c.Reseeds, c.IsTakeoverCanceled); i >= 0 {
 		return c.Reseeds[i]
 	}
-	if r := c.Underway(); r.Kind() == KindTakeover {
+	if r := c.ActiveReseed(); r.Kind() == KindTakeover {
 		return r
 	}
 	var last *Reseed
@@ -209,7 +209,7 @@ func (c *Cluster) AsksRollBack() bool {
 // RollingBack reports whether the cluster returns, or has returned, to the source that it had replaced.
 func (c *Cluster) RollingBack() bool {
 	r := c.Takeover()
-	return r != nil && r != c.Underway() && !c.Canceled(r) && (r.Takeover.RolledBack || c.AsksRollBack())
+	return r != nil && r != c.ActiveReseed() && !c.IsTakeoverCanceled(r) && (r.Takeover.RolledBack || c.AsksRollBack())
 }
 
 // StoppedForRollBack reports whether the members stop, or stay stopped, for a rollback.

@@ -10,13 +10,13 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
-// passing matches the parts of an error that vary between attempts: the source port of a connection, and the current
-// time.
-var passing = regexp.MustCompile(`:\d+(->)|(current time )\S+ `)
+// varyingParts matches the parts of an error that vary between attempts: the source port of a connection, and the
+// current time.
+var varyingParts = regexp.MustCompile(`:\d+(->)|(current time )\S+ `)
 
-// Lasting removes the parts of a message that vary between attempts, so that repeated failures do not change the
+// StripVarying removes the parts of a message that vary between attempts, so that repeated failures do not change the
 // status.
-func Lasting(message string) string { return passing.ReplaceAllString(message, "$1$2") }
+func StripVarying(message string) string { return varyingParts.ReplaceAllString(message, "$1$2") }
 
 // Truncate shortens a text to limit bytes plus three dots. It cuts the middle, because errors put their cause last.
 func Truncate(text string, limit int) string { return reasons.Shorten(text, limit) }

@@ -221,19 +221,20 @@ func (t *TLS) Revision() string {
 	return peer[:16] + "-" + server[:16]
 }
 
-// Serves are the fingerprints of the certificates that a member was seen to serve; empty where it was not seen.
-type Serves struct{ Peer, Server string }
+// ServedCertificates are the fingerprints of the certificates that a member was seen to serve; empty where it was not
+// seen.
+type ServedCertificates struct{ Peer, Server string }
 
-// Served reports whether the member was seen to serve the certificates that are published.
-func (t *TLS) Served(m Member) bool {
-	return m.Serves.Peer == t.Certificates[PeerCertificate].Fingerprint &&
-		m.Serves.Server == t.Certificates[ServerCertificate].Fingerprint
+// ServesCurrent reports whether the member was seen to serve the certificates that are published.
+func (t *TLS) ServesCurrent(m Member) bool {
+	return m.Certificates.Peer == t.Certificates[PeerCertificate].Fingerprint &&
+		m.Certificates.Server == t.Certificates[ServerCertificate].Fingerprint
 }
 
 // ServesFormer reports whether the member was seen to serve another certificate than the one that is published.
 func (t *TLS) ServesFormer(m Member) bool {
-	return m.Serves.Peer != "" && m.Serves.Peer != t.Certificates[PeerCertificate].Fingerprint ||
-		m.Serves.Server != "" && m.Serves.Server != t.Certificates[ServerCertificate].Fingerprint
+	return m.Certificates.Peer != "" && m.Certificates.Peer != t.Certificates[PeerCertificate].Fingerprint ||
+		m.Certificates.Server != "" && m.Certificates.Server != t.Certificates[ServerCertificate].Fingerprint
 }
 
 // PodTrusts reports whether the Pod's etcd trusts the CA on the side. It is false if the Pod's CA bundle is unknown.
@@ -252,19 +253,21 @@ func (c *Cluster) IsSigner(side Side, ca CA) bool {
 		!slices.ContainsFunc(c.Pods(), func(p Pod) bool { return !c.TLS.PodTrusts(p, side, ca) })
 }
 
-// Knows reports whether the operator knows what the process of a Pod trusts.
-func (t *TLS) Knows(p Pod) bool {
+// KnowsTrust reports whether the operator knows what the process of a Pod trusts.
+func (t *TLS) KnowsTrust(p Pod) bool {
 	_, known := t.Trusts[p.Trust]
 	return known
 }
 
-// Outdated reports whether the Pod trusts a different CA bundle than the current one.
-func (t *TLS) Outdated(p Pod) bool { return t != nil && t.Trust != "" && p.Trust != t.Trust }
+// HasOutdatedTrust reports whether the Pod trusts a different CA bundle than the current one.
+func (t *TLS) HasOutdatedTrust(p Pod) bool { return t != nil && t.Trust != "" && p.Trust != t.Trust }
 
-// Remade reports whether the Pod's trust ConfigMap was recreated after the Pod was created. The Pod may have mounted
-// the old ConfigMap, and then keeps it forever, because a kubelet never rereads an immutable ConfigMap
+// TrustWasRecreated reports whether the Pod's trust ConfigMap was recreated after the Pod was created. The Pod may have
+// mounted the old ConfigMap, and then keeps it forever, because a kubelet never rereads an immutable ConfigMap
 // (kubernetes/pkg/kubelet/util/manager/watch_based_manager.go).
-func (t *TLS) Remade(p Pod) bool { return t != nil && t.Trusts[p.Trust].Created.After(p.Created) }
+func (t *TLS) TrustWasRecreated(p Pod) bool {
+	return t != nil && t.Trusts[p.Trust].Created.After(p.Created)
+}
 
 // CanIssue reports whether the certificate can be issued by the CA that currently signs.
 func (c *Cluster) CanIssue(name CertificateName) bool {

@@ -85,7 +85,7 @@ func TestOutdated(t *testing.T) {
 		"plain text":                             {nil, Pod{}, false},
 		"it was made before there was any trust": {wanted, Pod{}, true},
 	} {
-		if got := tc.tls.Outdated(tc.pod); got != tc.want {
+		if got := tc.tls.HasOutdatedTrust(tc.pod); got != tc.want {
 			t.Errorf("%s: outdated is %t", name, got)
 		}
 	}
@@ -93,11 +93,11 @@ func TestOutdated(t *testing.T) {
 
 func TestServed(t *testing.T) {
 	tls := &TLS{Certificates: certificatesOf("p2", "s2")}
-	for serves, want := range map[Serves]bool{
+	for serves, want := range map[ServedCertificates]bool{
 		{Peer: "p2", Server: "s2"}: true, {Peer: "p1", Server: "s2"}: false, {Peer: "p2", Server: "s1"}: false,
 		{Peer: "p2"}: false, {}: false,
 	} {
-		if got := tls.Served(Member{Serves: serves}); got != want {
+		if got := tls.ServesCurrent(Member{Certificates: serves}); got != want {
 			t.Errorf("%+v: served is %t", serves, got)
 		}
 	}

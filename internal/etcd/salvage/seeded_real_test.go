@@ -160,13 +160,13 @@ func (h history) try(a accident, d damage) (result string) {
 		}
 	}()
 	r := a.inspect(dir)
-	if r.Empty || d.unreadable && r.Unknown == "" || d.usable && (!r.Good() || d.complete && r.Incomplete != "") {
+	if r.Empty || d.unreadable && r.Unknown == "" || d.usable && (!r.IsUsable() || d.complete && r.Incomplete != "") {
 		verdict.Broken(a.t, "the report is %+v", r)
 	}
 	switch {
 	case r.Problem != "":
 		return "damaged"
-	case !r.Good():
+	case !r.IsUsable():
 		return "unknown"
 	}
 	job := a.manualJob(dir)

@@ -168,7 +168,7 @@ func (w *world) inspect(dir string) state.DataReport {
 func (w *world) inspectRunning(name string) state.DataReport {
 	w.t.Helper()
 	r := w.inspect(filepath.Join(w.Dir, name))
-	if !r.Good() || r.Incomplete != "" {
+	if !r.IsUsable() || r.Incomplete != "" {
 		w.t.Fatalf("the data of %s is not intact: %+v", name, r)
 	}
 	return r

@@ -38,7 +38,7 @@ func setCA(ctx context.Context, w *writer, c *state.Cluster, s steps.SetAuthorit
 	var now certs.StoredCA
 	switch s.Change {
 	case steps.CreateCA:
-		now, err = created(ctx, w, c, s.Side)
+		now, err = createFirstCA(ctx, w, c, s.Side)
 	case steps.ReplaceCA:
 		now, err = replaced(ctx, w, c, s.Side)
 	case steps.RestoreCA, steps.SupplantCA:
@@ -57,9 +57,9 @@ func setCA(ctx context.Context, w *writer, c *state.Cluster, s steps.SetAuthorit
 	return w.putSecret(ctx, seen, desired)
 }
 
-// created generates a CA. Invariant: no certificate from another CA is published. Anything that relies on such a
+// createFirstCA generates a CA. Invariant: no certificate from another CA is published. Anything that relies on such a
 // certificate would be cut off.
-func created(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.StoredCA, error) {
+func createFirstCA(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.StoredCA, error) {
 	for _, name := range state.CertificateNames() {
 		if name.Side() != side {
 			continue
@@ -82,7 +82,7 @@ func created(ctx context.Context, w *writer, c *state.Cluster, side state.Side) 
 // replaced returns a CA created from scratch. Invariant: a recovery is in progress, and its rule has verified that no
 // remaining Pod trusts the previous CA.
 func replaced(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.StoredCA, error) {
-	r := c.Underway()
+	r := c.ActiveReseed()
 	if r == nil {
 		return certs.StoredCA{}, fmt.Errorf("no recovery is in progress: %w", errChanged)
 	}

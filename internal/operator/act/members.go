@@ -79,7 +79,7 @@ func recordLaunched(ctx context.Context, w *writer, c *state.Cluster, ids []uint
 		return &latch, nil
 	}
 	latch.Launched = slices.DeleteFunc(slices.Clone(latch.Launched), func(id uint64) bool {
-		return !c.Remembered(id)
+		return !c.HasTraceOf(id)
 	})
 	latch.Launched = append(latch.Launched, ids...)
 	cm := records.Latch(w.cluster, latch)
@@ -277,11 +277,11 @@ func podVersion(c *state.Cluster, uid types.UID) string {
 func deleteVolume(ctx context.Context, w *writer, c *state.Cluster, s steps.DeleteVolume) error {
 	candidates := slices.Clone(c.Leftovers.Volumes)
 	for _, r := range c.Reseeds {
-		if r.Volume != nil && (r == c.Underway() || c.Abandoned(r)) {
+		if r.Volume != nil && (r == c.ActiveReseed() || c.IsReseedAbandoned(r)) {
 			candidates = append(candidates, *r.Volume) // it holds a copy on which no member has run
 		}
 	}
-	if r := c.Takeover(); c.Canceled(r) && r.Volume != nil {
+	if r := c.Takeover(); c.IsTakeoverCanceled(r) && r.Volume != nil {
 		candidates = append(candidates, *r.Volume)
 	}
 	for _, v := range candidates {

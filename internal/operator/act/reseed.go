@@ -88,7 +88,7 @@ func (e *Executor) tryNewVolume(ctx context.Context, c *state.Cluster, s steps.B
 
 // salvage creates the volume of the new cluster, unless a former attempt did, and the Pod that fills it.
 func salvage(ctx context.Context, w *writer, c *state.Cluster, s steps.Salvage) error {
-	r := c.Underway()
+	r := c.ActiveReseed()
 	if r == nil {
 		return errRecordGone
 	}
@@ -106,7 +106,7 @@ func salvage(ctx context.Context, w *writer, c *state.Cluster, s steps.Salvage) 
 }
 
 func chooseRestoreVersion(ctx context.Context, w *writer, c *state.Cluster, s steps.ChooseRestoreVersion) error {
-	r := c.Underway()
+	r := c.ActiveReseed()
 	if r == nil {
 		return errRecordGone
 	}
@@ -117,7 +117,7 @@ func chooseRestoreVersion(ctx context.Context, w *writer, c *state.Cluster, s st
 
 func recordSalvaged(ctx context.Context, w *writer, c *state.Cluster, s steps.RecordSalvaged) error {
 	return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
-		if r := c.Underway(); r != nil {
+		if r := c.ActiveReseed(); r != nil {
 			member.RecordVersion(v, r.Version) // it may have been chosen after the PVC was created
 		}
 		member.RecordStarted(v, s.ClusterID)
@@ -154,7 +154,7 @@ func holdVolume(ctx context.Context, w *writer, c *state.Cluster, s steps.HoldVo
 // switchCluster replaces the lost cluster's latch with the new cluster's, at the resource version that was observed
 // live. If the new cluster is empty, clients are cut off first.
 func switchCluster(ctx context.Context, w *writer, c *state.Cluster, _ steps.SwitchCluster) error {
-	r := c.Underway()
+	r := c.ActiveReseed()
 	if r == nil {
 		return errRecordGone
 	}

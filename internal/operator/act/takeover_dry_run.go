@@ -24,7 +24,7 @@ func (e *Executor) dryRun(ctx context.Context, c *state.Cluster, d plan.DryRun) 
 		case isPod && strings.Contains(err.Error(), "exceeded quota"):
 			// The trial Pod had the same resources, and the source's Pods still count.
 		default:
-			return state.Lasting(fmt.Sprintf("%s: %v", describe(obj), err))
+			return state.StripVarying(fmt.Sprintf("%s: %v", describe(obj), err))
 		}
 	}
 	return ""

@@ -50,7 +50,7 @@ func judge(err error, pod *corev1.Pod, step steps.Step) error {
 	switch {
 	case err == nil, apierrors.IsAlreadyExists(err):
 		return nil
-	case NamespaceGone(err), !errors.As(err, &answer), !refusesPod(err) && passing(err):
+	case NamespaceGone(err), !errors.As(err, &answer), !refusesPod(err) && isTransient(err):
 		return fmt.Errorf("dry-run the replacement of %s: %w", describe(pod), err)
 	case refusesPod(err):
 		return &RefusedError{Step: step, Problems: reasons.Problems{reasons.OfError(err).ShownAs(v1alpha1.ReasonInvalidSpec,
@@ -64,8 +64,8 @@ func judge(err error, pod *corev1.Pod, step steps.Step) error {
 	}
 }
 
-// passing reports whether the API server, or a webhook that it depends on, is temporarily failing or overloaded.
-func passing(err error) bool {
+// isTransient reports whether the API server, or a webhook that it depends on, is temporarily failing or overloaded.
+func isTransient(err error) bool {
 	return apierrors.IsInternalError(err) || apierrors.IsServiceUnavailable(err) || apierrors.IsTimeout(err) ||
 		apierrors.IsServerTimeout(err) || apierrors.IsTooManyRequests(err)
 }

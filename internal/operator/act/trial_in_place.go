@@ -56,5 +56,5 @@ func acceptsNewPod(ctx context.Context, w *writer, c *state.Cluster, member, ver
 		return false
 	}
 	err := w.Create(ctx, launchedPod(c.Object, l), client.DryRunAll)
-	return err == nil || apierrors.IsAlreadyExists(err) || !refusesPod(err) && !passing(err)
+	return err == nil || apierrors.IsAlreadyExists(err) || !refusesPod(err) && !isTransient(err)
 }

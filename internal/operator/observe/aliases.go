@@ -85,13 +85,13 @@ func (o *Observer) readAlias(
 		a.Manager = network.ManagerOf(c.Object, &svc, release)
 	}
 	if a.Foreign && (c.TookOver() || slices.Contains(c.AliasSlices, name)) {
-		err = o.readOthers(ctx, c, &a)
+		err = o.readOtherEndpoints(ctx, c, &a)
 	}
 	return a, err
 }
 
-// readOthers asks the API server, because a cache of foreign EndpointSlices would hold those of every Service.
-func (o *Observer) readOthers(ctx context.Context, c *state.Cluster, a *state.Alias) error {
+// readOtherEndpoints asks the API server, because a cache of foreign EndpointSlices would hold those of every Service.
+func (o *Observer) readOtherEndpoints(ctx context.Context, c *state.Cluster, a *state.Alias) error {
 	var list discoveryv1.EndpointSliceList
 	if err := o.Live.List(ctx, &list, client.InNamespace(c.Object.Namespace),
 		client.MatchingLabels{discoveryv1.LabelServiceName: a.Name}); err != nil {

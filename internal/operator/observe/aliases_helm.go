@@ -43,7 +43,7 @@ func (o *Observer) readRelease(ctx context.Context, c *state.Cluster, name strin
 	if err != nil {
 		log.FromContext(ctx).Error(err, "Judging the Service by its labels instead")
 	}
-	o.memoryOf(c).releases = with(known, name, knownRelease{release, latest.UID})
+	o.memoryOf(c).releases = copyWith(known, name, knownRelease{release, latest.UID})
 	return release, nil
 }
 

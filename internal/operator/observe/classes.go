@@ -34,7 +34,7 @@ func awaitedVolumes(c *state.Cluster, because func(string) bool) []*state.Volume
 			volumes = append(volumes, m.Volume)
 		}
 	}
-	if r := c.Underway(); r != nil && r.SeedPod != nil && r.Volume != nil &&
+	if r := c.ActiveReseed(); r != nil && r.SeedPod != nil && r.Volume != nil &&
 		because(r.SeedPod.Waiting) && r.SeedPod.Node == "" {
 		volumes = append(volumes, r.Volume)
 	}

@@ -63,7 +63,7 @@ var errCompactedMeanwhile = errors.New("the history was compacted during the com
 // computed in the background, which wakes the reconciler when it is done.
 func (o *Observer) readComparison(c *state.Cluster) {
 	mem, members := o.memoryOf(c), c.ToCompare()
-	c.Etcd.Hashing = c.Etcd.Hashing || operation(o.Operations.Of(clusterKey(c), comparisonKey), c.Now).Running
+	c.Etcd.Hashing = c.Etcd.Hashing || describeOperation(o.Operations.Of(clusterKey(c), comparisonKey), c.Now).Running
 	if len(members) == 0 {
 		if mem.schedule.dueSince.IsZero() || c.DataDiffers() {
 			mem.compared.set(nil)

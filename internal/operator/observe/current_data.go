@@ -29,9 +29,9 @@ type keySample struct {
 // is false.
 func (o *Observer) mostlyCurrent(ctx context.Context, c *state.Cluster, client etcd.Client, m state.Member) bool {
 	last := &o.memoryOf(c).sample
-	if !m.Uses(state.HistoryHintPercent) {
+	if !m.UsesQuota(state.HistoryHintPercent) {
 		*last = keySample{}
-	} else if last.outdated(c.Now, m) {
+	} else if last.isOutdated(c.Now, m) {
 		size, err := client.CurrentSize(ctx)
 		last.at, last.revision, last.inUse, last.failed = c.Now, m.Probe.Revision, m.Probe.DBSizeInUse, err != nil
 		if err == nil {
@@ -41,7 +41,7 @@ func (o *Observer) mostlyCurrent(ctx context.Context, c *state.Cluster, client e
 	return last.current
 }
 
-func (s keySample) outdated(now time.Time, m state.Member) bool {
+func (s keySample) isOutdated(now time.Time, m state.Member) bool {
 	if s.failed {
 		return now.Sub(s.at) >= retrySample
 	}

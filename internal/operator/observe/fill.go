@@ -16,18 +16,18 @@ const (
 	fillHorizon = 365 * 24 * time.Hour
 )
 
-// level is how much of its quota the data used at some time, from 0 to 1.
-type level struct {
+// quotaUsage is how much of its quota the data used at some time, from 0 to 1.
+type quotaUsage struct {
 	at    time.Time
 	share float64
 }
 
 // fill measures the growth of a database between its last two peaks. A database that shrinks and grows with each
 // compaction reaches no new peak, so it gets no forecast.
-type fill struct{ from, to, seen level }
+type fill struct{ from, to, seen quotaUsage }
 
-// after adds a reading.
-func (f fill) after(now level) fill {
+// addReading adds a reading.
+func (f fill) addReading(now quotaUsage) fill {
 	const step, low = 0.01, state.HistoryAlertPercent / 100.0
 	switch {
 	case f.to.at.IsZero(), now.share < f.to.share && now.share < low:
@@ -69,13 +69,13 @@ func (f fill) fullAt(now, reported time.Time) time.Time {
 
 // readFill forecasts when the fullest member reaches its quota.
 func (o *Observer) readFill(c *state.Cluster) {
-	sized := slices.DeleteFunc(slices.Clone(c.Members), func(m state.Member) bool { return !m.Uses(0) })
+	sized := slices.DeleteFunc(slices.Clone(c.Members), func(m state.Member) bool { return !m.UsesQuota(0) })
 	if len(sized) == 0 {
 		return
 	}
 	share := func(m state.Member) float64 { return float64(m.Probe.DBSizeInUse) / float64(m.Quota()) }
 	fullest := slices.MaxFunc(sized, func(a, b state.Member) int { return cmp.Compare(share(a), share(b)) })
-	f := o.memoryOf(c).fill.after(level{c.Now, share(fullest)})
+	f := o.memoryOf(c).fill.addReading(quotaUsage{c.Now, share(fullest)})
 	o.memoryOf(c).fill = f
 	if !c.AlmostFull(fullest) {
 		return

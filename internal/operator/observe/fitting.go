@@ -27,9 +27,9 @@ func limitsNodes(c *v1alpha1.EtcdCluster) bool {
 		(len(t.Spec.NodeSelector) > 0 || t.Spec.Affinity != nil && t.Spec.Affinity.NodeAffinity != nil)
 }
 
-// tolerations returns the members' tolerations. Admission may add some, for a RuntimeClass or a namespace, so the
-// tolerations of the existing Pods count as well.
-func tolerations(c *state.Cluster) []corev1.Toleration {
+// collectTolerations returns the members' tolerations. Admission may add some, for a RuntimeClass or a namespace, so
+// the tolerations of the existing Pods count as well.
+func collectTolerations(c *state.Cluster) []corev1.Toleration {
 	var list []corev1.Toleration
 	if t := c.Object.Spec.PodTemplate; t != nil && t.Spec != nil {
 		list = append(list, t.Spec.Tolerations...)
@@ -40,9 +40,9 @@ func tolerations(c *state.Cluster) []corev1.Toleration {
 	return list
 }
 
-// repels reports whether the node has a taint that keeps members away. Taints of Kubernetes itself (not ready, under
-// pressure, cordoned) do not count here: they come and go, and other fields cover them.
-func repels(node *corev1.Node, tolerated []corev1.Toleration) bool {
+// repelsMembers reports whether the node has a taint that keeps members away. Taints of Kubernetes itself (not ready,
+// under pressure, cordoned) do not count here: they come and go, and other fields cover them.
+func repelsMembers(node *corev1.Node, tolerated []corev1.Toleration) bool {
 	_, repelled := scheduling.FindMatchingUntoleratedTaint(logr.Discard(), node.Spec.Taints, tolerated,
 		func(t *corev1.Taint) bool {
 			return t.Effect != corev1.TaintEffectPreferNoSchedule && !strings.HasPrefix(t.Key, "node.kubernetes.io/")
@@ -50,9 +50,9 @@ func repels(node *corev1.Node, tolerated []corev1.Toleration) bool {
 	return repelled
 }
 
-// excluded reports whether the spec admits none of these hosts, by the scheduler's rules for NodeSelector and required
-// node affinity. If the affinity cannot be parsed, it draws no conclusion.
-func excluded(c *v1alpha1.EtcdCluster, nodes []corev1.Node, hosts []string) bool {
+// excludesHosts reports whether the spec admits none of these hosts, by the scheduler's rules for NodeSelector and
+// required node affinity. If the affinity cannot be parsed, it draws no conclusion.
+func excludesHosts(c *v1alpha1.EtcdCluster, nodes []corev1.Node, hosts []string) bool {
 	if !limitsNodes(c) || len(hosts) == 0 {
 		return false
 	}
@@ -81,7 +81,7 @@ func (o *Observer) findColocated(ctx context.Context, reader client.Reader, c *s
 		return err
 	}
 	nodes = slices.DeleteFunc(nodes, func(n corev1.Node) bool {
-		return c.Nodes[n.Name].Repels || excluded(c.Object, []corev1.Node{n}, []string{n.Name})
+		return c.Nodes[n.Name].Repels || excludesHosts(c.Object, []corev1.Node{n}, []string{n.Name})
 	})
 	slices.SortFunc(nodes, func(a, b corev1.Node) int { return strings.Compare(a.Name, b.Name) })
 	voters := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return m.Volume == nil || m.Volume.PV == nil })
@@ -90,14 +90,14 @@ func (o *Observer) findColocated(ctx context.Context, reader client.Reader, c *s
 		placed[m.NodeName()]++
 	}
 	for _, m := range slices.Backward(voters) {
-		hosts, err := admitting(ctx, reader, c, &m, nodes)
+		hosts, err := filterEligibleNodes(ctx, reader, c, &m, nodes)
 		if err != nil {
 			return err
 		}
 		admitted, node := len(hosts) > 0, m.NodeName()
 		placed[node]--
 		for _, rule := range rules {
-			hosts = slices.DeleteFunc(hosts, violates(rule, nodes, placed))
+			hosts = slices.DeleteFunc(hosts, violatesSpread(rule, nodes, placed))
 		}
 		if len(hosts) > 0 && !slices.ContainsFunc(hosts, func(n corev1.Node) bool { return n.Name == node }) {
 			node = hosts[0].Name
@@ -109,9 +109,11 @@ func (o *Observer) findColocated(ctx context.Context, reader client.Reader, c *s
 	return nil
 }
 
-// violates returns a test for whether one more member on a node would break the rule, given how many each node has
-// (kube-scheduler, podtopologyspread/filtering.go).
-func violates(rule corev1.TopologySpreadConstraint, nodes []corev1.Node, has map[string]int32) func(corev1.Node) bool {
+// violatesSpread returns a test for whether one more member on a node would break the rule, given how many each node
+// has (kube-scheduler, podtopologyspread/filtering.go).
+func violatesSpread(
+	rule corev1.TopologySpreadConstraint, nodes []corev1.Node, has map[string]int32,
+) func(corev1.Node) bool {
 	inDomain, fewest := map[string]int32{}, int32(0)
 	for _, n := range nodes {
 		if domain, labeled := n.Labels[rule.TopologyKey]; labeled {

@@ -48,7 +48,7 @@ func TestUnfit(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{PodTemplate: &v1alpha1.PodTemplate{Spec: &row.spec}}}
-			if got := excluded(c, nodes, row.hosts); got != row.want {
+			if got := excludesHosts(c, nodes, row.hosts); got != row.want {
 				t.Errorf("excluded is %t, want %t", got, row.want)
 			}
 		})

@@ -32,11 +32,11 @@ type revisionMark struct {
 // That is certain if half of all revisions are still readable. After a restore, which skips many revisions, or after an
 // earlier compaction, it shows only over time.
 func (o *Observer) historyGrows(ctx context.Context, c *state.Cluster, client etcd.Client, m state.Member) bool {
-	if c.AutoCompaction() != nil || !m.Uses(state.HistoryAlertPercent) {
+	if c.AutoCompaction() != nil || !m.UsesQuota(state.HistoryAlertPercent) {
 		o.memoryOf(c).mark = revisionMark{}
 		return false
 	}
-	mark := o.memoryOf(c).mark.current(c, m.Probe)
+	mark := o.memoryOf(c).mark.resetIfStale(c, m.Probe)
 	old, overdue := m.Probe.Revision/2, mark.missed || c.Now.Sub(mark.set) >= mark.lag
 	if overdue {
 		old = max(old, mark.revision)
@@ -46,16 +46,16 @@ func (o *Observer) historyGrows(ctx context.Context, c *state.Cluster, client et
 		return mark.missed
 	}
 	if overdue && compacted {
-		mark = mark.reached(c.Now, m.Probe.Revision)
+		mark = mark.advanceTo(c.Now, m.Probe.Revision)
 	}
 	mark.missed = overdue && !compacted
 	o.memoryOf(c).mark = mark
 	return !compacted
 }
 
-// current returns the mark to check now. It starts over for a new cluster ID, and after hibernation or a long outage,
-// in which no client could compact. A warning in the status survives a restart of the operator.
-func (r revisionMark) current(c *state.Cluster, p state.Probe) revisionMark {
+// resetIfStale returns the mark to check now. It starts over for a new cluster ID, and after hibernation or a long
+// outage, in which no client could compact. A warning in the status survives a restart of the operator.
+func (r revisionMark) resetIfStale(c *state.Cluster, p state.Probe) revisionMark {
 	if r.cluster != p.ClusterID || c.Now.Sub(r.checked) > compactionLag {
 		r = revisionMark{
 			cluster: p.ClusterID, revision: p.Revision, set: c.Now, lag: compactionLag,
@@ -66,9 +66,9 @@ func (r revisionMark) current(c *state.Cluster, p state.Probe) revisionMark {
 	return r
 }
 
-// reached moves the mark forward after a compaction. A client that was late gets more time, so that the warning does
+// advanceTo moves the mark forward after a compaction. A client that was late gets more time, so that the warning does
 // not flap with each of its runs.
-func (r revisionMark) reached(now time.Time, revision int64) revisionMark {
+func (r revisionMark) advanceTo(now time.Time, revision int64) revisionMark {
 	if r.missed {
 		r.lag = min(max(r.lag, 2*now.Sub(r.set)), longestCompactionLag)
 	}

@@ -61,7 +61,7 @@ func (o *Observer) askHashes(c *state.Cluster, a *answers, pods []state.Pod, cli
 	for _, of := range asked {
 		// For a compacted revision, only the members that have not restarted return a cached hash. That hash is needed
 		// to find a member that the alarm does not name.
-		fresh := !called.NoMemberNamed() && a.probes[of.pod].Revision == common
+		fresh := !called.HasUnattributedAlarm() && a.probes[of.pod].Revision == common
 		o.beginHash(c, of, clients[of.pod], fresh)
 		if h, done := mem.hashes.get()[of]; done {
 			a.hashes[of.pod] = state.Hash{Value: h.Value, Revision: h.Revision, Compacted: h.Compacted}
@@ -84,7 +84,7 @@ func (o *Observer) beginHash(c *state.Cluster, of hashOf, client etcd.Client, fr
 	o.Operations.Start(cluster, of.key(), func(ctx context.Context) error {
 		h, err := hash(ctx, of.revision)
 		if err == nil {
-			mem.hashes.change(func(known hashes) hashes { return with(known, of, h) })
+			mem.hashes.change(func(known hashes) hashes { return copyWith(known, of, h) })
 		}
 		return err
 	})
@@ -95,7 +95,7 @@ func (a *answers) commonRevision() int64 {
 	called := state.Cluster{Etcd: a.etcd}
 	common := int64(0)
 	for _, p := range a.probes {
-		if p.Answered && !called.CalledCorrupt(p.MemberID) && (common == 0 || p.Revision < common) {
+		if p.Answered && !called.HasCorruptAlarm(p.MemberID) && (common == 0 || p.Revision < common) {
 			common = p.Revision
 		}
 	}

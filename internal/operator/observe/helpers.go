@@ -20,7 +20,7 @@ func (o *Observer) readHelpers(ctx context.Context, c *state.Cluster) {
 			i.Problem = reader.Uncreated(ctx, c.Object.Namespace, i.UID, c.Now.Sub(i.Created))
 		}
 	}
-	if r := c.Underway(); r != nil && r.SeedPod != nil {
+	if r := c.ActiveReseed(); r != nil && r.SeedPod != nil {
 		if s := r.SeedPod; s.Uncreated && s.Problem == nil && !s.Terminating {
 			s.Problem = reader.Uncreated(ctx, c.Object.Namespace, s.UID, c.Now.Sub(s.Created))
 		}

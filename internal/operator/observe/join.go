@@ -11,28 +11,28 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// join combines objects and answers into members. Who is a member comes from etcd's list if that is known. Before the
-// first quorum it comes from the latch. Otherwise it comes from the volumes that are not retired (or, with ephemeral
-// storage, from the Pods).
-func join(c *state.Cluster, o objects, a answers) {
+// joinMembers combines objects and answers into members. Who is a member comes from etcd's list if that is known.
+// Before the first quorum it comes from the latch. Otherwise it comes from the volumes that are not retired (or, with
+// ephemeral storage, from the Pods).
+func joinMembers(c *state.Cluster, o objects, a answers) {
 	c.Etcd = a.etcd
-	o = recovered(c, o)
-	c.Retained = retired(o.volumes)
-	o = ofLineage(c, o)
+	o = assignToReseeds(c, o)
+	c.Retained = filterRetired(o.volumes)
+	o = keepOwnLineage(c, o)
 	switch {
 	case c.Latch == nil:
 		// Without the latch it is not known which cluster's list this is.
 		c.Etcd.Listed = false
-		membersOfData(c, o, newestGenerations(o))
+		addMembersWithData(c, o, newestGenerations(o))
 	case !c.Latch.Formed:
-		membersOfLatch(c, a.list)
+		addLatchMembers(c, a.list)
 	case c.Etcd.Listed:
-		membersOfList(c, a.list)
+		addListedMembers(c, a.list)
 	default:
-		membersOfData(c, o, generations{state.BaseToken(c.Latch.Token): c.Latch.Generation})
+		addMembersWithData(c, o, generations{state.BaseToken(c.Latch.Token): c.Latch.Generation})
 		c.Etcd.Unmanaged = addedByHand(c, a.ownLists)
 	}
-	attach(c, o)
+	assignToMembers(c, o)
 	for i := range c.Members {
 		m := &c.Members[i]
 		m.Launched = c.Latch != nil && slices.Contains(c.Latch.Launched, m.ID)
@@ -68,8 +68,8 @@ func judgeAnswer(c *state.Cluster, m *state.Member) {
 	}
 }
 
-// membersOfLatch takes the members that the bootstrap starts. The list, when there is one, shows which have started.
-func membersOfLatch(c *state.Cluster, list []etcd.Member) {
+// addLatchMembers takes the members that the bootstrap starts. The list, when there is one, shows which have started.
+func addLatchMembers(c *state.Cluster, list []etcd.Member) {
 	for _, in := range records.LatchMembers(c.Object, *c.Latch) {
 		m := state.Member{Slot: in.Slot, Name: metadata.MemberName(c.Object.Name, in.Slot), ID: in.MemberID}
 		for _, l := range list {
@@ -81,8 +81,9 @@ func membersOfLatch(c *state.Cluster, list []etcd.Member) {
 	}
 }
 
-// membersOfList adds the members that etcd lists. It identifies them by peer URL, because any member can have any name.
-func membersOfList(c *state.Cluster, list []etcd.Member) {
+// addListedMembers adds the members that etcd lists. It identifies them by peer URL, because any member can have any
+// name.
+func addListedMembers(c *state.Cluster, list []etcd.Member) {
 	for _, l := range list {
 		slot, ok := -1, false
 		if len(l.PeerURLs) == 1 {
@@ -103,8 +104,8 @@ func membersOfList(c *state.Cluster, list []etcd.Member) {
 // generations maps each lineage to its current generation.
 type generations map[string]int64
 
-// membersOfData takes the incarnations of these generations whose data exists and is not retired.
-func membersOfData(c *state.Cluster, o objects, counts generations) {
+// addMembersWithData takes the incarnations of these generations whose data exists and is not retired.
+func addMembersWithData(c *state.Cluster, o objects, counts generations) {
 	seen := map[uint64]bool{}
 	add := func(slot int, id uint64, token string, generation int64) {
 		if !seen[id] && counts[state.BaseToken(token)] == generation {
@@ -144,9 +145,9 @@ func newestGenerations(o objects) generations {
 	return newest
 }
 
-// ofLineage leaves out restored or copied objects of another cluster of the same name. Their members are not in this
-// cluster's list. They are reported, and left alone.
-func ofLineage(c *state.Cluster, o objects) objects {
+// keepOwnLineage leaves out restored or copied objects of another cluster of the same name. Their members are not in
+// this cluster's list. They are reported, and left alone.
+func keepOwnLineage(c *state.Cluster, o objects) objects {
 	if c.Latch == nil {
 		return o
 	}
@@ -177,8 +178,8 @@ var (
 		"data, back it up before you delete the Pod")
 )
 
-// attach gives every Pod and volume to the member of its incarnation. The others are leftovers.
-func attach(c *state.Cluster, o objects) {
+// assignToMembers gives every Pod and volume to the member of its incarnation. The others are leftovers.
+func assignToMembers(c *state.Cluster, o objects) {
 	for _, v := range o.volumes {
 		if m := c.MemberByID(v.MemberID); m != nil && m.Slot == v.Slot {
 			m.Volume = &v

@@ -193,7 +193,7 @@ func TestJoin(t *testing.T) {
 			if test.change != nil {
 				test.change(&o, &a)
 			}
-			join(c, o, a)
+			joinMembers(c, o, a)
 			if diff := cmp.Diff(test.want, drawing(c)); diff != "" {
 				t.Errorf("joined (-want +got):\n%s", diff)
 			}
@@ -226,7 +226,7 @@ func TestJoin_MatchesBuilder(t *testing.T) {
 	for name, b := range builders {
 		t.Run(name, func(t *testing.T) {
 			c, o, a := read(b())
-			join(c, o, a)
+			joinMembers(c, o, a)
 			c.Assess()
 			want := b().Build()
 			for i, m := range want.Members {

@@ -30,7 +30,7 @@ func (o *Observer) readLiveness(ctx context.Context, c *state.Cluster) {
 	before, kept := o.memoryOf(c).hangs, hangs{}
 	var wg sync.WaitGroup
 	for i := range c.Members {
-		if m := &c.Members[i]; suspect(c, *m) {
+		if m := &c.Members[i]; mayBeHung(c, *m) {
 			wg.Go(func() { m.Process = o.checkProcess(ctx, c.Now, m.Pod) })
 		}
 	}
@@ -38,24 +38,24 @@ func (o *Observer) readLiveness(ctx context.Context, c *state.Cluster) {
 	for i := range c.Members {
 		if m := &c.Members[i]; m.Process != (state.Process{}) {
 			key := outage{m.Pod.ContainerID, m.Pod.NotReadySince.UnixNano()}
-			m.Process.HungSince = unbroken(before[key].HungSince, m.Process.HungSince)
-			m.Process.EmptySince = unbroken(before[key].EmptySince, m.Process.EmptySince)
+			m.Process.HungSince = keepStartTime(before[key].HungSince, m.Process.HungSince)
+			m.Process.EmptySince = keepStartTime(before[key].EmptySince, m.Process.EmptySince)
 			kept[key] = m.Process
 		}
 	}
 	o.memoryOf(c).hangs = kept
 }
 
-// unbroken returns when a condition became true, given its start times from the last check and from this one.
-func unbroken(before, now time.Time) time.Time {
+// keepStartTime returns when a condition became true, given its start times from the last check and from this one.
+func keepStartTime(before, now time.Time) time.Time {
 	if before.IsZero() || now.IsZero() {
 		return now
 	}
 	return before
 }
 
-// suspect reports whether both the kubelet and the operator get no answer from an etcd that has finished starting.
-func suspect(c *state.Cluster, m state.Member) bool {
+// mayBeHung reports whether both the kubelet and the operator get no answer from an etcd that has finished starting.
+func mayBeHung(c *state.Cluster, m state.Member) bool {
 	p := m.Pod
 	if p == nil || !p.Running || p.Loading || p.Terminating || p.Ready || p.IP == "" || m.Probe.Answered {
 		return false

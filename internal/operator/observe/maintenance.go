@@ -40,10 +40,10 @@ func (a *answers) askHistory(ctx context.Context, c *state.Cluster, client etcd.
 
 // recallOperations adds the state of the compactions and defragmentations that run in the background.
 func (o *Observer) recallOperations(c *state.Cluster) {
-	c.Etcd.Compaction = operation(o.Operations.Of(clusterKey(c), CompactionKey), c.Now)
+	c.Etcd.Compaction = describeOperation(o.Operations.Of(clusterKey(c), CompactionKey), c.Now)
 	for i := range c.Members {
 		if m := &c.Members[i]; m.Pod != nil {
-			m.Defragmentation = operation(o.Operations.Of(clusterKey(c), string(m.Pod.UID)), c.Now)
+			m.Defragmentation = describeOperation(o.Operations.Of(clusterKey(c), string(m.Pod.UID)), c.Now)
 		}
 	}
 }
@@ -59,7 +59,7 @@ type freed struct {
 func (o *Observer) readFreed(c *state.Cluster) {
 	last, unused := &o.memoryOf(c).freed, int64(0)
 	for _, m := range c.Members {
-		unused += m.Unused()
+		unused += m.UnusedBytes()
 	}
 	switch noise := last.peak / 50; {
 	case !slices.ContainsFunc(c.Members, c.Fragmented):
@@ -70,9 +70,9 @@ func (o *Observer) readFreed(c *state.Cluster) {
 	c.Etcd.FreedAt = last.at
 }
 
-// operation returns the state of a call at the start of the observation. One that ended later still counts as running,
-// because the members may have been asked while it blocked them. Its end triggers another observation.
-func operation(o etcd.Operation, began time.Time) state.Operation {
+// describeOperation returns the state of a call at the start of the observation. One that ended later still counts as
+// running, because the members may have been asked while it blocked them. Its end triggers another observation.
+func describeOperation(o etcd.Operation, began time.Time) state.Operation {
 	if o.Ended.After(began) {
 		return state.Operation{Running: true}
 	}

@@ -15,7 +15,7 @@ import (
 // skips the read while the cluster is complete, and also if only one of several Pods is missing, so that the Pod is
 // recreated sooner. Deleting a namespace would show as terminating Pods first.
 func (o *Observer) readNamespace(ctx context.Context, c *state.Cluster) error {
-	if !incomplete(c) {
+	if !isClusterIncomplete(c) {
 		return nil
 	}
 	var ns corev1.Namespace
@@ -30,9 +30,9 @@ func (o *Observer) readNamespace(ctx context.Context, c *state.Cluster) error {
 	return nil
 }
 
-// incomplete reports whether a part of the cluster is being deleted, is missing, or does not answer: more than one
-// member, or the only one.
-func incomplete(c *state.Cluster) bool {
+// isClusterIncomplete reports whether a part of the cluster is being deleted, is missing, or does not answer: more than
+// one member, or the only one.
+func isClusterIncomplete(c *state.Cluster) bool {
 	lacking := 0
 	for _, m := range c.Members {
 		switch {

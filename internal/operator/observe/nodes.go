@@ -17,7 +17,7 @@ import (
 // readNodes reads the nodes on which members run, or last ran. A node that does not exist is left out.
 func (o *Observer) readNodes(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	c.Nodes = map[string]state.Node{}
-	tolerated := tolerations(c)
+	tolerated := collectTolerations(c)
 	for _, name := range nodesOf(c) {
 		if _, done := c.Nodes[name]; done || name == "" {
 			continue
@@ -54,7 +54,7 @@ func nodesOf(c *state.Cluster) []string {
 	for _, p := range c.Leftovers.Pods {
 		names = append(names, p.Node)
 	}
-	if r := c.Underway(); r != nil && r.SeedPod != nil {
+	if r := c.ActiveReseed(); r != nil && r.SeedPod != nil {
 		names = append(names, r.SeedPod.Node)
 	}
 	if c.Holder != nil {
@@ -66,7 +66,7 @@ func nodesOf(c *state.Cluster) []string {
 // nodeFor is a node as members with these tolerations see it.
 func nodeFor(node *corev1.Node, tolerated []corev1.Toleration) state.Node {
 	n := NodeState(node)
-	n.Repels = repels(node, tolerated)
+	n.Repels = repelsMembers(node, tolerated)
 	return n
 }
 
@@ -85,14 +85,14 @@ func NodeState(node *corev1.Node) state.Node {
 	}
 	for _, taint := range node.Spec.Taints {
 		n.OutOfService = n.OutOfService || taint.Key == corev1.TaintNodeOutOfService
-		n.Unschedulable = n.Unschedulable || slices.Contains(aboutToGo(), taint.Key)
+		n.Unschedulable = n.Unschedulable || slices.Contains(listRemovalTaints(), taint.Key)
 	}
 	return n
 }
 
-// aboutToGo returns the taints that autoscalers put on nodes before draining and removing them. Karpenter does not
-// cordon such nodes. It used the second taint before version 1.0.
-func aboutToGo() []string {
+// listRemovalTaints returns the taints that autoscalers put on nodes before draining and removing them. Karpenter does
+// not cordon such nodes. It used the second taint before version 1.0.
+func listRemovalTaints() []string {
 	return []string{"karpenter.sh/disrupted", "karpenter.sh/disruption", "ToBeDeletedByClusterAutoscaler"}
 }
 

@@ -103,7 +103,7 @@ func (o *Observer) Observe(
 	answers := o.ask(ctx, c, slices.DeleteFunc(slices.Clone(objects.pods), func(p state.Pod) bool {
 		return objects.removed(p) || c.Holder.Blocks(p)
 	}))
-	join(c, objects, answers)
+	joinMembers(c, objects, answers)
 	o.recallOperations(c)
 	o.recallStops(c)
 	o.readServed(ctx, c)
@@ -138,8 +138,8 @@ func (o *Observer) Observe(
 // assess adds the members' health, and the readings that it needs or that depend on it. None of them can fail.
 func (o *Observer) assess(ctx context.Context, c *state.Cluster) {
 	mem := o.memoryOf(c)
-	mem.sightings = mem.sightings.apply(c)
-	mem.oomKills = mem.oomKills.apply(c)
+	mem.sightings = mem.sightings.recordFirstSeen(c)
+	mem.oomKills = mem.oomKills.recordKills(c)
 	o.readFill(c)
 	o.readFreed(c)
 	o.readLiveness(ctx, c)
@@ -227,7 +227,7 @@ func takePod(c *state.Cluster, pod *corev1.Pod, found *objects) {
 	default:
 		if p.Running {
 			p.RunningFor = c.Now.Sub(p.RunningSince)
-			p.Served = p.Ready || !p.Loading && p.NotReadySince.Sub(p.RunningSince) >= shortestReadiness
+			p.WasReady = p.Ready || !p.Loading && p.NotReadySince.Sub(p.RunningSince) >= shortestReadiness
 		}
 		member.ExpirePatch(pod, &p, c.Now)
 		found.pods = append(found.pods, p)
@@ -316,7 +316,7 @@ func (o *Observer) findHidden(ctx context.Context, c *state.Cluster) error {
 		if c.Ephemeral() {
 			kind, name, into = "Pod", m.Name, &corev1.Pod{}
 		}
-		if c.Unusable(kind, name) {
+		if c.HasForeignObject(kind, name) {
 			continue
 		}
 		err := get(ctx, o.Live, c, name, into)

@@ -10,8 +10,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// oomMemory is how long an OOM kill is reported, unless the member's memory settings change.
-const oomMemory = time.Hour
+// oomReportTime is how long an OOM kill is reported, unless the member's memory settings change.
+const oomReportTime = time.Hour
 
 // oomKills remembers OOM kills. A Pod forgets one when its container exits again, and does not record which limit was
 // exceeded, so the limit is taken when the kill is first seen.
@@ -22,8 +22,8 @@ type oomKills struct {
 	last map[string]state.OOMKill
 }
 
-// apply sets Member.OOMKill, and returns what to remember.
-func (k oomKills) apply(c *state.Cluster) oomKills {
+// recordKills sets Member.OOMKill, and returns what to remember.
+func (k oomKills) recordKills(c *state.Cluster) oomKills {
 	next := oomKills{began: k.began}
 	if k.began.IsZero() {
 		next.began, k.last = c.Now, reportedKills(c)
@@ -35,7 +35,7 @@ func (k oomKills) apply(c *state.Cluster) oomKills {
 			(known || !p.Ready || p.LastExit.At.After(next.began)) {
 			kill = state.OOMKill{At: p.LastExit.At, Memory: p.Memory}
 		}
-		if c.Now.Sub(kill.At) >= oomMemory {
+		if c.Now.Sub(kill.At) >= oomReportTime {
 			continue
 		}
 		if next.last == nil {

@@ -20,10 +20,10 @@ const silenceWindow = time.Second
 const (
 	// stuckTime is the longest that both take to time out, unless the leader has almost nothing to send.
 	stuckTime = 30 * time.Second
-	// stuckAgain is how often to check whether the leader has closed the connections.
-	stuckAgain = time.Second
-	// connections is the number of streams from the leader to each peer.
-	connections = 2
+	// stuckPoll is how often to check whether the leader has closed the connections.
+	stuckPoll = time.Second
+	// connectionsPerPeer is the number of streams from the leader to each peer.
+	connectionsPerPeer = 2
 	// idleTime is how long two blocked connections take to time out. idleBytes is too little traffic to block one,
 	// because Linux gives each a buffer of 46 KiB or more.
 	idleTime  = 10 * time.Second
@@ -33,7 +33,7 @@ const (
 // readPeers asks the leader for its active peers when a listed member does not answer, so that a running member that
 // the operator cannot reach is not considered dead. It must run after Assess, and calls Assess again.
 func (o *Observer) readPeers(ctx context.Context, c *state.Cluster) {
-	suspects := silent(c)
+	suspects := listSilentMembers(c)
 	if !c.Formed() || !c.Etcd.Listed || c.Etcd.Leader == 0 || len(suspects) == 0 {
 		o.memoryOf(c).heard = nil
 		return
@@ -49,7 +49,7 @@ func (o *Observer) readPeers(ctx context.Context, c *state.Cluster) {
 		c.Etcd.PeersErr = etcd.Reason(err)
 		return
 	}
-	taken := reading{PeerReading: r, begun: begun, ended: o.Now(), window: window(c)}
+	taken := reading{PeerReading: r, begun: begun, ended: o.Now(), window: computeSilenceWindow(c)}
 	verdicts, kept := judgeSilence(o.memoryOf(c).heard, suspects, taken)
 	o.memoryOf(c).heard = kept
 	o.followSnapshot(c, r)
@@ -96,11 +96,12 @@ func shuttingDown(m state.Member) bool {
 	return m.Retiring() && m.Pod != nil && m.Pod.Terminating && m.Probe.Refused
 }
 
-// silent returns the listed members that do not answer, except those that are known to be stopped or have just joined.
-func silent(c *state.Cluster) []uint64 {
+// listSilentMembers returns the listed members that do not answer, except those that are known to be stopped or have
+// just joined.
+func listSilentMembers(c *state.Cluster) []uint64 {
 	var ids []uint64
 	for _, m := range c.Members {
-		if m.Listed && !m.Probe.Answered && !rests(c, m) && !justJoined(m) {
+		if m.Listed && !m.Probe.Answered && !isKnownStopped(c, m) && !justJoined(m) {
 			ids = append(ids, m.ID)
 		}
 	}
@@ -113,9 +114,9 @@ func justJoined(m state.Member) bool {
 	return m.Learner && m.Pod != nil && m.Pod.Running && stillStarting(m)
 }
 
-// rests reports whether the member never had a process, or the kubelet of a ready node reports none. Asking the leader
-// as well would only delay the member's new Pod.
-func rests(c *state.Cluster, m state.Member) bool {
+// isKnownStopped reports whether the member never had a process, or the kubelet of a ready node reports none. Asking
+// the leader as well would only delay the member's new Pod.
+func isKnownStopped(c *state.Cluster, m state.Member) bool {
 	node := ""
 	switch {
 	case m.Pod != nil && m.Pod.Running:
@@ -127,12 +128,13 @@ func rests(c *state.Cluster, m state.Member) bool {
 	case m.Volume != nil:
 		node = m.Volume.Node
 	}
-	neverPlaced := node == "" && m.Pod != nil && m.Pod.Unused
+	neverPlaced := node == "" && m.Pod != nil && m.Pod.VolumeWasNew
 	return neverPlaced || c.Nodes[node].Ready
 }
 
-// window returns a time that covers several heartbeats, at the longest interval in the spec or in any Pod's flags.
-func window(c *state.Cluster) time.Duration {
+// computeSilenceWindow returns a time that covers several heartbeats, at the longest interval in the spec or in any
+// Pod's flags.
+func computeSilenceWindow(c *state.Cluster) time.Duration {
 	heartbeat := member.HeartbeatInterval(c.Object)
 	for _, p := range c.Pods() {
 		heartbeat = max(heartbeat, member.GivenHeartbeat(p.Args))
@@ -147,8 +149,8 @@ type reading struct {
 	window       time.Duration
 }
 
-// hearing is how much a leader had received from a peer, and when that last increased.
-type hearing struct {
+// peerTraffic is how much a leader had received from a peer, and when that last increased.
+type peerTraffic struct {
 	leadership etcd.Leadership
 	connected  bool
 	received   float64
@@ -157,21 +159,21 @@ type hearing struct {
 	sent, failures float64
 }
 
-func (r reading) hearing(id uint64) hearing {
-	return hearing{
+func (r reading) trafficWith(id uint64) peerTraffic {
+	return peerTraffic{
 		leadership: r.Leadership, connected: r.Active[id], received: r.Received[id], since: r.ended,
 		sent: r.Sent[id], failures: r.Failures[id],
 	}
 }
 
-// continues reports whether the reading is of the same leadership and the same state of the connection.
-func (h hearing) continues(now hearing) bool {
+// isSameConnection reports whether the reading is of the same leadership and the same state of the connection.
+func (h peerTraffic) isSameConnection(now peerTraffic) bool {
 	return h.leadership == now.leadership && h.connected == now.connected && h.received <= now.received
 }
 
-// stuck returns how much longer, at most, the leader can block on its connections to a silent peer.
-func (h hearing) stuck(now hearing, silence time.Duration) time.Duration {
-	gaveUp := now.failures-h.failures >= connections
+// estimateBlockTime returns how much longer, at most, the leader can block on its connections to a silent peer.
+func (h peerTraffic) estimateBlockTime(now peerTraffic, silence time.Duration) time.Duration {
+	gaveUp := now.failures-h.failures >= connectionsPerPeer
 	idle := silence >= idleTime && now.sent-h.sent < idleBytes
 	if gaveUp || idle {
 		return 0
@@ -181,7 +183,7 @@ func (h hearing) stuck(now hearing, silence time.Duration) time.Duration {
 
 // heard is how much the leader had received, by the IDs of peers that do not answer. It is remembered, so that no
 // observation has to wait to prove a silence: each compares its reading with a former one.
-type heard map[uint64]hearing
+type heard map[uint64]peerTraffic
 
 // verdict on a peer.
 type verdict struct {
@@ -198,10 +200,10 @@ type verdict struct {
 func judgeSilence(last heard, suspects []uint64, now reading) (verdicts map[uint64]verdict, kept heard) {
 	verdicts, kept = map[uint64]verdict{}, heard{}
 	for _, id := range suspects {
-		latest := now.hearing(id)
+		latest := now.trafficWith(id)
 		before, known := last[id]
-		spoke := known && before.continues(latest) && before.received < latest.received
-		if !known || !before.continues(latest) || spoke {
+		spoke := known && before.isSameConnection(latest) && before.received < latest.received
+		if !known || !before.isSameConnection(latest) || spoke {
 			before = latest
 		}
 		kept[id] = before
@@ -212,9 +214,9 @@ func judgeSilence(last heard, suspects []uint64, now reading) (verdicts map[uint
 		case latest.connected && silence < now.window:
 			verdicts[id] = verdict{peer: state.PeerActive, again: now.window - silence}
 		default:
-			v := verdict{peer: state.PeerInactive, stuck: before.stuck(latest, silence)}
+			v := verdict{peer: state.PeerInactive, stuck: before.estimateBlockTime(latest, silence)}
 			if v.stuck > 0 {
-				v.again = stuckAgain
+				v.again = stuckPoll
 			}
 			verdicts[id] = v
 		}

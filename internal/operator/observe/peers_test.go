@@ -150,12 +150,12 @@ func TestSilent_SkipsMembersKnownToBeDown(t *testing.T) {
 		}},
 		"its first Pod waits for a node": {change: func(b *statetest.Builder) {
 			b.Crash(1).With(func(c *state.Cluster) {
-				c.Members[1].Pod.Node, c.Members[1].Volume.Node, c.Members[1].Pod.Unused = "", "", true
+				c.Members[1].Pod.Node, c.Members[1].Volume.Node, c.Members[1].Pod.VolumeWasNew = "", "", true
 			})
 		}},
 		"its new Pod is unscheduled, and its previous node is not ready": {want: true, change: func(b *statetest.Builder) {
 			b.Crash(1).With(func(c *state.Cluster) {
-				c.Members[1].Pod.Node, c.Members[1].Pod.Unused = "", true
+				c.Members[1].Pod.Node, c.Members[1].Pod.VolumeWasNew = "", true
 				c.Nodes[c.Members[1].Volume.Node] = state.Node{}
 			})
 		}},
@@ -179,7 +179,7 @@ func TestSilent_SkipsMembersKnownToBeDown(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			b := statetest.Formed(3)
 			tt.change(b)
-			if got := len(silent(b.Build())) > 0; got != tt.want {
+			if got := len(listSilentMembers(b.Build())) > 0; got != tt.want {
 				t.Errorf("asked: %t, want %t", got, tt.want)
 			}
 		})
@@ -188,19 +188,19 @@ func TestSilent_SkipsMembersKnownToBeDown(t *testing.T) {
 
 func TestWindow_SpansSeveralHeartbeats(t *testing.T) {
 	c := statetest.Formed(3).Build()
-	if got := window(c); got != time.Second {
+	if got := computeSilenceWindow(c); got != time.Second {
 		t.Errorf("%v with etcd's own heartbeat of 100ms, want 1s", got)
 	}
 	slow := statetest.Formed(3).Spec(func(s *v1alpha1.EtcdClusterSpec) {
 		s.Etcd = &v1alpha1.EtcdOptions{HeartbeatInterval: &metav1.Duration{Duration: 2 * time.Second}}
 	}).Build()
-	if got := window(slow); got != 6*time.Second {
+	if got := computeSilenceWindow(slow); got != 6*time.Second {
 		t.Errorf("%v with a heartbeat of 2s, want 6s", got)
 	}
 	lowered := statetest.Formed(3).Member(1, func(m *state.Member) {
 		m.Pod.Args = append(m.Pod.Args, "--heartbeat-interval=10000")
 	}).Build()
-	if got := window(lowered); got != 30*time.Second {
+	if got := computeSilenceWindow(lowered); got != 30*time.Second {
 		t.Errorf("%v with a heartbeat of 10s that a member was started with, want 30s", got)
 	}
 }

@@ -25,16 +25,16 @@ type progress struct {
 	background []string
 	// processes identifies the containers that ran when a voter became unhealthy. readySince is when the cluster became
 	// Ready again.
-	processes string
-	calm      time.Time
+	processes  string
+	readySince time.Time
 }
 
-// steadyCalm is how long a cluster must be Ready before a relapse counts as a new problem.
-const steadyCalm = time.Minute
+// stableReadyTime is how long a cluster must be Ready before a relapse counts as a new problem.
+const stableReadyTime = time.Minute
 
-// wobbles reports whether the cluster has only just become Ready, without any change that would explain it.
-func (p progress) wobbles(c *state.Cluster) bool {
-	return p.processes == processesOf(c) && (p.calm.IsZero() || c.Now.Sub(p.calm) < steadyCalm)
+// mayRelapse reports whether the cluster has only just become Ready, without any change that would explain it.
+func (p progress) mayRelapse(c *state.Cluster) bool {
+	return p.processes == processesOf(c) && (p.readySince.IsZero() || c.Now.Sub(p.readySince) < stableReadyTime)
 }
 
 func processesOf(c *state.Cluster) string {
@@ -45,10 +45,10 @@ func processesOf(c *state.Cluster) string {
 	return text
 }
 
-// whileReady starts over, unless the cluster may relapse.
-func (p progress) whileReady(c *state.Cluster, resting bool) progress {
-	if !resting && p.processes != "" && p.wobbles(c) {
-		p.calm = cmp.Or(p.calm, c.Now)
+// resetIfStable starts over, unless the cluster may relapse.
+func (p progress) resetIfStable(c *state.Cluster, resting bool) progress {
+	if !resting && p.processes != "" && p.mayRelapse(c) {
+		p.readySince = cmp.Or(p.readySince, c.Now)
 		return p
 	}
 	ready := progress{at: c.Now}
@@ -58,13 +58,13 @@ func (p progress) whileReady(c *state.Cluster, resting bool) progress {
 	return ready
 }
 
-// after updates the progress. The timeout does not run while the status names a known cause and asks for action, so
-// that the fix has the full time to take effect.
-func (p progress) after(c *state.Cluster) progress {
+// addObservation updates the progress. The timeout does not run while the status names a known cause and asks for
+// action, so that the fix has the full time to take effect.
+func (p progress) addObservation(c *state.Cluster) progress {
 	last := c.LastReport()
 	resting := ptr.Deref(c.Object.Spec.Paused, false) && c.Etcd.Serving && c.AllVotersHealthy() // maybe not Ready
 	if resting || last.Ready {
-		return p.whileReady(c, resting)
+		return p.resetIfStable(c, resting)
 	}
 	first := p.at.IsZero()
 	p.reached = maps.Clone(p.reached)
@@ -74,7 +74,7 @@ func (p progress) after(c *state.Cluster) progress {
 			p.processes = processesOf(c)
 		}
 	}
-	p.calm = time.Time{}
+	p.readySince = time.Time{}
 	for _, milestone := range c.Milestones() {
 		if !p.reached[milestone] {
 			p.reached[milestone], p.at = true, c.Now
@@ -95,9 +95,9 @@ func (p progress) after(c *state.Cluster) progress {
 // readProgress fills in when the cluster last made progress. Once that is long ago, it adds the last warning event of
 // each Pod that is not ready: some causes, such as a failed mount, appear nowhere else.
 func (o *Observer) readProgress(ctx context.Context, c *state.Cluster) {
-	p := o.memoryOf(c).progress.after(c)
+	p := o.memoryOf(c).progress.addObservation(c)
 	o.memoryOf(c).progress = p
-	if c.Progressed = p.at; !p.calm.IsZero() && c.AllVotersHealthy() {
+	if c.Progressed = p.at; !p.readySince.IsZero() && c.AllVotersHealthy() {
 		c.Progressed = c.Now
 	}
 	if c.Now.Sub(p.at) < reasons.NoProgressAfter {

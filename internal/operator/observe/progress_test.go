@@ -18,7 +18,7 @@ func lastProgress(history ...*statetest.Builder) int {
 	for minute, b := range history {
 		c := b.Build()
 		c.Now = began.Add(time.Duration(minute) * time.Minute)
-		p = p.after(c)
+		p = p.addObservation(c)
 	}
 	return int(p.at.Sub(began) / time.Minute)
 }

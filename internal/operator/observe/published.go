@@ -16,16 +16,17 @@ import (
 // over.
 type published map[state.CertificateName]pki.Pair
 
-// remember keeps the certificates that are accepted. For a lost one it finds out whether the last one is still good.
-func (o *Observer) remember(c *state.Cluster, secrets secretsByName) {
+// rememberCertificates keeps the certificates that are accepted. For a lost one it finds out whether the last one is
+// still good.
+func (o *Observer) rememberCertificates(c *state.Cluster, secrets secretsByName) {
 	if !c.TLS.Managed {
 		return
 	}
 	for _, name := range state.CertificateNames() {
 		cert := c.TLS.Certificates[name]
-		if s := secrets.own(c, cert.Secret); cert.Accepted() && s != nil {
+		if s := secrets.getOwned(c, cert.Secret); cert.Accepted() && s != nil {
 			pair := pki.Pair{Cert: s.Data[corev1.TLSCertKey], Key: s.Data[corev1.TLSPrivateKeyKey]}
-			o.memoryOf(c).published = with(o.memoryOf(c).published, name, pair)
+			o.memoryOf(c).published = copyWith(o.memoryOf(c).published, name, pair)
 			continue
 		}
 		last, known := o.LastPublished(c, name)
@@ -33,7 +34,7 @@ func (o *Observer) remember(c *state.Cluster, secrets secretsByName) {
 			continue
 		}
 		parsed, err := pki.ParsePair(last)
-		authority := secrets.own(c, certs.CAName(c.Object.Name, name.Side()))
+		authority := secrets.getOwned(c, certs.CAName(c.Object.Name, name.Side()))
 		issuer := certs.IssuerOfChain(authority, last.Cert)
 		cert.Remembered = err == nil && c.Now.Before(parsed.NotAfter) && issuer != "" &&
 			issuer == c.TLS.CA(name.Side()).Signer.ID
@@ -47,8 +48,8 @@ func (o *Observer) LastPublished(c *state.Cluster, name state.CertificateName) (
 	return pair, known
 }
 
-// with returns a copy of the map with the entry set. Other goroutines may be reading the original.
-func with[M ~map[K]V, K comparable, V any](m M, key K, value V) M {
+// copyWith returns a copy of the map with the entry set. Other goroutines may be reading the original.
+func copyWith[M ~map[K]V, K comparable, V any](m M, key K, value V) M {
 	more := maps.Clone(m)
 	if more == nil {
 		more = M{}

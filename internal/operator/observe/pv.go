@@ -17,7 +17,7 @@ import (
 // readPVs reads the PersistentVolumes of the members and of a recovery. It also finds the nodes to which a volume can
 // be attached, if its member is not healthy, its node is gone, or the spec excludes its node.
 func (o *Observer) readPVs(ctx context.Context, reader client.Reader, c *state.Cluster) error {
-	if r := c.Underway(); r != nil && r.Volume != nil && r.Volume.PersistentVolume != "" {
+	if r := c.ActiveReseed(); r != nil && r.Volume != nil && r.Volume.PersistentVolume != "" {
 		if _, err := o.readPV(ctx, reader, r.Volume); err != nil {
 			return err
 		}
@@ -44,8 +44,8 @@ func (o *Observer) readPVs(ctx context.Context, reader client.Reader, c *state.C
 			return fmt.Errorf("PersistentVolume %s of PVC %s: %w", pv.Name, m.Volume.Name, err)
 		}
 		m.Volume.PV.Path = pathOf(pv)
-		m.Volume.PV.Zonal = zonal(pv, m.Volume.Node)
-		m.Volume.PV.Excluded = excluded(c.Object, nodes, m.Volume.PV.Hosts)
+		m.Volume.PV.Zonal = isZonal(pv, m.Volume.Node)
+		m.Volume.PV.Excluded = excludesHosts(c.Object, nodes, m.Volume.PV.Hosts)
 	}
 	return nil
 }
@@ -72,7 +72,7 @@ func (o *Observer) mayStay(ctx context.Context, reader client.Reader, c *state.C
 		return true
 	}
 	return cmp.Or(o.Cache, reader).Get(ctx, client.ObjectKey{Name: m.NodeName()}, &node) == nil &&
-		!excluded(c.Object, []corev1.Node{node}, []string{node.Name})
+		!excludesHosts(c.Object, []corev1.Node{node}, []string{node.Name})
 }
 
 func onMissingNode(c *state.Cluster, m *state.Member) bool {
@@ -125,7 +125,7 @@ func (o *Observer) listNodes(ctx context.Context, reader client.Reader, c *state
 	nodes := slices.DeleteFunc(list.Items, func(n corev1.Node) bool {
 		return !runsLinux(&n) || slices.Contains(deleted, n.Name)
 	})
-	tolerated := tolerations(c)
+	tolerated := collectTolerations(c)
 	for i := range nodes {
 		if _, known := c.Nodes[nodes[i].Name]; !known {
 			c.Nodes[nodes[i].Name] = nodeFor(&nodes[i], tolerated)
@@ -134,9 +134,9 @@ func (o *Observer) listNodes(ctx context.Context, reader client.Reader, c *state
 	return nodes, nil
 }
 
-// zonal reports whether the volume's affinity names no single host. A storage driver may do that with a label of its
+// isZonal reports whether the volume's affinity names no single host. A storage driver may do that with a label of its
 // own, whose value is the name of the volume's last node.
-func zonal(pv *corev1.PersistentVolume, node string) bool {
+func isZonal(pv *corev1.PersistentVolume, node string) bool {
 	if pv.Spec.NodeAffinity == nil || pv.Spec.NodeAffinity.Required == nil {
 		return true
 	}

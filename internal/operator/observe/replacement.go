@@ -35,13 +35,13 @@ func (o *Observer) hasRoom(ctx context.Context, reader client.Reader, c *state.C
 	if err != nil {
 		return false, err
 	}
-	open, err := admitting(ctx, reader, c, &state.Member{}, nodes)
+	open, err := filterEligibleNodes(ctx, reader, c, &state.Member{}, nodes)
 	if err != nil {
 		return false, err
 	}
 	var names []string
-	for _, n := range keepingSpread(c, nodes, open) {
-		if has(n, member.Requests(c.Object)) {
+	for _, n := range filterBySpread(c, nodes, open) {
+		if hasCapacity(n, member.Requests(c.Object)) {
 			names = append(names, n.Name)
 		}
 	}
@@ -56,11 +56,11 @@ func (o *Observer) hasRoom(ctx context.Context, reader client.Reader, c *state.C
 		return true, nil
 	}
 	size := member.StorageSize(c.Object)
-	return !supply.Static || supply.Fitting(size.Value(), names...) > 0, err
+	return !supply.Static || supply.CountFitting(size.Value(), names...) > 0, err
 }
 
-// keepingSpread returns the open nodes on which one more member would keep the required distance from the others.
-func keepingSpread(c *state.Cluster, nodes, open []corev1.Node) []corev1.Node {
+// filterBySpread returns the open nodes on which one more member would keep the required distance from the others.
+func filterBySpread(c *state.Cluster, nodes, open []corev1.Node) []corev1.Node {
 	placed := map[string]int32{}
 	for _, m := range c.Voters() {
 		if c.Nodes[m.NodeName()].Ready {
@@ -68,7 +68,7 @@ func keepingSpread(c *state.Cluster, nodes, open []corev1.Node) []corev1.Node {
 		}
 	}
 	for _, rule := range member.Separation(c.Object) {
-		open = slices.DeleteFunc(open, violates(rule, countedBy(c, rule, nodes), placed))
+		open = slices.DeleteFunc(open, violatesSpread(rule, countedBy(c, rule, nodes), placed))
 	}
 	return open
 }

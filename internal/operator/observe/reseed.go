@@ -73,9 +73,9 @@ func readRecoveries(ctx context.Context, reader client.Reader, c *state.Cluster,
 	return nil
 }
 
-// recovered moves objects from the cluster to the recovery that they belong to. Before the new cluster takes the lost
-// one's place, that is the volume of the new one. After that, it is the volumes of the lost one, and Pods on them.
-func recovered(c *state.Cluster, o objects) objects {
+// assignToReseeds moves objects from the cluster to the recovery that they belong to. Before the new cluster takes the
+// lost one's place, that is the volume of the new one. After that, it is the volumes of the lost one, and Pods on them.
+func assignToReseeds(c *state.Cluster, o objects) objects {
 	if c.Latch == nil {
 		return o // without the latch, the current lineage is unknown
 	}
@@ -108,7 +108,7 @@ func recovered(c *state.Cluster, o objects) objects {
 		o = rest
 	}
 	for _, name := range slices.Sorted(maps.Keys(o.salvages)) {
-		c.GivenUp = append(c.GivenUp, o.salvages[name])
+		c.OrphanedSeedPods = append(c.OrphanedSeedPods, o.salvages[name])
 	}
 	return o
 }

@@ -37,7 +37,7 @@ func TestJoin_RecoveryVolumes(t *testing.T) {
 			c := &state.Cluster{Object: &v1alpha1.EtcdCluster{}, Latch: test.latch, Reseeds: []*state.Reseed{
 				{From: "lost-1", To: "new-2", Loss: state.QuorumLoss{ID: "1"}},
 			}}
-			join(c, objects{volumes: volumes}, answers{})
+			joinMembers(c, objects{volumes: volumes}, answers{})
 			r := c.Reseeds[0]
 			got := ""
 			if r.Volume != nil {
@@ -59,7 +59,7 @@ func TestJoin_VolumesOfSecondRecovery(t *testing.T) {
 			recoveries := []*state.Reseed{second, second}
 			recoveries[1-first] = &state.Reseed{From: "a-1", To: "b-2", Finished: true}
 			c := &state.Cluster{Object: &v1alpha1.EtcdCluster{}, Latch: &state.Latch{Token: "c-3", Formed: true}, Reseeds: recoveries}
-			join(c, objects{volumes: []state.Volume{{Name: "lost", Token: "b-2"}}}, answers{})
+			joinMembers(c, objects{volumes: []state.Volume{{Name: "lost", Token: "b-2"}}}, answers{})
 			if len(second.Former) != 1 {
 				t.Errorf("its former volumes are %v, want the lost one", second.Former)
 			}
@@ -83,7 +83,7 @@ func TestJoin_PodsOfLostClusterAreStrays(t *testing.T) {
 				Object: &v1alpha1.EtcdCluster{}, Latch: &state.Latch{Token: test.latch, Formed: true},
 				Reseeds: []*state.Reseed{{From: "lost-1", To: "new-2"}},
 			}
-			join(c, objects{pods: []state.Pod{{Name: "demo-0", Token: "lost-1", Volume: test.volume}}}, answers{})
+			joinMembers(c, objects{pods: []state.Pod{{Name: "demo-0", Token: "lost-1", Volume: test.volume}}}, answers{})
 			if strays := c.Reseeds[0].Strays; len(strays) != test.strays || len(c.Leftovers.Foreign) != test.foreign {
 				t.Errorf("strays %v, foreign %v; want %d, %d", strays, c.Leftovers.Foreign, test.strays, test.foreign)
 			}
@@ -125,11 +125,11 @@ func TestJoin_SalvagePodWithoutRecoveryIsGivenUp(t *testing.T) {
 	c := &state.Cluster{Object: &v1alpha1.EtcdCluster{}, Latch: &state.Latch{Token: "lost-1"}, Reseeds: []*state.Reseed{
 		{From: "lost-1", To: "new-2", Loss: state.QuorumLoss{ID: "1"}},
 	}}
-	join(c, objects{salvages: map[string]state.SeedPod{name: {HelperPod: state.HelperPod{Pod: name}}, "other": {HelperPod: state.HelperPod{Pod: "other"}}}}, answers{})
+	joinMembers(c, objects{salvages: map[string]state.SeedPod{name: {HelperPod: state.HelperPod{Pod: name}}, "other": {HelperPod: state.HelperPod{Pod: "other"}}}}, answers{})
 	if c.Reseeds[0].SeedPod == nil || c.Reseeds[0].SeedPod.Pod != name {
 		t.Errorf("the salvage of the recovery is %v, want %s", c.Reseeds[0].SeedPod, name)
 	}
-	if len(c.GivenUp) != 1 || c.GivenUp[0].Pod != "other" {
-		t.Errorf("given up %v, want the other Pod", c.GivenUp)
+	if len(c.OrphanedSeedPods) != 1 || c.OrphanedSeedPods[0].Pod != "other" {
+		t.Errorf("given up %v, want the other Pod", c.OrphanedSeedPods)
 	}
 }

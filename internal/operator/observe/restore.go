@@ -17,7 +17,7 @@ import (
 // readRestore finds the archive that spec.restore names, until the restore is over. It reads live.
 func (o *Observer) readRestore(ctx context.Context, c *state.Cluster) error {
 	spec := c.Object.Spec.Restore
-	if spec == nil || !c.WantsRestore() && c.Underway() == nil {
+	if spec == nil || !c.WantsRestore() && c.ActiveReseed() == nil {
 		return nil
 	}
 	want := &state.Restore{Asked: *spec}

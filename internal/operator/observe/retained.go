@@ -21,11 +21,11 @@ func lacksRecords(pvc *corev1.PersistentVolumeClaim) bool {
 	return pvc.Annotations[metadata.AnnotationToken] == "" && pvc.Annotations[metadata.AnnotationMemberID] == ""
 }
 
-// retired returns the volumes of former members that may still hold usable data.
-func retired(volumes []state.Volume) []state.Volume {
+// filterRetired returns the volumes of former members that may still hold usable data.
+func filterRetired(volumes []state.Volume) []state.Volume {
 	var kept []state.Volume
 	for _, v := range volumes {
-		if v.Retired && v.Started && !v.Evidence && v.Vanishing() == "" {
+		if v.Retired && v.Started && !v.Evidence && v.WhyUnusable() == "" {
 			kept = append(kept, v)
 		}
 	}
@@ -36,7 +36,7 @@ func retired(volumes []state.Volume) []state.Volume {
 // They matter before a new cluster starts, and while members that the latch records cannot be found.
 func (o *Observer) findUnlabeled(ctx context.Context, c *state.Cluster) error {
 	unknown := unfoundMembers(c)
-	isNew := c.IsNew() && (c.MayStartEmpty() || c.Underway().Kind() == state.KindQuorumLoss)
+	isNew := c.IsNew() && (c.MayStartEmpty() || c.ActiveReseed().Kind() == state.KindQuorumLoss)
 	if len(unknown) == 0 && !isNew {
 		return nil
 	}

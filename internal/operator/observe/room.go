@@ -27,12 +27,12 @@ func (o *Observer) readRoom(ctx context.Context, reader client.Reader, c *state.
 				return err
 			}
 		}
-		admitted, err := admitting(ctx, reader, c, m, nodes)
+		admitted, err := filterEligibleNodes(ctx, reader, c, m, nodes)
 		if err != nil {
 			return err
 		}
 		wanted := member.Requests(c.Object)
-		m.Pod.Resize.Room = slices.ContainsFunc(admitted, func(n corev1.Node) bool { return has(n, wanted) })
+		m.Pod.Resize.Room = slices.ContainsFunc(admitted, func(n corev1.Node) bool { return hasCapacity(n, wanted) })
 	}
 	return nil
 }
@@ -41,9 +41,9 @@ func asksForMore(c *state.Cluster, p *state.Pod) bool {
 	return member.Edited(c.Object, p.Version, p.Applied).More
 }
 
-// admitting returns the nodes that could run the member: they accept new Pods, the spec admits them, and the member's
-// volume can be attached there.
-func admitting(
+// filterEligibleNodes returns the nodes that could run the member: they accept new Pods, the spec admits them, and the
+// member's volume can be attached there.
+func filterEligibleNodes(
 	ctx context.Context, reader client.Reader, c *state.Cluster, m *state.Member, nodes []corev1.Node,
 ) ([]corev1.Node, error) {
 	// A PVC that is not bound yet follows the Pod to any node.
@@ -72,8 +72,8 @@ func admitting(
 	}), nil
 }
 
-// has reports whether the node's allocatable resources cover the requests. It ignores what other Pods use.
-func has(n corev1.Node, wanted corev1.ResourceList) bool {
+// hasCapacity reports whether the node's allocatable resources cover the requests. It ignores what other Pods use.
+func hasCapacity(n corev1.Node, wanted corev1.ResourceList) bool {
 	for name, quantity := range wanted {
 		if allocatable := n.Status.Allocatable[name]; allocatable.Cmp(quantity) < 0 {
 			return false

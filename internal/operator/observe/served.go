@@ -19,7 +19,7 @@ const handshakeTimeout = time.Second
 
 // served is what each process was last seen to serve, by Pod UID. Only a process that serves something other than what
 // is published is queried again, so none is in the steady state.
-type served map[types.UID]state.Serves
+type served map[types.UID]state.ServedCertificates
 
 // readServed finds out which certificates the members serve. Only a new connection proves that a renewal has arrived.
 // A member that still listens on http for its peers is not asked, because it is about to be restarted.
@@ -37,18 +37,18 @@ func (o *Observer) readServed(ctx context.Context, c *state.Cluster) {
 		if m.Pod == nil || !m.Pod.Running || m.Pod.IP == "" || state.PlainURL(m.Pod.PeerURL) {
 			continue
 		}
-		m.Serves = last[m.Pod.UID]
+		m.Certificates = last[m.Pod.UID]
 		wg.Go(func() {
 			switch {
-			case c.TLS.Served(*m):
+			case c.TLS.ServesCurrent(*m):
 			case stillStarting(*m):
-				m.Serves = state.Serves{}
+				m.Certificates = state.ServedCertificates{}
 			default:
-				m.Serves = o.serves(ctx, m.Pod.IP, peer, client)
+				m.Certificates = o.fetchFingerprints(ctx, m.Pod.IP, peer, client)
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			now[m.Pod.UID] = m.Serves
+			now[m.Pod.UID] = m.Certificates
 		})
 	}
 	wg.Wait()
@@ -61,9 +61,11 @@ func stillStarting(m state.Member) bool {
 	return !m.Probe.Answered && !m.Pod.Ready && m.Pod.RunningFor.Abs() < suspectAfter
 }
 
-// serves returns the fingerprints of a member's certificates. It presents client certificates that the member accepts,
-// because etcd logs a warning for each rejected connection.
-func (o *Observer) serves(ctx context.Context, ip string, peer, client *tls.Certificate) state.Serves {
+// fetchFingerprints returns the fingerprints of a member's certificates. It presents client certificates that the
+// member accepts, because etcd logs a warning for each rejected connection.
+func (o *Observer) fetchFingerprints(
+	ctx context.Context, ip string, peer, client *tls.Certificate,
+) state.ServedCertificates {
 	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
 	ask := func(port int, certificate *tls.Certificate) string {
@@ -73,5 +75,5 @@ func (o *Observer) serves(ctx context.Context, ip string, peer, client *tls.Cert
 		}
 		return fingerprint
 	}
-	return state.Serves{Peer: ask(metadata.PeerPort, peer), Server: ask(metadata.ClientPort, client)}
+	return state.ServedCertificates{Peer: ask(metadata.PeerPort, peer), Server: ask(metadata.ClientPort, client)}
 }

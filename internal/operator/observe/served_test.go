@@ -95,8 +95,8 @@ func TestReadServed_NoHandshakesAtRest(t *testing.T) {
 		t.Errorf("first handshakes (-want +got):\n%s", diff)
 	}
 	for _, m := range c.Members {
-		if want := (state.Serves{Peer: "peer-1", Server: "server-1"}); m.Serves != want || !c.TLS.Served(m) {
-			t.Errorf("%s serves %+v, want %+v", m.Name, m.Serves, want)
+		if want := (state.ServedCertificates{Peer: "peer-1", Server: "server-1"}); m.Certificates != want || !c.TLS.ServesCurrent(m) {
+			t.Errorf("%s serves %+v, want %+v", m.Name, m.Certificates, want)
 		}
 	}
 	again := renewedTo("peer-1", "server-1")
@@ -104,8 +104,8 @@ func TestReadServed_NoHandshakesAtRest(t *testing.T) {
 		t.Errorf("asked again although all serve what is published: %v", asked)
 	}
 	for _, m := range again.Members {
-		if !again.TLS.Served(m) {
-			t.Errorf("the certificates that %s serves were not remembered: %+v", m.Name, m.Serves)
+		if !again.TLS.ServesCurrent(m) {
+			t.Errorf("the certificates that %s serves were not remembered: %+v", m.Name, m.Certificates)
 		}
 	}
 	if len(p.noLine) > 0 {
@@ -123,11 +123,11 @@ func TestReadServed_PollsUntilRenewalIsServed(t *testing.T) {
 	if asked := p.asks(t, o, c); len(asked) != 6 {
 		t.Errorf("after the renewal %v were asked, want all", asked)
 	}
-	if served := [3]bool{c.TLS.Served(c.Members[0]), c.TLS.Served(c.Members[1]), c.TLS.Served(c.Members[2])}; served != [3]bool{true, true, false} {
+	if served := [3]bool{c.TLS.ServesCurrent(c.Members[0]), c.TLS.ServesCurrent(c.Members[1]), c.TLS.ServesCurrent(c.Members[2])}; served != [3]bool{true, true, false} {
 		t.Errorf("the renewed certificate is served: %v, want it by all but the third", served)
 	}
-	if want := (state.Serves{Peer: "peer-1", Server: "server-1"}); c.Members[2].Serves != want {
-		t.Errorf("the third serves %+v, want %+v", c.Members[2].Serves, want)
+	if want := (state.ServedCertificates{Peer: "peer-1", Server: "server-1"}); c.Members[2].Certificates != want {
+		t.Errorf("the third serves %+v, want %+v", c.Members[2].Certificates, want)
 	}
 	want := []string{"10.0.0.2:2379", "10.0.0.2:2380"}
 	if diff := cmp.Diff(want, p.asks(t, o, renewedTo("peer-2", "server-1"))); diff != "" {
@@ -135,8 +135,8 @@ func TestReadServed_PollsUntilRenewalIsServed(t *testing.T) {
 	}
 	p.serve["10.0.0.2:2380"] = "peer-2"
 	c = renewedTo("peer-2", "server-1")
-	if asked := p.asks(t, o, c); len(asked) != 2 || !c.TLS.Served(c.Members[2]) {
-		t.Errorf("after the kubelet's update, %v were asked, and the member serves %+v", asked, c.Members[2].Serves)
+	if asked := p.asks(t, o, c); len(asked) != 2 || !c.TLS.ServesCurrent(c.Members[2]) {
+		t.Errorf("after the kubelet's update, %v were asked, and the member serves %+v", asked, c.Members[2].Certificates)
 	}
 	if asked := p.asks(t, o, renewedTo("peer-2", "server-1")); len(asked) != 0 {
 		t.Errorf("%v are still asked after all serve the renewal", asked)
@@ -159,8 +159,8 @@ func TestReadServed_ForgetsExitedProcess(t *testing.T) {
 			if asked := p.asks(t, o, c); len(asked) != 0 {
 				t.Errorf("%v were asked", asked)
 			}
-			if c.Members[1].Serves != (state.Serves{}) || c.TLS.Served(c.Members[1]) {
-				t.Errorf("the member is observed to serve %+v", c.Members[1].Serves)
+			if c.Members[1].Certificates != (state.ServedCertificates{}) || c.TLS.ServesCurrent(c.Members[1]) {
+				t.Errorf("the member is observed to serve %+v", c.Members[1].Certificates)
 			}
 			back := []string{"10.0.0.1:2379", "10.0.0.1:2380"}
 			if diff := cmp.Diff(back, p.asks(t, o, renewedTo("peer-1", "server-1"))); diff != "" {
@@ -198,8 +198,8 @@ func TestReadServed_FailedHandshake(t *testing.T) {
 	o := &Observer{Prober: observetest.Prober{Served: p.handshake}, Credentials: &etcd.Credentials{}}
 	c := renewedTo("peer-1", "server-1")
 	p.asks(t, o, c)
-	if want := (state.Serves{Peer: "peer-1"}); c.Members[1].Serves != want || c.TLS.Served(c.Members[1]) {
-		t.Errorf("it serves %+v, want %+v", c.Members[1].Serves, want)
+	if want := (state.ServedCertificates{Peer: "peer-1"}); c.Members[1].Certificates != want || c.TLS.ServesCurrent(c.Members[1]) {
+		t.Errorf("it serves %+v, want %+v", c.Members[1].Certificates, want)
 	}
 }
 
@@ -264,8 +264,8 @@ func TestReadServed_SkipsStartingMember(t *testing.T) {
 		m := &c.Members[0]
 		m.Probe, m.Pod.Ready, m.Pod.RunningFor = state.Probe{}, false, age
 		addresses := p.asks(t, &Observer{Prober: observetest.Prober{Served: p.handshake}, Credentials: &etcd.Credentials{}}, c)
-		if slices.Contains(addresses, "10.0.0.0:2379") != asked || c.TLS.Served(*m) != asked {
-			t.Errorf("after %s: asked %v, and it serves %+v", age, addresses, m.Serves)
+		if slices.Contains(addresses, "10.0.0.0:2379") != asked || c.TLS.ServesCurrent(*m) != asked {
+			t.Errorf("after %s: asked %v, and it serves %+v", age, addresses, m.Certificates)
 		}
 	}
 }

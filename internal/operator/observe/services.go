@@ -32,7 +32,7 @@ func readServices(ctx context.Context, reader client.Reader, c *state.Cluster, i
 			c.PeerService = &state.PeerService{IPv6: len(families) > 0 && families[0] == corev1.IPv6Protocol}
 		case !ofSlot, svc.DeletionTimestamp != nil:
 		case svc.Name == metadata.PeerAddressName(c.Object.Name, slot):
-			c.PeerAddresses = with(c.PeerAddresses, slot, svc.Spec.ClusterIP)
+			c.PeerAddresses = copyWith(c.PeerAddresses, slot, svc.Spec.ClusterIP)
 		case svc.Name == metadata.MemberServiceName(c.Object.Name, slot) && component == metadata.ComponentMemberService:
 			if c.MemberServices = append(c.MemberServices, slot); network.Steered(svc) {
 				c.AvoidedSlots = append(c.AvoidedSlots, slot)

@@ -8,9 +8,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// sight identifies a state of a Pod or node. If since is set, the object has been unready since then, by the clock of
-// its kubelet or a controller. Otherwise the key stands for a Pod that exists or a node that does not.
-type sight struct {
+// sightingKey identifies a state of a Pod or node. If since is set, the object has been unready since then, by the
+// clock of its kubelet or a controller. Otherwise the key stands for a Pod that exists or a node that does not.
+type sightingKey struct {
 	pod   types.UID
 	node  string
 	since int64
@@ -21,14 +21,14 @@ type sight struct {
 // sightings are when this operator first saw each state. Clock skew, a clock change or a suspended machine must not
 // lengthen the time that something has been unready, or a member would be replaced too early. So plans compare this
 // process's times, which are monotonic, unlike the timestamps from Kubernetes.
-type sightings map[sight]time.Time
+type sightings map[sightingKey]time.Time
 
-// apply replaces the Kubernetes timestamps at which Pods and nodes became unready with the times at which the operator
-// first saw that. It also fills in when Pods were first seen and became ready, and when nodes disappeared. It returns
-// the sightings that still matter.
-func (s sightings) apply(c *state.Cluster) sightings {
+// recordFirstSeen replaces the Kubernetes timestamps at which Pods and nodes became unready with the times at which the
+// operator first saw that. It also fills in when Pods were first seen and became ready, and when nodes disappeared. It
+// returns the sightings that still matter.
+func (s sightings) recordFirstSeen(c *state.Cluster) sightings {
 	kept := sightings{}
-	seen := func(u sight) time.Time {
+	seen := func(u sightingKey) time.Time {
 		first, known := s[u]
 		if !known {
 			first = c.Now
@@ -36,7 +36,7 @@ func (s sightings) apply(c *state.Cluster) sightings {
 		kept[u] = first
 		return first
 	}
-	notReady := func(u sight, since time.Time) time.Time {
+	notReady := func(u sightingKey, since time.Time) time.Time {
 		if since.IsZero() {
 			return since
 		}
@@ -45,14 +45,14 @@ func (s sightings) apply(c *state.Cluster) sightings {
 	}
 	for i := range c.Members {
 		if p := c.Members[i].Pod; p != nil {
-			p.NotReadySince, p.Seen = notReady(sight{pod: p.UID}, p.NotReadySince), seen(sight{pod: p.UID})
+			p.NotReadySince, p.Seen = notReady(sightingKey{pod: p.UID}, p.NotReadySince), seen(sightingKey{pod: p.UID})
 			if p.Ready {
-				p.ReadySince = seen(sight{pod: p.UID, since: p.RunningSince.Unix(), ready: true})
+				p.ReadySince = seen(sightingKey{pod: p.UID, since: p.RunningSince.Unix(), ready: true})
 			}
 		}
 	}
 	for name, n := range c.Nodes {
-		n.NotReadySince = notReady(sight{node: name}, n.NotReadySince)
+		n.NotReadySince = notReady(sightingKey{node: name}, n.NotReadySince)
 		c.Nodes[name] = n
 	}
 	for _, name := range nodesOf(c) {
@@ -60,7 +60,7 @@ func (s sightings) apply(c *state.Cluster) sightings {
 			if c.GoneSince == nil {
 				c.GoneSince = map[string]time.Time{}
 			}
-			c.GoneSince[name] = seen(sight{node: name})
+			c.GoneSince[name] = seen(sightingKey{node: name})
 		}
 	}
 	return kept

@@ -18,7 +18,7 @@ func TestSightings_NotReadySince(t *testing.T) {
 			With(func(c *state.Cluster) {
 				c.Now, c.Nodes["node-1"] = written.Add(ahead+after), state.Node{NotReadySince: since}
 			}).Build()
-		*s = s.apply(c)
+		*s = s.recordFirstSeen(c)
 		return c
 	}
 	s := &sightings{}
@@ -47,7 +47,7 @@ func TestSightings_NodeGoneSince(t *testing.T) {
 			c.Now = c.Now.Add(after)
 			delete(c.Nodes, "node-1")
 		}).Build()
-		*s = s.apply(c)
+		*s = s.recordFirstSeen(c)
 		if len(c.GoneSince) != 1 {
 			t.Errorf("these are gone: %v, want node-1 alone", c.GoneSince)
 		}
@@ -63,7 +63,7 @@ func TestSightings_NodeGoneSince(t *testing.T) {
 func TestSightings_KeepMonotonicClock(t *testing.T) {
 	c := statetest.Formed(1).Member(0, func(m *state.Member) { m.Pod.NotReadySince = statetest.Now }).Build()
 	c.Now = time.Now()
-	sightings{}.apply(c)
+	sightings{}.recordFirstSeen(c)
 	for what, at := range map[string]time.Time{"not ready": c.Members[0].Pod.NotReadySince, "known": c.Members[0].Pod.Seen} {
 		if !strings.Contains(at.String(), " m=") { // see time.Time.String
 			t.Errorf("the Pod is %s since %s, which has no monotonic clock reading", what, at)

@@ -22,7 +22,7 @@ func TestReadSlowness_PassesOnTheReadings(t *testing.T) {
 			return usage.Load{At: c.Now, Fsyncs: fsyncs}, failure
 		}}
 		slow := &c.Members[1]
-		slow.Pod.Served, slow.Probe.ReadTime = true, time.Second
+		slow.Pod.WasReady, slow.Probe.ReadTime = true, time.Second
 		for range 15 {
 			c.Now, fsyncs = c.Now.Add(time.Second), usage.Timings{Count: fsyncs.Count + 1, Seconds: fsyncs.Seconds + 0.4}
 			o.readSlowness(t.Context(), c)

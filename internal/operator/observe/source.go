@@ -66,7 +66,7 @@ func (o *Observer) readSource(ctx context.Context, c *state.Cluster) error {
 		o.forgetSource(key, known)
 		return nil
 	}
-	watches := r.Trial() != nil && (r == c.Underway() || c.AwaitsFirstMember(r)) && !c.RollingBack()
+	watches := r.Trial() != nil && (r == c.ActiveReseed() || c.AwaitsFirstMember(r)) && !c.RollingBack()
 	if known.record != r.UID || known.watching && !watches {
 		o.forgetSource(key, known)
 	}
@@ -76,13 +76,13 @@ func (o *Observer) readSource(ctx context.Context, c *state.Cluster) error {
 		s.awaitReturn(ctx)
 		return nil
 	}
-	if r != c.Underway() && !c.Canceled(r) && !watches {
+	if r != c.ActiveReseed() && !c.IsTakeoverCanceled(r) && !watches {
 		s.checkReturn(ctx)
 		return nil
 	}
 	s.readCredentials(ctx)
 	if watches {
-		s.watch(ctx)
+		s.watchURLs(ctx)
 	}
 	return s.readForNextStep(ctx)
 }
@@ -97,13 +97,13 @@ func (o *Observer) forgetSource(cluster string, known *sourceMemory) {
 // readForNextStep adds what the next decision about the takeover depends on.
 func (s *sourceReader) readForNextStep(ctx context.Context) error {
 	switch t, spec := s.r.Takeover, s.c.Object.Spec.Adopt; {
-	case s.c.Canceled(s.r):
+	case s.c.IsTakeoverCanceled(s.r):
 		if t.Trial != nil && s.r.SeedPod == nil {
-			s.ask(ctx, askTimeout)
+			s.askState(ctx, askTimeout)
 		}
 	case t.Trial == nil:
 		if s.r.Trial() != nil && spec != nil && spec.TakeOver != nil {
-			s.ask(ctx, askTimeout)
+			s.askState(ctx, askTimeout)
 		}
 		s.readManagers(ctx)
 		s.readPolicies(ctx)
@@ -111,7 +111,7 @@ func (s *sourceReader) readForNextStep(ctx context.Context) error {
 	case t.Copy != nil && s.r.Volume != nil && s.r.Volume.Started:
 		s.askBehindFence(ctx)
 	case t.FencedAt.IsZero() && s.r.SeedPod != nil && s.r.SeedPod.Report == nil:
-		s.ask(ctx, askTimeout)
+		s.askState(ctx, askTimeout)
 	}
 	return nil
 }
@@ -147,13 +147,13 @@ func SourceAccess(
 func (s *sourceReader) readCredentials(ctx context.Context) {
 	access, problem, err := SourceAccess(ctx, s.live, s.c, s.r)
 	if err != nil {
-		problem = state.Lasting(err.Error())
+		problem = state.StripVarying(err.Error())
 	}
 	s.access, s.c.Source = access, &state.TakeoverSource{Problem: problem}
 }
 
-// watch holds a watch on every URL of the source, and reports which are still open.
-func (s *sourceReader) watch(ctx context.Context) {
+// watchURLs holds a watch on every URL of the source, and reports which are still open.
+func (s *sourceReader) watchURLs(ctx context.Context) {
 	found, members := s.c.Source, s.r.SourceMembers()
 	for _, p := range s.sources.Watch(ctx, clusterKey(s.c), s.access, s.r.Trial().ClusterID) {
 		// The old names may lead to the first member by now, which does not identify itself while it waits for the lock.
@@ -176,12 +176,12 @@ func (s *sourceReader) watch(ctx context.Context) {
 	found.SilentSince = s.known.silentSince
 }
 
-func (s *sourceReader) ask(ctx context.Context, timeout time.Duration) {
+func (s *sourceReader) askState(ctx context.Context, timeout time.Duration) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	answer, err := s.sources.Ask(ctx, s.access, s.r.Trial().ClusterID)
 	if err != nil {
-		s.c.Source.Err = state.Lasting(err.Error())
+		s.c.Source.Err = state.StripVarying(err.Error())
 		return
 	}
 	fence := s.r.Takeover.Fence
@@ -204,7 +204,7 @@ func (s *sourceReader) askBehindFence(ctx context.Context) {
 		return !slices.Contains(found.Answering, url) || slices.Contains(found.Stopping, url)
 	})
 	if len(running) >= quorum.Majority(len(members)) {
-		s.ask(ctx, askInPause)
+		s.askState(ctx, askInPause)
 	}
 	if found.Answer != nil {
 		s.known.last = found.Answer
@@ -243,7 +243,7 @@ func (s *sourceReader) awaitReturn(ctx context.Context) {
 	s.known.returned = false
 	if !s.c.StoppedForRollBack() || !s.r.Takeover.Resumed && len(s.c.Pods()) == 0 {
 		s.readCredentials(ctx)
-		s.ask(ctx, askTimeout)
+		s.askState(ctx, askTimeout)
 	}
 }
 

@@ -52,7 +52,7 @@ func (s *sourceReader) checkPolicies(ctx context.Context) (found state.SourcePol
 			s.live.Get(ctx, client.ObjectKey{Name: obj.Namespace}, &namespace))
 	}
 	if err != nil {
-		return state.SourcePolicies{Unknown: "the NetworkPolicies (" + state.Lasting(err.Error()) + ")"}
+		return state.SourcePolicies{Unknown: "the NetworkPolicies (" + state.StripVarying(err.Error()) + ")"}
 	}
 	source := network.SourceTargets(s.c, services.Items, pods.Items)
 	if len(source) == 0 && slices.ContainsFunc(policies, func(p networkingv1.NetworkPolicy) bool {

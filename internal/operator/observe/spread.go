@@ -16,7 +16,7 @@ import (
 // readSpare looks for a node that could run a member and has none. It does so only while one node holds a majority of
 // the voters.
 func (o *Observer) readSpare(ctx context.Context, reader client.Reader, c *state.Cluster) error {
-	if c.Crowded() == "" || member.OwnAntiAffinity(c.Object) {
+	if c.CrowdedNode() == "" || member.OwnAntiAffinity(c.Object) {
 		return nil // with the user's own anti-affinity, a new member might not be scheduled on the spare node
 	}
 	nodes, err := o.listNodes(ctx, reader, c)
@@ -24,13 +24,14 @@ func (o *Observer) readSpare(ctx context.Context, reader client.Reader, c *state
 		return err
 	}
 	// A new member has no volume yet that would tie it to a node.
-	admitted, err := admitting(ctx, reader, c, &state.Member{}, nodes)
+	admitted, err := filterEligibleNodes(ctx, reader, c, &state.Member{}, nodes)
 	if err != nil {
 		return err
 	}
 	taken := nodesOf(c)
 	for _, n := range admitted {
-		if !slices.Contains(taken, n.Name) && has(n, member.Requests(c.Object)) && (c.Spare == "" || n.Name < c.Spare) {
+		if !slices.Contains(taken, n.Name) && hasCapacity(n, member.Requests(c.Object)) &&
+			(c.Spare == "" || n.Name < c.Spare) {
 			c.Spare = n.Name
 		}
 	}
@@ -40,10 +41,10 @@ func (o *Observer) readSpare(ctx context.Context, reader client.Reader, c *state
 // findMovable finds the members of the crowded node that could restart on the spare one with their volumes.
 func findMovable(ctx context.Context, reader client.Reader, c *state.Cluster, spare []corev1.Node) error {
 	for _, m := range c.Voters() {
-		if len(spare) == 0 || m.Volume == nil || m.NodeName() != c.Crowded() {
+		if len(spare) == 0 || m.Volume == nil || m.NodeName() != c.CrowdedNode() {
 			continue
 		}
-		hosts, err := admitting(ctx, reader, c, &m, spare)
+		hosts, err := filterEligibleNodes(ctx, reader, c, &m, spare)
 		if err != nil {
 			return err
 		}
@@ -54,9 +55,9 @@ func findMovable(ctx context.Context, reader client.Reader, c *state.Cluster, sp
 	return nil
 }
 
-// zonesHold is how long the number of zones is remembered. Where all nodes are in one zone, every check of every
+// zoneCountTTL is how long the number of zones is remembered. Where all nodes are in one zone, every check of every
 // cluster needs it.
-const zonesHold = time.Minute
+const zoneCountTTL = time.Minute
 
 // zoneCount is the number of zones that the nodes had at a time.
 type zoneCount struct {
@@ -72,7 +73,7 @@ func (o *Observer) countZones(ctx context.Context, reader client.Reader, c *stat
 	}
 	o.zones.mu.Lock()
 	defer o.zones.mu.Unlock()
-	if c.Now.Sub(o.zones.at) >= zonesHold {
+	if c.Now.Sub(o.zones.at) >= zoneCountTTL {
 		all := state.Cluster{Object: c.Object, Nodes: map[string]state.Node{}}
 		if _, err := o.listNodes(ctx, reader, &all); err != nil {
 			return err

@@ -37,7 +37,7 @@ type votersCheck struct {
 
 type votersChecks map[memberTerm]votersCheck
 
-func (v votersCheck) repeated(now time.Time, result state.RaftVoters) votersCheck {
+func (v votersCheck) addResult(now time.Time, result state.RaftVoters) votersCheck {
 	if v.count == 0 {
 		v.first = now
 	}
@@ -61,7 +61,7 @@ func (o *Observer) askLeaders(ctx context.Context, c *state.Cluster, a *answers,
 		key := memberTerm{p.MemberID, p.ContainerID, said.Term}
 		check := mem.leaderChecks[key]
 		if check.result == state.VotersUnknown && c.Now.Sub(check.last) >= min(check.last.Sub(check.first), time.Hour) {
-			check = check.repeated(c.Now, compareVoters(ctx, clients[p.UID]))
+			check = check.addResult(c.Now, compareVoters(ctx, clients[p.UID]))
 		}
 		if kept[key] = check; check.result != state.VotersUnknown {
 			a.raftVoters[p.MemberID] = check.result
@@ -117,7 +117,7 @@ func (o *Observer) readSymptoms(ctx context.Context, c *state.Cluster) {
 			continue
 		}
 		key := memberTerm{m.ID, m.Pod.ContainerID, m.Probe.Term}
-		check := mem.symptoms[key].repeated(c.Now, state.VotersSuspect)
+		check := mem.symptoms[key].addResult(c.Now, state.VotersSuspect)
 		if check.count >= symptomChecks && c.Now.Sub(check.first) >= symptomTime {
 			check.result = state.VotersStale
 		}

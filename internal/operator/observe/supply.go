@@ -38,7 +38,7 @@ func (o *Observer) readSupplies(ctx context.Context, reader client.Reader, c *st
 	}
 	for _, v := range lacking {
 		s := c.Supplies[v.ActualStorageClass]
-		v.NoneFree = s.Static && (s.Fitting(v.Request) == 0 || len(s.Released) > 0)
+		v.NoneFree = s.Static && (s.CountFitting(v.Request) == 0 || len(s.Released) > 0)
 	}
 	return nil
 }

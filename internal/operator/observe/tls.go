@@ -41,7 +41,7 @@ func (o *Observer) readTLS(ctx context.Context, reader client.Reader, c *state.C
 		return err
 	}
 	for _, name := range state.CertificateNames() {
-		t.Certificates[name] = certificate(c, secrets, name,
+		t.Certificates[name] = describeCertificate(c, secrets, name,
 			certs.CertificateRequest(c.Object, name, addresses, highestSlot(found)))
 	}
 	if o.Users != nil && (t.Client.Next != nil || t.Client.Previous != nil) {
@@ -50,7 +50,7 @@ func (o *Observer) readTLS(ctx context.Context, reader client.Reader, c *state.C
 		}
 	}
 	c.TLS = t
-	o.remember(c, secrets)
+	o.rememberCertificates(c, secrets)
 	o.useCertificates(c, secrets)
 	return nil
 }
@@ -67,9 +67,10 @@ func setTrust(c *state.Cluster) {
 // package.
 type secretsByName map[string]*corev1.Secret
 
-// own returns the named Secret; nil if it is missing, foreign or being deleted. Those problems are reported elsewhere.
-func (s secretsByName) own(c *state.Cluster, name string) *corev1.Secret {
-	if found := s[name]; found != nil && unreliable(c, found) == "" {
+// getOwned returns the named Secret; nil if it is missing, foreign or being deleted. Those problems are reported
+// elsewhere.
+func (s secretsByName) getOwned(c *state.Cluster, name string) *corev1.Secret {
+	if found := s[name]; found != nil && whyUnreliable(c, found) == "" {
 		return found
 	}
 	return nil
@@ -124,9 +125,9 @@ func observeCA(c *state.Cluster, secrets secretsByName, side state.Side) state.C
 	}
 	a, err := certs.ParseCA(s)
 	switch {
-	case unreliable(c, s) != "":
+	case whyUnreliable(c, s) != "":
 		return state.CAState{
-			Exists: true, Problem: unreliable(c, s),
+			Exists: true, Problem: whyUnreliable(c, s),
 			Foreign: hasOtherController(c, s), Terminating: s.DeletionTimestamp != nil,
 		}
 	case err != nil:
@@ -135,9 +136,9 @@ func observeCA(c *state.Cluster, secrets secretsByName, side state.Side) state.C
 	return a
 }
 
-// unreliable says why the object cannot be relied on: another object controls it, or it is being deleted. It is empty
-// otherwise. An object without a controller was left by a predecessor, and is fine.
-func unreliable(c *state.Cluster, obj client.Object) string {
+// whyUnreliable says why the object cannot be relied on: another object controls it, or it is being deleted. It is
+// empty otherwise. An object without a controller was left by a predecessor, and is fine.
+func whyUnreliable(c *state.Cluster, obj client.Object) string {
 	switch {
 	case hasOtherController(c, obj):
 		return certs.BelongsToOther
@@ -164,7 +165,7 @@ func readTrusts(ctx context.Context, reader client.Reader, c *state.Cluster, t *
 		cm := &list.Items[i]
 		trust, err := certs.ParseTrust(c.Object.Name, cm)
 		switch {
-		case unreliable(c, cm) != "":
+		case whyUnreliable(c, cm) != "":
 		case err != nil:
 			t.Damaged[cm.Name] = cm.ResourceVersion
 		default:
@@ -175,8 +176,8 @@ func readTrusts(ctx context.Context, reader client.Reader, c *state.Cluster, t *
 	return nil
 }
 
-// certificate describes a published certificate, and its external Secret.
-func certificate(
+// describeCertificate describes a published certificate, and its external Secret.
+func describeCertificate(
 	c *state.Cluster, secrets secretsByName, name state.CertificateName, want pki.Request,
 ) state.Certificate {
 	out := state.Certificate{Secret: certs.CertificateSecretName(c.Object.Name, name), Wanted: want}
@@ -190,8 +191,8 @@ func certificate(
 	}
 	pair, cert, bundle, err := certs.CertificateIn(s)
 	switch {
-	case unreliable(c, s) != "":
-		out.Problem, out.Foreign = unreliable(c, s), hasOtherController(c, s)
+	case whyUnreliable(c, s) != "":
+		out.Problem, out.Foreign = whyUnreliable(c, s), hasOtherController(c, s)
 		return out
 	case err != nil:
 		out.Problem = err.Error()
@@ -211,7 +212,7 @@ func certificate(
 			out.Differs = "it is valid for longer than the configured lifetime"
 		}
 	}
-	out.Issuer = certs.IssuerID(secrets.own(c, certs.CAName(c.Object.Name, name.Side())), s)
+	out.Issuer = certs.IssuerID(secrets.getOwned(c, certs.CAName(c.Object.Name, name.Side())), s)
 	return out
 }
 
@@ -231,7 +232,7 @@ func highestSlot(found objects) int {
 func (o *Observer) useCertificates(c *state.Cluster, secrets secretsByName) {
 	cluster := clusterKey(c)
 	read := func(name state.CertificateName) (tls.Certificate, pki.Bundle, bool) {
-		s := secrets.own(c, certs.CertificateSecretName(c.Object.Name, name))
+		s := secrets.getOwned(c, certs.CertificateSecretName(c.Object.Name, name))
 		if s == nil {
 			return tls.Certificate{}, pki.Bundle{}, false
 		}

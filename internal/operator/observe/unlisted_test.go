@@ -45,7 +45,7 @@ func TestLookForUnlisted_PVCWithoutLabel(t *testing.T) {
 			if err := (&Observer{Live: kubetest.New(t, test.claim)}).findUnlabeled(t.Context(), c); err != nil {
 				t.Fatal(err)
 			}
-			if got := c.Unusable("PersistentVolumeClaim", test.claim.Name); got != test.found {
+			if got := c.HasForeignObject("PersistentVolumeClaim", test.claim.Name); got != test.found {
 				t.Errorf("found is %t, want %t; foreign %v", got, test.found, c.Leftovers.Foreign)
 			}
 		})

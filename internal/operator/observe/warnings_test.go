@@ -70,7 +70,7 @@ func TestFill_Forecast(t *testing.T) {
 
 func TestFill_KeepsReportedTimeAfterRestart(t *testing.T) {
 	now, reported := statetest.Now, statetest.Now.Add(time.Hour)
-	if got := (fill{}).after(level{now, 0.9}).fullAt(now, reported); !got.Equal(reported) {
+	if got := (fill{}).addReading(quotaUsage{now, 0.9}).fullAt(now, reported); !got.Equal(reported) {
 		t.Errorf("the forecast is %s, want %s", got, reported)
 	}
 }
@@ -100,7 +100,7 @@ func TestOOMKills_AreRemembered(t *testing.T) {
 	} {
 		c.Now, m.OOMKill = c.Now.Add(step.after), nil
 		step.change()
-		if kills = kills.apply(c); (m.OOMKill != nil) != step.want {
+		if kills = kills.recordKills(c); (m.OOMKill != nil) != step.want {
 			t.Errorf("%s: the kill is %v, want one: %t", step.name, m.OOMKill, step.want)
 		}
 		var reported reasons.Problems

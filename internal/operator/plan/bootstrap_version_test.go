@@ -22,7 +22,7 @@ func TestBootstrap_VersionEditsDuringABootstrap(t *testing.T) {
 	unused := func(b *statetest.Builder, slots ...int) *statetest.Builder {
 		for _, slot := range slots {
 			b = b.Member(slot, func(m *state.Member) {
-				m.Pod.Unused, m.Pod.Waiting = true, "ImagePullBackOff: not found"
+				m.Pod.VolumeWasNew, m.Pod.Waiting = true, "ImagePullBackOff: not found"
 			})
 		}
 		return b

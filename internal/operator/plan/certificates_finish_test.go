@@ -29,7 +29,7 @@ func TestCertificates_CARotation_Finish(t *testing.T) {
 	}
 	another := statetest.Fresh().CA("another")
 	keyless := func(a *state.CAState) { a.Signer.Key = false }
-	former := func(m *state.Member) { m.Serves.Peer = formed(3).Build().Members[1].Serves.Peer }
+	former := func(m *state.Member) { m.Certificates.Peer = formed(3).Build().Members[1].Certificates.Peer }
 	signsFor := func(d time.Duration) func(*state.CAState) {
 		return func(a *state.CAState) {
 			a.Signer.RenewAt, a.Signer.NotAfter = statetest.Now.Add(d), statetest.Now.Add(2*d)

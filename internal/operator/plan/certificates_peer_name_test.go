@@ -32,7 +32,7 @@ func TestCertificates_PeerName_Demanded(t *testing.T) {
 	foreign := func(c *state.Cluster) {
 		c.Leftovers.Foreign = []state.ForeignObject{{Kind: "Pod", Name: "demo-3", Problem: "damaged"}}
 	}
-	unseen := func(m *state.Member) { m.Serves = state.Serves{} }
+	unseen := func(m *state.Member) { m.Certificates = state.ServedCertificates{} }
 	next := statetest.Fresh().CA("next")
 	rotating := func() *statetest.Builder {
 		return formed(3).BeginRotation(state.PeerSide, next).SwitchCA(state.PeerSide).PublishTrust()

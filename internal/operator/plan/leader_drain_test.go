@@ -47,7 +47,7 @@ func TestLeader_Drain_TransfersLeadership(t *testing.T) {
 			cluster: three(0, 1).With(func(c *state.Cluster) { c.Nodes["node-2"] = state.Node{} }),
 		},
 		"not to a Pod that clients do not reach yet": {
-			cluster: three(0, 1).Member(2, func(m *state.Member) { m.Pod.Ready, m.Pod.Beside = false, "container proxy: ErrImagePull" }),
+			cluster: three(0, 1).Member(2, func(m *state.Member) { m.Pod.Ready, m.Pod.ReadinessBlocker = false, "container proxy: ErrImagePull" }),
 			blocked: []string{"StartingMember: demo-2 | ErrImagePull"},
 		},
 		"not to a member that is about to be removed, which would hand it back": {

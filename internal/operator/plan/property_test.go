@@ -124,7 +124,7 @@ func faults(c *state.Cluster, d plan.Decision) []string {
 	case steps.MoveLeader:
 		// An unhealthy member comes first, even if it is the leader; a surge member comes last of all.
 		fault(d.Activity == "RotatingCA" && c.MemberByID(s.FromID).Health == state.Healthy && slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
-			return m.ID != s.FromID && m.Health == state.Healthy && c.TLS.Outdated(*m.Pod) &&
+			return m.ID != s.FromID && m.Health == state.Healthy && c.TLS.HasOutdatedTrust(*m.Pod) &&
 				(!m.Surge() || m.Slot < c.Replicas())
 		}), "the leader does not come last")
 	case steps.Promote:
@@ -205,7 +205,7 @@ func removalFaults(c *state.Cluster, m state.Member, record steps.Retire) []stri
 	if m.Health == state.Unknown && !m.Learner && !surplus {
 		list = append(list, "a member of unknown health is blamed")
 	}
-	if m.Health == state.Healthy && !m.Learner && !surplus && (!c.Ephemeral() || !c.TLS.Outdated(*m.Pod)) {
+	if m.Health == state.Healthy && !m.Learner && !surplus && (!c.Ephemeral() || !c.TLS.HasOutdatedTrust(*m.Pod)) {
 		list = append(list, "a healthy voter is removed that is wanted")
 	}
 	if m.Health == state.Unhealthy && !m.Learner && !surplus && !maybeLost(c, m) {
@@ -227,7 +227,7 @@ func launchFaults(c *state.Cluster, l steps.Launch) []string {
 	var list []string
 	m := c.MemberByID(l.Incarnation.MemberID)
 	switch v := m.Volume; {
-	case m.Pod != nil || c.SlotHeld(m.Slot) || c.Unusable("Pod", m.Name):
+	case m.Pod != nil || c.SlotHeld(m.Slot) || c.HasForeignObject("Pod", m.Name):
 		list = append(list, "a Pod is created beside another")
 	case v != nil && (v.Retired || v.Rebound() || v.Terminating):
 		list = append(list, "a volume is started that must not be")
@@ -252,7 +252,7 @@ func podFaults(c *state.Cluster, s steps.DeletePod) []string {
 	for _, m := range c.Members {
 		switch {
 		case m.Pod == nil || m.Pod.UID != s.UID:
-		case (m.Pod.Running || m.Probe.Answered) && !c.TLS.Outdated(*m.Pod) && !ofOldTemplate(c, m):
+		case (m.Pod.Running || m.Probe.Answered) && !c.TLS.HasOutdatedTrust(*m.Pod) && !ofOldTemplate(c, m):
 			return []string{"the Pod of a running member is deleted"}
 		case m.Pod.Running || m.Probe.Answered:
 			return restartFaults(c, m, false)
@@ -305,6 +305,6 @@ func maybeLost(c *state.Cluster, m state.Member) bool {
 	outOfReach := !node.Ready && !m.Probe.Answered && c.Now.Sub(node.NotReadySince) >= 5*time.Minute &&
 		(m.Peer == state.PeerInactive || node.OutOfService)
 	crashes := m.Pod != nil && !m.Pod.Running && m.Pod.Restarts >= 3 && m.Peer != state.PeerActive
-	trusts := m.Pod != nil && c.TLS.Outdated(*m.Pod)
+	trusts := m.Pod != nil && c.TLS.HasOutdatedTrust(*m.Pod)
 	return automatic && (dataGone || outOfReach || crashes || asked) || trusts
 }

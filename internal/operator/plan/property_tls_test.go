@@ -125,7 +125,7 @@ func authorityFaults(c *state.Cluster, s steps.SetAuthority) []string {
 				"while a certificate of another CA is published")
 		}
 		for _, m := range c.Members {
-			fault(m.Pod != nil && !c.TLS.Served(m), "while "+m.Name+" serves something else")
+			fault(m.Pod != nil && !c.TLS.ServesCurrent(m), "while "+m.Name+" serves something else")
 		}
 		for _, p := range pods {
 			fault(!c.TLS.PodTrusts(p, s.Side, a.Signer), "while Pod "+p.Name+" trusts only the former one")

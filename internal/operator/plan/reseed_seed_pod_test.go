@@ -70,7 +70,9 @@ func TestReseed_SeedPod_VolumeNeverProvisioned(t *testing.T) {
 }
 
 func TestReseed_SeedPod_AbandonedPodIsDeleted(t *testing.T) {
-	given := func(c *state.Cluster) { c.GivenUp = []state.SeedPod{{HelperPod: state.HelperPod{Pod: "p", UID: "u"}}} }
+	given := func(c *state.Cluster) {
+		c.OrphanedSeedPods = []state.SeedPod{{HelperPod: state.HelperPod{Pod: "p", UID: "u"}}}
+	}
 	gone := steps.DeleteHelper{Name: "p", UID: "u"}
 	loss := lossOf(t, lostQuorum())
 	scenarios{
@@ -80,7 +82,7 @@ func TestReseed_SeedPod_AbandonedPodIsDeleted(t *testing.T) {
 			ensures: []steps.Step{gone}, blocked: []string{"Recovering"},
 		},
 		"once": {
-			cluster: statetest.Formed(3).With(given).With(func(c *state.Cluster) { c.GivenUp[0].Terminating = true }),
+			cluster: statetest.Formed(3).With(given).With(func(c *state.Cluster) { c.OrphanedSeedPods[0].Terminating = true }),
 			absent:  []steps.Step{steps.DeleteHelper{}},
 		},
 	}.run(t)

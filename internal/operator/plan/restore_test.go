@@ -170,7 +170,7 @@ func TestRestore_NoQuorumLostWhileMemberStarts(t *testing.T) {
 func TestRestore_CancelAdviceWarnsOfEmptyStart(t *testing.T) {
 	for b, warns := range map[*statetest.Builder]bool{asks(statetest.Bootstrap(3), nil): true, asks(statetest.Formed(3), nil): false} {
 		c := b.Restoring(begins(b).Restore).Build()
-		if advice := c.GiveUp(c.Reseeds[0]); strings.Contains(advice.String(), "starts empty") != warns {
+		if advice := c.CancelAdvice(c.Reseeds[0]); strings.Contains(advice.String(), "starts empty") != warns {
 			t.Errorf("formed: %t, and the advice is %q", c.Formed(), advice)
 		}
 	}

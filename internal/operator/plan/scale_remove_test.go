@@ -115,7 +115,7 @@ func loads(b *statetest.Builder, slot int) *statetest.Builder {
 func arrives(b *statetest.Builder, slot int, ago time.Duration) *statetest.Builder {
 	return b.Member(slot, func(m *state.Member) {
 		m.Pod.Created = statetest.Now.Add(-ago)
-		m.Pod.Running, m.Pod.Ready, m.Probe, m.Serves = false, false, state.Probe{}, state.Serves{}
+		m.Pod.Running, m.Pod.Ready, m.Probe, m.Certificates = false, false, state.Probe{}, state.ServedCertificates{}
 	})
 }
 

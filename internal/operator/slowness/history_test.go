@@ -84,7 +84,7 @@ func (s *latencyTest) observe(c *state.Cluster, members behaviors) {
 func (s *latencyTest) advance(c *state.Cluster, m *state.Member, b behavior) {
 	ms := func(n int) time.Duration { return time.Duration(max(n, 1)) * time.Millisecond }
 	c.Etcd.Hashing = c.Etcd.Hashing || b.hashing
-	m.Pod.Served, m.Pod.CPULimit = !b.starting, b.limit
+	m.Pod.WasReady, m.Pod.CPULimit = !b.starting, b.limit
 	m.Probe.ReadTime, m.Probe.PingTime, m.Probe.Stalled = ms(b.read), ms(b.jitter*(s.seconds%2)), b.noEntries
 	if !s.idle {
 		m.Probe.Revision = int64(s.seconds)

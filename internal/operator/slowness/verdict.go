@@ -58,7 +58,7 @@ func heartbeatInterval(c *state.Cluster) time.Duration {
 func (h *History) judgeRead(c *state.Cluster, m state.Member) readResult {
 	p, known := m.Probe, h.members[m.ID]
 	r := readResult{at: c.Now, took: p.ReadTime, ping: p.PingTime, alive: p.Alive()}
-	if m.Pod == nil || !m.Pod.Served || m.Pod.Terminating || m.Defragmentation.Running || m.Process.Busy != "" ||
+	if m.Pod == nil || !m.Pod.WasReady || m.Pod.Terminating || m.Defragmentation.Running || m.Process.Busy != "" ||
 		known.figures.load.Busy || c.Etcd.Hashing || !c.Etcd.Serving && c.Etcd.Leader == 0 && !p.Late {
 		return r
 	}

@@ -63,7 +63,7 @@ func TestAvailable_OverloadedMemberHasNotLostQuorum(t *testing.T) {
 		"its database is locked":     func(m *state.Member) { m.Probe = state.Probe{Late: true, PingTime: time.Millisecond} },
 	} {
 		c := statetest.Formed(1).Member(0, overload).
-			Member(0, func(m *state.Member) { m.Pod.Served, m.Pod.Ready = true, false }).Build()
+			Member(0, func(m *state.Member) { m.Pod.WasReady, m.Pod.Ready = true, false }).Build()
 		c.Etcd.Serving, c.Etcd.Listed, c.Etcd.ReadLate = false, false, true
 		s := Of(c, plan.Next(c), nil).Status
 		for _, kind := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionReady} {
@@ -76,7 +76,7 @@ func TestAvailable_OverloadedMemberHasNotLostQuorum(t *testing.T) {
 
 func TestDegraded_MemberThatHasServedIsNotStarting(t *testing.T) {
 	c := statetest.Formed(3).Member(1, func(m *state.Member) {
-		m.Probe, m.Pod.Served, m.Pod.Ready, m.Pod.RunningFor = state.Probe{Late: true}, true, false, 40*time.Second
+		m.Probe, m.Pod.WasReady, m.Pod.Ready, m.Pod.RunningFor = state.Probe{Late: true}, true, false, 40*time.Second
 	}).Build()
 	s := Of(c, plan.Next(c), nil).Status
 	for _, kind := range []string{v1alpha1.ConditionDegraded, v1alpha1.ConditionReady} {

@@ -19,7 +19,9 @@ const (
 )
 
 // stableMessage fits a message into a condition, and removes details that differ between attempts.
-func stableMessage(message string) string { return state.Truncate(state.Lasting(message), MaxMessage) }
+func stableMessage(message string) string {
+	return state.Truncate(state.StripVarying(message), MaxMessage)
+}
 
 // joinMessages appends the problems to the sentences, without repeating anything. A problem of several sentences has
 // advice, and is appended if the condition can hold it. A single sentence is a mere detail, which only completes

@@ -23,7 +23,7 @@ import (
 func lingeringBlockers(c *state.Cluster, known reasons.Problems) reasons.Problems {
 	var all reasons.Problems
 	for _, m := range c.Members {
-		for _, p := range c.Lingering(m) {
+		for _, p := range c.LingeringProblems(m) {
 			if p.Cause.NeedsAction && !listed(known, p) {
 				all = append(all, p.Blocking())
 			}
@@ -123,7 +123,7 @@ func duringMaintenance(c *state.Cluster, p reasons.Problem) reasons.Problem {
 func memberProblems(c *state.Cluster, known reasons.Problems) reasons.Problems {
 	var all reasons.Problems
 	for _, m := range c.Members {
-		lingering := slices.DeleteFunc(c.Lingering(m), func(p reasons.Problem) bool { return listed(known, p) })
+		lingering := slices.DeleteFunc(c.LingeringProblems(m), func(p reasons.Problem) bool { return listed(known, p) })
 		exact := slices.ContainsFunc(lingering, func(p reasons.Problem) bool { return reasons.AboutImage(p.Cause.Reason) })
 		if p := c.Problem(m); p != nil && (!p.Vague || !exact) {
 			all = append(all, p.Do(canary.CrashAdvice(c, m, *p)))
@@ -159,7 +159,7 @@ func helperProblems(c *state.Cluster) []*reasons.Problem {
 	for _, i := range c.Inspections {
 		all = append(all, i.Problem)
 	}
-	if r := c.Underway(); r != nil && r.SeedPod != nil && (r.Volume == nil || !r.Volume.NoneFree) {
+	if r := c.ActiveReseed(); r != nil && r.SeedPod != nil && (r.Volume == nil || !r.Volume.NoneFree) {
 		all = append(all, r.SeedPod.Problem)
 	}
 	return all
@@ -200,7 +200,7 @@ func outageProblem(c *state.Cluster) *reasons.Problem {
 // otherHistories repeats what the cluster's EtcdArchives report, because a cluster that started empty after a disaster
 // otherwise looks healthy. It is silent during a restore, and about the cluster that a restore replaced.
 func otherHistories(c *state.Cluster) reasons.Problems {
-	if c.Latch == nil || c.Underway() != nil {
+	if c.Latch == nil || c.ActiveReseed() != nil {
 		return nil
 	}
 	var all reasons.Problems

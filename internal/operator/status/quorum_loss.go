@@ -25,7 +25,7 @@ func quorumLossStatus(c *state.Cluster) *v1alpha1.QuorumLossStatus {
 		MayBeLost: state.Truncate(quorumloss.MayBeLost(*loss), maxLossText),
 		Source:    nilWhenEmpty(loss.Source), Sources: sourceStatuses(*loss),
 	}
-	if r := c.Underway(); r.Kind() == state.KindQuorumLoss && quorumloss.SourceFailure(c, r) == "" {
+	if r := c.ActiveReseed(); r.Kind() == state.KindQuorumLoss && quorumloss.SourceFailure(c, r) == "" {
 		s.Recovering = ptr.To(true)
 	}
 	if loss.Rebound() {

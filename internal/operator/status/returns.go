@@ -27,7 +27,7 @@ func expectedBack(c *state.Cluster, d plan.Decision, m state.Member) bool {
 		return false
 	case p.Terminating:
 		return p.NotReadySince.IsZero() || c.Now.Sub(p.NotReadySince) < returnTime
-	case p.Ready && m.Outlived():
+	case p.Ready && m.RunsOldImage():
 		return true // its kubelet has not yet acted on the new image
 	case p.Ready, m.StoppedServing(), p.Finished, p.LastExit != nil && !health.ExitedGracefully(*p.LastExit):
 		return false

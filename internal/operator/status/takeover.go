@@ -30,11 +30,11 @@ func takeoverStatus(c *state.Cluster, problems reasons.Problems) *v1alpha1.TakeO
 		s.CopiedRevision = &t.Copy.Revision
 	}
 	switch {
-	case c.Canceled(r) && t.Lifted:
+	case c.IsTakeoverCanceled(r) && t.Lifted:
 		s.Result = new(v1alpha1.TakeOverCanceled)
-	case c.Canceled(r):
+	case c.IsTakeoverCanceled(r):
 		s.Result = new(v1alpha1.TakeOverCanceling)
-	case r == c.Underway():
+	case r == c.ActiveReseed():
 		s.Deadline, s.Warnings = inSeconds(c.PauseDeadline(r)), takeover.TrialWarnings(c, r.Trial())
 	case t.Resumed:
 		s.Result = new(v1alpha1.TakeOverRolledBack)
@@ -50,7 +50,7 @@ func takeoverStatus(c *state.Cluster, problems reasons.Problems) *v1alpha1.TakeO
 // showsCopy reports whether the status shows the final copy. Scripts stop the source when it does, so a canceled
 // takeover never does.
 func showsCopy(c *state.Cluster, r *state.Reseed) bool {
-	return r != c.Underway() && !c.Canceled(r) || takeover.AwaitsStop(c, r)
+	return r != c.ActiveReseed() && !c.IsTakeoverCanceled(r) || takeover.AwaitsStop(c, r)
 }
 
 func trialStatus(t *state.Trial) *v1alpha1.TakeOverStatus {
@@ -97,7 +97,7 @@ func beforeQuorum(c *state.Cluster) (reason, message string) {
 	if r := c.Takeover(); r != nil {
 		return r.Words().Activity, "no member runs until this cluster has taken over the source that spec.adopt names"
 	}
-	if c.BesideRetained() || c.Underway().Kind() == state.KindQuorumLoss {
+	if c.WouldIgnoreRetained() || c.ActiveReseed().Kind() == state.KindQuorumLoss {
 		return v1alpha1.ReasonResuming, "no member runs until the data of the earlier cluster is recovered or given up"
 	}
 	return v1alpha1.ReasonBootstrapping, firstStart

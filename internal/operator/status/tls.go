@@ -154,7 +154,7 @@ func describeCAChange(c *state.Cluster) string {
 			return "the " + string(side) + " CA is being replaced"
 		}
 	}
-	if slices.ContainsFunc(c.Pods(), func(p state.Pod) bool { return p.HasCertificates() && c.TLS.Outdated(p) }) {
+	if slices.ContainsFunc(c.Pods(), func(p state.Pod) bool { return p.HasCertificates() && c.TLS.HasOutdatedTrust(p) }) {
 		return "members must restart to load the current CA bundle"
 	}
 	return ""

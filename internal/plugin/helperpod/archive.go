@@ -40,7 +40,7 @@ func Archiver(ctx context.Context, p *cli.Plugin, archive string) *corev1.Pod {
 	var pods corev1.PodList
 	if err := p.Source.Client.List(ctx, &pods, client.InNamespace(p.Namespace),
 		client.MatchingLabels(jobs.ArchiverPods(archive))); err != nil {
-		return nil // the caller falls back to a new helper Pod
+		return nil // treat it as not running: callers can use a temporary Pod instead
 	}
 	for i := range pods.Items {
 		for _, s := range pods.Items[i].Status.ContainerStatuses {

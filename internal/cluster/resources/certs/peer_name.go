@@ -47,7 +47,7 @@ func AcceptsAnyPeerName(c *state.Cluster) bool {
 		}
 		running = true
 		demanded = demanded || DemandedBy(*m.Pod) == name
-		shown = shown && m.Serves.Peer == cert.Fingerprint
+		shown = shown && m.Certificates.Peer == cert.Fingerprint
 	}
 	switch {
 	case cert.Accepted() && cert.CommonName != name:

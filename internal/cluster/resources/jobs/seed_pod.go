@@ -136,7 +136,7 @@ func ParseSeedPod(pod *corev1.Pod) state.SeedPod {
 	}
 	if failed != nil {
 		message, fallback, _ := strings.Cut(failed.Message, state.FallbackMark)
-		s.Failure = state.Lasting(strings.Join(strings.Fields(message), " "))
+		s.Failure = state.StripVarying(strings.Join(strings.Fields(message), " "))
 		if to := new(v1alpha1.RestoreTarget); json.Unmarshal([]byte(fallback), to) == nil {
 			s.Fallback = to
 		}

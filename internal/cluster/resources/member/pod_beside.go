@@ -41,9 +41,9 @@ func initializing(pod *corev1.Pod) string {
 	return ReasonContainerCreating
 }
 
-// beside says what, other than etcd, keeps the Pod from being ready: containers, or else readiness gates. It is empty
-// if nothing does.
-func beside(pod *corev1.Pod) string {
+// findReadinessBlocker says what, other than etcd, keeps the Pod from being ready: containers, or else readiness gates.
+// It is empty if nothing does.
+func findReadinessBlocker(pod *corev1.Pod) string {
 	statuses := slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses)
 	ends := func(c corev1.Container) bool { return !sidecar(c) }
 	staying := slices.DeleteFunc(slices.Clone(pod.Spec.InitContainers), ends)

@@ -88,8 +88,8 @@ func TestParsePod_OtherContainers(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if p.Waiting != row.waiting || p.Beside != row.beside {
-				t.Errorf("it waits because of %q and is held up by %q, want %q and %q", p.Waiting, p.Beside, row.waiting, row.beside)
+			if p.Waiting != row.waiting || p.ReadinessBlocker != row.beside {
+				t.Errorf("it waits because of %q and is held up by %q, want %q and %q", p.Waiting, p.ReadinessBlocker, row.waiting, row.beside)
 			}
 		})
 	}

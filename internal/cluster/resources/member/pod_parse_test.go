@@ -200,8 +200,8 @@ func TestParsePod_UnusedVolume(t *testing.T) {
 	pod := Pod(spectest.Cluster(), spectest.Bootstrapped(spectest.Cluster(), 0, "3.6.16"), state.Start{InitialCluster: "list"})
 	for _, want := range []bool{false, true} {
 		p, err := ParsePod("demo", pod)
-		if err != nil || p.Unused != want {
-			t.Errorf("its volume was unused: %t, want %t (%v)", p.Unused, want, err)
+		if err != nil || p.VolumeWasNew != want {
+			t.Errorf("its volume was unused: %t, want %t (%v)", p.VolumeWasNew, want, err)
 		}
 		MarkUnused(pod)
 	}

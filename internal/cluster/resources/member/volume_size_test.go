@@ -157,8 +157,8 @@ func TestExpansionOfAVolume(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if v.Growth != tc.want || v.Usable() != tc.usable {
-			t.Errorf("%s: growth is %+v with %d usable bytes, want %+v with %d", name, v.Growth, v.Usable(), tc.want, tc.usable)
+		if v.Growth != tc.want || v.UsableBytes() != tc.usable {
+			t.Errorf("%s: growth is %+v with %d usable bytes, want %+v with %d", name, v.Growth, v.UsableBytes(), tc.want, tc.usable)
 		}
 	}
 }

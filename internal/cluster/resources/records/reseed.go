@@ -60,7 +60,7 @@ func LossID(l state.QuorumLoss) string {
 func sourceEvidence(l state.QuorumLoss) string {
 	s := ptr.Deref(l.ChosenSource(), state.DataSource{Name: state.EmptySource})
 	return fmt.Sprintf(" %s %s %s %s %d", s.State, s.Content, s.Lineage, ptr.Deref(s.Volume, state.Survivor{}).VolumeUID,
-		ptr.Deref(l.Ahead(s), state.DataSource{}).Revision)
+		ptr.Deref(l.SourceAheadOf(s), state.DataSource{}).Revision)
 }
 
 // WithSource returns the plan that recovers from the named source.

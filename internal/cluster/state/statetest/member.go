@@ -33,7 +33,7 @@ func (b *Builder) Launch(slots ...int) *Builder {
 			b.c.Latch.Launched = append(b.c.Latch.Launched, m.ID)
 		}
 		m.Pod = b.pod(*m)
-		m.Probe, m.Serves = state.Probe{}, state.Serves{}
+		m.Probe, m.Certificates = state.Probe{}, state.ServedCertificates{}
 	})
 }
 
@@ -47,7 +47,7 @@ func (b *Builder) Run(slots ...int) *Builder {
 			Answered: true, ClusterID: b.c.Etcd.ClusterID, MemberID: m.ID, Version: Version, Leader: b.ID(0), Term: 2,
 			Committed: 100, Applied: 100, Learner: m.Learner, DBSize: 1 << 20, DBSizeInUse: 1 << 19,
 		}
-		m.Started, m.Serves = b.c.Etcd.Listed, b.served()
+		m.Started, m.Certificates = b.c.Etcd.Listed, b.served()
 		if m.Volume != nil {
 			m.Volume.Node, m.Volume.RecordedPersistentVolume = m.Pod.Node, m.Volume.PersistentVolume
 		}
@@ -79,7 +79,9 @@ func (b *Builder) Seal(slots ...int) *Builder {
 
 // NoPod removes the members' Pods.
 func (b *Builder) NoPod(slots ...int) *Builder {
-	return b.each(slots, func(m *state.Member) { m.Pod, m.Probe, m.Serves = nil, state.Probe{}, state.Serves{} })
+	return b.each(slots, func(m *state.Member) {
+		m.Pod, m.Probe, m.Certificates = nil, state.Probe{}, state.ServedCertificates{}
+	})
 }
 
 // NoVolume removes the members' volumes.
@@ -91,7 +93,7 @@ func (b *Builder) NoVolume(slots ...int) *Builder {
 func (b *Builder) Crash(slots ...int) *Builder {
 	return b.each(slots, func(m *state.Member) {
 		m.Pod.Running, m.Pod.Ready, m.Pod.ContainerID = false, false, ""
-		m.Probe, m.Serves = state.Probe{}, state.Serves{}
+		m.Probe, m.Certificates = state.Probe{}, state.ServedCertificates{}
 		m.Pod.Waiting, m.Pod.Restarts, m.Pod.LastExit = "CrashLoopBackOff", 1, &state.Exit{Code: 1}
 	})
 }

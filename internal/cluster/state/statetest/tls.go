@@ -232,19 +232,19 @@ func (b *Builder) Load(slots ...int) *Builder {
 // Serve delivers the published certificates to the members, and records that the running members serve them.
 func (b *Builder) Serve(slots ...int) *Builder {
 	return b.each(slots, func(m *state.Member) {
-		m.Pod.Certificates, m.Serves = b.c.TLS.Revision(), state.Serves{}
+		m.Pod.Certificates, m.Certificates = b.c.TLS.Revision(), state.ServedCertificates{}
 		if m.Pod.Running {
-			m.Serves = b.served()
+			m.Certificates = b.served()
 		}
 	})
 }
 
-func (b *Builder) served() state.Serves {
+func (b *Builder) served() state.ServedCertificates {
 	if b.c.TLS == nil {
-		return state.Serves{}
+		return state.ServedCertificates{}
 	}
 	certs := b.c.TLS.Certificates
-	return state.Serves{
+	return state.ServedCertificates{
 		Peer: certs[state.PeerCertificate].Fingerprint, Server: certs[state.ServerCertificate].Fingerprint,
 	}
 }

@@ -73,7 +73,7 @@ func PassedComparison(c *state.Cluster) []state.Member {
 		return c.Uncompared()
 	case len(hashed) < 2:
 		return slices.DeleteFunc(c.Uncompared(), func(m state.Member) bool { return !m.Pod.AfterCleanStop })
-	case c.Agreeing() == len(hashed) && !state.RevisionsConflict(hashed):
+	case c.CountAgreeingVoters() == len(hashed) && !state.RevisionsConflict(hashed):
 		return hashed
 	default:
 		return nil

@@ -27,7 +27,7 @@ func FixStoppedPod(w *planner.Planner, m state.Member, activity string) bool {
 		// Its data would be lost with it, so such a member is removed first, never just deleted.
 		return patchStoppedPod(w, m, activity)
 	}
-	if !w.Cluster.Ephemeral() && (m.Volume == nil || m.Volume.Vanishing() != "") {
+	if !w.Cluster.Ephemeral() && (m.Volume == nil || m.Volume.WhyUnusable() != "") {
 		// Only the Pod still keeps the data: a PVC that is being deleted disappears with its last Pod.
 		return false
 	}
@@ -62,11 +62,11 @@ func whyPodCannotRun(c *state.Cluster, m state.Member) string {
 		return "it is not running, and the spec has changed"
 	case stopped && drift.StuckAfterPatch(c, m):
 		return "its new image does not start in place, and admission may treat a new Pod differently"
-	case c.TLS.Outdated(*p) && launch.WhyCannotStart(c, m) == "" && (!c.Formed() || stopped):
+	case c.TLS.HasOutdatedTrust(*p) && launch.WhyCannotStart(c, m) == "" && (!c.Formed() || stopped):
 		return "it must load the new CA bundle"
 	case renewable && trust.AwaitsTLSRestart(m):
 		return "it is not running, and its peer URL was changed to https"
-	case renewable && c.TLS.Remade(*p) && p.LastExit != nil:
+	case renewable && c.TLS.TrustWasRecreated(*p) && p.LastExit != nil:
 		return "it is not running, and its CA bundle was recreated"
 	default:
 		return ""

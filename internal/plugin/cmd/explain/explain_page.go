@@ -73,14 +73,14 @@ func (p manualPage) at(place string, width int) string {
 		case line != "" && part.level == 1:
 			return markdown(p.advice(), width)
 		case line != "" || slug(part.title) == place:
-			return markdown(p.below(i), width)
+			return markdown(p.joinSection(i), width)
 		}
 	}
 	return ""
 }
 
-// below returns the text of section i, including its subsections.
-func (p manualPage) below(i int) string {
+// joinSection returns the text of section i, including its subsections.
+func (p manualPage) joinSection(i int) string {
 	text := p.parts[i].text
 	for _, part := range p.parts[i+1:] {
 		if part.level <= p.parts[i].level {

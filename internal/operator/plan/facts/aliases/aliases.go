@@ -52,7 +52,7 @@ func ManagerAdvice(c *state.Cluster, a state.Alias) reasons.Action {
 // DNSProbe is a Pod name that is published like those of the aliases until the consent, for the trial Pod to resolve.
 // The list is empty if there is none.
 func DNSProbe(c *state.Cluster) []state.Alias {
-	r := c.Underway()
+	r := c.ActiveReseed()
 	if r.Kind() != state.KindTakeover || r.Takeover.Trial != nil || len(certs.Aliases(c.Object)) == 0 ||
 		c.Source == nil || len(c.Source.Conflicts) > 0 || c.PeerService == nil {
 		return nil

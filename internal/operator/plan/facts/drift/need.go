@@ -79,7 +79,7 @@ func trustNeed(c *state.Cluster, m state.Member) Need {
 	if n := enablingTLSNeed(c, m); n.Treatment != Untouched {
 		return n
 	}
-	if m.Pod == nil || !c.TLS.Outdated(*m.Pod) {
+	if m.Pod == nil || !c.TLS.HasOutdatedTrust(*m.Pod) {
 		return Need{}
 	}
 	n := Need{
@@ -275,7 +275,7 @@ func shrinkNeed(c *state.Cluster, m state.Member) Need {
 	return Need{
 		Treatment: Relocated, Activity: v1alpha1.ReasonMovingMember,
 		Why: fmt.Sprintf("its volume is %s and storage.size asks for %s",
-			state.FormatBytes(m.Volume.Usable()), state.FormatBytes(volumes.SpecSize(c))),
+			state.FormatBytes(m.Volume.UsableBytes()), state.FormatBytes(volumes.SpecSize(c))),
 	}
 }
 

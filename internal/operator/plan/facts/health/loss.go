@@ -62,8 +62,8 @@ func (l Loss) WhyUncertain(c *state.Cluster, m state.Member) string {
 // never lost unless its data is corrupt. Neither is one whose Pod can be recreated on its volume.
 func LossOf(c *state.Cluster, m state.Member) Loss {
 	switch {
-	case c.Unusable("Pod", m.Name) || c.Unusable("PersistentVolumeClaim", metadata.VolumeName(c.Object.Name, m.Slot,
-		m.ID)):
+	case c.HasForeignObject("Pod", m.Name) ||
+		c.HasForeignObject("PersistentVolumeClaim", metadata.VolumeName(c.Object.Name, m.Slot, m.ID)):
 		return Loss{}
 	case IsCorrupt(c, m):
 		return Loss{Why: "its data differs from the majority's", certain: true}
@@ -178,8 +178,9 @@ func DataMissing(c *state.Cluster, m state.Member) bool {
 func WhyEndangered(c *state.Cluster, m state.Member) string {
 	switch {
 	case m.Volume != nil:
-		return m.Volume.Endangered()
-	case c.Ephemeral() || c.Unusable("PersistentVolumeClaim", metadata.VolumeName(c.Object.Name, m.Slot, m.ID)):
+		return m.Volume.WhyAtRisk()
+	case c.Ephemeral() ||
+		c.HasForeignObject("PersistentVolumeClaim", metadata.VolumeName(c.Object.Name, m.Slot, m.ID)):
 		return ""
 	default:
 		return "its PVC was deleted"
@@ -203,8 +204,8 @@ func LossOfStorage(c *state.Cluster, m state.Member) Loss {
 		return keptByPod(c, m, Loss{Why: "its PVC was deleted", certain: true})
 	case m.Volume == nil:
 		return Loss{}
-	case m.Volume.Vanishing() != "":
-		return keptByPod(c, m, Loss{Why: m.Volume.Vanishing(), certain: true})
+	case m.Volume.WhyUnusable() != "":
+		return keptByPod(c, m, Loss{Why: m.Volume.WhyUnusable(), certain: true})
 	default:
 		// A PersistentVolume that is being deleted remains until its PVC is deleted, so the Pod can be recreated on it.
 		return Loss{}
@@ -233,11 +234,11 @@ func lossByMissingNode(c *state.Cluster, m state.Member) Loss {
 	case m.Volume == nil || !m.Volume.PV.NoNode():
 		return Loss{}
 	case !m.Volume.PV.Zonal:
-		return Loss{Why: m.Volume.Endangered()}
+		return Loss{Why: m.Volume.WhyAtRisk()}
 	case p == nil || p.Node != "":
 		return Loss{} // a new Pod is created first, once the old one is deleted
 	default:
-		return Loss{Why: m.Volume.Endangered(), CountsAt: awaitedSince(c, m).Add(nodes.Patience(c, m)), Kept: isKept(c, m)}
+		return Loss{Why: m.Volume.WhyAtRisk(), CountsAt: awaitedSince(c, m).Add(nodes.Patience(c, m)), Kept: isKept(c, m)}
 	}
 }
 
@@ -279,7 +280,7 @@ func lossByDeadNode(c *state.Cluster, m state.Member) Loss {
 		l.Why = "its data is on node " + name + ", which is not ready"
 	case !n.OutOfService && !nodes.StopConfirmed(m):
 		l.Why = "its node " + name + " is not ready and still holds its volume"
-	case c.Attachable(m.Volume, name):
+	case c.CanAttachElsewhere(m.Volume, name):
 		return Loss{}
 	case !n.OutOfService:
 		l.Why = "its node " + name + " is not ready, and no other node can attach its volume"
@@ -305,8 +306,8 @@ func MaintenanceGrace(c *state.Cluster, m state.Member) time.Duration {
 // WhyDataLost says why the member's data cannot come back by itself. A PVC that is being deleted keeps its data while a
 // scheduled Pod uses it. This is stricter than repair, because a node that is not ready may come back.
 func WhyDataLost(c *state.Cluster, m state.Member) string {
-	if c.Unusable("Pod", m.Name) || c.Unusable("PersistentVolumeClaim", metadata.VolumeName(c.Object.Name, m.Slot,
-		m.ID)) {
+	if c.HasForeignObject("Pod", m.Name) ||
+		c.HasForeignObject("PersistentVolumeClaim", metadata.VolumeName(c.Object.Name, m.Slot, m.ID)) {
 		return ""
 	}
 	if m.Wiped() {
@@ -341,5 +342,5 @@ func WhyLongWithoutNode(c *state.Cluster, m state.Member) string {
 // would be deleted with its Pod. Only an administrator can decide whether it is needed.
 func LostByRestart(c *state.Cluster, m state.Member) bool {
 	v := m.Volume
-	return !c.Ephemeral() && trust.RejectsOperator(c, m) && (v == nil || v.Vanishing() != "" || v.PV.NoNode())
+	return !c.Ephemeral() && trust.RejectsOperator(c, m) && (v == nil || v.WhyUnusable() != "" || v.PV.NoNode())
 }

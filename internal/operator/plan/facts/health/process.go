@@ -28,7 +28,7 @@ func NeverRan(c *state.Cluster, m state.Member) bool {
 	case m.RecordedStarted() || m.Probe.Answered:
 		return false
 	case p != nil:
-		return p.Unused && !p.Running && !p.Finished && p.Restarts == 0 && p.LastExit == nil &&
+		return p.VolumeWasNew && !p.Running && !p.Finished && p.Restarts == 0 && p.LastExit == nil &&
 			(p.Node == "" || imageMissing(p.Waiting))
 	case m.Volume != nil:
 		return c.Latch != nil && state.Minor(m.Volume.Version) != state.Minor(c.Latch.Version)

@@ -25,11 +25,13 @@ func MajorityReady(c *state.Cluster) bool {
 // IsCorrupt reports whether the member is known to be corrupt: an alarm names it, or names no member while its hash
 // differs, and a majority of the voters without it has identical data.
 func IsCorrupt(c *state.Cluster, m state.Member) bool {
-	return (c.CalledCorrupt(m.ID) || c.NoMemberNamed() && c.HoldsOther(m)) && MajorityAgrees(c)
+	return (c.HasCorruptAlarm(m.ID) || c.HasUnattributedAlarm() && c.DiffersFromMajority(m)) && MajorityAgrees(c)
 }
 
 // MajorityAgrees reports whether a majority of the voters has identical data.
-func MajorityAgrees(c *state.Cluster) bool { return c.Agreeing() >= quorum.Majority(c.VoterCount()) }
+func MajorityAgrees(c *state.Cluster) bool {
+	return c.CountAgreeingVoters() >= quorum.Majority(c.VoterCount())
+}
 
 // QuorumMembers returns the membership in the form that quorum.Project takes.
 func QuorumMembers(c *state.Cluster) []quorum.Member {

@@ -139,12 +139,13 @@ func WhyCannotStart(c *state.Cluster, m state.Member) string {
 		return "its certificates are not ready yet"
 	case health.DataMissing(c, m) && (m.Launched || m.Started):
 		return "its data is lost, and it must not start empty"
-	case c.Unusable("Pod", m.Name), c.Unusable("PersistentVolumeClaim", metadata.VolumeName(c.Object.Name, m.Slot, m.ID)):
+	case c.HasForeignObject("Pod", m.Name),
+		c.HasForeignObject("PersistentVolumeClaim", metadata.VolumeName(c.Object.Name, m.Slot, m.ID)):
 		return "an object that it needs belongs to something else or cannot be read"
 	case v == nil:
 		return ""
-	case v.Vanishing() != "":
-		return v.Vanishing()
+	case v.WhyUnusable() != "":
+		return v.WhyUnusable()
 	case v.Retired:
 		return fmt.Sprintf("its PVC %s is retired", v.Name)
 	case v.Rebound():

@@ -48,7 +48,7 @@ func safeSnapshotCount(c *state.Cluster, wanted int64) int64 {
 // nothing that should come back: a Pod that is not running, or whose member is being removed, is hibernating or
 // belongs to a lost cluster.
 func AfterRestart(c *state.Cluster, s steps.DeletePod) (steps.Launch, bool) {
-	if c.Ephemeral() || c.Hibernated() || c.Underway() != nil && !restores.Pending(c) {
+	if c.Ephemeral() || c.Hibernated() || c.ActiveReseed() != nil && !restores.Pending(c) {
 		return steps.Launch{}, false
 	}
 	for _, m := range c.Members {

@@ -72,7 +72,7 @@ func WhyStranded(c *state.Cluster, m state.Member) string {
 	switch hosts := " (" + strings.Join(v.PV.Hosts, ", ") + ")"; {
 	case v.PV.Excluded:
 		return "its volume can be attached only to nodes that spec.podTemplate does not allow" + hosts
-	case !c.Attachable(v, ""):
+	case !c.CanAttachElsewhere(v, ""):
 		return "its volume can be attached only to nodes that are currently unschedulable" + hosts
 	default:
 		return ""

@@ -130,7 +130,7 @@ func isVoterInOwnLog(r state.DataReport) bool { return slices.Contains(r.Voters,
 // a rollback has discarded.
 // Invariant: starting empty is proposed only if every source was read completely, and is empty.
 func proposedSource(c *state.Cluster, loss state.QuorumLoss) string {
-	if len(loss.Named(v1alpha1.SourceEmpty)) == len(loss.Sources) {
+	if len(loss.SourceNames(v1alpha1.SourceEmpty)) == len(loss.Sources) {
 		return state.EmptySource
 	}
 	best := loss.Sources[slices.IndexFunc(loss.Sources, state.DataSource.Choosable)]
@@ -184,7 +184,7 @@ func SourceLost(c *state.Cluster, r *state.Reseed) bool {
 		return false
 	}
 	v := c.VolumeByUID(s.Volume.VolumeUID)
-	return v == nil || v.Vanishing() != ""
+	return v == nil || v.WhyUnusable() != ""
 }
 
 // CurrentPlan is the plan of a recovery that has begun or, after its final failure, the one with the next source.

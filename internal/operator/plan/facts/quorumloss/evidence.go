@@ -24,12 +24,12 @@ func (e *Examination) judgeSources(c *state.Cluster, left []state.Member, report
 	var found []candidate
 	for _, m := range left {
 		r := reports[m.ID]
-		if r.Good() && r.MemberID != 0 && (r.ClusterID != c.Latch.ClusterID || r.MemberID != m.ID) {
+		if r.IsUsable() && r.MemberID != 0 && (r.ClusterID != c.Latch.ClusterID || r.MemberID != m.ID) {
 			e.addDoubt("PVC %s contains the data of member %x of cluster %x", m.Volume.Name, r.MemberID, r.ClusterID)
 			return
 		}
 		s := newSurvivor(c, m, r)
-		if r.Good() {
+		if r.IsUsable() {
 			loss.Survivors = append(loss.Survivors, s)
 		}
 		found = append(found, volumeCandidate(s, c.Latch.ClusterID, r))
@@ -59,7 +59,7 @@ func newestMembership(c *state.Cluster, found []candidate) (voters []uint64, nam
 	voters, names = c.Latch.Launched, memberNames(c)
 	var newest *state.DataReport
 	for _, f := range found {
-		if r := f.report; r.Good() && len(r.Voters) > 0 {
+		if r := f.report; r.IsUsable() && len(r.Voters) > 0 {
 			maps.Copy(names, r.Names)
 			if newest == nil || compareLogs(r, *newest) > 0 {
 				newest, voters = &r, r.Voters
@@ -84,7 +84,7 @@ func (e *Examination) majorityMayStart(found []candidate, voters []uint64) bool 
 	for _, f := range found {
 		switch v := f.Volume; {
 		case v.Rebound || v.Unstartable || !slices.Contains(voters, v.MemberID):
-		case f.report.Good():
+		case f.report.IsUsable():
 			good = append(good, f)
 		case f.report.Unknown != "":
 			unread = append(unread, f)
@@ -105,7 +105,7 @@ func withEarlyConsent(c *state.Cluster, loss state.QuorumLoss) state.QuorumLoss 
 	early.AnyVolume = true
 	early.ID = records.LossID(early)
 	if consent != nil && consent.QuorumLossID == early.ID && loss.Rebound() && loss.Chosen != 0 &&
-		len(loss.Named(v1alpha1.SourceUnknown)) == 0 {
+		len(loss.SourceNames(v1alpha1.SourceUnknown)) == 0 {
 		return early
 	}
 	return loss
@@ -168,7 +168,7 @@ func missingVoter(c *state.Cluster, id uint64, name string, reports map[uint64]s
 		if inspected {
 			entry.Why, entry.Inspected = unusableData(*m, r), true
 		}
-		if inspected || m.Volume != nil && m.Volume.Vanishing() == "" {
+		if inspected || m.Volume != nil && m.Volume.WhyUnusable() == "" {
 			entry.Volume = m.Volume.Name
 		}
 	}

@@ -27,7 +27,7 @@ func Examine(c *state.Cluster) Examination {
 		return Examination{Loss: new(UninspectedLoss(c))}
 	}
 	left, suspected := remainingMembers(c)
-	if !suspected && !c.BesideRetained() && !e.longWithoutLeader(c, left) {
+	if !suspected && !c.WouldIgnoreRetained() && !e.longWithoutLeader(c, left) {
 		return e
 	}
 	if len(c.Leftovers.Foreign) > 0 {
@@ -238,7 +238,7 @@ func InspectionNode(c *state.Cluster, m state.Member) string {
 
 // Current is the loss that is currently proven or being recovered from; nil if there is none.
 func Current(c *state.Cluster) *state.QuorumLoss {
-	switch r := c.Underway(); {
+	switch r := c.ActiveReseed(); {
 	case r == nil, restores.Pending(c):
 		return Examine(c).Loss
 	case r.Kind() == state.KindQuorumLoss:

@@ -142,7 +142,7 @@ func (e *Examination) readSource(c *state.Cluster, t InspectionTarget) (state.Da
 // spec or Secret was corrected since, or it came to no result a while ago.
 func (e *Examination) MustRepeat(c *state.Cluster, i state.Inspection, spec string) bool {
 	switch r := i.Report; {
-	case r != nil && r.Good():
+	case r != nil && r.IsUsable():
 		return r.Revision == 0
 	case i.Spec != spec, i.Problem != nil && i.Problem.Cause == reasons.SecretCreated:
 		return true

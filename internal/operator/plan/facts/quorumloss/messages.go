@@ -47,7 +47,7 @@ func DescribePlan(c *state.Cluster, loss state.QuorumLoss) []string {
 // inspectAgain says how to include the revisions after a hole in an archive. The operator cannot notice its repair.
 func inspectAgain(c *state.Cluster, loss state.QuorumLoss) []string {
 	for _, s := range loss.Sources {
-		if s.Reached > s.Revision && c.Underway() == nil {
+		if s.Reached > s.Revision && c.ActiveReseed() == nil {
 			name := strings.TrimPrefix(s.Name, state.ArchivePrefix)
 			return []string{fmt.Sprintf("The archive %s is usable only up to revision %d. If you repair it, inspect it again "+
 				"before you approve: kubectl -n %s delete pod %s", name, s.Revision, c.Object.Namespace,
@@ -80,7 +80,7 @@ func WhatIsGivenUp(loss state.QuorumLoss, s state.DataSource) string {
 			written = max(written, other.Reached, other.Buffered)
 		}
 	}
-	switch ahead := loss.Ahead(s); {
+	switch ahead := loss.SourceAheadOf(s); {
 	case s.Name == state.EmptySource:
 		return "everything"
 	case s.State == v1alpha1.SourceContradicted, s.State == v1alpha1.SourceDisputed:
@@ -101,7 +101,7 @@ func WhatIsGivenUp(loss state.QuorumLoss, s state.DataSource) string {
 // MayBeLost says which data a recovery cannot bring back.
 func MayBeLost(loss state.QuorumLoss) string {
 	s, buffered := loss.ChosenSource(), ""
-	if a := loss.Buffering(); a != nil {
+	if a := loss.BufferingArchive(); a != nil {
 		buffered = fmt.Sprintf(" The archiver of %s still holds writes up to revision %d that it has not uploaded: keep "+
 			"its Pod, and repair its storage before you approve.", a.Name, a.Buffered)
 	}
@@ -115,7 +115,7 @@ func MayBeLost(loss state.QuorumLoss) string {
 		return "everything: the cluster starts empty. If you have a backup elsewhere, restore it instead." + buffered
 	}
 	text := WhatIsGivenUp(loss, *s) + "." + buffered
-	if unread := loss.Named(v1alpha1.SourceUnknown, v1alpha1.SourceDamaged); len(unread) > 0 {
+	if unread := loss.SourceNames(v1alpha1.SourceUnknown, v1alpha1.SourceDamaged); len(unread) > 0 {
 		text += " Later writes may be in " + state.Abbreviate(unread) + ", which could not be read."
 	}
 	if s.Leased > 0 && !loss.DropLeasedKeys {

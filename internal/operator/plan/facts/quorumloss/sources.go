@@ -33,7 +33,7 @@ type candidate struct {
 func newCandidate(name string, cluster uint64, r state.DataReport) candidate {
 	s := state.DataSource{
 		Name: name, ClusterID: cluster,
-		Reason: state.Truncate(state.Lasting(cmp.Or(r.Unknown, r.Problem, r.Incomplete)), state.MaxMessage),
+		Reason: state.Truncate(state.StripVarying(cmp.Or(r.Unknown, r.Problem, r.Incomplete)), state.MaxMessage),
 	}
 	switch {
 	case r.Unknown != "":

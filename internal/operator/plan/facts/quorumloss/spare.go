@@ -33,14 +33,14 @@ func SpareVolumesNeeded(c *state.Cluster, loss state.QuorumLoss) (need string, m
 	}
 	certain := c.Object.Spec.Storage.StorageClassName != nil // the default class may have a provisioner by now
 	return fmt.Sprintf("%s of StorageClass %s with at least %s%s", state.Count(count, "spare PersistentVolume"), class,
-		&size, where), certain && c.Supplies[class].Fitting(size.Value(), nodes...) < count
+		&size, where), certain && c.Supplies[class].CountFitting(size.Value(), nodes...) < count
 }
 
 // sparePlan is the part of a recovery's plan that is about hand-made volumes.
 func sparePlan(c *state.Cluster, loss state.QuorumLoss) []string {
 	const others = " Each member that joins later needs a free PersistentVolume, too."
 	switch need, missing := SpareVolumesNeeded(c, loss); {
-	case need == "", c.Underway().Kind() == state.KindQuorumLoss:
+	case need == "", c.ActiveReseed().Kind() == state.KindQuorumLoss:
 		return nil
 	case missing:
 		return []string{"The recovery waits until you provide " + need + "." + others}

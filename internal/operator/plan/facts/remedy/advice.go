@@ -72,7 +72,7 @@ func PodEventsAdvice(c *state.Cluster, m state.Member) reasons.Action {
 		return reasons.NoAction
 	}
 	where := reasons.CheckPodEvents.With(c.Object.Namespace, m.Name)
-	if !c.Etcd.Listed && !c.Etcd.Serving && !health.MajorityReady(c) && m.Volume != nil && m.Volume.Endangered() == "" {
+	if !c.Etcd.Listed && !c.Etcd.Serving && !health.MajorityReady(c) && m.Volume != nil && m.Volume.WhyAtRisk() == "" {
 		return reasons.SeeLostLocalDisks.With(where)
 	}
 	return where

@@ -69,7 +69,7 @@ func suspicionRank(c *state.Cluster, m state.Member) int {
 // describeMember says what is wrong with a member that has a Pod.
 func describeMember(c *state.Cluster, m state.Member) string {
 	p := m.Pod
-	text := m.Name + " " + cmp.Or(m.Reason, "is not ready"+p.HeldUp())
+	text := m.Name + " " + cmp.Or(m.Reason, "is not ready"+p.BlockerSuffix())
 	if p.Node != "" {
 		text += cmp.Or(nodes.DescribeIfDown(c, p.Node), " (node "+p.Node+")")
 	}

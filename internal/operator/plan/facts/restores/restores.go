@@ -15,13 +15,13 @@ import (
 // it does, that cluster is repaired and reported like any other. Only two things wait, because they cannot be undone
 // and the restore makes them pointless: a change of etcd's minor version, and a recovery from a quorum loss.
 func Pending(c *state.Cluster) bool {
-	switch r := c.Underway(); {
+	switch r := c.ActiveReseed(); {
 	case !c.Formed():
 		return false
 	case r != nil:
 		return r.FetchesData() && !r.Seeded()
 	default:
-		return c.Restore != nil && !c.Restored() && HasConsent(c)
+		return c.Restore != nil && !c.RestoreHasBegun() && HasConsent(c)
 	}
 }
 
@@ -32,7 +32,7 @@ func HasConsent(c *state.Cluster) bool {
 
 // StopsMembers reports whether a restore has its data, and so is stopping the members or has stopped them.
 func StopsMembers(c *state.Cluster) bool {
-	r := c.Underway()
+	r := c.ActiveReseed()
 	return r.FetchesData() && r.Seeded()
 }
 

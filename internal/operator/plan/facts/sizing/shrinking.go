@@ -30,7 +30,7 @@ const (
 // because it had to, or that something else such as an admission webhook enlarged, is not oversized: its successor
 // would be as large, and be relocated again. With automatic growth, storage.size is only the initial size.
 func IsOversized(c *state.Cluster, v state.Volume) bool {
-	return !c.Ephemeral() && volumes.MaxSize(c) == 0 && v.Usable() > volumes.SpecSize(c) &&
+	return !c.Ephemeral() && volumes.MaxSize(c) == 0 && v.UsableBytes() > volumes.SpecSize(c) &&
 		v.SizeInSpec > volumes.SpecSize(c)
 }
 

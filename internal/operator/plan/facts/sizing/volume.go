@@ -36,7 +36,7 @@ func SmallestVolumeSize(c *state.Cluster) int64 {
 		if m.Volume == nil || m.Volume.Request == 0 || m.Volume.Rebound() {
 			continue
 		}
-		if usable := m.Volume.Usable(); smallest == 0 || usable < smallest {
+		if usable := m.Volume.UsableBytes(); smallest == 0 || usable < smallest {
 			smallest = usable
 		}
 	}
@@ -51,7 +51,7 @@ func CommonVolumeSize(c *state.Cluster) int64 {
 	wanted := volumes.LargestSize(c)
 	if health.DependsOnRebound(c) { // their data has to fit on the volume that it is copied to
 		for _, m := range health.ReboundVoters(c) {
-			wanted = max(wanted, m.Volume.Usable())
+			wanted = max(wanted, m.Volume.UsableBytes())
 		}
 	}
 	return wanted

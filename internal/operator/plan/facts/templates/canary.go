@@ -41,7 +41,7 @@ func UrgentWork(c *state.Cluster) string {
 		return "the hibernation"
 	case restores.Pending(c):
 		return "the restore"
-	case c.Underway() != nil, len(c.Inspections) > 0, !c.Formed():
+	case c.ActiveReseed() != nil, len(c.Inspections) > 0, !c.Formed():
 		return "the recovery"
 	case health.LacksFormerVoter(c):
 		return "the replacement of a member"
@@ -64,7 +64,7 @@ func RolloutRetryAt(canaries state.Canaries) (time.Time, bool) {
 	if canaries.Failures == 0 {
 		return time.Time{}, true
 	}
-	return state.Backoff{At: canaries.Since, Count: canaries.Failures}.Ends(time.Minute), canaries.Failures < 3
+	return state.Backoff{At: canaries.Since, Count: canaries.Failures}.DueAt(time.Minute), canaries.Failures < 3
 }
 
 // SpecValid reports whether members can be created from the spec.

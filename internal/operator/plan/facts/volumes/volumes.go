@@ -37,7 +37,7 @@ func InUse(c *state.Cluster) []state.Volume {
 			list = append(list, *m.Volume)
 		}
 	}
-	if r := c.Underway(); r != nil && r.Volume != nil {
+	if r := c.ActiveReseed(); r != nil && r.Volume != nil {
 		list = append(list, *r.Volume)
 	}
 	return slices.DeleteFunc(append(list, Unretired(c.Leftovers.Volumes)...), func(v state.Volume) bool {
@@ -50,7 +50,7 @@ func InUse(c *state.Cluster) []state.Volume {
 func LargestSize(c *state.Cluster) int64 {
 	wanted := SpecSize(c)
 	for _, v := range InUse(c) {
-		wanted = max(wanted, v.Usable(), min(v.Request, MaxSize(c)))
+		wanted = max(wanted, v.UsableBytes(), min(v.Request, MaxSize(c)))
 	}
 	return wanted
 }

@@ -39,7 +39,7 @@ func SeedVolume(w *planner.Planner, r *state.Reseed) {
 	case !r.HasVolume() && r.Volume != nil:
 		// Invariant: the PVC has no PersistentVolume, so it holds no data.
 		w.Propose(planner.Creation, steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, words.Activity,
-			r.Volume.Vanishing())
+			r.Volume.WhyUnusable())
 	case volumes.WhyPVCOutdated(c, state.NewCluster, r.Volume) != "":
 		w.Propose(planner.Creation, steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, words.Activity,
 			volumes.WhyPVCOutdated(c, state.NewCluster, r.Volume))
@@ -190,7 +190,7 @@ func reportFailedCopy(w *planner.Planner, r *state.Reseed) {
 	switch {
 	case r.Takeover.Trial != nil:
 		w.Report(reasons.Wait(v1alpha1.ReasonTakingOver,
-			"the copy failed, and is retried until spec.adopt.maxPause is over: "+failure).Suggest(w.Cluster.GiveUp(r)).
+			"the copy failed, and is retried until spec.adopt.maxPause is over: "+failure).Suggest(w.Cluster.CancelAdvice(r)).
 			Blocking(planner.Everything))
 	case s.Refused:
 		w.Report(reasons.TakeoverRefused.With(TakeoverRefusedPrefix + failure).Suggest(retry).Blocking(planner.Everything))
@@ -241,7 +241,7 @@ func hasKnownProblem(s *state.SeedPod) bool {
 // fixOrGiveUp is the advice for a Pod whose problem has no known fix. Giving up can cost the data that the Pod would
 // bring, so it never comes first or alone.
 func fixOrGiveUp(c *state.Cluster, r *state.Reseed) reasons.Action {
-	return reasons.FixWhatPodShows.With(c.Object.Namespace, r.SeedPod.Pod).And(c.GiveUp(r))
+	return reasons.FixWhatPodShows.With(c.Object.Namespace, r.SeedPod.Pod).And(c.CancelAdvice(r))
 }
 
 // seedPodFailure says why a Pod that its kubelet does not start again has not brought the data.

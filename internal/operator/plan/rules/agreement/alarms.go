@@ -77,7 +77,7 @@ func handleCorruption(w *planner.Planner, a state.Alarm) {
 	default:
 		w.Report(reasons.DataDiffers.About(a.Member).Do(corruptionAdvice(c)))
 		w.Report(unsettled.Then(fmt.Sprintf("The hashes of %d of %d voters agree, which does not show whose data is wrong",
-			c.Agreeing(), c.VoterCount())))
+			c.CountAgreeingVoters(), c.VoterCount())))
 	}
 }
 
@@ -85,7 +85,7 @@ func handleCorruption(w *planner.Planner, a state.Alarm) {
 // members copied their data from that member, so their agreement proves nothing.
 func recoveredWith(c *state.Cluster, a state.Alarm) bool {
 	return slices.ContainsFunc(c.Reseeds, func(r *state.Reseed) bool {
-		return r.Loss.Chosen != 0 && (r.Loss.Chosen == a.ID || a.ID == 0 && c.Agreeing() == c.VoterCount())
+		return r.Loss.Chosen != 0 && (r.Loss.Chosen == a.ID || a.ID == 0 && c.CountAgreeingVoters() == c.VoterCount())
 	})
 }
 
@@ -97,13 +97,13 @@ func canDisarm(c *state.Cluster, a state.Alarm) bool {
 		return c.Etcd.Listed && c.MemberByID(a.ID) == nil && health.MajorityAgrees(c)
 	}
 	voters := c.Voters()
-	return c.Etcd.Listed && len(voters) > 1 && c.Agreeing() == len(voters) && !state.RevisionsDiffer(voters)
+	return c.Etcd.Listed && len(voters) > 1 && c.CountAgreeingVoters() == len(voters) && !state.RevisionsDiffer(voters)
 }
 
 // corruptionAdvice is the advice for when no majority shows whose data is correct. The operator replaces no member in
 // that state, so it takes etcdctl. New members get the data of those that remain.
 func corruptionAdvice(c *state.Cluster) reasons.Action {
-	if c.Agreeing() == c.VoterCount() && !state.RevisionsDiffer(c.Voters()) {
+	if c.CountAgreeingVoters() == c.VoterCount() && !state.RevisionsDiffer(c.Voters()) {
 		return reasons.DisarmAlarm
 	}
 	gone := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return health.WhyDataLost(c, m) == "" })

@@ -27,7 +27,7 @@ func CompareData(w *planner.Planner) {
 	case c.DataDiffers():
 		// The comparison is not repeated after an alarm, which an administrator may disarm to accept the data.
 		procedures.RecordCompared(w, c.Voters())
-	case len(hashed) > 1 && c.Agreeing() < len(hashed):
+	case len(hashed) > 1 && c.CountAgreeingVoters() < len(hashed):
 		settleDifference(w, soleDissenter(c, hashed))
 	case len(hashed) == 0 && c.DifferenceReported() && c.VoterCount() > 1: // until new hashes disprove it
 		reportDifference(w)
@@ -88,7 +88,7 @@ func HoldChangesOnDifference(w *planner.Planner) {
 // calls a member corrupt only if a majority of the voters agree on other data, and it has no revision that they lack:
 // it may hold the only copy of acknowledged writes.
 func soleDissenter(c *state.Cluster, hashed []state.Member) uint64 {
-	dissenters := slices.DeleteFunc(slices.Clone(hashed), c.HoldsSame)
+	dissenters := slices.DeleteFunc(slices.Clone(hashed), c.MatchesMajority)
 	if len(dissenters) != 1 {
 		return 0
 	}

@@ -22,7 +22,7 @@ func HandleStaleVoters(w *planner.Planner) {
 	}
 	// One that was removed by hand stays on record until its volume is retired.
 	ids := slices.DeleteFunc(slices.Clone(c.Latch.StaleVoters), func(id uint64) bool {
-		return c.MemberByID(id) != nil || !c.Remembered(id)
+		return c.MemberByID(id) != nil || !c.HasTraceOf(id)
 	})
 	stale := c.MembersWith(state.Member.HasStaleVoters)
 	for _, m := range stale {

@@ -32,7 +32,7 @@ func FormCluster(w *planner.Planner) {
 		w.Report(reasons.Wait(v1alpha1.ReasonResuming,
 			"the bootstrap ConfigMap is missing, and no member can start from what remains").Do(withoutPVCs(c)).
 			Blocking(planner.Everything))
-	case c.Latch == nil && c.LastReport().Served:
+	case c.Latch == nil && c.LastReport().HasEndpoints:
 		// Invariant: an EtcdCluster that has ever served starts empty only if an administrator decides so. A recreated
 		// EtcdCluster has no status.
 		w.Report(reasons.Wait(v1alpha1.ReasonResuming, "this cluster has run before, but neither its PVCs nor ConfigMap "+

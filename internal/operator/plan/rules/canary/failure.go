@@ -106,7 +106,7 @@ func noTemplateHelps(c *state.Cluster, m state.Member) bool {
 		if n, known := c.Nodes[cmp.Or(p.Node, p.Pinned)]; known && !n.Ready {
 			return true
 		}
-		if v := m.Volume; p.Node == "" && v != nil && v.PV != nil && v.PV.Searched && !c.Attachable(v, "") {
+		if v := m.Volume; p.Node == "" && v != nil && v.PV != nil && v.PV.Searched && !c.CanAttachElsewhere(v, "") {
 			return true
 		}
 	}
@@ -124,7 +124,7 @@ func awaitsTemplate(c *state.Cluster, m state.Member) bool {
 // podFailure returns what Kubernetes reports about the member's Pod. One crash, as after a reboot, is no failure.
 func podFailure(c *state.Cluster, m state.Member) *startFailure {
 	p, problem := m.Pod, c.Problem(m)
-	if earlier := c.Lingering(m); problem != nil && problem.Vague && len(earlier) > 0 {
+	if earlier := c.LingeringProblems(m); problem != nil && problem.Vague && len(earlier) > 0 {
 		problem = &earlier[0]
 	}
 	if problem != nil && problem.Reason == reasons.CrashLoop.Reason && p.Restarts < 2 {
@@ -133,7 +133,7 @@ func podFailure(c *state.Cluster, m state.Member) *startFailure {
 	if problem != nil {
 		problem = new(problem.Do(CrashAdvice(c, m, *problem)))
 	}
-	silent := !p.Running && p.LastExit == nil || p.Running && p.RunningFor > quorumloss.UsualStartTime && !p.Served &&
+	silent := !p.Running && p.LastExit == nil || p.Running && p.RunningFor > quorumloss.UsualStartTime && !p.WasReady &&
 		!health.IsLoading(c, m) && !m.Probe.Answered && c.Etcd.Serving
 	return failureOf(c, problem, p.Created, silent, m.Name+" "+m.Reason)
 }
@@ -156,7 +156,7 @@ func helperFailure(c *state.Cluster) *startFailure {
 	for _, i := range c.Inspections {
 		f = cmp.Or(f, failureOf(c, i.Problem, i.Created, i.Uncreated, i.Waiting))
 	}
-	switch r := c.Underway(); {
+	switch r := c.ActiveReseed(); {
 	case r == nil && c.Etcd.Serving, r != nil && r.Seeded():
 	case r == nil || r.SeedPod == nil:
 		f = cmp.Or(f, refusedPod(c))

@@ -50,15 +50,15 @@ func whyCannotRestartAll(c *state.Cluster) string {
 		}
 	}
 	for _, m := range c.Members {
-		unusable := c.Unusable("Pod", m.Name) || c.Unusable("PersistentVolumeClaim", metadata.VolumeName(c.Object.Name,
-			m.Slot, m.ID))
+		unusable := c.HasForeignObject("Pod", m.Name) ||
+			c.HasForeignObject("PersistentVolumeClaim", metadata.VolumeName(c.Object.Name, m.Slot, m.ID))
 		switch {
 		case unusable:
 			return "an object that " + m.Name + " needs cannot be read"
 		case m.Pod == nil:
 		case m.Volume.Retired || m.Volume.Rebound():
 			return "the PVC " + m.Volume.Name + " no longer belongs to " + m.Name
-		case nodes.IsCordoned(c, m) && !c.Attachable(m.Volume, m.Pod.Node):
+		case nodes.IsCordoned(c, m) && !c.CanAttachElsewhere(m.Volume, m.Pod.Node):
 			return "node " + m.Pod.Node + " of " + m.Name + " is cordoned"
 		case m.Volume.PV != nil && m.Volume.PV.Excluded, templates.FitsNoNode(c, m):
 			return m.Name + " would not start again: " + templates.WhyUnschedulable(c, m)

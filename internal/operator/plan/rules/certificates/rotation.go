@@ -156,7 +156,7 @@ func dropPrevious(w *planner.Planner, side state.Side, a state.CAState) {
 	c := w.Cluster
 	waiting := issuedByOthers(c, side, a)
 	for _, m := range c.Members {
-		if m.Pod != nil && !c.TLS.Served(m) {
+		if m.Pod != nil && !c.TLS.ServesCurrent(m) {
 			waiting = append(waiting, m.Name)
 		}
 	}

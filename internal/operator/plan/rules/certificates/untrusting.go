@@ -30,7 +30,7 @@ func RestartUntrusting(w *planner.Planner) {
 			switch {
 			case m.Pod == nil || m.Pod.Terminating || launch.WhyCannotStart(c, m) != "" ||
 				c.TLS.PodTrusts(*m.Pod, side, a.Signer):
-			case !m.Pod.HasCertificates(), c.Etcd.Serving && !c.TLS.Knows(*m.Pod):
+			case !m.Pod.HasCertificates(), c.Etcd.Serving && !c.TLS.KnowsTrust(*m.Pod):
 			case (c.Etcd.Serving || health.MajorityReady(c) && servesOldCertificate(c)) &&
 				(side == state.PeerSide || m.Health != state.Unknown || !othersReady(c, m)):
 			default:
@@ -47,7 +47,7 @@ func RestartUntrusting(w *planner.Planner) {
 // delivers the new one within two minutes.
 func servesOldCertificate(c *state.Cluster) bool {
 	return slices.ContainsFunc(c.Members, func(m state.Member) bool {
-		return m.Pod != nil && m.Pod.Ready && !m.Pod.Terminating && !c.TLS.Served(m)
+		return m.Pod != nil && m.Pod.Ready && !m.Pod.Terminating && !c.TLS.ServesCurrent(m)
 	})
 }
 

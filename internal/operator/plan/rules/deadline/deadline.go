@@ -88,6 +88,6 @@ func slowWork(c *state.Cluster) bool {
 
 // seedPodRunning reports whether a restore or a recovery is filling its new volume. Its failures have their own causes.
 func seedPodRunning(c *state.Cluster) bool {
-	r := c.Underway()
+	r := c.ActiveReseed()
 	return r != nil && r.SeedPod != nil && !r.SeedPod.Finished && (c.AllVotersHealthy() || !restores.Pending(c))
 }

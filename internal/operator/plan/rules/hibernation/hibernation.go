@@ -123,8 +123,8 @@ func stopProblem(c *state.Cluster, m state.Member) *reasons.Problem {
 		return because("its PVC cannot be found", wakeAdvice(c, m))
 	case v.Terminating:
 		return because("its PVC "+v.Name+" is being deleted and would disappear with its Pod", wakeAdvice(c, m))
-	case v.Vanishing() != "":
-		return because("only its Pod holds the data: "+v.Vanishing(), wakeAdvice(c, m))
+	case v.WhyUnusable() != "":
+		return because("only its Pod holds the data: "+v.WhyUnusable(), wakeAdvice(c, m))
 	case v.Retired, v.Rebound():
 		return because("its PVC "+v.Name+" no longer belongs to it", wakeAdvice(c, m))
 	case c.Etcd.Listed && m.Pod.Running && !m.Sealed():

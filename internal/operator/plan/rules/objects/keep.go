@@ -23,7 +23,7 @@ func ApplyServicesAndRecords(w *planner.Planner) {
 	http := c.HTTPPorts(metadata.HTTPPort(c.Object))
 	if c.Latch != nil || len(c.Members) == 0 {
 		w.Ensure(steps.ApplyServices{Clients: c.Formed(), Slots: serviceSlots(c), Aliases: ownAliases(c),
-			Prune: noMemberRelocates(c) || c.Underway().Kind() == state.KindTakeover,
+			Prune: noMemberRelocates(c) || c.ActiveReseed().Kind() == state.KindTakeover,
 			Avoid: steerClients(w), Terminating: terminatingSlots(c), HTTPPorts: http})
 	}
 	w.Ensure(steps.ApplyNetworkPolicy{Wanted: c.Object.Spec.NetworkPolicy != nil, HTTPPorts: http})

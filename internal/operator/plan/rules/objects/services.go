@@ -80,7 +80,7 @@ func clientsLabel(c *state.Cluster, m state.Member, avoid []state.Member) state.
 
 // neverHadClients reports whether no Service has led to the member's process, and a steered one will not.
 func neverHadClients(m state.Member) bool {
-	return m.Pod.Clients == "" && (m.Avoided || !m.Pod.Ready && !m.Pod.Served)
+	return m.Pod.Clients == "" && (m.Avoided || !m.Pod.Ready && !m.Pod.WasReady)
 }
 
 // keptFromClients returns the slow voters to avoid and, as far as they leave room, the one that is being defragmented

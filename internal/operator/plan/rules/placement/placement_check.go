@@ -23,8 +23,8 @@ func CheckCrowdedByDrain(c *state.Cluster, report planner.Reporter) {
 		return
 	}
 	m := slices.MinFunc(movable, func(a, b state.Member) int { return drift.CompareLeaderLast(c, a, b) })
-	report(reasons.MajorityColocated.With("node " + c.Crowded() + " runs a majority of the members, so its failure " +
-		"would break quorum").About(c.Crowded()).
+	report(reasons.MajorityColocated.With("node " + c.CrowdedNode() + " runs a majority of the members, so its failure " +
+		"would break quorum").About(c.CrowdedNode()).
 		Do(reasons.RestartToSpread.With(c.Spare, m.Name, c.Object.Namespace, m.Name)))
 }
 
@@ -32,7 +32,7 @@ func CheckCrowdedByDrain(c *state.Cluster, report planner.Reporter) {
 // relocation copies all data, and only the scheduler knows where the new member would run. While the operator is busy,
 // only status.quorum shows it.
 func CheckSpread(c *state.Cluster, report planner.Reporter) {
-	node, zone := c.Crowded(), c.CrowdedZone()
+	node, zone := c.CrowdedNode(), c.CrowdedZone()
 	if node == "" && zone == "" || len(c.Movable) > 0 || !c.AllVotersHealthy() {
 		return
 	}

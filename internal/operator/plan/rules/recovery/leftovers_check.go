@@ -19,10 +19,10 @@ func CheckGivenUpWrites(c *state.Cluster, report planner.Reporter) {
 			continue
 		}
 		chosen := ptr.Deref(r.Loss.ChosenSource(), state.DataSource{Name: state.EmptySource})
-		if ahead := r.Loss.Ahead(chosen); ahead != nil {
+		if ahead := r.Loss.SourceAheadOf(chosen); ahead != nil {
 			report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the recovery gave up revisions %d to %d, which %s has",
 				chosen.Revision+1, ahead.Revision, placeOf(*ahead))).Suggest(reasons.FetchGivenUpWrites))
-		} else if unread := r.Loss.Named(v1alpha1.SourceUnknown); len(unread) > 0 {
+		} else if unread := r.Loss.SourceNames(v1alpha1.SourceUnknown); len(unread) > 0 {
 			report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the recovery could not read %s, which may have "+
 				"writes after revision %d", state.Abbreviate(unread), chosen.Revision)).Suggest(reasons.FetchGivenUpWrites))
 		}

@@ -51,7 +51,7 @@ func HandleQuorumLoss(w *planner.Planner) {
 // HandleRetainedVolumes offers the same plan to a new cluster that finds PVCs with the names of its members.
 // Invariant: it starts without their data only if the user approves that.
 func HandleRetainedVolumes(w *planner.Planner) {
-	if w.Cluster.BesideRetained() {
+	if w.Cluster.WouldIgnoreRetained() {
 		HandleQuorumLoss(w)
 		w.End()
 	}
@@ -69,7 +69,7 @@ func reportDoubts(w *planner.Planner, doubts reasons.Problems) {
 	}
 	switch {
 	case asked:
-	case w.Cluster.BesideRetained():
+	case w.Cluster.WouldIgnoreRetained():
 		w.Report(reasons.Wait(v1alpha1.ReasonResuming, retainedNotice(w.Cluster)+": "+doubts[0].Message))
 	case health.DependsOnRebound(w.Cluster):
 		w.Report(reasons.Wait(v1alpha1.ReasonQuorumLost, "the operator is looking for the newest log: "+doubts[0].Message))
@@ -109,7 +109,7 @@ func beginIfApproved(w *planner.Planner, offered state.QuorumLoss) {
 // reportLoss says what has happened, and what the user must do next.
 func reportLoss(w *planner.Planner, loss state.QuorumLoss, do reasons.Action) {
 	c := w.Cluster
-	if s := loss.Buffering(); s != nil {
+	if s := loss.BufferingArchive(); s != nil {
 		w.Report(reasons.WritesBuffered.With(s.Name).Do(reasons.UploadBeforeRecovery.With(c.Object.Namespace,
 			strings.TrimPrefix(s.Name, state.ArchivePrefix), c.Object.Name)))
 	}

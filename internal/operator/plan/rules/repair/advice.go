@@ -19,7 +19,7 @@ func isIsolated(c *state.Cluster, m state.Member) bool {
 	if leader := c.MemberByID(c.Etcd.Leader); leader != nil && leader.HasStaleVoters() {
 		return false // the leader may have forgotten it
 	}
-	searching := (m.Process.Leaderless || m.Slowness.Cause == v1alpha1.SlowNetwork) && !m.Pod.Served &&
+	searching := (m.Process.Leaderless || m.Slowness.Cause == v1alpha1.SlowNetwork) && !m.Pod.WasReady &&
 		m.Pod.RunningFor >= 15*time.Second && m.Peer == state.PeerInactive
 	return c.Answers(m) && m.Probe.Leader == 0 || searching
 }
@@ -68,7 +68,7 @@ func awaitedNodeAdvice(c *state.Cluster, m state.Member) reasons.Action {
 // cluster has no quorum. The volume does not count as lost until the Pod is deleted, because the Pod may still have it
 // mounted.
 func unmountableAdvice(c *state.Cluster, m state.Member) reasons.Action {
-	if c.Etcd.Listed || m.Volume == nil || m.Volume.Vanishing() == "" || m.Pod == nil ||
+	if c.Etcd.Listed || m.Volume == nil || m.Volume.WhyUnusable() == "" || m.Pod == nil ||
 		m.Pod.Waiting != "ContainerCreating" {
 		return reasons.NoAction
 	}

@@ -69,7 +69,7 @@ func stageOf(w *planner.Planner, m state.Member) (stage, string) {
 	case p != nil && m.Health != state.Healthy:
 		return waits, m.Reason
 	case p != nil && !p.Ready:
-		return waits, "is healthy, but not ready for clients yet" + p.HeldUp()
+		return waits, "is healthy, but not ready for clients yet" + p.BlockerSuffix()
 	case p != nil:
 		return serves, ""
 	case health.WhyLost(c, m) != "" && (launch.WhyCannotStart(c, m) != "" || aboutToBeRemoved(w, m)):
@@ -139,7 +139,7 @@ func removesVoterWithoutPod(w *planner.Planner) bool {
 // release. Every other change waits for its health, which only this can restore.
 func correctImage(w *planner.Planner, m state.Member, activity string) {
 	c := member.ClusterFor(w.Cluster, m.Name)
-	if c.VoterCount() > 1 || !m.Probe.Answered || m.Outlived() || m.Pod.Terminating ||
+	if c.VoterCount() > 1 || !m.Probe.Answered || m.RunsOldImage() || m.Pod.Terminating ||
 		state.Release(m.Probe.Version) == state.Release(m.Pod.Version) {
 		return
 	}

@@ -15,7 +15,7 @@ import (
 // Invariant: the operator never moves on to another source by itself.
 func followConsent(w *planner.Planner, r *state.Reseed) bool {
 	c := w.Cluster
-	if i := slices.IndexFunc(c.Reseeds, c.Abandoned); i >= 0 {
+	if i := slices.IndexFunc(c.Reseeds, c.IsReseedAbandoned); i >= 0 {
 		seeding.CancelReseed(w, c.Reseeds[i])
 		return true
 	}
@@ -38,7 +38,7 @@ func followConsent(w *planner.Planner, r *state.Reseed) bool {
 // reportFailedRecovery requires action at once, and offers the next source.
 func reportFailedRecovery(w *planner.Planner, r *state.Reseed) {
 	c, next := w.Cluster, quorumloss.CurrentPlan(w.Cluster, r)
-	do := c.GiveUp(r)
+	do := c.CancelAdvice(r)
 	if next.Source != "" {
 		do = reasons.ApproveNextSource.With(next.Source, c.Object.Name, c.Object.Namespace).And(do)
 	}

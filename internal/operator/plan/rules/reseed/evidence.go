@@ -49,7 +49,7 @@ func confirmEvidence(w *planner.Planner, r *state.Reseed) bool {
 	}
 	p := reasons.Wait(r.Words().Activity, "these PVCs are being inspected again: "+state.Abbreviate(waiting))
 	if stuck {
-		p = p.Suggest(c.GiveUp(r))
+		p = p.Suggest(c.CancelAdvice(r))
 	}
 	w.Report(p.Blocking(planner.Everything))
 	return true
@@ -58,7 +58,7 @@ func confirmEvidence(w *planner.Planner, r *state.Reseed) bool {
 // passedOver are the survivors that were not chosen, and from which no recovery has failed.
 func passedOver(loss state.QuorumLoss) []state.Survivor {
 	return slices.DeleteFunc(slices.Clone(loss.Survivors), func(s state.Survivor) bool {
-		return s.MemberID == loss.Chosen || slices.Contains(loss.Named(v1alpha1.SourceFailed), s.Name)
+		return s.MemberID == loss.Chosen || slices.Contains(loss.SourceNames(v1alpha1.SourceFailed), s.Name)
 	})
 }
 
@@ -87,7 +87,7 @@ func otherLogs(c *state.Cluster, r *state.Reseed) string {
 		i := confirmingInspection(c, r, s)
 		switch {
 		case i == nil || i.Report == nil:
-		case !i.Report.Good():
+		case !i.Report.IsUsable():
 			return fmt.Sprintf("the data of %s can no longer be read: %s", s.Name,
 				state.Truncate(cmp.Or(i.Report.Problem, i.Report.Unknown, "it is empty"), state.MaxMessage))
 		case i.Report.LastTerm != s.LastTerm || i.Report.LastIndex != s.LastIndex:

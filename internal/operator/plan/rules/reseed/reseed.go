@@ -32,7 +32,7 @@ func CleanUp(w *planner.Planner) {
 		reportLostLatch(w)
 		return
 	}
-	for _, s := range c.GivenUp {
+	for _, s := range c.OrphanedSeedPods {
 		if !s.Terminating { // Invariant: it holds no data, and no cluster starts from what it writes to.
 			w.Ensure(steps.DeleteHelper{Name: s.Pod, UID: s.UID})
 		}
@@ -49,7 +49,7 @@ func CleanUp(w *planner.Planner) {
 // new volume; the old CAs are replaced; the latch names the new cluster. A restore fetches its data first and keeps the
 // CAs. The old cluster's data does not change before the latch does, so deleting the record goes back to it.
 func Advance(w *planner.Planner) {
-	switch c, r := w.Cluster, w.Cluster.Underway(); {
+	switch c, r := w.Cluster, w.Cluster.ActiveReseed(); {
 	case c.Latch == nil:
 	case r != nil:
 		seeding.HoldVolume(w, r)
@@ -162,7 +162,7 @@ func whyEvidenceIsStale(c *state.Cluster, r *state.Reseed) string {
 	switch chosen, v := source.Volume, c.VolumeByUID(source.Volume.VolumeUID); {
 	case v == nil:
 		return fmt.Sprintf("the PVC %s, whose data was chosen, is missing", chosen.Volume)
-	case v.Vanishing() != "", v.Rebound() != chosen.Rebound,
+	case v.WhyUnusable() != "", v.Rebound() != chosen.Rebound,
 		chosen.PersistentVolume != "" && v.PersistentVolume != chosen.PersistentVolume:
 		return fmt.Sprintf("the PVC %s, whose data was chosen, has changed", chosen.Volume)
 	}
@@ -177,7 +177,7 @@ func whatReturned(c *state.Cluster, gone state.Missing) string {
 		return ""
 	case m.Probe.Answered && m.Probe.MemberID == m.ID && (!gone.Inspected || c.Etcd.Serving):
 		return fmt.Sprintf("%s, which was missing, is responding", m.Name)
-	case m.Volume == nil || m.Volume.Vanishing() != "":
+	case m.Volume == nil || m.Volume.WhyUnusable() != "":
 		return ""
 	case gone.NoNode && !m.Volume.PV.NoNode():
 		return fmt.Sprintf("a node is available again for the PVC %s of %s, which was missing", m.Volume.Name, m.Name)
@@ -217,7 +217,7 @@ func stopOldCluster(w *planner.Planner, r *state.Reseed) bool {
 		}
 		waiting = append(waiting, i.Pod)
 	}
-	for _, s := range c.GivenUp {
+	for _, s := range c.OrphanedSeedPods {
 		waiting = append(waiting, s.Pod)
 	}
 	for _, o := range c.Leftovers.Foreign {
@@ -258,7 +258,7 @@ func replaceCAs(w *planner.Planner, r *state.Reseed) bool {
 // isSuperseded reports whether a later recovery or restore has replaced the cluster that this one made.
 func isSuperseded(c *state.Cluster, r *state.Reseed) bool {
 	follows := func(later *state.Reseed) bool { return state.BaseToken(later.From) == state.BaseToken(r.To) }
-	return !r.Switched(c.Latch) && r != c.Underway() && slices.ContainsFunc(c.Reseeds, follows)
+	return !r.Switched(c.Latch) && r != c.ActiveReseed() && slices.ContainsFunc(c.Reseeds, follows)
 }
 
 // concludeReseed cleans up after the switch. Old volumes can appear after it has finished. They count as volumes of a

@@ -24,7 +24,7 @@ func Begin(w *planner.Planner) {
 	c, want := w.Cluster, w.Cluster.Restore
 	warnOfLeftoverConsent(w)
 	warnOfLocks(w)
-	if c.Latch == nil || !c.WantsRestore() || c.Underway() != nil {
+	if c.Latch == nil || !c.WantsRestore() || c.ActiveReseed() != nil {
 		return
 	}
 	empty := c.NeverLaunched()
@@ -75,7 +75,7 @@ func lockWarning(c *state.Cluster) string {
 func warnOfLeftoverConsent(w *planner.Planner) {
 	c, spec := w.Cluster, w.Cluster.Object.Spec.Restore
 	if spec != nil && spec.Replaces != nil && ptr.Deref(spec.IfEmpty, "") == v1alpha1.IfEmptyStart &&
-		c.Restored() && c.Underway() == nil {
+		c.RestoreHasBegun() && c.ActiveReseed() == nil {
 		w.Report(reasons.Note(v1alpha1.ReasonAsSpecified,
 			`ifEmpty: Start has no effect until you remove "replaces" and any "to" from spec.restore, which keeps the data`))
 	}
@@ -83,7 +83,7 @@ func warnOfLeftoverConsent(w *planner.Planner) {
 
 // warnOfLocks keeps the warning in the status from the start of a restore in place until spec.restore is removed.
 func warnOfLocks(w *planner.Planner) {
-	if lockWarning(w.Cluster) != "" && w.Cluster.Restored() && w.Cluster.Object.Spec.Restore.Replaces != nil {
+	if lockWarning(w.Cluster) != "" && w.Cluster.RestoreHasBegun() && w.Cluster.Object.Spec.Restore.Replaces != nil {
 		w.Report(reasons.Note(v1alpha1.ReasonAsSpecified, "spec.restore.leasedKeys is not set").
 			Then("The restore therefore includes keys with a lease, which can return a lock to a former holder"))
 	}

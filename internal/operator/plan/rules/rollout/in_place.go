@@ -30,7 +30,7 @@ func ApplyPodMetadata(w *planner.Planner) {
 // about to be interrupted, and Kubernetes still counts it as available.
 func ProtectRestartingPods(w *planner.Planner) {
 	for _, m := range w.Cluster.Voters() {
-		if m.Pod != nil && m.Outlived() && m.Pod.Ready {
+		if m.Pod != nil && m.RunsOldImage() && m.Pod.Ready {
 			w.PDB.ProtectAll = true
 		}
 	}

@@ -26,7 +26,7 @@ func ChangeMembers(w *planner.Planner) {
 	if len(changing) == 0 {
 		return
 	}
-	n, servesUntilRestart := drift.NextNeed(c, m), m.Outlived() && m.Probe.Answered
+	n, servesUntilRestart := drift.NextNeed(c, m), m.RunsOldImage() && m.Probe.Answered
 	switch {
 	case c.VoterCount() > c.Replicas():
 	case n.Treatment != drift.Relocated && procedures.AwaitsClients(w, m, quorum.Stop, n):

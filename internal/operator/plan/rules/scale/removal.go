@@ -53,7 +53,7 @@ func trimLaunched(w *planner.Planner) {
 	if !w.Cluster.Formed() {
 		return
 	}
-	removed := slices.DeleteFunc(slices.Clone(w.Cluster.Latch.Launched), w.Cluster.Remembered)
+	removed := slices.DeleteFunc(slices.Clone(w.Cluster.Latch.Launched), w.Cluster.HasTraceOf)
 	if len(removed) > 0 {
 		w.Ensure(steps.TrimLaunched{Removed: removed})
 	}

@@ -117,7 +117,7 @@ func defragmentNext(w *planner.Planner, fragmented []state.Member) {
 	var ready []state.Member
 	for _, m := range fragmented {
 		b := m.Defragmentations()
-		retry := b.Ends(operationRetry).Sub(b.At)
+		retry := b.DueAt(operationRetry).Sub(b.At)
 		if restartsBeforeDefragmentation(c, m) {
 			retry = restartRetry
 		}

@@ -52,7 +52,7 @@ func GrowVolumes(w *planner.Planner) {
 
 // leftBehind reports whether a recovery is replacing the volume's cluster, so that its size no longer matters.
 func leftBehind(c *state.Cluster, v state.Volume) bool {
-	return c.Underway().Kind() == state.KindQuorumLoss && v.Token != c.Underway().To
+	return c.ActiveReseed().Kind() == state.KindQuorumLoss && v.Token != c.ActiveReseed().To
 }
 
 // automaticGrowth is the growth that is due. There is none while volumes are still being expanded. Growth that is

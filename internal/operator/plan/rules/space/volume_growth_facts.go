@@ -54,7 +54,7 @@ func dueGrowth(c *state.Cluster, size int64) growth {
 			g.to = max(g.to, sizing.SizeUntil(size, limit, func(size int64) bool { return hasRoomFor(c, p.DBSize, size) }))
 		}
 	}
-	if r := c.Underway(); r != nil && r.Outgrown() > 0 {
+	if r := c.ActiveReseed(); r != nil && r.Outgrown() > 0 {
 		g.why, g.to = "the backup needs a larger volume", max(g.to, sizing.ForData(c, r.Outgrown()))
 	}
 	g.to = min(g.to, limit)
@@ -96,7 +96,7 @@ func logOutgrows(c *state.Cluster) func(state.Member) bool {
 		}
 		own := sizing.SmallestVolumeSize(c)
 		if m.Volume != nil {
-			own = max(own, m.Volume.Usable())
+			own = max(own, m.Volume.UsableBytes())
 		}
 		limit := member.LogLimitOf(m.Pod.Args)
 		return limit > next && limit > member.LogRoom(member.StorageBytes(c.Object, own))

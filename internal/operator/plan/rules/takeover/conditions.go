@@ -218,7 +218,7 @@ func changedSinceCopy(source state.TakeoverSource, copied *state.SourceReport) s
 
 // AwaitsStop reports whether the final copy is complete, so that the source can be stopped.
 func AwaitsStop(c *state.Cluster, r *state.Reseed) bool {
-	return r == c.Underway() && r.Takeover.Copy != nil && r.Seeded() && cancelReason(c, r) == ""
+	return r == c.ActiveReseed() && r.Takeover.Copy != nil && r.Seeded() && cancelReason(c, r) == ""
 }
 
 // podNamesRefusal says why a takeover must not begin with the Pod names in the spec, and what to do. Both are empty if

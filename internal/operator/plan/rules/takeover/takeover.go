@@ -35,8 +35,8 @@ func Begin(w *planner.Planner) {
 // Advance carries out a recorded takeover, or undoes a canceled one. Unlike other reseeds, a takeover has no
 // old members of its own, and waits for the source to stop instead.
 func Advance(w *planner.Planner) {
-	switch r, takeover := w.Cluster.Underway(), w.Cluster.Takeover(); {
-	case w.Cluster.Canceled(takeover):
+	switch r, takeover := w.Cluster.ActiveReseed(), w.Cluster.Takeover(); {
+	case w.Cluster.IsTakeoverCanceled(takeover):
 		seeding.DeleteHolder(w)
 		undoTakeover(w, takeover)
 		w.End()
