@@ -45,7 +45,7 @@ func checkTarget(ctx context.Context, storage store.Store, target archive.Target
 		switch {
 		case err == nil:
 			return contents.Check{State: point.String(), Lineage: point.Lineage.ID, Revision: point.Path.Revision}, nil
-		case !archive.Refused(err):
+		case !archive.IsRefusal(err):
 			return contents.Check{}, err
 		case unavailable == nil, unavailable.After != nil, clock.Now(ctx).Sub(target.Time) > uploadDelay:
 			return contents.Check{Refusal: err.Error()}, nil

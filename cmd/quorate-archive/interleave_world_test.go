@@ -188,7 +188,7 @@ func (w *world) isTrue(name string, err error) bool {
 	case name == "restore" && w.restoring != 0:
 		return w.excused[name]
 	case strings.Contains(text, "try again"): // the state that it chose has expired or lost its key
-		return name == "restore" && !archive.Refused(err) && (w.window <= time.Hour || w.excused[name])
+		return name == "restore" && !archive.IsRefusal(err) && (w.window <= time.Hour || w.excused[name])
 	default:
 		return w.excused[name] && (strings.Contains(text, "identity") || strings.Contains(text, "encryption key"))
 	}
@@ -285,14 +285,14 @@ func (w *world) keeper(work string) *keeper {
 
 func (w *world) startKeeper() {
 	w.start("keeper", func(ctx context.Context, storage store.Store, work string) error {
-		return w.keeper(work).keep(ctx, archive.Remember(storage))
+		return w.keeper(work).keep(ctx, archive.CacheDescriptions(storage))
 	})
 }
 
 func (w *world) startBackup() {
 	name, asked := fmt.Sprint("backup-", w.step), promise{revision: w.etcd.revision(), users: w.etcd.users.Load()}
 	w.start("backup", func(ctx context.Context, storage store.Store, work string) error {
-		taken, err := take(ctx, archive.Remember(storage), w.etcd.connect, *w.keeper(work), archive.Named{Name: name}, false)
+		taken, err := take(ctx, archive.CacheDescriptions(storage), w.etcd.connect, *w.keeper(work), archive.NamedBackup{Name: name}, false)
 		if err == nil {
 			w.backups[name] = promise{revision: max(asked.revision, taken.Full.Revision), users: asked.users}
 		}

@@ -51,7 +51,7 @@ func keep(ctx context.Context, fs *commandLine) error {
 	if err != nil {
 		return err
 	}
-	return k.keep(ctx, archive.Remember(storage))
+	return k.keep(ctx, archive.CacheDescriptions(storage))
 }
 
 func (k *keeper) keep(ctx context.Context, storage store.Store) error {
@@ -76,12 +76,12 @@ func (k *keeper) keep(ctx context.Context, storage store.Store) error {
 }
 
 func (k *keeper) lineage(ctx context.Context, storage store.Store, u archive.Upkeep) error {
-	merged, err := archive.Merge(ctx, storage, clock.Now(ctx).Add(-time.Hour))
+	merged, err := archive.MergeSegments(ctx, storage, clock.Now(ctx).Add(-time.Hour))
 	denied := errors.Is(err, store.ErrKept)
 	if err != nil && !denied {
 		return err
 	}
-	proof, untested := archive.Advance(ctx, storage, k.work, k.test(k.work), u.Current && !k.tested)
+	proof, untested := archive.BuildNextCopy(ctx, storage, k.work, k.test(k.work), u.Current && !k.tested)
 	if errors.Is(untested, archive.ErrNothingNew) {
 		untested = nil
 	}
@@ -89,7 +89,7 @@ func (k *keeper) lineage(ctx context.Context, storage store.Store, u archive.Upk
 		return untested
 	}
 	if k.owner != "" {
-		if err := archive.Release(ctx, storage, k.owner, k.kept, clock.Now(ctx)); err != nil {
+		if err := archive.ReleaseNamedBackups(ctx, storage, k.owner, k.kept, clock.Now(ctx)); err != nil {
 			return err
 		}
 	}

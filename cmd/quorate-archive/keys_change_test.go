@@ -26,17 +26,17 @@ func (w *world) report() (r report.Report) {
 }
 
 // offered returns what archive list and the plugin's check say.
-func (w *world) offered() (h contents.History, check contents.Check) {
+func (w *world) offered() (l contents.Lineage, check contents.Check) {
 	w.read(func(ctx context.Context, storage store.Store) error {
 		listed, err := archive.Contents(ctx, storage)
 		if err != nil {
 			return err
 		}
-		h = listed.Histories[0]
+		l = listed.Lineages[0]
 		check, err = checkTarget(ctx, storage, archive.Target{})
 		return err
 	})
-	return h, check
+	return l, check
 }
 
 func (w *world) writeSegments(n int) {
@@ -56,8 +56,8 @@ func TestKeys_Replaced(t *testing.T) {
 						w.fail("a key is missed before the change: %+v", r.Locked)
 					}
 					w.setKeys(w.newKey())
-					if h, check := w.offered(); h.Newest != nil || len(h.Stretches) > 0 || h.Problem == "" || check.Refusal == "" {
-						w.fail("unreadable states are offered: %+v, %+v", h, check)
+					if l, check := w.offered(); l.Newest != nil || len(l.Stretches) > 0 || l.Problem == "" || check.Refusal == "" {
+						w.fail("unreadable states are offered: %+v, %+v", l, check)
 					}
 					if !w.report().NeedsKey() {
 						w.fail("the first report after the change does not show it")
@@ -67,8 +67,8 @@ func TestKeys_Replaced(t *testing.T) {
 					if r := w.report(); r.Locked == nil || r.NeedsKey() {
 						w.fail("after the new copy, the locked range is %+v", r.Locked)
 					}
-					if h, check := w.offered(); len(h.Stretches) != 1 || h.Stretches[0].From.Revision != w.etcd.revision() || check.Refusal != "" {
-						w.fail("after the new copy, it offers %+v, %+v", h, check)
+					if l, check := w.offered(); len(l.Stretches) != 1 || l.Stretches[0].From.Revision != w.etcd.revision() || check.Refusal != "" {
+						w.fail("after the new copy, it offers %+v, %+v", l, check)
 					}
 				}
 				if w.setKeys(0b111); w.report().Locked != nil {

@@ -46,7 +46,7 @@ func list(ctx context.Context, fs *commandLine) error {
 	for _, c := range found.Choices() {
 		fmt.Printf("%sTo write it to a snapshot file:\n\n  %s\n", view.Choice(c, clock.Now(ctx)), at.restoreCommand(c))
 	}
-	if found.Locked() {
+	if found.NeedsKey() {
 		return errors.New("the archive cannot be decrypted: pass a file that has its key with --identity FILE")
 	}
 	return nil
@@ -61,7 +61,7 @@ func (p place) contents(ctx context.Context) (contents.Archive, error) {
 		return contents.Archive{}, err
 	}
 	found, err := archive.Contents(ctx, storage)
-	if err == nil && len(found.Histories) == 0 {
+	if err == nil && len(found.Lineages) == 0 {
 		err = p.elsewhere(ctx)
 	}
 	return found, err

@@ -63,7 +63,7 @@ func exitCode(args []string, err error) int {
 	if t, refused := archive.Fallback(err); refused > 0 {
 		err = fmt.Errorf(`%w%s{"lineage":%q,"revision":%d}`, err, state.FallbackMark, t.Lineage, t.Revision)
 	}
-	if archive.Refused(err) {
+	if archive.IsRefusal(err) {
 		err = salvage.Refuse(err)
 	}
 	return salvage.Fail(err)

@@ -50,7 +50,7 @@ func (o *fillOptions) fill(ctx context.Context, at place, near, work string, quo
 func (o *fillOptions) fillFrom(
 	ctx context.Context, storage store.Store, near, work string, quota int64,
 ) (salvage.Data, error) {
-	storage = archive.Remember(progressing{storage})
+	storage = archive.CacheDescriptions(progressing{storage})
 	if o.startIfEmpty {
 		if err := awaitQuiet(ctx, storage, work); err != nil {
 			return salvage.Data{}, err

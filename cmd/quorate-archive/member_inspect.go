@@ -49,7 +49,7 @@ func (i *inspection) report(ctx context.Context, at place) state.DataReport {
 	case err == nil:
 	case errors.Is(err, archive.ErrEmpty):
 		r.Empty = true
-	case archive.Refused(err) && !errors.Is(err, store.ErrRefused) && !errors.Is(err, archive.ErrNoKey):
+	case archive.IsRefusal(err) && !errors.Is(err, store.ErrRefused) && !errors.Is(err, archive.ErrNoKey):
 		r.Problem = state.Truncate(err.Error(), salvage.MaxReason)
 	default:
 		r.Unknown = state.Truncate(err.Error(), salvage.MaxReason)
@@ -67,7 +67,7 @@ func (i *inspection) try(ctx context.Context, at place) (r state.DataReport, err
 	if _, err := archive.Lineages(brief, storage); err != nil {
 		return r, err
 	}
-	storage = archive.Remember(progressing{storage})
+	storage = archive.CacheDescriptions(progressing{storage})
 	database := filepath.Join(i.work, "new.db")
 	defer func() { _ = os.Remove(database) }() // it only takes room
 	if r, err = archive.InspectNewest(ctx, storage, i.target, i.work, database, i.revisions...); err != nil {

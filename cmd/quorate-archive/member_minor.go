@@ -36,7 +36,7 @@ func (o *fillOptions) archiveMinor(ctx context.Context, at place, work string) (
 	if err != nil {
 		return "", err
 	}
-	storage = archive.Remember(progressing{storage})
+	storage = archive.CacheDescriptions(progressing{storage})
 	if o.startIfEmpty {
 		if err := awaitQuiet(ctx, storage, work); err != nil {
 			return "", err

@@ -59,7 +59,7 @@ func run(ctx context.Context, fs *commandLine) error {
 }
 
 func newArchiver(o archiver.Options, storage store.Store) (*archiver.Archiver, *reporter, error) {
-	o.Store, o.KeyVersion = archive.Remember(storage), driver.KeyVersion(storage)
+	o.Store, o.KeyVersion = archive.CacheDescriptions(storage), driver.KeyVersion(storage)
 	a, err := archiver.New(o)
 	if err != nil {
 		return nil, nil, err

@@ -21,7 +21,7 @@ import (
 func snapshot(ctx context.Context, fs *commandLine) error {
 	var to members
 	var k keeper
-	var point archive.Named
+	var point archive.NamedBackup
 	to.flags(fs.FlagSet)
 	k.flags(fs.FlagSet)
 	fs.StringVar(&point.Name, "name", "", "name of the backup; named backups do not expire")
@@ -33,9 +33,9 @@ func snapshot(ctx context.Context, fs *commandLine) error {
 	if err != nil {
 		return err
 	}
-	storage := archive.Remember(opened)
+	storage := archive.CacheDescriptions(opened)
 	point.Owner = k.owner
-	taken, err := archive.Recall(ctx, storage, point) // an earlier attempt may not have reported it
+	taken, err := archive.FindNamedBackup(ctx, storage, point) // an earlier attempt may not have reported it
 	if err == nil && taken == nil {
 		taken, err = take(ctx, storage, to.connect, k, point, *schedule)
 	}
@@ -64,7 +64,8 @@ func snapshot(ctx context.Context, fs *commandLine) error {
 }
 
 func take(
-	ctx context.Context, storage store.Store, connect func() (*clientv3.Client, error), k keeper, point archive.Named,
+	ctx context.Context, storage store.Store, connect func() (*clientv3.Client, error), k keeper,
+	point archive.NamedBackup,
 	schedule bool,
 ) (*archive.Taken, error) {
 	client, err := connect()
@@ -85,19 +86,19 @@ func take(
 	}
 	if point.Name != "" {
 		point.Full, point.Revision, point.Time = taken.Full.Name(), taken.Full.Revision, taken.Time
-		err = archive.Keep(ctx, store.Within(storage, taken.Lineage.ID), point)
+		err = archive.WriteNamedBackup(ctx, store.Within(storage, taken.Lineage.ID), point)
 	}
 	return &taken, err
 }
 
 func (k *keeper) takeAndProve(ctx context.Context, o archiver.Options, schedule bool) (archive.Taken, error) {
-	taken, err := archiver.Take(ctx, o, schedule)
+	taken, err := archiver.TakeSnapshot(ctx, o, schedule)
 	if err != nil {
 		return taken, err
 	}
 	storage := store.Within(o.Store, taken.Lineage.ID)
 	return taken, archive.AvoidDamaged(ctx, storage, func() error {
-		_, err := archive.Prove(ctx, storage, taken.Full, k.work, k.test(k.work))
+		_, err := archive.VerifyCopy(ctx, storage, taken.Full, k.work, k.test(k.work))
 		return err
 	})
 }

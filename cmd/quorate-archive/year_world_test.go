@@ -216,14 +216,14 @@ func (y *year) keeper() *keeper {
 }
 
 func (y *year) keep() (err error) {
-	y.costs["keeper"] = y.bucket.measure(func() { err = y.keeper().keep(y.withClock(y.keeperClock), archive.Remember(y.bucket)) })
+	y.costs["keeper"] = y.bucket.measure(func() { err = y.keeper().keep(y.withClock(y.keeperClock), archive.CacheDescriptions(y.bucket)) })
 	return err
 }
 
 // backUp takes a named backup, or a scheduled snapshot if there is no name.
 func (y *year) backUp(name string) {
 	connect := func() (*clientv3.Client, error) { return y.server.Client(), nil }
-	_, err := take(y.withClock(y.keeperClock), archive.Remember(y.bucket), connect, *y.keeper(), archive.Named{Name: name}, name == "")
+	_, err := take(y.withClock(y.keeperClock), archive.CacheDescriptions(y.bucket), connect, *y.keeper(), archive.NamedBackup{Name: name}, name == "")
 	y.expect("the snapshot", err)
 	if y.states = append(y.states, y.state(time.Time{})); name != "" {
 		y.backups[name], y.secret = y.state(time.Time{}), ""

@@ -11,18 +11,18 @@ import (
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
-// Remember caches the descriptions in a store. They never change, and object storage charges per request.
-func Remember(storage store.Store) store.Store {
-	return &remembered{Store: storage, known: map[string][]byte{}}
+// CacheDescriptions caches the descriptions in a store. They never change, and object storage charges per request.
+func CacheDescriptions(storage store.Store) store.Store {
+	return &descriptionCache{Store: storage, known: map[string][]byte{}}
 }
 
-type remembered struct {
+type descriptionCache struct {
 	store.Store
 	mu    sync.Mutex
 	known map[string][]byte
 }
 
-func (r *remembered) Open(ctx context.Context, name string) (io.ReadCloser, error) {
+func (r *descriptionCache) Open(ctx context.Context, name string) (io.ReadCloser, error) {
 	if !strings.HasSuffix(name, describeSuffix) {
 		return r.Store.Open(ctx, name)
 	}
@@ -35,7 +35,7 @@ func (r *remembered) Open(ctx context.Context, name string) (io.ReadCloser, erro
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = object.Close() }() // it was only read
+	defer func() { _ = object.Close() }() // read-only, so the error is irrelevant
 	content, err := io.ReadAll(object)
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", name, err)
@@ -44,7 +44,7 @@ func (r *remembered) Open(ctx context.Context, name string) (io.ReadCloser, erro
 	return io.NopCloser(bytes.NewReader(content)), nil
 }
 
-func (r *remembered) Delete(ctx context.Context, name string) error {
+func (r *descriptionCache) Delete(ctx context.Context, name string) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.known, name)

@@ -24,11 +24,11 @@ func TestRemember_ReadsDescriptionOnce(t *testing.T) {
 	counted := &counting{memoryStore: memoryStore{
 		"full/0000000000000001-a.json": []byte(`{"revision":1,"sum":"a"}`), "full/0000000000000001-a.db.zst": []byte("x"),
 	}}
-	storage := Remember(counted)
+	storage := CacheDescriptions(counted)
 	for range 3 {
-		c, err := ReadCatalog(t.Context(), storage)
-		if err != nil || len(c.Fulls) != 1 || c.Fulls[0].Revision != 1 {
-			t.Fatalf("the copies are %+v (%v), want one of revision 1", c.Fulls, err)
+		idx, err := ReadIndex(t.Context(), storage)
+		if err != nil || len(idx.Fulls) != 1 || idx.Fulls[0].Revision != 1 {
+			t.Fatalf("the copies are %+v (%v), want one of revision 1", idx.Fulls, err)
 		}
 	}
 	if counted.reads != 1 {

@@ -25,8 +25,8 @@ func (d *Damaged) Error() string {
 	return fmt.Sprintf("%s is damaged: %v", d.Object, d.Err)
 }
 
-// explain returns the error for a state that is unavailable without this object.
-func (d *Damaged) explain(unavailable error) error {
+// explainUnavailable returns the error for a state that is unavailable without this object.
+func (d *Damaged) explainUnavailable(unavailable error) error {
 	if errors.Is(d.Err, ErrNoKey) { // nothing is missing, and the nearest states may need the same key
 		return d
 	}
@@ -35,22 +35,21 @@ func (d *Damaged) explain(unavailable error) error {
 
 func (d *Damaged) Unwrap() error { return d.Err }
 
-// damaged is the error as Damaged where the object itself is the cause, and else as it is.
-func damaged(object string, err error) error {
+// classifyDamage wraps the error in Damaged if the object itself is the cause, and otherwise returns it unchanged.
+func classifyDamage(object string, err error) error {
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, store.ErrUnreadable) || errors.Is(err, ErrNoKey) {
 		return &Damaged{Object: object, Err: err}
 	}
 	return err
 }
 
-// mark notes in the store that a reader found an object damaged. So the archiver learns of it, and archives again what
-// was in there.
-func (d *Damaged) mark(ctx context.Context, storage store.Store) error {
+// writeMarker records in the store that the object is damaged, so that the archiver stores its contents again.
+func (d *Damaged) writeMarker(ctx context.Context, storage store.Store) error {
 	return storage.Create(ctx, damagedDir+d.Object, strings.NewReader(d.Error()+"\n"))
 }
 
-// AvoidDamaged does something with an archive until it meets no damaged object any more, and marks those that it meets.
-// An object that has vanished is marked only if it is still listed, and one that needs another key never is.
+// AvoidDamaged calls do, marks the damaged object that it fails on, and retries until it finds no new damage. An object
+// that has vanished is marked only if it is still listed, and one that needs another key never is.
 func AvoidDamaged(ctx context.Context, storage store.Store, do func() error) error {
 	for marked, vanished := "", ""; ; {
 		err := do()
@@ -61,7 +60,7 @@ func AvoidDamaged(ctx context.Context, storage store.Store, do func() error) err
 			vanished = d.Object
 		default:
 			marked = d.Object
-			if err := d.mark(ctx, storage); err != nil {
+			if err := d.writeMarker(ctx, storage); err != nil {
 				return err
 			}
 		}

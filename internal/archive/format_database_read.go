@@ -12,8 +12,8 @@ import (
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
-// A record's key is its revision and the number of the event in it, 8 bytes each with a separator between; a deletion's
-// has a mark behind (etcd server/storage/mvcc/revision.go).
+// A record's key is its revision and the index of the event, 8 bytes each, with a separator between them. A deletion's
+// key ends with a tombstone mark (etcd server/storage/mvcc/revision.go).
 const (
 	tombstoneBytes = 18
 	separator      = '_'
@@ -29,9 +29,9 @@ func recordKey(revision int64, event int, deleted bool) []byte {
 	return b
 }
 
-// describe reads the contents of a database. The revision is the one that etcd itself would use, regardless of any
-// other source.
-func describe(path string) (Full, error) {
+// describeDatabase reads the contents of a database. The revision is the one that etcd itself would use, regardless of
+// any other source.
+func describeDatabase(path string) (Full, error) {
 	var f Full
 	err := datadir.View(path, func(tx *bolt.Tx) error {
 		r, err := datadir.ReadRevisions(tx)
@@ -70,7 +70,7 @@ func RevisionsAfter(path string, after int64, each func(Revision) error) error {
 // errStop stops a walk early.
 var errStop = errors.New("stop")
 
-// RevisionIn is a single revision of a database, as far as that is left; without events when nothing is.
+// RevisionIn reads one revision from a database. Events that were compacted are missing from the result.
 func RevisionIn(path string, number int64) (Revision, error) {
 	found := Revision{Number: number}
 	err := RevisionsAfter(path, number-1, func(r Revision) error {

@@ -40,7 +40,7 @@ func openDatabase(path string) (*database, error) {
 		return nil, fmt.Errorf("write a database: %w", err)
 	}
 	d := &database{path: path, file: file}
-	return d, d.begin()
+	return d, d.beginTx()
 }
 
 // openSnapshot opens a snapshot as a database, without its checksum, which would no longer match. bbolt panics on
@@ -60,7 +60,7 @@ func openSnapshot(path string) (d *database, err error) {
 	return openDatabase(path)
 }
 
-func (d *database) begin() (err error) {
+func (d *database) beginTx() (err error) {
 	if d.tx, err = d.file.Begin(true); err != nil {
 		return fmt.Errorf("write a database: %w", err)
 	}
@@ -68,7 +68,7 @@ func (d *database) begin() (err error) {
 	return nil
 }
 
-func (d *database) bucket(name string) error {
+func (d *database) ensureBucket(name string) error {
 	if _, err := d.tx.CreateBucketIfNotExists([]byte(name)); err != nil {
 		return fmt.Errorf("write a database: %w", err)
 	}
@@ -83,48 +83,48 @@ func (d *database) put(bucket string, key, value []byte) error {
 			return fmt.Errorf("write a database: %w", err)
 		}
 	}
-	b.FillPercent = 0.9 // nothing is put between later
+	b.FillPercent = 0.9 // keys are mostly appended, so pages rarely split
 	// The value is used until this transaction finishes, which can be after the transaction that it was read from.
 	if err := b.Put(key, slices.Clone(value)); err != nil {
 		return fmt.Errorf("write a database: %w", err)
 	}
-	return d.changed(len(key) + len(value))
+	return d.commitIfLarge(len(key) + len(value))
 }
 
 func (d *database) delete(bucket string, key []byte) error {
 	if err := d.tx.Bucket([]byte(bucket)).Delete(key); err != nil {
 		return fmt.Errorf("write a database: %w", err)
 	}
-	return d.changed(d.file.Info().PageSize) // it is written with what else is in its page
+	return d.commitIfLarge(d.file.Info().PageSize) // a deletion rewrites the whole page
 }
 
-// clear leaves a bucket empty.
-func (d *database) clear(bucket string) error {
+// clearBucket empties a bucket, or creates it.
+func (d *database) clearBucket(bucket string) error {
 	if err := d.tx.DeleteBucket([]byte(bucket)); err != nil && !errors.Is(err, berrors.ErrBucketNotFound) {
 		return fmt.Errorf("write a database: %w", err)
 	}
-	return d.bucket(bucket)
+	return d.ensureBucket(bucket)
 }
 
-// free returns the number of unused bytes.
-func (d *database) free() int64 {
+// freeBytes returns the number of unused bytes.
+func (d *database) freeBytes() int64 {
 	return int64(d.file.Stats().FreePageN) * int64(d.file.Info().PageSize)
 }
 
-// changed commits the transaction when it has grown large.
-func (d *database) changed(bytes int) error {
+// commitIfLarge commits the transaction when it has grown large.
+func (d *database) commitIfLarge(bytes int) error {
 	if d.pending += bytes; d.pending < batchBytes {
 		return nil
 	}
 	if err := d.tx.Commit(); err != nil {
 		return fmt.Errorf("write a database: %w", err)
 	}
-	return d.begin()
+	return d.beginTx()
 }
 
-// finish turns it into a snapshot by appending the checksum, which every reader verifies. It is therefore not synced:
-// the next step writes another file.
-func (d *database) finish() error {
+// finishSnapshot turns the database into a snapshot by appending the checksum, which every reader verifies. It is
+// therefore not synced: the next step writes another file.
+func (d *database) finishSnapshot() error {
 	if err := d.close(); err != nil {
 		return err
 	}
@@ -143,7 +143,7 @@ func (d *database) close() error {
 // discard aborts the write, unless it has finished.
 func (d *database) discard() {
 	if d.file != nil {
-		_ = d.tx.Rollback() // the file is of no use
+		_ = d.tx.Rollback() // the file is abandoned
 		_ = d.file.Close()
 	}
 }
@@ -172,8 +172,8 @@ func RenewSum(path string) (string, error) {
 		return "", err
 	}
 	defer d.discard()
-	if err := d.finish(); err != nil { // the database counts its transactions
+	if err := d.finishSnapshot(); err != nil { // the commit changes the transaction ID, and so the checksum
 		return "", err
 	}
-	return checkSum(path)
+	return verifyChecksum(path)
 }

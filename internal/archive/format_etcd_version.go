@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
-// versionKeys are where etcd writes which minor its data needs. From 3.6 on it does not start when its own is older
+// versionKeys are where etcd records the minor version that its data needs. From 3.6 on, an older etcd refuses to start
 // (server/storage/schema/schema.go, Validate; server/etcdserver/version/downgrade.go, MustDetectDowngrade). etcdutl
 // leaves both in what it restores.
 var versionKeys = []struct{ bucket, key string }{
@@ -42,7 +42,7 @@ func NeededMinor(path string) (string, error) {
 // Minor returns the etcd minor version that the point's data ran with, or "" if that is not recorded. An upgrade causes
 // no new full copy, so only the restore tests since then, which use the members' release, show it.
 func (p Point) Minor(ctx context.Context, storage store.Store) (string, error) {
-	proofs, err := p.held.readProofs(ctx, store.Within(storage, p.Lineage.ID))
+	proofs, err := p.index.readProofs(ctx, store.Within(storage, p.Lineage.ID))
 	if err != nil {
 		return "", fmt.Errorf("read the results of restore tests: %w", err)
 	}

@@ -33,7 +33,7 @@ func TestPointMinor(t *testing.T) {
 		}
 		p := Point{Lineage: Lineage{ID: "one"}, Path: Path{Revision: 20, Full: Full{Revision: 10, Etcd: tt.copied, Taken: day(2)}}}
 		for _, proof := range tt.proofs {
-			p.held.addMark(proofDir, proofName(proof))
+			p.index.addMark(proofDir, proofName(proof))
 		}
 		if got, err := p.Minor(t.Context(), storage); got != tt.want || err != nil {
 			t.Errorf("%s: the minor version is %q (%v), want %q", name, got, err, tt.want)

@@ -8,40 +8,40 @@ import (
 
 var errTorn = errors.New("a record is truncated")
 
-// fields takes a record apart. After an error everything is zero.
+// fields decodes the fields of a record. After an error, all reads return zero.
 type fields struct {
 	rest []byte
 	err  error
 }
 
-func (f *fields) number() int64 {
+func (f *fields) readVarint() int64 {
 	n, used := binary.Varint(f.rest)
-	f.skip(used)
+	f.skipBytes(used)
 	return n
 }
 
-func (f *fields) length() uint64 {
+func (f *fields) readUvarint() uint64 {
 	n, used := binary.Uvarint(f.rest)
-	f.skip(used)
+	f.skipBytes(used)
 	return n
 }
 
-func (f *fields) time() time.Time { return time.UnixMilli(f.number()).UTC() }
+func (f *fields) readTime() time.Time { return time.UnixMilli(f.readVarint()).UTC() }
 
-func (f *fields) byte() byte {
+func (f *fields) readByte() byte {
 	if len(f.rest) == 0 {
-		f.skip(0)
+		f.skipBytes(0)
 		return 0
 	}
 	b := f.rest[0]
-	f.skip(1)
+	f.skipBytes(1)
 	return b
 }
 
-func (f *fields) bytes() []byte {
-	n := f.length()
+func (f *fields) readBytes() []byte {
+	n := f.readUvarint()
 	if n > uint64(len(f.rest)) {
-		f.skip(0)
+		f.skipBytes(0)
 		return nil
 	}
 	b := f.rest[:n:n]
@@ -49,10 +49,10 @@ func (f *fields) bytes() []byte {
 	return b
 }
 
-func (f *fields) event() Event { return Event{Deleted: f.byte() == 1, Record: f.bytes()} }
+func (f *fields) readEvent() Event { return Event{Deleted: f.readByte() == 1, Record: f.readBytes()} }
 
-// skip advances past what was read. A count that is not positive means that nothing was read.
-func (f *fields) skip(used int) {
+// skipBytes advances past what was read. A count that is not positive means that nothing was read.
+func (f *fields) skipBytes(used int) {
 	if used <= 0 {
 		f.rest, f.err = nil, errTorn
 		return

@@ -17,21 +17,21 @@ import (
 	"github.com/quorate/quorate/internal/etcd/datadir/checksum"
 )
 
-// TakeFull saves a snapshot of etcd to a file. What it holds is read from the file: etcd can have written more between
-// any two calls. The snapshot is requested through from, so that the caller can choose the member.
+// TakeFull saves a snapshot of etcd to a file. The description is read from the file, because etcd can accept writes
+// between any two calls. The snapshot is requested through from, so that the caller can choose the member.
 func TakeFull(ctx context.Context, client *clientv3.Client, from clientv3.Maintenance, path string) (Full, error) {
 	snapshot, err := from.SnapshotWithVersion(ctx)
 	if err != nil {
 		return Full{}, fmt.Errorf("take a snapshot: %w", err)
 	}
-	if err := save(snapshot.Snapshot, path); err != nil {
+	if err := saveFile(snapshot.Snapshot, path); err != nil {
 		return Full{}, fmt.Errorf("take a snapshot: %w", err)
 	}
-	f, err := describe(path)
+	f, err := describeDatabase(path)
 	if err != nil {
 		return f, err
 	}
-	if f.Sum, err = checkSum(path); err != nil {
+	if f.Sum, err = verifyChecksum(path); err != nil {
 		return f, err
 	}
 	f.Taken, f.Etcd = clock.Now(ctx).UTC().Truncate(time.Millisecond), snapshot.Version
@@ -41,8 +41,8 @@ func TakeFull(ctx context.Context, client *clientv3.Client, from clientv3.Mainte
 	return f, err
 }
 
-func save(from io.ReadCloser, path string) error {
-	f, err := create(path)
+func saveFile(from io.ReadCloser, path string) error {
+	f, err := createPrivateFile(path)
 	if err != nil {
 		return errors.Join(err, from.Close())
 	}
@@ -50,18 +50,18 @@ func save(from io.ReadCloser, path string) error {
 	return errors.Join(err, from.Close(), f.Close())
 }
 
-// create creates a file with the same mode as etcd's files, so that no other user can read the keys.
-func create(path string) (*os.File, error) {
+// createPrivateFile creates a file with the same mode as etcd's files, so that no other user can read the keys.
+func createPrivateFile(path string) (*os.File, error) {
 	return os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600)
 }
 
-// checkSum compares a snapshot with the sum at its end, and returns it as names have it.
-func checkSum(path string) (string, error) {
+// verifyChecksum checks a snapshot against its trailing checksum, and returns that in the form used in object names.
+func verifyChecksum(path string) (string, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return "", fmt.Errorf("check a snapshot: %w", err)
 	}
-	defer func() { _ = f.Close() }() // it was only read
+	defer func() { _ = f.Close() }() // read-only, so the error is irrelevant
 	sum := checksum.New()
 	if _, err := io.Copy(sum, f); err != nil {
 		return "", fmt.Errorf("check a snapshot: %w", err)
@@ -75,7 +75,7 @@ func PushFull(ctx context.Context, storage store.Store, f Full, path string) err
 	if err != nil {
 		return fmt.Errorf("store a full copy: %w", err)
 	}
-	defer func() { _ = in.Close() }() // it was only read
+	defer func() { _ = in.Close() }() // read-only, so the error is irrelevant
 	out, pipe := io.Pipe()
 	defer context.AfterFunc(ctx, func() { _ = pipe.CloseWithError(ctx.Err()) })() // a directory ignores the context
 	go func() {
@@ -90,7 +90,7 @@ func PushFull(ctx context.Context, storage store.Store, f Full, path string) err
 	if err = errors.Join(err, out.Close()); err != nil {
 		return fmt.Errorf("store a full copy: %w", err)
 	}
-	return writeJSON(ctx, storage, f.description(), f)
+	return writeJSON(ctx, storage, f.descriptionName(), f)
 }
 
 // fetchFull downloads a full copy to a file and verifies it. The error is Damaged if the copy is unusable. A file that
@@ -98,13 +98,13 @@ func PushFull(ctx context.Context, storage store.Store, f Full, path string) err
 func fetchFull(ctx context.Context, storage store.Store, f Full, path string, early bool) error {
 	object, err := storage.Open(ctx, f.Name())
 	if err != nil {
-		return damaged(f.Name(), err)
+		return classifyDamage(f.Name(), err)
 	}
 	from := &store.Tracked{Reader: object}
 	defer func() { _ = object.Close() }() // what was read is checked below
 	sum, err := unpackFull(from, path, early)
 	if from.Err != nil {
-		return damaged(f.Name(), fmt.Errorf("read %s: %w", f.Name(), from.Err))
+		return classifyDamage(f.Name(), fmt.Errorf("read %s: %w", f.Name(), from.Err))
 	}
 	if file := new(os.PathError); errors.As(err, &file) {
 		return fmt.Errorf("download %s: %w", f.Name(), err)
@@ -113,7 +113,7 @@ func fetchFull(ctx context.Context, storage store.Store, f Full, path string, ea
 		err = fmt.Errorf("its checksum is %s", sum)
 	}
 	if err == nil {
-		err = f.compare(path)
+		err = f.checkDatabase(path)
 	}
 	if err != nil {
 		return &Damaged{Object: f.Name(), Err: err}
@@ -121,9 +121,9 @@ func fetchFull(ctx context.Context, storage store.Store, f Full, path string, ea
 	return nil
 }
 
-// unpackFull writes a compressed snapshot to a file, and compares it with the sum at its end.
+// unpackFull writes a compressed snapshot to a file, and verifies its trailing checksum.
 func unpackFull(from io.Reader, path string, early bool) (string, error) {
-	zip, err := zstd.NewReader(from, zstd.IgnoreChecksum(true)) // the snapshot has a sum of its own
+	zip, err := zstd.NewReader(from, zstd.IgnoreChecksum(true)) // the snapshot has its own checksum
 	if err != nil {
 		return "", fmt.Errorf("unpack: %w", err)
 	}
@@ -134,9 +134,9 @@ func unpackFull(from io.Reader, path string, early bool) (string, error) {
 	})
 }
 
-// compare checks that the database matches its description, because a restore is selected by the description.
-func (f Full) compare(path string) error {
-	has, err := describe(path)
+// checkDatabase checks that the database matches its description, because a restore is selected by the description.
+func (f Full) checkDatabase(path string) error {
+	has, err := describeDatabase(path)
 	if err != nil {
 		return err
 	}

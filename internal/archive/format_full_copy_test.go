@@ -32,15 +32,15 @@ func smallCopy(t *testing.T) (memoryStore, Full) {
 		t.Fatal(err)
 	}
 	defer d.discard()
-	err = errors.Join(d.bucket(datadir.KeyBucket), d.bucket(datadir.MetaBucket), d.put(datadir.KeyBucket, recordKey(7, 0, false), make([]byte, 99)))
-	if err = errors.Join(err, d.finish()); err != nil {
+	err = errors.Join(d.ensureBucket(datadir.KeyBucket), d.ensureBucket(datadir.MetaBucket), d.put(datadir.KeyBucket, recordKey(7, 0, false), make([]byte, 99)))
+	if err = errors.Join(err, d.finishSnapshot()); err != nil {
 		t.Fatal(err)
 	}
-	f, err := describe(path)
+	f, err := describeDatabase(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if f.Sum, err = checkSum(path); err != nil {
+	if f.Sum, err = verifyChecksum(path); err != nil {
 		t.Fatal(err)
 	}
 	storage := memoryStore{}

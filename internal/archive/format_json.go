@@ -11,11 +11,11 @@ import (
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
-// checkField is the last one of a description: the sum of all before it. Former releases do not write it, and pass over
-// it when they read.
+// checkField is the last field of a description, and holds the checksum of the others. Earlier releases do not write
+// it, and ignore it when reading.
 const checkField = `,"check":"`
 
-// maxDescription is far above the size of any.
+// maxDescription limits how many bytes of a description are read. Real descriptions are much smaller.
 const maxDescription = 1 << 20
 
 func writeJSON(ctx context.Context, storage store.Store, name string, value any) error {
@@ -27,15 +27,15 @@ func writeJSON(ctx context.Context, storage store.Store, name string, value any)
 	return storage.Create(ctx, name, bytes.NewReader(append(b[:len(b)-1], end...)))
 }
 
-// readJSON reads a description. The error is Damaged when it is gone, or not as it was written.
+// readJSON reads a description. The error is Damaged if it is missing or modified.
 func readJSON(ctx context.Context, storage store.Store, name string, into any) error {
 	object, err := storage.Open(ctx, name)
 	if err != nil {
-		return damaged(name, err)
+		return classifyDamage(name, err)
 	}
 	content, err := io.ReadAll(io.LimitReader(object, maxDescription))
 	if err = errors.Join(err, object.Close()); err != nil {
-		return damaged(name, fmt.Errorf("read %s: %w", name, err))
+		return classifyDamage(name, fmt.Errorf("read %s: %w", name, err))
 	}
 	content = bytes.TrimSpace(content)
 	if i := bytes.LastIndex(content, []byte(checkField)); i >= 0 {

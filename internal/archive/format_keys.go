@@ -35,8 +35,8 @@ const (
 // KeyChecks remembers which objects of a lineage are locked. It is valid as long as the keys stay the same.
 type KeyChecks map[string]bool
 
-// locked returns the objects that need another key. It reads only the start of each.
-func (k KeyChecks) locked(ctx context.Context, storage store.Store, names []string) ([]string, error) {
+// findLocked returns the objects that need another key. It reads only the start of each.
+func (k KeyChecks) findLocked(ctx context.Context, storage store.Store, names []string) ([]string, error) {
 	var mu sync.Mutex
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(keyReaders)
@@ -59,49 +59,51 @@ func (k KeyChecks) locked(ctx context.Context, storage store.Store, names []stri
 func tryOpen(ctx context.Context, storage store.Store, name string) error {
 	object, err := openObject(ctx, storage, name)
 	if err != nil {
-		return damaged(name, err)
+		return classifyDamage(name, err)
 	}
-	_ = object.Close() // the rest is not wanted
+	_ = object.Close() // the rest is not needed
 	return nil
 }
 
-// CheckCopies returns the catalog with its locked full copies noted.
-func (c Catalog) CheckCopies(ctx context.Context, storage store.Store) (_ Catalog, err error) {
-	c.Locked, err = KeyChecks{}.locked(ctx, storage, namesOf(c.Fulls))
-	return c, err
+// CheckCopies returns the index with its locked full copies noted.
+func (idx LineageIndex) CheckCopies(ctx context.Context, storage store.Store) (_ LineageIndex, err error) {
+	idx.Locked, err = KeyChecks{}.findLocked(ctx, storage, namesOf(idx.Fulls))
+	return idx, err
 }
 
-// check returns the catalog with its locked objects noted. It checks all copies, the log that the newest state needs,
-// and a number of older segments.
-func (k KeyChecks) check(ctx context.Context, storage store.Store, c Catalog, older int) (_ Catalog, err error) {
-	listed := sets.New(namesOf(c.Segments)...).Insert(namesOf(c.Fulls)...)
+// checkIndex returns the index with its locked objects noted. It checks all copies, the log that the newest state
+// needs, and a number of older segments.
+func (k KeyChecks) checkIndex(
+	ctx context.Context, storage store.Store, idx LineageIndex, older int,
+) (_ LineageIndex, err error) {
+	listed := sets.New(namesOf(idx.Segments)...).Insert(namesOf(idx.Fulls)...)
 	maps.DeleteFunc(k, func(name string, _ bool) bool { return !listed.Has(name) })
-	c.Locked, err = k.locked(ctx, storage, namesOf(c.Fulls))
-	base, found := c.Base()
+	idx.Locked, err = k.findLocked(ctx, storage, namesOf(idx.Fulls))
+	base, found := idx.BaseCopy()
 	if err != nil || !found { // the log is of no use without a copy
-		return c, err
+		return idx, err
 	}
-	first := slices.IndexFunc(c.Segments, func(s Segment) bool { return s.Last > base.Revision })
+	first := slices.IndexFunc(idx.Segments, func(s Segment) bool { return s.Last > base.Revision })
 	if first < 0 {
-		first = len(c.Segments)
+		first = len(idx.Segments)
 	}
-	locked, err := k.locked(ctx, storage, namesOf(c.Segments[max(0, first-older):]))
-	c.Locked = append(c.Locked, locked...)
-	return c, err
+	locked, err := k.findLocked(ctx, storage, namesOf(idx.Segments[max(0, first-older):]))
+	idx.Locked = append(idx.Locked, locked...)
+	return idx, err
 }
 
-// unlocked returns the catalog without the objects that need another key.
-func (c Catalog) unlocked() Catalog { return c.without(c.Locked...) }
+// withoutLocked returns the index without the objects that need another key.
+func (idx LineageIndex) withoutLocked() LineageIndex { return idx.withoutObjects(idx.Locked...) }
 
 // lockedRange returns the range from the first locked object until restores work without any of them; nil if no object
 // is locked. It is open if the newest state needs one.
-func (c Catalog) lockedRange() *report.Hole {
-	if len(c.Locked) == 0 {
+func (idx LineageIndex) lockedRange() *report.Hole {
+	if len(idx.Locked) == 0 {
 		return nil
 	}
-	usable := c.unlocked()
-	locked := Catalog{Fulls: c.Fulls, Segments: c.Segments}.
-		without(append(namesOf(usable.Fulls), namesOf(usable.Segments)...)...)
+	usable := idx.withoutLocked()
+	locked := LineageIndex{Fulls: idx.Fulls, Segments: idx.Segments}.
+		withoutObjects(append(namesOf(usable.Fulls), namesOf(usable.Segments)...)...)
 	h := &report.Hole{}
 	if len(locked.Fulls) > 0 {
 		h.First, h.From = locked.Fulls[0].Revision, locked.Fulls[0].Taken
@@ -109,11 +111,11 @@ func (c Catalog) lockedRange() *report.Hole {
 	if s := locked.Segments; len(s) > 0 && (h.First == 0 || s[0].First <= h.First) {
 		h.First, h.From = s[0].First, s[0].From
 	}
-	h.Last, h.To = locked.newest()
+	h.Last, h.To = locked.newestState()
 	spans := usable.Spans()
 	next := slices.IndexFunc(spans, func(s Span) bool { return s.Last >= h.Last })
-	if h.Open = c.restores(c.highest()) && !usable.restores(c.highest()); h.Open {
-		h.Last, h.To = c.newest()
+	if h.Open = idx.canRestore(idx.lastRevision()) && !usable.canRestore(idx.lastRevision()); h.Open {
+		h.Last, h.To = idx.newestState()
 	} else if next >= 0 && spans[next].From.After(h.To) {
 		h.Last, h.To = max(h.Last, spans[next].First-1), spans[next].From
 	}
@@ -122,8 +124,8 @@ func (c Catalog) lockedRange() *report.Hole {
 }
 
 // AvoidName renames a new copy until its name is neither one of the damaged names nor that of a locked object. The same
-// data has the same name under any key, and no object is ever replaced. A store that does not answer is no obstacle,
-// because the upload is retried.
+// data has the same name under any key, and no object is ever replaced. An unreachable store is not an error, because
+// the upload is retried.
 func AvoidName(ctx context.Context, storage store.Store, f Full, path string, marked []string) (_ Full, err error) {
 	const patience = 10 * time.Second
 	locked := func() bool {

@@ -14,8 +14,8 @@ import (
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
-// Lineage is one history of revisions. A new one begins when the cluster does not continue where the archive ends, for
-// example after a restore or after the cluster was recreated. So nothing is ever overwritten.
+// Lineage is one unbroken sequence of revisions. A new one begins when the cluster does not continue where the archive
+// ends, for example after a restore or after the cluster was recreated. So nothing is ever overwritten.
 type Lineage struct {
 	// ID is the name of the lineage's folder.
 	ID      string    `json:"id"`

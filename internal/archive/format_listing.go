@@ -16,18 +16,18 @@ import (
 // or disappeared. New writes and merges do not count.
 const maxListings = 30
 
-// errChanging is a temporary error: a reader lost against the programs that change the archive.
+// errChanging is a temporary error: the archive changed during a read.
 var errChanging = errors.New("the archive changed while it was read, so try again")
 
-// ReadCatalog lists the objects of a lineage, including those behind the summaries that are avoided.
-func ReadCatalog(ctx context.Context, storage store.Store, avoided ...string) (Catalog, error) {
-	storage = Remember(storage)
-	return listUntilAgreed(nil, Catalog.agreesWith, func() (Catalog, error) {
+// ReadIndex lists the objects of a lineage, and replaces the avoided summaries with the objects that they stand for.
+func ReadIndex(ctx context.Context, storage store.Store, avoided ...string) (LineageIndex, error) {
+	storage = CacheDescriptions(storage)
+	return listUntilAgreed(nil, LineageIndex.agreesWith, func() (LineageIndex, error) {
 		objects, err := storage.List(ctx, "", skipSummarized(avoided...))
 		if err != nil {
-			return Catalog{}, err
+			return LineageIndex{}, err
 		}
-		return newCatalog(ctx, storage, objects)
+		return newIndex(ctx, storage, objects)
 	})
 }
 
@@ -47,18 +47,19 @@ func listUntilAgreed[T any](before *T, agree func(now, before T) bool, list func
 	return none, errChanging
 }
 
-// agreesWith reports whether a catalog has the same states as an earlier one, except that the log may have grown.
-func (c Catalog) agreesWith(before Catalog) bool {
-	log, earlier := c.logged(), before.logged()
+// agreesWith reports whether an index has the same states as an earlier one, except that the log may have grown.
+func (idx LineageIndex) agreesWith(before LineageIndex) bool {
+	log, earlier := idx.loggedSpans(), before.loggedSpans()
 	if n := len(log) - 1; n >= 0 && len(log) == len(earlier) {
 		log[n].Last = min(log[n].Last, earlier[n].Last)
 	}
-	return slices.Equal(log, earlier) && slices.Equal(namesOf(c.Fulls), namesOf(before.Fulls)) &&
-		len(c.Points) == len(before.Points) && c.restores(c.highest()) == before.restores(before.highest())
+	return slices.Equal(log, earlier) && slices.Equal(namesOf(idx.Fulls), namesOf(before.Fulls)) &&
+		len(idx.Backups) == len(before.Backups) &&
+		idx.canRestore(idx.lastRevision()) == before.canRestore(before.lastRevision())
 }
 
-func (c Catalog) restores(revision int64) bool {
-	_, err := c.To(revision)
+func (idx LineageIndex) canRestore(revision int64) bool {
+	_, err := idx.PathTo(revision)
 	return err == nil
 }
 
@@ -70,15 +71,17 @@ func namesOf[T interface{ Name() string }](objects []T) []string {
 	return names
 }
 
-// readAround repeats a read without each object that turns out to be unusable. If one has vanished, it lists the
-// lineage again, because the keeper stores a replacement before it deletes anything.
-func (c Catalog) readAround(ctx context.Context, storage store.Store, read func(Catalog) error) error {
+// readWithFallback repeats a read without each object that turns out to be unusable. If one has vanished, it lists the
+// lineage again, because maintenance stores a replacement before it deletes anything.
+func (idx LineageIndex) readWithFallback(
+	ctx context.Context, storage store.Store, read func(LineageIndex) error,
+) error {
 	var avoided []string
 	var cause *Damaged
 	for {
-		err := read(c.without(avoided...))
+		err := read(idx.withoutObjects(avoided...))
 		if cause != nil && errors.As(err, new(*Unavailable)) {
-			return cause.explain(err)
+			return cause.explainUnavailable(err)
 		}
 		d, is := errors.AsType[*Damaged](err)
 		if !is || slices.Contains(avoided, d.Object) {
@@ -88,15 +91,15 @@ func (c Catalog) readAround(ctx context.Context, storage store.Store, read func(
 			cause = d
 		}
 		if errors.Is(d, fs.ErrNotExist) {
-			if c, err = ReadCatalog(ctx, storage, avoided...); err != nil {
+			if idx, err = ReadIndex(ctx, storage, avoided...); err != nil {
 				return err
 			}
 		}
 	}
 }
 
-// confirmEmpty returns an error unless a folder in which no history was found really has no backups. A cluster may
-// start without data on that word.
+// confirmEmpty returns an error unless a folder in which no lineage was found really has no backups. A cluster may
+// start without data based on this result.
 func confirmEmpty(ctx context.Context, storage store.Store) error {
 	objects, err := storage.List(ctx, "", nil)
 	if err != nil {

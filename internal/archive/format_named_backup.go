@@ -13,11 +13,11 @@ import (
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
-// settled is how long a named point is always kept, because the caller may not know about it yet.
-const settled = 24 * time.Hour
+// backupGracePeriod is how long a named backup is always kept, because the caller may not know about it yet.
+const backupGracePeriod = 24 * time.Hour
 
-// Named is a named copy. Retention keeps the copy as long as this object is in the store.
-type Named struct {
+// NamedBackup is a named copy. Retention keeps the copy as long as this object is in the store.
+type NamedBackup struct {
 	Name string `json:"name"`
 	// ID is the UID of the EtcdBackup. It distinguishes backups that reused a name.
 	ID string `json:"id"`
@@ -30,19 +30,20 @@ type Named struct {
 	Time     time.Time `json:"time"`
 }
 
-func (n Named) object() string { return pointDir + n.Name + "/" + n.ID + describeSuffix }
+func (n NamedBackup) objectName() string { return pointDir + n.Name + "/" + n.ID + describeSuffix }
 
-// Keep gives a copy a name, once. Without an ID, the revision distinguishes it from others of the same name.
-func Keep(ctx context.Context, storage store.Store, n Named) error {
+// WriteNamedBackup gives a copy a name, once. Without an ID, the revision distinguishes it from others of the same
+// name.
+func WriteNamedBackup(ctx context.Context, storage store.Store, n NamedBackup) error {
 	if strings.Contains(n.Name, "/") || n.Name == "" {
 		return fmt.Errorf("%q is not a valid backup name", n.Name)
 	}
 	n.ID = cmp.Or(n.ID, strconv.FormatInt(n.Revision, 10))
-	return writeJSON(ctx, storage, n.object(), n)
+	return writeJSON(ctx, storage, n.objectName(), n)
 }
 
-// Recall returns the existing named copy with this name and ID, or nil.
-func Recall(ctx context.Context, storage store.Store, wanted Named) (*Taken, error) {
+// FindNamedBackup returns the existing named copy with this name and ID, or nil.
+func FindNamedBackup(ctx context.Context, storage store.Store, wanted NamedBackup) (*Taken, error) {
 	if wanted.ID == "" {
 		return nil, nil
 	}
@@ -51,31 +52,32 @@ func Recall(ctx context.Context, storage store.Store, wanted Named) (*Taken, err
 		return nil, err
 	}
 	for _, l := range lineages {
-		c, err := ReadCatalog(ctx, store.Within(storage, l.ID))
+		idx, err := ReadIndex(ctx, store.Within(storage, l.ID))
 		if err != nil {
 			return nil, err
 		}
-		for _, n := range c.Points {
-			if i := c.full(n.Full); n.object() == wanted.object() && i >= 0 {
-				return &Taken{Lineage: l, Full: c.Fulls[i], Time: n.Time}, nil
+		for _, n := range idx.Backups {
+			if i := idx.findCopy(n.Full); n.objectName() == wanted.objectName() && i >= 0 {
+				return &Taken{Lineage: l, Full: idx.Fulls[i], Time: n.Time}, nil
 			}
 		}
 	}
 	return nil, nil
 }
 
-// Release removes the owner's named copies whose IDs are not listed as kept, so that retention applies to them again.
-func Release(ctx context.Context, storage store.Store, owner string, kept []string, now time.Time) error {
-	c, err := ReadCatalog(ctx, storage)
+// ReleaseNamedBackups removes the owner's named copies whose IDs are not listed as kept, so that retention applies to
+// them again.
+func ReleaseNamedBackups(ctx context.Context, storage store.Store, owner string, kept []string, now time.Time) error {
+	idx, err := ReadIndex(ctx, storage)
 	if err != nil {
 		return err
 	}
-	for _, n := range c.Points {
-		if n.Owner != owner || slices.Contains(kept, n.ID) || now.Sub(n.Time) < settled {
+	for _, n := range idx.Backups {
+		if n.Owner != owner || slices.Contains(kept, n.ID) || now.Sub(n.Time) < backupGracePeriod {
 			continue
 		}
-		if err := storage.Delete(ctx, n.object()); errors.Is(err, store.ErrKept) {
-			return nil // it stays, and its copy with it
+		if err := storage.Delete(ctx, n.objectName()); errors.Is(err, store.ErrKept) {
+			return nil // the name and its copy both remain
 		} else if err != nil {
 			return err
 		}
@@ -83,34 +85,34 @@ func Release(ctx context.Context, storage store.Store, owner string, kept []stri
 	return nil
 }
 
-// full is the place of a copy among all, by its name; -1 when it is not there.
-func (c Catalog) full(name string) int {
-	return slices.IndexFunc(c.Fulls, func(f Full) bool { return f.Name() == name })
+// findCopy returns the position in Fulls of the copy with this name, or -1.
+func (idx LineageIndex) findCopy(name string) int {
+	return slices.IndexFunc(idx.Fulls, func(f Full) bool { return f.Name() == name })
 }
 
-// named is the path to the newest point with a name.
-func (c Catalog) named(name string) (Path, time.Time, error) {
-	for _, d := range c.Unread {
+// pathToBackup returns the path to the newest backup with this name, and the backup's time.
+func (idx LineageIndex) pathToBackup(name string) (Path, time.Time, error) {
+	for _, d := range idx.Unreadable {
 		if strings.HasPrefix(d.Object, pointDir+name+"/") {
 			return Path{}, time.Time{}, fmt.Errorf("the revision of backup %s is unknown: %w. Specify a revision or a time",
 				name, d)
 		}
 	}
 	var names []string
-	for _, n := range slices.Backward(c.Points) {
+	for _, n := range slices.Backward(idx.Backups) {
 		if n.Name != name {
 			names = append(names, n.Name)
 			continue
 		}
-		if i := c.full(n.Full); i >= 0 {
-			return Path{Full: c.Fulls[i], Revision: n.Revision}, n.Time, nil
+		if i := idx.findCopy(n.Full); i >= 0 {
+			return Path{Full: idx.Fulls[i], Revision: n.Revision}, n.Time, nil
 		}
-		path, err := c.To(n.Revision) // the copy is gone, but the log may lead there
+		path, err := idx.PathTo(n.Revision) // the copy is gone, but the log may lead there
 		return path, n.Time, err
 	}
 	if len(names) == 0 {
 		names = []string{"no other named backups"}
 	}
 	return Path{}, time.Time{}, Refuse(fmt.Errorf("backup %s does not exist; the archive has %s", name,
-		listed(names, ", ")))
+		joinAbridged(names, ", ")))
 }

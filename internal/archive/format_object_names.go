@@ -32,7 +32,9 @@ func (f Full) Name() string {
 	return fmt.Sprintf("%s%016d-%s%s", fullDir, f.Revision, f.Sum, fullSuffix)
 }
 
-func (f Full) description() string { return strings.TrimSuffix(f.Name(), fullSuffix) + describeSuffix }
+func (f Full) descriptionName() string {
+	return strings.TrimSuffix(f.Name(), fullSuffix) + describeSuffix
+}
 
 // parseFull parses the name of a full copy. It returns false for any other name.
 func parseFull(name string) (Full, bool) {

@@ -18,7 +18,7 @@ const (
 	leaseTTLField   = 2
 )
 
-// NewEvent encodes a key as etcd's store does: fields in ascending order, and of a deletion the key alone.
+// NewEvent encodes a key as etcd's store does: fields in ascending order, and only the key for a deletion.
 func NewEvent(e *mvccpb.Event) (Event, error) {
 	deleted, kv := e.GetType() == mvccpb.Event_DELETE, e.GetKv()
 	if deleted {
@@ -33,18 +33,18 @@ func NewEvent(e *mvccpb.Event) (Event, error) {
 
 // keyOf is the key in a record.
 func keyOf(record []byte) []byte {
-	key, _ := field(record, keyField)
+	key, _ := findField(record, keyField)
 	return key
 }
 
 // LeaseOf is the lease in a record; 0 when there is none.
 func LeaseOf(record []byte) int64 {
-	_, lease := field(record, keyLeaseField)
+	_, lease := findField(record, keyLeaseField)
 	return int64(lease)
 }
 
-// field looks up a field without decoding the others, because the value can be large.
-func field(record []byte, wanted protowire.Number) ([]byte, uint64) {
+// findField looks up a field without decoding the others, because the value can be large.
+func findField(record []byte, wanted protowire.Number) ([]byte, uint64) {
 	for len(record) > 0 {
 		number, kind, n := protowire.ConsumeTag(record)
 		if n < 0 {
@@ -67,7 +67,7 @@ func field(record []byte, wanted protowire.Number) ([]byte, uint64) {
 	return nil, 0
 }
 
-// leaseRecord is a lease as etcd stores it, with its whole time before it.
+// leaseRecord encodes a lease as etcd stores it, with its full TTL remaining.
 func leaseRecord(id, seconds int64) []byte {
 	b := protowire.AppendTag(nil, leaseIDField, protowire.VarintType)
 	b = protowire.AppendVarint(b, uint64(id))

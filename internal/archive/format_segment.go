@@ -49,17 +49,16 @@ type Hash struct {
 // Segment is a part of the log: consecutive, complete revisions.
 type Segment = logname.Segment
 
-// A segment is compressed as a whole, behind what is known of its times. Its content is segmentMagic, followed by
-// records. Each record is its kind, the length of what follows, and that. Numbers are variable-length integers as
-// encoding/binary writes them.
+// A segment is a frame with write times, followed by a zstd stream. The stream holds segmentMagic and then records,
+// each with a kind, a payload length and the payload. Numbers are varints, as in encoding/binary.
 const (
 	segmentMagic = "quorate log 1\n"
 
 	// recordLease holds the ID of a lease and its granted TTL in seconds. It precedes the first revision that uses the
 	// lease, and is repeated in each segment. The TTL is 0 if it was not known, and a later record may then have it.
 	recordLease = 'L'
-	// recordRevision has the revision, its time in milliseconds, and of each event a 1 for a deletion or a 0, the length
-	// of the record, and the record.
+	// recordRevision holds the revision, its time in milliseconds, and its events. Each event is a deletion flag (1 or 0),
+	// the length of the record, and the record.
 	recordRevision = 'R'
 	// recordHash has the three fields of Hash.
 	recordHash = 'H'
@@ -75,7 +74,7 @@ type SegmentWriter struct {
 	raw       int // bytes before compression
 	revisions int
 	leases    map[int64]bool
-	// unsure are the revisions whose times are not well known.
+	// unsure are the revisions whose write times are inexact.
 	unsure []Stretch
 }
 
@@ -103,7 +102,7 @@ func (w *SegmentWriter) write(b []byte) error {
 	return nil
 }
 
-func (w *SegmentWriter) record(kind byte, payload []byte) error {
+func (w *SegmentWriter) writeRecord(kind byte, payload []byte) error {
 	head := binary.AppendUvarint([]byte{kind}, uint64(len(payload)))
 	if err := w.write(head); err != nil {
 		return err
@@ -111,19 +110,19 @@ func (w *SegmentWriter) record(kind byte, payload []byte) error {
 	return w.write(payload)
 }
 
-// AddLease names a lease before it is used, once in each segment: a later full copy may not know it.
+// AddLease records a lease before its first use in each segment, because a later full copy may lack it.
 func (w *SegmentWriter) AddLease(id, seconds int64) error {
 	if w.leases[id] {
 		return nil
 	}
-	w.leases[id] = seconds > 0 // one that was not known can be later
-	return w.record(recordLease, binary.AppendVarint(binary.AppendVarint(nil, id), seconds))
+	w.leases[id] = seconds > 0 // an unknown TTL may be recorded later
+	return w.writeRecord(recordLease, binary.AppendVarint(binary.AppendVarint(nil, id), seconds))
 }
 
 // AddHash records the hash of a compaction.
 func (w *SegmentWriter) AddHash(h Hash) error {
 	b := binary.AppendVarint(binary.AppendVarint(nil, h.Revision), h.Compacted)
-	return w.record(recordHash, binary.AppendUvarint(b, uint64(h.Sum)))
+	return w.writeRecord(recordHash, binary.AppendUvarint(b, uint64(h.Sum)))
 }
 
 // AddRevision records a revision, which must follow the previous one.
@@ -139,14 +138,14 @@ func (w *SegmentWriter) AddRevision(r Revision) error {
 		w.segment.First, w.segment.From = r.Number, r.Time
 	}
 	w.segment.Last, w.segment.Until = r.Number, r.Time
-	w.unsure = noted(w.unsure, r)
+	w.unsure = appendIfInexact(w.unsure, r)
 	w.revisions++
-	return w.record(recordRevision, b)
+	return w.writeRecord(recordRevision, b)
 }
 
 // Seal closes the segment. Its content becomes the content of the object.
 func (w *SegmentWriter) Seal() (Segment, []byte, error) {
-	if err := w.record(recordEnd, binary.AppendVarint(nil, int64(w.revisions))); err != nil {
+	if err := w.writeRecord(recordEnd, binary.AppendVarint(nil, int64(w.revisions))); err != nil {
 		return Segment{}, nil, err
 	}
 	if err := w.zip.Close(); err != nil {

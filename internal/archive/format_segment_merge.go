@@ -14,9 +14,10 @@ import (
 // mergedBytes is the size up to which segments are joined.
 const mergedBytes = 16 << 20
 
-// Merge combines the segments that ended before a time into a few large ones, so that listing the archive stays cheap.
-// The small segments are deleted after the large one has been read back. The error is store.ErrKept if they cannot be.
-func Merge(ctx context.Context, storage store.Store, before time.Time) (merged int, err error) {
+// MergeSegments combines the segments that ended before a time into a few large ones, so that listing the archive stays
+// cheap. The small segments are deleted after the large one has been read back. The error is store.ErrKept if they
+// cannot be.
+func MergeSegments(ctx context.Context, storage store.Store, before time.Time) (merged int, err error) {
 	err = AvoidDamaged(ctx, storage, func() error {
 		n, err := mergeAll(ctx, storage, before)
 		merged += n
@@ -26,22 +27,22 @@ func Merge(ctx context.Context, storage store.Store, before time.Time) (merged i
 }
 
 func mergeAll(ctx context.Context, storage store.Store, before time.Time) (merged int, err error) {
-	c, err := ReadCatalog(ctx, storage)
+	idx, err := ReadIndex(ctx, storage)
 	if err == nil {
-		c, err = c.deleteSummaries(ctx, storage) // while that fails, merging would only store everything twice
+		idx, err = idx.deleteSummaries(ctx, storage) // while that fails, merging would only store everything twice
 	}
 	if err != nil {
 		return 0, err
 	}
-	for groups := c.Sound().mergeable(before); len(groups) > 0; groups = groups[1:] {
-		switch err := merge(ctx, storage, groups[0]); {
+	for groups := idx.WithoutDamaged().groupForMerge(before); len(groups) > 0; groups = groups[1:] {
+		switch err := mergeGroup(ctx, storage, groups[0]); {
 		case errors.Is(err, ErrNoKey): // locked segments stay as they are until they expire
-			locked, err := KeyChecks{}.locked(ctx, storage, namesOf(groups[0]))
+			locked, err := KeyChecks{}.findLocked(ctx, storage, namesOf(groups[0]))
 			if err != nil {
 				return merged, err
 			}
 			if len(locked) > 0 {
-				groups = append(groups, Catalog{Segments: groups[0]}.without(locked...).mergeable(before)...)
+				groups = append(groups, LineageIndex{Segments: groups[0]}.withoutObjects(locked...).groupForMerge(before)...)
 			}
 		case err != nil:
 			return merged, err
@@ -52,13 +53,13 @@ func mergeAll(ctx context.Context, storage store.Store, before time.Time) (merge
 	return merged, nil
 }
 
-// mergeable are groups of segments that follow one another.
-func (c Catalog) mergeable(before time.Time) [][]Segment {
+// groupForMerge returns the groups of small, consecutive segments that ended before a time.
+func (idx LineageIndex) groupForMerge(before time.Time) [][]Segment {
 	var groups [][]Segment
 	var group []Segment
 	size := int64(0)
-	for _, s := range c.Segments {
-		follows := len(group) > 0 && c.continues(group[len(group)-1], s)
+	for _, s := range idx.Segments {
+		follows := len(group) > 0 && idx.canMerge(group[len(group)-1], s)
 		if !follows || size+s.Size > mergedBytes {
 			groups, group, size = append(groups, group), nil, 0
 		}
@@ -70,14 +71,14 @@ func (c Catalog) mergeable(before time.Time) [][]Segment {
 	return slices.DeleteFunc(groups, func(g []Segment) bool { return len(g) < 2 })
 }
 
-// continues reports whether two segments can become one. The log is split at each full copy, so that each part expires
+// canMerge reports whether two segments can become one. The log is split at each full copy, so that each part expires
 // with its copy, and where the clock went back, so that the names show that.
-func (c Catalog) continues(s, next Segment) bool {
+func (idx LineageIndex) canMerge(s, next Segment) bool {
 	return s.Last > 0 && next.First == s.Last+1 && !isFuture(s.Until, next.From) &&
-		!slices.ContainsFunc(c.Fulls, func(f Full) bool { return s.First <= f.Revision && f.Revision < next.Last })
+		!slices.ContainsFunc(idx.Fulls, func(f Full) bool { return s.First <= f.Revision && f.Revision < next.Last })
 }
 
-func merge(ctx context.Context, storage store.Store, group []Segment) error {
+func mergeGroup(ctx context.Context, storage store.Store, group []Segment) error {
 	w, err := NewSegmentWriter()
 	if err != nil {
 		return err
@@ -90,7 +91,7 @@ func merge(ctx context.Context, storage store.Store, group []Segment) error {
 		Hash:     func(h Hash) { note(w.AddHash(h)) },
 		Times:    func(unsure []Stretch) { w.unsure = append(w.unsure, unsure...) },
 	}
-	w.content.Grow(int(segmentBytes(group))) // a buffer that grows is copied each time
+	w.content.Grow(int(segmentBytes(group))) // avoids repeated reallocation
 	if err := readSegments(ctx, storage, group, func(int) Visitor { return v }); err != nil {
 		return err
 	}
@@ -117,10 +118,10 @@ func merge(ctx context.Context, storage store.Store, group []Segment) error {
 // now. It passes on none if they have expired or cannot be read.
 func ReadSegmentOrMerged(ctx context.Context, storage store.Store, s Segment, each func(Revision) error) error {
 	wanted := Path{Full: Full{Revision: s.First - 1}, Revision: s.Last}
-	return Catalog{Segments: []Segment{s}}.readAround(ctx, storage, func(c Catalog) error {
-		for _, holder := range c.Segments {
+	return LineageIndex{Segments: []Segment{s}}.readWithFallback(ctx, storage, func(idx LineageIndex) error {
+		for _, holder := range idx.Segments {
 			if holder.First <= s.First && s.Last <= holder.Last {
-				return ReadSegment(ctx, storage, holder, Visitor{Revision: wanted.within(0, each)})
+				return ReadSegment(ctx, storage, holder, Visitor{Revision: wanted.filterSegment(0, each)})
 			}
 		}
 		return nil

@@ -28,7 +28,7 @@ func TestMergeAndExpire_DeletionForbidden(t *testing.T) {
 		storage.memoryStore[s.Name()] = content
 	}
 	for range 2 {
-		if _, err := Merge(t.Context(), storage, day(2)); !errors.Is(err, store.ErrKept) {
+		if _, err := MergeSegments(t.Context(), storage, day(2)); !errors.Is(err, store.ErrKept) {
 			t.Fatal(err)
 		}
 		if err := Summarize(t.Context(), storage); err != nil {
@@ -38,11 +38,11 @@ func TestMergeAndExpire_DeletionForbidden(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	c, err := ReadCatalog(t.Context(), storage)
+	idx, err := ReadIndex(t.Context(), storage)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, last := c.after(1); last != 4 {
+	if _, last := idx.segmentsAfter(1); last != 4 {
 		t.Errorf("the log reaches to revision %d, want 4", last)
 	}
 }
@@ -55,24 +55,24 @@ func TestMerge_ReadersThatListedBefore(t *testing.T) {
 		s, content := sealed(t, []Revision{{Number: int64(n), After: day(n), Time: day(n), Events: []Event{{Record: []byte("x")}}}})
 		storage[s.Name()] = content
 	}
-	c, unread := ReadCatalog(t.Context(), storage)
-	first := storage[c.Segments[0].Name()]
-	if merged, err := Merge(t.Context(), storage, day(9)); merged != 3 {
+	idx, unread := ReadIndex(t.Context(), storage)
+	first := storage[idx.Segments[0].Name()]
+	if merged, err := MergeSegments(t.Context(), storage, day(9)); merged != 3 {
 		t.Fatal(merged, unread, err)
 	}
-	storage[c.Segments[0].Name()] = first // the readers lose the race halfway
-	h := history{Lineage: Lineage{ID: "l"}, Catalog: c, storage: storage}
-	if p, err := h.at(t.Context(), day(3).Add(time.Hour)); err != nil || p.Path.Revision != 3 {
+	storage[idx.Segments[0].Name()] = first // the readers lose the race halfway
+	l := indexedLineage{Lineage: Lineage{ID: "l"}, LineageIndex: idx, storage: storage}
+	if p, err := l.findPointAt(t.Context(), day(3).Add(time.Hour)); err != nil || p.Path.Revision != 3 {
 		t.Errorf("a restore by time finds %v, %v", p, err)
 	}
 	var read []int64
 	note := func(r Revision) error { read = append(read, r.Number); return nil }
-	a := answer{Request: query.Request{Lineage: "l", Span: query.Span{First: 2, Last: 4}}, all: []history{h}, to: query.NewWriter(io.Discard)}
+	a := answer{Request: query.Request{Lineage: "l", Span: query.Span{First: 2, Last: 4}}, all: []indexedLineage{l}, to: query.NewWriter(io.Discard)}
 	if err := a.readLog(t.Context(), func(r Revision, _ []Stretch) error { return note(r) }); err != nil || !slices.Equal(read, []int64{2, 3, 4}) {
 		t.Errorf("undo reads the revisions %v, %v", read, err)
 	}
 	read = nil
-	if err := ReadSegmentOrMerged(t.Context(), storage, c.Segments[2], note); err != nil || !slices.Equal(read, []int64{4}) {
+	if err := ReadSegmentOrMerged(t.Context(), storage, idx.Segments[2], note); err != nil || !slices.Equal(read, []int64{4}) {
 		t.Errorf("the archiver reads %v, %v from its last segment", read, err)
 	}
 }
@@ -80,8 +80,8 @@ func TestMerge_ReadersThatListedBefore(t *testing.T) {
 // With autoCompaction, each copy is built at the last compaction, which lies in a segment that was just merged.
 func TestMerge_SegmentWithACopyStopsGrowing(t *testing.T) {
 	t.Parallel()
-	c := Catalog{Fulls: []Full{{Revision: 22}}, Segments: []Segment{{First: 2, Last: 23}, {First: 24, Last: 24}, {First: 25, Last: 25}}}
-	if groups := c.mergeable(day(9)); len(groups) != 1 || groups[0][0].First != 24 {
+	idx := LineageIndex{Fulls: []Full{{Revision: 22}}, Segments: []Segment{{First: 2, Last: 23}, {First: 24, Last: 24}, {First: 25, Last: 25}}}
+	if groups := idx.groupForMerge(day(9)); len(groups) != 1 || groups[0][0].First != 24 {
 		t.Errorf("got the groups %v, so yesterday's values would never expire", groups)
 	}
 }
@@ -89,11 +89,11 @@ func TestMerge_SegmentWithACopyStopsGrowing(t *testing.T) {
 // A segment that spans copies would keep its oldest values until its newest ones expire.
 func TestMergeable_EndsAtEachCopy(t *testing.T) {
 	t.Parallel()
-	c := Catalog{
+	idx := LineageIndex{
 		Fulls:    []Full{{Revision: 1}, {Revision: 5}},
 		Segments: []Segment{{First: 2, Last: 3}, {First: 4, Last: 5}, {First: 6, Last: 7}, {First: 8, Last: 9}},
 	}
-	if got := c.mergeable(day(1)); len(got) != 2 || !slices.Equal(got[0], c.Segments[:2]) {
+	if got := idx.groupForMerge(day(1)); len(got) != 2 || !slices.Equal(got[0], idx.Segments[:2]) {
 		t.Errorf("the groups are %v, want one after each copy", got)
 	}
 }
@@ -116,14 +116,14 @@ func TestMerge_KeepsLeasesAndHashes(t *testing.T) {
 		}
 		storage[s.Name()] = content
 	}
-	_, errMerge := Merge(t.Context(), storage, day(2))
-	c, err := ReadCatalog(t.Context(), storage)
-	if err := errors.Join(errMerge, err); err != nil || len(c.Segments) != 1 {
-		t.Fatalf("the segments are %v (%v), want one", c.Segments, err)
+	_, errMerge := MergeSegments(t.Context(), storage, day(2))
+	idx, err := ReadIndex(t.Context(), storage)
+	if err := errors.Join(errMerge, err); err != nil || len(idx.Segments) != 1 {
+		t.Fatalf("the segments are %v (%v), want one", idx.Segments, err)
 	}
 	var got []Hash
 	ttls := map[int64]int64{}
-	err = ReadSegment(t.Context(), storage, c.Segments[0], Visitor{
+	err = ReadSegment(t.Context(), storage, idx.Segments[0], Visitor{
 		Lease: func(id, seconds int64) { ttls[id] = seconds }, Hash: func(h Hash) { got = append(got, h) },
 	})
 	if err != nil || ttls[7] != 3600 || !slices.Equal(got, hashes) {

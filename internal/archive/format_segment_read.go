@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
-// maxSegment bounds what is read into memory of an object that claims to be a segment. Segments end long before.
+// maxSegment limits the memory used to read a segment. Real segments are much smaller.
 const maxSegment = 1 << 30
 
 // Visitor receives the contents of a segment in order. Records that it has no function for are skipped.
@@ -26,24 +26,24 @@ type Visitor struct {
 	End      func() error
 }
 
-// ReadSegment checks a segment's sum, then hands its content over. Nothing of a segment that is not what its name says
-// reaches the visitor, except what comes before the place where that shows.
+// ReadSegment verifies a segment's checksum, and passes its records to the visitor. If the records contradict the
+// segment's name, the visitor receives only those before the mismatch.
 func ReadSegment(ctx context.Context, storage store.Store, s Segment, v Visitor) error {
 	return readSegments(ctx, storage, []Segment{s}, func(int) Visitor { return v })
 }
 
-// fetchSegment brings a segment into memory, and checks its sum.
+// fetchSegment downloads a segment into memory, and verifies its checksum.
 func fetchSegment(ctx context.Context, storage store.Store, s Segment) ([]byte, error) {
 	name := s.Name()
 	object, err := openObject(ctx, storage, name)
 	if err != nil {
-		return nil, damaged(name, err)
+		return nil, classifyDamage(name, err)
 	}
 	var b bytes.Buffer
-	b.Grow(int(min(s.Size, maxSegment)) + bytes.MinRead) // a buffer that grows is copied each time
+	b.Grow(int(min(s.Size, maxSegment)) + bytes.MinRead) // avoids repeated reallocation
 	_, err = b.ReadFrom(io.LimitReader(object, maxSegment))
 	if err = errors.Join(err, object.Close()); err != nil {
-		return nil, damaged(name, fmt.Errorf("read %s: %w", name, err))
+		return nil, classifyDamage(name, fmt.Errorf("read %s: %w", name, err))
 	}
 	if sum := sumOf(b.Bytes()); sum != s.Sum {
 		return nil, &Damaged{Object: name, Err: fmt.Errorf("%w: its checksum is %s", store.ErrUnreadable, sum)}
@@ -84,7 +84,7 @@ func decodeSegment(zip *zstd.Decoder, content []byte, s Segment, v Visitor) erro
 		return errors.New("it is not a segment, or a newer release wrote it")
 	}
 	for !d.ended {
-		if err := d.record(); err != nil {
+		if err := d.decodeRecord(); err != nil {
 			return err
 		}
 	}
@@ -102,7 +102,7 @@ type segmentDecoder struct {
 	ended     bool
 }
 
-func (d *segmentDecoder) record() error {
+func (d *segmentDecoder) decodeRecord() error {
 	kind, err := d.in.ReadByte()
 	if err != nil {
 		return fmt.Errorf("it is truncated: %w", err)
@@ -118,20 +118,20 @@ func (d *segmentDecoder) record() error {
 	f := fields{rest: b}
 	switch kind {
 	case recordLease:
-		id, seconds := f.number(), f.number()
+		id, seconds := f.readVarint(), f.readVarint()
 		if d.visitor.Lease != nil && f.err == nil {
 			d.visitor.Lease(id, seconds)
 		}
 	case recordHash:
-		h := Hash{Revision: f.number(), Compacted: f.number(), Sum: uint32(f.length())}
+		h := Hash{Revision: f.readVarint(), Compacted: f.readVarint(), Sum: uint32(f.readUvarint())}
 		if d.visitor.Hash != nil && f.err == nil {
 			d.visitor.Hash(h)
 		}
 	case recordRevision:
-		return d.revision(&f)
+		return d.decodeRevision(&f)
 	case recordEnd:
 		d.ended = true
-		if n := f.number(); n != d.revisions || d.revisions != d.segment.Last-d.segment.First+1 {
+		if n := f.readVarint(); n != d.revisions || d.revisions != d.segment.Last-d.segment.First+1 {
 			return fmt.Errorf("it has %d revisions, but its end marker says %d and its name says %d", d.revisions, n,
 				d.segment.Last-d.segment.First+1)
 		}
@@ -141,7 +141,8 @@ func (d *segmentDecoder) record() error {
 	return f.err
 }
 
-// readBytes reads so many bytes. A buffer for many grows with what is there, not with what a damaged length says.
+// readBytes reads exactly length bytes. A large buffer grows as data arrives, so that a corrupt length cannot cause a
+// huge allocation.
 func readBytes(from io.Reader, length int64) ([]byte, error) {
 	if length <= 1<<16 {
 		b := make([]byte, length)
@@ -153,10 +154,10 @@ func readBytes(from io.Reader, length int64) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-func (d *segmentDecoder) revision(f *fields) error {
-	r := Revision{Number: f.number(), Time: f.time()}
+func (d *segmentDecoder) decodeRevision(f *fields) error {
+	r := Revision{Number: f.readVarint(), Time: f.readTime()}
 	for len(f.rest) > 0 && f.err == nil {
-		r.Events = append(r.Events, f.event())
+		r.Events = append(r.Events, f.readEvent())
 	}
 	if want := d.segment.First + d.revisions; f.err == nil && r.Number != want {
 		return fmt.Errorf("found revision %d, expected revision %d", r.Number, want)

@@ -121,8 +121,8 @@ func TestReadSegment_WrongDespiteChecksum(t *testing.T) {
 	for want, change := range map[string]func(*SegmentWriter) error{
 		"expected revision 4":       func(w *SegmentWriter) error { w.segment.First, w.segment.Last = 4, 4; return nil },
 		"its name says 2":           func(w *SegmentWriter) error { w.segment.Last++; return nil },
-		"a newer release wrote it":  func(w *SegmentWriter) error { return w.record('?', nil) },
-		"data after its end marker": func(w *SegmentWriter) error { return w.record(recordEnd, binary.AppendVarint(nil, 1)) },
+		"a newer release wrote it":  func(w *SegmentWriter) error { return w.writeRecord('?', nil) },
+		"data after its end marker": func(w *SegmentWriter) error { return w.writeRecord(recordEnd, binary.AppendVarint(nil, 1)) },
 	} {
 		w, err := NewSegmentWriter()
 		if err != nil {

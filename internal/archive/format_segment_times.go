@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// sure is how well the time is known at which a revision was written. What is less exact is noted.
-const sure = 2 * time.Second
+// timePrecision is the uncertainty up to which a write time counts as exact. Beyond it, a Stretch is recorded.
+const timePrecision = 2 * time.Second
 
 // Stretch is a range of revisions whose exact times are unknown.
 type Stretch struct {
@@ -20,8 +20,8 @@ type Stretch struct {
 	Came bool `json:",omitempty"`
 }
 
-// A segment begins with what is known of its times, in a frame that zstd passes over when it unpacks: former releases
-// read such a segment, too. They write none, so that their segments are known by that.
+// A segment begins with its inexact stretches, in a skippable zstd frame, so earlier releases can still read it. A
+// segment without this frame was written by an earlier release.
 const (
 	timesMagic = 0x184D2A51
 	frameHead  = 8
@@ -37,7 +37,7 @@ func timesFrame(unsure []Stretch) ([]byte, error) {
 	return append(head, content...), nil
 }
 
-// timesOf reads what is known of a segment's times.
+// timesOf returns the stretches of a segment whose write times are inexact.
 func timesOf(content []byte, s Segment) ([]Stretch, error) {
 	former := []Stretch{{Revisions: Revisions{First: s.First, Last: s.Last}, Came: true}}
 	if len(content) < frameHead || binary.LittleEndian.Uint32(content) != timesMagic {
@@ -54,10 +54,10 @@ func timesOf(content []byte, s Segment) ([]Stretch, error) {
 	return unsure, nil
 }
 
-// noted adds a revision to the stretches, unless its time is well known. Those that follow one another with the same
-// beginning are one stretch.
-func noted(unsure []Stretch, r Revision) []Stretch {
-	if r.After.IsZero() || r.Time.Sub(r.After) <= sure {
+// appendIfInexact adds a revision to the stretches, unless its write time is exact. Consecutive revisions with the same
+// lower bound share a stretch.
+func appendIfInexact(unsure []Stretch, r Revision) []Stretch {
+	if r.After.IsZero() || r.Time.Sub(r.After) <= timePrecision {
 		return unsure
 	}
 	if n := len(unsure) - 1; n >= 0 && unsure[n].Last == r.Number-1 && unsure[n].After.Equal(r.After) {

@@ -15,13 +15,13 @@ type Span struct {
 }
 
 // Spans returns the ranges that can be restored, in order.
-func (c Catalog) Spans() []Span {
+func (idx LineageIndex) Spans() []Span {
 	var spans []Span
-	for _, f := range c.Fulls {
+	for _, f := range idx.Fulls {
 		if n := len(spans); n > 0 && f.Revision <= spans[n-1].Last {
 			continue
 		}
-		chain, last := c.after(f.Revision)
+		chain, last := idx.segmentsAfter(f.Revision)
 		span := Span{First: f.Revision, Last: last, From: f.Taken, Until: f.Taken}
 		if n := len(chain); n > 0 {
 			span.Until = chain[n-1].Until
@@ -29,16 +29,16 @@ func (c Catalog) Spans() []Span {
 				span.From = chain[0].From
 			}
 		}
-		if c.HeadRevision == last && c.Head.After(span.Until) {
-			span.Until = c.Head
+		if idx.HeadRevision == last && idx.Head.After(span.Until) {
+			span.Until = idx.Head
 		}
 		spans = append(spans, span)
 	}
 	return spans
 }
 
-// holes lie between the spans, and after the last one when more was stored than can be restored.
-func (c Catalog) holes(spans []Span) []report.Hole {
+// findHoles returns the gaps between the spans, and after the last one when more was stored than can be restored.
+func (idx LineageIndex) findHoles(spans []Span) []report.Hole {
 	var holes []report.Hole
 	var before Span
 	for i, s := range spans {
@@ -48,29 +48,30 @@ func (c Catalog) holes(spans []Span) []report.Hole {
 		}
 		before = s
 	}
-	if newest, at := c.newest(); newest > before.Last {
+	if newest, at := idx.newestState(); newest > before.Last {
 		from := before.Until
-		if len(spans) == 0 && len(c.Segments) > 0 {
-			from = c.Segments[0].From
+		if len(spans) == 0 && len(idx.Segments) > 0 {
+			from = idx.Segments[0].From
 		}
 		holes = append(holes, report.Hole{From: from, To: at, First: before.Last + 1, Last: newest, Open: true})
-	} else if source := c.sourceAt(newest); len(spans) > 0 && !c.restores(newest) { // its users are lost
+	} else if source := idx.sourceAt(newest); len(spans) > 0 && !idx.canRestore(newest) { // its users are lost
 		holes = append(holes, report.Hole{From: source.Taken, To: at, First: source.Revision, Last: newest, Open: true})
 	}
 	return holes
 }
 
-// lost returns the revisions that are in no segment although the log continues after them, from the first span on.
-func (c Catalog) lost(spans []Span) []report.Hole {
-	newest, at := c.newest()
+// findLostRevisions returns the revisions that are in no segment although the log continues after them, from the first
+// span on.
+func (idx LineageIndex) findLostRevisions(spans []Span) []report.Hole {
+	newest, at := idx.newestState()
 	last := Segment{Last: newest}
 	if len(spans) > 0 {
 		last = Segment{Last: spans[0].First, Until: spans[0].From}
-	} else if len(c.Segments) > 0 {
-		last = c.Segments[0]
+	} else if len(idx.Segments) > 0 {
+		last = idx.Segments[0]
 	}
 	var lost []report.Hole
-	for _, s := range append(slices.Clone(c.Segments), Segment{First: newest + 1, Last: newest + 1, From: at}) {
+	for _, s := range append(slices.Clone(idx.Segments), Segment{First: newest + 1, Last: newest + 1, From: at}) {
 		if s.First > last.Last+1 {
 			lost = append(lost, report.Hole{From: last.Until, To: s.From, First: last.Last + 1, Last: s.First - 1})
 		}

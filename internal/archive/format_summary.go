@@ -42,12 +42,12 @@ func openObject(ctx context.Context, storage store.Store, name string) (io.ReadC
 
 // Summarize records that the store denies deletes, and summarizes what the newest state does not need.
 func Summarize(ctx context.Context, storage store.Store) error {
-	c, err := ReadCatalog(ctx, storage)
+	idx, err := ReadIndex(ctx, storage)
 	if err != nil {
 		return err
 	}
-	names := append([]string{deniedName}, c.headSummaries()...)
-	for _, s := range c.Sound().summaries() {
+	names := append([]string{deniedName}, idx.headSummaries()...)
+	for _, s := range idx.WithoutDamaged().segmentSummaries() {
 		names = append(names, deniedDir+s.Name())
 	}
 	for _, name := range names {
@@ -58,30 +58,30 @@ func Summarize(ctx context.Context, storage store.Store) error {
 	return nil
 }
 
-// deleteSummaries undoes Summarize if the store accepts deletes again, and returns the catalog with the real objects.
-func (c Catalog) deleteSummaries(ctx context.Context, storage store.Store) (Catalog, error) {
-	if !c.deniesDeletes {
-		return c, nil
+// deleteSummaries undoes Summarize if the store accepts deletes again, and returns the index with the real objects.
+func (idx LineageIndex) deleteSummaries(ctx context.Context, storage store.Store) (LineageIndex, error) {
+	if !idx.deniesDeletes {
+		return idx, nil
 	}
-	for _, name := range slices.Concat(namesOf(c.Segments), c.heads) {
+	for _, name := range slices.Concat(namesOf(idx.Segments), idx.heads) {
 		if !isSummary(name) {
 			continue
 		}
 		if err := storage.Delete(ctx, deniedDir+name); err != nil {
-			return c, err
+			return idx, err
 		}
 	}
 	if err := storage.Delete(ctx, deniedName); err != nil {
-		return c, err
+		return idx, err
 	}
-	return ReadCatalog(ctx, storage)
+	return ReadIndex(ctx, storage)
 }
 
 // headSummaries returns an object name for each run of heads that retention would delete.
-func (c Catalog) headSummaries() (names []string) {
-	c.heads = slices.DeleteFunc(slices.Clone(c.heads), isSummary)
-	outdated, from := sets.New(c.outdatedMarks(0)...), ""
-	for _, head := range c.heads {
+func (idx LineageIndex) headSummaries() (names []string) {
+	idx.heads = slices.DeleteFunc(slices.Clone(idx.heads), isSummary)
+	outdated, from := sets.New(idx.outdatedMarks(0)...), ""
+	for _, head := range idx.heads {
 		if outdated.Has(head) {
 			from = cmp.Or(from, head)
 		} else if from != "" {
@@ -91,14 +91,14 @@ func (c Catalog) headSummaries() (names []string) {
 	return names
 }
 
-// summaries returns one for each unbroken run of segments before the newest copy. The last segment stays in the
-// listing, because an archiver resumes with it.
-func (c Catalog) summaries() (all []Segment) {
-	base, _ := c.Base()
-	segments := slices.DeleteFunc(slices.Clone(c.Segments), func(s Segment) bool { return isSummary(s.Name()) })
+// segmentSummaries returns a summary for each unbroken run of segments before the newest copy. The last segment stays
+// in the listing, because an archiver resumes with it.
+func (idx LineageIndex) segmentSummaries() (all []Segment) {
+	base, _ := idx.BaseCopy()
+	segments := slices.DeleteFunc(slices.Clone(idx.Segments), func(s Segment) bool { return isSummary(s.Name()) })
 	var run Segment
 	for i, s := range segments {
-		if s.First > run.Last && (!c.continues(run, s) || i == len(segments)-1) {
+		if s.First > run.Last && (!idx.canMerge(run, s) || i == len(segments)-1) {
 			if run.Sum = fmt.Sprint(summarySum, run.Size); run.Last > 0 && run.Last <= base.Revision {
 				all = append(all, run)
 			}
@@ -112,18 +112,18 @@ func (c Catalog) summaries() (all []Segment) {
 }
 
 // addDenied notes an object in deniedDir.
-func (c *Catalog) addDenied(name string) {
-	c.deniesDeletes = c.deniesDeletes || name == deniedName
+func (idx *LineageIndex) addDenied(name string) {
+	idx.deniesDeletes = idx.deniesDeletes || name == deniedName
 	name = strings.TrimPrefix(name, deniedDir)
 	if s, ok := logname.ParseSegment(name); ok {
 		s.Size, _ = strconv.ParseInt(strings.TrimPrefix(s.Sum, summarySum), 10, 64) // it is only reported
-		c.Segments, c.Bytes = append(c.Segments, s), c.Bytes+s.Size
+		idx.Segments, idx.Bytes = append(idx.Segments, s), idx.Bytes+s.Size
 	} else if isSummary(name) {
-		c.heads = append(c.heads, name)
+		idx.heads = append(idx.heads, name)
 	}
 }
 
-// nameRange has the names from one up to another, which is excluded.
+// nameRange is a half-open range of object names.
 type nameRange struct{ from, to string }
 
 func summarizedBy(lineage, summary string) nameRange {
@@ -135,7 +135,8 @@ func summarizedBy(lineage, summary string) nameRange {
 	return nameRange{lineage + from, lineage + logname.HeadDir + to}
 }
 
-// skipSummarized is for one listing of a lineage or a folder. It ignores the summaries that are avoided or marked.
+// skipSummarized returns a filter that skips summarized objects, valid for one listing of a lineage or a folder. It
+// ignores the summaries that are avoided or marked.
 func skipSummarized(avoided ...string) store.Skip {
 	var ranges []nameRange
 	return func(name string) string {

@@ -14,7 +14,7 @@ import (
 )
 
 // summarized has copies of the revisions 1, 3 and 6, and a segment and a head for each revision from 2 to 7 except 5.
-func summarized(t *testing.T) (storage memoryStore, before Catalog) {
+func summarized(t *testing.T) (storage memoryStore, before LineageIndex) {
 	storage = memoryStore{}
 	for _, n := range []int64{1, 3, 6} {
 		storage[Full{Revision: n, Sum: "a"}.Name()] = []byte("x")
@@ -23,7 +23,7 @@ func summarized(t *testing.T) (storage memoryStore, before Catalog) {
 		s, content := sealed(t, []Revision{{Number: int64(n), Time: day(n), Events: []Event{{Record: []byte("x")}}}})
 		storage[s.Name()], storage[logname.Mark(logname.HeadDir, s.Last, day(n))] = content, nil
 	}
-	before, err := ReadCatalog(t.Context(), storage)
+	before, err := ReadIndex(t.Context(), storage)
 	if err = errors.Join(err, Summarize(t.Context(), storage), Summarize(t.Context(), storage)); err != nil {
 		t.Fatal(err)
 	}
@@ -47,16 +47,16 @@ func TestSummarize_Format(t *testing.T) {
 func TestSummarize_HidesNothing(t *testing.T) {
 	t.Parallel()
 	storage, before := summarized(t)
-	c, err := ReadCatalog(t.Context(), storage)
-	if err != nil || len(c.Segments) != 4 || len(c.heads) != 4 || !slices.Equal(c.Spans(), before.Spans()) {
-		t.Fatalf("the catalog is %+v (%v), want fewer names and the spans %v", c, err, before.Spans())
+	idx, err := ReadIndex(t.Context(), storage)
+	if err != nil || len(idx.Segments) != 4 || len(idx.heads) != 4 || !slices.Equal(idx.Spans(), before.Spans()) {
+		t.Fatalf("the index is %+v (%v), want fewer names and the spans %v", idx, err, before.Spans())
 	}
-	if p, err := (history{Catalog: c, storage: storage}).at(t.Context(), day(2).Add(time.Hour)); err != nil || p.Path.Revision != 2 {
+	if p, err := (indexedLineage{LineageIndex: idx, storage: storage}).findPointAt(t.Context(), day(2).Add(time.Hour)); err != nil || p.Path.Revision != 2 {
 		t.Errorf("a restore by time finds %v, %v", p, err)
 	}
 	err = AvoidDamaged(t.Context(), storage, func() error {
-		c, err := ReadCatalog(t.Context(), storage)
-		chain, last := c.Sound().after(1)
+		idx, err := ReadIndex(t.Context(), storage)
+		chain, last := idx.WithoutDamaged().segmentsAfter(1)
 		if last != 4 {
 			t.Errorf("a restore test finds the log only up to revision %d", last)
 		}
@@ -70,7 +70,7 @@ func TestSummarize_HidesNothing(t *testing.T) {
 func TestMerge_DeletesSummariesOnceItCan(t *testing.T) {
 	t.Parallel()
 	storage, _ := summarized(t)
-	if merged, err := Merge(t.Context(), storage, day(9)); err != nil || merged != 2 {
+	if merged, err := MergeSegments(t.Context(), storage, day(9)); err != nil || merged != 2 {
 		t.Errorf("merged %d segments (%v), want the two behind the first summary", merged, err)
 	}
 	for name := range storage {

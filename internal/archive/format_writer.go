@@ -14,7 +14,7 @@ import (
 const (
 	// HeadInterval is how often the archiver records in the store that nothing has changed.
 	HeadInterval = time.Minute
-	// ClockStep is how far the clock can go back without a trace: nodes differ by that, and are corrected by it.
+	// ClockStep is the tolerated clock difference. Skew between nodes and its corrections are expected to be smaller.
 	ClockStep = time.Minute
 )
 
@@ -27,7 +27,7 @@ type writer struct {
 
 // MarkRunning records in a lineage that an archiver has started, which closes a segment at the given interval.
 func MarkRunning(ctx context.Context, storage store.Store, interval time.Duration) error {
-	return markWriter(ctx, storage, silence(interval))
+	return markWriter(ctx, storage, maxSilence(interval))
 }
 
 // MarkStopped records in a lineage that its archiver has shut down.
@@ -36,7 +36,7 @@ func MarkStopped(ctx context.Context, storage store.Store) error { return markWr
 func markWriter(ctx context.Context, storage store.Store, silence time.Duration) error {
 	// Names have milliseconds. Rounding up keeps the mark after everything that was recorded before it.
 	w := writer{At: clock.Now(ctx).Add(time.Millisecond), Silence: silence}
-	return storage.Create(ctx, w.name(), strings.NewReader("writer\n"))
+	return storage.Create(ctx, w.objectName(), strings.NewReader("writer\n"))
 }
 
 // MarkComplete records in a lineage that a revision was the newest until a time.
@@ -49,7 +49,7 @@ func MarkSnapshot(ctx context.Context, storage store.Store, revision int64, at t
 	return storage.Create(ctx, logname.Mark(momentDir, revision, at), strings.NewReader("complete\n"))
 }
 
-func (w writer) name() string {
+func (w writer) objectName() string {
 	return fmt.Sprintf("%s%013d-%d", writerDir, w.At.UnixMilli(), int64(w.Silence/time.Second))
 }
 
@@ -57,34 +57,36 @@ func parseWriter(name string) (writer, bool) {
 	var ms, seconds int64
 	n, err := fmt.Sscanf(strings.TrimPrefix(name, writerDir), "%d-%d", &ms, &seconds)
 	w := writer{At: time.UnixMilli(ms).UTC(), Silence: time.Duration(seconds) * time.Second}
-	return w, err == nil && n == 2 && w.name() == name
+	return w, err == nil && n == 2 && w.objectName() == name
 }
 
-// silence returns the longest time between two uploads of a healthy archiver: a write just before the next head is due
-// stays in its segment for the whole interval. The rest allows for the upload and for clock skew.
-func silence(interval time.Duration) time.Duration { return HeadInterval + interval + 10*time.Second }
+// maxSilence returns the longest time between two uploads of a healthy archiver: a write just before the next head is
+// due stays in its segment for the whole interval. The rest allows for the upload and for clock skew.
+func maxSilence(interval time.Duration) time.Duration {
+	return HeadInterval + interval + 10*time.Second
+}
 
 // activeUntil returns the time until which the lineage's archiver counts as running, unless it stores more.
-func (c Catalog) activeUntil() time.Time {
-	last := c.lastWritten()
-	if n := len(c.writers); n > 0 && !c.writers[n-1].At.Before(last) {
-		last = c.writers[n-1].At
-		if c.writers[n-1].Silence == 0 {
+func (idx LineageIndex) activeUntil() time.Time {
+	last := idx.lastWritten()
+	if n := len(idx.writers); n > 0 && !idx.writers[n-1].At.Before(last) {
+		last = idx.writers[n-1].At
+		if idx.writers[n-1].Silence == 0 {
 			return time.Time{}
 		}
 	}
-	if n := len(c.Moments); n > 0 && !c.Moments[n-1].Time.Before(last.Truncate(time.Millisecond)) {
+	if n := len(idx.Moments); n > 0 && !idx.Moments[n-1].Time.Before(last.Truncate(time.Millisecond)) {
 		return time.Time{} // no archiver runs between scheduled snapshots
 	}
-	return last.Add(c.longestSilence())
+	return last.Add(idx.longestSilence())
 }
 
-func (c Catalog) longestSilence() time.Duration {
-	if n := len(c.writers); n > 0 && c.writers[n-1].Silence > 0 {
-		return c.writers[n-1].Silence
+func (idx LineageIndex) longestSilence() time.Duration {
+	if n := len(idx.writers); n > 0 && idx.writers[n-1].Silence > 0 {
+		return idx.writers[n-1].Silence
 	}
 	const defaultInterval = 10 * time.Second // earlier releases leave no mark
-	return silence(defaultInterval)
+	return maxSilence(defaultInterval)
 }
 
 // supersedesName names the record that an administrator declared a lineage superseded, as it was last written then.
@@ -92,17 +94,17 @@ func supersedesName(lineage string, written time.Time) string {
 	return fmt.Sprintf("%s%s/%013d", supersedesDir, lineage, written.UnixMilli())
 }
 
-// noteSupersedes reads such a name. Other names are ignored.
-func (c *Catalog) noteSupersedes(name string) {
+// noteSupersedes parses a name built by supersedesName. Other names are ignored.
+func (idx *LineageIndex) noteSupersedes(name string) {
 	var ms int64
 	lineage, at, _ := strings.Cut(strings.TrimPrefix(name, supersedesDir), "/")
 	_, err := fmt.Sscanf(at, "%d", &ms)
 	written := time.UnixMilli(ms).UTC()
-	if err != nil || supersedesName(lineage, written) != name || written.Before(c.supersedes[lineage]) {
+	if err != nil || supersedesName(lineage, written) != name || written.Before(idx.supersedes[lineage]) {
 		return
 	}
-	if c.supersedes == nil {
-		c.supersedes = map[string]time.Time{}
+	if idx.supersedes == nil {
+		idx.supersedes = map[string]time.Time{}
 	}
-	c.supersedes[lineage] = written
+	idx.supersedes[lineage] = written
 }

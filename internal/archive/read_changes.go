@@ -11,35 +11,36 @@ import (
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
-// log describes the log of a history, from the names of its objects.
-func (a answer) log() error {
-	h, err := a.selected()
+// sendLog describes the log of a lineage, from the names of its objects.
+func (a answer) sendLog() error {
+	l, err := a.selectLineage()
 	if err != nil {
 		return err
 	}
-	others := slices.DeleteFunc(slices.Clone(a.all), func(other history) bool { return other.ID == h.ID })
+	others := slices.DeleteFunc(slices.Clone(a.all), func(other indexedLineage) bool { return other.ID == l.ID })
 	return a.to.Send(query.Message{Log: &query.Log{
-		History: a.identify(h), Spans: h.Sound().logged(), From: h.writtenBefore(a.Time) + 1, Others: labels(others, a.all),
+		History: a.identifyLineage(l), Spans: l.WithoutDamaged().loggedSpans(), From: l.writtenBefore(a.Time) + 1,
+		Others: describeLineages(others, a.all),
 	}})
 }
 
-// logged returns the revisions that are in a segment.
-func (c Catalog) logged() []query.Span {
+// loggedSpans returns the revisions that are in a segment.
+func (idx LineageIndex) loggedSpans() []query.Span {
 	var spans []query.Span
-	for _, s := range c.Segments {
+	for _, s := range idx.Segments {
 		spans = append(spans, query.Span{First: s.First, Last: s.Last})
 	}
 	return query.Merge(spans)
 }
 
 // writtenBefore returns the last revision that the names of objects show to be older than a time, or 0.
-func (c Catalog) writtenBefore(t time.Time) (revision int64) {
-	for _, s := range c.Segments {
+func (idx LineageIndex) writtenBefore(t time.Time) (revision int64) {
+	for _, s := range idx.Segments {
 		if s.Until.Before(t) {
 			revision = max(revision, s.Last)
 		}
 	}
-	for _, f := range c.Fulls {
+	for _, f := range idx.Fulls {
 		if !f.Taken.IsZero() && f.Taken.Before(t) {
 			revision = max(revision, f.Revision)
 		}
@@ -49,12 +50,12 @@ func (c Catalog) writtenBefore(t time.Time) (revision int64) {
 
 // readLog passes on each revision of the span, with the stretches whose times are not exact.
 func (a answer) readLog(ctx context.Context, send func(r Revision, unsure []Stretch) error) error {
-	h, err := a.selected()
+	l, err := a.selectLineage()
 	if err != nil {
 		return err
 	}
-	return h.readAround(ctx, h.storage, func(c Catalog) error {
-		return a.readSpan(ctx, h.storage, c.Sound(), func(r Revision, unsure []Stretch) error {
+	return l.readWithFallback(ctx, l.storage, func(idx LineageIndex) error {
+		return a.readSpan(ctx, l.storage, idx.WithoutDamaged(), func(r Revision, unsure []Stretch) error {
 			a.Span.First = r.Number + 1 // another attempt sends nothing twice
 			return send(r, unsure)
 		})
@@ -62,9 +63,9 @@ func (a answer) readLog(ctx context.Context, send func(r Revision, unsure []Stre
 }
 
 func (a answer) readSpan(
-	ctx context.Context, storage store.Store, c Catalog, send func(Revision, []Stretch) error,
+	ctx context.Context, storage store.Store, idx LineageIndex, send func(Revision, []Stretch) error,
 ) error {
-	chain, last := c.after(a.Span.First - 1)
+	chain, last := idx.segmentsAfter(a.Span.First - 1)
 	if last < a.Span.Last {
 		return &Unavailable{What: "the log", Why: report.Missing(last+1, last+1), othersUnknown: true}
 	}
@@ -72,18 +73,19 @@ func (a answer) readSpan(
 		Full: Full{Revision: a.Span.First - 1}, Revision: a.Span.Last,
 		Segments: slices.DeleteFunc(chain, func(s Segment) bool { return s.First > a.Span.Last }),
 	}
-	return readSegments(ctx, meter(storage, segmentBytes(path.Segments), a.to), path.Segments, func(i int) Visitor {
+	storage = trackProgress(storage, segmentBytes(path.Segments), a.to)
+	return readSegments(ctx, storage, path.Segments, func(i int) Visitor {
 		var unsure []Stretch
 		return Visitor{
 			Times:    func(stretches []Stretch) { unsure = stretches },
-			Revision: path.within(i, func(r Revision) error { return send(r, unsure) }),
+			Revision: path.filterSegment(i, func(r Revision) error { return send(r, unsure) }),
 		}
 	})
 }
 
 func writeOf(r Revision, e Event) query.Key {
-	value, _ := field(e.Record, keyValueField)
-	_, version := field(e.Record, keyVersionField)
+	value, _ := findField(e.Record, keyValueField)
+	_, version := findField(e.Record, keyVersionField)
 	return query.Key{
 		Key: keyOf(e.Record), Value: value, Lease: LeaseOf(e.Record), ModRevision: r.Number, Version: int64(version),
 	}

@@ -22,7 +22,7 @@ type metered struct {
 	reported time.Time
 }
 
-func meter(storage store.Store, total int64, to *query.Writer) store.Store {
+func trackProgress(storage store.Store, total int64, to *query.Writer) store.Store {
 	return &metered{Store: storage, to: to, progress: query.Progress{Total: total}}
 }
 

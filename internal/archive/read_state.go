@@ -15,13 +15,13 @@ import (
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
-// state sends the keys of a range as they were at a revision. It sends none before all objects have been verified.
-func (a answer) state(ctx context.Context, work string) error {
-	h, err := a.selected()
+// sendState sends the keys of a range as they were at a revision. It sends none before all objects have been verified.
+func (a answer) sendState(ctx context.Context, work string) error {
+	l, err := a.selectLineage()
 	if err != nil {
 		return err
 	}
-	p, err := findIn(ctx, a.all, Target{Lineage: h.ID, Revision: a.Revision})
+	p, err := findIn(ctx, a.all, Target{Lineage: l.ID, Revision: a.Revision})
 	if err != nil {
 		return err
 	}
@@ -29,9 +29,9 @@ func (a answer) state(ctx context.Context, work string) error {
 	if err != nil {
 		return fmt.Errorf("create a working directory: %w", err)
 	}
-	defer func() { _ = os.RemoveAll(dir) }() // it only takes room
-	return p.tryPaths(ctx, h.storage, func(path Path) error {
-		full, err := h.storage.List(ctx, path.Full.Name(), nil)
+	defer func() { _ = os.RemoveAll(dir) }() // a leftover only wastes space
+	return p.tryPaths(ctx, l.storage, func(path Path) error {
+		full, err := l.storage.List(ctx, path.Full.Name(), nil)
 		if err != nil {
 			return err
 		}
@@ -40,7 +40,7 @@ func (a answer) state(ctx context.Context, work string) error {
 			total += object.Size
 		}
 		e := &excerpt{keys: a.Keys, path: path, seen: map[string]bool{}}
-		return e.read(ctx, meter(h.storage, total, a.to), dir, a.to)
+		return e.readKeys(ctx, trackProgress(l.storage, total, a.to), dir, a.to)
 	})
 }
 
@@ -63,11 +63,11 @@ type liveRecord struct {
 	offset, length int64
 }
 
-func (e *excerpt) read(ctx context.Context, storage store.Store, dir string, to *query.Writer) (err error) {
+func (e *excerpt) readKeys(ctx context.Context, storage store.Store, dir string, to *query.Writer) (err error) {
 	if err := e.path.checkNotCompacted(); err != nil {
 		return err
 	}
-	if e.spool, err = create(filepath.Join(dir, "log")); err != nil {
+	if e.spool, err = createPrivateFile(filepath.Join(dir, "log")); err != nil {
 		return err
 	}
 	defer func() { _ = e.spool.Close() }() // it is deleted next
@@ -80,11 +80,11 @@ func (e *excerpt) read(ctx context.Context, storage store.Store, dir string, to 
 	}
 	return datadir.ViewAll(base, func(tx *bolt.Tx) error {
 		e.takeFull(tx.Bucket([]byte(datadir.KeyBucket)).Cursor())
-		return e.send(ctx, to)
+		return e.sendKeys(ctx, to)
 	})
 }
 
-// isLive reports whether a record is the state of a key in the range, once it has seen all newer ones.
+// isLive reports whether a record is the state of a key in the range. Records must arrive newest first.
 func (e *excerpt) isLive(record []byte, deleted bool) (key string, live bool) {
 	b := keyOf(record)
 	if !e.keys.Contains(b) || e.seen[string(b)] {
@@ -119,7 +119,7 @@ func (e *excerpt) takeFull(cursor *bolt.Cursor) {
 	}
 }
 
-func (e *excerpt) send(ctx context.Context, to *query.Writer) error {
+func (e *excerpt) sendKeys(ctx context.Context, to *query.Writer) error {
 	slices.SortFunc(e.live, func(a, b liveRecord) int { return strings.Compare(a.key, b.key) })
 	for _, r := range e.live {
 		if err := ctx.Err(); err != nil {
@@ -131,7 +131,7 @@ func (e *excerpt) send(ctx context.Context, to *query.Writer) error {
 				return err
 			}
 		}
-		value, _ := field(r.record, keyValueField)
+		value, _ := findField(r.record, keyValueField)
 		key := query.Key{Key: keyOf(r.record), Value: value, Lease: LeaseOf(r.record)}
 		if err := to.Send(query.Message{Key: &key}); err != nil {
 			return err

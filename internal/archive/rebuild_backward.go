@@ -17,7 +17,7 @@ import (
 // chunkBytes is how many raw bytes of events are in memory. A segment that was not merged usually fits.
 const chunkBytes = 9 << 20
 
-// loggedEvent is an event of the log, with its place.
+// loggedEvent is an event of the log, with its position.
 type loggedEvent struct {
 	Event
 	revision int64
@@ -33,13 +33,14 @@ func (p Path) readBackward(
 	if err != nil {
 		return fmt.Errorf("read the log: %w", err)
 	}
-	defer func() { _ = errors.Join(file.Close(), os.Remove(file.Name())) }() // it only takes room
+	defer func() { _ = errors.Join(file.Close(), os.Remove(file.Name())) }() // a leftover only wastes space
 	stack := &eventStack{file: file, offsets: []int64{0}}
 	newestFirst := slices.Clone(p.Segments)
 	slices.Reverse(newestFirst)
 	return readSegments(ctx, storage, newestFirst, func(i int) Visitor {
 		return Visitor{
-			Lease: lease, Revision: p.within(len(newestFirst)-1-i, stack.push), End: func() error { return stack.drain(each) },
+			Lease: lease, Revision: p.filterSegment(len(newestFirst)-1-i, stack.push),
+			End: func() error { return stack.drain(each) },
 		}
 	})
 }
@@ -74,7 +75,7 @@ func (s *eventStack) drain(each func([]loggedEvent) error) error {
 	for n := len(s.offsets) - 1; ; n-- {
 		events = events[:0]
 		for f := (fields{rest: s.chunk}); len(f.rest) > 0; {
-			events = append(events, loggedEvent{revision: f.number(), number: int(f.number()), Event: f.event()})
+			events = append(events, loggedEvent{revision: f.readVarint(), number: int(f.readVarint()), Event: f.readEvent()})
 		}
 		if err := each(events); err != nil || n == 0 {
 			s.offsets, s.chunk = s.offsets[:1], s.chunk[:0]

@@ -18,7 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
-// Contents returns what can be restored from an archive. An unreadable history does not hide the others.
+// Contents returns what can be restored from an archive. An unreadable lineage does not hide the others.
 func Contents(ctx context.Context, storage store.Store) (contents.Archive, error) {
 	var a contents.Archive
 	lineages, err := Lineages(ctx, storage)
@@ -26,51 +26,52 @@ func Contents(ctx context.Context, storage store.Store) (contents.Archive, error
 		return a, err
 	}
 	var problems []error
-	var read []history
-	a.Histories = make([]contents.History, len(lineages))
+	var read []indexedLineage
+	a.Lineages = make([]contents.Lineage, len(lineages))
 	limited, cancel := context.WithTimeout(ctx, untimedTimeout)
 	defer cancel()
 	for i, l := range slices.Backward(lineages) { // the newest get the budget first
-		h, within := &a.Histories[i], store.Within(storage, l.ID)
-		c, err := ReadCatalog(ctx, within)
+		entry, within := &a.Lineages[i], store.Within(storage, l.ID)
+		idx, err := ReadIndex(ctx, within)
 		if err == nil {
-			c, err = c.CheckCopies(ctx, within)
+			idx, err = idx.CheckCopies(ctx, within)
 		}
 		if err == nil {
-			read = slices.Insert(read, 0, history{Lineage: l, Catalog: c})
-			untimed, unchecked := c.untimed(limited, within)
-			*h = c.history()
-			h.Problem = cmp.Or(c.unlocked().tryNewest(ctx, within), c.describeLocked())
-			h.Locked = h.Problem == encrypted || c.lockedRange() != nil && c.lockedRange().Open
-			splitStretches(h, untimed)
-			h.Unchecked = unchecked.Truncate(time.Second)
+			read = slices.Insert(read, 0, indexedLineage{Lineage: l, LineageIndex: idx})
+			untimed, unchecked := idx.findUntimed(limited, within)
+			*entry = idx.listContents()
+			problem, encrypted := idx.withoutLocked().probeNewestCopy(ctx, within)
+			entry.Problem = cmp.Or(problem, idx.describeLocked())
+			entry.Locked = encrypted || idx.lockedRange() != nil && idx.lockedRange().Open
+			splitStretches(entry, untimed)
+			entry.Unchecked = unchecked.Truncate(time.Second)
 		} else {
-			h.Problem = "It cannot be read: " + err.Error()
+			entry.Problem = "It cannot be read: " + err.Error()
 			problems = append(problems, fmt.Errorf("lineage %s: %w", l.ID, err))
 		}
-		h.Lineage, h.Begun, h.ClusterID = l.ID, l.Created, strconv.FormatUint(l.Cluster, 16)
-		a.Bytes += h.Bytes
+		entry.ID, entry.Created, entry.ClusterID = l.ID, l.Created, strconv.FormatUint(l.Cluster, 16)
+		a.Bytes += entry.Bytes
 	}
-	relate(a.Histories, read, clock.Now(ctx))
+	addSuccession(a.Lineages, read, clock.Now(ctx))
 	if len(problems) > 0 && len(problems) == len(lineages) {
 		return a, errors.Join(problems...)
 	}
 	return a, nil
 }
 
-// relate adds to each readable history how it stands to the others.
-func relate(listed []contents.History, read []history, now time.Time) {
-	newest := candidates(read)
-	for _, h := range read {
-		to := &listed[slices.IndexFunc(listed, func(l contents.History) bool { return l.Lineage == h.ID })]
-		to.Replaced = !slices.ContainsFunc(newest, func(n history) bool { return n.ID == h.ID })
-		to.Began, to.Active = h.began(read), now.Before(h.activeUntil())
+// addSuccession records for each readable lineage its origin, and whether it is superseded or active.
+func addSuccession(listed []contents.Lineage, read []indexedLineage, now time.Time) {
+	newest := findCandidates(read)
+	for _, entry := range read {
+		to := &listed[slices.IndexFunc(listed, func(l contents.Lineage) bool { return l.ID == entry.ID })]
+		to.Replaced = !slices.ContainsFunc(newest, func(n indexedLineage) bool { return n.ID == entry.ID })
+		to.Origin, to.Active = entry.describeOrigin(read), now.Before(entry.activeUntil())
 	}
 }
 
 // describeLocked says what is left out for lack of a key; empty if nothing is.
-func (c Catalog) describeLocked() string {
-	h := c.lockedRange()
+func (idx LineageIndex) describeLocked() string {
+	h := idx.lockedRange()
 	if h == nil {
 		return ""
 	}
@@ -78,96 +79,96 @@ func (c Catalog) describeLocked() string {
 		"several keys, each on its own line", timeText(h.From), timeText(h.To))
 }
 
-// history is what can be restored from a lineage with the reader's keys.
-func (c Catalog) history() contents.History {
-	h, all := contents.History{Bytes: c.Bytes}, c
-	c = c.unlocked()
-	locked := func(revision int64) bool { return len(c.Locked) > 0 && !c.restores(revision) && all.restores(revision) }
-	c.Moments = slices.DeleteFunc(slices.Clone(c.Moments), func(m report.Moment) bool { return locked(m.Revision) })
-	c.Points = slices.DeleteFunc(slices.Clone(c.Points), func(n Named) bool { return locked(n.Revision) })
-	for _, m := range c.Moments {
-		h.Snapshots = append(h.Snapshots, contents.State{Time: firstSecond(m.Time), Revision: m.Revision})
+// listContents returns what can be restored from a lineage with the reader's keys.
+func (idx LineageIndex) listContents() contents.Lineage {
+	l, all := contents.Lineage{Bytes: idx.Bytes}, idx
+	idx = idx.withoutLocked()
+	locked := func(revision int64) bool {
+		return len(idx.Locked) > 0 && !idx.canRestore(revision) && all.canRestore(revision)
 	}
-	for _, n := range c.Points {
+	idx.Moments = slices.DeleteFunc(slices.Clone(idx.Moments), func(m report.Moment) bool { return locked(m.Revision) })
+	idx.Backups = slices.DeleteFunc(slices.Clone(idx.Backups), func(n NamedBackup) bool { return locked(n.Revision) })
+	for _, m := range idx.Moments {
+		l.Snapshots = append(l.Snapshots, contents.State{Time: firstSecond(m.Time), Revision: m.Revision})
+	}
+	for _, n := range idx.Backups {
 		b := contents.Backup{Name: n.Name, State: contents.State{Time: firstSecond(n.Time), Revision: n.Revision}}
-		if i := all.full(n.Full); i >= 0 {
+		if i := all.findCopy(n.Full); i >= 0 {
 			b.Bytes = all.Fulls[i].Size
 		} else {
 			b.Gone = true
 		}
-		h.Backups = append(h.Backups, b)
+		l.Backups = append(l.Backups, b)
 	}
-	spans := c.Spans()
+	spans := idx.Spans()
 	if n := len(spans); n > 0 {
-		h.Newest = &contents.State{Time: lastSecond(spans[n-1]), Revision: spans[n-1].Last}
+		l.Newest = &contents.State{Time: lastSecond(spans[n-1]), Revision: spans[n-1].Last}
 	}
 	for _, s := range spans {
-		if c.single(s) {
+		if idx.isSingleCopy(s) {
 			continue // it is reported as a snapshot or a backup instead
 		}
 		next := contents.Stretch{
 			From: contents.State{Time: firstSecond(s.From), Revision: s.First},
 			To:   contents.State{Time: lastSecond(s), Revision: s.Last},
 		}
-		if n := len(h.Stretches); n > 0 && !c.snapshotsBetween(h.Stretches[n-1].To.Time, next.From.Time) {
-			h.Holes = append(h.Holes, contents.Hole{Before: h.Stretches[n-1].To, After: &next.From})
+		if n := len(l.Stretches); n > 0 && !idx.hasSnapshotBetween(l.Stretches[n-1].To.Time, next.From.Time) {
+			l.Holes = append(l.Holes, contents.Hole{Before: l.Stretches[n-1].To, After: &next.From})
 		}
-		h.Stretches = append(h.Stretches, next)
+		l.Stretches = append(l.Stretches, next)
 	}
-	if behind := all.behind(spans); behind != nil {
-		h.Holes = append(h.Holes, contents.Hole{Before: *h.Newest, Stored: behind})
+	if behind := all.endAfterHole(spans); behind != nil {
+		l.Holes = append(l.Holes, contents.Hole{Before: *l.Newest, Stored: behind})
 	}
-	return h
+	return l
 }
 
-const encrypted = "It is encrypted: a restore needs its identity"
-
-// tryNewest starts reading the newest full copy, and says what prevents that; empty if nothing does. A user who lacks
-// the identity of an encrypted archive finds out here, and not during a restore.
-func (c Catalog) tryNewest(ctx context.Context, storage store.Store) string {
-	if len(c.Fulls) == 0 {
-		return ""
+// probeNewestCopy starts reading the newest full copy, and says what prevents that; empty if nothing does. A user who
+// lacks the identity of an encrypted archive finds out here, and not during a restore.
+func (idx LineageIndex) probeNewestCopy(ctx context.Context, storage store.Store) (problem string, encrypted bool) {
+	if len(idx.Fulls) == 0 {
+		return "", false
 	}
-	newest := c.Fulls[len(c.Fulls)-1]
+	newest := idx.Fulls[len(idx.Fulls)-1]
 	object, err := storage.Open(ctx, newest.Name())
 	head := make([]byte, len(ageMagic))
 	if err == nil {
 		_, err = io.ReadFull(object, head)
-		_ = object.Close() // the rest is not wanted
+		_ = object.Close() // the rest is not needed
 	}
 	switch {
 	case err != nil:
-		return "Its newest full copy cannot be read: " + err.Error()
+		return "Its newest full copy cannot be read: " + err.Error(), false
 	case string(head) == ageMagic:
-		return encrypted
+		return "It is encrypted: a restore needs its identity", true
 	default:
-		return ""
+		return "", false
 	}
 }
 
-// single reports whether a span is only the copy of a snapshot by schedule, or of a backup.
-func (c Catalog) single(s Span) bool {
+// isSingleCopy reports whether a span is only the copy of a scheduled snapshot, or of a backup.
+func (idx LineageIndex) isSingleCopy(s Span) bool {
 	if s.First != s.Last {
 		return false
 	}
 	last := s.From
-	for _, m := range c.Moments {
+	for _, m := range idx.Moments {
 		if m.Revision == s.First && m.Time.After(last) {
 			last = m.Time
 		}
 	}
-	known := slices.ContainsFunc(c.Moments, func(m report.Moment) bool { return m.Revision == s.First }) ||
-		slices.ContainsFunc(c.Points, func(n Named) bool { return n.Revision == s.First })
+	known := slices.ContainsFunc(idx.Moments, func(m report.Moment) bool { return m.Revision == s.First }) ||
+		slices.ContainsFunc(idx.Backups, func(n NamedBackup) bool { return n.Revision == s.First })
 	return known && !s.Until.After(last)
 }
 
-func (c Catalog) snapshotsBetween(from, to time.Time) bool {
-	return slices.ContainsFunc(c.Moments, func(m report.Moment) bool { return m.Time.After(from) && m.Time.Before(to) })
+func (idx LineageIndex) hasSnapshotBetween(from, to time.Time) bool {
+	return slices.ContainsFunc(idx.Moments, func(m report.Moment) bool { return m.Time.After(from) && m.Time.Before(to) })
 }
 
-// behind is the end of what was stored, when revisions before it are missing; nil when all of it can be restored.
-func (c Catalog) behind(spans []Span) *contents.State {
-	newest, at := c.newest()
+// endAfterHole returns the last stored state if a hole makes it unrestorable, and otherwise nil.
+func (idx LineageIndex) endAfterHole(spans []Span) *contents.State {
+	newest, at := idx.newestState()
 	if len(spans) == 0 || newest <= spans[len(spans)-1].Last {
 		return nil
 	}

@@ -27,21 +27,21 @@ func until(revision int64, hour int) contents.State {
 	return contents.State{Revision: revision, Time: day(1).Add(time.Duration(hour) * time.Hour)}
 }
 
-func TestCatalog_History(t *testing.T) {
+func TestLineageIndex_Contents(t *testing.T) {
 	t.Parallel()
 	segment := func(first, last int64, from, until int) Segment {
 		return Segment{First: first, Last: last, From: at(from), Until: at(until)}
 	}
 	full := func(revision int64, hour int) Full { return Full{Revision: revision, Taken: at(hour), Size: 4096} }
 	for name, tt := range map[string]struct {
-		c    Catalog
-		want contents.History
+		c    LineageIndex
+		want contents.Lineage
 	}{
 		"continuous backup with a hole": {
-			c: Catalog{
+			c: LineageIndex{
 				Fulls: []Full{full(10, 1), full(30, 5)}, Segments: []Segment{segment(11, 20, 1, 3), segment(31, 40, 5, 7)},
 			},
-			want: contents.History{
+			want: contents.Lineage{
 				Newest: new(until(40, 7)),
 				Stretches: []contents.Stretch{
 					{From: came(10, 1), To: until(20, 3)}, {From: came(30, 5), To: until(40, 7)},
@@ -50,32 +50,32 @@ func TestCatalog_History(t *testing.T) {
 			},
 		},
 		"a part of the log is missing, and no copy follows": {
-			c: Catalog{Fulls: []Full{full(10, 1)}, Segments: []Segment{segment(11, 20, 1, 3), segment(25, 90, 4, 9)}},
-			want: contents.History{
+			c: LineageIndex{Fulls: []Full{full(10, 1)}, Segments: []Segment{segment(11, 20, 1, 3), segment(25, 90, 4, 9)}},
+			want: contents.Lineage{
 				Newest:    new(until(20, 3)),
 				Stretches: []contents.Stretch{{From: came(10, 1), To: until(20, 3)}},
 				Holes:     []contents.Hole{{Before: until(20, 3), Stored: new(until(90, 9))}},
 			},
 		},
 		"scheduled snapshots, then continuous backup": {
-			c: Catalog{
+			c: LineageIndex{
 				Fulls: []Full{full(10, 1), full(20, 2), full(30, 5)}, Segments: []Segment{segment(31, 40, 5, 7)},
 				Moments: []report.Moment{{Revision: 10, Time: at(1)}, {Revision: 20, Time: at(2)}},
 			},
-			want: contents.History{
+			want: contents.Lineage{
 				Newest: new(until(40, 7)), Snapshots: []contents.State{came(10, 1), came(20, 2)},
 				Stretches: []contents.Stretch{{From: came(30, 5), To: until(40, 7)}},
 			},
 		},
 		"a backup that is older than the rest, and one whose copy is gone": {
-			c: Catalog{
+			c: LineageIndex{
 				Fulls: []Full{full(10, 1), full(30, 5)}, Segments: []Segment{segment(31, 40, 5, 7)},
-				Points: []Named{
+				Backups: []NamedBackup{
 					{Name: "before-upgrade", Full: full(10, 1).Name(), Revision: 10, Time: at(1)},
 					{Name: "lost", Full: "full/other", Revision: 11, Time: at(2)},
 				},
 			},
-			want: contents.History{
+			want: contents.Lineage{
 				Newest:    new(until(40, 7)),
 				Stretches: []contents.Stretch{{From: came(30, 5), To: until(40, 7)}},
 				Backups: []contents.Backup{
@@ -86,7 +86,7 @@ func TestCatalog_History(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if diff := cmp.Diff(tt.want, tt.c.history()); diff != "" {
+			if diff := cmp.Diff(tt.want, tt.c.listContents()); diff != "" {
 				t.Error(diff)
 			}
 		})
@@ -106,7 +106,7 @@ func (u unreadable) Open(ctx context.Context, name string) (io.ReadCloser, error
 	return u.Store.Open(ctx, name)
 }
 
-func TestContents_UnreadableHistoryHidesNoOther(t *testing.T) {
+func TestContents_UnreadableLineageHidesNoOther(t *testing.T) {
 	t.Parallel()
 	storage := stored(t, map[string][]byte{
 		"first/" + Full{Revision: 10, Sum: "a"}.Name(): []byte("\x28\xb5\x2f\xfd and enough bytes of a copy"),
@@ -114,19 +114,19 @@ func TestContents_UnreadableHistoryHidesNoOther(t *testing.T) {
 	for i, id := range []string{"first", "second"} {
 		for name, value := range map[string]any{
 			lineageName: Lineage{ID: id, Created: day(i + 1), Cluster: 0xbeef},
-			Full{Revision: 10, Sum: "a"}.description(): Full{Revision: 10, Sum: "a", Taken: day(i + 1)},
-			pointDir + "a/b" + ".json":                 Named{Name: "a"},
+			Full{Revision: 10, Sum: "a"}.descriptionName(): Full{Revision: 10, Sum: "a", Taken: day(i + 1)},
+			pointDir + "a/b" + ".json":                     NamedBackup{Name: "a"},
 		} {
 			if err := writeJSON(t.Context(), store.Within(storage, id), name, value); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
-	got, err := Contents(t.Context(), unreadable{storage, "second/" + Full{Revision: 10, Sum: "a"}.description()})
-	if err != nil || len(got.Histories) != 2 {
-		t.Fatalf("Contents = %+v, %v, want two histories", got, err)
+	got, err := Contents(t.Context(), unreadable{storage, "second/" + Full{Revision: 10, Sum: "a"}.descriptionName()})
+	if err != nil || len(got.Lineages) != 2 {
+		t.Fatalf("Contents = %+v, %v, want two lineages", got, err)
 	}
-	first, second := got.Histories[0], got.Histories[1]
+	first, second := got.Lineages[0], got.Lineages[1]
 	if first.Newest == nil || first.ClusterID != "beef" || first.Problem != "" {
 		t.Errorf("the first is %+v", first)
 	}
@@ -140,12 +140,16 @@ func TestContents_UnreadableHistoryHidesNoOther(t *testing.T) {
 
 func TestTryNewest_ReportsObstacles(t *testing.T) {
 	t.Parallel()
-	c := Catalog{Fulls: []Full{{Revision: 10}}}
+	idx := LineageIndex{Fulls: []Full{{Revision: 10}}}
 	for want, files := range map[string]map[string][]byte{
-		"It is encrypted: a restore needs its identity": {c.Fulls[0].Name(): []byte("age-encryption.org/v1\n-> X25519")},
+		"It is encrypted: a restore needs its identity": {idx.Fulls[0].Name(): []byte("age-encryption.org/v1\n-> X25519")},
 		"Its newest full copy cannot be read":           nil,
 	} {
-		if got := c.tryNewest(t.Context(), stored(t, files)); !strings.HasPrefix(got, want) {
+		got, encrypted := idx.probeNewestCopy(t.Context(), stored(t, files))
+		if encrypted != (files != nil) {
+			t.Errorf("%s: encrypted = %t", want, encrypted)
+		}
+		if !strings.HasPrefix(got, want) {
 			t.Errorf("it says %q, want %q", got, want)
 		}
 	}

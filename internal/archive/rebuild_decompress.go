@@ -35,16 +35,16 @@ const ageMagic = "age-encryption.org/"
 type format struct {
 	magic  string
 	offset int
-	// open unpacks it; nil for what cannot be restored. It may write a file next to the path.
+	// open unpacks the file. It is nil for a database and for a refused type. It may write a file next to the path.
 	open func(content io.Reader, path string) (io.ReadCloser, error)
 	// refusal says what it is, and what to do.
 	refusal string
 }
 
-// databaseMagic is in each of the first two pages of a database, behind their headers (bbolt internal/common/meta.go).
+// databaseMagic is in each of the first two pages of a database, after their headers (bbolt internal/common/meta.go).
 const firstPage, secondPage, databaseMagic = 16, 4096 + 16, "\xed\xda\x0c\xed"
 
-func formats() []format {
+func knownFormats() []format {
 	const unpackIt = "Decompress it, and upload the result"
 	return []format{
 		{magic: databaseMagic, offset: firstPage},
@@ -66,12 +66,12 @@ func formats() []format {
 }
 
 var (
-	errEmpty = errors.New("it is empty. Upload it again from its source")
-	errOpen  = errors.New("it is not an etcd snapshot. Specify a file written by etcdctl snapshot save")
+	errEmpty       = errors.New("it is empty. Upload it again from its source")
+	errNotSnapshot = errors.New("it is not an etcd snapshot. Specify a file written by etcdctl snapshot save")
 )
 
-// unpack writes the database in an object to a path. The format is detected from the content, not the name.
-func unpack(object io.ReadCloser, path string) error {
+// unpackSnapshot writes the database in an object to a path. The format is detected from the content, not the name.
+func unpackSnapshot(object io.ReadCloser, path string) error {
 	defer func() { _ = object.Close() }() // what was read is checked later
 	var content io.Reader = object
 	for range maxLayers {
@@ -81,19 +81,19 @@ func unpack(object io.ReadCloser, path string) error {
 			return errEmpty
 		}
 		if err != nil && !errors.Is(err, io.EOF) {
-			return cutOr(err)
+			return explainTruncation(err)
 		}
-		all := formats()
+		all := knownFormats()
 		i := slices.IndexFunc(all, func(f format) bool {
 			return len(head) > f.offset && bytes.HasPrefix(head[f.offset:], []byte(f.magic))
 		})
 		switch {
 		case i < 0:
-			return errOpen
+			return errNotSnapshot
 		case all[i].refusal != "":
 			return errors.New(all[i].refusal)
 		case all[i].open == nil:
-			return cutOr(save(io.NopCloser(in), path))
+			return explainTruncation(saveFile(io.NopCloser(in), path))
 		}
 		next, err := all[i].open(in, path)
 		if err != nil {
@@ -102,13 +102,13 @@ func unpack(object io.ReadCloser, path string) error {
 		defer func() { _ = next.Close() }() // as above
 		content = next
 	}
-	return errOpen
+	return errNotSnapshot
 }
 
-// cutOr returns the read error, described as a truncated file if that is the cause.
-func cutOr(err error) error {
+// explainTruncation returns the read error, described as a truncated file if that is the cause.
+func explainTruncation(err error) error {
 	if errors.Is(err, io.ErrUnexpectedEOF) {
-		return errCut
+		return errTruncated
 	}
 	return err
 }
@@ -124,7 +124,7 @@ func openZstd(content io.Reader, _ string) (io.ReadCloser, error) {
 func openGzip(content io.Reader, _ string) (io.ReadCloser, error) {
 	packed, err := gzip.NewReader(content)
 	if err != nil {
-		return nil, fmt.Errorf("decompress it: %w", cutOr(err))
+		return nil, fmt.Errorf("decompress it: %w", explainTruncation(err))
 	}
 	return packed, nil
 }
@@ -132,12 +132,12 @@ func openGzip(content io.Reader, _ string) (io.ReadCloser, error) {
 // openZip needs a file: the directory of a zip file is at its end.
 func openZip(content io.Reader, path string) (io.ReadCloser, error) {
 	path += ".zip"
-	if err := save(io.NopCloser(content), path); err != nil {
+	if err := saveFile(io.NopCloser(content), path); err != nil {
 		return nil, errors.Join(err, os.Remove(path))
 	}
 	packed, err := zip.OpenReader(path)
 	if err != nil {
-		return nil, errors.Join(errCut, os.Remove(path))
+		return nil, errors.Join(errTruncated, os.Remove(path))
 	}
 	unpacked := &zipped{packed: packed, path: path}
 	files := slices.DeleteFunc(slices.Clone(packed.File), func(f *zip.File) bool {
@@ -154,7 +154,7 @@ func openZip(content io.Reader, path string) (io.ReadCloser, error) {
 	return unpacked, nil
 }
 
-// zipped is a file in a zip file, which is deleted in the end: there is room for the database only.
+// zipped reads an entry of a temporary zip file. Close deletes the zip file to free the space.
 type zipped struct {
 	io.ReadCloser
 	packed *zip.ReadCloser
@@ -180,15 +180,15 @@ func refuseTar(content io.Reader, _ string) (io.ReadCloser, error) {
 		"data directory)")
 }
 
-// isMissing reports whether there is no such file, but perhaps a folder.
+// isMissing reports whether the error may mean that the name is absent, or is a folder.
 func isMissing(err error) bool {
 	var at *fs.PathError
 	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, errEmpty) || errors.As(err, &at) && at.Op == "read"
 }
 
-// whereElse suggests what the user may have meant by a name that is not a file. Without a suggestion, it returns the
-// error unchanged.
-func whereElse(ctx context.Context, storage store.Store, name string, err error) error {
+// suggestLocation suggests what the user may have meant by a name that is not a file. Without a suggestion, it returns
+// the error unchanged.
+func suggestLocation(ctx context.Context, storage store.Store, name string, err error) error {
 	below, listErr := storage.List(ctx, name+"/", nil)
 	if listErr != nil {
 		return err

@@ -18,15 +18,15 @@ import (
 )
 
 // figures counts the outcomes of TestRestore_ExactOrRefused.
-type figures struct{ histories, damages, restores, refusals, ends int }
+type figures struct{ lineages, damages, restores, refusals, ends int }
 
-// TestRestore_ExactOrRefused damages archives of random histories, and asks for random states.
+// TestRestore_ExactOrRefused damages archives of random lineages, and asks for random states.
 func TestRestore_ExactOrRefused(t *testing.T) {
 	t.Parallel()
 	var seen figures
 	work := workplace(t)
 	rapid.Check(t, func(t *rapid.T) {
-		seen.histories++
+		seen.lineages++
 		p := drawPast(t, work, 2, day(1))
 		storage := memoryStore{}
 		id := NewLineage(1, "", 0, time.Now()).ID
@@ -44,8 +44,8 @@ func TestRestore_ExactOrRefused(t *testing.T) {
 		}
 		p.inspect(t, storage)
 	})
-	t.Logf("%d histories, %d damaged objects, %d exact restores, %d refusals, %d that reported where the archive ends",
-		seen.histories, seen.damages, seen.restores, seen.refusals, seen.ends)
+	t.Logf("%d lineages, %d damaged objects, %d exact restores, %d refusals, %d that reported where the archive ends",
+		seen.lineages, seen.damages, seen.restores, seen.refusals, seen.ends)
 }
 
 // ask restores a random state and compares it.
@@ -82,7 +82,7 @@ func (p *past) ask(t *rapid.T, storage memoryStore, seen *figures) {
 		want = got
 		seen.ends++
 	}
-	if !target.Time.IsZero() && got >= p.by(target.Time.Add(-sure)) && got <= p.by(target.Time.Add(sure)) {
+	if !target.Time.IsZero() && got >= p.by(target.Time.Add(-timePrecision)) && got <= p.by(target.Time.Add(timePrecision)) {
 		want = got
 	}
 	if got != want {

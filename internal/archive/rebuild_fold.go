@@ -18,8 +18,8 @@ import (
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
-// lostLease is the TTL for keys whose lease expired before its granted TTL could be queried.
-const lostLease = 60
+// fallbackTTL is the TTL for keys whose lease expired before its granted TTL could be queried.
+const fallbackTTL = 60
 
 // folding builds a database that is exact at one revision: it has the last record of each key that exists then. It
 // reads from newest to oldest, so it knows immediately whether a record is the last of its key. Records from the log
@@ -30,7 +30,7 @@ type folding struct {
 	path    Path
 	base    string // the full copy's database
 	chosen  selection
-	leases  map[int64]int64 // how long each was granted for, as the log says
+	leases  map[int64]int64 // granted TTLs from the log, by lease ID
 	out     *database
 	// sum is the checksum of the selected records, for a member's own database, which has no trailing checksum because
 	// that would cost another pass over all of it. It is nil for a snapshot.
@@ -42,7 +42,7 @@ type folding struct {
 	hasher   *hasher
 	// fresh rules out reusing the full copy's file, whose free pages would keep the values that were overwritten.
 	fresh bool
-	// amounts of the records, in bytes: of the log those that are chosen, and of the full copy both.
+	// Sizes in bytes: the log's live records, and the full copy's live and dead records.
 	logged, live, dead int64
 	deadCount          int
 }
@@ -56,21 +56,24 @@ type Folded struct {
 	Digest state.DataDigest
 }
 
-// fold writes the state of a path to a new snapshot file. The full copy's file is consumed, because it can become the
-// new file.
-func (f *folding) fold(ctx context.Context, out string) (Folded, error) {
-	return f.run(ctx, out, func(context.Context) error { return nil })
+// writeSnapshot writes the state of a path to a new snapshot file. The full copy's file is consumed, because it can
+// become the new file.
+func (f *folding) writeSnapshot(ctx context.Context, out string) (Folded, error) {
+	return f.writeDatabase(ctx, out, func(context.Context) error { return nil })
 }
 
-// rebuild does the same with a full copy that it downloads concurrently. With a sum, the database is for a member.
-func rebuild(ctx context.Context, storage store.Store, path Path, base, out string, sum *datadir.Sum) (Folded, error) {
+// rebuildDatabase is like writeSnapshot, but downloads the full copy concurrently. With a sum, the database is for a
+// member.
+func rebuildDatabase(
+	ctx context.Context, storage store.Store, path Path, base, out string, sum *datadir.Sum,
+) (Folded, error) {
 	f := &folding{storage: storage, path: path, base: base, sum: sum}
-	return f.run(ctx, out, func(ctx context.Context) error {
+	return f.writeDatabase(ctx, out, func(ctx context.Context) error {
 		return fetchFull(ctx, storage, path.Full, base, sum != nil)
 	})
 }
 
-func (f *folding) run(ctx context.Context, out string, fetch func(context.Context) error) (Folded, error) {
+func (f *folding) writeDatabase(ctx context.Context, out string, fetch func(context.Context) error) (Folded, error) {
 	if err := f.path.checkNotCompacted(); err != nil {
 		return Folded{}, err
 	}
@@ -88,7 +91,7 @@ func (f *folding) run(ctx context.Context, out string, fetch func(context.Contex
 	if hashed && f.chosen.count > 0 {
 		f.hasher = newHasher(*f.expected)
 	}
-	if err := f.join(ctx); err != nil {
+	if err := f.joinRecords(ctx); err != nil {
 		return Folded{}, err
 	}
 	if f.hasher != nil && f.hasher.Sum32() != f.expected.Sum {
@@ -107,7 +110,7 @@ func (f *folding) readAll(ctx context.Context, fetch func(context.Context) error
 	if err := whileFetching(ctx, fetch, f.chooseLog); err != nil {
 		return err
 	}
-	return f.choose(ctx)
+	return f.chooseBase(ctx)
 }
 
 // whileFetching runs a download and other work concurrently. If one fails, the other is stopped.
@@ -137,7 +140,7 @@ func (f *folding) chooseLog(ctx context.Context) error {
 func (f *folding) takeLast(events []loggedEvent) error {
 	var last []loggedEvent
 	for _, e := range slices.Backward(events) {
-		if f.chooses(recordKey(e.revision, e.number, e.Deleted), e.Record) {
+		if f.chooseIfLive(recordKey(e.revision, e.number, e.Deleted), e.Record) {
 			f.logged += int64(len(e.Record))
 			last = append(last, e)
 		}
@@ -150,12 +153,12 @@ func (f *folding) takeLast(events []loggedEvent) error {
 	return nil
 }
 
-// chooses reports whether a record is live, once it has seen all newer ones.
-func (f *folding) chooses(key, record []byte) bool {
+// chooseIfLive selects a record if it is live, and reports whether it is. Records must arrive newest first.
+func (f *folding) chooseIfLive(key, record []byte) bool {
 	if f.fingerprint != nil {
 		f.fingerprint.Add(key, record)
 	}
-	if !f.chosen.note(keyOf(record), len(key) == tombstoneBytes) {
+	if !f.chosen.noteRecord(keyOf(record), len(key) == tombstoneBytes) {
 		return false
 	}
 	if lease := LeaseOf(record); lease != 0 {
@@ -167,12 +170,12 @@ func (f *folding) chooses(key, record []byte) bool {
 	return true
 }
 
-// choose marks the live records of the full copy: the last record of each key that the log does not change.
-func (f *folding) choose(context.Context) error {
+// chooseBase marks the live records of the full copy: the last record of each key that the log does not change.
+func (f *folding) chooseBase(context.Context) error {
 	return datadir.ViewAll(f.base, func(tx *bolt.Tx) error {
 		cursor := tx.Bucket([]byte(datadir.KeyBucket)).Cursor()
 		for key, record := cursor.Last(); key != nil; key, record = cursor.Prev() {
-			if datadir.RevisionOf(key) <= f.path.Revision && f.chooses(key, record) {
+			if datadir.RevisionOf(key) <= f.path.Revision && f.chooseIfLive(key, record) {
 				f.live += int64(len(record))
 			} else {
 				f.dead += int64(len(record))
@@ -183,8 +186,9 @@ func (f *folding) choose(context.Context) error {
 	})
 }
 
-// within passes on the revisions of a segment that no segment before it has, up to the one that is wanted.
-func (p Path) within(i int, each func(Revision) error) func(Revision) error {
+// filterSegment wraps each so that it skips the revisions of segment i that the path already covers, or that are past
+// its target.
+func (p Path) filterSegment(i int, each func(Revision) error) func(Revision) error {
 	last := p.Full.Revision
 	if i > 0 {
 		last = p.Segments[i-1].Last
@@ -197,12 +201,12 @@ func (p Path) within(i int, each func(Revision) error) func(Revision) error {
 	}
 }
 
-// join combines the live records of the full copy with the records from the log.
-func (f *folding) join(ctx context.Context) error {
+// joinRecords combines the live records of the full copy with the records from the log.
+func (f *folding) joinRecords(ctx context.Context) error {
 	if err := f.writeLeases(); err != nil {
 		return err
 	}
-	amended, err := f.amend()
+	amended, err := f.amendBase()
 	if err == nil && !amended {
 		err = f.addBase()
 	}
@@ -220,7 +224,7 @@ func (f *folding) join(ctx context.Context) error {
 	if f.sum != nil {
 		return f.out.close()
 	}
-	return f.out.finish()
+	return f.out.finishSnapshot()
 }
 
 // addBase copies the live records of the full copy. Data other than keys is kept as is, except for alarms, which were
@@ -228,7 +232,7 @@ func (f *folding) join(ctx context.Context) error {
 func (f *folding) addBase() error {
 	return datadir.ViewAll(f.base, func(tx *bolt.Tx) error {
 		return tx.ForEach(func(name []byte, bucket *bolt.Bucket) error {
-			if err := f.out.bucket(string(name)); err != nil {
+			if err := f.out.ensureBucket(string(name)); err != nil {
 				return err
 			}
 			switch string(name) {
@@ -238,7 +242,7 @@ func (f *folding) addBase() error {
 				return nil
 			case datadir.LeaseBucket:
 				if f.path.Full.Folded {
-					return nil // those in use are there
+					return nil // writeLeases has written the leases in use
 				}
 			}
 			return bucket.ForEach(func(key, value []byte) error { return f.out.put(string(name), key, value) })
@@ -252,9 +256,9 @@ func (f *folding) addRecords(bucket *bolt.Bucket) error {
 		if datadir.RevisionOf(key) > f.path.Revision {
 			break
 		}
-		chosen := f.chosen.next()
+		chosen := f.chosen.popChosen()
 		if f.hasher != nil {
-			f.hasher.add(key, record, chosen)
+			f.hasher.addRecord(key, record, chosen)
 		}
 		if !chosen {
 			continue
@@ -269,9 +273,9 @@ func (f *folding) addRecords(bucket *bolt.Bucket) error {
 // hashLog hashes all records of the log, including superseded ones.
 func (f *folding) hashLog(ctx context.Context) error {
 	return readSegments(ctx, f.storage, f.path.Segments, func(i int) Visitor {
-		return Visitor{Revision: f.path.within(i, func(r Revision) error {
+		return Visitor{Revision: f.path.filterSegment(i, func(r Revision) error {
 			for n, e := range r.Events {
-				f.hasher.add(recordKey(r.Number, n, e.Deleted), e.Record, f.chosen.next())
+				f.hasher.addRecord(recordKey(r.Number, n, e.Deleted), e.Record, f.chosen.popChosen())
 			}
 			return nil
 		})}
@@ -284,9 +288,9 @@ func (f *folding) writeLeases() error {
 		for id := range f.chosen.leases {
 			key := binary.BigEndian.AppendUint64(nil, uint64(id))
 			record := tx.Bucket([]byte(datadir.LeaseBucket)).Get(key)
-			// A full copy that was folded before the log had the TTL holds only the substitute.
-			if record == nil || bytes.Equal(record, leaseRecord(id, lostLease)) {
-				record = leaseRecord(id, cmp.Or(f.leases[id], lostLease))
+			// A full copy that was folded before the log had the TTL holds only fallbackTTL.
+			if record == nil || bytes.Equal(record, leaseRecord(id, fallbackTTL)) {
+				record = leaseRecord(id, cmp.Or(f.leases[id], fallbackTTL))
 			}
 			if err := f.out.put(datadir.LeaseBucket, key, record); err != nil {
 				return err
@@ -308,7 +312,7 @@ func newHasher(of Hash) *hasher {
 	return h
 }
 
-func (h *hasher) add(key, record []byte, chosen bool) {
+func (h *hasher) addRecord(key, record []byte, chosen bool) {
 	revision := datadir.RevisionOf(key)
 	if revision <= h.of.Compacted && !chosen || revision == h.of.Compacted && len(key) == tombstoneBytes {
 		return

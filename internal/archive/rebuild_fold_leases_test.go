@@ -21,23 +21,23 @@ func TestWriteLeases_LateTTLReplacesOnlyPlaceholder(t *testing.T) {
 		d, err := newDatabase(path)
 		must(err)
 		t.Cleanup(d.discard)
-		must(d.bucket(datadir.LeaseBucket))
+		must(d.ensureBucket(datadir.LeaseBucket))
 		return d
 	}
 	key := func(id byte) []byte { return []byte{0, 0, 0, 0, 0, 0, 0, id} }
 	from, to := filepath.Join(t.TempDir(), "base"), filepath.Join(t.TempDir(), "out")
 	base := create(from)
-	must(base.put(datadir.LeaseBucket, key(1), leaseRecord(1, lostLease)))
+	must(base.put(datadir.LeaseBucket, key(1), leaseRecord(1, fallbackTTL)))
 	must(base.put(datadir.LeaseBucket, key(2), leaseRecord(2, 90)))
-	must(base.finish())
+	must(base.finishSnapshot())
 	f := &folding{base: from, out: create(to), leases: map[int64]int64{1: 3600, 2: 3600}}
 	f.chosen.leases = map[int64]bool{1: true, 2: true, 3: true}
 	must(f.writeLeases())
-	must(f.out.finish())
+	must(f.out.finishSnapshot())
 
 	must(datadir.View(to, func(tx *bolt.Tx) error {
-		for id, want := range map[byte]uint64{1: 3600, 2: 90, 3: lostLease} {
-			if _, got := field(tx.Bucket([]byte(datadir.LeaseBucket)).Get(key(id)), leaseTTLField); got != want {
+		for id, want := range map[byte]uint64{1: 3600, 2: 90, 3: fallbackTTL} {
+			if _, got := findField(tx.Bucket([]byte(datadir.LeaseBucket)).Get(key(id)), leaseTTLField); got != want {
 				t.Errorf("lease %d has a TTL of %d s, want %d s", id, got, want)
 			}
 		}

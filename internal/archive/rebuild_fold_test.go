@@ -69,7 +69,7 @@ func (h written) copyOf(t rapid.TB, path string, compacted, revision int64) Full
 	}
 	defer d.discard()
 	for _, name := range []string{datadir.AlarmBucket, datadir.AuthBucket, datadir.KeyBucket, datadir.LeaseBucket, datadir.MetaBucket} {
-		if err := d.bucket(name); err != nil {
+		if err := d.ensureBucket(name); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -87,10 +87,10 @@ func (h written) copyOf(t rapid.TB, path string, compacted, revision int64) Full
 	if err := d.put(datadir.MetaBucket, []byte(datadir.FinishedCompact), recordKey(compacted, 0, false)); err != nil {
 		t.Fatal(err)
 	}
-	if err := d.finish(); err != nil {
+	if err := d.finishSnapshot(); err != nil {
 		t.Fatal(err)
 	}
-	f, err := describe(path)
+	f, err := describeDatabase(path)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -134,19 +134,19 @@ func TestFold_AnyRevisionSinceCompaction(t *testing.T) {
 			path := Path{Full: f, Revision: revision}
 			path.Segments = slices.DeleteFunc(slices.Clone(log), func(s Segment) bool { return s.First > revision })
 			h.copyOf(t, base, f.Compacted, taken) // fold consumed the previous file
-			folded, err := (&folding{storage: storage, path: path, base: base}).fold(t.Context(), out)
+			folded, err := (&folding{storage: storage, path: path, base: base}).writeSnapshot(t.Context(), out)
 			if err != nil {
 				t.Fatal(err)
 			}
 			if diff := cmp.Diff(h.states[revision], stateIn(t, out)); diff != "" {
 				t.Errorf("revision %d of a copy of %d to %d: %s", revision, f.Compacted, f.Revision, diff)
 			}
-			has, err := describe(out)
+			has, err := describeDatabase(out)
 			if err != nil || has.Revision != revision || has.Compacted != revision || folded.Keys != len(h.states[revision]) {
 				t.Errorf("revision %d became %+v with %d keys (%v)", revision, has, folded.Keys, err)
 			}
 		}
-		if _, err := (&folding{storage: storage, path: Path{Full: f, Revision: f.Compacted - 1}, base: base}).fold(t.Context(), out); err == nil {
+		if _, err := (&folding{storage: storage, path: Path{Full: f, Revision: f.Compacted - 1}, base: base}).writeSnapshot(t.Context(), out); err == nil {
 			t.Errorf("revision %d was restored, although the copy has compacted it", f.Compacted-1)
 		}
 	})
@@ -196,14 +196,14 @@ func TestFold_ReusesMostlyLiveCopy(t *testing.T) {
 	storage[s.Name()] = content
 	for _, revision := range []int64{25, 39, 40, 41, 50, h.last()} {
 		f := h.copyOf(t, base, 22, 40)
-		if sum, err := checkSum(base); err != nil {
+		if sum, err := verifyChecksum(base); err != nil {
 			t.Fatalf("the copy has the sum %s: %v", sum, err)
 		}
 		path := Path{Full: f, Revision: revision}
 		if revision > f.Revision {
 			path.Segments = []Segment{s}
 		}
-		if _, err := (&folding{storage: storage, path: path, base: base}).fold(t.Context(), out); err != nil {
+		if _, err := (&folding{storage: storage, path: path, base: base}).writeSnapshot(t.Context(), out); err != nil {
 			t.Fatal(err)
 		}
 		before, errBefore := os.Stat(base)
@@ -214,7 +214,7 @@ func TestFold_ReusesMostlyLiveCopy(t *testing.T) {
 		if diff := cmp.Diff(h.states[revision], stateIn(t, out)); diff != "" {
 			t.Errorf("revision %d: %s", revision, diff)
 		}
-		if _, err := checkSum(out); err != nil {
+		if _, err := verifyChecksum(out); err != nil {
 			t.Errorf("revision %d: %v", revision, err)
 		}
 		known := leasesIn(t, out)
@@ -232,7 +232,7 @@ func TestRebuild_MemberDatabaseHasNoChecksum(t *testing.T) {
 	base, out := filepath.Join(dir, "full.db"), filepath.Join(dir, "out.db")
 	f := h.copyOf(t, base, 22, 40)
 	var err error
-	if f.Sum, err = checkSum(base); err != nil {
+	if f.Sum, err = verifyChecksum(base); err != nil {
 		t.Fatal(err)
 	}
 	if err := PushFull(t.Context(), storage, f, base); err != nil {
@@ -246,14 +246,14 @@ func TestRebuild_MemberDatabaseHasNoChecksum(t *testing.T) {
 		if bare {
 			sum = datadir.NewSum()
 		}
-		folded, err := rebuild(t.Context(), storage, path, base, out, sum)
+		folded, err := rebuildDatabase(t.Context(), storage, path, base, out, sum)
 		if err != nil {
 			t.Fatal(err)
 		}
 		if has, err := datadir.Digest(out); bare && has != folded.Digest || err != nil {
 			t.Errorf("the database has the digest %+v (%v), want %+v", has, err, folded.Digest)
 		}
-		if _, err := checkSum(out); (err != nil) != bare {
+		if _, err := verifyChecksum(out); (err != nil) != bare {
 			t.Errorf("bare = %t, but checkSum returned %v", bare, err)
 		}
 		if diff := cmp.Diff(h.states[h.last()], stateIn(t, out)); diff != "" {
@@ -265,12 +265,12 @@ func TestRebuild_MemberDatabaseHasNoChecksum(t *testing.T) {
 	}
 	var damage *Damaged
 	storage[s.Name()] = content[1:]
-	if _, err := rebuild(t.Context(), storage, path, base, out, datadir.NewSum()); err == nil {
+	if _, err := rebuildDatabase(t.Context(), storage, path, base, out, datadir.NewSum()); err == nil {
 		t.Error("a damaged segment was accepted")
 	}
 	delete(storage, f.Name())
 	storage[s.Name()] = content
-	if _, err := rebuild(t.Context(), storage, path, base, out, datadir.NewSum()); !errors.As(err, &damage) || damage.Object != f.Name() {
+	if _, err := rebuildDatabase(t.Context(), storage, path, base, out, datadir.NewSum()); !errors.As(err, &damage) || damage.Object != f.Name() {
 		t.Errorf("a copy that is gone gives the error %v", err)
 	}
 }
@@ -295,7 +295,7 @@ func TestFold_RefusesLogThatDiffersFromMembers(t *testing.T) {
 			path:     Path{Full: h.copyOf(t, base, 1, 2), Segments: []Segment{s}, Revision: 3},
 			expected: &Hash{Revision: 3, Compacted: 1, Sum: members.Sum32()},
 		}
-		folded, err := f.fold(t.Context(), base+".out")
+		folded, err := f.writeSnapshot(t.Context(), base+".out")
 		if refused := err != nil && strings.Contains(err.Error(), "differs"); folded.Proven != same || refused == same {
 			t.Errorf("with %s in the log: got %+v, %v", key, folded, err)
 		}

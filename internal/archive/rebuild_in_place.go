@@ -12,21 +12,22 @@ import (
 )
 
 const (
-	// wasteful is the part of a database that may be without use: it would be copied and stored for nothing.
-	wasteful = 5
-	// fewDead is how many records are deleted one by one.
-	fewDead = 100_000
+	// wasteDivisor limits unused space in a reused database to a fifth, because that space is copied and stored too.
+	wasteDivisor = 5
+	// maxDeadRecords is the most records that are worth deleting individually.
+	maxDeadRecords = 100_000
 )
 
-// amend makes the new database of the full copy itself, with what the log gave. That is less work where most of the
-// copy lives; where it does not, a new file is smaller. Where members gave a hash, all has to be read anyway.
-func (f *folding) amend() (done bool, err error) {
-	if f.fresh || f.hasher != nil || f.logged > f.live || f.dead > f.live/wasteful || f.deadCount > fewDead {
+// amendBase builds the database by updating the full copy in place, and reports whether it did. That is faster if most
+// of the copy is live. Otherwise a new file is smaller. It saves nothing if a hash must be checked, which reads every
+// record.
+func (f *folding) amendBase() (done bool, err error) {
+	if f.fresh || f.hasher != nil || f.logged > f.live || f.dead > f.live/wasteDivisor || f.deadCount > maxDeadRecords {
 		return false, nil
 	}
 	path := f.out.path
 	half := path + ".half"
-	defer func() { _ = os.Remove(half) }() // the same file has another name
+	defer func() { _ = os.Remove(half) }() // only a hard link
 	whole := f.openBase(half)
 	if whole == nil {
 		return false, nil
@@ -35,7 +36,7 @@ func (f *folding) amend() (done bool, err error) {
 	if err := errors.Join(f.removeDead(whole), f.out.close()); err != nil {
 		return false, err
 	}
-	if err := whole.add(path); err != nil {
+	if err := whole.copyFrom(path); err != nil {
 		return false, err
 	}
 	// ext4 immediately flushes a file that replaces another, which is not needed yet.
@@ -47,10 +48,10 @@ func (f *folding) amend() (done bool, err error) {
 	return true, nil
 }
 
-// openBase opens the full copy under a second name, since the first stays with the caller. It is nil where that cannot
-// be, as on file systems without links, or where too much of the file is free.
+// openBase opens the full copy through a hard link, because the caller owns the original name. It returns nil if that
+// fails, as on file systems without links, or if the file has too much free space.
 func (f *folding) openBase(name string) *database {
-	_ = os.Remove(name) // if it is there still, the next step fails
+	_ = os.Remove(name) // if this fails, so does Link
 	if err := os.Link(f.base, name); err != nil {
 		return nil
 	}
@@ -58,20 +59,20 @@ func (f *folding) openBase(name string) *database {
 	if err != nil {
 		return nil
 	}
-	if whole.free() > whole.tx.Size()/wasteful {
+	if whole.freeBytes() > whole.tx.Size()/wasteDivisor {
 		whole.discard()
 		return nil
 	}
 	return whole
 }
 
-// removeDead leaves of the full copy only what lives, and no alarms.
+// removeDead deletes the dead records and the alarms from the full copy.
 func (f *folding) removeDead(whole *database) error {
-	if err := whole.clear(datadir.AlarmBucket); err != nil {
+	if err := whole.clearBucket(datadir.AlarmBucket); err != nil {
 		return err
 	}
-	if f.path.Full.Folded { // those in use are added
-		if err := whole.clear(datadir.LeaseBucket); err != nil {
+	if f.path.Full.Folded { // the leases in use are added back later
+		if err := whole.clearBucket(datadir.LeaseBucket); err != nil {
 			return err
 		}
 	}
@@ -81,7 +82,7 @@ func (f *folding) removeDead(whole *database) error {
 	var dead [][]byte
 	cursor := whole.tx.Bucket([]byte(datadir.KeyBucket)).Cursor()
 	for key, _ := cursor.First(); key != nil; key, _ = cursor.Next() {
-		if datadir.RevisionOf(key) > f.path.Revision || !f.chosen.next() {
+		if datadir.RevisionOf(key) > f.path.Revision || !f.chosen.popChosen() {
 			dead = append(dead, slices.Clone(key))
 		}
 	}
@@ -93,11 +94,11 @@ func (f *folding) removeDead(whole *database) error {
 	return nil
 }
 
-// add takes over what another database has.
-func (d *database) add(path string) error {
+// copyFrom copies all buckets of another database into this one.
+func (d *database) copyFrom(path string) error {
 	return datadir.View(path, func(tx *bolt.Tx) error {
 		return tx.ForEach(func(name []byte, bucket *bolt.Bucket) error {
-			if err := d.bucket(string(name)); err != nil {
+			if err := d.ensureBucket(string(name)); err != nil {
 				return err
 			}
 			return bucket.ForEach(func(key, value []byte) error { return d.put(string(name), key, value) })

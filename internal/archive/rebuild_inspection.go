@@ -14,17 +14,17 @@ import (
 // FindForRecovery returns the highest revision that the archive has of the target's cluster, even if the cluster was
 // rolled back since. If it has none, or the target selects a state, it is like Find.
 func FindForRecovery(ctx context.Context, storage store.Store, t Target) (Point, error) {
-	all, err := histories(ctx, storage)
+	all, err := readLineages(ctx, storage)
 	if err != nil {
 		return Point{}, err
 	}
 	own, highest := Target{}, int64(1)
-	for _, h := range all {
-		if h.Cluster == t.Cluster && h.highest() > 1 && h.highest() >= highest {
-			own.Lineage, highest = h.ID, h.highest()
+	for _, l := range all {
+		if l.Cluster == t.Cluster && l.lastRevision() > 1 && l.lastRevision() >= highest {
+			own.Lineage, highest = l.ID, l.lastRevision()
 		}
 	}
-	if own.Lineage == "" || t.asked() != "" {
+	if own.Lineage == "" || t.requestKey() != "" {
 		return Find(ctx, storage, t)
 	}
 	return findIn(ctx, all, own)
@@ -48,19 +48,20 @@ func InspectNewest(
 }
 
 // Inspect is like BuildDatabase, and describes the result so that it can be compared with volumes. The fingerprint
-// reaches back to the compaction of the full copy, and includes the revisions at.
+// reaches back to the compaction of the full copy, and includes the revisions listed in at.
 func Inspect(
 	ctx context.Context, storage store.Store, p Point, work, out string, at ...int64,
 ) (state.DataReport, error) {
 	report := state.DataReport{Lineage: p.Lineage.ID, ClusterID: p.Lineage.Cluster, Time: p.Time}
 	storage = store.Within(storage, p.Lineage.ID)
 	base := filepath.Join(work, "full.db")
-	defer func() { _ = os.Remove(base) }() // it only takes room
+	defer func() { _ = os.Remove(base) }() // a leftover only wastes space
 	err := p.tryPaths(ctx, storage, func(path Path) error {
 		fingerprint := datadir.NewFingerprinter(work, path.Full.Compacted, path.Revision, at)
 		defer fingerprint.Close()
 		f := &folding{storage: storage, path: path, base: base, sum: datadir.NewSum(), fingerprint: fingerprint}
-		_, err := f.run(ctx, out, func(ctx context.Context) error { return fetchFull(ctx, storage, path.Full, base, false) })
+		fetch := func(ctx context.Context) error { return fetchFull(ctx, storage, path.Full, base, false) }
+		_, err := f.writeDatabase(ctx, out, fetch)
 		if err == nil {
 			report.Fingerprint = fingerprint.Result()
 		}

@@ -28,75 +28,76 @@ var ErrNothingNew = errors.New("the log has no new revisions")
 // snapshot's data.
 type RestoreTest func(ctx context.Context, snapshot string, revision int64, keys int) (etcd string, err error)
 
-// Advance builds and verifies the next full copy of a lineage from the newest copy and the log, without contacting the
-// cluster. It uses the newest revision for which the members reported a hash, or else the last revision. If nothing was
-// written since the newest copy, it verifies that copy, but one that has passed before only if again is set.
-func Advance(
+// BuildNextCopy builds and verifies the next full copy of a lineage from the newest copy and the log, without
+// contacting the cluster. It uses the newest revision for which the members reported a hash, or else the last revision.
+// If nothing was written since the newest copy, it verifies that copy, unless it has passed before and again is false.
+func BuildNextCopy(
 	ctx context.Context, storage store.Store, work string, test RestoreTest, again bool,
 ) (p report.Proof, err error) {
 	err = AvoidDamaged(ctx, storage, func() (err error) {
-		p, err = advance(ctx, storage, work, test, again)
+		p, err = tryNextCopy(ctx, storage, work, test, again)
 		return err
 	})
 	return p, err
 }
 
-func advance(
+func tryNextCopy(
 	ctx context.Context, storage store.Store, work string, test RestoreTest, again bool,
 ) (report.Proof, error) {
-	c, err := ReadCatalog(ctx, storage)
+	idx, err := ReadIndex(ctx, storage)
 	if err != nil {
 		return report.Proof{}, err
 	}
-	if last := c.highest(); again && c.restores(last) && !c.Sound().restores(last) {
+	if last := idx.lastRevision(); again && idx.canRestore(last) && !idx.WithoutDamaged().canRestore(last) {
 		return report.Proof{}, fmt.Errorf("the newest state cannot be restored until the archiver has replaced what is "+
-			"damaged: %s", listed(slices.DeleteFunc(c.Marked, isSummary), ", "))
+			"damaged: %s", joinAbridged(slices.DeleteFunc(idx.Marked, isSummary), ", "))
 	}
-	if c, err = (KeyChecks{}).check(ctx, storage, c.Sound(), 0); err != nil {
+	if idx, err = (KeyChecks{}).checkIndex(ctx, storage, idx.WithoutDamaged(), 0); err != nil {
 		return report.Proof{}, err
 	}
-	newest, found := c.Base()
+	newest, found := idx.BaseCopy()
 	switch {
-	case !found && len(c.Locked) > 0:
+	case !found && len(idx.Locked) > 0:
 		return report.Proof{}, fmt.Errorf("no restore test is possible: %w", ErrNoKey)
 	case !found:
 		return report.Proof{}, errors.New("the archive has no full copy yet")
 	}
-	path, expected, err := c.unlocked().next(ctx, storage, newest)
+	path, expected, err := idx.withoutLocked().planNextCopy(ctx, storage, newest)
 	switch {
 	case errors.Is(err, ErrNothingNew) && again:
-		return Prove(ctx, storage, newest, work, test)
+		return VerifyCopy(ctx, storage, newest, work, test)
 	case errors.Is(err, ErrNothingNew):
-		return c.proveOnce(ctx, storage, newest, work, test)
+		return idx.verifyOnce(ctx, storage, newest, work, test)
 	case err != nil:
 		return report.Proof{}, err
 	}
-	return c.storeNext(ctx, storage, path, expected, work, test)
+	return idx.storeNext(ctx, storage, path, expected, work, test)
 }
 
 // storeNext builds the copy at the end of a path, tests it, and stores it with its proof.
-func (c Catalog) storeNext(
+func (idx LineageIndex) storeNext(
 	ctx context.Context, storage store.Store, path Path, expected *Hash, work string, test RestoreTest,
 ) (report.Proof, error) {
 	base, out := filepath.Join(work, "full.db"), filepath.Join(work, "next.db")
 	if err := fetchFull(ctx, storage, path.Full, base, false); err != nil {
 		return report.Proof{}, err
 	}
-	folded, err := (&folding{storage: storage, path: path, base: base, expected: expected, fresh: true}).fold(ctx, out)
+	f := &folding{storage: storage, path: path, base: base, expected: expected, fresh: true}
+	folded, err := f.writeSnapshot(ctx, out)
 	if err != nil {
 		return report.Proof{}, err
 	}
-	next, err := describe(out)
+	next, err := describeDatabase(out)
 	if err != nil {
 		return report.Proof{}, err
 	}
-	if next.Sum, err = checkSum(out); err != nil {
+	if next.Sum, err = verifyChecksum(out); err != nil {
 		return report.Proof{}, err
 	}
-	if next, err = AvoidName(ctx, storage, next, out, c.Marked); err != nil {
+	if next, err = AvoidName(ctx, storage, next, out, idx.Marked); err != nil {
 		return report.Proof{}, err
 	}
-	next.Folded, next.Etcd, next.Taken, next.SourceTaken = true, path.Full.Etcd, path.until(), path.Full.sourceTaken()
+	next.Folded, next.Etcd, next.Taken, next.SourceTaken = true, path.Full.Etcd, path.endTime(), path.Full.sourceTaken()
 	p := report.Proof{Full: next.Name(), Revision: next.Revision, Keys: folded.Keys, Hash: folded.Proven}
 	if test != nil {
 		if p.Etcd, err = test(ctx, out, next.Revision, folded.Keys); err != nil {
@@ -106,38 +107,38 @@ func (c Catalog) storeNext(
 	if err := PushFull(ctx, storage, next, out); err != nil {
 		return p, err
 	}
-	if err := fetchFull(ctx, storage, next, base, false); err != nil { // older ones are deleted on the word of this proof
+	if err := fetchFull(ctx, storage, next, base, false); err != nil { // this proof lets older copies expire
 		return p, err
 	}
 	p.At = clock.Now(ctx).UTC().Truncate(time.Millisecond)
 	return p, writeJSON(ctx, storage, proofName(p), p)
 }
 
-// proveOnce proves the newest full copy, unless that was done: it came from a member, and nothing was written since.
-func (c Catalog) proveOnce(
+// verifyOnce runs a restore test on the newest full copy, unless it has already passed one.
+func (idx LineageIndex) verifyOnce(
 	ctx context.Context, storage store.Store, newest Full, work string, test RestoreTest,
 ) (report.Proof, error) {
-	proofs, err := c.readProofs(ctx, storage)
+	proofs, err := idx.readProofs(ctx, storage)
 	if err != nil {
 		return report.Proof{}, err
 	}
 	if test == nil || slices.ContainsFunc(proofs, func(p report.Proof) bool { return p.Full == newest.Name() }) {
 		return report.Proof{}, ErrNothingNew
 	}
-	return Prove(ctx, storage, newest, work, test)
+	return VerifyCopy(ctx, storage, newest, work, test)
 }
 
-// until is when the last revision of the path came.
-func (w Path) until() time.Time {
+// endTime returns when the path's last segment ends or, without segments, when its copy was taken.
+func (w Path) endTime() time.Time {
 	if n := len(w.Segments); n > 0 {
 		return w.Segments[n-1].Until
 	}
 	return w.Full.Taken
 }
 
-// next is the path to the next full copy, and the hash that it has to have.
-func (c Catalog) next(ctx context.Context, storage store.Store, newest Full) (Path, *Hash, error) {
-	chain, last := c.after(newest.Revision)
+// planNextCopy returns the path to the next full copy, and its expected hash if the members reported one.
+func (idx LineageIndex) planNextCopy(ctx context.Context, storage store.Store, newest Full) (Path, *Hash, error) {
+	chain, last := idx.segmentsAfter(newest.Revision)
 	if last == newest.Revision {
 		return Path{}, nil, ErrNothingNew
 	}
@@ -156,19 +157,19 @@ func (c Catalog) next(ctx context.Context, storage store.Store, newest Full) (Pa
 			break
 		}
 	}
-	path, err := c.To(last)
+	path, err := idx.PathTo(last)
 	return path, expected, err
 }
 
-// Prove downloads a copy, runs a restore test on it, and records the success.
-func Prove(ctx context.Context, storage store.Store, f Full, work string, test RestoreTest) (report.Proof, error) {
+// VerifyCopy downloads a copy, runs a restore test on it, and records the success.
+func VerifyCopy(ctx context.Context, storage store.Store, f Full, work string, test RestoreTest) (report.Proof, error) {
 	base := filepath.Join(work, "full.db")
 	if err := fetchFull(ctx, storage, f, base, false); err != nil {
 		return report.Proof{}, err
 	}
 	whole := &folding{path: Path{Full: f, Revision: f.Revision}, base: base, chosen: newSelection(work)}
 	defer whole.chosen.seen.Close()
-	if err := whole.choose(ctx); err != nil {
+	if err := whole.chooseBase(ctx); err != nil {
 		return report.Proof{}, fmt.Errorf("read the copy of revision %d: %w", f.Revision, err)
 	}
 	p := report.Proof{Full: f.Name(), Revision: f.Revision, Keys: whole.chosen.keys}
@@ -181,9 +182,9 @@ func Prove(ctx context.Context, storage store.Store, f Full, work string, test R
 }
 
 // readProofs returns the newest proof last.
-func (c Catalog) readProofs(ctx context.Context, storage store.Store) ([]report.Proof, error) {
+func (idx LineageIndex) readProofs(ctx context.Context, storage store.Store) ([]report.Proof, error) {
 	var proofs []report.Proof
-	for _, name := range c.proofs {
+	for _, name := range idx.proofs {
 		var p report.Proof
 		err := readJSON(ctx, storage, name, &p)
 		if err != nil && !errors.As(err, new(*Damaged)) {

@@ -12,12 +12,12 @@ import (
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
-// beginning is a way in which a history can begin after another.
+// beginning is a way in which a lineage can begin after another.
 type beginning struct {
 	// origin is the stored record without the cluster and the time, or "" if there is none. In it, $ID, $CLUSTER and
-	// $END describe the previous history.
+	// $END describe the previous lineage.
 	origin string
-	// bump is how far above the previous history the revisions begin. With 0, they start over.
+	// bump is how far above the previous lineage the revisions begin. With 0, they start over.
 	bump       int64
 	supersedes bool
 }
@@ -49,36 +49,36 @@ var beginnings = map[string]beginning{
 	"a415592: any restore":         {"", salvage.RevisionBump, true},
 }
 
-// folderOf returns histories named 1, 2 and so on, each of which stopped before the next began.
-func folderOf(t *testing.T, names ...string) (all []history) {
+// folderOf returns lineages named 1, 2 and so on, each of which stopped before the next began.
+func folderOf(t *testing.T, names ...string) (all []indexedLineage) {
 	t.Helper()
-	var previous history
+	var previous indexedLineage
 	for i, name := range names {
 		b, known := beginnings[name]
 		if !known {
 			t.Fatalf("no beginning is named %q", name)
 		}
-		h := history{Lineage: Lineage{ID: fmt.Sprint(i + 1), Cluster: uint64(i + 1), Created: day(i + 1)}}
-		f := Full{Revision: 100, Size: 1, Taken: h.Created}
+		l := indexedLineage{Lineage: Lineage{ID: fmt.Sprint(i + 1), Cluster: uint64(i + 1), Created: day(i + 1)}}
+		f := Full{Revision: 100, Size: 1, Taken: l.Created}
 		if b.bump > 0 {
-			f.Revision = previous.highest() + b.bump
+			f.Revision = previous.lastRevision() + b.bump
 		}
 		if f.Compacted = f.Revision; b.origin != "" {
-			f.Origin = salvage.Origin{Cluster: h.Cluster, At: h.Created}
+			f.Origin = salvage.Origin{Cluster: l.Cluster, At: l.Created}
 			record := strings.NewReplacer("$ID", previous.ID, "$CLUSTER", fmt.Sprint(previous.Cluster),
-				"$END", fmt.Sprint(previous.highest())).Replace(b.origin)
+				"$END", fmt.Sprint(previous.lastRevision())).Replace(b.origin)
 			if err := json.Unmarshal([]byte(record), &f.Origin); err != nil {
 				t.Fatal(err)
 			}
 		}
-		h.Fulls = []Full{f}
-		all, previous = append(all, h), h
+		l.Fulls = []Full{f}
+		all, previous = append(all, l), l
 	}
 	return all
 }
 
-func isSuperseded(id string, all []history) bool {
-	return !slices.ContainsFunc(candidates(all), func(h history) bool { return h.ID == id })
+func isSuperseded(id string, all []indexedLineage) bool {
+	return !slices.ContainsFunc(findCandidates(all), func(l indexedLineage) bool { return l.ID == id })
 }
 
 func TestCandidates_AllPairsOfOrigins(t *testing.T) {
@@ -86,13 +86,13 @@ func TestCandidates_AllPairsOfOrigins(t *testing.T) {
 	for earlier := range beginnings {
 		for later, b := range beginnings {
 			for circumstance, tt := range map[string]struct {
-				change func(earlier, later *history)
+				change func(earlier, later *indexedLineage)
 				want   bool
 			}{
-				"has stopped":               {func(_, _ *history) {}, b.supersedes},
-				"is still written":          {func(e, _ *history) { e.Head, e.HeadRevision = day(9), e.highest() }, false},
-				"never had a key":           {func(e, _ *history) { e.Fulls[0].Revision, e.Fulls[0].Compacted = 1, 0 }, true},
-				"is the last with a backup": {func(_, l *history) { l.Fulls = nil }, false},
+				"has stopped":               {func(_, _ *indexedLineage) {}, b.supersedes},
+				"is still written":          {func(e, _ *indexedLineage) { e.Head, e.HeadRevision = day(9), e.lastRevision() }, false},
+				"never had a key":           {func(e, _ *indexedLineage) { e.Fulls[0].Revision, e.Fulls[0].Compacted = 1, 0 }, true},
+				"is the last with a backup": {func(_, l *indexedLineage) { l.Fulls = nil }, false},
 			} {
 				all := folderOf(t, "bootstrap", earlier, later)
 				tt.change(&all[1], &all[2])
@@ -111,7 +111,7 @@ func TestCandidates_RevertedVolumesSupersedeNothing(t *testing.T) {
 		reverted := all[1]
 		reverted.ID, reverted.Created = "3", day(3)
 		if isSuperseded("2", append(all, reverted)) {
-			t.Errorf("%s: the history from before the revert is superseded", name)
+			t.Errorf("%s: the lineage from before the revert is superseded", name)
 		}
 	}
 }
@@ -127,12 +127,12 @@ func TestPointOrigin_SupersedesWhatTheRestoreChoseFrom(t *testing.T) {
 				t.Fatal(err)
 			}
 			origin := p.Origin(target, day(3))
-			if want := map[string]int64{"1": 100, "2": all[1].highest()}; !maps.Equal(origin.Supersedes, want) {
+			if want := map[string]int64{"1": 100, "2": all[1].lastRevision()}; !maps.Equal(origin.Supersedes, want) {
 				t.Errorf("%s: the origin supersedes %v, want %v", rival, origin.Supersedes, want)
 			}
 			origin.Cluster = 3
 			all[2].Fulls[0].Origin = origin
-			if got := idsOf(candidates(all)); got != want {
+			if got := idsOf(findCandidates(all)); got != want {
 				t.Errorf("%s: after a restore of %s, the candidates are %s, want %s", rival, lineage, got, want)
 			}
 		}
@@ -152,15 +152,15 @@ func TestRivals_SourceTurnsOutToHaveMore(t *testing.T) {
 func TestCandidates_DescriptionsExpired(t *testing.T) {
 	t.Parallel()
 	storage, last := memoryStore{}, ""
-	for _, h := range folderOf(t, "file", "recovery", "recovery") {
-		f := h.Fulls[0]
-		f.Sum, last = "a", h.Created.Format(lineageTime)+"-a"
+	for _, l := range folderOf(t, "file", "recovery", "recovery") {
+		f := l.Fulls[0]
+		f.Sum, last = "a", l.Created.Format(lineageTime)+"-a"
 		storage[last+"/"+f.Name()] = []byte("a copy")
-		if err := writeJSON(t.Context(), store.Within(storage, last), f.description(), f); err != nil {
+		if err := writeJSON(t.Context(), store.Within(storage, last), f.descriptionName(), f); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if all, err := histories(t.Context(), storage); err != nil || idsOf(candidates(all)) != last {
-		t.Errorf("the candidates are %s (%v), want only %s", idsOf(candidates(all)), err, last)
+	if all, err := readLineages(t.Context(), storage); err != nil || idsOf(findCandidates(all)) != last {
+		t.Errorf("the candidates are %s (%v), want only %s", idsOf(findCandidates(all)), err, last)
 	}
 }

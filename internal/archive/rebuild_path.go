@@ -19,54 +19,56 @@ type Path struct {
 	Snapshot bool
 }
 
-// To finds a path to a revision, starting from the newest earlier full copy that the log connects to it. Failing that,
-// a later copy may have the revision in its history. If there is no path, the error is Unavailable.
-func (c Catalog) To(revision int64) (Path, error) {
-	source, outdated := c.sourceAt(revision), false
-	for _, f := range slices.Backward(c.Fulls) {
+// PathTo finds a path to a revision, starting from the newest earlier full copy that the log connects to it. Failing
+// that, a later copy may still contain the revision. If there is no path, the error is Unavailable.
+func (idx LineageIndex) PathTo(revision int64) (Path, error) {
+	source, outdated := idx.sourceAt(revision), false
+	for _, f := range slices.Backward(idx.Fulls) {
 		if f.Revision > revision {
 			continue
 		}
-		switch chain, last := c.after(f.Revision); {
+		switch chain, last := idx.segmentsAfter(f.Revision); {
 		case last < revision:
-		case f.predates(source):
+		case f.isOutdatedBy(source):
 			outdated = true
 		default:
-			f.Authentication = max(f.Authentication, source.Authentication) // what one without a description must have
+			f.Authentication = max(f.Authentication, source.Authentication) // checked after the download
 			segments := slices.DeleteFunc(chain, func(s Segment) bool { return s.First > revision })
 			return Path{Full: f, Segments: segments, Revision: revision}, nil
 		}
 	}
-	for _, f := range c.Fulls {
-		if f.holds(revision) && !f.predates(source) {
+	for _, f := range idx.Fulls {
+		if f.hasRevision(revision) && !f.isOutdatedBy(source) {
 			return Path{Full: f, Revision: revision}, nil
 		}
 	}
 	what := fmt.Sprintf("revision %d", revision)
 	if outdated {
-		return Path{}, &Unavailable{What: what, Why: formerUsers(source), othersUnknown: true}
+		return Path{}, &Unavailable{What: what, Why: explainLostUsers(source), othersUnknown: true}
 	}
-	return Path{}, c.unavailable(what, revision, revision)
+	return Path{}, idx.explainUnavailable(what, revision, revision)
 }
 
-// first is the earliest revision of which the copy has the state. What a member sends has all since its last
-// compaction.
-func (f Full) first() int64 {
+// firstRevision is the earliest revision that the copy can restore. A member's snapshot has every revision since its
+// last compaction.
+func (f Full) firstRevision() int64 {
 	if f.Size == 0 || f.Folded {
 		return f.Revision
 	}
 	return max(1, f.Compacted)
 }
 
-func (f Full) holds(revision int64) bool { return f.first() <= revision && revision <= f.Revision }
+func (f Full) hasRevision(revision int64) bool {
+	return f.firstRevision() <= revision && revision <= f.Revision
+}
 
-// after is the chain of segments that continues from a revision without a gap, and the last revision that it reaches.
-// Of several that continue, the one that reaches furthest is taken.
-func (c Catalog) after(revision int64) (chain []Segment, last int64) {
+// segmentsAfter returns the chain of segments that continues from a revision without a gap, and the last revision that
+// it reaches. Among overlapping segments, it takes the one that reaches furthest.
+func (idx LineageIndex) segmentsAfter(revision int64) (chain []Segment, last int64) {
 	last = revision
 	var best *Segment
-	for i := range c.Segments {
-		s := &c.Segments[i]
+	for i := range idx.Segments {
+		s := &idx.Segments[i]
 		if s.First > last+1 {
 			if best == nil || s.First > best.Last+1 {
 				break
@@ -133,20 +135,20 @@ func (u *Unavailable) Error() string {
 	}
 }
 
-// unavailable names the neighbours of a stretch of revisions that cannot be restored.
-func (c Catalog) unavailable(what string, first, last int64) *Unavailable {
+// explainUnavailable returns the error for revisions that cannot be restored, with the nearest states that can.
+func (idx LineageIndex) explainUnavailable(what string, first, last int64) *Unavailable {
 	u := &Unavailable{What: what, asked: last}
-	newest, _ := c.newest()
-	for _, s := range c.states() {
+	newest, _ := idx.newestState()
+	for _, s := range idx.restorableRevisions() {
 		if s.Last < first {
-			u.Before = &report.Moment{Revision: s.Last, Time: c.timeOf(s.Last)}
+			u.Before = &report.Moment{Revision: s.Last, Time: idx.timeOf(s.Last)}
 		}
 		if s.First > last && u.After == nil {
-			u.After = &report.Moment{Revision: s.First, Time: c.timeOf(s.First)}
+			u.After = &report.Moment{Revision: s.First, Time: idx.timeOf(s.First)}
 		}
 	}
 	switch {
-	case len(c.Fulls) == 0:
+	case len(idx.Fulls) == 0:
 		u.Why = "there is no full copy"
 	case last > newest:
 		u.Why = "the archive ends before it"
@@ -160,22 +162,22 @@ func (c Catalog) unavailable(what string, first, last int64) *Unavailable {
 	return u
 }
 
-// Revisions are those from First to Last.
+// Revisions is an inclusive range of revisions.
 type Revisions struct{ First, Last int64 }
 
-// states are the stretches of revisions each of which can be restored, in their order.
-func (c Catalog) states() []query.Span {
+// restorableRevisions returns the ranges in which every revision can be restored, in order.
+func (idx LineageIndex) restorableRevisions() []query.Span {
 	var all []query.Span
-	for _, f := range c.Fulls {
-		_, last := c.after(f.Revision)
-		all = append(all, query.Span{First: f.first(), Last: last})
+	for _, f := range idx.Fulls {
+		_, last := idx.segmentsAfter(f.Revision)
+		all = append(all, query.Span{First: f.firstRevision(), Last: last})
 	}
 	return query.Merge(all)
 }
 
 // timeOf returns when a revision was written, according to the object names; zero if they do not show it.
-func (c Catalog) timeOf(revision int64) time.Time {
-	for _, s := range c.Segments {
+func (idx LineageIndex) timeOf(revision int64) time.Time {
+	for _, s := range idx.Segments {
 		switch revision {
 		case s.Last:
 			return s.Until
@@ -183,7 +185,7 @@ func (c Catalog) timeOf(revision int64) time.Time {
 			return s.From
 		}
 	}
-	for _, f := range c.Fulls {
+	for _, f := range idx.Fulls {
 		if f.Revision == revision {
 			return f.Taken
 		}

@@ -9,15 +9,15 @@ import (
 )
 
 const (
-	// ParallelReads is how many segments are downloaded at the same time, because each request takes its time. At 15 ms
-	// for each, that stays below the 5,500 reads a second that S3 allows for a prefix.
+	// ParallelReads is how many segments are downloaded at the same time, to hide the latency of requests. At 15 ms for
+	// each, that stays below the 5,500 reads a second that S3 allows for a prefix.
 	ParallelReads = 64
 	// aheadBytes bounds the downloaded segments that wait in memory, where they are still compressed.
 	aheadBytes = 16 << 20
 )
 
-// ahead are the contents of segments, which are read before they are asked for.
-type ahead struct {
+// prefetcher downloads segments before they are needed.
+type prefetcher struct {
 	coming chan chan fetched
 	room   *semaphore.Weighted
 }
@@ -29,10 +29,10 @@ type fetched struct {
 	weight  int64
 }
 
-// readAhead begins to read segments. They are asked for in this order. Stop gives up what is left.
-func readAhead(ctx context.Context, storage store.Store, segments []Segment) (_ ahead, stop func()) {
+// readAhead starts downloading segments, which next returns in order. Calling stop cancels the rest.
+func readAhead(ctx context.Context, storage store.Store, segments []Segment) (_ prefetcher, stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
-	a := ahead{coming: make(chan chan fetched, ParallelReads-1), room: semaphore.NewWeighted(aheadBytes)}
+	a := prefetcher{coming: make(chan chan fetched, ParallelReads-1), room: semaphore.NewWeighted(aheadBytes)}
 	go func() {
 		defer close(a.coming)
 		for _, s := range segments {
@@ -55,7 +55,7 @@ func readAhead(ctx context.Context, storage store.Store, segments []Segment) (_ 
 }
 
 // next waits for the next segment.
-func (a ahead) next(ctx context.Context) ([]byte, error) {
+func (a prefetcher) next(ctx context.Context) ([]byte, error) {
 	select {
 	case <-ctx.Done():
 		return nil, context.Cause(ctx)

@@ -24,35 +24,35 @@ func (s *StillWritten) Error() string {
 		s.Lineage.Cluster, s.Lineage.ID)
 }
 
-// AwaitQuiet returns when no archiver writes to the newest history of a folder. That is immediately if the last one
+// AwaitQuiet returns when no archiver writes to the newest lineage of a folder. That is immediately if the last one
 // shut down cleanly, and otherwise when it has been silent for longer than a running one is. If it stores something in
 // the meantime, the error is StillWritten. With several candidates it does not wait, because Find refuses them anyway.
 func AwaitQuiet(ctx context.Context, storage store.Store) error {
-	var before *history
+	var before *indexedLineage
 	var began time.Time
 	for {
 		listed := time.Now()
-		all, err := histories(ctx, storage)
+		all, err := readLineages(ctx, storage)
 		if err != nil {
 			return err
 		}
-		newest := candidates(all)
+		newest := findCandidates(all)
 		if len(newest) != 1 {
 			return nil
 		}
-		h := newest[0]
+		l := newest[0]
 		if before == nil {
 			began, listed = time.Now(), time.Now()
 		}
 		// The archiver's clock may have been ahead, so one silence between two listings is enough.
-		left := min(h.activeUntil().Sub(clock.Now(ctx)), h.longestSilence()-listed.Sub(began))
-		if before != nil && h.grewSince(*before) && clock.Now(ctx).Before(h.activeUntil()) {
-			return &StillWritten{Lineage: h.Lineage}
+		left := min(l.activeUntil().Sub(clock.Now(ctx)), l.longestSilence()-listed.Sub(began))
+		if before != nil && l.grewSince(*before) && clock.Now(ctx).Before(l.activeUntil()) {
+			return &StillWritten{Lineage: l.Lineage}
 		}
 		if left <= 0 {
 			return nil
 		}
-		before = &h
+		before = &l
 		select {
 		case <-time.After(min(quietPoll, left)):
 		case <-ctx.Done():
@@ -62,7 +62,7 @@ func AwaitQuiet(ctx context.Context, storage store.Store) error {
 }
 
 // grewSince reports whether an archiver has stored something, whatever its date.
-func (h history) grewSince(before history) bool {
-	return h.activeUntil().After(before.activeUntil()) || h.highest() > before.highest() ||
-		len(h.heads) > len(before.heads)
+func (l indexedLineage) grewSince(before indexedLineage) bool {
+	return l.activeUntil().After(before.activeUntil()) || l.lastRevision() > before.lastRevision() ||
+		len(l.heads) > len(before.heads)
 }

@@ -15,7 +15,7 @@ import (
 func TestAwaitQuiet_WaitsOnlyForRunningArchiver(t *testing.T) {
 	t.Parallel()
 	head := func(ago time.Duration) string { return logname.Mark(logname.HeadDir, 7, time.Now().Add(-ago)) }
-	mark := func(ago, silence time.Duration) string { return writer{time.Now().Add(-ago), silence}.name() }
+	mark := func(ago, silence time.Duration) string { return writer{time.Now().Add(-ago), silence}.objectName() }
 	const second, hour = time.Second, time.Hour
 	for name, tt := range map[string]struct {
 		objects func() []string
@@ -24,24 +24,24 @@ func TestAwaitQuiet_WaitsOnlyForRunningArchiver(t *testing.T) {
 	}{
 		"an empty folder": {objects: func() []string { return nil }},
 		"it shut down": {
-			objects: func() []string { return []string{mark(hour, silence(second)), head(2 * second), mark(second, 0)} },
+			objects: func() []string { return []string{mark(hour, maxSilence(second)), head(2 * second), mark(second, 0)} },
 		},
 		"it was killed": {
-			objects: func() []string { return []string{mark(hour, silence(second)), head(30 * second)} }, waits: 41 * second,
+			objects: func() []string { return []string{mark(hour, maxSilence(second)), head(30 * second)} }, waits: 41 * second,
 		},
-		"it was killed long ago": {objects: func() []string { return []string{mark(hour, silence(second)), head(hour / 2)} }},
+		"it was killed long ago": {objects: func() []string { return []string{mark(hour, maxSilence(second)), head(hour / 2)} }},
 		"it has just restarted": {
-			objects: func() []string { return []string{head(hour), mark(2*second, 0), mark(second, silence(second))} },
+			objects: func() []string { return []string{head(hour), mark(2*second, 0), mark(second, maxSilence(second))} },
 			waits:   70 * second,
 		},
 		"an earlier release left no mark": {objects: func() []string { return []string{head(0)} }, waits: 80 * second},
 		"it is idle": {
-			objects: func() []string { return []string{mark(hour, silence(second)), head(0)} },
+			objects: func() []string { return []string{mark(hour, maxSilence(second)), head(0)} },
 			later:   58 * second, waits: 60 * second,
 		},
 		"its clock was ahead": {objects: func() []string { return []string{head(-8 * hour), mark(second, 0)} }, waits: 80 * second},
 		"its clock was ahead, and it runs": {
-			objects: func() []string { return []string{head(-8 * hour), mark(-8*hour, 0), mark(second, silence(second))} },
+			objects: func() []string { return []string{head(-8 * hour), mark(-8*hour, 0), mark(second, maxSilence(second))} },
 			later:   58 * second, waits: 60 * second,
 		},
 		"scheduled snapshots": {objects: func() []string { return []string{logname.Mark(momentDir, 7, time.Now())} }},
@@ -63,7 +63,7 @@ func TestAwaitQuiet_WaitsOnlyForRunningArchiver(t *testing.T) {
 				}
 				began := time.Now()
 				err := AwaitQuiet(t.Context(), storage)
-				if time.Since(began) != tt.waits || errors.As(err, new(*StillWritten)) != (tt.later > 0) || Refused(err) {
+				if time.Since(began) != tt.waits || errors.As(err, new(*StillWritten)) != (tt.later > 0) || IsRefusal(err) {
 					t.Errorf("after %s the error is %v, want to wait %s", time.Since(began), err, tt.waits)
 				}
 			})
@@ -91,7 +91,7 @@ func TestAwaitQuiet_SlowListingIsNoSilence(t *testing.T) {
 	})
 }
 
-func TestFind_EmptyOnlyWithoutHistory(t *testing.T) {
+func TestFind_EmptyOnlyWithoutLineage(t *testing.T) {
 	t.Parallel()
 	const description = "19990101-000000-a/" + lineageName
 	begun := stored(t, map[string][]byte{description: []byte("damaged")})
@@ -100,11 +100,11 @@ func TestFind_EmptyOnlyWithoutHistory(t *testing.T) {
 		empty, refused bool
 	}{
 		"nothing is stored":        {storage: stored(t, nil), empty: true, refused: true},
-		"a history without a copy": {storage: begun, refused: true},
+		"a lineage without a copy": {storage: begun, refused: true},
 		"the store fails":          {storage: unreadable{begun, description}},
 	} {
 		_, err := Find(t.Context(), tt.storage, Target{})
-		if err == nil || errors.Is(err, ErrEmpty) != tt.empty || Refused(err) != tt.refused {
+		if err == nil || errors.Is(err, ErrEmpty) != tt.empty || IsRefusal(err) != tt.refused {
 			t.Errorf("%s: the error is %v", name, err)
 		}
 	}

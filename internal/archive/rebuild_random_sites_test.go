@@ -102,7 +102,7 @@ func (w *sites) archive(s *site) {
 	f := Full{Revision: s.revision(), Compacted: s.revision(), Size: 1, Sum: "a", Taken: w.now, Origin: s.origin}
 	w.must(writeJSON(w.t.Context(), storage, lineageName, Lineage{ID: s.lineage, Created: w.now, Cluster: s.id}))
 	w.must(storage.Create(w.t.Context(), f.Name(), strings.NewReader("a copy")))
-	w.must(writeJSON(w.t.Context(), storage, f.description(), f))
+	w.must(writeJSON(w.t.Context(), storage, f.descriptionName(), f))
 	s.first, s.has = s.revision(), [][]int{s.writes()}
 }
 
@@ -151,7 +151,7 @@ func (w *sites) restore(target Target, replaced *site) *site {
 	}
 	from := w.of(p.Lineage.ID)
 	s := w.start(p.Highest+salvage.RevisionBump, from.has[p.Path.Revision-from.first], p.Origin(target, w.now))
-	if s.target = target; target.asked() != "" {
+	if s.target = target; target.requestKey() != "" {
 		s.gaveUp = w.archivedWrites()
 	}
 	if replaced != nil {

@@ -22,18 +22,18 @@ type refusal struct{ error }
 
 func (r *refusal) Unwrap() error { return r.error }
 
-// Refused reports whether a restore failed for a reason that an administrator must resolve. Other errors, such as an
+// IsRefusal reports whether a restore failed for a reason that an administrator must resolve. Other errors, such as an
 // unreachable store, may be temporary.
-func Refused(err error) bool {
+func IsRefusal(err error) bool {
 	return errors.As(err, new(*refusal)) || errors.As(err, new(*Unavailable)) || errors.As(err, new(*Damaged)) ||
 		errors.Is(err, store.ErrRefused)
 }
 
-// maxListed bounds the histories or backups that a message names, so that it fits in a status.
+// maxListed bounds the lineages or backups that a message names, so that it fits in a status.
 const maxListed = 6
 
-// listed joins texts. Of too many, it keeps the oldest and the newest.
-func listed(texts []string, separator string) string {
+// joinAbridged joins texts. If there are too many, it keeps the oldest and the newest.
+func joinAbridged(texts []string, separator string) string {
 	if more := len(texts) - maxListed; more > 0 {
 		texts = slices.Concat(texts[:maxListed/2],
 			[]string{fmt.Sprintf("%d more (see kubectl quorate archive list)", more)}, texts[len(texts)-maxListed/2:])
@@ -41,26 +41,26 @@ func listed(texts []string, separator string) string {
 	return strings.Join(texts, separator)
 }
 
-func labels(some, all []history) string {
+func describeLineages(some, all []indexedLineage) string {
 	var texts []string
-	for _, h := range some {
-		texts = append(texts, h.label(all))
+	for _, l := range some {
+		texts = append(texts, l.formatLabel(all))
 	}
-	return listed(texts, "; ")
+	return joinAbridged(texts, "; ")
 }
 
-// ambiguous is the refusal of a target that matches several lineages.
-func (t Target) ambiguous(could, all []history) error {
+// refuseAmbiguous is the refusal of a target that matches several lineages.
+func (t Target) refuseAmbiguous(could, all []indexedLineage) error {
 	how := "with --lineage"
 	if t.Cluster != 0 {
 		how = "in spec.restore.to.lineage (in place of ifEmpty, if that is set)"
 	}
-	return Refuse(fmt.Errorf("several lineages match, so choose one %s: %s", how, labels(could, all)))
+	return Refuse(fmt.Errorf("several lineages match, so choose one %s: %s", how, describeLineages(could, all)))
 }
 
-// asked identifies a one-time restore within its lineage. It is "" for the newest state, which is never stale. It is
-// part of a stored format.
-func (t Target) asked() string {
+// requestKey identifies a one-time restore within its lineage. It is "" for the newest state, which is never stale. It
+// is part of a stored format.
+func (t Target) requestKey() string {
 	switch {
 	case t.Name != "":
 		return "backup " + t.Name
@@ -78,39 +78,39 @@ func (t Target) asked() string {
 // Origin returns the record for a cluster that starts with the point's data.
 func (p Point) Origin(t Target, now time.Time) salvage.Origin {
 	return salvage.Origin{
-		At: now.UTC(), Replaces: t.Replaces, Lineage: p.Lineage.ID, Revision: p.Path.Revision, Asked: t.asked(),
+		At: now.UTC(), Replaces: t.Replaces, Lineage: p.Lineage.ID, Revision: p.Path.Revision, Asked: t.requestKey(),
 		Supersedes: p.known,
 	}
 }
 
-// stale refuses a one-time restore from h that was left in a manifest after it ran. Its record in the namespace is lost
-// in a disaster, but the history that began with it remembers.
+// refuseIfStale refuses a one-time restore from l that was left in a manifest after it ran. Its record in the namespace
+// is lost in a disaster, but the lineage that began with it also records it.
 // Invariant: the same restore runs again only with a consent that no earlier run has used.
-func (t Target) stale(h history, all []history) error {
-	if t.Cluster == 0 || t.asked() == "" {
+func (t Target) refuseIfStale(l indexedLineage, all []indexedLineage) error {
+	if t.Cluster == 0 || t.requestKey() == "" {
 		return nil
 	}
-	runs := slices.DeleteFunc(slices.Clone(all), func(later history) bool {
-		same := later.origin().Lineage == h.ID && later.origin().Asked == t.asked()
-		return !same && !later.restoredUntracedAfter(h) || later.dismissed(all)
+	runs := slices.DeleteFunc(slices.Clone(all), func(later indexedLineage) bool {
+		same := later.dataOrigin().Lineage == l.ID && later.dataOrigin().Asked == t.requestKey()
+		return !same && !later.restoredUntracedAfter(l) || later.isDismissed(all)
 	})
-	used := slices.ContainsFunc(runs, func(run history) bool { return run.origin().Replaces == t.Replaces })
+	used := slices.ContainsFunc(runs, func(run indexedLineage) bool { return run.dataOrigin().Replaces == t.Replaces })
 	if len(runs) == 0 || t.Replaces != 0 && !used {
 		return nil
 	}
-	newest := candidates(all)
+	newest := findCandidates(all)
 	how := "remove spec.restore.to"
 	if len(newest) > 1 {
 		how = "set spec.restore.to to only the lineage that you want"
 	}
 	last := runs[len(runs)-1]
-	ran := "already ran at " + timeText(last.origin().At)
-	if last.restoredUntracedAfter(h) {
+	ran := "already ran at " + timeText(last.dataOrigin().At)
+	if last.restoredUntracedAfter(l) {
 		ran = "may be the one that an earlier release of the operator ran before " + timeText(last.Created)
 	}
 	return Refuse(fmt.Errorf("this restore (%s) %s, and running it again would discard everything written "+
 		"since. To restore the newest data, %s: %s. To go back to the same point on purpose, set spec.restore.replaces "+
-		"to %q", t.asked(), ran, how, labels(newest, all),
+		"to %q", t.requestKey(), ran, how, describeLineages(newest, all),
 		strconv.FormatUint(t.Cluster, 16)))
 }
 

@@ -24,13 +24,13 @@ type Upkeep struct {
 
 // PlanUpkeep returns the upkeep of each lineage in a folder, oldest first.
 func PlanUpkeep(ctx context.Context, storage store.Store, window time.Duration) ([]Upkeep, error) {
-	all, err := histories(ctx, storage)
+	all, err := readLineages(ctx, storage)
 	if err != nil {
 		return nil, err
 	}
 	var tests []time.Time
-	for _, h := range all {
-		proofs, err := h.readProofs(ctx, h.storage)
+	for _, l := range all {
+		proofs, err := l.readProofs(ctx, l.storage)
 		if err != nil {
 			return nil, err
 		}
@@ -40,9 +40,9 @@ func PlanUpkeep(ctx context.Context, storage store.Store, window time.Duration) 
 	}
 	window += unusualPauses(tests, clock.Now(ctx), window)
 	var plan []Upkeep
-	for _, h := range all {
-		current := slices.ContainsFunc(candidates(all), func(c history) bool { return c.ID == h.ID })
-		plan = append(plan, Upkeep{Lineage: h.Lineage, Current: current, Window: window})
+	for _, l := range all {
+		current := slices.ContainsFunc(findCandidates(all), func(c indexedLineage) bool { return c.ID == l.ID })
+		plan = append(plan, Upkeep{Lineage: l.Lineage, Current: current, Window: window})
 	}
 	return plan, nil
 }
@@ -85,18 +85,18 @@ func Expire(ctx context.Context, storage store.Store, now time.Time, window time
 }
 
 func expireListed(ctx context.Context, storage store.Store, now time.Time, window time.Duration) ([]string, error) {
-	c, err := ReadCatalog(ctx, storage)
+	idx, err := ReadIndex(ctx, storage)
 	if err != nil {
 		return nil, err
 	}
-	if c, err = c.CheckCopies(ctx, storage); err != nil {
+	if idx, err = idx.CheckCopies(ctx, storage); err != nil {
 		return nil, err
 	}
-	proofs, err := c.readProofs(ctx, storage)
+	proofs, err := idx.readProofs(ctx, storage)
 	if err != nil {
 		return nil, err
 	}
-	names := c.expired(proofs, now.Add(-window), now)
+	names := idx.expiredObjects(proofs, now.Add(-window), now)
 	for i, name := range names {
 		if isSummary(name) {
 			name = deniedDir + name
@@ -108,18 +108,18 @@ func expireListed(ctx context.Context, storage store.Store, now time.Time, windo
 	return names, nil
 }
 
-// expired are the objects that no moment from begin on needs, in the order in which they can be deleted. The state at
-// begin is rebuilt from the newest full copy before it. Invariant: that copy is proven, so that nothing is deleted
-// before what replaces it is known to work. Copies with a name stay.
-func (c Catalog) expired(proofs []report.Proof, begin, now time.Time) []string {
-	kept, first := c.spared(), c.firstNeeded(proofs, begin, now)
+// expiredObjects returns the objects that are not needed to restore any time since begin, in the order in which they
+// can be deleted. The state at begin is rebuilt from the newest full copy before it. Invariant: that copy is proven, so
+// that nothing is deleted before what replaces it is known to work. Copies with a name stay.
+func (idx LineageIndex) expiredObjects(proofs []report.Proof, begin, now time.Time) []string {
+	kept, first := idx.retainedCopies(), idx.firstNeeded(proofs, begin, now)
 	var names []string
-	for _, f := range c.Fulls {
+	for _, f := range idx.Fulls {
 		if f.Revision < first.Revision && !slices.Contains(kept, f.Name()) {
-			names = append(names, f.description(), f.Name()) // without a description it is not recognized as a copy
+			names = append(names, f.descriptionName(), f.Name()) // without a description it is not recognized as a copy
 		}
 	}
-	for _, s := range c.Segments {
+	for _, s := range idx.Segments {
 		if s.Last <= first.Revision {
 			names = append(names, s.Name())
 		}
@@ -129,18 +129,18 @@ func (c Catalog) expired(proofs []report.Proof, begin, now time.Time) []string {
 			names = append(names, proofName(p))
 		}
 	}
-	for i, m := range c.Moments {
-		later := c.Moments[i+1:]
+	for i, m := range idx.Moments {
+		later := idx.Moments[i+1:]
 		if m.Revision < first.Revision || len(later) > 0 && later[0].Revision == m.Revision && later[0].Time.Before(begin) {
 			names = append(names, logname.Mark(momentDir, m.Revision, m.Time))
 		}
 	}
-	for _, name := range c.Marked {
+	for _, name := range idx.Marked {
 		if slices.Contains(names, name) {
 			names = append(names, damagedDir+name)
 		}
 	}
-	return append(names, c.outdatedMarks(first.Revision)...)
+	return append(names, idx.outdatedMarks(first.Revision)...)
 }
 
 // isOutdated reports whether a proof has a wrong date, or the same copy passed another test by a time.
@@ -153,49 +153,49 @@ func isOutdated(p report.Proof, proofs []report.Proof, by, now time.Time) bool {
 
 // outdatedMarks are all heads and marks of archivers except the newest of each. The head before a gap stays too, from
 // the first revision on, because nothing else shows how long its revision was the newest.
-func (c Catalog) outdatedMarks(first int64) (names []string) {
-	logged := c.logged()
-	for i, name := range c.heads[:max(0, len(c.heads)-1)] {
+func (idx LineageIndex) outdatedMarks(first int64) (names []string) {
+	logged := idx.loggedSpans()
+	for i, name := range idx.heads[:max(0, len(idx.heads)-1)] {
 		revision, _, isHead := logname.ParseMark(logname.HeadDir, name)
-		next, _, _ := logname.ParseMark(logname.HeadDir, c.heads[i+1])
+		next, _, _ := logname.ParseMark(logname.HeadDir, idx.heads[i+1])
 		continues := func(s query.Span) bool { return s.First <= revision+1 && revision+1 <= s.Last }
 		if !isHead || revision == next || revision < first || slices.ContainsFunc(logged, continues) {
 			names = append(names, name)
 		}
 	}
-	for _, w := range c.writers[:max(0, len(c.writers)-1)] {
-		names = append(names, w.name())
+	for _, w := range idx.writers[:max(0, len(idx.writers)-1)] {
+		names = append(names, w.objectName())
 	}
 	return names
 }
 
-// spared are the names of the copies that retention leaves.
-func (c Catalog) spared() []string {
+// retainedCopies returns the names of the copies that named backups exempt from retention.
+func (idx LineageIndex) retainedCopies() []string {
 	var names []string
-	for _, n := range c.Points {
+	for _, n := range idx.Backups {
 		names = append(names, n.Full)
 	}
-	if slices.ContainsFunc(c.Unread, func(d *Damaged) bool { return strings.HasPrefix(d.Object, pointDir) }) {
-		names = append(names, namesOf(c.Fulls)...) // any of them may be the one with that name
+	if slices.ContainsFunc(idx.Unreadable, func(d *Damaged) bool { return strings.HasPrefix(d.Object, pointDir) }) {
+		names = append(names, namesOf(idx.Fulls)...) // any of them may be the one with that name
 	}
 	return names
 }
 
-// firstNeeded is the newest proven copy before a time that a restore would use. A locked copy counts only in a history
+// firstNeeded is the newest proven copy before a time that a restore would use. A locked copy counts only in a lineage
 // that ended before that time and has no other, which would otherwise never shrink.
 // Invariant: the date of one copy, from a clock that was behind, expires nothing. Its proof and all earlier copies
 // must be that old too.
-func (c Catalog) firstNeeded(proofs []report.Proof, begin, now time.Time) (first Full) {
-	if len(c.unlocked().Fulls) > 0 || c.lastWritten().After(begin) {
-		c = c.unlocked()
+func (idx LineageIndex) firstNeeded(proofs []report.Proof, begin, now time.Time) (first Full) {
+	if len(idx.withoutLocked().Fulls) > 0 || idx.lastWritten().After(begin) {
+		idx = idx.withoutLocked()
 	}
 	var taken time.Time
-	for _, f := range c.Sound().Fulls {
+	for _, f := range idx.WithoutDamaged().Fulls {
 		if f.Taken.After(taken) && !isFuture(f.Taken, now) {
 			taken = f.Taken
 		}
-		source := c.sourceAt(f.Revision)
-		current := !f.predates(source) && f.Authentication >= source.Authentication // unknown without a description
+		source := idx.sourceAt(f.Revision)
+		current := !f.isOutdatedBy(source) && f.Authentication >= source.Authentication // unknown without a description
 		proven := slices.ContainsFunc(proofs, func(p report.Proof) bool {
 			return !p.At.After(begin) && p.Full == f.Name()
 		})

@@ -36,7 +36,7 @@ func TestUnusualPauses(t *testing.T) {
 	}
 }
 
-func TestCatalog_FirstNeededWithWrongDates(t *testing.T) {
+func TestLineageIndex_FirstNeededWithWrongDates(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		taken, tested []int
@@ -46,59 +46,59 @@ func TestCatalog_FirstNeededWithWrongDates(t *testing.T) {
 		"both clocks were behind": {[]int{1, 12, -300}, []int{1, 12, -300}, 1},
 		"both were ahead":         {[]int{1, 300, 3}, []int{1, 300, 3}, 3},
 	} {
-		var c Catalog
+		var idx LineageIndex
 		var proofs []report.Proof
 		for i, n := range tt.taken {
-			c.Fulls = append(c.Fulls, Full{Revision: int64(i + 1), Taken: day(n)})
-			proofs = append(proofs, report.Proof{Full: c.Fulls[i].Name(), At: day(tt.tested[i])})
+			idx.Fulls = append(idx.Fulls, Full{Revision: int64(i + 1), Taken: day(n)})
+			proofs = append(proofs, report.Proof{Full: idx.Fulls[i].Name(), At: day(tt.tested[i])})
 		}
-		if got := c.firstNeeded(proofs, day(10), day(20)); got.Revision != tt.want {
+		if got := idx.firstNeeded(proofs, day(10), day(20)); got.Revision != tt.want {
 			t.Errorf("%s: the oldest copy that stays is number %d, want %d", name, got.Revision, tt.want)
 		}
 	}
 }
 
-func TestCatalog_IdleMarksExpire(t *testing.T) {
+func TestLineageIndex_IdleMarksExpire(t *testing.T) {
 	t.Parallel()
-	c := Catalog{Fulls: []Full{{Revision: 7, Taken: day(1)}}}
+	idx := LineageIndex{Fulls: []Full{{Revision: 7, Taken: day(1)}}}
 	var proofs []report.Proof
 	for _, n := range []int{1, 2, 4} {
-		c.Moments = append(c.Moments, report.Moment{Revision: 7, Time: day(n)})
-		proofs = append(proofs, report.Proof{Full: c.Fulls[0].Name(), Revision: 7, At: day(n)})
+		idx.Moments = append(idx.Moments, report.Moment{Revision: 7, Time: day(n)})
+		proofs = append(proofs, report.Proof{Full: idx.Fulls[0].Name(), Revision: 7, At: day(n)})
 	}
 	want := []string{proofName(proofs[0]), logname.Mark(momentDir, 7, day(1))}
-	if got := c.expired(proofs, day(3), day(5)); !slices.Equal(got, want) {
+	if got := idx.expiredObjects(proofs, day(3), day(5)); !slices.Equal(got, want) {
 		t.Errorf("%v would be deleted, want %v", got, want)
 	}
-	if got := c.expired(proofs, day(0), day(3)); !slices.Equal(got, []string{proofName(proofs[2])}) {
+	if got := idx.expiredObjects(proofs, day(0), day(3)); !slices.Equal(got, []string{proofName(proofs[2])}) {
 		t.Errorf("%v would be deleted, want the proof from the future", got)
 	}
 }
 
-func TestCatalog_HeadBeforeGap(t *testing.T) {
+func TestLineageIndex_HeadBeforeGap(t *testing.T) {
 	t.Parallel()
-	c := Catalog{Fulls: []Full{{Revision: 5, Taken: day(1)}, {Revision: 9, Taken: day(6)}}}
+	idx := LineageIndex{Fulls: []Full{{Revision: 5, Taken: day(1)}, {Revision: 9, Taken: day(6)}}}
 	for _, h := range [][2]int{{5, 2}, {5, 4}, {9, 7}} {
-		c.addMark(logname.HeadDir, logname.Mark(logname.HeadDir, int64(h[0]), day(h[1])))
+		idx.addMark(logname.HeadDir, logname.Mark(logname.HeadDir, int64(h[0]), day(h[1])))
 	}
-	if got := c.outdatedMarks(5); !slices.Equal(got, c.heads[:1]) {
+	if got := idx.outdatedMarks(5); !slices.Equal(got, idx.heads[:1]) {
 		t.Errorf("%v would be deleted, want only the first head", got)
 	}
-	c.Fulls = append(c.Fulls, Full{Revision: 12, Taken: day(-300)}) // a later wrong clock does not matter
+	idx.Fulls = append(idx.Fulls, Full{Revision: 12, Taken: day(-300)}) // a later wrong clock does not matter
 	for n, want := range map[int]bool{3: true, 5: false} {
-		if got := (timeline{Catalog: c, t: day(n)}).completeAt(5); got != want {
+		if got := (timeline{LineageIndex: idx, t: day(n)}).isCompleteAt(5); got != want {
 			t.Errorf("revision 5 is known to be the newest on day %d: %t", n, got)
 		}
 	}
 }
 
-func TestCatalog_UnreadableNameSparesEveryCopy(t *testing.T) {
+func TestLineageIndex_UnreadableNameSparesEveryCopy(t *testing.T) {
 	t.Parallel()
-	c := Catalog{Fulls: []Full{{Revision: 5, Taken: day(1)}, {Revision: 9, Taken: day(2)}}}
-	proofs := []report.Proof{{Full: c.Fulls[1].Name(), Revision: 9, At: day(2)}}
-	for object, expires := range map[string]bool{Named{Name: "before-upgrade", ID: "1"}.object(): false, "other": true} {
-		c.Unread = []*Damaged{{Object: object}}
-		if got := c.expired(proofs, day(5), day(6)); slices.Contains(got, c.Fulls[0].Name()) != expires {
+	idx := LineageIndex{Fulls: []Full{{Revision: 5, Taken: day(1)}, {Revision: 9, Taken: day(2)}}}
+	proofs := []report.Proof{{Full: idx.Fulls[1].Name(), Revision: 9, At: day(2)}}
+	for object, expires := range map[string]bool{NamedBackup{Name: "before-upgrade", ID: "1"}.objectName(): false, "other": true} {
+		idx.Unreadable = []*Damaged{{Object: object}}
+		if got := idx.expiredObjects(proofs, day(5), day(6)); slices.Contains(got, idx.Fulls[0].Name()) != expires {
 			t.Errorf("while %s is unreadable, %v would be deleted", object, got)
 		}
 	}

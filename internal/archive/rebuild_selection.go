@@ -8,10 +8,10 @@ type selection struct {
 	seen  *datadir.KeyTable
 	bits  []uint64
 	noted int
-	// count is of the chosen records, and keys of those among them that clients see. A restore raises the revision with
-	// a record that has no key (etcdutl, unsafeBumpBucketsRevision). Members keep it, and it is part of their hash.
+	// count is the number of chosen records, and keys is how many of them clients can see. A restore raises the revision
+	// with a record that has no key (etcdutl, unsafeBumpBucketsRevision). Members keep it, and it is part of their hash.
 	count, keys int
-	// leases of what is chosen.
+	// leases are the leases that the chosen records use.
 	leases map[int64]bool
 }
 
@@ -22,8 +22,8 @@ func newSelection(dir string) selection {
 	return selection{seen: datadir.NewKeyTable(dir), leases: map[int64]bool{}}
 }
 
-// note chooses the record if it is the newest of its key, and no deletion. It reports whether it did.
-func (s *selection) note(key []byte, deleted bool) (chosen bool) {
+// noteRecord chooses the record if it is the newest of its key, and is not a deletion. It reports whether it did.
+func (s *selection) noteRecord(key []byte, deleted bool) (chosen bool) {
 	if s.noted%wordBits == 0 {
 		s.bits = append(s.bits, 0)
 	}
@@ -40,8 +40,8 @@ func (s *selection) note(key []byte, deleted bool) (chosen bool) {
 	return chosen
 }
 
-// next reports whether the oldest record that was not asked for yet is chosen.
-func (s *selection) next() bool {
+// popChosen consumes the oldest remaining record, and reports whether it was chosen.
+func (s *selection) popChosen() bool {
 	s.noted--
 	return s.bits[s.noted/wordBits]&(1<<(s.noted%wordBits)) != 0
 }

@@ -27,7 +27,7 @@ type SnapshotFile struct {
 
 const copyAgain = "Upload it again from its source, or specify an older snapshot"
 
-var errCut = errors.New("it is incomplete: an upload or a copy was interrupted. " + copyAgain)
+var errTruncated = errors.New("it is incomplete: an upload or a copy was interrupted. " + copyAgain)
 
 // String describes the file as the source of restored keys.
 func (s SnapshotFile) String() string {
@@ -46,10 +46,10 @@ func ReadSnapshot(ctx context.Context, storage store.Store, name, path string) (
 	s := SnapshotFile{Name: name}
 	object, err := storage.Open(ctx, name)
 	if err == nil {
-		err = unpack(object, path)
+		err = unpackSnapshot(object, path)
 	}
 	if isMissing(err) {
-		err = whereElse(ctx, storage, name, err)
+		err = suggestLocation(ctx, storage, name, err)
 	}
 	if err == nil {
 		s.Revision, s.Copied, err = checkSnapshot(path)
@@ -63,7 +63,7 @@ func ReadSnapshot(ctx context.Context, storage store.Store, name, path string) (
 	return s, nil
 }
 
-// checkSnapshot reads a file as etcd would. One with a sum has it checked; one without is read to its end.
+// checkSnapshot reads a file as etcd would. It verifies the checksum or, without one, the whole structure.
 func checkSnapshot(path string) (revision int64, copied bool, err error) {
 	info, err := os.Stat(path)
 	if err != nil {
@@ -72,29 +72,29 @@ func checkSnapshot(path string) (revision int64, copied bool, err error) {
 	size := info.Size()
 	switch size % checksum.PageBytes {
 	case sha256.Size:
-		if _, err := checkSum(path); err != nil {
+		if _, err := verifyChecksum(path); err != nil {
 			return 0, false, fmt.Errorf("%w. %s", err, copyAgain)
 		}
 	case 0:
 		copied = true
 	default:
-		return 0, false, errCut
+		return 0, false, errTruncated
 	}
 	err = datadir.View(path, func(tx *bolt.Tx) error {
 		if tx.Size() > size {
-			return errCut
+			return errTruncated
 		}
 		return nil
 	})
-	if errors.Is(err, errCut) {
-		return 0, copied, errCut
+	if errors.Is(err, errTruncated) {
+		return 0, copied, errTruncated
 	}
 	if err == nil && copied {
 		err = datadir.CheckDatabase(path)
 	}
 	var f Full
 	if err == nil {
-		f, err = describe(path)
+		f, err = describeDatabase(path)
 	}
 	if err != nil && copied {
 		err = fmt.Errorf("%w. If it was copied while etcd was running, take a new one with etcdctl snapshot save, or "+

@@ -34,7 +34,7 @@ func snapshotOf(t *testing.T, record func(revision int64) int64) []byte {
 	defer d.discard()
 	path := d.file.Path()
 	for _, bucket := range []string{datadir.KeyBucket, datadir.MetaBucket} {
-		if err := d.bucket(bucket); err != nil {
+		if err := d.ensureBucket(bucket); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -50,7 +50,7 @@ func snapshotOf(t *testing.T, record func(revision int64) int64) []byte {
 			t.Fatal(err)
 		}
 	}
-	if err := d.finish(); err != nil {
+	if err := d.finishSnapshot(); err != nil {
 		t.Fatal(err)
 	}
 	content, err := os.ReadFile(path)

@@ -12,8 +12,8 @@ import (
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
-// TestARestoreNeverGuessesBetweenHistories lets clusters that share a folder overlap, fork, stop and come back.
-func TestARestoreNeverGuessesBetweenHistories(t *testing.T) {
+// TestARestoreNeverGuessesBetweenLineages lets clusters that share a folder overlap, fork, stop and come back.
+func TestARestoreNeverGuessesBetweenLineages(t *testing.T) {
 	t.Parallel()
 	seen := map[string]int{}
 	rapid.Check(t, func(t *rapid.T) {
@@ -35,7 +35,7 @@ func (w *sites) askNewest() string {
 	p, err := Find(w.t.Context(), w.storage, Target{})
 	if err != nil {
 		for _, s := range w.where(isBackedUp) {
-			if text := err.Error(); !Refused(err) || !strings.Contains(text, s.lineage) && !strings.Contains(text, " more (") {
+			if text := err.Error(); !IsRefusal(err) || !strings.Contains(text, s.lineage) && !strings.Contains(text, " more (") {
 				w.t.Fatalf("the refusal does not offer %s: %v", s.lineage, err)
 			}
 		}
@@ -67,7 +67,7 @@ func (w *sites) askTime() string {
 	at := rapid.SampledFrom(slices.SortedFunc(maps.Keys(w.running), time.Time.Compare)).Draw(w.t, "time")
 	p, err := Find(w.t.Context(), w.storage, Target{Time: at})
 	if err != nil {
-		if !Refused(err) || len(w.running[at]) == 1 && !strings.Contains(err.Error(), "several lineages") {
+		if !IsRefusal(err) || len(w.running[at]) == 1 && !strings.Contains(err.Error(), "several lineages") {
 			w.t.Fatalf("the time %s is refused: %v", at, err)
 		}
 		return "time refused"
@@ -82,14 +82,14 @@ func (w *sites) askTime() string {
 
 // askAgain applies the manifest of an earlier one-time restore to a new cluster.
 func (w *sites) askAgain() string {
-	s := w.pick(func(s *site) bool { return isArchived(s) && s.target.asked() != "" && !s.dismissed })
+	s := w.pick(func(s *site) bool { return isArchived(s) && s.target.requestKey() != "" && !s.dismissed })
 	if s == nil {
 		return "no one-time restore"
 	}
 	target := s.target
 	target.Cluster = 0xbeef
 	_, err := Find(w.t.Context(), w.storage, target)
-	if !Refused(err) || !strings.Contains(err.Error(), "already ran") || !strings.Contains(err.Error(), `to "beef"`) ||
+	if !IsRefusal(err) || !strings.Contains(err.Error(), "already ran") || !strings.Contains(err.Error(), `to "beef"`) ||
 		len(err.Error()) > 1600 {
 		w.t.Fatalf("a restore that was left in the manifest gives the error %v", err)
 	}

@@ -43,15 +43,15 @@ type Point struct {
 	Path    Path
 	// Time is when the last revision was written, or when the snapshot that represents the requested time was taken.
 	Time time.Time
-	// Came reports whether an earlier release wrote the log, and recorded only when revisions reached the archiver.
-	Came bool
+	// ArrivalOnly reports whether an earlier release wrote the log, and recorded only when revisions reached the archiver.
+	ArrivalOnly bool
 	// Newest reports whether the newest state was requested.
 	Newest bool
 	// Highest is the highest revision in any lineage. Clients may have seen it.
 	Highest int64
 
-	// held is what the lineage holds, for another path when an object of this one is damaged.
-	held Catalog
+	// index is used to find another path if an object of this one is damaged.
+	index LineageIndex
 	// known has the last revision of each lineage in the folder when the point was chosen.
 	known map[string]int64
 }
@@ -64,7 +64,7 @@ func (p Point) String() string {
 		return state.String() + ", the last snapshot before the requested time"
 	case p.Newest:
 		return state.String() + ", the newest in the archive"
-	case p.Came:
+	case p.ArrivalOnly:
 		return state.String() + ", which is when it reached the archiver. An earlier release did not record when it was " +
 			"written"
 	default:
@@ -77,7 +77,7 @@ func Find(ctx context.Context, storage store.Store, t Target) (Point, error) {
 	if t.Time.After(clock.Now(ctx)) {
 		return Point{}, Refuse(fmt.Errorf("the time %s is in the future", timeText(t.Time)))
 	}
-	all, err := histories(ctx, storage)
+	all, err := readLineages(ctx, storage)
 	if err == nil && len(all) == 0 {
 		err = confirmEmpty(ctx, storage)
 	}
@@ -87,40 +87,40 @@ func Find(ctx context.Context, storage store.Store, t Target) (Point, error) {
 	return findIn(ctx, all, t)
 }
 
-func findIn(ctx context.Context, all []history, t Target) (Point, error) {
-	h, err := choose(all, t)
+func findIn(ctx context.Context, all []indexedLineage, t Target) (Point, error) {
+	l, err := chooseLineage(all, t)
 	if err == nil {
-		err = t.stale(h, all)
+		err = t.refuseIfStale(l, all)
 	}
 	if err != nil {
 		return Point{}, err
 	}
-	p, err := h.find(ctx, t)
+	p, err := l.findPoint(ctx, t)
 	if err != nil {
-		return Point{}, inLineage(h.ID, err)
+		return Point{}, inLineage(l.ID, err)
 	}
 	for _, other := range all {
-		p.Highest = max(p.Highest, other.highest(), other.ParentRevision)
+		p.Highest = max(p.Highest, other.lastRevision(), other.ParentRevision)
 	}
-	p.Lineage, p.held, p.known = h.Lineage, h.Catalog, map[string]int64{}
+	p.Lineage, p.index, p.known = l.Lineage, l.LineageIndex, map[string]int64{}
 	for _, other := range all {
-		p.known[other.ID] = other.highest()
+		p.known[other.ID] = other.lastRevision()
 	}
 	return p, nil
 }
 
-func (h history) find(ctx context.Context, t Target) (p Point, err error) {
+func (l indexedLineage) findPoint(ctx context.Context, t Target) (p Point, err error) {
 	switch {
 	case t.Name != "":
-		p.Path, p.Time, err = h.named(t.Name)
+		p.Path, p.Time, err = l.pathToBackup(t.Name)
 	case !t.Time.IsZero():
-		return h.at(ctx, t.Time)
+		return l.findPointAt(ctx, t.Time)
 	case t.Revision > 0:
-		p.Path, err = h.To(t.Revision)
-		p.Time = h.timeOf(t.Revision)
+		p.Path, err = l.PathTo(t.Revision)
+		p.Time = l.timeOf(t.Revision)
 	default:
-		newest, at := h.newest()
-		p.Path, err = h.To(newest)
+		newest, at := l.newestState()
+		p.Path, err = l.PathTo(newest)
 		p.Time, p.Newest = at, true
 	}
 	return p, err
@@ -128,22 +128,22 @@ func (h history) find(ctx context.Context, t Target) (p Point, err error) {
 
 // Build writes the state of a point to an etcd snapshot file. The directory is used for temporary files.
 func Build(ctx context.Context, storage store.Store, p Point, work, out string) (Folded, error) {
-	return p.build(ctx, storage, work, out, func() *datadir.Sum { return nil })
+	return p.buildFile(ctx, storage, work, out, func() *datadir.Sum { return nil })
 }
 
 // BuildDatabase is like Build, but writes a member's database, which has no trailing checksum.
 func BuildDatabase(ctx context.Context, storage store.Store, p Point, work, out string) (Folded, error) {
-	return p.build(ctx, storage, work, out, datadir.NewSum)
+	return p.buildFile(ctx, storage, work, out, datadir.NewSum)
 }
 
-func (p Point) build(
+func (p Point) buildFile(
 	ctx context.Context, storage store.Store, work, out string, sum func() *datadir.Sum,
 ) (folded Folded, err error) {
 	storage = store.Within(storage, p.Lineage.ID)
 	base := filepath.Join(work, "full.db")
-	defer func() { _ = os.Remove(base) }() // it only takes room
+	defer func() { _ = os.Remove(base) }() // a leftover only wastes space
 	err = p.tryPaths(ctx, storage, func(path Path) (err error) {
-		folded, err = rebuild(ctx, storage, path, base, out, sum())
+		folded, err = rebuildDatabase(ctx, storage, path, base, out, sum())
 		return err
 	})
 	return folded, err
@@ -156,7 +156,7 @@ func (p Point) CheckKeys(ctx context.Context, storage store.Store) error {
 		if err := tryOpen(ctx, storage, path.Full.Name()); err != nil {
 			return err
 		}
-		locked, err := checks.locked(ctx, storage, namesOf(path.Segments))
+		locked, err := checks.findLocked(ctx, storage, namesOf(path.Segments))
 		if err != nil || len(locked) == 0 {
 			return err
 		}
@@ -167,16 +167,16 @@ func (p Point) CheckKeys(ctx context.Context, storage store.Store) error {
 // tryPaths tries another path if an object turns out to be unusable. Every path produces the same state.
 func (p Point) tryPaths(ctx context.Context, storage store.Store, try func(Path) error) error {
 	tried := false
-	return p.held.readAround(ctx, storage, func(c Catalog) error {
+	return p.index.readWithFallback(ctx, storage, func(idx LineageIndex) error {
 		if !tried {
 			tried = true
 			return try(p.Path)
 		}
-		path, err := c.To(p.Path.Revision)
+		path, err := idx.PathTo(p.Path.Revision)
 		switch {
 		case err == nil:
 			return try(path)
-		case p.Newest && c.highest() > p.Path.Revision && c.restores(c.highest()):
+		case p.Newest && idx.lastRevision() > p.Path.Revision && idx.canRestore(idx.lastRevision()):
 			return errChanging // it has expired, and is no longer the newest
 		default:
 			return inLineage(p.Lineage.ID, err)

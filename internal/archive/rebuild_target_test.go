@@ -33,7 +33,7 @@ func TestFind_Time(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			c := Catalog{Fulls: []Full{{Revision: 1, Taken: minute(0)}}}
+			idx := LineageIndex{Fulls: []Full{{Revision: 1, Taken: minute(0)}}}
 			var open []Revision
 			for i, m := range tt.minutes {
 				open = append(open, Revision{Number: int64(i + 2), Time: minute(m), Events: []Event{{Record: []byte("x")}}})
@@ -44,9 +44,9 @@ func TestFind_Time(t *testing.T) {
 				if err := storage.Create(t.Context(), s.Name(), bytes.NewReader(content)); err != nil {
 					t.Fatal(err)
 				}
-				c.Segments, open = append(c.Segments, s), nil
+				idx.Segments, open = append(idx.Segments, s), nil
 			}
-			p, err := history{Catalog: c, storage: storage}.find(t.Context(), Target{Time: minute(tt.at)})
+			p, err := indexedLineage{LineageIndex: idx, storage: storage}.findPoint(t.Context(), Target{Time: minute(tt.at)})
 			switch {
 			case tt.problem != "" && (err == nil || !strings.Contains(err.Error(), tt.problem)):
 				t.Errorf("the error is %v, want %q", err, tt.problem)

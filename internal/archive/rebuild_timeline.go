@@ -13,11 +13,12 @@ import (
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
-// at finds the last revision that had been written by a time. Where the archive does not know it for sure, it refuses,
-// and names the states next to that time.
-func (h history) at(ctx context.Context, t time.Time) (p Point, err error) {
-	err = h.readAround(ctx, h.storage, func(c Catalog) (err error) {
-		p, err = timeline{Catalog: c, named: slices.Concat(h.Segments, c.Segments), storage: h.storage, t: t}.find(ctx)
+// findPointAt finds the last revision that had been written by a time. If that is uncertain, it refuses, and names the
+// nearest states.
+func (l indexedLineage) findPointAt(ctx context.Context, t time.Time) (p Point, err error) {
+	err = l.readWithFallback(ctx, l.storage, func(idx LineageIndex) (err error) {
+		search := timeline{LineageIndex: idx, named: slices.Concat(l.Segments, idx.Segments), storage: l.storage, t: t}
+		p, err = search.findPoint(ctx)
 		return err
 	})
 	return p, err
@@ -25,37 +26,37 @@ func (h history) at(ctx context.Context, t time.Time) (p Point, err error) {
 
 // timeline looks for a time in a lineage.
 type timeline struct {
-	Catalog
+	LineageIndex
 	// named are all segments, including damaged ones, whose names still show what was written by when.
 	named   []Segment
 	storage store.Store
 	t       time.Time
 }
 
-func (l timeline) find(ctx context.Context) (Point, error) {
+func (l timeline) findPoint(ctx context.Context) (Point, error) {
 	newest, err := l.newestBy(ctx)
 	if err != nil {
 		return Point{}, err
 	}
 	p := Point{Time: newest.Time}
-	came, err := l.isNewest(ctx, newest.Revision)
-	if errors.Is(err, errNotInLog) && l.snapshotStands(newest.Revision) {
-		p.Path, err = l.To(newest.Revision)
+	came, err := l.checkNewest(ctx, newest.Revision)
+	if errors.Is(err, errNotInLog) && l.snapshotCoversTime(newest.Revision) {
+		p.Path, err = l.PathTo(newest.Revision)
 		p.Path.Snapshot = true
 		return p, err
 	}
 	if errors.Is(err, errNotInLog) {
-		return p, l.outside()
+		return p, l.explainUncoveredTime()
 	}
 	if err != nil {
 		return p, err
 	}
-	p.Came = came
-	p.Path, err = l.To(newest.Revision)
+	p.ArrivalOnly = came
+	p.Path, err = l.PathTo(newest.Revision)
 	return p, err
 }
 
-// newestBy is the last revision that is known to have been written by the time. Revision 0 stands for nothing.
+// newestBy is the last revision that is known to have been written by the time. The revision is 0 if there is none.
 func (l timeline) newestBy(ctx context.Context) (report.Moment, error) {
 	var newest report.Moment
 	note := func(revision int64, at time.Time) {
@@ -115,12 +116,12 @@ func (l timeline) readTimes(ctx context.Context, index int, note func(revision i
 // errNotInLog means that the log lacks the following revision, so its time is unknown.
 var errNotInLog = errors.New("the next revision is not in the log")
 
-// isNewest verifies that a revision was the newest at the time: the next one was written later, or there was none. Came
-// means that the time of the next revision is its arrival time.
-func (l timeline) isNewest(ctx context.Context, revision int64) (came bool, err error) {
+// checkNewest verifies that a revision was the newest at the time: the next one was written later, or there was none.
+// Came means that the time of the next revision is its arrival time.
+func (l timeline) checkNewest(ctx context.Context, revision int64) (came bool, err error) {
 	i := slices.IndexFunc(l.Segments, func(s Segment) bool { return s.First <= revision+1 && revision+1 <= s.Last })
 	if i < 0 {
-		if revision > 0 && l.completeAt(revision) {
+		if revision > 0 && l.isCompleteAt(revision) {
 			return false, nil
 		}
 		return false, errNotInLog
@@ -138,14 +139,14 @@ func (l timeline) isNewest(ctx context.Context, revision int64) (came bool, err 
 	case err != nil, in == nil:
 		return false, err
 	case !in.Came && in.After.Before(l.t):
-		return false, l.unsure(revision, *in)
+		return false, l.explainUnknownTime(revision, *in)
 	default:
 		return in.Came, nil
 	}
 }
 
-// completeAt reports whether a revision was still the newest at the time, or later.
-func (l timeline) completeAt(revision int64) bool {
+// isCompleteAt reports whether a revision was still the newest at the time, or later.
+func (l timeline) isCompleteAt(revision int64) bool {
 	has := func(r int64, at time.Time) bool { return r == revision && !at.Before(l.t) }
 	next := slices.IndexFunc(l.Fulls, func(f Full) bool { return f.Revision > revision })
 	isHead := func(name string) bool {
@@ -157,9 +158,9 @@ func (l timeline) completeAt(revision int64) bool {
 		slices.ContainsFunc(l.Segments, func(s Segment) bool { return has(s.Last, s.Until) })
 }
 
-// snapshotStands reports whether a scheduled snapshot represents the time, as the last thing stored by then. It does
-// not if an archiver ran before the next copy, because its log would be more accurate.
-func (l timeline) snapshotStands(revision int64) bool {
+// snapshotCoversTime reports whether a scheduled snapshot represents the time, as the last thing stored by then. It
+// does not if an archiver ran before the next copy, because its log would be more accurate.
+func (l timeline) snapshotCoversTime(revision int64) bool {
 	taken := func(revision int64) bool {
 		return slices.ContainsFunc(l.Moments, func(m report.Moment) bool { return m.Revision == revision })
 	}
@@ -167,8 +168,8 @@ func (l timeline) snapshotStands(revision int64) bool {
 	return taken(revision) && (next < 0 || taken(l.Fulls[next].Revision))
 }
 
-// unsure is the error for a time at which it is unknown how much had been written.
-func (l timeline) unsure(revision int64, in Stretch) error {
+// explainUnknownTime is the error for a time at which it is unknown how much had been written.
+func (l timeline) explainUnknownTime(revision int64, in Stretch) error {
 	return &Unavailable{
 		What: "the state at " + timeText(l.t),
 		Why:  fmt.Sprintf("the times of revisions %d to %d were not recorded", revision+1, in.Last),
@@ -177,8 +178,8 @@ func (l timeline) unsure(revision int64, in Stretch) error {
 	}
 }
 
-// outside is the error for a time before the archive, after it, or in a hole.
-func (l timeline) outside() error {
+// explainUncoveredTime is the error for a time before the archive, after it, or in a hole.
+func (l timeline) explainUncoveredTime() error {
 	u := &Unavailable{What: "the state at " + timeText(l.t)}
 	spans := l.Spans()
 	for _, s := range spans {
@@ -189,7 +190,7 @@ func (l timeline) outside() error {
 			u.After = &report.Moment{Revision: s.First, Time: s.From}
 		}
 	}
-	newest, _ := l.newest()
+	newest, _ := l.newestState()
 	switch {
 	case len(spans) == 0:
 		u.Why = "there is no full copy"

@@ -19,14 +19,14 @@ const (
 	untimedReaders = 16
 )
 
-// untimed returns the stretches whose times a restore refuses, in order. It reads the start of each segment, newest
+// findUntimed returns the stretches whose times a restore refuses, in order. It reads the start of each segment, newest
 // first, until the context expires. Unchecked is the end of the newest segment that was not read; zero if all were.
 // It also notes the segments that are locked.
-func (c *Catalog) untimed(ctx context.Context, storage store.Store) (all []Stretch, unchecked time.Time) {
+func (idx *LineageIndex) findUntimed(ctx context.Context, storage store.Store) (all []Stretch, unchecked time.Time) {
 	var mu sync.Mutex
 	var group sync.WaitGroup
 	readers := make(chan struct{}, untimedReaders)
-	for _, s := range slices.Backward(c.Segments) {
+	for _, s := range slices.Backward(idx.Segments) {
 		readers <- struct{}{}
 		group.Go(func() {
 			defer func() { <-readers }()
@@ -34,7 +34,7 @@ func (c *Catalog) untimed(ctx context.Context, storage store.Store) (all []Stret
 			mu.Lock()
 			defer mu.Unlock()
 			if errors.Is(err, ErrNoKey) {
-				c.Locked = append(c.Locked, s.Name())
+				idx.Locked = append(idx.Locked, s.Name())
 			} else if err != nil && s.Until.After(unchecked) {
 				unchecked = s.Until
 			}
@@ -80,14 +80,14 @@ func readTimes(ctx context.Context, storage store.Store, s Segment) ([]Stretch, 
 }
 
 // splitStretches takes the untimed stretches out of those in which any time can be restored.
-func splitStretches(h *contents.History, untimed []Stretch) {
+func splitStretches(l *contents.Lineage, untimed []Stretch) {
 	var timed []contents.Stretch
 	keep := func(s contents.Stretch) {
 		if !s.To.Time.Before(s.From.Time) {
 			timed = append(timed, s)
 		}
 	}
-	for _, rest := range h.Stretches {
+	for _, rest := range l.Stretches {
 		for _, u := range untimed {
 			if u.Last <= rest.From.Revision || u.First > rest.To.Revision {
 				continue
@@ -95,10 +95,10 @@ func splitStretches(h *contents.History, untimed []Stretch) {
 			before := contents.State{Time: u.After.UTC().Truncate(time.Second), Revision: max(u.First-1, rest.From.Revision)}
 			after := contents.State{Time: firstSecond(u.By), Revision: min(u.Last, rest.To.Revision)}
 			keep(contents.Stretch{From: rest.From, To: before})
-			h.Untimed = append(h.Untimed, contents.Stretch{From: before, To: after})
+			l.Untimed = append(l.Untimed, contents.Stretch{From: before, To: after})
 			rest.From = after
 		}
 		keep(rest)
 	}
-	h.Stretches = timed
+	l.Stretches = timed
 }

@@ -10,8 +10,8 @@ import (
 
 // sourceAt returns the copy that determines what no watch reports at a revision: users, roles and etcd's version. It is
 // the newest copy that came from etcd or, after that has expired, one that was built from it.
-func (c Catalog) sourceAt(revision int64) (source Full) {
-	for _, f := range c.described {
+func (idx LineageIndex) sourceAt(revision int64) (source Full) {
+	for _, f := range idx.described {
 		if f.Revision <= revision && (!f.Folded || f.Authentication > source.Authentication) {
 			source = f
 		}
@@ -27,10 +27,10 @@ func (f Full) sourceTaken() time.Time {
 	return f.Taken
 }
 
-// predates reports whether a copy lacks a change of users or a downgrade that the source has. Its revision can still be
-// higher, if a restore test built it while the source was being uploaded.
+// isOutdatedBy reports whether a copy lacks a change of users or a downgrade that the source has. Its revision can
+// still be higher, if a restore test built it while the source was being uploaded.
 // Invariant: such a copy is not restored or built on, and replaces nothing.
-func (f Full) predates(source Full) bool {
+func (f Full) isOutdatedBy(source Full) bool {
 	if f.Size == 0 {
 		return false // its description is lost, so it is judged after the download
 	}
@@ -39,19 +39,19 @@ func (f Full) predates(source Full) bool {
 	return f.Authentication < source.Authentication || downgraded
 }
 
-// Base returns the newest copy that is not locked and has the newest users.
-func (c Catalog) Base() (Full, bool) {
-	source := c.sourceAt(c.highest())
-	for _, f := range slices.Backward(c.unlocked().Fulls) {
-		if !f.predates(source) {
+// BaseCopy returns the newest copy that is not locked and has the newest users.
+func (idx LineageIndex) BaseCopy() (Full, bool) {
+	source := idx.sourceAt(idx.lastRevision())
+	for _, f := range slices.Backward(idx.withoutLocked().Fulls) {
+		if !f.isOutdatedBy(source) {
 			return f, true
 		}
 	}
 	return Full{}, false
 }
 
-// formerUsers is the reason for refusing a state whose keys could be restored, but only with earlier users.
-func formerUsers(source Full) string {
+// explainLostUsers is the reason for refusing a state whose keys could be restored, but only with earlier users.
+func explainLostUsers(source Full) string {
 	return fmt.Sprintf("its users and roles are only in the full copy of revision %d, which is unusable. To restore it "+
-		"with the earlier users and roles, remove %s from the lineage's folder", source.Revision, source.description())
+		"with the earlier users and roles, remove %s from the lineage's folder", source.Revision, source.descriptionName())
 }

@@ -17,11 +17,11 @@ func TestTo_UsersAndVersionOfNewestCopyFromEtcd(t *testing.T) {
 		"etcd was downgraded": {Revision: 2, Authentication: 2, Etcd: "3.6.0", Size: 1, Taken: day(2)},
 	} {
 		copies := []Full{first, source, built}
-		c := Catalog{Fulls: copies, described: copies, Segments: []Segment{{First: 2, Last: 4}}}
-		if path, err := c.To(4); err != nil || !reflect.DeepEqual(path.Full, source) {
+		idx := LineageIndex{Fulls: copies, described: copies, Segments: []Segment{{First: 2, Last: 4}}}
+		if path, err := idx.PathTo(4); err != nil || !reflect.DeepEqual(path.Full, source) {
 			t.Errorf("%s: a restore starts from %+v, %v", name, path.Full, err)
 		}
-		if names := c.expired([]report.Proof{{Full: built.Name(), Revision: 3}}, day(9), day(30)); len(names) > 0 {
+		if names := idx.expiredObjects([]report.Proof{{Full: built.Name(), Revision: 3}}, day(9), day(30)); len(names) > 0 {
 			t.Errorf("%s: an outdated copy replaces %v", name, names)
 		}
 	}
@@ -30,14 +30,14 @@ func TestTo_UsersAndVersionOfNewestCopyFromEtcd(t *testing.T) {
 func TestTo_CopyWithUsersIsLost(t *testing.T) {
 	t.Parallel()
 	first, lost := Full{Revision: 1, Authentication: 2, Size: 1}, Full{Revision: 2, Authentication: 4, Size: 1}
-	c := Catalog{Fulls: []Full{first}, described: []Full{first, lost}, Segments: []Segment{{First: 2, Last: 4}}}
-	if _, err := c.To(4); !Refused(err) || !strings.Contains(err.Error(), "remove "+lost.description()) {
+	idx := LineageIndex{Fulls: []Full{first}, described: []Full{first, lost}, Segments: []Segment{{First: 2, Last: 4}}}
+	if _, err := idx.PathTo(4); !IsRefusal(err) || !strings.Contains(err.Error(), "remove "+lost.descriptionName()) {
 		t.Errorf("the error is %v", err)
 	}
-	if holes := c.holes(c.Spans()); len(holes) != 1 || !holes[0].Open {
+	if holes := idx.findHoles(idx.Spans()); len(holes) != 1 || !holes[0].Open {
 		t.Errorf("nothing makes the archiver take another copy: %+v", holes)
 	}
-	if c.described = c.Fulls; !c.restores(4) {
+	if idx.described = idx.Fulls; !idx.canRestore(4) {
 		t.Error("the advice does not work")
 	}
 }

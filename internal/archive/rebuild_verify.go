@@ -25,29 +25,29 @@ type Programs struct {
 func (p Programs) RestoreTest(work string) RestoreTest {
 	return func(ctx context.Context, snapshot string, revision int64, keys int) (string, error) {
 		dir := filepath.Join(work, "rehearsal")
-		defer func() { _ = os.RemoveAll(dir) }() // the next one clears it
+		defer func() { _ = os.RemoveAll(dir) }() // the next test removes any leftover
 		if err := os.RemoveAll(dir); err != nil {
 			return "", fmt.Errorf("clean up after an earlier restore test: %w", err)
 		}
 		if err := localetcd.Run(ctx, p.Etcdutl, "snapshot", "restore", snapshot, "--data-dir="+dir); err != nil {
 			return "", err
 		}
-		if err := admitAll(filepath.Join(dir, "member", "snap", "db")); err != nil {
+		if err := disableAuth(filepath.Join(dir, "member", "snap", "db")); err != nil {
 			return "", err
 		}
 		server := localetcd.Server{Program: p.Etcd, Dir: dir, FirstPort: p.FirstPort}
 		version := ""
 		err := server.Serve(ctx, func(ctx context.Context) (err error) {
-			version, err = holds(ctx, server.ClientURL(), revision, keys)
+			version, err = checkServedData(ctx, server.ClientURL(), revision, keys)
 			return err
 		})
 		return version, err
 	}
 }
 
-// admitAll disables authentication in a database that only a restore test uses, because the test has no password or
+// disableAuth disables authentication in a database that only a restore test uses, because the test has no password or
 // certificate.
-func admitAll(path string) error {
+func disableAuth(path string) error {
 	err := datadir.Change(path, func(tx *bolt.Tx) error {
 		auth := tx.Bucket([]byte(datadir.AuthBucket))
 		if auth == nil || auth.Get([]byte(datadir.AuthEnabledKey)) == nil {
@@ -61,13 +61,13 @@ func admitAll(path string) error {
 	return nil
 }
 
-// holds asks a server for its revision and the number of its keys.
-func holds(ctx context.Context, url string, revision int64, keys int) (version string, err error) {
+// checkServedData verifies a server's revision and number of keys, and returns its version.
+func checkServedData(ctx context.Context, url string, revision int64, keys int) (version string, err error) {
 	c, err := clientv3.New(clientv3.Config{Endpoints: []string{url}, Logger: zap.NewNop()})
 	if err != nil {
 		return "", fmt.Errorf("query the restored etcd: %w", err)
 	}
-	defer func() { _ = c.Close() }() // it was asked
+	defer func() { _ = c.Close() }() // read-only, so the error is irrelevant
 	r, err := c.Get(ctx, "\x00", clientv3.WithFromKey(), clientv3.WithCountOnly())
 	if err != nil {
 		return "", fmt.Errorf("query the restored etcd: %w", err)

@@ -55,33 +55,33 @@ func (t Taken) Report(ctx context.Context, storage store.Store, failed error) (r
 
 // Survey reports the contents of a lineage. It checks for everything that an archiver knows it has stored, if any.
 func Survey(ctx context.Context, storage store.Store, stored report.State) (report.Report, error) {
-	c, err := ReadCatalog(ctx, storage)
+	idx, err := ReadIndex(ctx, storage)
 	if err != nil {
 		return report.Report{}, err
 	}
-	return history{Catalog: c, storage: storage}.survey(ctx, KeyChecks{}, stored)
+	return indexedLineage{LineageIndex: idx, storage: storage}.buildReport(ctx, KeyChecks{}, stored)
 }
 
 // Surveyor surveys a folder repeatedly, with one listing each time unless a copy or a gap has appeared.
 type Surveyor struct {
 	Checks KeyChecks
-	last   *[]history
+	last   *[]indexedLineage
 }
 
-// Survey combines the function of that name with Rivals.
+// Survey combines the package's Survey and Rivals, with a shared listing.
 func (s *Surveyor) Survey(
 	ctx context.Context, folder store.Store, stored report.State, supersedes []string,
 ) (report.Report, error) {
-	all, err := historiesSince(ctx, folder, s.last)
+	all, err := rereadLineages(ctx, folder, s.last)
 	if err != nil {
 		return report.Report{}, err
 	}
 	s.last = &all
-	own := history{Catalog: Catalog{undescribed: true}} // if all its objects are gone
-	if i := slices.IndexFunc(all, func(h history) bool { return h.ID == stored.Lineage }); i >= 0 {
+	own := indexedLineage{LineageIndex: LineageIndex{undescribed: true}} // if all its objects are gone
+	if i := slices.IndexFunc(all, func(l indexedLineage) bool { return l.ID == stored.Lineage }); i >= 0 {
 		own = all[i]
 	}
-	r, err := own.survey(ctx, s.Checks, stored)
+	r, err := own.buildReport(ctx, s.Checks, stored)
 	if err != nil || r.From.IsZero() {
 		return r, err
 	}
@@ -90,39 +90,41 @@ func (s *Surveyor) Survey(
 	return r, err
 }
 
-func (h history) survey(ctx context.Context, k KeyChecks, stored report.State) (report.Report, error) {
-	c, err := k.check(ctx, h.storage, h.Sound(), maxOlderChecks)
+func (l indexedLineage) buildReport(ctx context.Context, k KeyChecks, stored report.State) (report.Report, error) {
+	idx, err := k.checkIndex(ctx, l.storage, l.WithoutDamaged(), maxOlderChecks)
 	if err != nil {
 		return report.Report{}, err
 	}
-	c.reached(stored.Revision, stored.Until)
-	spans := spared(c.Spans(), c.Points)
-	r := report.Report{Bytes: c.Bytes, Lost: c.lost(spans), Marked: c.Marked, Undescribed: c.undescribed}
-	r.Lineage, r.Holes, r.Locked = stored.Lineage, c.holes(spans), c.lockedRange()
-	if spans = spared(c.unlocked().Spans(), c.Points); len(spans) > 0 {
+	idx.advanceHead(stored.Revision, stored.Until)
+	spans := trimBackupSpans(idx.Spans(), idx.Backups)
+	r := report.Report{
+		Bytes: idx.Bytes, Lost: idx.findLostRevisions(spans), Marked: idx.Marked, Undescribed: idx.undescribed,
+	}
+	r.Lineage, r.Holes, r.Locked = stored.Lineage, idx.findHoles(spans), idx.lockedRange()
+	if spans = trimBackupSpans(idx.withoutLocked().Spans(), idx.Backups); len(spans) > 0 {
 		last := spans[len(spans)-1]
 		r.From, r.Until, r.Revision = spans[0].From, last.Until, last.Last
 	}
-	if base, found := c.Base(); found {
+	if base, found := idx.BaseCopy(); found {
 		r.Size = base.Size
 	}
-	r.DeniesDeletes = c.deniesDeletes
-	if damaged := slices.DeleteFunc(slices.Clone(c.Marked), isSummary); len(damaged) > 0 {
+	r.DeniesDeletes = idx.deniesDeletes
+	if damaged := slices.DeleteFunc(slices.Clone(idx.Marked), isSummary); len(damaged) > 0 {
 		r.Damaged, r.LastDamaged = len(damaged), damaged[len(damaged)-1]
 	}
-	proofs, err := c.readProofs(ctx, h.storage)
+	proofs, err := idx.readProofs(ctx, l.storage)
 	for _, p := range proofs {
-		if !k[p.Full] && !slices.Contains(c.Marked, p.Full) {
+		if !k[p.Full] && !slices.Contains(idx.Marked, p.Full) {
 			r.Proof = &p
 		}
 	}
 	return r, err
 }
 
-// spared leaves out the copies before the window that are there only because they have a name.
-func spared(spans []Span, points []Named) []Span {
+// trimBackupSpans drops the leading spans that are retained only as named backups.
+func trimBackupSpans(spans []Span, points []NamedBackup) []Span {
 	for len(spans) > 1 && spans[0].First == spans[0].Last &&
-		slices.ContainsFunc(points, func(n Named) bool { return n.Revision == spans[0].First }) {
+		slices.ContainsFunc(points, func(n NamedBackup) bool { return n.Revision == spans[0].First }) {
 		spans = spans[1:]
 	}
 	return spans

@@ -16,7 +16,7 @@ import (
 func Rivals(
 	ctx context.Context, storage store.Store, lineage string, supersedes []string, now time.Time,
 ) (report.Rivalry, error) {
-	all, err := histories(ctx, storage)
+	all, err := readLineages(ctx, storage)
 	if err != nil {
 		return report.Rivalry{}, err
 	}
@@ -24,49 +24,49 @@ func Rivals(
 }
 
 func rivalsIn(
-	ctx context.Context, all []history, lineage string, supersedes []string, now time.Time,
+	ctx context.Context, all []indexedLineage, lineage string, supersedes []string, now time.Time,
 ) (report.Rivalry, error) {
-	own := slices.IndexFunc(all, func(h history) bool { return h.ID == lineage })
+	own := slices.IndexFunc(all, func(l indexedLineage) bool { return l.ID == lineage })
 	if own < 0 || len(all[own].Fulls) == 0 { // without a copy, it supersedes nothing yet
 		return report.Rivalry{}, nil
 	}
 	r := report.Rivalry{Cluster: all[own].Cluster, StartedEmpty: all[own].startedEmpty(all)}
-	for _, h := range candidates(all) {
-		active := now.Before(h.activeUntil())
+	for _, l := range findCandidates(all) {
+		active := now.Before(l.activeUntil())
 		switch {
-		case h.ID == lineage:
-		case slices.Contains(supersedes, h.ID) && !active:
-			name := supersedesName(h.ID, h.lastWritten())
+		case l.ID == lineage:
+		case slices.Contains(supersedes, l.ID) && !active:
+			name := supersedesName(l.ID, l.lastWritten())
 			if err := all[own].storage.Create(ctx, name, strings.NewReader("superseded\n")); err != nil {
 				return report.Rivalry{}, err
 			}
 		default:
 			rival := report.Rival{
-				Lineage: h.ID, Began: h.began(all), Earlier: h.Created.Before(all[own].Created), Active: active,
+				Lineage: l.ID, Began: l.describeOrigin(all), Earlier: l.Created.Before(all[own].Created), Active: active,
 			}
-			if origin := all[own].origin(); origin.Lineage == h.ID && origin.Revision < h.highest() {
+			if origin := all[own].dataOrigin(); origin.Lineage == l.ID && origin.Revision < l.lastRevision() {
 				rival.Began += fmt.Sprintf("; this cluster lacks its writes after revision %d", origin.Revision)
 			}
-			rival.Revision, rival.Time = h.newest()
-			if spans := h.Spans(); h.behind(spans) != nil {
+			rival.Revision, rival.Time = l.newestState()
+			if spans := l.Spans(); l.endAfterHole(spans) != nil {
 				rival.Restorable = spans[len(spans)-1].Last
 			}
 			r.Rivals = append(r.Rivals, rival)
 		}
 	}
-	r.Rivals, r.Others = oldestAndNewest(r.Rivals), oldestAndNewest(others(all, lineage, now))
+	r.Rivals, r.Others = oldestAndNewest(r.Rivals), oldestAndNewest(listOtherLineages(all, lineage, now))
 	return r, nil
 }
 
-func others(all []history, lineage string, now time.Time) []report.Other {
+func listOtherLineages(all []indexedLineage, lineage string, now time.Time) []report.Other {
 	var list []report.Other
-	for _, h := range all {
-		spans := spared(h.Sound().Spans(), h.Points)
-		if h.ID == lineage || len(spans) == 0 {
+	for _, l := range all {
+		spans := trimBackupSpans(l.WithoutDamaged().Spans(), l.Backups)
+		if l.ID == lineage || len(spans) == 0 {
 			continue
 		}
-		other := report.Other{Lineage: h.ID, From: firstSecond(spans[0].From)}
-		if !now.Before(h.activeUntil()) {
+		other := report.Other{Lineage: l.ID, From: firstSecond(spans[0].From)}
+		if !now.Before(l.activeUntil()) {
 			other.Until = lastSecond(spans[len(spans)-1])
 		}
 		list = append(list, other)

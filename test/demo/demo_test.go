@@ -37,7 +37,7 @@ func TestCovers_OnlyTimedRanges(t *testing.T) {
 	span := func(from, to int64) []contents.Stretch {
 		return []contents.Stretch{{From: contents.State{Time: time.Unix(from, 0)}, To: contents.State{Time: time.Unix(to, 0)}}}
 	}
-	a := contents.Archive{Histories: []contents.History{{Stretches: span(10, 30), Untimed: span(15, 20)}}}
+	a := contents.Archive{Lineages: []contents.Lineage{{Stretches: span(10, 30), Untimed: span(15, 20)}}}
 	for second, want := range map[int64]bool{9: false, 10: true, 17: false, 30: true, 31: false} {
 		if got := covers(a, time.Unix(second, 0)); got != want {
 			t.Errorf("second %d: covered is %t, want %t", second, got, want)

@@ -128,7 +128,7 @@ func (d *demo) restorable(at func() time.Time) func(context.Context) string {
 
 func covers(a contents.Archive, t time.Time) bool {
 	contains := func(s contents.Stretch) bool { return !t.Before(s.From.Time) && !t.After(s.To.Time) }
-	return slices.ContainsFunc(a.Histories, func(h contents.History) bool {
-		return slices.ContainsFunc(h.Stretches, contains) && !slices.ContainsFunc(h.Untimed, contains)
+	return slices.ContainsFunc(a.Lineages, func(l contents.Lineage) bool {
+		return slices.ContainsFunc(l.Stretches, contains) && !slices.ContainsFunc(l.Untimed, contains)
 	})
 }

@@ -84,8 +84,8 @@ func (w *world) complete(archive string) {
 	w.t.Helper()
 	var found contents.Archive
 	w.must(json.Unmarshal([]byte(w.runPlugin("archive", "list", archive, "--output=json")), &found))
-	if len(found.Histories) != 1 || len(found.Histories[0].Holes) > 0 {
-		w.t.Errorf("the archive %s has %+v", archive, found.Histories)
+	if len(found.Lineages) != 1 || len(found.Lineages[0].Holes) > 0 {
+		w.t.Errorf("the archive %s has %+v", archive, found.Lineages)
 	}
 }
 

@@ -92,7 +92,7 @@ func TestArchive_KeepsRunningThroughCARotation(t *testing.T) {
 	w.eventually("waiting until later writes are archived", settle, func(context.Context) string {
 		var found contents.Archive
 		w.must(json.Unmarshal([]byte(w.runPlugin("archive", "list", "demo", "--output=json")), &found))
-		if newest := found.Histories[0].Newest; newest == nil || newest.Time.Before(rotated) {
+		if newest := found.Lineages[0].Newest; newest == nil || newest.Time.Before(rotated) {
 			return fmt.Sprintf("the newest state is %+v", newest)
 		}
 		return ""

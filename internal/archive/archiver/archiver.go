@@ -25,7 +25,7 @@ import (
 )
 
 const (
-	// retryWatch is how long after the end of a watch the next one begins.
+	// retryWatch is the delay before a watch that has stopped is restarted.
 	retryWatch = 500 * time.Millisecond
 	// askInterval is how often the cluster's revision is requested. askTimeout bounds that request, which a healthy
 	// cluster answers immediately.
@@ -74,7 +74,7 @@ type Archiver struct {
 	announced string
 	// last is the last recorded revision, with its events if they are known.
 	last archive.Revision
-	// lastSegment is where it is.
+	// lastSegment is the segment that contains the last revision.
 	lastSegment archive.Segment
 	// gap says why the log cannot continue without a new full copy; empty if it can.
 	gap string
@@ -82,24 +82,24 @@ type Archiver struct {
 	due        string
 	full       archive.Full // the newest
 	background backgroundCopy
-	// version is the minor that the cluster ran when the members were asked last.
+	// version is the minor version that the cluster ran at the last poll.
 	version string
 	// avoided are names of objects that are damaged in the store.
-	avoided []string
-	open    *archive.SegmentWriter
-	begun   time.Time // when the open segment was
-	witness *writetime.Witness
-	jumps   writetime.Jumps
-	leases  *leases
-	hash    *archive.Hash // goes into the log with the next revision
-	hashes  *hashes
+	avoided  []string
+	open     *archive.SegmentWriter
+	openedAt time.Time // when the open segment was started
+	witness  *writetime.Witness
+	jumps    writetime.Jumps
+	leases   *leases
+	hash     *archive.Hash // goes into the log with the next revision
+	hashes   *hashes
 	// pollInterval is how often the members' metrics are read.
 	pollInterval time.Duration
 	repairs      *repairs
 	keys         keyState
-	// confirmed has the time until which responses of a memberTerm are accepted. The zero time means always.
+	// confirmed holds the time until which responses of a memberTerm are accepted. The zero time means always.
 	confirmed sync.Map
-	// refused has each memberTerm that was found outside the majority.
+	// refused holds each memberTerm that was found outside the majority.
 	refused sync.Map
 
 	mu       sync.Mutex
@@ -121,66 +121,66 @@ func New(o Options) (*Archiver, error) {
 	if a.hashes.read = o.ReadMetrics; o.ReadMetrics == nil {
 		a.hashes.read = metrics.Read
 	}
-	a.leases.confirm = a.confirm
-	a.outbox = &outbox{local: local, storage: o.Store, added: make(chan struct{}, 1), stored: a.stored}
-	a.outbox.tried = func(err error) { a.note(uploading, err) }
+	a.leases.confirm = a.confirmMajority
+	a.outbox = &outbox{local: local, storage: o.Store, added: make(chan struct{}, 1), stored: a.noteStored}
+	a.outbox.tried = func(err error) { a.noteResult(uploading, err) }
 	return a, nil
 }
 
 // Run archives until the context is canceled, and then uploads what is left.
 func (a *Archiver) Run(ctx context.Context) error {
 	defer a.cancelCopy() // the next archiver takes it again
-	a.report(func(s *report.State) { s.Received = a.outbox.lastRevision(ctx) })
+	a.updateState(func(s *report.State) { s.Received = a.outbox.lastRevision(ctx) })
 	storing, stop := context.WithCancel(context.WithoutCancel(ctx))
 	var group sync.WaitGroup
-	group.Go(func() { a.outbox.run(storing) })
-	group.Go(func() { a.askAlways(ctx) })
+	group.Go(func() { a.outbox.runUploads(storing) })
+	group.Go(func() { a.pollRevision(ctx) })
 	for ctx.Err() == nil {
-		err := errors.Join(a.follow(ctx), a.seal(storing))
+		err := errors.Join(a.followCluster(ctx), a.sealSegment(storing))
 		if ctx.Err() == nil {
-			a.judge(err)
+			a.handleWatchError(err)
 			etcd.Sleep(ctx, retryWatch)
 		}
 	}
-	err := errors.Join(a.reportComplete(storing), a.signOff(storing)) // records when the watch stopped
+	err := errors.Join(a.reportComplete(storing), a.markStopped(storing)) // records when the watch stopped
 	stop()
 	group.Wait()
 	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), drainTime)
 	defer cancel()
-	_, drained := a.outbox.empty(last)
+	_, drained := a.outbox.uploadAll(last)
 	return errors.Join(err, drained)
 }
 
-// judge decides how to continue after a watch stops.
-func (a *Archiver) judge(err error) {
+// handleWatchError decides how to continue after a watch stops.
+func (a *Archiver) handleWatchError(err error) {
 	switch {
 	case err == nil:
 		return
-	case errors.Is(err, errOther):
-		a.leave()
+	case errors.Is(err, errDiverged):
+		a.closeLineage()
 	case errors.Is(err, errGap):
 		a.gap = err.Error()
 	case errors.Is(err, errMinority):
-		a.reconnect()
+		a.resetConnections()
 	}
-	a.note(watching, err)
+	a.noteResult(watching, err)
 }
 
-// follow archives until it is interrupted. It resumes at the end of the archive, or starts with a full copy.
-func (a *Archiver) follow(ctx context.Context) error {
+// followCluster archives until it is interrupted. It resumes at the end of the archive, or starts with a full copy.
+func (a *Archiver) followCluster(ctx context.Context) error {
 	if err := a.checkBuffer(ctx); err != nil {
 		return err
 	}
-	a.discover(ctx, confirmTime) // a seed alone reaches no majority
+	a.discoverMembers(ctx, confirmTime) // the seed endpoints may not reach a majority
 	if !a.resumed {
-		if err := a.resume(ctx); err != nil {
+		if err := a.resumeLineage(ctx); err != nil {
 			return err
 		}
 		a.resumed = true
 	}
-	revision, err := a.meet(ctx)
+	revision, err := a.checkLineage(ctx)
 	if err == nil {
-		err = a.announce(ctx)
+		err = a.markRunning(ctx)
 	}
 	if err != nil {
 		return err
@@ -196,19 +196,20 @@ func (a *Archiver) follow(ctx context.Context) error {
 			return err
 		}
 	}
-	return a.watch(ctx)
+	return a.runWatch(ctx)
 }
 
-// resume finds the end of the archive, first in the files that a previous process left here, and then in the store.
-func (a *Archiver) resume(ctx context.Context) error {
-	if _, err := a.outbox.empty(ctx); err != nil {
+// resumeLineage finds the end of the archive, first in the files that a previous process left here, and then in the
+// store.
+func (a *Archiver) resumeLineage(ctx context.Context) error {
+	if _, err := a.outbox.uploadAll(ctx); err != nil {
 		return err
 	}
 	lineages, err := archive.Lineages(ctx, a.Store)
 	if err != nil || len(lineages) == 0 {
 		return err
 	}
-	if a.lineage, err = a.own(ctx, lineages); err != nil {
+	if a.lineage, err = a.findOwnLineage(ctx, lineages); err != nil {
 		return err
 	}
 	storage := store.Within(a.Store, a.lineage.ID)
@@ -216,22 +217,22 @@ func (a *Archiver) resume(ctx context.Context) error {
 }
 
 func (a *Archiver) resumeFrom(ctx context.Context, storage store.Store) error {
-	c, err := archive.ReadCatalog(ctx, storage)
+	idx, err := archive.ReadIndex(ctx, storage)
 	if err != nil {
 		return err
 	}
-	if c, err = c.Sound().CheckCopies(ctx, storage); err != nil {
+	if idx, err = idx.WithoutDamaged().CheckCopies(ctx, storage); err != nil {
 		return err
 	}
-	a.avoided, a.last, a.lastSegment = c.Marked, archive.Revision{}, archive.Segment{}
-	if n := len(c.Fulls); n > 0 {
-		a.last = archive.Revision{Number: c.Fulls[n-1].Revision, Time: c.Fulls[n-1].Taken}
+	a.avoided, a.last, a.lastSegment = idx.Marked, archive.Revision{}, archive.Segment{}
+	if n := len(idx.Fulls); n > 0 {
+		a.last = archive.Revision{Number: idx.Fulls[n-1].Revision, Time: idx.Fulls[n-1].Taken}
 	}
 	var found bool
-	if a.full, found = c.Base(); !found {
+	if a.full, found = idx.BaseCopy(); !found {
 		a.due = "the archive has no usable full copy"
 	}
-	for _, s := range c.Segments { // one can have the last revision of the copy
+	for _, s := range idx.Segments { // a segment can end at the copy's revision
 		if s.Last >= a.last.Number {
 			a.lastSegment, a.last = s, archive.Revision{Number: s.Last, Time: s.Until}
 		}
@@ -241,27 +242,27 @@ func (a *Archiver) resumeFrom(ctx context.Context, storage store.Store) error {
 			a.last = r
 			return nil
 		}}); errors.Is(err, archive.ErrNoKey) {
-			a.due = dueToKey // nothing proves that the log continues the same history
+			a.due = dueToKey // nothing proves that the log continues the same lineage
 		} else if err != nil {
 			return err
 		}
 	}
-	if since := c.Head; c.HeadRevision == a.last.Number && since.After(a.last.Time) {
+	if since := idx.Head; idx.HeadRevision == a.last.Number && since.After(a.last.Time) {
 		a.last.Time = since
 	}
-	a.last.Time = c.NotInFuture(a.last.Time, clock.Now(ctx))
+	a.last.Time = idx.NotInFuture(a.last.Time, clock.Now(ctx))
 	return nil
 }
 
-// stored notes what can be restored by now.
-func (a *Archiver) stored(name string) {
-	a.note(uploading, nil) // whatever failed before is retried first
+// noteStored updates the reported progress after an upload.
+func (a *Archiver) noteStored(name string) {
+	a.noteResult(uploading, nil) // whatever failed before is retried first
 	a.noteUpload(name)
-	a.report(func(s *report.State) { s.NoteStored(name) })
+	a.updateState(func(s *report.State) { s.NoteStored(name) })
 }
 
-// database is the path of a database copy while it is being taken.
-func (a *Archiver) database() (path string, remove func()) {
+// databasePath is the path of a database copy while it is being taken.
+func (a *Archiver) databasePath() (path string, remove func()) {
 	path = filepath.Join(a.Work, "database")
 	return path, func() { _ = os.Remove(path) } // the next copy replaces it
 }

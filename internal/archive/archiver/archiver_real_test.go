@@ -36,18 +36,18 @@ func (f *flaky) Create(ctx context.Context, name string, content io.Reader) erro
 	return f.Store.Create(ctx, name, content)
 }
 
-func catalogOf(t *testing.T, storage store.Store) (archive.Lineage, archive.Catalog) {
+func indexOf(t *testing.T, storage store.Store) (archive.Lineage, archive.LineageIndex) {
 	t.Helper()
 	lineages, err := archive.Lineages(t.Context(), storage)
 	if err != nil || len(lineages) == 0 {
 		t.Fatalf("got lineages %v, %v", lineages, err)
 	}
 	newest := lineages[len(lineages)-1]
-	c, err := archive.ReadCatalog(t.Context(), store.Within(storage, newest.ID))
+	idx, err := archive.ReadIndex(t.Context(), store.Within(storage, newest.ID))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return newest, c
+	return newest, idx
 }
 
 func TestArchiver_Resume(t *testing.T) {
@@ -62,15 +62,15 @@ func TestArchiver_Resume(t *testing.T) {
 	a, end := archived(t, source, storage)
 	reaches(t, a, work(t, c, random, 50))
 	end()
-	first, _ := catalogOf(t, storage)
+	first, _ := indexOf(t, storage)
 	work(t, c, random, 50) // while no archiver runs
 	a, end = archived(t, source, storage)
 	reaches(t, a, work(t, c, random, 50))
 	end()
-	lineage, catalog := catalogOf(t, storage)
-	if spans := catalog.Spans(); len(spans) != 1 || len(catalog.Fulls) != 1 || lineage.ID != first.ID {
+	lineage, index := indexOf(t, storage)
+	if spans := index.Spans(); len(spans) != 1 || len(index.Fulls) != 1 || lineage.ID != first.ID {
 		t.Errorf("got spans %+v from %d full copies of lineage %s, want one of %s", spans,
-			len(catalog.Fulls), lineage.ID, first.ID)
+			len(index.Fulls), lineage.ID, first.ID)
 	}
 
 	// Once etcd has compacted the missing revisions, a new full copy is taken and the gap is reported.
@@ -84,11 +84,11 @@ func TestArchiver_Resume(t *testing.T) {
 		t.Errorf("the archiver reports %d gaps, want 1", a.State().Gaps)
 	}
 	end()
-	lineage, catalog = catalogOf(t, storage)
-	if spans := catalog.Spans(); len(spans) != 2 || lineage.ID != first.ID {
+	lineage, index = indexOf(t, storage)
+	if spans := index.Spans(); len(spans) != 2 || lineage.ID != first.ID {
 		t.Errorf("got spans %+v of lineage %s, want two of %s", spans, lineage.ID, first.ID)
 	}
-	if _, err := catalog.To(last - 10); !errors.As(err, new(*archive.Unavailable)) {
+	if _, err := index.PathTo(last - 10); !errors.As(err, new(*archive.Unavailable)) {
 		t.Errorf("a revision in the gap: got error %v, want Unavailable", err)
 	}
 }
@@ -134,16 +134,16 @@ func TestArchiver_FullCopyAfterAuthChange(t *testing.T) {
 	a, end = archived(t, source, storage) // it reads the members' metrics when it starts
 	reaches(t, a, work(t, c, rand.New(rand.NewPCG(4, 4)), 20))
 	etcdtest.Until(t, "another copy is stored", func() bool {
-		_, c := catalogOf(t, storage)
-		return len(c.Fulls) > 1 && c.Fulls[1].Size > 0
+		_, idx := indexOf(t, storage)
+		return len(idx.Fulls) > 1 && idx.Fulls[1].Size > 0
 	})
 	end()
 	again, _ := restored(t, "3.7", storage, archive.Target{})
 	if r, err := again.Client().RoleList(t.Context()); err != nil || !slicesEqual(r.Roles, "reader") {
 		t.Errorf("the restored cluster has the roles %v (%v), want reader", r.Roles, err)
 	}
-	if _, catalog := catalogOf(t, storage); len(catalog.Fulls) != 2 {
-		t.Errorf("there are %d full copies, want 2: one more since the role was added", len(catalog.Fulls))
+	if _, index := indexOf(t, storage); len(index.Fulls) != 2 {
+		t.Errorf("there are %d full copies, want 2: one more since the role was added", len(index.Fulls))
 	}
 }
 
@@ -200,8 +200,8 @@ func TestArchiver_TwoAtOnce(t *testing.T) {
 	}
 	end()
 	endOther()
-	if lineage, catalog := catalogOf(t, storage); len(catalog.Spans()) != 1 || lineage.Parent != "" {
-		t.Errorf("got spans %+v of lineage %+v, want one span and no parent lineage", catalog.Spans(), lineage)
+	if lineage, index := indexOf(t, storage); len(index.Spans()) != 1 || lineage.Parent != "" {
+		t.Errorf("got spans %+v of lineage %+v, want one span and no parent lineage", index.Spans(), lineage)
 	}
 	for revision, want := range truth {
 		again, _ := restored(t, scope.EtcdMinor(), storage, archive.Target{Revision: revision})
@@ -224,17 +224,17 @@ func TestArchiver_NewLineageAfterRollback(t *testing.T) {
 	last := work(t, source.Client(), random, 50)
 	reaches(t, a, last)
 	end()
-	first, _ := catalogOf(t, storage)
+	first, _ := indexOf(t, storage)
 	again, _ := restored(t, scope.EtcdMinor(), storage, archive.Target{Revision: last - 20})
 	a, end = archived(t, again, storage)
 	reaches(t, a, puts(t, again.Client(), 15)) // past the revision that is asked for below
 	end()
-	second, _ := catalogOf(t, storage)
+	second, _ := indexOf(t, storage)
 	if second.Parent != first.ID || second.ParentRevision != last {
 		t.Errorf("the new lineage is %+v, want one that names %s and revision %d", second, first.ID, last)
 	}
 	if _, err := archive.Find(t.Context(), storage, archive.Target{Revision: last - 10}); err == nil || !strings.Contains(err.Error(), first.ID) {
-		t.Errorf("a revision that two histories have gives the error %v", err)
+		t.Errorf("a revision that two lineages have gives the error %v", err)
 	}
 	if p, err := archive.Find(t.Context(), storage, archive.Target{Lineage: first.ID}); err != nil || p.Path.Revision != last {
 		t.Errorf("the newest state of the first lineage is %d (%v), want %d", p.Path.Revision, err, last)
@@ -247,9 +247,9 @@ func hashStored(t *testing.T, c *clientv3.Client, a *Archiver, storage store.Sto
 	for end := time.Now().Add(long); time.Now().Before(end); {
 		last := puts(t, c, 1)
 		reaches(t, a, last)
-		_, catalog := catalogOf(t, storage)
+		_, index := indexOf(t, storage)
 		found := false
-		for _, s := range catalog.Segments {
+		for _, s := range index.Segments {
 			if err := archive.ReadSegment(t.Context(), store.Within(storage, a.State().Lineage), s, archive.Visitor{
 				Hash: func(h archive.Hash) { found = found || h.Revision == compacted },
 			}); err != nil {
@@ -278,14 +278,14 @@ func TestAdvance_VerifiedByMemberHash(t *testing.T) {
 			}
 			a, end := archived(t, source, storage)
 			reaches(t, a, work(t, c, random, 100))
-			for range 2 { // the second copy is made from the first, which has no history
+			for range 2 { // the second copy is made from the first, which has no old revisions
 				compacted := work(t, c, random, 100)
 				if _, err := c.Compact(t.Context(), compacted); err != nil {
 					t.Fatal(err)
 				}
 				last := hashStored(t, c, a, storage, compacted)
-				lineage, _ := catalogOf(t, storage)
-				p, err := archive.Advance(t.Context(), store.Within(storage, lineage.ID), t.TempDir(), nil, false)
+				lineage, _ := indexOf(t, storage)
+				p, err := archive.BuildNextCopy(t.Context(), store.Within(storage, lineage.ID), t.TempDir(), nil, false)
 				if err != nil || !p.Hash || p.Revision >= last {
 					t.Fatalf("got copy %+v (%v), want it verified by a hash", p, err)
 				}

@@ -14,18 +14,18 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// retryCopy is how long after a full copy has failed the next one is taken.
+// retryCopy is the delay before a failed full copy is retried.
 const retryCopy = 30 * time.Second
 
 // backgroundCopy is a full copy that the log does not depend on. It bypasses the outbox, so that no segment waits for
 // it, and it outlasts a watch, because a large one takes longer than a rolling restart. The zero value is idle.
 type backgroundCopy struct {
 	cancel context.CancelFunc
-	done   chan copied
+	done   chan copyResult
 }
 
-// copied is the outcome of a background copy.
-type copied struct {
+// copyResult is the outcome of a background copy.
+type copyResult struct {
 	full archive.Full
 	err  error
 }
@@ -33,29 +33,29 @@ type copied struct {
 // startCopy starts a background copy if one is due. It waits for the copy that the log begins with, so that at most two
 // are on the disk.
 func (a *Archiver) startCopy(ctx context.Context) {
-	if a.due == "" || a.background.done != nil || a.outbox.size(ctx).fullCopy > 0 {
+	if a.due == "" || a.background.done != nil || a.outbox.measureSize(ctx).fullCopy > 0 {
 		return
 	}
 	a.Log.Info("taking a full copy", "because", a.due)
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	done := make(chan copied, 1)
+	done := make(chan copyResult, 1)
 	a.background = backgroundCopy{cancel: cancel, done: done}
 	last, avoided, storage := a.last, slices.Clone(a.avoided), store.Within(a.Store, a.lineage.ID)
 	go func() {
 		defer cancel()
 		f, err := a.copyInBackground(ctx, last, avoided, storage)
-		if err != nil && !errors.Is(err, errOther) && ctx.Err() == nil {
-			a.note(copying, err)
+		if err != nil && !errors.Is(err, errDiverged) && ctx.Err() == nil {
+			a.noteResult(copying, err)
 			etcd.Sleep(ctx, retryCopy)
 		}
-		done <- copied{f, err}
+		done <- copyResult{f, err}
 	}()
 }
 
 func (a *Archiver) copyInBackground(
 	ctx context.Context, last archive.Revision, avoided []string, storage store.Store,
 ) (archive.Full, error) {
-	path, remove := a.database()
+	path, remove := a.databasePath()
 	defer remove()
 	f, err := a.copyNow(clientv3.WithRequireLeader(ctx), storage, path, last.Number, avoided)
 	if err != nil {
@@ -66,14 +66,14 @@ func (a *Archiver) copyInBackground(
 		return f, err
 	}
 	if last.Number > f.Compacted && len(last.Events) > 0 && !sameEvents(has, last) {
-		return f, fmt.Errorf("%w: revision %d has different content", errOther, last.Number)
+		return f, fmt.Errorf("%w: revision %d has different content", errDiverged, last.Number)
 	}
 	return f, a.uploadCopy(ctx, storage, f, path)
 }
 
 // uploadCopy retries until the copy is stored, so that a failing store does not make etcd send its database again.
 func (a *Archiver) uploadCopy(ctx context.Context, storage store.Store, f archive.Full, path string) error {
-	defer a.note(uploadingCopy, nil)
+	defer a.noteResult(uploadingCopy, nil)
 	for wait := retryStore; ctx.Err() == nil; wait = min(2*wait, retryStoreMax) {
 		err := archive.PushFull(ctx, storage, f, path)
 		if err == nil {
@@ -81,23 +81,23 @@ func (a *Archiver) uploadCopy(ctx context.Context, storage store.Store, f archiv
 			return nil
 		}
 		if ctx.Err() == nil {
-			a.note(uploadingCopy, err)
+			a.noteResult(uploadingCopy, err)
 			etcd.Sleep(ctx, wait)
 		}
 	}
 	return ctx.Err()
 }
 
-// finishCopy continues with the background copy that has ended, or leaves a copy due.
-func (a *Archiver) finishCopy(c copied) error {
+// finishCopy records the result of a background copy. After a failure, the copy stays due.
+func (a *Archiver) finishCopy(c copyResult) error {
 	a.background = backgroundCopy{}
-	if errors.Is(c.err, errOther) {
+	if errors.Is(c.err, errDiverged) {
 		return c.err
 	}
 	if c.err == nil {
 		a.full, a.due = c.full, ""
 		a.keys.copies.Add(1)
-		a.note(copying, nil)
+		a.noteResult(copying, nil)
 	}
 	return nil
 }

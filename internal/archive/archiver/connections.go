@@ -30,7 +30,7 @@ func askAll[T any](
 	var conns []*grpc.ClientConn
 	for _, endpoint := range client.Endpoints() {
 		if conn, err := client.Dial(endpoint); err == nil {
-			defer func() { _ = conn.Close() }() // it was only read
+			defer func() { _ = conn.Close() }() // read-only, so the error is irrelevant
 			conns = append(conns, conn, client.ActiveConnection())
 		}
 	}
@@ -67,7 +67,7 @@ func (a *Archiver) dialMajority(ctx context.Context) (*grpc.ClientConn, *pb.Resp
 		_, h, err := readRevision(brief, conn)
 		if cancel(); err != nil {
 			err = fmt.Errorf("%w: %w", archive.ErrNoEtcd, err)
-		} else if err = a.confirm(ctx, h); err == nil {
+		} else if err = a.confirmMajority(ctx, h); err == nil {
 			return conn, h, nil
 		}
 		if _ = conn.Close(); !errors.Is(failure, errMinority) {
@@ -77,8 +77,8 @@ func (a *Archiver) dialMajority(ctx context.Context) (*grpc.ClientConn, *pb.Resp
 	return nil, nil, failure
 }
 
-// reconnect replaces the connections to the members' Services, which may lead to other members by now.
-func (a *Archiver) reconnect() {
+// resetConnections replaces the connections to the members' Services, which may lead to other members by now.
+func (a *Archiver) resetConnections() {
 	if all := a.Client.Endpoints(); a.Members != nil {
 		a.Client.SetEndpoints(a.Members.Seeds...)
 		a.Client.SetEndpoints(all...)

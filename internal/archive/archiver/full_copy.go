@@ -23,18 +23,18 @@ import (
 // last archived one, the copy contains them all. They go into the log, and there is no gap. Otherwise the copy goes
 // into the outbox, ahead of the log, which cannot be restored without it.
 func (a *Archiver) beginWithCopy(ctx context.Context, revision int64) error {
-	if size := a.outbox.size(ctx); size.total > a.Buffer {
+	if size := a.outbox.measureSize(ctx); size.total > a.Buffer {
 		return errBufferFull(size.total)
 	}
 	a.cancelCopy()
-	path, remove := a.database()
+	path, remove := a.databasePath()
 	defer remove()
 	f, err := a.copyTo(ctx, path, revision)
 	if err != nil {
 		return err
 	}
 	if a.last.Number > 0 && f.Compacted <= a.last.Number {
-		err = a.extract(ctx, path)
+		err = a.extractRevisions(ctx, path)
 	} else {
 		err = a.enqueueCopy(ctx, f, path)
 	}
@@ -45,7 +45,7 @@ func (a *Archiver) beginWithCopy(ctx context.Context, revision int64) error {
 		return err
 	}
 	if f.Revision <= f.Compacted {
-		a.last.Events = nil // some may be gone
+		a.last.Events = nil // compaction may have removed some
 	}
 	a.last.Time = f.Taken
 	a.witness.Skip(f.Revision)
@@ -54,21 +54,21 @@ func (a *Archiver) beginWithCopy(ctx context.Context, revision int64) error {
 }
 
 func (a *Archiver) enqueueCopy(ctx context.Context, f archive.Full, path string) error {
-	if err := archive.PushFull(ctx, a.pending(), f, path); err != nil {
+	if err := archive.PushFull(ctx, a.lineageOutbox(), f, path); err != nil {
 		return err
 	}
-	a.outbox.wake()
+	a.outbox.wakeUploader()
 	if a.last.Number > 0 {
 		a.Log.Warn("the archive has a gap", "after", a.last.Number, "until", f.Revision)
-		a.report(func(s *report.State) { s.Gaps++ })
+		a.updateState(func(s *report.State) { s.Gaps++ })
 	}
 	a.full, a.due = f, ""
-	a.note(copying, nil)
+	a.noteResult(copying, nil)
 	return nil
 }
 
-// copyTo takes a full copy of the archived history. The cluster had already reached the revision, so a member with a
-// lower one is lagging.
+// copyTo takes a full copy that must continue the lineage. The cluster had already reached the revision, so a member
+// with a lower one is lagging.
 func (a *Archiver) copyTo(ctx context.Context, path string, revision int64) (archive.Full, error) {
 	f, err := a.copyNow(ctx, store.Within(a.Store, a.lineage.ID), path, revision, a.avoided)
 	if err != nil {
@@ -78,10 +78,11 @@ func (a *Archiver) copyTo(ctx context.Context, path string, revision int64) (arc
 	if a.last.Number == 0 {
 		return f, nil
 	}
-	return f, a.compare(ctx, path, f)
+	return f, a.checkContinuity(ctx, path, f)
 }
 
-// oneMember fails if its member is down. By default, etcd's client waits for it, and after a scale-down forever.
+// oneMember fails immediately if its member is down. By default, etcd's client waits for the member, which never
+// returns after a scale-down.
 type oneMember struct{ pb.MaintenanceClient }
 
 func (m oneMember) Snapshot(
@@ -97,7 +98,7 @@ func (a *Archiver) copyNow(
 	if err != nil {
 		return archive.Full{}, fmt.Errorf("take a snapshot: %w", err)
 	}
-	defer func() { _ = conn.Close() }() // it was only read
+	defer func() { _ = conn.Close() }() // read-only, so the error is irrelevant
 	member := clientv3.NewMaintenanceFromMaintenanceClient(oneMember{pb.NewMaintenanceClient(conn)}, a.Client)
 	f, err := archive.TakeFull(ctx, a.Client, member, path)
 	if err != nil {
@@ -110,17 +111,17 @@ func (a *Archiver) copyNow(
 	return archive.AvoidName(ctx, storage, f, path, avoided)
 }
 
-// compare checks whether a copy continues the archived history, because a cluster that was rolled back has the same ID.
-// Whatever the copy still contains of the last segment must match. If etcd has compacted all of it, the copy starts
-// another stretch of the same lineage, since nothing remains in a cluster that keeps overwriting the same keys. So
-// it does if the segment has expired or its key is lost, which must not prevent new backups.
-func (a *Archiver) compare(ctx context.Context, path string, f archive.Full) error {
+// checkContinuity checks whether a copy continues the archived lineage, because a cluster that was rolled back has the
+// same ID. Whatever the copy still contains of the last segment must match. If etcd has compacted all of it, the copy
+// starts another stretch of the same lineage, since nothing remains in a cluster that keeps overwriting the same keys.
+// The same applies if the segment has expired or its key is lost, which must not prevent new backups.
+func (a *Archiver) checkContinuity(ctx context.Context, path string, f archive.Full) error {
 	if a.lastSegment.Last == 0 {
 		return nil
 	}
 	other := 0
 	err := datadir.View(path, func(tx *bolt.Tx) error {
-		return a.readLast(ctx, func(r archive.Revision) error {
+		return a.readLastSegment(ctx, func(r archive.Revision) error {
 			other += r.Mismatches(tx, f.Compacted)
 			return nil
 		})
@@ -129,25 +130,25 @@ func (a *Archiver) compare(ctx context.Context, path string, f archive.Full) err
 		return err
 	}
 	if other > 0 {
-		return fmt.Errorf("%w: in revisions %d to %d, %d events differ", errOther, a.lastSegment.First,
+		return fmt.Errorf("%w: in revisions %d to %d, %d events differ", errDiverged, a.lastSegment.First,
 			a.lastSegment.Last, other)
 	}
 	return nil
 }
 
-// readLast reads the last segment, from the store or from the files that are not uploaded yet.
-func (a *Archiver) readLast(ctx context.Context, each func(archive.Revision) error) error {
+// readLastSegment reads the last segment, from the store or from the files that are not uploaded yet.
+func (a *Archiver) readLastSegment(ctx context.Context, each func(archive.Revision) error) error {
 	v := archive.Visitor{Revision: each}
-	err := archive.ReadSegment(ctx, a.pending(), a.lastSegment, v)
+	err := archive.ReadSegment(ctx, a.lineageOutbox(), a.lastSegment, v)
 	if errors.Is(err, fs.ErrNotExist) {
 		err = archive.ReadSegmentOrMerged(ctx, store.Within(a.Store, a.lineage.ID), a.lastSegment, each)
 	}
 	return err
 }
 
-// extract records the revisions in a copy that follow the last archived revision.
-func (a *Archiver) extract(ctx context.Context, path string) error {
+// extractRevisions records the revisions in a copy that follow the last archived revision.
+func (a *Archiver) extractRevisions(ctx context.Context, path string) error {
 	return archive.RevisionsAfter(path, a.last.Number, func(r archive.Revision) error {
-		return a.write(ctx, a.dated(ctx, r))
+		return a.writeRevision(ctx, a.addWriteTimes(ctx, r))
 	})
 }

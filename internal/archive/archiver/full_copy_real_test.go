@@ -83,8 +83,8 @@ func (d largeDatabase) restoresAll(copies int) *clientv3.Client {
 	d.t.Helper()
 	reaches(d.t, d.Archiver, puts(d.t, d.etcd, 1))
 	etcdtest.Until(d.t, "the copies are stored", func() bool {
-		_, c := catalogOf(d.t, d.storage)
-		return len(c.Fulls) == copies && c.Fulls[copies-1].Size > 0
+		_, idx := indexOf(d.t, d.storage)
+		return len(idx.Fulls) == copies && idx.Fulls[copies-1].Size > 0
 	})
 	if s := d.State(); s.Gaps != 0 || s.Blocked {
 		d.t.Errorf("the archiver reports %+v", s)

@@ -17,15 +17,15 @@ import (
 // hashTimeout bounds the request for a member's cached hash.
 const hashTimeout = 10 * time.Second
 
-// compactions tracks the compactions of one member. The member remembers the hash of a compaction that finished before
-// the next one began.
+// compactions tracks the compactions of one member. The member caches the hash of a compaction that finished before the
+// next one began.
 // Invariant: it is never asked for any other hash. It would then read its whole database, and no write would complete
 // meanwhile (etcd server/storage/mvcc/hash.go, HashByRev).
 type compactions struct{ last, resting compaction }
 
-// remembers returns the revision whose hash the member has just cached, or 0 if there is none. A member is idle when
-// two consecutive readings are equal.
-func (c *compactions) remembers(now compaction) int64 {
+// detectCachedHash returns the revision whose hash the member has just cached, or 0 if there is none. A member is idle
+// when two consecutive readings are equal.
+func (c *compactions) detectCachedHash(now compaction) int64 {
 	before, rests := c.resting, now == c.last
 	if c.last = now; !rests {
 		return 0
@@ -44,11 +44,11 @@ type hashes struct {
 	votes   map[archive.Hash]int
 }
 
-// poll reads the metrics of all members concurrently, and requests the hash from those that have a new one. A hash is
-// agreed if a majority has it.
-func (h *hashes) poll(
+// pollMembers reads the metrics of all members concurrently, and requests the hash from those that have a new one. A
+// hash is agreed if a majority has it.
+func (h *hashes) pollMembers(
 	ctx context.Context, client *clientv3.Client, metrics []string,
-) (seen []marks, agreed *archive.Hash) {
+) (seen []memberMetrics, agreed *archive.Hash) {
 	var mu sync.Mutex
 	var group sync.WaitGroup
 	for _, address := range metrics {
@@ -57,16 +57,16 @@ func (h *hashes) poll(
 		}
 		member := h.members[address]
 		group.Go(func() {
-			m, err := h.read.marks(ctx, address)
+			m, err := h.read.readMember(ctx, address)
 			if err != nil {
 				return // it is unreachable
 			}
-			hash, has := hashOf(ctx, client, address, member.remembers(m.compaction))
+			hash, has := fetchCachedHash(ctx, client, address, member.detectCachedHash(m.compaction))
 			mu.Lock()
 			defer mu.Unlock()
 			seen = append(seen, m)
 			if has {
-				h.vote(hash)
+				h.countVote(hash)
 			}
 		})
 	}
@@ -80,8 +80,8 @@ func (h *hashes) poll(
 	return seen, nil
 }
 
-// vote counts a hash. Hashes of earlier compactions no longer matter.
-func (h *hashes) vote(hash archive.Hash) {
+// countVote counts a hash. Hashes of earlier compactions no longer matter.
+func (h *hashes) countVote(hash archive.Hash) {
 	for other := range h.votes {
 		if other.Revision < hash.Revision {
 			delete(h.votes, other)
@@ -90,8 +90,10 @@ func (h *hashes) vote(hash archive.Hash) {
 	h.votes[hash]++
 }
 
-// hashOf returns the cached compaction hash of the member with these metrics.
-func hashOf(ctx context.Context, client *clientv3.Client, metrics string, revision int64) (archive.Hash, bool) {
+// fetchCachedHash returns the cached compaction hash of the member with these metrics.
+func fetchCachedHash(
+	ctx context.Context, client *clientv3.Client, metrics string, revision int64,
+) (archive.Hash, bool) {
 	endpoint := endpointOf(metrics, client.Endpoints())
 	if revision == 0 || endpoint == "" {
 		return archive.Hash{}, false

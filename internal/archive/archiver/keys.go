@@ -17,7 +17,7 @@ type keyState struct {
 	surveyor archive.Surveyor
 	lineage  string
 	version  int
-	// locked passes the version with which a survey could not decrypt the newest state on to the watch.
+	// locked passes a key version to the watch when a survey could not decrypt the newest state with it.
 	locked chan int
 	// copiedFor is the version for which the watch last requested a copy, at the time copiedAt.
 	copiedFor int

@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	// maxLeases bounds what is remembered: etcd never gives an ID again.
+	// maxLeases bounds the cache, which would otherwise grow forever because etcd never reuses a lease ID.
 	maxLeases = 10_000
 	// leaseWait is how long the log waits for the TTL of a lease. A follower forwards that request to the leader over a
 	// new connection, so it can fail for as long as DNS caches an old address, while writes succeed (etcd
@@ -24,7 +24,7 @@ const (
 	leaseWait = 500 * time.Millisecond
 )
 
-// leases remember for how long each was granted.
+// leases caches the TTL that each lease was granted with.
 type leases struct {
 	client clientv3.Lease
 	// confirm, if set, rejects a member outside the majority, which reports newer leases as expired.
@@ -40,9 +40,9 @@ func newLeases(client clientv3.Lease) *leases {
 	return &leases{client: client, known: map[int64]int64{}, unanswered: map[int64]bool{}, late: map[int64]int64{}}
 }
 
-// granted returns the TTL that a lease was granted with, or 0 if it has expired or etcd does not answer in time. A
+// grantedTTL returns the TTL that a lease was granted with, or 0 if it has expired or etcd does not answer in time. A
 // revision that etcd sent is recorded either way. After one slow answer, it waits for no other until all have arrived.
-func (l *leases) granted(ctx context.Context, lease int64) int64 {
+func (l *leases) grantedTTL(ctx context.Context, lease int64) int64 {
 	l.mu.Lock()
 	seconds, known := l.known[lease]
 	slow := len(l.unanswered) > 0
@@ -51,7 +51,7 @@ func (l *leases) granted(ctx context.Context, lease int64) int64 {
 		return seconds
 	}
 	if !slow {
-		if seconds, err := l.ask(ctx, lease, leaseWait); err == nil {
+		if seconds, err := l.requestTTL(ctx, lease, leaseWait); err == nil {
 			return seconds
 		}
 	}
@@ -63,8 +63,8 @@ func (l *leases) granted(ctx context.Context, lease int64) int64 {
 	return 0
 }
 
-// ask requests the TTL that a lease was granted with, and remembers it. It is 0 if the lease has expired.
-func (l *leases) ask(ctx context.Context, lease int64, limit time.Duration) (int64, error) {
+// requestTTL requests the TTL that a lease was granted with, and remembers it. It is 0 if the lease has expired.
+func (l *leases) requestTTL(ctx context.Context, lease int64, limit time.Duration) (int64, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	r, err := l.client.TimeToLive(ctx, clientv3.LeaseID(lease))
@@ -85,22 +85,22 @@ func (l *leases) ask(ctx context.Context, lease int64, limit time.Duration) (int
 	return max(0, r.GrantedTTL), nil
 }
 
-// retryAlways requests the missing TTLs until the context is canceled.
-func (l *leases) retryAlways(ctx context.Context) {
+// runRetries requests the missing TTLs until the context is canceled.
+func (l *leases) runRetries(ctx context.Context) {
 	for ctx.Err() == nil {
-		if !l.retry(ctx) {
+		if !l.retryMissing(ctx) {
 			etcd.Sleep(ctx, leaseWait)
 		}
 	}
 }
 
-// retry requests the TTLs that are missing now. It reports whether there were any, and all of them arrived.
-func (l *leases) retry(ctx context.Context) bool {
+// retryMissing requests the TTLs that are missing now. It reports whether there were any, and all of them arrived.
+func (l *leases) retryMissing(ctx context.Context) bool {
 	l.mu.Lock()
 	missing := slices.Collect(maps.Keys(l.unanswered))
 	l.mu.Unlock()
 	for _, lease := range missing {
-		seconds, err := l.ask(ctx, lease, askTimeout)
+		seconds, err := l.requestTTL(ctx, lease, askTimeout)
 		if err != nil {
 			return false
 		}

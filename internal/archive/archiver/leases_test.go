@@ -36,17 +36,17 @@ func TestLeases_LateTTL(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		etcd := forwardingFollower{reachable: make(chan struct{})}
 		l := newLeases(etcd)
-		go l.retryAlways(t.Context())
+		go l.runRetries(t.Context())
 		storage, err := store.NewDirectory(t.TempDir())
 		if err != nil {
 			t.Fatal(err)
 		}
 		a := &Archiver{leases: l, outbox: &outbox{local: storage}}
-		a.lineage.ID = "history"
+		a.lineage.ID = "lineage"
 		write := func(number, lease int64) {
 			e, err := archive.NewEvent(&mvccpb.Event{Kv: &mvccpb.KeyValue{Key: []byte("k"), ModRevision: number, Lease: lease}})
 			if err == nil {
-				err = a.write(t.Context(), archive.Revision{Number: number, Time: time.Now(), Events: []archive.Event{e}})
+				err = a.writeRevision(t.Context(), archive.Revision{Number: number, Time: time.Now(), Events: []archive.Event{e}})
 			}
 			if err != nil {
 				t.Fatal(err)
@@ -63,13 +63,13 @@ func TestLeases_LateTTL(t *testing.T) {
 		close(etcd.reachable)
 		time.Sleep(time.Second)
 		write(4, 300)
-		if err := a.seal(t.Context()); err != nil {
+		if err := a.sealSegment(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 
 		got := map[int64]int64{}
 		v := archive.Visitor{Lease: func(id, seconds int64) { got[id] = max(got[id], seconds) }}
-		if err := archive.ReadSegment(t.Context(), a.pending(), a.lastSegment, v); err != nil {
+		if err := archive.ReadSegment(t.Context(), a.lineageOutbox(), a.lastSegment, v); err != nil {
 			t.Fatal(err)
 		}
 		if diff := cmp.Diff(map[int64]int64{100: 100, 200: 200, 300: 300}, got); diff != "" {

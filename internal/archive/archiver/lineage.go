@@ -17,9 +17,9 @@ import (
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
-// own returns the last lineage of the archived cluster, because another cluster may write to the same folder. If there
-// is none, it returns the last of all, which meet then leaves.
-func (a *Archiver) own(ctx context.Context, lineages []archive.Lineage) (archive.Lineage, error) {
+// findOwnLineage returns the last lineage of the archived cluster, because another cluster may write to the same
+// folder. If there is none, it returns the last of all, which checkLineage then rejects.
+func (a *Archiver) findOwnLineage(ctx context.Context, lineages []archive.Lineage) (archive.Lineage, error) {
 	now, err := a.askMajority(ctx)
 	if err != nil {
 		return archive.Lineage{}, err
@@ -32,23 +32,23 @@ func (a *Archiver) own(ctx context.Context, lineages []archive.Lineage) (archive
 	return lineages[len(lineages)-1], nil
 }
 
-// meet requests the cluster's revision, and verifies that the lineage belongs to the responding cluster. It starts a
-// lineage if there is none yet.
-func (a *Archiver) meet(ctx context.Context) (revision int64, err error) {
+// checkLineage requests the cluster's revision, and verifies that the lineage belongs to the responding cluster. It
+// starts a lineage if there is none yet.
+func (a *Archiver) checkLineage(ctx context.Context) (revision int64, err error) {
 	now, err := a.askMajority(ctx)
 	if err != nil {
 		return 0, err
 	}
-	// Only a watch shows whether it is the same history. A restored cluster is too far ahead for one.
+	// Only a watch shows whether it is the same lineage. A restored cluster is too far ahead for one.
 	known := len(a.last.Events) > 0 && now.Revision-a.last.Number < salvage.RevisionBump
 	switch {
 	case a.lineage.ID == "":
-		err = a.begin(ctx, now.Cluster)
+		err = a.startLineage(ctx, now.Cluster)
 	case a.lineage.Cluster == 0 && known && now.Revision >= a.last.Number:
 		a.lineage.Cluster = now.Cluster // its description was lost
-		err = a.describe(ctx, a.lineage)
+		err = a.enqueueLineage(ctx, a.lineage)
 	case a.lineage.Cluster != now.Cluster || now.Revision < a.last.Number:
-		err = fmt.Errorf("%w: cluster %x is at revision %d", errOther, now.Cluster, now.Revision)
+		err = fmt.Errorf("%w: cluster %x is at revision %d", errDiverged, now.Cluster, now.Revision)
 	}
 	if err != nil {
 		return 0, err
@@ -58,8 +58,8 @@ func (a *Archiver) meet(ctx context.Context) (revision int64, err error) {
 	return now.Revision, nil
 }
 
-// ask returns the ID of the responding cluster and its revision, as known to a majority.
-func (a *Archiver) ask(ctx context.Context) (writetime.Reading, error) {
+// askRevision returns the ID of the responding cluster and its revision, as known to a majority.
+func (a *Archiver) askRevision(ctx context.Context) (writetime.Reading, error) {
 	brief, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	began := clock.Now(ctx)
@@ -71,12 +71,12 @@ func (a *Archiver) ask(ctx context.Context) (writetime.Reading, error) {
 		return writetime.Reading{}, fmt.Errorf("ask etcd for its revision: %w", err)
 	}
 	now := writetime.Reading{Cluster: r.Header.ClusterId, Revision: r.Header.Revision, Began: began, Ended: clock.Now(ctx)}
-	return now, a.confirm(ctx, r.Header)
+	return now, a.confirmMajority(ctx, r.Header)
 }
 
-// askMajority is like ask, but tries the other members if the first is outside the majority or serves no reads.
+// askMajority is like askRevision, but tries the other members if the first is outside the majority or serves no reads.
 func (a *Archiver) askMajority(ctx context.Context) (writetime.Reading, error) {
-	now, err := a.ask(ctx)
+	now, err := a.askRevision(ctx)
 	if !errors.Is(err, errMinority) && !errors.Is(err, archive.ErrNoEtcd) {
 		return now, err
 	}
@@ -89,8 +89,8 @@ func (a *Archiver) askMajority(ctx context.Context) (writetime.Reading, error) {
 	return now, conn.Close()
 }
 
-// askAlways sends a request every second, even while one is pending, because the next member may respond.
-func (a *Archiver) askAlways(ctx context.Context) {
+// pollRevision sends a request every second, even while one is pending, because the next member may respond.
+func (a *Archiver) pollRevision(ctx context.Context) {
 	var group sync.WaitGroup
 	defer group.Wait()
 	places := make(chan struct{}, int(askTimeout/askInterval))
@@ -106,7 +106,7 @@ func (a *Archiver) askAlways(ctx context.Context) {
 		case places <- struct{}{}:
 			group.Go(func() {
 				defer func() { <-places }()
-				if now, err := a.ask(ctx); err == nil { // connecting to the cluster reports why it does not respond
+				if now, err := a.askRevision(ctx); err == nil { // connecting to the cluster reports why it does not respond
 					a.witness.Observe(now)
 				}
 			})
@@ -115,51 +115,51 @@ func (a *Archiver) askAlways(ctx context.Context) {
 	}
 }
 
-// begin starts a lineage, whose parent is known already.
-func (a *Archiver) begin(ctx context.Context, cluster uint64) error {
+// startLineage starts a lineage, whose parent is known already.
+func (a *Archiver) startLineage(ctx context.Context, cluster uint64) error {
 	a.lineage = archive.NewLineage(cluster, a.lineage.Parent, a.lineage.ParentRevision, clock.Now(ctx))
 	a.Log.Info("starting a new lineage", "lineage", a.lineage.ID, "parent", a.lineage.Parent)
-	return a.describe(ctx, a.lineage)
+	return a.enqueueLineage(ctx, a.lineage)
 }
 
-// describe stores the description of a lineage, unless it exists.
-func (a *Archiver) describe(ctx context.Context, l archive.Lineage) error {
+// enqueueLineage queues the description of a lineage for upload.
+func (a *Archiver) enqueueLineage(ctx context.Context, l archive.Lineage) error {
 	if err := archive.WriteLineage(ctx, a.outbox.local, l); err != nil {
 		return err
 	}
-	a.outbox.wake()
+	a.outbox.wakeUploader()
 	return nil
 }
 
-// leave closes the lineage. The next one names it as its parent.
-func (a *Archiver) leave() {
+// closeLineage closes the lineage. The next one names it as its parent.
+func (a *Archiver) closeLineage() {
 	a.cancelCopy()
 	a.lineage = archive.Lineage{Parent: a.lineage.ID, ParentRevision: a.last.Number}
 	a.full, a.last, a.lastSegment = archive.Full{}, archive.Revision{}, archive.Segment{}
 	a.avoided, a.gap, a.due = nil, "", ""
 }
 
-// announce records in the lineage that this archiver is running, once.
-func (a *Archiver) announce(ctx context.Context) error {
+// markRunning records in the lineage that this archiver is running, once.
+func (a *Archiver) markRunning(ctx context.Context) error {
 	if a.announced == a.lineage.ID {
 		return nil
 	}
-	if err := archive.MarkRunning(ctx, a.pending(), a.Interval); err != nil {
+	if err := archive.MarkRunning(ctx, a.lineageOutbox(), a.Interval); err != nil {
 		return err
 	}
-	a.outbox.wake()
+	a.outbox.wakeUploader()
 	a.announced = a.lineage.ID
 	return nil
 }
 
-// signOff records that this archiver has shut down, so that a restore need not wait to find out.
-func (a *Archiver) signOff(ctx context.Context) error {
+// markStopped records that this archiver has shut down, so that a restore need not wait to find out.
+func (a *Archiver) markStopped(ctx context.Context) error {
 	if a.announced == "" || a.announced != a.lineage.ID {
 		return nil
 	}
-	defer a.outbox.wake()
-	return archive.MarkStopped(ctx, a.pending())
+	defer a.outbox.wakeUploader()
+	return archive.MarkStopped(ctx, a.lineageOutbox())
 }
 
-// pending is the part of the outbox that belongs to the current lineage.
-func (a *Archiver) pending() store.Store { return store.Within(a.outbox.local, a.lineage.ID) }
+// lineageOutbox is the part of the outbox that belongs to the current lineage.
+func (a *Archiver) lineageOutbox() store.Store { return store.Within(a.outbox.local, a.lineage.ID) }

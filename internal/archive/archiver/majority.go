@@ -32,15 +32,15 @@ type view struct {
 	voters  []*pb.Member
 }
 
-// confirm fails if a response comes from outside the majority. In etcd 3.6, a member's raft can forget voters that its
-// member list has, and lead without them. The members are asked once for each member and term.
-func (a *Archiver) confirm(ctx context.Context, h *pb.ResponseHeader) error {
+// confirmMajority fails if a response comes from outside the majority. In etcd 3.6, a member's raft can forget voters
+// that its member list has, and lead without them. The members are asked once for each member and term.
+func (a *Archiver) confirmMajority(ctx context.Context, h *pb.ResponseHeader) error {
 	from := memberTerm{h.GetMemberId(), h.GetRaftTerm()}
 	known, _ := a.confirmed.Load(from)
 	if until, ok := known.(time.Time); ok && (until.IsZero() || time.Now().Before(until)) {
 		return nil
 	}
-	inside, quorumLost := a.locate(ctx, from.member)
+	inside, quorumLost := a.locateMember(ctx, from.member)
 	_, refused := a.refused.Load(from)
 	switch {
 	case inside:
@@ -56,14 +56,15 @@ func (a *Archiver) confirm(ctx context.Context, h *pb.ResponseHeader) error {
 	return nil
 }
 
-// locate reports whether a member is inside the majority, or whether there is none and the member has stopped serving.
-func (a *Archiver) locate(ctx context.Context, member uint64) (inside, quorumLost bool) {
+// locateMember reports whether a member is inside the majority, or whether there is none and the member has stopped
+// serving.
+func (a *Archiver) locateMember(ctx context.Context, member uint64) (inside, quorumLost bool) {
 	serves := func(limit time.Duration) bool {
 		return askAll(ctx, a.Client, limit, readRevision, func(id uint64, _ *pb.ResponseHeader) bool { return id == member })
 	}
 	found, agrees, heard := a.findMajority(ctx, member)
 	// A slow status is no reason to drop what the member sent.
-	for end := time.Now().Add(interruption); !found && !heard && time.Now().Before(end) && serves(confirmTime); {
+	for end := time.Now().Add(maxInterruption); !found && !heard && time.Now().Before(end) && serves(confirmTime); {
 		found, agrees, heard = a.findMajority(ctx, member)
 	}
 	if agrees {
@@ -92,15 +93,16 @@ func (a *Archiver) findMajority(ctx context.Context, member uint64) (found, agre
 			return true, false, heard
 		}
 	}
-	if contradicted(views, member) {
+	if isLeaderDisputed(views, member) {
 		return false, false, heard
 	}
 	found, agrees = a.metricsShowOneLeader(ctx, member)
 	return found, agrees, heard
 }
 
-// contradicted reports whether the member answered, and another one names a different leader. Metrics cannot show that.
-func contradicted(views map[uint64]view, member uint64) bool {
+// isLeaderDisputed reports whether the member answered, and another one names a different leader. Metrics cannot show
+// that.
+func isLeaderDisputed(views map[uint64]view, member uint64) bool {
 	own, heard := views[member]
 	for _, v := range views {
 		if heard && v.leader.member != 0 && v.leader.member != own.leader.member {
@@ -135,7 +137,7 @@ func (a *Archiver) metricsShowOneLeader(ctx context.Context, member uint64) (fou
 	var group sync.WaitGroup
 	for _, voter := range voters {
 		group.Go(func() {
-			m, _ := a.hashes.read.marks(ctx, a.MetricsOf(voter)) // an unreachable member counts as neither
+			m, _ := a.hashes.read.readMember(ctx, a.MetricsOf(voter)) // an unreachable member counts as neither
 			leaders.Add(m.isLeader)
 			led.Add(m.hasLeader)
 			if voter.ID == member {

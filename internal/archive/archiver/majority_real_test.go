@@ -189,7 +189,7 @@ func (c *trio) electWithoutA(higher bool) {
 	_ = c.Member("a").Signal(syscall.SIGCONT)
 }
 
-// wantDataOf checks that the archive has one history, which ends with a member's data.
+// wantDataOf checks that the archive has one lineage, which ends with a member's data.
 func (c *trio) wantDataOf(member string) {
 	c.t.Helper()
 	if lineages, err := archive.Lineages(c.t.Context(), c.storage); len(lineages) != 1 {
@@ -230,7 +230,7 @@ func testStaleVoters(t *testing.T, stepsDown bool) {
 		}
 		return strings.Contains(a.State().Problem, "stale voters")
 	})
-	if _, err := Take(t.Context(), c.options("a"), false); err == nil || !strings.Contains(err.Error(), "stale voters") {
+	if _, err := TakeSnapshot(t.Context(), c.options("a"), false); err == nil || !strings.Contains(err.Error(), "stale voters") {
 		t.Fatalf("a backup without a majority: got %v, want a refusal", err)
 	}
 
@@ -242,7 +242,7 @@ func testStaleVoters(t *testing.T, stepsDown bool) {
 	for range 3 {
 		want := c.put("b", "majority", "")
 		reaches(t, a, want)
-		if got, err := Take(t.Context(), c.options("client", "a", "b", "c"), false); err != nil || got.Full.Revision != want {
+		if got, err := TakeSnapshot(t.Context(), c.options("client", "a", "b", "c"), false); err != nil || got.Full.Revision != want {
 			t.Fatalf("got a backup of revision %d (%v), want %d", got.Full.Revision, err, want)
 		}
 	}
@@ -271,7 +271,7 @@ func TestArchiver_OneMemberInServices(t *testing.T) {
 	c.lead("a")
 	c.Kill("c")
 	c.archive()
-	if _, err := Take(t.Context(), c.options("a", "b", "c"), false); err != nil {
+	if _, err := TakeSnapshot(t.Context(), c.options("a", "b", "c"), false); err != nil {
 		t.Fatal(err)
 	}
 	c.wantDataOf("a")

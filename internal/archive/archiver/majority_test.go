@@ -24,7 +24,7 @@ func TestContradicted(t *testing.T) {
 		"it knows no leader":                    {map[uint64]view{1: follows(1), 3: follows(0)}, false},
 		"the member itself is silent":           {map[uint64]view{3: follows(2)}, false},
 	} {
-		if got := contradicted(row.views, 1); got != row.want {
+		if got := isLeaderDisputed(row.views, 1); got != row.want {
 			t.Errorf("%s: got %t", name, got)
 		}
 	}

@@ -17,8 +17,8 @@ type Members struct {
 	Endpoint, Metrics string
 }
 
-// discover follows the list of voters. It keeps the previous list while etcd does not respond.
-func (a *Archiver) discover(ctx context.Context, timeout time.Duration) {
+// discoverMembers follows the list of voters. It keeps the previous list while etcd does not respond.
+func (a *Archiver) discoverMembers(ctx context.Context, timeout time.Duration) {
 	if a.Members == nil {
 		return
 	}

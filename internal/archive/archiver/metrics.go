@@ -20,8 +20,8 @@ const (
 	metricsTimeout       = 5 * time.Second
 )
 
-// marks are the values that a member reports in its metrics.
-type marks struct {
+// memberMetrics are the values that a member reports in its metrics.
+type memberMetrics struct {
 	authentication uint64
 	version        string // of the cluster, as in 3.6
 	compaction     compaction
@@ -29,7 +29,7 @@ type marks struct {
 	isLeader, hasLeader int64
 }
 
-// compaction is how far a member has got with its compactions.
+// compaction is a member's compaction progress.
 type compaction struct {
 	process float64 // start time: a restart clears its cached hashes
 	// revision is the revision of the last hash that was requested.
@@ -41,24 +41,24 @@ type compaction struct {
 // MetricsReader returns the metrics of the member at a URL, by name.
 type MetricsReader func(ctx context.Context, url string) (map[string]*dto.MetricFamily, error)
 
-func (read MetricsReader) marks(ctx context.Context, url string) (marks, error) {
+func (read MetricsReader) readMember(ctx context.Context, url string) (memberMetrics, error) {
 	ctx, cancel := context.WithTimeout(ctx, metricsTimeout)
 	defer cancel()
 	families, err := read(ctx, url)
 	if err != nil {
-		return marks{}, err
+		return memberMetrics{}, err
 	}
-	return marksIn(families), nil
+	return parseMetrics(families), nil
 }
 
-func marksIn(families map[string]*dto.MetricFamily) marks {
+func parseMetrics(families map[string]*dto.MetricFamily) memberMetrics {
 	only := func(name string) *dto.Metric {
 		if m := families[name].GetMetric(); len(m) == 1 {
 			return m[0]
 		}
 		return nil
 	}
-	m := marks{
+	m := memberMetrics{
 		authentication: uint64(only(authenticationMetric).GetGauge().GetValue()),
 		isLeader:       int64(only(isLeaderMetric).GetGauge().GetValue()),
 		hasLeader:      int64(only(hasLeaderMetric).GetGauge().GetValue()),

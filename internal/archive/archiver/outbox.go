@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// retryStore is how long after a refusal the store is tried again, at least and at most.
+// retryStore and retryStoreMax bound the backoff after a failed upload.
 const (
 	retryStore    = time.Second
 	retryStoreMax = 30 * time.Second
@@ -32,11 +32,11 @@ type outbox struct {
 	tried  func(error)
 }
 
-// run uploads pending files until the context is canceled.
-func (o *outbox) run(ctx context.Context) {
+// runUploads uploads pending files until the context is canceled.
+func (o *outbox) runUploads(ctx context.Context) {
 	wait := retryStore
 	for ctx.Err() == nil {
-		left, err := o.empty(ctx)
+		left, err := o.uploadAll(ctx)
 		if ctx.Err() != nil {
 			return
 		}
@@ -54,8 +54,8 @@ func (o *outbox) run(ctx context.Context) {
 	}
 }
 
-// empty stores all that is there now, and reports whether there was anything.
-func (o *outbox) empty(ctx context.Context) (bool, error) {
+// uploadAll uploads the queued objects, and reports whether there were any.
+func (o *outbox) uploadAll(ctx context.Context) (bool, error) {
 	objects, err := o.local.List(ctx, "", nil)
 	if err != nil {
 		return false, err
@@ -92,7 +92,7 @@ func uploadOrder(a, b store.Object) int {
 // outboxSize is how many bytes wait for upload: in total, and in the largest full copy.
 type outboxSize struct{ total, fullCopy int64 }
 
-func (o *outbox) size(ctx context.Context) (size outboxSize) {
+func (o *outbox) measureSize(ctx context.Context) (size outboxSize) {
 	objects, _ := o.local.List(ctx, "", nil) // if listing fails, writing fails too and reports the error
 	for _, object := range objects {
 		if size.total += object.Size; archive.IsFullCopy(object.Name) {
@@ -114,7 +114,7 @@ func (o *outbox) lastRevision(ctx context.Context) (last int64) {
 	return last
 }
 
-func (o *outbox) wake() {
+func (o *outbox) wakeUploader() {
 	select {
 	case o.added <- struct{}{}:
 	default:

@@ -21,15 +21,15 @@ type facts struct {
 	hash           *archive.Hash
 }
 
-// pollAlways reads the members' metrics. Unreachable members do not delay the others.
-func (a *Archiver) pollAlways(ctx context.Context, out chan<- facts) {
+// pollMetrics reads the members' metrics. Unreachable members do not delay the others.
+func (a *Archiver) pollMetrics(ctx context.Context, out chan<- facts) {
 	tick := time.NewTicker(a.pollInterval)
 	defer tick.Stop()
 	for {
-		a.discover(ctx, askTimeout)
+		a.discoverMembers(ctx, askTimeout)
 		var f facts
-		var seen []marks
-		seen, f.hash = a.hashes.poll(ctx, a.Client, a.Metrics)
+		var seen []memberMetrics
+		seen, f.hash = a.hashes.pollMembers(ctx, a.Client, a.Metrics)
 		for _, m := range seen {
 			f.authentication = max(f.authentication, m.authentication)
 			f.version = cmp.Or(f.version, m.version)
@@ -47,8 +47,8 @@ func (a *Archiver) pollAlways(ctx context.Context, out chan<- facts) {
 	}
 }
 
-// learn decides whether a new full copy is due.
-func (a *Archiver) learn(f facts) {
+// applyFacts decides whether a new full copy is due.
+func (a *Archiver) applyFacts(f facts) {
 	if f.hash != nil {
 		a.hash = f.hash
 	}

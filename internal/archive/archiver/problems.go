@@ -7,9 +7,9 @@ import (
 	"github.com/quorate/quorate/internal/archive/report"
 )
 
-// interruption is how long the watch may be down before archiving counts as blocked. A restart of a member or an
+// maxInterruption is how long the watch may be down before archiving counts as blocked. A restart of a member or an
 // election ends it for less than that, and it then catches up.
-const interruption = 30 * time.Second
+const maxInterruption = 30 * time.Second
 
 // task is something that the archiver does concurrently with its other tasks. The most important comes first.
 type task int
@@ -28,8 +28,8 @@ type problem struct {
 	since time.Time
 }
 
-// note records the result of a task. Only a success of the same task clears an error.
-func (a *Archiver) note(t task, err error) {
+// noteResult records the result of a task. Only a success of the same task clears an error.
+func (a *Archiver) noteResult(t task, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	p := &a.problems[t]
@@ -50,14 +50,14 @@ func (a *Archiver) State() report.State {
 	for t := range tasks {
 		if p := a.problems[t]; p.err != nil {
 			s.Problem, s.Fault = p.err.Error(), archive.FaultOf(p.err)
-			s.Blocked = t == uploading || t == uploadingCopy || t == watching && time.Since(p.since) > interruption
+			s.Blocked = t == uploading || t == uploadingCopy || t == watching && time.Since(p.since) > maxInterruption
 			break
 		}
 	}
 	return s
 }
 
-func (a *Archiver) report(change func(*report.State)) {
+func (a *Archiver) updateState(change func(*report.State)) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	change(&a.state)

@@ -44,12 +44,12 @@ func TestOutbox_HeadWaitsForTheLog(t *testing.T) {
 	a, err := New(Options{Store: store.Destination(volume), Work: t.TempDir(), Log: slog.New(slog.DiscardHandler)})
 	must(err)
 	a.lineage.ID = "l"
-	must(a.pending().Create(ctx, "log/segment", bytes.NewReader(nil)))
-	must(archive.MarkComplete(ctx, a.pending(), 7, time.Now()))
+	must(a.lineageOutbox().Create(ctx, "log/segment", bytes.NewReader(nil)))
+	must(archive.MarkComplete(ctx, a.lineageOutbox(), 7, time.Now()))
 	upload := func() report.State {
-		_, err := a.outbox.empty(ctx)
+		_, err := a.outbox.uploadAll(ctx)
 		a.outbox.tried(err)
-		a.note(watching, nil)
+		a.noteResult(watching, nil)
 		return a.State()
 	}
 	if s := upload(); s.Revision != 0 || !s.Blocked || s.Fault != report.FaultVolumeFull {
@@ -64,11 +64,11 @@ func TestOutbox_HeadWaitsForTheLog(t *testing.T) {
 func TestState_BlockedOnceTheWatchStaysDown(t *testing.T) {
 	t.Parallel()
 	a := &Archiver{Options: Options{Log: slog.New(slog.DiscardHandler)}}
-	if a.note(watching, archive.ErrNoEtcd); a.State().Blocked {
+	if a.noteResult(watching, archive.ErrNoEtcd); a.State().Blocked {
 		t.Error("a brief interruption blocks the archiver")
 	}
-	a.problems[watching].since = time.Now().Add(-2 * interruption)
-	if a.note(watching, archive.ErrNoEtcd); !a.State().Blocked || a.State().Fault != report.FaultNoEtcd {
+	a.problems[watching].since = time.Now().Add(-2 * maxInterruption)
+	if a.noteResult(watching, archive.ErrNoEtcd); !a.State().Blocked || a.State().Fault != report.FaultNoEtcd {
 		t.Errorf("after a minute, the state is %+v", a.State())
 	}
 }

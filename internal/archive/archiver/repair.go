@@ -20,13 +20,13 @@ const repairPause = 5 * time.Minute
 
 // repairs pass what the store has lost from the listing code to the archiving code.
 type repairs struct {
-	former report.Report // what the listing before said
-	wanted chan report.Report
-	due    chan dueCopy
-	// began is when the last repair did.
-	began time.Time
-	// hopeless are the first revisions of holes that etcd cannot fill any more.
-	hopeless map[int64]bool
+	previous report.Report // the result of the previous survey
+	wanted   chan report.Report
+	due      chan dueCopy
+	// lastStart is when the last repair started.
+	lastStart time.Time
+	// unfillable are the first revisions of holes that etcd cannot fill any more.
+	unfillable map[int64]bool
 }
 
 // dueCopy is a full copy that a repair needs.
@@ -37,24 +37,24 @@ type dueCopy struct {
 }
 
 func newRepairs() *repairs {
-	return &repairs{wanted: make(chan report.Report, 1), due: make(chan dueCopy), hopeless: map[int64]bool{}}
+	return &repairs{wanted: make(chan report.Report, 1), due: make(chan dueCopy), unfillable: map[int64]bool{}}
 }
 
 // Survey lists the current lineage. Missing revisions are archived again once two listings agree, because a single
-// listing can lag behind the uploads of some storage products. The result again asks for another call soon. Survey
-// is not safe for concurrent use.
+// listing can lag behind the uploads of some storage products. If again is true, the caller should repeat the call
+// soon. Survey is not safe for concurrent use.
 func (a *Archiver) Survey(ctx context.Context) (r report.Report, again bool, err error) {
 	stored := a.State()
 	r, err = a.surveyWithKeys(ctx, stored)
 	if err != nil {
 		return r, false, err
 	}
-	former := a.repairs.former
-	if a.repairs.former = r; former.Lineage != r.Lineage {
+	former := a.repairs.previous
+	if a.repairs.previous = r; former.Lineage != r.Lineage {
 		former = report.Report{}
 	}
 	found := len(r.Holes) + len(r.Lost)
-	r.Holes, r.Lost = inBoth(r.Holes, former.Holes), inBoth(r.Lost, former.Lost)
+	r.Holes, r.Lost = intersectHoles(r.Holes, former.Holes), intersectHoles(r.Lost, former.Lost)
 	r.Undescribed = r.Undescribed && former.Undescribed
 	open := slices.ContainsFunc(r.Holes, func(h report.Hole) bool { return h.Open })
 	if len(r.Lost) > 0 || r.Undescribed || open {
@@ -66,16 +66,16 @@ func (a *Archiver) Survey(ctx context.Context) (r report.Report, again bool, err
 	return r, open || r.NeedsKey() || len(r.Holes)+len(r.Lost) < found, nil
 }
 
-// inBoth returns the holes that two listings show. An open hole grows between listings.
-func inBoth(now, before []report.Hole) []report.Hole {
+// intersectHoles returns the holes that two listings show. An open hole grows between listings.
+func intersectHoles(now, before []report.Hole) []report.Hole {
 	return slices.DeleteFunc(slices.Clone(now), func(h report.Hole) bool {
 		return !slices.ContainsFunc(before, func(b report.Hole) bool { return b.First == h.First && b.Open == h.Open })
 	})
 }
 
-// repairAlways archives again what the store has lost, as far as etcd still has it. It requests a full copy only if the
+// runRepairs archives again what the store has lost, as far as etcd still has it. It requests a full copy only if the
 // newest state cannot be restored otherwise.
-func (a *Archiver) repairAlways(ctx context.Context, lineage archive.Lineage) {
+func (a *Archiver) runRepairs(ctx context.Context, lineage archive.Lineage) {
 	for {
 		var r report.Report
 		select {
@@ -83,18 +83,18 @@ func (a *Archiver) repairAlways(ctx context.Context, lineage archive.Lineage) {
 			return
 		case r = <-a.repairs.wanted:
 		}
-		if r.Lineage != lineage.ID || time.Since(a.repairs.began) < repairPause {
+		if r.Lineage != lineage.ID || time.Since(a.repairs.lastStart) < repairPause {
 			continue
 		}
 		if r.Undescribed {
-			if err := a.describe(ctx, lineage); err != nil {
+			if err := a.enqueueLineage(ctx, lineage); err != nil {
 				a.Log.Warn("cannot rewrite the description of the lineage", "error", err)
 			}
 		}
 		open := slices.IndexFunc(r.Holes, func(h report.Hole) bool { return h.Open })
-		closed := a.fillAll(ctx, lineage, r.Lost)
+		closed := a.fillHoles(ctx, lineage, r.Lost)
 		if open >= 0 || closed > 0 { // an old gap that cannot be filled must not delay the next repair
-			a.repairs.began = time.Now()
+			a.repairs.lastStart = time.Now()
 		}
 		if open < 0 || closed >= r.Holes[open].First {
 			continue
@@ -106,19 +106,20 @@ func (a *Archiver) repairAlways(ctx context.Context, lineage archive.Lineage) {
 	}
 }
 
-// fillAll returns the first revision of those that it could fill and that no other hole follows; 0 when there is none.
-func (a *Archiver) fillAll(ctx context.Context, lineage archive.Lineage, lost []report.Hole) (closed int64) {
+// fillHoles tries to fill each hole. It returns the first revision of the earliest hole from which on all were filled,
+// or 0 if the last hole remains.
+func (a *Archiver) fillHoles(ctx context.Context, lineage archive.Lineage, lost []report.Hole) (closed int64) {
 	for _, h := range lost {
-		if a.repairs.hopeless[h.First] {
+		if a.repairs.unfillable[h.First] {
 			closed = 0
 			continue
 		}
-		err := a.fill(ctx, lineage, h)
+		err := a.fillHole(ctx, lineage, h)
 		a.Log.Info("revisions are missing from the store", "first", h.First, "last", h.Last, "archived again",
 			err == nil, "error", err)
 		switch {
 		case err != nil:
-			a.repairs.hopeless[h.First] = errors.Is(err, errGap)
+			a.repairs.unfillable[h.First] = errors.Is(err, errGap)
 			closed = 0
 		case closed == 0:
 			closed = h.First
@@ -127,8 +128,8 @@ func (a *Archiver) fillAll(ctx context.Context, lineage archive.Lineage, lost []
 	return closed
 }
 
-// fill watches a range of revisions again, and stores it. Its write times are bounded by the adjacent revisions.
-func (a *Archiver) fill(ctx context.Context, lineage archive.Lineage, h report.Hole) error {
+// fillHole watches a range of revisions again, and stores it. Its write times are bounded by the adjacent revisions.
+func (a *Archiver) fillHole(ctx context.Context, lineage archive.Lineage, h report.Hole) error {
 	if h.Last-h.First > maxBehind {
 		return fmt.Errorf("%w: too many revisions to fetch with a watch", errGap)
 	}
@@ -146,12 +147,12 @@ func (a *Archiver) fill(ctx context.Context, lineage archive.Lineage, h report.H
 	for f.last.Number < h.Last {
 		answer, err := stream.Recv()
 		if err == nil {
-			err = a.confirm(ctx, answer.GetHeader())
+			err = a.confirmMajority(ctx, answer.GetHeader())
 		}
 		if err != nil {
 			return fmt.Errorf("watch etcd: %w", err)
 		}
-		revisions, err := f.take(answer)
+		revisions, err := f.addResponse(answer)
 		if err != nil {
 			return err
 		}
@@ -159,11 +160,11 @@ func (a *Archiver) fill(ctx context.Context, lineage archive.Lineage, h report.H
 			if r.After, r.Time = h.From, h.To; r.Number > h.Last {
 				break
 			}
-			if err := a.leases.write(ctx, w, r); err != nil {
+			if err := a.leases.writeRevision(ctx, w, r); err != nil {
 				return err
 			}
 		}
 	}
-	_, err = a.enqueue(ctx, lineage.ID, w)
+	_, err = a.enqueueSegment(ctx, lineage.ID, w)
 	return err
 }

@@ -80,8 +80,8 @@ func TestArchiver_RepairsLostObjects(t *testing.T) {
 			if diff := cmp.Diff(everything(t, c, last), stateAt(t, scope.EtcdMinor(), storage, archive.Target{})); diff != "" {
 				t.Errorf("the newest state differs: %s", diff)
 			}
-			if _, catalog := catalogOf(t, storage); strings.Contains(name, "still has") && len(catalog.Fulls) != 1 {
-				t.Errorf("there are %d full copies: etcd was asked for more than what is missing", len(catalog.Fulls))
+			if _, index := indexOf(t, storage); strings.Contains(name, "still has") && len(index.Fulls) != 1 {
+				t.Errorf("there are %d full copies: etcd was asked for more than what is missing", len(index.Fulls))
 			}
 		})
 	}
@@ -95,11 +95,11 @@ func becomesWhole(t *testing.T, a *Archiver, storage store.Store) {
 			t.Fatal(err)
 		}
 		_, lineageErr := storage.Open(t.Context(), a.State().Lineage+"/lineage.json")
-		c, err := archive.ReadCatalog(t.Context(), store.Within(storage, a.State().Lineage))
+		idx, err := archive.ReadIndex(t.Context(), store.Within(storage, a.State().Lineage))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := c.Sound().To(a.State().Revision); err == nil && lineageErr == nil {
+		if _, err := idx.WithoutDamaged().PathTo(a.State().Revision); err == nil && lineageErr == nil {
 			return
 		}
 	}
@@ -118,9 +118,9 @@ func TestArchiver_ReplacesDamagedCopy(t *testing.T) {
 	}
 	a, _ := archived(t, source, storage)
 	reaches(t, a, last)
-	lineage, catalog := catalogOf(t, storage)
-	cut(t, filepath.Join(dir, lineage.ID, catalog.Fulls[0].Name()))
-	if _, err := archive.Advance(t.Context(), store.Within(storage, lineage.ID), t.TempDir(), restoreTest(t, scope.EtcdMinor()), false); err == nil {
+	lineage, index := indexOf(t, storage)
+	cut(t, filepath.Join(dir, lineage.ID, index.Fulls[0].Name()))
+	if _, err := archive.BuildNextCopy(t.Context(), store.Within(storage, lineage.ID), t.TempDir(), restoreTest(t, scope.EtcdMinor()), false); err == nil {
 		t.Error("the damage was not noticed")
 	}
 	becomesWhole(t, a, storage)
@@ -200,7 +200,7 @@ func TestArchiver_StaleListing(t *testing.T) {
 		time.Sleep(100 * time.Millisecond)
 	}
 	end()
-	if _, catalog := catalogOf(t, storage); len(catalog.Fulls) > 2 {
-		t.Errorf("there are %d full copies, want the first and at most one more", len(catalog.Fulls))
+	if _, index := indexOf(t, storage); len(index.Fulls) > 2 {
+		t.Errorf("there are %d full copies, want the first and at most one more", len(index.Fulls))
 	}
 }

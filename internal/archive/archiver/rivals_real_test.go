@@ -45,7 +45,7 @@ func TestArchiver_SharedFolder(t *testing.T) {
 	}
 	r, err := archive.Rivals(t.Context(), storage, lineages[1].ID, nil, time.Now())
 	if len(r.Others) != 1 || r.Others[0].Lineage != lineages[0].ID || r.Others[0].From.IsZero() {
-		t.Errorf("the other histories are %+v, want the first", r.Others)
+		t.Errorf("the other lineages are %+v, want the first", r.Others)
 	}
 	if err != nil || !r.StartedEmpty || len(r.Rivals) != 1 || r.Rivals[0].Lineage != lineages[0].ID {
 		t.Errorf("Rivals of the second cluster = %+v (%v), want StartedEmpty with the first as rival", r, err)

@@ -8,36 +8,36 @@ import (
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
-// Take stores a full copy of the cluster in the lineage that an archiver would continue or begin. If nothing was
-// written since the newest copy, it reuses that copy. For a scheduled snapshot no archiver runs, and the copy
+// TakeSnapshot stores a full copy of the cluster in the lineage that an archiver would continue or begin. If nothing
+// was written since the newest copy, it reuses that copy. For a scheduled snapshot no archiver runs, and the copy
 // represents all times until the next one.
-func Take(ctx context.Context, o Options, schedule bool) (archive.Taken, error) {
+func TakeSnapshot(ctx context.Context, o Options, schedule bool) (archive.Taken, error) {
 	a, err := New(o)
 	if err != nil {
 		return archive.Taken{}, err
 	}
-	if err := a.resume(ctx); err != nil {
+	if err := a.resumeLineage(ctx); err != nil {
 		return archive.Taken{}, err
 	}
 	t, err := a.takeOne(ctx, schedule)
-	if errors.Is(err, errOther) {
-		a.leave()
+	if errors.Is(err, errDiverged) {
+		a.closeLineage()
 		t, err = a.takeOne(ctx, schedule)
 	}
 	return t, err
 }
 
 func (a *Archiver) takeOne(ctx context.Context, schedule bool) (archive.Taken, error) {
-	revision, err := a.meet(ctx)
+	revision, err := a.checkLineage(ctx)
 	if err != nil {
 		return archive.Taken{}, err
 	}
 	// The lineage is recorded first, because the copy cannot be found without it.
-	if _, err := a.outbox.empty(ctx); err != nil {
+	if _, err := a.outbox.uploadAll(ctx); err != nil {
 		return archive.Taken{}, err
 	}
 	a.due = "a backup was requested"
-	path, remove := a.database()
+	path, remove := a.databasePath()
 	defer remove()
 	f, err := a.copyTo(ctx, path, revision)
 	if err != nil {
@@ -50,7 +50,7 @@ func (a *Archiver) takeOne(ctx context.Context, schedule bool) (archive.Taken, e
 		return archive.Taken{}, err
 	}
 	if schedule {
-		if err := a.storeLast(ctx, path, f); err != nil {
+		if err := a.storeLastRevision(ctx, path, f); err != nil {
 			return archive.Taken{}, err
 		}
 		err = archive.MarkSnapshot(ctx, storage, f.Revision, at)
@@ -58,19 +58,20 @@ func (a *Archiver) takeOne(ctx context.Context, schedule bool) (archive.Taken, e
 	return archive.Taken{Lineage: a.lineage, Full: f, Time: at}, err
 }
 
-// storeLast writes down the last revision of a copy, by which the next copy, or an archiver, knows the history again.
-func (a *Archiver) storeLast(ctx context.Context, path string, f archive.Full) error {
+// storeLastRevision logs the last revision of a copy, so that the next snapshot or archiver can check that the cluster
+// still continues this lineage.
+func (a *Archiver) storeLastRevision(ctx context.Context, path string, f archive.Full) error {
 	if f.Revision <= f.Compacted || a.lastSegment.Last == f.Revision {
-		return nil // some of it may be gone, or it is known
+		return nil // the revision may be partly compacted, or is already stored
 	}
 	last, err := archive.RevisionIn(path, f.Revision)
 	if err != nil {
 		return err
 	}
 	last.Time = f.Taken
-	if err := errors.Join(a.write(ctx, last), a.seal(ctx)); err != nil {
+	if err := errors.Join(a.writeRevision(ctx, last), a.sealSegment(ctx)); err != nil {
 		return err
 	}
-	_, err = a.outbox.empty(ctx)
+	_, err = a.outbox.uploadAll(ctx)
 	return err
 }

@@ -27,13 +27,13 @@ import (
 // taken stores a full copy of a server and runs a restore test on it.
 func taken(t *testing.T, c *clientv3.Client, minor string, storage store.Store, schedule bool) archive.Taken {
 	t.Helper()
-	got, err := Take(t.Context(), Options{
+	got, err := TakeSnapshot(t.Context(), Options{
 		Client: c, Store: storage, Work: t.TempDir(), Log: slog.New(slog.NewTextHandler(t.Output(), nil)),
 	}, schedule)
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := archive.Prove(t.Context(), store.Within(storage, got.Lineage.ID), got.Full, t.TempDir(), restoreTest(t, minor))
+	p, err := archive.VerifyCopy(t.Context(), store.Within(storage, got.Lineage.ID), got.Full, t.TempDir(), restoreTest(t, minor))
 	if err != nil || !strings.HasPrefix(p.Etcd, minor) {
 		t.Fatalf("the restore test ran in etcd %s (%v), want %s", p.Etcd, err, minor)
 	}
@@ -112,14 +112,14 @@ func TestFind_TimeBetweenSnapshots(t *testing.T) {
 	}
 
 	// An archiver continues from the last snapshot.
-	_, catalog := catalogOf(t, storage)
-	snapshots := len(catalog.Fulls)
+	_, index := indexOf(t, storage)
+	snapshots := len(index.Fulls)
 	a, end := archived(t, source, storage)
 	reaches(t, a, puts(t, c, 20))
 	end()
-	lineage, catalog := catalogOf(t, storage)
-	if lineage.ID != first.Lineage.ID || len(catalog.Fulls) != snapshots {
-		t.Errorf("the archiver wrote lineage %s with %d copies, want %s with %d", lineage.ID, len(catalog.Fulls),
+	lineage, index := indexOf(t, storage)
+	if lineage.ID != first.Lineage.ID || len(index.Fulls) != snapshots {
+		t.Errorf("the archiver wrote lineage %s with %d copies, want %s with %d", lineage.ID, len(index.Fulls),
 			first.Lineage.ID, snapshots)
 	}
 }
@@ -139,7 +139,7 @@ func TestExpire_KeepsNamedPoint(t *testing.T) {
 	point := taken(t, c, minor, storage, false) // while the archiver runs
 	inside := store.Within(storage, point.Lineage.ID)
 	want := everything(t, c, point.Full.Revision)
-	if err := archive.Keep(t.Context(), inside, archive.Named{
+	if err := archive.WriteNamedBackup(t.Context(), inside, archive.NamedBackup{
 		Name: "before-upgrade", ID: "1", Owner: "demo", Full: point.Full.Name(), Revision: point.Full.Revision, Time: point.Time,
 	}); err != nil {
 		t.Fatal(err)
@@ -151,8 +151,8 @@ func TestExpire_KeepsNamedPoint(t *testing.T) {
 	if _, err := archive.Expire(t.Context(), inside, later, time.Hour); err != nil {
 		t.Fatal(err)
 	}
-	if _, catalog := catalogOf(t, storage); len(catalog.Fulls) != 2 || len(catalog.Segments) > 1 {
-		t.Errorf("objects older than the retention window remain: %+v", catalog)
+	if _, index := indexOf(t, storage); len(index.Fulls) != 2 || len(index.Segments) > 1 {
+		t.Errorf("objects older than the retention window remain: %+v", index)
 	}
 	if diff := cmp.Diff(want, stateAt(t, minor, storage, archive.Target{Name: "before-upgrade"})); diff != "" {
 		t.Error(diff)
@@ -166,8 +166,8 @@ func TestExpire_KeepsNamedPoint(t *testing.T) {
 	}
 
 	names := func() (all []string) {
-		_, catalog := catalogOf(t, storage)
-		for _, n := range catalog.Points {
+		_, index := indexOf(t, storage)
+		for _, n := range index.Backups {
 			all = append(all, n.Name)
 		}
 		return all
@@ -183,7 +183,7 @@ func TestExpire_KeepsNamedPoint(t *testing.T) {
 		{"that is new", "demo", nil, time.Now(), 1},
 		{"that is no longer wanted", "demo", nil, later, 0},
 	} {
-		if err := archive.Release(t.Context(), inside, tt.owner, tt.kept, tt.at); err != nil {
+		if err := archive.ReleaseNamedBackups(t.Context(), inside, tt.owner, tt.kept, tt.at); err != nil {
 			t.Fatal(err)
 		}
 		if got := names(); len(got) != tt.left {
@@ -193,7 +193,7 @@ func TestExpire_KeepsNamedPoint(t *testing.T) {
 	if _, err := archive.Expire(t.Context(), inside, later, time.Hour); err != nil {
 		t.Fatal(err)
 	}
-	if _, catalog := catalogOf(t, storage); slices.ContainsFunc(catalog.Fulls, func(f archive.Full) bool { return f.Name() == point.Full.Name() }) {
+	if _, index := indexOf(t, storage); slices.ContainsFunc(index.Fulls, func(f archive.Full) bool { return f.Name() == point.Full.Name() }) {
 		t.Error("the copy of a released point was not deleted")
 	}
 }
@@ -233,19 +233,19 @@ func TestAdvance_IdleCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	last := puts(t, c, 10)
-	got, err := Take(t.Context(), Options{Client: c, Store: storage, Work: t.TempDir(), Log: slog.New(slog.DiscardHandler)}, false)
+	got, err := TakeSnapshot(t.Context(), Options{Client: c, Store: storage, Work: t.TempDir(), Log: slog.New(slog.DiscardHandler)}, false)
 	if err != nil {
 		t.Fatal(err)
 	}
 	inside := store.Within(storage, got.Lineage.ID)
-	p, err := archive.Advance(t.Context(), inside, t.TempDir(), restoreTest(t, minor), false)
+	p, err := archive.BuildNextCopy(t.Context(), inside, t.TempDir(), restoreTest(t, minor), false)
 	if err != nil || p.Full != got.Full.Name() || p.Revision != last || !strings.HasPrefix(p.Etcd, minor) {
 		t.Errorf("got proof %+v (%v), want the copy of revision %d in etcd %s", p, err, last, minor)
 	}
-	if _, err := archive.Advance(t.Context(), inside, t.TempDir(), restoreTest(t, minor), false); !errors.Is(err, archive.ErrNothingNew) {
+	if _, err := archive.BuildNextCopy(t.Context(), inside, t.TempDir(), restoreTest(t, minor), false); !errors.Is(err, archive.ErrNothingNew) {
 		t.Errorf("second Advance: got error %v, want ErrNothingNew", err)
 	}
-	if again, err := archive.Advance(t.Context(), inside, t.TempDir(), restoreTest(t, minor), true); err != nil || !again.At.After(p.At) {
+	if again, err := archive.BuildNextCopy(t.Context(), inside, t.TempDir(), restoreTest(t, minor), true); err != nil || !again.At.After(p.At) {
 		t.Errorf("a repeated test gives the proof %+v (%v), want a newer one", again, err)
 	}
 }

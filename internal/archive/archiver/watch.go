@@ -20,17 +20,17 @@ import (
 // progressInterval is how often etcd is asked whether it has sent everything.
 const progressInterval = time.Second
 
-// watched is the work that runs alongside a watch. All of it stops with the watch.
-type watched struct {
+// watchTasks is the work that runs alongside a watch. All of it stops with the watch.
+type watchTasks struct {
 	answers chan *etcdserverpb.WatchResponse
 	ended   chan error
 	facts   chan facts
 	group   sync.WaitGroup
 }
 
-// watch records what etcd sends. It does nothing else that could block on a member.
-func (a *Archiver) watch(ctx context.Context) error {
-	w := &watched{
+// runWatch records what etcd sends. It does nothing else that could block on a member.
+func (a *Archiver) runWatch(ctx context.Context) error {
+	w := &watchTasks{
 		answers: make(chan *etcdserverpb.WatchResponse), ended: make(chan error, 1), facts: make(chan facts),
 	}
 	defer w.group.Wait()
@@ -40,10 +40,10 @@ func (a *Archiver) watch(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	w.group.Go(func() { receive(ctx, stream, w.answers, w.ended) })
-	w.group.Go(func() { a.pollAlways(ctx, w.facts) })
-	w.group.Go(func() { a.repairAlways(ctx, a.lineage) })
-	w.group.Go(func() { a.leases.retryAlways(ctx) })
+	w.group.Go(func() { receiveResponses(ctx, stream, w.answers, w.ended) })
+	w.group.Go(func() { a.pollMetrics(ctx, w.facts) })
+	w.group.Go(func() { a.runRepairs(ctx, a.lineage) })
+	w.group.Go(func() { a.leases.runRetries(ctx) })
 	beat := time.NewTicker(progressInterval)
 	defer beat.Stop()
 	f := &follower{cluster: a.lineage.Cluster, last: a.last}
@@ -55,9 +55,9 @@ func (a *Archiver) watch(ctx context.Context) error {
 		case err := <-w.ended:
 			return fmt.Errorf("watch etcd: %w", err)
 		case r := <-w.answers:
-			err = a.take(ctx, f, r, &reported)
+			err = a.handleResponse(ctx, f, r, &reported)
 		case facts := <-w.facts:
-			a.learn(facts)
+			a.applyFacts(facts)
 		case due := <-a.repairs.due:
 			a.due, a.avoided = due.because, due.avoided
 		case version := <-a.keys.locked:
@@ -107,7 +107,7 @@ func watchFrom(ctx context.Context, client *clientv3.Client, revision int64) (et
 	return stream, nil
 }
 
-func receive(
+func receiveResponses(
 	ctx context.Context, stream etcdserverpb.Watch_WatchClient, answers chan<- *etcdserverpb.WatchResponse,
 	ended chan<- error,
 ) {
@@ -125,42 +125,45 @@ func receive(
 	}
 }
 
-// take records the revisions in a response. It periodically records in the store that nothing has changed since.
-func (a *Archiver) take(ctx context.Context, f *follower, r *etcdserverpb.WatchResponse, reported *time.Time) error {
-	if err := a.confirm(ctx, r.GetHeader()); err != nil {
+// handleResponse records the revisions in a response. It periodically records in the store that nothing has changed
+// since.
+func (a *Archiver) handleResponse(
+	ctx context.Context, f *follower, r *etcdserverpb.WatchResponse, reported *time.Time,
+) error {
+	if err := a.confirmMajority(ctx, r.GetHeader()); err != nil {
 		return err
 	}
-	revisions, err := f.take(r)
+	revisions, err := f.addResponse(r)
 	if err == nil && !r.Created { // etcd refuses a compacted revision only after it has created the watch
-		a.note(watching, nil)
+		a.noteResult(watching, nil)
 	}
 	for _, revision := range revisions {
 		*reported = time.Now()
-		if err := a.write(ctx, a.dated(ctx, revision)); err != nil {
+		if err := a.writeRevision(ctx, a.addWriteTimes(ctx, revision)); err != nil {
 			return err
 		}
 	}
 	if err != nil || a.open != nil || time.Since(*reported) < archive.HeadInterval ||
-		!a.witness.Complete().After(a.last.Time) {
+		!a.witness.CompleteUntil().After(a.last.Time) {
 		return err
 	}
 	*reported = time.Now()
 	return a.reportComplete(ctx)
 }
 
-// dated returns the revision that just arrived, with the bounds on when it was written.
-func (a *Archiver) dated(ctx context.Context, r archive.Revision) archive.Revision {
-	r.After, r.Time = a.witness.Written(r.Number, clock.Now(ctx))
+// addWriteTimes returns the revision that just arrived, with the bounds on when it was written.
+func (a *Archiver) addWriteTimes(ctx context.Context, r archive.Revision) archive.Revision {
+	r.After, r.Time = a.witness.BoundWriteTime(r.Number, clock.Now(ctx))
 	if a.jumps.Forward(clock.Now(ctx), time.Now()) >= archive.ClockStep {
 		r.After = a.last.Time.Round(0) // a time that the clock skipped may be before earlier writes, or after this one
 	}
-	r.Time = steady(r.Time, a.last.Time)
+	r.Time = clampTime(r.Time, a.last.Time)
 	return r
 }
 
-// steady returns the time, or the last revision's time if the clock has moved back slightly, because times in the log
-// must increase.
-func steady(now, last time.Time) time.Time {
+// clampTime returns the time, or the last revision's time if the clock has moved back slightly, because times in the
+// log must increase.
+func clampTime(now, last time.Time) time.Time {
 	if behind := last.Sub(now); behind > 0 && behind < archive.ClockStep {
 		return last
 	}
@@ -169,32 +172,32 @@ func steady(now, last time.Time) time.Time {
 
 // reportComplete records in the store the time up to which the last revision was the newest.
 func (a *Archiver) reportComplete(ctx context.Context) error {
-	until := a.witness.Complete()
+	until := a.witness.CompleteUntil()
 	if a.lineage.ID == "" || a.last.Number == 0 || !until.After(a.last.Time) {
 		return nil
 	}
-	if err := archive.MarkComplete(ctx, a.pending(), a.last.Number, until); err != nil {
+	if err := archive.MarkComplete(ctx, a.lineageOutbox(), a.last.Number, until); err != nil {
 		return err
 	}
-	a.outbox.wake()
+	a.outbox.wakeUploader()
 	return nil
 }
 
 func (a *Archiver) sealWhenDue(ctx context.Context) error {
-	if a.open == nil || time.Since(a.begun) < a.Interval {
+	if a.open == nil || time.Since(a.openedAt) < a.Interval {
 		return nil
 	}
 	if err := a.checkBuffer(ctx); err != nil {
 		return err
 	}
-	return a.seal(ctx)
+	return a.sealSegment(ctx)
 }
 
 // checkBuffer fails while too much waits for upload. One full copy does not count: the watch must continue while a
 // large one is uploaded, or etcd could compact what follows it, and the archiver would start over each time.
 func (a *Archiver) checkBuffer(ctx context.Context) error {
-	if size := a.outbox.size(ctx); size.total-size.fullCopy > a.Buffer {
-		a.outbox.wake()
+	if size := a.outbox.measureSize(ctx); size.total-size.fullCopy > a.Buffer {
+		a.outbox.wakeUploader()
 		return errBufferFull(size.total)
 	}
 	return nil

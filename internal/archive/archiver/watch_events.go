@@ -15,24 +15,24 @@ import (
 // errGap stops a watch after which etcd can no longer provide the next revisions.
 var errGap = errors.New("the log has a gap")
 
-// errOther means that the responding history is not the archived one. It belongs to another cluster, or to a cluster
-// that was rolled back.
-var errOther = errors.New("the cluster's history differs from the archived one")
+// errDiverged means that the responding cluster does not continue the lineage: it is another cluster, or was rolled
+// back.
+var errDiverged = errors.New("the cluster's history differs from the archived one")
 
 // follower assembles the events of a watch on all keys into whole revisions, and detects missing ones. The watch starts
 // at the last archived revision, not after it. This detects a compaction that reached the next revision, which etcd
-// does not report otherwise, and it proves that the history is still the same.
+// does not report otherwise, and it proves that the cluster still continues the lineage.
 type follower struct {
 	cluster uint64
 	last    archive.Revision // without events when they are not known
 	pending []*mvccpb.Event
 }
 
-// take returns the revisions that an answer completes.
-func (f *follower) take(r *etcdserverpb.WatchResponse) ([]archive.Revision, error) {
+// addResponse returns the revisions that an answer completes.
+func (f *follower) addResponse(r *etcdserverpb.WatchResponse) ([]archive.Revision, error) {
 	switch {
 	case r.GetHeader().GetClusterId() != f.cluster:
-		return nil, fmt.Errorf("%w: the cluster ID is %x", errOther, r.GetHeader().GetClusterId())
+		return nil, fmt.Errorf("%w: the cluster ID is %x", errDiverged, r.GetHeader().GetClusterId())
 	case r.GetCompactRevision() != 0:
 		return nil, fmt.Errorf("%w: etcd has compacted up to revision %d, but the last archived revision is %d",
 			errGap, r.GetCompactRevision(), f.last.Number)
@@ -47,11 +47,11 @@ func (f *follower) take(r *etcdserverpb.WatchResponse) ([]archive.Revision, erro
 		return nil, fmt.Errorf("%w: etcd reports progress up to revision %d, but the last one received is %d", errGap, at,
 			f.last.Number)
 	}
-	return f.revisions()
+	return f.groupEvents()
 }
 
-// revisions groups the pending events. The events of one revision arrive together and in order.
-func (f *follower) revisions() ([]archive.Revision, error) {
+// groupEvents groups the pending events. The events of one revision arrive together and in order.
+func (f *follower) groupEvents() ([]archive.Revision, error) {
 	var done []archive.Revision
 	for len(f.pending) > 0 {
 		r := archive.Revision{Number: f.pending[0].GetKv().GetModRevision()}
@@ -69,7 +69,7 @@ func (f *follower) revisions() ([]archive.Revision, error) {
 		f.pending = f.pending[n:]
 		switch {
 		case r.Number == f.last.Number && len(f.last.Events) > 0 && !sameEvents(r, f.last):
-			return nil, fmt.Errorf("%w: revision %d has different content", errOther, r.Number)
+			return nil, fmt.Errorf("%w: revision %d has different content", errDiverged, r.Number)
 		case r.Number == f.last.Number:
 			continue
 		case r.Number != f.last.Number+1:

@@ -44,7 +44,7 @@ func TestFollower_FragmentedResponses(t *testing.T) {
 			a := answer(last, events[:n]...)
 			events = events[n:]
 			a.Fragment = len(events) > 0
-			revisions, err := f.take(a)
+			revisions, err := f.addResponse(a)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -73,15 +73,15 @@ func TestFollower_DetectsGapsAndDivergence(t *testing.T) {
 		"a missing revision":                   {answer(7, put(5, "a"), put(7, "b")), errGap},
 		"the newest revision is missing":       {answer(6), errGap},
 		"etcd has compacted":                   {compacted, errGap},
-		"the same revision with other content": {answer(5, put(5, "b")), errOther},
-		"another cluster":                      {other, errOther},
+		"the same revision with other content": {answer(5, put(5, "b")), errDiverged},
+		"another cluster":                      {other, errDiverged},
 		"the same revision again":              {answer(6, put(5, "a"), put(6, "b")), nil},
 		"nothing new":                          {answer(5), nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			f := &follower{cluster: testCluster, last: archive.Revision{Number: 5, Events: []archive.Event{known}}}
-			if _, err := f.take(tt.answer); !errors.Is(err, tt.want) {
+			if _, err := f.addResponse(tt.answer); !errors.Is(err, tt.want) {
 				t.Errorf("the error is %v, want %v", err, tt.want)
 			}
 		})

@@ -19,7 +19,7 @@ func TestDated_ClockSetForward(t *testing.T) {
 			time.Sleep(time.Hour)
 			offset += jump
 			a.witness.Observe(writetime.Reading{Revision: a.last.Number, Began: clock.Now(ctx)})
-			a.last = a.dated(ctx, archive.Revision{Number: a.last.Number + 1})
+			a.last = a.addWriteTimes(ctx, archive.Revision{Number: a.last.Number + 1})
 			if unsure := a.last.Time.Sub(a.last.After); (unsure > 0) != (jump > 0) {
 				t.Errorf("after a jump of %s, the time of write %d is uncertain by %s", jump, i, unsure)
 			}

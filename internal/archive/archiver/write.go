@@ -12,13 +12,13 @@ import (
 // segmentBytes is the uncompressed size at which a segment is closed early.
 const segmentBytes = 8 << 20
 
-// write adds a revision to the open segment.
-func (a *Archiver) write(ctx context.Context, r archive.Revision) (err error) {
+// writeRevision adds a revision to the open segment.
+func (a *Archiver) writeRevision(ctx context.Context, r archive.Revision) (err error) {
 	if a.open == nil {
 		if a.open, err = archive.NewSegmentWriter(); err != nil {
 			return err
 		}
-		a.begun = time.Now()
+		a.openedAt = time.Now()
 	}
 	if a.hash != nil {
 		if err := a.open.AddHash(*a.hash); err != nil {
@@ -26,22 +26,22 @@ func (a *Archiver) write(ctx context.Context, r archive.Revision) (err error) {
 		}
 		a.hash = nil
 	}
-	if err := a.leases.write(ctx, a.open, r); err != nil {
+	if err := a.leases.writeRevision(ctx, a.open, r); err != nil {
 		return err
 	}
 	a.last = r
-	a.report(func(s *report.State) { s.Received = r.Number })
+	a.updateState(func(s *report.State) { s.Received = r.Number })
 	if a.open.Size() >= segmentBytes {
-		return a.seal(ctx)
+		return a.sealSegment(ctx)
 	}
 	return nil
 }
 
-// write adds a revision to a segment, after the leases that it uses.
-func (l *leases) write(ctx context.Context, w *archive.SegmentWriter, r archive.Revision) error {
+// writeRevision adds a revision to a segment, after the leases that it uses.
+func (l *leases) writeRevision(ctx context.Context, w *archive.SegmentWriter, r archive.Revision) error {
 	for _, e := range r.Events {
 		if lease := archive.LeaseOf(e.Record); lease != 0 {
-			if err := w.AddLease(lease, l.granted(ctx, lease)); err != nil {
+			if err := w.AddLease(lease, l.grantedTTL(ctx, lease)); err != nil {
 				return err
 			}
 		}
@@ -49,8 +49,8 @@ func (l *leases) write(ctx context.Context, w *archive.SegmentWriter, r archive.
 	return w.AddRevision(r)
 }
 
-// seal closes the open segment, if there is one, and queues it for upload.
-func (a *Archiver) seal(ctx context.Context) error {
+// sealSegment closes the open segment, if there is one, and queues it for upload.
+func (a *Archiver) sealSegment(ctx context.Context) error {
 	if a.open == nil {
 		return nil
 	}
@@ -59,15 +59,17 @@ func (a *Archiver) seal(ctx context.Context) error {
 	if err := a.leases.writeLate(w); err != nil {
 		return err
 	}
-	segment, err := a.enqueue(ctx, a.lineage.ID, w)
+	segment, err := a.enqueueSegment(ctx, a.lineage.ID, w)
 	if err == nil {
 		a.lastSegment = segment
 	}
 	return err
 }
 
-// enqueue queues a segment for upload.
-func (a *Archiver) enqueue(ctx context.Context, lineage string, w *archive.SegmentWriter) (archive.Segment, error) {
+// enqueueSegment queues a segment for upload.
+func (a *Archiver) enqueueSegment(
+	ctx context.Context, lineage string, w *archive.SegmentWriter,
+) (archive.Segment, error) {
 	segment, content, err := w.Seal()
 	if err != nil {
 		return segment, err
@@ -75,6 +77,6 @@ func (a *Archiver) enqueue(ctx context.Context, lineage string, w *archive.Segme
 	if err := a.outbox.local.Create(ctx, lineage+"/"+segment.Name(), bytes.NewReader(content)); err != nil {
 		return segment, err
 	}
-	a.outbox.wake()
+	a.outbox.wakeUploader()
 	return segment, nil
 }

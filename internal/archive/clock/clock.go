@@ -9,7 +9,7 @@ import (
 
 type key struct{}
 
-// With returns a context in which now tells the time. Each program has its own, as each node does.
+// With returns a context that uses now as its clock, so that tests can give each program a different one.
 func With(ctx context.Context, now func() time.Time) context.Context {
 	return context.WithValue(ctx, key{}, now)
 }

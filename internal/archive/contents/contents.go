@@ -11,20 +11,20 @@ import (
 type Archive struct {
 	// Bytes is the size in the store.
 	Bytes int64 `json:"bytes"`
-	// Histories are sorted from oldest to newest.
-	Histories []History `json:"histories"`
+	// Lineages are sorted from oldest to newest.
+	Lineages []Lineage `json:"histories"`
 }
 
-// History is one lineage.
-type History struct {
-	Lineage string    `json:"lineage"`
-	Begun   time.Time `json:"begun,omitzero"`
+// Lineage is what can be restored from one lineage.
+type Lineage struct {
+	ID      string    `json:"lineage"`
+	Created time.Time `json:"begun,omitzero"`
 	// ClusterID is status.clusterID of the archived EtcdCluster.
 	ClusterID string `json:"clusterID,omitempty"`
 	Bytes     int64  `json:"bytes"`
-	// Began is a phrase that says how the history began, such as with a restore or with an empty cluster.
-	Began string `json:"began,omitempty"`
-	// Active reports whether an archiver is writing to this history.
+	// Origin is a phrase that says how the lineage began, such as with a restore or with an empty cluster.
+	Origin string `json:"began,omitempty"`
+	// Active reports whether an archiver is writing to this lineage.
 	Active bool `json:"active,omitempty"`
 	// Replaced reports whether another lineage superseded this one, so that its newest state is outdated.
 	Replaced bool `json:"replaced,omitempty"`
@@ -36,7 +36,7 @@ type History struct {
 	// were written. Unchecked is the time up to which there may be more; zero if the whole log was checked.
 	Untimed   []Stretch `json:"untimed,omitempty"`
 	Unchecked time.Time `json:"unchecked,omitzero"`
-	// Holes are the gaps between them, and after the last one.
+	// Holes are the gaps between the stretches, and after the last one.
 	Holes []Hole `json:"holes,omitempty"`
 	// Snapshots are the scheduled snapshots. No state between two of them can be restored.
 	Snapshots []State `json:"snapshots,omitempty"`
@@ -90,25 +90,25 @@ type Check struct {
 	Refusal string `json:"refusal,omitempty"`
 }
 
-// Candidates returns the histories that "the newest" can refer to, including any that cannot be read.
-func (a Archive) Candidates() []History {
-	var could []History
-	for _, h := range a.Histories {
-		if !h.Replaced {
-			could = append(could, h)
+// Candidates returns the lineages that "the newest" can refer to, including any that cannot be read.
+func (a Archive) Candidates() []Lineage {
+	var could []Lineage
+	for _, l := range a.Lineages {
+		if !l.Replaced {
+			could = append(could, l)
 		}
 	}
 	return could
 }
 
-// Locked reports whether a missing key hides what could be the newest state.
-func (a Archive) Locked() bool {
-	return slices.ContainsFunc(a.Candidates(), func(h History) bool { return h.Locked })
+// NeedsKey reports whether a missing key hides what could be the newest state.
+func (a Archive) NeedsKey() bool {
+	return slices.ContainsFunc(a.Candidates(), func(l Lineage) bool { return l.Locked })
 }
 
-// Choice is a way to restore the newest state of one history.
+// Choice is a way to restore the newest state of one lineage.
 type Choice struct {
-	History History
+	Candidate Lineage
 	// Lineage and Revision are what the restore must specify: the lineage if there are several candidates, and the
 	// revision if more was stored than can be restored. Zero values need not be specified.
 	Lineage  string
@@ -119,16 +119,16 @@ type Choice struct {
 func (a Archive) Choices() []Choice {
 	var choices []Choice
 	could := a.Candidates()
-	for _, h := range could {
-		if h.Newest == nil {
+	for _, l := range could {
+		if l.Newest == nil {
 			continue
 		}
-		c := Choice{History: h}
-		if n := len(h.Holes); n > 0 && h.Holes[n-1].After == nil {
-			c.Revision = h.Newest.Revision
+		c := Choice{Candidate: l}
+		if n := len(l.Holes); n > 0 && l.Holes[n-1].After == nil {
+			c.Revision = l.Newest.Revision
 		}
 		if len(could) > 1 {
-			c.Lineage = h.Lineage
+			c.Lineage = l.ID
 		}
 		choices = append(choices, c)
 	}

@@ -31,7 +31,7 @@ func (s Segment) Name() string {
 		s.Until.UnixMilli(), s.Sum, SegmentSuffix)
 }
 
-// ParseSegment reads the name of a segment; false for another one.
+// ParseSegment reads the name of a segment. It returns false for any other name.
 func ParseSegment(name string) (Segment, bool) {
 	var s Segment
 	var from, until int64
@@ -48,7 +48,7 @@ func Mark(dir string, revision int64, at time.Time) string {
 	return fmt.Sprintf("%s%016d-%013d", dir, revision, at.UnixMilli())
 }
 
-// ParseMark reads the name of a mark in dir; false for another one.
+// ParseMark reads the name of a mark in dir. It returns false for any other name.
 func ParseMark(dir, name string) (revision int64, at time.Time, ok bool) {
 	var ms int64
 	n, err := fmt.Sscanf(strings.TrimPrefix(name, dir), "%d-%d", &revision, &ms)

@@ -13,7 +13,7 @@ import (
 type Kind string
 
 const (
-	// KindLog asks which revisions the log of a history has. The answer is one Log.
+	// KindLog asks which revisions the log of a lineage has. The answer is one Log.
 	KindLog Kind = "log"
 	// KindFind resolves a time or a revision. The answer is one Found.
 	KindFind Kind = "find"
@@ -28,9 +28,9 @@ const (
 // Request is a question to an archive.
 type Request struct {
 	Kind Kind `json:"kind"`
-	// Cluster is the ID of the running cluster, which identifies its own history.
+	// Cluster is the ID of the running cluster, which identifies its own lineage.
 	Cluster uint64 `json:"cluster,omitempty"`
-	// Lineage selects a history. KindState, KindChanges and KindWrites require it.
+	// Lineage selects a lineage. KindState, KindChanges and KindWrites require it.
 	Lineage  string    `json:"lineage,omitempty"`
 	Keys     Range     `json:"keys,omitzero"`
 	Revision int64     `json:"revision,omitempty"`
@@ -72,10 +72,10 @@ func Merge(spans []Span) (merged []Span) {
 	return merged
 }
 
-// History identifies the history that an answer is about.
+// History identifies the lineage that an answer is about. Do not rename it: gob sends the name of an embedded field.
 type History struct {
 	Lineage string
-	// Own reports whether it is the newest history with the ID of the running cluster.
+	// Own reports whether it is the newest lineage with the ID of the running cluster.
 	Own bool
 	// Label says when and how it began and ended.
 	Label string
@@ -83,14 +83,14 @@ type History struct {
 	Newest int64
 }
 
-// Log describes the log of a history.
+// Log describes the log of a lineage.
 type Log struct {
 	History
 	// Spans are the revisions that it has, in order.
 	Spans []Span
 	// From is the first revision that may have been written after the time of the request.
 	From int64
-	// Others are the labels of the other histories, or empty if there are none.
+	// Others are the labels of the other lineages, or empty if there are none.
 	Others string
 }
 

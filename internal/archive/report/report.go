@@ -75,7 +75,7 @@ type Report struct {
 	Size int64 `json:"size,omitempty"`
 	// Proof is the newest verification, or nil before the first.
 	Proof *Proof `json:"proof,omitempty"`
-	// Lost are revisions that no segment has, between others that are there.
+	// Lost are the revisions that are missing from the log.
 	Lost []Hole `json:"-"`
 	// Marked are names of objects that a reader found damaged.
 	Marked []string `json:"-"`

@@ -2,15 +2,15 @@ package report
 
 import "time"
 
-// Rivalry is what keeps a restore of the newest state from choosing an archiver's own history.
+// Rivalry is what keeps a restore of the newest state from choosing an archiver's own lineage.
 type Rivalry struct {
 	// Cluster is the ID of the archived cluster.
 	Cluster uint64 `json:"cluster"`
-	// Rivals are the other histories that it could mean, oldest first.
+	// Rivals are the other lineages that such a restore could select, oldest first.
 	Rivals []Rival `json:"rivals,omitempty"`
 	// StartedEmpty reports whether the archived cluster started without the data that the folder already had.
 	StartedEmpty bool `json:"startedEmpty,omitempty"`
-	// Others are all other histories that can be restored, superseded or not, by their earliest time.
+	// Others are all other lineages that can be restored, superseded or not, by their earliest time.
 	Others []Other `json:"others,omitempty"`
 }
 
@@ -21,10 +21,10 @@ type Other struct {
 	Until   time.Time `json:"until,omitzero"`
 }
 
-// Rival is a history in the same folder that is not superseded.
+// Rival is a lineage in the same folder that is not superseded.
 type Rival struct {
 	Lineage string `json:"lineage"`
-	// Began says how it began, and Earlier reports whether that was before the archiver's own history.
+	// Began says how it began, and Earlier reports whether that was before the archiver's own lineage.
 	Began   string `json:"began"`
 	Earlier bool   `json:"earlier,omitempty"`
 	// Revision and Time are where it ends.

@@ -14,8 +14,8 @@ import (
 	"syscall"
 )
 
-// unfinished begins the names of files that are being written. A listing leaves them out.
-const unfinished = ".unfinished-"
+// tempPrefix marks files that are being written. A listing leaves them out.
+const tempPrefix = ".unfinished-"
 
 // Directory is a Store on a file system, such as a mounted volume.
 type Directory struct{ root string }
@@ -28,7 +28,7 @@ func NewDirectory(root string) (*Directory, error) {
 	return &Directory{root: root}, nil
 }
 
-func (d *Directory) path(name string) (string, error) {
+func (d *Directory) resolvePath(name string) (string, error) {
 	if !filepath.IsLocal(name) {
 		return "", fmt.Errorf("%q is not a valid object name", name)
 	}
@@ -37,7 +37,7 @@ func (d *Directory) path(name string) (string, error) {
 
 // Create writes a temporary file, syncs it, and then gives it its final name.
 func (d *Directory) Create(_ context.Context, name string, content io.Reader) error {
-	target, err := d.path(name)
+	target, err := d.resolvePath(name)
 	if err != nil {
 		return err
 	}
@@ -47,7 +47,7 @@ func (d *Directory) Create(_ context.Context, name string, content io.Reader) er
 	if err := os.MkdirAll(filepath.Dir(target), 0o700); err != nil {
 		return fmt.Errorf("write %s: %w", name, err)
 	}
-	f, err := os.CreateTemp(filepath.Dir(target), unfinished+"*")
+	f, err := os.CreateTemp(filepath.Dir(target), tempPrefix+"*")
 	if err != nil {
 		return fmt.Errorf("write %s: %w", name, err)
 	}
@@ -61,7 +61,7 @@ func (d *Directory) Create(_ context.Context, name string, content io.Reader) er
 	return syncDirectory(filepath.Dir(target))
 }
 
-// syncDirectory makes a new name in it last.
+// syncDirectory makes new directory entries durable.
 func syncDirectory(dir string) error {
 	f, err := os.Open(dir)
 	if err != nil {
@@ -75,7 +75,7 @@ func syncDirectory(dir string) error {
 
 // Open reads a file.
 func (d *Directory) Open(_ context.Context, name string) (io.ReadCloser, error) {
-	target, err := d.path(name)
+	target, err := d.resolvePath(name)
 	if err != nil {
 		return nil, err
 	}
@@ -88,7 +88,7 @@ func (d *Directory) Open(_ context.Context, name string) (io.ReadCloser, error) 
 
 // List walks the directory that the prefix names.
 func (d *Directory) List(_ context.Context, prefix string, skip Skip) ([]Object, error) {
-	found, err := d.walk(path.Join(".", path.Dir(prefix+"x")), prefix)
+	found, err := d.walkFolder(path.Join(".", path.Dir(prefix+"x")), prefix)
 	if err == nil {
 		_, err = os.Stat(d.root) // a volume that is gone is not an empty one
 	}
@@ -99,9 +99,9 @@ func (d *Directory) List(_ context.Context, prefix string, skip Skip) ([]Object,
 	return slices.DeleteFunc(found, func(o Object) bool { return skip != nil && skip(o.Name) != "" }), nil
 }
 
-// walk returns the objects below a folder. Invariant: an entry that is deleted meanwhile hides no other entry.
-func (d *Directory) walk(folder, prefix string) ([]Object, error) {
-	dir, err := d.path(folder)
+// walkFolder returns the objects below a folder. Invariant: an entry that is deleted meanwhile hides no other entry.
+func (d *Directory) walkFolder(folder, prefix string) ([]Object, error) {
+	dir, err := d.resolvePath(folder)
 	if err != nil {
 		return nil, err
 	}
@@ -112,7 +112,7 @@ func (d *Directory) walk(folder, prefix string) ([]Object, error) {
 	var found []Object
 	for _, e := range entries {
 		name := path.Join(folder, e.Name())
-		if !strings.HasPrefix(name, prefix) || strings.HasPrefix(e.Name(), unfinished) {
+		if !strings.HasPrefix(name, prefix) || strings.HasPrefix(e.Name(), tempPrefix) {
 			continue
 		}
 		switch info, err := e.Info(); {
@@ -120,7 +120,7 @@ func (d *Directory) walk(folder, prefix string) ([]Object, error) {
 		case err != nil:
 			return nil, err
 		case info.IsDir():
-			below, err := d.walk(name, prefix)
+			below, err := d.walkFolder(name, prefix)
 			if err != nil {
 				return nil, err
 			}
@@ -134,7 +134,7 @@ func (d *Directory) walk(folder, prefix string) ([]Object, error) {
 
 // Delete removes a file.
 func (d *Directory) Delete(_ context.Context, name string) error {
-	target, err := d.path(name)
+	target, err := d.resolvePath(name)
 	if err != nil {
 		return err
 	}

@@ -17,7 +17,7 @@ func Destination(s Store) Store { return destination{s} }
 
 type destination struct{ store Store }
 
-func failure(err error) error {
+func wrapFailure(err error) error {
 	if err == nil {
 		return nil
 	}
@@ -26,24 +26,24 @@ func failure(err error) error {
 
 // Create implements Store.
 func (d destination) Create(ctx context.Context, name string, content io.Reader) error {
-	return failure(d.store.Create(ctx, name, content))
+	return wrapFailure(d.store.Create(ctx, name, content))
 }
 
 // Open implements Store.
 func (d destination) Open(ctx context.Context, name string) (io.ReadCloser, error) {
 	content, err := d.store.Open(ctx, name)
-	return content, failure(err)
+	return content, wrapFailure(err)
 }
 
 // List implements Store.
 func (d destination) List(ctx context.Context, prefix string, skip Skip) ([]Object, error) {
 	objects, err := d.store.List(ctx, prefix, skip)
-	return objects, failure(err)
+	return objects, wrapFailure(err)
 }
 
 // Delete implements Store.
 func (d destination) Delete(ctx context.Context, name string) error {
-	return failure(d.store.Delete(ctx, name))
+	return wrapFailure(d.store.Delete(ctx, name))
 }
 
 // Tracked reads an object, and remembers if that failed. A decoder's error alone does not tell a broken connection from

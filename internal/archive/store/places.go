@@ -51,7 +51,7 @@ func (p *places) findUsed(ctx context.Context) ([]Store, error) {
 			used = append(used, place)
 		}
 		for _, o := range objects {
-			home[folder(o.Name)] = place
+			home[topFolder(o.Name)] = place
 		}
 	}
 	if len(used) > 1 {
@@ -60,14 +60,14 @@ func (p *places) findUsed(ctx context.Context) ([]Store, error) {
 			return nil, err
 		}
 		for _, o := range objects {
-			delete(home, folder(o.Name))
+			delete(home, topFolder(o.Name))
 		}
 	}
 	p.used, p.home = used, home
 	return used, nil
 }
 
-func folder(name string) string {
+func topFolder(name string) string {
 	first, _, _ := strings.Cut(name, "/")
 	return first
 }
@@ -76,7 +76,7 @@ func (p *places) Create(ctx context.Context, name string, content io.Reader) err
 	if _, err := p.findUsed(ctx); err != nil {
 		return err
 	}
-	if place, elsewhere := p.home[folder(name)]; elsewhere {
+	if place, elsewhere := p.home[topFolder(name)]; elsewhere {
 		return place.Create(ctx, name, content)
 	}
 	return p.first.Create(ctx, name, content)

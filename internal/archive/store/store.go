@@ -16,9 +16,9 @@ type Store interface {
 	Create(ctx context.Context, name string, content io.Reader) error
 	// Open reads an object. It returns fs.ErrNotExist if the object does not exist.
 	Open(ctx context.Context, name string) (io.ReadCloser, error)
-	// List returns the objects whose names begin with the prefix, sorted by name. Unless it fails, it has every
-	// object that existed throughout the call. It is no snapshot: it may miss any that was created or deleted meanwhile.
-	// It leaves out what skip says, which may be nil.
+	// List returns the objects whose names begin with the prefix, sorted by name. Unless it fails, it has every object
+	// that existed throughout the call. It is not atomic: it may miss any that was created or deleted meanwhile. It omits
+	// the names that skip rejects. Skip may be nil.
 	List(ctx context.Context, prefix string, skip Skip) ([]Object, error)
 	// Delete removes an object if it exists. It returns ErrKept if the store forbids deletion.
 	Delete(ctx context.Context, name string) error

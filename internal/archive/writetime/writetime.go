@@ -14,14 +14,14 @@ type Reading struct {
 }
 
 // Witness bounds the times at which revisions were written, because etcd records none and a watch can deliver them
-// late. A revision that was acknowledged before a request began is at most the response, and any higher revision was
-// written after that.
+// late. A revision that was acknowledged before a request began is at most the revision in the response, and any higher
+// revision was written after that.
 type Witness struct {
 	mu      sync.Mutex
 	cluster uint64
 	last    int64     // the last recorded revision
 	since   time.Time // the cluster had nothing newer then
-	above   []Reading // that refer to newer revisions
+	above   []Reading // readings of revisions after last
 }
 
 // Begin continues after a revision. Since is a time at which that revision was the newest, as far as is known.
@@ -34,14 +34,14 @@ func (w *Witness) Begin(cluster uint64, last int64, since time.Time) {
 		since = w.since
 	}
 	w.cluster, w.last, w.since = cluster, last, since
-	w.reach(last)
+	w.advanceTo(last)
 }
 
-// Skip continues after a later revision of the same history.
+// Skip continues after a later revision of the same lineage.
 func (w *Witness) Skip(last int64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.reach(last)
+	w.advanceTo(last)
 }
 
 // Observe takes a reading. One from another cluster is ignored.
@@ -50,12 +50,12 @@ func (w *Witness) Observe(a Reading) {
 	defer w.mu.Unlock()
 	if a.Cluster == w.cluster {
 		w.above = append(w.above, a)
-		w.reach(w.last)
+		w.advanceTo(w.last)
 	}
 }
 
-// reach drops the entries that say nothing about later revisions, except for the latest time.
-func (w *Witness) reach(last int64) {
+// advanceTo sets the last revision. It drops the readings up to that revision, and keeps only their latest time.
+func (w *Witness) advanceTo(last int64) {
 	w.last = last
 	left := w.above[:0]
 	for _, a := range w.above {
@@ -69,8 +69,8 @@ func (w *Witness) reach(last int64) {
 	w.above = left
 }
 
-// Written takes the revision that just arrived, and returns the bounds on when it was written.
-func (w *Witness) Written(revision int64, came time.Time) (after, by time.Time) {
+// BoundWriteTime takes the revision that just arrived, and returns the bounds on when it was written.
+func (w *Witness) BoundWriteTime(revision int64, came time.Time) (after, by time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	after, by = w.since, came
@@ -79,12 +79,12 @@ func (w *Witness) Written(revision int64, came time.Time) (after, by time.Time) 
 			by = a.Ended
 		}
 	}
-	w.reach(revision)
+	w.advanceTo(revision)
 	return after, by
 }
 
-// Complete is the latest time up to which all writes are known.
-func (w *Witness) Complete() time.Time {
+// CompleteUntil is the latest time up to which all writes are known.
+func (w *Witness) CompleteUntil() time.Time {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.since

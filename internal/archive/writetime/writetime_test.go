@@ -32,12 +32,12 @@ func TestWitness_BoundsWriteTimes(t *testing.T) {
 					brought--
 					continue
 				}
-				after, by := w.Written(int64(brought), second(now))
+				after, by := w.BoundWriteTime(int64(brought), second(now))
 				if at := second(Written[brought]); at.Before(after) || at.After(by) {
 					t.Fatalf("revision %d was written at %v, but is reported between %v and %v", brought, at, after, by)
 				}
 			}
-			if next := brought + 1; next < len(Written) && w.Complete().After(second(Written[next])) {
+			if next := brought + 1; next < len(Written) && w.CompleteUntil().After(second(Written[next])) {
 				t.Fatalf("revision %d is missing, but the log counts as complete past its write time", next)
 			}
 		}

@@ -19,16 +19,16 @@ func Contents(a contents.Archive, name string, now time.Time) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s: %s stored\n", name, Bytes(a.Bytes))
 	w := contentsTable{tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)}
-	for _, h := range a.Histories {
+	for _, l := range a.Lineages {
 		standing := ""
 		switch {
-		case h.Replaced:
+		case l.Replaced:
 			standing = " (superseded)"
-		case h.Active:
+		case l.Active:
 			standing = " (being written)"
 		}
-		fmt.Fprintf(w, "\nLineage %s, %s%s\n", Clean(h.Lineage), Bytes(h.Bytes), standing)
-		w.history(h)
+		fmt.Fprintf(w, "\nLineage %s, %s%s\n", Clean(l.ID), Bytes(l.Bytes), standing)
+		w.history(l)
 	}
 	_ = w.Flush() // it goes into memory
 	b.WriteString("\n" + outcome(a, now) + "\n")
@@ -38,14 +38,14 @@ func Contents(a contents.Archive, name string, now time.Time) string {
 // outcome names the latest state, unless several lineages could hold it.
 func outcome(a contents.Archive, now time.Time) string {
 	switch choices, n := a.Choices(), len(a.Candidates()); {
-	case len(a.Histories) == 0:
+	case len(a.Lineages) == 0:
 		return "Nothing is stored here yet."
-	case a.Locked():
+	case a.NeedsKey():
 		return "The latest state is encrypted, and cannot be read without its key."
 	case len(choices) == 0:
 		return "Nothing can be restored: there is no full backup."
 	case n == 1:
-		return newest(choices[0].History, now)
+		return newest(choices[0].Candidate, now)
 	default:
 		return fmt.Sprintf("%d lineages could hold your data, and none supersedes the others. A restore must name one.", n)
 	}
@@ -56,17 +56,17 @@ func Choice(c contents.Choice, now time.Time) string {
 	if c.Lineage == "" {
 		return ""
 	}
-	began := cmp.Or(c.History.Began, "began at "+utc(c.History.Begun)) // an older operator does not say how
-	return fmt.Sprintf("\nLineage %s: %s.\n%s\n", Clean(c.Lineage), Clean(began), newest(c.History, now))
+	began := cmp.Or(c.Candidate.Origin, "began at "+utc(c.Candidate.Created)) // an older operator does not say how
+	return fmt.Sprintf("\nLineage %s: %s.\n%s\n", Clean(c.Lineage), Clean(began), newest(c.Candidate, now))
 }
 
-func newest(h contents.History, now time.Time) string {
+func newest(l contents.Lineage, now time.Time) string {
 	what := "The latest state"
-	if n := len(h.Holes); n > 0 && h.Holes[n-1].After == nil {
+	if n := len(l.Holes); n > 0 && l.Holes[n-1].After == nil {
 		what += " that can be restored"
 	}
-	return fmt.Sprintf("%s is revision %d, from %s (%s ago).", what, h.Newest.Revision, utc(h.Newest.Time),
-		Age(now.Sub(h.Newest.Time)))
+	return fmt.Sprintf("%s is revision %d, from %s (%s ago).", what, l.Newest.Revision, utc(l.Newest.Time),
+		Age(now.Sub(l.Newest.Time)))
 }
 
 func utc(t time.Time) string { return t.UTC().Format(time.RFC3339) }
@@ -82,13 +82,13 @@ func (t contentsTable) between(what string, from, to time.Time, more string) {
 	fmt.Fprintf(t, "  %s\t%s to %s\t%s\n", what, utc(from), utc(to), more)
 }
 
-func (t contentsTable) history(h contents.History) {
-	if h.Problem != "" {
-		fmt.Fprintln(t, "  "+Clean(h.Problem))
+func (t contentsTable) history(l contents.Lineage) {
+	if l.Problem != "" {
+		fmt.Fprintln(t, "  "+Clean(l.Problem))
 	}
-	t.ranges(h)
-	t.snapshots(h.Snapshots)
-	for _, b := range h.Backups {
+	t.ranges(l)
+	t.snapshots(l.Snapshots)
+	for _, b := range l.Backups {
 		what := Bytes(b.Bytes)
 		if b.Gone {
 			what = "missing from storage"
@@ -98,7 +98,7 @@ func (t contentsTable) history(h contents.History) {
 }
 
 // ranges lists the time ranges in order: those that can be restored, and the gaps.
-func (t contentsTable) ranges(h contents.History) {
+func (t contentsTable) ranges(l contents.Lineage) {
 	type row struct {
 		contents.Stretch
 		what, more string
@@ -107,13 +107,13 @@ func (t contentsTable) ranges(h contents.History) {
 	add := func(what string, from, to contents.State, more string) {
 		rows = append(rows, row{contents.Stretch{From: from, To: to}, what, more})
 	}
-	for _, s := range h.Stretches {
+	for _, s := range l.Stretches {
 		add("any time", s.From, s.To, revisions(s.From.Revision, s.To.Revision))
 	}
-	for _, s := range h.Untimed {
+	for _, s := range l.Untimed {
 		add("by revision", s.From, s.To, revisions(s.From.Revision+1, s.To.Revision)+": write times are unknown")
 	}
-	for _, hole := range h.Holes {
+	for _, hole := range l.Holes {
 		if first := hole.Before.Revision + 1; hole.After != nil {
 			add("GAP", hole.Before, *hole.After, revisions(first, hole.After.Revision-1)+" are missing")
 		} else if hole.Stored != nil {
@@ -123,9 +123,9 @@ func (t contentsTable) ranges(h contents.History) {
 	slices.SortStableFunc(rows, func(a, b row) int {
 		return cmp.Or(cmp.Compare(a.From.Revision, b.From.Revision), cmp.Compare(a.To.Revision, b.To.Revision))
 	})
-	if !h.Unchecked.IsZero() && h.Problem == "" {
+	if !l.Unchecked.IsZero() && l.Problem == "" {
 		fmt.Fprintf(t, "  Write times up to %s were not checked. Some states may be restorable only by revision.\n",
-			utc(h.Unchecked))
+			utc(l.Unchecked))
 	}
 	for _, r := range rows {
 		t.between(r.what, r.From.Time, r.To.Time, r.more)

@@ -15,14 +15,14 @@ func stored(revision int64, day int) contents.State {
 
 func TestContents_ShowsWhatCanBeRestored(t *testing.T) {
 	t.Parallel()
-	a := contents.Archive{Bytes: 3 << 20, Histories: []contents.History{
+	a := contents.Archive{Bytes: 3 << 20, Lineages: []contents.Lineage{
 		{
-			Lineage: "20260101-120000-aaaaaaaa", Bytes: 1 << 20, Newest: new(stored(4711, 5)),
+			ID: "20260101-120000-aaaaaaaa", Bytes: 1 << 20, Newest: new(stored(4711, 5)),
 			Stretches: []contents.Stretch{{From: stored(1, 1), To: stored(4711, 5)}},
 			Backups:   []contents.Backup{{Name: "before-\x1b[31mupgrade", State: stored(3000, 3), Bytes: 5 << 20}},
 		},
 		{
-			Lineage: "20260106-120000-bbbbbbbb", Bytes: 2 << 20, Active: true, Newest: new(stored(900, 12)),
+			ID: "20260106-120000-bbbbbbbb", Bytes: 2 << 20, Active: true, Newest: new(stored(900, 12)),
 			Stretches: []contents.Stretch{{From: stored(10, 6), To: stored(500, 8)}, {From: stored(600, 9), To: stored(700, 10)}},
 			Untimed:   []contents.Stretch{{From: stored(700, 10), To: stored(900, 12)}},
 			Holes:     []contents.Hole{{Before: stored(500, 8), After: new(stored(600, 9))}},
@@ -49,11 +49,11 @@ Lineage 20260106-120000-bbbbbbbb, 2.0 MiB (being written)
 
 func TestContents_ListsOnlyNewestSnapshots(t *testing.T) {
 	t.Parallel()
-	h := contents.History{Lineage: "a", Newest: new(stored(24, 24))}
+	l := contents.Lineage{ID: "a", Newest: new(stored(24, 24))}
 	for day := range 24 {
-		h.Snapshots = append(h.Snapshots, stored(int64(day+1), day+1))
+		l.Snapshots = append(l.Snapshots, stored(int64(day+1), day+1))
 	}
-	h.Snapshots = append(h.Snapshots[:2:2], h.Snapshots[12:]...)
+	l.Snapshots = append(l.Snapshots[:2:2], l.Snapshots[12:]...)
 	want := `shop/demo: 0 B stored
 
 Lineage a, 0 B
@@ -71,17 +71,17 @@ Lineage a, 0 B
 
 The latest state is revision 24, from 2026-01-24T12:00:00Z (0 s ago).
 `
-	if diff := cmp.Diff(want, Contents(contents.Archive{Histories: []contents.History{h}}, "shop/demo", stored(0, 24).Time)); diff != "" {
+	if diff := cmp.Diff(want, Contents(contents.Archive{Lineages: []contents.Lineage{l}}, "shop/demo", stored(0, 24).Time)); diff != "" {
 		t.Error(diff)
 	}
 }
 
 func TestContents_ShowsWhatCannotBeRestored(t *testing.T) {
 	t.Parallel()
-	a := contents.Archive{Histories: []contents.History{{
-		Lineage: "a", Newest: new(stored(20, 2)), Stretches: []contents.Stretch{{From: stored(1, 1), To: stored(20, 2)}},
+	a := contents.Archive{Lineages: []contents.Lineage{{
+		ID: "a", Newest: new(stored(20, 2)), Stretches: []contents.Stretch{{From: stored(1, 1), To: stored(20, 2)}},
 		Holes: []contents.Hole{{Before: stored(20, 2), Stored: new(stored(90, 4))}},
-	}, {Lineage: "b", Problem: "It cannot be read: EOF"}}}
+	}, {ID: "b", Problem: "It cannot be read: EOF"}}}
 	want := `shop/demo: 0 B stored
 
 Lineage a, 0 B
@@ -95,14 +95,14 @@ Lineage b, 0 B
 `
 	const choice = "\nLineage a: the original data.\n" +
 		"The latest state that can be restored is revision 20, from 2026-01-02T12:00:00Z (2 d ago).\n"
-	a.Histories[0].Began = "the original data"
+	a.Lineages[0].Origin = "the original data"
 	if c := a.Choices(); len(c) != 1 || c[0].Revision != 20 || Choice(c[0], stored(0, 4).Time) != choice {
 		t.Errorf("the choices are %+v", c)
 	}
 	if diff := cmp.Diff(want, Contents(a, "shop/demo", stored(0, 4).Time)); diff != "" {
 		t.Error(diff)
 	}
-	a.Histories = a.Histories[1:]
+	a.Lineages = a.Lineages[1:]
 	if got := outcome(a, time.Now()); got != "Nothing can be restored: there is no full backup." {
 		t.Errorf("the outcome is %q", got)
 	}

@@ -26,8 +26,8 @@ func (l *Link) Limit(bytesPerSecond int64) {
 // Carry returns a reader that gets its content through the link.
 func (l *Link) Carry(content io.Reader) io.Reader { return carried{content, l} }
 
-// reserve returns when the link will have sent that many more bytes.
-func (l *Link) reserve(bytes int) time.Time {
+// reserveBytes returns when the link will have sent that many more bytes.
+func (l *Link) reserveBytes(bytes int) time.Time {
 	const burst = 20 * time.Millisecond // makes up for sleeps that end late
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -48,6 +48,6 @@ type carried struct {
 
 func (c carried) Read(b []byte) (int, error) {
 	n, err := c.content.Read(b[:min(len(b), linkChunk)])
-	time.Sleep(time.Until(c.link.reserve(n)))
+	time.Sleep(time.Until(c.link.reserveBytes(n)))
 	return n, err
 }

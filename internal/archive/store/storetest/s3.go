@@ -95,7 +95,7 @@ func (s *S3) Put(name string, content []byte) {
 func (s *S3) Names() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.names()
+	return s.sortedNames()
 }
 
 // Content returns an object's content, or nil if it does not exist.
@@ -112,7 +112,7 @@ func (s *S3) Requests() []string {
 	return slices.Clone(s.requests)
 }
 
-func (s *S3) names() []string {
+func (s *S3) sortedNames() []string {
 	var names []string
 	for name := range s.objects {
 		names = append(names, name)
@@ -124,9 +124,9 @@ func (s *S3) names() []string {
 var accessKey = regexp.MustCompile(`Credential=([^/]*)/`)
 
 func (s *S3) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	content, err := body(r)
+	content, err := readBody(r)
 	if err != nil {
-		refuse(w, http.StatusBadRequest, "IncompleteBody")
+		writeError(w, http.StatusBadRequest, "IncompleteBody")
 		return
 	}
 	s.mu.Lock()
@@ -137,83 +137,83 @@ func (s *S3) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	prefix := r.URL.Query().Get("prefix")
 	switch {
 	case key == nil:
-		refuse(w, http.StatusForbidden, "AccessDenied")
+		writeError(w, http.StatusForbidden, "AccessDenied")
 	case len(s.habits.Keys) > 0 && !slices.Contains(s.habits.Keys, key[1]):
-		refuse(w, http.StatusForbidden, "InvalidAccessKeyId")
+		writeError(w, http.StatusForbidden, "InvalidAccessKeyId")
 	case bucket != "backups":
-		refuse(w, http.StatusNotFound, "NoSuchBucket")
+		writeError(w, http.StatusNotFound, "NoSuchBucket")
 	case s.habits.RefusesEmptyFolders && strings.Contains(name+prefix, "//"):
-		refuse(w, http.StatusBadRequest, "XMinioInvalidObjectName")
+		writeError(w, http.StatusBadRequest, "XMinioInvalidObjectName")
 	case name == "" && !strings.HasPrefix(prefix, s.habits.AllowedPrefix):
-		refuse(w, http.StatusForbidden, "AccessDenied")
+		writeError(w, http.StatusForbidden, "AccessDenied")
 	case name == "":
-		s.list(w, r)
+		s.serveList(w, r)
 	default:
-		s.object(w, r, name, content)
+		s.serveObject(w, r, name, content)
 	}
 }
 
-func (s *S3) object(w http.ResponseWriter, r *http.Request, name string, content []byte) {
+func (s *S3) serveObject(w http.ResponseWriter, r *http.Request, name string, content []byte) {
 	_, there := s.objects[name]
 	upload := r.URL.Query().Get("uploadId")
 	switch {
 	case r.Header.Get("If-None-Match") != "" && s.habits.RefusesConditions != 0:
-		refuse(w, s.habits.RefusesConditions, "NotImplemented")
+		writeError(w, s.habits.RefusesConditions, "NotImplemented")
 	case r.Method == http.MethodPost && upload == "" && r.Header.Get("If-None-Match") != "":
 		// "These APIs don't accept conditional headers": CreateMultipartUpload, UploadPart (Amazon's User Guide,
 		// conditional-writes-enforce).
-		refuse(w, http.StatusNotImplemented, "NotImplemented")
+		writeError(w, http.StatusNotImplemented, "NotImplemented")
 	case upload != "" || r.Method == http.MethodPost:
-		s.multipart(w, r, name, upload, content)
+		s.serveMultipart(w, r, name, upload, content)
 	case r.Method == http.MethodPut && there && r.Header.Get("If-None-Match") == "*":
-		refuse(w, http.StatusPreconditionFailed, "PreconditionFailed")
+		writeError(w, http.StatusPreconditionFailed, "PreconditionFailed")
 	case r.Method == http.MethodPut:
 		s.objects[name] = stored{content, time.Now()}
-		w.Header().Set("ETag", tag(content))
+		w.Header().Set("ETag", computeETag(content))
 	case r.Method == http.MethodDelete && s.habits.RefusesDeletion != "":
-		refuse(w, http.StatusForbidden, s.habits.RefusesDeletion)
+		writeError(w, http.StatusForbidden, s.habits.RefusesDeletion)
 	case r.Method == http.MethodDelete:
 		delete(s.objects, name)
 		w.WriteHeader(http.StatusNoContent)
 	case !there:
-		refuse(w, http.StatusNotFound, "NoSuchKey")
+		writeError(w, http.StatusNotFound, "NoSuchKey")
 	default:
-		s.read(w, r, name)
+		s.serveRead(w, r, name)
 	}
 }
 
-func (s *S3) read(w http.ResponseWriter, r *http.Request, name string) {
+func (s *S3) serveRead(w http.ResponseWriter, r *http.Request, name string) {
 	o := s.objects[name]
 	switch {
 	case r.Method == http.MethodGet && s.habits.Cold != "" && strings.HasSuffix(name, s.habits.Cold):
-		refuse(w, http.StatusForbidden, "InvalidObjectState")
+		writeError(w, http.StatusForbidden, "InvalidObjectState")
 	default:
-		w.Header().Set("ETag", tag(o.content))
+		w.Header().Set("ETag", computeETag(o.content))
 		w.Header().Set("Last-Modified", o.written.UTC().Format(http.TimeFormat))
 		w.Header().Set("Content-Length", strconv.Itoa(len(o.content)))
 		if n := s.habits.Breaks; n > 0 && n < len(o.content) {
 			o.content = o.content[:n] // the server then closes the connection
 		}
-		_, _ = w.Write(o.content) // the client has gone
+		_, _ = w.Write(o.content) // fails only if the client disconnected
 	}
 }
 
-// multipart takes an upload in parts, which become an object with the last request.
-func (s *S3) multipart(w http.ResponseWriter, r *http.Request, name, upload string, content []byte) {
+// serveMultipart takes an upload in parts, which become an object with the last request.
+func (s *S3) serveMultipart(w http.ResponseWriter, r *http.Request, name, upload string, content []byte) {
 	switch parts := s.uploads[upload]; {
 	case upload == "":
 		upload = strconv.Itoa(len(s.uploads) + 1)
 		s.uploads[upload] = map[int][]byte{}
-		answer(w, struct {
+		writeXML(w, struct {
 			XMLName  xml.Name `xml:"InitiateMultipartUploadResult"`
 			UploadID string   `xml:"UploadId"`
 		}{UploadID: upload})
 	case parts == nil:
-		refuse(w, http.StatusNotFound, "NoSuchUpload")
+		writeError(w, http.StatusNotFound, "NoSuchUpload")
 	case r.Method == http.MethodPut:
 		number, _ := strconv.Atoi(r.URL.Query().Get("partNumber"))
 		parts[number] = content
-		w.Header().Set("ETag", tag(content))
+		w.Header().Set("ETag", computeETag(content))
 	case r.Method == http.MethodPost:
 		var whole bytes.Buffer
 		for number := 1; number <= len(parts); number++ {
@@ -221,17 +221,17 @@ func (s *S3) multipart(w http.ResponseWriter, r *http.Request, name, upload stri
 		}
 		s.objects[name] = stored{whole.Bytes(), time.Now()}
 		s.uploads[upload] = nil
-		answer(w, struct {
+		writeXML(w, struct {
 			XMLName           xml.Name `xml:"CompleteMultipartUploadResult"`
 			Bucket, Key, ETag string
-		}{Bucket: "backups", Key: name, ETag: tag(whole.Bytes())})
+		}{Bucket: "backups", Key: name, ETag: computeETag(whole.Bytes())})
 	default:
 		s.uploads[upload] = nil
 		w.WriteHeader(http.StatusNoContent)
 	}
 }
 
-func (s *S3) list(w http.ResponseWriter, r *http.Request) {
+func (s *S3) serveList(w http.ResponseWriter, r *http.Request) {
 	type entry struct {
 		Key          string
 		Size         int
@@ -248,7 +248,7 @@ func (s *S3) list(w http.ResponseWriter, r *http.Request) {
 		most = 1000
 	}
 	after := max(query.Get("start-after"), query.Get("continuation-token"))
-	for _, name := range s.names() {
+	for _, name := range s.sortedNames() {
 		o := s.objects[name]
 		late := !s.habits.Late.IsZero() && o.written.After(s.habits.Late)
 		if !strings.HasPrefix(name, query.Get("prefix")) || name <= after || late {
@@ -260,28 +260,28 @@ func (s *S3) list(w http.ResponseWriter, r *http.Request) {
 		}
 		page.Contents = append(page.Contents, entry{name, len(o.content), o.written.UTC().Format(time.RFC3339)})
 	}
-	answer(w, page)
+	writeXML(w, page)
 }
 
-func tag(content []byte) string {
+func computeETag(content []byte) string {
 	sum := md5.Sum(content)
 	return `"` + hex.EncodeToString(sum[:]) + `"`
 }
 
-func answer(w http.ResponseWriter, content any) {
+func writeXML(w http.ResponseWriter, content any) {
 	w.Header().Set("Content-Type", "application/xml")
-	_ = xml.NewEncoder(w).Encode(content) // the client has gone
+	_ = xml.NewEncoder(w).Encode(content) // fails only if the client disconnected
 }
 
-func refuse(w http.ResponseWriter, status int, code string) {
+func writeError(w http.ResponseWriter, status int, code string) {
 	w.Header().Set("Content-Type", "application/xml")
 	w.WriteHeader(status)
 	_, _ = fmt.Fprintf(w, "<Error><Code>%s</Code><Message>as a test wants it</Message></Error>", code)
 }
 
-// body is what a request brings. Without TLS clients sign it in chunks: a line with the size, the content, and an empty
-// line.
-func body(r *http.Request) ([]byte, error) {
+// readBody returns the request's content. Without TLS, clients sign it in chunks: a line with the size, the content,
+// and an empty line.
+func readBody(r *http.Request) ([]byte, error) {
 	content, err := io.ReadAll(r.Body)
 	if err != nil || !strings.HasPrefix(r.Header.Get("X-Amz-Content-Sha256"), "STREAMING") {
 		return content, err

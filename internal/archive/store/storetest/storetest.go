@@ -25,11 +25,11 @@ func KeepsPromises(t *testing.T, storage store.Store, part int) {
 	_, _ = rand.Read(large) // it returns no error
 	content := map[string][]byte{"log/2": []byte("two"), "log/1": []byte("one"), "full/1-a.db": large, "head/1": {}}
 	for name, b := range content {
-		create(t, storage, name, b)
+		mustCreate(t, storage, name, b)
 	}
 	t.Run("what was written comes back", func(t *testing.T) {
 		for name, want := range content {
-			if got := read(t, storage, name); !bytes.Equal(got, want) {
+			if got := mustRead(t, storage, name); !bytes.Equal(got, want) {
 				t.Errorf("%s has %d bytes, want %d, and the same", name, len(got), len(want))
 			}
 		}
@@ -50,31 +50,31 @@ func KeepsPromises(t *testing.T, storage store.Store, part int) {
 	t.Run("what is there is not replaced", func(t *testing.T) {
 		other := bytes.Repeat([]byte("x"), len(large))
 		for _, name := range []string{"log/1", "full/1-a.db"} {
-			create(t, storage, name, other)
-			if !bytes.Equal(read(t, storage, name), content[name]) {
+			mustCreate(t, storage, name, other)
+			if !bytes.Equal(mustRead(t, storage, name), content[name]) {
 				t.Errorf("%s has other content than was written first", name)
 			}
 		}
 	})
-	t.Run("what breaks off is not there", func(t *testing.T) { breaksOff(t, storage, large) })
-	t.Run("a listing skips", func(t *testing.T) { skips(t, store.Within(storage, "many")) })
-	t.Run("of two writers one wins", func(t *testing.T) { twoWriters(t, storage) })
+	t.Run("what breaks off is not there", func(t *testing.T) { checkInterruptedUpload(t, storage, large) })
+	t.Run("a listing skips", func(t *testing.T) { checkSkip(t, store.Within(storage, "many")) })
+	t.Run("of two writers one wins", func(t *testing.T) { checkTwoWriters(t, storage) })
 	t.Run("what is deleted is gone", func(t *testing.T) {
 		if err := errors.Join(storage.Delete(t.Context(), "log/1"), storage.Delete(t.Context(), "log/1")); err != nil {
 			t.Error(err)
 		}
-		missing(t, storage, "log/1")
+		checkMissing(t, storage, "log/1")
 	})
 }
 
-func create(t *testing.T, storage store.Store, name string, content []byte) {
+func mustCreate(t *testing.T, storage store.Store, name string, content []byte) {
 	t.Helper()
 	if err := storage.Create(t.Context(), name, bytes.NewReader(content)); err != nil {
 		t.Fatalf("%s: %v", name, err)
 	}
 }
 
-func read(t *testing.T, storage store.Store, name string) []byte {
+func mustRead(t *testing.T, storage store.Store, name string) []byte {
 	t.Helper()
 	object, err := storage.Open(t.Context(), name)
 	if err != nil {
@@ -87,7 +87,7 @@ func read(t *testing.T, storage store.Store, name string) []byte {
 	return content
 }
 
-func missing(t *testing.T, storage store.Store, name string) {
+func checkMissing(t *testing.T, storage store.Store, name string) {
 	t.Helper()
 	if object, err := storage.Open(t.Context(), name); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("the error of an object that is not there is %v", err)
@@ -97,8 +97,8 @@ func missing(t *testing.T, storage store.Store, name string) {
 	}
 }
 
-// breaksOff has the source of an upload fail in its middle: before and after the first part is full.
-func breaksOff(t *testing.T, storage store.Store, large []byte) {
+// checkInterruptedUpload makes the source of an upload fail, both before and after the first part is full.
+func checkInterruptedUpload(t *testing.T, storage store.Store, large []byte) {
 	t.Helper()
 	broken := errors.New("the pipe broke")
 	for name, begun := range map[string][]byte{"log/small": []byte("begun"), "log/large": large} {
@@ -106,7 +106,7 @@ func breaksOff(t *testing.T, storage store.Store, large []byte) {
 		if err := storage.Create(t.Context(), name, source); !errors.Is(err, broken) {
 			t.Errorf("%s: the error is %v, want the one of its source", name, err)
 		}
-		missing(t, storage, name)
+		checkMissing(t, storage, name)
 	}
 }
 
@@ -114,8 +114,8 @@ type failing struct{ err error }
 
 func (f failing) Read([]byte) (int, error) { return 0, f.err }
 
-// twoWriters has two archivers write the same name at once.
-func twoWriters(t *testing.T, storage store.Store) {
+// checkTwoWriters has two archivers write the same name at once.
+func checkTwoWriters(t *testing.T, storage store.Store) {
 	t.Helper()
 	var writers sync.WaitGroup
 	for _, letter := range []string{"a", "b"} {
@@ -126,17 +126,17 @@ func twoWriters(t *testing.T, storage store.Store) {
 		})
 	}
 	writers.Wait()
-	got := string(read(t, storage, "log/3"))
+	got := string(mustRead(t, storage, "log/3"))
 	if got != strings.Repeat("a", 1000) && got != strings.Repeat("b", 1000) {
 		t.Errorf("the object is of neither writer: %q", got)
 	}
 }
 
-// skips leaves out a range of names that includes the end of a page.
-func skips(t *testing.T, storage store.Store) {
+// checkSkip leaves out a range of names that includes the end of a page.
+func checkSkip(t *testing.T, storage store.Store) {
 	t.Helper()
 	for i := range store.PageSize + 13 {
-		create(t, storage, fmt.Sprintf("%04d", i), nil)
+		mustCreate(t, storage, fmt.Sprintf("%04d", i), nil)
 	}
 	got, err := storage.List(t.Context(), "", func(name string) string {
 		if name > "0000" && name < "1011" {

@@ -99,7 +99,7 @@ func listArchive(ctx context.Context, p *cli.Plugin, o archiveOptions, name stri
 		return err
 	case json.Unmarshal([]byte(output), &found) != nil && o.output == "json":
 		return errors.New("this operator version supports only text output: remove -o json")
-	case o.output == "json" || len(found.Histories) == 0:
+	case o.output == "json" || len(found.Lineages) == 0:
 		fmt.Fprintln(p.Out, strings.TrimSpace(output))
 		return missingKey(found, a, o)
 	}
@@ -117,7 +117,7 @@ func listArchive(ctx context.Context, p *cli.Plugin, o archiveOptions, name stri
 func missingKey(found contents.Archive, a wantedArchive, o archiveOptions) error {
 	const cannot = "the archive cannot be decrypted: "
 	switch {
-	case !found.Locked():
+	case !found.NeedsKey():
 		return nil
 	case a.at.Encryption != nil:
 		return fmt.Errorf(cannot+"add its key to the Secret %s, on its own line", a.at.Encryption.IdentitySecret.Name)

@@ -107,9 +107,9 @@ func stored(t *testing.T) string {
 	newest := func(revision int64) *contents.State {
 		return &contents.State{Revision: revision, Time: time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)}
 	}
-	text, err := json.Marshal(contents.Archive{Histories: []contents.History{
-		{Lineage: "first", Began: "the original data", Newest: newest(10)},
-		{Lineage: "second", Began: "started EMPTY", Newest: newest(20)},
+	text, err := json.Marshal(contents.Archive{Lineages: []contents.Lineage{
+		{ID: "first", Origin: "the original data", Newest: newest(10)},
+		{ID: "second", Origin: "started EMPTY", Newest: newest(20)},
 	}})
 	if err != nil {
 		t.Fatal(err)

@@ -74,7 +74,7 @@ func (p *past) watch(t *rapid.T) {
 			}
 		}
 		r := &p.revisions[i]
-		r.After, r.Time = w.Written(r.Number, now)
+		r.After, r.Time = w.BoundWriteTime(r.Number, now)
 	}
 }
 
@@ -126,7 +126,7 @@ func (p *past) copyAt(t *rapid.T, revision, compacted int64) (Full, string) {
 		}
 	}
 	for _, bucket := range []string{datadir.KeyBucket, datadir.MetaBucket, datadir.LeaseBucket} {
-		note(d.bucket(bucket))
+		note(d.ensureBucket(bucket))
 	}
 	kept := p.state(compacted)
 	for _, r := range p.revisions {
@@ -141,10 +141,10 @@ func (p *past) copyAt(t *rapid.T, revision, compacted int64) (Full, string) {
 	for _, name := range []string{datadir.ScheduledCompact, datadir.FinishedCompact} {
 		note(d.put(datadir.MetaBucket, []byte(name), append(mark, recordKey(0, 0, false)[8:]...)))
 	}
-	note(d.finish())
-	f, err := describe(path)
+	note(d.finishSnapshot())
+	f, err := describeDatabase(path)
 	note(err)
-	f.Sum, err = checkSum(path)
+	f.Sum, err = verifyChecksum(path)
 	note(err)
 	f.Taken, f.Etcd = p.at(revision).Time, "3.6.17"
 	return f, path
@@ -181,7 +181,7 @@ func (p *past) archive(t *rapid.T, storage store.Store) {
 		f, path := p.copyAt(t, revision, rapid.Int64Range(p.first()-1, revision).Draw(t, "compacted"))
 		note(PushFull(t.Context(), storage, f, path))
 		if p.named = revision; revision == copies[len(copies)-1] {
-			note(Keep(t.Context(), storage, Named{Name: "before-upgrade", Full: f.Name(), Revision: revision, Time: f.Taken}))
+			note(WriteNamedBackup(t.Context(), storage, NamedBackup{Name: "before-upgrade", Full: f.Name(), Revision: revision, Time: f.Taken}))
 		}
 	}
 	for first := from + 1; first <= p.last(); {
@@ -195,7 +195,7 @@ func (p *past) archive(t *rapid.T, storage store.Store) {
 		note(storage.Create(t.Context(), logname.Mark(logname.HeadDir, p.last(), at), strings.NewReader("complete\n")))
 	}
 	if rapid.Bool().Draw(t, "next copy") {
-		_, err := Advance(t.Context(), storage, p.work, nil, false)
+		_, err := BuildNextCopy(t.Context(), storage, p.work, nil, false)
 		if err != nil && !errors.Is(err, ErrNothingNew) {
 			t.Fatal(err)
 		}

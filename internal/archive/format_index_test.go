@@ -12,20 +12,20 @@ import (
 )
 
 // The chain must reach as far as the segments hold consecutive revisions.
-func TestCatalog_SegmentChain(t *testing.T) {
+func TestLineageIndex_SegmentChain(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		var c Catalog
+		var idx LineageIndex
 		held := map[int64]bool{}
 		for range rapid.IntRange(0, 12).Draw(t, "segments") {
 			first := rapid.Int64Range(2, 40).Draw(t, "first")
 			s := Segment{First: first, Last: first + rapid.Int64Range(0, 8).Draw(t, "more")}
-			c.Segments = append(c.Segments, s)
+			idx.Segments = append(idx.Segments, s)
 			for r := s.First; r <= s.Last; r++ {
 				held[r] = true
 			}
 		}
-		slices.SortStableFunc(c.Segments, func(a, b Segment) int {
+		slices.SortStableFunc(idx.Segments, func(a, b Segment) int {
 			return cmp.Or(cmp.Compare(a.First, b.First), cmp.Compare(a.Last, b.Last))
 		})
 		from := rapid.Int64Range(1, 45).Draw(t, "from")
@@ -33,7 +33,7 @@ func TestCatalog_SegmentChain(t *testing.T) {
 		for held[want+1] {
 			want++
 		}
-		chain, last := c.after(from)
+		chain, last := idx.segmentsAfter(from)
 		if last != want {
 			t.Fatalf("after %d the chain %v ends with %d, want %d", from, chain, last, want)
 		}
@@ -50,16 +50,18 @@ func TestCatalog_SegmentChain(t *testing.T) {
 func day(n int) time.Time { return time.Date(2026, 1, n, 0, 0, 0, 0, time.UTC) }
 
 // Nothing is deleted until its replacement has passed a restore test.
-func TestCatalog_Expired(t *testing.T) {
+func TestLineageIndex_Expired(t *testing.T) {
 	t.Parallel()
-	c := Catalog{
+	idx := LineageIndex{
 		Fulls: []Full{
 			{Revision: 10, Sum: "a", Taken: day(1)}, {Revision: 20, Sum: "b", Taken: day(2)},
 			{Revision: 30, Sum: "c", Taken: day(3)}, {Revision: 40, Sum: "d", Taken: day(4)},
 		},
 		Segments: []Segment{{First: 11, Last: 20}, {First: 21, Last: 30}, {First: 31, Last: 45}},
 	}
-	proof := func(i int) report.Proof { return report.Proof{Full: c.Fulls[i].Name(), Revision: c.Fulls[i].Revision} }
+	proof := func(i int) report.Proof {
+		return report.Proof{Full: idx.Fulls[i].Name(), Revision: idx.Fulls[i].Revision}
+	}
 	for name, tt := range map[string]struct {
 		proofs []report.Proof
 		begin  time.Time
@@ -70,10 +72,10 @@ func TestCatalog_Expired(t *testing.T) {
 		"the window begins before every copy": {proofs: []report.Proof{proof(1)}, begin: day(1)},
 		"the newest tested copy before the window replaces older ones": {
 			proofs: []report.Proof{proof(1)}, begin: day(3),
-			want: []string{c.Fulls[0].description(), c.Fulls[0].Name(), c.Segments[0].Name()},
+			want: []string{idx.Fulls[0].descriptionName(), idx.Fulls[0].Name(), idx.Segments[0].Name()},
 		},
 		"a named copy is kept": {
-			proofs: []report.Proof{proof(1)}, begin: day(3), kept: []string{c.Fulls[0].Name()}, want: []string{c.Segments[0].Name()},
+			proofs: []report.Proof{proof(1)}, begin: day(3), kept: []string{idx.Fulls[0].Name()}, want: []string{idx.Segments[0].Name()},
 		},
 		"an untested copy replaces nothing": {
 			proofs: []report.Proof{proof(0), proof(3)}, begin: day(3),
@@ -81,11 +83,11 @@ func TestCatalog_Expired(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c := c
+			idx := idx
 			for _, name := range tt.kept {
-				c.Points = append(c.Points, Named{Full: name})
+				idx.Backups = append(idx.Backups, NamedBackup{Full: name})
 			}
-			if got := c.expired(tt.proofs, tt.begin, day(30)); !slices.Equal(got, tt.want) {
+			if got := idx.expiredObjects(tt.proofs, tt.begin, day(30)); !slices.Equal(got, tt.want) {
 				t.Errorf("%v would be deleted, want %v", got, tt.want)
 			}
 		})

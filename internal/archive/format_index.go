@@ -40,8 +40,8 @@ type Full struct {
 	Origin salvage.Origin `json:"origin,omitzero"`
 }
 
-// Catalog lists the contents of a lineage, based on object names. Unreadable objects are omitted.
-type Catalog struct {
+// LineageIndex lists the contents of a lineage, based on object names. Unreadable objects are omitted.
+type LineageIndex struct {
 	// Fulls are sorted by revision, and then from oldest to newest.
 	Fulls []Full
 	// Segments are sorted by their first revision. They can overlap.
@@ -54,10 +54,10 @@ type Catalog struct {
 	Bytes int64
 	// Moments are the scheduled snapshots, sorted by time. No log follows them.
 	Moments []report.Moment
-	// Points are the named copies, oldest first.
-	Points []Named
-	// Unread are the damaged descriptions.
-	Unread []*Damaged
+	// Backups are the named copies, oldest first.
+	Backups []NamedBackup
+	// Unreadable are the damaged descriptions.
+	Unreadable []*Damaged
 	// Marked are the names of objects that a reader found damaged.
 	Marked []string
 	// Locked are the names of objects that the reader has no key for, as far as that was checked.
@@ -65,7 +65,7 @@ type Catalog struct {
 
 	// described are the descriptions of all copies, usable or not, in the order of Fulls.
 	described []Full
-	// heads are their names, by revision and time.
+	// heads are the names of the head marks, sorted by revision and time.
 	heads []string
 	// writers are the marks of archivers, oldest first. Only the newest is needed.
 	writers []writer
@@ -79,121 +79,121 @@ type Catalog struct {
 	deniesDeletes bool
 }
 
-// newCatalog builds a catalog from a single listing, which can be inconsistent.
-func newCatalog(ctx context.Context, storage store.Store, objects []store.Object) (Catalog, error) {
-	c := Catalog{undescribed: true}
+// newIndex builds an index from a single listing, which can be inconsistent.
+func newIndex(ctx context.Context, storage store.Store, objects []store.Object) (LineageIndex, error) {
+	idx := LineageIndex{undescribed: true}
 	for _, o := range objects {
-		if c.Bytes += o.Size; o.Size == 0 && strings.HasSuffix(o.Name, packedSuffix) {
-			c.Marked = append(c.Marked, o.Name) // its name still shows what it contained
+		if idx.Bytes += o.Size; o.Size == 0 && strings.HasSuffix(o.Name, packedSuffix) {
+			idx.Marked = append(idx.Marked, o.Name) // its name still shows what it contained
 		}
 		var d *Damaged
-		if err := c.add(ctx, storage, o); errors.As(err, &d) {
-			c.Unread = append(c.Unread, d)
+		if err := idx.addObject(ctx, storage, o); errors.As(err, &d) {
+			idx.Unreadable = append(idx.Unreadable, d)
 		} else if err != nil {
-			return c, err
+			return idx, err
 		}
 	}
-	c.nameUndescribed(objects)
-	c.sort()
-	sortByDate(c.writers, func(w writer) time.Time { return w.At }, clock.Now(ctx))
-	return c, nil
+	idx.matchDescriptions(objects)
+	idx.sortEntries()
+	sortByDate(idx.writers, func(w writer) time.Time { return w.At }, clock.Now(ctx))
+	return idx, nil
 }
 
-// add notes an object. The error is Damaged when only that one cannot be read.
-func (c *Catalog) add(ctx context.Context, storage store.Store, o store.Object) error {
+// addObject adds an object to the index. The error is Damaged if the object is unreadable but the store works.
+func (idx *LineageIndex) addObject(ctx context.Context, storage store.Store, o store.Object) error {
 	dir, _, _ := strings.Cut(o.Name, "/")
 	switch dir += "/"; {
 	case o.Name == lineageName:
-		c.undescribed = false
+		idx.undescribed = false
 	case dir == fullDir && strings.HasSuffix(o.Name, describeSuffix):
 		var f Full
 		if err := readJSON(ctx, storage, o.Name, &f); err != nil {
 			return err
 		}
-		if f.description() == o.Name {
-			c.Fulls = append(c.Fulls, f)
+		if f.descriptionName() == o.Name {
+			idx.Fulls = append(idx.Fulls, f)
 		}
 	case dir == logname.SegmentDir:
 		if s, ok := logname.ParseSegment(o.Name); ok {
 			s.Size = o.Size
-			c.Segments = append(c.Segments, s)
+			idx.Segments = append(idx.Segments, s)
 		}
 	case dir == pointDir && strings.HasSuffix(o.Name, describeSuffix):
-		var n Named
+		var n NamedBackup
 		if err := readJSON(ctx, storage, o.Name, &n); err != nil {
 			return err
 		}
-		c.Points = append(c.Points, n)
+		idx.Backups = append(idx.Backups, n)
 	default:
-		c.addMark(dir, o.Name)
+		idx.addMark(dir, o.Name)
 	}
 	return nil
 }
 
-// addMark notes an object whose name says everything.
-func (c *Catalog) addMark(dir, name string) {
+// addMark indexes an object that holds all its information in its name.
+func (idx *LineageIndex) addMark(dir, name string) {
 	switch dir {
 	case logname.HeadDir:
 		if revision, at, ok := logname.ParseMark(logname.HeadDir, name); ok {
-			c.heads = append(c.heads, name)
-			c.reached(revision, at)
+			idx.heads = append(idx.heads, name)
+			idx.advanceHead(revision, at)
 		}
 	case momentDir:
 		if revision, at, ok := logname.ParseMark(momentDir, name); ok {
-			c.Moments = append(c.Moments, report.Moment{Revision: revision, Time: at})
-			c.reached(revision, at)
+			idx.Moments = append(idx.Moments, report.Moment{Revision: revision, Time: at})
+			idx.advanceHead(revision, at)
 		}
 	case writerDir:
 		if w, ok := parseWriter(name); ok {
-			c.writers = append(c.writers, w)
+			idx.writers = append(idx.writers, w)
 		}
 	case proofDir:
-		c.proofs = append(c.proofs, name)
+		idx.proofs = append(idx.proofs, name)
 	case deniedDir:
-		c.addDenied(name)
+		idx.addDenied(name)
 	case supersedesDir:
-		c.noteSupersedes(name)
+		idx.noteSupersedes(name)
 	case damagedDir:
-		c.Marked = append(c.Marked, strings.TrimPrefix(name, damagedDir))
+		idx.Marked = append(idx.Marked, strings.TrimPrefix(name, damagedDir))
 	}
 }
 
-// nameUndescribed drops descriptions whose copy is missing, and adds copies whose description is missing. A copy is
+// matchDescriptions drops descriptions whose copy is missing, and adds copies whose description is missing. A copy is
 // self-describing, and its name identifies it.
-func (c *Catalog) nameUndescribed(objects []store.Object) {
+func (idx *LineageIndex) matchDescriptions(objects []store.Object) {
 	var copies []Full
 	for _, o := range objects {
 		f, ok := parseFull(o.Name)
 		if !ok {
 			continue
 		}
-		if i := c.full(o.Name); i >= 0 {
-			f = c.Fulls[i]
+		if i := idx.findCopy(o.Name); i >= 0 {
+			f = idx.Fulls[i]
 		} else {
-			f.Taken = c.timeOf(f.Revision)
+			f.Taken = idx.timeOf(f.Revision)
 		}
 		copies = append(copies, f)
 	}
-	c.Fulls, c.described = copies, c.Fulls
+	idx.Fulls, idx.described = copies, idx.Fulls
 }
 
-// sort puts everything in the order documented on the fields.
-func (c *Catalog) sort() {
-	slices.SortStableFunc(c.Points, func(a, b Named) int { return a.Time.Compare(b.Time) })
-	slices.SortFunc(c.Moments, func(a, b report.Moment) int { return a.Time.Compare(b.Time) })
-	slices.Sort(c.heads)
+// sortEntries puts everything in the order documented on the fields.
+func (idx *LineageIndex) sortEntries() {
+	slices.SortStableFunc(idx.Backups, func(a, b NamedBackup) int { return a.Time.Compare(b.Time) })
+	slices.SortFunc(idx.Moments, func(a, b report.Moment) int { return a.Time.Compare(b.Time) })
+	slices.Sort(idx.heads)
 	users := func(f Full) uint64 {
-		if f.Size == 0 { // its description may be on its way, so it is tried first
+		if f.Size == 0 { // its description may still be uploading, so it is tried first
 			return math.MaxUint64
 		}
 		return f.Authentication
 	}
-	for _, copies := range [][]Full{c.Fulls, c.described} {
+	for _, copies := range [][]Full{idx.Fulls, idx.described} {
 		slices.SortStableFunc(copies, func(a, b Full) int {
 			return cmp.Or(cmp.Compare(a.Revision, b.Revision), cmp.Compare(users(a), users(b)), a.Taken.Compare(b.Taken))
 		})
 	}
-	slices.SortStableFunc(c.Segments, func(a, b Segment) int {
+	slices.SortStableFunc(idx.Segments, func(a, b Segment) int {
 		return cmp.Or(cmp.Compare(a.First, b.First), cmp.Compare(a.Last, b.Last))
 	})
 }
@@ -211,48 +211,48 @@ func sortByDate[T any](all []T, date func(T) time.Time, now time.Time) {
 	})
 }
 
-func (c *Catalog) reached(revision int64, at time.Time) {
-	if cmp.Or(cmp.Compare(revision, c.HeadRevision), at.Compare(c.Head)) > 0 {
-		c.Head, c.HeadRevision = at, revision
+func (idx *LineageIndex) advanceHead(revision int64, at time.Time) {
+	if cmp.Or(cmp.Compare(revision, idx.HeadRevision), at.Compare(idx.Head)) > 0 {
+		idx.Head, idx.HeadRevision = at, revision
 	}
 }
 
-// without returns the catalog as if some objects did not exist.
-func (c Catalog) without(objects ...string) Catalog {
+// withoutObjects returns the index as if some objects did not exist.
+func (idx LineageIndex) withoutObjects(objects ...string) LineageIndex {
 	if len(objects) == 0 {
-		return c
+		return idx
 	}
 	gone := sets.New(objects...)
-	c.Fulls = slices.DeleteFunc(slices.Clone(c.Fulls), func(f Full) bool { return gone.Has(f.Name()) })
-	c.Segments = slices.DeleteFunc(slices.Clone(c.Segments), func(s Segment) bool { return gone.Has(s.Name()) })
-	return c
+	idx.Fulls = slices.DeleteFunc(slices.Clone(idx.Fulls), func(f Full) bool { return gone.Has(f.Name()) })
+	idx.Segments = slices.DeleteFunc(slices.Clone(idx.Segments), func(s Segment) bool { return gone.Has(s.Name()) })
+	return idx
 }
 
-// Sound returns the catalog without the objects that a reader found damaged. A restore still tries those objects,
-// because they may have been replaced.
-func (c Catalog) Sound() Catalog { return c.without(c.Marked...) }
+// WithoutDamaged returns the index without the objects that a reader found damaged. A restore still tries those
+// objects, because they may have been replaced.
+func (idx LineageIndex) WithoutDamaged() LineageIndex { return idx.withoutObjects(idx.Marked...) }
 
-// newest returns the last revision in any object name, and the latest time at which it was known. The times of earlier
-// revisions do not count, because a clock may have been ahead then.
-func (c Catalog) newest() (revision int64, at time.Time) {
-	for _, f := range c.Fulls {
-		c.reached(f.Revision, f.Taken)
+// newestState returns the last revision in any object name, and the latest time at which it was known. The times of
+// earlier revisions do not count, because a clock may have been ahead then.
+func (idx LineageIndex) newestState() (revision int64, at time.Time) {
+	for _, f := range idx.Fulls {
+		idx.advanceHead(f.Revision, f.Taken)
 	}
-	for _, s := range c.Segments {
-		c.reached(s.Last, s.Until)
+	for _, s := range idx.Segments {
+		idx.advanceHead(s.Last, s.Until)
 	}
-	for _, n := range c.Points {
-		c.reached(n.Revision, n.Time)
+	for _, n := range idx.Backups {
+		idx.advanceHead(n.Revision, n.Time)
 	}
-	for _, m := range c.Moments {
-		c.reached(m.Revision, m.Time)
+	for _, m := range idx.Moments {
+		idx.advanceHead(m.Revision, m.Time)
 	}
-	return c.HeadRevision, c.Head
+	return idx.HeadRevision, idx.Head
 }
 
 // NotInFuture replaces a date from a clock that was ahead by the latest one in the log that can be right.
-func (c Catalog) NotInFuture(date, now time.Time) time.Time {
-	for _, s := range slices.Backward(c.Segments) {
+func (idx LineageIndex) NotInFuture(date, now time.Time) time.Time {
+	for _, s := range slices.Backward(idx.Segments) {
 		if isFuture(date, now) {
 			date = s.Until
 		}
