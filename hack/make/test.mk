@@ -83,7 +83,7 @@ coverage: #- Show the statement coverage of PACKAGES; after make test WHAT=all, 
 # The race detector slows tests down several times, so CI runs it on the packages whose goroutines share memory.
 RACE_PACKAGES := ./controllers/... ./internal/operator/act ./internal/operator/memory ./internal/operator/observe \
 	./internal/etcd ./internal/etcd/source ./internal/archive/... ./internal/plugin/gather ./internal/plugin/ui \
-	./internal/plugin/undo ./cmd/quorate-archive/...
+	./internal/plugin/undo ./internal/operator/hashing ./cmd/quorate-archive/...
 
 .PHONY: race
 race: ## Run the unit tests of the concurrent packages with the race detector (needs gcc; RACE=all for every package)

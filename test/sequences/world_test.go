@@ -198,7 +198,7 @@ func (w *world) start(members ...*server) {
 	w.checkVoters()
 }
 
-// nudge adds the entry that a member needs after it has received a snapshot, as observe/nudge.go does.
+// nudge adds the entry that a member needs after it has received a snapshot, as the step AddRaftEntry does.
 func (w *world) nudge(ctx context.Context) {
 	if voters := w.voters(); len(voters) > 0 {
 		if s, err := w.operator(voters[0]).Status(ctx); err == nil && s.Committed > 5000 {

@@ -149,6 +149,8 @@ type Etcd struct {
 	Alarms []Alarm
 	// Hashing reports whether the operator is having the members hash their data; see Member.Hash.
 	Hashing bool
+	// HashesDue are the tasks that have yet to be started.
+	HashesDue []HashTask
 	// ComparisonDue reports whether running members must be compared, and Sampling whether that is being decided.
 	ComparisonDue, Sampling bool
 	// DifferenceSuspected reports whether the comparison is due because the members' writes or hashes have differed.

@@ -8,6 +8,27 @@ import (
 	"github.com/quorate/quorate/internal/cluster/releases"
 )
 
+// HashTask has members hash their data at a revision, one after the other.
+type HashTask struct {
+	// Key names the background operation. Tasks with the same key never overlap.
+	Key      string
+	Method   HashMethod
+	Members  []uint64
+	Revision int64
+}
+
+// HashMethod says what a HashTask hashes.
+type HashMethod int
+
+const (
+	// HashAllData reads the whole database, which pauses the member's writes.
+	HashAllData HashMethod = iota
+	// HashOrUseCache does the same, unless etcd has cached a hash at a compaction to that revision.
+	HashOrUseCache
+	// HashOneWrite reads only the write at the revision.
+	HashOneWrite
+)
+
 // stragglerTime is how long a comparison waits for voters that are still starting, so that one round covers them all.
 const stragglerTime = 10 * time.Second
 

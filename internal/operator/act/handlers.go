@@ -37,6 +37,8 @@ var handlers = []handler{
 	onExecutor[steps.Defragment]((*Executor).defragment),
 	onExecutor[steps.Compact]((*Executor).compact),
 	onExecutor[steps.PadLog]((*Executor).padLog),
+	onExecutor[steps.AddRaftEntry]((*Executor).addRaftEntry),
+	onExecutor[steps.HashData]((*Executor).hashData),
 
 	// The members' Pods and PVCs.
 	on[steps.StartMembers](startMembers),

@@ -46,6 +46,28 @@ func (e *Executor) padLog(ctx context.Context, c *state.Cluster, s steps.PadLog)
 	return nil
 }
 
+// addRaftEntry lists the alarms. A failure is only logged: the status already names the member that does not answer, and
+// the next reconcile tries again.
+func (e *Executor) addRaftEntry(ctx context.Context, c *state.Cluster, s steps.AddRaftEntry) error {
+	asked, err := e.asked(c, s)
+	if err == nil {
+		_, err = asked.Alarms(etcd.FailFast(ctx))
+	}
+	if err != nil {
+		log.FromContext(ctx).V(1).Info("Cannot add a raft entry", "cause", err.Error())
+	}
+	return nil
+}
+
+// hashData logs nothing, unlike inBackground, because a busy cluster is sampled several times a minute.
+func (e *Executor) hashData(_ context.Context, c *state.Cluster, s steps.HashData) error {
+	call, err := e.Observer.Hashes(c).Prepare(c, s.Task, e.connect)
+	if err == nil {
+		e.Operations.Start(c.Object.Namespace+"/"+c.Object.Name, s.Task.Key, call)
+	}
+	return err
+}
+
 // recordDefragmentation counts a defragmentation, unless a restart already has or an alarm asks for it. It also records
 // the database copy that the member is about to create, if nothing would delete it after a kill. That record is removed
 // when the defragmentation has finished.

@@ -25,8 +25,6 @@ type answers struct {
 	etcd   state.Etcd
 	// ownLists are the entries of the members' own lists. They are only requested while list is unknown.
 	ownLists []etcd.Member
-	// hashes of the members' data. They are known only while an alarm says that some data is corrupt.
-	hashes map[types.UID]state.Hash
 	// raftVoters are by member ID. minorityLeader is a leader whose side must not speak for the cluster, or 0.
 	raftVoters     map[uint64]state.RaftVoters
 	minorityLeader uint64
@@ -79,16 +77,12 @@ func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) 
 			_, _ = clients[speaker].Alarms(ctx) // an entry that changes nothing; without it, the reads only prove less
 		}
 		a.askVoters(ctx, pods, clients, speaker)
-		a.nudge(ctx, pods, clients, speaker)
 	}
 	switch {
 	case speaker == "":
 		a.etcd.Err = "no voter responds"
-	case !a.complaint():
-		o.memoryOf(c).hashes.set(nil)
-	default:
+	case a.complaint():
 		a.askAlarms(ctx, clients[speaker])
-		o.askHashes(c, &a, pods, clients)
 		a.askHistory(ctx, withPods(c, pods), clients[speaker], a.probes[speaker].Revision)
 	}
 	if a.etcd.Serving {

@@ -74,10 +74,7 @@ func (s speaker) Status(context.Context) (etcd.Status, error)      { return s.st
 func (s speaker) Members(context.Context) (etcd.MemberList, error) { return s.list, s.listErr }
 func (s speaker) Read(context.Context) error                       { return s.readErr }
 func (s speaker) MayChange(context.Context) error                  { return s.rights }
-func (s speaker) HashKV(_ context.Context, revision int64) (etcd.Hash, error) {
-	return etcd.Hash{Value: 1, Revision: revision}, nil
-}
-func (s speaker) Alarms(context.Context) ([]etcd.Alarm, error) { return s.alarms, s.alarmError }
+func (s speaker) Alarms(context.Context) ([]etcd.Alarm, error)     { return s.alarms, s.alarmError }
 
 func TestAskCluster(t *testing.T) {
 	const id = 0xc1
@@ -119,7 +116,7 @@ func TestAskCluster(t *testing.T) {
 			state.Etcd{ClusterID: id, Listed: true, Serving: true, Alarms: []state.Alarm{
 				{Type: "NOSPACE", Member: "demo-0", ID: 1}, {Type: "CORRUPT", Member: "2", ID: 2},
 				{Type: "CORRUPT", Member: "an unknown member"},
-			}, Hashing: true}, 2,
+			}}, 2,
 		},
 		"an alarm unknown to the client gets the name that the members report": {
 			speaker{list: list, alarms: []etcd.Alarm{{MemberID: 1, Type: etcd.AlarmNoSpace}, {MemberID: 1, Type: "3"}}},

@@ -42,9 +42,6 @@ func joinMembers(c *state.Cluster, o objects, a answers) {
 			continue
 		}
 		m.Probe = a.probes[m.Pod.UID]
-		if h, known := a.hashes[m.Pod.UID]; known && m.Probe.MemberID == m.ID {
-			m.Hash = &h
-		}
 		judgeAnswer(c, m)
 	}
 	slices.SortFunc(c.Members, func(a, b state.Member) int { return cmp.Compare(a.Slot, b.Slot) })

@@ -1,18 +1,18 @@
 package observe
 
 import (
-	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/hashing"
 	"github.com/quorate/quorate/internal/operator/memory"
 	"github.com/quorate/quorate/internal/operator/slowness"
 )
 
-// clusterMemory is all that the observer remembers about one cluster. The reconciles of a cluster never overlap, so a
-// field needs no lock, unless background work uses it too.
+// clusterMemory is all that the observer remembers about one cluster. The reconciles of a cluster never overlap, so it
+// needs no lock.
 type clusterMemory struct {
 	served    served
 	published published
@@ -29,10 +29,8 @@ type clusterMemory struct {
 	oomKills  oomKills
 	source    sourceMemory
 	releases  helmReleases
-	hashes    shared[hashes]
-	compared  shared[dataHashes]
+	hashes    hashing.Scheduler
 
-	schedule               comparisonSchedule
 	leaderChecks, symptoms votersChecks
 
 	snapshot      snapshot
@@ -61,34 +59,4 @@ func (o *Observer) Forget(cluster string) {
 	}
 	o.clusters.Forget(cluster)
 	o.Credentials.Forget(cluster)
-}
-
-// shared is a value to which background work adds its result. Replace the maps in it instead of changing them.
-type shared[T any] struct {
-	mu    sync.Mutex
-	value *T
-}
-
-func (s *shared[T]) get() (value T) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.value != nil {
-		value = *s.value
-	}
-	return value
-}
-
-// set stores a value. After nil, change does nothing, which drops the results that are no longer wanted.
-func (s *shared[T]) set(value *T) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.value = value
-}
-
-func (s *shared[T]) change(change func(T) T) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.value != nil {
-		*s.value = change(*s.value)
-	}
 }

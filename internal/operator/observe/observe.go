@@ -1,4 +1,6 @@
 // Package observe builds a state.Cluster from the Kubernetes objects, cached or live, and from each member's responses.
+// It only reads. etcd passes one kind of read through its raft log: the list of alarms. That is requested only while a
+// member reports an error, or as a timed probe while one is slow or stalled.
 package observe
 
 import (
@@ -89,54 +91,66 @@ func (o *Observer) Observe(
 		DefaultVersion: cmp.Or(o.DefaultVersion, member.DefaultVersion(obj, o.ImageRepository)),
 	}
 	c.ClockSkew = clock.Skew(c.Now, o.APITime)
-	objects, err := o.read(ctx, reader, c)
+	objects, err := o.readKubernetes(ctx, reader, c)
 	if err != nil {
 		return nil, err
 	}
-	if err := o.readTLS(ctx, reader, c, objects); err != nil {
+	o.readMembers(ctx, c, objects)
+	if err := o.readSurroundings(ctx, reader, c); err != nil {
 		return nil, err
 	}
-	if err := errors.Join(o.readRestore(ctx, c), o.readArchives(ctx, c)); err != nil {
+	o.assessHealth(ctx, c)
+	if err := o.readDetails(ctx, reader, c); err != nil {
 		return nil, err
-	}
-	// An etcd that waits for the holder's lock accepts connections, and would keep the observation waiting too.
-	answers := o.ask(ctx, c, slices.DeleteFunc(slices.Clone(objects.pods), func(p state.Pod) bool {
-		return objects.removed(p) || c.Holder.Blocks(p)
-	}))
-	joinMembers(c, objects, answers)
-	o.recallOperations(c)
-	o.recallStops(c)
-	o.readServed(ctx, c)
-	if err := errors.Join(
-		o.findHidden(ctx, c), o.findUnlabeled(ctx, c), o.findPrevious(ctx, c), o.readAliases(ctx, reader, c),
-	); err != nil {
-		return nil, err
-	}
-	setTrust(c)
-	// Must follow setTrust: before it the trust counts as missing, and readNamespace would ask the API server every time.
-	if err := o.readNamespace(ctx, c); err != nil {
-		return nil, err
-	}
-	if o.Nodes {
-		if err := errors.Join(o.readNodes(ctx, reader, c), o.readSupplies(ctx, reader, c)); err != nil {
-			return nil, err
-		}
-		o.readClasses(ctx, c)
-	}
-	o.assess(ctx, c)
-	if err := o.readSource(ctx, c); err != nil {
-		return nil, err
-	}
-	if o.Nodes {
-		if err := o.readPlaces(ctx, reader, c); err != nil {
-			return nil, err
-		}
 	}
 	return c, nil
 }
 
-// assess adds the members' health, and the readings that it needs or that depend on it. None of them can fail.
-func (o *Observer) assess(ctx context.Context, c *state.Cluster) {
+// readKubernetes reads the cluster's own objects, including the certificates for connecting to etcd.
+func (o *Observer) readKubernetes(ctx context.Context, reader client.Reader, c *state.Cluster) (objects, error) {
+	found, err := o.read(ctx, reader, c)
+	if err != nil {
+		return found, err
+	}
+	if err := o.readTLS(ctx, reader, c, found); err != nil {
+		return found, err
+	}
+	return found, errors.Join(o.readRestore(ctx, c), o.readArchives(ctx, c))
+}
+
+// readMembers asks etcd, and joins its answers with the Pods and PVCs into c.Members.
+func (o *Observer) readMembers(ctx context.Context, c *state.Cluster, found objects) {
+	// An etcd that waits for the holder's lock accepts connections, and would keep the observation waiting too.
+	answers := o.ask(ctx, c, slices.DeleteFunc(slices.Clone(found.pods), func(p state.Pod) bool {
+		return found.removed(p) || c.Holder.Blocks(p)
+	}))
+	joinMembers(c, found, answers)
+	o.recallOperations(c)
+	o.recallStops(c)
+	o.readServed(ctx, c)
+}
+
+// readSurroundings reads what depends on who the members are: their missing objects, their nodes and their storage.
+func (o *Observer) readSurroundings(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+	if err := errors.Join(
+		o.findHidden(ctx, c), o.findUnlabeled(ctx, c), o.findPrevious(ctx, c), o.readAliases(ctx, reader, c),
+	); err != nil {
+		return err
+	}
+	setTrust(c)
+	// Must follow setTrust: before it the trust counts as missing, and readNamespace would ask the API server every time.
+	if err := o.readNamespace(ctx, c); err != nil || !o.Nodes {
+		return err
+	}
+	if err := errors.Join(o.readNodes(ctx, reader, c), o.readSupplies(ctx, reader, c)); err != nil {
+		return err
+	}
+	o.readClasses(ctx, c)
+	return nil
+}
+
+// assessHealth compares the observation with earlier ones, and sets the members' health and the leader.
+func (o *Observer) assessHealth(ctx context.Context, c *state.Cluster) {
 	mem := o.memoryOf(c)
 	mem.sightings = mem.sightings.recordFirstSeen(c)
 	mem.oomKills = mem.oomKills.recordKills(c)
@@ -144,16 +158,23 @@ func (o *Observer) assess(ctx context.Context, c *state.Cluster) {
 	o.readFreed(c)
 	o.readLiveness(ctx, c)
 	c.Assess()
-	o.readSymptoms(ctx, c)
-	o.scheduleComparison(ctx, c)
-	o.readComparison(c)
+	o.readSymptoms(ctx, c) // needs the leader, and assesses again if it finds stale voters
+}
+
+// readDetails takes the readings that depend on the members' health.
+func (o *Observer) readDetails(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+	o.recallHashes(ctx, c)
 	o.readPeers(ctx, c)
-	o.readSlowness(ctx, c)
+	o.readSlowness(ctx, c) // after the hashes, because no member counts as slow while one hashes
 	o.readVersionStall(c)
 	o.readHelpers(ctx, c)
 	o.readProgress(ctx, c)
 	o.readAuthentication(ctx, c)
 	o.readIssuance(ctx, c)
+	if err := o.readSource(ctx, c); err != nil || !o.Nodes {
+		return err
+	}
+	return o.readPlaces(ctx, reader, c)
 }
 
 // objects of a cluster as plain data, before join makes members of them.

@@ -96,3 +96,13 @@ func TestAgreement_CompareData_ReadyEndsBeforeTheHashesAreKnown(t *testing.T) {
 		"but not in a daily turn": {cluster: due(false)},
 	}.run(t)
 }
+
+func TestHashData_NotWhilePaused(t *testing.T) {
+	for _, paused := range []bool{false, true} {
+		c, task := statetest.Formed(3).Build(), state.HashTask{Key: "due"}
+		c.Object.Spec.Paused, c.Etcd.HashesDue = &paused, []state.HashTask{task}
+		if plan.Next(c).Proposes(steps.HashData{Task: task}) == paused {
+			t.Errorf("paused is %t, and so is the start of the task", paused)
+		}
+	}
+}

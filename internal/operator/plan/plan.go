@@ -100,7 +100,9 @@ var rules = []entry{
 	// May this cluster be touched at all?
 	rule(guards.Deleting),                 // Kubernetes collects what it owns
 	rule(recovery.DeleteCopiedPods),       // they endanger the cluster in another namespace
+	rule(repair.AdvanceAppliedIndex),      // changes nothing, and a member may need it to serve
 	rule(guards.Paused),                   // an administrator is working on it
+	rule(agreement.HashData),              // in the background; later rules wait for the hashes
 	rule(guards.StrayVolumes),             // an ephemeral cluster would take over data that was promised to be kept
 	rule(guards.Ownership),                // objects with its names have another owner or cannot be read
 	rule(canary.RecordProvenTemplate),     // decides from which template every later rule starts a Pod

@@ -2,8 +2,12 @@ package steps
 
 import "github.com/quorate/quorate/internal/cluster/state"
 
-// Ensures against stale raft voters.
+// Ensures that keep the members' raft state and data in agreement.
 type (
+	// HashData starts hashing in the background. A later observation has the result.
+	HashData struct{ Task state.HashTask }
+	// AddRaftEntry adds one entry that changes no key and no revision.
+	AddRaftEntry struct{}
 	// PadLog adds entries that change no key and no revision, so that the members save raft snapshots.
 	PadLog struct{ Entries uint64 }
 	// RecordRaftSnapshot records in the latch which snapshot the members must save, or have saved.
@@ -12,10 +16,14 @@ type (
 	RecordStaleVoters struct{ Members []uint64 }
 )
 
+func (HashData) String() string           { return "hash the members' data" }
+func (AddRaftEntry) String() string       { return "add a raft entry" }
 func (PadLog) String() string             { return "make the members save raft snapshots" }
 func (RecordRaftSnapshot) String() string { return "record the state of the raft snapshots" }
 func (RecordStaleVoters) String() string  { return "record the members with stale raft voters" }
 
+func (HashData) live() bool           { return false }
+func (AddRaftEntry) live() bool       { return false }
 func (PadLog) live() bool             { return false }
 func (RecordRaftSnapshot) live() bool { return false }
 func (RecordStaleVoters) live() bool  { return false }

@@ -19,6 +19,13 @@ const comparisonPoll = 5 * time.Second
 // maxKeptVolumes is the budget of repairs for different data. After that many, the cause is probably a client.
 const maxKeptVolumes = 2
 
+// HashData starts the hashes that package hashing has scheduled.
+func HashData(w *planner.Planner) {
+	for _, task := range w.Cluster.Etcd.HashesDue {
+		w.Ensure(steps.HashData{Task: task})
+	}
+}
+
 // CompareData acts on the hashes of members that started without etcd's initial corruption check, or whose comparison
 // is due for another reason.
 func CompareData(w *planner.Planner) {

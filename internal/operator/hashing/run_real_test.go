@@ -1,6 +1,6 @@
 //go:build integration
 
-package observe
+package hashing
 
 import (
 	"errors"
@@ -9,6 +9,7 @@ import (
 
 	bolt "go.etcd.io/bbolt"
 
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 	"github.com/quorate/quorate/test/etcdtest"
@@ -24,8 +25,8 @@ func TestHashInTurn_RealMemberLosesItsLastWrite(t *testing.T) {
 			c.AwaitServing("a")
 			writer := recorder.Start(t.Context(), recorder.Through(c.Client("a")), recorder.Options{Prefix: "/"})
 			etcdtest.Until(t, "300 writes are acknowledged", func() bool {
-				if got := hashRealMembers(t, c); !got.agree() {
-					t.Fatalf("healthy members differ while a client writes: %v", got.hashes)
+				if got := hashRealMembers(t, c); !got.allEqual() {
+					t.Fatalf("healthy members differ while a client writes: %v", got)
 				}
 				return len(writer.Record().Acknowledged) >= 300
 			})
@@ -33,7 +34,9 @@ func TestHashInTurn_RealMemberLosesItsLastWrite(t *testing.T) {
 			c.AwaitServing("b")
 			dropLastWrite(t, c.Member("b"))
 			c.Start("b")
-			if h := hashRealMembers(t, c).hashes; h[0] != h[2] || h[1].Revision != h[0].Revision-1 {
+			h := hashRealMembers(t, c)
+			of := func(name string) state.Hash { return h[process{container: name}] }
+			if of("a") != of("c") || of("b").Revision != of("a").Revision-1 {
 				t.Errorf("got the hashes %v, want the second one to lack a revision", h)
 			}
 		})
@@ -41,12 +44,13 @@ func TestHashInTurn_RealMemberLosesItsLastWrite(t *testing.T) {
 }
 
 // hashRealMembers retries after errors, as the operator does.
-func hashRealMembers(t *testing.T, c *etcdtest.Cluster) (got dataHashes) {
+func hashRealMembers(t *testing.T, c *etcdtest.Cluster) (got hashes) {
 	t.Helper()
 	pool := etcd.NewPool(etcd.PoolOptions{})
 	defer pool.Close()
 	etcdtest.Until(t, "all members are hashed", func() bool {
-		var members []comparedMember
+		var members []target
+		var highest int64
 		for _, name := range []string{"a", "b", "c"} {
 			client, err := pool.Client(etcd.Target{Cluster: "ns/demo", PodUID: name, Address: c.Member(name).Address()})
 			if err != nil {
@@ -56,10 +60,11 @@ func hashRealMembers(t *testing.T, c *etcdtest.Cluster) (got dataHashes) {
 			if err != nil {
 				return false
 			}
-			members = append(members, comparedMember{client, status.Revision})
+			members = append(members, target{process{container: name}, client, status.Revision})
+			highest = max(highest, status.Revision)
 		}
 		var err error
-		got.hashes, err = hashInTurn(t.Context(), members, 0)
+		got, err = hashInTurn(t.Context(), members, state.HashAllData, highest)
 		return err == nil
 	})
 	return got

@@ -1,4 +1,4 @@
-package observe
+package hashing
 
 import (
 	"context"
@@ -14,7 +14,7 @@ import (
 
 func TestComparisonRetry_BacksOff(t *testing.T) {
 	for running, want := range map[time.Duration]time.Duration{
-		time.Second: hashRetry, 10 * time.Minute: 5 * time.Minute, 48 * time.Hour: time.Hour,
+		time.Second: retryTime, 10 * time.Minute: 5 * time.Minute, 48 * time.Hour: time.Hour,
 	} {
 		c := statetest.Formed(3).Member(1, func(m *state.Member) { m.Pod.AwaitsComparison, m.Pod.RunningFor = true, running })
 		if got := comparisonRetry(c.Build(), time.Time{}); got != want {
@@ -51,7 +51,12 @@ func (r *replica) HashWrite(_ context.Context, revision int64) (uint32, error) {
 	return uint32(revision + r.skipped), nil
 }
 
-func TestCompareRevision_UnderLoad(t *testing.T) {
+// pairWith returns a member at revision 9, and the other one.
+func pairWith(other *replica) []target {
+	return []target{{process{member: 1}, &replica{revision: 9}, 9}, {process{member: 2}, other, other.revision}}
+}
+
+func TestHashInTurn_OneWriteUnderLoad(t *testing.T) {
 	for name, row := range map[string]struct {
 		other   replica
 		differs bool
@@ -61,9 +66,9 @@ func TestCompareRevision_UnderLoad(t *testing.T) {
 		"it lacks the last revision":           {other: replica{revision: 8}, differs: true},
 		"later writes hide a skipped revision": {other: replica{revision: 7, pending: 5, skipped: 1}, differs: true},
 	} {
-		got, err := compareRevision(t.Context(), []comparedMember{{&replica{revision: 9}, 9}, {&row.other, row.other.revision}})
-		if got != row.differs || !errors.Is(err, row.other.readErr) {
-			t.Errorf("%s: got %t and the error %v", name, got, err)
+		got, err := hashInTurn(t.Context(), pairWith(&row.other), state.HashOneWrite, 9)
+		if got.allEqual() == row.differs || !errors.Is(err, row.other.readErr) {
+			t.Errorf("%s: got %v and the error %v", name, got, err)
 		}
 	}
 }
@@ -80,15 +85,17 @@ func TestHashInTurn_DiffersOnlyForLostWrites(t *testing.T) {
 		"it cannot catch up":          {other: replica{revision: 7, readErr: context.DeadlineExceeded}, err: context.DeadlineExceeded},
 		"it was compacted meanwhile":  {other: replica{revision: 9, compacted: 4}, err: errCompactedMeanwhile},
 	} {
-		got, err := hashInTurn(t.Context(), []comparedMember{{&replica{revision: 9}, 9}, {&row.other, row.other.revision}}, 0)
-		if !errors.Is(err, row.err) || (dataHashes{hashes: got}).agree() == row.differs {
+		got, err := hashInTurn(t.Context(), pairWith(&row.other), state.HashAllData, 9)
+		if !errors.Is(err, row.err) || got.allEqual() == row.differs {
 			t.Errorf("%s: got %v and the error %v, want a difference: %t, and %v", name, got, err, row.differs, row.err)
 		}
 	}
 }
 
-func TestReadComparison_RepeatedOnceIfRevisionsConflict(t *testing.T) {
-	h := newHashed()
+func TestUpdate_RepeatedOnceIfRevisionsConflict(t *testing.T) {
+	h := newWorld()
+	h.operations.Start("demo", sampleKey, nil)
+	h.begun = nil // the sample never ends, so it is not what finds the difference
 	observe := func(revisions ...int64) (hashedAt []int64) {
 		c, clients := statetest.Formed(3).Build(), map[string]etcd.Client{}
 		for i := range c.Members {
@@ -96,8 +103,7 @@ func TestReadComparison_RepeatedOnceIfRevisionsConflict(t *testing.T) {
 			m.Pod.AwaitsComparison, m.Probe.Revision, m.Probe.Applied, m.Probe.Committed = true, revisions[i], 100, 100
 			clients[string(m.Pod.UID)] = &replica{revision: revisions[i]}
 		}
-		h.Etcd = clientsByPod(clients)
-		h.readComparison(c)
+		h.reconcile(t, c, clients)
 		h.finish()
 		for _, m := range c.Members {
 			if m.Hash != nil {

@@ -1,4 +1,4 @@
-package observe
+package hashing
 
 import (
 	"context"
@@ -40,8 +40,9 @@ func (r watchedReplica) HashKV(ctx context.Context, revision int64) (etcd.Hash, 
 }
 
 // observeFor returns the slots of the members that were hashed, in order, and the times.
-func (r restingCluster) observeFor(ctx context.Context, length time.Duration) (slots string, times []time.Time) {
-	h, data, clients := newHashed(), &replica{revision: 5}, map[string]etcd.Client{}
+func (r restingCluster) observeFor(t *testing.T, length time.Duration) (slots string, times []time.Time) {
+	t.Helper()
+	h, data, clients := newWorld(), &replica{revision: 5}, map[string]etcd.Client{}
 	c := statetest.Formed(3).RunVersion(r.version, 0, 1, 2).Build()
 	c.Object.CreationTimestamp = metav1.NewTime(h.now)
 	c.Object.Spec.Etcd = &v1alpha1.EtcdOptions{AutoCompaction: r.autoCompaction}
@@ -53,24 +54,22 @@ func (r restingCluster) observeFor(ctx context.Context, length time.Duration) (s
 			return r.hashErr
 		}}
 	}
-	h.Etcd = clientsByPod(clients)
 	pollIfDue := map[bool]time.Duration{true: 5 * time.Second, false: time.Minute}
 	for end := h.now.Add(length); h.now.Before(end); h.now = h.now.Add(pollIfDue[c.Etcd.ComparisonDue]) {
-		c.Now = h.now
+		c.Etcd.HashesDue = nil
 		if data.revision++; r.clientCompacts {
 			data.compacted = data.revision - 1
 		}
 		for i := range c.Members {
 			c.Members[i].Probe.Revision, c.Members[i].Probe.DBSizeInUse = data.revision, r.size
 		}
-		h.scheduleComparison(ctx, c)
-		h.readComparison(c)
+		h.reconcile(t, c, clients)
 		h.finish()
 	}
 	return slots, times
 }
 
-func TestScheduleComparison_AtRest(t *testing.T) {
+func TestUpdate_AtRest(t *testing.T) {
 	const turns = 10
 	for name, row := range map[string]struct {
 		cluster restingCluster
@@ -85,16 +84,16 @@ func TestScheduleComparison_AtRest(t *testing.T) {
 		"a turn has three attempts":      {restingCluster{version: releases.Etcd36, hashErr: errors.New("lost")}, "222"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got, _ := row.cluster.observeFor(t.Context(), turns*hashInterval); got != strings.Repeat(row.perTurn, turns) {
+			if got, _ := row.cluster.observeFor(t, turns*hashInterval); got != strings.Repeat(row.perTurn, turns) {
 				t.Errorf("hashed the slots %q, want %q in each of %d turns", got, row.perTurn, turns)
 			}
 		})
 	}
 }
 
-func TestScheduleComparison_WaitsForTheWindow(t *testing.T) {
+func TestUpdate_WaitsForTheWindow(t *testing.T) {
 	saturdays := &v1alpha1.MaintenanceWindow{Schedule: "0 3 * * 6", Duration: &metav1.Duration{Duration: 10 * time.Minute}}
-	_, times := restingCluster{version: releases.Etcd36, window: saturdays}.observeFor(t.Context(), 15*24*time.Hour)
+	_, times := restingCluster{version: releases.Etcd36, window: saturdays}.observeFor(t, 15*24*time.Hour)
 	if len(times) != 6 {
 		t.Errorf("got hashes at %v, want three in each of two windows", times)
 	}
@@ -105,17 +104,15 @@ func TestScheduleComparison_WaitsForTheWindow(t *testing.T) {
 	}
 }
 
-func TestScheduleComparison_ReportsWhileHashing(t *testing.T) {
-	h := newHashed()
+func TestUpdate_ReportsWhileHashing(t *testing.T) {
+	h := newWorld()
 	observe := func() state.Etcd {
 		c, clients := statetest.Formed(3).RunVersion(releases.Default, 0, 1, 2).Build(), map[string]etcd.Client{}
 		for i, revision := range []int64{9, 8, 9} {
 			c.Members[i].Probe.Revision, c.Members[i].Probe.DBSizeInUse = revision, 300<<20
 			clients[string(c.Members[i].Pod.UID)] = &replica{revision: revision}
 		}
-		h.Etcd = clientsByPod(clients)
-		h.scheduleComparison(t.Context(), c)
-		h.readComparison(c)
+		h.reconcile(t, c, clients)
 		return c.Etcd
 	}
 	observe()
