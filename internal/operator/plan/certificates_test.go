@@ -87,7 +87,6 @@ func TestCertificates_Issue(t *testing.T) {
 		"is kept if the operator's clock is behind: a new one would expire sooner": {
 			cluster: formed(3).With(func(c *state.Cluster) {
 				cert := c.TLS.Certificates[state.ServerCertificate]
-				c.ClockSkew = -2 * cert.Wanted.Lifetime
 				cert.NotBefore = c.Now.Add(2 * cert.Wanted.Lifetime)
 				cert.RenewAt, cert.NotAfter = cert.NotBefore.Add(time.Hour), cert.NotBefore.Add(2*time.Hour)
 				c.TLS.Certificates[state.ServerCertificate] = cert

@@ -116,7 +116,7 @@ func certificatesValid(c *state.Cluster, problems reasons.Problems) metav1.Condi
 	if early := notValidYet(c); len(early) > 0 {
 		cond.Reason = v1alpha1.ReasonCertificateProblem
 		cond.Message = "not valid yet, because the clock of the operator or of the issuer is or was wrong: " +
-			strings.Join(early, ", ") + ". Correct the clock. The operator then reissues its own certificates"
+			strings.Join(early, ", ") + ". Correct the clock, then delete these Secrets so that the operator recreates them"
 		return cond
 	}
 	if missing := missingCertificates(c.TLS); len(missing) > 0 {

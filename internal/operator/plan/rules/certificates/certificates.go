@@ -107,7 +107,8 @@ func outOfDate(
 		why = "two thirds of its lifetime have passed"
 	case cert.Issued.Add(time.Second).Before(asked): // what was issued since is not renewed again
 		why = "renewal was requested"
-	case w.Cluster.Now.Before(cert.NotBefore) && !w.Cluster.Now.Before(a.Signer.NotBefore):
+	case w.Cluster.Now.Before(cert.NotBefore) && !w.Cluster.Now.Before(a.Signer.NotBefore) &&
+		!clockMayBeFarBehind(w.Cluster, cert):
 		why = "it is not valid yet: the clock was ahead when it was issued"
 	case cert.Differs != "":
 		why = cert.Differs
@@ -120,6 +121,13 @@ func outOfDate(
 	default:
 		return "" // a rotation is under way; what is published is used until its end
 	}
+}
+
+// clockMayBeFarBehind reports whether a new certificate could already have expired for members that serve with this one.
+// ClockSkew does not show that if the operator shares the API server's clock.
+func clockMayBeFarBehind(c *state.Cluster, cert state.Certificate) bool {
+	isReady := func(p state.Pod) bool { return p.Ready }
+	return !c.Now.Add(cert.Wanted.Lifetime).After(cert.RenewAt) && slices.ContainsFunc(c.Pods(), isReady)
 }
 
 // externalHasNew says why a certificate should be copied from its external Secret. One from a new CA must wait until
