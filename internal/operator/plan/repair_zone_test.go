@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -60,6 +61,23 @@ func TestRepair_RemovalMustGainSomething(t *testing.T) {
 				t.Errorf("the step is %v, want a removal: %t", step, row.removed)
 			}
 		})
+	}
+}
+
+func TestRepair_OnlyAVoterWithAVolumeWaitsForItsZone(t *testing.T) {
+	c := &state.Cluster{Object: statetest.Formed(3).Build().Object, Nodes: map[string]state.Node{"x": {Zone: "a"}, "y": {Zone: "a"}}}
+	pod, volume := &state.Pod{Node: "x"}, &state.Volume{Node: "x"}
+	for name, row := range map[string]struct {
+		member state.Member
+		want   time.Duration
+	}{
+		"a voter":           {state.Member{Pod: pod, Volume: volume}, 30 * time.Minute},
+		"a learner":         {state.Member{Pod: pod, Volume: volume, Learner: true}, 5 * time.Minute},
+		"ephemeral storage": {state.Member{Pod: pod}, 5 * time.Minute},
+	} {
+		if got := nodes.Patience(c, row.member); got != row.want {
+			t.Errorf("%s: waits %s, want %s", name, got, row.want)
+		}
 	}
 }
 

@@ -17,7 +17,8 @@ func InMaintenance(c *state.Cluster, m state.Member) bool {
 // Patience is how long the member may wait for a node before it counts as lost.
 // Invariant: ordinary maintenance replaces no member.
 func Patience(c *state.Cluster, m state.Member) time.Duration {
-	if ZoneIsDown(c, m) && len(c.Etcd.Alarms) == 0 || InMaintenance(c, m) {
+	holdsData := m.Volume != nil && !m.Learner
+	if holdsData && ZoneIsDown(c, m) && len(c.Etcd.Alarms) == 0 || InMaintenance(c, m) {
 		return member.RepairAfterMaintenance(c.Object)
 	}
 	return member.RepairAfter(c.Object)
