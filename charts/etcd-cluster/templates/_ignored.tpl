@@ -51,6 +51,7 @@ namespace if it works. Argo CD and helm template have no lookup, and render ever
 {{- end }}
 {{- $text = print $text "\nRemove them, or set them to null. If a parent chart reads one itself, list it in parentValues" }}
 {{- $new := and (lookup "v1" "ConfigMap" $.Release.Namespace "kube-root-ca.crt")
+  (not (($.Values.cluster).spec).restore)
   (not (lookup "quorate.dev/v1alpha1" "EtcdCluster" $.Release.Namespace (include "etcd-cluster.fullname" $))) }}
 {{- if or $new (pick . "auth" "disasterRecovery" "image" "persistence" "replicaCount" "resources" "spec") }}
 {{-   fail $text }}
