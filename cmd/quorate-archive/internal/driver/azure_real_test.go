@@ -77,7 +77,7 @@ func TestAzure(t *testing.T) {
 		"a wrong key": {
 			at:          v1alpha1.ArchiveDestination{Azure: &d},
 			environment: map[string]string{"AZURE_STORAGE_KEY": base64.StdEncoding.EncodeToString([]byte("wrong"))},
-			want:        "the store rejected the",
+			want:        "(AuthorizationFailure: Server failed to authenticate the request",
 		},
 	}.explained(t)
 }
