@@ -10,7 +10,6 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/usage"
-	"github.com/quorate/quorate/internal/etcd"
 )
 
 const (

@@ -46,8 +46,8 @@ func (e *Executor) padLog(ctx context.Context, c *state.Cluster, s steps.PadLog)
 	return nil
 }
 
-// addRaftEntry lists the alarms. A failure is only logged: the status already names the member that does not answer, and
-// the next reconcile tries again.
+// addRaftEntry lists the alarms. A failure is only logged: the status already names the member that does not answer,
+// and the next reconcile tries again.
 func (e *Executor) addRaftEntry(ctx context.Context, c *state.Cluster, s steps.AddRaftEntry) error {
 	asked, err := e.asked(c, s)
 	if err == nil {

@@ -9,7 +9,8 @@ import (
 )
 
 // hashDuringAlarm has all members hash their data at once while an alarm reports corrupt data. etcd accepts no writes
-// then, so the hashes stay valid. Only a new alarm shows that a process's data has changed, so the alarms are in the key.
+// then, so the hashes stay valid. Only a new alarm shows that a process's data has changed, so the alarms are in the
+// key.
 func (s *Scheduler) hashDuringAlarm(c *state.Cluster, read Readings) {
 	if !slices.ContainsFunc(c.Members, func(m state.Member) bool { return !m.Learner && m.Probe.Leader != 0 }) {
 		return // the alarms are unknown, perhaps because hashing keeps the members busy

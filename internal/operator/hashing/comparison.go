@@ -108,8 +108,8 @@ func (s *Scheduler) compareVoters(c *state.Cluster, last etcd.Operation) {
 	}
 }
 
-// coverVoters reports whether these are the hashes that the cluster waits for. Those of a comparison that is due outlast
-// changes of the members' health, which the hashing of a large database causes itself.
+// coverVoters reports whether these are the hashes that the cluster waits for. Those of a comparison that is due
+// outlast changes of the members' health, which the hashing of a large database causes itself.
 func (h hashes) coverVoters(c *state.Cluster) bool {
 	lacksHash := func(m state.Member) bool {
 		if m.Pod == nil {

@@ -66,9 +66,9 @@ func (o *Observer) readAlias(
 	ctx context.Context, reader client.Reader, c *state.Cluster, name string, wasHeadless bool,
 ) (state.Alias, error) {
 	var svc corev1.Service
-	err := get(ctx, reader, c, name, &svc)
+	err := getObject(ctx, reader, c, name, &svc)
 	if apierrors.IsNotFound(err) {
-		err = get(ctx, o.Live, c, name, &svc) // the cache holds only Services with the operator's label
+		err = getObject(ctx, o.Live, c, name, &svc) // the cache holds only Services with the operator's label
 	}
 	if apierrors.IsNotFound(err) {
 		return network.ParseAlias(c, network.AliasService(c.Object, name, wasHeadless)), nil
@@ -101,7 +101,7 @@ func (o *Observer) readOtherEndpoints(ctx context.Context, c *state.Cluster, a *
 		return nil
 	}
 	var pod corev1.Pod
-	if err := get(ctx, o.Live, c, a.Others[0], &pod); client.IgnoreNotFound(err) != nil {
+	if err := getObject(ctx, o.Live, c, a.Others[0], &pod); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("read Pod %s: %w", a.Others[0], err)
 	}
 	if owner := metav1.GetControllerOf(&pod); owner != nil && owner.Kind == "StatefulSet" {

@@ -31,19 +31,19 @@ func (o *Observer) readRelease(ctx context.Context, c *state.Cluster, name strin
 	if latest == nil {
 		return network.HelmRelease{}, err
 	}
-	known := o.memoryOf(c).releases
+	known := o.memoryOf(c).helmReleases
 	if known[name].secret == latest.UID {
 		return known[name].HelmRelease, nil
 	}
 	var secret corev1.Secret
-	if err := get(ctx, o.Live, c, latest.Name, &secret); err != nil {
+	if err := getObject(ctx, o.Live, c, latest.Name, &secret); err != nil {
 		return network.HelmRelease{}, fmt.Errorf("read Helm release %s: %w", name, err)
 	}
 	release, err := network.ParseRelease(&secret)
 	if err != nil {
 		log.FromContext(ctx).Error(err, "Judging the Service by its labels instead")
 	}
-	o.memoryOf(c).releases = copyWith(known, name, knownRelease{release, latest.UID})
+	o.memoryOf(c).helmReleases = copyWith(known, name, knownRelease{release, latest.UID})
 	return release, nil
 }
 

@@ -1,7 +1,6 @@
 package observe
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,7 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// answers of etcd.
+// answers are etcd's responses in one observation.
 type answers struct {
 	probes map[types.UID]state.Probe
 	list   []etcd.Member
@@ -49,20 +48,20 @@ func Target(c *v1alpha1.EtcdCluster, p state.Pod) etcd.Target {
 	return t
 }
 
-// ask probes all members concurrently, each call with its own deadline, and queries one of them about the cluster. It
-// does not wait for the process of a member that etcd does not list, which is about to exit and responds slowly.
-func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) (a answers) {
+// askEtcd probes all members concurrently, each call with its own deadline, and queries one of them about the cluster.
+// It does not wait for the process of a member that etcd does not list, which is about to exit and responds slowly.
+func (o *Observer) askEtcd(ctx context.Context, c *state.Cluster, pods []state.Pod) (a answers) {
 	a = answers{probes: map[types.UID]state.Probe{}, raftVoters: map[uint64]state.RaftVoters{}}
 	if c.Latch != nil {
 		a.etcd.ClusterID = c.Latch.ClusterID
 	}
 	ctx = etcd.FailFast(ctx) // waiting for a member that has just exited would delay the reconcile that recreates its Pod
-	clients := o.clients(c, pods)
+	clients := o.connectPods(c, pods)
 	defer o.timeRequests(c, pods, clients)(&a)
 	probing, stop := context.WithCancel(ctx)
 	probes := probeAll(probing, clients)
 	// No request continues in the background. The next observation asks again.
-	defer func() { stop(); a.drain(probes, len(clients)) }()
+	defer func() { stop(); a.drainProbes(probes, len(clients)) }()
 	speaker := a.askSpeaker(ctx, pods, clients, probes)
 	o.askLeaders(ctx, c, &a, pods, clients)
 	if leader := a.probes[speaker].Leader; a.etcd.Listed && a.leadsMinority(leader) {
@@ -74,21 +73,31 @@ func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) 
 	}
 	if a.etcd.Serving {
 		if o.memoryOf(c).latency.NeedsEntry(c.Now) {
-			_, _ = clients[speaker].Alarms(ctx) // an entry that changes nothing; without it, the reads only prove less
+			// Part of the measurement, and so not a step: the reads show a slow disk only right after a raft entry.
+			_, _ = clients[speaker].Alarms(ctx)
 		}
 		a.askVoters(ctx, pods, clients, speaker)
 	}
-	switch {
-	case speaker == "":
+	if speaker == "" {
 		a.etcd.Err = "no voter responds"
-	case a.complaint():
+		return a
+	}
+	o.askDetails(ctx, c, &a, pods, clients, speaker)
+	return a
+}
+
+// askDetails asks about alarms, the history and versions, each only while it can matter.
+func (o *Observer) askDetails(
+	ctx context.Context, c *state.Cluster, a *answers, pods []state.Pod, clients podClients, speaker types.UID,
+) {
+	if a.reportsErrors() {
 		a.askAlarms(ctx, clients[speaker])
 		a.askHistory(ctx, withPods(c, pods), clients[speaker], a.probes[speaker].Revision)
 	}
 	if a.etcd.Serving {
 		at := slices.IndexFunc(pods, func(p state.Pod) bool { return p.UID == speaker })
 		m := state.Member{Pod: &pods[at], Probe: a.probes[speaker]}
-		a.etcd.History.Growing = !a.complaint() && o.historyGrows(ctx, c, clients[speaker], m)
+		a.etcd.History.Growing = !a.reportsErrors() && o.historyGrows(ctx, c, clients[speaker], m)
 		a.etcd.History.MostlyCurrent = o.mostlyCurrent(ctx, c, clients[speaker], m)
 	}
 	if a.etcd.Listed && a.minorsDiffer(c) {
@@ -96,28 +105,27 @@ func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) 
 	} else if a.etcd.Listed && awaitsFirstVersion(c, a.probes[speaker]) {
 		a.etcd.ClusterVersion, _ = clients[speaker].ClusterVersion(ctx) // the next observation asks again
 	}
-	return a
 }
 
 // askSpeaker chooses the member that speaks for the cluster and asks it, while the other members' probes arrive.
 func (a *answers) askSpeaker(
 	ctx context.Context, pods []state.Pod, clients podClients, probes <-chan answer,
 ) types.UID {
-	a.collect(probes, len(clients), func() bool { return a.probes[choose(pods, *a)].ClaimsLeadership() })
-	speaker := choose(pods, *a)
+	a.collectProbes(probes, len(clients), func() bool { return a.probes[chooseSpeaker(pods, *a)].ClaimsLeadership() })
+	speaker := chooseSpeaker(pods, *a)
 	if speaker != "" {
 		a.askCluster(ctx, clients[speaker])
 	}
-	a.collect(probes, len(clients), func() bool { return a.etcd.Listed && a.complete(pods, clients) })
+	a.collectProbes(probes, len(clients), func() bool { return a.etcd.Listed && a.hasAllProbes(pods, clients) })
 	// The first one that claimed to lead may have been cut off without noticing yet.
-	if better := choose(pods, *a); !a.etcd.Listed && better != speaker {
+	if better := chooseSpeaker(pods, *a); !a.etcd.Listed && better != speaker {
 		speaker = better
 		a.askCluster(ctx, clients[speaker])
 	}
 	return speaker
 }
 
-// answer of one process.
+// answer is one process's response to a status request.
 type answer struct {
 	pod   types.UID
 	probe state.Probe
@@ -126,28 +134,28 @@ type answer struct {
 func probeAll(ctx context.Context, clients map[types.UID]etcd.Client) <-chan answer {
 	results := make(chan answer, len(clients))
 	for uid, client := range clients {
-		go func() { results <- answer{uid, probe(ctx, client)} }()
+		go func() { results <- answer{uid, probeStatus(ctx, client)} }()
 	}
 	return results
 }
 
-// collect receives answers until all have come, or enough have.
-func (a *answers) collect(results <-chan answer, total int, enough func() bool) {
+// collectProbes receives answers until all have come, or enough have.
+func (a *answers) collectProbes(results <-chan answer, total int, enough func() bool) {
 	for len(a.probes) < total && !enough() {
 		r := <-results
 		a.probes[r.pod] = r.probe
 	}
 }
 
-// drain waits until the abandoned requests have finished.
-func (a *answers) drain(results <-chan answer, total int) {
+// drainProbes waits until the abandoned requests have finished.
+func (a *answers) drainProbes(results <-chan answer, total int) {
 	for n := len(a.probes); n < total; n++ {
 		<-results
 	}
 }
 
-// complete reports whether every process of a listed member has answered or failed to.
-func (a *answers) complete(pods []state.Pod, clients map[types.UID]etcd.Client) bool {
+// hasAllProbes reports whether every process of a listed member has answered or failed to.
+func (a *answers) hasAllProbes(pods []state.Pod, clients map[types.UID]etcd.Client) bool {
 	for _, p := range pods {
 		_, asked := clients[p.UID]
 		_, heard := a.probes[p.UID]
@@ -159,8 +167,8 @@ func (a *answers) complete(pods []state.Pod, clients map[types.UID]etcd.Client) 
 	return true
 }
 
-// clients of the Pods that may run a member. Clients of Pods that are gone are closed.
-func (o *Observer) clients(c *state.Cluster, pods []state.Pod) map[types.UID]etcd.Client {
+// connectPods returns clients for the Pods that may run a member. Clients of Pods that are gone are closed.
+func (o *Observer) connectPods(c *state.Cluster, pods []state.Pod) map[types.UID]etcd.Client {
 	clients := map[types.UID]etcd.Client{}
 	var keep []string
 	for _, p := range pods {
@@ -176,7 +184,7 @@ func (o *Observer) clients(c *state.Cluster, pods []state.Pod) map[types.UID]etc
 	return clients
 }
 
-func probe(ctx context.Context, client etcd.Client) state.Probe {
+func probeStatus(ctx context.Context, client etcd.Client) state.Probe {
 	s, err := client.Status(ctx)
 	if err != nil {
 		return state.Probe{
@@ -192,9 +200,9 @@ func probe(ctx context.Context, client etcd.Client) state.Probe {
 	}
 }
 
-// choose picks the member to ask about the cluster: the leader if it answers, else any voter that knows one. A learner
-// cannot list (etcd server/etcdserver/api/v3rpc/util.go, isRPCSupportedForLearner).
-func choose(pods []state.Pod, a answers) types.UID {
+// chooseSpeaker picks the member to ask about the cluster: the leader if it answers, else any voter that knows one. A
+// learner cannot list (etcd server/etcdserver/api/v3rpc/util.go, isRPCSupportedForLearner).
+func chooseSpeaker(pods []state.Pod, a answers) types.UID {
 	best, leader, term := types.UID(""), types.UID(""), uint64(0)
 	for _, p := range pods {
 		pr := a.probes[p.UID]
@@ -242,84 +250,4 @@ func (a *answers) askCluster(ctx context.Context, client etcd.Client) {
 		e.Listed, e.ClusterID, a.list = true, list.ClusterID, list.Members
 	}
 	a.etcd = e
-}
-
-// askAlarms lists the alarms. If that fails, the alarms mentioned in the members' errors count as raised.
-func (a *answers) askAlarms(ctx context.Context, client etcd.Client) {
-	found, err := client.Alarms(ctx)
-	if err != nil {
-		a.etcd.Err = strings.TrimPrefix(a.etcd.Err+"; "+etcd.Reason(err), "; ")
-		a.etcd.Alarms = a.suspected()
-	}
-	for _, f := range found {
-		alarm := state.Alarm{Type: string(f.Type), Member: nameOf(a.list, f.MemberID), ID: f.MemberID}
-		if !alarm.Known() {
-			alarm.Type = a.calls(alarm)
-		}
-		a.etcd.Alarms = append(a.etcd.Alarms, alarm)
-	}
-}
-
-// calls is the name that the members give an alarm. When an alarm is newer than the operator's client, the list has
-// only its number.
-func (a answers) calls(alarm state.Alarm) string {
-	for _, said := range a.reportedAlarms() {
-		if said.ID == alarm.ID && !said.Known() {
-			return said.Type
-		}
-	}
-	return alarm.Type
-}
-
-// reportedAlarms are the alarms mentioned in the members' errors, in a stable order.
-func (a answers) reportedAlarms() []state.Alarm {
-	var list []state.Alarm
-	for _, p := range a.probes {
-		for _, e := range p.Errors {
-			if alarm, is := state.ParseAlarm(e); is && !slices.Contains(list, alarm) {
-				list = append(list, alarm)
-			}
-		}
-	}
-	slices.SortFunc(list, func(a, b state.Alarm) int {
-		return cmp.Or(cmp.Compare(a.Type, b.Type), cmp.Compare(a.ID, b.ID))
-	})
-	return list
-}
-
-// complaint reports whether any member reports an error. Only then are alarms asked for, because even that question is
-// an entry in the raft log (etcd server/etcdserver/v3_server.go, Alarm).
-func (a answers) complaint() bool {
-	for _, p := range a.probes {
-		if len(p.Errors) > 0 {
-			return true
-		}
-	}
-	return false
-}
-
-// suspected stand in for alarms that cannot be listed. They name no member, because what is done about a member needs a
-// linearizable list.
-func (a answers) suspected() []state.Alarm {
-	var list []state.Alarm
-	for _, said := range a.reportedAlarms() {
-		alarm := state.Alarm{Type: said.Type, Member: nameOf(nil, 0)}
-		if !slices.Contains(list, alarm) {
-			list = append(list, alarm)
-		}
-	}
-	return list
-}
-
-// nameOf is the member's name, or its ID when it has no name or is no longer a member.
-func nameOf(members []etcd.Member, id uint64) string {
-	for _, m := range members {
-		if m.ID == id && m.Name != "" {
-			return m.Name
-		}
-	}
-	if id == 0 {
-		return "an unknown member"
-	}
-	return metadata.FormatID(id)
 }

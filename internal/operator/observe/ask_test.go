@@ -53,7 +53,7 @@ func TestChoose_MemberToQuery(t *testing.T) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			_, o, a := read(test.cluster)
-			if got := choose(o.pods, a); got != test.want {
+			if got := chooseSpeaker(o.pods, a); got != test.want {
 				t.Errorf("chose %q, want %q", got, test.want)
 			}
 		})
@@ -130,7 +130,7 @@ func TestAskCluster(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			pods := []state.Pod{{UID: "a", MemberID: 1, IP: "192.0.2.1", Running: true}}
 			test.speaker.status = etcd.Status{ClusterID: id, MemberID: 1, Leader: 1, Errors: test.complaints}
-			got := observerOf(map[string]etcd.Client{"a": test.speaker}).ask(t.Context(), clusterOf(id), pods)
+			got := observerOf(map[string]etcd.Client{"a": test.speaker}).askEtcd(t.Context(), clusterOf(id), pods)
 			if diff := cmp.Diff(test.want, got.etcd); diff != "" || len(got.list) != test.listed {
 				t.Errorf("%d members listed, want %d (-want +got):\n%s", len(got.list), test.listed, diff)
 			}
@@ -153,7 +153,7 @@ func TestAsk_UnreadableAlarmsBlockChanges(t *testing.T) {
 		list:   etcd.MemberList{ClusterID: 1}, alarmError: errors.New("lost"),
 	}
 	pods := []state.Pod{{UID: "a", MemberID: 1, IP: "192.0.2.1", Running: true}}
-	got := observerOf(map[string]etcd.Client{"a": one}).ask(t.Context(), clusterOf(1), pods).etcd
+	got := observerOf(map[string]etcd.Client{"a": one}).askEtcd(t.Context(), clusterOf(1), pods).etcd
 	if got.Listed && len(got.Alarms) == 0 {
 		t.Errorf("a member reports an alarm that cannot be read, but membership changes are not blocked: %+v", got)
 	}
@@ -187,10 +187,10 @@ func (hanging) Status(ctx context.Context) (etcd.Status, error) {
 func TestProbe_DistinguishesLateFromUnreachable(t *testing.T) {
 	soon, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 	defer cancel()
-	if p := probe(soon, hanging{}); !p.Late || p.Err != "request timed out" {
+	if p := probeStatus(soon, hanging{}); !p.Late || p.Err != "request timed out" {
 		t.Errorf("a member that is connected and silent gives %+v", p)
 	}
-	if p := probe(t.Context(), away{}); p.Late {
+	if p := probeStatus(t.Context(), away{}); p.Late {
 		t.Errorf("an unreachable member counts as late: %+v", p)
 	}
 }
@@ -214,7 +214,7 @@ func TestAskWaitsForListedMembersOnly(t *testing.T) {
 		{UID: "removed", MemberID: 3, IP: "192.0.2.3", Running: true},
 	}
 	o := observerOf(map[string]etcd.Client{"leader": leader, "follower": follower, "removed": hanging{}})
-	got := o.ask(t.Context(), clusterOf(1), pods)
+	got := o.askEtcd(t.Context(), clusterOf(1), pods)
 	if !got.etcd.Listed || !got.probes["follower"].Answered {
 		t.Errorf("a listed member that answers was not waited for: %+v", got)
 	}
@@ -237,7 +237,7 @@ func TestAsk_PrefersRealLeaderOverStaleOne(t *testing.T) {
 		{UID: "real", MemberID: 2, IP: "192.0.2.2", Running: true},
 	}
 	for range 20 { // whichever answers first
-		got := observerOf(map[string]etcd.Client{"former": former, "real": elected}).ask(t.Context(), clusterOf(1), pods)
+		got := observerOf(map[string]etcd.Client{"former": former, "real": elected}).askEtcd(t.Context(), clusterOf(1), pods)
 		if want := (state.Etcd{ClusterID: 1, Listed: true, Serving: true}); cmp.Diff(want, got.etcd) != "" {
 			t.Fatalf("(-want +got):\n%s", cmp.Diff(want, got.etcd))
 		}

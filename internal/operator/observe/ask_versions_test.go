@@ -68,7 +68,7 @@ func listsDiffer(t *testing.T, agreed []etcd.Member, leader, follower rememberin
 	}
 	c := clusterOf(1)
 	c.Latch.Version, c.Object.Spec.Version = "3.5.35", new("3.6.16")
-	return observerOf(map[string]etcd.Client{"a": leader, "b": follower}).ask(t.Context(), c, []state.Pod{
+	return observerOf(map[string]etcd.Client{"a": leader, "b": follower}).askEtcd(t.Context(), c, []state.Pod{
 		{Name: "demo-0", UID: "a", MemberID: 1, IP: "192.0.2.1", Running: true},
 		{Name: "demo-1", UID: "b", MemberID: 2, IP: "192.0.2.2", Running: true},
 	}).etcd.ListsDiffer

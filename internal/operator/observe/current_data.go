@@ -28,7 +28,7 @@ type keySample struct {
 // mostlyCurrent reports whether the member's database is half full, mostly with current keys. Without an estimate, it
 // is false.
 func (o *Observer) mostlyCurrent(ctx context.Context, c *state.Cluster, client etcd.Client, m state.Member) bool {
-	last := &o.memoryOf(c).sample
+	last := &o.memoryOf(c).keySample
 	if !m.UsesQuota(state.HistoryHintPercent) {
 		*last = keySample{}
 	} else if last.isOutdated(c.Now, m) {

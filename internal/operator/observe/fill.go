@@ -22,16 +22,16 @@ type quotaUsage struct {
 	share float64
 }
 
-// fill measures the growth of a database between its last two peaks. A database that shrinks and grows with each
+// quotaTrend measures the growth of a database between its last two peaks. A database that shrinks and grows with each
 // compaction reaches no new peak, so it gets no forecast.
-type fill struct{ from, to, seen quotaUsage }
+type quotaTrend struct{ from, to, seen quotaUsage }
 
 // addReading adds a reading.
-func (f fill) addReading(now quotaUsage) fill {
+func (f quotaTrend) addReading(now quotaUsage) quotaTrend {
 	const step, low = 0.01, state.HistoryAlertPercent / 100.0
 	switch {
 	case f.to.at.IsZero(), now.share < f.to.share && now.share < low:
-		f = fill{to: now}
+		f = quotaTrend{to: now}
 	case now.share < f.to.share+step:
 	case now.share >= f.seen.share+step && f.seen.share >= f.to.share: // ignore the idle time before a burst
 		f.from, f.to = f.seen, now
@@ -44,7 +44,7 @@ func (f fill) addReading(now quotaUsage) fill {
 
 // fullAt returns when the quota will be reached; zero if the growth has stopped. The reported time stays as long as it
 // is about right, or nothing better is known, so that a forecast causes few status writes.
-func (f fill) fullAt(now, reported time.Time) time.Time {
+func (f quotaTrend) fullAt(now, reported time.Time) time.Time {
 	if !reported.After(now) {
 		reported = time.Time{}
 	}
@@ -75,8 +75,8 @@ func (o *Observer) readFill(c *state.Cluster) {
 	}
 	share := func(m state.Member) float64 { return float64(m.Probe.DBSizeInUse) / float64(m.Quota()) }
 	fullest := slices.MaxFunc(sized, func(a, b state.Member) int { return cmp.Compare(share(a), share(b)) })
-	f := o.memoryOf(c).fill.addReading(quotaUsage{c.Now, share(fullest)})
-	o.memoryOf(c).fill = f
+	f := o.memoryOf(c).quotaUsage.addReading(quotaUsage{c.Now, share(fullest)})
+	o.memoryOf(c).quotaUsage = f
 	if !c.AlmostFull(fullest) {
 		return
 	}

@@ -33,10 +33,10 @@ type revisionMark struct {
 // earlier compaction, it shows only over time.
 func (o *Observer) historyGrows(ctx context.Context, c *state.Cluster, client etcd.Client, m state.Member) bool {
 	if c.AutoCompaction() != nil || !m.UsesQuota(state.HistoryAlertPercent) {
-		o.memoryOf(c).mark = revisionMark{}
+		o.memoryOf(c).historyMark = revisionMark{}
 		return false
 	}
-	mark := o.memoryOf(c).mark.resetIfStale(c, m.Probe)
+	mark := o.memoryOf(c).historyMark.resetIfStale(c, m.Probe)
 	old, overdue := m.Probe.Revision/2, mark.missed || c.Now.Sub(mark.set) >= mark.lag
 	if overdue {
 		old = max(old, mark.revision)
@@ -49,7 +49,7 @@ func (o *Observer) historyGrows(ctx context.Context, c *state.Cluster, client et
 		mark = mark.advanceTo(c.Now, m.Probe.Revision)
 	}
 	mark.missed = overdue && !compacted
-	o.memoryOf(c).mark = mark
+	o.memoryOf(c).historyMark = mark
 	return !compacted
 }
 

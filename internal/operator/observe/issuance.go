@@ -40,11 +40,11 @@ func (o *Observer) whyNotIssued(ctx context.Context, c *state.Cluster, wanted *u
 	certificate, request := &unstructured.Unstructured{}, &unstructured.Unstructured{}
 	certificate.SetGroupVersionKind(wanted.GroupVersionKind())
 	request.SetGroupVersionKind(wanted.GroupVersionKind().GroupVersion().WithKind("CertificateRequest"))
-	if get(ctx, o.Live, c, wanted.GetName(), certificate) != nil {
+	if getObject(ctx, o.Live, c, wanted.GetName(), certificate) != nil {
 		return ""
 	}
 	revision, _, _ := unstructured.NestedInt64(certificate.Object, "status", "revision")
-	if get(ctx, o.Live, c, fmt.Sprintf("%s-%d", wanted.GetName(), revision+1), request) == nil {
+	if getObject(ctx, o.Live, c, fmt.Sprintf("%s-%d", wanted.GetName(), revision+1), request) == nil {
 		why := cmp.Or(messageIf(request, "Denied", metav1.ConditionTrue), messageIf(request, "Ready", metav1.ConditionFalse))
 		if messageIf(request, "Approved", metav1.ConditionTrue) == "" {
 			why = cmp.Or(why, "it has not been approved")

@@ -154,14 +154,14 @@ func keepOwnLineage(c *state.Cluster, o objects) objects {
 		case state.BaseToken(v.Token) == state.BaseToken(c.Latch.Token):
 			own.volumes = append(own.volumes, v)
 		case !v.Retired:
-			foreign(c, "PersistentVolumeClaim", v.Name, errOtherPVC)
+			addForeign(c, "PersistentVolumeClaim", v.Name, errOtherPVC)
 		}
 	}
 	for _, p := range o.pods {
 		if state.BaseToken(p.Token) == state.BaseToken(c.Latch.Token) {
 			own.pods = append(own.pods, p)
 		} else {
-			foreign(c, "Pod", p.Name, errOtherPod)
+			addForeign(c, "Pod", p.Name, errOtherPod)
 		}
 	}
 	return own

@@ -48,8 +48,8 @@ func (o *Observer) recallOperations(c *state.Cluster) {
 	}
 }
 
-// freed is when the unused space of all members together last reached a new peak, and that peak in bytes.
-type freed struct {
+// freedSpace is when the unused space of all members together last reached a new peak, and that peak in bytes.
+type freedSpace struct {
 	at   time.Time
 	peak int64
 }
@@ -57,15 +57,15 @@ type freed struct {
 // readFreed adds when a compaction was last seen to free space, while a member is fragmented. A large compaction runs
 // for minutes. Only a new peak counts, so that frequent compactions cannot put off a defragmentation forever.
 func (o *Observer) readFreed(c *state.Cluster) {
-	last, unused := &o.memoryOf(c).freed, int64(0)
+	last, unused := &o.memoryOf(c).freedSpace, int64(0)
 	for _, m := range c.Members {
 		unused += m.UnusedBytes()
 	}
 	switch noise := last.peak / 50; {
 	case !slices.ContainsFunc(c.Members, c.Fragmented):
-		*last = freed{}
+		*last = freedSpace{}
 	case unused > last.peak+noise:
-		*last = freed{at: c.Now, peak: unused}
+		*last = freedSpace{at: c.Now, peak: unused}
 	}
 	c.Etcd.FreedAt = last.at
 }

@@ -14,22 +14,22 @@ import (
 // clusterMemory is all that the observer remembers about one cluster. The reconciles of a cluster never overlap, so it
 // needs no lock.
 type clusterMemory struct {
-	served    served
-	published published
-	heard     heard
-	sightings sightings
-	hangs     hangs
-	progress  progress
-	latency   slowness.History
-	lockout   lockout
-	mark      revisionMark
-	fill      fill
-	freed     freed
-	sample    keySample
-	oomKills  oomKills
-	source    sourceMemory
-	releases  helmReleases
-	hashes    hashing.Scheduler
+	servedCertificates served
+	publishedPairs     published
+	peerReadings       peerReadings
+	sightings          sightings
+	hangs              hangs
+	progress           progress
+	latency            slowness.History
+	lockout            lockout
+	historyMark        revisionMark
+	quotaUsage         quotaTrend
+	freedSpace         freedSpace
+	keySample          keySample
+	oomKills           oomKills
+	source             sourceMemory
+	helmReleases       helmReleases
+	hashes             hashing.Scheduler
 
 	leaderChecks, symptoms votersChecks
 

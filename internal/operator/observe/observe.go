@@ -7,21 +7,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
-	policyv1 "k8s.io/api/policy/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
-	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/cluster/resources/network"
-	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/source"
@@ -108,7 +100,7 @@ func (o *Observer) Observe(
 
 // readKubernetes reads the cluster's own objects, including the certificates for connecting to etcd.
 func (o *Observer) readKubernetes(ctx context.Context, reader client.Reader, c *state.Cluster) (objects, error) {
-	found, err := o.read(ctx, reader, c)
+	found, err := o.readObjects(ctx, reader, c)
 	if err != nil {
 		return found, err
 	}
@@ -121,8 +113,8 @@ func (o *Observer) readKubernetes(ctx context.Context, reader client.Reader, c *
 // readMembers asks etcd, and joins its answers with the Pods and PVCs into c.Members.
 func (o *Observer) readMembers(ctx context.Context, c *state.Cluster, found objects) {
 	// An etcd that waits for the holder's lock accepts connections, and would keep the observation waiting too.
-	answers := o.ask(ctx, c, slices.DeleteFunc(slices.Clone(found.pods), func(p state.Pod) bool {
-		return found.removed(p) || c.Holder.Blocks(p)
+	answers := o.askEtcd(ctx, c, slices.DeleteFunc(slices.Clone(found.pods), func(p state.Pod) bool {
+		return found.isRemoved(p) || c.Holder.Blocks(p)
 	}))
 	joinMembers(c, found, answers)
 	o.recallOperations(c)
@@ -175,194 +167,4 @@ func (o *Observer) readDetails(ctx context.Context, reader client.Reader, c *sta
 		return err
 	}
 	return o.readPlaces(ctx, reader, c)
-}
-
-// objects of a cluster as plain data, before join makes members of them.
-type objects struct {
-	pods    []state.Pod
-	volumes []state.Volume
-	// salvages by the name of the Pod.
-	salvages map[string]state.SeedPod
-}
-
-// removed reports whether the Pod is terminating because its member was removed. Its etcd must not be asked for its
-// status, because it would panic (server/etcdserver/api/membership/cluster.go, IsLocalMemberLearner).
-func (o objects) removed(p state.Pod) bool {
-	return p.Terminating && (p.Retiring || slices.ContainsFunc(o.volumes, func(v state.Volume) bool {
-		return v.Name == p.Volume && v.Retired
-	}))
-}
-
-func (o *Observer) read(ctx context.Context, reader client.Reader, c *state.Cluster) (objects, error) {
-	var found objects
-	in := []client.ListOption{
-		client.InNamespace(c.Object.Namespace), client.MatchingLabels{metadata.LabelCluster: c.Object.Name},
-	}
-	var pods corev1.PodList
-	if err := reader.List(ctx, &pods, in...); err != nil {
-		return found, fmt.Errorf("list the Pods: %w", err)
-	}
-	for i := range pods.Items {
-		if !takeHelper(c, &pods.Items[i], &found) {
-			takePod(c, &pods.Items[i], &found)
-		}
-	}
-	var pvcs corev1.PersistentVolumeClaimList
-	if err := reader.List(ctx, &pvcs, in...); err != nil {
-		return found, fmt.Errorf("list the PVCs: %w", err)
-	}
-	for i := range pvcs.Items {
-		takeVolume(c, &pvcs.Items[i], &found)
-	}
-	if err := readLatch(ctx, reader, c); err != nil {
-		return found, err
-	}
-	if err := readRecoveries(ctx, reader, c, in); err != nil {
-		return found, err
-	}
-	if err := errors.Join(readServices(ctx, reader, c, in), o.readServiceQuotas(ctx, reader, c)); err != nil {
-		return found, err
-	}
-	// The cache lists in random order, the API server by name. Equal observations must give equal decisions.
-	slices.SortFunc(found.pods, func(a, b state.Pod) int { return cmp.Compare(a.Name, b.Name) })
-	slices.SortFunc(found.volumes, func(a, b state.Volume) int { return cmp.Compare(a.Name, b.Name) })
-	return found, readPDB(ctx, reader, c)
-}
-
-// shortestReadiness is how long a container needs to become ready and then fail three probes.
-const shortestReadiness = 5 * time.Second
-
-func takePod(c *state.Cluster, pod *corev1.Pod, found *objects) {
-	if copied, is := member.ParseCopy(c.Object.Name, pod); is {
-		c.Leftovers.Copies = append(c.Leftovers.Copies, copied)
-		slices.SortFunc(c.Leftovers.Copies, func(a, b state.CopiedPod) int { return cmp.Compare(a.Name, b.Name) })
-		foreign(c, "Pod", pod.Name, nil)
-		return
-	}
-	p, err := member.ParsePod(c.Object.Name, pod)
-	switch {
-	case err != nil:
-		foreign(c, "Pod", pod.Name, err)
-	case p.Owner != "" && p.Owner != c.Object.UID:
-		foreign(c, "Pod", pod.Name, nil)
-	default:
-		if p.Running {
-			p.RunningFor = c.Now.Sub(p.RunningSince)
-			p.WasReady = p.Ready || !p.Loading && p.NotReadySince.Sub(p.RunningSince) >= shortestReadiness
-		}
-		member.ExpirePatch(pod, &p, c.Now)
-		found.pods = append(found.pods, p)
-	}
-}
-
-func takeVolume(c *state.Cluster, pvc *corev1.PersistentVolumeClaim, found *objects) {
-	v, err := member.ParseVolume(c.Object.Name, pvc)
-	switch {
-	case err != nil && lacksRecords(pvc):
-		foreign(c, "PersistentVolumeClaim", pvc.Name, errNoRecords)
-	case err != nil:
-		foreign(c, "PersistentVolumeClaim", pvc.Name, err)
-	case v.Owner != "" && v.Owner != c.Object.UID:
-		foreign(c, "PersistentVolumeClaim", pvc.Name, nil)
-	default:
-		found.volumes = append(found.volumes, v)
-	}
-}
-
-func foreign(c *state.Cluster, kind, name string, problem error) {
-	o := state.ForeignObject{Kind: kind, Name: name}
-	if problem != nil {
-		o.Problem = problem.Error()
-	}
-	c.Leftovers.Foreign = append(c.Leftovers.Foreign, o)
-}
-
-func readLatch(ctx context.Context, reader client.Reader, c *state.Cluster) error {
-	var cm corev1.ConfigMap
-	name := metadata.LatchName(c.Object.Name)
-	switch err := get(ctx, reader, c, name, &cm); {
-	case apierrors.IsNotFound(err):
-		return nil
-	case err != nil:
-		return fmt.Errorf("read the latch ConfigMap: %w", err)
-	}
-	latch, err := records.ParseLatch(&cm)
-	switch {
-	case err != nil:
-		foreign(c, "ConfigMap", name, err)
-	case latch.Owner != "" && latch.Owner != c.Object.UID, latch.Terminating:
-		foreign(c, "ConfigMap", name, nil)
-	default:
-		c.Latch = &latch
-	}
-	return nil
-}
-
-func readPDB(ctx context.Context, reader client.Reader, c *state.Cluster) error {
-	var pdb policyv1.PodDisruptionBudget
-	err := get(ctx, reader, c, metadata.PDBName(c.Object.Name), &pdb)
-	if apierrors.IsNotFound(err) {
-		return nil
-	}
-	if err != nil {
-		return fmt.Errorf("read the PodDisruptionBudget: %w", err)
-	}
-	if pdb.Labels[metadata.LabelCluster] != c.Object.Name {
-		return nil // not ours; applying ours reports it
-	}
-	b := &state.PDB{}
-	if pdb.Spec.MinAvailable != nil {
-		b.MinAvailable = pdb.Spec.MinAvailable.IntValue()
-	}
-	b.Observed = PDBObserved(&pdb)
-	b.VotersOnly = !equality.Semantic.DeepEqual(pdb.Spec.Selector, network.ProtectedPods(c.Object.Name))
-	c.PDB = b
-	return nil
-}
-
-// PDBObserved reports whether the current PodDisruptionBudget is in effect and no Pod is being evicted.
-func PDBObserved(pdb *policyv1.PodDisruptionBudget) bool {
-	return pdb.Status.ObservedGeneration >= pdb.Generation && len(pdb.Status.DisruptedPods) == 0
-}
-
-// findHidden looks up seemingly missing objects by name. An object that lost the label used for listing is not lost
-// data.
-func (o *Observer) findHidden(ctx context.Context, c *state.Cluster) error {
-	for _, m := range c.Members {
-		if !m.Launched || c.Ephemeral() && m.Pod != nil || !c.Ephemeral() && m.Volume != nil {
-			continue
-		}
-		kind, name, into := "PersistentVolumeClaim", metadata.VolumeName(c.Object.Name, m.Slot, m.ID),
-			client.Object(&corev1.PersistentVolumeClaim{})
-		if c.Ephemeral() {
-			kind, name, into = "Pod", m.Name, &corev1.Pod{}
-		}
-		if c.HasForeignObject(kind, name) {
-			continue
-		}
-		err := get(ctx, o.Live, c, name, into)
-		if err != nil && !apierrors.IsNotFound(err) {
-			return fmt.Errorf("check for %s %s: %w", kind, name, err)
-		}
-		if err == nil {
-			foreign(c, kind, name, hiddenBecause(into, c.Object.Name))
-		}
-	}
-	return nil
-}
-
-// hiddenBecause says why an existing object was not listed.
-func hiddenBecause(obj client.Object, cluster string) error {
-	if obj.GetLabels()[metadata.LabelCluster] != cluster {
-		return errLabelLost
-	}
-	return errNotListed
-}
-
-var errNotListed = errors.New("it exists but is not in the operator's cache yet")
-
-var errLabelLost = fmt.Errorf("its label %s with the cluster's name is missing; restore it", metadata.LabelCluster)
-
-func get(ctx context.Context, reader client.Reader, c *state.Cluster, name string, into client.Object) error {
-	return reader.Get(ctx, client.ObjectKey{Namespace: c.Object.Namespace, Name: name}, into)
 }

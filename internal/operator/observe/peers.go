@@ -35,7 +35,7 @@ const (
 func (o *Observer) readPeers(ctx context.Context, c *state.Cluster) {
 	suspects := listSilentMembers(c)
 	if !c.Formed() || !c.Etcd.Listed || c.Etcd.Leader == 0 || len(suspects) == 0 {
-		o.memoryOf(c).heard = nil
+		o.memoryOf(c).peerReadings = nil
 		return
 	}
 	leader := c.MemberByID(c.Etcd.Leader)
@@ -50,8 +50,8 @@ func (o *Observer) readPeers(ctx context.Context, c *state.Cluster) {
 		return
 	}
 	taken := reading{PeerReading: r, begun: begun, ended: o.Now(), window: computeSilenceWindow(c)}
-	verdicts, kept := judgeSilence(o.memoryOf(c).heard, suspects, taken)
-	o.memoryOf(c).heard = kept
+	verdicts, kept := judgeSilence(o.memoryOf(c).peerReadings, suspects, taken)
+	o.memoryOf(c).peerReadings = kept
 	o.followSnapshot(c, r)
 	for id, v := range verdicts {
 		m := c.MemberByID(id)
@@ -181,9 +181,9 @@ func (h peerTraffic) estimateBlockTime(now peerTraffic, silence time.Duration) t
 	return max(stuckTime-silence, 0)
 }
 
-// heard is how much the leader had received, by the IDs of peers that do not answer. It is remembered, so that no
-// observation has to wait to prove a silence: each compares its reading with a former one.
-type heard map[uint64]peerTraffic
+// peerReadings is how much the leader had received, by the IDs of peers that do not answer. It is remembered, so that
+// no observation has to wait to prove a silence: each compares its reading with a former one.
+type peerReadings map[uint64]peerTraffic
 
 // verdict on a peer.
 type verdict struct {
@@ -197,8 +197,8 @@ type verdict struct {
 // If that report is wrong, the traffic keeps the peer stuck, so it is not removed. If the leader reports a connection,
 // the peer is silent only if nothing has arrived from it during the window up to this reading, within one leadership
 // (peers respond only to a leader). A peer that is not proven to be silent counts as active.
-func judgeSilence(last heard, suspects []uint64, now reading) (verdicts map[uint64]verdict, kept heard) {
-	verdicts, kept = map[uint64]verdict{}, heard{}
+func judgeSilence(last peerReadings, suspects []uint64, now reading) (verdicts map[uint64]verdict, kept peerReadings) {
+	verdicts, kept = map[uint64]verdict{}, peerReadings{}
 	for _, id := range suspects {
 		latest := now.trafficWith(id)
 		before, known := last[id]

@@ -26,7 +26,7 @@ func (o *Observer) rememberCertificates(c *state.Cluster, secrets secretsByName)
 		cert := c.TLS.Certificates[name]
 		if s := secrets.getOwned(c, cert.Secret); cert.Accepted() && s != nil {
 			pair := pki.Pair{Cert: s.Data[corev1.TLSCertKey], Key: s.Data[corev1.TLSPrivateKeyKey]}
-			o.memoryOf(c).published = copyWith(o.memoryOf(c).published, name, pair)
+			o.memoryOf(c).publishedPairs = copyWith(o.memoryOf(c).publishedPairs, name, pair)
 			continue
 		}
 		last, known := o.LastPublished(c, name)
@@ -44,7 +44,7 @@ func (o *Observer) rememberCertificates(c *state.Cluster, secrets secretsByName)
 
 // LastPublished is the certificate that was last seen in its Secret since the operator started.
 func (o *Observer) LastPublished(c *state.Cluster, name state.CertificateName) (pki.Pair, bool) {
-	pair, known := o.memoryOf(c).published[name]
+	pair, known := o.memoryOf(c).publishedPairs[name]
 	return pair, known
 }
 

@@ -30,7 +30,7 @@ func takeHelper(c *state.Cluster, pod *corev1.Pod, found *objects) bool {
 	}
 	switch owner := controllerOf(pod); {
 	case owner != "" && owner != c.Object.UID: // a Pod without an owner is inherited, like the volumes
-		foreign(c, "Pod", pod.Name, nil)
+		addForeign(c, "Pod", pod.Name, nil)
 	case component == metadata.ComponentHolder:
 		c.Holder = new(jobs.ParseHolder(pod))
 	case component == metadata.ComponentInspection:
@@ -62,9 +62,9 @@ func readRecoveries(ctx context.Context, reader client.Reader, c *state.Cluster,
 		owner := controllerOf(cm)
 		switch {
 		case err != nil:
-			foreign(c, "ConfigMap", cm.Name, err)
+			addForeign(c, "ConfigMap", cm.Name, err)
 		case owner != "" && owner != c.Object.UID, cm.DeletionTimestamp != nil:
-			foreign(c, "ConfigMap", cm.Name, nil)
+			addForeign(c, "ConfigMap", cm.Name, nil)
 		default:
 			c.Reseeds = append(c.Reseeds, r)
 		}

@@ -49,7 +49,7 @@ func (o *Observer) findUnlabeled(ctx context.Context, c *state.Cluster) error {
 		switch id, named := metadata.ParseVolumeName(c.Object.Name, pvc.Name); {
 		case !named || pvc.Labels[metadata.LabelCluster] == c.Object.Name:
 		case slices.Contains(unknown, id) && !lacksRecords(pvc):
-			foreign(c, "PersistentVolumeClaim", pvc.Name, errLabelLost)
+			addForeign(c, "PersistentVolumeClaim", pvc.Name, errLabelLost)
 		case pvc.DeletionTimestamp != nil:
 		case lacksRecords(pvc) || isNew && !c.Ephemeral(): // otherwise the user has set it aside, as the status advised
 			c.Retained = append(c.Retained, state.Volume{

@@ -27,7 +27,7 @@ func (o *Observer) readServed(ctx context.Context, c *state.Cluster) {
 	if c.TLS == nil {
 		return
 	}
-	last := o.memoryOf(c).served
+	last := o.memoryOf(c).servedCertificates
 	peer, client := o.Credentials.Certificates(clusterKey(c))
 	now := served{}
 	var mu sync.Mutex
@@ -52,7 +52,7 @@ func (o *Observer) readServed(ctx context.Context, c *state.Cluster) {
 		})
 	}
 	wg.Wait()
-	o.memoryOf(c).served = now
+	o.memoryOf(c).servedCertificates = now
 }
 
 // stillStarting reports whether the member probably accepts connections without answering them yet. A handshake would

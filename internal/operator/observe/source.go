@@ -126,7 +126,7 @@ func SourceAccess(
 		return a, "", nil
 	}
 	var secret corev1.Secret
-	switch err := get(ctx, live, c, ref.Name, &secret); {
+	switch err := getObject(ctx, live, c, ref.Name, &secret); {
 	case apierrors.IsNotFound(err):
 		return a, "Secret " + ref.Name + " does not exist", nil
 	case err != nil:
@@ -233,7 +233,7 @@ func (s *sourceReader) hasRunningPod(ctx context.Context) bool {
 	return slices.ContainsFunc(certs.PodNames(s.c.Object), func(name string) bool {
 		host, service, _ := strings.Cut(name, ".")
 		var pod corev1.Pod
-		return get(ctx, s.live, s.c, host, &pod) == nil && pod.Spec.Subdomain == service &&
+		return getObject(ctx, s.live, s.c, host, &pod) == nil && pod.Spec.Subdomain == service &&
 			pod.Status.Phase == corev1.PodRunning && pod.DeletionTimestamp == nil
 	})
 }
@@ -253,7 +253,7 @@ func (s *sourceReader) readConflicts(ctx context.Context) error {
 	name := s.c.Object.Name
 	var failed error
 	check := func(kind, object string, into client.Object) {
-		switch err := get(ctx, s.live, s.c, object, into); {
+		switch err := getObject(ctx, s.live, s.c, object, into); {
 		case apierrors.IsNotFound(err):
 		case err != nil:
 			failed = errors.Join(failed, fmt.Errorf("check for %s %s: %w", kind, object, err))

@@ -92,7 +92,7 @@ func (o *Observer) readSecrets(ctx context.Context, reader client.Reader, c *sta
 		}
 		// A Secret without the label is not cached, so every observation reads it live. The idle poll picks up changes.
 		var s corev1.Secret
-		err := get(ctx, o.Live, c, name, &s)
+		err := getObject(ctx, o.Live, c, name, &s)
 		if err != nil && !apierrors.IsNotFound(err) {
 			return nil, fmt.Errorf("read the Secret %s: %w", name, err)
 		}
@@ -108,7 +108,7 @@ func loadBalancerAddresses(ctx context.Context, reader client.Reader, c *state.C
 		return nil, nil
 	}
 	var svc corev1.Service
-	err := get(ctx, reader, c, metadata.ClientServiceName(c.Object.Name), &svc)
+	err := getObject(ctx, reader, c, metadata.ClientServiceName(c.Object.Name), &svc)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}

@@ -70,7 +70,7 @@ func TestFill_Forecast(t *testing.T) {
 
 func TestFill_KeepsReportedTimeAfterRestart(t *testing.T) {
 	now, reported := statetest.Now, statetest.Now.Add(time.Hour)
-	if got := (fill{}).addReading(quotaUsage{now, 0.9}).fullAt(now, reported); !got.Equal(reported) {
+	if got := (quotaTrend{}).addReading(quotaUsage{now, 0.9}).fullAt(now, reported); !got.Equal(reported) {
 		t.Errorf("the forecast is %s, want %s", got, reported)
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
-	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
+	nodefacts "github.com/quorate/quorate/internal/operator/plan/facts/nodes"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
@@ -75,7 +75,7 @@ func TestRepair_OnlyAVoterWithAVolumeWaitsForItsZone(t *testing.T) {
 		"a learner":         {state.Member{Pod: pod, Volume: volume, Learner: true}, 5 * time.Minute},
 		"ephemeral storage": {state.Member{Pod: pod}, 5 * time.Minute},
 	} {
-		if got := nodes.Patience(c, row.member); got != row.want {
+		if got := nodefacts.Patience(c, row.member); got != row.want {
 			t.Errorf("%s: waits %s, want %s", name, got, row.want)
 		}
 	}

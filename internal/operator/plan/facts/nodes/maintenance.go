@@ -18,7 +18,7 @@ func InMaintenance(c *state.Cluster, m state.Member) bool {
 // Invariant: ordinary maintenance replaces no member.
 func Patience(c *state.Cluster, m state.Member) time.Duration {
 	holdsData := m.Volume != nil && !m.Learner
-	if holdsData && ZoneIsDown(c, m) && len(c.Etcd.Alarms) == 0 || InMaintenance(c, m) {
+	if ZoneIsDown(c, m) && holdsData && len(c.Etcd.Alarms) == 0 || InMaintenance(c, m) {
 		return member.RepairAfterMaintenance(c.Object)
 	}
 	return member.RepairAfter(c.Object)

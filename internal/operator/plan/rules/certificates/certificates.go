@@ -123,8 +123,8 @@ func outOfDate(
 	}
 }
 
-// clockMayBeFarBehind reports whether a new certificate could already have expired for members that serve with this one.
-// ClockSkew does not show that if the operator shares the API server's clock.
+// clockMayBeFarBehind reports whether a new certificate could already have expired for members that serve with this
+// one. ClockSkew does not show that if the operator shares the API server's clock.
 func clockMayBeFarBehind(c *state.Cluster, cert state.Certificate) bool {
 	isReady := func(p state.Pod) bool { return p.Ready }
 	return !c.Now.Add(cert.Wanted.Lifetime).After(cert.RenewAt) && slices.ContainsFunc(c.Pods(), isReady)
