@@ -37,9 +37,9 @@ func TestCompareData_RevisionsDiffer(t *testing.T) {
 func TestCompareData_OnlyHashesDiffer(t *testing.T) {
 	w := atRestWith(t, 3, manualRepair)
 	w.etcd.Corrupt(string(w.pod("demo-1").UID))
-	w.pace = 9 * time.Minute
+	w.pace = 9 * time.Minute / 2
 	for end := w.now.Add(24 * time.Hour); w.now.Before(end); w.restart(0) {
-		w.step(0)
+		w.steps(2) // one starts the hashes, and the next has them
 	}
 	if w.pace = tickLength; w.isReady() {
 		t.Fatal("the cluster is still Ready after a day, in which the operator kept restarting")

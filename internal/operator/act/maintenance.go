@@ -49,7 +49,7 @@ func (e *Executor) padLog(ctx context.Context, c *state.Cluster, s steps.PadLog)
 // addRaftEntry lists the alarms. A failure is only logged: the status already names the member that does not answer,
 // and the next reconcile tries again.
 func (e *Executor) addRaftEntry(ctx context.Context, c *state.Cluster, s steps.AddRaftEntry) error {
-	asked, err := e.asked(c, s)
+	asked, err := e.connect(c, *c.MemberByID(s.Through))
 	if err == nil {
 		_, err = asked.Alarms(etcd.FailFast(ctx))
 	}

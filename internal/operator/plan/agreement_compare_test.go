@@ -97,12 +97,10 @@ func TestAgreement_CompareData_ReadyEndsBeforeTheHashesAreKnown(t *testing.T) {
 	}.run(t)
 }
 
-func TestHashData_NotWhilePaused(t *testing.T) {
-	for _, paused := range []bool{false, true} {
-		c, task := statetest.Formed(3).Build(), state.HashTask{Key: "due"}
-		c.Object.Spec.Paused, c.Etcd.HashesDue = &paused, []state.HashTask{task}
-		if plan.Next(c).Proposes(steps.HashData{Task: task}) == paused {
-			t.Errorf("paused is %t, and so is the start of the task", paused)
-		}
+func TestHashData_AlsoWhilePaused(t *testing.T) {
+	c, task := statetest.Formed(3).Build(), state.HashTask{Key: "due"}
+	c.Object.Spec.Paused, c.Etcd.HashesDue = new(true), []state.HashTask{task}
+	if d := plan.Next(c); !d.Proposes(steps.HashData{Task: task}) {
+		t.Errorf("the ensures are %v", d.Ensures)
 	}
 }

@@ -101,8 +101,8 @@ var rules = []entry{
 	rule(guards.Deleting),                 // Kubernetes collects what it owns
 	rule(recovery.DeleteCopiedPods),       // they endanger the cluster in another namespace
 	rule(repair.AdvanceAppliedIndex),      // changes nothing, and a member may need it to serve
+	rule(agreement.HashData),              // changes nothing, and the status depends on the hashes
 	rule(guards.Paused),                   // an administrator is working on it
-	rule(agreement.HashData),              // in the background; later rules wait for the hashes
 	rule(guards.StrayVolumes),             // an ephemeral cluster would take over data that was promised to be kept
 	rule(guards.Ownership),                // objects with its names have another owner or cannot be read
 	rule(canary.RecordProvenTemplate),     // decides from which template every later rule starts a Pod

@@ -6,8 +6,8 @@ import "github.com/quorate/quorate/internal/cluster/state"
 type (
 	// HashData starts hashing in the background. A later observation has the result.
 	HashData struct{ Task state.HashTask }
-	// AddRaftEntry adds one entry that changes no key and no revision.
-	AddRaftEntry struct{}
+	// AddRaftEntry has the voter with this ID propose one entry that changes no key and no revision.
+	AddRaftEntry struct{ Through uint64 }
 	// PadLog adds entries that change no key and no revision, so that the members save raft snapshots.
 	PadLog struct{ Entries uint64 }
 	// RecordRaftSnapshot records in the latch which snapshot the members must save, or have saved.

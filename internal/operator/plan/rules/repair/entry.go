@@ -18,8 +18,18 @@ const maxApplyGap = 5000
 func AdvanceAppliedIndex(w *planner.Planner) {
 	c := w.Cluster
 	isSilent := func(m state.Member) bool { return m.Pod != nil && !m.Pod.Terminating && m.Probe.Err != "" }
-	hasLongLog := func(m state.Member) bool { return m.Probe.Committed > maxApplyGap }
-	if c.Etcd.Serving && slices.ContainsFunc(c.Members, isSilent) && slices.ContainsFunc(c.Members, hasLongLog) {
-		w.Ensure(steps.AddRaftEntry{})
+	if !c.Etcd.Serving || !slices.ContainsFunc(c.Members, isSilent) {
+		return
+	}
+	// The silent member votes, so the cluster can serve although too few voters answer to agree on a leader.
+	var through uint64
+	for _, m := range c.Voters() {
+		canPropose := c.Answers(m) && m.Probe.Leader != 0 && m.Probe.Committed > maxApplyGap
+		if canPropose && (through == 0 || m.ID == c.Etcd.Leader) {
+			through = m.ID
+		}
+	}
+	if through != 0 {
+		w.Ensure(steps.AddRaftEntry{Through: through})
 	}
 }
