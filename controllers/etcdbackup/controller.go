@@ -4,6 +4,7 @@ package etcdbackup
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -96,9 +97,13 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	case !b.DeletionTimestamp.IsZero():
 		return ctrl.Result{}, nil
 	case is.Status == metav1.ConditionTrue, is.Reason == v1alpha1.ReasonNothingStored:
-		return ctrl.Result{}, r.clear(ctx, b)
+		return ctrl.Result{}, errors.Join(r.clear(ctx, b, jobs.BackupJobName(b.Name)),
+			r.clear(ctx, b, jobs.RecallJobName(b.Name)))
 	}
-	seen, err := r.observe(ctx, b)
+	seen, err := r.observe(ctx, b, jobs.BackupJobName(b.Name))
+	if err == nil && seen.unreported { // that Job stays, as the record that a copy is stored
+		seen, err = r.observe(ctx, b, jobs.RecallJobName(b.Name))
+	}
 	if err != nil {
 		return ctrl.Result{}, err
 	}
@@ -121,16 +126,17 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 }
 
-// observe finds out how far the copy is, and begins it once everything exists that it needs.
-func (r *Reconciler) observe(ctx context.Context, b *v1alpha1.EtcdBackup) (seen observation, err error) {
+// observe finds out how far the named Job is, and begins it once everything exists that it needs.
+func (r *Reconciler) observe(ctx context.Context, b *v1alpha1.EtcdBackup, name string) (seen observation, err error) {
+	seen.recall = name == jobs.RecallJobName(b.Name)
 	job := &batchv1.Job{}
-	err = r.Client.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: jobs.BackupJobName(b.Name)}, job)
+	err = r.Client.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: name}, job)
 	if client.IgnoreNotFound(err) != nil {
 		return seen, fmt.Errorf("read the Job: %w", err)
 	}
 	begun := err == nil
 	if deadline := b.CreationTimestamp.Add(startLimit); r.now().After(deadline) {
-		seen.expired, seen.gaveUp = deadline, true // unless an attempt has started in time
+		seen.expired, seen.gaveUp = deadline, !seen.recall // unless an attempt has started in time
 	}
 	if begun && !metav1.IsControlledBy(job, b) {
 		seen.waiting = new(reasons.BackupSlow.With("the Job of a previous EtcdBackup with this name is being deleted"))
@@ -147,6 +153,7 @@ func (r *Reconciler) observe(ctx context.Context, b *v1alpha1.EtcdBackup) (seen 
 		if seen.wanted, err = r.jobFor(ctx, b, a, c); err != nil {
 			return seen, err
 		}
+		seen.wanted.Name = name
 	}
 	switch {
 	case begun:
@@ -229,17 +236,17 @@ func (r *Reconciler) ask(
 	if a != nil {
 		seen.destination = backups.ReadDestination(ctx, r.Live, a, seen.failed)
 	}
-	// Without a report, another Pod finds in the store what this one has made.
-	if seen.unreported || seen.made == nil && !seen.gaveUp && seen.wanted != nil && j.Outdated(seen.wanted.Spec.Template) {
+	outdated := seen.made == nil && !seen.gaveUp && seen.wanted != nil && j.Outdated(seen.wanted.Spec.Template)
+	if outdated || seen.unreported && seen.recall {
 		return j.Delete(ctx, r.Client)
 	}
 	return j.EndFailedPods(ctx, r.Client)
 }
 
 // clear deletes the Job with its Pods. A failed Job stays, because it starts no more Pods and their logs may help.
-func (r *Reconciler) clear(ctx context.Context, b *v1alpha1.EtcdBackup) error {
+func (r *Reconciler) clear(ctx context.Context, b *v1alpha1.EtcdBackup, name string) error {
 	job := &batchv1.Job{}
-	err := r.Client.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: jobs.BackupJobName(b.Name)}, job)
+	err := r.Client.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: name}, job)
 	if err != nil || !metav1.IsControlledBy(job, b) || (backups.Job{Job: job}).Is(batchv1.JobFailed) {
 		return client.IgnoreNotFound(err)
 	}

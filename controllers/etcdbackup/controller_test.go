@@ -48,7 +48,12 @@ func kubernetes(t *testing.T, objects ...client.Object) client.Client {
 // ready reconciles, and returns the Ready condition.
 func ready(t *testing.T, c client.Client) string {
 	t.Helper()
-	r := &Reconciler{Client: c, Live: c, Image: "quorate:dev"}
+	return readyAt(t, c, time.Now())
+}
+
+func readyAt(t *testing.T, c client.Client, now time.Time) string {
+	t.Helper()
+	r := &Reconciler{Client: c, Live: c, Image: "quorate:dev", Now: func() time.Time { return now }}
 	if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: key}); err != nil {
 		t.Fatal(err)
 	}
@@ -116,13 +121,20 @@ func TestBackup_ReportsMissingPrerequisite(t *testing.T) {
 	}
 }
 
-// ends creates a Pod of the Job that exited with a message, and sets the Job's condition if one is given.
-func ends(t *testing.T, c client.Client, pod string, code int32, message string, job batchv1.JobConditionType) {
+func listJobs(t *testing.T, c client.Client) []batchv1.Job {
 	t.Helper()
-	j := &batchv1.Job{}
-	if err := c.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: jobs.BackupJobName(key.Name)}, j); err != nil {
+	var all batchv1.JobList
+	if err := c.List(t.Context(), &all); err != nil {
 		t.Fatal(err)
 	}
+	return all.Items
+}
+
+// ends creates a Pod of the last Job that exited with a message, and sets the Job's condition if one is given.
+func ends(t *testing.T, c client.Client, pod string, code int32, message string, job batchv1.JobConditionType) {
+	t.Helper()
+	all := listJobs(t, c)
+	j := &all[len(all)-1]
 	if pod != "" {
 		if err := c.Create(t.Context(), &corev1.Pod{
 			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: pod, Labels: j.Spec.Template.Labels},
@@ -150,20 +162,24 @@ func TestBackup_RunsOnce(t *testing.T) {
 	ends(t, c, "first", 1, "no route to the store", "")
 	expect(t, ready(t, c), "False Retrying: no route to the store")
 
-	// The Job has succeeded, but its Pod was lost with its node.
-	ends(t, c, "", 0, "", batchv1.JobComplete)
-	ready(t, c)
-	job := client.ObjectKey{Namespace: namespace, Name: jobs.BackupJobName(key.Name)}
-	if err := c.Get(t.Context(), job, &batchv1.Job{}); !apierrors.IsNotFound(err) {
-		t.Errorf("the Job is still there: %v", err)
+	// A Job has succeeded, but its Pod was lost with its node. The operator finds that out after the time limit.
+	later := time.Now().Add(time.Hour)
+	for range 2 {
+		ends(t, c, "", 0, "", batchv1.JobComplete)
+		for range 3 {
+			readyAt(t, c, later)
+		}
+		expect(t, readyAt(t, c, later), "False Retrying")
+		if all := listJobs(t, c); len(all) != 2 || len(all[1].Status.Conditions) > 0 {
+			t.Fatalf("none of %d Jobs looks for the stored copy", len(all))
+		}
 	}
-	ready(t, c)
 	made, err := json.Marshal(report.Made{Lineage: "l", Revision: 7, Time: time.Unix(1_000_000_000, 0), Size: 8192, Etcd: "3.6.16"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	ends(t, c, "second", 0, string(made), batchv1.JobComplete)
-	expect(t, ready(t, c), "True Stored: revision 7")
+	expect(t, readyAt(t, c, later), "True Stored: revision 7")
 	b := &v1alpha1.EtcdBackup{}
 	if err := c.Get(t.Context(), key, b); err != nil {
 		t.Fatal(err)
@@ -175,8 +191,8 @@ func TestBackup_RunsOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	expect(t, ready(t, c), "True Stored: revision 7")
-	if err := c.Get(t.Context(), job, &batchv1.Job{}); !apierrors.IsNotFound(err) {
-		t.Errorf("the finished Job is still there: %v", err)
+	if left := listJobs(t, c); len(left) > 0 {
+		t.Errorf("%d finished Jobs are still there", len(left))
 	}
 }
 

@@ -34,6 +34,8 @@ type observation struct {
 	destination backups.Destination
 	// gaveUp reports whether there will be no other attempt, and unreported whether the Job succeeded but its Pod is gone.
 	gaveUp, unreported bool
+	// recall means that the Job looks up an unreported copy in the store, so it may start at any time.
+	recall bool
 	// expired is when the time for starting an attempt ended; zero until then.
 	expired time.Time
 	// late is the result of an attempt that started after that, because no operator ran to prevent it.
@@ -70,8 +72,8 @@ func (o *observation) read(pods []corev1.Pod, job backups.Job) {
 		}
 		o.made, o.failed = cmp.Or(made, o.made), backups.Later(o.failed, backups.LastFailure(&pods[i]))
 	}
-	o.gaveUp = o.made == nil && (job.Is(batchv1.JobFailed) || !o.expired.IsZero() && !job.Running())
-	o.unreported = o.made == nil && job.Is(batchv1.JobComplete)
+	o.gaveUp = o.made == nil && (job.Is(batchv1.JobFailed) || !o.recall && !o.expired.IsZero() && !job.Running())
+	o.unreported = o.made == nil && o.late == nil && job.Is(batchv1.JobComplete)
 }
 
 // status builds the user-visible status.

@@ -37,6 +37,9 @@ func FirstSnapshotName(archive string) string { return archive + "-first-snapsho
 // BackupJobName returns the name of the Job that takes a named backup.
 func BackupJobName(backup string) string { return backup + "-etcd-backup" }
 
+// RecallJobName returns the name of the Job that finds a named backup in the store if the first Job's Pod is gone.
+func RecallJobName(backup string) string { return backup + "-etcd-recall" }
+
 // ArchiveKeeper returns the CronJob that creates and verifies an archive's next full backup, either from the last one
 // plus the log or from a member's snapshot. It restores the data into an etcd of the cluster's version, with the
 // operator's binary alongside. Kept lists the UIDs of the archive's EtcdBackups, or is nil if they are unknown.
