@@ -163,7 +163,9 @@ func restoreTarget(restore state.Restore) []string {
 // RetargetCommand returns the command that points a refused restore at another state. With ifEmpty, a target needs
 // the consent for this cluster ID. That also keeps it from applying to a later cluster.
 func RetargetCommand(c *v1alpha1.EtcdCluster, clusterID string, to v1alpha1.RestoreTarget) string {
-	target, err := json.Marshal(to)
+	target, err := json.Marshal(map[string]any{ // a merge patch removes a field of the old target only if it is null
+		"time": to.Time, "revision": to.Revision, "backupName": to.BackupName, "lineage": to.Lineage,
+	})
 	if err != nil {
 		panic(err) // it has only strings and a number
 	}

@@ -212,7 +212,7 @@ func TestListArchive_FromObjectStorageAlone(t *testing.T) {
 		},
 		"by its EtcdArchive, whose cluster's restore was refused": {
 			objects: []client.Object{here, refused},
-			back:    []string{`demo --type=merge -p '{"spec":{"restore":{"replaces":"beef","to":{"lineage":"second"}}}}'`},
+			back:    []string{`demo --type=merge -p '{"spec":{"restore":{"replaces":"beef","to":{"backupName":null,"lineage":"second","revision":null,"time":null}}}}'`},
 		},
 		"by its EtcdArchive, whose cluster is there": {
 			objects: []client.Object{here, clitest.Demo()},
