@@ -148,7 +148,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 
 // reconcile returns when to poll next.
 func (r *Reconciler) reconcile(ctx context.Context, a *v1alpha1.EtcdArchive) (time.Duration, error) {
-	seen := observation{now: r.Now()}
+	seen := observation{now: r.Now(), silent: map[string]error{}}
 	seen.plan(a)
 	if err := r.observe(ctx, a, &seen); err != nil {
 		return 0, err

@@ -115,7 +115,11 @@ func (r *Reconciler) askArchiver(ctx context.Context, pod *corev1.Pod, seen *obs
 	if query == nil {
 		query = queryArchiver
 	}
-	got, err := query(ctx, net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(jobs.ArchiverPort)), seen.kept)
+	got, err := report.Report{}, seen.silent[pod.Name]
+	if err == nil {
+		got, err = query(ctx, net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(jobs.ArchiverPort)), seen.kept)
+		seen.silent[pod.Name] = err
+	}
 	crash := backups.LastFailure(pod)
 	switch {
 	case crash != nil && seen.now.Sub(crash.At) < recentCrash && got.Until.IsZero() && got.Problem == "":

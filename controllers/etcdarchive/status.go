@@ -48,6 +48,8 @@ type observation struct {
 	restarting   bool
 	// overridden names the values that admission or another owner does not let the operator set.
 	overridden string
+	// silent has the errors of archivers that did not answer, by Pod name, so that each costs only one timeout.
+	silent map[string]error
 	// report is what the archiver reports. waiting is why its Pod, or a snapshot Pod, does not run or respond.
 	report  *report.Report
 	waiting *reasons.Problem
