@@ -39,8 +39,10 @@ func (a *Archiver) checkLineage(ctx context.Context) (revision int64, err error)
 	if err != nil {
 		return 0, err
 	}
-	// Only a watch shows whether it is the same lineage. A restored cluster is too far ahead for one.
-	known := len(a.last.Events) > 0 && now.Revision-a.last.Number < salvage.RevisionBump
+	// Only a watch shows whether it is the same lineage. After a first restore, a cluster is too far ahead for one.
+	// After another it may not be, but then the copy names the cluster of the previous restore.
+	known := len(a.last.Events) > 0 && now.Revision-a.last.Number < salvage.RevisionBump &&
+		(a.full.Origin.Cluster == 0 || a.full.Origin.Cluster == now.Cluster)
 	switch {
 	case a.lineage.ID == "":
 		err = a.startLineage(ctx, now.Cluster)

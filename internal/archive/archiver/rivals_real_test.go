@@ -3,6 +3,8 @@
 package archiver
 
 import (
+	"errors"
+	"log/slog"
 	"path/filepath"
 	"testing"
 	"time"
@@ -71,5 +73,26 @@ func TestArchiver_RestoredClusterLeavesUndescribedLineage(t *testing.T) {
 	a, _ = archived(t, server, storage)
 	if reaches(t, a, puts(t, server.Client(), 5)); a.State().Lineage == former {
 		t.Error("the restored cluster continues the former one's lineage")
+	}
+}
+
+// Two restores on the same day get revisions that are close to each other.
+func TestCheckLineage_UndescribedLineageOfARestoredCluster(t *testing.T) {
+	t.Parallel()
+	c := etcdtest.Start(t, scope.EtcdMinor(), filepath.Join(t.TempDir(), "data")).Client()
+	put, err := c.Put(t.Context(), "key", "value")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for origin, want := range map[uint64]error{put.Header.ClusterId: nil, put.Header.ClusterId + 1: errDiverged} {
+		a, err := New(Options{Client: c, Work: t.TempDir(), Log: slog.New(slog.DiscardHandler)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		a.lineage.ID, a.full.Origin.Cluster = "l", origin
+		a.last = archive.Revision{Number: 1, Events: []archive.Event{{}}}
+		if _, err := a.checkLineage(t.Context()); !errors.Is(err, want) {
+			t.Errorf("with a copy of cluster %x, the error is %v, want %v", origin, err, want)
+		}
 	}
 }
