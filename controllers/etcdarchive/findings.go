@@ -15,8 +15,8 @@ func (o observation) findings() (all []string) {
 		return nil
 	}
 	if r.DeniesDeletes {
-		all = append(all, "The storage denies deletes, so backups do not expire. Allow deletes, or remove old objects "+
-			"yourself")
+		all = append(all, "The storage denies deletes, at least of recent objects. Unless that is a lock shorter than "+
+			"the retention, backups do not expire on time: allow deletes, or remove old objects yourself")
 	}
 	if r.Damaged > 0 {
 		all = append(all, fmt.Sprintf("Restore tests found damage in %d of the stored objects, including %s", r.Damaged,

@@ -236,7 +236,10 @@ func (idx LineageIndex) WithoutDamaged() LineageIndex { return idx.withoutObject
 // earlier revisions do not count, because a clock may have been ahead then.
 func (idx LineageIndex) newestState() (revision int64, at time.Time) {
 	for _, f := range idx.Fulls {
-		idx.advanceHead(f.Revision, f.Taken)
+		revision = max(revision, f.Revision)
+		if !f.Taken.IsZero() { // a copy without its description may have no date
+			idx.advanceHead(f.Revision, f.Taken)
+		}
 	}
 	for _, s := range idx.Segments {
 		idx.advanceHead(s.Last, s.Until)
@@ -247,7 +250,7 @@ func (idx LineageIndex) newestState() (revision int64, at time.Time) {
 	for _, m := range idx.Moments {
 		idx.advanceHead(m.Revision, m.Time)
 	}
-	return idx.HeadRevision, idx.Head
+	return max(revision, idx.HeadRevision), idx.Head
 }
 
 // NotInFuture replaces a date from a clock that was ahead by the latest one in the log that can be right.

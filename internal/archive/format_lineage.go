@@ -58,7 +58,7 @@ func lineagesIn(ctx context.Context, storage store.Store, objects []store.Object
 	for _, o := range objects {
 		id, name, _ := strings.Cut(o.Name, "/")
 		created, is := createdOf(id)
-		if _, known := found[id]; !known && is {
+		if _, known := found[id]; !known && is && !isDeniedMark(o.Name) {
 			found[id] = Lineage{ID: id, Created: created}
 		}
 		if name != lineageName {

@@ -106,6 +106,9 @@ func confirmEmpty(ctx context.Context, storage store.Store) error {
 		return err
 	}
 	for _, o := range objects {
+		if isDeniedMark(o.Name) {
+			continue
+		}
 		if _, begun := createdOf(o.Name); begun {
 			return errChanging
 		}

@@ -32,6 +32,13 @@ func isSummary(name string) bool {
 		strings.HasPrefix(name, logname.HeadDir) && strings.Contains(name, headsUntil)
 }
 
+// isDeniedMark reports whether Summarize stored an object of a folder. Such marks can outlive their lineage.
+func isDeniedMark(object string) bool {
+	lineage, name, _ := strings.Cut(object, "/")
+	_, isLineage := createdOf(lineage)
+	return isLineage && strings.HasPrefix(name, deniedDir)
+}
+
 // openObject opens a copy or a segment.
 func openObject(ctx context.Context, storage store.Store, name string) (io.ReadCloser, error) {
 	if isSummary(name) {
@@ -63,7 +70,8 @@ func (idx LineageIndex) deleteSummaries(ctx context.Context, storage store.Store
 	if !idx.deniesDeletes {
 		return idx, nil
 	}
-	for _, name := range slices.Concat(namesOf(idx.Segments), idx.heads) {
+	// Newest first: under a time lock, an old one would be deleted and stored again, and its new lock would delay expiry.
+	for _, name := range slices.Backward(slices.Concat(namesOf(idx.Segments), idx.heads)) {
 		if !isSummary(name) {
 			continue
 		}

@@ -59,6 +59,8 @@ func tryNextCopy(
 	switch {
 	case !found && len(idx.Locked) > 0:
 		return report.Proof{}, fmt.Errorf("no restore test is possible: %w", ErrNoKey)
+	case !found && !again: // an abandoned lineage never gets another copy
+		return report.Proof{}, ErrNothingNew
 	case !found:
 		return report.Proof{}, errors.New("the archive has no full copy yet")
 	}

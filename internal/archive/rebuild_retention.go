@@ -16,7 +16,7 @@ import (
 // Upkeep says how to maintain a lineage.
 type Upkeep struct {
 	Lineage
-	// Current means that no other lineage has superseded it, so that its newest copy is tested in each run.
+	// Current means that it may be the running cluster's, so that its newest copy is tested in each run.
 	Current bool
 	// Window is how far back it must stay restorable.
 	Window time.Duration
@@ -39,9 +39,14 @@ func PlanUpkeep(ctx context.Context, storage store.Store, window time.Duration) 
 		}
 	}
 	window += unusualPauses(tests, clock.Now(ctx), window)
+	inUse := findCandidates(all)
+	stopped := func(l indexedLineage) bool { return !clock.Now(ctx).Before(l.activeUntil()) }
+	if active := slices.DeleteFunc(slices.Clone(inUse), stopped); len(active) > 0 {
+		inUse = active // no archiver would repair the others
+	}
 	var plan []Upkeep
 	for _, l := range all {
-		current := slices.ContainsFunc(findCandidates(all), func(c indexedLineage) bool { return c.ID == l.ID })
+		current := slices.ContainsFunc(inUse, func(c indexedLineage) bool { return c.ID == l.ID })
 		plan = append(plan, Upkeep{Lineage: l.Lineage, Current: current, Window: window})
 	}
 	return plan, nil
