@@ -15,6 +15,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/klauspost/compress/zstd"
+
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
@@ -97,11 +99,14 @@ func (b *countingBucket) all() (objects map[string][]byte) {
 	return objects
 }
 
-// corrupt flips a bit in an object.
+// corrupt flips a bit in an object. Some flips are no damage: in repetitive data, another offset copies the same bytes.
 func (b *countingBucket) corrupt(name string) {
 	b.change(func() {
 		content := bytes.Clone(b.objects[name])
-		content[len(content)/2] ^= 1
+		for at, err := len(content)/2, error(nil); err == nil; at++ {
+			content[at] ^= 1
+			_, err = zstd.DecodeTo(nil, content)
+		}
 		b.objects[name] = content
 	})
 }

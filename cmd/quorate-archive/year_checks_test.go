@@ -96,8 +96,7 @@ func (y *year) checkRestores() {
 func (y *year) checkRepair(name string) {
 	_ = y.keep() // it fails unless there is another way to the same state
 	if !slices.Contains(y.survey().Marked, strings.TrimPrefix(name, y.lineage+"/")) {
-		y.fail("the restore test did not notice that %s is damaged", name)
-		y.bucket.corrupt(name) // flips the bit back, so that the year can continue
+		y.must(fmt.Errorf("the restore test did not notice that %s is damaged", name))
 	}
 	y.await("the damaged object is replaced", func() bool { y.survey(); return y.restoreNewest() == nil })
 }

@@ -12,6 +12,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -238,15 +239,21 @@ func (y *year) replaceCluster() {
 	y.write("restored", fmt.Sprint(y.day), time.Time{})
 }
 
-// damage corrupts the object that the plan names, if any.
+// damage corrupts the object that the plan names, if any. A repair can leave two for the same revisions, whose names
+// differ in the checksum. Only the one that a restore would use is tested, so both are corrupted.
 func (y *year) damage() (last string) {
-	for name := range y.bucket.all() {
-		if y.damaged != "" && strings.HasSuffix(name, y.damaged) && !strings.Contains(name, "/damaged/") {
-			last = max(last, name)
-		}
+	names := slices.DeleteFunc(slices.Collect(maps.Keys(y.bucket.all())), func(name string) bool {
+		return y.damaged == "" || !strings.HasSuffix(name, y.damaged) || strings.Contains(name, "/damaged/")
+	})
+	if len(names) == 0 {
+		return ""
 	}
-	if last != "" {
-		y.bucket.corrupt(last)
+	last = slices.Max(names)
+	for _, name := range names {
+		if strings.HasPrefix(name, last[:strings.LastIndex(last, "-")]) {
+			y.t.Logf("day %d: corrupting %s", y.day, name)
+			y.bucket.corrupt(name)
+		}
 	}
 	return last
 }
