@@ -29,6 +29,8 @@ func expectedBack(c *state.Cluster, d plan.Decision, m state.Member) bool {
 		return p.NotReadySince.IsZero() || c.Now.Sub(p.NotReadySince) < returnTime
 	case p.Ready && m.RunsOldImage():
 		return true // its kubelet has not yet acted on the new image
+	case p.Ready && m.Probe.Answered && !m.Sealed():
+		return p.RunningFor < returnTime // the operator has yet to record its first start
 	case p.Ready, m.StoppedServing(), p.Finished, p.LastExit != nil && !health.ExitedGracefully(*p.LastExit):
 		return false
 	case health.IsLoading(c, m):

@@ -179,6 +179,9 @@ func TestConditions(t *testing.T) {
 				"False StartingMember: demo-1 is stopping", quorate, "True StartingMember: demo-1 is stopping",
 				"False AllMembersHealthy: within the time allowed for a restart: demo-1 is stopping",
 			}},
+		"a new member that is ready before its start is recorded is not a problem": {
+			statetest.Formed(3).Member(1, func(m *state.Member) { m.Pod.Sealed, m.Pod.RunningFor = false, time.Second }),
+			nil, conditions{"False StartingMember", quorate, "True StartingMember", "False AllMembersHealthy: demo-1 has just started"}},
 		"a member whose Pod is being recreated is not a problem": {
 			statetest.Formed(3).NoPod(1), nil, conditions{
 				"False StartingMember: it has no Pod", quorate, "True StartingMember: start demo-1: it has no Pod",
