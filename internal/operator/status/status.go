@@ -213,11 +213,21 @@ func withVanished(c *state.Cluster, list []v1alpha1.MemberStatus) []v1alpha1.Mem
 		if err == nil && slices.Contains(c.Latch.Launched, id) && !slices.Contains(state.Names(c.Members), was.Name) {
 			list = append(list, v1alpha1.MemberStatus{
 				Name: was.Name, ID: was.ID, Role: was.Role, Health: v1alpha1.HealthUnhealthy,
-				Message: new("its data was not found"),
+				Message: new(whyVanished(c, was.Name)),
 			})
 		}
 	}
 	return list
+}
+
+// whyVanished agrees with the recovery plan, if there is one.
+func whyVanished(c *state.Cluster, name string) string {
+	for _, m := range ptr.Deref(quorumLossStatus(c), v1alpha1.QuorumLossStatus{}).Missing {
+		if m.Name == name {
+			return m.Reason
+		}
+	}
+	return "its data was not found"
 }
 
 func role(c *state.Cluster, m state.Member) v1alpha1.MemberRole {
