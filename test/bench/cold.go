@@ -47,6 +47,8 @@ func coldTurns(ctx context.Context, e *framework.Environment, o options, r *resu
 	if err := buildExample(ctx, e); err != nil {
 		return err
 	}
+	// A defragmentation restarts the members. With a shared port, etcd then fails the requests in flight on any disk.
+	o.port = portSeparate
 	var plan []operation
 	for _, job := range coldJobs() {
 		run := func(s *stage, ctx context.Context, _ *sample) error { return s.onColdDisks(ctx, job, r) }
@@ -70,7 +72,7 @@ func (s *stage) onColdDisks(ctx context.Context, job planned, r *results) (err e
 		}
 		defer func() { err = errors.Join(err, undo()) }()
 	}
-	result := plannedResult{Port: portShared}
+	result := plannedResult{Port: s.options.port}
 	if err := s.underApplications(ctx, job, &result); err != nil {
 		return err
 	}
