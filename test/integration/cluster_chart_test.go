@@ -179,9 +179,6 @@ func TestClusterChart_IgnoredValues(t *testing.T) {
 			t.Errorf("%q is missing from the refusal or the warning:\n%v\n%s", want, refusal, warned)
 		}
 	}
-	if _, err := template(append(withLookup, "--set=etcd.cluster.spec.restore.from.archiveName=old")...); err != nil {
-		t.Errorf("a restore after a disaster is refused: %v", err)
-	}
 	for _, object := range objectsIn(t, parent, warned) {
 		if err := server.Client.Create(t.Context(), object); err != nil {
 			t.Fatal(err)

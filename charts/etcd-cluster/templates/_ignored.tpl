@@ -40,9 +40,8 @@ etcd-cluster.typos is a regular expression for a name in any case, with one lett
 
 {{- /*
 etcd-cluster.checkValues returns a warning if values are ignored. It fails instead for values that every version of the
-chart has refused, and for a cluster that is known to be new and restores nothing. That needs lookup, which finds the
-ConfigMap of every namespace if it works. Argo CD and helm template have no lookup, and render every upgrade as an
-installation.
+chart has refused, and for a cluster that is known to be new. That needs lookup, which finds the ConfigMap of every
+namespace if it works. Argo CD and helm template have no lookup, and render every upgrade as an installation.
 */ -}}
 {{- define "etcd-cluster.checkValues" }}
 {{- with include "etcd-cluster.ignored" . | fromJson }}
@@ -52,7 +51,6 @@ installation.
 {{- end }}
 {{- $text = print $text "\nRemove them, or set them to null. If a parent chart reads one itself, list it in parentValues" }}
 {{- $new := and (lookup "v1" "ConfigMap" $.Release.Namespace "kube-root-ca.crt")
-  (not (($.Values.cluster).spec).restore)
   (not (lookup "quorate.dev/v1alpha1" "EtcdCluster" $.Release.Namespace (include "etcd-cluster.fullname" $))) }}
 {{- if or $new (pick . "auth" "disasterRecovery" "image" "persistence" "replicaCount" "resources" "spec") }}
 {{-   fail $text }}
