@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -226,6 +227,9 @@ func (r *Reconciler) ask(
 		jobs.LabelBackup: string(b.UID),
 	}); err != nil {
 		return fmt.Errorf("list the Pods of the Job: %w", err)
+	}
+	if seen.recall { // the first Job has succeeded, so its failed attempts no longer matter
+		pods.Items = slices.DeleteFunc(pods.Items, func(p corev1.Pod) bool { return !metav1.IsControlledBy(&p, job) })
 	}
 	j := backups.JobOf(job, pods.Items)
 	seen.read(pods.Items, j)

@@ -1,6 +1,7 @@
 package etcdbackup
 
 import (
+	"context"
 	"encoding/json"
 	"strings"
 	"testing"
@@ -12,10 +13,12 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/uuid"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive/report"
@@ -41,7 +44,11 @@ func kubernetes(t *testing.T, objects ...client.Object) client.Client {
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: key.Name, UID: "backup", CreationTimestamp: metav1.Now()},
 		Spec:       v1alpha1.EtcdBackupSpec{ArchiveName: "demo"},
 	})
-	return fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).
+	withUID := func(ctx context.Context, c client.WithWatch, o client.Object, options ...client.CreateOption) error {
+		o.SetUID(uuid.NewUUID())
+		return c.Create(ctx, o, options...)
+	}
+	return fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).WithInterceptorFuncs(interceptor.Funcs{Create: withUID}).
 		WithStatusSubresource(&v1alpha1.EtcdBackup{}, &batchv1.Job{}).Build()
 }
 
@@ -136,8 +143,9 @@ func ends(t *testing.T, c client.Client, pod string, code int32, message string,
 	all := listJobs(t, c)
 	j := &all[len(all)-1]
 	if pod != "" {
+		owners := []metav1.OwnerReference{*metav1.NewControllerRef(j, batchv1.SchemeGroupVersion.WithKind("Job"))}
 		if err := c.Create(t.Context(), &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: pod, Labels: j.Spec.Template.Labels},
+			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: pod, Labels: j.Spec.Template.Labels, OwnerReferences: owners},
 			Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{
 				State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{
 					ExitCode: code, Message: message, FinishedAt: metav1.Now(),
@@ -169,7 +177,7 @@ func TestBackup_RunsOnce(t *testing.T) {
 		for range 3 {
 			readyAt(t, c, later)
 		}
-		expect(t, readyAt(t, c, later), "False Retrying")
+		expect(t, readyAt(t, c, later), "False Storing") // the first failure is outdated
 		if all := listJobs(t, c); len(all) != 2 || len(all[1].Status.Conditions) > 0 {
 			t.Fatalf("none of %d Jobs looks for the stored copy", len(all))
 		}
