@@ -60,16 +60,19 @@ func (k *keeper) keep(ctx context.Context, storage store.Store) error {
 		return err
 	}
 	var failed, locked []error
+	tested := k.tested
 	for _, l := range lineages {
 		if err := k.lineage(ctx, store.Within(storage, l.ID), l); errors.Is(err, archive.ErrNoKey) {
 			fmt.Fprintf(k.log, "lineage %s: %v\n", l.ID, err)
 			locked = append(locked, err)
 		} else if err != nil {
 			failed = append(failed, fmt.Errorf("lineage %s: %w", l.ID, err))
+		} else if l.Current {
+			tested = true
 		}
 	}
-	// A history whose key is lost must not fail every later run, but a run that could test nothing has not passed.
-	if len(locked) > 0 && len(locked) == len(lineages) {
+	// A lineage whose key is lost must not fail every later run, but a run that tested no current one has not passed.
+	if len(locked) > 0 && len(failed) == 0 && !tested {
 		return locked[0]
 	}
 	return errors.Join(failed...)

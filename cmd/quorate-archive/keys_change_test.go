@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"path/filepath"
 	"slices"
@@ -97,6 +98,24 @@ func TestKeys_RetentionAfterLoss(t *testing.T) {
 				w.fail("%d locked objects are left, want %d, and the last restore test is %+v", len(left), want, proof)
 			}
 		}
+	})
+}
+
+func TestKeep_FailsWithoutKeyForCurrentLineage(t *testing.T) {
+	inWorld(t, 0, false, true, func(w *world) {
+		w.writeSegments(2)
+		w.setKeys(w.newKey())
+		w.read(func(ctx context.Context, storage store.Store) error {
+			then := time.Now().Add(-24 * time.Hour)
+			abandoned := store.Within(storage, archive.NewLineage(1, "", 0, then).ID)
+			if err := archive.MarkComplete(ctx, abandoned, 1, then); err != nil {
+				return err
+			}
+			if err := w.keeper(w.t.TempDir()).keep(ctx, storage); !errors.Is(err, archive.ErrNoKey) {
+				w.fail("a run that tested nothing returns %v", err)
+			}
+			return nil
+		})
 	})
 }
 
