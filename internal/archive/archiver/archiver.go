@@ -101,6 +101,8 @@ type Archiver struct {
 	confirmed sync.Map
 	// refused holds each memberTerm that was found outside the majority.
 	refused sync.Map
+	// metMinority reports whether the last attempt to watch failed because of such a member.
+	metMinority bool
 
 	mu       sync.Mutex
 	state    report.State
@@ -153,6 +155,7 @@ func (a *Archiver) Run(ctx context.Context) error {
 
 // handleWatchError decides how to continue after a watch stops.
 func (a *Archiver) handleWatchError(err error) {
+	a.metMinority = errors.Is(err, errMinority)
 	switch {
 	case err == nil:
 		return
@@ -160,7 +163,7 @@ func (a *Archiver) handleWatchError(err error) {
 		a.closeLineage()
 	case errors.Is(err, errGap):
 		a.gap = err.Error()
-	case errors.Is(err, errMinority):
+	case a.metMinority:
 		a.resetConnections()
 	}
 	a.noteResult(watching, err)
@@ -196,7 +199,7 @@ func (a *Archiver) followCluster(ctx context.Context) error {
 			return err
 		}
 	}
-	return a.runWatch(ctx)
+	return a.watchCluster(ctx)
 }
 
 // resumeLineage finds the end of the archive, first in the files that a previous process left here, and then in the

@@ -93,7 +93,6 @@ func TestArchiver_Resume(t *testing.T) {
 	}
 }
 
-// A manifest without a version restores into the default, whichever version wrote the archive.
 func TestRestore_OlderDataIntoDefaultVersion(t *testing.T) {
 	t.Parallel()
 	for _, minor := range []string{"3.5", "3.6"} {

@@ -36,8 +36,8 @@ type trio struct {
 	// statuses counts Status requests, which fail while muted is set.
 	statuses atomic.Int64
 	muted    atomic.Bool
-	// nextWatch, if set, is the client whose member gets the next watch.
-	nextWatch atomic.Pointer[clientv3.Client]
+	// balancedWatches, if set, is the client whose member gets every watch that is left to the load balancer.
+	balancedWatches atomic.Pointer[clientv3.Client]
 }
 
 func newTrio(t *testing.T) *trio {
@@ -72,9 +72,10 @@ func (c *trio) options(services ...string) Options {
 		}
 		return call(ctx, method, in, out, conn, o...)
 	}
+	var client *clientv3.Client
 	steer := func(ctx context.Context, d *grpc.StreamDesc, conn *grpc.ClientConn, method string, open grpc.Streamer, o ...grpc.CallOption) (grpc.ClientStream, error) {
-		if strings.HasSuffix(method, "/Watch") && c.nextWatch.Load() != nil {
-			conn = c.nextWatch.Swap(nil).ActiveConnection()
+		if to := c.balancedWatches.Load(); to != nil && strings.HasSuffix(method, "/Watch") && conn == client.ActiveConnection() {
+			conn = to.ActiveConnection()
 		}
 		return open(ctx, d, conn, method, o...)
 	}
@@ -213,7 +214,7 @@ func testStaleVoters(t *testing.T, stepsDown bool) {
 	c.formStale()
 	c.put("b", "large", "")
 	c.route("b", "a", "b", "c") // as a follower, a serves watches but no linearizable reads
-	c.nextWatch.Store(c.Client("a"))
+	c.balancedWatches.Store(c.Client("a"))
 	s, err := c.Client("a").Status(t.Context(), c.Member("a").ClientURL)
 	if err != nil {
 		t.Fatal(err)
@@ -238,7 +239,6 @@ func testStaleVoters(t *testing.T, stepsDown bool) {
 	time.Sleep(5 * confirmTime) // all Services still lead to a
 	c.wantNoAgreementWithoutMetrics("a", s.Header.MemberId)
 	c.route("b", "a", "b", "c")
-	c.nextWatch.Store(c.Client("a"))
 	for range 3 {
 		want := c.put("b", "majority", "")
 		reaches(t, a, want)

@@ -135,7 +135,7 @@ func (a *Archiver) fillHole(ctx context.Context, lineage archive.Lineage, h repo
 	}
 	ctx, cancel := context.WithTimeout(ctx, repairTime)
 	defer cancel()
-	stream, err := watchFrom(ctx, a.Client, h.First-1)
+	stream, err := watchFrom(ctx, a.Client.ActiveConnection(), h.First-1)
 	if err != nil {
 		return err
 	}

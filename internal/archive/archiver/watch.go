@@ -28,15 +28,29 @@ type watchTasks struct {
 	group   sync.WaitGroup
 }
 
+// watchCluster leaves the choice of a member to the client's load balancer, unless the last attempt met a member
+// outside the majority: round robin can pick that member every time.
+func (a *Archiver) watchCluster(ctx context.Context) error {
+	if !a.metMinority {
+		return a.runWatch(ctx, a.Client.ActiveConnection())
+	}
+	conn, _, err := a.dialMajority(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = conn.Close() }() // read-only, so the error is irrelevant
+	return a.runWatch(ctx, conn)
+}
+
 // runWatch records what etcd sends. It does nothing else that could block on a member.
-func (a *Archiver) runWatch(ctx context.Context) error {
+func (a *Archiver) runWatch(ctx context.Context, conn *grpc.ClientConn) error {
 	w := &watchTasks{
 		answers: make(chan *etcdserverpb.WatchResponse), ended: make(chan error, 1), facts: make(chan facts),
 	}
 	defer w.group.Wait()
 	ctx, cancel := context.WithCancel(clientv3.WithRequireLeader(ctx))
 	defer cancel()
-	stream, err := watchFrom(ctx, a.Client, a.last.Number)
+	stream, err := watchFrom(ctx, conn, a.last.Number)
 	if err != nil {
 		return err
 	}
@@ -89,10 +103,10 @@ func requestProgress(stream etcdserverpb.Watch_WatchClient) error {
 
 // watchFrom requests all changes from a revision on. It uses the protocol directly, because the client's watcher
 // resumes automatically, at a revision where etcd does not report that some changes are gone.
-func watchFrom(ctx context.Context, client *clientv3.Client, revision int64) (etcdserverpb.Watch_WatchClient, error) {
+func watchFrom(ctx context.Context, conn *grpc.ClientConn, revision int64) (etcdserverpb.Watch_WatchClient, error) {
 	// etcd splits a response only above its own request size limit, which users may raise.
 	whole := grpc.MaxCallRecvMsgSize(math.MaxInt32)
-	stream, err := etcdserverpb.NewWatchClient(client.ActiveConnection()).Watch(ctx, whole)
+	stream, err := etcdserverpb.NewWatchClient(conn).Watch(ctx, whole)
 	if err != nil {
 		return nil, fmt.Errorf("watch etcd: %w", err)
 	}
