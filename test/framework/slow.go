@@ -113,11 +113,16 @@ func (e *Environment) BlockDialing(ctx context.Context, namespace, name, from st
 }
 
 // HangSnapshots silences each connection on which the Pod sends a POST request to a peer in plain text, as if its
-// node had died. Raft's streams are GET requests, and keep working.
+// node had died. Raft's streams are GET requests, and keep working. The first snapshot fails instead, after which etcd
+// reports the peer as inactive.
 func (e *Environment) HangSnapshots(ctx context.Context, namespace, name string) (Undo, error) {
 	// The payload follows a TCP header of 32 bytes.
-	return e.drop(ctx, namespace, name, "snapshots",
-		fmt.Sprintf("output tcp dport 2380 @th,256,32 %#x ct mark set 1", "POST"), "input ct mark 1")
+	add, remove := dropRules("snapshots", []string{
+		fmt.Sprintf("output tcp dport 2380 @th,256,32 %#x ct mark set 1", "POST"), "input ct mark 1",
+	})
+	add += fmt.Sprintf("; insert rule ip snapshots output tcp dport 2380 @th,256,96 %#x limit rate 1/day burst 1 packets "+
+		"reject with tcp reset", "POST /raft/s")
+	return e.inNetwork(ctx, namespace, name, []string{"nft", add}, []string{"nft", remove})
 }
 
 // drop drops the packets that match, in an nftables table of its own. A match begins with "input" or "output".

@@ -160,8 +160,11 @@ type peerTraffic struct {
 }
 
 func (r reading) trafficWith(id uint64) peerTraffic {
+	// After one failed request, etcd reports a peer with working streams as inactive until another request succeeds
+	// (rafthttp/peer_status.go). That never happens while a snapshot hangs.
+	connected := r.Active[id] || r.Snapshots[id] > 0
 	return peerTraffic{
-		leadership: r.Leadership, connected: r.Active[id], received: r.Received[id], since: r.ended,
+		leadership: r.Leadership, connected: connected, received: r.Received[id], since: r.ended,
 		sent: r.Sent[id], failures: r.Failures[id],
 	}
 }

@@ -20,6 +20,7 @@ type look struct {
 	after      time.Duration // since the first
 	leadership etcd.Leadership
 	gone       bool // the leader says that the connection is lost
+	snapshot   int  // the attempt that is on its way
 	received   float64
 	sent       float64
 	failures   float64
@@ -77,6 +78,11 @@ func TestReadPeers_SilenceNeedsTwoReadings(t *testing.T) {
 			{gone: true, want: inactive, again: second, stuck: 30 * second},
 			{after: time.Minute, gone: true, received: 1, want: inactive, again: second, stuck: 30 * second},
 		},
+		"traffic decides while the leader retries a snapshot": {
+			{gone: true, snapshot: 2, want: active, again: second},
+			{after: second, gone: true, snapshot: 2, received: 1, want: active},
+			{after: 2 * second, gone: true, snapshot: 2, received: 1, want: inactive, again: second, stuck: 29 * second},
+		},
 		"silence counts from when the connection is restored": {
 			{want: active, again: second}, {after: half, gone: true, want: inactive, again: second, stuck: 30 * second},
 			{after: second, want: active, again: second},
@@ -108,6 +114,7 @@ func TestReadPeers_SilenceNeedsTwoReadings(t *testing.T) {
 				Now: func() time.Time { return statetest.Now.Add(at.after) },
 				Prober: observetest.Prober{Peers: func(context.Context, string, uint64) (etcd.PeerReading, error) {
 					return etcd.PeerReading{
+						Snapshots:  map[uint64]int{id: at.snapshot},
 						Leadership: at.leadership, Active: map[uint64]bool{id: !at.gone}, Received: map[uint64]float64{id: at.received},
 						Sent: map[uint64]float64{id: at.sent}, Failures: map[uint64]float64{id: at.failures},
 					}, at.err
