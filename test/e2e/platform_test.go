@@ -20,7 +20,6 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/framework"
-	"github.com/quorate/quorate/test/verdict"
 )
 
 // The DNS cache is set for all tests, so this one is not parallel.
@@ -46,7 +45,7 @@ func TestRollout_DNSCacheCutsNoMemberOff(t *testing.T) {
 			time.Since(start).Round(time.Second), waited, longest)
 		for member, pause := range longest {
 			if pause > tolerable {
-				verdict.TooSlow(t, "%s was Ready but accepted no write for %s, want at most %s", member, pause, tolerable)
+				t.Errorf("%s was Ready but accepted no write for %s, want at most %s", member, pause, tolerable)
 			}
 		}
 	}
