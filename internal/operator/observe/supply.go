@@ -3,6 +3,7 @@ package observe
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -36,9 +37,23 @@ func (o *Observer) readSupplies(ctx context.Context, reader client.Reader, c *st
 		}
 		c.Supplies[class] = supply
 	}
+	return markNoneFree(ctx, cmp.Or(o.Cache, reader), c, lacking)
+}
+
+// markNoneFree marks the PVCs for which an administrator must add or free a PersistentVolume. The scheduler first
+// reserves a volume, and the PVC and the Pod show that only later. No one must be advised to delete data in between.
+func markNoneFree(ctx context.Context, reader client.Reader, c *state.Cluster, lacking []*state.Volume) error {
 	for _, v := range lacking {
-		s := c.Supplies[v.ActualStorageClass]
-		v.NoneFree = s.Static && (s.CountFitting(v.Request) == 0 || len(s.Released) > 0)
+		if s := c.Supplies[v.ActualStorageClass]; !s.Static || s.CountFitting(v.Request) > 0 && len(s.Released) == 0 {
+			continue
+		}
+		var all corev1.PersistentVolumeList
+		if err := reader.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
+			return fmt.Errorf("list the PersistentVolumes: %w", err)
+		}
+		v.NoneFree = !slices.ContainsFunc(all.Items, func(pv corev1.PersistentVolume) bool {
+			return pv.Spec.ClaimRef != nil && pv.Spec.ClaimRef.UID == v.UID
+		})
 	}
 	return nil
 }
