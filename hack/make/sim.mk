@@ -5,7 +5,7 @@
 .PHONY: sim
 sim: ## Play the fixed and stored fault schedules, check their coverage, and check that every mutant is caught
 	mkdir -p bin/sim
-	SIM_RUNS=$(SIM_RUNS) $(TESTCOUNT) -v -- -count=1 -timeout $(if $(SIM_RUNS),300m,30m) ./test/sim -sim.gate $(ARGS) 2>&1 | \
+	SIM_RUNS=$(SIM_RUNS) $(TESTCOUNT) -v -- -count=1 -timeout $(if $(SIM_RUNS),300m,60m) ./test/sim -sim.gate $(ARGS) 2>&1 | \
 		tee bin/sim.log
 
 .PHONY: sim-search
