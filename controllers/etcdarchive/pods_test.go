@@ -51,9 +51,9 @@ func TestRefusals_ReportWhyNoPodIsCreated(t *testing.T) {
 		answer                      error
 		waiting, restoreTestProblem string
 	}{
-		"the archiver":                             {object: archiver, answer: refuses, waiting: refused},
+		"the archiver":                             {object: archiver.DeepCopy(), answer: refuses, waiting: refused},
 		"a restore test":                           {object: job(func(*batchv1.Job) {}), answer: refuses, restoreTestProblem: refused},
-		"an archiver Pod that would be accepted":   {object: archiver},
+		"an archiver Pod that would be accepted":   {object: archiver.DeepCopy()},
 		"a Job Pod that would be accepted":         {object: job(func(*batchv1.Job) {})},
 		"the dry run fails with an internal error": {object: job(func(*batchv1.Job) {}), answer: apierrors.NewInternalError(errors.New("x"))},
 		"the Job has a Pod":                        {object: job(func(*batchv1.Job) {}), answer: refuses, pods: []corev1.Pod{ofJob}},
