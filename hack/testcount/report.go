@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 )
 
 // event is a line of `go test -json`, see cmd/test2json.
@@ -102,7 +103,7 @@ func (r *report) testEnded(p *packageRun, e event) {
 		r.durations = append(r.durations, duration{e.Package, e.Test, max(e.Elapsed, top.subtestSeconds)})
 	}
 	switch {
-	case e.Action == "pass":
+	case e.Action == "pass" && !strings.Contains(printed, raceReport): // go test can attribute one to any parallel test
 	case !r.stream:
 		r.print("%s", printed)
 	case e.Action == "fail":

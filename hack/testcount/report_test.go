@@ -36,6 +36,16 @@ func TestReport(t *testing.T) {
 			prints: []string{"    want 1\n", "FAIL\tp\t0.0s\t1 passed, 2 failed\n"},
 		},
 		{
+			name: "a data race is shown although it is in the output of a test that passed",
+			events: `{"Action":"output","Package":"p","Test":"TestA","Output":"WARNING: DATA RACE\n"}
+{"Action":"pass","Package":"p","Test":"TestA"}
+{"Action":"fail","Package":"p","Test":"TestB"}
+{"Action":"output","Package":"p","Output":"FAIL\n"}
+{"Action":"fail","Package":"p"}`,
+			want:   counts{Passed: 1, Failed: 1},
+			prints: []string{"WARNING: DATA RACE\n"},
+		},
+		{
 			name: "a skipped test says why",
 			events: `{"Action":"output","Package":"p","Test":"TestA","Output":"needs root\n"}
 {"Action":"skip","Package":"p","Test":"TestA"}

@@ -7,6 +7,8 @@ import (
 	"github.com/quorate/quorate/test/verdict"
 )
 
+const raceReport = "WARNING: DATA RACE"
+
 // message matches the first line of what t.Log, t.Error or t.Fatal prints. Further lines are indented more.
 var message = regexp.MustCompile(`(?m)^ {4}\S+\.go:\d+: (.*)$`)
 
@@ -26,5 +28,5 @@ func onlyTimedOut(printed string, subtestFailed bool) bool {
 
 // serious reports whether the output has a broken promise or a report of the race detector.
 func serious(printed string) bool {
-	return strings.Contains(printed, verdict.Mark) || strings.Contains(printed, "WARNING: DATA RACE")
+	return strings.Contains(printed, verdict.Mark) || strings.Contains(printed, raceReport)
 }
