@@ -159,15 +159,15 @@ func (s *byHand) remove(ctx context.Context, members []memberState, slot int) er
 			return err
 		}
 	}
-	if err := removeMember(ctx, transferee.conn, victim); err != nil {
+	if err := removeMember(ctx, transferee.conn, victim.pod.Name, victim.id()); err != nil {
 		return err
 	}
 	return s.resize(ctx, slot)
 }
 
-func removeMember(ctx context.Context, through connection, victim memberState) error {
-	return repeat(ctx, "remove "+victim.pod.Name, func(ctx context.Context) error {
-		_, err := through.MemberRemove(ctx, victim.id())
+func removeMember(ctx context.Context, through connection, name string, id uint64) error {
+	return repeat(ctx, "remove "+name, func(ctx context.Context) error {
+		_, err := through.MemberRemove(ctx, id)
 		if errors.Is(err, rpctypes.ErrMemberNotFound) {
 			return nil // an attempt whose answer was lost
 		}
