@@ -74,6 +74,8 @@ type options struct {
 	sizes []string
 	// rounds is how often an operation runs on one cluster; zero leaves that to the plan.
 	rounds int
+	// plannedRounds is the same for planned operations. The short form keeps it, because their limits are for a median.
+	plannedRounds int
 	// timeout bounds one operation.
 	timeout time.Duration
 	tls     bool
@@ -120,7 +122,7 @@ func parse(g *gate.Gate, args []string) (options, error) {
 		"how often each operation except create, upgrade and repair runs on one cluster (default 1 to 3, by its length)")
 	fs.DurationVar(&o.timeout, "timeout", 3*time.Minute, "how long one operation may take before it fails")
 	only := fs.String("only", "", "comma-separated parts to measure: all, operations, faults, "+
-		strings.Join(parts(), ", ")+"\n(default: the short form, with one repeat, round, size and port; all with -record)")
+		strings.Join(parts(), ", ")+"\n(default: the short form, with one repeat, size and port; all with -record)")
 	fs.BoolVar(&o.tls, "tls", true, "run the clusters with TLS; false runs the baseline and the operator in plain text")
 	fs.StringVar(&o.version, "version", scope.Etcd(), "etcd version, of 3.6 or 3.7; upgrades always start from 3.6")
 	fs.StringVar(&o.upgradeTo, "upgrade-to", releases.Etcd37, "etcd version to upgrade to")
@@ -137,6 +139,7 @@ func parse(g *gate.Gate, args []string) (options, error) {
 	if err := g.Parse(fs, args); err != nil {
 		return o, err
 	}
+	o.plannedRounds = cmp.Or(o.rounds, plannedRuns)
 	if *only == "" && !g.Recording() { // one sample is too little for a record
 		if err := useShortForm(fs); err != nil {
 			return o, err

@@ -44,12 +44,12 @@ func expandGroups(only string) (names []string) {
 	return names
 }
 
-// useShortForm sets the flags that were not given, so that each operation runs about once. The part dns-cache covers
+// useShortForm sets the flags that were not given, so that most operations run once. The part dns-cache covers
 // the small database, planned the upgrade, and cold the defragmentation.
 func useShortForm(fs *flag.FlagSet) (err error) {
 	values := map[string]string{
 		"only":    "create,scale,volume,kill,leader,all-pods,wake,restart,repair,hung-disk,planned,cold,dns-cache,rest",
-		"planned": "scale-down,replacement,eviction,pod-deletion,restart,upgrade",
+		"planned": "replacement,eviction,upgrade", // they include a removal, a Pod deletion and a rolling restart
 		"repeats": "1", "rounds": "1", "rest": "1m", "sizes": sizeLarge, "ports": portShared,
 	}
 	fs.Visit(func(given *flag.Flag) { delete(values, given.Name) })

@@ -61,6 +61,14 @@ func TestParse_ShortForm(t *testing.T) {
 	}
 }
 
+func TestParse_PlannedOperationsHaveAMedian(t *testing.T) {
+	for args, want := range map[string]int{"-enforce": 3, "-only=planned": 3, "-rounds=5": 5} {
+		if o, err := parseFlags([]string{args}); err != nil || o.plannedRounds != want {
+			t.Errorf("%s selects %d rounds (%v), want %d", args, o.plannedRounds, err, want)
+		}
+	}
+}
+
 func TestParts_AllRunNightly(t *testing.T) {
 	workflow, err := os.ReadFile("../../.github/workflows/night.yaml")
 	if err != nil {

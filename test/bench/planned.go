@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -58,9 +57,8 @@ func plannedTurns(ctx context.Context, e *framework.Environment, o options, r *r
 			}
 		}
 		o.port = port
-		runs := cmp.Or(o.rounds, plannedRuns)
-		plan := append(slices.Repeat(repeated, runs), once...)
-		for turn := 1; turn <= runs && len(plan) > 0 && ctx.Err() == nil; turn, plan = turn+1, once {
+		plan := append(slices.Repeat(repeated, o.plannedRounds), once...)
+		for turn := 1; turn <= o.plannedRounds && len(plan) > 0 && ctx.Err() == nil; turn, plan = turn+1, once {
 			say("planned operations with a %s port, cluster %d", port, turn)
 			taken, errLive := liveWithUpgrade(ctx, e, o.withRoomFor(o.fragmented), sizeSmall, false, plan)
 			err = errors.Join(err, errLive, failures(taken))
