@@ -20,6 +20,7 @@ jobs:
           - make sim-search FOR=2h
           - make conformance
           - make test-full BINARIES=source
+          - make test-all TEST_ETCD=3.6
           - make test-interleavings
           - make test-year
           - make test-sequences
