@@ -220,12 +220,13 @@ func (r *EtcdClusterReconciler) act(ctx context.Context, c *state.Cluster, d pla
 			o.news = append(o.news, s)
 		}
 		policy, is := s.(steps.ApplyNetworkPolicy)
-		open = open || is && policy.Wanted && !done && !c.Formed()
+		open = open || (is && policy.Wanted && !done && !c.Formed())
 	}
 	if _, starts := d.Step.(steps.StartMembers); d.Step != nil && (!starts || !open) {
 		o.done = r.do(ctx, c, d.Step, &o)
 	}
-	if o.early = r.seesEditFirst(c, o); o.early {
+	o.early = r.seesEditFirst(c, o)
+	if o.early {
 		o.later = soonest(o.later, unsettledPoll)
 	}
 	return o
@@ -307,7 +308,7 @@ func (r *EtcdClusterReconciler) next(c *state.Cluster, d plan.Decision, o outcom
 
 // soonest is the shorter of two durations, where zero means never.
 func soonest(a, b time.Duration) time.Duration {
-	if a == 0 || b != 0 && b < a {
+	if a == 0 || (b != 0 && b < a) {
 		return b
 	}
 	return a

@@ -70,7 +70,7 @@ func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d 
 	}
 	// Invariant: Ready for a generation rests on an observation from after the writes that it has caused.
 	premature := o.early && meta.IsStatusConditionTrue(obj.Status.Conditions, v1alpha1.ConditionReady)
-	if c.Etcd.CutShort || premature || o.done && len(o.problems) == 0 && now.Sub(unreported.since) < statusLag {
+	if c.Etcd.CutShort || premature || (o.done && len(o.problems) == 0 && now.Sub(unreported.since) < statusLag) {
 		return nil
 	}
 	if err := r.writeStatus(ctx, before, obj); err != nil {

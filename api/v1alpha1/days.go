@@ -18,7 +18,7 @@ var quotedDays = regexp.MustCompile(`"[0-9]+d`)
 // isDuration reports whether a field of the struct owner holds a duration.
 func isDuration(owner reflect.Type, field reflect.StructField) bool {
 	return field.Type == reflect.TypeFor[*metav1.Duration]() ||
-		owner == reflect.TypeFor[AutoCompaction]() && field.Name == "Retention"
+		(owner == reflect.TypeFor[AutoCompaction]() && field.Name == "Retention")
 }
 
 // daysAsHours returns a duration in a form that Go parses. Any text without leading days is returned unchanged.

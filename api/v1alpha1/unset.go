@@ -80,7 +80,7 @@ func normalize(content any, t reflect.Type) {
 	case map[string]any:
 		for field := range t.Fields() {
 			name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
-			if list, is := content[name].([]any); is && len(list) == 0 || content[name] == "" {
+			if list, is := content[name].([]any); (is && len(list) == 0) || content[name] == "" {
 				delete(content, name)
 			}
 			if text, is := content[name].(string); is && isDuration(t, field) {

@@ -97,7 +97,7 @@ func (k *keeper) lineage(ctx context.Context, storage store.Store, u archive.Upk
 		}
 	}
 	expired, err := archive.Expire(ctx, storage, clock.Now(ctx), u.Window)
-	if errors.Is(err, store.ErrKept) || err == nil && denied {
+	if errors.Is(err, store.ErrKept) || (err == nil && denied) {
 		fmt.Fprintln(k.log, store.ErrKept)
 		err = archive.Summarize(ctx, storage)
 	}

@@ -103,7 +103,8 @@ func fillFromSnapshot(ctx context.Context, at place, snapshot, work string) (sal
 	return salvage.WithProgress(ctx, func(ctx context.Context) (salvage.Data, error) {
 		data := salvage.Data{Database: filepath.Join(work, "new.db"), Bump: salvage.RevisionBump}
 		file, err := archive.ReadSnapshot(ctx, progressing{storage}, snapshot, data.Database)
-		if data.State = file.String(); err == nil {
+		data.State = file.String()
+		if err == nil {
 			data.Digest, err = datadir.Digest(data.Database)
 		}
 		return data, err

@@ -116,12 +116,14 @@ func (r *reporter) list(ctx context.Context, lineage string) {
 	found, again, err := r.survey(ctx)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.listing, r.failed = nil, err; err != nil {
+	r.listing, r.failed = nil, err
+	if err != nil {
 		r.failures++
 		return
 	}
 	r.changed, r.failures = changed, 0
-	if r.found, r.asked, r.of = found, began, lineage; again {
+	r.found, r.asked, r.of = found, began, lineage
+	if again {
 		r.asked = time.Time{}
 	}
 }

@@ -67,7 +67,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{}, nil // an EtcdUser may name any namespace
 	}
 	o, err := r.observe(ctx, r.Client, req.NamespacedName)
-	if apierrors.IsNotFound(err) || err == nil && !o.cluster.DeletionTimestamp.IsZero() {
+	if apierrors.IsNotFound(err) || (err == nil && !o.cluster.DeletionTimestamp.IsZero()) {
 		r.Ledger.entries.Forget(req.String())
 		r.stores.Forget(req.String())
 		return ctrl.Result{}, nil
@@ -146,7 +146,8 @@ func (r *Reconciler) confirm(ctx context.Context, o observation, d decision) err
 	if err != nil {
 		return err
 	}
-	if live.store = o.store; live.held() != "" || !slices.Contains(decide(live).changes, off) {
+	live.store = o.store
+	if live.held() != "" || !slices.Contains(decide(live).changes, off) {
 		return errChanged
 	}
 	return nil

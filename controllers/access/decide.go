@@ -37,8 +37,11 @@ func decide(o observation) decision {
 		if d.problem.Message != "" && !d.enabled && !exposed {
 			return d
 		}
-	} else if d.problem = o.againstOff(users, record); d.problem.Message == "" {
-		return o.switchOff(record)
+	} else {
+		d.problem = o.againstOff(users, record)
+		if d.problem.Message == "" {
+			return o.switchOff(record)
+		}
 	}
 	if !d.enabled {
 		// Tenants without a certificate wait, so that they cannot delay the switch.
@@ -109,7 +112,7 @@ func (o observation) grants(d decision) map[types.NamespacedName]Grant {
 	for i := range o.users {
 		u := &o.users[i]
 		wanted := o.wanted(u)
-		if !wanted.HasPermissions() || !wanted.All && !enforced {
+		if !wanted.HasPermissions() || (!wanted.All && !enforced) {
 			continue
 		}
 		g := Grant{
@@ -132,7 +135,7 @@ func (o observation) grants(d decision) map[types.NamespacedName]Grant {
 // keep getting certificates. A password needs the stored seed, and a new password must be recorded first.
 func (o observation) renewals(d decision) map[types.NamespacedName]Grant {
 	o.users = slices.DeleteFunc(slices.Clone(o.users), func(u v1alpha1.EtcdUser) bool {
-		return u.Status.Issuer == nil || u.Spec.Password != nil && (o.secret == nil || !o.passwordRecorded(&u))
+		return u.Status.Issuer == nil || (u.Spec.Password != nil && (o.secret == nil || !o.passwordRecorded(&u)))
 	})
 	return o.grants(d)
 }

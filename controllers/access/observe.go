@@ -88,7 +88,7 @@ func (r *Reconciler) observe(ctx context.Context, reader client.Reader, key clie
 		o.record = jobs.ReadRootUser(o.secret)
 	}
 	o.record.Password, o.record.Seed = cmp.Or(o.record.Password, rand.Text()), cmp.Or(o.record.Seed, rand.Text())
-	if !o.managed() && (!signs(o.cluster) || o.secret == nil && len(o.users) == 0) {
+	if !o.managed() && (!signs(o.cluster) || (o.secret == nil && len(o.users) == 0)) {
 		return o, nil
 	}
 	ca, err := ClusterSecret(ctx, reader, o.cluster, certs.CAName(key.Name, state.ClientSide))
@@ -121,7 +121,7 @@ func ClusterSecret(
 		return nil, fmt.Errorf("read Secret %s/%s: %w", c.Namespace, name, err)
 	}
 	owner := metav1.GetControllerOf(s)
-	if s.Labels[metadata.LabelCluster] != c.Name || owner != nil && owner.UID != c.UID {
+	if s.Labels[metadata.LabelCluster] != c.Name || (owner != nil && owner.UID != c.UID) {
 		return nil, nil
 	}
 	return s, nil

@@ -104,7 +104,7 @@ func (o observation) passwordVersions() map[types.UID]jobs.PasswordVersion {
 	for i := range o.users {
 		u := &o.users[i]
 		_, recorded := o.record.Passwords[u.UID]
-		if recorded || u.Spec.Password != nil && permissions.Permitted(o.cluster, u).HasPermissions() {
+		if recorded || (u.Spec.Password != nil && permissions.Permitted(o.cluster, u).HasPermissions()) {
 			versions[u.UID] = o.passwordVersion(u)
 		}
 	}

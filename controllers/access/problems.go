@@ -104,7 +104,7 @@ func recordedAs(ca state.CA) []string {
 // accepts reports whether a member trusts one of the CAs, or would after a restart.
 func (o observation) accepts(cas []string) bool {
 	next := ptr.Deref(o.clientCA.Next, state.CA{}).Certificates
-	return overlap(cas, slices.Concat(o.signers(), next, o.trusted)) || len(cas) > 0 && o.trustUnknown
+	return overlap(cas, slices.Concat(o.signers(), next, o.trusted)) || (len(cas) > 0 && o.trustUnknown)
 }
 
 func overlap(a, b []string) bool {

@@ -65,7 +65,7 @@ func (o observation) recordFor(users []permissions.User) jobs.RootUser {
 			cas = append(cas, w.CAs...)
 		}
 		removed := slices.DeleteFunc(o.store.Unwanted(users), permissions.IsPasswordUser)
-		if !record.Managed || len(o.tenants(users)) > 0 || len(removed) > 0 && !o.inheritsRecord() {
+		if !record.Managed || len(o.tenants(users)) > 0 || (len(removed) > 0 && !o.inheritsRecord()) {
 			cas = append(cas, o.signers()...)
 		}
 		record.TenantCAs = slices.Clone(record.TenantCAs)

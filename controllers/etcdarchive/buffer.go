@@ -34,7 +34,8 @@ func (r *Reconciler) readBuffer(ctx context.Context, a *v1alpha1.EtcdArchive, se
 			continue
 		}
 		var stored, received int64
-		if r.askArchiver(ctx, pod, &seen); seen.report != nil {
+		r.askArchiver(ctx, pod, &seen)
+		if seen.report != nil {
 			stored, received = seen.report.Revision, seen.report.Received
 		}
 		// An archiver that does not answer, or whose container has restarted, still has its files.

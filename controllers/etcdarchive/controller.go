@@ -207,7 +207,8 @@ func (r *Reconciler) observe(ctx context.Context, a *v1alpha1.EtcdArchive, seen 
 		seen.cluster, seen.defaultVersion = c, cmp.Or(r.DefaultVersion, member.DefaultVersion(c, r.EtcdRepository))
 		seen.etcdRepository, seen.buffer = r.EtcdRepository, r.readBuffer(ctx, a, *seen)
 		if err := r.run(ctx, a, seen); err != nil {
-			if seen.refused = notApplied(err, a); seen.refused == nil {
+			seen.refused = notApplied(err, a)
+			if seen.refused == nil {
 				return err
 			}
 		}

@@ -36,7 +36,7 @@ func (o observation) gaps(a *v1alpha1.EtcdArchive) []v1alpha1.ArchiveGap {
 		known := slices.IndexFunc(was.Gaps, func(k v1alpha1.ArchiveGap) bool { return k.From.Equal(g.From) })
 		now := new(metav1.NewTime(o.now.Truncate(time.Second)))
 		switch {
-		case locked != nil && h == *locked && (known < 0 || !h.Open && !was.Gaps[known].To.Equal(g.To)):
+		case locked != nil && h == *locked && (known < 0 || (!h.Open && !was.Gaps[known].To.Equal(g.To))):
 			g.Noticed = now // also in a new archive, and when the loss of another key extends it
 		case known >= 0:
 			g.Noticed = was.Gaps[known].Noticed
@@ -71,7 +71,7 @@ func gap(h report.Hole) v1alpha1.ArchiveGap {
 func unseen(gaps []v1alpha1.ArchiveGap, now time.Time) []v1alpha1.ArchiveGap {
 	return slices.DeleteFunc(slices.Clone(gaps), func(g v1alpha1.ArchiveGap) bool {
 		nothing := g.FirstRevision != nil && *g.LastRevision < *g.FirstRevision
-		return nothing || !open(g) && (g.Noticed == nil || now.Sub(g.Noticed.Time) >= newGap)
+		return nothing || (!open(g) && (g.Noticed == nil || now.Sub(g.Noticed.Time) >= newGap))
 	})
 }
 

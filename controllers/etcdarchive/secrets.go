@@ -38,7 +38,8 @@ func (r *Reconciler) readSecrets(ctx context.Context, a *v1alpha1.EtcdArchive, s
 		case err != nil:
 			return fmt.Errorf("read Secret %s: %w", name.Name, err)
 		case name == identity:
-			if seen.keyIDs = ids; len(ids) == 0 {
+			seen.keyIDs = ids
+			if len(ids) == 0 {
 				seen.secret = new(reasons.KeyMissing.With(clause + " has no key").Do(backups.AddKey(a)))
 			}
 		}

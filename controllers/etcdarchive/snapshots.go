@@ -92,7 +92,8 @@ func (o *observation) note(m report.Made, failure *backups.Failure) {
 	if o.report != nil && m.Time.Before(o.report.Until) {
 		return
 	}
-	if o.unkept = nil; m.Problem != "" {
+	o.unkept = nil
+	if m.Problem != "" {
 		o.unkept = cmp.Or(failure, &backups.Failure{})
 		o.unkept.Message = m.Problem
 	}

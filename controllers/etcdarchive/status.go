@@ -92,7 +92,8 @@ func (o *observation) recordRestoreTest(pod corev1.Pod) {
 		}
 	}
 	// The report may not have its proof yet.
-	if o.failed = backups.Later(o.failed, backups.LastFailure(&pod)); o.failed != nil && o.passed.After(o.failed.At) {
+	o.failed = backups.Later(o.failed, backups.LastFailure(&pod))
+	if o.failed != nil && o.passed.After(o.failed.At) {
 		o.failed = nil
 	}
 }

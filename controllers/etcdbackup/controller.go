@@ -241,7 +241,7 @@ func (r *Reconciler) ask(
 		seen.destination = backups.ReadDestination(ctx, r.Live, a, seen.failed)
 	}
 	outdated := seen.made == nil && !seen.gaveUp && seen.wanted != nil && j.Outdated(seen.wanted.Spec.Template)
-	if outdated || seen.unreported && seen.recall {
+	if outdated || (seen.unreported && seen.recall) {
 		return j.Delete(ctx, r.Client)
 	}
 	return j.EndFailedPods(ctx, r.Client)

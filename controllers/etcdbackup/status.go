@@ -72,7 +72,7 @@ func (o *observation) read(pods []corev1.Pod, job backups.Job) {
 		}
 		o.made, o.failed = cmp.Or(made, o.made), backups.Later(o.failed, backups.LastFailure(&pods[i]))
 	}
-	o.gaveUp = o.made == nil && (job.Is(batchv1.JobFailed) || !o.recall && !o.expired.IsZero() && !job.Running())
+	o.gaveUp = o.made == nil && (job.Is(batchv1.JobFailed) || (!o.recall && !o.expired.IsZero() && !job.Running()))
 	o.unreported = o.made == nil && o.late == nil && job.Is(batchv1.JobComplete)
 }
 

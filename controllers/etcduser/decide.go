@@ -167,7 +167,7 @@ func waiting(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 	case seen.grant != nil:
 		// The cluster is about to publish its CA, or to record it as a CA of tenants.
 		return decision{}, seen.clientCA == nil ||
-			seen.grant.Signer != "" && seen.grant.Signer != seen.clientCA.signedBy.Hash()
+			(seen.grant.Signer != "" && seen.grant.Signer != seen.clientCA.signedBy.Hash())
 	case ptr.Deref(c.Spec.Hibernated, false):
 		d := given(u, c)
 		if d.ready.Status == metav1.ConditionTrue && !seen.hasCertificate(u) {

@@ -46,7 +46,7 @@ func (o observation) inputs(u *v1alpha1.EtcdUser) string {
 
 // at returns the backoff that applies now.
 func (b backoff) at(now time.Time, inputs string) backoff {
-	if b.inputs != inputs || !b.failed && now.After(b.next.Add(calm)) {
+	if b.inputs != inputs || (!b.failed && now.After(b.next.Add(calm))) {
 		return backoff{inputs: inputs}
 	}
 	return b
@@ -64,7 +64,8 @@ func (b backoff) delay() time.Duration {
 // after counts an attempt that ended now.
 func (b backoff) after(now time.Time, wrote bool, err error) backoff {
 	b.attempts++
-	if b.failed = err != nil; wrote && !b.failed {
+	b.failed = err != nil
+	if wrote && !b.failed {
 		b.writes++
 	}
 	b.next = now.Add(b.delay())
@@ -125,7 +126,8 @@ func (s *shares) change(namespace string, change func(*share)) (own *share, move
 		own = &share{slots: make(chan struct{}, namespaceWorkers), moved: time.Now()}
 		s.byNamespace[namespace] = own
 	}
-	if change(own); own.callers == 0 {
+	change(own)
+	if own.callers == 0 {
 		delete(s.byNamespace, namespace)
 	}
 	return own, own.moved

@@ -22,7 +22,7 @@ func Of(ctx context.Context, cached client.Reader, c *v1alpha1.EtcdCluster) ([]s
 	var users []state.User
 	for i := range all {
 		u := &all[i]
-		if has := permissions.Effective(c, u); u.Status.Issuer == nil || !has.HasPermissions() || !has.All && !enforced {
+		if has := permissions.Effective(c, u); u.Status.Issuer == nil || !has.HasPermissions() || (!has.All && !enforced) {
 			continue
 		}
 		users = append(users, state.User{

@@ -147,7 +147,7 @@ func (r *Reconciler) setAddresses(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster)
 // effective returns what the user's credentials allow. It is unknown while etcd's users lag behind the specs.
 func (o observation) effective(u *v1alpha1.EtcdUser) (has permissions.User, known bool) {
 	switch {
-	case o.cluster == nil || !o.canConnect(u) || o.grant != nil && o.grant.Taken:
+	case o.cluster == nil || !o.canConnect(u) || (o.grant != nil && o.grant.Taken):
 		return permissions.User{}, true
 	case !permissions.HasAuthentication(o.cluster) && (o.grant == nil || o.grant.Signer == ""):
 		// Only a user that etcd restricts has a signer. Its grant may be ahead of the cluster's status.

@@ -113,7 +113,8 @@ func (d *database) freeBytes() int64 {
 
 // commitIfLarge commits the transaction when it has grown large.
 func (d *database) commitIfLarge(bytes int) error {
-	if d.pending += bytes; d.pending < batchBytes {
+	d.pending += bytes
+	if d.pending < batchBytes {
 		return nil
 	}
 	if err := d.tx.Commit(); err != nil {

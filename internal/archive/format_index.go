@@ -83,7 +83,8 @@ type LineageIndex struct {
 func newIndex(ctx context.Context, storage store.Store, objects []store.Object) (LineageIndex, error) {
 	idx := LineageIndex{undescribed: true}
 	for _, o := range objects {
-		if idx.Bytes += o.Size; o.Size == 0 && strings.HasSuffix(o.Name, packedSuffix) {
+		idx.Bytes += o.Size
+		if o.Size == 0 && strings.HasSuffix(o.Name, packedSuffix) {
 			idx.Marked = append(idx.Marked, o.Name) // its name still shows what it contained
 		}
 		var d *Damaged

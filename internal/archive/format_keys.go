@@ -114,7 +114,8 @@ func (idx LineageIndex) lockedRange() *report.Hole {
 	h.Last, h.To = locked.newestState()
 	spans := usable.Spans()
 	next := slices.IndexFunc(spans, func(s Span) bool { return s.Last >= h.Last })
-	if h.Open = idx.canRestore(idx.lastRevision()) && !usable.canRestore(idx.lastRevision()); h.Open {
+	h.Open = idx.canRestore(idx.lastRevision()) && !usable.canRestore(idx.lastRevision())
+	if h.Open {
 		h.Last, h.To = idx.newestState()
 	} else if next >= 0 && spans[next].From.After(h.To) {
 		h.Last, h.To = max(h.Last, spans[next].First-1), spans[next].From
@@ -142,5 +143,5 @@ func AvoidName(ctx context.Context, storage store.Store, f Full, path string, ma
 // IsCompressed reports whether these first four bytes are those of a copy or a segment that is not encrypted.
 func IsCompressed(begin []byte) bool {
 	const zstdMagic = "\x28\xb5\x2f\xfd"
-	return string(begin) == zstdMagic || len(begin) == 4 && binary.LittleEndian.Uint32(begin) == timesMagic
+	return string(begin) == zstdMagic || (len(begin) == 4 && binary.LittleEndian.Uint32(begin) == timesMagic)
 }

@@ -39,7 +39,7 @@ func ReadIndex(ctx context.Context, storage store.Store, avoided ...string) (Lin
 func listUntilAgreed[T any](before *T, agree func(now, before T) bool, list func() (T, error)) (none T, _ error) {
 	for range maxListings {
 		now, err := list()
-		if err != nil || before != nil && agree(now, *before) {
+		if err != nil || (before != nil && agree(now, *before)) {
 			return now, err
 		}
 		before = &now

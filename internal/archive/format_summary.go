@@ -28,8 +28,8 @@ const (
 )
 
 func isSummary(name string) bool {
-	return strings.HasPrefix(name, logname.SegmentDir) && strings.Contains(name, summarySum) ||
-		strings.HasPrefix(name, logname.HeadDir) && strings.Contains(name, headsUntil)
+	return (strings.HasPrefix(name, logname.SegmentDir) && strings.Contains(name, summarySum)) ||
+		(strings.HasPrefix(name, logname.HeadDir) && strings.Contains(name, headsUntil))
 }
 
 // isDeniedMark reports whether Summarize stored an object of a folder. Such marks can outlive their lineage.
@@ -107,12 +107,14 @@ func (idx LineageIndex) segmentSummaries() (all []Segment) {
 	var run Segment
 	for i, s := range segments {
 		if s.First > run.Last && (!idx.canMerge(run, s) || i == len(segments)-1) {
-			if run.Sum = fmt.Sprint(summarySum, run.Size); run.Last > 0 && run.Last <= base.Revision {
+			run.Sum = fmt.Sprint(summarySum, run.Size)
+			if run.Last > 0 && run.Last <= base.Revision {
 				all = append(all, run)
 			}
 			run = Segment{First: s.First, From: s.From}
 		}
-		if run.Size += s.Size; s.Last > run.Last {
+		run.Size += s.Size
+		if s.Last > run.Last {
 			run.Last, run.Until = s.Last, s.Until
 		}
 	}

@@ -42,7 +42,7 @@ func Contents(ctx context.Context, storage store.Store) (contents.Archive, error
 			*entry = idx.listContents()
 			problem, encrypted := idx.withoutLocked().probeNewestCopy(ctx, within)
 			entry.Problem = cmp.Or(problem, idx.describeLocked())
-			entry.Locked = encrypted || idx.lockedRange() != nil && idx.lockedRange().Open
+			entry.Locked = encrypted || (idx.lockedRange() != nil && idx.lockedRange().Open)
 			splitStretches(entry, untimed)
 			entry.Unchecked = unchecked.Truncate(time.Second)
 		} else {

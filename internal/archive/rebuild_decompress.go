@@ -183,7 +183,7 @@ func refuseTar(content io.Reader, _ string) (io.ReadCloser, error) {
 // isMissing reports whether the error may mean that the name is absent, or is a folder.
 func isMissing(err error) bool {
 	var at *fs.PathError
-	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, errEmpty) || errors.As(err, &at) && at.Op == "read"
+	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, errEmpty) || (errors.As(err, &at) && at.Op == "read")
 }
 
 // suggestLocation suggests what the user may have meant by a name that is not a file. Without a suggestion, it returns

@@ -314,7 +314,7 @@ func newHasher(of Hash) *hasher {
 
 func (h *hasher) addRecord(key, record []byte, chosen bool) {
 	revision := datadir.RevisionOf(key)
-	if revision <= h.of.Compacted && !chosen || revision == h.of.Compacted && len(key) == tombstoneBytes {
+	if (revision <= h.of.Compacted && !chosen) || (revision == h.of.Compacted && len(key) == tombstoneBytes) {
 		return
 	}
 	_, _ = h.Write(key) // as above

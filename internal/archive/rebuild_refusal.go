@@ -92,10 +92,10 @@ func (t Target) refuseIfStale(l indexedLineage, all []indexedLineage) error {
 	}
 	runs := slices.DeleteFunc(slices.Clone(all), func(later indexedLineage) bool {
 		same := later.dataOrigin().Lineage == l.ID && later.dataOrigin().Asked == t.requestKey()
-		return !same && !later.restoredUntracedAfter(l) || later.isDismissed(all)
+		return (!same && !later.restoredUntracedAfter(l)) || later.isDismissed(all)
 	})
 	used := slices.ContainsFunc(runs, func(run indexedLineage) bool { return run.dataOrigin().Replaces == t.Replaces })
-	if len(runs) == 0 || t.Replaces != 0 && !used {
+	if len(runs) == 0 || (t.Replaces != 0 && !used) {
 		return nil
 	}
 	newest := findCandidates(all)

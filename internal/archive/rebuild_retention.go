@@ -130,13 +130,13 @@ func (idx LineageIndex) expiredObjects(proofs []report.Proof, begin, now time.Ti
 		}
 	}
 	for _, p := range proofs {
-		if p.Revision < first.Revision && !slices.Contains(kept, p.Full) || isOutdated(p, proofs, begin, now) {
+		if (p.Revision < first.Revision && !slices.Contains(kept, p.Full)) || isOutdated(p, proofs, begin, now) {
 			names = append(names, proofName(p))
 		}
 	}
 	for i, m := range idx.Moments {
 		later := idx.Moments[i+1:]
-		if m.Revision < first.Revision || len(later) > 0 && later[0].Revision == m.Revision && later[0].Time.Before(begin) {
+		if m.Revision < first.Revision || (len(later) > 0 && later[0].Revision == m.Revision && later[0].Time.Before(begin)) {
 			names = append(names, logname.Mark(momentDir, m.Revision, m.Time))
 		}
 	}

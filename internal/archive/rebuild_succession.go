@@ -51,7 +51,7 @@ func (l indexedLineage) isSuccessorOf(earlier indexedLineage, all []indexedLinea
 	case origin.Supersedes != nil:
 		return earlier.lastRevision() <= origin.Supersedes[earlier.ID]
 	default: // without that record, only a restore with a target can have passed over other lineages of this folder
-		return origin.Lineage == earlier.ID || origin.Asked != "" && l.rootLineage(all).ID != l.ID
+		return origin.Lineage == earlier.ID || (origin.Asked != "" && l.rootLineage(all).ID != l.ID)
 	}
 }
 

@@ -14,7 +14,7 @@ func cloudMutants() []mutant {
 		in("cloud", "time maintenance like a failure", replacesNone,
 			planDir+"facts/nodes/maintenance.go", "|| InMaintenance(c, m) {", "|| InMaintenance(c, m) && !MUTANT {"),
 		in("cloud", "time a zone like a node", "a repair gains something",
-			planDir+"facts/nodes/maintenance.go", "if ZoneIsDown(c, m) &&", "if !MUTANT && ZoneIsDown(c, m) &&"),
+			planDir+"facts/nodes/maintenance.go", "if (ZoneIsDown(c, m) &&", "if (!MUTANT && ZoneIsDown(c, m) &&"),
 		in("cloud", "remove a member without room for another", "a repair gains something",
 			planDir+"facts/health/loss.go", "return c.NoRoom &&", "return !MUTANT && c.NoRoom &&"),
 		in("cloud", "forget the cordon of a deleted node", replacesNone,

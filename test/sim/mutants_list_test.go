@@ -79,7 +79,7 @@ func mutants() []mutant {
 			name:   "promote early",
 			breaks: "a learner is promoted only when it is healthy and in sync",
 			edits: []mutation{
-				{planDir + "rules/scale/learner.go", "; l.Health == state.Healthy {", "; l.Health == state.Healthy || MUTANT && l.Pod != nil {"},
+				{planDir + "rules/scale/learner.go", "if l.Health == state.Healthy {", "if l.Health == state.Healthy || MUTANT && l.Pod != nil {"},
 				{"internal/cluster/quorum/quorum.go", "if !learner.Healthy {", "if !learner.Healthy && !MUTANT {"},
 			},
 		},
@@ -176,7 +176,7 @@ func mutants() []mutant {
 			breaks: "a removal is recorded before it is sent",
 			focus:  "scales|reconciles several",
 			edits: []mutation{{
-				planDir + "procedures/remove.go", "if m.Volume == nil && m.Pod == nil ||", "if MUTANT || m.Volume == nil && m.Pod == nil ||",
+				planDir + "procedures/remove.go", "if (m.Volume == nil && m.Pod == nil) ||", "if MUTANT || (m.Volume == nil && m.Pod == nil) ||",
 			}},
 		},
 		{
@@ -257,8 +257,8 @@ func mutants() []mutant {
 				{"internal/cluster/state/health.go", "	case m.RunsOldImage():", "	case m.RunsOldImage() && !MUTANT:"},
 				{"internal/cluster/state/health.go", "	return m.Probe.Answered && !m.RunsOldImage() &&",
 					"	return !MUTANT && m.Probe.Answered && !m.RunsOldImage() &&"},
-				{planDir + "facts/traffic/drain.go", "m.Pod.Terminating || m.RunsOldImage() &&",
-					"m.Pod.Terminating || !MUTANT && m.RunsOldImage() &&"},
+				{planDir + "facts/traffic/drain.go", "m.Pod.Terminating || (m.RunsOldImage() &&",
+					"m.Pod.Terminating || (!MUTANT && m.RunsOldImage() &&"},
 			},
 		},
 		{

@@ -83,7 +83,7 @@ func takeoverMutants() []mutant {
 			breaks: "the source and the cluster never both accept writes",
 			edits: []mutation{
 				{planDir + "rules/takeover/rollback.go", "case stopForRollBack(w):", "case !MUTANT && stopForRollBack(w):"},
-				{"internal/operator/observe/source.go", "&& len(s.c.Pods()) == 0 {", "&& (len(s.c.Pods()) == 0 || MUTANT) {"},
+				{"internal/operator/observe/source.go", "&& len(s.c.Pods()) == 0) {", "&& (len(s.c.Pods()) == 0 || MUTANT)) {"},
 			},
 		},
 		{

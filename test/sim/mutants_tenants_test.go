@@ -20,7 +20,7 @@ func tenantMutants() []mutant {
 			effective, "|| BypassIn(c) != nil)", "|| BypassIn(c) != nil && !MUTANT)",
 		}}},
 		{name: "renew a tenant's certificate without authentication", breaks: more, focus: "applies|rotated", edits: []mutation{{
-			decide, "!wanted.All && !enforced {", "!wanted.All && !enforced && !MUTANT {",
+			decide, "!wanted.All && !enforced) {", "!wanted.All && !enforced && !MUTANT) {",
 		}, {
 			decide, "if !wanted.All {", "if !wanted.All && !MUTANT {",
 		}}},
@@ -52,7 +52,7 @@ func tenantMutants() []mutant {
 			decide, "return !u.All && waits[u.Name]", "return !u.All && (waits[u.Name] || MUTANT && !o.store.Owns(u.Name))",
 		}}},
 		{name: "leave a partly permitted user out of a rotation", breaks: less, focus: "cannot be written|rotated|allows", edits: []mutation{{
-			"controllers/etcduser/rotation.go", "|| !has.All && !enforced {", "|| !has.All && !enforced || MUTANT && permissions.Refuse(c, u) != nil {",
+			"controllers/etcduser/rotation.go", "|| (!has.All && !enforced) {", "|| (!has.All && !enforced) || MUTANT && permissions.Refuse(c, u) != nil {",
 		}}},
 		{name: "forget a partly permitted user in a restore", breaks: less, focus: "restored|allows", edits: []mutation{{
 			decide, "wanted.Password = o.password(u)", "if MUTANT && o.store != nil && !o.store.Owns(wanted.Name) && " +

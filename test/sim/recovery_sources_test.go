@@ -264,7 +264,7 @@ func sourceMutants() []mutant {
 		broken("take an unreadable source for empty", "starting empty is not proposed while a source could not be read",
 			mutation{planDir + "facts/quorumloss/choice.go", "== len(loss.Sources) {", "+state.OneIf(MUTANT)*len(loss.SourceNames(v1alpha1.SourceUnknown)) == len(loss.Sources) {"}),
 		broken("take a volume without a log for empty", "a database without its write-ahead log is a source",
-			mutation{planDir + "facts/quorumloss/examination.go", "|| !c.Ephemeral() && health.WhyStorageLost", "|| !MUTANT && !c.Ephemeral() && health.WhyStorageLost"}),
+			mutation{planDir + "facts/quorumloss/examination.go", "|| (!c.Ephemeral() && health.WhyStorageLost", "|| (!MUTANT && !c.Ephemeral() && health.WhyStorageLost"}),
 		broken("go on to the next source without consent", "a consent does not carry over to another source",
 			mutation{planDir + "rules/reseed/consent.go", "case !agreed:", "case !agreed && !MUTANT:"}),
 		broken("start empty beside retained volumes", "no cluster starts empty next to a PVC with a member's name",

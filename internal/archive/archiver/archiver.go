@@ -120,7 +120,8 @@ func New(o Options) (*Archiver, error) {
 		hashes: &hashes{members: map[string]*compactions{}, votes: map[archive.Hash]int{}}, pollInterval: pollInterval,
 		repairs: newRepairs(), keys: keyState{locked: make(chan int, 1)},
 	}
-	if a.hashes.read = o.ReadMetrics; o.ReadMetrics == nil {
+	a.hashes.read = o.ReadMetrics
+	if o.ReadMetrics == nil {
 		a.hashes.read = metrics.Read
 	}
 	a.leases.confirm = a.confirmMajority
@@ -232,7 +233,8 @@ func (a *Archiver) resumeFrom(ctx context.Context, storage store.Store) error {
 		a.last = archive.Revision{Number: idx.Fulls[n-1].Revision, Time: idx.Fulls[n-1].Taken}
 	}
 	var found bool
-	if a.full, found = idx.BaseCopy(); !found {
+	a.full, found = idx.BaseCopy()
+	if !found {
 		a.due = "the archive has no usable full copy"
 	}
 	for _, s := range idx.Segments { // a segment can end at the copy's revision

@@ -43,7 +43,7 @@ func askAll[T any](
 				member, answer, err := ask(ctx, conn)
 				mu.Lock()
 				defer mu.Unlock()
-				if done = done || err == nil && enough(member, answer); done {
+				if done = done || (err == nil && enough(member, answer)); done {
 					cancel()
 				}
 			})
@@ -65,7 +65,8 @@ func (a *Archiver) dialMajority(ctx context.Context) (*grpc.ClientConn, *pb.Resp
 		}
 		brief, cancel := context.WithTimeout(clientv3.WithRequireLeader(ctx), askTimeout)
 		_, h, err := readRevision(brief, conn)
-		if cancel(); err != nil {
+		cancel()
+		if err != nil {
 			err = fmt.Errorf("%w: %w", archive.ErrNoEtcd, err)
 		} else if err = a.confirmMajority(ctx, h); err == nil {
 			return conn, h, nil

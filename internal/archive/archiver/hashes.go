@@ -27,7 +27,8 @@ type compactions struct{ last, resting compaction }
 // when two consecutive readings are equal.
 func (c *compactions) detectCachedHash(now compaction) int64 {
 	before, rests := c.resting, now == c.last
-	if c.last = now; !rests {
+	c.last = now
+	if !rests {
 		return 0
 	}
 	c.resting = now

@@ -83,7 +83,7 @@ func (a *Archiver) findMajority(ctx context.Context, member uint64) (found, agre
 	views := map[uint64]view{}
 	if askAll(ctx, a.Client, confirmTime, readView, func(id uint64, v view) bool {
 		views[id] = v
-		return id == member && !strings.HasPrefix(v.version, "3.6.") || hasMajority(views, views[member])
+		return (id == member && !strings.HasPrefix(v.version, "3.6.")) || hasMajority(views, views[member])
 	}) {
 		return true, true, true
 	}

@@ -40,7 +40,8 @@ func (o *outbox) runUploads(ctx context.Context) {
 		if ctx.Err() != nil {
 			return
 		}
-		switch o.tried(err); {
+		o.tried(err)
+		switch {
 		case err != nil:
 			etcd.Sleep(ctx, wait)
 			wait = min(2*wait, retryStoreMax)
@@ -95,7 +96,8 @@ type outboxSize struct{ total, fullCopy int64 }
 func (o *outbox) measureSize(ctx context.Context) (size outboxSize) {
 	objects, _ := o.local.List(ctx, "", nil) // if listing fails, writing fails too and reports the error
 	for _, object := range objects {
-		if size.total += object.Size; archive.IsFullCopy(object.Name) {
+		size.total += object.Size
+		if archive.IsFullCopy(object.Name) {
 			size.fullCopy = max(size.fullCopy, object.Size)
 		}
 	}

@@ -50,7 +50,7 @@ func (a *Archiver) State() report.State {
 	for t := range tasks {
 		if p := a.problems[t]; p.err != nil {
 			s.Problem, s.Fault = p.err.Error(), archive.FaultOf(p.err)
-			s.Blocked = t == uploading || t == uploadingCopy || t == watching && time.Since(p.since) > maxInterruption
+			s.Blocked = t == uploading || t == uploadingCopy || (t == watching && time.Since(p.since) > maxInterruption)
 			break
 		}
 	}

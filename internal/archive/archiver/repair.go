@@ -50,7 +50,8 @@ func (a *Archiver) Survey(ctx context.Context) (r report.Report, again bool, err
 		return r, false, err
 	}
 	former := a.repairs.previous
-	if a.repairs.previous = r; former.Lineage != r.Lineage {
+	a.repairs.previous = r
+	if former.Lineage != r.Lineage {
 		former = report.Report{}
 	}
 	found := len(r.Holes) + len(r.Lost)
@@ -157,7 +158,8 @@ func (a *Archiver) fillHole(ctx context.Context, lineage archive.Lineage, h repo
 			return err
 		}
 		for _, r := range revisions {
-			if r.After, r.Time = h.From, h.To; r.Number > h.Last {
+			r.After, r.Time = h.From, h.To
+			if r.Number > h.Last {
 				break
 			}
 			if err := a.leases.writeRevision(ctx, w, r); err != nil {

@@ -28,7 +28,8 @@ func (l *Listing) More() bool {
 // Add takes the next object, and reports whether to continue. It skips ahead only at the end of a page, because doing
 // so earlier saves no request.
 func (l *Listing) Add(o Object) bool {
-	if l.seen++; o.Name < l.From {
+	l.seen++
+	if o.Name < l.From {
 		return true
 	}
 	next := ""

@@ -36,7 +36,7 @@ func (r Reader) attachesOnce(ctx context.Context, namespace, name string) bool {
 // nil if that is not what holds it up.
 func (r Reader) BackupVolumeInUse(ctx context.Context, pod *corev1.Pod) *reasons.Problem {
 	pvc, refusal := jobs.BackupPVC(&pod.Spec), affinityRefusal(pod)
-	if pod.Spec.NodeName == "" && refusal == "" || pod.Status.PodIP != "" || !r.attachesOnce(ctx, pod.Namespace, pvc) {
+	if (pod.Spec.NodeName == "" && refusal == "") || pod.Status.PodIP != "" || !r.attachesOnce(ctx, pod.Namespace, pvc) {
 		return nil
 	}
 	holder, err := r.holder(ctx, pod)
@@ -80,7 +80,8 @@ func (r Reader) holder(ctx context.Context, pod *corev1.Pod) (holder *corev1.Pod
 	err = r.Live.List(ctx, &pods, client.InNamespace(pod.Namespace), client.HasLabels{jobs.LabelBackupStorage})
 	for i := range pods.Items {
 		other := &pods.Items[i]
-		holds := other.Status.Phase == corev1.PodRunning || other.Status.Phase == corev1.PodPending && pod.Spec.NodeName == ""
+		holds := other.Status.Phase == corev1.PodRunning ||
+			(other.Status.Phase == corev1.PodPending && pod.Spec.NodeName == "")
 		if holds && other.Spec.NodeName != pod.Spec.NodeName && jobs.BackupPVC(&other.Spec) == jobs.BackupPVC(&pod.Spec) {
 			holder = cmp.Or(holder, other)
 		}

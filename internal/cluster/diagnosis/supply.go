@@ -41,7 +41,7 @@ func (r Reader) UnboundPVs(
 			continue
 		}
 		// Hand-made volumes need only the name of a class.
-		static = static || missing && pv.Spec.PersistentVolumeReclaimPolicy == corev1.PersistentVolumeReclaimRetain
+		static = static || (missing && pv.Spec.PersistentVolumeReclaimPolicy == corev1.PersistentVolumeReclaimRetain)
 		if pv.Status.Phase != corev1.VolumeBound && pv.DeletionTimestamp == nil {
 			unbound = append(unbound, pv)
 		}

@@ -89,7 +89,7 @@ func (u User) Includes(other User) bool {
 		}
 		return access != r.Access && access != v1alpha1.AccessReadWrite
 	}
-	return u.All || !other.All && !slices.ContainsFunc(other.Ranges, lacks)
+	return u.All || (!other.All && !slices.ContainsFunc(other.Ranges, lacks))
 }
 
 // Permissions returns the user's ranges in the form of an EtcdUser's spec.

@@ -22,5 +22,5 @@ func Hosts(c *x509.Certificate) []string {
 // Covers reports whether a certificate with these hosts is valid for the host. A wildcard stands for one label.
 func Covers(hosts []string, host string) bool {
 	_, domain, dotted := strings.Cut(host, ".")
-	return slices.Contains(hosts, host) || dotted && net.ParseIP(host) == nil && slices.Contains(hosts, "*."+domain)
+	return slices.Contains(hosts, host) || (dotted && net.ParseIP(host) == nil && slices.Contains(hosts, "*."+domain))
 }

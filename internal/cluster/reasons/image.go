@@ -49,7 +49,7 @@ func ranAnother(s corev1.ContainerStatus, wanted string) bool {
 		return false
 	}
 	had, wants := tag(s.Image), tag(wanted)
-	return last.ExitCode == 0 || last.ExitCode == sigterm || had != "" && wants != "" && had != wants
+	return last.ExitCode == 0 || last.ExitCode == sigterm || (had != "" && wants != "" && had != wants)
 }
 
 // tag of an image reference; empty if it has none, or is pinned to a digest.
@@ -88,8 +88,8 @@ func notPulledYet(image string) *Problem {
 // hasEtcdImage reports whether the container is a member's, or one into which the operator installs its own program.
 func hasEtcdImage(pod *corev1.Pod, container string) bool {
 	const installer = "install"
-	return container == etcdContainer || container != installer &&
-		slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == installer })
+	return container == etcdContainer || (container != installer &&
+		slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == installer }))
 }
 
 func notFound(etcd bool, image string) *Problem {

@@ -63,7 +63,7 @@ func ParseAlarm(problem string) (a Alarm, is bool) {
 // it names no member and nothing shows that this member's data is correct. An unknown alarm proves nothing about a
 // member.
 func (c *Cluster) isDisabledByAlarm(a Alarm, m Member) bool {
-	return a.Means().DataDiffers && (a.ID == m.ID || a.ID == 0 && !c.MatchesMajority(m))
+	return a.Means().DataDiffers && (a.ID == m.ID || (a.ID == 0 && !c.MatchesMajority(m)))
 }
 
 // HasCorruptAlarm reports whether an alarm names the member as corrupt.

@@ -29,7 +29,7 @@ const (
 // AlmostFull reports whether the member's data is near its quota.
 func (c *Cluster) AlmostFull(m Member) bool {
 	return m.UsesQuota(AlmostFullPercent) ||
-		m.UsesQuota(roomAgainPercent) && c.Reported(reasons.DatabaseAlmostFull.Reason) != nil
+		(m.UsesQuota(roomAgainPercent) && c.Reported(reasons.DatabaseAlmostFull.Reason) != nil)
 }
 
 // UsesQuota reports whether the member's data, including its history, takes at least this percentage of its quota.
@@ -57,7 +57,7 @@ func (c *Cluster) AutoCompactionPending() bool {
 	keepsMore := func(p *Pod) bool {
 		mode, retention := p.Flag("auto-compaction-mode"), p.Flag("auto-compaction-retention")
 		return retention == "" ||
-			strings.EqualFold(mode, string(wanted.Mode)) && parseRetention(wanted.Retention) < parseRetention(retention)
+			(strings.EqualFold(mode, string(wanted.Mode)) && parseRetention(wanted.Retention) < parseRetention(retention))
 	}
 	return slices.ContainsFunc(c.Members, func(m Member) bool { return m.Pod != nil }) &&
 		!slices.ContainsFunc(c.Members, func(m Member) bool { return m.Pod != nil && !keepsMore(m.Pod) })

@@ -103,7 +103,7 @@ func (m Member) StoppedServing() bool {
 func (c *Cluster) runsWrongImage(m *Member) bool {
 	runs := m.Probe.Version
 	return m.Probe.Answered && !m.RunsOldImage() &&
-		(m.Pod.PatchedContainer != "" && Release(runs) != m.Pod.Version || c.isUnexpectedMinor(runs, m.Pod.Version))
+		((m.Pod.PatchedContainer != "" && Release(runs) != m.Pod.Version) || c.isUnexpectedMinor(runs, m.Pod.Version))
 }
 
 // isUnexpectedMinor reports whether a member runs a minor that is neither its Pod's nor the cluster's. An image that
@@ -184,7 +184,7 @@ func (m *Member) Wiped() bool {
 	if !m.Pod.Running {
 		exits++
 	}
-	if m.Pod.Ready || m.Pod.Running && m.Pod.RunningFor > wipedExit || exits <= m.Pod.SealedAfter {
+	if m.Pod.Ready || (m.Pod.Running && m.Pod.RunningFor > wipedExit) || exits <= m.Pod.SealedAfter {
 		return false
 	}
 	return slices.ContainsFunc(wipedMarks, func(mark string) bool {

@@ -247,7 +247,7 @@ type NodeDrain struct {
 // older copy. A PVC that is restored from a snapshot is not bound at all until a Pod uses it. One from another
 // namespace counts too, whatever it is bound to.
 func (v Volume) Rebound() bool {
-	return v.CopiedFrom != "" || v.RecordedPersistentVolume != "" && v.RecordedPersistentVolume != v.PersistentVolume
+	return v.CopiedFrom != "" || (v.RecordedPersistentVolume != "" && v.RecordedPersistentVolume != v.PersistentVolume)
 }
 
 // NeverBound reports whether the PVC has never had a PersistentVolume, and so holds no data.

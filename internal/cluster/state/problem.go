@@ -61,7 +61,7 @@ func (m *Member) mayStillHave(w v1alpha1.Wait) bool {
 	case p != nil && p.Problem != nil && !p.Problem.Vague:
 		return false
 	case reasons.AboutImage(w.Reason): // recreating the Pod does not fix an image pull
-		return p == nil || !p.Running && reasons.MayBeAbout(w, p.Image)
+		return p == nil || (!p.Running && reasons.MayBeAbout(w, p.Image))
 	case p == nil, p.Terminating, p.Finished, p.Problem != nil, p.LastExit == nil:
 		return false
 	case p.Running:

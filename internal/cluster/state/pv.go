@@ -34,7 +34,7 @@ func (v Volume) WhyUnusable() string {
 	switch {
 	case v.Terminating:
 		return "its PVC " + v.Name + " is being deleted"
-	case v.PVGone || v.PV != nil && v.PV.Gone:
+	case v.PVGone || (v.PV != nil && v.PV.Gone):
 		return "the PersistentVolume of its PVC " + v.Name + " is gone or bound to another PVC"
 	default:
 		return ""

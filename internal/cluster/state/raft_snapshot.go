@@ -118,7 +118,7 @@ func (c *Cluster) mayForgetVoters() bool {
 		if m.Pod == nil {
 			return m.Volume != nil && affected(m.Volume.Version)
 		}
-		return affected(m.Pod.Version) || affected(c.Version()) && Older(m.Pod.Version, c.Version()) && !c.Ephemeral()
+		return affected(m.Pod.Version) || (affected(c.Version()) && Older(m.Pod.Version, c.Version()) && !c.Ephemeral())
 	})
 }
 
@@ -174,7 +174,7 @@ func (r RaftSnapshot) savedAt() uint64 {
 }
 
 func (r RaftSnapshot) savedBy(m Member) bool {
-	return m.Probe.Applied >= r.savedAt() || r.Downgraded && Minor(m.Probe.StorageVersion) == SnapshotDowngrade
+	return m.Probe.Applied >= r.savedAt() || (r.Downgraded && Minor(m.Probe.StorageVersion) == SnapshotDowngrade)
 }
 
 // padLog asks for the entries that clients have not written meanwhile.
@@ -194,7 +194,8 @@ func (c *Cluster) forceLargeSnapshot(t *SnapshotTask) {
 	switch {
 	case !r.FirstSaved && !c.AllVotersHealthy() && c.VoterCount() > c.Replicas(): // a scale-down does not wait for all
 		c.padLog(t)
-	case !c.AllVotersHealthy() || c.Learner() != nil || enabled && !r.Downgraded || slices.ContainsFunc(c.Members, later),
+	case !c.AllVotersHealthy() || c.Learner() != nil || (enabled && !r.Downgraded) ||
+		slices.ContainsFunc(c.Members, later),
 		r.FirstSaved && (c.VoterCount() != c.Replicas() || slices.ContainsFunc(c.Members, otherMinor)):
 		r.Since = 0
 	case slices.ContainsFunc(c.Members, otherMinor), r.Since != 0 && c.Now.Sub(time.Unix(r.Since, 0)) > downgradePatience:

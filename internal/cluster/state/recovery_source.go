@@ -52,7 +52,7 @@ type DataSource struct {
 
 // Choosable reports whether the user can approve a recovery from the source.
 func (s DataSource) Choosable() bool {
-	return s.Name == EmptySource || s.Revision > 0 && s.State != v1alpha1.SourceFailed
+	return s.Name == EmptySource || (s.Revision > 0 && s.State != v1alpha1.SourceFailed)
 }
 
 // ArchiveSource is an archive that may hold the cluster's data.

@@ -38,7 +38,7 @@ func (c *Cluster) IsNew() bool {
 // MayStartEmpty reports whether the cluster is new, and its spec lets it start without data.
 func (c *Cluster) MayStartEmpty() bool {
 	spec := c.Object.Spec
-	return (c.Latch == nil && len(c.Members) == 0 || c.IsNew() && c.ActiveReseed() == nil) &&
+	return ((c.Latch == nil && len(c.Members) == 0) || (c.IsNew() && c.ActiveReseed() == nil)) &&
 		spec.Adopt == nil && (spec.Restore == nil || spec.Restore.StartsIfEmpty())
 }
 
@@ -59,7 +59,7 @@ func (c *Cluster) WantsRestore() bool {
 
 // SelectsByRevision reports whether a restore asks for the newest state or a revision, and not for a time or a backup.
 func SelectsByRevision(spec *v1alpha1.RestoreSpec) bool {
-	return spec != nil && (spec.To == nil || spec.To.Time == nil && spec.To.BackupName == nil)
+	return spec != nil && (spec.To == nil || (spec.To.Time == nil && spec.To.BackupName == nil))
 }
 
 // Restores reports whether r restores the data that spec selects: the same source and the same target.

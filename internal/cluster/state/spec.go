@@ -59,5 +59,5 @@ func (c *Cluster) formerVersion() string {
 // Hibernated reports whether the members should be stopped, with their data kept. A bootstrap finishes first. Ephemeral
 // clusters are never stopped, because their data would be deleted with the Pods.
 func (c *Cluster) Hibernated() bool {
-	return ptr.Deref(c.Object.Spec.Hibernated, false) && c.Formed() && !c.Ephemeral() || c.StoppedForRollBack()
+	return (ptr.Deref(c.Object.Spec.Hibernated, false) && c.Formed() && !c.Ephemeral()) || c.StoppedForRollBack()
 }

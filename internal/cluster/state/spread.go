@@ -43,7 +43,8 @@ func (c *Cluster) majorityIn(placeOf func(Member) string) string {
 	counts := map[string]int{}
 	for _, m := range voters {
 		place := placeOf(m)
-		if counts[place]++; counts[place] >= quorum.Majority(len(voters)) {
+		counts[place]++
+		if counts[place] >= quorum.Majority(len(voters)) {
 			return place
 		}
 	}

@@ -196,7 +196,7 @@ func (c *Cluster) Takeover() *Reseed {
 // AwaitsFirstMember reports whether the latch has switched to the copy of r, but its first member has no Pod yet, or
 // waits for the holder's lock.
 func (c *Cluster) AwaitsFirstMember(r *Reseed) bool {
-	waits := len(c.Pods()) == 0 || c.Holder != nil && c.Holder.Locks && !c.Etcd.Serving
+	waits := len(c.Pods()) == 0 || (c.Holder != nil && c.Holder.Locks && !c.Etcd.Serving)
 	return r.Kind() == KindTakeover && r.Takeover.Copy != nil && r.Switched(c.Latch) && !r.Finished && waits
 }
 

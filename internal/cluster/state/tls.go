@@ -118,7 +118,7 @@ type CA struct {
 
 // SameAs reports whether both are one CA, whose certificates may have been renewed with their keys.
 func (ca CA) SameAs(other CA) bool {
-	return ca.ID == other.ID || len(ca.Identities) > 0 && slices.Equal(ca.Identities, other.Identities)
+	return ca.ID == other.ID || (len(ca.Identities) > 0 && slices.Equal(ca.Identities, other.Identities))
 }
 
 // Certificate is one that is published for use, in a Secret.
@@ -233,8 +233,8 @@ func (t *TLS) ServesCurrent(m Member) bool {
 
 // ServesFormer reports whether the member was seen to serve another certificate than the one that is published.
 func (t *TLS) ServesFormer(m Member) bool {
-	return m.Certificates.Peer != "" && m.Certificates.Peer != t.Certificates[PeerCertificate].Fingerprint ||
-		m.Certificates.Server != "" && m.Certificates.Server != t.Certificates[ServerCertificate].Fingerprint
+	return (m.Certificates.Peer != "" && m.Certificates.Peer != t.Certificates[PeerCertificate].Fingerprint) ||
+		(m.Certificates.Server != "" && m.Certificates.Server != t.Certificates[ServerCertificate].Fingerprint)
 }
 
 // PodTrusts reports whether the Pod's etcd trusts the CA on the side. It is false if the Pod's CA bundle is unknown.
@@ -249,8 +249,8 @@ func (t *TLS) PodTrusts(p Pod, side Side, ca CA) bool {
 // IsSigner reports whether the CA is the side's signer, or a renewal of it that all members and clients accept already.
 func (c *Cluster) IsSigner(side Side, ca CA) bool {
 	signer := c.TLS.CA(side).Signer
-	return ca.ID == signer.ID || ca.SameAs(signer) && c.Now.Before(signer.NotAfter) &&
-		!slices.ContainsFunc(c.Pods(), func(p Pod) bool { return !c.TLS.PodTrusts(p, side, ca) })
+	return ca.ID == signer.ID || (ca.SameAs(signer) && c.Now.Before(signer.NotAfter) &&
+		!slices.ContainsFunc(c.Pods(), func(p Pod) bool { return !c.TLS.PodTrusts(p, side, ca) }))
 }
 
 // KnowsTrust reports whether the operator knows what the process of a Pod trusts.

@@ -81,12 +81,13 @@ func (t *pageTree) walk(number uint64, first []byte, depth int) (last []byte, er
 
 func (t *pageTree) walkElements(number uint64, page, first []byte, depth int) (last []byte, err error) {
 	kind, count := binary.NativeEndian.Uint16(page[8:]), int(binary.NativeEndian.Uint16(page[10:]))
-	if kind != leafPage && kind != branchPage || count == 0 && (first != nil || kind == branchPage) || depth > maxDepth {
+	if (kind != leafPage && kind != branchPage) || (count == 0 && (first != nil || kind == branchPage)) ||
+		depth > maxDepth {
 		return nil, damaged("page %d does not belong in the tree", number)
 	}
 	for i := range count {
 		e := parseElement(page[pageHeader+i*elementBytes:], kind)
-		if bytes.Compare(last, e.key) >= 0 || i == 0 && first != nil && !bytes.Equal(first, e.key) {
+		if bytes.Compare(last, e.key) >= 0 || (i == 0 && first != nil && !bytes.Equal(first, e.key)) {
 			return nil, damaged("the keys of page %d are out of order", number)
 		}
 		switch last = e.key; {

@@ -61,7 +61,7 @@ func (h *history) index() error {
 			return damaged("a record near revision %d cannot be read", max(id.main, last.main))
 		case len(record) == 0 && id.main <= h.Compacted:
 			return nil // the mark that a bump of the revision leaves
-		case len(kv.key) == 0 || !id.deleted && kv.modified != id.main:
+		case len(kv.key) == 0 || (!id.deleted && kv.modified != id.main):
 			return damaged("revision %d has the record of revision %d", id.main, kv.modified)
 		}
 		previous := h.newest.swap(kv.key, id)
@@ -81,7 +81,7 @@ func (h *history) index() error {
 }
 
 func (id recordID) follows(last recordID) bool {
-	return id.main == last.main+1 && id.sub == 0 || id.main == last.main && id.sub == last.sub+1
+	return (id.main == last.main+1 && id.sub == 0) || (id.main == last.main && id.sub == last.sub+1)
 }
 
 func (kv keyValue) follows(previous keyValue, id recordID) bool {

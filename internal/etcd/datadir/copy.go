@@ -77,7 +77,8 @@ func copyFile(from, to string, kept bool) error {
 	}
 	for n := int64(flushBytes); n == flushBytes && err == nil; {
 		n, err = io.Copy(out, io.LimitReader(in, flushBytes))
-		if copiedBytes.Add(n); kept {
+		copiedBytes.Add(n)
+		if kept {
 			beginFlush(out)
 		}
 	}

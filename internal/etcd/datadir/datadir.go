@@ -52,5 +52,5 @@ func isAbsent(path string) bool {
 	}
 	parent := filepath.Dir(path)
 	_, err := os.Stat(parent)
-	return err == nil || parent != path && isAbsent(parent)
+	return err == nil || (parent != path && isAbsent(parent))
 }

@@ -30,7 +30,8 @@ func NewSum() *Sum {
 
 // Add adds the next record, with its revision in the database's encoding.
 func (s *Sum) Add(revision, record []byte) {
-	if s.digest.Keys++; s.digest.Keys == 1 {
+	s.digest.Keys++
+	if s.digest.Keys == 1 {
 		s.digest.Revision = int64(binary.BigEndian.Uint64(revision))
 	}
 	for _, h := range []hash.Hash{s.one, s.other} {

@@ -68,7 +68,8 @@ func (f *Fingerprinter) Add(revision, record []byte) {
 	until, _ := slices.BinarySearch(f.revisions, next.main)
 	if next.main == 0 {
 		until = len(f.revisions)
-		if f.result.Keys++; kv.lease != 0 {
+		f.result.Keys++
+		if kv.lease != 0 {
 			f.result.Leased++
 		}
 	}

@@ -23,7 +23,8 @@ func RevokeLeases(path string, whole state.DataDigest) (rest state.DataDigest, e
 		if err := proto.Unmarshal(record, &kv); err != nil {
 			return err
 		}
-		if all.Add(revision, record); kv.Lease == 0 {
+		all.Add(revision, record)
+		if kv.Lease == 0 {
 			kept.Add(revision, record)
 		} else {
 			leased = append(leased, kv.Key)

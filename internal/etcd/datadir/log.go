@@ -115,7 +115,7 @@ func (l *raftLog) add(r logRecord, offset int) {
 
 // addSnapshot begins a run after a snapshot from the leader. The member's own snapshots are of entries that it has.
 func (l *raftLog) addSnapshot(index, term uint64) {
-	if r := l.lastRun(); len(l.runs) == 0 || index > r.last() || index > r.base && r.termAt(index) != term {
+	if r := l.lastRun(); len(l.runs) == 0 || index > r.last() || (index > r.base && r.termAt(index) != term) {
 		l.runs = append(l.runs, run{base: index, baseTerm: term})
 	}
 }

@@ -72,7 +72,8 @@ const flushBytes = 8 << 20
 
 func (w *writtenOut) Write(b []byte) (int, error) {
 	n, err := w.File.Write(b)
-	if w.pending += n; w.pending >= flushBytes {
+	w.pending += n
+	if w.pending >= flushBytes {
 		w.pending = 0
 		beginFlush(w.File)
 	}

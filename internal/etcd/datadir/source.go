@@ -120,7 +120,7 @@ func (s *Source) readLog() error {
 // into place (etcd server/storage/backend.go, RecoverSnapshotBackend), and the log does not lead there.
 func (s *Source) receivedDatabase() (string, error) {
 	paths, err := listFiles(filepath.Join(s.Dir, snapDir), ".snap.db")
-	if err != nil || len(s.log.runs) > 0 && s.log.lastRun().base <= s.content.applied {
+	if err != nil || (len(s.log.runs) > 0 && s.log.lastRun().base <= s.content.applied) {
 		return "", err
 	}
 	for _, path := range slices.Backward(paths) {

@@ -68,7 +68,7 @@ func newWitness(h *history) *witness {
 
 func (w *witness) isExhausted() bool {
 	_, atOldest := w.positions[w.oldest()]
-	return atOldest && w.beforeCompaction || len(w.positions) > maxPositions
+	return (atOldest && w.beforeCompaction) || len(w.positions) > maxPositions
 }
 
 // confirmedAfter returns the lowest proven position up to limit, or 0.
@@ -89,7 +89,7 @@ func (w *witness) stepBack(r *pb.InternalRaftRequest) bool {
 	next, horizon := map[int64]bool{}, int64(0)
 	for revision, proven := range w.positions {
 		if changes := w.changesKeys(r, revision); changes != yes {
-			next[revision] = next[revision] || proven && (changes == no || revision < w.Current)
+			next[revision] = next[revision] || (proven && (changes == no || revision < w.Current))
 			horizon = max(horizon, revision)
 		}
 		if revision > w.oldest() && w.wrote(r, revision) {

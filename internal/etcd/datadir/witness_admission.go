@@ -53,7 +53,7 @@ func (a *admission) hasLease(id int64) bool {
 // admits reports whether a request was certainly carried out.
 func (a *admission) admits(r *pb.InternalRaftRequest) bool {
 	if a.unknown || r.LeaseGrant.GetTTL() > maxLeaseSeconds ||
-		a.authenticated && r.Header.GetAuthRevision() != a.authRevision {
+		(a.authenticated && r.Header.GetAuthRevision() != a.authRevision) {
 		return false
 	}
 	user := access{all: true}
@@ -72,7 +72,7 @@ func (a *admission) admitsOperation(op *pb.RequestOp, user access) bool {
 	case *pb.RequestOp_RequestPut:
 		put := op.RequestPut
 		return user.covers(put.Key, nil) && !put.IgnoreValue && !put.IgnoreLease &&
-			(put.Lease == 0 || user.all && a.hasLease(put.Lease) && !a.changedLeases[put.Lease])
+			(put.Lease == 0 || (user.all && a.hasLease(put.Lease) && !a.changedLeases[put.Lease]))
 	case *pb.RequestOp_RequestDeleteRange:
 		return user.covers(op.RequestDeleteRange.Key, op.RequestDeleteRange.RangeEnd)
 	case *pb.RequestOp_RequestRange:
@@ -111,6 +111,6 @@ func readAccess(tx *bolt.Tx, name string) access {
 func (a access) covers(key, end []byte) bool {
 	return a.all || slices.ContainsFunc(a.permissions, func(p *authpb.Permission) bool {
 		return p.PermType == authpb.Permission_READWRITE && inRange(key, p.Key, p.RangeEnd) &&
-			(len(end) == 0 || bytes.Compare(key, end) < 0 && (bytes.Equal(end, p.RangeEnd) || inRange(end, p.Key, p.RangeEnd)))
+			(len(end) == 0 || (bytes.Compare(key, end) < 0 && (bytes.Equal(end, p.RangeEnd) || inRange(end, p.Key, p.RangeEnd))))
 	})
 }

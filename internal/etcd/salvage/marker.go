@@ -39,7 +39,7 @@ func (j Job) finished() (report state.SeedReport, done bool, err error) {
 		return report, false, fmt.Errorf("read the result of an earlier attempt: %w", err)
 	}
 	var m marker
-	if json.Unmarshal(content, &m) != nil || m.QuorumLossID != j.QuorumLossID || m.Input != "" && m.Input != j.input() {
+	if json.Unmarshal(content, &m) != nil || m.QuorumLossID != j.QuorumLossID || (m.Input != "" && m.Input != j.input()) {
 		return report, false, Refuse(fmt.Errorf("%s belongs to another recovery or restore", j.mark()))
 	}
 	if _, err := os.Lstat(j.Target); errors.Is(err, fs.ErrNotExist) {

@@ -87,7 +87,8 @@ func (j Job) takeUninspected(ctx context.Context, source *datadir.Source) (data 
 	}
 	reports[j.Source] = data.inspected
 	checks := state.CrossCheck(reports)
-	if data.check = checks[j.Source]; len(data.check.ContradictedBy)+len(data.check.DisputedBy) > 0 {
+	data.check = checks[j.Source]
+	if len(data.check.ContradictedBy)+len(data.check.DisputedBy) > 0 {
 		return data, Refuse(errors.New(data.check.String()))
 	}
 	for _, dir := range j.Witnesses {

@@ -65,7 +65,8 @@ func tryEach(ctx context.Context, a Access, id uint64, use func(*Conn) error) (*
 		case <-ctx.Done():
 			return nil, cmp.Or(failed, ctx.Err())
 		}
-		if unreached[d.at] = d.err; errors.Is(d.err, ErrOtherCluster) {
+		unreached[d.at] = d.err
+		if errors.Is(d.err, ErrOtherCluster) {
 			other = d.err
 		}
 		if d.err != nil {
@@ -74,7 +75,8 @@ func tryEach(ctx context.Context, a Access, id uint64, use func(*Conn) error) (*
 		if failed = use(d.conn); failed == nil {
 			return d.conn, nil
 		}
-		if d.conn.Close(); Denies(failed) {
+		d.conn.Close()
+		if Denies(failed) {
 			break
 		}
 	}

@@ -93,7 +93,8 @@ func newConn(a Access, address string, patience time.Duration) (*Conn, error) {
 func (a Access) tlsConfig() (*tls.Config, error) {
 	config := &tls.Config{MinVersion: tls.VersionTLS12}
 	if ca := a.Secret[SecretCA]; len(ca) > 0 {
-		if config.RootCAs = x509.NewCertPool(); !config.RootCAs.AppendCertsFromPEM(ca) {
+		config.RootCAs = x509.NewCertPool()
+		if !config.RootCAs.AppendCertsFromPEM(ca) {
 			return nil, fmt.Errorf("%s in the Secret holds no PEM certificate", SecretCA)
 		}
 	}

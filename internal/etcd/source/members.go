@@ -43,7 +43,8 @@ func leadsOnlyTo(ctx context.Context, a Access, address string, cluster, member 
 		if err != nil {
 			return false
 		}
-		if c.Close(); c.first.GetMemberId() != member {
+		c.Close()
+		if c.first.GetMemberId() != member {
 			return false
 		}
 	}

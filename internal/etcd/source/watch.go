@@ -175,7 +175,8 @@ func (cl *client) record(key watchKey, w *watch, answers bool, header *etcdserve
 	}
 	w.presence = now
 	cl.mu.Unlock()
-	if old.Revision = now.Revision; now != old {
+	old.Revision = now.Revision
+	if now != old {
 		cl.wake(key.cluster)
 	}
 }

@@ -49,7 +49,8 @@ func abridge(r *state.SourceReport) {
 		if encoded, err := json.Marshal(r); err != nil || len(encoded) <= maxReport {
 			return
 		}
-		if r.Omitted++; len(r.Hosts) > len(r.Advertised) {
+		r.Omitted++
+		if len(r.Hosts) > len(r.Advertised) {
 			r.Hosts = r.Hosts[:len(r.Hosts)-1]
 		} else {
 			r.Advertised = r.Advertised[:len(r.Advertised)-1]

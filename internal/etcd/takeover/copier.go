@@ -64,7 +64,7 @@ func (m Copier) Run(ctx context.Context, from Source) (Copy, source.Answer, erro
 		return Copy{}, answer, err
 	}
 	// Some refusals need the database, and none should come after the fence.
-	if m.Consent == 0 || !m.Tried && !answer.Fenced(m.Fence) {
+	if m.Consent == 0 || (!m.Tried && !answer.Fenced(m.Fence)) {
 		trial, err := from.Copy(ctx)
 		if err == nil {
 			err = m.checkCopy(trial)

@@ -130,7 +130,7 @@ func publishTrust(ctx context.Context, w *writer, c *state.Cluster, s steps.Publ
 		return fmt.Errorf("read ConfigMap %s: %w", cm.Name, err)
 	}
 	owner := metav1.GetControllerOf(seen)
-	if seen.Labels[metadata.LabelCluster] != w.cluster.Name || owner != nil && owner.UID != w.cluster.UID {
+	if seen.Labels[metadata.LabelCluster] != w.cluster.Name || (owner != nil && owner.UID != w.cluster.UID) {
 		return belongsToOther("ConfigMap " + cm.Name)
 	}
 	if seen.DeletionTimestamp != nil {

@@ -147,8 +147,8 @@ func (e *Expectations) settled(ctx context.Context, key expectationKey, x expect
 		return true, nil // the cache is current, also when the control plane was restored to an earlier state
 	}
 	gone := now == nil || now.GetUID() != x.uid
-	caughtUp := seen == nil && now == nil || seen != nil && now != nil && seen.GetUID() == now.GetUID()
-	return gone && caughtUp || seen == nil && now != nil && x.shownBy(now) && hidden(now), nil
+	caughtUp := (seen == nil && now == nil) || (seen != nil && now != nil && seen.GetUID() == now.GetUID())
+	return (gone && caughtUp) || (seen == nil && now != nil && x.shownBy(now) && hidden(now)), nil
 }
 
 // patience is how long to wait for the cache before asking the API server. A terminating object that the cache lacks is

@@ -84,7 +84,8 @@ func recordDefragmentation(ctx context.Context, w *writer, c *state.Cluster, m *
 		return changePod(ctx, w, m.Name, m.Pod.UID, func(p *corev1.Pod) { count(p) })
 	}
 	return changeVolume(ctx, w, m.Volume.Name, func(v *corev1.PersistentVolumeClaim) {
-		if count(v); releases.LeftoverCopies.Affects(m.Probe.Version) {
+		count(v)
+		if releases.LeftoverCopies.Affects(m.Probe.Version) {
 			copies := m.Copies()
 			copies.Begun, copies.Container = m.Probe.DBSizeInUse, m.Pod.ContainerID
 			member.RecordCopies(v, copies)

@@ -100,7 +100,7 @@ func (e *Executor) promote(ctx context.Context, c *state.Cluster, s steps.Promot
 // signs in with root's password, because the leader does not learn whose certificate the follower saw.
 func (e *Executor) sendPromotion(ctx context.Context, c *state.Cluster, asked etcd.Client, s steps.Promote) error {
 	leader := c.MemberByID(c.Etcd.Leader)
-	if leader != nil && leader.Probe.Answered || !permissions.HasAuthentication(c.Object) {
+	if (leader != nil && leader.Probe.Answered) || !permissions.HasAuthentication(c.Object) {
 		return asked.Promote(ctx, s.ID)
 	}
 	var secret corev1.Secret

@@ -45,7 +45,7 @@ func applyMetadata(ctx context.Context, w *writer, _ *state.Cluster, _ steps.App
 // have their metadata from their Certificates.
 func (w *writer) lacksMetadata(obj client.Object) bool {
 	owner, component := metav1.GetControllerOf(obj), obj.GetLabels()[metadata.ComponentLabel]
-	if owner != nil && owner.UID != w.cluster.UID || obj.GetDeletionTimestamp() != nil {
+	if (owner != nil && owner.UID != w.cluster.UID) || obj.GetDeletionTimestamp() != nil {
 		return false
 	}
 	if pod, is := obj.(*corev1.Pod); is {

@@ -66,5 +66,5 @@ func mayVote(c *state.Cluster, pod *corev1.Pod) bool {
 		return true
 	}
 	m := c.MemberByID(p.MemberID)
-	return m != nil && !m.Learner || procedures.Promotable(c, &p)
+	return (m != nil && !m.Learner) || procedures.Promotable(c, &p)
 }

@@ -59,7 +59,8 @@ func recordSurge(ctx context.Context, w *writer, _ *state.Cluster, s steps.Recor
 
 func recordCompared(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordCompared) error {
 	return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) {
-		if member.RecordCompared(p, s.Container); !s.TooLarge {
+		member.RecordCompared(p, s.Container)
+		if !s.TooLarge {
 			member.EnableCheck(p)
 		}
 	})
@@ -67,7 +68,8 @@ func recordCompared(ctx context.Context, w *writer, _ *state.Cluster, s steps.Re
 
 func recordRetired(ctx context.Context, w *writer, _ *state.Cluster, s steps.RecordRetired) error {
 	mark := func(v *corev1.PersistentVolumeClaim) {
-		if member.RecordRetired(v); s.Diverged {
+		member.RecordRetired(v)
+		if s.Diverged {
 			member.RecordEvidence(v, true)
 			metadata.SetFlag(v, metadata.AnnotationDiverged, true)
 		}

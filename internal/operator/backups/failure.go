@@ -37,7 +37,7 @@ func LastFailure(pod *corev1.Pod) *Failure {
 	for _, s := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 		end := cmp.Or(s.State.Terminated, s.LastTerminationState.Terminated)
 		if end == nil || end.ExitCode == 0 || pod.DeletionTimestamp != nil || isSidecar(pod, s.Name) ||
-			reasons.StoppedByReboot(end) && pod.Status.Phase != corev1.PodFailed {
+			(reasons.StoppedByReboot(end) && pod.Status.Phase != corev1.PodFailed) {
 			continue
 		}
 		lines := strings.TrimSpace(end.Message)
@@ -66,7 +66,7 @@ const errorPrefix = "quorate-archive: "
 
 // Later returns the later of two failures, either of which may be nil.
 func Later(a, b *Failure) *Failure {
-	if a == nil || b != nil && b.At.After(a.At) {
+	if a == nil || (b != nil && b.At.After(a.At)) {
 		return b
 	}
 	return a

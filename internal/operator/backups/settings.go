@@ -74,7 +74,7 @@ func (s Settings) Equal(other Settings) bool { return equality.Semantic.DeepEqua
 // node can run, then stops no backup.
 func Choose(c *v1alpha1.EtcdCluster, recorded *Settings, broken bool) (_ Settings, faults []string) {
 	asked := SettingsOf(c)
-	if recorded != nil && (recorded.Equal(asked) || !broken && !proven(c)) {
+	if recorded != nil && (recorded.Equal(asked) || (!broken && !proven(c))) {
 		return *recorded, nil
 	}
 	alone := asked.In(&v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}})

@@ -93,7 +93,8 @@ func (s *Scheduler) compareVoters(c *state.Cluster, last etcd.Operation) {
 	}
 	known := s.hashesOf(comparisonKey)
 	expired := !last.Running && c.Now.Sub(last.Ended) > hashLifetime
-	if !known.coverVoters(c) || expired || !c.Etcd.ComparisonDue && known.allEqual() && state.RevisionsConflict(members) {
+	if !known.coverVoters(c) || expired ||
+		(!c.Etcd.ComparisonDue && known.allEqual() && state.RevisionsConflict(members)) {
 		if last.Err != nil {
 			c.Etcd.ComparisonErr = last.Err.Error()
 		}

@@ -72,7 +72,7 @@ func (s *Scheduler) Update(c *state.Cluster, read Readings) {
 // request lists a task as due, unless it is running or has failed within the retry time. Read last before the task's
 // hashes, or a task that ends in between runs twice. It reports whether hashes are to be expected.
 func (s *Scheduler) request(c *state.Cluster, task state.HashTask, last etcd.Operation, retry time.Duration) bool {
-	if last.Running || last.Err != nil && c.Now.Sub(last.Ended) < retry {
+	if last.Running || (last.Err != nil && c.Now.Sub(last.Ended) < retry) {
 		return last.Running
 	}
 	delete(s.results, task.Key)

@@ -27,7 +27,7 @@ func (o *Observer) readAliases(ctx context.Context, reader client.Reader, c *sta
 		return nil
 	}
 	headless, err := readOwnSlices(ctx, reader, c)
-	if err != nil || !c.Formed() && r.Takeover.Trial != nil {
+	if err != nil || (!c.Formed() && r.Takeover.Trial != nil) {
 		return err
 	}
 	for _, name := range names {
@@ -97,7 +97,8 @@ func (o *Observer) readOtherEndpoints(ctx context.Context, c *state.Cluster, a *
 		client.MatchingLabels{discoveryv1.LabelServiceName: a.Name}); err != nil {
 		return fmt.Errorf("list the EndpointSlices of Service %s: %w", a.Name, err)
 	}
-	if a.Others = network.OtherEndpoints(c.Object.Name, list.Items); len(a.Others) == 0 {
+	a.Others = network.OtherEndpoints(c.Object.Name, list.Items)
+	if len(a.Others) == 0 {
 		return nil
 	}
 	var pod corev1.Pod
@@ -112,7 +113,7 @@ func (o *Observer) readOtherEndpoints(ctx context.Context, c *state.Cluster, a *
 }
 
 func readRoutes(ctx context.Context, reader client.Reader, c *state.Cluster) error {
-	if len(c.Aliases) == 0 || !c.TookOver() && len(c.AliasSlices)+len(certs.PodNames(c.Object)) == 0 {
+	if len(c.Aliases) == 0 || (!c.TookOver() && len(c.AliasSlices)+len(certs.PodNames(c.Object)) == 0) {
 		return nil
 	}
 	var services corev1.ServiceList

@@ -47,5 +47,5 @@ func (s keySample) isOutdated(now time.Time, m state.Member) bool {
 	}
 	change := m.Probe.DBSizeInUse - s.inUse
 	return max(change, -change) >= m.Quota()/100*resamplePercent ||
-		m.Probe.Revision != s.revision && now.Sub(s.at) >= resampleAfter
+		(m.Probe.Revision != s.revision && now.Sub(s.at) >= resampleAfter)
 }

@@ -24,7 +24,7 @@ import (
 func limitsNodes(c *v1alpha1.EtcdCluster) bool {
 	t := c.Spec.PodTemplate
 	return t != nil && t.Spec != nil &&
-		(len(t.Spec.NodeSelector) > 0 || t.Spec.Affinity != nil && t.Spec.Affinity.NodeAffinity != nil)
+		(len(t.Spec.NodeSelector) > 0 || (t.Spec.Affinity != nil && t.Spec.Affinity.NodeAffinity != nil))
 }
 
 // collectTolerations returns the members' tolerations. Admission may add some, for a RuntimeClass or a namespace, so
@@ -102,7 +102,8 @@ func (o *Observer) findColocated(ctx context.Context, reader client.Reader, c *s
 		if len(hosts) > 0 && !slices.ContainsFunc(hosts, func(n corev1.Node) bool { return n.Name == node }) {
 			node = hosts[0].Name
 		}
-		if m.Volume.PV.Colocated = admitted && len(hosts) == 0; !m.Volume.PV.Colocated {
+		m.Volume.PV.Colocated = admitted && len(hosts) == 0
+		if !m.Volume.PV.Colocated {
 			placed[node]++
 		}
 	}
@@ -126,6 +127,6 @@ func violatesSpread(
 	return func(n corev1.Node) bool {
 		domain, labeled := n.Labels[rule.TopologyKey]
 		antiAffinity := ptr.Deref(rule.MinDomains, 1) == math.MaxInt32
-		return !labeled && !antiAffinity || inDomain[domain]+1-fewest > rule.MaxSkew
+		return (!labeled && !antiAffinity) || inDomain[domain]+1-fewest > rule.MaxSkew
 	}
 }

@@ -24,7 +24,7 @@ func (o *Observer) readIssuance(ctx context.Context, c *state.Cluster) {
 	for name, cert := range c.TLS.Certificates {
 		source := cert.External
 		due := cert.Exists && c.Now.After(cert.RenewAt)
-		if source == nil || source.Problem == "" && !due {
+		if source == nil || (source.Problem == "" && !due) {
 			continue
 		}
 		source.NotIssued = o.whyNotIssued(ctx, c, certs.CertManagerCertificate(c.Object, name, cert.Wanted))

@@ -39,7 +39,7 @@ func (o *Observer) readLockout(ctx context.Context, c *state.Cluster) {
 	// In the other TLS modes the operator has no more access than the clients, and reports AuthRequired.
 	mode := metadata.TLSMode(c.Object)
 	issues := mode == v1alpha1.TLSManaged || mode == v1alpha1.TLSCertManager
-	if !issues && !member.OpenToPlainClients(c) ||
+	if (!issues && !member.OpenToPlainClients(c)) ||
 		permissions.WantsAuthentication(c.Object) || permissions.HasAuthentication(c.Object) {
 		o.memoryOf(c).lockout = lockout{}
 		return

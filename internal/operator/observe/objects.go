@@ -92,7 +92,7 @@ func addPod(c *state.Cluster, pod *corev1.Pod, found *objects) {
 	default:
 		if p.Running {
 			p.RunningFor = c.Now.Sub(p.RunningSince)
-			p.WasReady = p.Ready || !p.Loading && p.NotReadySince.Sub(p.RunningSince) >= shortestReadiness
+			p.WasReady = p.Ready || (!p.Loading && p.NotReadySince.Sub(p.RunningSince) >= shortestReadiness)
 		}
 		member.ExpirePatch(pod, &p, c.Now)
 		found.pods = append(found.pods, p)
@@ -173,7 +173,7 @@ func PDBObserved(pdb *policyv1.PodDisruptionBudget) bool {
 // data.
 func (o *Observer) findHidden(ctx context.Context, c *state.Cluster) error {
 	for _, m := range c.Members {
-		if !m.Launched || c.Ephemeral() && m.Pod != nil || !c.Ephemeral() && m.Volume != nil {
+		if !m.Launched || (c.Ephemeral() && m.Pod != nil) || (!c.Ephemeral() && m.Volume != nil) {
 			continue
 		}
 		kind, name, into := "PersistentVolumeClaim", metadata.VolumeName(c.Object.Name, m.Slot, m.ID),

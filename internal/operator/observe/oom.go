@@ -41,7 +41,8 @@ func (k oomKills) recordKills(c *state.Cluster) oomKills {
 		if next.last == nil {
 			next.last = map[string]state.OOMKill{}
 		}
-		if next.last[m.Name] = kill; m.Pod == nil || sameMemory(kill.Memory, m.Pod.Memory) {
+		next.last[m.Name] = kill
+		if m.Pod == nil || sameMemory(kill.Memory, m.Pod.Memory) {
 			m.OOMKill = &kill
 		}
 	}
@@ -57,7 +58,7 @@ func sameMemory(a, b reasons.Memory) bool {
 func reportedKills(c *state.Cluster) map[string]state.OOMKill {
 	kills := map[string]state.OOMKill{}
 	for _, w := range c.LastReport().Waits {
-		if w.Since == nil || w.Reason != reasons.RecentOOMKill.Reason && w.Reason != reasons.OutOfMemory.Reason {
+		if w.Since == nil || (w.Reason != reasons.RecentOOMKill.Reason && w.Reason != reasons.OutOfMemory.Reason) {
 			continue
 		}
 		for _, m := range c.Members {

@@ -56,7 +56,8 @@ func (o *Observer) readPeers(ctx context.Context, c *state.Cluster) {
 	for id, v := range verdicts {
 		m := c.MemberByID(id)
 		if shuttingDown(*m) {
-			if v.again, m.ShutDown = shutdownPoll, !r.Active[id]; m.ShutDown {
+			v.again, m.ShutDown = shutdownPoll, !r.Active[id]
+			if m.ShutDown {
 				v = verdict{peer: state.PeerInactive}
 			}
 		}
@@ -122,7 +123,7 @@ func isKnownStopped(c *state.Cluster, m state.Member) bool {
 	case m.Pod != nil && m.Pod.Running:
 		return false
 	case m.Pod == nil && m.Volume == nil: // nothing names its node
-		return !m.Launched && !m.Started || m.CleanStop != ""
+		return (!m.Launched && !m.Started) || m.CleanStop != ""
 	case m.Pod != nil && m.Pod.Node != "":
 		node = m.Pod.Node
 	case m.Volume != nil:

@@ -97,7 +97,8 @@ func (p progress) addObservation(c *state.Cluster) progress {
 func (o *Observer) readProgress(ctx context.Context, c *state.Cluster) {
 	p := o.memoryOf(c).progress.addObservation(c)
 	o.memoryOf(c).progress = p
-	if c.Progressed = p.at; !p.readySince.IsZero() && c.AllVotersHealthy() {
+	c.Progressed = p.at
+	if !p.readySince.IsZero() && c.AllVotersHealthy() {
 		c.Progressed = c.Now
 	}
 	if c.Now.Sub(p.at) < reasons.NoProgressAfter {

@@ -32,7 +32,7 @@ func (o *Observer) readPVs(ctx context.Context, reader client.Reader, c *state.C
 		if err != nil {
 			return err
 		}
-		if pv == nil || m.Health == state.Healthy && !onMissingNode(c, m) && o.mayStay(ctx, reader, c, m) {
+		if pv == nil || (m.Health == state.Healthy && !onMissingNode(c, m) && o.mayStay(ctx, reader, c, m)) {
 			continue
 		}
 		if nodes == nil {

@@ -80,7 +80,8 @@ func countedBy(c *state.Cluster, s corev1.TopologySpreadConstraint, nodes []core
 	return slices.DeleteFunc(slices.Clone(nodes), func(n corev1.Node) bool {
 		fits, _ := required.Match(&n)
 		is := c.Nodes[n.Name]
-		return !fits && ptr.Deref(s.NodeAffinityPolicy, "") != corev1.NodeInclusionPolicyIgnore ||
-			(!is.Ready || is.Unschedulable || is.Repels) && ptr.Deref(s.NodeTaintsPolicy, "") == corev1.NodeInclusionPolicyHonor
+		return (!fits && ptr.Deref(s.NodeAffinityPolicy, "") != corev1.NodeInclusionPolicyIgnore) ||
+			((!is.Ready || is.Unschedulable || is.Repels) &&
+				ptr.Deref(s.NodeTaintsPolicy, "") == corev1.NodeInclusionPolicyHonor)
 	})
 }

@@ -17,7 +17,7 @@ import (
 // readRestore finds the archive that spec.restore names, until the restore is over. It reads live.
 func (o *Observer) readRestore(ctx context.Context, c *state.Cluster) error {
 	spec := c.Object.Spec.Restore
-	if spec == nil || !c.WantsRestore() && c.ActiveReseed() == nil {
+	if spec == nil || (!c.WantsRestore() && c.ActiveReseed() == nil) {
 		return nil
 	}
 	want := &state.Restore{Asked: *spec}
@@ -42,7 +42,8 @@ func (o *Observer) readRestore(ctx context.Context, c *state.Cluster) error {
 	}
 	want.Archive = locationOf(&a)
 	problem, err := o.readBackup(ctx, c.Object.Namespace, want)
-	if c.RestoreProblem = problem; problem == "" && err == nil {
+	c.RestoreProblem = problem
+	if problem == "" && err == nil {
 		c.Restore = want
 	}
 	return err

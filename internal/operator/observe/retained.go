@@ -51,7 +51,7 @@ func (o *Observer) findUnlabeled(ctx context.Context, c *state.Cluster) error {
 		case slices.Contains(unknown, id) && !lacksRecords(pvc):
 			addForeign(c, "PersistentVolumeClaim", pvc.Name, errLabelLost)
 		case pvc.DeletionTimestamp != nil:
-		case lacksRecords(pvc) || isNew && !c.Ephemeral(): // otherwise the user has set it aside, as the status advised
+		case lacksRecords(pvc) || (isNew && !c.Ephemeral()): // otherwise the user has set it aside, as the status advised
 			c.Retained = append(c.Retained, state.Volume{
 				Name: pvc.Name, UID: pvc.UID, MemberID: id, PersistentVolume: pvc.Spec.VolumeName,
 				Version: pvc.Annotations[metadata.AnnotationVersion],

@@ -18,7 +18,7 @@ func (o *Observer) readRoom(ctx context.Context, reader client.Reader, c *state.
 	var nodes []corev1.Node
 	for i := range c.Members {
 		m := &c.Members[i]
-		if m.Pod == nil || !m.Pod.Resize.Infeasible && !m.Pod.Resize.TooLarge && !asksForMore(c, m.Pod) {
+		if m.Pod == nil || (!m.Pod.Resize.Infeasible && !m.Pod.Resize.TooLarge && !asksForMore(c, m.Pod)) {
 			continue
 		}
 		if nodes == nil {
@@ -68,7 +68,7 @@ func filterEligibleNodes(
 		fits, err := required.Match(&n)
 		s := c.Nodes[n.Name]
 		open := s.Ready && !s.Unschedulable && !s.Repels
-		return err != nil || !fits || !open || bound && !slices.Contains(hosts, n.Name)
+		return err != nil || !fits || !open || (bound && !slices.Contains(hosts, n.Name))
 	}), nil
 }
 

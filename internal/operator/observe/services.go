@@ -34,7 +34,8 @@ func readServices(ctx context.Context, reader client.Reader, c *state.Cluster, i
 		case svc.Name == metadata.PeerAddressName(c.Object.Name, slot):
 			c.PeerAddresses = copyWith(c.PeerAddresses, slot, svc.Spec.ClusterIP)
 		case svc.Name == metadata.MemberServiceName(c.Object.Name, slot) && component == metadata.ComponentMemberService:
-			if c.MemberServices = append(c.MemberServices, slot); network.Steered(svc) {
+			c.MemberServices = append(c.MemberServices, slot)
+			if network.Steered(svc) {
 				c.AvoidedSlots = append(c.AvoidedSlots, slot)
 			}
 		}
@@ -61,7 +62,8 @@ func QuotasForbidden(ctx context.Context, live client.Reader, namespaces []strin
 }
 
 func (o *Observer) readServiceQuotas(ctx context.Context, reader client.Reader, c *state.Cluster) error {
-	if c.QuotasUnknown = o.QuotasForbidden; c.QuotasUnknown {
+	c.QuotasUnknown = o.QuotasForbidden
+	if c.QuotasUnknown {
 		return nil
 	}
 	var quotas corev1.ResourceQuotaList

@@ -102,7 +102,8 @@ func (c *timedClient) Read(ctx context.Context) error {
 	}
 	for {
 		took, err := c.time(ctx, c.Limit, c.Client.Read)
-		if c.read, c.reads = max(c.read, took), c.reads+1; err != nil || c.reads >= 3 || took >= c.RepeatBelow {
+		c.read, c.reads = max(c.read, took), c.reads+1
+		if err != nil || c.reads >= 3 || took >= c.RepeatBelow {
 			if !c.Pings && c.read >= c.Patience { // under a slow leader, the next observation may be many seconds away
 				c.sendPing(ctx, c.Patience)
 			}

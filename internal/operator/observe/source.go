@@ -67,7 +67,7 @@ func (o *Observer) readSource(ctx context.Context, c *state.Cluster) error {
 		return nil
 	}
 	watches := r.Trial() != nil && (r == c.ActiveReseed() || c.AwaitsFirstMember(r)) && !c.RollingBack()
-	if known.record != r.UID || known.watching && !watches {
+	if known.record != r.UID || (known.watching && !watches) {
 		o.forgetSource(key, known)
 	}
 	known.record, known.watching = r.UID, watches
@@ -241,7 +241,7 @@ func (s *sourceReader) hasRunningPod(ctx context.Context) bool {
 // awaitReturn asks the source during a rollback: before the members stop, and again once they all have.
 func (s *sourceReader) awaitReturn(ctx context.Context) {
 	s.known.returned = false
-	if !s.c.StoppedForRollBack() || !s.r.Takeover.Resumed && len(s.c.Pods()) == 0 {
+	if !s.c.StoppedForRollBack() || (!s.r.Takeover.Resumed && len(s.c.Pods()) == 0) {
 		s.readCredentials(ctx)
 		s.askState(ctx, askTimeout)
 	}

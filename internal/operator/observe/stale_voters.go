@@ -63,7 +63,8 @@ func (o *Observer) askLeaders(ctx context.Context, c *state.Cluster, a *answers,
 		if check.result == state.VotersUnknown && c.Now.Sub(check.last) >= min(check.last.Sub(check.first), time.Hour) {
 			check = check.addResult(c.Now, compareVoters(ctx, clients[p.UID]))
 		}
-		if kept[key] = check; check.result != state.VotersUnknown {
+		kept[key] = check
+		if check.result != state.VotersUnknown {
 			a.raftVoters[p.MemberID] = check.result
 		}
 	}
@@ -124,7 +125,8 @@ func (o *Observer) readSymptoms(ctx context.Context, c *state.Cluster) {
 		kept[key], m.RaftVoters = check, check.result
 		m.Probe.Reads, m.Probe.ReadTime, m.Probe.Stalled = 0, 0, false // its reads say nothing about its speed
 	}
-	if mem.symptoms = kept; len(kept) > 0 {
+	mem.symptoms = kept
+	if len(kept) > 0 {
 		c.Assess()
 	}
 }
@@ -133,7 +135,7 @@ func (o *Observer) readSymptoms(ctx context.Context, c *state.Cluster) {
 // Raft takes entries from such a leader, but drops its answers to reads (raft/node.go, run). Invariant: a member whose
 // disk or network hangs has neither symptom, because it cannot apply an entry of its own in time.
 func (o *Observer) hasSymptom(ctx context.Context, c *state.Cluster, m *state.Member) bool {
-	if c.Etcd.Leader == 0 || c.Etcd.Leader == m.ID || !c.Answers(*m) || !m.Probe.Stalled && !m.Probe.ClaimsLeadership() {
+	if c.Etcd.Leader == 0 || c.Etcd.Leader == m.ID || !c.Answers(*m) || (!m.Probe.Stalled && !m.Probe.ClaimsLeadership()) {
 		return false
 	}
 	client, err := o.Etcd.Client(Target(c.Object, *m.Pod))

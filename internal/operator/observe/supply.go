@@ -22,7 +22,7 @@ func (o *Observer) readSupplies(ctx context.Context, reader client.Reader, c *st
 	lacking := awaitedVolumes(c, reasons.LacksVolume)
 	unlaunched := func(m state.Member) bool { return m.Pod == nil && !m.RecordedStarted() }
 	down := c.Formed() && !c.Etcd.Serving && !c.Hibernated()
-	if c.Ephemeral() || !down && len(c.Members) > 0 && len(lacking) == 0 && !slices.ContainsFunc(c.Members, unlaunched) {
+	if c.Ephemeral() || (!down && len(c.Members) > 0 && len(lacking) == 0 && !slices.ContainsFunc(c.Members, unlaunched)) {
 		return nil
 	}
 	classes := []string{c.NewVolumeClass()}
@@ -44,7 +44,7 @@ func (o *Observer) readSupplies(ctx context.Context, reader client.Reader, c *st
 // reserves a volume, and the PVC and the Pod show that only later. No one must be advised to delete data in between.
 func markNoneFree(ctx context.Context, reader client.Reader, c *state.Cluster, lacking []*state.Volume) error {
 	for _, v := range lacking {
-		if s := c.Supplies[v.ActualStorageClass]; !s.Static || s.CountFitting(v.Request) > 0 && len(s.Released) == 0 {
+		if s := c.Supplies[v.ActualStorageClass]; !s.Static || (s.CountFitting(v.Request) > 0 && len(s.Released) == 0) {
 			continue
 		}
 		var all corev1.PersistentVolumeList

@@ -39,7 +39,7 @@ func (k *Keeper) concede(live, wanted client.Object) client.Object {
 		id := fieldID{live.GetUID(), describe(live), path}
 		w := k.writes[id]
 		if w.count < maxWrites || w.valueHash != hashOf(wants) ||
-			isExclusive(live, path) && (protects || k.now.Sub(w.last) >= exclusivePause) {
+			(isExclusive(live, path) && (protects || k.now.Sub(w.last) >= exclusivePause)) {
 			return wants
 		}
 		w.contested, conceded = k.now, true

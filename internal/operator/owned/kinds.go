@@ -64,7 +64,7 @@ func adjustService(s *corev1.ServiceSpec, live corev1.ServiceSpec) {
 func adjustPorts(s *corev1.ServiceSpec, desired []corev1.ServicePort) {
 	s.Ports = slices.DeleteFunc(s.Ports, func(p corev1.ServicePort) bool {
 		return slices.ContainsFunc(desired, func(d corev1.ServicePort) bool {
-			return p.Name != d.Name && (p.Name == "" || p.Port == d.Port && p.Protocol == d.Protocol)
+			return p.Name != d.Name && (p.Name == "" || (p.Port == d.Port && p.Protocol == d.Protocol))
 		})
 	})
 	if s.Type == corev1.ServiceTypeClusterIP {

@@ -49,7 +49,7 @@ func prune(content, shape, wanted tree) {
 		has, _ := content[key].(tree)
 		stays, _ := wanted[key].(tree)
 		prune(has, inner, stays)
-		if wanted[key] == nil && (!nested || len(has) == 0 || isItem(key)) || !nested && isList(has) {
+		if (wanted[key] == nil && (!nested || len(has) == 0 || isItem(key))) || (!nested && isList(has)) {
 			delete(content, key)
 		}
 	}
@@ -134,13 +134,16 @@ func resolve(path string, has, wants any, choose func(path string, has, wants an
 	both := tree{}
 	maps.Copy(both, content)
 	maps.Copy(both, inner)
-	if len(both) == 0 || isItem(path) && (has == nil || wants == nil) { // an empty selector is not the same as none
+	if len(both) == 0 || (isItem(path) && (has == nil || wants == nil)) { // an empty selector is not the same as none
 		return choose(path, has, wants)
 	}
 	for _, key := range slices.Sorted(maps.Keys(both)) {
 		if key == orderKey {
 			both[key] = mergeOrder(content, inner)
-		} else if both[key] = resolve(join(path, key), content[key], inner[key], choose); both[key] == nil {
+			continue
+		}
+		both[key] = resolve(join(path, key), content[key], inner[key], choose)
+		if both[key] == nil {
 			delete(both, key)
 		}
 	}

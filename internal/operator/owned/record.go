@@ -73,7 +73,7 @@ func completeLists(shape, managed tree) (found bool) {
 	for key, part := range shape {
 		items, known := managed[key].(tree)
 		if inner, nested := part.(tree); nested {
-			found = key != "metadata" && completeLists(inner, items) || found
+			found = (key != "metadata" && completeLists(inner, items)) || found
 		} else if _, keyed := keyedLists[key]; keyed {
 			if found = true; known {
 				shape[key] = items

@@ -57,7 +57,8 @@ func (h *History) TrackVoters(c *state.Cluster) {
 	if revision > h.revision && before != nil {
 		h.lastWrite = c.Now
 	}
-	if h.revision = revision; !h.quorumMayNeedOutlier(c.Pods()) {
+	h.revision = revision
+	if !h.quorumMayNeedOutlier(c.Pods()) {
 		h.lastIndependent = c.Now
 	}
 }
@@ -65,8 +66,8 @@ func (h *History) TrackVoters(c *state.Cluster) {
 // NeedsLoads reports whether the members' metrics are due to be read. They never are in an idle, prompt cluster.
 func (h *History) NeedsLoads(now time.Time) bool {
 	age := now.Sub(h.lastMetrics)
-	return age >= metricsInterval && h.lastWrite.After(h.lastMetrics) ||
-		age >= watchInterval && h.hadLateReadWithin(now, quietGap)
+	return (age >= metricsInterval && h.lastWrite.After(h.lastMetrics)) ||
+		(age >= watchInterval && h.hadLateReadWithin(now, quietGap))
 }
 
 // AddLoads records the voters' metrics, by member ID. A voter without metrics is still judged by its reads.
@@ -104,8 +105,9 @@ func (h *History) Describe(c *state.Cluster, now time.Time) {
 	urgent := c.Etcd.CutShort
 	for i := range c.Members {
 		m, known := &c.Members[i], h.members[c.Members[i].ID]
-		urgent = urgent || c.Now.Sub(known.lastLate) < quietGap && c.Now.Sub(known.firstLate) < urgentTime
-		if m.Slowness = h.verdictOn(c.Now, m.ID); m.Slow() || h.hadLateReadWithin(c.Now, lateWindow) {
+		urgent = urgent || (c.Now.Sub(known.lastLate) < quietGap && c.Now.Sub(known.firstLate) < urgentTime)
+		m.Slowness = h.verdictOn(c.Now, m.ID)
+		if m.Slow() || h.hadLateReadWithin(c.Now, lateWindow) {
 			c.Etcd.MeasureAgain = watchInterval
 		}
 	}

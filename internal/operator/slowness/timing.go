@@ -27,7 +27,7 @@ func (h *History) ChooseTiming(c *state.Cluster, p state.Pod, cutShort bool) Tim
 		t.RepeatBelow = heartbeatInterval(c) / 2
 	}
 	blamed := h.leader != p.MemberID && (p.Clients == state.ClientsClosing || h.suspicion.appliesTo(p.MemberID))
-	if cutShort || blamed && c.Now.Sub(h.members[p.MemberID].firstLate) < urgentTime {
+	if cutShort || (blamed && c.Now.Sub(h.members[p.MemberID].firstLate) < urgentTime) {
 		t.Limit = t.Patience
 	}
 	return t
@@ -43,8 +43,8 @@ func (h *History) quorumMayNeedOutlier(pods []state.Pod) bool {
 	slow, lacks := false, false
 	for id, m := range h.members {
 		slow = slow || m.verdict.Outlier
-		lacks = lacks || !m.verdict.Outlier &&
-			!slices.ContainsFunc(pods, func(p state.Pod) bool { return p.MemberID == id && !p.Terminating })
+		lacks = lacks || (!m.verdict.Outlier &&
+			!slices.ContainsFunc(pods, func(p state.Pod) bool { return p.MemberID == id && !p.Terminating }))
 	}
 	return slow && lacks
 }

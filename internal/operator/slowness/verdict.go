@@ -59,15 +59,16 @@ func (h *History) judgeRead(c *state.Cluster, m state.Member) readResult {
 	p, known := m.Probe, h.members[m.ID]
 	r := readResult{at: c.Now, took: p.ReadTime, ping: p.PingTime, alive: p.Alive()}
 	if m.Pod == nil || !m.Pod.WasReady || m.Pod.Terminating || m.Defragmentation.Running || m.Process.Busy != "" ||
-		known.figures.load.Busy || c.Etcd.Hashing || !c.Etcd.Serving && c.Etcd.Leader == 0 && !p.Late {
+		known.figures.load.Busy || c.Etcd.Hashing || (!c.Etcd.Serving && c.Etcd.Leader == 0 && !p.Late) {
 		return r
 	}
 	distance := 2 * heartbeatInterval(c)
 	for _, before := range known.reads {
 		distance = min(distance, cmp.Or(before.took, distance))
 	}
-	failed := p.Late || p.Stalled || p.Answered && (c.Etcd.ReadLate || p.Leader == 0)
-	if r.late = failed || max(r.took, r.ping) >= distance+3*heartbeatInterval(c)/2; h.hasSlowestDisk(c.Etcd.Leader) {
+	failed := p.Late || p.Stalled || (p.Answered && (c.Etcd.ReadLate || p.Leader == 0))
+	r.late = failed || max(r.took, r.ping) >= distance+3*heartbeatInterval(c)/2
+	if h.hasSlowestDisk(c.Etcd.Leader) {
 		r.late = m.ID == c.Etcd.Leader // all members wait for the leader's disk
 	}
 	return r
@@ -83,7 +84,7 @@ func (m *memberHistory) addRead(r readResult, lasted time.Duration) {
 		m.figures = figures{}
 	}
 	if r.late {
-		if gap := r.at.Sub(m.lastLate); gap > calmGap || gap > quietGap && !m.verdict.Outlier {
+		if gap := r.at.Sub(m.lastLate); gap > calmGap || (gap > quietGap && !m.verdict.Outlier) {
 			m.firstLate, m.relatedReads = r.at, 0
 		}
 		m.lastLate, m.relatedReads = r.at.Add(min(lasted, quietGap)), m.relatedReads+1
@@ -155,10 +156,11 @@ func (h *History) judgeMember(c *state.Cluster, m state.Member) memberHistory {
 	switch {
 	case v.LateNow && late >= slowShare && (v.Outlier || known.relatedReads >= outlierReads):
 		h.markOutlier(c.Now, m, v)
-		if known.lastSlow = c.Now; h.suspicion.member == m.ID {
+		known.lastSlow = c.Now
+		if h.suspicion.member == m.ID {
 			h.suspicion = suspicion{}
 		}
-	case v.Outlier && !v.Recovering && (m.Health != state.Healthy || late >= slowShare && known.latestRead().late):
+	case v.Outlier && !v.Recovering && (m.Health != state.Healthy || (late >= slowShare && known.latestRead().late)):
 		known.lastSlow = c.Now // it is down, or the others wait for it
 	case calm >= relapseTime:
 		*v = state.Slowness{}
@@ -174,8 +176,8 @@ func (h *History) markOutlier(now time.Time, m state.Member, v *state.Slowness) 
 	if !v.Outlier || v.Recovering {
 		v.Cause, v.Outlier, v.Episodes = "", true, v.Episodes+1
 	}
-	open := v.Cause == v1alpha1.SlowUnknown || m.Pod.Clients != "" && now.Sub(h.members[m.ID].firstLate) < lateWindow
-	if cause, evidence := h.findCause(m); v.Cause == "" || open && cause != v.Cause && cause != v1alpha1.SlowUnknown {
+	open := v.Cause == v1alpha1.SlowUnknown || (m.Pod.Clients != "" && now.Sub(h.members[m.ID].firstLate) < lateWindow)
+	if cause, evidence := h.findCause(m); v.Cause == "" || (open && cause != v.Cause && cause != v1alpha1.SlowUnknown) {
 		v.Cause, v.Detail = cause, h.members[m.ID].describeSymptom()+". It "+evidence
 	}
 }
@@ -197,14 +199,14 @@ func (h *History) judgeMajority(c *state.Cluster) {
 		return h.holdsForMajority(func(m memberHistory) bool { return m.lateTime() >= share && !m.verdict.Outlier })
 	}
 	s, quiet := &h.suspicion, !h.hadLateReadWithin(c.Now, quietGap)
-	s.ended = s.ended || !s.relapsed && quiet
+	s.ended = s.ended || (!s.relapsed && quiet)
 	switch {
 	case s.member != 0 && c.Now.Sub(s.since) >= time.Hour:
 		*s = suspicion{}
 	case !lateFor(suspectShare):
 		h.shared = state.Slowness{}
 	case h.shared.Cause != "", quiet:
-	case (s.member == 0 || s.member == h.leader && s.ended) && h.followersAreFine(c) &&
+	case (s.member == 0 || (s.member == h.leader && s.ended)) && h.followersAreFine(c) &&
 		h.holdsForMajority(func(m memberHistory) bool { return m.relatedReads >= suspectReads }):
 		*s = suspicion{member: h.leader, since: c.Now, relapsed: s.member != 0}
 	case lateFor(sharedShare):

@@ -162,7 +162,7 @@ func overload(c *state.Cluster) reasons.Problem {
 func readsTimeOut(c *state.Cluster) bool {
 	voters := max(knownVoters(c), c.VoterCount())
 	responding := slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
-		follows := m.Health == state.Healthy || m.Overloaded() && c.Etcd.Leader != 0
+		follows := m.Health == state.Healthy || (m.Overloaded() && c.Etcd.Leader != 0)
 		blocked := voters == 1 && m.Probe.Late && m.Probe.Alive() && m.Process.Busy == ""
 		return (!follows || !c.Etcd.ReadLate) && !blocked
 	})

@@ -24,7 +24,7 @@ func Hibernates(c *state.Cluster) bool {
 // This affects only the wording, and when scheduled snapshots resume: no rule depends on the previous status.
 func waking(c *state.Cluster) bool {
 	before := meta.FindStatusCondition(c.Object.Status.Conditions, v1alpha1.ConditionAvailable)
-	if before == nil || before.Reason != v1alpha1.ReasonHibernated && before.Reason != v1alpha1.ReasonWaking {
+	if before == nil || (before.Reason != v1alpha1.ReasonHibernated && before.Reason != v1alpha1.ReasonWaking) {
 		return false
 	}
 	if c.Hibernated() || c.Etcd.Serving || unreachable(c) {

@@ -69,7 +69,7 @@ func setCluster(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
 		s.ClusterID, s.Origin = ptr.To(metadata.FormatID(c.Latch.ClusterID)), origin(c)
 	}
 	served := len(c.Object.Status.Endpoints) > 0
-	if c.Latch == nil && len(c.Members) == 0 && !served || c.Latch != nil && (c.Etcd.Listed || !c.Formed()) {
+	if (c.Latch == nil && len(c.Members) == 0 && !served) || (c.Latch != nil && (c.Etcd.Listed || !c.Formed())) {
 		setMembership(s, c)
 	}
 	s.Leader, s.Archive = nilWhenEmpty(c.LeaderName()), lastArchive(c)

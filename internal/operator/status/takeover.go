@@ -19,7 +19,7 @@ const maxSourceMembers = 16
 // cleaning up.
 func takeoverStatus(c *state.Cluster, problems reasons.Problems) *v1alpha1.TakeOverStatus {
 	r := c.Takeover()
-	if r == nil || r.Trial() == nil || c.Object.Spec.Adopt == nil && c.Formed() && !c.RollingBack() {
+	if r == nil || r.Trial() == nil || (c.Object.Spec.Adopt == nil && c.Formed() && !c.RollingBack()) {
 		return nil
 	}
 	s, t := trialStatus(r.Trial()), r.Takeover
@@ -50,7 +50,7 @@ func takeoverStatus(c *state.Cluster, problems reasons.Problems) *v1alpha1.TakeO
 // showsCopy reports whether the status shows the final copy. Scripts stop the source when it does, so a canceled
 // takeover never does.
 func showsCopy(c *state.Cluster, r *state.Reseed) bool {
-	return r != c.ActiveReseed() && !c.IsTakeoverCanceled(r) || takeover.AwaitsStop(c, r)
+	return (r != c.ActiveReseed() && !c.IsTakeoverCanceled(r)) || takeover.AwaitsStop(c, r)
 }
 
 func trialStatus(t *state.Trial) *v1alpha1.TakeOverStatus {

@@ -134,7 +134,7 @@ func RunningVoters(ctx context.Context, p *cli.Plugin, c *v1alpha1.EtcdCluster, 
 		return nil, fmt.Errorf("list the members' Pods: %w", err)
 	}
 	pods := slices.DeleteFunc(list.Items, func(pod corev1.Pod) bool {
-		return pod.Status.Phase != corev1.PodRunning || pod.DeletionTimestamp != nil || member != "" && pod.Name != member
+		return pod.Status.Phase != corev1.PodRunning || pod.DeletionTimestamp != nil || (member != "" && pod.Name != member)
 	})
 	slices.SortStableFunc(pods, func(a, b corev1.Pod) int {
 		if lead := ptr.Deref(c.Status.Leader, ""); a.Name != b.Name && (a.Name == lead || b.Name == lead) {

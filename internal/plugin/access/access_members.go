@@ -49,7 +49,7 @@ func forwardAll(ctx context.Context, p *cli.Plugin, a *Connection, pods []corev1
 	anyAnswers := slices.ContainsFunc(contacts, func(c contact) bool { return c.err == nil })
 	skipped := ""
 	for _, c := range contacts {
-		if c.err == nil || !anyAnswers && c.address != "" {
+		if c.err == nil || (!anyAnswers && c.address != "") {
 			a.Members = append(a.Members, c.Member)
 		} else {
 			skipped += fmt.Sprintf("Skipping %s: %s\n", c.Pod.Name, view.Clean(c.err.Error()))
@@ -79,7 +79,8 @@ func contactAll(pods []corev1.Pod, connect func(*corev1.Pod) (address string, er
 	for range pods {
 		select {
 		case i := <-finished:
-			if contacts[i] = results[i]; results[i].err == nil {
+			contacts[i] = results[i]
+			if results[i].err == nil {
 				deadline.Reset(stragglerTime)
 			}
 		case <-deadline.C:
@@ -120,7 +121,8 @@ func PodForExec(ctx context.Context, p *cli.Plugin, pods []corev1.Pod) *corev1.P
 		trial, cancel := context.WithTimeout(ctx, reachTime/3)
 		_, err := p.Source.Exec(trial, &pods[i], member.EtcdContainer, []string{Etcdctl, "version"}, nil, io.Discard,
 			io.Discard)
-		if cancel(); err == nil || gather.Forbidden(err) {
+		cancel()
+		if err == nil || gather.Forbidden(err) {
 			return &pods[i]
 		}
 		fmt.Fprintf(p.Err, "Skipping %s: %s\n", pods[i].Name, view.Clean(err.Error()))

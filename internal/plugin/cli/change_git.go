@@ -33,8 +33,8 @@ var deployTools = []deployTool{
 var undoCommands = map[string]string{FieldPaused: "resume", FieldHibernated: "wake"}
 
 func (t deployTool) manages(c *v1alpha1.EtcdCluster) bool {
-	return c.Annotations[t.mark] != "" || c.Labels[t.mark] != "" || t.manager != "" &&
-		slices.ContainsFunc(c.ManagedFields, func(e metav1.ManagedFieldsEntry) bool { return e.Manager == t.manager })
+	return c.Annotations[t.mark] != "" || c.Labels[t.mark] != "" || (t.manager != "" &&
+		slices.ContainsFunc(c.ManagedFields, func(e metav1.ManagedFieldsEntry) bool { return e.Manager == t.manager }))
 }
 
 // gitWarning says what the tool that manages the cluster does with an edit of the spec. It is empty if there is none.

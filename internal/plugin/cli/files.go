@@ -49,7 +49,8 @@ type limitedReader struct {
 
 func (r *limitedReader) Read(b []byte) (int, error) {
 	n, err := r.Reader.Read(b)
-	if r.read += n; r.read > MaxFileSize {
+	r.read += n
+	if r.read > MaxFileSize {
 		return 0, ErrTooLarge
 	}
 	return n, err

@@ -86,7 +86,7 @@ func (p *Plugin) ResolveNames(cmd *cobra.Command) {
 	}
 	cmd.Use = strings.Replace(cmd.Use, " "+argCluster, " ["+argCluster+"]", 1)
 	cmd.Args = func(_ *cobra.Command, args []string) error {
-		if r.lacksCluster(args) || r.takes(argMember) && len(args) == 1 && isMember(args[0]) {
+		if r.lacksCluster(args) || (r.takes(argMember) && len(args) == 1 && isMember(args[0])) {
 			args = append([]string{argCluster}, args...)
 		}
 		return r.check(args)
@@ -140,7 +140,7 @@ func (r resolver) resolve(ctx context.Context, args []string) ([]string, error) 
 	switch {
 	case r.lacksCluster(args):
 		args, err = r.addOnlyCluster(ctx, args)
-	case r.takesCluster && len(args) > 0 && (!r.asUser() || r.takes(argPrefix) && len(args) > 1):
+	case r.takesCluster && len(args) > 0 && (!r.asUser() || (r.takes(argPrefix) && len(args) > 1)):
 		args, err = r.resolveCluster(ctx, args)
 	case !r.takesCluster && len(args) > 0 && len(r.placeholders) > 0:
 		args[0] = plainName(r.placeholders[0], args[0])

@@ -19,7 +19,7 @@ func StallOf(c *v1alpha1.EtcdCluster) Stall {
 	return slices.DeleteFunc(slices.Clone(c.Status.Waits), func(w v1alpha1.Wait) bool {
 		ofPods := len(w.Members) > 0 || reasons.RefusesPod(w)
 		return reasons.Of(w.Reason).Advisory ||
-			!ofPods && w.Reason != v1alpha1.ReasonInvalidSpec && w.Reason != v1alpha1.ReasonRollingOut
+			(!ofPods && w.Reason != v1alpha1.ReasonInvalidSpec && w.Reason != v1alpha1.ReasonRollingOut)
 	})
 }
 
@@ -40,6 +40,6 @@ func (s Stall) ExplainsAll(c *v1alpha1.EtcdCluster) bool {
 func (s Stall) Settled(c *v1alpha1.EtcdCluster) bool {
 	unscheduled := func(w v1alpha1.Wait) bool { return w.Reason == reasons.Unschedulable.Reason }
 	grown := ptr.Deref(c.Status.Replicas, 0) >= ptr.Deref(c.Spec.Replicas, 3) || slices.ContainsFunc(s, unscheduled)
-	return AsSpecified(c) || s.ExplainsAll(c) && grown &&
-		meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionAvailable)
+	return AsSpecified(c) || (s.ExplainsAll(c) && grown &&
+		meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionAvailable))
 }

@@ -70,7 +70,8 @@ func running(pod *corev1.Pod) bool {
 func (s *Reader) ask(ctx context.Context, pod *corev1.Pod, span time.Duration) (view.Answer, error) {
 	a := view.Answer{Namespace: pod.Namespace, Member: pod.Name}
 	before, now, err := s.scrapeTwice(ctx, pod, span)
-	if a.Blocked = errors.Is(err, errBlocked); a.Blocked {
+	a.Blocked = errors.Is(err, errBlocked)
+	if a.Blocked {
 		return a, nil
 	}
 	if err != nil {

@@ -97,13 +97,14 @@ func (s *Reader) certificateEnds(ctx context.Context, pod *corev1.Pod) endOfCert
 	s.mu.Lock()
 	known, forward := s.certificates[pod.UID], s.open[pod.UID]
 	s.mu.Unlock()
-	if forward == nil || time.Since(known.seen) < believed && !known.late {
+	if forward == nil || (time.Since(known.seen) < believed && !known.late) {
 		return known
 	}
 	cluster := types.NamespacedName{Namespace: pod.Namespace, Name: pod.Labels[metadata.LabelCluster]}
 	known = endOfCertificate{seen: time.Now()}
 	credentials, err := s.Credentials(ctx, cluster)
-	if known.err = client.IgnoreNotFound(err); err == nil { // without TLS there is none
+	known.err = client.IgnoreNotFound(err)
+	if err == nil { // without TLS there is none
 		known.ends = served(ctx, forward.Address(metadata.ClientPort), credentials)
 		known.late = errors.Is(ctx.Err(), context.DeadlineExceeded)
 	}

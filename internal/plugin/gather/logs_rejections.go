@@ -100,5 +100,5 @@ func rejectionIn(line string) (view.Rejection, bool) {
 	r.Error, _, _ = strings.Cut(strings.TrimPrefix(cause, "tls: failed to verify certificate: "), ": current time")
 	r.Error, _, _ = strings.Cut(r.Error, " (possibly because")
 	// Without an error of TLS itself, the client only hung up, as the health check of a load balancer does.
-	return r, message == loginFailed || message == handshakeFailed && strings.Contains(cause, "tls: ")
+	return r, message == loginFailed || (message == handshakeFailed && strings.Contains(cause, "tls: "))
 }

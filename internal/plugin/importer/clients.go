@@ -147,8 +147,8 @@ func (s Source) SafePause() (most time.Duration, limited bool) {
 }
 
 func failsWhenFenced(p *corev1.Probe) bool {
-	return p != nil && (p.Exec != nil || p.HTTPGet != nil &&
-		hasPrefix(p.HTTPGet.Path, "/health", "/readyz") && !strings.Contains(p.HTTPGet.Path, "CORRUPT"))
+	return p != nil && (p.Exec != nil || (p.HTTPGet != nil &&
+		hasPrefix(p.HTTPGet.Path, "/health", "/readyz") && !strings.Contains(p.HTTPGet.Path, "CORRUPT")))
 }
 
 // OpenWarning is the warning about a new cluster that accepts http without authentication.
@@ -329,7 +329,7 @@ func (t *translation) serverCA() reference {
 // oneSecret returns the Secret that has all the keys under their expected names, and no others that would be used.
 func (t *translation) oneSecret(keys map[string]reference) (name string, fits bool) {
 	for key, ref := range keys {
-		if !ref.secret || name != "" && name != ref.name || key != "password" && key != ref.key {
+		if !ref.secret || (name != "" && name != ref.name) || (key != "password" && key != ref.key) {
 			return "", false
 		}
 		name = ref.name

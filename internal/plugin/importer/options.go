@@ -119,7 +119,7 @@ func (t *translation) option(flag, value string) (problem string) {
 	case "tls-min-version":
 		t.minTLSVersion(v1alpha1.TLSVersion(value))
 	case "heartbeat-interval", "election-timeout":
-		if !within(10, 50_000) || flag == "heartbeat-interval" && n > 10_000 {
+		if !within(10, 50_000) || (flag == "heartbeat-interval" && n > 10_000) {
 			return outOfRange
 		}
 		d := &metav1.Duration{Duration: time.Duration(n) * time.Millisecond}
@@ -183,7 +183,7 @@ func (t *translation) extraArg(flag, value string) (problem string) {
 	if on, err := strconv.ParseBool(value); flag == gatewayFlag && err == nil {
 		value = strconv.FormatBool(on)
 	}
-	if flag == "log-level" && value == "info" || flag == gatewayFlag && value == "false" {
+	if (flag == "log-level" && value == "info") || (flag == gatewayFlag && value == "false") {
 		return "" // the defaults
 	}
 	if !member.IsExtraArg(flag) {
@@ -194,7 +194,7 @@ func (t *translation) extraArg(flag, value string) (problem string) {
 	alone.Spec.Etcd = &v1alpha1.EtcdOptions{ExtraArgs: []v1alpha1.ExtraArg{arg}}
 	// The API takes numbers of up to nine digits.
 	_, notNumber := strconv.ParseUint(value, 10, 64)
-	if len(member.Validate(alone, *t.cluster.Spec.Version)) > 0 || notNumber == nil && len(value) > 9 {
+	if len(member.Validate(alone, *t.cluster.Spec.Version)) > 0 || (notNumber == nil && len(value) > 9) {
 		return outOfRange + " for this version of etcd"
 	}
 	t.cluster.Spec.Etcd.ExtraArgs = append(t.cluster.Spec.Etcd.ExtraArgs, arg)

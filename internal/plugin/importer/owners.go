@@ -25,7 +25,8 @@ type Object interface {
 func (s Source) Shared() map[string]Object {
 	shared := map[string]Object{}
 	add := func(kind, name string, obj Object) {
-		if obj.SetName(name); name != "" {
+		obj.SetName(name)
+		if name != "" {
 			shared[kind+" "+name] = obj
 		}
 	}

@@ -57,7 +57,7 @@ func (s *shell) word() []string {
 		case c == '`':
 			b.WriteString(s.output(s.through("`")))
 		case c == '$':
-			split = split || !quoted && b.Len() == 0
+			split = split || (!quoted && b.Len() == 0)
 			b.WriteString(s.expansion())
 		default:
 			b.WriteByte(c)

@@ -130,7 +130,7 @@ func (s Source) ClientServices() []corev1.Service {
 	return slices.DeleteFunc(slices.Clone(s.Services), func(svc corev1.Service) bool {
 		// A headless Service resolves to the Pods whichever ports it lists.
 		return !Selects(&svc, s.StatefulSet) ||
-			!headless(&svc) && !slices.ContainsFunc(Original(&svc).Spec.Ports, port.targetOf)
+			(!headless(&svc) && !slices.ContainsFunc(Original(&svc).Spec.Ports, port.targetOf))
 	})
 }
 

@@ -77,7 +77,8 @@ func IsStopped(s *appsv1.StatefulSet) bool {
 // Stopped returns the StatefulSet scaled to zero, and with the Gate. nodes are where its data is, if not on PVCs.
 func Stopped(s *appsv1.StatefulSet, cluster string, nodes []string) *appsv1.StatefulSet {
 	was := recorded(s)
-	if was.Cluster = cluster; len(was.Nodes) == 0 {
+	was.Cluster = cluster
+	if len(was.Nodes) == 0 {
 		was.Nodes = nodes
 	}
 	out := held(s, was)
@@ -93,7 +94,8 @@ func Restarted(s *appsv1.StatefulSet) *appsv1.StatefulSet {
 	out := held(s, recorded(s))
 	out.Spec.Replicas = new(Replicas(s))
 	pod := &out.Spec.Template.Spec
-	if pod.SchedulingGates = slices.DeleteFunc(pod.SchedulingGates, isGate); len(pod.SchedulingGates) == 0 {
+	pod.SchedulingGates = slices.DeleteFunc(pod.SchedulingGates, isGate)
+	if len(pod.SchedulingGates) == 0 {
 		pod.SchedulingGates = nil
 	}
 	return out

@@ -51,7 +51,8 @@ func attachArchive(ctx context.Context, p *cli.Plugin, s *Session, o Options) er
 	}
 	a, none := archiveFor(list.Items, o.Cluster, o.Archive)
 	if err = cmp.Or(err, none); err != nil {
-		if s.NoArchive = err.Error(); o.Archive != "" {
+		s.NoArchive = err.Error()
+		if o.Archive != "" {
 			return err
 		}
 		return nil

@@ -36,7 +36,8 @@ func newProgressBar(out io.Writer) *ProgressBar {
 func (p *ProgressBar) report(stage undo.Stage, done, total int64) {
 	if stage != p.stage {
 		p.Clear()
-		if p.stage, p.next = stage, time.Now(); !p.terminal {
+		p.stage, p.next = stage, time.Now()
+		if !p.terminal {
 			p.next = p.next.Add(lineInterval)
 		}
 	}

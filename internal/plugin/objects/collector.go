@@ -41,19 +41,19 @@ func (v *Inventory) addPauses(decisions []Decision) {
 			owner := v.byUID[ref.UID]
 			return unseen[owner] && len(owner.past.owners) > 0
 		})
-		if exposesOwner || exposed && !e.past.isReadable() {
+		if exposesOwner || (exposed && !e.past.isReadable()) {
 			decisions[i].Pause, unseen, exposed = ownerPause, map[*entry]bool{}, false
 		}
 		if newTypes && !d.Name.IsDefinition() { // the definitions come first
 			decisions[i].Pause, newTypes = definitionPause, false
 		}
-		unseen[e], exposed = true, exposed || len(e.past.owners) > 0 && !d.Replaceable
+		unseen[e], exposed = true, exposed || (len(e.past.owners) > 0 && !d.Replaceable)
 	}
 }
 
 // risksCollection reports whether creating an object can make the garbage collector examine a dependent.
 func (v *Inventory) risksCollection(d Decision) bool {
-	return d.Pause > 0 || d.Verdict == Create && len(v.entries[d.Name].past.owners) > 1
+	return d.Pause > 0 || (d.Verdict == Create && len(v.entries[d.Name].past.owners) > 1)
 }
 
 // lacksOwners reports whether an object has owners, and none of them exists or is about to be created.

@@ -62,7 +62,8 @@ func (v *Inventory) Decide() ([]Decision, error) {
 		e.verdict = Create // until it is judged, so that owners in a cycle do not count as gone
 	}
 	for _, e := range family {
-		if e.verdict = v.judge(e); e.root && e.verdict == Orphaned && len(v.wanted) == 1 {
+		e.verdict = v.judge(e)
+		if e.root && e.verdict == Orphaned && len(v.wanted) == 1 {
 			return nil, v.orphanError(e)
 		}
 	}
@@ -118,7 +119,7 @@ func (v *Inventory) depth(e *entry, known map[*entry]int) int {
 	known[e] = 0 // ends a cycle
 	if e.name.IsContainer() {
 		known[e] = -1
-	} else if e.name.Resource == "secrets" || !e.past.isReadable() && v.definitionOf(e) == nil {
+	} else if e.name.Resource == "secrets" || (!e.past.isReadable() && v.definitionOf(e) == nil) {
 		known[e] = max(1, usualDepth[e.name.Resource])
 	}
 	for _, ref := range e.past.owners {

@@ -70,7 +70,8 @@ func decode(name Name, value []byte) *object {
 		o.volume = pvc.Spec.VolumeName
 	case volumes:
 		var pv corev1.PersistentVolume
-		if unmarshal(value, &pv); pv.Spec.ClaimRef != nil {
+		unmarshal(value, &pv)
+		if pv.Spec.ClaimRef != nil {
 			o.claim = pv.Spec.ClaimRef.UID
 		}
 		o.reclaimed = pv.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain

@@ -85,7 +85,8 @@ func (d *Deletions) add(name Name, e query.Event, now moment) {
 		d.encrypted[release] = deletion{name: name, began: now}
 	case startsTerminating(e.Value), isRecord && bytes.Contains(e.Value, uninstallingLabel):
 		life.began = cmp.Or(life.began, now)
-		if d.living[name] = life; isRecord {
+		d.living[name] = life
+		if isRecord {
 			d.uninstalled[release] = now
 		}
 	}
@@ -133,7 +134,7 @@ func (d *Deletions) missing() (all []deletion) {
 		}
 	}
 	return slices.DeleteFunc(all, func(one deletion) bool {
-		return reclaimed && one.name.Resource == volumes || one.name.Resource == apiServices && groups[one.name.group()]
+		return (reclaimed && one.name.Resource == volumes) || (one.name.Resource == apiServices && groups[one.name.group()])
 	})
 }
 
@@ -146,7 +147,7 @@ func prefixOf(key string, value []byte) string {
 	switch {
 	case strings.HasPrefix(key, DefaultPrefix):
 		return DefaultPrefix
-	case len(key) == 0 || !bytes.HasPrefix(value, protobufMagic) && !bytes.HasPrefix(value, encryptedMagic):
+	case len(key) == 0 || (!bytes.HasPrefix(value, protobufMagic) && !bytes.HasPrefix(value, encryptedMagic)):
 		return ""
 	}
 	_, rest, _ := strings.Cut(key[1:], "/")

@@ -61,13 +61,14 @@ func (v *Inventory) Add(past, present *query.Key) {
 	k := cmp.Or(past, present)
 	name, valid := nameOf(v.prefix, k.Key)
 	elsewhere := name.Namespace != "" && v.namespace != "" && name.Namespace != v.namespace
-	if !valid || k.Lease != 0 || elsewhere && name.Resource != services {
+	if !valid || k.Lease != 0 || (elsewhere && name.Resource != services) {
 		return
 	}
 	e := &entry{name: name, key: k.Key}
 	v.entries[name] = e
 	if past != nil {
-		if e.past = decode(name, past.Value); e.past.isReadable() {
+		e.past = decode(name, past.Value)
+		if e.past.isReadable() {
 			v.byUID[e.past.uid] = e
 		} else {
 			v.unreadable[name.Name] = true
@@ -78,7 +79,8 @@ func (v *Inventory) Add(past, present *query.Key) {
 		return
 	}
 	e.present, e.unchanged = decode(name, present.Value), past != nil && bytes.Equal(past.Value, present.Value)
-	if v.existing[e.present.uid] = true; !e.present.isReadable() {
+	v.existing[e.present.uid] = true
+	if !e.present.isReadable() {
 		v.unreadable[name.Name] = true
 	}
 	for _, address := range e.present.addresses {

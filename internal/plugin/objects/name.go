@@ -119,7 +119,7 @@ func (n Name) selects(stored Name) bool {
 	word, group, _ := strings.Cut(n.Resource, ".")
 	resource, storedGroup, _ := strings.Cut(stored.Resource, ".")
 	builtIn := !strings.Contains(group, ".") || strings.HasSuffix(group, ".k8s.io")
-	return (group == "" || group == storedGroup || storedGroup == "" && builtIn) &&
+	return (group == "" || group == storedGroup || (storedGroup == "" && builtIn)) &&
 		slices.Contains([]string{word, word + "s", word + "es", strings.TrimSuffix(word, "y") + "ies"}, resource)
 }
 
@@ -134,7 +134,8 @@ func (n Name) choose(stored iter.Seq[Name]) (chosen Name, err error) {
 			chosen, matches = name, append(matches, name.String())
 		}
 	}
-	if slices.Sort(matches); len(matches) > 1 {
+	slices.Sort(matches)
+	if len(matches) > 1 {
 		return Name{}, errors.New("several types have that name: choose " + strings.Join(matches, " or "))
 	}
 	return chosen, nil

@@ -94,7 +94,8 @@ func (d *Deletions) readings(g []deletion) (all []Suspect) {
 	}
 	for _, part := range parts {
 		s, size := d.alone(part, g)
-		if s.Partial = size < len(g); s.Partial {
+		s.Partial = size < len(g)
+		if s.Partial {
 			all = append(all, s)
 		} else {
 			s.Caveats = all[0].Caveats
@@ -143,7 +144,8 @@ func (d *Deletions) shortList(g []deletion) (names []Name) {
 	members, inside, others := map[Name]bool{}, map[Name]int{}, map[Name]bool{}
 	for _, one := range g {
 		members[one.name] = true
-		if inside[one.name.home()]++; one.isUninstall() {
+		inside[one.name.home()]++
+		if one.isUninstall() {
 			inside[one.name.home()] += offered
 		}
 	}
@@ -153,7 +155,7 @@ func (d *Deletions) shortList(g []deletion) (names []Name) {
 		}
 	}
 	for _, one := range g {
-		if home := one.name.home(); members[home] || home.Name != "" && inside[home] > offered && !others[home] {
+		if home := one.name.home(); members[home] || (home.Name != "" && inside[home] > offered && !others[home]) {
 			names = append(names, home)
 		} else if !members[one.name.definition()] {
 			names = append(names, one.name)

@@ -76,7 +76,8 @@ func (c *Cluster) Apply(ctx context.Context, p *Plan) (Result, error) {
 	}
 	a := &applier{Cluster: c, total: p.Writes(), maxKeys: batchKeys, maxBytes: batchBytes}
 	group, ctx := errgroup.WithContext(ctx)
-	if group.SetLimit(inFlight); p.Objects != nil {
+	group.SetLimit(inFlight)
+	if p.Objects != nil {
 		group.SetLimit(1) // the order matters to controllers
 	}
 	var batch []step
@@ -201,7 +202,7 @@ func (s step) isDone(now *mvccpb.KeyValue) bool {
 	if s.Action == Delete {
 		return now == nil
 	}
-	return now != nil && (s.Replaceable || now.GetLease() == s.Lease && bytes.Equal(now.GetValue(), s.Value))
+	return now != nil && (s.Replaceable || (now.GetLease() == s.Lease && bytes.Equal(now.GetValue(), s.Value)))
 }
 
 func (a *applier) recordRevision(revision int64) {

@@ -173,7 +173,7 @@ func (w *watch) take(encoded []byte) error {
 	if err = cmp.Or(err, whyCanceled(r)); err != nil || r.GetFragment() {
 		return err
 	}
-	if w.rest.First > w.rest.Last || events == 0 && r.GetHeader().GetRevision() >= w.rest.Last {
+	if w.rest.First > w.rest.Last || (events == 0 && r.GetHeader().GetRevision() >= w.rest.Last) {
 		return errDone
 	}
 	return nil

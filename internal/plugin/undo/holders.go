@@ -56,7 +56,8 @@ func (h *Holders) add(key []byte, past, present *query.Key) {
 		h.Same++
 		return
 	}
-	if list.Count++; list.Count <= shownHolders {
+	list.Count++
+	if list.Count <= shownHolders {
 		list.lines = append(list.lines,
 			fmt.Sprintf("  %s\n      now:    %s\n      backup: %s", Quote(key), holderText(present), holderText(past)))
 	}

@@ -23,7 +23,7 @@ const (
 // permitted returns the action of a write, or the reason to skip it.
 // Invariant: no key is taken from a live lease unless the user asks for that. An existing key's lease is alive.
 func (r Request) permitted(s step) Action {
-	skips := r.Leases == SkipLeases || r.Leases == "" && r.Revert != nil
+	skips := r.Leases == SkipLeases || (r.Leases == "" && r.Revert != nil)
 	switch {
 	case s.OldLease != 0 && s.OldLease != s.Lease && r.Leases != TakeLeases:
 		return SkipHeld

@@ -87,7 +87,8 @@ func (c *Cluster) Plan(ctx context.Context, r Request) (*Plan, error) {
 		}
 		p := &Plan{Request: r, steps: steps}
 		if err = fill(ctx, p); err == nil {
-			if p.space = c.readSpace(ctx); p.space.quota == 0 && p.Writes() > 0 {
+			p.space = c.readSpace(ctx)
+			if p.space.quota == 0 && p.Writes() > 0 {
 				p.warn("etcd does not report its quota. Make sure that it has room for %d KiB.", p.stored>>10+1)
 			}
 			return p, nil
@@ -125,7 +126,8 @@ func (p *Plan) add(s step) error {
 	case s.Action.writes():
 		p.noteWrite(s)
 		// Keys with a lease have their own allowance, so that other keys cannot crowd them out of the preview.
-		if s.Shown = s.Shown || s.hasLease() && p.Leased <= shownKeys; !s.Shown {
+		s.Shown = s.Shown || (s.hasLease() && p.Leased <= shownKeys)
+		if !s.Shown {
 			s.Old = nil
 		}
 	case s.Action == Unchanged || !s.Shown:

@@ -70,7 +70,8 @@ func (p *Plan) printSteps(ctx context.Context, out io.Writer) error {
 	if err != nil && !errors.Is(err, errDone) {
 		return err
 	}
-	if printMore(out, p.Writes()-p.shown); p.shown > 0 {
+	printMore(out, p.Writes()-p.shown)
+	if p.shown > 0 {
 		fmt.Fprintln(out)
 	}
 	return nil

@@ -159,8 +159,10 @@ func (r Request) decide(past, present *query.Key) step {
 	if present != nil {
 		s = step{Action: Update, Key: present.Key, Guard: present.ModRevision, Old: present.Value, OldLease: present.Lease}
 	}
-	if s.Absent = past == nil; s.Absent {
-		if s.Action = KeepNew; r.DeleteNew || r.Revert != nil {
+	s.Absent = past == nil
+	if s.Absent {
+		s.Action = KeepNew
+		if r.DeleteNew || r.Revert != nil {
 			s.Action = Delete
 			s.Action = r.permitted(s)
 		}
@@ -168,7 +170,8 @@ func (r Request) decide(past, present *query.Key) step {
 	}
 	// A copy gets no lease. etcd would refuse the lease to its owner, unless the owner may write the copy too
 	// (etcdserver/apply/auth.go, checkLeasePuts).
-	if s.Key, s.Value = past.Key, past.Value; r.Into == nil {
+	s.Key, s.Value = past.Key, past.Value
+	if r.Into == nil {
 		s.Lease = past.Lease
 	}
 	if present != nil && s.Lease == present.Lease && bytes.Equal(s.Value, present.Value) {

@@ -36,7 +36,8 @@ func (c *Cluster) planReset(ctx context.Context, p *Plan) (err error) {
 	deleted := sync.OnceValue(func() map[keyID]int64 { return c.laterDeletions(ctx, p) })
 	err = c.compare(ctx, p, past, func(key []byte, past, present *query.Key) error {
 		s := p.decide(past, present)
-		if s.Changed = s.Guard; s.Action == Create && p.Into == nil {
+		s.Changed = s.Guard
+		if s.Action == Create && p.Into == nil {
 			s.Changed = deleted()[idOf(key)]
 		}
 		return queue.add(ctx, s)
@@ -75,7 +76,7 @@ func (c *Cluster) laterDeletions(ctx context.Context, p *Plan) map[keyID]int64 {
 		},
 	}
 	n := w.rest.Last - w.rest.First
-	if p.Past.Lineage != "" || n > recentRevisions || n >= 0 && !errors.Is(w.run(ctx, false), errDone) {
+	if p.Past.Lineage != "" || n > recentRevisions || (n >= 0 && !errors.Is(w.run(ctx, false), errDone)) {
 		p.warn("a reset also brings back keys that were deleted on purpose since then. --revert does not.")
 		return nil
 	}
@@ -90,7 +91,8 @@ type discarded struct {
 }
 
 func (d *discarded) add(s step) {
-	if d.all++; d.all == 1 || s.Changed < d.oldest {
+	d.all++
+	if d.all == 1 || s.Changed < d.oldest {
 		d.oldest, d.atOldest = s.Changed, 0
 	}
 	if s.Changed == d.oldest {

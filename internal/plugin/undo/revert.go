@@ -32,7 +32,8 @@ type mistake struct {
 func (m *mistake) note(w query.Key) {
 	id := idOf(w.Key)
 	if m.Revert.contains(w.ModRevision) && (!m.OnlyDeletions || w.Version == 0) {
-		if m.left[id] = w.ModRevision; w.Version == 0 {
+		m.left[id] = w.ModRevision
+		if w.Version == 0 {
 			m.left[id] = 0
 		}
 		delete(m.since, id)
@@ -58,7 +59,7 @@ func (m *mistake) decide(key []byte, past, present *query.Key) (s step, changed 
 			past = nil
 		}
 	}
-	if !changed || past == nil && present == nil {
+	if !changed || (past == nil && present == nil) {
 		return s, false
 	}
 	s = m.Request.decide(past, present)

@@ -39,7 +39,8 @@ func (r Revisions) merged() Revisions { return query.Merge(r) }
 func (r Revisions) String() string {
 	items := make([]string, len(r))
 	for i, s := range r {
-		if items[i] = fmt.Sprint(s.First); s.Last > s.First {
+		items[i] = fmt.Sprint(s.First)
+		if s.Last > s.First {
 			items[i] += fmt.Sprint("-", s.Last)
 		}
 	}

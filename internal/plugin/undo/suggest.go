@@ -83,11 +83,11 @@ func (s *suspects) suggestRevert(keys query.Range, reading []int) Suggestion {
 		between := s.log[min(reading[max(0, n-1)]+1, i):i]
 		// --only-deletions keeps the command short, where a list would have to leave out each put.
 		bridged := sum.puts() == 0 && !slices.ContainsFunc(between, func(c logged) bool { return c.deleted > 0 })
-		if n == 0 || len(between) > 0 && !bridged {
+		if n == 0 || (len(between) > 0 && !bridged) {
 			r.Revert = append(r.Revert, query.Span{First: s.log[i].revision})
 		}
 		r.Revert[len(r.Revert)-1].Last = s.log[i].revision
-		r.OnlyDeletions = r.OnlyDeletions || len(between) > 0 && bridged
+		r.OnlyDeletions = r.OnlyDeletions || (len(between) > 0 && bridged)
 	}
 	title := fmt.Sprintf("To revert %s in %s", sum, Revisions{{First: r.Revert.first(), Last: r.Revert.last()}}.phrase())
 	if kept := reading[len(reading)-1] - reading[0] + 1 - len(reading); kept > 0 {

@@ -88,7 +88,8 @@ func (s *suspects) readings(r *run) [][]int {
 	a.findRoutine(s.deletions >= routineRuns)
 	a.extendForward()
 	a.extendBackward()
-	if slices.Sort(a.all); s.truncated && a.all[0] < runChanges {
+	slices.Sort(a.all)
+	if s.truncated && a.all[0] < runChanges {
 		return nil
 	}
 	related := a.related()
@@ -149,7 +150,7 @@ func (a *surroundings) findRoutine(hasQueue bool) {
 
 func (a *surroundings) extendForward() {
 	last := a.core[len(a.core)-1]
-	for i := a.core[0]; i < len(a.log) && (i < last || i-last <= runChanges && a.log[i].isNear(a.log[last])); i++ {
+	for i := a.core[0]; i < len(a.log) && (i < last || (i-last <= runChanges && a.log[i].isNear(a.log[last]))); i++ {
 		if !a.isCore(i) && !a.log[i].touches(a.routine) {
 			a.include(i)
 			last = max(last, i)
@@ -177,7 +178,7 @@ func (a *surroundings) extendBackward() {
 func (a *surroundings) isInside(c logged) bool { return strings.HasPrefix(c.directory, a.directory) }
 
 func (a *surroundings) isDeleted(c logged) bool {
-	return c.touches(a.deleted) || a.wiped && a.isInside(c)
+	return c.touches(a.deleted) || (a.wiped && a.isInside(c))
 }
 
 // leadingCreations counts the changes before the first that damages a key.
@@ -191,8 +192,8 @@ func (a *surroundings) related() (reading []int) {
 	renames, leading := a.renames(), a.leadingCreations()
 	for n, i := range a.all {
 		c := a.log[i]
-		earlier := n < leading || i < a.core[0] && c.puts() > 0 && a.isDeleted(c)
-		if a.isCore(i) || renames[i] || a.isInside(c) && !earlier {
+		earlier := n < leading || (i < a.core[0] && c.puts() > 0 && a.isDeleted(c))
+		if a.isCore(i) || renames[i] || (a.isInside(c) && !earlier) {
 			reading = append(reading, i)
 		}
 	}

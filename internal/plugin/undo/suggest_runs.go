@@ -65,7 +65,8 @@ type suspects struct {
 }
 
 func (s *suspects) add(c query.Change) {
-	if s.kubernetes.Add(c); s.kubernetes.Prefix != "" {
+	s.kubernetes.Add(c)
+	if s.kubernetes.Prefix != "" {
 		return
 	}
 	before := s.remember(c)
@@ -100,7 +101,8 @@ func (s *suspects) remember(c query.Change) lastWrite {
 		known, _ := s.writes.Get(idOf(e.Key))
 		w, _ := known.(lastWrite)
 		all.created, all.written = max(all.created, w.created), max(all.written, w.written)
-		if w.written = c.Revision; e.Action != query.Deleted {
+		w.written = c.Revision
+		if e.Action != query.Deleted {
 			w.leased = e.Lease != 0
 		}
 		if e.Action == query.Created {
@@ -124,7 +126,8 @@ func (s *suspects) addDeletion(c query.Change, before lastWrite) *run {
 	}
 	r := s.open[i]
 	r.add(c, s.position, r == s.lastDeletion)
-	if r.created = max(r.created, before.created); r.changes == 2 {
+	r.created = max(r.created, before.created)
+	if r.changes == 2 {
 		r = s.resume(r)
 	}
 	s.lastDeletion = r
@@ -173,7 +176,8 @@ func (r *run) continuesWith(c query.Change, position int) bool {
 
 // add includes a change. With extend, the revisions since the previous one are included too.
 func (r *run) add(c query.Change, position int, extend bool) {
-	if r.changes++; r.changes == 1 {
+	r.changes++
+	if r.changes == 1 {
 		r.directory = c.Events[0].Key
 	} else {
 		r.widestGap = max(r.widestGap, position-r.position-1)

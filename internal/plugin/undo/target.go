@@ -107,7 +107,7 @@ func (c *Cluster) find(ctx context.Context, keys query.Range, q query.Request) (
 		}
 		found.Own = continues(found.History, now.GetRevision())
 		// If nothing was written since the archive's end, its last revision is also the state of all later times.
-		if !found.Behind || found.Own && found.Revision == now.GetRevision() {
+		if !found.Behind || (found.Own && found.Revision == now.GetRevision()) {
 			return found, nil
 		}
 		if time.Now().After(end) {

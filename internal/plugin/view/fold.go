@@ -39,7 +39,7 @@ func breakLines(words []string, bySentence bool, fits func(string) bool) []strin
 		if inCommand = inCommand || begins; inCommand {
 			word = strings.TrimSuffix(word, ".")
 		}
-		if last := len(lines) - 1; closed || begins || !inCommand && !fits(lines[last]+" "+word) {
+		if last := len(lines) - 1; closed || begins || (!inCommand && !fits(lines[last]+" "+word)) {
 			lines = append(lines, word)
 		} else {
 			lines[last] += " " + word

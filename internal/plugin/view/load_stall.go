@@ -31,6 +31,6 @@ func setStalls(k Known, obj *v1alpha1.EtcdCluster, list []Member) {
 		behind := slices.ContainsFunc(list, func(m Member) bool { return m.progress.Committed > a.Committed })
 		// A single member's writes wait for nothing else, once it has applied the earlier ones.
 		alone := len(list) == 1 && a.Progress.Pending > 0 && a.Progress.Applied == a.Committed
-		list[i].DiskStalled = behind && a.Progress.Unanswered || alone
+		list[i].DiskStalled = (behind && a.Progress.Unanswered) || alone
 	}
 }

@@ -93,7 +93,7 @@ func recent(k Known, obj *v1alpha1.EtcdCluster) []Happening {
 	var list []Happening
 	for _, e := range k.Events {
 		if e.InvolvedObject.Kind != "EtcdCluster" || e.Namespace != obj.Namespace || e.InvolvedObject.Name != obj.Name ||
-			e.InvolvedObject.UID != "" && e.InvolvedObject.UID != obj.UID {
+			(e.InvolvedObject.UID != "" && e.InvolvedObject.UID != obj.UID) {
 			continue
 		}
 		at := e.EventTime.Time
@@ -112,7 +112,7 @@ func recent(k Known, obj *v1alpha1.EtcdCluster) []Happening {
 			means := reasons.Of(h.Reason)
 			list = append(list, Happening{
 				Time: ptr.Deref(h.Time, metav1.Time{}).Time, Reason: h.Reason, Message: h.Message,
-				Warning: means.NeedsAction || means.Degrades && !means.InProgress,
+				Warning: means.NeedsAction || (means.Degrades && !means.InProgress),
 			})
 		}
 	}

@@ -31,7 +31,8 @@ func GroupRejections(list []Rejection) []Rejection {
 	groups := map[Rejection]Rejection{}
 	for _, r := range list {
 		key := Rejection{Address: r.Address, User: r.User, Error: r.Error}
-		if r.Count += groups[key].Count; groups[key].Last.After(r.Last) {
+		r.Count += groups[key].Count
+		if groups[key].Last.After(r.Last) {
 			r.Last = groups[key].Last
 		}
 		groups[key] = r

@@ -31,7 +31,7 @@ func (f files) Open(ctx context.Context, path string) (io.ReadCloser, error) {
 		}
 		object, err := f.Store.Open(ctx, name)
 		// The credentials may be for what is below the prefix alone.
-		missing := errors.Is(err, fs.ErrNotExist) || len(tried) > 0 && errors.Is(err, store.ErrRefused)
+		missing := errors.Is(err, fs.ErrNotExist) || (len(tried) > 0 && errors.Is(err, store.ErrRefused))
 		if !missing {
 			return object, err
 		}

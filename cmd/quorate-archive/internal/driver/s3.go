@@ -108,7 +108,8 @@ func (b *bucket) newClient(u *url.URL, region string, values map[string]string) 
 			"both are needed")
 	}
 	identity := credentials.NewStaticV4(id, key, values["AWS_SESSION_TOKEN"])
-	if b.identity.failed.Store(nil); id == "" {
+	b.identity.failed.Store(nil)
+	if id == "" {
 		identity = credentials.NewChainCredentials([]credentials.Provider{&b.identity})
 	}
 	client, err := minio.New(u.Host, &minio.Options{

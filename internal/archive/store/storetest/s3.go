@@ -254,7 +254,8 @@ func (s *S3) serveList(w http.ResponseWriter, r *http.Request) {
 		if !strings.HasPrefix(name, query.Get("prefix")) || name <= after || late {
 			continue
 		}
-		if page.IsTruncated = len(page.Contents) == most; page.IsTruncated {
+		page.IsTruncated = len(page.Contents) == most
+		if page.IsTruncated {
 			page.NextContinuationToken = page.Contents[most-1].Key
 			break
 		}

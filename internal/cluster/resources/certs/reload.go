@@ -15,7 +15,7 @@ func Replaced(was, is *metav1.Time) bool { return was != nil && is != nil && !wa
 // ReloadDeadline returns by when clients must reload, after the expiry of their certificate has changed from was to is.
 // Another renewal does not postpone a deadline that is still ahead, because a client may hold the older certificate.
 func ReloadDeadline(deadline, was, is *metav1.Time, now time.Time) *metav1.Time {
-	if !Replaced(was, is) || deadline.Before(was) && deadline.After(now) {
+	if !Replaced(was, is) || (deadline.Before(was) && deadline.After(now)) {
 		return deadline
 	}
 	return was

@@ -86,7 +86,7 @@ func ArchiveKeeper(observed *state.Cluster, a *v1alpha1.EtcdArchive, kept []stri
 func hibernatedOrWaking(c *v1alpha1.EtcdCluster) bool {
 	available := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionAvailable)
 	return ptr.Deref(c.Spec.Hibernated, false) ||
-		available != nil && (available.Reason == v1alpha1.ReasonHibernated || available.Reason == v1alpha1.ReasonWaking)
+		(available != nil && (available.Reason == v1alpha1.ReasonHibernated || available.Reason == v1alpha1.ReasonWaking))
 }
 
 // FirstSnapshot returns a Job like the keeper's that runs immediately.

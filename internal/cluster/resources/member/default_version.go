@@ -24,7 +24,7 @@ func DefaultVersion(c *v1alpha1.EtcdCluster, repository string) string {
 // VersionFollowsData reports whether a backup decides the minor version of the cluster that starts from it: the cluster
 // has no version yet, from its spec or from having run, and its image has every release.
 func VersionFollowsData(c *state.Cluster) bool {
-	hasRun := c.Formed() || c.Latch != nil && c.Latch.Template != ""
+	hasRun := c.Formed() || (c.Latch != nil && c.Latch.Template != "")
 	return c.Object.Spec.Version == nil && !hasRun && DefaultVersion(c.Object, c.ImageRepository) == releases.Default
 }
 

@@ -131,7 +131,7 @@ func ParsePeerURL(c *v1alpha1.EtcdCluster, url string) (int, bool) {
 	_, address, _ := strings.Cut(url, "://")
 	host, _, _ := strings.Cut(address, ".")
 	slot, ok := ParseSlot(c.Name, host)
-	if !ok || url != PeerURL(c, slot) && url != PeerURLWith(c, slot, false) {
+	if !ok || (url != PeerURL(c, slot) && url != PeerURLWith(c, slot, false)) {
 		return 0, false
 	}
 	return slot, true

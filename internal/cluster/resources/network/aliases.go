@@ -55,7 +55,7 @@ func ParseAlias(c *state.Cluster, svc *corev1.Service) state.Alias {
 		}
 	}
 	// After a takeover, the operator's alias may stand in for a headless Service of the source.
-	a.Headless = isHeadless(svc) && (a.Foreign || c.Takeover() != nil) || !a.Foreign && len(a.PodNames) > 0
+	a.Headless = (isHeadless(svc) && (a.Foreign || c.Takeover() != nil)) || (!a.Foreign && len(a.PodNames) > 0)
 	if a.Foreign && svc.DeletionTimestamp == nil && !leadsToMembers(c.Object, svc) {
 		a.Switch = switchCommand(c.Object, svc)
 	}
@@ -80,7 +80,7 @@ func clientPorts(c *state.Cluster, svc *corev1.Service) []string {
 	}
 	for _, p := range svc.Spec.Ports {
 		if known(p.Port) || known(p.TargetPort.IntVal) || targetsClientPort(p) ||
-			strings.HasSuffix(p.Name, metadata.ClientPortName) || len(svc.Spec.Ports) == 1 && !isHeadless(svc) {
+			strings.HasSuffix(p.Name, metadata.ClientPortName) || (len(svc.Spec.Ports) == 1 && !isHeadless(svc)) {
 			names = append(names, p.Name)
 		}
 	}

@@ -71,8 +71,8 @@ func onlyForTakeover(p networkingv1.NetworkPolicy, source Target) bool {
 	only := func(key, value string) bool {
 		return includes(metav1.LabelSelector{MatchLabels: map[string]string{key: value}}, p.Spec.PodSelector)
 	}
-	return only(metadata.ComponentLabel, metadata.ComponentSalvage) || selects(&p.Spec.PodSelector, source.Labels) &&
-		(only(metadata.NameLabel, "etcd") || only(metadata.ComponentLabel, "etcd") || only("app", "etcd"))
+	return only(metadata.ComponentLabel, metadata.ComponentSalvage) || (selects(&p.Spec.PodSelector, source.Labels) &&
+		(only(metadata.NameLabel, "etcd") || only(metadata.ComponentLabel, "etcd") || only("app", "etcd")))
 }
 
 // IngressWithoutClients names the policies that would isolate the members, if the spec lists no clients and no policy
@@ -101,7 +101,7 @@ func IngressWithoutClients(c *v1alpha1.EtcdCluster, policies []networkingv1.Netw
 
 func allowsEgress(p networkingv1.NetworkPolicy, namespace string, namespaceLabels labels.Set, to Target) bool {
 	matches := func(peer networkingv1.NetworkPolicyPeer) bool {
-		inNamespace := peer.NamespaceSelector == nil && p.Namespace == namespace ||
+		inNamespace := (peer.NamespaceSelector == nil && p.Namespace == namespace) ||
 			selects(peer.NamespaceSelector, namespaceLabels)
 		return peer.IPBlock == nil && inNamespace && (peer.PodSelector == nil || selects(peer.PodSelector, to.Labels))
 	}
@@ -150,5 +150,5 @@ func includes(wide, narrow metav1.LabelSelector) bool {
 func implies(r, other labels.Requirement) bool {
 	listsValues := r.Operator() == selection.In || r.Operator() == selection.Equals
 	fails := func(value string) bool { return !other.Matches(labels.Set{r.Key(): value}) }
-	return r.Equal(other) || r.Key() == other.Key() && listsValues && !slices.ContainsFunc(r.ValuesUnsorted(), fails)
+	return r.Equal(other) || (r.Key() == other.Key() && listsValues && !slices.ContainsFunc(r.ValuesUnsorted(), fails))
 }

@@ -45,7 +45,8 @@ func PeerAddressSlice(c *v1alpha1.EtcdCluster, addresses map[int]string) *discov
 	for _, slot := range slices.Sorted(maps.Keys(addresses)) {
 		e := endpoint(addresses[slot])
 		e.Hostname = new(metadata.MemberName(c.Name, slot))
-		if slice.Endpoints = append(slice.Endpoints, e); strings.Contains(addresses[slot], ":") {
+		slice.Endpoints = append(slice.Endpoints, e)
+		if strings.Contains(addresses[slot], ":") {
 			slice.AddressType = discoveryv1.AddressTypeIPv6
 		}
 	}

@@ -37,8 +37,8 @@ func SourceTargets(c *state.Cluster, services []corev1.Service, pods []corev1.Po
 	var targets []Target
 	for _, svc := range services {
 		addressed := func(endpoint string) bool { _, is := Addresses(endpoint, &svc); return is }
-		if len(svc.Spec.Selector) == 0 || !slices.Contains(certs.Aliases(c.Object), svc.Name) &&
-			!slices.ContainsFunc(c.Takeover().Restore.Adopt.Endpoints, addressed) {
+		if len(svc.Spec.Selector) == 0 || (!slices.Contains(certs.Aliases(c.Object), svc.Name) &&
+			!slices.ContainsFunc(c.Takeover().Restore.Adopt.Endpoints, addressed)) {
 			continue
 		}
 		port, names := intstr.FromInt32(metadata.ClientPort), clientPorts(c, &svc)

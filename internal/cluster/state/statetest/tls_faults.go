@@ -77,7 +77,8 @@ func (b *Builder) From(mode v1alpha1.TLSMode) *Builder {
 		}
 	})
 	t := b.c.TLS
-	if b.want(); t.Trust == former {
+	b.want()
+	if t.Trust == former {
 		return b
 	}
 	if trust, published := t.Trusts[former]; published {

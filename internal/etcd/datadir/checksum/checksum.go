@@ -26,7 +26,8 @@ func New() *Verifier { return &Verifier{sum: sha256.New()} }
 // Write never fails.
 func (v *Verifier) Write(b []byte) (int, error) {
 	n := len(b)
-	if v.size += int64(n); n < sha256.Size {
+	v.size += int64(n)
+	if n < sha256.Size {
 		b = append(v.end, b...)
 		v.end = nil
 	}

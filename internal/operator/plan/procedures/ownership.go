@@ -32,7 +32,7 @@ func OwnersDiffer(c *state.Cluster) bool {
 	if ClusterOwnsData(c) {
 		want = c.Object.UID
 	}
-	return c.Latch != nil && c.Latch.Owner != want ||
+	return (c.Latch != nil && c.Latch.Owner != want) ||
 		slices.ContainsFunc(c.Reseeds, func(r *state.Reseed) bool { return r.Owner != want }) ||
 		slices.ContainsFunc(AllVolumes(c), func(v state.Volume) bool { return v.Owner != want })
 }

@@ -88,5 +88,5 @@ func Promotable(c *state.Cluster, p *state.Pod) bool {
 	if p == nil || !p.Voter {
 		return false
 	}
-	return p.Running || p.Ready || p.LastExit != nil && c.Now.Sub(p.LastExit.At) < time.Minute
+	return p.Running || p.Ready || (p.LastExit != nil && c.Now.Sub(p.LastExit.At) < time.Minute)
 }

@@ -42,7 +42,7 @@ func RemoveMember(w *planner.Planner, m state.Member, activity, why string) {
 			return
 		}
 	}
-	w.PDB.ProtectAll = w.PDB.ProtectAll || !m.Learner && m.Pod != nil && !w.Forbids(planner.Membership)
+	w.PDB.ProtectAll = w.PDB.ProtectAll || (!m.Learner && m.Pod != nil && !w.Forbids(planner.Membership))
 	if w.PDB.ProtectAll {
 		if all := MinAvailable(w); !PDBProtects(c, all) {
 			w.Report(reasons.Wait(activity, m.Name+" will be removed because "+why).Of(m.Name).
@@ -102,8 +102,8 @@ func needsMemberList(l state.Member) bool {
 // retireStep is what has to be recorded before the member is removed; zero when all is.
 func retireStep(c *state.Cluster, m state.Member) steps.Retire {
 	diverged := m.Volume != nil && (health.IsCorrupt(c, m) || m.HasStaleVoters())
-	evidence := diverged || m.Volume != nil && health.ExitsRepeatedly(c, m)
-	if m.Volume == nil && m.Pod == nil || m.Retiring() && (!evidence || m.Volume.Evidence) {
+	evidence := diverged || (m.Volume != nil && health.ExitsRepeatedly(c, m))
+	if (m.Volume == nil && m.Pod == nil) || (m.Retiring() && (!evidence || m.Volume.Evidence)) {
 		return steps.Retire{}
 	}
 	r := steps.Retire{Name: m.Name, Volume: m.VolumeName(), Evidence: evidence, Diverged: diverged}
@@ -122,7 +122,7 @@ func surgeRecord(c *state.Cluster, leaving state.Member) steps.Step {
 		return nil
 	}
 	for _, m := range voters {
-		if m.ID == leaving.ID || m.Slot < c.Replicas() || m.Surge() || m.Volume == nil && (m.Pod == nil || !c.Ephemeral()) {
+		if m.ID == leaving.ID || m.Slot < c.Replicas() || m.Surge() || (m.Volume == nil && (m.Pod == nil || !c.Ephemeral())) {
 			continue
 		}
 		r := steps.RecordSurge{Member: m.Name, Volume: m.VolumeName()}
@@ -140,7 +140,7 @@ func surgeRecord(c *state.Cluster, leaving state.Member) steps.Step {
 func otherTerminatingVoter(c *state.Cluster, leaving state.Member) string {
 	for _, m := range c.Voters() {
 		if m.ID != leaving.ID && m.Pod != nil && m.Pod.Terminating {
-			if n, exists := c.Nodes[m.Pod.Node]; exists && !n.Ready || nodes.IsDeleted(c, m.Pod.Node) {
+			if n, exists := c.Nodes[m.Pod.Node]; (exists && !n.Ready) || nodes.IsDeleted(c, m.Pod.Node) {
 				continue
 			}
 			return m.Name

@@ -71,7 +71,7 @@ var stopVerbs = map[quorum.Kind]string{quorum.Stop: "restarted", quorum.Remove: 
 // nothing.
 func MayStop(w *planner.Planner, m state.Member, kind quorum.Kind, activity, why string) bool {
 	c := w.Cluster
-	if m.Pod != nil && m.Pod.Terminating || w.Forbids(planner.Membership) {
+	if (m.Pod != nil && m.Pod.Terminating) || w.Forbids(planner.Membership) {
 		return false
 	}
 	wait := func(first string) bool {
@@ -179,7 +179,7 @@ func RestartOnRecord(w *planner.Planner, m state.Member, n drift.Need, annotatio
 // acceptsRestarted reports whether the process in the Pod accepts the peer certificate of a member that starts now.
 func acceptsRestarted(c *state.Cluster, p state.Pod) bool {
 	return c.TLS == nil ||
-		trust.TrustsIssuer(c.TLS, p, state.PeerCertificate) && !trust.ExpiredForGood(c, state.PeerCertificate)
+		(trust.TrustsIssuer(c.TLS, p, state.PeerCertificate) && !trust.ExpiredForGood(c, state.PeerCertificate))
 }
 
 // memberRejectingReturn names another member that would not accept this one once it has started again.

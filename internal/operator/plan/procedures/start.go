@@ -88,7 +88,7 @@ func awaitAdmission(w *planner.Planner, p state.Pod, activity string) {
 // seen serving, and without quorum it is unknown whether the others can do without it.
 func mayHoldData(c *state.Cluster, m state.Member) bool {
 	ran := m.Pod.Running || m.Pod.LastExit != nil || m.Pod.Restarts > 0
-	return m.Started || m.RecordedStarted() || c.Formed() && !c.Etcd.Listed && ran
+	return m.Started || m.RecordedStarted() || (c.Formed() && !c.Etcd.Listed && ran)
 }
 
 // patchStoppedPod gives the current image, CPU and memory to a Pod that is not running and holds its member's data. It

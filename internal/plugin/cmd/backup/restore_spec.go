@@ -56,7 +56,7 @@ func rollBack(
 // the manifest would change what is restored.
 func keptIfEmpty(former, wanted *v1alpha1.RestoreSpec) *v1alpha1.IfEmpty {
 	if former == nil || !equality.Semantic.DeepEqual(former.From, wanted.From) ||
-		former.LeasedKeys != nil && !ptr.Equal(former.LeasedKeys, wanted.LeasedKeys) {
+		(former.LeasedKeys != nil && !ptr.Equal(former.LeasedKeys, wanted.LeasedKeys)) {
 		return nil
 	}
 	return former.IfEmpty

@@ -83,7 +83,7 @@ func (r *replacement) done(c *v1alpha1.EtcdCluster) (string, bool) {
 	had := voterCount(r.before)
 	wanted := int(ptr.Deref(c.Spec.Replicas, int32(had)))
 	whole := voterCount(c) >= min(had, wanted) && voterCount(c) <= max(had, wanted)
-	return r.old.Name + " has been replaced", !lists(c, r.old) && (cli.AsSpecified(c) || joined && whole)
+	return r.old.Name + " has been replaced", !lists(c, r.old) && (cli.AsSpecified(c) || (joined && whole))
 }
 
 // advances reports whether a voter has just joined or left, or a new member is copying the data with no known problem.

@@ -90,8 +90,8 @@ func keepsData(ctx context.Context, p *cli.Plugin, pod *corev1.Pod, cluster stri
 		}
 		var pvc corev1.PersistentVolumeClaim
 		err := p.Source.Client.Get(ctx, p.Key(volume.PersistentVolumeClaim.ClaimName), &pvc)
-		if apierrors.IsNotFound(err) || err == nil && (pvc.DeletionTimestamp != nil ||
-			pvc.Status.Phase == corev1.ClaimLost) {
+		if apierrors.IsNotFound(err) || (err == nil && (pvc.DeletionTimestamp != nil ||
+			pvc.Status.Phase == corev1.ClaimLost)) {
 			return fmt.Errorf("the volume of %s is lost or is being deleted, so it could not start again. Nothing "+
 				"was changed. To replace it, run kubectl quorate replace %s %s", pod.Name, cluster, pod.Name)
 		}

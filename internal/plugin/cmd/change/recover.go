@@ -130,7 +130,7 @@ func onNode(m v1alpha1.MissingStatus) string {
 // consent names the loss, and every missing member that is not fenced.
 func consent(c *v1alpha1.EtcdCluster, loss v1alpha1.QuorumLossStatus, leased *v1alpha1.LeasedKeys) map[string]any {
 	recovery := map[string]any{"quorumLossID": loss.ID, "confirmMissing": nil}
-	if earlier := c.Spec.Recovery; leased != nil || earlier != nil && earlier.LeasedKeys != nil {
+	if earlier := c.Spec.Recovery; leased != nil || (earlier != nil && earlier.LeasedKeys != nil) {
 		recovery["leasedKeys"] = leased // the choice for an earlier plan does not carry over
 	}
 	var missing []string

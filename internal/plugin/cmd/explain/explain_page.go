@@ -26,7 +26,7 @@ func readPage(name string) manualPage {
 	page, code := manualPage{name: name}, false
 	for line := range strings.Lines(pageText(name)) {
 		code = code != strings.HasPrefix(strings.TrimSpace(line), fence)
-		if n := level(line); n > 0 && !code || len(page.parts) == 0 {
+		if n := level(line); (n > 0 && !code) || len(page.parts) == 0 {
 			page.parts = append(page.parts, manualPart{level: n, title: strings.TrimSpace(strings.TrimLeft(line, "# "))})
 		}
 		if !code {

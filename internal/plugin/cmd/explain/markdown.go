@@ -61,7 +61,7 @@ func markdown(text string, width int) string {
 		default:
 			paragraph = line
 		}
-		blank = empty || marked && blank
+		blank = empty || (marked && blank)
 	}
 	flush()
 	return b.String()

@@ -67,7 +67,7 @@ func NewEnvCommand(p *cli.Plugin) *cobra.Command {
 			"  kubectl quorate env --user dns -- etcdctl get --prefix /skydns/",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if user != "" {
-				if before := cmd.ArgsLenAtDash(); before > 0 || before < 0 && len(args) > 0 {
+				if before := cmd.ArgsLenAtDash(); before > 0 || (before < 0 && len(args) > 0) {
 					return errors.New("--user determines the cluster: omit CLUSTER, and put -- before the command")
 				}
 				return nil

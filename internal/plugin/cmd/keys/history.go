@@ -81,7 +81,8 @@ func showHistory(ctx context.Context, p *cli.Plugin, o historyOptions) error {
 			s.Bar.Clear()
 			return add(e)
 		})
-		if s.Bar.Clear(); err != nil {
+		s.Bar.Clear()
+		if err != nil {
 			return err
 		}
 		for _, note := range notes() {

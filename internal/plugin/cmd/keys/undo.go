@@ -121,7 +121,8 @@ func runUndo(ctx context.Context, p *cli.Plugin, o undoOptions) error {
 			return err
 		}
 		plan, err := s.Plan(ctx, request)
-		if s.Rest(ctx); err != nil {
+		s.Rest(ctx)
+		if err != nil {
 			return err
 		}
 		defer plan.Close()
@@ -160,7 +161,7 @@ func explainEmptyPlan(p *cli.Plugin, o undoOptions, plan *undo.Plan) error {
 	if n := plan.To.Revision; n > 1 && plan.FoundNoDifference() {
 		fmt.Fprintf(p.Out, "--revision names the state to go back to. If %d is the mistake itself, use --revert %[1]d.\n", n)
 	}
-	if plan.FoundNoKeys() || plan.Conflicts() > 0 && !o.dryRun {
+	if plan.FoundNoKeys() || (plan.Conflicts() > 0 && !o.dryRun) {
 		return cli.Exit(incomplete)
 	}
 	return nil

@@ -254,7 +254,8 @@ func (m *memberLog) advance() error {
 	m.more = line != ""
 	if m.more {
 		former := m.head.time
-		if m.head = parseEntry(m.member, line); m.head.time.IsZero() {
+		m.head = parseEntry(m.member, line)
+		if m.head.time.IsZero() {
 			m.head.time = former
 		}
 	}

@@ -85,7 +85,7 @@ func check(ctx context.Context, p *cli.Plugin, limit time.Duration) error {
 		over := waiting.Err() != nil
 		if worst < awaited || over {
 			fmt.Fprint(p.Out, lines)
-			if worst == bad || worst == awaited && limit > 0 {
+			if worst == bad || (worst == awaited && limit > 0) {
 				return cli.Exit(1)
 			}
 			return nil

@@ -140,7 +140,7 @@ func quickest(c view.Cluster, reads map[string]time.Duration) view.Member {
 	var best view.Member
 	for _, m := range slices.DeleteFunc(c.Measured(), func(m view.Member) bool { return m.Role == view.RoleLearner }) {
 		took := reads[m.Name]
-		if best.Name == "" || best.DiskStalled || took > 0 && (reads[best.Name] == 0 || took < reads[best.Name]) {
+		if best.Name == "" || best.DiskStalled || (took > 0 && (reads[best.Name] == 0 || took < reads[best.Name])) {
 			best = m
 		}
 	}

@@ -95,7 +95,8 @@ func sampleGroup(ctx context.Context, etcd clientv3.KV, prefix string) (g group,
 	}
 	g = group{prefix: prefix, keys: some.Count}
 	for _, kv := range some.Kvs {
-		if g.bytes += int64(len(kv.Key) + len(kv.Value)); kv.Lease != 0 {
+		g.bytes += int64(len(kv.Key) + len(kv.Value))
+		if kv.Lease != 0 {
 			g.leased++
 		}
 	}

@@ -83,7 +83,7 @@ func writeLoads(out io.Writer, c view.Cluster, reads map[string]time.Duration) {
 			}
 		})
 	for _, m := range c.Members {
-		if m.Load == nil && !m.DiskStalled || m.Message != "" {
+		if (m.Load == nil && !m.DiskStalled) || m.Message != "" {
 			fmt.Fprintf(out, "  %s: %s\n", m.Name, view.Clean(cmp.Or(m.Message, "does not answer")))
 		}
 	}

@@ -102,7 +102,8 @@ func (w *writes) count(events []*clientv3.Event, o topOptions, last int64) bool 
 		if e.Kv.ModRevision > last {
 			return true
 		}
-		if w.read = w.read.plus(size); strings.HasPrefix(key, o.prefix) {
+		w.read = w.read.plus(size)
+		if strings.HasPrefix(key, o.prefix) {
 			prefix := parentOf(key, o)
 			w.shown, w.keys[key] = w.shown.plus(size), w.keys[key].plus(size)
 			w.prefixes[prefix] = w.prefixes[prefix].plus(size)

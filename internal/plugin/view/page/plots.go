@@ -27,7 +27,7 @@ type Sample struct {
 // Recorded returns the history with the page's current load added, and without what is too old to be plotted.
 func (p Page) Recorded(history []Sample) []Sample {
 	c, now := p.Cluster(), p.Overview.Time
-	if c == nil || len(history) > 0 && !now.After(history[len(history)-1].Time) {
+	if c == nil || (len(history) > 0 && !now.After(history[len(history)-1].Time)) {
 		return history
 	}
 	sample := Sample{Time: now, Loads: map[string]view.Load{}}
@@ -110,7 +110,8 @@ func (p Page) line(f figure, member string, top float64) Line {
 	var values []string
 	for _, s := range p.History {
 		l, measured := s.Loads[member]
-		if line.Now = unknown; measured {
+		line.Now = unknown
+		if measured {
 			x, y := p.place(s), float64(plotHeight)
 			if top > 0 {
 				y *= 1 - f.value(l)/top

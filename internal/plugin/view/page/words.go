@@ -77,7 +77,7 @@ func (p Page) cutSummary() (answer, rest string) {
 // Act reports whether manual action is required.
 func (p Page) Act() bool {
 	c := p.Cluster()
-	return c != nil && c.Act || p.Name == "" && len(p.Overview.Clusters) > 0 && p.Overview.Clusters[0].Act
+	return (c != nil && c.Act) || (p.Name == "" && len(p.Overview.Clusters) > 0 && p.Overview.Clusters[0].Act)
 }
 
 // Tone is the CSS class that colors the headline.

@@ -20,7 +20,7 @@ func HasSlice(c *state.Cluster, a state.Alias) bool { return slices.Contains(c.A
 // Invariant: a slice can redirect anyone's traffic, so someone else's Service gets one only after the switch of an
 // approved takeover.
 func MayRoute(c *state.Cluster, a state.Alias) bool {
-	return len(a.Ports) > 0 && (!a.Foreign && c.Formed() || c.TookOver() || HasSlice(c, a))
+	return len(a.Ports) > 0 && ((!a.Foreign && c.Formed()) || c.TookOver() || HasSlice(c, a))
 }
 
 // ManagerDanger says why the Pod names of an alias are not carried.

@@ -137,7 +137,7 @@ func TemplateNeed(c *state.Cluster, m state.Member) Need {
 	}
 	activity, why := templateChange(m, version, d)
 	stopped := !m.Pod.Running && !m.Probe.Answered
-	remade := len(d.Recreate) > 0 || d.Image && !launch.HasFlagsOf(c, m, version) || behind
+	remade := len(d.Recreate) > 0 || (d.Image && !launch.HasFlagsOf(c, m, version)) || behind
 	switch {
 	case stopped && (!c.Ephemeral() || launch.CanPatchStopped(c, m, d, version)):
 		return Need{} // it is recreated immediately; see procedures.FixStoppedPod
@@ -211,7 +211,7 @@ func QuotaOnHold(c *state.Cluster, m state.Member) bool {
 	}
 	quota := sizing.WantedQuota(c)
 	return quota != m.Quota() &&
-		(sizing.QuotaAheadOfVolumes(c, quota) || quota < m.Quota() && len(sizing.TooLargeForQuota(c, quota)) > 0)
+		(sizing.QuotaAheadOfVolumes(c, quota) || (quota < m.Quota() && len(sizing.TooLargeForQuota(c, quota)) > 0))
 }
 
 // repairNeed relocates a healthy member whose volume is about to be lost, or whose replacement was requested. It is
@@ -283,7 +283,7 @@ func shrinkNeed(c *state.Cluster, m state.Member) Need {
 func surgeNeed(c *state.Cluster, m state.Member) Need {
 	l := c.Learner()
 	returning := l != nil && l.Slot < c.Replicas()
-	if _, vacant := VacantSlot(c); !health.InSurgeSlot(c, m) || !returning && !vacant {
+	if _, vacant := VacantSlot(c); !health.InSurgeSlot(c, m) || (!returning && !vacant) {
 		return Need{}
 	}
 	return Need{

@@ -23,7 +23,7 @@ func InCrashLoop(c *state.Cluster, m state.Member) bool {
 func ExitsRepeatedly(c *state.Cluster, m state.Member) bool {
 	p := m.Pod
 	if p == nil || p.Terminating || p.Ready || m.Health != state.Unhealthy || p.NotReadySince.IsZero() ||
-		p.Restarts < CrashLoopRestarts || p.LastExit == nil || p.LastExit.Code != 1 && p.LastExit.Code != 2 ||
+		p.Restarts < CrashLoopRestarts || p.LastExit == nil || (p.LastExit.Code != 1 && p.LastExit.Code != 2) ||
 		!peerRunsSameConfig(c, m) {
 		return false
 	}
@@ -106,6 +106,7 @@ const allGoroutines = " fp=0x"
 func showsBadData(message string) bool {
 	message = strings.ToLower(message)
 	says := func(words string) bool { return strings.Contains(message, words) }
-	return slices.ContainsFunc(damageMessages, says) || slices.ContainsFunc(damageFrames, says) && !says(allGoroutines) ||
+	return slices.ContainsFunc(damageMessages, says) ||
+		(slices.ContainsFunc(damageFrames, says) && !says(allGoroutines)) ||
 		slices.ContainsFunc(strings.Split(message, "\n"), logsDamageError)
 }

@@ -99,7 +99,7 @@ func LossOf(c *state.Cluster, m state.Member) Loss {
 func mayReplaceStale(c *state.Cluster, m state.Member) bool {
 	leader := c.MemberByID(c.Etcd.Leader)
 	return leader != nil && !leader.HasStaleVoters() &&
-		(ReplacementRequested(c, m) || leader.RaftVoters == state.VotersCurrent && !c.Ephemeral())
+		(ReplacementRequested(c, m) || (leader.RaftVoters == state.VotersCurrent && !c.Ephemeral()))
 }
 
 // lossByCrashes is the loss of a member whose log shows that it crashes on its own data.
@@ -247,7 +247,7 @@ func lossByMissingNode(c *state.Cluster, m state.Member) Loss {
 // Invariant: no volume that may return is given up for a replacement that cannot start.
 func isKept(c *state.Cluster, m state.Member) bool {
 	v := m.Volume
-	mayReturn := v != nil && !v.Retired && (!c.Nodes[m.NodeName()].OutOfService || v.PV != nil && v.PV.Zonal)
+	mayReturn := v != nil && !v.Retired && (!c.Nodes[m.NodeName()].OutOfService || (v.PV != nil && v.PV.Zonal))
 	return c.NoRoom && mayReturn && m.Started && !m.Learner && c.VoterCount() <= c.Replicas() && len(c.Etcd.Alarms) == 0
 }
 

@@ -25,7 +25,7 @@ func MajorityReady(c *state.Cluster) bool {
 // IsCorrupt reports whether the member is known to be corrupt: an alarm names it, or names no member while its hash
 // differs, and a majority of the voters without it has identical data.
 func IsCorrupt(c *state.Cluster, m state.Member) bool {
-	return (c.HasCorruptAlarm(m.ID) || c.HasUnattributedAlarm() && c.DiffersFromMajority(m)) && MajorityAgrees(c)
+	return (c.HasCorruptAlarm(m.ID) || (c.HasUnattributedAlarm() && c.DiffersFromMajority(m))) && MajorityAgrees(c)
 }
 
 // MajorityAgrees reports whether a majority of the voters has identical data.

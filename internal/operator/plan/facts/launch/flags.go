@@ -17,7 +17,7 @@ func HasFlagsOf(c *state.Cluster, m state.Member, version string) bool {
 	return c.PeerService != nil && slices.ContainsFunc(checks, func(check state.Start) bool {
 		at.Uncompared, at.ComparedLater = check.Uncompared, check.ComparedLater
 		return member.Given(*m.Pod, member.Flags(c.Object, in, at)) ||
-			c.Ephemeral() && member.Given(*m.Pod, member.FormerFlags(c.Object, in, at))
+			(c.Ephemeral() && member.Given(*m.Pod, member.FormerFlags(c.Object, in, at)))
 	})
 }
 

@@ -24,7 +24,7 @@ func Incarnation(c *state.Cluster, m state.Member) state.Incarnation {
 		ClusterID: c.Etcd.ClusterID,
 		PeerURL:   trust.NextPeerURL(c, m),
 		Version:   versions.ForStoppedMember(c, m),
-		Surge:     m.Surge() || health.DataMissing(c, m) && m.Learner && m.Slot >= c.Replicas(),
+		Surge:     m.Surge() || (health.DataMissing(c, m) && m.Learner && m.Slot >= c.Replicas()),
 	}
 	SetSizes(c, m, &in)
 	if given := sizing.StartingQuota(c); given != sizing.WantedQuota(c) {
@@ -89,7 +89,7 @@ func skipsInitialCheck(c *state.Cluster, m state.Member) (skips, comparedLater b
 // StartOptions says how the member's etcd starts: sealed once it ran; else as a member of the bootstrap, whose list
 // never changes; else as a joiner, with the list as it is now.
 func StartOptions(c *state.Cluster, m state.Member) state.Start {
-	s := state.Start{Voter: !m.Learner || m.Pod != nil && m.Pod.Voter, Node: nodes.RequiredNode(c, m)}
+	s := state.Start{Voter: !m.Learner || (m.Pod != nil && m.Pod.Voter), Node: nodes.RequiredNode(c, m)}
 	s.IPv6, s.PlatformIDs = c.PeerService != nil && c.PeerService.IPv6, c.PlatformIDs
 	s.ImageRepository = c.ImageRepository
 	s.Uncompared, s.ComparedLater = skipsInitialCheck(c, m)

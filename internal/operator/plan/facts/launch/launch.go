@@ -48,11 +48,11 @@ func safeSnapshotCount(c *state.Cluster, wanted int64) int64 {
 // nothing that should come back: a Pod that is not running, or whose member is being removed, is hibernating or
 // belongs to a lost cluster.
 func AfterRestart(c *state.Cluster, s steps.DeletePod) (steps.Launch, bool) {
-	if c.Ephemeral() || c.Hibernated() || c.ActiveReseed() != nil && !restores.Pending(c) {
+	if c.Ephemeral() || c.Hibernated() || (c.ActiveReseed() != nil && !restores.Pending(c)) {
 		return steps.Launch{}, false
 	}
 	for _, m := range c.Members {
-		if p := m.Pod; p == nil || p.UID != s.UID || p.Terminating || !p.Running && !m.Probe.Answered {
+		if p := m.Pod; p == nil || p.UID != s.UID || p.Terminating || (!p.Running && !m.Probe.Answered) {
 			continue
 		}
 		if m.Retiring() && c.VoterCount() > c.Replicas() {

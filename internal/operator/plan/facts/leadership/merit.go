@@ -82,7 +82,7 @@ func Successor(c *state.Cluster, leader state.Member, leaving bool) *state.Membe
 // leavesLater reports whether a scale-down or a relocation will remove the voter. As the leader, it would cost a second
 // transfer, and etcd drops the writes that are forwarded during each.
 func leavesLater(c *state.Cluster, m state.Member) bool {
-	return m.Slot >= c.Replicas() && c.VoterCount() > c.Replicas() || drift.NeedOf(c, m).Treatment == drift.Relocated
+	return (m.Slot >= c.Replicas() && c.VoterCount() > c.Replicas()) || drift.NeedOf(c, m).Treatment == drift.Relocated
 }
 
 // StaysInPlace reports whether a healthy voter is ready, is not about to be removed, and has a working node.
@@ -94,13 +94,13 @@ func StaysInPlace(c *state.Cluster, m state.Member) bool {
 		return false
 	}
 	n := c.Nodes[m.Pod.Node]
-	return c.Nodes == nil || n.Ready && !n.OutOfService
+	return c.Nodes == nil || (n.Ready && !n.OutOfService)
 }
 
 // CanTransfer reports whether the member is the leader and can transfer leadership. Only the leader itself can
 // do that. If it locks the operator out, or keeps running after its Pod was deleted or replaced, the others must hold
 // an election.
 func CanTransfer(c *state.Cluster, m state.Member) bool {
-	reachable := m.Probe.Answered || m.Health == state.Unknown && !trust.RejectsOperator(c, m)
+	reachable := m.Probe.Answered || (m.Health == state.Unknown && !trust.RejectsOperator(c, m))
 	return c.Etcd.Leader == m.ID && c.VoterCount() > 1 && reachable
 }

@@ -11,14 +11,14 @@ import (
 // An out-of-service taint says that the node has failed after all.
 func InMaintenance(c *state.Cluster, m state.Member) bool {
 	n := c.Nodes[m.NodeName()]
-	return !n.OutOfService && (n.Unschedulable || m.Volume != nil && m.Volume.NodeDrain.Cordoned)
+	return !n.OutOfService && (n.Unschedulable || (m.Volume != nil && m.Volume.NodeDrain.Cordoned))
 }
 
 // Patience is how long the member may wait for a node before it counts as lost.
 // Invariant: ordinary maintenance replaces no member.
 func Patience(c *state.Cluster, m state.Member) time.Duration {
 	holdsData := m.Volume != nil && !m.Learner
-	if ZoneIsDown(c, m) && holdsData && len(c.Etcd.Alarms) == 0 || InMaintenance(c, m) {
+	if (ZoneIsDown(c, m) && holdsData && len(c.Etcd.Alarms) == 0) || InMaintenance(c, m) {
 		return member.RepairAfterMaintenance(c.Object)
 	}
 	return member.RepairAfter(c.Object)
@@ -40,8 +40,8 @@ func ZoneIsDown(c *state.Cluster, m state.Member) bool {
 // StopConfirmed reports whether the member is known not to run on its last node. A Pod that is not pinned was created
 // while that node was ready, so its kubelet had stopped the Pod before it.
 func StopConfirmed(m state.Member) bool {
-	if m.Volume == nil || m.Peer == state.PeerActive || m.Pod != nil && m.Pod.Node != "" {
+	if m.Volume == nil || m.Peer == state.PeerActive || (m.Pod != nil && m.Pod.Node != "") {
 		return false
 	}
-	return m.Volume.NodeDrain.Stopped || m.Pod != nil && m.Pod.Pinned == ""
+	return m.Volume.NodeDrain.Stopped || (m.Pod != nil && m.Pod.Pinned == "")
 }

@@ -96,7 +96,7 @@ func AdmissionRetryIn(c *state.Cluster, p state.Pod) time.Duration {
 // TakesPods reports whether the node is ready and not cordoned, as far as the operator may know.
 func TakesPods(c *state.Cluster, node string) bool {
 	n := c.Nodes[node]
-	return c.Nodes == nil || n.Ready && !n.Unschedulable
+	return c.Nodes == nil || (n.Ready && !n.Unschedulable)
 }
 
 // FirstNodeTime is how long the first member of a new cluster insists on the node on which its volume was filled.
@@ -129,7 +129,7 @@ func ReadinessReliableSince(c *state.Cluster, zone string) time.Time {
 	since := c.Now.Truncate(time.Minute).Add(time.Minute) // in steps, because the status shows it
 	zoneIsUp := false
 	for _, n := range c.Nodes {
-		zoneIsUp = zoneIsUp || n.Ready && n.Zone == zone
+		zoneIsUp = zoneIsUp || (n.Ready && n.Zone == zone)
 	}
 	for _, n := range c.Nodes {
 		if n.Ready && (n.Zone == zone || !zoneIsUp) && n.ReadySince.Before(since) {

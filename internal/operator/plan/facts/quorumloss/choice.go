@@ -137,8 +137,8 @@ func proposedSource(c *state.Cluster, loss state.QuorumLoss) string {
 	rival := func(s state.DataSource) bool {
 		return s.Revision > 0 && s.ClusterID != best.ClusterID && s.EndedBy == ""
 	}
-	own := best.ClusterID == loss.ClusterID || best.Continued && !mayHaveLaterHistory(loss, best) ||
-		!c.Formed() && best.EndedBy == "" && !slices.ContainsFunc(loss.Sources, rival)
+	own := best.ClusterID == loss.ClusterID || (best.Continued && !mayHaveLaterHistory(loss, best)) ||
+		(!c.Formed() && best.EndedBy == "" && !slices.ContainsFunc(loss.Sources, rival))
 	if best.State == v1alpha1.SourceGood && own {
 		return best.Name
 	}

@@ -168,7 +168,7 @@ func missingVoter(c *state.Cluster, id uint64, name string, reports map[uint64]s
 		if inspected {
 			entry.Why, entry.Inspected = unusableData(*m, r), true
 		}
-		if inspected || m.Volume != nil && m.Volume.WhyUnusable() == "" {
+		if inspected || (m.Volume != nil && m.Volume.WhyUnusable() == "") {
 			entry.Volume = m.Volume.Name
 		}
 	}

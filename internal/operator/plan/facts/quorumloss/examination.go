@@ -55,7 +55,7 @@ func (e *Examination) awaitCrashLoop(m state.Member) {
 	case p == nil || p.Terminating || p.Finished: // no kubelet restarts it
 		return
 	case !health.ExitedOnBadData(*p) || p.Restarts >= health.CrashLoopRestarts ||
-		p.Running && p.RunningFor >= health.StartingGrace:
+		(p.Running && p.RunningFor >= health.StartingGrace):
 		return
 	}
 	if p.Running {
@@ -82,7 +82,7 @@ func remainingMembers(c *state.Cluster) (left []state.Member, suspected bool) {
 		if m.Health == state.Unknown {
 			return nil, false // it may well serve: the operator itself may be cut off
 		}
-		if health.WhyDataLost(c, m) == "" || !c.Ephemeral() && health.WhyStorageLost(c, m) == "" {
+		if health.WhyDataLost(c, m) == "" || (!c.Ephemeral() && health.WhyStorageLost(c, m) == "") {
 			left = append(left, m)
 		}
 	}
@@ -100,12 +100,12 @@ func remainingMembers(c *state.Cluster) (left []state.Member, suspected bool) {
 // be voters that the latch does not know, if it was lost and recreated from what remained. A majority of ephemeral
 // members only needs to reconnect, so the status must not advise deleting their Pods.
 func (e *Examination) longWithoutLeader(c *state.Cluster, left []state.Member) bool {
-	if len(left) == 0 || c.Ephemeral() && len(left) >= quorum.Majority(knownVoters(c.Latch, c.Replicas())) {
+	if len(left) == 0 || (c.Ephemeral() && len(left) >= quorum.Majority(knownVoters(c.Latch, c.Replicas()))) {
 		return false
 	}
 	wait := time.Duration(0)
 	for _, m := range left {
-		if m.Pod == nil || m.Pod.NotReadySince.IsZero() || (!c.Answers(m) || m.Probe.Leader != 0) && !waitsAlone(c, m) {
+		if m.Pod == nil || m.Pod.NotReadySince.IsZero() || ((!c.Answers(m) || m.Probe.Leader != 0) && !waitsAlone(c, m)) {
 			return false
 		}
 		wait = max(wait, member.RepairAfter(c.Object)-c.Now.Sub(m.Pod.NotReadySince))

@@ -156,7 +156,7 @@ func (e *Examination) MustRepeat(c *state.Cluster, i state.Inspection, spec stri
 // whyStalled says why the plan no longer waits for an inspection; empty while it runs or may be about to.
 func (e *Examination) whyStalled(c *state.Cluster, i state.Inspection) string {
 	switch {
-	case i.Terminating || i.Waiting == "" || !i.Finished && !e.timeHasCome(c, i.Created.Add(UsualStartTime)):
+	case i.Terminating || i.Waiting == "" || (!i.Finished && !e.timeHasCome(c, i.Created.Add(UsualStartTime))):
 		return ""
 	case i.Problem != nil:
 		return i.Problem.Message

@@ -148,7 +148,7 @@ func MajorityDown(c *state.Cluster) bool {
 	voters := c.Voters()
 	mayServe := c.MembersWith(func(m state.Member) bool {
 		n, known := c.Nodes[m.NodeName()]
-		down := c.Problem(m) != nil || known && !n.Ready && m.Pod != nil && m.Pod.Node != ""
+		down := c.Problem(m) != nil || (known && !n.Ready && m.Pod != nil && m.Pod.Node != "")
 		return !m.Learner && (!down || m.Health != state.Unhealthy || m.Probe.Answered || health.WhyDataLost(c, m) != "")
 	})
 	return len(voters) > 0 && len(mayServe) < quorum.Majority(len(voters))

@@ -52,6 +52,6 @@ func TooLargeForQuota(c *state.Cluster, quota int64) []state.Member {
 			return false
 		}
 		silent := m.Pod != nil && m.Pod.Running && !m.Probe.Answered
-		return silent || m.Probe.Answered && state.Percent(m.Probe.DBSize, quota) >= HighPercent
+		return silent || (m.Probe.Answered && state.Percent(m.Probe.DBSize, quota) >= HighPercent)
 	})
 }

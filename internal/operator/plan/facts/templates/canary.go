@@ -21,7 +21,7 @@ func ProvenBy(c *state.Cluster, m state.Member) string {
 // not, because it may wait for days.
 func TryingSpec(c *state.Cluster, m state.Member) bool {
 	return c.Latch.Canaries.Has(m.Name) &&
-		(m.Health != state.Healthy || ProvenBy(c, m) != c.Latch.Template && !m.Pod.Resize.Harmless)
+		(m.Health != state.Healthy || (ProvenBy(c, m) != c.Latch.Template && !m.Pod.Resize.Harmless))
 }
 
 // OtherCanary names another member that is trying the spec; empty if there is none.
@@ -48,7 +48,7 @@ func UrgentWork(c *state.Cluster) string {
 	}
 	for _, m := range c.Voters() {
 		if health.ReplacementRequested(c, m) || health.WhyLost(c, m) != "" ||
-			health.WhyEndangered(c, m) != "" && health.IsReplaceable(c, m) {
+			(health.WhyEndangered(c, m) != "" && health.IsReplaceable(c, m)) {
 			return "the replacement of " + m.Name
 		}
 		if health.InSurgeSlot(c, m) && !c.Latch.Canaries.Has(m.Name) {
@@ -76,7 +76,7 @@ func RolloutHeld(c *state.Cluster) bool {
 		return false
 	}
 	at, retried := RolloutRetryAt(c.Latch.Canaries)
-	return !retried || len(c.Latch.Canaries.Members) == 0 && c.Now.Before(at) || UrgentWork(c) != "" ||
+	return !retried || (len(c.Latch.Canaries.Members) == 0 && c.Now.Before(at)) || UrgentWork(c) != "" ||
 		ColocatedVoter(c) != ""
 }
 

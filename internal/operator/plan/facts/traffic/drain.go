@@ -16,7 +16,7 @@ import (
 // Services fall back to terminating Pods when no other is ready. A connection to a Pod whose network is
 // being removed gets no answer, and gRPC waits 20 s for one. A single member that restarts in place keeps its address.
 func AboutToStop(c *state.Cluster, m state.Member) bool {
-	return m.Pod != nil && m.Pod.Drains && (m.Pod.Terminating || m.RunsOldImage() && c.VoterCount() > 1)
+	return m.Pod != nil && m.Pod.Drains && (m.Pod.Terminating || (m.RunsOldImage() && c.VoterCount() > 1))
 }
 
 // OutOfServices reports whether the operator keeps new clients from the member's Pod.

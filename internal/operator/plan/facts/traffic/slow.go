@@ -36,8 +36,8 @@ func TooSlowToLead(c *state.Cluster, m state.Member) bool {
 func SlowVotersToAvoid(c *state.Cluster) []state.Member {
 	voters := c.Voters()
 	slow := slices.DeleteFunc(slices.Clone(voters), func(m state.Member) bool {
-		return !m.Slowness.Outlier || WhySlownessOnlyReported(c) != "" || !m.Avoided &&
-			(m.Slowness.Recovering || len(LeftForClients(voters, []state.Member{m})) < quorum.Majority(len(voters)))
+		return !m.Slowness.Outlier || WhySlownessOnlyReported(c) != "" || (!m.Avoided &&
+			(m.Slowness.Recovering || len(LeftForClients(voters, []state.Member{m})) < quorum.Majority(len(voters))))
 	})
 	slices.SortStableFunc(slow, func(a, b state.Member) int {
 		return cmp.Or(state.OneIf(a.Slowness.Recovering)-state.OneIf(b.Slowness.Recovering),

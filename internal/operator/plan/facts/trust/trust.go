@@ -32,7 +32,7 @@ func RejectsJoiners(c *state.Cluster, m state.Member) bool {
 		return false
 	}
 	return !TrustsIssuer(c.TLS, *m.Pod, state.PeerCertificate) ||
-		ExpiredForGood(c, state.PeerCertificate) && c.TLS.HasOutdatedTrust(*m.Pod)
+		(ExpiredForGood(c, state.PeerCertificate) && c.TLS.HasOutdatedTrust(*m.Pod))
 }
 
 // RejectsOperator reports whether the member rejects the operator's certificate until it restarts, so that only the

@@ -112,7 +112,7 @@ const (
 func MemberWithOldLog(c *state.Cluster) string {
 	// Ask for the whole minor version, because any of its patch releases can follow without another check.
 	affected := releases.UnreadableOldLog.Affects(state.Minor(c.Version()))
-	if !affected || c.Latch.LogSince != "" && !state.Older(c.Latch.LogSince, SnapshotMinor) {
+	if !affected || (c.Latch.LogSince != "" && !state.Older(c.Latch.LogSince, SnapshotMinor)) {
 		return ""
 	}
 	for _, m := range c.Members {

@@ -23,7 +23,7 @@ func HoldVolume(w *planner.Planner, r *state.Reseed) {
 	case h == nil && node != "" && nodes.TakesPods(c, node):
 		w.Ensure(steps.HoldVolume{Volume: r.Volume.Name, Node: node, Lock: needsLock(c, r)})
 	case h == nil:
-	case !needsHolder(r) || !h.Holds(r.Volume) || node != "" && node != h.Node:
+	case !needsHolder(r) || !h.Holds(r.Volume) || (node != "" && node != h.Node):
 		DeleteHolder(w)
 	}
 }

@@ -85,7 +85,7 @@ func handleCorruption(w *planner.Planner, a state.Alarm) {
 // members copied their data from that member, so their agreement proves nothing.
 func recoveredWith(c *state.Cluster, a state.Alarm) bool {
 	return slices.ContainsFunc(c.Reseeds, func(r *state.Reseed) bool {
-		return r.Loss.Chosen != 0 && (r.Loss.Chosen == a.ID || a.ID == 0 && c.CountAgreeingVoters() == c.VoterCount())
+		return r.Loss.Chosen != 0 && (r.Loss.Chosen == a.ID || (a.ID == 0 && c.CountAgreeingVoters() == c.VoterCount()))
 	})
 }
 

@@ -69,7 +69,7 @@ func settleDifference(w *planner.Planner, dissenter uint64) {
 	m := c.MemberByID(dissenter)
 	kept := slices.DeleteFunc(slices.Clone(c.Leftovers.Volumes), func(v state.Volume) bool { return !v.Diverged })
 	repairs := m != nil &&
-		(health.ReplacementRequested(c, *m) || health.IsReplaceable(c, *m) && !c.Ephemeral() && len(kept) < maxKeptVolumes)
+		(health.ReplacementRequested(c, *m) || (health.IsReplaceable(c, *m) && !c.Ephemeral() && len(kept) < maxKeptVolumes))
 	if !repairs && len(c.Uncompared()) == 0 {
 		reportDifference(w)
 		return

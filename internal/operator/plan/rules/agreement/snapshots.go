@@ -32,7 +32,7 @@ func SaveRaftSnapshots(w *planner.Planner) {
 	}
 	// Entries count only after the recorded index. A repair cannot wait for that record.
 	beforeRepair := task.Wait && (w.Step() != nil || health.LacksFormerVoter(c))
-	if task.Entries > 0 && (beforeRepair || recorded && w.Step() == nil) {
+	if task.Entries > 0 && (beforeRepair || (recorded && w.Step() == nil)) {
 		w.Ensure(steps.PadLog{Entries: task.Entries})
 		w.WakeAfter(planner.PollInterval)
 	}

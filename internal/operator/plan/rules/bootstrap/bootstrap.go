@@ -128,7 +128,7 @@ func bootstrapFailed(c *state.Cluster) string {
 	var gone, waiting []string
 	for _, m := range c.Members {
 		switch {
-		case m.Launched && health.DataMissing(c, m) || m.Wiped():
+		case (m.Launched && health.DataMissing(c, m)) || m.Wiped():
 			gone = append(gone, m.Name)
 		case volumes.WhyPVCOutdated(c, m.Name, m.Volume) != "":
 			waiting = append(waiting, m.Name)

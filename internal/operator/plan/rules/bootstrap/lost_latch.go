@@ -71,7 +71,7 @@ func bootstrappedWithTLS(c *state.Cluster, o health.Origin) bool {
 	plainID := records.NewLatchWith(c.Object, o.Generation, o.Token, o.Size, c.Version(), false).ClusterID
 	return metadata.SpeaksTLS(c.Object) && !slices.ContainsFunc(c.Members, func(m state.Member) bool {
 		return health.OriginOf(m) == o && (slices.ContainsFunc(trust.RecordedPeerURLs(m), state.PlainURL) ||
-			m.Volume != nil && m.Volume.ClusterID == plainID || m.Pod != nil && m.Pod.ClusterID == plainID)
+			(m.Volume != nil && m.Volume.ClusterID == plainID) || (m.Pod != nil && m.Pod.ClusterID == plainID))
 	})
 }
 

@@ -137,7 +137,7 @@ func chooseCanaries(w *planner.Planner) {
 func startingCanary(c *state.Cluster) string {
 	noRoom := slices.ContainsFunc(c.Pods(), func(p state.Pod) bool { return p.Resize.Harmless })
 	for _, m := range c.Members {
-		if m.Pod == nil && (m.Learner || noRoom && !otherVoterDown(c, m.Name)) && templates.OtherCanary(c, m) == "" {
+		if m.Pod == nil && (m.Learner || (noRoom && !otherVoterDown(c, m.Name))) && templates.OtherCanary(c, m) == "" {
 			return m.Name
 		}
 	}
@@ -194,7 +194,7 @@ func rescueWithSpec(w *planner.Planner, failures []startFailure) {
 	members := slices.Clone(canaries.Members)
 	for _, f := range failures {
 		mayHelp := f.problem.Reason != reasons.Unschedulable.Reason || podSettingsEdited(w.Cluster)
-		if canaries.Failure == nil && mayHelp || !f.ownData && hadItsTurn(w, f) {
+		if (canaries.Failure == nil && mayHelp) || (!f.ownData && hadItsTurn(w, f)) {
 			members = append(members, f.name)
 		}
 	}

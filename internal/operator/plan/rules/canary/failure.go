@@ -66,7 +66,7 @@ func memberFailure(c *state.Cluster, m state.Member) *startFailure {
 	case p != nil && !p.Terminating && !awaitsTemplate(c, m):
 		f = podFailure(c, m)
 	}
-	if f == nil || c.Latch.Canaries.Has(m.Name) && cannotGoBack(c, m) {
+	if f == nil || (c.Latch.Canaries.Has(m.Name) && cannotGoBack(c, m)) {
 		return nil
 	}
 	f.name, f.ownData, f.holdsQuorum = m.Name, health.CrashesOnBadData(m), !m.Learner && c.VoterCount() <= 2
@@ -84,8 +84,8 @@ func cannotGoBack(c *state.Cluster, m state.Member) bool {
 	}
 	proven := member.AsProven(c)
 	had, has := memoryLimitOf(proven), memoryLimitOf(c)
-	return m.Pod.LastExit.OOMKilled && c.Latch.Canaries.Rescued && had > 0 && (has == 0 || has > had) ||
-		c.VoterCount() == 1 && !m.Learner && versions.NextMinor(proven.Version()) == state.Minor(m.Pod.Version)
+	return (m.Pod.LastExit.OOMKilled && c.Latch.Canaries.Rescued && had > 0 && (has == 0 || has > had)) ||
+		(c.VoterCount() == 1 && !m.Learner && versions.NextMinor(proven.Version()) == state.Minor(m.Pod.Version))
 }
 
 func memoryLimitOf(c *state.Cluster) int64 {
@@ -133,8 +133,8 @@ func podFailure(c *state.Cluster, m state.Member) *startFailure {
 	if problem != nil {
 		problem = new(problem.Do(CrashAdvice(c, m, *problem)))
 	}
-	silent := !p.Running && p.LastExit == nil || p.Running && p.RunningFor > quorumloss.UsualStartTime && !p.WasReady &&
-		!health.IsLoading(c, m) && !m.Probe.Answered && c.Etcd.Serving
+	silent := (!p.Running && p.LastExit == nil) || (p.Running && p.RunningFor > quorumloss.UsualStartTime && !p.WasReady &&
+		!health.IsLoading(c, m) && !m.Probe.Answered && c.Etcd.Serving)
 	return failureOf(c, problem, p.Created, silent, m.Name+" "+m.Reason)
 }
 

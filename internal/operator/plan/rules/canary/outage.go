@@ -42,7 +42,7 @@ func awaitingOutageEdit(c *state.Cluster) []string {
 		return m.Health == state.Unhealthy && !noTemplateHelps(c, m)
 	}))
 	if r := c.ActiveReseed(); r == nil ||
-		!r.Seeded() && (r.SeedPod == nil || r.SeedPod.Finished && r.SeedPod.Report == nil) {
+		(!r.Seeded() && (r.SeedPod == nil || (r.SeedPod.Finished && r.SeedPod.Report == nil))) {
 		names = append(names, state.NewCluster)
 	}
 	return slices.DeleteFunc(names, canaries.Has)
@@ -58,7 +58,7 @@ func mayBeRestarting(c *state.Cluster) bool {
 			(m.Pod == nil || m.Pod.Ready || recent(m.Pod.Created) || recent(m.Pod.NotReadySince))
 	})
 	recovering := slices.ContainsFunc(c.Reseeds, func(r *state.Reseed) bool {
-		return r == c.ActiveReseed() || r.Switched(c.Latch) && !r.Finished
+		return r == c.ActiveReseed() || (r.Switched(c.Latch) && !r.Finished)
 	})
 	return !recovering && recent(c.Latch.Canaries.Since) && len(starting) >= quorum.Majority(c.VoterCount())
 }

@@ -181,7 +181,8 @@ func publishTrust(w *planner.Planner) {
 			unused = append(unused, name)
 		}
 	}
-	if slices.Sort(unused); len(unused) > 0 {
+	slices.Sort(unused)
+	if len(unused) > 0 {
 		w.Ensure(steps.PruneTrust{Names: unused})
 	}
 }

@@ -20,8 +20,8 @@ func noPodTrustsCA(c *state.Cluster, side state.Side) bool {
 			continue
 		}
 		known = true
-		if t.PodTrusts(p, side, a.Signer) || a.Previous != nil && slices.ContainsFunc(a.Previous.Certificates,
-			func(former string) bool { return slices.Contains(trust.Of(side), former) }) {
+		if t.PodTrusts(p, side, a.Signer) || (a.Previous != nil && slices.ContainsFunc(a.Previous.Certificates,
+			func(former string) bool { return slices.Contains(trust.Of(side), former) })) {
 			return false
 		}
 	}
@@ -111,14 +111,14 @@ func oldCAUnusable(c *state.Cluster, side state.Side, a state.CAState) bool {
 		cert := c.TLS.Certificates[name]
 		return !c.CanIssue(name) && !cert.Remembered && (!cert.Accepted() || !c.Now.Before(cert.NotAfter))
 	}
-	return caExpired(c, a.Signer) || !c.Etcd.Serving && !c.Ephemeral() && slices.ContainsFunc(needed, useless)
+	return caExpired(c, a.Signer) || (!c.Etcd.Serving && !c.Ephemeral() && slices.ContainsFunc(needed, useless))
 }
 
 // mayRejectCommonName reports whether a running member might reject peers with this common name. For Pods whose
 // requirement is unknown, a new certificate with the already published name changes nothing.
 func mayRejectCommonName(c *state.Cluster, published state.Certificate, commonName string) bool {
 	same := published.Accepted() && published.CommonName == commonName
-	return !same && len(unreadablePods(c)) > 0 || slices.ContainsFunc(c.Members, func(m state.Member) bool {
+	return (!same && len(unreadablePods(c)) > 0) || slices.ContainsFunc(c.Members, func(m state.Member) bool {
 		if m.Pod == nil {
 			return false
 		}
@@ -134,7 +134,7 @@ func otherRotationPending(c *state.Cluster, side state.Side) bool {
 		other = state.ClientSide
 	}
 	a := c.TLS.CA(other)
-	return a.Recorded && (a.Next != nil || other == state.ClientSide && a.Previous != nil && !clientsDone(c, a))
+	return a.Recorded && (a.Next != nil || (other == state.ClientSide && a.Previous != nil && !clientsDone(c, a)))
 }
 
 // clientsDone reports whether the Secrets of all EtcdUsers are written, and the clients' grace period is over or an

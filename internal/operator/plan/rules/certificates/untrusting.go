@@ -31,7 +31,7 @@ func RestartUntrusting(w *planner.Planner) {
 			case m.Pod == nil || m.Pod.Terminating || launch.WhyCannotStart(c, m) != "" ||
 				c.TLS.PodTrusts(*m.Pod, side, a.Signer):
 			case !m.Pod.HasCertificates(), c.Etcd.Serving && !c.TLS.KnowsTrust(*m.Pod):
-			case (c.Etcd.Serving || health.MajorityReady(c) && servesOldCertificate(c)) &&
+			case (c.Etcd.Serving || (health.MajorityReady(c) && servesOldCertificate(c))) &&
 				(side == state.PeerSide || m.Health != state.Unknown || !othersReady(c, m)):
 			default:
 				why := fmt.Sprintf("it trusts only a %s CA that no longer has valid certificates", side)

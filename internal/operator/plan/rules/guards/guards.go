@@ -277,6 +277,6 @@ func usesTLS(c *state.Cluster) bool {
 		return true
 	}
 	return slices.ContainsFunc(c.Members, func(m state.Member) bool {
-		return m.Volume != nil && secure(*m.Volume) || m.Pod != nil && m.Pod.HasCertificates()
+		return (m.Volume != nil && secure(*m.Volume)) || (m.Pod != nil && m.Pod.HasCertificates())
 	})
 }

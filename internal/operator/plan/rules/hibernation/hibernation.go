@@ -57,7 +57,7 @@ func stopAll(w *planner.Planner) {
 	}
 	w.PDB.Remove = true
 	switch {
-	case len(running) > 1 || len(running) == 1 && len(ending) == 0:
+	case len(running) > 1 || (len(running) == 1 && len(ending) == 0):
 		m := slices.MinFunc(running, func(a, b state.Member) int { return stopsBefore(c, a, b) })
 		w.Propose(planner.Creation, steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: "the cluster is hibernated"},
 			v1alpha1.ReasonHibernating, "spec.hibernated is set, and its volume is kept")

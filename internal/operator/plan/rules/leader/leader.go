@@ -29,7 +29,7 @@ func MoveFromUnfit(w *planner.Planner) {
 	c := w.Cluster
 	leader := c.MemberByID(c.Etcd.Leader)
 	if leader == nil || !c.Etcd.Listed || !c.Etcd.Serving || !leadership.CanTransfer(c, *leader) ||
-		!nodes.IsCordoned(c, *leader) && !traffic.TooSlowToLead(c, *leader) ||
+		(!nodes.IsCordoned(c, *leader) && !traffic.TooSlowToLead(c, *leader)) ||
 		!health.ProjectQuorum(c, quorum.None, 0).Allowed {
 		return
 	}
@@ -154,13 +154,13 @@ func stopsEvenAsLeader(c *state.Cluster, m state.Member) bool {
 	leading.Etcd.Leader = m.ID
 	next, _ := drift.NextToChange(&leading)
 	stalled := !c.AllVotersHealthy() || c.VoterCount() < c.Replicas()
-	return next.ID == m.ID && !stalled || trust.RejectsJoiners(c, m)
+	return (next.ID == m.ID && !stalled) || trust.RejectsJoiners(c, m)
 }
 
 // cutOff reports whether a follower is known to lack a link to another one. It is for a transfer that cannot wait.
 func cutOff(w *planner.Planner, m state.Member) bool {
 	links := leadership.FollowerLinks(w.Cluster, w.Cluster.Etcd.Leader)
-	w.Signals.NeedsLinks = w.Signals.NeedsLinks || len(links) > 0 && !w.Cluster.Etcd.LinksRead
+	w.Signals.NeedsLinks = w.Signals.NeedsLinks || (len(links) > 0 && !w.Cluster.Etcd.LinksRead)
 	for _, l := range links {
 		if (l.A.ID == m.ID || l.B.ID == m.ID) && l.Down() {
 			return true

@@ -29,7 +29,7 @@ func ApplyAliasEndpoints(w *planner.Planner) {
 	paused := ptr.Deref(c.Object.Spec.Paused, false)
 	wanted := aliases.DNSProbe(c)
 	for _, a := range c.Aliases {
-		if paused && aliases.HasSlice(c, a) || !paused && needsSlice(c, a) {
+		if (paused && aliases.HasSlice(c, a)) || (!paused && needsSlice(c, a)) {
 			wanted = append(wanted, routedAlias(a))
 		}
 		if a.Foreign {

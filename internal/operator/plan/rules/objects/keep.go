@@ -105,15 +105,15 @@ func placementDiffers(m state.Member) bool {
 // applyOwners makes the EtcdCluster the owner of the volumes and the records if reclaimPolicy is Delete. If they have
 // no owner, it keeps other tools from mistaking them for their own.
 func applyOwners(w *planner.Planner) {
-	if differ := procedures.OwnersDiffer(w.Cluster); differ && procedures.ClusterOwnsData(w.Cluster) ||
-		!differ && prunableByOtherTools(w.Cluster) {
+	if differ := procedures.OwnersDiffer(w.Cluster); (differ && procedures.ClusterOwnsData(w.Cluster)) ||
+		(!differ && prunableByOtherTools(w.Cluster)) {
 		w.Ensure(steps.ApplyOwners{Owned: procedures.ClusterOwnsData(w.Cluster)})
 	}
 }
 
 // prunableByOtherTools reports whether another tool may delete the latch or a volume; see metadata.InstanceLabel.
 func prunableByOtherTools(c *state.Cluster) bool {
-	return c.Latch != nil && c.Latch.Prunable ||
+	return (c.Latch != nil && c.Latch.Prunable) ||
 		slices.ContainsFunc(procedures.AllVolumes(c), func(v state.Volume) bool { return v.Prunable })
 }
 
@@ -126,8 +126,8 @@ func drainRecord(c *state.Cluster, m state.Member) (steps.RecordDrain, bool) {
 	drain, placed := m.Volume.NodeDrain, m.Pod != nil && m.Pod.Node != ""
 	if n := c.Nodes[m.NodeName()]; n.Ready {
 		// A member that gets a new Pod at once, as in a rollout, is not worth two writes.
-		staysAway := m.Pod == nil && c.Hibernated() || m.Pod != nil && m.Pod.Waiting != ""
-		drain.Cordoned, drain.Stopped = n.Unschedulable, drain.Stopped || staysAway && m.Peer != state.PeerActive
+		staysAway := (m.Pod == nil && c.Hibernated()) || (m.Pod != nil && m.Pod.Waiting != "")
+		drain.Cordoned, drain.Stopped = n.Unschedulable, drain.Stopped || (staysAway && m.Peer != state.PeerActive)
 	}
 	drain.Stopped = drain.Stopped && !placed
 	return steps.RecordDrain{Volume: m.Volume.Name, NodeDrain: drain}, drain != m.Volume.NodeDrain

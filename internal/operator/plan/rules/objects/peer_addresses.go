@@ -39,7 +39,7 @@ func CheckPeerAddresses(c *state.Cluster, report planner.Reporter) {
 // gets none, not even while it is relocated: DNS would keep their addresses when they are deleted a moment later.
 func peerSlots(c *state.Cluster) []int {
 	off := ptr.Deref(c.Object.Spec.PeerAddresses, c.DefaultPeerAddresses) == v1alpha1.PeerAddressesPodsOnly
-	if off || c.Replicas() == 1 && (len(c.Members) <= 1 || len(c.PeerAddresses) == 0) {
+	if off || (c.Replicas() == 1 && (len(c.Members) <= 1 || len(c.PeerAddresses) == 0)) {
 		return nil
 	}
 	var slots []int

@@ -23,7 +23,7 @@ const labelPoll = time.Second
 func steerClients(w *planner.Planner) []int {
 	c, avoid := w.Cluster, keptFromClients(w.Cluster)
 	for _, m := range c.Members {
-		if m.Pod == nil || m.Pod.Terminating && !traffic.StillDraining(c, m) { // such a Pod stays a terminating endpoint
+		if m.Pod == nil || (m.Pod.Terminating && !traffic.StillDraining(c, m)) { // such a Pod stays a terminating endpoint
 			continue
 		}
 		if label := clientsLabel(c, m, avoid); label != m.Pod.Clients {
@@ -41,7 +41,7 @@ func steerClients(w *planner.Planner) []int {
 	var slots []int
 	for _, m := range avoid {
 		marked := m.Pod == nil || m.Pod.Terminating || m.Pod.Clients == state.ClientsClosing || neverHadClients(m)
-		if m.Avoided || marked && len(labeled) >= quorum.Majority(c.VoterCount()) {
+		if m.Avoided || (marked && len(labeled) >= quorum.Majority(c.VoterCount())) {
 			slots = append(slots, m.Slot)
 		}
 	}
@@ -55,7 +55,7 @@ func steerClients(w *planner.Planner) []int {
 // Invariant: it keeps its vote and its place in the PDB, and returns as soon as a voter that stays is unhealthy.
 func sharesDrain(c *state.Cluster, m state.Member) bool {
 	draining := func(other state.Member) bool { return traffic.StillDraining(c, other) }
-	if !c.Etcd.Listed || !m.Avoided && !slices.ContainsFunc(c.Members, draining) {
+	if !c.Etcd.Listed || (!m.Avoided && !slices.ContainsFunc(c.Members, draining)) {
 		return false
 	}
 	running := slices.DeleteFunc(c.Voters(), traffic.StoppedForRemoval)
@@ -80,7 +80,7 @@ func clientsLabel(c *state.Cluster, m state.Member, avoid []state.Member) state.
 
 // neverHadClients reports whether no Service has led to the member's process, and a steered one will not.
 func neverHadClients(m state.Member) bool {
-	return m.Pod.Clients == "" && (m.Avoided || !m.Pod.Ready && !m.Pod.WasReady)
+	return m.Pod.Clients == "" && (m.Avoided || (!m.Pod.Ready && !m.Pod.WasReady))
 }
 
 // keptFromClients returns the slow voters to avoid and, as far as they leave room, the one that is being defragmented

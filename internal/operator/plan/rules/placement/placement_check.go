@@ -33,7 +33,7 @@ func CheckCrowdedByDrain(c *state.Cluster, report planner.Reporter) {
 // only status.quorum shows it.
 func CheckSpread(c *state.Cluster, report planner.Reporter) {
 	node, zone := c.CrowdedNode(), c.CrowdedZone()
-	if node == "" && zone == "" || len(c.Movable) > 0 || !c.AllVotersHealthy() {
+	if (node == "" && zone == "") || len(c.Movable) > 0 || !c.AllVotersHealthy() {
 		return
 	}
 	place, shares := "node "+node, func(m state.Member) bool { return m.NodeName() == node }

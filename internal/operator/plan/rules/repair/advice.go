@@ -21,7 +21,7 @@ func isIsolated(c *state.Cluster, m state.Member) bool {
 	}
 	searching := (m.Process.Leaderless || m.Slowness.Cause == v1alpha1.SlowNetwork) && !m.Pod.WasReady &&
 		m.Pod.RunningFor >= 15*time.Second && m.Peer == state.PeerInactive
-	return c.Answers(m) && m.Probe.Leader == 0 || searching
+	return (c.Answers(m) && m.Probe.Leader == 0) || searching
 }
 
 // isolationProblem reports an isolated member. A replacement helps only if it gets another network, so it comes last.
@@ -36,7 +36,7 @@ func isolationProblem(c *state.Cluster, m state.Member) reasons.Problem {
 // startAdvice is the advice for a member that does not start; empty if there is nothing to do, or if Kubernetes already
 // reports the cause.
 func startAdvice(c *state.Cluster, m state.Member) reasons.Action {
-	if m.Health == state.Healthy || m.Pod != nil && m.Pod.Terminating {
+	if m.Health == state.Healthy || (m.Pod != nil && m.Pod.Terminating) {
 		return reasons.NoAction
 	}
 	for _, advice := range []func(*state.Cluster, state.Member) reasons.Action{

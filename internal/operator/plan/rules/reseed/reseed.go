@@ -201,7 +201,7 @@ func stopOldCluster(w *planner.Planner, r *state.Reseed) bool {
 			return true
 		}
 		dead := nodes.KnownToBeDown(c, p.Node) || slices.Contains(r.Confirmed, p.Name)
-		if !p.Terminating || dead && !p.Forced {
+		if !p.Terminating || (dead && !p.Forced) {
 			w.Propose(planner.Creation, steps.DeletePod{Name: p.Name, UID: p.UID, Why: words.Stop, Force: p.Terminating},
 				words.Activity, words.Stop)
 		}
@@ -276,7 +276,7 @@ func concludeReseed(w *planner.Planner, r *state.Reseed) {
 	}
 	for _, i := range w.Cluster.Inspections {
 		// Any other may be examining the next loss.
-		if !i.Terminating && (i.Confirms == r.To || i.VolumeUID != "" && w.Cluster.VolumeByUID(i.VolumeUID) == nil) {
+		if !i.Terminating && (i.Confirms == r.To || (i.VolumeUID != "" && w.Cluster.VolumeByUID(i.VolumeUID) == nil)) {
 			w.Ensure(steps.DeleteHelper{Name: i.Pod, UID: i.UID})
 		}
 	}

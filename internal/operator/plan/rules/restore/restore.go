@@ -56,7 +56,8 @@ func Begin(w *planner.Planner) {
 // consentAdvice keeps an automatic restore in the spec. Applying a manifest does not remove the consent that a patch
 // has added to it.
 func consentAdvice(spec v1alpha1.RestoreSpec) reasons.Action {
-	if spec.Replaces = nil; spec.StartsIfEmpty() {
+	spec.Replaces = nil
+	if spec.StartsIfEmpty() {
 		return reasons.RemoveStaleReplaces
 	}
 	return reasons.SetRestoreReplaces

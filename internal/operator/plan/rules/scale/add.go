@@ -83,7 +83,7 @@ func voterRejectingJoiners(c *state.Cluster) *state.Member {
 	}
 	for _, m := range voters {
 		dispensable := len(voters) == 1 || healthy-state.OneIf(m.Health == state.Healthy) >= quorum.Majority(len(voters))
-		if trust.RejectsJoiners(c, m) && (m.ID == c.Etcd.Leader || dispensable && launch.WhyCannotStart(c, m) == "") {
+		if trust.RejectsJoiners(c, m) && (m.ID == c.Etcd.Leader || (dispensable && launch.WhyCannotStart(c, m) == "")) {
 			return &m
 		}
 	}

@@ -45,7 +45,8 @@ func AdvanceLearner(w *planner.Planner) {
 		return
 	}
 	procedures.CancelUnwantedRemovals(w, 0)
-	if w.PDB.Promoting = procedures.Promotable(c, l.Pod) || justBegan(l.Pod); l.Health == state.Healthy {
+	w.PDB.Promoting = procedures.Promotable(c, l.Pod) || justBegan(l.Pod)
+	if l.Health == state.Healthy {
 		promoteLearner(w, *l)
 	}
 	awaitLearner(w, *l)
@@ -195,7 +196,7 @@ func justBegan(p *state.Pod) bool {
 func relocatingMemberUnhealthy(c *state.Cluster) bool {
 	return slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
 		return m.Listed && m.Health != state.Healthy && health.WhyLost(c, m) == "" &&
-			(health.ReplacementRequested(c, m) || health.WhyEndangered(c, m) != "" && health.IsReplaceable(c, m))
+			(health.ReplacementRequested(c, m) || (health.WhyEndangered(c, m) != "" && health.IsReplaceable(c, m)))
 	})
 }
 

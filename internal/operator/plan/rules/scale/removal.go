@@ -33,8 +33,8 @@ func FinishRemoval(w *planner.Planner) {
 	for _, p := range c.Leftovers.Pods {
 		// The removal is enough: raft ignores the member from now on, even on an unreachable node.
 		n, exists := c.Nodes[p.Node]
-		force := exists && !n.Ready || p.Node != "" && nodes.IsDeleted(c, p.Node) || outlivesGracePeriod(c, p)
-		if !p.Terminating || force && !p.Forced {
+		force := (exists && !n.Ready) || (p.Node != "" && nodes.IsDeleted(c, p.Node)) || outlivesGracePeriod(c, p)
+		if !p.Terminating || (force && !p.Forced) {
 			w.Propose(planner.Cleanup, steps.DeletePod{Name: p.Name, UID: p.UID, Why: "etcd no longer lists its member",
 				Force: force}, v1alpha1.ReasonScalingDown, "etcd no longer lists its member")
 		}

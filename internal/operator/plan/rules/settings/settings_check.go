@@ -72,7 +72,7 @@ func proxyOfMembers(c *state.Cluster) string {
 // backup, the first Pod that needs it there is the one that inspects a volume after the quorum is lost.
 func CheckPullSecrets(c *state.Cluster, report planner.Reporter) {
 	image := c.Object.Spec.Image
-	if len(c.OperatorPullSecrets) == 0 || image != nil && len(image.PullSecrets) > 0 {
+	if len(c.OperatorPullSecrets) == 0 || (image != nil && len(image.PullSecrets) > 0) {
 		return
 	}
 	report(reasons.Note(v1alpha1.ReasonAsSpecified, "backups and recovery run the operator's image, which the "+

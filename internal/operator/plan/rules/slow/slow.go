@@ -62,7 +62,7 @@ func ReportMembers(w *planner.Planner) {
 			p = p.Then(fmt.Sprintf("This has happened %d times. %s", s.Episodes, p.Next)).Within(0)
 		case s.Recovering:
 			p = reasons.MemberRecovering.With(m.Name + " was slow").About(m.Name).Then(p.Next)
-		case traffic.StrandsClients(m) && (s.Failing >= 2*blipTime || s.Failing >= blipTime && restartedRecently(c, m)):
+		case traffic.StrandsClients(m) && (s.Failing >= 2*blipTime || (s.Failing >= blipTime && restartedRecently(c, m))):
 			p = p.Within(0) // clients are known to fail
 		case m.Pod != nil && !m.Pod.NotReadySince.IsZero() && c.Now.Sub(m.Pod.NotReadySince) >= time.Minute:
 			p = p.Within(0) // the cluster lacks a voter

@@ -106,7 +106,7 @@ func freedUnseen(c *state.Cluster, m state.Member) bool {
 	rest := time.Duration(m.Probe.DBSize/bytesPerSecond) * time.Second
 	return m.Probe.Answered && state.Percent(m.Probe.DBSize, m.Quota()) >= sizing.HighPercent &&
 		(m.Defragmentation.Ended.IsZero() || m.Defragmentation.Err != "" ||
-			beforeCompaction(c, m) && !endedWithin(c, m.Defragmentation, rest))
+			(beforeCompaction(c, m) && !endedWithin(c, m.Defragmentation, rest)))
 }
 
 // beforeCompaction reports whether the member's last defragmentation ended before the last compaction.

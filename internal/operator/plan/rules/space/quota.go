@@ -77,7 +77,7 @@ func defragmentForQuota(w *planner.Planner, above []state.Member) (what string, 
 	by := reasons.DefragmentManually.With(c.Object.Name, c.Object.Namespace)
 	o := ptr.Deref(c.Maintenance().Defragmentation, v1alpha1.Defragmentation{})
 	if ptr.Deref(o.Mode, v1alpha1.DefragmentationAutomatic) == v1alpha1.DefragmentationDisabled ||
-		c.VoterCount() == 1 && !ptr.Deref(o.SingleMember, false) {
+		(c.VoterCount() == 1 && !ptr.Deref(o.SingleMember, false)) {
 		return "the database file of " + names + " is too large, and maintenance.defragmentation does not allow " +
 			"shrinking it", by
 	}

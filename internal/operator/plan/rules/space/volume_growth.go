@@ -35,7 +35,7 @@ func GrowVolumes(w *planner.Planner) {
 	step.SizeInSpec = sizing.LargestInSpec(c)
 	for _, v := range volumes.InUse(c) {
 		// Kubernetes only changes the request of a bound PVC, and only lowers it while it stays above the capacity.
-		asks := v.Request < step.Size || v.Request > step.Size && v.Capacity < step.Size
+		asks := v.Request < step.Size || (v.Request > step.Size && v.Capacity < step.Size)
 		if asks && v.Capacity > 0 && !leftBehind(c, v) {
 			step.PVCs = append(step.PVCs, steps.PVC{Name: v.Name, UID: v.UID, Request: v.Request})
 		}

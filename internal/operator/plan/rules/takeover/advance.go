@@ -113,7 +113,7 @@ func awaitConsent(w *planner.Planner, r *state.Reseed, trial *state.Trial) {
 		refuseTakeover(w, reasons.SourceUnreachable, why, do)
 	case consent == nil:
 		askForConsent(w, trial)
-	case c.PeerService == nil || c.TLS != nil && !c.TLS.Usable():
+	case c.PeerService == nil || (c.TLS != nil && !c.TLS.Usable()):
 		w.Report(reasons.Wait(v1alpha1.ReasonTakingOver,
 			"the takeover begins once the certificates and the peer Service exist").Blocking(planner.Everything))
 	default:

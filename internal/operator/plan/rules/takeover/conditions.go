@@ -42,9 +42,9 @@ func consentsTo(c *state.Cluster, trial *state.Trial) bool {
 func trialOutdated(c *state.Cluster, r *state.Reseed) bool {
 	v := r.Volume
 	return !equality.Semantic.DeepEqual(originOfSpec(c.Object.Spec.Adopt), r.Restore.Adopt) || r.Version != c.Version() ||
-		v != nil && (v.Request != volumes.SpecSize(c) && v.SizeInSpec != volumes.SpecSize(c) ||
+		(v != nil && ((v.Request != volumes.SpecSize(c) && v.SizeInSpec != volumes.SpecSize(c)) ||
 			v.MemberID != records.SeededMember(c.Object, *r).MemberID ||
-			v.StorageClass != ptr.Deref(c.Object.Spec.Storage.StorageClassName, ""))
+			v.StorageClass != ptr.Deref(c.Object.Spec.Storage.StorageClassName, "")))
 }
 
 // whyUnfit says why a source cannot become this cluster, and what to do. Both are empty if it can.
@@ -163,7 +163,7 @@ func specChanged(c *state.Cluster, r *state.Reseed) bool {
 	unusable, _ := unusableForClients(c, r.Takeover.Trial)
 	return why != "" || unusable != "" ||
 		!equality.Semantic.DeepEqual(originOfSpec(c.Object.Spec.Adopt), r.Restore.Adopt) ||
-		r.Takeover.Fence != records.FenceOf(c.Object, *r) || !r.Seeded() && r.Version != c.Version() ||
+		r.Takeover.Fence != records.FenceOf(c.Object, *r) || (!r.Seeded() && r.Version != c.Version()) ||
 		seeding.HasOutdatedAuthentication(c, r)
 }
 

@@ -70,7 +70,7 @@ func stopForRollBack(w *planner.Planner) bool {
 	var waiting []string
 	hint := reasons.NoAction
 	for _, p := range c.Pods() {
-		if !p.Terminating || nodes.KnownToBeDown(c, p.Node) && !p.Forced {
+		if !p.Terminating || (nodes.KnownToBeDown(c, p.Node) && !p.Forced) {
 			w.Propose(unconditional, steps.DeletePod{Name: p.Name, UID: p.UID, Why: why, Force: p.Terminating},
 				v1alpha1.ReasonRollingBack, why)
 		}

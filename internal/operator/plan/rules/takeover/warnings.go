@@ -106,7 +106,7 @@ func caWarning(c *state.Cluster, t *state.Trial) string {
 	}
 	ours := c.TLS.Client.Signer.Certificates
 	shared := slices.ContainsFunc(t.Issuers, func(ca string) bool { return slices.Contains(ours, ca) })
-	if shared || !c.TLS.Managed && (len(t.Issuers) == 0 || len(ours) == 0) {
+	if shared || (!c.TLS.Managed && (len(t.Issuers) == 0 || len(ours) == 0)) {
 		return ""
 	}
 	return "This cluster's CA is not the source's, so clients fail until they use the files in Secret " +

@@ -27,7 +27,7 @@ func ManageDowngrade(w *planner.Planner) {
 		return
 	}
 	forgetSnapshots(w)
-	if forceSnapshots(w) || c.DowngradeTarget() != "" && c.SnapshotTask().Downgrading && !health.LacksFormerVoter(c) {
+	if forceSnapshots(w) || (c.DowngradeTarget() != "" && c.SnapshotTask().Downgrading && !health.LacksFormerVoter(c)) {
 		return
 	}
 	switch enabled := c.DowngradeTarget(); {

@@ -131,7 +131,7 @@ func tooOld(p state.Pod) bool {
 		ran := etcdlog.Parse(line).Get("current-server-version")
 		return ran != "" && state.Minor(ran) != state.Minor(p.Version)
 	})
-	return strings.Contains(words, "invalid downgrade") && !ofAnotherMinor ||
+	return (strings.Contains(words, "invalid downgrade") && !ofAnotherMinor) ||
 		strings.Contains(words, `version "`+minor+`.0" is not supported`) ||
 		strings.Contains(words, `version \"`+minor+`.0\" is not supported`)
 }
