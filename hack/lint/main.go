@@ -1,5 +1,6 @@
 // Command lint runs golangci-lint on every module, with the build tags of .golangci.yml, and compiles the files that
-// these tags or Linux exclude. It fails if a Go file is covered by neither. `make lint` runs it in the top directory.
+// these tags or Linux exclude. It fails if a Go file is covered by neither, and also checks the product's statements.
+// `make lint` runs it in the top directory.
 package main
 
 import (
@@ -44,7 +45,10 @@ func run(root, linter string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	var failed []string
+	failed, err := checkStatements(root, files)
+	if err != nil {
+		return err
+	}
 	for _, p := range passes {
 		name, command := p.command(root, linter, all[p.variant])
 		command.Stdout, command.Stderr = out, out
@@ -55,7 +59,7 @@ func run(root, linter string, out io.Writer) error {
 		fmt.Fprintf(out, "%s: %s (%.0f s)\n", name, result, time.Since(began).Seconds())
 	}
 	if len(failed) > 0 {
-		return errors.New(strings.Join(failed, "; "))
+		return errors.New(strings.Join(failed, "\n"))
 	}
 	fmt.Fprintf(out, "lint: PASS: %d checks, with the tags %s\n", len(passes), strings.Join(tags, ", "))
 	return nil

@@ -25,6 +25,7 @@ func TestRun(t *testing.T) {
 		"a new system":         {files: map[string]string{"a_windows.go": "package p\n"}, want: "a_windows.go: nothing compiles"},
 		"an error without tag": {files: map[string]string{"a_test.go": "//go:build !e2e\n\n" + broken}, want: "for linux"},
 		"an error on macOS":    {files: map[string]string{"q/a.go": "//go:build !linux\n\n" + broken}, want: "./q in module . for darwin"},
+		"a mixed condition":    {files: map[string]string{"a.go": "package p\n\nvar _ = true && true || false\n"}, want: "a.go:3: put parentheses"},
 		"a new module is linted": {
 			files:  map[string]string{"hack/tools/new/go.mod": "module new\n", "hack/tools/new/a.go": "package p\n"},
 			linter: "false", want: "lint module hack/tools/new",
