@@ -38,7 +38,8 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 		stored:      gauge("stored_bytes", "Size of the archive's current lineage in the store, in bytes."),
 		interval:    gauge("interval_seconds", "Interval at which new writes are uploaded, in seconds."),
 		restoreTest: gauge("rehearsal_interval_seconds", "Interval between restore tests, in seconds."),
-		info:        gauge("info", "Always 1, with the name of the archived cluster as a label.", "cluster"),
+		// Many collectors overwrite the label cluster with the name of the Kubernetes cluster.
+		info: gauge("info", "Always 1, with the name of the archived cluster as a label.", "cluster", "etcd_cluster"),
 		condition: gauge("condition", "1 for each condition of the status, with its status: True, False or Unknown.",
 			"condition", "status"),
 	}
@@ -50,7 +51,7 @@ func (m *Metrics) set(a *v1alpha1.EtcdArchive, r *report.Report, snapshots time.
 	ns, name := a.Namespace, a.Name
 	m.interval.WithLabelValues(ns, name).Set(cmp.Or(snapshots, jobs.ArchiveInterval(a)).Seconds())
 	m.restoreTest.WithLabelValues(ns, name).Set(cmp.Or(snapshots, jobs.RestoreTestInterval(a)).Seconds())
-	m.info.WithLabelValues(ns, name, a.Spec.ClusterName).Set(1)
+	m.info.WithLabelValues(ns, name, a.Spec.ClusterName, a.Spec.ClusterName).Set(1)
 	for _, c := range a.Status.Conditions {
 		for _, status := range []string{"True", "False", "Unknown"} {
 			if status != string(c.Status) {

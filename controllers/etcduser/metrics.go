@@ -28,7 +28,8 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 		return prometheus.NewDesc("quorate_user_"+name, help, append([]string{"namespace", "name"}, labels...), nil)
 	}
 	m := &Metrics{
-		info: gauge("info", "Always 1. The labels name the user's EtcdCluster.", "cluster_namespace", "cluster"),
+		info: gauge("info", "Always 1. The labels name the user's EtcdCluster.", "cluster_namespace", "cluster",
+			"etcd_cluster"), // many collectors overwrite the label cluster
 		condition: gauge("condition", "1 for each status condition, labeled with its status: True, False or Unknown.",
 			"condition", "status"),
 		notReady: gauge("not_ready", "1 while the user is not ready, labeled with the reason.", "reason"),
@@ -69,7 +70,7 @@ func (m *Metrics) set(u *v1alpha1.EtcdUser) {
 		series = append(series, prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, labels...))
 	}
 	cluster := certs.ClusterOfUser(u)
-	add(m.info, 1, cluster.Namespace, cluster.Name)
+	add(m.info, 1, cluster.Namespace, cluster.Name, cluster.Name)
 	for _, c := range u.Status.Conditions {
 		add(m.condition, 1, c.Type, string(c.Status))
 		if c.Type == v1alpha1.ConditionReady && c.Status != metav1.ConditionTrue {

@@ -172,7 +172,7 @@ func TestMetricsFollowTheUser(t *testing.T) {
 	got := scrape()
 	for _, want := range []string{
 		"quorate_user_not_ready dns web NotApplied 1", "quorate_user_condition ActionRequired dns web True 1",
-		"quorate_user_info demo shop dns web 1", "quorate_user_certificate_renewal_timestamp_seconds dns web",
+		"quorate_user_info demo shop demo dns web 1", "quorate_user_certificate_renewal_timestamp_seconds dns web",
 		fmt.Sprint("quorate_user_certificate_expiry_timestamp_seconds dns web ", start.Add(365*day).Unix()),
 	} {
 		if !strings.Contains(got, want) {
