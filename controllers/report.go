@@ -94,12 +94,9 @@ func (r *EtcdClusterReconciler) reportReplacedCertificate(obj *v1alpha1.EtcdClus
 
 // surroundings are the problems that come from other people's objects, which no rule acts on.
 func (r *EtcdClusterReconciler) surroundings(ctx context.Context, c *state.Cluster) reasons.Problems {
-	found := otherBudgets(ctx, r.Client, c)
-	if overridden := r.Executor.Keeper(c).Overridden(); overridden != "" {
-		found = append(found, reasons.Note(v1alpha1.ReasonAsSpecified, overridden))
-	}
+	found := slices.Concat(otherBudgets(ctx, r.Client, c), r.Executor.Keeper(c).Notices())
 	if why := r.Executor.WhyNoPeerAddresses(c); why != "" {
-		found = append(found, reasons.Note(v1alpha1.ReasonAsSpecified, state.WithoutPeerAddresses(why)))
+		found = append(found, reasons.NoPeerAddresses.With(why))
 	}
 	if r.Observer.Nodes { // an operator that is restricted to namespaces reads no cluster-scoped objects
 		found = append(found, r.protection.problems(ctx, r.Observer.Live, c)...)

@@ -102,8 +102,8 @@ func (p *Proof) find(s status) (text string, due bool) {
 	for _, w := range s.waits {
 		texts := []string{ptr.Deref(w.Action, ""), w.Message}
 		if i := slices.IndexFunc(texts, p.words.MatchString); i >= 0 {
-			// The wait for a member that the operator will replace by itself is never due.
-			return texts[i], ptr.Deref(w.ActionRequired, false) || w.Reason == v1alpha1.ReasonMemberUnhealthy
+			// The wait for a member that the operator will replace by itself is never due, and nor is a notice.
+			return texts[i], reasons.Due(w) || reasons.IsNotice(w) || w.Reason == v1alpha1.ReasonMemberUnhealthy
 		}
 	}
 	for _, c := range s.conditions {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/test/framework"
 )
 
 func (c *cluster) service(name string) *corev1.Service {
@@ -108,5 +109,7 @@ func TestObjects_SecondPDBIsNamed(t *testing.T) {
 	c := newWorld(t).create("demo", spec(3, volumeSize("2Gi")))
 	c.ready()
 	c.kubectl("create", "poddisruptionbudget", "platform", "--selector="+metadata.LabelCluster, "--min-available=1")
-	c.notes("platform")
+	c.await("waiting for a note", func(obj *v1alpha1.EtcdCluster) string {
+		return framework.Mentions(obj, v1alpha1.ConditionProgressing, "platform")
+	})
 }

@@ -17,8 +17,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/test/framework"
 )
 
 // hasPeerAddresses waits until so many peer names have the address of their own Service, and no other object remains.
@@ -53,10 +53,16 @@ func (c *cluster) hasPeerAddresses(want int) {
 	})
 }
 
-func (c *cluster) notes(words string) {
+// notices waits for a notice with these words.
+func (c *cluster) notices(words string) {
 	c.t.Helper()
-	c.await("waiting for a note", func(obj *v1alpha1.EtcdCluster) string {
-		return framework.Mentions(obj, v1alpha1.ConditionProgressing, words)
+	c.await("waiting for a notice", func(obj *v1alpha1.EtcdCluster) string {
+		for _, w := range obj.Status.Waits {
+			if reasons.IsNotice(w) && strings.Contains(w.Message, words) {
+				return ""
+			}
+		}
+		return fmt.Sprintf("no notice has %q: %v", words, obj.Status.Waits)
 	})
 }
 
@@ -95,11 +101,13 @@ func TestPeerAddresses_YieldToQuota(t *testing.T) {
 		w.applyText(fmt.Sprintf("{apiVersion: v1, kind: ResourceQuota, metadata: {name: few, namespace: %s}, "+
 			"spec: {hard: {services: '%d'}}}", w.namespace, services))
 	}
-	quota(40)
-	c := w.create("demo", spec(3, volumeSize("2Gi"))) // which gives no other note
+	quota(500)
+	c := w.create("demo", spec(3))
 	c.ready()
+	c.hasPeerAddresses(4)
+	quota(20)
 	c.hasPeerAddresses(0)
-	c.notes("ResourceQuota few")
+	c.notices("ResourceQuota few")
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.PeerAddresses = new(v1alpha1.PeerAddressesStable) })
 	c.hasPeerAddresses(4)
 	writing := c.write()
@@ -123,7 +131,7 @@ func TestPeerAddresses_SliceRefused(t *testing.T) {
 	time.Sleep(3 * time.Second) // no status says when the API server enforces a policy
 	c := w.create("demo", spec(3, volumeSize("2Gi")))
 	c.ready()
-	c.notes("the address is not allowed")
+	c.notices("the address is not allowed")
 	c.hasPeerAddresses(0)
 	c.replacesAMember()
 }

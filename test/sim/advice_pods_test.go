@@ -18,7 +18,6 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/releases"
 	"github.com/quorate/quorate/test/advice"
 )
 
@@ -516,13 +515,4 @@ func TestAdvice_SeparationRequiredLater(t *testing.T) {
 	if w.rest(); !constrained("demo-0") {
 		t.Error("the rollout did not continue")
 	}
-}
-
-func TestIgnoredChartValues_AreNoted(t *testing.T) {
-	w := atRestWith(t, 1, func(s *v1alpha1.EtcdClusterSpec) { s.Version = new(releases.Default) })
-	modify(w, "demo", func(c *v1alpha1.EtcdCluster) {
-		metav1.SetMetaDataAnnotation(&c.ObjectMeta, "quorate.dev/ignored-values", "not read:\n  pdb")
-	})
-	w.rest()
-	w.shows("not read: pdb")
 }

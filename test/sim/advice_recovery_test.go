@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -256,6 +257,8 @@ func TestAdvice_RestoresOtherData(t *testing.T) {
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "own"}, Spec: v1alpha1.EtcdArchiveSpec{ClusterName: clusterName},
 	}))
 	w.follow(advice.Follows(t, reasons.RestoreFromOwnArchive), func(text string) {
+		w.wait(time.Hour) // a clone has this manifest for good
+		w.checkNotice(reasons.RestoresOtherData, "after a disaster")
 		w.editRestore(func(r *v1alpha1.RestoreSpec) {
 			from := v1alpha1.RestoreSource{ArchiveName: new(w.named(text, "Once EtcdArchive "))}
 			*r = v1alpha1.RestoreSpec{From: from, IfEmpty: new(v1alpha1.IfEmptyStart)}

@@ -49,7 +49,7 @@ const (
 	cloud = 15 * time.Minute
 	// unknown is for problems that are often temporary, and whose cause the operator cannot determine.
 	unknown = 10 * time.Minute
-	// never is for waits that the operator resolves itself.
+	// never is for waits that the operator resolves itself, and for notices.
 	never = 100 * 365 * 24 * time.Hour
 )
 
@@ -62,6 +62,12 @@ func row(c Cause) *Cause {
 	}
 	table[c.Reason] = &c
 	return &c
+}
+
+// notice adds the row of a warning that never requires action, because the user may have meant it.
+func notice(c Cause) *Cause {
+	c.Advisory, c.GracePeriod = true, never
+	return row(c)
 }
 
 // variant is the same reason with another text and advice.
@@ -114,6 +120,8 @@ func Page(reason, subject string) string {
 	switch cause := Of(reason); {
 	case cause.Runbook != "":
 		return "docs/runbooks/" + cause.Runbook + ".md#" + strings.ToLower(reason)
+	case cause.GracePeriod == never:
+		return "docs/reference/status.md#notices"
 	case cause.Advisory:
 		return "docs/reference/status.md#problems"
 	default:

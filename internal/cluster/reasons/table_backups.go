@@ -79,9 +79,10 @@ var ArchiveMissing = row(Cause{
 	Reason: "ArchiveMissing", Advisory: true, GracePeriod: applied, Runbook: "archive-late",
 })
 
-// RestoresOtherData is a warning of an EtcdCluster whose manifest would not restore the cluster's own backups.
-var RestoresOtherData = row(Cause{
-	Reason: "RestoresOtherData", Advisory: true, GracePeriod: applied,
+// RestoresOtherData is a notice of an EtcdCluster whose manifest would not restore the cluster's own backups. A clone
+// has such a manifest on purpose. If old data does return, SeveralHistories requires action.
+var RestoresOtherData = notice(Cause{
+	Reason:  "RestoresOtherData",
 	Message: "after a disaster, spec.restore would bring back %s instead of this cluster's backups",
 })
 

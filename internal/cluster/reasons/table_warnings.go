@@ -36,3 +36,23 @@ var (
 		Action:  CertificateProblem.Action,
 	})
 )
+
+// Parts of the manifest, or defaults, that are not in effect.
+var (
+	ValuesIgnored   = notice(Cause{Reason: "ValuesIgnored"})
+	NoPeerAddresses = notice(Cause{
+		Reason:  "NoPeerAddresses",
+		Message: "members have no stable peer addresses, so joins and restarts may wait for the DNS cache: %s",
+	})
+	FieldOverridden = notice(Cause{
+		Reason:  "FieldOverridden",
+		Message: "an admission policy or webhook overrides %s, so the operator no longer sets that",
+	})
+	FieldConceded = notice(Cause{
+		Reason:  "FieldConceded",
+		Message: "someone else keeps changing %s, so the operator reverts that only now and then, at least once a day",
+		Action:  action("Stop whatever changes it, or put the same value in your manifest"),
+	})
+	FieldConcededUntilEdit = FieldConceded.variant("someone else keeps changing %s, so the operator leaves that until "+
+		"the next edit, because each revert would restart a Pod", FieldConceded.Action)
+)

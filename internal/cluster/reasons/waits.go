@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -65,6 +66,9 @@ func same(a, b v1alpha1.Wait) bool {
 // Due reports whether the wait requires action now.
 func Due(w v1alpha1.Wait) bool { return ptr.Deref(w.ActionRequired, false) }
 
+// IsNotice reports whether the wait is a warning that will never require action.
+func IsNotice(w v1alpha1.Wait) bool { return !Due(w) && Of(w.Reason).GracePeriod == never }
+
 // HoldsUp reports whether the wait keeps the operator from finishing a change. A warning about the future does not, nor
 // does one about backups.
 func HoldsUp(w v1alpha1.Wait) bool {
@@ -101,10 +105,12 @@ func Waits(now time.Time, all []Problem, before []v1alpha1.Wait) []v1alpha1.Wait
 	return list[:min(len(list), maxWaits)]
 }
 
-// rank puts what has to be done now before what has to be done by a deadline, then advisory warnings, then
-// the rest.
+// rank puts what has to be done now before what has to be done by a deadline, then advisory warnings, then what may
+// still clear by itself, and notices last.
 func rank(w v1alpha1.Wait) int {
 	switch {
+	case IsNotice(w):
+		return -1
 	case !Due(w):
 		return 0
 	case Of(w.Reason).Advisory:
@@ -145,6 +151,10 @@ func ActionRequired(waits []v1alpha1.Wait) metav1.Condition {
 	if len(waits) == 0 {
 		return cond
 	}
+	if IsNotice(waits[0]) { // and so are all the others
+		cond.Message += ", but see status.waits: " + joinReasons(waits)
+		return cond
+	}
 	cond.Message = Summary(waits, maxSummary)
 	if !Due(waits[0]) {
 		cond.Message = "not yet, because this may clear by itself: " + cond.Message
@@ -152,6 +162,14 @@ func ActionRequired(waits []v1alpha1.Wait) metav1.Condition {
 	}
 	cond.Status, cond.Reason = metav1.ConditionTrue, waits[0].Reason
 	return cond
+}
+
+func joinReasons(waits []v1alpha1.Wait) string {
+	var words []string
+	for _, w := range waits {
+		words = append(words, w.Reason)
+	}
+	return strings.Join(slices.Compact(words), ", ")
 }
 
 // Summary describes the first of the waits in about limit bytes. It shortens only the cause, never the advice.

@@ -61,8 +61,8 @@ type Cluster struct {
 	PeerAddresses map[int]string
 	// DefaultPeerAddresses applies without spec.peerAddresses; empty means Stable.
 	DefaultPeerAddresses v1alpha1.PeerAddresses
-	// ServiceQuotas name the ResourceQuotas that every Service counts against, unless QuotasUnknown.
-	ServiceQuotas []string
+	// ServiceQuotas has an entry for each limit that Services count against, unless QuotasUnknown.
+	ServiceQuotas []ServiceQuota
 	QuotasUnknown bool
 	// Steered reports whether any Service selects Pods by their label for clients, and AvoidedSlots are the slots whose
 	// member Services do.
@@ -258,7 +258,9 @@ type PDB struct {
 	Observed bool
 }
 
-// WithoutPeerAddresses is the note about a cluster that cannot have stable peer addresses.
-func WithoutPeerAddresses(why string) string {
-	return "members have no stable peer addresses, so joins and restarts may wait for the DNS cache: " + why
+// ServiceQuota is a ResourceQuota that every Service counts against.
+type ServiceQuota struct {
+	Name string
+	// Free is how many more Services it allows. It is negative if the limit was set below what is used.
+	Free int64
 }

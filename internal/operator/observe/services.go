@@ -71,11 +71,13 @@ func (o *Observer) readServiceQuotas(ctx context.Context, reader client.Reader, 
 		return fmt.Errorf("list the ResourceQuotas: %w", err)
 	}
 	for _, q := range quotas.Items {
-		limited := func(name corev1.ResourceName) bool { _, has := q.Spec.Hard[name]; return has }
-		if slices.ContainsFunc(countedPerService, limited) {
-			c.ServiceQuotas = append(c.ServiceQuotas, q.Name)
+		for _, name := range countedPerService {
+			if hard, limited := q.Spec.Hard[name]; limited {
+				used := q.Status.Used[name]
+				c.ServiceQuotas = append(c.ServiceQuotas, state.ServiceQuota{Name: q.Name, Free: hard.Value() - used.Value()})
+			}
 		}
 	}
-	slices.Sort(c.ServiceQuotas)
+	slices.SortStableFunc(c.ServiceQuotas, func(a, b state.ServiceQuota) int { return cmp.Compare(a.Name, b.Name) })
 	return nil
 }

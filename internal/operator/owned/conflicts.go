@@ -12,9 +12,10 @@ const (
 	maxWrites = 3
 	// forgetAfter keeps occasional changes by hand from adding up to a conflict.
 	forgetAfter = 24 * time.Hour
-	// exclusivePause is how long an exclusive field is left to another owner. These decide whom clients reach,
-	// so they must not stay wrong after the other owner has stopped.
-	exclusivePause = 5 * time.Minute
+	// firstPause is how long a field is left to another owner, which may have stopped by then. Each retry doubles the
+	// pause, up to longestPause.
+	firstPause   = 5 * time.Minute
+	longestPause = 24 * time.Hour
 )
 
 type fieldID struct {
@@ -31,26 +32,45 @@ type writes struct {
 }
 
 // concede returns the wanted object with the live values of the fields that someone else keeps changing.
-// Invariant: what protects the quorum from evictions, or the members from other Pods, is never conceded.
 func (k *Keeper) concede(live, wanted client.Object) client.Object {
-	protects := KindOf(live) == "PodDisruptionBudget" || KindOf(live) == "NetworkPolicy"
 	conceded := false
 	content := resolve("", treeOf(live), treeOf(wanted), func(path string, has, wants any) any {
 		id := fieldID{live.GetUID(), describe(live), path}
 		w := k.writes[id]
-		if w.count < maxWrites || w.valueHash != hashOf(wants) ||
-			(isExclusive(live, path) && (protects || k.now.Sub(w.last) >= exclusivePause)) {
+		switch {
+		case w.count < maxWrites, w.valueHash != hashOf(wants):
 			return wants
+		case restartsPod(live, path): // Invariant: no retry restarts the archiver, whose Pod holds unsent writes.
+			k.concededUntilEdit.add(live, path)
+		case k.now.Sub(w.last) >= choosePause(live, path, w.count-maxWrites):
+			return wants
+		default:
+			k.conceded.add(live, path)
 		}
 		w.contested, conceded = k.now, true
 		k.writes[id] = w
-		k.conceded.add(live, path)
 		return has
 	})
 	if !conceded {
 		return wanted
 	}
 	return objectOf(content, live)
+}
+
+// choosePause returns how long a contested field is left alone after so many retries.
+// Invariant: what protects the quorum from evictions, or the members from other Pods, is never conceded.
+func choosePause(live client.Object, path string, retries int) time.Duration {
+	switch protects := KindOf(live) == "PodDisruptionBudget" || KindOf(live) == "NetworkPolicy"; {
+	case isExclusive(live, path) && protects:
+		return 0
+	case isExclusive(live, path): // it decides whom clients reach, so it must not stay wrong for long
+		return firstPause
+	}
+	pause := firstPause
+	for range retries {
+		pause = min(2*pause, longestPause)
+	}
+	return pause
 }
 
 // countWrites counts the fields that a request has changed. Those that defaults or admission have put back are no

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
@@ -68,7 +69,7 @@ func TestKeep_ConcedesAfterThreeReverts(t *testing.T) {
 		t.Run(key, func(t *testing.T) {
 			c := newContest(t)
 			c.play(time.Second, change, 3)
-			c.play(12*time.Hour, change, 0)
+			c.play(20*time.Second, change, 0)
 			delete(c.live.Labels, "tier") // which is still reverted, and nothing else with it
 			c.play(time.Second, leaveAlone, 1)
 			if said := c.Overridden(); !strings.Contains(said, " "+key+" on Service demo") || strings.Contains(said, "admission") {
@@ -79,6 +80,55 @@ func TestKeep_ConcedesAfterThreeReverts(t *testing.T) {
 				t.Errorf("after an edit, the status would say %q", c.Overridden())
 			}
 		})
+	}
+}
+
+func TestKeep_RetriesConcededField(t *testing.T) {
+	t.Run("it is repaired once the other owner has stopped", func(t *testing.T) {
+		c := newContest(t)
+		c.play(time.Second, relabel, 3)
+		c.play(time.Minute, leaveAlone, 1)
+		if c.live.Labels["team"] != "a" || c.Overridden() != "" {
+			t.Errorf("the labels are %v, and the status would say %q", c.live.Labels, c.Overridden())
+		}
+	})
+	t.Run("the pause doubles, and levels off at a day", func(t *testing.T) {
+		c := newContest(t)
+		c.play(time.Millisecond, relabel, 3)
+		for _, minutes := range []time.Duration{5, 10, 20, 40, 80, 160, 320, 640, 1280} {
+			c.play(minutes*time.Minute/10, relabel, 1)
+		}
+		for range 100 {
+			c.play(24*time.Hour/10, relabel, 1)
+		}
+	})
+}
+
+func TestKeep_NoRetryRestartsPod(t *testing.T) {
+	const manifest = "{spec: {replicas: %d, minReadySeconds: %d, template: {spec: {containers: [{name: a, image: %s}]}}}}"
+	for name, tt := range map[string]struct {
+		changed string
+		reverts int
+	}{
+		"the template":  {fmt.Sprintf(manifest, 1, 1, "theirs"), 3},
+		"the replicas":  {fmt.Sprintf(manifest, 2, 1, "ours"), 3},
+		"another field": {fmt.Sprintf(manifest, 1, 2, "ours"), 10},
+	} {
+		desired := parse[appsv1.Deployment](t, fmt.Sprintf(manifest, 1, 1, "ours"))
+		Record(desired)
+		live := parse[appsv1.Deployment](t, tt.changed)
+		live.Annotations = desired.Annotations
+		keeper, reverts := Keeper{}, 0
+		for i := range 10 {
+			live.ResourceVersion = fmt.Sprint(i)
+			keeper.Begin(&corev1.ConfigMap{}, time.Time{}.Add(time.Duration(i)*12*time.Hour))
+			if _, err := keeper.Keep(live, desired, func(_, _ client.Object) error { reverts++; return nil }); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if reported := len(keeper.Notices()) > 0; reverts != tt.reverts || reported != (reverts == 3) {
+			t.Errorf("%s: %d reverts, want %d; the status would say %q", name, reverts, tt.reverts, keeper.Overridden())
+		}
 	}
 }
 

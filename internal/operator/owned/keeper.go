@@ -25,9 +25,10 @@ type Keeper struct {
 	owner   string
 	results map[string]result
 	writes  map[fieldID]writes
-	// now is the time of Begin. Since then, admission was found to override some fields, and others were conceded.
-	now                  time.Time
-	overridden, conceded findings
+	// now is the time of Begin. Since then, admission was found to override some fields, and others were conceded, for a
+	// while or until the next edit.
+	now                                     time.Time
+	overridden, conceded, concededUntilEdit findings
 }
 
 // findings are fields that are not as desired, and the objects that have them.
@@ -39,15 +40,15 @@ func (f *findings) add(obj client.Object, keys ...string) {
 	}
 }
 
-// sentence fills in the fields and the objects; it is empty if there are none.
-func (f *findings) sentence(format string) string {
+// report names the fields and the objects in a problem; nil if there are none.
+func (f *findings) report(cause *reasons.Cause) reasons.Problems {
 	if len(f.keys) == 0 {
-		return ""
+		return nil
 	}
 	list := func(names []string) string {
 		return state.Abbreviate(slices.Compact(slices.Sorted(slices.Values(names))))
 	}
-	return fmt.Sprintf(format, list(f.keys), list(f.objects))
+	return reasons.Problems{cause.With(list(f.keys) + " on " + list(f.objects))}
 }
 
 // result is how an object was left.
@@ -72,7 +73,8 @@ func (k *Keeper) Begin(owner client.Object, now time.Time) {
 		k.owner, k.results, k.writes = version, nil, nil
 	}
 	maps.DeleteFunc(k.writes, func(_ fieldID, w writes) bool { return now.Sub(w.contested) > forgetAfter })
-	k.now, k.overridden, k.conceded = now, findings{}, findings{}
+	k.now = now
+	k.overridden, k.conceded, k.concededUntilEdit = findings{}, findings{}, findings{}
 }
 
 // Keep makes the live object as desired, which must have been passed to Record. It reports whether that has reverted
@@ -88,7 +90,8 @@ func (k *Keeper) Keep(live, desired client.Object, write Write) (reverted bool, 
 	if err != nil {
 		return false, err
 	}
-	if !slices.Contains(k.conceded.objects, describe(live)) { // which also depends on the time
+	conceded := slices.Concat(k.conceded.objects, k.concededUntilEdit.objects)
+	if !slices.Contains(conceded, describe(live)) { // which also depends on the time
 		k.remember(live, result{version(now), k.results[describe(live)].residue})
 	}
 	return !edited(live, desired) && now.GetResourceVersion() != live.GetResourceVersion(), nil
@@ -143,11 +146,19 @@ func (k *Keeper) remember(obj client.Object, r result) {
 	k.results[describe(obj)] = r
 }
 
-// Overridden names the values that admission or another owner does not let the operator set; empty if there are none.
+// Notices name the values that admission or another owner does not let the operator set.
+func (k *Keeper) Notices() reasons.Problems {
+	return slices.Concat(k.overridden.report(reasons.FieldOverridden), k.conceded.report(reasons.FieldConceded),
+		k.concededUntilEdit.report(reasons.FieldConcededUntilEdit))
+}
+
+// Overridden is the notices as one message; empty if there are none.
 func (k *Keeper) Overridden() string {
-	return reasons.Join(
-		k.overridden.sentence("an admission policy or webhook overrides %s on %s, so the operator no longer sets that"),
-		k.conceded.sentence("someone else keeps changing %s on %s, so the operator has stopped reverting that"))
+	var sentences []string
+	for _, p := range k.Notices() {
+		sentences = append(sentences, p.Message)
+	}
+	return reasons.Join(sentences...)
 }
 
 // immutable matches how the API server's validation words it (pkg/apis/core/validation).

@@ -27,6 +27,11 @@ func isExclusive(obj client.Object, path string) bool {
 	})
 }
 
+// restartsPod reports whether a change of the field stops a running Pod.
+func restartsPod(obj client.Object, path string) bool {
+	return KindOf(obj) == "Deployment" && (path == "spec.replicas" || strings.HasPrefix(path, "spec.template"))
+}
+
 // adjust applies the exceptions that single kinds need.
 func adjust(merged, live, desired client.Object) {
 	switch live := live.(type) {

@@ -11,7 +11,13 @@ import (
 
 func TestObjects_PeerAddresses(t *testing.T) {
 	slots := func(slots ...int) []steps.Step { return []steps.Step{steps.ApplyPeerAddresses{Slots: slots}} }
-	quota := func(c *state.Cluster) { c.ServiceQuotas = []string{"few"} }
+	free := func(services int64) func(*state.Cluster) {
+		return func(c *state.Cluster) {
+			c.ServiceQuotas = []state.ServiceQuota{{Name: "ample", Free: 491}, {Name: "few", Free: services}}
+		}
+	}
+	quota := free(20)
+	existing := func(c *state.Cluster) { c.PeerAddresses = map[int]string{0: "a", 1: "b", 2: "c", 3: "d"} }
 	flag := func(value v1alpha1.PeerAddresses) *statetest.Builder {
 		return statetest.Formed(3).With(func(c *state.Cluster) { c.DefaultPeerAddresses = value })
 	}
@@ -19,7 +25,6 @@ func TestObjects_PeerAddresses(t *testing.T) {
 	spec := func(change func(*v1alpha1.EtcdClusterSpec)) *statetest.Builder {
 		return statetest.Formed(3).With(func(c *state.Cluster) { change(&c.Object.Spec) })
 	}
-	limited := []string{"AsSpecified: ResourceQuota few"}
 	scenarios{
 		"one for each member and a spare": {cluster: statetest.Formed(3), ensures: slots(0, 1, 2, 3)},
 		"a single member has no peers":    {cluster: statetest.Formed(1), ensures: slots()},
@@ -27,18 +32,22 @@ func TestObjects_PeerAddresses(t *testing.T) {
 			s.PeerAddresses = new(v1alpha1.PeerAddressesPodsOnly)
 		})},
 		"an alias has one of their names": {
-			ensures: slots(), pending: []string{"AsSpecified: demo-3-peer"}, cluster: spec(func(s *v1alpha1.EtcdClusterSpec) {
+			ensures: slots(), cluster: spec(func(s *v1alpha1.EtcdClusterSpec) {
 				s.ClientService = &v1alpha1.ClientServiceSpec{Aliases: []string{"demo-3-peer"}}
 			}),
 		},
 		"the quotas cannot be read": {
-			ensures: slots(), pending: []string{"AsSpecified: ResourceQuotas"},
+			ensures: slots(),
 			cluster: statetest.Formed(3).With(func(c *state.Cluster) { c.QuotasUnknown = true }),
 		},
-		"they take none of a quota":   {cluster: statetest.Formed(3).With(quota), ensures: slots(), pending: limited},
-		"not for the flag either":     {cluster: flag(v1alpha1.PeerAddressesStable).With(quota), ensures: slots(), pending: limited},
-		"unless the spec asks":        {cluster: statetest.Formed(3).With(quota).With(stable), ensures: slots(0, 1, 2, 3)},
-		"the flag turns them off":     {cluster: flag(v1alpha1.PeerAddressesPodsOnly).With(quota), ensures: slots()},
-		"the spec overrides the flag": {cluster: flag(v1alpha1.PeerAddressesPodsOnly).With(stable), ensures: slots(0, 1, 2, 3)},
+		"they begin if they leave 50":     {cluster: statetest.Formed(3).With(free(54)), ensures: slots(0, 1, 2, 3)},
+		"and not if they leave 49":        {cluster: statetest.Formed(3).With(free(53)), ensures: slots()},
+		"they stay while 25 are free":     {cluster: statetest.Formed(3).With(existing).With(free(25)), ensures: slots(0, 1, 2, 3)},
+		"and go at 24":                    {cluster: statetest.Formed(3).With(existing).With(free(24)), ensures: slots()},
+		"they take none of a small quota": {cluster: statetest.Formed(3).With(quota), ensures: slots()},
+		"not for the flag either":         {cluster: flag(v1alpha1.PeerAddressesStable).With(quota), ensures: slots()},
+		"unless the spec asks":            {cluster: statetest.Formed(3).With(quota).With(stable), ensures: slots(0, 1, 2, 3)},
+		"the flag turns them off":         {cluster: flag(v1alpha1.PeerAddressesPodsOnly).With(quota), ensures: slots()},
+		"the spec overrides the flag":     {cluster: flag(v1alpha1.PeerAddressesPodsOnly).With(stable), ensures: slots(0, 1, 2, 3)},
 	}.run(t)
 }

@@ -189,6 +189,8 @@ var rules = []entry{
 	hint(settings.CheckLogLevel),
 	hint(space.CheckMemoryRoom),
 	check(restore.CheckSource),
+	check(settings.CheckIgnoredValues),
+	check(objects.CheckPeerAddresses),
 	check(objects.CheckForeignAliases),
 	check(authentication.CheckPlainClients),
 
@@ -207,10 +209,8 @@ var rules = []entry{
 	// What can last for months, and so must not displace any other note.
 	hint(certificates.CheckRenewedCA),
 	hint(upgrade.CheckFixedBugs),
-	hint(settings.CheckIgnoredValues),
 	hint(settings.CheckKeptVersion),
 	hint(settings.CheckKeptLifetimes),
-	hint(objects.CheckPeerAddresses),
 }
 
 // entry is a rule or a check in the list.

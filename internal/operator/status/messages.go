@@ -3,6 +3,7 @@ package status
 import (
 	"strings"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -23,18 +24,19 @@ func stableMessage(message string) string {
 	return state.Truncate(state.StripVarying(message), MaxMessage)
 }
 
-// joinMessages appends the problems to the sentences, without repeating anything. A problem of several sentences has
-// advice, and is appended if the condition can hold it. A single sentence is a mere detail, which only completes
-// another one to a brief message.
+// joinMessages appends the problems to the sentences, without repeating anything. Advice and recommendations are
+// appended if the condition can hold them. Any other single sentence is a mere detail, which only completes another one
+// to a brief message.
 func joinMessages(sentences []string, problems reasons.Problems) string {
 	for _, p := range problems {
 		message, more := reasons.Join(sentences...), p.Sentences()
 		length := len(reasons.Join(message, p.Text()))
+		isDetail := len(more) == 1 && p.Reason != v1alpha1.ReasonAsSpecified
 		switch {
 		case message == "":
 		case strings.Contains(message, p.Text()), length > MaxMessage:
 			continue
-		case len(more) == 1 && (length > briefMessage || len(sentences) > 1):
+		case isDetail && (length > briefMessage || len(sentences) > 1):
 			continue
 		}
 		sentences = append(sentences, more...)

@@ -65,12 +65,15 @@ func (c *Cluster) setHeadline(k Known, obj *v1alpha1.EtcdCluster) {
 		c.Until = nextDeadline(obj.Status.Waits, k.Time)
 		c.forewarn(obj.Status.Waits, k.Time)
 	}
+	if c.Advice == nothingToDo && slices.ContainsFunc(obj.Status.Waits, reasons.IsNotice) {
+		c.Advice = NothingUrgent
+	}
 }
 
 // forewarn shows the first problem that will require action unless it clears by itself.
 func (c *Cluster) forewarn(waits []v1alpha1.Wait, now time.Time) {
 	for _, w := range waits {
-		if reasons.Due(w) || w.Action == nil || w.Since == nil || now.Sub(w.Since.Time) < fleeting {
+		if reasons.Due(w) || reasons.IsNotice(w) || w.Action == nil || w.Since == nil || now.Sub(w.Since.Time) < fleeting {
 			continue
 		}
 		c.IfItLasts = waitText(w) + ". " + *w.Action

@@ -17,7 +17,7 @@ import (
 // maxRecent is how much of the past is shown.
 const maxRecent = 20
 
-// notes returns reminders of settings that are easy to forget.
+// notes returns reminders of settings that are easy to forget, and the operator's notices.
 func notes(obj *v1alpha1.EtcdCluster) []string {
 	var list []string
 	if ptr.Deref(obj.Spec.Paused, false) {
@@ -41,6 +41,11 @@ func notes(obj *v1alpha1.EtcdCluster) []string {
 	if tls := obj.Status.TLS; tls != nil && ptr.Deref(tls.ClientsMustLoad, "") != "" {
 		list = append(list, fmt.Sprintf("The client CA has changed: all clients must reload Secret %s",
 			ptr.Deref(tls.ClientSecret, "")))
+	}
+	for _, w := range obj.Status.Waits {
+		if reasons.IsNotice(w) {
+			list = append(list, reasons.Join(waitText(w), ptr.Deref(w.Action, "")))
+		}
 	}
 	return append(list, TakeoverNotes(obj)...)
 }

@@ -1,6 +1,7 @@
 package objects
 
 import (
+	"fmt"
 	"slices"
 
 	"k8s.io/utils/ptr"
@@ -12,6 +13,14 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
 	"github.com/quorate/quorate/internal/operator/steps"
+)
+
+// Unless the spec asks for them, peer addresses leave so many Services free in every quota. The figures are absolute,
+// because what the next installation needs does not depend on the quota. They are further apart than any cluster has
+// addresses, so that those do not come and go.
+const (
+	freeToBegin = 50
+	freeToStay  = 25
 )
 
 // ApplyPeerAddresses gives the peer names an address that outlasts the Pods. As an ensure, it comes before the step
@@ -28,10 +37,10 @@ func ApplyPeerAddresses(w *planner.Planner) {
 	w.Ensure(steps.ApplyPeerAddresses{Slots: slots, HTTPPorts: c.HTTPPorts(metadata.HTTPPort(c.Object))})
 }
 
-// CheckPeerAddresses notes why a cluster that should have them does not.
+// CheckPeerAddresses says why a cluster that should have them does not.
 func CheckPeerAddresses(c *state.Cluster, report planner.Reporter) {
 	if why := whyNoPeerAddresses(c, peerSlots(c)); why != "" {
-		report(reasons.Note(v1alpha1.ReasonAsSpecified, state.WithoutPeerAddresses(why)))
+		report(reasons.NoPeerAddresses.With(why))
 	}
 }
 
@@ -54,8 +63,7 @@ func peerSlots(c *state.Cluster) []int {
 	return slots
 }
 
-// whyNoPeerAddresses says what these Services would take from something that is required; empty if nothing. No one can
-// tell how much of a quota the next installation needs, so they take none of it unless the spec asks for them.
+// whyNoPeerAddresses says what these Services would take from something that is required; empty if nothing.
 func whyNoPeerAddresses(c *state.Cluster, slots []int) string {
 	for _, slot := range slots {
 		if name := metadata.PeerAddressName(c.Object.Name, slot); slices.Contains(certs.Aliases(c.Object), name) {
@@ -67,10 +75,29 @@ func whyNoPeerAddresses(c *state.Cluster, slots []int) string {
 		return ""
 	case c.QuotasUnknown:
 		return "the operator had no permission to list ResourceQuotas when it started"
-	case len(c.ServiceQuotas) > 0:
-		return "their Services would count against ResourceQuota " + state.Abbreviate(c.ServiceQuotas) +
-			", and spec.peerAddresses is not set to Stable"
-	default:
-		return ""
 	}
+	if tight := findTightQuota(c, slots); tight != "" {
+		return fmt.Sprintf("they would leave fewer than %d Services free in ResourceQuota %s, and spec.peerAddresses is "+
+			"not set to Stable", freeToBegin, tight)
+	}
+	return ""
+}
+
+// findTightQuota names a quota in which the addresses of these slots would leave too little; empty if there is none.
+func findTightQuota(c *state.Cluster, slots []int) string {
+	needed := int64(freeToBegin)
+	if len(c.PeerAddresses) > 0 {
+		needed = freeToStay
+	}
+	for _, slot := range slots {
+		if c.PeerAddresses[slot] == "" {
+			needed++
+		}
+	}
+	for _, q := range c.ServiceQuotas {
+		if q.Free < needed {
+			return q.Name
+		}
+	}
+	return ""
 }

@@ -2,7 +2,6 @@
 package settings
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -83,6 +82,6 @@ func CheckPullSecrets(c *state.Cluster, report planner.Reporter) {
 // CheckIgnoredValues repeats the warning of the cluster chart, because Helm does not print the notes of a dependency.
 func CheckIgnoredValues(c *state.Cluster, report planner.Reporter) {
 	if words := strings.Fields(c.Object.Annotations[metadata.AnnotationIgnoredValues]); len(words) > 0 {
-		report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("%.1000s", strings.Join(words, " "))))
+		report(reasons.ValuesIgnored.With(strings.Join(words, " ")))
 	}
 }
