@@ -82,7 +82,7 @@ func resizePod(ctx context.Context, w *writer, c *state.Cluster, s steps.ResizeP
 	patch := owned.Patch(before)
 	err = w.SubResource("resize").Patch(ctx, pod, patch)
 	switch {
-	case refusedForGood(err), err != nil && refusesPod(err) && acceptsNewPod(ctx, w, c, s.Member, ""):
+	case refusedForGood(err), refusesPod(err) && acceptsNewPod(ctx, w, c, s.Member, ""):
 		nodeTooSmall := apierrors.HasStatusCause(err, causeNodeCapacity) || (apierrors.IsNotFound(err) && lacksRoom(c, s))
 		if err := changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) {
 			member.RefuseResize(p, c.Object, nodeTooSmall)

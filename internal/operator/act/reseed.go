@@ -3,7 +3,6 @@ package act
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -20,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/dryrun"
 	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
 	"github.com/quorate/quorate/internal/operator/plan/facts/restores"
 	"github.com/quorate/quorate/internal/operator/steps"
@@ -78,7 +78,8 @@ func (e *Executor) tryNewVolume(ctx context.Context, c *state.Cluster, s steps.B
 	}
 	first := launch.Seeded(c, state.Reseed{Loss: s.Loss, To: state.Token("trial", 1), Size: s.Size, Version: s.Version})
 	err := e.Client.Create(ctx, member.Volume(member.ClusterFor(c, state.NewCluster).Object, first), client.DryRunAll)
-	if !persists(err) || strings.Contains(err.Error(), "does not support dry run") {
+	answer := dryrun.Classify(err)
+	if answer != dryrun.Refused && answer != dryrun.OverQuota && answer != dryrun.WebhookDown {
 		return nil
 	}
 	p := reasons.OfError(err).Within(0)

@@ -3,14 +3,13 @@ package act
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/dryrun"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
@@ -19,9 +18,9 @@ func (e *Executor) dryRun(ctx context.Context, c *state.Cluster, d plan.DryRun) 
 	for _, obj := range objectsOf(c, d) {
 		err := e.Client.Create(ctx, obj, client.DryRunAll)
 		_, isPod := obj.(*corev1.Pod)
-		switch {
-		case err == nil, apierrors.IsAlreadyExists(err), strings.Contains(err.Error(), "does not support dry run"):
-		case isPod && strings.Contains(err.Error(), "exceeded quota"):
+		switch answer := dryrun.Classify(err); {
+		case answer == dryrun.Accepted, answer == dryrun.Unsupported:
+		case answer == dryrun.OverQuota && isPod:
 			// The trial Pod had the same resources, and the source's Pods still count.
 		default:
 			return state.StripVarying(fmt.Sprintf("%s: %v", describe(obj), err))

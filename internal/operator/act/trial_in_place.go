@@ -5,13 +5,13 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/dryrun"
 	"github.com/quorate/quorate/internal/operator/plan/facts/drift"
 	"github.com/quorate/quorate/internal/operator/steps"
 )
@@ -33,7 +33,7 @@ func (e *Executor) tryImage(ctx context.Context, c *state.Cluster, step steps.St
 	member.ChangeImage(tried, from, s.Version)
 	err = w.Patch(ctx, tried, client.MergeFrom(pod), client.DryRunAll)
 	bypasses := err == nil && member.BypassesAdmission(pod, tried, from, s.Image)
-	if (bypasses || (err != nil && refusesPod(err))) && acceptsNewPod(ctx, w, c, s.Member, s.Version) {
+	if (bypasses || refusesPod(err)) && acceptsNewPod(ctx, w, c, s.Member, s.Version) {
 		err := changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.RefuseImage(p, s.Image) })
 		if err != nil {
 			return err
@@ -56,5 +56,6 @@ func acceptsNewPod(ctx context.Context, w *writer, c *state.Cluster, member, ver
 		return false
 	}
 	err := w.Create(ctx, launchedPod(c.Object, l), client.DryRunAll)
-	return err == nil || apierrors.IsAlreadyExists(err) || (!refusesPod(err) && !isTransient(err))
+	answer := dryrun.Classify(err)
+	return answer != dryrun.Refused && answer != dryrun.NamespaceGone && !isTransient(answer)
 }
