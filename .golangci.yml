@@ -42,6 +42,10 @@ linters:
         decisions-are-pure:
           list-mode: lax
           files:
+            - "**/internal/operator/backups/*.go"
+            - "**/internal/operator/backups/plan/**"
+            - "**/internal/operator/backups/status/**"
+            - "**/internal/operator/dryrun/**"
             - "**/internal/operator/plan/**"
             - "**/internal/operator/slowness/**"
             - "**/internal/operator/steps/**"
@@ -70,8 +74,18 @@ linters:
             - {pkg: crypto/rand, desc: "decisions are pure: random values come in as data"}
             - {pkg: github.com/quorate/quorate/internal/operator/act, desc: "decisions do not act"}
             - {pkg: github.com/quorate/quorate/internal/operator/observe, desc: "decisions do not observe"}
+            - {pkg: github.com/quorate/quorate/internal/operator/backups/act, desc: "decisions do not act"}
+            - {pkg: github.com/quorate/quorate/internal/operator/backups/observe, desc: "decisions do not observe"}
+            - {pkg: github.com/quorate/quorate/internal/cluster/diagnosis, desc: "decisions do not observe"}
             - {pkg: github.com/quorate/quorate/internal/etcd, desc: "decisions are pure: no etcd client"}
             - {pkg: github.com/quorate/quorate/controllers, desc: "decisions do not know the controllers"}
+        # A backup is only a client of its cluster.
+        backups-change-no-cluster:
+          list-mode: lax
+          files: ["**/internal/operator/backups/**", "**/controllers/etcdarchive/**", "**/controllers/etcdbackup/**"]
+          deny:
+            - {pkg: github.com/quorate/quorate/internal/operator/act, desc: "backups do not act on a cluster"}
+            - {pkg: github.com/quorate/quorate/internal/operator/steps, desc: "backups do not act on a cluster"}
         # The plugin's libraries stay out of the operator.
         operator-is-no-command-line:
           list-mode: lax
@@ -219,7 +233,7 @@ linters:
     rules:
       - path-except: ^api/
         linters: [kubeapilinter]
-      - path-except: ^internal/(operator/(plan|slowness|status|steps)|cluster/(quorum|state|resources|reasons|permissions)|plugin/(view|importer))/
+      - path-except: ^internal/(operator/(backups|dryrun|plan|slowness|status|steps)|cluster/(quorum|state|resources|reasons|permissions)|plugin/(view|importer))/
         linters: [forbidigo]
         text: decisions are pure
       - path-except: ^internal/(operator/(plan|observe|slowness)|cluster/state)/
@@ -233,7 +247,7 @@ linters:
         linters: [staticcheck]
         text: "SA1019: .*DashboardBuilder is deprecated"
       # Tests may read golden files.
-      - path: ^internal/(operator/(plan|slowness|status|steps)|cluster/(quorum|state|resources|reasons|permissions)|plugin/(view|importer))/.*_test\.go$
+      - path: ^internal/(operator/(backups|dryrun|plan|slowness|status|steps)|cluster/(quorum|state|resources|reasons|permissions)|plugin/(view|importer))/.*_test\.go$
         linters: [depguard, forbidigo]
       - path: ^internal/cluster/resources/spectest/
         linters: [depguard]

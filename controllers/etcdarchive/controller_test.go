@@ -3,96 +3,53 @@ package etcdarchive
 import (
 	"context"
 	"errors"
-	"strings"
+	"slices"
 	"testing"
+	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"github.com/prometheus/client_golang/prometheus"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/types"
-	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
+	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
-	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/spectest"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/test/kubetest"
 )
 
-// byName adds the name index that the API server has.
-func byName(b *fake.ClientBuilder) *fake.ClientBuilder {
-	name := func(o client.Object) []string { return []string{o.GetName()} }
-	return b.WithIndex(&appsv1.Deployment{}, metav1.ObjectNameField, name)
-}
-
-// cached hides what the operator's cache does not have: objects without the label of archives.
-func cached(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, opts ...client.GetOption) error {
-	if err := c.Get(ctx, key, o, opts...); err != nil {
-		return err
-	}
-	if _, is := o.(*appsv1.Deployment); is && o.GetLabels()[jobs.LabelArchive] == "" {
-		return apierrors.NewNotFound(appsv1.Resource("deployments"), key.Name)
-	}
-	return nil
-}
-
-// An object with the name of the archiver is ours when we own it. It is also ours when it has no owner but our labels.
-func TestArchiver_LeavesForeignDeploymentAlone(t *testing.T) {
+// A sidecar holds the Job of a snapshot open, so the operator deletes it, and with it the only record of the snapshot.
+func TestReconcile_KeepsAJobUntilTheStatusHasItsResult(t *testing.T) {
 	t.Parallel()
-	a := &v1alpha1.EtcdArchive{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo", UID: "archive"}}
-	scheme := runtime.NewScheme()
-	if err := errors.Join(clientgoscheme.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
-		t.Fatal(err)
+	c, a := statetest.Formed(1).Build(), spectest.Archive()
+	c.Object.Status.Endpoints, c.Object.Status.Version = []string{"https://demo-0"}, new("3.6.16")
+	a.Spec.ClusterName, a.Spec.Snapshots = c.Object.Name, &v1alpha1.ArchiveSnapshots{Schedule: "@daily"}
+	a.Namespace = c.Object.Namespace
+	cronJob := jobs.ArchiveKeeper(c, a, nil)
+	job := jobs.FirstSnapshot(a, cronJob)
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
+		Namespace: a.Namespace, Name: "attempt", Labels: job.Spec.Template.Labels,
+		OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(job, batchv1.SchemeGroupVersion.WithKind("Job"))},
+	}}
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{
+		{Name: "mesh", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}},
+		{Name: jobs.ArchiveContainer, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}},
 	}
-	owner := func(a v1alpha1.EtcdArchive, uid types.UID) []metav1.OwnerReference {
-		a.UID = uid
-		return []metav1.OwnerReference{*metav1.NewControllerRef(&a, v1alpha1.GroupVersion.WithKind("EtcdArchive"))}
-	}
-	labels := func(archive string) map[string]string {
-		return map[string]string{jobs.LabelArchive: archive, metadata.ManagedByLabel: metadata.ManagedBy}
-	}
-	for name, tt := range map[string]struct {
-		owners  []metav1.OwnerReference
-		labels  map[string]string
-		foreign string // the expected error; empty if it is ours
-	}{
-		"ours":                           {owners: owner(*a, a.UID), labels: labels("demo")},
-		"restored without its owner":     {labels: labels("demo")},
-		"not ours":                       {foreign: "does not belong to this EtcdArchive"},
-		"another archive's":              {labels: labels("other"), foreign: "does not belong to this EtcdArchive"},
-		"restored with its former owner": {owners: owner(*a, "former"), labels: labels("demo"), foreign: "is about to delete it"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{
-				Namespace: a.Namespace, Name: jobs.ArchiverName(a.Name), UID: "deployment", OwnerReferences: tt.owners, Labels: tt.labels,
-			}}
-			live := byName(fake.NewClientBuilder().WithScheme(scheme)).WithObjects(d, a.DeepCopy()).Build()
-			r := &Reconciler{Client: interceptor.NewClient(live, interceptor.Funcs{Get: cached}), Live: live}
-			desired := d.DeepCopy()
-			desired.ResourceVersion, desired.OwnerReferences = "", owner(*a, a.UID)
-			desired.Spec.Replicas = new(int32(1))
-			desired.SetGroupVersionKind(appsv1.SchemeGroupVersion.WithKind("Deployment"))
-			err := r.apply(t.Context(), a, desired)
-			if foreign := new(*foreignError); errors.As(err, foreign) != (tt.foreign != "") ||
-				err != nil && (tt.foreign == "" || !strings.Contains(err.Error(), tt.foreign)) {
-				t.Errorf("applying it gives the error %v, want %q", err, tt.foreign)
-			}
-			if err := live.Get(t.Context(), client.ObjectKeyFromObject(d), d); err != nil {
-				t.Fatal(err)
-			}
-			if taken := d.Spec.Replicas != nil && metav1.IsControlledBy(d, a); taken != (tt.foreign == "") {
-				t.Errorf("the Deployment was updated and is owned by the archive: %t", taken)
-			}
-			if err := r.endArchiver(t.Context(), a); err != nil {
-				t.Fatal(err)
-			}
-			gone := apierrors.IsNotFound(live.Get(t.Context(), client.ObjectKeyFromObject(d), d))
-			if gone != (tt.foreign == "") {
-				t.Errorf("it is deleted: %t", gone)
-			}
+	for _, answer := range []error{errors.New("the API server is down"), nil} {
+		api := kubetest.New(t, c.Object.DeepCopy(), a.DeepCopy(), cronJob.DeepCopy(), job.DeepCopy(), pod.DeepCopy())
+		writer := interceptor.NewClient(api, interceptor.Funcs{
+			SubResourceUpdate: func(context.Context, client.Client, string, client.Object, ...client.SubResourceUpdateOption) error {
+				return answer
+			},
 		})
+		r := &Reconciler{Client: writer, Live: api, Image: "quorate:dev", Now: time.Now, Metrics: NewMetrics(prometheus.NewRegistry())}
+		_, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(a)})
+		if deleted := slices.Contains(api.Writes, "delete Job "+job.Name); !errors.Is(err, answer) || deleted != (answer == nil) {
+			t.Errorf("if the status write returns %v, the error is %v, and the writes are %q", answer, err, api.Writes)
+		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/operator/backups/status"
 )
 
 // Metrics are the metrics of all archives. An archive's series are removed when it is deleted.
@@ -53,14 +54,14 @@ func (m *Metrics) set(a *v1alpha1.EtcdArchive, r *report.Report, snapshots time.
 	m.restoreTest.WithLabelValues(ns, name).Set(cmp.Or(snapshots, jobs.RestoreTestInterval(a)).Seconds())
 	m.info.WithLabelValues(ns, name, a.Spec.ClusterName, a.Spec.ClusterName).Set(1)
 	for _, c := range a.Status.Conditions {
-		for _, status := range []string{"True", "False", "Unknown"} {
-			if status != string(c.Status) {
-				m.condition.DeleteLabelValues(ns, name, c.Type, status)
+		for _, other := range []string{"True", "False", "Unknown"} {
+			if other != string(c.Status) {
+				m.condition.DeleteLabelValues(ns, name, c.Type, other)
 			}
 		}
 		m.condition.WithLabelValues(ns, name, c.Type, string(c.Status)).Set(1)
 	}
-	m.newGaps.WithLabelValues(ns, name).Set(float64(len(unseen(a.Status.Gaps, now))))
+	m.newGaps.WithLabelValues(ns, name).Set(float64(len(status.NewGaps(a.Status.Gaps, now))))
 	if r == nil || r.Until.IsZero() {
 		return
 	}

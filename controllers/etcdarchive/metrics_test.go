@@ -9,7 +9,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/archive/report"
 )
+
+var now = time.Date(2026, 1, 31, 12, 0, 0, 0, time.UTC)
 
 // countSeries also gives the sum of a metric's values.
 func countSeries(t *testing.T, registry *prometheus.Registry, metric string) (all int, sum float64) {
@@ -39,7 +42,7 @@ func TestMetrics_FollowArchive(t *testing.T) {
 	}
 	for _, is := range []metav1.ConditionStatus{metav1.ConditionUnknown, metav1.ConditionTrue, metav1.ConditionFalse} {
 		a.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionArchiving, Status: is}}
-		m.set(a, reported(time.Second, ""), 0, now)
+		m.set(a, &report.Report{State: report.State{Until: now}, From: now}, 0, now)
 		if _, conditions := countSeries(t, registry, "quorate_archive_condition"); conditions != 1 {
 			t.Errorf("once Archiving is %s it has %v states, want one", is, conditions)
 		}

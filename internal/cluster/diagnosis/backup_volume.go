@@ -18,12 +18,13 @@ import (
 // AvoidMultiAttach makes a new Pod run next to the other users of its backup PVC, if only one node can attach that. The
 // scheduler ignores ReadWriteOnce. If the PVC cannot be read, the Pod only prefers that node.
 func (r Reader) AvoidMultiAttach(ctx context.Context, namespace string, pod *corev1.PodSpec) {
-	if r.attachesOnce(ctx, namespace, jobs.BackupPVC(pod)) {
+	if r.AttachesOnce(ctx, namespace, jobs.BackupPVC(pod)) {
 		jobs.RequireBackupNode(pod)
 	}
 }
 
-func (r Reader) attachesOnce(ctx context.Context, namespace, name string) bool {
+// AttachesOnce reports whether the PVC is known to be usable on only one node at a time.
+func (r Reader) AttachesOnce(ctx context.Context, namespace, name string) bool {
 	pvc := &corev1.PersistentVolumeClaim{}
 	if name == "" || r.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, pvc) != nil {
 		return false
@@ -36,7 +37,7 @@ func (r Reader) attachesOnce(ctx context.Context, namespace, name string) bool {
 // nil if that is not what holds it up.
 func (r Reader) BackupVolumeInUse(ctx context.Context, pod *corev1.Pod) *reasons.Problem {
 	pvc, refusal := jobs.BackupPVC(&pod.Spec), affinityRefusal(pod)
-	if (pod.Spec.NodeName == "" && refusal == "") || pod.Status.PodIP != "" || !r.attachesOnce(ctx, pod.Namespace, pvc) {
+	if (pod.Spec.NodeName == "" && refusal == "") || pod.Status.PodIP != "" || !r.AttachesOnce(ctx, pod.Namespace, pvc) {
 		return nil
 	}
 	holder, err := r.holder(ctx, pod)

@@ -57,7 +57,7 @@ func (r Reader) Pending(ctx context.Context, pod *corev1.Pod, now time.Time) *re
 		p.Message = fmt.Sprintf("PVC %s gets no volume, because %s", claimOf(pod), p.Message)
 		return new(p.Do(reasons.RecreateBackupPVC.With(claimOf(pod))))
 	default:
-		return new(WithOrigin(*p, pod.Labels[jobs.LabelArchived]))
+		return new(reasons.ForBackupPod(*p, pod.Labels[jobs.LabelArchived]))
 	}
 }
 
@@ -79,19 +79,6 @@ func (r Reader) Uncreated(ctx context.Context, namespace string, pod types.UID, 
 	default:
 		return &p
 	}
-}
-
-// WithOrigin adapts a cause that was worded for members to a backup Pod, and says whose spec the action refers to.
-func WithOrigin(p reasons.Problem, cluster string) reasons.Problem {
-	adapted := *reasons.ForHelper(&p, cluster)
-	switch p.Reason {
-	case reasons.ObjectNotFound.Reason, reasons.VolumeNotProvisioned.Reason, reasons.PodNotStarting.Reason:
-	default:
-		if cluster != "" && adapted.Action == p.Action {
-			adapted.Message += " (backup Pods use spec.podTemplate and spec.image of EtcdCluster " + cluster + ")"
-		}
-	}
-	return adapted
 }
 
 // volume reads the PVC of a Pod that is not scheduled yet; nil if there is none.

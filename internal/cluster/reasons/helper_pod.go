@@ -33,6 +33,19 @@ func ForHelper(p *Problem, cluster string) *Problem {
 	return &adapted
 }
 
+// ForBackupPod adapts a cause that was worded for members to a backup Pod, and names the spec that the action means.
+func ForBackupPod(p Problem, cluster string) Problem {
+	adapted := *ForHelper(&p, cluster)
+	switch p.Reason {
+	case ObjectNotFound.Reason, VolumeNotProvisioned.Reason, PodNotStarting.Reason:
+	default:
+		if cluster != "" && adapted.Action == p.Action {
+			adapted.Message += " (backup Pods use spec.podTemplate and spec.image of EtcdCluster " + cluster + ")"
+		}
+	}
+	return adapted
+}
+
 // HelperError is the failure to create a Pod that is not a member. OfError advises accordingly.
 type HelperError struct {
 	Cluster string

@@ -1,17 +1,17 @@
 package backups
 
 import (
-	"context"
-	"fmt"
+	"encoding/json"
 	"slices"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // Job is a backup Job with its Pods. It is judged by the operator's own container, whatever else was injected.
@@ -38,6 +38,12 @@ func (j Job) Is(kind batchv1.JobConditionType) bool {
 	})
 }
 
+// Finished reports whether the Job will make no other attempt.
+func (j Job) Finished() bool { return j.Is(batchv1.JobComplete) || j.Is(batchv1.JobFailed) }
+
+// Component says what the Job is for.
+func (j Job) Component() string { return j.Labels[metadata.ComponentLabel] }
+
 // Running reports whether an attempt is in progress.
 func (j Job) Running() bool {
 	return slices.ContainsFunc(j.Pods, func(pod *corev1.Pod) bool { return ownState(pod).Running != nil })
@@ -59,33 +65,22 @@ func (j Job) HeldOpen() bool {
 	return slices.ContainsFunc(j.Pods, func(pod *corev1.Pod) bool { return Succeeded(pod) && hasRunningSidecar(pod) })
 }
 
-// EndFailedPods makes the kubelet stop the sidecars of failed attempts, so that the Job makes the next one. Unlike a
-// deletion, that keeps the error and the log.
-func (j Job) EndFailedPods(ctx context.Context, c client.Writer) error {
+// HeldFailures returns the Pods of failed attempts whose sidecars keep the Job from making the next one.
+func (j Job) HeldFailures() []*corev1.Pod {
+	var held []*corev1.Pod
 	for _, pod := range j.Pods {
-		if ownState(pod).Terminated == nil || Succeeded(pod) || !hasRunningSidecar(pod) {
-			continue
-		}
-		ended := pod.DeepCopy()
-		ended.Spec.ActiveDeadlineSeconds = new(int64(1))
-		if err := c.Patch(ctx, ended, client.MergeFrom(pod)); client.IgnoreNotFound(err) != nil {
-			return fmt.Errorf("end Pod %s: %w", pod.Name, err)
+		if ownState(pod).Terminated != nil && !Succeeded(pod) && hasRunningSidecar(pod) {
+			held = append(held, pod)
 		}
 	}
-	return nil
+	return held
 }
 
-// Delete deletes the Job with its Pods.
-func (j Job) Delete(ctx context.Context, c client.Writer) error {
-	if j.DeletionTimestamp != nil {
-		return nil
-	}
-	err := c.Delete(ctx, j.Job, client.PropagationPolicy(metav1.DeletePropagationBackground),
-		client.Preconditions{UID: &j.UID})
-	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("delete the Job %s: %w", j.Name, err)
-	}
-	return nil
+// LacksPod reports whether the Job should have a Pod by now, and has none.
+func (j Job) LacksPod() bool {
+	exists := slices.ContainsFunc(j.Pods, func(pod *corev1.Pod) bool { return pod.Status.Phase != corev1.PodFailed })
+	tried := j.Status.StartTime != nil && j.Status.Active == 0
+	return tried && !exists && len(j.Status.Conditions) == 0 && j.DeletionTimestamp == nil
 }
 
 // Succeeded reports whether the operator's container in the Pod has exited without an error.
@@ -112,4 +107,30 @@ func ownState(pod *corev1.Pod) corev1.ContainerState {
 func hasRunningSidecar(pod *corev1.Pod) bool {
 	return pod.DeletionTimestamp == nil && slices.ContainsFunc(pod.Status.ContainerStatuses,
 		func(s corev1.ContainerStatus) bool { return s.Name != jobs.ArchiveContainer && s.State.Running != nil })
+}
+
+// Outcome returns the result of a snapshot Pod: the copy that it stored or its error, and when it exited.
+func Outcome(pod *corev1.Pod) (made *report.Made, failed string, at time.Time) {
+	for _, s := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+		end := s.State.Terminated
+		if end == nil {
+			continue
+		}
+		var m report.Made
+		if err := json.Unmarshal([]byte(end.Message), &m); err == nil && m.Lineage != "" {
+			return &m, "", end.FinishedAt.Time
+		}
+		if end.ExitCode != 0 {
+			failed, at = end.Message, end.FinishedAt.Time
+		}
+	}
+	return nil, failed, at
+}
+
+// Left reports whether an object was created for the archive of this name but has no owner. Either the owner was
+// deleted with --cascade=orphan, or the object was restored from a Kubernetes backup.
+func Left(present metav1.Object, archive string) bool {
+	labels := present.GetLabels()
+	return metav1.GetControllerOf(present) == nil && labels[jobs.LabelArchive] == archive &&
+		labels[metadata.ManagedByLabel] == metadata.ManagedBy
 }

@@ -1,4 +1,4 @@
-package etcdarchive
+package act
 
 import (
 	"context"
@@ -15,55 +15,46 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources/jobs"
-	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/operator/backups"
+	"github.com/quorate/quorate/internal/operator/dryrun"
 	"github.com/quorate/quorate/internal/operator/owned"
 )
 
 // apply creates an object or keeps it as desired. It takes over an object that a former EtcdArchive has left.
-func (r *Reconciler) apply(ctx context.Context, a *v1alpha1.EtcdArchive, desired client.Object) error {
+func (e Executor) apply(ctx context.Context, a *v1alpha1.EtcdArchive, desired client.Object) error {
 	owned.Record(desired)
-	present, err := r.present(ctx, desired)
+	present, err := e.findExisting(ctx, desired)
 	switch {
 	case err != nil:
 		return err
 	case present == nil:
-		return r.Client.Create(ctx, desired.DeepCopyObject().(client.Object))
+		return e.Client.Create(ctx, desired.DeepCopyObject().(client.Object))
 	case metav1.IsControlledBy(present, a):
-	case !Left(present, a.Name):
+	case !backups.Left(present, a.Name):
 		return &foreignError{object: desired, owner: metav1.GetControllerOf(present)}
 	default:
-		if err := r.mayTakeOwnership(ctx, a); err != nil {
+		if err := e.mayTakeOwnership(ctx, a); err != nil {
 			return err
 		}
 	}
-	_, err = r.keeperOf(a).Keep(present, desired, func(live, wanted client.Object) error {
-		if err := r.try(ctx, wanted); err != nil {
+	_, err = e.Memory.keeperOf(a).Keep(present, desired, func(live, wanted client.Object) error {
+		if err := e.tryArchiver(ctx, wanted); err != nil {
 			return err
 		}
-		return r.Client.Patch(ctx, wanted, owned.Patch(live))
+		return e.Client.Patch(ctx, wanted, owned.Patch(live))
 	})
 	return err
 }
 
-func (r *Reconciler) keeperOf(a *v1alpha1.EtcdArchive) *owned.Keeper {
-	key := client.ObjectKeyFromObject(a).String()
-	if r.keepers.Of(key) == nil {
-		r.keepers.Keep(key, &owned.Keeper{})
-	}
-	return r.keepers.Of(key)
-}
-
-// try returns an error if the object is an archiver whose new Pod the API server would reject.
+// tryArchiver returns an error if the object is an archiver whose new Pod the API server would reject.
 // Invariant: a running archiver is not stopped for such a Pod. An exceeded quota still counts the running one.
-func (r *Reconciler) try(ctx context.Context, desired client.Object) error {
+func (e Executor) tryArchiver(ctx context.Context, desired client.Object) error {
 	archiver, is := desired.(*appsv1.Deployment)
 	if !is {
 		return nil
 	}
-	err := backups.Refusal(ctx, r.Client, archiver, archiver.Spec.Template)
-	if err == nil || reasons.OfError(err).Cause == reasons.QuotaExceeded {
+	err := e.tryPod(ctx, archiver, archiver.Spec.Template)
+	if err == nil || dryrun.Classify(err) == dryrun.OverQuota {
 		return nil
 	}
 	return &rejectedError{err}
@@ -86,18 +77,18 @@ func notApplied(err error, a *v1alpha1.EtcdArchive) *reasons.Problem {
 	}
 }
 
-// present is the existing object with the name of the desired one; nil if there is no such object. The cache only has
+// findExisting returns the object with the name of the desired one; nil if there is no such object. The cache only has
 // objects with the label of archives. So the API server is asked as well before an object is made.
-func (r *Reconciler) present(ctx context.Context, desired client.Object) (client.Object, error) {
+func (e Executor) findExisting(ctx context.Context, desired client.Object) (client.Object, error) {
 	var cached client.Object = &batchv1.CronJob{}
 	var list client.ObjectList = &batchv1.CronJobList{}
 	if _, is := desired.(*appsv1.Deployment); is {
 		cached, list = &appsv1.Deployment{}, &appsv1.DeploymentList{}
 	}
-	err := r.Client.Get(ctx, client.ObjectKeyFromObject(desired), cached)
+	err := e.Client.Get(ctx, client.ObjectKeyFromObject(desired), cached)
 	if apierrors.IsNotFound(err) {
 		cached = nil
-		err = errors.Join(r.Live.List(ctx, list, client.InNamespace(desired.GetNamespace()),
+		err = errors.Join(e.Live.List(ctx, list, client.InNamespace(desired.GetNamespace()),
 			client.MatchingFields{metav1.ObjectNameField: desired.GetName()}),
 			meta.EachListItem(list, func(item runtime.Object) error {
 				cached, _ = item.(client.Object)
@@ -110,19 +101,11 @@ func (r *Reconciler) present(ctx context.Context, desired client.Object) (client
 	return cached, nil
 }
 
-// Left reports whether an object was created for the archive of this name but has no owner. Either the owner was
-// deleted with --cascade=orphan, or the object was restored from a Kubernetes backup.
-func Left(present metav1.Object, archive string) bool {
-	labels := present.GetLabels()
-	return metav1.GetControllerOf(present) == nil && labels[jobs.LabelArchive] == archive &&
-		labels[metadata.ManagedByLabel] == metadata.ManagedBy
-}
-
 // mayTakeOwnership returns an error unless the EtcdArchive still exists. Kubernetes deletes an object whose owner is
 // gone.
-func (r *Reconciler) mayTakeOwnership(ctx context.Context, a *v1alpha1.EtcdArchive) error {
+func (e Executor) mayTakeOwnership(ctx context.Context, a *v1alpha1.EtcdArchive) error {
 	live := &v1alpha1.EtcdArchive{}
-	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(a), live); err != nil {
+	if err := e.Live.Get(ctx, client.ObjectKeyFromObject(a), live); err != nil {
 		return fmt.Errorf("read the EtcdArchive: %w", err)
 	}
 	if live.UID != a.UID || !live.DeletionTimestamp.IsZero() {

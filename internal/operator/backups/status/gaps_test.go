@@ -1,4 +1,4 @@
-package etcdarchive
+package status
 
 import (
 	"testing"
@@ -72,14 +72,14 @@ func TestStatus_ReportsGaps(t *testing.T) {
 			a := &v1alpha1.EtcdArchive{Spec: v1alpha1.EtcdArchiveSpec{ClusterName: "demo"}, Status: tt.was}
 			report := reported(0, "")
 			report.Holes = tt.holes
-			s := status(a, observation{now: now, cluster: &v1alpha1.EtcdCluster{}, report: report})
+			s := statusOf(a, scene{cluster: &v1alpha1.EtcdCluster{}, report: report})
 			is(t, s, v1alpha1.ConditionReady, tt.ready)
 			is(t, s, v1alpha1.ConditionArchiving, tt.archiving)
 			newest := s.Gaps[len(s.Gaps)-1]
 			if diff := cmp.Diff(tt.noticed, newest.Noticed); diff != "" {
 				t.Errorf("when it was noticed (-want +got):\n%s", diff)
 			}
-			if fresh := len(unseen(s.Gaps, now)); fresh != tt.fresh {
+			if fresh := len(NewGaps(s.Gaps, now)); fresh != tt.fresh {
 				t.Errorf("%d gaps are new, want %d", fresh, tt.fresh)
 			}
 		})
@@ -94,7 +94,7 @@ func TestStatus_KeepsGapsUntilStorageIsListed(t *testing.T) {
 	}
 	for _, lineage := range []string{"l", "another"} {
 		r := &report.Report{State: report.State{Lineage: lineage, Until: now}}
-		s := status(&v1alpha1.EtcdArchive{Status: was}, observation{now: now, cluster: &v1alpha1.EtcdCluster{}, report: r})
+		s := statusOf(&v1alpha1.EtcdArchive{Status: was}, scene{cluster: &v1alpha1.EtcdCluster{}, report: r})
 		if len(s.Gaps) != 1 || s.RecoverableFrom == nil || *s.Lineage != "l" {
 			t.Errorf("lineage %s: the status has %d gaps of %s, and recoverableFrom %v", lineage, len(s.Gaps), *s.Lineage, s.RecoverableFrom)
 		}

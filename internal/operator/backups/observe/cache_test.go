@@ -1,4 +1,4 @@
-package etcdarchive
+package observe
 
 import (
 	"context"
@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/operator/backups"
 )
 
 type countingReader struct {
@@ -32,7 +33,7 @@ func (c *countingReader) List(ctx context.Context, list client.ObjectList, opts 
 }
 
 func TestCache_OnlyChangesCostRequests(t *testing.T) {
-	ctx, a := t.Context(), shopArchive("")
+	ctx, a := t.Context(), shopArchive()
 	a.Spec.Encryption = &v1alpha1.ArchiveEncryption{IdentitySecret: v1alpha1.SecretName{Name: "key"}}
 	a.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: "True", ObservedGeneration: a.Generation}}
 	named := metav1.ObjectMeta{Namespace: a.Namespace, Name: "key", Labels: map[string]string{
@@ -41,15 +42,15 @@ func TestCache_OnlyChangesCostRequests(t *testing.T) {
 	secret := &corev1.Secret{ObjectMeta: named, Data: map[string][]byte{"identity": []byte("one")}}
 	api := fake.NewFakeClient()
 	live := &countingReader{Reader: api}
-	r := &Reconciler{Client: api, Cache: api, Live: live}
+	o := Observer{Client: api, Cache: api, Live: live, Memory: &Memory{}}
 	check := func(after string, err error, requests, keys int) {
 		t.Helper()
-		var seen observation
+		seen := &backups.Archive{Object: a}
 		live.requests = 0
-		err = errors.Join(err, r.readSecrets(ctx, a, &seen), r.readPods(ctx, r.reader(a), a, &seen))
-		if err != nil || live.requests != requests || len(seen.keyIDs) != keys || (seen.secret != nil) != (keys == 0) {
-			t.Errorf("after %s: %d requests and %d keys (%v, %v), want %d and %d", after, live.requests, len(seen.keyIDs),
-				seen.secret, err, requests, keys)
+		err = errors.Join(err, o.readSecrets(ctx, seen), o.readPodsAndJobs(ctx, seen))
+		if err != nil || live.requests != requests || len(seen.Secrets.KeyIDs) != keys || (seen.Secrets.Problem != nil) != (keys == 0) {
+			t.Errorf("after %s: %d requests and %d keys (%v, %v), want %d and %d", after, live.requests, len(seen.Secrets.KeyIDs),
+				seen.Secrets.Problem, err, requests, keys)
 		}
 	}
 	check("the start", api.Create(ctx, secret), 1, 1)

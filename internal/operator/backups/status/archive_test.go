@@ -1,4 +1,4 @@
-package etcdarchive
+package status
 
 import (
 	"cmp"
@@ -19,9 +19,27 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/operator/backups"
+	"github.com/quorate/quorate/internal/operator/backups/plan"
 )
 
 var now = time.Date(2026, 1, 31, 12, 0, 0, 0, time.UTC)
+
+// scene is an assessed observation, with what the plan has found.
+type scene struct {
+	cluster                              *v1alpha1.EtcdCluster
+	report                               *report.Report
+	stopped, failed                      *backups.Failure
+	waiting, refused, restoreTestProblem *reasons.Problem
+	secret                               *reasons.Problem
+	defaultVersion                       string
+}
+
+func statusOf(a *v1alpha1.EtcdArchive, s scene) v1alpha1.EtcdArchiveStatus {
+	seen := &backups.Archive{Object: a, Now: now, Cluster: s.cluster, Operator: backups.Operator{DefaultVersion: s.defaultVersion}}
+	seen.Report, seen.Stopped, seen.Waiting = s.report, s.stopped, s.waiting
+	seen.Failed, seen.Secrets.Problem = s.failed, s.secret
+	return OfArchive(seen, plan.Archive{Refused: s.refused}, backups.Refusals{JobPod: s.restoreTestProblem})
+}
 
 // reported is the report of an archive that was complete this long ago, with a problem if one is given.
 func reported(ago time.Duration, problem string) *report.Report {
@@ -31,8 +49,8 @@ func reported(ago time.Duration, problem string) *report.Report {
 }
 
 // failing is the observation of an archiver that reports an error.
-func failing(c *v1alpha1.EtcdCluster, ago time.Duration, problem string, blocked bool) observation {
-	o := observation{cluster: c, report: reported(ago, problem), stopped: &backups.Failure{Message: problem}}
+func failing(c *v1alpha1.EtcdCluster, ago time.Duration, problem string, blocked bool) scene {
+	o := scene{cluster: c, report: reported(ago, problem), stopped: &backups.Failure{Message: problem}}
 	o.report.Blocked = blocked
 	return o
 }
@@ -45,13 +63,13 @@ func TestStatusOfAnArchive(t *testing.T) {
 		r.Proof = &report.Proof{Revision: 5, Etcd: "3.6.16", At: now.Add(-time.Hour)}
 		return r
 	}
-	with := func(change func(*report.Report)) observation {
+	with := func(change func(*report.Report)) scene {
 		r := proven(reported(0, ""))
 		change(r)
-		return observation{cluster: serving, report: r}
+		return scene{cluster: serving, report: r}
 	}
 	for name, tt := range map[string]struct {
-		seen          observation
+		seen          scene
 		ready, proven string
 	}{
 		"the proof is old": {
@@ -65,15 +83,15 @@ func TestStatusOfAnArchive(t *testing.T) {
 			with(func(r *report.Report) { r.Clock, r.Until = now.Add(-5*time.Minute), now.Add(-5*time.Minute) }),
 			"True Archived: 5m0s behind", "True Rehearsed",
 		},
-		"no cluster": {observation{}, "False NoCluster: EtcdCluster demo does not exist", "Unknown NotRehearsed"},
+		"no cluster": {scene{}, "False NoCluster: EtcdCluster demo does not exist", "Unknown NotRehearsed"},
 		"the archiver starts": {
-			observation{cluster: serving}, "False Starting: is starting", "Unknown NotRehearsed",
+			scene{cluster: serving}, "False Starting: is starting", "Unknown NotRehearsed",
 		},
 		"its Pod cannot start": {
-			observation{cluster: serving, waiting: new(reasons.ImageNotFound.About("x"))},
+			scene{cluster: serving, waiting: new(reasons.ImageNotFound.About("x"))},
 			"False ArchiverNotRunning: image x does not exist", "Unknown NotRehearsed",
 		},
-		"all is stored": {observation{cluster: serving, report: reported(time.Second, "")}, "True Archived", "Unknown NotRehearsed"},
+		"all is stored": {scene{cluster: serving, report: reported(time.Second, "")}, "True Archived", "Unknown NotRehearsed"},
 		"the watch was interrupted briefly": {
 			failing(serving, time.Minute, "no leader", false), "True Archived", "Unknown NotRehearsed",
 		},
@@ -84,7 +102,7 @@ func TestStatusOfAnArchive(t *testing.T) {
 			failing(serving, time.Hour, "no route", false), "False NotStored: no route", "Unknown NotRehearsed",
 		},
 		"an upload hangs without an error": {
-			observation{cluster: serving, report: reported(3*time.Minute, "")}, "False NotStored: is slow", "Unknown NotRehearsed",
+			scene{cluster: serving, report: reported(3*time.Minute, "")}, "False NotStored: is slow", "Unknown NotRehearsed",
 		},
 		"the cluster was deleted": {failing(nil, time.Minute, "no answer", true), "False NoCluster", "Unknown NotRehearsed"},
 		"the current time is dropped from a certificate expiry error": {
@@ -92,64 +110,46 @@ func TestStatusOfAnArchive(t *testing.T) {
 			"False NotStored: current time is after 2026-01-30", "Unknown NotRehearsed",
 		},
 		"the cluster sleeps": {
-			observation{cluster: asleep, report: reported(time.Hour, "no members")}, "True Archived: is hibernated", "Unknown NotRehearsed",
+			scene{cluster: asleep, report: reported(time.Hour, "no members")}, "True Archived: is hibernated", "Unknown NotRehearsed",
 		},
 		"a restore test passed": {
-			observation{cluster: serving, report: proven(reported(0, ""))}, "True Archived", "True Rehearsed: revision 5 passed a restore test",
+			scene{cluster: serving, report: proven(reported(0, ""))}, "True Archived", "True Rehearsed: revision 5 passed a restore test",
 		},
 		"the next restore test is rejected": {
-			observation{cluster: serving, report: proven(reported(0, "")), restoreTestProblem: new(reasons.QuotaExceeded.With("is exceeded"))},
+			scene{cluster: serving, report: proven(reported(0, "")), restoreTestProblem: new(reasons.QuotaExceeded.With("is exceeded"))},
 			"True Archived", "True Rehearsed: the next restore test cannot run: ResourceQuota is exceeded",
 		},
 		"the last restore test failed": {
-			observation{cluster: serving, report: proven(reported(0, "")), failed: &backups.Failure{Message: "damaged", At: now.Add(-time.Minute)}},
+			scene{cluster: serving, report: proven(reported(0, "")), failed: &backups.Failure{Message: "damaged", At: now.Add(-time.Minute)}},
 			"False RehearsalFailed: damaged", "False RehearsalFailed: no backups expire",
 		},
+		"a restore would lack a Secret": {
+			scene{cluster: serving, report: proven(reported(0, "")), secret: new(reasons.KeyMissing.With("no key"))},
+			"False KeyMissing: no key", "True Rehearsed",
+		},
 		"an edit cannot be applied": {
-			observation{cluster: serving, report: proven(reported(0, "")), refused: new(reasons.NotApplied.With("exceeded quota"))},
+			scene{cluster: serving, report: proven(reported(0, "")), refused: new(reasons.NotApplied.With("exceeded quota"))},
 			"False NotApplied: exceeded quota", "True Rehearsed",
 		},
 		"a later restore test passed": {
-			observation{cluster: serving, report: proven(reported(0, "")), failed: &backups.Failure{Message: "damaged", At: now.Add(-2 * time.Hour)}},
+			scene{cluster: serving, report: proven(reported(0, "")), failed: &backups.Failure{Message: "damaged", At: now.Add(-2 * time.Hour)}},
 			"True Archived", "True Rehearsed",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			tt.seen.now = now
 			a := &v1alpha1.EtcdArchive{Spec: v1alpha1.EtcdArchiveSpec{ClusterName: "demo"}}
-			s := status(a, tt.seen)
+			s := statusOf(a, tt.seen)
 			is(t, s, v1alpha1.ConditionReady, tt.ready)
 			is(t, s, v1alpha1.ConditionProven, tt.proven)
 		})
 	}
 }
 
-func TestRestoreTest_ReportsNewestFailure(t *testing.T) {
-	t.Parallel()
-	ended := func(code int32, message string, ago time.Duration) corev1.Pod {
-		return corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{
-			Name: jobs.ArchiveContainer, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{
-				ExitCode: code, Message: message, FinishedAt: metav1.NewTime(now.Add(-ago)),
-			}},
-		}}}}
-	}
-	var o observation
-	for _, pod := range []corev1.Pod{ended(1, "newer", time.Hour), ended(1, "older", 2*time.Hour), ended(0, "", 3*time.Hour)} {
-		o.recordRestoreTest(pod)
-	}
-	if o.failed.Message != "newer" || !o.kept.Equal(now.Add(-time.Hour)) {
-		t.Errorf("the last failure is %q, and the last test finished at %s", o.failed.Message, o.kept)
-	}
-	if o.recordRestoreTest(ended(0, "", time.Minute)); o.failed != nil {
-		t.Errorf("after a success, the last failure is %q", o.failed.Message)
-	}
-}
-
 func TestStatus_CoversOlderLineagesAfterARollback(t *testing.T) {
 	t.Parallel()
 	first, r := now.Add(-24*time.Hour), reported(0, "")
-	a, seen := &v1alpha1.EtcdArchive{}, observation{now: now, cluster: &v1alpha1.EtcdCluster{}, report: r}
+	a, seen := &v1alpha1.EtcdArchive{}, scene{cluster: &v1alpha1.EtcdCluster{}, report: r}
 	for _, step := range []func(){
 		func() { r.Lineage, r.From = "old", first.Add(-time.Millisecond) },
 		func() { r.Lineage, r.From = "new", time.Time{} }, // not listed yet
@@ -158,7 +158,7 @@ func TestStatus_CoversOlderLineagesAfterARollback(t *testing.T) {
 		},
 	} {
 		step()
-		if a.Status = *new(status(a, seen)).DeepCopy(); !a.Status.RecoverableFrom.Time.Equal(first) {
+		if a.Status = *new(statusOf(a, seen)).DeepCopy(); !a.Status.RecoverableFrom.Time.Equal(first) {
 			t.Errorf("with lineage %s, recoverableFrom is %s, want %s", r.Lineage, a.Status.RecoverableFrom, first)
 		}
 	}
@@ -241,10 +241,9 @@ func TestStatusOfAnArchiveOfSnapshots(t *testing.T) {
 			a := &v1alpha1.EtcdArchive{Spec: v1alpha1.EtcdArchiveSpec{
 				ClusterName: "demo", Snapshots: &v1alpha1.ArchiveSnapshots{Schedule: cmp.Or(tt.schedule, "0 */6 * * *")},
 			}, Status: v1alpha1.EtcdArchiveStatus{NewestSnapshot: tt.known, Lineage: new("l")}}
-			seen := observation{now: now, cluster: tt.cluster}
-			seen.plan(a)
-			seen.snapshots(a, tt.pods)
-			s := status(a, seen)
+			seen := &backups.Archive{Object: a, Now: now, Cluster: tt.cluster, Pods: tt.pods}
+			seen.Assess()
+			s := OfArchive(seen, plan.Archive{}, backups.Refusals{})
 			is(t, s, v1alpha1.ConditionReady, tt.ready)
 			is(t, s, v1alpha1.ConditionProven, tt.proven)
 			if n := ptr.Deref(s.NewestSnapshot, v1alpha1.ArchivedState{}); ptr.Deref(n.Revision, 0) != tt.newest {
@@ -267,25 +266,25 @@ func is(t *testing.T, s v1alpha1.EtcdArchiveStatus, kind, want string) {
 func TestStatus_NotReadyUntilTheNewClusterIsBackedUp(t *testing.T) {
 	t.Parallel()
 	r, c := reported(0, ""), &v1alpha1.EtcdCluster{Status: v1alpha1.EtcdClusterStatus{ClusterID: new("b")}}
-	a, seen := &v1alpha1.EtcdArchive{}, observation{now: now, cluster: c, report: r}
+	a, seen := &v1alpha1.EtcdArchive{}, scene{cluster: c, report: r}
 	r.Rivalry = &report.Rivalry{Cluster: 0xa}
-	is(t, status(a, seen), v1alpha1.ConditionReady, "False Starting: its new data has not been backed up")
+	is(t, statusOf(a, seen), v1alpha1.ConditionReady, "False Starting: its new data has not been backed up")
 	r.Rivalry.Cluster = 0
-	is(t, status(a, seen), v1alpha1.ConditionReady, "True Archived")
+	is(t, statusOf(a, seen), v1alpha1.ConditionReady, "True Archived")
 	r.Rivalry.Cluster = 0xb
-	is(t, status(a, seen), v1alpha1.ConditionReady, "True Archived")
+	is(t, statusOf(a, seen), v1alpha1.ConditionReady, "True Archived")
 }
 
 func TestStatus_HasLastRevisionsOnlyDuringAnOutage(t *testing.T) {
 	t.Parallel()
-	a, seen := &v1alpha1.EtcdArchive{}, observation{now: now, cluster: &v1alpha1.EtcdCluster{}, report: reported(0, "")}
+	a, seen := &v1alpha1.EtcdArchive{}, scene{cluster: &v1alpha1.EtcdCluster{}, report: reported(0, "")}
 	seen.report.Received = 9
-	a.Status = status(a, seen)
+	a.Status = statusOf(a, seen)
 	if stored, received := ptr.Deref(a.Status.StoredRevision, 0), ptr.Deref(a.Status.ReceivedRevision, 0); stored != 7 || received != 9 {
 		t.Errorf("it has stored %d and received %d, want 7 and 9", stored, received)
 	}
 	seen.cluster.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue}}
-	if s := status(a, seen); s.StoredRevision != nil || s.ReceivedRevision != nil {
+	if s := statusOf(a, seen); s.StoredRevision != nil || s.ReceivedRevision != nil {
 		t.Errorf("the status of a serving cluster's archive is %+v", s)
 	}
 }
@@ -306,8 +305,8 @@ func TestProven_CoversWhatARestoreChecks(t *testing.T) {
 		"the manifest has version": {v1alpha1.EtcdClusterSpec{Version: new("3.7.5")}, "3.7.5", ""},
 	} {
 		c := &v1alpha1.EtcdCluster{Spec: tt.spec, Status: v1alpha1.EtcdClusterStatus{Version: &tt.running}}
-		o := observation{cluster: c, defaultVersion: "3.6.18", report: &report.Report{Size: 1 << 30, Proof: &report.Proof{}}}
-		s := status(&v1alpha1.EtcdArchive{}, o)
+		o := scene{cluster: c, defaultVersion: "3.6.18", report: &report.Report{Size: 1 << 30, Proof: &report.Proof{At: now}}}
+		s := statusOf(&v1alpha1.EtcdArchive{}, o)
 		proven, asked := meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionProven), meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionActionRequired)
 		if proven != (tt.want == "") || !strings.Contains(asked.Message, tt.want) {
 			t.Errorf("%s: Proven is %t, and ActionRequired says: %s", name, proven, asked.Message)
@@ -317,9 +316,9 @@ func TestProven_CoversWhatARestoreChecks(t *testing.T) {
 
 func TestNotStoring_RefusalIsNotBlamedOnTheCluster(t *testing.T) {
 	t.Parallel()
-	o := observation{cluster: &v1alpha1.EtcdCluster{}}
-	o.cluster.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse}}
-	got := o.notStoring(&v1alpha1.EtcdArchive{}, backups.Failure{Fault: report.FaultDenied, Message: "over quota"}, "")
+	v := archiveView{Archive: &backups.Archive{Object: &v1alpha1.EtcdArchive{}, Cluster: &v1alpha1.EtcdCluster{}}}
+	v.Cluster.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse}}
+	got := v.notStoring(backups.Failure{Fault: report.FaultDenied, Message: "over quota"}, "")
 	if got.Reason != v1alpha1.ReasonNotStored || got.Message != "over quota" {
 		t.Errorf("the reason is %s: %s", got.Reason, got.Message)
 	}

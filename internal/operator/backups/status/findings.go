@@ -1,4 +1,4 @@
-package etcdarchive
+package status
 
 import (
 	"fmt"
@@ -9,8 +9,8 @@ import (
 const maxSkew = 2 * time.Minute
 
 // findings are what users should know, although backups continue.
-func (o observation) findings() (all []string) {
-	r := o.report
+func (v archiveView) findings() (all []string) {
+	r := v.Report
 	if r == nil {
 		return nil
 	}
@@ -22,7 +22,7 @@ func (o observation) findings() (all []string) {
 		all = append(all, fmt.Sprintf("Restore tests found damage in %d of the stored objects, including %s", r.Damaged,
 			r.LastDamaged))
 	}
-	if skew := r.Clock.Sub(o.now); !r.Clock.IsZero() && skew.Abs() > maxSkew {
+	if skew := r.Clock.Sub(v.Now); !r.Clock.IsZero() && skew.Abs() > maxSkew {
 		direction := "ahead of"
 		if skew < 0 {
 			direction = "behind"

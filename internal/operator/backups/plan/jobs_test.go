@@ -1,4 +1,4 @@
-package etcdarchive
+package plan
 
 import (
 	"slices"
@@ -14,7 +14,6 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/spectest"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/backups"
-	"github.com/quorate/quorate/test/kubetest"
 )
 
 func TestClearJobs_NoneBlocksTheNext(t *testing.T) {
@@ -25,14 +24,16 @@ func TestClearJobs_NoneBlocksTheNext(t *testing.T) {
 	}
 	replaced := []string{"delete Job run", "create Job run"}
 	for name, tt := range map[string]struct {
-		edited       bool
-		own, sidecar corev1.ContainerState
-		want         []string
+		edited, continuous bool
+		own, sidecar       corev1.ContainerState
+		want               []string
 	}{
 		"it waits":                      {own: waiting},
 		"it waits with an earlier spec": {edited: true, own: waiting, want: replaced},
 		"it fails with an earlier spec": {edited: true, own: exited(1), want: replaced},
 		"it runs with an earlier spec":  {edited: true, own: running, sidecar: running},
+		"it runs in the other mode":     {continuous: true, own: running},
+		"it waits in the other mode":    {continuous: true, own: waiting, want: []string{"delete Job run"}},
 		"it has succeeded":              {edited: true, own: exited(0)},
 		"a sidecar outlives a success":  {own: exited(0), sidecar: running, want: []string{"delete Job run"}},
 		"a sidecar outlives a failure":  {own: exited(1), sidecar: running, want: []string{"patch Pod run-1"}},
@@ -45,18 +46,30 @@ func TestClearJobs_NoneBlocksTheNext(t *testing.T) {
 			if job.UID = "job"; tt.edited {
 				a.Spec.ServiceAccountName = new("corrected")
 			}
+			if tt.continuous {
+				a.Spec.Snapshots = nil
+			}
 			pod := corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: a.Namespace, Name: "run-1", OwnerReferences: []metav1.OwnerReference{
 				*metav1.NewControllerRef(job, batchv1.SchemeGroupVersion.WithKind("Job")),
 			}}}
 			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "mesh", State: tt.sidecar}, {Name: jobs.ArchiveContainer, State: tt.own}}
-			api := kubetest.New(t, job, &pod)
-			seen := observation{keeper: jobs.ArchiveKeeper(c, a, nil), jobs: []backups.Job{backups.JobOf(job, []corev1.Pod{pod})}}
-			if err := (&Reconciler{Client: api}).clearJobs(t.Context(), a, seen); err != nil {
-				t.Fatal(err)
-			}
-			if !slices.Equal(tt.want, api.Writes) {
-				t.Errorf("writes (-want +got):\n%s", cmp.Diff(tt.want, api.Writes))
+			seen := &backups.Archive{Object: a, Jobs: []backups.Job{backups.JobOf(job, []corev1.Pod{pod})}}
+			if got := describe(clearJobs(seen, jobs.ArchiveKeeper(c, a, nil))); !slices.Equal(tt.want, got) {
+				t.Errorf("changes (-want +got):\n%s", cmp.Diff(tt.want, got))
 			}
 		})
 	}
+}
+
+func describe(changes Jobs) (writes []string) {
+	for _, job := range changes.Delete {
+		writes = append(writes, "delete Job "+job.Name)
+	}
+	if changes.Replacement != nil {
+		writes = append(writes, "create Job "+changes.Replacement.Name)
+	}
+	for _, pod := range changes.EndPods {
+		writes = append(writes, "patch Pod "+pod.Name)
+	}
+	return writes
 }

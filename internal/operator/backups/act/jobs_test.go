@@ -1,4 +1,4 @@
-package etcdarchive
+package act
 
 import (
 	"context"
@@ -20,6 +20,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/operator/backups"
+	"github.com/quorate/quorate/internal/operator/backups/plan"
 )
 
 // A quota, a policy or a webhook rejects Pods. Only the Pod's Deployment or Job sees the error.
@@ -62,7 +64,7 @@ func TestRefusals_ReportWhyNoPodIsCreated(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r := &Reconciler{Client: fake.NewClientBuilder().WithObjects(row.object).WithInterceptorFuncs(interceptor.Funcs{
+			e := Executor{Memory: &Memory{}, Client: fake.NewClientBuilder().WithObjects(row.object).WithInterceptorFuncs(interceptor.Funcs{
 				Create: func(_ context.Context, _ client.WithWatch, _ client.Object, opts ...client.CreateOption) error {
 					if len(opts) != 1 || opts[0] != client.DryRunAll {
 						t.Error("the Pod is created without a dry run")
@@ -70,12 +72,18 @@ func TestRefusals_ReportWhyNoPodIsCreated(t *testing.T) {
 					return row.answer
 				},
 			}).Build()}
-			found, err := r.readJobs(t.Context(), a, row.pods)
-			seen := observation{pods: row.pods, jobs: found}
-			if err := errors.Join(err, r.askContinuous(t.Context(), a, &seen)); err != nil {
+			seen := &backups.Archive{Object: a, Pods: row.pods}
+			switch obj := row.object.(type) {
+			case *appsv1.Deployment:
+				seen.Deployment = obj
+			case *batchv1.Job:
+				seen.Jobs = []backups.Job{backups.JobOf(obj, row.pods)}
+			}
+			refusals, err := e.Archive(t.Context(), seen, plan.ForArchive(seen))
+			if err != nil {
 				t.Fatal(err)
 			}
-			for want, got := range map[*string]*reasons.Problem{&row.waiting: seen.waiting, &row.restoreTestProblem: seen.restoreTestProblem} {
+			for want, got := range map[*string]*reasons.Problem{&row.waiting: refusals.ArchiverPod, &row.restoreTestProblem: refusals.JobPod} {
 				if (got != nil) != (*want != "") || got != nil && !strings.Contains(got.Message, *want) {
 					t.Errorf("the problem is %+v, want %q", got, *want)
 				}

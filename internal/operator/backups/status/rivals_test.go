@@ -1,4 +1,4 @@
-package etcdarchive
+package status
 
 import (
 	"fmt"
@@ -14,11 +14,11 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 )
 
-func rivaled(clusterID string, empty bool, rivals ...report.Rival) observation {
+func rivaled(clusterID string, empty bool, rivals ...report.Rival) scene {
 	r := reported(time.Second, "")
 	r.Rivalry = &report.Rivalry{Cluster: 0xbeef, StartedEmpty: empty, Rivals: rivals}
-	return observation{
-		now: now, report: r, cluster: &v1alpha1.EtcdCluster{Status: v1alpha1.EtcdClusterStatus{ClusterID: &clusterID}},
+	return scene{
+		report: r, cluster: &v1alpha1.EtcdCluster{Status: v1alpha1.EtcdClusterStatus{ClusterID: &clusterID}},
 	}
 }
 
@@ -38,7 +38,7 @@ func TestStatus_OtherHistoryRequiresAction(t *testing.T) {
 	holed.Restorable, other.Lineage = 500, "other"
 	drill := report.Rival{Lineage: "drill", Began: "began with a restore", Active: true}
 	for name, tt := range map[string]struct {
-		seen             observation
+		seen             scene
 		supersedes       string
 		reason, contains string
 	}{
@@ -67,7 +67,7 @@ func TestStatus_OtherHistoryRequiresAction(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := status(shopArchive(tt.supersedes), tt.seen)
+			s := statusOf(shopArchive(tt.supersedes), tt.seen)
 			action := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionActionRequired)
 			if action.Reason != tt.reason || !strings.Contains(action.Message, tt.contains) {
 				t.Errorf("ActionRequired is %+v, want %s with %q", action, tt.reason, tt.contains)
@@ -83,11 +83,11 @@ func TestStatus_OtherHistoryRequiresAction(t *testing.T) {
 func TestStatus_EmptyStartSurvivesArchiverRestart(t *testing.T) {
 	t.Parallel()
 	a := shopArchive("")
-	a.Status = status(a, rivaled("beef", true, report.Rival{Lineage: "lost", Earlier: true}))
+	a.Status = statusOf(a, rivaled("beef", true, report.Rival{Lineage: "lost", Earlier: true}))
 	for id, want := range map[string]bool{"beef": true, "cafe": false} {
 		seen := rivaled(id, false)
 		seen.report = nil
-		if got := meta.IsStatusConditionTrue(status(a, seen).Conditions, v1alpha1.ConditionActionRequired); got != want {
+		if got := meta.IsStatusConditionTrue(statusOf(a, seen).Conditions, v1alpha1.ConditionActionRequired); got != want {
 			t.Errorf("for cluster %s, ActionRequired is %t", id, got)
 		}
 	}

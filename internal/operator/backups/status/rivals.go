@@ -1,4 +1,4 @@
-package etcdarchive
+package status
 
 import (
 	"fmt"
@@ -13,17 +13,17 @@ import (
 )
 
 // rivalry returns the problem if the folder holds another lineage that a restore of the newest state could mean.
-func (o observation) rivalry(a *v1alpha1.EtcdArchive) reasons.Problems {
-	if o.cluster == nil || o.cluster.Status.ClusterID == nil {
+func (v archiveView) rivalry() reasons.Problems {
+	if v.Cluster == nil || v.Cluster.Status.ClusterID == nil {
 		return nil
 	}
-	id := *o.cluster.Status.ClusterID
-	if o.report == nil || o.report.Rivalry == nil {
-		return lastRivalry(a, id)
+	id := *v.Cluster.Status.ClusterID
+	if v.Report == nil || v.Report.Rivalry == nil {
+		return lastRivalry(v.Object, id)
 	}
-	r := o.report.Rivalry
+	r := v.Report.Rivalry
 	rivals := slices.DeleteFunc(slices.Clone(r.Rivals), func(rival report.Rival) bool {
-		return !rival.Active && slices.Contains(jobs.Superseded(a), rival.Lineage)
+		return !rival.Active && slices.Contains(jobs.Superseded(v.Object), rival.Lineage)
 	})
 	// After a restore, the archiver may still report on the previous cluster.
 	if len(rivals) == 0 || metadata.FormatID(r.Cluster) != id {
@@ -34,13 +34,14 @@ func (o observation) rivalry(a *v1alpha1.EtcdArchive) reasons.Problems {
 		return reasons.Problems{
 			reasons.StartedEmpty.With(fmt.Sprintf("cluster %s started empty, but its backup folder holds earlier data: %s", id,
 				describeRivals(earlier))).About(id).
-				Do(reasons.RestoreEarlierHistory.With(a.Spec.ClusterName, stanza(a, earlier, id), supersede(a, earlier))),
+				Do(reasons.RestoreEarlierHistory.With(v.Object.Spec.ClusterName, stanza(v.Object, earlier, id),
+					supersede(v.Object, earlier))),
 		}
 	}
 	return reasons.Problems{
 		reasons.SeveralHistories.With(fmt.Sprintf("the backup folder of cluster %s also holds another lineage, so a "+
 			"restore of the newest state would be refused: %s", id, describeRivals(rivals))).About(id).
-			Do(reasons.CompareHistories.With(a.Name, a.Namespace, supersede(a, rivals))),
+			Do(reasons.CompareHistories.With(v.Object.Name, v.Object.Namespace, supersede(v.Object, rivals))),
 	}
 }
 

@@ -1,4 +1,4 @@
-package etcdarchive
+package status
 
 import (
 	"cmp"
@@ -21,12 +21,12 @@ const (
 )
 
 // gaps are the gaps that the archiver reports, each with the time when it was found.
-func (o observation) gaps(a *v1alpha1.EtcdArchive) []v1alpha1.ArchiveGap {
-	was := a.Status
+func (v archiveView) gaps() []v1alpha1.ArchiveGap {
+	was := v.Object.Status
 	// It is not a failure if an archive continues in a folder that has gaps, or that held only snapshots until now.
-	begins := ptr.Deref(was.Lineage, "") != o.report.Lineage || was.RecoverableFrom == nil || was.NewestSnapshot != nil
+	begins := ptr.Deref(was.Lineage, "") != v.Report.Lineage || was.RecoverableFrom == nil || was.NewestSnapshot != nil
 	var gaps []v1alpha1.ArchiveGap
-	holes, locked := slices.Clone(o.report.Holes), o.report.Locked
+	holes, locked := slices.Clone(v.Report.Holes), v.Report.Locked
 	if locked != nil {
 		holes = slices.Insert(holes, 0, *locked)
 		slices.SortStableFunc(holes, func(a, b report.Hole) int { return a.To.Compare(b.To) })
@@ -34,7 +34,7 @@ func (o observation) gaps(a *v1alpha1.EtcdArchive) []v1alpha1.ArchiveGap {
 	for _, h := range holes[max(0, len(holes)-maxGaps):] {
 		g := gap(h)
 		known := slices.IndexFunc(was.Gaps, func(k v1alpha1.ArchiveGap) bool { return k.From.Equal(g.From) })
-		now := new(metav1.NewTime(o.now.Truncate(time.Second)))
+		now := new(metav1.NewTime(v.Now.Truncate(time.Second)))
 		switch {
 		case locked != nil && h == *locked && (known < 0 || (!h.Open && !was.Gaps[known].To.Equal(g.To))):
 			g.Noticed = now // also in a new archive, and when the loss of another key extends it
@@ -67,8 +67,8 @@ func gap(h report.Hole) v1alpha1.ArchiveGap {
 	return g
 }
 
-// unseen are the gaps with missing revisions that are still open or recent.
-func unseen(gaps []v1alpha1.ArchiveGap, now time.Time) []v1alpha1.ArchiveGap {
+// NewGaps are the gaps with missing revisions that are still open or recent.
+func NewGaps(gaps []v1alpha1.ArchiveGap, now time.Time) []v1alpha1.ArchiveGap {
 	return slices.DeleteFunc(slices.Clone(gaps), func(g v1alpha1.ArchiveGap) bool {
 		nothing := g.FirstRevision != nil && *g.LastRevision < *g.FirstRevision
 		return nothing || (!open(g) && (g.Noticed == nil || now.Sub(g.Noticed.Time) >= newGap))

@@ -1,0 +1,138 @@
+// Package act makes every write and dry run for EtcdArchives and EtcdBackups, except that of the status. It returns
+// what Kubernetes refuses as data, and an error only if a retry may help.
+package act
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/operator/backups"
+	"github.com/quorate/quorate/internal/operator/backups/plan"
+	"github.com/quorate/quorate/internal/operator/memory"
+	"github.com/quorate/quorate/internal/operator/owned"
+)
+
+// Executor carries out plans.
+type Executor struct {
+	Client client.Client
+	// Live reads directly from the API server.
+	Live client.Reader
+	// Memory is needed only for archives.
+	Memory *Memory
+}
+
+// Memory is what is kept between reconciles. The zero value is ready for use.
+type Memory struct {
+	keepers memory.PerObject[*owned.Keeper]
+}
+
+// Forget drops what is known of an archive.
+func (m *Memory) Forget(archive client.ObjectKey) { m.keepers.Forget(archive.String()) }
+
+func (m *Memory) keeperOf(a *v1alpha1.EtcdArchive) *owned.Keeper {
+	key := client.ObjectKeyFromObject(a).String()
+	if m.keepers.Of(key) == nil {
+		m.keepers.Keep(key, &owned.Keeper{})
+	}
+	return m.keepers.Of(key)
+}
+
+// StartTrial creates a trial Pod.
+func (e Executor) StartTrial(ctx context.Context, pod *corev1.Pod) *backups.TrialStart {
+	return &backups.TrialStart{Err: client.IgnoreAlreadyExists(e.Client.Create(ctx, pod.DeepCopy()))}
+}
+
+// Archive does the part of a plan that comes before the status write.
+func (e Executor) Archive(ctx context.Context, seen *backups.Archive, d plan.Archive) (backups.Refusals, error) {
+	var refusals backups.Refusals
+	a, keeper := seen.Object, e.Memory.keeperOf(seen.Object)
+	keeper.Begin(a, seen.Now)
+	var err error
+	if d.CronJob != nil {
+		err = e.apply(ctx, a, d.CronJob)
+	}
+	refusals.CronJobUnchanged = err != nil
+	if err == nil {
+		err = e.switchToRun(ctx, d)
+	}
+	if d.Archiver != nil {
+		err = errors.Join(e.apply(ctx, a, d.Archiver), err)
+	}
+	refusals.Write = notApplied(err, a)
+	if err != nil && refusals.Write == nil {
+		return refusals, err
+	}
+	refusals.Overridden = keeper.Overridden()
+	if d.ExplainArchiver != nil {
+		refused := e.tryPod(ctx, d.ExplainArchiver, d.ExplainArchiver.Spec.Template)
+		refusals.ArchiverPod = backups.OfRefusal(refused, a.Spec.ClusterName)
+	}
+	refusals.JobPod = e.explainJobs(ctx, a.Spec.ClusterName, d.ExplainJobs...)
+	return refusals, nil
+}
+
+// switchToRun deletes the archiver, and then starts the Job, if the plan has them.
+func (e Executor) switchToRun(ctx context.Context, d plan.Archive) error {
+	if d.EndArchiver != nil {
+		if err := e.delete(ctx, d.EndArchiver); err != nil {
+			return err
+		}
+	}
+	if d.Run == nil {
+		return nil
+	}
+	err := e.Client.Get(ctx, client.ObjectKeyFromObject(d.Run), &batchv1.Job{})
+	if apierrors.IsNotFound(err) {
+		return e.startJob(ctx, d.Run)
+	}
+	return err
+}
+
+// ClearArchive does the part of a plan that follows the status write. A Job is judged by the planned CronJob, so all
+// stay if that was refused.
+func (e Executor) ClearArchive(ctx context.Context, d plan.Archive, refusals backups.Refusals) error {
+	var errs []error
+	if !refusals.CronJobUnchanged {
+		errs = append(errs, e.ChangeJobs(ctx, d.Jobs))
+	}
+	for _, pod := range d.EndTrials {
+		errs = append(errs, e.delete(ctx, pod))
+	}
+	return errors.Join(errs...)
+}
+
+// Backup carries out the plan for an EtcdBackup.
+func (e Executor) Backup(ctx context.Context, d plan.Backup) (backups.Refusals, error) {
+	var refusals backups.Refusals
+	if d.Start != nil {
+		err := e.startJob(ctx, d.Start)
+		if !apierrors.IsForbidden(err) && !apierrors.IsInvalid(err) {
+			return refusals, err
+		}
+		refusals.Write = backups.OfRefusal(errors.Unwrap(err), d.Start.Labels[jobs.LabelArchived])
+	}
+	if d.Explain != nil {
+		refusals.JobPod = e.explainJobs(ctx, d.Explain.Labels[jobs.LabelArchived], d.Explain)
+	}
+	return refusals, e.ChangeJobs(ctx, d.Jobs)
+}
+
+// delete deletes exactly the object that was observed.
+func (e Executor) delete(ctx context.Context, obj client.Object, options ...client.DeleteOption) error {
+	if obj.GetDeletionTimestamp() != nil {
+		return nil
+	}
+	err := e.Client.Delete(ctx, obj, append(options, client.Preconditions{UID: new(obj.GetUID())})...)
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("delete %s %s: %w", owned.KindOf(obj), obj.GetName(), err)
+	}
+	return nil
+}

@@ -1,0 +1,77 @@
+package observe
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/archive/report"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/operator/backups"
+	"github.com/quorate/quorate/internal/operator/backups/plan"
+	"github.com/quorate/quorate/test/kubetest"
+)
+
+func shopArchive() *v1alpha1.EtcdArchive {
+	return &v1alpha1.EtcdArchive{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "backups"}, Spec: v1alpha1.EtcdArchiveSpec{ClusterName: "demo"},
+	}
+}
+
+// downWithArchivers observes a cluster that is not available, and as many running archivers.
+func downWithArchivers(t *testing.T, count int) Observer {
+	t.Helper()
+	c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo"}, Status: v1alpha1.EtcdClusterStatus{
+		Endpoints: []string{"https://demo-0"}, Version: new("3.6.16"),
+		Conditions: []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: "False"}},
+	}}
+	objects := []client.Object{c}
+	for i := range count {
+		objects = append(objects, &corev1.Pod{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: fmt.Sprint("archiver-", i), Labels: jobs.ArchiverPods("backups")},
+			Status:     corev1.PodStatus{Phase: corev1.PodRunning, PodIP: "127.0.0.1"},
+		})
+	}
+	api := kubetest.New(t, objects...)
+	return Observer{Client: api, Live: api, Operator: backups.Operator{Image: "quorate:dev"}, Memory: &Memory{}}
+}
+
+func TestArchive_SilentArchiverCostsOneTimeout(t *testing.T) {
+	t.Parallel()
+	o, queries := downWithArchivers(t, 1), 0
+	o.Query = func(context.Context, string, time.Time) (report.Report, error) {
+		queries++
+		return report.Report{}, context.DeadlineExceeded
+	}
+	seen, err := o.Archive(t.Context(), shopArchive(), time.Now())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if queries != 1 || seen.Waiting == nil {
+		t.Errorf("%d queries found %v, want one query and a problem", queries, seen.Waiting)
+	}
+}
+
+// The flag --kept, even if it is empty, releases the copy of every EtcdBackup that it does not name.
+func TestArchive_UnknownBackupsAreNotReleased(t *testing.T) {
+	t.Parallel()
+	for _, known := range []bool{true, false} {
+		o := downWithArchivers(t, 0)
+		o.KnowsBackups = known
+		seen, err := o.Archive(t.Context(), shopArchive(), time.Now())
+		if err != nil {
+			t.Fatal(err)
+		}
+		command := plan.ForArchive(seen).CronJob.Spec.JobTemplate.Spec.Template.Spec.Containers[0].Command
+		if slices.Contains(command, "--kept=") != known {
+			t.Errorf("EtcdBackups are known: %t, but the command is %q", known, command)
+		}
+	}
+}

@@ -1,0 +1,73 @@
+package observe
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/archive/report"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/operator/backups"
+)
+
+func (o Observer) readSecrets(ctx context.Context, seen *backups.Archive) error {
+	a := seen.Object
+	var identity *v1alpha1.SecretName
+	if e := a.Spec.Encryption; e != nil {
+		identity = &e.IdentitySecret
+	}
+	ca := ptr.Deref(a.Spec.Destination.S3, v1alpha1.S3Destination{}).CASecret
+	for _, name := range []*v1alpha1.SecretName{ca, jobs.CredentialsSecret(a.Spec.Destination), identity} {
+		if name == nil {
+			continue
+		}
+		clause := "nothing can be restored, because Secret " + name.Name
+		switch ids, err := o.readSecret(ctx, a, name.Name, name == identity); {
+		case apierrors.IsNotFound(err):
+			seen.Secrets.Problem = new(reasons.ObjectNotFound.About(name.Name).Do(reasons.RecreateBackupSecret.With(name.Name)))
+			seen.Secrets.Problem.Message = clause + " does not exist"
+		case err != nil:
+			return fmt.Errorf("read Secret %s: %w", name.Name, err)
+		case name == identity:
+			seen.Secrets.KeyIDs = ids
+			if len(ids) == 0 {
+				seen.Secrets.Problem = new(reasons.KeyMissing.With(clause + " has no key").Do(backups.AddKey(a)))
+			}
+		}
+	}
+	return nil
+}
+
+// secretKeys identifies the encryption keys in one version of a Secret.
+type secretKeys struct {
+	version string
+	ids     []string
+}
+
+// readSecret checks that a Secret exists, and identifies its keys if asked to. It reads the Secret itself only if the
+// cache lacks it, or shows that the keys may have changed.
+func (o Observer) readSecret(
+	ctx context.Context, a *v1alpha1.EtcdArchive, name string, withKeys bool,
+) (keyIDs []string, err error) {
+	key, archive := client.ObjectKey{Namespace: a.Namespace, Name: name}, client.ObjectKeyFromObject(a).String()
+	cached := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}}
+	known := o.Memory.keys.Of(archive)
+	isCached := o.Cache != nil && o.Cache.Get(ctx, key, cached) == nil
+	if isCached && (!withKeys || cached.ResourceVersion == known.version) {
+		return known.ids, nil
+	}
+	secret := &corev1.Secret{}
+	if err := o.Live.Get(ctx, key, secret); err != nil || !withKeys {
+		return nil, err
+	}
+	keyIDs = report.KeyIDs(string(secret.Data["identity"]))
+	o.Memory.keys.Keep(archive, secretKeys{secret.ResourceVersion, keyIDs})
+	return keyIDs, nil
+}

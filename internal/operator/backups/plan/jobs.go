@@ -1,0 +1,97 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/operator/backups"
+)
+
+// Jobs are the changes of Jobs, in the order in which they are made.
+type Jobs struct {
+	Delete []*batchv1.Job
+	// Replacement has the name of a deleted Job. It may be nil.
+	Replacement *batchv1.Job
+	// EndPods are failed attempts whose sidecars must stop, so that the Job makes the next one.
+	EndPods []*corev1.Pod
+}
+
+// clearJobs keeps an archive's Jobs from blocking the next one.
+// Invariant: no Job is deleted while its own container runs.
+func clearJobs(seen *backups.Archive, cronJob *batchv1.CronJob) Jobs {
+	var changes Jobs
+	heldOpen := slices.ContainsFunc(seen.Jobs, backups.Job.HeldOpen)
+	for _, j := range seen.Jobs {
+		failed := j.Is(batchv1.JobFailed)
+		switch {
+		case j.Running():
+		case j.Component() != seen.JobComponent(), j.HeldOpen(),
+			failed && heldOpen: // the failure would look like the last result
+			changes.Delete = append(changes.Delete, j.Job)
+		case j.Outdated(cronJob.Spec.JobTemplate.Spec.Template) && (!failed || metav1.IsControlledBy(j, seen.Object)):
+			changes.Delete = append(changes.Delete, j.Job)
+			if changes.Replacement == nil && !failed && !*cronJob.Spec.Suspend { // a CronJob does not repeat a run
+				changes.Replacement = jobs.RunNow(seen.Object, cronJob, j.Name)
+			}
+		default:
+			changes.EndPods = append(changes.EndPods, j.HeldFailures()...)
+		}
+	}
+	return changes
+}
+
+// jobsWithoutPod returns the Jobs whose Pods Kubernetes may have refused. Otherwise only events show that.
+func jobsWithoutPod(seen *backups.Archive) []*batchv1.Job {
+	if seen.PendingRun() != nil {
+		return nil
+	}
+	var found []*batchv1.Job
+	for _, j := range seen.Jobs {
+		if j.Component() == seen.JobComponent() && j.LacksPod() {
+			found = append(found, j.Job)
+		}
+	}
+	return found
+}
+
+// extraSnapshot returns the Job of a snapshot that must not wait for the schedule; nil if none is needed.
+func extraSnapshot(seen *backups.Archive, cronJob *batchv1.CronJob) *batchv1.Job {
+	a := seen.Object
+	switch keys, cluster := keyChange(seen), seen.Replacement(&a.Status); {
+	case *cronJob.Spec.Suspend:
+		return nil
+	case a.Status.NewestSnapshot == nil:
+		return jobs.FirstSnapshot(a, cronJob)
+	case keys != "":
+		return jobs.ExtraSnapshot(a, cronJob, "key", keys)
+	case cluster != "" && seen.ClusterAvailable():
+		return jobs.ExtraSnapshot(a, cronJob, "new", cluster)
+	default:
+		return nil
+	}
+}
+
+// keyChange identifies a change of the keys that calls for a snapshot outside the schedule; "" if there is none. That
+// is when the newest snapshot has lost its key, or when a key was added that may be the one that older ones need.
+func keyChange(seen *backups.Archive) string {
+	a := seen.Object
+	asked := slices.ContainsFunc(a.Status.Waits, func(w v1alpha1.Wait) bool {
+		return w.Reason == reasons.KeyMissing.Reason
+	})
+	switch s := a.Status.NewestSnapshot; {
+	case s != nil && seen.Secrets.LackAll(s.KeyIDs):
+		return fmt.Sprint(seen.Secrets.KeyIDs, s.Time.Unix())
+	case s != nil && asked && !sets.New(s.KeyIDs...).HasAll(seen.Secrets.KeyIDs...):
+		return fmt.Sprint(seen.Secrets.KeyIDs)
+	default:
+		return ""
+	}
+}

@@ -1,0 +1,66 @@
+package status
+
+import (
+	"cmp"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/archive/report"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+)
+
+// setContents sets what can be restored. The previous values stay until the archiver has listed the store.
+func (v archiveView) setContents(s *v1alpha1.EtcdArchiveStatus) {
+	r := v.Report
+	if r == nil || r.Lineage == "" {
+		return
+	}
+	if r.From.IsZero() {
+		s.Lineage = cmp.Or(s.Lineage, &r.Lineage)
+		return
+	}
+	s.Lineage, s.Gaps, s.NewestSnapshot = &r.Lineage, v.gaps(), nil
+	if r.Rivalry != nil {
+		s.OtherLineages, s.ClusterID = otherLineages(r.Rivalry.Others), nil
+		if id := r.Rivalry.Cluster; id != 0 { // it is not known if the lineage's record is damaged
+			s.ClusterID = new(metadata.FormatID(id))
+		}
+	}
+	// Rounded up, so that a restore accepts it.
+	s.RecoverableFrom = new(metav1.NewTime(r.From.Add(time.Second - 1).Truncate(time.Second)))
+	if len(s.OtherLineages) > 0 && s.OtherLineages[0].From.Before(s.RecoverableFrom) {
+		s.RecoverableFrom = s.OtherLineages[0].From
+	}
+}
+
+// setLastRevisions tells a recovery what the archive has. While the cluster serves, that would change all the time.
+func (v archiveView) setLastRevisions(s *v1alpha1.EtcdArchiveStatus) {
+	switch r := v.Report; {
+	case v.Cluster == nil || v.ClusterAvailable():
+		s.StoredRevision, s.ReceivedRevision = nil, nil
+	case r != nil && r.Revision > 0:
+		s.StoredRevision, s.ReceivedRevision = new(r.Revision), nil
+		if r.Received > r.Revision {
+			s.ReceivedRevision = new(r.Received)
+		}
+	default:
+		s.ReceivedRevision = nil // an archiver that is gone holds nothing
+	}
+	if buffer := v.Buffer(); buffer != nil {
+		s.ReceivedRevision = &buffer.Received
+	}
+}
+
+func otherLineages(others []report.Other) []v1alpha1.ArchivedLineage {
+	var list []v1alpha1.ArchivedLineage
+	for _, other := range others {
+		l := v1alpha1.ArchivedLineage{Lineage: other.Lineage, From: new(metav1.NewTime(other.From))}
+		if !other.Until.IsZero() {
+			l.To = new(metav1.NewTime(other.Until))
+		}
+		list = append(list, l)
+	}
+	return list
+}

@@ -1,0 +1,103 @@
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/operator/backups"
+)
+
+// patience is how long a due snapshot may take, including its restore test, before it counts as missing.
+const patience = 30 * time.Minute
+
+func (v archiveView) newestSnapshot() *v1alpha1.ArchivedState {
+	if v.Report == nil {
+		return nil
+	}
+	s := &v1alpha1.ArchivedState{
+		Time: new(metav1.NewTime(v.Report.Until.Truncate(time.Second))), Revision: &v.Report.Revision,
+		Version: &v.Report.Proof.Etcd, KeyIDs: v.SnapshotKeyIDs,
+	}
+	if v.Report.Size > 0 {
+		s.SizeBytes = &v.Report.Size
+	}
+	return s
+}
+
+// snapshotting says whether the due snapshots were taken.
+func (v archiveView) snapshotting() verdict {
+	switch r := v.Report; {
+	case v.Schedule.Invalid != "":
+		return no(reasons.Of(v1alpha1.ReasonBadSchedule).With("spec.snapshots is invalid, so the previous settings stay " +
+			"in effect: " + v.Schedule.Invalid))
+	case v.Cluster == nil:
+		return v.noCluster()
+	case v.Hibernated() && r == nil:
+		return no(reasons.Note(v1alpha1.ReasonStarting, "there is no snapshot, and the cluster is hibernated: the first "+
+			"one is taken when it wakes up"))
+	case v.Hibernated():
+		return yes(v1alpha1.ReasonArchived, "the cluster is hibernated, and nothing is written to it")
+	case r != nil && v.Now.After(v.Schedule.Due.Add(patience)):
+		return v.overdue()
+	default:
+		return v.onTime()
+	}
+}
+
+// lastAttempt is the failure of a snapshot that is newer than the newest stored one; nil if there is none.
+func (v archiveView) lastAttempt() *backups.Failure {
+	if v.Failed != nil && (v.Report == nil || v.Failed.At.After(v.Report.Until)) {
+		return v.Failed
+	}
+	return nil
+}
+
+// onTime judges an archive whose snapshot is not overdue yet. It does not wait for that if an attempt has failed.
+func (v archiveView) onTime() verdict {
+	switch r, waiting := v.Report, cmp.Or(v.waiting(), v.refused()); {
+	case v.lastAttempt() != nil:
+		return no(v.withRetry(v.notStoring(*v.Failed, "the last snapshot failed: ").Problem))
+	case r == nil && waiting != nil:
+		return no(backups.Leading(v1alpha1.ReasonNotStored, "the first snapshot cannot be taken: ", *waiting))
+	case r == nil:
+		return starting("the first snapshot is being taken")
+	default:
+		fine := yes(v1alpha1.ReasonArchived, fmt.Sprintf("the newest snapshot is from %s, and the next one is due at "+
+			"%s. Only snapshots can be restored, not the times between them", timeText(r.Until),
+			timeText(v.Schedule.Due)))
+		if v.waiting() != nil {
+			fine.Problem = backups.Leading(fine.Reason, fine.Message+". Its Pod is pending: ", *v.waiting())
+		}
+		return fine
+	}
+}
+
+// overdue explains a missing snapshot.
+func (v archiveView) overdue() verdict {
+	const reason = v1alpha1.ReasonSnapshotMissing
+	missing := fmt.Sprintf("the snapshot that was due at %s is missing, and the newest one is from %s",
+		timeText(v.Schedule.Due), timeText(v.Report.Until))
+	switch {
+	case v.waiting() != nil:
+		return no(backups.Leading(reason, missing+". Its Pod is pending: ", *v.waiting()))
+	case v.lastAttempt() != nil:
+		return no(v.withRetry(v.Destination().Explain(reason, missing+". The last attempt failed: ", *v.Failed).Within(0)))
+	default:
+		return no(v.withRetry(reasons.Of(reason).With(missing).Do(reasons.CheckCronJob)))
+	}
+}
+
+// provenSnapshot says whether the newest snapshot was tried. A snapshot that was not tried is not reported.
+func (v archiveView) provenSnapshot() verdict {
+	if v.FailedUpkeep == nil {
+		return v.proven()
+	}
+	const clause = "the newest snapshot passed its restore test, but no backups expire, because maintenance of the " +
+		"archive failed: "
+	return no(v.withRetry(v.Destination().Explain(v1alpha1.ReasonRehearsalFailed, clause, *v.FailedUpkeep)))
+}
