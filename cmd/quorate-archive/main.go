@@ -47,7 +47,7 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
 	if err := do(ctx, os.Args[1:], os.Stdout); err != nil {
-		fmt.Fprintln(os.Stderr, "quorate-archive:", err)
+		fmt.Fprintln(os.Stderr, failureOf(err).LogLine())
 		os.Exit(exitCode(os.Args[1:], err))
 	}
 }
@@ -60,13 +60,25 @@ func exitCode(args []string, err error) int {
 	case len(args) == 0 || args[0] != "restore-member":
 		return 1
 	}
+	return salvage.Fail(restoreError(err))
+}
+
+// failureOf is what the operator learns of an error.
+func failureOf(err error) state.AgentFailure {
+	failure := state.AgentFailure{Message: err.Error()}
 	if t, refused := archive.Fallback(err); refused > 0 {
-		err = fmt.Errorf(`%w%s{"lineage":%q,"revision":%d}`, err, state.FallbackMark, t.Lineage, t.Revision)
+		failure.Fallback = &state.Fallback{Lineage: t.Lineage, Revision: t.Revision}
 	}
-	if archive.IsRefusal(err) {
-		err = salvage.Refuse(err)
+	return failure
+}
+
+// restoreError has the termination message of a restore as its text, and is a refusal if a retry cannot help.
+func restoreError(err error) error {
+	reported := errors.New(failureOf(err).TerminationMessage())
+	if archive.IsRefusal(err) || salvage.Refused(err) {
+		return salvage.Refuse(reported)
 	}
-	return salvage.Fail(err)
+	return reported
 }
 
 // do runs a command, or prints the help or the version to out.

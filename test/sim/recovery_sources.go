@@ -2,7 +2,6 @@ package sim
 
 import (
 	"encoding/json"
-	"fmt"
 	"hash/crc32"
 	"slices"
 	"strconv"
@@ -148,9 +147,10 @@ func (k *kube) readsArchiveForRecovery(pod *corev1.Pod, disks []*disk) bool {
 
 // refuseBeyond ends the Pod as restore-member does if the segment after this revision is missing.
 func (k *kube) refuseBeyond(pod *corev1.Pod, revision int64) {
+	failure := state.AgentFailure{Message: segmentMissing}
+	failure.Fallback = &state.Fallback{Lineage: "lineage", Revision: revision}
 	k.endHelper(pod, corev1.PodRunning, corev1.ContainerStateTerminated{
-		ExitCode: state.ExitRefused,
-		Message:  segmentMissing + state.FallbackMark + fmt.Sprintf(`{"lineage":"lineage","revision":%d}`, revision),
+		ExitCode: state.ExitRefused, Message: failure.TerminationMessage(),
 	})
 }
 

@@ -120,7 +120,3 @@ type SeedReport struct {
 
 // ExitRefused is the exit code of a salvage or restore that cannot succeed until an administrator acts.
 const ExitRefused = reasons.ExitRefused
-
-// FallbackMark can follow the error in the termination message of a refused restore. The rest is SeedPod.Fallback, in
-// JSON.
-const FallbackMark = "\nfallback: "

@@ -135,10 +135,10 @@ func ParseSeedPod(pod *corev1.Pod) state.SeedPod {
 		s.Authentication = cmp.Or(s.Authentication, authenticationIn(container.Command))
 	}
 	if failed != nil {
-		message, fallback, _ := strings.Cut(failed.Message, state.FallbackMark)
-		s.Failure = state.StripVarying(strings.Join(strings.Fields(message), " "))
-		if to := new(v1alpha1.RestoreTarget); json.Unmarshal([]byte(fallback), to) == nil {
-			s.Fallback = to
+		failure := state.ParseAgentFailure(failed.Message)
+		s.Failure = state.StripVarying(strings.Join(strings.Fields(failure.Message), " "))
+		if to := failure.Fallback; to != nil {
+			s.Fallback = &v1alpha1.RestoreTarget{Lineage: &to.Lineage, Revision: &to.Revision}
 		}
 		s.Refused = slices.ContainsFunc(pod.Status.ContainerStatuses, func(status corev1.ContainerStatus) bool {
 			exit := member.LastExit(&status)

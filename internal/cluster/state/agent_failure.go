@@ -1,0 +1,57 @@
+package state
+
+import (
+	"encoding/json"
+	"strings"
+)
+
+const (
+	// agentPrefix separates the agent's error from the log lines before it.
+	agentPrefix = "quorate-archive: "
+	// fallbackMark separates the error from the fallback, which is JSON.
+	fallbackMark = "\nfallback: "
+)
+
+// AgentFailure is the result of a run of quorate-archive that has failed. The agent writes it, and the operator reads
+// it from the container's termination message. The two may be of different releases, so the text is a stored format.
+// Other results are plain JSON: SeedReport, DataReport, and Made in internal/archive/report.
+type AgentFailure struct {
+	Message string
+	// Fallback is the last state that can be restored, if a restore was refused because it asks for a later one.
+	Fallback *Fallback
+}
+
+// Fallback is a state of an archive, with the keys of spec.restore.to.
+type Fallback struct {
+	Lineage  string `json:"lineage"`
+	Revision int64  `json:"revision"`
+}
+
+// LogLine is the last line of the agent's log. Unless the agent writes a termination message, the kubelet takes the end
+// of the log for one.
+func (f AgentFailure) LogLine() string { return agentPrefix + f.Message }
+
+// TerminationMessage is what a restore writes, because etcd's output is in its log too.
+func (f AgentFailure) TerminationMessage() string {
+	if f.Fallback == nil {
+		return f.Message
+	}
+	fallback, err := json.Marshal(f.Fallback)
+	if err != nil {
+		panic(err) // a string and a number can always be encoded
+	}
+	return f.Message + fallbackMark + string(fallback)
+}
+
+// ParseAgentFailure reads either form. Any other text becomes the message.
+func ParseAgentFailure(text string) AgentFailure {
+	if i := strings.LastIndex(text, agentPrefix); i >= 0 {
+		text = text[i+len(agentPrefix):]
+	}
+	message, encoded, _ := strings.Cut(text, fallbackMark)
+	f := AgentFailure{Message: strings.TrimSpace(message)}
+	if json.Unmarshal([]byte(encoded), &f.Fallback) != nil {
+		f.Fallback = nil
+	}
+	return f
+}
