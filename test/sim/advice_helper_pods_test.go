@@ -36,7 +36,7 @@ func TestAdvice_RestoreLacksSecret(t *testing.T) {
 		_, exists := get[*corev1.Secret](w.store, namespace, "backup-key")
 		return isSeedPod(p) && !exists
 	})
-	must(w.store.create(&eventsv1.Event{ // the model ignores field selectors, so this is the warning of every Pod
+	must(w.store.create(&eventsv1.Event{ // it names no object, so this is the warning of every Pod
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "failed-mount"}, Type: corev1.EventTypeWarning,
 		Reason: "FailedMount", Note: `MountVolume.SetUp failed for volume "identity" : secret "backup-key" not found`,
 	}))

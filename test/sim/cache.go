@@ -3,9 +3,11 @@ package sim
 import (
 	"context"
 
+	eventsv1 "k8s.io/api/events/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	ctrlcache "sigs.k8s.io/controller-runtime/pkg/cache"
@@ -42,7 +44,7 @@ func (v reader) List(_ context.Context, into client.ObjectList, opts ...client.L
 	var items []runtime.Object
 	for _, obj := range sorted(v, kind) {
 		if (o.Namespace == "" || o.Namespace == obj.GetNamespace()) &&
-			o.LabelSelector.Matches(labels.Set(obj.GetLabels())) {
+			o.LabelSelector.Matches(labels.Set(obj.GetLabels())) && matchesFields(obj, o.FieldSelector) {
 			items = append(items, clone(obj))
 		}
 	}
@@ -51,6 +53,13 @@ func (v reader) List(_ context.Context, into client.ObjectList, opts ...client.L
 		items[i] = meta.AsPartialObjectMetadata(obj)
 	}
 	return meta.SetList(into, items)
+}
+
+// matchesFields applies a field selector, which is modeled only for events. One that names no object is about all.
+func matchesFields(obj client.Object, selector fields.Selector) bool {
+	event, isEvent := obj.(*eventsv1.Event)
+	return !isEvent || selector == nil || event.Regarding.UID == "" ||
+		selector.Matches(fields.Set{"regarding.uid": string(event.Regarding.UID), "type": event.Type})
 }
 
 // cache is an informer cache for each kind: it lags behind the store until it is advanced. It holds what the deployed

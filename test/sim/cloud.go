@@ -6,6 +6,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	eventsv1 "k8s.io/api/events/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
@@ -20,6 +21,8 @@ const zoneLabel = "topology.example.com/zone"
 type cloud struct {
 	// arrival is how long the autoscaler takes to make room for a new member, and attach and detach what a disk takes.
 	arrival, attach, detach time.Duration
+	// forcedDetach applies instead of detach if the node cannot confirm the unmount, and is not out of service.
+	forcedDetach time.Duration
 	// zones are the nodes' zones. They are empty if disks are local.
 	zones map[string]string
 	// attachments and detaches, which counts those that have begun, are by the name of the PersistentVolume.
@@ -123,7 +126,7 @@ func (k *kube) attachDisks() {
 		switch a := c.attachments[volume]; {
 		case a.detached.IsZero() && wanted[volume] != a.node:
 			k.world.log("%s is being detached from %s", volume, a.node)
-			a.detached = now.Add(c.detach)
+			a.detached = now.Add(k.detachTime(a.node))
 			c.detaches[volume]++
 		case !a.detached.IsZero() && !now.Before(a.detached):
 			delete(c.attachments, volume)
@@ -134,6 +137,30 @@ func (k *kube) attachDisks() {
 			c.attachments[volume] = &attachment{node: node, usable: now.Add(c.attach)}
 		}
 	}
+	k.reportAwaitedDetaches()
+}
+
+// reportAwaitedDetaches gives one event to each Pod whose disk is attached to another node.
+func (k *kube) reportAwaitedDetaches() {
+	for _, pod := range view[*corev1.Pod](k.world.store) {
+		a := k.cloud.attachments[k.volumeOf(pod)]
+		_, reported := get[*eventsv1.Event](k.world.store, pod.Namespace, string(pod.UID))
+		if a == nil || pod.Spec.NodeName == "" || a.node == pod.Spec.NodeName || reported {
+			continue
+		}
+		must(k.world.store.create(&eventsv1.Event{
+			ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: string(pod.UID)},
+			Regarding:  corev1.ObjectReference{UID: pod.UID}, Type: corev1.EventTypeWarning, Reason: "FailedAttachVolume",
+			Note: "Multi-Attach error for volume: Volume is already exclusively attached to one node",
+		}))
+	}
+}
+
+func (k *kube) detachTime(name string) time.Duration {
+	if node := k.node(name); k.runs(name) || (node != nil && outOfService(node)) {
+		return k.cloud.detach
+	}
+	return max(k.cloud.detach, k.cloud.forcedDetach)
 }
 
 // assignClasses gives each new PVC a StorageClass that exists. That matters only while its Pod waits for a node.

@@ -155,15 +155,15 @@ func TestReplay_Deterministic(t *testing.T) {
 			t.Fatal(err)
 		}
 		second := replay(t, s)
-		if len(second.misfits()) > 0 || outcome(first) != outcome(second) {
+		if len(second.misfits()) > 0 || describeEnd(first) != describeEnd(second) {
 			t.Errorf("this schedule plays differently the second time, with the misfits %q:\n%s", second.misfits(), s)
 		}
 	}
 }
 
-// outcome is the trace and all objects. It leaves out lastTransitionTime: meta.SetStatusCondition takes that from the
+// describeEnd is the trace and all objects. It leaves out lastTransitionTime: meta.SetStatusCondition takes that from the
 // real clock, and the operator never reads it from its own conditions.
-func outcome(p *player) string {
+func describeEnd(p *player) string {
 	objects, err := json.Marshal(sorted(p.store.objects, ""))
 	must(err)
 	return p.report() + regexp.MustCompile(`"lastTransitionTime":"[^"]*"`).ReplaceAllString(string(objects), "")

@@ -137,13 +137,7 @@ func (k *kube) schedule(pod *corev1.Pod) {
 		k.unschedulable(pod, "0/4 nodes are available: 4 Insufficient cpu.")
 		return
 	}
-	node := k.pick(pod)
-	if name != "" && pvc.Spec.VolumeName != "" {
-		node = ""
-		if d := k.disks[pvc.Spec.VolumeName]; k.usable(pvc.Spec.VolumeName) {
-			node = k.hostFor(pod, d)
-		}
-	}
+	node := k.chooseNode(pod)
 	if node == "" || !k.schedulable(node) || !feasible(node, pod.Spec.Containers[0].Resources) {
 		k.unschedulable(pod, "no node can run it")
 		return
@@ -155,6 +149,20 @@ func (k *kube) schedule(pod *corev1.Pod) {
 	pod.Spec.NodeName = node
 	pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionTrue}}
 	k.world.store.put(pod)
+}
+
+// chooseNode returns the node for a Pod whose PVC exists, or "".
+func (k *kube) chooseNode(pod *corev1.Pod) string {
+	switch volume := k.volumeOf(pod); {
+	case volume != "" && !k.usable(volume):
+		return ""
+	case k.world.obstacles.placement != nil:
+		return k.world.obstacles.placement(pod)
+	case volume != "":
+		return k.hostFor(pod, k.disks[volume])
+	default:
+		return k.pick(pod)
+	}
 }
 
 func (k *kube) unschedulable(pod *corev1.Pod, why string) {

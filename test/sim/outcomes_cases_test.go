@@ -1,0 +1,205 @@
+package sim
+
+import (
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// situation is a cluster, and what happens to it. With each of its autoscalers, it is one row of the table of outcomes.
+type situation struct {
+	name     string
+	hardware hardware
+	replicas int32
+	spec     specEdit
+	events   timeline
+	under    []autoscaler
+}
+
+// timeline is what happens, by the minute.
+type timeline map[int]func(*nodePool)
+
+var (
+	fixedSize    = autoscaler{name: "none"}
+	atMinimum    = autoscaler{name: "at its minimum", growth: 9}
+	aboveMinimum = autoscaler{name: "above its minimum", growth: 9, shrinks: true}
+
+	withAndWithout = []autoscaler{fixedSize, atMinimum}
+	everyPoolSize  = []autoscaler{fixedSize, atMinimum, aboveMinimum}
+)
+
+func only(a ...autoscaler) []autoscaler { return a }
+func zonal(zones string) hardware       { return hardware{zones: zones} }
+func localIn(zones string) hardware     { return hardware{zones: zones, localDisks: true} }
+
+func situations() []situation {
+	return slices.Concat(nodeFailures(), zoneFailures(), maintenanceWork(), addedSeparation(), sizeChanges(), singleMembers())
+}
+
+func nodeFailures() []situation {
+	hangs := timeline{0: nodeHangs}
+	deletesAt := func(name string, after time.Duration) autoscaler {
+		return autoscaler{name: "deletes it at " + name, growth: 9, shrinks: true, deletesAfter: after}
+	}
+	impatient := func(s *v1alpha1.EtcdClusterSpec) {
+		requireZones(s)
+		s.Repair = &v1alpha1.RepairSpec{After: &metav1.Duration{Duration: 8 * time.Minute}}
+	}
+	return []situation{
+		{"a node hangs; default placement", zonal("abc"), 3, defaultPlacement, hangs, withAndWithout},
+		{"a node hangs; default placement, full nodes", hardware{zones: "abc", full: true}, 3, defaultPlacement, hangs, withAndWithout},
+		{"a node hangs; required zones", zonal("abc"), 3, requireZones, hangs, append(slices.Clone(everyPoolSize),
+			deletesAt("29", 29*time.Minute), deletesAt("30", 30*time.Minute))},
+		{"a node hangs; required zones, a spare node", zonal("abca"), 3, requireZones, hangs, only(fixedSize)},
+		{"a node hangs; required zones, repair.after 8m", zonal("abc"), 3, impatient, hangs, only(atMinimum)},
+		{"a node hangs; required nodes", zonal("abc"), 3, requireNodes, hangs, only(atMinimum)},
+		{"a node hangs; required nodes, local disks", localIn("abc"), 3, requireNodes, hangs, only(atMinimum, aboveMinimum)},
+		{"a node hangs; required nodes, local disks, a spare node", localIn("abca"), 3, requireNodes, hangs, only(fixedSize)},
+		{"a node is tainted at 10; required zones", zonal("abc"), 3, requireZones, timeline{0: nodeHangs, 10: nodeIsTainted}, withAndWithout},
+		{"a node is deleted; required zones", zonal("abc"), 3, requireZones, timeline{0: nodeIsDeleted}, withAndWithout},
+		{"a node reboots for 3; default placement", zonal("abc"), 3, defaultPlacement, timeline{0: nodeHangs, 3: nodeBoots}, only(atMinimum)},
+		{"a node is off for 20; required nodes", zonal("abc"), 3, requireNodes, timeline{0: nodeHangs, 20: nodeBoots}, withAndWithout},
+		{"a node is off for 50; required nodes", zonal("abc"), 3, requireNodes, timeline{0: nodeHangs, 50: nodeBoots}, only(fixedSize)},
+		{"a node is off for 50; required nodes, local disks", localIn("abc"), 3, requireNodes, timeline{0: nodeHangs, 50: nodeBoots}, only(fixedSize)},
+	}
+}
+
+func zoneFailures() []situation {
+	downFor := func(minutes int) timeline { return timeline{0: zoneFails("a"), minutes: zoneReturns} }
+	return []situation{
+		{"a zone of one node is down for 20; required zones", zonal("abc"), 3, requireZones, downFor(20), only(atMinimum)},
+		{"a zone of one node is down for 50; required zones", zonal("abc"), 3, requireZones, downFor(50), only(atMinimum, aboveMinimum)},
+		{"a zone is down for 50; required zones", zonal("abcA"), 3, requireZones, downFor(50), everyPoolSize},
+		{"a zone is down for 70, without Nodes from 20; required zones", zonal("abcA"), 3, requireZones,
+			timeline{0: zoneFails("a"), 20: zoneIsDeleted, 70: zoneReturns}, only(atMinimum)},
+		{"a zone stays down; required nodes", zonal("abcA"), 3, requireNodes, timeline{0: zoneFails("a")}, only(atMinimum)},
+		{"a node is deleted, its zone is sold out; required nodes", zonal("abc"), 3, requireNodes, timeline{0: zoneIsDeleted}, only(atMinimum)},
+		{"zone a is down, c from 45; five, required zones", zonal("abcab"), 5, requireZones,
+			timeline{0: zoneFails("a"), 45: zoneFails("c")}, only(atMinimum)},
+		{"zone a is down until 50, b from 45; five, required zones", zonal("abcab"), 5, requireZones,
+			timeline{0: zoneFails("a"), 45: zoneFails("b"), 50: zoneReturns}, only(atMinimum)},
+		{"a zone is down for 50; five, required nodes", zonal("abcab"), 5, requireNodes, downFor(50), withAndWithout},
+	}
+}
+
+func maintenanceWork() []situation {
+	drain := timeline{0: nodeIsDrained, 10: nodeIsUncordoned}
+	rebootsUntil := func(minute int) timeline {
+		return timeline{0: nodeIsDrained, 2: nodeHangs, minute: nodeBoots, minute + 1: nodeIsUncordoned}
+	}
+	swap := timeline{0: nodeIsDrained, 2: nodeIsDeleted, 15: nodeIsAdded}
+	return []situation{
+		{"a node is drained for 10; default placement", zonal("aaa"), 3, defaultPlacement, drain, only(fixedSize)},
+		{"a node is drained for 10; required zones", zonal("abc"), 3, requireZones, drain, withAndWithout},
+		{"a node is drained for 10; required zones, a spare node", zonal("abca"), 3, requireZones, drain, only(fixedSize)},
+		{"a node upgrade takes 20; required nodes, local disks", localIn("abc"), 3, requireNodes, rebootsUntil(20), withAndWithout},
+		{"a node upgrade takes 40; required zones", zonal("abc"), 3, requireZones, rebootsUntil(40), only(fixedSize)},
+		{"a node is swapped within 15; required zones", zonal("abc"), 3, requireZones, swap, withAndWithout},
+	}
+}
+
+func addedSeparation() []situation {
+	adds := func(edit specEdit) timeline { return timeline{0: func(p *nodePool) { p.edit(edit) }} }
+	later := adds(requireNodes)
+	later[30] = nodeIsAdded
+	return []situation{
+		{"separate nodes are required later; on two nodes", zonal("aa"), 3, defaultPlacement, adds(requireNodes), withAndWithout},
+		{"separate nodes are required later; on one node", zonal("a"), 3, defaultPlacement, adds(requireNodes),
+			only(atMinimum, autoscaler{name: "adds only one node", growth: 1})},
+		{"separate nodes are required later; a node is added at 30", zonal("aa"), 3, defaultPlacement, later, only(fixedSize)},
+		{"separate nodes are required later; local disks", localIn("ab"), 3, defaultPlacement, adds(requireNodes), withAndWithout},
+		{"separate nodes are required later; five on two nodes", zonal("aa"), 5, defaultPlacement, adds(requireNodes), only(atMinimum)},
+		{"a spread over nodes is required later; on one node", zonal("a"), 3, defaultPlacement, adds(spreadOver(corev1.LabelHostname)), only(atMinimum)},
+		{"a spread over nodes is required later; five, local disks, a tainted node", localIn("abcA"), 5, defaultPlacement,
+			adds(spreadOver(corev1.LabelHostname)), only(fixedSize)},
+		{"zones are required later; in two zones", zonal("aab"), 3, defaultPlacement, adds(requireZones), only(atMinimum)},
+	}
+}
+
+func sizeChanges() []situation {
+	scalesTo := func(replicas int32) timeline { return timeline{0: func(p *nodePool) { scale(p.world, replicas) }} }
+	packing := autoscaler{name: "packs, stops nodes in 30s", growth: 9, shrinks: true, packs: true, stopTime: 30 * time.Second}
+	abrupt := autoscaler{name: "packs, stops nodes at once", growth: 9, shrinks: true, packs: true}
+	return []situation{
+		{"three become five; required nodes", zonal("abc"), 3, requireNodes, scalesTo(5), withAndWithout},
+		{"five become three; required zones", zonal("abcab"), 5, requireZones, scalesTo(3), only(atMinimum)},
+		{"nodes are underused; default placement", zonal("aaa"), 3, defaultPlacement, nil, only(packing, abrupt)},
+		{"nodes are underused; required nodes", zonal("aaa"), 3, requireNodes, nil, only(packing)},
+	}
+}
+
+func singleMembers() []situation {
+	return []situation{
+		{"a node is off for 40; one member", zonal("aa"), 1, defaultPlacement, timeline{0: nodeHangs, 40: nodeBoots}, only(fixedSize)},
+		{"a node hangs; one member", zonal("aa"), 1, defaultPlacement, timeline{0: nodeHangs}, only(aboveMinimum)},
+		{"a node is deleted; one member", zonal("a"), 1, defaultPlacement, timeline{0: nodeIsDeleted}, only(atMinimum)},
+		{"a node is drained for 10; one member", zonal("a"), 1, defaultPlacement, timeline{0: nodeIsDrained, 10: nodeIsUncordoned}, withAndWithout},
+	}
+}
+
+func defaultPlacement(*v1alpha1.EtcdClusterSpec) {}
+
+// requireZones is the placement of the production sample.
+var requireZones = spreadOver(corev1.LabelTopologyZone)
+
+func spreadOver(key string) specEdit {
+	return inPod(func(p *v1alpha1.PodSpec) {
+		p.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{
+			{TopologyKey: key, MaxSkew: 1, MinDomains: new(int32(3)), WhenUnsatisfiable: corev1.DoNotSchedule},
+		}
+	})
+}
+
+var requireNodes = inPod(func(p *v1alpha1.PodSpec) {
+	p.Affinity = &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{
+		RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{{
+			TopologyKey:   corev1.LabelHostname,
+			LabelSelector: &metav1.LabelSelector{MatchLabels: map[string]string{"quorate.dev/cluster": clusterName}},
+		}},
+	}}
+})
+
+// victimNode is the first node of zone a that had a member when it was first asked for.
+func (p *nodePool) victimNode() string {
+	for _, node := range p.nodesIn("a") {
+		if p.victim == "" && len(p.kube.podsOf(node)) > 0 {
+			p.victim = node
+		}
+	}
+	return p.victim
+}
+
+func nodeHangs(p *nodePool)        { p.kube.powerOff(p.victimNode()) }
+func nodeBoots(p *nodePool)        { p.kube.powerOn(p.victimNode()) }
+func nodeIsTainted(p *nodePool)    { p.kube.taintOutOfService(p.victimNode(), true) }
+func nodeIsDeleted(p *nodePool)    { p.destroyNode(p.victimNode()) }
+func nodeIsDrained(p *nodePool)    { p.kube.drain(p.victimNode()) }
+func nodeIsUncordoned(p *nodePool) { p.kube.uncordon(p.victimNode()) }
+func nodeIsAdded(p *nodePool)      { p.addNodeIn("a") }
+
+func zoneFails(zone string) func(*nodePool) {
+	return func(p *nodePool) {
+		p.soldOut[zone] = true
+		for _, node := range p.nodesIn(zone) {
+			p.kube.powerOff(node)
+		}
+	}
+}
+
+func zoneReturns(p *nodePool) {
+	p.soldOut["a"] = false
+	for _, node := range p.nodesIn("a") {
+		p.kube.powerOn(node)
+	}
+}
+
+func zoneIsDeleted(p *nodePool) {
+	p.soldOut["a"] = true
+	for _, node := range p.nodesIn("a") {
+		p.destroyNode(node)
+	}
+}

@@ -1,0 +1,120 @@
+package sim
+
+import (
+	"maps"
+	"math"
+	"slices"
+	"testing"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+const (
+	// caseLength is how long a case is played at most.
+	caseLength = 90 * time.Minute
+	// calmTime is how long a cluster must stay Ready after the last event to end its case early.
+	calmTime = 20 * time.Minute
+	// neverReady is the minute of a cluster that is not Ready at the end.
+	neverReady = math.MaxInt16
+)
+
+// outcome is what users see of a case. Times are in minutes, rounded up.
+type outcome struct {
+	// ready is the minute from which the cluster stays Ready with all its members.
+	ready int
+	// short is the time with fewer serving voters than both the old and the new spec ask for.
+	short, noQuorum int
+	// removed counts the original members that etcd no longer lists.
+	removed int
+	// nodes is the number of nodes on which members serve in the end.
+	nodes int
+	// asked is the first reason of ActionRequired, at the minute askedAt.
+	asked   string
+	askedAt int
+}
+
+// referee measures an outcome from etcd's side, and takes only Ready and ActionRequired from the status.
+type referee struct {
+	*nodePool
+
+	began, troubled time.Time
+	members         []voter
+	short, noQuorum time.Duration
+	removed         map[uint64]bool
+	result          outcome
+}
+
+func (s situation) play(t *testing.T, a autoscaler) outcome {
+	t.Helper()
+	p := newNodePool(t, s.hardware)
+	p.apply(s.replicas, s.spec, func(spec *v1alpha1.EtcdClusterSpec) { spec.MinReadySeconds = nil })
+	p.rest()
+	p.wait(6 * time.Minute) // a node that has just become ready restarts the wait for the others
+	p.startAutoscaler(a)
+	r := &referee{nodePool: p, began: p.now, troubled: p.now, members: p.truth().members, removed: map[uint64]bool{}}
+	for _, minute := range slices.Sorted(maps.Keys(s.events)) {
+		r.watchUntil(time.Duration(minute)*time.Minute, func() bool { return false })
+		s.events[minute](p)
+	}
+	lastEvent := p.now
+	r.watchUntil(caseLength, func() bool { return min(p.now.Sub(lastEvent), p.now.Sub(r.troubled)) >= calmTime })
+	return r.summarize()
+}
+
+// watchUntil lets the operator work. Time passes faster while no object changes.
+func (r *referee) watchUntil(end time.Duration, done func() bool) {
+	r.pace = tickLength
+	for r.now.Sub(r.began) < end && !r.failed() && !done() {
+		r.pace = min(r.pace, end-r.now.Sub(r.began))
+		version := r.store.version
+		r.step(0)
+		r.platform()
+		if r.measure(); r.store.version != version {
+			r.pace = tickLength
+		} else {
+			r.pace = min(3*r.pace, 30*time.Second)
+		}
+	}
+}
+
+func (r *referee) measure() {
+	now, c, serving := r.truth(), r.cluster(), len(r.servingPods())
+	if serving < min(len(r.members), int(*c.Spec.Replicas)) {
+		r.short += r.pace
+	}
+	if !now.quorate {
+		r.noQuorum += r.pace
+	}
+	for _, m := range r.members {
+		if now.quorate && !now.lists(m.ID) {
+			r.removed[m.ID] = true
+		}
+	}
+	ready := meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionReady)
+	if !ready || serving != int(*c.Spec.Replicas) {
+		r.troubled = r.now
+	}
+	action := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionActionRequired)
+	if r.result.asked == "" && action.Status == "True" {
+		r.result.asked, r.result.askedAt = action.Reason, wholeMinutes(r.now.Sub(r.began))
+	}
+}
+
+func (r *referee) summarize() outcome {
+	o, nodes := r.result, map[string]bool{}
+	for _, pod := range r.servingPods() {
+		nodes[pod.Spec.NodeName] = true
+	}
+	o.short, o.noQuorum = wholeMinutes(r.short), wholeMinutes(r.noQuorum)
+	o.removed, o.nodes = len(r.removed), len(nodes)
+	o.ready = wholeMinutes(r.troubled.Sub(r.began))
+	if r.troubled.Equal(r.now) {
+		o.ready = neverReady
+	}
+	return o
+}
+
+func wholeMinutes(d time.Duration) int { return int(math.Ceil(d.Minutes())) }

@@ -1,0 +1,193 @@
+package sim
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"text/tabwriter"
+)
+
+const updateOutcomes = "go test ./test/sim -run '^TestOutcomes$' -sim.update"
+
+// outcomeTable has the outcome of each case, by the names of its situation and its autoscaler.
+type outcomeTable map[string]outcome
+
+func outcomesFile(name string) string { return filepath.Join("testdata", "outcomes", name+".table") }
+
+func (s situation) caseName(a autoscaler) string { return s.name + " | " + a.name }
+
+func caseNames() []string {
+	var names []string
+	for _, s := range situations() {
+		for _, a := range s.under {
+			names = append(names, s.caseName(a))
+		}
+	}
+	return names
+}
+
+// TestOutcomes plays each case, and compares it with the stored table. An improvement must be stored, too.
+func TestOutcomes(t *testing.T) {
+	t.Parallel()
+	var lock sync.Mutex
+	played, stored := outcomeTable{}, outcomeTable{}
+	if *updateFlag {
+		t.Cleanup(func() { write(t, outcomesFile("current"), played.String()) })
+	} else {
+		stored = readOutcomes(t, "current")
+	}
+	for _, s := range situations() {
+		for _, a := range s.under {
+			t.Run(s.caseName(a), func(t *testing.T) {
+				got := s.play(t, a)
+				lock.Lock()
+				defer lock.Unlock()
+				played[s.caseName(a)] = got
+				if want := stored[s.caseName(a)]; !*updateFlag && !got.matches(want) {
+					t.Errorf("got %+v, want %+v. If that is intended, run\n%s", got, want, updateOutcomes)
+				}
+			})
+		}
+	}
+}
+
+// matches allows a minute either way, because one more request can cross a full minute.
+func (o outcome) matches(want outcome) bool {
+	near := func(a, b int) bool { return max(a-b, b-a) <= 1 }
+	times := near(o.ready, want.ready) && near(o.short, want.short) && near(o.askedAt, want.askedAt)
+	quorum := near(o.noQuorum, want.noQuorum) && (o.noQuorum == 0) == (want.noQuorum == 0)
+	return times && quorum && o.removed == want.removed && o.nodes == want.nodes && o.asked == want.asked
+}
+
+func (table outcomeTable) String() string {
+	var text strings.Builder
+	w := tabwriter.NewWriter(&text, 0, 0, 1, ' ', 0)
+	fmt.Fprintln(w, "case\t| autoscaler\t| Ready at\t| short\t| no quorum\t| removed\t| nodes\t| action asked for")
+	for _, name := range caseNames() {
+		o, played := table[name]
+		if !played {
+			continue
+		}
+		ready, asked := strconv.Itoa(o.ready), "-"
+		if o.ready == neverReady {
+			ready = "never"
+		}
+		if o.asked != "" {
+			asked = fmt.Sprint(o.asked, " at ", o.askedAt)
+		}
+		fmt.Fprintf(w, "%s\t| %s\t| %d\t| %d\t| %d\t| %d\t| %s\n",
+			strings.Replace(name, " |", "\t|", 1), ready, o.short, o.noQuorum, o.removed, o.nodes, asked)
+	}
+	must(w.Flush())
+	return text.String()
+}
+
+func readOutcomes(t *testing.T, name string) outcomeTable {
+	t.Helper()
+	content, err := os.ReadFile(outcomesFile(name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	table := outcomeTable{}
+	for _, line := range strings.Split(strings.TrimSpace(string(content)), "\n")[1:] {
+		cells := splitCells(line)
+		ready := strings.Replace(cells[2], "never", strconv.Itoa(neverReady), 1)
+		asked, at, _ := strings.Cut(strings.TrimPrefix(cells[7], "-"), " at ")
+		o := outcome{asked: asked}
+		figures := strings.Join(slices.Concat([]string{ready}, cells[3:7], []string{cmp.Or(at, "0")}), " ")
+		if _, err := fmt.Sscan(figures, &o.ready, &o.short, &o.noQuorum, &o.removed, &o.nodes, &o.askedAt); err != nil {
+			t.Fatalf("%s: %q: %v", outcomesFile(name), line, err)
+		}
+		table[cells[0]+" | "+cells[1]] = o
+	}
+	return table
+}
+
+func splitCells(line string) []string {
+	cells := strings.Split(strings.Trim(line, "|"), "|")
+	for i := range cells {
+		cells[i] = strings.TrimSpace(cells[i])
+	}
+	return cells
+}
+
+// releasedOutcomes is the table of the released operator.
+const releasedOutcomes = "938feec3"
+
+// The operator cannot tell these cases from others in which the same decision heals the cluster.
+const (
+	replacesWithoutRoom = "an outage above 30 minutes looks like a hung node that an autoscaler would replace"
+	triesSeparation     = "a pool that adds no node looks like one that does"
+)
+
+var acceptedCosts = map[string]string{
+	"a node hangs; required zones | none":                                   replacesWithoutRoom,
+	"a node is off for 50; required nodes | none":                           replacesWithoutRoom,
+	"a zone of one node is down for 50; required zones | at its minimum":    replacesWithoutRoom,
+	"a zone of one node is down for 50; required zones | above its minimum": replacesWithoutRoom,
+	"a zone is down for 50; five, required nodes | none":                    replacesWithoutRoom,
+	"separate nodes are required later; on two nodes | none":                triesSeparation,
+	"separate nodes are required later; on one node | adds only one node":   triesSeparation,
+	"separate nodes are required later; a node is added at 30 | none":       triesSeparation,
+}
+
+func TestOutcomes_NodeReturnsLateInItsWait(t *testing.T) {
+	s := situation{hardware: zonal("abc"), replicas: 3, spec: requireNodes, events: timeline{0: nodeHangs, 28: nodeBoots}}
+	if got := s.play(t, fixedSize); got.asked != "" || got.removed > 0 || got.ready > 30 {
+		t.Errorf("got %+v, want the same member back, and no action", got)
+	}
+}
+
+func TestOutcomes_NoneIsWorseThanReleased(t *testing.T) {
+	released, current := readOutcomes(t, releasedOutcomes), readOutcomes(t, "current")
+	for _, name := range caseNames() {
+		before, played := released[name]
+		if worse := current[name].isWorseThan(before); !played || worse != (acceptedCosts[name] != "") {
+			t.Errorf("%s: %+v was %+v (played: %t). Accepted cost: %q", name, current[name], before, played, acceptedCosts[name])
+		}
+	}
+}
+
+// isWorseThan counts a removal as a cost unless the cluster was whole sooner. It ignores the restarts of a rollout that
+// never finished before.
+func (o outcome) isWorseThan(before outcome) bool {
+	finishes := o.ready != neverReady && before.ready == neverReady
+	slower := o.ready > before.ready+1 || (o.short > before.short+1 && !finishes)
+	removesInVain := o.removed > before.removed && o.short >= before.short-1
+	return slower || removesInVain || o.noQuorum > before.noQuorum || (o.asked != "" && before.asked == "")
+}
+
+// manualRows are the cases that the manual shows, by the first two cells of their rows.
+var manualRows = map[string]string{
+	"A node hangs | Default placement":                                           "a node hangs; default placement | at its minimum",
+	"A node hangs | Required zones, and a free node in the zone":                 "a node hangs; required zones, a spare node | none",
+	"A node hangs | Required zones, and an autoscaler":                           "a node hangs; required zones | at its minimum",
+	"A node hangs | The same, with `repair.after: 8m`":                           "a node hangs; required zones, repair.after 8m | at its minimum",
+	"A node hangs | Required separate nodes, local volumes, and no free node":    "a node hangs; required nodes, local disks | at its minimum",
+	"A node is deleted | Required zones, and an autoscaler":                      "a node is deleted; required zones | at its minimum",
+	"A zone is down for 50 minutes | Required zones":                             "a zone is down for 50; required zones | at its minimum",
+	"You require separate nodes | Three members on two nodes, and an autoscaler": "separate nodes are required later; on two nodes | at its minimum",
+}
+
+func TestOutcomes_ManualAgrees(t *testing.T) {
+	page, err := os.ReadFile(filepath.Join(moduleRoot(t), "docs", "reference", "self-healing.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	current := readOutcomes(t, "current")
+	for cells, name := range manualRows {
+		o, ready := current[name], "Not by itself"
+		if o.ready != neverReady {
+			ready = fmt.Sprint(o.ready, " min")
+		}
+		if row := fmt.Sprintf("| %s | %s | %d |", cells, ready, o.removed); !strings.Contains(string(page), row) {
+			t.Errorf("the manual lacks the row %s", row)
+		}
+	}
+}
