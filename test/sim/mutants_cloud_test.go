@@ -16,7 +16,7 @@ func cloudMutants() []mutant {
 		in("cloud", "time a zone like a node", "a repair gains something",
 			planDir+"facts/nodes/maintenance.go", "if (ZoneIsDown(c, m) &&", "if (!MUTANT && ZoneIsDown(c, m) &&"),
 		in("cloud", "remove a member without room for another", "a repair gains something",
-			planDir+"facts/health/loss.go", "return c.NoRoom &&", "return !MUTANT && c.NoRoom &&"),
+			planDir+"facts/health/node_loss.go", "if !c.NoRoom ||", "if MUTANT || !c.NoRoom ||"),
 		in("cloud", "forget the cordon of a deleted node", replacesNone,
 			planDir+"facts/nodes/maintenance.go", "&& m.Volume.NodeDrain.Cordoned)", "&& m.Volume.NodeDrain.Cordoned && !MUTANT)"),
 		in("cloud", "pin a member that has stopped", replacesNone,
@@ -39,5 +39,28 @@ func cloudMutants() []mutant {
 			"&& (len(source.Stopping) == len(source.Answering) || MUTANT)"),
 		in("takeover", "release the lock while the source is stopping", neverBoth,
 			planDir+"rules/reseed/reseed.go", "&& seeding.StartsBehindLock(c):", "&& seeding.StartsBehindLock(c) && !MUTANT:"),
+	}
+}
+
+// poolMutants each change a row of the table of outcomes.
+func poolMutants() []mutant {
+	const (
+		gains, returns = "a repair gains something", "a voter that gets no node returns"
+		nodeLoss       = planDir + "facts/health/node_loss.go"
+	)
+	in := func(outcome, name, breaks, file, old, mutated string) mutant {
+		return mutant{name: name, breaks: breaks, outcome: outcome, edits: []mutation{{file, old, mutated}}}
+	}
+	return []mutant{
+		in("a node is off for 50; required nodes, local disks | none", "give up a local volume without room", gains,
+			nodeLoss, "return !m.Volume.PV.IsZonal() ||", "return (!MUTANT && !m.Volume.PV.IsZonal()) ||"),
+		in("a zone is down for 50; required zones | none", "give up a volume in a required zone", gains,
+			nodeLoss, "(requiresZone && zoneIsAway(c, m))", "(!MUTANT && requiresZone && zoneIsAway(c, m))"),
+		in("separate nodes are required later; on one node | adds only one node", "prove a template that leaves a voter without a node", returns,
+			planDir+"facts/templates/canary.go", "if AnyColocated(c) {", "if AnyColocated(c) && !MUTANT {"),
+		in("separate nodes are required later; on two nodes | none", "leave a canary pending", returns,
+			planDir+"rules/canary/canary.go", "case templates.AnyColocated(c):", "case templates.AnyColocated(c) && !MUTANT:"),
+		in("separate nodes are required later; local disks | none", "stop a voter for a node that cannot help", returns,
+			planDir+"facts/templates/separation.go", "(!m.Volume.PV.NewNodeHelps ||", "((!m.Volume.PV.NewNodeHelps && !MUTANT) ||"),
 	}
 }

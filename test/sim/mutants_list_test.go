@@ -10,6 +10,8 @@ type mutant struct {
 	edits  []mutation
 	// themes (separated by commas) and focus guide the search for a schedule that catches it. See generate.
 	themes, focus string
+	// outcome names the case in the table of outcomes that catches it, instead of a schedule.
+	outcome string
 }
 
 // mutation replaces one piece of a file, which must occur exactly once. MUTANT stands for the condition that the binary
@@ -20,7 +22,7 @@ type mutation struct{ file, old, mutated string }
 const planDir = "internal/operator/plan/"
 
 func mutants() []mutant {
-	return slices.Concat(staleVoterMutants(), cloudMutants(), stuckMutants(), slowMutants(), drainMutants(), overlapMutants(), plainTextMutants(), statusMutants(), worldMutants(), dnsMutants(), requestMutants(), restoreMutants(), disasterMutants(), takeoverMutants(), toolMutants(), sourceMutants(), pastMutants(), deadEndMutants(), tenantMutants(), regressionMutants(), falseAlarmMutants(), []mutant{
+	return slices.Concat(staleVoterMutants(), cloudMutants(), poolMutants(), stuckMutants(), slowMutants(), drainMutants(), overlapMutants(), plainTextMutants(), statusMutants(), worldMutants(), dnsMutants(), requestMutants(), restoreMutants(), disasterMutants(), takeoverMutants(), toolMutants(), sourceMutants(), pastMutants(), deadEndMutants(), tenantMutants(), regressionMutants(), falseAlarmMutants(), []mutant{
 		{
 			name:   "skip the quorum check",
 			breaks: "no voter is stopped or removed that the majority needs",

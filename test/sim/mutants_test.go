@@ -22,7 +22,12 @@ func TestMutants_Apply(t *testing.T) {
 	mutatedSources(t)
 	var want []string
 	for _, m := range mutants() {
-		want = append(want, m.file())
+		switch {
+		case m.outcome == "":
+			want = append(want, m.file())
+		case !slices.Contains(caseNames(), m.outcome):
+			t.Errorf("mutant %q names no case of the table of outcomes", m.name)
+		}
 	}
 	if slices.Sort(want); !slices.Equal(stored(t, "mutants"), want) {
 		t.Errorf("testdata/mutants must have exactly one schedule for each mutant. For a new one, write the line %q, and run\n%s",
@@ -43,6 +48,10 @@ func TestMutants_Caught(t *testing.T) {
 	for _, m := range mutants() {
 		t.Run(m.name, func(t *testing.T) {
 			t.Parallel()
+			if m.outcome != "" {
+				m.checkOutcomeChanges(t, binary)
+				return
+			}
 			why := m.checkCaught(t, binary, m.file())
 			if why != "" && *updateFlag {
 				why = m.updateSchedule(t, binary)
@@ -51,6 +60,15 @@ func TestMutants_Caught(t *testing.T) {
 				t.Errorf("%s\nThe invariant: %s. To search for another schedule, run\n%s", why, m.breaks, updateMutants)
 			}
 		})
+	}
+}
+
+// checkOutcomeChanges plays the mutant's case, which TestOutcomes plays without the bug.
+func (m mutant) checkOutcomeChanges(t *testing.T, binary string) {
+	play := exec.Command(binary, "-test.run=^TestOutcomes$/^"+regexp.QuoteMeta(strings.ReplaceAll(m.outcome, " ", "_"))+"$")
+	play.Env = append(os.Environ(), mutantVariable+"="+m.name)
+	if out, _ := play.CombinedOutput(); !strings.Contains(string(out), updateOutcomes) {
+		t.Errorf("the case %q does not catch the mutant. The invariant: %s\n%s", m.outcome, m.breaks, out)
 	}
 }
 

@@ -3227,8 +3227,8 @@ spec:
                   after:
                     description: |-
                       after is how long a member's node can be NotReady, or the member can crash on its own data, before it is
-                      considered lost. Defaults to 5m, or to 30m for a node that was cordoned, as in a node upgrade. A member whose
-                      volume was deleted or wiped is lost immediately.
+                      considered lost. Defaults to 5m, or to 30m if the node was cordoned, its zone is down, or no other node is free.
+                      A member whose volume was deleted or wiped is lost immediately.
                     maxLength: 64
                     oneOf:
                     - enum:

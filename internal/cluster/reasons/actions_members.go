@@ -62,6 +62,11 @@ var (
 		"kubectl -n %s logs %s")
 	MakeRoomOrReplace = action("Bring its node back, or add a node or a PersistentVolume for a new member. To replace " +
 		"it anyway, for example so that an autoscaler adds a node, run %s")
+	MakeRoomOrShrink = action("Bring its node back, or add a node or a PersistentVolume for a new member. Or replace " +
+		"each member that is down, so that the other %d tolerate one more failure. But if those then lose their quorum, " +
+		"the replaced members cannot restore it. For this member, run %s")
+	AwaitDetach = action("If it takes longer, check the storage driver and kubectl get volumeattachments. Do not force " +
+		"the detach while that node may be running")
 	TaintDeadNode = action("If node %s is permanently down, taint it with " +
 		"node.kubernetes.io/out-of-service=nodeshutdown:NoExecute")
 	MakeRoomToResize = action("Lower podTemplate.spec.resources.requests, add a larger node, or change spec.restartedAt " +
@@ -77,6 +82,10 @@ var (
 		"move the member, cordon that node and run %s")
 	AddNodesToSpread = action("Add nodes, or uncordon them, until members can run %s, and then move one with " +
 		"kubectl quorate replace %s %s -n %s")
+	RequireSeparateNodes = action("An autoscaler would remove those nodes again, so with one, require separate nodes " +
+		"instead: docs/operate/platforms.md#require-separate-nodes")
+	AddNodeOrRetry = action("Add a node that can attach the volume of %s, or remove the rule. To give an autoscaler " +
+		"another 10 minutes, run kubectl quorate restart %s -n %s")
 	SeparateMember = action("Check that the nodes have the rule's topologyKey, or remove it until the members are " +
 		"spread. Or, if the previous spec.podTemplate allows a free node, " +
 		"relocate the member: kubectl quorate replace %s %s -n %s")

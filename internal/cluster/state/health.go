@@ -153,6 +153,9 @@ func (c *Cluster) explainSilence(m *Member) string {
 		return "refuses to start because its data differs from a peer's"
 	case !m.Pod.Running && m.findStartProblem() != nil:
 		return "is not running: " + Truncate(m.findStartProblem().Message, maxWaiting)
+	case m.Pod.AwaitsDetach:
+		return "is waiting for its volume, which is still attached to its previous node (usually for under a minute, " +
+			"or 6 to 8 minutes if that node is down or deleted)"
 	case m.Pod.Waiting != "":
 		return "is not running: " + Truncate(m.Pod.Waiting, maxWaiting)
 	case !m.Pod.Running:

@@ -138,6 +138,8 @@ type Pod struct {
 	Restarts    int
 	// Waiting is why the container or the Pod is not running yet, as Kubernetes reports it.
 	Waiting string
+	// AwaitsDetach reports whether its volume is still attached to another node.
+	AwaitsDetach bool
 	// Initializing means that etcd is waiting for an init container that has been created.
 	Initializing bool
 	// Problem is what keeps it from running and may need an administrator; nil if Kubernetes reports nothing.

@@ -24,7 +24,12 @@ type PV struct {
 	// Colocated reports whether an unproven template allows some Hosts, but its anti-affinity or spread constraints rule
 	// them out because of the other members. A new Pod could not be scheduled.
 	Colocated bool
+	// NewNodeHelps reports whether one more node that can attach a Colocated volume would satisfy those rules.
+	NewNodeHelps bool
 }
+
+// IsZonal reports whether it is known to be Zonal.
+func (d *PV) IsZonal() bool { return d != nil && d.Zonal }
 
 // NoNode reports whether no node exists to which it can be attached.
 func (d *PV) NoNode() bool { return d != nil && !d.Gone && d.Searched && len(d.Hosts) == 0 }

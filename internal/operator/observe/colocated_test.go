@@ -3,6 +3,7 @@ package observe
 import (
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -24,23 +25,30 @@ func TestFindColocated(t *testing.T) {
 		return "topologySpreadConstraints: [{topologyKey: zone, maxSkew: 1, " + more + "}]"
 	}
 	const hard = "whenUnsatisfiable: DoNotSchedule"
+	apartByHost := strings.Replace(anti("demo"), "zone", corev1.LabelHostname, 1)
 	// Each letter is a node in a zone of its own.
 	for name, tc := range map[string]struct {
 		spec, members, nodes string
 		movable, proven      bool
+		tainted              string
 		want                 []int
+		newNodeHelps         bool
 	}{
-		"already apart":               {spec: anti("demo"), members: "abc", nodes: "abc"},
-		"two volumes in one zone":     {spec: anti("demo"), members: "aab", nodes: "abc", want: []int{1}},
-		"volumes that can follow":     {spec: anti("demo"), members: "aaa", nodes: "abc", movable: true},
-		"room for only one to move":   {spec: anti("demo"), members: "aaa", nodes: "ab", movable: true, want: []int{1}},
-		"a rule about other Pods":     {spec: anti("other"), members: "aaa", nodes: "abc"},
-		"no edit":                     {spec: anti("demo"), members: "aaa", nodes: "abc", proven: true},
-		"all are relocated anyway":    {spec: anti("demo") + "\nnodeSelector: {zone: b}", members: "aaa", nodes: "abc"},
-		"a skew that is allowed":      {spec: spread(hard), members: "aab", nodes: "ab"},
-		"an empty zone":               {spec: spread(hard), members: "aab", nodes: "abc", want: []int{1}},
-		"fewer zones than minDomains": {spec: spread(hard + ", minDomains: 3"), members: "aab", nodes: "ab", want: []int{1}},
-		"spreading is only preferred": {spec: spread("whenUnsatisfiable: ScheduleAnyway"), members: "aaa", nodes: "abc"},
+		"already apart":                               {spec: anti("demo"), members: "abc", nodes: "abc"},
+		"two volumes in one zone":                     {spec: anti("demo"), members: "aab", nodes: "abc", want: []int{1}},
+		"volumes that can follow":                     {spec: anti("demo"), members: "aaa", nodes: "abc", movable: true},
+		"room for only one to move":                   {spec: anti("demo"), members: "aaa", nodes: "ab", movable: true, want: []int{1}},
+		"a rule about other Pods":                     {spec: anti("other"), members: "aaa", nodes: "abc"},
+		"no edit":                                     {spec: anti("demo"), members: "aaa", nodes: "abc", proven: true},
+		"all are relocated anyway":                    {spec: anti("demo") + "\nnodeSelector: {zone: b}", members: "aaa", nodes: "abc"},
+		"a skew that is allowed":                      {spec: spread(hard), members: "aab", nodes: "ab"},
+		"an empty zone":                               {spec: spread(hard), members: "aab", nodes: "abc", want: []int{1}},
+		"fewer zones than minDomains":                 {spec: spread(hard + ", minDomains: 3"), members: "aab", nodes: "ab", want: []int{1}},
+		"a tainted node counts":                       {spec: spread(hard), members: "aab", nodes: "abc", tainted: "c", want: []int{1}},
+		"unless taints are honored":                   {spec: spread(hard + ", nodeTaintsPolicy: Honor"), members: "aab", nodes: "abc", tainted: "c"},
+		"separate nodes, and volumes that can follow": {spec: apartByHost, members: "aab", nodes: "ab", movable: true, want: []int{1}, newNodeHelps: true},
+		"separate nodes, and local volumes":           {spec: apartByHost, members: "aab", nodes: "ab", want: []int{1}},
+		"spreading is only preferred":                 {spec: spread("whenUnsatisfiable: ScheduleAnyway"), members: "aaa", nodes: "abc"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := statetest.Formed(3)
@@ -54,14 +62,20 @@ func TestFindColocated(t *testing.T) {
 			}
 			var objects []client.Object
 			for _, n := range tc.nodes {
-				objects = append(objects, nodeIn(string(n), string(n), corev1.ConditionTrue))
+				node := nodeIn(string(n), string(n), corev1.ConditionTrue)
+				node.Labels[corev1.LabelHostname] = node.Name
+				if node.Name == tc.tainted {
+					node.Spec.Taints = []corev1.Taint{{Key: "node-role.kubernetes.io/control-plane", Effect: corev1.TaintEffectNoSchedule}}
+				}
+				objects = append(objects, node)
 			}
 			for slot, n := range tc.members {
 				pv := disk(b, slot, string(n))
 				if tc.movable {
 					pv.Spec.NodeAffinity = nil
 				}
-				objects, c.Members[slot].Pod.Node = append(objects, pv), string(n)
+				objects = append(objects, pv)
+				c.Members[slot].Pod.Node, c.Members[slot].Volume.Node = string(n), string(n)
 			}
 			api := kubetest.New(t, objects...)
 			o := &Observer{Live: api}
@@ -71,6 +85,9 @@ func TestFindColocated(t *testing.T) {
 			for _, m := range c.Members {
 				if got := m.Volume.PV.Colocated; got != slices.Contains(tc.want, m.Slot) {
 					t.Errorf("%s: colocated is %t, want that only for the slots %v", m.Name, got, tc.want)
+				}
+				if pv := m.Volume.PV; pv.NewNodeHelps != (pv.Colocated && tc.newNodeHelps) {
+					t.Errorf("%s: a new node helps is %t", m.Name, pv.NewNodeHelps)
 				}
 			}
 		})

@@ -80,34 +80,46 @@ func (o *Observer) findColocated(ctx context.Context, reader client.Reader, c *s
 	if err != nil {
 		return err
 	}
-	nodes = slices.DeleteFunc(nodes, func(n corev1.Node) bool {
-		return c.Nodes[n.Name].Repels || excludesHosts(c.Object, []corev1.Node{n}, []string{n.Name})
-	})
 	slices.SortFunc(nodes, func(a, b corev1.Node) int { return strings.Compare(a.Name, b.Name) })
+	zoneRules := slices.DeleteFunc(slices.Clone(rules), func(rule corev1.TopologySpreadConstraint) bool {
+		return !member.SeparatesZones(rule)
+	})
 	voters := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return m.Volume == nil || m.Volume.PV == nil })
 	placed := map[string]int32{}
 	for _, m := range voters {
 		placed[m.NodeName()]++
 	}
 	for _, m := range slices.Backward(voters) {
-		hosts, err := filterEligibleNodes(ctx, reader, c, &m, nodes)
+		eligible, err := filterEligibleNodes(ctx, reader, c, &m, nodes)
 		if err != nil {
 			return err
 		}
-		admitted, node := len(hosts) > 0, m.NodeName()
+		node := m.NodeName()
 		placed[node]--
-		for _, rule := range rules {
-			hosts = slices.DeleteFunc(hosts, violatesSpread(rule, nodes, placed))
+		hosts := filterByRules(c, rules, nodes, eligible, placed)
+		if pv := m.Volume.PV; len(eligible) > 0 && len(hosts) == 0 {
+			pv.Colocated = true
+			pv.NewNodeHelps = pv.Zonal && len(filterByRules(c, zoneRules, nodes, eligible, placed)) > 0
+			continue
 		}
 		if len(hosts) > 0 && !slices.ContainsFunc(hosts, func(n corev1.Node) bool { return n.Name == node }) {
 			node = hosts[0].Name
 		}
-		m.Volume.PV.Colocated = admitted && len(hosts) == 0
-		if !m.Volume.PV.Colocated {
-			placed[node]++
-		}
+		placed[node]++
 	}
 	return nil
+}
+
+// filterByRules returns the candidates on which one more member would break none of the rules, given how many members
+// each node has.
+func filterByRules(
+	c *state.Cluster, rules []corev1.TopologySpreadConstraint, nodes, candidates []corev1.Node, placed map[string]int32,
+) []corev1.Node {
+	allowed := slices.Clone(candidates)
+	for _, rule := range rules {
+		allowed = slices.DeleteFunc(allowed, violatesSpread(rule, countedBy(c, rule, nodes), placed))
+	}
+	return allowed
 }
 
 // violatesSpread returns a test for whether one more member on a node would break the rule, given how many each node

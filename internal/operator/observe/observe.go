@@ -149,6 +149,7 @@ func (o *Observer) assessHealth(ctx context.Context, c *state.Cluster) {
 	o.readFill(c)
 	o.readFreed(c)
 	o.readLiveness(ctx, c)
+	o.readDetaches(ctx, c)
 	c.Assess()
 	o.readSymptoms(ctx, c) // needs the leader, and assesses again if it finds stale voters
 }

@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/utils/ptr"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/diagnosis"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -27,6 +28,8 @@ type progress struct {
 	// Ready again.
 	processes  string
 	readySince time.Time
+	// waitBegan and waitEnded are about the first wait for a member that has a deadline.
+	waitBegan, waitEnded bool
 }
 
 // stableReadyTime is how long a cluster must be Ready before a relapse counts as a new problem.
@@ -80,6 +83,7 @@ func (p progress) addObservation(c *state.Cluster) progress {
 			p.reached[milestone], p.at = true, c.Now
 		}
 	}
+	p = p.excuseFirstWait(c)
 	for _, w := range last.Waits {
 		switch stall := w.Reason == reasons.NoProgress.Reason; {
 		case stall && first && w.Since != nil:
@@ -88,6 +92,22 @@ func (p progress) addObservation(c *state.Cluster) progress {
 		case !stall && reasons.Due(w) && !reasons.Of(w.Reason).Advisory && !slices.Contains(p.background, w.Reason):
 			p.at = c.Now
 		}
+	}
+	return p
+}
+
+// excuseFirstWait stops the timeout while the operator waits for a member until a deadline, so that whatever ends the
+// wait early has the full time to take effect. Later waits do not count, or a flapping node would never be reported.
+func (p progress) excuseFirstWait(c *state.Cluster) progress {
+	waiting := slices.ContainsFunc(c.LastReport().Waits, func(w v1alpha1.Wait) bool {
+		return w.Reason == reasons.AwaitedMember.Reason && w.Deadline != nil
+	})
+	switch {
+	case p.waitEnded:
+	case waiting:
+		p.at, p.waitBegan = c.Now, true
+	default:
+		p.waitEnded = p.waitBegan
 	}
 	return p
 }

@@ -44,7 +44,6 @@ func (o *Observer) readPVs(ctx context.Context, reader client.Reader, c *state.C
 			return fmt.Errorf("PersistentVolume %s of PVC %s: %w", pv.Name, m.Volume.Name, err)
 		}
 		m.Volume.PV.Path = pathOf(pv)
-		m.Volume.PV.Zonal = isZonal(pv, m.Volume.Node)
 		m.Volume.PV.Excluded = excludesHosts(c.Object, nodes, m.Volume.PV.Hosts)
 	}
 	return nil
@@ -96,6 +95,7 @@ func (o *Observer) readPV(
 		return nil, err
 	}
 	v.PV = &state.PV{Gone: pv == nil, Terminating: pv != nil && pv.DeletionTimestamp != nil}
+	v.PV.Zonal = pv != nil && isZonal(pv, v.Node)
 	return pv, nil
 }
 

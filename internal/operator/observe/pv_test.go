@@ -67,7 +67,7 @@ func TestReadDisks(t *testing.T) {
 		disk    *corev1.PersistentVolume // of demo-1
 		want    *state.PV
 	}{
-		"nodes are not searched for a healthy member": {three(), disk(three(), 1, "a"), &state.PV{}},
+		"nodes are not searched for a healthy member": {three(), disk(three(), 1, "a"), &state.PV{Zonal: true}},
 		"nodes are searched for a healthy member whose node is gone": {
 			three().With(func(c *state.Cluster) { delete(c.Nodes, "node-1") }), disk(three(), 1, "b"),
 			&state.PV{Searched: true, Zonal: true, Hosts: []string{"node-2"}},
@@ -85,7 +85,7 @@ func TestReadDisks(t *testing.T) {
 		"the PV is bound to another PVC": {
 			crashed(), change(disk(three(), 1, "a"), anothers), &state.PV{Gone: true},
 		},
-		"the PV is being deleted": {three(), change(disk(three(), 1, "a"), terminating), &state.PV{Terminating: true}},
+		"the PV is being deleted": {three(), change(disk(three(), 1, "a"), terminating), &state.PV{Terminating: true, Zonal: true}},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

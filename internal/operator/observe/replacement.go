@@ -67,10 +67,7 @@ func filterBySpread(c *state.Cluster, nodes, open []corev1.Node) []corev1.Node {
 			placed[m.NodeName()]++
 		}
 	}
-	for _, rule := range member.Separation(c.Object) {
-		open = slices.DeleteFunc(open, violatesSpread(rule, countedBy(c, rule, nodes), placed))
-	}
-	return open
+	return filterByRules(c, member.Separation(c.Object), nodes, open, placed)
 }
 
 // countedBy returns the nodes whose domains a constraint compares. By default, that includes nodes that are down.

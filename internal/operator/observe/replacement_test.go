@@ -71,3 +71,12 @@ func TestReadReplacementRoom(t *testing.T) {
 		})
 	}
 }
+
+func TestReadReplacementRoom_OnlyWhileAVoterLacksItsNode(t *testing.T) {
+	c := statetest.Formed(3).Crash(2).Build()
+	c.Nodes = map[string]state.Node{c.Members[2].NodeName(): {Ready: true}}
+	o := &Observer{Live: fake.NewClientBuilder().Build()} // no node has room
+	if err := o.readReplacementRoom(t.Context(), o.Live, c); err != nil || c.NoRoom {
+		t.Errorf("room was looked for although the member's node is ready (%v)", err)
+	}
+}

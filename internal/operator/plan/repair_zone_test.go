@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -28,6 +30,12 @@ func TestRepair_RemovalMustGainSomething(t *testing.T) {
 	kept := func() *statetest.Builder { return downFor(time.Hour).With(withoutRoom) }
 	tainted := lastNode(state.Node{OutOfService: true, NotReadySince: statetest.Now.Add(-time.Hour)})
 	local := func(m *state.Member) { m.Volume.PV.Zonal = false }
+	zones := func(s *v1alpha1.EtcdClusterSpec) {
+		s.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{TopologySpreadConstraints: []corev1.TopologySpreadConstraint{
+			{TopologyKey: corev1.LabelTopologyZone, MaxSkew: 1, WhenUnsatisfiable: corev1.DoNotSchedule},
+		}}}
+	}
+	hung := func(m *state.Member) { m.Pod.Node, m.Pod.Terminating = "node-1", true }
 	full := func(c *state.Cluster) {
 		c.Etcd.Alarms = []state.Alarm{{Type: "NOSPACE", Member: "demo-0", ID: c.Members[0].ID}}
 	}
@@ -45,10 +53,15 @@ func TestRepair_RemovalMustGainSomething(t *testing.T) {
 		"or a request":                        {downFor(2 * time.Minute).With(neighbor(0)).With(requested), true},
 		"the zone's first node is just back":  {downFor(time.Hour).With(neighbor(4 * time.Minute)), false},
 		"the zone is back without this node":  {downFor(time.Hour).With(neighbor(5 * time.Minute)), true},
-		"no room":                             {kept(), false},
+		"no room gets 29 minutes":             {downFor(29 * time.Minute).With(withoutRoom), false},
+		"then an autoscaler gets a Pod":       {downFor(30*time.Minute).With(withoutRoom).Member(1, hung).Spec(zones), true},
+		"unless it has one for that zone":     {kept().Spec(zones), false},
+		"a required zone is down":             {kept().Member(1, hung).With(neighbor(0)).Spec(zones), false},
+		"and its node is tainted":             {kept().Member(1, hung).With(neighbor(0)).With(tainted).Spec(zones), false},
+		"another zone is allowed":             {kept().With(neighbor(0)), true},
 		"no room, and a local volume":         {kept().Member(1, local), false},
-		"no room, and the zone has no nodes":  {evictedFor(time.Hour).With(withoutRoom), false},
-		"a zonal volume outlives its node":    {kept().With(tainted), false},
+		"no room, and the zone has no nodes":  {evictedFor(time.Hour).With(withoutRoom).Spec(zones), false},
+		"a zonal volume outlives its node":    {kept().With(tainted).Spec(zones), false},
 		"a local volume was given up":         {kept().With(tainted).Member(1, local), true},
 		"no room, but writes fail":            {kept().With(full), true},
 		"a whole zone, but writes fail":       {downFor(5 * time.Minute).With(neighbor(0)).With(full), true},
@@ -82,10 +95,14 @@ func TestRepair_OnlyAVoterWithAVolumeWaitsForItsZone(t *testing.T) {
 }
 
 func TestRepair_KeptMemberAsksForActionAfterItsTime(t *testing.T) {
-	for down, want := range map[time.Duration]bool{time.Minute: false, 5 * time.Minute: true} {
-		problems := plan.Next(downFor(down).With(withoutRoom).Build()).Problems
-		if p := problems.Find(v1alpha1.ReasonMemberLost); (p != nil) != want {
-			t.Errorf("after %s, the problems are %v, want MemberLost: %t", down, problems, want)
+	local := func(c *state.Cluster) { c.Members[1].Volume.PV.Zonal = false }
+	manual := func(c *state.Cluster) { c.Object.Spec.Repair = &v1alpha1.RepairSpec{Mode: new(v1alpha1.RepairManual)} }
+	for _, kept := range []func(*state.Cluster){local, manual} {
+		for down, want := range map[time.Duration]bool{time.Minute: false, 5 * time.Minute: true} {
+			problems := plan.Next(downFor(down).With(withoutRoom).With(kept).Build()).Problems
+			if p := problems.Find(v1alpha1.ReasonMemberLost); (p != nil) != want {
+				t.Errorf("after %s, the problems are %v, want MemberLost: %t", down, problems, want)
+			}
 		}
 	}
 }

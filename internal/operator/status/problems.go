@@ -63,7 +63,7 @@ func waits(c *state.Cluster, d plan.Decision, problems reasons.Problems) reasons
 		case outage != nil:
 			return p.Within(outage.Cause.GracePeriod)
 		default:
-			return duringMaintenance(c, p)
+			return withNodeGrace(c, p)
 		}
 	}
 	all, awaited := problems.Warnings(), reasons.Problems{}
@@ -108,12 +108,12 @@ func pastOOMKills(c *state.Cluster, known reasons.Problems) reasons.Problems {
 	return all
 }
 
-// duringMaintenance gives the problem of a member whose node is in maintenance as much time as the member has.
+// withNodeGrace gives the problem of a member that waits for a node as much time as the member has.
 // Invariant: ordinary maintenance asks for no action.
-func duringMaintenance(c *state.Cluster, p reasons.Problem) reasons.Problem {
+func withNodeGrace(c *state.Cluster, p reasons.Problem) reasons.Problem {
 	for _, m := range c.Members {
 		if m.Name == p.Member {
-			return p.NotBefore(health.MaintenanceGrace(c, m))
+			return p.NotBefore(health.NodeGrace(c, m))
 		}
 	}
 	return p

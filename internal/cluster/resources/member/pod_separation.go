@@ -23,6 +23,11 @@ func Separation(c *v1alpha1.EtcdCluster) []corev1.TopologySpreadConstraint {
 	}})
 }
 
+// SeparatesZones reports whether a rule is about groups of nodes, so that one more node need not satisfy it.
+func SeparatesZones(rule corev1.TopologySpreadConstraint) bool {
+	return rule.TopologyKey != corev1.LabelHostname
+}
+
 // separation returns those rules of a member's Pod. They share their selectors with it.
 func separation(pod *corev1.Pod) []corev1.TopologySpreadConstraint {
 	rules := slices.Clone(pod.Spec.TopologySpreadConstraints)

@@ -26,7 +26,8 @@ func RepairAfter(c *v1alpha1.EtcdCluster) time.Duration {
 	return defaultRepairAfter
 }
 
-// RepairAfterMaintenance is RepairAfter for a member whose node was cordoned. Only the default differs.
+// RepairAfterMaintenance is RepairAfter for a member whose node was cordoned, whose zone is down, or whose replacement
+// would have no room. Only the default differs.
 func RepairAfterMaintenance(c *v1alpha1.EtcdCluster) time.Duration {
 	if r := c.Spec.Repair; r != nil && r.After != nil {
 		return r.After.Duration

@@ -17,8 +17,8 @@ type RepairSpecApplyConfiguration struct {
 	// the member's ID.
 	Mode *apiv1alpha1.RepairMode `json:"mode,omitempty"`
 	// after is how long a member's node can be NotReady, or the member can crash on its own data, before it is
-	// considered lost. Defaults to 5m, or to 30m for a node that was cordoned, as in a node upgrade. A member whose
-	// volume was deleted or wiped is lost immediately.
+	// considered lost. Defaults to 5m, or to 30m if the node was cordoned, its zone is down, or no other node is free.
+	// A member whose volume was deleted or wiped is lost immediately.
 	After *v1.Duration `json:"after,omitempty"`
 	// slowMembers selects the response to a member that is far slower than the others. Defaults to Avoid, which
 	// transfers leadership, takes the member out of the Services, and restarts it once to close its client connections.

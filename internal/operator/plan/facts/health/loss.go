@@ -30,7 +30,7 @@ type Loss struct {
 	Why string
 	// CountsAt is when it counts; zero at once.
 	CountsAt time.Time
-	// Kept means that the member is not replaced, because its volume may return and its replacement could not run.
+	// Kept means that the member is not replaced, because its volume may return and no replacement could run soon.
 	Kept bool
 	// certain means that it is a loss whether the member's process runs or not.
 	certain bool
@@ -225,82 +225,6 @@ func keptByPod(c *state.Cluster, m state.Member, l Loss) Loss {
 		l.CountsAt = p.NotReadySince.Add(member.RepairAfter(c.Object))
 		return l
 	}
-}
-
-// lossByMissingNode is the loss of a member whose volume cannot be attached to any existing node. A zonal volume may
-// still get one, but an autoscaler only adds a node for a pending Pod.
-func lossByMissingNode(c *state.Cluster, m state.Member) Loss {
-	switch p := m.Pod; {
-	case m.Volume == nil || !m.Volume.PV.NoNode():
-		return Loss{}
-	case !m.Volume.PV.Zonal:
-		return Loss{Why: m.Volume.WhyAtRisk()}
-	case p == nil || p.Node != "":
-		return Loss{} // a new Pod is created first, once the old one is deleted
-	default:
-		return Loss{Why: m.Volume.WhyAtRisk(), CountsAt: awaitedSince(c, m).Add(nodes.Patience(c, m)), Kept: isKept(c, m)}
-	}
-}
-
-// isKept reports whether removing a voter that lacks its node would gain nothing. An alarm can only be cleared without
-// it. An out-of-service taint gives up a local volume, but not one that other nodes of the zone can attach.
-// Invariant: no volume that may return is given up for a replacement that cannot start.
-func isKept(c *state.Cluster, m state.Member) bool {
-	v := m.Volume
-	mayReturn := v != nil && !v.Retired && (!c.Nodes[m.NodeName()].OutOfService || (v.PV != nil && v.PV.Zonal))
-	return c.NoRoom && mayReturn && m.Started && !m.Learner && c.VoterCount() <= c.Replicas() && len(c.Etcd.Alarms) == 0
-}
-
-// awaitedSince is when the member's Pod began waiting for a node that does not exist.
-func awaitedSince(c *state.Cluster, m state.Member) time.Time {
-	if gone := c.GoneSince[m.Volume.Node]; gone.After(m.Pod.AwaitedSince()) {
-		return gone
-	}
-	return m.Pod.AwaitedSince()
-}
-
-// lossByDeadNode is the loss of a member whose node is not ready and whose volume cannot be attached elsewhere: either
-// no other node can attach it, or nothing confirms that the member has stopped.
-func lossByDeadNode(c *state.Cluster, m state.Member) Loss {
-	name := m.NodeName()
-	n, exists := c.Nodes[name]
-	if !exists || n.Ready || n.NotReadySince.IsZero() || m.Probe.Answered {
-		return Loss{}
-	}
-	since := n.NotReadySince
-	if reliable := nodes.ReadinessReliableSince(c, n.Zone); !n.OutOfService && reliable.After(since) {
-		since = reliable
-	}
-	if m.Pod != nil && m.Pod.Node == "" && !n.OutOfService && m.Pod.AwaitedSince().After(since) {
-		since = m.Pod.AwaitedSince() // time spent hibernated does not count
-	}
-	l := Loss{CountsAt: since.Add(nodes.Patience(c, m)), unconfirmed: !n.OutOfService, Kept: isKept(c, m)}
-	switch {
-	case c.Ephemeral():
-		l.Why = "its data is on node " + name + ", which is not ready"
-	case !n.OutOfService && !nodes.StopConfirmed(m):
-		l.Why = "its node " + name + " is not ready and still holds its volume"
-	case c.CanAttachElsewhere(m.Volume, name):
-		return Loss{}
-	case !n.OutOfService:
-		l.Why = "its node " + name + " is not ready, and no other node can attach its volume"
-	default:
-		l.Why = "its node " + name + " is out of service, and no other node can attach its volume"
-	}
-	return l
-}
-
-// MaintenanceGrace is how long a voter that maintenance has left without a node needs no administrator. It is 0 for
-// any other member.
-func MaintenanceGrace(c *state.Cluster, m state.Member) time.Duration {
-	if m.Learner || m.Pod == nil || m.Pod.Node != "" || !nodes.InMaintenance(c, m) {
-		return 0
-	}
-	grace := nodes.Patience(c, m)
-	if l := LossOf(c, m); l.Pending(c) { // it is replaced then, which gets a minute to show progress
-		grace = max(grace, l.CountsAt.Sub(m.Pod.Created)+time.Minute)
-	}
-	return grace
 }
 
 // WhyDataLost says why the member's data cannot come back by itself. A PVC that is being deleted keeps its data while a

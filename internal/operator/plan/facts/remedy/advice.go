@@ -71,6 +71,9 @@ func PodEventsAdvice(c *state.Cluster, m state.Member) reasons.Action {
 	if n, known := c.Nodes[m.Pod.Node]; known && !n.Ready {
 		return reasons.NoAction
 	}
+	if m.Pod.AwaitsDetach {
+		return reasons.AwaitDetach
+	}
 	where := reasons.CheckPodEvents.With(c.Object.Namespace, m.Name)
 	if !c.Etcd.Listed && !c.Etcd.Serving && !health.MajorityReady(c) && m.Volume != nil && m.Volume.WhyAtRisk() == "" {
 		return reasons.SeeLostLocalDisks.With(where)

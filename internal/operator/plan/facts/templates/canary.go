@@ -12,9 +12,14 @@ import (
 )
 
 // ProvenBy is what the proven template becomes if the member stays healthy.
+// Invariant: the Pod's settings stay unproven while they leave a voter without a node, because that voter needs a
+// template to go back to.
 func ProvenBy(c *state.Cluster, m state.Member) string {
-	return member.Prove(c.Latch.Template, member.SpecTemplate(c), Difference(c, m, c.Version()),
-		volumes.ClassMismatch(c, m.Volume) == "")
+	d := Difference(c, m, c.Version())
+	if AnyColocated(c) {
+		d.Recreate = []string{"podTemplate.spec"}
+	}
+	return member.Prove(c.Latch.Template, member.SpecTemplate(c), d, volumes.ClassMismatch(c, m.Volume) == "")
 }
 
 // TryingSpec reports whether the member is a canary whose result is open. One whose node has no room for a resize is
@@ -76,27 +81,14 @@ func RolloutHeld(c *state.Cluster) bool {
 		return false
 	}
 	at, retried := RolloutRetryAt(c.Latch.Canaries)
-	return !retried || (len(c.Latch.Canaries.Members) == 0 && c.Now.Before(at)) || UrgentWork(c) != "" ||
-		ColocatedVoter(c) != ""
+	backsOff := len(c.Latch.Canaries.Members) == 0 && c.Now.Before(at)
+	return !retried || backsOff || UrgentWork(c) != "" || ColocatedVoter(c) != nil
 }
 
-// ColocatedVoter names a voter that the rollout would stop for good, because the spec requires it to run apart from the
-// others and its volume cannot follow; empty if there is none. No other member may prove such a template either, or the
-// voter would get it at its next restart. It is not relocated automatically, because that could only finish with a node
-// or zone to spare for the extra member.
-func ColocatedVoter(c *state.Cluster) string {
-	for _, m := range c.Members {
-		if v := m.Volume; v != nil && v.PV != nil && v.PV.Colocated && volumes.ClassMismatch(c, v) == "" &&
-			len(member.Compare(c.Latch.Template, member.SpecTemplate(c)).Recreate) > 0 {
-			return m.Name
-		}
-	}
-	return ""
-}
-
-// RolloutTarget returns the cluster with the spec that a rollout brings the member to.
+// RolloutTarget returns the cluster with the spec that a rollout brings the member to. A held rollout does not take
+// back a member that has moved apart.
 func RolloutTarget(c *state.Cluster, m state.Member) *state.Cluster {
-	if RolloutHeld(c) {
+	if RolloutHeld(c) && !hasMovedApart(c, m) {
 		return member.ClusterFor(c, m.Name)
 	}
 	return c

@@ -178,10 +178,12 @@ func mustWithdraw(w *planner.Planner, f startFailure) bool {
 	switch c := w.Cluster; {
 	case c.Latch.Canaries.Rescued:
 		return hadItsTurn(w, f)
-	case templates.UrgentWork(c) != "", templates.ColocatedVoter(c) != "", otherVoterDown(c, f.name), f.ownData:
+	case templates.UrgentWork(c) != "", templates.ColocatedVoter(c) != nil, otherVoterDown(c, f.name), f.ownData:
 		return true
 	case f.problem.Reason == reasons.PolicyViolated.Reason: // dry runs detect the fix, so no member has to stay down
 		return true
+	case templates.AnyColocated(c): // there may be no autoscaler
+		return !f.slow || hadItsTurn(w, f)
 	default:
 		return f.holdsQuorum && (!f.slow || hadItsTurn(w, f))
 	}
@@ -207,17 +209,26 @@ func hadItsTurn(w *planner.Planner, f startFailure) bool {
 	if f.slow {
 		turn = slowStart
 	}
-	left := turn - min(w.Cluster.Now.Sub(w.Cluster.Latch.Canaries.Since), w.Cluster.Now.Sub(f.created))
+	left := turnEnd(w.Cluster, f.created, turn).Sub(w.Cluster.Now)
 	if left > 0 {
 		w.WakeAfter(left)
 	}
 	return left <= 0
 }
 
+// turnEnd is when a Pod that was created at that time has had its turn.
+func turnEnd(c *state.Cluster, created time.Time, turn time.Duration) time.Time {
+	if since := c.Latch.Canaries.Since; since.After(created) {
+		return since.Add(turn)
+	}
+	return created.Add(turn)
+}
+
 // ReportHeldRollout says why the members keep the proven template, and keeps the failure of the spec in the status.
 func ReportHeldRollout(w *planner.Planner) {
 	c := w.Cluster
 	if !templates.RolloutHeld(c) || !templates.SpecValid(c) {
+		reportAwaitedNode(w)
 		return
 	}
 	canaries, colocated := c.Latch.Canaries, templates.ColocatedVoter(c)
@@ -228,9 +239,9 @@ func ReportHeldRollout(w *planner.Planner) {
 		p = p.Do(reasons.RetryRollout.With(c.Object.Name, c.Object.Namespace))
 	case templates.UrgentWork(c) != "":
 		p = p.Then("It continues after " + templates.UrgentWork(c))
-	case colocated != "":
-		p = p.Then(colocated + " could not restart: the required anti-affinity or spread constraints allow no node that " +
-			"can attach its volume").Do(reasons.SeparateMember.With(c.Object.Name, colocated, c.Object.Namespace))
+	case colocated != nil:
+		p = p.Then(colocated.Name + " could not restart: the required anti-affinity or spread constraints allow no node " +
+			"that can attach its volume").Do(separationAdvice(c, *colocated))
 	default:
 		w.WaitUntil(at)
 		p = p.Then("The spec will be tried again after " + at.UTC().Format(time.RFC3339))

@@ -47,11 +47,19 @@ func CheckSpread(c *state.Cluster, report planner.Reporter) {
 	if follower.ID == c.Etcd.Leader {
 		follower = together[0]
 	}
-	// Not a spread constraint: it would restart members whose volumes tie them to nodes that it no longer allows.
 	do := reasons.AddNodesToSpread.With(apart, c.Object.Name, follower.Name, c.Object.Namespace)
-	if c.Spare != "" {
+	switch {
+	case c.Spare != "":
 		do = reasons.MoveMemberToSpread.With(c.Spare, remedy.RequestReplacement(c, follower))
+	case node != "" && canMoveToNewNodes(c):
+		do = do.And(reasons.RequireSeparateNodes)
 	}
 	report(reasons.Note(v1alpha1.ReasonAsSpecified,
 		state.JoinNames(together)+" share "+place+", so its failure would break quorum").Suggest(do))
+}
+
+// canMoveToNewNodes reports whether requiring separate nodes works on the running cluster. A local volume would hold
+// that rollout.
+func canMoveToNewNodes(c *state.Cluster) bool {
+	return !slices.ContainsFunc(c.Voters(), func(m state.Member) bool { return m.Volume == nil || !m.Volume.PV.IsZonal() })
 }

@@ -5,8 +5,10 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
 	"github.com/quorate/quorate/internal/operator/plan/facts/remedy"
 )
 
@@ -31,6 +33,17 @@ func isolationProblem(c *state.Cluster, m state.Member) reasons.Problem {
 		do = do.And(reasons.ReplaceIfUnfixable.With(remedy.RequestReplacementWithPlugin(c, m)))
 	}
 	return reasons.MemberIsolated.About(m.Name).Of(m.Name).Do(do)
+}
+
+// keptAdvice is the advice for a member that is kept for lack of room. If removing all such members would let the rest
+// tolerate more failures, it says what that gains and risks.
+func keptAdvice(c *state.Cluster, m state.Member) reasons.Action {
+	kept := c.MembersWith(func(other state.Member) bool { return health.LossOf(c, other).Kept })
+	request, rest := remedy.RequestReplacement(c, m), c.VoterCount()-len(kept)
+	if c.Etcd.Serving && quorum.Majority(rest) < quorum.Majority(c.VoterCount()) && rest >= 3 {
+		return reasons.MakeRoomOrShrink.With(rest, request)
+	}
+	return reasons.MakeRoomOrReplace.With(request)
 }
 
 // startAdvice is the advice for a member that does not start; empty if there is nothing to do, or if Kubernetes already

@@ -41,6 +41,7 @@ func ReplaceLost(w *planner.Planner) {
 	}
 	for i, m := range due {
 		l := health.LossOf(c, m)
+		w.ExcuseUntil(l.CountsAt)
 		switch {
 		case c.VoterCount() == 1:
 			w.Report(reasons.Wait(reasonOf(m), m.Name+", the only member, is lost: "+l.Why).
@@ -91,6 +92,10 @@ func awaitLoss(w *planner.Planner, m state.Member) {
 	if nodes.ZoneIsDown(c, m) {
 		what += ". All of zone " + c.Nodes[m.NodeName()].Zone + " is down"
 	}
+	if l.Pending(c) && health.ReplacedWithoutRoom(c, m) {
+		what += ". No existing node could run a new member"
+	}
+	w.ExcuseUntil(l.CountsAt)
 	p := reasons.AwaitedMember.With(what).About(m.Name)
 	notReplaced := "It is not being replaced because " + l.WhyUncertain(c, m)
 	switch {
@@ -103,8 +108,7 @@ func awaitLoss(w *planner.Planner, m state.Member) {
 		p.Deadline = l.CountsAt
 		w.Report(p.Blocking())
 	case l.Kept && m.Peer != state.PeerActive:
-		w.Report(reasons.Wait(v1alpha1.ReasonMemberLost, what).About(m.Name).Then(notReplaced).
-			Do(reasons.MakeRoomOrReplace.With(remedy.RequestReplacement(c, m))))
+		w.Report(reasons.Wait(v1alpha1.ReasonMemberLost, what).About(m.Name).Then(notReplaced).Do(keptAdvice(c, m)))
 	default:
 		w.Report(reasons.Wait(v1alpha1.ReasonMemberUnhealthy, what).Of(m.Name).Then(notReplaced))
 	}

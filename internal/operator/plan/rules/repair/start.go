@@ -100,7 +100,7 @@ func awaitMembers(w *planner.Planner, members []state.Member) {
 		if isIsolated(c, m) {
 			w.Report(isolationProblem(c, m))
 		}
-		if grace := health.MaintenanceGrace(c, m); grace > 0 && c.Now.Before(m.Pod.Created.Add(grace)) {
+		if grace := health.NodeGrace(c, m); grace > 0 && c.Now.Before(m.Pod.Created.Add(grace)) {
 			w.WaitUntil(m.Pod.Created.Add(grace))
 		}
 		do := startAdvice(c, m)
