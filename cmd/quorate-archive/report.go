@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/clock"
 	"github.com/quorate/quorate/internal/archive/report"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/etcd"
 )
 
@@ -23,6 +24,8 @@ const (
 	surveyWait = 3 * time.Second
 	// refreshInterval is how often the archiver checks by itself whether a listing is due.
 	refreshInterval = 30 * time.Second
+	// maxProblem keeps an error from taking the report past the operator's limit. The log has all of it.
+	maxProblem = 8 << 10
 )
 
 // reporter serves the archiver's progress and the contents of the store.
@@ -68,12 +71,13 @@ func (r *reporter) report(ctx context.Context, after time.Time) report.Report {
 	defer r.mu.Unlock()
 	var report report.Report
 	if r.of == state.Lineage {
-		report = r.found
+		report = r.found.WithNewestHoles()
 	}
 	if state.Problem == "" && r.failed != nil && !errors.Is(r.failed, fs.ErrNotExist) {
 		state.Problem, state.Fault = r.failed.Error(), archive.FaultOf(r.failed)
 	}
 	report.State, report.Unreadable = state, r.failures > 1 && state.Problem != ""
+	report.Problem = reasons.Shorten(report.Problem, maxProblem)
 	report.Clock = clock.Now(ctx)
 	return report
 }

@@ -3,6 +3,9 @@ package main
 import (
 	"context"
 	"errors"
+	"net/http"
+	"net/http/httptest"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -91,4 +94,20 @@ func TestReporter_ListsAgainWhenStorageMayHaveChanged(t *testing.T) {
 			t.Errorf("a new lineage reports the listing of the previous one: %+v", got)
 		}
 	})
+}
+
+func TestReporter_StaysWithinTheOperatorsLimits(t *testing.T) {
+	t.Parallel()
+	const gaps = 100_000
+	r := &reporter{
+		changes: func() int64 { return 0 },
+		state:   func() report.State { return report.State{Lineage: "l", Problem: strings.Repeat("error ", 100_000)} },
+		found:   report.Report{From: time.Now(), Holes: make([]report.Hole, gaps)}, of: "l", asked: time.Now(),
+	}
+	response := httptest.NewRecorder()
+	r.ServeHTTP(response, httptest.NewRequest(http.MethodGet, "/report", nil))
+	got, err := report.Decode(response.Body)
+	if err != nil || len(got.Holes)+got.OlderHoles != gaps || got.Problem == "" {
+		t.Errorf("the operator reads %d and %d gaps (%v)", len(got.Holes), got.OlderHoles, err)
+	}
 }

@@ -69,7 +69,7 @@ func (m *Metrics) set(a *v1alpha1.EtcdArchive, r *report.Report, snapshots time.
 	if r.From.IsZero() { // the store was not listed yet
 		return
 	}
-	m.gaps.WithLabelValues(ns, name).Set(float64(max(len(r.Holes), len(a.Status.Gaps))))
+	m.gaps.WithLabelValues(ns, name).Set(float64(max(len(r.Holes)+r.OlderHoles, len(a.Status.Gaps))))
 	m.stored.WithLabelValues(ns, name).Set(float64(r.Bytes))
 	if r.Proof != nil {
 		m.proven.WithLabelValues(ns, name).Set(float64(r.Proof.At.Unix()))

@@ -42,7 +42,7 @@ func TestMetrics_FollowArchive(t *testing.T) {
 	}
 	for _, is := range []metav1.ConditionStatus{metav1.ConditionUnknown, metav1.ConditionTrue, metav1.ConditionFalse} {
 		a.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionArchiving, Status: is}}
-		m.set(a, &report.Report{State: report.State{Until: now}, From: now}, 0, now)
+		m.set(a, &report.Report{State: report.State{Until: now}, From: now, Holes: make([]report.Hole, 2), OlderHoles: 5}, 0, now)
 		if _, conditions := countSeries(t, registry, "quorate_archive_condition"); conditions != 1 {
 			t.Errorf("once Archiving is %s it has %v states, want one", is, conditions)
 		}
@@ -52,6 +52,9 @@ func TestMetrics_FollowArchive(t *testing.T) {
 	}
 	if _, rehearsal := countSeries(t, registry, "quorate_archive_rehearsal_interval_seconds"); rehearsal != 24*60*60 {
 		t.Errorf("the restore test interval is %v s, want one day", rehearsal)
+	}
+	if _, gaps := countSeries(t, registry, "quorate_archive_gaps"); gaps != 7 {
+		t.Errorf("there are %v gaps, want 7", gaps)
 	}
 	m.forget(types.NamespacedName{Namespace: "shop", Name: "nightly"})
 	if left, _ := countSeries(t, registry, ""); left > 0 {

@@ -65,6 +65,8 @@ type Report struct {
 	From time.Time `json:"from,omitzero"`
 	// Holes are the later time ranges that cannot be restored.
 	Holes []Hole `json:"holes,omitempty"`
+	// OlderHoles counts those that were left out of Holes, to keep the report small.
+	OlderHoles int `json:"olderHoles,omitempty"`
 	// Locked is the time range with backups that the current keys cannot decrypt; nil if there are none.
 	Locked *Hole `json:"locked,omitempty"`
 	// Unreadable reports whether the archiver keeps failing to read what it stores. Problem says why.

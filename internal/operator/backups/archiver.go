@@ -2,6 +2,7 @@ package backups
 
 import (
 	"cmp"
+	"errors"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -35,6 +36,9 @@ func ArchiverOf(pod *corev1.Pod, got report.Report, err error, now time.Time) Ar
 	switch {
 	case crashedRecently && got.Until.IsZero() && got.Problem == "":
 		return Archiver{Pod: pod, Stopped: crash} // also while it runs again, until it has stored something
+	case errors.Is(err, report.ErrTooLarge):
+		tooLarge := reasons.Of(v1alpha1.ReasonArchiverNotRunning).With("Pod " + pod.Name + ": " + err.Error())
+		return Archiver{Pod: pod, Waiting: new(tooLarge.About(pod.Name).Within(0))}
 	case err != nil:
 		silent := reasons.Of(v1alpha1.ReasonArchiverNotRunning).With(err.Error()).
 			Do(reasons.AllowArchiverPort.With(jobs.ArchiverPort))

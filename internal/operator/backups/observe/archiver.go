@@ -2,8 +2,6 @@ package observe
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -18,7 +16,13 @@ import (
 	"github.com/quorate/quorate/internal/operator/backups"
 )
 
-const askTimeout = 5 * time.Second
+const (
+	askTimeout = 5 * time.Second
+	// maxAsked limits the running Pods that are asked. The Deployment has one, but anyone can copy its labels.
+	maxAsked = 3
+	// maxHeaderBytes limits the headers of an answer, and report.Decode its body.
+	maxHeaderBytes = 16 << 10
+)
 
 // askArchivers asks the archiver Pods until one reports. During an outage, any of them may have the last writes, even
 // if the spec now asks for snapshots.
@@ -27,19 +31,22 @@ func (o Observer) askArchivers(ctx context.Context, seen *backups.Archive) {
 	if seen.TakesSnapshots() && !outage {
 		return
 	}
+	asked := 0
 	for _, pod := range seen.PodsOf(jobs.ComponentArchiver) {
+		if pod.Status.Phase != corev1.PodRunning || pod.Status.PodIP == "" { // an evicted one has a successor
+			seen.Archivers = append(seen.Archivers, backups.Archiver{Pod: pod, Waiting: seen.Pending[pod.Name]})
+			continue
+		}
 		archiver := o.askArchiver(ctx, pod, seen)
 		seen.Archivers = append(seen.Archivers, archiver)
-		if archiver.Report != nil && !outage {
+		asked++
+		if asked == maxAsked || (archiver.Report != nil && !outage) {
 			return
 		}
 	}
 }
 
 func (o Observer) askArchiver(ctx context.Context, pod *corev1.Pod, seen *backups.Archive) backups.Archiver {
-	if pod.Status.Phase != corev1.PodRunning || pod.Status.PodIP == "" { // an evicted one has a successor
-		return backups.Archiver{Pod: pod, Waiting: seen.Pending[pod.Name]}
-	}
 	query := o.Query
 	if query == nil {
 		query = queryArchiver
@@ -49,7 +56,7 @@ func (o Observer) askArchiver(ctx context.Context, pod *corev1.Pod, seen *backup
 }
 
 // direct connects to a Pod directly, ignoring any proxy in the environment.
-var direct = httpclient.New(&http.Transport{})
+var direct = httpclient.New(&http.Transport{MaxResponseHeaderBytes: maxHeaderBytes})
 
 // queryArchiver asks an archiver. After is when the store last changed, as far as that is known.
 func queryArchiver(ctx context.Context, address string, after time.Time) (r report.Report, err error) {
@@ -64,7 +71,9 @@ func queryArchiver(ctx context.Context, address string, after time.Time) (r repo
 	if err != nil {
 		return r, fmt.Errorf("query the archiver: %w", err)
 	}
-	if err := errors.Join(json.NewDecoder(response.Body).Decode(&r), response.Body.Close()); err != nil {
+	defer func() { _ = response.Body.Close() }() // it was only read
+	r, err = report.Decode(response.Body)
+	if err != nil {
 		return r, fmt.Errorf("query the archiver: %w", err)
 	}
 	return r, nil

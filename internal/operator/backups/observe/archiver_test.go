@@ -3,11 +3,16 @@ package observe
 import (
 	"context"
 	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -16,6 +21,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/operator/backups"
 	"github.com/quorate/quorate/internal/operator/backups/plan"
+	"github.com/quorate/quorate/internal/operator/backups/status"
 	"github.com/quorate/quorate/test/kubetest"
 )
 
@@ -73,5 +79,28 @@ func TestArchive_UnknownBackupsAreNotReleased(t *testing.T) {
 		if slices.Contains(command, "--kept=") != known {
 			t.Errorf("EtcdBackups are known: %t, but the command is %q", known, command)
 		}
+	}
+}
+
+func TestArchive_OversizedReportIsAProblemOfItsOwn(t *testing.T) {
+	t.Parallel()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		for err := error(nil); err == nil; { // until the operator hangs up
+			_, err = io.WriteString(w, strings.Repeat(" ", 1<<16))
+		}
+	}))
+	defer server.Close()
+	o, queries := downWithArchivers(t, 10), 0
+	o.Query = func(ctx context.Context, _ string, after time.Time) (report.Report, error) {
+		queries++
+		return queryArchiver(ctx, server.Listener.Addr().String(), after)
+	}
+	seen, err := o.Archive(t.Context(), shopArchive(), time.Now())
+	if err != nil {
+		t.Fatal(err)
+	}
+	action := meta.FindStatusCondition(status.OfArchive(seen, plan.Archive{}, backups.Refusals{}).Conditions, v1alpha1.ConditionActionRequired)
+	if queries != maxAsked || action.Status != metav1.ConditionTrue || !strings.Contains(action.Message, "the limit is 4 MiB") {
+		t.Errorf("after %d queries, ActionRequired is %+v", queries, action)
 	}
 }
