@@ -30,7 +30,7 @@ func Encrypt(storage store.Store, path string) (store.Store, error) {
 		read: func() (map[string]string, error) {
 			content, err := ReadFile(path)
 			if err != nil {
-				return nil, fmt.Errorf("%w: %w", archive.ErrInvalidKey, err)
+				return nil, fmt.Errorf("%w: %w", archive.ErrInvalidKey, nameKey(err, path, "identitySecret", "identity"))
 			}
 			return map[string]string{path: string(content)}, nil
 		},

@@ -57,6 +57,7 @@ func googleClient(d v1alpha1.GCSDestination) (*storage.ObjectsService, error) {
 	})
 	switch hasKey := os.Getenv(googleKey) != ""; {
 	case err != nil && hasKey:
+		err = nameKey(err, os.Getenv(googleKey), "credentialsSecret", googleKey)
 		return nil, fmt.Errorf("the credentials for bucket %s: %w", d.Bucket, err)
 	case err != nil:
 		return nil, noIdentity(err)

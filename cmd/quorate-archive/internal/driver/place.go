@@ -36,7 +36,7 @@ func (p *Place) Open() (store.Store, error) {
 	}
 	var places []store.Store
 	for _, name := range spellings(prefix, p.Folder) {
-		places = append(places, store.Within(store.Destination(whole), name))
+		places = append(places, store.Within(store.Destination(p.withKeyNames(whole)), name))
 	}
 	storage := store.Places(places[0], places[1:]...)
 	if p.Identity == "" {
@@ -48,7 +48,7 @@ func (p *Place) Open() (store.Store, error) {
 // OpenFiles returns the whole destination, which may hold a snapshot that another tool uploaded.
 func (p *Place) OpenFiles() (store.Store, error) {
 	whole, prefix, err := p.whole()
-	return files{whole, prefix}, err
+	return files{p.withKeyNames(whole), prefix}, err
 }
 
 // whole returns the bucket, container or volume, and the prefix of Quorate's data in it.

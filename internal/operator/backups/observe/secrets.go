@@ -38,7 +38,8 @@ func (o Observer) readSecrets(ctx context.Context, seen *backups.Archive) error 
 		case name == identity:
 			seen.Secrets.KeyIDs = ids
 			if len(ids) == 0 {
-				seen.Secrets.Problem = new(reasons.KeyMissing.With(clause + " has no key").Do(backups.AddKey(a)))
+				missing := reasons.KeyMissing.With(clause + ` has no key under "identity"`)
+				seen.Secrets.Problem = new(missing.Do(backups.AddKey(a)))
 			}
 		}
 	}
