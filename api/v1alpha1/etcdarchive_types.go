@@ -232,6 +232,21 @@ type EtcdArchiveStatus struct {
 	// +optional
 	RecoverableFrom *metav1.Time `json:"recoverableFrom,omitempty"`
 
+	// lastStoredTime is the time up to which all writes are known to be in storage. It is set only once backups fail.
+	// +optional
+	LastStoredTime *metav1.Time `json:"lastStoredTime,omitempty"`
+
+	// lastProvenTime is when a restore test last passed.
+	// +optional
+	LastProvenTime *metav1.Time `json:"lastProvenTime,omitempty"`
+
+	// failures has the last failed run of each type. It outlasts the run's Pods, and stays until a later run passes or
+	// spec.snapshots is added or removed.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=3
+	Failures []ArchiveFailure `json:"failures,omitempty"`
+
 	// otherLineages lists the other revision histories that can be restored, such as the one before a rollback, oldest
 	// first. If there are more than six, it has the three oldest and the three newest.
 	// +optional
@@ -248,6 +263,46 @@ type EtcdArchiveStatus struct {
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=20
 	Gaps []ArchiveGap `json:"gaps,omitempty"`
+}
+
+// ArchiveRunType says what a run of an archive's CronJob was doing.
+//
+// +kubebuilder:validation:Enum=RestoreTest;Snapshot;Maintenance
+type ArchiveRunType string
+
+// Types of runs.
+const (
+	// ArchiveRunRestoreTest is the periodic restore test of a continuous backup.
+	ArchiveRunRestoreTest ArchiveRunType = "RestoreTest"
+	// ArchiveRunSnapshot takes a scheduled snapshot and tests it.
+	ArchiveRunSnapshot ArchiveRunType = "Snapshot"
+	// ArchiveRunMaintenance follows a snapshot that was stored, and deletes expired backups.
+	ArchiveRunMaintenance ArchiveRunType = "Maintenance"
+)
+
+// ArchiveFailure is a failed run of an archive's CronJob.
+type ArchiveFailure struct {
+	// type is what failed: RestoreTest, Snapshot, or the Maintenance after a snapshot.
+	// +required
+	Type ArchiveRunType `json:"type,omitempty"`
+
+	// time is when it failed.
+	// +required
+	Time *metav1.Time `json:"time,omitempty"`
+
+	// message is the error.
+	// +required
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=4200
+	Message string `json:"message,omitempty"`
+
+	// exitCode is that of the container, if one has exited.
+	// +optional
+	ExitCode *int32 `json:"exitCode,omitempty"`
+
+	// oomLimitBytes is set if the container was OOM-killed. It is the memory limit, or 0 if there was none.
+	// +optional
+	OOMLimitBytes *int64 `json:"oomLimitBytes,omitempty"`
 }
 
 // ArchivedLineage is a revision history that can be restored.

@@ -30,6 +30,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.ArchivedStateApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ArchiveEncryption"):
 		return &apiv1alpha1.ArchiveEncryptionApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("ArchiveFailure"):
+		return &apiv1alpha1.ArchiveFailureApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ArchiveGap"):
 		return &apiv1alpha1.ArchiveGapApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ArchiveLocation"):

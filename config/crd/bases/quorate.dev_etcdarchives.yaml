@@ -539,6 +539,47 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              failures:
+                description: |-
+                  failures has the last failed run of each type. It outlasts the run's Pods, and stays until a later run passes or
+                  spec.snapshots is added or removed.
+                items:
+                  description: ArchiveFailure is a failed run of an archive's CronJob.
+                  properties:
+                    exitCode:
+                      description: exitCode is that of the container, if one has exited.
+                      format: int32
+                      type: integer
+                    message:
+                      description: message is the error.
+                      maxLength: 4200
+                      minLength: 1
+                      type: string
+                    oomLimitBytes:
+                      description: oomLimitBytes is set if the container was OOM-killed.
+                        It is the memory limit, or 0 if there was none.
+                      format: int64
+                      type: integer
+                    time:
+                      description: time is when it failed.
+                      format: date-time
+                      type: string
+                    type:
+                      description: 'type is what failed: RestoreTest, Snapshot, or
+                        the Maintenance after a snapshot.'
+                      enum:
+                      - RestoreTest
+                      - Snapshot
+                      - Maintenance
+                      type: string
+                  required:
+                  - message
+                  - time
+                  - type
+                  type: object
+                maxItems: 3
+                type: array
+                x-kubernetes-list-type: atomic
               gaps:
                 description: gaps lists the periods in the current lineage that cannot
                   be restored, oldest first.
@@ -581,6 +622,15 @@ spec:
                 maxItems: 20
                 type: array
                 x-kubernetes-list-type: atomic
+              lastProvenTime:
+                description: lastProvenTime is when a restore test last passed.
+                format: date-time
+                type: string
+              lastStoredTime:
+                description: lastStoredTime is the time up to which all writes are
+                  known to be in storage. It is set only once backups fail.
+                format: date-time
+                type: string
               lineage:
                 description: lineage identifies the current revision history. Each
                   lineage has its own folder in storage.
@@ -734,7 +784,7 @@ spec:
             type: object
         required:
         - spec
-        title: EtcdArchive, schema revision 6
+        title: EtcdArchive, schema revision 7
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must be a DNS-1035 label (lower-case letters, digits

@@ -10,7 +10,7 @@ import (
 
 // The operator reads reports from any Pod that has an archiver's labels, and decoding multiplies the size of a list.
 const (
-	// maxBytes and maxHoles leave room for archivers of earlier releases, which send every hole, at about 125 bytes each.
+	// maxBytes and maxHoles leave room for archivers of earlier releases, which send every hole, at about 105 bytes each.
 	maxBytes = 4 << 20
 	maxHoles = 30_000
 	// maxHoleBytes limits one hole, and maxOtherBytes all that is not a hole.

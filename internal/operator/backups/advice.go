@@ -34,7 +34,7 @@ func ClaimOf(a *v1alpha1.EtcdArchive) string {
 func (d Destination) Problem(reason string, f Failure) reasons.Problem {
 	cause, quote := reasons.Of(reason), f.Message
 	claim := ClaimOf(d.Archive)
-	if p := outOfMemory(f.Pod); p != nil {
+	if p := f.oomKill(); p != nil {
 		p.Reason = reason
 		return reasons.ForBackupPod(*p, d.Archive.Spec.ClusterName)
 	}
@@ -100,12 +100,15 @@ func (d Destination) expansion() reasons.Action {
 	return reasons.ExpandBackupPVC.With(d.Archive.Namespace, ClaimOf(d.Archive), size)
 }
 
-// outOfMemory is the members' diagnosis of an OOM kill; nil if there was none.
-func outOfMemory(pod *corev1.Pod) *reasons.Problem {
-	if pod == nil {
+// oomKill is the members' diagnosis of an OOM kill; nil if there was none.
+func (f *Failure) oomKill() *reasons.Problem {
+	if f.OOMLimit != nil {
+		return new(reasons.OOMKill(*f.OOMLimit))
+	}
+	if f.Pod == nil {
 		return nil
 	}
-	pod = pod.DeepCopy()
+	pod := f.Pod.DeepCopy()
 	pod.Status.Conditions = nil // without a probe, it is ready whenever it runs
 	if p := reasons.OfPod(pod); p != nil && p.Reason == reasons.OutOfMemory.Reason {
 		return p

@@ -60,6 +60,9 @@ type Archive struct {
 	Pending map[string]*reasons.Problem
 	// Archivers are the archiver Pods that were asked.
 	Archivers []Archiver
+	// StoredUntil is the last time up to which all writes were reported as stored; zero if there was no such report
+	// since the operator started.
+	StoredUntil time.Time
 	// TrialStart is nil unless this reconcile has tried to create a trial Pod.
 	TrialStart *TrialStart
 

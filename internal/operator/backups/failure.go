@@ -23,6 +23,8 @@ type Failure struct {
 	At time.Time
 	// Pod is where it ran. It may be nil.
 	Pod *corev1.Pod
+	// OOMLimit stands in for the status of a Pod that is gone: the memory limit at which it was killed, if it was.
+	OOMLimit *int64
 }
 
 func (f *Failure) isFullVolume() bool { return f != nil && f.Fault == report.FaultVolumeFull }

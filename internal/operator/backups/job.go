@@ -33,9 +33,24 @@ func JobOf(job *batchv1.Job, pods []corev1.Pod) Job {
 
 // Is reports whether the Job has that condition.
 func (j Job) Is(kind batchv1.JobConditionType) bool {
-	return slices.ContainsFunc(j.Status.Conditions, func(c batchv1.JobCondition) bool {
-		return c.Type == kind && c.Status == corev1.ConditionTrue
-	})
+	return j.condition(kind).Status == corev1.ConditionTrue
+}
+
+func (j Job) condition(kind batchv1.JobConditionType) batchv1.JobCondition {
+	for _, c := range j.Status.Conditions {
+		if c.Type == kind {
+			return c
+		}
+	}
+	return batchv1.JobCondition{}
+}
+
+// FailedAt is when a failed Job gave up. That is no earlier than its creation.
+func (j Job) FailedAt() time.Time {
+	if at := j.condition(batchv1.JobFailed).LastTransitionTime; at.After(j.CreationTimestamp.Time) {
+		return at.Time
+	}
+	return j.CreationTimestamp.Time
 }
 
 // Finished reports whether the Job will make no other attempt.

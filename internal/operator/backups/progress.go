@@ -5,9 +5,12 @@ import (
 	"slices"
 	"time"
 
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/window"
@@ -17,8 +20,11 @@ import (
 type Progress struct {
 	// Archiver is the current one. With scheduled snapshots, only its Report is set: it describes the newest snapshot.
 	Archiver
-	// Failed is the last failure of a restore test or a snapshot.
+	// Passed is when a restore test or a snapshot last passed, and Failed is the last failure since then.
+	Passed time.Time
 	Failed *Failure
+	// Interrupted is a Job whose attempts were all ended from outside since then. It may be nil.
+	Interrupted *batchv1.Job
 	// FailedUpkeep is what went wrong after the newest snapshot was stored.
 	FailedUpkeep *Failure
 	// SnapshotKeyIDs identify the keys that decrypt the newest snapshot.
@@ -27,12 +33,17 @@ type Progress struct {
 
 // Assess derives the progress and the schedule from the rest of the observation.
 func (a *Archive) Assess() {
-	if !a.TakesSnapshots() {
-		a.Progress = Progress{Archiver: a.currentArchiver(), Failed: a.failedRestoreTest()}
-		return
+	a.Progress = Progress{}
+	if a.TakesSnapshots() {
+		a.assessSnapshots()
+		a.assessSchedule()
+	} else {
+		a.Archiver = a.currentArchiver()
+		for _, pod := range a.PodsOf(jobs.ComponentArchiveKeeper) {
+			a.Failed = Later(a.Failed, failureOfRun(pod))
+		}
 	}
-	a.assessSnapshots()
-	a.assessSchedule()
+	a.assessRuns()
 }
 
 // FullVolume reports whether the archiver or the last Job has failed for lack of space on the destination.
@@ -50,52 +61,39 @@ func (a *Archive) LastTestEnd() (last time.Time) {
 	return last
 }
 
-// failedRestoreTest is the last failure that no Pod has passed after. The report may not have that Pod's proof yet.
-func (a *Archive) failedRestoreTest() *Failure {
-	var failed *Failure
-	var passed time.Time
-	for _, pod := range a.PodsOf(jobs.ComponentArchiveKeeper) {
-		failed = Later(failed, LastFailure(pod))
-		if end := ownState(pod).Terminated; Succeeded(pod) && end.FinishedAt.After(passed) {
-			passed = end.FinishedAt.Time
-		}
-	}
-	if failed != nil && passed.After(failed.At) {
-		return nil
-	}
-	return failed
-}
-
 // assessSnapshots finds the newest snapshot, from the Pods that took them or from the last status.
 func (a *Archive) assessSnapshots() {
 	was := a.Object.Status
 	if s := was.NewestSnapshot; s != nil {
-		a.noteSnapshot(report.Made{
+		a.setSnapshot(report.Made{
 			Lineage: ptr.Deref(was.Lineage, ""), Time: s.Time.Time, Revision: ptr.Deref(s.Revision, 0),
 			Etcd: ptr.Deref(s.Version, ""), From: ptr.Deref(was.RecoverableFrom, metav1.Time{}).Time,
 			KeyIDs: s.KeyIDs, Size: ptr.Deref(s.SizeBytes, 0),
-		}, nil)
+		})
+		a.FailedUpkeep = a.recordedFailure(v1alpha1.ArchiveRunMaintenance)
 	}
 	for _, pod := range a.PodsOf(jobs.ComponentArchiveSnapshot) {
-		failure := LastFailure(pod)
-		if made, _, _ := Outcome(pod); made != nil {
-			a.noteSnapshot(*made, failure)
-		} else {
-			a.Failed = Later(a.Failed, failure)
+		switch made, _, at := Outcome(pod); {
+		case made == nil:
+			a.Failed = Later(a.Failed, failureOfRun(pod))
+		case a.Report == nil || !made.Time.Before(a.Report.Until):
+			a.setSnapshot(*made)
+			a.FailedUpkeep = failureOfUpkeep(pod, made.Problem, at)
 		}
 	}
 }
 
-// noteSnapshot records a snapshot if it is the newest. Its Pod may have failed after storing it.
-func (p *Progress) noteSnapshot(m report.Made, failure *Failure) {
-	if p.Report != nil && m.Time.Before(p.Report.Until) {
-		return
+// failureOfUpkeep is the failure of a Pod after it has stored its snapshot; nil if it reports no problem.
+func failureOfUpkeep(pod *corev1.Pod, problem string, at time.Time) *Failure {
+	if problem == "" {
+		return nil
 	}
-	p.FailedUpkeep = nil
-	if m.Problem != "" {
-		p.FailedUpkeep = cmp.Or(failure, &Failure{})
-		p.FailedUpkeep.Message = m.Problem
-	}
+	f := cmp.Or(LastFailure(pod), &Failure{})
+	f.Message, f.At = problem, at
+	return f
+}
+
+func (p *Progress) setSnapshot(m report.Made) {
 	p.Report = &report.Report{
 		State: report.State{Lineage: m.Lineage, Until: m.Time, Revision: m.Revision}, From: m.From, Bytes: m.Bytes,
 		Proof: &report.Proof{Revision: m.Revision, Etcd: m.Etcd, At: m.Time}, Rivalry: m.Rivalry, Locked: m.Locked,

@@ -1,6 +1,7 @@
 package backups
 
 import (
+	"encoding/json"
 	"testing"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/archive/report"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
@@ -52,5 +54,61 @@ func TestAssess_LateCopyIsNoBackup(t *testing.T) {
 		if (b.Made != nil) != stored || (b.Late != nil) == stored {
 			t.Errorf("after %s, the result is %+v", age, b.Result)
 		}
+	}
+}
+
+func TestAssess_OnlyALaterProofEndsAFailure(t *testing.T) {
+	t.Parallel()
+	// A run can fail in the second in which it has stored its own proof.
+	for after, ended := range map[time.Duration]bool{-time.Hour: false, 300 * time.Millisecond: false, time.Second: true} {
+		a := &Archive{Object: &v1alpha1.EtcdArchive{}, Pods: []corev1.Pod{tested(1, "damaged", 0)}}
+		a.Archivers = []Archiver{{Report: &report.Report{Proof: &report.Proof{At: now.Add(after)}}}}
+		a.Assess()
+		if (a.Failed == nil) != ended {
+			t.Errorf("with a proof %s later, the failure is %+v", after, a.Failed)
+		}
+	}
+}
+
+func TestFailureOfRun_OnlyTheKubeletsEvictionCounts(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		reason          string
+		started, failed bool
+	}{
+		"a drain or the scheduler":      {started: true},
+		"the node shuts down":           {reason: "Terminated", started: true},
+		"a critical Pod needs room":     {reason: "Preempting", started: true},
+		"an eviction":                   {reason: "Evicted", started: true, failed: true},
+		"an eviction before it started": {reason: "Evicted", failed: true},
+	} {
+		pod := tested(1, "context canceled", 0)
+		pod.CreationTimestamp = metav1.NewTime(now)
+		pod.Status.Reason, pod.Status.Message = tt.reason, "the node was low on ephemeral-storage"
+		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue}}
+		if !tt.started {
+			pod.Status.ContainerStatuses = nil
+		}
+		f := failureOfRun(&pod)
+		if (f != nil) != tt.failed || (f != nil && (f.Message != pod.Status.Message || !f.At.Equal(now))) {
+			t.Errorf("%s: the failure is %+v", name, f)
+		}
+	}
+}
+
+// Never change this value: EtcdArchives hold it.
+func TestFailures_StoredFormat(t *testing.T) {
+	t.Parallel()
+	const stored = `[{"type":"Snapshot","time":"2026-01-31T12:00:00Z","message":"it exited with code 137","exitCode":137,` +
+		`"oomLimitBytes":8388608},{"type":"Maintenance","time":"2026-01-31T11:00:00Z","message":"no room","exitCode":20}]`
+	a := &Archive{Object: &v1alpha1.EtcdArchive{}, Now: now}
+	a.Object.Spec.Snapshots = &v1alpha1.ArchiveSnapshots{Schedule: "@hourly"}
+	a.Object.Status.NewestSnapshot = &v1alpha1.ArchivedState{Time: new(metav1.NewTime(now.Add(-time.Hour)))}
+	if err := json.Unmarshal([]byte(stored), &a.Object.Status.Failures); err != nil {
+		t.Fatal(err)
+	}
+	a.Assess()
+	if again, err := json.Marshal(a.RecordFailures()); err != nil || string(again) != stored {
+		t.Errorf("they are recorded as %s (%v)", again, err)
 	}
 }

@@ -92,6 +92,24 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: identitySecret
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.SecretName
+- name: com.github.quorate.quorate.api.v1alpha1.ArchiveFailure
+  map:
+    fields:
+    - name: exitCode
+      type:
+        scalar: numeric
+    - name: message
+      type:
+        scalar: string
+    - name: oomLimitBytes
+      type:
+        scalar: numeric
+    - name: time
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: type
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.ArchiveRunType
 - name: com.github.quorate.quorate.api.v1alpha1.ArchiveGap
   map:
     fields:
@@ -142,6 +160,8 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
       default: 720h
+- name: com.github.quorate.quorate.api.v1alpha1.ArchiveRunType
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.ArchiveSnapshots
   map:
     fields:
@@ -371,12 +391,24 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - type
+    - name: failures
+      type:
+        list:
+          elementType:
+            namedType: com.github.quorate.quorate.api.v1alpha1.ArchiveFailure
+          elementRelationship: atomic
     - name: gaps
       type:
         list:
           elementType:
             namedType: com.github.quorate.quorate.api.v1alpha1.ArchiveGap
           elementRelationship: atomic
+    - name: lastProvenTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: lastStoredTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: lineage
       type:
         scalar: string

@@ -24,6 +24,8 @@ const (
 	firstSnapshotKept = time.Hour
 	// backupAttempts are made within half an hour. A later backup would no longer capture the intended point in time.
 	backupAttempts = 7
+	// repeatedAttempts make up for a run that was drained or preempted.
+	repeatedAttempts = 3
 
 	// LabelBackup holds the EtcdBackup's UID on its Pods.
 	LabelBackup = "quorate.dev/backup"
@@ -110,6 +112,13 @@ func RunNow(a *v1alpha1.EtcdArchive, keeper *batchv1.CronJob, name string) *batc
 // It has the same name for the same occasion.
 func ExtraSnapshot(a *v1alpha1.EtcdArchive, keeper *batchv1.CronJob, kind, occasion string) *batchv1.Job {
 	return RunNow(a, keeper, a.Name+"-"+kind+"-"+metadata.ShortHash(occasion)[:8])
+}
+
+// RepeatRun returns the Job that makes up for an interrupted one. It has the same name for the same Job.
+func RepeatRun(a *v1alpha1.EtcdArchive, keeper *batchv1.CronJob, interrupted *batchv1.Job) *batchv1.Job {
+	job := RunNow(a, keeper, a.Name+"-again-"+metadata.ShortHash(string(interrupted.UID))[:8])
+	job.Spec.BackoffLimit = new(int32(repeatedAttempts - 1))
+	return job
 }
 
 // BackupJob returns the Job that takes the backup for an EtcdBackup.

@@ -61,7 +61,7 @@ func (e Executor) Archive(ctx context.Context, seen *backups.Archive, d plan.Arc
 	}
 	refusals.CronJobUnchanged = err != nil
 	if err == nil {
-		err = e.switchToRun(ctx, d)
+		err = e.endArchiverAndRun(ctx, d)
 	}
 	if d.Archiver != nil {
 		err = errors.Join(e.apply(ctx, a, d.Archiver), err)
@@ -79,8 +79,8 @@ func (e Executor) Archive(ctx context.Context, seen *backups.Archive, d plan.Arc
 	return refusals, nil
 }
 
-// switchToRun deletes the archiver, and then starts the Job, if the plan has them.
-func (e Executor) switchToRun(ctx context.Context, d plan.Archive) error {
+// endArchiverAndRun deletes the archiver, and then starts the Job, if the plan has them.
+func (e Executor) endArchiverAndRun(ctx context.Context, d plan.Archive) error {
 	if d.EndArchiver != nil {
 		if err := e.delete(ctx, d.EndArchiver); err != nil {
 			return err

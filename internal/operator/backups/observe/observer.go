@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -36,11 +37,34 @@ type Observer struct {
 
 // Memory is what is kept between observations. The zero value is ready for use.
 type Memory struct {
-	keys memory.PerObject[secretKeys]
+	keys   memory.PerObject[secretKeys]
+	stored memory.PerObject[storedUntil]
+}
+
+// storedUntil is the last progress that an archive has reported.
+type storedUntil struct {
+	archive types.UID
+	time    time.Time
+}
+
+// recallStored returns the progress in the observation, or else the last one. An archiver that starts with wrong
+// credentials cannot tell what its predecessor has stored, and a status at rest has no such time.
+func (m *Memory) recallStored(seen *backups.Archive) time.Time {
+	key := client.ObjectKeyFromObject(seen.Object).String()
+	if r := seen.Report; r != nil && !r.Until.IsZero() {
+		m.stored.Keep(key, storedUntil{seen.Object.UID, r.Until})
+	}
+	if last := m.stored.Of(key); last.archive == seen.Object.UID {
+		return last.time
+	}
+	return time.Time{}
 }
 
 // Forget drops what is known of an archive.
-func (m *Memory) Forget(archive client.ObjectKey) { m.keys.Forget(archive.String()) }
+func (m *Memory) Forget(archive client.ObjectKey) {
+	m.keys.Forget(archive.String())
+	m.stored.Forget(archive.String())
+}
 
 // find returns nil if the object does not exist.
 func find[T any, P interface {

@@ -2,6 +2,8 @@
 package plan
 
 import (
+	"cmp"
+
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -69,9 +71,9 @@ func (d *Archive) planObjects(seen *backups.Archive) {
 	case seen.Buffer() != nil:
 		// Invariant: the operator does not replace a Pod that may have the only copy of some writes.
 	case seen.TakesSnapshots():
-		d.EndArchiver, d.Run = ownArchiver(seen), extraSnapshot(seen, d.CronJob)
+		d.EndArchiver, d.Run = ownArchiver(seen), cmp.Or(extraSnapshot(seen, d.CronJob), repeatedRun(seen, d.CronJob))
 	default:
-		d.Archiver = jobs.Archiver(cluster, seen.Object)
+		d.Archiver, d.Run = jobs.Archiver(cluster, seen.Object), repeatedRun(seen, d.CronJob)
 	}
 }
 

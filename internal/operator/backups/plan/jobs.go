@@ -28,13 +28,12 @@ type Jobs struct {
 // Invariant: no Job is deleted while its own container runs.
 func clearJobs(seen *backups.Archive, cronJob *batchv1.CronJob) Jobs {
 	var changes Jobs
-	heldOpen := slices.ContainsFunc(seen.Jobs, backups.Job.HeldOpen)
 	for _, j := range seen.Jobs {
 		failed := j.Is(batchv1.JobFailed)
 		switch {
 		case j.Running():
 		case j.Component() != seen.JobComponent(), j.HeldOpen(),
-			failed && heldOpen: // the failure would look like the last result
+			failed && seen.Passed.After(j.FailedAt()): // alerts on failed Jobs would go on
 			changes.Delete = append(changes.Delete, j.Job)
 		case j.Outdated(cronJob.Spec.JobTemplate.Spec.Template) && (!failed || metav1.IsControlledBy(j, seen.Object)):
 			changes.Delete = append(changes.Delete, j.Job)
@@ -60,6 +59,15 @@ func jobsWithoutPod(seen *backups.Archive) []*batchv1.Job {
 		}
 	}
 	return found
+}
+
+// repeatedRun returns the Job that makes up for an interrupted one; nil if there is none, or another is on its way.
+func repeatedRun(seen *backups.Archive, cronJob *batchv1.CronJob) *batchv1.Job {
+	busy := slices.ContainsFunc(seen.Jobs, func(j backups.Job) bool { return !j.Finished() })
+	if seen.Interrupted == nil || busy || *cronJob.Spec.Suspend {
+		return nil
+	}
+	return jobs.RepeatRun(seen.Object, cronJob, seen.Interrupted)
 }
 
 // extraSnapshot returns the Job of a snapshot that must not wait for the schedule; nil if none is needed.

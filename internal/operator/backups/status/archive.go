@@ -42,6 +42,7 @@ func OfArchive(seen *backups.Archive, d plan.Archive, refusals backups.Refusals)
 	if p := v.restoreRefusal(); p != nil && proven.status != metav1.ConditionFalse {
 		proven = no(*p)
 	}
+	v.setHistory(&s, archiving)
 	ready := v.ready(archiving, proven, &s)
 	s.Waits = reasons.Waits(v.Now, v.problems(ready, archiving, proven, s.Gaps), s.Waits)
 	ready.Message = reasons.Join(append([]string{ready.Message}, v.findings()...)...)
@@ -61,6 +62,10 @@ func (v archiveView) problems(ready, archiving, proven verdict, gaps []v1alpha1.
 	all := slices.Concat(v.bufferProblems(archiving), reasons.Problems{ready.Problem, proven.Problem}, v.olderLocked(gaps))
 	if p := v.restoreTestProblem(); p != nil {
 		all = append(all, backups.Leading(p.Reason, cannotTest, *p))
+	}
+	showsFailure := v.TakesSnapshots() && v.Failed != nil && !v.isOverdue()
+	if p := v.waiting(); p != nil && showsFailure {
+		all = append(all, backups.Leading(p.Reason, "the next snapshot cannot be taken: ", *p))
 	}
 	for i := range all {
 		all[i].Message = state.StripVarying(all[i].Message)

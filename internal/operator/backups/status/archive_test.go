@@ -131,10 +131,6 @@ func TestStatusOfAnArchive(t *testing.T) {
 			scene{cluster: serving, report: proven(reported(0, "")), refused: new(reasons.NotApplied.With("exceeded quota"))},
 			"False NotApplied: exceeded quota", "True Rehearsed",
 		},
-		"a later restore test passed": {
-			scene{cluster: serving, report: proven(reported(0, "")), failed: &backups.Failure{Message: "damaged", At: now.Add(-2 * time.Hour)}},
-			"True Archived", "True Rehearsed",
-		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -53,6 +53,21 @@ func (v archiveView) setLastRevisions(s *v1alpha1.EtcdArchiveStatus) {
 	}
 }
 
+// setHistory sets the results of runs, and how far the backups reach once they fail. Until then, that would change all
+// the time.
+func (v archiveView) setHistory(s *v1alpha1.EtcdArchiveStatus, archiving verdict) {
+	s.Failures, s.LastProvenTime = v.RecordFailures(), nil
+	if at := v.LastProof(); !at.IsZero() {
+		s.LastProvenTime = new(metav1.NewTime(at))
+	}
+	switch {
+	case archiving.status == metav1.ConditionTrue:
+		s.LastStoredTime = nil
+	case archiving.Reason != v1alpha1.ReasonStarting && !v.StoredUntil.IsZero():
+		s.LastStoredTime = new(metav1.NewTime(v.StoredUntil.Truncate(time.Second)))
+	}
+}
+
 func otherLineages(others []report.Other) []v1alpha1.ArchivedLineage {
 	var list []v1alpha1.ArchivedLineage
 	for _, other := range others {

@@ -29,9 +29,12 @@ func (v archiveView) proven() verdict {
 		next = "; " + cannotTest + v.restoreTestProblem().Message
 	}
 	switch {
-	case !v.TakesSnapshots() && v.Failed != nil && (proof == nil || v.Failed.At.After(proof.At)):
+	case !v.TakesSnapshots() && v.Failed != nil:
 		return no(v.withRetry(v.Destination().Explain(v1alpha1.ReasonRehearsalFailed,
 			"no backups expire, because the last restore test failed: ", *v.Failed)))
+	case proof == nil && !v.LastProof().IsZero():
+		return verdict{metav1.ConditionUnknown, reasons.Note(v1alpha1.ReasonNotRehearsed,
+			"a restore test passed at "+timeText(v.LastProof())+", but the store has not been checked again"+next)}
 	case proof == nil:
 		return verdict{metav1.ConditionUnknown, reasons.Note(v1alpha1.ReasonNotRehearsed, "no restore test has run yet"+next)}
 	case !v.TakesSnapshots() && v.Now.Sub(proof.At) > 2*jobs.RestoreTestInterval(v.Object)+time.Hour:

@@ -42,25 +42,21 @@ func (v archiveView) snapshotting() verdict {
 			"one is taken when it wakes up"))
 	case v.Hibernated():
 		return yes(v1alpha1.ReasonArchived, "the cluster is hibernated, and nothing is written to it")
-	case r != nil && v.Now.After(v.Schedule.Due.Add(patience)):
+	case v.isOverdue():
 		return v.overdue()
 	default:
 		return v.onTime()
 	}
 }
 
-// lastAttempt is the failure of a snapshot that is newer than the newest stored one; nil if there is none.
-func (v archiveView) lastAttempt() *backups.Failure {
-	if v.Failed != nil && (v.Report == nil || v.Failed.At.After(v.Report.Until)) {
-		return v.Failed
-	}
-	return nil
+func (v archiveView) isOverdue() bool {
+	return v.Report != nil && v.Now.After(v.Schedule.Due.Add(patience))
 }
 
 // onTime judges an archive whose snapshot is not overdue yet. It does not wait for that if an attempt has failed.
 func (v archiveView) onTime() verdict {
 	switch r, waiting := v.Report, cmp.Or(v.waiting(), v.refused()); {
-	case v.lastAttempt() != nil:
+	case v.Failed != nil:
 		return no(v.withRetry(v.notStoring(*v.Failed, "the last snapshot failed: ").Problem))
 	case r == nil && waiting != nil:
 		return no(backups.Leading(v1alpha1.ReasonNotStored, "the first snapshot cannot be taken: ", *waiting))
@@ -85,7 +81,7 @@ func (v archiveView) overdue() verdict {
 	switch {
 	case v.waiting() != nil:
 		return no(backups.Leading(reason, missing+". Its Pod is pending: ", *v.waiting()))
-	case v.lastAttempt() != nil:
+	case v.Failed != nil:
 		return no(v.withRetry(v.Destination().Explain(reason, missing+". The last attempt failed: ", *v.Failed).Within(0)))
 	default:
 		return no(v.withRetry(reasons.Of(reason).With(missing).Do(reasons.CheckCronJob)))

@@ -30,6 +30,13 @@ type EtcdArchiveStatusApplyConfiguration struct {
 	ReceivedRevision *int64 `json:"receivedRevision,omitempty"`
 	// recoverableFrom is the earliest point in time that can be restored, from this lineage or one of otherLineages.
 	RecoverableFrom *metav1.Time `json:"recoverableFrom,omitempty"`
+	// lastStoredTime is the time up to which all writes are known to be in storage. It is set only once backups fail.
+	LastStoredTime *metav1.Time `json:"lastStoredTime,omitempty"`
+	// lastProvenTime is when a restore test last passed.
+	LastProvenTime *metav1.Time `json:"lastProvenTime,omitempty"`
+	// failures has the last failed run of each type. It outlasts the run's Pods, and stays until a later run passes or
+	// spec.snapshots is added or removed.
+	Failures []ArchiveFailureApplyConfiguration `json:"failures,omitempty"`
 	// otherLineages lists the other revision histories that can be restored, such as the one before a rollback, oldest
 	// first. If there are more than six, it has the three oldest and the three newest.
 	OtherLineages []ArchivedLineageApplyConfiguration `json:"otherLineages,omitempty"`
@@ -116,6 +123,35 @@ func (b *EtcdArchiveStatusApplyConfiguration) WithReceivedRevision(value int64) 
 // If called multiple times, the RecoverableFrom field is set to the value of the last call.
 func (b *EtcdArchiveStatusApplyConfiguration) WithRecoverableFrom(value metav1.Time) *EtcdArchiveStatusApplyConfiguration {
 	b.RecoverableFrom = &value
+	return b
+}
+
+// WithLastStoredTime sets the LastStoredTime field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the LastStoredTime field is set to the value of the last call.
+func (b *EtcdArchiveStatusApplyConfiguration) WithLastStoredTime(value metav1.Time) *EtcdArchiveStatusApplyConfiguration {
+	b.LastStoredTime = &value
+	return b
+}
+
+// WithLastProvenTime sets the LastProvenTime field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the LastProvenTime field is set to the value of the last call.
+func (b *EtcdArchiveStatusApplyConfiguration) WithLastProvenTime(value metav1.Time) *EtcdArchiveStatusApplyConfiguration {
+	b.LastProvenTime = &value
+	return b
+}
+
+// WithFailures adds the given value to the Failures field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Failures field.
+func (b *EtcdArchiveStatusApplyConfiguration) WithFailures(values ...*ArchiveFailureApplyConfiguration) *EtcdArchiveStatusApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithFailures")
+		}
+		b.Failures = append(b.Failures, *values[i])
+	}
 	return b
 }
 
