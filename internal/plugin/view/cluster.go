@@ -112,7 +112,12 @@ type Archive struct {
 	Message string `json:"message"`
 	// From is the earliest time that can be restored.
 	From *time.Time `json:"from,omitempty"`
-	Gaps int        `json:"gaps,omitempty"`
+	// Until is the latest. It is set only once backups fail.
+	Until *time.Time `json:"until,omitempty"`
+	// TestPassed is when a restore test last passed, and TestFailed when one has failed since.
+	TestPassed *time.Time `json:"testPassed,omitempty"`
+	TestFailed *time.Time `json:"testFailed,omitempty"`
+	Gaps       int        `json:"gaps,omitempty"`
 }
 
 // Happening is a recent event.

@@ -61,9 +61,7 @@ func archives(k Known, obj *v1alpha1.EtcdCluster) []Archive {
 		proven := meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionProven)
 		action := meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionActionRequired)
 		shown := Archive{Name: a.Name, Gaps: len(a.Status.Gaps), Message: "the operator has not reconciled it yet"}
-		if from := a.Status.RecoverableFrom; from != nil {
-			shown.From = &from.Time
-		}
+		shown.setTimes(a.Status)
 		shown.Starting = archiving == nil || archiving.Reason == v1alpha1.ReasonStarting
 		if archiving != nil {
 			shown.OK, shown.Message = archiving.Status == "True", archiving.Message

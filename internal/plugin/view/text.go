@@ -157,8 +157,8 @@ func (c Cluster) writePast(b *strings.Builder, now time.Time, width int) {
 	}
 	for _, a := range c.Archives {
 		text := a.Name + ": " + a.Message
-		if a.From != nil {
-			text = fmt.Sprintf("%s: restorable since %s; %s", a.Name, Second(*a.From, now), a.Message)
+		if times := a.times(now); times != "" {
+			text = fmt.Sprintf("%s: %s; %s", a.Name, times, a.Message)
 		}
 		if a.Gaps > 0 {
 			text += fmt.Sprintf("; %d gaps", a.Gaps)

@@ -232,6 +232,10 @@ var Scenes = map[string]Scene{
 		condition(&bad, v1alpha1.ConditionArchiving, "False", problem)
 		condition(&bad, v1alpha1.ConditionActionRequired, "True", problem+". Correct spec.destination or its Secret, "+
 			"or make the object storage reachable")
+		bad.Status.LastStoredTime = ptr.To(metav1.NewTime(Now.Add(-20 * time.Minute)))
+		bad.Status.Failures = []v1alpha1.ArchiveFailure{{
+			Type: v1alpha1.ArchiveRunRestoreTest, Time: ptr.To(metav1.NewTime(Now.Add(-10 * time.Minute))), Message: problem,
+		}}
 		k.Archives = []v1alpha1.EtcdArchive{good, bad}
 	}},
 	"other-scripts": {State: view.Waiting, Act: true, Health: 1, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
@@ -259,6 +263,7 @@ func archive(name string) v1alpha1.EtcdArchive {
 		Spec:       v1alpha1.EtcdArchiveSpec{ClusterName: "demo"},
 		Status:     v1alpha1.EtcdArchiveStatus{RecoverableFrom: ptr.To(metav1.NewTime(Now.Add(-700 * time.Hour)))},
 	}
+	a.Status.LastProvenTime = ptr.To(metav1.NewTime(Now.Add(-5 * time.Hour)))
 	condition(&a, v1alpha1.ConditionArchiving, "True", "every revision is stored")
 	condition(&a, v1alpha1.ConditionProven, "True", "revision 8812345 passed a restore test with etcd 3.6.18")
 	return a
