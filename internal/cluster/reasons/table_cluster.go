@@ -1,6 +1,7 @@
 package reasons
 
 import (
+	"slices"
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -57,6 +58,13 @@ var (
 		Action: action("Check the peer URLs with etcdctl member list, and remove only members that were added by hand"),
 	})
 )
+
+// ReportsLostData reports whether the waits of a hibernated cluster say that a volume is lost.
+func ReportsLostData(waits []v1alpha1.Wait) bool {
+	return slices.ContainsFunc(waits, func(w v1alpha1.Wait) bool {
+		return w.Reason == v1alpha1.ReasonMemberLost || w.Reason == v1alpha1.ReasonQuorumLost
+	})
+}
 
 // Data and disk space.
 var (

@@ -143,6 +143,8 @@ func RunningVoters(ctx context.Context, p *cli.Plugin, c *v1alpha1.EtcdCluster, 
 		return strings.Compare(a.Name, b.Name)
 	})
 	switch {
+	case len(pods) == 0 && cli.IsHibernated(c):
+		return nil, fmt.Errorf("no member of %s is running, because it is hibernated: %s", c.Name, cli.CommandFor("wake", c))
 	case len(pods) == 0 && member != "":
 		return nil, fmt.Errorf("%s is not a running voting member of %s: run kubectl quorate status "+
 			"%s", member, c.Name, c.Name)

@@ -15,9 +15,11 @@ var ErrNotConfirmed = errors.New("not confirmed, nothing was changed")
 // maxAnswer is far more than any name, in bytes.
 const maxAnswer = 4096
 
-// Confirm asks the user to type a word before an action that is hard to undo.
+// Confirm asks the user to type a word before an action that is hard to undo. The question says what stops and what is
+// lost. Confirm adds where, because a clone often has the name of its original.
 func (p *Plugin) Confirm(ctx context.Context, question, word string) error {
-	fmt.Fprintf(p.Err, "%s\nType %s to continue: ", question, word)
+	fmt.Fprintf(p.Err, "%s\nContext: %s, namespace: %s\nType %s to continue: ",
+		question, p.ContextName(), p.Namespace, word)
 	answer, err := Interruptible(ctx, func() (string, error) {
 		return bufio.NewReader(oneByte{io.LimitReader(p.In, maxAnswer)}).ReadString('\n')
 	})

@@ -55,7 +55,7 @@ func (p *Plugin) Connect() error {
 	loader := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(p.Rules, &p.Overrides)
 	config, err := loader.ClientConfig()
 	if err != nil {
-		return fmt.Errorf("find the Kubernetes cluster: %w", err)
+		return fmt.Errorf("find the Kubernetes cluster: %w", p.explainUnknownUser(err))
 	}
 	if p.Namespace, _, err = loader.Namespace(); err != nil {
 		return fmt.Errorf("find the namespace: %w", err)

@@ -14,8 +14,10 @@ import (
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/internal/archive/query"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plugin/access"
 	"github.com/quorate/quorate/internal/plugin/cli"
@@ -64,6 +66,14 @@ type Session struct {
 	Bar    *ProgressBar
 	// reader is nil without an archive.
 	reader *archiveReader
+}
+
+// ClusterKey names the cluster, which is not always in the namespace of an EtcdUser.
+func (s *Session) ClusterKey() types.NamespacedName {
+	if s.access.User != nil {
+		return certs.ClusterOfUser(s.access.User)
+	}
+	return types.NamespacedName{Namespace: s.access.Cluster.Namespace, Name: s.access.Cluster.Name}
 }
 
 // With connects, runs a command, and deletes all temporary Pods.

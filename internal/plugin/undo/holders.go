@@ -75,7 +75,9 @@ func (h Holders) Print(out io.Writer) {
 	h.Moved.print(out, "The backup has another holder for %s:")
 	h.Revived.print(out, "Only the backup has %s with a lease:")
 	h.Lost.print(out, "The backup lacks %s with a lease:")
-	fmt.Fprintf(out, "The lease is the same for %s.\n", count(h.Same, "key"))
+	if h.Same > 0 {
+		fmt.Fprintf(out, "The lease is the same for %s.\n", count(h.Same, "key"))
+	}
 }
 
 func (l Listed) print(out io.Writer, title string) {

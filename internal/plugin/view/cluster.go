@@ -8,6 +8,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/permissions"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
 // State is a one-word summary of a cluster.
@@ -93,6 +94,10 @@ type Cluster struct {
 	Members  []Member    `json:"members"`
 	Archives []Archive   `json:"archives,omitempty"`
 	Recent   []Happening `json:"recent,omitempty"`
+	// OldVolumes are the PVCs of former members, as after a rollback.
+	OldVolumes []string `json:"oldVolumes,omitempty"`
+	// LostVolumes reports whether a hibernated cluster has lost a volume.
+	LostVolumes bool `json:"lostVolumes,omitempty"`
 	// Authentication reports whether the operator has enabled etcd authentication.
 	Authentication bool   `json:"authentication,omitempty"`
 	Users          []User `json:"users,omitempty"`
@@ -136,16 +141,22 @@ func (c Cluster) ArchiveWaits() bool {
 // urgency ranks a cluster for sorting. Lower is more urgent.
 func (c Cluster) urgency() int {
 	place := slices.Index(order, c.State)
-	if c.Act {
+	switch {
+	case c.Act:
 		return place - len(order) - 1
+	case c.NeedsAttention():
+		return min(place, slices.Index(order, Waiting))
+	default:
+		return place
 	}
-	return place
 }
 
 // Health is the exit code for scripts: 0 if the cluster matches its spec, 1 if it is available but changing or waiting,
-// or its backups need action, and 2 if it is unavailable.
+// its backups need action, or it has lost a volume while hibernated, and 2 if it is unavailable.
 func (c Cluster) Health() int {
 	switch {
+	case c.LostVolumes:
+		return 1
 	case c.State == Hibernated, c.State == Deleting, c.State == Serving && !c.Act && !c.ArchiveWaits():
 		return 0
 	case c.State.Serves():
@@ -170,6 +181,8 @@ func viewOf(k Known, obj *v1alpha1.EtcdCluster) Cluster {
 	c.Members = members(k, obj)
 	c.Quorum = quorumOf(k, obj, c.Members)
 	c.setHeadline(k, obj)
+	c.LostVolumes = c.State == Hibernated && reasons.ReportsLostData(obj.Status.Waits)
+	c.OldVolumes = oldVolumes(k, obj, c.Members)
 	c.Rejected = ongoing(k.Rejections, k.Time)
 	c.discountArchivers(k)
 	c.setBusy()

@@ -117,6 +117,8 @@ func state(obj *v1alpha1.EtcdCluster, conditions map[string]metav1.Condition) St
 	switch {
 	case !obj.DeletionTimestamp.IsZero() || progressing.Reason == v1alpha1.ReasonDeleting:
 		return Deleting
+	case !serves && progressing.Reason == v1alpha1.ReasonRestoring && obj.Spec.Restore.StartsIfEmpty():
+		return Starting // there may be no backup to restore
 	case !serves && (progressing.Reason == v1alpha1.ReasonRecovering || progressing.Reason == v1alpha1.ReasonRestoring):
 		return Restoring
 	case available.Reason == v1alpha1.ReasonHibernated:

@@ -182,6 +182,20 @@ func leaves(k Known, obj *v1alpha1.EtcdCluster, pvc string, pod *corev1.Pod) boo
 	})
 }
 
+// oldVolumes names the cluster's PVCs that are retired, and that no member uses any more.
+func oldVolumes(k Known, obj *v1alpha1.EtcdCluster, members []Member) []string {
+	var names []string
+	for _, pvc := range k.PVCs {
+		ours := pvc.Namespace == obj.Namespace && pvc.Labels[metadata.LabelCluster] == obj.Name
+		retired := pvc.Annotations[metadata.AnnotationRetired] != "" && pvc.DeletionTimestamp == nil
+		if ours && retired && !slices.ContainsFunc(members, func(m Member) bool { return m.Volume == pvc.Name }) {
+			names = append(names, pvc.Name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
 func pvcOf(pod *corev1.Pod) string {
 	for _, v := range pod.Spec.Volumes {
 		if v.PersistentVolumeClaim != nil {

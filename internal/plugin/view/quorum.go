@@ -60,6 +60,8 @@ func majorityPlace(q *v1alpha1.QuorumStatus) string {
 func (c *Cluster) whoServes(obj *v1alpha1.EtcdCluster) string {
 	q, count := c.Quorum, c.headcount()
 	switch {
+	case c.LostVolumes:
+		return "members stopped, but a volume is lost"
 	case c.State == Hibernated:
 		return "members stopped, data kept"
 	case c.State == TakingOver:

@@ -22,7 +22,7 @@ func (c Cluster) Text(now time.Time, width int) string {
 	fmt.Fprintf(&b, "%s  (namespace %s)  etcd %s  %s  %s\n", c.Name, c.Namespace, cmp.Or(c.Version, unknown), c.State,
 		c.Summary)
 	c.writeAnswer(&b, now, width)
-	if c.Reason != "" && c.State != Hibernated && (c.State != Serving || c.Act) {
+	if c.Reason != "" && (c.Act || !c.AtRest()) {
 		fmt.Fprintf(&b, "  more: kubectl quorate explain %s\n", c.Reason)
 	}
 	for _, note := range c.Notes {
@@ -31,6 +31,9 @@ func (c Cluster) Text(now time.Time, width int) string {
 	if len(c.Members) > 0 {
 		b.WriteString("\n")
 		c.writeMembers(&b, now, width)
+	}
+	if len(c.OldVolumes) > 0 {
+		fold(&b, "old PVCs  ", strings.Join(c.OldVolumes, " "), now, width)
 	}
 	if load := c.loadSummary(); load != "" {
 		fold(&b, "load      ", load, now, width)
@@ -62,6 +65,9 @@ func (c Cluster) writeAnswer(b *strings.Builder, now time.Time, width int) {
 		fold(b, lead, c.Message, now, width)
 	} else if c.Since != nil {
 		b.WriteString(strings.TrimRight(lead, " ") + "\n")
+	}
+	for _, a := range c.FailingArchives() {
+		fold(b, "  BACKUP: ", a.Name+": "+a.Message, now, width)
 	}
 	if rejected := c.RejectedText(now); rejected != "" {
 		fold(b, "  REJECTED: ", rejected, now, width)
@@ -156,6 +162,9 @@ func (c Cluster) writePast(b *strings.Builder, now time.Time, width int) {
 		fold(b, "origin    ", c.Origin, now, width)
 	}
 	for _, a := range c.Archives {
+		if a.failing() {
+			a.Message = "failing (see above)"
+		}
 		text := a.Name + ": " + a.Message
 		if times := a.times(now); times != "" {
 			text = fmt.Sprintf("%s: %s; %s", a.Name, times, a.Message)
@@ -167,7 +176,8 @@ func (c Cluster) writePast(b *strings.Builder, now time.Time, width int) {
 	}
 	lead := "events    "
 	for _, h := range c.Recent[:min(len(c.Recent), shownRecent)] {
-		fold(b, lead+Moment(h.Time, now)+"  ", h.Message, now, width)
+		brief, _ := h.Brief(now) // --output yaml has the rest
+		fold(b, lead+Moment(h.Time, now)+"  ", brief, now, width)
 		lead = "          "
 	}
 }
@@ -192,14 +202,14 @@ func (o Overview) Text(width int) string {
 	}
 	for _, c := range o.Clusters {
 		mark, since := "  ", "-"
-		if c.Act {
+		if c.NeedsAttention() {
 			mark = "! "
 		}
 		if c.Since != nil {
 			since = Moment(*c.Since, o.Time)
 		}
 		fmt.Fprintf(table, "%s%s\t%s\t%s\t%d/%d\t%s\t%s\t%s\n", mark, c.Namespace, c.Name, c.State, c.Quorum.Healthy,
-			c.Quorum.Voters, cmp.Or(c.Version, unknown), since, Clean(Local(cmp.Or(c.Message, c.Summary), o.Time)))
+			c.Quorum.Voters, cmp.Or(c.Version, unknown), since, Clean(Local(cmp.Or(c.Cause(o.Time), c.Summary), o.Time)))
 	}
 	_ = table.Flush() // a strings.Builder takes everything
 	text := cut(b.String(), width)

@@ -143,8 +143,7 @@ func summary(clusters []Cluster) string {
 		}
 	}
 	text := strings.Join(parts, ", ") + "."
-	warns := func(c Cluster) bool { return c.IfItLasts != "" || len(c.Busy)+len(c.Rejected) > 0 }
-	if act+archives+down+degraded == 0 && !slices.ContainsFunc(clusters, warns) {
+	if act+archives+down+degraded == 0 && !slices.ContainsFunc(clusters, Cluster.NeedsAttention) {
 		return "Nothing to do: " + text
 	}
 	return text

@@ -61,3 +61,28 @@ func compare(t *testing.T, name, got string) {
 		t.Errorf("text of %s (-want, +got; rewrite it with -update):\n%s", name, diff)
 	}
 }
+
+func TestOverview_MarksAndExplainsABackupProblem(t *testing.T) {
+	k := viewtest.In("archived")
+	k.Clusters = append(viewtest.Many(1).Clusters, k.Clusters...)
+	k.Clusters[0].Namespace = "a"
+	first := strings.Split(view.Build(*k).Text(0), "\n")[3]
+	if !strings.HasPrefix(first, "! shop") || !strings.Contains(first, "the bucket backups does not exist") {
+		t.Errorf("the first row is %q, want the marked cluster with the cause", first)
+	}
+}
+
+func TestHappening_Brief(t *testing.T) {
+	long := strings.Repeat("word ", 40)
+	for message, want := range map[string]string{
+		"Promoted demo-3 to a voter":                    "Promoted demo-3 to a voter",
+		"the Pod is pending. Add a node; see https://a": "the Pod is pending",
+		"it is lost: run kubectl delete pod demo-1":     "it is lost: run…",
+		long: long[:99] + "…",
+	} {
+		got, whole := view.Happening{Message: message}.Brief(viewtest.Now)
+		if got != want || whole != (message == want) {
+			t.Errorf("%q: got %q and %t, want %q", message, got, whole, want)
+		}
+	}
+}

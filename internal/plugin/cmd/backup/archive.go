@@ -51,8 +51,8 @@ func archiveListCommand(p *cli.Plugin) *cobra.Command {
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVarP(&o.file, "filename", "f", "", "manifests of the EtcdArchive and its EtcdCluster, or of an "+
-		"EtcdCluster that restores from one; - reads standard input")
+	flags.StringVarP(&o.file, "filename", "f", "", "file or directory with the EtcdArchive and its EtcdCluster, or with "+
+		"an EtcdCluster that restores from one; - reads standard input")
 	flags.StringVar(&o.destination, "destination", "", "storage location, in the format of an EtcdArchive's "+
 		"spec.destination")
 	flags.StringVar(&o.folder, "folder", "", "with --destination: NAMESPACE/NAME of the EtcdArchive")

@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -23,7 +25,7 @@ import (
 
 // archiveInFile finds the archive in a manifest. A name selects one of several.
 func archiveInFile(ctx context.Context, p *cli.Plugin, file, name string) (wantedArchive, error) {
-	objects, err := cli.ParseFile(ctx, p, file, objectsIn)
+	objects, err := readManifests(ctx, p, file)
 	if errors.Is(err, cli.ErrTooLarge) {
 		err = fmt.Errorf("%w. Pass only the EtcdArchive and its EtcdCluster", err)
 	}
@@ -48,6 +50,31 @@ func archiveInFile(ctx context.Context, p *cli.Plugin, file, name string) (wante
 	}
 	p.Namespace = chosen[0].cluster.Namespace
 	return chosen[0], nil
+}
+
+// readManifests reads a file or, like kubectl, the manifests in a directory.
+func readManifests(ctx context.Context, p *cli.Plugin, path string) (manifests, error) {
+	info, err := os.Stat(path)
+	if err != nil || !info.IsDir() || path == "-" {
+		return cli.ParseFile(ctx, p, path, objectsIn)
+	}
+	var all manifests
+	entries, err := os.ReadDir(path)
+	if err != nil {
+		return all, err
+	}
+	for _, entry := range entries {
+		if entry.IsDir() || !slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(entry.Name())) {
+			continue
+		}
+		found, err := cli.ParseFile(ctx, p, filepath.Join(path, entry.Name()), objectsIn)
+		if err != nil {
+			return all, fmt.Errorf("%s: %w", entry.Name(), err)
+		}
+		all.archives = append(all.archives, found.archives...)
+		all.clusters = append(all.clusters, found.clusters...)
+	}
+	return all, nil
 }
 
 // archivesIn returns the archives that the documents of a file name, each with its EtcdCluster if the file has it.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -37,8 +38,8 @@ func printRestoreCommand(ctx context.Context, p *cli.Plugin, a wantedArchive, ch
 		fmt.Fprintf(p.Out, "The restore of %s was refused. %s:\n\n  %s\n", c.Name, what, command)
 		return nil
 	}
-	command := fmt.Sprintf("kubectl quorate restore %s -n %s --archive %s", freeName(ctx, p, a.cluster.Name), p.Namespace,
-		a.name)
+	command := fmt.Sprintf("kubectl quorate restore %s -n %s --archive %s", findFreeName(ctx, p, a.cluster.Name),
+		p.Namespace, a.name)
 	if choice.Lineage != "" {
 		command += " --lineage " + reasons.ShellQuote(choice.Lineage)
 	}
@@ -71,19 +72,49 @@ func printManifest(ctx context.Context, p *cli.Plugin, a wantedArchive, to v1alp
 		fmt.Fprintln(p.Out, "The spec of the original EtcdCluster is unknown. Add your settings, especially access, or pass "+
 			"its manifest with -f too.")
 	}
-	if live, err := p.Source.Cluster(ctx, p.Key(c.Name)); err == nil && live.Status.ClusterID != nil {
-		fmt.Fprintf(p.Out, "EtcdCluster %s exists. Choose another name, or replace its data by adding replaces: %q to "+
-			"spec.restore.\n", c.Name, *live.Status.ClusterID)
-	}
+	warnIfNameTaken(ctx, p, c.Name)
 	fmt.Fprintf(p.Out, "To restore it, apply this manifest (or pick another point with restore.to):\n\n%s", manifest)
 	return nil
 }
 
-// freeName suggests a name for the restored cluster: the original name, unless that cluster still exists.
-func freeName(ctx context.Context, p *cli.Plugin, cluster string) string {
-	const longest, suffix = 45, "-restored"
-	if _, err := p.Source.Cluster(ctx, p.Key(cluster)); apierrors.IsNotFound(err) {
-		return cluster
+// warnIfNameTaken says so if a manifest with this name would not restore anything.
+func warnIfNameTaken(ctx context.Context, p *cli.Plugin, name string) {
+	live, err := p.Source.Cluster(ctx, p.Key(name))
+	if err == nil && live.Status.ClusterID != nil {
+		fmt.Fprintf(p.Out, "EtcdCluster %s exists. Choose another name, or replace its data by adding replaces: %q to "+
+			"spec.restore.\n", name, *live.Status.ClusterID)
 	}
-	return strings.TrimRight(cluster[:min(len(cluster), longest-len(suffix))], "-") + suffix
+	if !apierrors.IsNotFound(err) {
+		return
+	}
+	retained, _ := findRetained(ctx, p, name) // the warning is only a courtesy to those who may look
+	if len(retained) > 0 {
+		fmt.Fprintf(p.Out, "A deleted cluster named %s has left %s. With this name, the manifest continues with that data "+
+			"instead of the backup. To get the backup, choose another name.\n", name, state.Abbreviate(retained))
+	}
+}
+
+// findFreeName suggests a name that restore accepts: the original name, unless that cluster or its data still exists.
+func findFreeName(ctx context.Context, p *cli.Plugin, cluster string) string {
+	const longest, attempts = 45, 100
+	name := cluster
+	for n := 1; n < attempts && isNameTaken(ctx, p, name, cluster); n++ {
+		suffix := "-restored"
+		if n > 1 {
+			suffix += strconv.Itoa(n)
+		}
+		name = strings.TrimRight(cluster[:min(len(cluster), longest-len(suffix))], "-") + suffix
+	}
+	return name
+}
+
+// isNameTaken reports whether a cluster or its retained data has the name. If clusters cannot be read, only the
+// original is assumed to exist.
+func isNameTaken(ctx context.Context, p *cli.Plugin, name, original string) bool {
+	_, err := p.Source.Cluster(ctx, p.Key(name))
+	if !apierrors.IsNotFound(err) {
+		return err == nil || name == original
+	}
+	retained, _ := findRetained(ctx, p, name) // restore says what it cannot check
+	return len(retained) > 0
 }

@@ -1,11 +1,13 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"strings"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
@@ -26,7 +28,7 @@ func backupInArchive(ctx context.Context, p *cli.Plugin, cluster, name, archive 
 	if archive == "" {
 		var err error
 		if archive, err = onlyArchive(ctx, p, cluster); err != nil {
-			return err
+			return fmt.Errorf("%w. For a local snapshot, use --to instead of --name", err)
 		}
 	}
 	backup := &v1alpha1.EtcdBackup{
@@ -34,9 +36,19 @@ func backupInArchive(ctx context.Context, p *cli.Plugin, cluster, name, archive 
 		Spec:       v1alpha1.EtcdBackupSpec{ArchiveName: archive},
 	}
 	fmt.Fprintln(p.Err, "$ "+createBackupCommand(backup))
-	if err := p.Source.Client.Create(ctx, backup); err != nil {
+	err := p.Source.Client.Create(ctx, backup)
+	switch {
+	case apierrors.IsAlreadyExists(err):
+		return fmt.Errorf("no backup was taken, because EtcdBackup %s already exists: choose another name", name)
+	case err != nil:
 		return fmt.Errorf("create EtcdBackup %s: %w", name, err)
 	}
+	return awaitBackup(ctx, p, backup)
+}
+
+// awaitBackup prints the backup's progress until it is stored, has failed or needs action.
+func awaitBackup(ctx context.Context, p *cli.Plugin, backup *v1alpha1.EtcdBackup) error {
+	name, archive := backup.Name, backup.Spec.ArchiveName
 	output := ""
 	for {
 		if err := p.Source.Client.Get(ctx, p.Key(name), backup); err != nil {
@@ -49,8 +61,8 @@ func backupInArchive(ctx context.Context, p *cli.Plugin, cluster, name, archive 
 		}
 		switch {
 		case ready.Status == metav1.ConditionTrue:
-			fmt.Fprintf(p.Out, "%s holds revision %d. Restore it: kubectl quorate restore NEW-CLUSTER --archive %s "+
-				"--backup %s\n", name, ptr.Deref(backup.Status.Revision, 0), archive, name)
+			fmt.Fprintf(p.Out, "%s holds revision %d. Restore it: kubectl quorate restore NEW-CLUSTER -n %s --archive %s "+
+				"--backup %s\n", name, ptr.Deref(backup.Status.Revision, 0), p.Namespace, archive, name)
 			return nil
 		case ready.Reason == v1alpha1.ReasonNothingStored:
 			return errors.New("the backup failed")
@@ -72,7 +84,7 @@ func createBackupCommand(b *v1alpha1.EtcdBackup) string {
 	return fmt.Sprintf("echo %s | kubectl create -n %s -f -", reasons.ShellQuote(manifest), b.Namespace)
 }
 
-// onlyArchive returns the cluster's EtcdArchive if it has exactly one.
+// onlyArchive returns the cluster's EtcdArchive if it has exactly one. Without a cluster, it looks at all of them.
 func onlyArchive(ctx context.Context, p *cli.Plugin, cluster string) (string, error) {
 	var list v1alpha1.EtcdArchiveList
 	if err := p.Source.Client.List(ctx, &list, client.InNamespace(p.Namespace)); err != nil {
@@ -80,13 +92,17 @@ func onlyArchive(ctx context.Context, p *cli.Plugin, cluster string) (string, er
 	}
 	var names []string
 	for _, archive := range list.Items {
-		if archive.Spec.ClusterName == cluster {
+		if cluster == "" || archive.Spec.ClusterName == cluster {
 			names = append(names, archive.Name)
 		}
 	}
-	if len(names) != 1 {
-		return "", fmt.Errorf("%s has %d archives (%s): choose one with --archive, or use --to for a local "+
-			"snapshot", cluster, len(names), strings.Join(names, ", "))
+	owner := cmp.Or(cluster, "namespace "+p.Namespace)
+	switch len(names) {
+	case 0:
+		return "", fmt.Errorf("%s has no EtcdArchive", owner)
+	case 1:
+		return names[0], nil
+	default:
+		return "", fmt.Errorf("%s has the archives %s: choose one with --archive", owner, strings.Join(names, ", "))
 	}
-	return names[0], nil
 }

@@ -37,13 +37,13 @@ type restoreOptions struct {
 func NewRestoreCommand(p *cli.Plugin) *cobra.Command {
 	var o restoreOptions
 	cmd := &cobra.Command{
-		Use:   "restore NEW-CLUSTER --archive ARCHIVE",
+		Use:   "restore NEW-CLUSTER [--archive ARCHIVE]",
 		Short: "Restore a backup into a new cluster, or roll a cluster back",
 		Long: "Create a new cluster from an EtcdArchive, at the latest state or an earlier point in time. It\n" +
 			"copies the spec of the original cluster if that still exists. With --in-place, it replaces the data of\n" +
 			"an existing cluster instead. It then lists the locks that would change their holder, and asks first.\n\n" +
-			"It first checks that the archive has the state, and creates no cluster if not. A time without a zone\n" +
-			"is in your local zone.",
+			"It first checks that the archive has the state, and creates no cluster if not. It refuses the name of a\n" +
+			"deleted cluster whose volumes are still there. A time without a zone is in your local zone.",
 		Example: `  kubectl quorate restore demo2 --archive demo --time "5m ago"` + "\n" +
 			`  kubectl quorate restore demo2 --archive demo --time "2026-01-31 12:00 UTC"` + "\n" +
 			`  kubectl quorate restore demo --archive demo --time "5m ago" --in-place --leased-keys drop`,
@@ -62,7 +62,7 @@ func NewRestoreCommand(p *cli.Plugin) *cobra.Command {
 	o.AddConfirmation(cmd)
 	cmd.Flags().BoolVar(&o.inPlace, "in-place", false, "replace the data of the existing cluster with this name")
 	cli.AddLeasedKeysFlag(cmd, &o.leasedKeys)
-	cmd.Flags().StringVar(&o.archive, "archive", "", "EtcdArchive to restore from")
+	cmd.Flags().StringVar(&o.archive, "archive", "", "EtcdArchive to restore from, if there are several")
 	cmd.Flags().StringVar(&o.time, "time", "", `point in time, such as "5m ago" or 12:00; defaults to the latest`)
 	cmd.Flags().Int64Var(&o.revision, "revision", 0, "etcd revision to restore")
 	cmd.Flags().StringVar(&o.backup, "backup", "", "EtcdBackup to restore")
@@ -71,9 +71,6 @@ func NewRestoreCommand(p *cli.Plugin) *cobra.Command {
 	cmd.Flags().BoolVar(&o.noCheck, "no-check", false, "create the cluster without checking the archive first")
 	cmd.Flags().DurationVar(&o.timeout, "timeout", archiveTimeout, "maximum time for that check; 0 means no limit")
 	cmd.Flags().StringVar(&o.image, "image", "", "operator image for that check; defaults to the image of its Deployment")
-	if err := cmd.MarkFlagRequired("archive"); err != nil {
-		panic(err) // there is no such flag
-	}
 	return cmd
 }
 
@@ -85,6 +82,16 @@ func restore(ctx context.Context, p *cli.Plugin, o restoreOptions, name string) 
 		return fmt.Errorf("%s already exists: choose another name, or add --in-place to replace its data", name)
 	} else if !apierrors.IsNotFound(err) {
 		return err
+	}
+	if err := checkNotRetained(ctx, p, name); err != nil {
+		return err
+	}
+	if o.archive == "" {
+		var err error
+		o.archive, err = onlyArchive(ctx, p, "")
+		if err != nil {
+			return err
+		}
 	}
 	var archive v1alpha1.EtcdArchive
 	if err := p.Source.Client.Get(ctx, p.Key(o.archive), &archive); err != nil {
@@ -118,8 +125,15 @@ func createRestored(ctx context.Context, p *cli.Plugin, o restoreOptions, c *v1a
 		return nil
 	}
 	return p.Follow(ctx, c, since, func(c *v1alpha1.EtcdCluster) (string, bool) {
-		return c.Name + " is serving the restored data", cli.AsSpecified(c)
+		return describeRestore(c), cli.AsSpecified(c)
 	})
+}
+
+func describeRestore(c *v1alpha1.EtcdCluster) string {
+	if cli.IsHibernated(c) {
+		return c.Name + " has the restored data, but is still hibernated. To serve it: " + cli.CommandFor("wake", c)
+	}
+	return c.Name + " is serving the restored data"
 }
 
 // restored is the new cluster: the same as the archived one, except for settings specific to that cluster.

@@ -53,6 +53,9 @@ func (o restoreOptions) checkGiven(given func(flag string) bool) error {
 			return fmt.Errorf("--%s is empty: give it a value, or omit it for the latest state", flag)
 		}
 	}
+	if given("archive") && o.archive == "" {
+		return errors.New("--archive is empty: give it the name of an EtcdArchive")
+	}
 	if given("revision") && o.revision < 1 {
 		return errors.New("--revision must be 1 or more: omit it for the latest state")
 	}

@@ -25,6 +25,12 @@ func restoreInPlace(ctx context.Context, p *cli.Plugin, o restoreOptions, name s
 	if id == "" {
 		return fmt.Errorf("%s has no data to replace yet: run kubectl quorate status %[1]s", name)
 	}
+	if o.archive == "" {
+		o.archive, err = onlyArchive(ctx, p, name)
+		if err != nil {
+			return err
+		}
+	}
 	target, err := o.target(p.Source.Now())
 	if err != nil {
 		return err
@@ -36,15 +42,37 @@ func restoreInPlace(ctx context.Context, p *cli.Plugin, o restoreOptions, name s
 	if err := previewVolumes(ctx, p, c); err != nil {
 		fmt.Fprintf(p.Err, "Each member needs a new volume. Whether there are enough was not checked: %v.\n", err)
 	}
+	p.WarnIfPaused(c)
 	if !o.Yes && !o.DryRun {
-		question := fmt.Sprintf("\nAll members of %s will restart with the backup. Their volumes are kept.", name)
-		if err := p.Confirm(ctx, question, name); err != nil {
+		if err := p.Confirm(ctx, rollbackQuestion(c, o.archive, to), name); err != nil {
 			return err
 		}
 	}
 	return rollBack(ctx, p, o.ChangeOptions, c, &v1alpha1.RestoreSpec{
 		From: v1alpha1.RestoreSource{ArchiveName: &o.archive}, To: target, Replaces: &id, LeasedKeys: o.leasedKeys,
 	})
+}
+
+func rollbackQuestion(c *v1alpha1.EtcdCluster, archive string, to v1alpha1.RestoreTarget) string {
+	stop := "All members stop, so clients get no answer until the restored cluster has started."
+	if cli.IsHibernated(c) {
+		stop = "The cluster stays hibernated."
+	}
+	return fmt.Sprintf("\n%s goes back to %s of EtcdArchive %s, and loses every later write.\n%s Its old PVCs are kept.",
+		c.Name, describeTarget(to), archive, stop)
+}
+
+func describeTarget(to v1alpha1.RestoreTarget) string {
+	switch {
+	case to.BackupName != nil:
+		return "the backup " + *to.BackupName
+	case to.Revision != nil:
+		return fmt.Sprint("revision ", *to.Revision)
+	case to.Time != nil:
+		return "the state at " + *to.Time
+	default:
+		return "the newest state"
+	}
 }
 
 // previewRollback returns an error if the archive lacks the state, or if a lock may go to a former holder and the user

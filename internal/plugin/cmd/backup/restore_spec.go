@@ -39,10 +39,14 @@ func rollBack(
 	begin.Overtakes = cli.StallOf(c)
 	begin.Done = func(c *v1alpha1.EtcdCluster) (string, bool) {
 		untouched = equality.Semantic.DeepEqual(c.Spec.Restore, wanted)
-		return c.Name + " is serving the restored data",
+		return describeRestore(c),
 			ptr.Deref(c.Status.ClusterID, *wanted.Replaces) != *wanted.Replaces && begin.Overtakes.Settled(c)
 	}
-	switch err = p.CarryOut(ctx, o, begin); {
+	err = p.CarryOut(ctx, o, begin)
+	if err == nil && !o.NoWait && !o.DryRun {
+		printFormerVolumes(p, c)
+	}
+	switch {
 	case !untouched: // a pipeline or a person has set it since
 	case err != nil || o.NoWait || o.DryRun:
 		fmt.Fprintln(p.Err, "Once the restore has finished, or to cancel it, run: "+end.Command())

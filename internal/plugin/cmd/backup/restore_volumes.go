@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
@@ -48,4 +49,18 @@ func storageClassOf(ctx context.Context, p *cli.Plugin, c *v1alpha1.EtcdCluster)
 	var pvc corev1.PersistentVolumeClaim
 	err := p.Source.Client.Get(ctx, p.Key(*c.Status.Members[0].Volume), &pvc)
 	return ptr.Deref(pvc.Spec.StorageClassName, ""), err
+}
+
+// printFormerVolumes names the PVCs that the cluster had before a restore in place. Nothing deletes them.
+func printFormerVolumes(p *cli.Plugin, before *v1alpha1.EtcdCluster) {
+	var names []string
+	for _, m := range before.Status.Members {
+		if m.Volume != nil {
+			names = append(names, *m.Volume)
+		}
+	}
+	if len(names) > 0 {
+		fmt.Fprintf(p.Err, "The data from before the restore stays on these PVCs until you delete them: %s\n",
+			strings.Join(names, " "))
+	}
 }

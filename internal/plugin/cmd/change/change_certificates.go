@@ -9,7 +9,6 @@ import (
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
@@ -48,19 +47,23 @@ func renewCertificates(ctx context.Context, p *cli.Plugin, o cli.ChangeOptions, 
 	asked := p.Source.Now().UTC().Truncate(time.Second)
 	return p.CarryOut(ctx, o, cli.Change{
 		Cluster: c, Annotations: map[string]any{v1alpha1.AnnotationRenewCertificates: asked.Format(time.RFC3339)},
-		Done: func(c *v1alpha1.EtcdCluster) (string, bool) {
-			return "all members serve new certificates. The client certificate is in " +
-					"Secret " + certs.ClientSecretName(name),
-				renewedSince(c, asked)
-		},
+		Done: func(c *v1alpha1.EtcdCluster) (string, bool) { return describeRenewal(c), renewedSince(c, asked) },
 	})
+}
+
+func describeRenewal(c *v1alpha1.EtcdCluster) string {
+	happened := "all members serve new certificates"
+	if cli.IsHibernated(c) {
+		happened = "new certificates are issued, and the hibernated members will use them when they wake"
+	}
+	return happened + ". The client certificate is in Secret " + certs.ClientSecretName(c.Name)
 }
 
 // mayRenew returns an error if the operator does not issue this cluster's certificates or is paused.
 func mayRenew(c *v1alpha1.EtcdCluster) error {
 	switch mode := metadata.TLSMode(c); {
-	case ptr.Deref(c.Spec.Paused, false):
-		return errors.New("the cluster is paused, so nothing would happen: kubectl quorate resume " + c.Name)
+	case cli.IsPaused(c):
+		return errors.New("the cluster is paused, so nothing would happen: " + cli.CommandFor("resume", c))
 	case mode == v1alpha1.TLSDisabled:
 		return fmt.Errorf("%s has no certificates: its tls.mode is Disabled", c.Name)
 	case mode == v1alpha1.TLSSecrets:

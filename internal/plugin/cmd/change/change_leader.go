@@ -45,6 +45,7 @@ func moveLeader(ctx context.Context, p *cli.Plugin, o cli.ChangeOptions, name, m
 		fmt.Fprintf(p.Err, "%s is already the leader\n", member)
 		return nil
 	}
+	p.WarnIfSuspended(c)
 	return p.Request(ctx, o, cli.Request{
 		Cluster: c, Annotation: v1alpha1.AnnotationPreferredLeader, Value: member, Patience: cli.Hesitation,
 		Keep: keep || c.Annotations[v1alpha1.AnnotationPreferredLeader] != "", // a former preference would undo it

@@ -43,23 +43,29 @@ func replace(ctx context.Context, p *cli.Plugin, o cli.ChangeOptions, name, memb
 	if err != nil {
 		return err
 	}
-	id := ptr.Deref(m.ID, "")
+	p.WarnIfSuspended(c)
 	if !o.Yes && !o.DryRun {
-		fate := "It is unhealthy, so it is removed first, unless it responds again before that."
-		if m.Health == v1alpha1.HealthHealthy {
-			fate = "It is healthy, so it stays until its replacement is a voter."
-		}
-		err := p.Confirm(ctx, fmt.Sprintf("%s (ID %s, volume %s) will be replaced by a new member with a copy of the "+
-			"data, and its volume will be deleted. %s", member, id, ptr.Deref(m.Volume, "none"), fate), member)
-		if err != nil {
+		if err := p.Confirm(ctx, replacementQuestion(c, m), member); err != nil {
 			return err
 		}
 	}
 	r := &replacement{before: c, old: m}
 	return p.Request(ctx, o, cli.Request{
-		Cluster: c, Annotation: v1alpha1.AnnotationReplaceMember, Value: id,
+		Cluster: c, Annotation: v1alpha1.AnnotationReplaceMember, Value: ptr.Deref(m.ID, ""),
 		Done: r.done, Advances: r.advances, Patience: replacePatience,
 	})
+}
+
+func replacementQuestion(c *v1alpha1.EtcdCluster, m v1alpha1.MemberStatus) string {
+	fate := "It is unhealthy, so it is removed first, unless it responds again before that."
+	switch {
+	case cli.IsHibernated(c):
+		fate = "If it is healthy after waking, it stops only once its replacement is a voter."
+	case m.Health == v1alpha1.HealthHealthy:
+		fate = "It is healthy, so it stops only once its replacement is a voter."
+	}
+	return fmt.Sprintf("%s (ID %s, volume %s) will be replaced by a new member with a copy of the data, and its volume "+
+		"will be deleted. %s", m.Name, ptr.Deref(m.ID, ""), ptr.Deref(m.Volume, "none"), fate)
 }
 
 // replacePatience outlasts the minute that the operator gives an unhealthy member before it removes it.

@@ -12,7 +12,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -39,12 +38,19 @@ func NewRestartCommand(p *cli.Plugin) *cobra.Command {
 			return applyEdit(cmd.Context(), p, o, edit{
 				field: cli.FieldRestartedAt,
 				value: func(p *cli.Plugin) any { return p.Source.Now().UTC().Format(time.RFC3339) },
-				done:  cli.AsSpecified, result: "all members have restarted",
+				done:  cli.AsSpecified, result: describeRestart,
 			}, args[0])
 		},
 	}
 	o.AddFlags(cmd)
 	return cmd
+}
+
+func describeRestart(_, after *v1alpha1.EtcdCluster) string {
+	if cli.IsHibernated(after) {
+		return "no member was restarted, because the cluster is hibernated. To start them: " + cli.CommandFor("wake", after)
+	}
+	return "all members have restarted"
 }
 
 // restartMember has Kubernetes evict the Pod. The operator's PodDisruptionBudget says when that may be.
@@ -56,13 +62,18 @@ func restartMember(ctx context.Context, p *cli.Plugin, o cli.ChangeOptions, name
 	if _, err := memberOf(c, member); err != nil {
 		return err
 	}
-	if ptr.Deref(c.Spec.Paused, false) {
-		return errors.New("the cluster is paused, so the Pod would not be recreated: kubectl quorate resume " + name)
+	if cli.IsPaused(c) {
+		return errors.New("the cluster is paused, so the Pod would not be recreated: " + cli.CommandFor("resume", c))
 	}
 	var pod corev1.Pod
-	if err := p.Source.Client.Get(ctx, p.Key(member), &pod); apierrors.IsNotFound(err) {
-		return fmt.Errorf("%s has no Pod to restart: kubectl quorate status %s", member, name)
-	} else if err != nil {
+	err = p.Source.Client.Get(ctx, p.Key(member), &pod)
+	switch {
+	case apierrors.IsNotFound(err) && cli.IsHibernated(c):
+		return fmt.Errorf("%s has no Pod to restart, because the cluster is hibernated: %s", member,
+			cli.CommandFor("wake", c))
+	case apierrors.IsNotFound(err):
+		return fmt.Errorf("%s has no Pod to restart: %s", member, cli.CommandFor("status", c))
+	case err != nil:
 		return fmt.Errorf("read Pod %s: %w", member, err)
 	}
 	if err := keepsData(ctx, p, &pod, name); err != nil {

@@ -4,11 +4,9 @@ package change
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plugin/cli"
@@ -19,13 +17,15 @@ type edit struct {
 	use, short, long string
 	field            string
 	value            func(p *cli.Plugin) any
-	// warning must be confirmed first; empty if no confirmation is needed.
-	warning string
+	// warn, if set, prints what the user should know first, with or without a prompt.
+	warn func(ctx context.Context, p *cli.Plugin, c *v1alpha1.EtcdCluster)
+	// question must be confirmed first; nil if no confirmation is needed.
+	question func(c *v1alpha1.EtcdCluster) string
 	// worksPaused means that the change does not depend on the operator.
 	worksPaused bool
-	// done reports when the change is complete, and what to print then.
+	// done reports when the change is complete, and result says what has happened then.
 	done   func(c *v1alpha1.EtcdCluster) bool
-	result string
+	result func(before, after *v1alpha1.EtcdCluster) string
 }
 
 // NewPauseCommand returns the pause command.
@@ -39,44 +39,36 @@ func NewPauseCommand(p *cli.Plugin) *cobra.Command {
 			cond := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionProgressing)
 			return cond != nil && cond.Reason == v1alpha1.ReasonPaused
 		},
-		result: "paused. Nothing is repaired until you resume it",
+		result: describePause,
 	})
+}
+
+func describePause(before, _ *v1alpha1.EtcdCluster) string {
+	if cli.IsPaused(before) {
+		return "already paused. Nothing is repaired until you resume it"
+	}
+	return "paused. Nothing is repaired until you resume it"
 }
 
 // NewResumeCommand returns the resume command.
 func NewResumeCommand(p *cli.Plugin) *cobra.Command {
 	return editCommand(p, edit{
 		use: "resume", short: "Resume reconciliation of a paused cluster",
-		long:  "Resume reconciliation of a paused cluster, and wait until it is ready.",
+		long:  "Resume reconciliation of a paused cluster, and wait until it is ready. A hibernated cluster stays so.",
 		field: cli.FieldPaused, value: func(*cli.Plugin) any { return nil }, worksPaused: true,
-		done: cli.AsSpecified, result: "resumed, and the cluster is ready",
+		done: cli.AsSpecified, result: describeResume,
 	})
 }
 
-// NewHibernateCommand returns the hibernate command.
-func NewHibernateCommand(p *cli.Plugin) *cobra.Command {
-	return editCommand(p, edit{
-		use: "hibernate", short: "Stop all members and keep their data",
-		long: "Stop all members and keep their volumes, Services and certificates. The cluster is unavailable\n" +
-			"until you wake it.",
-		field: cli.FieldHibernated, value: func(*cli.Plugin) any { return true },
-		warning: "All members will stop, and %s will be unavailable until you wake it. The data is kept.",
-		done: func(c *v1alpha1.EtcdCluster) bool {
-			cond := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady)
-			return cond != nil && cond.Reason == v1alpha1.ReasonHibernated
-		},
-		result: "hibernated",
-	})
-}
-
-// NewWakeCommand returns the wake command.
-func NewWakeCommand(p *cli.Plugin) *cobra.Command {
-	return editCommand(p, edit{
-		use: "wake", short: "Start the members of a hibernated cluster",
-		long:  "Start the members of a hibernated cluster with their data, and wait until all are healthy.",
-		field: cli.FieldHibernated, value: func(*cli.Plugin) any { return nil },
-		done: cli.AsSpecified, result: "awake, all members are healthy",
-	})
+func describeResume(before, after *v1alpha1.EtcdCluster) string {
+	happened := "resumed"
+	if !cli.IsPaused(before) {
+		happened = "not paused"
+	}
+	if cli.IsHibernated(after) {
+		return happened + ", but the cluster is still hibernated. To start its members: " + cli.CommandFor("wake", after)
+	}
+	return happened + ", and the cluster is ready"
 }
 
 func editCommand(p *cli.Plugin, e edit) *cobra.Command {
@@ -87,7 +79,7 @@ func editCommand(p *cli.Plugin, e edit) *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error { return applyEdit(cmd.Context(), p, o, e, args[0]) },
 	}
 	o.AddFlags(cmd)
-	if e.warning != "" {
+	if e.question != nil {
 		o.AddConfirmation(cmd)
 	}
 	return cmd
@@ -98,16 +90,19 @@ func applyEdit(ctx context.Context, p *cli.Plugin, o cli.ChangeOptions, e edit, 
 	if err != nil {
 		return err
 	}
-	if ptr.Deref(c.Spec.Paused, false) && !e.worksPaused {
-		return errors.New("the cluster is paused, so nothing would happen: kubectl quorate resume " + name)
+	if cli.IsPaused(c) && !e.worksPaused {
+		return errors.New("the cluster is paused, so nothing would happen: " + cli.CommandFor("resume", c))
 	}
-	if e.warning != "" && !o.Yes && !o.DryRun {
-		if err := p.Confirm(ctx, fmt.Sprintf(e.warning, name), name); err != nil {
+	if e.warn != nil {
+		e.warn(ctx, p, c)
+	}
+	if e.question != nil && !o.Yes && !o.DryRun {
+		if err := p.Confirm(ctx, e.question(c), name); err != nil {
 			return err
 		}
 	}
 	return p.CarryOut(ctx, o, cli.Change{
 		Cluster: c, Spec: map[string]any{e.field: e.value(p)},
-		Done: func(c *v1alpha1.EtcdCluster) (string, bool) { return e.result, e.done(c) },
+		Done: func(after *v1alpha1.EtcdCluster) (string, bool) { return e.result(c, after), e.done(after) },
 	})
 }

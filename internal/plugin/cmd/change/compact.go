@@ -53,8 +53,9 @@ func compactWith(ctx context.Context, p *cli.Plugin, o compactOptions, name stri
 		return err
 	}
 	if !o.Yes {
-		question := fmt.Sprintf("This permanently drops all revisions of %s before %d. Current values stay. Watchers "+
-			"that are further behind must start again,\nand only a backup can undo earlier changes.", name, revision)
+		question := fmt.Sprintf("This permanently drops all revisions of %s before %d. No member stops, and current "+
+			"values stay.\nWatchers that are further behind must start again, and only a backup can undo earlier changes.",
+			name, revision)
 		if err := p.Confirm(ctx, question, name); err != nil {
 			return err
 		}

@@ -68,6 +68,7 @@ func recoverCluster(ctx context.Context, p *cli.Plugin, o recoverOptions, name s
 	if o.leasedKeys != nil && len(loss.Sources) == 0 && !ptr.Deref(loss.Rebound, false) {
 		return errors.New("nothing was changed: an earlier release of the operator made this plan, and ignores --leased-keys")
 	}
+	p.WarnIfPaused(c)
 	if !o.DryRun {
 		if err := confirmRecovery(ctx, p, c, chosen); err != nil {
 			return err
@@ -79,6 +80,10 @@ func recoverCluster(ctx context.Context, p *cli.Plugin, o recoverOptions, name s
 }
 
 func noPlan(c *v1alpha1.EtcdCluster) error {
+	if cli.IsHibernated(c) {
+		return fmt.Errorf("there is nothing to approve, because the operator plans no recovery while %s is hibernated: %s",
+			c.Name, cli.CommandFor("wake", c))
+	}
 	if slices.ContainsFunc(c.Status.Waits, func(w v1alpha1.Wait) bool {
 		return w.Reason == v1alpha1.ReasonUnmanagedMember && w.Subject != nil
 	}) {
@@ -102,7 +107,9 @@ func confirmRecovery(
 			return err
 		}
 	}
-	return p.Confirm(ctx, "Enter the quorum loss ID to approve the plan above.", loss.ID)
+	question := "Any members of " + c.Name + " that still run will stop, and what is listed under \"Possible data " +
+		"loss\" is given up.\nEnter the quorum loss ID to approve the plan above."
+	return p.Confirm(ctx, question, loss.ID)
 }
 
 // howToCheck explains how to make sure that a member is gone. Kubernetes cannot prove it: a node that is cut off keeps

@@ -44,6 +44,9 @@ func NewCtlCommand(p *cli.Plugin) *cobra.Command {
 			if _, err := exec.LookPath(access.Etcdctl); err != nil || inPod {
 				return ctlInPod(cmd.Context(), p, args[0], memberName, args[1:])
 			}
+			if rest, asked := cutClusterFlag(args[1:]); asked {
+				return ctlOnAllMembers(cmd.Context(), p, args[0], rest)
+			}
 			return with(cmd.Context(), p, args[0], memberName, append([]string{access.Etcdctl}, args[1:]...))
 		},
 	}

@@ -169,7 +169,9 @@ func explainEmptyPlan(p *cli.Plugin, o undoOptions, plan *undo.Plan) error {
 
 func applyUndo(ctx context.Context, p *cli.Plugin, o undoOptions, s *keyspace.Session, plan *undo.Plan) error {
 	if !o.Yes {
-		if err := p.Confirm(ctx, "\nApply these changes?", "yes"); err != nil {
+		question := "\nApply these changes to " + s.ClusterKey().String() + "? No member stops, and the current values " +
+			"of these keys are replaced."
+		if err := p.Confirm(ctx, question, "yes"); err != nil {
 			return err
 		}
 	}

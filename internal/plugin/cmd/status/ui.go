@@ -14,7 +14,6 @@ import (
 
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/gather"
@@ -61,7 +60,7 @@ func serveUI(ctx context.Context, p *cli.Plugin, o uiOptions) error {
 		return fmt.Errorf("serve the page: %w", err)
 	}
 	read := func(ctx context.Context, at uipage.Place) (view.Overview, error) { return readPage(ctx, p, at) }
-	s := &ui.Server{Read: read, Why: gather.Why, Context: contextName(p), Every: cli.RefreshInterval}
+	s := &ui.Server{Read: read, Why: gather.Why, Context: p.ContextName(), Every: cli.RefreshInterval}
 	server := &http.Server{
 		Handler: s.Handler(), ReadHeaderTimeout: 10 * time.Second,
 		BaseContext: func(net.Listener) context.Context { return ctx },
@@ -103,18 +102,6 @@ func readPage(ctx context.Context, p *cli.Plugin, at uipage.Place) (view.Overvie
 		return view.Overview{}, err
 	}
 	return view.Build(known), nil
-}
-
-// contextName names the Kubernetes cluster that the page shows, because users often have several.
-func contextName(p *cli.Plugin) string {
-	if p.Overrides.CurrentContext != "" {
-		return p.Overrides.CurrentContext
-	}
-	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(p.Rules, &p.Overrides).RawConfig()
-	if err != nil {
-		return "" // it could be read a moment ago, and the page does without
-	}
-	return config.CurrentContext
 }
 
 // openBrowser reports whether a browser was asked to open the address.

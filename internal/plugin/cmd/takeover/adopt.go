@@ -286,7 +286,8 @@ func (a *adopter) consent(ctx context.Context, t v1alpha1.TakeOverStatus) error 
 		return err
 	}
 	if !a.options.Yes {
-		if err := a.Confirm(ctx, "Clients cannot write during the pause.", a.cluster.Name); err != nil {
+		const question = "The source stops, and its data is copied in full. Clients cannot write during the pause."
+		if err := a.Confirm(ctx, question, a.cluster.Name); err != nil {
 			return err
 		}
 	}

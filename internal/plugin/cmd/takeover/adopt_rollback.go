@@ -90,7 +90,8 @@ func (a *adopter) beginRollBack(ctx context.Context) error {
 	}
 	fmt.Fprint(a.Err, a.rollBackSummary(a.revision(ctx)))
 	if !a.options.Yes && !a.options.DryRun {
-		if err := a.Confirm(ctx, "The source will not have the writes since the takeover.", a.cluster.Name); err != nil {
+		question := "All members of " + a.cluster.Name + " stop. The source will not have the writes since the takeover."
+		if err := a.Confirm(ctx, question, a.cluster.Name); err != nil {
 			return err
 		}
 	}

@@ -2,6 +2,8 @@ package page
 
 import (
 	"cmp"
+	"fmt"
+	"hash/crc32"
 	"regexp"
 	"slices"
 	"strings"
@@ -24,23 +26,26 @@ func (p Page) Groups() []Group {
 		{ID: "act", Title: "Action required"},
 		{ID: "down", Title: "Unavailable"},
 		{ID: "degraded", Title: "Degraded"},
+		{ID: "attention", Title: "Needs attention"},
 		{ID: "work", Title: "Updating, waiting or paused"},
 		{ID: "serving", Title: "Serving", Calm: true},
 		{ID: "hibernated", Title: "Hibernated", Calm: true},
 	}
 	for _, c := range p.Overview.Clusters {
-		place := 3
+		place := 4
 		switch {
 		case c.Act:
 			place = 0
 		case c.State == view.Degraded:
 			place = 2
-		case c.State == view.Serving:
-			place = 4
-		case c.State == view.Hibernated:
-			place = 5
-		case !c.State.Serves() && c.State != view.Deleting:
+		case !c.State.Serves() && c.State != view.Hibernated && c.State != view.Deleting:
 			place = 1
+		case c.NeedsAttention():
+			place = 3
+		case c.State == view.Serving:
+			place = 5
+		case c.State == view.Hibernated:
+			place = 6
 		}
 		groups[place].Clusters = append(groups[place].Clusters, c)
 	}
@@ -84,7 +89,24 @@ func (p Page) Zones(c view.Cluster) []Zone {
 // Day is what happened on one day, the newest first.
 type Day struct {
 	Name       string
-	Happenings []view.Happening
+	Happenings []Event
+}
+
+// Event is a happening that can be opened, unless its beginning says everything.
+type Event struct {
+	view.Happening
+	// ID identifies it across updates of the page.
+	ID string
+	// Beginning is what is shown until it is opened; empty if the message is short.
+	Beginning string
+}
+
+func (p Page) eventOf(h view.Happening) Event {
+	e := Event{Happening: h, ID: fmt.Sprintf("event-%d-%08x", h.Time.Unix(), crc32.ChecksumIEEE([]byte(h.Message)))}
+	if brief, whole := h.Brief(p.Overview.Time); !whole {
+		e.Beginning = capital(brief)
+	}
+	return e
 }
 
 // condition is how events of conditions begin. What the condition means comes after it.
@@ -105,7 +127,7 @@ func (p Page) Days(c view.Cluster) []Day {
 			days = append(days, Day{Name: name})
 		}
 		last := &days[len(days)-1]
-		last.Happenings = append(last.Happenings, h)
+		last.Happenings = append(last.Happenings, p.eventOf(h))
 	}
 	return days
 }

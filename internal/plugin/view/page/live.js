@@ -24,6 +24,7 @@ function show(html) {
   const focused = document.activeElement.id;
   const next = new DOMParser().parseFromString(html, "text/html").querySelector("main");
   document.title = next.dataset.title;
+  for (const { id } of document.querySelectorAll("details[open]")) next.querySelector(`#${id}`)?.setAttribute("open", "");
   update(document.querySelector("main"), next);
   showPointed();
   if (focused && document.activeElement.id !== focused) document.getElementById(focused)?.focus({ preventScroll: true });

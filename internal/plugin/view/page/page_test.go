@@ -21,7 +21,7 @@ var update = flag.Bool("update", false, "rewrite the golden files instead of com
 // snapshots are the scenes that together use every element and class. Package view compares the text of all scenes.
 var snapshots = []string{
 	"archived", "hibernated", "image-not-found", "node-away", "operator-gone", "out-of-memory", "paused", "quorum-lost",
-	"scaling-down", "slow-member", "starting", "users",
+	"rolled-back", "scaling-down", "slow-member", "starting", "users",
 }
 
 func TestPageOfACluster(t *testing.T) {
@@ -134,5 +134,18 @@ func TestPlots_FollowTheHistory(t *testing.T) {
 	}
 	if silent := lines[2]; strings.Count(silent.Path, "M") != 2 || silent.Now != "unknown" {
 		t.Errorf("demo-2 has no gap, or a current value, although it did not answer: %+v", silent)
+	}
+}
+
+func TestPage_BackupProblemComesFirst(t *testing.T) {
+	const cause = "the bucket backups does not exist"
+	k := viewtest.In("archived")
+	k.Clusters[0].Status.Origin = new("started empty: no backup was found")
+	for name, place := range map[string]page.Place{"list": {}, "cluster": {Namespace: "shop", Name: "demo"}} {
+		html, err := page.Page{Place: place, Overview: view.Build(*k)}.Main()
+		top, _, _ := strings.Cut(string(html), `id="members"`)
+		if err != nil || !strings.Contains(top, cause) || strings.Contains(top, "no backup was found") {
+			t.Errorf("%s: want the cause at the top, and not the origin (error: %v):\n%s", name, err, top)
+		}
 	}
 }

@@ -44,6 +44,8 @@ func (p Page) clusterAnswer() string {
 		return "Degraded, but serving clients"
 	case c.ArchiveWaits():
 		return "Backups need attention"
+	case len(c.FailingArchives()) > 0:
+		return "Backups are not up to date"
 	case c.State == view.Paused:
 		return "Paused: nothing is repaired"
 	case len(c.Rejected) > 0:
@@ -227,7 +229,7 @@ func (p Page) State(s view.State) string { return capital(strings.ToLower(string
 
 // Explains reports whether to link to the runbook for the cluster's reason.
 func (p Page) Explains(c view.Cluster) bool {
-	return c.Reason != "" && c.State != view.Hibernated && (c.State != view.Serving || c.Act)
+	return c.Reason != "" && (c.Act || !c.AtRest())
 }
 
 // Unread reports whether the named kind of data could not be read.

@@ -7,6 +7,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
@@ -178,17 +179,32 @@ var Scenes = map[string]Scene{
 		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonScalingDown, message)
 		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonScalingDown, message)
 	}},
-	"hibernated": {State: view.Hibernated, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
-		k.Pods, k.Answers, c.Spec.Hibernated, c.Status.Leader = nil, nil, ptr.To(true), nil
-		for i := range c.Status.Members {
-			c.Status.Members[i].Health, c.Status.Members[i].Node = v1alpha1.HealthUnhealthy, nil
-		}
-		voters(c, 0)
-		message := "no Pods are running, and the volumes are kept. Remove spec.hibernated to wake the cluster"
-		set(c, v1alpha1.ConditionReady, "True", v1alpha1.ReasonHibernated, message)
-		set(c, v1alpha1.ConditionAvailable, "False", v1alpha1.ReasonHibernated,
-			"spec.hibernated is set: the members are stopped, and their data is kept")
-		set(c, v1alpha1.ConditionProgressing, "False", v1alpha1.ReasonHibernated, message)
+	"hibernated": {State: view.Hibernated, Change: hibernate},
+	"hibernated-volume-lost": {State: view.Hibernated, Act: true, Health: 1, Change: func(
+		k *view.Known, c *v1alpha1.EtcdCluster,
+	) {
+		hibernate(k, c)
+		c.Status.Members[1].Volume, c.Status.Members[1].Version = nil, nil
+		call(c, v1alpha1.Wait{
+			Reason:  v1alpha1.ReasonMemberLost,
+			Message: "1 of 3 volumes is lost, and nothing is repaired while the cluster is hibernated",
+			Action:  new("Wake it to repair or recover: kubectl quorate wake demo -n shop"),
+		})
+	}},
+	"rolled-back": {State: view.Serving, Change: func(k *view.Known, _ *v1alpha1.EtcdCluster) {
+		old := k.PVCs[0].DeepCopy()
+		old.Name, old.Labels = "demo-0-5b6ef197b5c8b548", metadata.Selector("demo")
+		old.Annotations = map[string]string{metadata.AnnotationRetired: "true"}
+		k.PVCs = append(k.PVCs, *old)
+	}},
+	"first-start": {State: view.Starting, Health: 2, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
+		k.Pods, k.Answers = nil, nil
+		c.Status.Leader, c.Status.Members, c.Status.Quorum = nil, nil, nil
+		c.Spec.Restore = &v1alpha1.RestoreSpec{IfEmpty: new(v1alpha1.IfEmptyStart)}
+		const message = "Pod demo-recovery-1f-salvage is about to check the storage for a backup to start from"
+		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonRestoring, message)
+		set(c, v1alpha1.ConditionAvailable, "False", v1alpha1.ReasonRestoring, message)
+		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonRestoring, message)
 	}},
 	"paused": {State: view.Paused, Health: 1, Change: func(_ *view.Known, c *v1alpha1.EtcdCluster) {
 		c.Spec.Paused = ptr.To(true)
@@ -246,6 +262,19 @@ var Scenes = map[string]Scene{
 		call(c, v1alpha1.Wait{Reason: v1alpha1.ReasonInvalidSpec, Message: message})
 		happened(k, time.Minute, "Warning", "InvalidSpec", "Progressing is True: "+message)
 	}},
+}
+
+func hibernate(k *view.Known, c *v1alpha1.EtcdCluster) {
+	k.Pods, k.Answers, c.Spec.Hibernated, c.Status.Leader = nil, nil, ptr.To(true), nil
+	for i := range c.Status.Members {
+		c.Status.Members[i].Health, c.Status.Members[i].Node = v1alpha1.HealthUnhealthy, nil
+	}
+	voters(c, 0)
+	message := "no Pods are running, and the volumes are kept. Remove spec.hibernated to wake the cluster"
+	set(c, v1alpha1.ConditionReady, "True", v1alpha1.ReasonHibernated, message)
+	set(c, v1alpha1.ConditionAvailable, "False", v1alpha1.ReasonHibernated,
+		"spec.hibernated is set: the members are stopped, and their data is kept")
+	set(c, v1alpha1.ConditionProgressing, "False", v1alpha1.ReasonHibernated, message)
 }
 
 // call reports these waits as requiring action.

@@ -1,0 +1,46 @@
+package view
+
+import (
+	"slices"
+	"time"
+)
+
+// FailingArchives are the cluster's archives that need action or are not up to date.
+func (c Cluster) FailingArchives() []Archive {
+	return slices.DeleteFunc(slices.Clone(c.Archives), func(a Archive) bool { return !a.failing() })
+}
+
+// Concern is the most important problem that neither the cluster's state nor its message shows; empty if it has none.
+func (c Cluster) Concern(now time.Time) string {
+	switch failing := c.FailingArchives(); {
+	case len(failing) > 0:
+		return "backup " + failing[0].Name + ": " + failing[0].Message
+	case len(c.Rejected) > 0:
+		return c.RejectedText(now)
+	case len(c.Busy) > 0:
+		return c.Busy[0]
+	default:
+		return c.IfItLasts
+	}
+}
+
+// NeedsAttention reports whether an administrator should look at the cluster, whatever its state is.
+func (c Cluster) NeedsAttention() bool { return c.Act || c.Concern(time.Time{}) != "" }
+
+// Cause is the cluster's line in a list: what is wrong, or else what is happening. It is empty if there is neither.
+func (c Cluster) Cause(now time.Time) string {
+	concern := c.Concern(now)
+	if concern == "" || c.Act {
+		return c.Message
+	}
+	if c.AtRest() || c.Message == "" {
+		return concern
+	}
+	if c.ArchiveWaits() {
+		return c.Message + ". Also, " + concern
+	}
+	return c.Message
+}
+
+// AtRest reports whether the cluster is as its spec asks.
+func (c Cluster) AtRest() bool { return c.State == Serving || c.State == Hibernated }
