@@ -1,5 +1,5 @@
 # Three members, each on a volume of the default StorageClass.
-# For production, start from etcdcluster_production.yaml.
+# For production, start from the directory production/.
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

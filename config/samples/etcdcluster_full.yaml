@@ -1,5 +1,5 @@
 # A catalog of the optional fields, with example values rather than recommended ones. See docs/reference/spec.md.
-# For a manifest to start from, see etcdcluster_production.yaml.
+# For a manifest to start from, see the directory production/.
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

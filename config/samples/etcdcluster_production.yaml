@@ -1,11 +1,12 @@
-# A cluster, its backup and one application's user, as docs/operate/production.md recommends. Change the lines marked
-# EDIT. Apply it, then create these two Secrets, which the cluster waits for. Keep copies outside Kubernetes:
-#   kubectl -n shop create secret generic s3 --from-literal=AWS_ACCESS_KEY_ID=... --from-literal=AWS_SECRET_ACCESS_KEY=...
-#   age-keygen -o identity && kubectl -n shop create secret generic backup-key --from-file=identity
+# Generated from config/samples/production/ by make generate. Start from that directory instead.
+# Change the lines marked EDIT, apply it, and create the two Secrets that the comment on the EtcdArchive names.
+#
+# WARNING: kubectl delete -f or replace --force -f on this file deletes the Namespace, and with it the cluster, its
+# volumes and the key of its backups, despite deletionProtection. It also deletes the shared PriorityClass.
 apiVersion: v1
 kind: Namespace
 metadata:
-  name: shop # EDIT, here and below. It is part of the backups' path, so never change it later
+  name: shop # EDIT, in all objects. It is part of the backups' path, so never change it later
   labels:
     pod-security.kubernetes.io/enforce: restricted
   annotations: # deleting the namespace would delete the volumes, despite deletionProtection
@@ -16,6 +17,9 @@ apiVersion: scheduling.k8s.io/v1
 kind: PriorityClass
 metadata:
   name: quorate-members
+  annotations: # other clusters may use it, and could not create their Pods without it
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 value: 1000000 # higher than the priority of your applications
 description: Members of etcd clusters, which are evicted and preempted after the applications that need them.
 ---
@@ -70,6 +74,10 @@ spec:
           matchLabels:
             kubernetes.io/metadata.name: monitoring # EDIT: the namespace of Prometheus
 ---
+# The cluster's backup, and one application's user. After you apply them, create these two Secrets, which the cluster
+# waits for. Keep copies outside Kubernetes:
+#   kubectl -n shop create secret generic s3 --from-literal=AWS_ACCESS_KEY_ID=... --from-literal=AWS_SECRET_ACCESS_KEY=...
+#   age-keygen -o identity && kubectl -n shop create secret generic backup-key --from-file=identity
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdArchive
 metadata:

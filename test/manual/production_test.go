@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -116,6 +117,7 @@ var checks = map[string]struct {
 	"Deletion": {
 		func(s *sample) bool {
 			return s.namespace.Name == s.cluster.Namespace &&
+				maps.Equal(s.priority.Annotations, s.namespace.Annotations) &&
 				s.namespace.Annotations["kustomize.toolkit.fluxcd.io/prune"] == "disabled" &&
 				s.namespace.Annotations["argocd.argoproj.io/sync-options"] == "Prune=false,Delete=false"
 		},
@@ -157,6 +159,48 @@ func TestProductionSample_IsValidForTheOperator(t *testing.T) {
 	for _, problem := range append(member.Validate(c, *c.Spec.Version), member.ValidateBeside(c)...) {
 		t.Error(problem)
 	}
+}
+
+// kubectl delete -f continues after a refusal, and only the EtcdCluster is protected.
+func TestProductionSample_ClusterIsAloneInItsFile(t *testing.T) {
+	t.Parallel()
+	files, err := filepath.Glob("../../config/samples/production/*")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var kinds []string
+	var all []map[string]any
+	for _, file := range files {
+		var inFile []string
+		for _, object := range readObjects(t, file) {
+			inFile = append(inFile, fmt.Sprint(object["kind"]))
+			all = append(all, object)
+		}
+		kinds = append(kinds, strings.Join(inFile, " "))
+	}
+	if diff := cmp.Diff([]string{"Namespace PriorityClass", "EtcdCluster", "EtcdArchive EtcdUser"}, kinds); diff != "" {
+		t.Errorf("the kinds in each file, in the order of kubectl apply (-want, +got):\n%s", diff)
+	}
+	if diff := cmp.Diff(all, readObjects(t, productionSample)); diff != "" {
+		t.Errorf("run make generate (-directory, +released file):\n%s", diff)
+	}
+}
+
+func readObjects(t *testing.T, file string) []map[string]any {
+	t.Helper()
+	content, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var objects []map[string]any
+	for document := range strings.SplitSeq(string(content), "\n---\n") {
+		var object map[string]any
+		if err := yaml.Unmarshal([]byte(document), &object); err != nil {
+			t.Fatal(err)
+		}
+		objects = append(objects, object)
+	}
+	return objects
 }
 
 // checklist returns what each item of the checklist asks of the manifest, which is its first paragraph.

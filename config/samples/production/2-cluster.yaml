@@ -1,0 +1,52 @@
+# A cluster as docs/operate/production.md recommends. Change the lines marked EDIT, in all objects.
+# Keep other objects out of this file: kubectl delete -f would remove them, although the cluster is protected.
+apiVersion: quorate.dev/v1alpha1
+kind: EtcdCluster
+metadata:
+  name: production
+  namespace: shop
+spec:
+  replicas: 3
+  # version: 3.7.5 # EDIT: uncomment it, so that a restore gets the same version. For a running cluster, use its own
+  deletionProtection: true
+  storage:
+    storageClassName: fast-ssd # EDIT: an SSD class with allowVolumeExpansion and WaitForFirstConsumer
+    size: 5Gi # for a database of up to 2Gi
+    maxSize: 10Gi # volumes grow automatically, for a database of up to 4Gi
+    reclaimPolicy: Retain
+  etcd:
+    # HTTP clients such as Patroni use this port, once you enable the gateway: docs/operate/connect.md#the-json-gateway
+    httpPort: 2382 # faster, and members finish their requests before they stop
+    autoCompaction: # remove this for a kube-apiserver that compacts; Kamaji's do not
+      mode: Periodic
+      retention: 1h
+  podTemplate:
+    spec:
+      priorityClassName: quorate-members
+      resources:
+        requests:
+          cpu: "2"
+          memory: 8Gi # twice the largest database
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone # without three zones, use kubernetes.io/hostname
+          minDomains: 3
+          maxSkew: 1
+          whenUnsatisfiable: DoNotSchedule
+  restore: # start empty on the first day, and restore the latest backup after a disaster
+    from:
+      archiveName: production
+    ifEmpty: Start
+  access:
+    authentication: Enabled
+    users:
+      - namespaces: [shop]
+        prefixes: [/checkout/] # EDIT, here and in the EtcdUser: your application's keys
+  networkPolicy:
+    clients:
+      - podSelector:
+          matchLabels:
+            app: checkout # EDIT: your application's Pods
+    monitoring:
+      - namespaceSelector:
+          matchLabels:
+            kubernetes.io/metadata.name: monitoring # EDIT: the namespace of Prometheus
