@@ -41,8 +41,10 @@ type observation struct {
 	// trusted are the client CAs that the members' Pods trust. trustUnknown reports whether a Pod may trust others.
 	trusted      []string
 	trustUnknown bool
-	pods         []state.Pod
-	store        *permissions.Store
+	// pods can be asked. plainMember reports whether any member's Pod has no certificates, even one that is stopping.
+	pods        []state.Pod
+	plainMember bool
+	store       *permissions.Store
 }
 
 // managed reports whether the operator manages etcd's users. Otherwise it never queries them.
@@ -61,7 +63,7 @@ func (o observation) held() string {
 		return "it has not started yet"
 	case available.Status != metav1.ConditionTrue:
 		return "it is unavailable (" + available.Reason + ")"
-	case !metadata.ServesTLS(c) || slices.ContainsFunc(o.pods, func(p state.Pod) bool { return !p.HasCertificates() }):
+	case !metadata.ServesTLS(c) || o.plainMember:
 		// Invariant: authentication is not enabled while a member has no certificates. It would lock the operator out.
 		return "not all members use TLS yet"
 	case !o.clientCA.Recorded:
@@ -137,8 +139,8 @@ func (o *observation) readPods(ctx context.Context, reader client.Reader) error 
 	}
 	for i := range list.Items {
 		pod := &list.Items[i]
-		if p, err := member.ParsePod(c.Name, pod); err == nil && p.Voter && p.IP != "" && !p.Terminating {
-			o.pods = append(o.pods, p)
+		if p, err := member.ParsePod(c.Name, pod); err == nil {
+			o.addPod(p)
 		}
 		var cm corev1.ConfigMap
 		missing := reader.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: member.MountedTrust(pod)}, &cm)
@@ -150,6 +152,16 @@ func (o *observation) readPods(ctx context.Context, reader client.Reader) error 
 		o.pods[0], o.pods[leader] = o.pods[leader], o.pods[0]
 	}
 	return nil
+}
+
+// addPod notes a member's Pod. One that is terminating, or a learner, still answers the operator's probes.
+func (o *observation) addPod(p state.Pod) {
+	if !p.HasCertificates() && !p.Finished {
+		o.plainMember = true
+	}
+	if p.Voter && p.IP != "" && !p.Terminating {
+		o.pods = append(o.pods, p)
+	}
 }
 
 // readEtcd reads the users from the first member that answers, and returns the connection to it.

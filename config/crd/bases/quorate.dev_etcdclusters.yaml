@@ -4507,7 +4507,7 @@ spec:
             - fieldPath: .access.authentication
               message: 'authentication needs TLS, because the operator and clients
                 are identified by their certificates: change tls.mode from Disabled
-                to Managed'
+                to Managed, and set tls.plainClients: true to keep http clients'
               rule: '!has(self.access) || !(has(self.access.authentication) && self.access.authentication
                 != '''') || self.access.authentication != ''Enabled'' || !has(self.tls)
                 || !(has(self.tls.mode) && self.tls.mode != '''') || self.tls.mode

@@ -2,8 +2,9 @@ package reasons
 
 // Actions for certificates.
 var (
-	AwaitJointRestart      = action("wait until all members can restart together, which gives them a new CA: %s")
-	DeleteAllPods          = action("delete all member Pods at once: they restart on their volumes with a new CA")
+	AwaitJointRestart = action("wait until all members can restart together, which gives them a new CA: %s")
+	DeleteAllPods     = action("delete all member Pods at once, which gives them a new CA, and then restart all " +
+		"clients, which lose access until they reload their Secrets")
 	DeleteOrRenameSecret   = action("Delete or rename it")
 	RestoreCAs             = action("Restore them, or %s")
 	RenewNow               = action("To apply it now, run: kubectl quorate certificates renew %s -n %s")

@@ -62,14 +62,26 @@ func ofUnwritable(pod *corev1.Pod, s corev1.ContainerStatus) *Problem {
 		return nil
 	}
 	for _, mount := range pod.Spec.Containers[i].VolumeMounts {
-		isPVC := func(v corev1.Volume) bool { return v.Name == mount.Name && v.PersistentVolumeClaim != nil }
+		at := slices.IndexFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
+			return v.Name == mount.Name && v.PersistentVolumeClaim != nil
+		})
 		denial := regexp.MustCompile(`\w+ ` + regexp.QuoteMeta(mount.MountPath) + `(/\S*)?: permission denied`)
-		if denied := denial.FindString(lastError(exit.Message)); denied != "" && !mount.ReadOnly &&
-			slices.ContainsFunc(pod.Spec.Volumes, isPVC) {
-			return new(VolumeNotWritable.With(userOf(pod) + " (" + denied + ")"))
+		denied := denial.FindString(lastError(exit.Message))
+		if denied != "" && !mount.ReadOnly && at >= 0 {
+			return new(deniedProblem(pod, pod.Spec.Volumes[at].PersistentVolumeClaim.ClaimName, denied))
 		}
 	}
 	return nil
+}
+
+// deniedProblem names the PVC, unless it is a member's own. The members' problems are listed as one.
+func deniedProblem(pod *corev1.Pod, pvc, denied string) Problem {
+	who := userOf(pod) + " (" + denied + ")"
+	p := VolumeNotWritable.With(who)
+	if !strings.HasPrefix(pvc, pod.Name+"-") {
+		p.Message = "PVC " + pvc + " cannot be read or written by " + who
+	}
+	return p
 }
 
 func userOf(pod *corev1.Pod) string {

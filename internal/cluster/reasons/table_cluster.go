@@ -48,7 +48,13 @@ var (
 	SecondLeader = StaleVoters.after(0).variant("%s has forgotten a membership change and leads without a majority, so "+
 		"its clients' writes do not reach the other members", NoAction)
 
-	_ = row(Cause{Reason: v1alpha1.ReasonMemberLost, NeedsAction: true, Degrades: true, Runbook: "member-lost"})
+	memberLost = row(Cause{Reason: v1alpha1.ReasonMemberLost, NeedsAction: true, Degrades: true, Runbook: "member-lost"})
+
+	VolumeLostAsleep = memberLost.variant(
+		"the hibernated cluster has lost %s volumes, and the others still have all its data", NoAction)
+	MajorityLostAsleep = QuorumLost.after(0).variant(
+		"the hibernated cluster has lost %s volumes, so it cannot start without a recovery", NoAction)
+
 	_ = row(Cause{Reason: v1alpha1.ReasonVolumeWiped, NeedsAction: true, Degrades: true, Runbook: "member-lost"})
 	_ = row(Cause{Reason: v1alpha1.ReasonVolumeRebound, NeedsAction: true, Degrades: true, Runbook: "quorum-lost"})
 	_ = row(Cause{Reason: v1alpha1.ReasonWrongClusterID, NeedsAction: true, Degrades: true, Runbook: "conflicts"})
@@ -123,9 +129,13 @@ var (
 	RestoreFailed     = row(Cause{
 		Reason: "RestoreFailed", GracePeriod: applied, Runbook: "restore-pending",
 		Message: "no data has been changed, because the last attempt to restore the backup failed: %s",
-		Action: action("Check the object storage, its credentials, and that NetworkPolicies let the Pod reach it and " +
-			"DNS, or correct spec.restore. If you remove spec.restore, a new cluster starts empty"),
+		Action: action("Fix what the error names: the storage or its credentials, the key identity of the encryption " +
+			"Secret, NetworkPolicies, or spec.restore. If you remove spec.restore, a new cluster starts empty"),
 	})
+	// BackupNotChecked is RestoreFailed for ifEmpty: Start, where there may be nothing to restore.
+	BackupNotChecked = RestoreFailed.variant(
+		"no member starts until the storage has been checked for a backup, and the last attempt failed: %s",
+		RestoreFailed.Action)
 )
 
 // Certificates and authentication.

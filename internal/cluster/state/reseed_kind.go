@@ -82,6 +82,14 @@ var TrialWords = Words{
 	Edited: "spec.adopt, spec.storage or spec.version has changed",
 }
 
+// firstStartWords describe a restore with ifEmpty: Start, which on the first day has nothing to restore.
+func firstStartWords() Words {
+	words := traits[KindRestore].Words
+	words.Name, words.Begin = "check for a backup", "begin the check for a backup"
+	words.Fill = "check the storage for a backup to start from"
+	return words
+}
+
 // Traits returns the traits of the kind.
 func (k ReseedKind) Traits() Traits { return traits[k] }
 
@@ -92,6 +100,9 @@ func (r *Reseed) FetchesData() bool { return r.Kind().Traits().FetchesData }
 func (r *Reseed) Words() Words {
 	if r.Kind() == KindTakeover && r.Takeover.Trial == nil {
 		return TrialWords
+	}
+	if r.Kind() == KindRestore && r.Restore.Asked.StartsIfEmpty() {
+		return firstStartWords()
 	}
 	return r.Kind().Traits().Words
 }

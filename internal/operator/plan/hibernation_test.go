@@ -200,3 +200,43 @@ func nodeless(b *statetest.Builder, slots ...int) *statetest.Builder {
 	}
 	return b.With(func(c *state.Cluster) { c.Nodes = map[string]state.Node{} })
 }
+
+func TestHibernation_LostVolumes(t *testing.T) {
+	asleep := func(n int) *statetest.Builder {
+		return statetest.Formed(n).Replicas(n).Spec(hibernated).NoPod([]int{0, 1, 2}[:n]...).Unlisted()
+	}
+	vanish := func(c *state.Cluster) { c.Members = c.Members[1:] }
+	for name, tt := range map[string]struct {
+		cluster          *statetest.Builder
+		warning, blocker string
+	}{
+		"intact volumes ask for nothing": {cluster: asleep(3)},
+		"one of three leaves it Ready":   {cluster: asleep(3).With(vanish), warning: v1alpha1.ReasonMemberLost},
+		"so does a lost PersistentVolume": {
+			cluster: asleep(3).Member(1, func(m *state.Member) { m.Volume.PVGone = true }), warning: v1alpha1.ReasonMemberLost,
+		},
+		"two of three need a recovery": {cluster: asleep(3).With(vanish).With(vanish), blocker: v1alpha1.ReasonQuorumLost},
+		"so does the only one":         {cluster: asleep(1).With(vanish), blocker: v1alpha1.ReasonQuorumLost},
+		"a PVC that cannot be read is not lost": {
+			cluster: asleep(3).With(vanish).With(func(c *state.Cluster) {
+				c.Leftovers.Foreign = []state.ForeignObject{{Kind: "PersistentVolumeClaim", Name: "demo-0-1", Problem: "no label"}}
+			}),
+			blocker: v1alpha1.ReasonOwnershipConflict,
+		},
+		"nor is one on a node that was scaled away": {cluster: nodeless(asleep(3), 0, 1, 2)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := plan.Next(tt.cluster.Build())
+			warning, blocker := "", ""
+			for _, p := range d.Problems.Warnings() {
+				warning += p.Reason
+			}
+			for _, p := range d.Problems.Blockers() {
+				blocker += p.Reason
+			}
+			if d.Step != nil || warning != tt.warning || blocker != tt.blocker {
+				t.Errorf("step %v, warning %q and blocker %q; want none, %q and %q", d.Step, warning, blocker, tt.warning, tt.blocker)
+			}
+		})
+	}
+}

@@ -94,6 +94,8 @@ func whyUnavailable(c *state.Cluster) (reason, message string) {
 		return v1alpha1.ReasonHibernated, "the members are stopped for the rollback to the source, and their data is kept"
 	case starting != "":
 		return starting, first
+	case Hibernates(c) && hasLostVolumes(c):
+		return v1alpha1.ReasonHibernated, "spec.hibernated is set: the members are stopped, and not all volumes are left"
 	case Hibernates(c):
 		return v1alpha1.ReasonHibernated, "spec.hibernated is set: the members are stopped, and their data is kept"
 	case waking(c):
@@ -213,6 +215,10 @@ func degraded(c *state.Cluster, d plan.Decision, blockers reasons.Problems, wait
 			cond.Reason, cond.Message = b.Reason, b.Text()
 			return cond
 		}
+	}
+	if d.Hibernated != "" && hasLostVolumes(c) {
+		cond.Reason, cond.Message = v1alpha1.ReasonMemberLost, d.Hibernated
+		return cond
 	}
 	if Hibernates(c) || waking(c) {
 		cond.Status, cond.Reason, cond.Message = metav1.ConditionFalse, available(c).Reason, available(c).Message

@@ -9,6 +9,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan/facts/health"
 )
 
 // wakingTime is how long the members of a waking cluster may take to start. After that its quorum counts as lost.
@@ -18,6 +19,11 @@ const wakingTime = 5 * time.Minute
 // Pods does not hibernate.
 func Hibernates(c *state.Cluster) bool {
 	return c.Hibernated() && (!ptr.Deref(c.Object.Spec.Paused, false) || len(c.Pods()) == 0)
+}
+
+func hasLostVolumes(c *state.Cluster) bool {
+	lost, _ := health.CountLostVolumes(c)
+	return lost > 0
 }
 
 // waking reports whether the cluster has just left hibernation, and nothing is known to keep its members from starting.

@@ -24,5 +24,6 @@ func ReloadDeadline(deadline, was, is *metav1.Time, now time.Time) *metav1.Time 
 // ReplacedNote is the text of the event with ReasonReplaced.
 func ReplacedNote(deadline *metav1.Time) string {
 	return "Replaced the client certificate. Programs that have not reloaded it may be rejected from " +
-		deadline.UTC().Format(time.RFC3339) + ", or sooner if the CA is being rotated"
+		deadline.UTC().Format(time.RFC3339) + ", or sooner if the CA is being rotated. After a recovery or the " +
+		"loss of the CA, they are rejected now"
 }

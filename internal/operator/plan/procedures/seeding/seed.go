@@ -105,7 +105,7 @@ func reportSeedPod(w *planner.Planner, r *state.Reseed) {
 	case s.Refused:
 		reportRefusedRestore(w, s)
 	case s.Failure != "" && r.Kind() == state.KindRestore:
-		reportFailedRestore(w, s)
+		reportFailedRestore(w, r)
 	case s.Failure != "":
 		w.Report(reasons.Wait(v1alpha1.ReasonRecovering, seedPodFailure(r)+", and is being retried").
 			Do(fixOrGiveUp(w.Cluster, r)).Within(quorumloss.HelperRetry).Blocking(planner.Everything).Brief())
@@ -177,8 +177,12 @@ func reportRefusedRestore(w *planner.Planner, s *state.SeedPod) {
 
 // reportFailedRestore reports the error of the last attempt in full. The kubelet retries, with a backoff of up to five
 // minutes.
-func reportFailedRestore(w *planner.Planner, s *state.SeedPod) {
-	p := reasons.RestoreFailed.With(s.Failure).
+func reportFailedRestore(w *planner.Planner, r *state.Reseed) {
+	s, cause := r.SeedPod, reasons.RestoreFailed
+	if r.Restore.Asked.StartsIfEmpty() {
+		cause = reasons.BackupNotChecked
+	}
+	p := cause.With(s.Failure).
 		Do(reasons.RetryRestore.With(reasons.RestoreFailed.Action, w.Cluster.Object.Namespace, s.Pod))
 	w.Report(p.ShownAs(v1alpha1.ReasonRestoring, p.Message).Blocking(planner.Everything))
 }

@@ -170,8 +170,24 @@ func waitForMembers(w *planner.Planner) {
 			waiting = append(waiting, m)
 		}
 	}
-	w.Report(reasons.Wait(v1alpha1.ReasonBootstrapping,
-		"the members are starting for the first time: "+cmp.Or(state.Summarize(waiting), "a quorum is not confirmed yet")))
+	p := reasons.Wait(v1alpha1.ReasonBootstrapping,
+		"the members are starting for the first time: "+cmp.Or(state.Summarize(waiting), "a quorum is not confirmed yet"))
+	if allLackLeader(w.Cluster) {
+		p = p.Then("All of them run without a leader, which usually means that DNS or port 2380 between them does not work")
+	}
+	w.Report(p)
+}
+
+// electionTime is far longer than new members need to resolve each other's names and elect a leader.
+const electionTime = 45 * time.Second
+
+// allLackLeader reports whether all members have run for a while, and none knows a leader.
+func allLackLeader(c *state.Cluster) bool {
+	searching := c.MembersWith(func(m state.Member) bool {
+		leaderless := m.Process.Leaderless || (m.Probe.Answered && m.Probe.Leader == 0)
+		return leaderless && m.Pod != nil && m.Pod.RunningFor >= electionTime
+	})
+	return len(searching) > 1 && len(searching) == len(c.Members)
 }
 
 // recordBootstrapVersion keeps the latch's record of it. Nothing is started before it says the minor.

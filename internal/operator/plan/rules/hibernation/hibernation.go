@@ -3,9 +3,11 @@ package hibernation
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan/facts/drift"
@@ -150,7 +152,22 @@ func wakeAdvice(c *state.Cluster, m state.Member) reasons.Action {
 func reportHibernated(w *planner.Planner) {
 	c := w.Cluster
 	w.Signals.Hibernated = "no Pods are running, and the volumes are kept. Remove spec.hibernated to wake the cluster"
-	if c.VoterCount() != c.Replicas() {
+	switch lost, all := health.CountLostVolumes(c); {
+	case lost > 0:
+		w.Signals.Hibernated = "no Pods are running, and not all volumes are left"
+		w.Report(lostVolumesProblem(c, lost, all))
+	case c.VoterCount() != c.Replicas():
 		w.Signals.Hibernated += ": " + state.SizeMismatch(c)
 	}
+}
+
+// lostVolumesProblem asks for action at once, while a Released PersistentVolume or a disk snapshot may still be saved.
+// The cluster stays Ready while a majority is left, because it can wake without help.
+func lostVolumesProblem(c *state.Cluster, lost, all int) reasons.Problem {
+	count := fmt.Sprintf("%d of %d", lost, all)
+	wake := reasons.WakeToRepair.With(c.Object.Name, c.Object.Namespace)
+	if all-lost >= quorum.Majority(all) {
+		return reasons.VolumeLostAsleep.With(count).Do(wake)
+	}
+	return reasons.MajorityLostAsleep.With(count).Do(wake).Blocking()
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan/facts/health"
 	"github.com/quorate/quorate/internal/operator/plan/facts/launch"
 	"github.com/quorate/quorate/internal/operator/plan/facts/nodes"
+	"github.com/quorate/quorate/internal/operator/plan/facts/restores"
 	"github.com/quorate/quorate/internal/operator/plan/facts/templates"
 	"github.com/quorate/quorate/internal/operator/plan/facts/traffic"
 	"github.com/quorate/quorate/internal/operator/plan/planner"
@@ -39,13 +40,22 @@ func StartMissingPods(w *planner.Planner) {
 		}
 	}
 	if len(launches) > 0 && !removesVoterWithoutPod(w) {
-		why := "it has no Pod"
-		if len(launches) > 1 {
-			why = "they have no Pods"
-		}
+		why := whyStart(w.Cluster, len(launches))
 		w.Propose(planner.Revival, steps.StartMembers{Members: launches}, v1alpha1.ReasonStartingMember, why)
 	}
 	awaitMembers(w, awaited)
+}
+
+// whyStart completes both "start demo-1" and the event "Started demo-1".
+func whyStart(c *state.Cluster, members int) string {
+	switch first, _ := restores.FirstStart(c); {
+	case first != "":
+		return "its new volume is ready"
+	case members > 1:
+		return "their Pods were missing"
+	default:
+		return "its Pod was missing"
+	}
 }
 
 // stage is how far a voter is on its way to serving clients.

@@ -1,0 +1,34 @@
+package health
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// CountLostVolumes counts the members of a stopped cluster whose volumes are known to be lost, and all its members.
+// Without a Pod or a PVC, only the latch remembers a member.
+func CountLostVolumes(c *state.Cluster) (lost, all int) {
+	if !c.Formed() {
+		return 0, 0
+	}
+	for _, id := range c.Latch.Launched {
+		withID := func(v state.Volume) bool { return v.MemberID == id }
+		switch m := c.MemberByID(id); {
+		case m != nil:
+			lost += state.OneIf(WhyStorageLost(c, *m) != "")
+		case slices.ContainsFunc(c.Leftovers.Volumes, withID):
+			continue // it has been removed
+		case !slices.ContainsFunc(c.Retained, withID) && !hasUnreadablePVC(c):
+			lost++
+		}
+		all++
+	}
+	return lost, all
+}
+
+// hasUnreadablePVC reports whether a PVC exists that may belong to any member.
+func hasUnreadablePVC(c *state.Cluster) bool {
+	isPVC := func(o state.ForeignObject) bool { return o.Kind == "PersistentVolumeClaim" }
+	return slices.ContainsFunc(c.Leftovers.Foreign, isPVC)
+}
