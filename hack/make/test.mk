@@ -137,6 +137,12 @@ gateway-clients:
 	command -v patroni >/dev/null && test -d /usr/lib/python3/dist-packages/etcd3gw || { apt-get update -qq && \
 		DEBIAN_FRONTEND=noninteractive apt-get install --yes -qq --no-install-recommends patroni postgresql python3-etcd3gw; }
 
+# The manual deletes a backup folder with it.
+.PHONY: aws-client
+aws-client:
+	command -v aws >/dev/null || { apt-get update -qq && \
+		DEBIAN_FRONTEND=noninteractive apt-get install --yes -qq --no-install-recommends awscli; }
+
 .PHONY: e2e-flux
 e2e-flux: kube-policies deploy #- Test waiting, pruning and deletion protection with Flux's own libraries
 	$(TESTCOUNT) -v -out bin/counts/e2e-flux.json -module test/flux -- -tags=e2e -count=1 -parallel 5 -timeout 20m .
@@ -162,7 +168,7 @@ e2e-programs: bin/kube $(KUSTOMIZE) $(S3_SERVER) $(GCS_SERVER) $(HELM) $(PROMETH
 
 # The first part also runs the Azure and Flux tests.
 .PHONY: e2e-full
-e2e-full: $(if $(filter-out 1/%,$(PART)),,test-azure e2e-flux) gateway-clients e2e-programs kube-policies deploy ## Run all end-to-end tests, or one PART, and compare the operator's permissions with those it used
+e2e-full: $(if $(filter-out 1/%,$(PART)),,test-azure e2e-flux) gateway-clients aws-client e2e-programs kube-policies deploy ## Run all end-to-end tests, or one PART, and compare the operator's permissions with those it used
 	rm -rf $(E2E_COUNTS)-{all,serial,parallel,quiet}.json $(if $(E2E_IS_WHOLE),$(E2E_USAGE))
 	$(if $(filter serial,$(E2E_GROUPS)),$(MAKE) --no-print-directory kube-policies deploy QUORATE_KUBE_DIR=$(SERIAL_KUBE_DIR))
 	@failed=0; \

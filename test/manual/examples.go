@@ -17,7 +17,7 @@ type Step struct {
 }
 
 var (
-	fenced    = regexp.MustCompile("(?ms)^```(\\w*)\n(.*?)^```$")
+	fenced    = regexp.MustCompile("(?ms)^( *)```(\\w*)\n(.*?)^ *```$")
 	fileName  = regexp.MustCompile(`^# ([\w-]+\.yaml)\n`)
 	prompt    = regexp.MustCompile(`(?m)^\$ ((?:.*\\\n)*.*)\n`)
 	subtitle  = regexp.MustCompile(`(?m)^##+ `)
@@ -40,11 +40,12 @@ func Section(page, heading string) (string, error) {
 }
 
 // Steps returns what a reader does with a text: save each manifest that begins with its file name as a comment,
-// make the edits of diff blocks, and paste the sh and console blocks.
+// make the edits of diff blocks, and paste the sh and console blocks. Blocks may be indented in a list.
 func Steps(text string) []Step {
 	var steps []Step
 	for _, block := range fenced.FindAllStringSubmatch(text, -1) {
-		language, content := block[1], block[2]
+		indent, language := block[1], block[2]
+		content := strings.ReplaceAll("\n"+block[3], "\n"+indent, "\n")[1:]
 		switch name := fileName.FindStringSubmatch(content); {
 		case language == "yaml" && name != nil:
 			steps = append(steps, Step{Command: "cat > " + name[1] + " <<'EOF'\n" + content + "EOF"})
