@@ -226,7 +226,7 @@ func TestStatusOfAnArchiveOfSnapshots(t *testing.T) {
 			cluster: serving, known: known, pods: []corev1.Pod{tookSnapshot(1, "no route", 0)}, newest: 6,
 			ready: "False NotStored: no route", proven: "True Rehearsed",
 		},
-		"the cluster sleeps": {cluster: asleep, known: known, newest: 6, ready: "True Archived: is hibernated", proven: "True Rehearsed"},
+		"the cluster sleeps": {cluster: asleep, known: known, newest: 6, ready: "True Archived: writes after the last snapshot, of 2026-01-31T11:00:00Z, are not backed up", proven: "True Rehearsed"},
 		"a former lineage is damaged": {
 			cluster: serving, pods: []corev1.Pod{tookSnapshot(1, made(time.Minute, "damaged"), 0)}, newest: 7,
 			ready: "False RehearsalFailed: damaged", proven: "False RehearsalFailed: the newest snapshot passed its restore test",

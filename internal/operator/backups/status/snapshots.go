@@ -41,7 +41,8 @@ func (v archiveView) snapshotting() verdict {
 		return no(reasons.Note(v1alpha1.ReasonStarting, "there is no snapshot, and the cluster is hibernated: the first "+
 			"one is taken when it wakes up"))
 	case v.Hibernated():
-		return yes(v1alpha1.ReasonArchived, "the cluster is hibernated, and nothing is written to it")
+		return yes(v1alpha1.ReasonArchived, "the cluster is hibernated, and writes after the last snapshot, of "+
+			timeText(r.Until)+", are not backed up. The next snapshot is taken after it wakes up")
 	case v.isOverdue():
 		return v.overdue()
 	default:
