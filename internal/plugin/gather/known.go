@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
@@ -20,12 +19,8 @@ import (
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
-const (
-	// patience is the timeout of each request.
-	patience = 10 * time.Second
-	// operatorNamespace is the operator's default namespace.
-	operatorNamespace = "quorate-system"
-)
+// patience is the timeout of each request.
+const patience = 10 * time.Second
 
 // Scope selects the clusters to read.
 type Scope struct {
@@ -155,32 +150,6 @@ func (r *reading) operator(ctx context.Context) {
 	found, err := r.source.Operator(ctx)
 	r.miss("operator status", err)
 	r.known.Operator = found
-}
-
-// Operator finds the operator's Lease. It returns nil if the Lease may be in a namespace that the user cannot read.
-func (s *Reader) Operator(ctx context.Context) (*view.Operator, error) {
-	var list coordinationv1.LeaseList
-	err := s.Client.List(ctx, &list, client.MatchingFields{"metadata.name": metadata.OperatorLease})
-	if apierrors.IsForbidden(err) {
-		var one coordinationv1.Lease
-		key := types.NamespacedName{Namespace: operatorNamespace, Name: metadata.OperatorLease}
-		if err = s.Client.Get(ctx, key, &one); err == nil {
-			list.Items = append(list.Items, one)
-		}
-	}
-	if client.IgnoreNotFound(err) != nil {
-		return nil, fmt.Errorf("look for the operator's Lease: %w", err)
-	}
-	found := &view.Operator{}
-	if err != nil {
-		found = nil
-	}
-	for _, l := range list.Items {
-		if l.Spec.RenewTime != nil && l.Spec.RenewTime.After(found.Renewed) {
-			found = &view.Operator{Namespace: l.Namespace, Renewed: l.Spec.RenewTime.Time}
-		}
-	}
-	return found, nil
 }
 
 // nodes are read one by one for one cluster: there may be thousands.

@@ -15,6 +15,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/plugin/cli"
+	"github.com/quorate/quorate/internal/plugin/view"
 )
 
 // LocationOf returns where an EtcdArchive of a namespace stores its backups.
@@ -29,7 +30,11 @@ func LocationOf(a *v1alpha1.EtcdArchive, namespace string) v1alpha1.ArchiveLocat
 type RefusedError struct{ Text string }
 
 func (e *RefusedError) Error() string {
-	return strings.TrimPrefix(strings.TrimSpace(e.Text), "quorate-archive: ")
+	lines := strings.Split(strings.TrimPrefix(strings.TrimSpace(e.Text), "quorate-archive: "), "\n")
+	for i, line := range lines {
+		lines[i] = view.Clean(line)
+	}
+	return strings.Join(lines, "\n")
 }
 
 // Archiver is the Pod that archives, when it runs; nil when no Pod can be asked.

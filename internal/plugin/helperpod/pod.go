@@ -3,7 +3,6 @@ package helperpod
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -37,13 +36,9 @@ func AwaitStart(ctx context.Context, p *cli.Plugin, pod *corev1.Pod) error {
 // CleanupTimeout is the timeout for API calls that must finish even after an interrupt.
 const CleanupTimeout = 15 * time.Second
 
-// Settings returns what a temporary Pod is built from. The image defaults to the operator's.
-func Settings(ctx context.Context, p *cli.Plugin, c *v1alpha1.EtcdCluster, image string) (_ *state.Cluster, err error) {
-	if image == "" {
-		if image, err = operatorImage(ctx, p); err != nil {
-			return nil, err
-		}
-	}
+// Settings returns what a temporary Pod is built from, and prints its image.
+func Settings(ctx context.Context, p *cli.Plugin, c *v1alpha1.EtcdCluster, image string) (*state.Cluster, error) {
+	fmt.Fprintf(p.Err, "Using the image %s for a temporary Pod.\n", view.Clean(image))
 	c = c.DeepCopy()
 	c.Namespace = p.Namespace
 	return &state.Cluster{Object: c, OperatorImage: image, PlatformIDs: platformChoosesIDs(ctx, p)}, p.Pod.ApplyTo(c)
@@ -79,18 +74,6 @@ func ReportDelay(ctx context.Context, p *cli.Plugin, pod *corev1.Pod, said *stri
 		*said = why
 	}
 	return nil
-}
-
-// ErrNoImage means that the user must set --image.
-var ErrNoImage = errors.New("cannot determine the operator's image")
-
-// operatorImage returns the image of the operator's Deployment.
-func operatorImage(ctx context.Context, p *cli.Plugin) (string, error) {
-	image, err := p.DeployedImage(ctx)
-	if err != nil {
-		return "", fmt.Errorf("%w (%w): set --image", ErrNoImage, err)
-	}
-	return image, nil
 }
 
 // platformChoosesIDs reports whether this is OpenShift, which assigns user IDs to Pods.

@@ -149,7 +149,11 @@ func (r *archiveReader) start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	observed, err := helperpod.Settings(ctx, p, r.cluster, r.image)
+	image, err := helperpod.ChooseImage(ctx, p, r.image, r.archive.Name)
+	if err != nil {
+		return err
+	}
+	observed, err := helperpod.Settings(ctx, p, r.cluster, image)
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package jobs
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -37,6 +38,9 @@ func UserRelay(observed *state.Cluster, u *v1alpha1.EtcdUser, name, image string
 		"etcd", "gateway", "start", "--listen-addr=127.0.0.1:" + strconv.Itoa(metadata.ClientPort), "--retry-delay=1s",
 		"--endpoints=" + strings.Join(u.Status.Endpoints, ","),
 	})}
+	// The cluster's namespace chooses the image, so it gets none of this namespace's Secrets or ConfigMaps.
+	relay := &pod.Spec.Containers[0]
+	relay.Env = slices.DeleteFunc(relay.Env, func(v corev1.EnvVar) bool { return v.ValueFrom != nil })
 	size := corev1.ResourceList{
 		corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: resource.MustParse("64Mi"),
 	}

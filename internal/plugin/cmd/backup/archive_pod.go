@@ -60,6 +60,10 @@ func listPod(ctx context.Context, p *cli.Plugin, a wantedArchive, image string, 
 	if err != nil {
 		return nil, err
 	}
+	image, err = helperpod.ChooseImage(ctx, p, image, a.name)
+	if err != nil {
+		return nil, err
+	}
 	observed, err := helperpod.Settings(ctx, p, a.cluster, image)
 	if err != nil {
 		return nil, err

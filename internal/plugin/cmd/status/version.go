@@ -11,6 +11,7 @@ import (
 	semver "k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/quorate/quorate/internal/plugin/cli"
+	"github.com/quorate/quorate/internal/plugin/view"
 )
 
 // NewVersionCommand returns the version command.
@@ -41,7 +42,7 @@ func versions(ctx context.Context, p *cli.Plugin, own string) {
 		fmt.Fprintf(p.Out, "operator  unknown: %v\n", err)
 		return
 	}
-	operator := versionOfImage(image)
+	operator := view.Clean(versionOfImage(image))
 	fmt.Fprintf(p.Out, "operator  %s\n", operator)
 	if farApart(own, operator) {
 		fmt.Fprintf(p.Err, "The versions are too far apart: install the plugin from the operator's release, "+

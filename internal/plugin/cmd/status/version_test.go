@@ -5,12 +5,14 @@ import (
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/quorate/quorate/internal/plugin/cli"
 	"github.com/quorate/quorate/internal/plugin/cli/clitest"
-	"github.com/quorate/quorate/test/kubetest"
 )
 
 func TestVersionsOfPluginAndOperator(t *testing.T) {
@@ -26,6 +28,8 @@ func TestVersionsOfPluginAndOperator(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			p, said := clitest.New(t, clitest.Demo(), "")
+			api := fake.NewClientBuilder().WithIndex(&coordinationv1.Lease{}, "metadata.name",
+				func(lease client.Object) []string { return []string{lease.GetName()} })
 			if c.image != "" {
 				d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: cli.OperatorNamespace, Name: "manager"}}
 				d.Spec.Template.Labels = map[string]string{
@@ -34,8 +38,9 @@ func TestVersionsOfPluginAndOperator(t *testing.T) {
 				d.Spec.Template.Spec.Containers = []corev1.Container{
 					{Name: "mesh", Image: "mesh:v9"}, {Name: cli.OperatorContainer, Image: c.image},
 				}
-				p.Source.Client = kubetest.New(t, d)
+				api.WithObjects(d)
 			}
+			p.Source.Client = api.Build()
 			versions(t.Context(), p, c.own)
 			lines := "plugin    " + c.own + "\noperator  " + c.operator + "\n"
 			hint, found := strings.CutPrefix(said.String(), lines)
