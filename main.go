@@ -170,6 +170,7 @@ func run(ctx context.Context, args []string) error {
 		return err
 	}
 	o.Namespaces = watched(o.namespaces)
+	o.OperatorNamespace = os.Getenv("POD_NAMESPACE")
 	mgr, err := ctrl.NewManager(config, managerOptions(o))
 	if err != nil {
 		return fmt.Errorf("set up the manager: %w", err)

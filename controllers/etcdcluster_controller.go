@@ -99,7 +99,8 @@ func NewEtcdClusterReconciler(env Environment, opts Options) *EtcdClusterReconci
 		Now: env.Now, APITime: opts.APITime, Operations: operations, Cache: env.Client,
 		DefaultVersion: opts.DefaultVersion, ImageRepository: opts.ImageRepository, PlatformIDs: opts.PlatformIDs,
 		OperatorImage: opts.OperatorImage, OperatorPullSecrets: opts.OperatorPullSecrets,
-		Nodes: opts.Nodes, Namespaces: opts.Namespaces, DefaultPeerAddresses: opts.DefaultPeerAddresses,
+		OperatorNamespace: opts.OperatorNamespace,
+		Nodes:             opts.Nodes, Namespaces: opts.Namespaces, DefaultPeerAddresses: opts.DefaultPeerAddresses,
 	}
 	r.Executor = &act.Executor{
 		Client: env.Client, Live: env.Live, Etcd: env.Etcd, PromoteAs: env.PromoteAs, Sources: env.Sources,

@@ -75,6 +75,8 @@ type Options struct {
 	OperatorImage string
 	// OperatorPullSecrets are the image pull Secrets of the operator's own Pod.
 	OperatorPullSecrets []string
+	// OperatorNamespace is the namespace of the operator's own Pod; empty when it is not known.
+	OperatorNamespace string
 	// PlatformIDs lets the platform assign the user and group IDs of Pods, as OpenShift requires.
 	PlatformIDs bool
 	// Workers is how many clusters are reconciled at the same time.

@@ -64,11 +64,15 @@ func (n *NodeNetwork) DialContext(ctx context.Context, _, address string) (net.C
 	return n.Dial(ctx, address)
 }
 
-// Dial resolves a name with the cluster's DNS, and connects to it. The name is fully qualified, or ends in ".svc".
+// Dial resolves a name with the cluster's DNS, and connects to it. The name is fully qualified, ends in ".svc", or
+// is an IP address.
 func (n *NodeNetwork) Dial(ctx context.Context, address string) (net.Conn, error) {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
 		return nil, err
+	}
+	if net.ParseIP(host) != nil {
+		return dialIn(ctx, n.namespace, "tcp", address)
 	}
 	if strings.HasSuffix(host, ".svc") {
 		host += ".cluster.local"

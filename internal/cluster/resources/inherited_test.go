@@ -52,7 +52,7 @@ func objectsOf(t *testing.T, c *v1alpha1.EtcdCluster) map[string]client.Object {
 		"client Service":       network.ClientService(c),
 		"member Service":       network.MemberService(c, 0),
 		"budget":               network.PDB(c, 2),
-		"network policy":       network.NetworkPolicy(c),
+		"network policy":       network.NetworkPolicy(c, ""),
 		"authority":            authority,
 		"certificate":          certs.CertificateSecret(c, state.ClientCertificate, pki.Pair{}, bundle, time.Now()),
 		"trust":                certs.Trust(c, bundle, bundle, false),

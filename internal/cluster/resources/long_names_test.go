@@ -78,7 +78,7 @@ func ofLongCluster(t *testing.T, c *state.Cluster) []client.Object {
 	}
 	objects := []client.Object{
 		network.PeerService(c.Object), network.ClientService(c.Object), network.MemberService(c.Object, i.Slot), network.PDB(c.Object, 2),
-		network.NetworkPolicy(c.Object), records.Latch(c.Object, latch), record, member.Volume(c.Object, i), member.Pod(c.Object, i, state.Start{}),
+		network.NetworkPolicy(c.Object, ""), records.Latch(c.Object, latch), record, member.Volume(c.Object, i), member.Pod(c.Object, i, state.Start{}),
 		jobs.SeedPod(c, restored), jobs.InspectionPod(c, metadata.VolumeName(c.Object.Name, i.Slot, 1), "uid", ""),
 	}
 	for _, name := range []string{

@@ -25,7 +25,7 @@ import (
 // This covers every kind of Pod. On Kubernetes, a short-lived one can finish before its policies are enforced.
 func TestNetworkPage_DefaultDenyNamespace(t *testing.T) {
 	c := spectest.Observed(spectest.Cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.NetworkPolicy = &v1alpha1.NetworkPolicySpec{} }))
-	policies := append(policiesOfTheManual(t), *network.NetworkPolicy(c.Object), *network.ArchiverPolicy(c.Object))
+	policies := append(policiesOfTheManual(t), *network.NetworkPolicy(c.Object, ""), *network.ArchiverPolicy(c.Object, ""))
 	a, scheduled := spectest.Archive(), spectest.Archive()
 	scheduled.Spec.Snapshots = &v1alpha1.ArchiveSnapshots{Schedule: "0 * * * *"}
 	pods := map[string]labels.Set{ // the operator, DNS and the storage are outside the namespace

@@ -109,6 +109,8 @@ type Cluster struct {
 	OperatorImage string
 	// OperatorPullSecrets are the image pull Secrets of the operator's own Pod.
 	OperatorPullSecrets []string
+	// OperatorNamespace is the namespace of the operator's own Pod; empty when it is not known.
+	OperatorNamespace string
 	// PlatformIDs reports whether the platform chooses the user and groups of Pods, as OpenShift does.
 	PlatformIDs bool
 	// TLS is what is known about the certificates; nil if the cluster does not use TLS.

@@ -118,15 +118,15 @@ func applyEach(ctx context.Context, w *writer, desired []*corev1.Service) error 
 	return refused
 }
 
-func applyNetworkPolicy(ctx context.Context, w *writer, _ *state.Cluster, s steps.ApplyNetworkPolicy) error {
+func applyNetworkPolicy(ctx context.Context, w *writer, c *state.Cluster, s steps.ApplyNetworkPolicy) error {
 	if !s.Wanted {
 		return errors.Join(w.removeOwn(ctx, network.NetworkPolicyName(w.cluster.Name), &networkingv1.NetworkPolicy{}),
 			w.removeOwn(ctx, network.ArchiverPolicyName(w.cluster.Name), &networkingv1.NetworkPolicy{}))
 	}
-	if err := w.apply(ctx, network.NetworkPolicy(w.cluster, s.HTTPPorts...)); err != nil {
+	if err := w.apply(ctx, network.NetworkPolicy(w.cluster, c.OperatorNamespace, s.HTTPPorts...)); err != nil {
 		return err
 	}
-	return w.apply(ctx, network.ArchiverPolicy(w.cluster))
+	return w.apply(ctx, network.ArchiverPolicy(w.cluster, c.OperatorNamespace))
 }
 
 // removeOwn deletes an object that the cluster owns, if it is there.

@@ -52,6 +52,8 @@ type Observer struct {
 	OperatorImage string
 	// OperatorPullSecrets are the image pull Secrets of the operator's own Pod.
 	OperatorPullSecrets []string
+	// OperatorNamespace is the namespace of the operator's own Pod; empty when it is not known.
+	OperatorNamespace string
 	// PlatformIDs reports whether the platform chooses the user and groups of Pods.
 	PlatformIDs bool
 	// Credentials receive the operator's certificates for the etcd clients.
@@ -80,7 +82,8 @@ func (o *Observer) Observe(
 	c := &state.Cluster{
 		Now: o.Now(), Object: obj, OperatorImage: o.OperatorImage, DefaultPeerAddresses: o.DefaultPeerAddresses,
 		PlatformIDs: o.PlatformIDs, ImageRepository: o.ImageRepository, OperatorPullSecrets: o.OperatorPullSecrets,
-		DefaultVersion: cmp.Or(o.DefaultVersion, member.DefaultVersion(obj, o.ImageRepository)),
+		DefaultVersion:    cmp.Or(o.DefaultVersion, member.DefaultVersion(obj, o.ImageRepository)),
+		OperatorNamespace: o.OperatorNamespace,
 	}
 	c.ClockSkew = clock.Skew(c.Now, o.APITime)
 	objects, err := o.readKubernetes(ctx, reader, c)

@@ -14,13 +14,12 @@ import (
 // NetworkPolicyName is the name of the NetworkPolicy.
 func NetworkPolicyName(cluster string) string { return cluster }
 
-// NetworkPolicy allows traffic between peers, from the operator, and from the sources in the spec. The operator is
-// allowed from any namespace, because its own is unknown when it runs outside the cluster. Only ingress is restricted:
-// a member that cannot reach DNS would be lost.
-func NetworkPolicy(c *v1alpha1.EtcdCluster, httpPorts ...int32) *networkingv1.NetworkPolicy {
+// NetworkPolicy allows traffic between peers, from the operator, and from the sources in the spec. Only ingress is
+// restricted: a member that cannot reach DNS would be lost.
+func NetworkPolicy(c *v1alpha1.EtcdCluster, operatorNamespace string, httpPorts ...int32) *networkingv1.NetworkPolicy {
 	spec := *c.Spec.NetworkPolicy
 	members := networkingv1.NetworkPolicyPeer{PodSelector: &metav1.LabelSelector{MatchLabels: metadata.Selector(c.Name)}}
-	operator := operatorPeer()
+	operator := operatorPeer(operatorNamespace)
 	archivers := networkingv1.NetworkPolicyPeer{PodSelector: &metav1.LabelSelector{
 		MatchLabels: map[string]string{jobs.LabelArchived: c.Name},
 		MatchExpressions: []metav1.LabelSelectorRequirement{{
@@ -49,16 +48,22 @@ func ArchiverPolicyName(cluster string) string { return cluster + ".archiver" }
 
 // ArchiverPolicy lets the operator read the status of the cluster's archivers in a namespace that denies ingress by
 // default. The monitoring sources are allowed too, because an operator that its labels do not match is listed there.
-func ArchiverPolicy(c *v1alpha1.EtcdCluster) *networkingv1.NetworkPolicy {
-	from := append([]networkingv1.NetworkPolicyPeer{operatorPeer()}, c.Spec.NetworkPolicy.Monitoring...)
+func ArchiverPolicy(c *v1alpha1.EtcdCluster, operatorNamespace string) *networkingv1.NetworkPolicy {
+	from := append([]networkingv1.NetworkPolicyPeer{operatorPeer(operatorNamespace)}, c.Spec.NetworkPolicy.Monitoring...)
 	return ingressPolicy(c, ArchiverPolicyName(c.Name),
 		map[string]string{jobs.LabelArchived: c.Name, metadata.ComponentLabel: jobs.ComponentArchiver},
 		ingressRule(jobs.ArchiverPort, from...))
 }
 
-func operatorPeer() networkingv1.NetworkPolicyPeer {
+// operatorPeer selects the operator's Pods. Anyone can give a Pod their labels, so it selects their namespace too,
+// unless that is empty, which means unknown.
+func operatorPeer(namespace string) networkingv1.NetworkPolicyPeer {
+	namespaces := &metav1.LabelSelector{}
+	if namespace != "" {
+		namespaces.MatchLabels = map[string]string{corev1.LabelMetadataName: namespace}
+	}
 	return networkingv1.NetworkPolicyPeer{
-		NamespaceSelector: &metav1.LabelSelector{},
+		NamespaceSelector: namespaces,
 		PodSelector: &metav1.LabelSelector{MatchLabels: map[string]string{
 			metadata.NameLabel: metadata.OperatorName, metadata.ComponentLabel: metadata.OperatorComponent,
 		}},

@@ -30,7 +30,7 @@ func peersOf(apps ...string) []networkingv1.NetworkPolicyPeer {
 func networkPolicy(clients, monitoring []networkingv1.NetworkPolicyPeer) *networkingv1.NetworkPolicy {
 	return NetworkPolicy(spectest.Cluster(func(c *v1alpha1.EtcdCluster) {
 		c.Spec.NetworkPolicy = &v1alpha1.NetworkPolicySpec{Clients: clients, Monitoring: monitoring}
-	}))
+	}), "")
 }
 
 func TestNetworkPolicyObjects(t *testing.T) {
@@ -131,6 +131,23 @@ func TestNetworkPolicy_SelectsOwnMembers(t *testing.T) {
 		pod := member.Pod(tc.cluster, spectest.Bootstrapped(tc.cluster, 0, "3.6.16"), state.Start{InitialCluster: "list", Voter: tc.voter})
 		if got := selector.Matches(labels.Set(pod.Labels)); got != tc.want {
 			t.Errorf("the policy of demo concerns %s: %t, want %t", tc.what, got, tc.want)
+		}
+	}
+}
+
+func TestNetworkPolicy_OperatorNamespace(t *testing.T) {
+	c := spectest.Cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.NetworkPolicy = &v1alpha1.NetworkPolicySpec{} })
+	for operator, want := range map[string]string{"platform": "kubernetes.io/metadata.name=platform", "": "<none>"} {
+		for _, rule := range append(NetworkPolicy(c, operator, 2382).Spec.Ingress, ArchiverPolicy(c, operator).Spec.Ingress...) {
+			var got []string
+			for _, peer := range rule.From {
+				if peer.NamespaceSelector != nil {
+					got = append(got, metav1.FormatLabelSelector(peer.NamespaceSelector))
+				}
+			}
+			if diff := cmp.Diff([]string{want}, got); diff != "" {
+				t.Errorf("other namespaces at port %s (-want +got):\n%s", rule.Ports[0].Port, diff)
+			}
 		}
 	}
 }
